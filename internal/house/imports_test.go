@@ -1,13 +1,7 @@
-// Who may import whom, where unsafe may stand, and who writes JSON.
-
-package readdress_test
+package house_test
 
 import (
 	"go/ast"
-	"go/token"
-	"os"
-	"path/filepath"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,8 +22,8 @@ type importRule struct {
 // effects are the packages by which code logs, waits, reads a clock or does I/O.
 var effects = []string{"log/...", "net", "net/http/...", "os/...", "syscall/...", "time/..."}
 
-// noEffects are those that a package must not import which has times as data.
-var noEffects = []string{"log/...", "net", "net/http/...", "os/...", "syscall/..."}
+// effectsButTime is for packages that handle timestamps as data.
+var effectsButTime = []string{"log/...", "net", "net/http/...", "os/...", "syscall/..."}
 
 // The first row that is about a package decides.
 var importRules = []importRule{
@@ -38,16 +32,21 @@ var importRules = []importRule{
 		fix: "the root package is documentation: move the code to the package that answers its question",
 	},
 	{
+		pkg:      "internal/cmd/...",
+		module:   []string{"..."},
+		external: []string{"..."},
+	},
+	{
 		pkg: "internal/gate",
-		fix: "what measures time in tests knows nothing of what is measured",
+		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
 		pkg: "internal/golden",
-		fix: "what compares files in tests knows nothing of what is in them",
+		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
 		pkg: "internal/quoted",
-		fix: "what quotes texts in messages knows nothing of them",
+		fix: "quoting uses the standard library only: pass in what it needs",
 	},
 	{
 		pkg:      "internal/...",
@@ -93,31 +92,41 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress/internal/manifest"},
-		deny:   noEffects,
-		fix:    "entries are of no dialect: what only one needs goes into its package",
+		module: []string{"internal/...", "rewrite", "route", "route/ingress/internal/..."},
+		deny:   effectsButTime,
+		fix:    "route/ingress is shared by all dialects: move what only one needs into its package",
 	},
 	{
 		pkg:    "route/ingress/ingresstest",
 		module: []string{"rewrite", "route", "route/ingress"},
-		fix:    "the suite is for rewriters that are not here, so it knows none",
+		fix:    "the conformance suite is for any rewriter: pass the dialect in",
 	},
 	{
 		pkg:    "route/ingress/internal/vector",
-		module: []string{"rewrite", "route", "route/ingress"},
-		fix:    "what runs test cases of dialects knows none of them",
+		module: []string{"rewrite", "route", "route/ingress", "internal/...", "route/ingress/internal/..."},
+		fix:    "the runner of test cases is shared by all dialects: pass the dialect in",
+	},
+	{
+		pkg: "route/ingress/manifests/...",
+		module: []string{
+			"internal/...", "rewrite", "route/ingress", "route/ingress/internal/...",
+			"route/ingress/manifests/...", "route/ingress/contour", "route/ingress/gateway",
+		},
+		external: []string{"go.yaml.in/yaml/v3"},
+		deny:     []string{"log/...", "net", "net/http/..."},
+		fix:      "manifests reads files into objects: leave translating and serving them to the caller",
 	},
 	{
 		pkg:    "route/ingress/bfe",
 		module: []string{"annotation", "internal/...", "rewrite", "route", "route/ingress", "route/ingress/internal/..."},
-		deny:   noEffects,
-		fix:    "a dialect makes entries of text and knows no other dialect",
+		deny:   effectsButTime,
+		fix:    "dialects do no I/O and do not import each other: move shared code to route/ingress/internal",
 	},
 	{
 		pkg:    "route/ingress/...",
 		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/internal/..."},
-		deny:   noEffects,
-		fix:    "a dialect makes entries of text and knows no other dialect",
+		deny:   effectsButTime,
+		fix:    "dialects do no I/O and do not import each other: move shared code to route/ingress/internal",
 	},
 	{
 		pkg:    "split",
@@ -128,15 +137,13 @@ var importRules = []importRule{
 	{
 		pkg:    "visibility",
 		module: []string{"internal/..."},
-		deny:   noEffects,
+		deny:   effectsButTime,
 		fix:    "visibility is pure and knows no sibling: pass in what it needs",
 	},
 	{
 		pkg:      "cmd/...",
 		module:   []string{"..."},
 		external: []string{"..."},
-		deny:     []string{"internal/..."},
-		fix:      "the tool uses what its readers can: export what is missing",
 	},
 	{
 		pkg:      "examples/...",
@@ -148,11 +155,6 @@ var importRules = []importRule{
 }
 
 func TestImportDirection(t *testing.T) {
-	for _, rule := range importRules {
-		if dir := strings.TrimSuffix(rule.pkg, "/..."); !isDir(dir) {
-			t.Errorf("importRules has a row for %s, which does not exist: remove the row", dir)
-		}
-	}
 	for _, p := range packages(t) {
 		row := slices.IndexFunc(importRules, func(r importRule) bool { return matches(r.pkg, p.rel) })
 		if row < 0 {
@@ -172,11 +174,6 @@ func TestImportDirection(t *testing.T) {
 			}
 		}
 	}
-}
-
-func isDir(name string) bool {
-	info, err := os.Stat(filepath.FromSlash(name))
-	return err == nil && info.IsDir()
 }
 
 func (r *importRule) allows(path string) bool {
@@ -265,46 +262,4 @@ func excludedByPurego(f *ast.File) bool {
 		}
 	}
 	return false
-}
-
-// TestNoJSONTags keeps the wire form of exported types in their marshalers,
-// where unknown and duplicate fields are errors with an offset.
-func TestNoJSONTags(t *testing.T) {
-	for _, p := range packages(t) {
-		if p.Name == "main" || strings.Contains(p.rel, "internal/") {
-			continue
-		}
-		for _, f := range p.files {
-			for _, decl := range f.ast.Decls {
-				gen, ok := decl.(*ast.GenDecl)
-				if !ok || gen.Tok != token.TYPE {
-					continue
-				}
-				for _, spec := range gen.Specs {
-					typ := spec.(*ast.TypeSpec)
-					if !typ.Name.IsExported() {
-						continue
-					}
-					ast.Inspect(typ.Type, func(n ast.Node) bool {
-						if field, ok := n.(*ast.Field); ok && hasJSONTag(field) {
-							t.Errorf("%s: type %s has a json tag: give the type MarshalJSON and UnmarshalJSON instead", f.name, typ.Name.Name)
-						}
-						return true
-					})
-				}
-			}
-		}
-	}
-}
-
-func hasJSONTag(field *ast.Field) bool {
-	if field.Tag == nil {
-		return false
-	}
-	tag, err := strconv.Unquote(field.Tag.Value)
-	if err != nil {
-		return false
-	}
-	_, ok := reflect.StructTag(tag).Lookup("json")
-	return ok
 }

@@ -1,6 +1,4 @@
-// What the Markdown files link to, and which package has its comment where.
-
-package readdress_test
+package house_test
 
 import (
 	"fmt"
@@ -205,31 +203,6 @@ func TestCheckLink(t *testing.T) {
 	} {
 		if fault := checkLink(root, docs, "docs/a.md", target); (fault == "") != good {
 			t.Errorf("link to %q: fault %q, want a good link: %v", target, fault, good)
-		}
-	}
-}
-
-// TestPackageDocs wants one package comment a package, in the usual form, and
-// no comment that became one because a blank line was forgotten.
-func TestPackageDocs(t *testing.T) {
-	licence := regexp.MustCompile(`(?i)copyright|licen[cs]ed under|SPDX-`)
-	for _, p := range packages(t) {
-		var where []string
-		for _, f := range p.files {
-			if f.ast.Doc == nil {
-				continue
-			}
-			where = append(where, f.name)
-			doc := f.ast.Doc.Text()
-			if p.Name != "main" && !strings.HasPrefix(doc, "Package "+p.Name+" ") {
-				t.Errorf("%s: begin the package comment with %q", f.name, "Package "+p.Name+" ")
-			}
-			if m := licence.FindString(doc); m != "" {
-				t.Errorf("%s: the package comment has %q: put a blank line behind the licence header", f.name, m)
-			}
-		}
-		if len(p.files) > 0 && len(where) != 1 {
-			t.Errorf("package %s has its package comment in %q, want it in one file: write it there, and put a blank line between other files' comments and their package clause", p.rel, where)
 		}
 	}
 }

@@ -1,12 +1,12 @@
-// The programs of the README, and that the README has them.
-
-package readdress_test
+package house_test
 
 import (
 	"encoding/json"
 	"fmt"
 	"log"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -131,8 +131,9 @@ func Example_visibility() {
 	// ledger.example from team-b false none hidden-namespace
 }
 
-// TestReadmePrograms holds each Go block of the README, and each output, against
-// the examples, which go test runs.
+// TestReadmePrograms checks the README's go and text blocks. A whole program is
+// run, and the next text block must be its output. A fragment and its output
+// must be part of an Example, which go test runs.
 func TestReadmePrograms(t *testing.T) {
 	read := func(name string) string {
 		text, err := os.ReadFile(name)
@@ -141,17 +142,29 @@ func TestReadmePrograms(t *testing.T) {
 		}
 		return string(text)
 	}
-	examples := read("readme_test.go") + read("rewrite/rewritehttp/example_test.go")
+	examples := read("internal/house/readme_test.go") + read("rewrite/rewritehttp/example_test.go")
 	blocks := strings.Split("\n"+read("README.md"), "\n```")
 	programs, outputs := 0, 0
+	printed := "" // by the last whole program, until its text block comes
 	for i := 1; i < len(blocks); i += 2 {
 		language, text, _ := strings.Cut(blocks[i], "\n")
 		indent := "\n\t"
 		switch language {
 		case "go":
 			programs++
+			if strings.HasPrefix(text, "package main\n") {
+				printed = runProgram(t, text)
+				continue
+			}
 		case "text":
 			outputs++
+			if printed != "" {
+				if printed != text+"\n" {
+					t.Errorf("README.md shows\n%s\nbut its program prints\n%s", text, printed)
+				}
+				printed = ""
+				continue
+			}
 			indent = "\n\t// "
 		default:
 			continue
@@ -163,4 +176,17 @@ func TestReadmePrograms(t *testing.T) {
 	if programs == 0 || outputs == 0 {
 		t.Errorf("README.md has %d Go blocks and %d outputs", programs, outputs)
 	}
+}
+
+func runProgram(t *testing.T, source string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "main.go")
+	if err := os.WriteFile(file, []byte(source), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.Command("go", "run", file).Output()
+	if err != nil {
+		t.Fatalf("a program in README.md fails: %v", withStderr(err))
+	}
+	return string(out)
 }

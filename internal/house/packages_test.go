@@ -1,7 +1,4 @@
-// The rules of the repository are tests, and a failure says the fix. This file
-// loads what the others judge: every package of the workspace, with all its
-// files, whatever build constraints they carry.
-package readdress_test
+package house_test
 
 import (
 	"encoding/json"
@@ -10,6 +7,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,14 +18,21 @@ import (
 
 const modulePath = "github.com/readdress/readdress"
 
-// A goPackage is one package of the modules that this repository's tests see:
-// those of go.work, or this one alone without it.
+// TestMain runs the tests in the root of the repository.
+func TestMain(m *testing.M) {
+	if err := os.Chdir("../.."); err != nil {
+		log.Fatal(err)
+	}
+	m.Run()
+}
+
+// A goPackage is a package of this module with all its files, whatever their
+// build constraints.
 type goPackage struct {
-	ImportPath, Name, Dir string
-	GoFiles               []string
-	CgoFiles              []string
-	IgnoredGoFiles        []string // excluded by build constraints
-	XTestGoFiles          []string
+	ImportPath, Dir string
+	GoFiles         []string
+	CgoFiles        []string
+	IgnoredGoFiles  []string // excluded by build constraints
 
 	rel   string // ImportPath within this module; "." is the root
 	files []goFile
@@ -39,7 +44,7 @@ type goFile struct {
 	ast  *ast.File
 }
 
-// packages returns the packages of the workspace.
+// packages returns the packages of the module.
 func packages(t *testing.T) []goPackage {
 	t.Helper()
 	pkgs, err := loadPackages()
@@ -54,7 +59,7 @@ var loadPackages = sync.OnceValues(func() ([]goPackage, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := exec.Command("go", "list", "-json=ImportPath,Name,Dir,GoFiles,CgoFiles,IgnoredGoFiles,XTestGoFiles", "work").Output()
+	out, err := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,CgoFiles,IgnoredGoFiles", "./...").Output()
 	if err != nil {
 		return nil, withStderr(err)
 	}

@@ -2,7 +2,7 @@
 // turn, each for an equal share of a given time, and prints how often each was
 // executed.
 //
-//	go run ./soak -time 1h ..
+//	go run ./internal/cmd/soak -time 1h
 //
 // The exit status is 1 if a target failed; the input is in its testdata/fuzz.
 package main

@@ -1,7 +1,7 @@
 // Mutate changes the code of a package in one place at a time and runs its
 // tests, which should fail. It prints the changes that they did not notice.
 //
-//	go run ./mutate -time 10m ../rewrite -skip SmallWorld
+//	go run ./internal/cmd/mutate -time 10m ./rewrite -skip SmallWorld
 //
 // What follows the directory goes to go test. The changes are taken in random
 // order until the time is over. The source is not touched: the go command gets

@@ -1,6 +1,4 @@
-// What the module requires, and what it brings to its users.
-
-package readdress_test
+package house_test
 
 import (
 	"encoding/json"
@@ -49,10 +47,14 @@ func TestGoMod(t *testing.T) {
 	for _, r := range mod.Replace {
 		t.Errorf("go.mod replaces %s: go install refuses that, remove the replace", r.Old.Path)
 	}
+	if _, err := os.Stat("go.work"); err == nil {
+		t.Error("a go.work at the top lets other modules choose this one's dependencies: move it beside their go.mod")
+	}
 }
 
-// TestConsumer builds a program that imports rewrite, in a module of its own
-// and with an empty module cache, and looks at what it had to download.
+// TestConsumer builds a program that imports the five core packages, in a module
+// of its own and with an empty module cache, and checks what it links and
+// downloads.
 func TestConsumer(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: it fills an empty module cache")
@@ -76,14 +78,18 @@ func TestConsumer(t *testing.T) {
 		}
 	}
 	write("go.mod", "module example.com/consumer\n\ngo 1.26.0\n\nrequire "+modulePath+" v0.0.0\n\nreplace "+modulePath+" => "+strconv.Quote(root)+"\n")
-	write("main.go", "package main\n\nimport \""+modulePath+"/rewrite\"\n\nfunc main() { println(len(rewrite.Hooks())) }\n")
+	program := "package main\n"
+	for _, name := range []string{"annotation", "rewrite", "route", "split", "visibility"} {
+		program += "import _ " + strconv.Quote(modulePath+"/"+name) + "\n"
+	}
+	write("main.go", program+"func main() {}\n")
 	run := func(args ...string) string {
 		t.Helper()
 		cmd := exec.Command("go", args...)
 		cmd.Dir = dir
 		// What this machine has downloaded is the proxy, so that no network is
 		// needed; the real one stands behind it.
-		cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=mod -modcacherw", "GOSUMDB=off",
+		cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=mod -modcacherw -trimpath -buildvcs=false", "GOSUMDB=off",
 			"GOMODCACHE="+cache, "GOPROXY="+local.String()+","+env[1])
 		out, err := cmd.Output()
 		if err != nil {
@@ -98,7 +104,7 @@ func TestConsumer(t *testing.T) {
 	slices.Sort(modules)
 	for _, m := range slices.Compact(modules) {
 		if m != "example.com/consumer" && m != modulePath && !slices.Contains(allowed, m) {
-			t.Errorf("a program that imports rewrite links packages of %s: import it in tests only", m)
+			t.Errorf("a program that imports the core packages links packages of %s: import it in tests only", m)
 		}
 	}
 	if !slices.Contains(modules, modulePath) {
@@ -106,12 +112,12 @@ func TestConsumer(t *testing.T) {
 	}
 	for _, p := range strings.Fields(run("list", "-deps", ".")) {
 		if p == "net/http" {
-			t.Error("a program that imports rewrite links net/http: keep that in rewrite/rewritehttp")
+			t.Error("a program that imports the core packages links net/http: keep that in rewrite/rewritehttp")
 		}
 	}
 	for _, m := range downloaded(t, cache) {
 		if !slices.Contains(allowed, m) {
-			t.Errorf("a program that imports rewrite downloads %s: move what needs it to another module", m)
+			t.Errorf("a program that imports the core packages downloads %s: move what needs it to another module", m)
 		}
 	}
 }
