@@ -1,0 +1,148 @@
+package dialect
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
+)
+
+// A Controller is what every dialect knows about an ingress controller, so that
+// it can warn about a guard that a change of class has left behind.
+type Controller struct {
+	Name     string
+	Prefixes []string // if a name is set under several, the first wins
+	// Guards are the annotations that keep clients out, and the options that switch
+	// them off. They are part of the controller's table, unless that has its own row
+	// of the same name.
+	Guards []Row[any]
+}
+
+// sharedPrefix is read by several controllers.
+const sharedPrefix = "ingress.kubernetes.io/"
+
+const both = Ingress | Service
+
+var nginxSnippet = onIf("nginx directives", snippet.NginxGuards)
+
+// The controllers.
+var (
+	IngressNginx = &Controller{"ingress-nginx", []string{"nginx.ingress.kubernetes.io/"}, []Row[any]{
+		{Name: "allowlist-source-range", Type: AllowList, Doc: "Admits only these client networks."},
+		{Name: "whitelist-source-range", Type: AllowList, Doc: "The older name of allowlist-source-range."},
+		{Name: "denylist-source-range", Doc: "Rejects these client networks."},
+		{Name: "auth-type", Doc: "Requires basic or digest authentication."},
+		{Name: "auth-url", Doc: "Asks an external service to authorize each request."},
+		{Name: "enable-global-auth", Type: Bool, Off: []string{"off"}, Doc: "Applies the ConfigMap's external authentication."},
+		{Name: "auth-tls-secret", Doc: "Requires a client certificate for the whole host."},
+		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Doc: "How the certificate is verified."},
+		{Name: "auth-tls-match-cn", Doc: "Requires this name in the client certificate."},
+		{Name: "enable-modsecurity", Type: Bool, Off: []string{"off"}, Doc: "Runs the ModSecurity firewall."},
+		{Name: "configuration-snippet", Class: class.Snippet, Type: nginxSnippet},
+		{Name: "server-snippet", Class: class.Snippet, Type: nginxSnippet},
+	}}
+	HAProxyTech = &Controller{"the HAProxy Technologies controller", []string{"haproxy.org/", "haproxy.com/", sharedPrefix}, []Row[any]{
+		{Name: "allow-list", Type: AllowList, Doc: "Admits only these client networks."},
+		{Name: "whitelist", Type: AllowList, Doc: "The older name of allow-list."},
+		{Name: "deny-list", Aliases: []string{"blacklist"}, Doc: "Rejects these client networks."},
+		{Name: "auth-type", Doc: "Requires basic authentication."},
+		{Name: "client-ca", Doc: "Requires a client certificate."},
+	}}
+	HAProxyIngress = &Controller{"haproxy-ingress", []string{"haproxy-ingress.github.io/", sharedPrefix}, []Row[any]{
+		{Name: "allowlist-source-range", Type: AllowList, On: both, Doc: "Admits only these client networks."},
+		{Name: "whitelist-source-range", Type: AllowList, On: both, Doc: "The older name of allowlist-source-range."},
+		{Name: "denylist-source-range", On: both, Doc: "Rejects these client networks."},
+		{Name: "auth-secret", On: both, Doc: "Requires basic authentication."},
+		{Name: "auth-url", On: both, Doc: "Asks an external service to authorize each request."},
+		{Name: "oauth", On: both, Doc: "Asks oauth2-proxy to authorize each request."},
+		{Name: "auth-tls-secret", Doc: "Requires a client certificate for the whole host."},
+		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Doc: "How the certificate is verified."},
+		{Name: "waf", On: both, Doc: "Runs a web application firewall."},
+		{Name: "waf-mode", With: "waf", On: both, Off: []string{"detect"}, Doc: "Whether the firewall rejects or only logs."},
+	}}
+	Traefik = &Controller{"Traefik", []string{"traefik.ingress.kubernetes.io/", sharedPrefix}, []Row[any]{
+		{Name: "router.middlewares", Type: List},
+		{Name: "service.middlewares", Type: List, On: Service},
+		{Name: "router.tls.options", Doc: "Applies TLS options, which can require a client certificate."},
+		{Name: "auth-type", Doc: "Traefik 1: requires basic, digest or forward authentication."},
+		{Name: "allowed-hosts", Doc: "Traefik 1: rejects requests for other hosts."},
+		{Name: "whitelist-source-range", Aliases: []string{"traefik.frontend.whitelistSourceRange"}, Type: AllowList, Doc: "Traefik 1: admits only these client networks."},
+	}}
+	Kong = &Controller{"Kong", []string{"konghq.com/"}, []Row[any]{
+		{Name: "plugins", Type: List, On: both, Doc: "Runs plugins, any of which may reject a request."},
+	}}
+	Contour = &Controller{"Contour", []string{"projectcontour.io/"}, nil}
+	BFE     = &Controller{"BFE", []string{"bfe.ingress.kubernetes.io/"}, nil}
+
+	nginxOrg = &Controller{"F5's NGINX Ingress Controller", []string{"nginx.org/", "nginx.com/"}, []Row[any]{
+		{Name: "basic-auth-secret"},
+		{Name: "jwt-key"},
+		{Name: "policies", Type: List},
+		{Name: "location-snippets", Class: class.Snippet, Type: nginxSnippet},
+		{Name: "server-snippets", Class: class.Snippet, Type: nginxSnippet},
+		{Name: "appprotect.f5.com/app-protect-enable", Type: Bool},
+		{Name: "appprotectdos.f5.com/app-protect-dos-resource"},
+	}}
+	gce = &Controller{"the GKE ingress controller", []string{"cloud.google.com/", "beta.cloud.google.com/"}, []Row[any]{
+		{Name: "backend-config", On: Service},
+	}}
+)
+
+// A guard is a row of a controller's Guards.
+type guard struct {
+	of  *Controller
+	row *Row[any]
+}
+
+// guards has the guards of all controllers, by key.
+var guards = func() map[string][]guard {
+	all := make(map[string][]guard)
+	for _, c := range []*Controller{IngressNginx, HAProxyTech, HAProxyIngress, Traefik, Kong, Contour, BFE, nginxOrg, gce} {
+		for i, row := range c.Guards {
+			for _, key := range c.keys(row.Name, row.Aliases) {
+				if row.With == "" {
+					all[key] = append(all[key], guard{c, &c.Guards[i]})
+				}
+			}
+		}
+	}
+	return all
+}()
+
+// keys returns every key of an annotation, in order of precedence.
+func (c *Controller) keys(name string, aliases []string) []string {
+	var keys []string
+	for _, name := range append([]string{name}, aliases...) {
+		// Traefik 1 also reads its container labels, which have no slash.
+		if strings.Contains(name, "/") || strings.HasPrefix(name, "traefik.") {
+			keys = append(keys, name)
+			continue
+		}
+		for _, prefix := range c.Prefixes {
+			keys = append(keys, prefix+name)
+		}
+	}
+	return keys
+}
+
+// switchedOff reports whether one of the annotations is an option that switches
+// the named guard off.
+func (c *Controller) switchedOff(name string, annotations map[string]string) bool {
+	for i := range c.Guards {
+		option := &c.Guards[i]
+		if option.With != name {
+			continue
+		}
+		for _, key := range c.keys(option.Name, option.Aliases) {
+			if value := annotations[key]; value != "" {
+				return option.isOff(value)
+			}
+		}
+	}
+	return false
+}
+
+// guardRow returns a row of Guards as a row of a table.
+func guardRow[S any](g Row[any]) Row[S] {
+	return Row[S]{Name: g.Name, Aliases: g.Aliases, Class: class.Guard, Type: g.Type, On: g.On, With: g.With, Off: g.Off, Doc: g.Doc}
+}

@@ -1,0 +1,235 @@
+package dialect
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+)
+
+// A Reader reads the annotations of one object. A dialect embeds it in its S,
+// calls Open or Find, and then Apply.
+type Reader[S any] struct {
+	Report
+	Table *Table[S]
+	// Handled are the names or keys of the annotations that the caller enforces
+	// itself. They are neither read nor reported.
+	Handled []string
+	// Verbatim makes white space around a boolean or a number an error.
+	Verbatim bool
+
+	found   []found // sorted by row and name
+	unknown int
+}
+
+// A found is an annotation that has a row.
+type found struct {
+	Value
+	spelling
+	converted bool
+}
+
+// Open finds the annotations of an Ingress and returns its paths. It also warns
+// about other controllers' guards on the Services of those paths.
+func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
+	r.Source = in.Source()
+	paths, problems := c.Paths(in)
+	r.Out.Problems = append(r.Out.Problems, problems...)
+	r.Find(Ingress, in.Annotations)
+	if c == nil || c.Service == nil {
+		return paths
+	}
+	seen := make(map[string]bool)
+	for i := range paths {
+		s := paths[i].Backend.Service
+		if s.Name == "" || seen[s.Name] {
+			continue
+		}
+		seen[s.Name] = true
+		if info, _ := c.Service(s.Namespace, s.Name); len(info.Annotations) > 0 {
+			report := Report{Out: r.Out, Source: paths[i].Source, Where: "on Service " + s.Name + ": "}
+			report.Leftovers(r.Table.Controller, Service, info.Annotations, r.Handled)
+		}
+	}
+	return paths
+}
+
+// Find keeps the supported annotations of an object for Get and Apply, and
+// reports all others. A blank annotation is the same as none.
+func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
+	t := r.Table
+	keys := make([]string, 0, 16)
+	for key := range annotations {
+		keys = append(keys, key)
+	}
+	slices.Sort(keys)
+	r.found = make([]found, 0, len(keys))
+	for _, key := range keys {
+		s, name, ok := t.lookup(key)
+		v := Value{Key: key, Name: name, Set: true, Raw: annotations[key], Text: strings.TrimSpace(annotations[key])}
+		switch {
+		case r.isHandled(key, name):
+		case !ok:
+			r.stranger(on, key, annotations)
+		case v.Text == "":
+		case t.Rows[s.row].On&on == 0:
+			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On)
+		case t.Main(&t.Rows[s.row]).Read == nil:
+			r.unsupported(&t.Rows[s.row], v, annotations)
+		default:
+			v.Class = t.Rows[s.row].Class
+			r.found = append(r.found, found{Value: v, spelling: s})
+		}
+	}
+	r.dropDuplicates()
+}
+
+// isHandled reports whether Handled names a key, under any of the prefixes.
+func (r *Reader[S]) isHandled(key, rowName string) bool {
+	return slices.ContainsFunc(r.Handled, func(handled string) bool {
+		_, name := cutPrefix(key, r.Table.Prefixes)
+		_, handled = cutPrefix(handled, r.Table.Prefixes)
+		return handled == name || handled == rowName && rowName != ""
+	})
+}
+
+// maxSuggestions is the number of unknown names of one object for which the
+// nearest known name is looked up.
+const maxSuggestions = 10
+
+// stranger reports a key that has no row.
+func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string) {
+	t, at := r.Table, rewrite.Origin{Key: key}
+	if on == Ingress && r.leftover(t.Controller, on, key, annotations) {
+		return
+	}
+	if prefix, name := cutPrefix(key, t.Prefixes); prefix != "" {
+		advice := "remove it"
+		if r.unknown++; r.unknown <= maxSuggestions {
+			if near := names.Nearest(name, t.names); near != "" {
+				advice = "did you mean " + t.keys(near, nil)[0] + "?"
+			}
+		}
+		r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice)
+	} else if prefix, _ := cutPrefix(key, t.Foreign); prefix != "" && !isCoveredGuard(on, key) {
+		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
+	}
+}
+
+// isCoveredGuard reports whether key is a guard and nothing else, so that there
+// is no more to say about it than leftover says.
+func isCoveredGuard(on Scope, key string) bool {
+	return slices.ContainsFunc(guards[key], func(g guard) bool { return g.row.Class != class.Snippet && cmp.Or(g.row.On, Ingress)&on != 0 })
+}
+
+// unsupported gives an annotation that no function reads the outcome of its class.
+func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]string) {
+	t := r.Table
+	switch outcome := row.Class.Outcome(); {
+	case outcome == class.Served:
+		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it does not affect routing or rewriting")
+	case row.isOff(v.Text), t.switchedOff(row.Name, annotations):
+	case row.With != "":
+		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
+	default:
+		code := [...]ingress.Code{class.Warned: t.Codes.Unsupported, class.Omitted: t.Codes.Omitted, class.Closed: t.Codes.Closed}[outcome]
+		r.Fail(row.Class, code, v.Origin(), "this annotation is unsupported (class %s): implement it in the proxy and list it in Options.Handled", row.Class)
+	}
+}
+
+// dropDuplicates sorts what was found, and keeps the best key of each name.
+func (r *Reader[S]) dropDuplicates() {
+	slices.SortStableFunc(r.found, func(a, b found) int {
+		return cmp.Or(a.row-b.row, strings.Compare(a.Name, b.Name), a.rank-b.rank)
+	})
+	kept := r.found[:0]
+	for _, f := range r.found {
+		if n := len(kept); n > 0 && kept[n-1].Name == f.Name {
+			r.Warn(r.Table.Codes.Duplicate, f.Origin(), "%s is set twice and %s wins: remove this one", f.Name, kept[n-1].Key)
+			continue
+		}
+		kept = append(kept, f)
+	}
+	r.found = kept
+}
+
+// Apply calls the function of each row that is set or has a default.
+func (r *Reader[S]) Apply(s S) {
+	next := 0
+	for i := range r.Table.Rows {
+		row := &r.Table.Rows[i]
+		first := next
+		for ; next < len(r.found) && r.found[next].row == i; next++ {
+			if row.Read == nil {
+				continue
+			}
+			if v := r.convert(&r.found[next]); v.Text != "" {
+				row.Read(s, v)
+			}
+		}
+		if first == next && row.Default != "" && row.Read != nil {
+			row.Read(s, r.Table.absent(i))
+		}
+	}
+}
+
+// Get returns the value of the named row, or its default. A value that is not
+// of its type is reported when it is first asked for.
+func (r *Reader[S]) Get(name string) Value {
+	row, ok := r.Table.byName[name]
+	if !ok {
+		return Value{}
+	}
+	if i, ok := slices.BinarySearchFunc(r.found, row, func(f found, row int) int { return f.row - row }); ok {
+		return r.convert(&r.found[i])
+	}
+	return r.Table.absent(row)
+}
+
+// All returns the supported annotations that the object has, without converting
+// them.
+func (r *Reader[S]) All() iter.Seq[Value] {
+	return func(yield func(Value) bool) {
+		for _, f := range r.found {
+			if !yield(f.Value) {
+				return
+			}
+		}
+	}
+}
+
+func (r *Reader[S]) convert(f *found) Value {
+	row := &r.Table.Rows[f.row]
+	if f.converted || row.Type == nil {
+		return f.Value
+	}
+	text := f.Text
+	if r.Verbatim {
+		text = f.Raw
+	}
+	f.converted = true
+	if f.Int, f.Set = row.Type.Parse(text); !f.Set {
+		f.Text, f.Int = row.Default, r.Table.absent(f.row).Int
+		then := "it is ignored"
+		if row.Default != "" {
+			then = "the default " + row.Default + " applies"
+		}
+		r.Add(r.Table.Invalid, r.Table.Codes.Value, f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
+	}
+	return f.Value
+}
+
+// absent returns the value of a row that an object does not have.
+func (t *Table[S]) absent(i int) Value {
+	row := &t.Rows[i]
+	v := Value{Key: t.keyOf[i], Name: row.Name, Class: row.Class, Text: row.Default}
+	if row.Type != nil && row.Default != "" {
+		v.Int, _ = row.Type.Parse(row.Default)
+	}
+	return v
+}

@@ -1,0 +1,140 @@
+package dialect
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+)
+
+// A Report records the problems of an object or of one of its paths, and their
+// outcome.
+type Report struct {
+	Out     *ingress.Translation // receives the problems
+	Source  ingress.Source
+	Where   string // begins every detail, such as "on Service web: "
+	Outcome class.Outcome
+}
+
+// For returns a report for one path of r's object. It begins with r's outcome.
+func (r *Report) For(path ingress.Source) Report {
+	return Report{Out: r.Out, Source: path, Where: r.Where, Outcome: r.Outcome}
+}
+
+// Add records a problem. Control characters in its detail are escaped.
+func (r *Report) Add(s ingress.Severity, code ingress.Code, at rewrite.Origin, format string, args ...any) {
+	if len(args) > 0 || strings.Contains(format, "%") {
+		format = fmt.Sprintf(format, args...)
+	}
+	r.Out.Problems = append(r.Out.Problems, ingress.Problem{Severity: s, Code: code, Source: r.Source, Origin: at, Detail: oneLine(r.Where + format)})
+}
+
+// Note records a note.
+func (r *Report) Note(code ingress.Code, at rewrite.Origin, format string, args ...any) {
+	r.Add(ingress.Note, code, at, format, args...)
+}
+
+// Warn records a warning.
+func (r *Report) Warn(code ingress.Code, at rewrite.Origin, format string, args ...any) {
+	r.Add(ingress.Warning, code, at, format, args...)
+}
+
+// Error records a mistake after which the path is still served.
+func (r *Report) Error(code ingress.Code, at rewrite.Origin, format string, args ...any) {
+	r.Add(ingress.Error, code, at, format, args...)
+}
+
+// Relate adds other places to the last problem.
+func (r *Report) Relate(to ...ingress.Source) {
+	last := &r.Out.Problems[len(r.Out.Problems)-1]
+	last.Related = append(last.Related, to...)
+}
+
+// Fail records that something of class c cannot be applied. The class decides
+// the outcome and the severity, and the consequence is appended to the detail.
+func (r *Report) Fail(c class.Class, code ingress.Code, at rewrite.Origin, format string, args ...any) {
+	r.Outcome = max(r.Outcome, c.Outcome())
+	switch c.Outcome() {
+	case class.Served:
+		r.Note(code, at, format, args...)
+	case class.Warned:
+		r.Warn(code, at, format+"; the path is served without it", args...)
+	case class.Omitted:
+		r.Error(code, at, format+"; the path is not served", args...)
+	case class.Closed:
+		r.Error(code, at, format+"; the path answers 500", args...)
+	}
+}
+
+// Closed reports whether the path answers 500.
+func (r *Report) Closed() bool { return r.Outcome == class.Closed }
+
+// Omitted reports whether the path is left out.
+func (r *Report) Omitted() bool { return r.Outcome == class.Omitted }
+
+// ClosedEntry returns the entry of a path that answers 500.
+func ClosedEntry(p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
+	return ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{{Service: p.Backend.Service, Weight: 1, Invalid: true}}}
+}
+
+// Leftovers warns about the guards of other controllers among the annotations
+// of an object that own serves. Keys in handled are passed over.
+func (r *Report) Leftovers(own *Controller, on Scope, annotations map[string]string, handled []string) {
+	var keys []string
+	for key := range annotations {
+		if guards[key] != nil && !slices.Contains(handled, key) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	for _, key := range keys {
+		r.leftover(own, on, key, annotations)
+	}
+}
+
+// leftover warns about key if it is another controller's guard and is in force.
+func (r *Report) leftover(own *Controller, on Scope, key string, annotations map[string]string) (warned bool) {
+	var owners []string
+	for _, g := range guards[key] {
+		if g.of == own {
+			return false
+		}
+		if cmp.Or(g.row.On, Ingress)&on != 0 && !g.row.isOff(strings.TrimSpace(annotations[key])) && !g.of.switchedOff(g.row.Name, annotations) {
+			owners = append(owners, g.of.Name)
+		}
+	}
+	if owners != nil {
+		r.Warn(codeForeign, rewrite.Origin{Key: key}, "%s can restrict access in %s, but %s does not read it, so the path is open to the clients that it kept out: "+
+			"replace it with a guard of this controller, or remove it", key, strings.Join(owners, " and "), own.Name)
+	}
+	return owners != nil
+}
+
+// codeForeign is the dialects' CodeForeign.
+const codeForeign = "foreign-dialect"
+
+// IsControl reports whether r is an ASCII control character or invalid UTF-8.
+func IsControl(r rune) bool { return r < ' ' || r == 0x7f || r == utf8.RuneError }
+
+// oneLine returns s with its control characters escaped.
+func oneLine(s string) string {
+	if !strings.ContainsFunc(s, IsControl) {
+		return s
+	}
+	var b strings.Builder
+	for _, r := range s {
+		if IsControl(r) {
+			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}

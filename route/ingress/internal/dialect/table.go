@@ -1,0 +1,109 @@
+package dialect
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// A Table is the annotations of one controller. It is made by [New] and is
+// immutable afterwards.
+type Table[S any] struct {
+	*Controller
+	Rows  []Row[S] // their functions run in this order
+	On    Scope    // of the rows that have none; zero is Ingress
+	Codes Codes
+	// Invalid is the severity of a value that is not of its type.
+	Invalid ingress.Severity
+	// Foreign are the prefixes of other controllers whose annotations get a
+	// warning even if they are not guards.
+	Foreign []string
+	// Canonical returns a key as the rows spell it, for a controller that accepts
+	// other spellings. It may be nil.
+	Canonical func(key string) string
+
+	byKey  map[string]spelling
+	byName map[string]int
+	keyOf  []string // the first key of each row
+	names  []string // sorted, for suggestions
+	open   []string // the keys that end in "*"
+}
+
+// Codes are a dialect's own codes for the problems that a Reader finds.
+type Codes struct {
+	Unknown     ingress.Code // no row has this name
+	Value       ingress.Code // the value is not of its type
+	Ignored     ingress.Code // unsupported and harmless
+	Unsupported ingress.Code // unsupported, and the path is served
+	Omitted     ingress.Code // unsupported, and the path is left out
+	Closed      ingress.Code // unsupported, and the path answers 500
+	Duplicate   ingress.Code // set under two keys
+	Misplaced   ingress.Code // set on the wrong kind of object
+}
+
+// A spelling is one key of a row. The lowest rank wins.
+type spelling struct{ row, rank int }
+
+// New adds the controller's guards to t and indexes its rows.
+func New[S any](t Table[S]) *Table[S] {
+	for _, g := range t.Guards {
+		if !slices.ContainsFunc(t.Rows, func(row Row[S]) bool { return row.Name == g.Name }) {
+			t.Rows = append(t.Rows, guardRow[S](g))
+		}
+	}
+	t.byKey, t.byName = make(map[string]spelling), make(map[string]int)
+	for i, row := range t.Rows {
+		keys := t.keys(row.Name, row.Aliases)
+		for rank, key := range keys {
+			t.byKey[key] = spelling{i, rank}
+			if strings.HasSuffix(key, "*") {
+				t.open = append(t.open, key)
+			}
+		}
+		t.byName[row.Name], t.keyOf = i, append(t.keyOf, keys[0])
+		t.names = append(append(t.names, row.Name), row.Aliases...)
+	}
+	for i := range t.Rows {
+		row := &t.Rows[i]
+		row.Class, row.On = t.Main(row).Class, cmp.Or(row.On, t.Main(row).On, t.On, Ingress)
+	}
+	slices.Sort(t.names)
+	return &t
+}
+
+// Main returns the row of which row is an option, or else row itself.
+func (t *Table[S]) Main(row *Row[S]) *Row[S] {
+	if i, ok := t.byName[row.With]; ok {
+		return &t.Rows[i]
+	}
+	return row
+}
+
+// lookup returns the row of a key, and the name that its Value has.
+func (t *Table[S]) lookup(key string) (s spelling, name string, ok bool) {
+	if t.Canonical != nil {
+		key = t.Canonical(key)
+	}
+	if s, ok = t.byKey[key]; ok {
+		return s, t.Rows[s.row].Name, true
+	}
+	for _, open := range t.open {
+		if ending, ok := strings.CutPrefix(key, open[:len(open)-1]); ok {
+			s = t.byKey[open]
+			return s, strings.TrimSuffix(t.Rows[s.row].Name, "*") + ending, true
+		}
+	}
+	return s, "", false
+}
+
+// cutPrefix splits key after the first of the prefixes that it has.
+func cutPrefix(key string, prefixes []string) (prefix, name string) {
+	for _, prefix := range prefixes {
+		if name, ok := strings.CutPrefix(key, prefix); ok {
+			return prefix, name
+		}
+	}
+	return "", key
+}
