@@ -19,22 +19,52 @@ import (
 type Code string
 
 const (
-	CodeSyntax         Code = "syntax"          // not JSON from here on
-	CodeText           Code = "text"            // not Unicode text, or a control character
-	CodeType           Code = "type"            // JSON of the wrong type
-	CodeEmpty          Code = "empty"           // nothing where something is needed
-	CodeMissing        Code = "missing"         // an item without params
-	CodeNumber         Code = "number"          // not a whole number in range
-	CodeUnknownKey     Code = "unknown-key"     // a key under the prefix that is none of the ten
-	CodeUnknownField   Code = "unknown-field"   // a field that is not params, when or order
-	CodeUnknownHook    Code = "unknown-hook"    // a "when" that is no hook
-	CodeDuplicateField Code = "duplicate-field" // a field or a name twice in one object
-	CodeDuplicateHook  Code = "duplicate-hook"  // a hook twice in one annotation
-	CodeParam          Code = "param"           // no host, path or action, says rewrite.Compile
-	CodeConflict       Code = "conflict"        // two annotations that exclude each other
-	CodeOrderTie       Code = "order-tie"       // two actions that nothing puts in order
-	CodeLimit          Code = "limit"           // too large, too deep or too many
-	CodeOptions        Code = "options"         // Options.Rewrite is wrong, whatever the annotations
+	// CodeSyntax: the value is not valid JSON. Fix: write a JSON list of objects,
+	// single-quoted in YAML.
+	CodeSyntax Code = "syntax"
+	// CodeText: the value contains a control character or invalid Unicode. Fix: remove
+	// the character.
+	CodeText Code = "text"
+	// CodeType: a JSON value has the wrong type. Fix: use the type named in the
+	// message.
+	CodeType Code = "type"
+	// CodeEmpty: a required list, name or value is empty. Fix: fill it in, or remove
+	// the annotation.
+	CodeEmpty Code = "empty"
+	// CodeMissing: an item has no params. Fix: add params.
+	CodeMissing Code = "missing"
+	// CodeNumber: a number is not an integer or is out of range. Fix: use an integer in
+	// the range given in the message.
+	CodeNumber Code = "number"
+	// CodeUnknownKey: a key has the rewrite prefix but is not one of the ten rewrite
+	// annotations. Fix: correct the name or remove the annotation.
+	CodeUnknownKey Code = "unknown-key"
+	// CodeUnknownField: an item has a field other than params, when and order.
+	// Fix: correct the name or remove the field.
+	CodeUnknownField Code = "unknown-field"
+	// CodeUnknownHook: "when" does not name a hook; names are case-sensitive. Fix: use
+	// BeforeLocation, AfterLocation or Forward.
+	CodeUnknownHook Code = "unknown-hook"
+	// CodeDuplicateField: a name occurs twice in one JSON object. Fix: remove or rename
+	// one.
+	CodeDuplicateField Code = "duplicate-field"
+	// CodeDuplicateHook: two items of an annotation use the same hook, which defaults
+	// to AfterLocation. Fix: merge them, or change "when" in one.
+	CodeDuplicateHook Code = "duplicate-hook"
+	// CodeParam: a parameter is not a valid host, path or action. Fix: correct the
+	// character that the message points to.
+	CodeParam Code = "param"
+	// CodeConflict: two annotations are mutually exclusive: host and
+	// host-from-path-prefix, or path and any path-prefix annotation. Fix: remove one.
+	CodeConflict Code = "conflict"
+	// CodeOrderTie: two actions at one hook have the same order, and the result depends
+	// on which runs first. Fix: give them different orders.
+	CodeOrderTie Code = "order-tie"
+	// CodeLimit: a limit on size, nesting, actions or reported errors is exceeded.
+	// Fix: stay within the limit given in the message.
+	CodeLimit Code = "limit"
+	// CodeOptions: Options.Rewrite is invalid. Fix: correct it in the calling program.
+	CodeOptions Code = "options"
 )
 
 // An Error is one fault of one annotation. Parse makes all its errors anew, so

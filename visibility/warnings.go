@@ -8,17 +8,41 @@ import "fmt"
 type WarningCode string
 
 const (
-	DeadPolicy              WarningCode = "dead-policy"               // it stands behind one that matches everything
-	RuleWithoutMatcher      WarningCode = "rule-without-matcher"      // it never matches, and neither does its policy
-	PolicyWithoutVisibility WarningCode = "policy-without-visibility" // which means PUBLIC
-	NegativeOnlyGrant       WarningCode = "negative-only-grant"       // it shows more to namespaces because they lack a label
-	PolicyEqualsDefault     WarningCode = "policy-equals-default"     // it changes nothing: what comes after it decides the same
-	NoneReachesSidecars     WarningCode = "none-reaches-sidecars"     // NONE without applyToSidecars
-	UnknownField            WarningCode = "unknown-field"             // dropped by ParseConfigLenient
-	WrittenTwice            WarningCode = "written-twice"             // a field or label, of which ParseConfigLenient takes one
-	NullValue               WarningCode = "null-value"                // read as empty by ParseConfigLenient
-	LevelIsNumber           WarningCode = "level-is-number"           // read by ParseConfigLenient
-	UnknownLevel            WarningCode = "unknown-level"             // a number, read as Public by ParseConfigLenient
+	// DeadPolicy: a policy is unreachable because an earlier one matches everything.
+	// Fix: move it before that one.
+	DeadPolicy WarningCode = "dead-policy"
+	// RuleWithoutMatcher: a rule has no matcher, so its policy never matches. Fix: add
+	// a namespaceSelector; {} selects every namespace.
+	RuleWithoutMatcher WarningCode = "rule-without-matcher"
+	// PolicyWithoutVisibility: a policy has no visibility, which means PUBLIC. Fix: set
+	// it explicitly.
+	PolicyWithoutVisibility WarningCode = "policy-without-visibility"
+	// NegativeOnlyGrant: a policy widens visibility for namespaces that lack a label or
+	// value, which includes any new namespace. Fix: require a label to be present.
+	NegativeOnlyGrant WarningCode = "negative-only-grant"
+	// PolicyEqualsDefault: a policy has no effect, because the result is the same
+	// without it. Fix: remove it.
+	PolicyEqualsDefault WarningCode = "policy-equals-default"
+	// NoneReachesSidecars: sidecars and gateways ignore the visibility NONE and only
+	// use exportTo. Fix: set applyToSidecars: true.
+	NoneReachesSidecars WarningCode = "none-reaches-sidecars"
+	// UnknownField: an unknown field is dropped by istiod and ParseConfigLenient;
+	// ParseConfig rejects it. Fix: correct the name.
+	UnknownField WarningCode = "unknown-field"
+	// WrittenTwice: a field or label is set twice. istiod and ParseConfigLenient use
+	// one value; ParseConfig rejects it. Fix: remove one.
+	WrittenTwice WarningCode = "written-twice"
+	// NullValue: an item or label is null. istiod and ParseConfigLenient read it as
+	// empty, and an empty policy matches everything; ParseConfig rejects it. Fix: set a
+	// value, or remove the item.
+	NullValue WarningCode = "null-value"
+	// LevelIsNumber: a visibility is given by its enum number. istiod and
+	// ParseConfigLenient accept it; ParseConfig does not. Fix: use the name, such as
+	// NAMESPACE.
+	LevelIsNumber WarningCode = "level-is-number"
+	// UnknownLevel: a visibility is an unknown number. istiod and ParseConfigLenient
+	// read it as PUBLIC; ParseConfig rejects it. Fix: use PUBLIC, NAMESPACE or NONE.
+	UnknownLevel WarningCode = "unknown-level"
 )
 
 // A Warning is something in a configuration that is legal and surprising.

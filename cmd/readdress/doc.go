@@ -45,7 +45,7 @@
 // which a value goes wrong, and of an annotation or field that nobody knows the
 // first of its name. Where the lines of a value are not those of the file, col+n
 // is n bytes into the value that begins at col. -format github writes annotations
-// of a workflow, -json a list. Codes are described in docs/codes of the repository.
+// of a workflow, -json a list. "readdress codes CODE" explains a code.
 //
 // # test
 //

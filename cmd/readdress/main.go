@@ -34,6 +34,7 @@ func commands() []command {
 		{"diff", "A B [URL…]", "whether two configurations give the same result", runDiff},
 		{"convert", "-to FORM -f FILE…", "manifests in another form, and what it cannot express", runConvert},
 		{"batch", "<QUESTIONS >ANSWERS", "the same for other programs: a JSON line in, a JSON line out", runBatch},
+		{"codes", "[CODE]", "list the diagnostic codes, or explain one", runCodes},
 	}
 }
 

@@ -94,26 +94,64 @@ type Code string
 // The codes of this package. Dialects have their own beside them, which begin
 // with the dialect's name.
 const (
-	CodeNoHost           Code = "no-host"            // a rule without a host: it serves every host
-	CodeNoPath           Code = "no-path"            // a path that is absent: it is "/"
-	CodeNoRule           Code = "no-rule"            // nothing to serve: no rule, or a rule without paths
-	CodePathType         Code = "path-type"          // an unknown pathType: it is Prefix
-	CodeNoBackend        Code = "no-backend"         // a path without a backend
-	CodeDefaultBackend   Code = "default-backend"    // a default backend: entries "/" that come last
-	CodeDefaultPort      Code = "default-port"       // a backend without a port: it is 80
-	CodeUnresolvedPort   Code = "unresolved-port"    // a named port that nobody knows
-	CodeUnknownPort      Code = "unknown-port"       // a port that the Service does not have
-	CodeUnknownService   Code = "unknown-service"    // a Service that the cluster does not have
-	CodeResourceBackend  Code = "resource-backend"   // a backend that is no Service
-	CodeBadName          Code = "bad-name"           // a name or namespace that Kubernetes does not allow
-	CodeDuplicateIngress Code = "duplicate-ingress"  // a second object of one namespace and name
-	CodeUnmatched        Code = "unmatched"          // an Ingress that no rewriter claims
-	CodeUnregistered     Code = "unregistered-class" // an Ingress of a known class without its rewriter
-	CodeBadEntry         Code = "bad-entry"          // an entry that does not compile
-	CodeShadowed         Code = "shadowed"           // an entry behind an equal one: it is never chosen
-	CodeRawDirectives    Code = "raw-directives"     // an entry with ExtraDirectives, which nothing here reads
-	CodeRewriter         Code = "rewriter"           // a rewriter that breaks the contract
-	CodeCaller           Code = "caller"             // the function given to Build returned an error
+	// CodeNoHost: a rule has no host, so it serves every host that has no matching
+	// route of its own. Fix: set the host, unless you want a catch-all.
+	CodeNoHost Code = "no-host"
+	// CodeNoPath: a path is missing and defaults to "/". Fix: set the path.
+	CodeNoPath Code = "no-path"
+	// CodeNoRule: an Ingress or rule has nothing to serve. Fix: add a path with a
+	// backend.
+	CodeNoRule Code = "no-rule"
+	// CodePathType: an unknown pathType is treated as Prefix. Fix: use Exact, Prefix or
+	// ImplementationSpecific.
+	CodePathType Code = "path-type"
+	// CodeNoBackend: a path has no backend and answers 500; a null path is skipped.
+	// Fix: set backend.service with a name and a port.
+	CodeNoBackend Code = "no-backend"
+	// CodeDefaultBackend: a default backend gets the requests that no other route
+	// matches. Fix: none is needed if that is intended.
+	CodeDefaultBackend Code = "default-backend"
+	// CodeDefaultPort: a backend has no port, so 80 is used. Fix: set the port.
+	CodeDefaultPort Code = "default-port"
+	// CodeUnresolvedPort: a named port cannot be resolved, so requests answer 500.
+	// Fix: use the port number, or provide the Service.
+	CodeUnresolvedPort Code = "unresolved-port"
+	// CodeUnknownPort: the Service has no such port, so requests answer 500. Fix: use a
+	// port from its spec.ports.
+	CodeUnknownPort Code = "unknown-port"
+	// CodeUnknownService: a Service does not exist, so requests answer 500.
+	// Fix: correct the name or provide the Service; given one, the tool expects all.
+	CodeUnknownService Code = "unknown-service"
+	// CodeResourceBackend: a backend is not a Service, so requests answer 500. Fix: use
+	// backend.service.
+	CodeResourceBackend Code = "resource-backend"
+	// CodeBadName: a Service name or namespace is invalid, so requests answer 500.
+	// Fix: use at most 63 lower-case letters, digits and hyphens.
+	CodeBadName Code = "bad-name"
+	// CodeDuplicateIngress: an Ingress repeats the namespace and name of another and is
+	// not served. Fix: pass each object once.
+	CodeDuplicateIngress Code = "duplicate-ingress"
+	// CodeUnmatched: no dialect claims an Ingress, so it is not served. Fix: set a
+	// known class, or map the class with -class or Cluster.Classes.
+	CodeUnmatched Code = "unmatched"
+	// CodeUnregistered: the dialect of an Ingress's class is not registered, so it is
+	// not served. Fix: register its Rewriter, or change the class.
+	CodeUnregistered Code = "unregistered-class"
+	// CodeBadEntry: a path, condition or rule does not compile. Fix: correct the value
+	// named in the message.
+	CodeBadEntry Code = "bad-entry"
+	// CodeShadowed: a route is unreachable because another gets all its requests.
+	// Fix: remove one, or change its host, path or conditions.
+	CodeShadowed Code = "shadowed"
+	// CodeRawDirectives: an entry has ExtraDirectives, which are passed on but not
+	// interpreted. Fix: use the entry's header, body size or rule fields.
+	CodeRawDirectives Code = "raw-directives"
+	// CodeRewriter: a Rewriter breaks its contract, for example with two entries of the
+	// same Source. Fix: test it with package ingresstest.
+	CodeRewriter Code = "rewriter"
+	// CodeCaller: the function passed to Build returned an error, so the entry is
+	// omitted. Fix: see that error in Problem.Err.
+	CodeCaller Code = "caller"
 )
 
 // A Problem is something that the operator of an object is to know. It is also

@@ -6,90 +6,80 @@ import "github.com/readdress/readdress/route/ingress"
 
 // Codes of problems with Ingresses, which the rewriter reports.
 const (
-	// CodeRewrite is a fault of a rewrite-url annotation, as package annotation
-	// found it: Err is its *annotation.Error. An error removes the entries of
-	// the Ingress, which would be forwarded to the wrong URL; a warning is an
-	// order that was chosen. Write what the detail says.
+	// CodeRewrite: a rewrite-url annotation is invalid, and the Ingress is not served.
+	// As a warning, an ambiguous order was resolved. Problem.Err is the
+	// *annotation.Error. Fix: follow the message.
 	CodeRewrite ingress.Code = "bfe-rewrite"
-	// CodeRouter is a router.header or router.cookie that is no "name: value",
-	// or one that no request can meet. It removes the entries of the Ingress,
-	// which would get requests that are not theirs. Write a name, a colon and a
-	// value.
+	// CodeRouter: router.header or router.cookie is malformed or can never match, so
+	// the Ingress is not served. Fix: use the form "name: value".
 	CodeRouter ingress.Code = "bfe-router"
-	// CodeWeight is a fault of balance.weight. That of a group removes the
-	// entries with the group's name as their Service, and that of the whole
-	// value every entry; one path is not served if the paths before it have as
-	// many backends as there may be. A warning is a group that no path names. Write
-	// {"name": {"service": weight}} with integers from 0 whose sum is not 0.
+	// CodeWeight: balance.weight is invalid or has too many backends, so the paths that
+	// depend on it are not served. As a warning, a group is unused. Fix: use {"name":
+	// {"service": weight}} with non-negative integers, not all 0.
 	CodeWeight ingress.Code = "bfe-weight"
-	// CodeRedirect is a fault of the redirect annotations. It removes the
-	// entries of the Ingress, which would be forwarded instead. Write one of the
-	// four, and a status only beside it.
+	// CodeRedirect: the redirect annotations are invalid, so the Ingress is not served.
+	// Fix: use exactly one of the four redirect annotations, with an optional status.
 	CodeRedirect ingress.Code = "bfe-redirect"
-	// CodeRedirectHosts is a redirect.url-from-query without hosts that it may
-	// lead to: it leads to paths of the same host only, because anything else
-	// would let every link choose. List the others in Options.RedirectHosts.
+	// CodeRedirectHosts: redirect.url-from-query only redirects within the same host,
+	// to prevent open redirects. Fix: list other hosts in Options.RedirectHosts.
 	CodeRedirectHosts ingress.Code = "bfe-redirect-hosts"
-	// CodePath is a path with a "*", which the controller refuses. The path is
-	// not served. Write the path alone: it is a prefix.
+	// CodePath: a path contains "*", which the controller rejects, and is not served.
+	// Fix: remove the "*"; the path is already a prefix.
 	CodePath ingress.Code = "bfe-path"
-	// CodeHost is a host with a "*" elsewhere than in "*." at its beginning,
-	// which the controller refuses. The path is not served. Write "*." and a name.
+	// CodeHost: a host has a misplaced "*", which the controller rejects, and is not
+	// served. Fix: use a wildcard only as a leading "*.".
 	CodeHost ingress.Code = "bfe-host"
-	// CodeStripShort is a path-prefix-strip of more segments than the path of
-	// the rule has: requests with fewer are not stripped. Write a longer path or
-	// a smaller number.
+	// CodeStripShort: path-prefix-strip removes more segments than the path has, so
+	// shorter requests are left unchanged. Fix: use a longer path or a smaller number.
 	CodeStripShort ingress.Code = "bfe-strip-short"
-	// CodeUnknown is an annotation under the prefix that nothing reads. Write
-	// the name that the detail offers, or remove it.
+	// CodeUnknown: BFE's controller has no annotation of this name. Fix: correct the
+	// name or remove the annotation.
 	CodeUnknown ingress.Code = "bfe-unknown"
 )
 
 // Codes of problems with the data of mod_rewrite, which Write and Read report.
 const (
-	// CodeSyntax is data that is not JSON, or not of the form that BFE loads.
+	// CodeSyntax: the data is not a valid mod_rewrite file. Fix: provide Version and
+	// Config, with a list of rules (Cond, Actions, Last) per product.
 	CodeSyntax ingress.Code = "bfe-syntax"
-	// CodeCond is a condition that BFE, or an entry, has no words for. The rule
-	// is left out.
+	// CodeCond: a condition cannot be converted, so the rule is omitted. Fix: match on
+	// host, path, prefix, method, header, cookie or query key.
 	CodeCond ingress.Code = "bfe-cond"
-	// CodeAction is an action that BFE, or package rewrite, does not have. Write
-	// leaves the entry's rule without actions, so that no other rule gets its
-	// requests; Read leaves the rule out.
+	// CodeAction: an action cannot be converted. Read omits the rule; Write emits it
+	// without actions, so that no other rule gets its requests. Fix: use mod_rewrite's
+	// commands, such as trim and add to replace a prefix.
 	CodeAction ingress.Code = "bfe-action"
-	// CodeParam is a parameter that does not come through the conversion. The
-	// same is left out as of CodeAction; a warning is one that comes through
-	// and does not mean the same, such as a name that BFE never renames.
+	// CodeParam: a parameter cannot be converted, with the same result as bfe-action.
+	// As a warning, it is converted but behaves differently. Fix: avoid characters that
+	// need escaping.
 	CodeParam ingress.Code = "bfe-param"
-	// CodeTrim is a prefix to trim that BFE would also take from the middle of
-	// a segment, or segments to strip that the entry's path does not name. Give
-	// the entry a path that begins with them. A warning is one that is written
-	// all the same, because of WriteOptions.SeedPrefix.
+	// CodeTrim: BFE would trim a prefix in the middle of a segment, or the entry's path
+	// lacks the segments to strip. With WriteOptions.SeedPrefix the rule is written
+	// anyway. Fix: start the entry's path with those segments.
 	CodeTrim ingress.Code = "bfe-trim"
-	// CodeAddGlues is a PATH_PREFIX_ADD without a final slash: BFE makes /barfoo
-	// of /bar and /foo. It is read with the slash. Write the slash.
+	// CodeAddGlues: PATH_PREFIX_ADD lacks a trailing slash, so BFE joins /bar and /foo
+	// into /barfoo. It is read as if it had one. Fix: add the slash.
 	CodeAddGlues ingress.Code = "bfe-add-glues"
-	// CodeAnyHost is a host taken from the path: BFE takes any, without the list
-	// of hosts that package rewrite asks for.
+	// CodeAnyHost: BFE takes any host from the path, without an allow-list.
+	// Fix: restrict the first segment in BFE, or use one rule per host.
 	CodeAnyHost ingress.Code = "bfe-any-host"
-	// CodeHook is rules of a hook that no section is for, or a section that no
-	// hook is for: name it in Sections. An error is a section for two hooks,
-	// rules at Forward that no condition finds, which belong at AfterLocation, or
-	// rules of an entry that belong to its backends and the reverse. They are left
-	// out.
+	// CodeHook: rules are omitted because hooks and sections do not correspond, or
+	// because BFE cannot run them at their hook. Fix: move the rules to AfterLocation,
+	// or map their hook in the Sections option.
 	CodeHook ingress.Code = "bfe-hook"
-	// CodeNotRewrite is a redirect, of which the data of mod_rewrite says
-	// nothing: it belongs to mod_redirect.
+	// CodeNotRewrite: a redirect cannot be expressed in mod_rewrite. Fix: configure it
+	// in mod_redirect.
 	CodeNotRewrite ingress.Code = "bfe-not-rewrite"
-	// CodeHostSuffix is a req_host_suffix_in, which matches names of any depth
-	// where an entry's host has one label in place of the "*".
+	// CodeHostSuffix: req_host_suffix_in matches any number of labels, while a wildcard
+	// host matches one. Fix: list the hosts with req_host_in.
 	CodeHostSuffix ingress.Code = "bfe-host-suffix"
-	// CodeOrder is a rule behind one that BFE prefers, because it comes first,
-	// and that a table prefers, because it is more specific; or one beside a rule
-	// of another section that BFE runs too, and a table does not find.
+	// CodeOrder: BFE runs the first matching rule of each section, while a route table
+	// chooses only the most specific rule. Fix: put the more specific rule first.
 	CodeOrder ingress.Code = "bfe-order"
-	// CodeLast is a rule that is not the last for its requests. It is read as if
-	// it were: an entry is.
+	// CodeLast: a rule without Last is read as if it had it. Fix: set Last, and merge
+	// the actions of later rules into this one.
 	CodeLast ingress.Code = "bfe-last"
-	// CodeNever is a condition that no request meets. The rule is left out.
+	// CodeNever: a condition can never match, so the rule is omitted. Fix: remove the
+	// rule or the contradiction.
 	CodeNever ingress.Code = "bfe-never"
 )

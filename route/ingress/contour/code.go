@@ -4,93 +4,85 @@ import "github.com/readdress/readdress/route/ingress"
 
 // The codes of HTTPProxies.
 const (
-	// CodeDuplicate: a second HTTPProxy of one namespace and name, or a second
-	// root of one fqdn. It is not served. Write one, and let it include the other.
+	// CodeDuplicate: an HTTPProxy repeats the name or fqdn of another and is not
+	// served. Fix: keep one root and let it include the other.
 	CodeDuplicate ingress.Code = "contour-duplicate"
-	// CodeHost: a virtualhost.fqdn that is no name, for which nothing is served, or
-	// a Host that cannot be sent, whose route's requests are answered with 500.
-	// Write a name, or as a fqdn "*." and a name.
+	// CodeHost: virtualhost.fqdn is invalid and is not served, or a Host rewrite is
+	// invalid and its route answers 500. Fix: use a DNS name; an fqdn may start with
+	// "*.".
 	CodeHost ingress.Code = "contour-host"
-	// CodeInclude: an include that cannot be followed: there is no such object, it
-	// is a root itself, it leads back, or it has a condition exact or regex. What it
-	// would bring is not served. Requests that meet its conditions are answered with
-	// 500, if it has some that an include can have, and does not lead back.
+	// CodeInclude: an include is missing, cyclic, a root, or has an exact or regex
+	// condition. Requests for a missing or root include answer 500. Fix: include an
+	// HTTPProxy that has no virtualhost, under a prefix condition.
 	CodeInclude ingress.Code = "contour-include"
-	// CodeOrphan: an HTTPProxy without a virtualhost that no root includes. It is
-	// not served. Include it, or write a virtualhost.
+	// CodeOrphan: an HTTPProxy has no virtualhost and no root includes it, so it is not
+	// served. Fix: include it, or add a virtualhost.
 	CodeOrphan ingress.Code = "contour-orphan"
-	// CodeLimit: includes of a root that multiply to more than its share. What lies
-	// beyond is not served. Include every object once.
+	// CodeLimit: the includes of a root expand to too many routes, and the excess is
+	// not served. Fix: include each object once.
 	CodeLimit ingress.Code = "contour-limit"
-	// CodeCondition: a condition that Contour refuses or that cannot be compiled.
-	// The route, or all that is included, is left out: without the condition it
-	// would serve what it was not meant for.
+	// CodeCondition: a condition is invalid, so its route or include is omitted.
+	// Fix: use one path condition, and follow the message.
 	CodeCondition ingress.Code = "contour-condition"
-	// CodeRoute: a route that does not say exactly one of services and
-	// requestRedirectPolicy, or has a directResponsePolicy too. Its requests are
-	// answered with 500.
+	// CodeRoute: a route has no action or conflicting actions, and answers 500.
+	// Fix: set either services or requestRedirectPolicy.
 	CodeRoute ingress.Code = "contour-route"
-	// CodeMustHavePrefix: a pathRewritePolicy, or a redirect of a prefix, on a
-	// route without a prefix. Its requests are answered with 500. Write a prefix
-	// condition.
+	// CodeMustHavePrefix: a route replaces a prefix but has no prefix condition, and
+	// answers 500. Fix: add a prefix condition.
 	CodeMustHavePrefix ingress.Code = "contour-must-have-prefix"
-	// CodeReplacement: two replacements for one prefix, or two without a prefix,
-	// or one that is no path. The route's requests are answered with 500. Write one.
+	// CodeReplacement: a prefix replacement is ambiguous or invalid, so the route
+	// answers 500. Fix: give one replacement path per prefix.
 	CodeReplacement ingress.Code = "contour-replacement"
-	// CodeRedirect: a redirect with a status or fields that Contour refuses. The
-	// route's requests are answered with 500.
+	// CodeRedirect: a redirect is invalid, so the route answers 500. Fix: use status
+	// 301 or 302, and either path or prefix.
 	CodeRedirect ingress.Code = "contour-redirect"
-	// CodeNoBoundary: a rewritten prefix is text, so /foo also rewrites /foosball.
-	// Write /foo/, which in Strict stands for /foo and what is below it.
+	// CodeNoBoundary: a prefix is rewritten as a string, so /foo also rewrites
+	// /foosball. Fix: use /foo/, which Strict mode matches by segment.
 	CodeNoBoundary ingress.Code = "contour-no-boundary"
-	// CodeTrailingSlash: in Compat a rewritten prefix /foo/ also matches
-	// /foosball. Strict takes it by segment.
+	// CodeTrailingSlash: in Compat mode the rewritten prefix /foo/ also matches
+	// /foosball. Fix: use Strict mode, which matches by segment.
 	CodeTrailingSlash ingress.Code = "contour-trailing-slash"
-	// CodeRegexFirst: in Compat, as in Contour, the regular expressions of a host are
-	// tried before its prefixes, the longest first. Strict tries them after, in the
-	// order in which they are written. Write expressions that match no path of a
-	// prefix or of another expression.
+	// CodeRegexFirst: Contour and Compat mode try regular expressions before prefixes,
+	// longest first. Strict tries them after prefixes, in written order. Fix: use
+	// expressions that overlap no other route.
 	CodeRegexFirst ingress.Code = "contour-regex-first"
-	// CodeGlues: a replacement is joined to the rest of the path without a slash,
-	// so "/" replaced by /app makes /appx of /x. Write a final slash.
+	// CodeGlues: a replacement is joined without a slash: replacing "/" with /app turns
+	// /x into /appx. Fix: end the replacement with a slash.
 	CodeGlues ingress.Code = "contour-glues"
-	// CodeDynamic: a header value with a variable of Envoy, such as %REQ(name)%.
-	// The field is not set; if it is Host, the route's requests are answered with
-	// 500. Write a literal value.
+	// CodeDynamic: a header value uses an Envoy variable, such as %REQ(name)%, and is
+	// not set. If the header is Host, the route answers 500. Fix: use a literal value.
 	CodeDynamic ingress.Code = "contour-dynamic"
-	// CodeCookie: cookieRewritePolicies for one cookie apply to every cookie here,
-	// so of several only the first counts; one that rewrites no attribute does
-	// nothing. Write one policy.
+	// CodeCookie: only the first of the cookieRewritePolicies is used, and it applies
+	// to every cookie. Fix: use one policy that rewrites the path or domain.
 	CodeCookie ingress.Code = "contour-cookie"
-	// CodeGuard: a policy that keeps requests out, which is not done here. The
-	// routes it guards are answered with 500. Name it in Options.Handled if the
-	// caller does it.
+	// CodeGuard: a policy restricts access. readdress cannot enforce it, so the
+	// affected routes answer 500. Fix: implement it in the proxy and list it in
+	// Options.Handled.
 	CodeGuard ingress.Code = "contour-guard"
-	// CodeMirror: a service that gets copies of requests. It gets none.
+	// CodeMirror: a mirror service gets no requests. Fix: mirror in the proxy.
 	CodeMirror ingress.Code = "contour-mirror"
-	// CodeWeight: a weight that is not 0 to 1,000,000. It is the nearer of the two.
+	// CodeWeight: a weight is out of range and is clamped. Fix: use 0 to 1,000,000.
 	CodeWeight ingress.Code = "contour-weight"
-	// CodeUnsupported: a field that changes what a client gets and is not read.
-	// The rest of the object is served.
+	// CodeUnsupported: an unsupported field is not applied. Fix: implement it in the
+	// proxy and list it in Options.Handled.
 	CodeUnsupported ingress.Code = "contour-unsupported"
 )
 
 // The codes of Ingresses, and those of both.
 const (
-	// CodePath: a path that Contour takes for a regular expression, and that is
-	// none. It is left out.
+	// CodePath: a path that Contour treats as a regular expression is invalid and is
+	// omitted. Fix: use RE2 syntax, or remove the special characters.
 	CodePath ingress.Code = "contour-path"
-	// CodeValue: an annotation whose value is not one of those that mean
-	// something. It is as if the annotation was absent.
+	// CodeValue: an annotation has an invalid value and is ignored. Fix: use a value
+	// listed in the message.
 	CodeValue ingress.Code = "contour-value"
-	// CodeKind: an annotation that Contour reads on objects of another kind. It
-	// means nothing here.
+	// CodeKind: an annotation is on the wrong kind of object and has no effect.
+	// Fix: move it to the kind named in the message.
 	CodeKind ingress.Code = "contour-kind"
-	// CodeUnknown: an annotation or a field that nobody knows. If it is one of a
-	// rewrite or a redirect, the route's requests are answered with 500. Look up its
-	// name.
+	// CodeUnknown: Contour has no annotation or field of this name. Inside a rewrite or
+	// redirect, it makes the route answer 500. Fix: correct the name or remove it.
 	CodeUnknown ingress.Code = "contour-unknown"
-	// CodeIgnored: an annotation or a field that changes neither URLs nor routes,
-	// such as a timeout. Nothing is to be done here.
+	// CodeIgnored: a setting that does not affect URLs, such as a timeout, is ignored.
+	// Fix: none is needed.
 	CodeIgnored ingress.Code = "contour-ignored"
 )

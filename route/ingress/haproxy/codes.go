@@ -4,84 +4,74 @@ import "github.com/readdress/readdress/route/ingress"
 
 // The codes of this package.
 const (
-	// CodeExpression: a value has a log-format expression, such as %[src], which
-	// only HAProxy can evaluate. Write the text itself, and %% for a percent sign.
+	// CodeExpression: a value contains a log-format expression, such as %[src], that
+	// only HAProxy can evaluate. Fix: use literal text, with %% for "%".
 	CodeExpression ingress.Code = "haproxy-expression"
-	// CodeValue: a value that cannot be read, such as a path-rewrite line of
-	// three fields. The detail says what to write.
+	// CodeValue: an annotation has an invalid value, such as a path-rewrite line with
+	// three fields. Fix: follow the message.
 	CodeValue ingress.Code = "haproxy-value"
-	// CodeRegexp: a regular expression that package regexp does not know.
-	// Write it without the construct that the detail names.
+	// CodeRegexp: a regular expression is not supported by RE2. Fix: avoid the
+	// construct named in the message.
 	CodeRegexp ingress.Code = "haproxy-regexp"
-	// CodeNoGroup: a replacement names a group that the expression does not
-	// have. It is the empty text, as in HAProxy, and of two slashes around it one
-	// stays. Write the number of a group.
+	// CodeNoGroup: a replacement refers to a capture group that does not exist. The
+	// reference is empty, as in HAProxy. Fix: correct the group number.
 	CodeNoGroup ingress.Code = "haproxy-no-group"
-	// CodeQuery: a replacement has a question mark. HAProxy would send two of
-	// them; here what follows it goes before the query of the request. Leave the
-	// query out of the replacement.
+	// CodeQuery: a replacement contains "?". HAProxy would send two question marks,
+	// while readdress prepends the parameters to the query. Fix: remove the query from
+	// the replacement.
 	CodeQuery ingress.Code = "haproxy-query"
-	// CodeScope: a path-rewrite line begins with a text that is not on the path
-	// of a rule. HAProxy, and Compat, look for it in the middle of the request's
-	// path; in Strict the line is not for that rule. Begin the line with .* to
-	// rewrite in the middle.
+	// CodeScope: a path-rewrite line does not start with the rule's path. HAProxy and
+	// Compat mode match it anywhere in the request path; Strict skips it. Fix: start
+	// the line with .* to match anywhere.
 	CodeScope ingress.Code = "haproxy-scope"
-	// CodeSlash: a rewrite of /p/(.*) on a route that has /p too. HAProxy, and
-	// Compat, forward /p itself as it is; in Strict the prefix is replaced by
-	// segment. Or an ImplementationSpecific path with a final slash, which the
-	// controller, and Compat, cut, so that /p/ gets /p and /px too. Write
-	// /p(/.*)? to rewrite /p too, and a path without the slash to get it.
+	// CodeSlash: a trailing slash behaves differently in Strict mode. In HAProxy and
+	// Compat, /p/(.*) does not rewrite /p, and the ImplementationSpecific path /p/ also
+	// matches /p and /px. Fix: use /p(/.*)? in the rewrite, or remove the slash from
+	// the path.
 	CodeSlash ingress.Code = "haproxy-slash"
-	// CodeDoubleSlash: a rewrite-target that ends in a slash on a path that does
-	// not. HAProxy would send two slashes; here it is one. Write both with the
-	// slash or both without.
+	// CodeDoubleSlash: rewrite-target ends in a slash but the path does not. HAProxy
+	// would send two slashes, while readdress sends one. Fix: end both with a slash, or
+	// neither.
 	CodeDoubleSlash ingress.Code = "haproxy-double-slash"
-	// CodeDead: an annotation that another one keeps from doing anything, such
-	// as a rewrite behind a redirect of all requests, or a line of path-rewrite
-	// that is there twice. Leave it out.
+	// CodeDead: an annotation or line has no effect, such as a rewrite on a path that
+	// always redirects. Fix: remove it.
 	CodeDead ingress.Code = "haproxy-dead"
-	// CodeStatus: the status of a redirect is none that it can have.
-	// The redirect has 302. Write one that the detail names.
+	// CodeStatus: a redirect status is invalid, so 302 is used. Fix: use a status
+	// listed in the message.
 	CodeStatus ingress.Code = "haproxy-status"
-	// CodePort: in Compat an HTTPS redirect goes to port 8443 where no port is
-	// given, because that is the controller's; in Strict it is 443. Write
-	// ssl-redirect-port.
+	// CodePort: an https redirect defaults to port 8443 in the controller and in Compat
+	// mode, but to 443 in Strict. Fix: set ssl-redirect-port.
 	CodePort ingress.Code = "haproxy-port"
-	// CodeTLS: server-ca or server-sni without server-ssl, so the connection to
-	// the Service is in plain text: write server-ssl: "true". Or a Secret in
-	// another namespace than the Ingress: put it there.
+	// CodeTLS: server-ca or server-sni is set without server-ssl, so the connection is
+	// unencrypted, or a Secret is in another namespace. Fix: set server-ssl: "true" and
+	// keep the Secret in the Ingress's namespace.
 	CodeTLS ingress.Code = "haproxy-tls"
-	// CodeACL: a Service with route-acl, a condition in HAProxy's language that
-	// decides which requests it gets. Its paths are not served. Write an Ingress
-	// path for them.
+	// CodeACL: a Service has a route-acl, which only HAProxy can evaluate, so its paths
+	// are not served. Fix: route to it with an Ingress path.
 	CodeACL ingress.Code = "haproxy-acl"
-	// CodeSnippet: raw HAProxy configuration, which is not read. Write what it
-	// does by other annotations, or see to it in the proxy and name it in
-	// Options.Handled.
+	// CodeSnippet: raw HAProxy configuration is not applied. Fix: use annotations, or
+	// implement it in the proxy and list it in Options.Handled.
 	CodeSnippet ingress.Code = "haproxy-snippet"
-	// CodeRefused: an annotation that changes what an Ingress means and has no
-	// translation, such as redirect-from-regex. What it governs is not served.
+	// CodeRefused: an annotation that changes routing, such as redirect-from-regex, is
+	// not supported. Fix: use explicit hosts, paths or redirects, or implement it in
+	// the proxy.
 	CodeRefused ingress.Code = "haproxy-refused"
-	// CodeAccess: an annotation that keeps clients out, or the whole of the
-	// traffic from the proxy. Entries cannot say it, so the paths of the Ingress
-	// answer 500, which no shorter path or wildcard can undo. See to it in the
-	// proxy and name it in Options.Handled.
+	// CodeAccess: an annotation restricts access or bypasses the proxy. readdress
+	// cannot enforce it, so the affected paths answer 500. Fix: implement it in the
+	// proxy and list it in Options.Handled.
 	CodeAccess ingress.Code = "haproxy-access"
-	// CodeNotTranslated: an annotation about something other than URLs that an
-	// entry cannot say, such as cors-enable. It is not obeyed. See to it in the
-	// proxy and name it in Options.Handled.
+	// CodeNotTranslated: an unsupported annotation, such as cors-enable, is not
+	// applied. Fix: implement it in the proxy and list it in Options.Handled.
 	CodeNotTranslated ingress.Code = "haproxy-not-translated"
-	// CodeIgnored: an annotation without a meaning for URL routing, such as a
-	// timeout. There is nothing to do.
+	// CodeIgnored: an annotation that does not affect URLs, such as a timeout, is
+	// ignored. Fix: none is needed.
 	CodeIgnored ingress.Code = "haproxy-ignored"
-	// CodeUnknown: an annotation that no version of the controller has. The
-	// detail names the nearest that there is.
+	// CodeUnknown: the controller has no annotation of this name. Fix: correct the name
+	// or remove the annotation.
 	CodeUnknown ingress.Code = "haproxy-unknown"
-	// CodeDuplicate: one annotation under two prefixes. The prefix that the
-	// detail names counts. Leave the other out.
+	// CodeDuplicate: an annotation is set under two prefixes, and only one is used.
+	// Fix: remove the other.
 	CodeDuplicate ingress.Code = "haproxy-duplicate"
-	// CodeForeign: an annotation of another controller, which is not read here.
-	// Write it in the words of the Ingress's own controller, or set the class of
-	// the other.
+	// CodeForeign: an annotation belongs to another controller and has no effect.
 	CodeForeign ingress.Code = "foreign-dialect"
 )

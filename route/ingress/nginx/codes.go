@@ -4,193 +4,183 @@ package nginx
 
 import "github.com/readdress/readdress/route/ingress"
 
-// The five behaviours of ingress-nginx that surprise most: what it does with a
-// host as soon as one of its paths is a regular expression, and what nginx does
-// with every request. In Compat mode they are reproduced, as far as said, and
-// warned of; in Strict mode they are not there.
+// Surprising behaviours of ingress-nginx. Compat mode reproduces them, except
+// for normalisation, and reports them. Strict mode does not have them.
 const (
-	// CodeRegexPrefix: a regular expression is compared without letter case and
-	// has no end, so /foo also matches /FOObar. Strict compares letter case. Write
-	// "$" at the end of the path, or "(/|$)" where a segment ends.
+	// CodeRegexPrefix: ingress-nginx matches a regular expression as a case-insensitive
+	// prefix, so /foo also matches /FOObar. Strict mode is case-sensitive. Fix: end the
+	// path with "$", or with "(/|$)" for a segment boundary.
 	CodeRegexPrefix ingress.Code = "nginx-regex-prefix"
-	// CodeHostWide: one path with use-regex or rewrite-target makes regular
-	// expressions of all paths of its host, of other Ingresses too; Exact and
-	// Prefix no longer hold. Strict changes no other path. Give regular
-	// expressions a host of their own, or move to Strict.
+	// CodeHostWide: in Compat mode, one path with use-regex or rewrite-target turns
+	// every path of its host into a regular expression, even in other Ingresses.
+	// Fix: move regular expressions to a host of their own, or use Strict mode.
 	CodeHostWide ingress.Code = "nginx-host-wide"
-	// CodeImpliedRegex: rewrite-target turns regular expressions on, although
-	// use-regex is not there. Write use-regex: "true" to show it.
+	// CodeImpliedRegex: rewrite-target enables regular expressions even without
+	// use-regex. Fix: add use-regex: "true" to make this explicit.
 	CodeImpliedRegex ingress.Code = "nginx-implied-regex"
-	// CodeSlashRedirect: for a path that ends in "/", a request without that
-	// slash is redirected to it. In Strict a Prefix matches both and an Exact
-	// path one. Write the path without its final slash.
+	// CodeSlashRedirect: for a path that ends in "/", nginx redirects a request that
+	// lacks the slash. Strict mode does not. Fix: remove the trailing slash from the
+	// path.
 	CodeSlashRedirect ingress.Code = "nginx-slash-redirect"
-	// CodeNormalises: nginx merges slashes, resolves dot-segments and decodes
-	// the path before it compares it. What a listener does about these is the
-	// caller's rewrite.Input, in either mode; nothing here decodes a path.
+	// CodeNormalises: nginx merges slashes, resolves dot-segments and decodes the path
+	// before matching, and neither mode does. Fix: configure normalisation in the proxy
+	// with rewrite.Input.
 	CodeNormalises ingress.Code = "nginx-normalises"
 )
 
-// What Compat does not reproduce, because this module guarantees otherwise.
+// Behaviours of ingress-nginx that even Compat mode does not reproduce.
 const (
-	// CodeDecodes: the controller sends a rewritten path on decoded, so %2F
-	// becomes a slash; here every capture keeps its escapes. Nothing to do unless
-	// a backend relies on it.
+	// CodeDecodes: ingress-nginx decodes a rewritten path, so %2F becomes a slash,
+	// while readdress keeps escapes. Fix: check that the backend does not rely on the
+	// decoding.
 	CodeDecodes ingress.Code = "nginx-decodes"
-	// CodeDropsSlash: the controller's redirects to https and to or from www lose
-	// a final slash of the path, and of "/" all of it; here the path stays. Write
-	// preserve-trailing-slash: "true" to say the same to both.
+	// CodeDropsSlash: ingress-nginx drops a trailing slash in its https and www
+	// redirects, while readdress keeps it. Fix: set preserve-trailing-slash: "true" so
+	// that both agree.
 	CodeDropsSlash ingress.Code = "nginx-drops-slash"
-	// CodeCorsPreflight: the controller answers OPTIONS itself; an entry has no
-	// answers of its own, so the backend gets the request, and the headers are
-	// put on what it answers. Let the backend or the proxy answer OPTIONS.
+	// CodeCorsPreflight: ingress-nginx answers OPTIONS itself, while readdress forwards
+	// the request and adds the CORS headers to the response. Fix: answer OPTIONS in the
+	// backend or the proxy.
 	CodeCorsPreflight ingress.Code = "nginx-cors-preflight"
-	// CodeAlternation: of a path such as /a|/b, nginx anchors only the first
-	// alternative; here all of them begin where the path begins. Write two paths.
+	// CodeAlternation: in a path such as /a|/b, nginx anchors only the first
+	// alternative and readdress anchors all. Fix: use two paths.
 	CodeAlternation ingress.Code = "nginx-alternation"
 )
 
-// Paths and what they are rewritten to.
+// Paths and rewrite targets.
 const (
-	// CodePathType: a path with characters of regular expressions and a pathType
-	// of Exact or Prefix, which say that it is none, or without use-regex. The path
-	// is not served where a regular expression is asked for, or as text it is no
-	// path. Write use-regex: "true" and pathType: ImplementationSpecific.
+	// CodePathType: a path looks like a regular expression, but its pathType is Exact
+	// or Prefix, or use-regex is missing. Fix: set use-regex: "true" and pathType:
+	// ImplementationSpecific.
 	CodePathType ingress.Code = "nginx-path-type"
-	// CodeRegex: a regular expression that package regexp (RE2) does not have,
-	// that is malformed or that is too much; the detail names the construct and its
-	// offset. The path is not served; of one that answers 500, so does whatever
-	// begins as it does.
+	// CodeRegex: a regular expression is malformed, too large or not supported by RE2.
+	// The path is not served; if it is access-controlled, everything under its literal
+	// prefix answers 500. Fix: avoid the construct named in the message.
 	CodeRegex ingress.Code = "nginx-regex"
-	// CodeEscapes: a regular expression with a character that a path has only as
-	// an escape, such as a space, a question mark or one that is not ASCII; nginx
-	// compares it decoded. A path is compared with its escapes here, so it matches
-	// nothing. Write the escape, such as %C3%A9.
+	// CodeEscapes: a regular expression contains a character that is always escaped in
+	// a path, such as a space. Unlike nginx, readdress matches the escaped path, so it
+	// never matches. Fix: use the escape, such as %20.
 	CodeEscapes ingress.Code = "nginx-escapes"
-	// CodeNoCapture: a rewrite-target without captures on a path that has others
-	// below it: all of them become the one target. Write a path such as
-	// /p(/|$)(.*) and $2 in the target.
+	// CodeNoCapture: a rewrite-target has no captures, so every request under the path
+	// gets the same URL. Fix: use a path like /p(/|$)(.*) and $2 in the target.
 	CodeNoCapture ingress.Code = "nginx-no-capture"
-	// CodeNoGroup: $n in a target for a group that the path does not have, or in
-	// Compat for one of the path in a redirect behind a rewrite line; it is empty.
-	// Write the number of a group, or a path with that many.
+	// CodeNoGroup: a target refers to a capture group that is not available, so the
+	// reference is empty. Fix: correct the number, or add the group to the path.
 	CodeNoGroup ingress.Code = "nginx-no-group"
-	// CodeDropsTail: the path does not end where its regular expression ends, and
-	// what follows is in no capture: it is dropped. End the path with "$" or (.*).
+	// CodeDropsTail: the rewrite drops whatever follows the matched part of the path.
+	// Fix: end the path with "$" or (.*).
 	CodeDropsTail ingress.Code = "nginx-drops-tail"
-	// CodeShiftedGroup: the target has captures, but not the group that takes the
-	// rest of the path: groups were added before it. Count the parentheses again.
+	// CodeShiftedGroup: the target does not use the group that captures the rest of the
+	// path. Fix: count the groups and correct the number.
 	CodeShiftedGroup ingress.Code = "nginx-shifted-group"
-	// CodeOptionalSlash: an optional slash, as in /p/?(.*), lets /pelse match.
-	// Write /p(/|$)(.*) and $2.
+	// CodeOptionalSlash: an optional slash, as in /p/?(.*), also matches /pelse.
+	// Fix: use /p(/|$)(.*) and $2.
 	CodeOptionalSlash ingress.Code = "nginx-optional-slash"
-	// CodeDotSegment: a capture that does not begin behind a slash is put behind
-	// one, so /p../x would become /../x and is answered with 400. Write
-	// /p(/|$)(.*) and $2.
+	// CodeDotSegment: a capture can create a dot-segment: /p../x would become /../x, so
+	// that request answers 400. Fix: use /p(/|$)(.*) and $2.
 	CodeDotSegment ingress.Code = "nginx-dot-segment"
-	// CodeDoubleSlash: a capture that begins with a slash is put behind one. At
-	// the beginning of a path one of them is dropped. Write /p(/|$)(.*) and $2.
+	// CodeDoubleSlash: a capture that starts with a slash follows a slash in the
+	// target. Fix: use /p(/|$)(.*) and $2.
 	CodeDoubleSlash ingress.Code = "nginx-double-slash"
-	// CodeOneTarget: paths of one Ingress with different groups share one target.
-	// Write an Ingress for each target.
+	// CodeOneTarget: paths with different capture groups share one rewrite-target.
+	// Fix: use one Ingress per target.
 	CodeOneTarget ingress.Code = "nginx-one-target"
-	// CodeVariable: a variable of nginx where none can be said. The detail names
-	// those that can.
+	// CodeVariable: an nginx variable is not supported in this position. Fix: use
+	// literal text or a variable listed in the message.
 	CodeVariable ingress.Code = "nginx-variable"
 )
 
 // Values.
 const (
-	// CodeValue: a value that the annotation cannot have. The annotation is not
-	// obeyed; what that means is in the detail.
+	// CodeValue: an annotation has an invalid value and is not applied. Fix: use a
+	// value that the message suggests.
 	CodeValue ingress.Code = "nginx-value"
-	// CodeStatus: a status outside of what the annotation takes; the default is
-	// used. Write 301, 302, 303, 307 or 308.
+	// CodeStatus: a redirect status is invalid, so the default is used. Fix: use 301,
+	// 302, 303, 307 or 308.
 	CodeStatus ingress.Code = "nginx-status"
-	// CodeUnknown: an annotation that neither the controller nor this package
-	// knows. The detail has the nearest known name.
+	// CodeUnknown: ingress-nginx has no annotation of this name. Fix: correct the name
+	// or remove the annotation.
 	CodeUnknown ingress.Code = "nginx-unknown"
-	// CodeIgnored: an annotation that says nothing about URLs, such as a timeout.
-	// Nothing to do here.
+	// CodeIgnored: a setting that does not affect URLs, such as a timeout, is ignored.
+	// Fix: none is needed.
 	CodeIgnored ingress.Code = "nginx-ignored"
-	// CodeAccess: an annotation that keeps clients out, or the whole of the
-	// traffic from the proxy. Entries cannot say it, so the paths of the Ingress
-	// answer 500, and in Compat those of its hosts if it is about hosts. See to it
-	// in the proxy and name it in Options.Handled.
+	// CodeAccess: an annotation restricts access or bypasses the proxy. readdress
+	// cannot enforce it, so the affected paths answer 500. Fix: implement it in the
+	// proxy and list it in Options.Handled.
 	CodeAccess ingress.Code = "nginx-access"
-	// CodeRefused: an annotation about something other than URLs that an entry
-	// cannot say, such as custom-http-errors. It is not obeyed. See to it in the
-	// proxy and name it in Options.Handled.
+	// CodeRefused: an unsupported annotation, such as custom-http-errors, is not
+	// applied. Fix: implement it in the proxy and list it in Options.Handled.
 	CodeRefused ingress.Code = "nginx-refused"
-	// CodeProtocol: a protocol to the backend that a Scheme cannot say.
+	// CodeProtocol: the backend protocol is not supported. Fix: use HTTP, HTTPS, GRPC
+	// or GRPCS, or implement it in the proxy.
 	CodeProtocol ingress.Code = "nginx-backend-protocol"
-	// CodeNoEffect: an annotation that does nothing where it is, such as
-	// x-forwarded-prefix without rewrite-target. Remove it or what hides it.
+	// CodeNoEffect: an annotation has no effect, such as x-forwarded-prefix without
+	// rewrite-target. Fix: remove it, or whatever overrides it.
 	CodeNoEffect ingress.Code = "nginx-no-effect"
-	// CodeHeaderCapture: a header whose value depends on the path of the request.
-	// It is not set. Write its text.
+	// CodeHeaderCapture: a header is not set because its value depends on the request
+	// path. Fix: use a literal value.
 	CodeHeaderCapture ingress.Code = "nginx-header-capture"
-	// CodeCorsOrigin: origins that one header cannot say. No CORS headers are
-	// set, so browsers keep other origins out. Write one origin or "*".
+	// CodeCorsOrigin: the allowed origins do not fit one static header, so no CORS
+	// headers are set. Fix: allow one origin or "*".
 	CodeCorsOrigin ingress.Code = "nginx-cors-origin"
-	// CodeForeign: annotations of another controller with the name nginx, which
-	// are not read.
+	// CodeForeign: an annotation belongs to another controller and has no effect.
+	// Fix: use this controller's equivalent, or change the ingress class.
 	CodeForeign ingress.Code = "foreign-dialect"
 )
 
 // Redirects and hosts.
 const (
-	// CodeRedirectWins: a redirect beside a rewrite or a second redirect, which
-	// is never reached. Remove one.
+	// CodeRedirectWins: a redirect makes a rewrite or a second redirect unreachable.
+	// Fix: remove one of them.
 	CodeRedirectWins ingress.Code = "nginx-redirect-wins"
-	// CodeRedirectOrder: the controller redirects over http to the app-root, or
-	// as a snippet says, and only then to https. Strict goes to https first, and
-	// where a snippet redirects some requests of a path so does Compat.
+	// CodeRedirectOrder: ingress-nginx applies app-root and snippet redirects before
+	// the https redirect. Strict mode redirects to https first, as does Compat for
+	// conditional snippet redirects. Fix: redirect to an https URL, or use Compat mode.
 	CodeRedirectOrder ingress.Code = "nginx-redirect-order"
-	// CodeDefaultLocation: a host without a path "/" gets one from the
-	// controller, with the redirects of the host's first Ingress, also to https.
-	// Strict adds none.
+	// CodeDefaultLocation: ingress-nginx adds a path "/" with the first Ingress's
+	// redirects to a host that lacks one. Strict mode does not. Fix: add the path "/"
+	// if the whole host should redirect.
 	CodeDefaultLocation ingress.Code = "nginx-default-location"
-	// CodeHostTaken: an alias or a www host that an Ingress has as a host of its
-	// own, or that another alias took before. It is not added.
+	// CodeHostTaken: an alias or www host is already in use and is not added.
+	// Fix: remove the alias, or the host from the other Ingress.
 	CodeHostTaken ingress.Code = "nginx-host-taken"
-	// CodeAliasDepth: a wildcard alias, which nginx matches at any depth and a
-	// route for one label.
+	// CodeAliasDepth: a wildcard alias matches any number of labels in nginx, but one
+	// in readdress. Fix: add an alias for each deeper domain.
 	CodeAliasDepth ingress.Code = "nginx-alias-depth"
 )
 
 // Canaries.
 const (
-	// CodeCanaryOff: canary annotations without canary: "true". In Strict the
-	// Ingress is not served, because it would be no canary; in Compat it is an
-	// ordinary Ingress.
+	// CodeCanaryOff: an Ingress has canary annotations without canary: "true". Strict
+	// mode does not serve it; Compat treats it as an ordinary Ingress. Fix: add canary:
+	// "true", or remove the annotations.
 	CodeCanaryOff ingress.Code = "nginx-canary-off"
-	// CodeCanaryAlone: a canary without an ordinary Ingress of the same host, path
-	// and pathType. It is not served. Create the ordinary Ingress.
+	// CodeCanaryAlone: a canary is not served because no main Ingress has the same
+	// host, path and pathType. Fix: create the main Ingress.
 	CodeCanaryAlone ingress.Code = "nginx-canary-alone"
-	// CodeCanarySecond: a second canary of one path; only the first counts.
+	// CodeCanarySecond: a path has several canaries and only the first is used.
+	// Fix: keep one canary per path.
 	CodeCanarySecond ingress.Code = "nginx-canary-second"
-	// CodeCanaryIgnored: another annotation on a canary, where the controller
-	// takes it from the ordinary Ingress. Write it there.
+	// CodeCanaryIgnored: an annotation on a canary is ignored, because it is inherited
+	// from the main Ingress. Fix: set it on the main Ingress.
 	CodeCanaryIgnored ingress.Code = "nginx-canary-ignored"
-	// CodeCanaryWeight: a weight below 0 or above the total, which is clamped.
+	// CodeCanaryWeight: a canary weight is out of range and is clamped. Fix: use a
+	// weight from 0 to the total.
 	CodeCanaryWeight ingress.Code = "nginx-canary-weight"
-	// CodeCanaryTotal: a weight-total of 100 or less, which the controller reads
-	// as 100. Strict honours it.
+	// CodeCanaryTotal: ingress-nginx reads a canary-weight-total below 100 as 100,
+	// while Strict mode honours it. Fix: scale the weights to 100 or more.
 	CodeCanaryTotal ingress.Code = "nginx-canary-total"
 )
 
 // Snippets.
 const (
-	// CodeSnippet: a line of a snippet that cannot be said. Whom it would have kept
-	// out is not known, so the paths that the snippet governs answer 500. Write an
-	// annotation, or rules of the proxy.
+	// CodeSnippet: a snippet directive is not supported. If it could restrict access,
+	// the affected paths answer 500. Fix: replace it with an annotation, or implement
+	// it in the proxy.
 	CodeSnippet ingress.Code = "nginx-snippet"
-	// CodeSnippetChain: a rewrite that ends the lines behind it, if it matches, where
-	// no order of the lines says the same, or that in a server-snippet leads to
-	// another path, whose lines are run; here the next lines see its result. Or one
-	// beside a redirect of some requests, which sees the path that the client sent,
-	// and gets none that the rewrite leads elsewhere.
-	// Write lines that exclude each other, and redirects of the client's paths.
+	// CodeSnippetChain: a snippet relies on nginx's control flow between rewrites,
+	// redirects or locations. In readdress each rewrite sees the previous one's result,
+	// and redirects see the client's path. Fix: make the directives mutually exclusive,
+	// and match redirects on the client's path.
 	CodeSnippetChain ingress.Code = "nginx-snippet-chain"
 )

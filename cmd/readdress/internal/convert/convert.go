@@ -18,11 +18,11 @@ import (
 
 // Codes of this package.
 const (
-	// CodeLeftOut: an entry that annotations of rewrites cannot express. It is
-	// not written. Write it by hand, or convert to another form.
+	// CodeLeftOut: an entry cannot be expressed as rewrite annotations and is omitted.
+	// Fix: convert it by hand, or choose another format.
 	CodeLeftOut ingress.Code = "convert-left-out"
-	// CodePartly: a part of an entry that annotations of rewrites cannot express.
-	// The rest is written. Add the part by hand.
+	// CodePartly: part of an entry cannot be expressed as rewrite annotations; the rest
+	// is written. Fix: add that part by hand.
 	CodePartly ingress.Code = "convert-partly"
 )
 

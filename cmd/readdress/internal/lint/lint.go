@@ -30,7 +30,7 @@ import (
 type Diagnostic struct {
 	At      manifest.Position
 	Level   ingress.Severity
-	Code    string // has a page in docs/codes
+	Code    string // explained by "readdress codes"
 	Cause   string // a second code, of the fault behind it; or empty
 	Object  string
 	Key     string // of the annotation or field

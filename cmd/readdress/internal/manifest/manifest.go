@@ -56,18 +56,17 @@ type Problem struct {
 
 // Codes of this package.
 const (
-	// CodeValue: a value of a type that Kubernetes refuses, such as an annotation
-	// that is a number to YAML. The object is not used. Put the value in single
-	// quotes.
+	// CodeValue: a value has a type that Kubernetes rejects, such as a number as an
+	// annotation, so the object is not used. Fix: quote the value.
 	CodeValue ingress.Code = "manifest-value"
-	// CodeObject: an object that cannot be read as what its kind says. It is not
-	// used. Write the field that the detail names as the API has it.
+	// CodeObject: an object does not fit the schema of its kind and is not used.
+	// Fix: correct the field named in the message.
 	CodeObject ingress.Code = "manifest-object"
-	// CodeDuplicate: a second object of one kind, namespace and name. The first
-	// is used. Remove one, or give it another name.
+	// CodeDuplicate: two objects have the same kind, namespace and name, and only the
+	// first is used. Fix: remove or rename one.
 	CodeDuplicate ingress.Code = "manifest-duplicate"
-	// CodeKind: an object of a kind that the tool has no use for. There is
-	// nothing to do if it is not about routing.
+	// CodeKind: objects of this kind are not read. Fix: none is needed unless the
+	// object routes traffic.
 	CodeKind ingress.Code = "manifest-kind"
 )
 
