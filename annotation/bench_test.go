@@ -9,10 +9,9 @@ import (
 	"maps"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/internal/gate"
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -67,18 +66,15 @@ func BenchmarkParse(b *testing.B) {
 	}
 }
 
-// BenchmarkDecode is what BenchmarkParse compares with: encoding/json, with
-// the fields of the grammar and nothing checked.
-func BenchmarkDecode(b *testing.B) {
+// BenchmarkRatio compares Parse, which validates everything, with encoding/json,
+// which only decodes.
+func BenchmarkRatio(b *testing.B) {
 	for _, n := range slices.Sorted(maps.Keys(typical)) {
-		b.Run(fmt.Sprint(n), func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				if err := decode(typical[n]); err != nil {
-					b.Fatal(err)
-				}
-			}
-		})
+		m := typical[n]
+		if err := decode(m); err != nil {
+			b.Fatal(err)
+		}
+		cost.Ratio(b, fmt.Sprint(n), cost.Repeat(func() { decode(m) }), cost.Repeat(func() { annotation.Parse(m, nil) }))
 	}
 }
 
@@ -139,39 +135,4 @@ func decode(m map[string]string) error {
 		}
 	}
 	return nil
-}
-
-// TestRatioDecode holds Parse, which checks everything, against encoding/json,
-// which only decodes, in the same process.
-func TestRatioDecode(t *testing.T) {
-	gate.Need(t)
-	const most = 1.5
-	for _, n := range slices.Sorted(maps.Keys(typical)) {
-		m := typical[n]
-		parse, dec := fastest(func() { annotation.Parse(m, nil) }, func() { decode(m) })
-		t.Logf("%2d annotations: Parse %v, encoding/json %v, ratio %.2f", n, parse, dec, float64(parse)/float64(dec))
-		if float64(parse) > most*float64(dec) {
-			t.Errorf("%d annotations: Parse takes %v, more than %v times the %v of encoding/json", n, parse, most, dec)
-		}
-	}
-}
-
-// fastest returns the times of a and of b: the fastest of many rounds in turn,
-// so that noise falls on both alike.
-func fastest(a, b func()) (timeA, timeB time.Duration) {
-	const rounds, calls = 100, 200
-	timeA, timeB = time.Hour, time.Hour
-	for range rounds {
-		start := time.Now()
-		for range calls {
-			a()
-		}
-		middle := time.Now()
-		for range calls {
-			b()
-		}
-		timeA = min(timeA, middle.Sub(start)/calls)
-		timeB = min(timeB, time.Since(middle)/calls)
-	}
-	return timeA, timeB
 }

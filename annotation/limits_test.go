@@ -4,15 +4,14 @@ package annotation_test
 
 import (
 	"fmt"
-	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -101,10 +100,9 @@ func TestFaultLimit(t *testing.T) {
 	}
 }
 
-// Whatever fills 256 KiB, it is read or refused in 10 ms and 4 MiB. The time
-// is tested with much slack, for busy machines and the race detector.
+// Whatever fills 256 KiB is read or refused in 100 statements a byte and 4 MiB.
 func TestBombs(t *testing.T) {
-	const most, slack = 10 * time.Millisecond, 30
+	c := cost.NewCounter(t)
 	quarter := valueLimit - 256 // so that four, with their keys, are within the total
 	pairs := func(format string) string {
 		var b strings.Builder
@@ -143,27 +141,13 @@ func TestBombs(t *testing.T) {
 		"a number":     {"path-prefix-strip": fill(quarter, `[{"params":1`, "0", `}]`), "host": fill(quarter, `[{"params":"a","order":1`, "0", `}]`)},
 		"too much":     {"host": strings.Repeat("[", totalLimit+1)},
 	} {
-		t.Run(name, func(t *testing.T) {
-			m := prefixed(m)
-			fastest := time.Hour
-			var bytes uint64
-			for range 5 {
-				var before, after runtime.MemStats
-				runtime.ReadMemStats(&before)
-				start := time.Now()
-				plan, err := annotation.Parse(m, nil)
-				fastest = min(fastest, time.Since(start))
-				runtime.ReadMemStats(&after)
-				bytes = after.TotalAlloc - before.TotalAlloc
-				if err == nil {
-					_, err := plan.Compile()
-					require.NoError(t, err)
-				}
-			}
-			t.Logf("%v, %d KiB", fastest, bytes>>10)
-			assert.Less(t, fastest, most*slack)
-			assert.Less(t, bytes, uint64(4<<20))
-		})
+		m := prefixed(m)
+		var plan *annotation.Plan
+		c.AtMost(name, cost.Work{Statements: 100 * totalLimit, Bytes: 4 << 20}, func() { plan, _ = annotation.Parse(m, nil) })
+		if plan != nil {
+			_, err := plan.Compile()
+			require.NoError(t, err, name)
+		}
 	}
 }
 

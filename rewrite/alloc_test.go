@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -222,7 +223,7 @@ func TestAllocsOfClean(t *testing.T) {
 }
 
 // wantAllocs fails unless each iteration of the loop makes exactly want allocations.
-func wantAllocs(t *testing.T, what string, want int, f setup) {
+func wantAllocs(t *testing.T, what string, want int, f cost.Setup) {
 	t.Helper()
 	loop := f()
 	if got := testing.AllocsPerRun(100, func() { loop(1) }); got != float64(want) {

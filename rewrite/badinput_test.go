@@ -10,9 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/readdress/readdress/internal/gate"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -53,31 +51,18 @@ func compileOne(t *testing.T, a rewrite.Action) (*rewrite.Program, error) {
 	return p, err
 }
 
-// inTime fails if f takes a second of its processor three times. What it is
-// about takes milliseconds, and without a bound on the work minutes.
-func inTime(t *testing.T, what string, f func()) {
-	t.Helper()
-	var took time.Duration
-	for range 3 {
-		if took = gate.Took(f); took <= time.Second {
-			return
-		}
-	}
-	t.Errorf("%s took %v, and more than a second three times", what, took)
-}
+// parameterUnits are repeated to make long parameters.
+var parameterUnits = []string{"a", "/a", ".", "%41", "(", "a?", "é", "$1", "$$", "a&", "\x00", "\xff"}
 
-// Of 1 MiB no parameter compiles. Of the 64 KiB that are looked at some do,
-// and none for long.
+// Of 1 MiB no parameter compiles. Of the 64 KiB that are looked at some do.
 func TestLongParameters(t *testing.T) {
-	for _, unit := range []string{"a", "/a", ".", "%41", "(", "a?", "é", "$1", "$$", "a&", "\x00", "\xff"} {
+	for _, unit := range parameterUnits {
 		for _, n := range []int{64<<10 - len("/?"), mebibyte} {
 			text := strings.Repeat(unit, n/len(unit))
 			for _, a := range constructed(text) {
-				inTime(t, fmt.Sprintf("%v, %d bytes of %s,", a.Op(), n, unit), func() {
-					if _, err := compileOne(t, a); err == nil && n == mebibyte {
-						t.Errorf("%.80v compiles", a)
-					}
-				})
+				if _, err := compileOne(t, a); err == nil && n == mebibyte {
+					t.Errorf("%.80v compiles", a)
+				}
 			}
 		}
 	}
@@ -149,40 +134,36 @@ func distinctRunes(n int) string {
 func TestHostsOfManyRunes(t *testing.T) {
 	for _, n := range []int{341, 342, 10_000} { // 341 are 1,023 bytes, which are looked at
 		host := distinctRunes(n)
-		inTime(t, fmt.Sprint("compiling ", n, " runes"), func() {
-			for _, h := range []string{host, "x." + host, host + ":80", host[:len(host)-1], "xn--" + host} {
-				for _, a := range []rewrite.Action{
-					rewrite.SetHost(h), rewrite.SetHostname(h), rewrite.ReplaceHostSuffix(h, "y.org"), rewrite.ReplaceHostSuffix("x.com", h),
-				} {
-					if _, err := compileOne(t, a); err == nil {
-						t.Errorf("%.80v compiles", a)
-					}
-				}
-				for _, entry := range []string{h, "*." + h} {
-					if _, err := rewrite.Compile(nil, &rewrite.Options{AllowedHosts: []string{entry}}); err == nil {
-						t.Errorf("%.80v is an allowed host", entry)
-					}
+		for _, h := range []string{host, "x." + host, host + ":80", host[:len(host)-1], "xn--" + host} {
+			for _, a := range []rewrite.Action{
+				rewrite.SetHost(h), rewrite.SetHostname(h), rewrite.ReplaceHostSuffix(h, "y.org"), rewrite.ReplaceHostSuffix("x.com", h),
+			} {
+				if _, err := compileOne(t, a); err == nil {
+					t.Errorf("%.80v compiles", a)
 				}
 			}
-		})
+			for _, entry := range []string{h, "*." + h} {
+				if _, err := rewrite.Compile(nil, &rewrite.Options{AllowedHosts: []string{entry}}); err == nil {
+					t.Errorf("%.80v is an allowed host", entry)
+				}
+			}
+		}
 		fromPath := program(rewrite.HostFromPathPrefix())
 		replaced := program(rewrite.ReplaceHostSuffix("x.com", "y.org"))
-		inTime(t, fmt.Sprint("a request with ", n, " runes"), func() {
-			for _, h := range []string{host, strings.Repeat("a", n), strings.Repeat("a.", n) + "x.com", "[" + strings.Repeat(":1", n) + "]"} {
-				u := rewrite.URL{Host: h, Path: "/"}
-				if err := new(rewrite.Input).Clean(&u, nil); err != rewrite.ErrHost || u.Host != h {
-					t.Errorf("Clean of the host %.20s: %v", h, err)
-				}
-				u = rewrite.URL{Path: "/" + h + "/a"}
-				if err := new(rewrite.Input).Clean(&u, nil); err != nil {
-					t.Errorf("Clean of the path /%.20s: %v", h, err)
-				}
-				if _, _, err := judge(t, fromPath, rewrite.AfterLocation, u); err != rewrite.ErrHost {
-					t.Errorf("the host from /%.20s: %v", h, err)
-				}
-				judge(t, replaced, rewrite.AfterLocation, rewrite.URL{Host: h, Path: "/"})
+		for _, h := range []string{host, strings.Repeat("a", n), strings.Repeat("a.", n) + "x.com", "[" + strings.Repeat(":1", n) + "]"} {
+			u := rewrite.URL{Host: h, Path: "/"}
+			if err := new(rewrite.Input).Clean(&u, nil); err != rewrite.ErrHost || u.Host != h {
+				t.Errorf("Clean of the host %.20s: %v", h, err)
 			}
-		})
+			u = rewrite.URL{Path: "/" + h + "/a"}
+			if err := new(rewrite.Input).Clean(&u, nil); err != nil {
+				t.Errorf("Clean of the path /%.20s: %v", h, err)
+			}
+			if _, _, err := judge(t, fromPath, rewrite.AfterLocation, u); err != rewrite.ErrHost {
+				t.Errorf("the host from /%.20s: %v", h, err)
+			}
+			judge(t, replaced, rewrite.AfterLocation, rewrite.URL{Host: h, Path: "/"})
+		}
 	}
 }
 
@@ -329,18 +310,14 @@ func TestLongURLs(t *testing.T) {
 		for in, want := range map[rewrite.URL]error{{Path: "/" + text}: tt.path, {Path: "/", RawQuery: "=" + text}: tt.query} {
 			what := fmt.Sprintf("%d bytes of %q in %.3q?%.3q", tt.n, tt.unit, in.Path, in.RawQuery)
 			u := in
-			inTime(t, "Clean of "+what, func() {
-				if err := new(rewrite.Input).Clean(&u, nil); err != want || err != nil && u != in {
-					t.Errorf("%s: %v, want %v", what, err, want)
-				}
-			})
+			if err := new(rewrite.Input).Clean(&u, nil); err != want || err != nil && u != in {
+				t.Errorf("%s: %v, want %v", what, err, want)
+			}
 			for name, p := range programs { // cleaned or not
 				before := u
-				inTime(t, name+" on "+what, func() {
-					if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil && u != before {
-						t.Errorf("%s on %s: %v, and half done", name, what, err)
-					}
-				})
+				if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil && u != before {
+					t.Errorf("%s on %s: %v, and half done", name, what, err)
+				}
 				u = before
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -104,11 +105,7 @@ func program(actions ...rewrite.Action) *rewrite.Program {
 	return rewrite.MustCompile(rules, &rewrite.Options{AllowedHosts: []string{"backend.example.com"}})
 }
 
-// A setup makes what one benchmark needs and returns the loop that does it n
-// times.
-type setup func() (loop func(n int))
-
-func runFloor(f floor, in rewrite.URL) setup {
+func runFloor(f floor, in rewrite.URL) cost.Setup {
 	return func() func(int) {
 		u, buf := new(rewrite.URL), make([]byte, 0, 64<<10)
 		return func(n int) {
@@ -121,7 +118,7 @@ func runFloor(f floor, in rewrite.URL) setup {
 }
 
 // runReuse is Apply as the ratios measure it.
-func runReuse(list []rewrite.Action, in rewrite.URL) setup {
+func runReuse(list []rewrite.Action, in rewrite.URL) cost.Setup {
 	return func() func(int) {
 		p, u, s := program(list...), new(rewrite.URL), new(rewrite.Scratch)
 		return func(n int) {
@@ -135,11 +132,11 @@ func runReuse(list []rewrite.Action, in rewrite.URL) setup {
 }
 
 // runDefault never calls Reuse.
-func runDefault(list []rewrite.Action, in rewrite.URL) setup {
+func runDefault(list []rewrite.Action, in rewrite.URL) cost.Setup {
 	return func() func(int) { return applyWith(new(rewrite.Scratch), list, in) }
 }
 
-func runNil(list []rewrite.Action, in rewrite.URL) setup {
+func runNil(list []rewrite.Action, in rewrite.URL) cost.Setup {
 	return func() func(int) { return applyWith(nil, list, in) }
 }
 
@@ -154,7 +151,7 @@ func applyWith(s *rewrite.Scratch, list []rewrite.Action, in rewrite.URL) func(n
 }
 
 // runClean cleans and then applies list.
-func runClean(list []rewrite.Action, in rewrite.URL) setup {
+func runClean(list []rewrite.Action, in rewrite.URL) cost.Setup {
 	return func() func(int) {
 		var input rewrite.Input
 		p, u, s := program(list...), new(rewrite.URL), new(rewrite.Scratch)
@@ -174,7 +171,7 @@ func runClean(list []rewrite.Action, in rewrite.URL) setup {
 	}
 }
 
-func bench(b *testing.B, name string, f setup) {
+func bench(b *testing.B, name string, f cost.Setup) {
 	b.Run(name, func(b *testing.B) {
 		loop := f()
 		b.ReportAllocs()
@@ -201,7 +198,7 @@ func BenchmarkClean(b *testing.B) {
 // The regular expression that is no prefix in disguise.
 const unrecognised, unrecognisedTemplate = `^/api/v([0-9]+)/users/([0-9]+)/(.*)$`, "/u/$2/$3"
 
-func runFind(pattern, path string) setup {
+func runFind(pattern, path string) cost.Setup {
 	return func() func(int) {
 		re := regexp.MustCompile(pattern)
 		return func(n int) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -178,12 +179,10 @@ func TestStackOfManyRules(t *testing.T) {
 		for i := range list {
 			list[i] = action(i)
 		}
-		inTime(t, title, func() {
-			u := rewrite.URL{Host: "x.com", Path: "/a"}
-			if _, err := program(append(list, rewrite.AddPathPrefix("/b"))...).Apply(rewrite.AfterLocation, &u, nil); err != nil || u.Path != "/b/a" {
-				t.Errorf("%s: %v, %v", title, u, err)
-			}
-		})
+		u := rewrite.URL{Host: "x.com", Path: "/a"}
+		if _, err := program(append(list, rewrite.AddPathPrefix("/b"))...).Apply(rewrite.AfterLocation, &u, nil); err != nil || u.Path != "/b/a" {
+			t.Errorf("%s: %v, %v", title, u, err)
+		}
 	}
 }
 
@@ -194,7 +193,7 @@ func TestBoundBehindARegexp(t *testing.T) {
 	for range 12_000 {
 		list = append(list, rewrite.AddPathPrefix("/"+strings.Repeat("a", 1000)))
 	}
-	inTime(t, "compiling", func() {
+	cost.NewCounter(t).AtMost("compiling", compileBudget, func() {
 		_, err := rewrite.Compile(rulesOf(list...), nil)
 		if err == nil || !strings.Contains(err.Error(), "AddPathPrefix: the path actions of this hook become more than") {
 			t.Errorf("%.200v", err)

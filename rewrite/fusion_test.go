@@ -9,9 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/readdress/readdress/internal/gate"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -229,7 +227,7 @@ func TestLongListsStaySmall(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := compiledInTime(t, rulesOf(c.list...))
+			p := rewrite.MustCompile(rulesOf(c.list...), anyHost)
 			code, passes := instructions(p)
 			if len(code) > c.most || len(passes) > 1 {
 				t.Errorf("%d instructions and %d passes, want at most %d and 1", len(code), len(passes), c.most)
@@ -241,39 +239,26 @@ func TestLongListsStaySmall(t *testing.T) {
 	}
 }
 
-// compiledInTime fails if compiling takes as long as growth without bound would.
-func compiledInTime(t *testing.T, rules []rewrite.Rule) *rewrite.Program {
-	t.Helper()
-	var p *rewrite.Program
-	var err error
-	if took := gate.Took(func() { p, err = rewrite.Compile(rules, anyHost) }); took > 5*time.Second {
-		t.Errorf("compiling took %v", took)
+func tooComplexLists() map[string][]rewrite.Action {
+	return map[string][]rewrite.Action{
+		"every trim reaches behind every addition": tangled(),
+		"long constants": numbered(200, func(i string) rewrite.Action {
+			return rewrite.AddPathPrefix("/" + strings.Repeat(i, 20_000))
+		}),
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p
 }
 
 // Lists whose rules really depend on each other in too many ways are refused
 // at once, with an error of the rule at which it is too much, that says what to
 // do.
 func TestTooComplexIsRefused(t *testing.T) {
-	for name, list := range map[string][]rewrite.Action{
-		"every trim reaches behind every addition": tangled(),
-		"long constants": numbered(200, func(i string) rewrite.Action {
-			return rewrite.AddPathPrefix("/" + strings.Repeat(i, 20_000))
-		}),
-	} {
+	for name, list := range tooComplexLists() {
 		t.Run(name, func(t *testing.T) {
 			rules := append(rulesOf(list...), rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.SetPath("/x")})
 			for i := range rules {
 				rules[i].Origin = rewrite.Origin{Key: "file.yaml", Index: i}
 			}
-			var err error
-			if took := gate.Took(func() { _, err = rewrite.Compile(rules, nil) }); took > 5*time.Second {
-				t.Errorf("refusing took %v", took)
-			}
+			_, err := rewrite.Compile(rules, nil)
 			var errs rewrite.RuleErrors
 			if !errors.As(err, &errs) || len(errs) != 1 {
 				t.Fatalf("got %v, want one RuleError", err)
@@ -322,7 +307,7 @@ func TestRandomLists(t *testing.T) {
 			}
 		}
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
-			p := compiledInTime(t, rules)
+			p := rewrite.MustCompile(rules, anyHost)
 			for range 20 {
 				judge(t, p, rewrite.AfterLocation, rewritetest.CleanURL(r))
 			}

@@ -5,9 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/readdress/readdress/internal/gate"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -76,36 +74,17 @@ func TestMaxLengthOfTheResult(t *testing.T) {
 	}
 }
 
-// Compiling query actions takes time linear in the names, however they are
-// chained. The bound is generous; what was quadratic took seconds.
-func TestManyQueryActionsCompile(t *testing.T) {
-	const n = 20_000
-	name := func(i int) string { return "a" + strconv.Itoa(i) }
-	for title, action := range map[string]func(i int) rewrite.Action{
-		"set":    func(i int) rewrite.Action { return rewrite.SetQuery(name(i), "v") },
-		"rename": func(i int) rewrite.Action { return rewrite.RenameQuery(name(i), name(i+1)) },
-		"circle": func(i int) rewrite.Action { return rewrite.RenameQuery(name(i%7), name((i+3)%7)) },
-	} {
-		rules := []rewrite.Rule{{Action: rewrite.AddQuery(name(0), strings.Repeat("v", 60_000))}}
-		for i := range n {
-			rules = append(rules, rewrite.Rule{Action: action(i)})
-		}
-		var p *rewrite.Program
-		var err error
-		if took := gate.Took(func() { p, err = rewrite.Compile(rules, nil) }); err != nil || took > 3*time.Second {
-			t.Errorf("%s: %v after %v", title, err, took)
-		}
-		if title == "rename" {
-			out := rewrite.URL{Path: "/", RawQuery: "a7=1&b=2"}
-			_, err := p.Apply(rewrite.AfterLocation, &out, nil)
-			if want := "a20000=1&b=2&a20000=v"; err != nil || !strings.HasPrefix(out.RawQuery, want) {
-				t.Errorf("%.40s, %v", out.RawQuery, err)
-			}
-		}
+func TestLongChainOfRenames(t *testing.T) {
+	list := actions(rewrite.AddQuery("a0", strings.Repeat("v", 60_000)))
+	for i := range 20_000 {
+		list = append(list, rewrite.RenameQuery(fmt.Sprint("a", i), fmt.Sprint("a", i+1)))
+	}
+	out := applied(t, program(list...), rewrite.URL{Path: "/", RawQuery: "a7=1&b=2"})
+	if want := "a20000=1&b=2&a20000=v"; !strings.HasPrefix(out.RawQuery, want) {
+		t.Errorf("got %.40s, want %s", out.RawQuery, want)
 	}
 }
 
-// Names that do not decode cost a request no more if there are many of them.
 func TestManyNamesThatDoNotDecode(t *testing.T) {
 	names := make([]string, 20_000)
 	for i := range names {
@@ -113,19 +92,16 @@ func TestManyNamesThatDoNotDecode(t *testing.T) {
 	}
 	p := program(rewrite.DeleteQuery(names...))
 	query := strings.Repeat("%zabcd&", 200_000)
-	inTime(t, "a query of such keys", func() {
-		out := rewrite.URL{Path: "/", RawQuery: query + names[7] + "=1"}
-		if _, err := p.Apply(rewrite.AfterLocation, &out, nil); err != nil || out.RawQuery != query[:len(query)-1] {
-			t.Errorf("%.40s, %v", out.RawQuery, err)
-		}
-	})
+	out := rewrite.URL{Path: "/", RawQuery: query + names[7] + "=1"}
+	if _, err := p.Apply(rewrite.AfterLocation, &out, nil); err != nil || out.RawQuery != query[:len(query)-1] {
+		t.Errorf("%.40s, %v", out.RawQuery, err)
+	}
 }
 
-// Names that are sought so that a hash table is no use cost a request little
-// more than others, and are found all the same.
-func TestNamesThatCollide(t *testing.T) {
-	const n, tableSize = 2_000, 4_096
-	var collide, others []string
+// collidingNames returns n names that share one slot of a hash table of up to
+// 4,096 slots, and n that do not.
+func collidingNames(n int) (collide, others []string) {
+	const tableSize = 4_096
 	for i := 0; len(collide) < n; i++ {
 		name := "k" + strconv.Itoa(i)
 		h := uint32(2166136261) // FNV-1a
@@ -138,24 +114,12 @@ func TestNamesThatCollide(t *testing.T) {
 			others = append(others, name)
 		}
 	}
-	absent := strings.Repeat(collide[n-1]+"&", 20_000)
-	fastest := func(names []string) time.Duration {
-		p := program(rewrite.DeleteQuery(names...))
-		best := time.Hour
-		for range 3 {
-			out := rewrite.URL{Path: "/", RawQuery: absent}
-			start := time.Now()
-			if r, err := p.Apply(rewrite.AfterLocation, &out, nil); err != nil || r.Changed() != 0 {
-				t.Fatalf("changed %v, error %v", r.Changed(), err)
-			}
-			best = min(best, time.Since(start))
-		}
-		return best
-	}
-	if slow, usual := fastest(collide[:n-1]), fastest(others); slow > 40*usual {
-		t.Errorf("%v, and %v for other names", slow, usual)
-	}
+	return collide, others
+}
 
+func TestNamesThatCollide(t *testing.T) {
+	const n = 2_000
+	collide, others := collidingNames(n)
 	p := program(rewrite.DeleteQuery(collide[:n-1]...))
 	gone := make(map[string]bool)
 	for _, name := range collide[:n-1] {

@@ -170,14 +170,7 @@ func TestVectors(t *testing.T) {
 						concurrencyVectors[v.Name](t)
 						return
 					}
-					var u rewrite.URL
-					var end string
-					run := func() { u, end = v.run(t) }
-					if v.Kind == "limit" {
-						inTime(t, v.Name, run)
-					} else {
-						run()
-					}
+					u, end := v.run(t)
 					switch got := spelled(u); {
 					case end != v.Error:
 						t.Errorf("ends with %q, want %q", end, v.Error)

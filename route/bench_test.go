@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/internal/gate"
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/route"
 )
 
@@ -166,7 +166,7 @@ func warm(loop func(int)) func(int) {
 	return loop
 }
 
-func runTable(patterns []route.Pattern) gate.Setup {
+func runTable(patterns []route.Pattern) cost.Setup {
 	return func() func(int) {
 		table, err := route.NewTable(routesOf(patterns), nil)
 		if err != nil {
@@ -184,7 +184,7 @@ func runTable(patterns []route.Pattern) gate.Setup {
 	}
 }
 
-func runFloor(patterns []route.Pattern) gate.Setup {
+func runFloor(patterns []route.Pattern) cost.Setup {
 	return func() func(int) {
 		f := newFloor(patterns)
 		list, at := newLookups(patterns), 0
@@ -199,7 +199,7 @@ func runFloor(patterns []route.Pattern) gate.Setup {
 	}
 }
 
-func runMux(patterns []route.Pattern) gate.Setup {
+func runMux(patterns []route.Pattern) cost.Setup {
 	return func() func(int) {
 		mux, w := newMux(patterns), httptest.NewRecorder()
 		list, at := newLookups(patterns), 0
@@ -217,7 +217,7 @@ func runMux(patterns []route.Pattern) gate.Setup {
 	}
 }
 
-func bench(b *testing.B, name string, f gate.Setup) {
+func bench(b *testing.B, name string, f cost.Setup) {
 	b.Run(name, func(b *testing.B) {
 		loop := f()
 		b.ReportAllocs()

@@ -7,12 +7,11 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/gate"
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -152,9 +151,8 @@ func longer(a, b string) string {
 // A wildcard and a prefix that every namespace has, and one more specific entry
 // of each: neither without a change nor with one may everybody be asked about
 // everything.
-func TestRatioOfDiff(t *testing.T) {
-	gate.Need(t)
-	const few, many = 500, 4_000
+func TestDiffWork(t *testing.T) {
+	c := cost.NewCounter(t)
 	for _, tt := range []struct {
 		name  string
 		plane visibility.DataPlane
@@ -174,32 +172,27 @@ func TestRatioOfDiff(t *testing.T) {
 			}
 		}},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
-			worlds := make(map[int][2]*visibility.Index) // without one entry, and with it
-			for _, n := range []int{few, many} {
+		for what, changed := range map[string]bool{"one entry more": true, "no change": false} {
+			c.Linear(tt.name+", "+what, 400, func(n int) func() {
 				var entries []visibility.Entry
 				for i := range n {
 					e := serviceEntry(nsName(i), "x", int64(i))
 					tt.entry(&e, i)
 					entries = append(entries, e)
 				}
-				opts := &visibility.IndexOptions{DataPlane: tt.plane}
-				x := mustIndex(t, byLabel(t), nil, opts, entries...)
-				y, err := x.With(visibility.Changes{Remove: []visibility.Ref{entries[n/2].Ref}})
-				require.NoError(t, err)
-				require.NotEmpty(t, visibility.Diff(x, y))
-				worlds[n] = [2]*visibility.Index{y, x}
-			}
-			for before, what := range []string{"one entry more", "no change"} {
-				cost := func(n int) time.Duration {
-					return fastest(5, func(int) { visibility.Diff(worlds[n][before], worlds[n][1]) })
+				after := mustIndex(t, byLabel(t), nil, &visibility.IndexOptions{DataPlane: tt.plane}, entries...)
+				before := after
+				if changed {
+					var err error
+					before, err = after.With(visibility.Changes{Remove: []visibility.Ref{entries[n/2].Ref}})
+					require.NoError(t, err)
 				}
-				ratio := float64(cost(many)) / float64(cost(few))
-				t.Logf("%s: %d namespaces cost %.1f times what %d do", what, many, ratio, few)
-				if ratio > 3*many/few {
-					t.Errorf("%s: %.1f times the cost for %d times the namespaces", what, ratio, many/few)
+				return func() {
+					for range 5 {
+						assert.Equal(t, changed, len(visibility.Diff(before, after)) > 0)
+					}
 				}
-			}
-		})
+			})
+		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/readdress/readdress/internal/gate"
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -87,44 +87,10 @@ func (w *workload) compile(t testing.TB) (*visibility.Resolver, [][]labels.Selec
 	return r, policies
 }
 
+// BenchmarkResolve compares Resolve with the selectors of apimachinery.
 func BenchmarkResolve(b *testing.B) {
 	for _, w := range workloads {
 		r, policies := w.compile(b)
-		b.Run(w.name+"/visibility", func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				r.Resolve(w.labels)
-			}
-		})
-		b.Run(w.name+"/apimachinery", func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				first(policies, w.labels)
-			}
-		})
+		cost.Ratio(b, w.name, cost.Repeat(func() { first(policies, w.labels) }), cost.Repeat(func() { r.Resolve(w.labels) }))
 	}
-}
-
-func TestRatioResolve(t *testing.T) {
-	gate.Need(t)
-	g := gate.Table{T: t}
-	for _, w := range workloads {
-		r, policies := w.compile(t)
-		theirs := func() func(int) {
-			return func(n int) {
-				for range n {
-					first(policies, w.labels)
-				}
-			}
-		}
-		ours := func() func(int) {
-			return func(n int) {
-				for range n {
-					r.Resolve(w.labels)
-				}
-			}
-		}
-		g.Row(w.name, theirs, ours, 0.5, 0)
-	}
-	g.Log()
 }

@@ -4,9 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/readdress/readdress/internal/gate"
+	"github.com/readdress/readdress/internal/cost"
 )
 
 // label returns a label of n bytes.
@@ -166,21 +165,18 @@ func TestParseErrors(t *testing.T) {
 	}
 }
 
-// TestParseTime: the longest label of distinct runes that is looked at at all.
+// TestParseWork: the longest label of distinct runes that is looked at at all.
 // Without a bound, 10,000 runes take package idna seconds.
-func TestParseTime(t *testing.T) {
+func TestParseWork(t *testing.T) {
 	var b strings.Builder
 	for r := '\u4e00'; b.Len() <= maxText-3; r++ {
 		b.WriteRune(r)
 	}
-	took := gate.Took(func() {
+	cost.NewCounter(t).AtMost("distinct runes", cost.Work{Statements: 5e6, Bytes: 1 << 20}, func() {
 		if _, err := Parse(b.String()); err == nil {
 			t.Error("accepted")
 		}
 	})
-	if took > time.Second {
-		t.Errorf("took %v", took)
-	}
 }
 
 func TestParseName(t *testing.T) {

@@ -37,7 +37,7 @@ var importRules = []importRule{
 		external: []string{"..."},
 	},
 	{
-		pkg: "internal/gate",
+		pkg: "internal/cost",
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
 	{

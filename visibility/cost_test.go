@@ -1,0 +1,102 @@
+// How the cost of lookups and updates grows with the mesh.
+
+package visibility_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/visibility"
+)
+
+type lookup func(host, client string) (visibility.Ref, bool)
+
+// asking asks all queries in turn.
+func asking(queries []query, f lookup) cost.Setup {
+	return func() func(int) {
+		i := 0
+		return func(n int) {
+			for range n {
+				q := &queries[i]
+				f(q.host, q.client)
+				if i++; i == len(queries) {
+					i = 0
+				}
+			}
+		}
+	}
+}
+
+// BenchmarkRatio compares lookups in larger meshes with those in the smallest,
+// which fits the processor's cache, and the index with a plain scan.
+func BenchmarkRatio(b *testing.B) {
+	var smallest cost.Setup
+	for i, size := range worlds {
+		w := newWorld(size.namespaces, size.entries, size.hot)
+		index := asking(w.queries, w.index(b).LookupHost)
+		if i == 0 {
+			smallest = index
+		} else {
+			cost.Ratio(b, size.name+" to "+worlds[0].name, smallest, index)
+		}
+		cost.Ratio(b, size.name+" to scan", asking(w.queries, newScan(w).lookup), index)
+	}
+}
+
+// A lookup depends neither on the size of the mesh nor on how many namespaces
+// declare the host.
+func TestLookupWork(t *testing.T) {
+	c := cost.NewCounter(t)
+	lookups := func(w *world, queries []query) func() {
+		loop := asking(queries, w.index(t).LookupHost)()
+		return func() { loop(100_000) }
+	}
+	c.Growth("entries", 1_000, 20_000, 1.5, func(n int) func() {
+		w := newWorld(n/10, n, n/20)
+		return lookups(w, w.queries)
+	})
+	c.Growth("owners, asked by one of them", 10, 1_000, 3, func(n int) func() {
+		return lookups(newWorld(n, n, n), ownQueries(n))
+	})
+	c.Growth("owners, asked by another", 10, 1_000, 3, func(n int) func() {
+		return lookups(newWorld(n, n, n), []query{{host: hotHost, client: "elsewhere"}})
+	})
+}
+
+func ownQueries(namespaces int) []query {
+	list := make([]query, namespaces)
+	for i := range list {
+		list[i] = query{host: hotHost, client: nsName(i)}
+	}
+	return list
+}
+
+// An update does not redo the work for entries that it leaves alone.
+func TestUpdateWork(t *testing.T) {
+	c := cost.NewCounter(t)
+	updates := func(x *visibility.Index, changes ...visibility.Changes) func() {
+		return func() {
+			for i := range 2_000 {
+				if _, err := x.With(changes[i%len(changes)]); err != nil {
+					t.Error(err)
+				}
+			}
+		}
+	}
+	label := func(level string) visibility.Changes {
+		return visibility.Changes{Namespaces: map[string]map[string]string{nsName(1): {"level": level}}}
+	}
+	c.Growth("relabel one of n namespaces", 50, 1_000, 3, func(n int) func() {
+		return updates(newWorld(n, 20*n, 50).index(t), label("PUBLIC"), label("NAMESPACE"))
+	})
+	const entries = 10_000
+	c.Growth("add to a namespace of n entries", 50, entries, 2, func(n int) func() {
+		all := make([]visibility.Entry, entries)
+		for i := range all {
+			all[i] = serviceEntry(nsName(i/n), fmt.Sprint("x", i), int64(i), fmt.Sprintf("h%d.example.com", i))
+		}
+		one := visibility.Changes{Set: []visibility.Entry{serviceEntry(nsName(0), "more", 1, "more.example.com")}}
+		return updates(mustIndex(t, byLabel(t), nil, nil, all...), one)
+	})
+}
