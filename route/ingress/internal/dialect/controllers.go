@@ -23,7 +23,10 @@ const sharedPrefix = "ingress.kubernetes.io/"
 
 const both = Ingress | Service
 
-var nginxSnippet = onIf("nginx directives", snippet.NginxGuards)
+var (
+	nginxSnippet   = onIf("nginx directives", snippet.NginxGuards)
+	haproxySnippet = onIf("HAProxy directives", snippet.HAProxyGuards)
+)
 
 // The controllers.
 var (
@@ -42,11 +45,13 @@ var (
 		{Name: "server-snippet", Class: class.Snippet, Type: nginxSnippet},
 	}}
 	HAProxyTech = &Controller{"the HAProxy Technologies controller", []string{"haproxy.org/", "haproxy.com/", sharedPrefix}, []Row[any]{
-		{Name: "allow-list", Type: AllowList, Doc: "Admits only these client networks."},
-		{Name: "whitelist", Type: AllowList, Doc: "The older name of allow-list."},
-		{Name: "deny-list", Aliases: []string{"blacklist"}, Doc: "Rejects these client networks."},
-		{Name: "auth-type", Doc: "Requires basic authentication."},
-		{Name: "client-ca", Doc: "Requires a client certificate."},
+		{Name: "allow-list", Type: AllowList, On: both, Doc: "Admits only these client networks."},
+		{Name: "whitelist", Type: AllowList, On: both, Doc: "The older name of allow-list."},
+		{Name: "deny-list", Aliases: []string{"blacklist"}, On: both, Doc: "Rejects these client networks."},
+		{Name: "auth-type", On: both, Doc: "Requires basic authentication."},
+		{Name: "client-ca", On: both, Doc: "Requires a client certificate."},
+		{Name: "cr-backend", On: both, Doc: "Applies a Backend resource, whose rules may reject requests."},
+		{Name: "backend-config-snippet", Class: class.Snippet, Type: haproxySnippet, On: both},
 	}}
 	HAProxyIngress = &Controller{"haproxy-ingress", []string{"haproxy-ingress.github.io/", sharedPrefix}, []Row[any]{
 		{Name: "allowlist-source-range", Type: AllowList, On: both, Doc: "Admits only these client networks."},
@@ -55,10 +60,13 @@ var (
 		{Name: "auth-secret", On: both, Doc: "Requires basic authentication."},
 		{Name: "auth-url", On: both, Doc: "Asks an external service to authorize each request."},
 		{Name: "oauth", On: both, Doc: "Asks oauth2-proxy to authorize each request."},
-		{Name: "auth-tls-secret", Doc: "Requires a client certificate for the whole host."},
+		{Name: "auth-tls-secret", On: both, Doc: "Requires a client certificate for the whole host."},
 		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Doc: "How the certificate is verified."},
 		{Name: "waf", On: both, Doc: "Runs a web application firewall."},
 		{Name: "waf-mode", With: "waf", On: both, Off: []string{"detect"}, Doc: "Whether the firewall rejects or only logs."},
+		{Name: "config-backend-early", Class: class.Snippet, Type: haproxySnippet, On: both},
+		{Name: "config-backend", Class: class.Snippet, Type: haproxySnippet, On: both},
+		{Name: "config-backend-late", Class: class.Snippet, Type: haproxySnippet, On: both},
 	}}
 	Traefik = &Controller{"Traefik", []string{"traefik.ingress.kubernetes.io/", sharedPrefix}, []Row[any]{
 		{Name: "router.middlewares", Type: List},

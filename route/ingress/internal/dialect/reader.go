@@ -60,7 +60,7 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 }
 
 // Find keeps the supported annotations of an object for Get and Apply, and
-// reports all others. A blank annotation is the same as none.
+// reports all others.
 func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 	t := r.Table
 	keys := make([]string, 0, 16)
@@ -76,7 +76,7 @@ func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 		case r.isHandled(key, name):
 		case !ok:
 			r.stranger(on, key, annotations)
-		case v.Text == "":
+		case v.Text == "" && !t.KeepBlank:
 		case t.Rows[s.row].On&on == 0:
 			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On)
 		case t.Main(&t.Rows[s.row]).Read == nil:
@@ -138,7 +138,7 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:
 		code := [...]ingress.Code{class.Warned: t.Codes.Unsupported, class.Omitted: t.Codes.Omitted, class.Closed: t.Codes.Closed}[outcome]
-		r.Fail(row.Class, code, v.Origin(), "this annotation is unsupported (class %s): implement it in the proxy and list it in Options.Handled", row.Class)
+		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "this annotation is unsupported (class %s): implement it in the proxy and list it in Options.Handled", row.Class)
 	}
 }
 
@@ -168,7 +168,7 @@ func (r *Reader[S]) Apply(s S) {
 			if row.Read == nil {
 				continue
 			}
-			if v := r.convert(&r.found[next]); v.Text != "" {
+			if v := r.convert(&r.found[next]); v.Set || v.Text != "" {
 				row.Read(s, v)
 			}
 		}
@@ -219,7 +219,7 @@ func (r *Reader[S]) convert(f *found) Value {
 		if row.Default != "" {
 			then = "the default " + row.Default + " applies"
 		}
-		r.Add(r.Table.Invalid, r.Table.Codes.Value, f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
+		r.Add(r.Table.Invalid, cmp.Or(row.Code, r.Table.Codes.Value), f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
 	}
 	return f.Value
 }

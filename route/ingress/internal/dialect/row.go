@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
@@ -33,7 +34,9 @@ type Row[S any] struct {
 	// Off lists the values that switch the annotation off, or the one of which it
 	// is an option.
 	Off []string
-	Doc string
+	// Code replaces the table's code for an invalid or unsupported value.
+	Code ingress.Code
+	Doc  string
 	// Read applies the annotation, if it is set or has a default. A row without
 	// Read or With is unsupported and gets the outcome of its class.
 	Read func(S, Value)
@@ -106,6 +109,18 @@ func Switch(name, want string, parse func(string) (on, ok bool)) *Type {
 			return 1, ok
 		}
 		return 0, ok
+	}}
+}
+
+// OneOf returns a type whose values are the given ones. One that is a number,
+// such as a status code, is converted to it, and any other to 1.
+func OneOf(name string, values ...string) *Type {
+	return &Type{name, "one of " + strings.Join(values, ", "), func(s string) (int, bool) {
+		n, err := strconv.Atoi(s)
+		if err != nil {
+			n = 1
+		}
+		return n, slices.Contains(values, s)
 	}}
 }
 

@@ -17,6 +17,9 @@ type Table[S any] struct {
 	Codes Codes
 	// Invalid is the severity of a value that is not of its type.
 	Invalid ingress.Severity
+	// KeepBlank is for a controller to which a blank annotation is not the same as
+	// none.
+	KeepBlank bool
 	// Foreign are the prefixes of other controllers whose annotations get a
 	// warning even if they are not guards.
 	Foreign []string

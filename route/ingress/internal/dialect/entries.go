@@ -1,0 +1,41 @@
+package dialect
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// Part returns the source of a further entry that is made from the same place.
+func Part(source ingress.Source, name string) ingress.Source {
+	source.Part = strings.TrimSpace(source.Part + " " + name)
+	return source
+}
+
+// An HTTPS is a redirect from http to https.
+type HTTPS struct {
+	Status int
+	Port   string // empty for the default port
+	Origin rewrite.Origin
+}
+
+// Entry returns the entry that redirects the http requests of e.
+func (h HTTPS) Entry(e *ingress.Entry, part string) ingress.Entry {
+	to := ingress.Entry{Source: Part(e.Source, part), Pattern: e.Pattern, When: e.When}
+	to.When.Scheme = "http"
+	to.Redirect = &ingress.Redirect{Status: h.Status, Rules: []rewrite.Rule{
+		{Action: rewrite.SetScheme("https"), Origin: h.Origin},
+		{Action: rewrite.SetPort(h.Port), Origin: h.Origin},
+	}}
+	return to
+}
+
+// ServiceAnnotations returns the annotations of a Service, if c knows them.
+func ServiceAnnotations(c *ingress.Cluster, s ingress.Service) map[string]string {
+	if c == nil || c.Service == nil || s.Name == "" {
+		return nil
+	}
+	info, _ := c.Service(s.Namespace, s.Name)
+	return info.Annotations
+}
