@@ -33,12 +33,13 @@ type builder struct {
 
 // An item is a route on its way into the index.
 type item struct {
-	key   uint64 // orders the items of a host; equal for equal patterns
-	path  uint32 // as record.path
-	size  uint32 // as record.size
-	route uint32
-	when  uint32
-	host  uint32
+	priority int
+	key      uint64 // orders the items of a host and a priority; equal for equal patterns
+	path     uint32 // as record.path
+	size     uint32 // as record.size
+	route    uint32
+	when     uint32
+	host     uint32
 }
 
 // newBuilder returns a builder for so many routes.
@@ -73,7 +74,7 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 		b.failf("Pattern", "too many routes: at most %d", maxIndex)
 		return
 	}
-	it := item{route: uint32(i), host: b.host(p.Host)}
+	it := item{route: uint32(i), host: b.host(p.Host), priority: p.Priority}
 	switch {
 	case !p.Type.valid():
 		b.failf("Pattern.Type", "unknown %v: write Prefix, Exact, TextPrefix, Regex or RegexFirst", p.Type)
@@ -88,33 +89,12 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 			b.fail("Pattern.Path", err)
 		}
 		it.size = uint32(len(path))<<typeBits | uint32(p.Type)
-		it.key = pathKey(&it, p.Type, len(path))
+		it.key = pathKey(it.path, p.Type, len(path))
 	}
 	it.when = b.conditions(w)
 	if len(b.errs) == faults {
 		b.items = append(b.items, it)
 	}
-}
-
-// The classes of item keys, in order of precedence.
-const (
-	exactKey = iota << 62
-	regexFirstKey
-	prefixKey // both kinds
-	regexKey
-)
-
-// pathKey returns the key of a path of n bytes: exact ones first, then long
-// ones, then Prefix. "/" has one byte, although as a Prefix none is left of it.
-func pathKey(it *item, t PathType, n int) uint64 {
-	key := uint64(it.path)
-	if t == Exact {
-		return exactKey | key
-	}
-	if t == TextPrefix {
-		key |= 1 << 32
-	}
-	return prefixKey | uint64(1<<28-max(n, 1))<<33 | key
 }
 
 // host returns the index of a host, which is new if its name is.
@@ -140,10 +120,7 @@ func (b *builder) host(spelling string) uint32 {
 
 // newHost returns the index of the host with a canonical name.
 func (b *builder) newHost(name string) (uint32, error) {
-	key := name
-	if name != "" && name[0] == '.' {
-		key = "*" + name
-	}
+	key := hostPattern(name)
 	if id, ok := b.hostIDs[key]; ok {
 		return id, nil
 	}
@@ -211,6 +188,9 @@ func (b *builder) build(x *index) {
 	x.hosts = append(make([]host, 0, len(b.hosts)+1), b.hosts...)
 	x.hosts = append(x.hosts, host{})
 	x.records = make([]record, 0, len(b.items))
+	if slices.ContainsFunc(b.items, func(it item) bool { return it.priority != 0 }) {
+		x.priorities = make([]int, 0, len(b.items))
+	}
 	items, ends := b.byHost()
 	from := 0
 	for h := range b.hosts {
@@ -248,80 +228,72 @@ func (b *builder) byHost() (items []item, ends []int) {
 
 // addHost adds the records of a host.
 func (x *index) addHost(h int, items []item) {
-	var firsts map[uint64]uint32 // of a class and an expression: the first route that has both
-	for i := range items {
-		if it := &items[i]; it.key == regexKey || it.key == regexFirstKey {
-			if firsts == nil {
-				firsts = map[uint64]uint32{}
-			}
-			both := it.key | uint64(it.path)
-			if _, ok := firsts[both]; !ok {
-				firsts[both] = it.route
-			}
-			it.key |= uint64(firsts[both])
-		}
-	}
-	slices.SortFunc(items, func(a, b item) int {
-		if a.key != b.key {
-			return cmp.Compare(a.key, b.key)
-		}
-		return cmp.Compare(a.route, b.route)
-	})
+	x.sortHost(items)
 	host := &x.hosts[h]
 	host.first = uint32(len(x.records))
 	host.regex = host.first
 	longest := uint32(0)
+	// Without priorities equal patterns are neighbours, so most need no lookup.
+	mixed := len(items) > 0 && items[0].priority != items[len(items)-1].priority
+	winners := map[item]clash{}
 	for len(items) > 0 {
 		n := 1
-		for n < len(items) && items[n].key == items[0].key {
+		for n < len(items) && items[n].key == items[0].key && items[n].priority == items[0].priority {
 			n++
 		}
-		x.addRecord(items[:n])
-		if items[0].key < regexKey {
-			host.regex = uint32(len(x.records))
-			longest = max(longest, items[0].size>>typeBits)
-		}
+		routes := items[:n]
 		items = items[n:]
+		if n > 1 || mixed {
+			routes = x.dropLosers(routes, winners)
+		}
+		if len(routes) == 0 {
+			continue
+		}
+		x.addRecord(routes)
+		if routes[0].key < regexKey {
+			host.regex = uint32(len(x.records))
+			longest = max(longest, routes[0].size>>typeBits)
+		}
 	}
 	host.sizes |= longest << nameBits
 }
 
-// addRecord adds the record of a pattern with its routes, in the order of their
-// declaration, and notes those that can never be chosen.
+// dropLosers returns the routes of the next record without those whose path and
+// conditions are in winners, and notes these as clashes. It adds the others to
+// winners.
+func (x *index) dropLosers(items []item, winners map[item]clash) []item {
+	kept := items[:0]
+	for _, it := range items {
+		same := item{path: it.path, size: it.size, when: it.when}
+		if c, ok := winners[same]; ok {
+			c.loser, c.priority = it.route, it.priority
+			x.clashes = append(x.clashes, c)
+			continue
+		}
+		winners[same] = clash{winner: it.route, record: uint32(len(x.records)), when: it.when}
+		kept = append(kept, it)
+	}
+	return kept
+}
+
+// addRecord adds the record of a pattern with its routes, which are in order of
+// precedence.
 func (x *index) addRecord(items []item) {
 	r := record{path: items[0].path, size: items[0].size, to: items[0].route}
 	if n := r.size >> typeBits; n >= 4 {
 		r.tail = load32(x.text, int(r.path+n-4))
 	}
 	if len(items) > 1 || items[0].when != 0 {
-		first := len(x.members)
-		winners := map[uint32]uint32{}
+		r.to = grouped | uint32(len(x.groups))
+		x.groups = append(x.groups, uint32(len(x.members)))
 		for _, it := range items {
-			if winner, ok := winners[it.when]; ok {
-				x.clashes = append(x.clashes, clash{winner, it.route, uint32(len(x.records)), it.when})
-				continue
-			}
-			winners[it.when] = it.route
 			x.members = append(x.members, member{it.route, it.when})
-		}
-		members := x.members[first:]
-		slices.SortStableFunc(members, func(a, b member) int {
-			switch {
-			case x.when[a.when].outranks(&x.when[b.when]):
-				return -1
-			case x.when[b.when].outranks(&x.when[a.when]):
-				return 1
-			}
-			return 0
-		})
-		if len(members) == 1 && members[0].when == 0 {
-			x.members = x.members[:first]
-		} else {
-			r.to = grouped | uint32(len(x.groups))
-			x.groups = append(x.groups, uint32(first))
 		}
 	}
 	x.records = append(x.records, r)
+	if x.priorities != nil {
+		x.priorities = append(x.priorities, items[0].priority)
+	}
 }
 
 // hashHosts makes the hash table of the hosts.

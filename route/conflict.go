@@ -3,6 +3,7 @@ package route
 // Conflicts: routes that can never be chosen, and a URL that shows it.
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -10,8 +11,9 @@ import (
 )
 
 // A Conflict is two routes with the same pattern and the same conditions: the
-// spelling of hosts and paths and the order of conditions do not matter. The
-// earlier route wins, and the later can never be chosen.
+// spelling of hosts and paths, the order of conditions and the priorities do
+// not matter. The higher priority wins, then the earlier route, and the other
+// can never be chosen.
 type Conflict struct {
 	Winner, Loser int // indexes in the slice given to NewTable
 	// Witness is a URL that both match. It says nothing about methods, headers
@@ -29,7 +31,7 @@ func (c Conflict) String() string {
 	return s
 }
 
-// Conflicts returns every route that has an earlier one of equal pattern and
+// Conflicts returns every route that loses to one of equal pattern and
 // equal conditions, and so can never be chosen, ordered by loser. A route that
 // can never be chosen for other reasons, such as a condition that contradicts
 // another, is not found. The witnesses are made by each call.
@@ -91,7 +93,7 @@ func (x *index) witness(h int32, r *record, c *conditions) rewrite.URL {
 // witnessPaths returns paths of which one should match.
 func (x *index) witnessPaths(r *record) []string {
 	if !r.pathType().isRegex() {
-		return []string{x.pattern(0, r).Path}
+		return []string{cmp.Or(x.pathOf(r), "/")}
 	}
 	var paths []string
 	for _, text := range samples(x.exprs[r.path].text) {

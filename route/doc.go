@@ -24,6 +24,7 @@
 // the empty one. Routes of the others are not tried, unless
 // [Options].TryNextHost is set. Within it:
 //
+//   - the highest [Pattern].Priority, which is 0 unless it is set;
 //   - an [Exact] path, then each [RegexFirst] in order of declaration, then the
 //     longest [Prefix] or [TextPrefix], a Prefix first where both are as long,
 //     then each [Regex] in order of declaration;

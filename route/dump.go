@@ -24,7 +24,7 @@ func (x *index) String() string {
 		if len(records) == 0 {
 			continue
 		}
-		name := x.pattern(h, &records[0]).Host
+		name := x.pattern(h, 0).Host
 		if name == "" {
 			name = "any host"
 		}
@@ -34,8 +34,8 @@ func (x *index) String() string {
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, how)
 		for i := range records {
-			p := x.pattern(h, &records[i])
-			fmt.Fprintf(&b, "\t%-10s %s\n", p.Type, p.Path)
+			p := x.pattern(h, i)
+			fmt.Fprintf(&b, "\t%-10s %s%s\n", p.Type, p.Path, p.priorityText())
 			for _, m := range x.routes(&records[i]) {
 				fmt.Fprintf(&b, "\t\troute %d%s\n", m.route, &x.when[m.when])
 			}

@@ -22,7 +22,7 @@ const (
 	LostQuery    Code = "query"    // a condition on the query does not hold
 	LostRank     Code = "rank"     // it matches, and a better one does too
 	LostHost     Code = "host"     // it matches, and a better host keeps the request from it
-	LostConflict Code = "conflict" // an earlier route has the same pattern and conditions
+	LostConflict Code = "conflict" // a route that is tried earlier has the same pattern and conditions
 	LostBudget   Code = "budget"   // a regular expression could take too long: the lookup ends here, if not before
 	LostEnd      Code = "end"      // it matches, and the lookup ended before
 )
@@ -55,9 +55,9 @@ func (t *Table[T]) Explain(u *rewrite.URL, r Request) iter.Seq[Candidate] {
 		}
 		e := explainer{x: &t.index, path: u.Path, req: request{u.Scheme, u.RawQuery, r}, yield: yield}
 		if len(e.x.clashes) > 0 {
-			e.losers = map[uint32][]uint32{}
+			e.losers = map[uint32][]clash{}
 			for _, c := range e.x.clashes {
-				e.losers[c.winner] = append(e.losers[c.winner], c.loser)
+				e.losers[c.winner] = append(e.losers[c.winner], c)
 			}
 		}
 		var s hostSearch
@@ -76,17 +76,17 @@ type explainer struct {
 	path   string
 	req    request
 	yield  func(Candidate) bool
-	behind bool                // the host is not the best, and that is the only one asked
-	code   Code                // of what matches from now on: LostRank or LostEnd; empty: Chosen
-	detail string              // of that
-	losers map[uint32][]uint32 // of conflicts, by winner
+	behind bool               // the host is not the best, and that is the only one asked
+	code   Code               // of what matches from now on: LostRank or LostEnd; empty: Chosen
+	detail string             // of that
+	losers map[uint32][]clash // of conflicts, by winner
 }
 
 // host yields the routes of a host and reports whether to go on.
 func (e *explainer) host(h int32) bool {
 	for i := range e.x.run(h) {
 		r := &e.x.run(h)[i]
-		pattern := e.x.pattern(h, r)
+		pattern := e.x.pattern(h, i)
 		matched, err := e.x.matches(r, e.path)
 		for _, m := range e.x.routes(r) {
 			c := Candidate{Route: int(m.route), Pattern: pattern, Code: LostPath}
@@ -129,9 +129,10 @@ func (e *explainer) judge(m *member, err error) (Code, string) {
 
 // conflicts yields the routes that conflict with a better one.
 func (e *explainer) conflicts(winner uint32, pattern Pattern) bool {
-	for _, loser := range e.losers[winner] {
+	for _, c := range e.losers[winner] {
+		pattern.Priority = c.priority
 		detail := fmt.Sprintf("route %d has the same pattern and conditions", winner)
-		if !e.yield(Candidate{int(loser), pattern, LostConflict, detail}) {
+		if !e.yield(Candidate{int(c.loser), pattern, LostConflict, detail}) {
 			return false
 		}
 	}

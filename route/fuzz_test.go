@@ -6,6 +6,7 @@ package route_test
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -98,6 +99,10 @@ func randomRoutes(r *rand.Rand) []route.Route[int] {
 			routes[i].When = randomWhen(r)
 		}
 	}
+	priorities := pick(r, [][]int{{0}, {0}, {0, 0, 0, 0, 1, -1}, {math.MinInt, -2, -1, 0, 1, 2, 3, math.MaxInt}})
+	for i := range routes {
+		routes[i].Pattern.Priority = pick(r, priorities)
+	}
 	return routes
 }
 
@@ -189,6 +194,9 @@ func checkExplain(t *testing.T, sound []route.Route[int], opts route.Options, ta
 		if pathMatches := refPathMatches(sound[at].Pattern, u.Path); pathMatches != (c.Code != route.LostPath) && c.Code != route.LostConflict {
 			t.Fatalf("%v of %v is wrong", c, u)
 		}
+		if c.Pattern != sound[at].Pattern.Canonical() {
+			t.Fatalf("%v has the pattern %v", c, sound[at].Pattern)
+		}
 		switch c.Code {
 		case route.Chosen:
 			chosen = c.Route
@@ -219,10 +227,13 @@ func checkConflicts(t *testing.T, sound []route.Route[int], opts route.Options, 
 	firsts := map[string]route.Route[int]{}
 	var want [][2]int
 	for _, r := range sound {
-		if first, ok := firsts[refKey(r)]; ok {
-			want = append(want, [2]int{first.Value, r.Value})
-		} else {
+		if first, ok := firsts[refKey(r)]; !ok || r.Pattern.Priority > first.Pattern.Priority {
 			firsts[refKey(r)] = r
+		}
+	}
+	for _, r := range sound {
+		if first := firsts[refKey(r)]; first.Value != r.Value {
+			want = append(want, [2]int{first.Value, r.Value})
 		}
 	}
 	got := table.Conflicts()
@@ -247,7 +258,7 @@ func checkConflicts(t *testing.T, sound []route.Route[int], opts route.Options, 
 	for p, v := range table.All() {
 		n++
 		for _, r := range sound {
-			if r.Value == v && (p.Type != r.Pattern.Type || refHost(p.Host) != refHost(r.Pattern.Host)) {
+			if r.Value == v && (p != r.Pattern.Canonical() || p.Type != r.Pattern.Type || refHost(p.Host) != refHost(r.Pattern.Host)) {
 				t.Fatalf("All has %v for %v", p, r.Pattern)
 			}
 		}

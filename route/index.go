@@ -21,6 +21,9 @@ type index struct {
 	exprs   []expression
 	clashes []clash // by loser
 
+	priorities []int    // of records, for reports: lookups go by their order; nil if all are 0
+	lists      []uint32 // of ranked hosts: a count and so many records, again and again
+
 	seed      uint64
 	wildcards lengths // of hosts that are wildcards, so that no other is looked up
 	anyDepth  bool    // Options.AnyDepthWildcard
@@ -33,7 +36,7 @@ type host struct {
 	name  uint32 // offset in text
 	sizes uint32 // bytes of the longest path << nameBits | bytes of the name
 	first uint32 // record; the next host's first ends the run
-	regex uint32 // the first record of the run that is a Regex
+	regex uint32 // the record from which the rest of the run are all Regex
 	large uint32 // index in index.large, plus 1; 0: the run is scanned
 }
 
@@ -69,7 +72,11 @@ type member struct {
 }
 
 // A clash is two routes with the same pattern and conditions.
-type clash struct{ winner, loser, record, when uint32 }
+type clash struct {
+	winner, loser uint32
+	record, when  uint32 // of the winner
+	priority      int    // of the loser
+}
 
 func (r *record) pathType() PathType { return PathType(r.size & typeMask) }
 
@@ -103,12 +110,18 @@ func (x *index) group(to uint32) []member {
 	return x.members[x.groups[g]:x.groups[g+1]]
 }
 
-// pattern returns the pattern of a record as requests are compared with it.
-func (x *index) pattern(h int32, r *record) Pattern {
-	p := Pattern{Host: x.nameOf(h), Type: r.pathType()}
-	if p.Host != "" && p.Host[0] == '.' {
-		p.Host = "*" + p.Host
+func (x *index) priority(record uint32) int {
+	if x.priorities == nil {
+		return 0
 	}
+	return x.priorities[record]
+}
+
+// pattern returns the pattern of record i of a host as requests are compared
+// with it.
+func (x *index) pattern(h int32, i int) Pattern {
+	r := &x.run(h)[i]
+	p := Pattern{Host: hostPattern(x.nameOf(h)), Type: r.pathType(), Priority: x.priority(x.hosts[h].first + uint32(i))}
 	switch {
 	case p.Type.isRegex():
 		p.Path = x.exprs[r.path].text

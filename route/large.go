@@ -24,6 +24,9 @@ type large struct {
 	depth uint64 // bit d: it has a Prefix with d slashes, 63 or more
 	text  uint64 // bit n: it has a TextPrefix of n bytes modulo 64
 	exact bool   // it has an Exact
+
+	ranked bool   // its records differ in priority
+	exprs  uint32 // if so, the list of those that are regular expressions
 }
 
 // A cell is a copy of a record without what only a scan asks for, or empty. In
@@ -35,10 +38,13 @@ type cell struct {
 	to   uint32 // as record.to
 }
 
-// inLarge is inHost for the records of a large host that are no Regex, of which
-// longest is the bytes of the longest.
+// inLarge is inHost for the records of a large host before host.regex, of
+// which longest is the bytes of the longest.
 func (x *index) inLarge(l *large, longest uint32, path string, req *request) (int32, error) {
 	at := x.best(l, longest, path)
+	if l.ranked {
+		return x.inRanked(l, at, path, req)
+	}
 	if l.early < l.late {
 		if at != 0 && PathType(x.cells[at-1].size&typeMask) == Exact {
 			if route, err := x.choose(x.cells[at-1].to, req); route >= 0 || err != nil {

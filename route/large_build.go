@@ -51,22 +51,25 @@ func groups(n int) int { return n/6 + 1 }
 // hashPathsOf makes the cells of a host in groups that are empty.
 func (x *index) hashPathsOf(host *host, first, last uint32) large {
 	l := large{first: first, last: last}
+	if x.needsRanking(host) {
+		x.rank(&l, host)
+		return l
+	}
 	for at := host.regex; at > host.first; at-- { // from the last on: parents first
-		x.addCell(&l, at-1, host.longest())
+		if r := &x.records[at-1]; r.pathType() == RegexFirst {
+			l.early, l.late = at-1, max(l.late, at)
+		} else {
+			x.addCell(&l, r, r.to, host.longest())
+		}
 	}
 	return l
 }
 
-// addCell adds a record to its host, which has all that are worse.
-func (x *index) addCell(l *large, record, longest uint32) {
-	r := &x.records[record]
-	t := r.pathType()
-	if t == RegexFirst {
-		l.early, l.late = record, max(l.late, record+1)
-		return
-	}
-	path := x.pathOf(r)
-	c := cell{path: r.path, size: r.size, to: r.to}
+// addCell adds the path of a record to its host, which has all that are less
+// specific.
+func (x *index) addCell(l *large, r *record, to, longest uint32) {
+	t, path := r.pathType(), x.pathOf(r)
+	c := cell{path: r.path, size: r.size, to: to}
 	if t != Exact && len(path) <= 1 { // "/"
 		at := max(l.root, l.last*8)
 		x.cells[at], x.parents[at] = c, l.root

@@ -45,13 +45,11 @@ func (x *index) inHost(h int32, path string, req *request) (int32, error) {
 			if n < len(path) && path[n] != '/' {
 				continue
 			}
-		case uint32(RegexFirst):
+		case uint32(RegexFirst), uint32(Regex):
 			if route, err := x.scanSlow(records[i:i+1], path, req); route >= 0 || err != nil {
 				return route, err
 			}
 			continue
-		case uint32(Regex):
-			return x.scanSlow(records[i:], path, req)
 		}
 		if path[:n] != x.pathOf(r) {
 			continue

@@ -4,8 +4,10 @@ package route
 // brought into the form in which requests are compared with it.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -37,10 +39,39 @@ type Pattern struct {
 	Path string
 	// Type says how Path is compared.
 	Type PathType
+	// Priority orders the routes of one host before anything else does: a higher
+	// one is tried first, whatever the types, paths and conditions. Routes of
+	// equal priority are ordered by those. It may be negative, and it has no
+	// effect on which host is chosen.
+	Priority int
 }
 
-// String returns the pattern in one line, such as "*.example.com/api Prefix".
-func (p Pattern) String() string { return p.Host + p.Path + " " + p.Type.String() }
+// String returns the pattern in one line, such as "*.example.com/api Prefix" or
+// "/api Exact priority 10".
+func (p Pattern) String() string { return p.Host + p.Path + " " + p.Type.String() + p.priorityText() }
+
+func (p Pattern) priorityText() string {
+	if p.Priority == 0 {
+		return ""
+	}
+	return " priority " + strconv.Itoa(p.Priority)
+}
+
+// Canonical returns p as a table compares it and as [Table.All] yields it, so
+// that two spellings of one pattern are equal. A regular expression, and a host
+// or path that is invalid, stay as they are.
+func (p Pattern) Canonical() Pattern {
+	if name, err := canonicalHost(p.Host); err == nil {
+		p.Host = hostPattern(name)
+	}
+	if p.Type.isRegex() {
+		return p
+	}
+	if path, err := canonicalPath(p.Path, p.Type); err == nil {
+		p.Path = cmp.Or(path, "/")
+	}
+	return p
+}
 
 // A PathType says how Pattern.Path is compared with the path of a request. The
 // zero PathType is Prefix.
@@ -112,6 +143,14 @@ func canonicalHost(host string) (string, error) {
 		return name[1:], nil
 	}
 	return name, nil
+}
+
+// hostPattern returns the Pattern.Host for what canonicalHost returns.
+func hostPattern(name string) string {
+	if strings.HasPrefix(name, ".") {
+		return "*" + name
+	}
+	return name
 }
 
 // canonicalPath returns what paths are compared with, of a path that is not a

@@ -228,6 +228,9 @@ func refCount(list []route.Condition) int {
 // equally good and that both match. a and b are their indexes.
 func refBetter(routes []route.Route[int], a, b int) bool {
 	p, q := routes[a].Pattern, routes[b].Pattern
+	if p.Priority != q.Priority {
+		return p.Priority > q.Priority
+	}
 	class := func(t route.PathType) int {
 		return map[route.PathType]int{route.Exact: 4, route.RegexFirst: 3, route.Prefix: 2, route.TextPrefix: 2, route.Regex: 1}[t]
 	}
@@ -245,7 +248,7 @@ func refBetter(routes []route.Route[int], a, b int) bool {
 	if refRegex(p.Type) && p.Path != q.Path { // by declaration, each with the others that are equal
 		first := func(path string) int {
 			return slices.IndexFunc(routes, func(r route.Route[int]) bool {
-				return r.Pattern.Type == p.Type && r.Pattern.Path == path && refHost(r.Pattern.Host) == refHost(p.Host)
+				return r.Pattern.Type == p.Type && r.Pattern.Priority == p.Priority && r.Pattern.Path == path && refHost(r.Pattern.Host) == refHost(p.Host)
 			})
 		}
 		return first(p.Path) < first(q.Path)

@@ -37,9 +37,10 @@ type Options struct {
 // pools. Its cost grows with the shorter of the path and the longest path of
 // the host, and with what is tried one by one: the conditions of the routes
 // whose path matches, until some hold, and the regular expressions of the host.
-// It does not grow with the number of routes. A condition on a cookie or on the
-// query reads all of them. Options.TryNextHost can make it the cost of several
-// hosts: one for each label of the request's at most.
+// It does not grow with the number of routes, whatever their priorities.
+// A condition on a cookie or on the query reads all of them.
+// Options.TryNextHost can make it the cost of several hosts: one for each label
+// of the request's at most.
 //
 // A regular expression on a text so long that it could cost more than
 // Options.Regexp.Budget ends the lookup: it finds nothing, because another
@@ -61,7 +62,8 @@ func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 //
 // It takes time linear in the text of the routes, but for sorting those of one
 // host, and keeps at most 64 bytes a route beside their text and values; each
-// different regular expression and list of conditions is kept once more.
+// different regular expression and list of conditions is kept once more,
+// and priorities take up to 16 bytes a route.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
 	b := newBuilder(len(routes), opts)
@@ -159,7 +161,7 @@ func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 			for i := range t.index.run(h) {
 				r := &t.index.run(h)[i]
 				for _, m := range t.index.routes(r) {
-					if !yield(t.index.pattern(h, r), t.values[m.route]) {
+					if !yield(t.index.pattern(h, i), t.values[m.route]) {
 						return
 					}
 				}

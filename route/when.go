@@ -23,23 +23,6 @@ type condition struct {
 	tooLong *budgetError // for a value that expr cannot afford
 }
 
-// outranks reports whether routes with c come before those with d on one
-// pattern.
-func (c *conditions) outranks(d *conditions) bool {
-	a, b := c.rank(), d.rank()
-	for i := range a {
-		if a[i] != b[i] {
-			return a[i] > b[i]
-		}
-	}
-	return false
-}
-
-// rank returns the numbers that decide between conditions, the first first.
-func (c *conditions) rank() [5]int {
-	return [5]int{min(len(c.scheme), 1), min(len(c.methods), 1), len(c.headers), len(c.cookies), len(c.query)}
-}
-
 // A request is what conditions are about. It holds no pointer to the URL, which
 // calls through r would send to the heap.
 type request struct {

@@ -18,6 +18,7 @@ type entryJSON struct {
 	Host     string          `json:"host"`
 	Path     string          `json:"path"`
 	PathType pathType        `json:"path_type,omitzero"`
+	Priority int             `json:"priority,omitempty"`
 	When     *conditionsJSON `json:"when,omitempty"`
 
 	*backendJSONFields                // of a lone backend
@@ -106,7 +107,7 @@ type conditionJSON struct {
 // An empty Scheme is written as http, and the Origins of rules are not written.
 func (e Entry) MarshalJSON() ([]byte, error) {
 	out := entryJSON{
-		Host: e.Pattern.Host, Path: e.Pattern.Path, PathType: pathType(e.Pattern.Type),
+		Host: e.Pattern.Host, Path: e.Pattern.Path, PathType: pathType(e.Pattern.Type), Priority: e.Pattern.Priority,
 		Redirect: (*redirectJSON)(e.Redirect), RequestHeaders: e.RequestHeaders, ResponseHeaders: e.ResponseHeaders,
 		MaxBodySize: size(e.MaxBodySize), ExtraDirectives: e.ExtraDirectives,
 	}
@@ -177,7 +178,7 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		return fmt.Errorf("entry: %w", err)
 	}
 	out := Entry{
-		Pattern:  route.Pattern{Host: in.Host, Path: in.Path, Type: route.PathType(in.PathType)},
+		Pattern:  route.Pattern{Host: in.Host, Path: in.Path, Type: route.PathType(in.PathType), Priority: in.Priority},
 		Redirect: (*Redirect)(in.Redirect), Rules: in.Rules, RequestHeaders: in.RequestHeaders, ResponseHeaders: in.ResponseHeaders,
 		MaxBodySize: int64(in.MaxBodySize), ExtraDirectives: in.ExtraDirectives,
 	}

@@ -4,6 +4,7 @@ package ingress
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/readdress/readdress/route"
 )
@@ -68,27 +69,44 @@ func (e each) Rewrite(list []*Ingress, c *Cluster) Translation {
 	return all
 }
 
-// DefaultsLast makes of the entries of default backends, whose Source.Path is
-// -1, the last ones in every sense: it moves them behind the others, in place,
-// each in the order that they had, and turns their pattern "/", or "", into the
-// regular expression "/", which a table tries when nothing else of the host
-// matches. It returns entries.
+// DefaultsLast makes the entries of default backends, whose Source.Path is -1,
+// the last that a table tries. It moves them behind the others, in place and in
+// the order that they had, and turns their pattern "/", or "", into the regular
+// expression "/", which comes after every other type and costs nothing to match.
+// On a host with negative priorities they get the lowest of these. It returns
+// entries.
 func DefaultsLast(entries []Entry) []Entry {
+	first := slices.IndexFunc(entries, func(e Entry) bool { return e.Source.isDefault() })
+	if first < 0 {
+		return entries
+	}
+	lowest := make(map[string]int)
+	for i := range entries {
+		if e := &entries[i]; e.Pattern.Priority < 0 {
+			host := e.host()
+			lowest[host] = min(lowest[host], e.Pattern.Priority)
+		}
+	}
 	var last []Entry
-	n := 0
-	for _, e := range entries {
-		if e.Source.isDefault() {
-			if (e.Pattern.Path == "/" || e.Pattern.Path == "") && e.Pattern.Type != route.Exact {
-				e.Pattern.Path, e.Pattern.Type = "/", route.Regex
-			}
-			last = append(last, e)
+	others := entries[:first]
+	for _, e := range entries[first:] {
+		if !e.Source.isDefault() {
+			others = append(others, e)
 			continue
 		}
-		entries[n] = e
-		n++
+		if (e.Pattern.Path == "/" || e.Pattern.Path == "") && e.Pattern.Type != route.Exact {
+			e.Pattern.Path, e.Pattern.Type = "/", route.Regex
+		}
+		if e.Pattern.Type == route.Regex {
+			e.Pattern.Priority = lowest[e.host()]
+		}
+		last = append(last, e)
 	}
-	return append(entries[:n], last...)
+	return append(others, last...)
 }
+
+// host returns the host of e as a table compares it.
+func (e *Entry) host() string { return route.Pattern{Host: e.Pattern.Host}.Canonical().Host }
 
 // isDefault reports whether what came from s serves a default backend.
 func (s Source) isDefault() bool { return s.Path < 0 }

@@ -1,0 +1,121 @@
+package route
+
+// The order in which routes are tried.
+
+import (
+	"cmp"
+	"math"
+	"slices"
+)
+
+// Order returns the indexes of routes in the order in which a table tries them:
+// exact hosts as they first appear, then wildcards, the longest first, then the
+// empty host, and the routes of each host by precedence. Routes that NewTable
+// would refuse come last. It is for programs that write routes for a system in
+// which the first match wins, and builds no table.
+func Order[T any](routes []Route[T], opts *Options) []int {
+	b := newBuilder(len(routes), opts)
+	for i := range routes {
+		b.add(i, &routes[i].Pattern, &routes[i].When)
+	}
+	numberExpressions(b.items)
+	slices.SortFunc(b.items, func(p, q item) int {
+		if p.host != q.host {
+			return cmp.Or(cmp.Compare(b.specificity(q.host), b.specificity(p.host)), cmp.Compare(p.host, q.host))
+		}
+		return cmp.Or(cmp.Compare(q.priority, p.priority), cmp.Compare(p.rank(), q.rank()),
+			b.when[p.when].compare(&b.when[q.when]), cmp.Compare(p.route, q.route))
+	})
+	order := make([]int, 0, len(routes))
+	for _, it := range b.items {
+		order = append(order, int(it.route))
+	}
+	for _, fault := range b.errs {
+		order = append(order, fault.Index)
+	}
+	return slices.Compact(order) // a route can have several faults
+}
+
+// specificity is greater for a host that is tried earlier.
+func (b *builder) specificity(id uint32) uint32 {
+	h := &b.hosts[id]
+	if h.size() == 0 || b.text[h.name] == '.' {
+		return h.size()
+	}
+	return math.MaxUint32
+}
+
+// The classes of item keys, in order of precedence.
+const (
+	exactKey = iota << 62
+	regexFirstKey
+	prefixKey // both kinds
+	regexKey
+)
+
+// pathKey returns the key of a path of n bytes at an offset in the text: exact
+// ones first, then long ones, then Prefix. "/" has one byte, although as a
+// Prefix none is left of it.
+func pathKey(offset uint32, t PathType, n int) uint64 {
+	key := uint64(offset)
+	if t == Exact {
+		return exactKey | key
+	}
+	if t == TextPrefix {
+		key |= 1 << 32
+	}
+	return prefixKey | uint64(1<<28-max(n, 1))<<33 | key
+}
+
+// rank returns the key without the offset, which only tells apart paths that no
+// request matches together.
+func (it *item) rank() uint64 {
+	if it.isRegex() {
+		return it.key
+	}
+	return it.key &^ math.MaxUint32
+}
+
+func (it *item) isRegex() bool { return PathType(it.size & typeMask).isRegex() }
+
+// numberExpressions completes the keys of regular expressions. Routes with one
+// pattern are tried together, at the place of the first that was declared.
+func numberExpressions(items []item) {
+	firsts := map[item]uint32{}
+	for i := range items {
+		it := &items[i]
+		if !it.isRegex() {
+			continue
+		}
+		pattern := item{host: it.host, path: it.path, size: it.size, priority: it.priority}
+		if _, ok := firsts[pattern]; !ok {
+			firsts[pattern] = it.route
+		}
+		it.key |= uint64(firsts[pattern])
+	}
+}
+
+// sortHost sorts the items of one host by precedence.
+func (x *index) sortHost(items []item) {
+	numberExpressions(items)
+	slices.SortFunc(items, func(a, b item) int {
+		switch {
+		case a.priority != b.priority:
+			return cmp.Compare(b.priority, a.priority)
+		case a.key != b.key:
+			return cmp.Compare(a.key, b.key)
+		}
+		return cmp.Or(x.when[a.when].compare(&x.when[b.when]), cmp.Compare(a.route, b.route))
+	})
+}
+
+// compare is negative if routes with c come before those with d on one pattern.
+func (c *conditions) compare(d *conditions) int {
+	a, b := c.rank(), d.rank()
+	return slices.Compare(b[:], a[:])
+}
+
+// rank returns the numbers that decide between conditions, in that order.
+func (c *conditions) rank() [5]int {
+	return [5]int{min(len(c.scheme), 1), min(len(c.methods), 1), len(c.headers), len(c.cookies), len(c.query)}
+}
