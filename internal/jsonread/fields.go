@@ -1,0 +1,115 @@
+package jsonread
+
+// The fields of struct types, and the paths that name them.
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// A layout lists the fields of a struct type, including promoted ones.
+type layout struct {
+	fields []field
+	unread []int // index of the Unread field, or nil
+}
+
+type field struct {
+	name    string
+	index   []int
+	nonzero bool
+	known   []string
+}
+
+var layouts sync.Map // caches the *layout of each reflect.Type
+
+func layoutOf(t reflect.Type) *layout {
+	if l, ok := layouts.Load(t); ok {
+		return l.(*layout)
+	}
+	l := new(layout)
+	l.add(t, nil)
+	layouts.Store(t, l)
+	return l
+}
+
+func (l *layout) add(t reflect.Type, parent []int) {
+	for f := range t.Fields() {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		index := slices.Concat(parent, f.Index)
+		switch {
+		case f.Name == "Unread":
+			l.unread = index
+		case f.Anonymous && name == "" && f.Type.Kind() == reflect.Struct:
+			l.add(f.Type, index)
+		case f.IsExported() && name != "-":
+			added := field{name: cmp.Or(name, f.Name), index: index, nonzero: f.Tag.Get("read") == "nonzero"}
+			if known, ok := f.Tag.Lookup("known"); ok {
+				added.known = strings.Split(known, ",")
+			}
+			l.fields = append(l.fields, added)
+		}
+	}
+}
+
+// find returns the field with a name in any letter case, or nil.
+func (l *layout) find(name string) *field {
+	for i := range l.fields {
+		if strings.EqualFold(l.fields[i].name, name) {
+			return &l.fields[i]
+		}
+	}
+	return nil
+}
+
+func (l *layout) names() string {
+	names := make([]string, len(l.fields))
+	for i, f := range l.fields {
+		names[i] = f.name
+	}
+	return strings.Join(names, ", ")
+}
+
+// A path leads from one value to another inside it.
+type path []step
+
+type step struct {
+	name  string
+	index int // in a list, or else fieldName or mapKey
+}
+
+const (
+	fieldName = -1
+	mapKey    = -2
+)
+
+func (p path) String() string {
+	text := ""
+	for _, s := range p {
+		switch s.index {
+		case fieldName:
+			text = join(text, s.name)
+		case mapKey:
+			text += fmt.Sprintf("[%.64q]", s.name)
+		default:
+			text += fmt.Sprintf("[%d]", s.index)
+		}
+	}
+	return text
+}
+
+func (p path) compare(q path) int {
+	return slices.CompareFunc(p, q, func(a, b step) int {
+		return cmp.Or(strings.Compare(a.name, b.name), a.index-b.index)
+	})
+}
+
+func join(outer, inner string) string {
+	if outer == "" || inner == "" || inner[0] == '[' {
+		return outer + inner
+	}
+	return outer + "." + inner
+}

@@ -1,0 +1,172 @@
+package jsonread
+
+// Values of a text that is known to be valid.
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// An Error is an error at a byte of a JSON text.
+type Error struct {
+	Offset int
+	Path   string // of the field, such as spec.rules[0].host; set by Unmarshal
+	Err    error
+}
+
+// Error returns the path and the cause. It leaves out the offset, which callers
+// present in their own terms, for example as a line and column.
+func (e *Error) Error() string {
+	if e.Path == "" {
+		return e.Err.Error()
+	}
+	return e.Path + ": " + e.Err.Error()
+}
+
+func (e *Error) Unwrap() error { return e.Err }
+
+// A Value is a valid JSON value inside a larger text. The zero Value stands for
+// an absent one and is of kind Null.
+//
+// No tree is built: Members, Items and Get scan Raw each time they are called.
+type Value struct {
+	Raw    string // as written, without surrounding white space
+	Offset int    // of its first byte
+}
+
+// Parse returns the single value that text consists of. The error is at the
+// first byte that cannot continue the text, and wraps a *json.SyntaxError.
+func Parse(text string) (Value, *Error) {
+	s := Scanner{Text: text}
+	if v, ok := s.Value(); ok && s.AtEnd() {
+		return v, nil
+	}
+	// Callers of the public packages may test for a *json.SyntaxError, and only
+	// encoding/json can make one.
+	err := json.Unmarshal([]byte(text), new(json.RawMessage))
+	syntax, ok := errors.AsType[*json.SyntaxError](err)
+	if !ok {
+		return Value{}, &Error{Offset: s.Pos, Err: errors.New("invalid JSON")}
+	}
+	// It tests for the end of the text by feeding its scanner a space.
+	if strings.HasPrefix(err.Error(), "invalid character ' '") && text[syntax.Offset-1] != ' ' {
+		return Value{}, &Error{Offset: len(text), Err: json.Unmarshal(nil, new(json.RawMessage))}
+	}
+	if strings.HasPrefix(err.Error(), "unexpected end") {
+		return Value{}, &Error{Offset: len(text), Err: err}
+	}
+	return Value{}, &Error{Offset: int(syntax.Offset) - 1, Err: err}
+}
+
+// A Kind is the type of a Value.
+type Kind uint8
+
+// The kinds of values.
+const (
+	Null Kind = iota
+	Bool
+	Number
+	String
+	List
+	Object
+)
+
+// String names the kind for a message, as in "an object".
+func (k Kind) String() string {
+	return [...]string{"null", "a bool", "a number", "a string", "a list", "an object"}[k]
+}
+
+// Kind returns the type of v.
+func (v Value) Kind() Kind {
+	if v.Raw == "" {
+		return Null
+	}
+	switch v.Raw[0] {
+	case 'n':
+		return Null
+	case 't', 'f':
+		return Bool
+	case '"':
+		return String
+	case '[':
+		return List
+	case '{':
+		return Object
+	}
+	return Number
+}
+
+// Exists reports whether v is present in a text, even as null.
+func (v Value) Exists() bool { return v.Raw != "" }
+
+// End returns the offset just past v.
+func (v Value) End() int { return v.Offset + len(v.Raw) }
+
+// Errorf returns an error at v.
+func (v Value) Errorf(format string, args ...any) *Error {
+	return &Error{Offset: v.Offset, Err: fmt.Errorf(format, args...)}
+}
+
+// A Member is a name and value of an object.
+type Member struct {
+	Name       string // the Text of Key
+	Key, Value Value
+}
+
+// Members returns the members of an object in the order written, including
+// duplicates. Other values have none.
+func (v Value) Members() []Member {
+	var members []Member
+	v.eachMember(func(m Member) bool {
+		members = append(members, m)
+		return true
+	})
+	return members
+}
+
+// Get follows a path of names through nested objects, taking the first member
+// with exactly each name. It returns the zero Value if there is none.
+func (v Value) Get(names ...string) Value {
+	for _, name := range names {
+		var found Value
+		v.eachMember(func(m Member) bool {
+			if m.Name == name {
+				found = m.Value
+			}
+			return !found.Exists()
+		})
+		v = found
+	}
+	return v
+}
+
+func (v Value) eachMember(yield func(Member) bool) {
+	if v.Kind() != Object {
+		return
+	}
+	s := Scanner{Text: v.Raw}
+	s.Object(func(key Value) bool {
+		value, ok := s.Value()
+		key.Offset += v.Offset
+		value.Offset += v.Offset
+		return ok && yield(Member{key.Text(), key, value})
+	})
+}
+
+// Items returns the items of a list. Other values have none.
+func (v Value) Items() []Value {
+	if v.Kind() != List {
+		return nil
+	}
+	var items []Value
+	s := Scanner{Text: v.Raw}
+	s.List(func(int) bool {
+		item, ok := s.Value()
+		item.Offset += v.Offset
+		items = append(items, item)
+		return ok
+	})
+	return items
+}
