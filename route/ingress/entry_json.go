@@ -3,27 +3,28 @@ package ingress
 // The JSON of an Entry: dekube's keys for what they can say, ours for the rest.
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
 
 type entryJSON struct {
-	Source   *sourceJSON     `json:"source,omitempty"`
+	Source   sourceJSON      `json:"source,omitzero"`
 	Host     string          `json:"host"`
 	Path     string          `json:"path"`
 	PathType pathType        `json:"path_type,omitzero"`
 	Priority int             `json:"priority,omitempty"`
 	When     *conditionsJSON `json:"when,omitempty"`
 
-	*backendJSONFields                // of a lone backend
-	Backends           []backendEntry `json:"backends,omitempty"`
-	Redirect           *redirectJSON  `json:"redirect,omitempty"`
+	backendJSONFields                // of a lone backend
+	Backends          []backendEntry `json:"backends,omitempty"`
+	Redirect          *redirectJSON  `json:"redirect,omitempty"`
 
 	StripPrefix     string         `json:"strip_prefix,omitempty"`
 	Rules           []rewrite.Rule `json:"rules,omitempty"`
@@ -107,16 +108,13 @@ type conditionJSON struct {
 // An empty Scheme is written as http, and the Origins of rules are not written.
 func (e Entry) MarshalJSON() ([]byte, error) {
 	out := entryJSON{
-		Host: e.Pattern.Host, Path: e.Pattern.Path, PathType: pathType(e.Pattern.Type), Priority: e.Pattern.Priority,
+		Source: sourceJSON(e.Source),
+		Host:   e.Pattern.Host, Path: e.Pattern.Path, PathType: pathType(e.Pattern.Type), Priority: e.Pattern.Priority,
 		Redirect: (*redirectJSON)(e.Redirect), RequestHeaders: e.RequestHeaders, ResponseHeaders: e.ResponseHeaders,
 		MaxBodySize: size(e.MaxBodySize), ExtraDirectives: e.ExtraDirectives,
 	}
 	for _, m := range e.Back {
 		out.Back = append(out.Back, mappingJSON(m))
-	}
-	if e.Source != (Source{}) {
-		s := sourceJSON(e.Source)
-		out.Source = &s
 	}
 	if w := (conditionsJSON{
 		e.When.Scheme, e.When.Methods, conditionsTo(e.When.Headers), conditionsTo(e.When.Cookies), conditionsTo(e.When.Query),
@@ -124,8 +122,7 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		out.When = &w
 	}
 	if len(e.Backends) == 1 && e.Backends[0].isPlain() {
-		fields := e.Backends[0].fields()
-		out.backendJSONFields = &fields
+		out.backendJSONFields = e.Backends[0].fields()
 	} else {
 		for i := range e.Backends {
 			b := &e.Backends[i]
@@ -171,22 +168,18 @@ func (f *backendJSONFields) backend() Backend {
 // weight has 1; an unknown key is an error. It replaces all of e, or on an error
 // nothing.
 func (e *Entry) UnmarshalJSON(data []byte) error {
-	in := entryJSON{backendJSONFields: new(backendJSONFields)}
-	dec := json.NewDecoder(bytes.NewReader(data))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&in); err != nil {
+	var in entryJSON
+	if err := jsonread.UnmarshalStrict(data, &in); err != nil {
 		return fmt.Errorf("entry: %w", err)
 	}
 	out := Entry{
+		Source:   Source(in.Source),
 		Pattern:  route.Pattern{Host: in.Host, Path: in.Path, Type: route.PathType(in.PathType), Priority: in.Priority},
 		Redirect: (*Redirect)(in.Redirect), Rules: in.Rules, RequestHeaders: in.RequestHeaders, ResponseHeaders: in.ResponseHeaders,
 		MaxBodySize: int64(in.MaxBodySize), ExtraDirectives: in.ExtraDirectives,
 	}
 	for _, m := range in.Back {
 		out.Back = append(out.Back, rewrite.Mapping(m))
-	}
-	if in.Source != nil {
-		out.Source = Source(*in.Source)
 	}
 	if w := in.When; w != nil {
 		out.When = route.Conditions{
@@ -246,19 +239,19 @@ type (
 func (t pathType) MarshalText() ([]byte, error) { return []byte(route.PathType(t).String()), nil }
 
 func (t *pathType) UnmarshalText(text []byte) error {
-	return unmarshalName("path_type", t, text, route.Prefix, route.Exact, route.TextPrefix, route.Regex, route.RegexFirst)
+	return unmarshalName(t, text, route.Prefix, route.Exact, route.TextPrefix, route.Regex, route.RegexFirst)
 }
 
 func (t testName) MarshalText() ([]byte, error) { return []byte(route.Test(t).String()), nil }
 
 func (t *testName) UnmarshalText(text []byte) error {
-	return unmarshalName("test", t, text, route.Equals, route.BeginsWith, route.Matches, route.Present, route.Absent)
+	return unmarshalName(t, text, route.Equals, route.BeginsWith, route.Matches, route.Present, route.Absent)
 }
 
 func unmarshalName[D ~int8, S interface {
 	~int8
 	String() string
-}](key string, dst *D, text []byte, all ...S) error {
+}](dst *D, text []byte, all ...S) error {
 	names := make([]string, len(all))
 	for i, v := range all {
 		if names[i] = v.String(); names[i] == string(text) {
@@ -266,7 +259,7 @@ func unmarshalName[D ~int8, S interface {
 			return nil
 		}
 	}
-	return fmt.Errorf("%s: %.64q is unknown: write one of %s", key, text, strings.Join(names, ", "))
+	return fmt.Errorf("%.64q is unknown: write one of %s", text, strings.Join(names, ", "))
 }
 
 // A size is written as the shortest text that ParseSize reads, or -1.
@@ -275,23 +268,16 @@ type size int64
 func (s size) MarshalText() ([]byte, error) { return []byte(formatSize(int64(s))), nil }
 
 func (s *size) UnmarshalJSON(data []byte) error {
-	text := string(data)
-	if text == "null" {
+	v := jsonread.Value{Raw: string(data)} // validated as part of the entry
+	if v.Raw == "null" || v.Raw == `""` {
 		return nil
 	}
-	if data[0] == '"' {
-		if err := json.Unmarshal(data, &text); err != nil {
-			return err
-		}
-	}
+	text := cmp.Or(v.Text(), v.Raw)
 	if text == "-1" {
 		*s = -1
 		return nil
 	}
 	n, err := ParseSize(text)
-	if err != nil {
-		return fmt.Errorf("max_body_size: %w", err)
-	}
 	*s = size(n)
-	return nil
+	return err
 }

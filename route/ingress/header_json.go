@@ -4,10 +4,11 @@ package ingress
 // them set different fields, which is what dekube's entries have, else a list.
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 type headerOps []HeaderOp
@@ -38,62 +39,35 @@ func (h headerOps) MarshalJSON() ([]byte, error) {
 		}
 		return json.Marshal(list)
 	}
-	var b bytes.Buffer
-	b.WriteByte('{')
+	members := make([]string, len(h))
 	for i, op := range h {
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		for j, text := range []string{op.Name, op.Value} {
-			quoted, err := json.Marshal(text)
-			if err != nil {
-				return nil, err
-			}
-			if j > 0 {
-				b.WriteByte(':')
-			}
-			b.Write(quoted)
-		}
+		name, _ := json.Marshal(op.Name) // encoding a string cannot fail
+		value, _ := json.Marshal(op.Value)
+		members[i] = string(name) + ":" + string(value)
 	}
-	b.WriteByte('}')
-	return b.Bytes(), nil
+	return []byte("{" + strings.Join(members, ",") + "}"), nil
 }
 
 // UnmarshalJSON keeps the order of an object, which a map would lose.
 func (h *headerOps) UnmarshalJSON(data []byte) error {
 	*h = nil
-	if len(data) > 0 && data[0] == '[' {
+	v := jsonread.Value{Raw: string(data)} // validated as part of the entry
+	if v.Kind() == jsonread.List || v.Kind() == jsonread.Null {
 		var list []headerJSON
-		dec := json.NewDecoder(bytes.NewReader(data))
-		dec.DisallowUnknownFields() // which the decoder of the entry does not hand down
-		if err := dec.Decode(&list); err != nil {
-			return err
-		}
+		err := jsonread.UnmarshalStrict(data, &list)
 		for _, op := range list {
 			*h = append(*h, HeaderOp(op))
 		}
-		return nil
-	}
-	dec := json.NewDecoder(bytes.NewReader(data))
-	start, err := dec.Token()
-	if err != nil || start == nil {
 		return err
 	}
-	if start != json.Delim('{') {
-		return fmt.Errorf("header fields are %v: write an object of names and values, or a list of operations", start)
+	if v.Kind() != jsonread.Object {
+		return v.Errorf("header fields are %v: write an object of names and values, or a list of operations", v.Kind())
 	}
-	for dec.More() {
-		name, err := dec.Token()
-		if err != nil {
-			return err
-		}
-		key := name.(string) // within an object a token is a key
-		var value *string
-		if err := dec.Decode(&value); err != nil {
-			return fmt.Errorf("header field %.64q: %w", key, err)
-		}
-		if value != nil { // null is an absent field, not an empty one
-			*h = append(*h, HeaderOp{Name: key, Value: *value})
+	for _, m := range v.Members() {
+		if kind := m.Value.Kind(); kind == jsonread.String {
+			*h = append(*h, HeaderOp{Name: m.Name, Value: m.Value.Text()})
+		} else if kind != jsonread.Null { // null is an absent field, not an empty one
+			return m.Value.Errorf("header field %.64q is %v: write a string", m.Name, kind)
 		}
 	}
 	return nil
@@ -110,5 +84,5 @@ func (a HeaderAction) MarshalText() ([]byte, error) {
 // UnmarshalText reads what MarshalText returns. Any other text is an error, and
 // leaves a as it is.
 func (a *HeaderAction) UnmarshalText(text []byte) error {
-	return unmarshalName("op", a, text, SetHeader, AddHeader, RemoveHeader)
+	return unmarshalName(a, text, SetHeader, AddHeader, RemoveHeader)
 }

@@ -4,14 +4,11 @@ package ingress
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
-	"github.com/readdress/readdress/route/ingress/internal/manifest"
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // An Ingress is a networking.k8s.io/v1 Ingress, as far as routing reads it.
@@ -73,18 +70,18 @@ type ingressJSON struct {
 	Kind     string
 	Metadata struct {
 		Namespace, Name   string
-		CreationTimestamp string
-		Annotations       map[string]json.RawMessage // decoded one by one, so that a fault names its key
+		CreationTimestamp timestamp
+		Annotations       map[string]*string
 	}
 	Spec struct {
 		IngressClassName string
 		DefaultBackend   *backendJSON
 		Backend          *backendJSON // v1beta1
-		Rules            []*struct {
+		Rules            []struct {
 			Host string
-			HTTP *struct{ Paths []*pathJSON }
+			HTTP struct{ Paths []pathJSON }
 		}
-		TLS []*struct {
+		TLS []struct {
 			Hosts      []*string
 			SecretName string
 		}
@@ -99,138 +96,89 @@ type pathJSON struct {
 type backendJSON struct {
 	Service *struct {
 		Name string
-		Port *struct {
-			Number int
-			Name   string
-		}
+		Port ServicePort
 	}
 	Resource    *struct{ APIGroup, Kind, Name string }
-	ServiceName string
-	ServicePort json.RawMessage // v1beta1: a number or a name
+	ServiceName string       // v1beta1
+	ServicePort numberOrName // v1beta1
 }
 
 // UnmarshalJSON decodes a manifest. It replaces all of in, or on an error
 // nothing. The error of a value of the wrong type names its field.
 func (in *Ingress) UnmarshalJSON(data []byte) error {
 	var m ingressJSON
-	if err := manifest.Unmarshal(data, &m); err != nil {
+	if err := jsonread.Unmarshal(data, &m); err != nil {
 		return fmt.Errorf("ingress: %w", err)
 	}
 	if m.Kind != "" && m.Kind != "Ingress" {
 		return fmt.Errorf("ingress: kind is %.64q: only an Ingress can be decoded into one", m.Kind)
 	}
-	out := Ingress{
+	*in = Ingress{
 		Namespace: m.Metadata.Namespace,
 		Name:      m.Metadata.Name,
+		Created:   time.Time(m.Metadata.CreationTimestamp),
 		ClassName: m.Spec.IngressClassName,
+		Default:   cmp.Or(m.Spec.DefaultBackend, m.Spec.Backend).ref(),
 	}
-	var err error
-	if text := m.Metadata.CreationTimestamp; text != "" {
-		if out.Created, err = time.Parse(time.RFC3339, text); err != nil {
-			return fmt.Errorf("ingress: metadata.creationTimestamp: %.64q: write a time as in 2026-01-02T03:04:05Z", text)
+	if n := len(m.Metadata.Annotations); n > 0 {
+		in.Annotations = make(map[string]string, n)
+	}
+	for key, value := range m.Metadata.Annotations {
+		if value != nil {
+			in.Annotations[key] = *value
 		}
 	}
-	if out.Annotations, err = annotations(m.Metadata.Annotations); err != nil {
-		return fmt.Errorf("ingress: metadata.annotations%w", err)
-	}
-	backend := m.Spec.DefaultBackend
-	if backend == nil {
-		backend = m.Spec.Backend
-	}
-	if out.Default, err = backend.ref(); err != nil {
-		return fmt.Errorf("ingress: spec.defaultBackend: %w", err)
-	}
-	for i, r := range m.Spec.Rules {
-		rule := Rule{}
-		if r != nil {
-			rule.Host = r.Host
-			if r.HTTP != nil {
-				if rule.Paths, err = paths(r.HTTP.Paths); err != nil {
-					return fmt.Errorf("ingress: spec.rules[%d].http.%w", i, err)
-				}
-			}
+	for _, r := range m.Spec.Rules {
+		rule := Rule{Host: r.Host}
+		for _, p := range r.HTTP.Paths {
+			rule.Paths = append(rule.Paths, Path{Path: p.Path, Type: p.PathType, Backend: p.Backend.ref()})
 		}
-		out.Rules = append(out.Rules, rule)
+		in.Rules = append(in.Rules, rule)
 	}
 	for _, t := range m.Spec.TLS {
-		tls := TLS{}
-		if t != nil {
-			tls.Secret = t.SecretName
-			for _, host := range t.Hosts {
-				if host != nil {
-					tls.Hosts = append(tls.Hosts, *host)
-				}
+		tls := TLS{Secret: t.SecretName}
+		for _, host := range t.Hosts {
+			if host != nil {
+				tls.Hosts = append(tls.Hosts, *host)
 			}
 		}
-		out.TLS = append(out.TLS, tls)
+		in.TLS = append(in.TLS, tls)
 	}
-	*in = out
 	return nil
 }
 
-// annotations decodes the values, of which null ones are absent. The error is the
-// first in the order of the keys.
-func annotations(raw map[string]json.RawMessage) (map[string]string, error) {
-	if len(raw) == 0 {
-		return nil, nil
-	}
-	out := make(map[string]string, len(raw))
-	for _, key := range slices.Sorted(maps.Keys(raw)) {
-		var text *string
-		if err := manifest.Unmarshal(raw[key], &text); err != nil {
-			return nil, fmt.Errorf("[%.64q]: %w", key, err)
-		}
-		if text != nil {
-			out[key] = *text
-		}
-	}
-	return out, nil
-}
-
-func paths(list []*pathJSON) ([]Path, error) {
-	var out []Path
-	for i, p := range list {
-		path := Path{}
-		if p != nil {
-			backend, err := p.Backend.ref()
-			if err != nil {
-				return nil, fmt.Errorf("paths[%d].backend: %w", i, err)
-			}
-			path = Path{Path: p.Path, Type: p.PathType, Backend: backend}
-		}
-		out = append(out, path)
-	}
-	return out, nil
-}
-
-func (b *backendJSON) ref() (*BackendRef, error) {
+func (b *backendJSON) ref() *BackendRef {
 	switch {
 	case b == nil:
-		return nil, nil
+		return nil
 	case b.Service != nil:
-		ref := &BackendRef{Service: b.Service.Name}
-		if b.Service.Port != nil {
-			ref.Port, ref.PortName = b.Service.Port.Number, b.Service.Port.Name
-		}
-		return ref, nil
+		return &BackendRef{Service: b.Service.Name, Port: b.Service.Port.Number, PortName: b.Service.Port.Name}
 	case b.Resource != nil:
 		return &BackendRef{
 			IsResource: true,
 			Resource:   ObjectRef{Group: b.Resource.APIGroup, Kind: b.Resource.Kind, Name: b.Resource.Name},
-		}, nil
-	case b.ServiceName == "":
-		return nil, nil
+		}
+	case b.ServiceName != "":
+		return &BackendRef{Service: b.ServiceName, Port: b.ServicePort.Number, PortName: b.ServicePort.Name}
 	}
-	ref := &BackendRef{Service: b.ServiceName}
-	if len(b.ServicePort) == 0 || string(b.ServicePort) == "null" {
-		return ref, nil
+	return nil
+}
+
+type numberOrName ServicePort
+
+func (p *numberOrName) UnmarshalJSON(data []byte) error {
+	if jsonread.Unmarshal(data, &p.Number) != nil && jsonread.Unmarshal(data, &p.Name) != nil {
+		return errors.New("write the number or the name of a port")
 	}
-	if json.Unmarshal(b.ServicePort, &ref.Port) == nil {
-		return ref, nil
+	return nil
+}
+
+// A timestamp is a time that may be written as an empty string.
+type timestamp time.Time
+
+func (t *timestamp) UnmarshalText(text []byte) error {
+	if len(text) > 0 && (*time.Time)(t).UnmarshalText(text) != nil {
+		return fmt.Errorf("%.64q: write a time as in 2026-01-02T03:04:05Z", text)
 	}
-	ref.Port = 0
-	if json.Unmarshal(b.ServicePort, &ref.PortName) != nil {
-		return nil, errors.New("servicePort is neither a number nor a name")
-	}
-	return ref, nil
+	return nil
 }

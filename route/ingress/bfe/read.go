@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -52,12 +53,12 @@ func Read(data []byte, opts *ReadOptions) ([]ingress.Entry, []ingress.Problem) {
 	if r.opts.Sections == nil {
 		r.opts.Sections = defaultSections
 	}
-	root, fault := parseJSON(data)
+	root, fault := parseJSON(string(data))
 	if fault != nil {
-		r.fail(CodeSyntax, fault.offset, "%s", fault.detail)
+		r.fail(CodeSyntax, fault.Offset, "%v", fault)
 		return nil, r.problems
 	}
-	r.file(&root)
+	r.file(root)
 	return r.accepted(), r.problems
 }
 
@@ -86,68 +87,66 @@ func (r *reader) fail(code ingress.Code, offset int, format string, args ...any)
 
 // members returns the members of an object by the names given, in any letter
 // case as BFE reads them, and whether it is an object without a fault in them.
-// Missing ones are nil.
-func (r *reader) members(n *node, names ...string) ([]*node, bool) {
-	out := make([]*node, len(names))
-	if n.kind != '{' {
-		r.fail(CodeSyntax, n.at, "%s: write an object with %s", n.is(), strings.Join(names, ", "))
+// Missing ones are zero.
+func (r *reader) members(n jsonread.Value, names ...string) ([]jsonread.Value, bool) {
+	out := make([]jsonread.Value, len(names))
+	if n.Kind() != jsonread.Object {
+		r.fail(CodeSyntax, n.Offset, "%s: write an object with %s", n.Kind(), strings.Join(names, ", "))
 		return out, false
 	}
 	good := true
-	for i := range n.fields {
-		f := &n.fields[i]
-		k := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, f.name) })
+	for _, f := range n.Members() {
+		k := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, f.Name) })
 		switch {
 		case k < 0:
-			r.report(ingress.Warning, CodeSyntax, f.at, "unknown field %s, which BFE ignores: write one of %s", quote(f.name), strings.Join(names, ", "))
-		case out[k] != nil:
-			r.fail(CodeSyntax, f.at, "%s is there twice, in different letter case: remove one", names[k])
+			r.report(ingress.Warning, CodeSyntax, f.Key.Offset, "unknown field %s, which BFE ignores: write one of %s", quote(f.Name), strings.Join(names, ", "))
+		case out[k].Exists():
+			r.fail(CodeSyntax, f.Key.Offset, "%s is there twice, in different letter case: remove one", names[k])
 			good = false
 		default:
-			out[k] = &f.value
+			out[k] = f.Value
 		}
 	}
 	return out, good
 }
 
 // is reports whether the member name of an object is there and of a kind.
-func (r *reader) is(n *node, kinds string, parent *node, name, want string) bool {
+func (r *reader) is(n jsonread.Value, kind jsonread.Kind, parent jsonread.Value, name, want string) bool {
 	switch {
-	case n == nil:
-		r.fail(CodeSyntax, parent.at, "%s is missing: write %s", name, want)
-	case !strings.Contains(kinds, string(n.kind)):
-		r.fail(CodeSyntax, n.at, "%s is %s: write %s", name, n.is(), want)
+	case !n.Exists():
+		r.fail(CodeSyntax, parent.Offset, "%s is missing: write %s", name, want)
+	case n.Kind() != kind:
+		r.fail(CodeSyntax, n.Offset, "%s is %s: write %s", name, n.Kind(), want)
 	default:
 		return true
 	}
 	return false
 }
 
-func (r *reader) file(root *node) {
+func (r *reader) file(root jsonread.Value) {
 	m, good := r.members(root, "Version", "Config")
-	if root.kind != '{' {
+	if root.Kind() != jsonread.Object {
 		return
 	}
-	good = r.is(m[0], `"`, root, "Version", `a string, such as "1"`) && good
-	good = r.is(m[1], "{", root, "Config", `an object of lists of rules, such as {"default": []}`) && good
+	good = r.is(m[0], jsonread.String, root, "Version", `a string, such as "1"`) && good
+	good = r.is(m[1], jsonread.Object, root, "Config", `an object of lists of rules, such as {"default": []}`) && good
 	if !good {
 		return
 	}
 	hooks := r.sections()
-	for i := range m[1].fields {
-		f := &m[1].fields[i]
-		hook, ok := hooks[f.name]
-		r.at = ingress.Source{Kind: "mod_rewrite", Name: f.name, Rule: -1, Path: -1}
+	for _, f := range m[1].Members() {
+		hook, ok := hooks[f.Name]
+		r.at = ingress.Source{Kind: "mod_rewrite", Name: f.Name, Rule: -1, Path: -1}
 		switch {
-		case f.value.kind != '[':
-			r.fail(CodeSyntax, f.value.at, "section %s is %s: write a list of rules", quote(f.name), f.value.is())
+		case f.Value.Kind() != jsonread.List:
+			r.fail(CodeSyntax, f.Value.Offset, "section %s is %s: write a list of rules", quote(f.Name), f.Value.Kind())
 		case !ok:
-			r.report(ingress.Warning, CodeHook, f.at, "section %s is left out: it is for no hook; name it in ReadOptions.Sections, which has %s",
-				quote(f.name), strings.Join(slices.Sorted(maps.Values(r.opts.Sections)), ", "))
+			r.report(ingress.Warning, CodeHook, f.Key.Offset, "section %s is left out: it is for no hook; name it in ReadOptions.Sections, which has %s",
+				quote(f.Name), strings.Join(slices.Sorted(maps.Values(r.opts.Sections)), ", "))
 		case hook == rewrite.Forward:
-			r.report(ingress.Warning, CodeHook, f.at, "section %s is left out: rules at Forward belong to backends, of which the data say nothing; write them in the section of AfterLocation", quote(f.name))
+			r.report(ingress.Warning, CodeHook, f.Key.Offset, "section %s is left out: rules at Forward belong to backends, of which the data say nothing; write them in the section of AfterLocation", quote(f.Name))
 		default:
-			r.section(&f.value, hook)
+			r.section(f.Value, hook)
 		}
 	}
 	r.at = ingress.Source{}
@@ -172,24 +171,25 @@ func (r *reader) sections() map[string]rewrite.Hook {
 	return hooks
 }
 
-func (r *reader) section(list *node, hook rewrite.Hook) {
+func (r *reader) section(list jsonread.Value, hook rewrite.Hook) {
 	first := len(r.entries)
-	for i := range list.elems {
+	rules := list.Items()
+	for i, rule := range rules {
 		r.at.Rule, r.at.Path = i, 0
-		r.rule(&list.elems[i], hook, i == len(list.elems)-1)
+		r.rule(rule, hook, i == len(rules)-1)
 	}
 	r.order(first)
 }
 
-func (r *reader) rule(n *node, hook rewrite.Hook, isLast bool) {
+func (r *reader) rule(n jsonread.Value, hook rewrite.Hook, isLast bool) {
 	m, good := r.members(n, "Cond", "Actions", "Last")
-	if n.kind != '{' {
+	if n.Kind() != jsonread.Object {
 		return
 	}
 	cond, actions, last := m[0], m[1], m[2]
-	good = r.is(cond, `"`, n, "Cond", `a condition, such as "default_t()"`) && good
-	good = r.is(last, "tf", n, "Last", "true") && good
-	good = r.is(actions, "[", n, "Actions", "a list of actions, which may be empty") && good
+	good = r.is(cond, jsonread.String, n, "Cond", `a condition, such as "default_t()"`) && good
+	good = r.is(last, jsonread.Bool, n, "Last", "true") && good
+	good = r.is(actions, jsonread.List, n, "Actions", "a list of actions, which may be empty") && good
 	if !good {
 		return
 	}
@@ -198,35 +198,35 @@ func (r *reader) rule(n *node, hook rewrite.Hook, isLast bool) {
 	if !good || !ok {
 		return
 	}
-	if last.kind == 'f' && !isLast {
-		r.report(ingress.Warning, CodeLast, last.at, "rules behind it run too in BFE: it is read as the last one for its requests")
+	if last.Raw == "false" && !isLast {
+		r.report(ingress.Warning, CodeLast, last.Offset, "rules behind it run too in BFE: it is read as the last one for its requests")
 	}
-	r.make(alternatives, list, hook, cond.at)
+	r.make(alternatives, list, hook, cond.Offset)
 }
 
 // alternatives reads a condition.
-func (r *reader) alternatives(cond *node) ([]alternative, bool) {
-	x, fault := parseCond(cond.text)
-	places := cursor{node: cond}
+func (r *reader) alternatives(cond jsonread.Value) ([]alternative, bool) {
+	x, fault := parseCond(cond.Text())
+	places := cond.Offsets()
 	code := CodeSyntax
 	var list []alternative
 	if fault == nil {
 		code = CodeCond
 		b := brancher{
 			deep:   r.opts.Table != nil && r.opts.Table.AnyDepthWildcard,
-			budget: budgetOf(cond.text),
+			budget: budgetOf(cond.Text()),
 			warn: func(at int, code ingress.Code, detail string) {
-				r.report(ingress.Warning, code, places.offset(at), "%s", detail)
+				r.report(ingress.Warning, code, places[at], "%s", detail)
 			},
 		}
 		list, fault = b.branch(x, false)
 	}
 	switch {
 	case fault != nil:
-		r.fail(code, cond.offset(fault.at), "%s; the rule is left out", fault.detail)
+		r.fail(code, places[fault.at], "%s; the rule is left out", fault.detail)
 		return nil, false
 	case len(list) == 0:
-		r.report(ingress.Warning, CodeNever, cond.at, "no request meets the condition: the rule is left out")
+		r.report(ingress.Warning, CodeNever, cond.Offset, "no request meets the condition: the rule is left out")
 		return nil, false
 	}
 	return list, true

@@ -174,9 +174,9 @@ func TestWriteOrderAgainstTable(t *testing.T) {
 		require.NoError(t, err)
 		data, problems := Write(entries, nil)
 		require.Empty(t, problems)
-		root, fault := parseJSON(data)
+		root, fault := parseJSON(string(data))
 		require.Nil(t, fault)
-		rules := root.fields[1].value.fields[0].value.elems
+		rules := root.Get("Config").Members()[0].Value.Items()
 		require.Len(t, rules, len(entries))
 		for range 10 {
 			r := someRequest(rng)
@@ -186,10 +186,10 @@ func TestWriteOrderAgainstTable(t *testing.T) {
 			}
 			found++
 			for i := range rules {
-				x, fault := parseCond(rules[i].fields[0].value.text)
+				x, fault := parseCond(rules[i].Get("Cond").Text())
 				require.Nil(t, fault)
 				if evaluate(x, r) {
-					got := rules[i].fields[1].value.elems[0].fields[1].value.elems[0].text
+					got := rules[i].Get("Actions").Items()[0].Get("Params").Items()[0].Text()
 					require.Equal(t, "/"+strconv.Itoa(want), got, "%+v\n%s", r, data)
 					break
 				}

@@ -5,6 +5,7 @@ package bfe
 import (
 	"strconv"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -45,58 +46,58 @@ func (t *translator) weights() *weights {
 		return nil
 	}
 	const want = `write {"name": {"service": 80, "other": 20}}`
-	root, fault := parseJSON([]byte(text))
-	if fault == nil && root.kind != '{' {
-		fault = &jsonError{root.at, root.is() + ": " + want}
+	root, fault := parseJSON(text)
+	groups := root.Members()
+	if fault == nil && root.Kind() != jsonread.Object {
+		fault = root.Errorf("%v: %s", root.Kind(), want)
 	}
-	if fault == nil && len(root.fields) == 0 {
-		fault = &jsonError{root.at, "there is no group: " + want + " or remove the annotation"}
+	if fault == nil && len(groups) == 0 {
+		fault = root.Errorf("there is no group: %s or remove the annotation", want)
 	}
 	if fault != nil {
-		t.refuse(CodeWeight, rewrite.Origin{Key: keyWeight, Offset: fault.offset}, "%s", fault.detail)
+		t.refuse(CodeWeight, rewrite.Origin{Key: keyWeight, Offset: fault.Offset}, "%v", fault)
 		return nil
 	}
-	w := &weights{groups: make(map[string]*group, len(root.fields))}
-	for i := range root.fields {
-		f := &root.fields[i]
-		g := &group{name: f.name, origin: rewrite.Origin{Key: keyWeight, Index: i, Offset: f.at}}
-		w.groups[f.name] = g
+	w := &weights{groups: make(map[string]*group, len(groups))}
+	for i, f := range groups {
+		g := &group{name: f.Name, origin: rewrite.Origin{Key: keyWeight, Index: i, Offset: f.Key.Offset}}
+		w.groups[f.Name] = g
 		w.order = append(w.order, g)
-		if at, detail := g.read(&f.value); detail != "" {
+		if at, detail := g.read(f.Value); detail != "" {
 			g.bad = true
 			t.report(ingress.Error, CodeWeight, t.in.Source(), rewrite.Origin{Key: keyWeight, Index: i, Offset: at},
-				"group %s: %s; paths of this name are not served", quote(f.name), detail)
+				"group %s: %s; paths of this name are not served", quote(f.Name), detail)
 		}
 	}
 	return w
 }
 
 // read reads the Services of a group, or returns what is wrong and where.
-func (g *group) read(n *node) (at int, detail string) {
+func (g *group) read(n jsonread.Value) (at int, detail string) {
+	services := n.Members()
 	switch {
-	case n.kind != '{':
-		return n.at, n.is() + `: write an object of Services and weights, such as {"service": 80, "other": 20}`
-	case len(n.fields) > maxShares:
-		return n.fields[maxShares].at, "it has " + strconv.Itoa(len(n.fields)) + " Services: write at most " + strconv.Itoa(maxShares)
+	case n.Kind() != jsonread.Object:
+		return n.Offset, n.Kind().String() + `: write an object of Services and weights, such as {"service": 80, "other": 20}`
+	case len(services) > maxShares:
+		return services[maxShares].Key.Offset, "it has " + strconv.Itoa(len(services)) + " Services: write at most " + strconv.Itoa(maxShares)
 	}
 	sum := 0
-	for i := range n.fields {
-		f := &n.fields[i]
-		v := &f.value
-		weight, err := strconv.Atoi(v.raw)
+	for _, f := range services {
+		v := f.Value
+		weight, err := strconv.Atoi(v.Raw)
 		switch {
-		case v.kind != '0':
-			return v.at, "the weight of " + quote(f.name) + " is " + v.is() + ": write an integer without quotes"
+		case v.Kind() != jsonread.Number:
+			return v.Offset, "the weight of " + quote(f.Name) + " is " + v.Kind().String() + ": write an integer without quotes"
 		case err != nil || weight < 0 || weight > ingress.MaxWeight:
-			return v.at, "the weight of " + quote(f.name) + " is " + v.raw[:min(len(v.raw), 64)] + ": write an integer from 0 to " + strconv.Itoa(ingress.MaxWeight)
+			return v.Offset, "the weight of " + quote(f.Name) + " is " + v.Raw[:min(len(v.Raw), 64)] + ": write an integer from 0 to " + strconv.Itoa(ingress.MaxWeight)
 		}
 		sum += weight
 		origin := g.origin
-		origin.Offset = f.at
-		g.shares = append(g.shares, share{f.name, uint32(weight), origin})
+		origin.Offset = f.Key.Offset
+		g.shares = append(g.shares, share{f.Name, uint32(weight), origin})
 	}
 	if sum == 0 {
-		return n.at, "the weights have the sum 0: write at least one that is not 0"
+		return n.Offset, "the weights have the sum 0: write at least one that is not 0"
 	}
 	return 0, ""
 }

@@ -3,11 +3,10 @@ package contour
 // The JSON of an HTTPProxy and its parts, as the cluster has it.
 
 import (
-	"encoding/json"
 	"fmt"
 	"time"
 
-	"github.com/readdress/readdress/route/ingress/internal/manifest"
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // UnmarshalJSON decodes a manifest. It replaces all of p, or on an error nothing.
@@ -17,144 +16,69 @@ func (p *HTTPProxy) UnmarshalJSON(data []byte) error {
 		Kind     string
 		Metadata struct {
 			Namespace, Name   string
-			CreationTimestamp *time.Time
+			CreationTimestamp time.Time
 		}
-		Spec json.RawMessage
+		Spec *struct {
+			VirtualHost *VirtualHost
+			Includes    []Include
+			Routes      []Route
+			Unread      []string
+		}
 	}
-	if err := json.Unmarshal(data, &m); err != nil {
+	if err := jsonread.Unmarshal(data, &m); err != nil {
 		return fmt.Errorf("contour: %w", err)
 	}
 	if m.Kind != "" && m.Kind != proxyKind {
 		return fmt.Errorf("contour: kind is %.64q: only an HTTPProxy can be decoded into one", m.Kind)
 	}
-	var spec struct {
-		VirtualHost *VirtualHost
-		Includes    []Include
-		Routes      []Route
-	}
-	var unread []string
-	if len(m.Spec) > 0 && string(m.Spec) != "null" {
-		var err error
-		if unread, err = manifest.Decode(m.Spec, &spec, "virtualhost", "includes", "routes"); err != nil {
-			return fmt.Errorf("contour: spec: %w", err)
-		}
-	}
-	*p = HTTPProxy{
-		Namespace: m.Metadata.Namespace, Name: m.Metadata.Name,
-		VirtualHost: spec.VirtualHost, Includes: spec.Includes, Routes: spec.Routes, Unread: unread,
-	}
-	if m.Metadata.CreationTimestamp != nil {
-		p.Created = *m.Metadata.CreationTimestamp
+	*p = HTTPProxy{Namespace: m.Metadata.Namespace, Name: m.Metadata.Name, Created: m.Metadata.CreationTimestamp}
+	if s := m.Spec; s != nil {
+		p.VirtualHost, p.Includes, p.Routes, p.Unread = s.VirtualHost, s.Includes, s.Routes, s.Unread
 	}
 	return nil
 }
 
-// decode decodes an object into out, and notes the names of what is not read. On
-// an error out is as it was.
-func decode[T any](data []byte, out *T, unread func(*T) *[]string, read ...string) error {
-	var fresh T
-	names, err := manifest.Decode(data, &fresh, read...)
-	if err == nil {
-		*unread(&fresh) = names
-		*out = fresh
-	}
-	return err
-}
-
 // UnmarshalJSON decodes a virtual host. On an error v is as it was.
-func (v *VirtualHost) UnmarshalJSON(data []byte) error {
-	type plain VirtualHost
-	return decode(data, (*plain)(v), func(p *plain) *[]string { return &p.Unread }, "fqdn", "tls")
-}
+func (v *VirtualHost) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, v) }
 
 // UnmarshalJSON decodes how https is answered. On an error t is as it was.
-func (t *TLS) UnmarshalJSON(data []byte) error {
-	type plain TLS
-	return decode(data, (*plain)(t), func(p *plain) *[]string { return &p.Unread }, "secretName", "passthrough")
-}
+func (t *TLS) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, t) }
 
 // UnmarshalJSON decodes an include. On an error i is as it was.
-func (i *Include) UnmarshalJSON(data []byte) error {
-	type plain Include
-	return decode(data, (*plain)(i), func(p *plain) *[]string { return &p.Unread }, "name", "namespace", "conditions")
-}
+func (i *Include) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, i) }
 
 // UnmarshalJSON decodes a condition. On an error c is as it was.
-func (c *Condition) UnmarshalJSON(data []byte) error {
-	type plain Condition
-	return decode(data, (*plain)(c), func(p *plain) *[]string { return &p.Unread },
-		"prefix", "exact", "regex", "header", "queryParameter")
-}
+func (c *Condition) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, c) }
 
 // UnmarshalJSON decodes a condition on a value. On an error v is as it was.
-func (v *ValueCondition) UnmarshalJSON(data []byte) error {
-	type plain ValueCondition
-	return decode(data, (*plain)(v), func(p *plain) *[]string { return &p.Unread },
-		"name", "present", "notpresent", "exact", "notexact", "contains",
-		"notcontains", "prefix", "suffix", "regex", "ignoreCase", "treatMissingAsEmpty")
-}
+func (v *ValueCondition) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, v) }
 
 // UnmarshalJSON decodes a route. On an error r is as it was.
-func (r *Route) UnmarshalJSON(data []byte) error {
-	type plain Route
-	return decode(data, (*plain)(r), func(p *plain) *[]string { return &p.Unread },
-		"conditions", "services", "permitInsecure", "pathRewritePolicy",
-		"requestRedirectPolicy", "requestHeadersPolicy", "responseHeadersPolicy", "cookieRewritePolicies")
-}
+func (r *Route) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, r) }
 
 // UnmarshalJSON decodes a service. On an error s is as it was.
-func (s *Service) UnmarshalJSON(data []byte) error {
-	type plain Service
-	return decode(data, (*plain)(s), func(p *plain) *[]string { return &p.Unread },
-		"name", "port", "protocol", "weight",
-		"mirror", "validation", "requestHeadersPolicy", "responseHeadersPolicy", "cookieRewritePolicies")
-}
+func (s *Service) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, s) }
 
 // UnmarshalJSON decodes how a certificate is verified. On an error v is as it was.
-func (v *Validation) UnmarshalJSON(data []byte) error {
-	type plain Validation
-	return decode(data, (*plain)(v), func(p *plain) *[]string { return &p.Unread }, "caSecret", "subjectName", "subjectNames")
-}
+func (v *Validation) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, v) }
 
 // UnmarshalJSON decodes a policy. On an error p is as it was.
-func (p *PathRewritePolicy) UnmarshalJSON(data []byte) error {
-	type plain PathRewritePolicy
-	return decode(data, (*plain)(p), func(p *plain) *[]string { return &p.Unread }, "replacePrefix")
-}
+func (p *PathRewritePolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, p) }
 
 // UnmarshalJSON decodes a replacement. On an error r is as it was.
-func (r *ReplacePrefix) UnmarshalJSON(data []byte) error {
-	type plain ReplacePrefix
-	return decode(data, (*plain)(r), func(p *plain) *[]string { return &p.Unread }, "prefix", "replacement")
-}
+func (r *ReplacePrefix) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, r) }
 
 // UnmarshalJSON decodes a policy. On an error p is as it was.
-func (p *RequestRedirectPolicy) UnmarshalJSON(data []byte) error {
-	type plain RequestRedirectPolicy
-	return decode(data, (*plain)(p), func(p *plain) *[]string { return &p.Unread },
-		"scheme", "hostname", "port", "statusCode", "path", "prefix")
-}
+func (p *RequestRedirectPolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, p) }
 
 // UnmarshalJSON decodes a policy. On an error p is as it was.
-func (p *HeadersPolicy) UnmarshalJSON(data []byte) error {
-	type plain HeadersPolicy
-	return decode(data, (*plain)(p), func(p *plain) *[]string { return &p.Unread }, "set", "remove")
-}
+func (p *HeadersPolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, p) }
 
 // UnmarshalJSON decodes a header field. On an error h is as it was.
-func (h *HeaderValue) UnmarshalJSON(data []byte) error {
-	type plain HeaderValue
-	return decode(data, (*plain)(h), func(p *plain) *[]string { return &p.Unread }, "name", "value")
-}
+func (h *HeaderValue) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, h) }
 
 // UnmarshalJSON decodes a policy. On an error c is as it was.
-func (c *CookieRewritePolicy) UnmarshalJSON(data []byte) error {
-	type plain CookieRewritePolicy
-	return decode(data, (*plain)(c), func(p *plain) *[]string { return &p.Unread }, "name", "pathRewrite", "domainRewrite")
-}
+func (c *CookieRewritePolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, c) }
 
 // UnmarshalJSON decodes the new value of an attribute. On an error r is as it was.
-func (r *Rewrite) UnmarshalJSON(data []byte) error {
-	type plain Rewrite
-	return decode(data, (*plain)(r), func(p *plain) *[]string { return &p.Unread }, "value")
-}
+func (r *Rewrite) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, r) }

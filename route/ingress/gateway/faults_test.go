@@ -302,10 +302,10 @@ func TestDecodeFaults(t *testing.T) {
 		assert.Equal(t, gateway.HTTPRoute{Name: "kept"}, r)
 	}
 	for text, place := range map[string]string{
-		`{"spec": {"rules": [{}, {"backendRefs": [null]}, null]}}`:  "spec.rules[1]: ",
-		`{"spec": {"rules": [{"backendRefs": [{"weight": 1.5}]}]}}`: "spec.rules[0]: ",
+		`{"spec": {"rules": [{}, {"backendRefs": [null]}, null]}}`:  "spec.rules[1].backendRefs[0]: ",
+		`{"spec": {"rules": [{"backendRefs": [{"weight": 1.5}]}]}}`: "spec.rules[0].backendRefs[0].weight: ",
 		`{"spec": {"rules": [{}, null]}}`:                           "spec.rules[1]: ",
-		`{"spec": {"rules": [{}], "hostnames": 1}}`:                 "spec: ",
+		`{"spec": {"rules": [{}], "hostnames": 1}}`:                 "spec.hostnames: ",
 	} {
 		assert.ErrorContains(t, json.Unmarshal([]byte(text), new(gateway.HTTPRoute)), "gateway: "+place, text)
 	}

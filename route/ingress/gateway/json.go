@@ -1,7 +1,7 @@
 package gateway
 
-// The JSON of an HTTPRoute and its parts. The mirrors here have the fields of
-// the exported types, with the names that the API gives them.
+// The JSON of an HTTPRoute and its parts. Their struct tags are explained at
+// jsonread.Unmarshal.
 
 import (
 	"bytes"
@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/readdress/readdress/route/ingress/internal/manifest"
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 const (
@@ -28,88 +28,20 @@ type (
 		Spec       specJSON     `json:"spec"`
 	}
 	metadataJSON struct {
-		Namespace         string     `json:"namespace,omitempty"`
-		Name              string     `json:"name"`
-		CreationTimestamp *time.Time `json:"creationTimestamp,omitempty"`
+		Namespace         string    `json:"namespace,omitempty"`
+		Name              string    `json:"name"`
+		CreationTimestamp time.Time `json:"creationTimestamp,omitzero"`
 	}
 	specJSON struct {
 		ParentRefs []ParentRef `json:"parentRefs,omitempty"`
 		Hostnames  []string    `json:"hostnames,omitempty"`
 		Rules      []Rule      `json:"rules,omitempty"`
-	}
-	parentJSON struct {
-		Group       string `json:"group,omitempty"`
-		Kind        string `json:"kind,omitempty"`
-		Namespace   string `json:"namespace,omitempty"`
-		Name        string `json:"name"`
-		SectionName string `json:"sectionName,omitempty"`
-		Port        int    `json:"port,omitempty"`
-	}
-	ruleJSON struct {
-		Name        string       `json:"name,omitempty"`
-		Matches     []Match      `json:"matches,omitempty"`
-		Filters     []Filter     `json:"filters,omitempty"`
-		BackendRefs []BackendRef `json:"backendRefs,omitempty"`
-		Unread      []string     `json:"-"`
-	}
-	matchJSON struct {
-		Path        PathMatch    `json:"path,omitzero"`
-		Headers     []ValueMatch `json:"headers,omitempty"`
-		QueryParams []ValueMatch `json:"queryParams,omitempty"`
-		Method      string       `json:"method,omitempty"`
-		Unread      []string     `json:"-"`
-	}
-	pathMatchJSON struct {
-		Type  string `json:"type,omitempty"`
-		Value string `json:"value,omitempty"`
-	}
-	valueMatchJSON struct {
-		Type  string `json:"type,omitempty"`
-		Name  string `json:"name"`
-		Value string `json:"value"`
-	}
-	filterJSON struct {
-		Type                   string           `json:"type"`
-		URLRewrite             *URLRewrite      `json:"urlRewrite,omitempty"`
-		RequestRedirect        *RequestRedirect `json:"requestRedirect,omitempty"`
-		RequestHeaderModifier  *HeaderModifier  `json:"requestHeaderModifier,omitempty"`
-		ResponseHeaderModifier *HeaderModifier  `json:"responseHeaderModifier,omitempty"`
-		Unread                 []string         `json:"-"`
-	}
-	urlRewriteJSON struct {
-		Hostname string       `json:"hostname,omitempty"`
-		Path     PathModifier `json:"path,omitzero"`
-	}
-	redirectJSON struct {
-		Scheme     string       `json:"scheme,omitempty"`
-		Hostname   string       `json:"hostname,omitempty"`
-		Path       PathModifier `json:"path,omitzero"`
-		Port       int          `json:"port,omitempty"`
-		StatusCode int          `json:"statusCode,omitempty"`
+		Unread     []string    `json:"-"`
 	}
 	pathModifierJSON struct {
 		Type               string  `json:"type"`
 		ReplaceFullPath    *string `json:"replaceFullPath,omitempty"`
 		ReplacePrefixMatch *string `json:"replacePrefixMatch,omitempty"`
-	}
-	headersJSON struct {
-		Set    []HeaderValue `json:"set,omitempty"`
-		Add    []HeaderValue `json:"add,omitempty"`
-		Remove []string      `json:"remove,omitempty"`
-	}
-	headerJSON struct {
-		Name  string `json:"name"`
-		Value string `json:"value"`
-	}
-	backendJSON struct {
-		Group     string   `json:"group,omitempty"`
-		Kind      string   `json:"kind,omitempty"`
-		Namespace string   `json:"namespace,omitempty"`
-		Name      string   `json:"name"`
-		Port      int      `json:"port,omitempty"`
-		Weight    *int64   `json:"weight,omitempty"`
-		Filters   []Filter `json:"filters,omitempty"`
-		Unread    []string `json:"-"`
 	}
 )
 
@@ -120,107 +52,47 @@ func (r *HTTPRoute) UnmarshalJSON(data []byte) error {
 	var m struct {
 		Kind     string
 		Metadata metadataJSON
-		Spec     json.RawMessage
+		Spec     *specJSON
 	}
-	if err := json.Unmarshal(data, &m); err != nil {
+	if err := jsonread.Unmarshal(data, &m); err != nil {
 		return fmt.Errorf("gateway: %w", err)
 	}
 	if m.Kind != "" && m.Kind != routeKind {
 		return fmt.Errorf("gateway: kind is %.64q: only an HTTPRoute can be decoded into one", m.Kind)
 	}
-	var spec specJSON
-	if len(m.Spec) > 0 {
-		if err := json.Unmarshal(m.Spec, &spec); err != nil {
-			return fmt.Errorf("gateway: %s: %w", faulty(m.Spec), err)
-		}
+	*r = HTTPRoute{Namespace: m.Metadata.Namespace, Name: m.Metadata.Name, Created: m.Metadata.CreationTimestamp}
+	if s := m.Spec; s != nil {
+		r.Parents, r.Hostnames, r.Rules, r.Unread = s.ParentRefs, s.Hostnames, s.Rules, s.Unread
 	}
-	out := HTTPRoute{
-		Namespace: m.Metadata.Namespace, Name: m.Metadata.Name,
-		Parents: spec.ParentRefs, Hostnames: spec.Hostnames, Rules: spec.Rules, Unread: specFields.unread(m.Spec),
-	}
-	if m.Metadata.CreationTimestamp != nil {
-		out.Created = *m.Metadata.CreationTimestamp
-	}
-	*r = out
 	return nil
-}
-
-// faulty returns the place in a spec that does not decode: the rule, if it is in
-// one.
-func faulty(spec json.RawMessage) string {
-	var lists struct{ Rules []json.RawMessage }
-	if json.Unmarshal(spec, &lists) == nil {
-		for i, rule := range lists.Rules {
-			if json.Unmarshal(rule, new(Rule)) != nil {
-				return index("spec.rules", i)
-			}
-		}
-	}
-	return "spec"
 }
 
 // MarshalJSON encodes r as a manifest of v1, without what is zero and what is
 // Unread.
 func (r HTTPRoute) MarshalJSON() ([]byte, error) {
-	m := routeJSON{
+	return json.Marshal(routeJSON{
 		APIVersion: apiVersion, Kind: routeKind,
-		Metadata: metadataJSON{Namespace: r.Namespace, Name: r.Name},
-		Spec:     specJSON{r.Parents, r.Hostnames, r.Rules},
-	}
-	if !r.Created.IsZero() {
-		m.Metadata.CreationTimestamp = &r.Created
-	}
-	return json.Marshal(m)
+		Metadata: metadataJSON{Namespace: r.Namespace, Name: r.Name, CreationTimestamp: r.Created},
+		Spec:     specJSON{ParentRefs: r.Parents, Hostnames: r.Hostnames, Rules: r.Rules},
+	})
 }
 
 // UnmarshalJSON decodes one of spec.rules. On an error r is as it was.
-func (r *Rule) UnmarshalJSON(data []byte) error {
-	var m ruleJSON
-	unread, err := manifest.Decode(data, &m, "name", "matches", "filters", "backendRefs")
-	if err == nil {
-		m.Unread = unread
-		*r = Rule(m)
-	}
-	return err
-}
+func (r *Rule) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, r) }
 
 // UnmarshalJSON decodes one of a rule's matches. On an error m is as it was.
-func (m *Match) UnmarshalJSON(data []byte) error {
-	var j matchJSON
-	_, err := manifest.Decode(data, &j)
-	if err == nil {
-		j.Unread = matchFields.unread(data)
-		*m = Match(j)
-	}
-	return err
-}
+func (m *Match) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, m) }
 
 // UnmarshalJSON decodes a filter. On an error f is as it was.
-func (f *Filter) UnmarshalJSON(data []byte) error {
-	var j filterJSON
-	_, err := manifest.Decode(data, &j)
-	if err == nil {
-		j.Unread = filterFields.unread(data)
-		*f = Filter(j)
-	}
-	return err
-}
+func (f *Filter) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, f) }
 
 // UnmarshalJSON decodes one of a rule's backends. On an error b is as it was.
-func (b *BackendRef) UnmarshalJSON(data []byte) error {
-	var j backendJSON
-	_, err := manifest.Decode(data, &j)
-	if err == nil {
-		j.Unread = backendFields.unread(data)
-		*b = BackendRef(j)
-	}
-	return err
-}
+func (b *BackendRef) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, b) }
 
 // UnmarshalJSON decodes a path modifier. On an error p is as it was.
 func (p *PathModifier) UnmarshalJSON(data []byte) error {
 	var m pathModifierJSON
-	if err := json.Unmarshal(data, &m); err != nil {
+	if err := jsonread.Unmarshal(data, &m); err != nil {
 		return err
 	}
 	value := cmp.Or(m.ReplaceFullPath, m.ReplacePrefixMatch)
@@ -250,34 +122,67 @@ func (p PathModifier) MarshalJSON() ([]byte, error) {
 }
 
 // MarshalJSON encodes p with the API's names.
-func (p ParentRef) MarshalJSON() ([]byte, error) { return json.Marshal(parentJSON(p)) }
+func (p ParentRef) MarshalJSON() ([]byte, error) {
+	type plain ParentRef
+	return json.Marshal(plain(p))
+}
 
 // MarshalJSON encodes r with the API's names.
-func (r Rule) MarshalJSON() ([]byte, error) { return json.Marshal(ruleJSON(r)) }
+func (r Rule) MarshalJSON() ([]byte, error) {
+	type plain Rule
+	return json.Marshal(plain(r))
+}
 
 // MarshalJSON encodes m with the API's names.
-func (m Match) MarshalJSON() ([]byte, error) { return json.Marshal(matchJSON(m)) }
+func (m Match) MarshalJSON() ([]byte, error) {
+	type plain Match
+	return json.Marshal(plain(m))
+}
 
 // MarshalJSON encodes m with the API's names.
-func (m PathMatch) MarshalJSON() ([]byte, error) { return json.Marshal(pathMatchJSON(m)) }
+func (m PathMatch) MarshalJSON() ([]byte, error) {
+	type plain PathMatch
+	return json.Marshal(plain(m))
+}
 
 // MarshalJSON encodes m with the API's names.
-func (m ValueMatch) MarshalJSON() ([]byte, error) { return json.Marshal(valueMatchJSON(m)) }
+func (m ValueMatch) MarshalJSON() ([]byte, error) {
+	type plain ValueMatch
+	return json.Marshal(plain(m))
+}
 
 // MarshalJSON encodes f with the API's names.
-func (f Filter) MarshalJSON() ([]byte, error) { return json.Marshal(filterJSON(f)) }
+func (f Filter) MarshalJSON() ([]byte, error) {
+	type plain Filter
+	return json.Marshal(plain(f))
+}
 
 // MarshalJSON encodes u with the API's names.
-func (u URLRewrite) MarshalJSON() ([]byte, error) { return json.Marshal(urlRewriteJSON(u)) }
+func (u URLRewrite) MarshalJSON() ([]byte, error) {
+	type plain URLRewrite
+	return json.Marshal(plain(u))
+}
 
 // MarshalJSON encodes r with the API's names.
-func (r RequestRedirect) MarshalJSON() ([]byte, error) { return json.Marshal(redirectJSON(r)) }
+func (r RequestRedirect) MarshalJSON() ([]byte, error) {
+	type plain RequestRedirect
+	return json.Marshal(plain(r))
+}
 
 // MarshalJSON encodes h with the API's names.
-func (h HeaderModifier) MarshalJSON() ([]byte, error) { return json.Marshal(headersJSON(h)) }
+func (h HeaderModifier) MarshalJSON() ([]byte, error) {
+	type plain HeaderModifier
+	return json.Marshal(plain(h))
+}
 
 // MarshalJSON encodes h with the API's names.
-func (h HeaderValue) MarshalJSON() ([]byte, error) { return json.Marshal(headerJSON(h)) }
+func (h HeaderValue) MarshalJSON() ([]byte, error) {
+	type plain HeaderValue
+	return json.Marshal(plain(h))
+}
 
 // MarshalJSON encodes b with the API's names.
-func (b BackendRef) MarshalJSON() ([]byte, error) { return json.Marshal(backendJSON(b)) }
+func (b BackendRef) MarshalJSON() ([]byte, error) {
+	type plain BackendRef
+	return json.Marshal(plain(b))
+}
