@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -173,10 +174,10 @@ type parser struct {
 type draft struct {
 	rule  rewrite.Rule
 	word  *keyword
-	names []string // the arguments of the action
-	set   *nameSet // of names, once it was needed
-	param str      // that the action was made of, if it was one string
-	loose bool     // hook and order are not what was meant, because of a fault
+	names []string       // the arguments of the action
+	set   *nameSet       // of names, once it was needed
+	param jsonread.Value // that the action was made of, if it was one string
+	loose bool           // hook and order are not what was meant, because of a fault
 }
 
 // fail reports a fault of the value that is being read.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -34,17 +35,17 @@ func (p *parser) value(a annotation, word *keyword) {
 		p.fail(0, CodeText, "byte-order mark: remove it")
 		return
 	}
-	r := reader{text: a.value, p: p}
-	if c := r.peek(); r.pos == len(r.text) {
-		p.fail(r.pos, CodeEmpty, "empty: write a list, such as "+example)
+	r := p.reader(a.value, 0)
+	if c := r.Peek(); r.Pos == len(r.Text) {
+		p.fail(r.Pos, CodeEmpty, "empty: write a list, such as "+example)
 		return
 	} else if c != '[' {
-		p.fail(r.pos, CodeType, "no list: write one, such as "+example)
+		p.fail(r.Pos, CodeType, "no list: write one, such as "+example)
 		return
 	}
 	ok := r.list(func(i int) bool {
 		p.index = i
-		if r.peek() == '{' {
+		if r.Peek() == '{' {
 			return p.item(&r)
 		}
 		return p.wrongType(&r, "an object, such as "+example[1:len(example)-1], false)
@@ -53,7 +54,7 @@ func (p *parser) value(a annotation, word *keyword) {
 		return
 	}
 	if p.index < 0 {
-		p.fail(r.pos-1, CodeEmpty, "empty list: write an item, such as "+example+", or remove the annotation")
+		p.fail(r.Pos-1, CodeEmpty, "empty list: write an item, such as "+example+", or remove the annotation")
 	}
 	p.index = -1
 	r.end()
@@ -98,7 +99,7 @@ func (p *parser) item(r *reader) bool {
 	})
 	loose = loose || !ok // fields may be missing
 	if ok {
-		shut := r.offset(r.pos - 1)
+		shut := r.offset(r.Pos - 1)
 		if seen&fieldParams == 0 {
 			p.fail(shut, CodeMissing, `no "params": write one, such as "params": `+p.word.example)
 		}
@@ -148,7 +149,7 @@ func (p *parser) when(r *reader) (name string, at int, good, ok bool) {
 		p.fail(r.locate(s, i), code, detail)
 		return "", 0, false, true
 	}
-	return s.text, r.offset(s.open + 1), true, true
+	return s.text, r.offset(s.Offset + 1), true, true
 }
 
 // claim notes that the item is for a hook. It fails if another is already.
@@ -180,8 +181,8 @@ func hookNamed(name string) rewrite.Hook { return rewrite.Hooks()[hookRow(name)]
 // order reads the order of an item.
 func (p *parser) order(r *reader) (n int, good, ok bool) {
 	const want = "a whole number from -2147483648 to 2147483647, without quotes"
-	c := r.peek()
-	at := r.offset(r.pos)
+	c := r.Peek()
+	at := r.offset(r.Pos)
 	switch {
 	case c == '"':
 		s, ok := r.string()
@@ -201,14 +202,14 @@ func (p *parser) order(r *reader) (n int, good, ok bool) {
 
 // number reads a whole number, which is at least least.
 func (p *parser) number(r *reader, least int64, want string) (n int, good, ok bool) {
-	start, text := r.pos, r.word()
+	start, text := r.Pos, r.Word()
 	n, bad := wholeNumber(text, least)
 	detail := quote(text) + ": write " + want
 	if !isNumber(text) {
 		if bad < 0 && int64(n) >= least {
 			detail = "leading zero: write " + strconv.Itoa(n)
 		}
-		if end := numberLen(text); bad < 0 || end < bad { // behind a leading zero
+		if end := jsonread.NumberLen(text); bad < 0 || end < bad { // behind a leading zero
 			bad = end
 		}
 	}
@@ -216,10 +217,10 @@ func (p *parser) number(r *reader, least int64, want string) (n int, good, ok bo
 		bad = 0
 	}
 	if !isNumber(text) {
-		r.pos += bad
+		r.Pos += bad
 		return 0, false, r.syntax(detail)
 	}
-	r.pos += len(text)
+	r.Pos += len(text)
 	if bad >= 0 {
 		p.fail(r.offset(start+bad), CodeNumber, detail)
 	}

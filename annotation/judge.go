@@ -39,9 +39,8 @@ func (p *parser) judge() {
 		d := drafts[f.Index]
 		o := d.rule.Origin
 		e := &Error{Key: o.Key, Index: o.Index, Offset: o.Offset, Code: CodeParam, Detail: d.detail(f), Err: f.Err}
-		if d.param.shut > 0 {
-			r := reader{text: p.found[keywordNamed(d.word.name)].value}
-			e.Offset = r.locate(d.param, max(f.Offset, 0))
+		if d.param.Exists() {
+			e.Offset = d.param.Locate(max(f.Offset, 0))
 		}
 		p.fault(e)
 	}
@@ -53,7 +52,7 @@ func (d *draft) detail(f *rewrite.RuleError) string {
 	if f.Op == rewrite.OpHostFromPathPrefix {
 		return "lets the request choose the host: ask the operator of the gateway to allow it"
 	}
-	text := d.param.text
+	text := d.param.Text()
 	if host, ok := errors.AsType[*hostname.Error](f.Err); ok {
 		return cutQuoted(quote(text) + ": " + host.Reason)
 	}

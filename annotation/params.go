@@ -30,7 +30,7 @@ func (p *parser) text(r *reader) bool {
 	want := "a string, such as " + p.word.example
 	s, good, ok := p.string(r, want)
 	if good && p.notEmpty(r, s, want) {
-		p.emit(r.offset(s.open), s, s.text)
+		p.emit(r.offset(s.Offset), s, s.text)
 	}
 	return ok
 }
@@ -38,8 +38,8 @@ func (p *parser) text(r *reader) bool {
 // onlyTrue reads true or "true".
 func (p *parser) onlyTrue(r *reader) bool {
 	const want = "true, or remove the annotation"
-	at := r.offset(r.pos)
-	switch r.peek() {
+	at := r.offset(r.Pos)
+	switch r.Peek() {
 	case '"':
 		s, good, ok := p.string(r, want)
 		if !good || !p.notEmpty(r, s, want) {
@@ -50,11 +50,11 @@ func (p *parser) onlyTrue(r *reader) bool {
 			return true
 		}
 	case 't':
-		if word := r.word(); word != "true" {
-			r.pos += diverges(word, []string{"true"})
+		if word := r.Word(); word != "true" {
+			r.Pos += diverges(word, []string{"true"})
 			return r.syntax(quote(word) + ": write " + want)
 		}
-		r.pos += len("true")
+		r.Pos += len("true")
 	default:
 		return p.wrongType(r, want, false)
 	}
@@ -65,8 +65,8 @@ func (p *parser) onlyTrue(r *reader) bool {
 // count reads a whole number from 1, or its digits in a string.
 func (p *parser) count(r *reader) bool {
 	const want = "a whole number from 1 to 2147483647"
-	c := r.peek()
-	at := r.offset(r.pos)
+	c := r.Peek()
+	at := r.offset(r.Pos)
 	var n int
 	var good, ok bool
 	switch {
@@ -104,7 +104,7 @@ func (p *parser) either(r *reader, bracket byte, read func(*reader) bool) bool {
 	if bracket == '[' {
 		want = "a list of strings, such as " + p.word.example
 	}
-	c := r.peek()
+	c := r.Peek()
 	if c == bracket {
 		return read(r)
 	}
@@ -115,14 +115,14 @@ func (p *parser) either(r *reader, bracket byte, read func(*reader) bool) bool {
 	if !good || !p.notEmpty(r, s, want) {
 		return ok
 	}
-	in := reader{text: s.text, depth: r.depth, p: p}
-	if in.peek() != bracket && p.word.form == formNameOrNames {
-		p.emit(r.offset(s.open), s, s.text)
+	in := p.reader(s.text, r.Depth)
+	if in.Peek() != bracket && p.word.form == formNameOrNames {
+		p.emit(r.offset(s.Offset), s, s.text)
 		return true
 	}
-	in.at = r.offsets(s)
-	if in.peek() != bracket {
-		p.fail(in.offset(in.pos), CodeType, quote(s.text)+": write "+want)
+	in.at = s.Offsets()
+	if in.Peek() != bracket {
+		p.fail(in.offset(in.Pos), CodeType, quote(s.text)+": write "+want)
 	} else if read(&in) {
 		in.end()
 	} else {
@@ -142,16 +142,16 @@ func (p *parser) pairs(r *reader) bool {
 			return ok
 		}
 		if !seen.add(name.text) {
-			p.fail(r.offset(name.shut), CodeDuplicateField, quote(name.text)+" is there twice: remove one")
+			p.fail(r.offset(name.closingQuote()), CodeDuplicateField, quote(name.text)+" is there twice: remove one")
 			return ok
 		}
 		if good && (s.text != "" || p.word.op == rewrite.OpAddQuery || p.notEmpty(r, s, "the new name of the parameter")) {
-			p.emit(r.offset(name.open), str{}, name.text, s.text)
+			p.emit(r.offset(name.Offset), str{}, name.text, s.text)
 		}
 		return ok
 	})
 	if ok && empty {
-		p.fail(r.offset(r.pos-1), CodeEmpty, "empty object: write a pair, such as "+r.written(p.word.example))
+		p.fail(r.offset(r.Pos-1), CodeEmpty, "empty object: write a pair, such as "+r.written(p.word.example))
 	}
 	return ok
 }
@@ -159,7 +159,7 @@ func (p *parser) pairs(r *reader) bool {
 // names reads a list of strings and makes one action of them.
 func (p *parser) names(r *reader) bool {
 	var names []string
-	at, good := r.offset(r.pos), true
+	at, good := r.offset(r.Pos), true
 	ok := r.list(func(int) bool {
 		s, textOK, ok := p.string(r, "a name as a string")
 		good = textOK && p.notEmpty(r, s, "the name of a query parameter, or remove it") && good
@@ -167,7 +167,7 @@ func (p *parser) names(r *reader) bool {
 		return ok
 	})
 	if ok && len(names) == 0 && good {
-		p.fail(r.offset(r.pos-1), CodeEmpty, "empty list: write a name, such as "+r.written(p.word.example))
+		p.fail(r.offset(r.Pos-1), CodeEmpty, "empty list: write a name, such as "+r.written(p.word.example))
 	} else if ok && good {
 		p.emit(at, str{}, names...)
 	}
@@ -177,7 +177,7 @@ func (p *parser) names(r *reader) bool {
 // string reads a string of text, and reports what is not. good is false if
 // it is no use; ok is false after a fault of syntax.
 func (p *parser) string(r *reader, want string) (s str, good, ok bool) {
-	if r.peek() != '"' {
+	if r.Peek() != '"' {
 		return s, false, p.wrongType(r, want, true)
 	}
 	if s, ok = r.string(); !ok || !r.ended() {
@@ -193,7 +193,7 @@ func (p *parser) string(r *reader, want string) (s str, good, ok bool) {
 // notEmpty reports a string that is empty, and what to write instead.
 func (p *parser) notEmpty(r *reader, s str, want string) bool {
 	if s.text == "" {
-		p.fail(r.offset(s.shut), CodeEmpty, "empty string: write "+want)
+		p.fail(r.offset(s.closingQuote()), CodeEmpty, "empty string: write "+want)
 	}
 	return s.text != ""
 }
@@ -210,8 +210,8 @@ func (p *parser) name(r *reader, name str) bool {
 // wrongType reads a value and reports it for what it is. text: what is wanted
 // may be a string.
 func (p *parser) wrongType(r *reader, want string, text bool) bool {
-	c := r.peek()
-	start := r.pos
+	c := r.Peek()
+	start := r.Pos
 	report := func() {
 		is := map[byte]string{'{': "an object", '[': "a list", '"': "a string", 't': "true", 'f': "false", 'n': "null"}[c]
 		if is == "" {
@@ -246,7 +246,7 @@ func (p *parser) emit(at int, param str, args ...string) {
 			Action: action(p.word.op, args),
 			Origin: rewrite.Origin{Key: p.key, Index: p.index, Offset: at},
 		},
-		word: p.word, names: args, param: param,
+		word: p.word, names: args, param: param.Value,
 	})
 }
 

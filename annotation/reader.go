@@ -1,11 +1,12 @@
 package annotation
 
-// JSON, token by token: each fault has its byte, and says what to write there.
+// The JSON of an annotation, with the offset of each byte in its value.
 
 import (
 	"strconv"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // maxDepth is how deep lists and objects may nest, the list of items included.
@@ -16,13 +17,9 @@ const maxDepth = 8
 // a fault of syntax, which they report and after which the text cannot be read
 // any further.
 type reader struct {
-	text  string
-	pos   int
-	depth int
-	at    []int32 // of text out of a JSON string: where its bytes and its end are in the value
-	shut  int     // closing quote of the string read last
-
-	p *parser // to whom faults are reported
+	jsonread.Scanner
+	at []int   // of text out of a JSON string: where its bytes and its end are in the value
+	p  *parser // to whom faults are reported
 }
 
 // offset returns where in the value the byte of the text at pos is.
@@ -30,320 +27,109 @@ func (r *reader) offset(pos int) int {
 	if r.at == nil {
 		return pos
 	}
-	return int(r.at[pos])
+	return r.at[pos]
 }
 
-// peek skips white space and returns the byte behind it, 0 at the end.
-func (r *reader) peek() byte {
-	for r.pos < len(r.text) {
-		switch c := r.text[r.pos]; c {
-		case ' ', '\n', '\t', '\r':
-			r.pos++
-		default:
-			return c
-		}
-	}
-	return 0
+// reader returns a reader of text that is inside depth lists and objects.
+func (p *parser) reader(text string, depth int) reader {
+	return reader{Scanner: jsonread.Scanner{Text: text, Depth: depth, MaxDepth: maxDepth}, p: p}
 }
 
 // ended reports whether the string that was just read seems to end where it was
 // meant to. If not, the fault of syntax that comes next explains what is odd
 // about it.
 func (r *reader) ended() bool {
-	if r.pos < len(r.text) && strings.IndexByte(" \n\t\r,]}:\"", r.text[r.pos]) < 0 {
+	if r.Pos < len(r.Text) && strings.IndexByte(" \n\t\r,]}:\"", r.Text[r.Pos]) < 0 {
 		return false
 	}
-	c := r.peek()
+	c := r.Peek()
 	return c == ',' || c == ']' || c == '}' || !r.opensBracket()
 }
 
 // opensBracket reports whether the string read last ends in an opening
 // bracket, so that the quote behind it was likely not meant to end it.
 func (r *reader) opensBracket() bool {
-	inside := strings.TrimRight(r.text[:r.shut], " ")
+	inside := strings.TrimRight(r.Text[:r.Last.End()-1], " ")
 	return strings.HasSuffix(inside, "{") || strings.HasSuffix(inside, "[")
 }
 
-// list reads a list; each reads the element that begins at pos.
+// list reads a list; each reads the element that begins at Pos.
 func (r *reader) list(each func(i int) bool) bool {
-	if !r.enter() {
-		return false
-	}
-	for i := 0; ; i++ {
-		if r.peek() == ']' && i == 0 {
-			break
-		}
-		if r.p.full() || !each(i) {
-			return false
-		}
-		if c := r.peek(); c == ']' {
-			break
-		} else if c != ',' {
-			return r.unseparated("]")
-		}
-		r.pos++
-	}
-	r.pos++
-	r.depth--
-	return true
+	return r.List(func(i int) bool { return !r.p.full() && each(i) }) || r.explain()
 }
 
-// object reads an object; each reads the value of a name, which begins at pos.
+// object reads an object; each reads the value of a name, which begins at Pos.
 func (r *reader) object(each func(name str) bool) bool {
-	if !r.enter() {
-		return false
-	}
-	for first := true; ; first = false {
-		c := r.peek()
-		if c == '}' && first {
-			break
-		}
-		if c != '"' {
-			return r.noName()
-		}
-		name, ok := r.string()
-		if !ok {
-			return false
-		}
-		if r.peek() != ':' {
-			if unquoted, ok := strings.CutSuffix(strings.TrimRight(name.text, " "), ":"); ok {
-				return r.syntax("no quote before the colon: write " + r.quote(unquoted) + ": and the value")
-			}
-			return r.unexpected(`":" behind the name`)
-		}
-		r.pos++
-		r.peek()
-		if r.p.full() || !each(name) {
-			return false
-		}
-		if c := r.peek(); c == '}' {
-			break
-		} else if c != ',' {
-			return r.unseparated("}")
-		}
-		r.pos++
-	}
-	r.pos++
-	r.depth--
-	return true
-}
-
-// enter reads an opening bracket.
-func (r *reader) enter() bool {
-	if r.depth++; r.depth > maxDepth {
-		r.p.fail(r.offset(r.pos), CodeLimit, "nested more than "+strconv.Itoa(maxDepth)+" deep: remove brackets")
-		return false
-	}
-	r.pos++
-	return true
+	return r.Object(func(name jsonread.Value) bool { return !r.p.full() && each(newStr(name)) }) || r.explain()
 }
 
 // skip reads a value of any kind.
-func (r *reader) skip() bool {
-	switch c := r.peek(); {
-	case c == '"':
-		_, ok := r.string()
-		return ok
-	case c == '{':
-		return r.object(func(str) bool { return r.skip() })
-	case c == '[':
-		return r.list(func(int) bool { return r.skip() })
-	case c == '-' || isDigit(c):
-		return r.number()
+func (r *reader) skip() bool { return r.Skip() || r.explain() }
+
+// string reads the string that begins at Pos.
+func (r *reader) string() (str, bool) {
+	if !r.skip() {
+		return str{}, false
 	}
-	for _, word := range []string{"true", "false", "null"} {
-		if r.word() == word {
-			r.pos += len(word)
-			return true
-		}
-	}
-	return r.noValue("a value", true)
+	return newStr(r.Last), true
 }
 
-// number reads a number, of which the first byte has been seen.
-func (r *reader) number() bool {
-	r.pos += numberLen(r.text[r.pos:])
-	return isDigit(r.text[r.pos-1]) || r.unexpected("a digit")
+// A str is a JSON string.
+type str struct {
+	jsonread.Value
+	text string // decoded
+	bad  int    // position of the first character that is not allowed, or -1
+	why  string // the reason it is not allowed
 }
+
+func newStr(v jsonread.Value) str {
+	if isPlainASCII(v.Raw) {
+		return str{Value: v, text: v.Raw[1 : len(v.Raw)-1], bad: -1}
+	}
+	for at, c := range v.Runes() {
+		why := notText(c)
+		if c == jsonread.Invalid {
+			why = "byte " + strconv.Quote(v.Raw[at-v.Offset:][:1]) + " is not UTF-8: write the text in UTF-8"
+		}
+		if why != "" {
+			return str{v, v.Text(), at, why}
+		}
+	}
+	return str{Value: v, text: v.Text(), bad: -1}
+}
+
+// isPlainASCII reports whether a JSON string needs neither decoding nor checking.
+func isPlainASCII(raw string) bool {
+	for i := range len(raw) {
+		if raw[i] == '\\' || raw[i] >= 0x7F {
+			return false
+		}
+	}
+	return true
+}
+
+// closingQuote returns the position of the quote that ends s.
+func (s str) closingQuote() int { return s.End() - 1 }
+
+// notText says why a character may not be in a string; "" if it may. U+2028
+// and U+2029 end a line where U+0085 does, and a reader of lines must not see
+// more of them than we do.
+func notText(c rune) string {
+	switch {
+	case 0xD800 <= c && c <= 0xDFFF:
+		return "half of a surrogate pair: write both, or the character itself"
+	case c < ' ' || c == 0x7F || c == 0x85 || c == 0x2028 || c == 0x2029:
+		return "control character " + strconv.QuoteRune(c) + ": remove it"
+	}
+	return ""
+}
+
+// locate returns where in the value byte i of s.text is; i may be len(s.text).
+func (r *reader) locate(s str, i int) int { return r.offset(s.Locate(i)) }
 
 // isNumber reports whether word is a JSON number.
 func isNumber(word string) bool {
-	return word != "" && numberLen(word) == len(word) && isDigit(word[len(word)-1])
-}
-
-// numberLen returns the length of the number that s begins with. It is one
-// exactly if that ends in a digit.
-func numberLen(s string) int {
-	digits := func(i int) int {
-		for i < len(s) && isDigit(s[i]) {
-			i++
-		}
-		return i
-	}
-	i := 0
-	if i < len(s) && s[i] == '-' {
-		i++
-	}
-	whole := i
-	if i < len(s) && s[i] == '0' {
-		i++
-	} else if i = digits(i); i == whole {
-		return i
-	}
-	if i < len(s) && s[i] == '.' {
-		point := i + 1
-		if i = digits(point); i == point {
-			return i
-		}
-	}
-	if i < len(s) && s[i]|0x20 == 'e' {
-		i++
-		if i < len(s) && (s[i] == '+' || s[i] == '-') {
-			i++
-		}
-		i = digits(i)
-	}
-	return i
+	return word != "" && jsonread.NumberLen(word) == len(word) && isDigit(word[len(word)-1])
 }
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
-
-// end reports text behind the value.
-func (r *reader) end() {
-	switch c := r.peek(); {
-	case r.pos == len(r.text):
-	case r.comment():
-		r.unexpected("")
-	case c == '}' || c == ']':
-		r.syntax("one " + r.char() + " too many: remove it")
-	default:
-		r.syntax("unexpected " + r.char() + " behind the end of the value: remove it")
-	}
-}
-
-// syntax reports a fault at pos and returns false.
-func (r *reader) syntax(detail string) bool {
-	r.p.fail(r.offset(r.pos), CodeSyntax, detail)
-	return false
-}
-
-// unexpected reports that there is something else at pos than what to write.
-func (r *reader) unexpected(write string) bool {
-	if r.comment() {
-		return r.syntax("a comment, which JSON does not have: remove it")
-	}
-	if r.pos >= len(r.text) {
-		return r.syntax("ends too soon: write " + write)
-	}
-	return r.syntax("unexpected " + r.char() + ": write " + write)
-}
-
-// unseparated reports what is neither a comma nor the closing bracket.
-func (r *reader) unseparated(closing string) bool {
-	if shut := r.shut; shut > 0 && strings.TrimLeft(r.text[shut+1:r.pos], " \n\t\r") == "" && r.pos < len(r.text) {
-		if r.opensBracket() { // the token before is a string
-			return r.syntax("the string ended at " + strconv.Itoa(r.offset(shut)) +
-				": write the object or list without quotes around it, or each quote in it as \\\"")
-		}
-	}
-	switch c := r.peek(); {
-	case c == '"' || c == '{' || c == '[':
-		return r.syntax("no comma before this: write one")
-	case c == ':' && closing == "]":
-		return r.syntax(`a name in a list: write "{" before the name, or "," instead of ":"`)
-	case c == '}' && r.depth == 1:
-		return r.syntax(`one "}" too many: remove it`)
-	case c == '}' || c == ']':
-		return r.syntax(`no "` + closing + `" before this: write one`)
-	}
-	return r.unexpected(`"," or "` + closing + `"`)
-}
-
-// noName reports that there is no name of an object at pos.
-func (r *reader) noName() bool {
-	const want = "a name in double quotes"
-	switch c := r.peek(); {
-	case r.comment():
-	case c == '}':
-		return r.unexpected(want + ", or remove the comma before it")
-	case c == '\'':
-		return r.syntax("single quote: write " + r.written(`"`) + " around names")
-	default:
-		if name, _, _ := strings.Cut(r.bare(), ":"); name != "" {
-			return r.unexpected(want + ", " + r.quote(strings.TrimRight(name, " ")))
-		}
-	}
-	return r.unexpected(want)
-}
-
-// noValue reports that there is no value at pos. What to write there may be
-// text, so that a word lacks only its quotes.
-func (r *reader) noValue(want string, text bool) bool {
-	c := r.peek()
-	switch bare := r.bare(); {
-	case r.comment():
-	case c == '\'' && text:
-		return r.syntax("single quote: write " + r.written(`"`) + " around strings")
-	case bare != "" && text:
-		return r.syntax("not JSON: write it in double quotes, " + r.quote(bare))
-	case bare != "":
-		return r.syntax(quote(bare) + ": write " + want)
-	case (c == ']' || c == '}') && strings.HasSuffix(strings.TrimRight(r.text[:r.pos], " \n\t\r"), ","):
-		return r.unexpected(want + ", or remove the comma before it")
-	}
-	return r.unexpected(want)
-}
-
-// comment reports whether a comment begins at pos.
-func (r *reader) comment() bool {
-	rest := r.text[r.pos:]
-	return strings.HasPrefix(rest, "//") || strings.HasPrefix(rest, "/*") || strings.HasPrefix(rest, "#")
-}
-
-// word returns the letters, digits and signs at pos: what could be true, false,
-// null or a number, or was meant to be.
-func (r *reader) word() string {
-	end := r.pos
-	for end < len(r.text) && (isDigit(r.text[end]) || r.text[end]|0x20-'a' < 26 || strings.IndexByte("./*_-+", r.text[end]) >= 0) {
-		end++
-	}
-	return r.text[r.pos:end]
-}
-
-// scalar reports whether true, false, null or a number is at pos, and not only
-// the beginning of something else.
-func (r *reader) scalar() bool {
-	word := r.word()
-	end := r.pos + len(word)
-	if end < len(r.text) && strings.IndexByte(" \n\t\r,]}\"", r.text[end]) < 0 {
-		return false
-	}
-	return word == "true" || word == "false" || word == "null" || isNumber(word)
-}
-
-// bare returns what stands at pos without quotes: all up to a delimiter.
-func (r *reader) bare() string {
-	end := r.pos
-	for end < len(r.text) && r.text[end] >= ' ' && strings.IndexByte(",\"[]{}\x7F", r.text[end]) < 0 {
-		end++
-	}
-	return strings.TrimRight(r.text[r.pos:end], " ")
-}
-
-// quote quotes a string as it has to be written here.
-func (r *reader) quote(s string) string { return r.written(quote(s)) }
-
-// written returns JSON as it has to be written here: within a string, with
-// escapes.
-func (r *reader) written(json string) string {
-	if r.at == nil {
-		return json
-	}
-	return strings.ReplaceAll(json, `"`, `\"`)
-}
-
-// char quotes the character at pos.
-func (r *reader) char() string {
-	_, size := utf8.DecodeRuneInString(r.text[r.pos:])
-	return strconv.Quote(r.text[r.pos : r.pos+size])
-}

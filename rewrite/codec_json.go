@@ -8,12 +8,15 @@ package rewrite
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // jsonName returns the key of an action.
@@ -56,29 +59,51 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 // it is another that names the byte. No rules come with it. An empty array is no
 // rules. ParseRules checks the form; Compile checks the meaning.
 func ParseRules(data []byte, key string) ([]Rule, error) {
-	d, err := newJSONReader(data)
+	items, err := readJSON(data, func(v jsonread.Value) ([]jsonread.Value, *jsonread.Error) {
+		if v.Kind() != jsonread.List {
+			return nil, v.Errorf("write an array")
+		}
+		return v.Items(), nil
+	})
 	if err != nil {
 		return nil, err
 	}
 	var rules []Rule
 	var faults RuleErrors
-	err = d.array(func(item []byte, at int) {
-		rule := Rule{Origin: Origin{key, len(rules), at}}
-		err := rule.UnmarshalJSON(item)
-		if fault, ok := errors.AsType[*jsonError](err); ok {
-			origin := rule.Origin
-			origin.Offset += int(fault.at)
-			faults = append(faults, &RuleError{Index: len(rules), Origin: origin, Offset: -1, Err: fault.err})
+	for i, item := range items {
+		rule, fault := readRule(item)
+		if fault != nil {
+			faults = append(faults, &RuleError{Index: i, Origin: Origin{key, i, fault.Offset}, Offset: -1, Err: fault.Err})
 		}
+		rule.Origin = Origin{key, i, item.Offset}
 		rules = append(rules, rule)
-	})
-	if err = d.finish(err); err == nil {
-		err = faults.err()
 	}
-	if err != nil {
+	if err := faults.err(); err != nil {
 		return nil, err
 	}
 	return rules, nil
+}
+
+// readJSON parses data and converts its value with read. The error names the
+// offset.
+func readJSON[T any](data []byte, read func(jsonread.Value) (T, *jsonread.Error)) (out T, err error) {
+	text := string(data)
+	v, fault := jsonread.Parse(text)
+	if fault = cmp.Or(jsonread.CheckText(text), fault); fault == nil {
+		out, fault = read(v)
+	}
+	if fault != nil {
+		return out, fmt.Errorf("rewrite: at offset %d: %w", fault.Offset, fault.Err)
+	}
+	return out, nil
+}
+
+// errorAt gives err an offset, if it is not nil.
+func errorAt(offset int, err error) *jsonread.Error {
+	if err == nil {
+		return nil
+	}
+	return &jsonread.Error{Offset: offset, Err: err}
 }
 
 // UnmarshalJSON implements json.Unmarshaler. An absent hook is AfterLocation, an
@@ -87,48 +112,84 @@ func ParseRules(data []byte, key string) ([]Rule, error) {
 // tells which rule of a list it is. On error r is unchanged; else all of r but its
 // Origin is set.
 func (r *Rule) UnmarshalJSON(data []byte) error {
-	d, err := newJSONReader(data)
-	if err != nil {
-		return err
+	rule, err := readJSON(data, readRule)
+	if err == nil {
+		rule.Origin = r.Origin
+		*r = rule
 	}
-	rule := Rule{Origin: r.Origin}
-	seen := map[string]bool{}
-	err = d.object(func(key string) error {
-		if seen[key] {
-			return fmt.Errorf("duplicate field %s", quote(key))
-		}
-		seen[key] = true
-		switch key {
+	return err
+}
+
+func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
+	fault = readFields(v, []string{"action"}, func(m jsonread.Member) (fault *jsonread.Error) {
+		switch m.Name {
 		case "hook":
-			name, err := d.string()
-			if err != nil {
-				return err
-			}
-			rule.Hook, err = parseHook(name)
-			return err
+			rule.Hook, fault = readName(m.Value, parseHook)
 		case "order":
-			n, err := d.number()
-			if err != nil {
-				return err
-			}
-			if rule.Order, err = strconv.Atoi(n); err != nil {
-				return notWhole(n, err)
-			}
-			return nil
+			rule.Order, fault = readInt(m.Value)
 		case "action":
-			rule.Action, err = d.action()
-			return err
+			rule.Action, fault = readAction(m.Value)
+		default:
+			fault = m.Key.Errorf("unknown field %s: the fields are hook, order and action", quote(m.Name))
 		}
-		return fmt.Errorf("unknown field %s: the fields are hook, order and action", quote(key))
+		return fault
 	})
-	if err == nil && !seen["action"] {
-		err = errors.New("no field action")
+	return rule, fault
+}
+
+// readFields calls read for each member of an object. Duplicate members and
+// missing required ones are errors.
+func readFields(v jsonread.Value, required []string, read func(jsonread.Member) *jsonread.Error) *jsonread.Error {
+	if v.Kind() != jsonread.Object {
+		return v.Errorf("write an object")
 	}
-	if err = d.finish(err); err != nil {
-		return err
+	seen := map[string]bool{}
+	for _, m := range v.Members() {
+		if seen[m.Name] {
+			return m.Key.Errorf("duplicate field %s", quote(m.Name))
+		}
+		seen[m.Name] = true
+		if fault := read(m); fault != nil {
+			return fault
+		}
 	}
-	*r = rule
+	for _, name := range required {
+		if !seen[name] {
+			return errorAt(v.End()-1, errors.New("no field "+name))
+		}
+	}
 	return nil
+}
+
+func readString(v jsonread.Value) (string, *jsonread.Error) {
+	if v.Kind() != jsonread.String {
+		return "", v.Errorf("write a string")
+	}
+	return v.Text(), nil
+}
+
+// readName reads a string that names a constant.
+func readName[T any](v jsonread.Value, parse func(string) (T, error)) (T, *jsonread.Error) {
+	name, fault := readString(v)
+	value, err := parse(name)
+	return value, cmp.Or(fault, errorAt(v.Offset, err))
+}
+
+// readCount reads the numeric argument of an action, which is kept as text.
+func readCount(v jsonread.Value) (string, *jsonread.Error) {
+	_, fault := readInt(v)
+	return v.Raw, cmp.Or(fault, errorAt(v.Offset, checkWhole(v.Raw)))
+}
+
+func readInt(v jsonread.Value) (int, *jsonread.Error) {
+	if v.Kind() != jsonread.Number {
+		return 0, v.Errorf("write a whole number, without quotes")
+	}
+	n, err := strconv.Atoi(v.Raw)
+	if err != nil {
+		return 0, errorAt(v.Offset, notWhole(v.Raw, err))
+	}
+	return n, nil
 }
 
 // MarshalJSON implements json.Marshaler: an object whose one field is the
@@ -173,89 +234,63 @@ func appendJSONString(b []byte, s string) []byte {
 // checks the meaning. On error, which names the byte offset within data, a is
 // unchanged.
 func (a *Action) UnmarshalJSON(data []byte) error {
-	d, err := newJSONReader(data)
-	if err != nil {
-		return err
+	action, err := readJSON(data, readAction)
+	if err == nil {
+		*a = action
 	}
-	action, err := d.action()
-	if err = d.finish(err); err != nil {
-		return err
-	}
-	*a = action
-	return nil
+	return err
 }
 
-// action reads an object of one key.
-func (d *jsonReader) action() (action Action, err error) {
-	count := 0
-	err = d.object(func(key string) error {
-		if count++; count > 1 {
-			return fmt.Errorf("second field %s: an action is an object of one field", quote(key))
-		}
-		at := d.at
-		op := opNamed[strings.ToUpper(key[:min(1, len(key))])+key[min(1, len(key)):]]
-		if op == 0 || op.jsonName() != key {
-			return unknownField(key)
-		}
-		args, err := d.args(op)
-		if err != nil {
-			return err
-		}
-		if action, err = makeAction(op, args); err != nil {
-			d.at = at
-		}
-		return err
-	})
-	if err == nil && count == 0 {
-		err = errors.New("an action is an object of one field, such as {\"trimPathPrefix\": \"/api\"}")
+// readAction reads an object of one key.
+func readAction(v jsonread.Value) (Action, *jsonread.Error) {
+	members := v.Members()
+	switch {
+	case v.Kind() != jsonread.Object:
+		return Action{}, v.Errorf("write an object")
+	case len(members) == 0:
+		return Action{}, errorAt(v.End()-1, errors.New(`an action is an object of one field, such as {"trimPathPrefix": "/api"}`))
 	}
-	return action, err
+	m := members[0]
+	first := min(1, len(m.Name))
+	op := opNamed[strings.ToUpper(m.Name[:first])+m.Name[first:]]
+	if op == 0 || op.jsonName() != m.Name {
+		return Action{}, errorAt(m.Key.Offset, unknownField(m.Name))
+	}
+	args, fault := readArgs(op, m.Value)
+	if fault != nil {
+		return Action{}, fault
+	}
+	action, err := makeAction(op, args)
+	if err == nil && len(members) > 1 {
+		return Action{}, members[1].Key.Errorf("second field %s: an action is an object of one field", quote(members[1].Name))
+	}
+	return action, errorAt(m.Key.Offset, err)
 }
 
-// args reads the value of an action's key.
-func (d *jsonReader) args(op Op) ([]string, error) {
+// readArgs reads the value of an action's key.
+func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
 	info := &opInfo[op]
-	t, err := d.token()
-	if err != nil {
-		return nil, err
+	items := []jsonread.Value{v}
+	switch takes := len(info.params) > 0; {
+	case !takes && v.Raw == "true":
+		return nil, nil
+	case takes && v.Kind() == jsonread.List:
+		items = v.Items()
+	case !takes, !info.numeric && v.Kind() != jsonread.String:
+		return nil, errorAt(v.Offset, op.wrongValue())
 	}
-	takes := len(info.params) > 0
-	switch t := t.(type) {
-	case bool:
-		if t && !takes {
-			return nil, nil
-		}
-	case string:
-		if takes && !info.numeric {
-			return []string{t}, nil
-		}
-	case json.Number:
-		if info.numeric {
-			return []string{t.String()}, checkWhole(t.String())
-		}
-	case json.Delim:
-		if t != '[' || !takes {
-			break
-		}
-		var args []string
-		for d.dec.More() {
-			read := d.string
-			if info.numeric {
-				read = d.number
-			}
-			arg, err := read()
-			if err == nil && info.numeric {
-				err = checkWhole(arg)
-			}
-			if err != nil {
-				return nil, err
-			}
-			args = append(args, arg)
-		}
-		_, err := d.token()
-		return args, err
+	read := readString
+	if info.numeric {
+		read = readCount
 	}
-	return nil, op.wrongValue()
+	for _, item := range items {
+		arg, fault := read(item)
+		if fault != nil {
+			return nil, fault
+		}
+		args = append(args, arg)
+	}
+	return args, nil
 }
 
 // wrongValue is the error for a value of an action's key that is of no use.
@@ -264,8 +299,6 @@ func (op Op) wrongValue() error {
 	switch {
 	case len(info.params) == 0:
 		return errors.New("write true")
-	case info.numeric:
-		return errors.New("write a whole number, without quotes")
 	case info.list:
 		return errors.New("write a string, or an array of strings")
 	case len(info.params) > 1:

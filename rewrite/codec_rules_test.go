@@ -58,7 +58,7 @@ func TestParseRulesFaults(t *testing.T) {
 func TestParseRulesWithoutAList(t *testing.T) {
 	for text, want := range map[string]string{
 		``: "offset 0: unexpected end", `{}`: "offset 0: write an array", `null`: "offset 0: write an array", ` 7`: "offset 1: write an array",
-		`[] []`: "offset 3: text behind the value", `[{"action":{"dropQuery":true}},]`: "offset 31:", "[\"\xff\"]": "offset 2: not UTF-8", `[`: "offset 1: unexpected end",
+		`[] []`: "offset 3: invalid character '[' after top-level value", `[{"action":{"dropQuery":true}},]`: "offset 31:", "[\"\xff\"]": "offset 2: not UTF-8", `[`: "offset 1: unexpected end",
 	} {
 		rules, err := rewrite.ParseRules([]byte(text), "")
 		if err == nil || rules != nil || !strings.Contains(err.Error(), want) {

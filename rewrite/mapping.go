@@ -3,9 +3,10 @@ package rewrite
 // Explicit mappings of the way back, as data and as JSON.
 
 import (
-	"errors"
 	"fmt"
 	"strconv"
+
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // A MappingKind is the part of a response that a Mapping is about. The zero
@@ -116,42 +117,26 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 // the byte offset within data. It checks the form; CompileMappings checks the
 // meaning. On error m is unchanged.
 func (m *Mapping) UnmarshalJSON(data []byte) error {
-	d, err := newJSONReader(data)
-	if err != nil {
-		return err
+	out, err := readJSON(data, readMapping)
+	if err == nil {
+		*m = out
 	}
-	var out Mapping
-	seen := map[string]bool{}
-	err = d.object(func(key string) error {
-		if seen[key] {
-			return fmt.Errorf("duplicate field %s", quote(key))
-		}
-		seen[key] = true
-		switch key {
+	return err
+}
+
+func readMapping(v jsonread.Value) (out Mapping, fault *jsonread.Error) {
+	fault = readFields(v, []string{"from", "to"}, func(m jsonread.Member) (fault *jsonread.Error) {
+		switch m.Name {
 		case "kind":
-			name, err := d.string()
-			if err != nil {
-				return err
-			}
-			out.Kind, err = parseMappingKind(name)
-			return err
+			out.Kind, fault = readName(m.Value, parseMappingKind)
 		case "from":
-			out.From, err = d.string()
-			return err
+			out.From, fault = readString(m.Value)
 		case "to":
-			out.To, err = d.string()
-			return err
+			out.To, fault = readString(m.Value)
+		default:
+			fault = m.Key.Errorf("unknown field %s: the fields are kind, from and to", quote(m.Name))
 		}
-		return fmt.Errorf("unknown field %s: the fields are kind, from and to", quote(key))
+		return fault
 	})
-	for _, field := range []string{"from", "to"} {
-		if err == nil && !seen[field] {
-			err = errors.New("no field " + field)
-		}
-	}
-	if err = d.finish(err); err != nil {
-		return err
-	}
-	*m = out
-	return nil
+	return out, fault
 }

@@ -3,11 +3,12 @@ package visibility
 // Which texts are a Config.
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
 	"strconv"
+
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // ParseConfig reads a Config from JSON, which YAML is to be converted to. The
@@ -111,23 +112,19 @@ func bothCases(names ...string) []string {
 }
 
 func (d *decoder) config(data []byte) *Config {
-	var raw json.RawMessage
-	if err := json.Unmarshal(data, &raw); err != nil {
-		at := ""
-		if syntax, ok := err.(*json.SyntaxError); ok {
-			at = "byte " + strconv.FormatInt(syntax.Offset, 10) + ": "
-		}
-		d.errs.addf("", "the text is no JSON: %s%w", at, err)
+	v, err := jsonread.Parse(string(data))
+	if err != nil {
+		d.errs.addf("", "the text is no JSON: byte %d: %w", min(err.Offset+1, len(data)), err)
 		return nil
 	}
-	if isNull(raw) {
+	if isNull(v) {
 		return nil
 	}
-	top := d.members("", raw)
+	top := d.members("", v)
 	if len(d.errs) > 0 {
 		return nil
 	}
-	if kind, ok := d.find("", top, "kind"); ok && !isNull(kind) && string(kind) != `"IstioOperator"` {
+	if kind, ok := d.find("", top, "kind"); ok && !isNull(kind) && kind.Raw != `"IstioOperator"` {
 		d.errs.addf("kind", "the object has no configuration of a mesh: write that of an IstioOperator, or the text in data.mesh of the ConfigMap")
 		return nil
 	}
@@ -135,7 +132,7 @@ func (d *decoder) config(data []byte) *Config {
 		return d.operator(top, d.members("spec", spec))
 	}
 	if isMessage(top) {
-		return d.message("", raw)
+		return d.message("", v)
 	}
 	d.misplaced("", top, "spec", fieldMesh)
 	return d.mesh("", top)
@@ -160,8 +157,8 @@ func (d *decoder) helm(spec []member) {
 	mesh := d.inside(path, d.inside("spec", spec, "values"), fieldMesh)
 	d.misspelt(join(path, fieldMesh), mesh, meshNames)
 	for _, m := range mesh {
-		if slices.Contains(meshNames, m.name) && !isNull(m.value) {
-			d.errs.addf(join(path, fieldMesh+"."+m.name), "the field is not read here: write it in spec.%s", fieldMesh)
+		if slices.Contains(meshNames, m.Name) && !isNull(m.Value) {
+			d.errs.addf(join(path, fieldMesh+"."+m.Name), "the field is not read here: write it in spec.%s", fieldMesh)
 		}
 	}
 }
@@ -171,10 +168,10 @@ func (d *decoder) helm(spec []member) {
 func isMessage(fields []member) bool {
 	message := len(fields) == 0
 	for _, m := range fields {
-		if slices.Contains(meshNames, m.name) {
+		if slices.Contains(meshNames, m.Name) {
 			return false
 		}
-		_, near := nearest(m.name, messageNames)
+		_, near := nearest(m.Name, messageNames)
 		message = message || near
 	}
 	return message
@@ -187,11 +184,11 @@ func (d *decoder) mesh(path string, fields []member) *Config {
 	if list, ok := d.find(path, fields, fieldExportTo); ok && !isNull(list) {
 		d.exportTo = d.namespaces(join(path, fieldExportTo), list)
 	}
-	raw, ok := d.find(path, fields, fieldVisibility)
-	if !ok || isNull(raw) {
+	v, ok := d.find(path, fields, fieldVisibility)
+	if !ok || isNull(v) {
 		return nil
 	}
-	c := d.message(join(path, fieldVisibility), raw)
+	c := d.message(join(path, fieldVisibility), v)
 	c.DefaultExportTo = d.exportTo
 	return c
 }
@@ -200,8 +197,8 @@ func (d *decoder) mesh(path string, fields []member) *Config {
 // object of which other fields are ignored.
 func (d *decoder) misspelt(path string, fields []member, names []string) {
 	for _, m := range fields {
-		if name, near := nearest(m.name, names); near && name != m.name {
-			d.unknown(path, m.name, []string{name})
+		if name, near := nearest(m.Name, names); near && name != m.Name {
+			d.unknown(path, m.Name, []string{name})
 		}
 	}
 }
@@ -212,16 +209,16 @@ func (d *decoder) misplaced(path string, fields []member, to string, names ...st
 	for i := range fields {
 		for _, name := range names {
 			if fields[i].is(name) {
-				d.unknown(path, fields[i].name, []string{join(to, name)})
+				d.unknown(path, fields[i].Name, []string{join(to, name)})
 			}
 		}
 	}
 }
 
 // namespaces reads an exportTo.
-func (d *decoder) namespaces(path string, raw json.RawMessage) []string {
+func (d *decoder) namespaces(path string, v jsonread.Value) []string {
 	errs := len(d.errs)
-	list := d.strings(path, raw)
+	list := d.strings(path, v)
 	if d.lenient || len(d.errs) > errs {
 		return list
 	}
@@ -232,82 +229,82 @@ func (d *decoder) namespaces(path string, raw json.RawMessage) []string {
 }
 
 // message reads serviceEntryVisibility itself.
-func (d *decoder) message(path string, raw json.RawMessage) *Config {
+func (d *decoder) message(path string, v jsonread.Value) *Config {
 	c := new(Config)
-	d.object(path, raw, fields{
-		{"defaultVisibility", func(at string, raw json.RawMessage) { c.DefaultVisibility = d.level(at, raw) }},
-		{"applyToSidecars", func(at string, raw json.RawMessage) { c.ApplyToSidecars = d.bool(at, raw) }},
-		{"policies", func(at string, raw json.RawMessage) { c.Policies = readList(d, at, raw, d.policy) }},
+	d.object(path, v, fields{
+		{"defaultVisibility", func(at string, v jsonread.Value) { c.DefaultVisibility = d.level(at, v) }},
+		{"applyToSidecars", func(at string, v jsonread.Value) { c.ApplyToSidecars = d.bool(at, v) }},
+		{"policies", func(at string, v jsonread.Value) { c.Policies = readList(d, at, v, d.policy) }},
 	})
 	return c
 }
 
-func (d *decoder) policy(path string, raw json.RawMessage) (p Policy) {
-	d.object(path, raw, fields{
-		{"visibility", func(at string, raw json.RawMessage) { p.Visibility = d.level(at, raw) }},
-		{"matchingRules", func(at string, raw json.RawMessage) { p.MatchingRules = readList(d, at, raw, d.rule) }},
+func (d *decoder) policy(path string, v jsonread.Value) (p Policy) {
+	d.object(path, v, fields{
+		{"visibility", func(at string, v jsonread.Value) { p.Visibility = d.level(at, v) }},
+		{"matchingRules", func(at string, v jsonread.Value) { p.MatchingRules = readList(d, at, v, d.rule) }},
 	})
 	return p
 }
 
-func (d *decoder) rule(path string, raw json.RawMessage) (r MatchRule) {
-	d.object(path, raw, fields{
-		{"namespaceSelector", func(at string, raw json.RawMessage) { r.NamespaceSelector = d.selector(at, raw) }},
+func (d *decoder) rule(path string, v jsonread.Value) (r MatchRule) {
+	d.object(path, v, fields{
+		{"namespaceSelector", func(at string, v jsonread.Value) { r.NamespaceSelector = d.selector(at, v) }},
 	})
 	return r
 }
 
-func (d *decoder) selector(path string, raw json.RawMessage) *LabelSelector {
+func (d *decoder) selector(path string, v jsonread.Value) *LabelSelector {
 	s := new(LabelSelector)
-	d.object(path, raw, fields{
-		{"matchLabels", func(at string, raw json.RawMessage) { s.MatchLabels = d.labels(at, raw) }},
-		{"matchExpressions", func(at string, raw json.RawMessage) { s.MatchExpressions = readList(d, at, raw, d.requirement) }},
+	d.object(path, v, fields{
+		{"matchLabels", func(at string, v jsonread.Value) { s.MatchLabels = d.labels(at, v) }},
+		{"matchExpressions", func(at string, v jsonread.Value) { s.MatchExpressions = readList(d, at, v, d.requirement) }},
 	})
 	return s
 }
 
-func (d *decoder) requirement(path string, raw json.RawMessage) (r Requirement) {
-	d.object(path, raw, fields{
-		{"key", func(at string, raw json.RawMessage) { r.Key = d.string(at, raw) }},
-		{"operator", func(at string, raw json.RawMessage) { r.Operator = Operator(d.string(at, raw)) }},
-		{"values", func(at string, raw json.RawMessage) { r.Values = d.strings(at, raw) }},
+func (d *decoder) requirement(path string, v jsonread.Value) (r Requirement) {
+	d.object(path, v, fields{
+		{"key", func(at string, v jsonread.Value) { r.Key = d.string(at, v) }},
+		{"operator", func(at string, v jsonread.Value) { r.Operator = Operator(d.string(at, v)) }},
+		{"values", func(at string, v jsonread.Value) { r.Values = d.strings(at, v) }},
 	})
 	return r
 }
 
-func (d *decoder) labels(path string, raw json.RawMessage) map[string]string {
-	list := d.members(path, raw)
+func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
+	list := d.members(path, v)
 	last := make(map[string]int, len(list)) // member of each name
 	for i, m := range list {
-		last[m.name] = i
+		last[m.Name] = i
 	}
 	labels := make(map[string]string, len(last))
 	seen := make(map[string]bool, len(last))
 	for i, m := range list {
-		at := fmt.Sprintf("%s[%s]", path, quote(m.name))
-		if seen[m.name] {
+		at := fmt.Sprintf("%s[%s]", path, quote(m.Name))
+		if seen[m.Name] {
 			d.twice(at, "label")
 		}
-		seen[m.name] = true
-		if i != last[m.name] {
+		seen[m.Name] = true
+		if i != last[m.Name] {
 			continue
 		}
-		if isNull(m.value) {
+		if isNull(m.Value) {
 			if !d.lenient {
-				d.mismatch(at, "text in quotes", m.value)
+				d.mismatch(at, "text in quotes", m.Value)
 				continue
 			}
 			d.warn(NullValue, at, "the value is null, which istiod takes for an empty one: write text in quotes")
 		}
-		labels[m.name] = d.string(at, m.value)
+		labels[m.Name] = d.string(at, m.Value)
 	}
 	return labels
 }
 
 // level reads the text form of a Level. Istio takes numbers too, whole ones in
 // any notation, and means Public by those that it does not know.
-func (d *decoder) level(path string, raw json.RawMessage) Level {
-	if n, ok := wholeNumber(raw); ok {
+func (d *decoder) level(path string, v jsonread.Value) Level {
+	if n, ok := wholeNumber(v); ok {
 		known := 0 <= n && n < len(levelNames)
 		switch {
 		case d.lenient && known:
@@ -323,23 +320,21 @@ func (d *decoder) level(path string, raw json.RawMessage) Level {
 		}
 		return Unspecified
 	}
-	var text string
-	if json.Unmarshal(raw, &text) != nil {
-		d.mismatch(path, oneOf(levelNames[1:]), raw)
+	if !d.is(path, v, jsonread.String, oneOf(levelNames[1:])) {
 		return Unspecified
 	}
 	for i, name := range levelNames {
-		if name == text {
+		if name == v.Text() {
 			return Level(i)
 		}
 	}
-	d.errs.add(path, unknownName(text, levelNames[1:]))
+	d.errs.add(path, unknownName(v.Text(), levelNames[1:]))
 	return Unspecified
 }
 
 // wholeNumber reads a number that protobuf takes for one of an enum.
-func wholeNumber(raw json.RawMessage) (int, bool) {
-	f, err := strconv.ParseFloat(string(raw), 64)
+func wholeNumber(v jsonread.Value) (int, bool) {
+	f, err := strconv.ParseFloat(v.Raw, 64)
 	if err != nil || f != math.Trunc(f) || f < math.MinInt32 || f > math.MaxInt32 {
 		return 0, false
 	}

@@ -4,34 +4,31 @@ package visibility
 // into their members, whose bytes are looked at one level at a time.
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // A member is one name and value of an object.
-type member struct {
-	name  string
-	value json.RawMessage
-}
+type member jsonread.Member
 
 // is reports whether m is a field, named in camelCase or snake_case.
-func (m *member) is(name string) bool { return m.name == name || m.name == protoName(name) }
+func (m *member) is(name string) bool { return m.Name == name || m.Name == protoName(name) }
 
 // A field is a name that an object may have, in camelCase, with what reads its
 // value.
 type field struct {
 	name string
-	read func(path string, raw json.RawMessage)
+	read func(path string, v jsonread.Value)
 }
 
 type fields []field
 
 // object reads an object. null is an object without fields, and a field that
 // is null is one that is not there.
-func (d *decoder) object(path string, raw json.RawMessage, known fields) {
+func (d *decoder) object(path string, v jsonread.Value, known fields) {
 	names := make([]string, len(known))
 	for i, f := range known {
 		names[i] = f.name
@@ -39,7 +36,7 @@ func (d *decoder) object(path string, raw json.RawMessage, known fields) {
 	if path == "" {
 		names = append(names, fieldVisibility)
 	}
-	list := d.members(path, raw)
+	list := d.members(path, v)
 	which := make([]int, len(list))  // the field of each member, -1 if it is of none
 	taken := make([]int, len(known)) // the member that is read as the field, -1 if none is
 	for k := range taken {
@@ -55,16 +52,16 @@ func (d *decoder) object(path string, raw json.RawMessage, known fields) {
 	for i, m := range list {
 		k := which[i]
 		if k < 0 {
-			d.unknown(path, m.name, names)
+			d.unknown(path, m.Name, names)
 			continue
 		}
-		at := join(path, m.name)
+		at := join(path, m.Name)
 		if seen[k] {
 			d.twice(at, "field")
 		}
 		seen[k] = true
-		if i == taken[k] && !isNull(m.value) {
-			known[k].read(at, m.value)
+		if i == taken[k] && !isNull(m.Value) {
+			known[k].read(at, m.Value)
 		}
 	}
 }
@@ -72,7 +69,7 @@ func (d *decoder) object(path string, raw json.RawMessage, known fields) {
 // later returns which of two members of a field counts: i, which stands behind
 // the one at, unless only that one is in camelCase. at is -1 if there is none.
 func later(list []member, at, i int, name string) int {
-	if at >= 0 && list[at].name == name && list[i].name != name {
+	if at >= 0 && list[at].Name == name && list[i].Name != name {
 		return at
 	}
 	return i
@@ -102,14 +99,12 @@ func (d *decoder) twice(at, what string) {
 }
 
 // readList reads an array of what read reads. null is an empty one.
-func readList[T any](d *decoder, path string, raw json.RawMessage, read func(path string, raw json.RawMessage) T) []T {
-	var items []json.RawMessage
-	if json.Unmarshal(raw, &items) != nil {
-		d.mismatch(path, "a list", raw)
+func readList[T any](d *decoder, path string, v jsonread.Value, read func(path string, v jsonread.Value) T) []T {
+	if !d.is(path, v, jsonread.List, "a list") {
 		return nil
 	}
 	var list []T
-	for i, item := range items {
+	for i, item := range v.Items() {
 		at := fmt.Sprintf("%s[%d]", path, i)
 		if isNull(item) { // which as a policy matches everything
 			if !d.lenient {
@@ -123,82 +118,67 @@ func readList[T any](d *decoder, path string, raw json.RawMessage, read func(pat
 	return list
 }
 
-func (d *decoder) string(path string, raw json.RawMessage) string {
-	var s string
-	if json.Unmarshal(raw, &s) != nil {
-		d.mismatch(path, "text in quotes", raw)
-	}
-	return s
+func (d *decoder) string(path string, v jsonread.Value) string {
+	d.is(path, v, jsonread.String, "text in quotes")
+	return v.Text()
 }
 
 // strings returns a list that is not nil.
-func (d *decoder) strings(path string, raw json.RawMessage) []string {
-	return append([]string{}, readList(d, path, raw, d.string)...)
+func (d *decoder) strings(path string, v jsonread.Value) []string {
+	return append([]string{}, readList(d, path, v, d.string)...)
 }
 
-func (d *decoder) bool(path string, raw json.RawMessage) (b bool) {
-	if json.Unmarshal(raw, &b) != nil {
-		d.mismatch(path, "true or false", raw)
+func (d *decoder) bool(path string, v jsonread.Value) bool {
+	return d.is(path, v, jsonread.Bool, "true or false") && v.Raw == "true"
+}
+
+// is reports whether v is of a kind. Any other value but null is an error.
+func (d *decoder) is(path string, v jsonread.Value, kind jsonread.Kind, want string) bool {
+	if v.Kind() != kind && !isNull(v) {
+		d.mismatch(path, want, v)
 	}
-	return b
+	return v.Kind() == kind
 }
 
-func (d *decoder) mismatch(path, want string, raw json.RawMessage) {
-	d.errs.addf(path, "write %s, not %s", want, kindOf(raw))
+func (d *decoder) mismatch(path, want string, v jsonread.Value) {
+	d.errs.addf(path, "write %s, not %s", want, kindOf(v))
 }
 
 // members returns the members of an object in their order. null has none.
-func (d *decoder) members(path string, raw json.RawMessage) []member {
-	if raw == nil || isNull(raw) {
-		return nil
-	}
-	dec := json.NewDecoder(bytes.NewReader(raw))
-	if open, err := dec.Token(); err != nil || open != json.Delim('{') {
-		d.mismatch(path, "an object", raw)
-		return nil
-	}
+func (d *decoder) members(path string, v jsonread.Value) []member {
+	d.is(path, v, jsonread.Object, "an object")
 	var list []member
-	for dec.More() {
-		name, err := dec.Token()
-		m := member{}
-		if err == nil {
-			m.name, _ = name.(string)
-			err = dec.Decode(&m.value)
-		}
-		if err != nil {
-			d.errs.add(path, err)
-			return nil
-		}
-		list = append(list, m)
+	for _, m := range v.Members() {
+		list = append(list, member(m))
 	}
 	return list
 }
 
 // find returns the value of a field, named in camelCase or snake_case, of an
 // object of which other fields are ignored.
-func (d *decoder) find(path string, list []member, name string) (value json.RawMessage, ok bool) {
+func (d *decoder) find(path string, list []member, name string) (value jsonread.Value, ok bool) {
 	at := -1
 	for i := range list {
 		if !list[i].is(name) {
 			continue
 		}
 		if at >= 0 {
-			d.twice(join(path, list[i].name), "field")
+			d.twice(join(path, list[i].Name), "field")
 		}
 		at = later(list, at, i, name)
 	}
 	if at < 0 {
-		return nil, false
+		return jsonread.Value{}, false
 	}
-	return list[at].value, true
+	return list[at].Value, true
 }
 
 // inside returns the members of every object that a field of such an object is.
 func (d *decoder) inside(path string, list []member, name string) []member {
 	var members []member
 	for i := range list {
-		if list[i].is(name) && kindOf(list[i].value) == "an object" {
-			members = append(members, d.members(join(path, name), list[i].value)...)
+		if list[i].is(name) && list[i].Value.Kind() == jsonread.Object {
+			members = append(members, d.members(join(path, name), list[i].Value)...)
 		}
 	}
 	return members
@@ -221,23 +201,15 @@ func protoName(camel string) string {
 	return b.String()
 }
 
-func isNull(raw json.RawMessage) bool {
-	return string(bytes.TrimSpace(raw)) == "null"
-}
+func isNull(v jsonread.Value) bool { return v.Kind() == jsonread.Null }
 
 // kindOf names what a value is, in the words of a message.
-func kindOf(raw json.RawMessage) string {
-	switch raw = bytes.TrimSpace(raw); raw[0] {
-	case '{':
-		return "an object"
-	case '[':
-		return "a list"
-	case '"':
+func kindOf(v jsonread.Value) string {
+	switch v.Kind() {
+	case jsonread.String:
 		return "text"
-	case 't', 'f':
-		return string(raw)
-	case 'n':
-		return "null"
+	case jsonread.Bool:
+		return v.Raw
 	}
-	return "a number"
+	return v.Kind().String()
 }
