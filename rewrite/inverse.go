@@ -111,9 +111,10 @@ func (v Inverse) With(m *Mappings) Inverse {
 // escaped, as the client spelled it, without slashes at its end, for
 // X-Forwarded-Prefix. It is "" if there is none, and if a page that puts it in
 // front of its links would send people to another host, as where the client's
-// path begins with "//".
+// path begins with "//". It is also "" if it has a comma, because upstreams read
+// the header as a list.
 func (v Inverse) Prefix() string {
-	if leadsAway(v.client.prefix, "/") {
+	if leadsAway(v.client.prefix, "/") || strings.Contains(v.client.prefix, ",") {
 		return ""
 	}
 	return strings.TrimRight(v.client.prefix, "/")

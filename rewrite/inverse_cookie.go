@@ -24,8 +24,10 @@ import (
 //     Parents of these names stay, and clients refuse them.
 //
 // A cookie whose name begins with "__Host-" stays as it is: clients take it with
-// Path=/ and without a Domain only. A path prefix with a semicolon cannot be
-// said in a cookie, so the Path stays. Tabs are no control bytes here.
+// Path=/ and without a Domain only. The Path also stays if the client's prefix
+// has a semicolon, which ends the attribute, or a comma, at which some clients
+// start another cookie. Escaping them would not help, because clients compare
+// paths byte by byte. Tabs do not count as control bytes here.
 func (v Inverse) SetCookie(value string) (string, bool) {
 	for i := range len(value) {
 		if c := value[i]; c < ' ' && c != '\t' || c == 0x7F {
@@ -143,7 +145,7 @@ func (v *Inverse) cookiePath(path string) (to pair, ok bool) {
 	// More than one slash at the end is in the client's spelling and in no
 	// other, for which the cookie is too.
 	from, prefix := v.upstream.prefix, strings.TrimRight(v.client.prefix, "/")
-	if !v.spliced || from == prefix || strings.IndexByte(prefix, ';') >= 0 {
+	if !v.spliced || from == prefix || strings.ContainsAny(prefix, ";,") {
 		return to, false
 	}
 	to[0], to[1], ok = movePath(path, from, prefix)

@@ -8,8 +8,9 @@ import "strings"
 // "5; url=https://host/path", whose URL is judged as Location judges it. The
 // syntax is that of the HTML standard: a time, a semicolon, a comma or white
 // space, and the URL, with or without "url=" in any letter case and with or
-// without quotes. Every byte but those of the URL stays. A client prefix with
-// the quote that is around the URL cannot be said, so the value stays.
+// without quotes. Every byte but those of the URL stays. The value is left
+// unchanged if clients would take a part of the new URL for syntax: the quote
+// that encloses it, or a leading quote, separator or "url=".
 func (v Inverse) Refresh(value string) (string, bool) {
 	if hasControl(value) {
 		return "", true
@@ -29,7 +30,11 @@ func (v Inverse) Refresh(value string) (string, bool) {
 			}
 		}
 	}
-	return to.join(value[:at.from], value[at.end:]), true
+	mapped := to.join(value[:at.from], value[at.end:])
+	if read, _ := refreshURL(mapped); read.from != at.from {
+		return value, false // only a regular expression can produce such a URL
+	}
+	return mapped, true
 }
 
 // refreshURL returns where the URL of a Refresh is.

@@ -114,11 +114,19 @@ func (m *Mappings) cookiePath(path string) (to pair, ok bool) {
 			if to, ok = c.move(path); ok {
 				return to, true
 			}
-		} else if to[0], ok = c.expand(path); ok && strings.HasPrefix(to[0], "/") {
+		} else if to[0], ok = c.expand(path); ok && strings.HasPrefix(to[0], "/") && !forgesCookie(path, to[0]) {
 			return to, true
 		}
 	}
 	return pair{}, false
+}
+
+// forgesCookie reports whether a client that splits Set-Cookie at commas would
+// find a cookie in the mapped path that the upstream did not write. Captures can
+// repeat a comma or put other text after it.
+func forgesCookie(path, mapped string) bool {
+	i := strings.IndexByte(mapped, ',')
+	return i >= 0 && !strings.HasSuffix(path, mapped[i:])
 }
 
 // cookieDomain returns what the first mapping that matches makes of a Domain.

@@ -88,6 +88,8 @@ func parseMappingKind(s string) (MappingKind, error) {
 // sign. A result that is empty or begins with a space or a backslash, no
 // path for a MapCookiePath, or no host for a MapCookieDomain, counts as no match;
 // a To that begins so, or without a capture is no host, is an error.
+// A cookie path in which a captured comma is followed by other text than in the
+// original also counts as no match.
 type Mapping struct {
 	Kind MappingKind
 	From string

@@ -3,6 +3,7 @@ package rewritehttp
 // The headers by which an upstream learns what the client asked for.
 
 import (
+	"strings"
 	"net/http/httputil"
 	"slices"
 )
@@ -26,7 +27,8 @@ var forwarded = []string{forwardedPrefix, forwardedHost, forwardedFor, forwarded
 // SetForwarded for every request if upstreams trust the headers.
 //
 // The prefix has the client's spelling, escaped. It is left out if it begins
-// with "//", which an upstream would make links to another host of.
+// with "//", which an upstream would make links to another host of. A prefix or
+// host with a comma is left out too, because upstreams read both headers as lists.
 //
 // Call it behind ProxyRequest.SetXForwarded, which has another
 // X-Forwarded-Host: the one that the rules have set. An upstream that puts the
@@ -48,7 +50,7 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	if prefix := Inverse(pr.Out).Prefix(); prefix != "" {
 		header.Set(forwardedPrefix, prefix)
 	}
-	if w.client.Host != "" {
+	if w.client.Host != "" && !strings.Contains(w.client.Host, ",") {
 		header.Set(forwardedHost, w.client.Host)
 	}
 }

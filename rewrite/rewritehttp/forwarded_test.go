@@ -34,6 +34,7 @@ func TestSetForwarded(t *testing.T) {
 		{"never decoded", rules(rewrite.StripPathSegments(1)), "GET /api%252e%2F/x", "/api%252e%2F", "shop.example"},
 		{"nothing taken away", rules(rewrite.AddPathPrefix("/v2")), "GET /x", "", "shop.example"},
 		{"leads away", rules(rewrite.StripPathSegments(2)), "GET //evil.example/x", "", "shop.example"},
+		{"a list", rules(rewrite.StripPathSegments(3)), "GET /a,//evil.example/x", "", "shop.example"},
 		{"no inverse", rules(rewrite.SetPath("/fixed")), "GET /api/x", "", "shop.example"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -58,6 +59,13 @@ func TestSetForwarded(t *testing.T) {
 			}
 		})
 	}
+	t.Run("a list of hosts", func(t *testing.T) {
+		u := rewrite.URL{Host: "shop.example,evil.example", Path: "/x"}
+		r := rewritehttp.WithInverse(read(t, "GET /x"), u, u, rewrite.Result{})
+		r.Header = spoofed.Clone()
+		rewritehttp.SetForwarded(&httputil.ProxyRequest{In: r, Out: r})
+		checkForwarded(t, r.Header, "", "", kept)
+	})
 	t.Run("not from WithInverse", func(t *testing.T) {
 		r := read(t, "GET /api/x")
 		pr := &httputil.ProxyRequest{In: r, Out: r.Clone(t.Context())}
