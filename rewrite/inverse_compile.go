@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"regexp/syntax"
 	"slices"
 	"strconv"
 	"strings"
@@ -218,22 +217,17 @@ func mappedPath(s string, base int) (string, error) {
 // expr.
 func (c *mappingCompiler) regexp(expr, to string) mapping {
 	expr, fold := strings.CutPrefix(expr, "*")
-	flags := syntax.Perl
-	if fold || c.kind == MapCookieDomain { // names have no letter case
-		flags |= syntax.FoldCase
-	}
+	fold = fold || c.kind == MapCookieDomain // names have no letter case
 	// One judge for all regular expressions: the one of RewritePath.
 	p := preparer{opts: c.opts, rule: &Rule{Action: RewritePath(expr, "/")}}
-	limits := c.opts.Regexp
-	limits.setDefaults()
-	tree, cost := p.regex(limits, flags)
-	if tree == nil {
+	parsed, allow := p.regex(fold)
+	if parsed == nil {
 		for _, e := range p.errs {
 			c.fail("from", e.Err)
 		}
 		return mapping{}
 	}
-	parts, _, err := parseParts(to, 0, tree.MaxCap(), func(dst []byte, s string) []byte { return append(dst, s...) })
+	parts, _, err := parseParts(to, 0, parsed.Groups(), func(dst []byte, s string) []byte { return append(dst, s...) })
 	if err != nil {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
 		return mapping{}
@@ -242,7 +236,7 @@ func (c *mappingCompiler) regexp(expr, to string) mapping {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
 		return mapping{}
 	}
-	if flags&syntax.FoldCase != 0 {
+	if fold {
 		expr = "(?i)" + expr
 	}
 	re, err := regexp.Compile(expr)
@@ -250,7 +244,7 @@ func (c *mappingCompiler) regexp(expr, to string) mapping {
 		c.fail("from", fmt.Errorf("%s: %w", quote(expr), err))
 		return mapping{}
 	}
-	return mapping{re: re, parts: slices.Clip(parts), allow: limits.Budget / cost}
+	return mapping{re: re, parts: slices.Clip(parts), allow: allow}
 }
 
 // usable returns why nothing that parts become could be used; such a result

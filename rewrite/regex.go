@@ -4,15 +4,12 @@ package rewrite
 // budget.
 
 import (
-	"errors"
 	"math"
 	"regexp"
-	"regexp/syntax"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/quoted"
-	"github.com/readdress/readdress/internal/regexlimit"
+	"github.com/readdress/readdress/internal/regex"
 )
 
 // A pattern is a regular expression that package regexp has to run, within
@@ -27,15 +24,13 @@ type pattern struct {
 
 // regexp prepares RewritePath and ReplacePathRegex.
 func (p *preparer) regexp(s *step) {
-	limits := p.opts.Regexp
-	limits.setDefaults()
-	tree, cost := p.regex(limits, syntax.Perl)
+	expr, allow := p.regex(false)
 	groups := math.MaxInt // so that the template is judged as far as it can be
-	if tree != nil {
-		groups = tree.MaxCap()
+	if expr != nil {
+		groups = expr.Groups()
 	}
 	t, ok := p.template(groups, s.op == OpReplacePathRegex)
-	if tree == nil || !ok || recognise(s, tree, t) {
+	if expr == nil || !ok || recognise(s, expr, t) {
 		return
 	}
 	re, err := regexp.Compile(s.action.args[0])
@@ -43,37 +38,26 @@ func (p *preparer) regexp(s *step) {
 		p.failf("regex", "%s: %w", quote(s.action.args[0]), err)
 		return
 	}
-	s.re = &pattern{re: re, template: t, all: s.op == OpReplacePathRegex, allow: limits.Budget / cost}
+	s.re = &pattern{re: re, template: t, all: s.op == OpReplacePathRegex, allow: allow}
 }
 
-// regex checks the regular expression, parameter 0, and returns it with its
-// number of instructions; nil if there is a fault.
-func (p *preparer) regex(limits RegexpLimits, flags syntax.Flags) (tree *syntax.Regexp, cost int) {
-	expr, ok := p.arg(0)
+// regex checks the regular expression, parameter 0, and returns it with what the
+// budget allows it; nil if there is a fault.
+func (p *preparer) regex(fold bool) (expr *regex.Expr, allow int) {
+	text, ok := p.arg(0)
 	if !ok {
 		return nil, 0
 	}
-	if len(expr) > limits.PatternBytes {
-		p.failf("regex", "%d bytes long: at most %d (Options.Regexp.PatternBytes)", len(expr), limits.PatternBytes)
+	limits := regex.Limits(p.opts.Regexp)
+	expr, err := limits.Parse(text, fold)
+	if err == nil {
+		allow, err = limits.Allowance(expr, 0)
+	}
+	if err != nil {
+		p.fail("regex", err)
 		return nil, 0
 	}
-	tree, err := syntax.Parse(expr, flags)
-	if err == nil {
-		var prog *syntax.Prog
-		if prog, err = syntax.Compile(tree.Simplify()); err == nil && len(prog.Inst) > limits.Instructions {
-			p.failf("regex", "%s compiles to %d instructions: at most %d, because each costs time for every byte of a path; "+
-				"write a simpler expression or smaller repeats (Options.Regexp.Instructions)", quote(expr), len(prog.Inst), limits.Instructions)
-			return nil, 0
-		} else if err == nil {
-			return tree, len(prog.Inst)
-		}
-	}
-	var syntaxErr *syntax.Error
-	if errors.As(err, &syntaxErr) && len(syntaxErr.Expr) > mostQuoted {
-		err = &syntax.Error{Code: syntaxErr.Code, Expr: quoted.Beginning(syntaxErr.Expr, mostQuoted) + "..."}
-	}
-	p.failf("regex", "%s: %w: write a regular expression of Go's package regexp", quote(expr), err)
-	return nil, 0
+	return expr, allow
 }
 
 // template checks the template, parameter 1, and returns it.
@@ -88,10 +72,6 @@ func (p *preparer) template(groups int, partial bool) (t template, ok bool) {
 		return t, false
 	}
 	return t, true
-}
-
-func (l *RegexpLimits) setDefaults() {
-	*l = RegexpLimits(regexlimit.Limits(*l).OrDefaults())
 }
 
 // rewrite runs the pattern on an escaped path, within the budget. ok is false,

@@ -165,11 +165,7 @@ func (b *builder) regex(it *item, p *Pattern) {
 	text := p.Path
 	id, ok := b.exprIDs[text]
 	if !ok {
-		if text != "" && text[0] != '/' {
-			b.fail("Pattern.Path", noSlashExpr(text))
-			return
-		}
-		e, err := compilePath(text, b.opts.Regexp)
+		e, err := b.pathExpression(text)
 		if err != nil {
 			b.fail("Pattern.Path", err)
 			return

@@ -96,7 +96,7 @@ func (x *index) witnessPaths(r *record) []string {
 		return []string{cmp.Or(x.pathOf(r), "/")}
 	}
 	var paths []string
-	for _, text := range samples(x.exprs[r.path].text) {
+	for _, text := range x.exprs[r.path].samples() {
 		if text == "" {
 			text = "/"
 		}
@@ -119,7 +119,7 @@ func (x *index) witnessQuery(list []condition) (string, bool) {
 		}
 		value := c.Value
 		if c.Test == Matches {
-			for _, s := range samples(c.Value) {
+			for _, s := range c.expr.samples() {
 				if c.expr.re.MatchString(s) {
 					value = s
 					break

@@ -69,7 +69,7 @@ func (b *builder) list(name string, in []Condition) []condition {
 		case Equals, BeginsWith:
 		case Matches:
 			var err error
-			if done.expr, err = compileValue(c.Value, b.opts.Regexp); err != nil {
+			if done.expr, err = b.valueExpression(c.Value); err != nil {
 				b.fail(field+".Value", err)
 			}
 			done.tooLong = &budgetError{what + " " + quote(c.Name)}

@@ -6,14 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"regexp/syntax"
 	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/query"
-	"github.com/readdress/readdress/internal/regexlimit"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -163,30 +162,20 @@ func CompileRedirect(r *Redirect, opts *rewrite.Options) (*Redirector, error) {
 }
 
 func (r *Redirector) compilePattern(from *Redirect, opts *rewrite.Options) error {
-	var limits regexlimit.Limits
+	var limits regex.Limits
 	if opts != nil {
-		limits = regexlimit.Limits(opts.Regexp)
-	}
-	most := limits.OrDefaults()
-	if len(from.Pattern) > most.PatternBytes {
-		return fmt.Errorf("it has %d bytes: at most %d can be; write a shorter expression (Options.Regexp.PatternBytes)", len(from.Pattern), most.PatternBytes)
+		limits = regex.Limits(opts.Regexp)
 	}
 	if len(from.Template) > maxTemplate {
 		return fmt.Errorf("its Template has %d bytes: at most %d can be; write a shorter one", len(from.Template), maxTemplate)
 	}
-	parsed, err := syntax.Parse(from.Pattern, syntax.Perl)
+	parsed, err := limits.Parse(from.Pattern, false)
 	if err != nil {
 		return err
 	}
-	prog, err := syntax.Compile(parsed.Simplify())
-	if err != nil {
+	if r.allow, err = limits.Allowance(parsed, 0); err != nil {
 		return err
 	}
-	cost := len(prog.Inst)
-	if cost > most.Instructions {
-		return fmt.Errorf("it compiles to %d instructions: at most %d can be; write a simpler expression or smaller repeats (Options.Regexp.Instructions)", cost, most.Instructions)
-	}
-	r.allow = most.Budget / cost
 	if r.pattern, err = regexp.Compile(from.Pattern); err != nil {
 		return err
 	}

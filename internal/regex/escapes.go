@@ -1,4 +1,4 @@
-package route
+package regex
 
 // Escapes in the regular expression of a path. An expression sees the path in
 // normal form, which has no escaped letter and has other escapes as the client
@@ -8,17 +8,20 @@ package route
 import (
 	"fmt"
 	"regexp"
+	"regexp/syntax"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// eitherCase returns expr, a sound expression, with its literal escapes matching
+// EitherCase returns e with its literal escapes matching
 // both cases of their hexadecimal digits. Classes stay as they are. An escape
 // that no normal form has is an error.
-func eitherCase(expr string) (string, error) {
+func (e *Expr) EitherCase() (*Expr, error) {
+	expr := e.text
 	if strings.IndexByte(expr, '%') < 0 {
-		return expr, nil
+		return e, nil
 	}
 	var b strings.Builder
 	quoted := false // between \Q and \E
@@ -44,7 +47,7 @@ func eitherCase(expr string) (string, error) {
 			continue
 		}
 		if escape.IsUnreserved(octet) && (quoted || !mayBeNone(expr[i+3:])) {
-			return "", fmt.Errorf("%s has %s at offset %d, which nothing matches, because expressions see it as %q: write %s",
+			return nil, fmt.Errorf("%s has %s at offset %d, which nothing matches, because expressions see it as %q: write %s",
 				quote(expr), expr[i:i+3], i, octet, regexp.QuoteMeta(string(rune(octet))))
 		}
 		for _, c := range []byte(expr[i : i+3]) {
@@ -59,7 +62,7 @@ func eitherCase(expr string) (string, error) {
 		}
 		i += 3
 	}
-	return b.String(), nil
+	return parse(b.String(), syntax.Perl)
 }
 
 // bothCases returns a class of a letter in both cases.
@@ -73,22 +76,19 @@ func mayBeNone(rest string) bool {
 	return rest != "" && strings.IndexByte("*?{", rest[0]) >= 0
 }
 
-// classLen returns the length of the class, such as [^]a[:digit:]\]], that expr
-// begins with.
-func classLen(expr string) int {
-	i := 1
-	if i < len(expr) && expr[i] == '^' {
-		i++
-	}
-	for first := true; i < len(expr) && (first || expr[i] != ']'); first = false {
-		switch {
-		case strings.HasPrefix(expr[i:], "[:") && strings.Contains(expr[i+2:], ":]"):
-			i += 2 + strings.Index(expr[i+2:], ":]") + 2
-		case expr[i] == '\\':
-			i += 2
-		default:
-			i++
+// Unescaped returns the first character that e requires and that a path only has
+// as an escape, such as a space, so that this part of e never matches.
+func (e *Expr) Unescaped() (r rune, found bool) {
+	re := find(e.tree, func(re *syntax.Regexp) bool {
+		if re.Op == syntax.OpCharClass && len(re.Rune) > 0 {
+			return isEscaped(pathRune(re.Rune))
 		}
+		return re.Op == syntax.OpLiteral && slices.ContainsFunc(re.Rune, isEscaped)
+	})
+	if re == nil {
+		return 0, false
 	}
-	return min(i+1, len(expr))
+	return re.Rune[slices.IndexFunc(re.Rune, isEscaped)], true
 }
+
+func isEscaped(r rune) bool { return !strings.ContainsRune(pathRunes, r) }

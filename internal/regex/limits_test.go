@@ -1,4 +1,4 @@
-package regexlimit
+package regex
 
 import (
 	"testing"

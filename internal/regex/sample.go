@@ -1,4 +1,4 @@
-package route
+package regex
 
 // Texts that a regular expression should match, for witnesses: good guesses,
 // which the caller tries.
@@ -11,14 +11,10 @@ import (
 // mostSample is how many bytes a sample has at most.
 const mostSample = 4096
 
-// samples returns a text with as few repetitions as expr has to have, and one
-// with one more of each.
-func samples(expr string) []string {
-	tree, err := syntax.Parse(expr, syntax.Perl)
-	if err != nil {
-		return nil
-	}
-	tree = tree.Simplify()
+// Samples returns texts that e probably matches: one with as few repetitions as
+// possible, and one in which each optional part occurs.
+func (e *Expr) Samples() []string {
+	tree := e.tree.Simplify()
 	var list []string
 	for more := range 2 {
 		if text := appendSample(nil, tree, more); len(text) <= mostSample {
@@ -39,16 +35,12 @@ func appendSample(dst []byte, re *syntax.Regexp, more int) []byte {
 		return utf8.AppendRune(dst, pathRune(re.Rune))
 	case syntax.OpAnyChar, syntax.OpAnyCharNotNL:
 		return append(dst, 'a')
-	case syntax.OpCapture:
-		return appendSample(dst, re.Sub[0], more)
-	case syntax.OpPlus:
+	case syntax.OpCapture, syntax.OpPlus, syntax.OpAlternate:
 		return appendSample(dst, re.Sub[0], more)
 	case syntax.OpStar, syntax.OpQuest:
 		if more == 0 {
 			return dst
 		}
-		return appendSample(dst, re.Sub[0], more)
-	case syntax.OpAlternate:
 		return appendSample(dst, re.Sub[0], more)
 	case syntax.OpConcat:
 		for _, sub := range re.Sub {
@@ -58,13 +50,14 @@ func appendSample(dst []byte, re *syntax.Regexp, more int) []byte {
 	return dst
 }
 
+// pathRunes are the characters of escaped paths, the least surprising first.
+const pathRunes = "a0Abcdefghijklmnopqrstuvwxyz123456789BCDEFGHIJKLMNOPQRSTUVWXYZ-_~!$&'()*+,;=:@[]./%"
+
 // pathRune returns a rune of a class, one that may stand in a path if it has one.
 func pathRune(class []rune) rune {
-	for _, r := range "a0Abcdefghijklmnopqrstuvwxyz123456789BCDEFGHIJKLMNOPQRSTUVWXYZ-_~!$&'()*+,;=:@[]./" {
-		for i := 0; i+1 < len(class); i += 2 {
-			if class[i] <= r && r <= class[i+1] {
-				return r
-			}
+	for _, r := range pathRunes {
+		if inClass(class, r) {
+			return r
 		}
 	}
 	if len(class) == 0 {

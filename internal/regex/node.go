@@ -1,0 +1,101 @@
+package regex
+
+// Questions about one node of a syntax tree.
+
+import (
+	"regexp/syntax"
+	"slices"
+)
+
+// find returns the first node in re for which is returns true, or nil.
+func find(re *syntax.Regexp, is func(*syntax.Regexp) bool) *syntax.Regexp {
+	if is(re) {
+		return re
+	}
+	for _, sub := range re.Sub {
+		if found := find(sub, is); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// inside returns the content of a capturing group, and any other node itself.
+func inside(re *syntax.Regexp) *syntax.Regexp {
+	if re.Op == syntax.OpCapture {
+		return re.Sub[0]
+	}
+	return re
+}
+
+func folds(re *syntax.Regexp) bool { return re.Flags&syntax.FoldCase != 0 }
+
+func isEnd(re *syntax.Regexp) bool { return re.Op == syntax.OpEndText }
+
+// isAssertion reports whether re is an anchor or a word boundary.
+func isAssertion(re *syntax.Regexp) bool {
+	return syntax.OpBeginLine <= re.Op && re.Op <= syntax.OpNoWordBoundary
+}
+
+func isGreedy(re *syntax.Regexp, op syntax.Op) bool {
+	return re.Op == op && re.Flags&syntax.NonGreedy == 0
+}
+
+func isSlash(re *syntax.Regexp) bool {
+	return re.Op == syntax.OpLiteral && len(re.Rune) == 1 && re.Rune[0] == '/'
+}
+
+// isAny reports whether re is .* or (.*).
+func isAny(re *syntax.Regexp) bool {
+	re = inside(re)
+	return isGreedy(re, syntax.OpStar) && re.Sub[0].Op == syntax.OpAnyCharNotNL
+}
+
+// isBoundary reports whether re is (/|$) or (?:/|$).
+func isBoundary(re *syntax.Regexp) bool {
+	re = inside(re)
+	return re.Op == syntax.OpAlternate && len(re.Sub) == 2 && isSlash(re.Sub[0]) && isEnd(re.Sub[1])
+}
+
+// isSubpath reports whether re is (/.*)? or (?:/.*)?.
+func isSubpath(re *syntax.Regexp) bool {
+	if !isGreedy(re, syntax.OpQuest) {
+		return false
+	}
+	re = inside(re.Sub[0])
+	return re.Op == syntax.OpConcat && len(re.Sub) == 2 && isSlash(re.Sub[0]) && isAny(re.Sub[1]) && re.MaxCap() == 0
+}
+
+// isOptionalSlash reports whether re is /?, (/)? or (/?).
+func isOptionalSlash(re *syntax.Regexp) bool {
+	re = inside(re)
+	return isGreedy(re, syntax.OpQuest) && isSlash(inside(re.Sub[0]))
+}
+
+// inClass reports whether r is in a class, which is a list of ranges.
+func inClass(class []rune, r rune) bool {
+	i, found := slices.BinarySearch(class, r)
+	return found || i%2 == 1
+}
+
+// needsText reports whether re may fail to match the empty text, wherever that
+// stands.
+func needsText(re *syntax.Regexp) bool {
+	switch re.Op {
+	case syntax.OpEmptyMatch, syntax.OpStar, syntax.OpQuest:
+		return false
+	case syntax.OpRepeat:
+		return re.Min > 0 && needsText(re.Sub[0])
+	case syntax.OpCapture, syntax.OpPlus:
+		return needsText(re.Sub[0])
+	case syntax.OpConcat:
+		return slices.ContainsFunc(re.Sub, needsText)
+	case syntax.OpAlternate:
+		for _, sub := range re.Sub {
+			if !needsText(sub) {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,124 @@
+package regex
+
+// Expressions that are a prefix in disguise.
+
+import (
+	"regexp/syntax"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/readdress/readdress/internal/escape"
+)
+
+// A Shape is an expression that consists of literal text and a well-known tail.
+type Shape struct {
+	Anchored bool   // it begins with ^
+	Prefix   string // the text, that of literal groups included; may be empty
+	Fold     bool   // the letters of Prefix match in either case
+	Tail     Tail
+	End      bool // it ends with $
+	Slash    int  // the group that captures the slash of the tail; 0: none
+	Rest     int  // the group that captures the rest of the path; 0: none
+}
+
+// A Tail is what follows the text of a Shape. Its groups need not capture.
+type Tail int8
+
+// The tails. Only the first two can follow a Prefix that ends with a slash.
+const (
+	NoTail            Tail = iota
+	AnyTail                // (.*)
+	BoundaryTail           // (/|$)
+	SegmentTail            // (/|$)(.*)
+	SubpathTail            // (/.*)?
+	OptionalSlashTail      // /?(.*)
+)
+
+// Shape returns the shape of e, if it has one.
+func (e *Expr) Shape() (Shape, bool) {
+	s := Shape{Anchored: e.caret}
+	parts, exact := e.parts, false
+	for ; len(parts) > 0 && inside(parts[0]).Op == syntax.OpLiteral; parts = parts[1:] {
+		re := inside(parts[0])
+		s.Prefix += string(re.Rune)
+		if slices.ContainsFunc(re.Rune, unicode.IsLetter) {
+			s.Fold, exact = s.Fold || folds(re), exact || !folds(re)
+		}
+	}
+	if n := len(parts); e.EndAnchored() {
+		s.End, parts = true, parts[:n-1]
+	}
+	if s.Fold && exact || !s.setTail(parts) {
+		return Shape{}, false
+	}
+	if s.Fold {
+		s.Prefix = e.spelling(s.Prefix)
+	}
+	return s, true
+}
+
+// setTail sets the tail, or reports that parts are none.
+func (s *Shape) setTail(parts []*syntax.Regexp) bool {
+	switch n := len(parts); {
+	case n == 0:
+	case n == 1 && isAny(parts[0]):
+		s.Tail, s.Rest = AnyTail, parts[0].MaxCap()
+	case strings.HasSuffix(s.Prefix, "/"):
+		return false
+	case n == 1 && isBoundary(parts[0]) && !s.End:
+		s.Tail, s.Slash = BoundaryTail, parts[0].MaxCap()
+	case n == 1 && isSubpath(parts[0]):
+		s.Tail, s.Rest = SubpathTail, parts[0].MaxCap()
+	case n == 2 && isBoundary(parts[0]) && isAny(parts[1]):
+		s.Tail, s.Slash, s.Rest = SegmentTail, parts[0].MaxCap(), parts[1].MaxCap()
+	case n == 2 && isOptionalSlash(parts[0]) && isAny(parts[1]):
+		s.Tail, s.Slash, s.Rest = OptionalSlashTail, parts[0].MaxCap(), parts[1].MaxCap()
+	default:
+		return false
+	}
+	return true
+}
+
+var withoutOperators = strings.NewReplacer("(?i)", "", "(?i:", "", "(?:", "", "(", "", ")", "", "^", "", `\`, "")
+
+// spelling returns a case-insensitive prefix, which the parser has put in upper
+// case, as it was written, or failing that in lower case.
+func (e *Expr) spelling(prefix string) string {
+	if strings.ContainsFunc(e.text, unicode.IsUpper) {
+		text := withoutOperators.Replace(e.text)
+		if text = text[:min(len(text), len(prefix))]; strings.EqualFold(text, prefix) {
+			return text
+		}
+	}
+	return strings.ToLower(prefix)
+}
+
+// Rest returns the number of the group (.*) that e ends with, or 0, and whether
+// a match plainly reaches the end of the path.
+func (e *Expr) Rest() (group int, toEnd bool) {
+	if len(e.parts) == 0 {
+		return 0, false
+	}
+	last := e.parts[len(e.parts)-1]
+	if isAny(last) {
+		return last.MaxCap(), true
+	}
+	return 0, isEnd(last) || isSubpath(last)
+}
+
+// IsPlainPath reports whether p means the same to an expression and to a prefix:
+// it is an absolute path of unreserved and sub-delimiter characters, without
+// dot-segments and doubled slashes.
+func IsPlainPath(p string) bool {
+	if !strings.HasPrefix(p, "/") || strings.Contains(p, "//") {
+		return false
+	}
+	for i := range len(p) {
+		if c := p[i]; !escape.IsUnreserved(c) && strings.IndexByte("/!$&'()*+,;=", c) < 0 {
+			return false
+		}
+	}
+	one, two := escape.CountDots(p)
+	return one == 0 && two == 0
+}

@@ -1,0 +1,132 @@
+package regex
+
+// Scanning the text of an expression, which need not be valid.
+
+import (
+	"iter"
+	"strings"
+	"unicode/utf8"
+)
+
+// operators are the bytes that have a meaning of their own in an expression.
+const operators = `\.+*?()|[]{}^$`
+
+// maxName is longer than any [:name:] and any {n,m}, so that looking for their
+// ends takes constant time.
+const maxName = 16
+
+// tokens yields the tokens of text with their offsets. A token is an escape, a
+// \Q…\E quotation, a class, a counted repetition or any other single byte.
+func tokens(text string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for at := 0; at < len(text); {
+			token := text[at : at+tokenLen(text[at:])]
+			if !yield(at, token) {
+				return
+			}
+			at += len(token)
+		}
+	}
+}
+
+func tokenLen(s string) int {
+	switch s[0] {
+	case '[':
+		return classLen(s)
+	case '{':
+		count, _, ok := strings.Cut(s[1:min(len(s), maxName)], "}")
+		if ok && count != "" && count[0] != ',' && strings.Trim(count, "0123456789,") == "" {
+			return len(count) + len("{}")
+		}
+	case '\\':
+		rest := s[min(len(s), 2):]
+		if strings.HasPrefix(s, `\Q`) {
+			_, rest, _ = strings.Cut(rest, `\E`)
+		} else if strings.HasPrefix(rest, "{") && strings.Contains("pPx", s[1:2]) {
+			_, rest, _ = strings.Cut(rest, "}")
+		}
+		return len(s) - len(rest)
+	}
+	return 1
+}
+
+// classLen returns the length of the class, such as [^]a[:digit:]\]], that s
+// begins with.
+func classLen(s string) int {
+	i := 1
+	if strings.HasPrefix(s, "[^") {
+		i++
+	}
+	for first := i; i < len(s) && (i == first || s[i] != ']'); i++ {
+		if s[i] == '\\' {
+			i++
+		} else if name, ok := strings.CutPrefix(s[i:min(len(s), i+maxName)], "[:"); ok && strings.Contains(name, ":]") {
+			i += strings.Index(name, ":]") + len("[::")
+		}
+	}
+	return min(i+1, len(s))
+}
+
+func isQuantifier(token string) bool {
+	return token == "*" || token == "+" || token == "?" || token[0] == '{' && len(token) > 1
+}
+
+// outline reports whether text has a "|" outside all groups, and whether it
+// neither cuts a group nor an escape in two.
+func outline(text string) (alternatives, complete bool) {
+	depth, complete := 0, true
+	for _, token := range tokens(text) {
+		switch token {
+		case "(":
+			depth++
+		case ")":
+			depth--
+		case "|":
+			alternatives = alternatives || depth == 0
+		}
+		complete = complete && depth >= 0 && token != `\`
+	}
+	return alternatives, complete && depth == 0
+}
+
+// HasAlternatives reports whether text has a "|" outside all groups, so that
+// what is put before or after it does not apply to all of it.
+func HasAlternatives(text string) bool {
+	alternatives, _ := outline(text)
+	return alternatives
+}
+
+// Beginning returns text with which every path begins that re, which need not
+// compile, could match from the beginning of the path; "/" if nothing longer is
+// known.
+func Beginning(re string) string {
+	re = strings.TrimPrefix(re, "^")
+	if !strings.HasPrefix(re, "/") || HasAlternatives(re) {
+		return "/"
+	}
+	n := strings.IndexAny(re, operators)
+	if n < 0 {
+		n = len(re)
+	} else if mayRepeat(re[n:]) {
+		_, size := utf8.DecodeLastRuneInString(re[:n])
+		n -= size // what is repeated may not be there
+	}
+	return re[:max(1, n)]
+}
+
+// mayRepeat reports whether rest may begin with a quantifier. Flags, comments and
+// empty quotations can stand between one and what it repeats.
+func mayRepeat(rest string) bool {
+	for {
+		rest = strings.TrimPrefix(rest, `\E`)
+		flags, isGroup := strings.CutPrefix(rest, "(?")
+		switch flags = strings.TrimLeft(flags, "imsxU-"); {
+		case strings.HasPrefix(rest, `\Q\E`):
+			rest = rest[len(`\Q\E`):]
+		case isGroup && strings.IndexAny(flags, ")#") == 0:
+			_, rest, _ = strings.Cut(flags, ")")
+		default:
+			return strings.IndexAny(rest, "*+?{") == 0
+		}
+	}
+}
