@@ -1,6 +1,5 @@
-// Command results measures the library and its peers side by side and writes
-// RESULTS.md, the plots that it shows and the output of the benchmarks, of
-// which benchstat makes other tables. Run it in the module of the benchmarks:
+// Command results benchmarks the library and its peers, and writes RESULTS.md,
+// its plots and the raw output for benchstat. Run it in the bench folder:
 //
 //	go run ./cmd/results
 //	go run ./cmd/results -rounds 2 -benchtime 10ms -bench Pick
@@ -22,11 +21,11 @@ import (
 func main() {
 	log.SetFlags(0)
 	var (
-		rounds    = flag.Int("rounds", 5, "how often everything is measured, in turn")
+		rounds    = flag.Int("rounds", 5, "number of times to run each benchmark")
 		benchtime = flag.String("benchtime", "80ms", "time for each benchmark in a round, as in go test")
-		bench     = flag.String("bench", ".", "which benchmarks, as in go test")
+		bench     = flag.String("bench", ".", "run only the benchmarks that match, as in go test")
 		out       = flag.String("out", ".", "directory for RESULTS.md and plots")
-		from      = flag.String("from", "", "file with the output of an earlier run, to write it up again")
+		from      = flag.String("from", "", "write the report from the raw output in this file, without measuring")
 	)
 	flag.Parse()
 	if flag.NArg() > 0 {
