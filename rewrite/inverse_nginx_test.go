@@ -17,13 +17,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // TestMappingsAgainstNginx holds the claims of the cases about nginx to nginx: what
 // it makes of a header is what we make of it, or what the case says.
 func TestMappingsAgainstNginx(t *testing.T) {
-	nginx := findNginx(t)
+	nginx := live.Find(t, "nginx", "nginx-light")
 	var cases []wayBack
 	var locations strings.Builder
 	groups := readInverse(t).Mapped
@@ -63,27 +64,6 @@ func TestMappingsAgainstNginx(t *testing.T) {
 			}
 		})
 	}
-}
-
-// findNginx returns the path of the binary.
-func findNginx(t *testing.T) string {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("starts nginx")
-	}
-	path, err := exec.LookPath("nginx")
-	if err == nil {
-		return path
-	}
-	path = "/usr/sbin/nginx"
-	if _, err := os.Stat(path); err != nil {
-		const hint = "there is no nginx to compare with: install it (Debian: apt-get install nginx-light)"
-		if os.Getenv("READDRESS_LIVE") == "1" {
-			t.Fatal(hint)
-		}
-		t.Skip(hint)
-	}
-	return path
 }
 
 // nginxDirectives returns the directives that mean the mappings.

@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/split"
 )
 
@@ -31,16 +32,7 @@ type nginxBinary struct {
 
 func findNginx(t *testing.T) nginxBinary {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts nginx")
-	}
-	path, err := exec.LookPath("nginx")
-	if err != nil {
-		path = "/usr/sbin/nginx"
-		if _, err := os.Stat(path); err != nil {
-			t.Skip("there is no nginx to compare with")
-		}
-	}
+	path := live.Find(t, "nginx", "nginx-light")
 	out, err := exec.Command(path, "-v").CombinedOutput()
 	if err != nil {
 		t.Fatalf("nginx -v: %v\n%s", err, out)

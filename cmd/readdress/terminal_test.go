@@ -110,14 +110,19 @@ func TestTerminalProgress(t *testing.T) {
 		t.Skip("-short: it reads an access log for seconds")
 	}
 	log := filepath.Join(t.TempDir(), "access.log")
-	writeLog(t, log, 300_000)
 	args := []string{"diff", "-n", "0", "-log", log, "-host", "shop.example", "shop-gateway.yaml", "shop-gateway.yaml"}
-	out := onTerminal(t, 80, nil, args...)
-	if !regexp.MustCompile(`\r\d+ lines, \d+ %`).MatchString(out) {
-		t.Errorf("no progress in %q", out)
+	// Progress appears after a delay, so a faster machine needs a longer log.
+	progress := regexp.MustCompile(`\r\d+ lines, \d+ %`)
+	out, lines := "", 10_000
+	for !progress.MatchString(out) {
+		if lines *= 4; lines > 3_000_000 {
+			t.Fatalf("no progress in %q", out)
+		}
+		writeLog(t, log, lines)
+		out = onTerminal(t, 80, nil, args...)
 	}
 	last := out[strings.LastIndexByte(out, '\r')+1:]
-	if want := "equal for 300000 requests\n"; escapeSequence.ReplaceAllString(last, "") != want {
+	if want := fmt.Sprintf("equal for %d requests\n", lines); escapeSequence.ReplaceAllString(last, "") != want {
 		t.Errorf("at the end stands %q, want %q", last, want)
 	}
 }

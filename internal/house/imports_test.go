@@ -41,6 +41,10 @@ var importRules = []importRule{
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
+		pkg: "internal/live",
+		fix: "a test helper uses the standard library only: pass in what it needs",
+	},
+	{
 		pkg: "internal/golden",
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},

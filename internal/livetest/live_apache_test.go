@@ -10,13 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // startApache runs httpd with more in its configuration.
 func startApache(t *testing.T, addr, more string) *server {
 	t.Helper()
-	path := find(t, "apache2", "apache2")
+	path := live.Find(t, "apache2", "apache2")
 	dir := t.TempDir()
 	var config strings.Builder
 	fmt.Fprintf(&config, "ServerRoot %s\nDefaultRuntimeDir %s\nPidFile %s/pid\nErrorLog /dev/stderr\nServerName localhost\nListen %s\nLogLevel crit\n", dir, dir, dir, addr)

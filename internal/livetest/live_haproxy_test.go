@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -33,7 +34,7 @@ var haproxyRules = []haproxyRule{
 }
 
 func TestHAProxy(t *testing.T) {
-	path := find(t, "haproxy", "haproxy")
+	path := live.Find(t, "haproxy", "haproxy")
 	addr, upstream := freeAddr(t), echo(t)
 	var config strings.Builder
 	config.WriteString("global\n  maxconn 256\n  nbthread 1\ndefaults\n  mode http\n  timeout connect 5s\n  timeout client 20s\n  timeout server 20s\n  retries 0\n")

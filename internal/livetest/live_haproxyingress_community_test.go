@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 )
@@ -205,7 +206,7 @@ var communityKinds = []kind{
 }
 
 func TestHAProxyCommunity(t *testing.T) {
-	path := find(t, "haproxy", "haproxy")
+	path := live.Find(t, "haproxy", "haproxy")
 	rng := rand.New(rand.NewPCG(33, 34))
 	h, dir, addr := communityIngresses(rng), t.TempDir(), freeAddr(t)
 	s := start(t, addr, dir, communityConfig(t, h, dir, addr, echo(t)), path, "-db", "-f", "%s")

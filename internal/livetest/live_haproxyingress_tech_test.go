@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 )
@@ -132,7 +133,7 @@ func techConfig(t *testing.T, h *ingressHosts, dir, addr, upstream string) strin
 }
 
 func TestHAProxyTech(t *testing.T) {
-	path := find(t, "haproxy", "haproxy")
+	path := live.Find(t, "haproxy", "haproxy")
 	rng := rand.New(rand.NewPCG(31, 32))
 	h, dir, addr := techIngresses(rng), t.TempDir(), freeAddr(t)
 	s := start(t, addr, dir, techConfig(t, h, dir, addr, echo(t)), path, "-db", "-f", "%s")

@@ -8,13 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/rewrite"
 )
 
 // startNginx runs nginx with servers in its http block.
 func startNginx(t *testing.T, addr, servers string) *server {
 	t.Helper()
-	path := find(t, "nginx", "nginx-light")
+	path := live.Find(t, "nginx", "nginx-light")
 	dir := t.TempDir()
 	config := "daemon off;\nmaster_process off;\npid " + dir + "/pid;\nerror_log stderr;\n" +
 		"events { worker_connections 64; }\nhttp {\naccess_log off;\nserver_names_hash_bucket_size 128;\n"

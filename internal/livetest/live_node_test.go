@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/live"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -30,7 +31,7 @@ func nodeURLs(t *testing.T, urls []string) (parsed []struct{ Host, Path string }
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), find(t, "node", "nodejs"), "-e", script)
+	cmd := exec.CommandContext(t.Context(), live.Find(t, "node", "nodejs"), "-e", script)
 	cmd.Stdin = strings.NewReader(string(input))
 	out, err := cmd.Output()
 	if err == nil {

@@ -34,25 +34,6 @@ func requests(t *testing.T) int {
 	return n
 }
 
-// find returns the path of a program, of a Debian package.
-func find(t *testing.T, program, debian string) string {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("-short: it starts " + program)
-	}
-	for _, name := range []string{program, "/usr/sbin/" + program} {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
-		}
-	}
-	hint := fmt.Sprintf("there is no %s to compare with: install it (Debian: apt-get install %s)", program, debian)
-	if os.Getenv("READDRESS_LIVE") == "1" {
-		t.Fatal(hint)
-	}
-	t.Skip(hint)
-	return ""
-}
-
 // freeAddr returns an address of loopback that nobody listens on.
 func freeAddr(t *testing.T) string {
 	t.Helper()

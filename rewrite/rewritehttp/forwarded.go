@@ -3,9 +3,9 @@ package rewritehttp
 // The headers by which an upstream learns what the client asked for.
 
 import (
-	"strings"
 	"net/http/httputil"
 	"slices"
+	"strings"
 )
 
 const (

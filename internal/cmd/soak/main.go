@@ -30,6 +30,7 @@ type target struct {
 
 func main() {
 	total := flag.Duration("time", 10*time.Minute, "time for all targets together")
+	runs := flag.Int("runs", 0, "execute each target this many times, instead of for a share of -time")
 	parallel := flag.Int("parallel", 2, "workers of each target")
 	match := flag.String("match", "", "only targets whose package and name match this regular expression")
 	flag.Usage = func() {
@@ -43,7 +44,7 @@ func main() {
 	}
 	only, err := regexp.Compile(*match)
 	if err == nil {
-		err = soak(dir, only, *total, *parallel, os.Stdout)
+		err = soak(dir, only, *total, *runs, *parallel, os.Stdout)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "soak:", err)
@@ -51,7 +52,7 @@ func main() {
 	}
 }
 
-func soak(dir string, only *regexp.Regexp, total time.Duration, parallel int, out io.Writer) error {
+func soak(dir string, only *regexp.Regexp, total time.Duration, runs, parallel int, out io.Writer) error {
 	targets, err := list(dir, only)
 	if err != nil {
 		return err
@@ -63,7 +64,7 @@ func soak(dir string, only *regexp.Regexp, total time.Duration, parallel int, ou
 	failed := 0
 	for i := range targets {
 		t := &targets[i]
-		t.run(dir, share, parallel)
+		t.run(dir, share, runs, parallel)
 		fmt.Fprintf(os.Stderr, "%d/%d %s.%s: %d executions\n%s", i+1, len(targets), t.pkg, t.name, t.executions, t.failure)
 		if t.failure != "" {
 			failed++
@@ -123,11 +124,15 @@ func parseList(out string) []target {
 
 // run fuzzes the target. go test can take the end of the time for a failure
 // (golang.org/issue/75804); without a failing input it is tried once more.
-func (t *target) run(dir string, share time.Duration, parallel int) {
+func (t *target) run(dir string, share time.Duration, runs, parallel int) {
+	fuzztime := share.String()
+	if runs > 0 {
+		fuzztime = strconv.Itoa(runs) + "x"
+	}
 	for range 2 {
-		ctx, cancel := context.WithTimeout(context.Background(), share+3*time.Minute)
+		ctx, cancel := context.WithTimeout(context.Background(), share+10*time.Minute)
 		cmd := command(ctx, dir, "test", "-run", "^$", "-fuzz", "^"+t.name+"$",
-			"-fuzztime", share.String(), "-parallel", strconv.Itoa(parallel), t.pkg)
+			"-fuzztime", fuzztime, "-parallel", strconv.Itoa(parallel), t.pkg)
 		cmd.WaitDelay = 10 * time.Second
 		out, err := cmd.CombinedOutput()
 		cancel()

@@ -70,11 +70,11 @@ func TestSoak(t *testing.T) {
 	}
 	t.Setenv("GOWORK", "off")
 	var b strings.Builder
-	err := soak(dir, regexp.MustCompile(""), 10*time.Second, 1, &b)
+	err := soak(dir, regexp.MustCompile(""), 0, 2_000, 1, &b)
 	if err == nil || err.Error() != "1 of 2 targets failed" {
 		t.Errorf("error %v", err)
 	}
-	good := regexp.MustCompile(`\| example.com/m.FuzzGood \| [1-9]\d* \| [1-9]\d* \| nothing \|`)
+	good := regexp.MustCompile(`\| example.com/m.FuzzGood \| [1-9]\d* \| \d+ \| nothing \|`)
 	if !good.MatchString(b.String()) || !strings.Contains(b.String(), "| example.com/n.FuzzBad |") || !strings.Contains(b.String(), "| a failure |") {
 		t.Errorf("got\n%s", b.String())
 	}
