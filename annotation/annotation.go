@@ -12,22 +12,18 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// DefaultPrefix is what the keys begin with unless Options says otherwise.
+// DefaultPrefix is the default prefix of annotation keys.
 const DefaultPrefix = "bfe.ingress.kubernetes.io/rewrite-url."
 
-// Options tell Parse what is around the annotations. A nil *Options and the
-// zero Options are the defaults.
+// Options configures Parse. A nil or zero Options uses the defaults.
 type Options struct {
-	// Prefix is what the keys of this grammar begin with. Other annotations
-	// are not looked at. "": DefaultPrefix.
+	// Prefix selects the annotations to read. The default is DefaultPrefix.
 	Prefix string
-	// TableOrder runs actions that nothing puts in order, and whose result
-	// depends on it, in the order of the table of keys, with a warning. Without
-	// it they are an error.
+	// TableOrder turns an ambiguous order of actions from an error into a warning.
+	// The actions then run in the order of the table in the package documentation.
 	TableOrder bool
-	// Rewrite is what the rules will be compiled with. Parse checks them by it
-	// and Plan.Compile uses it, so it must not change in between. nil: the
-	// safe defaults.
+	// Rewrite is used to validate the rules and later by Plan.Compile, so it must
+	// not change in between. It may be nil.
 	Rewrite *rewrite.Options
 }
 
@@ -45,22 +41,21 @@ func (o *Options) rewrite() *rewrite.Options {
 	return o.Rewrite
 }
 
-// A Plan is what a map of annotations asks for. A nil *Plan and the zero Plan
-// have no rules.
+// A Plan holds the rules parsed from annotations. A nil or zero Plan has no
+// rules.
 type Plan struct {
-	// Rules are sorted by hook, in the order in which a request meets them,
-	// then by order, key (as in the table of keys) and place in the value.
-	// The Origin of a rule is where in which annotation its parameter begins.
+	// Rules are in execution order: by hook, order, the table in the package
+	// documentation, and position in the value. Each Origin points to the rule's
+	// parameter.
 	Rules []rewrite.Rule
-	// Warnings are sorted as errors are. Only Options.TableOrder makes any.
+	// Warnings are sorted like errors, and occur only with Options.TableOrder.
 	Warnings ErrorList
 
 	opts *rewrite.Options
 }
 
-// Compile compiles the rules with the Options.Rewrite that Parse had. It
-// cannot fail for a Plan as Parse made it; for others it fails as
-// rewrite.Compile does.
+// Compile compiles the rules with the Options.Rewrite given to Parse. It never
+// fails for an unmodified Plan from Parse.
 func (p *Plan) Compile() (*rewrite.Program, error) {
 	if p == nil {
 		return rewrite.Compile(nil, nil)
@@ -68,8 +63,7 @@ func (p *Plan) Compile() (*rewrite.Program, error) {
 	return rewrite.Compile(p.Rules, p.opts)
 }
 
-// String returns a line for each rule: its hook, its order, its action and,
-// where it is known, its origin. It is for people.
+// String lists each rule's hook, order, action and origin, for debugging.
 func (p *Plan) String() string {
 	if p == nil {
 		return ""
@@ -95,14 +89,13 @@ const (
 	maxFaults  = 256 // in one ErrorList
 )
 
-// Parse reads the annotations under opts.Prefix. It keeps no reference to the
-// map; Rules and errors share memory with its strings.
+// Parse reads the annotations under opts.Prefix. If there are none, the Plan is
+// empty. The map is not retained, but the results share memory with its
+// strings.
 //
-// The error is an ErrorList of every fault, up to 256, and the Plan is then
-// nil. Without annotations of this grammar the Plan has no rules. If Parse
-// succeeds, rewrite.Compile accepts the rules with opts.Rewrite. The time is
-// linear in the size of the annotations, which is bounded; Parse may be called
-// by any number of goroutines.
+// On failure it returns nil and an [ErrorList] of up to 256 errors. On success
+// the rules are guaranteed to compile with opts.Rewrite. Parse takes linear
+// time and is safe for concurrent use.
 func Parse(annotations map[string]string, opts *Options) (*Plan, error) {
 	p := parser{opts: opts, prefix: opts.prefix()}
 	size := 0
@@ -191,7 +184,7 @@ func (p *parser) fault(e *Error) {
 		return
 	}
 	if len(p.faults) == maxFaults-1 {
-		e = &Error{Index: -1, Offset: -1, Code: CodeLimit, Detail: "too many faults to list: mend the others first"}
+		e = &Error{Index: -1, Offset: -1, Code: CodeLimit, Detail: "too many errors to list: fix the others first"}
 	}
 	p.faults = append(p.faults, e)
 }
@@ -210,12 +203,12 @@ func (p *parser) unknownKeys() {
 			return
 		}
 		name := a.key[len(p.prefix):]
-		detail := "unknown key: behind " + p.prefix + " write " + allKeywords
+		detail := "unknown key: after " + p.prefix + " write " + allKeywords
 		near := nearestKeyword(name)
 		if near != "" {
 			detail = "unknown key: write " + p.prefix + near
 			if strings.EqualFold(name, near) {
-				detail = "letter case matters in keys: write " + p.prefix + near
+				detail = "keys are case-sensitive: write " + p.prefix + near
 			}
 		}
 		p.fault(&Error{Key: a.key, Index: -1, Offset: -1, Code: CodeUnknownKey, Detail: detail})

@@ -12,16 +12,14 @@ import (
 // maxColumns is how much of a line a caret is drawn under.
 const maxColumns = 72
 
-// Caret returns two lines, for a terminal with a fixed-width font: the line of
-// value in which the fault is, and a caret under the spot; "" without a value.
-// value is that of the annotation e.Key. If Offset is -1, the carets are under
-// the whole line, the first of value.
+// Caret returns two lines for a terminal: the line of value that contains the
+// error, and a caret under the position. value is the value of the annotation
+// e.Key; if it is empty, so is the result. If Offset is -1, the whole first
+// line is underlined.
 //
-// A long line is cut to 72 columns around the spot, the ... where something is
-// missing included. A tab is shown as a space, a carriage return at the end of
-// the line not at all; what would not show or would move what follows, control
-// and format characters and bytes that are not UTF-8, is escaped as in Go. Of the
-// characters that are two columns wide or none, the usual are counted so.
+// Long lines are shortened to 72 columns. Tabs become spaces, a trailing
+// carriage return is dropped, and unprintable characters are escaped as in Go.
+// Common wide and zero-width characters are aligned correctly.
 func (e *Error) Caret(value string) string {
 	if value == "" {
 		return ""

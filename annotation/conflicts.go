@@ -18,7 +18,7 @@ func (p *parser) conflicts() {
 		}
 		p.fault(&Error{
 			Key: b.key, Index: -1, Offset: -1, Code: CodeConflict,
-			Detail:  "cannot stand beside " + a.key + ", at any hook: remove one of the two",
+			Detail:  "cannot be combined with " + a.key + ", at any hook: remove one of the two",
 			Related: []rewrite.Origin{{Key: a.key, Index: -1, Offset: -1}},
 		})
 	}

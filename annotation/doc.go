@@ -1,6 +1,5 @@
-// Package annotation reads the URL rewrites that people write into the
-// annotations of a Kubernetes Ingress, and makes rules of package rewrite of
-// them:
+// Package annotation parses the rewrite annotations of BFE's ingress controller
+// into rules for package rewrite:
 //
 //	bfe.ingress.kubernetes.io/rewrite-url.path-prefix-trim: '[{"params": "/api"}]'
 //	bfe.ingress.kubernetes.io/rewrite-url.query-rename: '[{"params": {"name": "user"}, "order": 1}]'
@@ -9,80 +8,68 @@
 //	…
 //	program, err := plan.Compile()
 //
-// The grammar is that of the ingress controller of BFE, read strictly: what
-// that controller guesses or ignores is an error here, and the order of
-// actions is never left to chance.
+// Parsing is strict. Input that the controller would ignore or guess at is an
+// error, and actions always run in a defined order. [Format] converts rules
+// back to annotations. For other controllers, see the packages under
+// route/ingress.
 //
 // # Grammar
 //
-// The key of an annotation is a prefix, [DefaultPrefix] or [Options].Prefix,
-// and one of these names:
+// A key is [DefaultPrefix] or [Options].Prefix, followed by one of these names:
 //
-//	name                     params                                   action
-//	host                     string                                   rewrite.SetHost
-//	host-from-path-prefix    true or "true"                           rewrite.HostFromPathPrefix
-//	path                     string                                   rewrite.SetPath
-//	path-prefix-add          string                                   rewrite.AddPathPrefix
-//	path-prefix-trim         string                                   rewrite.TrimPathPrefix
-//	path-prefix-strip        whole number from 1, or its digits       rewrite.StripPathSegments
-//	                         as a string
-//	query-add                object from string to string             rewrite.AddQuery, for each pair
-//	query-delete             list of strings                          rewrite.DeleteQuery
-//	query-rename             object from string to string             rewrite.RenameQuery, for each pair
-//	query-delete-all-except  string, or list of strings               rewrite.KeepQuery
+//	name                     params                          action
+//	host                     string                          rewrite.SetHost
+//	host-from-path-prefix    true or "true"                  rewrite.HostFromPathPrefix
+//	path                     string                          rewrite.SetPath
+//	path-prefix-add          string                          rewrite.AddPathPrefix
+//	path-prefix-trim         string                          rewrite.TrimPathPrefix
+//	path-prefix-strip        positive integer, quoted or not rewrite.StripPathSegments
+//	query-add                object of strings               rewrite.AddQuery, per pair
+//	query-delete             list of strings                 rewrite.DeleteQuery
+//	query-rename             object of strings               rewrite.RenameQuery, per pair
+//	query-delete-all-except  string, or list of strings      rewrite.KeepQuery
 //
-// The value is a JSON list with an item for each hook at which the action is
-// to run:
+// The value is a JSON list with one item per hook:
 //
 //	value = "[" item *( "," item ) "]"
 //	item  = "{" field *( "," field ) "}"      each field at most once, in any order
 //	field = "params" ":" params               required
-//	      / "when"   ":" hook                 absent: "AfterLocation"
-//	      / "order"  ":" integer              of 32 bits; absent: 0
+//	      / "when"   ":" hook                 default "AfterLocation"
+//	      / "order"  ":" integer              32 bits, default 0
 //	hook  = "BeforeLocation" / "AfterLocation" / "Forward"
 //
-// In place of an object or a list, params may be a string that holds one, such
-// as "{\"name\": \"alice\"}". So a string for query-delete-all-except that
-// begins with a bracket, white space before it not counted, is a list; write a
-// name like that in a list.
+// An object or list in params may also be JSON-encoded in a string, such as
+// "{\"name\": \"alice\"}". For query-delete-all-except, a name that starts with
+// a bracket must therefore be written in a list.
 //
-// Nothing may be empty but the value of a query-add. Names of fields and hooks
-// are spelt as above, letter case included; unknown and duplicate fields and
-// names, and a hook twice in one annotation, are errors. The text is strict
-// JSON in UTF-8, without a byte-order mark, lone surrogates or, in strings,
-// control characters (U+0000 to U+001F, U+007F, U+0085, U+2028 and U+2029),
-// escaped or not. A value has at most 64 KiB and nests at most 8 deep; all
-// annotations of a map together have at most 256 KiB, counted as Kubernetes
-// does, and a hook at most 64 actions.
+// Only the values of query-add may be empty. Field and hook names are
+// case-sensitive, and unknown or duplicate fields, names and hooks are errors.
+// The text must be strict UTF-8 JSON without a byte-order mark or lone
+// surrogates. Strings must not contain control characters (U+0000 to U+001F,
+// U+007F, U+0085, U+2028, U+2029), even escaped.
+//
+// A value is limited to 64 KiB and 8 levels of nesting, all annotations
+// together to 256 KiB as in Kubernetes, and a hook to 64 actions.
 //
 // # Order
 //
-// The actions of a hook run by their order, lowest first. Those of one object
-// run as they stand in it. If two annotations have actions at one hook with
-// the same order, then it must not matter which is first, on any URL; otherwise
-// it is an error of code [CodeOrderTie], or with [Options].TableOrder a warning
-// and the order of the table above. host excludes host-from-path-prefix, and
-// path excludes the three that begin with path-prefix, at any hooks.
+// The actions of a hook run in ascending order, and the pairs of one object in
+// written order. Two annotations may share a hook and order only if their
+// actions commute. Otherwise Parse reports [CodeOrderTie]; see
+// [Options].TableOrder. Regardless of hooks, host conflicts with
+// host-from-path-prefix, and path with the three path-prefix annotations.
 //
 // # Errors
 //
-// [Parse] reports every fault of all annotations at once, as an [ErrorList]; at
-// most 256, of which one of code [CodeLimit] without a key says that there are
-// more. A fault in one item hides none in the others. A fault of JSON syntax
-// hides what follows it in its value or, in a string that holds an object or a
-// list, in that string; also, since there is no end to the item, what the item
-// lacks and its part in duplicates and ties. Of what precedes it, it hides two
-// things that it explains itself: the name before a missing colon, and what is
-// wrong with a string right before it if the closing quote was likely not meant
-// as one: if the next byte is not white space, a comma, a colon, a closing
-// bracket or a quote; or if an opening bracket is before the quote and, after
-// white space, no comma or closing bracket behind it.
+// [Parse] reports all errors together in a deterministic [ErrorList]. If there
+// are more than 256, one with [CodeLimit] and no key says so. Each [Error] has
+// the key, item, byte offset, a stable [Code] and a suggested fix.
+// [Error.Caret] marks the position for a terminal, and [Error.FieldPath] names
+// the field for Kubernetes.
 //
-// Each [Error] has the key, the item, the byte, a stable [Code], and what to
-// write instead. [Error.Caret] draws it for a terminal; [Error.FieldPath] names
-// the field as Kubernetes does. The same input gives the same rules, or the
-// same text of errors, every time.
-//
-// What parses, compiles: hosts and paths are judged as [rewrite.Compile] judges
-// them. [Format] is the way back from rules to annotations.
+// An invalid item does not hide errors in other items. A JSON syntax error ends
+// the parsing of its value or embedded string, and the unfinished item is not
+// checked for missing fields, duplicates or ties. It also suppresses errors
+// that it probably caused: in a name before a missing colon, or in a string
+// that seems to have been closed by accident.
 package annotation

@@ -14,8 +14,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Code is the kind of an Error. The set is small, and a code keeps its
-// meaning over releases.
+// A Code classifies an Error. Codes are stable across releases.
 type Code string
 
 const (
@@ -67,29 +66,24 @@ const (
 	CodeOptions Code = "options"
 )
 
-// An Error is one fault of one annotation. Parse makes all its errors anew, so
-// they belong to the caller.
+// An Error describes an invalid annotation. The caller may modify it.
 type Error struct {
-	// Key is the whole key of the annotation. "": all annotations together, or
-	// Options.
+	// Key is the full annotation key. It is empty for an error about Options or the
+	// annotations as a whole.
 	Key string
-	// Index is that of the list item, -1 if the fault is in none.
+	// Index is the index of the list item, or -1 if there is none.
 	Index int
-	// Offset is where the value goes wrong: the first byte that no correct
-	// value could have there, or the length of the value if it ends too soon.
-	// Inside a JSON string it is the byte of the annotation's value, where an
-	// escape such as \u00e9 is six. What is wrong as a whole, such as an
-	// escaped control character or a dot-segment, is pointed at by its first
-	// byte. -1: the whole value.
+	// Offset is the position of the first invalid byte in the raw annotation value,
+	// the length of the value if it is truncated, or -1 for the whole value. For an
+	// invalid construct, such as a dot-segment, it is the construct's first byte.
 	Offset int
 	Code   Code
 	// Detail says what is wrong and what to write instead. It quotes at most
 	// 64 bytes of a value, with control characters escaped.
 	Detail string
-	// Related are the other places that take part in a conflict, a tie or a
-	// duplicate. An Index or Offset of -1 is as above.
+	// Related lists the other locations involved in a conflict, tie or duplicate.
 	Related []rewrite.Origin
-	// Err is the error of package rewrite behind a CodeParam or CodeOptions.
+	// Err is the underlying rewrite error for CodeParam and CodeOptions.
 	Err error
 }
 
@@ -115,9 +109,8 @@ func (e *Error) Error() string {
 // Unwrap returns e.Err.
 func (e *Error) Unwrap() error { return e.Err }
 
-// FieldPath returns the path of the annotation in a Kubernetes object, as
-// field errors of the API server have it: metadata.annotations[key], or
-// metadata.annotations if the fault is not that of one annotation.
+// FieldPath returns the field path in the style of the Kubernetes API server:
+// metadata.annotations[key], or metadata.annotations if Key is empty.
 func (e *Error) FieldPath() string {
 	if e.Key == "" {
 		return "metadata.annotations"
@@ -136,15 +129,13 @@ func writePlace(b *strings.Builder, o rewrite.Origin) {
 	}
 }
 
-// An ErrorList is every fault of a map of annotations, sorted by key, offset
-// and code. It is the error that Parse returns, and the same map and options
-// give the same list every time.
+// An ErrorList holds the errors found by Parse, sorted by key, offset and code.
 type ErrorList []*Error
 
-// Error returns one line per fault.
+// Error returns one line per error.
 func (l ErrorList) Error() string { return errlist.Lines("annotation: ", l) }
 
-// Unwrap returns the faults, for errors.Is and errors.As.
+// Unwrap returns the individual errors, for errors.Is and errors.As.
 func (l ErrorList) Unwrap() []error { return errlist.Unwrap(l) }
 
 func (l ErrorList) sort() {

@@ -36,9 +36,9 @@ func TestFaults(t *testing.T) {
 		{"host", `[{"params^`, "syntax", `ends within the string that begins at 2: close it with "`},
 		{"host", `[{"params": "a.com"^`, "syntax", "ends too soon"},
 		{"host", `[{"params": "a.com"}^`, "syntax", "ends too soon"},
-		{"host", `[{"params": "a.com"}] ^x`, "syntax", "behind the end"},
+		{"host", `[{"params": "a.com"}] ^x`, "syntax", "after the end"},
 		{"host", `[{"params": "a.com"}]^]`, "syntax", "one \"]\" too many"},
-		{"host", `[{"params": "a.com"}]` + "^\x00", "syntax", "behind the end"},
+		{"host", `[{"params": "a.com"}]` + "^\x00", "syntax", "after the end"},
 		{"host", `[{"params": "a.com"},^]`, "syntax", "remove the comma before it"},
 		{"host", `[{"params": "a.com",^}]`, "syntax", "remove the comma before it"},
 		{"host", `[{"params": "a.com"}^{"params": "b.com"}]`, "syntax", "no comma before this"},
@@ -59,11 +59,11 @@ func TestFaults(t *testing.T) {
 		{"host", `[{^'params': "a.com"}]`, "syntax", `single quote: write " around names`},
 		{"host", `[^tru]`, "syntax", `write an object, such as {"params": "www.example.com"}`},
 		{"host", `[^params: a.com]`, "syntax", "write an object"},
-		{"host", `[^/* x */ {"params": "a.com"}]`, "syntax", "a comment, which JSON does not have: remove it"},
-		{"host", `[{"params": "a.com" ^// x` + "\n" + `}]`, "syntax", "a comment"},
-		{"host", `[{^# x` + "\n" + `"params": "a.com"}]`, "syntax", "a comment"},
-		{"host", `[{"params": ^/* x */ "a.com"}]`, "syntax", "a comment"},
-		{"host", `[{"params": "a.com"}] ^# x`, "syntax", "a comment"},
+		{"host", `[^/* x */ {"params": "a.com"}]`, "syntax", "JSON does not allow comments: remove it"},
+		{"host", `[{"params": "a.com" ^// x` + "\n" + `}]`, "syntax", "does not allow comments"},
+		{"host", `[{^# x` + "\n" + `"params": "a.com"}]`, "syntax", "does not allow comments"},
+		{"host", `[{"params": ^/* x */ "a.com"}]`, "syntax", "does not allow comments"},
+		{"host", `[{"params": "a.com"}] ^# x`, "syntax", "does not allow comments"},
 		{"host", "[^\v]", "syntax", `"\v"`},
 		{"host", `[{"params": "a.com"}, ^"x", ^null, ^[1], ^7]`, "type type type type", "a string: write an object, such as"},
 
@@ -96,14 +96,14 @@ func TestFaults(t *testing.T) {
 		// Fields.
 		{"host", `[{^}]`, "missing", `write one, such as "params": "www.example.com"`},
 		{"host", `[{"when": "Forward"^}]`, "missing", "params"},
-		{"host", `[{"params": "a.com", "^Order": 1}]`, "unknown-field", "letter case matters: write order"},
+		{"host", `[{"params": "a.com", "^Order": 1}]`, "unknown-field", "names are case-sensitive: write order"},
 		{"host", `[{"params": "a.com", "o^der": 1}]`, "unknown-field", "write order"},
 		{"host", `[{"params": "a.com", "order^s": 1}]`, "unknown-field", "write order"},
 		{"host", `[{"params": "a.com", "^x": ^tru}]`, "unknown-field syntax", "write params, when or order"},
 		{"host", `["x^`, "syntax", "ends within the string that begins at 1"},
 		{"host", `[{"params": "a.com", "^": 1}]`, "unknown-field", "write params, when or order"},
 		{"host", `[{"params": "a.com", "^callback": 1}]`, "unknown-field", "write params, when or order"},
-		{"host", `[{"params": "a.com", "^paramsx": 1}]`, "unknown-field", "params is there already, so remove it"},
+		{"host", `[{"params": "a.com", "^paramsx": 1}]`, "unknown-field", "params is already set, so remove it"},
 		{"host", `[{"params^x": 1^}]`, "unknown-field missing", "write params"},
 		{"host", `[{"params": "a.com", "^params": "b.com"}]`, "duplicate-field", "twice"},
 		{"host", `[{"params": "a.com", "order": 1, "^order": 1}]`, "duplicate-field", "twice"},
@@ -112,7 +112,7 @@ func TestFaults(t *testing.T) {
 		// When.
 		{"host", `[{"params": "a.com", "when": ^null}]`, "type", "the name of a hook"},
 		{"host", `[{"params": "a.com", "when": "^"}]`, "empty", "remove the field for AfterLocation"},
-		{"host", `[{"params": "a.com", "when": "^afterlocation"}]`, "unknown-hook", "letter case matters: write AfterLocation"},
+		{"host", `[{"params": "a.com", "when": "^afterlocation"}]`, "unknown-hook", "names are case-sensitive: write AfterLocation"},
 		{"host", `[{"params": "a.com", "when": "Before^Forward"}]`, "unknown-hook", ""},
 		{"host", `[{"params": "a.com", "when": "AfterLocatio^"}]`, "unknown-hook", "write AfterLocation"},
 		{"host", `[{"params": "a.com", "when": "\u0041fter^_location"}]`, "unknown-hook", "write AfterLocation"},
@@ -239,7 +239,7 @@ func TestFaults(t *testing.T) {
 		{"path", `[{"params": "a"^b"}]`, "syntax", `unexpected "b"`},
 		{"path", `[{"params": ""^/a""}]`, "syntax", `unexpected "/"`},
 		{"host", `[{"when": "{ " ^name": 1}]`, "syntax", "the string ended at"},
-		{"host", `[{"oder" ^1}]`, "syntax", `":" behind the name`},
+		{"host", `[{"oder" ^1}]`, "syntax", `":" after the name`},
 
 		// Limits.
 		{"host", `[{"params": "a.com", "^x": [[[[[[]]]]]]}]`, "unknown-field", ""},
@@ -365,7 +365,7 @@ func TestUnknownKeys(t *testing.T) {
 				return
 			}
 			assert.True(t, strings.HasSuffix(e[0].Detail, "write "+annotation.DefaultPrefix+want), e[0].Detail)
-			assert.Equal(t, strings.EqualFold(name, want), strings.Contains(e[0].Detail, "letter case"))
+			assert.Equal(t, strings.EqualFold(name, want), strings.Contains(e[0].Detail, "case-sensitive"))
 		})
 	}
 	_, err := annotation.Parse(map[string]string{"BFE.ingress.kubernetes.io/rewrite-url.path": ""}, nil)

@@ -12,16 +12,13 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// Format returns the annotations that ask for the rules of a plan: Parse makes
-// of them, with the same opts, the same Rules but for their Origins. It can do
-// so for every plan that Parse made with opts. The values are as short as
-// possible and on one line; a plan without rules gives an empty map.
+// Format converts a plan to the shortest single-line annotations that parse
+// back to the same rules, apart from Origins. It always succeeds for a plan
+// that Parse produced with opts. An empty plan gives an empty map.
 //
-// Other plans need not have such annotations: there is none for an action
-// that is not in the table of keys, for two orders of one key at one hook, or
-// for an order that the grammar does not give. The error then is a
-// rewrite.RuleErrors about the rules, or the ErrorList of what Parse says to
-// the annotations that come closest.
+// Other plans fail if an action has no annotation, if one key needs two orders
+// at one hook, or if the grammar cannot express their order. The error is a
+// rewrite.RuleErrors, or the [ErrorList] from parsing the closest annotations.
 func Format(plan *Plan, opts *Options) (map[string]string, error) {
 	if plan == nil {
 		return map[string]string{}, nil
@@ -33,7 +30,7 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 		r := &plan.Rules[i]
 		row := slices.IndexFunc(keywords[:], func(k keyword) bool { return k.op == r.Action.Op() })
 		if row < 0 {
-			faults = append(faults, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: errors.New("no annotation asks for this action")})
+			faults = append(faults, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: errors.New("this action cannot be expressed as an annotation")})
 			continue
 		}
 		if err := w.add(row, r); err != nil {
@@ -110,10 +107,10 @@ func (w *itemWriter) add(row int, r *rewrite.Rule) error {
 	}
 	it := &w.items[at]
 	if keywords[row].form != formPairs {
-		return fmt.Errorf("second action of %s at %v: an annotation has one", keywords[row].name, r.Hook)
+		return fmt.Errorf("second action of %s at %v: an annotation allows only one", keywords[row].name, r.Hook)
 	}
 	if it.order != r.Order {
-		return fmt.Errorf("second order of %s at %v: an annotation has one", keywords[row].name, r.Hook)
+		return fmt.Errorf("second order of %s at %v: an annotation allows only one", keywords[row].name, r.Hook)
 	}
 	it.params += "," + pairText(args)
 	return nil
@@ -145,7 +142,7 @@ func paramsText(f form, args []string) (string, error) {
 		return "{" + pairText(args), nil
 	case formText:
 		if len(args) != 1 {
-			return "", fmt.Errorf("%d parameters: an annotation has one", len(args))
+			return "", fmt.Errorf("%d parameters: an annotation allows only one", len(args))
 		}
 		return quoteJSON(args[0]), nil
 	}

@@ -60,7 +60,7 @@ func TestFormatFaults(t *testing.T) {
 		rules []rewrite.Rule
 		want  string
 	}{
-		{"no annotation", after(0, rewrite.SetPath("/"), rewrite.DropQuery(), rewrite.Action{}), "rule 1: DropQuery: no annotation asks for this action"},
+		{"no annotation", after(0, rewrite.SetPath("/"), rewrite.DropQuery(), rewrite.Action{}), "rule 1: DropQuery: this action cannot be expressed as an annotation"},
 		{"two prefixes", after(0, rewrite.TrimPathPrefix("/a", "/b")), "2 parameters"},
 		{"no names", after(0, rewrite.DeleteQuery()), "no names"},
 		{"two of one key", after(0, rewrite.SetHost("a.com"), rewrite.SetHost("b.com")), "rule 1: SetHost: second action of host at AfterLocation"},

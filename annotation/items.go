@@ -40,7 +40,7 @@ func (p *parser) value(a annotation, word *keyword) {
 		p.fail(r.Pos, CodeEmpty, "empty: write a list, such as "+example)
 		return
 	} else if c != '[' {
-		p.fail(r.Pos, CodeType, "no list: write one, such as "+example)
+		p.fail(r.Pos, CodeType, "not a list: write one, such as "+example)
 		return
 	}
 	ok := r.list(func(i int) bool {
@@ -123,14 +123,14 @@ func (p *parser) item(r *reader) bool {
 func (p *parser) noField(r *reader, name str, left []string) {
 	for _, f := range fields {
 		if f == name.text {
-			p.fail(r.locate(name, 0), CodeDuplicateField, strconv.Quote(f)+" is there twice: remove one")
+			p.fail(r.locate(name, 0), CodeDuplicateField, strconv.Quote(f)+" appears twice: remove one")
 			return
 		}
 	}
 	at := r.locate(name, diverges(name.text, left))
 	advice := instead(name.text, "params, when or order", fields[:])
 	if near := nearest(name.text, fields[:]); near != "" && !slices.Contains(left, near) {
-		advice = near + " is there already, so remove it"
+		advice = near + " is already set, so remove it"
 	}
 	p.fail(at, CodeUnknownField, "unknown field "+quote(name.text)+": "+advice)
 }

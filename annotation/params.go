@@ -142,7 +142,7 @@ func (p *parser) pairs(r *reader) bool {
 			return ok
 		}
 		if !seen.add(name.text) {
-			p.fail(r.offset(name.closingQuote()), CodeDuplicateField, quote(name.text)+" is there twice: remove one")
+			p.fail(r.offset(name.closingQuote()), CodeDuplicateField, quote(name.text)+" appears twice: remove one")
 			return ok
 		}
 		if good && (s.text != "" || p.word.op == rewrite.OpAddQuery || p.notEmpty(r, s, "the new name of the parameter")) {

@@ -55,7 +55,7 @@ func instead(name, list string, candidates []string) string {
 	case near == "":
 		return "write " + list
 	case strings.EqualFold(near, name):
-		return "letter case matters: write " + near
+		return "names are case-sensitive: write " + near
 	}
 	return "write " + near
 }

@@ -24,7 +24,7 @@ func (r *reader) explain() bool {
 		if unquoted, ok := strings.CutSuffix(strings.TrimRight(r.Last.Text(), " "), ":"); ok {
 			return r.syntax("no quote before the colon: write " + r.quote(unquoted) + ": and the value")
 		}
-		return r.unexpected(`":" behind the name`)
+		return r.unexpected(`":" after the name`)
 	case jsonread.NoListEnd:
 		return r.unseparated("]")
 	case jsonread.NoObjectEnd:
@@ -55,7 +55,7 @@ func (r *reader) end() {
 	case c == '}' || c == ']':
 		r.syntax("one " + r.char() + " too many: remove it")
 	default:
-		r.syntax("unexpected " + r.char() + " behind the end of the value: remove it")
+		r.syntax("unexpected " + r.char() + " after the end of the value: remove it")
 	}
 }
 
@@ -68,7 +68,7 @@ func (r *reader) syntax(detail string) bool {
 // unexpected reports that there is something else at Pos than what to write.
 func (r *reader) unexpected(write string) bool {
 	if r.comment() {
-		return r.syntax("a comment, which JSON does not have: remove it")
+		return r.syntax("JSON does not allow comments: remove it")
 	}
 	if r.Pos >= len(r.Text) {
 		return r.syntax("ends too soon: write " + write)

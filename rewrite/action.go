@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// An Op is the kind of an Action. The zero Op is that of the zero Action.
+// An Op is the kind of an Action. The zero Action has Op 0.
 type Op uint8
 
 const (
@@ -87,10 +87,10 @@ func (op Op) param(i int) string {
 	return info.params[i]
 }
 
-// An Action is one change to a URL: data, made by a constructor such as
-// SetHost and judged by Compile, never by the constructor. The zero Action is
-// no action and does not compile. Actions are immutable and safe for
-// concurrent use; compare them with Equal.
+// An Action is one change to a URL. Constructors such as [SetHost] only record
+// their arguments; [Compile] validates them. The zero Action does not compile.
+// Actions are immutable and safe for concurrent use; compare them with
+// [Action.Equal].
 type Action struct {
 	op   Op
 	args []string // never shared with a caller; a number is in decimal
@@ -108,8 +108,8 @@ func (a Action) Equal(b Action) bool {
 	return a.op == b.op && slices.Equal(a.args, b.args)
 }
 
-// String returns the text form, such as TrimPathPrefix("/a", "/b"); "Action{}",
-// which nothing reads back, for the zero Action.
+// String returns the text form, such as TrimPathPrefix("/a", "/b"). For the
+// zero Action it returns "Action{}", which cannot be parsed.
 func (a Action) String() string {
 	if a.op == 0 {
 		return opInfo[0].name

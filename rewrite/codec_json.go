@@ -25,10 +25,10 @@ func (op Op) jsonName() string {
 	return string(unicode.ToLower(rune(name[0]))) + name[1:]
 }
 
-// MarshalJSON implements json.Marshaler: {"hook": "Forward", "order": 1,
-// "action": {"setPath": "/a"}}. A hook AfterLocation and an order 0 are left
-// out, and Origin is not part of the form. An unknown hook is an error, and so
-// is what Action.MarshalJSON has none for.
+// MarshalJSON implements json.Marshaler. The form is {"hook": "Forward",
+// "order": 1, "action": {"setPath": "/a"}}. Origin and the defaults
+// AfterLocation and order 0 are omitted. It fails for an unknown hook or an
+// action that cannot be marshaled.
 func (r Rule) MarshalJSON() ([]byte, error) {
 	action, err := r.Action.MarshalJSON()
 	if err != nil {
@@ -49,15 +49,15 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 	return append(append(b, action...), '}'), nil
 }
 
-// ParseRules reads a JSON array of rules, as a configuration file has them. Each
-// rule is as UnmarshalJSON reads it, and its Origin is key, which names the file
-// or the field and may be empty, its index and the byte of data at which it
-// begins, so that Compile tells its faults with the place.
+// ParseRules parses a JSON array of rules, each in the form that
+// [Rule.UnmarshalJSON] accepts. It checks only the syntax; [Compile] validates
+// the arguments. Each rule's Origin is set to key (a file or field name, which
+// may be empty), its index and its byte offset, so that compile errors have a
+// position.
 //
-// The error is [RuleErrors], with one fault of every rule that is wrong, whose
-// Origin.Offset is the byte of data at fault. Where data is no JSON, or no array,
-// it is another that names the byte. No rules come with it. An empty array is no
-// rules. ParseRules checks the form; Compile checks the meaning.
+// On error no rules are returned. The error is a [RuleErrors] with one error
+// per invalid rule, located by Origin.Offset. If data is not a JSON array, it
+// is a plain error that gives the byte offset.
 func ParseRules(data []byte, key string) ([]Rule, error) {
 	items, err := readJSON(data, func(v jsonread.Value) ([]jsonread.Value, *jsonread.Error) {
 		if v.Kind() != jsonread.List {
@@ -106,11 +106,10 @@ func errorAt(offset int, err error) *jsonread.Error {
 	return &jsonread.Error{Offset: offset, Err: err}
 }
 
-// UnmarshalJSON implements json.Unmarshaler. An absent hook is AfterLocation, an
-// absent order 0. Unknown and duplicate fields, and a missing action, are errors
-// that name the byte offset within data, which is this rule alone: ParseRules
-// tells which rule of a list it is. On error r is unchanged; else all of r but its
-// Origin is set.
+// UnmarshalJSON implements json.Unmarshaler. The hook defaults to AfterLocation
+// and the order to 0. Unknown fields, duplicate fields and a missing action are
+// errors, reported with their offset in data; use [ParseRules] for offsets
+// within a list. It does not set Origin, and leaves r unchanged on error.
 func (r *Rule) UnmarshalJSON(data []byte) error {
 	rule, err := readJSON(data, readRule)
 	if err == nil {
@@ -192,12 +191,16 @@ func readInt(v jsonread.Value) (int, *jsonread.Error) {
 	return n, nil
 }
 
-// MarshalJSON implements json.Marshaler: an object whose one field is the
-// constructor in lower camel case, with its argument, such as {"setPath": "/a"}
-// and {"stripPathSegments": 1}, with several as an array, such as
-// {"setQuery": ["via", "gateway"]}, or true if there is none to give, as in
-// {"dropQuery": true}. The zero Action and arguments that are not UTF-8 are
-// errors.
+// MarshalJSON implements json.Marshaler. An action is an object with one field,
+// the constructor's name in lower camel case. Its value is the argument, an
+// array of arguments, or true if there are none:
+//
+//	{"setPath": "/a"}
+//	{"stripPathSegments": 1}
+//	{"setQuery": ["via", "gateway"]}
+//	{"dropQuery": true}
+//
+// It fails for the zero Action and for arguments that are not valid UTF-8.
 func (a Action) MarshalJSON() ([]byte, error) {
 	if err := a.encodable(); err != nil {
 		return nil, err
@@ -230,9 +233,9 @@ func appendJSONString(b []byte, s string) []byte {
 	return append(b, bytes.TrimSuffix(buf.Bytes(), []byte("\n"))...)
 }
 
-// UnmarshalJSON implements json.Unmarshaler. It checks the form; Compile
-// checks the meaning. On error, which names the byte offset within data, a is
-// unchanged.
+// UnmarshalJSON implements json.Unmarshaler. It checks only the syntax;
+// [Compile] validates the arguments. An error gives the byte offset in data and
+// leaves a unchanged.
 func (a *Action) UnmarshalJSON(data []byte) error {
 	action, err := readJSON(data, readAction)
 	if err == nil {

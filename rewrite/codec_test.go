@@ -346,8 +346,8 @@ func TestFaultsOfActionText(t *testing.T) {
 		"too many":               {`^SetPath("/a", "/b")`, "path"},
 		"one too many for none":  {`^DropQuery("a")`, "no arguments"},
 		"none":                   {`^StripPathSegments()`, "n"},
-		"text behind":            {`SetPath("/") ^x`, "behind"},
-		"two actions":            {`DropQuery()^DropQuery()`, "behind"},
+		"text behind":            {`SetPath("/") ^x`, "after the action"},
+		"two actions":            {`DropQuery()^DropQuery()`, "after the action"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, offset := cutMark(t, tt.marked)

@@ -83,10 +83,10 @@ func (a Action) encodable() error {
 	return nil
 }
 
-// UnmarshalText implements encoding.TextUnmarshaler: it reads what String
-// writes, with Go's string literals, and spaces, tabs and line ends between
-// tokens. It checks the form; Compile checks the meaning. On error a is
-// unchanged, and the error names the byte offset.
+// UnmarshalText implements encoding.TextUnmarshaler. It parses the output of
+// String, with Go string literals and optional white space between tokens. It
+// checks only the syntax; [Compile] validates the arguments. An error gives the
+// byte offset and leaves a unchanged.
 func (a *Action) UnmarshalText(text []byte) error {
 	r := textReader{s: string(text)}
 	action, err := r.action()
@@ -147,7 +147,7 @@ func (r *textReader) action() (Action, error) {
 		args = append(args, arg)
 	}
 	if r.space(); r.at < len(r.s) {
-		return Action{}, errors.New("text behind the action")
+		return Action{}, errors.New("unexpected text after the action")
 	}
 	action, err := makeAction(op, args)
 	if err != nil {

@@ -147,7 +147,7 @@ func TestBoundsOfAHook(t *testing.T) {
 		{regexps(64), ""},
 		{regexps(65), "64 regular expressions"},
 		{adds(100), ""},
-		{adds(200), "pairs that are added"},
+		{adds(200), "query parameters added"},
 	} {
 		_, err := rewrite.Compile(rulesOf(c.list...), nil)
 		if c.fault == "" && err != nil || c.fault != "" && (err == nil || !strings.Contains(err.Error(), c.fault)) {

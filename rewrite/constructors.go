@@ -9,42 +9,42 @@ import (
 
 func newAction(op Op, args ...string) Action { return Action{op, slices.Clone(args)} }
 
-// SetHost sets the whole host, host[:port]. BFE's HOST_SET.
+// SetHost replaces the host and port with host[:port], like BFE's HOST_SET.
 func SetHost(host string) Action { return newAction(OpSetHost, host) }
 
-// SetHostname sets the host and keeps the port that is there.
+// SetHostname sets the host name and keeps the port.
 func SetHostname(hostname string) Action { return newAction(OpSetHostname, hostname) }
 
-// SetPort sets the port and keeps the host; "" removes the port. 80 and 443
-// are left out where they are the URL's scheme's own. An empty host stays.
+// SetPort sets the port and keeps the host name; "" removes the port. The
+// default port of the URL's scheme is omitted. An empty host stays empty.
 func SetPort(port string) Action { return newAction(OpSetPort, port) }
 
-// HostFromPathPrefix moves the first segment of the path into the host:
-// /x.com/rest becomes host x.com, path /rest. A path with fewer than two
-// slashes is left alone. The segment stays as it is written, with its port if
-// it has one; one that is empty, no host, an IP literal or not among
-// Options.AllowedHosts is ErrHost. It compiles only with AllowedHosts or
-// AllowAnyHost. BFE's HOST_SET_FROM_PATH_PREFIX.
+// HostFromPathPrefix moves the first path segment into the host, like BFE's
+// HOST_SET_FROM_PATH_PREFIX: /x.com/rest becomes host x.com and path /rest. A
+// path with fewer than two slashes is unchanged. The segment is used verbatim,
+// including any port. Apply returns [ErrHost] if it is empty, invalid, an IP
+// literal or not in Options.AllowedHosts. The action compiles only with
+// AllowedHosts or AllowAnyHost.
 func HostFromPathPrefix() Action { return newAction(OpHostFromPathPrefix) }
 
-// ReplaceHostSuffix replaces the labels old at the end of the host by new and
-// keeps the port; one leading dot of either is ignored. A host that does not
-// end in old on a label boundary is left alone; a result that is too long for
-// a host is ErrHost. BFE's HOST_SUFFIX_REPLACE.
+// ReplaceHostSuffix replaces the trailing labels old with new and keeps the
+// port, like BFE's HOST_SUFFIX_REPLACE. One leading dot in either is ignored. A
+// host that does not end in old at a label boundary is unchanged. Apply returns
+// [ErrHost] if the result is too long.
 func ReplaceHostSuffix(old, new string) Action { return newAction(OpReplaceHostSuffix, old, new) }
 
-// SetPath sets the path. BFE's PATH_SET.
+// SetPath replaces the whole path, like BFE's PATH_SET.
 func SetPath(path string) Action { return newAction(OpSetPath, path) }
 
-// AddPathPrefix puts prefix, without its final slashes, before the path. A
-// missing leading slash of prefix is supplied; "/" does nothing. BFE's
-// PATH_PREFIX_ADD, always with exactly one slash at the joint.
+// AddPathPrefix prepends prefix to the path. A missing leading slash is added,
+// and "/" does nothing. It is like BFE's PATH_PREFIX_ADD, but always joins with
+// exactly one slash.
 func AddPathPrefix(prefix string) Action { return newAction(OpAddPathPrefix, prefix) }
 
-// TrimPathPrefix removes the first of the prefixes that matches by segment:
-// /foo takes /foo to / and /foo/bar to /bar, and leaves /foobar alone. A final
-// slash of a prefix is ignored, a missing leading one is supplied; "/" matches
-// everything and removes nothing. BFE's PATH_PREFIX_TRIM.
+// TrimPathPrefix removes the first prefix that matches whole segments: /foo
+// turns /foo into / and /foo/bar into /bar, but does not match /foobar. Leading
+// and trailing slashes of a prefix are optional; "/" matches every path and
+// removes nothing. It corresponds to BFE's PATH_PREFIX_TRIM.
 func TrimPathPrefix(prefixes ...string) Action { return newAction(OpTrimPathPrefix, prefixes...) }
 
 // StripPathSegments removes the first n ≥ 1 segments. /a/b and /a/b/ have two
@@ -52,63 +52,66 @@ func TrimPathPrefix(prefixes ...string) Action { return newAction(OpTrimPathPref
 // left alone.
 func StripPathSegments(n int) Action { return newAction(OpStripPathSegments, strconv.Itoa(n)) }
 
-// ReplacePathPrefix replaces match, if it matches by segment, by with: the
-// ReplacePrefixMatch of the Gateway API. A final slash of either is ignored.
-// match "/" matches every path; with may be "" or "/".
+// ReplacePathPrefix replaces the prefix match, compared by whole segments, like
+// the Gateway API's ReplacePrefixMatch. Trailing slashes in both arguments are
+// ignored. The prefix "/" matches every path, and the replacement may be "" or
+// "/".
 func ReplacePathPrefix(match, with string) Action {
 	return newAction(OpReplacePathPrefix, match, with)
 }
 
-// TrimPathText removes the first of the prefixes that the path begins with,
-// wherever in a segment that ends: it is there for dialects without segment
-// boundaries. A missing leading slash of the result is supplied.
+// TrimPathText removes the first matching prefix, even if it ends in the middle
+// of a segment, and adds a leading slash to the result if needed. It exists for
+// dialects that ignore segment boundaries; prefer [TrimPathPrefix].
 func TrimPathText(prefixes ...string) Action { return newAction(OpTrimPathText, prefixes...) }
 
-// ReplacePathText replaces prefix, if the path begins with it, by with,
-// wherever in a segment that ends. Where with ends in a slash and the rest
-// begins with one, one of them goes; a missing leading slash of the result is
-// supplied. with may be "" or "/".
+// ReplacePathText replaces prefix, even if it ends in the middle of a segment.
+// The replacement may be "" or "/". A double slash at the join is reduced to
+// one, and a leading slash is added to the result if needed.
 func ReplacePathText(prefix, with string) Action {
 	return newAction(OpReplacePathText, prefix, with)
 }
 
-// RewritePath makes template the whole path if regex, of package regexp,
-// matches the path anywhere. The regex sees the path with escaped unreserved
-// octets as letters. In the template, $1 to $9 and ${n} are captures, $$ is a
-// dollar sign; a capture inserts the path's own bytes. What follows a "?" in
-// the template goes before the request's query, with captures decoded once and
-// escaped for a query; if the template ends in "?", the request's own query is
-// dropped. An empty result is "/", a missing leading slash is supplied.
+// RewritePath replaces the whole path with template if regex matches anywhere
+// in it. The expression has the syntax of package regexp and sees the escaped
+// path with only unreserved characters decoded. In the template, $1 to $9 and
+// ${n} insert the captured bytes as the client wrote them, and $$ is a dollar
+// sign. A leading slash is added to the result if needed.
+//
+// Text after a "?" in the template is prepended to the query, with captures
+// decoded once and escaped as query values. If the template ends in "?", the
+// request's query is dropped.
 func RewritePath(regex, template string) Action { return newAction(OpRewritePath, regex, template) }
 
-// ReplacePathRegex replaces every match of regex in the path by template,
-// which is as for RewritePath but has no query part.
+// ReplacePathRegex replaces every match of regex in the path with template. The
+// syntax is that of [RewritePath], without a query part.
 func ReplacePathRegex(regex, template string) Action {
 	return newAction(OpReplacePathRegex, regex, template)
 }
 
-// AddQuery appends name=value. Pairs of that name stay. BFE's QUERY_ADD.
+// AddQuery appends name=value and keeps existing parameters of that name, like
+// BFE's QUERY_ADD.
 func AddQuery(name, value string) Action { return newAction(OpAddQuery, name, value) }
 
-// SetQuery deletes every pair of that name and appends name=value.
+// SetQuery deletes every parameter of that name and appends name=value.
 func SetQuery(name, value string) Action { return newAction(OpSetQuery, name, value) }
 
-// DeleteQuery deletes every pair with one of the names, those without "=" too.
-// A key that does not decode is compared byte for byte. BFE's QUERY_DEL.
+// DeleteQuery deletes the named parameters, with or without a value, like BFE's
+// QUERY_DEL. A key that cannot be decoded is compared byte for byte.
 func DeleteQuery(names ...string) Action { return newAction(OpDeleteQuery, names...) }
 
-// RenameQuery renames every pair of that name in place; its value and its "="
-// keep their bytes, and pairs that are named to already stay. BFE's
-// QUERY_RENAME.
+// RenameQuery renames parameters in place, like BFE's QUERY_RENAME. Values keep
+// their bytes, and parameters that already have the new name are kept.
 func RenameQuery(from, to string) Action { return newAction(OpRenameQuery, from, to) }
 
-// KeepQuery deletes every pair that has none of the names, empty pairs and
-// keys that do not decode included. BFE's QUERY_DEL_ALL_EXCEPT.
+// KeepQuery deletes all but the named parameters, like BFE's
+// QUERY_DEL_ALL_EXCEPT. Empty parameters and keys that cannot be decoded are
+// deleted too.
 func KeepQuery(names ...string) Action { return newAction(OpKeepQuery, names...) }
 
 // DropQuery deletes the whole query.
 func DropQuery() Action { return newAction(OpDropQuery) }
 
-// SetScheme sets the scheme, http or https. It serves redirects and
-// conditions; it never changes how an upstream is connected to.
+// SetScheme sets the scheme to http or https. It is meant for redirects and
+// route conditions, and does not affect the connection to the upstream.
 func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }

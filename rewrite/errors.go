@@ -12,25 +12,23 @@ import (
 	"github.com/readdress/readdress/internal/quoted"
 )
 
-// ErrRefused is what every run-time error of this package is, by errors.Is:
-// the request must be answered with 400 Bad Request.
+// ErrRefused matches every request-time error of this package with errors.Is.
+// Respond to such a request with 400 Bad Request.
 var ErrRefused = errors.New("rewrite: request refused")
 
-// The run-time errors. They are preallocated, so refusing costs no memory,
-// and each of them matches ErrRefused with errors.Is.
+// Errors returned for a request. They are preallocated and match [ErrRefused].
 var (
 	// ErrTarget: the request target is not in origin-form or absolute-form.
 	ErrTarget error = &refusal{"request target is not a path or an absolute http URL"}
 	// ErrDotSegment: the path has, or a rewrite would create, a segment "." or
 	// ".." in any spelling.
 	ErrDotSegment error = &refusal{"path has a dot-segment"}
-	// ErrPath: the path is empty, relative, or has a byte or an escape that no
-	// request target may have.
+	// ErrPath: the path is empty or relative, or contains an invalid byte or
+	// escape.
 	ErrPath error = &refusal{"path is malformed"}
-	// ErrHost: the host is, or would become, something that is not a host or
-	// is not allowed.
+	// ErrHost: the host is invalid or not allowed, before or after the rewrite.
 	ErrHost error = &refusal{"host is malformed or not allowed"}
-	// ErrQuery: the query has a byte that no request target may have.
+	// ErrQuery: the query contains an invalid byte.
 	ErrQuery error = &refusal{"query is malformed"}
 	// ErrTooLong: the path or the query is, or would become, longer than allowed.
 	ErrTooLong error = &refusal{"path or query is too long"}
@@ -44,13 +42,13 @@ type refusal struct{ msg string }
 func (e *refusal) Error() string        { return "rewrite: " + e.msg }
 func (e *refusal) Is(target error) bool { return target == ErrRefused }
 
-// A RuleError is one fault of one rule.
+// A RuleError describes an invalid rule.
 type RuleError struct {
-	Index  int    // of the rule in the slice given to Compile; -1: Options
+	Index  int    // index in the slice passed to Compile, or -1 for Options
 	Origin Origin // copied from the rule
-	Op     Op     // of the rule's action; the zero Op: none
-	Param  string // name of the faulty parameter, such as "prefix[1]"; empty: the whole rule
-	Offset int    // byte of the parameter at which it goes wrong; -1: the whole of it
+	Op     Op     // kind of the rule's action, or 0 if there is none
+	Param  string // invalid parameter, such as "prefix[1]", or "" for the whole rule
+	Offset int    // byte offset in the parameter, or -1 for all of it
 	Err    error  // what is wrong and what to write instead
 }
 
@@ -80,14 +78,14 @@ func (e *RuleError) Error() string {
 // Unwrap returns e.Err.
 func (e *RuleError) Unwrap() error { return e.Err }
 
-// RuleErrors is every fault of a rule list, ordered by rule and within a rule
-// by parameter. Compile and Program.Invertible return it as their error.
+// RuleErrors lists all errors in a set of rules, ordered by rule and parameter.
+// [Compile] and [Program.Invertible] return it.
 type RuleErrors []*RuleError
 
-// Error returns one line per fault.
+// Error returns one line per error.
 func (l RuleErrors) Error() string { return errlist.Lines("rewrite: ", l) }
 
-// Unwrap makes errors.Is and errors.As look at every fault.
+// Unwrap returns the individual errors, for errors.Is and errors.As.
 func (l RuleErrors) Unwrap() []error { return errlist.Unwrap(l) }
 
 // err returns l, sorted, as an error, or nil if it is empty.

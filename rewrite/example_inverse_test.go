@@ -124,7 +124,7 @@ func ExampleInverse_With() {
 	fmt.Println(inverse.Location("/v2/login"))
 	fmt.Println(inverse.SetCookie("id=1; Path=/"))
 	// Output:
-	// rewrite: rule 0: RewritePath: has no inverse: a regular expression that is not a prefix by segment
+	// rewrite: rule 0: RewritePath: has no inverse: the regular expression is not a segment prefix rewrite
 	// /shop/login true
 	// id=1; Path=/shop true
 }

@@ -58,7 +58,7 @@ func ExampleCompile() {
 	}
 	// Output:
 	// rule 0, TrimPathPrefix, prefix[1]:
-	//   "/api/../v1" has the dot-segment ".." at offset 5: write the path that it leads to
+	//   "/api/../v1" has the dot-segment ".." at offset 5: write the resolved path
 	// rule 2, SetScheme, scheme:
 	//   "ftp": write http or https, in lower case
 }

@@ -15,16 +15,16 @@ type StepCode string
 
 const (
 	StepChanged   StepCode = "changed"   // it changed the URL
-	StepUnchanged StepCode = "unchanged" // it ran, and nothing differs
+	StepUnchanged StepCode = "unchanged" // it matched, but the URL is the same
 	StepNoMatch   StepCode = "no-match"  // its prefix, expression or name did not match
-	StepSkipped   StepCode = "skipped"   // path and query rules at the path "*"
+	StepSkipped   StepCode = "skipped"   // path and query rules do not apply to the path "*"
 	StepGuard     StepCode = "guard"     // extra leading slashes were dropped
 	StepRefused   StepCode = "refused"   // it, or the check of the result, refused the URL
 )
 
-// A Step is one rule's part in what became of a URL.
+// A Step records the effect of one rule on a URL.
 type Step struct {
-	Rule          int // index into the rules given to Compile; -1: the check of the result
+	Rule          int // index in the slice passed to Compile, or -1 for the final check
 	Action        Action
 	Origin        Origin
 	Before, After URL
@@ -32,13 +32,13 @@ type Step struct {
 	Err           error // if Code is StepRefused
 }
 
-// Explain runs the rules of one hook on u, one after the other, and returns
-// what each did, in the order in which they run. The Result and the error are
-// those of Apply; where Apply refuses, the last Step is the refusal. A last
-// Step with Rule -1 tells of the check of the result, if that did something.
-// There are no steps where Apply has nothing to run.
+// Explain traces the rules of one hook on u and returns a Step for each, in
+// execution order. The Result and error are the same as Apply's. If the URL is
+// rejected, the last Step says why. A final Step with Rule -1 appears if the
+// check of the result changed or rejected it.
 //
-// Explain is for people and tools: it allocates and takes its time.
+// Explain is meant for debugging and tools. It allocates and is much slower
+// than Apply.
 func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 	after := u
 	result, err := p.Apply(h, &after, nil)

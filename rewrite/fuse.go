@@ -265,9 +265,9 @@ func (f *fuser) end(at form) inst {
 }
 
 var (
-	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook, each of which costs time for every byte of a path: "+
-		"write prefixes, or alternatives in one expression", maxRegexps)
-	errAddsTooMuch = fmt.Errorf("the pairs that are added at this hook have more than %d bytes: add fewer or shorter ones", maxText)
+	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook: "+
+		"use prefixes, or combine expressions with |", maxRegexps)
+	errAddsTooMuch = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
 )
 
 var errTooComplex = fmt.Errorf("the path actions of this hook become more than %d instructions or %d bytes: "+

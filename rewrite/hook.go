@@ -4,21 +4,19 @@ package rewrite
 
 import "fmt"
 
-// A Hook is a moment in the life of a request at which rules run.
-// The zero Hook is AfterLocation, the default of the annotation grammar.
-// The numeric values carry no order; Hooks lists the hooks in the order in
-// which a request meets them. Rules of a hook for which the caller never calls
-// Apply do nothing: Program.Touches tells at load whether there are any.
+// A Hook is a phase of request handling at which rules run. The zero Hook is
+// AfterLocation. The numeric values are not ordered; use [Hooks] for that.
+// Rules run only if the caller calls Apply for their hook, and
+// [Program.Touches] reports whether a hook has any.
 type Hook int8
 
 const (
-	// BeforeLocation runs before a route is chosen, so it can change which
-	// route that is.
+	// BeforeLocation runs before the route is chosen, and can affect the choice.
 	BeforeLocation Hook = -1
-	// AfterLocation runs once, when the route (the service) is known.
+	// AfterLocation runs once, after the route is chosen.
 	AfterLocation Hook = 0
-	// Forward runs when the instance is known, once per attempt, each time on
-	// a fresh copy of the URL as AfterLocation left it.
+	// Forward runs once per upstream attempt, on a fresh copy of the URL that
+	// AfterLocation produced.
 	Forward Hook = 1
 )
 
@@ -26,7 +24,7 @@ const numHooks = 3
 
 var hookNames = [numHooks]string{"BeforeLocation", "AfterLocation", "Forward"}
 
-// Hooks returns the three hooks in the order in which a request meets them.
+// Hooks returns the three hooks in execution order.
 func Hooks() [3]Hook { return [numHooks]Hook{BeforeLocation, AfterLocation, Forward} }
 
 // index maps a valid hook to 0, 1 or 2 and every other to a value outside.
@@ -51,8 +49,8 @@ func (h Hook) MarshalText() ([]byte, error) {
 	return []byte(h.String()), nil
 }
 
-// UnmarshalText implements encoding.TextUnmarshaler. The name is compared as
-// it stands, letter case included; on error h is unchanged.
+// UnmarshalText implements encoding.TextUnmarshaler. Names are case-sensitive.
+// On error h is unchanged.
 func (h *Hook) UnmarshalText(text []byte) error {
 	hook, err := parseHook(string(text))
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// DotSegments says what Clean does with a path that has a segment "." or "..",
-// in any spelling of the dots.
+// DotSegments selects how Clean handles the segments "." and "..", including
+// escaped forms such as %2e.
 type DotSegments int8
 
 const (
@@ -19,44 +19,42 @@ const (
 	ResolveDotSegments                    // as RFC 3986 section 5.2.4, on escaped bytes
 )
 
-// An Input says which URLs a listener accepts and in which form the rest of
-// the program sees them. A nil *Input and the zero Input are the safe
-// defaults. Clean does not change an Input, so one serves all requests.
+// An Input is a listener's policy for validating and normalizing URLs. A nil or
+// zero Input uses safe defaults. It is safe for concurrent use.
 type Input struct {
 	// DotSegments says what happens to dot-segments.
 	DotSegments DotSegments
-	// Normalize writes escaped unreserved octets as letters and hexadecimal
-	// digits in upper case. Without it bytes stay as they are, and comparisons
-	// treat both spellings as equal.
+	// Normalize decodes escaped unreserved characters and upper-cases the remaining
+	// escapes. Without it the bytes are kept, and both spellings still compare
+	// equal.
 	Normalize bool
-	// MergeSlashes writes runs of slashes in the path as one.
+	// MergeSlashes collapses consecutive slashes in the path.
 	MergeSlashes bool
-	// Strict also refuses, in the path, an encoded slash, backslash, NUL or
-	// control octet and octets that are not UTF-8 (ErrPath), and a dot-segment
-	// with a path parameter, "..;" (ErrDotSegment).
+	// Strict also rejects paths with an encoded slash, backslash, NUL or control
+	// byte or invalid UTF-8 (ErrPath), and dot-segments with a path parameter, such
+	// as "..;" (ErrDotSegment).
 	Strict bool
-	// MaxLength is the number of bytes that path and query may each have, as
-	// they come and when they are escaped. 0 or less: 2 MiB.
+	// MaxLength limits the path and the query, each in bytes, before and after
+	// escaping. If it is not positive, the limit is 2 MiB.
 	MaxLength int
 }
 
-// Clean checks a URL as it came from a client and brings it into the form
-// that lookup and Apply expect. Run it once per request, before any lookup.
+// Clean validates and normalizes a client's URL. Call it once per request,
+// before routing or rewriting.
 //
-//   - The path must begin with "/" or be "*", which is left alone. Bytes that
-//     may not stand in a path are escaped one by one; "?", "#", control bytes,
-//     DEL and a "%" without two hexadecimal digits are ErrPath.
-//   - Then Normalize, MergeSlashes and DotSegments do what they say. A path
-//     that resolving makes begin with "//" keeps one slash, unless it began so
-//     before.
-//   - In the query, space and bytes ≥ 0x80 are escaped; "#", control bytes and
-//     DEL are ErrQuery. A "%" without digits is data.
-//   - The host may be empty. Else it must be host[:port] in ASCII, or ErrHost;
-//     it is not rewritten. Scheme and ForceQuery are not looked at.
+//   - The path must start with "/" or be "*", which is left alone. "?", "#",
+//     control bytes, DEL and malformed escapes yield ErrPath. Other bytes that
+//     are illegal in a path are escaped.
+//   - Normalize, MergeSlashes and DotSegments are then applied. Resolving
+//     dot-segments never introduces a leading "//".
+//   - In the query, spaces and non-ASCII bytes are escaped. "#", control bytes
+//     and DEL yield ErrQuery. Malformed escapes are kept.
+//   - The host must be empty or an ASCII host[:port], or the error is ErrHost.
+//     It is not modified. Scheme and ForceQuery are ignored.
 //
-// On error u is unchanged; every error matches ErrRefused. A nil u is
-// ErrTarget. A clean URL is left as it is and costs one pass over its bytes and
-// no allocation. New strings come from s, or from the heap if s is nil.
+// Every error matches [ErrRefused] and leaves u unchanged. A nil u yields
+// ErrTarget. An already clean URL costs one pass and no allocation. New strings
+// come from s, or from the heap if s is nil.
 func (in *Input) Clean(u *URL, s *Scratch) error {
 	if u == nil {
 		return ErrTarget

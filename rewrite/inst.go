@@ -75,8 +75,8 @@ const (
 	checkAll                // anything may have become one
 )
 
-// String returns the instructions of every hook, one a line, for people and
-// golden tests. The format may change.
+// String lists the instructions of every hook, one per line, for debugging. The
+// format may change.
 func (p *Program) String() string {
 	var b strings.Builder
 	for _, h := range Hooks() {

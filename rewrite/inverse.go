@@ -9,20 +9,18 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// An Inverse takes what an upstream says about its own URLs back to the URLs
-// that the client knows: it undoes, for one request, what Apply did to the
-// path, and names the client's authority in the place of the upstream's.
+// An Inverse reverse-maps URLs in an upstream's response headers to the URLs
+// that the client sees. It undoes one request's path rewrite and replaces the
+// upstream's host with the client's.
 //
-// It is a value of strings that are substrings of those it was made of; it is
-// valid as long as they are, which matters where a Scratch is reused. The zero
-// Inverse changes nothing. An Inverse is not changed by use and may be shared by
-// goroutines.
+// An Inverse refers to the strings it was made from, so it must not outlive a
+// [Scratch.Reuse]. It is safe for concurrent use. The zero Inverse changes
+// nothing.
 //
-// Every method that takes a header's value returns it unchanged, and false,
-// without allocating, unless it names a URL that the rewrite can have produced.
-// A changed value costs one allocation. A value with a control byte, which
-// could split the response or hide a "//" from the eye, is refused: the result
-// is "" and true, and the header is to be removed.
+// Its response-header methods return the new value and whether it changed. Only
+// a changed value allocates, once. For a value with a control byte, which could
+// split the response or disguise a "//", they return "" and true, and the
+// caller must remove the header.
 type Inverse struct {
 	client   world
 	upstream world
@@ -38,22 +36,19 @@ type world struct {
 	prefix string // of the path; what follows it is the same on both sides, and begins with a slash or is empty
 }
 
-// NewInverse returns the inverse of one rewrite: client is the URL that the
-// program was given, upstream the URL that was sent, and r what Apply said, or
-// Then of several results. Scheme and Host of upstream are those by which the
-// upstream knows itself: the scheme of the connection, which no SetScheme
-// changes, and the Host header. aliases are more authorities (host[:port])
-// that it may call itself, such as the address that was dialled; they are not
-// copied, so pass a slice made beforehand and no memory is needed.
+// NewInverse returns the inverse of one rewrite. client is the URL before the
+// rewrite, upstream is the URL that was sent, and r is the Result of Apply, or
+// several combined with [Result.Then]. upstream must have the scheme of the
+// connection and the Host header that was sent. aliases are other host[:port]
+// names of the upstream, such as the dialed address; the slice is not copied.
 //
-// The path of upstream may have got a base path in front since Apply ran, as
-// httputil.ProxyRequest.SetURL does; the inverse takes that away too. Where r
-// has no splice, or the paths do not agree with it, or the prefix that was cut
-// is no clean path without dot-segments, paths and Locations stay as they are;
-// a cookie's Domain does not depend on them.
+// A base path added after Apply, as by httputil.ProxyRequest.SetURL, is removed
+// too. Paths and Locations are not mapped if [Result.Splice] is unavailable or
+// inconsistent with the URLs, or if the removed prefix is not a clean path
+// without dot-segments. Cookie domains are mapped regardless.
 //
-// NewInverse trusts no header: all that it knows of the client is the URL that
-// was routed. It takes time linear in the paths.
+// NewInverse does not consult request headers. It takes time linear in the
+// paths.
 func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	v := Inverse{
 		client:   world{scheme: client.Scheme, host: client.Host},
@@ -99,20 +94,18 @@ func isPrefix(s string) bool {
 	return s[0] == '/' && one+two == 0
 }
 
-// With returns v with explicit mappings, which are asked first; where none of
-// them matches, what v derives decides. Inverse{}.With(m) has the mappings alone.
-// A nil m takes mappings away.
+// With returns v with explicit mappings, which take precedence over the derived
+// inverse. Inverse{}.With(m) uses only the mappings. A nil m removes them.
 func (v Inverse) With(m *Mappings) Inverse {
 	v.mappings = m
 	return v
 }
 
-// Prefix returns the prefix of the client's path that the rewrite took away,
-// escaped, as the client spelled it, without slashes at its end, for
-// X-Forwarded-Prefix. It is "" if there is none, and if a page that puts it in
-// front of its links would send people to another host, as where the client's
-// path begins with "//". It is also "" if it has a comma, because upstreams read
-// the header as a list.
+// Prefix returns the value for X-Forwarded-Prefix: the path prefix that the
+// rewrite removed, as the client escaped it, without trailing slashes. It
+// returns "" if there is none, or if links built from it would point to another
+// host, as with a leading "//". It is also "" if it contains a comma, because
+// upstreams read the header as a list.
 func (v Inverse) Prefix() string {
 	if leadsAway(v.client.prefix, "/") || strings.Contains(v.client.prefix, ",") {
 		return ""
@@ -120,29 +113,24 @@ func (v Inverse) Prefix() string {
 	return strings.TrimRight(v.client.prefix, "/")
 }
 
-// Location returns the client's form of a Location or a Content-Location.
+// Location reverse-maps a Location or Content-Location header.
 //
-//   - An absolute URL ("https://host/path") and one without a scheme
-//     ("//host/path") count if their authority is the Host of the upstream or an
-//     alias: names compared without letter case and final dot, default ports
-//     equal to none. They get the client's authority, and in the place of the
-//     upstream's scheme the client's. Another scheme, https for a page that
-//     wants it, stays, unless it would need another port than the client used.
-//     URLs of other authorities, and ones with user information, stay as they
-//     are.
-//   - A path ("/path") counts as one of the upstream. The result is a path too;
-//     one that would begin with "//" or "/\", which clients take for another
-//     host, is written as an absolute URL.
-//   - In both the path must be the prefix that the rewrite put, or below it by
-//     segment, octets compared as Compile's prefixes are; it gets the prefix
-//     that was cut. Dot-segments that lead out of the prefix make it another
-//     path. Query and fragment keep their bytes.
-//   - Relative references, "?query", "#fragment" and "" stay as they are: they
-//     are relative to the URL that the client asked for. So do URLs of other
-//     schemes.
+//   - "https://host/path" and "//host/path" are mapped if the host is the
+//     upstream's or an alias, ignoring case, a trailing dot and default ports.
+//     They get the client's host, and the upstream's scheme becomes the
+//     client's. A different scheme, as in an upgrade to https, is kept unless
+//     it would need a port other than the client's. URLs with other hosts or
+//     with user information are unchanged.
+//   - "/path" is mapped to a path. If that would start with "//" or "/\", which
+//     clients read as a host, an absolute URL is returned.
+//   - In both cases the path must be under the prefix that the rewrite
+//     inserted, and must not leave it through dot-segments. That prefix is
+//     replaced with the original one. The query and fragment are kept.
+//   - Relative references, "?query", "#fragment", "" and URLs of other schemes
+//     are unchanged.
 //
-// An upstream that reads X-Forwarded-Prefix and writes the prefix itself needs
-// no inverse: it would get the prefix twice.
+// Do not use it with an upstream that prepends X-Forwarded-Prefix itself, or
+// the prefix will appear twice.
 func (v Inverse) Location(value string) (string, bool) {
 	if hasControl(value) {
 		return "", true

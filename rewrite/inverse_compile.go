@@ -14,12 +14,12 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// A MappingError is one fault of one mapping.
+// A MappingError describes an invalid Mapping.
 type MappingError struct {
-	Index  int         // of the mapping in the slice given to CompileMappings
+	Index  int         // index in the slice passed to CompileMappings
 	Kind   MappingKind // of the mapping
 	Param  string      // "kind", "from" or "to"
-	Offset int         // byte of the parameter at which it goes wrong; -1: the whole of it
+	Offset int         // byte offset in the parameter, or -1 for all of it
 	Err    error       // what is wrong and what to write instead
 }
 
@@ -31,11 +31,10 @@ func (e *MappingError) Error() string {
 // Unwrap returns e.Err.
 func (e *MappingError) Unwrap() error { return e.Err }
 
-// MappingErrors is every fault of a list of mappings, in its order.
-// CompileMappings returns it as its error.
+// MappingErrors lists all errors found by [CompileMappings], in input order.
 type MappingErrors []*MappingError
 
-// Error returns one line per fault.
+// Error returns one line per error.
 func (l MappingErrors) Error() string {
 	lines := make([]string, len(l))
 	for i, e := range l {
@@ -44,7 +43,7 @@ func (l MappingErrors) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Unwrap makes errors.Is and errors.As look at every fault.
+// Unwrap returns the individual errors, for errors.Is and errors.As.
 func (l MappingErrors) Unwrap() []error {
 	errs := make([]error, len(l))
 	for i, e := range l {
@@ -53,10 +52,9 @@ func (l MappingErrors) Unwrap() []error {
 	return errs
 }
 
-// CompileMappings judges a list of mappings and compiles it. Of opts it uses
-// the limits of regular expressions; nil is the safe defaults. The error is
-// MappingErrors with every fault; there are no Mappings then. The list is not
-// kept. An empty one gives Mappings that map nothing.
+// CompileMappings validates and compiles a list of mappings, which may be empty
+// and is not retained. Only opts.Regexp is used, and opts may be nil. On
+// failure it returns nil and a [MappingErrors].
 func CompileMappings(list []Mapping, opts *Options) (*Mappings, error) {
 	c := mappingCompiler{}
 	if opts != nil {
@@ -116,7 +114,7 @@ func (c *mappingCompiler) mapping(m Mapping) mapping {
 	}{{"from", m.From, &out.from}, {"to", m.To, &out.to}} {
 		var err error
 		if i := strings.IndexByte(p.text, '$'); i >= 0 {
-			err = &textError{"a $, which is no variable here,", i, "the text itself, or %24 for a dollar sign"}
+			err = &textError{"a $ (variables are not supported)", i, "the text itself, or %24 for a dollar sign"}
 		} else if *p.site, err = c.site(p.text); err == nil {
 			continue
 		}
@@ -140,7 +138,7 @@ func (c *mappingCompiler) readable(param, s string) error {
 		case b == ';' && c.kind != MapLocation:
 			return &textError{"a semicolon, which ends the attribute,", i, "the value of the attribute alone"}
 		case b == ',' && c.kind == MapCookiePath && param == "to":
-			return &textError{"a comma, at which some clients take the next cookie to begin,", i, "%2C"}
+			return &textError{"a comma, which some clients treat as a cookie separator,", i, "%2C"}
 		}
 	}
 	return nil
@@ -160,7 +158,7 @@ func (c *mappingCompiler) site(s string) (site, error) {
 		return site{path: path}, err
 	}
 	if s == "default" || s == "off" {
-		return site{}, errors.New(`is a word of nginx: leave the mapping out; for "default" the inverse is derived`)
+		return site{}, errors.New(`is an nginx keyword: remove the mapping; "default" is derived automatically`)
 	}
 	scheme, rest, ok := strings.Cut(s, "://")
 	if !ok || strings.HasPrefix(s, "/") {
@@ -201,7 +199,7 @@ func mappedPath(s string, base int) (string, error) {
 		return "", &textError{"no slash", base, `a path that begins with "/", or "http://host/path"`}
 	}
 	if i := strings.IndexAny(s, "?#"); i >= 0 {
-		return "", &textError{"a query or a fragment", base + i, "what precedes it; query and fragment of a value stay"}
+		return "", &textError{"a query or a fragment", base + i, "the URL without it; the response's query and fragment are kept"}
 	}
 	err := checkPath(s)
 	if at, ok := errors.AsType[*textError](err); ok {
@@ -252,13 +250,13 @@ func (c *mappingCompiler) regexp(expr, to string) mapping {
 // capture is checked, and mapped, as one without a regular expression.
 func (c *mappingCompiler) usable(parts []part) error {
 	if len(parts) == 0 {
-		return errors.New("is empty: write what the value becomes")
+		return errors.New("is empty: write the replacement")
 	}
 	text := parts[0].text
 	switch {
 	case parts[0].group != 0:
 	case c.kind == MapLocation && !begins(text):
-		return &textError{"a space or a backslash in front", 0, "a URL or a path"}
+		return &textError{"a leading space or backslash", 0, "a URL or a path"}
 	case c.kind == MapCookiePath && text[0] != '/':
 		return &textError{"no slash", 0, `a path that begins with "/"`}
 	case c.kind == MapCookieDomain && len(parts) == 1:

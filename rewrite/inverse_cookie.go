@@ -8,26 +8,23 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// SetCookie returns the client's form of a Set-Cookie. Only the values of the
-// Path and the Domain attribute change, every other byte stays. Of several the
-// last counts, as RFC 6265 section 5.3 has it, and the others stay; an empty
-// Domain is ignored.
+// SetCookie reverse-maps the Path and Domain attributes of a Set-Cookie header
+// and keeps every other byte. If an attribute is repeated, only the last is
+// mapped (RFC 6265, section 5.3). An empty Domain is ignored.
 //
-//   - A Path that is the prefix that the rewrite put, or below it by segment,
-//     gets the prefix that was cut; "/" becomes the prefix without a final
-//     slash, so that a cookie for all of the upstream is one for all that the
-//     client sees of it, and nothing else. So does a Path above the prefix that
-//     was put. A value that does not begin with a slash, quotes among it, means
-//     the directory of the client's URL, and stays.
-//   - A Domain that is the name of the upstream, or of an alias, without port,
-//     letter case and one leading dot, becomes the client's host without port.
-//     Parents of these names stay, and clients refuse them.
+//   - A Path under the prefix that the rewrite inserted gets the original
+//     prefix instead. "/" and other parents of the inserted prefix become the
+//     original prefix without a trailing slash. A value that does not start
+//     with a slash is unchanged.
+//   - A Domain that names the upstream or an alias, ignoring the port, case and
+//     a leading dot, becomes the client's host name. Parent domains are
+//     unchanged.
 //
-// A cookie whose name begins with "__Host-" stays as it is: clients take it with
-// Path=/ and without a Domain only. The Path also stays if the client's prefix
-// has a semicolon, which ends the attribute, or a comma, at which some clients
-// start another cookie. Escaping them would not help, because clients compare
-// paths byte by byte. Tabs do not count as control bytes here.
+// "__Host-" cookies are unchanged, because clients accept them only with Path=/
+// and no Domain. The Path is also unchanged if the client's prefix has a
+// semicolon, which ends the attribute, or a comma, at which some clients start
+// another cookie. Escaping would not help, because clients compare paths byte
+// by byte. Tabs do not count as control bytes here.
 func (v Inverse) SetCookie(value string) (string, bool) {
 	for i := range len(value) {
 		if c := value[i]; c < ' ' && c != '\t' || c == 0x7F {

@@ -4,13 +4,12 @@ package rewrite
 
 import "strings"
 
-// Refresh returns the client's form of a Refresh, such as
-// "5; url=https://host/path", whose URL is judged as Location judges it. The
-// syntax is that of the HTML standard: a time, a semicolon, a comma or white
-// space, and the URL, with or without "url=" in any letter case and with or
-// without quotes. Every byte but those of the URL stays. The value is left
-// unchanged if clients would take a part of the new URL for syntax: the quote
-// that encloses it, or a leading quote, separator or "url=".
+// Refresh reverse-maps the URL in a Refresh header, such as "5;
+// url=https://host/path", by the rules of [Inverse.Location]. It accepts the
+// syntax of the HTML standard, where "url=" and quotes are optional, and
+// changes only the URL. The value is unchanged if clients would read part of
+// the new URL as syntax: the enclosing quote, or a leading quote, separator or
+// "url=".
 func (v Inverse) Refresh(value string) (string, bool) {
 	if hasControl(value) {
 		return "", true
@@ -78,13 +77,12 @@ func skip(s string, i int, set string) int {
 	return i
 }
 
-// Link returns the client's form of a Link (RFC 8288), each of whose targets is
-// judged as Location judges it: "</a>; rel=next, </b>; rel=prev". Parameters
-// stay as they are, "anchor" among them. From where the syntax is broken,
-// everything stays.
+// Link reverse-maps each target of a Link header (RFC 8288) by the rules of
+// [Inverse.Location]. Parameters, including "anchor", are unchanged, as is
+// everything after a syntax error.
 //
-// Adapters leave Link alone unless they are asked: many upstreams write it for
-// caches and tools, and not for the client.
+// Package rewritehttp maps Link only on request, because many upstreams intend
+// it for caches and tools.
 func (v Inverse) Link(value string) (string, bool) {
 	if hasControl(value) {
 		return "", true
@@ -145,14 +143,14 @@ func nextLink(value string, from int) (at extent, next int) {
 	return at, len(value)
 }
 
-// Destination returns the upstream's form of the Destination of a WebDAV request
-// (RFC 4918 section 10.3), which goes the other way: from the client's world to
-// the upstream's, by the rules of Location and the rewrite of this very request.
-// It is false if the upstream has no such place as far as this rewrite tells:
-// the authority is not the client's, or the path is not below the prefix that
-// was cut. Such a request must not go on, because the upstream could take the
-// Destination for one of its own URLs: answer 502 (section 9.8.5). A value that
-// means the same on both sides is returned as it is. Mappings do not count.
+// Destination maps the Destination header of a WebDAV request (RFC 4918,
+// section 10.3) forwards, from the client's URL to the upstream's, using this
+// request's rewrite. Explicit mappings are ignored. A value that needs no
+// change is returned as is.
+//
+// It returns false if the host is not the client's or the path is outside the
+// rewritten prefix. Respond with 502 then (section 9.8.5), because the upstream
+// could mistake the value for one of its own URLs.
 func (v Inverse) Destination(value string) (string, bool) {
 	if !v.spliced || hasControl(value) {
 		return "", false

@@ -9,14 +9,12 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// Mappings are explicit mappings, compiled: what an Inverse asks before it
-// derives anything. They are immutable and safe for concurrent use; nil and
-// zero Mappings map nothing.
+// Mappings is a compiled list of [Mapping] values, for [Inverse.With]. It is
+// immutable and safe for concurrent use. A nil or zero Mappings maps nothing.
 //
-// A value costs one comparison for each mapping of its kind, up to the first
-// that matches. Text adds no allocation to that of the changed value, a regular
-// expression that matches adds two. A value that is too long for the budget of a
-// regular expression (RegexpLimits) does not match it.
+// Mappings of one kind are tried in order. A matching regular expression costs
+// two extra allocations, and a literal none. A value too long for an
+// expression's budget ([RegexpLimits]) does not match it.
 type Mappings struct {
 	kinds [len(mappingKindNames)][]mapping
 }

@@ -7,14 +7,12 @@ import "errors"
 // errNotInvertible is the cause of every fault that Invertible reports.
 var errNotInvertible = errors.New("has no inverse")
 
-// Invertible returns nil if what the rules of p do to host, path and scheme
-// can be taken back in the Location and Set-Cookie headers of a response, by
-// the Inverse that NewInverse makes of a request. Query rules do not matter for
-// that. The error is a RuleErrors that names every rule without an inverse:
-// SetPath, the text prefixes, and regular expressions that are no prefix rewrite
-// by segment. Where such a rule decided the path, paths stay as the upstream
-// wrote them, unless a Mapping says what they are. Nil and zero Programs are
-// invertible.
+// Invertible returns nil if [NewInverse] can reverse-map Location and
+// Set-Cookie for every rule of p. Otherwise it returns a [RuleErrors] that
+// lists the irreversible rules: SetPath, TrimPathText, ReplacePathText, and
+// regular expressions that are not segment prefix rewrites. After such a rule,
+// response paths are mapped only by an explicit [Mapping]. Query rules are
+// irrelevant, and a nil or zero Program is invertible.
 func (p *Program) Invertible() error {
 	if p == nil {
 		return nil
@@ -27,9 +25,9 @@ func (p *Program) Invertible() error {
 			case OpSetPath:
 				why = "the path of the request is lost"
 			case OpTrimPathText, OpReplacePathText:
-				why = "a text prefix may end within a segment; use the action by segment"
+				why = "a text prefix may end within a segment; use TrimPathPrefix or ReplacePathPrefix"
 			case OpRewritePath, OpReplacePathRegex:
-				why = "a regular expression that is not a prefix by segment"
+				why = "the regular expression is not a segment prefix rewrite"
 			default:
 				continue
 			}

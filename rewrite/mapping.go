@@ -9,19 +9,18 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 )
 
-// A MappingKind is the part of a response that a Mapping is about. The zero
-// MappingKind is MapLocation.
+// A MappingKind selects the part of a response that a Mapping applies to. The
+// zero value is MapLocation.
 type MappingKind int8
 
 const (
-	// MapLocation is the URL of Location, Content-Location and Refresh, as
-	// nginx's proxy_redirect has it.
+	// MapLocation maps the URL in Location, Content-Location and Refresh, like
+	// nginx's proxy_redirect.
 	MapLocation MappingKind = iota
-	// MapCookiePath is the Path attribute of Set-Cookie, as nginx's
-	// proxy_cookie_path has it.
+	// MapCookiePath maps the Path of Set-Cookie, like nginx's proxy_cookie_path.
 	MapCookiePath
-	// MapCookieDomain is the Domain attribute of Set-Cookie, as nginx's
-	// proxy_cookie_domain has it.
+	// MapCookieDomain maps the Domain of Set-Cookie, like nginx's
+	// proxy_cookie_domain.
 	MapCookieDomain
 )
 
@@ -35,10 +34,10 @@ func (k MappingKind) String() string {
 	return mappingKindNames[k]
 }
 
-// MarshalText returns the kind's name. A kind that has none is an error.
+// MarshalText returns the kind's name, or an error for an unknown kind.
 func (k MappingKind) MarshalText() ([]byte, error) {
 	if k < 0 || int(k) >= len(mappingKindNames) {
-		return nil, fmt.Errorf("rewrite: %v is no kind of mapping", k)
+		return nil, fmt.Errorf("rewrite: unknown mapping kind %v", k)
 	}
 	return []byte(mappingKindNames[k]), nil
 }
@@ -63,33 +62,31 @@ func parseMappingKind(s string) (MappingKind, error) {
 	return 0, fmt.Errorf("unknown kind of mapping %s: write Location, CookiePath or CookieDomain", quote(s))
 }
 
-// A Mapping takes one part of a response back to the client's world, where no
-// inverse can be derived or another one is wanted: a value that matches From
-// gets To in its place. It is plain data, compared with ==; CompileMappings
-// judges it. Of the mappings of one kind the first that matches decides.
+// A Mapping explicitly reverse-maps part of a response header by replacing From
+// with To. Use it where no inverse can be derived, or to override one. Mappings
+// are comparable and are validated by [CompileMappings]. The first match of
+// each kind wins.
 //
-//   - MapLocation: From and To are each "http://host[:port][/path]", with http
-//     or https, or "/path". Scheme and authority are compared as parsed, default
-//     ports equal to none; a From that is a path matches paths only.
-//   - MapCookiePath: From and To are paths, To without a comma: some clients
-//     take the next cookie to begin there.
-//   - MapCookieDomain: From and To are hosts without a port, compared whole and
-//     without letter case and one leading dot.
+//   - MapLocation: From and To are each "http[s]://host[:port][/path]" or
+//     "/path". Schemes and hosts are compared after parsing, ignoring default
+//     ports. A path in From matches only paths.
+//   - MapCookiePath: From and To are paths. To must not contain a comma, which
+//     some clients treat as a cookie separator.
+//   - MapCookieDomain: From and To are host names. They are compared whole,
+//     ignoring case and one leading dot.
 //
-// Paths are compared by segment, octet by octet; what follows From stays, behind
-// one slash. Where From ends in a slash, the slash must be there, and To stands
-// as it is written if nothing follows: "/" to "/app/" makes "/app/" of "/", and
-// "/app/x" of "/x". Dot-segments that lead out of From do not match.
+// Paths match by whole segments, and the remainder is appended to To with one
+// slash. A trailing slash in From must be present in the value. Mapping "/" to
+// "/app/" turns "/" into "/app/" and "/x" into "/app/x". A path that leaves
+// From through dot-segments does not match.
 //
-// A From that begins with "~", or with "~*" for any letter case, is a regular
-// expression (RE2) that may match anywhere in the value; that of a
-// MapCookieDomain is always for any letter case. To then replaces the whole
-// value, with $1 to $9 and ${n} for what the groups matched and $$ for a dollar
-// sign. A result that is empty or begins with a space or a backslash, no
-// path for a MapCookiePath, or no host for a MapCookieDomain, counts as no match;
-// a To that begins so, or without a capture is no host, is an error.
-// A cookie path in which a captured comma is followed by other text than in the
-// original also counts as no match.
+// A From that starts with "~" is an unanchored RE2 expression. It ignores case
+// if it starts with "~*" or the kind is MapCookieDomain. To then replaces the
+// whole value, with $1 to $9 and ${n} for captures and $$ for a dollar sign. A
+// result counts as no match if it is empty, starts with a space or backslash,
+// or is not a valid cookie path or domain. If To alone shows this, it does not
+// compile. A cookie path also counts as no match if it changes the text after a
+// captured comma.
 type Mapping struct {
 	Kind MappingKind
 	From string
@@ -114,10 +111,10 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 	return append(b, '}'), nil
 }
 
-// UnmarshalJSON implements json.Unmarshaler. An absent kind is Location.
-// Unknown and duplicate fields, and a missing from or to, are errors that name
-// the byte offset within data. It checks the form; CompileMappings checks the
-// meaning. On error m is unchanged.
+// UnmarshalJSON implements json.Unmarshaler. The kind defaults to Location.
+// Unknown fields, duplicate fields and a missing from or to are errors, which
+// give the byte offset in data and leave m unchanged. [CompileMappings]
+// validates the values.
 func (m *Mapping) UnmarshalJSON(data []byte) error {
 	out, err := readJSON(data, readMapping)
 	if err == nil {

@@ -111,8 +111,8 @@ func TestCompileMappingsFaults(t *testing.T) {
 		{"control byte", rewrite.Mapping{From: "/", To: "/a\r\nb"}, "to", 2, "control byte"},
 		{"not UTF-8", rewrite.Mapping{From: "/\xff", To: "/"}, "from", 1, "UTF-8"},
 		{"too long", rewrite.Mapping{From: "/" + strings.Repeat("a", 64<<10), To: "/"}, "from", -1, "at most"},
-		{"variable", rewrite.Mapping{From: "/", To: "$scheme://$host/"}, "to", 0, "no variable"},
-		{"word of nginx", rewrite.Mapping{From: "default", To: "/"}, "from", -1, "leave the mapping out"},
+		{"variable", rewrite.Mapping{From: "/", To: "$scheme://$host/"}, "to", 0, "variables are not supported"},
+		{"word of nginx", rewrite.Mapping{From: "default", To: "/"}, "from", -1, "remove the mapping"},
 
 		{"expression to nothing", rewrite.Mapping{From: "~^/a"}, "to", -1, "empty"},
 		{"expression to a space", rewrite.Mapping{From: "~^/a(.*)", To: " $1"}, "to", 0, "space"},

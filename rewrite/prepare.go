@@ -82,7 +82,7 @@ func (p *preparer) options() {
 			}
 			host, _ := hostname.Parse(entry)
 			if name, _ := hostname.Split(host); hostname.IsIP(name) {
-				p.failf(param, "%s: an IP address is never taken from a path: write the name of a host", quote(entry))
+				p.failf(param, "%s: IP addresses are not allowed: write a host name", quote(entry))
 			}
 		}
 		if !p.opts.AllowAnyHost {
@@ -300,7 +300,7 @@ func checkPath(s string) error {
 	at := 0
 	for seg := range strings.SplitSeq(s, "/") {
 		if escape.DotSegment(seg) != escape.NoDot {
-			return &textError{"the dot-segment " + quote(seg), at, "the path that it leads to"}
+			return &textError{"the dot-segment " + quote(seg), at, "the resolved path"}
 		}
 		at += len(seg) + 1
 	}

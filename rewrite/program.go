@@ -18,7 +18,7 @@ type Program struct {
 	max   int // Options.MaxLength in effect
 }
 
-// MaxLength returns the number of bytes that a changed path or query may have.
+// MaxLength returns the maximum length in bytes of a rewritten path or query.
 func (p *Program) MaxLength() int {
 	if p == nil || p.max <= 0 {
 		return defaultMaxLength
@@ -26,8 +26,8 @@ func (p *Program) MaxLength() int {
 	return p.max
 }
 
-// Touches returns the components that the actions of a hook aim at. Apply
-// never changes any other. An unknown hook touches nothing.
+// Touches returns the components that the rules of a hook may change. It is
+// empty for an unknown hook.
 func (p *Program) Touches(h Hook) Changes {
 	if p == nil || !h.Valid() {
 		return 0
@@ -35,28 +35,27 @@ func (p *Program) Touches(h Hook) Changes {
 	return p.hooks[h.index()].aims
 }
 
-// Apply runs the rules of one hook on u, which Input.Clean has accepted. New
-// strings come from s, or from the heap if s is nil; u's strings may also be
-// substrings of what they were and constants of p.
+// Apply runs the rules of hook h on u, which must have passed [Input.Clean].
+// New strings come from s, or from the heap if s is nil. The result may also
+// share memory with the original URL and with p.
 //
-// Apply decides first and then writes: on error u is as it was, and the
-// request must be answered with 400. The errors are ErrDotSegment, ErrPath,
-// ErrHost, ErrTooLong and ErrBudget, all of which match ErrRefused.
+// On error u is unchanged and the caller should respond with 400. The errors
+// are ErrDotSegment, ErrPath, ErrHost, ErrTooLong and ErrBudget, all of which
+// match [ErrRefused].
 //
-//   - A component that does not change keeps the very same string, and what an
-//     action does not touch keeps its bytes.
-//   - The path stays non-empty, begins with "/", and is legal on the wire. A
-//     result that would begin with "//" loses the extra slashes, unless u.Path
-//     began so; one with more dot-segments than u.Path is ErrDotSegment.
-//   - What is added to path and query is escaped, and the host is a host.
-//   - A path "*" is left alone, and so is its query.
+//   - An unchanged component keeps the same string, and the parts of a
+//     component that no action touches keep their bytes.
+//   - The path starts with "/" and is valid on the wire. A new leading "//" is
+//     reduced to one slash. A result with more dot-segments than the original
+//     yields ErrDotSegment.
+//   - Text added to the path or query is escaped, and the host is valid.
+//   - The path "*" and its query are left alone.
 //
-// The cost is linear in the bytes read and written, whatever the number of
-// rules. Regular expressions that are no prefix rewrite in disguise are the
-// exception: each costs what package regexp allocates, and time within
-// Options.Regexp.Budget. All else allocates nothing if s is reused. A Program
-// without rules for h, an unknown h, a nil p and a nil u do nothing and check
-// nothing.
+// The cost is linear in the bytes read and written, regardless of the number of
+// rules, and nothing is allocated if s is reused. The exception is regular
+// expressions that are not prefix rewrites: each allocates as package regexp
+// does and takes time within Options.Regexp.Budget. Apply does nothing if p or
+// u is nil, or if h is unknown or has no rules.
 func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if p == nil || u == nil || h.index() >= numHooks {
 		return Result{}, nil
@@ -163,15 +162,14 @@ type hookProgram struct {
 	steps   []step              // as checked, for Explain and Invertible
 }
 
-// Compile checks rules and turns those of each hook into one short program.
-// The order within a hook is that of Rule.Order, then that of the slice. It
-// copies what it keeps. A nil opts is the safe defaults.
+// Compile validates rules and compiles them into a Program. Within a hook,
+// rules run by Rule.Order and then in slice order. The arguments are not
+// retained, and a nil opts uses safe defaults.
 //
-// A parameter has at most 64 KiB, and the rules of a hook become at most 8,192
-// instructions with 8 MiB of constants, and run at most 64 regular expressions
-// that are no prefix rewrite in disguise.
+// An argument is limited to 64 KiB. Each hook is limited to 8,192 instructions,
+// 8 MiB of constants and 64 regular expressions that are not prefix rewrites.
 //
-// The error is a RuleErrors with every fault of every rule.
+// The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {
 	p := preparer{}
 	if opts != nil {
@@ -210,8 +208,7 @@ func Compile(rules []Rule, opts *Options) (*Program, error) {
 	return prog, nil
 }
 
-// MustCompile is Compile for rules that are known to be right, in tests and in
-// variable declarations. It panics on error.
+// MustCompile is like [Compile] but panics on error.
 func MustCompile(rules []Rule, opts *Options) *Program {
 	p, err := Compile(rules, opts)
 	if err != nil {

@@ -29,8 +29,7 @@ func (c Changes) String() string {
 	return strings.Join(names, "|")
 }
 
-// A Result says what Apply did to a URL. It is a small value; the zero Result
-// says that nothing happened.
+// A Result describes what Apply did to a URL. The zero Result means no change.
 type Result struct {
 	changed Changes
 	opaque  bool // the path is not a spliced form of the path before
@@ -38,21 +37,18 @@ type Result struct {
 	put     int
 }
 
-// Changed returns the components whose bytes differ from those before, which
-// may be fewer than those the actions aimed at.
+// Changed returns the components whose bytes changed.
 func (r Result) Changed() Changes { return r.changed }
 
-// Splice says how the path was rewritten: the first cut bytes of the path
-// before were replaced by the first put bytes of the path after, so
+// Splice describes the path rewrite as a prefix replacement: the first cut
+// bytes of the old escaped path became the first put bytes of the new one, so
 //
 //	after.Path == after.Path[:put] + before.Path[cut:]
 //
-// Both are byte offsets into the escaped paths. A path that no action touched
-// has cut and put 0 and ok true. ok is false, and the numbers are 0, when the
-// path was decided by SetPath or by a regular expression that is not a prefix
-// rewrite in disguise: such a path has no splice and no inverse.
-// A slash that was supplied because nothing was left is counted in put:
-// trimming /app from /app gives 4 and 1.
+// An untouched path gives 0, 0, true. A path produced by SetPath, or by a
+// regular expression that is not a prefix rewrite, gives 0, 0, false and cannot
+// be reverse-mapped. A slash added to an empty result counts in put: trimming
+// /app from /app gives 4 and 1.
 func (r Result) Splice() (cut, put int, ok bool) {
 	if r.opaque {
 		return 0, 0, false
@@ -60,9 +56,8 @@ func (r Result) Splice() (cut, put int, ok bool) {
 	return r.cut, r.put, true
 }
 
-// Then combines r with the Result of an Apply that ran on its outcome, for
-// two hooks or two programs. Changed of the combination is the union: a
-// component that was changed and changed back stays listed.
+// Then combines r with the Result of a later Apply on the same URL. The changed
+// components are the union of both, even if the second undid the first.
 func (r Result) Then(next Result) Result {
 	out := Result{changed: r.changed | next.changed}
 	if r.opaque || next.opaque {

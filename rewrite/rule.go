@@ -13,11 +13,11 @@ type Rule struct {
 	Origin Origin // echoed in errors and steps, otherwise ignored
 }
 
-// An Origin says where a rule came from, for messages. The zero Origin means
-// that this is not known.
+// An Origin records where a rule came from, for error messages. The zero Origin
+// means unknown.
 type Origin struct {
-	Key    string // of the annotation, field or file
-	Index  int    // of the item in a list under Key
+	Key    string // annotation key, field or file name
+	Index  int    // list item under Key
 	Offset int    // byte offset into the value under Key
 }
 
@@ -32,31 +32,28 @@ func (o Origin) String() string {
 // Options are the limits of a Program. A nil *Options and the zero Options
 // are the safe defaults.
 type Options struct {
-	// AllowedHosts are the hosts that HostFromPathPrefix may set: an exact
-	// name, or "*.suffix" for every name below suffix, however deep, and not
-	// for suffix itself. The port of the request's segment is ignored, unless
-	// the entry has one: then it must be that one. An entry that is no such
-	// host, or an IP address, does not compile.
+	// AllowedHosts lists the hosts that HostFromPathPrefix may set. An entry is an
+	// exact name, or "*.suffix" for subdomains of any depth but not suffix itself.
+	// An entry with a port allows only that port, and one without allows any.
+	// Invalid entries and IP addresses do not compile.
 	AllowedHosts []string
-	// AllowAnyHost lets HostFromPathPrefix set any name (never an IP literal),
-	// whatever AllowedHosts are. It makes an open proxy of a listener that
-	// strangers can reach.
+	// AllowAnyHost lets HostFromPathPrefix set any host name, though not an IP
+	// literal. On a public listener this creates an open proxy.
 	AllowAnyHost bool
 	// Regexp bounds RewritePath and ReplacePathRegex.
 	Regexp RegexpLimits
-	// MaxLength is the number of bytes that a changed path or a changed query
-	// may have. What a regular expression or a template's query makes on the
-	// way may have that or 2 MiB, if that is more. 0 or less: 2 MiB.
+	// MaxLength limits a rewritten path or query, in bytes. If it is not positive,
+	// the limit is 2 MiB. Intermediate results of regular expressions may reach the
+	// larger of MaxLength and 2 MiB.
 	MaxLength int
 }
 
-// RegexpLimits bound the cost of regular expressions, which package regexp
-// runs in time proportional to instructions × bytes. A field of 0 or less is
-// its default.
+// RegexpLimits bounds the cost of regular expressions, which is proportional to
+// instructions × input bytes. A field that is not positive uses its default.
 type RegexpLimits struct {
-	PatternBytes int // length of a pattern; 0: 512
-	Instructions int // of the compiled pattern; 0: 200
-	Budget       int // instructions × (bytes of path + 1) × searches; 0: 262,144
+	PatternBytes int // pattern length; default 512
+	Instructions int // size of the compiled pattern; default 200
+	Budget       int // instructions × (path length + 1) × searches; default 262,144
 }
 
 const defaultMaxLength = 2 << 20

@@ -2,21 +2,19 @@ package rewrite
 
 // Scratch: memory for the strings of a request.
 
-// A Scratch is memory for the strings that Clean and Apply make. Keep one per
-// worker and use it for every request: joining two pieces into a new path then
-// costs no allocation of its own.
+// A Scratch provides memory for the strings that Clean and Apply build. Keep
+// one per worker to avoid an allocation per rewrite.
 //
-// The zero Scratch is ready to use and needs no care: its strings are pieces
-// of 1 KiB chunks that belong to the garbage collector, so they live as long
-// as anyone holds them. A kept string keeps its whole chunk alive.
+// The zero Scratch is ready to use. Unless you call [Scratch.Reuse], its
+// strings stay valid forever: they are parts of garbage-collected 1 KiB chunks,
+// and a retained string keeps its chunk alive.
 //
-// A nil *Scratch is fine everywhere: a path or a query that is joined then is a
-// heap string of its own, made by exactly one allocation. So is what each of
-// SetHostname, SetPort and ReplaceHostSuffix joins, and the result of a regular
-// expression. SetHostname and then a SetPort of neither 80 nor 443 join nothing.
+// A nil *Scratch is valid everywhere. Each concatenated path or query then
+// costs one allocation, as does each result of SetHostname, SetPort,
+// ReplaceHostSuffix or a regular expression. SetHostname followed by a SetPort
+// other than 80 or 443 costs none.
 //
-// A Scratch must not be copied after first use, nor used by two goroutines at
-// the same time.
+// A Scratch must not be copied after first use, or used concurrently.
 type Scratch struct {
 	_     noCopy
 	arena arena
@@ -34,23 +32,22 @@ type noCopy struct{}
 func (*noCopy) Lock()   {}
 func (*noCopy) Unlock() {}
 
-// Reuse declares that no string made with s is in use any more, and lets s
-// write their memory again: from then on Clean and Apply do not allocate at
-// all while the strings made between two calls stay within 64 KiB together.
+// Reuse invalidates all strings made with s and recycles their memory. Clean
+// and Apply then do not allocate as long as they build at most 64 KiB between
+// calls.
 //
-// It is the only thing in this package that puts a lifetime on a string. Call
-// it when the request is over, not between the attempts of one request; keep
-// what must live longer with URL.Clone. Under the race detector Reuse
-// overwrites the memory, so that a string that is still in use is caught by
-// your own tests. With the build tag purego it drops the memory instead.
+// Call it when a request is finished, not between retries, and use [URL.Clone]
+// for URLs that must live longer. Under the race detector Reuse overwrites the
+// memory, so that tests catch stale strings. With the build tag purego it
+// discards the memory instead.
 func (s *Scratch) Reuse() {
 	if s != nil {
 		s.arena.rewind()
 	}
 }
 
-// String returns a string with the bytes of b, which it copies: for programs
-// that hold a request as bytes. The string lives as every other of s.
+// String copies b into s and returns it as a string, which is valid until the
+// next Reuse. It is for programs that hold requests as bytes.
 func (s *Scratch) String(b []byte) string {
 	var w writer
 	w.begin(s, len(b))

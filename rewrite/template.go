@@ -32,7 +32,7 @@ func parseTemplate(s string, groups int, partial bool) (template, error) {
 	path, query, hasQuery := strings.Cut(s, "?")
 	t := template{hasQuery: hasQuery}
 	if hasQuery && partial {
-		return t, &textError{"a question mark", len(path), "%3F for one in the path, of which every match is replaced, and use RewritePath for a query"}
+		return t, &textError{"a question mark", len(path), "%3F for a literal one, or use RewritePath to set a query"}
 	}
 	parts, text, err := parseParts(path, 0, groups, escape.AppendPath)
 	if err != nil {
@@ -115,7 +115,7 @@ func parseDollar(s string, groups int) (group, width int, fault *textError) {
 	n, err := strconv.Atoi(digits)
 	switch {
 	case err != nil || digits[0] == '+' || digits[0] == '-':
-		return 0, 0, &textError{what: "capture " + quote(digits) + ", which is no number,", write: "${1} for the first group; names are not supported"}
+		return 0, 0, &textError{what: "capture " + quote(digits) + ", which is not a number,", write: "${1} for the first group; names are not supported"}
 	case n == 0:
 		return 0, 0, &textError{what: "$0, which is not supported,", write: "$1, and put the whole regular expression in parentheses"}
 	case n > groups:

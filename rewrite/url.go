@@ -4,10 +4,10 @@ package rewrite
 
 import "strings"
 
-// A URL is the client's view of a request's URL, component by component.
-// It is plain data: copy it freely, compare it with ==.
+// A URL holds the components of a request URL as they appear on the wire. It
+// can be copied and compared with ==.
 //
-// The zero URL is empty. Its Path is not a path; Clean and Apply refuse it.
+// The zero URL has no path, so Clean and Apply reject it.
 type URL struct {
 	Scheme     string // "http" or "https", in lower case; empty if not known
 	Host       string // host[:port] as the client wrote it, or empty
@@ -16,16 +16,14 @@ type URL struct {
 	ForceQuery bool   // the target ends in "?" although RawQuery is empty
 }
 
-// ParseTarget splits the target of a request line. A target in origin-form
-// ("/path?query") takes scheme and host from the arguments, which are the
-// connection's scheme and the Host header; one in absolute-form
-// ("http://host/path?query") replaces both, as RFC 9112 section 3.2.2 says.
-// An empty path is "/".
+// ParseTarget splits the target of a request line. For origin-form
+// ("/path?query"), scheme and host are the connection's scheme and the Host
+// header. Absolute-form ("http://host/path?query") overrides both (RFC 9112,
+// section 3.2.2). An empty path becomes "/".
 //
-// The fields are substrings of the arguments: nothing is copied, decoded or
-// checked beyond the split; Input.Clean does that. Any other form, "*" and
-// CONNECT's host:port among them, is ErrTarget: who forwards OPTIONS * makes the
-// URL with the Path "*" without it.
+// The fields are substrings of the arguments and are not validated; use
+// [Input.Clean] for that. Other forms, including "*" and CONNECT's host:port,
+// yield [ErrTarget]. To forward OPTIONS *, construct a URL with Path "*".
 func ParseTarget(scheme, host, target string) (URL, error) {
 	u := URL{Scheme: scheme, Host: host}
 	if target == "" || target[0] == '/' || target[0] == '?' {
@@ -67,9 +65,8 @@ func (u *URL) setTarget(target string) {
 	}
 }
 
-// Parse splits an absolute http or https URL. It is ParseTarget for tests and
-// tools: the same substrings, the same lack of checks. Anything but an
-// absolute URL is ErrTarget.
+// Parse splits an absolute http or https URL and returns [ErrTarget] for
+// anything else. Like [ParseTarget], it does not copy or validate.
 func Parse(absolute string) (URL, error) {
 	if absolute == "" || absolute[0] == '/' || absolute[0] == '?' {
 		return URL{}, ErrTarget
@@ -77,8 +74,7 @@ func Parse(absolute string) (URL, error) {
 	return ParseTarget("", "", absolute)
 }
 
-// Clone returns a copy of u whose strings share no memory with u: keep that
-// when u's strings come from a Scratch that will be reused.
+// Clone returns a deep copy of u that remains valid after [Scratch.Reuse].
 func (u URL) Clone() URL {
 	u.Scheme = strings.Clone(u.Scheme)
 	u.Host = strings.Clone(u.Host)

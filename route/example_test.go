@@ -237,6 +237,6 @@ func ExampleNewTable() {
 	fmt.Println(err)
 	fmt.Println(table.Lookup("example.com", "/"))
 	// Output:
-	// route 0: Pattern.Path: "/api/../admin" has the dot-segment ".." at offset 5: write the path that it leads to
+	// route 0: Pattern.Path: "/api/../admin" has the dot-segment ".." at offset 5: write the resolved path
 	// good true
 }

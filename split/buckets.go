@@ -15,34 +15,32 @@ type Row struct {
 	Value   string
 }
 
-// Buckets are the rows of a split_clients block as nginx computes them. They
-// are immutable and safe for concurrent use. The zero Buckets and nil have no
-// rows.
+// Buckets evaluates a split_clients block exactly as nginx does. It is
+// immutable and safe for concurrent use. A nil or zero Buckets has no rows.
 type Buckets struct {
 	bounds []uint32 // row i has the hashes below it that no earlier row has; 0: all
 }
 
-// BucketOptions of [NewBuckets]. The zero value and nil are nginx 1.31.2 and
+// BucketOptions configures [NewBuckets]. The default matches nginx 1.31.2 and
 // later.
 type BucketOptions struct {
-	// Gap is nginx before 1.31.2: rows of numbers that sum to 100 % leave the
-	// largest hashes, up to as many as there are rows, without a row.
+	// Gap matches nginx before 1.31.2, where percentages that sum to 100 leave the
+	// highest hash values, up to one per row, unassigned.
 	Gap bool
 }
 
 var (
-	// ErrPercent is nginx's "invalid percent value": not a number of at most
-	// two decimals and a percent sign, or zero.
+	// ErrPercent is nginx's "invalid percent value". A value must be a non-zero
+	// number with at most two decimals, followed by "%".
 	ErrPercent = errors.New("split: invalid percent value")
 	// ErrPercentTotal is nginx's "percent total is greater than 100%".
 	ErrPercentTotal = errors.New("split: percent total is greater than 100%")
 )
 
-// NewBuckets reads rows as nginx does, with all that it accepts: ".5%", "1.%",
-// several "*", of which the first counts, and what overflows, as its numbers have
-// 32 bits: 42949672.96% is "*", and 42949672.95% takes back 0.01%. The error is
-// ErrPercent or ErrPercentTotal with the row's index; as in nginx, all rows are
-// read before any total is judged.
+// NewBuckets parses rows exactly as nginx does. It accepts ".5%", "1.%" and
+// repeated "*" rows, of which the first wins, and reproduces 32-bit overflow:
+// 42949672.96% acts as "*". The error wraps [ErrPercent] or [ErrPercentTotal]
+// and gives the row's index. All rows are parsed before the total is checked.
 func NewBuckets(rows []Row, opts *BucketOptions) (*Buckets, error) {
 	gap := opts != nil && opts.Gap
 	b := &Buckets{bounds: make([]uint32, len(rows))}
@@ -78,8 +76,8 @@ func NewBuckets(rows []Row, opts *BucketOptions) (*Buckets, error) {
 	return b, nil
 }
 
-// Row returns the index of the row that nginx gives key, or -1 if it is none's:
-// the variable is then empty.
+// Row returns the index of the row that nginx selects for key, or -1 if nginx
+// would leave the variable empty.
 func (b *Buckets) Row(key string) int {
 	if b == nil {
 		return -1

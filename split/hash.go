@@ -2,9 +2,9 @@ package split
 
 // Hashes of keys, and the mixing of hashes.
 
-// Hash returns the 64-bit FNV-1a hash of a key, for [Picker.PickHash]. It is
-// the same in every release of this package and on every platform. It is 0 for
-// the empty key, which means no key, and for no other.
+// Hash returns the 64-bit FNV-1a hash of key, for [Picker.PickHash]. It is
+// stable across releases and platforms. Only the empty key hashes to 0, which
+// means "no key".
 func Hash(key string) uint64 { return hash(key) }
 
 // HashBytes is [Hash] for bytes.

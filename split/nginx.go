@@ -9,27 +9,26 @@ import (
 	"strings"
 )
 
-// An NginxRule is one rule of a route, for which a block may be written.
+// An NginxRule is a route rule for [AppendNginx].
 type NginxRule struct {
 	Namespace, Route string
 	Rule             int
-	Backends         []Backend // their names are the names of upstreams
+	Backends         []Backend // each Name is an nginx upstream
 }
 
-// Names is how variables are named.
+// Names selects how nginx variables are named.
 type Names int8
 
 const (
 	// Injective names are legal and distinct for all namespaces, routes and
 	// rules, whatever characters they have.
 	Injective Names = iota
-	// NKG names are those of nginx-kubernetes-gateway: namespace_route_ruleN
-	// with - as _. Two rules that get the same, and a name that is no variable
-	// to nginx, are errors.
+	// NKG names follow nginx-kubernetes-gateway: namespace_route_ruleN, with "-"
+	// replaced by "_". Colliding or invalid names are errors.
 	NKG
 )
 
-// Rows is how the rows of a block are written.
+// Rows selects how the rows of a block are written.
 type Rows int8
 
 const (
@@ -40,36 +39,36 @@ const (
 	Percent
 )
 
-// NginxOptions of [AppendNginx]. The zero value and nil are the defaults.
+// NginxOptions configures [AppendNginx]. A nil or zero value uses the defaults.
 type NginxOptions struct {
 	Names   Names
 	Rows    Rows
-	Invalid string // the target that answers 500; empty: invalid_backend_ref
-	Key     string // what is hashed; empty: $request_id, another one each time
+	Invalid string // upstream that answers 500; default invalid_backend_ref
+	Key     string // value to hash; default $request_id
 }
 
 var (
-	// ErrNginxName: a name that cannot stand in a configuration of nginx.
-	ErrNginxName = errors.New("split: not a name for nginx")
+	// ErrNginxName: a name is not valid in an nginx configuration.
+	ErrNginxName = errors.New("split: invalid nginx name")
 	// ErrNginxCollision: two rules would set the same variable.
 	ErrNginxCollision = errors.New("split: two rules with the same variable")
 )
 
 // AppendNginx appends a split_clients block for every rule with two or more
-// backends, and returns what to proxy to for each rule: "$" and the name of the
-// block's variable, or the name of the single backend, or the invalid target
-// if there is no backend or the single one is invalid or of weight 0.
+// backends. It also returns each rule's proxy target: the block's $variable,
+// the name of the only backend, or NginxOptions.Invalid if there is no usable
+// one.
 //
-// Shares are [Percentages]. Rows of 0.00 %, which nginx refuses, are comments.
-// An invalid backend has a row of its own, which leads to the invalid target; a
-// block whose weights are all 0 is 100.00% of that.
+// Shares are computed by [Percentages]. Rows of 0.00%, which nginx rejects, are
+// commented out. An invalid backend's share goes to the invalid target, as does
+// everything if all weights are 0.
 //
-// On an error, [*WeightError], [ErrNginxName] or [ErrNginxCollision], dst is
-// returned as it was. Names of backends and options may have letters, digits
-// and _ . : / @ - in them, and the key also $.
+// The errors are [*WeightError], [ErrNginxName] and [ErrNginxCollision], and
+// leave dst unchanged. Backend names and options may contain letters, digits
+// and _ . : / @ -, and the key may also contain $.
 //
-// Names of variables longer than 46 bytes need a variables_hash_bucket_size
-// above its default of 64.
+// Variable names over 46 bytes need a variables_hash_bucket_size above the
+// default of 64.
 func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []byte, targets []string, err error) {
 	var o NginxOptions
 	if opts != nil {
@@ -82,7 +81,7 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 		o.Key = "$request_id"
 	}
 	if o.Names != Injective && o.Names != NKG || o.Rows != Star && o.Rows != Percent {
-		return dst, nil, fmt.Errorf("split: no such option for nginx: names %d, rows %d", o.Names, o.Rows)
+		return dst, nil, fmt.Errorf("split: invalid NginxOptions: Names %d, Rows %d", o.Names, o.Rows)
 	}
 	if !word(o.Invalid, "") {
 		return dst, nil, fmt.Errorf("%w: invalid target %q", ErrNginxName, o.Invalid)
@@ -174,7 +173,7 @@ func (r *NginxRule) variable(names Names) (string, error) {
 			}
 		}
 		if '0' <= name[0] && name[0] <= '9' {
-			return "", fmt.Errorf("%w: variable $%s begins as a capture of a regular expression", ErrNginxName, name)
+			return "", fmt.Errorf("%w: variable $%s would be read as a regular expression capture", ErrNginxName, name)
 		}
 		return name, nil
 	}

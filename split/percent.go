@@ -10,12 +10,11 @@ import (
 // hundred is 100 % in hundredths of a percent.
 const hundred = 10_000
 
-// Percentages returns each weight's share in hundredths of a percent. They sum
-// to exactly 10,000 by the method of largest remainders: every share is rounded
-// down, and what is missing goes, one each, to those that lost most by it, the
-// lower index first. A weight of 0 gets 0; a positive one may. An empty list
-// gives an empty one, and weights that are all 0 give zeros. Any uint32 is
-// accepted.
+// Percentages returns each weight's share in hundredths of a percent. The
+// shares sum to exactly 10,000, using the largest remainder method with ties
+// going to the lower index. A weight of 0 gets 0, and a very small one may too.
+// If all weights are 0, so are all shares. Weights are not limited to
+// MaxWeight.
 func Percentages(weights []uint32) []int {
 	shares := make([]int, len(weights))
 	var total uint64
@@ -40,14 +39,12 @@ func Percentages(weights []uint32) []int {
 	return shares
 }
 
-// Renormalize returns a copy of backends in which those that are not healthy
-// have weight 0, so that the others take over their shares. If that leaves no
-// positive weight, the weights stay as they are: sending everything to backends
-// that are said to be down is better than sending nothing anywhere. healthy nil
-// means that all are.
+// Renormalize returns a copy of backends with the weights of unhealthy ones set
+// to 0. If that would leave no positive weight, it fails open and keeps all
+// weights. A nil healthy treats every backend as healthy.
 //
-// This is not what the Gateway API asks for, which keeps the share of a backend
-// without endpoints and answers it with 503.
+// The Gateway API instead keeps an unhealthy backend's share and answers it
+// with 503.
 func Renormalize(backends []Backend, healthy func(i int) bool) []Backend {
 	left := slices.Clone(backends)
 	up := false

@@ -15,19 +15,18 @@ const MaxWeight = 1_000_000
 // A Backend is one member of a weighted list. Its share of the picks is its
 // weight divided by the sum of all weights, whether it is valid or not.
 type Backend struct {
-	// Name identifies the backend for [Picker.With], [Picker.PickHash] and
-	// [Picker.PickExcept], and is what [AppendNginx] prints. Backends of equal
-	// names are told apart by their order among themselves, and a backend
-	// without a name by its index.
+	// Name identifies the backend in [Picker.With], [Picker.PickHash],
+	// [Picker.PickExcept] and [AppendNginx]. Backends with the same name are
+	// identified by their relative order, and unnamed ones by index.
 	Name string
-	// Weight is 0 to MaxWeight. 0: no picks.
+	// Weight ranges from 0, which is never picked, to MaxWeight.
 	Weight uint32
-	// Invalid marks a reference that leads nowhere. Its share is kept, and
-	// picks that fall on it return ErrInvalidBackend: answer 500.
+	// Invalid marks an unresolvable backend. It keeps its share, and picking it
+	// returns ErrInvalidBackend.
 	Invalid bool
 }
 
-// A Schedule is the rule by which picks are put in order.
+// A Schedule is an algorithm for ordering picks.
 type Schedule int8
 
 const (
@@ -39,13 +38,12 @@ const (
 	SmoothWRR
 )
 
-// Options of a [Picker]. The zero value and nil are Tijdeman's schedule from
-// its beginning, without a salt.
+// Options configures a [Picker]. A nil or zero value selects the Tijdeman
+// schedule, phase 0 and no salt.
 type Options struct {
-	// Phase is the slot of the cycle, modulo its length, at which picks begin.
-	// To start R replicas apart, give replica r the phase r·C/R, C being
-	// Picker.Cycle: then few begin with the same backend. What is said of
-	// smoothness counts from slot 0.
+	// Phase is the starting position, modulo the cycle length. To stagger R
+	// replicas, give replica r the phase r·Cycle/R. The smoothness bounds assume
+	// phase 0.
 	Phase uint64
 	// Schedule orders picks without a hash.
 	Schedule Schedule
@@ -54,11 +52,11 @@ type Options struct {
 	Salt uint64
 }
 
-// What a pick can return. The first two mean that the request is answered 500,
-// and the last that it is answered as its last attempt failed.
+// Errors returned by picks. Respond with 500 for the first two, and with the
+// last attempt's failure for ErrExhausted.
 var (
 	// ErrInvalidBackend comes with the index of a backend that is Invalid.
-	ErrInvalidBackend = errors.New("split: the share of an invalid backend")
+	ErrInvalidBackend = errors.New("split: picked an invalid backend")
 	// ErrNoBackend comes with the index -1: no backend has a positive weight.
 	ErrNoBackend = errors.New("split: no backend has a positive weight")
 	// ErrExhausted comes with the index -1: PickExcept was told to skip every
@@ -66,7 +64,7 @@ var (
 	ErrExhausted = errors.New("split: every backend of positive weight is skipped")
 )
 
-// A WeightError is the fault of one backend given to [New] or [Picker.With].
+// A WeightError reports a weight above [MaxWeight].
 type WeightError struct {
 	Index  int
 	Name   string
@@ -100,16 +98,15 @@ type Picker struct {
 	_       [64]byte
 }
 
-// New returns a picker over backends, which it does not retain. Indexes
-// returned by picks are those of backends.
+// New returns a picker whose picks are indexes into backends. The slice is not
+// retained.
 //
-// The error joins a [*WeightError] for every weight above [MaxWeight], or names
-// a schedule that does not exist. An empty list and weights that are all 0 are
-// no errors: every pick is then [ErrNoBackend].
+// It fails for an unknown schedule, or with a joined [*WeightError] for each
+// weight above [MaxWeight]. If there is no positive weight, New succeeds and
+// every pick returns [ErrNoBackend].
 //
-// The cost is that of a table of W slots, W being the sum of the weights
-// divided by their greatest common divisor, of at most 65,536 slots. Beyond
-// that it is that of sorting the backends.
+// It builds a table of [Picker.Cycle] slots. For a cycle longer than 65,536 it
+// only sorts the backends.
 func New(backends []Backend, opts *Options) (*Picker, error) {
 	p := new(Picker)
 	if opts != nil {
@@ -139,7 +136,7 @@ func (p *Picker) settle() {
 // fill checks backends and takes from them everything but the plan.
 func (p *Picker) fill(backends []Backend) error {
 	if p.opts.Schedule != Tijdeman && p.opts.Schedule != SmoothWRR {
-		return fmt.Errorf("split: there is no schedule %d", p.opts.Schedule)
+		return fmt.Errorf("split: unknown schedule %d", p.opts.Schedule)
 	}
 	var errs []error
 	for i, b := range backends {
@@ -166,16 +163,13 @@ func (p *Picker) fill(backends []Backend) error {
 	return nil
 }
 
-// Pick returns the index of the backend whose turn it is.
+// Pick returns the index of the next backend.
 //
-// Over every cycle of W picks, W being the sum of the weights divided by their
-// greatest common divisor, each backend gets exactly its share. Within a cycle
-// its count stays within 1 - 1/(2n-2) of it, where n ≥ 2 backends have a
-// positive weight, W is at most 65,536 and the schedule is Tijdeman's
-// (Discrete Mathematics 32, 1980). Concurrent picks are counted in the order of
-// one atomic addition.
+// Each backend gets exactly its share in every [Picker.Cycle] picks; the
+// package documentation gives the bounds within a cycle. Concurrent picks are
+// ordered by one atomic addition.
 //
-// The error is [ErrInvalidBackend], with the index of a backend, or
+// The error is [ErrInvalidBackend], with that backend's index, or
 // [ErrNoBackend], with -1.
 func (p *Picker) Pick() (int, error) {
 	if p == nil || p.kind <= kindOne {
@@ -214,8 +208,8 @@ func (p *Picker) Cycle() uint64 {
 	return p.cycle
 }
 
-// String says how the picker holds its schedule: none, one, equal, table or
-// tree, and the length of the cycle.
+// String returns the picker's representation (none, one, equal, table or tree)
+// and cycle length.
 func (p *Picker) String() string {
 	if p == nil {
 		p = new(Picker)

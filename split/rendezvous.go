@@ -21,17 +21,16 @@ func newTargets(members []member) []target {
 	return targets
 }
 
-// PickHash returns the backend that belongs to a hash, usually [Hash] of
-// something that stays with a user. The same hash gets the same backend from
-// every picker with the same backends, weights and salt, in whatever order
-// they are listed. Over many hashes the backends get their shares.
+// PickHash returns the backend for a hash, usually the [Hash] of a user or
+// session ID. The result depends only on the backends' names, their weights and
+// the salt, not on their order. A hash of 0 falls back to [Picker.Pick].
 //
-// It is weighted rendezvous hashing over the backends' names: when weights
-// change, hashes move only to backends whose share grows, and only from those
-// whose share shrinks where there are two; when a backend goes, only its hashes
-// move. The hash 0 means that there is no key: PickHash is then [Picker.Pick].
+// It uses weighted rendezvous hashing, so a change of weights moves hashes only
+// to backends whose share grows, and removing a backend moves only its own
+// hashes.
 //
-// Errors are those of Pick. The cost grows with the number of backends.
+// It returns the same errors as Pick, and takes time linear in the number of
+// backends.
 func (p *Picker) PickHash(h uint64) (int, error) {
 	if h == 0 || p == nil || p.kind <= kindOne {
 		return p.Pick()
@@ -55,22 +54,18 @@ func (p *Picker) claim(h uint64, skip func(i int) bool) int {
 	return best
 }
 
-// PickExcept picks among the backends for which skip, given an index, returns
-// false: the next attempt of a request that others have failed. nil skips none.
-// skip must answer the same for one index throughout the call, and may be
-// asked about it twice.
+// PickExcept picks a backend for a retry, excluding the indexes for which skip
+// returns true. skip may be nil. It may be called twice for an index and must
+// answer consistently.
 //
-// With a hash it is the next backend in the hash's order, as if the skipped
-// ones did not exist. With the hash 0 the others get picks in proportion to
-// their weights, less smoothly than by Pick: the deviation grows with the
-// logarithm of the number of picks. In 100,000 picks that skip the same it was
-// found to be below 4 requests, and below 8 where up to five different skips
-// take turns, each counted by itself. These picks are counted apart, so the
-// order of Pick is not disturbed. An invalid backend that is not skipped keeps
-// its share and gives [ErrInvalidBackend].
+// With a non-zero hash it acts like PickHash without the skipped backends. With
+// hash 0 it picks by weight on a separate counter, less smoothly than Pick. The
+// deviation grows logarithmically; over 100,000 picks it measured below 4
+// requests, or below 8 with five alternating skip sets.
 //
-// The index is -1 with [ErrNoBackend], and with [ErrExhausted] if skip leaves
-// no backend of positive weight.
+// An invalid backend that is not skipped yields [ErrInvalidBackend]. The index
+// is -1 with [ErrNoBackend], or with [ErrExhausted] if every backend of
+// positive weight is skipped.
 func (p *Picker) PickExcept(h uint64, skip func(i int) bool) (int, error) {
 	if p == nil || p.kind == kindNone {
 		return -1, ErrNoBackend

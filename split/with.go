@@ -32,25 +32,39 @@ func (m member) identity() member {
 
 func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*golden) }
 
-// With returns a picker over new backends that goes on where p is, with the
-// same options. p is not changed and can be used on; what is picked from it
-// after the call of With is not known to the new picker. With of a nil Picker
-// is [New] without options.
+// Why no lag exceeds (n-1)/2. A backend's lag is its ideal number of picks minus
+// its actual number. Let F(k) = k(n-k)/2, and assume that any k lags sum to at
+// most F(k). Each backend earns its share of one pick, and i, which then has the
+// largest lag v among the positive weights, is picked. A set that contains i does
+// not grow. Take any other set of k with m ≥ 1 positive weights and sum X. Then
+// X ≤ F(k-m) + m·v and X + v ≤ F(k+1) + 1, so X ≤ F(k) - m/2 + m/(m+1) ≤ F(k).
 //
-// Backends are recognised by their names, in any order, as [Backend] says. If
-// those of positive weight and the proportions of the weights are the same, the
-// order of picks continues. Otherwise each backend takes with it what it has
-// earned and not got, or got and not earned, and picks go to the one that is
-// owed most. While its weight is 0 a backend earns nothing and keeps what it
-// has. So among the same names nothing is lost over any number of updates: the
-// documentation of the package says how far apart earned and got can be.
+// No online algorithm does better. Two lags d < 1 apart, given the shares (1-d)/2
+// and (1+d)/2, end up 1 apart whichever is picked. Their sum of squares grows by
+// (1-d²)/2, so an adversary can spread the lags to (n-1)/2, (n-3)/2, and so on.
 //
-// A name that is not listed is forgotten, and a new one is owed nothing. When
-// names come or go, each of the others keeps at most one request of what it is
-// owed or has had too much, so that nobody is flooded.
+// Lags are therefore carried over whole. Clamping them is unbounded from n = 4,
+// and redistributing the lag of a zero weight starves light backends when a heavy
+// one flaps. Removed names are forgotten to keep memory bounded.
 //
-// Errors are those of New. The cost is too, and that of the 64 to 4,096 picks
-// that follow a change, each of which looks at every backend.
+// A regular cycle starts with no backend, and no node of a Huffman tree over
+// them, more than 1/2 ahead. Otherwise many light backends could be ahead at once,
+// and the schedule could not repay the heavy ones in time.
+
+// With returns a picker for new backends that continues from p's current state,
+// with the same options. p remains usable, but its later picks do not affect
+// the result. If p is nil, With is [New] without options.
+//
+// Backends are matched by name. If the proportions are unchanged, the sequence
+// simply continues. Otherwise each backend keeps its credit or debt against its
+// ideal share, and picks go to the one furthest behind. A backend with weight 0
+// keeps its balance. The package documentation gives the resulting bounds.
+//
+// Removed names are forgotten and new ones start at zero. When the set of names
+// changes, balances are clamped to one request to avoid bursts.
+//
+// With returns the same errors as New. It also precomputes 64 to 4,096 catch-up
+// picks, each linear in the number of backends.
 func (p *Picker) With(backends []Backend) (*Picker, error) {
 	if p == nil {
 		p = new(Picker)

@@ -8,11 +8,10 @@ import (
 	"strings"
 )
 
-// All goes through what the data plane is told of: hosts as entries write them,
-// sorted, and for each the entries that somebody may see, in the order in which
-// they compete. On [Ambient] one that another of its namespace takes the place of
-// is not among them. On [Envoy] and [Gateway], which are told of it, it is, even
-// if nobody gets it.
+// All iterates over the hosts sent to the data plane, sorted, each with the
+// entries that some client may see, in order of precedence. On [Ambient] it
+// omits an entry that is shadowed within its own namespace; on [Envoy] and
+// [Gateway] it does not.
 func (x *Index) All() iter.Seq2[string, Ref] {
 	return func(yield func(string, Ref) bool) {
 		if x == nil || x.entries == nil {
@@ -33,9 +32,9 @@ func (x *Index) All() iter.Seq2[string, Ref] {
 	}
 }
 
-// Audience returns the clients that may see an entry on the data plane of x;
-// false if it is not known. A client in it can still get another entry of the
-// same host: [Index.Explain] says which.
+// Audience returns the client namespaces that may see an entry, or false if the
+// entry is unknown. Such a client may still resolve the host to another entry;
+// see [Index.Explain].
 func (x *Index) Audience(ref Ref) (Scope, bool) {
 	r := x.record(ref)
 	if r == nil {

@@ -10,9 +10,8 @@ import (
 	"strings"
 )
 
-// The types of conditions. The first two are Istio's. Istio reports nothing
-// about an entry that it hides or that another one takes the place of, for
-// which the others are.
+// Condition types. The first two are Istio's. The others report hidden and
+// shadowed entries, which Istio does not.
 const (
 	ConditionVisibilityApplied = "istio.io/VisibilityApplied"
 	ConditionWaypointBound     = "istio.io/WaypointBound"
@@ -20,7 +19,7 @@ const (
 	ConditionShadowed          = "readdress.github.io/Shadowed"
 )
 
-// A Condition is one condition of a Kubernetes object, without times.
+// A Condition is a Kubernetes status condition, without timestamps.
 type Condition struct {
 	Type    string
 	Status  string // True or False
@@ -28,25 +27,24 @@ type Condition struct {
 	Message string
 }
 
-// A Waypoint is a reference of an entry to a waypoint.
+// A Waypoint identifies a waypoint proxy that an entry refers to.
 type Waypoint struct{ Namespace, Name string }
 
 // String returns namespace/name.
 func (w Waypoint) String() string { return w.Namespace + "/" + w.Name }
 
-// Why an entry does not bind to a waypoint.
+// Errors returned by [Index.BindWaypoint].
 var (
-	ErrCrossNamespaceWaypoint = errors.New("visibility: an entry that is visible in its namespace only cannot use a waypoint of another one")
-	ErrHiddenEntry            = errors.New("visibility: an entry that nobody sees cannot use a waypoint")
+	ErrCrossNamespaceWaypoint = errors.New("visibility: a NAMESPACE entry cannot use a waypoint in another namespace")
+	ErrHiddenEntry            = errors.New("visibility: a NONE entry cannot use a waypoint")
 	ErrUnknownEntry           = errors.New("visibility: the entry is not known")
 )
 
-// BindWaypoint reports whether an entry may use a waypoint in a namespace: nil,
-// or one of the errors above. Services and entries of visibility Public may use
-// any, those of Namespace one in their own namespace, and those of None none.
-// Ask about every reference; Istio does not about the one for a canary, and
-// sends a part of the traffic out of the namespace. Whether the waypoint exists
-// and is ready is another matter.
+// BindWaypoint returns nil if an entry may use a waypoint in the given
+// namespace. Services and Public entries may use any waypoint, Namespace
+// entries only one in their own namespace, and None entries none. Call it for
+// canary waypoints too, which Istio does not check. It does not check that the
+// waypoint exists or is ready.
 func (x *Index) BindWaypoint(ref Ref, namespace string) error {
 	r := x.record(ref)
 	switch {
@@ -62,24 +60,23 @@ func (x *Index) BindWaypoint(ref Ref, namespace string) error {
 	return nil
 }
 
-// Conditions returns what to write in the status of an entry that refers to
-// these waypoints, in this order:
+// Conditions returns the status conditions for an entry that refers to the
+// given waypoints, in this order:
 //
-//   - ConditionVisibilityApplied, True, with the reason Public or Namespace. On
-//     [Envoy] and [Gateway] without ApplyToSidecars visibility is not applied;
-//   - ConditionWaypointBound, False, if [Index.BindWaypoint] refuses any waypoint, each
-//     of which is named. That it is True is for those to say who know that the
-//     waypoint is ready;
-//   - ConditionHidden, True, with the reason None, instead of the first and where
-//     that is applied;
-//   - ConditionShadowed, True, if clients who see the entry get another one for
-//     one of its hosts. That a namespace gets an entry of its own rather than
-//     one of another namespace is as its owner wants it, and not told.
+//   - ConditionVisibilityApplied is True with reason Public or Namespace. It is
+//     omitted on [Envoy] and [Gateway] without ApplyToSidecars.
+//   - ConditionWaypointBound is False if [Index.BindWaypoint] rejects a
+//     waypoint. Setting it to True is up to the caller, who knows about
+//     readiness.
+//   - ConditionHidden is True with reason None, and replaces the first.
+//   - ConditionShadowed is True if clients that see the entry resolve one of
+//     its hosts to another entry, unless they merely prefer their own
+//     namespace's.
 //
-// There are none for Services, for entries that are not known and if visibility
-// is not configured. Remove a condition of these types that is not returned. The
-// cost is linear in the hosts of the entry, each times the namespaces that own it
-// or are named by exportTo.
+// It returns none for Services and unknown entries, or if visibility is not
+// configured. Remove any condition of these types that is not returned. The
+// cost is linear in the entry's hosts times the namespaces that own them or
+// appear in exportTo.
 func (x *Index) Conditions(ref Ref, waypoints ...Waypoint) []Condition {
 	r := x.record(ref)
 	if r == nil || r.Kind == Service || !x.resolver.Configured() {

@@ -7,21 +7,19 @@ import (
 	"maps"
 )
 
-// A Config is Istio's serviceEntryVisibility: which entries are visible to
-// whom, by the labels of the namespaces that they are in. The zero Config makes
-// everything Public. A nil one stands for a mesh without such a configuration,
-// for which there is [Off].
+// A Config is Istio's serviceEntryVisibility, which assigns a visibility to
+// entries by their namespace's labels. The zero Config makes everything Public.
+// For a mesh without this setting, use [Off].
 type Config struct {
-	// DefaultVisibility is of the entries that no policy is for; Unspecified
-	// means Public.
+	// DefaultVisibility applies if no policy matches. Unspecified means Public.
 	DefaultVisibility Level
-	// ApplyToSidecars caps exportTo by the visibility, for every proxy that is
-	// Envoy: sidecars and gateways. Without it they obey exportTo alone.
+	// ApplyToSidecars limits exportTo by the visibility on sidecars and gateways.
+	// Otherwise they use only exportTo.
 	ApplyToSidecars bool
-	// Policies are asked in order; the first that matches decides.
+	// Policies are evaluated in order, and the first match wins.
 	Policies []Policy
-	// DefaultExportTo is the mesh's defaultServiceExportTo: the exportTo of
-	// entries that have none. nil means "*", empty and not nil means nobody.
+	// DefaultExportTo is the mesh's defaultServiceExportTo, used for entries
+	// without exportTo. Nil means "*", and a non-nil empty slice means nobody.
 	DefaultExportTo []string
 }
 
@@ -39,16 +37,14 @@ type MatchRule struct {
 	NamespaceSelector *LabelSelector
 }
 
-// NamespaceOnly returns the configuration in which every entry stays in its
+// NamespaceOnly returns a Config that makes every entry visible only in its own
 // namespace.
 func NamespaceOnly() *Config {
 	return &Config{DefaultVisibility: Namespace}
 }
 
-// RootNamespace returns the configuration in which every entry stays in its
-// namespace, except those in the namespace called name, which are Public. It is
-// told by the label kubernetes.io/metadata.name, which Kubernetes sets and
-// nobody can change.
+// RootNamespace is like [NamespaceOnly], but entries in the named namespace are
+// Public. It selects on the immutable label kubernetes.io/metadata.name.
 func RootNamespace(name string) *Config {
 	c := NamespaceOnly()
 	c.Policies = []Policy{{
@@ -117,8 +113,8 @@ func (s *LabelSelector) wire() *jsonSelector {
 	return w
 }
 
-// UnmarshalJSON is [ParseConfig] into c, which is left as it was by null and on
-// error.
+// UnmarshalJSON parses data with [ParseConfig]. It leaves c unchanged for null
+// and on error.
 func (c *Config) UnmarshalJSON(data []byte) error {
 	parsed, err := ParseConfig(data)
 	if err != nil || parsed == nil {

@@ -74,7 +74,7 @@ func TestParseDefaultExportTo(t *testing.T) {
 	// It is judged whether or not visibility is configured.
 	for _, visible := range []string{"", `,"serviceEntryVisibility":null`, `,"serviceEntryVisibility":{}`} {
 		for list, want := range map[string]string{
-			`["a b"]`: `visibility: defaultServiceExportTo[0]: "a b" is no name of a namespace: write one, or "*", "." or "~"`,
+			`["a b"]`: `visibility: defaultServiceExportTo[0]: "a b" is not a valid namespace name: write one, or "*", "." or "~"`,
 			`"*"`:     `visibility: defaultServiceExportTo: write a list, not text`,
 			`[null]`:  `visibility: defaultServiceExportTo[0]: the item is null: remove it`,
 		} {
@@ -108,8 +108,8 @@ func TestParseConfigSelector(t *testing.T) {
 
 func TestParseConfigErrors(t *testing.T) {
 	for text, want := range map[string][]string{ // the lines, or how they begin
-		``:                                {`visibility: the text is no JSON: byte 0: `},
-		`{"policies":[}`:                  {`visibility: the text is no JSON: byte 14: `},
+		``:                                {`visibility: invalid JSON: byte 0: `},
+		`{"policies":[}`:                  {`visibility: invalid JSON: byte 14: `},
 		`[]`:                              {`visibility: write an object, not a list`},
 		`"x"`:                             {`visibility: write an object, not text`},
 		`{"spec":[]}`:                     {`visibility: spec: write an object, not a list`},
@@ -121,10 +121,10 @@ func TestParseConfigErrors(t *testing.T) {
 			`visibility: serviceEntryVisiblity: the field is unknown: write serviceEntryVisibility`},
 		`{"spec":{"meshConfig":{"serviceEntryVisiblity":{}}}}`: {
 			`visibility: spec.meshConfig.serviceEntryVisiblity: the field is unknown: write serviceEntryVisibility`},
-		`{"defaultVisibility":2}`:     {`visibility: defaultVisibility: a level is a word: write NAMESPACE instead of 2`},
-		`{"defaultVisibility":9}`:     {`visibility: defaultVisibility: there is no level 9: write NONE, NAMESPACE or PUBLIC`},
-		`{"defaultVisibility":2.0}`:   {`visibility: defaultVisibility: a level is a word: write NAMESPACE instead of 2`},
-		`{"defaultVisibility":-1e0}`:  {`visibility: defaultVisibility: there is no level -1: write NONE, NAMESPACE or PUBLIC`},
+		`{"defaultVisibility":2}`:     {`visibility: defaultVisibility: a level must be a name: write NAMESPACE instead of 2`},
+		`{"defaultVisibility":9}`:     {`visibility: defaultVisibility: unknown level 9: write NONE, NAMESPACE or PUBLIC`},
+		`{"defaultVisibility":2.0}`:   {`visibility: defaultVisibility: a level must be a name: write NAMESPACE instead of 2`},
+		`{"defaultVisibility":-1e0}`:  {`visibility: defaultVisibility: unknown level -1: write NONE, NAMESPACE or PUBLIC`},
 		`{"defaultVisibility":3e9}`:   {`visibility: defaultVisibility: write NONE, NAMESPACE or PUBLIC, not a number`},
 		`{"defaultVisibility":1.5}`:   {`visibility: defaultVisibility: write NONE, NAMESPACE or PUBLIC, not a number`},
 		`{"defaultVisibility":true}`:  {`visibility: defaultVisibility: write NONE, NAMESPACE or PUBLIC, not true`},
@@ -167,7 +167,7 @@ func TestParseConfigErrors(t *testing.T) {
 		`{"spec":{"meshconfig":{"serviceEntryVisibility":{}}}}`: {
 			`visibility: spec.meshconfig: the field is unknown: write meshConfig`},
 		`{"kind":"ConfigMap","data":{"mesh":"serviceEntryVisibility: {}"}}`: {
-			`visibility: kind: the object has no configuration of a mesh: write that of an IstioOperator, or the text in data.mesh of the ConfigMap`},
+			`visibility: kind: the object has no mesh configuration: write an IstioOperator, or the content of the ConfigMap's data.mesh`},
 		`{"policies":[{"matchingRules":[{"namespaceSelector":{"match_labels":{"a":"b"}}}]}]}`: {
 			`visibility: policies[0].matchingRules[0].namespaceSelector.match_labels: the field is unknown: write matchLabels`},
 		`{"policies":{}}`:     {`visibility: policies: write a list, not an object`},
@@ -323,7 +323,7 @@ func TestConfigRoundTrip(t *testing.T) {
 	require.Error(t, json.Unmarshal([]byte(`{"policies":1}`), &kept))
 	assert.Equal(t, visibility.Config{DefaultVisibility: visibility.None}, kept)
 	_, err := json.Marshal(&visibility.Config{DefaultVisibility: 7})
-	assert.ErrorContains(t, err, "there is no level 7")
+	assert.ErrorContains(t, err, "unknown level 7")
 	for want, c := range map[string]any{`null`: (*visibility.Config)(nil), `{"defaultVisibility":"NAMESPACE"}`: *visibility.NamespaceOnly()} {
 		data, err := json.Marshal(c)
 		require.NoError(t, err)

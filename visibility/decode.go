@@ -11,30 +11,27 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 )
 
-// ParseConfig reads a Config from JSON, which YAML is to be converted to. The
-// top key tells which of three things it is:
+// ParseConfig parses a Config from JSON; convert YAML first. The top-level keys
+// determine the format:
 //
-//   - spec: an IstioOperator, with the configuration of the mesh in
-//     spec.meshConfig;
-//   - a field of serviceEntryVisibility, or what can only have been meant as one,
-//     or none at all: serviceEntryVisibility itself;
-//   - otherwise the configuration of a mesh, of which serviceEntryVisibility and
+//   - With spec, it is an IstioOperator, and spec.meshConfig is read.
+//   - With a field of serviceEntryVisibility, a near miss of one, or no keys,
+//     it is serviceEntryVisibility itself.
+//   - Otherwise it is a mesh configuration, and serviceEntryVisibility and
 //     defaultServiceExportTo are read.
 //
-// A nil Config and no error means that visibility is not configured, because
-// the text is null or the field is null or not there: use [Off], with what
-// [ParseDefaultExportTo] reads of the same text.
+// It returns nil, nil if visibility is not configured. Use [Off] with the
+// result of [ParseDefaultExportTo] in that case.
 //
-// Names of fields are in camelCase or snake_case; matchLabels and
-// matchExpressions have no snake_case, which Istio drops. Outside
-// serviceEntryVisibility unknown fields are ignored, unless they are misspellings
-// of those that are read, or stand in an object outside the one in which they
-// would be, or in spec.values.meshConfig. Inside everything must be understood: a
-// field that is misspelt, written twice or unknown, an unknown matcher, a level
-// that is unknown or a number are errors, because Istio would drop some of them
-// and then show what was to be hidden. A Kubernetes object other than an
-// IstioOperator is an error. The error is [Errors], with every fault. Selectors
-// are not judged here but by [Compile]. The cost is linear.
+// Field names may be camelCase or snake_case, except for matchLabels and
+// matchExpressions. Within serviceEntryVisibility, unknown or duplicate fields
+// and unknown or numeric levels are errors, because dropping them could expose
+// hidden services. Elsewhere unknown fields are ignored, unless they are
+// misspelled or misplaced visibility settings, including any in
+// spec.values.meshConfig. Other Kubernetes objects are errors.
+//
+// The error is an [Errors]. Selectors are validated by [Compile]. Parsing takes
+// linear time.
 func ParseConfig(data []byte) (*Config, error) {
 	d := decoder{}
 	c := d.config(data)
@@ -44,10 +41,10 @@ func ParseConfig(data []byte) (*Config, error) {
 	return c, nil
 }
 
-// ParseDefaultExportTo reads defaultServiceExportTo from the texts that
-// [ParseConfig] reads, also where they do not configure visibility: it is what
-// [Off] takes. nil and no error means that there is none, empty and not nil that
-// it says nobody. The errors are those of ParseConfig.
+// ParseDefaultExportTo returns defaultServiceExportTo, for [Off]. It accepts
+// the same input and returns the same errors as [ParseConfig], whether or not
+// visibility is configured. The result is nil if the field is absent, and
+// non-nil but empty if it exports to nobody.
 func ParseDefaultExportTo(data []byte) ([]string, error) {
 	d := decoder{}
 	d.config(data)
@@ -57,20 +54,18 @@ func ParseDefaultExportTo(data []byte) ([]string, error) {
 	return d.exportTo, nil
 }
 
-// ParseConfigLenient reads a Config as istiod does, for showing what a running
-// mesh does. Each of these is a warning:
+// ParseConfigLenient parses a Config as istiod does, to show how a running mesh
+// behaves. It returns a warning for each of these:
 //
-//   - unknown fields and matchers are dropped;
-//   - of a field or label that is written twice the last counts, and of a field
-//     in both spellings the one in camelCase;
-//   - a null in a list, or as the value of a label, is an empty item;
-//   - a level may be a number, and one that is no level's is Public.
+//   - Unknown fields and matchers are dropped.
+//   - The last of duplicate fields or labels wins, and camelCase wins over
+//     snake_case.
+//   - A null list item or label value is read as empty.
+//   - A level may be a number, and an unknown number means Public.
 //
-// Texts of other types, levels that are no words of Istio's and numbers that are
-// not whole are still errors, and make istiod refuse the whole configuration.
-// istiod also refuses it for fields that are not read here. What
-// spec.values.meshConfig says about visibility is an error here, though Istio
-// takes it.
+// Wrong types, unknown level names and fractional numbers are still errors, as
+// in istiod, which also validates fields that are not read here. Visibility
+// settings in spec.values.meshConfig are an error, although Istio accepts them.
 func ParseConfigLenient(data []byte) (*Config, []Warning, error) {
 	d := decoder{lenient: true}
 	c := d.config(data)
@@ -114,7 +109,7 @@ func bothCases(names ...string) []string {
 func (d *decoder) config(data []byte) *Config {
 	v, err := jsonread.Parse(string(data))
 	if err != nil {
-		d.errs.addf("", "the text is no JSON: byte %d: %w", min(err.Offset+1, len(data)), err)
+		d.errs.addf("", "invalid JSON: byte %d: %w", min(err.Offset+1, len(data)), err)
 		return nil
 	}
 	if isNull(v) {
@@ -125,7 +120,7 @@ func (d *decoder) config(data []byte) *Config {
 		return nil
 	}
 	if kind, ok := d.find("", top, "kind"); ok && !isNull(kind) && kind.Raw != `"IstioOperator"` {
-		d.errs.addf("kind", "the object has no configuration of a mesh: write that of an IstioOperator, or the text in data.mesh of the ConfigMap")
+		d.errs.addf("kind", "the object has no mesh configuration: write an IstioOperator, or the content of the ConfigMap's data.mesh")
 		return nil
 	}
 	if spec, ok := d.find("", top, "spec"); ok {
@@ -294,7 +289,7 @@ func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
 				d.mismatch(at, "text in quotes", m.Value)
 				continue
 			}
-			d.warn(NullValue, at, "the value is null, which istiod takes for an empty one: write text in quotes")
+			d.warn(NullValue, at, "the value is null, which istiod reads as empty: write text in quotes")
 		}
 		labels[m.Name] = d.string(at, m.Value)
 	}
@@ -311,12 +306,12 @@ func (d *decoder) level(path string, v jsonread.Value) Level {
 			d.warn(LevelIsNumber, path, fmt.Sprintf("the level is a number: write %s instead of %d", Level(n), n))
 			return Level(n)
 		case d.lenient:
-			d.warn(UnknownLevel, path, fmt.Sprintf("there is no level %d, which istiod takes for PUBLIC: write %s", n, oneOf(levelNames[1:])))
+			d.warn(UnknownLevel, path, fmt.Sprintf("unknown level %d, which istiod reads as PUBLIC: write %s", n, oneOf(levelNames[1:])))
 			return Public
 		case known:
-			d.errs.addf(path, "a level is a word: write %s instead of %d", Level(n), n)
+			d.errs.addf(path, "a level must be a name: write %s instead of %d", Level(n), n)
 		default:
-			d.errs.addf(path, "there is no level %d: write %s", n, oneOf(levelNames[1:]))
+			d.errs.addf(path, "unknown level %d: write %s", n, oneOf(levelNames[1:]))
 		}
 		return Unspecified
 	}

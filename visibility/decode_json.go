@@ -111,7 +111,7 @@ func readList[T any](d *decoder, path string, v jsonread.Value, read func(path s
 				d.errs.addf(at, "the item is null: remove it")
 				continue
 			}
-			d.warn(NullValue, at, "the item is null, which istiod takes for an empty one: remove it")
+			d.warn(NullValue, at, "the item is null, which istiod reads as empty: remove it")
 		}
 		list = append(list, read(at, item))
 	}

@@ -9,24 +9,24 @@ import (
 	"slices"
 )
 
-// A Change is what becomes of a host or an address for some clients.
+// A Change reports that a host or address resolves differently for some
+// clients.
 type Change struct {
-	// Name is a host as entries write it, such as *.example.com, an address or
-	// a prefix. A wildcard stands for the names below it, and a prefix for the
-	// addresses in it, for which a client finds nothing more specific, neither
-	// before nor after: what only passes an entry over is no change of it.
+	// Name is a host, a wildcard such as *.example.com, an address or a prefix. A
+	// wildcard or prefix covers only the names or addresses that have no more
+	// specific match before or after.
 	Name string
-	// DNS says that this is about [Index.LookupDNS], which is listed where it
-	// does not change as [Index.LookupHost] does.
+	// DNS marks a change of [Index.LookupDNS], which is listed only where it
+	// differs from the change of [Index.LookupHost].
 	DNS bool
-	// Before and After are what it was and will be. The zero Ref: absent.
+	// Before and After are the old and new results. The zero Ref means not found.
 	Before, After Ref
-	// Only are the client namespaces for which this is so, sorted. If it is
-	// nil, it is so for all but those in Except.
+	// Only lists the affected client namespaces, sorted. If it is nil, all are
+	// affected but those in Except.
 	Only, Except []string
 }
 
-// Affects reports whether the change is one for clients in a namespace.
+// Affects reports whether the change applies to clients in a namespace.
 func (c *Change) Affects(client string) bool {
 	if c.Only != nil {
 		return slices.Contains(c.Only, client)
@@ -34,13 +34,12 @@ func (c *Change) Affects(client string) bool {
 	return !slices.Contains(c.Except, client)
 }
 
-// Diff returns what changes for clients of known namespaces when after takes
-// the place of before: the audit that Istio lacks. Make both of the same
-// entries and of two configurations, and it says what the second would do;
-// make them of two sets of entries, and it says what a deployment does. Either
-// may be nil or for another data plane. The changes are sorted by name, hosts
-// first. The cost is linear in the hosts and addresses of both, each times the
-// namespaces that own it or are named by exportTo, and in what is returned.
+// Diff reports how lookups change for clients in known namespaces when after
+// replaces before. Use it to preview a new configuration or a new set of
+// entries. Either index may be nil, and they may be for different data planes.
+// Changes are sorted by name, hosts first. The cost is linear in the result,
+// and in the hosts and addresses times the namespaces that own them or appear
+// in exportTo.
 func Diff(before, after *Index) []Change {
 	both := [2]*Index{before, after}
 	hosts := make(map[string]bool)

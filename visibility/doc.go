@@ -1,12 +1,11 @@
-// Package visibility is neither authorization nor secrecy: it decides which
-// services of a mesh a client finds, as Istio's serviceEntryVisibility does.
+// Package visibility decides which services of a mesh a client can discover,
+// following Istio's serviceEntryVisibility.
 //
-// Whoever knows an address can still connect to it, and an AuthorizationPolicy
-// says whether it may. The objects stay readable to those whom RBAC lets read
-// them, and hidden entries are in what this package lists as they are in the
-// dumps of a data plane. Hidden means absent: a client asks for a name, and what
-// it may not see is passed over as if it had never been written, so that one
-// team's example.com breaks nobody else's.
+// It is not access control. A hidden service is omitted, not blocked: lookups
+// behave as if its entry did not exist, so that one team's entry for
+// example.com does not affect other teams. A client that knows the address can
+// still connect unless an AuthorizationPolicy forbids it, and hidden entries
+// remain readable through the Kubernetes API and this package's listings.
 //
 //	config, err := visibility.ParseConfig(meshConfig)
 //	…
@@ -22,53 +21,46 @@
 //	ref, ok := index.LookupHost("api.example.com", clientNamespace)
 //	if !ok { … } // forward the query upstream
 //
-// # What nothing means
+// # Defaults
 //
-// Where a configuration says nothing, everything is Public, as Istio defines it:
-// without a configuration at all ([Off]), with an empty one, with a default that
-// is unspecified and in a policy without a visibility, which is a [Warning]. A
-// mistake is not nothing. [ParseConfig] refuses a misspelt field, which Istio
-// drops, and [Compile] returns no Resolver beside an error; keep the last one
-// that compiled. Where a program says nothing, nothing is shown: a nil or zero
-// [Resolver], a zero [Level], [Scope] or [Index] and an unknown client see and
-// show nothing.
+// As in Istio, a missing configuration ([Off]) or an unspecified visibility
+// means Public. Unlike Istio, [ParseConfig] rejects misspelled fields and
+// [Compile] rejects a partly invalid configuration; keep using the last valid
+// Resolver.
+//
+// Go zero values fail closed. A nil or zero [Resolver], [Level], [Scope] or
+// [Index] shows nothing, and by default a client with an unknown namespace sees
+// nothing.
 //
 // # Policies
 //
-// The policies of a [Config] are asked in order, and the first decides of which
-// all rules match the labels of the entry's namespace; else the default does.
-// That makes visibility a function of the namespace. An [Index] resolves each
-// namespace once.
+// The policies of a [Config] are evaluated in order against the labels of the
+// entry's namespace. The first whose rules all match sets the visibility;
+// otherwise the default applies. An [Index] resolves each namespace once.
 //
 // # Data planes
 //
-// Entries also say themselves to whom they are exported. Who obeys what depends
-// on the data plane:
+// How visibility combines with an entry's exportTo depends on the data plane:
 //
-//   - [Ambient]: visibility alone. exportTo is ignored.
-//   - [Envoy]: exportTo, and with applyToSidecars only as far as the visibility
-//     reaches: the intersection, which is never wider than either. Without it
-//     even an entry of visibility None reaches sidecars.
-//   - [Gateway]: as Envoy.
+//   - [Ambient] uses visibility and ignores exportTo.
+//   - [Envoy] and [Gateway] use exportTo, intersected with the visibility if
+//     applyToSidecars is set. Without it, even a None entry reaches sidecars.
 //
-// Kubernetes Services are always Public. Namespaces that discoverySelectors
-// exclude are the caller's to leave out.
+// Kubernetes Services are always Public. The caller must omit namespaces that
+// discoverySelectors exclude.
 //
 // # Lookups
 //
-// Of all entries with one host, each namespace has one winner, and one of all is
-// canonical: a Kubernetes Service first, then the oldest, then by namespace and
-// name. Filter first, then choose: of what it may see, a client gets what is of
-// its own namespace, else the canonical one. [Index.LookupHost],
-// [Index.LookupDNS] and [Index.LookupAddr] say how wildcards and prefixes come
-// in. Everything is decided when an index is made, so a lookup allocates nothing
-// and costs the same however many entries are hidden from it. [Index.With] makes
-// a changed index without making it anew.
+// Among the entries for a host that it may see, a client gets the one in its
+// own namespace, or else the canonical one. Precedence goes to Kubernetes
+// Services, then the oldest entry, then namespace and name. See
+// [Index.LookupHost], [Index.LookupDNS] and [Index.LookupAddr] for wildcards
+// and prefixes. Lookups do not allocate, and hidden entries do not slow them
+// down. [Index.With] updates an index incrementally.
 //
-// # Questions
+// # Auditing
 //
-// [Index.Explain] says why a client gets what it gets, [Index.Audience] who may
-// see an entry, [Index.VisibleFrom] what a namespace may see, and [Diff] what
-// another configuration would change before anybody has it. [Index.Conditions]
-// is what belongs in the status of an entry.
+// [Index.Explain] traces a lookup, [Index.Audience] reports who can see an
+// entry, and [Index.VisibleFrom] what a namespace can see. [Diff] previews a
+// change of configuration, and [Index.Conditions] computes an entry's status.
 package visibility

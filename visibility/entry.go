@@ -13,12 +13,12 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// A Kind is what an entry was written as.
+// A Kind is the type of object that an entry comes from.
 type Kind uint8
 
 const (
-	ServiceEntry Kind = iota // of Istio; its visibility is resolved
-	Service                  // of Kubernetes; always Public
+	ServiceEntry Kind = iota // an Istio ServiceEntry, subject to the policies
+	Service                  // a Kubernetes Service, always Public
 )
 
 // String returns ServiceEntry or Service.
@@ -38,8 +38,8 @@ type Ref struct {
 	Namespace, Name string
 }
 
-// String returns a text for people, such as "ServiceEntry team-a/github", and
-// "none" for the zero Ref.
+// String returns text such as "ServiceEntry team-a/github", or "none" for the
+// zero Ref.
 func (r Ref) String() string {
 	if r == (Ref{}) {
 		return "none"
@@ -52,22 +52,19 @@ func (r Ref) Compare(s Ref) int {
 	return cmp.Or(strings.Compare(r.Namespace, s.Namespace), strings.Compare(r.Name, s.Name), cmp.Compare(r.Kind, s.Kind))
 }
 
-// An Entry makes a service known to the mesh.
+// An Entry is a ServiceEntry or Service in the mesh.
 type Entry struct {
 	Ref
-	// Hosts are names, "*.example.com" for every name below one at any depth.
-	// They are compared in lower case and without a final dot. One that is not
-	// ASCII, such as bücher.example, is found in the form that DNS has for it,
-	// xn--bcher-kva.example, and not as it is written.
+	// Hosts are DNS names, or wildcards such as "*.example.com" that match at any
+	// depth. Case and a trailing dot are ignored. An international name must be
+	// looked up in its ASCII form, such as xn--bcher-kva.example.
 	Hosts []string
-	// Addresses are virtual addresses; a single one is a prefix of full
-	// length. Bits behind the length are ignored, and an IPv4 address mapped
-	// into IPv6 is the IPv4 address. See [ParseAddress].
+	// Addresses are virtual IPs or ranges; see [ParseAddress]. Host bits are
+	// ignored, and IPv4-mapped IPv6 addresses are treated as IPv4.
 	Addresses []netip.Prefix
-	// ExportTo is as the owner wrote it; see [Resolver.Scope].
+	// ExportTo is the object's exportTo list; see [Resolver.Scope].
 	ExportTo []string
-	// Created is when the entry was made, in any unit: of two entries the one
-	// with the smaller number is the older.
+	// Created is the creation time, in any unit. Smaller is older.
 	Created int64
 }
 
@@ -79,7 +76,7 @@ func ParseAddress(s string) (netip.Prefix, error) {
 	}
 	p, err := netip.ParsePrefix(s)
 	if err != nil {
-		return netip.Prefix{}, fmt.Errorf("visibility: %s is no address: write one like 10.0.0.1, 10.0.0.0/8 or 2001:db8::/32", quote(s))
+		return netip.Prefix{}, fmt.Errorf("visibility: invalid address %s: write one like 10.0.0.1, 10.0.0.0/8 or 2001:db8::/32", quote(s))
 	}
 	return p, nil
 }
@@ -111,13 +108,13 @@ func (r *record) compare(s *record) int {
 func parseEntry(e *Entry, path string, errs *Errors) (*record, bool) {
 	before := len(*errs)
 	if e.Kind > Service {
-		errs.addf(path+".kind", "there is no kind %d: use ServiceEntry or Service", uint8(e.Kind))
+		errs.addf(path+".kind", "unknown kind %d: use ServiceEntry or Service", uint8(e.Kind))
 	}
 	if len(e.Namespace) > maxLabelName || !isDNSLabel(e.Namespace) {
-		errs.addf(path+".namespace", "%s is no name of a namespace: write the one that the entry is in", quote(e.Namespace))
+		errs.addf(path+".namespace", "%s is not a valid namespace name: write the entry's namespace", quote(e.Namespace))
 	}
 	if e.Name == "" {
-		errs.addf(path+".name", "an entry has a name: write it")
+		errs.addf(path+".name", "the name is missing: write the entry's name")
 	}
 	r := &record{Entry: *e, policy: -1}
 	r.Hosts, r.Addresses, r.ExportTo = slices.Clone(e.Hosts), slices.Clone(e.Addresses), slices.Clone(e.ExportTo)
@@ -145,9 +142,9 @@ func parseEntry(e *Entry, path string, errs *Errors) (*record, bool) {
 // badPrefix says what is wrong with a prefix that is not valid.
 func badPrefix(p netip.Prefix) error {
 	if addr := p.Addr(); addr.IsValid() {
-		return fmt.Errorf("the prefix of %v has no length, as one that does not fit is not kept: write one from 0 to %d", addr, addr.BitLen())
+		return fmt.Errorf("the prefix of %v has an invalid length: write one from 0 to %d", addr, addr.BitLen())
 	}
-	return errors.New("the zero netip.Prefix is no address: use ParseAddress")
+	return errors.New("the zero netip.Prefix is invalid: use ParseAddress")
 }
 
 // hostKey returns the key of a host: the name, and for a wildcard the name
@@ -155,7 +152,7 @@ func badPrefix(p netip.Prefix) error {
 func hostKey(host string) (string, error) {
 	name, wildcard := strings.CutPrefix(host, "*.")
 	if strings.Contains(name, "*") {
-		return "", errors.New(`a wildcard is a whole first label with a name behind it: write one like *.example.com`)
+		return "", errors.New(`a wildcard must be the whole first label of a name: write one like *.example.com`)
 	}
 	parsed, err := hostname.ParseName(name)
 	switch {
@@ -164,7 +161,7 @@ func hostKey(host string) (string, error) {
 	case !wildcard:
 		return parsed, nil
 	case hostname.IsIP(parsed):
-		return "", errors.New("nothing is below an IP address: write the address alone")
+		return "", errors.New("an IP address cannot have a wildcard: write the address alone")
 	case parsed == name:
 		return host[1:], nil
 	}

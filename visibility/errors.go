@@ -12,11 +12,10 @@ import (
 	"github.com/readdress/readdress/internal/quoted"
 )
 
-// An Error is one fault and its place.
+// An Error describes an invalid field.
 type Error struct {
-	// Path names the field as the configuration writes it, such as
-	// policies[0].matchingRules[1].namespaceSelector.matchLabels["a b"], or
-	// entries[3].hosts[0] of a list of entries. "": the input as a whole.
+	// Path locates the field, such as policies[0].matchingRules[1] or
+	// entries[3].hosts[0]. It is empty for the input as a whole.
 	Path string
 	Err  error // what is wrong and what to write instead
 }
@@ -32,14 +31,13 @@ func (e *Error) Error() string {
 // Unwrap returns e.Err.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Errors is every fault of one input, in the order of the input; keys of a
-// map, which have none, are sorted.
+// Errors lists all errors in input order, with map keys sorted.
 type Errors []*Error
 
-// Error returns one line per fault.
+// Error returns one line per error.
 func (l Errors) Error() string { return errlist.Lines("", l) }
 
-// Unwrap returns the faults, for errors.Is and errors.As.
+// Unwrap returns the individual errors, for errors.Is and errors.As.
 func (l Errors) Unwrap() []error { return errlist.Unwrap(l) }
 
 // err returns l as an error, nil if it is empty.

@@ -161,7 +161,7 @@ func ExampleResolver_Warnings() {
 	})
 	fmt.Println(resolver.Warnings(), err)
 	// Output:
-	// [policies[0]: the policy makes entries PUBLIC because a label is missing or different, also in namespaces that are not known yet: require a label that is there (negative-only-grant)] <nil>
+	// [policies[0]: the policy makes entries PUBLIC when a label is missing or different, which includes new namespaces: require a label to be present (negative-only-grant)] <nil>
 }
 
 func ExampleResolver_Scope() {
@@ -185,8 +185,8 @@ func ExampleResolver_Scope() {
 func ExampleValidateExportTo() {
 	fmt.Println(visibility.ValidateExportTo("team-a", []string{".", "team-a", "*"}))
 	// Output:
-	// visibility: exportTo[1]: the own namespace is written twice: write "." once
-	// visibility: exportTo: "*" is everybody: write it alone
+	// visibility: exportTo[1]: the entry's own namespace is listed twice: write "." once
+	// visibility: exportTo: "*" cannot be combined with other items: write it alone
 }
 
 func ExampleCompileSelector() {
@@ -323,7 +323,7 @@ func ExampleIndex_Conditions() {
 		fmt.Println("  " + c.Message)
 	}
 	// Output:
-	// visibility: an entry that is visible in its namespace only cannot use a waypoint of another one
+	// visibility: a NAMESPACE entry cannot use a waypoint in another namespace
 	// istio.io/VisibilityApplied True Namespace
 	//   the visibility of the entry is its own namespace
 	// istio.io/WaypointBound False CrossNamespaceWaypointForbidden
@@ -337,7 +337,7 @@ func ExampleParseAddress() {
 	// Output:
 	// 240.240.0.1/32 <nil>
 	// 10.0.0.0/8 <nil>
-	// invalid Prefix visibility: "fe80::1%eth0" is no address: write one like 10.0.0.1, 10.0.0.0/8 or 2001:db8::/32
+	// invalid Prefix visibility: invalid address "fe80::1%eth0": write one like 10.0.0.1, 10.0.0.0/8 or 2001:db8::/32
 }
 
 func ExampleRootNamespace() {

@@ -2,16 +2,16 @@ package visibility
 
 // Why a client gets what it gets.
 
-// A Reason says why an entry is what a client gets, or is not. Reasons are
-// stable.
+// A Reason explains why a lookup did or did not return an entry. Reasons are
+// stable across releases.
 type Reason string
 
 const (
-	OwnNamespace    Reason = "own-namespace"    // found: it is of the client's namespace
-	Canonical       Reason = "canonical"        // found: it is the first of those for everyone
-	ExportTo        Reason = "export-to"        // found or hidden because of what exportTo names
-	HiddenNamespace Reason = "hidden-namespace" // hidden: it is of visibility Namespace in another one
-	HiddenNone      Reason = "hidden-none"      // hidden: it is of visibility None
+	OwnNamespace    Reason = "own-namespace"    // found in the client's namespace
+	Canonical       Reason = "canonical"        // found as the first of the public entries
+	ExportTo        Reason = "export-to"        // found or hidden because of exportTo
+	HiddenNamespace Reason = "hidden-namespace" // hidden: visible only in another namespace
+	HiddenNone      Reason = "hidden-none"      // hidden: its visibility is None
 	ShadowedBy      Reason = "shadowed-by"      // visible, but another entry comes first
 	ClientUnknown   Reason = "client-unknown"   // found or hidden by IndexOptions.Unknown
 	Absent          Reason = "absent"           // there is no entry, hidden or not
@@ -19,23 +19,20 @@ const (
 
 // An Explanation says what [Index.LookupHost] finds and why.
 type Explanation struct {
-	// Found is false if the host is absent for the client. Reason is then that
-	// of the first of Hidden.
+	// Found reports whether the lookup succeeded. If not, Reason comes from the
+	// first hidden entry.
 	Found  bool
 	Reason Reason
-	// Host, Ref, Level and Policy are of the entry that was found, or else of
-	// the first that is hidden: the host as it is found, such as *.example.com,
-	// in lower case and in ASCII (see [Entry].Hosts), the entry, its visibility
-	// and the index in Config.Policies of the policy that decided it. -1 says
-	// that the default did, or that no policy had to.
+	// Host, Ref, Level and Policy describe the entry found, or else the first
+	// hidden one. Host is the normalized host or wildcard that matched. Policy is
+	// an index in Config.Policies, or -1 if no policy applied.
 	Host   string
 	Ref    Ref
 	Level  Level
 	Policy int
-	// Hidden are the candidates that the client may not see, in the order in
-	// which they were passed over: what ztunnel logs when it debugs.
+	// Hidden lists the candidates that the client may not see, in lookup order.
 	Hidden []Candidate
-	// Shadowed are the candidates that it may see and does not get.
+	// Shadowed lists the visible candidates that lost to another entry.
 	Shadowed []Candidate
 }
 
@@ -49,9 +46,8 @@ type Candidate struct {
 	By     Ref // the entry that shadows it
 }
 
-// Explain says what [Index.LookupHost] returns, why, and which entries it
-// passes over on the way: those of the hosts that match, from the exact one on
-// to the one where something was found. The cost is linear in these.
+// Explain traces [Index.LookupHost]. It lists the entries skipped between the
+// exact host and the match, and takes time linear in their number.
 func (x *Index) Explain(host, clientNS string) Explanation {
 	e := Explanation{Reason: Absent, Policy: -1}
 	name, ok := searchName(host)

@@ -11,7 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// A DataPlane says by which rules an entry is hidden.
+// A DataPlane selects the kind of proxy whose visibility rules apply.
 type DataPlane uint8
 
 const (
@@ -21,22 +21,22 @@ const (
 	// Envoy is sidecars: exportTo decides, and with ApplyToSidecars visibility
 	// caps it.
 	Envoy
-	// Gateway is ingress and egress gateways: as Envoy, except that an entry
-	// for everyone is not preferred for being of the gateway's own namespace.
-	// Where that is a Service, neither is a ServiceEntry of that namespace.
+	// Gateway is ingress and egress gateways. It is like Envoy, but does not prefer
+	// a public entry for being in the gateway's namespace. If that entry is a
+	// Service, a ServiceEntry in the same namespace is not preferred either.
 	Gateway
 )
 
-// Unknown says what is shown to a client whose namespace is "".
+// Unknown selects what a client with an unknown namespace ("") can see.
 type Unknown uint8
 
 const (
 	UnknownDeny   Unknown = iota // nothing
 	UnknownPublic                // what everyone may see
-	UnknownAll                   // whatever anybody may see, as ztunnel does for what comes in
+	UnknownAll                   // anything visible to some client, like ztunnel for inbound traffic
 )
 
-// IndexOptions say for whom an Index is.
+// IndexOptions configures an Index.
 type IndexOptions struct {
 	DataPlane DataPlane
 	Unknown   Unknown
@@ -45,9 +45,9 @@ type IndexOptions struct {
 	ClusterDomain string
 }
 
-// An Index answers which entry a host name or an address is for a client. It is
-// immutable and safe for concurrent use; [Index.With] makes changed ones that
-// share most of its memory. A nil or zero Index knows no entries.
+// An Index resolves host names and addresses to entries for a client. It is
+// immutable and safe for concurrent use; [Index.With] returns an updated copy
+// that shares most of its memory. A nil or zero Index is empty.
 type Index struct {
 	resolver   *Resolver
 	plane      DataPlane
@@ -71,28 +71,26 @@ type namespace struct {
 	records *table[record]
 }
 
-// NewIndex makes the index of the entries, in any order. namespaces has the
-// labels of each; one that is missing has none, see [Resolver.Resolve]. Nothing
-// that is passed is kept, except opts, which nil means the zero IndexOptions.
+// NewIndex indexes entries, which may be in any order. namespaces maps each
+// namespace to its labels; a missing one has no labels. Only opts is retained,
+// and it may be nil. Do not pass entries from namespaces that
+// discoverySelectors exclude.
 //
-// Entries with a fault, among them a second one with the same Ref, are left
-// out: the error, which is [Errors], has every fault, and the index beside it
-// has the other entries. Only with options that mean nothing there is no index.
-// Entries in namespaces that discoverySelectors exclude do not exist and are not
-// to be passed.
+// Invalid and duplicate entries are reported in an [Errors], and the returned
+// index contains the rest. The index is nil only if opts is invalid.
 //
-// With a nil or zero Resolver the index hides everything, Services too. The
-// cost is linear in hosts, addresses and names in exportTo, but for sorting.
+// With a nil or zero Resolver everything is hidden, including Services. Apart
+// from sorting, the cost is linear in the hosts, addresses and exportTo items.
 func NewIndex(r *Resolver, namespaces map[string]map[string]string, entries []Entry, opts *IndexOptions) (*Index, error) {
 	if opts == nil {
 		opts = new(IndexOptions)
 	}
 	var errs Errors
 	if opts.DataPlane > Gateway {
-		errs.addf("options.dataPlane", "there is no data plane %d: use Ambient, Envoy or Gateway", opts.DataPlane)
+		errs.addf("options.dataPlane", "unknown data plane %d: use Ambient, Envoy or Gateway", opts.DataPlane)
 	}
 	if opts.Unknown > UnknownAll {
-		errs.addf("options.unknown", "there is no such choice as %d: use UnknownDeny, UnknownPublic or UnknownAll", opts.Unknown)
+		errs.addf("options.unknown", "invalid value %d: use UnknownDeny, UnknownPublic or UnknownAll", opts.Unknown)
 	}
 	cluster := "cluster.local"
 	if domain := strings.Trim(opts.ClusterDomain, "."); domain != "" {
@@ -128,9 +126,9 @@ func (x *Index) Entry(ref Ref) (Entry, bool) {
 	return Entry{}, false
 }
 
-// Level returns the visibility of an entry, and the index in Config.Policies of
-// the policy that decided it, -1 if it was the default or no policy had to,
-// because the entry is a Service. An unknown entry is Unspecified.
+// Level returns an entry's visibility and the index of the deciding policy in
+// Config.Policies, or -1 for the default or a Service. An unknown entry is
+// Unspecified.
 func (x *Index) Level(ref Ref) (Level, int) {
 	if r := x.record(ref); r != nil {
 		return r.level, r.policy
@@ -171,7 +169,7 @@ func (x *Index) judge(r *record, ns *namespace) {
 	}
 }
 
-// String returns how much the index holds, for a log.
+// String summarizes the size of the index.
 func (x *Index) String() string {
 	if x == nil || x.entries == nil {
 		return "0 entries"

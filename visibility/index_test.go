@@ -81,9 +81,9 @@ func TestEntriesWithFaults(t *testing.T) {
 		"entries[3].hosts[0]", "entries[3].hosts[1]", "entries[3].hosts[2]", "entries[3].hosts[3]", "entries[3].hosts[4]", "entries[3].hosts[5]",
 		"entries[4].kind", "entries[5].addresses[0]", "entries[6]",
 	}, got)
-	assert.ErrorContains(t, err, `entries[3].hosts[2]: "*foo.com": a wildcard is a whole first label with a name behind it: write one like *.example.com`)
-	assert.ErrorContains(t, err, `entries[6]: ServiceEntry a/good is entries[0] too: remove one`)
-	assert.ErrorContains(t, err, `entries[5].addresses[0]: the zero netip.Prefix is no address: use ParseAddress`)
+	assert.ErrorContains(t, err, `entries[3].hosts[2]: "*foo.com": a wildcard must be the whole first label of a name: write one like *.example.com`)
+	assert.ErrorContains(t, err, `entries[6]: ServiceEntry a/good duplicates entries[0]: remove one`)
+	assert.ErrorContains(t, err, `entries[5].addresses[0]: the zero netip.Prefix is invalid: use ParseAddress`)
 	assert.Equal(t, []visibility.Ref{entries[0].Ref, entries[7].Ref}, x.Refs())
 	assert.Equal(t, "good", host(x, "good.example.com", "b"))
 	assert.Equal(t, "", host(x, "ok.example.com", "b"))
@@ -94,7 +94,7 @@ func TestPrefixesWithoutLength(t *testing.T) {
 	e := serviceEntry("a", "x", 1)
 	e.Addresses = []netip.Prefix{netip.PrefixFrom(netip.MustParseAddr("10.0.0.1"), 40)}
 	_, err := visibility.NewIndex(visibility.Off(), nil, []visibility.Entry{e}, nil)
-	assert.EqualError(t, err, "visibility: entries[0].addresses[0]: the prefix of 10.0.0.1 has no length, as one that does not fit is not kept: write one from 0 to 32")
+	assert.EqualError(t, err, "visibility: entries[0].addresses[0]: the prefix of 10.0.0.1 has an invalid length: write one from 0 to 32")
 }
 
 // A lookup is for a name as it is in DNS, and so is what Explain says.
@@ -132,8 +132,8 @@ func TestAll(t *testing.T) {
 func TestOptionsWithFaults(t *testing.T) {
 	x, err := visibility.NewIndex(visibility.Off(), nil, nil, &visibility.IndexOptions{DataPlane: 3, Unknown: 3, ClusterDomain: "a..b"})
 	assert.Nil(t, x)
-	assert.EqualError(t, err, "visibility: options.dataPlane: there is no data plane 3: use Ambient, Envoy or Gateway\n"+
-		"visibility: options.unknown: there is no such choice as 3: use UnknownDeny, UnknownPublic or UnknownAll\n"+
+	assert.EqualError(t, err, "visibility: options.dataPlane: unknown data plane 3: use Ambient, Envoy or Gateway\n"+
+		"visibility: options.unknown: invalid value 3: use UnknownDeny, UnknownPublic or UnknownAll\n"+
 		`visibility: options.clusterDomain: "a..b": byte 2: a label is empty: write one '.' between two labels`)
 }
 
@@ -233,7 +233,7 @@ func TestParseAddress(t *testing.T) {
 	} {
 		p, err := visibility.ParseAddress(text)
 		if want == "" {
-			assert.ErrorContains(t, err, "is no address: write one like", text)
+			assert.ErrorContains(t, err, `invalid address "`+text+`": write one like`, text)
 			continue
 		}
 		assert.NoError(t, err, text)

@@ -4,13 +4,12 @@ package visibility
 
 import "fmt"
 
-// A Level is how far a service is visible. Its numbers and its text are those
-// of the enum in Istio's mesh configuration. The zero Level is visible to
-// nobody.
+// A Level is the visibility of a service. Its numbers and names match the enum
+// in Istio's mesh configuration. The zero Level is visible to nobody.
 type Level uint8
 
 const (
-	Unspecified Level = iota // nothing was written: in a Config it means Public, as in Istio
+	Unspecified Level = iota // not set; in a Config it means Public, as in Istio
 	None                     // visible to nobody
 	Namespace                // visible in the namespace of its owner
 	Public                   // visible to every client of the mesh
@@ -26,10 +25,10 @@ func (l Level) String() string {
 	return fmt.Sprintf("Level(%d)", uint8(l))
 }
 
-// MarshalText returns the text form. A number that is no Level is an error.
+// MarshalText returns the text form, or an error for an unknown Level.
 func (l Level) MarshalText() ([]byte, error) {
 	if int(l) >= len(levelNames) {
-		return nil, fmt.Errorf("visibility: there is no level %d", uint8(l))
+		return nil, fmt.Errorf("visibility: unknown level %d", uint8(l))
 	}
 	return []byte(l.String()), nil
 }
@@ -46,8 +45,8 @@ func (l *Level) UnmarshalText(text []byte) error {
 	return fmt.Errorf("visibility: %w", unknownName(string(text), levelNames[1:]))
 }
 
-// Reason returns the word for l in the conditions of an object: Public,
-// Namespace or None; "" for every other l.
+// Reason returns the status condition reason for l: Public, Namespace, None, or
+// "" for any other value.
 func (l Level) Reason() string {
 	switch l {
 	case None:

@@ -13,40 +13,34 @@ import (
 // ones are not looked at.
 const maxName = 253
 
-// LookupHost returns the entry that a host name is for a client in the
-// namespace clientNS. A port and a final dot are ignored, and so is case.
+// LookupHost resolves a host name for a client in the namespace clientNS, which
+// is "" if [Unknown]. Case, a port and a trailing dot are ignored.
 //
-// Of the entries with this name that the client may see it is the one of its
-// own namespace, else the canonical one: Kubernetes Services first, then the
-// oldest, then by namespace and name. If it may see none, those of the longest
-// wildcard are asked in the same way, then those of the next. A wildcard is for
-// names at any depth below it and not for the name itself.
+// Among the visible entries it prefers the client's own namespace, then
+// Kubernetes Services, then the oldest, then namespace and name. If none is
+// visible it tries wildcards, longest first. A wildcard matches subdomains of
+// any depth but not the domain itself.
 //
-// false means that the name is absent, not that it is forbidden: forward the
-// query upstream as if no entry were there. The unknown client is "", see
-// [Unknown]. It allocates nothing, and the cost does not depend on the
-// number of entries that are hidden.
+// A false result means not found rather than forbidden, so forward the query
+// upstream. LookupHost does not allocate, and hidden entries add no cost.
 func (x *Index) LookupHost(host, clientNS string) (Ref, bool) {
 	return x.byName(host, clientNS, false).ref()
 }
 
-// LookupDNS is LookupHost for a name that is to be answered with an address:
-// it also passes over entries without one, unless the name of the entry ends in
-// .svc. and the cluster domain, where having none is an answer.
+// LookupDNS is like LookupHost, but skips entries that have no address, unless
+// their name ends in ".svc." and the cluster domain.
 func (x *Index) LookupDNS(name, clientNS string) (Ref, bool) {
 	return x.byName(name, clientNS, true).ref()
 }
 
-// LookupAddr returns the entry that an address is for a client in the namespace
-// clientNS. Entries with the address itself come first, chosen as by
-// [Index.LookupHost]. Then those with a prefix: the one of the client's own
-// namespace with the longest prefix, else, by the longest prefix, the canonical
-// one. An IPv4 address mapped into IPv6 is the IPv4 address; zones are ignored.
-// Hosts do not matter: an entry is found by its address also where another of its
-// namespace has its host, so that ztunnel is not told of it.
+// LookupAddr resolves an address for a client in the namespace clientNS. Exact
+// addresses come first, with the precedence of [Index.LookupHost], then the
+// longest prefix in the client's namespace, then the longest canonical prefix.
+// IPv4-mapped addresses are treated as IPv4, and zones are ignored. Unlike in
+// ztunnel, an entry is found even if its host is shadowed within its namespace.
 //
-// false means unknown traffic, to be passed through to where it was going. It
-// allocates nothing; the cost depends on how many lengths of prefix there are.
+// A false result means that the traffic should be passed through. LookupAddr
+// does not allocate; its cost depends on the number of distinct prefix lengths.
 func (x *Index) LookupAddr(addr netip.Addr, clientNS string) (Ref, bool) {
 	return x.byAddress(addr, clientNS).ref()
 }

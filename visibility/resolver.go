@@ -30,10 +30,10 @@ type policy struct {
 	requires []requirement
 }
 
-// Compile compiles c, which is not kept. A nil c is an error: without a
-// configuration use [Off]. The error is [Errors], with every fault, and no
-// Resolver comes with it: keep the last one that compiled, because what is left
-// of a faulty configuration may show what it was to hide.
+// Compile validates and compiles c, which is not retained. A nil c is an error;
+// use [Off] instead. On failure it returns nil and an [Errors]. Keep the last
+// valid Resolver then, because a partial configuration could expose hidden
+// services.
 func Compile(c *Config) (*Resolver, error) {
 	var errs Errors
 	if c == nil {
@@ -65,12 +65,10 @@ func Compile(c *Config) (*Resolver, error) {
 	return r, nil
 }
 
-// Off returns the Resolver of a mesh without a configuration: everything is
-// Public, exportTo is obeyed and there are no conditions to report.
-// defaultExportTo is the mesh's defaultServiceExportTo, which [ParseDefaultExportTo]
-// reads; nil means "*", empty and not nil nobody. There is no error: what is no
-// name of a namespace, which [Compile] and ParseDefaultExportTo refuse, exports
-// to nobody.
+// Off returns the Resolver for a mesh without a visibility configuration:
+// everything is Public, exportTo applies and there are no conditions.
+// defaultExportTo comes from [ParseDefaultExportTo]. Nil means "*", a non-nil
+// empty slice means nobody, and invalid items match nobody.
 func Off(defaultExportTo ...string) *Resolver {
 	r := &Resolver{valid: true, level: Public, exportTo: []string{exportPublic}}
 	if defaultExportTo != nil {
@@ -89,7 +87,7 @@ func (r *Resolver) Configured() bool { return r != nil && r.configured }
 
 func compileLevel(l Level, path string, errs *Errors) Level {
 	if int(l) >= len(levelNames) {
-		errs.addf(path, "there is no level %d: write %s", uint8(l), oneOf(levelNames[1:]))
+		errs.addf(path, "unknown level %d: write %s", uint8(l), oneOf(levelNames[1:]))
 	}
 	return cmp.Or(l, Public)
 }
@@ -105,15 +103,14 @@ func compilePolicy(p *Policy, path string, errs *Errors) policy {
 	return c
 }
 
-// Resolve returns the visibility of the entries in a namespace with these
-// labels, and the index in Config.Policies of the policy that decided, -1 if it
-// was the default. nil labels are none, which is also what a namespace has that
-// is not known: selectors run all the same, and NotIn and DoesNotExist match.
-// Kubernetes Services are Public and are not to be asked about.
+// Resolve returns the visibility of ServiceEntries in a namespace with the
+// given labels, and the index of the deciding policy in Config.Policies, or -1
+// for the default. Pass nil for an unknown namespace; NotIn and DoesNotExist
+// then match. It does not apply to Kubernetes Services, which are always
+// Public.
 //
-// It allocates nothing. The cost depends on the number of labels and on the
-// policies that mention one of them, not on the number of policies if there are
-// more than a few.
+// It does not allocate. With more than a few policies, the cost depends only on
+// the labels and the policies that mention them.
 func (r *Resolver) Resolve(namespaceLabels map[string]string) (Level, int) {
 	if r == nil || !r.valid {
 		return None, -1

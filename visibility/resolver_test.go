@@ -269,7 +269,7 @@ func obey(t *testing.T, c *visibility.Config, warnings []visibility.Warning) *vi
 		var i int
 		_, err := fmt.Sscanf(w.Path, "policies[%d]", &i)
 		require.NoError(t, err)
-		if strings.HasSuffix(w.Detail, "remove it with all that is behind it, which never decides") {
+		if strings.HasSuffix(w.Detail, "remove it and the unreachable policies after it") {
 			keep = keep[:i]
 		} else {
 			keep = slices.Delete(keep, i, i+1)

@@ -22,8 +22,8 @@ type Scope struct {
 	names    []string // sorted, without duplicates and without ""
 }
 
-// Allows reports whether clients in the namespace are in the scope. A client
-// whose namespace is unknown, "", is in that of everyone alone.
+// Allows reports whether the scope includes a namespace. The unknown namespace
+// "" is included only if the scope is everyone.
 func (s Scope) Allows(client string) bool {
 	if s.everyone {
 		return true
@@ -66,16 +66,14 @@ func only(namespace string) Scope {
 	return Scope{names: []string{namespace}}
 }
 
-// Scope returns which clients an entry in the namespace owner is exported to,
-// as Envoy proxies see it. Without exportTo it is the mesh's default. In it "*"
-// is everyone, "." the owner, a name that namespace and not the owner, and "~"
-// nobody, which is ignored beside others.
+// Scope returns the clients to which Envoy proxies export an entry in the
+// namespace owner. An empty exportTo uses the mesh's default. "*" means
+// everyone, "." the owner, a name only that namespace, and "~" nobody; "~" is
+// ignored if there are other items.
 //
-// With ApplyToSidecars the result is the intersection of that and of what the
-// visibility l shows, and so never wider than either: an entry of visibility
-// Namespace that is exported to another namespace only is visible to nobody.
-// Without it l is ignored, None too. The Scope of a nil or zero Resolver is
-// nobody.
+// With ApplyToSidecars the result is intersected with the visibility l, so a
+// Namespace entry exported only to another namespace is visible to nobody.
+// Otherwise l is ignored. A nil or zero Resolver returns the empty Scope.
 func (r *Resolver) Scope(l Level, owner string, exportTo []string) Scope {
 	if r == nil || !r.valid {
 		return Scope{}
@@ -115,11 +113,10 @@ func declaredScope(owner string, exportTo []string) Scope {
 	return Scope{names: names}
 }
 
-// ValidateExportTo returns what Istio's admission webhook would refuse in the
-// exportTo of an entry in the namespace owner: a namespace written twice, of
-// which "." counts as the owner, "*" or "~" beside others, and what is no name
-// of a namespace. The error is [Errors], with every fault; the empty list has
-// none. Lists that are not valid still have a [Resolver.Scope].
+// ValidateExportTo checks the exportTo of an entry in the namespace owner as
+// Istio's admission webhook does. It returns an [Errors] for invalid names,
+// duplicates (counting "." as owner), and "*" or "~" combined with other items.
+// [Resolver.Scope] still accepts an invalid list.
 func ValidateExportTo(owner string, exportTo []string) error {
 	var errs Errors
 	validateExportTo(owner, exportTo, "exportTo", &errs)
@@ -136,7 +133,7 @@ func validateExportTo(owner string, exportTo []string, path string, errs *Errors
 		}
 		switch {
 		case seen[key] && key == owner:
-			errs.addf(at, `the own namespace is written twice: write "." once`)
+			errs.addf(at, `the entry's own namespace is listed twice: write "." once`)
 		case seen[key]:
 			errs.addf(at, "%s is written twice: remove one", quote(name))
 		default:
@@ -148,10 +145,10 @@ func validateExportTo(owner string, exportTo []string, path string, errs *Errors
 		return
 	}
 	if seen[exportPublic] {
-		errs.addf(path, `"*" is everybody: write it alone`)
+		errs.addf(path, `"*" cannot be combined with other items: write it alone`)
 	}
 	if seen[exportNobody] {
-		errs.addf(path, `"~" is nobody: write it alone`)
+		errs.addf(path, `"~" cannot be combined with other items: write it alone`)
 	}
 }
 
@@ -160,6 +157,6 @@ func checkExportTo(name, path string, errs *Errors) {
 	switch {
 	case name == exportPublic, name == exportOwn, name == exportNobody:
 	case len(name) > maxLabelName || !isDNSLabel(name):
-		errs.addf(path, `%s is no name of a namespace: write one, or "*", "." or "~"`, quote(name))
+		errs.addf(path, `%s is not a valid namespace name: write one, or "*", "." or "~"`, quote(name))
 	}
 }

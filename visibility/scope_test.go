@@ -98,10 +98,10 @@ func TestValidateExportTo(t *testing.T) {
 	var faults visibility.Errors
 	require.ErrorAs(t, err, &faults)
 	assert.Equal(t, strings.Join([]string{
-		`visibility: exportTo[1]: the own namespace is written twice: write "." once`,
-		`visibility: exportTo[2]: "a_b" is no name of a namespace: write one, or "*", "." or "~"`,
+		`visibility: exportTo[1]: the entry's own namespace is listed twice: write "." once`,
+		`visibility: exportTo[2]: "a_b" is not a valid namespace name: write one, or "*", "." or "~"`,
 		`visibility: exportTo[4]: "x" is written twice: remove one`,
-		`visibility: exportTo: "*" is everybody: write it alone`,
-		`visibility: exportTo: "~" is nobody: write it alone`,
+		`visibility: exportTo: "*" cannot be combined with other items: write it alone`,
+		`visibility: exportTo: "~" cannot be combined with other items: write it alone`,
 	}, "\n"), err.Error())
 }

@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// An Operator relates the key of a [Requirement] to its values. There are no
-// others than these four; case matters.
+// An Operator relates the key of a [Requirement] to its values. It is
+// case-sensitive.
 type Operator string
 
 const (
@@ -43,8 +43,8 @@ type Selector struct {
 	requires []requirement
 }
 
-// CompileSelector compiles s, which is not kept. The semantics are those of
-// metav1.LabelSelectorAsSelector. The error is [Errors], with every fault.
+// CompileSelector compiles s with the semantics of
+// metav1.LabelSelectorAsSelector. s is not retained. The error is an [Errors].
 func CompileSelector(s *LabelSelector) (*Selector, error) {
 	var errs Errors
 	compiled := compileSelector(s, "", &errs)
@@ -54,8 +54,8 @@ func CompileSelector(s *LabelSelector) (*Selector, error) {
 	return compiled, nil
 }
 
-// Matches reports whether the selector matches labels, of which nil are none.
-// It allocates nothing and looks each required label up once.
+// Matches reports whether the selector matches labels, which may be nil. It
+// does not allocate and looks up each required label once.
 func (s *Selector) Matches(labels map[string]string) bool {
 	if s == nil || !s.ok {
 		return false

@@ -45,7 +45,7 @@ const (
 	UnknownLevel WarningCode = "unknown-level"
 )
 
-// A Warning is something in a configuration that is legal and surprising.
+// A Warning describes a configuration that is valid but probably unintended.
 type Warning struct {
 	Code   WarningCode
 	Path   string // as in Error
@@ -57,8 +57,8 @@ func (w Warning) String() string {
 	return fmt.Sprintf("%s: %s (%s)", w.Path, w.Detail, w.Code)
 }
 
-// Warnings returns what is surprising in the Config of r, in its order. The
-// slice must not be changed.
+// Warnings returns the warnings for r's Config, in input order. The caller must
+// not modify the slice.
 func (r *Resolver) Warnings() []Warning {
 	if r == nil {
 		return nil
@@ -83,15 +83,15 @@ func lint(c *Config, r *Resolver) []Warning {
 		p := &r.policies[i]
 		dead := end >= 0 && i > end
 		if dead {
-			warn(DeadPolicy, path, "the policy never decides, because policies[%d] matches everything: put it before that one", end)
+			warn(DeadPolicy, path, "the policy is unreachable, because policies[%d] matches everything: put it before that one", end)
 		}
 		if c.Policies[i].Visibility == Unspecified {
-			warn(PolicyWithoutVisibility, path, "the policy has no visibility, which means PUBLIC: write which it is")
+			warn(PolicyWithoutVisibility, path, "the policy has no visibility, which means PUBLIC: write it explicitly")
 		}
 		for j, rule := range c.Policies[i].MatchingRules {
 			if rule.NamespaceSelector == nil {
 				warn(RuleWithoutMatcher, fmt.Sprintf("%s.matchingRules[%d]", path, j),
-					"the rule has no matcher, so its policy never decides: write a namespaceSelector, {} for every namespace")
+					"the rule has no matcher, so its policy never matches: write a namespaceSelector, {} for every namespace")
 			}
 		}
 		if dead || p.never {
@@ -102,23 +102,23 @@ func lint(c *Config, r *Resolver) []Warning {
 		}
 		if p.level > level && p.negativeOnly() {
 			warn(NegativeOnlyGrant, path,
-				"the policy makes entries %v because a label is missing or different, also in namespaces that are not known yet: require a label that is there", p.level)
+				"the policy makes entries %v when a label is missing or different, which includes new namespaces: require a label to be present", p.level)
 		}
 		switch {
 		case i == end && p.level == r.level && i < len(r.policies)-1:
-			warn(PolicyEqualsDefault, path, "the policy gives what the default gives: remove it with all that is behind it, which never decides")
+			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it and the unreachable policies after it")
 		case i == end && p.level == r.level:
-			warn(PolicyEqualsDefault, path, "the policy gives what the default gives: remove it")
+			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it")
 		case i == end:
 		case i >= redundant && end >= 0:
-			warn(PolicyEqualsDefault, path, "the policy gives what policies[%d] gives, which matches everything: remove it", end)
+			warn(PolicyEqualsDefault, path, "the policy has the same result as policies[%d], which matches everything: remove it", end)
 		case i >= redundant:
-			warn(PolicyEqualsDefault, path, "the policy gives what the default gives: remove it")
+			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it")
 		}
 	}
 	if none != "" && !r.capped {
 		warn(NoneReachesSidecars, none,
-			"sidecars and gateways obey exportTo alone and show these entries: write applyToSidecars: true to hide them there too")
+			"sidecars and gateways use only exportTo and still see these entries: write applyToSidecars: true to hide them there too")
 	}
 	return list
 }

@@ -10,30 +10,26 @@ import (
 	"strings"
 )
 
-// Changes are what happened to the entries and namespaces of an Index.
+// Changes is a batch of updates for [Index.With].
 type Changes struct {
-	// Namespaces are those that are new, relabelled or, with nil labels, gone.
+	// Namespaces holds new or relabelled namespaces. Nil labels remove one.
 	Namespaces map[string]map[string]string
-	// Remove are entries that are gone. Refs that are not known are ignored.
+	// Remove lists deleted entries. Unknown Refs are ignored.
 	Remove []Ref
-	// Set are entries that are new or changed. One with the Ref of an entry
-	// takes its place, also if it is in Remove.
+	// Set lists new or changed entries. It takes precedence over Remove.
 	Set []Entry
 }
 
-// With returns the index after the changes. It equals one that NewIndex makes
-// of everything: an entry whose winner is removed is found again. x is not
-// changed, and both may be used; swap them through an atomic.Pointer.
+// With returns an updated index, equivalent to rebuilding with [NewIndex]. x is
+// unchanged and remains usable; swap the two through an atomic.Pointer.
 //
-// Faults are as with [NewIndex]: the error has all of them and the index beside
-// it is made of the rest, so that an entry whose replacement has a fault is
-// gone.
+// Errors are handled as in NewIndex, so replacing an entry with an invalid one
+// removes it.
 //
-// The cost depends on what changes: on the hosts and addresses of the entries
-// in question, which are those in a relabelled namespace if that changes their
-// visibility, and on how many others have the same ones. How many entries are in
-// the namespace does not count, and those of the index only as one slice header
-// to copy for some 64 of them.
+// The cost depends on the hosts and addresses of the affected entries,
+// including those whose visibility a relabelling changes, and on how many other
+// entries share them. The size of the index adds only one slice header copy per
+// 64 entries or so.
 func (x *Index) With(c Changes) (*Index, error) {
 	if x == nil || x.entries == nil {
 		return NewIndex(nil, c.Namespaces, c.Set, nil)
@@ -85,7 +81,7 @@ func (e *edit) parse(entries []Entry) []*record {
 	for i := range entries {
 		path := fmt.Sprintf("entries[%d]", i)
 		if first, twice := seen[entries[i].Ref]; twice {
-			e.errs.addf(path, "%v is entries[%d] too: remove one", entries[i].Ref, first)
+			e.errs.addf(path, "%v duplicates entries[%d]: remove one", entries[i].Ref, first)
 			continue
 		}
 		seen[entries[i].Ref] = i

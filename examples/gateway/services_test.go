@@ -222,7 +222,7 @@ func TestUnresolvedShare(t *testing.T) {
 			}
 			name = "v2"
 			failures++
-			g.expectLog(t, `shop.example /x?a: service default/v2: split: the share of an invalid backend`)
+			g.expectLog(t, `shop.example /x?a: service default/v2: split: picked an invalid backend`)
 		}
 		order = append(order, name)
 	}
@@ -264,5 +264,5 @@ func TestNoService(t *testing.T) {
 	if got, err := g.service("/x"); err == nil || err.Error() != noService {
 		t.Errorf("got %s, %v, want %s", got, err, noService)
 	}
-	g.expectLog(t, "shop.example /x: Ingress default/test rules[0].paths[0]: split: the share of an invalid backend")
+	g.expectLog(t, "shop.example /x: Ingress default/test rules[0].paths[0]: split: picked an invalid backend")
 }

@@ -76,7 +76,7 @@ func TestManifests(t *testing.T) {
 		{"ConfigMap with an empty text", "kind: ConfigMap\ndata: {mesh: ''}\n" + entry, "explain x.net a", "own-namespace"},
 		{"exportTo that Istio refuses", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], exportTo: ['*', b, b]}\n", "who",
 			"m.yaml:1: warning: Istio refuses ServiceEntry a/x: exportTo[2]: \"b\" is written twice: remove one\n" +
-				"m.yaml:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" is everybody: write it alone\n"},
+				"m.yaml:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" cannot be combined with other items: write it alone\n"},
 		{"default namespace", "kind: ServiceEntry\nmetadata: {name: x}\nspec: {hosts: [x.net]}\n", "services", "default"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -111,7 +111,7 @@ func TestFaults(t *testing.T) {
 		{"ConfigMap, line", "kind: ConfigMap\ndata:\n  mesh: |\n    a: b\n    a: c\n", "m.yaml:5: mapping key \"a\" already defined at line 4"},
 		{"ConfigMap with an object", "kind: ConfigMap\ndata:\n  mesh: {a: b}\n", "m.yaml:3: data.mesh is the text of a configuration: write | before it"},
 		{"host", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: ['*']}\n", "m.yaml:1: visibility: entries[0].hosts[0]: "},
-		{"address", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], addresses: [x]}\n", `m.yaml:1: spec.addresses: visibility: "x" is no address`},
+		{"address", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], addresses: [x]}\n", `m.yaml:1: spec.addresses: visibility: invalid address "x"`},
 		{"time", "kind: Service\nmetadata: {name: x, creationTimestamp: now}\n", `m.yaml:1: metadata.creationTimestamp: "now" is no time: write one like 2026-03-01T00:00:00Z`},
 		{"type", "kind: Namespace\nmetadata: 1\n", "m.yaml:2: this is the int `1`: write an object"},
 		{"types", "kind: ServiceEntry\nmetadata: {name: x, labels: [a]}\nspec: {hosts: x.net}\n", "m.yaml:2: this is a list: write an object of text\nm.yaml:3: this is the text `x.net`: write a list of text"},

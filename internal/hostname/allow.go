@@ -71,7 +71,7 @@ func allowKey(entry string) (string, *Error) {
 	case err != nil:
 		return "", err.At(len(entry) - len(host))
 	case wildcard && IsIP(name):
-		return "", &Error{0, "no name is below an IP address: write the name of a host"}
+		return "", &Error{0, "an IP address cannot have a wildcard: write a host name"}
 	case port != "":
 		port = ":" + port
 	}

@@ -29,7 +29,7 @@ func Bad(s string) int {
 // and 5.5, and that its value is text.
 func CheckField(name, value string) error {
 	if !Is(name) {
-		return fmt.Errorf("%.64q is no name of a header field", name)
+		return fmt.Errorf("%.64q is not a valid header name", name)
 	}
 	for i := range len(value) {
 		if c := value[i]; c < ' ' && c != '\t' || c == 0x7f {

@@ -37,8 +37,8 @@ func TestCheckField(t *testing.T) {
 		}
 	}
 	for field, want := range map[[2]string]string{
-		{"", "x"}:         `"" is no name of a header field`,
-		{"a b", "x"}:      `"a b" is no name of a header field`,
+		{"", "x"}:         `"" is not a valid header name`,
+		{"a b", "x"}:      `"a b" is not a valid header name`,
 		{"a", "x\r\ny: "}: "the value of a has a control byte at offset 1",
 		{"a", "\x7f"}:     "the value of a has a control byte at offset 0",
 		{"a", "\x80"}:     "the value of a is not UTF-8",

@@ -178,7 +178,7 @@ func ExampleMiddleware_reload() {
 	get(server, "http://old.example/v1/users")
 	// Output:
 	// 200 old.example /users
-	// rewrite: rule 0: TrimPathPrefix: prefix[0]: "/v1/.." has the dot-segment ".." at offset 4: write the path that it leads to
+	// rewrite: rule 0: TrimPathPrefix: prefix[0]: "/v1/.." has the dot-segment ".." at offset 4: write the resolved path
 	// 200 old.example /users
 	// 200 new.example /v2/users
 }

@@ -17,24 +17,20 @@ const (
 
 var forwarded = []string{forwardedPrefix, forwardedHost, forwardedFor, forwardedProto}
 
-// SetForwarded sets X-Forwarded-Prefix, the prefix of the path that the rules
-// took away, and X-Forwarded-Host, the host that the client asked for, in
-// pr.Out, as Middleware and WithInverse know them. Whatever the client sent
-// under these names is removed, in every spelling that upstreams take for the
-// same name, such as X_Forwarded_Prefix; nothing is appended. So is every other
-// spelling of X-Forwarded-For and X-Forwarded-Proto, which under these names
-// stay as they are. A header about which nothing is known is removed only: call
-// SetForwarded for every request if upstreams trust the headers.
+// SetForwarded sets X-Forwarded-Prefix to the path prefix that the rules
+// removed and X-Forwarded-Host to the client's host, as recorded by
+// [Middleware] or [WithInverse]. The prefix keeps the client's escaping and is
+// omitted if it starts with "//". A prefix or host with a comma is omitted too,
+// because upstreams read both headers as lists.
 //
-// The prefix has the client's spelling, escaped. It is left out if it begins
-// with "//", which an upstream would make links to another host of. A prefix or
-// host with a comma is left out too, because upstreams read both headers as lists.
+// It always removes the client's own values from pr.Out, including alternative
+// spellings such as X_Forwarded_Prefix, so call it for every request if
+// upstreams trust these headers. It also removes alternative spellings of
+// X-Forwarded-For and X-Forwarded-Proto, but not those headers themselves.
 //
-// Call it behind ProxyRequest.SetXForwarded, which has another
-// X-Forwarded-Host: the one that the rules have set. An upstream that puts the
-// prefix in front of its own Locations and cookies needs no ModifyResponse, which
-// may put it there once more: with both, delete X-Forwarded-Prefix behind
-// SetForwarded.
+// Call it after ProxyRequest.SetXForwarded, which would set the rewritten host.
+// If the upstream uses the prefix and you also use [ModifyResponse], delete
+// X-Forwarded-Prefix afterwards so that it is not added twice.
 func SetForwarded(pr *httputil.ProxyRequest) {
 	header := pr.Out.Header
 	for name := range header {

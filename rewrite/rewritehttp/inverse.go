@@ -9,14 +9,14 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// WithInverse is With for a request whose response is to be taken back by
-// ModifyResponse: client is the URL that the program was given, u what became
-// of it, and result what Apply said, or Then of several results. It makes as
-// many allocations as With.
+// WithInverse is like [With], but also records the rewrite so that
+// [ModifyResponse] can reverse-map the response. client and u are the URLs
+// before and after the rewrite, and result is from Apply or Result.Then. It
+// allocates no more than With.
 //
-// If r comes from WithInverse already, what it knows of the client stays, and
-// result is added to the one it has if r still asks for what that led to, or if
-// result has no splice, so that the whole has none.
+// If r already came from WithInverse, the original client URL is kept. The two
+// results are combined if r's URL has not changed in between, or if the new
+// result is not reversible, which makes the whole irreversible.
 func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) *http.Request {
 	if before := wayOf(r); before != nil {
 		if _, _, ok := result.Splice(); !ok || client.Path == escapedPath(&before.url, "") {
@@ -55,19 +55,17 @@ func wayOf(r *http.Request) *way {
 	return w
 }
 
-// Inverse returns the inverse of what led to r, a request that is ready to be
-// sent or was: the Out of a ProxyRequest behind SetUpstream, or the Request of a
-// response. The upstream is known by r's Host, by the authority of r.URL, and by
-// aliases, which are host[:port]. If r comes neither from Middleware nor from
-// WithInverse, the result is the zero Inverse, which changes nothing.
+// Inverse returns the inverse of the rewrites applied to the outgoing request
+// r, which is ProxyRequest.Out after [SetUpstream], or Response.Request. The
+// upstream's names are r.Host, r.URL.Host and the host[:port] aliases. If r did
+// not pass through [Middleware] or [WithInverse], the result is the zero
+// Inverse.
 //
-// A base path that SetUpstream put in front is taken away too, and so is what
-// rules for Forward did in Transport. Where there is a base path, and these rules
-// took away more of the path than what SetUpstream and other rules had put,
-// paths stay as the upstream wrote them, as they do where a rule without an
-// inverse decided the path.
+// It also undoes a base path added by SetUpstream and the Forward rules run by
+// [Transport]. Paths are not mapped after an irreversible rule, or if there is
+// a base path and Forward rules removed more than had been added.
 //
-// The WebDAV header Destination goes the other way, in Rewrite:
+// To map the WebDAV Destination header, call this in ReverseProxy.Rewrite:
 //
 //	to, ok := rewritehttp.Inverse(pr.Out).Destination(pr.Out.Header.Get("Destination"))
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
@@ -83,22 +81,19 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 }
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse
-// that takes Location, Content-Location, Refresh and Set-Cookie back to the
-// client's URLs, each value by the method of the same name of the Inverse. A
-// value that is refused is removed, and its header if no other is left. The
-// function returns no error.
+// that reverse-maps Location, Content-Location, Refresh and Set-Cookie. It
+// removes values that [rewrite.Inverse] rejects, and never returns an error.
 //
-// inverse makes the Inverse of a response; it is called only for a response
-// that has such a header. Nil is Inverse(res.Request): what Middleware and
-// WithInverse know. One of your own adds aliases, or explicit mappings:
+// inverse is called only for responses with such a header. If it is nil,
+// Inverse(res.Request) is used. Provide one to add aliases or explicit
+// mappings:
 //
 //	func(res *http.Response) rewrite.Inverse {
 //		return rewritehttp.Inverse(res.Request).With(mappings)
 //	}
 //
-// more are names of further headers: Link, and any whose value is a URL as in
-// Location, such as HX-Redirect. Early hints do not pass ModifyResponse, so
-// their Link stays.
+// more names further headers to map: Link, or any header whose value is a URL,
+// such as HX-Redirect. Early hints bypass ModifyResponse and are not mapped.
 func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string) func(*http.Response) error {
 	if inverse == nil {
 		inverse = func(res *http.Response) rewrite.Inverse {

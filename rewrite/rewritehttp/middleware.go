@@ -7,15 +7,15 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// Middleware returns a handler that cleans the URL of each request as in says,
-// runs the rules of p for h on it and gives next a copy of the request, made
-// by WithInverse, that asks for the result, so that ModifyResponse can take the
-// response back. The request it was given is not modified. Middlewares nest, one
-// for each hook, the outer one for BeforeLocation; Forward is Transport's.
+// Middleware returns a handler that cleans each request's URL with in, applies
+// the rules of p for hook h, and passes a rewritten copy of the request to
+// next. The copy is made by [WithInverse], so [ModifyResponse] works. To run
+// two hooks, nest two handlers with BeforeLocation outermost; use [Transport]
+// for Forward.
 //
-// A request whose URL is refused, by URL, Clean or Apply, gets 400 Bad Request
-// with the error's text, and next is not called. A nil in is the safe
-// defaults. With a nil p, or one without rules for h, URLs are only cleaned.
+// A rejected URL gets 400 Bad Request with the error text, and next is not
+// called. A nil in uses safe defaults. If p is nil or has no rules for h, the
+// URL is only cleaned.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		u, err := URL(r)
@@ -35,9 +35,8 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 	})
 }
 
-// A Request is an *http.Request in the terms of a route's conditions: it
-// satisfies the Request interface of package route, which does not import
-// net/http. It shares the request, and reads only.
+// A Request adapts an *http.Request to the Request interface of package route,
+// for matching conditions. It does not copy or modify the request.
 type Request struct{ r *http.Request }
 
 // Of returns r as a Request. It does not allocate, nor does making an
@@ -52,11 +51,10 @@ func (q Request) Method() string {
 	return q.r.Method
 }
 
-// Header returns the value of the header with this name, in any letter case,
-// and whether the request has it. Repeated lines are one value, joined with
-// ", ", or with "; " for Cookie (RFC 9110, section 5.2, and RFC 9113, section
-// 8.2.3); only joining allocates, and a name that is not in canonical form.
-// Host is the request's Host.
+// Header returns the value of the named header, ignoring case, and whether it
+// is present. Repeated headers are joined with ", ", or "; " for Cookie (RFC
+// 9110, section 5.2; RFC 9113, section 8.2.3). "Host" returns the request's
+// Host. It allocates only to join values or canonicalize the name.
 func (q Request) Header(name string) (string, bool) {
 	name = http.CanonicalHeaderKey(name)
 	if name == "Host" {

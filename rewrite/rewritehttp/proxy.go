@@ -9,22 +9,19 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// SetUpstream points pr.Out at target, as ProxyRequest.SetURL does: Out gets
-// the scheme and the authority of target, the path of target joined with its
-// own at one slash, escapes as they are, and the query of target before its
-// own. Unlike SetURL it keeps Out.Host, which becomes the Host header, and
-// sends the query as Middleware or With left it. target is not modified.
+// SetUpstream routes pr.Out to target, like ProxyRequest.SetURL: it sets the
+// scheme and address and prepends target's path and query, preserving escapes.
+// Unlike SetURL it keeps the Host header. target is not modified.
 //
-// Before Rewrite runs, httputil drops from Out's query what package url does
-// not parse, such as "a=1;b=2". If pr.In comes from With, rules have judged
-// all of its query, so SetUpstream puts that in the place of Out's: code that
-// edits the query of Out by hand belongs behind it, and must not take
-// URL.Query for all that is sent. Out's query stays if With made Out, or Apply
-// ran rules about the query on it, or if In does not come from With.
+// It also restores the query that [Middleware] or [With] produced, from which
+// httputil has dropped parameters it cannot parse, such as "a=1;b=2". Edit
+// Out's query only after this call, and note that URL.Query may not show all of
+// it. The query is not restored if pr.In did not come from With, if pr.Out did,
+// or if [Apply] ran query rules on pr.Out.
 //
-// Rules for Forward that run later, in Transport, see the joined path and, if
-// Out.Host is empty, the authority of target. To have them see the client's,
-// leave target without a path and add the prefix with a rule.
+// Forward rules in [Transport] see the joined path, and target's host if
+// Out.Host is empty. To avoid that, use a target without a path and add the
+// prefix with a rule.
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	out := pr.Out.URL
 	if d := derivation(pr.In); d != nil && d == derivation(pr.Out) {
@@ -51,22 +48,19 @@ func join(base, path string) string {
 	return base + path
 }
 
-// Transport returns a RoundTripper that runs the rules for Forward, once per
-// attempt, on a private copy of the request and hands the copy to next; nil
-// means http.DefaultTransport. forward returns the program of the instance
-// that the request goes to, and is called by as many goroutines as call
-// RoundTrip. A request whose program is nil or has no rules for Forward goes
-// to next as it is. Where retries choose other instances, what chooses one
-// stands before this RoundTripper, and sets URL.Host for each attempt.
+// Transport returns a RoundTripper that applies Forward rules to a copy of each
+// request and passes it to next, or to http.DefaultTransport if next is nil.
+// forward returns the program for the request's backend and may be called
+// concurrently. If that is nil or has no Forward rules, the request is passed
+// on unchanged. Retry logic should wrap this RoundTripper and set URL.Host for
+// each attempt.
 //
-// It runs rules and nothing else: cleaning is for the listener. The Request of
-// the response is the copy.
+// It does not clean the URL. The response's Request is the copy, and
+// CloseIdleConnections is forwarded to next.
 //
-// A rewrite that is refused closes the body and returns the error, for which
-// errors.Is(err, rewrite.ErrRefused) holds: an ErrorHandler of
-// httputil.ReverseProxy should then answer 400, not 502.
-//
-// The result forwards CloseIdleConnections.
+// If the rewrite is rejected, it closes the body and returns an error that
+// matches [rewrite.ErrRefused]. ReverseProxy.ErrorHandler should then respond
+// with 400, not 502.
 func Transport(forward func(*http.Request) *rewrite.Program, next http.RoundTripper) http.RoundTripper {
 	if next == nil {
 		next = http.DefaultTransport

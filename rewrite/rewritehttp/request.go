@@ -8,21 +8,20 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// URL returns the URL of r as its client sees it, ready for Input.Clean, and
-// ErrTarget for a request that has none: "*", CONNECT, a target that is
-// neither a path nor an absolute http or https URL, and r.URL.Opaque.
+// URL returns the URL that the client requested, ready for Input.Clean. It
+// returns ErrTarget for "*", CONNECT, an opaque URL, or any other target that
+// is not a path or an absolute http or https URL.
 //
-//   - Scheme: for a request that came from a server, "https" if r.TLS is set,
-//     else "http", whatever an absolute target claims. A request that did not
-//     (its RequestURI is empty) has that of r.URL.
-//   - Host: r.Host, or r.URL.Host if that is empty, as net/http sends it.
-//   - Path: the bytes of the request line while r.URL still stands for them;
-//     what a handler such as http.StripPrefix left in r.URL otherwise. An
-//     empty path, as in "GET http://shop.example", is "/".
-//   - RawQuery and ForceQuery: those of r.URL.
+//   - Scheme is "https" if r.TLS is set and "http" otherwise, whatever the
+//     target claims. For a client request (empty RequestURI) it is
+//     r.URL.Scheme.
+//   - Host is r.Host, or r.URL.Host if that is empty.
+//   - Path has the bytes of the request line, unless a handler such as
+//     http.StripPrefix has changed r.URL. An empty path becomes "/".
+//   - RawQuery and ForceQuery come from r.URL.
 //
-// The strings are shared with r. URL allocates only for a path that must be
-// escaped and is no longer that of the request line.
+// The strings are shared with r. URL allocates only if a changed path needs
+// escaping.
 func URL(r *http.Request) (rewrite.URL, error) {
 	if r.URL == nil || r.URL.Opaque != "" || r.URL.Path == "*" || r.Method == http.MethodConnect {
 		return rewrite.URL{}, rewrite.ErrTarget
@@ -55,17 +54,13 @@ func host(r *http.Request) string {
 	return r.Host
 }
 
-// With returns a copy of r that asks for u, which must be clean. As with
-// http.StripPrefix, the request and its URL are copied, in two allocations,
-// and everything else is shared, the header and the body among it; RequestURI
-// keeps what the client sent. r is not modified. The context of the copy is
-// derived from that of r, for SetUpstream.
+// With returns a shallow copy of r with the URL u, which must be clean. Like
+// http.StripPrefix, it copies only the request and its URL, in two allocations,
+// and keeps RequestURI. The copy has a derived context that [SetUpstream] uses.
 //
-// The host goes to Host, the path to URL.Path and URL.RawPath, such that
-// URL.EscapedPath returns u.Path, and the query to URL.RawQuery. A parsed Form
-// is dropped if the query changes, so that it is parsed again. u.Scheme goes
-// nowhere: URL.Scheme, URL.Host and URL.User say where a request is sent,
-// which no rewrite decides.
+// It sets Host, URL.RawQuery, and URL.Path and URL.RawPath so that EscapedPath
+// returns u.Path. If the query changes, a parsed Form is discarded. u.Scheme is
+// ignored, and URL.Scheme, URL.Host and URL.User are unchanged.
 func With(r *http.Request, u rewrite.URL) *http.Request {
 	d := &derived{Context: r.Context(), url: *r.URL}
 	r = r.WithContext(d)
@@ -74,19 +69,16 @@ func With(r *http.Request, u rewrite.URL) *http.Request {
 	return r
 }
 
-// Apply runs the rules of p for h on r in place: r and *r.URL belong to the
-// caller, such as the copy that With returned or the Out of a ProxyRequest.
-// Its fields are set as With sets them. On error r is as it was. A nil p and a
-// hook without rules do nothing and check nothing.
+// Apply runs the rules of p for hook h on r in place, setting the same fields
+// as [With]. The caller must own r and r.URL, as it does ProxyRequest.Out. On
+// error r is unchanged. It does nothing if p is nil or has no rules for h.
 //
-// Apply does not clean: give it a request whose URL has passed Input.Clean.
-// In Out, httputil has dropped the query parameters that package url does not
-// parse, so the rules do not see them and the upstream does not get them; to
-// keep them, apply p to the URL of In and use With.
+// The URL must already have passed Input.Clean. Note that httputil drops
+// unparsable query parameters from Out; to keep them, rewrite the URL of In and
+// use With.
 //
-// Where the path has no escape and the rules cut or set, Apply does not
-// allocate. Otherwise it allocates once for each component that is joined
-// from parts, and once for the decoded form of a path that has escapes.
+// Apply allocates once per concatenated component and once to decode a path
+// with escapes. Trimming or setting an unescaped path does not allocate.
 func Apply(p *rewrite.Program, h rewrite.Hook, r *http.Request) (rewrite.Result, error) {
 	touched := p.Touches(h)
 	if touched == 0 {

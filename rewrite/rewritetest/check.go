@@ -12,33 +12,31 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// Check judges one call of p.Apply(h, &u, …): in is a copy of u from before
-// the call, out is u after it, result and err are what it returned. The error
-// lists every guarantee that does not hold, by the number it has in the
-// specification of package rewrite, with the evidence; nil: all hold.
+// Check verifies the guarantees of one call p.Apply(h, &u, …). in and out are u
+// before and after the call, and result and err are its return values. The
+// error lists each violation under one of these labels:
 //
-//   - G1 the path begins with "/". G2 its bytes are legal in a request target.
-//   - G3 it does not begin with "//" or "/\" unless that of in does.
-//   - G4 it has no more segments "." and no more segments ".." than that of in.
-//   - G5 untouched parts, and pairs of the query that only moved, keep their
-//     bytes; an unchanged component is the very same string.
-//   - G6 net/url escapes the path to the same bytes.
-//   - G7 the query is legal; a "?" or an empty pair is new only where the query
-//     part of a template has it, or has it when captures are empty. G8 the host
-//     is a host.
-//   - G9 on error nothing changed, and the error is an ErrRefused.
-//   - G10 a clean URL stays clean. G11 changed components are not too long.
-//   - Changed lists the components that differ, Splice describes the path.
-//   - A path "*" and its query are left alone.
+//   - G1: the path starts with "/".
+//   - G2: the path's bytes are legal in a request target.
+//   - G3: the path has no new leading "//" or "/\".
+//   - G4: the path has no more "." and no more ".." segments than before.
+//   - G5: untouched parts and moved query parameters keep their bytes, and an
+//     unchanged component is the same string.
+//   - G6: net/url escapes the path to the same bytes.
+//   - G7: the query is legal, and only a template adds a "?" or an empty
+//     parameter.
+//   - G8: the host is valid.
+//   - G9: an error matches ErrRefused and leaves the URL unchanged.
+//   - G10: a clean URL stays clean.
+//   - G11: changed components are within the length limit.
 //
-// Of a URL that is not clean, with dot-segments allowed, Apply promises only
-// G9 and a truthful Result, and nothing else is judged. G12 and G13, which
-// are about panics, memory and time, cannot be judged from outside.
+// It also checks Result.Changed and Result.Splice, and that the path "*" and
+// its query are left alone. If in is not clean, even with dot-segments allowed,
+// only G9 and the Result are checked. Time and memory bounds are not checked.
 //
-// Pass in as a plain copy: a Clone does not have the very same strings. Its
-// strings must still be in use where a Scratch is reused. Check keeps nothing
-// and is safe for concurrent use; it takes a few passes over the URLs and, if
-// the query changed, one Explain.
+// in must be a plain copy, not a Clone, and its strings must not have been
+// invalidated by Scratch.Reuse. Check is safe for concurrent use. It makes a
+// few passes over the URLs and calls Explain if the query changed.
 func Check(p *rewrite.Program, h rewrite.Hook, in, out rewrite.URL, result rewrite.Result, err error) error {
 	var f findings
 	if err != nil {
@@ -99,7 +97,7 @@ func (f *findings) allOrNothing(in, out rewrite.URL, result rewrite.Result, err 
 
 func (f *findings) changed(in, out rewrite.URL, result rewrite.Result) {
 	if got, want := result.Changed(), differences(in, out); got != want {
-		f.add("Changed", "it says %v, but what differs is %v", got, want)
+		f.add("Changed", "reported %v, but %v changed", got, want)
 	}
 }
 
@@ -125,17 +123,17 @@ func (f *findings) splice(touches rewrite.Changes, in, out string, result rewrit
 	switch {
 	case !ok:
 		if cut != 0 || put != 0 {
-			f.add("Splice", "there is none, but it says %d, %d", cut, put)
+			f.add("Splice", "not ok, but reported %d, %d", cut, put)
 		}
 		if touches&rewrite.PathChanged == 0 {
-			f.add("Splice", "there is none, but no action touches the path")
+			f.add("Splice", "not ok, but no action touches the path")
 		}
 	case cut < 0 || cut > len(in) || put < 0 || put > len(out):
 		f.add("Splice", "%d, %d is out of range for paths of %d and %d bytes", cut, put, len(in), len(out))
 	case out != out[:put]+in[cut:]:
-		f.add("Splice", "it says %d, %d, but %s is not %s + %s", cut, put, quote(out), quote(out[:put]), quote(in[cut:]))
+		f.add("Splice", "reported %d, %d, but %s is not %s + %s", cut, put, quote(out), quote(out[:put]), quote(in[cut:]))
 	case touches&rewrite.PathChanged == 0 && (cut != 0 || put != 0):
-		f.add("Splice", "it says %d, %d, but no action touches the path", cut, put)
+		f.add("Splice", "reported %d, %d, but no action touches the path", cut, put)
 	}
 }
 
@@ -172,7 +170,7 @@ func (f *findings) path(in, out string) {
 	if err != nil {
 		f.add("G6", "net/url does not decode the path: %v", err)
 	} else if u := (url.URL{Path: decoded, RawPath: out}); u.EscapedPath() != out {
-		f.add("G6", "net/url makes %s of the path %s", quote(u.EscapedPath()), quote(out))
+		f.add("G6", "net/url produces %s for the path %s", quote(u.EscapedPath()), quote(out))
 	}
 }
 

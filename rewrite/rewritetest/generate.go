@@ -45,18 +45,15 @@ func pick[T any](r *rand.Rand, list []T) T { return list[r.IntN(len(list))] }
 // oneIn reports true once in n times.
 func oneIn(r *rand.Rand, n int) bool { return r.IntN(n) == 0 }
 
-// CleanURL returns a URL that Input.Clean accepts and leaves as it is, with
-// the zero Input and with every choice of DotSegments.
+// CleanURL returns a random URL that the zero Input accepts unchanged, with any
+// setting of DotSegments.
 //
-// One in fifty has the path "*". Else the path has none to five segments, half
-// of them from a set of seven that Action's prefixes have too, half from hard
-// cases: empty ones, every kind of escape, ";", what nearly is a dot-segment,
-// what HostFromPathPrefix may take for a host; one segment in five has a
-// letter escaped; one path in three ends in "/". A third of the queries is
-// empty, others have up to six pairs: flags, empty pairs and values, keys that
-// do not decode, "+", "%20", ";", repeats. Hosts have ports, final dots and
-// upper case, or are addresses or empty. For rules of your own, whose words are
-// not among these, there is CleanURLFor.
+// One in fifty has the path "*". Other paths have up to five segments, half
+// from the vocabulary of [Action] and half edge cases: empty segments, escapes,
+// ";", near misses of dot-segments, and host names. Queries have up to six
+// parameters, including empty, repeated and undecodable ones. Hosts may be
+// empty, addresses, or have ports, trailing dots and upper case. Use
+// [CleanURLFor] to test your own rules.
 func CleanURL(r *rand.Rand) rewrite.URL {
 	u := rewrite.URL{
 		Scheme:   pick(r, []string{"http", "https", ""}),
@@ -68,10 +65,9 @@ func CleanURL(r *rand.Rand) rewrite.URL {
 	return u
 }
 
-// URL returns a URL of any kind. Two in five are a CleanURL; the others have
-// one to three faults: dot-segments in every spelling, paths that are empty,
-// relative or "//", bytes that Clean escapes (space, backslash, "é", 0xFF),
-// bytes and escapes that it refuses, hosts that are none.
+// URL returns a random URL. Two in five are clean. The others have up to three
+// defects: dot-segments, an empty, relative or "//" path, bytes that Clean
+// escapes or rejects, or an invalid host.
 func URL(r *rand.Rand) rewrite.URL {
 	u := CleanURL(r)
 	if r.IntN(5) < 2 {

@@ -10,13 +10,10 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// CleanURLFor returns a URL as CleanURL does, in which three times in four some
-// of the rules find what they look for: up to two of their prefixes, or a text
-// that one of their regular expressions matches, before the path, with a boundary
-// behind it or not; one of their names in the query; a name below the suffix of
-// ReplaceHostSuffix. One in five of these has a letter escaped. A property test of
-// one's own rules needs it, because CleanURL does not know their words. Without
-// rules, and for rules that do not compile, it is CleanURL.
+// CleanURLFor is like [CleanURL], but three URLs in four are built to match or
+// nearly match the given rules, using their prefixes, regular expressions,
+// query names and host suffixes. One in five of those has an escaped letter. If
+// rules is empty or does not compile, it is the same as CleanURL.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	plain := CleanURL(r)
 	if oneIn(r, 4) || plain.Path == "*" {

@@ -24,12 +24,11 @@ func Rules(r *rand.Rand, n int) []rewrite.Rule {
 	return rules
 }
 
-// Action returns an action that compiles; HostFromPathPrefix, one in twenty,
-// does so with AllowAnyHost or AllowedHosts only. Half of the actions are
-// about the path, three in ten about the query. Prefixes, names and hosts are from
-// the sets that CleanURL draws on, in other spellings too. The regular
-// expressions are prefix rewrites in disguise, with and without (?i), and ones
-// that are not, with captures in path and query.
+// Action returns a random valid action. Half are path actions and three in ten
+// are query actions. One in twenty is HostFromPathPrefix, which needs
+// AllowAnyHost or AllowedHosts. Arguments come from the vocabulary of
+// [CleanURL], in varied spellings. Regular expressions include both prefix
+// rewrites and general ones with captures.
 func Action(r *rand.Rand) rewrite.Action {
 	switch n := r.IntN(20); {
 	case n < 10:

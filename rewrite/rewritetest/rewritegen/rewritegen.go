@@ -19,12 +19,12 @@ import (
 // components, to paths with fewer segments and to queries with fewer pairs.
 func URL() gopter.Gen { return generator(rewritetest.URL, shrinkURL) }
 
-// CleanURL generates a rewrite.URL as rewritetest.CleanURL does. What it
-// shrinks to is clean too.
+// CleanURL generates a rewrite.URL like rewritetest.CleanURL. It shrinks only
+// to clean URLs.
 func CleanURL() gopter.Gen { return generator(rewritetest.CleanURL, shrinkURL) }
 
-// CleanURLFor generates a rewrite.URL as rewritetest.CleanURLFor does, which
-// is for the rules of one's own. What it shrinks to is clean too.
+// CleanURLFor generates a rewrite.URL like rewritetest.CleanURLFor. It shrinks
+// only to clean URLs.
 func CleanURLFor(rules []rewrite.Rule) gopter.Gen {
 	return generator(func(r *rand.Rand) rewrite.URL { return rewritetest.CleanURLFor(r, rules) }, shrinkURL)
 }
@@ -40,14 +40,13 @@ func Rules(most int) gopter.Gen {
 	return generator(func(r *rand.Rand) []rewrite.Rule { return randomRules(r, most) }, shrinkRules)
 }
 
-// A Compiled is a program with the rules it was made of, which a *Program does
-// not give away.
+// A Compiled is a program together with its source rules.
 type Compiled struct {
 	*rewrite.Program
 	Rules []rewrite.Rule
 }
 
-// String lists the rules: a failing property shows it.
+// String lists the rules, for the report of a failing property.
 func (c Compiled) String() string {
 	var b strings.Builder
 	for _, r := range c.Rules {

@@ -280,7 +280,7 @@ func TestMessages(t *testing.T) {
 	assert.Contains(t, details(kong.Strict, "/", "Prefix", `/a\é`)[0], `unexpected 'é'`)
 	assert.Contains(t, details(kong.Strict, "/", "Prefix", `/a$é`)[0], `unexpected 'é'`)
 	assert.Contains(t, details(kong.Strict, "/", "Prefix", `/a$99999999999999999999`)[0], "more than any number of captures")
-	assert.Equal(t, `"/a/../b" has the dot-segment ".." at offset 3: write the path that it leads to: the path is left out`,
+	assert.Equal(t, `"/a/../b" has the dot-segment ".." at offset 3: write the resolved path: the path is left out`,
 		details(kong.Strict, "/", "Exact", "/a/../b")[0])
 	for _, target := range []string{"/x", "/x$1"} {
 		for _, detail := range details(kong.Compat, "/a.b", "Exact", target) {
