@@ -1,62 +1,40 @@
-// Package readdress is a library for people who write their own HTTP proxy,
-// gateway or ingress controller. This package holds no code; it is the map.
+// Package readdress is a library for authors of HTTP proxies, gateways and
+// ingress controllers. This package has no code of its own. The five core
+// packages are:
 //
-// It answers five questions: what the URL of a request becomes on its way to a
-// backend, what an operator asked for, which route a request takes, which
-// backend gets it, and which services a client finds. The answers are values,
-// computed by functions that a program calls where it wants to: there is no
-// global state, no goroutine, no log, no clock and no I/O in them.
+//   - [github.com/readdress/readdress/rewrite] rewrites URLs and reverse-maps
+//     Location and Set-Cookie.
+//   - [github.com/readdress/readdress/route] matches routes by host, path,
+//     conditions and priority.
+//   - [github.com/readdress/readdress/annotation] parses BFE's rewrite
+//     annotations into rules.
+//   - [github.com/readdress/readdress/split] picks backends by weight.
+//   - [github.com/readdress/readdress/visibility] decides which services of an
+//     Istio mesh a client can discover.
 //
-//   - [github.com/readdress/readdress/rewrite] is the engine: actions on host,
-//     path, query and scheme, compiled into one program and run per hook.
-//   - [github.com/readdress/readdress/annotation] reads rules from the
-//     annotations of a Kubernetes Ingress, and says where they are wrong.
-//   - [github.com/readdress/readdress/route] is the table that finds the route
-//     of a URL: by host, path and conditions.
-//   - [github.com/readdress/readdress/route/ingress] turns Ingresses of any
-//     dialect into entries of none, and entries into a table; below it is one
-//     package for each dialect.
-//   - [github.com/readdress/readdress/split] picks a backend by weight, as evenly
-//     as can be.
-//   - [github.com/readdress/readdress/visibility] decides which services of a
-//     mesh a client finds, and says why.
-//   - [github.com/readdress/readdress/rewrite/rewritehttp] joins it to net/http
-//     and net/http/httputil, and is the only package that knows them.
-//   - [github.com/readdress/readdress/rewrite/rewritetest] states the engine's
-//     guarantees as code and makes random URLs and rules, for tests of programs
-//     that rewrite.
-//   - [github.com/readdress/readdress/rewrite/rewritetest/rewritegen] makes the
-//     same ones for gopter, and shrinks them.
+// They use no global state, goroutines, logging, clocks or I/O. Compiled
+// configuration is safe for concurrent use, so a reload is one atomic store.
 //
-// The command cmd/readdress explains, lints, tests, compares and converts
-// manifests by these packages.
+// [github.com/readdress/readdress/rewrite/rewritehttp] adapts rewrites to
+// net/http, and [github.com/readdress/readdress/route/ingress] builds route
+// tables from Kubernetes objects. The readdress command runs the same code on
+// manifest files.
 //
-// # The way of a request
+// # Handling a request
 //
-// A configuration is a list of rules. rewrite.Compile turns it into a
-// rewrite.Program, or says everything that is wrong with it; a program never
-// changes, so goroutines share it and a new configuration is one atomic store
-// of a pointer. Each request then takes these steps, of which every one but
-// the first two may be left out:
+// A proxy takes these steps, of which only the first two are required:
 //
-//  1. rewrite.ParseTarget splits the request line, or rewritehttp.URL takes
-//     the URL from an http.Request. The path stays escaped, as it was sent.
-//  2. rewrite.Input.Clean refuses what no listener should accept, before
-//     anything looks at the URL, so that matching and rewriting see one form.
-//  3. rewrite.Program.Apply runs the rules of rewrite.BeforeLocation, which
-//     may change the route.
-//  4. The caller chooses a route, with a route.Table or its own code, and with
-//     it a service; or it answers with a redirect, which an ingress.Redirector
-//     makes of the client's URL.
-//  5. Apply runs the rules of rewrite.AfterLocation.
-//  6. The caller chooses an instance, with a split.Picker or its own code. On a
-//     copy of the URL, afresh for each attempt, Apply runs the rules of
-//     rewrite.Forward.
+//  1. Get the escaped URL with rewritehttp.URL or rewrite.ParseTarget.
+//  2. Validate it with rewrite.Input.Clean.
+//  3. Apply the BeforeLocation rules, which may change the route.
+//  4. Find the route in a route.Table, and send its redirect if it has one.
+//  5. Apply the AfterLocation rules.
+//  6. For each attempt, pick a backend with a split.Picker and apply the
+//     Forward rules to a copy of the URL.
+//  7. Reverse-map the response with rewritehttp.ModifyResponse or
+//     rewrite.NewInverse.
 //
-// A step that refuses leaves the URL as it was, and the caller answers 400 Bad
-// Request. rewrite.Result says what each Apply did; of it rewrite.NewInverse, or
-// rewritehttp.ModifyResponse, takes redirects and cookies of the response back.
-//
-// The programs examples/gateway, on net/http, and examples/rawproxy, on the bytes
-// of a connection, take these steps.
+// If validation or a rewrite fails, the URL is unchanged and the proxy responds
+// with 400 Bad Request. See examples/gateway for a proxy on net/http, and
+// examples/rawproxy for one on raw connections.
 package readdress

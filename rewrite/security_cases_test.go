@@ -5,7 +5,6 @@ package rewrite_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -155,46 +154,4 @@ func TestFindTest(t *testing.T) {
 			t.Errorf("%s: %q", name, fault)
 		}
 	}
-}
-
-func securityCasesText(cases []securityCase, vectors []vector) string {
-	var b strings.Builder
-	tested, refused, outside := securityCounts(cases)
-	fmt.Fprintf(&b, "# Security cases\n\n"+generated+
-		"Published faults of other software that rewrites, routes or parses URLs, and what answers them here. Of %d, %d\n"+
-		"have vectors or tests that replay them, %d are refused by a parser, and %d cannot happen, for the reason given. The\n"+
-		"vectors are those of [security.json](../rewrite/testdata/security.json), listed below, and, where it says so, of\n"+
-		"[bfe.json](../rewrite/testdata/bfe.json): the tests of package rewrite run each of them through Clean and Apply,\n"+
-		"through Explain, and, if it is not refused, through net/http to a raw listener.\n\n"+
-		"| case | where | what went wrong | here |\n|---|---|---|---|\n", len(cases), tested, refused, outside)
-	for _, c := range cases {
-		row(&b, strings.Join(append([]string{c.ID}, c.Aliases...), ", "), c.System, c.Fault, answerText(c))
-	}
-	b.WriteString("\n## Vectors\n\nA word in angle brackets stands for a long text, or for bytes that are not UTF-8.\n\n| name | rules | input | outcome | why |\n|---|---|---|---|---|\n")
-	for _, v := range vectors {
-		row(&b, fmt.Sprintf(`<a id="%s"></a>%s`, v.Name, v.Name), rulesText(v), code(v.In), outcomeText(v), v.Why)
-	}
-	return b.String()
-}
-
-// answerText is what the table says of a case.
-func answerText(c securityCase) string {
-	if c.Outside != "" {
-		return "outside: " + c.Outside
-	}
-	var parts []string
-	for _, r := range c.Refused {
-		parts = append(parts, "refused at "+code(r.At))
-	}
-	for _, name := range c.Vectors {
-		if theirs, ok := strings.CutPrefix(name, "bfe/"); ok {
-			parts = append(parts, theirs+" of bfe.json")
-			continue
-		}
-		parts = append(parts, fmt.Sprintf("[%s](#%s)", name, name))
-	}
-	for _, name := range c.Tests {
-		parts = append(parts, code(name))
-	}
-	return strings.Join(parts, ", ")
 }

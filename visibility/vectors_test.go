@@ -1,6 +1,6 @@
 // The cases of testdata/visibility.json: what Kubernetes, Istio and ztunnel do
 // with selectors, policies, exportTo, shared hosts and addresses. Where this
-// package decides otherwise, it is in docs/differences-visibility.md.
+// package decides otherwise, it is listed there under "differences".
 
 package visibility_test
 

@@ -114,7 +114,7 @@ var (
 )
 
 // ingressKinds are the differences of both controllers. The rows that say why
-// are in docs/differences.md and docs/differences-dialects.md.
+// are in testdata/differences.json, here and in route/ingress/haproxy.
 var ingressKinds = []kind{
 	{"bytes that HAProxy refuses", func(_ *rule, target, theirs, _ string) bool {
 		return theirs == "400" && (strings.IndexFunc(target, notASCII) >= 0 || strings.Contains(target, "#"))

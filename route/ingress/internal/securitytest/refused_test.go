@@ -14,7 +14,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
-// TestRefused dispatches each input that docs/security-cases.md says is refused:
+// TestRefused dispatches each input that security-cases.json says is refused:
 // there is an Error that names the place.
 func TestRefused(t *testing.T) {
 	raw, err := os.ReadFile("../../../../rewrite/testdata/security-cases.json")

@@ -75,7 +75,7 @@ func Example_manifests() {
 		return &site{c, picker}, err
 	})
 	for _, p := range append(result.Problems, problems...) {
-		fmt.Println(p.Error()) // where, what, and what to write instead; the rest is served
+		log.Print(p) // everything else is served
 	}
 
 	u := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/api/a%2Fb"} // clean
@@ -93,7 +93,6 @@ func Example_manifests() {
 	i, err := s.picker.Pick() // an error is answered with 500
 	fmt.Println("backend", i, err)
 	// Output:
-	// note: Ingress default/api rules[0].paths[0]: path: nginx-regex-prefix: in Compat, it is compared without letter case, and has no end unless it ends in $; here letter case counts
 	// route 0 shop.example/api Prefix: chosen
 	// TrimPathPrefix("/api") changed https://shop.example/a%2Fb
 	// backend 0 <nil>
@@ -110,7 +109,7 @@ func Example_visibility() {
 		{Ref: visibility.Ref{Namespace: "team-a", Name: "ledger"}, Hosts: []string{"ledger.example"}},
 	}
 
-	resolver, err := visibility.Compile(visibility.RootNamespace("istio-system")) // or what ParseConfig reads
+	resolver, err := visibility.Compile(visibility.RootNamespace("istio-system")) // or a Config from ParseConfig
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -131,10 +130,24 @@ func Example_visibility() {
 	// ledger.example from team-b false none hidden-namespace
 }
 
-// TestReadmePrograms checks the README's go and text blocks. A whole program is
-// run, and the next text block must be its output. A fragment and its output
-// must be part of an Example, which go test runs.
-func TestReadmePrograms(t *testing.T) {
+// Rules from a configuration file.
+func Example_rules() {
+	rules, err := rewrite.ParseRules([]byte(`[
+		{"action": {"replacePathPrefix": ["/api", "/v2"]}},
+		{"action": {"setHost": "api.internal"}, "hook": "Forward"}
+	]`), "rules.json")
+	if err != nil {
+		log.Fatal(err)
+	}
+	program := rewrite.MustCompile(rules, nil)
+	fmt.Println(program.Touches(rewrite.AfterLocation), program.Touches(rewrite.Forward))
+	// Output: path host
+}
+
+// TestManualPrograms checks the go and text blocks of the manual. A whole
+// program is run, and the next text block must be its output. A fragment and its
+// output must be part of an Example in this file, which go test runs.
+func TestManualPrograms(t *testing.T) {
 	read := func(name string) string {
 		text, err := os.ReadFile(name)
 		if err != nil {
@@ -142,8 +155,15 @@ func TestReadmePrograms(t *testing.T) {
 		}
 		return string(text)
 	}
-	examples := read("internal/house/readme_test.go") + read("rewrite/rewritehttp/example_test.go")
-	blocks := strings.Split("\n"+read("README.md"), "\n```")
+	examples := read("internal/house/manual_test.go")
+	for _, name := range []string{"README.md", "docs/embedding.md"} {
+		page := read(name)
+		t.Run(name, func(t *testing.T) { checkBlocks(t, page, examples) })
+	}
+}
+
+func checkBlocks(t *testing.T, page, examples string) {
+	blocks := strings.Split("\n"+page, "\n```")
 	programs, outputs := 0, 0
 	printed := "" // by the last whole program, until its text block comes
 	for i := 1; i < len(blocks); i += 2 {
@@ -160,7 +180,7 @@ func TestReadmePrograms(t *testing.T) {
 			outputs++
 			if printed != "" {
 				if printed != text+"\n" {
-					t.Errorf("README.md shows\n%s\nbut its program prints\n%s", text, printed)
+					t.Errorf("the page shows\n%s\nbut its program prints\n%s", text, printed)
 				}
 				printed = ""
 				continue
@@ -170,11 +190,11 @@ func TestReadmePrograms(t *testing.T) {
 			continue
 		}
 		if want := strings.ReplaceAll("\n"+text, "\n", indent) + "\n"; !strings.Contains(examples, want) {
-			t.Errorf("README.md has a block that no example has:\n%s", text)
+			t.Errorf("the page has a block that no example has:\n%s", text)
 		}
 	}
 	if programs == 0 || outputs == 0 {
-		t.Errorf("README.md has %d Go blocks and %d outputs", programs, outputs)
+		t.Errorf("the page has %d Go blocks and %d outputs", programs, outputs)
 	}
 }
 
@@ -186,7 +206,7 @@ func runProgram(t *testing.T, source string) string {
 	}
 	out, err := exec.Command("go", "run", file).Output()
 	if err != nil {
-		t.Fatalf("a program in README.md fails: %v", withStderr(err))
+		t.Fatalf("the program fails: %v", withStderr(err))
 	}
 	return string(out)
 }
