@@ -56,7 +56,10 @@ func (l MappingErrors) Unwrap() []error {
 // and is not retained. Only opts.Regexp is used, and opts may be nil. On
 // failure it returns nil and a [MappingErrors].
 func CompileMappings(list []Mapping, opts *Options) (*Mappings, error) {
-	c := mappingCompiler{}
+	return new(mappingCompiler).mappings(list, opts)
+}
+
+func (c *mappingCompiler) mappings(list []Mapping, opts *Options) (*Mappings, error) {
 	if opts != nil {
 		c.opts = *opts
 	}
@@ -79,6 +82,7 @@ func CompileMappings(list []Mapping, opts *Options) (*Mappings, error) {
 type mappingCompiler struct {
 	opts Options
 	errs MappingErrors
+	dry  bool // only validate: compile no regular expression
 
 	at   int
 	kind MappingKind
@@ -232,6 +236,9 @@ func (c *mappingCompiler) regexp(expr, to string) mapping {
 	}
 	if err := c.usable(parts); err != nil {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
+		return mapping{}
+	}
+	if c.dry {
 		return mapping{}
 	}
 	if fold {

@@ -46,9 +46,19 @@ type preparer struct {
 	opts  Options
 	hosts *hostname.AllowList
 	errs  RuleErrors
+	dry   bool // only validate: compile no regular expression
 
 	rule *Rule
 	at   int // index of rule
+}
+
+func newPreparer(opts *Options) preparer {
+	var p preparer
+	if opts != nil {
+		p.opts = *opts
+	}
+	p.options()
+	return p
 }
 
 func (p *preparer) fail(param string, err error) {

@@ -171,11 +171,11 @@ type hookProgram struct {
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {
-	p := preparer{}
-	if opts != nil {
-		p.opts = *opts
-	}
-	p.options()
+	p := newPreparer(opts)
+	return p.program(rules)
+}
+
+func (p *preparer) program(rules []Rule) (*Program, error) {
 	steps := make([]step, 0, len(rules))
 	for i := range rules {
 		steps = append(steps, p.step(i, &rules[i]))

@@ -33,12 +33,14 @@ func (p *preparer) regexp(s *step) {
 	if expr == nil || !ok || recognise(s, expr, t) {
 		return
 	}
-	re, err := regexp.Compile(s.action.args[0])
-	if err != nil {
-		p.failf("regex", "%s: %w", quote(s.action.args[0]), err)
+	s.re = &pattern{template: t, all: s.op == OpReplacePathRegex, allow: allow}
+	if p.dry {
 		return
 	}
-	s.re = &pattern{re: re, template: t, all: s.op == OpReplacePathRegex, allow: allow}
+	var err error
+	if s.re.re, err = regexp.Compile(expr.String()); err != nil {
+		p.failf("regex", "%s: %w", quote(expr.String()), err)
+	}
 }
 
 // regex checks the regular expression, parameter 0, and returns it with what the

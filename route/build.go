@@ -6,16 +6,13 @@ package route
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
 )
 
 type builder struct {
-	opts Options
-	at   int // route
-	errs RouteErrors
+	checker
 
 	text    []byte
 	hosts   []host
@@ -43,8 +40,9 @@ type item struct {
 }
 
 // newBuilder returns a builder for so many routes.
-func newBuilder(routes int, opts *Options) *builder {
-	b := &builder{
+func newBuilder(routes int, c checker) *builder {
+	return &builder{
+		checker: c,
 		items:   make([]item, 0, routes),
 		hostIDs: map[string]uint32{},
 		paths:   make(map[string]uint32, routes/2),
@@ -52,18 +50,6 @@ func newBuilder(routes int, opts *Options) *builder {
 		when:    make([]conditions, 1),
 		whenIDs: map[string]uint32{},
 	}
-	if opts != nil {
-		b.opts = *opts
-	}
-	return b
-}
-
-func (b *builder) fail(field string, err error) {
-	b.errs = append(b.errs, &RouteError{b.at, field, err})
-}
-
-func (b *builder) failf(field, format string, args ...any) {
-	b.fail(field, fmt.Errorf(format, args...))
 }
 
 // add adds a route, or its faults.
@@ -75,24 +61,17 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 		return
 	}
 	it := item{route: uint32(i), host: b.host(p.Host), priority: p.Priority}
-	switch {
-	case !p.Type.valid():
-		b.failf("Pattern.Type", "unknown %v: write Prefix, Exact, TextPrefix, Regex or RegexFirst", p.Type)
-	case p.Type.isRegex():
+	if p.Type.isRegex() {
 		b.regex(&it, p)
-	default:
-		path, err := canonicalPath(p.Path, p.Type)
-		if err == nil {
-			it.path, err = b.intern(path)
-		}
-		if err != nil {
-			b.fail("Pattern.Path", err)
-		}
+	} else if path, ok := b.literalPath(p); ok {
+		var err error
+		it.path, err = b.intern(path)
+		b.check("Pattern.Path", err)
 		it.size = uint32(len(path))<<typeBits | uint32(p.Type)
 		it.key = pathKey(it.path, p.Type, len(path))
 	}
-	it.when = b.conditions(w)
-	if len(b.errs) == faults {
+	if when := b.conditions(w); len(b.errs) == faults {
+		it.when = b.whenID(when)
 		b.items = append(b.items, it)
 	}
 }
@@ -104,12 +83,12 @@ func (b *builder) host(spelling string) uint32 {
 	}
 	id, ok := b.hostIDs[spelling]
 	if !ok {
-		name, err := canonicalHost(spelling)
-		if err == nil {
-			id, err = b.newHost(name)
+		name, ok := b.hostName(spelling)
+		if !ok {
+			return 0
 		}
-		if err != nil {
-			b.fail("Pattern.Host", err)
+		var err error
+		if id, err = b.newHost(name); !b.check("Pattern.Host", err) {
 			return 0
 		}
 		b.hostIDs[spelling] = id
@@ -165,9 +144,8 @@ func (b *builder) regex(it *item, p *Pattern) {
 	text := p.Path
 	id, ok := b.exprIDs[text]
 	if !ok {
-		e, err := b.pathExpression(text)
-		if err != nil {
-			b.fail("Pattern.Path", err)
+		e, ok := b.pathExpression(text)
+		if !ok {
 			return
 		}
 		id = uint32(len(b.exprs))

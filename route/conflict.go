@@ -32,9 +32,9 @@ func (c Conflict) String() string {
 }
 
 // Conflicts returns every route that loses to one of equal pattern and
-// equal conditions, and so can never be chosen, ordered by loser. A route that
-// can never be chosen for other reasons, such as a condition that contradicts
-// another, is not found. The witnesses are made by each call.
+// equal conditions, and so can never be chosen, ordered by loser. [Table.Shadows]
+// also finds routes that a broader one covers.
+// The witnesses are made by each call.
 func (t *Table[T]) Conflicts() []Conflict {
 	if t == nil {
 		return nil

@@ -35,7 +35,8 @@
 //     conditions the later is never chosen, which is what [Table.Conflicts] says.
 //
 // The first route in this order whose path matches and whose conditions hold is
-// the one. [Table.Explain] shows the others, and why each lost.
+// the one. [Table.Explain] shows the others, and why each lost, and
+// [Table.Shadows] the routes that always lose.
 //
 // # Lookups
 //

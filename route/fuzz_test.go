@@ -178,6 +178,8 @@ func checkTable(t *testing.T, routes []route.Route[int], opts route.Options, u r
 	}
 	checkExplain(t, sound, opts, table, u, r, match)
 	checkConflicts(t, sound, opts, table)
+	checkShadows(t, routes, table, u, r, match)
+	checkValidate(t, routes, opts, err)
 }
 
 // checkExplain: each route that the host of u meets, once, in order, and the

@@ -14,7 +14,7 @@ import (
 // would refuse come last. It is for programs that write routes for a system in
 // which the first match wins, and builds no table.
 func Order[T any](routes []Route[T], opts *Options) []int {
-	b := newBuilder(len(routes), opts)
+	b := newBuilder(len(routes), newChecker(opts, false))
 	for i := range routes {
 		b.add(i, &routes[i].Pattern, &routes[i].When)
 	}

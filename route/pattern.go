@@ -193,7 +193,7 @@ func isPlain(path string) bool {
 // checkPath judges path as a parameter of TrimPathPrefix, by which the two
 // accept the same.
 func checkPath(path string) error {
-	_, err := rewrite.Compile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(path)}}, nil)
+	err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(path)}}, nil)
 	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 		return faults[0].Err
 	}

@@ -25,42 +25,49 @@ type expression struct {
 	text  string // as configured
 	re    *regexp.Regexp
 	allow int  // budget / instructions: bytes + 1
-	every bool // it matches every path, so that re need not be asked
+	every bool // it matches every path, and re is nil
+
+	// What Shadows needs to know of a path.
+	span      span
+	openEnded bool
 }
 
 // affords reports whether matching s is within the budget.
 func (e *expression) affords(s string) bool { return len(s) < e.allow }
 
 // pathExpression compiles the path of a Regex or RegexFirst.
-func (b *builder) pathExpression(text string) (expression, error) {
+func (c *checker) pathExpression(text string) (e expression, ok bool) {
+	const field = "Pattern.Path"
 	if text != "" && text[0] != '/' {
-		return expression{}, noSlashExpr(text)
+		return e, c.check(field, noSlashExpr(text))
 	}
-	limits := regex.Limits(b.opts.Regexp)
+	limits := regex.Limits(c.opts.Regexp)
 	parsed, err := limits.Parse(text, false)
 	if err == nil {
 		parsed, err = parsed.EitherCase()
 	}
-	if err != nil {
-		return expression{}, err
+	if err == nil {
+		e.allow, err = limits.Allowance(parsed, 1)
 	}
-	// "/.*$" fails on a newline, which a path that was not cleaned can have.
-	e := expression{text: text, every: parsed.MatchesAll() && !parsed.EndAnchored()}
-	if e.allow, err = limits.Allowance(parsed, 1); err == nil {
-		e.re, err = regexp.Compile("^" + regex.Enclose(parsed.String()))
+	if err == nil && c.compile {
+		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
+		// "/.*$" fails on a newline, which a path that was not cleaned can have.
+		if e.every = parsed.MatchesAll() && !parsed.EndAnchored(); !e.every {
+			e.re, err = regexp.Compile("^" + regex.Enclose(parsed.String()))
+		}
 	}
-	return e, err
+	return e, c.check(field, err)
 }
 
 // valueExpression compiles the value of a Matches.
-func (b *builder) valueExpression(text string) (expression, error) {
-	limits := regex.Limits(b.opts.Regexp)
+func (c *checker) valueExpression(text string) (expression, error) {
+	limits := regex.Limits(c.opts.Regexp)
 	parsed, err := limits.Parse(text, false)
 	if err != nil {
 		return expression{}, err
 	}
 	e := expression{text: text}
-	if e.allow, err = limits.Allowance(parsed, 2); err == nil {
+	if e.allow, err = limits.Allowance(parsed, 2); err == nil && c.compile {
 		e.re, err = regexp.Compile(`\A` + regex.Enclose(text) + `\z`)
 	}
 	return e, err

@@ -66,7 +66,7 @@ func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 // and priorities take up to 16 bytes a route.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
-	b := newBuilder(len(routes), opts)
+	b := newBuilder(len(routes), newChecker(opts, true))
 	for i := range routes {
 		b.add(i, &routes[i].Pattern, &routes[i].When)
 		t.values[i] = routes[i].Value

@@ -5,94 +5,109 @@ package route
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/token"
 )
 
-// conditions compiles w and returns its index, equal for equal conditions.
-func (b *builder) conditions(w *Conditions) uint32 {
-	if w.Scheme == "" && len(w.Methods)+len(w.Headers)+len(w.Cookies)+len(w.Query) == 0 {
-		return 0
-	}
-	c := conditions{scheme: w.Scheme}
+// conditions compiles w.
+func (c *checker) conditions(w *Conditions) conditions {
 	if w.Scheme != "" && w.Scheme != "http" && w.Scheme != "https" {
-		b.failf("When.Scheme", "%s: write http or https, in lower case", quote(w.Scheme))
+		c.failf("When.Scheme", "%s: write http or https, in lower case", quote(w.Scheme))
 	}
 	for i, m := range w.Methods {
 		if err := checkToken(m, "a method", "GET"); err != nil {
-			b.fail(fmt.Sprintf("When.Methods[%d]", i), err)
+			c.check(fmt.Sprintf("When.Methods[%d]", i), err)
 		}
 	}
-	c.methods = slices.Compact(slices.Sorted(slices.Values(w.Methods)))
-	c.headers = b.list("Headers", w.Headers)
-	c.cookies = b.list("Cookies", w.Cookies)
-	c.query = b.list("Query", w.Query)
-
-	key := fmt.Sprintf("%q %q %q %q %q", c.scheme, c.methods, keys(c.headers), keys(c.cookies), keys(c.query))
-	i, ok := b.whenIDs[key]
-	if !ok {
-		i = uint32(len(b.when))
-		b.whenIDs[key] = i
-		b.when = append(b.when, c)
-	}
-	return i
+	methods := append([]string(nil), w.Methods...)
+	slices.Sort(methods)
+	return conditions{w.Scheme, slices.Compact(methods), c.list("Headers", w.Headers), c.list("Cookies", w.Cookies), c.list("Query", w.Query)}
 }
 
 // list compiles one of the lists: Headers, Cookies or Query.
-func (b *builder) list(name string, in []Condition) []condition {
+func (c *checker) list(name string, in []Condition) []condition {
 	var out []condition
-	for i, c := range in {
-		field := fmt.Sprintf("When.%s[%d]", name, i)
-		what := "header"
-		switch name {
-		case "Headers":
-			if err := checkToken(c.Name, "a header", "X-Canary"); err != nil {
-				b.fail(field+".Name", err)
-			}
-			c.Name = headerName(c.Name)
-		case "Cookies":
-			what = "cookie"
-			if err := checkToken(c.Name, "a cookie", "session"); err != nil {
-				b.fail(field+".Name", err)
-			}
-		case "Query":
-			what = "query pair"
-			if c.Name == "" {
-				b.failf(field+".Name", "the name is empty: write that of a query pair, decoded, such as debug")
+	for i := range in {
+		check := func(field string, err error) {
+			if err != nil {
+				c.check(fmt.Sprintf("When.%s[%d].%s", name, i, field), err)
 			}
 		}
-		done := condition{Condition: c}
-		switch c.Test {
+		next, what := condition{Condition: in[i]}, "header"
+		switch name {
+		case "Headers":
+			check("Name", checkToken(next.Name, "a header", "X-Canary"))
+			next.Name = headerName(next.Name)
+		case "Cookies":
+			what = "cookie"
+			check("Name", checkToken(next.Name, "a cookie", "session"))
+		case "Query":
+			what = "query pair"
+			if next.Name == "" {
+				check("Name", errors.New("the name is empty: write that of a query pair, decoded, such as debug"))
+			}
+		}
+		switch next.Test {
 		case Equals, BeginsWith:
 		case Matches:
 			var err error
-			if done.expr, err = b.valueExpression(c.Value); err != nil {
-				b.fail(field+".Value", err)
-			}
-			done.tooLong = &budgetError{what + " " + quote(c.Name)}
+			next.expr, err = c.valueExpression(next.Value)
+			check("Value", err)
+			next.tooLong = &budgetError{what + " " + quote(next.Name)}
 		case Present, Absent:
-			if c.Value != "" {
-				b.failf(field+".Value", "%s: %s compares no value: leave it empty", quote(c.Value), c.Test)
+			if next.Value != "" {
+				check("Value", fmt.Errorf("%s: %s compares no value: leave it empty", quote(next.Value), next.Test))
 			}
 		default:
-			b.failf(field+".Test", "unknown %v: write Equals, BeginsWith, Matches, Present or Absent", c.Test)
+			check("Test", fmt.Errorf("unknown %v: write Equals, BeginsWith, Matches, Present or Absent", next.Test))
 		}
-		out = append(out, done)
+		out = append(out, next)
 	}
-	slices.SortFunc(out, func(a, b condition) int {
-		return cmp.Or(strings.Compare(a.Name, b.Name), cmp.Compare(a.Test, b.Test), strings.Compare(a.Value, b.Value))
-	})
+	slices.SortFunc(out, condition.compare)
 	return slices.CompactFunc(out, func(a, b condition) bool { return a.Condition == b.Condition })
 }
 
-func keys(list []condition) (out []string) {
-	for _, c := range list {
-		out = append(out, c.Condition.String(), c.Value) // String shortens the value
+func (c condition) compare(d condition) int {
+	return cmp.Or(strings.Compare(c.Name, d.Name), cmp.Compare(c.Test, d.Test), strings.Compare(c.Value, d.Value))
+}
+
+// Key returns a string that is equal for two valid Conditions exactly if a table
+// takes them to be equal: order, repetition and the case of header names do not
+// matter. It is meant for keys of maps, and its format may change.
+func (w Conditions) Key() string {
+	c := new(checker).conditions(&w)
+	return c.key()
+}
+
+func (c *conditions) key() string {
+	b := make([]byte, 0, 128)
+	for _, method := range c.methods {
+		b = strconv.AppendQuote(b, method)
 	}
-	return out
+	for i, list := range [][]condition{c.headers, c.cookies, c.query} {
+		for _, one := range list {
+			b = append(strconv.AppendQuote(b, one.Name), byte(i), byte(one.Test))
+			b = strconv.AppendQuote(b, one.Value)
+		}
+	}
+	return c.scheme + string(b)
+}
+
+// whenID returns the index of conditions, which is equal for equal ones.
+func (b *builder) whenID(c conditions) uint32 {
+	key := c.key()
+	id, ok := b.whenIDs[key]
+	if !ok && key != "" {
+		id = uint32(len(b.when))
+		b.whenIDs[key] = id
+		b.when = append(b.when, c)
+	}
+	return id
 }
 
 // headerName returns name in the form of package net/http, such as X-Canary.

@@ -5,6 +5,7 @@ package regex
 
 import (
 	"regexp/syntax"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -22,6 +23,17 @@ func (e *Expr) Samples() []string {
 		}
 	}
 	return list
+}
+
+// Example returns a path that text, which need not be valid, probably matches, or
+// at least one that begins as its matches do.
+func Example(text string) string {
+	if e, err := Parse(text); err == nil {
+		if samples := e.Samples(); len(samples) > 0 {
+			return samples[0]
+		}
+	}
+	return Beginning(strings.Replace(text, "(?i)", "", 1)) + "x"
 }
 
 func appendSample(dst []byte, re *syntax.Regexp, more int) []byte {

@@ -4,7 +4,7 @@ package ingress
 
 import (
 	"errors"
-	"strconv"
+	"fmt"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -24,20 +24,24 @@ type Compiled struct {
 const MaxWeight = 1_000_000
 
 // Build compiles each entry, calls mk for the value that the caller wants to
-// find, and makes the table. mk may keep what it is given. An entry that does
-// not compile, or for which mk returns an error, is left out and listed, as are
-// entries behind an equal one, which a table never finds. The table is never
+// find, and makes the table. mk may keep what it is given. The table is never
 // nil; c may be.
+//
+// An entry that does not compile keeps its requests and answers them with 500: mk
+// gets a copy with its pattern, its conditions and one Invalid backend. One whose
+// pattern or conditions are invalid, or for which mk returns an error, is left
+// out. The problems list these, and the entries that can never get a request.
 func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compiled) (T, error)) (*route.Table[T], []Problem) {
 	var problems []Problem
+	compiler := compiler{opts: c.rewrite()}
 	routes := make([]route.Route[T], 0, len(entries))
-	index := make([]int, 0, len(entries)) // of the entry behind each route
+	built := make([]*Entry, 0, len(entries)) // the entry of each route
 	for i := range entries {
 		e := &entries[i]
-		compiled, err := compile(e, c)
+		compiled, err := compiler.entry(e)
 		if err != nil {
 			problems = append(problems, badEntry(e, err))
-			continue
+			e, compiled = new(e.closed()), Compiled{Forward: []*rewrite.Program{nil}}
 		}
 		if len(e.ExtraDirectives) > 0 {
 			problems = append(problems, Problem{
@@ -45,99 +49,57 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 				Detail: "extra_directives are carried but not read: say it with response_headers, max_body_size or rules",
 			})
 		}
-		value, err := mk(e, compiled)
+		value, err := mk(e, &compiled)
 		if err != nil {
 			problems = append(problems, Problem{Code: CodeCaller, Source: e.Source, Detail: err.Error(), Err: err})
 			continue
 		}
 		routes = append(routes, route.Route[T]{Pattern: e.Pattern, When: e.When, Value: value})
-		index = append(index, i)
+		built = append(built, e)
 	}
 	table, err := route.NewTable(routes, c.table())
 	if faults, ok := errors.AsType[route.RouteErrors](err); ok {
 		for _, f := range faults {
-			problems = append(problems, badRoute(&entries[index[f.Index]], f))
+			problems = append(problems, badRoute(built[f.Index], f))
 		}
+		explainLeftOut(problems, built, c)
 	}
-	for _, conflict := range table.Conflicts() {
-		winner, loser := &entries[index[conflict.Winner]], &entries[index[conflict.Loser]]
-		p := Problem{
-			Severity: Warning, Code: CodeShadowed, Source: loser.Source, Related: []Source{winner.Source},
-			Detail: "an earlier entry has the same host, path and conditions and gets all requests",
+	return table, append(problems, shadowed(table.Shadows(), built)...)
+}
+
+// shadowed returns the problems for the shadows among entries. One path can have
+// several entries, and is reported as covered once, if all of them are. A default
+// backend is meant to be covered.
+func shadowed(shadows []route.Shadow, entries []*Entry) (problems []Problem) {
+	if len(shadows) == 0 {
+		return nil
+	}
+	pathOf := func(e *Entry) Source {
+		path := e.Source
+		path.Part = e.Pattern.Host
+		return path
+	}
+	reachable := make(map[Source]int)
+	for _, e := range entries {
+		reachable[pathOf(e)]++
+	}
+	for _, s := range shadows {
+		winner, loser := entries[s.By], entries[s.Route]
+		p := Problem{Severity: Warning, Code: CodeShadowed, Source: loser.Source, Related: []Source{winner.Source}}
+		switch reachable[pathOf(loser)]--; {
+		case s.Equal && winner.Pattern.Priority == loser.Pattern.Priority:
+			p.Detail = "an earlier entry has the same host, path and conditions and gets all requests"
+		case loser.Source == Source{} || reachable[pathOf(loser)] == 0 && !loser.Source.isDefault():
+			p.Detail = fmt.Sprintf("the route %.128q is tried first and gets all requests", winner.Pattern)
+		default:
+			continue
 		}
-		if conflict.Witness != (rewrite.URL{}) {
-			p.Detail += ", such as " + conflict.Witness.String()
+		if s.Witness != (rewrite.URL{}) {
+			p.Detail += ", such as " + s.Witness.String()
 		}
 		problems = append(problems, p)
 	}
-	return table, problems
-}
-
-// check returns the entries that Build accepts, with distinct Sources, and why
-// the others are not. It uses the memory of entries.
-func check(entries []Entry, c *Cluster) ([]Entry, []Problem) {
-	var problems []Problem
-	seen := make(map[Source]int, len(entries))
-	kept := entries[:0]
-	for i := range entries {
-		e := &entries[i]
-		if _, err := compile(e, c); err != nil {
-			problems = append(problems, badEntry(e, err))
-			continue
-		}
-		if n := seen[e.Source]; n > 0 {
-			problems = append(problems, Problem{
-				Severity: Warning, Code: CodeRewriter, Source: e.Source, Detail: "the rewriter made two entries of one Source: set Part",
-			})
-			from := e.Source
-			for ; seen[e.Source] > 0; n++ {
-				e.Source.Part = from.Part + "#" + strconv.Itoa(n+1)
-			}
-			seen[from] = n
-		}
-		seen[e.Source]++
-		kept = append(kept, *e)
-	}
-	routes := make([]route.Route[struct{}], len(kept))
-	for i := range kept {
-		routes[i] = route.Route[struct{}]{Pattern: kept[i].Pattern, When: kept[i].When}
-	}
-	_, err := route.NewTable(routes, c.table())
-	bad := make(map[int]bool)
-	if faults, ok := errors.AsType[route.RouteErrors](err); ok {
-		for _, f := range faults {
-			problems = append(problems, badRoute(&kept[f.Index], f))
-			bad[f.Index] = true
-		}
-	}
-	n := 0
-	for i := range kept {
-		if !bad[i] {
-			kept[n] = kept[i]
-			n++
-		}
-	}
-	kept, shadowed := dropCompanions(kept[:n], c) // last, for what is not served shadows nothing
-	return kept, append(problems, shadowed...)
-}
-
-func badRoute(e *Entry, fault *route.RouteError) Problem {
-	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: fault.Field + ": " + fault.Err.Error(), Err: fault}
-	switch fault.Field {
-	case "Pattern.Host":
-		p.Origin.Key = "host"
-	case "Pattern.Path":
-		p.Origin.Key = "path"
-	}
-	return p
-}
-
-func badEntry(e *Entry, err error) Problem {
-	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: err.Error(), Err: err}
-	if rule, ok := errors.AsType[*rewrite.RuleError](err); ok {
-		p.Origin = rule.Origin
-	}
-	return p
+	return problems
 }
 
 func (c *Cluster) rewrite() *rewrite.Options {

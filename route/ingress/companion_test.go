@@ -97,8 +97,9 @@ func TestCompanionOfConditions(t *testing.T) {
 	}
 }
 
-// TestCompanionOfFaulty has an older Ingress whose entry cannot be served: it
-// shadows nothing, so a newer one keeps the redirect of the same path.
+// TestCompanionOfFaulty has an older Ingress whose entry cannot be served. If it
+// is left out, a newer one keeps the redirect of the same path. If it answers 500,
+// it does so for both schemes.
 func TestCompanionOfFaulty(t *testing.T) {
 	for what, spoil := range map[string]func(*ingress.Entry){
 		"a rule":     func(e *ingress.Entry) { e.Rules = rules(rewrite.SetPath("no-slash")) },
@@ -120,11 +121,15 @@ func TestCompanionOfFaulty(t *testing.T) {
 		d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: https})
 		require.NoError(t, err)
 		result := d.Dispatch([]*ingress.Ingress{{Name: "new", Created: time.Unix(2, 0)}, {Name: "old", Created: time.Unix(1, 0)}}, nil)
-		assert.Equal(t, []string{"error bad-entry"}, codes(result.Problems), what)
+		problems, want := []string{"error bad-entry", "warning shadowed"}, []string{"old ", "new "}
+		if what == "a path" {
+			problems, want = problems[:1], []string{"new https", "new "}
+		}
+		assert.Equal(t, problems, codes(result.Problems), what)
 		var got []string
 		for _, e := range result.Entries {
 			got = append(got, e.Source.Name+" "+e.Source.Part)
 		}
-		assert.Equal(t, []string{"new https", "new "}, got, what)
+		assert.Equal(t, want, got, what)
 	}
 }

@@ -13,46 +13,40 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// compile compiles e, or says all that is wrong with it but for its Pattern and
-// its conditions, which NewTable judges.
-func compile(e *Entry, cluster *Cluster) (*Compiled, error) {
-	c := compiler{opts: cluster.rewrite(), backend: -1}
-	out := &Compiled{Program: c.program(e.Rules, rewrite.BeforeLocation, rewrite.AfterLocation)}
-	if len(e.Backends) > 0 {
-		out.Forward = make([]*rewrite.Program, len(e.Backends))
-	}
+// entry compiles e, or says all that is wrong with it but for its Pattern and
+// its conditions, which package route judges.
+func (c *compiler) entry(e *Entry) (Compiled, error) {
+	c.backend, c.faults = -1, nil
+	out := Compiled{Program: c.program(e.Rules, rewrite.BeforeLocation, rewrite.AfterLocation)}
 	for i := range e.Backends {
 		c.backend = i
-		out.Forward[i] = c.judge(&e.Backends[i])
+		if program := c.judge(&e.Backends[i]); !c.dry {
+			out.Forward = append(out.Forward, program)
+		}
 	}
 	c.backend = -1
+	var err error
 	if e.Redirect != nil {
-		var err error
-		if out.Redirect, err = CompileRedirect(e.Redirect, c.opts); err != nil {
+		if out.Redirect, err = c.redirect(e.Redirect); err != nil {
 			c.fault("Redirect: %w", err)
 		}
 	}
-	if len(e.Back) > 0 {
-		var err error
-		if out.Back, err = rewrite.CompileMappings(e.Back, c.opts); err != nil {
-			c.fault("Back: %w", err)
-		}
+	if out.Back, err = c.mappings(e.Back); err != nil {
+		c.fault("Back: %w", err)
 	}
 	c.headers(requestHeaders, e.RequestHeaders)
 	c.headers("ResponseHeaders", e.ResponseHeaders)
 	if e.MaxBodySize < -1 {
 		c.fault("MaxBodySize is %d: write a number of bytes, 0 for no limit of its own or -1 for unlimited", e.MaxBodySize)
 	}
-	if len(c.faults) > 0 {
-		return nil, errors.Join(c.faults...)
-	}
-	return out, nil
+	return out, errors.Join(c.faults...)
 }
 
-// A compiler collects the faults of one entry.
+// A compiler compiles entries, one at a time.
 type compiler struct {
 	opts    *rewrite.Options
-	backend int // the one whose fields are judged; -1: those of the entry
+	dry     bool // only validate: what is returned beside the error is of no use
+	backend int  // the one whose fields are judged; -1: those of the entry
 	faults  []error
 }
 
@@ -75,11 +69,28 @@ func (c *compiler) program(rules []rewrite.Rule, hooks ...rewrite.Hook) *rewrite
 			c.fault("Rules[%d] is a rule of hook %v: here it can be of %s", i, r.Hook, oneOf(hooks))
 		}
 	}
-	p, err := rewrite.Compile(rules, c.opts)
+	p, err := c.rules(rules)
 	if err != nil {
 		c.fault("Rules: %w", err)
 	}
 	return p
+}
+
+func (c *compiler) rules(rules []rewrite.Rule) (*rewrite.Program, error) {
+	if c.dry {
+		return nil, rewrite.Validate(rules, c.opts)
+	}
+	return rewrite.Compile(rules, c.opts)
+}
+
+func (c *compiler) mappings(list []rewrite.Mapping) (*rewrite.Mappings, error) {
+	switch {
+	case len(list) == 0:
+		return nil, nil
+	case c.dry:
+		return nil, rewrite.ValidateMappings(list, c.opts)
+	}
+	return rewrite.CompileMappings(list, c.opts)
 }
 
 // judge judges a backend and returns the program of its rules.

@@ -148,9 +148,10 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		lists[i] = t.Entries
 		result.Problems = append(result.Problems, t.Problems...)
 	}
-	entries, problems := check(merge(lists, rank), c)
-	result.Entries = entries
-	result.Problems = append(result.Problems, problems...)
+	all := Translation{merge(lists, rank), result.Problems}
+	all.Validate(c)
+	all.dropCompanions() // last, because an entry that is left out shadows nothing
+	result.Entries, result.Problems = all.Entries, all.Problems
 	return result
 }
 

@@ -257,6 +257,9 @@ func TestLaws(t *testing.T) {
 	for i, name := range slices.Sorted(mapKeys(faults)) {
 		e := faults[name]
 		e.Source = ingress.Source{Kind: "Ingress", Namespace: "default", Name: "web", Path: i, Part: name}
+		if e.Pattern.Path == "" {
+			e.Pattern.Path = fmt.Sprint("/fault", i)
+		}
 		if len(e.Backends) == 0 {
 			e.Backends = []ingress.Backend{good}
 		}
@@ -284,7 +287,10 @@ func TestLaws(t *testing.T) {
 	for i, e := range result.Entries {
 		parts[i] = e.Source.Part
 	}
-	assert.Equal(t, []string{"twin", "twin#2", "twin#3", "twin#4"}, parts)
+	assert.Equal(t, []string{"twin", "twin#2", "twin#3", "twin#4"}, parts[len(faults)-4:], "four have no valid route")
+	for _, e := range result.Entries[:len(faults)-4] {
+		assert.Equal(t, ingress.Entry{Source: e.Source, Pattern: e.Pattern, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}, e)
+	}
 	listed := make(map[string]ingress.Problem)
 	for _, p := range result.Problems {
 		listed[p.Source.Part] = p

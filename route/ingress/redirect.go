@@ -78,7 +78,6 @@ type Redirector struct {
 	pattern       *regexp.Regexp
 	template      string
 	allow         int // budget / instructions: searches × (bytes of the URL + 1)
-	maxLength     int
 }
 
 const (
@@ -89,12 +88,22 @@ const (
 // CompileRedirect compiles r with rewrite's options; nil is their defaults. The
 // error joins all that is wrong with r.
 func CompileRedirect(r *Redirect, opts *rewrite.Options) (*Redirector, error) {
+	return (&compiler{opts: opts}).redirect(r)
+}
+
+// Validate returns the error that CompileRedirect would return, without compiling.
+func (r *Redirect) Validate(opts *rewrite.Options) error {
+	_, err := (&compiler{opts: opts, dry: true}).redirect(r)
+	return err
+}
+
+func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 	if r == nil {
 		return nil, errors.New("there is no Redirect")
 	}
 	var faults []error
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
-	out := &Redirector{status: r.Status, other: r.StatusOther, listenerPort: r.ListenerPort, maxLength: maxLocation}
+	out := &Redirector{status: r.Status, other: r.StatusOther, listenerPort: r.ListenerPort}
 	if out.status == 0 {
 		out.status = 302
 	}
@@ -137,7 +146,7 @@ func CompileRedirect(r *Redirect, opts *rewrite.Options) (*Redirector, error) {
 		}
 		out.query, out.hosts = r.FromQuery, hosts
 	case r.Pattern != "":
-		if err := out.compilePattern(r, opts); err != nil {
+		if err := out.compilePattern(r, c); err != nil {
 			fault("Pattern: %w", err)
 		}
 	default:
@@ -149,7 +158,7 @@ func CompileRedirect(r *Redirect, opts *rewrite.Options) (*Redirector, error) {
 				fault("Rules[%d] is a rule of hook %v: only AfterLocation can be there", i, rule.Hook)
 			}
 		}
-		program, err := rewrite.Compile(r.Rules, opts)
+		program, err := c.rules(r.Rules)
 		if err != nil {
 			fault("Rules: %w", err)
 		}
@@ -161,10 +170,10 @@ func CompileRedirect(r *Redirect, opts *rewrite.Options) (*Redirector, error) {
 	return out, nil
 }
 
-func (r *Redirector) compilePattern(from *Redirect, opts *rewrite.Options) error {
+func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {
 	var limits regex.Limits
-	if opts != nil {
-		limits = regex.Limits(opts.Regexp)
+	if c.opts != nil {
+		limits = regex.Limits(c.opts.Regexp)
 	}
 	if len(from.Template) > maxTemplate {
 		return fmt.Errorf("its Template has %d bytes: at most %d can be; write a shorter one", len(from.Template), maxTemplate)
@@ -173,14 +182,12 @@ func (r *Redirector) compilePattern(from *Redirect, opts *rewrite.Options) error
 	if err != nil {
 		return err
 	}
-	if r.allow, err = limits.Allowance(parsed, 0); err != nil {
-		return err
-	}
-	if r.pattern, err = regexp.Compile(from.Pattern); err != nil {
+	if r.allow, err = limits.Allowance(parsed, 0); err != nil || c.dry {
 		return err
 	}
 	r.template = from.Template
-	return nil
+	r.pattern, err = regexp.Compile(from.Pattern)
+	return err
 }
 
 // Answer returns the status and the Location for a request. A status of 0 means
@@ -243,7 +250,7 @@ func (r *Redirector) fromRules(req RedirectRequest) (string, error) {
 func (r *Redirector) fromQuery(u rewrite.URL) (string, error) {
 	raw, _ := query.Find(u.RawQuery, r.query)
 	value := string(query.AppendDecoded(nil, raw))
-	if value == "" || len(value) > r.maxLength || checkLocation(value) != nil {
+	if value == "" || len(value) > maxLocation || checkLocation(value) != nil {
 		return "", ErrLocation
 	}
 	if value[0] == '/' {
@@ -286,7 +293,7 @@ func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
 	for _, m := range matches {
 		out = append(out, text[at:m[0]]...)
 		out = r.pattern.ExpandString(out, r.template, text, m)
-		if at = m[1]; len(out) > r.maxLength {
+		if at = m[1]; len(out) > maxLocation {
 			return "", rewrite.ErrTooLong
 		}
 	}
@@ -294,7 +301,7 @@ func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
 	switch {
 	case location == text:
 		return "", nil
-	case len(location) > r.maxLength:
+	case len(location) > maxLocation:
 		return "", rewrite.ErrTooLong
 	case location == "" || checkLocation(location) != nil:
 		return "", ErrLocation

@@ -53,7 +53,9 @@ func TestRegexFirstOfIngresses(t *testing.T) {
 		assert.Equal(t, "contour", rewriter.Name())
 		got := rewriter.Rewrite(list, nil)
 		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (string, error) { return e.Source.Name, nil })
-		require.Empty(t, problems)
+		for _, p := range problems {
+			require.Equal(t, ingress.CodeShadowed, p.Code)
+		}
 		for path, name := range want {
 			found, ok := table.Lookup("h", path)
 			assert.True(t, ok)

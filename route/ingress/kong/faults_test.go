@@ -62,7 +62,9 @@ func TestPriority(t *testing.T) {
 		a.Name, b.Name = "exact", "regex"
 		got := kong.New(&kong.Options{Mode: mode}).Rewrite([]*ingress.Ingress{b, a}, nil)
 		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (string, error) { return e.Source.Name, nil })
-		require.Empty(t, problems)
+		for _, p := range problems {
+			require.Equal(t, ingress.CodeShadowed, p.Code)
+		}
 		name, _ := table.Lookup("h", "/b")
 		return name
 	}
@@ -94,7 +96,9 @@ func TestPrefixAmongExpressions(t *testing.T) {
 			program *rewrite.Program
 		}
 		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, c *ingress.Compiled) (site, error) { return site{e.Source.Name, c.Program}, nil })
-		require.Empty(t, problems)
+		for _, p := range problems {
+			require.Equal(t, ingress.CodeShadowed, p.Code)
+		}
 		s, ok := table.Lookup("h", c.path)
 		require.True(t, ok)
 		assert.Equal(t, c.want, s.name, "%s beside %s", c.path, other.Rules[0].Paths[0].Path)

@@ -80,7 +80,9 @@ func TestOrder(t *testing.T) {
 		table, problems := ingress.Build(translation.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (int, error) {
 			return e.Source.Path, nil
 		})
-		require.Empty(t, problems)
+		for _, p := range problems {
+			require.Equal(t, ingress.CodeShadowed, p.Code)
+		}
 		for _, input := range inputs {
 			best := -1
 			for i, c := range routes {

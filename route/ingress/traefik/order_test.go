@@ -72,7 +72,9 @@ func TestOrder(t *testing.T) {
 		got := traefik.New(nil).Rewrite(hostOf(some, paths), nil)
 		assert.Empty(t, got.Problems)
 		table, problems := ingress.Build(got.Entries, nil, func(e *ingress.Entry, _ *ingress.Compiled) (string, error) { return e.Backends[0].Service.Name, nil })
-		require.Empty(t, problems)
+		for _, p := range problems {
+			require.Equal(t, ingress.CodeShadowed, p.Code)
+		}
 		for _, path := range requests {
 			name, _ := table.Lookup("h", path)
 			require.Equal(t, wantService(some, paths, path), name, "%s with %v", path, some)
@@ -91,7 +93,9 @@ func TestOrderWithinLimits(t *testing.T) {
 	require.Len(t, got.Problems, 1)
 	assert.Equal(t, traefik.CodePriority, got.Problems[0].Code)
 	_, problems := ingress.Build(got.Entries, nil, func(*ingress.Entry, *ingress.Compiled) (int, error) { return 0, nil })
-	assert.Empty(t, problems)
+	for _, p := range problems {
+		require.Equal(t, ingress.CodeShadowed, p.Code)
+	}
 }
 
 // A host without expressions, and a path that no expression may match, stay as

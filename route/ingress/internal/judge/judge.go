@@ -1,5 +1,6 @@
 // Package judge tells a dialect what of an entry will not compile, before it
-// makes the entry: by the cluster's options, as ingress.Build will.
+// makes the entry: by the cluster's options, as ingress.Build will. It only
+// validates, and compiles nothing.
 package judge
 
 import (
@@ -24,7 +25,7 @@ func Route(pattern route.Pattern, when route.Conditions, c *ingress.Cluster) rou
 	if c != nil {
 		opts = c.Table
 	}
-	_, err := route.NewTable([]route.Route[struct{}]{{Pattern: pattern, When: when}}, opts)
+	err := route.Validate(pattern, when, opts)
 	faults, _ := errors.AsType[route.RouteErrors](err)
 	return faults
 }
@@ -39,10 +40,18 @@ func Pattern(p route.Pattern, c *ingress.Cluster) *route.RouteError {
 
 // Action returns the first fault of an action, or nil.
 func Action(a rewrite.Action, c *ingress.Cluster) *rewrite.RuleError {
-	_, err := rewrite.Compile([]rewrite.Rule{{Action: a}}, Options(c))
+	err := Rules([]rewrite.Rule{{Action: a}}, c)
 	fault, _ := errors.AsType[*rewrite.RuleError](err)
 	return fault
 }
+
+// Rules returns the faults of rules, or nil.
+func Rules(rules []rewrite.Rule, c *ingress.Cluster) error {
+	return rewrite.Validate(rules, Options(c))
+}
+
+// Redirect returns the faults of a redirect, or nil.
+func Redirect(r *ingress.Redirect, c *ingress.Cluster) error { return r.Validate(Options(c)) }
 
 // Reason returns what is wrong with one rule, without its place.
 func Reason(err error) error {

@@ -1,0 +1,47 @@
+package rewrite
+
+// Validate returns the error that Compile would return, at a fraction of the
+// cost: it compiles no regular expression, and makes a program only of rules so
+// many or so long that it might be too large.
+func Validate(rules []Rule, opts *Options) error {
+	p := newPreparer(opts)
+	p.dry = true
+	if mayBeTooLarge(rules) {
+		_, err := p.program(rules)
+		return err
+	}
+	for i := range rules {
+		p.step(i, &rules[i])
+	}
+	return p.errs.err()
+}
+
+// mayBeTooLarge reports whether rules could exceed a bound of the fuser. It
+// assumes the worst: that every parameter of a path action adds three branches,
+// that no two branches share code, and that every byte is escaped.
+func mayBeTooLarge(rules []Rule) bool {
+	var branches, length, text int64 = 1, 1, 1
+	for i := range rules {
+		a := &rules[i].Action
+		if a.op < numOps && opInfo[a.op].aims&PathChanged != 0 {
+			branches *= 1 + 3*int64(max(len(a.args), 1))
+		}
+		length += 1 + int64(len(a.args))
+		for _, arg := range a.args {
+			text += 1 + 3*int64(len(arg))
+		}
+		// One more branch is the code for the path "*".
+		if places := (branches + 1) * length; places > maxCode || places*text > maxText {
+			return true
+		}
+	}
+	return false
+}
+
+// ValidateMappings returns the error that CompileMappings would return, without
+// compiling a regular expression.
+func ValidateMappings(list []Mapping, opts *Options) error {
+	c := mappingCompiler{dry: true}
+	_, err := c.mappings(list, opts)
+	return err
+}

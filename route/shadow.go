@@ -1,0 +1,192 @@
+package route
+
+// Routes that never get a request because another is always tried first.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// A Shadow is a route that is never chosen, because a route that is tried before
+// it matches all of its requests.
+type Shadow struct {
+	Route, By int         // indexes in the slice given to NewTable
+	Equal     bool        // the two are also a Conflict
+	Witness   rewrite.URL // a URL that both match, as in a Conflict
+}
+
+// Shadows returns the routes that can be proved never to be chosen, in the order
+// of declaration: the losers of conflicts, and those whose paths and conditions
+// one other route of their host covers, as a Prefix "/" covers every Regex.
+//
+// It does not find a route that only several others cover together, and compares
+// two regular expressions by their literal beginnings. To keep its time close to
+// linear, it considers only the first 16 patterns that begin with the same text,
+// and of each the first 16 routes and the last.
+func (t *Table[T]) Shadows() []Shadow {
+	if t.empty() {
+		return nil
+	}
+	s := shadowSearch{x: &t.index}
+	for _, c := range t.Conflicts() {
+		s.found = append(s.found, Shadow{Route: c.Loser, By: c.Winner, Equal: true, Witness: c.Witness})
+	}
+	for h := range s.x.hostCount() {
+		s.host(h)
+	}
+	slices.SortFunc(s.found, func(a, b Shadow) int { return cmp.Compare(a.Route, b.Route) })
+	return s.found
+}
+
+// maxCovers is the bound that Shadows documents.
+const maxCovers = 16
+
+// A span is a set of paths that includes all that a pattern matches.
+type span struct {
+	text string
+	kind PathType // Exact, Prefix or TextPrefix
+	fold bool     // text stands for every letter case
+	full bool     // the pattern matches all of the span
+}
+
+// spanOf returns the span of a path's regular expression.
+func spanOf(e *regex.Expr) span {
+	shape, ok := e.Shape()
+	if !ok || !regex.IsPlainPath(shape.Prefix) {
+		folded := e.FoldedPrefix()
+		text, _, _ := strings.Cut(folded, "%") // an escape has several spellings
+		return span{text: cmp.Or(text, "/"), kind: TextPrefix, fold: folded != e.Prefix(), full: e.MatchesAll()}
+	}
+	s := span{text: shape.Prefix, kind: TextPrefix, fold: shape.Fold, full: true}
+	switch {
+	case shape.Tail == regex.NoTail && shape.End:
+		s.kind = Exact
+	case shape.Tail == regex.BoundaryTail, shape.Tail == regex.SegmentTail, shape.Tail == regex.SubpathTail && shape.End:
+		s.kind = Prefix
+	}
+	return s
+}
+
+func (x *index) span(r *record) span {
+	switch {
+	case r.pathType().isRegex():
+		return x.exprs[r.path].span
+	case x.pathOf(r) == "":
+		return span{text: "/", kind: TextPrefix, full: true}
+	}
+	return span{text: x.pathOf(r), kind: r.pathType(), full: true}
+}
+
+// contains reports whether all paths of inner are in s.
+func (s span) contains(inner span) bool {
+	if s.fold {
+		s.text, inner.text = strings.ToLower(s.text), strings.ToLower(inner.text)
+	} else if inner.fold && strings.ToLower(s.text) != strings.ToUpper(s.text) {
+		return false
+	}
+	switch rest, ok := strings.CutPrefix(inner.text, s.text); {
+	case !ok || s.kind == TextPrefix:
+		return ok
+	case rest == "":
+		return inner.kind == Exact || inner.kind == s.kind
+	default:
+		return s.kind == Prefix && rest[0] == '/'
+	}
+}
+
+// covers reports whether outer provably matches every path that inner matches.
+func (x *index) covers(outer, inner *record) bool {
+	a, b := x.span(outer), x.span(inner)
+	if a.full {
+		return a.contains(b)
+	}
+	if inner.pathType().isRegex() && inner.path == outer.path {
+		return true
+	}
+	text, _, escaped := strings.Cut(b.text, "%")
+	if single := b.kind == Exact && !escaped; b.fold || !single && !x.exprs[outer.path].openEnded {
+		return false
+	}
+	ok, _ := x.matches(outer, text) // over the budget nothing is proved
+	return ok
+}
+
+// implies reports whether d provably holds wherever c does.
+func (c *conditions) implies(d *conditions) bool {
+	return (d.scheme == "" || d.scheme == c.scheme) &&
+		(len(d.methods) == 0 || len(c.methods) > 0 && isSubset(c.methods, d.methods, strings.Compare)) &&
+		isSubset(d.headers, c.headers, condition.compare) &&
+		isSubset(d.cookies, c.cookies, condition.compare) &&
+		isSubset(d.query, c.query, condition.compare)
+}
+
+func isSubset[E any](list, sorted []E, compare func(a, b E) int) bool {
+	return !slices.ContainsFunc(list, func(e E) bool {
+		_, found := slices.BinarySearchFunc(sorted, e, compare)
+		return !found
+	})
+}
+
+// A shadowSearch visits the records of a host in the order of the texts of their
+// spans. Those that can cover a record are then a stack of shorter texts.
+type shadowSearch struct {
+	x             *index
+	sorted, stack []spanned
+	found         []Shadow
+}
+
+// A spanned is a record and the text of its span in lower case.
+type spanned struct {
+	text   string
+	record uint32
+}
+
+func (s *shadowSearch) host(h int32) {
+	x := s.x
+	s.sorted, s.stack = s.sorted[:0], s.stack[:0]
+	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
+		s.sorted = append(s.sorted, spanned{strings.ToLower(x.span(&x.records[at]).text), at})
+	}
+	slices.SortFunc(s.sorted, func(a, b spanned) int {
+		return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.record, b.record))
+	})
+	for _, next := range s.sorted {
+		for len(s.stack) > 0 && !strings.HasPrefix(next.text, s.stack[len(s.stack)-1].text) {
+			s.stack = s.stack[:len(s.stack)-1]
+		}
+		s.record(h, next.record)
+		if n := len(s.stack); n < maxCovers || s.stack[n-maxCovers].text != next.text {
+			s.stack = append(s.stack, next)
+		}
+	}
+}
+
+// record finds the shadowed routes of one record.
+func (s *shadowSearch) record(h int32, at uint32) {
+	x, r := s.x, &s.x.records[at]
+	var covering []uint32
+	for _, outer := range s.stack {
+		if outer.record < at && x.covers(&x.records[outer.record], r) {
+			covering = append(covering, outer.record)
+		}
+	}
+	slices.Sort(covering)
+	before := make([]member, 0, maxCovers) // routes that are tried first and match the same paths
+	for _, outer := range covering {
+		routes := x.routes(&x.records[outer])
+		last := len(routes) - 1 // it has the fewest conditions
+		before = append(append(before, routes[:min(last, maxCovers)]...), routes[last])
+	}
+	for i, m := range x.routes(r) {
+		when := &x.when[m.when]
+		if by := slices.IndexFunc(before, func(b member) bool { return when.implies(&x.when[b.when]) }); by >= 0 {
+			s.found = append(s.found, Shadow{Route: int(m.route), By: int(before[by].route), Witness: x.witness(h, r, when)})
+		} else if i < maxCovers {
+			before = append(before, m)
+		}
+	}
+}

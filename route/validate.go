@@ -1,0 +1,65 @@
+package route
+
+import "fmt"
+
+// Validate returns the error that NewTable would return for one route, a
+// RouteErrors, or nil. It builds no table and compiles no regular expression.
+func Validate(p Pattern, when Conditions, opts *Options) error {
+	c := newChecker(opts, false)
+	c.hostName(p.Host)
+	if p.Type.isRegex() {
+		c.pathExpression(p.Path)
+	} else {
+		c.literalPath(&p)
+	}
+	c.conditions(&when)
+	if len(c.errs) > 0 {
+		return c.errs
+	}
+	return nil
+}
+
+// A checker converts the parts of routes to the form in which they are compared,
+// and collects their faults.
+type checker struct {
+	opts    Options
+	compile bool // make regular expressions that can run
+	at      int  // the index of the route
+	errs    RouteErrors
+}
+
+func newChecker(opts *Options, compile bool) checker {
+	if opts == nil {
+		return checker{compile: compile}
+	}
+	return checker{opts: *opts, compile: compile}
+}
+
+// check records err, if there is one, as a fault of a field, and reports whether
+// there was none.
+func (c *checker) check(field string, err error) bool {
+	if err != nil {
+		c.errs = append(c.errs, &RouteError{c.at, field, err})
+	}
+	return err == nil
+}
+
+func (c *checker) failf(field, format string, args ...any) {
+	c.check(field, fmt.Errorf(format, args...))
+}
+
+func (c *checker) hostName(host string) (string, bool) {
+	name, err := canonicalHost(host)
+	return name, c.check("Pattern.Host", err)
+}
+
+// literalPath returns the canonical path of a pattern that is not a regular
+// expression.
+func (c *checker) literalPath(p *Pattern) (string, bool) {
+	if !p.Type.valid() {
+		c.failf("Pattern.Type", "unknown %v: write Prefix, Exact, TextPrefix, Regex or RegexFirst", p.Type)
+		return "", false
+	}
+	path, err := canonicalPath(p.Path, p.Type)
+	return path, c.check("Pattern.Path", err)
+}

@@ -1,0 +1,37 @@
+package route_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/readdress/readdress/route"
+)
+
+func ExampleValidate() {
+	fmt.Println(route.Validate(route.Pattern{Path: "api"}, route.Conditions{}, nil))
+	// Output: route 0: Pattern.Path: "api" does not begin with a slash: write "/api"
+}
+
+func ExampleConditions_Key() {
+	a := route.Conditions{Methods: []string{"GET", "PUT"}}
+	b := route.Conditions{Methods: []string{"PUT", "GET"}}
+	fmt.Println(a.Key() == b.Key())
+	// Output: true
+}
+
+// checkValidate checks that Validate finds the faults that NewTable returned.
+func checkValidate(t *testing.T, routes []route.Route[int], opts route.Options, err error) {
+	t.Helper()
+	var got route.RouteErrors
+	for i, r := range routes {
+		faults, _ := errors.AsType[route.RouteErrors](route.Validate(r.Pattern, r.When, &opts))
+		for _, fault := range faults {
+			fault.Index = i
+		}
+		got = append(got, faults...)
+	}
+	if want, _ := errors.AsType[route.RouteErrors](err); got.Error() != want.Error() {
+		t.Fatalf("Validate finds %v, and NewTable %v", got, want)
+	}
+}
