@@ -53,6 +53,13 @@ var importRules = []importRule{
 		fix: "quoting uses the standard library only: pass in what it needs",
 	},
 	{
+		pkg:      "internal/document",
+		module:   []string{"internal/..."},
+		external: []string{"go.yaml.in/yaml/v3"},
+		deny:     effects,
+		fix:      "this package only parses bytes: open files and interpret objects in route/ingress/manifests",
+	},
+	{
 		pkg:      "internal/...",
 		module:   []string{"internal/..."},
 		external: []string{"golang.org/x/net/idna"},

@@ -273,20 +273,28 @@ type typeError struct{ cause *json.UnmarshalTypeError }
 func (e typeError) Unwrap() error { return e.cause }
 
 func (e typeError) Error() string {
-	want := "a whole number"
-	switch e.cause.Type.Kind() {
-	case reflect.String:
-		want = "a text, in quotes"
-	case reflect.Slice:
-		want = "a list"
-	case reflect.Map, reflect.Struct:
-		want = "an object"
-	case reflect.Bool:
-		want = "true or false"
-	}
 	article := "a"
 	if e.cause.Value == "array" || e.cause.Value == "object" {
 		article = "an"
 	}
-	return fmt.Sprintf("write %s, not %s %s", want, article, e.cause.Value)
+	return fmt.Sprintf("write %s, not %s %s", Wanted(e.cause.Type), article, e.cause.Value)
+}
+
+// Wanted says what to write for a value of type t, as in "a list".
+func Wanted(t reflect.Type) string {
+	switch t.Kind() {
+	case reflect.Pointer:
+		return Wanted(t.Elem())
+	case reflect.String:
+		return "a string, in quotes"
+	case reflect.Slice, reflect.Array:
+		return "a list"
+	case reflect.Map, reflect.Struct:
+		return "an object"
+	case reflect.Bool:
+		return "true or false"
+	case reflect.Float32, reflect.Float64:
+		return "a number"
+	}
+	return "a whole number"
 }

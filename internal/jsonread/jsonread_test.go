@@ -120,12 +120,12 @@ func FuzzUnmarshal(f *testing.F) {
 
 func TestErrors(t *testing.T) {
 	for marked, want := range map[string]string{
-		`{"l": [{}, {"s": ^7}]}`:    "l[1].s: write a text, in quotes, not a number",
+		`{"l": [{}, {"s": ^7}]}`:    "l[1].s: write a string, in quotes, not a number",
 		` {"l": ^{}}`:               "l: write a list, not an object",
 		`{"p": {"p": ^[]}}`:         "p.p: write an object, not an array",
 		`{"n": ^1.5}`:               "n: write a whole number, not a number 1.5",
 		`{"b": ^"x"}`:               "b: write true or false, not a string",
-		`{"m": {"b": 1, "a": ^[]}}`: `m["a"]: write a text`,
+		`{"m": {"b": 1, "a": ^[]}}`: `m["a"]: write a string`,
 		`{"addr": ^"x"}`:            "addr: ParseAddr",
 		` {"p": {^"x": 1}}`:         `p: unknown field "x": write one of In, S, n,`,
 		`{"b": tr^`:                 "unexpected end",

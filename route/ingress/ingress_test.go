@@ -91,8 +91,8 @@ func TestDecodeFaults(t *testing.T) {
 		`{"spec": {"rules": {}}}`:                                      "spec.rules",
 		`{"metadata": {"annotations": {"a": true}}}`:                   "metadata.annotations",
 		`{"metadata": {"annotations": []}}`:                            "metadata.annotations: write an object, not an array",
-		`{"metadata": {"annotations": {"c": 1, "b": true, "a": "x"}}}`: `metadata.annotations["b"]: write a text, in quotes, not a bool`,
-		`{"spec": {"defaultBackend": {"resource": {"apiGroup": 1}}}}`:  "spec.defaultBackend.resource.apiGroup: write a text, in quotes, not a number",
+		`{"metadata": {"annotations": {"c": 1, "b": true, "a": "x"}}}`: `metadata.annotations["b"]: write a string, in quotes, not a bool`,
+		`{"spec": {"defaultBackend": {"resource": {"apiGroup": 1}}}}`:  "spec.defaultBackend.resource.apiGroup: write a string, in quotes, not a number",
 		`{"spec": {"rules": [{"http": {"paths": [{"backend": {"serviceName": "a", "servicePort": {}}}]}}]}}`: "spec.rules[0].http.paths[0].backend.servicePort: write the number or the name",
 		`{`: "unexpected end",
 	} {

@@ -1,0 +1,188 @@
+// Package document parses YAML and JSON files as kubectl does, into trees whose
+// nodes know their position. It is the syntax layer of package manifests, and
+// reads the tool's other files too.
+package document
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+	"sync/atomic"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// Limits of one file.
+const (
+	// MaxSize is the number of bytes.
+	MaxSize = 256 << 20
+	// maxValues bounds the memory of package yaml, which needs about 200 bytes for
+	// each value, however short.
+	maxValues = 16 << 20
+	maxDepth  = 200
+)
+
+// A Position is a byte of a file; see manifests.Position.
+type Position struct {
+	File               string
+	Line, Column, Plus int
+}
+
+// String returns file:line:column, followed by +n if Plus is n.
+func (p Position) String() string {
+	switch {
+	case p.Line == 0:
+		return p.File
+	case p.Plus > 0:
+		return fmt.Sprintf("%s:%d:%d+%d", p.File, p.Line, p.Column, p.Plus)
+	}
+	return fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column)
+}
+
+// An Error says what is wrong at a position, and how to fix it.
+type Error struct {
+	Position Position
+	Detail   string
+}
+
+func (e *Error) Error() string { return e.Position.String() + ": " + e.Detail }
+
+// A File is a parsed file. It is safe for concurrent use.
+type File struct {
+	Name      string
+	Documents []*Node // without the empty ones
+
+	text      string // in UTF-8, without byte-order marks
+	lines     []int  // offsets of the lines that an editor shows
+	yamlLines []int  // offsets of the lines that package yaml counts
+	aligned   atomic.Pointer[alignment]
+}
+
+// Parse parses a stream of YAML documents or of JSON values. An error that is
+// confined to one value, such as a duplicate key, becomes an Invalid node.
+func Parse(name string, data []byte) (*File, *Error) {
+	if len(data) > MaxSize {
+		return nil, &Error{Position{File: name}, fmt.Sprintf("the file is larger than %d MiB: split the file", MaxSize>>20)}
+	}
+	f := &File{Name: name, text: decodeText(data)}
+	if countValues(f.text) > maxValues {
+		return nil, &Error{Position{File: name}, fmt.Sprintf("the file has more than %d values or lines: split the file", maxValues)}
+	}
+	f.indexLines()
+	if err := f.checkUTF8(); err != nil {
+		return nil, err
+	}
+	documents, stop := parseJSON(f.text)
+	if stop < len(f.text) {
+		var err *Error
+		if documents, err = f.parseYAML(); err != nil {
+			return nil, cmp.Or(f.jsonError(stop), err)
+		}
+	}
+	f.Documents = slices.DeleteFunc(documents, (*Node).IsNull)
+	return f, nil
+}
+
+// decodeText converts UTF-16 to UTF-8 and drops byte-order marks, which files
+// that were concatenated have at the start of any line.
+func decodeText(data []byte) string {
+	var text string
+	switch {
+	case bytes.HasPrefix(data, []byte{0xFF, 0xFE}):
+		text = decodeUTF16(data, binary.LittleEndian)
+	case bytes.HasPrefix(data, []byte{0xFE, 0xFF}):
+		text = decodeUTF16(data, binary.BigEndian)
+	default:
+		text = string(data)
+	}
+	return strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n")
+}
+
+// decodeUTF16 ends the text with an invalid byte where data is malformed, for
+// checkUTF8 to report.
+func decodeUTF16(data []byte, order binary.ByteOrder) string {
+	var b strings.Builder
+	for ; len(data) >= 2; data = data[2:] {
+		r := rune(order.Uint16(data))
+		if utf16.IsSurrogate(r) {
+			if len(data) < 4 {
+				break
+			}
+			data = data[2:]
+			if r = utf16.DecodeRune(r, rune(order.Uint16(data))); r == utf8.RuneError {
+				break
+			}
+		}
+		b.WriteRune(r)
+	}
+	if len(data) > 0 {
+		b.WriteByte(0xFF)
+	}
+	return b.String()
+}
+
+// countValues estimates the number of values, or of lines if that is greater,
+// without parsing. Punctuation inside strings counts too.
+func countValues(text string) int {
+	n := 0
+	for i := range len(text) {
+		switch text[i] {
+		case ',', ':', '[', '{':
+			n++
+		case '-', '?':
+			if i+1 == len(text) || isBlank(text[i+1]) {
+				n++
+			}
+		}
+	}
+	return max(n, strings.Count(text, "\n"), strings.Count(text, "\r"))
+}
+
+func (f *File) checkUTF8() *Error {
+	for i, r := range f.text {
+		if r == utf8.RuneError && !strings.HasPrefix(f.text[i:], "\uFFFD") {
+			return &Error{f.at(i), fmt.Sprintf("byte 0x%02x is not UTF-8: save the file as UTF-8", f.text[i])}
+		}
+	}
+	return nil
+}
+
+func (f *File) indexLines() {
+	f.lines, f.yamlLines = []int{0}, []int{0}
+	for i, r := range f.text {
+		switch {
+		case r == '\n', r == '\r' && !strings.HasPrefix(f.text[i:], "\r\n"):
+			f.lines, f.yamlLines = append(f.lines, i+1), append(f.yamlLines, i+1)
+		case r == '\u0085', r == '\u2028', r == '\u2029':
+			f.yamlLines = append(f.yamlLines, i+utf8.RuneLen(r))
+		}
+	}
+}
+
+// at returns the position of a byte of the text.
+func (f *File) at(offset int) Position {
+	offset = max(0, min(offset, len(f.text)))
+	line := sort.SearchInts(f.lines, offset+1)
+	return Position{File: f.Name, Line: line, Column: offset - f.lines[line-1] + 1}
+}
+
+// Position returns where n begins. A nil node stands for the whole file.
+func (f *File) Position(n *Node) Position {
+	if n == nil {
+		return Position{File: f.Name}
+	}
+	return f.at(int(n.offset))
+}
+
+// Errorf returns an error at n.
+func (f *File) Errorf(n *Node, format string, args ...any) *Error {
+	return &Error{f.Position(n), fmt.Sprintf(format, args...)}
+}
+
+const blanks = " \t\r\n"
+
+func isBlank(b byte) bool { return b == ' ' || b == '\t' || b == '\n' || b == '\r' }

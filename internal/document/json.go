@@ -1,0 +1,181 @@
+package document
+
+// From JSON to nodes, and back.
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/jsonread"
+)
+
+// parseJSON reads a row of JSON objects or lists, which may be separated by ---.
+// It stops before anything else. Package yaml cannot do this: it rejects such
+// rows, long keys, and the escapes for slashes and surrogate pairs.
+func parseJSON(text string) (documents []*Node, stop int) {
+	for s := (jsonread.Scanner{Text: text}); ; {
+		c := s.Peek()
+		if stop = s.Pos; s.Word() == "---" {
+			s.Pos += len("---")
+			continue
+		}
+		if c != '{' && c != '[' {
+			return documents, stop
+		}
+		n, ok := readJSON(&s)
+		if !ok {
+			return documents, stop
+		}
+		documents = append(documents, &n)
+	}
+}
+
+func readJSON(s *jsonread.Scanner) (n Node, ok bool) {
+	n.offset = int32(s.Pos)
+	switch s.Peek() {
+	case '{':
+		n.kind = Object
+		ok = s.Object(func(key jsonread.Value) bool {
+			value, ok := readJSON(s)
+			n.addMember(jsonScalar(key), value)
+			return ok
+		})
+	case '[':
+		n.kind = List
+		ok = s.List(func(int) bool {
+			item, ok := readJSON(s)
+			n.children = append(n.children, item)
+			return ok
+		})
+	default:
+		v, ok := s.Value()
+		return jsonScalar(v), ok
+	}
+	return n, ok
+}
+
+func jsonScalar(v jsonread.Value) Node {
+	n := Node{offset: int32(v.Offset), text: v.Raw}
+	switch v.Kind() {
+	case jsonread.Bool:
+		n.kind = Bool
+	case jsonread.Number:
+		n.kind = Number
+	case jsonread.String:
+		n.kind, n.text = String, v.Text()
+	}
+	return n
+}
+
+var looksLikeJSON = regexp.MustCompile(`^[\s\[]*\{\s*"`)
+
+// jsonError returns the error at which parseJSON stopped, or nil if the text
+// there was not meant to be JSON. Package yaml would only name the line on which
+// the enclosing object begins.
+func (f *File) jsonError(stop int) *Error {
+	text := strings.TrimRight(f.text[stop:], blanks)
+	switch _, err := jsonread.Parse(text); {
+	case err == nil || !looksLikeJSON.MatchString(text):
+		return nil
+	case err.Offset == len(text):
+		return &Error{f.at(stop + len(text) - 1), "this is not JSON: the file ends here, before all brackets and braces are closed"}
+	default:
+		return &Error{f.at(stop + err.Offset), "this is not JSON: " + err.Error()}
+	}
+}
+
+// JSON returns n as JSON, or the error of the first Invalid node in it.
+func (f *File) JSON(n *Node) ([]byte, *Error) {
+	e := encoder{target: -1}
+	if bad := e.value(n, 0); bad != nil {
+		return nil, f.Errorf(bad, "%s", bad.text)
+	}
+	return e.out, nil
+}
+
+// AtJSON returns the node that a byte of the JSON of n was made from.
+func (n *Node) AtJSON(offset int) *Node {
+	e := encoder{target: offset, found: n}
+	e.value(n, 0)
+	return e.found
+}
+
+type encoder struct {
+	out    []byte
+	target int   // an offset in out
+	found  *Node // the last node that begins at or before it
+}
+
+// value appends n, or returns an Invalid node.
+func (e *encoder) value(n *Node, depth int) (bad *Node) {
+	if len(e.out) <= e.target {
+		e.found = n
+	}
+	if depth > maxDepth {
+		return new(tooDeep(n.offset))
+	}
+	switch n.Kind() {
+	case Null:
+		e.out = append(e.out, "null"...)
+	case Bool:
+		value, _ := ParseBool(n.text)
+		e.out = strconv.AppendBool(e.out, value)
+	case Number:
+		return e.number(n)
+	case String:
+		e.string(n.text)
+	case List:
+		return e.children(n, depth, '[', ']')
+	case Object:
+		return e.children(n, depth, '{', '}')
+	case Invalid:
+		return n
+	}
+	return nil
+}
+
+func (e *encoder) children(n *Node, depth int, opening, closing byte) (bad *Node) {
+	e.out = append(e.out, opening)
+	for i := range n.children {
+		if n.kind == Object && i%2 == 1 {
+			e.out = append(e.out, ':')
+		} else if i > 0 {
+			e.out = append(e.out, ',')
+		}
+		if bad := e.value(&n.children[i], depth+1); bad != nil {
+			return bad
+		}
+	}
+	e.out = append(e.out, closing)
+	return nil
+}
+
+func (e *encoder) number(n *Node) (bad *Node) {
+	var value any
+	ok := parseNumber(n.text, &value)
+	text, err := json.Marshal(value)
+	if !ok || err != nil || jsonread.NumberLen(string(text)) == 0 {
+		return new(invalid(n.offset, "%.64q is not a finite number: correct it, or put it in quotes", n.text))
+	}
+	e.out = append(e.out, text...)
+	return nil
+}
+
+func (e *encoder) string(s string) {
+	e.out = append(e.out, '"')
+	for _, r := range s {
+		switch {
+		case r == '"' || r == '\\':
+			e.out = append(e.out, '\\', byte(r))
+		case r < ' ':
+			e.out = fmt.Appendf(e.out, `\u%04x`, r)
+		default:
+			e.out = utf8.AppendRune(e.out, r)
+		}
+	}
+	e.out = append(e.out, '"')
+}

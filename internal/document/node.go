@@ -1,0 +1,176 @@
+package document
+
+// The tree of a document.
+
+import (
+	"fmt"
+	"iter"
+	"regexp"
+	"strconv"
+)
+
+// A Kind is the type of a Node.
+type Kind uint8
+
+// The kinds are those of JSON, and Invalid for what cannot be converted to JSON.
+const (
+	Null Kind = iota
+	Bool
+	Number
+	String
+	List
+	Object
+	Invalid
+)
+
+// String names the kind for a message, as in "an object".
+func (k Kind) String() string {
+	return [...]string{"null", "a boolean", "a number", "a string", "a list", "an object", "invalid"}[k]
+}
+
+// A Node is a value, with aliases and merge keys resolved. A nil *Node is an
+// absent value and behaves like null.
+type Node struct {
+	kind     Kind
+	offset   int32
+	text     string         // of a scalar, or the reason why it is Invalid
+	children []Node         // items, or alternating keys and values
+	index    map[string]int // of the keys in children; nil in small objects
+}
+
+func invalid(offset int32, format string, args ...any) Node {
+	return Node{kind: Invalid, offset: offset, text: fmt.Sprintf(format, args...)}
+}
+
+func tooDeep(offset int32) Node {
+	return invalid(offset, "values are nested more than %d deep: flatten them", maxDepth)
+}
+
+// Kind returns the type of n.
+func (n *Node) Kind() Kind {
+	if n == nil {
+		return Null
+	}
+	return n.kind
+}
+
+// IsNull reports whether n is null or absent.
+func (n *Node) IsNull() bool { return n.Kind() == Null }
+
+// Text returns a string's value, a boolean or number as written, and otherwise "".
+func (n *Node) Text() string {
+	if k := n.Kind(); k == Null || k == Invalid {
+		return ""
+	}
+	return n.text
+}
+
+// Members yields the keys and values of an object in the order written. Those
+// that come from a merge key are last.
+func (n *Node) Members() iter.Seq2[*Node, *Node] {
+	return func(yield func(key, value *Node) bool) {
+		for i := 0; n.Kind() == Object && i < len(n.children); i += 2 {
+			if !yield(&n.children[i], &n.children[i+1]) {
+				return
+			}
+		}
+	}
+}
+
+// Member returns the key and value with a name, or nils.
+func (n *Node) Member(name string) (key, value *Node) {
+	if n != nil && n.index != nil {
+		if i, ok := n.index[name]; ok {
+			return &n.children[i], &n.children[i+1]
+		}
+		return nil, nil
+	}
+	for key, value := range n.Members() {
+		if key.text == name {
+			return key, value
+		}
+	}
+	return nil, nil
+}
+
+// Get follows names through nested objects. It returns nil if one is missing.
+func (n *Node) Get(names ...string) *Node {
+	for _, name := range names {
+		_, n = n.Member(name)
+	}
+	return n
+}
+
+// Items yields the items of a list.
+func (n *Node) Items() iter.Seq[*Node] {
+	return func(yield func(*Node) bool) {
+		for i := 0; n.Kind() == List && i < len(n.children); i++ {
+			if !yield(&n.children[i]) {
+				return
+			}
+		}
+	}
+}
+
+// Item returns an item of a list, or nil.
+func (n *Node) Item(i int) *Node {
+	if n.Kind() != List || i < 0 || i >= len(n.children) {
+		return nil
+	}
+	return &n.children[i]
+}
+
+// indexFrom is the number of members from which an object has an index.
+const indexFrom = 16
+
+// addMember appends a member to an object. A key that is a duplicate or not a
+// scalar becomes Invalid.
+func (n *Node) addMember(key, value Node) {
+	switch {
+	case key.kind == List || key.kind == Object:
+		key = invalid(key.offset, "a key must be a string: if this is a Helm template, render it first with helm template")
+	case key.kind == Invalid:
+	case n.Get(key.text) == nil:
+		key.kind = String
+	default:
+		key = invalid(key.offset, "duplicate key %.64q: remove one", key.text)
+	}
+	n.children = append(n.children, key, value)
+	if n.index != nil {
+		n.index[key.text] = len(n.children) - 2
+	} else if len(n.children) == 2*indexFrom {
+		n.index = make(map[string]int)
+		for i := 0; i < len(n.children); i += 2 {
+			n.index[n.children[i].text] = i
+		}
+	}
+}
+
+// pathStep matches the first step of a path: ["key"], [0] or a name.
+var pathStep = regexp.MustCompile(`^\.?(?:\[("(?:[^"\\]|\\.)*")\]|\[(\d+)\]|([^.\[]+))`)
+
+// Follow follows a path, such as rules[0].labels["a.b"], from whichever base leads
+// furthest. It returns the last value that it reached, if any, with its key, and
+// whether that is the end of the path.
+func Follow(path string, bases ...*Node) (key, value *Node, whole bool) {
+	shortest := len(path)
+	for _, n := range bases {
+		for rest := path; n != nil; {
+			m := pathStep.FindStringSubmatch(rest)
+			if m == nil {
+				break
+			}
+			var k *Node
+			if i, err := strconv.Atoi(m[2]); err == nil {
+				n = n.Item(i)
+			} else {
+				quoted, _ := strconv.Unquote(m[1]) // "" if the step is a name
+				k, n = n.Member(quoted + m[3])
+			}
+			if rest = rest[len(m[0]):]; n != nil && len(rest) < shortest {
+				key, value, shortest = k, n, len(rest)
+			}
+		}
+	}
+	return key, value, value != nil && shortest == 0
+}

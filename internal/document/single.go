@@ -1,0 +1,111 @@
+package document
+
+// Files that hold one document and are not Kubernetes objects.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
+)
+
+// A Single is the only document of a file.
+type Single struct {
+	JSON []byte
+	file *File
+	root *Node
+}
+
+// ParseSingle parses a file with one document. An empty file is null.
+func ParseSingle(name string, data []byte) (*Single, error) {
+	f, err := Parse(name, data)
+	if err != nil {
+		return nil, err
+	}
+	if len(f.Documents) > 1 {
+		return nil, f.Errorf(f.Documents[1], "this is a second document: write one file for each")
+	}
+	d := &Single{file: f, root: cmp.Or(f.Documents...)}
+	if d.JSON, err = f.JSON(d.root); err != nil {
+		return nil, err
+	}
+	return d, nil
+}
+
+// Locate returns the position of a path, or of as much of it as exists. The path
+// starts at the top of the document or at one of the paths in below.
+func (d *Single) Locate(path string, below ...string) Position {
+	bases := []*Node{d.root}
+	for _, base := range below {
+		if _, n, whole := Follow(base, d.root); whole {
+			bases = append(bases, n)
+		}
+	}
+	_, n, _ := Follow(path, bases...)
+	return d.file.Position(cmp.Or(n, bases[len(bases)-1]))
+}
+
+// Decode decodes the document into the struct at v, which is made of structs with
+// yaml tags, slices, maps, strings and numbers. A string takes any scalar as it is
+// written. The error joins an *Error for each unknown field and each wrong type.
+func (d *Single) Decode(v any) error {
+	return errors.Join(d.decode(d.root, reflect.ValueOf(v).Elem())...)
+}
+
+func (d *Single) decode(n *Node, out reflect.Value) (errs []error) {
+	switch t := out.Type(); {
+	case n.IsNull():
+	case n.kind == Object && t.Kind() == reflect.Struct:
+		return d.decodeFields(n, out)
+	case n.kind == Object && t.Kind() == reflect.Map:
+		out.Set(reflect.MakeMap(t))
+		for key, value := range n.Members() {
+			element := reflect.New(t.Elem()).Elem()
+			errs = append(errs, d.decode(value, element)...)
+			out.SetMapIndex(reflect.ValueOf(key.text), element)
+		}
+	case n.kind == List && t.Kind() == reflect.Slice:
+		for item := range n.Items() {
+			if !item.IsNull() { // an item whose contents are commented out
+				out.Set(reflect.Append(out, reflect.Zero(t.Elem())))
+				errs = append(errs, d.decode(item, out.Index(out.Len()-1))...)
+			}
+		}
+	case n.kind != List && n.kind != Object && t.Kind() == reflect.String:
+		out.SetString(n.text)
+	case n.kind != Number || !parseNumber(n.text, out.Addr().Interface()):
+		return []error{d.file.Mismatch(n, t)}
+	}
+	return errs
+}
+
+func (d *Single) decodeFields(n *Node, out reflect.Value) (errs []error) {
+	var names []string
+	var fields []reflect.Value
+	for f, field := range out.Fields() {
+		if name, ok := f.Tag.Lookup("yaml"); ok {
+			names, fields = append(names, name), append(fields, field)
+		}
+	}
+	for key, value := range n.Members() {
+		if i := slices.Index(names, key.text); i >= 0 {
+			errs = append(errs, d.decode(value, fields[i])...)
+		} else {
+			errs = append(errs, d.file.Errorf(key, "field %.64s is unknown: write one of %s", key.text, strings.Join(names, ", ")))
+		}
+	}
+	return errs
+}
+
+// Mismatch returns the error for a node that cannot be decoded into a type.
+func (f *File) Mismatch(n *Node, want reflect.Type) *Error {
+	subject := "this"
+	if n.Text() != "" {
+		subject = fmt.Sprintf("%.64q", n.text)
+	}
+	return f.Errorf(n, "%s is %v: write %s", subject, n.Kind(), jsonread.Wanted(want))
+}

@@ -1,0 +1,192 @@
+package document
+
+// From the nodes of package yaml to ours.
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// Aliases may repeat aliasAllowance bytes, plus aliasFactor times what the file
+// has spelled out so far, up to MaxSize in all. That keeps the work linear, and
+// an object that exhausts the budget leaves later ones their own share.
+const (
+	aliasAllowance = 1 << 20
+	aliasFactor    = 32
+	nodeSize       = 16 // what a value counts for besides its text
+)
+
+// parseYAML converts one document at a time, so that only one of the much larger
+// trees of package yaml is in memory.
+func (f *File) parseYAML() ([]*Node, *Error) {
+	if i := strings.IndexFunc(f.text, isForbidden); i >= 0 {
+		r, _ := utf8.DecodeRuneInString(f.text[i:])
+		return nil, &Error{f.at(i), fmt.Sprintf("there is a control character, %U: remove it, or write it as an escape in double quotes", r)}
+	}
+	c := converter{file: f, anchors: make(map[*yaml.Node]anchor)}
+	var documents []*Node
+	err := eachDocument(f.text, func(y *yaml.Node) {
+		documents = append(documents, new(c.convert(y, 0)))
+	})
+	if err != nil {
+		return nil, f.syntaxError(err)
+	}
+	return documents, nil
+}
+
+func isForbidden(r rune) bool {
+	return unicode.IsControl(r) && !isBlank(byte(r)) && r != '\u0085'
+}
+
+func eachDocument(text string, visit func(*yaml.Node)) error {
+	for dec := yaml.NewDecoder(strings.NewReader(text)); ; {
+		var root yaml.Node
+		if err := dec.Decode(&root); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		visit(root.Content[0])
+	}
+}
+
+type converter struct {
+	file              *File
+	anchors           map[*yaml.Node]anchor
+	written, repeated int // sizes of the values spelled out, and of those aliased
+	line, column, at  int // of the last node
+}
+
+type anchor struct {
+	node Node
+	size int
+}
+
+// offset returns where y begins. Package yaml counts columns in characters, so
+// it continues from the last node to stay linear on long lines.
+func (c *converter) offset(y *yaml.Node) int32 {
+	if y.Line != c.line {
+		c.line, c.column = y.Line, 1
+		c.at, _ = c.file.line(y.Line)
+	}
+	for ; c.column < y.Column; c.column++ {
+		_, size := utf8.DecodeRuneInString(c.file.text[c.at:])
+		c.at += size
+	}
+	for ; c.column > y.Column; c.column-- {
+		_, size := utf8.DecodeLastRuneInString(c.file.text[:c.at])
+		c.at -= size
+	}
+	return int32(c.at)
+}
+
+func (c *converter) convert(y *yaml.Node, depth int) Node {
+	n, before := Node{offset: c.offset(y)}, c.written+c.repeated
+	c.written += nodeSize + len(y.Value)
+	switch {
+	case depth > maxDepth:
+		n = tooDeep(n.offset)
+	case y.Kind == yaml.AliasNode:
+		n = c.alias(y, n.offset)
+	case y.Kind == yaml.MappingNode:
+		n.kind, n.children = Object, make([]Node, 0, len(y.Content))
+		c.members(&n, y, depth)
+	case y.Kind == yaml.SequenceNode:
+		n.kind, n.children = List, make([]Node, len(y.Content))
+		for i, item := range y.Content {
+			n.children[i] = c.convert(item, depth+1)
+			y.Content[i] = nil // a dump of a cluster is one long list: free it as we go
+		}
+	default:
+		n.kind, n.text = scalar(y)
+	}
+	if y.Anchor != "" {
+		c.anchors[y] = anchor{n, c.written + c.repeated - before}
+	}
+	return n
+}
+
+func (c *converter) alias(y *yaml.Node, offset int32) Node {
+	a, ok := c.anchors[y.Alias]
+	switch total := c.repeated + a.size; {
+	case !ok:
+		return invalid(offset, "an alias is inside its own anchor: write the value out")
+	case total > MaxSize || (total-aliasAllowance)/aliasFactor > c.written:
+		return invalid(offset, "aliases make this object too large: write the values out")
+	}
+	c.repeated += a.size
+	return a.node
+}
+
+func (c *converter) members(n *Node, y *yaml.Node, depth int) {
+	var merged []Node
+	for pair := range slices.Chunk(y.Content, 2) {
+		key, value := c.convert(pair[0], depth+1), c.convert(pair[1], depth+1)
+		switch {
+		case pair[0].ShortTag() != "!!merge":
+			n.addMember(key, value)
+		case value.kind == List:
+			merged = append(merged, value.children...)
+		default:
+			merged = append(merged, value)
+		}
+	}
+	for _, other := range merged {
+		if other.kind == Invalid {
+			n.addMember(other, Node{})
+		} else if other.kind != Object {
+			n.addMember(invalid(other.offset, "the value of << is %v: write an object, or an alias of one", other.kind), Node{})
+		}
+		for key, value := range other.Members() {
+			if n.Get(key.text) == nil {
+				n.addMember(*key, *value)
+			}
+		}
+	}
+}
+
+// scalar returns the type and text of a scalar as Kubernetes sees them.
+func scalar(y *yaml.Node) (Kind, string) {
+	_, isBool := ParseBool(y.Value)
+	switch tag := y.ShortTag(); {
+	case isBool && (y.Style == 0 || tag == "!!bool"):
+		return Bool, y.Value
+	case tag == "!!bool":
+		return Invalid, fmt.Sprintf("%.64q is not a boolean: write true or false", y.Value)
+	case tag == "!!null":
+		return Null, y.Value
+	case tag == "!!int", tag == "!!float":
+		return Number, y.Value
+	case tag == "!!binary":
+		var text string
+		if y.Decode(&text) != nil {
+			return Invalid, "the value is not base64: correct it, or remove !!binary"
+		}
+		return String, text
+	}
+	return String, y.Value
+}
+
+// ParseBool reads an unquoted word as YAML 1.1 does, the version that Kubernetes
+// uses. Package yaml knows only true and false.
+func ParseBool(word string) (value, ok bool) {
+	switch word {
+	case "true", "True", "TRUE", "y", "Y", "yes", "Yes", "YES", "on", "On", "ON":
+		return true, true
+	case "false", "False", "FALSE", "n", "N", "no", "No", "NO", "off", "Off", "OFF":
+		return false, true
+	}
+	return false, false
+}
+
+// parseNumber reads a number in any notation of YAML into *out.
+func parseNumber(text string, out any) bool {
+	return (&yaml.Node{Kind: yaml.ScalarNode, Value: text}).Decode(out) == nil
+}
