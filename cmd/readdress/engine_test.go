@@ -4,6 +4,7 @@
 package main
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,8 +13,8 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // eachExample calls f with the configuration of every manifest in testdata, in
@@ -21,7 +22,7 @@ import (
 func eachExample(t *testing.T, f func(t *testing.T, c *engine.Config, opts *engine.Options)) {
 	t.Helper()
 	var files []string
-	for _, pattern := range []string{"testdata/codes/*.yaml", "testdata/manifests/*.yaml"} {
+	for _, pattern := range []string{"internal/codes/examples/*.yaml", "testdata/manifests/*.yaml"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil {
 			t.Fatal(err)
@@ -50,8 +51,8 @@ func eachExample(t *testing.T, f func(t *testing.T, c *engine.Config, opts *engi
 }
 
 func load(data []byte, opts *engine.Options) (*engine.Config, error) {
-	set := manifest.NewSet()
-	if err := set.Read("f", data); err != nil {
+	set := new(manifests.Set)
+	if err := set.Read("f", bytes.NewReader(data)); err != nil {
 		return nil, err
 	}
 	return engine.Load(set, opts)

@@ -13,9 +13,9 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -138,7 +138,7 @@ func concerned(c *engine.Config, x *engine.Explanation) []lint.Diagnostic {
 		}
 	}
 	return slices.DeleteFunc(lint.Run(c), func(d lint.Diagnostic) bool {
-		if object == "" && d.Code == string(manifest.CodeKind) {
+		if object == "" && d.Code == string(manifests.CodeKind) {
 			return false // perhaps that was meant to be the route
 		}
 		return d.Level == ingress.Note || object != "" && d.Object != object && !hasObject(d.Object, object)

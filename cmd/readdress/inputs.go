@@ -7,13 +7,12 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // inputs are the flags of the commands that read manifests.
@@ -86,92 +85,35 @@ func (in *inputs) loadAny(env *environment) (*engine.Config, error) {
 
 // read reads files and folders, each file once. The error joins what is wrong
 // with each.
-func read(env *environment, names []string) (*manifest.Set, error) {
-	set := manifest.NewSet()
-	var faults []error
-	known := make(map[string]bool)
+func read(env *environment, names []string) (*manifests.Set, error) {
+	set := new(manifests.Set)
+	var errs []error
 	for _, name := range names {
-		files := []string{name}
-		info, err := os.Stat(name)
-		folder := err == nil && info.IsDir()
-		if folder {
-			if files, err = manifests(name); err != nil {
-				faults = append(faults, err)
-			}
-		}
-		var empty error
-		before := len(set.Files)
-		for _, file := range files {
-			label := filepath.ToSlash(filepath.Clean(file))
-			if id := identity(file); known[id] {
-				continue
-			} else if file != "-" {
-				known[id] = true
-			}
-			data, err := readFile(env, file)
-			if err == nil {
-				err = set.Read(label, data)
-			}
-			if folder && manifest.IsEmpty(err) {
-				empty = err
-			} else if err != nil {
-				faults = append(faults, err)
-			}
-		}
-		if empty != nil && len(set.Files) == before { // no other file of the folder has objects
-			faults = append(faults, empty)
-		}
+		errs = append(errs, readInto(set, env, name))
 	}
-	return set, errors.Join(faults...)
+	return set, errors.Join(errs...)
 }
 
-// identity returns the same for all names of a file.
-func identity(file string) string {
-	if real, err := filepath.EvalSymlinks(file); err == nil && file != "-" {
-		file = real
+func readInto(set *manifests.Set, env *environment, name string) error {
+	if name != "-" && name != "" {
+		return set.ReadPath(name)
 	}
-	if abs, err := filepath.Abs(file); err == nil && file != "-" {
-		file = abs
+	in, _, err := open(env, name)
+	if err != nil {
+		return err
 	}
-	return file
+	defer in.Close()
+	return set.Read(name, in)
 }
 
-// manifests returns the files of a folder, and of those in it, that are YAML or
-// JSON by their names.
-func manifests(folder string) ([]string, error) {
-	var files []string
-	err := filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		switch filepath.Ext(path) {
-		case ".yaml", ".yml", ".json":
-			if !d.IsDir() {
-				files = append(files, path)
-			}
-		}
-		return nil
-	})
-	if err == nil && len(files) == 0 {
-		err = fmt.Errorf("%s: there is no file that ends in .yaml, .yml or .json", folder)
-	}
-	return files, err
-}
-
-// maxFile is how large a file with manifests can be.
-const maxFile = 64 << 20
-
+// readFile reads a file for package document, which rejects one that is too large.
 func readFile(env *environment, name string) ([]byte, error) {
 	in, _, err := open(env, name)
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	data, err := io.ReadAll(io.LimitReader(in, maxFile+1))
-	if err == nil && len(data) > maxFile {
-		err = fmt.Errorf("%s: a file with manifests can have %d MiB: split it", name, maxFile>>20)
-	}
-	return data, err
+	return io.ReadAll(io.LimitReader(in, document.MaxSize+1))
 }
 
 // open opens a file, or standard input, and returns its size, 0 if that is not

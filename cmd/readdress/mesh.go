@@ -8,7 +8,8 @@ import (
 	"fmt"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -16,7 +17,7 @@ import (
 var meshFields = []string{"serviceEntryVisibility", "spec.meshConfig.serviceEntryVisibility", "spec.meshConfig"}
 
 // loadMesh reads the configuration of a mesh, which is one YAML document.
-func loadMesh(env *environment, file string, set *manifest.Set) (*engine.Mesh, *manifest.Document, error) {
+func loadMesh(env *environment, file string, set *manifests.Set) (*engine.Mesh, *document.Single, error) {
 	d, err := readMesh(env, file)
 	if err != nil {
 		return nil, nil, err
@@ -27,7 +28,7 @@ func loadMesh(env *environment, file string, set *manifest.Set) (*engine.Mesh, *
 
 // loadWarnings returns what is surprising in the configuration of a mesh. A
 // lenient one is read as istiod does.
-func loadWarnings(env *environment, file string, set *manifest.Set, lenient bool) ([]visibility.Warning, *manifest.Document, error) {
+func loadWarnings(env *environment, file string, set *manifests.Set, lenient bool) ([]visibility.Warning, *document.Single, error) {
 	if !lenient {
 		mesh, d, err := loadMesh(env, file, set)
 		if err != nil {
@@ -50,16 +51,16 @@ func loadWarnings(env *environment, file string, set *manifest.Set, lenient bool
 	return append(warnings, r.Warnings()...), d, nil
 }
 
-func readMesh(env *environment, file string) (*manifest.Document, error) {
+func readMesh(env *environment, file string) (*document.Single, error) {
 	data, err := readFile(env, file)
 	if err != nil {
 		return nil, err
 	}
-	return manifest.ReadDocument(file, data)
+	return document.ParseSingle(file, data)
 }
 
 // placed adds positions to the faults of a configuration.
-func placed(d *manifest.Document, err error) error {
+func placed(d *document.Single, err error) error {
 	faults, ok := errors.AsType[visibility.Errors](err)
 	if !ok {
 		return err

@@ -5,18 +5,16 @@ package batch
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A Question is one line of the input: what becomes of a URL by rules, or of a
@@ -133,22 +131,8 @@ type batch struct {
 const maxKept = 64
 
 func (b *batch) answer(line []byte) Answer {
-	var q Question
-	dec := json.NewDecoder(bytes.NewReader(line))
-	dec.DisallowUnknownFields()
-	err := dec.Decode(&q)
-	switch _, end := dec.Token(); {
-	case err != nil:
-		err = reworded(line, err)
-	case !errors.Is(end, io.EOF):
-		err = errors.New("there is something behind the question: write one on a line")
-	default:
-		err = cmp.Or(checkText(line), checkKeys(line))
-	}
+	q, err := parseQuestion(string(line))
 	if err != nil {
-		if !utf8.Valid(q.ID) {
-			q.ID = nil // answers are UTF-8
-		}
 		return Answer{ID: q.ID, Error: &Error{Kind: "json", Message: err.Error()}}
 	}
 	if string(q.Rules) == "null" {
@@ -288,14 +272,14 @@ func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Erro
 	if c := b.configs[string(parts)]; c != nil {
 		return c, nil
 	}
-	set := manifest.NewSet()
+	set := new(manifests.Set)
 	for i, m := range q.Manifests {
 		data := []byte(m)
 		var text string
 		if json.Unmarshal(m, &text) == nil {
 			data = []byte(text)
 		}
-		if err := set.Read(fmt.Sprintf("manifests[%d]", i), data); err != nil {
+		if err := set.Read(fmt.Sprintf("manifests[%d]", i), bytes.NewReader(data)); err != nil {
 			return nil, &Error{Kind: "manifests", Message: err.Error()}
 		}
 	}

@@ -1,64 +1,53 @@
 package batch
 
-// Text: what encoding/json would take without a word, and its errors in words for
-// people who do not write Go.
+// Reading a question strictly.
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
-// checkText reports the first byte of valid JSON that is no UTF-8, and the first
-// escape that is half a character.
-func checkText(line []byte) error {
-	for i := 0; i < len(line); {
-		if r, size := utf8.DecodeRune(line[i:]); r != utf8.RuneError || size > 1 {
-			i += size
-			continue
+// parseQuestion reads a line. On error it still returns the ID, if it can.
+func parseQuestion(line string) (q Question, err error) {
+	s := jsonread.Scanner{Text: line}
+	v, ok := s.Value()
+	if !ok {
+		if _, err := jsonread.Parse(line); err.Offset < len(line) {
+			return q, fmt.Errorf("byte %d: %w", err.Offset, err)
 		}
-		return fmt.Errorf("byte %d, 0x%02x, is not UTF-8: write the line as UTF-8, and other bytes of a URL as %%%02X", i, line[i], line[i])
+		return q, errors.New("the line ends before the question does: write each on one line")
 	}
-	for i := 0; i < len(line); { // only strings have backslashes
-		next := bytes.IndexByte(line[i:], '\\')
-		if next < 0 {
-			return nil
-		}
-		i += next
-		r, ok := escaped(line[i:])
-		switch {
-		case !ok:
-			i += 2
-		case !utf16.IsSurrogate(r):
-			i += 6
-		default:
-			if low, ok := escaped(line[i+6:]); !ok || utf16.DecodeRune(r, low) == utf8.RuneError {
-				return fmt.Errorf("byte %d, %s, is half a character: write both halves, or the character itself", i, line[i:i+6])
-			}
-			i += 12
-		}
+	if id := v.Get("id"); utf8.ValidString(id.Raw) { // answers are UTF-8
+		q.ID = json.RawMessage(id.Raw)
 	}
-	return nil
+	if !s.AtEnd() {
+		return q, errors.New("there is more text after the question: write one per line")
+	}
+	if err = cmp.Or(checkText(line), checkKeys(v)); err == nil {
+		err = jsonread.Decode(v, &q)
+	}
+	return q, err
 }
 
-// escaped returns what an escape of the form \uXXXX at the beginning of b says.
-func escaped(b []byte) (rune, bool) {
-	if len(b) < 6 || b[0] != '\\' || b[1] != 'u' {
-		return 0, false
+// checkText reports the first character that decoding would silently replace.
+func checkText(line string) error {
+	err := jsonread.CheckText(line)
+	if err == nil {
+		return nil
 	}
-	n, err := strconv.ParseUint(string(b[2:6]), 16, 16)
-	return rune(n), err == nil
+	i := err.Offset
+	if errors.Is(err, jsonread.ErrUTF8) {
+		return fmt.Errorf("byte %d, 0x%02x, is not UTF-8: write the line as UTF-8, and other bytes of a URL as %%%02X", i, line[i], line[i])
+	}
+	return fmt.Errorf("byte %d, %s, is half a character: write both halves, or the character itself", i, line[i:i+6])
 }
 
 // fields are the keys that a question can have.
@@ -73,18 +62,16 @@ var fields = func() []string {
 
 // checkKeys reports a key of a question that has other letter case than the field,
 // and one that is there twice, in its headers and classes too.
-func checkKeys(line []byte) error {
-	return eachKey(line, func(name string, value json.RawMessage) error {
+func checkKeys(question jsonread.Value) error {
+	return eachKey(question, func(name string, value jsonread.Value) error {
 		if !slices.Contains(fields, name) {
 			return fmt.Errorf("unknown field %q: write one of %s", name, strings.Join(fields, ", "))
 		}
 		switch name {
 		case "classes":
-			return within(name, eachKey(value, func(string, json.RawMessage) error { return nil }))
+			return within(name, eachKey(value, func(string, jsonread.Value) error { return nil }))
 		case "headers", "response":
-			var list []json.RawMessage
-			_ = json.Unmarshal(value, &list) // it is one, or else the question has been refused
-			for _, header := range list {
+			for _, header := range value.Items() {
 				if err := within(name, eachKey(header, headerKey)); err != nil {
 					return err
 				}
@@ -94,7 +81,7 @@ func checkKeys(line []byte) error {
 	})
 }
 
-func headerKey(name string, _ json.RawMessage) error {
+func headerKey(name string, _ jsonread.Value) error {
 	if name != "name" && name != "value" {
 		return fmt.Errorf("unknown field %q: a header has name and value", name)
 	}
@@ -110,41 +97,16 @@ func within(field string, err error) error {
 
 // eachKey visits the keys of an object, and reports one that is there twice. null
 // has none.
-func eachKey(object []byte, visit func(name string, value json.RawMessage) error) error {
-	dec := json.NewDecoder(bytes.NewReader(object))
+func eachKey(object jsonread.Value, visit func(name string, value jsonread.Value) error) error {
 	seen := make(map[string]bool)
-	var value json.RawMessage
-	for _, err := dec.Token(); err == nil && dec.More(); {
-		key, _ := dec.Token()
-		name, _ := key.(string)
-		if err = dec.Decode(&value); err != nil {
-			break // it is no JSON, which is reported elsewhere
+	for _, m := range object.Members() {
+		if seen[m.Name] {
+			return fmt.Errorf("%q is there twice: remove one", m.Name)
 		}
-		if seen[name] {
-			return fmt.Errorf("%q is there twice: remove one", name)
-		}
-		if err := visit(name, value); err != nil {
+		if err := visit(m.Name, m.Value); err != nil {
 			return err
 		}
-		seen[name] = true
+		seen[m.Name] = true
 	}
 	return nil
-}
-
-// reworded says what encoding/json finds wrong with a question, without types of
-// Go.
-func reworded(line []byte, err error) error {
-	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return fmt.Errorf("byte %d: %w", max(0, syntax.Offset-1), err)
-	}
-	if typed, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return errors.New(strings.TrimPrefix(typed.Field+": "+manifest.TypeAdvice(typed), ": "))
-	}
-	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return errors.New("the line ends before the question does: write each on one line")
-	}
-	if strings.HasPrefix(err.Error(), "json: unknown field ") {
-		return cmp.Or(checkKeys(line), err)
-	}
-	return err
 }

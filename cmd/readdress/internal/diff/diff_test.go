@@ -8,16 +8,16 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // routes returns a configuration of one HTTPRoute with these rules, and a rule
 // for every other path.
 func routes(t *testing.T, rules string) *engine.Config {
 	t.Helper()
-	set := manifest.NewSet()
+	set := new(manifests.Set)
 	text := "kind: HTTPRoute\nmetadata: {name: r}\nspec:\n  hostnames: [h.example]\n  rules: [" + rules + "]\n"
-	if err := set.Read("f", []byte(text)); err != nil {
+	if err := set.Read("f", strings.NewReader(text)); err != nil {
 		t.Fatal(err)
 	}
 	c, err := engine.Load(set, nil)
@@ -55,17 +55,17 @@ func TestDifferences(t *testing.T) {
 	for _, c := range []struct{ name, a, b, want string }{
 		{"the same", base, base, ""},
 		{"order of rules", base, other + ", " + strings.TrimSuffix(base, ", "+other), ""},
-		{"order of backends", rule("/a", "{name: x, port: 80}, {name: y, port: 80}", ""), rule("/a", "{name: y, port: 80}, {name: x, port: 80}", ""), ""},
-		{"weights in proportion", rule("/a", "{name: x, port: 80, weight: 1}, {name: y, port: 80, weight: 3}", ""), rule("/a", "{name: x, port: 80, weight: 25}, {name: y, port: 80, weight: 75}", ""), ""},
+		{"order of backends", rule("/a", "{name: x, port: 80}, {name: 'y', port: 80}", ""), rule("/a", "{name: 'y', port: 80}, {name: x, port: 80}", ""), ""},
+		{"weights in proportion", rule("/a", "{name: x, port: 80, weight: 1}, {name: 'y', port: 80, weight: 3}", ""), rule("/a", "{name: x, port: 80, weight: 25}, {name: 'y', port: 80, weight: 75}", ""), ""},
 		{"order of equal weights", rule("/a", "{name: u, port: 80}, {name: v, port: 80}, {name: w, port: 80}", ""), rule("/a", "{name: w, port: 80}, {name: v, port: 80}, {name: u, port: 80}", ""), ""},
-		{"a backend in two parts", rule("/a", "{name: x, port: 80, weight: 2}, {name: y, port: 80}", ""), rule("/a", "{name: x, port: 80}, {name: y, port: 80}, {name: x, port: 80}", ""), ""},
+		{"a backend in two parts", rule("/a", "{name: x, port: 80, weight: 2}, {name: 'y', port: 80}", ""), rule("/a", "{name: x, port: 80}, {name: 'y', port: 80}, {name: x, port: 80}", ""), ""},
 		{"a share of a millionth", base, rule("/a", "{name: web, port: 80, weight: 999999}, {name: x, port: 80}", ""), "backends"},
 		{"a millionth and two", rule("/a", "{name: web, port: 80, weight: 999999}, {name: x, port: 80}", ""), rule("/a", "{name: web, port: 80, weight: 999998}, {name: x, port: 80, weight: 2}", ""), "shares"},
 		{"a backend of weight 0", base, rule("/a", "{name: web, port: 80}, {name: x, port: 80, weight: 0}", ""), ""},
 		{"a rewrite to itself, of /%61", base, rule("/a", "{name: web, port: 80}", fmt.Sprintf(replace, "/a")), "path"},
 		{"backend", base, rule("/a", "{name: web2, port: 80}", ""), "backends"},
 		{"port", base, rule("/a", "{name: web, port: 81}", ""), "backends"},
-		{"shares", rule("/a", "{name: x, port: 80}, {name: y, port: 80}", ""), rule("/a", "{name: x, port: 80}, {name: y, port: 80, weight: 2}", ""), "shares"},
+		{"shares", rule("/a", "{name: x, port: 80}, {name: 'y', port: 80}", ""), rule("/a", "{name: x, port: 80}, {name: 'y', port: 80, weight: 2}", ""), "shares"},
 		{"path", base, rule("/a", "{name: web, port: 80}", fmt.Sprintf(replace, "/b")), "path"},
 		{"prefix", base, rule("/ab", "{name: web, port: 80}", ""), "backends"},
 		{"host", base, rule("/a", "{name: web, port: 80}", "{type: URLRewrite, urlRewrite: {hostname: i.example}}"), "host"},

@@ -2,10 +2,11 @@ package diff
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // TestGeneratorReaches has pairs of configurations that differ for few requests
@@ -56,8 +57,8 @@ spec:
 		t.Run(c.name, func(t *testing.T) {
 			var sides [2]*engine.Config
 			for i, word := range []string{c.a, c.b} {
-				set := manifest.NewSet()
-				if err := set.Read("f", fmt.Appendf(nil, c.format, word)); err != nil {
+				set := new(manifests.Set)
+				if err := set.Read("f", strings.NewReader(fmt.Sprintf(c.format, word))); err != nil {
 					t.Fatal(err)
 				}
 				var err error

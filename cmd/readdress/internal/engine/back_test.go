@@ -1,15 +1,16 @@
 package engine
 
 import (
+	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A share that rounds to nothing has a way back too.
 func TestBackOfSmallShare(t *testing.T) {
-	set := manifest.NewSet()
-	err := set.Read("f", []byte(`
+	set := new(manifests.Set)
+	err := set.Read("f", strings.NewReader(`
 kind: HTTPRoute
 metadata: {name: r}
 spec:

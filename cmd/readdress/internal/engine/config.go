@@ -5,10 +5,10 @@ package engine
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -17,6 +17,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 	"github.com/readdress/readdress/route/ingress/kong"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/traefik"
 	"github.com/readdress/readdress/split"
@@ -24,7 +25,7 @@ import (
 
 // A Config is what manifests compile to. It does not change.
 type Config struct {
-	Set       *manifest.Set
+	Set       *manifests.Set
 	Decisions []ingress.Decision
 	Problems  []ingress.Problem
 	Sites     []*Site
@@ -48,7 +49,7 @@ type Site struct {
 }
 
 // Load compiles the objects of set and lists what is wrong with them.
-func Load(set *manifest.Set, opts *Options) (*Config, error) {
+func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	if opts == nil {
 		opts = &Options{}
 	}
@@ -56,40 +57,29 @@ func Load(set *manifest.Set, opts *Options) (*Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	cluster := newCluster(set, opts)
-	c := &Config{Set: set, rewrite: cluster.Rewrite}
-	ingresses := decode[ingress.Ingress](set, "Ingress")
-	giveDefaultClass(ingresses, set)
-	routes := decode[gateway.HTTPRoute](set, "HTTPRoute")
-	proxies := decode[contour.HTTPProxy](set, "HTTPProxy")
-	for _, o := range set.Objects {
-		if !slices.Contains(kinds, o.Ref.Kind) || o.IsForeign() {
-			set.UnknownKind(o)
-		}
+	cluster := set.Cluster()
+	maps.Copy(cluster.Classes, opts.Classes)
+	if len(opts.Hosts) > 0 {
+		cluster.Rewrite = &rewrite.Options{AllowedHosts: opts.Hosts}
 	}
-	result := dispatcher.Dispatch(ingresses, cluster)
+	c := &Config{Set: set, rewrite: cluster.Rewrite}
+	result := dispatcher.Dispatch(set.Ingresses(), cluster)
 	c.Decisions = result.Decisions
 	c.Problems = result.Problems
 	c.build("Ingress", result.Entries, cluster)
-	if len(routes) > 0 {
+	if routes := set.HTTPRoutes(); len(routes) > 0 {
 		api := *cluster
 		api.Table = &route.Options{AnyDepthWildcard: true, TryNextHost: true}
 		t := gateway.Translate(routes, &api)
 		c.Problems = append(c.Problems, t.Problems...)
 		c.build("HTTPRoute", t.Entries, &api)
 	}
-	if len(proxies) > 0 {
+	if proxies := set.HTTPProxies(); len(proxies) > 0 {
 		t := contourOptions(opts).Translate(proxies, cluster)
 		c.Problems = append(c.Problems, t.Problems...)
 		c.build("HTTPProxy", t.Entries, cluster)
 	}
 	return c, nil
-}
-
-// kinds are the kinds that Load reads, and those that others refer to.
-var kinds = []string{
-	"Ingress", "IngressClass", "HTTPRoute", "HTTPProxy", "ReferenceGrant", "Service", "Middleware", "TraefikService",
-	"Namespace", "ServiceEntry",
 }
 
 // Dialects are the names of the dialects of Ingress annotations: those of the
@@ -125,21 +115,6 @@ func contourOptions(opts *Options) *contour.Options {
 		out.Mode = contour.Compat
 	}
 	return out
-}
-
-// decode returns the objects of a kind. What cannot be decoded is a problem of
-// the set.
-func decode[T any](set *manifest.Set, kind string) []*T {
-	var list []*T
-	for _, o := range set.Of(kind) {
-		v := new(T)
-		if err := o.Decode(v); err != nil {
-			set.Unusable(o, v, err)
-			continue
-		}
-		list = append(list, v)
-	}
-	return list
 }
 
 // build adds a table of entries.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // An Explanation is an Answer with its reasons. Its JSON is documented in
@@ -158,15 +158,15 @@ func (p *Position) String() string {
 	if p == nil {
 		return ""
 	}
-	return manifest.Position{File: p.File, Line: p.Line, Col: p.Column, Plus: p.Plus}.String()
+	return manifests.Position{File: p.File, Line: p.Line, Column: p.Column, Plus: p.Plus}.String()
 }
 
 // NewPosition returns p for JSON, nil for none.
-func NewPosition(p manifest.Position) *Position {
+func NewPosition(p manifests.Position) *Position {
 	if p.File == "" {
 		return nil
 	}
-	return &Position{p.File, p.Line, p.Col, p.Plus}
+	return &Position{p.File, p.Line, p.Column, p.Plus}
 }
 
 // locate returns the position of a place in the manifests.

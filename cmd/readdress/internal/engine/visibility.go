@@ -10,7 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -33,7 +34,7 @@ type Mesh struct {
 
 // NewMesh reads a configuration, which is JSON, and the Namespaces, Services and
 // ServiceEntries of set. Faults of these are problems of the set.
-func NewMesh(config []byte, set *manifest.Set) (*Mesh, error) {
+func NewMesh(config []byte, set *manifests.Set) (*Mesh, error) {
 	parsed, err := visibility.ParseConfig(config)
 	if err != nil {
 		return nil, err
@@ -49,7 +50,7 @@ func NewMesh(config []byte, set *manifest.Set) (*Mesh, error) {
 		}
 	}
 	namespaces := make(map[string]map[string]string)
-	for _, o := range set.Of("Namespace") {
+	for _, o := range set.OfKind("", "Namespace") {
 		labels := map[string]string{"kubernetes.io/metadata.name": o.Ref.Name}
 		for k, v := range o.Labels {
 			labels[k] = v
@@ -57,20 +58,20 @@ func NewMesh(config []byte, set *manifest.Set) (*Mesh, error) {
 		namespaces[o.Ref.Name] = labels
 	}
 	var entries []visibility.Entry
-	var objects []*manifest.Object // of the entries
-	for _, o := range set.Of("Service") {
+	var objects []*manifests.Object // of the entries
+	for _, o := range set.OfKind("", "Service") {
 		objects = append(objects, o)
 		entries = append(entries, visibility.Entry{
 			Ref:   visibility.Ref{Kind: visibility.Service, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
 			Hosts: []string{o.Ref.Name + "." + o.Ref.Namespace + ".svc.cluster.local"},
 		})
 	}
-	for _, o := range set.Of("ServiceEntry") {
+	for _, o := range set.OfKind("networking.istio.io", "ServiceEntry") {
 		if e, ok := m.entry(set, o); ok {
 			entries, objects = append(entries, e), append(objects, o)
 			if faults, ok := errors.AsType[visibility.Errors](visibility.ValidateExportTo(o.Ref.Namespace, e.ExportTo)); ok {
 				for _, f := range faults {
-					set.Fault(o, "spec."+f.Path, f.Err)
+					reportField(set, o, "spec."+f.Path, f.Err)
 				}
 			}
 		}
@@ -79,11 +80,21 @@ func NewMesh(config []byte, set *manifest.Set) (*Mesh, error) {
 	if faults, ok := errors.AsType[visibility.Errors](err); ok {
 		for _, f := range faults {
 			if i, field := entryPath(f.Path); i < len(objects) {
-				set.Fault(objects[i], "spec."+field, f.Err)
+				reportField(set, objects[i], "spec."+field, f.Err)
 			}
 		}
 	}
 	return m, nil
+}
+
+// report adds an error in an object to the problems of set.
+func report(set *manifests.Set, o *manifests.Object, at manifests.Position, detail string) {
+	problem := ingress.Problem{Severity: ingress.Error, Code: manifests.CodeObject, Source: o.Source(), Detail: detail}
+	set.Problems = append(set.Problems, manifests.Problem{Position: at, Problem: problem})
+}
+
+func reportField(set *manifests.Set, o *manifests.Object, field string, err error) {
+	report(set, o, o.Locate(field), field+": "+err.Error())
 }
 
 // entryPath splits a path such as entries[3].hosts[0].
@@ -96,14 +107,14 @@ func entryPath(path string) (index int, field string) {
 	return index, strings.TrimPrefix(field, ".")
 }
 
-func (m *Mesh) entry(set *manifest.Set, o *manifest.Object) (visibility.Entry, bool) {
+func (m *Mesh) entry(set *manifests.Set, o *manifests.Object) (visibility.Entry, bool) {
 	var from struct {
 		Spec struct {
 			Hosts, Addresses, ExportTo []string
 		}
 	}
-	if err := o.Decode(&from); err != nil {
-		set.Unusable(o, &from, err)
+	if err, ok := errors.AsType[*manifests.Error](o.Decode(&from)); ok {
+		report(set, o, err.Position, err.Detail)
 		return visibility.Entry{}, false
 	}
 	e := visibility.Entry{
@@ -113,7 +124,7 @@ func (m *Mesh) entry(set *manifest.Set, o *manifest.Object) (visibility.Entry, b
 	for i, text := range from.Spec.Addresses {
 		prefix, err := visibility.ParseAddress(text)
 		if err != nil {
-			set.Fault(o, "spec.addresses["+strconv.Itoa(i)+"]", err)
+			reportField(set, o, "spec.addresses["+strconv.Itoa(i)+"]", err)
 			return visibility.Entry{}, false
 		}
 		e.Addresses = append(e.Addresses, prefix)

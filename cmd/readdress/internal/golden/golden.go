@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/internal/document"
 )
 
 // A Table is a file.
@@ -23,7 +23,7 @@ type Table struct {
 	Handled   []string          `yaml:"handled"`
 	Cases     []Case            `yaml:"cases"`
 
-	document *manifest.Document
+	doc *document.Single
 }
 
 // A Case is one request and what is expected of it: at least one of the fields
@@ -45,17 +45,17 @@ type Case struct {
 
 // Parse reads a table. The error joins what is wrong with it, with positions.
 func Parse(name string, data []byte) (*Table, error) {
-	document, err := manifest.ReadDocument(name, data)
+	doc, err := document.ParseSingle(name, data)
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{document: document}
-	if err := document.Decode(t); err != nil {
+	t := &Table{doc: doc}
+	if err := doc.Decode(t); err != nil {
 		return nil, err
 	}
 	var faults []error
 	fault := func(path, format string, args ...any) {
-		faults = append(faults, &manifest.SyntaxError{Position: document.Locate(path), Detail: fmt.Sprintf(format, args...)})
+		faults = append(faults, &document.Error{Position: doc.Locate(path), Detail: fmt.Sprintf(format, args...)})
 	}
 	if len(t.Manifests) == 0 {
 		fault("", "there are no manifests: name the files in a list under manifests")
@@ -69,7 +69,7 @@ func Parse(name string, data []byte) (*Table, error) {
 		fault("mode", "%v", err)
 	}
 	if bad, ok := errors.AsType[*engine.ClassError](new(engine.Options).SetClasses(t.Classes)); ok {
-		faults = append(faults, &manifest.SyntaxError{Position: document.LocateKey(bad.Name, "classes"), Detail: bad.Detail})
+		faults = append(faults, &document.Error{Position: doc.Locate(fmt.Sprintf("classes[%q]", bad.Name)), Detail: bad.Detail})
 	}
 	for i, host := range t.Hosts {
 		if err := engine.CheckAllowed(host); err != nil {
@@ -96,8 +96,8 @@ func Parse(name string, data []byte) (*Table, error) {
 }
 
 // Manifest returns where the table names its i-th manifest.
-func (t *Table) Manifest(i int) manifest.Position {
-	return t.document.Locate(fmt.Sprintf("manifests[%d]", i))
+func (t *Table) Manifest(i int) document.Position {
+	return t.doc.Locate(fmt.Sprintf("manifests[%d]", i))
 }
 
 func isNumber(s string) bool {
@@ -107,7 +107,7 @@ func isNumber(s string) bool {
 
 // A Failure is a case that did not become what was expected.
 type Failure struct {
-	At          manifest.Position
+	At          document.Position
 	Name        string // of the case; may be empty
 	Request     string
 	Differences []Difference
@@ -128,7 +128,7 @@ func (t *Table) Run(v *engine.Coverage) []Failure {
 		if err == nil {
 			x, err = v.Explain(r)
 		}
-		f := Failure{At: t.document.Locate(fmt.Sprintf("cases[%d]", i)), Name: c.Name, Request: c.Request, Explanation: x}
+		f := Failure{At: t.doc.Locate(fmt.Sprintf("cases[%d]", i)), Name: c.Name, Request: c.Request, Explanation: x}
 		if err != nil {
 			f.Differences = []Difference{{"request", "one that can be sent", err.Error()}}
 		} else {

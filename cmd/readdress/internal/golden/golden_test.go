@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 func TestNamed(t *testing.T) {
@@ -35,7 +35,7 @@ spec:
   rules:
   - matches: [{path: {value: /a}}]
     filters: [{type: URLRewrite, urlRewrite: {hostname: web.internal, path: {type: ReplacePrefixMatch, replacePrefixMatch: /b}}}]
-    backendRefs: [{name: x, port: 80, weight: 1}, {name: y, port: 80, weight: 3}]
+    backendRefs: [{name: x, port: 80, weight: 1}, {name: 'y', port: 80, weight: 3}]
   - matches: [{path: {value: /moved}}]
     filters: [{type: RequestRedirect, requestRedirect: {scheme: https, statusCode: 301}}]
   - matches: [{path: {value: /nobody}}]
@@ -47,8 +47,8 @@ spec:
 // run runs a table of one case and returns what does not hold.
 func run(t *testing.T, text string) (differences, missed string) {
 	t.Helper()
-	set := manifest.NewSet()
-	if err := set.Read("routes", []byte(routes)); err != nil {
+	set := new(manifests.Set)
+	if err := set.Read("routes", strings.NewReader(routes)); err != nil {
 		t.Fatal(err)
 	}
 	config, err := engine.Load(set, nil)

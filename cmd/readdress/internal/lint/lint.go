@@ -12,8 +12,8 @@ import (
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
@@ -21,6 +21,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 	"github.com/readdress/readdress/route/ingress/kong"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/traefik"
 	"github.com/readdress/readdress/visibility"
@@ -28,7 +29,7 @@ import (
 
 // A Diagnostic is one thing that the author of a manifest is to know.
 type Diagnostic struct {
-	At      manifest.Position
+	At      manifests.Position
 	Level   ingress.Severity
 	Code    string // explained by "readdress codes"
 	Cause   string // a second code, of the fault behind it; or empty
@@ -48,7 +49,7 @@ const (
 func Run(c *engine.Config) []Diagnostic {
 	var list []Diagnostic
 	for _, p := range c.Set.Problems {
-		list = append(list, Diagnostic{At: p.Position, Level: p.Severity, Code: string(p.Code), Object: p.Object, Detail: p.Detail})
+		list = append(list, Diagnostic{At: p.Position, Level: p.Severity, Code: string(p.Code), Object: p.Source.String(), Detail: p.Detail})
 	}
 	for i := range c.Problems {
 		list = append(list, FromProblem(c.Set, &c.Problems[i]))
@@ -57,7 +58,7 @@ func Run(c *engine.Config) []Diagnostic {
 }
 
 // FromProblem returns the diagnostic of a problem.
-func FromProblem(set *manifest.Set, p *ingress.Problem) Diagnostic {
+func FromProblem(set *manifests.Set, p *ingress.Problem) Diagnostic {
 	locate := set.Locate
 	if aboutKey(p) {
 		locate = set.LocateKey
@@ -100,11 +101,11 @@ func aboutKey(p *ingress.Problem) bool {
 
 // Visibility returns the warnings of a visibility configuration. fields are where
 // in the document it can be.
-func Visibility(d *manifest.Document, list []visibility.Warning, fields []string) []Diagnostic {
+func Visibility(d *document.Single, list []visibility.Warning, fields []string) []Diagnostic {
 	var out []Diagnostic
 	for _, w := range list {
 		out = append(out, Diagnostic{
-			At: d.Locate(w.Path, fields...), Level: ingress.Warning, Code: visibilityPrefix + string(w.Code),
+			At: manifests.Position(d.Locate(w.Path, fields...)), Level: ingress.Warning, Code: visibilityPrefix + string(w.Code),
 			Key: w.Path, Detail: w.Detail,
 		})
 	}
@@ -174,7 +175,7 @@ func WriteGitHub(w io.Writer, list []Diagnostic) error {
 		command := map[ingress.Severity]string{ingress.Error: "error", ingress.Warning: "warning", ingress.Note: "notice"}[d.Level]
 		place := "file=" + property(d.At.File)
 		if d.At.Line > 0 {
-			place += fmt.Sprintf(",line=%d,col=%d", d.At.Line, d.At.Col)
+			place += fmt.Sprintf(",line=%d,col=%d", d.At.Line, d.At.Column)
 		}
 		if _, err := fmt.Fprintf(w, "::%s %s,title=%s::%s\n", command, place, property(d.Code), data(d.Message())); err != nil {
 			return err
@@ -217,7 +218,7 @@ type diagnosticJSON struct {
 // MarshalJSON writes the fields that are not empty.
 func (d Diagnostic) MarshalJSON() ([]byte, error) {
 	return json.Marshal(diagnosticJSON{
-		Level: d.Level.String(), Code: d.Code, Cause: d.Cause, File: d.At.File, Line: d.At.Line, Column: d.At.Col, Plus: d.At.Plus,
+		Level: d.Level.String(), Code: d.Code, Cause: d.Cause, File: d.At.File, Line: d.At.Line, Column: d.At.Column, Plus: d.At.Plus,
 		Object: d.Object, Key: d.Key, Detail: d.Detail, Related: d.Related,
 	})
 }

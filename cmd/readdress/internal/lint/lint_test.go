@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-func at(file string, line, col int) manifest.Position {
-	return manifest.Position{File: file, Line: line, Col: col}
+func at(file string, line, col int) manifests.Position {
+	return manifests.Position{File: file, Line: line, Column: col}
 }
 
 func TestSorted(t *testing.T) {
@@ -36,7 +36,7 @@ func TestGitHub(t *testing.T) {
 	var b bytes.Buffer
 	err := WriteGitHub(&b, []Diagnostic{
 		{At: at("a,b:c%d.yaml", 3, 4), Level: ingress.Warning, Code: "x", Detail: "50% of\nlines::error ::"},
-		{At: manifest.Position{File: "f"}, Level: ingress.Note, Code: "y", Detail: "z"},
+		{At: manifests.Position{File: "f"}, Level: ingress.Note, Code: "y", Detail: "z"},
 		{At: at("\x1b", 1, 1), Level: ingress.Error, Code: "\a", Key: "a\u202eb", Detail: "\x1b[2J"},
 	})
 	if err != nil {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
-	"github.com/readdress/readdress/cmd/readdress/internal/manifest"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 func TestMarkdown(t *testing.T) {
@@ -21,7 +21,7 @@ func TestMarkdown(t *testing.T) {
 		}},
 		Picked: "default/web:80", Upstream: "http://web:80", Forwarded: "http://h/a|b%20c",
 	}
-	found := []lint.Diagnostic{{At: manifest.Position{File: "f", Line: 1, Col: 2}, Level: ingress.Warning, Code: "x", Detail: "a*b|c $1 $2 ~~&lt;"}}
+	found := []lint.Diagnostic{{At: manifests.Position{File: "f", Line: 1, Column: 2}, Level: ingress.Warning, Code: "x", Detail: "a*b|c $1 $2 ~~&lt;"}}
 	var b strings.Builder
 	if err := Markdown(&b, x, found); err != nil {
 		t.Fatal(err)

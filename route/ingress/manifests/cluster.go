@@ -1,0 +1,95 @@
+package manifests
+
+// The cluster that a Set describes.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// controllers maps prefixes of an IngressClass's spec.controller to dialects.
+var controllers = []struct{ controller, dialect string }{
+	{"k8s.io/ingress-nginx", "nginx"},
+	{"haproxy.org/", "haproxy"},
+	{"haproxy-ingress.github.io/", "haproxy-ingress"},
+	{"traefik.io/", "traefik"},
+	{"projectcontour.io/", "contour"},
+	{"ingress-controllers.konghq.com/", "kong"},
+	{"bfe-networks.com/", "bfe"},
+}
+
+// Cluster returns a new Cluster that answers from the Set. Call it after reading.
+// The caller may change its fields and set the remaining ones.
+//
+//   - Classes maps each IngressClass to the dialect of its spec.controller. It is
+//     not nil.
+//   - Service is nil if the Set has no Services, so that all are assumed to exist.
+//     Otherwise only those in the Set exist.
+//   - Object returns the JSON of any usable object.
+//   - Grant follows the ReferenceGrants.
+func (s *Set) Cluster() *ingress.Cluster {
+	granted := make(grants)
+	c := &ingress.Cluster{Classes: make(map[string]string), Object: s.objectJSON, Grant: granted.allow}
+	for _, o := range s.objects {
+		switch v := o.value.(type) {
+		case *service:
+			c.Service = s.serviceInfo
+		case *referenceGrant:
+			granted.add(o.Ref.Namespace, v)
+		case *ingressClass:
+			for _, known := range controllers {
+				if strings.HasPrefix(v.Spec.Controller, known.controller) {
+					c.Classes[strings.ToLower(o.Ref.Name)] = known.dialect
+				}
+			}
+		}
+	}
+	return c
+}
+
+func (s *Set) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
+	if o := s.Find(ref); o != nil {
+		return o.JSON, true
+	}
+	return nil, false
+}
+
+// serviceInfo also answers for a rejected Service, whose problem is reported
+// once and not again for every route to it.
+func (s *Set) serviceInfo(namespace, name string) (ingress.ServiceInfo, bool) {
+	o := s.byRef[ingress.ObjectRef{Kind: "Service", Namespace: namespace, Name: name}]
+	if o == nil {
+		return ingress.ServiceInfo{}, false
+	}
+	info := ingress.ServiceInfo{Annotations: o.Annotations}
+	if v, ok := o.value.(*service); ok {
+		for _, p := range v.Spec.Ports {
+			info.Ports = append(info.Ports, ingress.ServicePort{Name: p.Name, Number: p.Port})
+		}
+	}
+	return info, true
+}
+
+// grants indexes ReferenceGrants by who may refer into which namespace.
+type grants map[grantKey][]*referenceGrant
+
+type grantKey struct{ fromGroup, fromKind, fromNamespace, toNamespace string }
+
+func (g grants) add(namespace string, grant *referenceGrant) {
+	for _, from := range grant.Spec.From {
+		key := grantKey{from.Group, from.Kind, from.Namespace, namespace}
+		g[key] = append(g[key], grant)
+	}
+}
+
+func (g grants) allow(from, to ingress.ObjectRef) bool {
+	for _, grant := range g[grantKey{from.Group, from.Kind, from.Namespace, to.Namespace}] {
+		for _, t := range grant.Spec.To {
+			if t.Group == to.Group && t.Kind == to.Kind && (t.Name == "" || t.Name == to.Name) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,47 @@
+// Package manifests reads Kubernetes manifests and remembers the file, line and
+// column of everything in them.
+//
+// A [Set] collects the objects of files, directories, an [io/fs.FS] or a reader,
+// and provides what package ingress needs to translate them:
+//
+//	var set manifests.Set
+//	if err := set.ReadPath("deploy"); err != nil {
+//		return err
+//	}
+//	result := dispatcher.Dispatch(set.Ingresses(), set.Cluster())
+//	for _, p := range result.Problems {
+//		log.Printf("%v: %v", set.Locate(p.Source, p.Origin), p)
+//	}
+//
+// Objects of other kinds are available as JSON through [Set.OfKind] and
+// [Set.Find]. [Parse] splits one file into objects without interpreting them.
+//
+// # Formats
+//
+// A file is a stream of YAML documents or a row of JSON objects, in UTF-8, or in
+// UTF-16 with a byte-order mark. As in kubectl, an unquoted yes, no, on or off is
+// a boolean. A List, or a typed list such as IngressList, stands for its items.
+// An object without a namespace is in "default".
+//
+// # Errors and problems
+//
+// A file that cannot be opened or parsed, or that holds no object, is an error,
+// and nothing of it is added to the Set. A mistake inside one object is listed in
+// Set.Problems and does not affect the others. If its severity is Error, the
+// object is left out.
+//
+// # Limits
+//
+// These limits apply to each file. They admit a kubectl dump of 50,000 ordinary
+// Ingresses. Below them, time and memory are linear in the size of the input.
+//
+//   - 256 MiB, and 2^20 objects.
+//   - 2^24 lines and 2^24 values. Values are estimated before parsing, by counting
+//     commas, colons, opening brackets and list dashes, also inside strings.
+//   - Values nested 200 deep, and Lists nested 8 deep.
+//   - Aliases that repeat 1 MiB plus 32 times what precedes them, at most 256 MiB.
+//
+// Parsing YAML takes about 200 bytes for each key and value of the largest
+// document, which comes to gigabytes near these limits. Set a lower limit on the
+// size of input that you do not trust.
+package manifests

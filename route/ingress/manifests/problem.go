@@ -1,0 +1,74 @@
+package manifests
+
+// Positions, errors and problems.
+
+import (
+	"cmp"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// A Position is a place in a file. The zero Position means that it is unknown.
+type Position struct {
+	File   string
+	Line   int // from 1, or 0 for the file as a whole
+	Column int // from 1, in bytes of UTF-8
+	// Plus is a byte offset into the value that begins at Line and Column. It is 0
+	// unless the file does not spell that value out, as with base64.
+	Plus int
+}
+
+// String returns "file:line:column", followed by "+n" if Plus is n, or just the
+// file if there is no line.
+func (p Position) String() string { return document.Position(p).String() }
+
+// Compare orders positions by file, line and column. It returns -1, 0 or +1.
+func (p Position) Compare(q Position) int {
+	return cmp.Or(cmp.Compare(p.File, q.File), cmp.Compare(p.Line, q.Line), cmp.Compare(p.Column, q.Column), cmp.Compare(p.Plus, q.Plus))
+}
+
+// An Error says why a file cannot be read or an object cannot be decoded.
+type Error struct {
+	Position Position
+	Detail   string // what is wrong and how to fix it
+}
+
+// Error returns the position and the detail.
+func (e *Error) Error() string { return e.Position.String() + ": " + e.Detail }
+
+func newError(err *document.Error) *Error { return &Error{Position(err.Position), err.Detail} }
+
+// A Problem is an [ingress.Problem] with its position in a file.
+type Problem struct {
+	Position Position
+	ingress.Problem
+}
+
+// Error returns the position and the problem in one line.
+func (p Problem) Error() string { return p.Position.String() + ": " + p.Problem.Error() }
+
+// The codes of the problems in a [Set].
+const (
+	// CodeValue: a value has a type that Kubernetes rejects, such as a number as an
+	// annotation, so the object is not used. Fix: quote the value.
+	CodeValue ingress.Code = "manifest-value"
+	// CodeObject: an object does not fit the schema of its kind and is not used.
+	// Fix: correct the field named in the message.
+	CodeObject ingress.Code = "manifest-object"
+	// CodeDuplicate: two objects have the same kind, namespace and name, and only the
+	// first is used. Fix: remove or rename one.
+	CodeDuplicate ingress.Code = "manifest-duplicate"
+	// CodeKind: objects of this kind are not read. Fix: none is needed unless the
+	// object routes traffic.
+	CodeKind ingress.Code = "manifest-kind"
+)
+
+// report adds a problem at a node of an object.
+func (s *Set) report(severity ingress.Severity, code ingress.Code, o *Object, n *document.Node, format string, args ...any) {
+	s.reportError(severity, code, o.Source(), o.errorf(n, format, args...))
+}
+
+func (s *Set) reportError(severity ingress.Severity, code ingress.Code, source ingress.Source, err *Error) {
+	s.Problems = append(s.Problems, Problem{err.Position, ingress.Problem{Severity: severity, Code: code, Source: source, Detail: err.Detail}})
+}

@@ -1,0 +1,169 @@
+package manifests
+
+// The Set and the objects that it admits.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/gateway"
+)
+
+// A Set holds the objects of any number of files, as a cluster would after they
+// were applied. The zero Set is empty and ready to use.
+//
+// An object that has only a generateName gets that prefix and a serial number as
+// its name. Of two objects with one kind, namespace and name, the first is used.
+//
+// Once reading is done, a Set is safe for concurrent use. The objects that its
+// methods return share memory with it and must not be modified.
+type Set struct {
+	// Problems are those found while reading, in the order of the input.
+	Problems []Problem
+
+	objects   []*Object                     // that are usable
+	byRef     map[ingress.ObjectRef]*Object // by identity, including rejected ones
+	paths     map[string]bool               // real paths of the files that ReadPath has added
+	generated int                           // number of names generated
+}
+
+const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and metadata"
+
+func (s *Set) add(o *Object) {
+	if o.Ref.Kind == "" {
+		s.reportError(ingress.Error, CodeObject, o.Source(), cmp.Or(o.err, o.errorf(nil, notAnObject)))
+		return
+	}
+	if prefix := o.node.Get("metadata", "generateName").Text(); prefix != "" && o.Ref.Name == "" {
+		s.generated++
+		o.Ref.Name = fmt.Sprintf("%s%05d", prefix, s.generated)
+	}
+	if s.byRef == nil {
+		s.byRef = make(map[ingress.ObjectRef]*Object)
+	}
+	if first := s.byRef[identity(o.Ref)]; first == nil {
+		s.byRef[identity(o.Ref)] = o
+	} else if o.Ref.Name != "" {
+		s.report(ingress.Error, CodeDuplicate, o, nil, "it is already defined at %v: remove or rename one", first.Position())
+		return
+	}
+	if !isKnown(o.Ref) {
+		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", strings.TrimSuffix(o.Ref.Kind+"."+o.Ref.Group, "."))
+	}
+	if o.rejected = !s.checkStrings(o) || !s.decode(o); !o.rejected {
+		s.objects = append(s.objects, o)
+	}
+}
+
+// checkStrings reports whether all annotations and labels are strings.
+func (s *Set) checkStrings(o *Object) bool {
+	before := len(s.Problems)
+	for _, field := range []string{"annotations", "labels"} {
+		for key, value := range o.node.Get("metadata", field).Members() {
+			if key.Kind() == document.String && value.Kind() != document.String && !value.IsNull() {
+				s.report(ingress.Error, CodeValue, o, value, "metadata.%s[%.320s] is not a string: put it in single quotes", field, key.Text())
+			}
+		}
+	}
+	return len(s.Problems) == before
+}
+
+// decode sets the typed value of o, if its kind has one, and reports success.
+func (s *Set) decode(o *Object) bool {
+	err := o.err
+	if newValue := kinds[o.Ref.Kind].newValue; newValue != nil && isKnown(o.Ref) {
+		o.value = newValue()
+		err = o.decode(o.value)
+	}
+	if err != nil {
+		o.value = nil
+		s.reportError(ingress.Error, CodeObject, o.Source(), err)
+	}
+	switch v := o.value.(type) { // a generated name is not in the JSON
+	case *ingress.Ingress:
+		v.Name = o.Ref.Name
+	case *gateway.HTTPRoute:
+		v.Name = o.Ref.Name
+	case *contour.HTTPProxy:
+		v.Name = o.Ref.Name
+	}
+	return err == nil
+}
+
+// Objects returns all usable objects in the order they were read.
+func (s *Set) Objects() []*Object { return slices.Clone(s.objects) }
+
+// OfKind returns the usable objects of a kind in an API group, in the order they
+// were read. The group of core kinds, such as ConfigMap, is "".
+//
+// For the kinds that this module reads, it also returns the objects without an
+// apiVersion and those in a former group, such as Ingresses in "extensions".
+func (s *Set) OfKind(group, kind string) []*Object {
+	want := identity(ingress.ObjectRef{Group: group, Kind: kind})
+	var objects []*Object
+	for _, o := range s.objects {
+		if o.Ref.Kind == kind && identity(o.Ref).Group == want.Group {
+			objects = append(objects, o)
+		}
+	}
+	return objects
+}
+
+// Find returns the usable object that ref names, or nil. It treats groups as
+// [Set.OfKind] does.
+func (s *Set) Find(ref ingress.ObjectRef) *Object {
+	if o := s.byRef[identity(ref)]; o != nil && !o.rejected {
+		return o
+	}
+	return nil
+}
+
+// Ingresses returns the Ingresses in the order they were read. Like the API
+// server, it gives those without a class the default IngressClass, if there is one.
+func (s *Set) Ingresses() []*ingress.Ingress {
+	ingresses, class := values[ingress.Ingress](s), s.defaultClass()
+	for i, in := range ingresses {
+		if _, annotated := in.Annotations["kubernetes.io/ingress.class"]; !annotated && in.ClassName == "" {
+			ingresses[i] = new(*in)
+			ingresses[i].ClassName = class
+		}
+	}
+	return ingresses
+}
+
+// defaultClass returns the newest IngressClass that is marked as the default, and
+// of equally new ones the first by name.
+func (s *Set) defaultClass() (name string) {
+	var newest string
+	for _, o := range s.objects {
+		class, ok := o.value.(*ingressClass)
+		if !ok || o.Annotations["ingressclass.kubernetes.io/is-default-class"] != "true" {
+			continue
+		}
+		if at := class.Metadata.CreationTimestamp; name == "" || at > newest || at == newest && o.Ref.Name < name {
+			name, newest = o.Ref.Name, at
+		}
+	}
+	return name
+}
+
+// HTTPRoutes returns the HTTPRoutes in the order they were read.
+func (s *Set) HTTPRoutes() []*gateway.HTTPRoute { return values[gateway.HTTPRoute](s) }
+
+// HTTPProxies returns Contour's HTTPProxies in the order they were read.
+func (s *Set) HTTPProxies() []*contour.HTTPProxy { return values[contour.HTTPProxy](s) }
+
+func values[T any](s *Set) []*T {
+	var list []*T
+	for _, o := range s.objects {
+		if v, ok := o.value.(*T); ok {
+			list = append(list, v)
+		}
+	}
+	return list
+}
