@@ -4,13 +4,17 @@ package main
 // becomes one.
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"log"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"strings"
 
+	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -18,6 +22,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 	"github.com/readdress/readdress/route/ingress/kong"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/traefik"
 	"github.com/readdress/readdress/split"
@@ -53,17 +58,24 @@ type loader struct {
 // load compiles a manifest. Objects with faults are listed in the problems and
 // do not keep others from being served; the error says why nothing can be read.
 func (l *loader) load(file string, data []byte) (*config, error) {
-	m, err := readManifest(file, data)
-	if err != nil {
+	set := new(manifests.Set)
+	if err := set.Read(file, bytes.NewReader(data)); err != nil {
 		return nil, err
+	}
+	c := &config{sites: make(map[ingress.Source]*site)}
+	c.reportUnserved(set)
+	ingresses := set.Ingresses()
+	if len(ingresses) == 0 && !c.faulty {
+		return nil, fmt.Errorf("%s: there is no Ingress in this manifest", file)
 	}
 	d, err := ingress.NewDispatcher(l.dialects()...)
 	if err != nil {
 		return nil, err
 	}
-	cluster := &ingress.Cluster{Rewrite: l.options, Object: m.object}
-	result := d.Dispatch(m.ingresses, cluster)
-	c := &config{sites: make(map[ingress.Source]*site)}
+	cluster := set.Cluster()
+	cluster.Rewrite = l.options
+	assumeServices(cluster, d, ingresses)
+	result := d.Dispatch(ingresses, cluster)
 	table, problems := ingress.Build(result.Entries, cluster, func(e *ingress.Entry, compiled *ingress.Compiled) (*site, error) {
 		s, err := l.site(e, compiled)
 		if err == nil {
@@ -72,14 +84,63 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 		return s, err
 	})
 	c.table = table
-	c.problems, c.faulty = m.faults, len(m.faults) > 0
-	for _, list := range [][]ingress.Problem{result.Problems, problems} {
-		for i := range list {
-			c.problems = append(c.problems, m.describe(&list[i]))
-			c.faulty = c.faulty || list[i].Severity == ingress.Error
-		}
+	for _, p := range append(result.Problems, problems...) {
+		c.report(p.Severity, "%v: %v%s", set.Locate(p.Source, p.Origin), p, caret(set, p))
 	}
 	return c, nil
+}
+
+// assumeServices lets the Services that the file leaves out exist, with the ports
+// that routes use. A file often has only some of them.
+func assumeServices(cluster *ingress.Cluster, d *ingress.Dispatcher, ingresses []*ingress.Ingress) {
+	inFile := cluster.Service
+	if inFile == nil {
+		return
+	}
+	cluster.Service = nil
+	used := make(map[string][]ingress.ServicePort)
+	for _, e := range d.Dispatch(ingresses, cluster).Entries {
+		for _, b := range e.Backends {
+			key := b.Service.Namespace + "/" + b.Service.Name
+			used[key] = append(used[key], ingress.ServicePort{Name: b.Service.PortName, Number: b.Service.Port})
+		}
+	}
+	cluster.Service = func(namespace, name string) (ingress.ServiceInfo, bool) {
+		info, _ := inFile(namespace, name)
+		if len(info.Ports) == 0 {
+			info.Ports = used[namespace+"/"+name]
+		}
+		return info, true
+	}
+}
+
+func (c *config) report(severity ingress.Severity, format string, args ...any) {
+	c.problems = append(c.problems, fmt.Sprintf(format, args...))
+	c.faulty = c.faulty || severity == ingress.Error
+}
+
+// reportUnserved lists malformed objects, and routes that are not Ingresses.
+func (c *config) reportUnserved(set *manifests.Set) {
+	for _, p := range set.Problems {
+		if p.Severity != ingress.Note {
+			c.report(p.Severity, "%v", p)
+		}
+	}
+	for _, o := range set.Objects() {
+		if o.Ref.Kind == "HTTPRoute" || o.Ref.Kind == "HTTPProxy" {
+			c.report(ingress.Error, "%v: error: %v: it is not served: this gateway reads only Ingresses", o.Position(), o.Source())
+		}
+	}
+}
+
+// caret draws where in an annotation a problem is, if that is known.
+func caret(set *manifests.Set, p ingress.Problem) string {
+	o := set.Find(ingress.ObjectRef{Kind: p.Source.Kind, Namespace: p.Source.Namespace, Name: p.Source.Name})
+	e, ok := errors.AsType[*annotation.Error](p.Err)
+	if o == nil || !ok || e.Offset < 0 {
+		return ""
+	}
+	return strings.ReplaceAll(strings.TrimSuffix("\n"+e.Caret(o.Annotations[e.Key]), "\n"), "\n", "\n\t")
 }
 
 // dialects are the controllers whose annotations the gateway reads.

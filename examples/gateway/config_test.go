@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -101,14 +102,14 @@ spec:
 // What is not YAML, or has no Ingress, cannot be loaded.
 func TestNotAManifest(t *testing.T) {
 	for _, tt := range []struct{ name, manifest, want string }{
-		{"empty", "", "m.yaml: there is no object in this manifest"},
-		{"no kind", "a: b\n", "m.yaml: there is no object in this manifest"},
+		{"empty", "", "m.yaml:1:1: there is no object in this file: write one with kind and metadata.name"},
+		{"no kind", "a: b\n", "m.yaml:1:1: this is not a Kubernetes object: write apiVersion, kind and metadata"},
 		{"no Ingress", "kind: Service\nmetadata: {name: x}\n", "m.yaml: there is no Ingress in this manifest"},
-		{"YAML syntax", "a: b\nc: d: e\n", "m.yaml: yaml: line 2: mapping values are not allowed in this context"},
-		{"YAML anchor", "a: b\nc: *nowhere\n", "m.yaml: yaml: unknown anchor 'nowhere' referenced"},
-		{"control byte", "a: b\nc: \x01\n", "m.yaml:2: control byte or invalid UTF-8"},
-		{"invalid UTF-8", "a: b\n\nc: \xff\n", "m.yaml:3: control byte or invalid UTF-8"},
-		{"syntax behind an Ingress", oneRoute() + "---\na: b: c\n", "m.yaml: yaml: line 14: mapping values are not allowed in this context"},
+		{"YAML syntax", "a: b\nc: d: e\n", "m.yaml:2:1: this is not YAML: mapping values are not allowed in this context: put a string with a colon in quotes, or correct the indentation"},
+		{"YAML anchor", "a: b\nc: *nowhere\n", "m.yaml:2:4: this is not YAML: unknown anchor 'nowhere' referenced: put a string that begins with * in quotes, or name an anchor that is written before"},
+		{"control byte", "a: b\nc: \x01\n", "m.yaml:2:4: there is a control character, U+0001: remove it, or write it as an escape in double quotes"},
+		{"invalid UTF-8", "a: b\n\nc: \xff\n", "m.yaml:3:4: byte 0xff is not UTF-8: save the file as UTF-8"},
+		{"syntax behind an Ingress", oneRoute() + "---\na: b: c\n", "m.yaml:14:1: this is not YAML: mapping values are not allowed in this context: put a string with a colon in quotes, or correct the indentation"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			l := newLoader()
@@ -124,28 +125,29 @@ func TestNotAManifest(t *testing.T) {
 // Ingress beside them is served.
 func TestFaults(t *testing.T) {
 	const p = annotation.DefaultPrefix
+	column := regexp.MustCompile(`^(m.yaml:\d+):\d+`)
 	for _, tt := range []struct {
 		name, manifest string
-		want           []string // without the file, in any order; … is any text
+		want           []string // without file and column, in any order; … is any text
 	}{
 		{"annotation without quotes", oneRoute(`path: [{"params": "/x"}]`),
-			[]string{"6: error: Ingress default/test: " + p + "path: the value is not a string: put it in single quotes"}},
+			[]string{"6: error: Ingress default/test: manifest-value: metadata.annotations[" + p + "path] is not a string: put it in single quotes"}},
 		{"annotations without quotes", oneRoute(`path: 1`, `host: true`), []string{
-			"6: error: Ingress default/test: " + p + "path: the value is not a string: put it in single quotes",
-			"7: error: Ingress default/test: " + p + "host: the value is not a string: put it in single quotes",
+			"6: error: Ingress default/test: manifest-value: metadata.annotations[" + p + "path] is not a string: put it in single quotes",
+			"7: error: Ingress default/test: manifest-value: metadata.annotations[" + p + "host] is not a string: put it in single quotes",
 		}},
-		{"an annotation twice", oneRoute(`path: '[]'`, `path: '[]'`), []string{"1: error: an object is not served: …"}},
-		{"annotations that are none", "kind: Ingress\nmetadata: {annotations: none}\n", []string{"1: error: an object is not served: …"}},
-		{"kind", "kind: [Ingress]\n", []string{"1: error: an object is not served: …"}},
-		{"no object", "- kind: Ingress\n", []string{"1: error: what is here is no object"}},
-		{"no kind, beside an Ingress", "Kind: Ingress\n", []string{"1: error: an object without a kind is not served"}},
+		{"an annotation twice", oneRoute(`path: '[]'`, `path: '[]'`), []string{"7: error: Ingress default/test: manifest-object: duplicate key …"}},
+		{"annotations that are none", "kind: Ingress\nmetadata: {annotations: none}\n", []string{"2: error: Ingress default/: manifest-object: …write an object"}},
+		{"kind", "kind: [Ingress]\n", []string{"1: error: manifest-object: this is not a Kubernetes object…"}},
+		{"no object", "- Ingress\n", []string{"1: error: manifest-object: this is not a Kubernetes object…"}},
+		{"no kind, beside an Ingress", "Kind: Ingress\n", []string{"1: error: manifest-object: this is not a Kubernetes object…"}},
 		{"routes that are no Ingress", "kind: HTTPRoute\nmetadata: {name: r}\n",
-			[]string{"1: error: HTTPRoute default/r: it is not served: this gateway reads Ingresses alone"}},
-		{"items", "kind: IngressList\nitems: {a: b}\n", []string{"1: error: an object is not served: …"}},
+			[]string{"1: error: HTTPRoute default/r: it is not served: this gateway reads only Ingresses"}},
+		{"items", "kind: IngressList\nitems: {a: b}\n", []string{"2: error: IngressList default/: manifest-object: items is an object…"}},
 		{"the same Ingress twice", oneRoute() + "---\n" + strings.Replace(oneRoute(), "shop.example", "other.example", 1),
-			[]string{"1: error: Ingress default/test: duplicate-ingress: … (also at line 14)"}},
+			[]string{"14: error: Ingress default/test: manifest-duplicate: it is already defined at m.yaml:1:1…"}},
 		{"wrong type", strings.Replace(oneRoute(), "number: 80", "number: web", 1),
-			[]string{"1: error: Ingress default/test: ingress: …"}},
+			[]string{"12: error: Ingress default/test: manifest-object: …write a whole number"}},
 		{"path", routes("a.example x", "a.example /ok"),
 			[]string{"5: error: Ingress default/ rules[0].paths[0]: …: write \"/x\"; this path is not served"}},
 		{"host", routes("a_b!.example /"),
@@ -163,13 +165,13 @@ func TestFaults(t *testing.T) {
 		{"unknown annotation", oneRoute(`path-add: '[{"params": "/x"}]'`),
 			[]string{"6: error: Ingress default/test: " + p + "path-add: …write " + p + "path-prefix-add"}},
 		{"annotation on several lines", oneRoute("path: >-\n      [{\"params\": \"/service\"\n        \"when\": \"Forward\"}]"),
-			[]string{"6: error: Ingress default/test: " + p + "path at offset 25: …\n\t  \"when\": \"Forward\"}]\n\t  ^"}},
+			[]string{"8: error: Ingress default/test: " + p + "path at offset 25: …\n\t  \"when\": \"Forward\"}]\n\t  ^"}},
 		{"every fault", oneRoute(`path: '[{"params": 1}]'`, `host: '[{"params": null}]'`), []string{
 			"6: error: Ingress default/test: " + p + "path at offset 12: …\n\t[{\"params\": 1}]\n\t            ^",
 			"7: error: Ingress default/test: " + p + "host at offset 12: …",
 		}},
 		{"by its alias", oneRoute(`host: &list '[]'`, `path: *list`),
-			[]string{"6: error: Ingress default/test: " + p + "host at offset 1: …", "7: error: Ingress default/test: " + p + "path at offset 1: …"}},
+			[]string{"6: error: Ingress default/test: " + p + "host at offset 1: …", "6: error: Ingress default/test: " + p + "path at offset 1: …"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			good := strings.NewReplacer("shop.example", "good.example", "name: test", "name: good").Replace(oneRoute())
@@ -185,6 +187,7 @@ func TestFaults(t *testing.T) {
 				head, tail, open := strings.Cut("m.yaml:"+want, "…")
 				found := false
 				for _, got := range c.problems {
+					got = column.ReplaceAllString(got, "$1")
 					found = found || got == head || open && strings.HasPrefix(got, head) && strings.HasSuffix(got, tail)
 				}
 				if !found {
@@ -212,6 +215,40 @@ func TestRedirectHosts(t *testing.T) {
 		d, err := c.decide(httptest.NewRequest("GET", "http://shop.example/?next="+next, nil))
 		if d.location != want || (err == nil) != (want != "") {
 			t.Errorf("%s: got %q, %v", next, d.location, err)
+		}
+	}
+}
+
+// The class and a named port come from other objects, and one Service is missing.
+func TestClusterFile(t *testing.T) {
+	l := newLoader()
+	c := mustLoad(t, &l, `
+kind: List
+items:
+- {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}}
+- {kind: IngressClass, metadata: {name: public}, spec: {controller: k8s.io/ingress-nginx}}
+- {kind: Service, metadata: {name: web}, spec: {ports: [{name: http, port: 8080}]}}
+- kind: Ingress
+  metadata: {name: shop}
+  spec:
+    ingressClassName: public
+    rules:
+    - host: shop.example
+      http:
+        paths:
+        - {path: /, pathType: Prefix, backend: {service: {name: web, port: {name: http}}}}
+        - {path: /api, pathType: Prefix, backend: {service: {name: api, port: {number: 9000}}}}
+`)
+	if len(c.problems) > 0 {
+		t.Error(c.problems)
+	}
+	for path, want := range map[string]string{"/": "web.default.svc.cluster.local:8080", "/api": "api.default.svc.cluster.local:9000"} {
+		d, err := c.decide(httptest.NewRequest("GET", "http://shop.example"+path, nil))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := d.site.upstreams[d.backend].Host; got != want {
+			t.Errorf("%s goes to %s, want %s", path, got, want)
 		}
 	}
 }

@@ -22,8 +22,7 @@
 //
 // It is an example, not complete: it serves plain HTTP, so who terminates TLS
 // before it sees redirects to https again and again; it has no certificates for
-// services, and of their ports it knows the numbers, http and https; and it
-// reads no routes but Ingresses.
+// services; and it reads no routes but Ingresses.
 package main
 
 import (

@@ -210,8 +210,8 @@ const noService = "500 Internal Server Error: this route has no service for the 
 func TestUnresolvedShare(t *testing.T) {
 	manifest := strings.Replace(weighted(`{"svc": {"v1": 70, "v2": 30}}`), "number: 80", "name: web", 1)
 	g := start(t, manifest, "v1") // only a number would do for v2
-	g.expectLog(t, `m.yaml:6: error: Ingress default/test rules[0].paths[0]: `+weightKey+` at offset 9: unresolved-port: port "web" of Service v1 is not known: write its number: requests are answered with 500`)
-	g.expectLog(t, `m.yaml:6: error: Ingress default/test rules[0].paths[0]: `+weightKey+` at offset 19: unresolved-port: port "web" of Service v2 is not known: write its number: requests are answered with 500`)
+	g.expectLog(t, `m.yaml:6:57: error: Ingress default/test rules[0].paths[0]: `+weightKey+` at offset 9: unresolved-port: port "web" of Service v1 is not known: write its number: requests are answered with 500`)
+	g.expectLog(t, `m.yaml:6:67: error: Ingress default/test rules[0].paths[0]: `+weightKey+` at offset 19: unresolved-port: port "web" of Service v2 is not known: write its number: requests are answered with 500`)
 	var order []string
 	failures := 0
 	for range 10 {
@@ -260,7 +260,7 @@ func TestUnresolvedShare(t *testing.T) {
 // A path without a backend has no service to name: the log names the path.
 func TestNoService(t *testing.T) {
 	g := start(t, strings.Replace(oneRoute(), "backend: {service: {name: svc, port: {number: 80}}}", "pathType: Prefix", 1))
-	g.expectLog(t, "m.yaml:11: error: Ingress default/test rules[0].paths[0]: no-backend: there is no backend: requests are answered with 500; write backend.service")
+	g.expectLog(t, "m.yaml:11:13: error: Ingress default/test rules[0].paths[0]: no-backend: there is no backend: requests are answered with 500; write backend.service")
 	if got, err := g.service("/x"); err == nil || err.Error() != noService {
 		t.Errorf("got %s, %v, want %s", got, err, noService)
 	}

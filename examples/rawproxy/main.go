@@ -18,7 +18,6 @@ package main
 
 import (
 	_ "embed"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -28,6 +27,7 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 //go:embed demo.json
@@ -35,7 +35,7 @@ var demo []byte
 
 func main() {
 	listen := flag.String("listen", "127.0.0.1:8081", "`address` to serve on")
-	manifest := flag.String("manifest", "", "`file` with a JSON list of Ingresses; without it demo.json")
+	manifest := flag.String("manifest", "", "YAML or JSON `file` of Ingresses; without it demo.json")
 	upstreams := make(map[string]string)
 	flag.Func("upstream", "`service.namespace.svc.cluster.local:port=host:port`, repeated: where a service is", func(v string) error {
 		from, to, _ := strings.Cut(v, "=")
@@ -65,18 +65,21 @@ func run(listen, manifest string, upstreams map[string]string) error {
 			return err
 		}
 	}
-	var objects []json.RawMessage
-	if err := json.Unmarshal(data, &objects); err != nil {
-		return fmt.Errorf("%s: %w: write a JSON list of Ingresses", file, err)
+	objects, err := manifests.Parse(file, data)
+	if err != nil {
+		return err
 	}
 	var ingresses []*ingress.Ingress
-	for i, text := range objects {
+	for _, o := range objects {
 		in := new(ingress.Ingress)
-		if err := json.Unmarshal(text, in); err != nil {
-			fmt.Fprintf(os.Stderr, "%s: object %d is not served: %v\n", file, i, err)
+		if err := o.Decode(in); err != nil {
+			fmt.Fprintf(os.Stderr, "%v; the object is not served\n", err)
 			continue
 		}
 		ingresses = append(ingresses, in)
+	}
+	if len(objects) > 0 && len(ingresses) == 0 {
+		return fmt.Errorf("%s: none of its objects is a valid Ingress", file)
 	}
 	routes, problems, err := load(ingresses, upstreams)
 	if err != nil {

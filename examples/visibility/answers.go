@@ -16,6 +16,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -182,7 +183,7 @@ func diff(m *manifest, opts *visibility.IndexOptions, before, after string, stdo
 		if err != nil {
 			return err
 		}
-		if n.configured == (place{}) {
+		if n.configured == (manifests.Position{}) {
 			n.config, n.exportTo, n.configured = m.config, m.exportTo, m.configured
 		}
 		if len(n.namespaces) == 0 {

@@ -75,8 +75,8 @@ func TestManifests(t *testing.T) {
 			"{namespaceSelector: {matchLabels: {since: 2026-01-01, 1: x}}}]}]}\n" + entry, "explain x.net a", "hidden-none"},
 		{"ConfigMap with an empty text", "kind: ConfigMap\ndata: {mesh: ''}\n" + entry, "explain x.net a", "own-namespace"},
 		{"exportTo that Istio refuses", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], exportTo: ['*', b, b]}\n", "who",
-			"m.yaml:1: warning: Istio refuses ServiceEntry a/x: exportTo[2]: \"b\" is written twice: remove one\n" +
-				"m.yaml:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" cannot be combined with other items: write it alone\n"},
+			"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo[2]: \"b\" is written twice: remove one\n" +
+				"m.yaml:1:1: warning: Istio refuses ServiceEntry a/x: exportTo: \"*\" cannot be combined with other items: write it alone\n"},
 		{"default namespace", "kind: ServiceEntry\nmetadata: {name: x}\nspec: {hosts: [x.net]}\n", "services", "default"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -95,26 +95,27 @@ func TestManifests(t *testing.T) {
 
 func TestFaults(t *testing.T) {
 	for _, tt := range []struct{ name, manifest, want string }{
-		{"YAML", "a: [", "m.yaml:1: yaml: "},
-		{"YAML, line", "a: b\nb: c: d\n", "m.yaml:2: yaml: line 2: "},
-		{"no object", "- a\n", "m.yaml:1: this is no object: write one with apiVersion, kind and metadata, or a configuration"},
-		{"no kind", "apiVersion: v1\n", "m.yaml:1: the object has an apiVersion and no kind: write its kind"},
-		{"no name", "---\nkind: Service\nspec: {clusterIP: None}\n", "m.yaml:2: the Service has no name: write metadata.name"},
-		{"no hosts", "kind: ServiceEntry\nmetadata: {name: x}\nspec: {host: x.net}\n", "m.yaml:1: the ServiceEntry has no hosts: write spec.hosts"},
-		{"field", "serviceEntryVisibility:\n  defaultVisiblity: NONE\n", "m.yaml:1: visibility: serviceEntryVisibility.defaultVisiblity: the field is unknown: write defaultVisibility"},
-		{"two faults", "---\nserviceEntryVisibility: {a: 1, b: 1}\n", "m.yaml:2: visibility: serviceEntryVisibility.a: the field is unknown: write defaultVisibility, applyToSidecars or policies\nm.yaml:2: visibility: serviceEntryVisibility.b"},
+		{"YAML", "a: [", "m.yaml:1:1: this is not YAML: "},
+		{"YAML, line", "a: b\nb: c: d\n", "m.yaml:2:1: this is not YAML: "},
+		{"no object", "- a\n", "m.yaml:1:3: \"a\" is a string: write an object"},
+		{"no kind", "apiVersion: v1\n", "m.yaml:1:1: the object has an apiVersion and no kind: write its kind"},
+		{"no name", "---\nkind: Service\nspec: {clusterIP: None}\n", "m.yaml:2:1: the Service has no name: write metadata.name"},
+		{"no hosts", "kind: ServiceEntry\nmetadata: {name: x}\nspec: {host: x.net}\n", "m.yaml:1:1: the ServiceEntry has no hosts: write spec.hosts"},
+		{"field", "serviceEntryVisibility:\n  defaultVisiblity: NONE\n", "m.yaml:1:1: visibility: serviceEntryVisibility.defaultVisiblity: the field is unknown: write defaultVisibility"},
+		{"two faults", "---\nserviceEntryVisibility: {a: 1, b: 1}\n", "m.yaml:2:1: visibility: serviceEntryVisibility.a: the field is unknown: write defaultVisibility, applyToSidecars or policies\nm.yaml:2:1: visibility: serviceEntryVisibility.b"},
 		{"label that is no text", "---\n---\nspec: {meshConfig: {serviceEntryVisibility: {policies: [{matchingRules: [{namespaceSelector: {matchLabels: {a: true}}}]}]}}}\n",
-			`m.yaml:3: visibility: spec.meshConfig.serviceEntryVisibility.policies[0].matchingRules[0].namespaceSelector.matchLabels["a"]: write text in quotes, not true`},
-		{"selector", "serviceEntryVisibility: {policies: [{matchingRules: [{namespaceSelector: {matchLabels: {a b: c}}}]}]}\n", "m.yaml:1: visibility: policies[0]"},
-		{"two configurations", "serviceEntryVisibility: {}\n---\nserviceEntryVisibility: {}\n", "m.yaml:3: there is a configuration already, in line 1: keep one"},
-		{"ConfigMap", "kind: ConfigMap\ndata:\n  mesh: 'a: ['\n", "m.yaml:3: data.mesh: yaml: "},
-		{"ConfigMap, line", "kind: ConfigMap\ndata:\n  mesh: |\n    a: b\n    a: c\n", "m.yaml:5: mapping key \"a\" already defined at line 4"},
-		{"ConfigMap with an object", "kind: ConfigMap\ndata:\n  mesh: {a: b}\n", "m.yaml:3: data.mesh is the text of a configuration: write | before it"},
-		{"host", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: ['*']}\n", "m.yaml:1: visibility: entries[0].hosts[0]: "},
-		{"address", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], addresses: [x]}\n", `m.yaml:1: spec.addresses: visibility: invalid address "x"`},
-		{"time", "kind: Service\nmetadata: {name: x, creationTimestamp: now}\n", `m.yaml:1: metadata.creationTimestamp: "now" is no time: write one like 2026-03-01T00:00:00Z`},
-		{"type", "kind: Namespace\nmetadata: 1\n", "m.yaml:2: this is the int `1`: write an object"},
-		{"types", "kind: ServiceEntry\nmetadata: {name: x, labels: [a]}\nspec: {hosts: x.net}\n", "m.yaml:2: this is a list: write an object of text\nm.yaml:3: this is the text `x.net`: write a list of text"},
+			`m.yaml:3:1: visibility: spec.meshConfig.serviceEntryVisibility.policies[0].matchingRules[0].namespaceSelector.matchLabels["a"]: write text in quotes, not true`},
+		{"selector", "serviceEntryVisibility: {policies: [{matchingRules: [{namespaceSelector: {matchLabels: {a b: c}}}]}]}\n", "m.yaml:1:1: visibility: policies[0]"},
+		{"two configurations", "serviceEntryVisibility: {}\n---\nserviceEntryVisibility: {}\n", "m.yaml:3:1: there is a configuration already, in line 1: keep one"},
+		{"ConfigMap", "kind: ConfigMap\ndata:\n  mesh: 'a: ['\n", "m.yaml:3:9: data.mesh:1:1: this is not YAML"},
+		{"ConfigMap, line", "kind: ConfigMap\ndata:\n  mesh: |\n    a: b\n    a: c\n", "m.yaml:3:9: data.mesh:2:1: duplicate key \"a\""},
+		{"ConfigMap with an object", "kind: ConfigMap\ndata:\n  mesh: {a: b}\n", "m.yaml:3:9: this is an object: write a string"},
+		{"host", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: ['*']}\n", "m.yaml:1:1: visibility: entries[0].hosts[0]: "},
+		{"address", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], addresses: [x]}\n", `m.yaml:1:1: spec.addresses: visibility: invalid address "x"`},
+		{"time", "kind: Service\nmetadata: {name: x, creationTimestamp: now}\n", `m.yaml:1:1: metadata.creationTimestamp: "now" is no time: write one like 2026-03-01T00:00:00Z`},
+		{"type", "kind: Namespace\nmetadata: 1\n", "m.yaml:2:11: \"1\" is a number: write an object"},
+		{"types", "kind: ServiceEntry\nmetadata: {name: x, labels: [a]}\nspec: {hosts: x.net}\n", "m.yaml:2:29: this is a list: write an object"},
+		{"type of hosts", "kind: ServiceEntry\nmetadata: {name: x}\nspec: {hosts: x.net}\n", `m.yaml:3:15: "x.net" is a string: write a list`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -159,7 +160,7 @@ func TestDiffPlaces(t *testing.T) {
 	writeFile(t, "old.yaml", "serviceEntryVisibility: {}\n")
 	var out bytes.Buffer
 	err := run([]string{"-f", "main.yaml", "diff", "old.yaml", "old.yaml"}, &out, &out)
-	if err == nil || !strings.HasPrefix(err.Error(), "main.yaml:1: visibility: entries[0].hosts[0]: ") {
+	if err == nil || !strings.HasPrefix(err.Error(), "main.yaml:1:1: visibility: entries[0].hosts[0]: ") {
 		t.Errorf("%v, want a fault in main.yaml", err)
 	}
 }

@@ -1,44 +1,31 @@
 package main
 
-// The manifest reader: YAML documents to a configuration and a registry.
+// From the objects of a file to a configuration and a registry.
 
 import (
-	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"strconv"
 	"strings"
 	"time"
 
-	"go.yaml.in/yaml/v3"
-
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
 
 // A manifest is what a file says: how visibility is configured, and for what.
 type manifest struct {
 	file       string
-	configured place // of the configuration, which may be one of nothing; zero: there is none
+	configured manifests.Position // of the configuration, which may be one of nothing; zero: there is none
 	config     *visibility.Config
 	exportTo   []string // of what has none, if visibility is not configured
 	namespaces map[string]map[string]string
 	entries    []visibility.Entry
-	places     []place // of the entries
+	places     []manifests.Position // of the entries
 }
-
-// A place is where something begins in a file.
-type place struct {
-	file string
-	line int
-}
-
-func (p place) String() string { return fmt.Sprintf("%s:%d", p.file, p.line) }
-
-func (m *manifest) at(line int) place { return place{m.file, line} }
 
 // read reads a file, or the demonstration.
 func read(file string, embedded bool) (*manifest, error) {
@@ -49,180 +36,98 @@ func read(file string, embedded bool) (*manifest, error) {
 			return nil, err
 		}
 	}
+	objects, err := manifests.Parse(file, data)
+	if err != nil {
+		return nil, err
+	}
 	m := &manifest{file: file, namespaces: make(map[string]map[string]string)}
-	for dec := yaml.NewDecoder(bytes.NewReader(data)); ; {
-		var n yaml.Node
-		switch err := dec.Decode(&n); {
-		case err == io.EOF:
-			return m, nil
-		case err != nil:
-			return nil, m.fault(m.at(syntaxLine(err)), err)
-		}
-		if err := m.add(n.Content[0]); err != nil {
+	for _, o := range objects {
+		if err := m.add(o); err != nil {
 			return nil, err
 		}
 	}
+	return m, nil
 }
 
-// syntaxLine returns the line of a fault of YAML, which tells it unless it is the
-// first.
-func syntaxLine(err error) int {
-	line := 1
-	fmt.Sscanf(err.Error(), "yaml: line %d:", &line)
-	return line
-}
-
-// An object is what is read of Kubernetes objects of all kinds.
+// An object has the fields that are read of any kind, besides names and labels.
 type object struct {
-	Kind     string
-	Items    []yaml.Node
-	Metadata objectMeta
-	Data     map[string]yaml.Node
-	Spec     objectSpec
+	APIVersion string
+	Metadata   struct {
+		CreationTimestamp   string
+		Labels, Annotations map[string]any // only checked to be objects
+	}
+	Data struct{ Mesh *string }
+	Spec struct {
+		Hosts, Addresses, ExportTo, ClusterIPs []string
+		ClusterIP                              string
+	}
 }
 
-type objectMeta struct {
-	Name, Namespace   string
-	Labels            map[string]string
-	Annotations       map[string]string
-	CreationTimestamp string `yaml:"creationTimestamp"`
-}
-
-type objectSpec struct {
-	Hosts      []string
-	Addresses  []string
-	ExportTo   []string `yaml:"exportTo"`
-	ClusterIP  string   `yaml:"clusterIP"`
-	ClusterIPs []string `yaml:"clusterIPs"`
-}
-
-// add reads one object, or the items of a list. Kinds that say nothing about
-// visibility are skipped.
-func (m *manifest) add(n *yaml.Node) error {
-	if n.ShortTag() == "!!null" {
-		return nil
-	}
-	if n.Kind != yaml.MappingNode {
-		return m.fault(m.at(n.Line), errors.New("this is no object: write one with apiVersion, kind and metadata, or a configuration"))
-	}
-	var head struct {
-		APIVersion string `yaml:"apiVersion"`
-		Kind       string
-	}
-	if err := m.decode(n, &head); err != nil {
-		return err
-	}
-	group, _, named := strings.Cut(head.APIVersion, "/")
-	switch head.Kind {
-	case "":
-		if head.APIVersion != "" {
-			return m.fault(m.at(n.Line), errors.New("the object has an apiVersion and no kind: write its kind"))
-		}
-		return m.configure(n, m.at(n.Line))
-	case "IstioOperator":
-		return m.configure(n, m.at(n.Line))
-	case "Namespace", "Service", "ConfigMap", "List":
-		if named { // such as the Service of serving.knative.dev
-			return nil
-		}
-	case "ServiceEntry":
-		if named && group != "networking.istio.io" {
-			return nil
-		}
+// add reads one object. Kinds that say nothing about visibility are skipped.
+func (m *manifest) add(o *manifests.Object) error {
+	switch o.Ref.Group + "/" + o.Ref.Kind {
+	case "/", "/ConfigMap", "/Namespace", "/Service":
+	case "/IstioOperator", "install.istio.io/IstioOperator", "operator.istio.io/IstioOperator":
+	case "/ServiceEntry", "networking.istio.io/ServiceEntry":
 	default:
 		return nil
 	}
-	var o object
-	if err := m.decode(n, &o); err != nil {
+	var fields object
+	if err := o.Decode(&fields); err != nil {
 		return err
 	}
-	switch o.Kind {
-	case "ConfigMap":
-		mesh, ok := o.Data["mesh"]
-		switch {
-		case !ok:
-			return nil
-		case mesh.Kind != yaml.ScalarNode:
-			return m.fault(m.at(mesh.Line), errors.New("data.mesh is the text of a configuration: write | before it"))
-		}
-		var inner yaml.Node
-		if err := yaml.Unmarshal([]byte(mesh.Value), &inner); err != nil {
-			return m.fault(m.at(mesh.Line), fmt.Errorf("data.mesh: %w", err))
-		}
-		if !inner.IsZero() {
-			moveDown(&inner, mesh.Line)
-		}
-		return m.configure(&inner, m.at(mesh.Line))
-	case "List":
-		for i := range o.Items {
-			if err := m.add(&o.Items[i]); err != nil {
-				return err
-			}
-		}
+	switch kind, at := o.Ref.Kind, o.Position(); {
+	case kind == "" && fields.APIVersion != "":
+		return fmt.Errorf("%v: the object has an apiVersion and no kind: write its kind", at)
+	case kind == "" || kind == "IstioOperator":
+		return m.configure(o.JSON, at)
+	case kind == "ConfigMap":
+		return m.configureFromText(fields.Data.Mesh, o.Locate("data.mesh"))
+	case o.Ref.Name == "":
+		return fmt.Errorf("%v: the %s has no name: write metadata.name", at, kind)
+	case kind == "Namespace":
+		m.label(o.Ref.Name, o.Labels)
 		return nil
 	}
-	if o.Metadata.Name == "" {
-		return m.fault(m.at(n.Line), fmt.Errorf("the %s has no name: write metadata.name", o.Kind))
-	}
-	if o.Kind == "Namespace" {
-		m.label(o.Metadata.Name, o.Metadata.Labels)
-		return nil
-	}
-	e, err := o.entry()
+	e, err := fields.entry(o.Ref, o.Annotations)
 	if err != nil {
-		return m.fault(m.at(n.Line), err)
+		return m.fault(o.Position(), err)
 	}
 	m.label(e.Namespace, nil)
 	m.entries = append(m.entries, e)
-	m.places = append(m.places, m.at(n.Line))
+	m.places = append(m.places, o.Position())
 	return nil
 }
 
-// configure reads the one configuration that a file may have.
-func (m *manifest) configure(n *yaml.Node, at place) error {
-	if m.configured != (place{}) {
-		return m.fault(at, fmt.Errorf("there is a configuration already, in line %d: keep one", m.configured.line))
+// configureFromText reads data.mesh of a ConfigMap, if it has one.
+func (m *manifest) configureFromText(mesh *string, at manifests.Position) error {
+	if mesh == nil {
+		return nil
 	}
-	m.configured = at
-	asJSON(n)
-	var value any
-	if err := m.decode(n, &value); err != nil {
-		return err
+	config := json.RawMessage("null")
+	documents, err := manifests.Parse("data.mesh", []byte(*mesh))
+	if len(documents) > 0 {
+		err = documents[0].Decode(&config)
 	}
-	text, err := json.Marshal(value)
 	if err != nil {
 		return m.fault(at, err)
 	}
-	if m.config, err = visibility.ParseConfig(text); err != nil {
+	return m.configure(config, at)
+}
+
+// configure reads the one configuration that a file may have.
+func (m *manifest) configure(config []byte, at manifests.Position) (err error) {
+	if m.configured != (manifests.Position{}) {
+		return fmt.Errorf("%v: there is a configuration already, in line %d: keep one", at, m.configured.Line)
+	}
+	m.configured = at
+	if m.config, err = visibility.ParseConfig(config); err != nil {
 		return m.fault(at, err)
 	}
-	if m.exportTo, err = visibility.ParseDefaultExportTo(text); err != nil {
+	if m.exportTo, err = visibility.ParseDefaultExportTo(config); err != nil {
 		return m.fault(at, err)
 	}
 	return nil
-}
-
-// moveDown gives the lines of a text inside a file the numbers that they have there,
-// if the text begins behind the line of its field, as it mostly does.
-func moveDown(n *yaml.Node, lines int) {
-	n.Line += lines
-	for _, child := range n.Content {
-		moveDown(child, lines)
-	}
-}
-
-// asJSON makes text of what YAML has and JSON does not, as Kubernetes does: dates,
-// and keys that are no text.
-func asJSON(n *yaml.Node) {
-	if n.ShortTag() == "!!timestamp" {
-		n.Tag = "!!str"
-	}
-	for i, child := range n.Content {
-		if n.Kind == yaml.MappingNode && i%2 == 0 && child.Kind == yaml.ScalarNode && child.ShortTag() != "!!merge" {
-			child.Tag = "!!str"
-		}
-		asJSON(child)
-	}
 }
 
 // label notes the labels of a namespace, and the one that Kubernetes gives it.
@@ -244,42 +149,9 @@ func (m *manifest) expect(namespace string, stderr io.Writer) {
 	}
 }
 
-// decode reads a node into a value.
-func (m *manifest) decode(n *yaml.Node, into any) error {
-	err := n.Decode(into)
-	if typ, ok := err.(*yaml.TypeError); ok {
-		list := make([]error, len(typ.Errors))
-		for i, text := range typ.Errors {
-			line := n.Line
-			if before, what, ok := strings.Cut(strings.TrimPrefix(text, "line "), ": "); ok {
-				line, _ = strconv.Atoi(before)
-				text = inYAML.Replace(what)
-			}
-			list[i] = m.fault(m.at(line), errors.New(text))
-		}
-		return errors.Join(list...)
-	}
-	if err != nil {
-		return m.fault(m.at(n.Line), err)
-	}
-	return nil
-}
-
-// inYAML says in the words of YAML what cannot be read as which type of Go.
-var inYAML = strings.NewReplacer(
-	"cannot unmarshal !!map into ", "this is an object: write ",
-	"cannot unmarshal !!seq into ", "this is a list: write ",
-	"cannot unmarshal !!str ", "this is the text ",
-	"cannot unmarshal !!", "this is the ",
-	" into ", ": write ",
-	"[]string", "a list of text", "[]yaml.Node", "a list of objects",
-	"map[string]string", "an object of text", "map[string]yaml.Node", "an object of text",
-	"main.objectMeta", "an object", "main.objectSpec", "an object", "string", "text",
-)
-
 // fault says where faults are, each in a line of its own: at a place, or where
 // the entry is that they are about.
-func (m *manifest) fault(at place, err error) error {
+func (m *manifest) fault(at manifests.Position, err error) error {
 	var faults visibility.Errors
 	if !errors.As(err, &faults) {
 		return fmt.Errorf("%v: %w", at, err)
@@ -296,9 +168,9 @@ func (m *manifest) fault(at place, err error) error {
 }
 
 // entry makes an entry of a ServiceEntry or a Service.
-func (o *object) entry() (visibility.Entry, error) {
+func (o *object) entry(ref ingress.ObjectRef, annotations map[string]string) (visibility.Entry, error) {
 	e := visibility.Entry{
-		Ref:      visibility.Ref{Namespace: cmp.Or(o.Metadata.Namespace, "default"), Name: o.Metadata.Name},
+		Ref:      visibility.Ref{Namespace: ref.Namespace, Name: ref.Name},
 		Hosts:    o.Spec.Hosts,
 		ExportTo: o.Spec.ExportTo,
 	}
@@ -310,10 +182,10 @@ func (o *object) entry() (visibility.Entry, error) {
 		e.Created = created.Unix()
 	}
 	addresses, field := o.Spec.Addresses, "addresses"
-	if o.Kind == "Service" {
+	if ref.Kind == "Service" {
 		e.Kind = visibility.Service
 		e.Hosts = []string{e.Name + "." + e.Namespace + ".svc.cluster.local"}
-		if list := o.Metadata.Annotations["networking.istio.io/exportTo"]; list != "" {
+		if list := annotations["networking.istio.io/exportTo"]; list != "" {
 			for name := range strings.SplitSeq(list, ",") {
 				e.ExportTo = append(e.ExportTo, strings.TrimSpace(name))
 			}
@@ -361,7 +233,7 @@ func (m *manifest) index(opts *visibility.IndexOptions, stderr io.Writer) (*visi
 	}
 	x, err := visibility.NewIndex(resolver, m.namespaces, m.entries, opts)
 	if err != nil {
-		return nil, m.fault(place{}, err)
+		return nil, m.fault(manifests.Position{}, err)
 	}
 	return x, nil
 }
