@@ -43,7 +43,7 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 	}
 	if a.Site != nil {
 		e := a.Site.Entry
-		x.Route = &Place{e.Pattern.String(), e.Source.String(), c.locate(e.Source, rewrite.Origin{})}
+		x.Route = new(c.place(e.Pattern, e.Source))
 		c.explainRedirect(x, a, t.client)
 		if x.Redirect == nil || x.Redirect.Status == 0 {
 			x.RequestHeaders, x.ResponseHeaders = headerOps(e.RequestHeaders), headerOps(e.ResponseHeaders)
@@ -113,7 +113,7 @@ func (c *Config) lookup(x *Explanation, t *table, r *Request, u *rewrite.URL) *S
 			chosen = s
 		}
 		l.Candidates = append(l.Candidates, Candidate{
-			Place: Place{candidate.Pattern.String(), s.Entry.Source.String(), c.locate(s.Entry.Source, rewrite.Origin{})},
+			Place: c.place(candidate.Pattern, s.Entry.Source),
 			Code:  string(candidate.Code), Detail: t.named(candidate.Detail),
 		})
 	}
@@ -261,4 +261,10 @@ func (c *Config) explainBackends(x *Explanation, t *trace, a Answer) {
 			x.Picked, x.Upstream, x.Forwarded = to.Name, to.Upstream, to.Forwarded
 		}
 	}
+}
+
+func (c *Config) place(p route.Pattern, s ingress.Source) Place {
+	priority := p.Priority
+	p.Priority = 0 // it has a field of its own
+	return Place{p.String(), priority, s.String(), c.locate(s, rewrite.Origin{})}
 }

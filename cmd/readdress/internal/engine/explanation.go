@@ -4,6 +4,7 @@ package engine
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -92,9 +93,18 @@ type Candidate struct {
 
 // A Place is a route and where it is written.
 type Place struct {
-	Pattern string    `json:"pattern"`
-	Source  string    `json:"source"`
-	At      *Position `json:"at,omitempty"`
+	Pattern  string    `json:"pattern"`
+	Priority int       `json:"priority,omitempty"` // among the routes of a host, a higher one is tried first
+	Source   string    `json:"source"`
+	At       *Position `json:"at,omitempty"`
+}
+
+// Label returns the pattern with its priority, if it has one.
+func (p *Place) Label() string {
+	if p.Priority == 0 {
+		return p.Pattern
+	}
+	return p.Pattern + " priority " + strconv.Itoa(p.Priority)
 }
 
 // A Step is what one action did.

@@ -146,7 +146,7 @@ func (t *text) lookup(l *engine.Lookup, several bool) {
 		if c.Detail != "" {
 			said += ": " + c.Detail
 		}
-		t.line(label, term.Span{Text: c.Pattern, Style: style}, term.Span{Text: "  " + c.Source + said}, at(c.At))
+		t.line(label, term.Span{Text: c.Label(), Style: style}, term.Span{Text: "  " + c.Source + said}, at(c.At))
 	}
 	if more := elsewhere - maxElsewhere; more > 0 {
 		t.line("  lost", term.Span{Text: fmt.Sprintf("%d more routes of the host: path", more)})
