@@ -76,7 +76,7 @@ func (f *fuser) exceed(step int) {
 // from compiles the chain from p on and returns where that code begins. Steps
 // that the form decides are passed in a loop: there may be any number of them.
 func (f *fuser) from(p place) int32 {
-	var passed []place // that lead to the same code
+	passed := make([]place, 0, 4) // that lead to the same code
 	for {
 		pc, known := f.memo[p]
 		if !known {

@@ -35,6 +35,7 @@ func (hook *hookProgram) compile() (guilty *step, err error) {
 		return nil, nil
 	}
 	hook.query = compileQuery(hook.steps)
+	hook.code = make([]inst, 0, 5) // enough for one prefix
 	steps := slices.Clone(hook.steps)
 	simplify(steps)
 	if !hook.liftHost(steps) {
@@ -44,7 +45,7 @@ func (hook *hookProgram) compile() (guilty *step, err error) {
 	if at >= 0 {
 		return &hook.steps[at], errTooComplex
 	}
-	atStar := slices.DeleteFunc(slices.Clone(hook.steps), func(s step) bool {
+	atStar := slices.DeleteFunc(append(steps[:0], hook.steps...), func(s step) bool {
 		return opInfo[s.action.op].aims&(PathChanged|QueryChanged) != 0
 	})
 	simplify(atStar)

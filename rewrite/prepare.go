@@ -129,13 +129,12 @@ func (p *preparer) step(i int, r *Rule) step {
 // arg returns parameter i, if it is what every parameter must be.
 func (p *preparer) arg(i int) (arg string, ok bool) {
 	arg = p.rule.Action.args[i]
-	param := p.rule.Action.op.param(i)
 	if len(arg) > maxParam {
-		p.failf(param, "%d bytes long: at most %d", len(arg), maxParam)
+		p.failf(p.rule.Action.op.param(i), "%d bytes long: at most %d", len(arg), maxParam)
 		return "", false
 	}
-	if i := notUTF8(arg); i >= 0 {
-		p.fail(param, &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", arg[i]), i, fmt.Sprintf("UTF-8, or %%%02X in a path", arg[i])})
+	if at := notUTF8(arg); at >= 0 {
+		p.fail(p.rule.Action.op.param(i), &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", arg[at]), at, fmt.Sprintf("UTF-8, or %%%02X in a path", arg[at])})
 		return "", false
 	}
 	return arg, true
@@ -276,7 +275,10 @@ func (p *preparer) path(i int, allow int) string {
 		}
 		s = "/" + s
 	}
-	return string(escape.AppendPath(nil, s))
+	if escaped := escape.AppendPath(make([]byte, 0, 128), s); len(escaped) > len(s) {
+		return string(escaped)
+	}
+	return s
 }
 
 // A textError is a fault of a parameter that is URL text.
@@ -337,6 +339,9 @@ func checkBytes(s string, base int) error {
 
 // canonical returns an escaped path in the form that prefixes are compared in.
 func canonical(path string) string {
+	if !strings.Contains(path, "%") {
+		return path
+	}
 	return string(escape.AppendNormal(nil, path, true))
 }
 

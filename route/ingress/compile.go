@@ -48,6 +48,8 @@ type compiler struct {
 	dry     bool // only validate: what is returned beside the error is of no use
 	backend int  // the one whose fields are judged; -1: those of the entry
 	faults  []error
+
+	lastRewrite, lastRedirect memo
 }
 
 // fault adds a fault, whose text begins with the name of the field.
@@ -69,18 +71,38 @@ func (c *compiler) program(rules []rewrite.Rule, hooks ...rewrite.Hook) *rewrite
 			c.fault("Rules[%d] is a rule of hook %v: here it can be of %s", i, r.Hook, oneOf(hooks))
 		}
 	}
-	p, err := c.rules(rules)
+	p, err := c.rules(rules, &c.lastRewrite)
 	if err != nil {
 		c.fault("Rules: %w", err)
 	}
 	return p
 }
 
-func (c *compiler) rules(rules []rewrite.Rule) (*rewrite.Program, error) {
-	if c.dry {
-		return nil, rewrite.Validate(rules, c.opts)
+// A memo is the last rules that were compiled for one purpose. Neighbouring
+// entries often have the same: the paths of an Ingress, and redirects to https.
+type memo struct {
+	rules   []rewrite.Rule
+	program *rewrite.Program
+}
+
+// rules compiles rules, unless they are those of last.
+func (c *compiler) rules(rules []rewrite.Rule, last *memo) (program *rewrite.Program, err error) {
+	switch {
+	case len(rules) > 0 && slices.EqualFunc(rules, last.rules, equalRules):
+		return last.program, nil
+	case c.dry:
+		err = rewrite.Validate(rules, c.opts)
+	default:
+		program, err = rewrite.Compile(rules, c.opts)
 	}
-	return rewrite.Compile(rules, c.opts)
+	if err == nil {
+		*last = memo{append(last.rules[:0], rules...), program}
+	}
+	return program, err
+}
+
+func equalRules(a, b rewrite.Rule) bool {
+	return a.Hook == b.Hook && a.Order == b.Order && a.Origin == b.Origin && a.Action.Equal(b.Action)
 }
 
 func (c *compiler) mappings(list []rewrite.Mapping) (*rewrite.Mappings, error) {

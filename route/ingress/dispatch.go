@@ -115,7 +115,7 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		d = &Dispatcher{known: dialects}
 	}
 	c = c.withKnown(d.known)
-	result := &Result{}
+	result := &Result{Decisions: slices.Grow([]Decision(nil), len(in))}
 	won := make([][]*Ingress, len(d.rewriters))
 	rank := make(map[Source]int, len(in))
 	for _, ing := range inPrecedence(in) {
@@ -139,13 +139,13 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		result.Decisions = append(result.Decisions, decision)
 	}
 
-	lists := make([][]Entry, len(d.rewriters))
+	var lists [][]Entry
 	for i, r := range d.rewriters {
 		if len(won[i]) == 0 {
 			continue
 		}
 		t := r.Rewrite(won[i], c)
-		lists[i] = t.Entries
+		lists = append(lists, t.Entries)
 		result.Problems = append(result.Problems, t.Problems...)
 	}
 	all := Translation{merge(lists, rank), result.Problems}
@@ -185,36 +185,33 @@ func inPrecedence(in []*Ingress) []*Ingress {
 // list goes on whose next entry's object is first in rank. Default backends are
 // joined after all others.
 func merge(lists [][]Entry, rank map[Source]int) []Entry {
-	total, longest := 0, 0
-	for i := range lists {
-		total += len(lists[i])
-		if len(lists[i]) > len(lists[longest]) {
-			longest = i
-		}
+	if len(lists) == 1 {
+		return DefaultsLast(slices.Clone(lists[0]))
 	}
-	if len(lists) > 0 && len(lists[longest]) == total {
-		return DefaultsLast(slices.Clone(lists[longest]))
+	type place struct {
+		entry *Entry
+		rank  int // the highest so far in its list, which keeps the list in order
 	}
-	out := make([]Entry, 0, total)
-	for len(out) < total {
-		best, least := -1, 0
-		for i, list := range lists {
-			if len(list) == 0 {
-				continue
-			}
-			r, ok := rank[list[0].Source.Object()]
+	var places []place
+	for _, list := range lists {
+		places = slices.Grow(places, len(list))
+		highest := 0
+		for i := range list {
+			r, ok := rank[list[i].Source.Object()]
 			if !ok {
 				r = len(rank)
 			}
-			if list[0].Source.isDefault() {
+			if list[i].Source.isDefault() {
 				r += len(rank) + 1
 			}
-			if best < 0 || r < least {
-				best, least = i, r
-			}
+			highest = max(highest, r)
+			places = append(places, place{&list[i], highest})
 		}
-		out = append(out, lists[best][0])
-		lists[best] = lists[best][1:]
+	}
+	slices.SortStableFunc(places, func(a, b place) int { return cmp.Compare(a.rank, b.rank) })
+	out := slices.Grow([]Entry(nil), len(places))
+	for _, p := range places {
+		out = append(out, *p.entry)
 	}
 	return DefaultsLast(out)
 }

@@ -32,7 +32,11 @@ func (c *Cluster) Paths(in *Ingress) ([]PathRule, []Problem) {
 	if in == nil {
 		return nil, nil
 	}
-	w := walker{c: c, in: in}
+	paths := 0
+	for _, rule := range in.Rules {
+		paths += len(rule.Paths)
+	}
+	w := walker{c: c, in: in, rules: slices.Grow([]PathRule(nil), paths)}
 	for i, rule := range in.Rules {
 		if rule.Host == "" && len(rule.Paths) > 0 {
 			w.report(Warning, CodeNoHost, in.At(i, -1, ""), "a rule without a host serves every host that has no route of its own")

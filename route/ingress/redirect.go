@@ -158,7 +158,7 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 				fault("Rules[%d] is a rule of hook %v: only AfterLocation can be there", i, rule.Hook)
 			}
 		}
-		program, err := c.rules(r.Rules)
+		program, err := c.rules(r.Rules, &c.lastRedirect)
 		if err != nil {
 			fault("Rules: %w", err)
 		}

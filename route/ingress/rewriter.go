@@ -59,14 +59,15 @@ func (e each) Name() string                       { return e.name }
 func (e each) Match(in *Ingress, c *Cluster) bool { return e.match(in, c) }
 
 func (e each) Rewrite(list []*Ingress, c *Cluster) Translation {
-	var all Translation
-	for _, in := range list {
+	// Entries and problems are large, so they are joined once.
+	entries, problems := make([][]Entry, len(list)), make([][]Problem, len(list))
+	for i, in := range list {
 		if in != nil {
-			all.Add(e.rewrite(in, c))
+			t := e.rewrite(in, c)
+			entries[i], problems[i] = t.Entries, t.Problems
 		}
 	}
-	all.Entries = DefaultsLast(all.Entries)
-	return all
+	return Translation{DefaultsLast(slices.Concat(entries...)), slices.Concat(problems...)}
 }
 
 // DefaultsLast makes the entries of default backends, whose Source.Path is -1,
