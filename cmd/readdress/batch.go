@@ -15,7 +15,7 @@ func runBatch(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	if len(rest) > 0 {
-		return 0, errors.New("batch reads standard input: write no arguments")
+		return 0, errors.New("batch takes no arguments: it reads standard input")
 	}
 	usable, err := batch.Run(env.stdin, env.stdout)
 	if err != nil {

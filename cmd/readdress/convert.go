@@ -18,24 +18,24 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	var in inputs
 	var opts convert.Options
 	in.register(fs)
-	to := fs.String("to", "", "`FORM`: "+strings.Join(convert.Forms(), ", "))
-	fs.StringVar(&opts.Gateway, "gateway", "", "`NAME` of the Gateway that HTTPRoutes attach to; without it they attach to none")
-	fs.StringVar(&opts.HTTP, "http-listener", "", "`NAME` of its listener for http; name both, or what is for one scheme alone is left out")
-	fs.StringVar(&opts.HTTPS, "https-listener", "", "`NAME` of its listener for https; likewise")
+	to := fs.String("to", "", "output `FORMAT`: "+strings.Join(convert.Forms(), ", "))
+	fs.StringVar(&opts.Gateway, "gateway", "", "attach the HTTPRoutes to the Gateway `NAME`")
+	fs.StringVar(&opts.HTTP, "http-listener", "", "`NAME` of the Gateway's http listener; scheme-specific routes need both listeners")
+	fs.StringVar(&opts.HTTPS, "https-listener", "", "`NAME` of the Gateway's https listener")
 	rest, err := parse(fs, args)
 	if err != nil {
 		return 0, err
 	}
 	in.files = append(in.files, rest...)
 	if *to == "" {
-		return 0, errors.New("there is no form: write -to with one of " + strings.Join(convert.Forms(), ", "))
+		return 0, errors.New("no output format: set -to to one of " + strings.Join(convert.Forms(), ", "))
 	}
 	listeners := opts.HTTP != "" || opts.HTTPS != ""
 	switch {
 	case *to != "httproute" && (listeners || opts.Gateway != ""):
-		return 0, errors.New("-gateway, -http-listener and -https-listener are for -to httproute")
+		return 0, errors.New("-gateway, -http-listener and -https-listener require -to httproute")
 	case listeners && opts.Gateway == "":
-		return 0, errors.New("listeners belong to a Gateway: write -gateway too")
+		return 0, errors.New("-http-listener and -https-listener require -gateway")
 	}
 	config, err := in.load(env)
 	if err != nil {

@@ -35,23 +35,23 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var in inputs
 	var f diffFlags
 	in.registerMode(fs)
-	fs.IntVar(&f.n, "n", 10_000, "generate so many `URLS` from the patterns of both sides")
-	fs.Uint64Var(&f.seed, "seed", 1, "`NUMBER` from which they are generated")
-	fs.IntVar(&f.most, "max", 10, "show so many `WAYS` in which the two differ; 0: all")
-	fs.StringVar(&f.urls, "urls", "", "`FILE` with a URL on each line; - is standard input")
-	fs.StringVar(&f.log, "log", "", "`FILE` that is an access log in common or combined format; - is standard input")
-	fs.Var(&f.hosts, "host", "`HOST` of the requests in the access log; may be repeated, for each of several")
+	fs.IntVar(&f.n, "n", 10_000, "generate `N` requests from the routes of both sides")
+	fs.Uint64Var(&f.seed, "seed", 1, "random `SEED` for the generated requests")
+	fs.IntVar(&f.most, "max", 10, "show at most `N` kinds of difference (0: all)")
+	fs.StringVar(&f.urls, "urls", "", "also compare the URLs in `FILE`, one per line (-: standard input)")
+	fs.StringVar(&f.log, "log", "", "also replay the access log `FILE`, in common or combined format (-: standard input)")
+	fs.Var(&f.hosts, "host", "`HOST` of the requests in the access log (repeatable)")
 	fs.StringVar(&f.scheme, "scheme", "https", "`SCHEME` of the requests in the access log")
-	fs.StringVar(&f.method, "X", "GET", "`METHOD` of the given URLs")
-	fs.Var(&f.headers, "H", "`'NAME: VALUE'`: a header of the given requests; may be repeated")
-	fs.IntVar(&f.listenPort, "listen-port", 0, "`PORT` on which the requests come")
+	fs.StringVar(&f.method, "X", "GET", "HTTP `METHOD` for the given URLs")
+	fs.Var(&f.headers, "H", "add the header `'NAME: VALUE'` to the given requests (repeatable)")
+	fs.IntVar(&f.listenPort, "listen-port", 0, "listener `PORT` that receives the requests")
 	fs.BoolVar(&f.asJSON, "json", false, "write JSON")
 	rest, err := parse(fs, args)
 	if err != nil {
 		return 0, err
 	}
 	if len(rest) < 2 {
-		return 0, errors.New("write two files or folders with manifests")
+		return 0, errors.New("expected two manifest files or folders")
 	}
 	request, err := f.check()
 	if err != nil {
@@ -74,7 +74,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	if d.Requests == 0 {
-		return 0, errors.New("nothing was compared: write URLs, -urls FILE with some, -log FILE, or -n above 0")
+		return 0, errors.New("nothing was compared: give URLs, a non-empty -urls or -log file, or -n above 0")
 	}
 	if f.asJSON {
 		err = writeDiffJSON(env, d, skipped, f.most)
@@ -91,7 +91,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 func mention(env *environment, name string, c *engine.Config) {
 	if n := lint.Faults(lint.Run(c)); n > 0 {
 		_ = term.NewPrinter(env.stderr).Line(0, 4, term.Span{ // there is nowhere else to say it
-			Text: fmt.Sprintf("%s has faults: %s; readdress lint lists them", name, count(n, "error or warning", "errors and warnings")),
+			Text: fmt.Sprintf("%s has %s: run readdress lint for details", name, count(n, "error or warning", "errors and warnings")),
 		})
 	}
 }
@@ -110,7 +110,7 @@ func (f *diffFlags) check() (engine.Request, error) {
 	case f.scheme != "http" && f.scheme != "https":
 		return request, fmt.Errorf("-scheme %q: write http or https", f.scheme)
 	case f.log != "" && len(f.hosts) == 0:
-		return request, errors.New("an access log does not say for which host its requests were: write -host")
+		return request, errors.New("-log requires -host, because access logs do not record the host")
 	}
 	for _, host := range f.hosts {
 		if err := engine.CheckHost(host); err != nil {
@@ -192,7 +192,7 @@ func (f *diffFlags) compareLog(env *environment, d *diff.Diff, request engine.Re
 		method, target, err := log.Next()
 		if errors.Is(err, io.EOF) {
 			if d.Requests == before {
-				return 0, fmt.Errorf("%s: there is no request in it: write an access log in common or combined format", f.log)
+				return 0, fmt.Errorf("%s: no requests found: expected an access log in common or combined format", f.log)
 			}
 			return log.Skipped, nil
 		}
@@ -265,14 +265,14 @@ func writeDiff(env *environment, d *diff.Diff, nameA, nameB string, skipped, mos
 		}
 	}
 	if skipped > 0 {
-		fmt.Fprintf(env.stderr, "no request: %s of the access log\n", count(skipped, "line", "lines"))
+		fmt.Fprintf(env.stderr, "skipped %s of the access log without a request\n", count(skipped, "line", "lines"))
 	}
 	if d.Different == 0 {
 		return p.Line(0, 4, term.Span{Text: "equal", Style: term.Green}, term.Span{Text: " for " + count(d.Requests, "request", "requests")})
 	}
 	text := fmt.Sprintf(" for %d of %d requests, in %s", d.Different, d.Requests, count(len(groups)+more, "way", "ways"))
 	if more > 0 {
-		text += fmt.Sprintf(", %d of which are not shown: write -max 0", more)
+		text += fmt.Sprintf(", %d of which are not shown: use -max 0 to see all", more)
 	}
 	return p.Line(0, 4, term.Span{Text: "different", Style: term.Red}, term.Span{Text: text})
 }

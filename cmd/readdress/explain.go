@@ -22,12 +22,12 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	var in inputs
 	var headers, responses list
 	in.register(fs)
-	method := fs.String("X", "GET", "`METHOD` of the request")
-	fs.Var(&headers, "H", "`'NAME: VALUE'`: a header of the request; may be repeated")
-	port := fs.Int("listen-port", 0, "`PORT` on which the request comes")
-	key := fs.String("key", "", "pick a backend by this `TEXT`, such as a cookie's value")
-	fs.Var(&responses, "response", "`'NAME: VALUE'`: a header of the backend's response, to be taken back; may be repeated")
-	mesh := fs.String("visibility", "", "`FILE` with Istio's serviceEntryVisibility, alone or in a mesh configuration")
+	method := fs.String("X", "GET", "HTTP `METHOD` of the request")
+	fs.Var(&headers, "H", "add the request header `'NAME: VALUE'` (repeatable)")
+	port := fs.Int("listen-port", 0, "listener `PORT` that receives the request")
+	key := fs.String("key", "", "pick a backend by hashing `TEXT`, such as a session cookie")
+	fs.Var(&responses, "response", "reverse-map the response header `'NAME: VALUE'`, such as Location or Set-Cookie (repeatable)")
+	mesh := fs.String("visibility", "", "check service visibility with the Istio mesh configuration or serviceEntryVisibility in `FILE`")
 	client := fs.String("client-namespace", "", "`NAMESPACE` of the client, for -visibility")
 	asJSON := fs.Bool("json", false, "write JSON")
 	asMarkdown := fs.Bool("markdown", false, "write Markdown")
@@ -36,20 +36,20 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 		return 0, err
 	}
 	if len(rest) == 0 {
-		return 0, errors.New("there is no URL: write one behind the files")
+		return 0, errors.New("missing URL: add one after the files")
 	}
 	last := len(rest) - 1
 	for _, file := range rest[:last] {
 		if engine.HasScheme(file) {
-			return 0, fmt.Errorf("%q is no file: write one URL, behind the files", file)
+			return 0, fmt.Errorf("%q is not a file: give exactly one URL, after the files", file)
 		}
 	}
 	if _, err := os.Stat(rest[last]); err == nil && !engine.HasScheme(rest[last]) {
-		return 0, fmt.Errorf("there is no URL: %q is a file: write a URL behind it, or http://%[1]s if that is meant", rest[last])
+		return 0, fmt.Errorf("missing URL: %q is a file: add a URL after it, or write http://%[1]s if you mean a host", rest[last])
 	}
 	in.files = append(in.files, rest[:last]...)
 	if *asJSON && *asMarkdown {
-		return 0, errors.New("-json and -markdown exclude each other: write one")
+		return 0, errors.New("-json and -markdown are mutually exclusive")
 	}
 	request, err := requestOf(*method, headers, *port)
 	if err != nil {
@@ -76,7 +76,7 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 			return 0, err
 		}
 	} else if *client != "" {
-		return 0, errors.New("-client-namespace needs the configuration of the mesh: name it with -visibility FILE")
+		return 0, errors.New("-client-namespace requires -visibility FILE")
 	}
 	switch {
 	case *asJSON:

@@ -25,16 +25,16 @@ type inputs struct {
 }
 
 func (in *inputs) register(fs *flag.FlagSet) {
-	fs.Var(&in.files, "f", "`FILE` with manifests, or a folder of such files; - is standard input; may be repeated")
+	fs.Var(&in.files, "f", "read manifests from a `FILE` or folder (-: standard input; repeatable)")
 	in.registerMode(fs)
 }
 
 // registerMode registers what can be said about manifests beside their names.
 func (in *inputs) registerMode(fs *flag.FlagSet) {
-	fs.StringVar(&in.mode, "mode", "strict", "`MODE`: strict, or compat, in which dialects do what their controllers do, also where that is seldom meant")
-	fs.Var(&in.classes, "class", "`NAME=DIALECT`: what dialect an ingress class is; may be repeated")
-	fs.Var(&in.handled, "handled", "`NAME` of an annotation, or a field or kind of another object, that the proxy obeys itself; may be repeated")
-	fs.Var(&in.hosts, "allow-host", "`HOST` or *.suffix that rules may take from a request, and redirects from its query; may be repeated")
+	fs.StringVar(&in.mode, "mode", "strict", "`MODE`: strict follows the Kubernetes rules, compat reproduces each controller's quirks")
+	fs.Var(&in.classes, "class", "map an ingress class to a dialect, as `NAME=DIALECT` (repeatable)")
+	fs.Var(&in.handled, "handled", "assume that the proxy implements the annotation, field or middleware kind `NAME` (repeatable)")
+	fs.Var(&in.hosts, "allow-host", "allow rewrites and redirects to take `HOST` or *.suffix from the request (repeatable)")
 }
 
 func (in *inputs) options() (*engine.Options, error) {

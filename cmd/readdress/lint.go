@@ -14,9 +14,9 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var in inputs
 	in.register(fs)
 	asJSON := fs.Bool("json", false, "write JSON")
-	format := fs.String("format", "text", "`FORMAT`: text, json, or github, which is annotations of a workflow")
-	mesh := fs.String("visibility", "", "`FILE` with Istio's serviceEntryVisibility, to be judged too")
-	lenient := fs.Bool("lenient", false, "read -visibility as istiod does, which drops what it does not know")
+	format := fs.String("format", "text", "output `FORMAT`: text, json or github (GitHub Actions annotations)")
+	mesh := fs.String("visibility", "", "also check the Istio serviceEntryVisibility in `FILE`")
+	lenient := fs.Bool("lenient", false, "parse -visibility as istiod does, dropping unknown fields")
 	rest, err := parse(fs, args)
 	if err != nil {
 		return 0, err
@@ -24,7 +24,7 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	in.files = append(in.files, rest...)
 	if *asJSON {
 		if *format != "text" && *format != "json" {
-			return 0, fmt.Errorf("-json and -format %s exclude each other: write one", *format)
+			return 0, fmt.Errorf("-json and -format %s are mutually exclusive", *format)
 		}
 		*format = "json"
 	}
@@ -42,7 +42,7 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, fmt.Errorf("-format %q is unknown: write text, json or github", *format)
 	}
 	if len(in.files) == 0 && *mesh == "" {
-		return 0, errors.New("there is nothing to look at: name files with -f FILE, or -visibility FILE")
+		return 0, errors.New("no input: name files with -f FILE or -visibility FILE")
 	}
 	config, err := in.loadAny(env)
 	if err != nil {

@@ -28,12 +28,12 @@ type command struct {
 
 func commands() []command {
 	return []command{
-		{"explain", "-f FILE… URL", "what becomes of a request, and why", runExplain},
-		{"lint", "-f FILE… [FILE…]", "what is wrong with manifests, and where", runLint},
-		{"test", "TABLE…", "whether requests become what a table says", runTest},
-		{"diff", "A B [URL…]", "whether two configurations give the same result", runDiff},
-		{"convert", "-to FORM -f FILE…", "manifests in another form, and what it cannot express", runConvert},
-		{"batch", "<QUESTIONS >ANSWERS", "the same for other programs: a JSON line in, a JSON line out", runBatch},
+		{"explain", "-f FILE… URL", "trace how a request is routed and rewritten", runExplain},
+		{"lint", "-f FILE… [FILE…]", "report problems in manifests", runLint},
+		{"test", "TABLE…", "check requests against expected results", runTest},
+		{"diff", "A B [URL…]", "find requests that two configurations handle differently", runDiff},
+		{"convert", "-to FORMAT -f FILE…", "convert manifests to another format", runConvert},
+		{"batch", "<QUESTIONS >ANSWERS", "answer JSON queries, one per line", runBatch},
 		{"codes", "[CODE]", "list the diagnostic codes, or explain one", runCodes},
 	}
 }
@@ -82,7 +82,7 @@ func run(env *environment, args []string) int {
 		switch {
 		case errors.Is(err, flag.ErrHelp):
 			fs.SetOutput(env.stdout)
-			fmt.Fprintf(env.stdout, "usage: readdress %s %s\n%s.\n\n", c.name, c.args, c.what)
+			fmt.Fprintf(env.stdout, "usage: readdress %s %s\n\n%s%s.\n\n", c.name, c.args, strings.ToUpper(c.what[:1]), c.what[1:])
 			fs.PrintDefaults()
 			return exitOK
 		case errors.Is(err, errFlags): // package flag has said why
@@ -98,7 +98,7 @@ func run(env *environment, args []string) int {
 		}
 		return exit
 	}
-	fmt.Fprintf(env.stderr, "readdress: there is no command %q\n", args[0])
+	fmt.Fprintf(env.stderr, "readdress: unknown command %q\n", args[0])
 	usage(env.stderr)
 	return exitUnusable
 }

@@ -16,14 +16,14 @@ import (
 )
 
 func runTest(env *environment, fs *flag.FlagSet, args []string) (int, error) {
-	least := fs.Float64("min-coverage", 0, "fail if less than so many `PERCENT` of the routes and actions are exercised")
-	verbose := fs.Bool("v", false, "explain each failure, and list what no case exercises")
+	least := fs.Float64("min-coverage", 0, "fail if the cases exercise less than `PERCENT` of the routes and actions")
+	verbose := fs.Bool("v", false, "trace each failure, and list routes and actions that no case exercises")
 	tables, err := parse(fs, args)
 	if err != nil {
 		return 0, err
 	}
 	if len(tables) == 0 {
-		return 0, errors.New("there are no tables: name their files")
+		return 0, errors.New("no input: name one or more test tables")
 	}
 	if !(*least >= 0 && *least <= 100) { // also if it is no number
 		return 0, fmt.Errorf("-min-coverage %v: write a percentage from 0 to 100", *least)
@@ -67,7 +67,7 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 			file = filepath.Join(filepath.Dir(name), file)
 		}
 		if _, err := os.Stat(file); err != nil {
-			missing = append(missing, fmt.Errorf("%v: %w: write a name that is relative to the table", t.Manifest(i), err))
+			missing = append(missing, fmt.Errorf("%v: %w: paths are relative to the table", t.Manifest(i), err))
 		}
 		in.files = append(in.files, file)
 	}

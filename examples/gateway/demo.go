@@ -86,7 +86,7 @@ func demonstrate(ctx context.Context, w io.Writer, addr string) error {
 	transport := new(http.Transport)
 	defer transport.CloseIdleConnections()
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "THE CLIENT ASKS FOR\tSTATUS\tSERVICE\tHOST IT RECEIVES\tTARGET IT RECEIVES, OR WHY NOT")
+	fmt.Fprintln(table, "REQUEST\tSTATUS\tSERVICE\tUPSTREAM HOST\tUPSTREAM TARGET OR ERROR")
 	for _, d := range demoRequests {
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+d.target, nil)
 		if err != nil {

@@ -1,5 +1,5 @@
 # Six Ingresses, on two hosts and four services, that use balance.weight and each
-# of the ten rewrite-url annotations. "when" is AfterLocation where it is not said.
+# of the ten rewrite-url annotations. "when" defaults to AfterLocation.
 
 # An API under a prefix that the service does not know, with renamed parameters.
 apiVersion: networking.k8s.io/v1
@@ -59,7 +59,7 @@ spec:
             pathType: Prefix
             backend: {service: {name: pages, port: {number: 80}}}
 ---
-# Files under a version that the service does not know: two segments go.
+# Files under a version that the service does not know: strip two segments.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

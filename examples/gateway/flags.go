@@ -24,10 +24,10 @@ type settings struct {
 // parseFlags reads the command line, or says what is wrong with it and exits.
 func parseFlags() *settings {
 	s := &settings{loader: loader{upstreams: make(map[string]string), options: new(rewrite.Options)}}
-	flag.StringVar(&s.listen, "listen", "", "`address` to serve on; port 0 takes a free one\n(default 127.0.0.1:8080, or a free port if that is taken)")
-	flag.StringVar(&s.manifest, "manifest", "", "YAML `file` of Ingresses; without it the embedded demo.yaml is served,\nwith echo services behind it")
-	flag.BoolVar(&s.once, "once", false, "exit after the demonstration, which then takes a free port;\nwith -manifest, after the check of the file")
-	flag.Func("upstream", "`[namespace/]service=host:port`, repeated: where a service is;\nothers are reached at service.namespace.svc.cluster.local and their port number", func(v string) error {
+	flag.StringVar(&s.listen, "listen", "", "listen on `address`; port 0 picks a free port\n(default 127.0.0.1:8080, or a free port if that is in use)")
+	flag.StringVar(&s.manifest, "manifest", "", "serve the Ingresses in this YAML `file` (default: a demo with echo backends)")
+	flag.BoolVar(&s.once, "once", false, "exit after the demo or, with -manifest, after validating the file")
+	flag.Func("upstream", "set a Service's address, as `[namespace/]service=host:port` (repeatable;\ndefault service.namespace.svc.cluster.local)", func(v string) error {
 		service, addr, _ := strings.Cut(v, "=")
 		if _, _, err := net.SplitHostPort(addr); err != nil || service == "" {
 			return errors.New("write service=host:port")
@@ -35,7 +35,7 @@ func parseFlags() *settings {
 		s.loader.upstreams[service] = addr
 		return nil
 	})
-	flag.Func("allow-host", "`host` or *.suffix, repeated: what host-from-path-prefix may set,\nand where redirect.url-from-query may lead", func(v string) error {
+	flag.Func("allow-host", "allow `host` or *.suffix for host-from-path-prefix and\nredirect.url-from-query (repeatable)", func(v string) error {
 		s.loader.options.AllowedHosts = append(s.loader.options.AllowedHosts, v)
 		_, err := rewrite.Compile(nil, s.loader.options)
 		return err
@@ -46,7 +46,7 @@ func parseFlags() *settings {
 	}
 	flag.Parse()
 	if flag.NArg() > 0 || s.manifest == "" && len(s.loader.upstreams)+len(s.loader.options.AllowedHosts) > 0 {
-		fmt.Fprintln(flag.CommandLine.Output(), "gateway takes no arguments, and -upstream and -allow-host only with -manifest")
+		fmt.Fprintln(flag.CommandLine.Output(), "gateway takes no arguments; -upstream and -allow-host require -manifest")
 		flag.Usage()
 		os.Exit(2)
 	}

@@ -125,7 +125,7 @@ func (s *settings) open(log *log.Logger) (net.Listener, error) {
 	}
 	listener, err := net.Listen("tcp", cmp.Or(s.listen, usual))
 	if err != nil && s.listen == "" {
-		log.Printf("%v: taking a free port; -listen names another", err)
+		log.Printf("%v: using a free port instead; set one with -listen", err)
 		return net.Listen("tcp", free)
 	}
 	return listener, err

@@ -150,7 +150,7 @@ func TestCommandLine(t *testing.T) {
 		{"no such file", []string{"-manifest", good + "x"}, 1, "open " + good + "x: "},
 		{"not an address", []string{"-manifest", good, "-listen", "nowhere"}, 1, "listen tcp: "},
 		{"arguments", []string{"m.yaml"}, 2, "gateway takes no arguments"},
-		{"flags of a manifest", []string{"-allow-host", "a.example"}, 2, "gateway takes no arguments, and -upstream and -allow-host only with -manifest"},
+		{"flags of a manifest", []string{"-allow-host", "a.example"}, 2, "gateway takes no arguments; -upstream and -allow-host require -manifest"},
 		{"upstream without port", []string{"-manifest", good, "-upstream", "svc=10.0.0.1"}, 2, `invalid value "svc=10.0.0.1" for flag -upstream: write service=host:port`},
 		{"allowed host", []string{"-manifest", good, "-allow-host", "a b"}, 2, `invalid value "a b" for flag -allow-host: rewrite: options: AllowedHosts[0]: `},
 	} {

@@ -156,7 +156,7 @@ func refuse(log *log.Logger, w http.ResponseWriter, r *http.Request, err error) 
 	case errors.Is(err, rewrite.ErrRefused):
 		http.Error(w, err.Error(), http.StatusBadRequest)
 	case tooLarge:
-		http.Error(w, "the body is larger than this route takes", http.StatusRequestEntityTooLarge)
+		http.Error(w, "the request body exceeds this route's limit", http.StatusRequestEntityTooLarge)
 	case errors.Is(err, split.ErrInvalidBackend), errors.Is(err, split.ErrNoBackend):
 		log.Printf("%s %s: %v", r.Host, r.URL, err)
 		http.Error(w, "this route has no service for the request", http.StatusInternalServerError)

@@ -1,19 +1,18 @@
-// Command rawproxy is a reverse proxy for HTTP/1.1 on plain connections, without
+// Command rawproxy is an HTTP/1.1 reverse proxy on raw connections, without
 // net/http:
 //
 //	go run ./examples/rawproxy -upstream catalog.default.svc.cluster.local:80=127.0.0.1:9000
 //	go run ./examples/rawproxy -manifest shop.json    # serve your own Ingresses
 //
-// Without -manifest it serves demo.json, whose services are where -upstream says.
+// Without -manifest it serves demo.json. Use -upstream to set Service
+// addresses.
 //
-// It shows that readdress needs nothing of net/http: a request is bytes, head.go
-// finds its parts in them, decide.go says where it goes, and proxy.go sends it
-// there. What decides allocates nothing, which a test holds it to.
+// head.go parses the request, decide.go routes and rewrites it without
+// allocating, and proxy.go forwards it.
 //
-// It is small, not complete: there is no TLS, no upgrade to other protocols, no
-// time limit for services and bodies, no way back for redirects and cookies, no
-// X-Forwarded-For but what the client sent, and a connection to a service serves
-// one request.
+// As an example, it omits TLS, protocol upgrades, upstream and body timeouts,
+// upstream keep-alive, X-Forwarded-For, and reverse mapping of Location and
+// Set-Cookie.
 package main
 
 import (
@@ -34,10 +33,10 @@ import (
 var demo []byte
 
 func main() {
-	listen := flag.String("listen", "127.0.0.1:8081", "`address` to serve on")
+	listen := flag.String("listen", "127.0.0.1:8081", "listen on `address`")
 	manifest := flag.String("manifest", "", "YAML or JSON `file` of Ingresses; without it demo.json")
 	upstreams := make(map[string]string)
-	flag.Func("upstream", "`service.namespace.svc.cluster.local:port=host:port`, repeated: where a service is", func(v string) error {
+	flag.Func("upstream", "set a Service's address, as `service.namespace.svc.cluster.local:port=host:port` (repeatable)", func(v string) error {
 		from, to, _ := strings.Cut(v, "=")
 		if _, _, err := net.SplitHostPort(to); err != nil || from == "" {
 			return errors.New("write service.namespace.svc.cluster.local:port=host:port")

@@ -1,15 +1,14 @@
-// Command visibility answers who sees which service of a mesh, from manifests:
+// Command visibility shows which namespaces can see which services of a mesh:
 //
-//	go run ./examples/visibility services                      # what a data plane knows
-//	go run ./examples/visibility who                           # who gets what, as a table
-//	go run ./examples/visibility explain github.com team-b     # and why
-//	go run ./examples/visibility diff old.yaml new.yaml        # what a change would do
+//	go run ./examples/visibility services                      # list the data plane's services
+//	go run ./examples/visibility who                           # resolve each host for each namespace
+//	go run ./examples/visibility explain github.com team-b     # trace one lookup
+//	go run ./examples/visibility diff old.yaml new.yaml        # preview a change
 //
-// Without -f it reads an embedded demonstration: the configuration of Istio's
-// documentation and a few teams. A file has the configuration, as IstioOperator,
-// as the ConfigMap of istiod or as the mesh configuration itself, and Namespaces,
-// ServiceEntries and Services. Those of diff may have the configuration alone;
-// the rest is then that of -f.
+// Without -f it uses an embedded demo. A file contains Namespaces,
+// ServiceEntries, Services and the mesh configuration, which may be bare or in
+// an IstioOperator or istiod's ConfigMap. The files for diff may contain only
+// the configuration, and then take their objects from -f.
 package main
 
 import (
@@ -62,9 +61,9 @@ func main() {
 
 func run(args []string, stdout, stderr io.Writer) error {
 	flags := newFlags("visibility", stderr)
-	file := flags.String("f", "", "`file` of manifests; without it the demonstration is read")
+	file := flags.String("f", "", "read manifests from `file` (default: an embedded demo)")
 	var opts visibility.IndexOptions
-	flags.Func("data-plane", "`plane` that asks: ambient, envoy or gateway (default ambient)", func(s string) (err error) {
+	flags.Func("data-plane", "data `plane`: ambient, envoy or gateway (default ambient)", func(s string) (err error) {
 		opts.DataPlane, err = parsePlane(s)
 		return err
 	})
@@ -74,9 +73,9 @@ func run(args []string, stdout, stderr io.Writer) error {
 	command, args := flags.Arg(0), flags.Args()
 	switch want, ok := operands[command]; {
 	case command == "":
-		return misuse(stderr, "there is no command: write services, who, explain or diff")
+		return misuse(stderr, "missing command: write services, who, explain or diff")
 	case !ok:
-		return misuse(stderr, "there is no command %q: write services, who, explain or diff", command)
+		return misuse(stderr, "unknown command %q: write services, who, explain or diff", command)
 	case command != "services" && (len(args)-1 != len(want) || slices.Contains(args, "")):
 		return misuse(stderr, "%s takes %s", command, cmp.Or(strings.Join(want, " and "), "nothing more"))
 	}
@@ -143,9 +142,9 @@ func parsePlane(s string) (visibility.DataPlane, error) {
 // services lists what the data plane is told of.
 func services(m *manifest, opts *visibility.IndexOptions, args []string, stdout, stderr io.Writer) error {
 	flags := newFlags("services", stderr)
-	namespace := flags.String("service-namespace", "", "`namespace` of the services to list; without it all are")
+	namespace := flags.String("service-namespace", "", "list only the services in `namespace`")
 	format := table
-	flags.Func("o", "`format` of the list: table, json or yaml (default table)", func(s string) (err error) {
+	flags.Func("o", "output `format`: table, json or yaml (default table)", func(s string) (err error) {
 		format, err = parseFormat(s)
 		return err
 	})
@@ -153,7 +152,7 @@ func services(m *manifest, opts *visibility.IndexOptions, args []string, stdout,
 		return err
 	}
 	if flags.NArg() > 0 {
-		return misuse(stderr, "services takes flags alone, not %q", flags.Arg(0))
+		return misuse(stderr, "services takes only flags, not %q", flags.Arg(0))
 	}
 	x, err := m.index(opts, stderr)
 	if err != nil {

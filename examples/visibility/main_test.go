@@ -112,7 +112,7 @@ func TestFaults(t *testing.T) {
 		{"ConfigMap with an object", "kind: ConfigMap\ndata:\n  mesh: {a: b}\n", "m.yaml:3:9: this is an object: write a string"},
 		{"host", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: ['*']}\n", "m.yaml:1:1: visibility: entries[0].hosts[0]: "},
 		{"address", "kind: ServiceEntry\nmetadata: {name: x, namespace: a}\nspec: {hosts: [x.net], addresses: [x]}\n", `m.yaml:1:1: spec.addresses: visibility: invalid address "x"`},
-		{"time", "kind: Service\nmetadata: {name: x, creationTimestamp: now}\n", `m.yaml:1:1: metadata.creationTimestamp: "now" is no time: write one like 2026-03-01T00:00:00Z`},
+		{"time", "kind: Service\nmetadata: {name: x, creationTimestamp: now}\n", `m.yaml:1:1: metadata.creationTimestamp: "now" is not a timestamp: write one like 2026-03-01T00:00:00Z`},
 		{"type", "kind: Namespace\nmetadata: 1\n", "m.yaml:2:11: \"1\" is a number: write an object"},
 		{"types", "kind: ServiceEntry\nmetadata: {name: x, labels: [a]}\nspec: {hosts: x.net}\n", "m.yaml:2:29: this is a list: write an object"},
 		{"type of hosts", "kind: ServiceEntry\nmetadata: {name: x}\nspec: {hosts: x.net}\n", `m.yaml:3:15: "x.net" is a string: write a list`},
@@ -134,14 +134,14 @@ func TestFaults(t *testing.T) {
 
 func TestCommandLines(t *testing.T) {
 	for _, tt := range []struct{ args, stderr string }{
-		{"", "there is no command: write services, who, explain or diff\nusage: visibility"},
-		{"Who", "there is no command \"Who\": write services, who, explain or diff\nusage: visibility"},
+		{"", "missing command: write services, who, explain or diff\nusage: visibility"},
+		{"Who", "unknown command \"Who\": write services, who, explain or diff\nusage: visibility"},
 		{"who am i", "who takes nothing more\nusage: visibility"},
 		{"explain github.com", "explain takes HOST|ADDRESS and NAMESPACE\nusage: visibility"},
 		{"diff a b c", "diff takes OLD and NEW\nusage: visibility"},
 		{"-data-plane sidecar who", `invalid value "sidecar" for flag -data-plane: write ambient, envoy or gateway`},
 		{"services -o xml", `invalid value "xml" for flag -o: write table, json or yaml`},
-		{"services extra", "services takes flags alone, not \"extra\"\nusage: visibility"},
+		{"services extra", "services takes only flags, not \"extra\"\nusage: visibility"},
 	} {
 		var stdout, stderr bytes.Buffer
 		if err := run(strings.Fields(tt.args), &stdout, &stderr); !errors.Is(err, errUsage) {

@@ -177,7 +177,7 @@ func (o *object) entry(ref ingress.ObjectRef, annotations map[string]string) (vi
 	if text := o.Metadata.CreationTimestamp; text != "" {
 		created, err := time.Parse(time.RFC3339, text)
 		if err != nil {
-			return e, fmt.Errorf("metadata.creationTimestamp: %q is no time: write one like 2026-03-01T00:00:00Z", text)
+			return e, fmt.Errorf("metadata.creationTimestamp: %q is not a timestamp: write one like 2026-03-01T00:00:00Z", text)
 		}
 		e.Created = created.Unix()
 	}

@@ -17,43 +17,42 @@ import (
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// A Question is one line of the input: what becomes of a URL by rules, or of a
-// request by manifests.
+// A Question is one input line: a URL to run through rules or manifests.
 type Question struct {
 	ID           json.RawMessage   `json:"id,omitempty"`            // echoed in the answer
 	URL          string            `json:"url"`                     // as typed; without a scheme it is http
 	Rules        json.RawMessage   `json:"rules,omitempty"`         // a list of rules in the form of package rewrite
-	AllowedHosts []string          `json:"allowed_hosts,omitempty"` // that rules may take from a request
+	AllowedHosts []string          `json:"allowed_hosts,omitempty"` // hosts that rules may take from the request
 	Manifests    []json.RawMessage `json:"manifests,omitempty"`     // objects, or strings with YAML
 	Mode         string            `json:"mode,omitempty"`          // strict or compat; empty: strict
 	Classes      map[string]string `json:"classes,omitempty"`       // dialects by ingress class
-	Handled      []string          `json:"handled,omitempty"`       // annotations that the proxy obeys itself
+	Handled      []string          `json:"handled,omitempty"`       // annotations that the proxy implements itself
 	Method       string            `json:"method,omitempty"`        // empty: GET
-	Headers      []engine.Header   `json:"headers,omitempty"`       // of the request
+	Headers      []engine.Header   `json:"headers,omitempty"`       // request headers
 	ListenPort   int               `json:"listen_port,omitempty"`   // 0: not known
-	Key          string            `json:"key,omitempty"`           // by which a backend is picked
-	Response     []engine.Header   `json:"response,omitempty"`      // of the backend's response, to be taken back
+	Key          string            `json:"key,omitempty"`           // hashed to pick a backend
+	Response     []engine.Header   `json:"response,omitempty"`      // response headers to reverse-map
 }
 
 // An Answer is one line of the output.
 type Answer struct {
 	ID          json.RawMessage     `json:"id,omitempty"`
-	Rewrite     *Rewrite            `json:"rewrite,omitempty"`     // by rules
-	Explanation *engine.Explanation `json:"explanation,omitempty"` // by manifests
-	Diagnostics []lint.Diagnostic   `json:"diagnostics,omitempty"` // of the manifests
-	Error       *Error              `json:"error,omitempty"`       // why there is neither
+	Rewrite     *Rewrite            `json:"rewrite,omitempty"`     // the result for rules
+	Explanation *engine.Explanation `json:"explanation,omitempty"` // the result for manifests
+	Diagnostics []lint.Diagnostic   `json:"diagnostics,omitempty"` // problems in the manifests
+	Error       *Error              `json:"error,omitempty"`       // set if there is no result
 }
 
-// A Rewrite is what rules make of a URL at all hooks, one after the other.
+// A Rewrite is the result of running the rules of all hooks in order.
 type Rewrite struct {
-	URL     string        `json:"url"`               // after them; as it was if it is refused
+	URL     string        `json:"url"`               // the rewritten URL, or the original if it was rejected
 	Refused string        `json:"refused,omitempty"` // why the request is answered with 400
 	Changed []string      `json:"changed,omitempty"` // scheme, host, path, query
-	Splice  *Splice       `json:"splice,omitempty"`  // how the path was rewritten, if that has a splice
+	Splice  *Splice       `json:"splice,omitempty"`  // set if the path rewrite replaced a prefix
 	Steps   []engine.Step `json:"steps,omitempty"`
 }
 
-// A Splice says that so many bytes at the front of the path were replaced.
+// A Splice gives the lengths of the removed and the inserted path prefix.
 type Splice struct {
 	Cut int `json:"cut"`
 	Put int `json:"put"`
@@ -63,7 +62,7 @@ type Splice struct {
 type Error struct {
 	Kind    string   `json:"kind"` // json, question, url, rules or manifests
 	Message string   `json:"message"`
-	Faults  []string `json:"faults,omitempty"` // each of several
+	Faults  []string `json:"faults,omitempty"` // the individual errors, if there are several
 }
 
 // maxLine is how long a question can be.
@@ -86,7 +85,7 @@ func Run(r io.Reader, w io.Writer) (usable bool, err error) {
 			line = bytes.TrimPrefix(line, []byte("\ufeff")) // a byte-order mark
 		}
 		if text := bytes.TrimSpace(line); len(text) > 0 || tooLong {
-			a := Answer{Error: &Error{Kind: "json", Message: fmt.Sprintf("a question can have %d MiB", maxLine>>20)}}
+			a := Answer{Error: &Error{Kind: "json", Message: fmt.Sprintf("a line is limited to %d MiB", maxLine>>20)}}
 			if !tooLong {
 				a = b.answer(text)
 			}
@@ -146,7 +145,7 @@ func (b *batch) answer(line []byte) Answer {
 	}
 	switch {
 	case q.URL == "":
-		a.Error = &Error{Kind: "question", Message: "there is no url"}
+		a.Error = &Error{Kind: "question", Message: "the url field is missing"}
 	case (q.Rules == nil) == (q.Manifests == nil):
 		a.Error = &Error{Kind: "question", Message: "write either rules or manifests"}
 	case q.Rules != nil:

@@ -104,10 +104,10 @@ func (w *writer) entry(e *ingress.Entry) {
 		there bool
 		what  string
 	}{
-		{len(e.RequestHeaders)+len(b.RequestHeaders) > 0, "header fields of the request"},
-		{len(e.ResponseHeaders)+len(b.ResponseHeaders) > 0, "header fields of the response"},
-		{e.MaxBodySize != 0, "the size of bodies"},
-		{len(e.Back) > 0, "mappings of what the backend answers"},
+		{len(e.RequestHeaders)+len(b.RequestHeaders) > 0, "request headers"},
+		{len(e.ResponseHeaders)+len(b.ResponseHeaders) > 0, "response headers"},
+		{e.MaxBodySize != 0, "the body size limit"},
+		{len(e.Back) > 0, "Location and cookie mappings"},
 		{b.Scheme == "https" || b.CASecret != "" || b.SNI != "", "TLS to the backend"},
 	} {
 		if part.there {
@@ -124,7 +124,7 @@ func unsayable(e *ingress.Entry) string {
 	case e.Redirect != nil:
 		return "it redirects"
 	case when.Scheme != "" || len(when.Methods)+len(when.Headers)+len(when.Cookies)+len(when.Query) > 0:
-		return "it has conditions beside host and path"
+		return "it has conditions other than host and path"
 	case e.Pattern.Type != route.Prefix && e.Pattern.Type != route.Exact && !isDefault(e):
 		return "the path is a " + e.Pattern.Type.String()
 	case strings.Contains(e.Pattern.Path, "*"):
@@ -132,7 +132,7 @@ func unsayable(e *ingress.Entry) string {
 	case len(e.Backends) != 1:
 		return fmt.Sprintf("it has %d backends", len(e.Backends))
 	case e.Backends[0].Service.Name == "":
-		return "its backend is no Service"
+		return "its backend is not a Service"
 	case e.Backends[0].Invalid:
 		return "its backend is invalid"
 	}

@@ -47,7 +47,7 @@ func Write(form string, entries []ingress.Entry, opts *Options) ([]byte, []ingre
 	case "annotations":
 		return annotations(entries)
 	}
-	return nil, nil, fmt.Errorf("%q is no form: write bfe-data, httproute or annotations", form)
+	return nil, nil, fmt.Errorf("unknown format %q: write bfe-data, httproute or annotations", form)
 }
 
 func httproutes(entries []ingress.Entry, opts *Options) ([]byte, []ingress.Problem, error) {

@@ -8,12 +8,12 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Back is one header field on its way back to the client.
+// A Back traces the reverse mapping of one response header.
 type Back struct {
-	Backend string   `json:"backend"` // "": none gets the request
+	Backend string   `json:"backend"` // empty if the request is not forwarded
 	Name    string   `json:"name"`
 	Value   string   `json:"value"`
-	Becomes string   `json:"becomes"` // "": the field is removed
+	Becomes string   `json:"becomes"` // empty if the header is removed
 	Changed bool     `json:"changed"`
 	Steps   []string `json:"steps"`
 }
@@ -42,7 +42,7 @@ func (c *Config) ExplainBack(x *Explanation, r *Request, fields []Header) error 
 	}
 	for _, f := range fields {
 		x.Back = append(x.Back, Back{Name: f.Name, Value: f.Value, Becomes: f.Value, Steps: []string{
-			"no backend gets the request, so there is no response to take back",
+			"the request is not forwarded, so there is no response to reverse-map",
 		}})
 	}
 	return nil
@@ -56,12 +56,12 @@ func (t *trace) back(s *Site, target *Target, i int, f Header) Back {
 
 	name := textproto.CanonicalMIMEHeaderKey(f.Name)
 	if name == "Link" {
-		b.Steps = append(b.Steps, "Link stays as it is unless the proxy names it, as package rewritehttp wants it: this is for a proxy that does")
+		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which is off by default")
 	}
 	becomes, known := apply(derived.With(s.Compiled.Back), f)
 	b.Becomes, b.Changed = becomes, becomes != f.Value
 	if !known {
-		b.Steps = append(b.Steps, f.Name+" is not a header that is taken back: it stays")
+		b.Steps = append(b.Steps, f.Name+" is not a reverse-mapped header and is unchanged")
 		return b
 	}
 	cookie := name == "Set-Cookie"
@@ -78,14 +78,14 @@ func (t *trace) back(s *Site, target *Target, i int, f Header) Back {
 		b.Steps = append(b.Steps, text+": no match")
 	}
 	if cut, put, ok := t.results[i].Splice(); ok {
-		b.Steps = append(b.Steps, "the rewrite put "+quote(t.forward[i].Path[:put])+" in place of "+quote(t.client.Path[:cut]))
+		b.Steps = append(b.Steps, "the rewrite replaced "+quote(t.client.Path[:cut])+" with "+quote(t.forward[i].Path[:put]))
 	} else {
-		b.Steps = append(b.Steps, "the path was decided by a rule without an inverse: paths stay")
+		b.Steps = append(b.Steps, "the path rewrite is not reversible, so paths are unchanged")
 	}
-	b.Steps = append(b.Steps, "the backend knows itself as "+upstream.Scheme+"://"+upstream.Host+" and "+target.Address+
-		", the client as "+t.client.Scheme+"://"+t.client.Host)
+	b.Steps = append(b.Steps, "mapping the upstream's names "+upstream.Scheme+"://"+upstream.Host+" and "+target.Address+
+		" to the client's "+t.client.Scheme+"://"+t.client.Host)
 	if !b.Changed {
-		b.Steps = append(b.Steps, "the value names no URL that the rewrite can have made: it stays")
+		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
 	}
 	return b
 }

@@ -223,7 +223,7 @@ func (c *Config) explainRedirect(x *Explanation, a Answer, client rewrite.URL) {
 	case r.Pattern != "":
 		x.Redirect.How = fmt.Sprintf("where %s matches the URL, to %s", r.Pattern, r.Template)
 	default:
-		x.Redirect.How = "to what its actions make of the URL"
+		x.Redirect.How = "to the rewritten URL"
 		if r.ListenerPort {
 			x.Redirect.How += ", with the port of the listener"
 		}

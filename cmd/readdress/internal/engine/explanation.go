@@ -13,14 +13,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// An Explanation is an Answer with its reasons. Its JSON is documented in
-// schema/explanation.json; what is empty is left out.
+// An Explanation traces how a request is routed and rewritten. Empty fields are
+// omitted from its JSON.
 type Explanation struct {
 	Method string `json:"method"`
-	URL    string `json:"url"` // as typed, with a scheme; in JSON, bytes that are no UTF-8 are %XX
-	// NetHTTP is why net/http would refuse the request, whatever the manifests.
+	URL    string `json:"url"` // as typed, with a scheme; JSON has invalid UTF-8 as %XX
+	// NetHTTP is the reason why net/http would reject the request, if any.
 	NetHTTP string `json:"net_http_refuses,omitempty"`
-	// Cleaned is the URL that lookups see, if Clean has escaped something.
+	// Cleaned is the URL used for routing, if cleaning changed it.
 	Cleaned  string    `json:"cleaned,omitempty"`
 	Claims   []Claim   `json:"claims,omitempty"`
 	Lookups  []Lookup  `json:"lookups,omitempty"`
@@ -32,15 +32,15 @@ type Explanation struct {
 	Picked          string     `json:"picked,omitempty"`
 	RequestHeaders  []HeaderOp `json:"request_headers,omitempty"`
 	ResponseHeaders []HeaderOp `json:"response_headers,omitempty"`
-	// Status is what the client gets without a backend, 0 if it is forwarded.
+	// Status is the proxy's own response status, or 0 if the request is forwarded.
 	Status   int    `json:"status,omitempty"`
 	Location string `json:"location,omitempty"`
-	// Upstream is scheme://host:port that is connected to, and Forwarded the URL
-	// that is sent there, whose host is the Host field, if Picked is set.
+	// Upstream is the scheme://host:port to connect to, and Forwarded is the URL
+	// sent there, with the Host header as its host. Both need Picked.
 	Upstream  string `json:"upstream,omitempty"`
 	Forwarded string `json:"forwarded,omitempty"`
 	Error     string `json:"error,omitempty"`
-	// Hint is what a client sends instead of a URL that is refused.
+	// Hint gives the URL that a real client would send in place of a rejected one.
 	Hint       string       `json:"hint,omitempty"`
 	Back       []Back       `json:"back,omitempty"`
 	Visibility []Visibility `json:"visibility,omitempty"`
@@ -69,11 +69,11 @@ func escapeBytes(s string) string {
 	return b.String()
 }
 
-// A Claim says which rewriter took an Ingress.
+// A Claim records which dialect handles an Ingress.
 type Claim struct {
 	Object   string    `json:"object"`
 	Class    string    `json:"class,omitempty"`
-	Rewriter string    `json:"rewriter,omitempty"` // "": none
+	Rewriter string    `json:"rewriter,omitempty"` // empty if there is none
 	At       *Position `json:"at,omitempty"`
 }
 
@@ -84,7 +84,7 @@ type Lookup struct {
 	Candidates []Candidate `json:"candidates,omitempty"`
 }
 
-// A Candidate is a route that was looked at.
+// A Candidate is a route that the lookup considered.
 type Candidate struct {
 	Place
 	Code   string `json:"code"` // route.Code: "chosen", or why it lost
@@ -110,7 +110,7 @@ func (p *Place) Label() string {
 // A Step is what one action did.
 type Step struct {
 	Hook   string    `json:"hook"`
-	Action string    `json:"action,omitempty"` // "": the check of the result
+	Action string    `json:"action,omitempty"` // empty for the final check of the result
 	Code   string    `json:"code"`             // rewrite.StepCode
 	Before string    `json:"before"`
 	After  string    `json:"after"`
@@ -119,28 +119,28 @@ type Step struct {
 	At     *Position `json:"at,omitempty"`
 }
 
-// A Redirect says how a location is made.
+// A Redirect describes how a route's Location is built.
 type Redirect struct {
 	How    string `json:"how"`
 	Steps  []Step `json:"steps,omitempty"`
 	Status int    `json:"status,omitempty"` // 0: this request is not redirected
 }
 
-// A Backend is one of those that share the request.
+// A Backend is one of the route's weighted backends.
 type Backend struct {
 	Name            string     `json:"name"`
-	Percent         float64    `json:"percent"` // rounded, so that all are 100
+	Percent         float64    `json:"percent"` // rounded so that the shares sum to 100
 	Weight          uint32     `json:"weight"`
 	Upstream        string     `json:"upstream,omitempty"`
 	Forwarded       string     `json:"forwarded,omitempty"`
 	Steps           []Step     `json:"steps,omitempty"`
-	Status          int        `json:"status,omitempty"` // of the proxy's own, for its share
+	Status          int        `json:"status,omitempty"` // the proxy's own response status for this backend's share
 	Error           string     `json:"error,omitempty"`
 	RequestHeaders  []HeaderOp `json:"request_headers,omitempty"`
 	ResponseHeaders []HeaderOp `json:"response_headers,omitempty"`
 }
 
-// A HeaderOp is done to the header of a request or a response.
+// A HeaderOp changes a request or response header.
 type HeaderOp struct {
 	Op    string `json:"op"` // set, add or remove
 	Name  string `json:"name"`
@@ -155,7 +155,7 @@ func (h HeaderOp) String() string {
 	return h.Op + " " + h.Name + ": " + h.Value
 }
 
-// A Position is a byte of a file.
+// A Position is a location in a file.
 type Position struct {
 	File   string `json:"file"`
 	Line   int    `json:"line"`

@@ -39,10 +39,10 @@ func (o *Options) SetClasses(classes map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(classes)) {
 		dialect, lower := classes[name], strings.ToLower(name)
 		if !slices.Contains(dialects, dialect) {
-			return &ClassError{name, fmt.Sprintf("class %.64q: %.64q is no dialect: write one of %s", name, dialect, strings.Join(dialects, ", "))}
+			return &ClassError{name, fmt.Sprintf("class %.64q: unknown dialect %.64q: write one of %s", name, dialect, strings.Join(dialects, ", "))}
 		}
 		if other, ok := o.Classes[lower]; ok && other != dialect {
-			return &ClassError{name, fmt.Sprintf("class %.64q is both %s and %s: letter case does not matter, remove one", name, other, dialect)}
+			return &ClassError{name, fmt.Sprintf("class %.64q is both %s and %s: names are case-insensitive, so remove one", name, other, dialect)}
 		}
 		o.Classes[lower] = dialect
 	}

@@ -34,7 +34,7 @@ type Header struct {
 func ParseHeader(s string) (Header, error) {
 	name, value, ok := strings.Cut(s, ":")
 	if name = strings.TrimSpace(name); !ok || name == "" {
-		return Header{}, fmt.Errorf("%q is no header: write 'Name: value'", s)
+		return Header{}, fmt.Errorf("%q is not a valid header: write 'Name: value'", s)
 	}
 	h := Header{name, strings.TrimSpace(value)}
 	return h, h.Check()
@@ -44,7 +44,7 @@ func ParseHeader(s string) (Header, error) {
 func (h *Header) Check() error {
 	switch {
 	case !httpguts.ValidHeaderFieldName(h.Name):
-		return fmt.Errorf("%.64q is no name of a header: write letters, digits and hyphens", h.Name)
+		return fmt.Errorf("%.64q is not a valid header name: write letters, digits and hyphens", h.Name)
 	case !httpguts.ValidHeaderFieldValue(h.Value):
 		return fmt.Errorf("the value of %s has a control character: remove it", h.Name)
 	}
@@ -77,7 +77,7 @@ func CheckHost(host string) error {
 		err = (*rewrite.Input)(nil).Clean(&u, nil)
 	}
 	if err != nil || u.Host != host || u.Path != "/" {
-		return fmt.Errorf("%q is no host: write a name, or name:port", host)
+		return fmt.Errorf("%q is not a valid host: write a name, or name:port", host)
 	}
 	return nil
 }
@@ -100,7 +100,7 @@ func Absolute(url string) string {
 func (r *Request) Parse() (rewrite.URL, error) {
 	u, err := rewrite.Parse(Absolute(r.URL))
 	if err != nil {
-		return u, fmt.Errorf("%q is no URL that a proxy can be asked for: write [http[s]://]host/path", r.URL)
+		return u, fmt.Errorf("%q is not a valid request URL: write [http[s]://]host/path", r.URL)
 	}
 	return u, nil
 }
@@ -135,7 +135,7 @@ func hint(u rewrite.URL) string {
 	var why []string
 	text := u.String()
 	if before, _, ok := strings.Cut(text, "#"); ok {
-		why, text = append(why, "keeps the fragment to itself"), before
+		why, text = append(why, "does not send the fragment"), before
 	}
 	host := u.Host[strings.LastIndexByte(u.Host, '@')+1:]
 	if host != u.Host {

@@ -46,12 +46,12 @@ func TestCheck(t *testing.T) {
 // TestHint has URLs that people have and no client sends.
 func TestHint(t *testing.T) {
 	for url, want := range map[string]string{
-		"http://h/a?b#c":           "a client keeps the fragment to itself: it asks for http://h/a?b",
-		"http://h/#":               "a client keeps the fragment to itself: it asks for http://h/",
+		"http://h/a?b#c":           "a client does not send the fragment: it asks for http://h/a?b",
+		"http://h/#":               "a client does not send the fragment: it asks for http://h/",
 		"https://u:p@h:8443/a":     "a client sends user and password in a header: it asks for https://h:8443/a",
 		"https://Bücher.example/é": "a client sends the host in ASCII: it asks for https://xn--bcher-kva.example/é",
-		"http://u@bü.example:81/#": "a client keeps the fragment to itself, sends user and password in a header, sends the host in ASCII: it asks for http://xn--b-eha.example:81/",
-		"http://u@h/a?u@h#":        "a client keeps the fragment to itself, sends user and password in a header: it asks for http://h/a?u@h",
+		"http://u@bü.example:81/#": "a client does not send the fragment, sends user and password in a header, sends the host in ASCII: it asks for http://xn--b-eha.example:81/",
+		"http://u@h/a?u@h#":        "a client does not send the fragment, sends user and password in a header: it asks for http://h/a?u@h",
 		"http://bü..cher.example/": "",
 		"http://h/../x":            "",
 		"http://h/a b":             "",

@@ -62,7 +62,7 @@ func Parse(name string, data []byte) (*Table, error) {
 	}
 	for i, file := range t.Manifests {
 		if file == "" {
-			fault(fmt.Sprintf("manifests[%d]", i), "the name is empty: write that of a file or folder")
+			fault(fmt.Sprintf("manifests[%d]", i), "the name is empty: write the path of a file or folder")
 		}
 	}
 	if _, err := engine.ParseMode(t.Mode); err != nil {
@@ -89,7 +89,7 @@ func Parse(name string, data []byte) (*Table, error) {
 			fault(path, "nothing is expected: write url, backend, backends, redirect, status or error")
 		}
 		if status, location, _ := strings.Cut(c.Redirect, " "); c.Redirect != "" && (!isNumber(status) || location == "") {
-			fault(path+".redirect", "%q is no redirect: write STATUS LOCATION", c.Redirect)
+			fault(path+".redirect", "%q is not a valid redirect: write STATUS LOCATION", c.Redirect)
 		}
 	}
 	return t, errors.Join(faults...)

@@ -27,12 +27,12 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
-// A Diagnostic is one thing that the author of a manifest is to know.
+// A Diagnostic is a problem with its position in a manifest.
 type Diagnostic struct {
 	At      manifests.Position
 	Level   ingress.Severity
 	Code    string // explained by "readdress codes"
-	Cause   string // a second code, of the fault behind it; or empty
+	Cause   string // the code of the underlying error, if any
 	Object  string
 	Key     string // of the annotation or field
 	Detail  string

@@ -130,7 +130,7 @@ func wayBack(b *strings.Builder, x *engine.Explanation) {
 	for _, f := range x.Back {
 		rows = append(rows, []string{code(f.Name + ": " + f.Value), code(f.Becomes), plain(strings.Join(f.Steps, "; "))})
 	}
-	table(b, "The way back", []string{"header", "becomes", "because"}, rows)
+	table(b, "Reverse-mapped headers", []string{"header", "becomes", "because"}, rows)
 }
 
 // visible writes which hosts the client sees, and what decides that.
@@ -164,7 +164,7 @@ func outcome(x *engine.Explanation) string {
 	case x.Picked != "":
 		return fmt.Sprintf("is forwarded as %s to %s.", code(x.Forwarded), code(x.Upstream))
 	}
-	return "is forwarded to one of the backends by their shares."
+	return "is forwarded to one of the backends by weight."
 }
 
 // table writes a heading and a table, or nothing without rows.

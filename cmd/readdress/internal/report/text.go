@@ -95,7 +95,7 @@ func (t *text) claim(c engine.Claim) {
 		said += ", class " + c.Class
 	}
 	if c.Rewriter == "" {
-		t.line("manifest", term.Span{Text: said + ": no rewriter claims it", Style: term.Yellow}, at(c.At))
+		t.line("manifest", term.Span{Text: said + ": no dialect claims it", Style: term.Yellow}, at(c.At))
 		return
 	}
 	t.line("manifest", term.Span{Text: said + ", read by " + c.Rewriter}, at(c.At))
@@ -119,7 +119,7 @@ func (t *text) route(x *engine.Explanation) {
 		t.lookup(&some[i], len(some) > 1)
 	}
 	if len(some) == 0 && x.Status == http.StatusNotFound {
-		none := "none: no route is for this host"
+		none := "none: no route matches this host"
 		if len(x.Lookups) == 0 {
 			none = "none: there are no routes in the manifests"
 		}
@@ -149,7 +149,7 @@ func (t *text) lookup(l *engine.Lookup, several bool) {
 		t.line(label, term.Span{Text: c.Label(), Style: style}, term.Span{Text: "  " + c.Source + said}, at(c.At))
 	}
 	if more := elsewhere - maxElsewhere; more > 0 {
-		t.line("  lost", term.Span{Text: fmt.Sprintf("%d more routes of the host: path", more)})
+		t.line("  lost", term.Span{Text: fmt.Sprintf("%d more routes of this host do not match the path", more)})
 	}
 	if !chosen {
 		t.line("route", term.Span{Text: "none", Style: term.Yellow})
@@ -193,7 +193,7 @@ func (t *text) backend(b *engine.Backend, x *engine.Explanation) {
 	case b.Error != "":
 		to = term.Span{Text: fmt.Sprintf(" answered with %d: %s", b.Status, b.Error), Style: term.Red}
 	case b.Status != 0:
-		to = term.Span{Text: fmt.Sprintf(" answered with %d: it cannot be forwarded to", b.Status), Style: term.Red}
+		to = term.Span{Text: fmt.Sprintf(" answered with %d: invalid backend", b.Status), Style: term.Red}
 	}
 	mark := term.Span{}
 	if x.Picked == b.Name && len(x.Backends) > 1 {
@@ -240,7 +240,7 @@ func (t *text) answer(x *engine.Explanation) {
 	case x.Picked != "":
 		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold}, term.Span{Text: " to " + x.Upstream})
 	default:
-		t.line("answer", term.Span{Text: "forwarded to one of the backends by their shares"})
+		t.line("answer", term.Span{Text: "forwarded to one of the backends by weight"})
 	}
 	if x.Hint != "" {
 		t.below(term.Span{Text: x.Hint})
@@ -260,7 +260,7 @@ func (t *text) back(b *engine.Back) {
 	case !b.Changed:
 		t.below(term.Span{Text: "= " + b.Value})
 	case b.Becomes == "":
-		t.below(term.Span{Text: "the field is removed", Style: term.Red})
+		t.below(term.Span{Text: "the header is removed", Style: term.Red})
 	default:
 		t.below(term.Span{Text: "+ " + b.Becomes, Style: term.Bold})
 	}
