@@ -85,10 +85,15 @@ func (e *Expr) Unescaped() (r rune, found bool) {
 		}
 		return re.Op == syntax.OpLiteral && slices.ContainsFunc(re.Rune, isEscaped)
 	})
-	if re == nil {
+	if re != nil {
+		return re.Rune[slices.IndexFunc(re.Rune, isEscaped)], true
+	}
+	// The parser turns an alternation of single characters into a class.
+	i := strings.IndexFunc(e.text, func(r rune) bool { return r <= ' ' || r >= 0x7f })
+	if i < 0 || strings.LastIndexByte(e.text[:i], '[') > strings.LastIndexByte(e.text[:i], ']') {
 		return 0, false
 	}
-	return re.Rune[slices.IndexFunc(re.Rune, isEscaped)], true
+	return []rune(e.text[i:])[0], true
 }
 
 func isEscaped(r rune) bool { return !strings.ContainsRune(pathRunes, r) }

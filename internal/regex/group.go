@@ -47,7 +47,7 @@ type Group struct {
 	First                     // of the capture, which is also empty if a match skips the group
 	Literal            string // the text that it captures in every match; "" if that varies
 	Any                bool   // it is (.*), outside all other groups
-	Leading            bool   // nothing but ^ comes before it
+	Leading            bool   // every match begins with it
 	AfterSlash         bool   // it follows a slash or (/|$)
 	AfterOptionalSlash bool   // it follows /?
 }
@@ -77,7 +77,7 @@ func (e *Expr) Group(n int) Group {
 		optional = optional || re.Op != syntax.OpConcat && re.Op != syntax.OpCapture
 		re = re.Sub[i]
 	}
-	g := Group{First: first(re), Any: isAny(re) && slices.Contains(e.parts, re), Leading: before == nil}
+	g := Group{First: first(re), Any: isAny(re) && slices.Contains(e.parts, re), Leading: before == nil && !optional}
 	g.Empty = g.Empty || optional
 	if text, all := literalPrefix(re.Sub, false); all && !optional {
 		g.Literal = text

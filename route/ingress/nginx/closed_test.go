@@ -58,7 +58,6 @@ func ask(t *testing.T, opts *nginx.Options, list []*ingress.Ingress, url string)
 
 // TestClosed: paths whose guard cannot be obeyed are served by nobody else.
 func TestClosed(t *testing.T) {
-	type values = map[string]string
 	guard := values{"auth-url": "http://auth"}
 	both := []nginx.Mode{nginx.Strict, nginx.Compat}
 	for _, c := range []struct {
@@ -115,7 +114,7 @@ func TestClosed(t *testing.T) {
 		}, map[string]string{"http://h/b": "500"}},
 		{"a server-snippet of an Ingress that is not served", both[1:], []*ingress.Ingress{
 			named("a", "h", values{"server-snippet": "return 302 https://login.example/;", "backend-protocol": "FCGI"}, "Prefix /a"), named("b", "h", nil, "Prefix /b"),
-		}, map[string]string{"http://h/b": "302 https://login.example/", "http://h/a": "404"}},
+		}, map[string]string{"http://h/b": "302 https://login.example/", "http://h/a": "500"}},
 		{"a certificate of an Ingress that is not served", both[1:], []*ingress.Ingress{func() *ingress.Ingress {
 			in := named("a", "h", values{"backend-protocol": "FCGI"}, "Prefix /a")
 			in.TLS = []ingress.TLS{{Hosts: []string{"h"}}}
@@ -123,7 +122,7 @@ func TestClosed(t *testing.T) {
 		}(), named("b", "h", nil, "Prefix /b")}, map[string]string{"http://h/b": "308 https://h/b"}},
 		{"an alias of a host that is not served", both, []*ingress.Ingress{
 			named("a", "h", values{"backend-protocol": "FCGI"}, "Prefix /a"), named("b", "b", values{"server-alias": "h"}, "Prefix /"),
-		}, map[string]string{"http://h/a": "404"}},
+		}, map[string]string{"http://h/a": "500"}},
 		{"a default backend", both, []*ingress.Ingress{func() *ingress.Ingress {
 			in := named("a", "h", guard, "Prefix /a")
 			in.Default = &ingress.BackendRef{Service: "default", Port: 80}

@@ -13,7 +13,6 @@ import (
 // TestServerOfTheController: what a host of the controller has beside the paths
 // of its Ingresses, and in which order its locations stand.
 func TestServerOfTheController(t *testing.T) {
-	type values = map[string]string
 	tls := func(in *ingress.Ingress) *ingress.Ingress {
 		in.TLS = []ingress.TLS{{Hosts: []string{"h"}}}
 		return in
@@ -116,7 +115,9 @@ func TestServerOfTheController(t *testing.T) {
 				assert.Equal(t, want, ask(t, opts, c.list, url), url)
 			}
 			if c.code != "" {
-				find(t, nginx.New(opts).Rewrite(c.list, nil).Problems, c.code)
+				got := nginx.New(opts).Rewrite(c.list, nil)
+				_, more := ingress.Build(got.Entries, nil, func(*ingress.Entry, *ingress.Compiled) (int, error) { return 0, nil })
+				find(t, append(got.Problems, more...), c.code)
 			}
 		})
 	}

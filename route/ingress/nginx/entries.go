@@ -1,277 +1,248 @@
 package nginx
 
-// Entries: what a location becomes.
+// This file writes a plan as entries.
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// entries returns the entries of all locations, in the order of their slots.
-func (t *translation) entries() []ingress.Entry {
-	places := make([]*location, t.count)
-	for _, o := range t.objects {
-		for _, l := range o.places {
-			places[l.slot] = l
+func (p *plan) write(out *ingress.Translation) {
+	// Entries are large, so room for the usual ones is made at once.
+	n := 0
+	for _, l := range slices.Concat(p.locations...) {
+		if n++; l.toHTTPS() {
+			n++
 		}
 	}
-	list := make([]ingress.Entry, 0, len(places))
-	for _, l := range places {
-		if !l.o.begun {
-			l.o.begun = true
-			list = append(list, t.hostEntries(l.o)...)
+	out.Entries = slices.Grow(out.Entries, n)
+	for _, list := range p.locations {
+		for _, l := range list {
+			p.hosts[l.s].writeWith(l)
 		}
-		list = append(list, t.expand(l)...)
+		for _, l := range list {
+			l.withAliases(l.write)
+		}
 	}
-	return list
 }
 
-// expand returns the entries of a location: for its host and for its aliases.
-func (t *translation) expand(l *location) []ingress.Entry {
-	t.hideRoot(l)
-	if l.hidden {
-		t.report(l.p.Source, ingress.Warning, ingress.CodeShadowed, pathField, 0, "%s", l.why)
-		if l.earlier != nil {
-			t.relate(l.earlier.p.Source)
-		}
-		return nil
+// writeWith writes the entries of the host that are as old as l. In Compat,
+// app-root precedes all paths, whichever Ingress has it.
+func (h *host) writeWith(l *location) {
+	if root := h.appRoot; root != nil && (l.o.compat && l == h.leads[0] || !l.o.compat && l == root) {
+		root.withAliases(root.writeAppRoot)
 	}
-	if t.closed(l) {
-		return t.withAliases(l, []ingress.Entry{l.closedEntry()})
+	if l == h.www {
+		l.writeWWW()
 	}
-	e, always, ok := t.base(l)
-	if !ok {
-		return nil
-	}
-	if t.server(l.p).moves && (len(l.branches) > 0 || dependsOnPath(e.Redirect)) {
-		t.report(e.Source, ingress.Warning, CodeSnippetChain, pathField, 0, "a rewrite line of this host may lead requests here, and they are redirected by the path that the client sent, or away from here before they are redirected: write lines that exclude each other, and redirect the client's paths too")
-	}
-	list := t.exactRedirects(l)
-	list = append(list, t.slashRedirect(l)...)
-	list = append(list, t.branchEntries(l)...)
-	if t.toHTTPS(l) && (len(l.branches) > 0 || !always && e.Redirect != nil) {
-		t.report(e.Source, ingress.Warning, CodeRedirectOrder, pathField, 0, "requests over http are redirected to https first, and not as the snippet says")
-	}
-	if !always && t.toHTTPS(l) {
-		https := httpsEntry(e)
-		if t.compat {
-			https.Rules = beforeLocation(e.Rules)
-		}
-		list = append(list, https)
-	}
-	if l.fallback && e.Redirect == nil {
-		return t.withAliases(l, list)
-	}
-	if l.canary != nil && !always {
-		list = append(list, l.canary.entries(e, l.o.backend.of(l.canary.backend))...)
-	} else {
-		list = append(list, e)
-	}
-	return t.withAliases(l, list)
 }
 
-// dependsOnPath reports whether a redirect depends on the path but as a whole.
-func dependsOnPath(r *ingress.Redirect) bool {
-	return r != nil && (r.Pattern != "" || slices.ContainsFunc(r.Rules, func(rule rewrite.Rule) bool {
-		return rule.Action.Op() == rewrite.OpRewritePath
-	}))
+// emit appends an entry of l. The parts make its Source unique.
+func (l *location) emit(e ingress.Entry, parts ...string) {
+	e.Source = l.Source
+	for _, part := range parts {
+		e.Source.Part = join(e.Source.Part, part)
+	}
+	l.Out.Entries = append(l.Out.Entries, e)
 }
 
-// withAliases adds copies of the entries for the aliases of l's host.
-func (t *translation) withAliases(l *location, list []ingress.Entry) []ingress.Entry {
-	n := len(list)
-	for _, alias := range t.extraHosts(l.o, l.p) {
-		for _, e := range list[:n] {
-			e.Pattern.Host = alias
-			e.Source.Part = join(e.Source.Part, "alias="+alias)
-			list = append(list, e)
-		}
+func join(a, b string) string {
+	if a == "" || b == "" {
+		return a + b
 	}
-	return list
+	return a + "," + b
 }
 
-// base returns the entry of a location without canary and https. always: every
-// request gets the same answer. ok is false if it cannot be said.
-func (t *translation) base(l *location) (e ingress.Entry, always, ok bool) {
-	o := l.o
-	e = ingress.Entry{
-		Source:          l.p.Source,
-		Pattern:         l.pattern,
-		Backends:        []ingress.Backend{o.backend.of(l.p.Backend)},
-		RequestHeaders:  slices.Clone(l.request),
-		ResponseHeaders: slices.Clone(o.response),
-		MaxBodySize:     o.maxBodySize,
-		Back:            o.back,
-	}
-	if l.part != "" {
-		e.Source.Part = join(e.Source.Part, l.part)
-	}
-	var ends, by *snippet // one that ends what follows, and the one of the redirect
-	for _, s := range t.snippets(l) {
-		if s.leaves || s.breaks {
-			ends = s
+// withAliases calls write and repeats its entries for each alias of the host.
+func (l *location) withAliases(write func()) {
+	first := len(l.Out.Entries)
+	write()
+	written := l.Out.Entries[first:]
+	for _, alias := range l.s.aliases(l.o) {
+		for _, e := range written {
+			e.Pattern.Host, e.Source.Part = alias, join(e.Source.Part, "alias="+alias)
+			l.Out.Entries = append(l.Out.Entries, e)
 		}
-		e.Rules = append(e.Rules, s.rules...)
+	}
+}
+
+func (l *location) exactly(path string) route.Pattern {
+	return route.Pattern{Host: l.p.Host, Path: path, Type: route.Exact}
+}
+
+// httpsEntry returns the entry that redirects a pattern's http requests to https,
+// after those of the rules that can lead to another route.
+func httpsEntry(pattern route.Pattern, first []rewrite.Rule) ingress.Entry {
+	e := dialect.HTTPS{Status: 308, Origin: atSSLRedirect}.Entry(&ingress.Entry{Pattern: pattern}, "")
+	for _, r := range first {
+		if r.Hook == rewrite.BeforeLocation {
+			e.Rules = append(e.Rules, r)
+		}
+	}
+	return e
+}
+
+func (l *location) writeAppRoot() {
+	if l.o.wantsHTTPS(l.s) {
+		l.o.quirk(&l.Report, CodeRedirectOrder, atAppRoot, "the redirect to app-root comes before the redirect to https", "https comes first")
+		if !l.o.compat {
+			l.emit(httpsEntry(l.exactly("/"), nil), "app-root", "https")
+		}
+	}
+	l.emit(ingress.Entry{Pattern: l.exactly("/"), Rules: l.s.rules(), Redirect: l.o.appRoot}, "app-root")
+}
+
+func (l *location) writeWWW() {
+	write := func(scheme, part string, to rewrite.Action) {
+		l.emit(ingress.Entry{
+			Pattern:  route.Pattern{Host: otherWWW(l.s.name), Path: "/"},
+			When:     route.Conditions{Scheme: scheme},
+			Redirect: &ingress.Redirect{Status: 308, Rules: rules(atWWW, to)},
+		}, part)
+	}
+	if !l.o.compat {
+		write("", "www", rewrite.SetHostname(l.s.name))
+		return
+	}
+	l.Warn(CodeDropsSlash, atWWW, "the controller's redirect drops a trailing slash, which is kept here; it also names the default port, where Strict mode keeps the request's")
+	write("http", "www-http", rewrite.SetHost(l.s.name+":80"))
+	write("https", "www-https", rewrite.SetHost(l.s.name+":443"))
+}
+
+func (l *location) write() {
+	if l.Closed() {
+		l.emit(dialect.ClosedEntry(l.p, l.pattern), l.part)
+	}
+	if l.Closed() || l.Omitted() {
+		return
+	}
+	l.writeSnippetRedirects()
+	l.writeSlashRedirect()
+	e := ingress.Entry{Pattern: l.pattern, Redirect: l.redirect, Rules: l.rules, MaxBodySize: l.o.maxBodySize, Back: l.o.back}
+	e.RequestHeaders, e.ResponseHeaders = l.headers()
+	if l.always {
+		l.emit(e, l.part)
+		return
+	}
+	if l.toHTTPS() && l.o.compat {
+		l.emit(httpsEntry(l.pattern, l.rules), l.part, "https")
+	} else if l.toHTTPS() {
+		l.emit(httpsEntry(l.pattern, nil), l.part, "https")
+	}
+	if l.fallback {
+		return
+	}
+	e.Backends = []ingress.Backend{l.o.backend(l.p.Backend)}
+	if l.canary != nil {
+		e.Backends = l.writeCanary(e)
+	}
+	l.emit(e, l.part)
+}
+
+// writeSnippetRedirects writes the redirects that are routes of their own.
+func (l *location) writeSnippetRedirects() {
+	previous := ""
+	for _, line := range slices.Concat(l.exact, l.branches) {
+		e, part := ingress.Entry{Redirect: line.to}, strings.TrimPrefix(line.at.Key, prefix)
+		if part == "configuration-snippet" {
+			e.Rules = l.s.rules()
+		}
+		if line.exact {
+			e.Pattern = l.exactly(line.literal)
+			l.emit(e, l.part, part+"="+line.literal)
+			continue
+		}
+		if line.at.Key == previous {
+			part += "@" + strconv.Itoa(line.at.Offset)
+		}
+		previous = line.at.Key
+		e.Pattern = route.Pattern{Host: l.p.Host, Path: line.branch, Type: route.Regex, Priority: l.pattern.Priority + 1}
+		if l.toHTTPS() {
+			l.emit(httpsEntry(e.Pattern, e.Rules), l.part, part, "https")
+		}
+		l.emit(e, l.part, part)
+	}
+}
+
+// writeSlashRedirect writes nginx's own redirect from /p to a location /p/.
+func (l *location) writeSlashRedirect() {
+	path, ok := strings.CutSuffix(l.text, "/")
+	s, exact := l.s, pathKey{path: path, exact: true}
+	if !ok || path == "" || l.allRegex() || s.paths[pathKey{path: path}] != nil || s.paths[exact] != nil || s.snippet.redirectOf(normalize(path)) != nil {
+		return
+	}
+	l.o.quirk(&l.Report, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
+	if l.o.compat {
+		s.paths[exact] = l.p // an Exact and a Prefix /p/ share one redirect
+		to := &ingress.Redirect{Status: 301, Rules: rules(atPath, rewrite.SetPath(l.text), rewrite.SetPort(""))}
+		l.emit(ingress.Entry{Pattern: l.exactly(path), Rules: s.rules(), Redirect: to}, "slash-redirect")
+	}
+}
+
+// headers returns the header operations of l. A location inherits the server's
+// add_header and proxy_hide_header only if it has none of its own.
+func (l *location) headers() (request, response []ingress.HeaderOp) {
+	if l.forwardedPrefix != nil {
+		request = []ingress.HeaderOp{{Name: "X-Forwarded-Prefix", Value: *l.forwardedPrefix}}
+	}
+	own := l.o.locationSnippet
+	var hidden []ingress.HeaderOp
+	for _, s := range l.s.snippetsOf(l.o) {
+		if s.hidden != nil {
+			hidden = s.hidden
+		}
 		for _, h := range s.request {
-			e.RequestHeaders = append(e.RequestHeaders, l.header(h))
+			request = append(request, l.expand(h))
 		}
 		for _, h := range s.response {
-			if h.Op != ingress.AddHeader || s == o.config || o.config == nil || !o.config.adds {
-				e.ResponseHeaders = append(e.ResponseHeaders, l.header(h))
+			if h.Op != ingress.AddHeader || s == own || own == nil || !own.adds {
+				response = append(response, l.expand(h))
 			}
 		}
-		switch {
-		case s.redirect == nil, slices.Contains(l.branches, s), t.misses(l, s.branch):
-		case s.onlyBranch:
-			t.report(e.Source, ingress.Error, CodeSnippet, s.name, s.branch.at, "%s on this path, which has other requests than those that it redirects: the path answers 500; write it for path /", noPattern)
-			return l.closedEntry(), true, true
-		case e.Redirect == nil:
-			e.Redirect, always, by = s.redirect, s.always, s
-		case !always:
-			t.report(e.Source, ingress.Error, CodeSnippet, s.name, 0, "two snippets redirect requests of this path, and an entry has one redirect: the path answers 500")
-			return l.closedEntry(), true, true
+	}
+	// Only the upstream's headers are hidden, not those that nginx adds.
+	return request, slices.Concat(hidden, l.o.cors, response)
+}
+
+// expand replaces the variables in h. An object name with control characters,
+// which Kubernetes does not allow, empties the value.
+func (l *location) expand(h ingress.HeaderOp) ingress.HeaderOp {
+	if strings.Contains(h.Value, "$") {
+		if h.Value, _ = expandVariables(h.Value, l.p); strings.ContainsFunc(h.Value, dialect.IsControl) {
+			h.Value = ""
 		}
 	}
-	if e.Redirect == nil {
-		if e.Redirect = t.annotated(l); e.Redirect == nil {
-			e.Redirect = l.to
-		}
-		always = e.Redirect != nil
-	} else if !always && (o.redirect.to != nil || l.to != nil) {
-		t.report(e.Source, ingress.Error, CodeSnippet, by.name, 0, "a line redirects some requests of this path and an annotation all, and an entry has one redirect: the path answers 500")
-		return l.closedEntry(), true, true
-	}
-	if always && by == nil && ends != nil {
-		t.report(e.Source, ingress.Error, CodeSnippetChain, ends.name, 0, "a line keeps some requests of this path from the redirect of an annotation, and an entry redirects all: the path answers 500")
-		return l.closedEntry(), true, true
-	}
-	rewrites := l.rewrite != nil || l.to != nil && e.Redirect != l.to
-	if always {
-		if rewrites {
-			t.report(e.Source, ingress.Warning, CodeRedirectWins, rewriteTarget, 0, "every request is redirected, so nothing is rewritten: remove one of them")
-		}
-		first := t.serverRules(l)
-		if rest := e.Rules[len(first):]; by == nil && len(rest) > 0 {
-			t.report(e.Source, ingress.Warning, CodeRedirectWins, strings.TrimPrefix(rest[0].Origin.Key, prefix), 0, "every request is redirected, so nothing is rewritten: remove one of them")
-		}
-		e.Backends, e.Rules = nil, first
-		return e, true, true
-	}
-	if ends != nil && ends.breaks && rewrites {
-		t.report(e.Source, ingress.Warning, CodeSnippetChain, rewriteTarget, 0, "a rewrite in the %s keeps the controller from rewriting what it matches; here its result is rewritten", ends.name)
-	}
-	if len(t.serverRules(l)) > 0 && o.config != nil && o.config.moves {
-		t.report(e.Source, ingress.Warning, CodeSnippetChain, o.config.name, 0, "where a rewrite in the server-snippet leads from this path to another, the controller runs the lines of that one, and here these run first: write lines that exclude each other")
-	}
-	e.Rules = append(e.Rules, rules(l.rewrite, rewrite.AfterLocation, rewriteTarget)...)
-	host, ok := t.vhost(l)
-	e.Rules = append(e.Rules, host...)
-	return e, false, ok
+	return h
 }
 
-// snippets returns the snippets that govern l: of its server, in Strict only
-// those of its own Ingress, and then its own.
-func (t *translation) snippets(l *location) []*snippet {
-	var list []*snippet
-	if t.compat {
-		if s := t.server(l.p).snippet; s != nil {
-			list = append(list, s)
-		}
-	} else if l.o.server != nil {
-		list = append(list, l.o.server)
+// writeCanary writes a copy of e for each condition of the canary, and returns the
+// weighted backends for all other requests. A table tries headers before cookies.
+func (l *location) writeCanary(e ingress.Entry) []ingress.Backend {
+	c, stable, next := l.canary, e.Backends[0], l.o.backend(*l.canaryBackend)
+	write := func(part string, when route.Conditions, to ingress.Backend) {
+		e.When, e.Backends = when, []ingress.Backend{to}
+		l.emit(e, l.part, part)
 	}
-	if l.o.config != nil {
-		list = append(list, l.o.config)
+	switch {
+	case c.header == "":
+	case c.value != "":
+		write("canary-header", c.byHeader(route.Equals, c.value), next)
+	case c.pattern != "":
+		write("canary-header", c.byHeader(route.Matches, c.pattern), next)
+	default:
+		write("canary-header-always", c.byHeader(route.Equals, "always"), next)
+		write("canary-header-never", c.byHeader(route.Equals, "never"), stable)
 	}
-	return list
-}
-
-// serverRules returns the rules of l's server, which in Compat run before any of
-// its locations is found, and so before any redirect but its own.
-func (t *translation) serverRules(l *location) []rewrite.Rule {
-	if s := t.server(l.p).snippet; t.compat && s != nil && !s.always {
-		return s.rules
+	if c.cookie != "" {
+		write("canary-cookie-always", c.byCookie("always"), next)
+		write("canary-cookie-never", c.byCookie("never"), stable)
 	}
-	return nil
-}
-
-// annotated returns the redirect of permanent-redirect or temporal-redirect.
-func (t *translation) annotated(l *location) *ingress.Redirect {
-	d := &l.o.redirect
-	if d.to == nil {
-		return nil
-	}
-	to := t.within(l, d.to, d.name)
-	if t.compat && l.o.config != nil && l.o.config.tests && to.captures() {
-		t.report(l.p.Source, ingress.Warning, CodeNoGroup, d.name, 0, "its captures are empty: behind a rewrite line of the configuration-snippet they are no longer those of the path")
-		to = to.without(0)
-	}
-	return d.redirect(to, l.expr)
-}
-
-// slashRedirect returns the entry of the redirect to a path with a final slash
-// that nginx makes of its own accord.
-func (t *translation) slashRedirect(l *location) []ingress.Entry {
-	s := t.server(l.p)
-	path := strings.TrimSuffix(l.text, "/")
-	exact := pathKey{path: path, exact: true}
-	if path == l.text || path == "" || l.p.Default || s.redirects(path) || t.compat && s.regex || s.paths[pathKey{path: path}] != nil || s.paths[exact] != nil {
-		return nil
-	}
-	t.quirk(l.p.Source, CodeSlashRedirect, pathField, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
-	if !t.compat {
-		return nil
-	}
-	s.paths[exact] = l.p
-	to := []rewrite.Rule{
-		{Action: rewrite.SetPath(l.text), Origin: rewrite.Origin{Key: pathField}},
-		{Action: rewrite.SetPort(""), Origin: rewrite.Origin{Key: pathField}},
-	}
-	e := ingress.Entry{
-		Source:   l.p.Source,
-		Pattern:  route.Pattern{Host: l.p.Host, Path: path, Type: route.Exact},
-		Rules:    t.serverRules(l),
-		Redirect: &ingress.Redirect{Status: 301, Rules: to},
-	}
-	e.Source.Part = join(e.Source.Part, "slash-redirect")
-	return []ingress.Entry{e}
-}
-
-// toHTTPS reports whether requests over http are redirected to https.
-func (t *translation) toHTTPS(l *location) bool {
-	o := l.o
-	if o.forceSSL || !o.sslRedirect {
-		return o.forceSSL
-	}
-	if t.compat {
-		return t.server(l.p).tls
-	}
-	return o.hasTLS(hostKey(l.p.Host))
-}
-
-// beforeLocation returns those of list that run before the route is chosen, which
-// in nginx is before the redirect to https.
-func beforeLocation(list []rewrite.Rule) []rewrite.Rule {
-	var before []rewrite.Rule
-	for _, r := range list {
-		if r.Hook == rewrite.BeforeLocation {
-			before = append(before, r)
-		}
-	}
-	return before
-}
-
-// httpsEntry returns the entry that redirects the requests of e over http.
-func httpsEntry(e ingress.Entry) ingress.Entry {
-	to := []rewrite.Action{rewrite.SetScheme("https"), rewrite.SetPort("")}
-	e = ingress.Entry{
-		Source: e.Source, Pattern: e.Pattern, When: route.Conditions{Scheme: "http"},
-		Redirect: &ingress.Redirect{Status: 308, Rules: rules(to, rewrite.AfterLocation, "ssl-redirect")},
-	}
-	e.Source.Part = join(e.Source.Part, "https")
-	return e
+	stable.Weight, next.Weight = uint32(c.total-c.weight), uint32(c.weight)
+	return []ingress.Backend{stable, next}
 }

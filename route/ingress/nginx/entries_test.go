@@ -26,7 +26,6 @@ func TestBack(t *testing.T) {
 	location := func(from, to string) []rewrite.Mapping {
 		return []rewrite.Mapping{{Kind: rewrite.MapLocation, From: from, To: to}}
 	}
-	type values = map[string]string
 	for _, c := range []struct {
 		name        string
 		annotations values

@@ -1,120 +1,258 @@
 package nginx
 
-// Hosts: what an Ingress adds to a host beside its paths: app-root and the www
-// host.
+// This file makes the locations of all Ingresses, and decides what depends on
+// the other locations of a host.
 
 import (
+	"slices"
+
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
-// hostEntries returns the entries that o adds to its hosts.
-func (t *translation) hostEntries(o *object) []ingress.Entry {
-	var list []ingress.Entry
-	for _, l := range o.places {
-		s := t.server(l.p)
-		if s.began == o || t.closed(l) {
-			continue
+// A plan is everything that was decided, ready to be written as entries.
+type plan struct {
+	servers   servers
+	locations [][]*location // of each Ingress, in the order of its paths
+	hosts     map[*server]*host
+}
+
+// A host is the locations of one server.
+type host struct {
+	locations []*location
+	leads     []*location // the first unguarded location of each Ingress
+	appRoot   *location   // the one whose app-root applies
+	www       *location   // the one whose from-to-www-redirect applies
+}
+
+func newPlan(objects, canaries []*object) *plan {
+	p := &plan{servers: newServers(objects), hosts: make(map[*server]*host)}
+	var hosts []*host // in a fixed order, for that of the problems
+	for _, o := range objects {
+		list := p.locate(o)
+		p.locations = append(p.locations, list)
+		for _, l := range list {
+			if p.hosts[l.s] == nil {
+				p.hosts[l.s] = new(host)
+				hosts = append(hosts, p.hosts[l.s])
+			}
+			p.hosts[l.s].add(l)
 		}
-		s.began = o
-		list = append(list, t.rootEntries(l, s)...)
-		list = append(list, t.wwwEntries(l, s)...)
-		if t.compat && t.toHTTPS(l) && !o.keepSlash {
-			t.report(l.p.Source, ingress.Warning, CodeDropsSlash, "ssl-redirect", 0,
-				`the controller's redirect to https loses a final slash, which stays here: write preserve-trailing-slash: "true"`)
+	}
+	p.attach(canaries)
+	for _, h := range hosts {
+		h.lintNeighbours()
+		h.chooseAppRoot()
+		h.chooseWWW(p.servers)
+		h.locations = slices.DeleteFunc(h.locations, h.hides)
+		slices.SortStableFunc(h.locations, compare)
+		prioritize(h.locations)
+		keepReachable(h.locations)
+	}
+	return p
+}
+
+// locate returns the locations of an Ingress.
+func (p *plan) locate(o *object) (list []*location) {
+	if o.Omitted() {
+		return nil
+	}
+	var fallbacks []*location
+	for i := range o.paths {
+		path := &o.paths[i]
+		s := p.servers[hostKey(path.Host)]
+		list = appendLocations(list, o, s, path)
+		if path == s.firstPath && s.hasDefaultLocation() {
+			fallbacks = appendDefaultLocation(fallbacks, o, s, path)
 		}
+	}
+	for i := 1; i < len(list) && o.target != nil && o.target.captures(); i++ {
+		if l := list[i]; !l.p.Default && l.groups != list[i-1].groups {
+			l.Warn(CodeOneTarget, o.target.Origin(), "this path and the one before it share a target but have %d and %d groups: write an Ingress for each", l.groups, list[i-1].groups)
+		}
+	}
+	if o.compat && len(o.paths) > 0 {
+		o.Note(CodeNormalises, atPath, "nginx merges slashes, resolves dot-segments and decodes the path before it routes; here rewrite.Input decides that")
+	}
+	return append(list, fallbacks...)
+}
+
+func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule) []*location {
+	for _, l := range split(o, s, p) {
+		// The controller discards a duplicate, with all that it would add to the host.
+		if first := s.paths[keyOf(p)]; o.compat && first != p && !p.Default {
+			l.Warn(ingress.CodeShadowed, atPath, "an older Ingress has the same host, path and pathType and gets all requests: remove one of the two")
+			l.Relate(first.Source)
+			break
+		}
+		if l.setPattern(); l.Omitted() {
+			break
+		}
+		if !l.Closed() {
+			l.decide()
+		}
+		list = append(list, l)
 	}
 	return list
 }
 
-// rootEntries returns those of app-root: nginx redirects "/" of a server before
-// it looks for a location, so in Compat they are made with the first entries of
-// the host, whichever Ingress has the app-root. Of several, that of the longest
-// path is written first, and behind a server-snippet.
-func (t *translation) rootEntries(l *location, s *server) []ingress.Entry {
-	var list []ingress.Entry
-	if t.compat && s.redirects("/") {
-		if l.o.appRoot != "" {
-			t.report(l.p.Source, ingress.Warning, CodeNoEffect, "app-root", 0, "the server-snippet of the host redirects / before")
-		}
-		return nil
+// appendDefaultLocation adds the location "/" that the controller gives a host
+// without one. It has no Service, so it matters only if it redirects.
+func appendDefaultLocation(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
+	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
+	cause, redirects := l.redirectCause()
+	if l.Closed() || !redirects {
+		return list
 	}
-	if t.compat && !s.rootMade {
-		s.rootMade = true
-		for _, l := range s.places {
-			if l.o.appRoot != "" && !t.closed(l) && (s.root == nil || byPath(l.p.Path, s.root.p.Path) < 0) {
-				s.root = l
+	o.quirk(&l.Report, CodeDefaultLocation, cause, "the host has no path /, so its other paths are redirected too", "only the paths of the Ingress are")
+	if !o.compat {
+		return list
+	}
+	l.p.Source.Path, l.p.Source.Part = -1, "default-location"
+	l.Source, l.fallback = l.p.Source, true
+	l.setPattern()
+	l.decide()
+	return append(list, l)
+}
+
+// redirectCause returns the first annotation that redirects requests of l.
+func (l *location) redirectCause() (at rewrite.Origin, ok bool) {
+	for _, s := range l.s.snippetsOf(l.o) {
+		if len(s.redirects) > 0 {
+			return s.origin, true
+		}
+	}
+	switch o := l.o; {
+	case o.redirect != nil:
+		return o.redirect.Origin(), true
+	case o.target != nil && o.target.absolute:
+		return o.target.Origin(), true
+	case o.forceSSL:
+		return o.Get("force-ssl-redirect").Origin(), true
+	}
+	return atSSLRedirect, l.toHTTPS()
+}
+
+var (
+	atSSLRedirect = rewrite.Origin{Key: prefix + "ssl-redirect"}
+	atAppRoot     = rewrite.Origin{Key: prefix + "app-root"}
+	atWWW         = rewrite.Origin{Key: prefix + "from-to-www-redirect"}
+	atCanary      = rewrite.Origin{Key: prefix + "canary"}
+)
+
+// attach gives each path of a canary to the oldest path with the same host, text
+// and pathType.
+func (p *plan) attach(canaries []*object) {
+	if len(canaries) == 0 {
+		return
+	}
+	type place struct {
+		host string
+		pathKey
+	}
+	oldest := make(map[place][]*location)
+	for _, l := range slices.Concat(p.locations...) {
+		if at := (place{l.s.name, keyOf(l.p)}); !l.fallback && (oldest[at] == nil || oldest[at][0].p == l.p) {
+			oldest[at] = append(oldest[at], l)
+		}
+	}
+	for _, o := range canaries {
+		for _, path := range o.paths {
+			main := oldest[place{hostKey(path.Host), keyOf(&path)}]
+			switch r := o.For(path.Source); {
+			case main == nil:
+				r.Error(CodeCanaryAlone, atCanary, "no other Ingress has this host, path and pathType, so the canary gets no requests: create the main Ingress")
+			case main[0].canary != nil:
+				r.Warn(CodeCanarySecond, atCanary, "the path already has a canary, so this one gets no requests")
+			case main[0].p.Backend.Service == path.Backend.Service:
+				r.Warn(CodeNoEffect, atCanary, "the canary has the same backend as the main Ingress")
+			default:
+				for _, l := range main {
+					l.canary, l.canaryBackend = o.canary, &path.Backend
+				}
 			}
 		}
-		if s.root != nil {
-			list = t.withAliases(s.root, t.rootEntriesOf(s.root))
+	}
+}
+
+func (h *host) add(l *location) {
+	h.locations = append(h.locations, l)
+	if n := len(h.leads); !l.guarded && (n == 0 || h.leads[n-1].o != l.o) {
+		h.leads = append(h.leads, l)
+	}
+}
+
+// lintNeighbours tells each Ingress, once, what another one does to its paths.
+func (h *host) lintNeighbours() {
+	var toldRegex, toldClosed *object
+	for _, l := range h.locations {
+		o, s := l.o, l.s
+		if s.regexBy != nil && toldRegex != o && !l.p.Default && !o.forcesRegex(l.p) {
+			toldRegex = o
+			l.Warn(CodeHostWide, atPath, "another path of this host has use-regex or rewrite-target, so the controller and Compat mode match this one as a regular expression too; Strict mode follows its pathType")
+			l.Relate(s.regexBy.Source)
+		}
+		if s.closedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin {
+			toldClosed = o
+			l.Fail(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
+			l.Relate(s.closedBy.Source)
 		}
 	}
+	for _, l := range h.leads {
+		if l.o.compat && l.toHTTPS() && !l.o.keepSlash {
+			l.Warn(CodeDropsSlash, atSSLRedirect, `the controller's redirect to https drops a trailing slash, which is kept here: add preserve-trailing-slash: "true"`)
+		}
+	}
+}
+
+// chooseAppRoot picks the oldest app-root, or in Compat that of the longest path.
+func (h *host) chooseAppRoot() {
+	for _, l := range h.locations {
+		if l.o.appRoot == nil || l.guarded || l.s.snippet.redirectOf("/") != nil {
+			continue
+		}
+		if h.appRoot == nil || l.o.compat && longerFirst(l.p.Path, h.appRoot.p.Path) < 0 {
+			h.appRoot = l
+		}
+	}
+	for _, l := range h.leads {
+		if l.o.appRoot != nil && (h.appRoot == nil || h.appRoot.o != l.o) {
+			l.Warn(CodeNoEffect, atAppRoot, "the host's server-snippet or another app-root redirects / first: remove one of the two")
+		}
+	}
+}
+
+// chooseWWW picks the oldest from-to-www-redirect.
+func (h *host) chooseWWW(all servers) {
+	i := slices.IndexFunc(h.leads, func(l *location) bool { return l.o.www })
+	if i < 0 {
+		return
+	}
+	switch l := h.leads[i]; {
+	case otherWWW(l.s.name) == "":
+		l.Warn(CodeNoEffect, atWWW, "the host %.64q has no counterpart with or without www", l.s.name)
+	case all[otherWWW(l.s.name)] != nil:
+		l.Warn(CodeHostTaken, atWWW, "%s is the host of an Ingress, so it is not redirected", otherWWW(l.s.name))
+	default:
+		h.www = l
+	}
+}
+
+// hides omits an Exact "/" that, in Compat, follows something that the controller
+// adds to the host, and reports whether it did.
+func (h *host) hides(l *location) bool {
 	switch {
-	case l.o.appRoot == "" || s.root != nil && s.root.o == l.o:
-		return list
-	case s.root != nil:
-		t.report(l.p.Source, ingress.Warning, CodeNoEffect, "app-root", 0, "the app-root of another Ingress of the host is read instead")
-		return list
+	case !l.o.compat || l.guarded || keyOf(l.p) != pathKey{path: "/", exact: true}:
+		return false
+	case l.allRegex():
+		l.Warn(ingress.CodeShadowed, atPath, "on a host with regular expressions, the controller's own location / comes first and gets all requests: use pathType Prefix")
+	case h.appRoot != nil:
+		l.Warn(ingress.CodeShadowed, atPath, "the app-root of the host redirects this path first")
+		l.Relate(h.appRoot.Source)
+	default:
+		return false
 	}
-	s.root = l
-	return t.withAliases(l, t.rootEntriesOf(l))
-}
-
-func (t *translation) rootEntriesOf(l *location) []ingress.Entry {
-	to, _ := parseTarget(l.o.appRoot)
-	e := ingress.Entry{
-		Source:   l.p.Source,
-		Pattern:  route.Pattern{Host: l.p.Host, Path: "/", Type: route.Exact},
-		Rules:    t.serverRules(l),
-		Redirect: to.redirect(302, "", false, "app-root"),
-	}
-	e.Source.Part = join(e.Source.Part, "app-root")
-	if !t.toHTTPS(l) {
-		return []ingress.Entry{e}
-	}
-	t.quirk(l.p.Source, CodeRedirectOrder, "app-root", "the redirect to the app-root comes before that to https", "https is first")
-	if t.compat {
-		return []ingress.Entry{e}
-	}
-	return []ingress.Entry{httpsEntry(e), e}
-}
-
-// wwwEntries returns those of from-to-www-redirect.
-func (t *translation) wwwEntries(l *location, s *server) []ingress.Entry {
-	if !l.o.www || s.wwwMade {
-		return nil
-	}
-	s.wwwMade = true
-	other, ok := s.otherWWW()
-	if !ok {
-		t.report(l.p.Source, ingress.Warning, CodeNoEffect, fromToWWW, 0, "%.64q is no host with or without www", s.name)
-		return nil
-	}
-	if t.servers[other] != nil {
-		t.report(l.p.Source, ingress.Warning, CodeHostTaken, fromToWWW, 0, "%s is the host of an Ingress: it is not redirected", other)
-		return nil
-	}
-	entry := func(scheme string, to rewrite.Action) ingress.Entry {
-		e := ingress.Entry{
-			Source:   l.p.Source,
-			Pattern:  route.Pattern{Host: other, Path: "/"},
-			When:     route.Conditions{Scheme: scheme},
-			Redirect: &ingress.Redirect{Status: 308, Rules: rules([]rewrite.Action{to}, rewrite.AfterLocation, fromToWWW)},
-		}
-		e.Source.Part = join(e.Source.Part, "www")
-		if scheme != "" {
-			e.Source.Part += "-" + scheme
-		}
-		return e
-	}
-	if !t.compat {
-		return []ingress.Entry{entry("", rewrite.SetHostname(s.name))}
-	}
-	t.report(l.p.Source, ingress.Warning, CodeDropsSlash, fromToWWW, 0, "the controller's redirect loses a final slash, which stays here, and names the port, which in Strict is that of the request")
-	return []ingress.Entry{
-		entry("http", rewrite.SetHost(s.name+":80")),
-		entry("https", rewrite.SetHost(s.name+":443")),
-	}
+	l.Outcome = class.Omitted
+	return true
 }

@@ -60,9 +60,9 @@ func TestHosts(t *testing.T) {
 		}, []string{"/ ", "b/ ", "y/ alias=y"}, nil, nginx.CodeHostTaken},
 		{"a redirect of / is no default location", []*ingress.Ingress{with("a", "a", map[string]string{"permanent-redirect": "http://x"}, "/")},
 			[]string{"a/ "}, nil, ""},
-		{"an Ingress that is not served changes no other", []*ingress.Ingress{
+		{"an Ingress whose redirect is invalid keeps its patterns", []*ingress.Ingress{
 			with("a", "a", map[string]string{"permanent-redirect": "https://", "use-regex": "true", "server-alias": "x"}, "/a"), with("b", "a", nil, "/"),
-		}, []string{"a/ "}, nil, ""},
+		}, []string{"a/a ", "x/a alias=x", "a/ "}, []string{"a/(?i)a ", "x/(?i)a alias=x", "a/(?i) ", "x/(?i) alias=x"}, ""},
 		{"a www host that is there", []*ingress.Ingress{
 			with("a", "a", map[string]string{"from-to-www-redirect": "true"}, "/"), with("b", "www.a", nil, "/"),
 		}, []string{"a/ ", "www.a/ "}, nil, nginx.CodeHostTaken},
@@ -79,8 +79,8 @@ func TestHosts(t *testing.T) {
 			[]string{"a/w ", "a/xy ", "a/x/old configuration-snippet=/x/old", "a/x ", "a/y default-location,configuration-snippet=/y"}, ""},
 		{"a redirect of one path beside expressions", []*ingress.Ingress{
 			with("a", "a", map[string]string{"configuration-snippet": "rewrite ^/x/old$ /new permanent;", "use-regex": "true"}, "/x/[a-n]+", "/x/[a-z]+"),
-		}, []string{"a/x/old configuration-snippet=/x/old", "a/x/[a-z]+ ", "a/x/[a-n]+ "},
-			[]string{"a/x/old configuration-snippet=/x/old", "a/(?i)x/[a-z]+ ", "a/(?i)x/[a-n]+ "}, ""},
+		}, []string{"a/x/[a-n]+ ", "a/x/old configuration-snippet=/x/old", "a/x/[a-z]+ "},
+			[]string{"a/(?i)x/[a-n]+ ", "a/x/old configuration-snippet=/x/old", "a/(?i)x/[a-z]+ "}, ""},
 		{"a server-snippet is the host's in Compat", []*ingress.Ingress{
 			with("a", "a", map[string]string{"server-snippet": "rewrite ^/old$ /new permanent;"}, "/x"), with("b", "a", nil, "/"),
 		}, []string{"a/x ", "a/ "}, []string{"a/x ", "a/old server-snippet=/old", "a/ "}, ""},

@@ -1,343 +1,248 @@
 package nginx
 
-// Location: one path of an Ingress as a route with its rewrite.
+// This file decides which requests a path matches.
 
 import (
 	"cmp"
-	"regexp/syntax"
+	"regexp"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/pcre"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// A location is a path of an ordinary Ingress, or one of the two that the
-// controller makes of it.
+// acmePath is the default of the controller's no-tls-redirect-locations and
+// no-auth-locations, which apply to the paths of an Ingress that begin with it.
+const acmePath = "/.well-known/acme-challenge"
+
+var atPath = rewrite.Origin{Key: "path"}
+
+// A location is what nginx makes of a path of an Ingress.
 type location struct {
-	o       *object
-	p       *ingress.PathRule
-	part    string
-	text    string // the path
+	dialect.Report
+	o        *object
+	s        *server
+	p        *ingress.PathRule
+	text     string // the path in nginx's configuration
+	part     string // tells the two locations of one path apart
+	guarded  bool   // its Ingress or host is closed, so it adds nothing to the host
+	fallback bool   // it is the default location, which only redirects
+
+	// Which requests it matches.
 	pattern route.Pattern
-	literal string         // what every path begins with that the pattern matches
-	weight  string         // by which it is ordered, by length first
-	rank    route.PathType // and then by this
-	slot    int            // place among all locations
-	expr    string         // its regular expression with "^"; "" if it is none
-	groups  int            // of expr
-	rewrite []rewrite.Action
-	to      *ingress.Redirect  // of an absolute rewrite-target
-	request []ingress.HeaderOp // x-forwarded-prefix
-	canary  *canaryPath        // nil: none
-	dropped bool
-	// fallback: it is the default location. Only its redirects are entries.
-	fallback bool
-	// hidden: another one, if that is not nil, gets all of its requests, because of
-	// why. Only what it adds to its host counts.
-	hidden  bool
-	earlier *location
-	why     string
-	// branches are snippets whose redirects are routes before this one.
-	branches []*snippet
+	literal string       // what all of their paths begin with
+	expr    *regex.Expr  // nil if the path is plain text
+	shape   *regex.Shape // nil unless expr is a prefix in disguise
+	match   string       // expr as a rewrite needs it
+	groups  int
+
+	// What happens to them.
+	rules           []rewrite.Rule
+	forwardedPrefix *string
+	redirect        *ingress.Redirect
+	redirectKey     string          // of the snippet, if redirect answers only some requests
+	always          bool            // redirect answers every request
+	branches, exact []*redirectLine // redirects that are routes of their own
+	canary          *canary
+	canaryBackend   *ingress.Backend
 }
 
-// locate makes the locations of all paths.
-func (t *translation) locate() {
-	t.claimAliases()
-	for _, s := range t.servers {
-		s.enforceDefault(t.compat)
+func newLocation(o *object, s *server, p *ingress.PathRule, text string) *location {
+	l := &location{Report: o.For(p.Source), o: o, s: s, p: p, text: text}
+	if s.closedBy != nil || o.needsLogin && !l.isACME() {
+		l.Outcome = class.Closed
 	}
-	for _, o := range t.objects {
-		if o.dropped || o.canary != nil {
-			continue
-		}
-		for i := range o.paths {
-			t.locatePath(o, &o.paths[i])
-		}
-		for i := range o.paths {
-			t.locateDefault(o, &o.paths[i])
-		}
-		if t.compat && len(o.paths) > 0 {
-			t.report(o.in.Source(), ingress.Note, CodeNormalises, pathField, 0, "the controller merges slashes, resolves dot-segments and decodes the path before it looks for one; rewrite.Input says what is done here")
-		}
-	}
-	t.hostWide()
-	t.hostGuards()
+	l.guarded = l.Closed()
+	return l
 }
 
-// locatePath makes those of one path. In Compat only the first Ingress has it.
-func (t *translation) locatePath(o *object, p *ingress.PathRule) {
-	s := t.server(p)
-	if first := s.paths[pathKey{path: p.Path, exact: p.Type == "Exact"}]; t.compat && first != p && !p.Default {
-		t.report(p.Source, ingress.Warning, ingress.CodeShadowed, pathField, 0, "an earlier Ingress has the same host, path and pathType, and gets all requests")
-		t.relate(first.Source)
-		return
-	}
-	for _, l := range t.split(o, p) {
-		n := t.place(l)
-		if l.dropped {
-			return // so is what else the path is split into
-		}
-		l.slot = t.count
-		t.count++
-		if o.to != nil && o.to.captures() && !p.Default {
-			if o.rewritten && n != o.groups {
-				t.report(p.Source, ingress.Warning, CodeOneTarget, rewriteTarget, 0,
-					"this path has %s and another of the Ingress %s, and they share one target: write an Ingress for each", groups(n), groups(o.groups))
-			}
-			o.rewritten, o.groups = true, n
-		}
-		t.branchOff(l)
-		t.hide(l)
-		o.places = append(o.places, l)
-		s.places = append(s.places, l)
-	}
-}
+func (l *location) isACME() bool { return strings.HasPrefix(l.p.Path, acmePath) }
 
-// split returns the locations that the controller makes of a path: two of a
-// Prefix that is not rewritten, on a host with regular expressions, and
-// otherwise one.
-func (t *translation) split(o *object, p *ingress.PathRule) []*location {
-	l := &location{o: o, p: p, text: p.Path}
-	s := t.server(p)
-	if !t.compat || !s.regex || p.Type == "Exact" || p.Path == "/" || enforcesRegex(o, p) && (o.useRegex || o.target != p.Path) {
+// allRegex reports whether all paths of the host are expressions.
+func (l *location) allRegex() bool { return l.o.compat && l.s.regexBy != nil }
+
+// split returns the locations of a path. Among expressions, the controller makes
+// two of a Prefix that is not rewritten: one with a trailing slash and one without.
+func split(o *object, s *server, p *ingress.PathRule) []*location {
+	l := newLocation(o, s, p, p.Path)
+	rewritten := o.useRegex || o.target != nil && o.target.Text != p.Path
+	if !l.allRegex() || rewritten || p.Type == "Exact" || strings.HasSuffix(p.Path, "/") {
 		return []*location{l}
 	}
-	l.text = strings.TrimSuffix(p.Path, "/") + "/"
-	exact := &location{o: o, p: p, text: p.Path, part: "exact"}
-	if l.text == exact.text || s.paths[pathKey{path: p.Path, exact: true}] != nil {
-		return []*location{l}
+	below := newLocation(o, s, p, p.Path+"/")
+	if s.paths[pathKey{path: p.Path, exact: true}] != nil {
+		return []*location{below}
 	}
-	return []*location{l, exact}
+	l.part = "exact"
+	return []*location{below, l}
 }
 
-// place gives l its pattern and its rewrite, and returns the number of groups
-// of its regular expression.
-func (t *translation) place(l *location) int {
-	p, o := l.p, l.o
-	asked := !p.Default && (o.useRegex || o.target != "")
-	plain := p.Type == "Exact" || p.Type == "Prefix" || p.Type == "" && t.validate
-	refused := t.validate && !isPlainPath(p.Path) || !t.compat && asked && looksRegex(p.Path)
-	if plain && refused && !p.Default {
-		t.report(p.Source, ingress.Error, CodePathType, pathField, 0,
-			"path %.64s cannot be used with pathType %s: write ImplementationSpecific", p.Path, cmp.Or(p.Type, "Prefix"))
-		t.cannotPlace(l, pcre.Beginning(l.text))
-		return 0
-	}
-	if t.compat && !t.server(p).regex || !t.compat && !(asked && looksRegex(p.Path)) {
-		t.placeLiteral(l, asked)
-		return 0
-	}
-	tree, f := parseRegex(l.text)
-	if f == nil && t.compat && strings.HasPrefix(l.text[1:], "{") {
-		f = &faultText{offset: 1, text: "the first slash cannot be repeated"}
-	}
-	if f != nil {
-		if f.advice != "" {
-			f.text += "; " + f.advice
-		}
-		t.report(p.Source, ingress.Error, CodeRegex, pathField, f.offset, "path %.128s: %s", l.text, f.text)
-		t.cannotPlace(l, pcre.Beginning(l.text))
-		return 0
-	}
-	s, shaped := shapeOf(tree)
-	t.placeRegex(l, tree, s, shaped)
-	if err := t.placeFault(l); err != nil {
-		t.report(p.Source, ingress.Error, CodeRegex, pathField, 0, "%v", err)
-		t.cannotPlace(l, pcre.Beginning(l.text))
-		return l.groups
-	}
-	matches := t.judgePath(l, tree, s, shaped, asked)
-	if t.closed(l) {
-		if !matches {
-			t.cannotPlace(l, pcre.Beginning(l.text)) // for to the controller there are such paths
-		}
-		return l.groups
-	}
-	if o.target != "" && !p.Default && t.changes(l) {
-		t.rewriteRegex(l, tree, s, shaped)
-	}
-	return l.groups
-}
-
-// judgePath warns of what a path that is a regular expression may match, or not
-// match, otherwise than meant. It returns false if a part of it never matches.
-func (t *translation) judgePath(l *location, tree *syntax.Regexp, s shape, shaped, asked bool) bool {
-	warn := func(code ingress.Code, offset int, format string, args ...any) {
-		t.report(l.p.Source, ingress.Warning, code, pathField, offset, format, args...)
-	}
-	if pcre.HasAlternatives(l.text) {
-		warn(CodeAlternation, 0, "path %.64s: nginx anchors only the first alternative, and all begin at the beginning of the path here: write a path for each", l.text)
-	}
-	r, escapes := neverRaw(tree)
-	if !escapes {
-		r, escapes = rawOutside(l.text)
-	}
-	if escapes {
-		warn(CodeEscapes, max(0, strings.IndexRune(l.text, r)), "a path is compared with its escapes and without the query, so %q matches nothing: write %s", r, escaped(string(r)))
-	}
-	if asked && looksRegex(l.text) {
-		t.quirk(l.p.Source, CodeRegexPrefix, pathField, "it is compared without letter case, and has no end unless it ends in $", "letter case counts")
-	}
-	if shaped && s.tail == maybeTail {
-		warn(CodeOptionalSlash, 0, "path %.64s also matches %selse: write %s(/|$)(.*) and $2", l.text, s.prefix, s.prefix)
-	}
-	if shaped && s.tail == optionalTail && !s.end {
-		warn(CodeOptionalSlash, 0, "path %.64s also matches %selse in nginx, and not here: write $ at its end", l.text, s.prefix)
-	}
-	return !escapes
-}
-
-// isEscaped reports whether a path has r only as an escape.
-func isEscaped(r rune) bool { return r <= ' ' || r >= 0x7f || strings.ContainsRune("\"#<>?\\^`{|}", r) }
-
-// rawOutside returns the first of the controls, spaces and characters that are
-// not ASCII in the text of a regular expression, if it is in no class.
-func rawOutside(text string) (r rune, found bool) {
-	i := strings.IndexFunc(text, func(r rune) bool { return r <= ' ' || r >= 0x7f })
-	if i < 0 || strings.LastIndexByte(text[:i], '[') > strings.LastIndexByte(text[:i], ']') {
-		return 0, false
-	}
-	r, _ = utf8.DecodeRuneInString(text[i:])
-	return r, true
-}
-
-// neverRaw returns the first character that tree asks for and that a path has
-// only as an escape.
-func neverRaw(tree *syntax.Regexp) (r rune, found bool) {
-	switch tree.Op {
-	case syntax.OpLiteral:
-		for _, r := range tree.Rune {
-			if isEscaped(r) {
-				return r, true
-			}
-		}
-	case syntax.OpCharClass:
-		for i := 0; i+1 < len(tree.Rune); i += 2 {
-			for r := tree.Rune[i]; r <= min(tree.Rune[i+1], 0x7f); r++ {
-				if !isEscaped(r) {
-					return 0, false
-				}
-			}
-		}
-		if len(tree.Rune) > 0 {
-			return tree.Rune[0], true
-		}
-	}
-	for _, sub := range tree.Sub {
-		if r, found := neverRaw(sub); found {
-			return r, true
-		}
-	}
-	return 0, false
-}
-
-// placeLiteral is place for a path that is no regular expression.
-func (t *translation) placeLiteral(l *location, rewritten bool) {
-	pattern := route.Pattern{Host: l.p.Host, Path: l.text}
-	if l.p.Type == "Exact" {
-		pattern.Type = route.Exact
-	}
-	l.setPrefix(pattern)
-	if err := t.placeFault(l); err != nil {
-		if looksRegex(l.text) {
-			t.report(l.p.Source, ingress.Error, CodePathType, pathField, 0, "path %.64s looks like a regular expression, and is no path as text: write use-regex: \"true\" and pathType ImplementationSpecific; Pattern.Path: %v", l.text, err)
-			t.cannotPlace(l, pcre.Beginning(l.text))
-		} else {
-			t.report(l.p.Source, ingress.Error, ingress.CodeBadEntry, pathField, 0, "Pattern.Path: %v", err)
-			t.cannotPlace(l, "/"+strings.TrimPrefix(l.literal, "/"))
-		}
-		return
-	}
-	if looksRegex(l.text) && !l.p.Default {
-		t.report(l.p.Source, ingress.Warning, CodePathType, pathField, 0, "path %.64s looks like a regular expression, and is text: write use-regex: \"true\" and pathType ImplementationSpecific", l.text)
-	}
-	if rewritten && l.o.target != "" && !t.closed(l) && t.changes(l) && !t.compat {
-		t.rewriteLiteral(l)
-	}
-}
-
-// placeFault is pathFault for l, at no cost for what most paths are.
-func (t *translation) placeFault(l *location) error {
-	// So many bytes every table takes. Without a counted repetition a byte is at
-	// most two of the instructions that a regular expression can have.
-	const short, shortRegex = 1024, 64
-	path, opts := l.pattern.Path, t.table()
+// setPattern decides what l matches.
+func (l *location) setPattern() {
+	o, p := l.o, l.p
+	l.pattern = route.Pattern{Host: p.Host, Path: l.text}
+	meantRegex := (o.useRegex || o.target != nil) && looksRegex(p.Path)
+	typed := p.Type == "Exact" || p.Type == "Prefix" || p.Type == "" && o.validate
 	switch {
-	case l.pattern.Type != route.Regex:
-		if len(path) <= short && isPlainPrefix(path) {
-			return nil
-		}
-	case opts == nil || opts.Regexp == (rewrite.RegexpLimits{}):
-		if len(path) <= shortRegex && len(path) > 1 && path[0] == '/' && strings.IndexByte("*+?", path[1]) < 0 && !strings.ContainsAny(path, `{%\`) {
-			return nil
-		}
-	}
-	return t.pathFault(l.pattern)
-}
-
-// placeRegex gives l the pattern of a regular expression: in Strict that of its
-// shape, if it has one.
-func (t *translation) placeRegex(l *location, tree *syntax.Regexp, s shape, shaped bool) {
-	path := l.text
-	if shaped && s.tail == optionalTail && !s.end {
-		path += "$"
-	}
-	l.expr, l.groups = anchored(path), tree.MaxCap()
-	switch {
-	case t.compat:
-		l.expr = "(?i)" + l.expr
-		l.pattern = route.Pattern{Host: l.p.Host, Path: folded(path), Type: route.Regex}
-		l.weight = l.p.Path
-	case shaped:
-		l.setPrefix(s.pattern(l.p.Host))
+	case p.Default:
+		l.literal = "/"
+	case typed && (o.validate && !isPlainPath(p.Path) || !o.compat && meantRegex):
+		l.noPattern(CodePathType, 0, "path %.64s cannot be used with pathType %s: use ImplementationSpecific", p.Path, cmp.Or(p.Type, "Prefix"))
+	case l.allRegex() || !o.compat && meantRegex:
+		l.setRegex(meantRegex)
 	default:
-		l.pattern = route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}
-		l.literal, l.weight, l.rank = literalOf(tree), l.text, route.Regex
+		l.setLiteral()
 	}
 }
 
-// literalOf returns the text that every match of tree begins with.
-func literalOf(tree *syntax.Regexp) string {
-	switch tree.Op {
-	case syntax.OpLiteral:
-		if tree.Flags&syntax.FoldCase == 0 {
-			return string(tree.Rune)
-		}
-	case syntax.OpCapture:
-		return literalOf(tree.Sub[0])
-	case syntax.OpConcat:
-		var b strings.Builder
-		for _, sub := range tree.Sub {
-			if sub.Op != syntax.OpLiteral || sub.Flags&syntax.FoldCase != 0 {
-				break
-			}
-			b.WriteString(string(sub.Rune))
-		}
-		return b.String()
+func (l *location) setLiteral() {
+	const advice = `add use-regex: "true" and use pathType ImplementationSpecific`
+	if l.p.Type == "Exact" {
+		l.pattern.Type = route.Exact
 	}
-	return ""
+	l.literal = normalize(l.text)
+	if l.pattern.Type == route.Prefix {
+		l.literal = cmp.Or(strings.TrimRight(l.literal, "/"), "/")
+	}
+	switch err := l.checkPattern(); {
+	case err != nil && looksRegex(l.text):
+		l.noPattern(CodePathType, 0, "path %.64s looks like a regular expression and is invalid as text (%v): "+advice, l.text, err.Err)
+	case err != nil:
+		l.noPattern(ingress.CodeBadEntry, 0, "%v", err.Err)
+	case looksRegex(l.text):
+		l.Warn(CodePathType, atPath, "path %.64s looks like a regular expression but is matched as text: "+advice, l.text)
+	}
 }
 
-// hostWide tells the Ingresses of a host that another one makes regular
-// expressions of their paths.
-func (t *translation) hostWide() {
-	for _, o := range t.objects {
-		for _, l := range o.places {
-			s := t.server(l.p)
-			if !s.regex || s.told == o || l.p.Default || enforcesRegex(o, l.p) {
-				continue
-			}
-			s.told = o
-			detail := "another path of this host has use-regex or rewrite-target, which the controller lets make a regular expression of this one too; here it is what its pathType says"
-			if t.compat {
-				detail = "another path of this host has use-regex or rewrite-target, so this one is a regular expression, whatever its pathType; in Strict it is what its pathType says"
-			}
-			t.report(l.p.Source, ingress.Warning, CodeHostWide, pathField, 0, "%s", detail)
-			t.relate(s.cause.in.Source())
+// normalize returns a path in the form in which paths are compared.
+func normalize(path string) string {
+	if regex.IsPlainPath(path) {
+		return path
+	}
+	return string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
+}
+
+// checkPattern validates the path of l. Dispatch validates the host.
+func (l *location) checkPattern() *route.RouteError {
+	return judge.Pattern(route.Pattern{Path: l.pattern.Path, Type: l.pattern.Type}, l.o.cluster)
+}
+
+func (l *location) setRegex(meant bool) {
+	expr, err := regex.ParsePCRE(l.text)
+	if err != nil {
+		l.noPattern(CodeRegex, err.Offset, "path %.128s: %v", l.text, err)
+		return
+	}
+	if l.o.compat && strings.HasPrefix(l.text[1:], "{") {
+		l.noPattern(CodeRegex, 1, "path %.128s repeats its first slash: write that slash once", l.text)
+		return
+	}
+	l.expr, l.groups, l.shape = expr, expr.Groups(), prefixShape(expr)
+	text := l.text
+	if l.shape != nil && l.shape.Tail == regex.SubpathTail && !l.shape.End {
+		text += "$"
+		l.Warn(CodeOptionalSlash, atPath, "path %.64s also matches %selse in nginx, but not here: end it with $", l.text, l.shape.Prefix)
+	}
+	l.match, l.pattern.Type = regex.Anchor(text), route.Regex
+	switch {
+	case l.o.compat:
+		l.match, l.pattern.Path = "(?i)"+l.match, regex.Fold(text)
+	case l.shape != nil:
+		l.literal, l.pattern.Path, l.pattern.Type = l.shape.Prefix, l.shape.Prefix, pathType(l.shape)
+	default:
+		l.literal = expr.Prefix()
+	}
+	if err := l.checkPattern(); err != nil {
+		l.noPattern(CodeRegex, 0, "%v", err.Err)
+		return
+	}
+	l.lintRegex(meant)
+}
+
+// prefixShape returns the shape of expr if a route can match it as plain text.
+func prefixShape(expr *regex.Expr) *regex.Shape {
+	s, ok := expr.Shape()
+	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
+	if !ok || s.Anchored || s.Fold || !regex.IsPlainPath(s.Prefix) || twoSlashes || s.Tail == regex.BoundaryTail && s.End {
+		return nil
+	}
+	return &s
+}
+
+func pathType(s *regex.Shape) route.PathType {
+	switch {
+	case s.Tail == regex.NoTail && s.End:
+		return route.Exact
+	case s.Prefix == "/", s.Tail == regex.BoundaryTail, s.Tail == regex.SegmentTail, s.Tail == regex.SubpathTail:
+		return route.Prefix
+	}
+	return route.TextPrefix
+}
+
+// lintRegex warns if the expression matches other paths than it seems to.
+func (l *location) lintRegex(meant bool) {
+	if regex.HasAlternatives(l.text) {
+		l.Warn(CodeAlternation, atPath, "nginx anchors only the first alternative of %.64s, but here all are anchored: write one path for each", l.text)
+	}
+	if r, found := l.expr.Unescaped(); found {
+		at := dialect.Advance(atPath, max(0, strings.IndexRune(l.text, r)))
+		l.Warn(CodeEscapes, at, "paths are matched in escaped form and without the query, so %q never matches: write %s", r, normalize(string(r)))
+		if l.Closed() {
+			l.closeBelow(regex.Beginning(l.text)) // nginx would match, and guard, such paths
 		}
 	}
+	if meant {
+		l.o.quirk(&l.Report, CodeRegexPrefix, atPath, "the expression ignores letter case and matches a prefix unless it ends in $", "letter case matters")
+	}
+	if l.shape != nil && l.shape.Tail == regex.OptionalSlashTail {
+		l.Warn(CodeOptionalSlash, atPath, "path %.64s also matches %selse: write %[2]s(/|$)(.*) and $2", l.text, l.shape.Prefix)
+	}
 }
+
+// noPattern reports a path that no pattern can express. It is left out, unless
+// it is closed: then every path that begins like it is closed.
+func (l *location) noPattern(code ingress.Code, offset int, format string, args ...any) {
+	at, beginning := dialect.Advance(atPath, offset), regex.Beginning(l.text)
+	if code == ingress.CodeBadEntry {
+		beginning = withSlash(l.literal)
+	}
+	if l.Closed() {
+		l.closeBelow(beginning)
+		l.Error(code, at, format+"; every path that begins with %s answers 500", append(args, l.literal)...)
+		return
+	}
+	l.Fail(class.Route, code, at, format, args...)
+	l.Out.Problems[len(l.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
+}
+
+// closeBelow makes l match the paths that begin with text. The pattern is an
+// expression, since text need not be a valid prefix.
+func (l *location) closeBelow(text string) {
+	const most = 64 // bytes, to stay within the limits of an expression
+	text = normalize(text)
+	l.literal = text[:min(len(text), most)]
+	l.pattern.Path, l.pattern.Type = regexp.QuoteMeta(l.literal), route.Regex
+	if l.o.compat {
+		l.pattern.Path = regex.Fold(l.pattern.Path)
+	}
+}
+
+// isRoot reports whether l matches every path.
+func (l *location) isRoot() bool {
+	return l.pattern.Type == route.Prefix && l.literal == "/" || l.pattern.Type == route.Regex && l.text == "/"
+}
+
+// covers reports whether l matches every path that begins with text.
+func (l *location) covers(text string) bool {
+	return l.isRoot() || l.pattern.Type == route.TextPrefix && strings.HasPrefix(text, l.literal) ||
+		l.pattern.Type == route.Prefix && strings.HasPrefix(text, l.literal+"/")
+}
+
+// toHTTPS reports whether requests over http are redirected to https.
+func (l *location) toHTTPS() bool { return l.o.wantsHTTPS(l.s) && !l.isACME() }

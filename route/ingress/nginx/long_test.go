@@ -15,7 +15,6 @@ import (
 // TestLongPrefixes: a prefix that is too long for a regular expression stays
 // beside those of its host, in order, and closed if it is.
 func TestLongPrefixes(t *testing.T) {
-	type values = map[string]string
 	long := strings.Repeat("/abcdefghi", 25)
 	regex := values{"use-regex": "true"}
 	longer := strings.Repeat("/[a-i]+", 60) // instructions enough for a table, and more bytes than long
@@ -89,7 +88,7 @@ func TestRootBranches(t *testing.T) {
 	for _, e := range got.Entries {
 		types[e.Source.Name] = append(types[e.Source.Name], e.Pattern.Type)
 	}
-	assert.Equal(t, map[string][]route.PathType{"root": {route.Regex, route.Regex}, "other": {route.Prefix}, "again": {route.Regex}}, types)
+	assert.Equal(t, map[string][]route.PathType{"root": {route.Regex, route.Prefix}, "other": {route.Prefix}, "again": {route.Prefix}}, types)
 	for path, want := range map[string]string{"/a/old/x": "other http://h/a/old/x", "/b/old/x": "302 http://h/new/x", "/b": "root http://h/b"} {
 		assert.Equal(t, want, ask(t, nil, list, "http://h"+path))
 	}

@@ -1,189 +1,119 @@
 package nginx
 
-// New: the rewriter and what can be chosen about it.
+// A translation runs one way, and each file needs only those before it:
+//
+//	read    codes, target, object, validate, read_*, snippet_rewrite,
+//	        snippet_redirect, snippet_headers, snippet, annotations
+//	decide  server, location, rewrite, decide, order, hosts
+//	write   entries, nginx
 
 import (
-	"fmt"
-	"strconv"
+	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
-const (
-	class  = "nginx"
-	prefix = "nginx.ingress.kubernetes.io/"
-)
-
-// A Mode says whose rules hold where the controller and Kubernetes disagree.
-// The zero Mode is Strict, and so is one that is neither.
+// A Mode says whose rules apply where the controller and Kubernetes disagree.
+// Any value other than Compat means Strict.
 type Mode = ingress.Mode
 
 const (
-	// Strict takes each Ingress for itself: path types mean what Kubernetes says,
-	// letter case counts, escapes stay, and https comes before app-root.
+	// Strict translates each Ingress on its own. Path types mean what Kubernetes
+	// says, letter case matters, and the redirect to https precedes app-root.
 	Strict = ingress.Strict
-	// Compat does what ingress-nginx v1.15.1 does, as far as this module's
-	// guarantees allow, and says with a coded warning where Strict differs.
+	// Compat behaves like ingress-nginx v1.15.1, as far as the guarantees of
+	// package rewrite allow, and warns wherever Strict would differ.
 	Compat = ingress.Compat
 )
 
-// Options are what can be chosen. A nil *Options and the zero Options are
-// Strict.
+// Options configure the rewriter. A nil *Options is the same as the zero value.
 type Options struct {
 	Mode Mode
-	// SkipValidation takes, in Compat, values and paths that the controller's
-	// validation refuses, as it does itself with enable-annotation-validation and
-	// strict-validate-path-type off. Strict takes what it can say, and ignores
-	// this.
+	// SkipValidation makes Compat accept the values and paths that the controller
+	// accepts with enable-annotation-validation and strict-validate-path-type off.
+	// It has no effect in Strict.
 	SkipValidation bool
-	// Handled are names of annotations, such as "auth-url", that the caller obeys
-	// itself. Nothing is said about them here, and they keep no entry back.
+	// Handled lists the annotations, such as "auth-url", that the caller implements
+	// itself. They are neither read nor reported, and close no path.
 	Handled []string
 }
 
-// New returns the rewriter of ingress-nginx's annotations. It claims Ingresses
-// of class nginx, and those without a class that is known that have an
-// annotation nginx.ingress.kubernetes.io/. It copies what it keeps of opts. The
-// rewriter is immutable and safe for concurrent use; it takes time linear in
-// the Ingresses, and n log n in the regular expressions of a host.
+// New returns the rewriter for ingress-nginx. It claims Ingresses of class nginx,
+// and those without a known class that have an annotation with the prefix
+// nginx.ingress.kubernetes.io/. It does not retain opts, and is safe for
+// concurrent use. Translating n paths takes O(n log n) time.
 func New(opts *Options) ingress.Rewriter {
-	r := &rewriter{handled: make(map[string]bool)}
+	r := new(rewriter)
 	if opts != nil {
-		r.compat = opts.Mode == Compat
-		r.validate = r.compat && !opts.SkipValidation
-		for _, name := range opts.Handled {
-			r.handled[strings.TrimPrefix(name, prefix)] = true
-		}
+		*r = rewriter(*opts)
+		r.Handled = slices.Clone(opts.Handled)
 	}
 	return r
 }
 
-type rewriter struct {
-	compat   bool
-	validate bool // as the controller's validation does
-	handled  map[string]bool
-}
+type rewriter Options
 
-func (r *rewriter) Name() string { return class }
+func (r *rewriter) Name() string { return "nginx" }
 
 func (r *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
-	return c.Claims(in, []string{class}, []string{prefix})
+	return c.Claims(in, []string{r.Name()}, annotations.Prefixes)
 }
 
-func (r *rewriter) Rewrite(in []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := &translation{rewriter: r, cluster: c, servers: make(map[string]*server), near: make(map[string]string)}
-	for _, ing := range in {
-		if ing != nil {
-			t.read(ing)
+func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
+	var out ingress.Translation
+	var objects, canaries []*object
+	for _, in := range list {
+		if in == nil {
+			continue
+		}
+		switch o := r.read(in, c, &out); {
+		case o.canary == nil:
+			objects = append(objects, o)
+		case o.Closed() || o.needsLogin:
+			o.Error(CodeAccess, atCanary, "the canary has an unsupported guard, so it gets no requests and the main Ingress serves its paths")
+		case !o.Omitted():
+			canaries = append(canaries, o)
 		}
 	}
-	t.locate()
-	t.order()
-	t.attach()
-	return ingress.Translation{Entries: ingress.DefaultsLast(t.entries()), Problems: t.problems}
+	newPlan(objects, canaries).write(&out)
+	out.Entries = ingress.DefaultsLast(out.Entries)
+	return out
 }
 
-// A translation is one call of Rewrite.
-type translation struct {
-	*rewriter
-	cluster  *ingress.Cluster
-	objects  []*object
-	servers  map[string]*server // by host in lower case
-	problems []ingress.Problem
-	count    int               // of locations
-	near     map[string]string // the known name for one that is not
-}
-
-// options returns those of the cluster for package rewrite.
-func (t *translation) options() *rewrite.Options {
-	if t.cluster == nil {
-		return nil
+func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, out *ingress.Translation) *object {
+	compat := r.Mode == Compat
+	o := &object{in: in, env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
+	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, compat
+	first := len(out.Problems)
+	o.paths = o.Open(in, c)
+	o.scopeGuards(out.Problems[first:])
+	if canary := o.Get("canary"); canary.Bool() {
+		readCanary(o, canary) // it inherits everything else
+	} else {
+		o.Apply(o)
 	}
-	return t.cluster.Rewrite
-}
-
-// table returns those of the cluster for package route.
-func (t *translation) table() *route.Options {
-	if t.cluster == nil {
-		return nil
+	if o.needsLogin && o.Omitted() {
+		o.Outcome = class.Closed // or a broader path would serve its requests unguarded
 	}
-	return t.cluster.Table
+	return o
 }
 
-// An object is one Ingress as it was read.
-type object struct {
-	in     *ingress.Ingress
-	paths  []ingress.PathRule
-	values map[string]string // of the annotations that are read, by name
-	names  []string          // the same names in order
-	settings
-	tls       map[string]bool // hosts of certificates; nil: not looked for
-	host      string          // the first one
-	several   bool            // there are others
-	rewritten bool            // one of its paths is, and has
-	groups    int             // so many groups
-	dropped   bool            // a fault keeps all of it from being served
-	guarded   bool            // what keeps clients out cannot be obeyed: its paths answer 500
-	guardHost bool            // in Compat all paths of its hosts do
-	begun     bool            // its first entry has been made
-	places    []*location
-}
-
-// lead returns the number of bytes before the value of an annotation, which is
-// read without the white space around it.
-func (o *object) lead(name string) int {
-	value := o.in.Annotations[prefix+name]
-	return len(value) - len(strings.TrimLeft(value, " \t\r\n\v\f"))
-}
-
-// pathField is the field of a rule that a problem is about, where that is no
-// annotation.
-const pathField = "path"
-
-// report adds a problem about the annotation name, or about pathField.
-func (t *translation) report(at ingress.Source, severity ingress.Severity, code ingress.Code, name string, offset int, format string, args ...any) {
-	key := pathField
-	if name != pathField {
-		key = prefix + name
-	}
-	t.problems = append(t.problems, ingress.Problem{
-		Severity: severity, Code: code, Source: at, Origin: rewrite.Origin{Key: key, Offset: offset},
-		Detail: oneLine(fmt.Sprintf(format, args...)),
-	})
-}
-
-// oneLine returns s with its control bytes as escapes.
-func oneLine(s string) string {
-	if !strings.ContainsFunc(s, isControl) {
-		return s
-	}
-	var b strings.Builder
-	for _, r := range s {
-		if isControl(r) {
-			quoted := strconv.QuoteRune(r)
-			b.WriteString(quoted[1 : len(quoted)-1])
-		} else {
-			b.WriteRune(r)
+// scopeGuards works out which paths the reported guards of o cover.
+func (o *object) scopeGuards(problems []ingress.Problem) {
+	o.Outcome = class.Served
+	for _, p := range problems {
+		if p.Code != CodeAccess {
+			continue
+		}
+		switch strings.TrimPrefix(p.Origin.Key, prefix) {
+		case "auth-type", "auth-url", "enable-global-auth":
+			o.needsLogin = true
+		case "auth-tls-secret", "auth-tls-match-cn", "ssl-passthrough":
+			o.Outcome, o.guardsHost = class.Closed, true
+		default:
+			o.Outcome = class.Closed
 		}
 	}
-	return b.String()
-}
-
-// relate names another place that the last problem is about.
-func (t *translation) relate(to ingress.Source) {
-	last := &t.problems[len(t.problems)-1]
-	last.Related = append(last.Related, to)
-}
-
-// quirk tells of what the controller does otherwise than Strict: a warning in
-// Compat, where it is done, and a note in Strict.
-func (t *translation) quirk(at ingress.Source, code ingress.Code, name, does, strict string) {
-	if t.compat {
-		t.report(at, ingress.Warning, code, name, 0, "%s; in Strict %s", does, strict)
-		return
-	}
-	t.report(at, ingress.Note, code, name, 0, "in Compat, %s; here %s", does, strict)
 }

@@ -1,136 +1,135 @@
 package nginx
 
-// Order: which of the paths of a host is tried before which.
+// This file decides in which order the locations of a host are tried.
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 )
 
-// byPath is the order in which the controller writes locations: it compares the
-// paths of the Ingresses.
-func byPath(a, b string) int {
-	return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(b, a))
-}
+// longerFirst is the order in which the controller writes the paths of a host.
+func longerFirst(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(b, a)) }
 
-// order puts the regular expressions of each host in order, the longest first:
-// in Compat byPath, and in Strict by what a table orders prefixes by, so that no
-// regular expression of the host changes which of two prefixes wins.
-func (t *translation) order() {
-	for _, s := range t.servers {
-		t.orderHost(s)
-	}
-}
-
-// orderHost does it for one host. A table tries regular expressions after all
-// prefixes, so a prefix that would take requests from one becomes one too, or if
-// it is too long for that, what is tried before it becomes RegexFirst.
-func (t *translation) orderHost(s *server) {
-	var begin []string // of the regular expressions, sorted
-	roots := false     // those of "/" have branches, which only they would take requests from
-	for _, l := range s.places {
-		if l.fallback || l.hidden {
-			continue
+// compare orders exact paths first, default backends last, and the others by
+// length. A prefix in disguise counts as the prefix that it is.
+func compare(a, b *location) int {
+	key := func(l *location) (group int, text string) {
+		switch {
+		case l.p.Default:
+			return 2, ""
+		case l.pattern.Type == route.Exact:
+			return 0, ""
+		case l.pattern.Type == route.Regex:
+			return 1, l.p.Path
 		}
+		return 1, l.literal
+	}
+	groupA, textA := key(a)
+	groupB, textB := key(b)
+	return cmp.Or(groupA-groupB, len(textB)-len(textA), cmp.Compare(a.pattern.Type, b.pattern.Type), longerFirst(textA, textB))
+}
+
+// prioritize gives falling priorities to those of the sorted locations that
+// compete with an expression, which a table would otherwise try after all
+// prefixes. The others keep priority 0, like other controllers' paths on the host.
+func prioritize(sorted []*location) {
+	var contested []string // the literal beginnings of all expressions
+	for _, l := range sorted {
 		if l.pattern.Type == route.Regex {
-			begin = append(begin, l.literal)
+			contested = append(contested, l.literal)
 		}
-		if l.isRoot() {
-			roots = roots || len(l.branches) > 0
+		for _, line := range l.branches {
+			if !l.isRoot() { // every other path precedes the branches of "/"
+				contested = append(contested, line.literal)
+			}
+		}
+	}
+	slices.Sort(contested)
+	next := 0
+	for i, l := range sorted {
+		if len(l.branches) > 0 {
+			next-- // its branches get the number above its own
+		} else if i > 0 && !l.o.compat && compare(sorted[i-1], l) == 0 {
+			l.pattern.Priority = sorted[i-1].pattern.Priority // the table ranks duplicates
 			continue
 		}
-		for _, s := range l.branches {
-			begin = append(begin, s.branch.literal)
-		}
-	}
-	if begin == nil && !roots {
-		return
-	}
-	slices.Sort(begin)
-	var tried []*location // one after the other
-	last := 0             // index in tried of the last that is no regular expression
-	for _, l := range s.places {
-		if l.pattern.Type == route.Exact || l.fallback || l.hidden {
-			continue
-		}
-		if l.pattern.Type == route.Regex || overlaps(begin, l.literal) || roots && l.isRoot() {
-			t.toRegex(l)
-			tried = append(tried, l)
-		}
-	}
-	slots := make([]int, len(tried))
-	for i, l := range tried {
-		slots[i] = l.slot
-	}
-	slices.SortStableFunc(tried, func(a, b *location) int {
-		return cmp.Or(cmp.Compare(len(b.weight), len(a.weight)), cmp.Compare(a.rank, b.rank), byPath(a.weight, b.weight))
-	})
-	if s.regex && t.compat {
-		hideBehind(tried)
-	}
-	for i, l := range tried {
-		l.slot = slots[i]
-		if l.pattern.Type != route.Regex {
-			last = i
-		}
-	}
-	for _, l := range tried[:last] {
-		if l.pattern.Type == route.Regex {
-			l.pattern.Type = route.RegexFirst
+		if l.pattern.Type != route.Exact && (next < 0 && l.isRoot() || anyNested(contested, l.literal)) {
+			l.pattern.Priority = next
+			next--
 		}
 	}
 }
 
-// overlaps reports whether one of the sorted texts begins with p, or p with it.
-func overlaps(sorted []string, p string) bool {
-	i, _ := slices.BinarySearch(sorted, p)
-	if i < len(sorted) && strings.HasPrefix(sorted[i], p) {
-		return true
-	}
-	for n := range len(p) + 1 {
-		if _, ok := slices.BinarySearch(sorted, p[:n]); ok {
+// anyNested reports whether text and one of the sorted texts are nested.
+func anyNested(sorted []string, text string) bool {
+	for n := range len(text) {
+		if _, found := slices.BinarySearch(sorted, text[:n]); found {
 			return true
 		}
 	}
-	return false
+	i, _ := slices.BinarySearch(sorted, text)
+	return i < len(sorted) && strings.HasPrefix(sorted[i], text)
 }
 
-// setPrefix lets l be one of the prefixes of a table, or an Exact path.
-func (l *location) setPrefix(p route.Pattern) {
-	l.pattern = p
-	l.literal = escaped(p.Path)
-	if trimmed := strings.TrimRight(l.literal, "/"); p.Type == route.Prefix && trimmed != "" {
-		l.literal = trimmed
-	}
-	l.weight, l.rank = l.literal, p.Type
-}
-
-// escaped returns a path in the form in which paths are compared.
-func escaped(path string) string {
-	return string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
-}
-
-// toRegex says the prefix of l as a regular expression. One that is too long for
-// that stays a prefix, unless it is closed: then as much of it is as can be said.
-func (t *translation) toRegex(l *location) {
-	if l.pattern.Type == route.Regex {
+// keepReachable leaves each redirect of a single path only with the location
+// that gets the path, and only if no earlier directive redirects it.
+func keepReachable(sorted []*location) {
+	if !slices.ContainsFunc(sorted, func(l *location) bool { return l.exact != nil }) {
 		return
 	}
-	path := regexp.QuoteMeta(l.literal)
-	if l.pattern.Type == route.Prefix && path != "/" {
-		path += "(?:/|$)"
+	owner := owners(sorted)
+	for _, l := range sorted {
+		l.exact = slices.DeleteFunc(l.exact, func(line *redirectLine) bool {
+			return owner(line.literal) != l || l.firstRedirect(line.literal) != line
+		})
 	}
-	p := l.pattern
-	p.Path, p.Type = path, route.Regex
-	switch {
-	case t.pathFault(p) == nil:
-		l.pattern = p
-	case t.closed(l):
-		t.closeBelow(l, l.literal)
+}
+
+// firstRedirect returns the directive that redirects a path of l, if any.
+func (l *location) firstRedirect(path string) *redirectLine {
+	for _, s := range l.s.snippetsOf(l.o) {
+		if s == l.o.locationSnippet && l.o.compat && !l.allRegex() && path+"/" == l.text {
+			break // nginx adds the slash before it enters the location
+		}
+		if line := s.redirectOf(path); line != nil {
+			return line
+		}
+	}
+	return nil
+}
+
+// owners returns a function that finds the first of the sorted locations that
+// matches a plain path. It tries only those whose beginning fits.
+func owners(sorted []*location) func(path string) *location {
+	byBeginning := make(map[string][]int)
+	matches := make([]func(string) bool, len(sorted))
+	for i, l := range sorted {
+		matches[i] = func(path string) bool { return path == l.literal || l.covers(path) }
+		beginning := l.literal
+		if l.pattern.Type == route.Regex {
+			matches[i], beginning = lazyMatch(regex.Anchor(l.pattern.Path)), cmp.Or(l.literal, regex.Beginning(l.text))
+		}
+		beginning = strings.ToLower(beginning)
+		byBeginning[beginning] = append(byBeginning[beginning], i)
+	}
+	known := make(map[string]*location)
+	return func(path string) *location {
+		if l, ok := known[path]; ok {
+			return l
+		}
+		known[path] = nil
+		first, lower := len(sorted), strings.ToLower(path)
+		for n := range len(lower) + 1 {
+			for _, i := range byBeginning[lower[:n]] {
+				if i < first && matches[i](path) {
+					first, known[path] = i, sorted[i]
+				}
+			}
+		}
+		return known[path]
 	}
 }

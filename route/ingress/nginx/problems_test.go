@@ -40,7 +40,6 @@ func made(annotations map[string]string, paths ...string) *ingress.Ingress {
 // TestProblems: what is not obeyed as it stands is said with a code, the
 // annotation and the byte, and keeps back what it governs and no more.
 func TestProblems(t *testing.T) {
-	type values = map[string]string
 	for _, c := range []struct {
 		name        string
 		annotations values
@@ -53,9 +52,9 @@ func TestProblems(t *testing.T) {
 		served      bool
 		closed      bool // served with 500
 	}{
-		{name: "a variable in the target", annotations: values{"rewrite-target": " /x/$uri"}, code: nginx.CodeVariable, key: "rewrite-target", offset: 4},
-		{name: "a capture for a host", annotations: values{"rewrite-target": "https://$1/x"}, code: nginx.CodeVariable, key: "rewrite-target", offset: 8},
-		{name: "no host", annotations: values{"permanent-redirect": "https:///x"}, code: nginx.CodeValue, key: "permanent-redirect", offset: 8},
+		{name: "a variable in the target", annotations: values{"rewrite-target": " /x/$uri"}, code: nginx.CodeVariable, key: "rewrite-target", offset: 4, closed: true},
+		{name: "a capture for a host", annotations: values{"rewrite-target": "https://$1/x"}, code: nginx.CodeVariable, key: "rewrite-target", offset: 8, closed: true},
+		{name: "no host", annotations: values{"permanent-redirect": "https:///x"}, code: nginx.CodeValue, key: "permanent-redirect", offset: 8, closed: true},
 		{name: "a refused character", annotations: values{"rewrite-target": "/x?y"}, opts: nginx.Options{Mode: nginx.Compat}, code: nginx.CodeValue, key: "rewrite-target", offset: 2, served: true},
 		{name: "a line end", annotations: values{"rewrite-target": "/x\ny"}, code: nginx.CodeValue, key: "rewrite-target", offset: 2, served: true},
 		{name: "a refused space", annotations: values{"rewrite-target": " /x"}, opts: nginx.Options{Mode: nginx.Compat}, code: nginx.CodeValue, key: "rewrite-target", served: true},
@@ -85,19 +84,19 @@ func TestProblems(t *testing.T) {
 		{name: "two redirects", annotations: values{"permanent-redirect": "http://x", "temporal-redirect": "http://y"}, code: nginx.CodeRedirectWins, severity: ingress.Warning, key: "permanent-redirect", served: true},
 		{name: "a redirect and a rewrite", annotations: values{"permanent-redirect": "http://x", "rewrite-target": "/$1"}, paths: []string{"/(a.*)"}, code: nginx.CodeRedirectWins, severity: ingress.Warning, key: "rewrite-target", served: true},
 		{name: "app-root is a path", annotations: values{"app-root": "x"}, code: nginx.CodeValue, key: "app-root", served: true},
-		{name: "a host", annotations: values{"upstream-vhost": "a..b"}, code: nginx.CodeValue, key: "upstream-vhost"},
-		{name: "a variable for a host", annotations: values{"upstream-vhost": "a.$server_name"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 2},
+		{name: "a host", annotations: values{"upstream-vhost": "a..b"}, code: nginx.CodeValue, key: "upstream-vhost", closed: true},
+		{name: "a variable for a host", annotations: values{"upstream-vhost": "a.$server_name"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 2, closed: true},
 		{name: "a prefix without a rewrite", annotations: values{"x-forwarded-prefix": "/x"}, code: nginx.CodeNoEffect, severity: ingress.Warning, key: "x-forwarded-prefix", served: true},
 		{name: "a prefix of the request", annotations: values{"rewrite-target": "/$2", "x-forwarded-prefix": "/$1"}, paths: []string{"/([a-z]+)/(.*)"}, code: nginx.CodeHeaderCapture, key: "x-forwarded-prefix", offset: 1, served: true},
 		{name: "a prefix of the request behind one that is text", annotations: values{"rewrite-target": "/$3", "x-forwarded-prefix": " /$1/$2"}, paths: []string{"/(a)/([a-z]+)/(.*)"}, code: nginx.CodeHeaderCapture, key: "x-forwarded-prefix", offset: 5, served: true},
 		{name: "a prefix that is too long", annotations: values{"rewrite-target": "/$2", "x-forwarded-prefix": strings.Repeat("$1", 2000)}, paths: []string{"/(abc)/(.*)"}, code: nginx.CodeValue, key: "x-forwarded-prefix", served: true},
 		{name: "a prefix that is itself too long", annotations: values{"rewrite-target": "/$2", "x-forwarded-prefix": strings.Repeat("/", 5000)}, paths: []string{"/(abc)/(.*)"}, code: nginx.CodeValue, key: "x-forwarded-prefix", served: true},
-		{name: "a target that is too long", annotations: values{"rewrite-target": "/" + strings.Repeat("$1", 20_000)}, paths: []string{"/(" + strings.Repeat("a", 400) + ")/(.*)"}, code: nginx.CodeValue, key: "rewrite-target", offset: 4096},
-		{name: "a second variable for a host", annotations: values{"upstream-vhost": "$namespace.$foo"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 11},
-		{name: "a variable for a host that begins as another", annotations: values{"upstream-vhost": "$namespace_x"}, code: nginx.CodeVariable, key: "upstream-vhost"},
-		{name: "a variable in braces for a host", annotations: values{"upstream-vhost": "${namespace}.${foo}"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 13},
-		{name: "a brace that is not closed", annotations: values{"upstream-vhost": "a.${namespace"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 2},
-		{name: "a host that is too long", annotations: values{"upstream-vhost": strings.Repeat("$service_name", 400)}, code: nginx.CodeValue, key: "upstream-vhost"},
+		{name: "a target that is too long", annotations: values{"rewrite-target": "/" + strings.Repeat("$1", 20_000)}, paths: []string{"/(" + strings.Repeat("a", 400) + ")/(.*)"}, code: nginx.CodeValue, key: "rewrite-target", offset: 4096, closed: true},
+		{name: "a second variable for a host", annotations: values{"upstream-vhost": "$namespace.$foo"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 11, closed: true},
+		{name: "a variable for a host that begins as another", annotations: values{"upstream-vhost": "$namespace_x"}, code: nginx.CodeVariable, key: "upstream-vhost", closed: true},
+		{name: "a variable in braces for a host", annotations: values{"upstream-vhost": "${namespace}.${foo}"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 13, closed: true},
+		{name: "a brace that is not closed", annotations: values{"upstream-vhost": "a.${namespace"}, code: nginx.CodeVariable, key: "upstream-vhost", offset: 2, closed: true},
+		{name: "a host that is too long", annotations: values{"upstream-vhost": strings.Repeat("$service_name", 400)}, code: nginx.CodeValue, key: "upstream-vhost", closed: true},
 		{name: "a Secret that is none", annotations: values{"proxy-ssl-secret": "shop/../../x"}, code: nginx.CodeValue, key: "proxy-ssl-secret", served: true},
 		{name: "a server name that is none", annotations: values{"proxy-ssl-name": "a..b", "proxy-ssl-server-name": "on"}, code: nginx.CodeValue, key: "proxy-ssl-name", served: true},
 		{name: "a server's header that no location inherits", annotations: values{"server-snippet": "proxy_set_header X y;"}, code: nginx.CodeNoEffect, severity: ingress.Warning, key: "server-snippet", served: true},
@@ -108,7 +107,7 @@ func TestProblems(t *testing.T) {
 		{name: "an alias that is a host", annotations: values{"server-alias": "h"}, code: nginx.CodeHostTaken, severity: ingress.Warning, key: "server-alias", served: true},
 		{name: "a wildcard alias", annotations: values{"server-alias": "*.x"}, code: nginx.CodeAliasDepth, severity: ingress.Warning, key: "server-alias", served: true},
 		{name: "gRPC", annotations: values{"backend-protocol": "grpc"}, code: nginx.CodeProtocol, severity: ingress.Warning, key: "backend-protocol", served: true},
-		{name: "FastCGI", annotations: values{"backend-protocol": "FCGI"}, code: nginx.CodeProtocol, key: "backend-protocol"},
+		{name: "FastCGI", annotations: values{"backend-protocol": "FCGI"}, code: nginx.CodeProtocol, key: "backend-protocol", closed: true},
 		{name: "a Secret of another namespace", annotations: values{"proxy-ssl-secret": "other/ca"}, code: nginx.CodeValue, key: "proxy-ssl-secret", served: true},
 		{name: "a size", annotations: values{"proxy-body-size": "8x"}, code: nginx.CodeValue, key: "proxy-body-size", served: true},
 		{name: "several origins", annotations: values{"enable-cors": "true", "cors-allow-origin": "https://a, https://b"}, code: nginx.CodeCorsOrigin, key: "cors-allow-origin", served: true},
@@ -121,7 +120,7 @@ func TestProblems(t *testing.T) {
 		{name: "a mapping of one word", annotations: values{"proxy-cookie-domain": "x"}, code: nginx.CodeValue, key: "proxy-cookie-domain", served: true},
 		{name: "access", annotations: values{"auth-url": "http://auth"}, code: nginx.CodeAccess, key: "auth-url", closed: true},
 		{name: "access, handled", annotations: values{"auth-url": "http://auth", "use-regexp": "1"}, opts: nginx.Options{Handled: []string{"auth-url"}}, code: nginx.CodeUnknown, severity: ingress.Warning, key: "use-regexp", served: true},
-		{name: "refused", annotations: values{"custom-http-errors": "404"}, code: nginx.CodeRefused, key: "custom-http-errors", served: true},
+		{name: "refused", annotations: values{"custom-http-errors": "404"}, code: nginx.CodeRefused, severity: ingress.Warning, key: "custom-http-errors", served: true},
 		{name: "ignored", annotations: values{"proxy-read-timeout": "60"}, code: nginx.CodeIgnored, severity: ingress.Note, key: "proxy-read-timeout", served: true},
 		{name: "a line of a snippet", annotations: values{"configuration-snippet": "gzip on;\n deny all;"}, code: nginx.CodeSnippet, key: "configuration-snippet", offset: 10, closed: true},
 		{name: "an unfinished snippet", annotations: values{"server-snippet": "gzip on;\n return 301"}, code: nginx.CodeSnippet, key: "server-snippet", offset: 10, closed: true},
@@ -141,8 +140,8 @@ func TestProblems(t *testing.T) {
 		{name: "a space of a class", annotations: values{"use-regex": "true"}, paths: []string{`/a\s(.*)`}, code: nginx.CodeEscapes, severity: ingress.Warning, key: "path", served: true},
 		{name: "a class of nothing", annotations: values{"use-regex": "true"}, paths: []string{`/a[^\x00-\x{10FFFF}]`}, code: nginx.CodeRegexPrefix, severity: ingress.Note, key: "path", served: true},
 		{name: "a letter of several", annotations: values{"use-regex": "true"}, paths: []string{"/(b|\u00e9)"}, code: nginx.CodeEscapes, severity: ingress.Warning, key: "path", offset: 4, served: true},
-		{name: "a space in a redirect", annotations: values{"permanent-redirect": " https://e.org/a b"}, code: nginx.CodeValue, key: "permanent-redirect"},
-		{name: "a redirect to no host", annotations: values{"temporal-redirect": "https://-a-$request_uri"}, code: nginx.CodeValue, key: "temporal-redirect"},
+		{name: "a space in a redirect", annotations: values{"permanent-redirect": " https://e.org/a b"}, code: nginx.CodeValue, key: "permanent-redirect", closed: true},
+		{name: "a redirect to no host", annotations: values{"temporal-redirect": "https://-a-$request_uri"}, code: nginx.CodeValue, key: "temporal-redirect", closed: true},
 		{name: "an app-root that is no path", annotations: values{"app-root": "/a//b"}, code: nginx.CodeValue, key: "app-root", served: true},
 		{name: "a control byte in a header", annotations: values{"rewrite-target": "/b", "x-forwarded-prefix": "/a\x01"}, code: nginx.CodeValue, key: "x-forwarded-prefix", offset: 2, served: true},
 		{name: "no name of a header", annotations: values{"configuration-snippet": " more_set_headers 'X Y: z' 'X: y';"}, code: nginx.CodeValue, key: "configuration-snippet", offset: 1, served: true},
@@ -207,9 +206,9 @@ func TestEveryAnnotationIsAccountedFor(t *testing.T) {
 	} {
 		p := find(t, nginx.New(nil).Rewrite([]*ingress.Ingress{made(map[string]string{name: "x"})}, nil).Problems, nginx.CodeUnknown)
 		if near == "" {
-			assert.NotContains(t, p.Detail, "write")
+			assert.NotContains(t, p.Detail, "did you mean")
 		} else {
-			assert.Contains(t, p.Detail, "write "+prefix+near)
+			assert.Contains(t, p.Detail, "did you mean "+prefix+near)
 		}
 	}
 }
@@ -304,7 +303,7 @@ func TestBounds(t *testing.T) {
 	assert.Len(t, got.Problems, 50)
 	near := 0
 	for _, p := range got.Problems {
-		if strings.Contains(p.Detail, "write") {
+		if strings.Contains(p.Detail, "did you mean") {
 			near++
 		}
 	}

@@ -14,7 +14,6 @@ import (
 // TestResults: what becomes of requests. Where both modes are named, nginx was
 // seen to do it.
 func TestResults(t *testing.T) {
-	type values = map[string]string
 	both := []nginx.Mode{nginx.Strict, nginx.Compat}
 	compat := both[1:]
 	for _, c := range []struct {
@@ -54,7 +53,7 @@ func TestResults(t *testing.T) {
 		{"a relative path", both, []*ingress.Ingress{named("a", "h", values{"permanent-redirect": "foo/bar"}, "Prefix /")},
 			values{"http://h/x": "301 foo/bar"}, ""},
 		{"two slashes", both, []*ingress.Ingress{named("a", "h", values{"permanent-redirect": "//x.com/y"}, "Prefix /")},
-			values{"http://h/x": "404"}, nginx.CodeValue},
+			values{"http://h/x": "500"}, nginx.CodeValue},
 		{"two slashes as they are", both, []*ingress.Ingress{named("a", "h", values{"permanent-redirect": "//x.com/y", "relative-redirects": "true"}, "Prefix /")},
 			values{"http://h/x": "301 //x.com/y"}, ""},
 		{"a relative redirect with captures", both, []*ingress.Ingress{
@@ -103,7 +102,7 @@ func TestResults(t *testing.T) {
 			named("a", "BÜCHER.example", nil, "Prefix /a"), named("b", "b", values{"server-alias": "xn--bcher-kva.example"}, "Prefix /"),
 		}, values{"http://xn--bcher-kva.example/b": "404"}, nginx.CodeHostTaken},
 		{"a variable of another name", both, []*ingress.Ingress{named("a", "h", values{"upstream-vhost": "$namespace_x"}, "Prefix /")},
-			values{"http://h/": "404"}, nginx.CodeVariable},
+			values{"http://h/": "500"}, nginx.CodeVariable},
 	} {
 		for _, mode := range c.modes {
 			t.Run(c.name+" "+mode.String(), func(t *testing.T) {

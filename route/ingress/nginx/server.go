@@ -1,283 +1,217 @@
 package nginx
 
-// Server: what the Ingresses of a host have in common.
+// This file collects what the Ingresses of one host have in common.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/hostname"
-	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// A server is a host, as the controller sees it: all Ingresses that name it,
-// also those that are not served.
+// A server is a host as the controller sees it, with all Ingresses that name it
+// except canaries.
 type server struct {
-	name     string
-	first    *object                       // its oldest Ingress, without canaries
-	last     *object                       // the one that was read last
-	tls      bool                          // one of them has a certificate for it
-	guard    *object                       // what this one says of the host cannot be obeyed: all paths answer 500
-	regex    bool                          // one of its paths is a regular expression: Compat
-	cause    *object                       // the first for which regex is set
-	hasRoot  bool                          // it has a path "/"
-	moves    bool                          // a rewrite line sends requests from one of its paths to another
-	paths    map[pathKey]*ingress.PathRule // the first of each path
-	root     *location                     // that of the app-root, once its entries are made
-	rootMade bool                          // they were looked for: Compat
-	www      bool                          // an Ingress asks for the www host
-	wwwMade  bool                          // the entries for that are made
-	began    *object                       // the last whose entries for the host were made
-	told     *object                       // the last that was told of regular expressions
-	owner    *object                       // the first Ingress with aliases whose first host it is
-	fallback bool                          // the default location was looked for
-	places   []*location
-	table    *route.Table[*location] // of places; nil: not made
-	gets     map[string]*location    // what table has found
-	snippet  *snippet                // of the first Ingress with one: Compat
+	name      string
+	objects   []*object // oldest first, including those that are left out
+	firstPath *ingress.PathRule
+	paths     map[pathKey]*ingress.PathRule // the oldest of each
+	regexBy   *object                       // the first that makes the controller match all paths as expressions
+	tls       bool                          // an Ingress has a certificate for the host
+	hasRoot   bool                          // a path covers "/"
+	moves     bool                          // a snippet sends requests from one path to another
+	www       bool                          // an Ingress asks for from-to-www-redirect
+
+	// In Compat, one Ingress decides each of these for the whole host.
+	closedBy  *object
+	aliasedBy *object
+	snippet   *script
 }
 
-// serve adds a path of an ordinary Ingress to its server.
-func (t *translation) serve(o *object, p *ingress.PathRule) {
-	name := hostKey(p.Host)
-	s := t.servers[name]
-	if s == nil {
-		s = &server{name: name, paths: make(map[pathKey]*ingress.PathRule)}
-		t.servers[name] = s
-	}
-	if s.last != o {
-		s.last = o
-		if s.first == nil {
-			s.first = o
-		}
-		if t.compat {
-			s.addGuards(t, o)
-		}
-		s.tls = s.tls || o.hasTLS(name)
-		if s.owner == nil && len(o.aliases) > 0 && o.host == name && !o.dropped {
-			s.owner = o
-		}
-	}
-	if o.dropped {
-		return
-	}
-	s.www = s.www || o.www && !o.guarded && s.guard == nil
-	declared := pathKey{path: p.Path, exact: p.Type == "Exact"}
-	if s.paths[declared] == nil && !p.Default {
-		s.paths[declared] = p
-	}
-	s.moves = s.moves || o.config != nil && o.config.moves || o.server != nil && o.server.moves && (!t.compat || s.snippet == o.server)
-	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact"
-	if !s.regex && s.paths[declared] == p && enforcesRegex(o, p) {
-		s.regex, s.cause = true, o
-	}
+// A pathKey identifies a path within its host.
+type pathKey struct {
+	path             string
+	exact, isDefault bool
 }
 
-// maxAliases bounds by what an Ingress can multiply the paths of a host.
-const maxAliases = 100
+func keyOf(p *ingress.PathRule) pathKey { return pathKey{p.Path, p.Type == "Exact", p.Default} }
 
-// addGuards adds what o says of all paths of the host: Compat. A host has the
-// server-snippet of one Ingress.
-func (s *server) addGuards(t *translation, o *object) {
-	guarded := o.guardHost
-	switch {
-	case o.server == nil:
-	case s.snippet == nil:
-		s.snippet = o.server
-		guarded = guarded || o.server.refused
-	default:
-		t.report(o.in.Source(), ingress.Warning, CodeNoEffect, "server-snippet", 0,
-			"an earlier Ingress of %.64s has a server-snippet, and this one is not read: write all lines there", s.name)
+// hostKey returns one spelling for all letter cases and alphabets of a host.
+func hostKey(host string) string {
+	if strings.ContainsFunc(host, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		name := strings.TrimPrefix(host, "*.")
+		if ascii, err := hostname.ParseName(name); err == nil {
+			return strings.TrimSuffix(host, name) + ascii
+		}
 	}
-	if guarded && s.guard == nil {
-		s.guard = o
-	}
+	return strings.ToLower(host)
 }
 
-// hasTLS is Ingress.HasTLS for a host in lower case, in constant time.
+// hasTLS is Ingress.HasTLS for a hostKey, in constant time.
 func (o *object) hasTLS(host string) bool {
-	if len(o.in.TLS) == 0 {
-		return false
-	}
-	if o.tls == nil {
+	if o.tls == nil && len(o.in.TLS) > 0 {
 		o.tls = make(map[string]bool)
 		for _, t := range o.in.TLS {
-			if len(t.Hosts) == 0 {
-				o.tls[anyHost] = true
-			}
+			o.tls["*"] = o.tls["*"] || len(t.Hosts) == 0
 			for _, h := range t.Hosts {
 				o.tls[hostKey(h)] = true
 			}
 		}
 	}
 	i := strings.IndexByte(host, '.')
-	return o.tls[anyHost] || o.tls[host] || i > 0 && o.tls["*"+host[i:]]
+	return o.tls["*"] || o.tls[host] || i > 0 && o.tls["*"+host[i:]]
 }
 
-// hostKey returns the name by which a host is known, in whatever letter case and
-// alphabet it is written.
-func hostKey(host string) string {
-	if strings.IndexFunc(host, func(r rune) bool { return r >= utf8.RuneSelf }) >= 0 {
-		name, wildcard := strings.CutPrefix(host, "*.")
-		if canonical, err := hostname.ParseName(name); err == nil {
-			if wildcard {
-				canonical = "*." + canonical
+// wantsHTTPS reports whether o asks for the redirect to https on a host.
+func (o *object) wantsHTTPS(s *server) bool {
+	return o.forceSSL || o.sslRedirect && (o.compat && s.tls || o.hasTLS(s.name))
+}
+
+// forcesRegex reports whether p makes the controller match all paths of its host
+// as expressions. A target that equals the path rewrites only what is below it.
+func (o *object) forcesRegex(p *ingress.PathRule) bool {
+	return o.useRegex || o.target != nil && (o.target.Text != p.Path || p.Type != "Exact" && p.Path != "/")
+}
+
+// servers holds the servers by hostKey.
+type servers map[string]*server
+
+func newServers(objects []*object) servers {
+	all := make(servers)
+	for _, o := range objects {
+		for i := range o.paths {
+			name := hostKey(o.paths[i].Host)
+			if all[name] == nil {
+				all[name] = &server{name: name, firstPath: &o.paths[i], paths: make(map[pathKey]*ingress.PathRule)}
 			}
-			return canonical
+			all[name].add(o, &o.paths[i])
 		}
 	}
-	return strings.ToLower(host)
-}
-
-// anyHost is the key of a certificate without hosts.
-const anyHost = "*"
-
-// enforcesRegex reports whether the path, which is no default backend's, makes
-// regular expressions of all paths of its host. A target that is the path itself
-// rewrites only what is below it.
-func enforcesRegex(o *object, p *ingress.PathRule) bool {
-	same := o.target == p.Path && (p.Type == "Exact" || p.Path == "/")
-	return o.useRegex || o.target != "" && !same
-}
-
-// otherWWW returns the host with or, if s has it, without www. ok is false if
-// there is none.
-func (s *server) otherWWW() (other string, ok bool) {
-	if s.name == "" || strings.HasPrefix(s.name, "*") {
-		return "", false
+	for _, s := range all {
+		// The default location counts as a path of the oldest Ingress.
+		if o := s.objects[0]; o.compat && s.hasDefaultLocation() && !o.Omitted() && o.target != nil && o.target.Text != "/" {
+			s.regexBy = cmp.Or(s.regexBy, o)
+		}
 	}
-	if other, ok = strings.CutPrefix(s.name, "www."); ok {
-		return other, true
+	taken := make(map[string]*server)
+	for _, o := range objects {
+		if len(o.aliases) > 0 && !o.Omitted() {
+			all.claimAliases(o, taken)
+		}
 	}
-	return "www." + s.name, true
+	return all
 }
 
-// redirects reports whether the server-snippet redirects path, alone or with
-// others: Compat.
-func (s *server) redirects(path string) bool { return s.snippet != nil && s.snippet.redirects(path) }
-
-// server returns the server of a path.
-func (t *translation) server(p *ingress.PathRule) *server { return t.servers[hostKey(p.Host)] }
-
-// aliases reads server-alias.
-func (r *reader) aliases() {
-	value := r.text("server-alias")
-	if value == "" {
+func (s *server) add(o *object, p *ingress.PathRule) {
+	if n := len(s.objects); n == 0 || s.objects[n-1] != o {
+		s.objects = append(s.objects, o)
+		s.tls = s.tls || o.hasTLS(s.name)
+		if o.compat {
+			s.addHostWide(o)
+		}
+	}
+	if o.Omitted() {
 		return
 	}
-	next, count := r.o.lead("server-alias"), 0
-	for item := range strings.SplitSeq(value, ",") {
-		offset := next + len(item) - len(strings.TrimLeft(item, " \t\r\n\v\f"))
-		next += len(item) + len(",")
-		item = strings.TrimSpace(item)
-		if item == "" {
-			continue
+	s.www = s.www || o.www && !o.Closed() && !o.needsLogin && s.closedBy == nil
+	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact"
+	s.moves = s.moves || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves })
+	if s.paths[keyOf(p)] == nil {
+		s.paths[keyOf(p)] = p
+		if !p.Default && o.forcesRegex(p) {
+			s.regexBy = cmp.Or(s.regexBy, o)
 		}
-		if count++; count > maxAliases {
-			r.report(r.o.in.Source(), ingress.Error, CodeValue, "server-alias", offset, "an Ingress can have %d aliases: this and what follows is not added", maxAliases)
-			break
-		}
-		if r.validate && regexText.outside(item) >= 0 {
-			r.report(r.o.in.Source(), ingress.Error, CodeValue, "server-alias", offset, "the controller refuses %.64q: nothing of this Ingress is served; Strict and SkipValidation take what can be said", item)
-			r.o.dropped = true
-			break
-		}
-		if strings.HasPrefix(item, "~") {
-			r.report(r.o.in.Source(), ingress.Error, CodeValue, "server-alias", offset, "%.64q is a regular expression, and hosts are names: it is not added; write the names", item)
-			continue
-		}
-		name, wildcard := strings.CutPrefix(item, "*.")
-		canonical, err := hostname.ParseName(name)
-		if err != nil {
-			r.report(r.o.in.Source(), ingress.Error, CodeValue, "server-alias", offset, "%.64q is no host, so it is not added: %v", item, err)
-			continue
-		}
-		if wildcard {
-			r.report(r.o.in.Source(), ingress.Warning, CodeAliasDepth, "server-alias", offset, "%.64q stands for one label, and not for any depth as in nginx (route.Options.AnyDepthWildcard)", item)
-			canonical = "*." + canonical
-		}
-		if !slices.Contains(r.o.aliases, canonical) {
-			r.o.aliases = append(r.o.aliases, canonical)
-		}
-	}
-	slices.Sort(r.o.aliases)
-}
-
-// claimAliases gives each alias to the first host of the Ingress, if that has
-// it first, and says where it cannot. In Compat only the first Ingress of a
-// host gives it aliases.
-func (t *translation) claimAliases() {
-	taken := make(map[string]string) // alias → the host it stands for
-	redirected := make(map[string]bool)
-	for _, s := range t.servers {
-		if other, ok := s.otherWWW(); ok && s.www {
-			redirected[other] = true
-		}
-	}
-	for _, o := range t.objects {
-		if len(o.aliases) == 0 || o.dropped {
-			continue
-		}
-		refuse := func(format string, args ...any) {
-			t.report(o.in.Source(), ingress.Warning, CodeHostTaken, "server-alias", 0, format, args...)
-		}
-		host := o.host
-		s := t.servers[host]
-		switch {
-		case s == nil || host == "":
-			refuse("the Ingress has no host for which %s could stand", o.aliases[0])
-			o.aliases = nil
-			continue
-		case t.compat && s.owner != o:
-			refuse("an earlier Ingress of %s has aliases, so these do not count", host)
-			continue
-		case o.several:
-			refuse("the Ingress has several hosts: its aliases stand for the first, %s", host)
-		}
-		var kept []string
-		for _, alias := range o.aliases {
-			if t.servers[alias] != nil {
-				refuse("%s is the host of an Ingress: it is no alias", alias)
-			} else if redirected[alias] {
-				refuse("%s is redirected by from-to-www-redirect: it is no alias", alias)
-			} else if by, ok := taken[alias]; ok && by != host {
-				refuse("%s is the alias of %s already", alias, by)
-			} else {
-				taken[alias] = host
-				kept = append(kept, alias)
-			}
-		}
-		o.aliases = kept
 	}
 }
 
-// extraHosts returns the aliases that a path of o is served under.
-func (t *translation) extraHosts(o *object, p *ingress.PathRule) []string {
-	if t.compat {
-		if s := t.server(p); s != nil && s.owner != nil {
-			return s.owner.aliases
+// addHostWide adds what the controller applies to all paths of the host.
+func (s *server) addHostWide(o *object) {
+	if s.snippet != nil && o.serverSnippet != nil {
+		o.Warn(CodeNoEffect, o.serverSnippet.origin, "only the oldest server-snippet of %.64s applies: move these directives there", s.name)
+	}
+	s.snippet = cmp.Or(s.snippet, o.serverSnippet)
+	if o.guardsHost || s.snippet != nil && s.snippet.closes {
+		s.closedBy = cmp.Or(s.closedBy, o)
+	}
+}
+
+// snippetsOf returns the snippets that apply to o's paths, in the order they run.
+func (s *server) snippetsOf(o *object) (list []*script) {
+	for _, snippet := range []*script{cmp.Or(s.snippet, o.serverSnippet), o.locationSnippet} {
+		if snippet != nil {
+			list = append(list, snippet)
 		}
+	}
+	return list
+}
+
+// rules returns the rules that, in Compat, run before any location's redirect.
+func (s *server) rules() []rewrite.Rule {
+	if s.snippet == nil || s.snippet.redirectsAll() {
 		return nil
 	}
-	if o.host == hostKey(p.Host) {
-		return o.aliases
-	}
-	return nil
+	return s.snippet.rules
 }
 
-// setHost finds the first host of o that has a name, in lower case, and whether
-// there are others.
-func (o *object) setHost() {
-	for i := range o.paths {
-		switch name := hostKey(o.paths[i].Host); {
-		case name == "" || name == o.host:
-		case o.host != "":
-			o.several = true
+// hasDefaultLocation reports whether the controller adds a location "/" with the
+// annotations of the oldest Ingress.
+func (s *server) hasDefaultLocation() bool { return s.name != "" && !s.hasRoot }
+
+// otherWWW returns host with "www." added or removed, or "" for a wildcard.
+func otherWWW(host string) string {
+	if host == "" || host[0] == '*' {
+		return ""
+	}
+	if bare, ok := strings.CutPrefix(host, "www."); ok {
+		return bare
+	}
+	return "www." + host
+}
+
+// claimAliases gives o's aliases to its first host, except those already in use.
+func (all servers) claimAliases(o *object, taken map[string]*server) {
+	refuse := func(format string, args ...any) {
+		o.Warn(CodeHostTaken, o.Get("server-alias").Origin(), format, args...)
+	}
+	first := slices.IndexFunc(o.paths, func(p ingress.PathRule) bool { return p.Host != "" })
+	if first < 0 {
+		refuse("the Ingress has no host, so its aliases are ignored: add a host")
+		return
+	}
+	s := all[hostKey(o.paths[first].Host)]
+	if o.compat {
+		if s.aliasedBy = cmp.Or(s.aliasedBy, o); s.aliasedBy != o {
+			refuse("only the oldest aliases of %s apply: move these there", s.name)
 			return
-		default:
-			o.host = name
 		}
 	}
+	if slices.ContainsFunc(o.paths, func(p ingress.PathRule) bool { return p.Host != "" && hostKey(p.Host) != s.name }) {
+		refuse("the Ingress has several hosts, and its aliases apply only to the first, %s", s.name)
+	}
+	o.aliasesOf = s.name
+	o.aliases = slices.DeleteFunc(o.aliases, func(alias string) bool {
+		switch twin := all[otherWWW(alias)]; {
+		case all[alias] != nil:
+			refuse("%s is the host of an Ingress, so the alias is ignored", alias)
+		case twin != nil && twin.www && otherWWW(twin.name) == alias:
+			refuse("from-to-www-redirect redirects %s, so the alias is ignored", alias)
+		case taken[alias] != nil && taken[alias] != s:
+			refuse("%s is already an alias of %s, so it is ignored here", alias, taken[alias].name)
+		default:
+			taken[alias] = s
+		}
+		return taken[alias] != s
+	})
+}
+
+// aliases returns the other names under which o's paths of this host are served.
+func (s *server) aliases(o *object) []string {
+	if o = cmp.Or(s.aliasedBy, o); s.name == "" || o.aliasesOf != s.name {
+		return nil
+	}
+	return o.aliases
 }

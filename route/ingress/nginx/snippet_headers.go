@@ -1,106 +1,92 @@
 package nginx
 
-// Snippet headers: the lines about header fields.
+// This file translates the directives of a snippet that change headers.
 
 import (
-	"fmt"
+	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/token"
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
-func (sr *snippetReader) moreSetHeaders(d *directive) {
-	for _, arg := range d.args {
-		if strings.HasPrefix(arg, "-") {
-			sr.refuse(CodeSnippet, "%s: the options of more_set_headers cannot be said", d)
-			return
+// headers translates d, which is well-formed, and reports whether it is a
+// supported header directive.
+func (r *snippetReader) headers(d snippet.Directive) bool {
+	switch d.Name {
+	case "add_header":
+		if d.Args[1] != "" {
+			r.adds = true
+			r.header(d, &r.response, ingress.AddHeader, d.Args[0], d.Args[1])
 		}
-		name, value, _ := strings.Cut(arg, ":")
-		sr.header(&sr.s.response, ingress.SetHeader, strings.TrimSpace(name), strings.TrimSpace(value), d)
-	}
-}
-
-func (sr *snippetReader) addHeader(d *directive) {
-	if len(d.args) == 3 && d.args[2] == "always" {
-		d.args = d.args[:2]
-	}
-	if len(d.args) != 2 {
-		sr.refuse(CodeSnippet, "%s: add_header has a name and a value", d)
-		return
-	}
-	if d.args[1] != "" {
-		sr.s.adds = true
-		sr.header(&sr.s.response, ingress.AddHeader, d.args[0], d.args[1], d)
-	}
-}
-
-func (sr *snippetReader) proxySetHeader(d *directive) {
-	if len(d.args) != 2 {
-		sr.refuse(CodeSnippet, "%s: proxy_set_header has a name and a value", d)
-		return
-	}
-	name, value := d.args[0], d.args[1]
-	isHost := strings.EqualFold(name, "Host")
-	if isHost {
-		switch value {
-		case "$host", "$http_host", "$best_http_host":
-			return
-		}
-		if _, err := hostname.Parse(value); err != nil {
-			sr.refuse(CodeSnippet, "%s: %.64q is no host: %v", d, value, err)
-			return
-		}
-	}
-	switch {
-	case sr.s.name == "server-snippet":
-		sr.warn(CodeNoEffect, "%s: every location sets headers of its own, and then nginx takes none of the server's: write it in a configuration-snippet", d)
-	case isHost:
-		sr.s.rules = append(sr.s.rules, rules([]rewrite.Action{rewrite.SetHost(value)}, rewrite.AfterLocation, sr.s.name)...)
+	case "proxy_hide_header":
+		r.header(d, &r.hidden, ingress.RemoveHeader, d.Args[0], "")
+	case "proxy_set_header":
+		r.proxySetHeader(d, d.Args[0], d.Args[1])
+	case "more_set_headers", "more_clear_headers":
+		return r.moreHeaders(d, &r.response)
+	case "more_set_input_headers", "more_clear_input_headers":
+		return snippet.NginxClass(d) == class.Header && r.moreHeaders(d, &r.request)
 	default:
-		sr.header(&sr.s.request, ingress.SetHeader, name, value, d)
+		return false
+	}
+	return true
+}
+
+func (r *snippetReader) proxySetHeader(d snippet.Directive, name, text string) {
+	_, unknown := expandVariables(text, &ingress.PathRule{})
+	switch isHost := strings.EqualFold(name, "Host"); {
+	case isHost && isClientHost(text):
+	case isHost && unknown >= 0:
+		r.fail(class.Rewrite, CodeSnippet, "%s is unsupported: write a host, which may have the variables of upstream-vhost", d)
+	case r.server:
+		r.o.Warn(CodeNoEffect, r.at, "%s has no effect, because nginx does not inherit it into the controller's locations: move it to configuration-snippet", d)
+	case isHost:
+		r.host = &hostSetting{text, r.at, CodeSnippet}
+	default:
+		r.header(d, &r.request, ingress.SetHeader, name, text)
 	}
 }
 
-// header adds what is done to a header field; an empty value removes it. A
-// value with another variable than those of a path cannot be said, and a header
-// that is not set keeps no entry back.
-func (sr *snippetReader) header(list *[]ingress.HeaderOp, op ingress.HeaderAction, name, value string, d *directive) {
-	if _, unknown := expandVariables(value, &ingress.PathRule{}); unknown >= 0 {
-		sr.report(sr.o.in.Source(), ingress.Error, CodeVariable, sr.s.name, d.offset, "%s: a header's value cannot depend on the request, so it is not set", d)
-		return
+// moreHeaders translates a directive of the headers-more module, unless it has
+// options or wildcards.
+func (r *snippetReader) moreHeaders(d snippet.Directive, list *[]ingress.HeaderOp) bool {
+	if slices.ContainsFunc(d.Args, func(arg string) bool {
+		name, _, _ := strings.Cut(arg, ":")
+		return strings.HasPrefix(name, "-") || strings.HasSuffix(name, "*")
+	}) {
+		return false
 	}
-	variables, fault := strings.Contains(value, "$"), ""
-	if variables {
-		sr.s.expanded += len(value)
+	for _, arg := range d.Args {
+		name, text, _ := strings.Cut(arg, ":")
+		if strings.HasPrefix(d.Name, "more_clear") {
+			text = ""
+		}
+		r.header(d, list, ingress.SetHeader, strings.TrimSpace(name), strings.TrimSpace(text))
 	}
-	if !token.Is(name) {
-		fault = fmt.Sprintf("%.64q is no name of a header field", name)
-	} else if strings.ContainsFunc(value, isControl) {
-		fault = "there is a control byte in the value"
-	} else if variables && sr.s.expanded > maxTarget {
-		fault = fmt.Sprintf("values with variables have more than %d bytes in all", maxTarget)
-	}
-	if fault != "" {
-		sr.report(sr.o.in.Source(), ingress.Error, CodeValue, sr.s.name, d.offset, "%s: %s, so it is not set", d, fault)
-		return
-	}
-	if value == "" {
-		op = ingress.RemoveHeader
-	}
-	*list = append(*list, ingress.HeaderOp{Op: op, Name: name, Value: value})
+	return true
 }
 
-// header returns h with the variables of l's path as text. A name with control
-// bytes, which no object has, would spoil the entry: the value is empty then.
-func (l *location) header(h ingress.HeaderOp) ingress.HeaderOp {
-	if !strings.Contains(h.Value, "$") {
-		return h
+// header adds an operation to list. An empty value removes the header.
+func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op ingress.HeaderAction, name, text string) {
+	size := 0
+	if strings.Contains(text, "$") {
+		size = len(text)
 	}
-	if h.Value, _ = expandVariables(h.Value, l.p); strings.ContainsFunc(h.Value, isControl) {
-		h.Value = ""
+	switch _, unknown := expandVariables(text, &ingress.PathRule{}); {
+	case unknown >= 0:
+		r.o.Error(CodeVariable, r.at, "%s: a value that depends on the request is unsupported, so the header is not set: set it in the proxy", d)
+	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
+		r.o.Error(CodeValue, r.at, "%s: the name or the value has an invalid character, so the header is not set", d)
+	case r.expanded+size > maxText:
+		r.o.Error(CodeValue, r.at, "%s: values with variables may have %d bytes in all, so the header is not set", d, maxText)
+	case text == "":
+		*list = append(*list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
+	default:
+		r.expanded += size
+		*list = append(*list, ingress.HeaderOp{Op: op, Name: name, Value: text})
 	}
-	return h
 }

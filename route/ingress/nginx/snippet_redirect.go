@@ -1,105 +1,139 @@
 package nginx
 
-// Snippet redirects: rewrite lines that answer some requests.
+// This file translates the directives of a snippet that redirect.
 
 import (
-	"regexp"
-	"regexp/syntax"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
-// redirectLine adds a rewrite that is a redirect: of all requests, of one path
-// or, once, of those whose URL matches.
-func (sr *snippetReader) redirectLine(d *directive, tree *syntax.Regexp, to *target, status int) {
-	s := sr.s
-	if isUniversal(tree) {
-		if s.redirect != nil {
-			sr.refuse(CodeSnippet, "%s: an entry has one redirect, and another line has it", d)
+var redirectStatuses = []int{301, 302, 303, 307, 308}
+
+// returns translates a return directive.
+func (r *snippetReader) returns(d snippet.Directive) {
+	status, text := 0, ""
+	if len(d.Args) == 2 {
+		status, _ = strconv.Atoi(d.Args[0])
+		text = d.Args[1]
+	} else if len(d.Args) == 1 {
+		status, text = 302, d.Args[0]
+	}
+	switch to, f := parseTarget(text); {
+	case !slices.Contains(redirectStatuses, status) || len(d.Args) == 1 && !to.absolute:
+		r.fail(class.Answer, CodeSnippet, "%s is unsupported: only a return with a redirect status and a URL is translated", d)
+	case f != nil:
+		r.fail(class.Answer, f.code, "%s: %s", d, f.text)
+	case to.captures():
+		r.fail(class.Answer, CodeVariable, "%s has captures but no regular expression: use rewrite", d)
+	default:
+		r.addRedirect(d, &redirectLine{to: to.returned(status, "", r.origin)})
+	}
+}
+
+// rewriteToRedirect translates a rewrite directive that redirects.
+func (r *snippetReader) rewriteToRedirect(d snippet.Directive, m matcher, to target, status int) {
+	line := &redirectLine{matcher: m, to: to.redirect(status, m.expr.String(), r.origin)}
+	switch {
+	case m.expr.MatchesAll():
+		line.matcher = matcher{}
+	case m.exact:
+		line.to = to.redirect(status, "", r.origin)
+	default:
+		text := m.expr.String()
+		if !strings.HasPrefix(text, "^") || !m.expr.Anchored() || regex.HasAlternatives(text) {
+			text = ".*?(?:" + text + ")" // nginx searches the whole path
+		}
+		line.branch = regex.Begin(text)
+		if err := judge.Pattern(route.Pattern{Path: line.branch, Type: route.Regex}, r.o.cluster); err != nil {
+			r.fail(class.Answer, CodeSnippet, "%s is invalid: %v", d, err.Err)
 			return
 		}
-		s.redirect, s.always = to.redirect(status, d.args[0], true, s.name), true
-		sr.compile(d, s.redirect)
-		return
+		if expr, template, ok := urlPattern(m.expr, to); ok {
+			line.onURL = &ingress.Redirect{Status: status, Pattern: expr, Template: template}
+		}
 	}
-	if path, ok := exactText(tree); ok && !to.whole && s.redirect == nil {
-		s.exact = append(s.exact, exactRedirect{path, to.redirect(status, "", true, s.name)})
-		sr.compile(d, s.exact[len(s.exact)-1].to)
-		return
-	}
-	if s.redirect != nil {
-		sr.refuse(CodeSnippet, "%s: an entry has one redirect, and another line has it", d)
-		return
-	}
-	s.some, _ = regexp.Compile(d.args[0])
-	s.branch = sr.branchOf(d.args[0], tree, to, status)
-	expr, template, ok := urlPattern(tree, to)
-	switch {
-	case ok:
-		s.redirect = &ingress.Redirect{Status: status, Pattern: expr, Template: template}
-		sr.compile(d, s.redirect)
-	case s.branch != nil:
-		s.redirect, s.onlyBranch = s.branch.to, true
+	r.addRedirect(d, line)
+}
+
+func (r *snippetReader) addRedirect(d snippet.Directive, line *redirectLine) {
+	switch err := judge.Redirect(line.to, r.o.cluster); {
+	case r.unreachable(d):
+	case len(r.lines) > 0:
+		r.fail(class.Answer, CodeSnippetChain, "%s depends on the rewrites before it, but a redirect sees the client's path: move it in front of them", d)
+	case err != nil:
+		r.fail(class.Answer, CodeSnippet, "%s is invalid: %v", d, judge.Reason(err))
 	default:
-		sr.refuse(CodeSnippet, "%s: %s", d, noPattern)
+		line.at = r.at
+		r.redirects = append(r.redirects, line)
 	}
 }
 
-// redirects reports whether s redirects path, alone or with others.
-func (s *snippet) redirects(path string) bool {
-	return s.always || slices.ContainsFunc(s.exact, func(e exactRedirect) bool { return e.path == path }) ||
-		s.some != nil && s.some.MatchString(escaped(path))
+// unreachable reports d if an earlier directive redirects every request.
+func (r *snippetReader) unreachable(d snippet.Directive) bool {
+	if r.redirectsAll() {
+		r.o.Warn(CodeRedirectWins, r.at, "%s is never reached, because an earlier directive redirects every request: remove one of the two", d)
+	}
+	return r.redirectsAll()
 }
 
-// noPattern is why a redirect of some requests is no pattern on the URL.
-const noPattern = "a redirect of some requests that has a query, $scheme or anchors inside of it, or a path that may begin without a slash, cannot be said"
-
-// compile refuses a redirect that does not compile.
-func (sr *snippetReader) compile(d *directive, to *ingress.Redirect) {
-	if err := sr.redirectFault(to); err != nil {
-		sr.refuse(CodeSnippet, "%s: %v", d, err)
+// urlPattern returns an expression and a template that do to a whole URL what
+// e and to do to its path. The groups are the authority without the port, the
+// path, those of e, and the query.
+func urlPattern(e *regex.Expr, to target) (expr, template string, ok bool) {
+	slash, group, ok := leadingSlash(e, to.path)
+	path, fits := e.InURL(group)
+	if !ok || !fits || to.query != "" || to.absolute && (to.scheme == "" || to.host == "") {
+		return "", "", false
 	}
+	var b strings.Builder
+	if to.absolute {
+		b.WriteString(to.scheme + "://" + to.host + slash)
+	} else {
+		b.WriteString("${1}" + slash)
+	}
+	for text, rest := "", to.path; rest != ""; {
+		text, group, rest = cutCapture(rest)
+		if b.WriteString(text); group > 0 {
+			fmt.Fprintf(&b, "${%d}", group+2)
+		}
+	}
+	if to.whole {
+		b.WriteString("${2}")
+	}
+	if !to.dropArgs || to.whole {
+		fmt.Fprintf(&b, "${%d}", e.Groups()+3)
+	}
+	return `^(https?://(?:\[[^]/?#]*\]|[^/?#:]*))[^/?#]*(` + path + `)(\?.*)?$`, b.String(), true
 }
 
-// isUniversal reports whether every path matches re: "^", "^/", "(.*)" and so
-// on.
-func isUniversal(re *syntax.Regexp) bool {
-	subs := flat(re)
-	if len(subs) > 0 && subs[0].Op == syntax.OpBeginText {
-		subs = subs[1:]
+// leadingSlash returns the slash, if any, that must separate the authority from
+// the template path, so that no part of a request ends up in the host. If group
+// is not 0, that capture must not take a leading slash itself. ok is false if
+// the answer depends on the request.
+func leadingSlash(e *regex.Expr, path string) (slash string, group int, ok bool) {
+	text, n, rest := cutCapture(path)
+	switch {
+	case path == "" || path[0] == '/':
+		return "", 0, true
+	case text != "":
+		return "/", 0, true
 	}
-	if len(subs) > 0 && isSlash(subs[0]) {
-		subs = subs[1:]
+	g := e.Group(n)
+	if g.Other && !(g.Leading && e.Anchored()) {
+		if slash = "/"; g.Slash && !g.Any {
+			return "", 0, false
+		} else if g.Slash {
+			group = n
+		}
 	}
-	switch len(subs) {
-	case 0:
-		return true
-	case 1:
-		return isAny(subs[0], nil)
-	}
-	return len(subs) == 2 && isAny(subs[0], nil) && subs[1].Op == syntax.OpEndText
-}
-
-// flat returns the parts of which re is made, without those that match nothing
-// but the empty text everywhere.
-func flat(re *syntax.Regexp) []*syntax.Regexp {
-	switch re.Op {
-	case syntax.OpConcat:
-		return re.Sub
-	case syntax.OpEmptyMatch:
-		return nil
-	}
-	return []*syntax.Regexp{re}
-}
-
-// exactText returns the only path that re matches: ^/text$.
-func exactText(re *syntax.Regexp) (string, bool) {
-	subs := flat(re)
-	if len(subs) != 3 || subs[0].Op != syntax.OpBeginText || subs[2].Op != syntax.OpEndText ||
-		subs[1].Op != syntax.OpLiteral || subs[1].Flags&syntax.FoldCase != 0 {
-		return "", false
-	}
-	text := string(subs[1].Rune)
-	return text, isPlainPrefix(text)
+	return slash, group, !g.Empty || rest == "" || (rest[0] == '/') == (slash == "")
 }

@@ -16,7 +16,6 @@ import (
 // TestSnippetRedirects: a redirect of some requests keeps what it takes from a
 // path out of the host, sees escaped letters, and costs others nothing.
 func TestSnippetRedirects(t *testing.T) {
-	type values = map[string]string
 	long := "?" + strings.Repeat("a", 20_000)
 	for _, c := range []struct {
 		line string
@@ -68,7 +67,6 @@ func TestSnippetRedirects(t *testing.T) {
 
 // TestBranches: a redirect of some requests takes none from a longer path.
 func TestBranches(t *testing.T) {
-	type values = map[string]string
 	list := []*ingress.Ingress{
 		named("web", "h", values{"configuration-snippet": "rewrite ^/a/([a-z]+)/ /$1 permanent;", "server-alias": "alias"}, "Prefix /"),
 		named("longer", "h", nil, "Prefix /a/b"), named("exact", "h", nil, "Exact /a/c/d"),

@@ -1,256 +1,163 @@
 package nginx
 
-// Target: what nginx puts in the place of a URL, in rewrite-target, in
-// redirects and in snippets.
+// This file parses the replacement of a rewrite or a redirect.
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// A fault is why a text cannot be said.
+// maxText is the length limit of a target, and of any other value that is
+// expanded for each path.
+const maxText = 4096
+
+// A fault is an error at an offset of a value.
 type fault struct {
 	code   ingress.Code
 	offset int
 	text   string
 }
 
-// A target is a URL or a path with captures.
+// A target is a URL or a path. In path and query, every "$" begins a capture
+// from $1 to $9.
 type target struct {
 	text     string // as written
-	absolute bool   // it has a scheme, so it is a redirect
-	scheme   string // "" for that of the request
-	host     string // "" for that of the request
-	noPort   bool   // that of the request, without its port
-	path     []part // of the path, or what stands before the request's path
-	query    []part
-	hasQuery bool // there is a query part, perhaps empty
-	dropArgs bool // it ends in "?"
-	whole    bool // $request_uri: the path and the query of the request follow
-	verbatim bool // an absolute URL without captures or variables
+	absolute bool   // it has a scheme, which makes it a redirect
+	scheme   string // "" keeps the request's
+	host     string // "" keeps the request's
+	noPort   bool   // the request's host loses its port
+	path     string
+	query    string // with its "?"
+	dropArgs bool   // it ends in "?", which drops the request's query
+	whole    bool   // the request's path and query follow path
 }
 
-// A part is text or, if group is not 0, the capture of a group.
-type part struct {
-	text  string
-	group int
-}
+var (
+	variable    = regexp.MustCompile(`^\$(\{\w*\}|\w*)`)
+	requestURIs = []string{"$request_uri", "$uri$is_args$args", "$uri$is_args$query_string"}
+)
 
-// targetVariables says which there can be.
-const targetVariables = "$scheme, $host, $http_host, $server_name, $request_uri and $uri$is_args$args can be said"
-
-// maxTarget is the most bytes of a target.
-const maxTarget = 4096
-
-// parseTarget reads a target.
-func parseTarget(text string) (*target, *fault) {
-	if len(text) > maxTarget {
-		return nil, &fault{CodeValue, maxTarget, fmt.Sprintf("it has %d bytes: at most %d can be", len(text), maxTarget)}
+func parseTarget(text string) (target, *fault) {
+	t := target{text: text}
+	if len(text) > maxText {
+		return t, &fault{CodeValue, maxText, fmt.Sprintf("the value has %d bytes and the limit is %d", len(text), maxText)}
 	}
-	t := &target{text: text, verbatim: true}
-	rest, at := text, 0
-	skip := func(n int) { rest, at = rest[n:], at+n }
-	switch {
-	case strings.HasPrefix(rest, "http://"):
-		t.scheme, t.absolute = "http", true
-		skip(len("http://"))
-	case strings.HasPrefix(rest, "https://"):
-		t.scheme, t.absolute = "https", true
-		skip(len("https://"))
-	case strings.HasPrefix(rest, "$scheme://"):
-		t.absolute, t.verbatim = true, false
-		skip(len("$scheme://"))
+	rest, f := t.cutAuthority()
+	if f != nil {
+		return t, f
 	}
-	if t.absolute {
-		if n := leadingVariable(rest, "$host", "$http_host", "$server_name"); n > 0 {
-			t.verbatim, t.noPort = false, rest[:n] != "$http_host"
-			skip(n)
-			if !strings.HasPrefix(rest, "/") && !strings.HasPrefix(rest, "?") && !strings.HasPrefix(rest, "$") && rest != "" {
-				return nil, &fault{CodeVariable, at, "only a path can follow the host's variable"}
-			}
-		} else {
-			n := strings.IndexAny(rest, "/?#$")
-			if n < 0 {
-				n = len(rest)
-			}
-			if t.host = rest[:n]; t.host == "" && n < len(rest) && rest[n] == '$' {
-				return nil, &fault{CodeVariable, at, "the host is that of the request or text: write $host, or a host"}
-			} else if t.host == "" {
-				return nil, &fault{CodeValue, at, "there is no host: write https://host/path"}
-			}
-			skip(n)
+	at := len(text) - len(rest)
+	rest, t.dropArgs = strings.CutSuffix(rest, "?")
+	t.path, _, _ = strings.Cut(rest, "?")
+	t.query = rest[len(t.path):]
+	for _, uri := range requestURIs {
+		if t.path, t.whole = strings.CutSuffix(t.path, uri); !t.whole {
+			continue
 		}
-	}
-	path, query, hasQuery := strings.Cut(rest, "?")
-	if n := wholeVariable(path); n >= 0 {
-		if n > 0 && strings.ContainsRune(path[:n], '$') || hasQuery && query != "" {
-			return nil, &fault{CodeVariable, at + n, "only text before the path can stand beside the path and the query of the request"}
-		}
-		t.whole, t.verbatim, t.dropArgs = true, false, hasQuery
-		if path[:n] != "" {
-			t.path = []part{{text: path[:n]}}
+		if t.query != "" || t.captures() {
+			return t, &fault{CodeVariable, at + len(t.path), uri + " must come last, and only plain text may precede it"}
 		}
 		return t, nil
 	}
-	var f *fault
-	if t.path, f = parseParts(path, at); f != nil {
-		return nil, f
-	}
-	if hasQuery {
-		t.hasQuery, t.dropArgs = query != "", strings.HasSuffix(query, "?") || query == ""
-		if t.query, f = parseParts(strings.TrimSuffix(query, "?"), at+len(path)+1); f != nil {
-			return nil, f
-		}
-	}
-	t.verbatim = t.verbatim && t.absolute && !t.captures()
-	return t, nil
+	return t, onlyCaptures(rest, at)
 }
 
-// leadingVariable returns the length of the one of names that s begins with, as
-// a variable, 0 if none.
-func leadingVariable(s string, names ...string) int {
-	for _, name := range names {
-		if strings.HasPrefix(s, name) && (len(s) == len(name) || !isWord(s[len(name)])) {
-			return len(name)
+// cutAuthority reads the scheme and host of t, if any, and returns the rest.
+func (t *target) cutAuthority() (rest string, f *fault) {
+	scheme, rest, found := strings.Cut(t.text, "://")
+	if !found || scheme != "http" && scheme != "https" && scheme != "$scheme" {
+		return t.text, nil
+	}
+	t.absolute, t.scheme = true, strings.TrimPrefix(scheme, "$scheme")
+	at := len(t.text) - len(rest)
+	switch name := variable.FindString(rest); name {
+	case "":
+		if t.host = rest[:strings.IndexAny(rest+"/", "/?#$")]; t.host == "" {
+			return "", &fault{CodeValue, at, "the URL has no host: write https://host/path"}
+		}
+		return rest[len(t.host):], nil
+	case "$host", "$http_host", "$server_name":
+		t.noPort, rest = name != "$http_host", rest[len(name):]
+		if rest != "" && !strings.ContainsAny(rest[:1], "/?$") {
+			return "", &fault{CodeVariable, at + len(name), "only a path may follow " + name}
+		}
+		return rest, nil
+	}
+	return "", &fault{CodeVariable, at, "this variable is unsupported as a host: write $host or a host name"}
+}
+
+// onlyCaptures returns a fault for the first variable in text that is not a
+// capture. The text begins at offset base of its value.
+func onlyCaptures(text string, base int) *fault {
+	for i := range len(text) {
+		if text[i] == '$' && (i+1 == len(text) || text[i+1] < '1' || text[i+1] > '9') {
+			return &fault{CodeVariable, base + i, fmt.Sprintf("the variable %.64q is unsupported here: use $1 to $9, or in a redirect "+
+				"$scheme, $host, $http_host, $server_name, $request_uri or $uri$is_args$args", variable.FindString(text[i:]))}
 		}
 	}
-	return 0
+	return nil
 }
 
-// wholeVariable returns where in path the path and the query of the request
-// stand, -1 if nowhere. They must be the end.
-func wholeVariable(path string) int {
-	for _, suffix := range []string{"$request_uri", "$uri$is_args$args", "$uri$is_args$query_string"} {
-		if before, ok := strings.CutSuffix(path, suffix); ok {
-			return len(before)
-		}
+// capture returns the reference to group n. No target contains the result for a
+// group outside of 1 to 9.
+func capture(n int) string { return "$" + string(rune('0'+n)) }
+
+// cutCapture splits a template around its first capture. Without one, group is 0.
+func cutCapture(template string) (before string, group int, after string) {
+	before, after, found := strings.Cut(template, "$")
+	if !found {
+		return before, 0, ""
 	}
-	return -1
+	return before, int(after[0] - '0'), after[1:]
 }
 
-func isWord(c byte) bool {
-	return c == '_' || '0' <= c && c <= '9' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
+func (t target) captures() bool { return t.lastGroup() > 0 }
+
+// lastGroup returns the highest group that t refers to.
+func (t target) lastGroup() (last int) {
+	for group, rest := 0, t.path+t.query; rest != ""; last = max(last, group) {
+		_, group, rest = cutCapture(rest)
+	}
+	return last
 }
 
-// parseParts splits text, at offset base of a value, at its captures.
-func parseParts(text string, base int) ([]part, *fault) {
-	var parts []part
-	from := 0
-	for i := 0; i < len(text); i++ {
-		if text[i] != '$' {
-			continue
-		}
-		if i+1 < len(text) && '1' <= text[i+1] && text[i+1] <= '9' {
-			if from < i {
-				parts = append(parts, part{text: text[from:i]})
+// upTo returns t without the captures above n, which nginx takes for empty.
+// Where one stood between two slashes of the path, one slash remains.
+func (t target) upTo(n int) target {
+	keep := func(template, slash string) string {
+		var b strings.Builder
+		for template != "" {
+			before, group, after := cutCapture(template)
+			if strings.HasSuffix(b.String(), slash) {
+				before = strings.TrimPrefix(before, slash)
 			}
-			parts = append(parts, part{group: int(text[i+1] - '0')})
-			i++
-			from = i + 1
-			continue
-		}
-		n := i + 1
-		for n < len(text) && (isWord(text[n]) || text[n] == '{' || text[n] == '}') {
-			n++
-		}
-		return nil, &fault{CodeVariable, base + i, fmt.Sprintf("%.64q is neither a capture from $1 to $9 nor a variable that can be said here: %s", text[i:n], targetVariables)}
-	}
-	if from < len(text) {
-		parts = append(parts, part{text: text[from:]})
-	}
-	return parts, nil
-}
-
-// captures reports whether the target has any.
-func (t *target) captures() bool { return hasGroups(t.path) || hasGroups(t.query) }
-
-func hasGroups(parts []part) bool {
-	for _, p := range parts {
-		if p.group > 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// groups calls f for the number of each capture.
-func (t *target) groups(f func(group int)) {
-	for _, parts := range [][]part{t.path, t.query} {
-		for _, p := range parts {
-			if p.group > 0 {
-				f(p.group)
+			b.WriteString(before)
+			if 0 < group && group <= n {
+				b.WriteString(capture(group))
 			}
+			template = after
 		}
+		return b.String()
 	}
+	t.path, t.query = keep(t.path, "/"), keep(t.query, "")
+	return t
 }
 
-// most returns the greatest number of a capture.
-func (t *target) most() int {
-	most := 0
-	t.groups(func(group int) { most = max(most, group) })
-	return most
+// template returns the path and query of t for rewrite.RewritePath.
+func (t target) template() string {
+	if t.dropArgs {
+		return t.path + t.query + "?"
+	}
+	return t.path + t.query
 }
 
-// without returns t with the empty text for the groups that are more than n,
-// and one slash where such a group of the path stood between two.
-func (t *target) without(n int) *target {
-	out := *t
-	keep := func(parts []part, slash string) []part {
-		var list []part
-		var text []byte
-		flush := func() {
-			if len(text) > 0 {
-				list, text = append(list, part{text: string(text)}), nil
-			}
-		}
-		for _, p := range parts {
-			switch {
-			case p.group > n:
-			case p.group > 0:
-				flush()
-				list = append(list, p)
-			case slash != "" && strings.HasSuffix(string(text[max(0, len(text)-1):]), slash):
-				text = append(text, strings.TrimPrefix(p.text, slash)...)
-			default:
-				text = append(text, p.text...)
-			}
-		}
-		flush()
-		return list
-	}
-	out.path, out.query = keep(t.path, "/"), keep(t.query, "")
-	return &out
-}
-
-// template returns t's path and query for rewrite.RewritePath. drop drops the
-// request's query.
-func (t *target) template(drop bool) string {
-	var b strings.Builder
-	write := func(parts []part) {
-		for _, p := range parts {
-			if p.group > 0 {
-				fmt.Fprintf(&b, "$%d", p.group)
-			} else {
-				b.WriteString(strings.ReplaceAll(p.text, "$", "$$"))
-			}
-		}
-	}
-	write(t.path)
-	if t.hasQuery {
-		b.WriteByte('?')
-		write(t.query)
-	}
-	if drop {
-		b.WriteByte('?')
-	}
-	return b.String()
-}
-
-// authority returns the actions that set scheme and host.
-func (t *target) authority() []rewrite.Action {
+// authority returns the actions that set the scheme and the host.
+func (t target) authority() []rewrite.Action {
 	var actions []rewrite.Action
 	if t.scheme != "" {
 		actions = append(actions, rewrite.SetScheme(t.scheme))
@@ -264,50 +171,83 @@ func (t *target) authority() []rewrite.Action {
 	return actions
 }
 
-// anyPath is a regular expression that every path matches.
-const anyPath = "^/"
-
-// actions returns what makes the target of a request's URL, whose path regex
-// matches; "" for every path. keepArgs: the request's query stays, as rewrite
-// has it and return does not.
-func (t *target) actions(regex string, keepArgs bool) []rewrite.Action {
+// actions returns the actions that turn a URL into t. The captures are those of
+// expr, which is "" if there are none.
+func (t target) actions(expr string) []rewrite.Action {
 	actions := t.authority()
-	drop := t.dropArgs || !keepArgs
 	switch {
-	case t.whole:
-		if len(t.path) > 0 {
-			actions = append(actions, rewrite.AddPathPrefix(t.path[0].text))
-		}
+	case t.whole && t.path == "":
 		return actions
-	case t.hasQuery || t.captures():
-		if regex == "" {
-			regex = anyPath
-		}
-		return append(actions, rewrite.RewritePath(regex, t.template(drop)))
+	case t.whole:
+		return append(actions, rewrite.AddPathPrefix(t.path))
+	case t.query != "" || t.captures():
+		return append(actions, rewrite.RewritePath(cmp.Or(expr, "^/"), t.template()))
 	}
-	path := "/"
-	if len(t.path) > 0 {
-		path = t.path[0].text
-	}
-	if !strings.HasPrefix(path, "/") {
-		path = "/" + path
-	}
-	actions = append(actions, rewrite.SetPath(path))
-	if drop {
+	actions = append(actions, rewrite.SetPath(withSlash(t.path)))
+	if t.dropArgs {
 		actions = append(actions, rewrite.DropQuery())
 	}
 	return actions
 }
 
-// redirect returns the redirect to t. To a path it is one without the port, as
-// the controller has it but for app-root.
-func (t *target) redirect(status int, regex string, keepArgs bool, name string) *ingress.Redirect {
-	if t.verbatim && !keepArgs {
-		return &ingress.Redirect{Status: status, Location: t.text}
-	}
-	actions := t.actions(regex, keepArgs)
-	if !t.absolute && name != "app-root" {
+func withSlash(path string) string { return "/" + strings.TrimPrefix(path, "/") }
+
+// redirect returns the redirect that a rewrite directive makes of t. Like the
+// controller's, a redirect to a path has no port.
+func (t target) redirect(status int, expr string, from rewrite.Origin) *ingress.Redirect {
+	actions := t.actions(expr)
+	if !t.absolute {
 		actions = append(actions, rewrite.SetPort(""))
 	}
-	return &ingress.Redirect{Status: status, Rules: rules(actions, rewrite.AfterLocation, name)}
+	return &ingress.Redirect{Status: status, Rules: rules(from, actions...)}
+}
+
+// returned is redirect for a return directive, which drops the request's query.
+func (t target) returned(status int, expr string, from rewrite.Origin) *ingress.Redirect {
+	if t.absolute && !strings.Contains(t.text, "$") {
+		return &ingress.Redirect{Status: status, Location: t.text}
+	}
+	t.dropArgs = true
+	return t.redirect(status, expr, from)
+}
+
+// rules returns actions as rules that run after the route is chosen.
+func rules(from rewrite.Origin, actions ...rewrite.Action) []rewrite.Rule {
+	var list []rewrite.Rule
+	for _, a := range actions {
+		list = append(list, rewrite.Rule{Hook: rewrite.AfterLocation, Action: a, Origin: from})
+	}
+	return list
+}
+
+// expandVariables replaces the variables that are constant for a path. It also
+// returns the offset of the first other variable, or -1.
+func expandVariables(text string, p *ingress.PathRule) (expanded string, unknown int) {
+	var b strings.Builder
+	for i := 0; i < len(text); i++ {
+		if text[i] != '$' {
+			b.WriteByte(text[i])
+			continue
+		}
+		name := variable.FindString(text[i:])
+		switch strings.Trim(name, "${}") {
+		case "namespace":
+			b.WriteString(p.Source.Namespace)
+		case "ingress_name":
+			b.WriteString(p.Source.Name)
+		case "service_name":
+			b.WriteString(p.Backend.Service.Name)
+		case "service_port":
+			fmt.Fprint(&b, p.Backend.Service.Port)
+		default:
+			return "", i
+		}
+		i += len(name) - 1
+	}
+	return b.String(), -1
+}
+
+// isClientHost reports whether value is a variable for the client's Host header.
+func isClientHost(value string) bool {
+	return value == "$host" || value == "$http_host" || value == "$best_http_host"
 }

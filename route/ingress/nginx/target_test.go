@@ -39,8 +39,8 @@ func TestTargets(t *testing.T) {
 		t.Run(c.text, func(t *testing.T) {
 			to, f := parseTarget(c.text)
 			require.Nil(t, f)
-			for keep, want := range map[bool]string{true: c.rewrite, false: c.returns} {
-				redirect, err := ingress.CompileRedirect(to.redirect(301, regex, keep, "x"), nil)
+			for r, want := range map[*ingress.Redirect]string{to.redirect(301, regex, atPath): c.rewrite, to.returned(301, regex, atPath): c.returns} {
+				redirect, err := ingress.CompileRedirect(r, nil)
 				require.NoError(t, err)
 				_, location, err := redirect.Answer(ingress.RedirectRequest{
 					URL: rewrite.URL{Scheme: "http", Host: "h", Path: "/p/x", RawQuery: "q"},

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -15,7 +14,7 @@ import (
 )
 
 // TestRefused dispatches each input that security-cases.json says is refused:
-// there is an Error that names the place.
+// an error, or the warning that the annotation is unsupported, names the place.
 func TestRefused(t *testing.T) {
 	raw, err := os.ReadFile("../../../../rewrite/testdata/security-cases.json")
 	require.NoError(t, err)
@@ -43,7 +42,7 @@ func TestRefused(t *testing.T) {
 					Rules: []ingress.Rule{{Host: "h", Paths: []ingress.Path{path}}},
 				}}, nil)
 				named := func(p ingress.Problem) bool {
-					return p.Severity == ingress.Error && (p.Origin.Key == input.At || strings.Contains(p.Detail, input.At))
+					return (p.Severity == ingress.Error || p.Code == nginx.CodeRefused) && p.Origin.Key == input.At
 				}
 				assert.True(t, slices.ContainsFunc(result.Problems, named), result)
 				for _, e := range result.Entries {

@@ -24,7 +24,7 @@ var nginxClasses = byName(map[class.Class]string{
 		gzip gzip_types gzip_min_length gzip_comp_level gzip_vary gzip_proxied brotli brotli_types
 		sub_filter_once sub_filter_last_modified sub_filter_types access_log error_log log_not_found
 		otel_trace tcp_nodelay tcp_nopush underscores_in_headers server_tokens satisfy`,
-	class.Header: `add_header more_set_headers more_clear_headers more_clear_input_headers
+	class.Header: `add_header more_set_headers more_clear_headers
 		proxy_hide_header proxy_pass_header grpc_hide_header expires charset etag if_modified_since
 		proxy_cookie_path proxy_cookie_domain proxy_cookie_flags proxy_redirect
 		ignore_invalid_headers auth_request_set`,
@@ -50,6 +50,9 @@ func NginxClass(d Directive) class.Class {
 	if d.Block != "" {
 		return blockClass(d)
 	}
+	if isMalformed(d) {
+		return class.Guard // a missing semicolon may have swallowed one
+	}
 	first := ""
 	if len(d.Args) > 0 {
 		first = d.Args[0]
@@ -59,8 +62,8 @@ func NginxClass(d Directive) class.Class {
 		if len(d.Args) == 1 && (d.Name == "allow" && first == "all" || d.Name != "allow" && first == "off") {
 			return class.Harmless
 		}
-	case "proxy_set_header", "grpc_set_header", "more_set_input_headers":
-		if isHost(first) || d.Name == "more_set_input_headers" && slices.ContainsFunc(d.Args, isHost) {
+	case "proxy_set_header", "grpc_set_header", "more_set_input_headers", "more_clear_input_headers":
+		if isHost(first) || strings.HasPrefix(d.Name, "more_") && slices.ContainsFunc(d.Args, isHost) {
 			return class.Rewrite
 		}
 		return class.Header
@@ -75,6 +78,19 @@ func NginxClass(d Directive) class.Class {
 		}
 	}
 	return cmp.Or(nginxClasses[d.Name], class.Guard)
+}
+
+// isMalformed reports whether a header directive has the wrong number of arguments.
+func isMalformed(d Directive) bool {
+	switch n := len(d.Args); d.Name {
+	case "add_header":
+		return n != 2 && (n != 3 || d.Args[2] != "always")
+	case "proxy_set_header":
+		return n != 2
+	case "proxy_hide_header":
+		return n != 1
+	}
+	return false
 }
 
 func isHost(field string) bool {

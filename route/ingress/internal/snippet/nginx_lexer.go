@@ -20,7 +20,10 @@ type Directive struct {
 // String returns the directive, shortened for use in a message.
 func (d Directive) String() string {
 	const most = 80
-	s := strings.Join(append([]string{d.Name}, d.Args...), " ")
+	s := d.Name
+	for i := 0; i < len(d.Args) && len(s) <= most; i++ {
+		s += " " + d.Args[i][:min(len(d.Args[i]), most)]
+	}
 	if len(s) > most {
 		s = quoted.Beginning(s, most) + "..."
 	}
@@ -60,6 +63,8 @@ func Nginx(text string) (list []Directive, bad int) {
 		default:
 			word, end := readWord(text, i)
 			switch {
+			case end < 0 && depth > 0:
+				return list, block
 			case end < 0:
 				return list, i
 			case d == nil:

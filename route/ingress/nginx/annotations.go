@@ -1,0 +1,180 @@
+package nginx
+
+// This file lists the annotations of ingress-nginx v1.15.1. Its guards are in
+// dialect.IngressNginx, where the other dialects see them too.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// onOff is a boolean that may also be spelled as nginx spells it.
+var onOff = dialect.Switch("on or off", `"on" or "off"`, func(text string) (on, ok bool) {
+	n, ok := dialect.Bool.Parse(text)
+	text = strings.TrimSpace(text)
+	return n != 0 || text == "on", ok || text == "on" || text == "off"
+})
+
+var annotations = dialect.New(dialect.Table[*object]{
+	Controller: dialect.IngressNginx,
+	Foreign:    []string{"nginx.org/", "nginx.com/"},
+	Codes:      dialect.Codes{Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Unsupported: CodeRefused, Closed: CodeAccess},
+	Rows: []dialect.Row[*object]{
+		// Paths and rewrites.
+		{Name: "use-regex", Class: class.Route, Type: dialect.Bool, Default: "false", Doc: "Makes the paths regular expressions, in RE2 syntax here.",
+			Read: func(o *object, v value) { o.useRegex = v.Bool() }},
+		{Name: "rewrite-target", Class: class.Rewrite, Read: readTarget, Doc: "Replaces the whole path, with captures $1 to $9. A URL redirects with 302."},
+		{Name: "upstream-vhost", Class: class.Rewrite, Read: readVhost, Doc: "Sets the upstream's Host. It may use $service_name, $service_port, $namespace and $ingress_name."},
+		{Name: "x-forwarded-prefix", Class: class.Header, Read: readForwardedPrefix, Doc: "Sets X-Forwarded-Prefix on rewritten requests. Its captures must be constant."},
+		{Name: "server-alias", Class: class.Extra, Read: readAliases, Doc: "Gives the first host up to 100 more names."},
+		{Name: "configuration-snippet", Class: class.Snippet, Doc: "Adds up to 100 nginx directives to each path.",
+			Read: func(o *object, v value) { o.locationSnippet = readSnippet(o, v) }},
+		{Name: "server-snippet", Class: class.Snippet, Doc: "Adds up to 100 nginx directives to the host.",
+			Read: func(o *object, v value) { o.serverSnippet = readSnippet(o, v) }},
+
+		// Redirects.
+		{Name: "app-root", Class: class.Redirect, Read: readAppRoot, Doc: "Redirects / to this path with 302."},
+		{Name: "from-to-www-redirect", Class: class.Redirect, Type: dialect.Bool, Default: "false", Read: readWWW, Doc: "Redirects the host with or without www to this one with 308."},
+		{Name: "relative-redirects", Class: class.Redirect, Type: dialect.Bool, Default: "false", Doc: "Sends a redirect to a path without scheme and host.",
+			Read: func(o *object, v value) { o.relative = v.Bool() }},
+		{Name: "temporal-redirect-code", Class: class.Redirect, Type: dialect.Int, Default: "302", Read: readStatus, Doc: "The status of temporal-redirect."},
+		{Name: "permanent-redirect-code", Class: class.Redirect, Type: dialect.Int, Default: "301", Read: readStatus, Doc: "The status of permanent-redirect."},
+		{Name: "temporal-redirect", Class: class.Redirect, Read: readRedirect, Doc: "Redirects every request, and takes precedence over permanent-redirect."},
+		{Name: "permanent-redirect", Class: class.Redirect, Read: readRedirect, Doc: "Redirects every request."},
+		{Name: "ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Default: "true", Doc: "Redirects to https with 308 if spec.tls has the host, except for ACME paths.",
+			Read: func(o *object, v value) { o.sslRedirect = v.Bool() }},
+		{Name: "force-ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Default: "false", Doc: "Redirects to https even without spec.tls.",
+			Read: func(o *object, v value) { o.forceSSL = v.Bool() }},
+		{Name: "preserve-trailing-slash", Class: class.Redirect, Type: dialect.Bool, Default: "false", Doc: "Keeps a trailing slash in the redirect to https, as always happens here.",
+			Read: func(o *object, v value) { o.keepSlash = v.Bool() }},
+		{Name: "use-port-in-redirects", Class: class.Redirect, Type: dialect.Bool, Doc: "Puts the listener's port into redirects."},
+
+		// Traffic splitting.
+		{Name: "canary", Class: class.Split, Type: dialect.Bool, Default: "false", Read: readCanary, Doc: "Makes this Ingress a second backend for the same paths of another."},
+		{Name: "canary-by-cookie", With: "canary", Doc: "The cookie whose value always or never selects the backend."},
+		{Name: "canary-by-header", With: "canary", Doc: "The header whose value always or never selects the backend."},
+		{Name: "canary-by-header-pattern", With: "canary", Doc: "A regular expression for the header's value."},
+		{Name: "canary-by-header-value", With: "canary", Doc: "The header value that selects the canary."},
+		{Name: "canary-weight", With: "canary", Type: dialect.Int, Default: "0", Doc: "The canary's share of the remaining requests."},
+		{Name: "canary-weight-total", With: "canary", Type: dialect.Int, Default: "100", Doc: "The total of which the weight is a share."},
+		{Name: "affinity", Class: class.Split, Doc: "Pins a client to an endpoint with a cookie."},
+		{Name: "affinity-canary-behavior", With: "affinity", Doc: "Whether a client also stays with a canary."},
+		{Name: "affinity-mode", With: "affinity", Doc: "Whether sessions move when endpoints are added."},
+		{Name: "session-cookie-change-on-failure", With: "affinity", Doc: "Moves a session after a failed request."},
+		{Name: "session-cookie-conditional-samesite-none", With: "affinity", Doc: "Omits SameSite=None for old browsers."},
+		{Name: "session-cookie-domain", With: "affinity", Doc: "The cookie's Domain."},
+		{Name: "session-cookie-expires", With: "affinity", Doc: "The cookie's Expires."},
+		{Name: "session-cookie-max-age", With: "affinity", Doc: "The cookie's Max-Age."},
+		{Name: "session-cookie-name", With: "affinity", Doc: "The cookie's name."},
+		{Name: "session-cookie-partitioned", With: "affinity", Doc: "Marks the cookie as Partitioned."},
+		{Name: "session-cookie-path", With: "affinity", Doc: "The cookie's Path."},
+		{Name: "session-cookie-samesite", With: "affinity", Doc: "The cookie's SameSite."},
+		{Name: "session-cookie-secure", With: "affinity", Doc: "Marks the cookie as Secure."},
+
+		// The upstream.
+		{Name: "backend-protocol", Class: class.Backend, Default: "HTTP", Read: readProtocol, Doc: "HTTP or HTTPS. GRPC, GRPCS and AUTO_HTTP get a warning, and FCGI answers 500."},
+		{Name: "secure-backends", Class: class.Backend, Read: readSecureBackends, Doc: "Was replaced by backend-protocol, and gets a warning."},
+		{Name: "proxy-body-size", Class: class.Harmless, Read: readBodySize, Doc: "Limits the request body, in bytes or with k, m or g. 0 is unlimited."},
+		{Name: "proxy-ssl-secret", Class: class.Backend, Read: readSecret, Doc: "Names the Secret with the CA of the upstream's certificate."},
+		{Name: "proxy-ssl-name", Class: class.Backend, Read: readSNI, Doc: "The TLS server name of the upstream."},
+		{Name: "proxy-ssl-server-name", With: "proxy-ssl-name", Type: onOff, Default: "off", Doc: "Sends that name as SNI."},
+		{Name: "proxy-ssl-ciphers", Class: class.Harmless, Doc: "The TLS ciphers offered to the upstream."},
+		{Name: "proxy-ssl-protocols", Class: class.Harmless, Doc: "The TLS versions offered to the upstream."},
+		{Name: "proxy-ssl-verify", Class: class.Harmless, Doc: "Verifies the upstream, which proxy-ssl-secret always implies here."},
+		{Name: "proxy-ssl-verify-depth", Class: class.Harmless, Doc: "The longest certificate chain of the upstream."},
+		{Name: "proxy-http-version", Class: class.Harmless, Doc: "The HTTP version spoken to the upstream."},
+		{Name: "fastcgi-index", Class: class.Harmless, Doc: "The FastCGI index file."},
+		{Name: "fastcgi-params-configmap", Class: class.Harmless, Doc: "The ConfigMap with FastCGI parameters."},
+
+		// Headers.
+		{Name: "proxy-redirect-from", Class: class.Header, Default: "off", Read: readProxyRedirect, Doc: "The text to replace in Location and Refresh."},
+		{Name: "proxy-redirect-to", With: "proxy-redirect-from", Doc: "Its replacement."},
+		{Name: "proxy-cookie-path", Class: class.Header, Read: readCookie(rewrite.MapCookiePath, urlText), Doc: "Maps the Path of cookies."},
+		{Name: "proxy-cookie-domain", Class: class.Header, Read: readCookie(rewrite.MapCookieDomain, basicText), Doc: "Maps the Domain of cookies."},
+		{Name: "enable-cors", Class: class.Header, Type: dialect.Bool, Default: "false", Read: readCORS, Doc: "Adds CORS headers to responses. Preflight requests are forwarded."},
+		{Name: "cors-allow-origin", With: "enable-cors", Default: "*", Doc: "One allowed origin, or *."},
+		{Name: "cors-allow-methods", With: "enable-cors", Default: defaultMethods, Doc: "The allowed methods."},
+		{Name: "cors-allow-headers", With: "enable-cors", Default: defaultHeaders, Doc: "The allowed request headers."},
+		{Name: "cors-allow-credentials", With: "enable-cors", Type: dialect.Bool, Default: "true", Doc: "Allows requests with credentials."},
+		{Name: "cors-expose-headers", With: "enable-cors", Doc: "The response headers that scripts may read."},
+		{Name: "cors-max-age", With: "enable-cors", Type: dialect.Int, Default: "1728000", Doc: "How many seconds a preflight is cached."},
+		{Name: "custom-headers", Class: class.Header, Doc: "Adds the response headers of a ConfigMap."},
+		{Name: "connection-proxy-header", Class: class.Header, Doc: "Sets the Connection header to the upstream."},
+
+		// Other answers and copies of requests.
+		{Name: "ssl-passthrough", Class: class.Answer, Type: onOff, Doc: "Passes TLS connections to the Service unopened."},
+		{Name: "custom-http-errors", Class: class.Extra, Doc: "Replaces upstream responses that have these statuses."},
+		{Name: "disable-proxy-intercept-errors", With: "custom-http-errors", Doc: "Replaces only nginx's own errors."},
+		{Name: "default-backend", Class: class.Extra, Doc: "The Service that answers errors."},
+		{Name: "mirror-target", Class: class.Extra, Doc: "Sends a copy of each request to this URL."},
+		{Name: "mirror-host", Class: class.Extra, Doc: "The Host of the copy."},
+		{Name: "mirror-request-body", With: "mirror-target", Doc: "Whether the copy has the body."},
+		{Name: "stream-snippet", Class: class.Extra, Doc: "Configures TCP and UDP listeners."},
+
+		// Rate limits.
+		{Name: "limit-connections", Class: class.Limit, Type: dialect.Int, Doc: "Limits the connections of one client."},
+		{Name: "limit-rpm", Class: class.Limit, Type: dialect.Int, Doc: "Limits the requests of one client per minute."},
+		{Name: "limit-rps", Class: class.Limit, Type: dialect.Int, Doc: "Limits the requests of one client per second."},
+		{Name: "limit-burst-multiplier", With: "limit-rps", Doc: "The size of a burst, as a multiple of the rate."},
+		{Name: "limit-allowlist", Aliases: []string{"limit-whitelist"}, With: "limit-rps", Doc: "The networks that are exempt from limits."},
+
+		// Options of guards.
+		{Name: "satisfy", Class: class.Harmless, Doc: "Whether one guard or all of them must admit a request."},
+		{Name: "auth-realm", With: "auth-type", Doc: "The realm shown to the user."},
+		{Name: "auth-secret", With: "auth-type", Doc: "The Secret with the users."},
+		{Name: "auth-secret-type", With: "auth-type", Doc: "The format of that Secret."},
+		{Name: "auth-always-set-cookie", With: "auth-url", Doc: "Passes the service's cookies on with any status."},
+		{Name: "auth-cache-duration", With: "auth-url", Doc: "How long a decision is cached."},
+		{Name: "auth-cache-key", With: "auth-url", Doc: "The key under which it is cached."},
+		{Name: "auth-keepalive", With: "auth-url", Doc: "The number of idle connections to the service."},
+		{Name: "auth-keepalive-requests", With: "auth-url", Doc: "The number of requests on each."},
+		{Name: "auth-keepalive-share-vars", With: "auth-url", Doc: "Shares nginx variables with the subrequest."},
+		{Name: "auth-keepalive-timeout", With: "auth-url", Doc: "How long an idle connection is kept."},
+		{Name: "auth-method", With: "auth-url", Doc: "The method of the subrequest."},
+		{Name: "auth-proxy-set-headers", With: "auth-url", Doc: "The ConfigMap with headers for the subrequest."},
+		{Name: "auth-request-redirect", With: "auth-url", Doc: "The value of X-Auth-Request-Redirect."},
+		{Name: "auth-response-headers", With: "auth-url", Doc: "The service's headers that the upstream gets."},
+		{Name: "auth-signin", With: "auth-url", Doc: "The login page."},
+		{Name: "auth-signin-redirect-param", With: "auth-url", Doc: "The parameter that gives that page the original URL."},
+		{Name: "auth-snippet", Class: class.Extra, Doc: "Adds nginx directives to the subrequest of auth-url."},
+		{Name: "auth-tls-error-page", With: "auth-tls-secret", Doc: "Where a client with a bad certificate is sent."},
+		{Name: "auth-tls-pass-certificate-to-upstream", With: "auth-tls-secret", Doc: "Passes the certificate on in a header."},
+		{Name: "auth-tls-verify-depth", With: "auth-tls-secret", Doc: "The longest certificate chain of a client."},
+		{Name: "enable-owasp-core-rules", With: "enable-modsecurity", Doc: "Loads the OWASP Core Rule Set."},
+		{Name: "modsecurity-snippet", Class: class.Extra, Doc: "Adds rules to ModSecurity where that is enabled."},
+		{Name: "modsecurity-transaction-id", With: "enable-modsecurity", Doc: "The request ID in the firewall's log."},
+
+		// Timeouts, buffers, load balancing and logs.
+		{Name: "proxy-connect-timeout", Class: class.Harmless, Doc: "The timeout for connecting to the upstream."},
+		{Name: "proxy-read-timeout", Class: class.Harmless, Doc: "The timeout between two reads from the upstream."},
+		{Name: "proxy-send-timeout", Class: class.Harmless, Doc: "The timeout between two writes to the upstream."},
+		{Name: "proxy-next-upstream", Class: class.Harmless, Doc: "The failures after which a request is retried."},
+		{Name: "proxy-next-upstream-timeout", Class: class.Harmless, Doc: "The time allowed for retries."},
+		{Name: "proxy-next-upstream-tries", Class: class.Harmless, Doc: "The number of attempts."},
+		{Name: "client-body-buffer-size", Class: class.Harmless, Doc: "The buffer for request bodies."},
+		{Name: "proxy-request-buffering", Class: class.Harmless, Doc: "Buffers requests."},
+		{Name: "proxy-buffering", Class: class.Harmless, Doc: "Buffers responses."},
+		{Name: "proxy-buffer-size", Class: class.Harmless, Doc: "The buffer for response headers."},
+		{Name: "proxy-buffers-number", Class: class.Harmless, Doc: "The number of response buffers."},
+		{Name: "proxy-busy-buffers-size", Class: class.Harmless, Doc: "The size of the buffers that are being sent."},
+		{Name: "proxy-max-temp-file-size", Class: class.Harmless, Doc: "The part of a response that may be buffered on disk."},
+		{Name: "limit-rate", Class: class.Harmless, Doc: "Limits the bandwidth of a response."},
+		{Name: "limit-rate-after", Class: class.Harmless, Doc: "The size from which that limit applies."},
+		{Name: "load-balance", Class: class.Harmless, Doc: "The algorithm that picks an endpoint."},
+		{Name: "service-upstream", Class: class.Harmless, Doc: "Connects to the cluster IP instead of the endpoints."},
+		{Name: "upstream-hash-by", Class: class.Harmless, Doc: "Picks an endpoint by a hash of this key."},
+		{Name: "upstream-hash-by-subset", Class: class.Harmless, Doc: "Hashes to a group of endpoints."},
+		{Name: "upstream-hash-by-subset-size", Class: class.Harmless, Doc: "The size of that group."},
+		{Name: "ssl-ciphers", Class: class.Harmless, Doc: "The TLS ciphers offered to clients."},
+		{Name: "ssl-prefer-server-ciphers", Class: class.Harmless, Doc: "Prefers the server's order of ciphers."},
+		{Name: "http2-push-preload", Class: class.Harmless, Doc: "Pushes preloaded links over HTTP/2."},
+		{Name: "enable-access-log", Class: class.Harmless, Doc: "Logs requests."},
+		{Name: "enable-rewrite-log", Class: class.Harmless, Doc: "Logs rewrites."},
+		{Name: "enable-opentelemetry", Class: class.Harmless, Doc: "Traces requests."},
+		{Name: "opentelemetry-operation-name", Class: class.Harmless, Doc: "The name of the span."},
+		{Name: "opentelemetry-trust-incoming-span", Class: class.Harmless, Doc: "Continues the client's trace."},
+	},
+})

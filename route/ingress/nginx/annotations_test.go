@@ -1,0 +1,9 @@
+package nginx
+
+import (
+	"testing"
+
+	"github.com/readdress/readdress/route/ingress/internal/dialecttest"
+)
+
+func TestAnnotations(t *testing.T) { dialecttest.Check(t, "nginx", annotations) }

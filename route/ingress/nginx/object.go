@@ -1,0 +1,142 @@
+package nginx
+
+// This file defines what the annotations of one Ingress are read into.
+
+import (
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+const prefix = "nginx.ingress.kubernetes.io/"
+
+type value = dialect.Value
+
+// An env is what one translation depends on besides its Ingresses.
+type env struct {
+	cluster  *ingress.Cluster
+	compat   bool
+	validate bool // reject what the controller's validation rejects
+}
+
+// quirk reports a behaviour of the controller that Strict does not have: as a
+// warning in Compat, where it applies, and as a note in Strict.
+func (e env) quirk(r *dialect.Report, code ingress.Code, at rewrite.Origin, compat, strict string) {
+	if e.compat {
+		r.Warn(code, at, "%s; in Strict mode %s", compat, strict)
+	} else {
+		r.Note(code, at, "in Compat mode %s; here %s", compat, strict)
+	}
+}
+
+// An object is one Ingress, with what its annotations say about all its paths.
+type object struct {
+	dialect.Reader[*object]
+	env
+	in    *ingress.Ingress
+	paths []ingress.PathRule
+	tls   map[string]bool // the hosts of spec.tls; "*" for a certificate without hosts
+
+	needsLogin bool // an authentication guard closes all paths but ACME challenges
+	guardsHost bool // in Compat, a guard closes the paths of other Ingresses too
+
+	useRegex        bool
+	target          *setting // rewrite-target
+	forwardedPrefix *value
+	vhost           *hostSetting
+
+	redirect    *setting // temporal-redirect or permanent-redirect
+	status      int
+	relative    bool
+	appRoot     *ingress.Redirect
+	sslRedirect bool
+	forceSSL    bool
+	keepSlash   bool
+	www         bool
+	aliases     []string
+	aliasesOf   string // the host that they stand for
+
+	scheme, caSecret, sni string
+	maxBodySize           int64
+	back                  []rewrite.Mapping
+	cors                  []ingress.HeaderOp
+
+	canary                         *canary
+	locationSnippet, serverSnippet *script
+}
+
+// A setting is an annotation whose value is a target.
+type setting struct {
+	value
+	target
+}
+
+// A hostSetting is a Host for the upstream, with the variables of a path.
+type hostSetting struct {
+	text string
+	at   rewrite.Origin
+	code ingress.Code // for an invalid host
+}
+
+// A canary says which requests go to a second backend.
+type canary struct {
+	header, value, pattern string
+	cookie                 string
+	weight, total          int
+}
+
+// A script is a snippet after translation.
+type script struct {
+	origin    rewrite.Origin
+	redirects []*redirectLine // in order; all precede the rules
+	rules     []rewrite.Rule
+	host      *hostSetting // of proxy_set_header Host
+
+	request  []ingress.HeaderOp
+	hidden   []ingress.HeaderOp // of proxy_hide_header
+	response []ingress.HeaderOp
+
+	closes bool // a directive cannot be applied, and closes the paths
+	tests  bool // it has a rewrite directive, whose captures replace the path's
+	moves  bool // some rules run before the route is chosen
+	leaves bool // a rewrite sends some requests to another location
+	breaks bool // a rewrite skips the rest of the location for some requests
+	adds   bool // it has an add_header, so the server's are not inherited
+}
+
+// A matcher is the expression of a directive. The zero matcher matches all paths.
+type matcher struct {
+	expr    *regex.Expr
+	matches func(path string) bool
+	literal string // what every matching path begins with
+	exact   bool   // literal is the only matching path
+}
+
+// A redirectLine is a directive that redirects. If it applies to several paths
+// but not to all, a location takes the first of two forms that fits it.
+type redirectLine struct {
+	matcher
+	at     rewrite.Origin
+	to     *ingress.Redirect
+	branch string            // the expression of a route that gets those paths
+	onURL  *ingress.Redirect // a redirect that tests the URL itself
+}
+
+// redirectsAll reports whether s redirects every request.
+func (s *script) redirectsAll() bool {
+	return len(s.redirects) > 0 && s.redirects[len(s.redirects)-1].expr == nil
+}
+
+// redirectOf returns the first line of s that redirects path. s may be nil.
+func (s *script) redirectOf(path string) *redirectLine {
+	if s == nil {
+		return nil
+	}
+	for _, line := range s.redirects {
+		if line.expr == nil || line.matches(path) {
+			return line
+		}
+	}
+	return nil
+}

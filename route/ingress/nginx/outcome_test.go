@@ -1,0 +1,116 @@
+package nginx_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/nginx"
+)
+
+type values = map[string]string
+
+// expect checks the answer to a request in both modes.
+func expect(t *testing.T, want, url string, list ...*ingress.Ingress) {
+	t.Helper()
+	for _, mode := range []nginx.Mode{nginx.Strict, nginx.Compat} {
+		assert.Equal(t, want, ask(t, &nginx.Options{Mode: mode}, list, url), "%v %s %v", mode, url, list[0].Annotations)
+	}
+}
+
+func TestGuardThatAdmitsEveryone(t *testing.T) {
+	for _, open := range []values{
+		{"whitelist-source-range": "0.0.0.0/0,::/0"},
+		{"allowlist-source-range": " ::/0, 10.0.0.1, 0.0.0.0/0\n"},
+		{"enable-modsecurity": "false", "enable-global-auth": "false", "satisfy": "any"},
+		{"auth-tls-secret": "shop/ca", "auth-tls-verify-client": "off"},
+		{"auth-tls-verify-client": "on"},
+	} {
+		expect(t, "web http://h/", "http://h/", made(open))
+	}
+	for _, closed := range []values{
+		{"whitelist-source-range": "0.0.0.0/0"},
+		{"whitelist-source-range": "0.0.0.0/0,::/0,office"},
+		{"whitelist-source-range": "10.0.0.0/8", "allowlist-source-range": "0.0.0.0/0,::/0"},
+		{"denylist-source-range": "0.0.0.0/0,::/0"},
+		{"auth-tls-secret": "shop/ca", "auth-tls-verify-client": "optional"},
+		{"auth-tls-secret": "shop/ca", "auth-tls-verify-client": "optional_no_ca", "auth-tls-match-cn": "CN=a"},
+	} {
+		expect(t, "500", "http://h/", made(closed))
+	}
+}
+
+// The controller exempts the paths of Ingresses, not those of requests.
+func TestACMEChallenge(t *testing.T) {
+	const path = "/.well-known/acme-challenge/token"
+	const url = "http://h" + path
+	app := made(values{"force-ssl-redirect": "true"})
+	app.TLS = []ingress.TLS{{Hosts: []string{"h"}}}
+	expect(t, "solver "+url, url, app, named("solver", "h", nil, "Exact "+path))
+	expect(t, "308 https://h"+path, url, app)
+
+	// cert-manager can also add its path to the application's own Ingress.
+	expect(t, "web "+url, url, made(values{"force-ssl-redirect": "true"}, path, "/"))
+	login := made(values{"auth-url": "http://auth"}, path, "/")
+	expect(t, "web "+url, url, login)
+	expect(t, "500", "http://h/", login)
+	expect(t, "500", url, made(values{"auth-url": "http://auth", "whitelist-source-range": "10.0.0.0/8"}, path))
+}
+
+func TestHarmlessDirectives(t *testing.T) {
+	for line, severity := range map[string]ingress.Severity{
+		"grpc_read_timeout 1h;":           ingress.Note,
+		"set $x 1;":                       ingress.Note,
+		"allow all;":                      ingress.Note,
+		"more_set_headers -s 404 'X: y';": ingress.Warning,
+		"more_clear_headers X-Debug-*;":   ingress.Warning,
+		"limit_req zone=one;":             ingress.Warning,
+		"if ($uri ~ js$) { expires 1d; }": ingress.Warning,
+	} {
+		for _, name := range []string{"configuration-snippet", "server-snippet"} {
+			in := made(values{name: line})
+			expect(t, "web http://h/", "http://h/", in)
+			expect(t, "500", "http://h/", made(values{name: line + "never_heard_of on;"}))
+			problems := nginx.New(nil).Rewrite([]*ingress.Ingress{in}, nil).Problems
+			require.Len(t, problems, 1, line)
+			assert.Equal(t, severity, problems[0].Severity, line)
+		}
+	}
+}
+
+func TestHeaderDirectives(t *testing.T) {
+	e := entry(t, values{
+		"server-snippet":        "proxy_hide_header Overridden; more_clear_input_headers Cookie;",
+		"configuration-snippet": "add_header A own; proxy_hide_header A; more_clear_headers Server; more_set_input_headers 'X-Site: $namespace';",
+	}, nil)
+	assert.Equal(t, []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: "Cookie"}, {Name: "X-Site", Value: "shop"}}, e.RequestHeaders)
+	assert.Equal(t, []ingress.HeaderOp{
+		{Op: ingress.RemoveHeader, Name: "A"}, {Op: ingress.AddHeader, Name: "A", Value: "own"}, {Op: ingress.RemoveHeader, Name: "Server"},
+	}, e.ResponseHeaders)
+	expect(t, "web http://web.shop/", "http://h/", made(values{"configuration-snippet": "proxy_set_header Host $service_name.$namespace;"}))
+}
+
+func TestFirstMatchingRedirectWins(t *testing.T) {
+	in := made(values{"configuration-snippet": `rewrite ^/a /1 permanent; rewrite ^/[ab] /2 permanent;
+		rewrite ^/b$ /never redirect; rewrite ^/c$ /3 redirect; return 307 /4;`})
+	for path, want := range (values{"/a": "301 http://h/1", "/b": "301 http://h/2", "/c": "302 http://h/3", "/d": "307 http://h/4"}) {
+		expect(t, want, "http://h"+path, in)
+	}
+}
+
+func TestBrokenRewriteKeepsItsPath(t *testing.T) {
+	root := named("root", "h", nil, "Prefix /")
+	for _, broken := range []values{{"rewrite-target": "/$uri"}, {"rewrite-target": "/$2", "upstream-vhost": "a..b"}, {"use-regex": "true", "backend-protocol": "FCGI"}} {
+		in := made(broken, "/api(/|$)(.*)")
+		expect(t, "500", "http://h/api/x", in, root)
+		expect(t, "root http://h/x", "http://h/x", in, root)
+	}
+}
+
+func TestDefaultBackendIsLastAmongExpressions(t *testing.T) {
+	older := named("a", "h", values{"use-regex": "true"}, "ImplementationSpecific /v[12]")
+	older.Default = &ingress.BackendRef{Service: "fallback", Port: 80}
+	expect(t, "b http://h/x", "http://h/x", older, named("b", "h", nil, "Prefix /"))
+}

@@ -1,0 +1,126 @@
+package nginx
+
+// This file reads the annotations that change responses.
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
+)
+
+func readProxyRedirect(o *object, from value) {
+	switch to := o.Get("proxy-redirect-to"); {
+	case !o.accepts(from, urlText+" "), !o.accepts(to, urlText+" "):
+	case from.Set && (from.Text == "off" || from.Text == "default"):
+		// The reverse mapping that is derived from the rules applies.
+	case from.Set != to.Set:
+		o.Error(CodeValue, from.Origin(), "proxy-redirect-from and proxy-redirect-to work only together, so Location is not mapped: set both")
+	case from.Set:
+		o.addMapping(rewrite.Mapping{Kind: rewrite.MapLocation, From: from.Text, To: to.Text}, from.At(0), to.At(0))
+	}
+}
+
+// readCookie returns the function for proxy-cookie-path or proxy-cookie-domain.
+func readCookie(kind rewrite.MappingKind, set charset) func(*object, value) {
+	return func(o *object, v value) {
+		switch words := strings.Fields(v.Text); {
+		case v.Text == "off", o.validate && !o.accepts(v, set+" "):
+		case len(words) != 2:
+			o.Error(CodeValue, v.Origin(), "%.64q is not two words, so cookies are not mapped: write the old text and its replacement", v.Text)
+		default:
+			o.addMapping(rewrite.Mapping{Kind: kind, From: words[0], To: words[1]}, v.At(0), v.At(len(v.Text)-len(words[1])))
+		}
+	}
+}
+
+// addMapping adds m if it is valid. Its two texts were written at from and to.
+func (o *object) addMapping(m rewrite.Mapping, from, to rewrite.Origin) {
+	reject := func(code ingress.Code, at rewrite.Origin, offset int, text string) {
+		o.Error(code, dialect.Advance(at, max(offset, 0)), "%s; the mapping is ignored", text)
+	}
+	unsupported := strings.IndexByte(m.To, '$')
+	if expr, ok := strings.CutPrefix(m.From, "~"); ok {
+		expr = strings.TrimPrefix(expr, "*")
+		if _, err := regex.ParsePCRE(expr); err != nil {
+			reject(CodeRegex, from, len(m.From)-len(expr)+err.Offset, err.Detail)
+			return
+		}
+		unsupported = -1
+	}
+	if f := onlyCaptures(m.To, 0); f != nil {
+		unsupported = f.offset
+	}
+	if unsupported >= 0 {
+		reject(CodeVariable, to, unsupported, "the only variables supported here are the captures of a regular expression")
+		return
+	}
+	err := rewrite.ValidateMappings([]rewrite.Mapping{m}, judge.Options(o.cluster))
+	faults, _ := errors.AsType[rewrite.MappingErrors](err)
+	for _, f := range faults {
+		if f.Param == "to" {
+			reject(CodeValue, to, f.Offset, f.Err.Error())
+		} else {
+			reject(CodeValue, from, f.Offset, f.Err.Error())
+		}
+	}
+	if err == nil {
+		o.back = append(o.back, m)
+	}
+}
+
+const (
+	defaultMethods = "GET, PUT, POST, DELETE, PATCH, OPTIONS"
+	defaultHeaders = "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization"
+)
+
+func readCORS(o *object, enable value) {
+	if !enable.Bool() {
+		return
+	}
+	origin := o.Get("cors-allow-origin")
+	if i := charset("-._~:/*[], ").outside(origin.Text); i >= 0 {
+		o.Error(CodeCorsOrigin, origin.At(i), "%q is not valid in an origin, so no CORS headers are set: write one origin or *", origin.Text[i])
+		return
+	}
+	if origin.Text != "*" && strings.ContainsAny(origin.Text, ",*") {
+		o.Error(CodeCorsOrigin, origin.Origin(), "several origins are unsupported, so no CORS headers are set: write one origin or *")
+		return
+	}
+	set := func(name, text string) {
+		if text != "" {
+			o.cors = append(o.cors, ingress.HeaderOp{Name: name, Value: text})
+		}
+	}
+	set("Access-Control-Allow-Origin", origin.Text)
+	if origin.Text != "*" {
+		o.cors = append(o.cors, ingress.HeaderOp{Op: ingress.AddHeader, Name: "Vary", Value: "Origin"})
+	}
+	if o.Get("cors-allow-credentials").Bool() {
+		set("Access-Control-Allow-Credentials", "true")
+	}
+	set("Access-Control-Allow-Methods", o.nameList("cors-allow-methods", defaultMethods))
+	set("Access-Control-Allow-Headers", o.nameList("cors-allow-headers", defaultHeaders))
+	set("Access-Control-Expose-Headers", o.nameList("cors-expose-headers", ""))
+	if age := o.Get("cors-max-age"); age.Int < 0 {
+		o.Error(CodeValue, age.Origin(), "%d is negative, so the header is not set: write a number of seconds", age.Int)
+	} else {
+		set("Access-Control-Max-Age", strconv.Itoa(age.Int))
+	}
+	o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers OPTIONS itself; here the upstream gets the request, and the headers are added to its response")
+}
+
+// nameList returns a list of methods or headers, or otherwise if it is invalid.
+func (o *object) nameList(name, otherwise string) string {
+	v := o.Get(name)
+	if i := charset("-_*, ").outside(v.Text); i >= 0 {
+		o.Error(CodeValue, v.At(i), "%q is not valid here, so the value is ignored: list plain names, without variables", v.Text[i])
+		return otherwise
+	}
+	return v.Text
+}
