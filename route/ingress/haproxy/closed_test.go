@@ -44,7 +44,7 @@ func TestEverythingIsClosed(t *testing.T) {
 		for _, p := range got.Problems {
 			if p.Code == haproxy.CodeAccess {
 				related = p.Related
-				assert.Contains(t, p.Detail, "answer 500")
+				assert.Contains(t, p.Detail, "answers 500")
 			}
 		}
 		assert.Equal(t, []ingress.Source{in.At(0, 0, ""), in.At(0, -1, "default-backend"), in.At(-1, -1, "default-backend")}, related)

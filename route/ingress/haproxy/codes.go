@@ -49,7 +49,8 @@ const (
 	// CodeACL: a Service has a route-acl, which only HAProxy can evaluate, so its paths
 	// are not served. Fix: route to it with an Ingress path.
 	CodeACL ingress.Code = "haproxy-acl"
-	// CodeSnippet: raw HAProxy configuration is not applied. Fix: use annotations, or
+	// CodeSnippet: a snippet directive is not applied. If it is unknown, or can reject,
+	// answer or rewrite requests, the path answers 500. Fix: use annotations, or
 	// implement it in the proxy and list it in Options.Handled.
 	CodeSnippet ingress.Code = "haproxy-snippet"
 	// CodeRefused: an annotation that changes routing, such as redirect-from-regex, is

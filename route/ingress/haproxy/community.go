@@ -1,229 +1,228 @@
 package haproxy
 
-// The reading of haproxy-ingress: what its annotations make of the paths.
-
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/given"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
-	"github.com/readdress/readdress/route/ingress/internal/pcre"
 )
 
-func (r *reading) community() {
-	r.defaults = true
-	kind, own := r.pathType(), r.pathConfig()
-	root, aliases := r.appRoot(), r.serverAlias()
-	from := r.redirectFrom(aliases)
-	if !slices.ContainsFunc(r.paths, func(p ingress.PathRule) bool { return !p.Default && p.Host != "" }) {
-		r.dead("no rule has a host", "server-alias", "redirect-from")
+// The annotations and entries of haproxy-ingress, the community's controller.
+
+func readTarget(r *reader, v dialect.Value)       { r.target = fieldOf(v) }
+func readAliases(r *reader, v dialect.Value)      { r.aliases = r.Hosts(v, maxItems, CodeValue) }
+func readAppRoot(r *reader, v dialect.Value)      { r.appRoot = r.location(v) }
+func readEarlySnippet(r *reader, v dialect.Value) { r.early = r.snippet(headerRules{}, v) }
+func readLateSnippet(r *reader, v dialect.Value)  { r.late = r.snippet(headerRules{}, v) }
+
+func readHeaders(r *reader, v dialect.Value) {
+	r.headers = headerRules{}
+	readRequestHeaders(r, v)
+}
+
+var pathTypes = map[string]route.PathType{"begin": route.TextPrefix, "exact": route.Exact, "prefix": route.Prefix, "regex": route.Regex}
+
+func readPathType(r *reader, v dialect.Value) {
+	if kind, ok := pathTypes[strings.ToLower(v.Text)]; ok {
+		r.pathType = kind
+	} else {
+		r.Fail(v.Class, CodeValue, v.Origin(), "%.64q is not a path type: write begin, exact, prefix or regex", v.Text)
 	}
-	if !slices.ContainsFunc(r.paths, func(p ingress.PathRule) bool { return !p.Default }) {
+}
+
+// location returns a redirect to the value of v, or nil if that is invalid.
+func (r *reader) location(v dialect.Value) *ingress.Redirect {
+	redirect := &ingress.Redirect{Location: v.Text}
+	if err := judge.Redirect(redirect, r.cluster); err != nil {
+		r.Fail(v.Class, CodeValue, v.At(0), "%v", err)
+		return nil
+	}
+	return redirect
+}
+
+func readRedirectTo(r *reader, v dialect.Value) {
+	if r.redirect = r.location(v); r.redirect != nil {
+		r.dead("redirect-to redirects every request", "rewrite-target", "headers", "ssl-redirect")
+	}
+}
+
+func readRedirectStatus(r *reader, v dialect.Value) {
+	if r.redirectStatus = v.Int; r.redirect == nil {
+		r.dead("there is no valid redirect-to", v.Name)
+	}
+}
+
+func readRedirectFrom(r *reader, v dialect.Value) {
+	host := strings.ToLower(v.Text)
+	isOwn := func(p ingress.PathRule) bool { return strings.EqualFold(p.Host, host) }
+	if _, err := hostname.ParseName(strings.TrimPrefix(host, "*.")); err != nil {
+		r.Fail(v.Class, CodeValue, v.At(0), "%.64q is not a valid host: %v", v.Text, err)
+	} else if slices.Contains(r.aliases, host) || slices.ContainsFunc(r.paths, isOwn) {
+		r.dead("the Ingress serves this host itself", v.Name)
+	} else {
+		r.redirectFrom = field{host, v.Origin()}
+	}
+}
+
+func readProtocol(r *reader, v dialect.Value) {
+	r.secureProtocol = false
+	switch strings.ToLower(v.Text) {
+	case "h1", "http", "h2", "grpc":
+	case "h1-ssl", "https", "h2-ssl", "grpcs":
+		r.secureProtocol = true
+	default:
+		r.Error(CodeValue, v.Origin(), "%.64q is not a protocol, so h1 applies: write h1, h1-ssl, h2, h2-ssl, grpc or grpcs", v.Text)
+	}
+}
+
+func readSecureSNI(r *reader, v dialect.Value) {
+	if v.Text != "host" && v.Text != "sni" {
+		readServerName(r, v)
+		return
+	}
+	r.serverName = ""
+	r.Note(CodeIgnored, v.Origin(), "the server name comes from each request, so the proxy has to set it")
+}
+
+func readBodySize(r *reader, v dialect.Value) {
+	var err error
+	if v.Text == "unlimited" {
+		r.bodySize = -1
+	} else if r.bodySize, err = ingress.ParseSize(v.Text); err != nil {
+		r.Error(CodeValue, v.Origin(), "%v; no limit is set", err)
+	}
+}
+
+// acmePath begins the Ingress paths that the controller does not redirect.
+const acmePath = "/.well-known/acme-challenge"
+
+// writeCommunity writes the entries of an Ingress that r has read.
+func (r *reader) writeCommunity() {
+	if len(r.paths) == 0 || r.paths[0].Default {
 		r.dead("no rule has a path", "app-root")
 	}
-	services := make(map[ingress.Service]*pathConfig)
-	rooted := make(map[string]bool)
+	r.writeRedirectFrom()
+	hasTLS, rooted := dialect.TLSHosts(r.in), make(map[string]bool)
 	for i := range r.paths {
 		p := &r.paths[i]
-		names := aliases
-		if p.Host == "" {
-			names = nil
+		s, report := r.service(p), &dialect.Report{Out: r.Out, Source: p.Source}
+		r.affect(report)
+		if s != r {
+			s.affect(report)
 		}
-		if host := strings.ToLower(p.Host); !p.Default && !rooted[host] && !r.lost && !r.guarded {
+		var https *dialect.HTTPS
+		if hasTLS(p.Host) && (s.sslRedirect.Bool() || !s.sslRedirect.Set) {
+			https = &dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Origin: s.sslRedirect.Origin()}
+		}
+		root := route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}
+		if host := strings.ToLower(p.Host); r.appRoot != nil && !p.Default && !rooted[host] && r.Outcome < class.Omitted {
 			rooted[host] = true
-			if root != nil {
-				r.add(rootEntry(p, root), names, nil)
-			}
-			if from != nil && host != "" {
-				r.addFrom(p, from)
-				from = nil
-			}
+			r.write(ingress.Entry{Source: dialect.Part(p.Source, "app-root"), Pattern: root, Redirect: r.appRoot}, nil)
 		}
-		e := ingress.Entry{Source: p.Source, Backends: []ingress.Backend{p.Backend}}
-		routable := r.route(&e, p, kind)
-		config := r.configOf(p, own, services)
-		if r.guarded || config.guarded {
-			if routable || r.below(&e.Pattern, p) {
-				e.Backends = closed(p)
-				r.add(e, names, nil)
-			}
+		pattern, ok := r.communityPattern(report, p)
+		if !ok || report.Omitted() {
 			continue
 		}
-		if !routable || r.lost || config.lost {
-			continue
+		e := s.communityEntry(report, p, pattern)
+		// redirect-to comes before the redirect to https, and app-root has taken "/".
+		if report.Closed() || e.Redirect != nil || r.appRoot != nil && pattern == root || strings.HasPrefix(p.Path, acmePath) {
+			https = nil
 		}
-		config.server.set(&e.Backends[0])
-		e.Redirect, e.MaxBodySize = config.redirect, config.size
-		if config.redirect != nil {
-			r.add(e, names, nil) // before HTTPS, as in the controller
-			continue
-		}
-		e.RequestHeaders = config.headers
-		if !config.rewriteTarget(&e, p, kind) {
-			continue
-		}
-		e.Rules = slices.Concat(config.host, e.Rules)
-		// app-root comes before HTTPS, and a table would try the redirect to HTTPS of
-		// the same pattern first, because that has a condition.
-		behindRoot := root != nil && !p.Default && e.Pattern.Type == route.Exact && e.Pattern.Path == "/"
-		if config.secure.on && r.tls.has(p.Host) && !behindRoot {
-			r.add(e, names, &config.secure)
-		} else {
-			r.add(e, names, nil)
-		}
+		r.write(e, https)
 	}
 }
 
-// add appends e, behind the entry that redirects its plain requests if secure is
-// not nil, and both for each alias.
-func (r *reading) add(e ingress.Entry, aliases []string, secure *https) {
-	part := e.Source.Part
-	for i := -1; i < len(aliases); i++ {
-		if i >= 0 {
-			e.Source.Part, e.Pattern.Host = strings.TrimSpace(part+" server-alias "+aliases[i]), aliases[i]
+// communityPattern returns the pattern of p, if it has one.
+func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (pattern route.Pattern, ok bool) {
+	if pattern = r.pattern(p); pattern.Type == route.Regex {
+		if _, err := regex.Parse(p.Path); err != nil {
+			ok = report.Unroutable(&pattern, CodeRegexp, dialect.Advance(pathField, err.Offset), err.Error())
+			return pattern, ok
 		}
-		if secure != nil {
-			r.out.Entries = append(r.out.Entries, toHTTPS(&e, secure.status, secure.port, secure.origin))
-		}
-		r.out.Entries = append(r.out.Entries, e)
+		pattern.Path = regex.Begin(p.Path)
 	}
+	ok = report.Routable(&pattern, r.cluster, CodeRegexp)
+	return pattern, ok
 }
 
-// The values of path-type.
-const (
-	beginPath  = "begin"
-	exactPath  = "exact"
-	prefixPath = "prefix"
-	regexPath  = "regex"
-)
-
-// pathType returns how ImplementationSpecific paths are read.
-func (r *reading) pathType() string {
-	a, ok := r.found["path-type"]
-	if !ok {
-		return beginPath
+// communityEntry returns the entry that redirects, forwards or closes p.
+func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
+	if report.Closed() {
+		return dialect.ClosedEntry(p, pattern)
 	}
-	switch kind := strings.ToLower(strings.TrimSpace(a.Value)); kind {
-	case beginPath, exactPath, prefixPath, regexPath:
-		return kind
+	e := r.entry(p, pattern)
+	if r.redirect != nil && !strings.HasPrefix(p.Path, acmePath) {
+		e.Redirect = &ingress.Redirect{Status: cmp.Or(r.redirectStatus, 302), Location: r.redirect.Location}
+		return e
 	}
-	r.lose(CodeValue, a, 0, "%.64q is no path type: write begin, exact, prefix or regex", a.Value)
-	return beginPath
-}
-
-// kindOf returns how p is read where ImplementationSpecific ones are of kind.
-func kindOf(p *ingress.PathRule, kind string) string {
-	switch p.Type {
-	case "Exact":
-		return exactPath
-	case "Prefix":
-		return prefixPath
+	r.setHeaders(&e, r.headers)
+	if r.target.text == "" {
+		return e
 	}
-	return kind
-}
-
-// route sets the pattern of e. It returns false if there is none.
-func (r *reading) route(e *ingress.Entry, p *ingress.PathRule, kind string) bool {
-	e.Pattern = route.Pattern{Host: p.Host, Path: p.Path}
-	switch kindOf(p, kind) {
-	case exactPath:
-		e.Pattern.Type = route.Exact
-	case prefixPath:
-		e.Pattern.Type = route.Prefix
-	case regexPath:
-		e.Pattern.Type = route.Regex
-		if detail, at, bad := pcre.Fault(p.Path); bad {
-			r.report(ingress.Error, CodeRegexp, p.Source, rewrite.Origin{Key: "path", Offset: at}, "%s; this path is not served", detail)
-			return false
-		}
-		e.Pattern.Path = pcre.Begin(p.Path)
-	default:
-		e.Pattern.Type = route.TextPrefix
+	if r.Get("rewrite-target").Set {
+		report.Where = r.Where
 	}
-	return r.routable(&e.Pattern, p)
-}
-
-// rewriteTarget sets the rules of e that rewrite-target asks for. It returns
-// false if that cannot be translated.
-func (c *pathConfig) rewriteTarget(e *ingress.Entry, p *ingress.PathRule, kind string) bool {
-	r, a := c.reading, c.target
-	if a.Key == "" {
-		return true
-	}
-	value, offset := trim(a.Value)
-	if i := strings.IndexAny(value, "\"' "); i >= 0 {
-		r.report(ingress.Error, CodeValue, p.Source, a.Origin(offset+i), "the controller takes no spaces and no quotes here: write %%%%%02X; this path is not served", value[i])
-		return false
-	}
-	if kind = kindOf(p, kind); kind == regexPath {
-		path := given.Annotation{Key: "path", Value: p.Path}
-		regex := "^" + strings.TrimPrefix(p.Path, "^")
-		if strings.Contains(regex, "|") {
-			regex = "^(?:" + regex[1:] + ")"
-		}
-		made, fault := r.replacement(p.Source, path, 0, regex, a, offset, value)
-		if fault != nil {
-			r.report(ingress.Error, fault.code, p.Source, fault.a.Origin(fault.offset), "%s; this path is not served", fault.detail)
-			return false
-		}
-		e.Rules = []rewrite.Rule{{Action: made.action(), Origin: a.Origin(0)}}
-		return true
-	}
-	target, at, err := literal(value)
-	if err == nil && !strings.HasPrefix(target, "/") {
-		at, err = 0, errNoSlash
-	}
-	if err != nil {
-		r.report(ingress.Error, formatCode(err), p.Source, a.Origin(offset+at), "%v; this path is not served", err)
-		return false
-	}
-	if kind != exactPath && strings.HasSuffix(target, "/") && target != "/" && !strings.HasSuffix(p.Path, "/") {
-		r.warn(CodeDoubleSlash, p.Source, a.Origin(offset+len(value)-1), "HAProxy would make two slashes of %s/x; here it is one: write both with a final slash, or both without", p.Path)
-	}
-	actions := replacePrefix(p.Path, target, kind)
-	for _, action := range append(actions, rewrite.SetPath(target)) { // the target as a whole too
-		if fault := judge.Action(action, r.c); fault != nil {
-			r.report(ingress.Error, CodeValue, p.Source, a.Origin(0), "%v; this path is not served", fault.Err)
-			return false
-		}
+	actions, bad := targetActions(report, r.cluster, r.target, p.Path, pattern.Type)
+	if bad.failed(report, class.Rewrite) {
+		return dialect.ClosedEntry(p, pattern)
 	}
 	for _, action := range actions {
-		e.Rules = append(e.Rules, rewrite.Rule{Action: action, Origin: a.Origin(0)})
+		e.Rules = append(e.Rules, rewrite.Rule{Action: action, Origin: r.target.at})
 	}
-	return true
+	return e
 }
 
-// replacePrefix returns the actions that put target in the place of path, which
-// the route has matched by kind; none if that changes nothing.
-func replacePrefix(path, target, kind string) []rewrite.Action {
-	one := func(a rewrite.Action) []rewrite.Action { return []rewrite.Action{a} }
-	root := target == "/"
-	switch {
-	case strings.HasSuffix(path, "/"):
-		// What follows is behind a slash, and target gets one too.
-		path, target = path[:len(path)-1], strings.TrimSuffix(target, "/")
-		root = target == ""
-		if path == "" && root {
-			return nil
+// write adds e under its host and each alias, after its redirect to https, if any.
+func (r *reader) write(e ingress.Entry, https *dialect.HTTPS) {
+	add := func() {
+		if https != nil {
+			r.Out.Entries = append(r.Out.Entries, https.Entry(&e, "ssl-redirect"))
 		}
-		if path == "" {
-			return one(rewrite.AddPathPrefix(target))
+		r.Out.Entries = append(r.Out.Entries, e)
+	}
+	add()
+	if source := e.Source; e.Pattern.Host != "" {
+		for _, alias := range r.aliases {
+			e.Source, e.Pattern.Host = dialect.Part(source, "server-alias "+alias), alias
+			add()
 		}
-	case strings.HasSuffix(target, "/") && !root && kind != beginPath:
-		// The path itself gets target's slash too.
-		return []rewrite.Action{rewrite.TrimPathPrefix(path), rewrite.AddPathPrefix(target[:len(target)-1])}
 	}
-	switch {
-	case kind == beginPath && root:
-		return one(rewrite.TrimPathText(path))
-	case kind == beginPath:
-		return one(rewrite.ReplacePathText(path, target))
-	case root:
-		return one(rewrite.TrimPathPrefix(path))
+}
+
+// writeRedirectFrom redirects another host to the first host of the Ingress. Like a
+// default backend, the entry gets only the requests that no path matches.
+func (r *reader) writeRedirectFrom() {
+	from := r.redirectFrom
+	first := slices.IndexFunc(r.paths, func(p ingress.PathRule) bool { return !p.Default && p.Host != "" })
+	if first < 0 {
+		r.dead("no rule has a host", "server-alias", "redirect-from")
 	}
-	return one(rewrite.ReplacePathPrefix(path, target))
+	if from.text == "" {
+		r.dead("no host is redirected", "redirect-from-code")
+	}
+	if first < 0 || from.text == "" || r.Outcome >= class.Omitted {
+		return
+	}
+	host, report := r.paths[first].Host, r.For(r.paths[first].Source)
+	if strings.HasPrefix(host, "*.") {
+		report.Error(CodeValue, from.at, "%s cannot be redirected to the wildcard %.64q: put a rule for a single host first", from.text, host)
+		return
+	}
+	r.Out.Entries = append(r.Out.Entries, ingress.Entry{
+		Source:   r.in.At(report.Source.Rule, -1, "redirect-from"),
+		Pattern:  route.Pattern{Host: from.text, Path: "/"},
+		Redirect: &ingress.Redirect{Status: r.Get("redirect-from-code").Int, Rules: []rewrite.Rule{{Action: rewrite.SetHost(host), Origin: from.at}}},
+	})
+	if i := slices.IndexFunc(r.paths, func(p ingress.PathRule) bool { return p.Host != "" && !strings.EqualFold(p.Host, host) }); i >= 0 {
+		report.Source = r.paths[i].Source
+		report.Warn(CodeDead, from.at, "%s is redirected only to the first host, %s: write one Ingress for each host", from.text, host)
+	}
 }

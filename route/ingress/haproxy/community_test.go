@@ -78,13 +78,15 @@ func TestCommunityServices(t *testing.T) {
 		`target/ http false 0 AddPathPrefix("/v2")`,
 		`elsewhere/ http false 0 301 https://e.org/`,
 		`guarded/  true 0`,
+		`odd/  true 0`,
+		`lost/  true 0`,
 		`silent/ http false 0 AddPathPrefix("/own")`,
 	}, list)
 	assert.Equal(t, []string{
 		"haproxy-value proxy-body-size 0 Ingress default/web",
 		"haproxy-access ingress.kubernetes.io/auth-url 0 Ingress default/web rules[0].paths[1]",
-		"haproxy-unknown nothing 0 Ingress default/web rules[4].paths[0]",
 		"haproxy-dead app-root 0 Ingress default/web rules[4].paths[0]",
+		"haproxy-unknown nothing 0 Ingress default/web rules[4].paths[0]",
 		"haproxy-expression rewrite-target 4 Ingress default/web rules[4].paths[0]",
 		"haproxy-value redirect-to 0 Ingress default/web rules[5].paths[0]",
 	}, what(got.Problems))
@@ -138,7 +140,8 @@ func TestCommunityHostHeader(t *testing.T) {
 
 	in.Annotations[communityPrefix+"headers"] = "Host: a b"
 	got = d.Dispatch([]*ingress.Ingress{in}, nil)
-	assert.Empty(t, got.Entries)
+	require.Len(t, got.Entries, 1)
+	assert.True(t, got.Entries[0].Backends[0].Invalid)
 	assert.Equal(t, []string{"haproxy-value headers 0 Ingress default/web"}, what(got.Problems))
 }
 

@@ -1,7 +1,5 @@
 package haproxy_test
 
-// An example of each reading.
-
 import (
 	"encoding/json"
 	"fmt"
@@ -34,6 +32,10 @@ func ExampleNew() {
 	show := func() {
 		result := d.Dispatch([]*ingress.Ingress{&in}, nil)
 		for _, e := range result.Entries {
+			if e.Backends[0].Invalid {
+				fmt.Println(e.Pattern, "answers 500")
+				continue
+			}
 			fmt.Println(e.Pattern, e.Rules[0].Action, e.Backends[0].Upstream)
 		}
 		for _, p := range result.Problems {
@@ -44,7 +46,8 @@ func ExampleNew() {
 	delete(in.Annotations, "haproxy.org/set-host")
 	show()
 	// Output:
-	// error: Ingress default/web: haproxy.org/set-host: haproxy-expression: a log-format expression can only be evaluated by HAProxy: write the text itself, or %% for a percent sign; the paths of this Ingress are not served; see Ingress default/web rules[0].paths[0]
+	// example.com/api Prefix answers 500
+	// error: Ingress default/web: haproxy.org/set-host: haproxy-expression: only HAProxy can evaluate a log-format expression: write literal text, with %% for a percent sign; the path answers 500; see Ingress default/web rules[0].paths[0]
 	// example.com/api Prefix TrimPathPrefix("/api") api.default.svc.cluster.local:80
 }
 

@@ -1,109 +1,122 @@
 package haproxy
 
-// HAProxy's log-format strings, as far as they are text, and the templates of
-// package rewrite that they become.
-
 import (
-	"errors"
-	"strconv"
+	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// A piece of a format is text or, where group is not negative, the group of
-// that number; 0 is the whole match.
-type piece struct {
-	text  string
-	group int
+// A fault is a mistake in a value. The caller knows what it means for the path.
+type fault struct {
+	code   ingress.Code
+	at     rewrite.Origin
+	detail string
 }
 
-var errExpression = errors.New("a log-format expression can only be evaluated by HAProxy: write the text itself, or %% for a percent sign")
-
-// formatCode returns the code of a problem with a format.
-func formatCode(err error) ingress.Code {
-	if errors.Is(err, errExpression) {
-		return CodeExpression
+// failed reports f, if it is not nil, with the outcome of class c.
+func (f *fault) failed(r *dialect.Report, c class.Class) bool {
+	if f != nil {
+		r.Fail(c, f.code, f.at, "%s", f.detail)
 	}
-	return CodeValue
+	return f != nil
 }
 
-// parseFormat returns the pieces of a format. With groups set, \0 to \9 are
-// groups. On an error offset is where it goes wrong.
-func parseFormat(s string, groups bool) (pieces []piece, offset int, err error) {
+// validate returns what keeps an action from compiling, or nil.
+func validate(a rewrite.Action, at rewrite.Origin, c *ingress.Cluster) *fault {
+	if err := judge.Action(a, c); err != nil {
+		return &fault{CodeValue, at, err.Err.Error()}
+	}
+	return nil
+}
+
+// A field is a part of an annotation or of a path, with its position.
+type field struct {
+	text string
+	at   rewrite.Origin
+}
+
+func fieldOf(v dialect.Value) field { return field{v.Text, v.At(0)} }
+
+// format parses f as a log-format string of text and the groups \0 to \9.
+func (f field) format() (t dialect.Template, bad *fault) {
 	var text []byte
-	for i := 0; i < len(s); i++ {
-		switch c := s[i]; {
-		case c == '%' && i+1 < len(s) && s[i+1] == '%':
+	for i := 0; i < len(f.text); i++ {
+		switch c, rest := f.text[i], f.text[i+1:]; {
+		case c == '%' && strings.HasPrefix(rest, "%"):
 			text = append(text, '%')
 			i++
 		case c == '%':
-			return nil, i, errExpression
-		case c == '\\' && groups && i+1 < len(s) && '0' <= s[i+1] && s[i+1] <= '9':
-			if len(text) > 0 {
-				pieces = append(pieces, piece{string(text), -1})
-				text = nil
-			}
-			pieces = append(pieces, piece{"", int(s[i+1] - '0')})
+			return nil, &fault{CodeExpression, dialect.Advance(f.at, i), "only HAProxy can evaluate a log-format expression: write literal text, with %% for a percent sign"}
+		case c == '\\' && rest != "" && '0' <= rest[0] && rest[0] <= '9':
+			t, text = append(t, dialect.Piece{Text: string(text), Group: int(rest[0] - '0'), Offset: i}), text[:0]
 			i++
-		case c == '\\' && groups:
-			return nil, i, errors.New(`a backslash begins a group: write \0 to \9`)
 		case c == '\\':
-			return nil, i, errors.New("there is a backslash, but no regular expression of which it could name a group: leave it out")
+			return nil, &fault{CodeValue, dialect.Advance(f.at, i), `a backslash is valid only in \0 to \9, the groups of a regular expression`}
 		default:
 			text = append(text, c)
 		}
 	}
-	if len(text) > 0 {
-		pieces = append(pieces, piece{string(text), -1})
-	}
-	return pieces, 0, nil
+	return append(t, dialect.Piece{Text: string(text)}), nil
 }
 
-// literal returns the text of a format without groups.
-func literal(s string) (text string, offset int, err error) {
-	pieces, offset, err := parseFormat(s, false)
-	if err != nil || len(pieces) == 0 {
-		return "", offset, err
+// literal parses f as a format without groups.
+func (f field) literal() (string, *fault) {
+	t, bad := f.format()
+	if bad != nil {
+		return "", bad
 	}
-	return pieces[0].text, 0, nil
+	if len(t.References()) > 0 {
+		return "", &fault{CodeValue, dialect.Advance(f.at, t[0].Offset), "there is no regular expression for this group to refer to: remove it"}
+	}
+	return t[0].Text, nil
 }
 
-// within returns pieces with the empty text for the groups behind last, of which
-// missing is the first (0: none), and one slash where such a group stood between
-// two of a path.
-func within(pieces []piece, last int) (list []piece, missing int) {
-	query := false
-	for _, p := range pieces {
-		switch n := len(list); {
-		case p.group > last:
-			if missing == 0 {
-				missing = p.group
-			}
-		case p.group < 0 && n > 0 && list[n-1].group < 0:
-			text := p.text
-			if !query && strings.HasSuffix(list[n-1].text, "/") {
-				text = strings.TrimPrefix(text, "/")
-			}
-			list[n-1].text += text
-		default:
-			list = append(list, p)
+// A replacement makes a new path from what a regular expression matches.
+type replacement struct {
+	expr            *regex.Expr
+	target          dialect.Template
+	regex, template string // the arguments of rewrite.RewritePath
+	origin          rewrite.Origin
+}
+
+func (p *replacement) action() rewrite.Action { return rewrite.RewritePath(p.regex, p.template) }
+
+// newReplacement parses an expression and its format. Warnings go to r.
+func newReplacement(r *dialect.Report, c *ingress.Cluster, from, to field) (*replacement, *fault) {
+	target, bad := to.format()
+	if bad != nil {
+		return nil, bad
+	}
+	expr, err := regex.Parse(from.text)
+	if err != nil {
+		return nil, &fault{CodeRegexp, dialect.Advance(from.at, err.Offset), err.Error()}
+	}
+	target, missing := target.Within(0, expr.Groups())
+	p := &replacement{expr, target, from.text, target.String(), from.at}
+	if slices.ContainsFunc(target.References(), func(ref dialect.Piece) bool { return ref.Group == 0 }) {
+		// Package rewrite has no group 0, so the whole match becomes group 1.
+		shifted := slices.Clone(target)
+		for i := range shifted {
+			shifted[i].Group++
 		}
-		query = query || strings.Contains(p.text, "?")
+		p.regex, p.template = "("+from.text+")", shifted.String()
 	}
-	return list, missing
-}
-
-// template returns pieces as package rewrite writes them. Groups are numbered
-// from shift on.
-func template(pieces []piece, shift int) string {
-	var b strings.Builder
-	for _, p := range pieces {
-		if p.group < 0 {
-			b.WriteString(strings.ReplaceAll(p.text, "$", "$$"))
-		} else {
-			b.WriteString("${" + strconv.Itoa(p.group+shift) + "}")
-		}
+	if err := judge.Action(p.action(), c); err != nil && err.Param == "regex" {
+		return nil, &fault{CodeRegexp, dialect.Advance(from.at, max(0, err.Offset)), err.Err.Error()}
+	} else if err != nil {
+		return nil, &fault{CodeValue, to.at, err.Err.Error()}
 	}
-	return b.String()
+	if len(missing) > 0 {
+		r.Warn(CodeNoGroup, dialect.Advance(to.at, missing[0].Offset), `the expression has no group %d, so \%[1]d is empty`, missing[0].Group)
+	}
+	if i := strings.IndexByte(to.text, '?'); i >= 0 {
+		r.Warn(CodeQuery, dialect.Advance(to.at, i), "HAProxy would send two question marks; here this query is put before the request's own")
+	}
+	return p, nil
 }

@@ -1,138 +1,123 @@
 package haproxy
 
-// Options, New and the Rewriter: which Ingresses are read, and by which reading.
-
 import (
+	"cmp"
+	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// A Mode says whose rules decide where HAProxy and Kubernetes differ. The zero
-// Mode is Strict, and so is one that is neither.
+// A Mode selects whose rules apply where HAProxy and Kubernetes disagree. The zero
+// Mode is Strict, and so is any unknown one.
 type Mode = ingress.Mode
 
 const (
-	// Strict scopes each rewrite to the path that its Ingress routes, and strips
-	// prefixes by segment.
+	// Strict applies a rewrite only to the path that it names, and strips prefixes
+	// by segment.
 	Strict = ingress.Strict
-	// Compat does what the controller does, also where a warning says that this
-	// is seldom what was meant.
+	// Compat does what the controller does, and warns where Strict differs.
 	Compat = ingress.Compat
 )
 
-// Options are what the translation can do another way. A nil *Options and the
-// zero Options are the defaults.
+// Options configure the rewriter. A nil *Options and the zero Options are Strict.
 type Options struct {
 	Mode Mode
-	// Handled are names of annotations, such as "allow-list", that the caller
-	// obeys itself. Nothing is read of them or said about them here, and they
-	// keep no entry back.
+	// Handled are the names of annotations, such as "allow-list", that the caller
+	// enforces itself. They are neither read nor reported, and close no path.
 	Handled []string
 }
 
-// The classes and the prefixes of annotations of the two controllers. Of one
-// name under several prefixes the first counts. The last is that of several
-// controllers, so it claims nothing.
 const (
 	techClass      = "haproxy"
 	communityClass = "haproxy-ingress"
-
-	techPrefix      = "haproxy.org/"
-	techOldPrefix   = "haproxy.com/"
-	communityPrefix = "haproxy-ingress.github.io/"
-	barePrefix      = "ingress.kubernetes.io/"
 )
 
-var prefixes = []string{techPrefix, techOldPrefix, communityPrefix, barePrefix}
-
-// New returns the Rewriter. It is immutable and safe for concurrent use, and
-// keeps nothing of opts. It has a method Priority() int, by which a Dispatcher
-// asks it after the others, because it takes the Ingresses that have no class.
-// Rewrite takes time linear in the Ingresses, and n log n for the n regular
-// expressions of a host.
+// New returns the rewriter. It claims Ingresses of class haproxy or haproxy-ingress,
+// those of an unknown class with an annotation of either controller, and those
+// without a class. A Dispatcher therefore asks it last ([ingress.FallbackPriority]).
+//
+// The rewriter keeps a copy of opts and is safe for concurrent use. It takes time
+// linear in the Ingresses, and n log n in the regular expressions of a host.
 func New(opts *Options) ingress.Rewriter {
-	s := settings{handled: make(map[string]bool)}
-	if opts != nil {
-		s.compat = opts.Mode == Compat
-		for _, name := range opts.Handled {
-			if short, at := cutPrefix(name, prefixes); at >= 0 {
-				name = short
-			}
-			s.handled[name] = true
+	opts = cmp.Or(opts, &Options{})
+	return &rewriter{
+		compat:           opts.Mode == Compat,
+		techHandled:      handledKeys(opts.Handled, "auth-type", "auth-secret"),
+		communityHandled: handledKeys(opts.Handled, "auth-secret", "auth-type"),
+	}
+}
+
+// handledKeys returns each name under the prefixes of both controllers. Basic
+// authentication takes a guard and an option, which to the other controller is the
+// guard, so the option is handled along with its guard.
+func handledKeys(names []string, authGuard, authOption string) (keys []string) {
+	for _, name := range names {
+		for _, prefix := range append(ownPrefixes, sharedPrefix) {
+			name = strings.TrimPrefix(name, prefix)
+		}
+		keys = append(keys, name, techPrefix+name, techOldPrefix+name, communityPrefix+name)
+		if name == authGuard {
+			keys = append(keys, authOption)
 		}
 	}
-	return rewriter{ingress.Each(techClass, match, s.translate)}
+	return keys
 }
 
-// settings are what of the Options is kept.
-type settings struct {
-	compat  bool
-	handled map[string]bool // names without a prefix
+type rewriter struct {
+	compat                        bool
+	techHandled, communityHandled []string
 }
 
-type rewriter struct{ ingress.Rewriter }
+func (w *rewriter) Name() string  { return techClass }
+func (w *rewriter) Priority() int { return ingress.FallbackPriority }
 
-func (w rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := w.Rewriter.Rewrite(list, c)
-	longestFirst(list, t.Entries)
+func (w *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
+	class, _ := c.Class(in)
+	return in != nil && class == "" || c.Claims(in, []string{techClass, communityClass}, ownPrefixes)
+}
+
+func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
+	t := ingress.Translation{Entries: slices.Grow([]ingress.Entry(nil), len(list))}
+	written := make(map[int]string) // expressions as the Ingress has them, by entry
+	var r reader
+	for _, in := range list {
+		if in == nil {
+			continue
+		}
+		r = reader{cluster: c, compat: w.compat, in: in, services: make(map[string]*reader), settings: settings{pathType: route.TextPrefix}}
+		r.Out, r.Table, r.Handled = &t, techAnnotations, w.techHandled
+		write := r.writeTech
+		if isCommunity(in, c) {
+			r.Table, r.Handled, write = communityAnnotations, w.communityHandled, r.writeCommunity
+		}
+		firstEntry, firstProblem := len(t.Entries), len(t.Problems)
+		r.paths = r.Open(in, c)
+		r.read(firstProblem)
+		write()
+		for i, e := range t.Entries[firstEntry:] {
+			if e.Pattern.Type == route.Regex {
+				written[firstEntry+i] = in.Rules[e.Source.Rule].Paths[e.Source.Path].Path
+			}
+		}
+	}
+	for _, indexes := range dialect.Expressions(t.Entries) {
+		dialect.Prioritize(t.Entries, indexes, func(i, j int) int {
+			return cmp.Or(len(written[j])-len(written[i]), strings.Compare(written[i], written[j]))
+		})
+	}
+	t.Entries = ingress.DefaultsLast(t.Entries)
 	return t
 }
 
-// Priority returns ingress.FallbackPriority.
-func (rewriter) Priority() int { return ingress.FallbackPriority }
-
-func match(in *ingress.Ingress, c *ingress.Cluster) bool {
-	if in == nil {
-		return false
-	}
-	class, _ := c.Class(in)
-	return class == "" ||
-		c.Claims(in, []string{techClass, communityClass}, []string{techPrefix, techOldPrefix, communityPrefix})
-}
-
-func (s settings) translate(in *ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	if in == nil {
-		return ingress.Translation{}
-	}
-	r := &reading{settings: s, in: in, c: c, source: in.Source(), out: &ingress.Translation{}}
-	if isCommunity(in, c) {
-		r.dialect = communityDialect
-		r.read()
-		r.community()
-	} else {
-		r.dialect = techDialect
-		r.read()
-		r.tech()
-	}
-	return *r.out
-}
-
-// isCommunity reports whether haproxy-ingress's reading is that of in: its class
-// says so, or if that is neither controller's, an annotation does.
+// isCommunity reports whether an Ingress is haproxy-ingress's. The class haproxy
+// does not decide, because it is the default of both controllers.
 func isCommunity(in *ingress.Ingress, c *ingress.Cluster) bool {
-	switch class, _ := c.Class(in); class {
-	case techClass:
+	class, _ := c.Class(in)
+	if class == techClass && ingress.HasAnnotation(in, techPrefix, techOldPrefix) {
 		return false
-	case communityClass:
-		return true
 	}
-	return ingress.HasAnnotation(in, communityPrefix)
-}
-
-// foreign are the prefixes of other dialects.
-var foreign = []string{
-	techPrefix, techOldPrefix, communityPrefix, "nginx.ingress.kubernetes.io/", "nginx.org/", "traefik.ingress.kubernetes.io/",
-	"traefik.frontend.", "projectcontour.io/", "konghq.com/", "bfe.ingress.kubernetes.io/",
-}
-
-// cutPrefix returns the name of an annotation without the prefix that it has,
-// and the index of that among prefixes; -1: none.
-func cutPrefix(key string, prefixes []string) (name string, at int) {
-	for i, prefix := range prefixes {
-		if name, ok := strings.CutPrefix(key, prefix); ok {
-			return name, i
-		}
-	}
-	return "", -1
+	return class == communityClass || ingress.HasAnnotation(in, communityPrefix)
 }

@@ -101,7 +101,7 @@ func backend(service string) *ingress.BackendRef {
 	return &ingress.BackendRef{Service: service, Port: 80}
 }
 
-// A fault loses the paths that it is about, names them, and leaves the default
+// A fault closes the paths that it is about, names them, and leaves the default
 // backend alone, which no rewrite is for.
 func TestWhatIsLost(t *testing.T) {
 	in := &ingress.Ingress{
@@ -112,9 +112,9 @@ func TestWhatIsLost(t *testing.T) {
 		}}},
 	}
 	got := haproxy.New(nil).Rewrite([]*ingress.Ingress{in}, nil)
-	require.Len(t, got.Entries, 2)
+	require.Len(t, got.Entries, 4)
 	for _, e := range got.Entries {
-		assert.Equal(t, "default-backend", e.Source.Part)
+		assert.Equal(t, e.Source.Part != "default-backend", e.Backends[0].Invalid)
 		assert.Empty(t, e.Rules)
 	}
 	var errs []ingress.Problem
@@ -151,10 +151,10 @@ func TestUnknownMode(t *testing.T) {
 func TestTooManyLines(t *testing.T) {
 	for _, c := range []struct {
 		key, line string
-		entries   int
+		closed    bool
 	}{
-		{"haproxy.org/path-rewrite", "/a /b\n", 0},
-		{"haproxy.org/request-set-header", "X-A b\n", 1},
+		{"haproxy.org/path-rewrite", "/a /b\n", true},
+		{"haproxy.org/request-set-header", "X-A b\n", false},
 	} {
 		for _, n := range []int{64, 65} {
 			in := &ingress.Ingress{
@@ -168,7 +168,8 @@ func TestTooManyLines(t *testing.T) {
 				assert.Empty(t, errs)
 				continue
 			}
-			assert.Len(t, got.Entries, c.entries)
+			require.Len(t, got.Entries, 1)
+			assert.Equal(t, c.closed, got.Entries[0].Backends[0].Invalid)
 			require.Len(t, errs, 1)
 			assert.Equal(t, rewrite.Origin{Key: c.key, Offset: len(c.line) * 64}, errs[0].Origin)
 		}
@@ -212,7 +213,7 @@ func TestDuplicates(t *testing.T) {
 		got := haproxy.New(nil).Rewrite([]*ingress.Ingress{in}, nil)
 		i := slices.IndexFunc(got.Problems, func(p ingress.Problem) bool { return p.Code == haproxy.CodeDuplicate })
 		require.GreaterOrEqual(t, i, 0)
-		assert.Equal(t, "set-host is written under two prefixes: haproxy.org/set-host counts", got.Problems[i].Detail)
+		assert.Equal(t, "set-host is set twice and haproxy.org/set-host wins: remove this one", got.Problems[i].Detail)
 	}
 }
 
@@ -244,9 +245,9 @@ func TestNearest(t *testing.T) {
 		}
 	}
 	assert.Equal(t, []string{
-		`there is no annotation ""`,
-		`there is no annotation "path-rewrites": write path-rewrite`,
-		`there is no annotation "something-else-altogether"`,
+		`the HAProxy Technologies controller has no such annotation: remove it`,
+		`the HAProxy Technologies controller has no such annotation: did you mean haproxy.org/path-rewrite?`,
+		`the HAProxy Technologies controller has no such annotation: remove it`,
 	}, details)
 }
 
@@ -287,6 +288,7 @@ func FuzzRewrite(f *testing.F) {
 		{"haproxy.org/path-rewrite", "/api/(.*) /\\1\n(?!x) %[src]"}, {"haproxy.org/path-rewrite", `\\/?(.*) \9`},
 		{"haproxy.org/request-redirect", "https://h/x"}, {"haproxy.org/request-set-header", "Host \"\""},
 		{"haproxy-ingress.github.io/rewrite-target", "/\\1"}, {"haproxy-ingress.github.io/server-alias", "a,*.b,,"},
+		{"haproxy.org/backend-config-snippet", "http-request set-header Host 'a b'\nhttp-response del-header X"},
 		{"haproxy-ingress.github.io/app-root", "//x"}, {"haproxy-ingress.github.io/redirect-from", "*.x"},
 	} {
 		f.Add(seed[0], seed[1], "/api", "Prefix")
@@ -297,6 +299,7 @@ func FuzzRewrite(f *testing.F) {
 	f.Fuzz(func(t *testing.T, key, value, path, pathType string) {
 		annotations := map[string]string{key: value, "haproxy.org/ssl-redirect": "true"}
 		if strings.HasPrefix(key, "haproxy-ingress") {
+			delete(annotations, "haproxy.org/ssl-redirect")
 			annotations["haproxy-ingress.github.io/path-type"] = "regex"
 		}
 		in := &ingress.Ingress{

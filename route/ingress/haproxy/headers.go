@@ -1,91 +1,129 @@
 package haproxy
 
-// Annotations that set header fields, one a line.
-
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
-// setHeaders reads haproxytech's lines of a name, white space and a value, which
-// may be in quotes.
-func (r *reading) setHeaders(annotation string) []ingress.HeaderOp {
-	return r.headers(annotation, func(line string) (name, value string, at int) {
-		i := strings.IndexAny(line, " \t")
-		if i < 0 {
-			return "", "", 0
-		}
-		value, at = trim(line[i:])
-		if n := len(value); n > 1 && value[0] == '"' && value[n-1] == '"' {
-			value = value[1 : n-1]
-			at++
-		}
-		return line[:i], value, i + at
-	})
+// setHeaders gives e the header rules of annotations and snippets in HAProxy's order.
+func (s *settings) setHeaders(e *ingress.Entry, annotated headerRules) {
+	e.RequestHeaders = slices.Concat(s.early.request, annotated.request, s.late.request)
+	e.ResponseHeaders = slices.Concat(s.early.response, s.late.response, annotated.response)
+	e.Rules = slices.Concat(s.early.host, annotated.host, s.late.host)
 }
 
-// colonHeaders reads haproxy-ingress's lines of a name and a value, with a colon,
-// white space or both between them.
-func (r *reading) colonHeaders(annotation string) []ingress.HeaderOp {
-	return r.headers(annotation, func(line string) (name, value string, at int) {
-		i := strings.IndexAny(line, ": \t")
-		if i < 0 {
-			return "", "", 0
-		}
-		value = strings.TrimSpace(strings.TrimPrefix(strings.TrimLeft(line[i:], " \t"), ":"))
-		return line[:i], value, len(line) - len(value)
-	})
-}
-
-// headers reads lines that split takes apart; at is the offset of the value. A
-// line without a name and a value, or with an expression, is left out and
-// reported, and the others stay.
-func (r *reading) headers(annotation string, split func(line string) (name, value string, at int)) []ingress.HeaderOp {
-	a, ok := r.found[annotation]
-	if !ok {
+// hostRule returns the rule that sets the Host header.
+func (r *reader) hostRule(host string, at rewrite.Origin) []rewrite.Rule {
+	action := rewrite.SetHost(strings.TrimSpace(host))
+	if validate(action, at, r.cluster).failed(&r.Report, class.Rewrite) {
 		return nil
 	}
-	var list []ingress.HeaderOp
-	rest := lines(a.Value, func(line string, offset int) {
-		name, format, from := split(line)
-		bad := func(code ingress.Code, at int, detail string) {
-			r.report(ingress.Error, code, r.source, a.Origin(offset+at), "%s; the header field is not set", detail)
-		}
-		if !token.Is(name) {
-			bad(CodeValue, 0, "a line is the name of a header field and its value: write both")
-			return
-		}
-		value, at, err := literal(format)
-		if err != nil {
-			bad(formatCode(err), from+at, err.Error())
-			return
-		}
-		if i := strings.IndexFunc(value, func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f }); i >= 0 {
-			bad(CodeValue, from+i, "the value has a control byte")
-			return
-		}
-		list = append(list, ingress.HeaderOp{Op: ingress.SetHeader, Name: name, Value: value})
-	})
-	if rest >= 0 {
-		r.report(ingress.Error, CodeValue, r.source, a.Origin(rest), "there are more than %d lines: the header fields from here on are not set", maxLines)
-	}
-	return slices.Clip(list)
+	return []rewrite.Rule{{Action: action, Origin: at}}
 }
 
-// lastHost returns the index of the last operation on Host, or -1.
-func lastHost(list []ingress.HeaderOp) int {
-	for i := len(list) - 1; i >= 0; i-- {
-		if strings.EqualFold(list[i].Name, "Host") {
-			return i
+// addRequestHeaders adds operations to h. One that sets Host becomes its rule.
+func (r *reader) addRequestHeaders(h *headerRules, at rewrite.Origin, ops ...ingress.HeaderOp) {
+	for _, op := range ops {
+		if strings.EqualFold(op.Name, "Host") {
+			h.host = r.hostRule(op.Value, at)
+		} else {
+			h.request = append(slices.Clip(h.request), op)
 		}
 	}
-	return -1
 }
 
-// withoutHost returns list without the operations on Host, which the rules do.
-func withoutHost(list []ingress.HeaderOp) []ingress.HeaderOp {
-	return slices.DeleteFunc(list, func(h ingress.HeaderOp) bool { return strings.EqualFold(h.Name, "Host") })
+// headerOp parses the value of a header and validates the field.
+func headerOp(action ingress.HeaderAction, name, format field) (ingress.HeaderOp, *fault) {
+	value, bad := format.literal()
+	if err := token.CheckField(name.text, value); err != nil {
+		bad = &fault{CodeValue, name.at, err.Error()}
+	}
+	return ingress.HeaderOp{Op: action, Name: name.text, Value: value}, bad
+}
+
+// headerLines parses lines of a name and a value, and skips those that are invalid.
+// haproxy-ingress allows a colon between the two, and haproxytech quotes around the
+// value.
+func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
+	colon := ""
+	if r.Table.Controller == dialect.HAProxyIngress {
+		colon = ":"
+	}
+	for at, line := range v.Items("\n") {
+		if len(ops) == maxItems {
+			r.Error(CodeValue, at, "only the first %d headers are set", maxItems)
+			break
+		}
+		end := strings.IndexAny(line, colon+" \t")
+		if end < 0 {
+			r.Error(CodeValue, at, "this line is ignored: write a header name and a value")
+			continue
+		}
+		text := strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line[end:]), colon))
+		value := field{text, dialect.Advance(at, len(line)-len(text))}
+		if n := len(text); colon == "" && n > 1 && text[0] == '"' && text[n-1] == '"' {
+			value = field{text[1 : n-1], dialect.Advance(value.at, 1)}
+		}
+		if op, bad := headerOp(ingress.SetHeader, field{line[:end], at}, value); bad != nil {
+			r.Error(bad.code, bad.at, "%s; the header is not set", bad.detail)
+		} else {
+			ops = append(ops, op)
+		}
+	}
+	return ops
+}
+
+// snippet returns h with the plain header rules of a snippet added. Every other
+// directive gets the outcome of its class.
+func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
+	fail := func(c class.Class, offset int, what string) {
+		r.Fail(c, CodeSnippet, dialect.Advance(v.Origin(), offset), "%s: implement the snippet in the proxy and list it in Options.Handled", what)
+		r.guarded = r.guarded || c.Outcome() == class.Closed
+	}
+	list, bad := snippet.HAProxy(v.Raw)
+	if bad >= 0 {
+		fail(v.Class, bad, "this quote is not closed")
+	}
+	for _, d := range list {
+		c, at := snippet.HAProxyClass(d), dialect.Advance(v.Origin(), d.Offset)
+		op, plain := plainHeader(d)
+		switch {
+		case c == class.Harmless:
+			r.Note(CodeIgnored, at, "%q is ignored: it does not affect routing or rewriting", d)
+		case !plain, c == class.Rewrite && op.Op != ingress.SetHeader:
+			fail(c, d.Offset, fmt.Sprintf("%q is unsupported (class %s)", d, c))
+		case len(h.request)+len(h.response) == maxItems:
+			fail(c, d.Offset, fmt.Sprintf("only %d header rules are supported", maxItems))
+		case d.Name == "http-request":
+			r.addRequestHeaders(&h, at, op)
+		default:
+			h.response = append(slices.Clip(h.response), op)
+		}
+	}
+	return h
+}
+
+var headerActions = map[string]ingress.HeaderAction{"set-header": ingress.SetHeader, "add-header": ingress.AddHeader}
+
+// plainHeader returns the operation of a header rule that has no condition, no
+// expression and no environment variable.
+func plainHeader(d snippet.Directive) (op ingress.HeaderOp, ok bool) {
+	switch {
+	case d.Name != "http-request" && d.Name != "http-response":
+	case len(d.Args) == 2 && d.Args[0] == "del-header":
+		return ingress.HeaderOp{Op: ingress.RemoveHeader, Name: d.Args[1]}, token.Is(d.Args[1])
+	case len(d.Args) == 3 && !strings.Contains(d.Args[2], "$"):
+		action, known := headerActions[d.Args[0]]
+		op, bad := headerOp(action, field{text: d.Args[1]}, field{text: d.Args[2]})
+		return op, known && bad == nil
+	}
+	return op, false
 }

@@ -1,213 +1,158 @@
 package haproxy
 
-// The reading of haproxytech's controller.
-
 import (
+	"cmp"
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/given"
-	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// Where plain requests are redirected to if nobody says where: by HTTPS itself,
-// and by the controller.
-const (
-	httpsPort     = "443"
-	techHTTPSPort = "8443"
-)
+// The annotations and entries of haproxytech's controller.
 
-// An https is the redirect of plain requests.
-type https struct {
-	on     bool
-	status int
-	port   string
-	origin rewrite.Origin
+func readRequestHeaders(r *reader, v dialect.Value) {
+	r.addRequestHeaders(&r.headers, v.Origin(), r.headerLines(v)...)
 }
 
-func (r *reading) tech() {
-	r.finalSlashes()
-	redirect := r.requestRedirect()
-	lines := r.pathRewrite()
-	host := r.setHost()
-	requestHeaders, responseHeaders := r.setHeaders("request-set-header"), r.setHeaders("response-set-header")
-	if i := lastHost(requestHeaders); i >= 0 {
-		a := r.found["request-set-header"]
-		host = r.hostRule(a, 0, requestHeaders[i].Value)
-		requestHeaders = withoutHost(requestHeaders)
+func readResponseHeaders(r *reader, v dialect.Value) { r.headers.response = r.headerLines(v) }
+
+// readBackendSnippet adds a Service's snippet to the Ingress's: both apply.
+func readBackendSnippet(r *reader, v dialect.Value) { r.late = r.snippet(r.late, v) }
+
+func readSetHost(r *reader, v dialect.Value) {
+	if host, bad := fieldOf(v).literal(); !bad.failed(&r.Report, v.Class) {
+		r.headers.host = r.hostRule(host, v.Origin())
 	}
-	secure := r.techHTTPS()
-	server := r.techServer()
-	if redirect != nil {
+}
+
+func readPathRewrite(r *reader, v dialect.Value) {
+	var seen [][2]string
+	for at, line := range v.Items("\n") {
+		words := strings.Fields(line)
+		format := words[len(words)-1]
+		from, to := field{"(.*)", at}, field{format, dialect.Advance(at, len(line)-len(format))}
+		if len(words) > 1 {
+			from.text = words[0]
+		}
+		key := [2]string{from.text, to.text}
+		switch {
+		case len(seen) == maxItems:
+			r.Fail(v.Class, CodeValue, at, "there are more than %d lines", maxItems)
+			return
+		case len(words) > 2:
+			r.Fail(v.Class, CodeValue, at, "this line has %d fields: write a replacement, or a regular expression and a replacement", len(words))
+		case slices.Contains(seen, key):
+			r.Warn(CodeDead, at, "this line repeats an earlier one, and the controller runs it only once: remove it")
+		default:
+			if p, bad := newReplacement(&r.Report, r.cluster, from, to); !bad.failed(&r.Report, v.Class) {
+				r.lines = append(r.lines, p)
+			}
+		}
+		seen = append(seen, key)
+	}
+}
+
+func readRequestRedirect(r *reader, v dialect.Value) {
+	text, bad := fieldOf(v).literal()
+	scheme := "http"
+	if strings.HasPrefix(text, "https://") {
+		scheme = "https"
+	}
+	host, path, _ := strings.Cut(strings.TrimPrefix(text, scheme+"://"), "/")
+	if _, err := hostname.Parse(host); err != nil && bad == nil {
+		bad = &fault{CodeValue, v.At(max(0, strings.Index(v.Text, host))), fmt.Sprintf("%.64q is not a valid host: %v; write [scheme://]host[:port]", host, err)}
+	}
+	rules := []rewrite.Rule{{Action: rewrite.SetScheme(scheme), Origin: v.Origin()}, {Action: rewrite.SetHost(host), Origin: v.Origin()}}
+	if path != "" {
+		rules = append(rules, rewrite.Rule{Action: rewrite.AddPathPrefix("/" + path), Origin: v.Origin()})
+		bad = cmp.Or(bad, validate(rules[2].Action, v.At(max(0, strings.LastIndex(v.Text, path))), r.cluster))
+	}
+	if !bad.failed(&r.Report, v.Class) {
+		r.redirect = &ingress.Redirect{Status: r.Get("request-redirect-code").Int, Rules: rules}
 		r.dead("request-redirect redirects every request", "path-rewrite", "set-host", "request-set-header")
 	}
-	if !slices.ContainsFunc(r.paths, func(p ingress.PathRule) bool { return !p.Default }) {
-		r.dead("it is about paths, and there is only a default backend",
-			"path-rewrite", "set-host", "request-redirect", "ssl-redirect", "request-set-header", "response-set-header")
+}
+
+// techHTTPS returns the redirect to https, which spec.tls turns on by default.
+func (r *reader) techHTTPS() (h dialect.HTTPS, on bool) {
+	on = len(r.in.TLS) > 0
+	// The controller takes an invalid value for false, and so does Compat.
+	if v := r.Get("ssl-redirect"); v.Set || v.Raw != "" && r.compat {
+		on = v.Bool()
 	}
-	services := make(map[ingress.Service]*techService)
+	if !on {
+		r.dead("ssl-redirect is off", "ssl-redirect-code", "ssl-redirect-port")
+		return h, false
+	}
+	port := r.Get("ssl-redirect-port")
+	h = dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Port: cmp.Or(port.Text, "443"), Origin: r.sslRedirect.Origin()}
+	if r.compat && !port.Set {
+		h.Port = "8443"
+		r.Warn(CodePort, h.Origin, "http is redirected to port 8443, the controller's default; Strict mode uses 443: set ssl-redirect-port")
+	}
+	return h, true
+}
+
+// writeTech writes the entries of an Ingress that r has read.
+func (r *reader) writeTech() {
+	https, toHTTPS := r.techHTTPS()
+	if !r.Get("request-redirect").Set {
+		r.dead("request-redirect is not set", "request-redirect-code")
+	}
+	if len(r.paths) == 0 || r.paths[0].Default {
+		r.dead("no rule has a path", "path-rewrite", "set-host", "request-redirect", "ssl-redirect", "request-set-header", "response-set-header")
+	}
+	for _, name := range []string{"server-ca", "server-sni"} {
+		if v := r.Get(name); v.Set && !r.secure {
+			r.Warn(CodeTLS, v.Origin(), `the connection to the Service is not encrypted: set server-ssl to "true"`)
+		}
+	}
 	for i := range r.paths {
 		p := &r.paths[i]
-		e := ingress.Entry{Source: p.Source, Pattern: techPattern(p), Backends: []ingress.Backend{p.Backend}}
-		routable := r.routable(&e.Pattern, p)
-		service := r.techService(p, server, services)
-		if r.guarded || service.guarded {
-			if routable || r.below(&e.Pattern, p) {
-				e.Backends = closed(p)
-				r.out.Entries = append(r.out.Entries, e)
-			}
+		s, report := r.service(p), &dialect.Report{Out: r.Out, Source: p.Source}
+		if !p.Default || r.guarded {
+			r.affect(report)
+		}
+		if s != r {
+			s.affect(report)
+		}
+		pattern := r.techPattern(report, p)
+		if !report.Routable(&pattern, r.cluster, CodeRegexp) || report.Omitted() {
 			continue
 		}
-		if service.acl.Key != "" {
-			r.reportACL(p, service.acl)
-			continue
+		e := s.entry(p, pattern)
+		switch {
+		case report.Closed():
+			e = dialect.ClosedEntry(p, pattern)
+		case p.Default:
+			s.setHeaders(&e, headerRules{})
+		case r.redirect != nil:
+			e.Redirect, e.ResponseHeaders = r.redirect, r.headers.response
+		default:
+			s.setHeaders(&e, r.headers)
+			e.Rules = append(e.Rules, rewriteRules(report, r.lines, pattern, r.compat)...)
 		}
-		if !routable || r.lost && !p.Default {
-			continue
+		if toHTTPS && !p.Default && !report.Closed() {
+			r.Out.Entries = append(r.Out.Entries, https.Entry(&e, "ssl-redirect"))
 		}
-		service.set(&e.Backends[0])
-		if p.Default {
-			r.out.Entries = append(r.out.Entries, e)
-			continue
-		}
-		if secure.on {
-			r.out.Entries = append(r.out.Entries, toHTTPS(&e, secure.status, secure.port, secure.origin))
-		}
-		e.Redirect, e.ResponseHeaders = redirect, responseHeaders
-		if redirect == nil {
-			e.RequestHeaders = requestHeaders
-			e.Rules = slices.Concat(host, r.rewrites(lines, p))
-		}
-		r.out.Entries = append(r.out.Entries, e)
+		r.Out.Entries = append(r.Out.Entries, e)
 	}
 }
 
-// finalSlashes cuts the final slash of ImplementationSpecific paths in Compat, as
-// the controller does.
-func (r *reading) finalSlashes() {
-	for i := range r.paths {
-		p := &r.paths[i]
-		short := strings.TrimSuffix(p.Path, "/")
-		if p.Default || !isText(p) || short == "" || short == p.Path {
-			continue
+// techPattern returns the pattern of p. In Compat a text prefix loses its final slash.
+func (r *reader) techPattern(report *dialect.Report, p *ingress.PathRule) route.Pattern {
+	pattern := r.pattern(p)
+	if short, cut := strings.CutSuffix(p.Path, "/"); cut && short != "" && pattern.Type == route.TextPrefix {
+		report.Warn(CodeSlash, pathField, "the controller and Compat mode drop the final slash, so %.64q and %.64q match too; in Strict mode they do not: "+
+			"remove the slash or use pathType Prefix", short, short+"x")
+		if r.compat {
+			pattern.Path = short
 		}
-		if !r.compat {
-			r.warn(CodeSlash, p.Source, rewrite.Origin{Key: "path"}, "the controller cuts the final slash, so that %.64q and %.64q are routed too; here they are not: write the path without it", short, short+"x")
-			continue
-		}
-		r.warn(CodeSlash, p.Source, rewrite.Origin{Key: "path"}, "the final slash is cut, so that %.64q and %.64q are routed too; in Strict they are not: write the type Prefix", short, short+"x")
-		p.Path = short
-	}
-}
-
-// techPattern returns the pattern of a path. An ImplementationSpecific path is
-// a text prefix to the controller.
-func techPattern(p *ingress.PathRule) route.Pattern {
-	pattern := route.Pattern{Host: p.Host, Path: p.Path}
-	switch p.Type {
-	case "Exact":
-		pattern.Type = route.Exact
-	case "Prefix":
-		pattern.Type = route.Prefix
-	default:
-		pattern.Type = route.TextPrefix
 	}
 	return pattern
-}
-
-// requestRedirect returns the redirect that takes every request to another
-// host with its path and query, or nil.
-func (r *reading) requestRedirect() *ingress.Redirect {
-	a, ok := r.found["request-redirect"]
-	if !ok {
-		r.dead("there is no request-redirect", "request-redirect-code")
-		return nil
-	}
-	text, at, err := literal(a.Value)
-	if err != nil {
-		r.lose(formatCode(err), a, at, "%v", err)
-		return nil
-	}
-	text = strings.TrimSpace(text)
-	scheme := "http"
-	for _, s := range []string{"http", "https"} {
-		if rest, ok := strings.CutPrefix(text, s+"://"); ok {
-			scheme, text = s, rest
-			break
-		}
-	}
-	host, path, below := strings.Cut(text, "/")
-	if _, err := hostname.Parse(host); err != nil {
-		r.lose(CodeValue, a, max(0, strings.Index(a.Value, host)), "%.64q is no host: %v; write host[:port], or a scheme before it", host, err)
-		return nil
-	}
-	redirect := &ingress.Redirect{Status: r.status("request-redirect-code", statuses), Rules: []rewrite.Rule{
-		{Action: rewrite.SetScheme(scheme), Origin: a.Origin(0)},
-		{Action: rewrite.SetHost(host), Origin: a.Origin(0)},
-	}}
-	if below && path != "" {
-		action := rewrite.AddPathPrefix("/" + path)
-		if fault := judge.Action(action, r.c); fault != nil {
-			r.lose(CodeValue, a, strings.LastIndex(a.Value, path), "%v", fault.Err)
-			return nil
-		}
-		redirect.Rules = append(redirect.Rules, rewrite.Rule{Action: action, Origin: a.Origin(0)})
-	}
-	return redirect
-}
-
-// setHost returns the rule of set-host.
-func (r *reading) setHost() []rewrite.Rule {
-	a, ok := r.found["set-host"]
-	if !ok {
-		return nil
-	}
-	text, at, err := literal(a.Value)
-	if err != nil {
-		r.lose(formatCode(err), a, at, "%v", err)
-		return nil
-	}
-	return r.hostRule(a, 0, text)
-}
-
-func (r *reading) hostRule(a given.Annotation, offset int, host string) []rewrite.Rule {
-	rule := rewrite.Rule{Action: rewrite.SetHost(strings.TrimSpace(host)), Origin: a.Origin(offset)}
-	if fault := judge.Action(rule.Action, r.c); fault != nil {
-		r.lose(CodeValue, a, offset, "%v", fault.Err)
-		return nil
-	}
-	return []rewrite.Rule{rule}
-}
-
-// techHTTPS reads ssl-redirect, which is on where there is a certificate.
-func (r *reading) techHTTPS() https {
-	a, written := r.found["ssl-redirect"]
-	// What is no boolean is off to the controller, and so it is in Compat.
-	otherwise := len(r.in.TLS) > 0 && !(written && r.compat)
-	h := https{on: r.flag("ssl-redirect", otherwise), port: httpsPort, origin: a.Origin(0)}
-	if !h.on {
-		r.dead("ssl-redirect is off", "ssl-redirect-code", "ssl-redirect-port")
-		return h
-	}
-	h.status = r.status("ssl-redirect-code", sslStatuses)
-	if r.compat {
-		h.port = techHTTPSPort
-	}
-	if a, ok := r.found["ssl-redirect-port"]; ok {
-		port := strings.TrimSpace(a.Value)
-		if n, err := strconv.Atoi(port); err == nil && 0 < n && n < 65536 && port == strconv.Itoa(n) {
-			h.port = port
-			return h
-		}
-		r.warn(CodeValue, r.source, a.Origin(0), "%.64q is no port: it is %s; write 1 to 65535", a.Value, h.port)
-	}
-	if r.compat {
-		r.warn(CodePort, r.source, h.origin, "plain requests are redirected to port %s, as the controller does by itself; in Strict it is %s: write ssl-redirect-port", techHTTPSPort, httpsPort)
-	}
-	return h
 }

@@ -4,7 +4,8 @@ import "github.com/readdress/readdress/route/ingress"
 
 // Codes of annotations and their values.
 const (
-	// CodeValue: an annotation has an invalid value and is ignored, as in Kong.
+	// CodeValue: an annotation has an invalid value and is ignored, as in Kong,
+	// unless the message says that the path answers 500.
 	// Fix: use a value listed in the message.
 	CodeValue ingress.Code = "kong-value"
 	// CodeKind: an annotation is on the wrong kind of object, where Kong ignores it.
@@ -49,7 +50,7 @@ const (
 
 // Codes of path and host rewrites.
 const (
-	// CodeRewrite: konghq.com/rewrite is invalid, so the affected paths are not served.
+	// CodeRewrite: konghq.com/rewrite is invalid, so the affected paths answer 500.
 	// Fix: use a path, with $1 for a capture and \$ for a dollar sign.
 	CodeRewrite ingress.Code = "kong-rewrite"
 	// CodeNoGroup: a rewrite refers to a capture group that does not exist, so the

@@ -36,9 +36,9 @@ func TestUnknownOnService(t *testing.T) {
 		detail string
 	}{
 		"plugin":      {kong.CodeUnknown, "konghq.com/plugins"},
-		"something":   {kong.CodeUnknown, "no such annotation of a Service"},
-		"methods":     {kong.CodeKind, "on the Ingress"},
-		"headers.x-a": {kong.CodeKind, "on the Ingress"},
+		"something":   {kong.CodeUnknown, "on Service web: Kong has no such annotation"},
+		"methods":     {kong.CodeKind, "to the Ingress"},
+		"headers.x-a": {kong.CodeKind, "to the Ingress"},
 	} {
 		cluster := &ingress.Cluster{Service: func(string, string) (ingress.ServiceInfo, bool) {
 			return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: map[string]string{"konghq.com/" + annotation: "key-auth"}}, true
@@ -224,7 +224,8 @@ func TestGuardBesideFaults(t *testing.T) {
 	for _, target := range []string{"/a$", "b", "/a/../b", "/a//b"} {
 		annotations := map[string]string{"konghq.com/rewrite": target}
 		got := kong.New(nil).Rewrite([]*ingress.Ingress{made("/x", "Prefix", annotations)}, nil)
-		assert.Empty(t, got.Entries, target)
+		require.Len(t, got.Entries, 1, target)
+		assert.True(t, got.Entries[0].Backends[0].Invalid)
 		for _, c := range []*ingress.Cluster{nil, onService} {
 			if c == nil {
 				annotations["konghq.com/plugins"] = "key-auth"
@@ -284,7 +285,7 @@ func TestMessages(t *testing.T) {
 	assert.Contains(t, details(kong.Strict, "/", "Prefix", `/a\é`)[0], `unexpected 'é'`)
 	assert.Contains(t, details(kong.Strict, "/", "Prefix", `/a$é`)[0], `unexpected 'é'`)
 	assert.Contains(t, details(kong.Strict, "/", "Prefix", `/a$99999999999999999999`)[0], "more than any number of captures")
-	assert.Equal(t, `"/a/../b" has the dot-segment ".." at offset 3: write the resolved path: the path is left out`,
+	assert.Equal(t, `"/a/../b" has the dot-segment ".." at offset 3: write the resolved path; the path answers 500`,
 		details(kong.Strict, "/", "Exact", "/a/../b")[0])
 	for _, target := range []string{"/x", "/x$1"} {
 		for _, detail := range details(kong.Compat, "/a.b", "Exact", target) {

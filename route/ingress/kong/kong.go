@@ -1,130 +1,98 @@
 package kong
 
-// New: the rewriter and what can be chosen about it.
-
 import (
-	"fmt"
+	"cmp"
+	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-const (
-	class  = "kong"
-	prefix = "konghq.com/"
-)
-
-// A Mode says whose rules hold where Kong and Kubernetes disagree. The zero Mode
-// is Strict.
+// A Mode selects whose rules apply where Kong and Kubernetes disagree. The zero
+// Mode is Strict.
 type Mode = ingress.Mode
 
 const (
-	// Strict takes paths as Kubernetes says: Exact is literal, letter case counts,
-	// and a regular expression comes after other paths.
+	// Strict follows Kubernetes: Exact paths are literal, matching is
+	// case-sensitive, and regular expressions are tried after other paths.
 	Strict = ingress.Strict
-	// Compat does what Kong's ingress controller does, and says with a coded
-	// warning where Strict differs.
+	// Compat does what Kong's controller does, and warns where Strict differs.
 	Compat = ingress.Compat
 )
 
-// Options are what can be chosen. A nil *Options and the zero Options are Strict.
+// Options configure the rewriter. A nil *Options and the zero Options are Strict.
 type Options struct {
 	Mode Mode
-	// Handled are names of annotations, such as "plugins", that the caller obeys
-	// itself. Nothing is said about them here, and they keep no request back.
+	// Handled are the names of annotations, such as "plugins", that the caller
+	// enforces itself. They are neither read nor reported, and close no path.
 	Handled []string
 }
 
-// New returns the rewriter of Kong's annotations on Ingresses and, by
-// Cluster.Service, on Services. It claims Ingresses of class kong, and those
-// without a class that is known that have an annotation konghq.com/. It copies
-// what it keeps of opts. The rewriter is immutable and safe for concurrent use;
-// it takes time linear in the Ingresses, and n log n in the paths of a host with
-// regular expressions.
+// New returns the rewriter. It claims Ingresses of class kong, and those without
+// a known class that have a konghq.com/ annotation. It gets the annotations of
+// Services from Cluster.Service.
+//
+// The rewriter keeps a copy of opts and is safe for concurrent use. It takes time
+// linear in the Ingresses, and n log n in the paths of a host with expressions.
 func New(opts *Options) ingress.Rewriter {
-	r := &rewriter{handled: make(map[string]bool)}
-	if opts != nil {
-		r.compat = opts.Mode == Compat
-		for _, name := range opts.Handled {
-			r.handled[strings.TrimPrefix(name, prefix)] = true
-		}
+	if opts == nil {
+		return &rewriter{}
 	}
-	return r
+	// These two say how other values are spelled, so no caller can take them over.
+	handled := slices.DeleteFunc(slices.Clone(opts.Handled), func(name string) bool {
+		name = strings.TrimPrefix(name, prefix)
+		return name == "headers-separator" || name == "regex-prefix"
+	})
+	return &rewriter{compat: opts.Mode == Compat, handled: handled}
 }
 
 type rewriter struct {
 	compat  bool
-	handled map[string]bool
+	handled []string
 }
 
-func (r *rewriter) Name() string { return class }
+func (w *rewriter) Name() string { return "kong" }
 
-func (r *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
-	return c.Claims(in, []string{class}, []string{prefix})
+func (w *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
+	return c.Claims(in, []string{w.Name()}, annotations.Prefixes)
 }
 
-func (r *rewriter) Rewrite(in []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := &translation{rewriter: r, cluster: c, guarded: make(map[ingress.Service]bool)}
-	for _, ing := range in {
-		if ing != nil {
-			t.ingress(ing)
+func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
+	t := ingress.Translation{Entries: slices.Grow([]ingress.Entry(nil), len(list))}
+	priorities := make(map[ingress.Source]int)
+	var r reader
+	for _, in := range list {
+		if in == nil {
+			continue
+		}
+		r = reader{cluster: c, compat: w.compat}
+		r.Reader = dialect.Reader[*reader]{Report: dialect.Report{Out: &t}, Table: annotations, Handled: w.handled, Verbatim: true}
+		r.translate(in)
+		if r.priority != 0 {
+			priorities[r.Source] = r.priority
 		}
 	}
-	t.order()
-	entries := make([]ingress.Entry, len(t.made))
-	for i, m := range t.made {
-		entries[i] = m.entry
-	}
-	return ingress.Translation{Entries: ingress.DefaultsLast(entries), Problems: t.problems}
+	order(&t, priorities, w.compat)
+	t.Entries = ingress.DefaultsLast(t.Entries)
+	return t
 }
 
-// A translation is one call of Rewrite.
-type translation struct {
-	*rewriter
-	cluster  *ingress.Cluster
-	made     []made
-	problems []ingress.Problem
-	guarded  map[ingress.Service]bool // of those whose annotations have been reported
-	at       ingress.Source           // of what is being read
-}
-
-// A made entry, and what decides about its place.
-type made struct {
-	entry    ingress.Entry
-	priority int  // of a regular expression; higher is tried first
-	half     bool // it is for a path that the entry behind it has too
-}
-
-// report adds a problem about an annotation, or about the path of a rule, for
-// which name is "".
-func (t *translation) report(s ingress.Severity, code ingress.Code, name string, offset int, format string, args ...any) {
-	key := prefix + name
-	if name == "" {
-		key = "path"
-	}
-	t.reportKey(s, code, key, offset, format, args...)
-}
-
-// reportKey is report with the whole name of an annotation.
-func (t *translation) reportKey(s ingress.Severity, code ingress.Code, key string, offset int, format string, args ...any) {
-	t.problems = append(t.problems, ingress.Problem{
-		Severity: s, Code: code, Source: t.at, Origin: rewrite.Origin{Key: key, Offset: offset}, Detail: fmt.Sprintf(format, args...),
-	})
-}
-
-func origin(name string) rewrite.Origin { return rewrite.Origin{Key: prefix + name} }
-
-// ingress translates one Ingress.
-func (t *translation) ingress(in *ingress.Ingress) {
-	t.at = in.Source()
-	s, ok := t.read(in)
-	paths, problems := t.cluster.Paths(in)
-	t.problems = append(t.problems, problems...)
-	if !ok {
-		return
-	}
+// translate reads an Ingress and its Services, and writes the entries of its paths.
+func (r *reader) translate(in *ingress.Ingress) {
+	paths := r.Open(in, r.cluster)
+	r.Apply(r)
+	services := make(map[string]*reader)
 	for i := range paths {
-		t.path(&paths[i], s)
+		p := &paths[i]
+		name := p.Backend.Service.Name
+		if found := dialect.ServiceAnnotations(r.cluster, p.Backend.Service); len(found) > 0 && services[name] == nil {
+			s := *r
+			s.onService = true
+			s.OpenService(p, found)
+			s.Apply(&s)
+			services[name] = &s
+		}
+		cmp.Or(services[name], r).path(p)
 	}
 }

@@ -96,7 +96,8 @@ func TestTemplateFaults(t *testing.T) {
 		assert.Equal(t, ingress.Error, p.Severity)
 		assert.Equal(t, rewrite.Origin{Key: "konghq.com/rewrite", Offset: want.offset}, p.Origin, value)
 		assert.Contains(t, p.Detail, want.detail)
-		assert.Empty(t, got.Entries)
+		require.Len(t, got.Entries, 1)
+		assert.True(t, got.Entries[0].Backends[0].Invalid)
 	}
 }
 
@@ -106,7 +107,7 @@ func TestCaptures(t *testing.T) {
 		`/~/a/(.*)`:          "",
 		`/~/a(/|$)(x)`:       "",
 		`/~/a([0-9]+)`:       "",
-		`/~/a([0-9]{2})`:     kong.CodeCapture,
+		`/~/a([0-9]{2})`:     "",
 		`/~/a(b|c)`:          "",
 		`/~/a((?:b|c)x)`:     "",
 		`/~/a(b|/c)`:         kong.CodeCapture,
@@ -349,7 +350,7 @@ func ExampleNew() {
 	}
 	// Output:
 	// shop.example.com/share Prefix ReplacePathPrefix("/share", "/base")
-	// warning: Ingress default/shop: konghq.com/preserve-hosts: kong-unknown: there is no such annotation: write konghq.com/preserve-host
+	// warning: Ingress default/shop: konghq.com/preserve-hosts: kong-unknown: Kong has no such annotation: did you mean konghq.com/preserve-host?
 }
 
 func BenchmarkRewrite(b *testing.B) {

@@ -1,117 +1,63 @@
 package kong
 
-// Order: in Kong regular expressions are tried before other paths, those of a
-// greater regex-priority first.
-
 import (
 	"cmp"
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/pcre"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// order puts the regular expressions of all Ingresses in order of priority. In
-// Compat it also makes expressions of the other paths of their hosts, behind
-// them: a table tries those last.
-func (t *translation) order() {
-	hosts := make(map[string]bool)
-	for i := range t.made {
-		if t.made[i].entry.Pattern.Type == route.Regex {
-			hosts[strings.ToLower(t.made[i].entry.Pattern.Host)] = true
-		}
+// order sets priorities on the hosts that have regular expressions. priorities
+// has the regex-priority of each Ingress.
+func order(t *ingress.Translation, priorities map[ingress.Source]int, compat bool) {
+	hosts := dialect.Expressions(t.Entries)
+	if compat && len(hosts) > 0 {
+		hosts = withOtherPaths(t, hosts)
 	}
-	if len(hosts) == 0 {
-		return
-	}
-	if t.compat {
-		t.splitPrefixes(hosts)
-	}
-	var places []int // of what is put in order
-	for i := range t.made {
-		p := t.made[i].entry.Pattern
-		if p.Type == route.Regex || t.compat && hosts[strings.ToLower(p.Host)] {
-			places = append(places, i)
+	// Kong tries the higher tier first, and within a tier the higher weight.
+	rank := func(e *ingress.Entry) (tier, weight int) {
+		switch p := e.Pattern; {
+		case e.Source.Path < 0: // a default backend
+			return 0, 0
+		case p.Type == route.Prefix:
+			return 1, len(strings.TrimRight(p.Path, "/")) + len("/")
+		case p.Type == route.TextPrefix:
+			return 1, len(p.Path)
 		}
+		return 2, priorities[e.Source.Object()]
 	}
-	list := make([]made, len(places))
-	for i, place := range places {
-		list[i] = t.made[place]
-	}
-	rank := func(m *made) int { // Kong makes an expression of an Exact path
-		if m.entry.Pattern.Type == route.Regex || m.entry.Pattern.Type == route.Exact {
-			return 0
-		}
-		return 1
-	}
-	slices.SortStableFunc(list, func(a, b made) int {
-		if c := cmp.Compare(rank(&a), rank(&b)); c != 0 {
-			return c
-		}
-		if rank(&a) == 0 {
-			return cmp.Compare(b.priority, a.priority)
-		}
-		return cmp.Compare(length(b.entry.Pattern), length(a.entry.Pattern))
-	})
-	for i, place := range places {
-		m := list[i]
-		if t.compat {
-			t.asRegex(&m)
-		}
-		t.made[place] = m
+	for _, indexes := range hosts {
+		dialect.Prioritize(t.Entries, indexes, func(i, j int) int {
+			tierI, weightI := rank(&t.Entries[i])
+			tierJ, weightJ := rank(&t.Entries[j])
+			return cmp.Or(tierJ-tierI, cmp.Compare(weightJ, weightI))
+		})
 	}
 }
 
-// length returns how long a path is in Kong that is no expression: one of type
-// Prefix has a final slash there.
-func length(p route.Pattern) int {
-	if p.Type == route.Prefix {
-		return len(strings.TrimRight(p.Path, "/")) + len("/")
-	}
-	return len(p.Path)
-}
-
-// splitPrefixes puts before each prefix of some hosts an entry for the path that is
-// the prefix itself: of that Kong makes an expression, as of an Exact path.
-func (t *translation) splitPrefixes(hosts map[string]bool) {
-	var list []made
-	for _, m := range t.made {
-		p := m.entry.Pattern
-		if path := strings.Trim(p.Path, "/"); p.Type == route.Prefix && path != "" && hosts[strings.ToLower(p.Host)] {
-			itself := m
-			itself.half = true
-			itself.entry.Pattern.Path, itself.entry.Pattern.Type = "/"+path, route.Exact
-			itself.entry.Source.Part = part(m.entry.Source, "itself")
-			list = append(list, itself)
+// withOtherPaths returns the indexes of all entries of the given hosts. Each
+// Prefix there gains an Exact entry for its own path, which Kong ranks with the
+// expressions.
+func withOtherPaths(t *ingress.Translation, hosts map[string][]int) map[string][]int {
+	all, entries := make(map[string][]int), make([]ingress.Entry, 0, len(t.Entries))
+	for _, e := range t.Entries {
+		if p := e.Pattern.Canonical(); hosts[p.Host] != nil {
+			if p.Type != route.Regex {
+				report := dialect.Report{Out: t, Source: e.Source}
+				report.Warn(CodeRegexFirst, pathField, "Kong tries the regular expressions of this host before %.64q; Strict mode tries them after it", e.Pattern.Path)
+			}
+			if path := strings.Trim(e.Pattern.Path, "/"); p.Type == route.Prefix && path != "" {
+				itself := e
+				itself.Source = dialect.Part(e.Source, "itself")
+				itself.Pattern.Path, itself.Pattern.Type = "/"+path, route.Exact
+				all[p.Host], entries = append(all[p.Host], len(entries)), append(entries, itself)
+			}
+			all[p.Host] = append(all[p.Host], len(entries))
 		}
-		list = append(list, m)
+		entries = append(entries, e)
 	}
-	t.made = list
-}
-
-// asRegex makes a regular expression of the path of an entry that is none.
-func (t *translation) asRegex(m *made) {
-	p := &m.entry.Pattern
-	if p.Type == route.Regex {
-		return
-	}
-	if !m.half {
-		t.at = m.entry.Source
-		t.report(ingress.Warning, CodeRegexFirst, "", 0, "the host has regular expressions, which Kong tries before %.64q: Strict tries them after", p.Path)
-	}
-	switch path := strings.TrimRight(p.Path, "/"); p.Type {
-	case route.Prefix:
-		p.Path = regexp.QuoteMeta(path) + "(?:/|$)"
-		if path == "" {
-			p.Path = "/"
-		}
-	case route.Exact:
-		p.Path = pcre.Whole(regexp.QuoteMeta(p.Path))
-	default:
-		p.Path = regexp.QuoteMeta(p.Path)
-	}
-	p.Type = route.Regex
+	t.Entries = entries
+	return all
 }

@@ -1,262 +1,216 @@
 package kong
 
-// Paths: the entries of one path of an Ingress.
-
 import (
 	"cmp"
 	"regexp"
-	"regexp/syntax"
-	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
-	"github.com/readdress/readdress/route/ingress/internal/pcre"
 )
 
-// A location is one path as it is matched.
+// A location is one path of an Ingress while it is turned into entries.
 type location struct {
-	pattern    route.Pattern
-	written    string // as the manifest has it
-	expression string // of a regular expression, without what makes it one; else ""
+	dialect.Report
+	settings
+	rule    *ingress.PathRule
+	pattern route.Pattern
+	expr    *regex.Expr // nil unless the path is written as an expression
 }
 
-// path makes the entries of p.
-func (t *translation) path(p *ingress.PathRule, s *settings) {
-	t.at = p.Source
-	loc, ok := t.locate(p, s)
-	if !ok {
-		return
-	}
-	up := t.upstream(p, s)
-	e := ingress.Entry{Source: p.Source, Pattern: loc.pattern, When: s.when, Backends: []ingress.Backend{up.backend}}
-	if s.guarded || up.guarded { // whatever else is wrong, no shorter path gets these requests
-		e.Backends[0] = ingress.Backend{Service: up.backend.Service, Weight: 1, Invalid: true}
-		t.emit(e, s)
-		return
-	}
-	if s.lost {
-		return
-	}
-	if e.Rules, ok = t.rules(s, &loc, &up); !ok {
-		return
-	}
-	if pattern, action, differs := wholePath(s, &loc, &up); differs {
-		whole := e
-		whole.Source.Part = part(e.Source, "whole")
-		whole.Pattern = pattern
-		whole.Rules = []rewrite.Rule{{Action: action, Origin: origin("path")}}
-		t.emit(whole, s)
-	}
-	t.emit(e, s)
-}
+var pathField = rewrite.Origin{Key: "path"}
 
-// part adds a word to a Source's Part.
-func part(at ingress.Source, word string) string {
-	if at.Part == "" {
-		return word
+// path writes the entries of one path.
+func (r *reader) path(p *ingress.PathRule) {
+	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source, Outcome: r.Outcome}, settings: r.settings, rule: p}
+	if l.Omitted() || !l.match(r.compat) || l.Closed() && !l.Routable(&l.pattern, r.cluster, CodeRegex) {
+		return
 	}
-	return at.Part + " " + word
-}
-
-// emit adds an entry, for each host, and before it what sends http to https.
-func (t *translation) emit(e ingress.Entry, s *settings) {
-	hosts := append([]string{e.Pattern.Host}, s.aliases...)
-	for i, host := range hosts {
-		if i > 0 && strings.EqualFold(host, e.Pattern.Host) || host == "" && s.aliased {
-			continue
-		}
-		e := e
-		e.Pattern.Host = host
-		if i > 0 {
-			e.Source.Part = part(e.Source, host)
-		}
-		if s.upgrade != 0 {
-			to := e
-			to.Source.Part = part(e.Source, "https")
-			to.When.Scheme = "http"
-			to.Backends, to.Rules = nil, nil
-			at := rewrite.Origin{Key: s.upgradeKey}
-			to.Redirect = &ingress.Redirect{Status: s.upgrade, Rules: []rewrite.Rule{
-				{Action: rewrite.SetScheme("https"), Origin: at}, {Action: rewrite.SetPort(""), Origin: at},
-			}}
-			t.made = append(t.made, made{entry: to, priority: s.priority})
-		}
-		t.made = append(t.made, made{entry: e, priority: s.priority})
+	if l.base != "" && (l.target != nil || strings.HasPrefix(l.protocol, "grpc")) {
+		l.Warn(CodeOverridden, origin("path"), "the Service's path is not used with %srewrite or with gRPC: remove one of the two", prefix)
+		l.base = ""
 	}
-}
-
-// locate returns how a path is matched. ok is false if it cannot be.
-func (t *translation) locate(p *ingress.PathRule, s *settings) (loc location, ok bool) {
-	loc.pattern, loc.written = route.Pattern{Host: p.Host, Path: p.Path}, p.Path
-	isRegex := strings.HasPrefix(p.Path, s.regexPrefix)
+	e := ingress.Entry{Source: p.Source, Pattern: l.pattern, Backends: []ingress.Backend{l.backend(p.Backend)}}
 	switch {
-	case p.Type == "Prefix" || p.Type == "Exact":
-		if isRegex {
-			t.report(ingress.Warning, CodePathType, "", 0, "%.64q is text, because pathType is %s: write ImplementationSpecific", p.Path, p.Type)
+	case l.Closed():
+	case l.target != nil:
+		e.Rules = rules("rewrite", l.rewrite())
+		if err := judge.Rules(e.Rules, r.cluster); err != nil {
+			l.Fail(class.Rewrite, CodeRewrite, origin("rewrite"), "%v", judge.Reason(err))
 		}
-		if p.Type == "Exact" {
-			return t.exact(p, loc)
-		}
-	case isRegex:
-		loc.expression = cmp.Or(p.Path[len(s.regexPrefix):], "/") // which match alike
-		if detail, offset, bad := pcre.Fault(loc.expression); bad {
-			t.report(ingress.Error, CodeRegex, "", len(s.regexPrefix)+offset, "%s; the path is left out", detail)
-			return loc, false
-		}
-		if !begins(strings.TrimPrefix(loc.expression, "^"), '/') {
-			t.report(ingress.Error, CodeRegex, "", len(s.regexPrefix), "the expression of %.64q begins without a slash, as no path does: write one before it; the path is left out", p.Path)
-			return loc, false
-		}
-		loc.pattern.Type, loc.pattern.Path = route.Regex, pcre.Begin(loc.expression)
-	case p.Path != "/":
-		loc.pattern.Type = route.TextPrefix
-		if strings.ContainsAny(p.Path, `()[]{}*+?^$|\`) {
-			t.report(ingress.Warning, CodeLiteral, "", 0, "%.64q is text: write %s before it to make it a regular expression", p.Path, s.regexPrefix)
-		}
-	}
-	return loc, true
-}
-
-// exact: Kong makes ~/path$ of it, and escapes nothing.
-func (t *translation) exact(p *ingress.PathRule, loc location) (location, bool) {
-	loc.pattern.Type = route.Exact
-	if re, err := syntax.Parse(p.Path, syntax.Perl); err == nil && re.Op == syntax.OpLiteral || !t.compat {
-		return loc, true
-	}
-	if detail, offset, bad := pcre.Fault(p.Path); bad {
-		t.report(ingress.Error, CodeRegex, "", offset, "%s; the path is left out", detail)
-		return loc, false
-	}
-	t.report(ingress.Warning, CodeExactRegex, "", 0, "Kong takes %.64q for a regular expression: Strict takes it literally", p.Path)
-	loc.pattern.Type, loc.pattern.Path = route.Regex, pcre.Whole(p.Path)
-	return loc, true
-}
-
-// rules returns what becomes of the path. ok is false if it cannot be had, which
-// is reported.
-func (t *translation) rules(s *settings, loc *location, up *upstream) (rules []rewrite.Rule, ok bool) {
-	if s.rewrite != nil {
-		return t.rewriteRules(s.rewrite, loc, up)
-	}
-	add := func(name string, a rewrite.Action) {
-		rules = append(rules, rewrite.Rule{Action: a, Origin: origin(name)})
-	}
-	path, base := loc.pattern.Path, strings.TrimRight(up.base, "/")
-	switch whole := up.whole(loc.written); {
-	case !up.strip && loc.pattern.Type == route.Exact && path == "/" && base != "":
-		add("path", rewrite.SetPath(whole))
-	case !up.strip:
-		if base != "" {
-			add("path", rewrite.AddPathPrefix(base))
-		}
-	case loc.expression != "":
-		add("strip-path", rewrite.ReplacePathRegex(anchored(loc.expression), ""))
-		if base != "" {
-			add("path", rewrite.AddPathPrefix(base))
-		}
-	case loc.pattern.Type == route.Regex, loc.pattern.Type == route.Exact && base != "":
-		add("strip-path", rewrite.SetPath(whole)) // all of an Exact path is stripped
-	case loc.pattern.Type == route.TextPrefix && base == "":
-		add("strip-path", rewrite.TrimPathText(path))
-	case loc.pattern.Type == route.TextPrefix:
-		add("strip-path", rewrite.ReplacePathText(path, base+"/"))
-	case base != "":
-		add("strip-path", rewrite.ReplacePathPrefix(path, base))
-	case strings.Trim(path, "/") != "":
-		add("strip-path", rewrite.TrimPathPrefix(path))
-	}
-	return rules, true
-}
-
-// wholePath returns what becomes of requests of which the path matches all, if
-// the rules would make something else of them: without a final slash in the path
-// there is none in the result.
-func wholePath(s *settings, loc *location, up *upstream) (pattern route.Pattern, action rewrite.Action, ok bool) {
-	base := strings.TrimRight(up.base, "/")
-	if s.rewrite != nil || base == "" {
-		return pattern, action, false
-	}
-	pattern = loc.pattern
-	switch path := pattern.Path; {
-	case loc.expression != "" && up.strip:
-		slash := "^.+?(/?)$" // but for "/" alone
-		if base != up.base {
-			slash = "^.*?(/?)$"
-		}
-		pattern.Path = pcre.Whole(loc.expression)
-		return pattern, rewrite.RewritePath(slash, strings.ReplaceAll(base, "$", "$$")+"$1"), true
-	case loc.expression != "":
-		re, err := regexp.Compile(anchored(loc.expression))
-		pattern.Path = pcre.Whole("/")
-		return pattern, rewrite.SetPath(base), base == up.base && err == nil && re.MatchString("/")
-	case pattern.Type == route.Prefix:
-		ok = strings.Trim(path, "/") == "" && base == up.base
-	case pattern.Type == route.TextPrefix:
-		ok = up.strip && !strings.HasSuffix(path, "/")
-	}
-	pattern.Type = route.Exact
-	return pattern, rewrite.SetPath(base), ok
-}
-
-// whole returns what becomes of a path of which all is stripped.
-func (up *upstream) whole(path string) string {
-	base := strings.TrimRight(up.base, "/")
-	if base == "" || strings.HasSuffix(path, "/") && (path != "/" || base != up.base) {
-		base += "/"
-	}
-	return base
-}
-
-// rewriteRules are those of konghq.com/rewrite, which replaces the whole path.
-func (t *translation) rewriteRules(tm *template, loc *location, up *upstream) (rules []rewrite.Rule, ok bool) {
-	if strings.Trim(up.base, "/") != "" {
-		t.report(ingress.Warning, CodeOverridden, "path", 0, "%srewrite replaces the whole path, and with it that of the Service: leave out one of them", prefix)
-	}
-	var action rewrite.Action
-	switch {
-	case len(tm.captures) == 0:
-		action = rewrite.SetPath(tm.constant())
-		if loc.pattern.Type != route.Exact {
-			t.report(ingress.Warning, CodeNoCapture, "rewrite", 0, "every path below %.64q becomes %.64q: write a regular expression with a capture, and $1", loc.written, tm.constant())
-		}
-	case loc.expression == "":
-		path := t.within(tm, loc.written, 0).constant()
-		if !strings.HasPrefix(path, "/") {
-			path = "/" + path
-		}
-		action = rewrite.SetPath(path)
 	default:
-		action = rewrite.RewritePath(anchored(loc.expression), t.forRegex(tm, loc.expression))
+		e.Rules = l.join()
+		if pattern, action, ok := l.fullMatch(); ok {
+			l.write(ingress.Entry{Source: dialect.Part(p.Source, "whole"), Pattern: pattern, Backends: e.Backends, Rules: rules("path", action)})
+		}
 	}
-	if fault := judge.Action(action, t.cluster); fault != nil {
-		t.report(ingress.Error, CodeRewrite, "rewrite", 0, "%v: the path is left out", fault.Err)
-		return nil, false
+	if l.Closed() {
+		e = dialect.ClosedEntry(p, l.pattern)
 	}
-	return []rewrite.Rule{{Action: action, Origin: origin("rewrite")}}, true
+	l.write(e)
 }
 
-// anchored returns an expression at the beginning of a path, where a location is
-// matched.
-func anchored(expression string) string {
-	expression = strings.TrimPrefix(expression, "^")
-	if strings.Contains(expression, "|") && !slices.Contains([]string{"(/|$)", "(?:/|$)"}, alternation(expression)) {
-		return "^(?:" + expression + ")"
+// write adds e under each of its hosts, after its redirect to https.
+func (l *location) write(e ingress.Entry) {
+	add := func(host string, source ingress.Source) {
+		e.Pattern.Host, e.Source, e.When = host, source, l.when
+		if l.https.Status != 0 {
+			l.Out.Entries = append(l.Out.Entries, l.https.Entry(&e, "https"))
+		}
+		l.Out.Entries = append(l.Out.Entries, e)
 	}
-	return "^" + expression
+	source := e.Source
+	if l.rule.Host != "" || !l.aliased {
+		add(l.rule.Host, source)
+	}
+	for _, alias := range l.aliases {
+		if !strings.EqualFold(alias, l.rule.Host) {
+			add(alias, dialect.Part(source, alias))
+		}
+	}
 }
 
-// alternation returns the parenthesis around the only "|" of an expression, or "".
-func alternation(expression string) string {
-	i := strings.IndexByte(expression, '|')
-	if strings.Count(expression, "|") != 1 {
-		return ""
+// match sets the pattern and reports whether there is one.
+func (l *location) match(compat bool) bool {
+	p, marker := l.rule, cmp.Or(l.regexPrefix, "/~")
+	l.pattern = route.Pattern{Host: p.Host, Path: p.Path}
+	expression, marked := strings.CutPrefix(p.Path, marker)
+	if marked && (p.Type == "Prefix" || p.Type == "Exact") {
+		l.Warn(CodePathType, pathField, "%.64q is matched literally because its pathType is %s: use ImplementationSpecific", p.Path, p.Type)
 	}
-	start, end := strings.LastIndexByte(expression[:i], '('), strings.IndexByte(expression[i:], ')')
-	if start < 0 || end < 0 {
-		return ""
+	switch {
+	case p.Type == "Prefix":
+	case p.Type == "Exact":
+		l.pattern.Type = route.Exact
+		return !compat || l.matchUnescaped()
+	case marked:
+		return l.matchRegex(cmp.Or(expression, "/"), dialect.Advance(pathField, len(marker)))
+	case p.Path != "/":
+		l.pattern.Type = route.TextPrefix
+		if strings.ContainsAny(p.Path, `()[]{}*+?^$|\`) {
+			l.Warn(CodeLiteral, pathField, "%.64q is matched literally: put %s before it to make it a regular expression", p.Path, marker)
+		}
 	}
-	return expression[start : i+end+1]
+	return true
+}
+
+func (l *location) matchRegex(text string, at rewrite.Origin) bool {
+	l.pattern.Type, l.pattern.Path = route.Regex, text
+	expr, err := regex.Parse(text)
+	if err != nil {
+		return l.Unroutable(&l.pattern, CodeRegex, dialect.Advance(at, err.Offset), err.Error())
+	}
+	if first := expr.First(); !first.Slash && !first.Empty {
+		l.Fail(class.Route, CodeRegex, at, "the expression in %.64q matches no path: begin it with a slash", l.rule.Path)
+		return false
+	}
+	l.expr, l.pattern.Path = expr, regex.Begin(text)
+	return true
+}
+
+// matchUnescaped matches an Exact path as Kong does, which makes the expression
+// ~/path$ of it and escapes nothing.
+func (l *location) matchUnescaped() bool {
+	expr, err := regex.Parse(l.rule.Path)
+	if err != nil {
+		l.pattern.Type = route.Regex
+		return l.Unroutable(&l.pattern, CodeRegex, dialect.Advance(pathField, err.Offset), err.Error())
+	}
+	if _, literal := expr.Literal(); !literal {
+		l.Warn(CodeExactRegex, pathField, "Kong reads %.64q as a regular expression; Strict mode matches it literally", l.rule.Path)
+		l.pattern.Type, l.pattern.Path = route.Regex, regex.Whole(l.rule.Path)
+	}
+	return true
+}
+
+func rules(annotation string, a rewrite.Action) []rewrite.Rule {
+	return []rewrite.Rule{{Action: a, Origin: origin(annotation)}}
+}
+
+// join returns the rules that strip the match and prepend the Service's path.
+func (l *location) join() []rewrite.Rule {
+	var prepend []rewrite.Rule
+	if l.base != "" {
+		prepend = rules("path", rewrite.AddPathPrefix(l.base))
+	}
+	bare := l.base // the result if nothing is left of the path
+	if bare == "" || strings.HasSuffix(l.rule.Path, "/") && (l.rule.Path != "/" || l.baseSlash) {
+		bare += "/"
+	}
+	switch path, kind := l.pattern.Path, l.pattern.Type; {
+	case !l.strip.Bool() && kind == route.Exact && path == "/" && l.base != "":
+		return rules("path", rewrite.SetPath(bare))
+	case !l.strip.Bool():
+		return prepend
+	case l.expr != nil:
+		return append(rules("strip-path", rewrite.ReplacePathRegex(regex.Anchor(l.expr.String()), "")), prepend...)
+	case kind == route.Regex, kind == route.Exact && l.base != "":
+		return rules("strip-path", rewrite.SetPath(bare)) // all of an Exact path is stripped
+	case kind == route.TextPrefix && l.base == "":
+		return rules("strip-path", rewrite.TrimPathText(path))
+	case kind == route.TextPrefix:
+		return rules("strip-path", rewrite.ReplacePathText(path, l.base+"/"))
+	case l.base != "":
+		return rules("strip-path", rewrite.ReplacePathPrefix(path, l.base))
+	case strings.Trim(path, "/") != "":
+		return rules("strip-path", rewrite.TrimPathPrefix(path))
+	}
+	return nil
+}
+
+// fullMatch returns a pattern and an action for requests of whose path nothing is
+// left, where join would add a final slash that Kong does not.
+func (l *location) fullMatch() (p route.Pattern, action rewrite.Action, ok bool) {
+	switch p = l.pattern; {
+	case l.base == "":
+		return p, action, false
+	case l.expr != nil && l.strip.Bool():
+		finalSlash := "^.+?(/?)$" // "/" alone has none
+		if l.baseSlash {
+			finalSlash = "^.*?(/?)$"
+		}
+		p.Path = regex.Whole(l.expr.String())
+		return p, rewrite.RewritePath(finalSlash, strings.ReplaceAll(l.base, "$", "$$")+"$1"), true
+	case l.expr != nil:
+		matchesRoot, _ := regexp.MatchString(regex.Anchor(l.expr.String()), "/")
+		p.Path, ok = regex.Whole("/"), matchesRoot && !l.baseSlash
+	case p.Type == route.Prefix:
+		p.Type, ok = route.Exact, strings.Trim(p.Path, "/") == "" && !l.baseSlash
+	case p.Type == route.TextPrefix:
+		p.Type, ok = route.Exact, l.strip.Bool() && !strings.HasSuffix(p.Path, "/")
+	}
+	return p, rewrite.SetPath(l.base), ok
+}
+
+// rewrite returns the action of konghq.com/rewrite and warns about its captures.
+func (l *location) rewrite() rewrite.Action {
+	at, path, groups := origin("rewrite"), l.rule.Path, 0
+	if l.expr != nil {
+		groups = l.expr.Groups()
+	}
+	target, missing := l.target.Within(1, groups)
+	for _, m := range missing {
+		l.Warn(CodeNoGroup, dialect.Advance(at, m.Offset), "path %.64q has no group %d, so $%[2]d is empty", path, m.Group)
+	}
+	if len(target.References()) == 0 {
+		if missing == nil && l.pattern.Type != route.Exact {
+			l.Warn(CodeNoCapture, at, "every path below %.64q becomes %.64q: use a regular expression with a capture, and $1", path, target[0].Text)
+		}
+		return rewrite.SetPath("/" + strings.TrimPrefix(target[0].Text, "/"))
+	}
+	for _, ref := range target.References() {
+		switch g, at := l.expr.Group(ref.Group), dialect.Advance(at, ref.Offset); {
+		case !strings.HasSuffix(ref.Text, "/"), g.AfterSlash, !g.First.Slash && !g.First.Dot && !g.First.Empty:
+		case g.AfterOptionalSlash:
+			l.Warn(CodeOptionalSlash, at, "the slash before group %d of %.64q is optional, so longer names match too: write (/|$)", ref.Group, path)
+		default:
+			l.Warn(CodeCapture, at, "group %d of %.64q can begin with a slash or a dot: begin the group after a slash", ref.Group, path)
+		}
+	}
+	return rewrite.RewritePath(regex.Anchor(l.expr.String()), target.String())
 }

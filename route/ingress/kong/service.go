@@ -1,123 +1,70 @@
 package kong
 
-// Services: what their annotations say of how they are reached.
-
 import (
-	"cmp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// An upstream is what the Service of a path, or else the Ingress, says.
-type upstream struct {
-	backend ingress.Backend
-	base    string // the path before all others; "/" if there is none
-	strip   bool
-	guarded bool // plugins do not run here
+// ofService wraps the function of an annotation that Kong reads only on Services.
+func ofService(read func(*reader, dialect.Value)) func(*reader, dialect.Value) {
+	return func(r *reader, v dialect.Value) {
+		if !r.onService {
+			r.Warn(CodeKind, v.Origin(), "Kong reads this annotation only on a Service: move it there; here it applies unless the Service sets it too")
+		}
+		read(r, v)
+	}
 }
 
-func (t *translation) upstream(p *ingress.PathRule, s *settings) upstream {
-	up := upstream{backend: p.Backend, base: "/"}
-	annotations := t.service(p.Backend.Service)
-	if len(annotations) > 0 {
-		name := ingress.Service{Namespace: p.Backend.Service.Namespace, Name: p.Backend.Service.Name}
-		guarded, done := t.guarded[name]
-		if !done {
-			guarded = t.surveyService(annotations)
-			t.guarded[name] = guarded
-		}
-		up.guarded = guarded
+func readBase(r *reader, v dialect.Value) {
+	r.base = ""
+	if !strings.HasPrefix(v.Raw, "/") {
+		r.Warn(CodeValue, v.Origin(), "%.64q is ignored: begin it with a slash", v.Raw)
+	} else if err := judge.Rules([]rewrite.Rule{{Action: rewrite.AddPathPrefix(v.Raw)}, {Action: rewrite.SetPath(v.Raw)}}, r.cluster); err != nil {
+		r.Fail(v.Class, CodeValue, v.Origin(), "%v", judge.Reason(err))
+	} else {
+		r.base, r.baseSlash = strings.TrimRight(v.Raw, "/"), strings.HasSuffix(v.Raw, "/")
 	}
-	value := func(name string) (string, bool) {
-		if t.handled[name] {
-			return "", false
-		}
-		if v, ok := annotations[prefix+name]; ok {
-			return v, true
-		}
-		v, ok := s.annotations[prefix+name]
-		return v, ok
-	}
-	if base, ok := value("path"); ok {
-		switch {
-		case !strings.HasPrefix(base, "/"):
-			t.report(ingress.Warning, CodeValue, "path", 0, "%.64q is ignored: write a slash before it", base)
-		case isPath(base, judge.Options(t.cluster)):
-			up.base = base
-		default:
-			t.report(ingress.Error, CodeValue, "path", 0, "%.64q is no path that can be put before another: it is ignored", base)
-		}
-	}
-	if protocol, _ := value("protocol"); strings.HasPrefix(protocol, "grpc") && up.base != "/" {
-		t.report(ingress.Warning, CodeOverridden, "path", 0, "%sprotocol is of gRPC, which has no path before all others: leave out one of them", prefix)
-		up.base = "/"
-	}
-	up.strip = s.stripPath == "true"
-	if s.stripPath == "" {
-		up.strip = t.boolean(annotations, "strip-path") == "true"
-	}
-	if protocol, ok := value("protocol"); ok {
-		switch protocol {
-		case "http", "grpc":
-		case "https", "grpcs":
-			up.backend.Scheme = "https"
-		default:
-			t.report(ingress.Warning, CodeValue, "protocol", 0, "%.64q is no protocol of HTTP: write http or https", protocol)
-		}
-	}
-	secret, _ := value("ca-certificates-secret")
-	if list, ok := value("ca-certificates-secrets"); ok && secret == "" {
-		secret, _, _ = strings.Cut(list, ",")
-	}
-	up.backend.CASecret = strings.TrimSpace(secret)
-	if host, key, ok := t.host(s, &up.backend, value); ok {
-		up.backend.Rules = []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetHost(host), Origin: origin(key)}}
-	}
-	return up
 }
 
-// service returns the annotations of a Service, if they are known.
-func (t *translation) service(s ingress.Service) map[string]string {
-	if t.cluster == nil || t.cluster.Service == nil || s.Name == "" {
-		return nil
-	}
-	info, _ := t.cluster.Service(s.Namespace, s.Name)
-	return info.Annotations
+func readProtocol(r *reader, v dialect.Value) { r.protocol = v.Text }
+
+func readCA(r *reader, v dialect.Value) {
+	first, _, _ := strings.Cut(v.Text, ",")
+	r.caSecret = strings.TrimSpace(first)
 }
 
-// isPath reports whether a base can be added to a path, and be the whole of one.
-func isPath(base string, opts *rewrite.Options) bool {
-	_, err := rewrite.Compile([]rewrite.Rule{{Action: rewrite.AddPathPrefix(base)}, {Action: rewrite.SetPath(base)}}, opts)
-	return err == nil
+func readHostHeader(r *reader, v dialect.Value) {
+	r.hostHeader = ""
+	switch _, err := hostname.Parse(v.Raw); {
+	case err != nil:
+		r.Error(CodeValue, v.Origin(), "%.64q is not a valid host and is ignored: %v", v.Raw, err)
+	case r.preserveHost.Bool():
+		r.Warn(CodeOverridden, v.Origin(), "preserve-host is true, so the client's host is kept: remove one of the two")
+	case r.compat && !r.preserveHost.Set:
+		r.Warn(CodeHostHeader, v.Origin(), `Kong keeps the client's host unless preserve-host is "false"; Strict mode sets it`)
+	default:
+		r.hostHeader = v.Raw
+	}
 }
 
-// host returns the Host that the Service gets, and the annotation that says so.
-// ok is false where it is that of the client, as preserve-host says or by default.
-func (t *translation) host(s *settings, b *ingress.Backend, value func(string) (string, bool)) (host, key string, ok bool) {
-	header, found := value("host-header")
-	if found {
-		if _, err := hostname.Parse(header); err != nil {
-			t.report(ingress.Error, CodeValue, "host-header", 0, "%.64q: %v: it is ignored", header, err)
-			found = false
-		}
+// backend returns b with its scheme, its CA and the Host that it is sent.
+func (s *settings) backend(b ingress.Backend) ingress.Backend {
+	b.CASecret = s.caSecret
+	defaultPort := ":80"
+	if s.protocol == "https" || s.protocol == "grpcs" {
+		b.Scheme, defaultPort = "https", ":443"
 	}
-	switch {
-	case found && s.preserveHost == "true":
-		t.report(ingress.Warning, CodeOverridden, "host-header", 0, "preserve-host is true, so the host stays: leave out one of them")
-	case found && s.preserveHost == "" && t.compat:
-		t.report(ingress.Warning, CodeHostHeader, "host-header", 0, "preserve-host is not false, so Kong keeps the host: Strict sets it")
-	case found:
-		return header, "host-header", true
-	case s.preserveHost == "false" && b.Upstream != "":
-		name, port := hostname.Split(b.Upstream)
-		if port == "80" && cmp.Or(b.Scheme, "http") == "http" || port == "443" && b.Scheme == "https" {
-			return name, "preserve-host", true
-		}
-		return b.Upstream, "preserve-host", true
+	host, at := s.hostHeader, rewrite.Origin{Key: prefix + "host-header"}
+	if host == "" && s.preserveHost.Set && !s.preserveHost.Bool() {
+		host, at = strings.TrimSuffix(b.Upstream, defaultPort), s.preserveHost.Origin()
 	}
-	return "", "", false
+	if host != "" {
+		b.Rules = []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetHost(host), Origin: at}}
+	}
+	return b
 }

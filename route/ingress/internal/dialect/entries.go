@@ -31,6 +31,23 @@ func (h HTTPS) Entry(e *ingress.Entry, part string) ingress.Entry {
 	return to
 }
 
+// TLSHosts returns a function that answers as in.HasTLS does, in time that does not
+// grow with the number of hosts.
+func TLSHosts(in *ingress.Ingress) func(host string) bool {
+	all, names := false, make(map[string]bool)
+	for _, tls := range in.TLS {
+		all = all || len(tls.Hosts) == 0
+		for _, host := range tls.Hosts {
+			names[strings.ToLower(host)] = true
+		}
+	}
+	return func(host string) bool {
+		host = strings.ToLower(host)
+		dot := strings.IndexByte(host, '.')
+		return all || names[host] || dot > 0 && names["*"+host[dot:]]
+	}
+}
+
 // ServiceAnnotations returns the annotations of a Service, if c knows them.
 func ServiceAnnotations(c *ingress.Cluster, s ingress.Service) map[string]string {
 	if c == nil || c.Service == nil || s.Name == "" {

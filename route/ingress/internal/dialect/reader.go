@@ -3,6 +3,7 @@ package dialect
 import (
 	"cmp"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,6 +26,10 @@ type Reader[S any] struct {
 
 	found   []found // sorted by row and name
 	unknown int
+	// ofIngress are the annotations that Open found, and overriding is set once
+	// OpenService has put a Service's over them.
+	ofIngress  map[string]string
+	overriding bool
 }
 
 // A found is an annotation that has a row.
@@ -37,7 +42,7 @@ type found struct {
 // Open finds the annotations of an Ingress and returns its paths. It also warns
 // about other controllers' guards on the Services of those paths.
 func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
-	r.Source = in.Source()
+	r.Source, r.ofIngress = in.Source(), in.Annotations
 	paths, problems := c.Paths(in)
 	r.Out.Problems = append(r.Out.Problems, problems...)
 	r.Find(Ingress, in.Annotations)
@@ -53,10 +58,31 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 		seen[s.Name] = true
 		if info, _ := c.Service(s.Namespace, s.Name); len(info.Annotations) > 0 {
 			report := Report{Out: r.Out, Source: paths[i].Source, Where: "on Service " + s.Name + ": "}
-			report.Leftovers(r.Table.Controller, Service, info.Annotations, r.Handled)
+			others := maps.Clone(info.Annotations)
+			maps.DeleteFunc(others, func(key, _ string) bool {
+				s, ok := r.Table.byKey[key]
+				return ok && r.Table.Rows[s.row].On&Service != 0 && r.Table.Rows[s.row].Class.Outcome() == class.Closed
+			})
+			report.Leftovers(r.Table.Controller, Service, others, r.Handled)
 		}
 	}
 	return paths
+}
+
+// OpenService turns a copy of an Ingress's reader into the reader of the Service
+// of one of its paths.
+func (r *Reader[S]) OpenService(p *ingress.PathRule, annotations map[string]string) {
+	r.Source, r.Where, r.overriding = p.Source, "on Service "+p.Backend.Service.Name+": ", true
+	r.Find(Service, annotations)
+}
+
+// Handles reports whether the caller enforces the named annotation.
+func (r *Reader[S]) Handles(name string) bool { return r.isHandled(name, name) }
+
+// rearms reports whether row is a Service's option that switches on a guard which
+// the Ingress has switched off.
+func (r *Reader[S]) rearms(row *Row[S]) bool {
+	return r.overriding && row.Off != nil && !r.Handles(row.With) && r.Table.switchedOff(row.With, r.ofIngress)
 }
 
 // Find keeps the supported annotations of an object for Get and Apply, and
@@ -116,7 +142,7 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 			}
 		}
 		r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice)
-	} else if prefix, _ := cutPrefix(key, t.Foreign); prefix != "" && !isCoveredGuard(on, key) {
+	} else if prefix, _ := cutPrefix(key, t.Foreign); prefix != "" && !r.overriding && !isCoveredGuard(on, key) {
 		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
 	}
 }
@@ -134,7 +160,7 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 	case outcome == class.Served:
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it does not affect routing or rewriting")
 	case row.isOff(v.Text), t.switchedOff(row.Name, annotations):
-	case row.With != "":
+	case row.With != "" && !r.rearms(row):
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:
 		code := [...]ingress.Code{class.Warned: t.Codes.Unsupported, class.Omitted: t.Codes.Omitted, class.Closed: t.Codes.Closed}[outcome]

@@ -1,0 +1,273 @@
+package haproxy
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+const (
+	techPrefix      = "haproxy.org/"
+	techOldPrefix   = "haproxy.com/"
+	communityPrefix = "haproxy-ingress.github.io/"
+	sharedPrefix    = "ingress.kubernetes.io/" // other controllers read it too, so it claims nothing
+)
+
+var ownPrefixes = []string{techPrefix, techOldPrefix, communityPrefix}
+
+var (
+	status  = dialect.OneOf("status", "301", "302", "303", "307", "308")
+	boolean = dialect.Switch("boolean", `"true" or "false"`, func(s string) (on, ok bool) {
+		s = strings.ToLower(s)
+		on, err := strconv.ParseBool(s)
+		on = on || s == "on" || s == "enabled"
+		return on, on || err == nil || s == "off" || s == "disabled"
+	})
+	port = &dialect.Type{Name: "port", Want: "1 to 65535", Parse: func(s string) (int, bool) {
+		n, err := strconv.ParseUint(s, 10, 16)
+		return int(n), err == nil && s[0] != '0'
+	}}
+)
+
+type row = dialect.Row[*reader]
+
+// withGuardsOf adds rows for the guards of the sibling controller. Under the shared
+// prefix they may be meant for the sibling, so they close the path. They do under
+// the own prefixes too, unless the name has a row already.
+func withGuardsOf(sibling *dialect.Controller, rows []row) []row {
+	for _, g := range sibling.Guards {
+		if g.With != "" {
+			continue
+		}
+		guard := row{Name: sharedPrefix + g.Name, Aliases: slices.Clone(g.Aliases), Class: class.Guard, Type: g.Type, Doc: "Can restrict access in " + sibling.Name + "."}
+		if g.Class == class.Snippet {
+			guard.Class, guard.Type, guard.Read = g.Class, nil, readBackendSnippet
+		} else if !slices.ContainsFunc(rows, func(r row) bool { return r.Name == g.Name }) {
+			guard.Aliases = append(guard.Aliases, g.Name)
+		}
+		rows = append(rows, guard)
+	}
+	return rows
+}
+
+// newTable returns the table of one controller. Its own guards are in package dialect.
+func newTable(own, sibling *dialect.Controller, rows []row) *dialect.Table[*reader] {
+	rows = withGuardsOf(sibling, append(rows, commonRows...))
+	return dialect.New(dialect.Table[*reader]{
+		Controller: own, Rows: rows, On: dialect.Ingress | dialect.Service, Invalid: ingress.Warning,
+		Foreign: append(ownPrefixes, "nginx.ingress.kubernetes.io/", "nginx.org/", "traefik.ingress.kubernetes.io/",
+			"traefik.frontend.", "projectcontour.io/", "konghq.com/", "bfe.ingress.kubernetes.io/"),
+		Codes: dialect.Codes{
+			Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Unsupported: CodeNotTranslated,
+			Omitted: CodeRefused, Closed: CodeAccess, Duplicate: CodeDuplicate, Misplaced: CodeDead,
+		},
+	})
+}
+
+// configMapKeys returns a row for ConfigMap keys that get mistaken for annotations.
+func configMapKeys(c class.Class, code ingress.Code, list string) row {
+	names := strings.Fields(list)
+	return row{Name: names[0], Aliases: names[1:], Class: c, Code: code, Doc: "The controller reads these only from its ConfigMap."}
+}
+
+var commonRows = []row{
+	{Name: "cors-enable", Class: class.Header, Type: boolean, Doc: "Adds CORS headers."},
+	{Name: "cors-allow-origin", With: "cors-enable", Doc: "The origins allowed."},
+	{Name: "cors-allow-methods", With: "cors-enable", Doc: "The methods allowed."},
+	{Name: "cors-allow-headers", With: "cors-enable", Doc: "The request headers allowed."},
+	{Name: "cors-allow-credentials", With: "cors-enable", Doc: "Whether credentials are allowed."},
+	{Name: "cors-max-age", With: "cors-enable", Doc: "How long a preflight is cached."},
+	{Name: "ssl-passthrough", Class: class.Answer, Type: boolean, Doc: "Passes TLS connections to the Service undecrypted."},
+	{Name: "timeout-server", Class: class.Harmless, Doc: "Timeout for an inactive upstream."},
+}
+
+var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, []row{
+	{Name: "path-rewrite", Class: class.Rewrite, On: dialect.Ingress, Read: readPathRewrite, Doc: "Lines of FORMAT or REGEX FORMAT, applied in turn."},
+	{Name: "set-host", Class: class.Rewrite, On: dialect.Ingress, Read: readSetHost, Doc: "The Host that the Service gets."},
+	{Name: "request-set-header", Class: class.Header, On: dialect.Ingress, Read: readRequestHeaders, Doc: "Lines of NAME VALUE; Host overrides set-host."},
+	{Name: "response-set-header", Class: class.Header, On: dialect.Ingress, Read: readResponseHeaders, Doc: "Lines of NAME VALUE."},
+	{Name: "request-redirect", Class: class.Answer, On: dialect.Ingress, Read: readRequestRedirect, Doc: "Redirects to [scheme://]host[:port], keeping path and query."},
+	{Name: "request-redirect-code", With: "request-redirect", Type: status, Default: "302", Code: CodeStatus, Doc: "The status of request-redirect."},
+	{Name: "ssl-redirect", Class: class.Scheme, Type: boolean, On: dialect.Ingress, Read: readSSLRedirect, Doc: "Redirects http to https; on by default with spec.tls."},
+	{Name: "ssl-redirect-code", With: "ssl-redirect", Type: dialect.OneOf("status", "301", "302", "303"), Default: "302", Code: CodeStatus, Doc: "The status of ssl-redirect."},
+	{Name: "ssl-redirect-port", With: "ssl-redirect", Type: port, Doc: "The https port, in place of 443 (Compat: 8443)."},
+	{Name: "server-ssl", Class: class.Backend, Type: boolean, Read: readSecure, Doc: "Connects to the Service with TLS."},
+	{Name: "server-ca", Class: class.Backend, Read: readCA, Doc: "The Secret with the Service's CA."},
+	{Name: "server-sni", Class: class.Backend, Read: readServerName, Doc: "The TLS server name."},
+	{Name: "backend-config-snippet", Class: class.Snippet, Read: readBackendSnippet, Doc: "HAProxy directives, each treated by its class."},
+
+	{Name: "route-acl", Class: class.Route, Code: CodeACL, Doc: "Selects the Service's requests by an HAProxy condition."},
+	{Name: "auth-secret", With: "auth-type", Doc: "The Secret with users and passwords."},
+	{Name: "auth-realm", With: "auth-type", Doc: "The realm shown in the password prompt."},
+	{Name: "src-ip-header", With: "allow-list", Doc: "The header with the client address."},
+	{Name: "cors-respond-to-options", With: "cors-enable", Doc: "Answers preflights in the proxy."},
+	{Name: "rate-limit-requests", Class: class.Limit, Doc: "The requests allowed for each client and period."},
+	{Name: "rate-limit-period", With: "rate-limit-requests", Doc: "The period over which requests are counted."},
+	{Name: "rate-limit-size", With: "rate-limit-requests", Doc: "The number of clients tracked."},
+	{Name: "rate-limit-status-code", With: "rate-limit-requests", Doc: "The status for rejected requests."},
+	{Name: "rate-limit-whitelist", With: "rate-limit-requests", Doc: "Networks exempt from the limit."},
+	{Name: "cookie-persistence", Class: class.Split, Doc: "Keeps a client on one pod by a cookie."},
+	{Name: "cookie-persistence-no-dynamic", Class: class.Split, Doc: "Keeps a client on one pod by a cookie with the server's name."},
+	{Name: "server-crt", Class: class.Backend, Doc: "The client certificate shown to the Service."},
+	{Name: "server-proto", Class: class.Backend, Doc: "Uses HTTP/2 to the Service."},
+	{Name: "send-proxy-protocol", Class: class.Backend, Doc: "Sends the PROXY protocol to the Service."},
+
+	{Name: "abortonclose", Class: class.Harmless, Doc: "Drops queued requests of clients that have left."},
+	{Name: "check", Class: class.Harmless, Doc: "Enables health checks."},
+	{Name: "check-http", Class: class.Harmless, Doc: "The health check request."},
+	{Name: "check-interval", Class: class.Harmless, Doc: "The time between health checks."},
+	{Name: "timeout-check", Class: class.Harmless, Doc: "Timeout for a health check."},
+	{Name: "forwarded-for", Class: class.Harmless, Doc: "Adds X-Forwarded-For, which is left to the proxy."},
+	{Name: "ingress.class", Class: class.Harmless, Doc: "Selected the controller before version 3.2."},
+	{Name: "load-balance", Class: class.Harmless, Doc: "The load balancing algorithm."},
+	{Name: "pod-maxconn", Class: class.Harmless, Doc: "Concurrent connections to each pod."},
+	{Name: "request-capture", Class: class.Harmless, Doc: "Logs parts of requests."},
+	{Name: "request-capture-len", With: "request-capture", Doc: "The length of what is logged."},
+	{Name: "scale-server-slots", Aliases: []string{"servers-increment", "server-slots"}, Class: class.Harmless, Doc: "Server slots reserved for new pods."},
+	{Name: "standalone-backend", Class: class.Harmless, Doc: "Gives the Ingress its own HAProxy backend."},
+
+	configMapKeys(class.Extra, CodeSnippet, "frontend-config-snippet global-config-snippet stats-config-snippet"),
+	configMapKeys(class.Extra, CodeNotTranslated, "proxy-protocol"),
+	configMapKeys(class.Harmless, CodeIgnored, `client-strict-sni dontlognull generate-certificates-signer hard-stop-after
+		http-connection-mode http-keep-alive http-server-close log-format log-format-tcp logasap maxconn nbthread
+		quic-alt-svc-max-age ssl-certificate syslog-server timeout-client timeout-client-fin timeout-connect
+		timeout-http-keep-alive timeout-http-request timeout-queue timeout-server-fin timeout-tunnel tls-alpn`),
+})
+
+var communityAnnotations = newTable(dialect.HAProxyIngress, dialect.HAProxyTech, []row{
+	{Name: "path-type", Class: class.Route, On: dialect.Ingress, Read: readPathType, Doc: "How ImplementationSpecific paths match: begin (default), exact, prefix or regex."},
+	{Name: "rewrite-target", Class: class.Rewrite, Read: readTarget, Doc: "Replaces the matched prefix, or the whole path of a regex."},
+	{Name: "server-alias", Class: class.Extra, On: dialect.Ingress, Read: readAliases, Doc: "Up to 64 more names for the hosts."},
+	{Name: "app-root", Class: class.Redirect, On: dialect.Ingress, Read: readAppRoot, Doc: "Redirects / to this location."},
+	{Name: "redirect-to", Class: class.Answer, Read: readRedirectTo, Doc: "Redirects every request to this location."},
+	{Name: "redirect-to-code", Class: class.Redirect, Type: status, Code: CodeStatus, Read: readRedirectStatus, Doc: "The status of redirect-to, in place of 302."},
+	{Name: "redirect-from", Class: class.Redirect, On: dialect.Ingress, Read: readRedirectFrom, Doc: "Redirects this host to the first host of the Ingress."},
+	{Name: "redirect-from-code", With: "redirect-from", Type: status, Default: "302", Code: CodeStatus, Doc: "The status of redirect-from."},
+	{Name: "ssl-redirect", Class: class.Scheme, Type: boolean, Read: readSSLRedirect, Doc: "Redirects http to https for hosts with TLS, unless false."},
+	{Name: "ssl-redirect-code", With: "ssl-redirect", Type: status, Default: "302", Code: CodeStatus, Doc: "The status of ssl-redirect."},
+	{Name: "headers", Class: class.Header, Read: readHeaders, Doc: "Request headers, as lines of NAME: VALUE."},
+	{Name: "backend-protocol", Class: class.Backend, Read: readProtocol, Doc: "The Service's protocol; h1-ssl, h2-ssl and grpcs use TLS."},
+	{Name: "secure-backends", Class: class.Backend, Type: boolean, Read: readSecure, Doc: "Connects to the Service with TLS."},
+	{Name: "secure-verify-ca-secret", Class: class.Backend, Read: readCA, Doc: "The Secret with the Service's CA."},
+	{Name: "secure-sni", Class: class.Backend, Read: readSecureSNI, Doc: "The TLS server name; host and sni are left to the proxy."},
+	{Name: "proxy-body-size", Class: class.Harmless, Read: readBodySize, Doc: "The largest request body, with k, m or g."},
+	{Name: "config-backend-early", Class: class.Snippet, Read: readEarlySnippet, Doc: "HAProxy directives that run before the controller's."},
+	{Name: "config-backend", Class: class.Snippet, Read: readLateSnippet, Doc: "HAProxy directives, each treated by its class."},
+	{Name: "config-backend-late", Class: class.Snippet, Read: readLateSnippet, Doc: "The newer name of config-backend."},
+
+	{Name: "http-header-match", Class: class.Route, On: dialect.Ingress, Doc: "Matches only requests with these headers."},
+	{Name: "http-header-match-regex", Class: class.Route, On: dialect.Ingress, Doc: "Matches headers by regular expression."},
+	{Name: "redirect-from-regex", Class: class.Redirect, On: dialect.Ingress, Code: CodeRefused, Doc: "Redirects the hosts that an expression matches."},
+	{Name: "server-alias-regex", Class: class.Extra, On: dialect.Ingress, Code: CodeRefused, Doc: "Also serves the hosts that an expression matches."},
+	{Name: "tcp-service-port", Class: class.Answer, On: dialect.Ingress, Code: CodeRefused, Doc: "Serves plain TCP on this port."},
+	{Name: "tcp-service-log-format", With: "tcp-service-port", Doc: "The log format of the TCP service."},
+	{Name: "tcp-service-proxy-protocol", With: "tcp-service-port", Doc: "Expects the PROXY protocol from clients."},
+	{Name: "config-tcp-service", With: "tcp-service-port", Doc: "HAProxy directives for the TCP service."},
+	{Name: "ssl-passthrough-http-port", With: "ssl-passthrough", Doc: "The Service port for plain http."},
+	{Name: "ssl-always-add-https", Class: class.Scheme, Type: boolean, Doc: "Serves https without spec.tls."},
+	{Name: "ssl-always-follow-redirect", With: "ssl-always-add-https", Doc: "Whether ssl-redirect applies to such hosts."},
+	{Name: "http-passthrough", Class: class.Scheme, Type: boolean, Doc: "Accepts requests from a proxy that terminates TLS."},
+	{Name: "bind-http-passthrough", With: "http-passthrough", Doc: "The address on which they are accepted."},
+	{Name: "http-frontend", Class: class.Extra, Doc: "Selects the listening ports."},
+	{Name: "http-response-*", Class: class.Extra, Doc: "Replaces HAProxy's own response with this status."},
+
+	{Name: "allowlist-source-header", With: "allowlist-source-range", Doc: "The header with the client address."},
+	{Name: "auth-type", With: "auth-secret", Doc: "Enabled basic authentication before version 0.13."},
+	{Name: "auth-realm", With: "auth-secret", Doc: "The realm shown in the password prompt."},
+	{Name: "auth-external-placement", With: "auth-url", Doc: "Authorizes in the frontend or in the backend."},
+	{Name: "auth-headers-request", With: "auth-url", Doc: "Headers sent to the authorization service."},
+	{Name: "auth-headers-succeed", With: "auth-url", Doc: "Authorization response headers copied to the Service."},
+	{Name: "auth-headers-fail", With: "auth-url", Doc: "Authorization response headers copied to a rejected client."},
+	{Name: "auth-method", With: "auth-url", Doc: "The method of the authorization request."},
+	{Name: "auth-signin", With: "auth-url", Doc: "Where rejected clients are redirected."},
+	{Name: "auth-tls-cert-header", With: "auth-tls-secret", Doc: "Forwards the client certificate."},
+	{Name: "auth-tls-error-page", With: "auth-tls-secret", Doc: "Where clients without a valid certificate are redirected."},
+	{Name: "auth-tls-strict", With: "auth-tls-secret", Doc: "Rejects everyone if the Secret is invalid."},
+	{Name: "ssl-fingerprint-lower", With: "auth-tls-secret", Doc: "Forwards the certificate fingerprint in lower case."},
+	{Name: "ssl-fingerprint-sha2-bits", With: "auth-tls-secret", Doc: "Also forwards a SHA-2 fingerprint."},
+	{Name: "oauth-headers", With: "oauth", Doc: "Headers copied from oauth2-proxy."},
+	{Name: "oauth-uri-prefix", With: "oauth", Doc: "The path of oauth2-proxy."},
+	{Name: "limit-connections", Class: class.Limit, Doc: "Concurrent connections for each client."},
+	{Name: "limit-rps", Class: class.Limit, Doc: "Connections per second for each client."},
+	{Name: "limit-whitelist", With: "limit-rps", Doc: "Networks exempt from the limits."},
+
+	{Name: "affinity", Class: class.Split, Doc: "Keeps a client on one pod by a cookie."},
+	{Name: "session-cookie-domain", With: "affinity", Doc: "The cookie's domain."},
+	{Name: "session-cookie-dynamic", With: "affinity", Doc: "Derives the cookie from the pod's address."},
+	{Name: "session-cookie-keywords", With: "affinity", Doc: "Further HAProxy cookie options."},
+	{Name: "session-cookie-name", With: "affinity", Doc: "The cookie's name."},
+	{Name: "session-cookie-preserve", With: "affinity", Doc: "Keeps a cookie that the Service sets."},
+	{Name: "session-cookie-same-site", With: "affinity", Doc: "Adds SameSite=None."},
+	{Name: "session-cookie-shared", With: "affinity", Doc: "Shares the cookie among hosts."},
+	{Name: "session-cookie-strategy", With: "affinity", Doc: "Inserts, rewrites or prefixes the cookie."},
+	{Name: "session-cookie-value-strategy", With: "affinity", Doc: "Identifies the server or the pod."},
+	{Name: "blue-green-balance", Aliases: []string{"blue-green-deploy"}, Class: class.Split, Doc: "Weights pods by label."},
+	{Name: "blue-green-mode", With: "blue-green-balance", Doc: "Whether a weight is for a pod or for its group."},
+	{Name: "blue-green-cookie", Class: class.Split, Doc: "Selects pods by a cookie."},
+	{Name: "blue-green-header", Class: class.Split, Doc: "Selects pods by a header."},
+	{Name: "cors-allow-origin-regex", With: "cors-enable", Doc: "The origins allowed, as expressions."},
+	{Name: "cors-expose-headers", With: "cors-enable", Doc: "The response headers that scripts may read."},
+	{Name: "hsts", Class: class.Header, Type: boolean, Doc: "Adds Strict-Transport-Security."},
+	{Name: "hsts-include-subdomains", Class: class.Header, Doc: "Extends HSTS to subdomains."},
+	{Name: "hsts-max-age", Class: class.Header, Doc: "How long HSTS lasts."},
+	{Name: "hsts-preload", Class: class.Header, Doc: "Allows HSTS preloading."},
+	{Name: "request-add-headers", Class: class.Header, Doc: "Adds request headers."},
+	{Name: "request-del-headers", Class: class.Header, Doc: "Removes request headers."},
+	{Name: "request-set-headers", Class: class.Header, Doc: "Sets request headers."},
+	{Name: "response-add-headers", Class: class.Header, Doc: "Adds response headers."},
+	{Name: "response-del-headers", Class: class.Header, Doc: "Removes response headers."},
+	{Name: "response-set-headers", Class: class.Header, Doc: "Sets response headers."},
+	{Name: "fcgi-app", Class: class.Backend, Doc: "The FastCGI application."},
+	{Name: "proxy-protocol", Class: class.Backend, Off: []string{"no"}, Doc: "Sends the PROXY protocol to the Service."},
+	{Name: "secure-crt-secret", Class: class.Backend, Doc: "The client certificate shown to the Service."},
+	{Name: "secure-verify-hostname", Class: class.Backend, Doc: "The name required in the Service's certificate."},
+
+	{Name: "acme-preferred-chain", With: "cert-signer", Doc: "The preferred certificate chain."},
+	{Name: "agent-check-addr", Class: class.Harmless, Doc: "The address of the health agent."},
+	{Name: "agent-check-interval", Class: class.Harmless, Doc: "The time between agent checks."},
+	{Name: "agent-check-port", Class: class.Harmless, Doc: "The port of the health agent."},
+	{Name: "agent-check-send", Class: class.Harmless, Doc: "The text sent to the health agent."},
+	{Name: "assign-backend-server-id", Class: class.Harmless, Doc: "Gives servers stable IDs."},
+	{Name: "backend-check-interval", Class: class.Harmless, Doc: "The older name of health-check-interval."},
+	{Name: "backend-server-naming", Class: class.Harmless, Doc: "How HAProxy's servers are named."},
+	{Name: "backend-server-slots-increment", Class: class.Harmless, Doc: "Server slots added at a time."},
+	{Name: "balance-algorithm", Class: class.Harmless, Doc: "The load balancing algorithm."},
+	{Name: "cert-signer", Class: class.Harmless, Doc: "Obtains certificates by ACME."},
+	{Name: "dynamic-scaling", Class: class.Harmless, Doc: "Adds pods without a reload."},
+	{Name: "health-check-addr", Class: class.Harmless, Doc: "The address for health checks."},
+	{Name: "health-check-fall-count", Class: class.Harmless, Doc: "Failures before a pod is down."},
+	{Name: "health-check-interval", Class: class.Harmless, Doc: "The time between health checks."},
+	{Name: "health-check-port", Class: class.Harmless, Doc: "The port for health checks."},
+	{Name: "health-check-rise-count", Class: class.Harmless, Doc: "Successes before a pod is up."},
+	{Name: "health-check-uri", Class: class.Harmless, Doc: "The health check request."},
+	{Name: "initial-weight", Class: class.Harmless, Doc: "The base weight of every pod."},
+	{Name: "maxconn-server", Class: class.Harmless, Doc: "Concurrent connections to each pod."},
+	{Name: "maxqueue-server", Class: class.Harmless, Doc: "Queued requests for each pod."},
+	{Name: "peers-table", Class: class.Harmless, Doc: "A stick table shared among replicas."},
+	{Name: "service-upstream", Class: class.Harmless, Doc: "Connects to the Service's address instead of its pods."},
+	{Name: "slots-min-free", Class: class.Harmless, Doc: "Server slots kept free."},
+	{Name: "source-address-intf", Class: class.Harmless, Doc: "Interfaces for upstream connections."},
+	{Name: "ssl-ciphers", Class: class.Harmless, Doc: "TLS ciphers for clients."},
+	{Name: "ssl-ciphers-backend", Class: class.Harmless, Doc: "TLS ciphers for upstreams."},
+	{Name: "ssl-cipher-suites", Class: class.Harmless, Doc: "TLS 1.3 ciphers for clients."},
+	{Name: "ssl-cipher-suites-backend", Class: class.Harmless, Doc: "TLS 1.3 ciphers for upstreams."},
+	{Name: "ssl-options-host", Class: class.Harmless, Doc: "TLS options for clients."},
+	{Name: "ssl-options-backend", Class: class.Harmless, Doc: "TLS options for upstreams."},
+	{Name: "timeout-connect", Class: class.Harmless, Doc: "Timeout for connecting to the upstream."},
+	{Name: "timeout-http-request", Class: class.Harmless, Doc: "Timeout for receiving request headers."},
+	{Name: "timeout-keep-alive", Class: class.Harmless, Doc: "Timeout for an idle connection."},
+	{Name: "timeout-queue", Class: class.Harmless, Doc: "Timeout for a queued request."},
+	{Name: "timeout-server-fin", Class: class.Harmless, Doc: "Timeout for a half-closed upstream."},
+	{Name: "timeout-tunnel", Class: class.Harmless, Doc: "Timeout for an inactive WebSocket."},
+	{Name: "tls-alpn", Class: class.Harmless, Doc: "The protocols offered to TLS clients."},
+	{Name: "use-resolver", Class: class.Harmless, Doc: "Finds pods by DNS."},
+	{Name: "var-namespace", Class: class.Harmless, Doc: "Makes the namespace available to logs."},
+
+	configMapKeys(class.Extra, CodeSnippet, "config-frontend config-frontend-early config-frontend-late"),
+	configMapKeys(class.Redirect, CodeNotTranslated, "default-backend-redirect default-backend-redirect-code"),
+	configMapKeys(class.Harmless, CodeIgnored, "forwardfor fronting-proxy-port no-redirect-locations path-type-order"),
+})

@@ -1,0 +1,145 @@
+package haproxy
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// A reader reads the annotations of an Ingress, or of one of its Services.
+type reader struct {
+	dialect.Reader[*reader]
+	settings
+	cluster *ingress.Cluster
+	compat  bool
+	in      *ingress.Ingress
+	paths   []ingress.PathRule
+
+	services map[string]*reader
+	guarded  bool  // what closes the paths closes the default backend too
+	failures []int // the indexes of the errors that list the paths they affect
+}
+
+// settings are what annotations say about a path. Those of a Service begin as a
+// copy of those of the Ingress.
+type settings struct {
+	pathType route.PathType // of ImplementationSpecific paths
+	aliases  []string
+	lines    []*replacement // of path-rewrite
+	target   field          // of rewrite-target
+	bodySize int64
+
+	redirect, appRoot *ingress.Redirect
+	redirectStatus    int
+	redirectFrom      field
+	sslRedirect       dialect.Value
+
+	early, headers, late headerRules // those of annotations run between two snippets
+
+	secure, secureProtocol bool
+	caSecret, serverName   string
+}
+
+// headerRules are changes to headers. Host is part of the URL, so a rule sets it.
+type headerRules struct {
+	request, response []ingress.HeaderOp
+	host              []rewrite.Rule
+}
+
+// maxItems bounds the lines and aliases that are repeated for every path.
+const maxItems = 64
+
+// read runs the functions of the rows. first is the index of r's first problem.
+func (r *reader) read(first int) {
+	r.guarded = r.Closed()
+	r.Apply(r)
+	for i, p := range r.Out.Problems[first:] {
+		if r.Outcome >= class.Omitted && p.Severity == ingress.Error && p.Origin.Key != "" && len(r.failures) < maxItems {
+			r.failures = append(r.failures, first+i)
+		}
+	}
+}
+
+// service returns the reader of p's Service, or r if that has no annotations.
+func (r *reader) service(p *ingress.PathRule) *reader {
+	name := p.Backend.Service.Name
+	if found := dialect.ServiceAnnotations(r.cluster, p.Backend.Service); len(found) > 0 && r.services[name] == nil {
+		s, first := *r, len(r.Out.Problems)
+		s.Outcome, s.failures = class.Served, nil
+		s.OpenService(p, found)
+		s.read(first)
+		r.services[name] = &s
+	}
+	return cmp.Or(r.services[name], r)
+}
+
+// affect gives a path the outcome of r, and lists the path in r's errors.
+func (r *reader) affect(path *dialect.Report) {
+	path.Outcome = max(path.Outcome, r.Outcome)
+	for _, i := range r.failures {
+		r.Out.Problems[i].Related = append(r.Out.Problems[i].Related, path.Source)
+	}
+}
+
+// dead warns about those of the named annotations that are set.
+func (r *reader) dead(why string, names ...string) {
+	for v := range r.All() {
+		if slices.Contains(names, v.Name) {
+			r.Warn(CodeDead, v.Origin(), "this annotation has no effect because %s: remove it", why)
+		}
+	}
+}
+
+// pattern returns the pattern of p, which is not yet validated.
+func (s *settings) pattern(p *ingress.PathRule) route.Pattern {
+	pattern := route.Pattern{Host: p.Host, Path: p.Path, Type: s.pathType}
+	switch p.Type {
+	case "Exact":
+		pattern.Type = route.Exact
+	case "Prefix":
+		pattern.Type = route.Prefix
+	}
+	return pattern
+}
+
+// entry returns an entry that forwards to the Service of p.
+func (s *settings) entry(p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
+	b := p.Backend
+	b.CASecret, b.SNI = s.caSecret, s.serverName
+	if s.secure || s.secureProtocol {
+		b.Scheme = "https"
+	}
+	return ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{b}, MaxBodySize: s.bodySize}
+}
+
+func readSecure(r *reader, v dialect.Value)      { r.secure = v.Bool() }
+func readSSLRedirect(r *reader, v dialect.Value) { r.sslRedirect = v }
+
+func readCA(r *reader, v dialect.Value) {
+	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._"
+	namespace, secret, qualified := strings.Cut(v.Text, "/")
+	if !qualified {
+		secret = v.Text
+	}
+	if secret == "" || strings.Trim(secret, allowed) != "" {
+		r.Error(CodeValue, v.At(0), "%.64q is not a valid Secret name and is ignored", secret)
+		secret = ""
+	} else if qualified && namespace != r.Source.Namespace {
+		r.Warn(CodeTLS, v.Origin(), "the Secret is looked up in namespace %s, not in %.64q: copy it there", r.Source.Namespace, namespace)
+	}
+	r.caSecret = secret
+}
+
+func readServerName(r *reader, v dialect.Value) {
+	var err error
+	if r.serverName, err = hostname.ParseName(v.Text); err != nil {
+		r.Error(CodeValue, v.At(0), "%.64q is not a valid host, so no server name is sent: %v", v.Text, err)
+	}
+}

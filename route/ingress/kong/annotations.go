@@ -1,0 +1,68 @@
+package kong
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+const (
+	service = dialect.Service
+	both    = dialect.Ingress | dialect.Service
+)
+
+var boolean = dialect.Switch("boolean", `"true" or "false"`, func(s string) (on, ok bool) {
+	on = strings.EqualFold(s, "true")
+	return on, on || strings.EqualFold(s, "false")
+})
+
+// annotations has a row for each annotation. That of plugins is in dialect.Kong.
+var annotations = dialect.New(dialect.Table[*reader]{
+	Controller: dialect.Kong,
+	Invalid:    ingress.Warning,
+	KeepBlank:  true,
+	Codes: dialect.Codes{
+		Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Unsupported: CodeUnsupported,
+		Omitted: CodeCondition, Closed: CodeGuard, Duplicate: CodeOverridden, Misplaced: CodeKind,
+	},
+	Rows: []dialect.Row[*reader]{
+		{Name: "strip-path", Class: class.Rewrite, Type: boolean, On: both, Read: readStripPath, Doc: "Removes the part of the path that matched."},
+		{Name: "preserve-host", Class: class.Rewrite, Type: boolean, Read: readPreserveHost, Doc: "If false, the Service gets its own name as Host."},
+		{Name: "rewrite", Class: class.Rewrite, Read: readRewrite, Doc: "Replaces the whole path; $1 is the first capture."},
+		{Name: "path-handling", Class: class.Rewrite, Read: readPathHandling, Doc: "How paths are joined; v1 is treated as v0, with a warning."},
+
+		{Name: "regex-prefix", Class: class.Route, Read: readRegexPrefix, Doc: "Marks a path as a regular expression, in place of /~."},
+		{Name: "regex-priority", Class: class.Route, Type: dialect.Int, Read: readPriority, Doc: "Expressions with a higher number are tried first."},
+		{Name: "host-aliases", Class: class.Route, Read: readAliases, Doc: "Up to 32 more hosts; a rule without a host serves only these."},
+		{Name: "methods", Class: class.Route, Read: readMethods, Doc: "Matches only these methods."},
+		{Name: "headers.*", Class: class.Route, Read: readHeader, Doc: "Matches one of these header values; ~* begins an expression."},
+		{Name: "headers-separator", With: "headers.*", Doc: "Separates header values, in place of a comma."},
+		{Name: "snis", Class: class.Route, Type: dialect.List, Doc: "Matches only these TLS server names."},
+
+		{Name: "protocols", Class: class.Scheme, Default: "http,https", Read: readProtocols, Doc: "The schemes served; with https alone, http is redirected."},
+		{Name: "https-redirect-status-code", With: "protocols", Type: dialect.OneOf("status", "301", "302", "307", "308", "426"), Doc: "The status for http requests, in place of 426."},
+		{Name: forceHTTPS, With: "protocols", Type: dialect.OneOf("boolean", "true", "false"), Doc: "Redirects http with 302, unless protocols lists it."},
+
+		{Name: "path", Class: class.Rewrite, On: both, Read: ofService(readBase), Doc: "Is put before every path that the Service gets."},
+		{Name: "host-header", Class: class.Rewrite, On: both, Read: ofService(readHostHeader), Doc: "The Host that the Service gets."},
+		{Name: "protocol", Class: class.Backend, Type: dialect.OneOf("protocol", "http", "https", "grpc", "grpcs"), On: both, Read: ofService(readProtocol), Doc: "The Service's protocol; https and grpcs use TLS."},
+		{Name: "ca-certificates-secret", Aliases: []string{"ca-certificates-secrets"}, Class: class.Backend, On: both, Read: ofService(readCA), Doc: "Secrets with the Service's CA; the first is used."},
+		{Name: "ca-certificates-configmaps", Class: class.Backend, On: service, Doc: "ConfigMaps with the Service's CA."},
+		{Name: "client-cert", Class: class.Backend, On: service, Doc: "The client certificate shown to the Service."},
+		{Name: "upstream-policy", Class: class.Backend, On: service, Doc: "Load balancing and health checks from a KongUpstreamPolicy."},
+		{Name: "override", Class: class.Backend, On: both, Doc: "Settings from a KongIngress."},
+
+		{Name: "tls-verify", Class: class.Harmless, On: service, Doc: "Verifies the Service's certificate."},
+		{Name: "tls-verify-depth", Class: class.Harmless, On: service, Doc: "The longest certificate chain accepted."},
+		{Name: "connect-timeout", Class: class.Harmless, On: service, Doc: "Timeout for connecting to the upstream."},
+		{Name: "read-timeout", Class: class.Harmless, On: service, Doc: "Timeout between reads from the upstream."},
+		{Name: "write-timeout", Class: class.Harmless, On: service, Doc: "Timeout between writes to the upstream."},
+		{Name: "retries", Class: class.Harmless, On: service, Doc: "How often a failed request is retried."},
+		{Name: "ingress.kubernetes.io/service-upstream", Class: class.Harmless, On: both, Doc: "Connects to the Service's address instead of its pods."},
+		{Name: "request-buffering", Class: class.Harmless, Doc: "Buffers request bodies."},
+		{Name: "response-buffering", Class: class.Harmless, Doc: "Buffers response bodies."},
+		{Name: "tags", Class: class.Harmless, On: both, Doc: "Labels for Kong's admin API."},
+	},
+})

@@ -1,0 +1,9 @@
+package kong
+
+import (
+	"testing"
+
+	"github.com/readdress/readdress/route/ingress/internal/dialecttest"
+)
+
+func TestAnnotations(t *testing.T) { dialecttest.Check(t, "kong", annotations) }

@@ -1,0 +1,66 @@
+package kong_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/vector"
+	"github.com/readdress/readdress/route/ingress/kong"
+)
+
+func TestGuardsOfOtherControllers(t *testing.T) {
+	for _, c := range []struct {
+		key, value string
+		warnings   int
+	}{
+		{"nginx.ingress.kubernetes.io/whitelist-source-range", "0.0.0.0/0,::/0", 0}, // cert-manager's solver
+		{"nginx.ingress.kubernetes.io/auth-url", "http://auth", 1},
+		{"haproxy.org/backend-config-snippet", "http-request deny", 1},
+		{"haproxy.org/backend-config-snippet", "timeout server 5s", 0},
+	} {
+		got := kong.New(nil).Rewrite([]*ingress.Ingress{made("/", "Prefix", map[string]string{c.key: c.value})}, nil)
+		assert.False(t, got.Entries[0].Backends[0].Invalid)
+		require.Len(t, got.Problems, c.warnings, c.value)
+		for _, p := range got.Problems {
+			assert.EqualValues(t, "foreign-dialect", p.Code)
+			assert.Contains(t, p.Detail, c.key)
+		}
+	}
+}
+
+func TestBesideAnotherPath(t *testing.T) {
+	type annotations = map[string]string
+	for _, c := range []struct {
+		name, path  string
+		annotations annotations
+		want        string
+	}{
+		{"plugins and a lookahead", "/~/a/(?!x)", annotations{prefix + "plugins": "key-auth", prefix + "regex-priority": "2"}, "500"},
+		{"plugins and snis", "/~/a/", annotations{prefix + "plugins": "key-auth", prefix + "snis": "h", prefix + "regex-priority": "2"}, "500"},
+		{"an invalid rewrite", "/~/a/", annotations{prefix + "rewrite": "/$", prefix + "regex-priority": "2"}, "500"},
+		{"a lower priority", "/~/a/", nil, "backend other"},
+		{"the same path with a lower priority", "/~/a", nil, "backend other"},
+		{"a condition beats the priority", "/~/a", annotations{prefix + "methods": "GET"}, "backend web"},
+	} {
+		for _, mode := range []string{"strict", "compat"} {
+			t.Run(c.name+" "+mode, func(t *testing.T) {
+				v := vector.Case{
+					Class: "kong", Host: "h", Path: c.path, Annotations: c.annotations, Method: "GET", Request: "http://h/a/y", Expect: c.want,
+					Others: []vector.Other{{Path: "/~/a", Annotations: annotations{prefix + "regex-priority": "1"}, Backend: "other"}},
+				}
+				v.Run(t, nil, newRewriter(mode))
+			})
+		}
+	}
+}
+
+// Compat orders a prefix by its priority, so it is still matched in escaped form.
+func TestPrefixStaysPrefix(t *testing.T) {
+	in := made("/é", "Prefix", map[string]string{prefix + "strip-path": "true"})
+	in.Rules = append(in.Rules, made("/~/a", "", nil).Rules...)
+	got := newRewriter("compat").Rewrite([]*ingress.Ingress{in}, nil)
+	assert.Equal(t, "/x", serve(t, got.Entries, "/%C3%A9/x"))
+}
