@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -86,15 +87,15 @@ func appendYAML(dst []byte, v any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var document yaml.Node
-	if err := yaml.Unmarshal(text, &document); err != nil {
+	var root yaml.Node
+	if err := yaml.Unmarshal(text, &root); err != nil {
 		return nil, err
 	}
-	unstyle(&document)
+	unstyle(&root)
 	var b bytes.Buffer
 	enc := yaml.NewEncoder(&b)
 	enc.SetIndent(2)
-	if err := errors.Join(enc.Encode(&document), enc.Close()); err != nil {
+	if err := errors.Join(enc.Encode(&root), enc.Close()); err != nil {
 		return nil, err
 	}
 	if len(dst) > 0 {
@@ -107,7 +108,7 @@ func appendYAML(dst []byte, v any) ([]byte, error) {
 // something else keep their quotes.
 func unstyle(n *yaml.Node) {
 	n.Style &^= yaml.FlowStyle
-	if n.Kind == yaml.ScalarNode && n.Tag == "!!str" {
+	if _, isBool := document.ParseBool(n.Value); n.Kind == yaml.ScalarNode && n.Tag == "!!str" && !isBool {
 		n.Style = 0
 	}
 	for _, c := range n.Content {

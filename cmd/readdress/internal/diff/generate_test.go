@@ -46,7 +46,7 @@ spec:
 			"  - {conditions: [{prefix: /}, {queryParameter: {name: q, prefix: %s}}], services: [{name: web, port: 80}]}\n" +
 			"  - {conditions: [{prefix: /}, {header: {name: X, notpresent: true}}], services: [{name: other, port: 80}]}\n", "t", "u"},
 		{"a method that nobody names", "kind: HTTPRoute\nmetadata: {name: r}\nspec:\n  rules:\n" +
-			"  - {matches: [{method: GET}, {method: POST}], backendRefs: [{name: web, port: 80}]}\n  - {backendRefs: [{name: %s, port: 80}]}\n", "x", "y"},
+			"  - {matches: [{method: GET}, {method: POST}], backendRefs: [{name: web, port: 80}]}\n  - {backendRefs: [{name: %s, port: 80}]}\n", "x", "z"},
 		{"many segments", web("bfe", "h.example", "/", bfe+`path-prefix-strip: '[{"params": %s}]'`), "6", "7"},
 		{"one prefix behind another", web("bfe", "h.example", "/", bfe+`path-prefix-trim: '[{"params": "/api", "when": "BeforeLocation"}, {"params": "/b/c"}, {"params": "/%s/d", "when": "Forward"}]'`), "v1", "v2"},
 		{"a prefix behind a host", web("bfe", "h.example", "/", bfe+`host-from-path-prefix: '[{"params": true}]', `+bfe+`path-prefix-trim: '[{"params": "/%s/z", "order": 1}]'`), "v1", "v2"},
