@@ -58,6 +58,8 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 // On error no rules are returned. The error is a [RuleErrors] with one error
 // per invalid rule, located by Origin.Offset. If data is not a JSON array, it
 // is a plain error that gives the byte offset.
+//
+// The data must be UTF-8 and may begin with a byte-order mark.
 func ParseRules(data []byte, key string) ([]Rule, error) {
 	items, err := readJSON(data, func(v jsonread.Value) ([]jsonread.Value, *jsonread.Error) {
 		if v.Kind() != jsonread.List {
@@ -87,9 +89,9 @@ func ParseRules(data []byte, key string) ([]Rule, error) {
 // readJSON parses data and converts its value with read. The error names the
 // offset.
 func readJSON[T any](data []byte, read func(jsonread.Value) (T, *jsonread.Error)) (out T, err error) {
-	text := string(data)
+	text, encoding := jsonread.FileText(data)
 	v, fault := jsonread.Parse(text)
-	if fault = cmp.Or(jsonread.CheckText(text), fault); fault == nil {
+	if fault = cmp.Or(encoding, jsonread.CheckText(text), fault); fault == nil {
 		out, fault = read(v)
 	}
 	if fault != nil {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -96,4 +98,12 @@ func TestParseRulesAgainstUnmarshal(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestParseRulesByteOrderMark(t *testing.T) {
+	rules, err := rewrite.ParseRules([]byte("\uFEFF"+`[{"action": {"setPath": "\/a"}}]`+"\r\n"), "")
+	require.NoError(t, err)
+	require.Equal(t, []rewrite.Rule{{Action: rewrite.SetPath("/a"), Origin: rewrite.Origin{Offset: 4}}}, rules)
+	_, err = rewrite.ParseRules([]byte("\xFF\xFE[\x00]\x00"), "")
+	require.ErrorContains(t, err, "UTF-16: save it as UTF-8")
 }

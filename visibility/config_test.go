@@ -390,3 +390,9 @@ func FuzzParseConfig(f *testing.F) {
 		require.Equal(t, string(text), string(second))
 	})
 }
+
+func TestParseConfigByteOrderMark(t *testing.T) {
+	c, err := visibility.ParseConfig([]byte("\uFEFF" + `{"applyToSidecars": true}`))
+	require.NoError(t, err)
+	require.True(t, c.ApplyToSidecars)
+}

@@ -3,6 +3,7 @@ package visibility
 // Which texts are a Config.
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -107,8 +108,9 @@ func bothCases(names ...string) []string {
 }
 
 func (d *decoder) config(data []byte) *Config {
-	v, err := jsonread.Parse(string(data))
-	if err != nil {
+	text, encoding := jsonread.FileText(data)
+	v, err := jsonread.Parse(text)
+	if err = cmp.Or(encoding, err); err != nil {
 		d.errs.addf("", "invalid JSON: byte %d: %w", min(err.Offset+1, len(data)), err)
 		return nil
 	}

@@ -73,6 +73,19 @@ func (v Value) Locate(i int) int {
 	return v.Offsets()[i]
 }
 
+// FileText returns the contents of a file for Parse. It replaces a leading
+// byte-order mark with spaces, so that offsets stay those of data.
+func FileText(data []byte) (string, *Error) {
+	text := string(data)
+	if strings.HasPrefix(text, "\xFF\xFE") || strings.HasPrefix(text, "\xFE\xFF") {
+		return "", &Error{Err: errors.New("the text begins with the byte-order mark of UTF-16: save it as UTF-8")}
+	}
+	if rest, ok := strings.CutPrefix(text, "\uFEFF"); ok {
+		text = "   " + rest
+	}
+	return text, nil
+}
+
 // The causes of the errors of CheckText.
 var (
 	ErrUTF8      = errors.New("not UTF-8: write the text in UTF-8")
