@@ -132,6 +132,8 @@ func (n *Node) addMember(key, value Node) {
 	case key.kind == Invalid:
 	case n.Get(key.text) == nil:
 		key.kind = String
+	case key.text == "apiVersion" || (key.text == "kind" || key.text == "metadata") && n.Get("metadata") != nil:
+		key = invalid(key.offset, "duplicate key %q: write --- between two objects, or remove one", key.text)
 	default:
 		key = invalid(key.offset, "duplicate key %.64q: remove one", key.text)
 	}

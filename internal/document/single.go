@@ -107,5 +107,9 @@ func (f *File) Mismatch(n *Node, want reflect.Type) *Error {
 	if n.Text() != "" {
 		subject = fmt.Sprintf("%.64q", n.text)
 	}
-	return f.Errorf(n, "%s is %v: write %s", subject, n.Kind(), jsonread.Wanted(want))
+	hint := Hint(n.Text())
+	if k := want.Kind(); hint == "" && (k == reflect.Map || k == reflect.Struct) && missingSpace.MatchString(n.Text()) {
+		hint = ", with a space after the colon"
+	}
+	return f.Errorf(n, "%s is %v: write %s%s", subject, n.Kind(), jsonread.Wanted(want), hint)
 }

@@ -72,6 +72,9 @@ func (f *File) syntaxError(err error) *Error {
 	if tab && (strings.Contains(problem, "cannot start any token") || strings.Contains(problem, "tab character")) {
 		return &Error{at, notYAML + "there is a tab: YAML is indented by spaces"}
 	}
+	if cause := f.likelyCause(problem, line); cause != nil {
+		return cause
+	}
 	detail := notYAML + problem
 	for _, r := range remedies {
 		if !strings.HasPrefix(problem, r.problem) {

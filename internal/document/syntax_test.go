@@ -26,7 +26,7 @@ func TestSyntax(t *testing.T) {
 		"kind: x\na: 'b\nc: d\n":                             "f:2:1: this is not YAML: found unexpected end of stream: write the closing quote",
 		"a: !x!y z\n":                                        "f:1:4: this is not YAML: found undefined tag handle: put a string that begins with ! in quotes",
 		"kind: x\nm:\n a: !x!y z\n":                          "f:3:5: this is not YAML: found undefined tag handle: put a string that begins with ! in quotes",
-		"kind: x\nspec:\n  {{- if .x }}\n":                   "f:3:3: this is not YAML: did not find expected node content: write a value, or render the template",
+		"kind: x\nspec:\n  {{- if .x }}\n":                   "f:3:3: this is not YAML: this looks like a Helm template: render it",
 		"kind: x\na: - b\n":                                  "f:2:1: this is not YAML: block sequence entries are not allowed in this context: begin the list on the next line",
 		"a: \"x\nb: c\n":                                     "f:1:1: this is not YAML: found unexpected end of stream: write the closing quote",
 		"a: [b\nc: d\n":                                      "f:1:1: this is not YAML: did not find expected ',' or ']': write ]",

@@ -30,6 +30,10 @@
 // Set.Problems and does not affect the others. If its severity is Error, the
 // object is left out.
 //
+// Warnings point out common mistakes that the API server would not accept, such as
+// a misspelled field or a host with a port, and objects that route traffic but are
+// not read, such as an IngressRoute. They are not a complete validation.
+//
 // # Limits
 //
 // These limits apply to each file. They admit a kubectl dump of 50,000 ordinary

@@ -59,9 +59,14 @@ const (
 	// CodeDuplicate: two objects have the same kind, namespace and name, and only the
 	// first is used. Fix: remove or rename one.
 	CodeDuplicate ingress.Code = "manifest-duplicate"
-	// CodeKind: objects of this kind are not read. Fix: none is needed unless the
-	// object routes traffic.
+	// CodeKind: an object of this kind, or a file that is not a manifest, is not
+	// read. Fix: none is needed unless the object routes traffic or its kind is
+	// misspelled.
 	CodeKind ingress.Code = "manifest-kind"
+	// CodeField: Kubernetes would reject the object or drop a field of it, because
+	// the field is unknown, missing or invalid. The object is still used here.
+	// Fix: correct the field named in the message.
+	CodeField ingress.Code = "manifest-field"
 )
 
 // report adds a problem at a node of an object.

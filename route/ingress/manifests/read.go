@@ -42,6 +42,7 @@ func (s *Set) Read(name string, r io.Reader) error {
 		}
 		return &notManifestError{err: err}
 	}
+	s.reportBareLists(objects[0].file)
 	for _, o := range objects {
 		s.add(o)
 	}

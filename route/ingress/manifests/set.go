@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
@@ -23,7 +22,7 @@ import (
 // Once reading is done, a Set is safe for concurrent use. The objects that its
 // methods return share memory with it and must not be modified.
 type Set struct {
-	// Problems are those found while reading, in the order of the input.
+	// Problems are those found while reading, file by file.
 	Problems []Problem
 
 	objects   []*Object                     // that are usable
@@ -53,10 +52,14 @@ func (s *Set) add(o *Object) {
 		return
 	}
 	if !isKnown(o.Ref) {
-		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", strings.TrimSuffix(o.Ref.Kind+"."+o.Ref.Group, "."))
+		s.reportUnread(o)
 	}
-	if o.rejected = !s.checkStrings(o) || !s.decode(o); !o.rejected {
-		s.objects = append(s.objects, o)
+	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
+		return
+	}
+	s.objects = append(s.objects, o)
+	if isKnown(o.Ref) {
+		validator{s, o}.validate()
 	}
 }
 
@@ -65,9 +68,14 @@ func (s *Set) checkStrings(o *Object) bool {
 	before := len(s.Problems)
 	for _, field := range []string{"annotations", "labels"} {
 		for key, value := range o.node.Get("metadata", field).Members() {
-			if key.Kind() == document.String && value.Kind() != document.String && !value.IsNull() {
-				s.report(ingress.Error, CodeValue, o, value, "metadata.%s[%.320s] is not a string: put it in single quotes", field, key.Text())
+			if key.Kind() != document.String || value.Kind() == document.String || value.IsNull() {
+				continue
 			}
+			fix := "put it in single quotes"
+			if _, err := o.file.JSON(value); err != nil {
+				fix += "; " + err.Detail
+			}
+			s.report(ingress.Error, CodeValue, o, value, "metadata.%s[%.320s] is not a string: %s", field, key.Text(), fix)
 		}
 	}
 	return len(s.Problems) == before
@@ -86,11 +94,11 @@ func (s *Set) decode(o *Object) bool {
 	}
 	switch v := o.value.(type) { // a generated name is not in the JSON
 	case *ingress.Ingress:
-		v.Name = o.Ref.Name
+		v.Name = cmp.Or(v.Name, o.Ref.Name)
 	case *gateway.HTTPRoute:
-		v.Name = o.Ref.Name
+		v.Name = cmp.Or(v.Name, o.Ref.Name)
 	case *contour.HTTPProxy:
-		v.Name = o.Ref.Name
+		v.Name = cmp.Or(v.Name, o.Ref.Name)
 	}
 	return err == nil
 }

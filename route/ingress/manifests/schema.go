@@ -1,0 +1,68 @@
+package manifests
+
+// The names of fields that the API server knows.
+
+import "strings"
+
+// A schema maps the fields of an object, or of each object in a list, to their own
+// schemas. Nothing is checked below a nil schema.
+type schema map[string]schema
+
+// leaves returns a schema of space-separated fields that are not looked into.
+func leaves(names string) schema {
+	s := make(schema)
+	for name := range strings.FieldsSeq(names) {
+		s[name] = nil
+	}
+	return s
+}
+
+var metadataSchema = leaves(`annotations creationTimestamp deletionGracePeriodSeconds deletionTimestamp
+	finalizers generateName generation labels managedFields name namespace ownerReferences
+	resourceVersion selfLink uid`)
+
+var backendSchema = schema{
+	"service":     {"name": nil, "port": leaves("name number")},
+	"resource":    leaves("apiGroup kind name"),
+	"serviceName": nil, // v1beta1
+	"servicePort": nil, // v1beta1
+}
+
+// specSchemas covers the kinds whose spec is small and stable. The translators of
+// HTTPRoute and HTTPProxy report unknown fields themselves.
+var specSchemas = map[string]schema{
+	"Ingress": {
+		"ingressClassName": nil,
+		"defaultBackend":   backendSchema,
+		"backend":          backendSchema, // v1beta1
+		"tls":              leaves("hosts secretName"),
+		"rules":            {"host": nil, "http": {"paths": {"path": nil, "pathType": nil, "backend": backendSchema}}},
+	},
+	"IngressClass":   leaves("controller parameters"),
+	"ReferenceGrant": {"from": leaves("group kind namespace"), "to": leaves("group kind name")},
+}
+
+// spellings lists, for other kinds, the fields that are read at any depth of the
+// spec. They are decoded in any letter case, which the API server does not do.
+var spellings = map[string][]string{
+	"Service":      strings.Fields("name port ports"),
+	"ServiceEntry": strings.Fields("addresses exportTo hosts"),
+	"HTTPRoute": strings.Fields(`add backendRefs filters group headers hostname hostnames kind matches method name
+		namespace parentRefs path port queryParams remove replaceFullPath replacePrefixMatch
+		requestHeaderModifier requestRedirect responseHeaderModifier rules scheme sectionName set
+		statusCode type urlRewrite value weight`),
+	"HTTPProxy": strings.Fields(`caSecret conditions contains cookieRewritePolicies domainRewrite exact fqdn header
+		hostname ignoreCase includes mirror name namespace notcontains notexact notpresent passthrough
+		path pathRewrite pathRewritePolicy permitInsecure port prefix present protocol queryParameter
+		regex remove replacePrefix replacement requestHeadersPolicy requestRedirectPolicy
+		responseHeadersPolicy routes scheme secretName services set statusCode subjectName
+		subjectNames suffix tls treatMissingAsEmpty validation value virtualhost weight`),
+}
+
+// userKeyed are the fields of those specs whose keys the user chooses.
+var userKeyed = []string{"context", "labels", "selector"}
+
+// trafficKinds route requests, but no translator reads them.
+var trafficKinds = strings.Fields(`ApisixRoute GRPCRoute IngressRoute IngressRouteTCP IngressRouteUDP Mapping Route
+	RouteGroup TCPIngress TCPRoute TLSRoute TransportServer UDPIngress UDPRoute VirtualServer
+	VirtualServerRoute VirtualService`)

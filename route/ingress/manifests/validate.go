@@ -1,0 +1,198 @@
+package manifests
+
+// Warnings about what the API server would reject or drop. The object is still
+// used, since its meaning is mostly clear.
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// reportUnread reports an object of a kind that is not read. That is only a note,
+// unless requests may depend on it.
+func (s *Set) reportUnread(o *Object) {
+	name := strings.TrimSuffix(o.Ref.Kind+"."+o.Ref.Group, ".")
+	switch meant := meantKind(o.Ref); {
+	case meant != "":
+		s.report(ingress.Warning, CodeKind, o, o.node.Get("kind"), "there is no kind %q, so the object is not read: write %s%s", o.Ref.Kind, meant, document.Hint(o.Ref.Kind))
+	case o.Ref.Kind == "Ingress" || o.Ref.Kind == "HTTPRoute" || o.Ref.Kind == "HTTPProxy":
+		s.report(ingress.Warning, CodeKind, o, o.node.Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
+	case slices.Contains(trafficKinds, o.Ref.Kind):
+		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name)
+	default:
+		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", name)
+	}
+}
+
+func (s *Set) reportBareLists(f *document.File) {
+	for _, n := range f.Documents {
+		if n.Kind() == document.List {
+			err := f.Errorf(n, "kubectl does not read a bare list: make it the items of an object with kind: List")
+			s.reportError(ingress.Warning, CodeField, ingress.Source{}, newError(err))
+		}
+	}
+}
+
+var kindNames = slices.Sorted(maps.Keys(kinds))
+
+// meantKind returns the kind in the group of ref that its kind is a typo of, or "".
+func meantKind(ref ingress.ObjectRef) string {
+	meant := nearest(ref.Kind, kindNames)
+	isTypo := meant != "" && names.Edits(strings.ToLower(ref.Kind), strings.ToLower(meant)) <= 2
+	if isTypo && !slices.Contains(trafficKinds, ref.Kind) && isKnown(ingress.ObjectRef{Group: ref.Group, Kind: meant}) {
+		return meant
+	}
+	return ""
+}
+
+func nearest(name string, candidates []string) string {
+	return cmp.Or(findFold(name, candidates), names.Nearest(name, candidates))
+}
+
+// findFold returns the candidate that equals name in any letter case, or "".
+func findFold(name string, candidates []string) string {
+	for _, c := range candidates {
+		if strings.EqualFold(c, name) {
+			return c
+		}
+	}
+	return ""
+}
+
+// A validator checks one object of a known kind.
+type validator struct {
+	set *Set
+	*Object
+}
+
+func (v validator) warn(n *document.Node, format string, args ...any) {
+	v.set.report(ingress.Warning, CodeField, v.Object, n, format+"%s", append(args, document.Hint(n.Text()))...)
+}
+
+func (v validator) validate() {
+	v.checkFields(v.node, "the object", schema{
+		"apiVersion": nil, "kind": nil, "metadata": metadataSchema, "spec": specSchemas[v.Ref.Kind], "status": nil,
+	})
+	v.checkMetadata(v.node.Get("metadata"))
+	spec := v.node.Get("spec")
+	v.checkSpelling(spec, spellings[v.Ref.Kind])
+	switch v.Ref.Kind {
+	case "Ingress":
+		v.checkIngress(spec)
+	case "HTTPRoute":
+		for host := range spec.Get("hostnames").Items() {
+			v.checkHost(host)
+		}
+	}
+}
+
+func (v validator) checkFields(n *document.Node, parent string, known schema) {
+	if known == nil {
+		return
+	}
+	for item := range n.Items() {
+		v.checkFields(item, parent, known)
+	}
+	for key, value := range n.Members() {
+		if inner, ok := known[key.Text()]; ok {
+			v.checkFields(value, key.Text(), inner)
+			continue
+		}
+		fix := "remove it, or correct its indentation"
+		if meant := nearest(key.Text(), slices.Sorted(maps.Keys(known))); meant != "" {
+			fix = "write " + meant
+		}
+		v.warn(key, "%s has no field %.64q, so Kubernetes rejects or drops it: %s", parent, key.Text(), fix)
+	}
+}
+
+func (v validator) checkSpelling(n *document.Node, known []string) {
+	for item := range n.Items() {
+		v.checkSpelling(item, known)
+	}
+	for key, value := range n.Members() {
+		if meant := findFold(key.Text(), known); meant != "" && meant != key.Text() {
+			v.warn(key, "field names are case-sensitive, so Kubernetes rejects or drops %q: write %s", key.Text(), meant)
+		}
+		if !slices.Contains(userKeyed, key.Text()) {
+			v.checkSpelling(value, known)
+		}
+	}
+}
+
+var (
+	subdomain     = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
+	annotationKey = regexp.MustCompile(`^([-.[:alnum:]]+/)?[[:alnum:]]([-.\w]*[[:alnum:]])?$`)
+)
+
+func (v validator) checkMetadata(metadata *document.Node) {
+	if v.Ref.Name == "" {
+		v.warn(metadata, "Kubernetes rejects an object without a name: write metadata.name")
+	} else if !subdomain.MatchString(v.Ref.Name) {
+		v.warn(metadata.Get("name"), `Kubernetes rejects this name: write lower-case letters and digits, joined by "-" or "."`)
+	}
+	for key := range metadata.Get("annotations").Members() {
+		if !annotationKey.MatchString(key.Text()) {
+			v.warn(key, `Kubernetes rejects the annotation name %.128q: write [prefix/]name with letters and digits, joined by "-", "_" or "."`, key.Text())
+		}
+	}
+}
+
+func (v validator) checkIngress(spec *document.Node) {
+	for rule := range spec.Get("rules").Items() {
+		v.checkHost(rule.Get("host"))
+	}
+	for tls := range spec.Get("tls").Items() {
+		for host := range tls.Get("hosts").Items() {
+			v.checkHost(host)
+		}
+	}
+	if v.apiVersion != "networking.k8s.io/v1" {
+		return
+	}
+	v.checkRemoved(spec, "backend", "defaultBackend")
+	v.checkBackend(spec.Get("defaultBackend"))
+	for rule := range spec.Get("rules").Items() {
+		for path := range rule.Get("http", "paths").Items() {
+			v.checkBackend(path.Get("backend"))
+			if path.Get("pathType").IsNull() {
+				// Only a note, since package ingress gives such a path a meaning.
+				v.set.report(ingress.Note, CodeField, v.Object, path, "Kubernetes rejects a path without a pathType: write Prefix, Exact or ImplementationSpecific")
+			}
+		}
+	}
+}
+
+func (v validator) checkBackend(backend *document.Node) {
+	v.checkRemoved(backend, "serviceName", "service.name")
+	v.checkRemoved(backend, "servicePort", "service.port.number or service.port.name")
+}
+
+func (v validator) checkRemoved(n *document.Node, name, instead string) {
+	if key, _ := n.Member(name); key != nil {
+		v.warn(key, "%s is a field of v1beta1, which Kubernetes rejects in v1: write %s", name, instead)
+	}
+}
+
+var withPort = regexp.MustCompile(`^[^:]+:\d+$`)
+
+func (v validator) checkHost(n *document.Node) {
+	host := n.Text()
+	switch _, err := netip.ParseAddr(host); {
+	case err == nil:
+		v.warn(n, "host %.64q is an IP address, which Kubernetes does not allow: write a DNS name, or no host", host)
+	case host == "" || subdomain.MatchString(strings.TrimPrefix(host, "*.")):
+	case withPort.MatchString(host):
+		v.warn(n, "host %.64q has a port, which Kubernetes rejects: remove the port", host)
+	default:
+		v.warn(n, `Kubernetes rejects the host %.64q: write a DNS name in lower-case ASCII, which may begin with "*."`, host)
+	}
+}
