@@ -74,7 +74,7 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	}
 	cluster := set.Cluster()
 	cluster.Rewrite = l.options
-	assumeServices(cluster, d, ingresses)
+	l.assumeServices(cluster, d, ingresses)
 	result := d.Dispatch(ingresses, cluster)
 	table, problems := ingress.Build(result.Entries, cluster, func(e *ingress.Entry, compiled *ingress.Compiled) (*site, error) {
 		s, err := l.site(e, compiled)
@@ -92,21 +92,33 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 
 // assumeServices lets the Services that the file leaves out exist, with the ports
 // that routes use. A file often has only some of them.
-func assumeServices(cluster *ingress.Cluster, d *ingress.Dispatcher, ingresses []*ingress.Ingress) {
+func (l *loader) assumeServices(cluster *ingress.Cluster, d *ingress.Dispatcher, ingresses []*ingress.Ingress) {
 	inFile := cluster.Service
-	if inFile == nil {
-		return
-	}
 	cluster.Service = nil
 	used := make(map[string][]ingress.ServicePort)
-	for _, e := range d.Dispatch(ingresses, cluster).Entries {
+	use := func(s ingress.Service) {
+		if s.Port == 0 && l.upstream(s) != "" {
+			s.Port = 80 // any number resolves the name, since -upstream has the real one
+		}
+		key := s.Namespace + "/" + s.Name
+		used[key] = append(used[key], ingress.ServicePort{Name: s.PortName, Number: s.Port})
+	}
+	for _, in := range ingresses {
+		paths, _ := cluster.Paths(in)
+		for _, p := range paths {
+			use(p.Backend.Service)
+		}
+	}
+	for _, e := range d.Dispatch(ingresses, cluster).Entries { // annotations name Services too
 		for _, b := range e.Backends {
-			key := b.Service.Namespace + "/" + b.Service.Name
-			used[key] = append(used[key], ingress.ServicePort{Name: b.Service.PortName, Number: b.Service.Port})
+			use(b.Service)
 		}
 	}
 	cluster.Service = func(namespace, name string) (ingress.ServiceInfo, bool) {
-		info, _ := inFile(namespace, name)
+		var info ingress.ServiceInfo
+		if inFile != nil {
+			info, _ = inFile(namespace, name)
+		}
 		if len(info.Ports) == 0 {
 			info.Ports = used[namespace+"/"+name]
 		}
@@ -159,16 +171,20 @@ func (l *loader) dialects() []ingress.Registration {
 	}
 }
 
+// upstream returns the address that -upstream gives a Service, if any.
+func (l *loader) upstream(s ingress.Service) string {
+	return cmp.Or(l.upstreams[s.Namespace+"/"+s.Name], l.upstreams[s.Name])
+}
+
 // site makes the site of an entry.
 func (l *loader) site(e *ingress.Entry, compiled *ingress.Compiled) (*site, error) {
 	s := &site{entry: e, compiled: compiled}
 	for i := range e.Backends {
 		b := &e.Backends[i]
-		addr := cmp.Or(l.upstreams[b.Service.Namespace+"/"+b.Service.Name], l.upstreams[b.Service.Name])
 		s.backends = append(s.backends, split.Backend{
-			Name: b.Service.Namespace + "/" + b.Service.Name, Weight: b.Weight, Invalid: b.Invalid && addr == "",
+			Name: b.Service.Namespace + "/" + b.Service.Name, Weight: b.Weight, Invalid: b.Invalid,
 		})
-		s.upstreams = append(s.upstreams, &url.URL{Scheme: cmp.Or(b.Scheme, "http"), Host: cmp.Or(addr, b.Upstream)})
+		s.upstreams = append(s.upstreams, &url.URL{Scheme: cmp.Or(b.Scheme, "http"), Host: cmp.Or(l.upstream(b.Service), b.Upstream)})
 		s.proxies = append(s.proxies, l.proxy(s, i, compiled.Back))
 	}
 	var err error

@@ -15,10 +15,12 @@ import (
 
 // settings are what the command line says.
 type settings struct {
-	listen   string
-	manifest string // empty: demo.yaml
-	once     bool
-	loader   loader
+	listen    string
+	manifest  string // empty: demo.yaml
+	once      bool
+	listenTLS string
+	cert, key string // PEM files; without them there is no https
+	loader    loader
 }
 
 // parseFlags reads the command line, or says what is wrong with it and exits.
@@ -26,6 +28,9 @@ func parseFlags() *settings {
 	s := &settings{loader: loader{upstreams: make(map[string]string), options: new(rewrite.Options)}}
 	flag.StringVar(&s.listen, "listen", "", "listen on `address`; port 0 picks a free port\n(default 127.0.0.1:8080, or a free port if that is in use)")
 	flag.StringVar(&s.manifest, "manifest", "", "serve the Ingresses in this YAML `file` (default: a demo with echo backends)")
+	flag.StringVar(&s.cert, "cert", "", "PEM `file` with a certificate for all hosts; with -key, it turns https on")
+	flag.StringVar(&s.key, "key", "", "PEM `file` with the certificate's private key")
+	flag.StringVar(&s.listenTLS, "listen-tls", "", "`address` to serve https on (default 127.0.0.1:8443)")
 	flag.BoolVar(&s.once, "once", false, "exit after the demo or, with -manifest, after validating the file")
 	flag.Func("upstream", "set a Service's address, as `[namespace/]service=host:port` (repeatable;\ndefault service.namespace.svc.cluster.local)", func(v string) error {
 		service, addr, _ := strings.Cut(v, "=")

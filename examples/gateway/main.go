@@ -20,14 +20,15 @@
 // faults is listed and the others are served. SIGHUP reads the manifest again;
 // one that is not YAML, or has no Ingress, changes nothing.
 //
-// It is an example, not complete: it serves plain HTTP, so who terminates TLS
-// before it sees redirects to https again and again; it has no certificates for
-// services; and it reads no routes but Ingresses.
+// An Ingress with TLS usually redirects to https, which needs -cert and -key. The
+// example reads no Secrets, does not trust X-Forwarded-Proto, and serves no routes
+// other than Ingresses.
 package main
 
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -81,7 +82,7 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		return err
 	}
 	server := newServer(g)
-	served := make(chan error, 1)
+	served := make(chan error, 2)
 	go func() { served <- server.Serve(listener) }()
 	defer server.Close()
 
@@ -94,6 +95,14 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		return shutDown(server)
 	}
 	fmt.Fprintf(stdout, "listening on http://%s\n", listener.Addr())
+	if s.cert != "" || s.key != "" || s.listenTLS != "" {
+		secure, err := s.openTLS()
+		if err != nil {
+			return err
+		}
+		go func() { served <- server.Serve(secure) }()
+		fmt.Fprintf(stdout, "listening on https://%s\n", secure.Addr())
+	}
 	for {
 		select {
 		case <-reload:
@@ -129,6 +138,15 @@ func (s *settings) open(log *log.Logger) (net.Listener, error) {
 		return net.Listen("tcp", free)
 	}
 	return listener, err
+}
+
+// openTLS returns the listener for https.
+func (s *settings) openTLS() (net.Listener, error) {
+	cert, err := tls.LoadX509KeyPair(s.cert, s.key)
+	if err != nil {
+		return nil, fmt.Errorf("https needs the PEM files -cert and -key: %w", err)
+	}
+	return tls.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"), &tls.Config{Certificates: []tls.Certificate{cert}})
 }
 
 // load compiles the manifest, prints what is wrong with it and swaps the
