@@ -5,35 +5,34 @@ package route
 
 import "fmt"
 
-// Conditions is what a request must have beside what the Pattern says: all of
-// it. The zero Conditions hold for every request.
+// Conditions restricts a route beyond its Pattern. All conditions must hold, so
+// the zero value matches every request.
 //
-// Scheme and Query are read from the URL, the rest from the Request; without a
-// Request no condition on methods, headers or cookies holds, Absent included.
+// Scheme and Query are read from the URL and the rest from the [Request]. If
+// the Request is nil, every method, header and cookie condition fails, even
+// Absent.
 type Conditions struct {
-	// Scheme is "http" or "https"; empty: any.
+	// Scheme is "http", "https", or empty for both.
 	Scheme string
-	// Methods are the methods of which the request's must be one, compared with
-	// letter case; empty: any.
+	// Methods lists the allowed methods, case-sensitively. Empty allows all.
 	Methods []string
-	// Headers are about header fields; the case of names does not matter.
+	// Headers tests request headers. Names are case-insensitive.
 	Headers []Condition
-	// Cookies are about pairs of the Cookie header, which is read as one value.
-	// Names are compared with letter case, values as they stand, quotes included.
+	// Cookies tests cookies. Names are case-sensitive, and values include any
+	// quotes.
 	Cookies []Condition
-	// Query is about pairs of the query. Names and values are compared decoded;
-	// a name that does not decode is compared byte for byte, and in a value a "%"
-	// that begins no escape is data.
+	// Query tests decoded query parameters. An undecodable name is compared byte
+	// for byte, and a stray "%" in a value is literal.
 	Query []Condition
 }
 
-// A Condition is about the value of one header field, cookie or query pair. Of
-// several cookies or pairs with the name the first counts; fields with the same
-// name are one value, as Request.Header returns it.
+// A Condition tests one header, cookie or query parameter. For a repeated
+// cookie or parameter it tests the first; repeated headers are joined as in
+// [Request].
 type Condition struct {
 	Name  string
 	Test  Test
-	Value string // in plain text; of Matches a regular expression; of Present and Absent empty
+	Value string // literal text, a regular expression for Matches, or empty for Present and Absent
 }
 
 // A Test says how a value is compared. The zero Test is Equals.
@@ -68,13 +67,12 @@ func (c Condition) String() string {
 	return s
 }
 
-// A Request is what conditions ask about a request that its URL does not say.
-// rewritehttp.Of makes one of a *http.Request.
+// A Request provides the method and headers for matching conditions. Use
+// rewritehttp.Of to adapt an *http.Request.
 //
-// Header returns the value of a header field and whether the request has it;
-// several fields with the name are one value, joined by ", ", of Cookie by "; ".
-// It is asked for names in canonical form, such as X-Canary. A lookup keeps
-// nothing of what it is given.
+// Header is called with canonical names, such as X-Canary, and returns the
+// value and whether the header is present. Repeated headers are joined with ",
+// ", or "; " for Cookie. A lookup does not retain the Request.
 type Request interface {
 	Method() string
 	Header(name string) (value string, ok bool)

@@ -16,9 +16,8 @@ import (
 // can never be chosen.
 type Conflict struct {
 	Winner, Loser int // indexes in the slice given to NewTable
-	// Witness is a URL that both match. It says nothing about methods, headers
-	// and cookies, which the two ask for alike. It is the zero URL if no URL was
-	// found, as for a regular expression that no path matches.
+	// Witness is a URL that matches both routes, apart from their method, header
+	// and cookie conditions. It is zero if no such URL was found.
 	Witness rewrite.URL
 }
 

@@ -7,9 +7,8 @@ import (
 	"strings"
 )
 
-// String returns the table as text: the hosts, of each the patterns in order of
-// precedence and how they are found, and the routes and conditions of each. It
-// does not print values.
+// String lists the hosts, patterns and conditions in order of precedence, for
+// debugging. It omits the values.
 func (t *Table[T]) String() string {
 	if t == nil {
 		return ""

@@ -9,14 +9,13 @@ import (
 	"github.com/readdress/readdress/internal/errlist"
 )
 
-// ErrNoRoute is what Route returns when no route matches: answer 404 Not
-// Found. Every other error of Route is rewrite.ErrRefused by errors.Is: answer
-// 400 Bad Request.
+// ErrNoRoute is returned by [Table.Route] if no route matches. Respond with 404
+// Not Found.
 var ErrNoRoute = errors.New("route: no route matches")
 
-// A RouteError is one fault of one route.
+// A RouteError describes an invalid route.
 type RouteError struct {
-	Index int    // of the route in the slice given to NewTable
+	Index int    // index in the slice passed to NewTable
 	Field string // such as "Pattern.Host" or "When.Headers[1].Value"
 	Err   error  // what is wrong and what to write instead
 }
@@ -29,12 +28,11 @@ func (e *RouteError) Error() string {
 // Unwrap returns e.Err.
 func (e *RouteError) Unwrap() error { return e.Err }
 
-// RouteErrors is every fault of a list of routes, ordered by route. NewTable
-// returns it as its error, beside the table of the routes without a fault.
+// RouteErrors lists all errors found by [NewTable], ordered by route.
 type RouteErrors []*RouteError
 
-// Error returns one line per fault.
+// Error returns one line per error.
 func (l RouteErrors) Error() string { return errlist.Lines("", l) }
 
-// Unwrap returns the faults, for errors.Is and errors.As.
+// Unwrap returns the individual errors, for errors.Is and errors.As.
 func (l RouteErrors) Unwrap() []error { return errlist.Unwrap(l) }

@@ -21,7 +21,7 @@ func TestErrors(t *testing.T) {
 		route route.Route[int]
 		want  string // parts of the error, in order
 	}{
-		{host("*"), `route 0: Pattern.Host: "*"…write nothing`},
+		{host("*"), `route 0: Pattern.Host: "*"…write an empty host`},
 		{host("*."), `Pattern.Host: "*."…a name is missing`},
 		{host("*.*.com"), `Pattern.Host: "*.*.com": byte 2: a wildcard`},
 		{host("a.*.com"), `byte 2: a wildcard`},
@@ -64,13 +64,13 @@ func TestErrors(t *testing.T) {
 		{path(5, "/"), `Pattern.Type: unknown PathType(5): write Prefix, Exact, TextPrefix, Regex or RegexFirst`},
 		{path(-1, "/"), `Pattern.Type: unknown PathType(-1)`},
 		{when(route.Conditions{Scheme: "HTTPS"}), `When.Scheme: "HTTPS": write http or https`},
-		{when(route.Conditions{Methods: []string{"GET", ""}}), `When.Methods[1]: the name is empty: write that of a method, such as GET`},
+		{when(route.Conditions{Methods: []string{"GET", ""}}), `When.Methods[1]: the name is empty: write the name of a method, such as GET`},
 		{when(route.Conditions{Methods: []string{"GET, HEAD"}}), `When.Methods[0]: "GET, HEAD" is not the name of a method, which has no ',' (offset 3)`},
 		{when(route.Conditions{Headers: one("a b", route.Present, "")}), `route 0: When.Headers[0].Name: "a b" is not the name of a header, which has no ' ' (offset 1): write one such as X-Canary`},
 		{when(route.Conditions{Headers: append(one("a", route.Present, ""), one("b:", route.Present, "")...)}), `When.Headers[1].Name: "b:"…':' (offset 1)`},
 		{when(route.Conditions{Cookies: one("\xff", route.Present, "")}), `When.Cookies[0].Name: "\xff" is not the name of a cookie, which has no '\u00ff' (offset 0)`},
-		{when(route.Conditions{Cookies: one("", route.Present, "")}), `When.Cookies[0].Name: the name is empty: write that of a cookie`},
-		{when(route.Conditions{Query: one("", route.Equals, "1")}), `When.Query[0].Name: the name is empty: write that of a query pair, decoded`},
+		{when(route.Conditions{Cookies: one("", route.Present, "")}), `When.Cookies[0].Name: the name is empty: write the name of a cookie`},
+		{when(route.Conditions{Query: one("", route.Equals, "1")}), `When.Query[0].Name: the name is empty: write a decoded query parameter name`},
 		{when(route.Conditions{Query: one("a", route.Absent, "1")}), `When.Query[0].Value: "1": Absent compares no value`},
 		{when(route.Conditions{Query: one("a", route.Matches, "(")}), `When.Query[0].Value: …missing closing )`},
 		{when(route.Conditions{Headers: one("a", route.Matches, strings.Repeat("a", 513))}), `When.Headers[0].Value: "aaa…is 513 bytes long: at most 512; write a shorter expression`},

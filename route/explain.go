@@ -9,30 +9,30 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Code says what became of a candidate.
+// A Code is the outcome for a Candidate.
 type Code string
 
 const (
-	Chosen       Code = "chosen"   // it is what Match finds
+	Chosen       Code = "chosen"   // Match returns this route
 	LostPath     Code = "path"     // the path does not match
-	LostScheme   Code = "scheme"   // another scheme
-	LostMethod   Code = "method"   // none of the methods, or no Request
+	LostScheme   Code = "scheme"   // the scheme does not match
+	LostMethod   Code = "method"   // the method does not match, or the Request is nil
 	LostHeader   Code = "header"   // a condition on a header does not hold
 	LostCookie   Code = "cookie"   // a condition on a cookie does not hold
 	LostQuery    Code = "query"    // a condition on the query does not hold
 	LostRank     Code = "rank"     // it matches, and a better one does too
-	LostHost     Code = "host"     // it matches, and a better host keeps the request from it
+	LostHost     Code = "host"     // it matches, but a more specific host was chosen
 	LostConflict Code = "conflict" // a route that is tried earlier has the same pattern and conditions
-	LostBudget   Code = "budget"   // a regular expression could take too long: the lookup ends here, if not before
-	LostEnd      Code = "end"      // it matches, and the lookup ended before
+	LostBudget   Code = "budget"   // a regular expression exceeds its budget, which ends the lookup
+	LostEnd      Code = "end"      // it matches, but the lookup had already ended
 )
 
-// A Candidate is a route that the host of a request meets.
+// A Candidate is a route whose host matches the request.
 type Candidate struct {
 	Route   int     // index in the slice given to NewTable
-	Pattern Pattern // as requests are compared with it
+	Pattern Pattern // in canonical form
 	Code    Code
-	Detail  string // what did not hold, or which route won; may be empty
+	Detail  string // the failed condition or the winning route, if any
 }
 
 // String returns the candidate in one line.
@@ -44,10 +44,10 @@ func (c Candidate) String() string {
 	return s
 }
 
-// Explain returns every route of every host that u meets, best first, with the
-// reason why it was not chosen. The one that is Chosen, if any, is what Match
-// finds. It is for tools: it allocates, and takes time linear in the routes of
-// these hosts.
+// Explain traces a lookup. It yields every route whose host matches u, best
+// first, with the reason it won or lost. The Chosen one is what Match returns.
+// It is meant for debugging: it allocates and takes time linear in those
+// routes.
 func (t *Table[T]) Explain(u *rewrite.URL, r Request) iter.Seq[Candidate] {
 	return func(yield func(Candidate) bool) {
 		if t.empty() || u == nil || u.Path == "" || u.Path[0] != '/' {
@@ -148,7 +148,7 @@ func (c *conditions) detail(lost Code, at int, req *request) string {
 		if req.r == nil {
 			return "there is no Request"
 		}
-		return fmt.Sprintf("%s is none of %q", quote(req.r.Method()), c.methods)
+		return fmt.Sprintf("%s is not one of %q", quote(req.r.Method()), c.methods)
 	}
 	list := c.query
 	switch lost {

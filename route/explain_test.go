@@ -37,7 +37,7 @@ func TestExplain(t *testing.T) {
 		{"best host only", nil, get, `
 route 2 a.example/x Exact: path
 route 3 a.example/x Prefix: scheme: "http" is not https
-route 4 a.example/x Prefix: method: "GET" is none of ["POST"]
+route 4 a.example/x Prefix: method: "GET" is not one of ["POST"]
 route 5 a.example/x Prefix: header: B Equals "1"
 route 6 a.example/x Prefix: cookie: c Matches "1"
 route 7 a.example/x Prefix: query: q Present

@@ -19,23 +19,18 @@ import (
 // A Pattern is a set of hosts and a set of paths. The zero Pattern matches
 // every request. It is plain data: compare it with ==.
 type Pattern struct {
-	// Host is the name of a host, "*." and a name, which stands for every host
-	// with one label before that name, or empty, which stands for every host.
-	// It is mapped by IDNA when the table is made; its port is ignored, as is
-	// that of a request. An IPv6 address is in brackets, and meets every spelling
-	// of it.
+	// Host is a host name, a wildcard "*.name" that matches one label, or empty to
+	// match all hosts. It is converted to ASCII (IDNA), and ports are ignored. An
+	// IPv6 address needs brackets and matches any spelling of that address.
 	Host string
-	// Path is URL text, compared as rewrite.TrimPathPrefix compares: an escaped
-	// unreserved octet equals its letter, the case of hexadecimal digits does
-	// not matter, that of letters does, and %2F is no slash. It begins with "/",
-	// or is empty, which means "/" and, of a regular expression, every path. What
-	// TrimPathPrefix refuses, such as a dot-segment, NewTable refuses.
+	// Path is an escaped path, validated and compared as by rewrite.TrimPathPrefix:
+	// case-sensitively, with %61 equal to "a", %2f equal to %2F, and %2F distinct
+	// from "/". It must start with "/" or be empty, which means "/".
 	//
-	// A regular expression is matched from the beginning of the path, so it needs
-	// no "^". It sees escaped unreserved octets as letters, and one that it has
-	// itself, which nothing would match, NewTable refuses. It sees other escapes as
-	// they stand, and one that it has itself, such as %2F, matches either case; in
-	// a class write both, [0-9A-Fa-f].
+	// A regular expression is anchored at the start. It sees unreserved characters
+	// decoded, so an escape such as %61 in the expression is an error. Other
+	// escapes, such as %2F, match in either case, but character classes must list
+	// both: [0-9A-Fa-f].
 	Path string
 	// Type says how Path is compared.
 	Type PathType
@@ -82,21 +77,18 @@ const (
 	// /foobar. A final slash of the pattern is ignored, and "/" matches every
 	// path. It matches whatever TrimPathPrefix would change.
 	Prefix PathType = iota
-	// Exact matches the whole path; /foo and /foo/ are two.
+	// Exact matches the whole path; /foo does not match /foo/.
 	Exact
-	// TextPrefix matches what begins with the text: /foo matches /foobar.
+	// TextPrefix matches a string prefix: /foo matches /foobar.
 	TextPrefix
-	// Regex matches a regular expression of package regexp at the start of the
-	// path in normal form, in which escaped unreserved octets are letters:
-	// ^(?:Path), without an end anchor, letter case included. It is tried after
-	// every other type of the host. One that plainly matches every path, such as
-	// "", "/" or "/.*", takes no time and no budget.
+	// Regex matches ^(?:Path) in the syntax of package regexp, case-sensitively and
+	// without an end anchor. It is tried after all other types. An expression that
+	// obviously matches everything, such as "", "/" or "/.*", is not run and uses
+	// no budget.
 	Regex
-	// RegexFirst matches as Regex and is tried before every Prefix and TextPrefix
-	// of the host, however long: /api/v[0-9]+ is then reached beside "/", as in
-	// nginx, Kong and Traefik. Every request of the host for which no Exact is
-	// found pays for it, and one on whose path it could cost more than the budget
-	// finds nothing.
+	// RegexFirst is like Regex, but is tried before all prefixes, so /api/v[0-9]+
+	// is reachable next to "/". It runs for every request to the host that has no
+	// Exact match, and a path that exceeds its budget matches no route.
 	RegexFirst
 )
 
@@ -122,7 +114,7 @@ func canonicalHost(host string) (string, error) {
 		return "", nil
 	}
 	if host == "*" {
-		return "", errors.New(`"*" is not a host: write nothing for every host`)
+		return "", errors.New(`"*" is not a host: write an empty host to match all`)
 	}
 	one, wildcard := host, strings.HasPrefix(host, "*.")
 	if wildcard {
@@ -138,7 +130,7 @@ func canonicalHost(host string) (string, error) {
 	name, _ := hostname.Split(parsed)
 	switch {
 	case wildcard && len(name) == len("x"):
-		return "", fmt.Errorf("%s: a name is missing behind the dot: write one, or nothing for every host", quote(host))
+		return "", fmt.Errorf("%s: a name is missing after the dot: write one, or an empty host to match all", quote(host))
 	case wildcard:
 		return name[1:], nil
 	}

@@ -8,43 +8,40 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Route is a pattern, conditions, and what the caller wants to know about the
-// requests that match both.
+// A Route associates a value with the requests that match a pattern and
+// conditions.
 type Route[T any] struct {
 	Pattern Pattern
 	When    Conditions
 	Value   T
 }
 
-// Options are what a table can do another way. A nil *Options is the zero
-// Options.
+// Options configures a Table. A nil or zero Options follows the Ingress rules.
 type Options struct {
-	// AnyDepthWildcard lets a wildcard host stand for every name below its own,
-	// however deep, as the Gateway API says. Ingress says: one label.
+	// AnyDepthWildcard makes a wildcard host match any number of labels, as in the
+	// Gateway API, rather than one.
 	AnyDepthWildcard bool
-	// TryNextHost goes on with the next best host when no route of the best
-	// matches. Ingress does not.
+	// TryNextHost falls back to less specific hosts if no route of the best host
+	// matches.
 	TryNextHost bool
 	// Regexp bounds regular expressions, of paths and of conditions.
 	Regexp rewrite.RegexpLimits
 }
 
-// A Table finds the route of a request. It is immutable and safe for concurrent
-// use: swap whole tables through an atomic.Pointer. A nil *Table and the zero
-// Table find nothing.
+// A Table matches requests to routes. It is immutable and safe for concurrent
+// use; replace it through an atomic.Pointer. A nil or zero Table matches
+// nothing.
 //
-// A lookup does not allocate, regular expressions apart, which take memory from
-// pools. Its cost grows with the shorter of the path and the longest path of
-// the host, and with what is tried one by one: the conditions of the routes
-// whose path matches, until some hold, and the regular expressions of the host.
-// It does not grow with the number of routes, whatever their priorities.
-// A condition on a cookie or on the query reads all of them.
-// Options.TryNextHost can make it the cost of several hosts: one for each label
-// of the request's at most.
+// A lookup does not allocate, apart from pooled memory for regular expressions.
+// Its cost depends on the length of the path, up to the host's longest pattern,
+// and not on the number of routes or their priorities. The exceptions are
+// regular expressions and conditions, which are tried one by one; a cookie or
+// query condition scans the whole header or query. With Options.TryNextHost a
+// lookup may visit one host per label.
 //
-// A regular expression on a text so long that it could cost more than
-// Options.Regexp.Budget ends the lookup: it finds nothing, because another
-// answer would let a client choose its route by the length of a path.
+// If a regular expression could exceed Options.Regexp.Budget, the lookup finds
+// nothing. Falling through would let a client choose its route by padding the
+// path.
 type Table[T any] struct {
 	index  index
 	values []T
@@ -53,17 +50,16 @@ type Table[T any] struct {
 // empty reports whether there is nothing to find.
 func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 
-// NewTable makes a table. It copies what it keeps. The order of routes counts
-// where nothing else decides; routes that an earlier one of equal pattern and
-// conditions keeps from being chosen are what Conflicts returns, and no error.
+// NewTable builds a table. It does not retain its arguments, and opts may be
+// nil. The order of routes breaks ties. Duplicates are not errors; see
+// [Table.Conflicts].
 //
-// The error is a RouteErrors with every fault of every route; the table is
-// never nil and has the routes without a fault. A nil opts is the zero Options.
+// The table is never nil. Invalid routes are omitted from it and reported in a
+// [RouteErrors].
 //
-// It takes time linear in the text of the routes, but for sorting those of one
-// host, and keeps at most 64 bytes a route beside their text and values; each
-// different regular expression and list of conditions is kept once more,
-// and priorities take up to 16 bytes a route.
+// Apart from sorting each host's routes, it takes linear time. A table uses at
+// most 64 bytes per route, plus 16 with priorities, in addition to text,
+// values, and each distinct regular expression and set of conditions.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
 	b := newBuilder(len(routes), newChecker(opts, true))
@@ -78,11 +74,9 @@ func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	return t, nil
 }
 
-// Lookup returns the value of the best route without conditions for host[:port]
-// and an escaped path, as they stand in a clean URL: letter case, port and one
-// final dot of the host do not count. It is Match for a request of which no
-// condition holds: a host that has only routes with conditions still keeps its
-// requests from the next best host.
+// Lookup returns the value of the best unconditional route for the host and
+// escaped path of a clean URL. The host's case, port and trailing dot are
+// ignored. A host with only conditional routes still hides less specific hosts.
 func (t *Table[T]) Lookup(host, path string) (value T, ok bool) {
 	if t.empty() {
 		return value, false
@@ -116,15 +110,13 @@ func (t *Table[T]) match(u *rewrite.URL, r Request) (value T, err error) {
 	return t.values[i], nil
 }
 
-// Route is Match with the BeforeLocation hook: it matches, applies the program
-// that before returns for what it found, and, if that changed u, matches once
-// more. The rules that the second route has for BeforeLocation are not run. The
-// Result is that of the hook. A nil before, and one that returns nil, leave u
-// alone.
+// Route is like Match, but also runs the BeforeLocation rules of the program
+// that before returns for the matched value. If they change u, it matches once
+// more, without running the second route's BeforeLocation rules. The Result
+// describes that rewrite. before may be nil or return nil.
 //
-// The error is ErrNoRoute, to be answered with 404, or one that matches
-// rewrite.ErrRefused, to be answered with 400; rewrite.ErrBudget is one of
-// these. On error u is as it was.
+// The error is [ErrNoRoute] (respond with 404) or matches rewrite.ErrRefused
+// (respond with 400), as rewrite.ErrBudget does. On error u is unchanged.
 func (t *Table[T]) Route(u *rewrite.URL, r Request, before func(T) *rewrite.Program, s *rewrite.Scratch) (T, rewrite.Result, error) {
 	var none T
 	value, err := t.match(u, r)
@@ -149,9 +141,9 @@ func (t *Table[T]) Route(u *rewrite.URL, r Request, before func(T) *rewrite.Prog
 	return value, result, nil
 }
 
-// All returns the routes but for the losers of conflicts, with their patterns
-// as requests are compared with them: hosts as they were first declared, and
-// those of one host in order of precedence.
+// All iterates over the routes with canonical patterns, omitting the losers of
+// conflicts. Hosts are in declaration order, and each host's routes in order of
+// precedence.
 func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 	return func(yield func(Pattern, T) bool) {
 		if t == nil {

@@ -49,7 +49,7 @@ func (c *checker) list(name string, in []Condition) []condition {
 		case "Query":
 			what = "query pair"
 			if next.Name == "" {
-				check("Name", errors.New("the name is empty: write that of a query pair, decoded, such as debug"))
+				check("Name", errors.New("the name is empty: write a decoded query parameter name, such as debug"))
 			}
 		}
 		switch next.Test {
@@ -130,7 +130,7 @@ func headerName(name string) string {
 // what must be.
 func checkToken(s, what, example string) error {
 	if s == "" {
-		return fmt.Errorf("the name is empty: write that of %s, such as %s", what, example)
+		return fmt.Errorf("the name is empty: write the name of %s, such as %s", what, example)
 	}
 	if i := token.Bad(s); i >= 0 {
 		return fmt.Errorf("%s is not the name of %s, which has no %+q (offset %d): write one such as %s", quote(s), what, s[i], i, example)

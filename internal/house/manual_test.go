@@ -1,7 +1,6 @@
 package house_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"log"
 	"os"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/split"
 	"github.com/readdress/readdress/visibility"
@@ -39,22 +39,10 @@ func Example() {
 
 // From manifests to a backend, and why it is this one.
 func Example_manifests() {
-	const rules = `{"ingressClassName": "nginx", "rules": [{"host": "shop.example", "http": {"paths": [
-		{"path": "/api(/|$)(.*)", "pathType": "ImplementationSpecific", "backend": {"service": {"name": "NAME", "port": {"number": 80}}}}
-	]}}]}`
-	data := []byte(`[
-		{"kind": "Ingress", "metadata": {"name": "api", "annotations": {
-			"nginx.ingress.kubernetes.io/rewrite-target": "/$2",
-			"nginx.ingress.kubernetes.io/use-regex": "true"
-		}}, "spec": ` + strings.Replace(rules, "NAME", "v1", 1) + `},
-		{"kind": "Ingress", "metadata": {"name": "canary", "annotations": {
-			"nginx.ingress.kubernetes.io/canary": "true",
-			"nginx.ingress.kubernetes.io/canary-weight": "20"
-		}}, "spec": ` + strings.Replace(rules, "NAME", "v2", 1) + `}
-	]`)
+	const path = "cmd/readdress/testdata/manifests/shop.yaml"
 
-	var ingresses []*ingress.Ingress
-	if err := json.Unmarshal(data, &ingresses); err != nil {
+	var set manifests.Set
+	if err := set.ReadPath(path); err != nil { // a file or a folder
 		log.Fatal(err)
 	}
 	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(nil)})
@@ -65,8 +53,9 @@ func Example_manifests() {
 		*ingress.Compiled
 		picker *split.Picker
 	}
-	result := dispatcher.Dispatch(ingresses, nil)
-	table, problems := ingress.Build(result.Entries, nil, func(e *ingress.Entry, c *ingress.Compiled) (*site, error) {
+	cluster := set.Cluster()
+	result := dispatcher.Dispatch(set.Ingresses(), cluster)
+	table, problems := ingress.Build(result.Entries, cluster, func(e *ingress.Entry, c *ingress.Compiled) (*site, error) {
 		var backends []split.Backend
 		for _, b := range e.Backends {
 			backends = append(backends, split.Backend{Name: b.Upstream, Weight: b.Weight, Invalid: b.Invalid})
@@ -74,8 +63,11 @@ func Example_manifests() {
 		picker, err := split.New(backends, nil)
 		return &site{c, picker}, err
 	})
+	for _, p := range set.Problems {
+		log.Print(p)
+	}
 	for _, p := range append(result.Problems, problems...) {
-		log.Print(p) // everything else is served
+		log.Printf("%v: %v", set.Locate(p.Source, p.Origin), p)
 	}
 
 	u := rewrite.URL{Scheme: "https", Host: "shop.example", Path: "/api/a%2Fb"} // clean
@@ -94,6 +86,7 @@ func Example_manifests() {
 	fmt.Println("backend", i, err)
 	// Output:
 	// route 0 shop.example/api Prefix: chosen
+	// route 1 shop.example/ Prefix: rank: route 0 comes before it
 	// TrimPathPrefix("/api") changed https://shop.example/a%2Fb
 	// backend 0 <nil>
 }

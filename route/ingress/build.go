@@ -10,13 +10,13 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// Compiled is what of an Entry has to be compiled. It is immutable and safe for
+// Compiled holds the compiled parts of an Entry. It is immutable and safe for
 // concurrent use.
 type Compiled struct {
-	Program  *rewrite.Program   // of Rules; nil if there are none
-	Forward  []*rewrite.Program // as many as Backends: of the rules of each, or nil
+	Program  *rewrite.Program   // from Entry.Rules, or nil
+	Forward  []*rewrite.Program // from each backend's Rules; an element may be nil
 	Redirect *Redirector        // nil if there is none
-	Back     *rewrite.Mappings  // of Entry.Back; nil if there are none
+	Back     *rewrite.Mappings  // from Entry.Back, or nil
 }
 
 // MaxWeight is the greatest weight of a backend, as in package split and in the
@@ -46,7 +46,7 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 		if len(e.ExtraDirectives) > 0 {
 			problems = append(problems, Problem{
 				Severity: Warning, Code: CodeRawDirectives, Source: e.Source,
-				Detail: "extra_directives are carried but not read: say it with response_headers, max_body_size or rules",
+				Detail: "extra_directives are passed on but not interpreted: use response_headers, max_body_size or rules",
 			})
 		}
 		value, err := mk(e, &compiled)

@@ -11,33 +11,28 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// A Cluster is what the caller knows beside the objects to be translated. The
-// zero Cluster knows nothing, and so does a nil one. It is only read, so one may
-// be used at a time by all.
+// A Cluster provides the context for a translation: classes, Services and other
+// referenced objects. A nil or zero Cluster is valid. This package never
+// modifies it, so it can be shared.
 type Cluster struct {
-	// Classes maps names of ingress classes to the names of rewriters, in one
-	// hop: what the controller of an IngressClass object says, in the caller's
-	// reading. Keys are in lower case; an empty value maps nothing.
+	// Classes maps lower-case ingress class names to rewriter names, as an
+	// IngressClass does. It is applied once, and empty values are ignored.
 	Classes map[string]string
-	// Known are class names that belong to a controller, whether or not its
-	// rewriter is registered. A Dispatcher adds those of the dialects here and
-	// of its registrations.
+	// Known lists classes that belong to some controller, even if its rewriter is
+	// not registered. A Dispatcher adds the built-in and registered names.
 	Known []string
-	// Domain of the cluster; empty: cluster.local.
+	// Domain is the cluster's DNS domain. The default is cluster.local.
 	Domain  string
-	Rewrite *rewrite.Options // of all that is compiled
-	Table   *route.Options   // of the table that Build makes
+	Rewrite *rewrite.Options // for compiling rules, redirects and mappings
+	Table   *route.Options   // for the table that Build returns
 
-	// Service returns what the cluster knows of a Service, and whether there is
-	// one. A nil func: it is not known which there are, and all are taken as
-	// there.
+	// Service looks up a Service. If it is nil, every Service is assumed to exist.
 	Service func(namespace, name string) (ServiceInfo, bool)
-	// Object returns the JSON of an object that another refers to, such as a
-	// Middleware. A nil func: there are none.
+	// Object returns the JSON of a referenced object, such as a Middleware. If it
+	// is nil, no such objects exist.
 	Object func(ref ObjectRef) (json []byte, ok bool)
-	// Grant reports whether objects such as from, which has no name, may refer
-	// to the object to in another namespace: the ReferenceGrants. A nil func:
-	// there are none.
+	// Grant reports whether a ReferenceGrant allows the kind and namespace in from
+	// to refer to the object to. If it is nil, nothing is granted.
 	Grant func(from, to ObjectRef) bool
 }
 
@@ -56,7 +51,7 @@ func (r ObjectRef) String() string {
 	return s
 }
 
-// ServiceInfo is what a Service object says, as far as routing reads it.
+// ServiceInfo holds the parts of a Service that affect routing.
 type ServiceInfo struct {
 	Ports       []ServicePort
 	Annotations map[string]string
@@ -71,11 +66,11 @@ type ServicePort struct {
 // classAnnotation is how the class was named before spec.ingressClassName.
 const classAnnotation = "kubernetes.io/ingress.class"
 
-// Class returns the name of the class of in: spec.ingressClassName, else the
-// annotation kubernetes.io/ingress.class, in lower case, mapped once through
-// Classes; "" if it has none: a cluster's default class is the caller's to write
-// into Ingress.ClassName. known reports whether the name is in Known. It is for
-// authors of rewriters. In dekube: get_ingress_class.
+// Class returns the class of in, or "" if it has none, and whether it is listed
+// in Known. It reads spec.ingressClassName or else the annotation
+// kubernetes.io/ingress.class, lower-cases it and maps it through Classes. The
+// caller must apply any default class to Ingress.ClassName beforehand. It
+// corresponds to dekube's get_ingress_class.
 func (c *Cluster) Class(in *Ingress) (name string, known bool) {
 	if in == nil {
 		return "", false
@@ -99,10 +94,10 @@ func containsFold(list []string, name string) bool {
 	return slices.ContainsFunc(list, func(s string) bool { return strings.EqualFold(s, name) })
 }
 
-// Claims is how a rewriter decides on an Ingress: it claims one of a class of
-// its own, in any letter case, refuses one of another known class, and otherwise
-// claims what has an annotation with one of its prefixes, such as "haproxy.org/".
-// It never claims nil.
+// Claims implements the usual Rewriter.Match. It returns true for the
+// rewriter's own classes, ignoring case, and false for other known classes or a
+// nil Ingress. Otherwise it reports whether an annotation has one of the
+// prefixes, such as "haproxy.org/".
 func (c *Cluster) Claims(in *Ingress, classes, prefixes []string) bool {
 	if in == nil {
 		return false

@@ -68,7 +68,7 @@ func (c *compiler) program(rules []rewrite.Rule, hooks ...rewrite.Hook) *rewrite
 	}
 	for i, r := range rules {
 		if !slices.Contains(hooks, r.Hook) {
-			c.fault("Rules[%d] is a rule of hook %v: here it can be of %s", i, r.Hook, oneOf(hooks))
+			c.fault("Rules[%d] has hook %v: it must be %s", i, r.Hook, oneOf(hooks))
 		}
 	}
 	p, err := c.rules(rules, &c.lastRewrite)
@@ -136,7 +136,7 @@ func (c *compiler) judge(b *Backend) *rewrite.Program {
 	c.headers(requestHeaders, b.RequestHeaders)
 	c.headers("ResponseHeaders", b.ResponseHeaders)
 	if b.Weight > MaxWeight {
-		c.fault("Weight is %d: at most %d can be", b.Weight, MaxWeight)
+		c.fault("Weight is %d: the maximum is %d", b.Weight, MaxWeight)
 	}
 	return program
 }
@@ -172,7 +172,7 @@ func isNameRune(r rune) bool {
 // check reports what is wrong with a header operation.
 func (h HeaderOp) check() error {
 	if h.Op < SetHeader || h.Op > RemoveHeader {
-		return fmt.Errorf("%v is no operation: write set, add or remove", h.Op)
+		return fmt.Errorf("unknown operation %v: write set, add or remove", h.Op)
 	}
 	if h.Op == RemoveHeader && h.Value != "" {
 		return fmt.Errorf("%.64q is removed whatever its value is: leave the value out", h.Name)

@@ -23,10 +23,10 @@ type Dispatcher struct {
 	notes     []string
 }
 
-// NewDispatcher returns a dispatcher that asks in order of priority. Of a name
-// that is disabled nothing remains, and of an external and a built-in rewriter
-// of one name the external one. The error lists every registration without a
-// rewriter or a name, and every second external or second built-in of a name.
+// NewDispatcher returns a dispatcher that tries rewriters in priority order. An
+// external rewriter replaces a built-in one of the same name, and a disabled
+// name removes both. The error lists every registration that lacks a rewriter
+// or name or is a duplicate.
 func NewDispatcher(regs ...Registration) (*Dispatcher, error) {
 	d := &Dispatcher{known: slices.Clone(dialects)}
 	type slot struct {
@@ -42,7 +42,7 @@ func NewDispatcher(regs ...Registration) (*Dispatcher, error) {
 		}
 		name := r.Rewriter.Name()
 		if name == "" || name != strings.ToLower(name) {
-			faults = append(faults, fmt.Errorf("registration %d: %.64q is no name: write one in lower case", i, name))
+			faults = append(faults, fmt.Errorf("registration %d: %.64q is not a valid name: write one in lower case", i, name))
 			continue
 		}
 		if j, ok := first[slot{r.External, name}]; ok {
@@ -95,9 +95,8 @@ func NewDispatcher(regs ...Registration) (*Dispatcher, error) {
 	return d, nil
 }
 
-// Notes returns what the registrations do to each other, one line each, such as
-// "Rewriter disabled: traefik" and "Rewriter overrides built-in: haproxy". The
-// slice is the caller's.
+// Notes returns a line for each disabled or overridden rewriter, such as
+// "Rewriter disabled: traefik". The caller may modify the slice.
 func (d *Dispatcher) Notes() []string {
 	if d == nil {
 		return nil
@@ -105,11 +104,10 @@ func (d *Dispatcher) Notes() []string {
 	return slices.Clone(d.notes)
 }
 
-// Dispatch gives each Ingress to the first rewriter that claims it and collects
-// what they make. What is good is in Entries, and all that is not in Problems.
-// It takes the Ingresses in order of creation time, namespace and name, so the
-// order of the slice does not matter; neither it nor what it points to is
-// changed. A nil Ingress is skipped, and c may be nil.
+// Dispatch translates each Ingress with the first rewriter that claims it, and
+// collects the entries and problems. Ingresses take precedence by creation
+// time, namespace and name, regardless of their order in the slice. The input
+// is not modified, nil Ingresses are skipped, and c may be nil.
 func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 	if d == nil || d.known == nil {
 		d = &Dispatcher{known: dialects}
@@ -160,7 +158,7 @@ func unmatched(at Source, class string, known bool) Problem {
 	switch {
 	case known:
 		p.Code = CodeUnregistered
-		p.Detail = fmt.Sprintf("class %q belongs to a rewriter that is not there, so it is not served", class)
+		p.Detail = fmt.Sprintf("the rewriter for class %q is not registered, so it is not served", class)
 	case class != "":
 		p.Detail += fmt.Sprintf(": class %.64q is unknown; map it to the name of a rewriter", class)
 	}
@@ -226,24 +224,24 @@ func (c *Cluster) withKnown(known []string) *Cluster {
 	return &out
 }
 
-// A Decision says who got an Ingress.
+// A Decision records which rewriter claimed an Ingress.
 type Decision struct {
 	Ingress  Source
 	Class    string // after Cluster.Classes; "" if it has none
-	Known    bool   // whether Class is one that is known
+	Known    bool   // whether Class belongs to a known controller
 	Rewriter string // the name of the rewriter; "" if none claimed it
 }
 
-// A Result is what a Dispatcher makes of all Ingresses.
+// A Result is the output of [Dispatcher.Dispatch].
 type Result struct {
-	Entries   []Entry    // each compiles, in order of precedence
+	Entries   []Entry    // validated, in order of precedence
 	Problems  []Problem  // of the objects and of the entries
 	Decisions []Decision // one for each Ingress, in order of precedence
 }
 
-// String returns a line for each Ingress that nobody claimed, such as
-// "Ingress 'default/web': no matching rewriter, skipped". An absent name is "?".
-// They are dekube's.
+// String returns a line for each unclaimed Ingress, in dekube's format:
+// "Ingress 'default/web': no matching rewriter, skipped". A missing name is
+// printed as "?".
 func (r *Result) String() string {
 	var b strings.Builder
 	for _, d := range r.Decisions {

@@ -1,5 +1,5 @@
-// Package ingress turns the Ingresses of many controllers into entries of none:
-// which host and path, which backends, rewritten how, redirected where.
+// Package ingress translates Kubernetes Ingresses into controller-independent
+// route entries, and builds a route table from them.
 //
 //	d, err := ingress.NewDispatcher(
 //		ingress.Registration{Rewriter: nginx.New(nil)},
@@ -8,59 +8,56 @@
 //	result := d.Dispatch(ingresses, cluster)   // entries and problems
 //	table, problems := ingress.Build(result.Entries, cluster, newSite)
 //
-// An [Ingress] decodes itself from JSON, to which YAML is to be converted.
-// A [Rewriter] knows one dialect, and a [Dispatcher] gives each [Ingress] to the
-// first that claims it: by the class, which [Cluster.Class] resolves, else by
-// its annotations. Each returns an [Entry] for a host and a path, which is data
-// that can be printed, compared and stored. [Build] compiles every entry once,
-// asks the caller for the value to find, and makes the [route.Table] of them.
+// Decode an [Ingress] with encoding/json, or read files with package manifests.
+// A [Rewriter] translates one controller's annotations, called a dialect. A
+// [Dispatcher] chooses the rewriter by the Ingress's class or, failing that,
+// its annotations. The result is an [Entry] per route, which is plain data that
+// can be printed, compared and stored. [Build] compiles the entries into a
+// [route.Table] of values that the caller supplies.
 //
-// # What a proxy does
+// These functions are meant for configuration time. They allocate and take
+// linear time, and their results are safe for concurrent use.
 //
-// The value that newSite makes of an entry usually holds its [Compiled] and a
-// picker of its backends. Of a request, client being its clean URL, it then tells:
+// # Handling a request
+//
+// The value that newSite returns usually holds the entry's [Compiled] and a
+// picker for its backends. Given the client's clean URL:
 //
 //	u := client
 //	s, _, err := table.Route(&u, request, program, scratch) // runs BeforeLocation; 404 or 400
 //	status, location, err := s.Redirect.Answer(ingress.RedirectRequest{URL: client, Method: method})
-//	if status != 0 { … } // the answer
+//	if status != 0 { … } // send the redirect
 //	_, err = s.Program.Apply(rewrite.AfterLocation, &u, scratch)
-//	i, err := s.picker.Pick() // package split; 500
+//	i, err := s.picker.Pick() // package split; 500 on error
 //	attempt := u              // for each attempt
 //	_, err = s.Forward[i].Apply(rewrite.Forward, &attempt, scratch)
 //
-// An error of Apply and Answer is a 400. The limits and header operations of the
-// [Entry], and then those of its [Backend], are the proxy's to do.
+// Respond with 400 if Apply or Answer fails. The proxy must also apply the body
+// size limit and header operations of the [Entry], and then those of the
+// [Backend].
 //
-// # One operator's mistake stops nobody
+// # Problems
 //
-// Dispatch and Build serve what is good and list what is not. A [Problem] names
-// the object, the rule and path, the annotation and the byte, says what is wrong
-// and what to write instead, and has a code that stays. An Ingress with a fault
-// loses what is faulty and no more.
+// An invalid Ingress does not stop the others. Dispatch and Build report each
+// [Problem] with its location, a stable code and a suggested fix. A path whose
+// rules do not compile answers 500, so that no broader route gets its requests.
 //
 // # Other objects
 //
-// HTTPRoutes and HTTPProxies become entries by the functions of packages gateway
-// and contour. HTTPRoutes need a table of their own, because they rank hosts by
-// other [route.Options] than Ingresses do. Ask the tables one after the other: one
-// that returns [route.ErrNoRoute] has left the URL as it was.
+// Packages gateway and contour translate HTTPRoutes and HTTPProxies. HTTPRoutes
+// need a separate table, because they match hosts with different
+// [route.Options]. Try the tables in turn; [route.ErrNoRoute] leaves the URL
+// unchanged.
 //
 // # Writing a rewriter
 //
-// Three methods make a [Rewriter]. [Each] makes one of two functions, for a
-// dialect in which every Ingress stands for itself; [Cluster.Claims],
-// [Cluster.Paths] and [Cluster.Resolve] do what all dialects have in common.
-// Package ingresstest says whether one keeps the contract. An external rewriter
-// replaces the built-in one of its name.
+// Implement [Rewriter], or use [Each] if Ingresses do not affect one another.
+// [Cluster.Claims], [Cluster.Paths] and [Cluster.Resolve] provide the common
+// steps, and package ingresstest checks conformance. An external rewriter
+// replaces the built-in one of the same name.
 //
-// # Stability of entries
+// # Reloading
 //
-// [Source] names the place an entry came from and is unique in a [Result]. A
-// caller that reloads keeps by it what it has made for an entry, such as a
-// weighted picker and how far it is.
-//
-// The functions here have no state, and what they return is safe for concurrent
-// use. They are for load time: they allocate, and take time linear in what they
-// are given.
+// An entry's [Source] is unique within a [Result]. Use it as the key for state
+// that should survive a reload, such as a picker.
 package ingress

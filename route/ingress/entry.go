@@ -12,78 +12,78 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// An Entry is one route and what is to be done with its requests, independent
-// of the dialect in which it was written. It is plain data: Build compiles it.
+// An Entry describes one route, independently of any dialect. It is plain data,
+// which [Build] compiles.
 //
-// A request that an entry gets is answered by its Redirect, if that answers it,
-// and otherwise rewritten and forwarded to one of its Backends. Without backends,
-// and where all have weight 0, there is nobody to forward to: answer 500.
+// A matching request is redirected if Redirect applies to it. Otherwise it is
+// rewritten and forwarded to one of the Backends. If none has a positive
+// weight, respond with 500.
 type Entry struct {
 	Source  Source
 	Pattern route.Pattern
 	When    route.Conditions
 	// Backends share the requests in proportion to their weights.
 	Backends []Backend
-	Redirect *Redirect // nil: none
+	Redirect *Redirect // optional
 	// Rules run at BeforeLocation and AfterLocation, on the client's URL.
 	Rules []rewrite.Rule
-	// RequestHeaders and ResponseHeaders are done in order. Host is no request
-	// header here: rules set it.
+	// RequestHeaders and ResponseHeaders are applied in order. To change Host, use
+	// a rule instead.
 	RequestHeaders, ResponseHeaders []HeaderOp
-	// MaxBodySize is the number of bytes that the body of a request may have;
-	// answer 413 beyond. 0: not set; -1: unlimited.
+	// MaxBodySize limits the request body, in bytes; respond with 413 above it. It
+	// is 0 if unset and -1 if unlimited.
 	MaxBodySize int64
-	// Back are explicit mappings of what a backend answers to what the client is
-	// told, where the rules have no inverse or the operator wants another.
+	// Back holds explicit reverse mappings for Location and Set-Cookie.
 	Back []rewrite.Mapping
-	// ExtraDirectives are carried as they are and never read.
+	// ExtraDirectives are passed on without being interpreted.
 	//
-	// Deprecated: no proxy but the one for which they were written understands
-	// them. Nothing in this module makes them.
+	// Deprecated: they are specific to one proxy, and no dialect in this module
+	// produces them.
 	ExtraDirectives []string
 }
 
-// A Backend is a Service, or whatever answers under Upstream, and its share.
+// A Backend is a weighted upstream, usually a Service.
 type Backend struct {
 	Service  Service
 	Upstream string // host:port
-	Scheme   string // http or https; empty: http
+	Scheme   string // http (the default) or https
 	CASecret string // name of the Secret with the CA that signed its certificate
 	SNI      string // server name for TLS
-	// Weight is its share, of the sum of the weights of the entry's backends; 0
-	// gets nothing, not even alone: a dialect gives a lone backend 1.
+	// Weight is relative to the entry's other backends. A backend with weight 0
+	// gets no requests, even if it is the only one.
 	Weight uint32
-	// Invalid backends keep their share, and a request that falls to it is
-	// answered with 500: what the operator wrote cannot be forwarded to.
+	// Invalid marks a backend that must not be forwarded to. It keeps its share of
+	// requests, which get a 500.
 	Invalid bool
 	// Rules run at Forward, once for each attempt to reach this backend.
 	Rules []rewrite.Rule
-	// RequestHeaders and ResponseHeaders are done after those of the entry.
+	// RequestHeaders and ResponseHeaders are applied after the entry's.
 	RequestHeaders, ResponseHeaders []HeaderOp
 }
 
-// A Service names a port of a Kubernetes Service. The zero Service: none.
+// A Service identifies a port of a Kubernetes Service. The zero value means
+// none.
 type Service struct {
 	Namespace, Name string
 	Port            int    // 0 if it is not known
 	PortName        string // as the manifest names it, if it does
 }
 
-// A HeaderOp is one thing done to the header fields of a request or response.
-// No dialect here sets Host by one: that is a rule, rewrite.SetHost.
+// A HeaderOp changes a request or response header. To change Host, use
+// rewrite.SetHost instead.
 type HeaderOp struct {
 	Op    HeaderAction
 	Name  string
-	Value string // of RemoveHeader empty
+	Value string // empty for RemoveHeader
 }
 
 // A HeaderAction is what a HeaderOp does. The zero HeaderAction is SetHeader.
 type HeaderAction int8
 
 const (
-	SetHeader    HeaderAction = iota // the field has this value and no other
-	AddHeader                        // the field has this value beside those it has
-	RemoveHeader                     // the field is not there
+	SetHeader    HeaderAction = iota // replace all values
+	AddHeader                        // append a value
+	RemoveHeader                     // delete the header
 )
 
 var headerActionNames = [...]string{"set", "add", "remove"}
@@ -96,9 +96,9 @@ func (a HeaderAction) String() string {
 	return headerActionNames[a]
 }
 
-// StripPrefix returns the prefix that e's rules trim from the path, if that is
-// all that they do with it. It is what a proxy can be told that has a word for
-// this and for nothing else.
+// StripPrefix returns the prefix that e's rules trim, if that is their only
+// change to the path. It helps to configure proxies that can only strip
+// prefixes.
 func (e *Entry) StripPrefix() (prefix string, ok bool) {
 	for _, r := range e.Rules {
 		switch r.Action.Op() {
@@ -117,11 +117,9 @@ func (e *Entry) StripPrefix() (prefix string, ok bool) {
 	return prefix, ok
 }
 
-// ParseSize returns the number of bytes that s says: a decimal number, then
-// nothing or k, m or g in either case, which are powers of 1,024. The empty
-// string is 0, which as a MaxBodySize means that it is not set. There are no
-// signs and no fractions, and nothing over 2^63 − 1 bytes: that is an error, which
-// says what to write.
+// ParseSize parses a size in bytes: an unsigned decimal integer with an
+// optional suffix k, m or g, in either case, for powers of 1,024. The empty
+// string is 0. Sizes above 2^63 − 1 are errors.
 func ParseSize(s string) (int64, error) {
 	if s == "" {
 		return 0, nil
@@ -139,7 +137,7 @@ func ParseSize(s string) (int64, error) {
 		digits = s[:len(s)-1]
 	}
 	if strings.Trim(digits, "0123456789") != "" || digits == "" {
-		return 0, fmt.Errorf("%.64q is no size: write a number of bytes, or one with k, m or g", s)
+		return 0, fmt.Errorf("%.64q is not a valid size: write a number of bytes, optionally with k, m or g", s)
 	}
 	n, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil || n > math.MaxInt64>>shift {

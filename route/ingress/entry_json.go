@@ -100,12 +100,11 @@ type conditionJSON struct {
 	Value string   `json:"value,omitempty"`
 }
 
-// MarshalJSON writes e with the keys that dekube's providers read: host, path,
-// upstream, scheme, server_ca_secret, server_sni, strip_prefix,
-// response_headers, max_body_size and extra_directives. What these cannot say
-// has keys of its own: several or weighted backends, other rules than the
-// trimming of one prefix, header operations other than setting, and the rest.
-// An empty Scheme is written as http, and the Origins of rules are not written.
+// MarshalJSON uses dekube's keys where they suffice: host, path, upstream,
+// scheme, server_ca_secret, server_sni, strip_prefix, response_headers,
+// max_body_size and extra_directives. Everything else, such as weighted
+// backends and general rules, has additional keys. An empty Scheme is written
+// as http, and rule Origins are omitted.
 func (e Entry) MarshalJSON() ([]byte, error) {
 	out := entryJSON{
 		Source: sourceJSON(e.Source),
@@ -163,10 +162,9 @@ func (f *backendJSONFields) backend() Backend {
 	return b
 }
 
-// UnmarshalJSON reads what MarshalJSON writes, and dekube's entries. A
-// strip_prefix is a TrimPathPrefix before the other rules; a backend without a
-// weight has 1; an unknown key is an error. It replaces all of e, or on an error
-// nothing.
+// UnmarshalJSON reads the output of MarshalJSON, or a dekube entry.
+// strip_prefix becomes a leading TrimPathPrefix rule, weights default to 1, and
+// unknown keys are errors. It replaces all of e, or nothing on error.
 func (e *Entry) UnmarshalJSON(data []byte) error {
 	var in entryJSON
 	if err := jsonread.UnmarshalStrict(data, &in); err != nil {
@@ -192,7 +190,7 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 	case lone && len(in.Backends) > 0:
 		return errors.New("entry: upstream and backends exclude each other: write one")
 	case !lone && (in.Scheme != "" || in.CASecret != "" || in.SNI != "" || len(in.backendJSONFields.Rules) > 0):
-		return errors.New("entry: scheme, server_ca_secret, server_sni and forward_rules are about an upstream, and there is none")
+		return errors.New("entry: scheme, server_ca_secret, server_sni and forward_rules require an upstream")
 	case lone:
 		b := in.backend()
 		b.Weight = 1

@@ -157,8 +157,8 @@ func TestEntryJSONFaults(t *testing.T) {
 		`{"response_headers": [{"op": "drop", "name": "a"}]}`:                       `op: "drop" is unknown: write one of set, add, remove`,
 		`{"when": {"headers": [{"name": "a", "test": "Is"}]}}`:                      `test: "Is" is unknown: write one of Equals`,
 		`{"upstream": "a:1", "backends": [{"weight": 1}]}`:                          "exclude each other",
-		`{"host": "h", "scheme": "https", "server_sni": "x"}`:                       "there is none",
-		`{"backends": [{"upstream": "a:1", "weight": 1}], "server_ca_secret": "c"}`: "there is none",
+		`{"host": "h", "scheme": "https", "server_sni": "x"}`:                       "require an upstream",
+		`{"backends": [{"upstream": "a:1", "weight": 1}], "server_ca_secret": "c"}`: "require an upstream",
 		`{"rules": [{"action": {"nope": 1}}]}`:                                      "nope",
 	} {
 		e := ingress.Entry{Pattern: route.Pattern{Host: "kept"}}

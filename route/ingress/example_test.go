@@ -94,7 +94,7 @@ func ExampleEach() {
 	// Output:
 	// web.shop.svc.cluster.local:80
 	// warning: Ingress shop/web rules[0]: no-host: a rule without a host serves every host that has no route of its own
-	// warning: Ingress shop/web rules[0].paths[0]: default-port: the backend has no port: it is 80
+	// warning: Ingress shop/web rules[0].paths[0]: default-port: the backend has no port, so 80 is used
 }
 
 func ExampleNewDispatcher() {
@@ -236,7 +236,7 @@ func ExampleProblem() {
 	// Ingress shop/api: Accepted is False
 	//   error: unknown-service: there is no Service api in namespace shop: requests are answered with 500
 	// Ingress shop/web: Accepted is True
-	//   warning: default-port: the backend has no port: it is 80
+	//   warning: default-port: the backend has no port, so 80 is used
 }
 
 func ExampleCompileRedirect() {
@@ -270,7 +270,7 @@ func ExampleParseSize() {
 	fmt.Println(ingress.ParseSize("a lot"))
 	// Output:
 	// 104857600 <nil>
-	// 0 "a lot" is no size: write a number of bytes, or one with k, m or g
+	// 0 "a lot" is not a valid size: write a number of bytes, optionally with k, m or g
 }
 
 func ExampleCluster_Class() {

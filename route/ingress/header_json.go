@@ -73,10 +73,10 @@ func (h *headerOps) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// MarshalText returns set, add or remove. An action that is none is an error.
+// MarshalText returns set, add or remove, or an error for an unknown action.
 func (a HeaderAction) MarshalText() ([]byte, error) {
 	if a < 0 || int(a) >= len(headerActionNames) {
-		return nil, fmt.Errorf("%v is no operation", a)
+		return nil, fmt.Errorf("unknown operation %v", a)
 	}
 	return []byte(headerActionNames[a]), nil
 }

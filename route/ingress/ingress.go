@@ -11,10 +11,10 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 )
 
-// An Ingress is a networking.k8s.io/v1 Ingress, as far as routing reads it.
-// Decode it from JSON with encoding/json, which also takes v1beta1's
-// serviceName and servicePort. What is null or absent is the zero value, and
-// fields that are not here are ignored.
+// An Ingress holds the routing fields of a networking.k8s.io/v1 Ingress. Decode
+// it with encoding/json, which also accepts v1beta1's serviceName and
+// servicePort. Null and missing fields become zero values, and other fields are
+// ignored.
 type Ingress struct {
 	Namespace, Name string
 	Created         time.Time // metadata.creationTimestamp; zero: not known
@@ -44,7 +44,7 @@ type BackendRef struct {
 	Service    string
 	Port       int    // 0 if it is named or absent
 	PortName   string // "" if it is a number or absent
-	IsResource bool   // it is spec's backend.resource, and Resource says which
+	IsResource bool   // whether backend.resource is set; see Resource
 	Resource   ObjectRef
 }
 
@@ -54,16 +54,15 @@ type TLS struct {
 	Secret string
 }
 
-// At returns the Source of a place in the object; -1 as in Source. An absent
-// namespace is "default", as it is where a manifest is applied.
+// At returns the Source for a rule and path index, either of which may be -1.
+// An empty namespace becomes "default".
 func (in *Ingress) At(rule, path int, part string) Source {
 	return Source{Kind: "Ingress", Namespace: in.namespace(), Name: in.Name, Rule: rule, Path: path, Part: part}
 }
 
 func (in *Ingress) namespace() string { return cmp.Or(in.Namespace, "default") }
 
-// Source returns the Source of the object as a whole, for problems that no rule
-// has.
+// Source returns the Source of the object as a whole.
 func (in *Ingress) Source() Source { return in.At(-1, -1, "") }
 
 type ingressJSON struct {

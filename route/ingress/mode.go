@@ -4,16 +4,15 @@ package ingress
 
 import "fmt"
 
-// A Mode says whose rules a dialect follows where its controller and Kubernetes
-// disagree. The zero Mode is Strict, and so is one that is neither. Each dialect
-// says what the two are to it.
+// A Mode selects whose behaviour a dialect follows where its controller departs
+// from Kubernetes. Zero and unknown values mean Strict. Each dialect documents
+// the differences.
 type Mode int8
 
 const (
-	// Strict takes each Ingress for itself, by Kubernetes' rules.
+	// Strict follows the Kubernetes rules and treats each Ingress independently.
 	Strict Mode = iota
-	// Compat does what the controller does, also where a warning says that this
-	// is seldom what was meant.
+	// Compat reproduces the controller's behaviour, including its quirks.
 	Compat
 )
 

@@ -23,11 +23,11 @@ type PathRule struct {
 	Default bool    // it is the Ingress's default backend for this host
 }
 
-// Paths returns the paths of in, in the order of the manifest, with resolved
-// backends, and after them its default backend: for every host, and for each
-// host of the Ingress that has no "/" of its own. Problems say what is odd or
-// missing; nothing is left out but what is null. A nil Ingress has no paths. It is
-// for authors of rewriters, and takes time linear in the manifest.
+// Paths is a helper for rewriters. It returns the non-null paths of in, in
+// manifest order and with resolved backends, and any problems with them. The
+// default backend comes last, once for all hosts and once for each of the
+// Ingress's hosts that lacks a "/". A nil Ingress has no paths. It takes linear
+// time.
 func (c *Cluster) Paths(in *Ingress) ([]PathRule, []Problem) {
 	if in == nil {
 		return nil, nil
@@ -76,7 +76,7 @@ func (w *walker) path(at Source, host string, p Path) {
 	rule := PathRule{Source: at, Host: host, Path: p.Path, Type: p.Type}
 	if rule.Path == "" {
 		rule.Path = "/"
-		w.report(Warning, CodeNoPath, at, `the path is absent: it is "/"`)
+		w.report(Warning, CodeNoPath, at, `the path is missing and defaults to "/"`)
 	}
 	switch p.Type {
 	case "Exact", "Prefix", "ImplementationSpecific", "":
@@ -131,10 +131,10 @@ func (w *walker) resolve(at Source, ref *BackendRef) Backend {
 	return backend
 }
 
-// Resolve returns the backend that ref names, of weight 1, in a namespace
-// ("" is "default"). Where it does not resolve the backend is Invalid, and a
-// problem, whose Source is the caller's to fill in, says why. It is for authors
-// of rewriters. In dekube: resolve_backend.
+// Resolve is a helper for rewriters, like dekube's resolve_backend. It returns
+// the backend for ref, with weight 1; an empty namespace means "default". If
+// ref cannot be resolved, the backend is Invalid and a problem says why. The
+// caller must set the problem's Source.
 func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem) {
 	if namespace == "" {
 		namespace = "default"
@@ -150,11 +150,11 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 	switch {
 	case ref.IsResource:
 		b.Service = Service{}
-		return invalid(CodeResourceBackend, "the backend is a resource, %s %.64q, and no Service", ref.Resource.Kind, ref.Resource.Name)
+		return invalid(CodeResourceBackend, "the backend is a resource, %s %.64q, not a Service", ref.Resource.Kind, ref.Resource.Name)
 	case !hostname.IsLabel(ref.Service):
-		return invalid(CodeBadName, "%.64q is no name of a Service", ref.Service)
+		return invalid(CodeBadName, "%.64q is not a valid Service name", ref.Service)
 	case !hostname.IsLabel(namespace):
-		return invalid(CodeBadName, "%.64q is no name of a namespace", namespace)
+		return invalid(CodeBadName, "%.64q is not a valid namespace name", namespace)
 	}
 	var info ServiceInfo
 	known := false
@@ -172,9 +172,9 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 		}
 	case ref.Port == 0:
 		b.Service.Port = 80
-		problems = append(problems, Problem{Severity: Warning, Code: CodeDefaultPort, Detail: "the backend has no port: it is 80"})
+		problems = append(problems, Problem{Severity: Warning, Code: CodeDefaultPort, Detail: "the backend has no port, so 80 is used"})
 	case ref.Port < 0 || ref.Port > 65535:
-		return invalid(CodeUnknownPort, "%d is no port: write 1 to 65535", ref.Port)
+		return invalid(CodeUnknownPort, "%d is not a valid port: write 1 to 65535", ref.Port)
 	case known && !slices.ContainsFunc(info.Ports, func(p ServicePort) bool { return p.Number == ref.Port }):
 		return invalid(CodeUnknownPort, "Service %s has no port %d", ref.Service, ref.Port)
 	}

@@ -16,58 +16,55 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Redirect sends the client elsewhere. Exactly one of Location, FromQuery and
-// Pattern says where, or, if all are empty, Rules do.
+// A Redirect describes an HTTP redirect. Its target comes from exactly one of
+// Rules, Location, FromQuery and Pattern.
 type Redirect struct {
-	// Status is 300 to 308, or 426 for those who ask for an upgrade; 0: 302.
+	// Status is 300 to 308, or 426 Upgrade Required. The default is 302.
 	Status int
-	// StatusOther is for methods other than GET and HEAD; 0: Status.
+	// StatusOther is used for methods other than GET and HEAD. The default is
+	// Status.
 	StatusOther int
 
-	// Rules change the client's URL, at AfterLocation, into the one to go to.
+	// Rules rewrite the client's URL into the target. Their hook must be
+	// AfterLocation.
 	Rules []rewrite.Rule
-	// ListenerPort starts the Rules with the port of the listener instead of
-	// the one in the URL, and leaves 80 of http and 443 of https out of what
-	// they make: the Gateway API's rules, if its other cases are in Rules. It is
-	// for Rules alone, of which there may be none.
+	// ListenerPort applies the Gateway API's port handling: Rules, which may be
+	// empty, start from the listener's port instead of the URL's, and a default
+	// port is omitted from the result. It is invalid with other kinds of target.
 	ListenerPort bool
 
-	// Location is sent as it stands; it may be relative.
+	// Location is sent verbatim and may be relative.
 	Location string
 
-	// FromQuery is the name of the query parameter that holds the location: an
-	// absolute path, or an http or https URL whose host is in Hosts, which has
-	// names and "*.suffix" for every name below suffix.
+	// FromQuery names a query parameter that holds the target. That must be an
+	// absolute path, or an http or https URL whose host is in Hosts, which lists
+	// names and "*.suffix" wildcards.
 	FromQuery string
 	Hosts     []string
 
-	// Pattern is a regular expression on the whole URL,
-	// scheme://host[:port]/path[?query], with the path in normal form: escaped
-	// unreserved octets are letters, and other escapes have upper-case digits.
-	// Each match is replaced by Template, as Regexp.Expand reads it: $1 is the
-	// first group, ${1}x that and an x, and a group that there is not is empty;
-	// groups, and what does not match, are the client's own bytes. A URL that does
-	// not match, or that would stay as it is, is not redirected. One with so many
-	// matches that finding them could cost more than RegexpLimits.Budget, a search
-	// of the whole URL for each, is refused with rewrite.ErrBudget.
+	// Pattern is a regular expression matched against
+	// scheme://host[:port]/path[?query], with unreserved characters in the path
+	// decoded and other escapes in upper case. Each match is replaced by Template,
+	// as in Regexp.Expand. Captures and unmatched text keep the client's bytes. A
+	// URL that does not match or change is not redirected. If finding all matches
+	// could exceed RegexpLimits.Budget, the error is rewrite.ErrBudget.
 	Pattern  string
 	Template string
 }
 
-// A RedirectRequest is what a redirect depends on.
+// A RedirectRequest is the input to [Redirector.Answer].
 type RedirectRequest struct {
 	URL          rewrite.URL // clean, before any rule of the entry
 	Method       string
-	ListenerPort int // on which the request came; 0: not known, and the URL's is kept
+	ListenerPort int // the port that received the request, or 0 to keep the URL's
 }
 
-// ErrLocation is why a request that is to be redirected cannot be: it names no
-// place, or one that is not allowed. It is rewrite.ErrRefused by errors.Is:
-// answer 400 Bad Request.
-var ErrLocation = fmt.Errorf("ingress: no location to redirect to that is allowed: %w", rewrite.ErrRefused)
+// ErrLocation reports that a redirect's target is missing or not allowed. It
+// matches rewrite.ErrRefused; respond with 400 Bad Request.
+var ErrLocation = fmt.Errorf("ingress: the redirect target is missing or not allowed: %w", rewrite.ErrRefused)
 
 // A Redirector is a compiled Redirect. It is immutable and safe for concurrent
-// use. A nil Redirector redirects nobody.
+// use. A nil Redirector never redirects.
 type Redirector struct {
 	status, other int
 	location      string
@@ -85,8 +82,8 @@ const (
 	maxLocation = 8192 // bytes of a Location, which is more than clients take
 )
 
-// CompileRedirect compiles r with rewrite's options; nil is their defaults. The
-// error joins all that is wrong with r.
+// CompileRedirect validates and compiles r. The options may be nil. The error
+// joins all problems found.
 func CompileRedirect(r *Redirect, opts *rewrite.Options) (*Redirector, error) {
 	return (&compiler{opts: opts}).redirect(r)
 }
@@ -112,7 +109,7 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 	}
 	for _, status := range []int{out.status, out.other} {
 		if (status < 300 || status > 308) && status != 426 {
-			fault("status %d redirects nobody: write 301, 302, 303, 307 or 308", status)
+			fault("status %d is not a redirect: write 301, 302, 303, 307 or 308", status)
 		}
 	}
 	ways := 0
@@ -125,13 +122,13 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 		fault("Rules, Location, FromQuery and Pattern exclude each other: write one")
 	}
 	if r.Template != "" && r.Pattern == "" {
-		fault("Template is what Pattern is replaced by, and there is no Pattern")
+		fault("Template is set, but there is no Pattern")
 	}
 	if len(r.Hosts) > 0 && r.FromQuery == "" {
-		fault("Hosts are where FromQuery may lead, and there is no FromQuery")
+		fault("Hosts is set, but there is no FromQuery")
 	}
 	if r.ListenerPort && ways > 0 {
-		fault("ListenerPort is where Rules start, and they are not what redirects")
+		fault("ListenerPort cannot be combined with Location, FromQuery or Pattern")
 	}
 	switch {
 	case r.Location != "":
@@ -151,11 +148,11 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 		}
 	default:
 		if len(r.Rules) == 0 && !r.ListenerPort && len(faults) == 0 {
-			fault("it redirects to where the request came from: write Rules, Location, FromQuery or Pattern")
+			fault("the redirect has no target: write Rules, Location, FromQuery or Pattern")
 		}
 		for i, rule := range r.Rules {
 			if rule.Hook != rewrite.AfterLocation {
-				fault("Rules[%d] is a rule of hook %v: only AfterLocation can be there", i, rule.Hook)
+				fault("Rules[%d] has hook %v: only AfterLocation is allowed", i, rule.Hook)
 			}
 		}
 		program, err := c.rules(r.Rules, &c.lastRedirect)
@@ -176,7 +173,7 @@ func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {
 		limits = regex.Limits(c.opts.Regexp)
 	}
 	if len(from.Template) > maxTemplate {
-		return fmt.Errorf("its Template has %d bytes: at most %d can be; write a shorter one", len(from.Template), maxTemplate)
+		return fmt.Errorf("its Template has %d bytes: at most %d are allowed; write a shorter one", len(from.Template), maxTemplate)
 	}
 	parsed, err := limits.Parse(from.Pattern, false)
 	if err != nil {
@@ -190,14 +187,13 @@ func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {
 	return err
 }
 
-// Answer returns the status and the Location for a request. A status of 0 means
-// that the request is not redirected, as nil never redirects one. The error is
-// ErrLocation or what Apply returns, rewrite.ErrRefused by errors.Is.
+// Answer returns the status and Location for a request, or status 0 if it is
+// not redirected. Errors, including [ErrLocation], match rewrite.ErrRefused.
 //
-// A location that depends on the request never has a control byte and never
-// begins with "//" or "/\", which a browser takes for another host. What Rules
-// make is an absolute URL wherever the URL of the request has scheme and host;
-// FromQuery and Pattern may also make an absolute path.
+// A computed Location never contains a control byte or starts with "//" or
+// "/\", which browsers read as a host. Rules produce an absolute URL if the
+// request has a scheme and host. FromQuery and Pattern may also produce an
+// absolute path.
 func (r *Redirector) Answer(req RedirectRequest) (status int, location string, err error) {
 	if r == nil {
 		return 0, "", nil

@@ -153,7 +153,7 @@ func TestRedirectFaults(t *testing.T) {
 	}{
 		{"nil", nil, []string{"no Redirect"}},
 		{"status", &ingress.Redirect{Status: 200, StatusOther: 404}, []string{"status 200", "status 404"}},
-		{"nowhere", &ingress.Redirect{}, []string{"where the request came from"}},
+		{"nowhere", &ingress.Redirect{}, []string{"has no target"}},
 		{"template alone", &ingress.Redirect{Template: "https://x"}, []string{"no Pattern"}},
 		{"hosts alone", &ingress.Redirect{Hosts: []string{"x"}}, []string{"no FromQuery"}},
 		{"two ways", &ingress.Redirect{Location: "/", Pattern: "x"}, []string{"exclude each other"}},
@@ -164,7 +164,7 @@ func TestRedirectFaults(t *testing.T) {
 		{"pattern", &ingress.Redirect{Pattern: "(?!x)"}, []string{"Pattern", "(?!"}},
 		{"long pattern", &ingress.Redirect{Pattern: strings.Repeat("x", 513)}, []string{"513 bytes"}},
 		{"large pattern", &ingress.Redirect{Pattern: "(a{30}){30}"}, []string{"instructions"}},
-		{"listener's port of another way", &ingress.Redirect{Location: "/", ListenerPort: true}, []string{"ListenerPort is where Rules start"}},
+		{"listener's port of another way", &ingress.Redirect{Location: "/", ListenerPort: true}, []string{"ListenerPort cannot be combined"}},
 		{"long template", &ingress.Redirect{Pattern: "x", Template: strings.Repeat("x", 1025)}, []string{"1025 bytes"}},
 		{"rule", &ingress.Redirect{Rules: rules(rewrite.SetPath("x"))}, []string{"Rules"}},
 		{"hook", &ingress.Redirect{Rules: []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetPath("/")}}}, []string{"Rules[0]", "Forward"}},

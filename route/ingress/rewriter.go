@@ -9,42 +9,40 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// A Rewriter translates the Ingresses of one dialect into entries. Its methods
-// keep nothing, change nothing that they are given, and are safe for concurrent
-// use; the same input gives the same output. In dekube: IngressRewriter.
+// A Rewriter translates the Ingresses of one dialect into entries, like
+// dekube's IngressRewriter. Its methods must be deterministic and safe for
+// concurrent use, and must not modify or retain their arguments.
 //
-// A Rewriter may also have a method Priority() int, which a Registration
-// without a priority of its own takes.
+// A Rewriter may also implement Priority() int, which is the default for
+// Registration.Priority.
 type Rewriter interface {
-	// Name of the dialect, in lower case. It is what a registration overrides
-	// or disables, and a class that is known.
+	// Name returns the dialect's lower-case name. It identifies the rewriter in
+	// registrations and counts as a known class.
 	Name() string
 	// Match reports whether the rewriter claims an Ingress. Cluster.Claims is
 	// the usual way to decide.
 	Match(in *Ingress, c *Cluster) bool
-	// Rewrite translates all Ingresses that it won, in order of precedence: by
-	// creation time, namespace and name. Some dialects let one Ingress change
-	// what another of its host means.
+	// Rewrite translates all claimed Ingresses, sorted by creation time, namespace
+	// and name. It gets them together because they can affect one another.
 	Rewrite(in []*Ingress, c *Cluster) Translation
 }
 
-// A Translation is what a rewriter makes: entries in order of precedence, those
-// of default backends last, and problems. What it does not serve is in the
-// problems.
+// A Translation is the output of a Rewriter: entries in order of precedence,
+// with default backends last, and a problem for everything that is not served.
 type Translation struct {
 	Entries  []Entry
 	Problems []Problem
 }
 
-// Add appends what other has.
+// Add appends the entries and problems of other.
 func (t *Translation) Add(other Translation) {
 	t.Entries = append(t.Entries, other.Entries...)
 	t.Problems = append(t.Problems, other.Problems...)
 }
 
-// Each returns a Rewriter for a dialect in which every Ingress stands for
-// itself: rewrite is called for each, in order of precedence, and never for nil.
-// Entries of default backends are moved to the end.
+// Each returns a Rewriter that translates Ingresses independently. It calls
+// rewrite for each non-nil Ingress in order of precedence, and moves the
+// entries of default backends to the end.
 func Each(name string, match func(in *Ingress, c *Cluster) bool, rewrite func(in *Ingress, c *Cluster) Translation) Rewriter {
 	return each{name, match, rewrite}
 }
@@ -70,12 +68,11 @@ func (e each) Rewrite(list []*Ingress, c *Cluster) Translation {
 	return Translation{DefaultsLast(slices.Concat(entries...)), slices.Concat(problems...)}
 }
 
-// DefaultsLast makes the entries of default backends, whose Source.Path is -1,
-// the last that a table tries. It moves them behind the others, in place and in
-// the order that they had, and turns their pattern "/", or "", into the regular
-// expression "/", which comes after every other type and costs nothing to match.
-// On a host with negative priorities they get the lowest of these. It returns
-// entries.
+// DefaultsLast makes a table try default backends (Source.Path -1) last. It
+// moves them to the end of entries, keeping their order, and turns the pattern
+// "/" or "" into the regular expression "/", which ranks last and is free to
+// match. On a host with negative priorities they get the lowest. It modifies
+// and returns entries.
 func DefaultsLast(entries []Entry) []Entry {
 	first := slices.IndexFunc(entries, func(e Entry) bool { return e.Source.isDefault() })
 	if first < 0 {
@@ -112,19 +109,18 @@ func (e *Entry) host() string { return route.Pattern{Host: e.Pattern.Host}.Canon
 // isDefault reports whether what came from s serves a default backend.
 func (s Source) isDefault() bool { return s.Path < 0 }
 
-// Priorities of a Registration. Lower ones are asked first.
+// Priorities for a Registration. Lower values are tried first.
 const (
 	DefaultPriority  = 1000
-	FallbackPriority = 1100 // of a rewriter that takes what nobody else claims
+	FallbackPriority = 1100 // for a catch-all rewriter
 )
 
-// A Registration is a rewriter and its place among others.
+// A Registration adds a rewriter to a Dispatcher.
 type Registration struct {
 	Rewriter Rewriter
-	// Priority: lower is asked first, negative before all. 0 is that of the
-	// rewriter, if it has a method Priority() int that does not return 0, else
-	// DefaultPriority. Of equal ones the external is first, then the one that is
-	// declared first.
+	// Priority orders rewriters, lowest first, and may be negative. If it is 0, a
+	// non-zero result of the rewriter's Priority method is used, or else
+	// DefaultPriority. Ties go to external rewriters, then to declaration order.
 	Priority int
 	// External rewriters replace the built-in one of the same name.
 	External bool

@@ -10,17 +10,15 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A Source says from which place of which object an Entry came. In a Result no
-// two entries have the same Source, and as long as the object is not reordered
-// the Source stays: it is the key under which a caller carries what it keeps
-// for an entry, such as a picker, over reloads.
+// A Source identifies the part of an object that an Entry came from. It is
+// unique within a Result and stable unless the object's rules are reordered, so
+// it can key per-entry state across reloads.
 type Source struct {
 	Kind, Namespace, Name string // of the object, such as "Ingress"
-	// Rule and Path are the indexes in the object's lists of rules and, in the
-	// rule, of paths or matches. -1: none; an entry whose Path is -1 is one of a
-	// default backend.
+	// Rule and Path index the object's rules and that rule's paths or matches, or
+	// are -1. An entry with Path -1 belongs to a default backend.
 	Rule, Path int
-	// Part tells apart what came from one place, such as "canary-always".
+	// Part distinguishes entries from the same path, such as "canary-always".
 	Part string
 }
 
@@ -88,11 +86,12 @@ func (s Severity) String() string {
 // MarshalText returns what String returns.
 func (s Severity) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// A Code is the kind of a Problem. A code keeps its meaning over releases.
+// A Code classifies a Problem. Codes are stable across releases, and the
+// command "readdress codes" explains them.
 type Code string
 
-// The codes of this package. Dialects have their own beside them, which begin
-// with the dialect's name.
+// Codes common to all dialects. Each dialect defines more, prefixed with its
+// name.
 const (
 	// CodeNoHost: a rule has no host, so it serves every host that has no matching
 	// route of its own. Fix: set the host, unless you want a catch-all.
@@ -154,16 +153,15 @@ const (
 	CodeCaller Code = "caller"
 )
 
-// A Problem is something that the operator of an object is to know. It is also
-// an error.
+// A Problem is a diagnostic for the owner of an object. It implements error.
 type Problem struct {
 	Severity Severity
 	Code     Code
 	Source   Source
-	Origin   rewrite.Origin // the annotation or field, and where in its value; zero: not known
+	Origin   rewrite.Origin // the annotation or field and the offset in it, if known
 	Detail   string         // what is wrong and what to write instead
-	Related  []Source       // other places that take part
-	Err      error          // the error behind it, or nil
+	Related  []Source       // other locations involved
+	Err      error          // the underlying error, or nil
 }
 
 // Error returns the problem in one line: severity, place, code and detail.

@@ -110,7 +110,7 @@ func (s *suite) classless() {
 
 func (s *suite) empty() {
 	if t := s.rewrite(); len(t.Entries)+len(t.Problems) > 0 {
-		s.fail("of no Ingress it makes %d entries and %d problems", len(t.Entries), len(t.Problems))
+		s.fail("an empty input gives %d entries and %d problems", len(t.Entries), len(t.Problems))
 	}
 	null := s.own("null", ingress.Rule{}, rule("a.example.com"), rule("b.example.com", ingress.Path{}), rule("", ingress.Path{}))
 	null.TLS = []ingress.TLS{{}}
@@ -154,7 +154,7 @@ func (s *suite) unchanged() {
 	}
 	s.rewrite(list...)
 	if !reflect.DeepEqual(list, want) {
-		s.fail("an Ingress was changed: translate into entries, and leave manifests to their owner")
+		s.fail("an Ingress was changed: a rewriter must not modify its input")
 	}
 }
 
@@ -334,7 +334,7 @@ func (s *suite) isolation() {
 			s.fail("beside the faulty Ingress %s others have entries\n%s\ninstead of\n%s", bad.Name, show(ingress.Translation{Entries: kept}), show(ingress.Translation{Entries: want}))
 		}
 		if !listed {
-			s.fail("the fault of Ingress %s is in no problem", bad.Name)
+			s.fail("no problem is reported for the invalid Ingress %s", bad.Name)
 		}
 	}
 }

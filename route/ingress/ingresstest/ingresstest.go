@@ -1,4 +1,5 @@
-// Package ingresstest tells whether an ingress.Rewriter keeps its contract.
+// Package ingresstest is a conformance suite for implementations of
+// ingress.Rewriter.
 //
 //	func TestConformance(t *testing.T) {
 //		ingresstest.Run(t, myrewriter.New(), &ingresstest.Options{
@@ -7,8 +8,8 @@
 //		})
 //	}
 //
-// Every check has a name and says, where it fails, what was given, what came out
-// and what the contract wants: that of dekube and the doc comments of package ingress.
+// It checks the contract documented in package ingress, which follows dekube's.
+// A failure shows the input, the output and what was expected.
 package ingresstest
 
 import (
@@ -19,18 +20,18 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// Options are what the suite cannot know of a rewriter. A nil *Options is the
-// zero Options.
+// Options describes the rewriter under test. It may be nil.
 type Options struct {
-	// Class is the class that the rewriter owns; empty: its name.
+	// Class is the rewriter's ingress class. The default is its name.
 	Class string
-	// Annotations are such that the rewriter claims an Ingress that has them and
-	// no class, or one that nobody knows. They must not change what is served.
-	// nil: it claims nothing by annotations.
+	// Annotations make the rewriter claim an Ingress with a missing or unknown
+	// class, and must not affect routing. Leave it nil if the rewriter claims only
+	// by class.
 	Annotations map[string]string
-	// Classless: it claims what has neither class nor annotations.
+	// Classless is set if the rewriter claims Ingresses with no class and no
+	// annotations.
 	Classless bool
-	// Cluster is what it is given beside Ingresses; nil: the zero Cluster.
+	// Cluster is passed to the rewriter. It may be nil.
 	Cluster *ingress.Cluster
 }
 
@@ -46,8 +47,8 @@ func Run(t *testing.T, rw ingress.Rewriter, opts *Options) {
 	}
 }
 
-// Test runs every check and joins what fails, each error with the name of its
-// check. It is Run for where there is no testing.T.
+// Test is like [Run], but returns the failures as a joined error, each prefixed
+// with the name of its check.
 func Test(rw ingress.Rewriter, opts *Options) error {
 	s := newSuite(rw, opts)
 	var all []error

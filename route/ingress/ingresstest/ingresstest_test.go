@@ -104,7 +104,7 @@ func TestBadRewriters(t *testing.T) {
 				t.Entries[i].Backends[0].Upstream = "localhost:80"
 			}
 		}), []string{"are invalid and listed", "it is Invalid"}},
-		{"silent", changed(func(_ *ingress.Ingress, t *ingress.Translation) { t.Problems = nil }), []string{"is not listed", "is in no problem"}},
+		{"silent", changed(func(_ *ingress.Ingress, t *ingress.Translation) { t.Problems = nil }), []string{"is not listed", "no problem is reported"}},
 		{"one Source", changed(func(in *ingress.Ingress, t *ingress.Translation) {
 			for i := range t.Entries {
 				t.Entries[i].Source = in.Source()
