@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -88,9 +89,10 @@ func (f *File) jsonError(stop int) *Error {
 	}
 }
 
-// JSON returns n as JSON, or the error of the first Invalid node in it.
-func (f *File) JSON(n *Node) ([]byte, *Error) {
-	e := encoder{target: -1}
+// JSON returns n as JSON, or the error of the first Invalid node in it. The
+// booleans in asStrings are written as if they had quotes.
+func (f *File) JSON(n *Node, asStrings ...*Node) ([]byte, *Error) {
+	e := encoder{asStrings: asStrings, target: -1}
 	if bad := e.value(n, 0); bad != nil {
 		return nil, f.Errorf(bad, "%s", bad.text)
 	}
@@ -98,16 +100,17 @@ func (f *File) JSON(n *Node) ([]byte, *Error) {
 }
 
 // AtJSON returns the node that a byte of the JSON of n was made from.
-func (n *Node) AtJSON(offset int) *Node {
-	e := encoder{target: offset, found: n}
+func (n *Node) AtJSON(offset int, asStrings ...*Node) *Node {
+	e := encoder{asStrings: asStrings, target: offset, found: n}
 	e.value(n, 0)
 	return e.found
 }
 
 type encoder struct {
-	out    []byte
-	target int   // an offset in out
-	found  *Node // the last node that begins at or before it
+	out       []byte
+	asStrings []*Node
+	target    int   // an offset in out
+	found     *Node // the last node that begins at or before it
 }
 
 // value appends n, or returns an Invalid node.
@@ -122,8 +125,11 @@ func (e *encoder) value(n *Node, depth int) (bad *Node) {
 	case Null:
 		e.out = append(e.out, "null"...)
 	case Bool:
-		value, _ := ParseBool(n.text)
-		e.out = strconv.AppendBool(e.out, value)
+		if value, _ := ParseBool(n.text); slices.Contains(e.asStrings, n) {
+			e.string(n.text)
+		} else {
+			e.out = strconv.AppendBool(e.out, value)
+		}
 	case Number:
 		return e.number(n)
 	case String:

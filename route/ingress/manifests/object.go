@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 
 	"github.com/readdress/readdress/internal/document"
@@ -31,9 +32,10 @@ type Object struct {
 	file       *document.File
 	node       *document.Node
 	apiVersion string
-	err        *Error // why JSON is nil
-	rejected   bool   // by the Set
-	value      any    // decoded by the Set, for the kinds that it interprets
+	err        *Error           // why JSON is nil
+	asStrings  []*document.Node // words such as yes that the Set takes for strings
+	rejected   bool             // by the Set
+	value      any              // decoded by the Set, for the kinds that it interprets
 }
 
 // Parse returns the documents of a file in order, with lists replaced by their
@@ -182,31 +184,35 @@ func (o *Object) errorf(n *document.Node, format string, args ...any) *Error {
 // [*Error]. It points at the offending value if that is known, and otherwise at
 // the object.
 func (o *Object) Decode(v any) error {
-	if err := o.decode(v); err != nil {
+	if _, err := o.decode(v); err != nil {
 		return err
 	}
 	return nil
 }
 
-func (o *Object) decode(v any) *Error {
+// decode also returns the value at fault, if a string was expected in its place.
+func (o *Object) decode(v any) (notString *document.Node, _ *Error) {
 	if o.err != nil {
-		return o.err
+		return nil, o.err
 	}
 	err := json.Unmarshal(o.JSON, v)
 	if err == nil {
-		return nil
+		return nil, nil
 	}
 	// An offset counts from the start of whatever the failing decoder was given.
 	var n *document.Node
 	_, decodesItself := v.(json.Unmarshaler)
 	mismatch, _ := errors.AsType[*json.UnmarshalTypeError](err)
 	if placed, ok := errors.AsType[*jsonread.Error](err); ok && decodesItself {
-		n, err = o.node.AtJSON(placed.Offset), placed
+		n, err = o.node.AtJSON(placed.Offset, o.asStrings...), placed
 	} else if !ok && mismatch != nil {
-		n = o.node.AtJSON(int(mismatch.Offset) - 1)
+		n = o.node.AtJSON(int(mismatch.Offset)-1, o.asStrings...)
 	}
-	if n != nil && mismatch != nil {
-		return newError(o.file.Mismatch(n, mismatch.Type))
+	if n == nil || mismatch == nil {
+		return nil, o.errorf(n, "%v", err)
 	}
-	return o.errorf(n, "%v", err)
+	if mismatch.Type.Kind() == reflect.String {
+		notString = n
+	}
+	return notString, newError(o.file.Mismatch(n, mismatch.Type))
 }

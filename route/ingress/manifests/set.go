@@ -86,7 +86,7 @@ func (s *Set) decode(o *Object) bool {
 	err := o.err
 	if newValue := kinds[o.Ref.Kind].newValue; newValue != nil && isKnown(o.Ref) {
 		o.value = newValue()
-		err = o.decode(o.value)
+		err = s.decodeValue(o)
 	}
 	if err != nil {
 		o.value = nil
@@ -101,6 +101,24 @@ func (s *Set) decode(o *Object) bool {
 		v.Name = cmp.Or(v.Name, o.Ref.Name)
 	}
 	return err == nil
+}
+
+// maxRetries keeps decodeValue linear.
+const maxRetries = 32
+
+// decodeValue decodes o into o.value. Where a string is expected, an unquoted word
+// such as yes or on can only be meant as one, so it is read that way with a warning.
+func (s *Set) decodeValue(o *Object) *Error {
+	for {
+		n, err := o.decode(o.value)
+		isWord := n.Kind() == document.Bool && findFold(n.Text(), []string{"true", "false"}) == ""
+		if !isWord || len(o.asStrings) == maxRetries {
+			return err
+		}
+		s.report(ingress.Warning, CodeField, o, n, "Kubernetes reads an unquoted %s as a boolean and rejects it here: put it in quotes", n.Text())
+		o.asStrings = append(o.asStrings, n)
+		o.JSON, _ = o.file.JSON(o.node, o.asStrings...) // it succeeded before
+	}
 }
 
 // Objects returns all usable objects in the order they were read.

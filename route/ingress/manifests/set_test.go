@@ -94,7 +94,7 @@ func TestProblems(t *testing.T) {
 		"items twice":        {"kind: List\nitems: []\nitems: []", `f:3:1: manifest-object: duplicate key "items"`},
 		"a merged string":    {"kind: Ingress\nspec: {<<: a}", "f:2:12: manifest-object: the value of << is a string"},
 		"a quoted port":      {"kind: Service\nspec: {ports: [{port: '80'}]}", `f:2:23: manifest-object: "80" is a string`},
-		"yes for a string":   {"kind: HTTPRoute\nspec: {hostnames: [yes]}", `f:2:20: manifest-object: "yes" is a boolean: write a string, in quotes`},
+		"true for a string":  {"kind: HTTPRoute\nspec: {hostnames: [true]}", `f:2:20: manifest-object: "true" is a boolean: write a string, in quotes`},
 		"a label":            {"kind: Ingress\nmetadata: {name: a, labels: {b: 1}}", "f:2:33: manifest-value"},
 		"the second":         {"kind: Ingress\nmetadata: {name: a}\n---\nkind: Ingress\nmetadata: {name: a, namespace: default}", "f:4:1: manifest-duplicate: it is already defined at f:1:1"},
 		"a key twice":        {"kind: Ingress\nmetadata: {name: a}\nspec: {a: 1, a: 2}", `f:3:14: manifest-object: duplicate key "a"`},

@@ -80,6 +80,18 @@ func TestMissingPathType(t *testing.T) {
 	assert.Regexp(t, "^f:11:9: note: .*without a pathType", s.Problems[0])
 }
 
+func TestUnquotedWords(t *testing.T) {
+	s := read(t, "kind: HTTPProxy\nmetadata: {name: a}\nspec: {routes: [{permitInsecure: yes, services: [{name: on}, {name: n}]}]}")
+	route := s.HTTPProxies()[0].Routes[0]
+	assert.True(t, route.PermitInsecure)
+	assert.Equal(t, []string{"on", "n"}, []string{route.Services[0].Name, route.Services[1].Name})
+	assert.Regexp(t, "^f:3:57: manifest-field: .* on .*\nf:3:69: .* n .*\n$", problems(s))
+
+	s = read(t, "kind: HTTPRoute\nspec: {hostnames: ["+strings.Repeat("y,", 100)+"]}")
+	assert.Empty(t, s.HTTPRoutes())
+	assert.Contains(t, problems(s), `manifest-object: "y" is a boolean`)
+}
+
 func TestBareList(t *testing.T) {
 	s := read(t, "["+jsonA+","+jsonB+"]")
 	assert.Equal(t, []string{"a", "b"}, names(s))
