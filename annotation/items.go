@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -129,7 +130,7 @@ func (p *parser) noField(r *reader, name str, left []string) {
 	}
 	at := r.locate(name, diverges(name.text, left))
 	advice := instead(name.text, "params, when or order", fields[:])
-	if near := nearest(name.text, fields[:]); near != "" && !slices.Contains(left, near) {
+	if near := names.Guess(name.text, fields[:]); near != "" && !slices.Contains(left, near) {
 		advice = near + " is already set, so remove it"
 	}
 	p.fail(at, CodeUnknownField, "unknown field "+quote(name.text)+": "+advice)

@@ -45,7 +45,7 @@ var keywords = [...]keyword{
 var unknownKeyword = keyword{form: formAny, example: "..."}
 
 // slips are names that people write and that are too far from what they mean
-// for nearest. path-add and path-prefix-delete are in the design document of
+// for names.Guess. path-add and path-prefix-delete are in the design document of
 // ingress-bfe.
 var slips = map[string]string{
 	"path-add":           "path-prefix-add",

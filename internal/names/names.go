@@ -1,6 +1,11 @@
 // Package names finds the name that was meant.
 package names
 
+import (
+	"math"
+	"strings"
+)
+
 // longest is the number of bytes of a name for which a near one is looked for.
 const longest = 64
 
@@ -9,13 +14,26 @@ const longest = 64
 // a third of the name, or two bytes, or if name is longer than any name would be.
 // Its time is linear in the candidates' bytes.
 func Nearest(name string, candidates []string) string {
+	return closest(name, candidates, func(c string) (edits, limit int) { return Edits(name, c), max(2, len(name)/3) })
+}
+
+// Guess is like Nearest, for a handful of candidates of which one must have been
+// meant. It ignores letter case, and gives up only if two thirds of the bytes differ.
+func Guess(name string, candidates []string) string {
+	name = strings.ToLower(name)
+	return closest(name, candidates, func(c string) (edits, limit int) {
+		return Edits(name, strings.ToLower(c)), (2*max(len(name), len(c)) - 1) / 3
+	})
+}
+
+func closest(name string, candidates []string, distance func(string) (edits, limit int)) string {
 	if len(name) > longest {
 		return ""
 	}
-	best, least := "", max(2, len(name)/3)+1
+	best, least := "", math.MaxInt
 	for _, c := range candidates {
-		if d := Edits(name, c); d < least {
-			best, least = c, d
+		if edits, limit := distance(c); edits <= limit && edits < least {
+			best, least = c, edits
 		}
 	}
 	return best
