@@ -67,6 +67,7 @@ func annotations(entries []ingress.Entry) ([]byte, []ingress.Problem, error) {
 	for i := range entries {
 		w.entry(&entries[i])
 	}
+	w.checkPriorities()
 	var out []byte
 	for _, m := range w.manifests {
 		text, err := appendYAML(out, m)
@@ -82,6 +83,7 @@ type writer struct {
 	manifests []*manifestJSON
 	index     map[string]int         // by object and annotations
 	names     map[ingress.Source]int // how many manifests an object has become
+	written   []written
 	problems  []ingress.Problem
 }
 
@@ -178,6 +180,7 @@ func (w *writer) add(e *ingress.Entry, made map[string]string) {
 		m.Spec.ClassName = "bfe"
 		w.manifests = append(w.manifests, m)
 	}
+	w.written = append(w.written, written{e, &w.manifests[i].Metadata})
 	spec := &w.manifests[i].Spec
 	if backend := backendOf(e); isDefault(e) {
 		spec.Default = &backend
@@ -194,6 +197,41 @@ func (w *writer) add(e *ingress.Entry, made map[string]string) {
 			r.HTTP = new(httpJSON)
 		}
 		r.HTTP.Paths = append(r.HTTP.Paths, p)
+	}
+}
+
+// A written is an entry and the Ingress that it has become part of.
+type written struct {
+	entry *ingress.Entry
+	in    *metadataJSON
+}
+
+// checkPriorities warns about entries that get another entry's requests because
+// an Ingress has no priorities. Only prefixes and exact paths are written, so it
+// is enough to look up each path and one below it, with and without priorities.
+func (w *writer) checkPriorities() {
+	slices.SortStableFunc(w.written, func(a, b written) int { // as a Dispatcher will
+		return cmp.Or(cmp.Compare(a.in.Namespace, b.in.Namespace), cmp.Compare(a.in.Name, b.in.Name))
+	})
+	routes := make([]route.Route[*ingress.Entry], len(w.written))
+	for i, x := range w.written {
+		routes[i].Pattern, routes[i].Value = x.entry.Pattern, x.entry
+	}
+	before, _ := route.NewTable(routes, nil) // the entries come from a table
+	for i := range routes {
+		routes[i].Pattern.Priority = 0
+	}
+	after, _ := route.NewTable(routes, nil)
+	for _, r := range routes {
+		p := r.Pattern.Canonical()
+		for _, path := range []string{p.Path, strings.TrimSuffix(p.Path, "/") + "/*"} { // no written path has an asterisk
+			was, _ := before.Lookup(p.Host, path)
+			if now, _ := after.Lookup(p.Host, path); now == r.Value && was.Pattern.Priority != now.Pattern.Priority {
+				w.report(ingress.Warning, CodePartly, now, "path %.64q is now tried before %.64q instead of after it: there is no annotation for priorities", p.Path, was.Pattern.Path)
+				w.problems[len(w.problems)-1].Related = []ingress.Source{was.Source}
+				break
+			}
+		}
 	}
 }
 

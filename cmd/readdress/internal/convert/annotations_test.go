@@ -20,3 +20,23 @@ func TestAsterisk(t *testing.T) {
 		t.Errorf("%q, %v, %v", out, problems, err)
 	}
 }
+
+func TestPriorities(t *testing.T) {
+	for _, host := range []string{"shop.example", "*.shop.example", ""} {
+		for high, warnings := range map[string]int{"/": 1, "/api": 1, "/api/v1": 0, "/other": 0} {
+			backends := []ingress.Backend{{Service: ingress.Service{Name: "web", Port: 80}, Weight: 1}}
+			out, problems, err := Write("annotations", []ingress.Entry{
+				{Source: ingress.Source{Name: "b"}, Pattern: route.Pattern{Host: host, Path: high, Priority: 1}, Backends: backends},
+				{Source: ingress.Source{Name: "a"}, Pattern: route.Pattern{Host: host, Path: "/api"}, Backends: backends},
+			}, &Options{})
+			if err != nil || strings.Count(string(out), "pathType") != 2 || len(problems) != warnings {
+				t.Errorf("%s%s before /api: %q, %v, %v", host, high, out, problems, err)
+			}
+			for _, p := range problems {
+				if p.Code != CodePartly || p.Source.Name != "a" || p.Related[0].Name != "b" {
+					t.Errorf("%s%s before /api: %v", host, high, p)
+				}
+			}
+		}
+	}
+}
