@@ -1,173 +1,99 @@
 package bfe
 
-// A condition as alternatives, each of which an entry can say: the disjunctive
-// normal form, with "!" pushed down to the primitives.
-
 import (
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
-// An alternative is what one entry matches. The zero alternative matches every
-// request.
+// An alternative is a conjunction that one entry can match. A condition is a list
+// of them, its disjunctive normal form. The zero value matches every request.
 type alternative struct {
 	pattern route.Pattern
-	deep    bool // the wildcard of the host stands for any number of labels
+	deep    bool // the host's wildcard matches any number of labels
 	when    route.Conditions
 }
 
-// A brancher makes alternatives of a condition.
+// A brancher turns a condition into alternatives. After the first fault its
+// results are meaningless.
 type brancher struct {
-	deep   bool // the table's wildcards stand for names of any depth
-	budget int  // of what may still be combined, by which time stays linear
+	deep   bool // the table's wildcards match any number of labels
+	budget int  // for combinations; it keeps the time linear
 	warn   func(at int, code ingress.Code, detail string)
+	fault  *fault
 }
 
-// branch returns the alternatives of x, or of !x.
-func (b *brancher) branch(x *expr, not bool) ([]alternative, *condError) {
-	switch {
-	case x.op == 'p':
-		return b.call(&x.primitive, not)
-	case x.op == '!':
-		return b.branch(x.args[0], !not)
+func budgetOf(condition string) int { return 512 + 2*len(condition) }
+
+func (b *brancher) fail(at int, format string, args ...any) {
+	if b.fault == nil {
+		b.fault = faultAt(at, format, args...)
 	}
-	var all []alternative
-	for i, arg := range x.args {
-		list, err := b.branch(arg, not)
-		switch {
-		case err != nil:
-			return nil, err
-		case i == 0:
-			all = list
-		case (x.op == '&') != not:
-			if all, err = b.and(all, list, arg); err != nil {
-				return nil, err
-			}
-		default:
-			all = append(all, list...)
-		}
-	}
-	return all, nil
 }
 
-// budgetOf returns what the combinations of a condition may cost.
-func budgetOf(text string) int { return 512 + 2*len(text) }
-
-// spend takes a cost from the budget, or says that it is used up.
-func (b *brancher) spend(cost, at int) *condError {
+// spend takes a cost from the budget, and reports whether to go on.
+func (b *brancher) spend(cost, at int) bool {
 	if b.budget -= cost; b.budget < 0 {
-		return &condError{at, "the condition has too many combinations: write a rule for each"}
+		b.fail(at, "the condition has too many combinations: write a rule for each")
 	}
-	return nil
+	return b.fault == nil
 }
 
-// and returns each of list combined with each of others. Combinations that no
-// request meets are left out.
-func (b *brancher) and(list, others []alternative, x *expr) ([]alternative, *condError) {
-	var out []alternative
-	for i := range list {
-		for j := range others {
-			both, ok, detail := list[i].and(&others[j])
-			if detail != "" {
-				return nil, &condError{x.first(), detail}
+// and combines each of list with each of others, unless no request matches both.
+func (b *brancher) and(list, others []alternative, at int) (out []alternative) {
+	for _, x := range list {
+		for _, y := range others {
+			when := route.Conditions{Headers: slices.Concat(x.when.Headers, y.when.Headers), Cookies: slices.Concat(x.when.Cookies, y.when.Cookies)}
+			if !b.spend(1+len(when.Headers)+len(when.Cookies)+(len(x.pattern.Path)+len(y.pattern.Path))/16, at) {
+				return nil
 			}
-			cost := 1 + len(both.when.Headers) + len(both.when.Cookies) + (len(list[i].pattern.Path)+len(others[j].pattern.Path))/16
-			if err := b.spend(cost, x.first()); err != nil {
-				return nil, err
-			}
-			if ok {
-				out = append(out, both)
+			host, hostsMeet := narrower(x, y, coversHost)
+			path, pathsMeet := narrower(x.pattern, y.pattern, coversPath)
+			if path.Host = host.pattern.Host; hostsMeet && pathsMeet {
+				out = append(out, alternative{path, host.deep, when})
+			} else if hostsMeet && (x.pattern.Type == route.Regex || y.pattern.Type == route.Regex) {
+				b.fail(at, "two conditions on the path are unsupported if one ignores letter case: write one")
 			}
 		}
 	}
-	return out, nil
+	return out
 }
 
-// first returns the offset of the first primitive in x.
-func (x *expr) first() int {
-	for x.op != 'p' {
-		x = x.args[0]
+// narrower returns the one of a and b that the other covers, if there is one.
+func narrower[T any](a, b T, covers func(T, T) bool) (T, bool) {
+	if covers(a, b) {
+		return b, true
 	}
-	return x.at
+	return a, covers(b, a)
 }
 
-// and returns what matches both; ok is false if nothing does. detail says why
-// that cannot be said.
-func (a *alternative) and(o *alternative) (both alternative, ok bool, detail string) {
-	both.when.Headers = append(slices.Clip(a.when.Headers), o.when.Headers...)
-	both.when.Cookies = append(slices.Clip(a.when.Cookies), o.when.Cookies...)
-	host := a
-	switch {
-	case a.coversHost(o):
-		host = o
-	case !o.coversHost(a):
-		return both, false, ""
+// coversHost reports whether a matches every host that b matches.
+func coversHost(a, b alternative) bool {
+	host, other := a.pattern.Host, b.pattern.Host
+	if suffix, ok := strings.CutPrefix(host, "*"); ok {
+		labels, ok := strings.CutSuffix(other, suffix)
+		return ok && labels != "" && (a.deep || !b.deep && !strings.Contains(labels, "."))
 	}
-	both.pattern.Host, both.deep = host.pattern.Host, host.deep
-
-	p, q := a.pattern, o.pattern
-	if q.Path != "" && covers(p, q) {
-		p, q = q, p
-	}
-	both.pattern.Path, both.pattern.Type = p.Path, p.Type
-	switch {
-	case covers(q, p):
-		return both, true, ""
-	case p.Type == route.Regex || q.Type == route.Regex:
-		return both, false, "two conditions on the path, of which one does not mind letter case, cannot be said by one entry: write one"
-	}
-	return both, false, ""
+	return host == "" || host == other
 }
 
-// coversHost reports whether a matches every host that o matches.
-func (a *alternative) coversHost(o *alternative) bool {
-	host, other := a.pattern.Host, o.pattern.Host
+// coversPath reports whether p matches every path that q matches. An absent path
+// is the widest of all, and a regular expression covers only itself.
+func coversPath(p, q route.Pattern) bool {
 	switch {
-	case host == "":
+	case p.Path == "" || q.Path == "":
+		return p.Path == ""
+	case p.Path == "/" && p.Type != route.Exact:
 		return true
-	case host == other:
-		return a.deep || !o.deep
-	case !strings.HasPrefix(host, "*."):
-		return false
-	}
-	rest, ok := strings.CutSuffix(other, host[1:])
-	return ok && rest != "" && (a.deep || !strings.Contains(rest, "."))
-}
-
-// covers reports whether the path of p matches every path that q's matches. An
-// empty one matches all. Regular expressions cover only themselves.
-func covers(p, q route.Pattern) bool {
-	if p.Path == "" {
-		return true
-	}
-	a := canonical(p.Path)
-	if p.Type == route.Prefix || a == "/" && p.Type == route.TextPrefix {
-		a = strings.TrimSuffix(a, "/")
-	}
-	switch {
-	case a == "":
-		return true
-	case q.Path == "":
-		return false
 	case p.Type == route.Regex || q.Type == route.Regex:
 		return p.Type == q.Type && p.Path == q.Path
+	case p.Type == route.TextPrefix && q.Type == route.TextPrefix:
+		return strings.HasPrefix(export.Canonical(q.Path), export.Canonical(p.Path))
+	case p.Type == route.TextPrefix:
+		return strings.HasPrefix(export.PathOf(q).Text, export.Canonical(p.Path))
 	}
-	b := canonical(q.Path)
-	if q.Type == route.Prefix {
-		b = strings.TrimSuffix(b, "/")
-	}
-	rest, ok := strings.CutPrefix(b, a)
-	switch p.Type {
-	case route.Exact:
-		return q.Type == route.Exact && ok && rest == ""
-	case route.TextPrefix:
-		return ok
-	}
-	if rest == "" {
-		return ok && q.Type != route.TextPrefix
-	}
-	return ok && rest[0] == '/'
+	return export.PathOf(p).Contains(export.PathOf(q))
 }

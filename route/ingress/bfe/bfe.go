@@ -1,202 +1,186 @@
 package bfe
 
-// The rewriter: from an Ingress to its entries.
-
 import (
-	"errors"
-	"fmt"
+	"cmp"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
 // Name is the name of the rewriter and of its class.
 const Name = "bfe"
 
-// Options say what an Ingress cannot say. A nil *Options and the zero Options
-// are the defaults.
+// Options configure the rewriter. Nil is the zero value.
 type Options struct {
-	// TableOrder runs rewrites that no "order" puts in order, and whose result
-	// depends on it, in the order of package annotation's table, with a warning.
-	// Without it they are an error.
+	// TableOrder accepts rewrites whose result depends on an order that the
+	// annotations do not give. They run in the order of package annotation's table,
+	// with a warning. By default they are an error.
 	TableOrder bool
-	// RedirectHosts are where redirect.url-from-query may lead beside paths of
-	// the same host: names, and "*.suffix" for every name below suffix.
+	// RedirectHosts are the other hosts that redirect.url-from-query may redirect
+	// to: names, and "*.suffix" for every name below suffix.
 	RedirectHosts []string
 }
 
 // New returns the rewriter for Ingresses of class bfe, or of no known class and
 // with an annotation of BFE. It copies opts and is safe for concurrent use.
 func New(opts *Options) ingress.Rewriter {
-	var o Options
-	if opts != nil {
-		o = *opts
-		o.RedirectHosts = slices.Clone(o.RedirectHosts)
-	}
+	o := *cmp.Or(opts, new(Options))
+	o.RedirectHosts = slices.Clone(o.RedirectHosts)
 	match := func(in *ingress.Ingress, c *ingress.Cluster) bool {
-		return c.Claims(in, []string{Name}, []string{prefix})
+		return c.Claims(in, []string{Name}, table.Prefixes)
 	}
 	return ingress.Each(Name, match, o.translate)
 }
 
 // A translator makes the entries of one Ingress.
 type translator struct {
-	opts *Options
-	in   *ingress.Ingress
-	c    *ingress.Cluster
-	out  ingress.Translation
-
-	faulty  bool           // nothing can be served
-	rules   []rewrite.Rule // of the entries
-	forward []rewrite.Rule // of their backends
-	strip   int            // the most segments that a rule strips
-	origin  rewrite.Origin // of that rule
-	when    route.Conditions
-	to      *redirect // nil: none
-
-	defaultDone bool // the default backend's Services have been judged
+	settings
+	made        int  // backends that groups have been expanded to
+	defaultDone bool // the problems of the default backend's group have been reported
 }
 
-func (o *Options) translate(in *ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := &translator{opts: o, in: in, c: c}
-	t.unknownKeys()
-	t.rewrites()
-	t.router()
-	t.redirect()
-	weights := t.weights()
-	rules := t.paths(weights)
-	if !t.faulty {
-		for i := range rules {
-			t.entries(&rules[i], weights)
-		}
+func (o *Options) translate(in *ingress.Ingress, c *ingress.Cluster) (out ingress.Translation) {
+	t := translator{settings: settings{opts: o, in: in, c: c}}
+	t.Out, t.Table = &out, table
+	paths := t.Open(in, c)
+	t.Apply(&t.settings)
+	out.Problems = slices.DeleteFunc(out.Problems, t.isExpected)
+	out.Entries = slices.Grow(out.Entries, len(paths))
+	for i := range paths {
+		t.path(&paths[i])
 	}
-	t.unused(weights)
-	return t.out
+	for _, g := range slices.SortedFunc(maps.Values(t.groups), func(a, b *group) int { return a.index - b.index }) {
+		t.reportGroup(g)
+	}
+	return out
 }
 
-// report adds a problem of the Ingress as a whole, or of a place in it.
-func (t *translator) report(s ingress.Severity, code ingress.Code, at ingress.Source, o rewrite.Origin, format string, args ...any) {
-	t.out.Problems = append(t.out.Problems, ingress.Problem{
-		Severity: s, Code: code, Source: at, Origin: o, Detail: fmt.Sprintf(format, args...),
-	})
+// group returns the backend of a path, and the group that it names or nil.
+func (t *translator) group(path ingress.Source) (ref *ingress.BackendRef, g *group) {
+	if ref = t.in.Default; path.Path >= 0 {
+		ref = t.in.Rules[path.Rule].Paths[path.Path].Backend
+	}
+	if ref != nil && !ref.IsResource {
+		g = t.groups[ref.Service]
+	}
+	return ref, g
 }
 
-// refuse reports a fault because of which nothing of the Ingress is served.
-func (t *translator) refuse(code ingress.Code, o rewrite.Origin, format string, args ...any) {
-	t.faulty = true
-	t.report(ingress.Error, code, t.in.Source(), o, format+": the Ingress is not served", args...)
+// isExpected reports whether p is normal for BFE: a rule for every host, or a
+// backend that does not resolve because it names a group.
+func (t *translator) isExpected(p ingress.Problem) bool {
+	switch p.Code {
+	case ingress.CodeBadName, ingress.CodeUnknownService, ingress.CodeDefaultPort, ingress.CodeUnresolvedPort, ingress.CodeUnknownPort:
+		_, g := t.group(p.Source)
+		return g != nil
+	}
+	return p.Code == ingress.CodeNoHost
 }
 
-// rewrites reads the rewrite-url annotations.
-func (t *translator) rewrites() {
-	plan, err := annotation.Parse(t.in.Annotations, &annotation.Options{TableOrder: t.opts.TableOrder, Rewrite: judge.Options(t.c)})
-	if faults, ok := errors.AsType[annotation.ErrorList](err); ok {
-		t.faulty = true
-		t.annotationErrors(ingress.Error, faults)
+func (t *translator) reportGroup(g *group) {
+	if r := t.For(t.Source); g.fault != nil {
+		r.Fail(class.Rewrite, CodeWeight, g.origin(g.fault.at), "group %s: %s", quote(g.name), g.fault.detail)
+	}
+	if !g.used {
+		t.Warn(CodeWeight, g.origin(g.offset), "no path has Service %s as its backend: write the name of the group there", quote(g.name))
 		return
 	}
-	t.annotationErrors(ingress.Warning, plan.Warnings)
-	for _, r := range plan.Rules {
-		if r.Action.Op() == rewrite.OpStripPathSegments {
-			if n := count(r.Action.Args()[0]); n > t.strip {
-				t.strip, t.origin = n, r.Origin
-			}
-		}
-		if r.Hook == rewrite.Forward {
-			t.forward = append(t.forward, r)
-		} else {
-			t.rules = append(t.rules, r)
-		}
+	for _, s := range g.shares {
+		r := dialect.Report{Out: t.Out, Source: t.Source, Where: "on Service " + s.service + ": "}
+		r.Leftovers(dialect.BFE, dialect.Service, dialect.ServiceAnnotations(t.c, ingress.Service{Namespace: t.Source.Namespace, Name: s.service}), nil)
 	}
 }
 
-func (t *translator) annotationErrors(s ingress.Severity, list annotation.ErrorList) {
-	for _, e := range list {
-		p := ingress.Problem{Severity: s, Code: CodeRewrite, Source: t.in.Source(), Detail: e.Detail, Err: e}
-		if e.Key != "" {
-			p.Origin = rewrite.Origin{Key: e.Key, Index: e.Index, Offset: e.Offset}
+// path adds the entries of one path.
+func (t *translator) path(p *ingress.PathRule) {
+	r, pattern := t.For(p.Source), route.Pattern{Host: p.Host, Path: p.Path}
+	if p.Type == "Exact" {
+		pattern.Type = route.Exact
+	}
+	switch backends := t.backends(&r, p); {
+	case strings.Contains(strings.TrimPrefix(p.Host, "*."), "*"):
+		r.Fail(class.Route, CodeHost, rewrite.Origin{}, `host %.64q has a misplaced "*": write "*." and a name, which matches one label`, p.Host)
+	case strings.Contains(p.Path, "*"):
+		r.Fail(class.Route, CodePath, rewrite.Origin{}, `path %.64q has a "*": remove it and use pathType Prefix`, p.Path)
+		t.Out.Problems[len(t.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: pattern}
+	case t.unmatchable:
+	case backends == nil:
+		e := dialect.ClosedEntry(p, pattern)
+		e.When = t.when
+		t.Out.Entries = append(t.Out.Entries, e)
+	default:
+		if n, strip := strings.Count(strings.TrimSuffix(p.Path, "/"), "/"), export.Stripped(t.strip.Action); n < strip && !p.Default {
+			r.Warn(CodeStripShort, t.strip.Origin, "path %.64q has %d of the %d segments to strip: a request with fewer than %[3]d is not stripped", p.Path, n, strip)
 		}
-		for i, o := range e.Related {
-			p.Detail += []string{" (see ", ", "}[min(i, 1)] + o.Key
-			if o.Offset >= 0 {
-				p.Detail += " at offset " + strconv.Itoa(o.Offset)
-			}
-		}
-		if len(e.Related) > 0 {
-			p.Detail += ")"
-		}
-		t.out.Problems = append(t.out.Problems, p)
+		t.serve(ingress.Entry{Source: p.Source, Pattern: pattern, When: t.when, Backends: backends, Rules: slices.Clip(t.rules)})
 	}
 }
 
-// paths returns the paths of the Ingress that can be served. Those whose
-// Service is a group have a backend that stands for it.
-func (t *translator) paths(w *weights) []ingress.PathRule {
-	rules, problems := t.c.Paths(w.standIns(t.in))
-	for _, p := range problems {
-		switch {
-		case p.Code == ingress.CodeNoHost: // BFE means every host, and says so
-		case p.Code == ingress.CodeResourceBackend && w.of(t.ref(p.Source)) != nil: // a stand-in
-		default:
-			t.out.Problems = append(t.out.Problems, p)
-		}
+// serve adds e, and an entry before it if only one scheme is redirected.
+func (t *translator) serve(e ingress.Entry) {
+	for i := range e.Backends {
+		e.Backends[i].Rules = slices.Clip(t.forward)
 	}
-	return slices.DeleteFunc(rules, func(r ingress.PathRule) bool {
-		switch host := strings.TrimPrefix(r.Host, "*."); {
-		case strings.Contains(host, "*"):
-			t.report(ingress.Error, CodeHost, r.Source, rewrite.Origin{}, `host %.64q has a "*" that is not "*." at its beginning: the path is not served; write "*." and a name, which stands for one label`, r.Host)
-		case strings.Contains(r.Path, "*"):
-			t.report(ingress.Error, CodePath, r.Source, rewrite.Origin{}, `path %.64q has a "*": the path is not served; write it without, with pathType Prefix`, r.Path)
-		default:
-			return false
-		}
-		return true
-	})
-}
-
-// entries adds the entries of one path.
-func (t *translator) entries(r *ingress.PathRule, w *weights) {
-	toScheme := t.to != nil && t.to.scheme != ""
-	entries := 1
-	if toScheme {
-		entries = 2
-	}
-	backends, ok := t.backends(r, w, entries)
-	if !ok {
-		return
-	}
-	t.defaultDone = t.defaultDone || r.Default
-	for i := range backends {
-		backends[i].Rules = slices.Clip(t.forward)
-	}
-	e := ingress.Entry{
-		Source:   r.Source,
-		Pattern:  route.Pattern{Host: r.Host, Path: r.Path},
-		When:     t.when,
-		Backends: backends,
-		Rules:    slices.Clip(t.rules),
-	}
-	if r.Type == "Exact" {
-		e.Pattern.Type = route.Exact
-	}
-	if segments := strings.Count(strings.TrimSuffix(r.Path, "/"), "/"); segments < t.strip && !r.Default {
-		t.report(ingress.Warning, CodeStripShort, r.Source, t.origin, "path %.64q has %d of the %d segments to strip: a request with fewer than %d is not stripped", r.Path, segments, t.strip, t.strip)
-	}
-	if toScheme {
+	if to := t.redirect; to != nil && to.scheme == "" {
+		e.Redirect = new(to.Redirect)
+	} else if to != nil {
 		other := e
-		other.Source.Part = strings.TrimPrefix(other.Source.Part+" redirect", " ")
-		other.When.Scheme = t.to.scheme
-		other.Backends = slices.Clone(backends)
-		other.Redirect = t.to.copy()
-		t.out.Entries = append(t.out.Entries, other)
-	} else if t.to != nil {
-		e.Redirect = t.to.copy()
+		other.Source.Part = strings.TrimSpace(e.Source.Part + " redirect")
+		other.When.Scheme, other.Redirect, other.Backends = to.scheme, new(to.Redirect), slices.Clone(e.Backends)
+		t.Out.Entries = append(t.Out.Entries, other)
 	}
-	t.out.Entries = append(t.out.Entries, e)
+	t.Out.Entries = append(t.Out.Entries, e)
+}
+
+// backends returns the backends of a path, or nil if it cannot be served.
+func (t *translator) backends(r *dialect.Report, p *ingress.PathRule) []ingress.Backend {
+	ref, g := t.group(p.Source)
+	if g != nil {
+		g.used = true
+	}
+	switch {
+	case r.Closed(), r.Omitted(), g != nil && g.fault != nil:
+		return nil
+	case g == nil:
+		return []ingress.Backend{p.Backend}
+	}
+	n := len(g.shares)
+	if t.redirect != nil && t.redirect.scheme != "" {
+		n *= 2 // the path has two entries
+	}
+	if t.made+n > maxBackends {
+		r.Fail(class.Rewrite, CodeWeight, g.origin(g.offset), "the paths that name groups have more than %d backends: write fewer Services in group %s, or move paths to another Ingress", maxBackends, quote(g.name))
+		return nil
+	}
+	t.made += n
+	return t.resolve(p, *ref, g)
+}
+
+// resolve returns the backends of a group, on the port of ref. A default backend
+// serves several hosts, and its problems are reported once.
+func (t *translator) resolve(p *ingress.PathRule, ref ingress.BackendRef, g *group) (list []ingress.Backend) {
+	at, repeated := p.Source, false
+	if p.Default {
+		at, repeated, t.defaultDone = t.Source, t.defaultDone, true
+	}
+	for _, s := range g.shares {
+		ref.Service = s.service
+		b, problems := t.c.Resolve(t.in.Namespace, ref)
+		b.Weight = s.weight
+		if list = append(list, b); repeated {
+			continue
+		}
+		for _, problem := range problems {
+			problem.Source, problem.Origin = at, g.origin(s.offset)
+			t.Out.Problems = append(t.Out.Problems, problem)
+		}
+	}
+	return list
 }

@@ -5,6 +5,7 @@ package bfe_test
 import (
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/ingresstest"
@@ -71,6 +73,43 @@ func codes(problems []ingress.Problem) (out []string) {
 	return out
 }
 
+// served returns the entries that do not answer 500.
+func served(t ingress.Translation) []ingress.Entry {
+	return slices.DeleteFunc(slices.Clone(t.Entries), func(e ingress.Entry) bool {
+		return e.Redirect == nil && len(e.Backends) == 1 && e.Backends[0].Invalid
+	})
+}
+
+// The path keeps its route, so that a broader one does not get its requests.
+func TestInvalidAnnotationClosesPath(t *testing.T) {
+	for _, name := range []string{"rewrite-url.path", "Rewrite-URL.path", "redirect.url-set", "redirect.response-status", "balance.weight"} {
+		got := translate(manifest(t, map[string]string{name: "x", "router.header": "A: 1"}, "h.com/a=web"), nil)
+		require.Len(t, got.Entries, 1, name)
+		assert.Empty(t, served(got), name)
+		assert.Equal(t, route.Pattern{Host: "h.com", Path: "/a"}, got.Entries[0].Pattern)
+		assert.Equal(t, []route.Condition{{Name: "A", Value: "1"}}, got.Entries[0].When.Headers)
+
+		got = translate(manifest(t, map[string]string{name: "x", "router.header": "A"}, "h.com/a=web"), nil)
+		assert.Empty(t, got.Entries, "without its condition it would take the requests of others")
+	}
+}
+
+func TestForeignGuards(t *testing.T) {
+	in := manifest(t, map[string]string{"balance.weight": `{"group": {"member": 1}}`}, "h.com/a=web", "h.com/b=group")
+	in.Annotations["nginx.ingress.kubernetes.io/auth-url"] = "https://auth.example"
+	got := translate(in, &ingress.Cluster{Service: func(_, name string) (ingress.ServiceInfo, bool) {
+		if name == "group" {
+			return ingress.ServiceInfo{}, false
+		}
+		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: map[string]string{"konghq.com/plugins": "acl"}}, true
+	}})
+	assert.Len(t, served(got), 2)
+	require.Equal(t, slices.Repeat([]string{"warning foreign-dialect"}, 3), codes(got.Problems))
+	for i, want := range []string{"auth-url.*ingress-nginx.*open", "Service web.*Kong.*open", "Service member.*Kong.*open"} {
+		assert.Regexp(t, want, got.Problems[i].Detail)
+	}
+}
+
 // Problems name the annotation and the byte.
 func TestProblemPlaces(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -94,8 +133,8 @@ func TestProblemPlaces(t *testing.T) {
 		"redirect":        {map[string]string{"redirect.url-prefix-add": "http://a.com/x#y"}, "redirect.url-prefix-add", 14, "query and fragment"},
 		"redirect, self":  {map[string]string{"redirect.url-prefix-add": "/"}, "redirect.url-prefix-add", 0, "to itself for ever: write a URL"},
 		"redirect, host":  {map[string]string{"redirect.url-prefix-add": "https://a_b@c.com/x"}, "redirect.url-prefix-add", 8, "SetHost"},
-		"redirect, slash": {map[string]string{"redirect.url-set": `https://a.example\@evil`}, "redirect.url-set", 8, "is no host"},
-		"redirect, user":  {map[string]string{"redirect.url-set": "https://a.example@evil/"}, "redirect.url-set", 8, "is no host"},
+		"redirect, slash": {map[string]string{"redirect.url-set": `https://a.example\@evil`}, "redirect.url-set", 8, "is not a valid host"},
+		"redirect, user":  {map[string]string{"redirect.url-set": "https://a.example@evil/"}, "redirect.url-set", 8, "is not a valid host"},
 		"redirect, IDN":   {map[string]string{"redirect.url-set": "https://bücher.example/"}, "redirect.url-set", 8, "write xn--bcher-kva.example"},
 		"redirect, UTF-8": {map[string]string{"redirect.url-set": `/é"<>`}, "redirect.url-set", 1, "write %C3%A9"},
 		"redirect, quote": {map[string]string{"redirect.url-set": `https://a.com/x"<>`}, "redirect.url-set", 15, "write %22"},
@@ -104,8 +143,8 @@ func TestProblemPlaces(t *testing.T) {
 		"redirect, %":     {map[string]string{"redirect.url-set": "/%41%4"}, "redirect.url-set", 4, "write %25"},
 		"redirect, byte":  {map[string]string{"redirect.url-set": "/a b"}, "redirect.url-set", 2, "%HH"},
 		"redirect, two":   {map[string]string{"redirect.url-set": "/a", "redirect.scheme-set": "https"}, "redirect.scheme-set", 0, "redirect.url-set"},
-		"unknown":         {map[string]string{"balance.weights": ""}, "balance.weights", 0, "write " + prefix + "balance.weight"},
-		"unknown, slip":   {map[string]string{"redirect.status": ""}, "redirect.status", 0, "write " + prefix + "redirect.response-status"},
+		"unknown":         {map[string]string{"balance.weights": ""}, "balance.weights", 0, "did you mean " + prefix + "balance.weight"},
+		"unknown, slip":   {map[string]string{"redirect.status": ""}, "redirect.status", 0, "did you mean " + prefix + "redirect.response-status"},
 		"unknown, far":    {map[string]string{"something-else-altogether": ""}, "something-else-altogether", 0, "remove it"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -116,7 +155,7 @@ func TestProblemPlaces(t *testing.T) {
 			assert.Equal(t, c.offset, p.Origin.Offset)
 			assert.Contains(t, p.Detail, c.detail)
 			assert.Equal(t, "Ingress default/web", p.Source.String())
-			assert.Equal(t, p.Severity == ingress.Error, len(got.Entries) == 0)
+			assert.Equal(t, p.Severity == ingress.Error, len(served(got)) == 0)
 		})
 	}
 }
@@ -164,7 +203,7 @@ func TestBadInput(t *testing.T) {
 	deep := strings.Repeat("[", 100) + strings.Repeat("]", 100)
 	for _, value := range []string{"", " ", "{", "null", "0", `"x"`, deep, "{\"web\":" + deep + "}", "\xff", "{\"\\ud800\": {\"a\": 1}}"} {
 		got := translate(manifest(t, map[string]string{"balance.weight": value}, "h.com/=web"), nil)
-		assert.Empty(t, got.Entries, "%q", value)
+		assert.Empty(t, served(got), "%q", value)
 		assert.Equal(t, []string{"error bfe-weight"}, codes(got.Problems), "%q", value)
 	}
 }

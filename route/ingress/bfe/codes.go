@@ -6,7 +6,7 @@ import "github.com/readdress/readdress/route/ingress"
 
 // Codes of problems with Ingresses, which the rewriter reports.
 const (
-	// CodeRewrite: a rewrite-url annotation is invalid, and the Ingress is not served.
+	// CodeRewrite: a rewrite-url annotation is invalid, so the paths answer 500.
 	// As a warning, an ambiguous order was resolved. Problem.Err is the
 	// *annotation.Error. Fix: follow the message.
 	CodeRewrite ingress.Code = "bfe-rewrite"
@@ -14,10 +14,10 @@ const (
 	// the Ingress is not served. Fix: use the form "name: value".
 	CodeRouter ingress.Code = "bfe-router"
 	// CodeWeight: balance.weight is invalid or has too many backends, so the paths that
-	// depend on it are not served. As a warning, a group is unused. Fix: use {"name":
+	// depend on it answer 500. As a warning, a group is unused. Fix: use {"name":
 	// {"service": weight}} with non-negative integers, not all 0.
 	CodeWeight ingress.Code = "bfe-weight"
-	// CodeRedirect: the redirect annotations are invalid, so the Ingress is not served.
+	// CodeRedirect: the redirect annotations are invalid, so the paths answer 500.
 	// Fix: use exactly one of the four redirect annotations, with an optional status.
 	CodeRedirect ingress.Code = "bfe-redirect"
 	// CodeRedirectHosts: redirect.url-from-query only redirects within the same host,
@@ -43,7 +43,7 @@ const (
 	// Config, with a list of rules (Cond, Actions, Last) per product.
 	CodeSyntax ingress.Code = "bfe-syntax"
 	// CodeCond: a condition cannot be converted, so the rule is omitted. Fix: match on
-	// host, path, prefix, method, header, cookie or query key.
+	// host, path, prefix, header or cookie.
 	CodeCond ingress.Code = "bfe-cond"
 	// CodeAction: an action cannot be converted. Read omits the rule; Write emits it
 	// without actions, so that no other rule gets its requests. Fix: use mod_rewrite's

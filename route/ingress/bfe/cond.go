@@ -10,9 +10,9 @@ import (
 
 // An expr is a node of a condition: a primitive, or '!', '&' or '|' of others.
 type expr struct {
-	op   byte // 'p' for a primitive
-	args []*expr
-	primitive
+	op        byte // 'p' for a primitive
+	args      []*expr
+	primitive // of an operator, the first among its operands
 }
 
 // A primitive is a call such as req_host_in("a.com").
@@ -29,38 +29,29 @@ type value struct {
 	at       int // offset of the first byte of the text
 }
 
-// A condError is a fault of a condition.
-type condError struct {
-	at     int // offset in the condition
-	detail string
-}
-
 // maxParens is how deep parentheses may nest.
 const maxParens = 64
 
 // parseCond parses a condition.
-func parseCond(text string) (*expr, *condError) {
+func parseCond(text string) (*expr, *fault) {
 	p := condParser{text: text}
 	x := p.or(0)
 	if p.space(); p.fault == nil && p.at < len(text) {
-		p.fail(p.at, "there is "+quote(text[p.at:])+" behind the condition: write && or || before it, or remove it")
+		p.fail(p.at, quote(text[p.at:])+" follows the condition: write && or || before it, or remove it")
 	}
-	if p.fault != nil {
-		return nil, p.fault
-	}
-	return x, nil
+	return x, p.fault
 }
 
 // A condParser reads from text[at:] on. Once there is a fault it reads nothing.
 type condParser struct {
 	text  string
 	at    int
-	fault *condError
+	fault *fault
 }
 
 func (p *condParser) fail(at int, detail string) {
 	if p.fault == nil {
-		p.fault = &condError{at, detail}
+		p.fault = &fault{at, detail}
 	}
 }
 
@@ -89,7 +80,7 @@ func (p *condParser) list(operator string, op byte, depth int, operand func(int)
 	if !p.eat(operator) {
 		return x
 	}
-	list := &expr{op: op, args: []*expr{x, operand(depth)}}
+	list := &expr{op: op, args: []*expr{x, operand(depth)}, primitive: x.primitive}
 	for p.eat(operator) {
 		list.args = append(list.args, operand(depth))
 	}
@@ -104,7 +95,7 @@ func (p *condParser) unary(depth int) *expr {
 	var x *expr
 	if p.eat("(") {
 		if depth == maxParens {
-			p.fail(p.at-1, "there are too many parentheses inside each other: remove some")
+			p.fail(p.at-1, "there are too many nested parentheses: remove some")
 		}
 		if x = p.or(depth + 1); !p.eat(")") {
 			p.fail(p.at, "a closing parenthesis is missing: write )")
@@ -113,7 +104,7 @@ func (p *condParser) unary(depth int) *expr {
 		x = p.call()
 	}
 	if not {
-		x = &expr{op: '!', args: []*expr{x}}
+		x = &expr{op: '!', args: []*expr{x}, primitive: x.primitive}
 	}
 	return x
 }

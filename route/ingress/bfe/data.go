@@ -1,25 +1,21 @@
 package bfe
 
-// The file of mod_rewrite as text, laid out as in the design of the controller.
+// The structure of rewrite.data, and its layout in the controller's design document.
 
 import (
-	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A section is the rules for one hook.
 type section struct {
 	hook  rewrite.Hook
 	name  string
-	rules []rule
-}
-
-type rule struct {
-	cond    string
-	actions []action
+	rules []string // formatted
 }
 
 type action struct {
@@ -27,56 +23,53 @@ type action struct {
 	params []string
 }
 
-// appendData appends the JSON of the file.
-func appendData(b []byte, version string, sections []section) []byte {
-	b = append(b, "{\n    \"Version\": "...)
-	b = appendString(b, version)
-	b = append(b, ",\n    \"Config\": {"...)
-	for i := range sections {
-		b = appendString(append(b, separator(i, 8)...), sections[i].name)
-		b = append(b, ": ["...)
-		for j, r := range sections[i].rules {
-			b = append(append(b, separator(j, 12)...), "{\n                \"Cond\": "...)
-			b = append(appendString(b, r.cond), ",\n                \"Actions\": ["...)
-			for k, a := range r.actions {
-				b = append(append(b, separator(k, 20)...), "{\n                        \"Cmd\": "...)
-				b = append(appendString(b, a.cmd), ",\n                        \"Params\": ["...)
-				for n, p := range a.params {
-					if n > 0 {
-						b = append(b, ", "...)
-					}
-					b = appendString(b, p)
-				}
-				b = append(b, "]\n                    }"...)
-			}
-			b = append(closing(b, len(r.actions), 16), ",\n                \"Last\": true\n            }"...)
+// sectionsOf returns the sections that the option Sections names.
+func sectionsOf(names map[rewrite.Hook]string, r *dialect.Report) (list []section) {
+	if names == nil {
+		return []section{{hook: rewrite.AfterLocation, name: "default"}}
+	}
+	for _, hook := range rewrite.Hooks() {
+		if name := names[hook]; slices.ContainsFunc(list, func(s section) bool { return s.name == name }) {
+			r.Error(CodeHook, rewrite.Origin{}, "section %s is for two hooks, so %v is left out: give it another name", quote(name), hook)
+		} else if name != "" {
+			list = append(list, section{hook: hook, name: name})
 		}
-		b = closing(b, len(sections[i].rules), 8)
 	}
-	if len(sections) > 0 {
-		b = append(b, "\n    "...)
-	}
-	return append(b, "}\n}\n"...)
+	return list
 }
 
-// separator returns what stands before element i of a list that is indented.
-func separator(i, indent int) string {
-	return ","[:min(i, 1)] + "\n" + strings.Repeat(" ", indent)
-}
-
-// closing ends a list of n elements.
-func closing(b []byte, n, indent int) []byte {
-	if n > 0 {
-		b = append(b, '\n')
-		b = append(b, strings.Repeat(" ", indent)...)
+func formatFile(version string, sections []section) []byte {
+	var config []string
+	for _, s := range sections {
+		config = append(config, jsonString(s.name)+": "+block("[]", s.rules...))
 	}
-	return append(b, ']')
+	return []byte(block("{}", `"Version": `+jsonString(version), `"Config": `+block("{}", config...)) + "\n")
 }
 
-func appendString(b []byte, s string) []byte {
-	var buf bytes.Buffer
-	enc := json.NewEncoder(&buf)
+func formatRule(cond string, actions []action) string {
+	var list []string
+	for _, a := range actions {
+		var params []string
+		for _, p := range a.params {
+			params = append(params, jsonString(p))
+		}
+		list = append(list, block("{}", `"Cmd": `+jsonString(a.cmd), `"Params": [`+strings.Join(params, ", ")+"]"))
+	}
+	return block("{}", `"Cond": `+jsonString(cond), `"Actions": `+block("[]", list...), `"Last": true`)
+}
+
+// block puts items between a pair of brackets, indented and one on a line.
+func block(brackets string, items ...string) string {
+	if len(items) == 0 {
+		return brackets
+	}
+	return strings.ReplaceAll(brackets[:1]+"\n"+strings.Join(items, ",\n"), "\n", "\n    ") + "\n" + brackets[1:]
+}
+
+func jsonString(s string) string {
+	var b strings.Builder
+	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
-	_ = enc.Encode(s) // a string has no error, and a Buffer none either
-	return append(b, bytes.TrimSuffix(buf.Bytes(), []byte("\n"))...)
+	_ = enc.Encode(s) // neither a string nor a Builder can fail
+	return strings.TrimSuffix(b.String(), "\n")
 }

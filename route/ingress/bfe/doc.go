@@ -1,44 +1,26 @@
-// Package bfe reads the Ingresses of the controller of BFE, ingress-bfe, and
-// reads and writes the data of BFE's module mod_rewrite.
+// Package bfe reads the Ingress annotations of ingress-bfe, and reads and writes
+// the configuration of BFE's module mod_rewrite.
 //
 //	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: bfe.New(nil)})
 //
-// [New] is the rewriter, for Ingresses of class bfe. [Write] makes of entries,
-// whatever their dialect, the file rewrite.data that BFE loads, and [Read] makes
-// entries of one.
+// [New] returns the rewriter for Ingresses. [Write] converts entries of any
+// dialect to BFE's file rewrite.data, and [Read] converts that file to entries.
 //
-// # Annotations
+// # Ingresses
 //
-// All begin with bfe.ingress.kubernetes.io/.
+// docs/annotations/bfe.md lists the annotations. Values are literal text, even
+// where the controller pastes them into an expression. An empty router.header,
+// router.cookie or redirect.response-status is the default; other empty values
+// are errors. An invalid rewrite, redirect or weight makes the paths that it
+// applies to answer 500, and an invalid condition leaves them out. balance.weight
+// allows 64 Services in a group, and 16,384 backends in an Ingress.
 //
-//	annotation or field      read as    meaning
-//	rewrite-url.*            supported  package annotation has the ten keys and their values
-//	router.header            supported  "name: value": only requests with this header field
-//	router.cookie            supported  "name: value": only requests with this cookie
-//	balance.weight           supported  {"name": {"service": 80, "other": 20}}: where a path names
-//	                                    Service name, the requests are shared out to these; at most
-//	                                    64 for a name, and 16,384 backends over an Ingress's entries
-//	redirect.url-set         supported  an http or https URL or a path, as it is to be sent: the location
-//	redirect.url-from-query  supported  the query parameter that has the location; see Options.RedirectHosts
-//	redirect.url-prefix-add  supported  an http or https URL or a path, put before the path
-//	redirect.scheme-set      supported  http or https: requests of the other scheme are redirected
-//	redirect.response-status supported  301, 302 (if absent), 303, 307 or 308, beside one of the four
-//	bfe-ingress-status       ignored    the controller writes it
-//	any other                warned     bfe-unknown, with the nearest key
-//	pathType                 supported  Exact, Prefix; ImplementationSpecific and none are Prefix
-//	host "" or "*.name"      supported  every host; one label before the name
-//	"*" elsewhere            refused    bfe-host and bfe-path
+// Every pathType but Exact is Prefix. A rule without a host matches every host,
+// and "*.name" matches one label. Any other "*" in a host or path is an error.
 //
-// An annotation that is empty is as if absent for router.header, router.cookie
-// and, beside one of the four, redirect.response-status, and a fault otherwise.
-// Values are data: what the controller
-// puts into an expression, where "|" and quotes mean something, is compared as
-// it stands. A fault in an annotation takes from the Ingress the paths that the
-// annotation is for, and from no other Ingress anything.
+// # mod_rewrite
 //
-// # The data of mod_rewrite
-//
-// Conditions are on the host, the path, header fields and cookies:
+// Conditions can test the host, the path, headers and cookies:
 //
 //	an entry                      in BFE
 //	Host a.com                    req_host_in("a.com")
@@ -50,13 +32,11 @@
 //	BeginsWith, Matches           …_value_prefix_in, …_value_regmatch
 //	Present, Absent               req_cookie_key_in and "!" before it
 //
-// and are read with &&, ||, "!" and parentheses: one entry for each alternative.
-// "!" goes before conditions on header fields and cookies. BFE compares decoded
-// paths, in which %2F is a slash, takes a header field that is absent for an empty
-// one, and of several fields of one name knows the first alone.
+// Read accepts &&, ||, parentheses, and "!" before conditions on headers and
+// cookies. BFE compares decoded paths, in which %2F is a slash. It treats an absent
+// header as an empty one, and sees only the first of several with one name.
 //
-// Actions and their parameters are converted so that what is written means in
-// BFE what it means here, and what cannot be is a problem:
+// Actions are converted so that they mean the same, or else reported:
 //
 //	package rewrite               in BFE                     parameters
 //	SetHost                       HOST_SET                   mapped by IDNA
@@ -71,17 +51,17 @@
 //	                              QUERY_DEL_ALL_EXCEPT
 //	DropQuery                     QUERY_DEL_ALL_EXCEPT       none
 //
-// BFE escapes a path that an action has changed as package net/url does: it sends
-// %21 for "!", %28 for "(", and "+" for %2B.
+// BFE escapes a rewritten path as package net/url does: it sends %21 for "!", %28
+// for "(", and "+" for %2B.
 //
-// BFE trims a prefix as text: /foo from /foobar too. So a TrimPathPrefix is
-// written, and a PATH_PREFIX_TRIM read as one, where the path of the entry, or
-// the action before it, makes sure that a whole segment follows.
+// BFE trims a prefix as text, so it also trims /foo from /foobar. TrimPathPrefix
+// and PATH_PREFIX_TRIM are therefore converted into each other only if the entry's
+// path, or an earlier action, guarantees that the prefix ends a segment.
 //
-// BFE takes the first rule that matches, and a table the most specific route.
-// Write puts entries in the table's order; Read warns of rules that are not in
-// it. BFE also runs a rule of each section, and a table finds one entry: Read
-// makes one of rules with the same condition, and warns of those that overlap.
+// BFE runs the first matching rule of each section, whereas a table finds one
+// entry. Write puts the entries in the table's order. Read warns about rules in
+// another order, merges rules of two sections that have the same condition, and
+// warns about those that only overlap.
 //
 // Functions and values of this package are safe for concurrent use.
 package bfe

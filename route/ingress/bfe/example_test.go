@@ -55,7 +55,7 @@ func ExampleNew() {
 	//   TrimPathPrefix("/shop")
 	//   blue.default.svc.cluster.local:80 80
 	//   green.default.svc.cluster.local:80 20
-	// warning: Ingress default/shop: bfe.ingress.kubernetes.io/router.heder: bfe-unknown: nothing reads this annotation: write bfe.ingress.kubernetes.io/router.header
+	// warning: Ingress default/shop: bfe.ingress.kubernetes.io/router.heder: bfe-unknown: BFE has no such annotation: did you mean bfe.ingress.kubernetes.io/router.header?
 }
 
 func ExampleWrite() {
@@ -110,5 +110,5 @@ func ExampleRead() {
 	// Output:
 	// foo.com/v1 Prefix TrimPathPrefix("/v1")
 	// bar.com/v1 Prefix TrimPathPrefix("/v1")
-	// error: mod_rewrite default rules[1].paths[0]: rewrite.data at offset 225: bfe-cond: "req_method_in" cannot be said by an entry: write conditions on the host, the path, header fields and cookies; the rule is left out
+	// error: mod_rewrite default rules[1].paths[0]: rewrite.data at offset 225: bfe-cond: "req_method_in" is unsupported: write conditions on the host, the path, headers and cookies; the rule is left out
 }

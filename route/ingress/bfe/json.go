@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"github.com/readdress/readdress/internal/jsonread"
-	"github.com/readdress/readdress/internal/quoted"
 )
 
 // maxDepth is how deep values may nest, which is more than either format has.
@@ -41,7 +40,7 @@ func checkJSON(v jsonread.Value, depth int) *jsonread.Error {
 	seen := make(map[string]bool)
 	for _, m := range v.Members() {
 		if seen[m.Name] {
-			return m.Key.Errorf("%s is there twice: remove one", quote(m.Name))
+			return m.Key.Errorf("%s appears twice: remove one", quote(m.Name))
 		}
 		seen[m.Name] = true
 		if err := cmp.Or(checkJSON(m.Key, depth), checkJSON(m.Value, depth+1)); err != nil {
@@ -50,6 +49,3 @@ func checkJSON(v jsonread.Value, depth int) *jsonread.Error {
 	}
 	return nil
 }
-
-// quote quotes at most 64 bytes of a text for a message.
-func quote(s string) string { return quoted.Text(s, 64) }

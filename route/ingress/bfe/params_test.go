@@ -6,85 +6,85 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
 func TestWriteAction(t *testing.T) {
-	under := func(path string) known { return knownOf(route.Pattern{Path: path}) }
+	under := func(path string) export.Path { return export.PathOf(route.Pattern{Path: path}) }
 	seen := make(map[string]bool)
 	for _, c := range []struct {
 		action rewrite.Action
-		known  known
-		want   []action
+		known  export.Path
+		want   action
 		fault  bool
 	}{
-		{rewrite.SetHost("www.Example.com:8080"), known{}, []action{{"HOST_SET", []string{"www.example.com:8080"}}}, false},
-		{rewrite.SetHost("bücher.example"), known{}, []action{{"HOST_SET", []string{"xn--bcher-kva.example"}}}, false},
-		{rewrite.HostFromPathPrefix(), known{}, []action{{"HOST_SET_FROM_PATH_PREFIX", []string{}}}, false},
+		{rewrite.SetHost("www.Example.com:8080"), export.Path{}, action{"HOST_SET", []string{"www.example.com:8080"}}, false},
+		{rewrite.SetHost("bücher.example"), export.Path{}, action{"HOST_SET", []string{"xn--bcher-kva.example"}}, false},
+		{rewrite.HostFromPathPrefix(), export.Path{}, action{"HOST_SET_FROM_PATH_PREFIX", nil}, false},
 
-		{rewrite.SetPath("/index"), known{}, []action{{"PATH_SET", []string{"/index"}}}, false},
-		{rewrite.SetPath("/a%20b%25"), known{}, []action{{"PATH_SET", []string{"/a b%"}}}, false},
-		{rewrite.SetPath("/a b"), known{}, []action{{"PATH_SET", []string{"/a b"}}}, false},
-		{rewrite.SetPath("/a%3Fb"), known{}, []action{{"PATH_SET", []string{"/a?b"}}}, false},
-		{rewrite.SetPath("/%E6%90%9C"), known{}, []action{{"PATH_SET", []string{"/搜"}}}, false},
-		{rewrite.SetPath("/a%2Fb"), known{}, nil, true},
-		{rewrite.SetPath("/%e6%90%9c"), known{}, nil, true}, // BFE sends upper-case digits
-		{rewrite.SetPath("/%41"), known{}, nil, true},
-		{rewrite.SetPath("/a%3Bb"), known{}, nil, true},
-		{rewrite.SetPath("/%FF"), known{}, nil, true},
+		{rewrite.SetPath("/index"), export.Path{}, action{"PATH_SET", []string{"/index"}}, false},
+		{rewrite.SetPath("/a%20b%25"), export.Path{}, action{"PATH_SET", []string{"/a b%"}}, false},
+		{rewrite.SetPath("/a b"), export.Path{}, action{"PATH_SET", []string{"/a b"}}, false},
+		{rewrite.SetPath("/a%3Fb"), export.Path{}, action{"PATH_SET", []string{"/a?b"}}, false},
+		{rewrite.SetPath("/%E6%90%9C"), export.Path{}, action{"PATH_SET", []string{"/搜"}}, false},
+		{rewrite.SetPath("/a%2Fb"), export.Path{}, action{}, true},
+		{rewrite.SetPath("/%e6%90%9c"), export.Path{}, action{}, true}, // BFE sends upper-case digits
+		{rewrite.SetPath("/%41"), export.Path{}, action{}, true},
+		{rewrite.SetPath("/a%3Bb"), export.Path{}, action{}, true},
+		{rewrite.SetPath("/%FF"), export.Path{}, action{}, true},
 
-		{rewrite.AddPathPrefix("/service"), known{}, []action{{"PATH_PREFIX_ADD", []string{"/service/"}}}, false},
-		{rewrite.AddPathPrefix("service/"), known{}, []action{{"PATH_PREFIX_ADD", []string{"/service/"}}}, false},
-		{rewrite.AddPathPrefix("/a%20b"), known{}, []action{{"PATH_PREFIX_ADD", []string{"/a b/"}}}, false},
-		{rewrite.AddPathPrefix("/"), known{}, []action{{"PATH_PREFIX_ADD", []string{"/"}}}, false},
-		{rewrite.AddPathPrefix("/a%2F"), known{}, nil, true},
+		{rewrite.AddPathPrefix("/service"), export.Path{}, action{"PATH_PREFIX_ADD", []string{"/service/"}}, false},
+		{rewrite.AddPathPrefix("service/"), export.Path{}, action{"PATH_PREFIX_ADD", []string{"/service/"}}, false},
+		{rewrite.AddPathPrefix("/a%20b"), export.Path{}, action{"PATH_PREFIX_ADD", []string{"/a b/"}}, false},
+		{rewrite.AddPathPrefix("/"), export.Path{}, action{"PATH_PREFIX_ADD", []string{"/"}}, false},
+		{rewrite.AddPathPrefix("/a%2F"), export.Path{}, action{}, true},
 
-		{rewrite.TrimPathPrefix("/foo/"), under("/foo/bar"), []action{{"PATH_PREFIX_TRIM", []string{"/foo"}}}, false},
-		{rewrite.TrimPathPrefix("foo"), under("/foo"), []action{{"PATH_PREFIX_TRIM", []string{"/foo"}}}, false},
-		{rewrite.TrimPathPrefix("/%66o%20o"), under("/fo o"), []action{{"PATH_PREFIX_TRIM", []string{"/fo o"}}}, false},
-		{rewrite.TrimPathPrefix("/bar"), under("/foo"), []action{{"PATH_PREFIX_TRIM", []string{"/bar"}}}, false},
-		{rewrite.TrimPathPrefix("/"), known{}, []action{{"PATH_PREFIX_ADD", []string{"/"}}}, false}, // both do nothing
-		{rewrite.TrimPathPrefix("/foo"), known{}, nil, true},
-		{rewrite.TrimPathPrefix("/foo"), under("/foobar"), nil, true},
-		{rewrite.TrimPathPrefix("/a", "/b"), under("/a"), nil, true},
-		{rewrite.TrimPathPrefix("/a%2Fb"), under("/a%2Fb"), nil, true},
-		{rewrite.TrimPathText("/foo/"), known{}, []action{{"PATH_PREFIX_TRIM", []string{"/foo/"}}}, false},
+		{rewrite.TrimPathPrefix("/foo/"), under("/foo/bar"), action{"PATH_PREFIX_TRIM", []string{"/foo"}}, false},
+		{rewrite.TrimPathPrefix("foo"), under("/foo"), action{"PATH_PREFIX_TRIM", []string{"/foo"}}, false},
+		{rewrite.TrimPathPrefix("/%66o%20o"), under("/fo o"), action{"PATH_PREFIX_TRIM", []string{"/fo o"}}, false},
+		{rewrite.TrimPathPrefix("/bar"), under("/foo"), action{"PATH_PREFIX_TRIM", []string{"/bar"}}, false},
+		{rewrite.TrimPathPrefix("/"), export.Path{}, action{"PATH_PREFIX_ADD", []string{"/"}}, false}, // both do nothing
+		{rewrite.TrimPathPrefix("/foo"), export.Path{}, action{}, true},
+		{rewrite.TrimPathPrefix("/foo"), under("/foobar"), action{}, true},
+		{rewrite.TrimPathPrefix("/a", "/b"), under("/a"), action{}, true},
+		{rewrite.TrimPathPrefix("/a%2Fb"), under("/a%2Fb"), action{}, true},
+		{rewrite.TrimPathText("/foo/"), export.Path{}, action{"PATH_PREFIX_TRIM", []string{"/foo/"}}, false},
 
-		{rewrite.StripPathSegments(1), under("/foo/bar"), []action{{"PATH_PREFIX_TRIM", []string{"/foo"}}}, false},
-		{rewrite.StripPathSegments(2), under("/foo/bar"), []action{{"PATH_PREFIX_TRIM", []string{"/foo/bar"}}}, false},
-		{rewrite.StripPathSegments(3), under("/foo/bar"), nil, true},
-		{rewrite.StripPathSegments(1), known{}, nil, true},
+		{rewrite.StripPathSegments(1), under("/foo/bar"), action{"PATH_PREFIX_TRIM", []string{"/foo"}}, false},
+		{rewrite.StripPathSegments(2), under("/foo/bar"), action{"PATH_PREFIX_TRIM", []string{"/foo/bar"}}, false},
+		{rewrite.StripPathSegments(3), under("/foo/bar"), action{}, true},
+		{rewrite.StripPathSegments(1), export.Path{}, action{}, true},
 
-		{rewrite.AddQuery("k e", "a&b=c"), known{}, []action{{"QUERY_ADD", []string{"k%20e", "a%26b%3Dc"}}}, false},
-		{rewrite.AddQuery("k", ""), known{}, nil, true},
-		{rewrite.RenameQuery("old", "n w"), known{}, []action{{"QUERY_RENAME", []string{"old", "n%20w"}}}, false},
-		{rewrite.DeleteQuery("a", "b"), known{}, []action{{"QUERY_DEL", []string{"a", "b"}}}, false},
-		{rewrite.DeleteQuery("a+b"), known{}, nil, true},
-		{rewrite.KeepQuery("a", "b"), known{}, []action{{"QUERY_DEL_ALL_EXCEPT", []string{"a", "b"}}}, false},
-		{rewrite.KeepQuery("a", "ü"), known{}, nil, true},
-		{rewrite.DropQuery(), known{}, []action{{"QUERY_DEL_ALL_EXCEPT", nil}}, false},
+		{rewrite.AddQuery("k e", "a&b=c"), export.Path{}, action{"QUERY_ADD", []string{"k%20e", "a%26b%3Dc"}}, false},
+		{rewrite.AddQuery("k", ""), export.Path{}, action{}, true},
+		{rewrite.RenameQuery("old", "n w"), export.Path{}, action{"QUERY_RENAME", []string{"old", "n%20w"}}, false},
+		{rewrite.DeleteQuery("a", "b"), export.Path{}, action{"QUERY_DEL", []string{"a", "b"}}, false},
+		{rewrite.DeleteQuery("a+b"), export.Path{}, action{}, true},
+		{rewrite.KeepQuery("a", "b"), export.Path{}, action{"QUERY_DEL_ALL_EXCEPT", []string{"a", "b"}}, false},
+		{rewrite.KeepQuery("a", "ü"), export.Path{}, action{}, true},
+		{rewrite.DropQuery(), export.Path{}, action{"QUERY_DEL_ALL_EXCEPT", nil}, false},
 
-		{rewrite.SetHostname("a.com"), known{}, nil, true},
-		{rewrite.SetPort("80"), known{}, nil, true},
-		{rewrite.ReplaceHostSuffix("a.com", "b.com"), known{}, nil, true},
-		{rewrite.ReplacePathPrefix("/a", "/b"), under("/a"), nil, true},
-		{rewrite.ReplacePathText("/a", "/b"), under("/a"), nil, true},
-		{rewrite.RewritePath("^/a", "/b"), under("/a"), nil, true},
-		{rewrite.ReplacePathRegex("a", "b"), under("/a"), nil, true},
-		{rewrite.SetQuery("a", "b"), known{}, nil, true},
-		{rewrite.SetScheme("https"), known{}, nil, true},
+		{rewrite.SetHostname("a.com"), export.Path{}, action{}, true},
+		{rewrite.SetPort("80"), export.Path{}, action{}, true},
+		{rewrite.ReplaceHostSuffix("a.com", "b.com"), export.Path{}, action{}, true},
+		{rewrite.ReplacePathPrefix("/a", "/b"), under("/a"), action{}, true},
+		{rewrite.ReplacePathText("/a", "/b"), under("/a"), action{}, true},
+		{rewrite.RewritePath("^/a", "/b"), under("/a"), action{}, true},
+		{rewrite.ReplacePathRegex("a", "b"), under("/a"), action{}, true},
+		{rewrite.SetQuery("a", "b"), export.Path{}, action{}, true},
+		{rewrite.SetScheme("https"), export.Path{}, action{}, true},
 	} {
 		t.Run(c.action.String(), func(t *testing.T) {
 			got, code, fault := writeAction(c.action, c.known)
 			assert.Equal(t, c.want, got)
-			assert.Equal(t, c.fault, fault != "", fault)
+			assert.Equal(t, c.fault, fault != nil, fault)
 			assert.Equal(t, c.fault, code != "")
 		})
-		for _, a := range c.want {
-			seen[a.cmd] = true
-		}
+		seen[c.want.cmd] = true
 	}
 	for _, c := range commands {
 		assert.True(t, seen[c.name], "no row writes %s", c.name)
@@ -123,12 +123,14 @@ func TestReadParam(t *testing.T) {
 		{"QUERY_DEL_ALL_EXCEPT", "my+key", "", "cannot be named"},
 	} {
 		t.Run(c.cmd+" "+c.param, func(t *testing.T) {
-			got, fault := commandNamed(c.cmd).param.read(c.param)
+			command, err := commandNamed(c.cmd)
+			require.NoError(t, err)
+			got, fault := command.read(c.param)
 			if c.fault != "" {
-				assert.Contains(t, fault, c.fault)
+				assert.ErrorContains(t, fault, c.fault)
 				return
 			}
-			assert.Empty(t, fault)
+			assert.NoError(t, fault)
 			assert.Equal(t, c.want, got)
 		})
 		seen[c.cmd] = true
@@ -144,12 +146,13 @@ func TestCommandNamed(t *testing.T) {
 		"RAW_QUERY_ADD": "QUERY_ADD", "RAW_QUERY_RENAME": "QUERY_RENAME", "raw_query_del": "QUERY_DEL",
 		"RAW_QUERY_DEL_ALL_EXCEPT": "QUERY_DEL_ALL_EXCEPT",
 	} {
-		c := commandNamed(name)
-		if assert.NotNil(t, c, name) {
+		c, err := commandNamed(name)
+		if assert.NoError(t, err, name) {
 			assert.Equal(t, want, c.name)
 		}
 	}
 	for _, name := range []string{"", "CLOSE", "PASS", "FINISH", "REQ_HEADER_SET", "HOST_SUFFIX_REPLACE", "PATH_STRIP", "URL_SET", "RAW_PATH_SET", "RAW_"} {
-		assert.Nil(t, commandNamed(name), name)
+		_, err := commandNamed(name)
+		assert.Error(t, err, name)
 	}
 }

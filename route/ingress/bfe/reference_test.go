@@ -6,6 +6,7 @@ package bfe
 import (
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"regexp"
 	"strings"
 	"testing"
@@ -78,7 +79,7 @@ func evaluate(x *expr, r requestCase) bool {
 		return strings.HasPrefix(strings.TrimSuffix(s, "/")+"/", strings.TrimSuffix(p, "/")+"/")
 	}
 	host, _, _ := strings.Cut(r.host, ":")
-	path := decodePath(r.path)
+	path, _ := url.PathUnescape(r.path) // all requests are well-formed
 	kind, test, _ := strings.Cut(strings.TrimPrefix(x.name, "req_"), "_")
 	switch x.name {
 	case "default_t":
@@ -184,8 +185,8 @@ func TestAlternativesAgainstEvaluation(t *testing.T) {
 		x, fault := parseCond(text)
 		require.Nil(t, fault, text)
 		b := brancher{deep: true, budget: 1 << 20, warn: func(int, ingress.Code, string) {}}
-		list, fault := b.branch(x, false)
-		if fault != nil { // a negation or a combination that no entry can say
+		list := b.branch(x, false)
+		if b.fault != nil { // a negation or a combination that no entry can say
 			continue
 		}
 		said++
@@ -222,9 +223,9 @@ func TestAlternativesAgainstEvaluation(t *testing.T) {
 func TestDiffers(t *testing.T) {
 	texts := []string{"", "a", "ab", "abc", "b", "ba", "A", "aB", "^", "^-", "]", "a]", `\`, "é", "éa", "e", "a\nb", "\n"}
 	for _, v := range texts {
-		equal := regexp.MustCompile(`\A(?s:` + differs(v, route.Equals) + `)\z`)
-		begins := regexp.MustCompile(`\A(?s:` + differs(v, route.BeginsWith) + `)\z`)
-		folded := regexp.MustCompile(`\A(?is:` + differs(v, route.Equals) + `)\z`)
+		equal := regexp.MustCompile(`\A(?s:` + differsFrom(v, route.Equals) + `)\z`)
+		begins := regexp.MustCompile(`\A(?s:` + differsFrom(v, route.BeginsWith) + `)\z`)
+		folded := regexp.MustCompile(`\A(?is:` + differsFrom(v, route.Equals) + `)\z`)
 		for _, s := range texts {
 			assert.Equal(t, s != v, equal.MatchString(s), "%q is not %q", s, v)
 			assert.Equal(t, !strings.EqualFold(s, v), folded.MatchString(s), "%q is not %q in any case", s, v)
@@ -278,7 +279,8 @@ func FuzzCond(f *testing.F) {
 		b := brancher{budget: budgetOf(text), warn: func(at int, _ ingress.Code, _ string) {
 			assert.True(t, 0 <= at && at <= len(text), "offset %d", at)
 		}}
-		if _, fault := b.branch(x, false); fault != nil {
+		b.branch(x, false)
+		if fault := b.fault; fault != nil {
 			assert.True(t, 0 <= fault.at && fault.at <= len(text), "offset %d", fault.at)
 		}
 	})

@@ -17,23 +17,22 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/export"
 )
-
-var anyHost = &rewrite.Options{AllowAnyHost: true}
 
 // program is the instructions of an entry; TrimPathText and TrimPathPrefix of
 // what only segments can be are one.
 func program(t testing.TB, e *ingress.Entry) string {
 	t.Helper()
 	rules := slices.Clone(e.Rules)
-	k := knownOf(e.Pattern)
+	k := export.PathOf(e.Pattern)
 	for i, r := range rules {
 		if args := r.Action.Args(); r.Action.Op() == rewrite.OpTrimPathText && len(args) == 1 {
-			if p := canonical(args[0]); !strings.HasSuffix(p, "/") && k.trimsSegments(p) {
+			if p := export.Canonical(args[0]); !strings.HasSuffix(p, "/") && k.EndsSegment(p) {
 				rules[i].Action = rewrite.TrimPathPrefix(args[0])
 			}
 		}
-		k = k.after(rules[i].Action)
+		k, _ = k.After(rules[i].Action)
 	}
 	p, err := rewrite.Compile(rules, anyHost)
 	require.NoError(t, err)
@@ -54,9 +53,9 @@ func checkRoundTrip(t testing.TB, e ingress.Entry) (said bool) {
 	}
 	require.Len(t, read, 1, string(data))
 	got := &read[0]
-	assert.Equal(t, canonicalHost(e.Pattern.Host), got.Pattern.Host)
-	assert.Equal(t, knownOf(e.Pattern), knownOf(got.Pattern))
-	if matchesAll(e.Pattern) {
+	assert.Equal(t, e.Pattern.Canonical().Host, got.Pattern.Host)
+	assert.Equal(t, export.PathOf(e.Pattern), export.PathOf(got.Pattern))
+	if e.Pattern.Type >= route.Regex && len(e.Pattern.Path) <= len("/") {
 		assert.Equal(t, route.Pattern{Host: got.Pattern.Host, Path: "/"}, got.Pattern)
 	} else {
 		assert.Equal(t, e.Pattern.Type, got.Pattern.Type)

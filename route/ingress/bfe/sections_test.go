@@ -198,21 +198,3 @@ func TestSectionForTwoHooks(t *testing.T) {
 	require.Len(t, entries, 1)
 	assert.Equal(t, rewrite.BeforeLocation, entries[0].Rules[0].Hook)
 }
-
-func TestWiderHosts(t *testing.T) {
-	for host, want := range map[string][2]string{
-		"":          {"", ""},
-		"com":       {"com ", "com "},
-		"a.com":     {"a.com *.com ", "a.com *.com "},
-		"x.a.com":   {"x.a.com *.a.com ", "x.a.com *.a.com *.com "},
-		"*.com":     {"*.com ", "*.com "},
-		"*.x.a.com": {"*.x.a.com ", "*.x.a.com *.a.com *.com "},
-		"*.":        {"*. ", "*. "},
-		"a..":       {"a.. *.. ", "a.. *.. *. "},
-		"y.x.a.com": {"y.x.a.com *.x.a.com ", "y.x.a.com *.x.a.com *.a.com *.com "},
-	} {
-		for i, anyDepth := range []bool{false, true} {
-			assert.Equal(t, want[i], strings.Join(widerHosts(host, anyDepth), " "), "%q", host)
-		}
-	}
-}

@@ -103,8 +103,8 @@ func TestWeightsMembers(t *testing.T) {
 
 	value := "{" + members("g", 65) + ", " + members("f", 1) + "}"
 	got = translate(manifest(t, map[string]string{"balance.weight": value}, "h.com/=g", "i.com/=f"), nil)
-	require.Len(t, got.Entries, 1)
-	assert.Equal(t, "i.com", got.Entries[0].Pattern.Host)
+	require.Len(t, served(got), 1)
+	assert.Equal(t, "i.com", served(got)[0].Pattern.Host)
 	require.Equal(t, []string{"error bfe-weight"}, codes(got.Problems))
 	p := got.Problems[0]
 	assert.Equal(t, prefix+"balance.weight", p.Origin.Key)

@@ -1,315 +1,223 @@
 package bfe
 
-// Write: entries as the data of mod_rewrite.
-
 import (
 	"cmp"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/export"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// WriteOptions say how Write writes. A nil *WriteOptions and the zero
-// WriteOptions are the defaults.
+// WriteOptions configure Write. Nil is the zero value.
 type WriteOptions struct {
-	// Version is written as it is; empty: "1".
+	// Version is the version of the file. The default is "1".
 	Version string
-	// Sections names, for each hook, the list of rules in the data, which BFE
-	// calls a product. nil: AfterLocation is "default", the only hook at which
-	// BFE rewrites. Rules of other hooks are left out. BFE judges the conditions
-	// of a section on the URL as the sections of earlier hooks left it.
+	// Sections names the list of rules, which BFE calls a product, of each hook.
+	// The default is "default" for AfterLocation, the only hook at which BFE
+	// rewrites. Rules of other hooks are left out. BFE evaluates the conditions of a
+	// section on the URL that the sections of earlier hooks produced.
 	Sections map[rewrite.Hook]string
-	// SeedPrefix writes a Prefix as req_path_prefix_in, for a BFE without
-	// req_path_element_prefix_in. It matches /foobar too where the path is /foo,
-	// and what is trimmed from the one is trimmed from the other: a warning.
+	// SeedPrefix writes a Prefix as req_path_prefix_in, for a BFE that lacks
+	// req_path_element_prefix_in. /foo then also matches /foobar, and a rule that
+	// trims it gets a warning.
 	SeedPrefix bool
 }
 
-// defaultSections are those of the controller.
-var defaultSections = map[rewrite.Hook]string{rewrite.AfterLocation: "default"}
-
-// Write returns the rules of entries as rewrite.data, the file that BFE's
-// module mod_rewrite loads: one rule an entry, in the order in which a table
-// prefers them, each the last for its requests. An entry without rules has one
-// without actions, so that no other gets its requests. The data say nothing of
-// backends, redirects and headers.
+// Write converts the rules of entries to rewrite.data, the file that BFE's
+// mod_rewrite loads. Each entry becomes one rule with Last set, in the order in
+// which a table tries them, so priorities are kept. An entry without rules gets
+// a rule without actions, so that no other rule rewrites its requests. The file
+// has no backends, redirects or headers.
 //
-// The problems name by their Source each entry that BFE has no words for. One
-// whose condition cannot be said is left out; one whose actions cannot be said
-// has none. The data are valid whatever the problems. Write changes and keeps
-// nothing of what it is given, and takes n log n time.
+// The problems report what BFE cannot express. If that is an entry's condition,
+// the entry is left out; if it is an action, the rule has no actions. The file is
+// valid either way. Write does not modify or retain its arguments, and takes
+// n log n time.
 func Write(entries []ingress.Entry, opts *WriteOptions) ([]byte, []ingress.Problem) {
-	w := writer{}
-	if opts != nil {
-		w.opts = *opts
+	w := writer{Report: dialect.Report{Out: new(ingress.Translation)}, opts: cmp.Or(opts, new(WriteOptions))}
+	w.sections = sectionsOf(w.opts.Sections, &w.Report)
+	order, _ := export.Order(entries, nil)
+	for _, i := range order {
+		w.Source = entries[i].Source
+		w.entry(&entries[i])
 	}
-	if w.opts.Sections == nil {
-		w.opts.Sections = defaultSections
-	}
-	sections := make([]section, 0, len(w.opts.Sections))
-	for _, hook := range rewrite.Hooks() {
-		name := w.opts.Sections[hook]
-		if name == "" {
-			continue
-		}
-		if slices.ContainsFunc(sections, func(s section) bool { return s.name == name }) {
-			w.problems = append(w.problems, ingress.Problem{
-				Code: CodeHook, Detail: fmt.Sprintf("section %s is for two hooks: rules of %v are left out; write another name", quote(name), hook),
-			})
-			continue
-		}
-		sections = append(sections, section{hook: hook, name: name})
-	}
-	for _, e := range w.inPrecedence(entries) {
-		if e.Redirect != nil {
-			w.report(e, ingress.Warning, CodeNotRewrite, rewrite.Origin{}, "its redirect is left out: it belongs in the data of mod_redirect")
-		}
-		cond, err := writeCondition(e, w.opts.SeedPrefix)
-		switch {
-		case err != nil && e.Redirect != nil:
-			continue // what is redirected is not rewritten
-		case err != nil:
-			w.report(e, ingress.Error, CodeCond, rewrite.Origin{}, "%v; the entry is left out", err)
-			continue
-		}
-		w.unsaid(e, sections)
-		misplaced := w.misplaced(e)
-		for i := range sections {
-			s := &sections[i]
-			var actions []action
-			if !misplaced {
-				actions = w.actions(e, s.hook)
-			}
-			s.rules = append(s.rules, rule{cond, actions})
-		}
-	}
-	return appendData(nil, cmp.Or(w.opts.Version, "1"), sections), w.problems
+	return formatFile(cmp.Or(w.opts.Version, "1"), w.sections), w.Out.Problems
 }
 
 type writer struct {
-	opts     WriteOptions
-	problems []ingress.Problem
+	dialect.Report
+	opts     *WriteOptions
+	sections []section
 }
 
-func (w *writer) report(e *ingress.Entry, s ingress.Severity, code ingress.Code, o rewrite.Origin, format string, args ...any) {
-	w.problems = append(w.problems, ingress.Problem{
-		Severity: s, Code: code, Source: e.Source, Origin: o, Detail: fmt.Sprintf(format, args...),
-	})
-}
+const noActions = "; the rule is written without actions"
 
-// unsaid reports what of an entry the sections do not say.
-func (w *writer) unsaid(e *ingress.Entry, sections []section) {
+var anyHost = &rewrite.Options{AllowAnyHost: true}
+
+// entry adds a rule for e to each section.
+func (w *writer) entry(e *ingress.Entry) {
+	if faults := judge.Route(e.Pattern, e.When, nil); faults != nil {
+		for _, f := range faults {
+			w.Error(CodeCond, rewrite.Origin{}, "%s: %v; the entry is left out", f.Field, f.Err)
+		}
+		return
+	}
+	cond, err := writeCondition(e, w.opts.SeedPrefix)
+	if e.Redirect != nil { // its requests are never rewritten, so the rule is not missed
+		w.Warn(CodeNotRewrite, rewrite.Origin{}, "the redirect is left out: configure it in mod_redirect")
+	} else if err != nil {
+		w.Error(CodeCond, rewrite.Origin{}, "the entry cannot be expressed as a BFE condition and is left out: %v", err)
+	}
+	if err != nil {
+		return
+	}
+	byHook := w.rulesByHook(e)
 	for _, hook := range rewrite.Hooks() {
-		rules := rulesAt(e, hook)
-		if len(rules) > 0 && !slices.ContainsFunc(sections, func(s section) bool { return s.hook == hook }) {
-			w.report(e, ingress.Warning, CodeHook, rules[0].Origin, "rules of hook %v are left out: no section is for it", hook)
+		rules := byHook[hook]
+		if i := slices.IndexFunc(w.sections, func(s section) bool { return s.hook == hook }); i >= 0 {
+			w.sections[i].rules = append(w.sections[i].rules, formatRule(cond, w.actions(e, rules)))
+		} else if len(rules) > 0 {
+			w.Warn(CodeHook, rules[0].Origin, "the rules of hook %v are left out, because it has no section", hook)
 		}
 	}
 }
 
-// misplaced reports rules where none of their hook can be, which Build refuses,
-// and whether there are any.
-func (w *writer) misplaced(e *ingress.Entry) (found bool) {
-	check := func(field string, rules []rewrite.Rule, forward bool, want string) {
-		for i, r := range rules {
-			if !r.Hook.Valid() || (r.Hook == rewrite.Forward) != forward {
-				found = true
-				w.report(e, ingress.Error, CodeHook, r.Origin, "%s[%d] is a rule of hook %v: %s%s", field, i, r.Hook, want, noActions)
-			}
+// rulesByHook returns the rules of an entry, and of its first backend that has
+// any, in running order. It returns none if a rule is where Build would refuse it.
+func (w *writer) rulesByHook(e *ingress.Entry) map[rewrite.Hook][]rewrite.Rule {
+	valid := w.checkHooks("Rules", e.Rules, false, "backends")
+	var forward []rewrite.Rule
+	for i, b := range e.Backends {
+		valid = w.checkHooks(fmt.Sprintf("Backends[%d].Rules", i), b.Rules, true, "entry") && valid
+		if len(forward) == 0 {
+			forward = b.Rules
 		}
 	}
-	check("Rules", e.Rules, false, "write it in the Rules of the backends")
-	for i := range e.Backends {
-		if rules := e.Backends[i].Rules; len(rules) > 0 {
-			check(fmt.Sprintf("Backends[%d].Rules", i), rules, true, "write it in the Rules of the entry")
-		}
+	if !valid {
+		return nil
 	}
-	return found
+	byHook := make(map[rewrite.Hook][]rewrite.Rule)
+	for _, r := range export.InOrder(slices.Concat(e.Rules, forward)) {
+		byHook[r.Hook] = append(byHook[r.Hook], r)
+	}
+	return byHook
 }
 
-// noActions ends the problems with an entry's actions.
-const noActions = "; its rule has no actions"
+func (w *writer) checkHooks(field string, rules []rewrite.Rule, forward bool, elsewhere string) bool {
+	valid := true
+	for i, r := range rules {
+		if !r.Hook.Valid() || (r.Hook == rewrite.Forward) != forward {
+			valid = false
+			w.Error(CodeHook, r.Origin, "%s[%d] is a rule of hook %v: write it in the Rules of the %s"+noActions, field, i, r.Hook, elsewhere)
+		}
+	}
+	return valid
+}
 
-// rulesAt returns the rules of an entry at a hook in the order in which they
-// run; of Forward those of its first backend that has any.
-func rulesAt(e *ingress.Entry, hook rewrite.Hook) []rewrite.Rule {
-	list := e.Rules
-	if hook == rewrite.Forward {
-		list = nil
-		for i := range e.Backends {
-			if list = e.Backends[i].Rules; len(list) > 0 {
-				break
-			}
-		}
+// actions converts the rules of one hook: all of them, or none.
+func (w *writer) actions(e *ingress.Entry, rules []rewrite.Rule) (out []action) {
+	if len(rules) == 0 || rules[0].Hook == rewrite.Forward && !w.canForward(e, rules[0].Origin) {
+		return nil
 	}
-	var out []rewrite.Rule
-	for _, r := range list {
-		if r.Hook == hook {
-			out = append(out, r)
-		}
+	if err := rewrite.Validate(rules, anyHost); err != nil {
+		w.Error(CodeAction, rules[0].Origin, "the rules do not compile: %v"+noActions, err)
+		return nil
 	}
-	slices.SortStableFunc(out, func(a, b rewrite.Rule) int { return cmp.Compare(a.Order, b.Order) })
+	paths := export.PathOf(e.Pattern)
+	for _, r := range rules {
+		if a, code, err := writeAction(r.Action, paths); err != nil {
+			w.Error(code, r.Origin, "%v: %v"+noActions, r.Action, err)
+		} else {
+			out = append(out, a)
+		}
+		paths, _ = paths.After(r.Action)
+	}
+	if len(out) < len(rules) {
+		return nil
+	}
+	w.warnDifferences(e, rules)
 	return out
 }
 
-// actions returns the actions of an entry at a hook; none if one of them cannot
-// be said.
-func (w *writer) actions(e *ingress.Entry, hook rewrite.Hook) []action {
-	rules := rulesAt(e, hook)
-	if len(rules) == 0 {
-		return nil
-	}
-	if hook == rewrite.Forward && !w.canForward(e, rules) {
-		return nil
-	}
-	if _, err := rewrite.Compile(rules, &rewrite.Options{AllowAnyHost: true}); err != nil {
-		w.report(e, ingress.Error, CodeAction, rules[0].Origin, "its rules do not compile: %v"+noActions, err)
-		return nil
-	}
-	k := knownOf(e.Pattern)
-	var out []action
-	faulty := false
-	escaped := "" // a name that a pair has been given, and that is sent with escapes
+// warnDifferences warns about written rules that behave differently in BFE.
+func (w *writer) warnDifferences(e *ingress.Entry, rules []rewrite.Rule) {
+	var named []string // the names that earlier rules have given to parameters
 	for _, r := range rules {
-		list, code, fault := writeAction(r.Action, k)
-		if fault != "" {
-			faulty = true
-			w.report(e, ingress.Error, code, r.Origin, "%v: %s"+noActions, r.Action, fault)
-		}
-		switch r.Action.Op() {
+		switch args := r.Action.Args(); r.Action.Op() {
 		case rewrite.OpHostFromPathPrefix:
-			w.report(e, ingress.Warning, CodeAnyHost, r.Origin, "BFE takes any host from the path: refuse there what is not yours")
+			w.Warn(CodeAnyHost, r.Origin, "BFE takes any host from the path: reject foreign hosts there")
 		case rewrite.OpTrimPathPrefix, rewrite.OpStripPathSegments:
-			if w.opts.SeedPrefix && e.Pattern.Type == route.Prefix && fault == "" {
-				w.report(e, ingress.Warning, CodeTrim, r.Origin, "%v: BFE trims from the middle of a segment too, and req_path_prefix_in does not rule that out", r.Action)
+			if w.opts.SeedPrefix && e.Pattern.Type == route.Prefix {
+				w.Warn(CodeTrim, r.Origin, "%v: BFE also trims in the middle of a segment, and req_path_prefix_in does not rule that out", r.Action)
 			}
 		case rewrite.OpAddQuery:
-			escaped = cmp.Or(odd(r.Action.Args()[0]), escaped)
+			named = append(named, args[0])
 		case rewrite.OpRenameQuery:
-			if odd(r.Action.Args()[0]) != "" {
-				w.report(e, ingress.Warning, CodeParam, r.Origin, "%v: BFE looks for the decoded name and then for the one as it is sent, so it never renames this one", r.Action)
+			if named = append(named, args[1]); needsEscapes(args[0]) {
+				w.Warn(CodeParam, r.Origin, "%v: BFE never renames a parameter whose name needs escapes", r.Action)
 			}
-			escaped = cmp.Or(odd(r.Action.Args()[1]), escaped)
 		case rewrite.OpKeepQuery, rewrite.OpDropQuery:
-			if escaped != "" {
-				w.report(e, ingress.Warning, CodeParam, r.Origin, "%v: BFE does not find the pair %s, which has got its name before, and keeps it: write this action first", r.Action, quote(escaped))
-				escaped = ""
+			if i := slices.IndexFunc(named, needsEscapes); i >= 0 {
+				w.Warn(CodeParam, r.Origin, "%v: BFE does not find parameter %s, which an earlier action named, and keeps it: put this action first", r.Action, quote(named[i]))
 			}
-		}
-		out = append(out, list...)
-		k = k.after(r.Action)
-	}
-	if faulty {
-		return nil
-	}
-	return out
-}
-
-// canForward reports whether a condition can stand for the rules at Forward:
-// BFE judges it once the URL is rewritten, and knows no backend.
-func (w *writer) canForward(e *ingress.Entry, rules []rewrite.Rule) bool {
-	for i := range e.Backends {
-		if !slices.EqualFunc(e.Backends[i].Rules, e.Backends[0].Rules, sameRule) {
-			w.report(e, ingress.Error, CodeHook, rules[0].Origin, "its backends have different rules at Forward, and a section does not know backends: write the same for all")
-			return false
+			named = nil
 		}
 	}
-	p, err := rewrite.Compile(e.Rules, &rewrite.Options{AllowAnyHost: true})
-	if err != nil || p.Touches(rewrite.AfterLocation)&(rewrite.HostChanged|rewrite.PathChanged) != 0 {
-		w.report(e, ingress.Error, CodeHook, rules[0].Origin, "its rules at AfterLocation change the host or the path, by which the section for Forward would find it: move these rules to AfterLocation")
-		return false
+}
+
+// canForward reports whether the entry's condition also works at Forward, where
+// BFE sees the rewritten URL and no backend.
+func (w *writer) canForward(e *ingress.Entry, at rewrite.Origin) bool {
+	same := func(a, b rewrite.Rule) bool { return a.Order == b.Order && a.Action.Equal(b.Action) }
+	switch p, err := rewrite.Compile(e.Rules, anyHost); {
+	case slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return !slices.EqualFunc(b.Rules, e.Backends[0].Rules, same) }):
+		w.Error(CodeHook, at, "the backends have different rules at Forward, and a section does not know backends: write the same for all")
+	case err != nil || p.Touches(rewrite.AfterLocation)&(rewrite.HostChanged|rewrite.PathChanged) != 0:
+		w.Error(CodeHook, at, "the rules at AfterLocation change the host or the path that the section for Forward would match: move these rules to AfterLocation")
+	default:
+		return true
 	}
-	return true
+	return false
 }
 
-func sameRule(a, b rewrite.Rule) bool {
-	return a.Hook == b.Hook && a.Order == b.Order && a.Action.Equal(b.Action)
-}
-
-// writeAction returns the commands for an action, or why there are none.
-func writeAction(a rewrite.Action, k known) (list []action, code ingress.Code, fault string) {
+// writeAction returns the command that does to the paths what a does.
+func writeAction(a rewrite.Action, paths export.Path) (action, ingress.Code, error) {
 	args, op := a.Args(), a.Op()
-	switch op {
-	case rewrite.OpDropQuery:
-		return []action{{"QUERY_DEL_ALL_EXCEPT", nil}}, "", ""
-	case rewrite.OpStripPathSegments:
-		prefix, ok := k.segments(count(args[0]))
+	switch {
+	case op == rewrite.OpDropQuery:
+		op = rewrite.OpKeepQuery
+	case op == rewrite.OpStripPathSegments:
+		prefix, ok := paths.Segments(export.Stripped(a))
 		if !ok {
-			return nil, CodeTrim, "BFE strips no segments, and the path of the entry does not name so many"
+			return action{}, CodeTrim, errors.New("BFE cannot strip segments by number, and the entry's path does not name so many")
 		}
-		args, op = []string{prefix}, rewrite.OpTrimPathPrefix
-	case rewrite.OpTrimPathPrefix, rewrite.OpTrimPathText:
-		if len(args) > 1 {
-			return nil, CodeAction, "BFE trims one prefix: write an entry for each"
-		}
-		if op == rewrite.OpTrimPathText {
-			op = rewrite.OpTrimPathPrefix
-			break
-		}
-		args[0] = strings.TrimSuffix(canonical(args[0]), "/")
-		if args[0] == "" { // nothing changes; BFE's trim would take a slash of "//x"
-			return []action{{"PATH_PREFIX_ADD", []string{"/"}}}, "", ""
-		}
-		if !k.trimsSegments(args[0]) {
-			return nil, CodeTrim, "BFE trims it from the middle of a segment too, and the path of the entry does not rule that out: give the entry this path"
+		args[0], op = prefix, rewrite.OpTrimPathText
+	case (op == rewrite.OpTrimPathPrefix || op == rewrite.OpTrimPathText) && len(args) > 1:
+		return action{}, CodeAction, errors.New("BFE trims only one prefix: write an entry for each")
+	case op == rewrite.OpTrimPathPrefix && export.Prefix(args[0]).Text == "":
+		op = rewrite.OpAddPathPrefix // does nothing, whereas BFE's trim would take a slash from "//x"
+	case op == rewrite.OpTrimPathPrefix:
+		if args[0], op = export.Prefix(args[0]).Text, rewrite.OpTrimPathText; !paths.EndsSegment(args[0]) {
+			return action{}, CodeTrim, errors.New("BFE also trims in the middle of a segment, and the entry's path does not rule that out: give the entry this path")
 		}
 	}
-	c := commandOf(op)
-	if c == nil {
-		return nil, CodeAction, "BFE has no such action"
+	i := slices.IndexFunc(commands, func(c command) bool { return c.op == op })
+	if i < 0 {
+		return action{}, CodeAction, errors.New("BFE has no such action")
 	}
-	params := make([]string, len(args))
-	for i, arg := range args {
-		params[i], fault = c.param.write(arg)
-		if fault == "" && params[i] == "" {
-			fault = "BFE takes no empty parameter"
+	out := action{cmd: commands[i].name}
+	for _, arg := range args {
+		param, err := commands[i].write(arg)
+		if err != nil || param == "" {
+			return action{}, CodeParam, cmp.Or(err, errors.New("BFE does not accept an empty parameter"))
 		}
-		if fault != "" {
-			return nil, CodeParam, fault
-		}
+		out.params = append(out.params, param)
 	}
-	return []action{{c.name, params}}, "", ""
-}
-
-// inPrecedence returns the entries that a table takes, in the order in which it
-// prefers them, those of one host together.
-func (w *writer) inPrecedence(entries []ingress.Entry) []*ingress.Entry {
-	routes := make([]route.Route[struct{}], len(entries))
-	for i := range entries {
-		routes[i] = route.Route[struct{}]{Pattern: entries[i].Pattern, When: entries[i].When}
-	}
-	_, err := route.NewTable(routes, nil)
-	bad := make(map[int]bool)
-	if faults, ok := errors.AsType[route.RouteErrors](err); ok {
-		for _, f := range faults {
-			bad[f.Index] = true
-			w.report(&entries[f.Index], ingress.Error, CodeCond, rewrite.Origin{}, "%s: %v; the entry is left out", f.Field, f.Err)
-		}
-	}
-	type ranked struct {
-		entry *ingress.Entry
-		rank  rank
-	}
-	hosts, x := make(map[string]int), make(expressions)
-	list := make([]ranked, 0, len(entries))
-	for i := range entries {
-		if !bad[i] {
-			host := canonicalHost(entries[i].Pattern.Host)
-			if _, ok := hosts[host]; !ok {
-				hosts[host] = len(hosts)
-			}
-			list = append(list, ranked{&entries[i], x.rank(&entries[i], hosts[host])})
-		}
-	}
-	slices.SortStableFunc(list, func(a, b ranked) int { return a.rank.compare(b.rank) })
-	out := make([]*ingress.Entry, len(list))
-	for i := range list {
-		out[i] = list[i].entry
-	}
-	return out
+	return out, "", nil
 }

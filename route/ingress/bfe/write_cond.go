@@ -1,192 +1,125 @@
 package bfe
 
-// The condition of an entry in BFE's words.
-
 import (
-	"errors"
+	"cmp"
+	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// wildcard is what stands for one label in a regular expression on the host.
-const wildcard = `(?i)^[^.]+\.`
+// A condWriter collects the terms of a condition, and the first reason why BFE
+// cannot express one.
+type condWriter struct {
+	terms []string
+	err   error
+}
 
-// writeCondition returns the condition under which a request is e's, or why it
-// cannot be said. e's pattern is one that a table takes.
+// writeCondition returns BFE's condition for an entry with a valid route.
 func writeCondition(e *ingress.Entry, seedPrefix bool) (string, error) {
-	var terms []string
-	add := func(text string, err error) error {
-		if text != "" {
-			terms = append(terms, text)
-		}
-		return err
-	}
-	if err := add(writeHostTerm(e.Pattern.Host)); err != nil {
-		return "", err
-	}
-	if err := add(writePathTerm(e.Pattern, seedPrefix)); err != nil {
-		return "", err
-	}
-	w := &e.When
+	var w condWriter
+	w.host(e.Pattern)
+	w.path(e.Pattern.Canonical(), seedPrefix)
 	switch {
-	case w.Scheme != "":
-		return "", errors.New("the condition on the scheme cannot be said: leave it out")
-	case len(w.Methods) > 0:
-		return "", errors.New("the condition on the method cannot be said: leave it out")
-	case len(w.Query) > 0:
-		return "", errors.New("the condition on the query cannot be said: leave it out")
+	case e.When.Scheme != "":
+		w.fail("a condition on the scheme is unsupported: remove it")
+	case len(e.When.Methods) > 0:
+		w.fail("a condition on the method is unsupported: remove it")
+	case len(e.When.Query) > 0:
+		w.fail("a condition on the query is unsupported: remove it")
 	}
-	for _, c := range w.Headers {
-		if err := add(writeValueTerm("header", c)); err != nil {
-			return "", err
-		}
+	for _, c := range e.When.Headers {
+		w.value(header, c)
 	}
-	for _, c := range w.Cookies {
-		if err := add(writeValueTerm("cookie", c)); err != nil {
-			return "", err
-		}
+	for _, c := range e.When.Cookies {
+		w.value(cookie, c)
 	}
-	if len(terms) == 0 {
-		return "default_t()", nil
-	}
-	return strings.Join(terms, " && "), nil
+	return cmp.Or(strings.Join(w.terms, " && "), "default_t()"), w.err
 }
 
-func writeHostTerm(host string) (string, error) {
-	if host == "" {
-		return "", nil
-	}
-	suffix, anyLabel := strings.CutPrefix(host, "*.")
-	text, err := hostname.Parse(suffix)
-	if err != nil {
-		return "", err
-	}
-	switch name, port := hostname.Split(text); {
+func (w *condWriter) add(format string, args ...any) {
+	w.terms = append(w.terms, fmt.Sprintf(format, args...))
+}
+
+func (w *condWriter) fail(format string, args ...any) {
+	w.err = cmp.Or(w.err, fmt.Errorf(format, args...))
+}
+
+func (w *condWriter) host(p route.Pattern) {
+	name, isWildcard := strings.CutPrefix(p.Canonical().Host, "*.")
+	switch _, port := hostname.Split(p.Host); {
 	case port != "":
-		return "", errors.New("host " + quote(host) + " has a port, which BFE does not compare: leave it out")
+		w.fail("host %s has a port, which BFE does not compare: remove it", quote(p.Host))
 	case strings.Contains(name, ":"):
-		return "", errors.New("host " + quote(host) + " is an IPv6 address, which BFE does not compare: write a name")
-	case anyLabel:
-		return term("req_host_regmatch", textArg(wildcard+regexp.QuoteMeta(name)+"$"))
-	default:
-		return term("req_host_in", listArg(name))
+		w.fail("host %s is an IPv6 address, which BFE does not compare: write a name", quote(p.Host))
+	case isWildcard:
+		w.add("req_host_regmatch(%s)", w.text(wildcard+regexp.QuoteMeta(name)+"$"))
+	case name != "":
+		w.add("req_host_in(%s)", w.item(name))
 	}
 }
 
-func writePathTerm(p route.Pattern, seedPrefix bool) (string, error) {
-	if matchesAll(p) {
-		return "", nil
-	}
-	name := map[route.PathType]string{route.Exact: "req_path_in", route.Prefix: "req_path_element_prefix_in", route.TextPrefix: "req_path_prefix_in"}[p.Type]
-	if name == "" {
-		return "", errors.New("the regular expression on the path cannot be said, because BFE's are about decoded paths: write a prefix")
-	}
-	path := canonical(p.Path)
-	if p.Type == route.Prefix {
-		if path = strings.TrimSuffix(path, "/"); path == "" {
-			return "", nil
-		}
-		if seedPrefix {
-			name = "req_path_prefix_in"
-		}
-	}
-	decoded, fault := writeTrim(path)
-	if fault != "" {
-		return "", errors.New(fault)
-	}
-	return term(name, listArg(decoded), exactCase)
-}
-
-// matchesAll reports whether p is a regular expression that every path matches:
-// the pattern of default backends.
-func matchesAll(p route.Pattern) bool {
-	return (p.Type == route.Regex || p.Type == route.RegexFirst) && (p.Path == "" || p.Path == "/")
-}
-
-// writeValueTerm returns the term for a condition on a header field or a
-// cookie. BFE takes a header field that is not there for an empty one.
-func writeValueTerm(kind string, c route.Condition) (string, error) {
-	empty := c.Value == "" || c.Test == route.Present || c.Test == route.Absent
-	whole := ""
-	if c.Test == route.Matches {
-		whole = wrapped("^(?:", c.Value, ")$")
-		re, err := regexp.Compile(whole)
-		empty = err != nil || re.MatchString("")
-	}
+func (w *condWriter) path(p route.Pattern, seedPrefix bool) {
+	name := "req_path_prefix_in"
 	switch {
-	case kind == "header" && empty:
-		return "", errors.New("the condition on header " + quote(c.Name) + " cannot be said, because BFE takes one that is absent for an empty one: compare it with a value")
-	case c.Test == route.Matches:
-		return term("req_"+kind+"_value_regmatch", textArg(c.Name), textArg(whole))
-	case c.Test == route.Equals:
-		return term("req_"+kind+"_value_in", textArg(c.Name), listArg(c.Value), exactCase)
-	case c.Test == route.BeginsWith:
-		return term("req_"+kind+"_value_prefix_in", textArg(c.Name), listArg(c.Value), exactCase)
-	case c.Test == route.Present:
-		return term("req_"+kind+"_key_in", listArg(c.Name))
+	case p.Type == route.Exact:
+		name = "req_path_in"
+	case p.Type == route.TextPrefix:
+	case p.Path == "" || p.Path == "/": // also the expression of a default backend
+		return
+	case p.Type != route.Prefix:
+		w.fail("a regular expression on the path is unsupported, because BFE matches decoded paths: write a prefix")
+	case !seedPrefix:
+		name = "req_path_element_prefix_in"
 	}
-	text, err := term("req_"+kind+"_key_in", listArg(c.Name))
-	return "!" + text, err
+	decoded, err := writeTrim(p.Path)
+	w.err = cmp.Or(w.err, err)
+	w.add("%s(%s, false)", name, w.item(decoded))
 }
 
-// wrapped returns a regular expression with text around it, which a \Q without
-// its \E would quote.
-func wrapped(before, re, after string) string {
-	if _, err := regexp.Compile("(?:" + re + ")"); err != nil {
-		re += `\E`
+func (w *condWriter) value(of subject, c route.Condition) {
+	matchesEmpty := c.Value == ""
+	switch c.Test {
+	case route.Equals:
+		w.add("req_%s_value_in(%s, %s, false)", of, w.text(c.Name), w.item(c.Value))
+	case route.BeginsWith:
+		w.add("req_%s_value_prefix_in(%s, %s, false)", of, w.text(c.Name), w.item(c.Value))
+	case route.Matches:
+		whole := "^" + regex.Enclose(c.Value) + "$"
+		matchesEmpty, _ = regexp.MatchString(whole, "") // the route is valid
+		w.add("req_%s_value_regmatch(%s, %s)", of, w.text(c.Name), w.text(whole))
+	case route.Present:
+		w.add("req_%s_key_in(%s)", of, w.item(c.Name))
+	case route.Absent:
+		w.add("!req_%s_key_in(%s)", of, w.item(c.Name))
 	}
-	return before + re + after
-}
-
-// An arg is an argument of a primitive, or why it cannot be said.
-type arg struct {
-	text string
-	err  error
-}
-
-// exactCase is the last argument of many: letter case matters.
-var exactCase = arg{text: "false"}
-
-// term returns a primitive with its arguments.
-func term(name string, args ...arg) (string, error) {
-	texts := make([]string, len(args))
-	for i, a := range args {
-		if a.err != nil {
-			return "", a.err
-		}
-		texts[i] = a.text
+	if of == header && matchesEmpty {
+		w.fail("BFE cannot tell an absent header %s from an empty one: compare it with a value", quote(c.Name))
 	}
-	return name + "(" + strings.Join(texts, ", ") + ")", nil
 }
 
-// listArg quotes a text that BFE splits at "|".
-func listArg(s string) arg {
+// item quotes an argument that BFE splits at "|".
+func (w *condWriter) item(s string) string {
 	if i := strings.IndexByte(s, '|'); i >= 0 {
-		return arg{err: errors.New(quote(s) + ` cannot be said: BFE takes the "|" at offset ` + strconv.Itoa(i) + " for the end of an alternative")}
+		w.fail(`BFE would split %s at the "|" at offset %d`, quote(s), i)
 	}
-	return textArg(s)
+	return w.text(s)
 }
 
-// textArg quotes a text. BFE keeps escapes in double quotes as they are.
-func textArg(s string) arg {
-	for i := range len(s) {
-		if c := s[i]; c < ' ' || c == 0x7F {
-			return arg{err: errors.New(quote(s) + " cannot be said: it has a control byte at offset " + strconv.Itoa(i))}
-		}
-	}
-	switch {
-	case !utf8.ValidString(s):
-		return arg{err: errors.New(quote(s) + " cannot be said: it is not UTF-8")}
+// text quotes an argument. BFE does not interpret escapes in strings.
+func (w *condWriter) text(s string) string {
+	w.err = cmp.Or(w.err, checkUTF8(s))
+	switch i := strings.IndexFunc(s, isControl); {
+	case i >= 0:
+		w.fail("%s has a control byte at offset %d", quote(s), i)
 	case !strings.ContainsAny(s, `"\`):
-		return arg{text: `"` + s + `"`}
+		return `"` + s + `"`
 	case strings.Contains(s, "`"):
-		return arg{err: errors.New(quote(s) + " cannot be said: it has both kinds of quotes, or a backslash beside a back-quote")}
+		w.fail("%s has both kinds of quotes, or a backslash and a back quote", quote(s))
 	}
-	return arg{text: "`" + s + "`"}
+	return "`" + s + "`"
 }

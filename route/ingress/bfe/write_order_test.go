@@ -55,6 +55,7 @@ func TestWriteOrder(t *testing.T) {
 				path, kind = pick("/", ""), []route.PathType{route.Regex, route.RegexFirst}[r.IntN(2)]
 			}
 			e := entry(pick("h.x", "h.x", "H.x.", "*.x", "*.h.x", ""), path, kind, rewrite.SetPath("/"+strconv.Itoa(i)))
+			e.Pattern.Priority = []int{0, 0, 0, 0, 1, -1}[r.IntN(6)]
 			for range r.IntN(3) {
 				e.When.Headers = append(e.When.Headers, route.Condition{Name: pick("A", "a", "B"), Value: "1"})
 			}
@@ -113,4 +114,10 @@ func TestOrderOfConditions(t *testing.T) {
 		_, problems := bfe.Read([]byte(file(rules...)), nil)
 		assert.Empty(t, problems)
 	}
+}
+
+// A wider alternative of the same rule does not hide the earlier rule.
+func TestOrderOfAlternatives(t *testing.T) {
+	_, problems := bfe.Read([]byte(file(rule(`default_t()`), rule(`req_path_prefix_in("/|/a/b", false)`))), nil)
+	assert.Equal(t, []string{"warning bfe-order"}, codes(problems))
 }

@@ -35,6 +35,10 @@ const (
 	// CodeNoBackend: a rule neither forwards nor redirects, and answers 500. Fix: add
 	// backendRefs.
 	CodeNoBackend ingress.Code = "gateway-no-backend"
+	// CodeGuard: konghq.com/plugins on the route or on one of its Services can restrict
+	// access, so the rule answers 500. Fix: run the plugins in the proxy and list the
+	// annotation in Options.Handled (-handled).
+	CodeGuard ingress.Code = "gateway-guard"
 	// CodeIgnored: a field that does not affect URLs, such as timeouts, is ignored.
 	// Fix: none is needed.
 	CodeIgnored ingress.Code = "gateway-ignored"

@@ -131,5 +131,5 @@ func ExampleWrite() {
 	//     ]
 	//   }
 	// }
-	// error: Ingress shop/web rules[0].paths[0] (canary): gateway-unsayable: there are no conditions on cookies: the entry is left out
+	// error: Ingress shop/web rules[0].paths[0] (canary): gateway-unsayable: the entry cannot be expressed as an HTTPRoute and is left out: cookies cannot be matched
 }

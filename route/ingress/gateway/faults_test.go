@@ -34,7 +34,7 @@ func TestFilterFaults(t *testing.T) {
 		"many fields":       {`"filters": [{"type": "RequestHeaderModifier", "requestHeaderModifier": {"remove": [` + strings.TrimSuffix(strings.Repeat(`"a",`, 17), ",") + `]}}]`, "filters[0].requestHeaderModifier.remove", "16"},
 		"long type":         {`"filters": [{"type": "` + strings.Repeat("x", 100) + `"}]`, "filters[0].type", strings.Repeat("x", 64) + `"`},
 		"redirect prefix":   {`"matches": [{"path": {"type": "Exact", "value": "/a"}}], "filters": [` + fmt.Sprintf(redirect, `"path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": "/"}`) + `]`, "filters[0].requestRedirect.path.type", "exactly one"},
-		"twice":             {`"filters": [` + prefix + `,` + prefix + `]`, "filters[1]", "stands twice"},
+		"twice":             {`"filters": [` + prefix + `,` + prefix + `]`, "filters[1]", "appears twice"},
 		"both":              {`"filters": [` + prefix + `,` + fmt.Sprintf(redirect, `"scheme": "https"`) + `]`, "filters[1]", "exclude each other"},
 		"redirect+backends": {`"filters": [` + fmt.Sprintf(redirect, `"scheme": "https"`) + `], "backendRefs": [{"name": "web", "port": 80}]`, "backendRefs", "excludes"},
 		"two matches":       {`"matches": [{"path": {"value": "/a"}}, {"path": {"value": "/b"}}], "filters": [` + prefix + `]`, "filters[0].urlRewrite.path.type", "exactly one match"},
@@ -93,7 +93,7 @@ func TestMatchFaults(t *testing.T) {
 		match, key, detail string
 		offset             int
 	}{
-		"relative":      {`{"path": {"value": "a"}}`, "path.value", "begins with", 0},
+		"relative":      {`{"path": {"value": "a"}}`, "path.value", "does not begin with", 0},
 		"slashes":       {`{"path": {"value": "/a//b"}}`, "path.value", "//", 0},
 		"dot-segment":   {`{"path": {"type": "Exact", "value": "/a/.."}}`, "path.value", "..", 0},
 		"escaped slash": {`{"path": {"value": "/a%2fb"}}`, "path.value", "escaped slash at offset 2", 0},
@@ -113,10 +113,10 @@ func TestMatchFaults(t *testing.T) {
 		"query name":    {`{"queryParams": [{"name": "a b", "value": "b"}]}`, "queryParams[0].name", "a b", 0},
 		"query value":   {`{"queryParams": [{"name": "a", "value": ""}]}`, "queryParams[0].value", "empty", 0},
 		"long query":    {`{"queryParams": [{"name": "a", "value": "` + strings.Repeat("b", 1025) + `"}]}`, "queryParams[0].value", "1024", 0},
-		"not ASCII":     {`{"path": {"value": "/é"}}`, "path.value", `"é" cannot be in a path to match, at offset 1: write %C3%A9`, 0},
+		"not ASCII":     {`{"path": {"value": "/é"}}`, "path.value", `"é" at offset 1: write %C3%A9`, 0},
 		"query type":    {`{"queryParams": [{"type": "x", "name": "a", "value": "b"}]}`, "queryParams[0].type", "RegularExpression", 0},
 		"long regex":    {`{"path": {"type": "RegularExpression", "value": "/` + strings.Repeat("a", 1024) + `"}}`, "path.value", "1025 characters", 0},
-		"unknown field": {`{"cookies": []}`, "cookies", "not known", 0},
+		"unknown field": {`{"cookies": []}`, "cookies", "is unknown", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := result(decode(t, "web", `{"rules": [{"matches": [`+c.match+`, {"path": {"value": "/good"}}], "backendRefs": [{"name": "web", "port": 80}]}]}`))

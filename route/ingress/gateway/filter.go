@@ -1,295 +1,210 @@
 package gateway
 
-// Filters: what is done to the requests of a rule, or of one backend.
-
 import (
+	"cmp"
 	"errors"
-	"fmt"
-	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// filters is what a list of filters does.
+// filters is the effect of the filters of a rule or of a backendRef.
 type filters struct {
+	hook              rewrite.Hook
+	matches           []Match // of the rule
 	rules             []rewrite.Rule
 	redirect          *ingress.Redirect
 	request, response []ingress.HeaderOp
-	hostSet           bool
-	seen              []string // types, for those that cannot be there twice
-	sameNames         []string // keys of header fields that an item before them names
 }
 
-// A filterError is what is wrong with one field of a filter.
-type filterError struct {
-	field  string
-	detail string
-	err    error
+// A filterType is a supported type of filter.
+type filterType struct {
+	name, field string
+	isSet       func(*Filter) bool
+	read        func(*filters, field, *Filter)
 }
 
-func (t *translator) filterFault(key, detail string, err error) {
-	t.out.Problems = append(t.out.Problems, ingress.Problem{
-		Code: CodeFilter, Source: t.at, Origin: rewrite.Origin{Key: key}, Err: err,
-		Detail: detail + ": a filter is never skipped, so requests are answered with 500",
-	})
+var filterTypes = []filterType{
+	{filterRewrite, ".urlRewrite", func(f *Filter) bool { return f.URLRewrite != nil }, (*filters).urlRewrite},
+	{filterRedirect, ".requestRedirect", func(f *Filter) bool { return f.RequestRedirect != nil }, (*filters).requestRedirect},
+	{filterRequestHeaders, ".requestHeaderModifier", func(f *Filter) bool { return f.RequestHeaderModifier != nil }, (*filters).requestHeaders},
+	{filterResponseHeaders, ".responseHeaderModifier", func(f *Filter) bool { return f.ResponseHeaderModifier != nil }, (*filters).responseHeaders},
 }
 
-// filters translates a list of filters for a hook. ok is false if one of them
-// cannot be done, which is reported.
-func (t *translator) filters(list []Filter, key string, r *Rule, hook rewrite.Hook) (f filters, ok bool) {
-	ok = true
-	for i := range list {
-		key := index(key, i)
-		if err := f.add(&list[i], key, r, hook); err != nil {
-			t.filterFault(key+err.field, err.detail, err.err)
-			ok = false
-		}
-	}
-	for _, at := range f.sameNames {
-		t.sameName(at)
-	}
-	if !ok {
-		return f, false
-	}
-	return f, t.compiles(&f, key)
+func hasFilter(list []Filter, name string) bool {
+	return slices.ContainsFunc(list, func(f Filter) bool { return f.Type == name })
 }
 
-// compiles reports what package rewrite has to say against f.
-func (t *translator) compiles(f *filters, key string) bool {
-	var err error
-	if len(f.rules) > 0 {
-		_, err = rewrite.Compile(f.rules, judge.Options(t.c))
+// read adds a list of filters. If one cannot be applied, the outcome of at says so.
+func (f *filters) read(at field, list []Filter, c *ingress.Cluster) {
+	if len(list) > maxItems {
+		at.Outcome = class.Closed
 	}
+	for i := range bounded(at, list, maxItems) {
+		f.add(at.item(i), &list[i], list[:i])
+	}
+	if at.Closed() {
+		return
+	}
+	err := judge.Rules(f.rules, c)
 	if f.redirect != nil && err == nil {
-		_, err = ingress.CompileRedirect(f.redirect, judge.Options(t.c))
+		err = judge.Redirect(f.redirect, c)
 	}
-	if err == nil {
-		return true
-	}
-	faults, several := errors.AsType[rewrite.RuleErrors](err)
-	if !several {
-		t.filterFault(key, err.Error(), err)
-		return false
-	}
+	faults, _ := errors.AsType[rewrite.RuleErrors](err)
 	for _, fault := range faults {
-		t.filterFault(fault.Origin.Key, fault.Err.Error(), fault)
+		field{at.Report, fault.Origin.Key}.badFilter("%v", fault.Err)
+		at.cause(fault)
 	}
-	return false
+	if err != nil && faults == nil {
+		at.badFilter("%v", err)
+		at.cause(err)
+	}
 }
 
-func (f *filters) add(from *Filter, key string, r *Rule, hook rewrite.Hook) *filterError {
-	for _, other := range f.seen {
-		switch {
-		case other == from.Type && isKnown(other):
-			return &filterError{detail: from.Type + " stands twice: write one"}
-		case other == filterRewrite && from.Type == filterRedirect, other == filterRedirect && from.Type == filterRewrite:
-			return &filterError{detail: "URLRewrite and RequestRedirect exclude each other: write one"}
-		}
-	}
-	f.seen = append(f.seen, from.Type)
-	if err := from.otherFields(); err != nil {
-		return err
-	}
-	absent := &filterError{detail: "the field that type " + strconv.Quote(from.Type) + " names is absent: write it"}
-	switch from.Type {
-	case filterRewrite:
-		if from.URLRewrite == nil {
-			return absent
-		}
-		return f.rewrite(from.URLRewrite, key, r, hook)
-	case filterRedirect:
-		if from.RequestRedirect == nil {
-			return absent
-		}
-		if hook != rewrite.AfterLocation {
-			return &filterError{detail: "a RequestRedirect of one backend is not supported: write it in a rule of its own"}
-		}
-		return f.redirectTo(from.RequestRedirect, key, r)
-	case filterRequestHeaders:
-		if from.RequestHeaderModifier == nil {
-			return absent
-		}
-		return f.requestHeaders(from.RequestHeaderModifier, key, hook)
-	case filterResponseHeaders:
-		if from.ResponseHeaderModifier == nil {
-			return absent
-		}
-		ops, err := f.headerOps(from.ResponseHeaderModifier, key, ".responseHeaderModifier")
-		f.response = append(f.response, ops...)
-		return err
-	case "":
-		return &filterError{field: ".type", detail: "the type is absent: write one such as URLRewrite"}
-	}
-	return &filterError{field: ".type", detail: fmt.Sprintf(
-		"%.64q is not supported: URLRewrite, RequestRedirect, RequestHeaderModifier and ResponseHeaderModifier are", from.Type)}
-}
-
-// otherFields reports a field that the type does not name: of another type, or
-// not known. Of types that are not supported nothing is known.
-func (f *Filter) otherFields() *filterError {
-	for _, field := range []struct {
-		kind, name string
-		is         bool
-	}{
-		{filterRewrite, ".urlRewrite", f.URLRewrite != nil},
-		{filterRedirect, ".requestRedirect", f.RequestRedirect != nil},
-		{filterRequestHeaders, ".requestHeaderModifier", f.RequestHeaderModifier != nil},
-		{filterResponseHeaders, ".responseHeaderModifier", f.ResponseHeaderModifier != nil},
-	} {
-		if field.is && field.kind != f.Type {
-			return &filterError{field: field.name, detail: "it belongs to type " + field.kind + ": leave it out"}
-		}
-	}
-	if isKnown(f.Type) && len(f.Unread) > 0 {
-		return &filterError{field: "." + f.Unread[0], detail: "the field is not known or empty: look up its name, or leave it out"}
-	}
-	return nil
-}
-
-// isKnown reports whether filters of a type are translated. Of others there may
-// be several in a list.
-func isKnown(kind string) bool {
-	switch kind {
-	case filterRewrite, filterRedirect, filterRequestHeaders, filterResponseHeaders:
-		return true
-	}
-	return false
-}
-
-// setHost adds the rule that sets the Host, once.
-func (f *filters) setHost(host, key, field string, hook rewrite.Hook) *filterError {
-	if f.hostSet {
-		return &filterError{field: field, detail: "the host is set twice: leave out one of them"}
-	}
-	f.hostSet = true
-	f.rules = append(f.rules, rewrite.Rule{Hook: hook, Action: rewrite.SetHost(host), Origin: rewrite.Origin{Key: key + field}})
-	return nil
-}
-
-func (f *filters) rewrite(from *URLRewrite, key string, r *Rule, hook rewrite.Hook) *filterError {
-	if from.Hostname != "" {
-		name, err := preciseHostname(from.Hostname)
-		if err != nil {
-			return &filterError{".urlRewrite.hostname", err.Error(), err}
-		}
-		if err := f.setHost(name, key, ".urlRewrite.hostname", hook); err != nil {
-			return err
-		}
-	}
-	rules, err := pathRules(from.Path, key+".urlRewrite.path", r, hook)
-	if err != nil {
-		err.field = ".urlRewrite" + err.field
-	}
-	f.rules = append(f.rules, rules...)
-	return err
-}
-
-// redirectTo makes the Redirect. Its port is the one given, else that of the
-// scheme given, else that of the listener; the scheme's own port is left out.
-func (f *filters) redirectTo(from *RequestRedirect, key string, r *Rule) *filterError {
-	key += ".requestRedirect"
-	redirect := &ingress.Redirect{Status: from.StatusCode}
-	add := func(field string, a rewrite.Action) {
-		redirect.Rules = append(redirect.Rules, rewrite.Rule{Action: a, Origin: rewrite.Origin{Key: key + field}})
-	}
-	switch from.StatusCode {
-	case 0:
-		redirect.Status = 302
-	case 301, 302, 303, 307, 308:
-	default:
-		return &filterError{field: ".requestRedirect.statusCode", detail: strconv.Itoa(from.StatusCode) + " cannot be: write 301, 302, 303, 307 or 308"}
-	}
-	if from.Scheme != "" {
-		add(".scheme", rewrite.SetScheme(from.Scheme))
-	}
-	if from.Hostname != "" {
-		name, err := preciseHostname(from.Hostname)
-		if err != nil {
-			return &filterError{".requestRedirect.hostname", err.Error(), err}
-		}
-		add(".hostname", rewrite.SetHostname(name))
-	}
+func (f *filters) add(at field, from *Filter, earlier []Filter) {
+	own := slices.IndexFunc(filterTypes, func(t filterType) bool { return t.name == from.Type })
+	other := slices.IndexFunc(filterTypes, func(t filterType) bool { return t.name != from.Type && t.isSet(from) })
 	switch {
-	case from.Port != 0:
-		add(".port", rewrite.SetPort(strconv.Itoa(from.Port)))
-	case from.Scheme != "":
-		add(".port", rewrite.SetPort(""))
+	case own >= 0 && hasFilter(earlier, from.Type):
+		at.badFilter("%s appears twice: remove one", from.Type)
+	case from.Type == filterRedirect && hasFilter(earlier, filterRewrite), from.Type == filterRewrite && hasFilter(earlier, filterRedirect):
+		at.badFilter("URLRewrite and RequestRedirect exclude each other: remove one")
+	case other >= 0:
+		at.in(filterTypes[other].field).badFilter("the field belongs to type %s: remove it", filterTypes[other].name)
+	case from.Type == "":
+		at.in(".type").badFilter("the type is absent: write one such as URLRewrite")
+	case own < 0:
+		at.in(".type").badFilter("type %.64q is not supported: write URLRewrite, RequestRedirect, RequestHeaderModifier or ResponseHeaderModifier", from.Type)
+	case len(from.Unread) > 0:
+		at.in("." + from.Unread[0]).badFilter(unknownField)
+	case !filterTypes[own].isSet(from):
+		at.badFilter("the field %s is absent: add it", filterTypes[own].field[1:])
+	case from.Type == filterRedirect && f.hook == rewrite.Forward:
+		at.badFilter("a RequestRedirect for one backend is not supported: move it to a rule of its own")
 	default:
-		redirect.ListenerPort = true
+		filterTypes[own].read(f, at.in(filterTypes[own].field), from)
 	}
-	rules, err := pathRules(from.Path, key+".path", r, rewrite.AfterLocation)
+}
+
+func (f *filters) rule(at field, a rewrite.Action) {
+	f.rules = append(f.rules, rewrite.Rule{Hook: f.hook, Action: a, Origin: at.origin()})
+}
+
+func (f *filters) setHost(at field, host string) {
+	if slices.ContainsFunc(f.rules, func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpSetHost }) {
+		at.badFilter("the host is set twice: remove one")
+	}
+	f.rule(at, rewrite.SetHost(host))
+}
+
+func readHostname(at field, name string) string {
+	host, err := preciseHostname(name)
 	if err != nil {
-		err.field = ".requestRedirect" + err.field
+		at.badFilter("%v", err)
+		at.cause(err)
 	}
-	redirect.Rules = append(redirect.Rules, rules...)
-	f.redirect = redirect
-	return err
+	return host
 }
 
-// pathRules returns the rules of a path modifier. A prefix that is replaced by
-// nothing is one that is trimmed.
-func pathRules(p PathModifier, key string, r *Rule, hook rewrite.Hook) ([]rewrite.Rule, *filterError) {
-	if p == (PathModifier{}) {
-		return nil, nil
+func (f *filters) urlRewrite(at field, from *Filter) {
+	if at, name := at.in(".hostname"), from.URLRewrite.Hostname; name != "" {
+		f.setHost(at, readHostname(at, name))
 	}
-	if n := utf8.RuneCountInString(p.Value); n > maxPath {
-		return nil, &filterError{field: ".path", detail: strconv.Itoa(n) + " characters are too many: write at most " + strconv.Itoa(maxPath)}
+	f.path(at.in(".path"), from.URLRewrite.Path)
+}
+
+// requestRedirect uses the given port, or else the default port of the given
+// scheme, or else the port of the listener.
+func (f *filters) requestRedirect(at field, from *Filter) {
+	r, to := from.RequestRedirect, filters{hook: f.hook, matches: f.matches}
+	status := cmp.Or(r.StatusCode, 302)
+	if !slices.Contains(redirectStatuses, status) {
+		at.in(".statusCode").badFilter("status %d is not allowed: write 301, 302, 303, 307 or 308", status)
 	}
-	var action rewrite.Action
-	switch p.Type {
-	case replaceFullPath:
-		if p.Value == "" {
-			p.Value = "/"
-		}
-		action, key = rewrite.SetPath(p.Value), key+".replaceFullPath"
-	case replacePrefixMatch:
-		prefix, ok := onePrefix(r)
-		if !ok {
-			return nil, &filterError{field: ".path.type", detail: "ReplacePrefixMatch needs a rule with exactly one match, of type PathPrefix: write a rule for each match"}
-		}
-		with := strings.TrimRight(p.Value, "/")
-		key += ".replacePrefixMatch"
+	if r.Scheme != "" {
+		to.rule(at.in(".scheme"), rewrite.SetScheme(r.Scheme))
+	}
+	if at := at.in(".hostname"); r.Hostname != "" {
+		to.rule(at, rewrite.SetHostname(readHostname(at, r.Hostname)))
+	}
+	if r.Port != 0 {
+		to.rule(at.in(".port"), rewrite.SetPort(strconv.Itoa(r.Port)))
+	} else if r.Scheme != "" {
+		to.rule(at.in(".port"), rewrite.SetPort(""))
+	}
+	to.path(at.in(".path"), r.Path)
+	f.redirect = &ingress.Redirect{Status: status, Rules: to.rules, ListenerPort: r.Port == 0 && r.Scheme == ""}
+}
+
+func (f *filters) path(at field, p PathModifier) {
+	match := f.matches[0].Path
+	prefix, with := cmp.Or(match.Value, "/"), strings.TrimRight(p.Value, "/")
+	switch err := checkLength(p.Value, maxPath); {
+	case p == PathModifier{}:
+	case err != nil:
+		at.badFilter("%v", err)
+	case p.Type == replaceFullPath:
+		f.rule(at.in(".replaceFullPath"), rewrite.SetPath(cmp.Or(p.Value, "/")))
+	case p.Type != replacePrefixMatch:
+		at.in(".type").badFilter("type %.64q is unknown: write ReplaceFullPath or ReplacePrefixMatch", p.Type)
+	case len(f.matches) > 1 || cmp.Or(match.Type, matchPrefix) != matchPrefix:
+		at.in(".type").badFilter("ReplacePrefixMatch needs a rule with exactly one match, of type PathPrefix: write a rule for each match")
+	case with != "":
+		f.rule(at.in(".replacePrefixMatch"), rewrite.ReplacePathPrefix(prefix, with))
+	case prefix != "/":
+		f.rule(at.in(".replacePrefixMatch"), rewrite.TrimPathPrefix(prefix))
+	}
+}
+
+// requestHeaders turns setting Host into a rule, because it is part of the URL.
+func (f *filters) requestHeaders(at field, from *Filter) {
+	for _, op := range readModifier(at, from.RequestHeaderModifier) {
 		switch {
-		case with != "":
-			action = rewrite.ReplacePathPrefix(prefix, with)
-		case strings.Trim(prefix, "/") == "":
-			return nil, nil
+		case !strings.EqualFold(op.Name, "Host"):
+			f.request = append(f.request, op)
+		case op.Op == ingress.SetHeader:
+			f.setHost(at.in(".set"), op.Value)
 		default:
-			action = rewrite.TrimPathPrefix(prefix)
+			at.badFilter("a request has exactly one Host, so it can only be set")
 		}
-	default:
-		return nil, &filterError{field: ".path.type", detail: fmt.Sprintf("it is %.64q: write ReplaceFullPath or ReplacePrefixMatch", p.Type)}
 	}
-	return []rewrite.Rule{{Hook: hook, Action: action, Origin: rewrite.Origin{Key: key}}}, nil
 }
 
-// onePrefix returns the prefix that the only match of a rule has.
-func onePrefix(r *Rule) (string, bool) {
-	if len(r.Matches) == 0 {
-		return "/", true
-	}
-	path := r.Matches[0].Path
-	if len(r.Matches) > 1 || path.Type != matchPrefix && path.Type != "" {
-		return "", false
-	}
-	if path.Value == "" {
-		return "/", true
-	}
-	return path.Value, true
+func (f *filters) responseHeaders(at field, from *Filter) {
+	f.response = readModifier(at, from.ResponseHeaderModifier)
 }
 
-// preciseHostname returns a name that stands for one host.
-func preciseHostname(s string) (string, error) {
-	if strings.HasPrefix(s, "*") {
-		return "", errors.New("a wildcard is no host to go to: write a name")
+// readModifier returns the operations of m in the API's order.
+func readModifier(at field, m *HeaderModifier) []ingress.HeaderOp {
+	removed := make([]HeaderValue, len(m.Remove))
+	for i, name := range m.Remove {
+		removed[i].Name = name
 	}
-	if _, err := netip.ParseAddr(s); err == nil {
-		return "", errors.New("an IP address is no hostname: write a name")
+	return slices.Concat(readHeaders(at, ingress.SetHeader, m.Set), readHeaders(at, ingress.AddHeader, m.Add), readHeaders(at, ingress.RemoveHeader, removed))
+}
+
+// readHeaders keeps the first item of each name in one list of a modifier.
+func readHeaders(at field, action ingress.HeaderAction, list []HeaderValue) (ops []ingress.HeaderOp) {
+	at = at.in("." + action.String())
+	if err := checkCount(len(list), "headers"); err != nil {
+		at.badFilter("%v", err)
+		return nil
 	}
-	return parseHostname(s)
+	for i, h := range list {
+		op := ingress.HeaderOp{Op: action, Name: h.Name, Value: h.Value}
+		switch name, err := checkHeader(op); {
+		case err != nil:
+			at.item(i).in(name).badFilter("%v", err)
+		case !slices.ContainsFunc(ops, func(o ingress.HeaderOp) bool { return strings.EqualFold(o.Name, h.Name) }):
+			ops = append(ops, op)
+		case action != ingress.RemoveHeader: // removing twice does what was meant
+			at.item(i).sameName()
+		}
+	}
+	return ops
 }

@@ -15,6 +15,8 @@ type HTTPRoute struct {
 	Hostnames []string // none: every host
 	Rules     []Rule
 	Unread    []string // names of further fields of spec, such as parentRefs[0].other
+
+	Annotations map[string]string // only read for guards
 }
 
 // A ParentRef names a Gateway, and perhaps one of its listeners.

@@ -28,9 +28,10 @@ type (
 		Spec       specJSON     `json:"spec"`
 	}
 	metadataJSON struct {
-		Namespace         string    `json:"namespace,omitempty"`
-		Name              string    `json:"name"`
-		CreationTimestamp time.Time `json:"creationTimestamp,omitzero"`
+		Namespace         string            `json:"namespace,omitempty"`
+		Name              string            `json:"name"`
+		CreationTimestamp time.Time         `json:"creationTimestamp,omitzero"`
+		Annotations       map[string]string `json:"annotations,omitempty"`
 	}
 	specJSON struct {
 		ParentRefs []ParentRef `json:"parentRefs,omitempty"`
@@ -51,8 +52,12 @@ type (
 func (r *HTTPRoute) UnmarshalJSON(data []byte) error {
 	var m struct {
 		Kind     string
-		Metadata metadataJSON
-		Spec     *specJSON
+		Metadata struct {
+			Namespace, Name   string
+			CreationTimestamp time.Time
+			Annotations       jsonread.Value
+		}
+		Spec *specJSON
 	}
 	if err := jsonread.Unmarshal(data, &m); err != nil {
 		return fmt.Errorf("gateway: %w", err)
@@ -61,10 +66,27 @@ func (r *HTTPRoute) UnmarshalJSON(data []byte) error {
 		return fmt.Errorf("gateway: kind is %.64q: only an HTTPRoute can be decoded into one", m.Kind)
 	}
 	*r = HTTPRoute{Namespace: m.Metadata.Namespace, Name: m.Metadata.Name, Created: m.Metadata.CreationTimestamp}
+	r.Annotations = decodeAnnotations(m.Metadata.Annotations)
 	if s := m.Spec; s != nil {
 		r.Parents, r.Hostnames, r.Rules, r.Unread = s.ParentRefs, s.Hostnames, s.Rules, s.Unread
 	}
 	return nil
+}
+
+// decodeAnnotations keeps a value that is not a string as its JSON text. It is no
+// reason to refuse the route, and it may be meant as a guard.
+func decodeAnnotations(v jsonread.Value) map[string]string {
+	if v.Kind() != jsonread.Object {
+		return nil
+	}
+	out := make(map[string]string)
+	for _, m := range v.Members() {
+		out[m.Name] = m.Value.Raw
+		if kind := m.Value.Kind(); kind == jsonread.String || kind == jsonread.Null {
+			out[m.Name] = m.Value.Text()
+		}
+	}
+	return out
 }
 
 // MarshalJSON encodes r as a manifest of v1, without what is zero and what is
@@ -72,7 +94,7 @@ func (r *HTTPRoute) UnmarshalJSON(data []byte) error {
 func (r HTTPRoute) MarshalJSON() ([]byte, error) {
 	return json.Marshal(routeJSON{
 		APIVersion: apiVersion, Kind: routeKind,
-		Metadata: metadataJSON{Namespace: r.Namespace, Name: r.Name, CreationTimestamp: r.Created},
+		Metadata: metadataJSON{Namespace: r.Namespace, Name: r.Name, CreationTimestamp: r.Created, Annotations: r.Annotations},
 		Spec:     specJSON{ParentRefs: r.Parents, Hostnames: r.Hostnames, Rules: r.Rules},
 	})
 }

@@ -1,218 +1,178 @@
 package gateway
 
-// Translate: HTTPRoutes into entries.
-
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// What the API allows. It also keeps the number of entries, a product of two of
-// these, linear in the size of the manifest.
-const (
-	maxHostnames = 16
-	maxHostname  = 253 // bytes of one
-	maxRules     = 16
-	maxMatches   = 64  // of a rule
-	maxTotal     = 128 // matches of all rules
-	maxRefs      = 16
-	maxFilters   = 16
-)
+// Options configure how HTTPRoutes are read. Nil is the zero value.
+type Options struct {
+	// Handled lists the annotations that the caller enforces itself, such as
+	// "konghq.com/plugins" or, as in package kong, "plugins". They close no path
+	// and are not reported.
+	Handled []string
+}
 
-// Translate returns an entry for each match and each hostname of the routes,
-// those of one listener. It takes routes by creation time and the text
-// "namespace/name", as the API has it, so their order does not matter, and keeps
-// nothing of them.
-// A nil route is skipped; c may be nil. Entries of one rule share their lists,
-// which are only to be read.
+// Translate returns an entry for each match and each hostname of the routes of
+// one listener. It orders the routes as the API does, by creation time and then
+// by "namespace/name", and does not retain them. A nil route is skipped, and c
+// may be nil. The entries of one rule share their slices: do not modify them.
 //
-// What a rule asks for and does not get is in the problems: a match that is
-// wrong is left out, and where a filter or all backends are wrong the rule's
-// requests are answered with 500, by a backend that is Invalid.
+// The problems report what cannot be served. An invalid match is left out. A
+// rule with an invalid filter, an unhandled guard or no valid backend answers
+// 500, through a backend that is Invalid.
 //
-// The table of these entries is to be made with route.Options
-// {AnyDepthWildcard: true, TryNextHost: true}: the API ranks hostnames so.
+// Build the table with route.Options{AnyDepthWildcard: true, TryNextHost: true},
+// which is how the API ranks hostnames.
 func Translate(routes []*HTTPRoute, c *ingress.Cluster) ingress.Translation {
-	t := translator{c: c}
+	return new(Options).Translate(routes, c)
+}
+
+// Translate is like the function [Translate], with options.
+func (o *Options) Translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
+	routes = slices.DeleteFunc(slices.Clone(routes), func(r *HTTPRoute) bool { return r == nil })
+	slices.SortStableFunc(routes, func(a, b *HTTPRoute) int {
+		return cmp.Or(a.Created.Compare(b.Created), compareNamespaces(a.namespace(), b.namespace()), cmp.Compare(a.Name, b.Name))
+	})
 	seen := make(map[ingress.Source]bool, len(routes))
-	for _, r := range inPrecedence(routes) {
-		t.namespace = r.namespace()
-		t.at = ingress.Source{Kind: routeKind, Namespace: t.namespace, Name: r.Name, Rule: -1, Path: -1}
-		if seen[t.at] {
-			t.report(ingress.Error, CodeDuplicate, "", "there is another HTTPRoute of this namespace and name: this one is not served")
+	for _, r := range routes {
+		report := dialect.Report{Out: &out, Source: ingress.Source{Kind: routeKind, Namespace: r.namespace(), Name: r.Name}.Object()}
+		if seen[report.Source] {
+			report.Error(CodeDuplicate, rewrite.Origin{}, "another HTTPRoute has this namespace and name: this one is not served")
 			continue
 		}
-		seen[t.at] = true
-		t.route(r)
+		seen[report.Source] = true
+		t := translator{c: c, handled: cmp.Or(o, new(Options)).Handled}
+		t.route(field{&report, "spec"}, r)
 	}
-	return t.out
+	out.Validate(c)
+	return out
 }
 
 func (r *HTTPRoute) namespace() string { return cmp.Or(r.Namespace, "default") }
 
-func inPrecedence(routes []*HTTPRoute) []*HTTPRoute {
-	list := slices.DeleteFunc(slices.Clone(routes), func(r *HTTPRoute) bool { return r == nil })
-	slices.SortStableFunc(list, func(a, b *HTTPRoute) int {
-		return cmp.Or(a.Created.Compare(b.Created), compareNamespaces(a.namespace(), b.namespace()), cmp.Compare(a.Name, b.Name))
-	})
-	return list
-}
-
-// compareNamespaces compares namespaces as the first parts of "namespace/name", in
-// which shop-eu/a is before shop/a.
-func compareNamespaces(a, b string) int { return cmp.Compare(a+"/", b+"/") }
-
-// A translator collects what Translate returns.
+// A translator makes the entries of one HTTPRoute.
 type translator struct {
-	c         *ingress.Cluster
-	out       ingress.Translation
-	namespace string         // of the route at hand
-	at        ingress.Source // the route, and the rule, at hand
+	c       *ingress.Cluster
+	handled []string
+	hosts   []string
+	guarded bool // by an annotation of the route
 }
 
-func (t *translator) report(s ingress.Severity, code ingress.Code, key, format string, args ...any) {
-	t.out.Problems = append(t.out.Problems, ingress.Problem{
-		Severity: s, Code: code, Source: t.at, Origin: rewrite.Origin{Key: key}, Detail: fmt.Sprintf(format, args...),
-	})
-}
-
-// bounded returns at most max items of list and reports the others.
-func bounded[T any](t *translator, list []T, most int, key string) []T {
-	if len(list) > most {
-		t.report(ingress.Error, CodeLimit, key, "%d items: at most %d can be, and those beyond are not served; write a second HTTPRoute", len(list), most)
-		list = list[:most]
-	}
-	return list
-}
-
-// index returns the key of an item, such as spec.rules[0].
-func index(key string, i int) string { return key + "[" + strconv.Itoa(i) + "]" }
-
-func (t *translator) route(r *HTTPRoute) {
-	for _, name := range r.Unread {
-		if name == "useDefaultGateways" {
-			t.report(ingress.Note, CodeIgnored, "spec."+name, "which routes a listener has is the caller's to say")
-			continue
-		}
-		t.report(ingress.Warning, CodeUnknownField, "spec."+name, "the field is not known, and is not read")
-	}
-	hosts := t.hosts(bounded(t, r.Hostnames, maxHostnames, "spec.hostnames"))
-	if len(hosts) == 0 {
+func (t *translator) route(spec field, r *HTTPRoute) {
+	t.guarded = readGuards(*spec.Report, dialect.Ingress, r.Annotations, t.handled)
+	spec.unread(r.Unread, "useDefaultGateways")
+	if t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames); len(t.hosts) == 0 {
 		return
 	}
+	rules, total := spec.in(".rules"), 0
 	if len(r.Rules) == 0 {
-		t.rule(&Rule{}, "spec.rules", hosts)
-		return
+		t.rule(rules, Rule{})
 	}
-	total := 0
-	for i := range bounded(t, r.Rules, maxRules, "spec.rules") {
-		t.at.Rule = i
-		n := max(len(r.Rules[i].Matches), 1)
-		if total += n; total > maxTotal {
-			t.report(ingress.Error, CodeLimit, index("spec.rules", i)+".matches", "%d matches with those of the rules before it: at most %d can be, and this rule is not served; write a second HTTPRoute", total, maxTotal)
-			total -= n
+	for i, rule := range bounded(rules, r.Rules, maxItems) {
+		at, n := rules.item(i).part(), total+max(len(rule.Matches), 1)
+		if at.Source.Rule = i; n > maxTotal {
+			at.Error(CodeLimit, at.in(".matches").origin(), "the rules up to here have %d matches: at most %d are allowed, and this rule is not served; write a second HTTPRoute", n, maxTotal)
 			continue
 		}
-		t.rule(&r.Rules[i], index("spec.rules", i), hosts)
+		total = n
+		t.rule(at, rule)
 	}
-	t.at.Rule = -1
 }
 
-// hosts returns the hostnames that are names, each once, or [""] if none are
-// asked for.
-func (t *translator) hosts(names []string) []string {
+// readHosts returns the distinct valid hostnames, or [""] if there are no names.
+func readHosts(at field, names []string) (hosts []string) {
 	if len(names) == 0 {
 		return []string{""}
 	}
-	var hosts []string
-	for i, name := range names {
-		host, err := parseHostname(name)
-		if err != nil {
-			t.report(ingress.Error, CodeHostname, index("spec.hostnames", i), "%.64q: %v", name, err)
-			continue
-		}
-		if !slices.Contains(hosts, host) {
+	for i, name := range bounded(at, names, maxItems) {
+		if host, err := parseHostname(name); err != nil {
+			at.Error(CodeHostname, at.item(i).origin(), "%v", err)
+		} else if !slices.Contains(hosts, host) {
 			hosts = append(hosts, host)
 		}
 	}
 	return hosts
 }
 
-// parseHostname returns the canonical text of a name, or "*." and a name.
-func parseHostname(s string) (string, error) {
-	name, wild := strings.CutPrefix(s, "*.")
-	host, err := hostname.ParseName(name)
-	switch {
-	case err != nil:
-		return "", err
-	case hostname.IsIP(host):
-		return "", errors.New("an IP address is no hostname: write a name")
-	case strings.Contains(host, "_"):
-		return "", errors.New("a hostname of the API has no underscore: write another name")
-	case wild && len(host) > maxHostname-len("*."):
-		return "", fmt.Errorf("the name has %d bytes with its wildcard: at most %d are allowed", len("*.")+len(host), maxHostname)
-	case wild:
-		return "*." + host, nil
+func (t *translator) rule(at field, r Rule) {
+	if len(r.Matches) == 0 {
+		r.Matches = []Match{{}}
 	}
-	return host, nil
-}
-
-func (t *translator) rule(r *Rule, key string, hosts []string) {
-	for _, name := range r.Unread {
-		switch name {
-		case "timeouts", "retry", "sessionPersistence":
-			t.report(ingress.Note, CodeIgnored, key+"."+name, "it changes neither URLs nor routes, and is not read")
-		default:
-			t.report(ingress.Warning, CodeUnknownField, key+"."+name, "the field is not known, and is not read")
-		}
-	}
-	matches := t.matches(r, key)
+	at.unread(r.Unread, "timeouts", "retry", "sessionPersistence")
+	guarded := readServiceGuards(at, r.BackendRefs, t.handled, t.c) || t.guarded
+	matches := t.matches(at.in(".matches"), r.Matches, guarded)
 	if len(matches) == 0 {
 		return
 	}
-	proto, ok := t.entry(r, key)
-	if !ok {
-		proto = ingress.Entry{Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
+	e := t.action(at, &r)
+	if guarded || at.Closed() {
+		e = ingress.Entry{Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
 	}
-	t.out.Entries = slices.Grow(t.out.Entries, len(matches)*len(hosts))
+	at.Out.Entries = slices.Grow(at.Out.Entries, len(matches)*len(t.hosts))
 	for _, m := range matches {
-		for _, host := range hosts {
-			e := proto
-			e.Source = t.at
-			e.Source.Path, e.Source.Part = m.index, host
-			e.Pattern = route.Pattern{Host: host, Path: m.path, Type: m.kind}
-			e.When = m.when
-			t.out.Entries = append(t.out.Entries, e)
+		for _, host := range t.hosts {
+			e.Source, e.Pattern, e.When = at.Source, m.Pattern, m.When
+			e.Source.Path, e.Source.Part, e.Pattern.Host = m.Value, host, host
+			at.Out.Entries = append(at.Out.Entries, e)
 		}
 	}
 }
 
-// entry returns what the entries of a rule have in common. ok is false if its
-// requests have to be answered with 500.
-func (t *translator) entry(r *Rule, key string) (e ingress.Entry, ok bool) {
-	f, ok := t.filters(bounded(t, r.Filters, maxFilters, key+".filters"), key+".filters", r, rewrite.AfterLocation)
-	if len(r.Filters) > maxFilters {
-		ok = false
+// matches returns the routes of a rule's matches, with their indexes as values.
+func (t *translator) matches(at field, list []Match, guarded bool) (routes []route.Route[int]) {
+	for i := range bounded(at, list, maxMatches) {
+		at, r := at.item(i).part(), route.Route[int]{Value: i}
+		r.Pattern, r.When = readMatch(at, &list[i], t.hosts[0], t.c)
+		ok := !at.Omitted()
+		if !ok && guarded {
+			r.Pattern, ok = standIn(at, r.Pattern, t.c)
+			r.When = route.Conditions{}
+		}
+		if ok {
+			routes = append(routes, r)
+		}
 	}
-	if f.redirect != nil && len(r.BackendRefs) > 0 {
-		t.report(ingress.Error, CodeFilter, key+".backendRefs", "a RequestRedirect excludes backendRefs: requests are answered with 500; leave out one of them")
-		ok = false
+	return routes
+}
+
+// action returns what the entries of a rule have in common.
+func (t *translator) action(at field, r *Rule) ingress.Entry {
+	f := filters{hook: rewrite.AfterLocation, matches: r.Matches}
+	f.read(at.in(".filters"), r.Filters, t.c)
+	e := ingress.Entry{Redirect: f.redirect, Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response}
+	switch at := at.in(".backendRefs"); {
+	case f.redirect != nil && len(r.BackendRefs) > 0:
+		at.badFilter("a RequestRedirect excludes backendRefs: remove one of them")
+	case f.redirect != nil, at.Closed():
+	case len(r.BackendRefs) == 0:
+		at.Warn(CodeNoBackend, at.origin(), "the rule neither forwards nor redirects: requests are answered with 500; write backendRefs")
+		e.Backends = []ingress.Backend{{Weight: 1, Invalid: true}}
+	default:
+		for i := range bounded(at, r.BackendRefs, maxItems) {
+			e.Backends = append(e.Backends, t.backend(at.item(i).part(), &r.BackendRefs[i], r))
+		}
 	}
-	if !ok {
-		return e, false
+	return e
+}
+
+func (t *translator) backend(at field, ref *BackendRef, r *Rule) ingress.Backend {
+	b := readBackend(at, ref, t.c)
+	at.Where = "for this backend's share: "
+	f := filters{hook: rewrite.Forward, matches: r.Matches}
+	f.read(at.in(".filters"), ref.Filters, t.c)
+	if hasFilter(ref.Filters, filterRewrite) && hasFilter(r.Filters, filterRewrite) {
+		at.in(".filters").badFilter("the rule has a URLRewrite already: remove one")
 	}
-	e = ingress.Entry{Redirect: f.redirect, Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response}
-	if f.redirect == nil {
-		t.backends(&e, r, key+".backendRefs")
+	if at.Closed() {
+		b.Invalid = true
+	} else {
+		b.Rules, b.RequestHeaders, b.ResponseHeaders = f.rules, f.request, f.response
 	}
-	return e, true
+	return b
 }

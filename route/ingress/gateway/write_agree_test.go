@@ -55,6 +55,7 @@ func randomEntries(r *rand.Rand) (entries []ingress.Entry) {
 		if r.IntN(4) == 0 {
 			p.Path, p.Type = pick(r, "/", "", "/a(/|$)(.*)", "/a(/.*)?$"), pick(r, route.Regex, route.RegexFirst)
 		}
+		p.Priority = pick(r, 0, 0, 0, 0, 0, 0, 1, -1)
 		e := entry(p)
 		e.Source.Path, e.Source.Namespace = i, pick(r, "shop", "shop", "alpha")
 		e.Backends[0].Service = ingress.Service{Namespace: e.Source.Namespace, Name: fmt.Sprint("s", i), Port: 80}
@@ -78,7 +79,7 @@ func randomEntries(r *rand.Rand) (entries []ingress.Entry) {
 func TestWrittenRoutesAgree(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 7))
 	said := 0
-	for range 3000 {
+	for range 4000 {
 		entries := randomEntries(r)
 		routes, problems := gateway.Write(entries, bothListeners)
 		if len(problems) > 0 {

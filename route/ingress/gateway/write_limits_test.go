@@ -39,7 +39,7 @@ func TestWriteWithinTheSchema(t *testing.T) {
 		"underscore in a host": {func(e *ingress.Entry) { e.Pattern.Host = "a_b.example" }, "underscore"},
 		"underscore, host set": {rules(rewrite.SetHost("a_b.example")), "underscore"},
 		"underscore, redirect": {location("https://a_b.example/"), "underscore"},
-		"name of a parameter":  {query(route.Condition{Name: "a b", Value: "c"}), `"a b" is no name`},
+		"name of a parameter":  {query(route.Condition{Name: "a b", Value: "c"}), `"a b" is not a`},
 		"long parameter":       {query(route.Condition{Name: "a", Value: strings.Repeat("b", 1025)}), "1024"},
 		"long name":            {query(route.Condition{Name: strings.Repeat("a", 257), Value: "b"}), "256"},
 		"long header":          {header(route.Condition{Name: "a", Value: strings.Repeat("b", 4097)}), "4096"},
@@ -53,7 +53,7 @@ func TestWriteWithinTheSchema(t *testing.T) {
 		"expression that is none": {func(e *ingress.Entry) { e.Pattern = route.Pattern{Path: "/a(", Type: route.Regex} }, "missing closing"},
 		"type of a path":          {func(e *ingress.Entry) { e.Pattern.Type = 99 }, "PathType(99)"},
 		"weight":                  {func(e *ingress.Entry) { e.Backends[0].Weight = 1_000_001 }, "1000000"},
-		"name of a Service":       {func(e *ingress.Entry) { e.Backends[0].Service.Name = "shop.web" }, "no name of a Service"},
+		"name of a Service":       {func(e *ingress.Entry) { e.Backends[0].Service.Name = "shop.web" }, "not a valid namespace and name"},
 		"scheme":                  {func(e *ingress.Entry) { e.When.Scheme = "ftp" }, "http or https"},
 		"dot-segment put before":  {rules(rewrite.AddPathPrefix("/../x")), "dot-segment"},
 		"no segments to strip":    {rules(rewrite.StripPathSegments(0)), "number of segments"},
@@ -81,10 +81,10 @@ func TestWriteHeadersWithinTheSchema(t *testing.T) {
 		op     ingress.HeaderOp
 		detail string
 	}{
-		"empty":      {ingress.HeaderOp{Name: "A"}, `"A" cannot be set: the value is empty`},
+		"empty":      {ingress.HeaderOp{Name: "A"}, `"A" cannot be set: the value of header A is empty`},
 		"long":       {ingress.HeaderOp{Name: "A", Value: strings.Repeat("b", 4097)}, "4096"},
 		"long name":  {ingress.HeaderOp{Name: strings.Repeat("a", 257), Value: "b", Op: ingress.AddHeader}, "256"},
-		"name":       {ingress.HeaderOp{Name: "a b", Value: "b"}, `"a b" is no name`},
+		"name":       {ingress.HeaderOp{Name: "a b", Value: "b"}, `"a b" is not a`},
 		"line feed":  {ingress.HeaderOp{Name: "A", Value: "b\nc"}, "control byte"},
 		"removed":    {ingress.HeaderOp{Name: "a b", Op: ingress.RemoveHeader}, "cannot be removed"},
 		"not UTF-8":  {ingress.HeaderOp{Name: "A", Value: "\xff"}, "UTF-8"},

@@ -141,3 +141,28 @@ func TestWriteSchemesOfOnePrefix(t *testing.T) {
 		assert.Len(t, routes[1].Rules, 1)
 	}
 }
+
+func TestWritePriorities(t *testing.T) {
+	for name, c := range map[string]struct {
+		low, high route.Pattern
+		warned    []string
+	}{
+		"longer prefix":     {route.Pattern{Path: "/a"}, route.Pattern{Path: "/a/b"}, nil},
+		"same path":         {route.Pattern{Path: "/a"}, route.Pattern{Path: "/a"}, nil},
+		"disjoint":          {route.Pattern{Path: "/a/b"}, route.Pattern{Path: "/b"}, nil},
+		"shorter prefix":    {route.Pattern{Path: "/a/b"}, route.Pattern{Path: "/a"}, []string{"/a/b"}},
+		"prefix over exact": {route.Pattern{Path: "/a", Type: route.Exact}, route.Pattern{Path: "/a"}, []string{"/a"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			entries := []ingress.Entry{entry(c.low), entry(c.high)}
+			entries[1].Source.Path, entries[1].Pattern.Priority, entries[1].Backends[0].Service.Name = 1, 5, "high"
+			routes, problems := gateway.Write(entries, bothListeners)
+			require.Equal(t, c.warned, passed(problems, entries))
+			if c.warned == nil {
+				agree(t, entries, routes)
+			} else {
+				assert.Contains(t, problems[0].Detail, "priorities")
+			}
+		})
+	}
+}

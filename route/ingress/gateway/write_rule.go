@@ -1,296 +1,114 @@
 package gateway
 
-// Rules: one entry, in the API's words.
+// Writing one entry as rules.
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
-	"unicode/utf8"
+	"strconv"
 
-	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/pcre"
 )
 
-// rules returns the rules of an entry: one, or one for each method. ok is false
-// if it cannot be said.
-func (w *writer) rules(e *ingress.Entry) (rules []Rule, ok bool) {
-	rule := Rule{}
-	m, base, ok := w.match(e)
-	if !ok {
-		return nil, false
-	}
-	if e.Redirect != nil {
-		ok = w.redirect(e, base, &rule)
+// writeRules sets d.rules: one rule, or one for each method.
+func (d *draft) writeRules(sections map[string]string) {
+	var rule Rule
+	m := d.match(sections)
+	if d.Redirect != nil {
+		rule.Filters = d.redirectFilter(d.Redirect)
 	} else {
-		ok = w.forward(e, base, &rule)
+		rule.Filters = d.rewriteFilter(d.Rules, rewrite.AfterLocation)
+		rule.BackendRefs = d.backendRefs(len(rule.Filters) > 0)
 	}
-	if !ok {
-		return nil, false
+	rule.Filters = append(rule.Filters, d.headerFilters(d.RequestHeaders, d.ResponseHeaders)...)
+	if d.MaxBodySize != 0 {
+		d.warn(CodeElsewhere, "an HTTPRoute cannot limit the body size: use a policy of the implementation")
 	}
-	rule.Filters = w.headers(rule.Filters, e.RequestHeaders, filterRequestHeaders)
-	rule.Filters = w.headers(rule.Filters, e.ResponseHeaders, filterResponseHeaders)
-	if e.MaxBodySize != 0 {
-		w.elsewhere("there is no word for the size of a body: write a policy of the implementation")
+	if len(d.Back) > 0 {
+		d.warn(CodeElsewhere, "an HTTPRoute cannot reverse-map Location and Set-Cookie: use a policy of the implementation")
 	}
-	if len(e.Back) > 0 {
-		w.elsewhere("there is no word for mappings of Location and Set-Cookie: write a policy of the implementation")
+	//lint:ignore SA1019 dropping them has to be reported
+	if len(d.ExtraDirectives) > 0 {
+		d.warn(CodeElsewhere, "extra directives are not converted")
 	}
-	//lint:ignore SA1019 what is not written has to be said
-	if len(e.ExtraDirectives) > 0 {
-		w.elsewhere("extra directives are not read, and not written")
+	for _, m.Method = range d.When.Methods {
+		d.check(checkMethod(m.Method))
+		rule.Matches = []Match{m}
+		d.rules = append(d.rules, rule)
 	}
-	if len(e.When.Methods) == 0 {
-		rule.Matches = matches(m)
-		return []Rule{rule}, true
-	}
-	for _, method := range e.When.Methods {
-		if !isMethod(method) {
-			w.unsayable(rewrite.Origin{}, "method %.64q is none of those that can be matched", method)
-			return nil, false
+	if len(d.rules) == 0 {
+		if !d.matched.root || d.isConditional() {
+			rule.Matches = []Match{m}
 		}
-		r := rule
-		m.Method = method
-		r.Matches = matches(m)
-		rules = append(rules, r)
+		d.rules = []Rule{rule}
 	}
-	return rules, true
 }
 
-// matches returns the list of a match, which is empty for what it means anyway.
-func matches(m Match) []Match {
-	if m.Path == (PathMatch{Type: matchPrefix, Value: "/"}) && m.Method == "" && len(m.Headers)+len(m.QueryParams) == 0 {
+// isConditional reports whether the entry's match has more than a path.
+func (d *draft) isConditional() bool {
+	return len(d.When.Methods)+len(d.When.Headers)+len(d.When.Query) > 0
+}
+
+// backendRefs returns nothing if all backends are invalid. An implementation
+// would resolve them again, and so open a path that a dialect has closed.
+func (d *draft) backendRefs(rewritten bool) (refs []BackendRef) {
+	if len(d.Backends) == 0 {
 		return nil
 	}
-	return []Match{m}
+	if !slices.ContainsFunc(d.Backends, func(b ingress.Backend) bool { return !b.Invalid }) {
+		if _, err := reference(&d.Backends[0]); err == nil {
+			d.warn(CodeApproximate, "all backends are invalid, so the rule has none and answers 500: a path with an unsupported guard stays closed")
+		}
+		return nil
+	}
+	d.check(checkCount(len(d.Backends), "backends"))
+	for i := range d.Backends {
+		refs = append(refs, d.backendRef(&d.Backends[i], rewritten))
+	}
+	if len(refs) == 1 && *refs[0].Weight == defaultWeight {
+		refs[0].Weight = nil
+	}
+	return refs
 }
 
-// match returns what requests of the entry have, and what is known of their
-// paths.
-func (w *writer) match(e *ingress.Entry) (m Match, base path, ok bool) {
-	if m.Path, base, ok = w.path(e); !ok {
-		return m, base, false
+func (d *draft) backendRef(b *ingress.Backend, rewritten bool) BackendRef {
+	ref, err := reference(b)
+	d.check(err)
+	if ns := b.Service.Namespace; ns != "" && ns != d.namespace() {
+		ref.Namespace = ns
+		d.warn(CodeElsewhere, "Service %.64s is in namespace %.64s: write a ReferenceGrant there for HTTPRoutes of namespace %s", ref.Name, ns, d.namespace())
 	}
-	switch s := e.When.Scheme; {
-	case s == "":
-	case s != "http" && s != "https":
-		w.unsayable(rewrite.Origin{}, "scheme %.64q: write http or https", s)
-		return m, base, false
-	case w.opts.Sections["http"] == "" || w.opts.Sections["https"] == "":
-		w.unsayable(rewrite.Origin{}, "the condition on scheme %s is said by the listeners: name those for http and for https in WriteOptions.Sections", s)
-		return m, base, false
+	if b.Scheme == "https" || b.CASecret != "" || b.SNI != "" {
+		d.warn(CodeElsewhere, "Service %.64s is reached over TLS: write a BackendTLSPolicy", ref.Name)
 	}
-	if len(e.When.Cookies) > 0 {
-		w.unsayable(rewrite.Origin{}, "there are no conditions on cookies")
-		return m, base, false
+	if b.Invalid {
+		d.warn(CodeApproximate, "Service %.64s does not resolve here, but may in the implementation", ref.Name)
 	}
-	var err error
-	if m.Headers, err = valueMatches(e.When.Headers, maxHeader, strings.EqualFold, anyText); err != nil {
-		w.unsayable(rewrite.Origin{}, "a condition on a header field: %v", err)
-		return m, base, false
+	if ref.Filters = d.rewriteFilter(b.Rules, rewrite.Forward); rewritten && len(ref.Filters) > 0 {
+		d.fail("the URL is rewritten for all backends and again for Service %.64s", ref.Name)
 	}
-	equal := func(a, b string) bool { return a == b }
-	if m.QueryParams, err = valueMatches(e.When.Query, maxParam, equal, anyLines); err != nil {
-		w.unsayable(rewrite.Origin{}, "a condition on the query: %v", err)
-		return m, base, false
-	}
-	return m, base, true
+	ref.Filters = append(ref.Filters, d.headerFilters(b.RequestHeaders, b.ResponseHeaders)...)
+	return ref
 }
 
-// path returns the match for the path of the entry, and what is known of the
-// paths that it takes.
-func (w *writer) path(e *ingress.Entry) (m PathMatch, base path, ok bool) {
-	value := e.Pattern.Path
-	if e.Pattern.Type != route.Regex && e.Pattern.Type != route.RegexFirst {
-		value = string(escape.AppendPath(nil, cmp.Or(value, "/")))
+// reference returns the name, port and weight of a backend.
+func reference(b *ingress.Backend) (ref BackendRef, err error) {
+	ref = BackendRef{Name: b.Service.Name, Port: b.Service.Port, Weight: new(int64(b.Weight))}
+	if ref.Port == 0 {
+		_, port := hostname.Split(b.Upstream)
+		ref.Port, _ = strconv.Atoi(port) // 0 is refused below
 	}
-	switch e.Pattern.Type {
-	case route.Exact:
-		m, base = PathMatch{matchExact, value}, path{text: canonical(value)}
-	case route.Prefix:
-		m, base = w.prefix(value, value, "")
-	case route.TextPrefix:
-		m, base = PathMatch{matchRegex, regexp.QuoteMeta(value) + anyText}, path{unknown: true}
-		switch {
-		case value == "/":
-			m, base = w.prefix(value, value, "")
-		case !touchesPath(e):
-		case strings.HasSuffix(value, "/"):
-			m, base = w.prefix(value, value, noteNeedsSlash)
-		default:
-			m, base = w.prefix(value, value, noteOpenEnd)
-		}
-	case route.Regex, route.RegexFirst:
-		if value == "" || value == "/" {
-			m, base = w.prefix("/", "/", "")
-			break
-		}
-		if detail, _, bad := pcre.Fault(value); bad {
-			w.unsayable(rewrite.Origin{}, "path %.64q: %s", value, detail)
-			return m, base, false
-		}
-		m, base = PathMatch{matchRegex, pcre.Start(value)}, path{unknown: true}
-		if prefix, note, found := prefixOf(value); found && (note == "" || touchesPath(e)) {
-			m, base = w.prefix(value, prefix, note)
-		}
-	default:
-		w.unsayable(rewrite.Origin{}, "%v is no type of a path", e.Pattern.Type)
-		return m, base, false
+	switch ns := b.Service.Namespace; {
+	case ref.Name == "":
+		err = fmt.Errorf("backend %.64q is not a Service: create one for it", b.Upstream)
+	case !hostname.IsLabel(ref.Name), ns != "" && !hostname.IsLabel(ns):
+		err = fmt.Errorf("%.128q is not a valid namespace and name for a Service", ns+"/"+ref.Name)
+	case ref.Port < 1 || ref.Port > 65535:
+		err = fmt.Errorf("port %d of Service %s is out of range", ref.Port, ref.Name)
+	case b.Weight > ingress.MaxWeight:
+		err = fmt.Errorf("weight %d of Service %s is greater than %d", b.Weight, ref.Name, ingress.MaxWeight)
 	}
-	if m.Type == matchRegex {
-		if n := utf8.RuneCountInString(m.Value); n > maxPath {
-			w.unsayable(rewrite.Origin{}, "path %.64q becomes a regular expression of %d characters: at most %d can be", value, n, maxPath)
-			return m, base, false
-		}
-		w.approximate("path %.64q becomes a regular expression on the whole path: whether it wins over other paths, and what it means, is for the implementation to say", value)
-	} else if err := checkPath(m.Value); err != nil {
-		w.unsayable(rewrite.Origin{}, "path %.64q: %v", value, err)
-		return m, base, false
-	}
-	return m, base, true
-}
-
-// prefix returns the match of a prefix that stands for another kind of path.
-func (w *writer) prefix(value, prefix, note string) (PathMatch, path) {
-	if note != "" {
-		w.approximate("path %.64q becomes a prefix by segment: %s", value, note)
-	}
-	text := prefixText(prefix)
-	return PathMatch{matchPrefix, prefix}, path{text: text, open: true, root: text == "", note: note}
-}
-
-// Expressions that say that there is a value. One of a parameter may have line
-// feeds.
-const (
-	anyText  = ".*"
-	anyLines = "(?s:.*)"
-)
-
-// valueMatches says conditions on values of at most so many characters, and at
-// most one for each name: of several the API takes the first.
-func valueMatches(list []route.Condition, most int, equal func(a, b string) bool, anything string) ([]ValueMatch, error) {
-	if len(list) > maxRefs {
-		return nil, fmt.Errorf("there are %d: at most %d can be", len(list), maxRefs)
-	}
-	var out []ValueMatch
-	for _, c := range list {
-		if slices.ContainsFunc(out, func(m ValueMatch) bool { return equal(m.Name, c.Name) }) {
-			return nil, fmt.Errorf("there are two on %.64q: one can be", c.Name)
-		}
-		m := ValueMatch{Type: matchExact, Name: c.Name, Value: c.Value}
-		switch c.Test {
-		case route.Equals:
-		case route.BeginsWith:
-			m.Type, m.Value = matchRegex, regexp.QuoteMeta(c.Value)+anything
-		case route.Matches:
-			m.Type = matchRegex
-		case route.Present:
-			m.Type, m.Value = matchRegex, anything
-		default:
-			return nil, errors.New("nothing can be required to be absent")
-		}
-		if !utf8.ValidString(c.Value) {
-			return nil, errors.New("there is text that is not UTF-8, which no manifest can have")
-		}
-		if err := checkValue(m.Name, m.Value, most); err != nil {
-			return nil, errors.New(err.detail)
-		}
-		out = append(out, m)
-	}
-	return out, nil
-}
-
-// touchesPath reports whether what is sent on has another path than the request.
-func touchesPath(e *ingress.Entry) bool {
-	lists := [][]rewrite.Rule{e.Rules}
-	if e.Redirect != nil {
-		lists = append(lists, e.Redirect.Rules)
-	}
-	for i := range e.Backends {
-		lists = append(lists, e.Backends[i].Rules)
-	}
-	for _, rules := range lists {
-		for _, r := range rules {
-			switch r.Action.Op() {
-			case rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort, rewrite.OpSetScheme, rewrite.OpReplaceHostSuffix, rewrite.OpSetPath:
-			default:
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// headers appends the filter for header operations: one for each name, because
-// within a filter there is no order.
-func (w *writer) headers(list []Filter, ops []ingress.HeaderOp, kind string) []Filter {
-	if len(ops) == 0 {
-		return list
-	}
-	m := &HeaderModifier{}
-	done := make(map[string]ingress.HeaderAction, len(ops))
-	for _, op := range ops {
-		name := strings.ToLower(op.Name)
-		before, twice := done[name]
-		err := checkHeader(op.Op, HeaderValue{op.Name, op.Value})
-		switch {
-		case kind == filterRequestHeaders && name == "host":
-			w.elsewhere("header field Host is the host of the URL: write a rule that sets that")
-			continue
-		case err != nil:
-			w.elsewhere("header field %.64q cannot be %s: %s", op.Name, pastTense[op.Op], err.detail)
-			continue
-		case op.Op == ingress.AddHeader && twice:
-			w.elsewhere("header field %.64s is added after it was %s: there is no order within a filter", op.Name, pastTense[before])
-			continue
-		case twice:
-			m.forget(name)
-		}
-		if m.count(op.Op) == maxFilters {
-			w.elsewhere("header field %.64s is one too many to be %s: at most %d can be", op.Name, pastTense[op.Op], maxFilters)
-			continue
-		}
-		done[name] = op.Op
-		switch op.Op {
-		case ingress.SetHeader:
-			m.Set = append(m.Set, HeaderValue{op.Name, op.Value})
-		case ingress.AddHeader:
-			m.Add = append(m.Add, HeaderValue{op.Name, op.Value})
-		case ingress.RemoveHeader:
-			m.Remove = append(m.Remove, op.Name)
-		}
-	}
-	switch {
-	case len(m.Set)+len(m.Add)+len(m.Remove) == 0:
-		return list
-	case kind == filterRequestHeaders:
-		return append(list, Filter{Type: kind, RequestHeaderModifier: m})
-	}
-	return append(list, Filter{Type: kind, ResponseHeaderModifier: m})
-}
-
-var pastTense = map[ingress.HeaderAction]string{ingress.SetHeader: "set", ingress.AddHeader: "added", ingress.RemoveHeader: "removed"}
-
-// count returns how many header fields m does this to.
-func (m *HeaderModifier) count(op ingress.HeaderAction) int {
-	switch op {
-	case ingress.SetHeader:
-		return len(m.Set)
-	case ingress.AddHeader:
-		return len(m.Add)
-	}
-	return len(m.Remove)
-}
-
-// forget drops what m does to a field, because what follows undoes it.
-func (m *HeaderModifier) forget(name string) {
-	drop := func(h HeaderValue) bool { return strings.EqualFold(h.Name, name) }
-	m.Set, m.Add = slices.DeleteFunc(m.Set, drop), slices.DeleteFunc(m.Add, drop)
-	m.Remove = slices.DeleteFunc(m.Remove, func(n string) bool { return strings.EqualFold(n, name) })
+	return ref, err
 }

@@ -232,7 +232,7 @@ func TestWriteWarnings(t *testing.T) {
 		"one invalid": {func(e *ingress.Entry) {
 			e.Backends = append(e.Backends, e.Backends[0])
 			e.Backends[0].Invalid = true
-		}, gateway.CodeApproximate, "anew"},
+		}, gateway.CodeApproximate, "does not resolve here"},
 		"hostname": {func(e *ingress.Entry) { e.Rules = []rewrite.Rule{{Action: rewrite.SetHostname("x.y")}} }, gateway.CodeApproximate, "port"},
 		"status": {func(e *ingress.Entry) {
 			e.Redirect = &ingress.Redirect{Status: 300, ListenerPort: true, Rules: []rewrite.Rule{{Action: rewrite.SetPath("/x")}}}

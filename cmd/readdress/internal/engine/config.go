@@ -70,7 +70,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	if routes := set.HTTPRoutes(); len(routes) > 0 {
 		api := *cluster
 		api.Table = &route.Options{AnyDepthWildcard: true, TryNextHost: true}
-		t := gateway.Translate(routes, &api)
+		t := (&gateway.Options{Handled: opts.Handled}).Translate(routes, &api)
 		c.Problems = append(c.Problems, t.Problems...)
 		c.build("HTTPRoute", t.Entries, &api)
 	}

@@ -134,10 +134,10 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 	if on == Ingress && r.leftover(t.Controller, on, key, annotations) {
 		return
 	}
-	if prefix, name := cutPrefix(key, t.Prefixes); prefix != "" {
+	if prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes); prefix != "" {
 		advice := "remove it"
 		if r.unknown++; r.unknown <= maxSuggestions {
-			if near := names.Nearest(name, t.names); near != "" {
+			if near := cmp.Or(t.Misnomers[name], names.Nearest(name, t.names)); near != "" {
 				advice = "did you mean " + t.keys(near, nil)[0] + "?"
 			}
 		}

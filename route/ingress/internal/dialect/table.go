@@ -23,6 +23,9 @@ type Table[S any] struct {
 	// Foreign are the prefixes of other controllers whose annotations get a
 	// warning even if they are not guards.
 	Foreign []string
+	// Misnomers maps wrong names that are common to the right ones, where the two
+	// are too different for the nearest name to be found.
+	Misnomers map[string]string
 	// Canonical returns a key as the rows spell it, for a controller that accepts
 	// other spellings. It may be nil.
 	Canonical func(key string) string

@@ -1,6 +1,4 @@
-package bfe
-
-// What is said to be known of a path is so, on every path, after any actions.
+package export
 
 import (
 	"math/rand/v2"
@@ -14,7 +12,7 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-func TestKnownHolds(t *testing.T) {
+func TestPathContainsEveryResult(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	texts := []string{"/", "/a", "/a/", "/ab", "/a/b", "/a/b/", "/b", "/%61", "/a%20b", "/b/a/b", "/a.com/b"}
 	pick := func() string { return texts[rng.IntN(len(texts))] }
@@ -34,20 +32,20 @@ func TestKnownHolds(t *testing.T) {
 		if _, ok := table.Lookup(u.Host, u.Path); !ok || strings.Contains(u.Path, "//") {
 			continue
 		}
-		k := knownOf(p)
+		k := PathOf(p)
 		for range 4 {
-			path := canonical(u.Path)
-			if !assert.True(t, strings.HasPrefix(path, k.path) && (path == k.path || !k.exact && path[len(k.path)] == '/'), "%+v of %s", k, u.Path) {
+			path := Canonical(u.Path)
+			if !assert.True(t, strings.HasPrefix(path, k.Text) && (path == k.Text || !k.Exact && path[len(k.Text)] == '/'), "%+v of %s", k, u.Path) {
 				return
 			}
-			trim := strings.TrimSuffix(canonical(pick()), "/")
-			if trim != "" && k.trimsSegments(trim) && strings.HasPrefix(path, trim) {
+			trim := strings.TrimSuffix(Canonical(pick()), "/")
+			if trim != "" && k.EndsSegment(trim) && strings.HasPrefix(path, trim) {
 				useful++
 				rest := path[len(trim):]
 				require.True(t, rest == "" || rest[0] == '/', "%s of %s, of which %+v is known", trim, path, k)
 			}
 			if n := 1 + rng.IntN(3); true {
-				if prefix, ok := k.segments(n); ok {
+				if prefix, ok := k.Segments(n); ok {
 					require.Equal(t, n, strings.Count(prefix, "/"))
 					require.True(t, strings.HasPrefix(path, prefix))
 				}
@@ -58,7 +56,7 @@ func TestKnownHolds(t *testing.T) {
 			if _, err := program.Apply(rewrite.AfterLocation, &u, nil); err != nil {
 				break
 			}
-			k = k.after(a)
+			k, _ = k.After(a)
 		}
 	}
 	assert.Greater(t, useful, 1000)

@@ -1,0 +1,118 @@
+package bfe
+
+// BFE runs the first matching rule of each section, whereas a table finds one
+// entry, the most specific. Conditions on headers and cookies are assumed to overlap.
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/export"
+)
+
+// An ordering compares the rules of a file with the table of their entries.
+type ordering struct {
+	*reader
+	entries     []ingress.Entry
+	order, rank []int
+}
+
+// add puts the entries of a rule into an index.
+func (o *ordering) add(index export.Overlaps, rule dataRule) {
+	for i := rule.first; i < rule.end; i++ {
+		p := o.entries[i].Pattern.Canonical()
+		index.Add(p.Host, export.PathOf(p), o.rank[i])
+	}
+}
+
+// overtakes finds an entry in the index that shares requests with entry i, and
+// that a table tries later.
+func (o *ordering) overtakes(i int, index export.Overlaps) (other ingress.Source, ok bool) {
+	p, last := o.entries[i].Pattern.Canonical(), o.rank[i]
+	for _, host := range append(export.WiderHosts(p.Host, o.c.Table.AnyDepthWildcard), p.Host) {
+		last = index.Max(host, export.PathOf(p), last)
+	}
+	return o.entries[o.order[last]].Source, last > o.rank[i]
+}
+
+// checkWithinSections warns about rules that a table prefers to an earlier one.
+func (o *ordering) checkWithinSections() {
+	earlier := map[rewrite.Hook]export.Overlaps{rewrite.BeforeLocation: {}, rewrite.AfterLocation: {}}
+	for _, rule := range o.rules {
+		for i := rule.first; i < rule.end; i++ {
+			if other, ok := o.overtakes(i, earlier[rule.hook]); ok {
+				o.Source = o.entries[i].Source
+				o.Warn(CodeOrder, rule.cond, "rule %d comes first in BFE where both match, but a table prefers this more specific one: put it before rule %[1]d", other.Rule)
+				break
+			}
+		}
+		o.add(earlier[rule.hook], rule)
+	}
+}
+
+// requestsOf returns a key that is equal for entries with the same route.
+func requestsOf(e *ingress.Entry) string { return fmt.Sprintf("%q %q", e.Pattern, e.When) }
+
+// checkAcrossSections warns about rules of a hook that hide a rule of the other
+// hook in a table. A rule with a twin there hides nothing: the two are merged, and
+// BFE runs no further rule of that section.
+func (o *ordering) checkAcrossSections(hook rewrite.Hook) {
+	others, twins := make(export.Overlaps), make(map[string]bool)
+	for _, rule := range o.rules {
+		if rule.hook == hook {
+			continue
+		}
+		for i := rule.first; i < rule.end; i++ {
+			twins[requestsOf(&o.entries[i])] = true
+		}
+		if len(o.entries[rule.first].Rules) > 0 {
+			o.add(others, rule)
+		}
+	}
+	for _, rule := range o.rules {
+		for i := rule.first; i < rule.end && rule.hook == hook; i++ {
+			e := &o.entries[i]
+			if other, ok := o.overtakes(i, others); ok && !twins[requestsOf(e)] && (hook != rewrite.BeforeLocation || !leaves(e)) {
+				o.Source = e.Source
+				o.Warn(CodeOrder, rule.cond, "where rule %d of section %s matches too, BFE runs both, but a table finds only this one: add a rule for what both match to each section", other.Rule, quote(other.Name))
+				break
+			}
+		}
+	}
+}
+
+// leaves reports whether e matches nothing that its own rules produce, so that
+// the lookup after BeforeLocation finds another entry.
+func leaves(e *ingress.Entry) bool {
+	own, ownHost := export.PathOf(e.Pattern), e.Pattern.Canonical().Host
+	paths, host := own, ownHost
+	for _, rule := range e.Rules {
+		switch rule.Action.Op() {
+		case rewrite.OpSetHost:
+			host = route.Pattern{Host: rule.Action.Args()[0]}.Canonical().Host
+		case rewrite.OpHostFromPathPrefix:
+			host = ownHost // it may be any
+		}
+		paths, _ = paths.After(rule.Action)
+	}
+	return host != ownHost && ownHost != "" && ownHost[0] != '*' || !paths.Contains(own) && !own.Contains(paths)
+}
+
+// mergeSections joins the first entries of two sections that have the same route.
+func mergeSections(entries []ingress.Entry) (out []ingress.Entry) {
+	first, merged := make(map[string]int), make(map[int]bool)
+	for _, e := range entries {
+		key := requestsOf(&e)
+		if i, ok := first[key]; !ok {
+			first[key] = len(out)
+		} else if out[i].Source.Name != e.Source.Name && !merged[i] {
+			out[i].Rules, merged[i] = slices.Concat(out[i].Rules, e.Rules), true
+			continue
+		}
+		out = append(out, e)
+	}
+	return out
+}

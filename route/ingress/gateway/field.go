@@ -1,0 +1,65 @@
+package gateway
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// A field is a place in an HTTPRoute, at which problems are reported. The fields
+// of one match, rule or backendRef share a Report, and so an outcome.
+type field struct {
+	*dialect.Report
+	key string // such as spec.rules[0].filters
+}
+
+// in returns a field inside f. name begins with a dot.
+func (f field) in(name string) field { return field{f.Report, f.key + name} }
+
+func (f field) item(i int) field { return f.in("[" + strconv.Itoa(i) + "]") }
+
+// part returns f with an outcome of its own.
+func (f field) part() field { return field{&dialect.Report{Out: f.Out, Source: f.Source}, f.key} }
+
+func (f field) origin() rewrite.Origin { return rewrite.Origin{Key: f.key} }
+
+// cause sets the error behind the last problem.
+func (f field) cause(err error) { f.Out.Problems[len(f.Out.Problems)-1].Err = err }
+
+// badMatch leaves the match out.
+func (f field) badMatch(format string, args ...any) {
+	f.Fail(class.Route, CodeMatch, f.origin(), format, args...)
+}
+
+// badFilter closes the rule or backend, because the API forbids skipping a filter.
+func (f field) badFilter(format string, args ...any) {
+	f.Fail(class.Rewrite, CodeFilter, f.origin(), format, args...)
+}
+
+func (f field) sameName() {
+	f.Warn(CodeSameName, f.in(".name").origin(), "an earlier item has this name, and the first counts: remove one")
+}
+
+const unknownField = "the field is unknown or empty: correct or remove it"
+
+// unread reports the fields of f that were not decoded.
+func (f field) unread(names []string, harmless ...string) {
+	for _, name := range names {
+		if at := f.in("." + name).origin(); slices.Contains(harmless, name) {
+			f.Note(CodeIgnored, at, "the field is ignored: it does not affect routing or rewriting within a listener")
+		} else {
+			f.Warn(CodeUnknownField, at, unknownField)
+		}
+	}
+}
+
+// bounded returns at most limit items of the list at f, and reports the rest.
+func bounded[T any](f field, list []T, limit int) []T {
+	if len(list) > limit {
+		f.Error(CodeLimit, f.origin(), "there are %d items: at most %d are allowed, and the rest are not served; write a second HTTPRoute", len(list), limit)
+	}
+	return list[:min(len(list), limit)]
+}

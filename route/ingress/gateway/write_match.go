@@ -1,0 +1,153 @@
+package gateway
+
+// Writing the pattern and the conditions of one entry.
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/export"
+)
+
+// A draft is an entry on its way to becoming rules. Its methods carry on after a
+// failure, and only the first is reported.
+type draft struct {
+	*ingress.Entry
+	rank     int  // its position in a table
+	matched  path // what its match accepts; opaque for a regular expression
+	rules    []Rule
+	warnings []ingress.Problem
+	failure  *ingress.Problem
+}
+
+func (d *draft) namespace() string { return cmp.Or(d.Source.Namespace, "default") }
+
+// failAt records why the entry is left out.
+func (d *draft) failAt(at rewrite.Origin, format string, args ...any) {
+	detail := "the entry cannot be expressed as an HTTPRoute and is left out: " + fmt.Sprintf(format, args...)
+	d.failure = cmp.Or(d.failure, &ingress.Problem{Code: CodeUnsayable, Source: d.Source, Origin: at, Detail: detail})
+}
+
+func (d *draft) fail(format string, args ...any) { d.failAt(rewrite.Origin{}, format, args...) }
+
+// check fails if err is not nil, and reports whether all is well.
+func (d *draft) check(err error) bool {
+	if err != nil {
+		d.fail("%v", err)
+	}
+	return err == nil
+}
+
+func (d *draft) warn(code ingress.Code, format string, args ...any) {
+	d.warnings = append(d.warnings, ingress.Problem{Severity: ingress.Warning, Code: code, Source: d.Source, Detail: fmt.Sprintf(format, args...)})
+}
+
+// match returns the entry's match, without a method.
+func (d *draft) match(sections map[string]string) Match {
+	path := d.pathMatch()
+	switch s := d.When.Scheme; {
+	case s != "" && s != "http" && s != "https":
+		d.fail("scheme %.64q is unknown: write http or https", s)
+	case s != "" && (sections["http"] == "" || sections["https"] == ""):
+		d.fail("a route for %s alone needs listeners: name those for http and for https in WriteOptions.Sections", s)
+	case len(d.When.Cookies) > 0:
+		d.fail("cookies cannot be matched")
+	}
+	return Match{Path: path, Headers: d.valueMatches(d.When.Headers, headerKind), QueryParams: d.valueMatches(d.When.Query, paramKind)}
+}
+
+// pathMatch prefers a prefix to a regular expression if the two are equivalent,
+// or if the entry rewrites the path, which only a prefix allows.
+func (d *draft) pathMatch() PathMatch {
+	text := cmp.Or(d.Pattern.Path, "/")
+	escaped := string(escape.AppendPath(nil, text))
+	switch kind := d.Pattern.Type; {
+	case kind < route.Prefix || kind > route.RegexFirst:
+		d.fail("%v is not a path type", kind)
+	case kind == route.Exact:
+		d.check(checkPath(escaped))
+		d.matched.Path = export.PathOf(d.Pattern)
+		return PathMatch{matchExact, escaped}
+	case kind == route.Prefix, text == "/":
+		return d.prefixMatch(escaped, "")
+	case kind == route.TextPrefix && !d.needsPrefix():
+		return d.regexMatch(regexp.QuoteMeta(escaped) + ".*")
+	case kind == route.TextPrefix && strings.HasSuffix(text, "/"):
+		return d.prefixMatch(escaped, noteNeedsSlash)
+	case kind == route.TextPrefix:
+		return d.prefixMatch(escaped, noteOpenEnd)
+	}
+	if f, ok := parsePrefixForm(text); ok && (f.note == "" && !f.Fold || d.needsPrefix()) {
+		d.matched.differs(f.Fold, noteFold)
+		return d.prefixMatch(f.Prefix, f.note)
+	}
+	if _, err := regex.Parse(text); err != nil {
+		d.fail("path %.64q: %v", text, err)
+	}
+	return d.regexMatch(regex.Start(text))
+}
+
+func (d *draft) prefixMatch(prefix, note string) PathMatch {
+	d.check(checkPath(prefix))
+	d.matched.Path, d.matched.root = export.Prefix(prefix), prefix == "/"
+	if d.matched.differs(true, note); len(d.matched.notes) > 0 {
+		d.warn(CodeApproximate, "path %.64q becomes a PathPrefix: %s", d.Pattern.Path, strings.Join(d.matched.notes, "; "))
+	}
+	return PathMatch{matchPrefix, prefix}
+}
+
+func (d *draft) regexMatch(expression string) PathMatch {
+	d.check(checkLength(expression, maxPath))
+	d.matched.opaque = true
+	d.warn(CodeApproximate, "path %.64q becomes a RegularExpression, whose syntax and precedence depend on the implementation", d.Pattern.Path)
+	return PathMatch{matchRegex, expression}
+}
+
+// needsPrefix reports whether a rule of the entry depends on the request's path.
+func (d *draft) needsPrefix() bool {
+	rules := slices.Clone(d.Rules)
+	if d.Redirect != nil {
+		rules = append(rules, d.Redirect.Rules...)
+	}
+	for i := range d.Backends {
+		rules = append(rules, d.Backends[i].Rules...)
+	}
+	independent := []rewrite.Op{rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort, rewrite.OpSetScheme, rewrite.OpReplaceHostSuffix, rewrite.OpSetPath}
+	return slices.ContainsFunc(rules, func(r rewrite.Rule) bool { return !slices.Contains(independent, r.Action.Op()) })
+}
+
+func (d *draft) valueMatches(list []route.Condition, kind valueKind) (out []ValueMatch) {
+	if !d.check(checkCount(len(list), kind.name+" conditions")) {
+		return nil
+	}
+	for _, c := range list {
+		m := ValueMatch{Type: matchRegex, Name: c.Name, Value: c.Value}
+		switch {
+		case slices.ContainsFunc(out, func(m ValueMatch) bool { return kind.sameName(m.Name, c.Name) }):
+			d.fail("%s %.64q has two conditions, and only one is allowed", kind.name, c.Name)
+		case !utf8.ValidString(c.Value):
+			d.fail("the value of %s %.64q is not UTF-8", kind.name, c.Name)
+		case c.Test == route.Equals:
+			m.Type = matchExact
+		case c.Test == route.BeginsWith:
+			m.Value = regexp.QuoteMeta(c.Value) + kind.anything
+		case c.Test == route.Present:
+			m.Value = kind.anything
+		case c.Test != route.Matches:
+			d.fail("%s %.64q cannot be required to be absent", kind.name, c.Name)
+		}
+		_, err := kind.check(m.Name, m.Value)
+		d.check(err)
+		out = append(out, m)
+	}
+	return out
+}

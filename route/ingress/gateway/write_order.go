@@ -1,0 +1,67 @@
+package gateway
+
+// Where a Gateway tries the written rules in another order than a table.
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/export"
+)
+
+// forScheme returns the drafts that a request with the scheme can reach. A table
+// tries a condition on the scheme first, so an entry that has only that
+// condition hides the entries without it on the same pattern.
+func forScheme(drafts []*draft, scheme string) []*draft {
+	hidden := make(map[route.Pattern]bool)
+	for _, d := range drafts {
+		if d.When.Scheme == scheme && !d.isConditional() {
+			hidden[d.Pattern.Canonical()] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(drafts), func(d *draft) bool {
+		return d.When.Scheme != scheme && (d.When.Scheme != "" || hidden[d.Pattern.Canonical()])
+	})
+}
+
+// specificity returns the numbers by which the API ranks matches, highest first.
+func (d *draft) specificity() []int {
+	length := len(d.matched.Text)
+	if d.matched.Exact {
+		length = math.MaxInt
+	}
+	return []int{length, min(len(d.When.Methods), 1), len(d.When.Headers), len(d.When.Query)}
+}
+
+// findOvertaken maps each draft of one host and listener to one that a table
+// tries earlier for some path, and a Gateway later. Regular expressions are
+// skipped, because the API leaves their precedence open.
+func findOvertaken(drafts []*draft, overtaken map[*draft]*draft) {
+	drafts = slices.DeleteFunc(drafts, func(d *draft) bool { return d.matched.opaque })
+	slices.SortStableFunc(drafts, func(a, b *draft) int {
+		return cmp.Or(slices.Compare(b.specificity(), a.specificity()), compareNamespaces(a.namespace(), b.namespace()))
+	})
+	later, byRank := make(export.Overlaps), make(map[int]*draft)
+	for _, d := range slices.Backward(drafts) {
+		if first := -later.Max("", d.matched.Path, -d.rank); first < d.rank {
+			overtaken[d] = byRank[first]
+		}
+		later.Add("", d.matched.Path, -d.rank)
+		byRank[d.rank] = d
+	}
+}
+
+// whyBefore explains why a Gateway tries d before other, although a table does not.
+func (d *draft) whyBefore(other *draft) string {
+	switch {
+	case d.Pattern.Priority != other.Pattern.Priority:
+		return "an HTTPRoute cannot express the controller's priorities"
+	case d.matched.Path != other.matched.Path:
+		return "a prefix is ranked by its length, and a regular expression is not"
+	case d.namespace() != other.namespace() && slices.Equal(d.specificity(), other.specificity()):
+		return "the names of namespaces decide between equal matches"
+	}
+	return "equal paths are ranked only by their conditions and their order"
+}
