@@ -96,8 +96,8 @@ var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, []ro
 	{Name: "ssl-redirect-code", With: "ssl-redirect", Type: dialect.OneOf("status", "301", "302", "303"), Default: "302", Code: CodeStatus, Doc: "The status of ssl-redirect."},
 	{Name: "ssl-redirect-port", With: "ssl-redirect", Type: port, Doc: "The https port, in place of 443 (Compat: 8443)."},
 	{Name: "server-ssl", Class: class.Backend, Type: boolean, Read: readSecure, Doc: "Connects to the Service with TLS."},
-	{Name: "server-ca", Class: class.Backend, Read: readCA, Doc: "The Secret with the Service's CA."},
-	{Name: "server-sni", Class: class.Backend, Read: readServerName, Doc: "The TLS server name."},
+	{Name: "server-ca", Class: class.Backend, Read: readServerCA, Doc: "Connects with TLS and verifies the Service with the CA in this Secret."},
+	{Name: "server-sni", Class: class.Backend, Read: readServerSNI, Doc: "The TLS server name; the controller itself does not read it."},
 	{Name: "backend-config-snippet", Class: class.Snippet, Read: readBackendSnippet, Doc: "HAProxy directives, each treated by its class."},
 
 	{Name: "route-acl", Class: class.Route, Code: CodeACL, Doc: "Selects the Service's requests by an HAProxy condition."},

@@ -42,7 +42,7 @@ const (
 	// CodePort: an https redirect defaults to port 8443 in the controller and in Compat
 	// mode, but to 443 in Strict. Fix: set ssl-redirect-port.
 	CodePort ingress.Code = "haproxy-port"
-	// CodeTLS: server-ca or server-sni is set without server-ssl, so the connection is
+	// CodeTLS: server-sni is set without server-ssl or server-ca, so the connection is
 	// unencrypted, or a Secret is in another namespace. Fix: set server-ssl: "true" and
 	// keep the Secret in the Ingress's namespace.
 	CodeTLS ingress.Code = "haproxy-tls"

@@ -73,11 +73,11 @@ func readRedirectFrom(r *reader, v dialect.Value) {
 }
 
 func readProtocol(r *reader, v dialect.Value) {
-	r.secureProtocol = false
+	r.impliesTLS = false
 	switch strings.ToLower(v.Text) {
 	case "h1", "http", "h2", "grpc":
 	case "h1-ssl", "https", "h2-ssl", "grpcs":
-		r.secureProtocol = true
+		r.impliesTLS = true
 	default:
 		r.Error(CodeValue, v.Origin(), "%.64q is not a protocol, so h1 applies: write h1, h1-ssl, h2, h2-ssl, grpc or grpcs", v.Text)
 	}

@@ -156,3 +156,8 @@ func TestClassOfBothControllers(t *testing.T) {
 	require.Equal(t, "served", outcome(t, got))
 	assert.Equal(t, rewrite.AddPathPrefix("/v2"), got.Entries[0].Rules[0].Action)
 }
+
+func TestServerSNIWithoutTLS(t *testing.T) {
+	got := translate("haproxy", annotations{techPrefix + "server-sni": "inner"}, nil)
+	assert.Equal(t, "served, warning haproxy-unknown, warning haproxy-tls", outcome(t, got))
+}

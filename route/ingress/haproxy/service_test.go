@@ -90,7 +90,7 @@ func TestServerValues(t *testing.T) {
 			assert.Equal(t, c.sni, got.Entries[0].Backends[0].SNI)
 			offset := -1
 			for _, p := range got.Problems {
-				if p.Origin.Key == c.name {
+				if p.Origin.Key == c.name && p.Code != haproxy.CodeUnknown {
 					assert.Equal(t, haproxy.CodeValue, p.Code)
 					offset = p.Origin.Offset
 				}

@@ -43,8 +43,9 @@ type settings struct {
 
 	early, headers, late headerRules // those of annotations run between two snippets
 
-	secure, secureProtocol bool
-	caSecret, serverName   string
+	secure               bool
+	impliesTLS           bool // the protocol or the CA turns TLS on, whatever secure says
+	caSecret, serverName string
 }
 
 // headerRules are changes to headers. Host is part of the URL, so a rule sets it.
@@ -113,7 +114,7 @@ func (s *settings) pattern(p *ingress.PathRule) route.Pattern {
 func (s *settings) entry(p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
 	b := p.Backend
 	b.CASecret, b.SNI = s.caSecret, s.serverName
-	if s.secure || s.secureProtocol {
+	if s.secure || s.impliesTLS {
 		b.Scheme = "https"
 	}
 	return ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{b}, MaxBodySize: s.bodySize}

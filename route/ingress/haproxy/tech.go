@@ -24,6 +24,21 @@ func readResponseHeaders(r *reader, v dialect.Value) { r.headers.response = r.he
 // readBackendSnippet adds a Service's snippet to the Ingress's: both apply.
 func readBackendSnippet(r *reader, v dialect.Value) { r.late = r.snippet(r.late, v) }
 
+func readServerCA(r *reader, v dialect.Value) {
+	readCA(r, v)
+	r.impliesTLS = r.caSecret != ""
+}
+
+func readServerSNI(r *reader, v dialect.Value) {
+	if readServerName(r, v); r.serverName == "" {
+		return
+	}
+	r.Warn(CodeUnknown, v.Origin(), "the controller has no such annotation and sends no server name; it is applied only here")
+	if !r.secure && !r.impliesTLS {
+		r.Warn(CodeTLS, v.Origin(), `the connection to the Service is not encrypted: set server-ssl to "true"`)
+	}
+}
+
 func readSetHost(r *reader, v dialect.Value) {
 	if host, bad := fieldOf(v).literal(); !bad.failed(&r.Report, v.Class) {
 		r.headers.host = r.hostRule(host, v.Origin())
@@ -106,11 +121,6 @@ func (r *reader) writeTech() {
 	}
 	if len(r.paths) == 0 || r.paths[0].Default {
 		r.dead("no rule has a path", "path-rewrite", "set-host", "request-redirect", "ssl-redirect", "request-set-header", "response-set-header")
-	}
-	for _, name := range []string{"server-ca", "server-sni"} {
-		if v := r.Get(name); v.Set && !r.secure {
-			r.Warn(CodeTLS, v.Origin(), `the connection to the Service is not encrypted: set server-ssl to "true"`)
-		}
 	}
 	for i := range r.paths {
 		p := &r.paths[i]
