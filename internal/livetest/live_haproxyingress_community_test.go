@@ -168,8 +168,8 @@ func communityConfig(t *testing.T, h *ingressHosts, dir, addr, upstream string) 
 				}
 			}
 			rules := ""
-			if code := value("ssl-redirect-code"); code != "" {
-				rules = "  http-request redirect scheme https code " + code + "\n"
+			if len(in.TLS) > 0 { // only the ConfigMap can set another status
+				rules = "  http-request redirect scheme https code 302\n"
 			}
 			backends.WriteString(haproxyBackend(p.Backend.Service, rules+communityRewrite(kind, p.Path, value("rewrite-target")), upstream))
 		}

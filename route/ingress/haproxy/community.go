@@ -111,6 +111,7 @@ func (r *reader) writeCommunity() {
 	}
 	r.writeRedirectFrom()
 	hasTLS, rooted := dialect.TLSHosts(r.in), make(map[string]bool)
+	alwaysTLS := r.Get("ssl-always-add-https").Bool() && r.Get("ssl-always-follow-redirect").Bool()
 	for i := range r.paths {
 		p := &r.paths[i]
 		s, report := r.service(p), &dialect.Report{Out: r.Out, Source: p.Source}
@@ -118,14 +119,11 @@ func (r *reader) writeCommunity() {
 		if s != r {
 			s.affect(report)
 		}
-		var https *dialect.HTTPS
-		if hasTLS(p.Host) && (s.sslRedirect.Bool() || !s.sslRedirect.Set) {
-			https = &dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Origin: s.sslRedirect.Origin()}
-		}
+		secure := alwaysTLS || hasTLS(p.Host)
 		root := route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}
 		if host := strings.ToLower(p.Host); r.appRoot != nil && !p.Default && !rooted[host] && r.Outcome < class.Omitted {
 			rooted[host] = true
-			r.write(ingress.Entry{Source: dialect.Part(p.Source, "app-root"), Pattern: root, Redirect: r.appRoot}, nil)
+			r.write(ingress.Entry{Source: dialect.Part(p.Source, "app-root"), Pattern: root, Redirect: r.appRoot}, r.communityHTTPS(secure))
 		}
 		pattern, ok := r.communityPattern(report, p)
 		if !ok || report.Omitted() {
@@ -133,11 +131,17 @@ func (r *reader) writeCommunity() {
 		}
 		e := s.communityEntry(report, p, pattern)
 		// redirect-to comes before the redirect to https, and app-root has taken "/".
-		if report.Closed() || e.Redirect != nil || r.appRoot != nil && pattern == root || strings.HasPrefix(p.Path, acmePath) {
-			https = nil
-		}
-		r.write(e, https)
+		exempt := report.Closed() || e.Redirect != nil || r.appRoot != nil && pattern == root || strings.HasPrefix(p.Path, acmePath)
+		r.write(e, s.communityHTTPS(secure && !exempt))
 	}
+}
+
+// communityHTTPS returns the redirect to https of an eligible path, or nil.
+func (s *settings) communityHTTPS(eligible bool) *dialect.HTTPS {
+	if !eligible || s.sslRedirect.Set && !s.sslRedirect.Bool() {
+		return nil
+	}
+	return &dialect.HTTPS{Status: 302, Origin: s.sslRedirect.Origin()}
 }
 
 // communityPattern returns the pattern of p, if it has one.

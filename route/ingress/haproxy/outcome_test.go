@@ -161,3 +161,12 @@ func TestServerSNIWithoutTLS(t *testing.T) {
 	got := translate("haproxy", annotations{techPrefix + "server-sni": "inner"}, nil)
 	assert.Equal(t, "served, warning haproxy-unknown, warning haproxy-tls", outcome(t, got))
 }
+
+func TestAlwaysAddHTTPS(t *testing.T) {
+	for follow, want := range map[string]string{"": "302 https://h/a", "false": "http://h/a"} {
+		c := vector.Case{Host: "h", Path: "/", Request: "http://h/a", Expect: want, Annotations: annotations{
+			communityPrefix + "ssl-always-add-https": "true", communityPrefix + "ssl-always-follow-redirect": follow,
+		}}
+		c.Run(t, nil, haproxy.New(nil))
+	}
+}
