@@ -24,8 +24,26 @@ func readEarlySnippet(r *reader, v dialect.Value) { r.early = r.snippet(headerRu
 func readLateSnippet(r *reader, v dialect.Value)  { r.late = r.snippet(headerRules{}, v) }
 
 func readHeaders(r *reader, v dialect.Value) {
-	r.headers = headerRules{}
-	readRequestHeaders(r, v)
+	r.headers, r.serviceHeaders = headerRules{}, dialect.Value{}
+	if strings.Contains(v.Raw, "%[service]") || strings.Contains(v.Raw, "%[namespace]") {
+		r.serviceHeaders = v
+	} else {
+		readRequestHeaders(r, v)
+	}
+}
+
+// headersFor returns the headers of a path, with the controller's variables replaced.
+func (r *reader) headersFor(report *dialect.Report, s ingress.Service) headerRules {
+	v := r.serviceHeaders
+	if !v.Set {
+		return r.headers
+	}
+	v.Raw = strings.ReplaceAll(strings.ReplaceAll(v.Raw, "%[service]", s.Name), "%[namespace]", s.Namespace)
+	path := *r
+	path.Report = *report
+	readRequestHeaders(&path, v)
+	report.Outcome = path.Outcome
+	return path.headers
 }
 
 var pathTypes = map[string]route.PathType{"begin": route.TextPrefix, "exact": route.Exact, "prefix": route.Prefix, "regex": route.Regex}
@@ -159,6 +177,7 @@ func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (
 
 // communityEntry returns the entry that redirects, forwards or closes p.
 func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
+	headers := r.headersFor(report, p.Backend.Service)
 	if report.Closed() {
 		return dialect.ClosedEntry(p, pattern)
 	}
@@ -167,7 +186,7 @@ func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pat
 		e.Redirect = &ingress.Redirect{Status: cmp.Or(r.redirectStatus, 302), Location: r.redirect.Location}
 		return e
 	}
-	r.setHeaders(&e, r.headers)
+	r.setHeaders(&e, headers)
 	if r.target.text == "" {
 		return e
 	}

@@ -57,9 +57,10 @@ func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
 	if r.Table.Controller == dialect.HAProxyIngress {
 		colon = ":"
 	}
+	lines := 0
 	for at, line := range v.Items("\n") {
-		if len(ops) == maxItems {
-			r.Error(CodeValue, at, "only the first %d headers are set", maxItems)
+		if lines++; lines > maxItems {
+			r.Error(CodeValue, at, "only the first %d lines are read", maxItems)
 			break
 		}
 		end := strings.IndexAny(line, colon+" \t")

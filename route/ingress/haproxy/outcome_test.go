@@ -170,3 +170,13 @@ func TestAlwaysAddHTTPS(t *testing.T) {
 		c.Run(t, nil, haproxy.New(nil))
 	}
 }
+
+func TestHeadersNameTheService(t *testing.T) {
+	in := communityOf(annotations{"headers": "Host: %[service].%[namespace].internal"}, "a", "b")
+	got := haproxy.New(nil).Rewrite([]*ingress.Ingress{in}, nil)
+	require.Empty(t, got.Problems)
+	assert.Equal(t, rewrite.SetHost("a.default.internal"), got.Entries[0].Rules[0].Action)
+	assert.Equal(t, rewrite.SetHost("b.default.internal"), got.Entries[1].Rules[0].Action)
+	got = translate("haproxy-ingress", annotations{communityPrefix + "headers": "Host: %[service]/x"}, nil)
+	assert.Equal(t, "closed, error haproxy-value", outcome(t, got))
+}

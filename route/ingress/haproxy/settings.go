@@ -41,7 +41,8 @@ type settings struct {
 	redirectFrom      field
 	sslRedirect       dialect.Value
 
-	early, headers, late headerRules // those of annotations run between two snippets
+	early, headers, late headerRules   // those of annotations run between two snippets
+	serviceHeaders       dialect.Value // headers that name the Service, and so are read for each path
 
 	secure               bool
 	impliesTLS           bool // the protocol or the CA turns TLS on, whatever secure says
