@@ -180,3 +180,8 @@ func TestHeadersNameTheService(t *testing.T) {
 	got = translate("haproxy-ingress", annotations{communityPrefix + "headers": "Host: %[service]/x"}, nil)
 	assert.Equal(t, "closed, error haproxy-value", outcome(t, got))
 }
+
+func TestFastCGI(t *testing.T) {
+	got := translate("haproxy-ingress", annotations{communityPrefix + "backend-protocol": "fcgi"}, nil)
+	assert.Equal(t, "closed, error haproxy-not-translated", outcome(t, got))
+}
