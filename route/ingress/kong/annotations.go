@@ -49,12 +49,12 @@ var annotations = dialect.New(dialect.Table[*reader]{
 		{Name: "host-header", Class: class.Rewrite, On: both, Read: ofService(readHostHeader), Doc: "The Host that the Service gets."},
 		{Name: "protocol", Class: class.Backend, Type: dialect.OneOf("protocol", "http", "https", "grpc", "grpcs"), On: both, Read: ofService(readProtocol), Doc: "The Service's protocol; https and grpcs use TLS."},
 		{Name: "ca-certificates-secret", Aliases: []string{"ca-certificates-secrets"}, Class: class.Backend, On: both, Read: ofService(readCA), Doc: "Secrets with the Service's CA; the first is used."},
+		{Name: "tls-verify", Class: class.Backend, Type: dialect.Bool, On: service, Read: readVerify, Doc: "If false, the CA is not used."},
 		{Name: "ca-certificates-configmaps", Class: class.Backend, On: service, Doc: "ConfigMaps with the Service's CA."},
 		{Name: "client-cert", Class: class.Backend, On: service, Doc: "The client certificate shown to the Service."},
 		{Name: "upstream-policy", Class: class.Backend, On: service, Doc: "Load balancing and health checks from a KongUpstreamPolicy."},
 		{Name: "override", Class: class.Backend, On: both, Doc: "Settings from a KongIngress."},
 
-		{Name: "tls-verify", Class: class.Harmless, On: service, Doc: "Verifies the Service's certificate."},
 		{Name: "tls-verify-depth", Class: class.Harmless, On: service, Doc: "The longest certificate chain accepted."},
 		{Name: "connect-timeout", Class: class.Harmless, On: service, Doc: "Timeout for connecting to the upstream."},
 		{Name: "read-timeout", Class: class.Harmless, On: service, Doc: "Timeout between reads from the upstream."},

@@ -64,3 +64,16 @@ func TestPrefixStaysPrefix(t *testing.T) {
 	got := newRewriter("compat").Rewrite([]*ingress.Ingress{in}, nil)
 	assert.Equal(t, "/x", serve(t, got.Entries, "/%C3%A9/x"))
 }
+
+func TestTLSVerify(t *testing.T) {
+	for verify, want := range map[string]string{"true": "ca", "false": ""} {
+		c := &ingress.Cluster{Service: func(string, string) (ingress.ServiceInfo, bool) {
+			return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: map[string]string{
+				prefix + "protocol": "https", prefix + "ca-certificates-secrets": "ca", prefix + "tls-verify": verify,
+			}}, true
+		}}
+		got := kong.New(nil).Rewrite([]*ingress.Ingress{made("/", "Prefix", nil)}, c)
+		assert.Empty(t, got.Problems)
+		assert.Equal(t, want, got.Entries[0].Backends[0].CASecret)
+	}
+}

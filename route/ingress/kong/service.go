@@ -38,6 +38,14 @@ func readCA(r *reader, v dialect.Value) {
 	r.caSecret = strings.TrimSpace(first)
 }
 
+func readVerify(r *reader, v dialect.Value) {
+	if !v.Bool() {
+		r.caSecret = ""
+	} else if r.caSecret == "" {
+		r.Note(CodeIgnored, v.Origin(), "no Secret names a CA, so verification is left to the proxy")
+	}
+}
+
 func readHostHeader(r *reader, v dialect.Value) {
 	r.hostHeader = ""
 	switch _, err := hostname.Parse(v.Raw); {
