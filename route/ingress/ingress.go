@@ -4,7 +4,6 @@ package ingress
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"time"
 
@@ -98,8 +97,8 @@ type backendJSON struct {
 		Port ServicePort
 	}
 	Resource    *struct{ APIGroup, Kind, Name string }
-	ServiceName string       // v1beta1
-	ServicePort numberOrName // v1beta1
+	ServiceName string         // v1beta1
+	ServicePort jsonread.Value // v1beta1: a number or a name
 }
 
 // UnmarshalJSON decodes a manifest. It replaces all of in, or on an error
@@ -112,27 +111,34 @@ func (in *Ingress) UnmarshalJSON(data []byte) error {
 	if m.Kind != "" && m.Kind != "Ingress" {
 		return fmt.Errorf("ingress: kind is %.64q: only an Ingress can be decoded into one", m.Kind)
 	}
-	*in = Ingress{
+	out := Ingress{
 		Namespace: m.Metadata.Namespace,
 		Name:      m.Metadata.Name,
 		Created:   time.Time(m.Metadata.CreationTimestamp),
 		ClassName: m.Spec.IngressClassName,
-		Default:   cmp.Or(m.Spec.DefaultBackend, m.Spec.Backend).ref(),
 	}
 	if n := len(m.Metadata.Annotations); n > 0 {
-		in.Annotations = make(map[string]string, n)
+		out.Annotations = make(map[string]string, n)
 	}
 	for key, value := range m.Metadata.Annotations {
 		if value != nil {
-			in.Annotations[key] = *value
+			out.Annotations[key] = *value
 		}
 	}
-	for _, r := range m.Spec.Rules {
+	var err error
+	if out.Default, err = cmp.Or(m.Spec.DefaultBackend, m.Spec.Backend).ref(); err != nil {
+		return fmt.Errorf("ingress: spec.defaultBackend: %w", err)
+	}
+	for i, r := range m.Spec.Rules {
 		rule := Rule{Host: r.Host}
-		for _, p := range r.HTTP.Paths {
-			rule.Paths = append(rule.Paths, Path{Path: p.Path, Type: p.PathType, Backend: p.Backend.ref()})
+		for j, p := range r.HTTP.Paths {
+			backend, err := p.Backend.ref()
+			if err != nil {
+				return fmt.Errorf("ingress: spec.rules[%d].http.paths[%d].backend: %w", i, j, err)
+			}
+			rule.Paths = append(rule.Paths, Path{Path: p.Path, Type: p.PathType, Backend: backend})
 		}
-		in.Rules = append(in.Rules, rule)
+		out.Rules = append(out.Rules, rule)
 	}
 	for _, t := range m.Spec.TLS {
 		tls := TLS{Secret: t.SecretName}
@@ -141,35 +147,31 @@ func (in *Ingress) UnmarshalJSON(data []byte) error {
 				tls.Hosts = append(tls.Hosts, *host)
 			}
 		}
-		in.TLS = append(in.TLS, tls)
+		out.TLS = append(out.TLS, tls)
 	}
+	*in = out
 	return nil
 }
 
-func (b *backendJSON) ref() *BackendRef {
+func (b *backendJSON) ref() (*BackendRef, error) {
 	switch {
 	case b == nil:
-		return nil
+		return nil, nil
 	case b.Service != nil:
-		return &BackendRef{Service: b.Service.Name, Port: b.Service.Port.Number, PortName: b.Service.Port.Name}
+		return &BackendRef{Service: b.Service.Name, Port: b.Service.Port.Number, PortName: b.Service.Port.Name}, nil
 	case b.Resource != nil:
 		return &BackendRef{
 			IsResource: true,
 			Resource:   ObjectRef{Group: b.Resource.APIGroup, Kind: b.Resource.Kind, Name: b.Resource.Name},
-		}
-	case b.ServiceName != "":
-		return &BackendRef{Service: b.ServiceName, Port: b.ServicePort.Number, PortName: b.ServicePort.Name}
+		}, nil
+	case b.ServiceName == "":
+		return nil, nil
 	}
-	return nil
-}
-
-type numberOrName ServicePort
-
-func (p *numberOrName) UnmarshalJSON(data []byte) error {
-	if jsonread.Unmarshal(data, &p.Number) != nil && jsonread.Unmarshal(data, &p.Name) != nil {
-		return errors.New("write the number or the name of a port")
+	ref := &BackendRef{Service: b.ServiceName, PortName: b.ServicePort.Text()}
+	if b.ServicePort.Kind() != jsonread.String && jsonread.Decode(b.ServicePort, &ref.Port) != nil {
+		return nil, b.ServicePort.Errorf("servicePort: write the number or the name of a port")
 	}
-	return nil
+	return ref, nil
 }
 
 // A timestamp is a time that may be written as an empty string.

@@ -78,7 +78,7 @@ func TestDecodeV1beta1(t *testing.T) {
 }
 
 func TestDecodeNothing(t *testing.T) {
-	for _, text := range []string{`{}`, `null`, `{"metadata": null, "spec": null}`, `{"spec": {"rules": null, "tls": null, "defaultBackend": null}}`} {
+	for _, text := range []string{`{}`, `null`, `{"spec": {"backend": {"servicePort": {}}}}`, `{"metadata": null, "spec": null}`, `{"spec": {"rules": null, "tls": null, "defaultBackend": null}}`} {
 		assert.Equal(t, &ingress.Ingress{}, decode(t, text), text)
 	}
 }
@@ -93,7 +93,7 @@ func TestDecodeFaults(t *testing.T) {
 		`{"metadata": {"annotations": []}}`:                            "metadata.annotations: write an object, not an array",
 		`{"metadata": {"annotations": {"c": 1, "b": true, "a": "x"}}}`: `metadata.annotations["b"]: write a string, in quotes, not a bool`,
 		`{"spec": {"defaultBackend": {"resource": {"apiGroup": 1}}}}`:  "spec.defaultBackend.resource.apiGroup: write a string, in quotes, not a number",
-		`{"spec": {"rules": [{"http": {"paths": [{"backend": {"serviceName": "a", "servicePort": {}}}]}}]}}`: "spec.rules[0].http.paths[0].backend.servicePort: write the number or the name",
+		`{"spec": {"rules": [{"http": {"paths": [{"backend": {"serviceName": "a", "servicePort": {}}}]}}]}}`: "spec.rules[0].http.paths[0].backend: servicePort: write the number or the name",
 		`{`: "unexpected end",
 	} {
 		in := ingress.Ingress{Name: "kept"}
