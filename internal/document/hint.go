@@ -48,6 +48,12 @@ func (f *File) likelyCause(problem string, line int) *Error {
 		if i := strings.IndexAny(text, `#"'`); i >= 0 {
 			text = text[:i] // anything may stand in a comment or in quotes
 		}
+		switch trimmed := strings.TrimLeft(text, " "); {
+		case strings.HasPrefix(trimmed, "```"):
+			return &Error{f.firstText(line), notYAML + "this is a Markdown code fence: remove the line"}
+		case strings.HasPrefix(trimmed, "//"):
+			return &Error{f.firstText(line), notYAML + "// starts no comment in YAML or JSON: remove the line"}
+		}
 		if i, cause := diagnose(text); cause != "" {
 			return &Error{f.at(start + i), notYAML + cause}
 		}

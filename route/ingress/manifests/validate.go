@@ -23,6 +23,10 @@ func (s *Set) reportUnread(o *Object) {
 	switch meant := meantKind(o.Ref); {
 	case meant != "":
 		s.report(ingress.Warning, CodeKind, o, o.node.Get("kind"), "there is no kind %q, so the object is not read: write %s%s", o.Ref.Kind, meant, document.Hint(o.Ref.Kind))
+	case o.node.Get("items").Kind() == document.List && !strings.HasSuffix(o.Ref.Kind, "List"):
+		s.report(ingress.Warning, CodeKind, o, o.node.Get("kind"), "the items of kind %.64q are not read: write List, or a kind such as IngressList", o.Ref.Kind)
+	case !kindName.MatchString(o.Ref.Kind):
+		s.report(ingress.Warning, CodeKind, o, o.node.Get("kind"), "there is no kind %.64q, so the object is not read: write it in ASCII letters and digits%s", o.Ref.Kind, document.Hint(o.Ref.Kind))
 	case o.Ref.Kind == "Ingress" || o.Ref.Kind == "HTTPRoute" || o.Ref.Kind == "HTTPProxy":
 		s.report(ingress.Warning, CodeKind, o, o.node.Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
 	case slices.Contains(trafficKinds, o.Ref.Kind):
@@ -129,6 +133,7 @@ func (v validator) checkSpelling(n *document.Node, known []string) {
 }
 
 var (
+	kindName      = regexp.MustCompile(`^[-[:alnum:]]+$`)
 	subdomain     = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
 	annotationKey = regexp.MustCompile(`^([-.[:alnum:]]+/)?[[:alnum:]]([-.\w]*[[:alnum:]])?$`)
 )

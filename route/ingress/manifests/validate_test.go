@@ -61,6 +61,8 @@ func TestWarnings(t *testing.T) {
 		{"shop.example", "'{{ .Values.host }}'", `8:11: .*helm template`},
 		{"Ingress", "ingress", `2:7: manifest-kind: .*write Ingress`},
 		{"HTTPRoute", "HttpRoute", `15:7: .*write HTTPRoute`},
+		{"HTTPRoute", "list\nitems: []", `15:7: .*write List`},
+		{"Ingress", "Ｉｎｇｒｅｓｓ", `2:7: .*ASCII`},
 		{"k8s.io", "k8s.oi", `1:13: .*networking.k8s.io`},
 		{"HTTPRoute", "TCPRoute", `15:1: .*route traffic`},
 		{"HTTPProxy", "IngressRoute", `19:1: .*route traffic`},
@@ -112,6 +114,8 @@ func TestCauses(t *testing.T) {
 		{"kind: ", "kind:", `2:6: .*write a space after "kind:"`},
 		{"path: /", "path:/", `11:14: .*write a space after "path:"`},
 		{"{a/b: c}", "\n    a/b:c", `6:5: .*space after the colon`},
+		{"apiVersion", "```yaml\napiVersion", `1:1: .*Markdown`},
+		{"kind", "// the shop\nkind", `2:1: .*comment`},
 		{"---\n", "", `14:1: .*write --- between`},
 	} {
 		s := new(manifests.Set)
