@@ -139,15 +139,16 @@ func (p *path) replaceText(with string, prefixes ...string) bool {
 // template is constant or ends with the rest of the path.
 func (p *path) rewrite(expression, template string) bool {
 	f, ok := parsePrefixForm(expression)
-	if !ok || !f.Anchored || !export.Prefix(f.Prefix).Contains(p.Path) || strings.ContainsAny(template, "?{") {
+	if !ok || !f.Anchored || !export.Prefix(f.Prefix).Contains(p.Path) || strings.Contains(template, "?") {
 		return false
 	}
 	rest := p.Text[len(f.Prefix):]
 	with, group, captures := strings.Cut(template, "$")
+	number := strconv.Itoa(f.Rest)
 	switch slash := strings.HasSuffix(with, "/"); {
 	case !captures:
 		p.Path = export.Path{Text: export.Canonical(template), Exact: true}
-	case f.Rest == 0 || group != strconv.Itoa(f.Rest) || slash == f.keepsSlash && with != "/":
+	case f.Rest == 0 || group != number && group != "{"+number+"}" || slash == f.keepsSlash && with != "/":
 		return false
 	default:
 		// "/$1" can double the leading slash, which later actions would see.

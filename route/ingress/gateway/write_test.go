@@ -74,6 +74,7 @@ func TestWritePaths(t *testing.T) {
 		{prefix("/app"), []rewrite.Action{rewrite.ReplacePathText("/a", "/b")}, "PathPrefix /app ReplacePrefixMatch /bpp", nil},
 		{prefix("/app"), []rewrite.Action{rewrite.ReplacePathText("/app", "/b/")}, "PathPrefix /app ReplacePrefixMatch /b", []ingress.Code{approximate}},
 		{prefix("/app"), []rewrite.Action{rewrite.RewritePath("^/app(/|$)(.*)", "/$2")}, "PathPrefix /app ReplacePrefixMatch /", nil},
+		{prefix("/app"), []rewrite.Action{rewrite.RewritePath("^/app(/|$)(.*)", "/${2}")}, "PathPrefix /app ReplacePrefixMatch /", nil},
 		{prefix("/app"), []rewrite.Action{rewrite.RewritePath("^/app(/.*)?$", "$1")}, "PathPrefix /app ReplacePrefixMatch /", nil},
 		{prefix("/app"), []rewrite.Action{rewrite.RewritePath("^/app(/.*)?$", "/x$1")}, "PathPrefix /app ReplacePrefixMatch /x", nil},
 		{prefix("/app"), []rewrite.Action{rewrite.RewritePath("^/app(/|$)(.*)", "/x/$2")}, "PathPrefix /app ReplacePrefixMatch /x", []ingress.Code{approximate}},
