@@ -85,6 +85,8 @@ func TestServiceSwitchesGuardOn(t *testing.T) {
 	logOnly := annotations{communityPrefix + "waf": "modsecurity", communityPrefix + "waf-mode": "detect"}
 	assert.Equal(t, "served", outcome(t, translate("haproxy-ingress", logOnly, nil)))
 	assert.Contains(t, outcome(t, translate("haproxy-ingress", logOnly, annotations{communityPrefix + "waf-mode": "deny"})), "closed")
+	delete(logOnly, communityPrefix+"waf")
+	assert.Contains(t, outcome(t, translate("haproxy-ingress", logOnly, annotations{communityPrefix + "waf-mode": "deny"})), "served")
 }
 
 func TestSnippetOutcomes(t *testing.T) {
