@@ -2,7 +2,6 @@ package haproxy
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route"
@@ -80,7 +79,7 @@ func (w *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 }
 
 func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := ingress.Translation{Entries: slices.Grow([]ingress.Entry(nil), len(list))}
+	t := dialect.NewTranslation(list)
 	written := make(map[int]string) // expressions as the Ingress has them, by entry
 	var r reader
 	for _, in := range list {

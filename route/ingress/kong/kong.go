@@ -59,7 +59,7 @@ func (w *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 }
 
 func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := ingress.Translation{Entries: slices.Grow([]ingress.Entry(nil), len(list))}
+	t := dialect.NewTranslation(list)
 	priorities := make(map[ingress.Source]int)
 	var r reader
 	for _, in := range list {

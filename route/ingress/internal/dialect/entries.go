@@ -1,11 +1,24 @@
 package dialect
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
+
+// NewTranslation returns a translation with room for an entry for each path.
+// Entries are large, so growing their slice is much of what translating costs.
+func NewTranslation(list []*ingress.Ingress) ingress.Translation {
+	n := 0
+	for _, in := range list {
+		for i := 0; in != nil && i < len(in.Rules); i++ {
+			n += len(in.Rules[i].Paths)
+		}
+	}
+	return ingress.Translation{Entries: slices.Grow([]ingress.Entry(nil), n)}
+}
 
 // Part returns the source of a further entry that is made from the same place.
 func Part(source ingress.Source, name string) ingress.Source {
