@@ -4,7 +4,7 @@ kind: Ingress
 metadata:
   name: web
   annotations:
-    haproxy.org/server-ca: ca
+    haproxy.org/server-ca: other/ca
 spec:
   rules:
   - host: shop.example
