@@ -71,10 +71,11 @@ var (
 	Traefik = &Controller{"Traefik", []string{"traefik.ingress.kubernetes.io/", sharedPrefix}, []Row[any]{
 		{Name: "router.middlewares", Type: List},
 		{Name: "service.middlewares", Type: List, On: Service},
-		{Name: "router.tls.options", Doc: "Applies TLS options, which can require a client certificate."},
+		{Name: "router.tls.options"},
 		{Name: "auth-type", Doc: "Traefik 1: requires basic, digest or forward authentication."},
 		{Name: "allowed-hosts", Doc: "Traefik 1: rejects requests for other hosts."},
-		{Name: "whitelist-source-range", Aliases: []string{"traefik.frontend.whitelistSourceRange"}, Type: AllowList, Doc: "Traefik 1: admits only these client networks."},
+		{Name: "is-development", With: "allowed-hosts", Off: []string{"true"}, Doc: "If true, switches allowed-hosts off."},
+		{Name: "whitelist-source-range", Aliases: []string{"traefik.frontend.whitelistSourceRange", "ip-white-list"}, Type: AllowList, Doc: "Traefik 1: admits only these client networks."},
 	}}
 	Kong = &Controller{"Kong", []string{"konghq.com/"}, []Row[any]{
 		{Name: "plugins", Type: List, On: both, Doc: "Runs plugins, any of which may reject a request."},
@@ -127,7 +128,10 @@ func (c *Controller) keys(name string, aliases []string) []string {
 			continue
 		}
 		for _, prefix := range c.Prefixes {
-			keys = append(keys, prefix+name)
+			// Traefik 2, whose names have dots, does not read the shared prefix.
+			if prefix != sharedPrefix || !strings.Contains(name, ".") {
+				keys = append(keys, prefix+name)
+			}
 		}
 	}
 	return keys

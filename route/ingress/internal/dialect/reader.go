@@ -135,15 +135,19 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 	if on == Ingress && r.leftover(t.Controller, on, key, annotations) {
 		return
 	}
-	if prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes); prefix != "" {
+	if prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes); prefix != "" || hasPrefix(key, t.Labels) {
 		advice := "remove it"
 		if r.unknown++; r.unknown <= maxSuggestions {
 			if near := cmp.Or(t.Misnomers[name], names.Nearest(name, t.names)); near != "" {
 				advice = "did you mean " + t.keys(near, nil)[0] + "?"
 			}
 		}
+		if hasPrefix(strings.ToLower(key), t.Rejected) {
+			r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
+			return
+		}
 		r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice)
-	} else if prefix, _ := cutPrefix(key, t.Foreign); prefix != "" && !r.overriding && !isCoveredGuard(on, key) {
+	} else if hasPrefix(key, t.Foreign) && !r.overriding && !isCoveredGuard(on, key) {
 		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
 	}
 }
@@ -161,6 +165,8 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 	case outcome == class.Served:
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it does not affect routing or rewriting")
 	case row.isOff(v.Text), t.switchedOff(row.Name, annotations):
+	case row.With != "" && !r.overriding && !t.has(row.With, annotations) && r.leftover(t.Controller, row.On, v.Key, annotations):
+		// On its own, an option under the shared prefix can be another controller's guard.
 	case row.With != "" && !r.rearms(row):
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:

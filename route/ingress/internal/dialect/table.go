@@ -26,6 +26,11 @@ type Table[S any] struct {
 	// Misnomers maps wrong names that are common to the right ones, where the two
 	// are too different for the nearest name to be found.
 	Misnomers map[string]string
+	// Labels are further prefixes of the controller, under which only aliases exist.
+	Labels []string
+	// Rejected are the prefixes, in lower case, under which an unknown name makes the
+	// controller reject the object. It may be a misspelled guard, so it closes the path.
+	Rejected []string
 	// Canonical returns a key as the rows spell it, for a controller that accepts
 	// other spellings. It may be nil.
 	Canonical func(key string) string
@@ -89,10 +94,14 @@ func (t *Table[S]) Main(row *Row[S]) *Row[S] {
 
 // lookup returns the row of a key, and the name that its Value has.
 func (t *Table[S]) lookup(key string) (s spelling, name string, ok bool) {
+	written := key
 	if t.Canonical != nil {
 		key = t.Canonical(key)
 	}
 	if s, ok = t.byKey[key]; ok {
+		if key != written {
+			s.rank++ // the canonical spelling wins
+		}
 		return s, t.Rows[s.row].Name, true
 	}
 	for _, open := range t.open {
@@ -102,6 +111,16 @@ func (t *Table[S]) lookup(key string) (s spelling, name string, ok bool) {
 		}
 	}
 	return s, "", false
+}
+
+// has reports whether the named row is among the annotations.
+func (t *Table[S]) has(name string, annotations map[string]string) bool {
+	return slices.ContainsFunc(t.keys(name, t.Rows[t.byName[name]].Aliases), func(key string) bool { return annotations[key] != "" })
+}
+
+func hasPrefix(key string, prefixes []string) bool {
+	prefix, _ := cutPrefix(key, prefixes)
+	return prefix != ""
 }
 
 // cutPrefix splits key after the first of the prefixes that it has.
