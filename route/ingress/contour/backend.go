@@ -1,124 +1,97 @@
 package contour
 
-// Backends: the services of a route, their shares and how to reach them.
-
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// protocols are the annotations of a Service that list ports. Of two that list one
-// port the first counts.
-var protocols = []struct{ key, scheme string }{
-	{"upstream-protocol.tls", "https"}, {"upstream-protocol.h2c", "http"}, {"upstream-protocol.h2", "https"},
-}
+// schemes has the scheme of each of Contour's upstream protocols.
+var schemes = map[string]string{"tls": "https", "h2": "https", "h2c": "http"}
 
-// scheme returns how a backend is reached: as protocol says, or else the
-// annotations of the Service.
-func scheme(c *ingress.Cluster, b *ingress.Backend, protocol string) string {
-	switch protocol {
-	case "tls", "h2":
-		return "https"
-	case "h2c":
+// scheme returns the scheme that a Service's annotations give one of its ports.
+func scheme(c *ingress.Cluster, service ingress.Service) string {
+	if len(dialect.ServiceAnnotations(c, service)) == 0 {
 		return "http"
 	}
-	if c == nil || c.Service == nil || b.Service == (ingress.Service{}) {
-		return "http"
-	}
-	info, _ := c.Service(b.Service.Namespace, b.Service.Name)
-	for _, p := range protocols {
-		for port := range strings.SplitSeq(info.Annotations[prefix+p.key], ",") {
-			port = strings.TrimSpace(port)
-			if port == "" {
-				continue
-			}
-			named := slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Name == port && p.Number == b.Service.Port })
-			if named || port == strconv.Itoa(b.Service.Port) {
-				return p.scheme
-			}
+	info, _ := c.Service(service.Namespace, service.Name)
+	s := &settings{port: []string{strconv.Itoa(service.Port)}}
+	for _, p := range info.Ports {
+		if p.Number == service.Port {
+			s.port = append(s.port, p.Name)
 		}
 	}
-	return "http"
+	s.Table, s.Out = table, new(ingress.Translation) // its other annotations do not concern the route
+	s.Find(dialect.Service, info.Annotations)
+	s.Apply(s)
+	return cmp.Or(schemes[s.protocol], "http")
 }
 
-// backends gives e the services of a route, or what answers 500 if all of them are
-// mirrors.
-func (w *walk) backends(e *ingress.Entry, r *Route, key string) {
-	total := int64(0)
-	var services []int
-	for i := range r.Services {
-		s := &r.Services[i]
+// backends adds the services of a route to e.
+func (f field) backends(e *ingress.Entry, services []Service) {
+	weighted := slices.ContainsFunc(services, func(s Service) bool { return !s.Mirror && s.Weight > 0 })
+	for i := range services {
+		f, s := f.item("services", i), &services[i]
 		if s.Mirror {
-			w.add(ingress.Warning, CodeMirror, index(key+".services", i)+".mirror", "requests are not copied: Service %.64s gets none", s.Name)
+			f.child("mirror").fail(class.Extra, CodeMirror, "mirroring is unsupported, so Service %.64s gets no requests", s.Name)
 			continue
 		}
-		total += max(s.Weight, 0)
-		services = append(services, i)
-		b := w.backend(s, index(key+".services", i))
-		e.Backends = append(e.Backends, b)
-		w.cookies(e, s.CookieRewritePolicies, index(key+".services", i)+".cookieRewritePolicies")
-	}
-	if len(services) == 0 {
-		w.add(ingress.Error, CodeRoute, key+".services", "all services are mirrors: requests are answered with 500; write one that is none")
-		e.Backends = answers500()
-		return
-	}
-	for i, at := range services {
-		s := &r.Services[at]
-		weight := min(max(s.Weight, 0), ingress.MaxWeight)
-		switch {
-		case weight != s.Weight:
-			w.add(ingress.Warning, CodeWeight, index(key+".services", at)+".weight", "%d is no weight of Service %.64s: it is %d; write 0 to %d", s.Weight, s.Name, weight, ingress.MaxWeight)
-		case total == 0:
-			weight = 1
+		b := f.apart().backend(s)
+		b.Weight = uint32(min(max(s.Weight, 0), ingress.MaxWeight))
+		if int64(b.Weight) != s.Weight {
+			f.child("weight").warn(CodeWeight, "weight %d of Service %.64s is out of range, so %d is used: write 0 to %d", s.Weight, s.Name, b.Weight, ingress.MaxWeight)
+		} else if !weighted {
+			b.Weight = 1
 		}
-		e.Backends[i].Weight = uint32(weight)
+		e.Backends = append(e.Backends, b)
+		f.cookies(e, s.CookieRewritePolicies)
+	}
+	if len(e.Backends) == 0 {
+		f.child("services").fail(class.Answer, CodeRoute, "all services are mirrors: add one that is not")
 	}
 }
 
-func (w *walk) backend(s *Service, key string) ingress.Backend {
-	b, problems := w.t.c.Resolve(w.namespace, ingress.BackendRef{Service: s.Name, Port: s.Port})
+// backend translates a service. What closes f makes only this backend invalid.
+func (f field) backend(s *Service) ingress.Backend {
+	b, problems := f.cluster.Resolve(f.Source.Namespace, ingress.BackendRef{Service: s.Name, Port: s.Port})
 	for _, p := range problems {
-		if w.t.first(place{w.at, p.Severity, p.Code, key}) {
-			p.Source, p.Origin.Key = w.at, key
-			w.problems = append(w.problems, p)
-		}
+		f.Add(p.Severity, p.Code, f.at, "%s", p.Detail)
 	}
-	switch s.Protocol {
-	case "", "tls", "h2", "h2c":
-	default:
-		w.add(ingress.Warning, CodeUnknown, key+".protocol", "%.64q is no protocol: write tls, h2 or h2c", s.Protocol)
+	if s.Protocol != "" && schemes[s.Protocol] == "" {
+		f.child("protocol").warn(CodeUnknown, "%.64q is not a valid protocol: write tls, h2 or h2c", s.Protocol)
 	}
-	b.Scheme = scheme(w.t.c, &b, s.Protocol)
-	if v := s.Validation; v != nil {
-		w.validation(&b, v, key+".validation")
+	b.Scheme = cmp.Or(schemes[s.Protocol], scheme(f.cluster, b.Service))
+	if s.Validation != nil {
+		f.child("validation").validation(&b, s.Validation)
 	}
-	w.unread(s.Unread, key)
-	variables := map[string]string{"%CONTOUR_SERVICE_NAME%": s.Name, "%CONTOUR_SERVICE_PORT%": strconv.Itoa(s.Port)}
-	ops, host, ok := w.headers(s.RequestHeadersPolicy, key+".requestHeadersPolicy", variables)
-	b.Invalid = b.Invalid || !ok
-	b.RequestHeaders = ops
-	if host != "" && ok {
-		b.Rules = []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetHost(host), Origin: origin(key + ".requestHeadersPolicy")}}
+	f.unread(s.Unread, nil)
+	b.RequestHeaders, b.Rules = f.headers(requestHeaders, s.RequestHeadersPolicy, s)
+	b.ResponseHeaders, _ = f.headers(responseHeaders, s.ResponseHeadersPolicy, s)
+	if f.Closed() {
+		b.Invalid, b.Rules = true, nil
+	} else if b.Rules != nil {
+		b.Rules[0].Hook = rewrite.Forward
 	}
-	b.ResponseHeaders, _, _ = w.headers(s.ResponseHeadersPolicy, key+".responseHeadersPolicy", variables)
+	if annotations := dialect.ServiceAnnotations(f.cluster, b.Service); len(annotations) > 0 {
+		f.Where = "on Service " + s.Name + ": "
+		f.Leftovers(dialect.Contour, dialect.Service, annotations, f.Handled)
+	}
 	return b
 }
 
-// validation says how the certificate of b is verified. The Secret is named with
-// its namespace if that is another.
-func (w *walk) validation(b *ingress.Backend, v *Validation, key string) {
-	w.unread(v.Unread, key)
-	b.CASecret = strings.TrimPrefix(v.CASecret, w.namespace+"/")
-	b.SNI = v.SubjectName
-	if b.SNI == "" && len(v.SubjectNames) > 0 {
-		b.SNI = v.SubjectNames[0]
-	}
-	if others := slices.ContainsFunc(v.SubjectNames, func(name string) bool { return name != b.SNI }); others {
-		w.add(ingress.Warning, CodeUnsupported, key+".subjectNames", "one name can be verified, which is %.64q: certificates with another are refused", b.SNI)
+// validation sets how the certificate of b is verified. The Secret keeps its
+// namespace only if that is another one.
+func (f field) validation(b *ingress.Backend, v *Validation) {
+	f.unread(v.Unread, nil)
+	b.CASecret = strings.TrimPrefix(v.CASecret, f.Source.Namespace+"/")
+	b.SNI = cmp.Or(v.SubjectName, cmp.Or(v.SubjectNames...))
+	if slices.ContainsFunc(v.SubjectNames, func(name string) bool { return name != b.SNI }) {
+		f.child("subjectNames").warn(CodeUnsupported, "only one name can be verified, so certificates without %.64q are rejected", b.SNI)
 	}
 }

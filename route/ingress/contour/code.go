@@ -63,7 +63,8 @@ const (
 	CodeMirror ingress.Code = "contour-mirror"
 	// CodeWeight: a weight is out of range and is clamped. Fix: use 0 to 1,000,000.
 	CodeWeight ingress.Code = "contour-weight"
-	// CodeUnsupported: an unsupported field is not applied. Fix: implement it in the
+	// CodeUnsupported: an unsupported field is not applied. If it answers in place of
+	// the Service, the route answers 500. Fix: implement it in the
 	// proxy and list it in Options.Handled.
 	CodeUnsupported ingress.Code = "contour-unsupported"
 )

@@ -1,7 +1,5 @@
 package contour
 
-// Conditions, and how those of includes and of a route are joined.
-
 import (
 	"cmp"
 	"fmt"
@@ -9,13 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/pcre"
 )
 
-// What a route may ask for. Includes multiply it.
+// The limits of a route together with the includes that lead to it.
 const (
 	maxConditions = 64
 	maxPath       = 2048
@@ -25,320 +22,183 @@ const (
 type kind int8
 
 const (
-	kindPrefix kind = iota // as text
+	kindPrefix kind = iota // as a string
 	kindExact
-	kindRegex // on the whole path
+	kindRegex // with the whole path
 )
 
 func (k kind) String() string { return [...]string{"prefix", "exact", "regex"}[k] }
 
-// conditions is what all includes on the way, and a route, ask for. The zero
-// conditions are every path.
-type conditions struct {
-	path string // "" is "/"
-	kind kind
-	when route.Conditions
+// A match joins the conditions of a route and of the includes that lead to it.
+type match struct {
+	path    string
+	kind    kind
+	when    route.Conditions
+	widened bool // path is only the beginning of an invalid one
 }
 
-// full returns the path with that of all includes.
-func (c *conditions) full() string {
-	if c.path == "" {
-		return "/"
-	}
-	return c.path
-}
-
-// A fault is what is wrong with a field of a condition, and where in its text.
-type fault struct {
-	field, detail string
-	offset        int
-}
-
-func faultf(field, format string, args ...any) *fault {
-	return &fault{field: field, detail: fmt.Sprintf(format, args...)}
-}
-
-// conditions joins a list of conditions to those inherited. ok is false if one
-// of them is wrong, the first of which is reported.
-func (w *walk) conditions(list []Condition, key string, inherited conditions) (out conditions, ok bool) {
-	out = inherited
-	out.when.Headers, out.when.Query = slices.Clip(out.when.Headers), slices.Clip(out.when.Query)
-	if err := out.join(list, key); err != nil {
-		w.addAt(err.offset, ingress.Error, CodeCondition, err.field, "%s", err.detail)
-		return out, false
-	}
-	return out, true
-}
-
-func (c *conditions) join(list []Condition, key string) *fault {
-	if n := len(list); n > maxConditions {
-		return faultf(key, "there are %d conditions: at most %d can be", n, maxConditions)
-	}
-	onPath := false
-	for i := range list {
-		if err := c.add(&list[i], &onPath); err != nil {
-			err.field = index(key, i) + err.field
-			return err
-		}
-	}
-	if n := len(c.when.Headers) + len(c.when.Query); n > maxConditions {
-		return faultf(key, "there are %d conditions with those of the includes: at most %d can be", n, maxConditions)
-	}
-	if name, bad := contradiction(c.when.Headers, strings.EqualFold); bad {
-		return faultf(key, "no value of header field %.64s meets all conditions, with those of the includes: leave out one of them", name)
-	}
-	if name, bad := contradiction(c.when.Query, func(a, b string) bool { return a == b }); bad {
-		return faultf(key, "no value of parameter %.64s meets all conditions, with those of the includes: leave out one of them", name)
-	}
-	return nil
-}
-
-// contradiction returns a name of which conditions ask for two values, or for one
-// and none.
-func contradiction(list []route.Condition, same func(a, b string) bool) (name string, found bool) {
-	for i, a := range list {
-		for _, b := range list[:i] {
-			if !same(a.Name, b.Name) {
-				continue
-			}
-			twice := a.Test == route.Equals && b.Test == route.Equals && a.Value != b.Value
-			if twice || (a.Test == route.Absent) != (b.Test == route.Absent) {
-				return a.Name, true
-			}
-		}
-	}
-	return "", false
-}
-
-// add joins one condition. onPath says that there was one on the path.
-func (c *conditions) add(from *Condition, onPath *bool) *fault {
-	if len(from.Unread) > 0 {
-		return notKnown("", from.Unread)
-	}
-	for k, value := range []string{from.Prefix, from.Exact, from.Regex} {
-		if value == "" {
-			continue
-		}
-		if *onPath {
-			return faultf("", "there is a second condition on the path: write one")
-		}
-		*onPath = true
-		if err := c.joinPath(kind(k), value); err != nil {
-			err.field = "." + kind(k).String()
-			return err
-		}
-	}
-	if from.Header != nil {
-		condition, err := from.Header.condition(true)
-		if err != nil {
-			err.field = ".header" + err.field
-			return err
-		}
-		c.when.Headers = append(c.when.Headers, condition)
-	}
-	if from.QueryParameter != nil {
-		condition, err := from.QueryParameter.condition(false)
-		if err != nil {
-			err.field = ".queryParameter" + err.field
-			return err
-		}
-		c.when.Query = append(c.when.Query, condition)
-	}
-	return nil
-}
-
-func notKnown(field string, unread []string) *fault {
-	return faultf(field+"."+unread[0], "the condition is not known, and without it more requests would match: it is left out")
-}
-
-func (c *conditions) joinPath(k kind, value string) *fault {
-	if n := len(c.path) + len(value); n > maxPath {
-		return faultf("", "the path has %d bytes with those of the includes: at most %d can be", n, maxPath)
-	}
-	if k != kindRegex && value[0] != '/' {
-		return faultf("", "%.64q does not begin with a slash", value)
-	}
-	c.kind = k
-	if k != kindRegex {
-		c.path = join(c.path, value)
-		return nil
-	}
-	if detail, offset, bad := pcre.Fault(value); bad {
-		return &fault{detail: detail, offset: offset}
-	}
-	if before := strings.TrimSuffix(c.path, "/"); before != "" {
-		value = regexp.QuoteMeta(before) + "(?:" + strings.TrimPrefix(value, "^") + ")"
-	} else if text := literalPrefix(value); text != "" && text[0] != '/' {
-		return faultf("", "%.64q does not begin with a slash, as every path does: write one before it", value)
-	}
-	c.path = value
-	return nil
-}
-
-// literalPrefix returns the text that all that an expression matches from its
-// beginning begins with, as far as that is plain.
-func literalPrefix(expression string) string {
-	re, err := regexp.Compile(strings.TrimPrefix(expression, "^"))
-	if err != nil {
-		return ""
-	}
-	text, _ := re.LiteralPrefix()
-	return text
-}
-
-// join joins two paths, with one slash wherever there are more.
-func join(a, b string) string {
-	var out strings.Builder
-	last := byte(0)
-	for _, s := range []string{a, b} {
-		for i := range len(s) {
-			if s[i] != '/' || last != '/' {
-				out.WriteByte(s[i])
-			}
-			last = s[i]
-		}
-	}
-	return out.String()
-}
-
-// condition returns the condition of a table. What RE2 cannot say is a fault:
-// that a value is not something.
-func (v *ValueCondition) condition(header bool) (route.Condition, *fault) {
-	c := route.Condition{Name: v.Name, Test: route.Matches}
-	tests := 0
-	set := func(is bool, make func()) {
-		if is {
-			tests++
-			make()
-		}
-	}
-	quoted := func(before, text, after string) func() {
-		return func() { c.Value = v.flags(before+after, header) + before + regexp.QuoteMeta(text) + after }
-	}
-	set(v.Present, func() { c.Test = route.Present })
-	set(v.NotPresent, func() { c.Test = route.Absent })
-	set(v.Exact != "", func() {
-		if quoted("", v.Exact, "")(); !v.IgnoreCase {
-			c.Test, c.Value = route.Equals, v.Exact
-		}
-	})
-	set(v.Contains != "", quoted(".*", v.Contains, ".*"))
-	set(v.Prefix != "", quoted("", v.Prefix, ".*"))
-	set(v.Suffix != "", quoted(".*", v.Suffix, ""))
-	set(v.Regex != "", func() { c.Value = v.Regex })
+func (m *match) pattern() route.Pattern {
+	p := route.Pattern{Path: m.path}
 	switch {
-	case len(v.Unread) > 0:
-		return c, notKnown("", v.Unread)
-	case v.Name == "":
-		return c, faultf("", "the name is absent")
-	case v.NotExact != "" || v.NotContains != "":
-		return c, faultf("", "a value cannot be required not to be something: write a route for what it is, which comes before this one")
-	case tests != 1:
-		return c, faultf("", "there are %d tests: write one", tests)
-	case v.TreatMissingAsEmpty && v.Regex != "":
-		return c, faultf("", "a value that is missing is not compared: leave out treatMissingAsEmpty")
-	case header && (v.Prefix != "" || v.Suffix != ""):
-		return c, faultf("", "a header field has no prefix and no suffix: write regex")
-	case v.Regex != "":
-		if detail, offset, bad := pcre.Fault(v.Regex); bad {
-			return c, &fault{".regex", detail, offset}
-		}
-	}
-	return c, nil
-}
-
-// flags returns the flags of an expression that is not the operator's. A
-// parameter may have a line feed, which ".*" matches with one.
-func (v *ValueCondition) flags(around string, header bool) string {
-	flags := ""
-	if v.IgnoreCase {
-		flags = "i"
-	}
-	if around != "" && !header {
-		flags += "s"
-	}
-	if flags == "" {
-		return ""
-	}
-	return "(?" + flags + ")"
-}
-
-// pattern returns what a table compares a path with, if no rewrite says
-// otherwise.
-func (c *conditions) pattern() route.Pattern {
-	p := route.Pattern{Path: c.full()}
-	switch {
-	case c.kind == kindExact:
+	case m.kind == kindExact:
 		p.Type = route.Exact
-	case c.kind == kindRegex:
-		p.Type, p.Path = route.Regex, pcre.Whole(p.Path)
+	case m.kind == kindRegex:
+		p.Type, p.Path = route.Regex, regex.Whole(p.Path)
 	case p.Path != "/":
 		p.Type = route.TextPrefix
 	}
 	return p
 }
 
-// A spelling is how the routes of one object, and of what it includes, write a
-// prefix.
-type spelling struct {
-	routes        int
-	bare, slashed bool // with and without a final slash
+// A fault is an invalid condition.
+type fault struct {
+	at     rewrite.Origin
+	detail string
 }
 
-// both reports whether Contour finds no spelling to add. It looks at the number
-// of routes, whatever else their conditions are.
-func (s spelling) both(compat bool) bool {
-	return s.bare && s.slashed || compat && s.routes > 1
+func (f field) fault(format string, args ...any) *fault {
+	return &fault{f.at, fmt.Sprintf(format, args...)}
 }
 
-// spellings returns those of each prefix of p's routes, there and among what p
-// includes, by its text without a final slash. Routes with two conditions on the
-// path are none.
-func spellings(p *HTTPProxy, inherited conditions, included []ingress.Entry) map[string]spelling {
-	found := make(map[string]spelling)
-	for i := range p.Routes {
-		if path, ok := prefixOf(p.Routes[i].Conditions, inherited.path); ok {
-			trimmed := strings.TrimRight(path, "/")
-			s := found[trimmed]
-			s.routes++
-			s.bare, s.slashed = s.bare || trimmed == path, s.slashed || trimmed != path
-			found[trimmed] = s
-		}
+const unknownCondition = "this condition is unknown: check the spelling"
+
+// join returns m with the conditions of f added. After a fault, the result has
+// the valid ones, and so covers at least the requests that were meant.
+func (m match) join(f field, list []Condition) (match, *fault) {
+	if len(list) > maxConditions {
+		return m, f.child("conditions").fault("there are %d conditions: use at most %d", len(list), maxConditions)
 	}
-	if len(found) == 0 {
-		return found
-	}
-	for i := range included {
-		e := &included[i]
-		if e.Pattern.Type != route.Prefix && e.Pattern.Type != route.TextPrefix {
-			continue
+	m.when.Headers, m.when.Query = slices.Clip(m.when.Headers), slices.Clip(m.when.Query)
+	var first *fault
+	hasPath := false
+	for i, c := range list {
+		f := f.item("conditions", i)
+		if len(c.Unread) > 0 {
+			first = cmp.Or(first, f.child(c.Unread[0]).fault(unknownCondition))
 		}
-		trimmed := strings.TrimRight(e.Pattern.Path, "/")
-		if s, ok := found[trimmed]; ok {
-			// A Prefix is what rewrite makes of one with a final slash.
-			slashed := trimmed != e.Pattern.Path || e.Pattern.Type == route.Prefix
-			s.routes++
-			s.bare, s.slashed = s.bare || !slashed, s.slashed || slashed
-			found[trimmed] = s
+		for k, value := range []string{c.Prefix, c.Exact, c.Regex} {
+			if value != "" && hasPath {
+				first, m.widened = cmp.Or(first, f.fault("this is a second condition on the path: keep one")), true
+			} else if value != "" {
+				fault := m.joinPath(f.child(kind(k).String()), kind(k), value)
+				first, hasPath, m.widened = cmp.Or(first, fault), true, fault != nil
+			}
 		}
+		first = cmp.Or(first, c.Header.addTo(&m.when.Headers, f, "header"), c.QueryParameter.addTo(&m.when.Query, f, "queryParameter"))
 	}
-	return found
+	name := cmp.Or(contradiction(m.when.Headers, strings.EqualFold), contradiction(m.when.Query, func(a, b string) bool { return a == b }))
+	switch n := m.tests(); {
+	case first != nil:
+	case n > maxConditions:
+		first = f.child("conditions").fault("there are %d conditions, counting those of the includes: use at most %d", n, maxConditions)
+	case name != "":
+		first = f.child("conditions").fault("the conditions on %.64s, here and in the includes, contradict each other: remove one", name)
+	}
+	return m, first
 }
 
-// prefixOf returns the prefix that a list of conditions asks for behind inherited.
-func prefixOf(list []Condition, inherited string) (path string, ok bool) {
-	own := ""
-	for _, c := range list {
-		if c.Exact != "" || c.Regex != "" || c.Prefix != "" && own != "" {
-			return "", false
+func (m *match) tests() int { return len(m.when.Headers) + len(m.when.Query) }
+
+// contradiction returns a name that must have two values, or be both present and
+// absent.
+func contradiction(list []route.Condition, same func(a, b string) bool) string {
+	for i, a := range list {
+		for _, b := range list[:i] {
+			twice := a.Test == route.Equals && b.Test == route.Equals && a.Value != b.Value
+			if same(a.Name, b.Name) && (twice || (a.Test == route.Absent) != (b.Test == route.Absent)) {
+				return a.Name
+			}
 		}
-		own = cmp.Or(own, c.Prefix)
 	}
-	if len(inherited)+len(own) > maxPath {
-		return "", false
-	}
-	return join(inherited, own), true
+	return ""
 }
 
-// origin returns the Origin of a field.
-func origin(key string) rewrite.Origin { return rewrite.Origin{Key: key} }
+func (m *match) joinPath(f field, k kind, value string) *fault {
+	const noSlash = "%.64q does not begin with a slash: add one"
+	before := strings.TrimSuffix(m.path, "/")
+	switch n := len(before) + len(value); {
+	case n > maxPath:
+		return f.fault("the path has %d bytes, counting those of the includes: use at most %d", n, maxPath)
+	case k != kindRegex && value[0] != '/':
+		m.path = mergeSlashes(before + "/" + value)
+		return f.fault(noSlash, value)
+	case k != kindRegex:
+		m.path, m.kind = mergeSlashes(before+value), k
+		return nil
+	}
+	switch x, err := regex.Parse(value); {
+	case err != nil:
+		m.path, f.at.Offset = before+regex.Beginning(value), err.Offset
+		return f.fault("%v", err)
+	case before != "":
+		value = regexp.QuoteMeta(before) + "(?:" + strings.TrimPrefix(value, "^") + ")"
+	case x.Prefix() != "" && x.Prefix()[0] != '/':
+		m.path += x.Prefix()
+		return f.fault(noSlash, value)
+	}
+	m.path, m.kind = value, k
+	return nil
+}
+
+func mergeSlashes(path string) string {
+	for strings.Contains(path, "//") {
+		path = strings.ReplaceAll(path, "//", "/")
+	}
+	return path
+}
+
+// addTo appends v, the named child of f, to a list of conditions. v may be nil.
+func (v *ValueCondition) addTo(list *[]route.Condition, f field, name string) *fault {
+	if v == nil {
+		return nil
+	}
+	f, tests := f.child(name), v.tests(name == "header")
+	switch {
+	case len(v.Unread) > 0:
+		return f.child(v.Unread[0]).fault(unknownCondition)
+	case v.Name == "":
+		return f.fault("the name is missing")
+	case v.NotExact != "" || v.NotContains != "":
+		return f.fault("notexact and notcontains are unsupported: remove the condition, and add a route for the excluded value")
+	case len(tests) != 1:
+		return f.fault("there are %d tests: write exactly one", len(tests))
+	case v.TreatMissingAsEmpty && v.Regex != "":
+		return f.fault("treatMissingAsEmpty is unsupported with regex: remove it")
+	case name == "header" && (v.Prefix != "" || v.Suffix != ""):
+		return f.fault("a header condition has no prefix or suffix: use regex")
+	case v.Regex != "":
+		if _, err := regex.Parse(v.Regex); err != nil {
+			f.at.Offset = err.Offset
+			return f.child("regex").fault("%v", err)
+		}
+	}
+	*list = append(*list, tests[0])
+	return nil
+}
+
+// tests returns a condition for each test that v sets.
+func (v *ValueCondition) tests(isHeader bool) (list []route.Condition) {
+	add := func(set bool, test route.Test, value string) {
+		if set {
+			list = append(list, route.Condition{Name: v.Name, Test: test, Value: value})
+		}
+	}
+	flags := ""
+	switch { // a parameter can contain a line feed, which "." must match
+	case v.IgnoreCase && isHeader:
+		flags = "(?i)"
+	case v.IgnoreCase:
+		flags = "(?is)"
+	case !isHeader:
+		flags = "(?s)"
+	}
+	add(v.Present, route.Present, "")
+	add(v.NotPresent, route.Absent, "")
+	add(v.Exact != "" && !v.IgnoreCase, route.Equals, v.Exact)
+	add(v.Exact != "" && v.IgnoreCase, route.Matches, "(?i)"+regexp.QuoteMeta(v.Exact))
+	add(v.Contains != "", route.Matches, flags+".*"+regexp.QuoteMeta(v.Contains)+".*")
+	add(v.Prefix != "", route.Matches, flags+regexp.QuoteMeta(v.Prefix)+".*")
+	add(v.Suffix != "", route.Matches, flags+".*"+regexp.QuoteMeta(v.Suffix))
+	add(v.Regex != "", route.Matches, v.Regex)
+	return list
+}

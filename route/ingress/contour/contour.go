@@ -1,81 +1,76 @@
 package contour
 
-// Options, and the rewriter of Ingresses.
-
 import (
-	"fmt"
+	"cmp"
+	"slices"
+	"strings"
 
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-const (
-	class      = "contour"
-	prefix     = "projectcontour.io/"
-	proxyKind  = "HTTPProxy"
-	httpStatus = 301 // of the redirect to https
-)
-
-// A Mode says whose rules hold where Contour and its documentation disagree. The
-// zero Mode is Strict.
-type Mode = ingress.Mode
-
-const (
-	// Strict takes a rewritten prefix with a final slash by segment, and tries
-	// regular expressions after prefixes.
-	Strict = ingress.Strict
-	// Compat does what Contour does, and says with a coded warning where Strict
-	// differs.
-	Compat = ingress.Compat
-)
-
-// Options are what can be chosen. A nil *Options and the zero Options are Strict.
-type Options struct {
-	Mode Mode
-	// Handled are names of fields of an HTTPProxy, such as "authPolicy", that the
-	// caller obeys itself. Nothing is said about them here, and they keep no
-	// request back.
-	Handled []string
-}
-
-// New returns the rewriter of Contour's Ingresses. It claims those of class
-// contour, and those without a class that is known that have an annotation
-// projectcontour.io/. It keeps nothing of opts. The rewriter is immutable and
-// safe for concurrent use; it takes time linear in the Ingresses, and n log n in
-// the regular expressions among their paths.
+// New returns the Rewriter for Contour's Ingresses. It claims those of class
+// contour, and those with an annotation under projectcontour.io/ and no other
+// known class. It is safe for concurrent use and does not retain opts. Rewrite
+// takes time linear in the Ingresses, and n log n in their regular expressions.
 func New(opts *Options) ingress.Rewriter {
-	each := ingress.Each(class, func(in *ingress.Ingress, c *ingress.Cluster) bool {
-		return c.Claims(in, []string{class}, []string{prefix})
-	}, rewriteIngress)
-	if opts != nil && opts.Mode == Compat {
-		return compatRewriter{each}
+	return &rewriter{cmp.Or(opts, &Options{}).Mode}
+}
+
+type rewriter struct{ mode Mode }
+
+func (*rewriter) Name() string { return "contour" }
+
+func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
+	return c.Claims(in, []string{rw.Name()}, table.Prefixes)
+}
+
+func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingress.Translation) {
+	t.Entries = slices.Grow(t.Entries, len(list))
+	s := new(settings)
+	for _, in := range list {
+		if in == nil {
+			continue
+		}
+		*s = settings{Reader: dialect.Reader[*settings]{Report: dialect.Report{Out: &t}, Table: table, Verbatim: true}}
+		paths := s.Open(in, c)
+		s.Apply(s)
+		for i := range paths {
+			s.write(&paths[i], c)
+		}
 	}
-	return each
-}
-
-// A report collects problems about one object.
-type report struct {
-	problems []ingress.Problem
-	at       ingress.Source
-}
-
-func (r *report) add(s ingress.Severity, code ingress.Code, key, format string, args ...any) {
-	r.problems = append(r.problems, ingress.Problem{
-		Severity: s, Code: code, Source: r.at, Origin: rewrite.Origin{Key: key}, Detail: fmt.Sprintf(format, args...),
-	})
-}
-
-// toHTTPS returns the entry that redirects to https what e gets over http.
-func toHTTPS(e ingress.Entry, key, part string) ingress.Entry {
-	origin := rewrite.Origin{Key: key}
-	out := ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When}
-	out.When.Scheme = "http"
-	if out.Source.Part != "" {
-		part = out.Source.Part + " " + part
+	if rw.mode == Compat {
+		regexFirst(&t)
 	}
-	out.Source.Part = part
-	out.Redirect = &ingress.Redirect{Status: httpStatus, Rules: []rewrite.Rule{
-		{Action: rewrite.SetScheme("https"), Origin: origin}, {Action: rewrite.SetPort(""), Origin: origin},
-	}}
-	return out
+	t.Entries = ingress.DefaultsLast(t.Entries)
+	return t
+}
+
+func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster) {
+	p.Backend.Scheme = scheme(c, p.Backend.Service)
+	e := ingress.Entry{Source: p.Source, Pattern: route.Pattern{Host: p.Host, Path: p.Path}, Backends: []ingress.Backend{p.Backend}}
+	switch {
+	case p.Type == "Exact":
+		e.Pattern.Type = route.Exact
+	case p.Type == "Prefix", p.Path == "/":
+	case strings.ContainsAny(p.Path, "^+*[]%"): // which Contour takes for an expression
+		e.Pattern.Type = route.Regex
+		if _, err := regex.Parse(p.Path); err != nil {
+			report := s.For(p.Source)
+			report.Unroutable(&e.Pattern, CodePath, rewrite.Origin{Key: "path", Offset: err.Offset}, err.Error())
+			return
+		}
+		e.Pattern.Path = regex.Whole(p.Path)
+	default:
+		e.Pattern.Type = route.TextPrefix
+	}
+	if s.forceHTTPS.Bool() { // the redirect needs http, whatever allowHTTP says
+		s.Out.Entries = append(s.Out.Entries, dialect.HTTPS{Status: 301, Origin: s.forceHTTPS.Origin()}.Entry(&e, "force-ssl-redirect"))
+	} else if !s.allowHTTP.Bool() {
+		e.When.Scheme = "https"
+	}
+	s.Out.Entries = append(s.Out.Entries, e)
 }

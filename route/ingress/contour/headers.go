@@ -1,157 +1,129 @@
 package contour
 
-// Header and cookie policies.
-
 import (
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
-// headers returns what a policy does to header fields, and the Host that it
-// sets. ok is false if it sets a Host that cannot be had.
-func (w *walk) headers(p *HeadersPolicy, key string, variables map[string]string) (ops []ingress.HeaderOp, host string, ok bool) {
+const (
+	requestHeaders  = "requestHeadersPolicy"
+	responseHeaders = "responseHeadersPolicy"
+)
+
+// headers translates the named policy of a route, or of the service s. A
+// request's Host becomes a rule, and closes the route if it cannot be set.
+func (f field) headers(policy string, p *HeadersPolicy, s *Service) (ops []ingress.HeaderOp, host []rewrite.Rule) {
 	if p == nil {
-		return nil, "", true
+		return nil, nil
 	}
-	ok = true
-	w.unread(p.Unread, key)
-	response := strings.HasSuffix(key, "responseHeadersPolicy")
-	done := make(map[string]bool, len(p.Set))
+	f = f.child(policy)
+	f.unread(p.Unread, nil)
+	seen := make(map[string]bool)
 	for i, h := range p.Set {
-		at, name := index(key+".set", i), strings.ToLower(h.Name)
-		w.unread(h.Unread, at)
-		value, known := expand(h.Value, w.namespace, variables)
-		err := token.CheckField(h.Name, value)
-		isHost := name == "host" && !response
-		switch {
-		case done[name]:
-			w.add(ingress.Error, CodeUnsupported, at, "field %.64s is set twice: write it once", h.Name)
-			ok = ok && !isHost
-		case !known:
-			w.add(ingress.Error, CodeDynamic, at, "%.64q has a variable of Envoy: field %.64s is not set; write a literal value", h.Value, h.Name)
-			ok = ok && !isHost
-		case isHost:
-			host = value
-			ok = w.isHost(host, at) && ok
+		item, name, c := f.item("set", i), strings.ToLower(h.Name), class.Header
+		if name == "host" && policy == requestHeaders {
+			c = class.Rewrite
+		}
+		item.unread(h.Unread, nil)
+		value, static := expand(h.Value, f.Source.Namespace, s)
+		switch err := token.CheckField(h.Name, value); {
+		case seen[name]:
+			item.fail(c, CodeUnsupported, "header %.64s is set twice: remove this one", h.Name)
+		case !static:
+			item.fail(c, CodeDynamic, "%.64q has an Envoy variable, so header %.64s cannot be set: write a literal value", h.Value, h.Name)
+		case c == class.Rewrite:
+			if _, err := hostname.Parse(value); err != nil {
+				item.fail(c, CodeHost, "Host %.64q: %v", value, err)
+			}
+			host = []rewrite.Rule{{Action: rewrite.SetHost(value), Origin: f.at}}
 		case name == "host":
-			w.add(ingress.Error, CodeUnsupported, at, "a response has no Host: it is not set")
+			item.fail(c, CodeUnsupported, "a response has no Host header: remove it")
 		case err != nil:
-			w.add(ingress.Error, CodeUnsupported, at, "%v: it is not set", err)
+			item.fail(c, CodeUnsupported, "%v", err)
 		default:
 			ops = append(ops, ingress.HeaderOp{Name: h.Name, Value: value})
 		}
-		done[name] = true
+		seen[name] = true
 	}
 	for i, name := range p.Remove {
-		if err := token.CheckField(name, ""); err != nil {
-			w.add(ingress.Error, CodeUnsupported, index(key+".remove", i), "%v", err)
-			continue
-		}
-		if !response && strings.EqualFold(name, "Host") {
-			w.add(ingress.Error, CodeUnsupported, index(key+".remove", i), "a request always has a Host, which cannot be removed: set another one")
-			continue
-		}
-		ops = append(ops, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
-	}
-	return ops, host, ok
-}
-
-// isHost reports whether a Host can be sent.
-func (w *walk) isHost(host, key string) bool {
-	if _, err := hostname.Parse(host); err != nil {
-		w.add(ingress.Error, CodeHost, key, "Host %.64q: %v: requests are answered with 500", host, err)
-		return false
-	}
-	return true
-}
-
-// expand returns a header value with Contour's variables replaced. known is false
-// if it has one of Envoy's, which depends on the request.
-func expand(value, namespace string, variables map[string]string) (text string, known bool) {
-	var b strings.Builder
-	for {
-		before, rest, found := strings.Cut(value, "%")
-		b.WriteString(before)
-		if !found {
-			return b.String(), true
-		}
-		name, after, closed := strings.Cut(rest, "%")
-		if !closed || !isVariable(name) {
-			b.WriteByte('%')
-			value = rest
-			continue
-		}
-		switch replaced, ok := variables["%"+name+"%"]; {
-		case ok:
-			b.WriteString(replaced)
-		case name == "CONTOUR_NAMESPACE":
-			b.WriteString(namespace)
+		switch err := token.CheckField(name, ""); {
+		case err != nil:
+			f.item("remove", i).fail(class.Header, CodeUnsupported, "%v", err)
+		case policy == requestHeaders && strings.EqualFold(name, "Host"):
+			f.item("remove", i).fail(class.Header, CodeUnsupported, "the Host of a request cannot be removed: set another one")
 		default:
-			return "", false
+			ops = append(ops, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
 		}
-		value = after
 	}
+	return ops, host
 }
 
-// envoyVariables are those that Contour leaves to Envoy beside %REQ(...)%. What
-// else is between percent signs is text.
-var envoyVariables = []string{
-	"DOWNSTREAM_LOCAL_ADDRESS", "DOWNSTREAM_LOCAL_ADDRESS_WITHOUT_PORT", "DOWNSTREAM_LOCAL_PORT", "DOWNSTREAM_LOCAL_SUBJECT",
-	"DOWNSTREAM_LOCAL_URI_SAN", "DOWNSTREAM_PEER_CERT", "DOWNSTREAM_PEER_CERT_V_END", "DOWNSTREAM_PEER_CERT_V_START",
-	"DOWNSTREAM_PEER_FINGERPRINT_1", "DOWNSTREAM_PEER_FINGERPRINT_256", "DOWNSTREAM_PEER_ISSUER", "DOWNSTREAM_PEER_SERIAL",
-	"DOWNSTREAM_PEER_SUBJECT", "DOWNSTREAM_PEER_URI_SAN", "DOWNSTREAM_REMOTE_ADDRESS", "DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT",
-	"DOWNSTREAM_TLS_CIPHER", "DOWNSTREAM_TLS_SESSION_ID", "DOWNSTREAM_TLS_VERSION", "HOSTNAME", "PROTOCOL", "RESPONSE_CODE_DETAILS",
-	"RESPONSE_FLAGS", "UPSTREAM_REMOTE_ADDRESS",
+// variable matches Contour's own variables and those that it passes on to Envoy.
+// Anything else between percent signs is text.
+var variable = regexp.MustCompile(`%(CONTOUR_[^%]*|REQ\([^%]*\)[^%]*` +
+	`|HOSTNAME|PROTOCOL|RESPONSE_CODE_DETAILS|RESPONSE_FLAGS|UPSTREAM_REMOTE_ADDRESS` +
+	`|DOWNSTREAM_(LOCAL|REMOTE)_ADDRESS(_WITHOUT_PORT)?` +
+	`|DOWNSTREAM_LOCAL_(PORT|SUBJECT|URI_SAN)` +
+	`|DOWNSTREAM_PEER_(CERT|CERT_V_END|CERT_V_START|FINGERPRINT_1|FINGERPRINT_256|ISSUER|SERIAL|SUBJECT|URI_SAN)` +
+	`|DOWNSTREAM_TLS_(CIPHER|SESSION_ID|VERSION))%`)
+
+// expand replaces Contour's variables. static is false if any other remains.
+func expand(value, namespace string, s *Service) (text string, static bool) {
+	static = true
+	text = variable.ReplaceAllStringFunc(value, func(name string) string {
+		switch {
+		case name == "%CONTOUR_NAMESPACE%":
+			return namespace
+		case name == "%CONTOUR_SERVICE_NAME%" && s != nil:
+			return s.Name
+		case name == "%CONTOUR_SERVICE_PORT%" && s != nil:
+			return strconv.Itoa(s.Port)
+		}
+		static = false
+		return name
+	})
+	return text, static
 }
 
-// isVariable reports whether %name% is a variable: one of Envoy's, or one of
-// Contour's, of which some are not known here.
-func isVariable(name string) bool {
-	_, found := slices.BinarySearch(envoyVariables, name)
-	return found || strings.HasPrefix(name, "CONTOUR_") || strings.HasPrefix(name, "REQ(") && strings.Contains(name, ")")
-}
-
-// cookies adds what policies do to Path and Domain of cookies to e.Back.
-func (w *walk) cookies(e *ingress.Entry, policies []CookieRewritePolicy, key string) {
-	for i := range policies {
-		p := &policies[i]
-		key := index(key, i)
-		for _, field := range p.Unread {
-			w.add(ingress.Warning, CodeUnsupported, key+"."+field, "the attribute is not changed")
+// cookies adds the rewrites of cookie paths and domains to e.Back.
+func (f field) cookies(e *ingress.Entry, policies []CookieRewritePolicy) {
+	for i, p := range policies {
+		f := f.item("cookieRewritePolicies", i)
+		for _, name := range p.Unread {
+			f.child(name).fail(class.Header, CodeUnsupported, "rewriting this attribute is unsupported")
 		}
 		if p.PathRewrite == nil && p.DomainRewrite == nil && len(p.Unread) == 0 {
-			w.add(ingress.Warning, CodeCookie, key, "no attribute of cookie %.64q is rewritten: write pathRewrite or domainRewrite", p.Name)
+			f.warn(CodeCookie, "no attribute of cookie %.64q is rewritten: add pathRewrite or domainRewrite", p.Name)
 		}
-		w.cookie(e, p.Name, p.PathRewrite, rewrite.MapCookiePath, key+".pathRewrite")
-		w.cookie(e, p.Name, p.DomainRewrite, rewrite.MapCookieDomain, key+".domainRewrite")
+		f.child("pathRewrite").cookie(e, p.Name, p.PathRewrite, rewrite.MapCookiePath)
+		f.child("domainRewrite").cookie(e, p.Name, p.DomainRewrite, rewrite.MapCookieDomain)
 	}
 }
 
-func (w *walk) cookie(e *ingress.Entry, name string, r *Rewrite, kind rewrite.MappingKind, key string) {
+func (f field) cookie(e *ingress.Entry, name string, r *Rewrite, kind rewrite.MappingKind) {
 	if r == nil {
 		return
 	}
+	f.unread(r.Unread, nil)
 	m := rewrite.Mapping{Kind: kind, From: "~.*", To: strings.ReplaceAll(r.Value, "$", "$$")}
-	for _, other := range e.Back {
-		if other.Kind == kind && other != m {
-			w.add(ingress.Error, CodeCookie, key, "there is a rewrite for another cookie already, which is for all of them: cookie %.64q is not rewritten as asked for", name)
-			return
+	earlier := slices.IndexFunc(e.Back, func(other rewrite.Mapping) bool { return other.Kind == kind })
+	switch _, err := rewrite.CompileMappings([]rewrite.Mapping{m}, nil); {
+	case earlier >= 0 && e.Back[earlier] != m:
+		f.error(CodeCookie, "an earlier policy already applies to every cookie, including %.64q: use one policy", name)
+	case err != nil:
+		f.error(CodeCookie, "%v", err)
+	default:
+		f.warn(CodeCookie, "every cookie that has the attribute is rewritten, not only %.64q", name)
+		if earlier < 0 {
+			e.Back = append(e.Back, m)
 		}
-	}
-	if _, err := rewrite.CompileMappings([]rewrite.Mapping{m}, nil); err != nil {
-		w.add(ingress.Error, CodeCookie, key, "%v", err)
-		return
-	}
-	for _, field := range r.Unread {
-		w.add(ingress.Warning, CodeUnknown, key+"."+field, "the field is not known, and is not read")
-	}
-	w.add(ingress.Warning, CodeCookie, key, "every cookie that has the attribute is rewritten, and not only %.64q", name)
-	if !slices.Contains(e.Back, m) {
-		e.Back = append(e.Back, m)
 	}
 }

@@ -1,19 +1,20 @@
 package contour
 
-// HTTPProxy: the object, as far as routing reads it.
-
 import "time"
 
+const proxyKind = "HTTPProxy"
+
 // An HTTPProxy is a projectcontour.io/v1 HTTPProxy, as far as routing reads it.
-// Decode it with encoding/json. What is null or absent is the zero value. Unread
-// fields are the names of what is there and has no field here.
+// Decode it with encoding/json. Null and absent fields are zero. Each Unread lists
+// the fields of the manifest that have no counterpart here.
 type HTTPProxy struct {
 	Namespace, Name string       // an absent namespace is "default"
 	Created         time.Time    // metadata.creationTimestamp; zero: not known
 	VirtualHost     *VirtualHost // nil: it serves where others include it
 	Includes        []Include
 	Routes          []Route
-	Unread          []string // of spec
+	Unread          []string          // of spec
+	Annotations     map[string]string // checked for other controllers' guards
 }
 
 // A VirtualHost is the host that a root serves.
@@ -21,6 +22,7 @@ type VirtualHost struct {
 	FQDN   string // a name, or "*." and a name
 	TLS    *TLS   // nil: http only
 	Unread []string
+	guards *guardValues
 }
 
 // TLS is how a virtual host answers https.
@@ -70,6 +72,7 @@ type Route struct {
 	ResponseHeadersPolicy *HeadersPolicy
 	CookieRewritePolicies []CookieRewritePolicy
 	Unread                []string
+	guards                *guardValues
 }
 
 // A Service is what requests are forwarded to, and its share.

@@ -67,7 +67,7 @@ func TestPaths(t *testing.T) {
 	assert.Empty(t, got.Entries)
 }
 
-func TestAnnotations(t *testing.T) {
+func TestIngressAnnotations(t *testing.T) {
 	for key, c := range map[string]struct {
 		value       string
 		code        ingress.Code

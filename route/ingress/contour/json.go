@@ -1,7 +1,5 @@
 package contour
 
-// The JSON of an HTTPProxy and its parts, as the cluster has it.
-
 import (
 	"fmt"
 	"time"
@@ -17,6 +15,7 @@ func (p *HTTPProxy) UnmarshalJSON(data []byte) error {
 		Metadata struct {
 			Namespace, Name   string
 			CreationTimestamp time.Time
+			Annotations       jsonread.Value
 		}
 		Spec *struct {
 			VirtualHost *VirtualHost
@@ -35,50 +34,79 @@ func (p *HTTPProxy) UnmarshalJSON(data []byte) error {
 	if s := m.Spec; s != nil {
 		p.VirtualHost, p.Includes, p.Routes, p.Unread = s.VirtualHost, s.Includes, s.Routes, s.Unread
 	}
+	for _, a := range m.Metadata.Annotations.Members() {
+		if p.Annotations == nil {
+			p.Annotations = make(map[string]string)
+		}
+		p.Annotations[a.Name] = a.Value.Text()
+	}
+	p.decodeGuards(data)
 	return nil
 }
 
-// UnmarshalJSON decodes a virtual host. On an error v is as it was.
+// decodeGuards keeps the values of the guards that Unread only names. If one is
+// malformed, they all stay unknown and so in force.
+func (p *HTTPProxy) decodeGuards(data []byte) {
+	var m struct {
+		Spec struct {
+			VirtualHost guardValues
+			Routes      []guardValues
+		}
+	}
+	if jsonread.Unmarshal(data, &m) != nil || len(m.Spec.Routes) != len(p.Routes) {
+		return
+	}
+	for i := range p.Routes {
+		if len(p.Routes[i].Unread) > 0 {
+			p.Routes[i].guards = &m.Spec.Routes[i]
+		}
+	}
+	if vh := p.VirtualHost; vh != nil && (len(vh.Unread) > 0 || vh.TLS != nil && len(vh.TLS.Unread) > 0) {
+		vh.guards = &m.Spec.VirtualHost
+	}
+}
+
+// UnmarshalJSON decodes a virtual host. On an error v is unchanged.
 func (v *VirtualHost) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, v) }
 
-// UnmarshalJSON decodes how https is answered. On an error t is as it was.
+// UnmarshalJSON decodes how https is answered. On an error t is unchanged.
 func (t *TLS) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, t) }
 
-// UnmarshalJSON decodes an include. On an error i is as it was.
+// UnmarshalJSON decodes an include. On an error i is unchanged.
 func (i *Include) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, i) }
 
-// UnmarshalJSON decodes a condition. On an error c is as it was.
+// UnmarshalJSON decodes a condition. On an error c is unchanged.
 func (c *Condition) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, c) }
 
-// UnmarshalJSON decodes a condition on a value. On an error v is as it was.
+// UnmarshalJSON decodes a condition on a value. On an error v is unchanged.
 func (v *ValueCondition) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, v) }
 
-// UnmarshalJSON decodes a route. On an error r is as it was.
+// UnmarshalJSON decodes a route. On an error r is unchanged.
 func (r *Route) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, r) }
 
-// UnmarshalJSON decodes a service. On an error s is as it was.
+// UnmarshalJSON decodes a service. On an error s is unchanged.
 func (s *Service) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, s) }
 
-// UnmarshalJSON decodes how a certificate is verified. On an error v is as it was.
+// UnmarshalJSON decodes how a certificate is verified. On an error v is unchanged.
 func (v *Validation) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, v) }
 
-// UnmarshalJSON decodes a policy. On an error p is as it was.
+// UnmarshalJSON decodes a policy. On an error p is unchanged.
 func (p *PathRewritePolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, p) }
 
-// UnmarshalJSON decodes a replacement. On an error r is as it was.
+// UnmarshalJSON decodes a replacement. On an error r is unchanged.
 func (r *ReplacePrefix) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, r) }
 
-// UnmarshalJSON decodes a policy. On an error p is as it was.
+// UnmarshalJSON decodes a policy. On an error p is unchanged.
 func (p *RequestRedirectPolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, p) }
 
-// UnmarshalJSON decodes a policy. On an error p is as it was.
+// UnmarshalJSON decodes a policy. On an error p is unchanged.
 func (p *HeadersPolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, p) }
 
-// UnmarshalJSON decodes a header field. On an error h is as it was.
+// UnmarshalJSON decodes a header field. On an error h is unchanged.
 func (h *HeaderValue) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, h) }
 
-// UnmarshalJSON decodes a policy. On an error c is as it was.
+// UnmarshalJSON decodes a policy. On an error c is unchanged.
 func (c *CookieRewritePolicy) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, c) }
 
-// UnmarshalJSON decodes the new value of an attribute. On an error r is as it was.
+// UnmarshalJSON decodes the new value of an attribute. On an error r is unchanged.
 func (r *Rewrite) UnmarshalJSON(data []byte) error { return jsonread.Unmarshal(data, r) }

@@ -1,74 +1,55 @@
 package contour
 
-// Order: Contour tries the regular expressions of a host before its prefixes.
-
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/pcre"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// A compatRewriter orders the expressions of all Ingresses.
-type compatRewriter struct{ ingress.Rewriter }
-
-func (r compatRewriter) Rewrite(in []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := r.Rewriter.Rewrite(in, c)
-	regexFirst(&t)
-	return t
-}
-
-// regexFirst makes every Regex of t, but those of default backends, a RegexFirst,
-// and puts the longest first.
+// regexFirst applies Contour's order: exact paths, then expressions from the
+// longest to the shortest, then prefixes. That is a table's own order once the
+// expressions are sorted. Priorities would also lift them above the exact paths of
+// Ingresses on an HTTPProxy's host, such as cert-manager's.
 func regexFirst(t *ingress.Translation) {
 	var places []int
-	shared := make(map[string]map[route.Pattern]bool) // what hosts have but for Exact paths
-	for i := range t.Entries {
-		e := &t.Entries[i]
+	var expressions []ingress.Entry
+	first, contested := make(map[string]route.Pattern), make(map[string]bool) // by host
+	for i, e := range t.Entries {
 		if e.Source.Path < 0 && e.Source.Kind != proxyKind || e.Pattern.Type == route.Exact {
 			continue
 		}
-		host := strings.ToLower(e.Pattern.Host)
-		if shared[host] == nil {
-			shared[host] = make(map[route.Pattern]bool)
-		}
-		shared[host][route.Pattern{Path: e.Pattern.Path, Type: e.Pattern.Type}] = true
-		if e.Pattern.Type == route.Regex {
-			places = append(places, i)
+		p := e.Pattern
+		p.Host = strings.ToLower(p.Host)
+		first[p.Host] = cmp.Or(first[p.Host], p)
+		contested[p.Host] = contested[p.Host] || first[p.Host] != p
+		if p.Type == route.Regex {
+			e.Pattern.Type = route.RegexFirst
+			places, expressions = append(places, i), append(expressions, e)
 		}
 	}
-	type expression struct {
-		entry ingress.Entry
-		text  string // as Contour has it
-	}
-	list := make([]expression, len(places))
-	told := make(map[ingress.Source]bool)
-	for i, place := range places {
-		e := t.Entries[place]
-		at := e.Source
-		at.Part = ""
-		if len(shared[strings.ToLower(e.Pattern.Host)]) > 1 && !told[at] {
-			told[at] = true
-			key := "path"
-			if at.Kind == proxyKind {
-				key = index("spec.routes", at.Rule) + ".conditions"
-			}
-			t.Problems = append(t.Problems, ingress.Problem{
-				Severity: ingress.Warning, Code: CodeRegexFirst, Source: at, Origin: rewrite.Origin{Key: key},
-				Detail: "Contour tries it before prefixes and shorter expressions: Strict tries it after prefixes, in the order in which it is written",
-			})
+	reported := make(map[ingress.Source]bool)
+	for _, e := range expressions {
+		r, at := dialect.Report{Out: t, Source: e.Source}, rewrite.Origin{Key: "path"}
+		if r.Source.Part = ""; r.Source.Kind == proxyKind {
+			at.Key = fmt.Sprintf("spec.routes[%d].conditions", r.Source.Rule)
 		}
-		e.Pattern.Type = route.RegexFirst
-		list[i] = expression{e, pcre.Start(e.Pattern.Path)}
+		if contested[strings.ToLower(e.Pattern.Host)] && !reported[r.Source] {
+			reported[r.Source] = true
+			r.Warn(CodeRegexFirst, at, "Contour tries this expression before prefixes and shorter expressions; Strict mode tries it after prefixes, in the order written")
+		}
 	}
-	slices.SortStableFunc(list, func(a, b expression) int {
-		return cmp.Or(cmp.Compare(len(b.text), len(a.text)), cmp.Compare(b.text, a.text))
+	slices.SortStableFunc(expressions, func(a, b ingress.Entry) int {
+		x, y := regex.Start(a.Pattern.Path), regex.Start(b.Pattern.Path)
+		return cmp.Or(len(y)-len(x), cmp.Compare(y, x))
 	})
 	for i, place := range places {
-		t.Entries[place] = list[i].entry
+		t.Entries[place] = expressions[i]
 	}
 }

@@ -133,7 +133,7 @@ func TestIncludeDepthAndSources(t *testing.T) {
 	assert.Len(t, got.Entries, 64)
 	require.NotEmpty(t, got.Problems)
 	assert.Equal(t, contour.CodeInclude, got.Problems[0].Code)
-	assert.Contains(t, got.Problems[0].Detail, "below 32 others")
+	assert.Contains(t, got.Problems[0].Detail, "nested 32 deep")
 }
 
 // Includes that double at every level stop at a limit, and say so once.
@@ -256,7 +256,7 @@ func TestTLS(t *testing.T) {
 	p = decode(t, "root", `{"virtualhost": {"fqdn": "h", "tls": {"passthrough": true}}, "routes": [{`+service+`}], "tcpproxy": {}}`)
 	got = contour.Translate([]*contour.HTTPProxy{p}, nil)
 	assert.Equal(t, []ingress.Code{contour.CodeUnsupported}, codes(got.Problems))
-	assert.Empty(t, got.Entries)
+	assert.Equal(t, "500", ask(t, got.Entries, "https://h/", nil), "no wildcard gets its requests")
 
 	p = decode(t, "root", `{"virtualhost": {"fqdn": "h", "tls": {}}, "routes": [{`+service+`}]}`)
 	got = contour.Translate([]*contour.HTTPProxy{p}, nil)

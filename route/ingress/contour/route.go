@@ -1,252 +1,180 @@
 package contour
 
-// Routes: what is done with the requests that meet their conditions.
-
 import (
+	"cmp"
 	"errors"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// Fields that are not read.
-var (
-	// guards keep requests out.
-	guards = []string{
-		"authPolicy", "authorization", "clientValidation", "ipAllowPolicy", "ipDenyPolicy", "jwtVerificationPolicy", "jwtProviders",
-	}
-	// quiet ones change neither URLs nor routes.
-	quiet = []string{
-		"enableWebsockets", "timeoutPolicy", "retryPolicy", "healthCheckPolicy", "loadBalancerPolicy", "healthPort",
-		"slowStartPolicy", "ingressClassName", "tcpproxy", "status",
-		"minimumProtocolVersion", "maximumProtocolVersion", "enableFallbackCertificate",
-	}
-	// loud ones change what a client gets.
-	loud = []string{"directResponsePolicy", "internalRedirectPolicy", "rateLimitPolicy", "corsPolicy"}
-)
-
-// unread reports fields that are not read. ok is false if one of them guards
-// what is served.
-func (w *walk) unread(fields []string, key string) (ok bool) {
-	ok = true
-	for _, field := range fields {
-		key := key + "." + field
-		switch {
-		case w.t.handled[field]:
-		case contains(guards, field):
-			w.add(ingress.Error, CodeGuard, key, "requests are not kept out by it here, so they are answered with 500: name it in Options.Handled if the caller does it")
-			ok = false
-		case contains(quiet, field):
-			w.add(ingress.Note, CodeIgnored, key, "it changes neither URLs nor routes of HTTP, and is not read")
-		case contains(loud, field):
-			w.add(ingress.Warning, CodeUnsupported, key, "it is not done here")
-		default:
-			w.add(ingress.Warning, CodeUnknown, key, "the field is not known, and is not read")
-		}
-	}
-	return ok
+// spellings records how the routes of an object, and of what it includes, write
+// each prefix. The keys have no trailing slash.
+type spellings map[string]struct {
+	routes        int
+	bare, slashed bool
 }
 
-// contains reports whether a list has a name, letter case apart, as encoding/json
-// takes names of fields.
-func contains(list []string, name string) bool {
-	return slices.ContainsFunc(list, func(s string) bool { return strings.EqualFold(s, name) })
-}
-
-func (w *walk) route(r *Route, key string, inherited conditions, spelled map[string]spelling) {
-	c, ok := w.conditions(r.Conditions, key+".conditions", inherited)
-	if !ok {
+func (all spellings) add(p route.Pattern) {
+	if p.Type != route.Prefix && p.Type != route.TextPrefix {
 		return
 	}
-	e := ingress.Entry{Pattern: c.pattern(), When: c.when}
-	ok = w.unread(r.Unread, key) && !w.guarded
-	if (len(r.Services) > 0 || r.RequestRedirectPolicy != nil) && contains(r.Unread, "directResponsePolicy") {
-		w.add(ingress.Error, CodeRoute, key+".directResponsePolicy", "there is something else that the route does: requests are answered with 500; write one of them")
-		ok = false
-	}
-	switch {
-	case len(r.Services) > 0 && r.RequestRedirectPolicy != nil:
-		w.add(ingress.Error, CodeRoute, key, "there are services and a redirect: requests are answered with 500; write one of them")
-		ok = false
-	case r.RequestRedirectPolicy != nil:
-		if r.PathRewritePolicy != nil {
-			w.add(ingress.Warning, CodeUnsupported, key+".pathRewritePolicy", "it does nothing beside a redirect: write requestRedirectPolicy.prefix")
-		}
-		ok = w.redirect(&e, r.RequestRedirectPolicy, key+".requestRedirectPolicy", &c) && ok
-	case len(r.Services) == 0:
-		w.add(ingress.Error, CodeRoute, key, "there are neither services nor a redirect: requests are answered with 500; write one of them")
-		ok = false
-	default:
-		ok = w.rewrite(&e, r.PathRewritePolicy, key+".pathRewritePolicy", &c, spelled) && ok
-		w.backends(&e, r, key)
-	}
-	ops, host, allowed := w.headers(r.RequestHeadersPolicy, key+".requestHeadersPolicy", nil)
-	e.RequestHeaders = ops
-	e.ResponseHeaders, _, _ = w.headers(r.ResponseHeadersPolicy, key+".responseHeadersPolicy", nil)
-	if host != "" && e.Redirect == nil {
-		e.Rules = append(e.Rules, rewrite.Rule{Action: rewrite.SetHost(host), Origin: origin(key + ".requestHeadersPolicy")})
-	}
-	w.cookies(&e, r.CookieRewritePolicies, key+".cookieRewritePolicies")
-	if !ok || !allowed {
-		e = ingress.Entry{Pattern: e.Pattern, When: e.When, Backends: answers500()}
-	}
-	w.emit(e, r.PermitInsecure)
+	trimmed := strings.TrimRight(p.Path, "/")
+	slashed := trimmed != p.Path || p.Type == route.Prefix // which replacePrefix makes of a trailing slash
+	s := all[trimmed]
+	s.routes++
+	s.bare, s.slashed = s.bare || !slashed, s.slashed || slashed
+	all[trimmed] = s
 }
 
-// rewrite gives e the rule of a pathRewritePolicy, and the pattern that goes with
-// it. Contour makes two routes of a prefix that is replaced, unless both of its
-// spellings are routed: /foo/ with a final slash in the replacement and /foo
-// without. Together they replace the text /foo by the replacement without its
-// final slash.
-func (w *walk) rewrite(e *ingress.Entry, p *PathRewritePolicy, key string, c *conditions, spelled map[string]spelling) bool {
-	with, at, ok := w.replacement(p, key, c.full())
-	if ok && p != nil && len(p.ReplacePrefix) > 0 && c.kind != kindPrefix {
-		w.add(ingress.Error, CodeMustHavePrefix, key, "only a prefix can be replaced, and the route has a condition %s: requests are answered with 500; write a prefix", c.kind)
-		return false
+// route returns the entry of a route, which is only valid if f is not closed afterwards.
+func (f field) route(r *Route, m match, spelled spellings) ingress.Entry {
+	e := ingress.Entry{Pattern: m.pattern(), When: m.when}
+	redirects := r.RequestRedirectPolicy != nil
+	if (redirects || len(r.Services) > 0) && hasField(r.Unread, "directResponsePolicy") {
+		f.child("directResponsePolicy").fail(class.Answer, CodeRoute, "the route also has services or a redirect: keep one of them")
 	}
-	if !ok || at == "" {
-		return ok
+	switch {
+	case redirects == (len(r.Services) > 0):
+		f.fail(class.Answer, CodeRoute, "a route needs either services or requestRedirectPolicy: write exactly one")
+	case redirects:
+		if r.PathRewritePolicy != nil {
+			f.child("pathRewritePolicy").warn(CodeUnsupported, "this field has no effect on a redirect: use requestRedirectPolicy.prefix")
+		}
+		e.Redirect = f.child("requestRedirectPolicy").redirect(r.RequestRedirectPolicy, m)
+	default:
+		if r.PathRewritePolicy != nil {
+			if at, with := f.child("pathRewritePolicy").replacement(r.PathRewritePolicy, m); with != "" {
+				at.replacePrefix(&e, with, spelled)
+			}
+		}
+		f.backends(&e, r.Services)
 	}
-	if fault := judge.Action(rewrite.ReplacePathText("/", with), w.t.c); fault != nil {
-		w.add(ingress.Error, CodeReplacement, at, "%v: requests are answered with 500", fault.Err)
-		return false
+	var host []rewrite.Rule
+	if e.RequestHeaders, host = f.headers(requestHeaders, r.RequestHeadersPolicy, nil); e.Redirect == nil {
+		e.Rules = append(e.Rules, host...)
 	}
-	full := c.full()
-	trimmed := strings.TrimRight(full, "/")
+	e.ResponseHeaders, _ = f.headers(responseHeaders, r.ResponseHeadersPolicy, nil)
+	f.cookies(&e, r.CookieRewritePolicies)
+	return e
+}
+
+const needsPrefix = "only a prefix can be replaced, and the route's condition is %s: use a prefix condition"
+
+// replacement returns the replacement for exactly the prefix of m, or else the
+// one for any prefix, or "".
+func (f field) replacement(p *PathRewritePolicy, m match) (at field, with string) {
+	if !f.complete(class.Rewrite, p.Unread) {
+		return f, ""
+	}
+	seen := make(map[string]bool)
+	for i, r := range p.ReplacePrefix {
+		switch f := f.item("replacePrefix", i); {
+		case !f.complete(class.Rewrite, r.Unread):
+		case seen[r.Prefix] && r.Prefix == "":
+			f.fail(class.Rewrite, CodeReplacement, "AmbiguousReplacement: two replacements have no prefix: keep one")
+		case seen[r.Prefix]:
+			f.child("prefix").fail(class.Rewrite, CodeReplacement, "DuplicateReplacement: there are two replacements for %.64s: keep one", r.Prefix)
+		case r.Replacement == "":
+			f.child("replacement").fail(class.Rewrite, CodeReplacement, "the replacement is empty: write / to remove the prefix")
+		default:
+			if r.Prefix == m.path || r.Prefix == "" && !seen[m.path] {
+				at, with = f.child("replacement"), r.Replacement
+			}
+			seen[r.Prefix] = true
+			continue
+		}
+		return f, ""
+	}
+	if len(seen) > 0 && m.kind != kindPrefix {
+		f.fail(class.Rewrite, CodeMustHavePrefix, needsPrefix, m.kind)
+		return f, ""
+	}
+	return at, with
+}
+
+// replacePrefix sets the rule of e and adapts its pattern. Contour turns a
+// rewritten prefix into two routes, with and without a trailing slash, which
+// together replace the string /foo. It does not if the prefix already has two
+// routes, whatever their other conditions are; Strict requires both spellings.
+func (f field) replacePrefix(e *ingress.Entry, with string, spelled spellings) {
+	if fault := judge.Action(rewrite.ReplacePathText("/", with), f.cluster); fault != nil {
+		f.fail(class.Rewrite, CodeReplacement, "%v", fault.Err)
+		return
+	}
+	full := e.Pattern.Path
+	trimmed, replacement := strings.TrimRight(full, "/"), strings.TrimRight(with, "/")
 	var action rewrite.Action
-	switch replacement := strings.TrimRight(with, "/"); {
+	switch s := spelled[trimmed]; {
 	case trimmed == "" && replacement == "":
-		return true
-	case trimmed == "", spelled[trimmed].both(w.t.compat):
-		w.glues(full, with, at)
-		action = rewrite.ReplacePathText(full, with)
-	case trimmed != full && !w.t.compat:
+		return
+	case trimmed == "", s.bare && s.slashed, f.Mode == Compat && s.routes > 1:
+		action = f.replaceText(full, with)
+	case trimmed != full && f.Mode != Compat:
 		e.Pattern = route.Pattern{Path: trimmed}
 		if action = rewrite.ReplacePathPrefix(trimmed, replacement); replacement == "" {
 			action = rewrite.TrimPathPrefix(trimmed)
 		}
 	default:
 		if trimmed == full {
-			w.add(ingress.Note, CodeNoBoundary, at, "a prefix is text: %.64s is replaced in %.64sx too; write %.64s/ for a segment", full, full, full)
+			f.Note(CodeNoBoundary, f.at, "the prefix is a string, so %.64sx is rewritten too: write %.64s/ to match a segment", full, full)
 		} else {
-			w.add(ingress.Warning, CodeTrailingSlash, at, "Contour also routes %.64s, and %.64sx: Strict takes the prefix by segment", trimmed, trimmed)
+			f.warn(CodeTrailingSlash, "Contour also routes %.64s and %.64sx; Strict mode matches whole segments", trimmed, trimmed)
 		}
-		e.Pattern = route.Pattern{Path: trimmed, Type: route.TextPrefix}
+		e.Pattern.Path = trimmed
 		if action = rewrite.ReplacePathText(trimmed, replacement); replacement == "" {
 			action = rewrite.TrimPathText(trimmed)
 		}
 	}
-	e.Rules = []rewrite.Rule{{Action: action, Origin: origin(at)}}
-	return true
+	e.Rules = []rewrite.Rule{{Action: action, Origin: f.at}}
 }
 
-// unknown reports fields of a policy that are not known, without which it would
-// do something else.
-func (w *walk) unknown(fields []string, key string) (ok bool) {
-	for _, field := range fields {
-		w.add(ingress.Error, CodeUnknown, key+"."+field, "the field is not known, so requests are answered with 500: look up its name")
+// replaceText replaces a prefix as it is written, and warns if a slash gets lost.
+func (f field) replaceText(prefix, with string) rewrite.Action {
+	if strings.HasSuffix(prefix, "/") && !strings.HasSuffix(with, "/") {
+		f.warn(CodeGlues, "%.64s is joined to what follows %.64s without a slash: add a trailing slash", with, prefix)
 	}
-	return len(fields) == 0
+	return rewrite.ReplacePathText(prefix, with)
 }
 
-// glues warns of a replacement between which and the rest there is no slash.
-func (w *walk) glues(full, with, at string) {
-	if full[len(full)-1] == '/' && with[len(with)-1] != '/' {
-		w.add(ingress.Warning, CodeGlues, at, "%.64s is put before what follows %.64s, without a slash: write a final slash", with, full)
-	}
-}
-
-// replacement returns the replacement for a prefix and the key of its field, ""
-// if there is none: the one for exactly this prefix, else the one without.
-func (w *walk) replacement(p *PathRewritePolicy, key, full string) (with, at string, ok bool) {
-	if p == nil {
-		return "", "", true
-	}
-	if !w.unknown(p.Unread, key) {
-		return "", "", false
-	}
-	seen := make(map[string]bool, len(p.ReplacePrefix))
-	exact := false
-	for i, r := range p.ReplacePrefix {
-		key := index(key+".replacePrefix", i)
-		if !w.unknown(r.Unread, key) {
-			return "", "", false
-		}
-		switch {
-		case seen[r.Prefix] && r.Prefix == "":
-			w.add(ingress.Error, CodeReplacement, key, "AmbiguousReplacement: there are two replacements without a prefix: requests are answered with 500; write one")
-			return "", "", false
-		case seen[r.Prefix]:
-			w.add(ingress.Error, CodeReplacement, key+".prefix", "DuplicateReplacement: there are two replacements for %.64s: requests are answered with 500; write one", r.Prefix)
-			return "", "", false
-		case r.Replacement == "":
-			w.add(ingress.Error, CodeReplacement, key+".replacement", "it is empty: requests are answered with 500; write / to remove the prefix")
-			return "", "", false
-		}
-		seen[r.Prefix] = true
-		if r.Prefix == full || r.Prefix == "" && !exact {
-			with, at, exact = r.Replacement, key+".replacement", r.Prefix != ""
+// redirect translates a redirect. It is the route's only answer, so an invalid
+// one closes the route.
+func (f field) redirect(p *RequestRedirectPolicy, m match) *ingress.Redirect {
+	to := &ingress.Redirect{Status: cmp.Or(p.StatusCode, 302)}
+	add := func(set bool, name string, a rewrite.Action) {
+		if set {
+			to.Rules = append(to.Rules, rewrite.Rule{Action: a, Origin: f.child(name).at})
 		}
 	}
-	return with, at, true
-}
-
-func (w *walk) redirect(e *ingress.Entry, p *RequestRedirectPolicy, key string, c *conditions) bool {
-	refuse := func(field, format string, args ...any) bool {
-		w.add(ingress.Error, CodeRedirect, key+field, format+": requests are answered with 500", args...)
-		return false
-	}
-	to := &ingress.Redirect{Status: p.StatusCode}
-	add := func(field string, a rewrite.Action) {
-		to.Rules = append(to.Rules, rewrite.Rule{Action: a, Origin: origin(key + field)})
-	}
-	if !w.unknown(p.Unread, key) {
-		return false
-	}
-	switch p.StatusCode {
-	case 0:
-		to.Status = 302
-	case 301, 302:
-	default:
-		return refuse(".statusCode", "%d cannot be: write 301 or 302", p.StatusCode)
-	}
-	if p.Path != "" && p.Prefix != "" {
-		return refuse(".path", "path and prefix exclude each other: write one")
-	}
-	if p.Scheme != "" {
-		add(".scheme", rewrite.SetScheme(p.Scheme))
-	}
-	if p.Hostname != "" {
-		add(".hostname", rewrite.SetHost(p.Hostname))
-	}
-	if p.Port != 0 {
-		add(".port", rewrite.SetPort(strconv.Itoa(p.Port)))
-	}
+	add(p.Scheme != "", "scheme", rewrite.SetScheme(p.Scheme))
+	add(p.Hostname != "", "hostname", rewrite.SetHost(p.Hostname))
+	add(p.Port != 0, "port", rewrite.SetPort(strconv.Itoa(p.Port)))
+	add(p.Path != "", "path", rewrite.SetPath(p.Path))
 	switch {
-	case p.Path != "":
-		add(".path", rewrite.SetPath(p.Path))
-	case p.Prefix != "" && c.kind != kindPrefix:
-		w.add(ingress.Error, CodeMustHavePrefix, key+".prefix", "only a prefix can be replaced, and the route has a condition %s: requests are answered with 500; write path", c.kind)
-		return false
-	case p.Prefix != "":
-		w.glues(c.full(), p.Prefix, key+".prefix")
-		add(".prefix", rewrite.ReplacePathText(c.full(), p.Prefix))
-	}
-	if len(to.Rules) == 0 {
-		return refuse("", "it changes nothing: write scheme, hostname, port, path or prefix")
-	}
-	if _, err := ingress.CompileRedirect(to, judge.Options(w.t.c)); err != nil {
-		field := ""
-		if fault, ok := errors.AsType[*rewrite.RuleError](err); ok {
-			field = strings.TrimPrefix(fault.Origin.Key, key)
+	case !f.complete(class.Answer, p.Unread):
+	case to.Status != 301 && to.Status != 302:
+		f.child("statusCode").fail(class.Answer, CodeRedirect, "%d is not a valid status: write 301 or 302", p.StatusCode)
+	case p.Prefix != "" && p.Path != "":
+		f.child("path").fail(class.Answer, CodeRedirect, "path and prefix exclude each other: keep one")
+	case p.Prefix != "" && m.kind != kindPrefix:
+		f.child("prefix").fail(class.Answer, CodeMustHavePrefix, needsPrefix, m.kind)
+	case p.Prefix == "" && len(to.Rules) == 0:
+		f.fail(class.Answer, CodeRedirect, "the redirect changes nothing: set scheme, hostname, port, path or prefix")
+	default:
+		if p.Prefix != "" {
+			add(true, "prefix", f.child("prefix").replaceText(m.path, p.Prefix))
 		}
-		return refuse(field, "%v", judge.Reason(err))
+		if err := judge.Redirect(to, f.cluster); err != nil {
+			if fault, ok := errors.AsType[*rewrite.RuleError](err); ok {
+				f.at = fault.Origin
+			}
+			f.fail(class.Answer, CodeRedirect, "%v", judge.Reason(err))
+		}
 	}
-	e.Redirect = to
-	return true
+	return to
 }

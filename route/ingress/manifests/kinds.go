@@ -28,6 +28,7 @@ var kinds = map[string]kind{
 	"HTTPProxy":      {[]string{"projectcontour.io"}, newValue[contour.HTTPProxy]},
 	"Middleware":     {groups: traefikGroups},
 	"TraefikService": {groups: traefikGroups},
+	"TLSOption":      {groups: traefikGroups},
 	"Service":        {newValue: newValue[service]},
 	"Namespace":      {},
 	"ServiceEntry":   {groups: []string{"networking.istio.io"}},

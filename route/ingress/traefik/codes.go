@@ -4,16 +4,16 @@ import "github.com/readdress/readdress/route/ingress"
 
 // The codes of this package.
 const (
-	// CodeMiddleware: a Middleware is missing or invalid, so the paths that use it are
-	// not served. Fix: refer to it as namespace-name@kubernetescrd, and provide it in
+	// CodeMiddleware: a Middleware is missing or invalid, so the paths that use it
+	// answer 500. Fix: refer to it as namespace-name@kubernetescrd, and provide it in
 	// the manifests or through Cluster.Object.
 	CodeMiddleware ingress.Code = "traefik-middleware"
 	// CodeChain: a middleware chain is too long or cyclic, so the paths answer 500.
 	// Fix: use at most 64 middlewares and no cycles.
 	CodeChain ingress.Code = "traefik-chain"
 	// CodeOrder: the order of middlewares is not supported, because readdress runs
-	// redirects first. Fix: put redirectScheme first, then redirectRegex, then
-	// rewrites.
+	// redirects first, so the paths answer 500. Fix: put redirectScheme first, then
+	// redirectRegex, then rewrites.
 	CodeOrder ingress.Code = "traefik-order"
 	// CodeValue: a value is invalid. Fix: follow the message.
 	CodeValue ingress.Code = "traefik-value"
@@ -31,8 +31,8 @@ const (
 	// CodeTextPrefix: in Compat mode the Prefix path /foo also matches /foobar.
 	// Fix: add a trailing slash, or use Strict mode.
 	CodeTextPrefix ingress.Code = "traefik-text-prefix"
-	// CodePriority: routes may be tried in a different order than Traefik's, which
-	// follows router.priority and rule length. Fix: use paths that do not overlap.
+	// CodePriority: a priority only orders the paths of one host, while in Traefik
+	// it can put a rule for any host or a wildcard first. Fix: name the host.
 	CodePriority ingress.Code = "traefik-priority"
 	// CodeDead: an annotation or field is overridden or misplaced and has no effect.
 	// Fix: remove it.
@@ -49,8 +49,8 @@ const (
 	// in Options.Handled.
 	CodeAccess ingress.Code = "traefik-access"
 	// CodeRefused: a middleware or annotation that changes requests or routing, such as
-	// a plugin, is not supported, so the affected paths are not served. Fix: implement
-	// it in the proxy and list it in Options.Handled.
+	// a plugin, is not supported, and the message says what the paths do instead.
+	// Fix: implement it in the proxy and list it in Options.Handled.
 	CodeRefused ingress.Code = "traefik-refused"
 	// CodeNotTranslated: an unsupported feature, such as error pages, is not applied.
 	// Fix: implement it in the proxy and list it in Options.Handled.

@@ -53,7 +53,7 @@ func ExampleNew() {
 	// example.com/api Prefix api.default.svc.cluster.local:80 false
 	// TrimPathPrefix("/api")
 	// example.com/api Prefix  true
-	// error: Ingress default/web: traefik.ingress.kubernetes.io/router.middlewares: traefik-middleware: "default-strip@file" is of provider "file", of which nothing is known: write a Middleware object, and namespace-name@kubernetescrd; the paths of this Ingress answer 500, so that no other path gets their requests; see Ingress default/web rules[0].paths[0]
+	// error: Ingress default/web: traefik.ingress.kubernetes.io/router.middlewares: traefik-middleware: there is no Middleware for "default-strip@file": provide the object, and refer to it as namespace-name@kubernetescrd; the path answers 500; see Ingress default/web rules[0].paths[0]
 }
 
 func ExampleMode_String() {

@@ -1,78 +1,65 @@
 package traefik
 
-// The middleware headers.
-
 import (
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
-// headers: of the many fields those are read that set fields by name.
-func (r *reading) headers(s *step, m *middleware) error {
-	var config map[string]json.RawMessage
-	if err := json.Unmarshal(m.config, &config); err != nil {
-		return err
+// zeros are the values with which a field of the headers middleware does nothing.
+var zeros = []string{"", "null", "false", "0", `""`, "[]", "{}"}
+
+func headers(s step) {
+	var config map[string]jsonread.Value
+	if err := jsonread.Decode(s.config, &config); err != nil {
+		s.fail(CodeMiddleware, "%v", err)
 	}
-	for _, name := range slices.Sorted(maps.Keys(config)) {
-		list := &s.request
-		switch {
-		case slices.Contains(zeros, string(config[name])):
-			continue
-		case name == "customRequestHeaders":
-		case name == "customResponseHeaders":
-			list = &s.response
-		case name == "allowedHosts":
-			r.guard(CodeAccess, r.found["router.middlewares"], s.origin.Offset,
-				"%s.%s: an entry cannot say it: see to it in the proxy and name headers in Options.Handled", s.what, name)
-			continue
+	for _, field := range slices.Sorted(maps.Keys(config)) {
+		switch value := config[field]; {
+		case slices.Contains(zeros, value.Raw):
+		case field == "customRequestHeaders":
+			s.request = append(s.request, s.headerOps(field, value)...)
+		case field == "customResponseHeaders":
+			s.response = append(s.response, s.headerOps(field, value)...)
+		case field == "allowedHosts":
+			s.unsupported(class.Guard, field, "headers")
 		default:
-			r.report(ingress.Error, CodeNotTranslated, r.in.Source(), s.origin,
-				"%s.%.64s: an entry cannot say it, so it is not obeyed: write customRequestHeaders or customResponseHeaders", s.what, name)
-			continue
-		}
-		var fields map[string]string
-		if err := json.Unmarshal(config[name], &fields); err != nil {
-			return faultf(CodeMiddleware, "%s: %v", name, err)
-		}
-		seen := make(map[string]string)
-		for _, field := range slices.Sorted(maps.Keys(fields)) {
-			value, host := fields[field], strings.EqualFold(field, "Host") && list == &s.request
-			if first, twice := seen[strings.ToLower(field)]; twice {
-				r.warn(CodeDead, r.in.Source(), s.origin, "%s.%s: %.64s is the same field as %.64s, which counts; in Traefik it is left to chance: write one", s.what, name, field, first)
-				continue
-			}
-			seen[strings.ToLower(field)] = field
-			if host && value == "" {
-				r.warn(CodeDead, r.in.Source(), s.origin, "%s.%s.%s: an empty Host does nothing: write one, or leave it out", s.what, name, field)
-				continue
-			}
-			if host {
-				if _, err := hostname.Parse(value); err != nil {
-					return faultf(CodeValue, "%s.%s: %v", name, field, err)
-				}
-				s.host = value
-				continue
-			}
-			op := ingress.HeaderOp{Op: ingress.SetHeader, Name: field, Value: value}
-			if value == "" {
-				op.Op = ingress.RemoveHeader
-			}
-			if !token.Is(field) || strings.ContainsFunc(value, isControl) {
-				return faultf(CodeValue, "%s: %.64q is no header field, or its value has a control byte", name, field)
-			}
-			*list = append(*list, op)
+			s.unsupported(class.Header, field, "headers")
 		}
 	}
-	return nil
 }
 
-// zeros are the values with which a field of headers does nothing.
-var zeros = []string{"null", "false", "0", `""`, "[]", "{}"}
-
-func isControl(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f }
+// headerOps translates a map of custom headers. A request's Host becomes a rule.
+func (s step) headerOps(field string, config jsonread.Value) (ops []ingress.HeaderOp) {
+	var values map[string]string
+	if err := jsonread.Decode(config, &values); err != nil {
+		s.fail(CodeMiddleware, "%s: %v", field, err)
+	}
+	seen := make(map[string]bool)
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		value, lower := values[name], strings.ToLower(name)
+		isHost := lower == "host" && field == "customRequestHeaders"
+		switch err := token.CheckField(name, value); {
+		case seen[lower]:
+			s.warn(CodeDead, "%s: %.64s is also set in another letter case, which wins here; Traefik picks one at random: keep one", field, name)
+		case isHost && value == "":
+			s.warn(CodeDead, "%s: an empty Host has no effect: remove it", field)
+		case isHost:
+			s.add(rewrite.SetHost(value), nil)
+		case err != nil:
+			s.fail(CodeValue, "%s: %v", field, err)
+		case value == "":
+			ops = append(ops, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
+		default:
+			ops = append(ops, ingress.HeaderOp{Op: ingress.SetHeader, Name: name, Value: value})
+		}
+		seen[lower] = true
+	}
+	return ops
+}

@@ -5,6 +5,7 @@ package traefik_test
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -82,19 +83,12 @@ func TestOrder(t *testing.T) {
 	}
 }
 
-// A path that cannot be an expression stays a path, and that is said.
-func TestOrderWithinLimits(t *testing.T) {
-	long := "/a" + strings.Repeat("b", 400)
-	got := traefik.New(nil).Rewrite(hostOf([]string{"^/a.*"}, []string{long, "/ab/cd"}), nil)
-	require.Len(t, got.Entries, 3)
-	for _, e := range got.Entries {
-		assert.Equal(t, e.Source != got.Problems[0].Source, e.Pattern.Type == route.RegexFirst)
-	}
-	require.Len(t, got.Problems, 1)
-	assert.Equal(t, traefik.CodePriority, got.Problems[0].Code)
-	_, problems := ingress.Build(got.Entries, nil, func(*ingress.Entry, *ingress.Compiled) (int, error) { return 0, nil })
-	for _, p := range problems {
-		require.Equal(t, ingress.CodeShadowed, p.Code)
+// A prefix overtakes a shorter expression whatever its length and characters.
+func TestOrderOfUnusualPrefixes(t *testing.T) {
+	for _, path := range []string{"/a" + strings.Repeat("b", 400), "/abc%20def"} {
+		list := hostOf([]string{"^/a.*"}, []string{path})
+		assert.Empty(t, traefik.New(nil).Rewrite(list, nil).Problems)
+		assert.Equal(t, "plain", winner(t, "http://h"+path, list...))
 	}
 }
 
@@ -125,5 +119,53 @@ func TestBadPathIsReportedOnce(t *testing.T) {
 		require.Len(t, got.Problems, 1)
 		assert.Equal(t, ingress.CodeBadEntry, got.Problems[0].Code)
 		assert.Contains(t, got.Problems[0].Detail, field)
+	}
+}
+
+func TestPriority(t *testing.T) {
+	rule := len(`Host("h") && PathPrefix("/a/b")`)
+	for _, c := range []struct {
+		path      string
+		priority  int
+		otherType string
+		wins      bool
+	}{
+		{"/", rule + 1, "Prefix", true},
+		{"/", rule - 1, "Prefix", false},
+		{"/a/b", rule + 1, "Prefix", true},
+		{"/a/b", rule - 1, "Prefix", false},
+		{"/a/b/c", rule - 1, "Prefix", false},
+		{"/a/b/c", 1, "Prefix", false},
+		{"/a/b/c", math.MinInt, "Prefix", false},
+		{"/a/b/c", 0, "Prefix", true},
+		{"/", 1000, "Exact", true},
+		{"/", math.MaxInt, "Exact", true},
+		{"/", 1, "Exact", false},
+	} {
+		for _, key := range []string{long + "router.priority", short + "priority"} {
+			ranked := web(c.path, "Prefix", map[string]string{key: fmt.Sprint(c.priority), long + "redirect-entry-point": "https"})
+			other := named("other", web("/a/b", c.otherType, nil))
+			url := map[string]string{"Prefix": "://h/a/b/c", "Exact": "://h/a/b"}[c.otherType]
+			want := []string{"other", "other"}
+			if c.wins {
+				want = []string{"web redirect-scheme", "web"}
+			}
+			assert.Equal(t, want, []string{winner(t, "http"+url, ranked, other), winner(t, "https"+url, ranked, other)}, "%+v", c)
+		}
+	}
+}
+
+// Paths without a priority still compete with those of other controllers.
+func TestPrioritiesOnlyWhereNeeded(t *testing.T) {
+	for want, list := range map[string][]*ingress.Ingress{
+		"[0 0 0]":   hostOf([]string{"^/a.*"}, []string{"/", "/bcdefgh"}),
+		"[4 0 0 6]": hostOf([]string{"^/a.*"}, []string{"/", "/bcdefgh", "/abcdef"}),
+		"[0 -27]":   append(hostOf(nil, []string{"/api"}), web("/", "Prefix", map[string]string{long + "router.priority": "1"})),
+	} {
+		var got []int
+		for _, e := range traefik.New(nil).Rewrite(list, nil).Entries {
+			got = append(got, e.Pattern.Priority)
+		}
+		assert.Equal(t, want, fmt.Sprint(got))
 	}
 }

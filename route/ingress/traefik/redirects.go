@@ -1,9 +1,7 @@
 package traefik
 
-// Redirects: of the other scheme, and of the URLs that an expression matches.
-
 import (
-	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -11,82 +9,93 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-func (r *reading) redirectScheme(s *step, m *middleware) error {
-	var config struct {
-		Scheme, Port string
-		Permanent    bool
-	}
-	if err := r.decode(s, m, &config, "scheme", "port", "permanent"); err != nil {
-		return err
-	}
-	switch config.Scheme {
-	case "https":
-		s.from = "http"
-	case "http":
-		s.from = "https"
-	default:
-		return faultf(CodeValue, "scheme is %.64q: write https or http", config.Scheme)
-	}
-	port := rewrite.SetPort(config.Port)
-	s.scheme = redirect(config.Permanent)
-	s.scheme.Rules = []rewrite.Rule{{Action: rewrite.SetScheme(config.Scheme), Origin: s.origin}, {Action: port, Origin: s.origin}}
-	return r.judged(port)
-}
-
-func (r *reading) redirectRegex(s *step, m *middleware) error {
-	var config struct {
-		Regex, Replacement string
-		Permanent          bool
-	}
-	if err := r.decode(s, m, &config, "regex", "replacement", "permanent"); err != nil {
-		return err
-	}
-	s.redirect = redirect(config.Permanent)
-	return r.redirectBy(s.redirect, config.Regex, config.Replacement, s.what+": ", s.origin)
-}
-
-// redirectBy makes to redirect the URLs that an expression matches, or returns why
-// it cannot. where stands before what is said about the replacement, and origin is
-// its place.
-func (r *reading) redirectBy(to *ingress.Redirect, expression, replacement, where string, origin rewrite.Origin) error {
-	if expression == "" {
-		return faultf(CodeValue, "regex is empty: write an expression for the whole URL")
-	}
-	tree, err := parse(expression)
-	if err != nil {
-		return err
-	}
-	t := goTemplate{names: tree.CapNames()}
-	if text := t.rewrite(replacement); t.missing != "" {
-		r.noGroup(where, t.missing, origin)
-		replacement = text
-	}
-	to.Pattern, to.Template = expression, escaped(replacement)
-	if _, err := ingress.CompileRedirect(to, judge.Options(r.c)); err != nil {
-		return faultf(CodeValue, "%v", err)
-	}
-	return nil
-}
-
-// escaped returns the replacement of a redirect with escapes for what a Location
-// cannot have, as Traefik sends it.
-func escaped(replacement string) string {
-	var b strings.Builder
-	for _, c := range []byte(replacement) {
-		if c == ' ' || c >= 0x80 {
-			fmt.Fprintf(&b, "%%%02X", c)
-			continue
-		}
-		b.WriteByte(c)
-	}
-	return b.String()
-}
-
-// redirect returns a redirect that keeps the method of what is neither GET nor
-// HEAD, as Traefik's do.
-func redirect(permanent bool) *ingress.Redirect {
+// newRedirect returns a redirect that, like Traefik's, preserves methods other
+// than GET and HEAD.
+func newRedirect(permanent bool) *ingress.Redirect {
 	if permanent {
 		return &ingress.Redirect{Status: 301, StatusOther: 308}
 	}
 	return &ingress.Redirect{Status: 302, StatusOther: 307}
+}
+
+func schemeRules(scheme, port string, at rewrite.Origin) []rewrite.Rule {
+	return []rewrite.Rule{{Action: rewrite.SetScheme(scheme), Origin: at}, {Action: rewrite.SetPort(port), Origin: at}}
+}
+
+var otherScheme = map[string]string{"http": "https", "https": "http"}
+
+func redirectScheme(s step) {
+	var c struct {
+		Scheme, Port string
+		Permanent    bool
+		Unread       []string
+	}
+	switch {
+	case !decode(s, &c, &c.Unread):
+	case otherScheme[c.Scheme] == "":
+		s.fail(CodeValue, "scheme is %.64q: write https or http", c.Scheme)
+	case s.redirects != redirects{}:
+		s.fail(CodeOrder, "it follows another redirect: use one redirectScheme, and put it before redirectRegex")
+	case s.valid(rewrite.SetPort(c.Port)):
+		to := newRedirect(c.Permanent)
+		to.Rules = slices.Concat(s.rules, schemeRules(c.Scheme, c.Port, s.at)) // it sees what earlier middlewares did
+		s.redirects.byScheme, s.redirects.from = to, otherScheme[c.Scheme]
+	}
+}
+
+func redirectRegex(s step) {
+	var c struct {
+		Regex, Replacement string
+		Permanent          bool
+		Unread             []string
+	}
+	if !decode(s, &c, &c.Unread) {
+		return
+	}
+	switch to := s.redirectByURL(c.Regex, c.Replacement, s.at, c.Permanent); {
+	case to == nil:
+	case len(s.rules) > 0:
+		s.fail(CodeOrder, "it follows a middleware that rewrites the URL: put it first")
+	case s.redirects.byURL != nil:
+		s.fail(CodeOrder, "it follows another redirectRegex: combine them into one")
+	default:
+		s.redirects.byURL = to
+	}
+}
+
+// redirectByURL returns the redirect of the URLs that an expression matches, or
+// fails the step and returns nil.
+func (s step) redirectByURL(expression, with string, withAt rewrite.Origin, permanent bool) *ingress.Redirect {
+	if expression == "" {
+		s.fail(CodeValue, "regex is empty: write an expression for the whole URL")
+		return nil
+	}
+	x := s.parse(expression)
+	if x == nil {
+		return nil
+	}
+	if text, _, missing := renumber(x, with, 0); missing != "" {
+		s.Warn(CodeNoGroup, withAt, noGroup, missing)
+		with = text
+	}
+	to := newRedirect(permanent)
+	to.Pattern, to.Template = expression, escapeLocation(with)
+	if err := judge.Redirect(to, s.cluster); err != nil {
+		s.fail(CodeValue, "%v", err)
+		return nil
+	}
+	return to
+}
+
+// escapeLocation escapes spaces and non-ASCII bytes, as Traefik does in a Location.
+func escapeLocation(s string) string {
+	var b strings.Builder
+	for _, c := range []byte(s) {
+		if c == ' ' || c >= 0x80 {
+			b.WriteString(percentEncode(c))
+		} else {
+			b.WriteByte(c)
+		}
+	}
+	return b.String()
 }

@@ -124,11 +124,11 @@ func TestWeightedFields(t *testing.T) {
 	}
 	const at = "TraefikService default/wrr: "
 	assert.Equal(t, []string{
-		"warning traefik-service " + at + "spec.mirroring is not done: spec.weighted is",
+		"warning traefik-service " + at + "spec.mirroring is unsupported: use spec.weighted",
 		`warning traefik-unknown ` + at + `spec.weighted: there is no field "srvices"`,
-		"note traefik-ignored " + at + "spec.weighted.sticky: it has no meaning for URL routing",
+		"note traefik-ignored " + at + "spec.weighted: sticky is ignored",
 		"error traefik-service " + at + "spec.weighted.services[0]: null stands for an item of a list: leave it out",
-		"note traefik-ignored " + at + "spec.weighted.services[1].sticky: it has no meaning for URL routing",
+		"note traefik-ignored " + at + "spec.weighted.services[1]: sticky is ignored",
 		`warning traefik-unknown ` + at + `spec.weighted.services[1]: there is no field "wieght"`,
 	}, list)
 }
@@ -156,8 +156,9 @@ func TestServiceAnnotations(t *testing.T) {
 		{"passhostheaders", "false", traefik.CodeUnknown, "http", true},
 		{"router.middleware", "x", traefik.CodeUnknown, "http", true},
 		{"service.middlewares", "", "", "http", true},
-		{"service.sticky.cookie", "true", traefik.CodeIgnored, "http", true},
-		{"affinity", "true", traefik.CodeIgnored, "http", true},
+		{"service.sticky.cookie", "true", traefik.CodeNotTranslated, "http", true},
+		{"service.nativelb", "true", traefik.CodeIgnored, "http", true},
+		{"affinity", "true", traefik.CodeNotTranslated, "http", true},
 		{"router.middlewares", "default-auth@kubernetescrd", traefik.CodeDead, "http", true},
 		{"whitelist-source-range", "10.0.0.0/8", traefik.CodeDead, "http", true},
 	} {
@@ -219,7 +220,7 @@ func TestExpressionsThatDoNothing(t *testing.T) {
 		`{"replacePathRegex": {"regex": "^/api/(.*)", "replacement": "/v1/$1"}}`: "",
 	} {
 		got := translate(web("/", "Prefix", map[string]string{middlewares: "default-m@kubernetescrd"}), world{"default/m": spec}.cluster())
-		assert.Equal(t, want == traefik.CodeValue, len(got.Entries) == 0, spec)
+		assert.Equal(t, want == traefik.CodeValue, closed(got), spec)
 		if want == "" {
 			assert.Empty(t, got.Problems, spec)
 			continue

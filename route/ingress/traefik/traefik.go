@@ -1,64 +1,140 @@
 package traefik
 
-// Options, New and the Rewriter.
+import (
+	"cmp"
+	"slices"
+	"strings"
 
-import "github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
 
-// A Mode says whose rules decide where Traefik and Kubernetes differ. The zero
+// A Mode selects whose rules apply where Traefik and Kubernetes differ. The zero
 // Mode is Strict.
 type Mode = ingress.Mode
 
 const (
-	// Strict takes pathType Prefix as Kubernetes has it, by segment, as Traefik
-	// does with strictPrefixMatching.
+	// Strict matches pathType Prefix by segment, as Kubernetes specifies and as
+	// Traefik does with strictPrefixMatching.
 	Strict = ingress.Strict
-	// Compat takes pathType Prefix as a text prefix, as Traefik does by itself.
+	// Compat matches pathType Prefix as a string, as Traefik does by default.
 	Compat = ingress.Compat
 )
 
-// Options are what the translation can do another way. A nil *Options and the
-// zero Options are the defaults.
+// Options configure the translation. A nil *Options is the same as the zero value.
 type Options struct {
 	Mode Mode
-	// Handled are names of annotations, such as "router.priority", and kinds of
-	// middlewares, such as "basicAuth", that the caller obeys itself. Nothing is
-	// read of them or said about them here, and they keep no entry back.
+	// Handled lists the annotations, such as "router.priority", and the kinds of
+	// middleware, such as "basicAuth", that the caller implements itself. They are
+	// not read or reported, and they close no path.
 	Handled []string
 }
 
-const (
-	class  = "traefik"
-	prefix = "traefik.ingress.kubernetes.io/"
-	// frontendPrefix is how Traefik 1 wrote some annotations, as it did labels.
-	frontendPrefix = "traefik.frontend."
-)
-
-// foreign are the prefixes of other dialects.
-var foreign = []string{
-	"nginx.ingress.kubernetes.io/", "nginx.org/", "haproxy.org/", "haproxy.com/", "haproxy-ingress.github.io/",
-	"projectcontour.io/", "konghq.com/", "bfe.ingress.kubernetes.io/",
-}
-
-// New returns the Rewriter. It claims class traefik, and what has an annotation
-// with Traefik's prefix and no other known class. It is immutable and safe for
-// concurrent use, and keeps nothing of opts. Rewrite takes time linear in the
-// Ingresses; an Ingress has at most 64 middlewares, those of chains included.
+// New returns the Rewriter. It claims Ingresses of class traefik, and those with
+// an annotation under Traefik's own prefix and no other known class. It is safe for
+// concurrent use and does not retain opts. Rewrite takes time linear in the
+// Ingresses, each of which can have 64 middlewares, including those in chains.
 func New(opts *Options) ingress.Rewriter {
-	r := rewriter{handled: make(map[string]bool)}
+	rw := &rewriter{}
 	if opts != nil {
-		r.mode = opts.Mode
+		rw.Mode = opts.Mode
 		for _, name := range opts.Handled {
-			r.handled[named(name)] = true
+			key := canonical(prefix + strings.TrimPrefix(name, prefix))
+			rw.Handled = append(rw.Handled, name, key[len(prefix):])
 		}
 	}
-	return ordered{ingress.Each(class, match, r.translate)}
+	return rw
 }
 
-type rewriter struct {
-	mode    Mode
-	handled map[string]bool
+type rewriter Options
+
+func (*rewriter) Name() string { return "traefik" }
+
+func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
+	return c.Claims(in, []string{rw.Name()}, []string{prefix, frontend})
 }
 
-func match(in *ingress.Ingress, c *ingress.Cluster) bool {
-	return c.Claims(in, []string{class}, []string{prefix, frontendPrefix})
+func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
+	t := translation{mode: rw.Mode, ranks: make(map[int]rank), weighted: make(map[ingress.Source]bool)}
+	t.Entries = slices.Grow(t.Entries, len(list))
+	blank := router{cluster: cmp.Or(c, &ingress.Cluster{})}
+	blank.Out, blank.Table, blank.Handled = &t.Translation, ingressTable, rw.Handled
+	r := backendReader{new(router), make(map[string]connection)}
+	for _, in := range list {
+		if in != nil {
+			*r.router = blank
+			clear(r.services)
+			t.write(&r, in, r.read(in))
+		}
+	}
+	order(t.Entries, t.ranks)
+	t.Entries = ingress.DefaultsLast(t.Entries)
+	// Cluster.Paths reports every backend that is not a Service.
+	t.Problems = slices.DeleteFunc(t.Problems, func(p ingress.Problem) bool {
+		return p.Code == ingress.CodeResourceBackend && t.weighted[p.Source]
+	})
+	return t.Translation
+}
+
+// read reads the annotations of an Ingress and returns its paths. An error in an
+// annotation lists the paths that it closes.
+func (r *router) read(in *ingress.Ingress) []ingress.PathRule {
+	first := len(r.Out.Problems)
+	paths := r.Open(in, r.cluster)
+	r.Apply(r)
+	if r.appRoot != nil && (len(paths) == 0 || paths[0].Default) {
+		r.Warn(CodeDead, r.Get("app-root").Origin(), "this annotation has no effect without a rule that has a path")
+	}
+	if r.Closed() {
+		closed := make([]ingress.Source, len(paths))
+		for i := range paths {
+			closed[i] = paths[i].Source
+		}
+		for i := first; i < len(r.Out.Problems); i++ {
+			if p := &r.Out.Problems[i]; p.Severity == ingress.Error && p.Origin.Key != "" {
+				p.Related = closed
+			}
+		}
+	}
+	return paths
+}
+
+// A translation is the state of one call of Rewrite.
+type translation struct {
+	ingress.Translation
+	mode     Mode
+	ranks    map[int]rank            // by index in Entries
+	weighted map[ingress.Source]bool // the backends that are usable TraefikServices
+}
+
+func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingress.PathRule) {
+	hasRoot := make(map[string]bool)
+	for i := range paths {
+		p, first := &paths[i], len(t.Entries)
+		backends, weighted := r.backends(in, p)
+		if weighted && p.Default {
+			t.weighted[r.Source] = true
+		} else if weighted {
+			t.weighted[p.Source] = true
+		}
+		report, pattern := r.For(p.Source), route.Pattern{Host: p.Host, Path: p.Path}
+		switch {
+		case !p.Default && !r.match(&pattern, &report, p, t.mode):
+		case report.Closed():
+			t.Entries = append(t.Entries, dialect.ClosedEntry(p, pattern))
+		default:
+			host := strings.ToLower(p.Host)
+			r.write(p, pattern, backends, r.appRoot != nil && !p.Default && !hasRoot[host])
+			hasRoot[host] = true
+		}
+		for j := first; j < len(t.Entries); j++ {
+			if r.priority.Int != 0 || t.Entries[j].Pattern.Type == route.RegexFirst {
+				t.ranks[j] = r.rank(p)
+			}
+		}
+		if r.priority.Int != 0 && !p.Default && r.rank(p).n > 0 && (p.Host == "" || p.Host[0] == '*') {
+			report.Warn(CodePriority, r.priority.Origin(), "a priority only orders the paths of one host, so more specific hosts still come first: name the host")
+		}
+	}
 }

@@ -131,7 +131,7 @@ func TestNames(t *testing.T) {
 		{"default-hole@kubernetescrd", "", traefik.CodeMiddleware, 0, true},
 		{"default-two@kubernetescrd", "", traefik.CodeMiddleware, 0, true},
 		{"default-text@kubernetescrd", "", traefik.CodeMiddleware, 0, true},
-		{"default-type@kubernetescrd", "", traefik.CodeMiddleware, 0, false},
+		{"default-type@kubernetescrd", "", traefik.CodeMiddleware, 0, true},
 		{"default-@kubernetescrd", "", traefik.CodeMiddleware, 0, true},
 		{strings.Repeat("default-wide@kubernetescrd,", 8), "", traefik.CodeChain, 27 * 7, true},
 		{strings.Repeat("default-a@kubernetescrd,", 65), "", traefik.CodeChain, 24 * 64, true},
@@ -191,7 +191,7 @@ func TestHeaders(t *testing.T) {
 	assert.Equal(t, traefik.CodeNotTranslated, got.Problems[0].Code)
 	assert.Contains(t, got.Problems[0].Detail, "frameDeny")
 	for _, name := range []string{"x", "y"} {
-		assert.Empty(t, translate(web("/", "Prefix", map[string]string{middlewares: "default-" + name + "@kubernetescrd"}), w.cluster()).Entries)
+		assert.True(t, closed(translate(web("/", "Prefix", map[string]string{middlewares: "default-" + name + "@kubernetescrd"}), w.cluster())))
 	}
 }
 

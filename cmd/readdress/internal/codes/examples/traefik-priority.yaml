@@ -4,10 +4,10 @@ kind: Ingress
 metadata:
   name: web
   annotations:
-    traefik.ingress.kubernetes.io/router.priority: "42"
+    traefik.ingress.kubernetes.io/router.priority: "1000"
 spec:
   rules:
-  - host: shop.example
+  - host: "*.example"
     http:
       paths:
       - path: /

@@ -1,0 +1,9 @@
+package contour
+
+import (
+	"testing"
+
+	"github.com/readdress/readdress/route/ingress/internal/dialecttest"
+)
+
+func TestAnnotations(t *testing.T) { dialecttest.Check(t, "contour", table) }

@@ -1,0 +1,165 @@
+package contour
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+type objectName struct{ namespace, name string }
+
+// An object is an HTTPProxy and what a translation has learned about it.
+type object struct {
+	*HTTPProxy
+	source   ingress.Source
+	size     int  // in parts
+	included bool // by any root
+	atHome   bool // a root of its own namespace has included it
+	visiting bool
+}
+
+// A walk follows the includes of one root after another.
+type walk struct {
+	objects map[objectName]*object
+	sources map[ingress.Source]int // how many entries each has given
+	budget  budget
+	site
+}
+
+// A site is the state of a walk for its current root.
+type site struct {
+	root    ingress.Source
+	host    string
+	toHTTPS bool
+	cut     bool // the budget ran out
+}
+
+// visit writes the entries of o and of what it includes. Its own come first but are
+// made last, because a rewritten prefix depends on the included routes.
+func (w *walk) visit(spec field, o *object, inherited match, depth int) {
+	spec.Source = o.source
+	spec.unread(o.Unread, nil)
+	first := len(spec.Out.Entries)
+	o.visiting = true
+	for i := 0; i < len(o.Includes) && !w.cut; i++ {
+		below := spec.apart()
+		if child, m := w.include(below.item("includes", i), &o.Includes[i], inherited, depth); child != nil {
+			w.visit(below, child, m, depth+1)
+		}
+	}
+	o.visiting = false
+	included := slices.Clone(spec.Out.Entries[first:])
+	spec.Out.Entries = spec.Out.Entries[:first]
+	w.routes(spec, o.Routes, inherited, included)
+	spec.Out.Entries = append(spec.Out.Entries, included...)
+}
+
+func (w *walk) routes(spec field, routes []Route, inherited match, included []ingress.Entry) {
+	matches, faults, spelled := make([]match, len(routes)), make([]*fault, len(routes)), make(spellings)
+	for i := range routes {
+		matches[i], faults[i] = inherited.join(spec.item("routes", i), routes[i].Conditions)
+		if !matches[i].widened {
+			spelled.add(matches[i].pattern())
+		}
+	}
+	for i := range included {
+		spelled.add(included[i].Pattern)
+	}
+	for i, m := range matches {
+		f, r := spec.item("routes", i).apart(), &routes[i]
+		f.Source.Rule, f.Source.Path = i, 0
+		f.unread(r.Unread, r.guards)
+		switch fault := faults[i]; {
+		case fault == nil:
+			w.emit(f, f.route(r, m, spelled), r.PermitInsecure)
+		case f.Closed(): // no broader route may get its requests
+			f.Fail(class.Guard, CodeCondition, fault.at, "%s", fault.detail)
+			w.emit(f, ingress.Entry{Pattern: m.pattern(), When: m.when}, r.PermitInsecure)
+		default:
+			w.leaveOut(f, m, fault)
+		}
+	}
+}
+
+func (w *walk) leaveOut(f field, m match, fault *fault) {
+	f.Fail(class.Route, CodeCondition, fault.at, "%s", fault.detail)
+	pattern := m.pattern()
+	pattern.Host = w.host
+	f.Out.Problems[len(f.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: pattern}
+}
+
+// include returns the object to visit and its conditions, or reports why there is none.
+func (w *walk) include(f field, in *Include, inherited match, depth int) (*object, match) {
+	name := objectName{cmp.Or(in.Namespace, f.Source.Namespace), in.Name}
+	child := w.objects[name]
+	m, fault := inherited.join(f, in.Conditions)
+	if fault != nil {
+		w.leaveOut(f, m, fault)
+	}
+	// A broader route is not meant for the requests of a broken include, unless
+	// the include has no conditions of its own.
+	closes := fault == nil && m.kind == kindPrefix && (m.path != inherited.path || m.tests() > inherited.tests())
+	var cause string
+	switch {
+	case child == nil:
+		cause = "it does not exist"
+	case child.VirtualHost != nil:
+		cause = "it is a root"
+	case child.visiting:
+		cause, closes = "the includes form a cycle", false
+	case depth == maxDepth:
+		cause = fmt.Sprintf("includes can only be nested %d deep", maxDepth)
+	case fault == nil && m.kind != kindPrefix:
+		cause, child.included = "an include cannot have the condition "+m.kind.String(), true
+	default:
+		child.included = true
+		if f.unread(in.Unread, nil); fault != nil || !w.pay(f, child) {
+			return nil, m
+		}
+		return child, m
+	}
+	const format = "HTTPProxy %.64s/%.64s is not included, because %s"
+	if closes {
+		f.fail(class.Answer, CodeInclude, format, name.namespace, name.name, cause)
+		w.emit(f, ingress.Entry{Pattern: m.pattern(), When: m.when}, true)
+	} else {
+		f.error(CodeInclude, format, name.namespace, name.name, cause)
+	}
+	return nil, m
+}
+
+// pay charges the root for including o, which is free the first time that its
+// own namespace does so.
+func (w *walk) pay(f field, o *object) bool {
+	if o.source.Namespace == w.root.Namespace && !o.atHome {
+		o.atHome = true
+	} else if w.cut = !w.budget.pay(o.size); w.cut {
+		f.Source, f.at.Key = w.root, "spec.includes"
+		f.error(CodeLimit, "the includes of this root expand to too many routes, and the rest are not served: include each object once")
+	}
+	return !w.cut
+}
+
+// emit appends e, closed if f is, after its redirect to https.
+func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
+	if f.Closed() {
+		e = ingress.Entry{Pattern: e.Pattern, When: e.When, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
+	}
+	e.Source, e.Pattern.Host = f.Source, w.host
+	e.Source.Part = strings.TrimSuffix(w.host+e.Pattern.Path, "/")
+	w.sources[e.Source]++
+	if n := w.sources[e.Source]; n > 1 {
+		e.Source.Part += "#" + strconv.Itoa(n)
+	}
+	if w.toHTTPS && !permitInsecure {
+		f.Out.Entries = append(f.Out.Entries, dialect.HTTPS{Status: 301, Origin: rewrite.Origin{Key: "spec.virtualhost.tls"}}.Entry(&e, "https"))
+	}
+	f.Out.Entries = append(f.Out.Entries, e)
+}

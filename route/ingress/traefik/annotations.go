@@ -1,0 +1,173 @@
+package traefik
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+const (
+	prefix    = "traefik.ingress.kubernetes.io/"
+	frontend  = "traefik.frontend." // Traefik 1 also reads some of its container labels
+	backend   = "traefik.backend."
+	onService = dialect.Service
+)
+
+// schemeType is a protocol towards a Service. An entry has http in place of h2c.
+var schemeType = dialect.OneOf("scheme", "http", "https", "h2c")
+
+// rows are the annotations, besides the guards in [dialect.Traefik].
+var rows = []dialect.Row[*router]{
+	{Name: "router.middlewares", Class: class.Guard, Type: dialect.List, Read: (*router).readMiddlewares, Doc: "Runs these Middlewares in order, each written namespace-name@kubernetescrd."},
+	{Name: "router.pathmatcher", Class: class.Route, Default: matchPrefix, Read: (*router).readMatcher, Doc: "Matches ImplementationSpecific paths as PathPrefix, Path or PathRegexp."},
+	{Name: "router.priority", Class: class.Route, Type: dialect.Int, Read: (*router).readPriority, Doc: "Ranks the paths within their host, in place of the rule's length."},
+	{Name: "router.rulesyntax", Class: class.Route, Read: (*router).readRuleSyntax, Doc: "With v2, braces in a path hold an expression; such a path is left out."},
+	{Name: "router.entrypoints", Class: class.Harmless, Doc: "Selects listeners, which belong to the proxy."},
+	{Name: "router.tls", Class: class.Harmless, Doc: "Selects the listeners with TLS."},
+	{Name: "router.tls.options", Class: class.Guard, Read: (*router).readTLSOptions, Doc: "Names a TLSOption. The paths answer 500 if it is missing or requires client certificates."},
+	{Name: "router.tls.certresolver", Class: class.Harmless, Doc: "Names the issuer of certificates."},
+	{Name: "router.tls.domains.N.main", Class: class.Harmless, Doc: "The main name of certificate N."},
+	{Name: "router.tls.domains.N.sans", Class: class.Harmless, Doc: "The other names of certificate N."},
+	{Name: "router.observability", Class: class.Harmless, Doc: "Enables the default logs, metrics and traces."},
+	{Name: "router.observability.accesslogs", Class: class.Harmless, Doc: "Logs requests."},
+	{Name: "router.observability.metrics", Class: class.Harmless, Doc: "Counts requests."},
+	{Name: "router.observability.tracing", Class: class.Harmless, Doc: "Traces requests."},
+	{Name: "router.observability.traceverbosity", Class: class.Harmless, Doc: "The level of detail of traces."},
+
+	{Name: "service.serversscheme", On: onService, Class: class.Backend, Type: schemeType, Read: (*router).readScheme, Doc: "The upstream protocol. The default is https for port 443 and ports named https*."},
+	{Name: "service.passhostheader", On: onService, Class: class.Rewrite, Type: dialect.Bool, Read: (*router).readPassHost, Doc: "Sends the client's Host upstream, unless it is false."},
+	{Name: "service.middlewares", On: onService, Class: class.Guard, Code: CodeRefused, Type: dialect.List, Doc: "Runs Middlewares for this Service."},
+	{Name: "service.serverstransport", On: onService, Class: class.Backend, Doc: "Names the upstream TLS settings and timeouts."},
+	{Name: "service.nativelb", On: onService, Class: class.Harmless, Doc: "Connects to the cluster IP."},
+	{Name: "service.nodeportlb", On: onService, Class: class.Harmless, Doc: "Connects to node ports."},
+	{Name: "service.sticky.cookie", Aliases: []string{"service.sticky"}, On: onService, Class: class.Split, Type: dialect.Bool, Doc: "Pins a client to a Pod with a cookie."},
+	{Name: "service.sticky.cookie.name", With: "service.sticky.cookie", Doc: "The cookie's name."},
+	{Name: "service.sticky.cookie.domain", With: "service.sticky.cookie", Doc: "The cookie's Domain."},
+	{Name: "service.sticky.cookie.path", With: "service.sticky.cookie", Doc: "The cookie's Path."},
+	{Name: "service.sticky.cookie.maxage", With: "service.sticky.cookie", Doc: "The cookie's Max-Age."},
+	{Name: "service.sticky.cookie.samesite", With: "service.sticky.cookie", Doc: "The cookie's SameSite."},
+	{Name: "service.sticky.cookie.secure", With: "service.sticky.cookie", Doc: "Marks the cookie Secure."},
+	{Name: "service.sticky.cookie.httponly", With: "service.sticky.cookie", Doc: "Marks the cookie HttpOnly."},
+
+	{Name: "rule-type", Aliases: []string{frontend + "rule.type"}, Class: class.Rewrite, Read: (*router).readRuleType, Doc: "Traefik 1: PathPrefix, PathPrefixStrip, Path or PathStrip."},
+	{Name: "rewrite-target", Class: class.Rewrite, Read: (*router).readRewriteTarget, Doc: "Traefik 1: replaces the matched part of the path."},
+	{Name: "request-modifier", Class: class.Rewrite, Code: CodeRefused, Doc: "Traefik 1: prefixes or replaces the path."},
+	{Name: "preserve-host", Aliases: []string{frontend + "passHostHeader"}, Class: class.Rewrite, Type: dialect.Bool, Read: (*router).readPassHost, Doc: "Traefik 1: sends the client's Host upstream."},
+	{Name: "protocol", On: dialect.Ingress | onService, Class: class.Backend, Type: schemeType, Read: (*router).readScheme, Doc: "Traefik 1: the upstream protocol."},
+	{Name: "priority", Aliases: []string{frontend + "priority"}, Class: class.Route, Type: dialect.Int, Read: (*router).readPriority, Doc: "Traefik 1: like router.priority."},
+	{Name: "frontend-entry-points", Aliases: []string{frontend + "entryPoints"}, Class: class.Harmless, Doc: "Traefik 1: selects listeners."},
+	{Name: "redirect-permanent", Aliases: []string{frontend + "redirect.permanent"}, Class: class.Redirect, Type: dialect.Bool, Read: needs("redirect-entry-point", "redirect-regex"), Doc: "Traefik 1: redirects with 301 instead of 302."},
+	{Name: "redirect-entry-point", Aliases: []string{frontend + "redirect.entryPoint", frontend + "redirect.entrypoint"}, Class: class.Redirect, Read: (*router).readRedirectEntryPoint, Doc: "Traefik 1: redirects to the entry point https or websecure."},
+	{Name: "redirect-regex", Aliases: []string{frontend + "redirect.regex"}, Class: class.Redirect, Read: (*router).readRedirectRegex, Doc: "Traefik 1: redirects the URLs that match."},
+	{Name: "redirect-replacement", Aliases: []string{frontend + "redirect.replacement"}, Class: class.Redirect, Read: needs("redirect-regex"), Doc: "Traefik 1: the target of redirect-regex."},
+	{Name: "app-root", Class: class.Redirect, Read: (*router).readAppRoot, Doc: "Traefik 1: redirects / to this path."},
+	{Name: "service-weights", Class: class.Split, Code: CodeRefused, Doc: "Traefik 1: splits requests among the Services of a path."},
+	{Name: "error-pages", Class: class.Extra, Doc: "Traefik 1: replaces error responses."},
+	{Name: "rate-limit", Class: class.Limit, Doc: "Traefik 1: limits the request rate."},
+
+	{Name: "auth-secret", With: "auth-type", Doc: "The Secret with the credentials."},
+	{Name: "auth-realm", With: "auth-type", Doc: "The realm."},
+	{Name: "auth-header-field", With: "auth-type", Doc: "The header that carries the user name upstream."},
+	{Name: "auth-remove-header", With: "auth-type", Doc: "Removes the Authorization header."},
+	{Name: "auth-url", With: "auth-type", Doc: "The authentication server."},
+	{Name: "auth-trust-headers", With: "auth-type", Doc: "Passes X-Forwarded headers to the authentication server."},
+	{Name: "auth-response-headers", With: "auth-type", Doc: "The headers copied from the authentication server."},
+	{Name: "auth-tls-secret", With: "auth-type", Doc: "The certificate shown to the authentication server."},
+	{Name: "auth-tls-insecure", With: "auth-type", Doc: "Skips verification of the authentication server."},
+	{Name: "whitelist-x-forwarded-for", Aliases: []string{"whitelist-use-x-forwarded-for", "ip-white-list-depth"}, With: "whitelist-source-range", Doc: "Takes the address from X-Forwarded-For."},
+
+	{Name: "ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Doc: "Traefik 1: redirects http to https."},
+	{Name: "ssl-temporary-redirect", Class: class.Scheme, Type: dialect.Bool, Doc: "Traefik 1: redirects to https with 302."},
+	{Name: "ssl-host", With: "ssl-redirect", Doc: "The host to redirect to."},
+	{Name: "ssl-force-host", With: "ssl-redirect", Doc: "Also redirects https requests for other hosts."},
+	{Name: "ssl-proxy-headers", Class: class.Scheme, Doc: "Traefik 1: the headers that mark a request as https."},
+	{Name: "proxy-headers", Class: class.Header, Doc: "Traefik 1: the headers that carry the original host."},
+	{Name: "custom-request-headers", Class: class.Header, Doc: "Traefik 1: sets request headers."},
+	{Name: "custom-response-headers", Class: class.Header, Doc: "Traefik 1: sets response headers."},
+	{Name: "hsts-max-age", Class: class.Header, Doc: "Traefik 1: sets Strict-Transport-Security."},
+	{Name: "hsts-include-subdomains", With: "hsts-max-age", Doc: "Adds includeSubDomains."},
+	{Name: "hsts-preload", With: "hsts-max-age", Doc: "Adds preload."},
+	{Name: "force-hsts", With: "hsts-max-age", Doc: "Sends the header over http too."},
+	{Name: "frame-deny", Class: class.Header, Type: dialect.Bool, Doc: "Traefik 1: forbids framing."},
+	{Name: "custom-frame-options-value", Class: class.Header, Doc: "Traefik 1: sets X-Frame-Options."},
+	{Name: "content-type-nosniff", Class: class.Header, Type: dialect.Bool, Doc: "Traefik 1: sets X-Content-Type-Options."},
+	{Name: "browser-xss-filter", Class: class.Header, Type: dialect.Bool, Doc: "Traefik 1: enables X-XSS-Protection."},
+	{Name: "custom-browser-xss-value", Class: class.Header, Doc: "Traefik 1: sets X-XSS-Protection."},
+	{Name: "content-security-policy", Class: class.Header, Doc: "Traefik 1: sets Content-Security-Policy."},
+	{Name: "public-key", Class: class.Header, Doc: "Traefik 1: sets Public-Key-Pins."},
+	{Name: "referrer-policy", Class: class.Header, Doc: "Traefik 1: sets Referrer-Policy."},
+	{Name: "pass-client-tls-cert", Class: class.Header, Doc: "Traefik 1: sends details of the client certificate upstream."},
+	{Name: "pass-tls-cert", Aliases: []string{frontend + "passTLSCert"}, Class: class.Backend, Type: dialect.Bool, Doc: "Traefik 1: sends the client certificate upstream."},
+
+	{Name: "affinity", Aliases: []string{backend + "loadbalancer.stickiness"}, On: onService, Class: class.Split, Type: dialect.Bool, Doc: "Traefik 1: pins a client to a Pod with a cookie."},
+	{Name: "session-cookie-name", Aliases: []string{backend + "loadbalancer.stickiness.cookieName"}, With: "affinity", Doc: "The cookie's name."},
+	{Name: "session-same-site", With: "affinity", Doc: "The cookie's SameSite."},
+	{Name: "session-secure", With: "affinity", Doc: "Marks the cookie Secure."},
+	{Name: "session-http-only", With: "affinity", Doc: "Marks the cookie HttpOnly."},
+	{Name: "max-conn-amount", On: onService, Class: class.Harmless, Doc: "Traefik 1: bounds upstream connections."},
+	{Name: "max-conn-extractor-func", With: "max-conn-amount", Doc: "The key by which connections are counted."},
+	{Name: "load-balancer-method", Aliases: []string{backend + "loadbalancer.method"}, On: onService, Class: class.Harmless, Doc: "Traefik 1: the balancing algorithm."},
+	{Name: "circuit-breaker-expression", Aliases: []string{backend + "circuitbreaker"}, On: onService, Class: class.Harmless, Doc: "Traefik 1: when to stop sending requests."},
+	{Name: "buffering", On: onService, Class: class.Harmless, Doc: "Traefik 1: buffers bodies."},
+	{Name: "responseforwarding-flushinterval", On: onService, Class: class.Harmless, Doc: "Traefik 1: how often responses are flushed."},
+}
+
+var ingressTable = dialect.New(dialect.Table[*router]{
+	Controller: dialect.Traefik,
+	Rows:       rows,
+	Codes: dialect.Codes{
+		Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Unsupported: CodeNotTranslated,
+		Omitted: CodeRefused, Closed: CodeAccess, Duplicate: CodeDead, Misplaced: CodeOnService,
+	},
+	Invalid: ingress.Warning,
+	Foreign: []string{
+		"nginx.ingress.kubernetes.io/", "nginx.org/", "haproxy.org/", "haproxy.com/", "haproxy-ingress.github.io/",
+		"projectcontour.io/", "konghq.com/", "bfe.ingress.kubernetes.io/",
+	},
+	Canonical: canonical,
+	Labels:    []string{frontend},
+	Rejected:  []string{prefix + "router."},
+})
+
+// serviceTable reads the same rows on a Service, which other controllers may use too.
+var serviceTable = func() *dialect.Table[*router] {
+	t := *ingressTable
+	t.Codes.Misplaced, t.Foreign, t.Rejected = CodeDead, nil, []string{prefix + "service."}
+	return &t
+}()
+
+var domainIndex = regexp.MustCompile(`\.domains\.\d+\.`)
+
+// canonical returns a key as the rows spell it. Traefik ignores letter case in
+// router.* and service.*.
+func canonical(key string) string {
+	switch lower := strings.ToLower(key); {
+	case !strings.HasPrefix(key, prefix):
+	case strings.HasPrefix(lower, prefix+"router.tls.domains."):
+		return domainIndex.ReplaceAllString(lower, ".domains.N.")
+	case strings.HasPrefix(lower, prefix+"router."), strings.HasPrefix(lower, prefix+"service."):
+		return lower
+	}
+	return key
+}
+
+func (r *router) readMatcher(v dialect.Value) { r.matcher = v }
+
+func (r *router) readPassHost(v dialect.Value) {
+	r.upstream.passHost, r.upstream.passAt = new(v.Bool()), v.Origin()
+}
+
+// The annotations of Traefik 2 come first in rows, and win over those of Traefik 1.
+func (r *router) readPriority(v dialect.Value) { r.priority = cmp.Or(r.priority, v) }
+func (r *router) readScheme(v dialect.Value)   { r.upstream.scheme = cmp.Or(r.upstream.scheme, v.Text) }
+
+func (r *router) readRuleSyntax(v dialect.Value) {
+	if v.Text == "v2" {
+		r.braces = v
+	}
+	r.Note(CodeIgnored, v.Origin(), "the rule syntax only matters for paths with braces")
+}

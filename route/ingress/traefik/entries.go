@@ -1,0 +1,123 @@
+package traefik
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
+)
+
+var atPath = rewrite.Origin{Key: "path"}
+
+// match sets the type and path of a pattern, or reports why p is left out.
+func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingress.PathRule, mode ingress.Mode) bool {
+	matcher := r.matcher.Text
+	switch p.Type {
+	case "Exact":
+		matcher = matchPath
+	case "Prefix":
+		matcher = matchPrefix
+	}
+	if r.matcher.Set && matcher != r.matcher.Text {
+		report.Warn(CodeDead, r.matcher.Origin(), "this annotation has no effect on pathType %s: use ImplementationSpecific", p.Type)
+	}
+	pattern.Type = route.TextPrefix
+	switch before, _, hasBrace := strings.Cut(p.Path, "{"); {
+	case r.braces.Set && hasBrace && matcher != matchRegexp:
+		pattern.Path = before
+		return report.Unroutable(pattern, CodeRefused, r.braces.Origin(), "expressions in braces are unsupported: use router.pathmatcher PathRegexp")
+	case matcher == matchRegexp:
+		ok := r.matchExpression(pattern, report)
+		pattern.Type = route.RegexFirst
+		return ok
+	case matcher == matchPath:
+		pattern.Type = route.Exact
+	case matcher != matchPrefix && !report.Closed():
+		return report.Unroutable(pattern, CodeValue, r.matcher.Origin(), fmt.Sprintf("%.64q is not a path matcher: write Path, PathPrefix or PathRegexp", matcher))
+	case p.Type == "Prefix" && mode != ingress.Compat:
+		pattern.Type = route.Prefix
+	case p.Type == "Prefix" && strings.Trim(p.Path, "/") != "":
+		report.Warn(CodeTextPrefix, rewrite.Origin{}, "%s matches every path that begins with this text; Strict mode matches whole segments", p.Path)
+	}
+	if fault := judge.Pattern(*pattern, r.cluster); fault != nil {
+		at := rewrite.Origin{Key: strings.ToLower(strings.TrimPrefix(fault.Field, "Pattern."))}
+		return report.Unroutable(pattern, ingress.CodeBadEntry, at, fault.Field+": "+fault.Err.Error())
+	}
+	return true
+}
+
+// matchExpression is like match for a PathRegexp, which may match anywhere in a path.
+func (r *router) matchExpression(p *route.Pattern, report *dialect.Report) bool {
+	p.Type = route.Regex
+	x, err := regex.Parse(p.Path)
+	if err != nil {
+		return report.Unroutable(p, CodeRegexp, dialect.Advance(atPath, err.Offset), err.Error())
+	}
+	checkMatches(report, atPath, x, x.Anchored())
+	path := "/?.*(?:" + p.Path + ")"
+	if x.Anchored() {
+		path = regex.Begin(p.Path)
+	}
+	if fault := judge.Pattern(route.Pattern{Path: path, Type: p.Type}, r.cluster); fault != nil {
+		return report.Unroutable(p, CodeRegexp, atPath, fault.Err.Error())
+	}
+	if r.target.Set && !report.Closed() {
+		report.Fail(class.Rewrite, CodeRefused, r.target.Origin(), "an expression has no prefix to replace: use a replacePathRegex middleware")
+	}
+	p.Path = path
+	return true
+}
+
+// rulesFor returns a copy of rules that begin like the router's, fitted to a pattern.
+func (r *router) rulesFor(p route.Pattern, rules []rewrite.Rule) []rewrite.Rule {
+	rules = slices.Clone(rules)
+	if i := slices.IndexFunc(rules, changesPath); r.narrow != nil && i >= 0 {
+		if action, ok := r.narrow(p); ok {
+			rules[i].Action = action
+		}
+	}
+	return rules
+}
+
+// write writes the entries of a path that is served, and with withRoot the
+// app-root redirect of its host.
+func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []ingress.Backend, withRoot bool) {
+	e := ingress.Entry{
+		Source: p.Source, Pattern: pattern, Backends: backends, Rules: r.rulesFor(pattern, r.rules),
+		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), MaxBodySize: r.maxBody,
+	}
+	to := r.redirects
+	if v1 := r.v1Redirects; !p.Default {
+		to = redirects{cmp.Or(to.byScheme, v1.byScheme), cmp.Or(to.from, v1.from), cmp.Or(to.byURL, v1.byURL)}
+	}
+	e.Redirect = to.byURL
+	if r.target.Set && !p.Default {
+		if action := replaceMatch(pattern, r.target.Text); action.Op() != 0 {
+			e.Rules = append(e.Rules, rewrite.Rule{Action: action, Origin: r.target.Origin()})
+		}
+	}
+	if withRoot {
+		root := ingress.Entry{Source: p.Source, Pattern: route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}, Redirect: r.appRoot}
+		root.Source.Part = "app-root"
+		r.emit(root, to)
+	}
+	r.emit(e, to)
+}
+
+// emit appends e, after the entry that redirects its requests of the wrong scheme.
+func (r *router) emit(e ingress.Entry, to redirects) {
+	if to.byScheme != nil {
+		redirect, source := *to.byScheme, dialect.Part(e.Source, "redirect-scheme")
+		redirect.Rules = r.rulesFor(e.Pattern, redirect.Rules)
+		r.Out.Entries = append(r.Out.Entries, ingress.Entry{Source: source, Pattern: e.Pattern, When: route.Conditions{Scheme: to.from}, Redirect: &redirect})
+	}
+	r.Out.Entries = append(r.Out.Entries, e)
+}

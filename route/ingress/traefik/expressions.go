@@ -1,0 +1,68 @@
+package traefik
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// parse returns the parsed expression, or fails the step and returns nil.
+func (s step) parse(expression string) *regex.Expr {
+	x, err := regex.Parse(expression)
+	if err != nil {
+		s.fail(CodeRegexp, "%.64q: %v", expression, err)
+		return nil
+	}
+	return x
+}
+
+// checkMatches warns about an expression that matches no path. atStart says
+// that only a match at the beginning counts.
+func checkMatches(r *dialect.Report, at rewrite.Origin, x *regex.Expr, atStart bool) {
+	if c, ok := x.Unescaped(); ok {
+		r.Warn(CodeNeverMatches, at, "%q never matches, because expressions see the escaped path: write %s", string(c), percentEncode([]byte(string(c))...))
+	}
+	if text := x.Prefix(); atStart && text != "" && text[0] != '/' {
+		r.Warn(CodeNeverMatches, at, "no path begins with %.64q: add the leading slash", x)
+	}
+}
+
+func percentEncode(bytes ...byte) string {
+	return "%" + strings.ReplaceAll(fmt.Sprintf("% X", bytes), " ", "%")
+}
+
+// reference matches what a dollar sign begins in a template of Regexp.Expand.
+var reference = regexp.MustCompile(`\$(?:\$|[\pL\p{Nd}_]+|\{[\pL\p{Nd}_]+\})?`)
+
+// renumber converts a template of Regexp.Expand to the syntax of package rewrite,
+// adding shift to each group's number. It also returns whether the template uses
+// the whole match, and its first reference to a group that x lacks.
+func renumber(x *regex.Expr, template string, shift int) (text string, whole bool, missing string) {
+	names := x.Names()
+	text = reference.ReplaceAllStringFunc(template, func(ref string) string {
+		name := strings.Trim(ref, "${}")
+		if name == "" {
+			return "$$"
+		}
+		n, err := strconv.Atoi(name)
+		if err != nil || len(name) > 1 && name[0] == '0' {
+			n = slices.Index(names, name)
+		}
+		if n < 0 || n > x.Groups() {
+			missing = cmp.Or(missing, "$"+name)
+			return ""
+		}
+		whole = whole || n == 0
+		return "${" + strconv.Itoa(n+shift) + "}"
+	})
+	return text, whole, missing
+}
+
+const noGroup = "%.64s is empty, because the expression has no such group: correct it, and write ${1} where a letter follows"

@@ -1,0 +1,98 @@
+package traefik
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// groups are the API groups of Traefik's objects, the current one first.
+var groups = []string{"traefik.io", "traefik.containo.us"}
+
+// An object is one of Traefik's custom resources.
+type object struct {
+	namespace, name string
+	json            []byte
+}
+
+func (r *router) object(kind, namespace, name string) (object, bool) {
+	if r.cluster.Object == nil || namespace == "" || name == "" {
+		return object{}, false
+	}
+	for _, group := range groups {
+		if data, ok := r.cluster.Object(ingress.ObjectRef{Group: group, Kind: kind, Namespace: namespace, Name: name}); ok {
+			return object{namespace, name, data}, true
+		}
+	}
+	return object{}, false
+}
+
+// resolve returns the object namespace-name@kubernetescrd. Both parts may have
+// hyphens, so the Ingress's namespace is tried first, then shorter ones before
+// longer. With safeNaming, Traefik joins the parts with an underscore.
+func (r *router) resolve(kind, reference string) (object, bool) {
+	joined, ok := strings.CutSuffix(reference, "@kubernetescrd")
+	if !ok {
+		return object{}, false
+	}
+	if namespace, name, ok := strings.Cut(joined, "_"); ok {
+		return r.object(kind, namespace, name)
+	}
+	if name, ok := strings.CutPrefix(joined, r.Source.Namespace+"-"); ok {
+		if o, ok := r.object(kind, r.Source.Namespace, name); ok {
+			return o, true
+		}
+	}
+	const maxNamespace = 63
+	for i := range min(len(joined), maxNamespace+1) {
+		if joined[i] == '-' {
+			if o, ok := r.object(kind, joined[:i], joined[i+1:]); ok {
+				return o, true
+			}
+		}
+	}
+	return object{}, false
+}
+
+// readTLSOptions closes the paths unless the TLSOption is known to admit clients
+// without a certificate.
+func (r *router) readTLSOptions(v dialect.Value) {
+	o, found := r.resolve("TLSOption", v.Text)
+	if v.Text == "default" { // the option that applies without the annotation; it need not exist
+		if o, found = r.object("TLSOption", r.Source.Namespace, v.Text); !found {
+			return
+		}
+	}
+	switch s := (step{router: r, at: v.Origin(), failure: v.Class}); {
+	case !found:
+		s.fail(CodeAccess, "TLSOption %.64q was not found and may require client certificates: provide the object, or list %s in Options.Handled", v.Text, v.Name)
+	case requiresCertificate(o):
+		s.unsupported(v.Class, "the TLSOption's clientAuth", v.Name)
+	default:
+		s.unsupported(class.Harmless, "the TLSOption", v.Name)
+	}
+}
+
+func requiresCertificate(o object) bool {
+	var option struct {
+		Spec struct {
+			ClientAuth struct {
+				SecretNames    []string
+				ClientAuthType string
+			}
+		}
+	}
+	if jsonread.Unmarshal(o.json, &option) != nil {
+		return true
+	}
+	switch option.Spec.ClientAuth.ClientAuthType {
+	case "":
+		return len(option.Spec.ClientAuth.SecretNames) > 0
+	case "NoClientCert", "RequestClientCert", "VerifyClientCertIfGiven":
+		return false
+	}
+	return true
+}

@@ -1,0 +1,173 @@
+package traefik
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+)
+
+// beginning returns the text that every path matched by p begins with.
+func beginning(p route.Pattern) string {
+	switch p.Type {
+	case route.RegexFirst:
+		return ""
+	case route.Prefix:
+		return strings.TrimRight(p.Path, "/")
+	}
+	return p.Path
+}
+
+// isBelow reports whether every path matched by p is prefix or lies below it.
+func isBelow(p route.Pattern, prefix string) bool {
+	path := beginning(p)
+	return strings.HasPrefix(path, prefix+"/") || path == prefix && p.Type != route.TextPrefix
+}
+
+// strip removes the first of the prefixes that a path has. Where it makes no
+// difference it strips by segment, which other proxies can express.
+func (s step) strip(prefixes []string) {
+	if len(prefixes) == 0 {
+		return
+	}
+	s.add(rewrite.TrimPathText(prefixes...), func(p route.Pattern) (rewrite.Action, bool) {
+		return rewrite.TrimPathPrefix(prefixes[0]), isBelow(p, prefixes[0])
+	})
+}
+
+func stripPrefix(s step) {
+	var c struct {
+		Prefixes, Unread []string
+		ForceSlash       bool
+	}
+	if !decode(s, &c, &c.Unread) {
+		return
+	}
+	prefixes := c.Prefixes[:0]
+	for i, p := range c.Prefixes {
+		if p = strings.TrimSpace(p); p == "" {
+			s.warn(CodeDead, "prefixes[%d] is empty, so it strips nothing and hides the prefixes after it: remove it", i)
+			break
+		}
+		if strings.Contains(p, "%") {
+			s.warn(CodeNeverMatches, "prefixes[%d], %.64q, is compared with the decoded path: write the characters unescaped", i, p)
+		}
+		if p[0] != '/' {
+			s.warn(CodeNeverMatches, "no path begins with prefixes[%d], %.64q: write /%.64s", i, p, p)
+			continue
+		}
+		prefixes = append(prefixes, strings.ReplaceAll(p, "%", "%25"))
+	}
+	s.strip(prefixes)
+}
+
+// stripPrefixRegex strips the match of the first expression that matches at the
+// beginning of the path.
+func stripPrefixRegex(s step) {
+	var c struct{ Regex, Unread []string }
+	if !decode(s, &c, &c.Unread) {
+		return
+	}
+	var literals, alternatives []string
+	groups := 0
+	for i, expression := range c.Regex {
+		x := s.parse(strings.TrimSpace(expression))
+		if x == nil {
+			return
+		}
+		if text := x.Prefix(); isLiteral(x) && strings.HasPrefix(text, "/") {
+			literals = append(literals, text)
+		} else {
+			checkMatches(&s.Report, s.at, x, true)
+		}
+		if i+1 < len(c.Regex) && x.First().Empty {
+			s.fail(CodeValue, "regex[%d] matches the empty string and would hide regex[%d]: make it match at least one character", i, i+1)
+		}
+		groups += x.Groups()
+		alternatives = append(alternatives, "(?:"+x.String()+")")
+	}
+	if len(literals) == len(c.Regex) {
+		s.strip(literals)
+		return
+	}
+	s.add(rewrite.RewritePath("^(?:"+strings.Join(alternatives, "|")+")(.*)$", fmt.Sprintf("${%d}", groups+1)), nil)
+}
+
+// isLiteral reports whether x is plain text, apart from a leading anchor.
+func isLiteral(x *regex.Expr) bool {
+	shape, ok := x.Shape()
+	return ok && !shape.Fold && shape.Tail == regex.NoTail && !shape.End && x.Groups() == 0
+}
+
+func addPrefix(s step) {
+	var c struct {
+		Prefix string
+		Unread []string
+	}
+	switch {
+	case !decode(s, &c, &c.Unread):
+	case c.Prefix == "":
+		s.fail(CodeValue, "prefix is empty: write the prefix to add")
+	default:
+		s.add(rewrite.AddPathPrefix(c.Prefix), nil)
+	}
+}
+
+func replacePath(s step) {
+	var c struct {
+		Path   string
+		Unread []string
+	}
+	if decode(s, &c, &c.Unread) {
+		s.add(rewrite.SetPath(c.Path), nil)
+	}
+}
+
+func replacePathRegex(s step) {
+	var c struct {
+		Regex, Replacement string
+		Unread             []string
+	}
+	if !decode(s, &c, &c.Unread) {
+		return
+	}
+	x, with := s.parse(strings.TrimSpace(c.Regex)), strings.TrimSpace(c.Replacement)
+	if x == nil {
+		return
+	}
+	checkMatches(&s.Report, s.at, x, x.Anchored())
+	template, whole, missing := renumber(x, with, 0)
+	if missing != "" {
+		s.warn(CodeNoGroup, noGroup, missing)
+	}
+	if whole { // package rewrite has no $0
+		template, _, _ = renumber(x, with, 1)
+		s.add(rewrite.ReplacePathRegex("("+x.String()+")", template), nil)
+		return
+	}
+	// With an anchor, package rewrite can run the expression as a prefix.
+	s.add(rewrite.ReplacePathRegex(x.String(), template), func(p route.Pattern) (rewrite.Action, bool) {
+		return rewrite.ReplacePathRegex("^"+x.String(), template), canAnchor(x, p)
+	})
+}
+
+// canAnchor reports whether x lacks an anchor and yet matches each path of p as a
+// whole or not at all.
+func canAnchor(x *regex.Expr, p route.Pattern) bool {
+	shape, ok := x.Shape()
+	if !ok || shape.Anchored || shape.Fold || shape.Prefix == "" {
+		return false
+	}
+	switch shape.Tail {
+	case regex.AnyTail, regex.OptionalSlashTail:
+		if prefix, ok := strings.CutSuffix(shape.Prefix, "/"); ok && prefix != "" {
+			return isBelow(p, prefix)
+		}
+		return strings.HasPrefix(beginning(p), shape.Prefix)
+	case regex.SegmentTail, regex.SubpathTail:
+		return isBelow(p, shape.Prefix) && (shape.End || shape.Tail == regex.SegmentTail)
+	}
+	return false
+}
