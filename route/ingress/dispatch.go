@@ -167,12 +167,7 @@ func unmatched(at Source, class string, known bool) Problem {
 
 // inPrecedence returns the Ingresses by creation time, namespace and name.
 func inPrecedence(in []*Ingress) []*Ingress {
-	list := make([]*Ingress, 0, len(in))
-	for _, ing := range in {
-		if ing != nil {
-			list = append(list, ing)
-		}
-	}
+	list := slices.DeleteFunc(slices.Clone(in), func(ing *Ingress) bool { return ing == nil })
 	slices.SortStableFunc(list, func(a, b *Ingress) int {
 		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.namespace(), b.namespace()), cmp.Compare(a.Name, b.Name))
 	})

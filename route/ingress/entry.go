@@ -86,15 +86,8 @@ const (
 	RemoveHeader                     // delete the header
 )
 
-var headerActionNames = [...]string{"set", "add", "remove"}
-
 // String returns set, add or remove.
-func (a HeaderAction) String() string {
-	if a < 0 || int(a) >= len(headerActionNames) {
-		return fmt.Sprintf("HeaderAction(%d)", int8(a))
-	}
-	return headerActionNames[a]
-}
+func (a HeaderAction) String() string { return nameOf(a, "HeaderAction", "set", "add", "remove") }
 
 // StripPrefix returns the prefix that e's rules trim, if that is their only
 // change to the path. It helps to configure proxies that can only strip

@@ -75,10 +75,10 @@ func (h *headerOps) UnmarshalJSON(data []byte) error {
 
 // MarshalText returns set, add or remove, or an error for an unknown action.
 func (a HeaderAction) MarshalText() ([]byte, error) {
-	if a < 0 || int(a) >= len(headerActionNames) {
+	if a < SetHeader || a > RemoveHeader {
 		return nil, fmt.Errorf("unknown operation %v", a)
 	}
-	return []byte(headerActionNames[a]), nil
+	return []byte(a.String()), nil
 }
 
 // UnmarshalText reads what MarshalText returns. Any other text is an error, and

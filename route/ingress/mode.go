@@ -17,12 +17,13 @@ const (
 )
 
 // String returns the mode in lower case, or Mode(n) for one that is neither.
-func (m Mode) String() string {
-	switch m {
-	case Strict:
-		return "strict"
-	case Compat:
-		return "compat"
+func (m Mode) String() string { return nameOf(m, "Mode", "strict", "compat") }
+
+// nameOf returns the name of a constant that counts from 0, or typ(n) if it has
+// none.
+func nameOf[T ~int8](n T, typ string, names ...string) string {
+	if n < 0 || int(n) >= len(names) {
+		return fmt.Sprintf("%s(%d)", typ, int8(n))
 	}
-	return fmt.Sprintf("Mode(%d)", int8(m))
+	return names[n]
 }

@@ -3,6 +3,7 @@ package ingress
 // Paths and Resolve: what an Ingress routes, and to which address.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -97,20 +98,16 @@ func (w *walker) defaults() {
 			Source: in.At(rule, -1, "default-backend"), Host: host, Path: "/", Type: "Prefix", Backend: backend, Default: true,
 		})
 	}
-	served, first := make(map[string]bool), make(map[string]int)
-	var hosts []string
-	for i, rule := range in.Rules {
-		host := strings.ToLower(rule.Host)
-		if _, ok := first[host]; !ok {
-			first[host], hosts = i, append(hosts, host)
+	served := make(map[string]bool)
+	for _, rule := range w.rules {
+		if rule.Path == "/" && rule.Type != "Exact" {
+			served[strings.ToLower(rule.Host)] = true
 		}
-		served[host] = served[host] || slices.ContainsFunc(rule.Paths, func(p Path) bool {
-			return p != (Path{}) && (p.Path == "/" || p.Path == "") && p.Type != "Exact"
-		})
 	}
-	for _, host := range hosts {
-		if host != "" && !served[host] {
-			add(in.Rules[first[host]].Host, first[host])
+	for i, rule := range in.Rules {
+		if host := strings.ToLower(rule.Host); host != "" && !served[host] {
+			served[host] = true
+			add(rule.Host, i)
 		}
 	}
 	if !served[""] {
@@ -136,9 +133,7 @@ func (w *walker) resolve(at Source, ref *BackendRef) Backend {
 // ref cannot be resolved, the backend is Invalid and a problem says why. The
 // caller must set the problem's Source.
 func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem) {
-	if namespace == "" {
-		namespace = "default"
-	}
+	namespace = cmp.Or(namespace, "default")
 	b := Backend{
 		Service: Service{Namespace: namespace, Name: ref.Service, Port: ref.Port, PortName: ref.PortName},
 		Scheme:  "http", Weight: 1,

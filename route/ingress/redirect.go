@@ -3,6 +3,7 @@ package ingress
 // Redirect: an answer instead of a backend.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -100,13 +101,8 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 	}
 	var faults []error
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
-	out := &Redirector{status: r.Status, other: r.StatusOther, listenerPort: r.ListenerPort}
-	if out.status == 0 {
-		out.status = 302
-	}
-	if out.other == 0 {
-		out.other = out.status
-	}
+	status := cmp.Or(r.Status, 302)
+	out := &Redirector{status: status, other: cmp.Or(r.StatusOther, status), listenerPort: r.ListenerPort}
 	for _, status := range []int{out.status, out.other} {
 		if (status < 300 || status > 308) && status != 426 {
 			fault("status %d is not a redirect: write 301, 302, 303, 307 or 308", status)
@@ -246,20 +242,7 @@ func (r *Redirector) fromRules(req RedirectRequest) (string, error) {
 func (r *Redirector) fromQuery(u rewrite.URL) (string, error) {
 	raw, _ := query.Find(u.RawQuery, r.query)
 	value := string(query.AppendDecoded(nil, raw))
-	if value == "" || len(value) > maxLocation || checkLocation(value) != nil {
-		return "", ErrLocation
-	}
-	if value[0] == '/' {
-		if !isLocalPath(value) {
-			return "", ErrLocation
-		}
-		return value, nil
-	}
-	to, err := rewrite.Parse(value)
-	if err != nil || to.Scheme != "http" && to.Scheme != "https" || !r.hosts.Contains(to.Host) {
-		return "", ErrLocation
-	}
-	return value, nil
+	return allowed(value, r.hosts.Contains)
 }
 
 func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
@@ -299,15 +282,20 @@ func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
 		return "", nil
 	case len(location) > maxLocation:
 		return "", rewrite.ErrTooLong
-	case location == "" || checkLocation(location) != nil:
+	}
+	return allowed(location, hostname.Check)
+}
+
+// allowed returns a location that a request had a part in, if it is a path of the
+// same host, or an http or https URL whose host is acceptable.
+func allowed(location string, acceptable func(host string) bool) (string, error) {
+	switch {
+	case len(location) > maxLocation || checkLocation(location) != nil:
 		return "", ErrLocation
-	case location[0] == '/':
-		if !isLocalPath(location) {
-			return "", ErrLocation
-		}
+	case isLocalPath(location):
 		return location, nil
 	}
-	if to, err := rewrite.Parse(location); err != nil || to.Scheme != "http" && to.Scheme != "https" || !hostname.Check(to.Host) {
+	if to, err := rewrite.Parse(location); err != nil || to.Scheme != "http" && to.Scheme != "https" || !acceptable(to.Host) {
 		return "", ErrLocation
 	}
 	return location, nil

@@ -3,7 +3,6 @@ package ingress
 // Source and Problem: where something came from, and what is wrong with it.
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -73,15 +72,8 @@ const (
 	Note                    // worth knowing, nothing to do
 )
 
-var severityNames = [...]string{"error", "warning", "note"}
-
 // String returns the severity in lower case.
-func (s Severity) String() string {
-	if s < 0 || int(s) >= len(severityNames) {
-		return fmt.Sprintf("Severity(%d)", int8(s))
-	}
-	return severityNames[s]
-}
+func (s Severity) String() string { return nameOf(s, "Severity", "error", "warning", "note") }
 
 // MarshalText returns what String returns.
 func (s Severity) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
@@ -167,11 +159,9 @@ type Problem struct {
 // Error returns the problem in one line: severity, place, code and detail.
 func (p Problem) Error() string {
 	var b strings.Builder
-	b.WriteString(p.Severity.String())
-	b.WriteString(": ")
+	b.WriteString(p.Severity.String() + ": ")
 	if place := p.Source.String(); place != "" {
-		b.WriteString(place)
-		b.WriteString(": ")
+		b.WriteString(place + ": ")
 	}
 	if p.Origin.Key != "" {
 		b.WriteString(p.Origin.Key)
@@ -182,16 +172,12 @@ func (p Problem) Error() string {
 	}
 	b.WriteString(string(p.Code))
 	if p.Detail != "" {
-		b.WriteString(": ")
-		b.WriteString(p.Detail)
+		b.WriteString(": " + p.Detail)
 	}
-	for i, r := range p.Related {
-		if i == 0 {
-			b.WriteString("; see ")
-		} else {
-			b.WriteString(", ")
-		}
-		b.WriteString(r.String())
+	separator := "; see "
+	for _, r := range p.Related {
+		b.WriteString(separator + r.String())
+		separator = ", "
 	}
 	return b.String()
 }
