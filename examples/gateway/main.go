@@ -1,28 +1,27 @@
-// Command gateway is a reverse proxy that takes its routes and rewrites from
-// Ingress manifests:
+// Command gateway is a reverse proxy configured by Ingress manifests:
 //
-//	go run ./examples/gateway                       # a demonstration, then serve it
+//	go run ./examples/gateway                       # run a demo, then keep serving it
 //	go run ./examples/gateway -manifest shop.yaml   # serve your own
 //
-// It shows how the pieces of readdress fit into a program. A request takes
-// this way, all of it in proxy.go:
+// config.go builds the route table, and proxy.go takes these steps for a
+// request:
 //
-//	rewritehttp.URL   the URL as the client wrote it
-//	Input.Clean       refuse or normalise, before anything looks at it
-//	Table.Route       host, path, conditions; rules of BeforeLocation may change the route
-//	Redirect          an answer without a service
-//	AfterLocation     rules of that route
-//	pick              whose turn it is, if services share the route
-//	Forward           rules that run once for each attempt
-//	ModifyResponse    redirects and cookies, taken back to the client's URLs
+//	rewritehttp.URL   get the URL as the client wrote it
+//	Input.Clean       validate and normalize it
+//	Table.Route       match a route, running the BeforeLocation rules
+//	Redirect          send the route's redirect, if any
+//	AfterLocation     apply the route's rules
+//	pick              choose a backend by weight
+//	Forward           apply the backend's rules
+//	ModifyResponse    reverse-map Location and Set-Cookie
 //
-// and config.go shows the way of a manifest into the table. An Ingress with
-// faults is listed and the others are served. SIGHUP reads the manifest again;
-// one that is not YAML, or has no Ingress, changes nothing.
+// An invalid Ingress is reported and the others are served. SIGHUP reloads the
+// manifest. If that cannot be parsed or has no Ingress, the old configuration
+// stays.
 //
-// An Ingress with TLS usually redirects to https, which needs -cert and -key. The
-// example reads no Secrets, does not trust X-Forwarded-Proto, and serves no routes
-// other than Ingresses.
+// An Ingress with TLS usually redirects to https, which needs -cert and -key.
+// The example reads no Secrets, does not trust X-Forwarded-Proto, and serves no
+// routes other than Ingresses.
 package main
 
 import (

@@ -54,8 +54,9 @@ const (
 	// ImplementationSpecific.
 	CodePathType ingress.Code = "nginx-path-type"
 	// CodeRegex: a regular expression is malformed, too large or not supported by RE2.
-	// The path is not served; if it is access-controlled, everything under its literal
-	// prefix answers 500. Fix: avoid the construct named in the message.
+	// Such a path is omitted, or its literal prefix answers 500 if it has access
+	// control. In a snippet, it makes the paths answer 500. Fix: avoid the construct
+	// named in the message.
 	CodeRegex ingress.Code = "nginx-regex"
 	// CodeEscapes: a regular expression contains a character that is always escaped in
 	// a path, such as a space. Unlike nginx, readdress matches the escaped path, so it
@@ -92,8 +93,8 @@ const (
 
 // Values.
 const (
-	// CodeValue: an annotation has an invalid value and is not applied. Fix: use a
-	// value that the message suggests.
+	// CodeValue: an annotation has an invalid value; the message gives the effect.
+	// Fix: use a value that the message suggests.
 	CodeValue ingress.Code = "nginx-value"
 	// CodeStatus: a redirect status is invalid, so the default is used. Fix: use 301,
 	// 302, 303, 307 or 308.
@@ -111,8 +112,8 @@ const (
 	// CodeRefused: an unsupported annotation, such as custom-http-errors, is not
 	// applied. Fix: implement it in the proxy and list it in Options.Handled.
 	CodeRefused ingress.Code = "nginx-refused"
-	// CodeProtocol: the backend protocol is not supported. Fix: use HTTP, HTTPS, GRPC
-	// or GRPCS, or implement it in the proxy.
+	// CodeProtocol: the backend protocol is not supported. With FCGI the paths answer
+	// 500. Fix: use HTTP, HTTPS, GRPC or GRPCS, or implement it in the proxy.
 	CodeProtocol ingress.Code = "nginx-backend-protocol"
 	// CodeNoEffect: an annotation has no effect, such as x-forwarded-prefix without
 	// rewrite-target. Fix: remove it, or whatever overrides it.
@@ -123,8 +124,9 @@ const (
 	// CodeCorsOrigin: the allowed origins do not fit one static header, so no CORS
 	// headers are set. Fix: allow one origin or "*".
 	CodeCorsOrigin ingress.Code = "nginx-cors-origin"
-	// CodeForeign: an annotation belongs to another controller and has no effect.
-	// Fix: use this controller's equivalent, or change the ingress class.
+	// CodeForeign: an annotation belongs to another controller and has no effect. If it
+	// was access control, the path is open. Fix: use this controller's equivalent, or
+	// change the ingress class.
 	CodeForeign ingress.Code = "foreign-dialect"
 )
 
@@ -174,9 +176,9 @@ const (
 
 // Snippets.
 const (
-	// CodeSnippet: a snippet directive is not supported. If it could restrict access,
-	// the affected paths answer 500. Fix: replace it with an annotation, or implement
-	// it in the proxy.
+	// CodeSnippet: a snippet directive is invalid or unsupported. If it could reject,
+	// answer or rewrite requests, the paths answer 500. Fix: use an annotation, or
+	// implement it in the proxy.
 	CodeSnippet ingress.Code = "nginx-snippet"
 	// CodeSnippetChain: a snippet relies on nginx's control flow between rewrites,
 	// redirects or locations. In readdress each rewrite sees the previous one's result,
