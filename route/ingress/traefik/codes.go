@@ -25,7 +25,7 @@ const (
 	// than $1x.
 	CodeNoGroup ingress.Code = "traefik-no-group"
 	// CodeNeverMatches: a prefix or regular expression can never match, because it
-	// lacks the leading slash or is escaped differently from the path. Fix: use the
+	// begins or is escaped differently from the path or URL. Fix: use the
 	// spelling that the message suggests.
 	CodeNeverMatches ingress.Code = "traefik-never-matches"
 	// CodeTextPrefix: in Compat mode the Prefix path /foo also matches /foobar.

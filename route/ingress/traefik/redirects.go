@@ -74,6 +74,9 @@ func (s step) redirectByURL(expression, with string, withAt rewrite.Origin, perm
 	if x == nil {
 		return nil
 	}
+	if x.Anchored() && strings.HasPrefix(x.Prefix(), "/") {
+		s.warn(CodeNeverMatches, "%.64q never matches, because it is compared with the whole URL: begin it with ^https?://[^/]+", expression)
+	}
 	if text, _, missing := renumber(x, with, 0); missing != "" {
 		s.Warn(CodeNoGroup, withAt, noGroup, missing)
 		with = text
