@@ -34,7 +34,7 @@ const (
 	// answers 500. Fix: give one replacement path per prefix.
 	CodeReplacement ingress.Code = "contour-replacement"
 	// CodeRedirect: a redirect is invalid, so the route answers 500. Fix: use status
-	// 301 or 302, and either path or prefix.
+	// 301, 302, 303, 307 or 308, and either path or prefix.
 	CodeRedirect ingress.Code = "contour-redirect"
 	// CodeNoBoundary: a prefix is rewritten as a string, so /foo also rewrites
 	// /foosball. Fix: use /foo/, which Strict mode matches by segment.

@@ -114,7 +114,7 @@ type ReplacePrefix struct {
 type RequestRedirectPolicy struct {
 	Scheme, Hostname string
 	Port             int
-	StatusCode       int    // 301 or 302; 0: 302
+	StatusCode       int    // 301, 302, 303, 307 or 308; 0: 302
 	Path             string // the whole path
 	Prefix           string // in place of the prefix by which the route was found
 	Unread           []string

@@ -3,6 +3,7 @@ package contour
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -157,8 +158,8 @@ func (f field) redirect(p *RequestRedirectPolicy, m match) *ingress.Redirect {
 	add(p.Path != "", "path", rewrite.SetPath(p.Path))
 	switch {
 	case !f.complete(class.Answer, p.Unread):
-	case to.Status != 301 && to.Status != 302:
-		f.child("statusCode").fail(class.Answer, CodeRedirect, "%d is not a valid status: write 301 or 302", p.StatusCode)
+	case !slices.Contains([]int{301, 302, 303, 307, 308}, to.Status):
+		f.child("statusCode").fail(class.Answer, CodeRedirect, "%d is not a valid status: write 301, 302, 303, 307 or 308", p.StatusCode)
 	case p.Prefix != "" && p.Path != "":
 		f.child("path").fail(class.Answer, CodeRedirect, "path and prefix exclude each other: keep one")
 	case p.Prefix != "" && m.kind != kindPrefix:

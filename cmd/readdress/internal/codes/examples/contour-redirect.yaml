@@ -6,4 +6,4 @@ metadata:
 spec:
   virtualhost: {fqdn: shop.example}
   routes:
-  - requestRedirectPolicy: {hostname: new.example, statusCode: 307}
+  - requestRedirectPolicy: {hostname: new.example, statusCode: 304}
