@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // The limits of a route together with the includes that lead to it.
@@ -48,6 +49,20 @@ func (m *match) pattern() route.Pattern {
 		p.Type = route.TextPrefix
 	}
 	return p
+}
+
+// entry returns an entry for the requests of m. Envoy presents the method as the
+// header :method.
+func (m *match) entry() ingress.Entry {
+	e := ingress.Entry{Pattern: m.pattern(), When: route.Conditions{Query: m.when.Query}}
+	for _, c := range m.when.Headers {
+		if c.Name == ":method" && c.Test == route.Equals {
+			e.When.Methods = []string{c.Value}
+		} else {
+			e.When.Headers = append(e.When.Headers, c)
+		}
+	}
+	return e
 }
 
 // A fault is an invalid condition.

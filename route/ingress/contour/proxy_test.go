@@ -322,3 +322,11 @@ func TestDecodeFaults(t *testing.T) {
 		assert.NoError(t, json.Unmarshal([]byte(text), &p), text)
 	}
 }
+
+func TestMethodCondition(t *testing.T) {
+	for method, want := range map[string]string{"GET": "http://h/", "POST": "404"} {
+		got := contour.Translate([]*contour.HTTPProxy{root(t, `{"conditions": [{"header": {"name": ":method", "exact": "`+method+`"}}], `+service+`}`)}, nil)
+		assert.Empty(t, got.Problems)
+		assert.Equal(t, want, ask(t, got.Entries, "http://h/", nil))
+	}
+}

@@ -35,7 +35,7 @@ func (all spellings) add(p route.Pattern) {
 
 // route returns the entry of a route, which is only valid if f is not closed afterwards.
 func (f field) route(r *Route, m match, spelled spellings) ingress.Entry {
-	e := ingress.Entry{Pattern: m.pattern(), When: m.when}
+	e := m.entry()
 	redirects := r.RequestRedirectPolicy != nil
 	if (redirects || len(r.Services) > 0) && hasField(r.Unread, "directResponsePolicy") {
 		f.child("directResponsePolicy").fail(class.Answer, CodeRoute, "the route also has services or a redirect: keep one of them")

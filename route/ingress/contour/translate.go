@@ -106,7 +106,7 @@ func (w *walk) serve(spec field, root *object, host string) {
 		f := spec.child("virtualhost.tls")
 		if vh.TLS.Passthrough {
 			if f.unread([]string{"passthrough"}, nil); f.Closed() {
-				w.emit(f, ingress.Entry{Pattern: all.pattern()}, true)
+				w.emit(f, all.entry(), true)
 			}
 			return
 		}

@@ -81,7 +81,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 			w.emit(f, f.route(r, m, spelled), r.PermitInsecure)
 		case f.Closed(): // no broader route may get its requests
 			f.Fail(class.Guard, CodeCondition, fault.at, "%s", fault.detail)
-			w.emit(f, ingress.Entry{Pattern: m.pattern(), When: m.when}, r.PermitInsecure)
+			w.emit(f, m.entry(), r.PermitInsecure)
 		default:
 			w.leaveOut(f, m, fault)
 		}
@@ -128,7 +128,7 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 	const format = "HTTPProxy %.64s/%.64s is not included, because %s"
 	if closes {
 		f.fail(class.Answer, CodeInclude, format, name.namespace, name.name, cause)
-		w.emit(f, ingress.Entry{Pattern: m.pattern(), When: m.when}, true)
+		w.emit(f, m.entry(), true)
 	} else {
 		f.error(CodeInclude, format, name.namespace, name.name, cause)
 	}
