@@ -39,7 +39,7 @@ var unsupported = map[class.Class][]string{
 	class.Limit:  {"rateLimitPolicy"},
 	class.Harmless: {
 		"enableWebsockets", "timeoutPolicy", "retryPolicy", "healthCheckPolicy", "loadBalancerPolicy", "healthPort", "slowStartPolicy",
-		"ingressClassName", "tcpproxy", "status", "minimumProtocolVersion", "maximumProtocolVersion", "enableFallbackCertificate",
+		"ingressClassName", "status", "minimumProtocolVersion", "maximumProtocolVersion", "enableFallbackCertificate",
 	},
 }
 
@@ -100,6 +100,7 @@ func (f field) unread(names []string, values *guardValues) {
 	for _, name := range names {
 		switch f, c := f.child(name), classOf(name); {
 		case slices.Contains(f.Handled, name), values.admitsEveryone(name):
+		case f.at.Key == "spec.tcpproxy": // reported with the root whose https it takes
 		case c == "":
 			f.warn(CodeUnknown, "this field is unknown and is ignored: check the spelling")
 		case c == class.Harmless:

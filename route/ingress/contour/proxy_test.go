@@ -330,3 +330,12 @@ func TestMethodCondition(t *testing.T) {
 		assert.Equal(t, want, ask(t, got.Entries, "http://h/", nil))
 	}
 }
+
+func TestTCPProxyTakesHTTPS(t *testing.T) {
+	got := contour.Translate([]*contour.HTTPProxy{decode(t, "root", `{"virtualhost": {"fqdn": "h", "tls": {"secretName": "s"}}, "tcpproxy": {},
+		"routes": [{`+service+`}, {"conditions": [{"prefix": "/plain"}], "permitInsecure": true, `+service+`}]}`)}, nil)
+	assert.Equal(t, []ingress.Code{contour.CodeUnsupported}, codes(got.Problems))
+	for url, want := range map[string]string{"https://h/": "500", "https://h/plain": "500", "http://h/": "301 https://h/", "http://h/plain": "http://h/plain"} {
+		assert.Equal(t, want, ask(t, got.Entries, url, nil), url)
+	}
+}

@@ -8,7 +8,9 @@ import (
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
@@ -114,6 +116,12 @@ func (w *walk) serve(spec field, root *object, host string) {
 			f.warn(CodeUnsupported, "there is no secretName, so http is not redirected to https: add one")
 		}
 		f.unread(vh.TLS.Unread, vh.guards)
+	}
+	if hasField(root.Unread, "tcpproxy") && !slices.Contains(spec.Handled, "tcpproxy") {
+		f := spec.child("tcpproxy").apart()
+		f.fail(class.Answer, CodeUnsupported, "a TCP proxy takes all https requests of the host: implement it in the proxy and list it in Options.Handled")
+		w.emit(f, ingress.Entry{Pattern: all.pattern(), When: route.Conditions{Scheme: "https"}}, true)
+		w.scheme = "http"
 	}
 	w.visit(spec, root, all, 0)
 }

@@ -38,7 +38,8 @@ type site struct {
 	root    ingress.Source
 	host    string
 	toHTTPS bool
-	cut     bool // the budget ran out
+	scheme  string // the only one that routes serve, or ""
+	cut     bool   // the budget ran out
 }
 
 // visit writes the entries of o and of what it includes. Its own come first but are
@@ -153,6 +154,7 @@ func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 		e = ingress.Entry{Pattern: e.Pattern, When: e.When, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
 	}
 	e.Source, e.Pattern.Host = f.Source, w.host
+	e.When.Scheme = cmp.Or(e.When.Scheme, w.scheme)
 	e.Source.Part = strings.TrimSuffix(w.host+e.Pattern.Path, "/")
 	w.sources[e.Source]++
 	if n := w.sources[e.Source]; n > 1 {
@@ -160,6 +162,9 @@ func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 	}
 	if w.toHTTPS && !permitInsecure {
 		f.Out.Entries = append(f.Out.Entries, dialect.HTTPS{Status: 301, Origin: rewrite.Origin{Key: "spec.virtualhost.tls"}}.Entry(&e, "https"))
+		if e.When.Scheme == "http" {
+			return
+		}
 	}
 	f.Out.Entries = append(f.Out.Entries, e)
 }
