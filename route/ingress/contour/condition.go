@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
 // The limits of a route together with the includes that lead to it.
@@ -110,6 +111,20 @@ func (m match) join(f field, list []Condition) (match, *fault) {
 		first = f.child("conditions").fault("the conditions on %.64s, here and in the includes, contradict each other: remove one", name)
 	}
 	return m, first
+}
+
+// widen drops the conditions of m if a table would reject them, and cuts an
+// expression that is too costly to its beginning.
+func (m *match) widen(f field) (first *fault) {
+	for _, err := range judge.Route(m.pattern(), m.entry().When, f.cluster) {
+		first = cmp.Or(first, f.child("conditions").fault("%v", err.Err))
+		if err.Field != "Pattern.Path" {
+			m.when = route.Conditions{}
+		} else if m.kind == kindRegex {
+			m.path, m.kind = regex.Beginning(m.path), kindPrefix
+		}
+	}
+	return first
 }
 
 func (m *match) tests() int { return len(m.when.Headers) + len(m.when.Query) }

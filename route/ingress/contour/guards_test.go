@@ -45,7 +45,12 @@ func TestGuardValues(t *testing.T) {
 }
 
 func TestGuardedRouteWithInvalidCondition(t *testing.T) {
-	for _, conditions := range []string{`{"regex": "/admin/(?!public).*"}`, `{"header": {"name": "A", "notexact": "1"}}, {"prefix": "/admin"}`} {
+	for _, conditions := range []string{
+		`{"regex": "/admin/(?!public).*"}`,
+		`{"regex": "/admin/(a|bc){1000}"}`,
+		`{"header": {"name": ":authority", "exact": "h"}}, {"prefix": "/admin"}`,
+		`{"header": {"name": "A", "notexact": "1"}}, {"prefix": "/admin"}`,
+	} {
 		got := contour.Translate([]*contour.HTTPProxy{root(t, `{"conditions": [`+conditions+`], "authPolicy": {}, `+service+`}, {`+service+`}`)}, nil)
 		assert.Equal(t, "500", ask(t, got.Entries, "http://h/admin/x", nil), conditions)
 		assert.Equal(t, "http://h/x", ask(t, got.Entries, "http://h/x", nil), conditions)

@@ -77,6 +77,9 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 		f, r := spec.item("routes", i).apart(), &routes[i]
 		f.Source.Rule, f.Source.Path = i, 0
 		f.unread(r.Unread, r.guards)
+		if f.Closed() {
+			faults[i] = cmp.Or(faults[i], m.widen(f))
+		}
 		switch fault := faults[i]; {
 		case fault == nil:
 			w.emit(f, f.route(r, m, spelled), r.PermitInsecure)
