@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -165,4 +166,17 @@ func TestWritePriorities(t *testing.T) {
 			}
 		})
 	}
+}
+
+// All entries are on one host, each in its own namespace, and below one prefix.
+func TestWriteIsLinear(t *testing.T) {
+	cost.NewCounter(t).Linear("Write", 100, func(n int) func() {
+		entries := []ingress.Entry{entry(route.Pattern{Host: "h", Path: "/a", Priority: 1})}
+		for i := range n {
+			e := entry(route.Pattern{Host: "h", Path: fmt.Sprint("/a/", i)})
+			e.Source.Namespace = fmt.Sprint("n", i)
+			entries = append(entries, e)
+		}
+		return func() { gateway.Write(entries, nil) }
+	})
 }

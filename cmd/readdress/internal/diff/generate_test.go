@@ -36,6 +36,8 @@ spec:
 	for _, c := range []struct{ name, format, a, b string }{
 		{"a regular expression before prefixes", web("traefik", "h.example", "/%s/[0-9]+$", traefik+"router.pathmatcher: PathRegexp"), "a", "b"},
 		{"a regular expression with an escape", web("kong", "h.example", "/~/x%%2F%s$", ""), "a", "b"},
+		{"a priority", web("kong", "h.example", "/~/a/[0-9]+", "konghq.com/regex-priority: '%s'") + "---\n" +
+			strings.ReplaceAll(web("kong", "h.example", "/~/a/.+", "konghq.com/regex-priority: '2'"), "name: w", "name: x"), "1", "3"},
 		{"a space in a value", header("v1, %s"), "v2", "v3"},
 		{"a slash before a value", header("/v%s"), "1", "2"},
 		{"the second of two letters", header("v1%s"), "|v2", ""},
