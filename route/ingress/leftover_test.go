@@ -1,0 +1,92 @@
+package ingress_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/bfe"
+	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/haproxy"
+	"github.com/readdress/readdress/route/ingress/kong"
+	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/traefik"
+)
+
+var allClasses = []string{"nginx", "haproxy", "haproxy-ingress", "traefik", "contour", "kong", "bfe"}
+
+// dispatchOne dispatches an Ingress with one path to all dialects.
+func dispatchOne(t *testing.T, class string, onIngress, onService map[string]string) (closed bool, problems []ingress.Problem) {
+	t.Helper()
+	var all []ingress.Registration
+	for _, r := range []ingress.Rewriter{nginx.New(nil), haproxy.New(nil), traefik.New(nil), contour.New(nil), kong.New(nil), bfe.New(nil)} {
+		all = append(all, ingress.Registration{Rewriter: r})
+	}
+	d, err := ingress.NewDispatcher(all...)
+	require.NoError(t, err)
+	path := ingress.Path{Path: "/a", Type: "Exact", Backend: &ingress.BackendRef{Service: "web", Port: 80}}
+	in := &ingress.Ingress{Name: "web", ClassName: class, Annotations: onIngress, Rules: []ingress.Rule{{Host: "h", Paths: []ingress.Path{path}}}}
+	result := d.Dispatch([]*ingress.Ingress{in}, &ingress.Cluster{Service: func(_, _ string) (ingress.ServiceInfo, bool) {
+		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: onService}, true
+	}})
+	require.Len(t, result.Entries, 1)
+	return result.Entries[0].Backends[0].Invalid, result.Problems
+}
+
+// A guard closes the path under its own class, and gets a warning under any other.
+func TestGuardsOfEveryPair(t *testing.T) {
+	type classes = []string
+	for _, g := range []struct {
+		key, value, owner string
+		readBy            classes
+		onService         bool
+	}{
+		{"nginx.ingress.kubernetes.io/auth-url", "https://login/", "ingress-nginx", classes{"nginx"}, false},
+		{"nginx.ingress.kubernetes.io/server-snippet", "deny all;", "ingress-nginx", classes{"nginx"}, false},
+		{"nginx.org/basic-auth-secret", "users", "F5", nil, false},
+		{"haproxy.org/allow-list", "10.0.0.0/8", "HAProxy Technologies", classes{"haproxy"}, false},
+		{"haproxy.org/backend-config-snippet", "http-request deny", "HAProxy Technologies", classes{"haproxy"}, true},
+		{"haproxy-ingress.github.io/oauth", "oauth2_proxy", "haproxy-ingress", classes{"haproxy", "haproxy-ingress"}, false},
+		{"traefik.ingress.kubernetes.io/router.middlewares", "default-login@kubernetescrd", "Traefik", classes{"traefik"}, false},
+		{"ingress.kubernetes.io/allowed-hosts", "h", "Traefik", classes{"traefik"}, false},
+		{"konghq.com/plugins", "key-auth", "Kong", classes{"kong"}, false},
+		{"konghq.com/plugins", "key-auth", "Kong", classes{"kong"}, true},
+	} {
+		for _, class := range allClasses {
+			t.Run(class+" "+g.key, func(t *testing.T) {
+				onIngress, onService := map[string]string{g.key: g.value}, map[string]string(nil)
+				if g.onService {
+					onIngress, onService = onService, onIngress
+				}
+				closed, problems := dispatchOne(t, class, onIngress, onService)
+				require.Equal(t, slices.Contains(g.readBy, class), closed, problems)
+				if closed {
+					return
+				}
+				require.Len(t, problems, 1)
+				assert.Equal(t, ingress.Warning, problems[0].Severity)
+				assert.Equal(t, nginx.CodeForeign, problems[0].Code)
+				for _, text := range []string{g.key, g.owner, "the path is open"} {
+					assert.Contains(t, problems[0].Detail, text)
+				}
+			})
+		}
+	}
+}
+
+// cert-manager's solver has an allow list of everyone, under any prefix and class.
+func TestAllowListOfEveryone(t *testing.T) {
+	for _, key := range []string{
+		"nginx.ingress.kubernetes.io/whitelist-source-range", "ingress.kubernetes.io/whitelist-source-range", "haproxy.org/allow-list",
+		"haproxy-ingress.github.io/allowlist-source-range", "traefik.ingress.kubernetes.io/whitelist-source-range",
+	} {
+		for _, class := range allClasses {
+			closed, problems := dispatchOne(t, class, map[string]string{key: "0.0.0.0/0,::/0"}, nil)
+			assert.False(t, closed, "%s %s", class, key)
+			assert.Empty(t, problems, "%s %s", class, key)
+		}
+	}
+}
