@@ -13,7 +13,7 @@ import (
 )
 
 // judge reports the actions that do not compile. Most are seen to be right at
-// a glance; rewrite.Compile, which would cost more than all that Parse does,
+// a glance; rewrite.Validate, which allocates for each rule,
 // is asked about the others only. (It also bounds what a hook compiles to, far
 // beyond what the few path actions of this grammar can reach.)
 func (p *parser) judge() {
@@ -29,7 +29,7 @@ func (p *parser) judge() {
 	if len(rules) == 0 && (opts == nil || len(opts.AllowedHosts) == 0) {
 		return
 	}
-	_, err := rewrite.Compile(rules, opts)
+	err := rewrite.Validate(rules, opts)
 	faults, _ := errors.AsType[rewrite.RuleErrors](err)
 	for _, f := range faults {
 		if f.Index < 0 {

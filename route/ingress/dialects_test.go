@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -58,5 +59,29 @@ func TestPlaceOfPattern(t *testing.T) {
 			assert.Equal(t, ingress.CodeBadEntry, problems[0].Code, rw.Name())
 			assert.Equal(t, key, problems[0].Origin.Key, rw.Name())
 		}
+	}
+}
+
+func TestPriorityLeavesExactPathsOfOtherDialects(t *testing.T) {
+	dialect := func(name string, patterns ...route.Pattern) ingress.Registration {
+		match := func(in *ingress.Ingress, _ *ingress.Cluster) bool { return in.Name == name }
+		return ingress.Registration{Rewriter: ingress.Each(name, match, func(in *ingress.Ingress, _ *ingress.Cluster) (out ingress.Translation) {
+			for i, p := range patterns {
+				out.Entries = append(out.Entries, ingress.Entry{Source: in.At(0, i, ""), Pattern: p})
+			}
+			return out
+		})}
+	}
+	exact := func(path string, priority int) route.Pattern {
+		return route.Pattern{Path: path, Type: route.Exact, Priority: priority}
+	}
+	d, err := ingress.NewDispatcher(
+		dialect("a", route.Pattern{Path: "/api", Priority: 9}, exact("/api/own", 0), exact("/both", 1)),
+		dialect("b", exact("/api/other", 0), exact("/both", 0)))
+	require.NoError(t, err)
+	table, _ := buildEntries(d.Dispatch([]*ingress.Ingress{{Name: "a"}, {Name: "b"}}, nil).Entries...)
+	for path, want := range map[string]string{"/api/own": "a /api", "/api/other": "b /api/other", "/both": "a /both"} {
+		e, _ := table.Lookup("h", path)
+		assert.Equal(t, want, e.Source.Name+" "+e.Pattern.Path)
 	}
 }

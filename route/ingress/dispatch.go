@@ -147,6 +147,9 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		result.Problems = append(result.Problems, t.Problems...)
 	}
 	all := Translation{merge(lists, rank), result.Problems}
+	if len(lists) > 1 {
+		keepExactFirst(all.Entries, func(e *Entry) string { return result.Decisions[rank[e.Source.Object()]].Rewriter })
+	}
 	all.Validate(c)
 	all.dropCompanions() // last, because an entry that is left out shadows nothing
 	result.Entries, result.Problems = all.Entries, all.Problems

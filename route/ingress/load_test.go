@@ -12,15 +12,18 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// A workload is a typical Ingress of one controller. Each copy has its own host,
-// two paths and a Service, and every other one has TLS.
+// A workload is a typical Ingress of one controller. Each copy has its own two
+// paths and Service, and every other one has TLS.
 type workload struct {
 	name, class    string
 	path, pathType string            // path has a %d
 	annotations    map[string]string // a value may have a %d
 }
 
-const specific = "ImplementationSpecific"
+const (
+	specific = "ImplementationSpecific"
+	ownHost  = "app%d.example.com"
+)
 
 var workloads = []workload{
 	{"nginx/plain", "nginx", "/app%d", "Prefix", map[string]string{"nginx.ingress.kubernetes.io/proxy-body-size": "8m"}},
@@ -37,9 +40,9 @@ var workloads = []workload{
 	{"bfe/plain", "bfe", "/app%d", "Prefix", map[string]string{"bfe.ingress.kubernetes.io/rewrite-url.path-prefix-trim": `[{"params": "/app%d"}]`}},
 }
 
-func (w workload) ingress(i int) *ingress.Ingress {
+func (w workload) ingress(host string, i int) *ingress.Ingress {
 	number := strings.NewReplacer("%d", fmt.Sprint(i)).Replace
-	name, host := number("app%d"), number("app%d.example.com")
+	name, host := number("app%d"), number(host)
 	backend := &ingress.BackendRef{Service: name, Port: 80}
 	in := &ingress.Ingress{Namespace: "team", Name: name, ClassName: w.class, Annotations: map[string]string{}}
 	in.Rules = []ingress.Rule{{Host: host, Paths: []ingress.Path{
@@ -56,7 +59,7 @@ func (w workload) ingress(i int) *ingress.Ingress {
 }
 
 // loader returns a function that loads n Ingresses of the workloads, in turns.
-func loader(tb testing.TB, n int, mix ...workload) func() {
+func loader(tb testing.TB, host string, n int, mix ...workload) func() {
 	var regs []ingress.Registration
 	for _, rw := range rewriters() {
 		regs = append(regs, ingress.Registration{Rewriter: rw})
@@ -67,7 +70,7 @@ func loader(tb testing.TB, n int, mix ...workload) func() {
 	}
 	list, middlewares := make([]*ingress.Ingress, n), make(map[string][]byte)
 	for i := range list {
-		list[i] = mix[i/2%len(mix)].ingress(i)
+		list[i] = mix[i/2%len(mix)].ingress(host, i)
 		middlewares[list[i].Name] = fmt.Appendf(nil, `{"spec": {"stripPrefix": {"prefixes": ["/app%d"]}}}`, i)
 	}
 	cluster := &ingress.Cluster{Object: func(ref ingress.ObjectRef) ([]byte, bool) {
@@ -87,7 +90,7 @@ func loader(tb testing.TB, n int, mix ...workload) func() {
 func BenchmarkLoad(b *testing.B) {
 	run := func(name string, mix ...workload) {
 		b.Run(name, func(b *testing.B) {
-			load := loader(b, 1000, mix...)
+			load := loader(b, ownHost, 1000, mix...)
 			b.ReportAllocs()
 			for b.Loop() {
 				load()

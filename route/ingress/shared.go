@@ -3,6 +3,7 @@ package ingress
 // Hosts that several objects, or several dialects, share.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/readdress/readdress/route"
@@ -41,4 +42,28 @@ func (t *Translation) dropCompanions() {
 		}
 	}
 	t.Entries = kept
+}
+
+// keepExactFirst raises the exact paths of a dialect without priorities on a host
+// where another has positive ones, which are only meant to order its own paths.
+func keepExactFirst(entries []Entry, dialect func(*Entry) string) {
+	highest := make(map[string]int) // by host
+	priorities := make(map[route.Pattern]int)
+	ordered := make(map[[2]string]bool) // by host and dialect
+	for i := range entries {
+		if e := &entries[i]; e.Pattern.Priority > 0 {
+			p := e.Pattern.Canonical()
+			p.Priority = 0
+			highest[p.Host] = max(highest[p.Host], e.Pattern.Priority)
+			priorities[p] = max(priorities[p], e.Pattern.Priority)
+			ordered[[2]string{p.Host, dialect(e)}] = true
+		}
+	}
+	for i := range entries {
+		e := &entries[i]
+		if len(ordered) > 0 && e.Pattern.Type == route.Exact && e.Pattern.Priority == 0 && !ordered[[2]string{e.host(), dialect(e)}] {
+			// Equal paths get equal priorities, so that the older one wins.
+			e.Pattern.Priority = cmp.Or(priorities[e.Pattern.Canonical()], highest[e.host()])
+		}
+	}
 }

@@ -115,7 +115,7 @@ func (f field) cookie(e *ingress.Entry, name string, r *Rewrite, kind rewrite.Ma
 	f.unread(r.Unread, nil)
 	m := rewrite.Mapping{Kind: kind, From: "~.*", To: strings.ReplaceAll(r.Value, "$", "$$")}
 	earlier := slices.IndexFunc(e.Back, func(other rewrite.Mapping) bool { return other.Kind == kind })
-	switch _, err := rewrite.CompileMappings([]rewrite.Mapping{m}, nil); {
+	switch err := rewrite.ValidateMappings([]rewrite.Mapping{m}, nil); {
 	case earlier >= 0 && e.Back[earlier] != m:
 		f.error(CodeCookie, "an earlier policy already applies to every cookie, including %.64q: use one policy", name)
 	case err != nil:
