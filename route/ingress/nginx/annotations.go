@@ -20,6 +20,7 @@ var onOff = dialect.Switch("on or off", `"on" or "off"`, func(text string) (on, 
 
 var annotations = dialect.New(dialect.Table[*object]{
 	Controller: dialect.IngressNginx,
+	Untrimmed:  true,
 	Foreign:    []string{"nginx.org/", "nginx.com/"},
 	Codes:      dialect.Codes{Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Unsupported: CodeRefused, Closed: CodeAccess},
 	Rows: []dialect.Row[*object]{

@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A plan is everything that was decided, ready to be written as entries.
@@ -61,9 +62,11 @@ func (p *plan) locate(o *object) (list []*location) {
 	var fallbacks []*location
 	for i := range o.paths {
 		path := &o.paths[i]
-		s := p.servers[hostKey(path.Host)]
-		list = appendLocations(list, o, s, path)
-		if path == s.firstPath && s.hasDefaultLocation() {
+		s := p.servers[dialect.HostKey(path.Host)]
+		if path.Path != "" {
+			list = appendLocations(list, o, s, path)
+		}
+		if s.hasDefaultLocation() && (path == s.firstPath || path.Path == "" && !o.compat) {
 			fallbacks = appendDefaultLocation(fallbacks, o, s, path)
 		}
 	}
@@ -101,12 +104,12 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 // without one. It has no Service, so it matters only if it redirects.
 func appendDefaultLocation(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
-	cause, redirects := l.redirectCause()
-	if l.Closed() || !redirects {
-		return list
+	cause, redirects := o.redirectCause(s)
+	bare := first.Path == ""
+	if redirects && !bare && !l.Closed() {
+		o.quirk(&l.Report, CodeDefaultLocation, cause, "the host has no path /, so its other paths are redirected too", "only the paths of the Ingress are")
 	}
-	o.quirk(&l.Report, CodeDefaultLocation, cause, "the host has no path /, so its other paths are redirected too", "only the paths of the Ingress are")
-	if !o.compat {
+	if l.Closed() || !bare && !(redirects && o.compat) {
 		return list
 	}
 	l.p.Source.Path, l.p.Source.Part = -1, "default-location"
@@ -116,14 +119,14 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 	return append(list, l)
 }
 
-// redirectCause returns the first annotation that redirects requests of l.
-func (l *location) redirectCause() (at rewrite.Origin, ok bool) {
-	for _, s := range l.s.snippetsOf(l.o) {
-		if len(s.redirects) > 0 {
-			return s.origin, true
+// redirectCause returns the first annotation that redirects o's requests on a host.
+func (o *object) redirectCause(s *server) (at rewrite.Origin, ok bool) {
+	for _, snippet := range s.snippetsOf(o) {
+		if len(snippet.redirects) > 0 {
+			return snippet.origin, true
 		}
 	}
-	switch o := l.o; {
+	switch {
 	case o.redirect != nil:
 		return o.redirect.Origin(), true
 	case o.target != nil && o.target.absolute:
@@ -131,7 +134,7 @@ func (l *location) redirectCause() (at rewrite.Origin, ok bool) {
 	case o.forceSSL:
 		return o.Get("force-ssl-redirect").Origin(), true
 	}
-	return atSSLRedirect, l.toHTTPS()
+	return atSSLRedirect, o.wantsHTTPS(s)
 }
 
 var (
@@ -159,7 +162,7 @@ func (p *plan) attach(canaries []*object) {
 	}
 	for _, o := range canaries {
 		for _, path := range o.paths {
-			main := oldest[place{hostKey(path.Host), keyOf(&path)}]
+			main := oldest[place{dialect.HostKey(path.Host), keyOf(&path)}]
 			switch r := o.For(path.Source); {
 			case main == nil:
 				r.Error(CodeCanaryAlone, atCanary, "no other Ingress has this host, path and pathType, so the canary gets no requests: create the main Ingress")

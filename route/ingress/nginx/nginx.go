@@ -13,6 +13,7 @@ import (
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A Mode says whose rules apply where the controller and Kubernetes disagree.
@@ -84,7 +85,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 
 func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, out *ingress.Translation) *object {
 	compat := r.Mode == Compat
-	o := &object{in: in, env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
+	o := &object{hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
 	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, compat
 	first := len(out.Problems)
 	o.paths = o.Open(in, c)
@@ -93,11 +94,28 @@ func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, out *ingress.Tr
 		readCanary(o, canary) // it inherits everything else
 	} else {
 		o.Apply(o)
+		o.addBareHosts(in, first)
 	}
 	if o.needsLogin && o.Omitted() {
 		o.Outcome = class.Closed // or a broader path would serve its requests unguarded
 	}
 	return o
+}
+
+// addBareHosts adds an empty path for each rule that has only a host, since the
+// default location of that host can redirect. If it does, the warning about the
+// rule, among the problems from first on, is withdrawn.
+func (o *object) addBareHosts(in *ingress.Ingress, first int) {
+	_, redirects := o.redirectCause(new(server))
+	redirects = redirects || o.appRoot != nil || o.www
+	own := slices.DeleteFunc(o.Out.Problems[first:], func(p ingress.Problem) bool {
+		bare := p.Code == ingress.CodeNoRule && p.Source.Rule >= 0 && in.Rules[p.Source.Rule].Host != ""
+		if bare && (redirects || o.compat) {
+			o.paths = append(o.paths, ingress.PathRule{Source: p.Source, Host: in.Rules[p.Source.Rule].Host, Default: true})
+		}
+		return bare && redirects
+	})
+	o.Out.Problems = o.Out.Problems[:first+len(own)]
 }
 
 // scopeGuards works out which paths the reported guards of o cover.

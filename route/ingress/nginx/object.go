@@ -34,9 +34,8 @@ func (e env) quirk(r *dialect.Report, code ingress.Code, at rewrite.Origin, comp
 type object struct {
 	dialect.Reader[*object]
 	env
-	in    *ingress.Ingress
-	paths []ingress.PathRule
-	tls   map[string]bool // the hosts of spec.tls; "*" for a certificate without hosts
+	paths  []ingress.PathRule
+	hasTLS func(host string) bool
 
 	needsLogin bool // an authentication guard closes all paths but ACME challenges
 	guardsHost bool // in Compat, a guard closes the paths of other Ingresses too

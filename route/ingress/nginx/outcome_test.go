@@ -114,3 +114,46 @@ func TestDefaultBackendIsLastAmongExpressions(t *testing.T) {
 	older.Default = &ingress.BackendRef{Service: "fallback", Port: 80}
 	expect(t, "b http://h/x", "http://h/x", older, named("b", "h", nil, "Prefix /"))
 }
+
+func TestHostWithoutPathsRedirects(t *testing.T) {
+	for _, c := range []struct{ name, value, url, want string }{
+		{"permanent-redirect", "https://new/", "http://h/x", "301 https://new/"},
+		{"temporal-redirect", "https://new/", "http://h/", "302 https://new/"},
+		{"rewrite-target", "https://new/", "http://h/x", "302 https://new/"},
+		{"force-ssl-redirect", "true", "http://h/x", "308 https://h/x"},
+		{"app-root", "/app", "http://h/", "302 http://h/app"},
+		{"app-root", "/app", "http://h/x", "404"},
+		{"server-snippet", "return 301 https://new$request_uri;", "http://h/x", "301 https://new/x"},
+		{"configuration-snippet", "rewrite ^/a/(.*) /$1 redirect;", "http://h/a/x", "302 http://h/x"},
+	} {
+		in := named("old", "h", values{c.name: c.value})
+		expect(t, c.want, c.url, in)
+		for _, p := range nginx.New(nil).Rewrite([]*ingress.Ingress{in}, nil).Problems {
+			assert.Equal(t, ingress.Note, p.Severity, p)
+		}
+	}
+	www := []*ingress.Ingress{named("old", "h", values{"from-to-www-redirect": "true"})}
+	assert.Equal(t, "308 http://h/x", ask(t, nil, www, "http://www.h/x"))
+	find(t, nginx.New(nil).Rewrite([]*ingress.Ingress{named("idle", "h", nil)}, nil).Problems, ingress.CodeNoRule)
+}
+
+func TestRedirectKeepsQueryOnRequest(t *testing.T) {
+	for _, v := range []values{{"app-root": "/in$is_args$args"}, {"configuration-snippet": "return 302 http://h/in$is_args$query_string;"}} {
+		expect(t, "302 http://h/in?a=b", "http://h/?a=b", made(v))
+		expect(t, "302 http://h/in", "http://h/", made(v))
+	}
+}
+
+func TestServerNameNeedsSecretInCompat(t *testing.T) {
+	v := values{"proxy-ssl-name": "inner", "proxy-ssl-server-name": "on"}
+	assert.Empty(t, entry(t, v, &nginx.Options{Mode: nginx.Compat}).Backends[0].SNI)
+	v["proxy-ssl-secret"] = "shop/ca"
+	assert.Equal(t, "inner", entry(t, v, &nginx.Options{Mode: nginx.Compat}).Backends[0].SNI)
+}
+
+func TestClientHostClosesNothing(t *testing.T) {
+	for _, host := range []string{"$host", "${host}", "$http_host", "$best_http_host", "$server_name", "$host:$server_port"} {
+		expect(t, "web http://h/", "http://h/", made(values{"configuration-snippet": "proxy_set_header Host " + host + ";"}))
+		expect(t, "web http://h/", "http://h/", made(values{"upstream-vhost": host}))
+	}
+}

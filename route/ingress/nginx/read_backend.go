@@ -33,12 +33,12 @@ func readSecureBackends(o *object, v value) {
 
 func readSecret(o *object, v value) {
 	namespace, name, ok := strings.Cut(v.Text, "/")
-	if !ok {
+	if !ok && !o.compat {
 		namespace, name = o.Source.Namespace, v.Text
 	}
 	switch {
 	case namespace != o.Source.Namespace:
-		o.Error(CodeValue, v.Origin(), "the Secret is in namespace %.64q, so it is ignored: move it to %s", namespace, o.Source.Namespace)
+		o.Fail(class.Answer, CodeValue, v.Origin(), "the controller denies all requests unless the Secret is named with the Ingress's own namespace: write %s/NAME", o.Source.Namespace)
 	case strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-.") != "" || strings.Trim(name, ".") == "":
 		o.Error(CodeValue, v.Origin(), "%.64q is not a valid Secret name, so it is ignored", name)
 	default:
@@ -49,6 +49,12 @@ func readSecret(o *object, v value) {
 func readSNI(o *object, v value) {
 	if !o.Get("proxy-ssl-server-name").Bool() {
 		return
+	}
+	if o.caSecret == "" {
+		o.quirk(&o.Report, CodeNoEffect, v.Origin(), "the name is ignored without proxy-ssl-secret", "it is sent")
+		if o.compat {
+			return
+		}
 	}
 	var err error
 	if o.sni, err = hostname.ParseName(v.Text); err != nil {

@@ -78,7 +78,7 @@ func readRedirect(o *object, v value) {
 		o.www = false
 		return
 	}
-	to, f := parseTarget(lowerScheme(v.Text))
+	to, f := parseReturn(lowerScheme(v.Text))
 	if strings.HasPrefix(v.Text, "//") && !o.relative {
 		f = &fault{CodeValue, 0, "a value that begins with two slashes is neither a URL nor a path: write https://host, or one slash"}
 	}
@@ -136,7 +136,7 @@ func readAppRoot(o *object, v value) {
 	if !o.accepts(v, pathWithCapture) {
 		return
 	}
-	to, f := parseTarget(v.Text)
+	to, f := parseReturn(v.Text)
 	if f == nil && (v.Text[0] != '/' || to.captures() || to.whole) {
 		f = &fault{CodeValue, 0, "the value is not a plain absolute path: write one such as /app"}
 	}
@@ -144,7 +144,7 @@ func readAppRoot(o *object, v value) {
 		o.Error(f.code, v.At(f.offset), "%s; / is not redirected", f.text)
 		return
 	}
-	to.dropArgs = true
+	to.dropArgs = !to.keepArgs
 	redirect := &ingress.Redirect{Status: 302, Rules: rules(v.Origin(), to.actions("")...)}
 	if err := judge.Redirect(redirect, o.cluster); err != nil {
 		o.Error(CodeValue, v.Origin(), "%v; / is not redirected", judge.Reason(err))

@@ -6,11 +6,10 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A server is a host as the controller sees it, with all Ingresses that name it
@@ -40,32 +39,6 @@ type pathKey struct {
 
 func keyOf(p *ingress.PathRule) pathKey { return pathKey{p.Path, p.Type == "Exact", p.Default} }
 
-// hostKey returns one spelling for all letter cases and alphabets of a host.
-func hostKey(host string) string {
-	if strings.ContainsFunc(host, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		name := strings.TrimPrefix(host, "*.")
-		if ascii, err := hostname.ParseName(name); err == nil {
-			return strings.TrimSuffix(host, name) + ascii
-		}
-	}
-	return strings.ToLower(host)
-}
-
-// hasTLS is Ingress.HasTLS for a hostKey, in constant time.
-func (o *object) hasTLS(host string) bool {
-	if o.tls == nil && len(o.in.TLS) > 0 {
-		o.tls = make(map[string]bool)
-		for _, t := range o.in.TLS {
-			o.tls["*"] = o.tls["*"] || len(t.Hosts) == 0
-			for _, h := range t.Hosts {
-				o.tls[hostKey(h)] = true
-			}
-		}
-	}
-	i := strings.IndexByte(host, '.')
-	return o.tls["*"] || o.tls[host] || i > 0 && o.tls["*"+host[i:]]
-}
-
 // wantsHTTPS reports whether o asks for the redirect to https on a host.
 func (o *object) wantsHTTPS(s *server) bool {
 	return o.forceSSL || o.sslRedirect && (o.compat && s.tls || o.hasTLS(s.name))
@@ -77,14 +50,14 @@ func (o *object) forcesRegex(p *ingress.PathRule) bool {
 	return o.useRegex || o.target != nil && (o.target.Text != p.Path || p.Type != "Exact" && p.Path != "/")
 }
 
-// servers holds the servers by hostKey.
+// servers holds the servers by dialect.HostKey.
 type servers map[string]*server
 
 func newServers(objects []*object) servers {
 	all := make(servers)
 	for _, o := range objects {
 		for i := range o.paths {
-			name := hostKey(o.paths[i].Host)
+			name := dialect.HostKey(o.paths[i].Host)
 			if all[name] == nil {
 				all[name] = &server{name: name, firstPath: &o.paths[i], paths: make(map[pathKey]*ingress.PathRule)}
 			}
@@ -182,14 +155,14 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 		refuse("the Ingress has no host, so its aliases are ignored: add a host")
 		return
 	}
-	s := all[hostKey(o.paths[first].Host)]
+	s := all[dialect.HostKey(o.paths[first].Host)]
 	if o.compat {
 		if s.aliasedBy = cmp.Or(s.aliasedBy, o); s.aliasedBy != o {
 			refuse("only the oldest aliases of %s apply: move these there", s.name)
 			return
 		}
 	}
-	if slices.ContainsFunc(o.paths, func(p ingress.PathRule) bool { return p.Host != "" && hostKey(p.Host) != s.name }) {
+	if slices.ContainsFunc(o.paths, func(p ingress.PathRule) bool { return p.Host != "" && dialect.HostKey(p.Host) != s.name }) {
 		refuse("the Ingress has several hosts, and its aliases apply only to the first, %s", s.name)
 	}
 	o.aliasesOf = s.name

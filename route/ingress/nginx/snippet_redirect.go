@@ -27,7 +27,7 @@ func (r *snippetReader) returns(d snippet.Directive) {
 	} else if len(d.Args) == 1 {
 		status, text = 302, d.Args[0]
 	}
-	switch to, f := parseTarget(text); {
+	switch to, f := parseReturn(text); {
 	case !slices.Contains(redirectStatuses, status) || len(d.Args) == 1 && !to.absolute:
 		r.fail(class.Answer, CodeSnippet, "%s is unsupported: only a return with a redirect status and a URL is translated", d)
 	case f != nil:

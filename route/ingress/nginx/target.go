@@ -34,6 +34,7 @@ type target struct {
 	path     string
 	query    string // with its "?"
 	dropArgs bool   // it ends in "?", which drops the request's query
+	keepArgs bool   // it ends in $is_args$args, so even a return keeps the query
 	whole    bool   // the request's path and query follow path
 }
 
@@ -65,6 +66,17 @@ func parseTarget(text string) (target, *fault) {
 		return t, nil
 	}
 	return t, onlyCaptures(rest, at)
+}
+
+// parseReturn is parseTarget for the URL of a return directive.
+func parseReturn(text string) (target, *fault) {
+	url, args, _ := strings.Cut(text, "$is_args")
+	if args != "$args" && args != "$query_string" || strings.Contains(url, "?") || strings.HasSuffix(url, "$uri") {
+		return parseTarget(text)
+	}
+	t, f := parseTarget(url)
+	t.text, t.keepArgs = text, true
+	return t, f
 }
 
 // cutAuthority reads the scheme and host of t, if any, and returns the rest.
@@ -207,7 +219,7 @@ func (t target) returned(status int, expr string, from rewrite.Origin) *ingress.
 	if t.absolute && !strings.Contains(t.text, "$") {
 		return &ingress.Redirect{Status: status, Location: t.text}
 	}
-	t.dropArgs = true
+	t.dropArgs = !t.keepArgs
 	return t.redirect(status, expr, from)
 }
 
@@ -247,7 +259,5 @@ func expandVariables(text string, p *ingress.PathRule) (expanded string, unknown
 	return b.String(), -1
 }
 
-// isClientHost reports whether value is a variable for the client's Host header.
-func isClientHost(value string) bool {
-	return value == "$host" || value == "$http_host" || value == "$best_http_host"
-}
+// isClientHost reports whether a value stands for the host that the client asked for.
+var isClientHost = regexp.MustCompile(`^\$\{?(host|http_host|best_http_host|server_name)\}?(:\$(server_port|pass_port))?$`).MatchString

@@ -3,7 +3,9 @@ package dialect
 import (
 	"slices"
 	"strings"
+	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -44,18 +46,32 @@ func (h HTTPS) Entry(e *ingress.Entry, part string) ingress.Entry {
 	return to
 }
 
+// HostKey returns one spelling for all letter cases and alphabets of a host.
+func HostKey(host string) string {
+	if strings.ContainsFunc(host, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		name := strings.TrimPrefix(host, "*.")
+		if ascii, err := hostname.ParseName(name); err == nil {
+			return strings.TrimSuffix(host, name) + ascii
+		}
+	}
+	return strings.ToLower(host)
+}
+
 // TLSHosts returns a function that answers as in.HasTLS does, in time that does not
 // grow with the number of hosts.
 func TLSHosts(in *ingress.Ingress) func(host string) bool {
+	if len(in.TLS) == 0 {
+		return func(string) bool { return false }
+	}
 	all, names := false, make(map[string]bool)
 	for _, tls := range in.TLS {
 		all = all || len(tls.Hosts) == 0
 		for _, host := range tls.Hosts {
-			names[strings.ToLower(host)] = true
+			names[HostKey(host)] = true
 		}
 	}
 	return func(host string) bool {
-		host = strings.ToLower(host)
+		host = HostKey(host)
 		dot := strings.IndexByte(host, '.')
 		return all || names[host] || dot > 0 && names["*"+host[dot:]]
 	}

@@ -253,6 +253,8 @@ func (r *Reader[S]) convert(f *found) Value {
 			then = "the default " + row.Default + " applies"
 		}
 		r.Add(r.Table.Invalid, cmp.Or(row.Code, r.Table.Codes.Value), f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
+	} else if r.Table.Untrimmed && text != f.Raw {
+		r.Warn(r.Table.Codes.Value, f.Origin(), "%s rejects %.64q because of the white space, which Strict mode ignores: remove it", r.Table.Name, f.Raw)
 	}
 	return f.Value
 }

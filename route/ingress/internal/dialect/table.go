@@ -20,6 +20,9 @@ type Table[S any] struct {
 	// KeepBlank is for a controller to which a blank annotation is not the same as
 	// none.
 	KeepBlank bool
+	// Untrimmed is for a controller that rejects white space around a boolean or a
+	// number. A Reader that accepts such a value warns about it.
+	Untrimmed bool
 	// Foreign are the prefixes of other controllers whose annotations get a
 	// warning even if they are not guards.
 	Foreign []string
