@@ -53,3 +53,13 @@ func (r *Report) Hosts(v Value, limit int, code ingress.Code) []string {
 	}
 	return hosts
 }
+
+// HasListedPrefix reports whether path begins with an item of a comma-separated list.
+func HasListedPrefix(path, list string) bool {
+	for item := range strings.SplitSeq(list, ",") {
+		if item = strings.TrimSpace(item); item != "" && strings.HasPrefix(path, item) {
+			return true
+		}
+	}
+	return false
+}

@@ -26,6 +26,7 @@ type Reader[S any] struct {
 
 	found   []found // sorted by row and name
 	unknown int
+	config  *Config
 	// ofIngress are the annotations that Open found, and overriding is set once
 	// OpenService has put a Service's over them.
 	ofIngress  map[string]string
@@ -104,8 +105,10 @@ func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 		case !ok:
 			r.stranger(on, key, annotations)
 		case v.Text == "" && !t.KeepBlank:
+		case t.Rows[s.row].On == ConfigMap:
+			r.Warn(t.Codes.Unknown, v.Origin(), onlyInConfigMap, t.Name)
 		case t.Rows[s.row].On&on == 0:
-			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On)
+			r.Warn(t.Codes.Misplaced, v.Origin(), "%s does not read this annotation here: move it to the %v", t.Name, t.Rows[s.row].On&^ConfigMap)
 		case t.Main(&t.Rows[s.row]).Read == nil:
 			r.unsupported(&t.Rows[s.row], v, annotations)
 		default:
@@ -136,6 +139,10 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 		return
 	}
 	if prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes); prefix != "" || hasPrefix(key, t.Labels) {
+		if why := t.whyUnread(name); why != "" {
+			r.Warn(t.Codes.Unknown, at, "%s", why)
+			return
+		}
 		advice := "remove it"
 		if r.unknown++; r.unknown <= maxSuggestions {
 			if near := cmp.Or(t.Misnomers[name], names.Nearest(name, t.names)); near != "" {
@@ -205,8 +212,12 @@ func (r *Reader[S]) Apply(s S) {
 				row.Read(s, v)
 			}
 		}
-		if first == next && row.Default != "" && row.Read != nil {
-			row.Read(s, r.Table.absent(i))
+		if first < next || row.Read == nil || row.Default == "" && r.config == nil {
+			continue
+		}
+		// A Service has the ConfigMap's values already, through its Ingress.
+		if v := r.fallback(i); v.Set && !r.overriding || !v.Set && row.Default != "" {
+			row.Read(s, v)
 		}
 	}
 }
@@ -221,7 +232,7 @@ func (r *Reader[S]) Get(name string) Value {
 	if i, ok := slices.BinarySearchFunc(r.found, row, func(f found, row int) int { return f.row - row }); ok {
 		return r.convert(&r.found[i])
 	}
-	return r.Table.absent(row)
+	return r.fallback(row)
 }
 
 // All returns the supported annotations that the object has, without converting
@@ -247,10 +258,9 @@ func (r *Reader[S]) convert(f *found) Value {
 	}
 	f.converted = true
 	if f.Int, f.Set = row.Type.Parse(text); !f.Set {
-		f.Text, f.Int = row.Default, r.Table.absent(f.row).Int
-		then := "it is ignored"
-		if row.Default != "" {
-			then = "the default " + row.Default + " applies"
+		usual, then := r.fallback(f.row), "it is ignored"
+		if f.Text, f.Int, f.Set = usual.Text, usual.Int, usual.Set; f.Text != "" {
+			then = "the default " + f.Text + " applies"
 		}
 		r.Add(r.Table.Invalid, cmp.Or(row.Code, r.Table.Codes.Value), f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
 	} else if r.Table.Untrimmed && text != f.Raw {

@@ -49,10 +49,17 @@ type Scope uint8
 const (
 	Ingress Scope = 1 << iota
 	Service
+	ConfigMap // of the controller
 )
 
 func (s Scope) String() string {
-	return [...]string{Ingress: "Ingress", Service: "Service", Ingress | Service: "Ingress, Service"}[s]
+	var kinds []string
+	for i, kind := range []string{"Ingress", "Service", "ConfigMap"} {
+		if s&(1<<i) != 0 {
+			kinds = append(kinds, kind)
+		}
+	}
+	return strings.Join(kinds, ", ")
 }
 
 // A Value is an annotation of one object, converted to the type of its row.
@@ -60,7 +67,7 @@ type Value struct {
 	Key   string // as written; if the annotation is absent, as it would be written
 	Name  string // of the row, with the actual ending in place of a "*"
 	Class class.Class
-	Set   bool   // it is present and of its type
+	Set   bool   // it is present, here or in the ConfigMap, and of its type
 	Raw   string // as written
 	Text  string // Raw without surrounding white space, or the default
 	Int   int    // what the type made of Text

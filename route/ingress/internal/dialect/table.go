@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
 // A Table is the annotations of one controller. It is made by [New] and is
@@ -38,11 +39,22 @@ type Table[S any] struct {
 	// other spellings. It may be nil.
 	Canonical func(key string) string
 
-	byKey  map[string]spelling
-	byName map[string]int
-	keyOf  []string // the first key of each row
-	names  []string // sorted, for suggestions
-	open   []string // the keys that end in "*"
+	// Names lists the keys of the ConfigMap and the removed annotations, in the
+	// format that names.go describes.
+	Names string
+	// BlankOverrides makes a blank annotation switch the ConfigMap's default off.
+	BlankOverrides bool
+	// Exempt reports whether annotations of other names exempt an Ingress from a key
+	// of the ConfigMap. It may be nil.
+	Exempt func(key string, annotations map[string]string) bool
+
+	globals map[string]class.Class
+	removed map[string]removal
+	byKey   map[string]spelling
+	byName  map[string]int
+	keyOf   []string // the first key of each row
+	names   []string // sorted, for suggestions
+	open    []string // the keys that end in "*"
 }
 
 // Codes are a dialect's own codes for the problems that a Reader finds.
@@ -77,13 +89,16 @@ func New[S any](t Table[S]) *Table[S] {
 			}
 		}
 		t.byName[row.Name], t.keyOf = i, append(t.keyOf, keys[0])
-		t.names = append(append(t.names, row.Name), row.Aliases...)
+		if row.On != ConfigMap {
+			t.names = append(append(t.names, row.Name), row.Aliases...)
+		}
 	}
 	for i := range t.Rows {
 		row := &t.Rows[i]
 		row.Class, row.On = t.Main(row).Class, cmp.Or(row.On, t.Main(row).On, t.On, Ingress)
 	}
 	slices.Sort(t.names)
+	t.readNames()
 	return &t
 }
 
