@@ -40,6 +40,15 @@ type Entry struct {
 	// Deprecated: they are specific to one proxy, and no dialect in this module
 	// produces them.
 	ExtraDirectives []string
+
+	// Timeouts, Retry and Affinity apply to all Backends. Where they are zero, the
+	// proxy's defaults apply.
+	Timeouts Timeouts
+	Retry    *Retry
+	Affinity *Affinity
+	// CORS is optional. ResponseHeaders may contain its [CORS.Fallback], for
+	// proxies that do not apply it.
+	CORS *CORS
 }
 
 // A Backend is a weighted upstream, usually a Service.
@@ -59,6 +68,8 @@ type Backend struct {
 	Rules []rewrite.Rule
 	// RequestHeaders and ResponseHeaders are applied after the entry's.
 	RequestHeaders, ResponseHeaders []HeaderOp
+	// Protocol is optional.
+	Protocol Protocol
 }
 
 // A Service identifies a port of a Kubernetes Service. The zero value means

@@ -1,0 +1,62 @@
+package ingress
+
+// This file describes how a request is sent to a backend.
+
+import "time"
+
+// NoTimeout turns a timeout off, whatever the proxy's default is.
+const NoTimeout time.Duration = -1
+
+// Timeouts limit how long a proxy waits for a backend. When one expires and the
+// request is not retried, respond with 504. Each is positive, [NoTimeout], or 0
+// for the proxy's default.
+type Timeouts struct {
+	Request time.Duration // the whole exchange, with all attempts
+	Attempt time.Duration // one attempt, to the end of its response
+	Connect time.Duration // opening a connection
+	Read    time.Duration // waiting for the response, or for its next bytes
+	Write   time.Duration // waiting for the backend to accept more of the request
+}
+
+// A Retry says when a request is tried again. A failure to connect is always a
+// reason, because the backend has not seen the request.
+type Retry struct {
+	// Attempts is the maximum number of attempts, including the first, so 1 turns
+	// retries off. It is 0 for the proxy's default.
+	Attempts int
+	// OnReset retries if the connection breaks before the response begins.
+	OnReset bool
+	// OnTimeout retries if the Attempt, Read or Write timeout expires before the
+	// response begins.
+	OnTimeout bool
+	// OnStatus lists the response statuses to retry, from 400 to 599.
+	OnStatus []int
+	// NonIdempotent permits retrying a request such as a POST after it was sent.
+	NonIdempotent bool
+	// Backoff is the minimum pause between attempts.
+	Backoff time.Duration
+	// Within, unless it is 0, is the time after which no further attempt begins.
+	Within time.Duration
+}
+
+// An Affinity keeps a client on one endpoint by a cookie. The proxy sets the
+// cookie and chooses its value.
+type Affinity struct {
+	Cookie string // the name; empty for the proxy's default
+
+	// The remaining fields are the cookie's attributes, omitted if they are zero.
+	Path, Domain     string
+	MaxAge           time.Duration
+	Secure, HTTPOnly bool
+	SameSite         string // Strict, Lax or None
+}
+
+// A Protocol is the version of HTTP that a backend expects. [Backend.Scheme] says
+// whether it runs over TLS. The empty Protocol leaves the choice to the proxy.
+type Protocol string
+
+const (
+	HTTP1 Protocol = "http1" // HTTP/1.1, even if TLS offers HTTP/2
+	HTTP2 Protocol = "http2" // HTTP/2, with prior knowledge (h2c) if there is no TLS
+	GRPC  Protocol = "grpc"  // HTTP2 that is known to carry gRPC
+)
