@@ -9,6 +9,9 @@
 //	readdress convert -to FORMAT FILE…   convert manifests to another format
 //	readdress batch                      answer JSON queries, one per line
 //	readdress codes [CODE]               list the diagnostic codes, or explain one
+//	readdress completion bash|zsh|fish   print a completion script for a shell
+//	readdress version                    print the version
+//	readdress help [COMMAND]             list the commands, or describe one
 //
 // It reads Ingresses for ingress-nginx, HAProxy, Traefik, Contour, Kong and BFE,
 // HTTPRoutes, HTTPProxies and the objects that they refer to. Input is YAML or

@@ -3,14 +3,17 @@ package main
 // Inputs: the flags that name manifests, and how they are read.
 
 import (
+	"bufio"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -76,11 +79,26 @@ func (in *inputs) loadAny(env *environment) (*engine.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer showLoading(env, in.files)()
 	set, err := read(env, in.files)
 	if err != nil {
 		return nil, err
 	}
 	return engine.Load(set, opts)
+}
+
+// showLoading shows progress while files are loaded, but does not write over what
+// the user types, or over a login prompt of the command that feeds the pipe.
+func showLoading(env *environment, files []string) (stop func()) {
+	if env.stdin != nil && slices.Contains(files, "-") {
+		if term.IsTerminal(env.stdin) {
+			return func() {}
+		}
+		in := bufio.NewReader(env.stdin)
+		_, _ = in.Peek(1) // the next read meets the same error
+		env.stdin = in
+	}
+	return term.Busy(env.stderr, "loading manifests")
 }
 
 // read reads files and folders, each file once. The error joins what is wrong

@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/internal/names"
 )
 
 // Exit statuses.
@@ -23,19 +25,63 @@ const (
 // A command is one of the words after "readdress".
 type command struct {
 	name, args, what string
-	run              func(env *environment, fs *flag.FlagSet, args []string) (exit int, err error)
+	example          string // arguments, shown by -h
+	// run declares its flags and calls parse before it does anything else.
+	run func(env *environment, fs *flag.FlagSet, args []string) (exit int, err error)
 }
 
 func commands() []command {
 	return []command{
-		{"explain", "-f FILE… URL", "trace how a request is routed and rewritten", runExplain},
-		{"lint", "-f FILE… [FILE…]", "report problems in manifests", runLint},
-		{"test", "TABLE…", "check requests against expected results", runTest},
-		{"diff", "A B [URL…]", "find requests that two configurations handle differently", runDiff},
-		{"convert", "-to FORMAT -f FILE…", "convert manifests to another format", runConvert},
-		{"batch", "<QUESTIONS >ANSWERS", "answer JSON queries, one per line", runBatch},
-		{"codes", "[CODE]", "list the diagnostic codes, or explain one", runCodes},
+		{"explain", "-f FILE… URL", "trace how a request is routed and rewritten",
+			"-f shop.yaml https://shop.example/api/cart", runExplain},
+		{"lint", "-f FILE… [FILE…]", "report problems in manifests",
+			"shop.yaml", runLint},
+		{"test", "TABLE…", "check requests against expected results",
+			"-min-coverage 80 table.yaml", runTest},
+		{"diff", "A B [URL…]", "find requests that two configurations handle differently",
+			"shop.yaml shop-gateway.yaml", runDiff},
+		{"convert", "-to FORMAT -f FILE…", "convert manifests to another format",
+			"-to httproute -gateway public -f shop.yaml", runConvert},
+		{"batch", "<QUESTIONS >ANSWERS", "answer JSON queries, one per line",
+			`<<< '{"rules": [{"action": {"trimPathPrefix": "/api"}}], "url": "http://shop.example/api/cart"}'`, runBatch},
+		{"codes", "[CODE]", "list the diagnostic codes, or explain one",
+			"nginx-unknown", runCodes},
+		{"completion", "bash|zsh|fish", "print a completion script for a shell",
+			"fish > ~/.config/fish/completions/readdress.fish", runCompletion},
+		{"version", "", "print the version", "", runVersion},
+		{"help", "[COMMAND]", "list the commands, or describe one", "lint", runHelp},
 	}
+}
+
+func commandNames() []string {
+	var all []string
+	for _, c := range commands() {
+		all = append(all, c.name)
+	}
+	return all
+}
+
+func findCommand(name string) (command, error) {
+	switch name {
+	case "-h", "-help", "--help":
+		name = "help"
+	case "-version", "--version":
+		name = "version"
+	}
+	if i := slices.Index(commandNames(), name); i >= 0 {
+		return commands()[i], nil
+	}
+	if meant := names.Nearest(name, commandNames()); meant != "" {
+		return command{}, fmt.Errorf("unknown command %q: did you mean %s?", name, meant)
+	}
+	return command{}, fmt.Errorf(`unknown command %q: run "readdress help" for the list`, name)
+}
+
+// flags returns the flags that the command declares.
+func (c command) flags() *flag.FlagSet {
+	fs := flag.NewFlagSet(c.name, flag.ContinueOnError)
+	_, _ = c.run(&environment{}, fs, []string{"-h"}) // always flag.ErrHelp
+	return fs
 }
 
 // An environment is what a command reads and writes.
@@ -55,51 +101,38 @@ func (env *environment) takeStdin() (io.Reader, error) {
 	return in, nil
 }
 
+// print ends a command whose whole result is text.
+func (env *environment) print(text string) (exit int, err error) {
+	_, err = io.WriteString(env.stdout, text)
+	return exitOK, err
+}
+
 func main() {
 	os.Exit(run(&environment{os.Stdin, os.Stdout, os.Stderr}, os.Args[1:]))
 }
 
 func run(env *environment, args []string) int {
 	if len(args) == 0 {
-		usage(env.stderr)
+		fmt.Fprint(env.stderr, usage())
 		return exitUnusable
 	}
-	if args[0] == "help" && len(args) > 1 {
-		return run(env, []string{args[1], "-h"})
+	c, err := findCommand(args[0])
+	if err != nil {
+		fmt.Fprintln(env.stderr, "readdress:", err)
+		return exitUnusable
 	}
-	if name := args[0]; name == "help" || name == "-h" || name == "-help" || name == "--help" {
-		usage(env.stdout)
-		return exitOK
+	exit, err := c.run(env, flag.NewFlagSet(c.name, flag.ContinueOnError), args[1:])
+	if errors.Is(err, flag.ErrHelp) {
+		exit, err = env.print(c.help())
 	}
-	for _, c := range commands() {
-		if c.name != args[0] {
-			continue
-		}
-		fs := flag.NewFlagSet(c.name, flag.ContinueOnError)
-		fs.SetOutput(term.Escaper(env.stderr))
-		fs.Usage = func() {} // the flags of a command would hide what is wrong with one
-		exit, err := c.run(env, fs, args[1:])
-		switch {
-		case errors.Is(err, flag.ErrHelp):
-			fs.SetOutput(env.stdout)
-			fmt.Fprintf(env.stdout, "usage: readdress %s %s\n\n%s%s.\n\n", c.name, c.args, strings.ToUpper(c.what[:1]), c.what[1:])
-			fs.PrintDefaults()
-			return exitOK
-		case errors.Is(err, errFlags): // package flag has said why
-			fmt.Fprintf(env.stderr, "readdress %s -h lists the flags.\n", c.name)
-			return exitUnusable
-		case err != nil:
-			text := "readdress " + c.name + ": "
-			for _, one := range split(err) { // names of files may have line breaks
-				fmt.Fprintln(env.stderr, text+term.Printable(one.Error()))
-				text = ""
-			}
-			return exitUnusable
-		}
+	if err == nil {
 		return exit
 	}
-	fmt.Fprintf(env.stderr, "readdress: unknown command %q\n", args[0])
-	usage(env.stderr)
+	prefix := "readdress " + c.name + ": "
+	for _, one := range split(err) { // names of files may have line breaks
+		fmt.Fprintln(env.stderr, prefix+term.Printable(one.Error()))
+		prefix = ""
+	}
 	return exitUnusable
 }
 
@@ -116,26 +149,15 @@ func split(err error) []error {
 	return list
 }
 
-func usage(w io.Writer) {
-	fmt.Fprintln(w, "usage: readdress COMMAND …")
-	fmt.Fprintln(w)
-	for _, c := range commands() {
-		fmt.Fprintf(w, "  %-8s %s\n", c.name, c.what)
-	}
-	fmt.Fprintln(w)
-	fmt.Fprintln(w, "readdress COMMAND -h lists the flags of a command.")
-}
-
-var errFlags = errors.New("flags")
-
 // parse parses flags, also behind other arguments, and returns the latter.
 func parse(fs *flag.FlagSet, args []string) ([]string, error) {
+	fs.SetOutput(io.Discard) // run prints errors and help
 	var rest []string
 	for {
 		if err := fs.Parse(args); errors.Is(err, flag.ErrHelp) {
 			return nil, err
 		} else if err != nil {
-			return nil, errFlags
+			return nil, flagError(fs, err)
 		}
 		if fs.NArg() == 0 {
 			return rest, nil
@@ -147,6 +169,18 @@ func parse(fs *flag.FlagSet, args []string) ([]string, error) {
 		}
 		rest, args = append(rest, args[0]), args[1:]
 	}
+}
+
+// flagError adds a remedy to an error of package flag.
+func flagError(fs *flag.FlagSet, err error) error {
+	if name, ok := strings.CutPrefix(err.Error(), "flag provided but not defined: -"); ok {
+		var known []string
+		fs.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })
+		if meant := names.Nearest(name, known); meant != "" {
+			return fmt.Errorf("%w: did you mean -%s?", err, meant)
+		}
+	}
+	return fmt.Errorf(`%w: run "readdress %s -h" for the flags`, err, fs.Name())
 }
 
 // A list is a flag that may be given several times.

@@ -20,6 +20,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/creack/pty"
+	"github.com/stretchr/testify/require"
 )
 
 // onTerminal runs the binary on a terminal of so many columns and returns all
@@ -125,6 +126,27 @@ func TestTerminalProgress(t *testing.T) {
 	if want := fmt.Sprintf("equal for %d requests\n", lines); escapeSequence.ReplaceAllString(last, "") != want {
 		t.Errorf("at the end stands %q, want %q", last, want)
 	}
+}
+
+// TestTerminalLoading holds a manifest back until the tool has shown progress.
+func TestTerminalLoading(t *testing.T) {
+	terminal, tty, err := pty.Open()
+	require.NoError(t, err)
+	defer terminal.Close()
+	cmd := exec.CommandContext(t.Context(), binary(t), "lint", "-")
+	cmd.Stderr = tty
+	stdin, err := cmd.StdinPipe()
+	require.NoError(t, err)
+	require.NoError(t, errors.Join(cmd.Start(), tty.Close()))
+	fmt.Fprintln(stdin, "{kind: Service, metadata: {name: a}}")
+
+	screen := bufio.NewReader(terminal)
+	shown, err := screen.ReadString(',')
+	require.NoError(t, errors.Join(err, stdin.Close()))
+	require.Equal(t, "\rloading manifests,", shown)
+	rest, _ := io.ReadAll(screen) // ends with an error when the command closes its side
+	require.Regexp(t, `\d s\r +\r$`, string(rest), "the line is erased")
+	require.NoError(t, cmd.Wait())
 }
 
 // writeLog writes an access log with so many different requests.

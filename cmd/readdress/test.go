@@ -81,8 +81,10 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	if err != nil {
 		return false, err
 	}
+	stop := term.Busy(env.stderr, "running the cases")
 	coverage := engine.NewCoverage(config)
 	failures := t.Run(coverage)
+	stop()
 	return len(failures) == 0 && coverage.Percent() >= least, writeTest(env, name, t, failures, coverage, least, verbose)
 }
 

@@ -111,27 +111,6 @@ func styled(start, text, end string) string {
 	return start + text + end
 }
 
-// Escaper returns a writer that escapes as Printable does, except line breaks and
-// tabs. Each text that is written to it has whole characters.
-func Escaper(w io.Writer) io.Writer { return escaper{w} }
-
-type escaper struct{ w io.Writer }
-
-func (e escaper) Write(p []byte) (int, error) {
-	lines := strings.Split(string(p), "\n")
-	for i, line := range lines {
-		cells := strings.Split(line, "\t")
-		for j := range cells {
-			cells[j] = Printable(cells[j])
-		}
-		lines[i] = strings.Join(cells, "\t")
-	}
-	if _, err := io.WriteString(e.w, strings.Join(lines, "\n")); err != nil {
-		return 0, err
-	}
-	return len(p), nil
-}
-
 // Width returns how many columns a text has on a terminal: two for each wide
 // character of Chinese, Japanese and Korean, none for a combining mark.
 func Width(s string) int {

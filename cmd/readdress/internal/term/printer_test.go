@@ -27,16 +27,6 @@ func TestPrintable(t *testing.T) {
 	}
 }
 
-func TestEscaper(t *testing.T) {
-	var b bytes.Buffer
-	if n, err := Escaper(&b).Write([]byte("a\n\tb\x1b[2J\u202e\n")); n != 12 || err != nil {
-		t.Errorf("%d bytes, %v", n, err)
-	}
-	if want := "a\n\tb" + `\x1b[2J\u202e` + "\n"; b.String() != want {
-		t.Errorf("%q, want %q", b.String(), want)
-	}
-}
-
 func TestWidth(t *testing.T) {
 	for text, want := range map[string]int{"": 0, "abc": 3, "é": 1, "e\u0301": 1, "漢字": 4, "ｱ": 1, "Ａ": 2, "한": 2, "😀": 2} {
 		if got := Width(text); got != want {
