@@ -1,6 +1,7 @@
 package haproxy
 
 import (
+	_ "embed"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +34,13 @@ var (
 	}}
 )
 
+var (
+	//go:embed tech.txt
+	techNames string
+	//go:embed community.txt
+	communityNames string
+)
+
 type row = dialect.Row[*reader]
 
 // withGuardsOf adds rows for the guards of the sibling controller. Under the shared
@@ -55,10 +63,11 @@ func withGuardsOf(sibling *dialect.Controller, rows []row) []row {
 }
 
 // newTable returns the table of one controller. Its own guards are in package dialect.
-func newTable(own, sibling *dialect.Controller, rows []row) *dialect.Table[*reader] {
+func newTable(own, sibling *dialect.Controller, names string, rows []row) *dialect.Table[*reader] {
 	rows = withGuardsOf(sibling, append(rows, commonRows...))
 	return dialect.New(dialect.Table[*reader]{
 		Controller: own, Rows: rows, On: dialect.Ingress | dialect.Service, Invalid: ingress.Warning,
+		Names: names, BlankOverrides: true,
 		Foreign: append(ownPrefixes, "nginx.ingress.kubernetes.io/", "nginx.org/", "traefik.ingress.kubernetes.io/",
 			"traefik.frontend.", "projectcontour.io/", "konghq.com/", "bfe.ingress.kubernetes.io/"),
 		Codes: dialect.Codes{
@@ -66,12 +75,6 @@ func newTable(own, sibling *dialect.Controller, rows []row) *dialect.Table[*read
 			Omitted: CodeRefused, Closed: CodeAccess, Duplicate: CodeDuplicate, Misplaced: CodeDead,
 		},
 	})
-}
-
-// configMapKeys returns a row for ConfigMap keys that get mistaken for annotations.
-func configMapKeys(c class.Class, code ingress.Code, list string) row {
-	names := strings.Fields(list)
-	return row{Name: names[0], Aliases: names[1:], Class: c, Code: code, Doc: "The controller reads these only from its ConfigMap."}
 }
 
 var commonRows = []row{
@@ -85,7 +88,7 @@ var commonRows = []row{
 	{Name: "timeout-server", Class: class.Harmless, Doc: "Timeout for an inactive upstream."},
 }
 
-var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, []row{
+var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, techNames, []row{
 	{Name: "path-rewrite", Class: class.Rewrite, On: dialect.Ingress, Read: readPathRewrite, Doc: "Lines of FORMAT or REGEX FORMAT, applied in turn."},
 	{Name: "set-host", Class: class.Rewrite, On: dialect.Ingress, Read: readSetHost, Doc: "The Host that the Service gets."},
 	{Name: "request-set-header", Class: class.Header, On: dialect.Ingress, Read: readRequestHeaders, Doc: "Lines of NAME VALUE; Host overrides set-host."},
@@ -122,32 +125,27 @@ var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, []ro
 	{Name: "check-interval", Class: class.Harmless, Doc: "The time between health checks."},
 	{Name: "timeout-check", Class: class.Harmless, Doc: "Timeout for a health check."},
 	{Name: "forwarded-for", Class: class.Harmless, Doc: "Adds X-Forwarded-For, which is left to the proxy."},
-	{Name: "ingress.class", Class: class.Harmless, Doc: "Selected the controller before version 3.2."},
 	{Name: "load-balance", Class: class.Harmless, Doc: "The load balancing algorithm."},
 	{Name: "pod-maxconn", Class: class.Harmless, Doc: "Concurrent connections to each pod."},
 	{Name: "request-capture", Class: class.Harmless, Doc: "Logs parts of requests."},
 	{Name: "request-capture-len", With: "request-capture", Doc: "The length of what is logged."},
 	{Name: "scale-server-slots", Aliases: []string{"servers-increment", "server-slots"}, Class: class.Harmless, Doc: "Server slots reserved for new pods."},
 	{Name: "standalone-backend", Class: class.Harmless, Doc: "Gives the Ingress its own HAProxy backend."},
-
-	configMapKeys(class.Extra, CodeSnippet, "frontend-config-snippet global-config-snippet stats-config-snippet"),
-	configMapKeys(class.Extra, CodeNotTranslated, "proxy-protocol"),
-	configMapKeys(class.Harmless, CodeIgnored, `client-strict-sni dontlognull generate-certificates-signer hard-stop-after
-		http-connection-mode http-keep-alive http-server-close log-format log-format-tcp logasap maxconn nbthread
-		quic-alt-svc-max-age ssl-certificate syslog-server timeout-client timeout-client-fin timeout-connect
-		timeout-http-keep-alive timeout-http-request timeout-queue timeout-server-fin timeout-tunnel tls-alpn`),
 })
 
-var communityAnnotations = newTable(dialect.HAProxyIngress, dialect.HAProxyTech, []row{
+var communityAnnotations = newTable(dialect.HAProxyIngress, dialect.HAProxyTech, communityNames, []row{
 	{Name: "path-type", Class: class.Route, On: dialect.Ingress, Read: readPathType, Doc: "How ImplementationSpecific paths match: begin (default), exact, prefix or regex."},
 	{Name: "rewrite-target", Class: class.Rewrite, Read: readTarget, Doc: "Replaces the matched prefix, or the whole path of a regex."},
 	{Name: "server-alias", Class: class.Extra, On: dialect.Ingress, Read: readAliases, Doc: "Up to 64 more names for the hosts."},
 	{Name: "app-root", Class: class.Redirect, On: dialect.Ingress, Read: readAppRoot, Doc: "Redirects / to this location."},
 	{Name: "redirect-to", Class: class.Answer, Read: readRedirectTo, Doc: "Redirects every request to this location."},
-	{Name: "redirect-to-code", Class: class.Redirect, Type: status, Code: CodeStatus, Read: readRedirectStatus, Doc: "The status of redirect-to, in place of 302."},
+	{Name: "redirect-to-code", With: "redirect-to", On: dialect.ConfigMap, Type: status, Default: "302", Code: CodeStatus, Doc: "The status of redirect-to."},
+	{Name: "no-redirect-locations", With: "redirect-to", On: dialect.ConfigMap, Default: acmePath, Doc: "Ingress paths with these prefixes are exempt from redirect-to."},
 	{Name: "redirect-from", Class: class.Redirect, On: dialect.Ingress, Read: readRedirectFrom, Doc: "Redirects this host to the first host of the Ingress."},
-	{Name: "redirect-from-code", With: "redirect-from", Type: status, Default: "302", Code: CodeStatus, Doc: "The status of redirect-from."},
+	{Name: "redirect-from-code", With: "redirect-from", On: dialect.ConfigMap, Type: status, Default: "302", Code: CodeStatus, Doc: "The status of redirect-from."},
 	{Name: "ssl-redirect", Class: class.Scheme, Type: boolean, Read: readSSLRedirect, Doc: "Redirects http to https for hosts with TLS, unless false."},
+	{Name: "ssl-redirect-code", With: "ssl-redirect", On: dialect.ConfigMap, Type: status, Default: "302", Code: CodeStatus, Doc: "The status of ssl-redirect."},
+	{Name: "no-tls-redirect-locations", With: "ssl-redirect", On: dialect.ConfigMap, Default: acmePath, Doc: "Ingress paths with these prefixes are exempt from ssl-redirect."},
 	{Name: "ssl-always-add-https", With: "ssl-redirect", Type: boolean, On: dialect.Ingress, Doc: "Gives hosts https, and so the redirect, without spec.tls."},
 	{Name: "ssl-always-follow-redirect", With: "ssl-redirect", Type: boolean, Default: "true", On: dialect.Ingress, Doc: "If false, only the hosts in spec.tls are redirected."},
 	{Name: "headers", Class: class.Header, Read: readHeaders, Doc: "Request headers, as lines of NAME: VALUE; %[service] and %[namespace] are replaced."},
@@ -265,8 +263,4 @@ var communityAnnotations = newTable(dialect.HAProxyIngress, dialect.HAProxyTech,
 	{Name: "tls-alpn", Class: class.Harmless, Doc: "The protocols offered to TLS clients."},
 	{Name: "use-resolver", Class: class.Harmless, Doc: "Finds pods by DNS."},
 	{Name: "var-namespace", Class: class.Harmless, Doc: "Makes the namespace available to logs."},
-
-	configMapKeys(class.Extra, CodeSnippet, "config-frontend config-frontend-early config-frontend-late"),
-	configMapKeys(class.Redirect, CodeNotTranslated, "default-backend-redirect default-backend-redirect-code ssl-redirect-code"),
-	configMapKeys(class.Harmless, CodeIgnored, "forwardfor fronting-proxy-port no-redirect-locations path-type-order"),
 })

@@ -1,7 +1,6 @@
 package haproxy
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -72,12 +71,6 @@ func readRedirectTo(r *reader, v dialect.Value) {
 	}
 }
 
-func readRedirectStatus(r *reader, v dialect.Value) {
-	if r.redirectStatus = v.Int; r.redirect == nil {
-		r.dead("there is no valid redirect-to", v.Name)
-	}
-}
-
 func readRedirectFrom(r *reader, v dialect.Value) {
 	host := strings.ToLower(v.Text)
 	isOwn := func(p ingress.PathRule) bool { return strings.EqualFold(p.Host, host) }
@@ -121,7 +114,7 @@ func readBodySize(r *reader, v dialect.Value) {
 	}
 }
 
-// acmePath begins the Ingress paths that the controller does not redirect.
+// acmePath begins the Ingress paths that the controller does not redirect by default.
 const acmePath = "/.well-known/acme-challenge"
 
 // writeCommunity writes the entries of an Ingress that r has read.
@@ -151,17 +144,18 @@ func (r *reader) writeCommunity() {
 		}
 		e := s.communityEntry(report, p, pattern)
 		// redirect-to comes before the redirect to https, and app-root has taken "/".
-		exempt := report.Closed() || e.Redirect != nil || r.appRoot != nil && pattern == root || strings.HasPrefix(p.Path, acmePath)
+		exempt := report.Closed() || e.Redirect != nil || r.appRoot != nil && pattern == root ||
+			dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text)
 		r.write(e, s.communityHTTPS(secure && !exempt))
 	}
 }
 
 // communityHTTPS returns the redirect to https of an eligible path, or nil.
-func (s *settings) communityHTTPS(eligible bool) *dialect.HTTPS {
-	if !eligible || s.sslRedirect.Set && !s.sslRedirect.Bool() {
+func (r *reader) communityHTTPS(eligible bool) *dialect.HTTPS {
+	if !eligible || r.sslRedirect.Set && !r.sslRedirect.Bool() {
 		return nil
 	}
-	return &dialect.HTTPS{Status: 302, Origin: s.sslRedirect.Origin()}
+	return &dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Origin: r.sslRedirect.Origin()}
 }
 
 // communityPattern returns the pattern of p, if it has one.
@@ -184,8 +178,8 @@ func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pat
 		return dialect.ClosedEntry(p, pattern)
 	}
 	e := r.entry(p, pattern)
-	if r.redirect != nil && !strings.HasPrefix(p.Path, acmePath) {
-		e.Redirect = &ingress.Redirect{Status: cmp.Or(r.redirectStatus, 302), Location: r.redirect.Location}
+	if r.redirect != nil && !dialect.HasListedPrefix(p.Path, r.Get("no-redirect-locations").Text) {
+		e.Redirect = &ingress.Redirect{Status: r.Get("redirect-to-code").Int, Location: r.redirect.Location}
 		return e
 	}
 	r.setHeaders(&e, headers)
@@ -229,9 +223,6 @@ func (r *reader) writeRedirectFrom() {
 	first := slices.IndexFunc(r.paths, func(p ingress.PathRule) bool { return !p.Default && p.Host != "" })
 	if first < 0 {
 		r.dead("no rule has a host", "server-alias", "redirect-from")
-	}
-	if from.text == "" {
-		r.dead("no host is redirected", "redirect-from-code")
 	}
 	if first < 0 || from.text == "" || r.Outcome >= class.Omitted {
 		return

@@ -48,7 +48,7 @@ func TestCommunityServices(t *testing.T) {
 	services := map[string]map[string]string{
 		"secure":    {communityPrefix + "secure-backends": "true", communityPrefix + "proxy-body-size": "1k"},
 		"target":    {communityPrefix + "rewrite-target": "/v2"},
-		"elsewhere": {communityPrefix + "redirect-to": "https://e.org/", communityPrefix + "redirect-to-code": "301"},
+		"elsewhere": {communityPrefix + "redirect-to": "https://e.org/"},
 		"guarded":   {"ingress.kubernetes.io/auth-url": "http://auth"},
 		"odd":       {communityPrefix + "rewrite-target": "  /a%[x]", communityPrefix + "app-root": "/x", communityPrefix + "nothing": "x"},
 		"lost":      {communityPrefix + "redirect-to": "a b"},
@@ -76,7 +76,7 @@ func TestCommunityServices(t *testing.T) {
 		`secure/ https false 1024 AddPathPrefix("/own")`,
 		`secure/more  true 0`,
 		`target/ http false 0 AddPathPrefix("/v2")`,
-		`elsewhere/ http false 0 301 https://e.org/`,
+		`elsewhere/ http false 0 302 https://e.org/`,
 		`guarded/  true 0`,
 		`odd/  true 0`,
 		`lost/  true 0`,

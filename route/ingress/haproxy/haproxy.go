@@ -27,6 +27,11 @@ type Options struct {
 	// Handled are the names of annotations, such as "allow-list", that the caller
 	// enforces itself. They are neither read nor reported, and close no path.
 	Handled []string
+	// TechConfigMap and CommunityConfigMap are the ConfigMaps of haproxytech's
+	// controller and of haproxy-ingress, or nil for their defaults. Handled applies to
+	// their keys too. If only the second is set, haproxy-ingress also gets the
+	// Ingresses that have annotations of neither.
+	TechConfigMap, CommunityConfigMap *ingress.ConfigMap
 }
 
 const (
@@ -46,6 +51,8 @@ func New(opts *Options) ingress.Rewriter {
 		compat:           opts.Mode == Compat,
 		techHandled:      handledKeys(opts.Handled, "auth-type", "auth-secret"),
 		communityHandled: handledKeys(opts.Handled, "auth-secret", "auth-type"),
+		techMap:          dialect.CloneConfig(opts.TechConfigMap),
+		communityMap:     dialect.CloneConfig(opts.CommunityConfigMap),
 	}
 }
 
@@ -68,6 +75,7 @@ func handledKeys(names []string, authGuard, authOption string) (keys []string) {
 type rewriter struct {
 	compat                        bool
 	techHandled, communityHandled []string
+	techMap, communityMap         *ingress.ConfigMap
 }
 
 func (w *rewriter) Name() string  { return techClass }
@@ -81,6 +89,8 @@ func (w *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	t := dialect.NewTranslation(list)
 	written := make(map[int]string) // expressions as the Ingress has them, by entry
+	techConfig := techAnnotations.ReadConfig(w.techMap, w.techHandled, &t)
+	communityConfig := communityAnnotations.ReadConfig(w.communityMap, w.communityHandled, &t)
 	var r reader
 	for _, in := range list {
 		if in == nil {
@@ -88,14 +98,16 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		}
 		r = reader{cluster: c, compat: w.compat, in: in, services: make(map[string]*reader), settings: settings{pathType: route.TextPrefix}}
 		r.Out, r.Table, r.Handled = &t, techAnnotations, w.techHandled
-		write := r.writeTech
-		if isCommunity(in, c) {
-			r.Table, r.Handled, write = communityAnnotations, w.communityHandled, r.writeCommunity
+		config, write := techConfig, r.writeTech
+		if w.isCommunity(in, c) {
+			r.Table, r.Handled, config, write = communityAnnotations, w.communityHandled, communityConfig, r.writeCommunity
 		}
 		firstEntry, firstProblem := len(t.Entries), len(t.Problems)
 		r.paths = r.Open(in, c)
+		r.Inherit(config)
 		r.read(firstProblem)
 		write()
+		config.Claim(firstProblem)
 		for i, e := range t.Entries[firstEntry:] {
 			if e.Pattern.Type == route.Regex {
 				written[firstEntry+i] = in.Rules[e.Source.Rule].Paths[e.Source.Path].Path
@@ -113,10 +125,11 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 
 // isCommunity reports whether an Ingress is haproxy-ingress's. The class haproxy
 // does not decide, because it is the default of both controllers.
-func isCommunity(in *ingress.Ingress, c *ingress.Cluster) bool {
+func (w *rewriter) isCommunity(in *ingress.Ingress, c *ingress.Cluster) bool {
 	class, _ := c.Class(in)
-	if class == techClass && ingress.HasAnnotation(in, techPrefix, techOldPrefix) {
+	isTech := ingress.HasAnnotation(in, techPrefix, techOldPrefix)
+	if class == techClass && isTech {
 		return false
 	}
-	return class == communityClass || ingress.HasAnnotation(in, communityPrefix)
+	return class == communityClass || ingress.HasAnnotation(in, communityPrefix) || !isTech && w.communityMap != nil && w.techMap == nil
 }

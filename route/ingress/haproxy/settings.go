@@ -37,7 +37,6 @@ type settings struct {
 	bodySize int64
 
 	redirect, appRoot *ingress.Redirect
-	redirectStatus    int
 	redirectFrom      field
 	sslRedirect       dialect.Value
 

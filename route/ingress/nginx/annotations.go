@@ -4,6 +4,7 @@ package nginx
 // dialect.IngressNginx, where the other dialects see them too.
 
 import (
+	_ "embed"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -18,12 +19,36 @@ var onOff = dialect.Switch("on or off", `"on" or "off"`, func(text string) (on, 
 	return n != 0 || text == "on", ok || text == "on" || text == "off"
 })
 
+//go:embed names.txt
+var otherNames string
+
+// exempt reports whether annotations replace a guard of the ConfigMap.
+func exempt(key string, annotations map[string]string) bool {
+	has := func(name string) bool { return strings.TrimSpace(annotations[prefix+name]) != "" }
+	enabled, valid := dialect.Bool.Parse(annotations[prefix+"enable-global-auth"])
+	return key == "global-auth-url" && (valid && enabled == 0 || has("auth-url")) ||
+		key == "whitelist-source-range" && has("allowlist-source-range")
+}
+
 var annotations = dialect.New(dialect.Table[*object]{
 	Controller: dialect.IngressNginx,
+	Names:      otherNames,
+	Exempt:     exempt,
 	Untrimmed:  true,
 	Foreign:    []string{"nginx.org/", "nginx.com/"},
 	Codes:      dialect.Codes{Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Unsupported: CodeRefused, Closed: CodeAccess},
 	Rows: []dialect.Row[*object]{
+		// Keys of the ConfigMap.
+		{Name: "http-redirect-code", On: dialect.ConfigMap, Class: class.Redirect, Type: dialect.OneOf("status", "301", "302", "307", "308"), Default: "308",
+			Read: func(o *object, v value) { o.hostStatus = v.Int }, Doc: "The status of the redirects to https and of from-to-www-redirect."},
+		{Name: "no-tls-redirect-locations", On: dialect.ConfigMap, Class: class.Scheme, Default: acmePath, Doc: "Ingress paths with these prefixes are not redirected to https.",
+			Read: func(o *object, v value) { o.plainPaths = v.Text }},
+		{Name: "no-auth-locations", On: dialect.ConfigMap, Class: class.Route, Default: acmePath, Doc: "Ingress paths with these prefixes need no authentication.",
+			Read: func(o *object, v value) { o.publicPaths = v.Text }},
+		{Name: "strict-validate-path-type", On: dialect.ConfigMap, Class: class.Route, Type: dialect.Bool, Default: "true", Doc: "In Compat, rejects expressions in Exact and Prefix paths.",
+			Read: func(o *object, v value) { o.validatePaths = o.validate && v.Bool() }},
+		{Name: "allow-snippet-annotations", On: dialect.ConfigMap, Class: class.Snippet, Type: dialect.Bool, Read: readAllowSnippets, Doc: "If false, snippets get a warning."},
+
 		// Paths and rewrites.
 		{Name: "use-regex", Class: class.Route, Type: dialect.Bool, Default: "false", Doc: "Makes the paths regular expressions, in RE2 syntax here.",
 			Read: func(o *object, v value) { o.useRegex = v.Bool() }},
@@ -77,7 +102,6 @@ var annotations = dialect.New(dialect.Table[*object]{
 
 		// The upstream.
 		{Name: "backend-protocol", Class: class.Backend, Default: "HTTP", Read: readProtocol, Doc: "HTTP or HTTPS. GRPC, GRPCS and AUTO_HTTP get a warning, and FCGI answers 500."},
-		{Name: "secure-backends", Class: class.Backend, Read: readSecureBackends, Doc: "Was replaced by backend-protocol, and gets a warning."},
 		{Name: "proxy-body-size", Class: class.Harmless, Read: readBodySize, Doc: "Limits the request body, in bytes or with k, m or g. 0 is unlimited."},
 		{Name: "proxy-ssl-secret", Class: class.Backend, Read: readSecret, Doc: "Names the Secret with the CA of the upstream's certificate."},
 		{Name: "proxy-ssl-name", Class: class.Backend, Read: readSNI, Doc: "The TLS server name of the upstream."},
@@ -111,7 +135,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "disable-proxy-intercept-errors", With: "custom-http-errors", Doc: "Replaces only nginx's own errors."},
 		{Name: "default-backend", Class: class.Extra, Doc: "The Service that answers errors."},
 		{Name: "mirror-target", Class: class.Extra, Doc: "Sends a copy of each request to this URL."},
-		{Name: "mirror-host", Class: class.Extra, Doc: "The Host of the copy."},
+		{Name: "mirror-host", With: "mirror-target", Doc: "The Host of the copy."},
 		{Name: "mirror-request-body", With: "mirror-target", Doc: "Whether the copy has the body."},
 		{Name: "stream-snippet", Class: class.Extra, Doc: "Configures TCP and UDP listeners."},
 

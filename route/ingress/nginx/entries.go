@@ -78,8 +78,8 @@ func (l *location) exactly(path string) route.Pattern {
 
 // httpsEntry returns the entry that redirects a pattern's http requests to https,
 // after those of the rules that can lead to another route.
-func httpsEntry(pattern route.Pattern, first []rewrite.Rule) ingress.Entry {
-	e := dialect.HTTPS{Status: 308, Origin: atSSLRedirect}.Entry(&ingress.Entry{Pattern: pattern}, "")
+func (l *location) httpsEntry(pattern route.Pattern, first []rewrite.Rule) ingress.Entry {
+	e := dialect.HTTPS{Status: l.o.hostStatus, Origin: atSSLRedirect}.Entry(&ingress.Entry{Pattern: pattern}, "")
 	for _, r := range first {
 		if r.Hook == rewrite.BeforeLocation {
 			e.Rules = append(e.Rules, r)
@@ -92,7 +92,7 @@ func (l *location) writeAppRoot() {
 	if l.o.wantsHTTPS(l.s) {
 		l.o.quirk(&l.Report, CodeRedirectOrder, atAppRoot, "the redirect to app-root comes before the redirect to https", "https comes first")
 		if !l.o.compat {
-			l.emit(httpsEntry(l.exactly("/"), nil), "app-root", "https")
+			l.emit(l.httpsEntry(l.exactly("/"), nil), "app-root", "https")
 		}
 	}
 	l.emit(ingress.Entry{Pattern: l.exactly("/"), Rules: l.s.rules(), Redirect: l.o.appRoot}, "app-root")
@@ -103,7 +103,7 @@ func (l *location) writeWWW() {
 		l.emit(ingress.Entry{
 			Pattern:  route.Pattern{Host: otherWWW(l.s.name), Path: "/"},
 			When:     route.Conditions{Scheme: scheme},
-			Redirect: &ingress.Redirect{Status: 308, Rules: rules(atWWW, to)},
+			Redirect: &ingress.Redirect{Status: l.o.hostStatus, Rules: rules(atWWW, to)},
 		}, part)
 	}
 	if !l.o.compat {
@@ -131,9 +131,9 @@ func (l *location) write() {
 		return
 	}
 	if l.toHTTPS() && l.o.compat {
-		l.emit(httpsEntry(l.pattern, l.rules), l.part, "https")
+		l.emit(l.httpsEntry(l.pattern, l.rules), l.part, "https")
 	} else if l.toHTTPS() {
-		l.emit(httpsEntry(l.pattern, nil), l.part, "https")
+		l.emit(l.httpsEntry(l.pattern, nil), l.part, "https")
 	}
 	if l.fallback {
 		return
@@ -164,7 +164,7 @@ func (l *location) writeSnippetRedirects() {
 		previous = line.at.Key
 		e.Pattern = route.Pattern{Host: l.p.Host, Path: line.branch, Type: route.Regex, Priority: l.pattern.Priority + 1}
 		if l.toHTTPS() {
-			l.emit(httpsEntry(e.Pattern, e.Rules), l.part, part, "https")
+			l.emit(l.httpsEntry(e.Pattern, e.Rules), l.part, part, "https")
 		}
 		l.emit(e, l.part, part)
 	}

@@ -55,14 +55,12 @@ type location struct {
 
 func newLocation(o *object, s *server, p *ingress.PathRule, text string) *location {
 	l := &location{Report: o.For(p.Source), o: o, s: s, p: p, text: text}
-	if s.closedBy != nil || o.needsLogin && !l.isACME() {
+	if s.closedBy != nil || o.needsLogin && !dialect.HasListedPrefix(p.Path, o.publicPaths) {
 		l.Outcome = class.Closed
 	}
 	l.guarded = l.Closed()
 	return l
 }
-
-func (l *location) isACME() bool { return strings.HasPrefix(l.p.Path, acmePath) }
 
 // allRegex reports whether all paths of the host are expressions.
 func (l *location) allRegex() bool { return l.o.compat && l.s.regexBy != nil }
@@ -88,11 +86,11 @@ func (l *location) setPattern() {
 	o, p := l.o, l.p
 	l.pattern = route.Pattern{Host: p.Host, Path: l.text}
 	meantRegex := (o.useRegex || o.target != nil) && looksRegex(p.Path)
-	typed := p.Type == "Exact" || p.Type == "Prefix" || p.Type == "" && o.validate
+	typed := p.Type == "Exact" || p.Type == "Prefix" || p.Type == "" && o.validatePaths
 	switch {
 	case p.Default:
 		l.literal = "/"
-	case typed && (o.validate && !isPlainPath(p.Path) || !o.compat && meantRegex):
+	case typed && (o.validatePaths && !isPlainPath(p.Path) || !o.compat && meantRegex):
 		l.noPattern(CodePathType, 0, "path %.64s cannot be used with pathType %s: use ImplementationSpecific", p.Path, cmp.Or(p.Type, "Prefix"))
 	case l.allRegex() || !o.compat && meantRegex:
 		l.setRegex(meantRegex)
@@ -245,4 +243,6 @@ func (l *location) covers(text string) bool {
 }
 
 // toHTTPS reports whether requests over http are redirected to https.
-func (l *location) toHTTPS() bool { return l.o.wantsHTTPS(l.s) && !l.isACME() }
+func (l *location) toHTTPS() bool {
+	return l.o.wantsHTTPS(l.s) && !dialect.HasListedPrefix(l.p.Path, l.o.plainPaths)
+}

@@ -39,6 +39,9 @@ type Options struct {
 	// Handled lists the annotations, such as "auth-url", that the caller implements
 	// itself. They are neither read nor reported, and close no path.
 	Handled []string
+	// ConfigMap is the controller's ConfigMap, or nil for its defaults. Handled
+	// applies to its keys too.
+	ConfigMap *ingress.ConfigMap
 }
 
 // New returns the rewriter for ingress-nginx. It claims Ingresses of class nginx,
@@ -49,7 +52,10 @@ func New(opts *Options) ingress.Rewriter {
 	r := new(rewriter)
 	if opts != nil {
 		*r = rewriter(*opts)
-		r.Handled = slices.Clone(opts.Handled)
+		r.Handled, r.ConfigMap = slices.Clone(opts.Handled), dialect.CloneConfig(opts.ConfigMap)
+	}
+	if r.ConfigMap != nil {
+		r.Handled = append(r.Handled, "enable-global-auth") // the guard is global-auth-url, if that is set
 	}
 	return r
 }
@@ -65,11 +71,12 @@ func (r *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
 	var objects, canaries []*object
+	config := annotations.ReadConfig(r.ConfigMap, r.Handled, &out)
 	for _, in := range list {
 		if in == nil {
 			continue
 		}
-		switch o := r.read(in, c, &out); {
+		switch o := r.read(in, c, config, &out); {
 		case o.canary == nil:
 			objects = append(objects, o)
 		case o.Closed() || o.needsLogin:
@@ -79,18 +86,23 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		}
 	}
 	newPlan(objects, canaries).write(&out)
+	config.Claim(0)
 	out.Entries = ingress.DefaultsLast(out.Entries)
 	return out
 }
 
-func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, out *ingress.Translation) *object {
+func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect.Config, out *ingress.Translation) *object {
 	compat := r.Mode == Compat
 	o := &object{hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
 	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, compat
 	first := len(out.Problems)
 	o.paths = o.Open(in, c)
+	canary := o.Get("canary")
+	if !canary.Bool() {
+		o.Inherit(config)
+	}
 	o.scopeGuards(out.Problems[first:])
-	if canary := o.Get("canary"); canary.Bool() {
+	if canary.Bool() {
 		readCanary(o, canary) // it inherits everything else
 	} else {
 		o.Apply(o)
@@ -126,7 +138,7 @@ func (o *object) scopeGuards(problems []ingress.Problem) {
 			continue
 		}
 		switch strings.TrimPrefix(p.Origin.Key, prefix) {
-		case "auth-type", "auth-url", "enable-global-auth":
+		case "auth-type", "auth-url", "enable-global-auth", dialect.ConfigPrefix + "global-auth-url":
 			o.needsLogin = true
 		case "auth-tls-secret", "auth-tls-match-cn", "ssl-passthrough":
 			o.Outcome, o.guardsHost = class.Closed, true

@@ -37,8 +37,12 @@ type object struct {
 	paths  []ingress.PathRule
 	hasTLS func(host string) bool
 
-	needsLogin bool // an authentication guard closes all paths but ACME challenges
+	needsLogin bool // an authentication guard closes all paths but publicPaths
 	guardsHost bool // in Compat, a guard closes the paths of other Ingresses too
+
+	plainPaths, publicPaths string // lists of prefixes that need no https, and no login
+	hostStatus              int    // of the redirects to https and www
+	validatePaths           bool
 
 	useRegex        bool
 	target          *setting // rewrite-target

@@ -157,3 +157,17 @@ func TestClientHostClosesNothing(t *testing.T) {
 		expect(t, "web http://h/", "http://h/", made(values{"upstream-vhost": host}))
 	}
 }
+
+func TestConfigMap(t *testing.T) {
+	with := func(data values) *nginx.Options {
+		return &nginx.Options{Mode: nginx.Compat, ConfigMap: &ingress.ConfigMap{Data: data}}
+	}
+	list := []*ingress.Ingress{made(nil, "/a+b")}
+	assert.NotEqual(t, "web http://h/a+b", ask(t, with(nil), list, "http://h/a+b"))
+	assert.Equal(t, "web http://h/a+b", ask(t, with(values{"strict-validate-path-type": "false"}), list, "http://h/a+b"))
+
+	// A canary shares the exemption of its main Ingress.
+	pair := []*ingress.Ingress{made(values{"enable-global-auth": "false"}), named("next", "h", values{"canary": "true", "canary-weight": "50"}, "Prefix /")}
+	got := nginx.New(with(values{"global-auth-url": "http://auth"})).Rewrite(pair, nil)
+	assert.Len(t, got.Entries[0].Backends, 2)
+}

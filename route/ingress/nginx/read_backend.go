@@ -27,10 +27,6 @@ func readProtocol(o *object, v value) {
 	}
 }
 
-func readSecureBackends(o *object, v value) {
-	o.Warn(CodeNoEffect, v.Origin(), `the controller no longer reads this annotation: write backend-protocol: "HTTPS"`)
-}
-
 func readSecret(o *object, v value) {
 	namespace, name, ok := strings.Cut(v.Text, "/")
 	if !ok && !o.compat {

@@ -13,6 +13,14 @@ import (
 // maxDirectives limits a snippet, since every path repeats its directives.
 const maxDirectives = 100
 
+func readAllowSnippets(o *object, allow value) {
+	for v := range o.All() {
+		if v.Class == class.Snippet && !allow.Bool() {
+			o.Warn(CodeNoEffect, v.Origin(), "the ConfigMap makes the controller reject this snippet, which is applied here: remove it, or set allow-snippet-annotations")
+		}
+	}
+}
+
 func readSnippet(o *object, v value) *script {
 	r := &snippetReader{script: &script{origin: v.Origin()}, o: o, server: v.Name == "server-snippet", at: v.Origin()}
 	list, bad := snippet.Nginx(v.Raw)
