@@ -21,9 +21,11 @@ import (
 // The limits also keep the number of entries, which is hostnames times matches,
 // linear in the size of the manifest.
 const (
-	maxItems     = 16   // in every list but matches
+	maxItems     = 16   // in most lists
 	maxMatches   = 64   // of a rule
 	maxTotal     = 128  // matches of all rules
+	maxParents   = 32   // of a route
+	maxListeners = 64   // of a Gateway
 	maxHostname  = 253  // characters, as are the rest
 	maxPath      = 1024 // to match or to set
 	maxFieldName = 256  // of a header or a query parameter

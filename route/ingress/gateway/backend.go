@@ -45,8 +45,10 @@ func (b *BackendRef) service(namespace string) ingress.Service {
 
 // mayRefer reports whether HTTPRoutes of a namespace may refer to s.
 func mayRefer(namespace string, s ingress.Service, c *ingress.Cluster) bool {
-	return s.Namespace == namespace || c != nil && c.Grant != nil && c.Grant(
-		ingress.ObjectRef{Group: apiGroup, Kind: routeKind, Namespace: namespace},
-		ingress.ObjectRef{Kind: "Service", Namespace: s.Namespace, Name: s.Name},
-	)
+	return granted(routeKind, namespace, ingress.ObjectRef{Kind: "Service", Namespace: s.Namespace, Name: s.Name}, c)
+}
+
+// granted reports whether objects of a kind in a namespace may refer to another.
+func granted(kind, namespace string, to ingress.ObjectRef, c *ingress.Cluster) bool {
+	return to.Namespace == namespace || c != nil && c.Grant != nil && c.Grant(ingress.ObjectRef{Group: apiGroup, Kind: kind, Namespace: namespace}, to)
 }

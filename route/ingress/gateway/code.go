@@ -4,12 +4,22 @@ import "github.com/readdress/readdress/route/ingress"
 
 // The codes of reading HTTPRoutes.
 const (
-	// CodeDuplicate: an HTTPRoute repeats the namespace and name of another and is not
+	// CodeDuplicate: an object repeats the namespace and name of another and is not
 	// served. Fix: pass each object once.
 	CodeDuplicate ingress.Code = "gateway-duplicate"
 	// CodeLimit: a list is longer than the Gateway API allows, and the excess is not
 	// served. Fix: split the HTTPRoute.
 	CodeLimit ingress.Code = "gateway-limit"
+	// CodeListener: a listener is invalid, conflicts with another or may not use its
+	// certificate, and serves nothing. Fix: follow the message.
+	CodeListener ingress.Code = "gateway-listener"
+	// CodeParent: a parentRef is missing or repeated, names an unknown Gateway, or is
+	// accepted by no listener. Fix: correct the parentRef, the hostnames or the listener;
+	// given one Gateway, the tool expects all.
+	CodeParent ingress.Code = "gateway-parent"
+	// CodeInferred: a route's listeners are unknown, so its scheme is guessed from
+	// sectionName, port and redirects. Fix: provide the Gateway.
+	CodeInferred ingress.Code = "gateway-inferred"
 	// CodeHostname: a hostname is invalid and is not served. Fix: use a DNS name,
 	// optionally starting with "*.".
 	CodeHostname ingress.Code = "gateway-hostname"

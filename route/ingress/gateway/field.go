@@ -5,15 +5,21 @@ import (
 	"strconv"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// A field is a place in an HTTPRoute, at which problems are reported. The fields
+// A field is a place in an object, at which problems are reported. The fields
 // of one match, rule or backendRef share a Report, and so an outcome.
 type field struct {
 	*dialect.Report
 	key string // such as spec.rules[0].filters
+}
+
+// unreported returns a field of r that discards problems, for reading something again.
+func (r *HTTPRoute) unreported() field {
+	return field{Report: &dialect.Report{Out: new(ingress.Translation), Source: r.source()}}
 }
 
 // in returns a field inside f. name begins with a dot.
@@ -59,7 +65,7 @@ func (f field) unread(names []string, harmless ...string) {
 // bounded returns at most limit items of the list at f, and reports the rest.
 func bounded[T any](f field, list []T, limit int) []T {
 	if len(list) > limit {
-		f.Error(CodeLimit, f.origin(), "there are %d items: at most %d are allowed, and the rest are not served; write a second HTTPRoute", len(list), limit)
+		f.Error(CodeLimit, f.origin(), "there are %d items: at most %d are allowed, and the rest are not served; write a second %s", len(list), limit, f.Source.Kind)
 	}
 	return list[:min(len(list), limit)]
 }

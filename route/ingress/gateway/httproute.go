@@ -10,7 +10,7 @@ type HTTPRoute struct {
 	Namespace, Name string    // an absent namespace is "default"
 	Created         time.Time // metadata.creationTimestamp; zero: not known
 	// Parents are the Gateways and listeners that the route asks for. Write sets
-	// them; Translate leaves it to the caller which routes a listener has.
+	// them, Attach follows them, and Translate ignores them.
 	Parents   []ParentRef
 	Hostnames []string // none: every host
 	Rules     []Rule

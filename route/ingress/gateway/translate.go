@@ -16,6 +16,10 @@ type Options struct {
 	// "konghq.com/plugins" or, as in package kong, "plugins". They close no path
 	// and are not reported.
 	Handled []string
+	// InferListeners is for tools that see only a part of a cluster. If [Attach] gets
+	// no Gateways, or a parent is of another kind, it assumes one HTTP and one HTTPS
+	// listener, and guesses which of them a sectionName or port means.
+	InferListeners bool
 }
 
 // Translate returns an entry for each match and each hostname of the routes of
@@ -35,26 +39,42 @@ func Translate(routes []*HTTPRoute, c *ingress.Cluster) ingress.Translation {
 
 // Translate is like the function [Translate], with options.
 func (o *Options) Translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
+	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), c)
+	return ingress.Translation{Entries: t.Entries, Problems: append(t.Problems, out.Problems...)}
+}
+
+// ordered returns the routes by precedence. It reports and drops duplicates.
+func ordered(routes []*HTTPRoute, out *ingress.Translation) []*HTTPRoute {
 	routes = slices.DeleteFunc(slices.Clone(routes), func(r *HTTPRoute) bool { return r == nil })
 	slices.SortStableFunc(routes, func(a, b *HTTPRoute) int {
 		return cmp.Or(a.Created.Compare(b.Created), compareNamespaces(a.namespace(), b.namespace()), cmp.Compare(a.Name, b.Name))
 	})
 	seen := make(map[ingress.Source]bool, len(routes))
-	for _, r := range routes {
-		report := dialect.Report{Out: &out, Source: ingress.Source{Kind: routeKind, Namespace: r.namespace(), Name: r.Name}.Object()}
+	return slices.DeleteFunc(routes, func(r *HTTPRoute) bool {
+		report := dialect.Report{Out: out, Source: r.source()}
 		if seen[report.Source] {
 			report.Error(CodeDuplicate, rewrite.Origin{}, "another HTTPRoute has this namespace and name: this one is not served")
-			continue
+			return true
 		}
 		seen[report.Source] = true
-		t := translator{c: c, handled: cmp.Or(o, new(Options)).Handled}
-		t.route(field{&report, "spec"}, r)
+		return false
+	})
+}
+
+func (o *Options) translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
+	for _, r := range routes {
+		t := translator{c: c, handled: o.Handled}
+		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
 	out.Validate(c)
 	return out
 }
 
 func (r *HTTPRoute) namespace() string { return cmp.Or(r.Namespace, "default") }
+
+func (r *HTTPRoute) source() ingress.Source {
+	return ingress.Source{Kind: routeKind, Namespace: r.namespace(), Name: r.Name}.Object()
+}
 
 // A translator makes the entries of one HTTPRoute.
 type translator struct {

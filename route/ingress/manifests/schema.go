@@ -47,6 +47,8 @@ var specSchemas = map[string]schema{
 var spellings = map[string][]string{
 	"Service":      strings.Fields("name port ports"),
 	"ServiceEntry": strings.Fields("addresses exportTo hosts"),
+	"Gateway": strings.Fields(`allowedRoutes certificateRefs from gatewayClassName group hostname kind kinds
+		listeners mode name namespace namespaces port protocol selector tls`),
 	"HTTPRoute": strings.Fields(`add backendRefs filters group headers hostname hostnames kind matches method name
 		namespace parentRefs path port queryParams remove replaceFullPath replacePrefixMatch
 		requestHeaderModifier requestRedirect responseHeaderModifier rules scheme sectionName set
@@ -60,7 +62,7 @@ var spellings = map[string][]string{
 }
 
 // userKeyed are the fields of those specs whose keys the user chooses.
-var userKeyed = []string{"context", "labels", "selector"}
+var userKeyed = []string{"annotations", "context", "labels", "options", "selector"}
 
 // trafficKinds route requests, but no translator reads them.
 var trafficKinds = strings.Fields(`ApisixRoute GRPCRoute IngressRoute IngressRouteTCP IngressRouteUDP Mapping Route

@@ -95,6 +95,8 @@ func (s *Set) decode(o *Object) bool {
 	switch v := o.value.(type) { // a generated name is not in the JSON
 	case *ingress.Ingress:
 		v.Name = cmp.Or(v.Name, o.Ref.Name)
+	case *gateway.Gateway:
+		v.Name = cmp.Or(v.Name, o.Ref.Name)
 	case *gateway.HTTPRoute:
 		v.Name = cmp.Or(v.Name, o.Ref.Name)
 	case *contour.HTTPProxy:
@@ -177,6 +179,9 @@ func (s *Set) defaultClass() (name string) {
 	}
 	return name
 }
+
+// Gateways returns the Gateways of the Gateway API in the order they were read.
+func (s *Set) Gateways() []*gateway.Gateway { return values[gateway.Gateway](s) }
 
 // HTTPRoutes returns the HTTPRoutes in the order they were read.
 func (s *Set) HTTPRoutes() []*gateway.HTTPRoute { return values[gateway.HTTPRoute](s) }

@@ -14,7 +14,6 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/contour"
-	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/haproxy"
 	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -25,19 +24,22 @@ import (
 
 // A Config is what manifests compile to. It does not change.
 type Config struct {
-	Set       *manifests.Set
-	Decisions []ingress.Decision
-	Problems  []ingress.Problem
-	Sites     []*Site
-	tables    []table // in the order in which they are asked
-	rewrite   *rewrite.Options
+	Set        *manifests.Set
+	Decisions  []ingress.Decision
+	Problems   []ingress.Problem
+	Sites      []*Site
+	tables     []table // in the order in which they are asked
+	gateways   []gatewayTables
+	gatewaysAt int // the place of a listener's table among tables
+	rewrite    *rewrite.Options
 }
 
 // A table has the routes of one API: the APIs rank hosts in different ways.
 type table struct {
-	name  string
-	table *route.Table[*Site]
-	sites []*Site // by index of their routes
+	name     string
+	listener string // empty unless it belongs to a declared Gateway
+	table    *route.Table[*Site]
+	sites    []*Site // by index of their routes
 }
 
 // A Site is an entry, compiled.
@@ -46,6 +48,7 @@ type Site struct {
 	Compiled *ingress.Compiled
 	Picker   *split.Picker
 	Names    []string // of the backends, as for people
+	Port     int      // that a URL must name to reach the site, or 0
 }
 
 // Load compiles the objects of set and lists what is wrong with them.
@@ -67,13 +70,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	c.Decisions = result.Decisions
 	c.Problems = result.Problems
 	c.build("Ingress", result.Entries, cluster)
-	if routes := set.HTTPRoutes(); len(routes) > 0 {
-		api := *cluster
-		api.Table = &route.Options{AnyDepthWildcard: true, TryNextHost: true}
-		t := (&gateway.Options{Handled: opts.Handled}).Translate(routes, &api)
-		c.Problems = append(c.Problems, t.Problems...)
-		c.build("HTTPRoute", t.Entries, &api)
-	}
+	c.attach(*cluster, opts)
 	if proxies := set.HTTPProxies(); len(proxies) > 0 {
 		t := contourOptions(opts).Translate(proxies, cluster)
 		c.Problems = append(c.Problems, t.Problems...)
@@ -122,18 +119,30 @@ func (c *Config) build(name string, entries []ingress.Entry, cluster *ingress.Cl
 	if len(entries) == 0 {
 		return
 	}
-	t := table{name: name}
-	var problems []ingress.Problem
+	t, problems := newTable(name, entries, cluster, c.addSite)
+	c.Problems = append(c.Problems, problems...)
+	c.tables = append(c.tables, t)
+}
+
+func newTable(name string, entries []ingress.Entry, cluster *ingress.Cluster, site func(*ingress.Entry, *ingress.Compiled) (*Site, error)) (t table, problems []ingress.Problem) {
+	t.name = name
 	t.table, problems = ingress.Build(entries, cluster, func(e *ingress.Entry, compiled *ingress.Compiled) (*Site, error) {
-		s, err := newSite(e, compiled)
+		s, err := site(e, compiled)
 		if err == nil {
 			t.sites = append(t.sites, s)
 		}
 		return s, err
 	})
-	c.Problems = append(c.Problems, problems...)
-	c.Sites = append(c.Sites, t.sites...)
-	c.tables = append(c.tables, t)
+	return t, problems
+}
+
+func (c *Config) addSite(e *ingress.Entry, compiled *ingress.Compiled) (*Site, error) {
+	s, err := newSite(e, compiled)
+	if err != nil {
+		return nil, err
+	}
+	c.Sites = append(c.Sites, s)
+	return s, nil
 }
 
 func newSite(e *ingress.Entry, compiled *ingress.Compiled) (*Site, error) {
@@ -177,9 +186,9 @@ func (c *Config) AllowedHosts() []string {
 
 // find returns the site for a request, and what the BeforeLocation hook did to
 // u. An error is route.ErrNoRoute or rewrite.ErrRefused by errors.Is.
-func (c *Config) find(u *rewrite.URL, r route.Request) (*Site, rewrite.Result, error) {
-	for _, t := range c.tables {
-		s, result, err := t.table.Route(u, r, program, nil)
+func (c *Config) find(u *rewrite.URL, r *Request) (*Site, rewrite.Result, error) {
+	for _, t := range c.tablesFor(u, r) {
+		s, result, err := t.table.Route(u, r.header(), program, nil)
 		if !errors.Is(err, route.ErrNoRoute) {
 			return s, result, err
 		}

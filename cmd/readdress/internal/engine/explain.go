@@ -63,8 +63,8 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 // explainRoute does the lookups and the hooks up to the choice of a backend
 // again, as Table.Route and Apply do them.
 func (c *Config) explainRoute(x *Explanation, r *Request, client rewrite.URL) {
-	for i := range c.tables {
-		if c.explainTable(x, &c.tables[i], r, client) {
+	for _, t := range c.tablesFor(&client, r) {
+		if c.explainTable(x, &t, r, client) {
 			return
 		}
 	}
@@ -105,7 +105,7 @@ func (x *Explanation) overBudget() bool {
 
 // lookup adds a Lookup and returns the site that was chosen.
 func (c *Config) lookup(x *Explanation, t *table, r *Request, u *rewrite.URL) *Site {
-	l := Lookup{Table: t.name, URL: u.String()}
+	l := Lookup{Table: t.name, Listener: t.listener, URL: u.String()}
 	var chosen *Site
 	for candidate := range t.table.Explain(u, r.header()) {
 		s := t.sites[candidate.Route]

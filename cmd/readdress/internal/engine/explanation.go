@@ -79,7 +79,8 @@ type Claim struct {
 
 // A Lookup is one search in a table.
 type Lookup struct {
-	Table      string      `json:"table"` // the API: Ingress or HTTPRoute
+	Listener   string      `json:"listener,omitempty"` // such as "https of Gateway shop/edge"
+	Table      string      `json:"table"`              // the API: Ingress or HTTPRoute
 	URL        string      `json:"url"`
 	Candidates []Candidate `json:"candidates,omitempty"`
 }

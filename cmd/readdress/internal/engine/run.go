@@ -80,7 +80,7 @@ func (t *trace) run(c *Config, r *Request, u rewrite.URL) Answer {
 		return refused(nil, err)
 	}
 	t.client = u
-	site, result, err := c.find(&u, r.header())
+	site, result, err := c.find(&u, r)
 	switch {
 	case errors.Is(err, route.ErrNoRoute):
 		return Answer{Status: http.StatusNotFound, Picked: -1}

@@ -130,6 +130,9 @@ func (t *text) route(x *engine.Explanation) {
 
 func (t *text) lookup(l *engine.Lookup, several bool) {
 	if several {
+		if l.Listener != "" {
+			t.line("listener", term.Span{Text: l.Listener})
+		}
 		t.line("lookup", term.Span{Text: l.URL + " among the routes of kind " + l.Table})
 	}
 	chosen, elsewhere := false, 0

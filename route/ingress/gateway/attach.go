@@ -1,0 +1,171 @@
+package gateway
+
+// How routes attach to the listeners of Gateways.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// An Attachment is the result of [Attach].
+type Attachment struct {
+	Gateways []AttachedGateway // in the order given, then an inferred one
+	Routes   []RouteStatus     // in order of precedence
+	Problems []ingress.Problem
+}
+
+// Attach translates routes as [Translate] does, and gives each listener the
+// entries of the routes that attach to it. A route attaches where its parentRef's
+// sectionName and port match, allowedRoutes admits it, and the hostnames intersect.
+// Build a table for each listener, and choose one with [AttachedGateway.Match].
+//
+// A controller passes the Gateways of its own classes. Namespace selectors read
+// the labels of Namespace objects from c.Object. Nil Gateways and routes are
+// skipped, and c and opts may be nil. The result shares memory with gateways.
+func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *Options) Attachment {
+	a := attacher{c: c, opts: cmp.Or(opts, new(Options)), index: make(map[ingress.Source]int), labels: make(map[string]map[string]string)}
+	for _, g := range gateways {
+		if g != nil {
+			a.addGateway(g)
+		}
+	}
+	routes = ordered(routes, &a.log)
+	all := a.opts.translate(routes, c)
+	a.log.Problems = append(a.log.Problems, all.Problems...)
+	problems := make(map[ingress.Source][]ingress.Problem)
+	for _, p := range all.Problems {
+		problems[p.Source.Object()] = append(problems[p.Source.Object()], p)
+	}
+	for _, r := range routes {
+		n := 0
+		for n < len(all.Entries) && all.Entries[n].Source.Object() == r.source() {
+			n++
+		}
+		a.addRoute(r, ingress.Translation{Entries: all.Entries[:n], Problems: problems[r.source()]})
+		all.Entries = all.Entries[n:]
+	}
+	for _, g := range a.gateways {
+		for i := range g.Listeners {
+			g.Listeners[i].narrow()
+		}
+	}
+	if a.inferred != nil {
+		a.gateways = append(a.gateways, AttachedGateway{Listeners: a.inferred})
+	}
+	return Attachment{a.gateways, a.routes, a.log.Problems}
+}
+
+type attacher struct {
+	c        *ingress.Cluster
+	opts     *Options
+	gateways []AttachedGateway
+	index    map[ingress.Source]int // into gateways
+	inferred []AttachedListener
+	routes   []RouteStatus
+	labels   map[string]map[string]string // by namespace
+	log      ingress.Translation          // only has problems
+}
+
+func (a *attacher) spec(of ingress.Source) field {
+	return field{&dialect.Report{Out: &a.log, Source: of}, "spec"}
+}
+
+func (a *attacher) addGateway(g *Gateway) {
+	spec := a.spec(ingress.Source{Kind: gatewayKind, Namespace: cmp.Or(g.Namespace, "default"), Name: g.Name}.Object())
+	if _, ok := a.index[spec.Source]; ok {
+		spec.Error(CodeDuplicate, rewrite.Origin{}, "another Gateway has this namespace and name: this one is not served")
+		return
+	}
+	a.index[spec.Source] = len(a.gateways)
+	a.gateways = append(a.gateways, readGateway(spec, g, a.opts.Handled, a.c))
+}
+
+// parent returns the object that p names. A kind of another group is qualified.
+func (r *HTTPRoute) parent(p ParentRef) ingress.Source {
+	s := ingress.Source{Kind: cmp.Or(p.Kind, gatewayKind), Namespace: cmp.Or(p.Namespace, r.namespace()), Name: p.Name}
+	if cmp.Or(p.Group, apiGroup) != apiGroup {
+		s.Kind += "." + p.Group
+	}
+	return s.Object()
+}
+
+// addRoute attaches r, whose translation is t.
+func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
+	at := a.spec(r.source()).in(".parentRefs")
+	hosts := readHosts(r.unreported(), r.Hostnames)
+	conditions := routeConditions(r, t, a.c)
+	status := RouteStatus{Source: r.source()}
+	listeners := make(map[*AttachedListener]bool)
+	parents, inferAll := bounded(at, r.Parents, maxParents), a.opts.InferListeners && len(a.gateways) == 0
+	if len(parents) == 0 && inferAll {
+		parents = []ParentRef{{}}
+	} else if len(parents) == 0 {
+		at.Warn(CodeParent, at.origin(), "the route has no parent and is not served: name a Gateway")
+	}
+	for i, p := range parents {
+		at, parent := at.item(i), r.parent(p)
+		if slices.ContainsFunc(parents[:i], p.overlaps) {
+			at.Warn(CodeParent, at.origin(), "the API server rejects a second reference to a parent unless each has its own sectionName: remove one")
+		}
+		switch g, known := a.index[parent]; {
+		case known:
+			s := ParentStatus{p, slices.Clone(conditions)}
+			if c := a.bind(listeners, &a.gateways[g], p, r.namespace(), hosts); !c.holds() {
+				at.Error(CodeParent, at.origin(), "%v does not accept the route (%s): %s", parent, c.Reason, c.Message)
+				at.Relate(parent)
+				s.Conditions = []Condition{c, conditions[1]}
+			}
+			status.Parents = append(status.Parents, s)
+		case inferAll, a.opts.InferListeners && parent.Kind != gatewayKind:
+			a.infer(listeners, at, r, p)
+		default:
+			at.Warn(CodeParent, at.origin(), "%.256v is not among the Gateways, so the route is not served there: correct the name and namespace, or provide the Gateway", parent)
+		}
+	}
+	for l := range listeners {
+		l.add(t.Entries, hosts)
+		if conditions[0].holds() {
+			l.AttachedRoutes++
+		}
+	}
+	a.routes = append(a.routes, status)
+}
+
+// overlaps reports whether p and q can name the same listener.
+func (p ParentRef) overlaps(q ParentRef) bool {
+	return p.Name == q.Name && p.Namespace == q.Namespace && cmp.Or(p.Kind, gatewayKind) == cmp.Or(q.Kind, gatewayKind) &&
+		(p.SectionName == q.SectionName || p.SectionName == "" || q.SectionName == "") &&
+		(p.Port == q.Port || p.Port == 0 || q.Port == 0)
+}
+
+// bind adds the listeners of g that take a route to a set, and returns Accepted.
+func (a *attacher) bind(set map[*AttachedListener]bool, g *AttachedGateway, p ParentRef, namespace string, hosts []string) Condition {
+	var named, allowed, bound bool
+	for i := range g.Listeners {
+		l := &g.Listeners[i]
+		if cmp.Or(p.SectionName, l.Name) != l.Name || cmp.Or(p.Port, l.Port) != l.Port {
+			continue
+		}
+		named = true
+		if !a.allows(g, &l.Listener, namespace) {
+			continue
+		}
+		allowed = true
+		if slices.ContainsFunc(hosts, l.intersects) {
+			set[l], bound = true, true
+		}
+	}
+	switch {
+	case !named:
+		return unmet(accepted, "NoMatchingParent", "no listener matches the sectionName and port: correct or remove them")
+	case !allowed:
+		return unmet(accepted, "NotAllowedByListeners", "no listener allows HTTPRoutes of namespace %.64s: change allowedRoutes, or provide the Namespace with the labels that it selects", namespace)
+	case !bound:
+		return unmet(accepted, "NoMatchingListenerHostname", "no listener matches a hostname of the route: change the hostnames, or add a listener")
+	}
+	return met(accepted)
+}
