@@ -25,6 +25,7 @@ type inputs struct {
 	classes list
 	hosts   list
 	handled list
+	configs list
 }
 
 func (in *inputs) register(fs *flag.FlagSet) {
@@ -36,12 +37,13 @@ func (in *inputs) register(fs *flag.FlagSet) {
 func (in *inputs) registerMode(fs *flag.FlagSet) {
 	fs.StringVar(&in.mode, "mode", "strict", "`MODE`: strict follows the Kubernetes rules, compat reproduces each controller's quirks")
 	fs.Var(&in.classes, "class", "map an ingress class to a dialect, as `NAME=DIALECT` (repeatable)")
+	fs.Var(&in.configs, "configmap", "select a controller's ConfigMap, as `DIALECT=NAME` (repeatable; default: by its usual name)")
 	fs.Var(&in.handled, "handled", "assume that the proxy implements the annotation, field or middleware kind `NAME` (repeatable)")
 	fs.Var(&in.hosts, "allow-host", "allow rewrites and redirects to take `HOST` or *.suffix from the request (repeatable)")
 }
 
 func (in *inputs) options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled}
+	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, ConfigMaps: make(map[string]string)}
 	var err error
 	if opts.Compat, err = engine.ParseMode(in.mode); err != nil {
 		return nil, fmt.Errorf("-%w", err)
@@ -56,6 +58,13 @@ func (in *inputs) options() (*engine.Options, error) {
 	}
 	if err := opts.SetClasses(classes); err != nil {
 		return nil, fmt.Errorf("-%w", err)
+	}
+	for _, c := range in.configs {
+		dialect, name, ok := strings.Cut(c, "=")
+		if !ok {
+			return nil, fmt.Errorf("-configmap %q: write DIALECT=NAME or DIALECT=NAMESPACE/NAME", c)
+		}
+		opts.ConfigMaps[dialect] = name
 	}
 	for _, host := range in.hosts {
 		if err := engine.CheckAllowed(host); err != nil {

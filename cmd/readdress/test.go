@@ -77,6 +77,9 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	for class, dialect := range t.Classes {
 		in.classes = append(in.classes, class+"="+dialect)
 	}
+	for dialect, name := range t.ConfigMaps {
+		in.configs = append(in.configs, dialect+"="+name)
+	}
 	config, err := in.load(env)
 	if err != nil {
 		return false, err

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/annotation"
@@ -68,7 +69,8 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	if len(ingresses) == 0 && !c.faulty {
 		return nil, fmt.Errorf("%s: there is no Ingress in this manifest", file)
 	}
-	d, err := ingress.NewDispatcher(l.dialects()...)
+	configs, warnings := set.ConfigMaps(nil)
+	d, err := ingress.NewDispatcher(l.dialects(configs)...)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +86,7 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 		return s, err
 	})
 	c.table = table
-	for _, p := range append(result.Problems, problems...) {
+	for _, p := range slices.Concat(warnings, result.Problems, problems) {
 		c.report(p.Severity, "%v: %v%s", set.Locate(p.Source, p.Origin), p, caret(set, p))
 	}
 	return c, nil
@@ -156,18 +158,19 @@ func caret(set *manifests.Set, p ingress.Problem) string {
 }
 
 // dialects are the controllers whose annotations the gateway reads.
-func (l *loader) dialects() []ingress.Registration {
+func (l *loader) dialects(configs map[string]*ingress.ConfigMap) []ingress.Registration {
 	redirects := &bfe.Options{}
 	if l.options != nil {
 		redirects.RedirectHosts = l.options.AllowedHosts
 	}
 	return []ingress.Registration{
 		{Rewriter: bfe.New(redirects)},
-		{Rewriter: nginx.New(nil)},
+		{Rewriter: nginx.New(&nginx.Options{ConfigMap: configs["nginx"]})},
 		{Rewriter: traefik.New(nil)},
 		{Rewriter: contour.New(nil)},
 		{Rewriter: kong.New(nil)},
-		{Rewriter: haproxy.New(nil)}, // the last to be asked: it takes those without a class
+		// The last to be asked: it takes those without a class.
+		{Rewriter: haproxy.New(&haproxy.Options{TechConfigMap: configs["haproxy"], CommunityConfigMap: configs["haproxy-ingress"]})},
 	}
 }
 

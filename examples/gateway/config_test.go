@@ -252,3 +252,18 @@ items:
 		}
 	}
 }
+
+func TestConfigMap(t *testing.T) {
+	const guard = "kind: ConfigMap\nmetadata: {name: ingress-nginx-controller}\ndata: {block-cidrs: 10.0.0.0/8}\n---\n"
+	const web = "kind: Ingress\nmetadata: {name: web}\nspec: {ingressClassName: nginx, defaultBackend: {service: {name: web}}}"
+	l := newLoader()
+	c, err := l.load("cluster.yaml", []byte(guard+web))
+	if err != nil || len(c.sites) != 1 {
+		t.Fatalf("load = %v, %v; want one site", c, err)
+	}
+	for _, s := range c.sites {
+		if !s.entry.Backends[0].Invalid {
+			t.Error("the path is served without the ConfigMap's guard")
+		}
+	}
+}

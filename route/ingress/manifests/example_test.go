@@ -95,3 +95,33 @@ func ExampleParse() {
 	// mesh.yaml:1:1 "" {"enableTracing":true}
 	// mesh.yaml:3:1 "Namespace" {"kind":"Namespace"}
 }
+
+// Pass the controller's ConfigMap to its dialect.
+func ExampleSet_ConfigMaps() {
+	const text = `kind: ConfigMap
+metadata: {name: ingress-nginx-controller}
+data:
+  proxy-body-size: 8m
+  http-redirect-code: "200"
+---
+kind: Ingress
+metadata: {name: web}
+spec:
+  rules:
+  - host: shop.example
+    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}
+`
+	var set manifests.Set
+	if err := set.Read("cluster.yaml", strings.NewReader(text)); err != nil {
+		log.Fatal(err)
+	}
+	configs, problems := set.ConfigMaps(nil)
+	t := nginx.New(&nginx.Options{ConfigMap: configs["nginx"]}).Rewrite(set.Ingresses(), set.Cluster())
+	fmt.Println(t.Entries[0].MaxBodySize)
+	for _, p := range append(problems, t.Problems...) {
+		fmt.Println(set.Locate(p.Source, p.Origin), p.Code)
+	}
+	// Output:
+	// 8388608
+	// cluster.yaml:5:24 nginx-value
+}

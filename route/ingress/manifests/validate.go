@@ -31,6 +31,10 @@ func (s *Set) reportUnread(o *Object) {
 		s.report(ingress.Warning, CodeKind, o, o.node.Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
 	case slices.Contains(trafficKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name)
+	case name == "ConfigMap":
+		if o.configures(nil) == "" {
+			s.report(ingress.Note, CodeKind, o, nil, "a ConfigMap of this name is read only if it is selected as a controller's")
+		}
 	default:
 		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", name)
 	}

@@ -27,6 +27,7 @@ type Question struct {
 	Mode         string            `json:"mode,omitempty"`          // strict or compat; empty: strict
 	Classes      map[string]string `json:"classes,omitempty"`       // dialects by ingress class
 	Handled      []string          `json:"handled,omitempty"`       // annotations that the proxy implements itself
+	ConfigMaps   map[string]string `json:"config_maps,omitempty"`   // names of ConfigMaps by dialect
 	Method       string            `json:"method,omitempty"`        // empty: GET
 	Headers      []engine.Header   `json:"headers,omitempty"`       // request headers
 	ListenPort   int               `json:"listen_port,omitempty"`   // 0: not known
@@ -220,7 +221,7 @@ func run(p *rewrite.Program, text string) (*Rewrite, *Error) {
 
 // options checks all of a question but its URL and what that is asked about.
 func (q *Question) options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled}
+	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps}
 	var err error
 	if opts.Compat, err = engine.ParseMode(q.Mode); err == nil {
 		err = opts.SetClasses(q.Classes)
@@ -267,7 +268,7 @@ func (b *batch) explain(q *Question, opts *engine.Options, a *Answer) {
 }
 
 func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Error) {
-	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled}) // what came from JSON has JSON
+	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps}) // what came from JSON has JSON
 	if c := b.configs[string(parts)]; c != nil {
 		return c, nil
 	}

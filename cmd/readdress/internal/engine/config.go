@@ -56,7 +56,11 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	if opts == nil {
 		opts = &Options{}
 	}
-	dispatcher, err := ingress.NewDispatcher(dialects(opts)...)
+	configs, warnings := set.ConfigMaps(opts.ConfigMaps)
+	if err := opts.checkConfigMaps(set, configs); err != nil {
+		return nil, err
+	}
+	dispatcher, err := ingress.NewDispatcher(dialects(opts, configs)...)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +72,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	c := &Config{Set: set, rewrite: cluster.Rewrite}
 	result := dispatcher.Dispatch(set.Ingresses(), cluster)
 	c.Decisions = result.Decisions
-	c.Problems = result.Problems
+	c.Problems = append(result.Problems, warnings...)
 	c.build("Ingress", result.Entries, cluster)
 	c.attach(*cluster, opts)
 	if proxies := set.HTTPProxies(); len(proxies) > 0 {
@@ -83,16 +87,18 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 // rewriters, and the second that one of them reads.
 func Dialects() []string {
 	names := []string{"haproxy-ingress"}
-	for _, r := range dialects(&Options{}) {
+	for _, r := range dialects(&Options{}, nil) {
 		names = append(names, r.Rewriter.Name())
 	}
 	slices.Sort(names)
 	return names
 }
 
-func dialects(opts *Options) []ingress.Registration {
+func dialects(opts *Options, configs map[string]*ingress.ConfigMap) []ingress.Registration {
 	nginxOptions, haproxyOptions := nginx.Options{Handled: opts.Handled}, haproxy.Options{Handled: opts.Handled}
 	traefikOptions, kongOptions := traefik.Options{Handled: opts.Handled}, kong.Options{Handled: opts.Handled}
+	nginxOptions.ConfigMap = configs["nginx"]
+	haproxyOptions.TechConfigMap, haproxyOptions.CommunityConfigMap = configs["haproxy"], configs["haproxy-ingress"]
 	if opts.Compat {
 		nginxOptions.Mode, haproxyOptions.Mode, traefikOptions.Mode, kongOptions.Mode = nginx.Compat, haproxy.Compat, traefik.Compat, kong.Compat
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // Options say what manifests cannot. The zero Options are the defaults.
@@ -18,6 +20,25 @@ type Options struct {
 	Classes map[string]string // names of ingress classes, in lower case, and the dialects that they are
 	Hosts   []string          // where rules may take the host to, and redirects may lead
 	Handled []string          // annotations, fields and kinds that the proxy obeys itself
+
+	ConfigMaps map[string]string // by dialect, the names of those that do not have the usual one
+}
+
+// configurable are the dialects whose controllers have a ConfigMap.
+var configurable = []string{"haproxy", "haproxy-ingress", "nginx", "nginxorg"}
+
+// checkConfigMaps reports a ConfigMap that is selected and was not found. Manifests
+// without Ingresses need none, as on the second side of a diff after a migration.
+func (o *Options) checkConfigMaps(set *manifests.Set, found map[string]*ingress.ConfigMap) error {
+	for _, dialect := range slices.Sorted(maps.Keys(o.ConfigMaps)) {
+		switch name := o.ConfigMaps[dialect]; {
+		case !slices.Contains(configurable, dialect):
+			return fmt.Errorf("%.64q is not a dialect with a ConfigMap: write one of %s", dialect, strings.Join(configurable, ", "))
+		case name != "" && found[dialect] == nil && len(set.Ingresses()) > 0:
+			return fmt.Errorf("there is no ConfigMap %.128q for %s: correct the name, or add it to the manifests", name, dialect)
+		}
+	}
+	return nil
 }
 
 // ParseMode reports whether a mode is compat. An empty one is strict.

@@ -16,12 +16,13 @@ import (
 // A Table is a file.
 type Table struct {
 	// Manifests are files and folders, relative to the table.
-	Manifests []string          `yaml:"manifests"`
-	Mode      string            `yaml:"mode"` // strict or compat; empty: strict
-	Classes   map[string]string `yaml:"classes"`
-	Hosts     []string          `yaml:"allowHosts"`
-	Handled   []string          `yaml:"handled"`
-	Cases     []Case            `yaml:"cases"`
+	Manifests  []string          `yaml:"manifests"`
+	Mode       string            `yaml:"mode"` // strict or compat; empty: strict
+	Classes    map[string]string `yaml:"classes"`
+	Hosts      []string          `yaml:"allowHosts"`
+	Handled    []string          `yaml:"handled"`
+	ConfigMaps map[string]string `yaml:"configMaps"`
+	Cases      []Case            `yaml:"cases"`
 
 	doc *document.Single
 }

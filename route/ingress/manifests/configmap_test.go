@@ -1,0 +1,52 @@
+package manifests_test
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func configMap(metadata, data string) string {
+	return "kind: ConfigMap\nmetadata: {name: " + metadata + "}\ndata: {" + data + "}\n---\n"
+}
+
+func TestUsualConfigMaps(t *testing.T) {
+	for _, c := range []struct{ metadata, data, want string }{
+		{"ingress-nginx-controller", "", "nginx"},
+		{"rke2-ingress-nginx-controller", "", "nginx"},
+		{"ingress-nginx-internal-controller", "", "nginx"},
+		{"nginx-load-balancer-microk8s-conf", "", "nginx"},
+		{"ingress-nginx-tcp", "", ""},
+		{"nginx-config", "", "nginxorg"},
+		{"nginx-config", "nginx.conf: x", ""},
+		{"haproxy-kubernetes-ingress", "", "haproxy"},
+		{"haproxy-ingress", "", "haproxy-ingress"},
+		{"haproxy-ingress, labels: {app.kubernetes.io/name: kubernetes-ingress}", "", "haproxy"},
+	} {
+		s := read(t, configMap(c.metadata, c.data))
+		found, _ := s.ConfigMaps(nil)
+		assert.Equal(t, c.want, strings.Join(slices.Collect(maps.Keys(found)), " "), c.metadata)
+		assert.Equal(t, c.want == "", len(s.Problems) == 1, "only an unread ConfigMap gets a note")
+	}
+}
+
+func TestSelectedConfigMaps(t *testing.T) {
+	s := read(t, configMap("nginx-configuration", "")+configMap("nginx-configuration, namespace: b", "")+configMap("own", "a: off, b: [c], d: null"))
+	found, problems := s.ConfigMaps(nil)
+	assert.Equal(t, "default", found["nginx"].Namespace)
+	require.Len(t, problems, 1)
+	assert.Equal(t, "f:6:18", s.Locate(problems[0].Source, problems[0].Origin).String())
+
+	found, problems = s.ConfigMaps(map[string]string{"nginx": "b/nginx-configuration"})
+	assert.Equal(t, "b", found["nginx"].Namespace)
+	assert.Empty(t, problems)
+
+	found, problems = s.ConfigMaps(map[string]string{"nginx": "", "haproxy": "own"})
+	assert.Nil(t, found["nginx"])
+	assert.Equal(t, map[string]string{"a": "false", "b": `["c"]`, "d": ""}, found["haproxy"].Data)
+	assert.Len(t, problems, 2)
+}
