@@ -44,7 +44,7 @@ func main() {
 	}
 	only, err := regexp.Compile(*match)
 	if err == nil {
-		err = soak(dir, only, *total, *runs, *parallel, os.Stdout)
+		err = soak(dir, only, *total, *runs, *parallel, os.Stdout, os.Stderr)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "soak:", err)
@@ -52,7 +52,7 @@ func main() {
 	}
 }
 
-func soak(dir string, only *regexp.Regexp, total time.Duration, runs, parallel int, out io.Writer) error {
+func soak(dir string, only *regexp.Regexp, total time.Duration, runs, parallel int, out, log io.Writer) error {
 	targets, err := list(dir, only)
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func soak(dir string, only *regexp.Regexp, total time.Duration, runs, parallel i
 	for i := range targets {
 		t := &targets[i]
 		t.run(dir, share, runs, parallel)
-		fmt.Fprintf(os.Stderr, "%d/%d %s.%s: %d executions\n%s", i+1, len(targets), t.pkg, t.name, t.executions, t.failure)
+		fmt.Fprintf(log, "%d/%d %s.%s: %d executions\n%s", i+1, len(targets), t.pkg, t.name, t.executions, t.failure)
 		if t.failure != "" {
 			failed++
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -70,7 +71,7 @@ func TestSoak(t *testing.T) {
 	}
 	t.Setenv("GOWORK", "off")
 	var b strings.Builder
-	err := soak(dir, regexp.MustCompile(""), 0, 2_000, 1, &b)
+	err := soak(dir, regexp.MustCompile(""), 0, 2_000, 1, &b, io.Discard)
 	if err == nil || err.Error() != "1 of 2 targets failed" {
 		t.Errorf("error %v", err)
 	}
