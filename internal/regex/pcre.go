@@ -119,6 +119,6 @@ func exclusion(before, after string) string {
 	if last > 0 {
 		names = strings.Join(paths[:last], ", ") + " and " + names
 	}
-	return fmt.Sprintf("write the path %s(.*) here, and for what it excludes routes of their own, %s, which win because they are longer: "+
-		"give them the backend that is to have these requests, or one that answers 404", before, names)
+	return fmt.Sprintf("write the path %s(.*) here, and add the longer paths %s, which take precedence: "+
+		"send them to another backend", before, names)
 }

@@ -17,8 +17,8 @@ func TestUnsupported(t *testing.T) {
 		detail  string // a part of it
 	}{
 		{`/api/v1/((?!invitations|session).*)`, 9, "/api/v1/invitations and /api/v1/session"},
-		{`^/api/(?!v1$)`, 6, "their own, /api/v1,"},
-		{`/a(?!b)`, 2, "their own, /ab,"},
+		{`^/api/(?!v1$)`, 6, "longer paths /api/v1,"},
+		{`/a(?!b)`, 2, "longer paths /ab,"},
 		{`/a(?1)`, 2, "recursion: (?1"},
 		{`/a\h`, 2, `escape: \h`},
 		{`/(?!a[bc])`, 1, "a route for what is not to match"},

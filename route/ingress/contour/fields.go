@@ -96,7 +96,7 @@ func (f field) fail(c class.Class, code ingress.Code, format string, args ...any
 
 // unread gives each child of f that was not decoded the outcome of its class.
 func (f field) unread(names []string, values *guardValues) {
-	const advice = "this field is unsupported (class %s): implement it in the proxy and list it in Options.Handled"
+	const advice = "this field is unsupported (%s): implement it in the proxy and list it in Options.Handled"
 	for _, name := range names {
 		switch f, c := f.child(name), classOf(name); {
 		case slices.Contains(f.Handled, name), values.admitsEveryone(name):
@@ -106,9 +106,9 @@ func (f field) unread(names []string, values *guardValues) {
 		case c == class.Harmless:
 			f.fail(c, CodeIgnored, "this field is ignored: it does not affect routing or rewriting")
 		case c == class.Guard:
-			f.fail(c, CodeGuard, advice, c)
+			f.fail(c, CodeGuard, advice, c.Effect())
 		default:
-			f.fail(c, CodeUnsupported, advice, c)
+			f.fail(c, CodeUnsupported, advice, c.Effect())
 		}
 	}
 }

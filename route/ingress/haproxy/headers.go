@@ -100,7 +100,7 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 		case c == class.Harmless:
 			r.Note(CodeIgnored, at, "%q is ignored: it does not affect routing or rewriting", d)
 		case !plain, c == class.Rewrite && op.Op != ingress.SetHeader:
-			fail(c, d.Offset, fmt.Sprintf("%q is unsupported (class %s)", d, c))
+			fail(c, d.Offset, fmt.Sprintf("%q is unsupported (%s)", d, c.Effect()))
 		case len(h.request)+len(h.response) == maxItems:
 			fail(c, d.Offset, fmt.Sprintf("only %d header rules are supported", maxItems))
 		case d.Name == "http-request":

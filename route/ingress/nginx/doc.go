@@ -11,9 +11,9 @@
 //
 // A guard is an annotation or a snippet directive that may keep clients out.
 // Unless it admits everyone or is listed in [Options].Handled, its paths answer
-// 500 under all their hosts and aliases, and redirect nobody. As in the controller,
-// a path that begins with /.well-known/acme-challenge is exempt from auth-type,
-// auth-url and the redirect to https.
+// 500 under all their hosts and aliases, instead of redirecting. As in the controller,
+// a path that begins with /.well-known/acme-challenge is exempt from the redirect
+// to https and, unless it is an expression or rewritten, from authentication.
 //
 // # Paths
 //

@@ -44,7 +44,7 @@ func ExampleNew_exclusion() {
 		fmt.Println(t.Problems[i].Error())
 	}
 	// Output:
-	// error: Ingress default/api rules[0].paths[0]: path at offset 6: nginx-regex: path /api/((?!admin|debug).*): RE2 has no negative lookahead: (?! at offset 6; write the path /api/(.*) here, and for what it excludes routes of their own, /api/admin and /api/debug, which win because they are longer: give them the backend that is to have these requests, or one that answers 404; the path is not served
+	// error: Ingress default/api rules[0].paths[0]: path at offset 6: nginx-regex: path /api/((?!admin|debug).*): RE2 has no negative lookahead: (?! at offset 6; write the path /api/(.*) here, and add the longer paths /api/admin and /api/debug, which take precedence: send them to another backend; the path is not served
 }
 
 func ExampleMode_String() {

@@ -76,7 +76,7 @@ func (p *plan) locate(o *object) (list []*location) {
 		}
 	}
 	if o.compat && len(o.paths) > 0 {
-		o.Note(CodeNormalises, atPath, "nginx merges slashes, resolves dot-segments and decodes the path before it routes; here rewrite.Input decides that")
+		o.Note(CodeNormalises, atPath, "nginx merges slashes, resolves dot-segments and decodes the path before it routes; here that is left to the proxy's input policy")
 	}
 	return append(list, fallbacks...)
 }
@@ -107,7 +107,7 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 	cause, redirects := o.redirectCause(s)
 	bare := first.Path == ""
 	if redirects && !bare && !l.Closed() {
-		o.quirk(&l.Report, CodeDefaultLocation, cause, "the host has no path /, so its other paths are redirected too", "only the paths of the Ingress are")
+		o.quirk(&l.Report, CodeDefaultLocation, cause, "this redirect also applies to requests that match no path of the host", "they get 404")
 	}
 	if l.Closed() || !bare && !(redirects && o.compat) {
 		return list
@@ -196,10 +196,13 @@ func (h *host) lintNeighbours() {
 			l.Warn(CodeHostWide, atPath, "another path of this host has use-regex or rewrite-target, so the controller and Compat mode match this one as a regular expression too; Strict mode follows its pathType")
 			l.Relate(s.regexBy.Source)
 		}
-		if s.closedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin {
-			toldClosed = o
-			l.Fail(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
-			l.Relate(s.closedBy.Source)
+		if s.guardedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin && (l.guarded || !l.staysBelow(acmePath)) {
+			if toldClosed = o; l.guarded {
+				l.Fail(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
+			} else {
+				l.Warn(CodeAccess, atPath, "the controller applies another Ingress's guard to this whole host, but in Strict mode the path is open: repeat the guard here, or use Compat mode")
+			}
+			l.Relate(s.guardedBy.Source)
 		}
 	}
 	for _, l := range h.leads {

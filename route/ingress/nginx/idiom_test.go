@@ -243,8 +243,8 @@ func find(t *testing.T, list []ingress.Problem, code ingress.Code) ingress.Probl
 func TestExclusions(t *testing.T) {
 	for path, routes := range map[string][]string{
 		"/api/((?!admin|debug).*)":             {"/api/(.*)", "/api/admin and /api/debug"},
-		"/((?!health).*)":                      {"/(.*)", "own, /health,"},
-		"/api/(?!admin)(.*)":                   {"/api/(.*)", "own, /api/admin,"},
+		"/((?!health).*)":                      {"/(.*)", "paths /health,"},
+		"/api/(?!admin)(.*)":                   {"/api/(.*)", "paths /api/admin,"},
 		"/((?!api/v1|api/v2|ws).*)$":           {"/(.*)", "/api/v1, /api/v2 and /ws"},
 		`/((?!a\.js$|b).*)`:                    {"/(.*)", "/a.js and /b"},
 		"/([a-z]+)/((?!admin).*)":              nil,

@@ -55,11 +55,20 @@ type location struct {
 
 func newLocation(o *object, s *server, p *ingress.PathRule, text string) *location {
 	l := &location{Report: o.For(p.Source), o: o, s: s, p: p, text: text}
-	if s.closedBy != nil || o.needsLogin && !dialect.HasListedPrefix(p.Path, o.publicPaths) {
+	// Challenges arrive over http, where the host's client certificates do not apply.
+	byHost := o.compat && s.guardedBy != nil && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
+	if byHost || o.needsLogin && !l.staysBelow(o.publicPaths) {
 		l.Outcome = class.Closed
+	} else if s.guards(o) && !l.Closed() {
+		l.Note(CodeAccess, atPath, "this path is an exception: the controller serves it without authentication, so it is open here too")
 	}
 	l.guarded = l.Closed()
 	return l
+}
+
+// staysBelow reports whether l is a plain path, not rewritten, with a listed prefix.
+func (l *location) staysBelow(prefixes string) bool {
+	return dialect.HasListedPrefix(l.p.Path, prefixes) && isPlainPath(l.p.Path) && l.o.target == nil
 }
 
 // allRegex reports whether all paths of the host are expressions.

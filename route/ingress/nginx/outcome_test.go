@@ -56,7 +56,18 @@ func TestACMEChallenge(t *testing.T) {
 	login := made(values{"auth-url": "http://auth"}, path, "/")
 	expect(t, "web "+url, url, login)
 	expect(t, "500", "http://h/", login)
+	expect(t, "500", "http://h/admin", made(values{"auth-url": "http://auth", "use-regex": "true"}, path+"$|/admin"))
+	expect(t, "500", url, made(values{"auth-url": "http://auth", "rewrite-target": "/admin"}, path))
+	expect(t, "solver "+url, url, made(values{"auth-tls-secret": "shop/ca"}), named("solver", "h", nil, "Exact "+path))
 	expect(t, "500", url, made(values{"auth-url": "http://auth", "whitelist-source-range": "10.0.0.0/8"}, path))
+}
+
+func TestStrictWarnsOfHostWideGuard(t *testing.T) {
+	for _, guard := range []values{{"auth-tls-secret": "shop/ca"}, {"server-snippet": "deny all;"}} {
+		problems := nginx.New(nil).Rewrite([]*ingress.Ingress{made(guard), named("other", "h", nil, "Prefix /a")}, nil).Problems
+		require.Len(t, problems, 2)
+		assert.Regexp(t, "^warning: Ingress shop/other .*the path is open", problems[1].Error())
+	}
 }
 
 func TestHarmlessDirectives(t *testing.T) {

@@ -20,13 +20,13 @@ type server struct {
 	firstPath *ingress.PathRule
 	paths     map[pathKey]*ingress.PathRule // the oldest of each
 	regexBy   *object                       // the first that makes the controller match all paths as expressions
+	guardedBy *object                       // the first with a guard that the controller applies to all paths
 	tls       bool                          // an Ingress has a certificate for the host
 	hasRoot   bool                          // a path covers "/"
 	moves     bool                          // a snippet sends requests from one path to another
 	www       bool                          // an Ingress asks for from-to-www-redirect
 
 	// In Compat, one Ingress decides each of these for the whole host.
-	closedBy  *object
 	aliasedBy *object
 	snippet   *script
 }
@@ -84,13 +84,16 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 		s.objects = append(s.objects, o)
 		s.tls = s.tls || o.hasTLS(s.name)
 		if o.compat {
-			s.addHostWide(o)
+			s.addSnippet(o)
+		}
+		if snippet := cmp.Or(s.snippet, o.serverSnippet); o.guardsHost || snippet != nil && snippet.closes {
+			s.guardedBy = cmp.Or(s.guardedBy, o)
 		}
 	}
 	if o.Omitted() {
 		return
 	}
-	s.www = s.www || o.www && !o.Closed() && !o.needsLogin && s.closedBy == nil
+	s.www = s.www || o.www && !o.Closed() && !s.guards(o)
 	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact"
 	s.moves = s.moves || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves })
 	if s.paths[keyOf(p)] == nil {
@@ -101,16 +104,16 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 	}
 }
 
-// addHostWide adds what the controller applies to all paths of the host.
-func (s *server) addHostWide(o *object) {
+// addSnippet makes the oldest server-snippet the host's.
+func (s *server) addSnippet(o *object) {
 	if s.snippet != nil && o.serverSnippet != nil {
 		o.Warn(CodeNoEffect, o.serverSnippet.origin, "only the oldest server-snippet of %.64s applies: move these directives there", s.name)
 	}
 	s.snippet = cmp.Or(s.snippet, o.serverSnippet)
-	if o.guardsHost || s.snippet != nil && s.snippet.closes {
-		s.closedBy = cmp.Or(s.closedBy, o)
-	}
 }
+
+// guards reports whether a login, or in Compat a guard of the host, covers o's paths.
+func (s *server) guards(o *object) bool { return o.needsLogin || o.compat && s.guardedBy != nil }
 
 // snippetsOf returns the snippets that apply to o's paths, in the order they run.
 func (s *server) snippetsOf(o *object) (list []*script) {

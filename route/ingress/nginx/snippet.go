@@ -52,7 +52,7 @@ func (r *snippetReader) directive(d snippet.Directive) {
 	case c == class.Harmless:
 		r.fail(c, CodeIgnored, "%s is ignored: it does not affect routing or rewriting", d.Name)
 	case c.Outcome() == class.Warned:
-		r.fail(c, CodeRefused, "%s is unsupported (class %s): implement it in the proxy", d, c)
+		r.fail(c, CodeRefused, "%s is unsupported (%s): implement it in the proxy", d, c.Effect())
 	default:
 		r.fail(c, CodeSnippet, "%s is unsupported or malformed, and may restrict or divert requests: use an annotation, or implement it in the proxy", d)
 	}

@@ -46,3 +46,22 @@ func (c Class) Outcome() Outcome {
 	}
 	return Closed
 }
+
+// Effect returns what something of class c does, as a clause for messages.
+func (c Class) Effect() string { return effects[c] }
+
+var effects = map[Class]string{
+	Harmless: "it tunes the proxy",
+	Header:   "it changes headers",
+	Redirect: "it affects redirects",
+	Scheme:   "it chooses between http and https",
+	Split:    "it distributes requests",
+	Backend:  "it configures the upstream connection",
+	Limit:    "it limits traffic",
+	Extra:    "it is not needed for routing",
+	Route:    "it selects requests",
+	Rewrite:  "it changes the upstream request",
+	Guard:    "it may restrict access",
+	Answer:   "it diverts requests from the Service",
+	Snippet:  "it is raw configuration",
+}

@@ -112,14 +112,14 @@ func (r *Reader[S]) adviseKey(key string, isAnnotation bool) string {
 	return "remove it"
 }
 
-const unsupportedSetting = "this setting is unsupported (class %s): implement it in the proxy and list it in Options.Handled"
+const unsupportedSetting = "this setting is unsupported (%s): implement it in the proxy and list it in Options.Handled"
 
 func (r *Reader[S]) unsupportedKey(c *Config, v Value) {
 	switch v.Class.Outcome() {
 	case class.Served:
 		r.Note(r.Table.Codes.Ignored, v.Origin(), "this setting is left to the proxy")
 	case class.Warned:
-		r.Warn(r.Table.Codes.Unsupported, v.Origin(), unsupportedSetting+"; paths are served without it", v.Class)
+		r.Warn(r.Table.Codes.Unsupported, v.Origin(), unsupportedSetting+"; paths are served without it", v.Class.Effect())
 	default:
 		c.guards = append(c.guards, v)
 	}
@@ -135,7 +135,7 @@ func (r *Reader[S]) Inherit(c *Config) {
 	maps.Copy(merged, r.ofIngress)
 	for _, v := range c.guards {
 		if !r.overrides(v.Name) && !r.Table.switchedOff(v.Name, merged) {
-			r.Fail(v.Class, r.Table.Codes.Closed, v.Origin(), unsupportedSetting, v.Class)
+			r.Fail(v.Class, r.Table.Codes.Closed, v.Origin(), unsupportedSetting, v.Class.Effect())
 		}
 	}
 }

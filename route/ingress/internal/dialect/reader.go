@@ -178,7 +178,11 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it only configures %s", row.With)
 	default:
 		code := [...]ingress.Code{class.Warned: t.Codes.Unsupported, class.Omitted: t.Codes.Omitted, class.Closed: t.Codes.Closed}[outcome]
-		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "this annotation is unsupported (class %s): implement it in the proxy and list it in Options.Handled", row.Class)
+		advice := ""
+		if row.Type == AllowList && row.isOff(v.Text+",::/0") {
+			advice = "add ::/0 to admit IPv6 clients too, or "
+		}
+		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "this annotation is unsupported (%s): "+advice+"implement it in the proxy and list it in Options.Handled", row.Class.Effect())
 	}
 }
 

@@ -111,8 +111,8 @@ func (r *Report) leftover(own *Controller, on Scope, key string, annotations map
 		}
 	}
 	if owners != nil {
-		r.Warn(codeForeign, rewrite.Origin{Key: key}, "%s can restrict access in %s, but %s does not read it, so the path is open to the clients that it kept out: "+
-			"replace it with a guard of this controller, or remove it", key, strings.Join(owners, " and "), own.Name)
+		r.Warn(codeForeign, rewrite.Origin{Key: key}, "%s can restrict access in %s, but %s does not read it, so the path is open: "+
+			"use this controller's own access control, and remove the annotation", key, strings.Join(owners, " and "), own.Name)
 	}
 	return owners != nil
 }

@@ -105,10 +105,15 @@ func HAProxyClass(d Directive) class.Class {
 	case d.Name == "http-request", d.Name == "http-response", d.Name == "http-after-response", d.Name == "tcp-request":
 		c = action(words[1])
 	}
-	if c == "" {
+	// A conditional redirect is how clients are sent to a login page.
+	if c == "" || c == class.Redirect && words[2] != "scheme" && isConditional(d) {
 		return class.Guard
 	}
 	return c
+}
+
+func isConditional(d Directive) bool {
+	return slices.Contains(d.Args, "if") || slices.Contains(d.Args, "unless")
 }
 
 // HAProxyGuards reports whether an HAProxy snippet may keep clients out. A rule
@@ -117,6 +122,6 @@ func HAProxyGuards(text string) bool {
 	list, bad := HAProxy(text)
 	return bad >= 0 || slices.ContainsFunc(list, func(d Directive) bool {
 		c := HAProxyClass(d)
-		return c == class.Guard || c == class.Answer && slices.Contains(d.Args, "return")
+		return c == class.Guard || c == class.Answer && (slices.Contains(d.Args, "return") || isConditional(d))
 	})
 }

@@ -33,6 +33,7 @@ func TestHAProxyClass(t *testing.T) {
 		class.Rewrite:  {"http-request set-path /", "http-request set-header host a"},
 		class.Answer:   {"http-request return status 200", "server other 192.0.2.1:80"},
 		class.Guard: {
+			"http-request redirect location /login unless logged_in",
 			"http-request deny if !office", "http-request auth", "tcp-request content reject", "filter spoe",
 			"http-request lua.check", "http-request", "option", "no", "option unheard-of", "unheard-of", "''",
 		},

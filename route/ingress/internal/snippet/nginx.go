@@ -80,17 +80,20 @@ func NginxClass(d Directive) class.Class {
 	return cmp.Or(nginxClasses[d.Name], class.Guard)
 }
 
-// isMalformed reports whether a header directive has the wrong number of arguments.
+// isMalformed reports whether d has the wrong number of arguments, or one that is
+// the name of a guard.
 func isMalformed(d Directive) bool {
 	switch n := len(d.Args); d.Name {
 	case "add_header":
 		return n != 2 && (n != 3 || d.Args[2] != "always")
-	case "proxy_set_header":
+	case "proxy_set_header", "set":
 		return n != 2
 	case "proxy_hide_header":
 		return n != 1
 	}
-	return false
+	return slices.ContainsFunc(d.Args, func(arg string) bool {
+		return arg == "deny" || arg == "return" || arg == "auth_basic" || arg == "auth_request"
+	})
 }
 
 func isHost(field string) bool {

@@ -89,6 +89,8 @@ var nginxExamples = map[string]class.Class{
 	"return 200 ok;":                                    class.Answer,
 	"proxy_pass http://other;":                          class.Answer,
 	"return 403;":                                       class.Guard,
+	"proxy_read_timeout 60s\ndeny all;":                 class.Guard,
+	"add_header X-Frame-Options deny;":                  class.Header,
 	"deny all;":                                         class.Guard,
 	"allow 10.0.0.0/8;":                                 class.Guard,
 	"auth_basic all;":                                   class.Guard,
