@@ -17,6 +17,7 @@ type Compiled struct {
 	Forward  []*rewrite.Program // from each backend's Rules; an element may be nil
 	Redirect *Redirector        // nil if there is none
 	Back     *rewrite.Mappings  // from Entry.Back, or nil
+	CORS     *CORSResponder     // from Entry.CORS and Entry.ResponseHeaders; nil without CORS
 }
 
 // MaxWeight is the greatest weight of a backend, as in package split and in the

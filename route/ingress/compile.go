@@ -39,6 +39,8 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 	if e.MaxBodySize < -1 {
 		c.fault("MaxBodySize is %d: write a number of bytes, 0 for no limit of its own or -1 for unlimited", e.MaxBodySize)
 	}
+	c.forwarding(e)
+	out.CORS = c.cors(e)
 	return out, errors.Join(c.faults...)
 }
 
@@ -50,6 +52,7 @@ type compiler struct {
 	faults  []error
 
 	lastRewrite, lastRedirect memo
+	policies                  map[*CORS]*corsPolicy // those that are valid
 }
 
 // fault adds a fault, whose text begins with the name of the field.
@@ -132,6 +135,9 @@ func (c *compiler) judge(b *Backend) *rewrite.Program {
 	}
 	if b.Scheme != "" && b.Scheme != "http" && b.Scheme != "https" {
 		c.fault("Scheme is %.64q: write http or https", b.Scheme)
+	}
+	if !slices.Contains([]Protocol{"", HTTP1, HTTP2, GRPC}, b.Protocol) {
+		c.fault("Protocol is %.64q: write http1, http2 or grpc", b.Protocol)
 	}
 	c.headers(requestHeaders, b.RequestHeaders)
 	c.headers("ResponseHeaders", b.ResponseHeaders)

@@ -13,34 +13,37 @@ import (
 type CORS struct {
 	// AllowOrigins lists origins such as https://shop.example:8443, or "*" for all.
 	// A host may be "*", or begin with "*." to match one or more labels.
-	AllowOrigins []string
+	AllowOrigins []string `json:"allow_origins,omitempty"`
 	// SingleLabel makes "*." match exactly one label.
-	SingleLabel bool
+	SingleLabel bool `json:"single_label,omitempty"`
 	// AllowOriginPatterns lists regular expressions for further origins. They are
 	// not implicitly anchored.
-	AllowOriginPatterns []string
+	AllowOriginPatterns []string `json:"allow_origin_patterns,omitempty"`
 
 	// These are the values of the Access-Control headers of the same names:
 	// comma-separated lists, or "*". An empty one is not sent.
-	AllowMethods, AllowHeaders, ExposeHeaders string
-	AllowCredentials                          bool
+	AllowMethods  string `json:"allow_methods,omitempty"`
+	AllowHeaders  string `json:"allow_headers,omitempty"`
+	ExposeHeaders string `json:"expose_headers,omitempty"`
+	// AllowCredentials lets scripts send cookies and read the response.
+	AllowCredentials bool `json:"allow_credentials,omitempty"`
 	// MaxAge is how many seconds a browser may cache a preflight. If it is 0 the
 	// header is not sent, and -1 is sent as 0.
-	MaxAge int
+	MaxAge int `json:"max_age,omitempty"`
 	// Reflect answers a "*" in AllowOrigins, AllowMethods or AllowHeaders with the
 	// request's own value. Otherwise the "*" is sent, which browsers do not accept
 	// for requests with credentials.
-	Reflect bool
+	Reflect bool `json:"reflect,omitempty"`
 
 	// PreflightStatus, 200 or 204, is the proxy's answer to a preflight. If it is 0,
 	// preflights are forwarded and the headers are added to the response.
-	PreflightStatus int
+	PreflightStatus int `json:"preflight_status,omitempty"`
 	// ForwardDenied forwards preflights from origins that are not allowed. Otherwise
 	// they get PreflightStatus without Access-Control headers.
-	ForwardDenied bool
+	ForwardDenied bool `json:"forward_denied,omitempty"`
 	// AnyOptions treats every OPTIONS request as a preflight, and sends the same
 	// headers for all methods, as nginx and HAProxy controllers do.
-	AnyOptions bool
+	AnyOptions bool `json:"any_options,omitempty"`
 }
 
 const (
@@ -76,7 +79,10 @@ func (c *CORS) Fallback() []HeaderOp {
 // Cut returns the operations before and after c's [CORS.Fallback] in ops. If ops
 // does not contain it, or c is nil, Cut returns ops and nil.
 func (c *CORS) Cut(ops []HeaderOp) (before, after []HeaderOp) {
-	fallback := c.Fallback()
+	return cutHeaders(ops, c.Fallback())
+}
+
+func cutHeaders(ops, fallback []HeaderOp) (before, after []HeaderOp) {
 	for i, n := 0, len(fallback); n > 0 && i+n <= len(ops); i++ {
 		if slices.Equal(ops[i:i+n], fallback) {
 			return ops[:i:i], ops[i+n:]

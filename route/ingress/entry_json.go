@@ -33,12 +33,18 @@ type entryJSON struct {
 	MaxBodySize     size           `json:"max_body_size,omitzero"`
 	Back            []mappingJSON  `json:"back,omitempty"`
 	ExtraDirectives []string       `json:"extra_directives,omitempty"`
+
+	Timeouts Timeouts  `json:"timeouts,omitzero"`
+	Retry    *Retry    `json:"retry,omitempty"`
+	Affinity *Affinity `json:"affinity,omitempty"`
+	CORS     *CORS     `json:"cors,omitempty"`
 }
 
 type backendJSONFields struct {
 	Service  *serviceJSON   `json:"service,omitempty"`
 	Upstream string         `json:"upstream,omitempty"`
 	Scheme   string         `json:"scheme,omitempty"`
+	Protocol Protocol       `json:"protocol,omitempty"`
 	CASecret string         `json:"server_ca_secret,omitempty"`
 	SNI      string         `json:"server_sni,omitempty"`
 	Rules    []rewrite.Rule `json:"forward_rules,omitempty"`
@@ -111,6 +117,7 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		Host:   e.Pattern.Host, Path: e.Pattern.Path, PathType: pathType(e.Pattern.Type), Priority: e.Pattern.Priority,
 		Redirect: (*redirectJSON)(e.Redirect), RequestHeaders: e.RequestHeaders, ResponseHeaders: e.ResponseHeaders,
 		MaxBodySize: size(e.MaxBodySize), ExtraDirectives: e.ExtraDirectives,
+		Timeouts: e.Timeouts, Retry: e.Retry, Affinity: e.Affinity, CORS: e.CORS,
 	}
 	for _, m := range e.Back {
 		out.Back = append(out.Back, mappingJSON(m))
@@ -143,7 +150,7 @@ func (b *Backend) isPlain() bool {
 }
 
 func (b *Backend) fields() backendJSONFields {
-	f := backendJSONFields{Upstream: b.Upstream, Scheme: b.Scheme, CASecret: b.CASecret, SNI: b.SNI, Rules: b.Rules}
+	f := backendJSONFields{Upstream: b.Upstream, Scheme: b.Scheme, Protocol: b.Protocol, CASecret: b.CASecret, SNI: b.SNI, Rules: b.Rules}
 	if f.Scheme == "" {
 		f.Scheme = "http"
 	}
@@ -155,7 +162,7 @@ func (b *Backend) fields() backendJSONFields {
 }
 
 func (f *backendJSONFields) backend() Backend {
-	b := Backend{Upstream: f.Upstream, Scheme: f.Scheme, CASecret: f.CASecret, SNI: f.SNI, Rules: f.Rules}
+	b := Backend{Upstream: f.Upstream, Scheme: f.Scheme, Protocol: f.Protocol, CASecret: f.CASecret, SNI: f.SNI, Rules: f.Rules}
 	if f.Service != nil {
 		b.Service = Service(*f.Service)
 	}
@@ -175,6 +182,7 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		Pattern:  route.Pattern{Host: in.Host, Path: in.Path, Type: route.PathType(in.PathType), Priority: in.Priority},
 		Redirect: (*Redirect)(in.Redirect), Rules: in.Rules, RequestHeaders: in.RequestHeaders, ResponseHeaders: in.ResponseHeaders,
 		MaxBodySize: int64(in.MaxBodySize), ExtraDirectives: in.ExtraDirectives,
+		Timeouts: in.Timeouts, Retry: in.Retry, Affinity: in.Affinity, CORS: in.CORS,
 	}
 	for _, m := range in.Back {
 		out.Back = append(out.Back, rewrite.Mapping(m))
@@ -189,8 +197,8 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 	switch {
 	case lone && len(in.Backends) > 0:
 		return errors.New("entry: upstream and backends exclude each other: write one")
-	case !lone && (in.Scheme != "" || in.CASecret != "" || in.SNI != "" || len(in.backendJSONFields.Rules) > 0):
-		return errors.New("entry: scheme, server_ca_secret, server_sni and forward_rules require an upstream")
+	case !lone && (in.Scheme != "" || in.Protocol != "" || in.CASecret != "" || in.SNI != "" || len(in.backendJSONFields.Rules) > 0):
+		return errors.New("entry: protocol, scheme, server_ca_secret, server_sni and forward_rules require an upstream")
 	case lone:
 		b := in.backend()
 		b.Weight = 1

@@ -2,7 +2,14 @@ package ingress
 
 // This file describes how a request is sent to a backend.
 
-import "time"
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/internal/token"
+)
 
 // NoTimeout turns a timeout off, whatever the proxy's default is.
 const NoTimeout time.Duration = -1
@@ -51,6 +58,25 @@ type Affinity struct {
 	SameSite         string // Strict, Lax or None
 }
 
+// Validate reports why [Build] would reject a. A nil a is valid.
+func (a *Affinity) Validate() error {
+	endsAttribute := func(r rune) bool { return r < ' ' || r > '~' || r == ';' }
+	switch {
+	case a == nil:
+	case token.Bad(a.Cookie) >= 0:
+		return fmt.Errorf("%.64q is not a valid cookie name: write letters, digits, hyphens and underscores", a.Cookie)
+	case strings.ContainsFunc(a.Path, endsAttribute):
+		return fmt.Errorf("%.64q is not a valid cookie path: write printable ASCII without a semicolon", a.Path)
+	case strings.ContainsFunc(a.Domain, func(r rune) bool { return !isNameRune(r) || r == '/' }):
+		return fmt.Errorf("%.64q is not a valid cookie domain: write one host name", a.Domain)
+	case a.MaxAge < 0:
+		return fmt.Errorf("the cookie's lifetime is %v: write a positive one, or 0 for a session cookie", a.MaxAge)
+	case !slices.Contains([]string{"", "Strict", "Lax", "None"}, a.SameSite):
+		return fmt.Errorf("%.64q is not a valid SameSite: write Strict, Lax or None", a.SameSite)
+	}
+	return nil
+}
+
 // A Protocol is the version of HTTP that a backend expects. [Backend.Scheme] says
 // whether it runs over TLS. The empty Protocol leaves the choice to the proxy.
 type Protocol string
@@ -60,3 +86,22 @@ const (
 	HTTP2 Protocol = "http2" // HTTP/2, with prior knowledge (h2c) if there is no TLS
 	GRPC  Protocol = "grpc"  // HTTP2 that is known to carry gRPC
 )
+
+// forwarding validates the timeouts, retries and affinity of e.
+func (c *compiler) forwarding(e *Entry) {
+	t := &e.Timeouts
+	if least := min(t.Request, t.Attempt, t.Connect, t.Read, t.Write); least < NoTimeout {
+		c.fault("Timeouts has %v: write a positive duration, 0 for the default, or NoTimeout", least)
+	}
+	if r := e.Retry; r != nil {
+		if r.Attempts < 0 || r.Backoff < 0 || r.Within < 0 {
+			c.fault("Retry has Attempts %d, Backoff %v and Within %v: none may be negative", r.Attempts, r.Backoff, r.Within)
+		}
+		if i := slices.IndexFunc(r.OnStatus, func(status int) bool { return status < 400 || status > 599 }); i >= 0 {
+			c.fault("Retry.OnStatus[%d] is %d: write 400 to 599", i, r.OnStatus[i])
+		}
+	}
+	if err := e.Affinity.Validate(); err != nil {
+		c.fault("Affinity: %w", err)
+	}
+}
