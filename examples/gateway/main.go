@@ -10,6 +10,7 @@
 //	Input.Clean       validate and normalize it
 //	Table.Route       match a route, running the BeforeLocation rules
 //	Redirect          send the route's redirect, if any
+//	CORS              answer a preflight, or choose the response's CORS headers
 //	AfterLocation     apply the route's rules
 //	pick              choose a backend by weight
 //	Forward           apply the backend's rules
@@ -22,6 +23,9 @@
 // An Ingress with TLS usually redirects to https, which needs -cert and -key.
 // The example reads no Secrets, does not trust X-Forwarded-Proto, and serves no
 // routes other than Ingresses.
+//
+// It does not apply an entry's Timeouts, Retry or Affinity, or a backend's Protocol:
+// all routes share one HTTP/1.1 transport, so gRPC backends do not work.
 package main
 
 import (

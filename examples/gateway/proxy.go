@@ -36,10 +36,16 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case err != nil:
 		refuse(g.log, w, r, err)
-	case d.status != 0:
+	case d.location != "":
 		w.Header().Set("Location", d.location)
 		w.WriteHeader(d.status)
+	case d.status != 0: // a CORS preflight
+		operate(w.Header(), d.headers)
+		w.WriteHeader(d.status)
 	default:
+		if d.headers != nil {
+			r = r.WithContext(context.WithValue(r.Context(), headersKey{}, d.headers))
+		}
 		if limit := d.site.entry.MaxBodySize; limit > 0 {
 			r.Body = http.MaxBytesReader(w, r.Body, limit)
 		}
@@ -57,7 +63,11 @@ type decision struct {
 	backend  int
 	status   int
 	location string
+	headers  []ingress.HeaderOp // for the response, if CORS makes them depend on the request
 }
+
+// headersKey is the context key for the headers of a decision.
+type headersKey struct{}
 
 // decide decides on a request. From Clean on the URL is clean: matching and
 // rewriting see one form.
@@ -76,6 +86,15 @@ func (c *config) decide(r *http.Request) (d decision, err error) {
 	d.status, d.location, err = d.site.compiled.Redirect.Answer(ingress.RedirectRequest{URL: d.client, Method: r.Method})
 	if err != nil || d.status != 0 {
 		return d, err
+	}
+	d.headers, d.status = d.site.compiled.CORS.Respond(nil, ingress.CORSRequest{
+		Method:         r.Method,
+		Origin:         r.Header.Get("Origin"),
+		RequestMethod:  r.Header.Get("Access-Control-Request-Method"),
+		RequestHeaders: r.Header.Get("Access-Control-Request-Headers"),
+	})
+	if d.status != 0 {
+		return d, nil
 	}
 	after, err := d.site.compiled.Program.Apply(rewrite.AfterLocation, &d.url, nil)
 	if err != nil {
@@ -120,7 +139,11 @@ func (l *loader) proxy(s *site, backend int, back *rewrite.Mappings) *httputil.R
 		},
 		ModifyResponse: func(res *http.Response) error {
 			err := takeBack(res) // what the service said, and not what the operator sets
-			operate(res.Header, s.entry.ResponseHeaders)
+			headers, ok := res.Request.Context().Value(headersKey{}).([]ingress.HeaderOp)
+			if !ok {
+				headers = s.entry.ResponseHeaders
+			}
+			operate(res.Header, headers)
 			operate(res.Header, b.ResponseHeaders)
 			return err
 		},

@@ -5,6 +5,7 @@ package diff
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -17,6 +18,7 @@ type outcome struct {
 	status   int
 	location string
 	targets  []target // by name
+	cors     string   // the permissions that a preflight gets
 }
 
 type target struct {
@@ -28,12 +30,19 @@ type target struct {
 	path    string
 	query   string
 	headers string // what is done to the response
+
+	cors, protocol, timeouts, retry, affinity string
 }
 
 func outcomeOf(a *engine.Answer) outcome {
+	if settlesPreflight(a) {
+		return outcome{status: http.StatusNoContent, cors: permissions(a)}
+	}
 	if len(a.Targets) == 0 {
 		return outcome{status: a.Status, location: a.Location}
 	}
+	e := a.Site.Entry
+	before, after := e.CORS.Cut(e.ResponseHeaders)
 	weights, total := make(map[target]uint64), uint64(0)
 	for i := range a.Targets {
 		from, b := &a.Targets[i], &a.Site.Entry.Backends[i]
@@ -41,9 +50,14 @@ func outcomeOf(a *engine.Answer) outcome {
 			continue
 		}
 		t := target{backend: from.Service, status: from.Status()}
-		t.headers = headers(slices.Concat(a.Site.Entry.ResponseHeaders, b.ResponseHeaders))
+		t.headers = headers(slices.Concat(before, after, b.ResponseHeaders))
 		if t.status == 0 {
 			t.scheme, t.host, t.path, t.query = from.Scheme, from.Host, from.Path, from.Query
+			if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
+				t.protocol = "HTTP/2"
+			}
+			t.cors = permissions(a)
+			t.timeouts, t.retry, t.affinity = engine.DescribeTimeouts(e.Timeouts), engine.DescribeRetry(e.Retry), engine.DescribeAffinity(e.Affinity)
 		}
 		weights[t] += uint64(from.Weight)
 		total += uint64(from.Weight)
@@ -55,7 +69,8 @@ func outcomeOf(a *engine.Answer) outcome {
 	}
 	slices.SortFunc(o.targets, func(a, b target) int {
 		return cmp.Or(cmp.Compare(a.backend, b.backend), cmp.Compare(a.status, b.status), cmp.Compare(a.scheme, b.scheme),
-			cmp.Compare(a.host, b.host), cmp.Compare(a.path, b.path), cmp.Compare(a.query, b.query), cmp.Compare(a.headers, b.headers))
+			cmp.Compare(a.host, b.host), cmp.Compare(a.path, b.path), cmp.Compare(a.query, b.query), cmp.Compare(a.headers, b.headers),
+			cmp.Compare(a.protocol, b.protocol))
 	})
 	if len(o.targets) > 0 && !slices.ContainsFunc(o.targets, func(t target) bool { return t.status != o.targets[0].status }) {
 		if o.status = o.targets[0].status; o.status != 0 {
@@ -102,6 +117,8 @@ func (o *outcome) difference(p *outcome) string {
 		return "status"
 	case o.location != p.location:
 		return "location"
+	case o.cors != p.cors:
+		return "CORS"
 	case len(o.targets) != len(p.targets):
 		return "backends"
 	}
@@ -116,6 +133,11 @@ func (o *outcome) difference(p *outcome) string {
 		{"path", func(t *target) string { return t.path }},
 		{"query", func(t *target) string { return t.query }},
 		{"response headers", func(t *target) string { return t.headers }},
+		{"CORS", func(t *target) string { return t.cors }},
+		{"protocol", func(t *target) string { return t.protocol }},
+		{"timeouts", func(t *target) string { return t.timeouts }},
+		{"retries", func(t *target) string { return t.retry }},
+		{"affinity", func(t *target) string { return t.affinity }},
 	} {
 		for i := range o.targets {
 			if part.of(&o.targets[i]) != part.of(&p.targets[i]) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // A Generator makes requests. Of the same configurations and seed it makes the
@@ -33,6 +34,7 @@ type seed struct {
 	paths   []string // of its actions, in their order
 	url     string   // expression that its redirect matches with whole URLs
 	queries []string // of its redirect
+	cors    *ingress.CORS
 }
 
 // NewGenerator returns a generator for what a and b say.
@@ -42,7 +44,7 @@ func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
 	for _, c := range []*engine.Config{a, b} {
 		for _, s := range c.Sites {
 			e := s.Entry
-			from := seed{pattern: e.Pattern, when: e.When}
+			from := seed{pattern: e.Pattern, when: e.When, cors: e.CORS}
 			hosts[e.Pattern.Host] = true
 			for _, m := range e.When.Methods {
 				methods[m] = true
@@ -135,6 +137,9 @@ func (g *Generator) request(s *seed, scheme, host, path, query string, random bo
 		if value, ok := g.value(c, maybe()); ok {
 			r.Headers = append(r.Headers, engine.Header{Name: "Cookie", Value: c.Name + "=" + value})
 		}
+	}
+	if s.cors != nil && maybe() {
+		g.crossOrigin(&r, s.cors)
 	}
 	for _, c := range s.when.Query {
 		if value, ok := g.value(c, maybe()); ok {

@@ -46,7 +46,7 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		x.Route = new(c.place(e.Pattern, e.Source))
 		c.explainRedirect(x, a, t.client)
 		if x.Redirect == nil || x.Redirect.Status == 0 {
-			x.RequestHeaders, x.ResponseHeaders = headerOps(e.RequestHeaders), headerOps(e.ResponseHeaders)
+			x.explainForwarding(&a)
 		}
 	}
 	c.explainBackends(x, &t, a)
@@ -89,7 +89,7 @@ func (c *Config) explainTable(x *Explanation, t *table, r *Request, client rewri
 		}
 	}
 	status, _, err := chosen.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: client, Method: r.method(), ListenerPort: r.ListenerPort})
-	if status == 0 && err == nil {
+	if _, preflight := chosen.Compiled.CORS.Respond(nil, r.cors()); status == 0 && preflight == 0 && err == nil {
 		steps, _, _ = chosen.Compiled.Program.Explain(rewrite.AfterLocation, u)
 		x.Steps = append(x.Steps, c.steps(x, chosen, partRules, rewrite.AfterLocation, steps)...)
 	}
@@ -246,6 +246,7 @@ func (c *Config) explainBackends(x *Explanation, t *trace, a Answer) {
 		}
 		if to.Status == 0 {
 			to.Upstream, to.Forwarded = from.Scheme+"://"+from.Address, from.URL()
+			to.Protocol = string(b.Protocol)
 		}
 		if from.Err != nil {
 			to.Error = from.Err.Error()

@@ -32,6 +32,11 @@ type Explanation struct {
 	Picked          string     `json:"picked,omitempty"`
 	RequestHeaders  []HeaderOp `json:"request_headers,omitempty"`
 	ResponseHeaders []HeaderOp `json:"response_headers,omitempty"`
+	// Timeouts, Retry and Affinity have the same JSON as in an entry.
+	Timeouts ingress.Timeouts  `json:"timeouts,omitzero"`
+	Retry    *ingress.Retry    `json:"retry,omitempty"`
+	Affinity *ingress.Affinity `json:"affinity,omitempty"`
+	CORS     *CORS             `json:"cors,omitempty"`
 	// Status is the proxy's own response status, or 0 if the request is forwarded.
 	Status   int    `json:"status,omitempty"`
 	Location string `json:"location,omitempty"`
@@ -133,12 +138,21 @@ type Backend struct {
 	Percent         float64    `json:"percent"` // rounded so that the shares sum to 100
 	Weight          uint32     `json:"weight"`
 	Upstream        string     `json:"upstream,omitempty"`
+	Protocol        string     `json:"protocol,omitempty"` // http1, http2 or grpc
 	Forwarded       string     `json:"forwarded,omitempty"`
 	Steps           []Step     `json:"steps,omitempty"`
 	Status          int        `json:"status,omitempty"` // the proxy's own response status for this backend's share
 	Error           string     `json:"error,omitempty"`
 	RequestHeaders  []HeaderOp `json:"request_headers,omitempty"`
 	ResponseHeaders []HeaderOp `json:"response_headers,omitempty"`
+}
+
+// Address returns the upstream with its protocol, if it has one.
+func (b *Backend) Address() string {
+	if b.Protocol == "" {
+		return b.Upstream
+	}
+	return b.Upstream + " (" + b.Protocol + ")"
 }
 
 // A HeaderOp changes a request or response header.

@@ -23,6 +23,10 @@ type Answer struct {
 	Err      error  // why Status is 400 or 500
 	Targets  []Target
 	Picked   int // the index of the target for the request's key, or of the only one with a share; -1: none
+
+	ResponseHeaders []ingress.HeaderOp // the route's, with its CORS headers for this request
+	CORS            ingress.CORSRequest
+	Preflight       bool // Status answers a CORS preflight
 }
 
 // A Target is one backend and what it is sent.
@@ -94,12 +98,26 @@ func (t *trace) run(c *Config, r *Request, u rewrite.URL) Answer {
 	if status != 0 {
 		return Answer{Site: site, Status: status, Location: location, Picked: -1}
 	}
+	cors, ops := r.cors(), site.Entry.ResponseHeaders
+	if site.Compiled.CORS != nil {
+		ops, status = site.Compiled.CORS.Respond(nil, cors)
+	}
+	a := Answer{Site: site, Status: status, Preflight: true, Picked: -1}
+	if status == 0 {
+		a = t.rewrite(site, u, result, r.Key)
+	}
+	a.ResponseHeaders, a.CORS = ops, cors
+	return a
+}
+
+// rewrite applies the rules of a site to a request that it forwards.
+func (t *trace) rewrite(site *Site, u rewrite.URL, result rewrite.Result, key string) Answer {
 	after, err := site.Compiled.Program.Apply(rewrite.AfterLocation, &u, nil)
 	if err != nil {
 		return refused(site, err)
 	}
 	t.located, t.result = u, result.Then(after)
-	return t.split(site, r.Key)
+	return t.split(site, key)
 }
 
 func refused(s *Site, err error) Answer {

@@ -22,6 +22,7 @@ func Markdown(w io.Writer, x *engine.Explanation, found []lint.Diagnostic) error
 	routes(&b, x)
 	actions(&b, x)
 	backends(&b, x)
+	settings(&b, x)
 	headers(&b, x)
 	wayBack(&b, x)
 	visible(&b, x)
@@ -99,9 +100,18 @@ func backends(b *strings.Builder, x *engine.Explanation) {
 		if to.Status != 0 {
 			sent = fmt.Sprint(to.Status)
 		}
-		rows = append(rows, []string{share(to, x), code(to.Name), code(to.Upstream), sent})
+		rows = append(rows, []string{share(to, x), code(to.Name), code(to.Address()), sent})
 	}
 	table(b, "Backends", []string{"share", "backend", "address", "URL sent"}, rows)
+}
+
+// settings writes the route's timeouts, retries, affinity and CORS.
+func settings(b *strings.Builder, x *engine.Explanation) {
+	var rows [][]string
+	for _, s := range x.Settings() {
+		rows = append(rows, []string{s.Name, code(s.Text)})
+	}
+	table(b, "Settings", []string{"setting", "value"}, rows)
 }
 
 // headers writes what is done to header fields: for all, and for each backend.

@@ -39,6 +39,9 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	for i := range x.Backends {
 		t.backend(&x.Backends[i], x)
 	}
+	for _, s := range x.Settings() {
+		t.line(s.Name, term.Span{Text: s.Text})
+	}
 	t.headers("request", x.RequestHeaders)
 	t.headers("response", x.ResponseHeaders)
 	t.answer(x)
@@ -191,7 +194,7 @@ func (t *text) steps(steps []engine.Step) {
 
 func (t *text) backend(b *engine.Backend, x *engine.Explanation) {
 	share := share(b, x) + " "
-	to := term.Span{Text: " to " + b.Upstream}
+	to := term.Span{Text: " to " + b.Address()}
 	switch {
 	case b.Error != "":
 		to = term.Span{Text: fmt.Sprintf(" answered with %d: %s", b.Status, b.Error), Style: term.Red}
@@ -238,6 +241,8 @@ func (t *text) answer(x *engine.Explanation) {
 	switch {
 	case x.Location != "":
 		t.line("answer", term.Span{Text: fmt.Sprintf("%d %s", x.Status, x.Location), Style: term.Bold})
+	case x.CORS != nil && x.CORS.Preflight:
+		t.line("answer", term.Span{Text: strconv.Itoa(x.Status), Style: term.Bold})
 	case x.Status != 0:
 		t.line("answer", term.Span{Text: strconv.Itoa(x.Status), Style: term.Red}, term.Span{Text: reason})
 	case x.Picked != "":
