@@ -119,9 +119,6 @@ const acmePath = "/.well-known/acme-challenge"
 
 // writeCommunity writes the entries of an Ingress that r has read.
 func (r *reader) writeCommunity() {
-	if len(r.paths) == 0 || r.paths[0].Default {
-		r.dead("no rule has a path", "app-root")
-	}
 	r.writeRedirectFrom()
 	hasTLS, rooted := dialect.TLSHosts(r.in), make(map[string]bool)
 	alwaysTLS := r.Get("ssl-always-add-https").Bool() && r.Get("ssl-always-follow-redirect").Bool()
@@ -132,11 +129,11 @@ func (r *reader) writeCommunity() {
 		if s != r {
 			s.affect(report)
 		}
-		secure := alwaysTLS || hasTLS(p.Host)
+		host := r.hosts[dialect.HostKey(p.Host)]
+		secure := alwaysTLS || hasTLS(p.Host) || r.compat && host.tls
 		root := route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}
-		if host := strings.ToLower(p.Host); r.appRoot != nil && !p.Default && !rooted[host] && r.Outcome < class.Omitted {
-			rooted[host] = true
-			r.write(ingress.Entry{Source: dialect.Part(p.Source, "app-root"), Pattern: root, Redirect: r.appRoot}, r.communityHTTPS(secure))
+		if !host.closes(report, r.compat) && !p.Default {
+			r.writeAppRoot(p.Source, p.Host, secure, rooted)
 		}
 		pattern, ok := r.communityPattern(report, p)
 		if !ok || report.Omitted() {
@@ -148,6 +145,30 @@ func (r *reader) writeCommunity() {
 			dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text)
 		r.write(e, s.communityHTTPS(secure && !exempt))
 	}
+	// The controller skips a rule without paths, but not a host in spec.tls. The
+	// warning about such a rule is withdrawn if its host redirects.
+	own := slices.DeleteFunc(r.Out.Problems[r.first:], func(p ingress.Problem) bool {
+		if p.Code != ingress.CodeNoRule || p.Source.Rule < 0 {
+			return false
+		}
+		host := r.in.Rules[p.Source.Rule].Host
+		return hasTLS(host) && r.hosts[dialect.HostKey(host)].tls && r.writeAppRoot(r.in.At(p.Source.Rule, 0, ""), host, true, rooted)
+	})
+	r.Out.Problems = r.Out.Problems[:r.first+len(own)]
+	if len(rooted) == 0 && (len(r.paths) == 0 || r.paths[0].Default) {
+		r.dead("no rule has a path", "app-root")
+	}
+}
+
+// writeAppRoot redirects / of a host that is not yet in done, and reports whether it did.
+func (r *reader) writeAppRoot(at ingress.Source, host string, secure bool, done map[string]bool) bool {
+	if r.appRoot == nil || done[strings.ToLower(host)] || r.Outcome >= class.Omitted {
+		return false
+	}
+	done[strings.ToLower(host)] = true
+	root := route.Pattern{Host: host, Path: "/", Type: route.Exact}
+	r.write(ingress.Entry{Source: dialect.Part(at, "app-root"), Pattern: root, Redirect: r.appRoot}, r.communityHTTPS(secure))
+	return true
 }
 
 // communityHTTPS returns the redirect to https of an eligible path, or nil.

@@ -28,11 +28,13 @@
 //
 // A default backend is a path "/" like any other. The regular expressions of a host
 // are tried from the longest to the shortest. An Ingress path that begins with
-// /.well-known/acme-challenge is never redirected.
+// /.well-known/acme-challenge is not redirected, unless the ConfigMap says so.
+// In Compat, spec.tls, auth-tls-secret and ssl-passthrough cover the paths that
+// other Ingresses have on the host.
 //
 // [haproxytech]: https://github.com/readdress/readdress/blob/main/docs/annotations/haproxytech.md
 // [haproxy-ingress]: https://github.com/readdress/readdress/blob/main/docs/annotations/haproxy-ingress.md
 package haproxy
 
 // Each file needs only those before it: codes, format, pathrewrite, target,
-// settings, headers, tech, community, annotations, haproxy.
+// hosts, settings, headers, tech, community, annotations, haproxy.

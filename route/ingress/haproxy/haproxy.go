@@ -91,12 +91,18 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	written := make(map[int]string) // expressions as the Ingress has them, by entry
 	techConfig := techAnnotations.ReadConfig(w.techMap, w.techHandled, &t)
 	communityConfig := communityAnnotations.ReadConfig(w.communityMap, w.communityHandled, &t)
+	hosts := make(sharedHosts)
+	for _, in := range list {
+		if in != nil && w.isCommunity(in, c) {
+			hosts.add(in, dialect.Reader[*reader]{Table: communityAnnotations, Handled: w.communityHandled})
+		}
+	}
 	var r reader
 	for _, in := range list {
 		if in == nil {
 			continue
 		}
-		r = reader{cluster: c, compat: w.compat, in: in, services: make(map[string]*reader), settings: settings{pathType: route.TextPrefix}}
+		r = reader{cluster: c, compat: w.compat, in: in, hosts: hosts, services: make(map[string]*reader), settings: settings{pathType: route.TextPrefix}}
 		r.Out, r.Table, r.Handled = &t, techAnnotations, w.techHandled
 		config, write := techConfig, r.writeTech
 		if w.isCommunity(in, c) {

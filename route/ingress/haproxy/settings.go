@@ -21,6 +21,8 @@ type reader struct {
 	compat  bool
 	in      *ingress.Ingress
 	paths   []ingress.PathRule
+	hosts   sharedHosts
+	first   int // the index of its first problem
 
 	services map[string]*reader
 	guarded  bool  // what closes the paths closes the default backend too
@@ -59,7 +61,7 @@ const maxItems = 64
 
 // read runs the functions of the rows. first is the index of r's first problem.
 func (r *reader) read(first int) {
-	r.guarded = r.Closed()
+	r.first, r.guarded = first, r.Closed()
 	r.Apply(r)
 	for i, p := range r.Out.Problems[first:] {
 		if r.Outcome >= class.Omitted && p.Severity == ingress.Error && p.Origin.Key != "" && len(r.failures) < maxItems {
