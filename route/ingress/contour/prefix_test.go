@@ -141,3 +141,30 @@ func TestOneSpellingOfIncludes(t *testing.T) {
 		})
 	}
 }
+
+// Contour makes two routes of an included prefix before it sees those of the
+// including object, so the one with the slash competes with them.
+func TestReplacedPrefixBelowAnInclude(t *testing.T) {
+	rewritten := func(prefix, with string) string {
+		return `{"conditions": [{"prefix": "` + prefix + `"}], ` + service + `, "pathRewritePolicy": {"replacePrefix": [{"replacement": "` + with + `"}]}}`
+	}
+	const beta = `, {"header": {"name": "X-Beta", "present": true}}`
+	for _, c := range []struct {
+		own, conditions, path, want string
+		entries                     int
+	}{
+		{"/a/foo/", beta, "/a/foo/x", "/child/x", 3},
+		{"/a/foo/", "", "/a/foo/x", "/own/x", 3},
+		{"/a/foo/", "", "/a/foosball", "/childsball", 3},
+		{"/a/foo", "", "/a/foo/x", "/child/x", 3},
+		{"/a/foo", "", "/a/foosball", "/own/sball", 3},
+		{"/b", "", "/a/foo/x", "/child/x", 2},
+	} {
+		got := (&contour.Options{Mode: contour.Compat}).Translate([]*contour.HTTPProxy{
+			decode(t, "root", `{"virtualhost": {"fqdn": "h"}, "includes": [{"name": "child", "conditions": [{"prefix": "/a"}`+c.conditions+`]}], "routes": [`+rewritten(c.own, "/own/")+`]}`),
+			decode(t, "child", `{"routes": [`+rewritten("/foo", "/child")+`]}`),
+		}, nil)
+		assert.Len(t, got.Entries, c.entries)
+		assert.Equal(t, "http://h"+c.want, ask(t, got.Entries, "http://h"+c.path, headers{"X-Beta": "1"}), c)
+	}
+}

@@ -34,8 +34,9 @@ func (all spellings) add(p route.Pattern) {
 }
 
 // route returns the entry of a route, which is only valid if f is not closed afterwards.
-func (f field) route(r *Route, m match, spelled spellings) ingress.Entry {
-	e := m.entry()
+// doubled is the result of replacePrefix.
+func (f field) route(r *Route, m match, spelled spellings) (e ingress.Entry, doubled bool) {
+	e = m.entry()
 	redirects := r.RequestRedirectPolicy != nil
 	if (redirects || len(r.Services) > 0) && hasField(r.Unread, "directResponsePolicy") {
 		f.child("directResponsePolicy").fail(class.Answer, CodeRoute, "the route also has services or a redirect: keep one of them")
@@ -51,7 +52,7 @@ func (f field) route(r *Route, m match, spelled spellings) ingress.Entry {
 	default:
 		if r.PathRewritePolicy != nil {
 			if at, with := f.child("pathRewritePolicy").replacement(r.PathRewritePolicy, m); with != "" {
-				at.replacePrefix(&e, with, spelled)
+				doubled = at.replacePrefix(&e, with, spelled)
 			}
 		}
 		f.backends(&e, r.Services)
@@ -62,7 +63,7 @@ func (f field) route(r *Route, m match, spelled spellings) ingress.Entry {
 	}
 	e.ResponseHeaders, _ = f.headers(responseHeaders, r.ResponseHeadersPolicy, nil)
 	f.cookies(&e, r.CookieRewritePolicies)
-	return e
+	return e, doubled
 }
 
 const needsPrefix = "only a prefix can be replaced, and the route's condition is %s: use a prefix condition"
@@ -103,17 +104,18 @@ func (f field) replacement(p *PathRewritePolicy, m match) (at field, with string
 // rewritten prefix into two routes, with and without a trailing slash, which
 // together replace the string /foo. It does not if the prefix already has two
 // routes, whatever their other conditions are; Strict requires both spellings.
-func (f field) replacePrefix(e *ingress.Entry, with string, spelled spellings) {
+// The result reports whether e stands for those two routes in Compat.
+func (f field) replacePrefix(e *ingress.Entry, with string, spelled spellings) (doubled bool) {
 	if fault := judge.Action(rewrite.ReplacePathText("/", with), f.cluster); fault != nil {
 		f.fail(class.Rewrite, CodeReplacement, "%v", fault.Err)
-		return
+		return false
 	}
 	full := e.Pattern.Path
 	trimmed, replacement := strings.TrimRight(full, "/"), strings.TrimRight(with, "/")
 	var action rewrite.Action
 	switch s := spelled[trimmed]; {
 	case trimmed == "" && replacement == "":
-		return
+		return false
 	case trimmed == "", s.bare && s.slashed, f.Mode == Compat && s.routes > 1:
 		action = f.replaceText(full, with)
 	case trimmed != full && f.Mode != Compat:
@@ -127,12 +129,13 @@ func (f field) replacePrefix(e *ingress.Entry, with string, spelled spellings) {
 		} else {
 			f.warn(CodeTrailingSlash, "Contour also routes %.64s and %.64sx; Strict mode matches whole segments", trimmed, trimmed)
 		}
-		e.Pattern.Path = trimmed
+		e.Pattern.Path, doubled = trimmed, f.Mode == Compat
 		if action = rewrite.ReplacePathText(trimmed, replacement); replacement == "" {
 			action = rewrite.TrimPathText(trimmed)
 		}
 	}
 	e.Rules = []rewrite.Rule{{Action: action, Origin: f.at}}
+	return doubled
 }
 
 // replaceText replaces a prefix as it is written, and warns if a slash gets lost.

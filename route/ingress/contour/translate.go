@@ -123,7 +123,11 @@ func (w *walk) serve(spec field, root *object, host string) {
 		w.emit(f, ingress.Entry{Pattern: all.pattern(), When: route.Conditions{Scheme: "https"}}, true)
 		w.scheme = "http"
 	}
+	first := len(spec.Out.Entries)
+	w.prefixes, w.slashed = make(spellings), make(map[ingress.Source]bool)
 	w.visit(spec, root, all, 0)
+	kept := slices.DeleteFunc(spec.Out.Entries[first:], w.isRedundant)
+	spec.Out.Entries = spec.Out.Entries[:first+len(kept)]
 }
 
 // distinct removes the repeated problems of objects that are included more than once.

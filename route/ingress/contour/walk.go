@@ -40,6 +40,9 @@ type site struct {
 	toHTTPS bool
 	scheme  string // the only one that routes serve, or ""
 	cut     bool   // the budget ran out
+
+	prefixes spellings               // of all its routes
+	slashed  map[ingress.Source]bool // the entries that emitSlashed added
 }
 
 // visit writes the entries of o and of what it includes. Its own come first but are
@@ -68,6 +71,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 		matches[i], faults[i] = inherited.join(spec.item("routes", i), routes[i].Conditions)
 		if !matches[i].widened {
 			spelled.add(matches[i].pattern())
+			w.prefixes.add(matches[i].pattern())
 		}
 	}
 	for i := range included {
@@ -82,7 +86,11 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 		}
 		switch fault := faults[i]; {
 		case fault == nil:
-			w.emit(f, f.route(r, m, spelled), r.PermitInsecure)
+			e, doubled := f.route(r, m, spelled)
+			w.emit(f, e, r.PermitInsecure)
+			if doubled && spec.Source != w.root {
+				w.emitSlashed(f, e, r.PermitInsecure)
+			}
 		case f.Closed(): // no broader route may get its requests
 			f.Fail(class.Guard, CodeCondition, fault.at, "%s", fault.detail)
 			w.emit(f, m.entry(), r.PermitInsecure)
@@ -90,6 +98,22 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 			w.leaveOut(f, m, fault)
 		}
 	}
+}
+
+// emitSlashed appends the second route that Contour makes of a replaced prefix.
+func (w *walk) emitSlashed(f field, e ingress.Entry, permitInsecure bool) {
+	first := len(f.Out.Entries)
+	e.Pattern.Path += "/"
+	w.emit(f, e, permitInsecure)
+	for _, e := range f.Out.Entries[first:] {
+		w.slashed[e.Source] = true
+	}
+}
+
+// isRedundant reports whether e is such a second route and no other object has
+// its prefix, so that the first route gets the same requests.
+func (w *walk) isRedundant(e ingress.Entry) bool {
+	return w.slashed[e.Source] && w.prefixes[strings.TrimRight(e.Pattern.Path, "/")].routes == 1
 }
 
 func (w *walk) leaveOut(f field, m match, fault *fault) {
