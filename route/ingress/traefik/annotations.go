@@ -27,7 +27,7 @@ var rows = []dialect.Row[*router]{
 	{Name: "router.priority", Class: class.Route, Type: dialect.Int, Read: (*router).readPriority, Doc: "Ranks the paths within their host, in place of the rule's length."},
 	{Name: "router.rulesyntax", Class: class.Route, Read: (*router).readRuleSyntax, Doc: "With v2, braces in a path hold an expression; such a path is left out."},
 	{Name: "router.entrypoints", Class: class.Harmless, Doc: "Selects listeners, which belong to the proxy."},
-	{Name: "router.tls", Class: class.Harmless, Doc: "Selects the listeners with TLS."},
+	{Name: "router.tls", Class: class.Scheme, Type: dialect.Bool, Read: (*router).readTLS, Doc: "In Compat, serves only https."},
 	{Name: "router.tls.options", Class: class.Guard, Read: (*router).readTLSOptions, Doc: "Names a TLSOption. The paths answer 500 if it is missing or requires client certificates."},
 	{Name: "router.tls.certresolver", Class: class.Harmless, Doc: "Names the issuer of certificates."},
 	{Name: "router.tls.domains.N.main", Class: class.Harmless, Doc: "The main name of certificate N."},
@@ -156,6 +156,12 @@ func canonical(key string) string {
 }
 
 func (r *router) readMatcher(v dialect.Value) { r.matcher = v }
+
+func (r *router) readTLS(v dialect.Value) {
+	if r.tls = v.Bool(); r.tls {
+		r.Note(CodeIgnored, v.Origin(), "Traefik and Compat mode serve these paths only over https; Strict mode leaves that to the proxy's listeners")
+	}
+}
 
 func (r *router) readPassHost(v dialect.Value) {
 	r.upstream.passHost, r.upstream.passAt = new(v.Bool()), v.Origin()

@@ -151,3 +151,16 @@ func TestGuardedPathWithoutPattern(t *testing.T) {
 		assert.Equal(t, "web", winner(t, "http://h/other", admin, rest))
 	}
 }
+
+func TestRouterWithTLS(t *testing.T) {
+	path := ingress.Path{Path: "/", Type: "Prefix", Backend: &ingress.BackendRef{Service: "web", Port: 80}}
+	for _, c := range []struct {
+		mode          traefik.Mode
+		value, scheme string
+	}{{traefik.Compat, "true", "https"}, {traefik.Compat, "false", ""}, {traefik.Strict, "true", ""}} {
+		in := &ingress.Ingress{Name: "web", Annotations: map[string]string{long + "router.tls": c.value}, Rules: []ingress.Rule{{Host: "h", Paths: []ingress.Path{path}}}}
+		got := traefik.New(&traefik.Options{Mode: c.mode}).Rewrite([]*ingress.Ingress{in}, nil)
+		assert.Equal(t, "served", outcome(got))
+		assert.Equal(t, c.scheme, got.Entries[0].When.Scheme, c)
+	}
+}

@@ -27,6 +27,7 @@ type router struct {
 	matcher  dialect.Value // of ImplementationSpecific paths
 	priority dialect.Value
 	braces   dialect.Value // set if {...} in a path is an expression
+	tls      bool
 	upstream connection
 
 	// What the middlewares do.

@@ -18,7 +18,8 @@ const (
 	// Strict matches pathType Prefix by segment, as Kubernetes specifies and as
 	// Traefik does with strictPrefixMatching.
 	Strict = ingress.Strict
-	// Compat matches pathType Prefix as a string, as Traefik does by default.
+	// Compat matches pathType Prefix as a string, as Traefik does by default, and
+	// serves a router with router.tls only over https.
 	Compat = ingress.Compat
 )
 
@@ -108,6 +109,15 @@ type translation struct {
 	weighted map[ingress.Source]bool // the backends that are usable TraefikServices
 }
 
+// keepHTTPS restricts the entries from index first on to https.
+func (t *translation) keepHTTPS(first int) {
+	kept := slices.DeleteFunc(t.Entries[first:], func(e ingress.Entry) bool { return e.When.Scheme == "http" })
+	for i := range kept {
+		kept[i].When.Scheme = "https"
+	}
+	t.Entries = t.Entries[:first+len(kept)]
+}
+
 func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingress.PathRule) {
 	hasRoot := make(map[string]bool)
 	for i := range paths {
@@ -127,6 +137,9 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 			host := strings.ToLower(p.Host)
 			r.write(p, pattern, backends, r.appRoot != nil && !p.Default && !hasRoot[host])
 			hasRoot[host] = true
+			if r.tls && t.mode == Compat {
+				t.keepHTTPS(first)
+			}
 		}
 		for j := first; j < len(t.Entries); j++ {
 			if r.priority.Int != 0 || t.Entries[j].Pattern.Type == route.RegexFirst {
