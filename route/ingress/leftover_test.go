@@ -90,3 +90,50 @@ func TestAllowListOfEveryone(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesThatAreNotRead(t *testing.T) {
+	const own, shared = "nginx.ingress.kubernetes.io/", "ingress.kubernetes.io/"
+	for _, c := range []struct{ class, key, want string }{
+		{"nginx", own + "websocket-services", "no such annotation"},
+		{"nginx", own + "secure-backends", "in version 0.21.0, so it has no effect: use backend-protocol"},
+		{"nginx", own + "add-base-url", "in version 0.22.0, so it has no effect: remove it"},
+		{"nginx", own + "use-http2", "only from its ConfigMap"},
+		{"nginx", own + "http-redirect-code", "only from its ConfigMap"},
+		{"nginx", own + "lua-resty-waf", "the path is open"},
+		{"kong", own + "lua-resty-waf", "the path is open"},
+		{"nginx", shared + "rewrite-target", "write " + own + "rewrite-target"},
+		{"nginx", "kubernetes.io/ingress.allow-http", "GKE"},
+		{"haproxy", "networking.gke.io/v1beta1.FrontendConfig", "GKE"},
+		{"haproxy", "haproxy.org/timeout-tunnel", "only from its ConfigMap"},
+		{"haproxy", "haproxy.org/ingress.class", "use spec.ingressClassName"},
+		{"contour", "contour.heptio.com/retry-on", "in version 1.11.0, so it has no effect: use projectcontour.io/"},
+	} {
+		closed, problems := dispatchOne(t, c.class, keys{c.key: "false"}, nil)
+		assert.False(t, closed, c.key)
+		require.Len(t, problems, 1, c.key)
+		assert.Equal(t, ingress.Warning, problems[0].Severity, c.key)
+		assert.Contains(t, problems[0].Detail, c.want)
+	}
+	_, problems := dispatchOne(t, "nginx", keys{shared + "ssl-redirect": "true", own + "ssl-redirect": "true"}, nil)
+	assert.Empty(t, problems, "a chart may set a name under both prefixes")
+}
+
+func TestAnnotationsOfOtherTools(t *testing.T) {
+	others := keys{
+		"cert-manager.io/cluster-issuer": "acme", "kubernetes.io/tls-acme": "true", "external-dns.alpha.kubernetes.io/ttl": "60",
+		"ingress.kubernetes.io/url-map": "k8s2-um", "cloud.google.com/neg": "{}", "meta.helm.sh/release-name": "web",
+	}
+	for _, class := range allClasses {
+		_, problems := dispatchOne(t, class, others, others)
+		assert.Empty(t, problems, class)
+	}
+}
+
+func TestSharedGuardThatIsSwitchedOff(t *testing.T) {
+	for _, class := range []string{"haproxy", "haproxy-ingress"} {
+		for _, mode := range []string{"detect", "deny"} {
+			closed, _ := dispatchOne(t, class, keys{"ingress.kubernetes.io/waf": "modsecurity", "ingress.kubernetes.io/waf-mode": mode}, nil)
+			assert.Equal(t, mode == "deny", closed, class)
+		}
+	}
+}

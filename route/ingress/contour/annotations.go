@@ -27,6 +27,8 @@ var table = dialect.New(dialect.Table[*settings]{
 	Controller: dialect.Contour,
 	Codes:      dialect.Codes{Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Unsupported: CodeUnsupported, Misplaced: CodeKind},
 	Invalid:    ingress.Warning,
+	Labels:     []string{"contour.heptio.com/"},
+	Names:      "[removed 1.11.0 projectcontour.io/]\ncontour.heptio.com/",
 	KeepBlank:  true,
 	Rows: []dialect.Row[*settings]{
 		{Name: "ingress.kubernetes.io/force-ssl-redirect", Class: class.Scheme, Type: boolean, Read: (*settings).readForceHTTPS, Doc: "Redirects http to https with 301, including ACME challenges."},

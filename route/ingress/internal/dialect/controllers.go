@@ -95,7 +95,20 @@ var (
 	gce = &Controller{"the GKE ingress controller", []string{"cloud.google.com/", "beta.cloud.google.com/"}, []Row[any]{
 		{Name: "backend-config", On: Service},
 	}}
+	oldNginx = &Controller{"ingress-nginx before version 0.27.0", IngressNginx.Prefixes, []Row[any]{
+		{Name: "lua-resty-waf", Off: []string{"inactive", "simulate"}},
+	}}
 )
+
+// gceStatus are the names under the shared prefix in which GKE records the parts
+// of its load balancer.
+var gceStatus = strings.Fields(`backends forwarding-rule https-forwarding-rule https-target-proxy
+	redirect-url-map ssl-cert static-ip target-proxy url-map`)
+
+// gceForcesHTTPS reports whether an annotation can make GKE refuse or redirect http.
+func gceForcesHTTPS(key, value string) bool {
+	return key == "kubernetes.io/ingress.allow-http" && value == "false" || key == "networking.gke.io/v1beta1.FrontendConfig"
+}
 
 // A guard is a row of a controller's Guards.
 type guard struct {
@@ -106,7 +119,7 @@ type guard struct {
 // guards has the guards of all controllers, by key.
 var guards = func() map[string][]guard {
 	all := make(map[string][]guard)
-	for _, c := range []*Controller{IngressNginx, HAProxyTech, HAProxyIngress, Traefik, Kong, Contour, BFE, nginxOrg, gce} {
+	for _, c := range []*Controller{IngressNginx, HAProxyTech, HAProxyIngress, Traefik, Kong, Contour, BFE, nginxOrg, gce, oldNginx} {
 		for i, row := range c.Guards {
 			for _, key := range c.keys(row.Name, row.Aliases) {
 				if row.With == "" {

@@ -8,7 +8,8 @@ package dialect
 //	[no-default]             the exceptions to *
 //	[configmap CLASS]        unsupported ConfigMap keys that no Ingress overrides;
 //	                         the classes nginx and haproxy stand for snippets
-//	[removed VERSION NAME]   annotations that were removed, in favour of NAME if given
+//	[removed VERSION NAME]   annotations, or prefixes in Labels, that were removed in
+//	                         favour of NAME, if given
 
 import (
 	"cmp"
@@ -66,7 +67,8 @@ func (t *Table[S]) whyUnread(name string) string {
 	if t.globals[name] != "" {
 		return fmt.Sprintf(onlyInConfigMap, t.Name)
 	}
-	r, ok := t.removed[name]
+	prefix, _ := cutPrefix(name, t.Labels)
+	r, ok := t.removed[cmp.Or(prefix, name)]
 	if !ok {
 		return ""
 	}

@@ -135,28 +135,41 @@ const maxSuggestions = 10
 // stranger reports a key that has no row.
 func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string) {
 	t, at := r.Table, rewrite.Origin{Key: key}
-	if on == Ingress && r.leftover(t.Controller, on, key, annotations) {
+	prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes)
+	short, isShared := strings.CutPrefix(key, sharedPrefix)
+	_, hasRow := t.byName[short]
+	switch {
+	case on == Ingress && r.leftover(t.Controller, on, key, annotations), isShared && slices.Contains(gceStatus, short):
+	case prefix != "" || hasPrefix(key, t.Labels):
+		r.unknownName(at, name)
+	case r.overriding || isCoveredGuard(on, key):
+	case hasPrefix(key, t.Foreign):
+		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
+	case on != Ingress:
+	case isShared && hasRow && !t.has(short, annotations): // charts for several controllers set both
+		r.Warn(codeForeign, at, "%s does not read this prefix: write %s", t.Name, t.keys(short, nil)[0])
+	case gceForcesHTTPS(key, annotations[key]):
+		r.Warn(codeForeign, at, "this can keep http out in %s, but %s does not read it: use its own redirect to https, and remove this annotation", gce.Name, t.Name)
+	}
+}
+
+// unknownName reports a name without a row under one of the controller's prefixes.
+func (r *Reader[S]) unknownName(at rewrite.Origin, name string) {
+	t, advice := r.Table, "remove it"
+	if why := t.whyUnread(name); why != "" {
+		r.Warn(t.Codes.Unknown, at, "%s", why)
 		return
 	}
-	if prefix, name := cutPrefix(strings.ToLower(key), t.Prefixes); prefix != "" || hasPrefix(key, t.Labels) {
-		if why := t.whyUnread(name); why != "" {
-			r.Warn(t.Codes.Unknown, at, "%s", why)
-			return
+	if r.unknown++; r.unknown <= maxSuggestions {
+		if near := cmp.Or(t.Misnomers[name], names.Nearest(name, t.names)); near != "" {
+			advice = "did you mean " + t.keys(near, nil)[0] + "?"
 		}
-		advice := "remove it"
-		if r.unknown++; r.unknown <= maxSuggestions {
-			if near := cmp.Or(t.Misnomers[name], names.Nearest(name, t.names)); near != "" {
-				advice = "did you mean " + t.keys(near, nil)[0] + "?"
-			}
-		}
-		if hasPrefix(strings.ToLower(key), t.Rejected) {
-			r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
-			return
-		}
-		r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice)
-	} else if hasPrefix(key, t.Foreign) && !r.overriding && !isCoveredGuard(on, key) {
-		r.Warn(codeForeign, at, "this annotation belongs to another controller and is ignored: use one that begins with %s", t.Prefixes[0])
 	}
+	if hasPrefix(strings.ToLower(at.Key), t.Rejected) {
+		r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
+		return
+	}
+	r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice)
 }
 
 // isCoveredGuard reports whether key is a guard and nothing else, so that there
@@ -172,6 +185,8 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 	case outcome == class.Served:
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it does not affect routing or rewriting")
 	case row.isOff(v.Text), t.switchedOff(row.Name, annotations):
+	case slices.ContainsFunc(guards[row.Name], func(g guard) bool { return g.of.switchedOff(g.row.Name, annotations) }):
+		// A row that is named by another controller's key has that controller's switches.
 	case row.With != "" && !r.overriding && !t.has(row.With, annotations) && r.leftover(t.Controller, row.On, v.Key, annotations):
 		// On its own, an option under the shared prefix can be another controller's guard.
 	case row.With != "" && !r.rearms(row):
