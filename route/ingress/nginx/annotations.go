@@ -135,7 +135,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "disable-proxy-intercept-errors", With: "custom-http-errors", Doc: "Replaces only nginx's own errors."},
 		{Name: "default-backend", Class: class.Extra, Doc: "The Service that answers errors."},
 		{Name: "mirror-target", Class: class.Extra, Doc: "Sends a copy of each request to this URL."},
-		{Name: "mirror-host", With: "mirror-target", Doc: "The Host of the copy."},
+		{Name: "mirror-host", Class: class.Extra, Doc: "The Host of the copy."},
 		{Name: "mirror-request-body", With: "mirror-target", Doc: "Whether the copy has the body."},
 		{Name: "stream-snippet", Class: class.Extra, Doc: "Configures TCP and UDP listeners."},
 
