@@ -59,8 +59,9 @@ type ServiceInfo struct {
 
 // A ServicePort is one of a Service's spec.ports.
 type ServicePort struct {
-	Name   string
-	Number int
+	Name        string
+	Number      int
+	AppProtocol string // such as kubernetes.io/h2c
 }
 
 // classAnnotation is how the class was named before spec.ingressClassName.

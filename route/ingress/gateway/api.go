@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -60,6 +61,11 @@ func checkMethod(s string) error {
 	}
 	return nil
 }
+
+// isSectionName reports whether s can name a rule or a listener.
+func isSectionName(s string) bool { return len(s) <= maxHostname && sectionSyntax.MatchString(s) }
+
+var sectionSyntax = regexp.MustCompile(`^[a-z0-9]+((-+|\.)[a-z0-9]+)*$`)
 
 // parseHostname returns the canonical form of a name, or of "*." and a name.
 func parseHostname(s string) (string, error) {

@@ -27,14 +27,20 @@ type Attachment struct {
 // the labels of Namespace objects from c.Object. Nil Gateways and routes are
 // skipped, and c and opts may be nil. The result shares memory with gateways.
 func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *Options) Attachment {
-	a := attacher{c: c, opts: cmp.Or(opts, new(Options)), index: make(map[ingress.Source]int), labels: make(map[string]map[string]string)}
+	a := attacher{
+		c:       c,
+		opts:    cmp.Or(opts, new(Options)),
+		index:   make(map[ingress.Source]int),
+		classes: make(map[ingress.Source]gatewayClass),
+		labels:  make(map[string]map[string]string),
+	}
 	for _, g := range gateways {
 		if g != nil {
 			a.addGateway(g)
 		}
 	}
 	routes = ordered(routes, &a.log)
-	all := a.opts.translate(routes, c)
+	all := a.opts.translate(routes, a.classes, c)
 	a.log.Problems = append(a.log.Problems, all.Problems...)
 	problems := make(map[ingress.Source][]ingress.Problem)
 	for _, p := range all.Problems {
@@ -63,12 +69,16 @@ type attacher struct {
 	c        *ingress.Cluster
 	opts     *Options
 	gateways []AttachedGateway
-	index    map[ingress.Source]int // into gateways
+	index    map[ingress.Source]int          // into gateways
+	classes  map[ingress.Source]gatewayClass // by Gateway
 	inferred []AttachedListener
 	routes   []RouteStatus
 	labels   map[string]map[string]string // by namespace
 	log      ingress.Translation          // only has problems
 }
+
+// A gatewayClass has no controller if the cluster lacks the object.
+type gatewayClass struct{ name, controller string }
 
 func (a *attacher) spec(of ingress.Source) field {
 	return field{&dialect.Report{Out: &a.log, Source: of}, "spec"}
@@ -80,6 +90,11 @@ func (a *attacher) addGateway(g *Gateway) {
 		spec.Error(CodeDuplicate, rewrite.Origin{}, "another Gateway has this namespace and name: this one is not served")
 		return
 	}
+	type object struct {
+		Spec struct{ ControllerName string }
+	}
+	class := lookup[object](a.c, ingress.ObjectRef{Group: apiGroup, Kind: "GatewayClass", Name: g.ClassName})
+	a.classes[spec.Source] = gatewayClass{g.ClassName, class.Spec.ControllerName}
 	a.index[spec.Source] = len(a.gateways)
 	a.gateways = append(a.gateways, readGateway(spec, g, a.opts.Handled, a.c))
 }

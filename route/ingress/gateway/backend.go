@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -26,6 +27,7 @@ func readBackend(at field, ref *BackendRef, c *ingress.Cluster) ingress.Backend 
 	default:
 		var problems []ingress.Problem
 		b, problems = c.Resolve(b.Service.Namespace, ingress.BackendRef{Service: ref.Name, Port: ref.Port})
+		setProtocol(&b, c)
 		for _, p := range problems {
 			p.Source, p.Origin = at.Source, at.origin()
 			at.Out.Problems = append(at.Out.Problems, p)
@@ -34,6 +36,32 @@ func readBackend(at field, ref *BackendRef, c *ingress.Cluster) ingress.Backend 
 	at.unread(ref.Unread)
 	b.Weight = uint32(weight)
 	return b
+}
+
+// setProtocol applies the appProtocol of b's port. Other values, such as http or
+// tcp, leave the choice to the proxy.
+func setProtocol(b *ingress.Backend, c *ingress.Cluster) {
+	if b.Invalid || c == nil || c.Service == nil {
+		return
+	}
+	info, _ := c.Service(b.Service.Namespace, b.Service.Name)
+	for _, p := range info.Ports {
+		if p.Number != b.Service.Port {
+			continue
+		}
+		switch strings.ToLower(p.AppProtocol) {
+		case "kubernetes.io/h2c":
+			b.Protocol = ingress.HTTP2
+		case "kubernetes.io/ws":
+			b.Protocol = ingress.HTTP1
+		case "kubernetes.io/wss":
+			b.Scheme, b.Protocol = "https", ingress.HTTP1
+		case "https":
+			b.Scheme = "https"
+		case "grpc":
+			b.Protocol = ingress.GRPC
+		}
+	}
 }
 
 func (b *BackendRef) isService() bool { return b.Group == "" && cmp.Or(b.Kind, "Service") == "Service" }

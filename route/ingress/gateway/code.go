@@ -45,11 +45,17 @@ const (
 	// CodeNoBackend: a rule neither forwards nor redirects, and answers 500. Fix: add
 	// backendRefs.
 	CodeNoBackend ingress.Code = "gateway-no-backend"
-	// CodeGuard: konghq.com/plugins on the route or on one of its Services can restrict
-	// access, so the rule answers 500. Fix: run the plugins in the proxy and list the
-	// annotation in Options.Handled (-handled).
+	// CodeGuard: konghq.com/plugins on a route or Service, or spec.tls.frontend of a
+	// Gateway, can restrict access, so requests answer 500. Fix: enforce it in the proxy
+	// and list it in Options.Handled (-handled).
 	CodeGuard ingress.Code = "gateway-guard"
-	// CodeIgnored: a field that does not affect URLs, such as timeouts, is ignored.
+	// CodeValue: the API server would reject a rule's name, timeouts, retry or
+	// sessionPersistence. The rule is served without it. Fix: follow the message.
+	CodeValue ingress.Code = "gateway-value"
+	// CodeUnsupported: a setting, such as a RequestMirror filter, is not applied, and the
+	// rule is served without it. Fix: follow the message, or implement it in the proxy.
+	CodeUnsupported ingress.Code = "gateway-unsupported"
+	// CodeIgnored: a field that does not affect URLs, such as idleTimeout, is ignored.
 	// Fix: none is needed.
 	CodeIgnored ingress.Code = "gateway-ignored"
 	// CodeUnknownField: a field is unknown, or is empty where the Gateway API forbids

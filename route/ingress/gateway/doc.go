@@ -9,10 +9,12 @@
 //
 // # Reading
 //
-// [Translate] reads the routes of one listener, which the caller selects.
+// [Attach] gives each listener of a Gateway its entries, and returns the conditions
+// for the status of routes and listeners. [Translate] reads the routes of one
+// listener, which the caller selects.
 //
 //	field of v1                     meaning here
-//	parentRefs, rules.name          ignored
+//	parentRefs                      followed by Attach; ListenerSets and Services are unsupported
 //	hostnames                       one entry each; "*.x" matches any depth with the options above
 //	matches.path                    Exact, PathPrefix by segment, RegularExpression on the whole path
 //	matches.method                  one method
@@ -24,14 +26,17 @@
 //	RequestRedirect.statusCode      301, 302 (default), 303, 307 or 308
 //	RequestHeaderModifier           set, add, remove; it can set Host unless a URLRewrite does
 //	ResponseHeaderModifier          set, add, remove
+//	CORS                            Entry.CORS
+//	RequestMirror                   unsupported: the rule is served, with a warning
 //	other filters                   unsupported: the rule answers 500, as the API requires
 //	backendRefs.weight              0 to 1,000,000, by default 1
 //	backendRefs.filters             header modifiers, and URLRewrite (at Forward) if the rule has none
 //	backendRefs.namespace           needs a ReferenceGrant, see Cluster.Grant
 //	backendRefs of other kinds      unsupported: their share answers 500
-//	timeouts, retry,                ignored, with a note
-//	sessionPersistence,
-//	useDefaultGateways
+//	the Service's appProtocol       kubernetes.io/h2c, /ws and /wss, https and grpc
+//	timeouts, retry                 Entry.Timeouts and Entry.Retry
+//	sessionPersistence              Entry.Affinity; only by cookie, and without idleTimeout
+//	useDefaultGateways              ignored, with a note
 //
 // ReplacePrefixMatch drops the final slashes of the match and the replacement,
 // and yields "/" for an empty result. The API leaves a match of "/" unspecified;
@@ -43,11 +48,13 @@
 //
 // An unknown field, or an empty one that the API forbids such as method: "",
 // invalidates its match or filter, and is a warning elsewhere. If a list names a
-// header or query parameter twice, the first counts ([CodeSameName]).
+// header or query parameter twice, the first counts ([CodeSameName]). A header in
+// two of set, add and remove invalidates the filter.
 //
 // The annotation konghq.com/plugins, on a route or on a Service of a rule, can
 // restrict access. The rules answer 500 unless [Options].Handled lists it. Access
-// control annotations of other ingress controllers get a warning.
+// control annotations of other ingress controllers get a warning. [Options].Kong
+// applies Kong's other annotations, unless the GatewayClass has another controller.
 //
 // # Writing
 //

@@ -133,3 +133,33 @@ func ExampleWrite() {
 	// }
 	// error: Ingress shop/web rules[0].paths[0] (canary): gateway-unsayable: the entry cannot be expressed as an HTTPRoute and is left out: cookies cannot be matched
 }
+
+func ExampleAttach() {
+	edge := &gateway.Gateway{Name: "edge", Listeners: []gateway.Listener{
+		{Name: "public", Protocol: "HTTP", Port: 80, Hostname: "*.example.com"},
+		{Name: "office", Protocol: "HTTP", Port: 8080, Hostname: "admin.example.com"},
+	}}
+	admin := &gateway.HTTPRoute{
+		Name:    "admin",
+		Parents: []gateway.ParentRef{{Name: "edge", SectionName: "office"}, {Name: "edge", SectionName: "vpn"}},
+		Rules:   []gateway.Rule{{BackendRefs: []gateway.BackendRef{{Name: "admin", Port: 80}}}},
+	}
+	a := gateway.Attach([]*gateway.Gateway{edge}, []*gateway.HTTPRoute{admin}, nil, nil)
+
+	// A proxy builds a table from the entries of each listener.
+	g := &a.Gateways[0]
+	for _, port := range []int{80, 8080} {
+		l := g.Listeners[g.Match(port, "admin.example.com")]
+		fmt.Println("entries of", l.Name+":", len(l.Entries))
+	}
+	// A controller writes the conditions into the route's status.
+	for _, p := range a.Routes[0].Parents {
+		c := p.Conditions[0]
+		fmt.Printf("%s: %s=%s (%s)\n", p.Parent.SectionName, c.Type, c.Status, c.Reason)
+	}
+	// Output:
+	// entries of public: 0
+	// entries of office: 1
+	// office: Accepted=True (Accepted)
+	// vpn: Accepted=False (NoMatchingParent)
+}

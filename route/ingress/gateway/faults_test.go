@@ -22,8 +22,14 @@ func TestFilterFaults(t *testing.T) {
 	const full = `{"type": "URLRewrite", "urlRewrite": {"path": {"type": "ReplaceFullPath", "replaceFullPath": "%s"}}}`
 	const redirect = `{"type": "RequestRedirect", "requestRedirect": {%s}}`
 	for name, c := range map[string]struct{ rule, key, detail string }{
-		"mirror":            {`"filters": [{"type": "RequestMirror", "requestMirror": {}}]`, "filters[0].type", `"RequestMirror" is not supported`},
-		"CORS":              {`"filters": [{"type": "CORS"}]`, "filters[0].type", `"CORS"`},
+		"external auth":     {`"filters": [{"type": "ExternalAuth", "externalAuth": {}}]`, "filters[0].type", `"ExternalAuth" is not supported`},
+		"no CORS":           {`"filters": [{"type": "CORS"}]`, "filters[0]", "absent"},
+		"origin with path":  {`"filters": [{"type": "CORS", "cors": {"allowOrigins": ["https://a.example/"]}}]`, "filters[0].cors.allowOrigins[0]", "not an origin"},
+		"star and method":   {`"filters": [{"type": "CORS", "cors": {"allowMethods": ["GET", "*"]}}]`, "filters[0].cors.allowMethods[1]", "only item"},
+		"joined headers":    {`"filters": [{"type": "CORS", "cors": {"allowHeaders": ["a, b"]}}]`, "filters[0].cors.allowHeaders[0]", "header name"},
+		"exposed twice":     {`"filters": [{"type": "CORS", "cors": {"exposeHeaders": ["a", "a"]}}]`, "filters[0].cors.exposeHeaders[1]", "twice"},
+		"negative age":      {`"filters": [{"type": "CORS", "cors": {"maxAge": -1}}]`, "filters[0].cors.maxAge", "range"},
+		"set and removed":   {`"filters": [{"type": "ResponseHeaderModifier", "responseHeaderModifier": {"set": [{"name": "A", "value": "1"}], "remove": ["a"]}}]`, "filters[0].responseHeaderModifier.remove", "one action"},
 		"extension":         {`"filters": [{"type": "ExtensionRef", "extensionRef": {"name": "x"}}]`, "filters[0].type", `"ExtensionRef"`},
 		"no type":           {`"filters": [{}]`, "filters[0].type", "absent"},
 		"no field":          {`"filters": [{"type": "URLRewrite"}]`, "filters[0]", "absent"},
@@ -208,7 +214,7 @@ func TestRuleProblems(t *testing.T) {
 	}{
 		"no backend":         {`{"rules": [{}]}`, gateway.CodeNoBackend, ingress.Warning, 1},
 		"no rules":           {`{}`, gateway.CodeNoBackend, ingress.Warning, 1},
-		"timeouts":           {`{"rules": [{"timeouts": {}, "backendRefs": [{"name": "web", "port": 80}]}]}`, gateway.CodeIgnored, ingress.Note, 1},
+		"idle timeout":       {`{"rules": [{"sessionPersistence": {"idleTimeout": "1h"}, "backendRefs": [{"name": "web", "port": 80}]}]}`, gateway.CodeIgnored, ingress.Note, 1},
 		"unknown field":      {`{"rules": [{"other": 1, "backendRefs": [{"name": "web", "port": 80}]}]}`, gateway.CodeUnknownField, ingress.Warning, 1},
 		"hostname":           {`{"hostnames": ["a_b..c", "x.y"], "rules": [{"backendRefs": [{"name": "web", "port": 80}]}]}`, gateway.CodeHostname, ingress.Error, 1},
 		"hostname address":   {`{"hostnames": ["10.0.0.1"], "rules": [{"backendRefs": [{"name": "web", "port": 80}]}]}`, gateway.CodeHostname, ingress.Error, 0},
@@ -257,8 +263,8 @@ func TestSameNames(t *testing.T) {
 		modifier(`"set": [{"name": "X-A", "value": "1"}, {"name": "x-a", "value": "2"}]`): {
 			request: []ingress.HeaderOp{{Name: "X-A", Value: "1"}}, at: []string{"filters[0].requestHeaderModifier.set[1].name"},
 		},
-		modifier(`"set": [{"name": "a", "value": "1"}], "add": [{"name": "A", "value": "2"}, {"name": "a", "value": "3"}]`): {
-			request: []ingress.HeaderOp{{Name: "a", Value: "1"}, {Op: ingress.AddHeader, Name: "A", Value: "2"}},
+		modifier(`"set": [{"name": "b", "value": "1"}], "add": [{"name": "A", "value": "2"}, {"name": "a", "value": "3"}]`): {
+			request: []ingress.HeaderOp{{Name: "b", Value: "1"}, {Op: ingress.AddHeader, Name: "A", Value: "2"}},
 			at:      []string{"filters[0].requestHeaderModifier.add[1].name"},
 		},
 		modifier(`"remove": ["a", "A"]`): {request: []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: "a"}}},

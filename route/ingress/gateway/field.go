@@ -45,6 +45,16 @@ func (f field) badFilter(format string, args ...any) {
 	f.Fail(class.Rewrite, CodeFilter, f.origin(), format, args...)
 }
 
+// badValue reports a setting that the API server rejects and that a rule can do without.
+func (f field) badValue(format string, args ...any) {
+	f.Error(CodeValue, f.origin(), format+"; the rule is served without it", args...)
+}
+
+// unsupported reports a valid setting that a rule can do without.
+func (f field) unsupported(detail string) {
+	f.Fail(class.Extra, CodeUnsupported, f.origin(), "%s", detail)
+}
+
 func (f field) sameName() {
 	f.Warn(CodeSameName, f.in(".name").origin(), "an earlier item has this name, and the first counts: remove one")
 }

@@ -19,6 +19,7 @@ type filters struct {
 	matches           []Match // of the rule
 	rules             []rewrite.Rule
 	redirect          *ingress.Redirect
+	cors              *ingress.CORS
 	request, response []ingress.HeaderOp
 }
 
@@ -34,6 +35,7 @@ var filterTypes = []filterType{
 	{filterRedirect, ".requestRedirect", func(f *Filter) bool { return f.RequestRedirect != nil }, (*filters).requestRedirect},
 	{filterRequestHeaders, ".requestHeaderModifier", func(f *Filter) bool { return f.RequestHeaderModifier != nil }, (*filters).requestHeaders},
 	{filterResponseHeaders, ".responseHeaderModifier", func(f *Filter) bool { return f.ResponseHeaderModifier != nil }, (*filters).responseHeaders},
+	{filterCORS, ".cors", func(f *Filter) bool { return f.CORS != nil }, (*filters).readCORS},
 }
 
 func hasFilter(list []Filter, name string) bool {
@@ -78,8 +80,10 @@ func (f *filters) add(at field, from *Filter, earlier []Filter) {
 		at.in(filterTypes[other].field).badFilter("the field belongs to type %s: remove it", filterTypes[other].name)
 	case from.Type == "":
 		at.in(".type").badFilter("the type is absent: write one such as URLRewrite")
+	case from.Type == "RequestMirror" && slices.Contains(from.Unread, "requestMirror"): // it changes neither the request nor the response
+		at.unsupported("RequestMirror is unsupported: mirror requests in the proxy")
 	case own < 0:
-		at.in(".type").badFilter("type %.64q is not supported: write URLRewrite, RequestRedirect, RequestHeaderModifier or ResponseHeaderModifier", from.Type)
+		at.in(".type").badFilter("type %.64q is not supported: write URLRewrite, RequestRedirect, RequestHeaderModifier, ResponseHeaderModifier or CORS", from.Type)
 	case len(from.Unread) > 0:
 		at.in("." + from.Unread[0]).badFilter(unknownField)
 	case !filterTypes[own].isSet(from):
@@ -185,7 +189,13 @@ func readModifier(at field, m *HeaderModifier) []ingress.HeaderOp {
 	for i, name := range m.Remove {
 		removed[i].Name = name
 	}
-	return slices.Concat(readHeaders(at, ingress.SetHeader, m.Set), readHeaders(at, ingress.AddHeader, m.Add), readHeaders(at, ingress.RemoveHeader, removed))
+	ops := slices.Concat(readHeaders(at, ingress.SetHeader, m.Set), readHeaders(at, ingress.AddHeader, m.Add), readHeaders(at, ingress.RemoveHeader, removed))
+	for i, op := range ops {
+		if first := slices.IndexFunc(ops, func(o ingress.HeaderOp) bool { return strings.EqualFold(o.Name, op.Name) }); first < i {
+			at.in("."+op.Op.String()).badFilter("header %.64s is also in %v, and only one action is allowed for a header: remove one", op.Name, ops[first].Op)
+		}
+	}
+	return ops
 }
 
 // readHeaders keeps the first item of each name in one list of a modifier.

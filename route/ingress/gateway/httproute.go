@@ -16,7 +16,7 @@ type HTTPRoute struct {
 	Rules     []Rule
 	Unread    []string // names of further fields of spec, such as parentRefs[0].other
 
-	Annotations map[string]string // only read for guards
+	Annotations map[string]string // only guards and Kong's are read
 }
 
 // A ParentRef names a Gateway, and perhaps one of its listeners.
@@ -36,7 +36,11 @@ type Rule struct {
 	Matches     []Match      `json:"matches,omitempty"` // none: every path
 	Filters     []Filter     `json:"filters,omitempty"`
 	BackendRefs []BackendRef `json:"backendRefs,omitempty"`
-	Unread      []string     `json:"-"` // names of further fields of the manifest, such as timeouts
+	Unread      []string     `json:"-"` // names of further fields of the manifest
+
+	Timeouts           *Timeouts           `json:"timeouts,omitempty"`
+	Retry              *Retry              `json:"retry,omitempty"`
+	SessionPersistence *SessionPersistence `json:"sessionPersistence,omitempty"`
 }
 
 // A Match is what a request must have, all of it. The zero Match is every path.
@@ -69,6 +73,7 @@ type Filter struct {
 	RequestRedirect        *RequestRedirect `json:"requestRedirect,omitempty"`
 	RequestHeaderModifier  *HeaderModifier  `json:"requestHeaderModifier,omitempty"`
 	ResponseHeaderModifier *HeaderModifier  `json:"responseHeaderModifier,omitempty"`
+	CORS                   *CORS            `json:"cors,omitempty"`
 	Unread                 []string         `json:"-"` // names of further fields, such as requestRedirect.query, and of empty ones
 }
 
@@ -78,6 +83,7 @@ const (
 	filterRedirect        = "RequestRedirect"
 	filterRequestHeaders  = "RequestHeaderModifier"
 	filterResponseHeaders = "ResponseHeaderModifier"
+	filterCORS            = "CORS"
 )
 
 // A URLRewrite changes the URL that is forwarded.

@@ -126,8 +126,8 @@ func (l *Listener) validate() Condition {
 		return unmet(accepted, "UnsupportedProtocol", "protocol %.64q is unsupported: write HTTP or HTTPS", l.Protocol)
 	case l.Port < 1 || l.Port > 65535:
 		return unmet(accepted, "PortUnavailable", "%d is not a valid port: write 1 to 65535", l.Port)
-	case l.Name == "":
-		return invalid("the name is absent: write one")
+	case !isSectionName(l.Name):
+		return invalid("%.64q is not a valid name: write lower-case letters, digits and hyphens", l.Name)
 	case l.Hostname != "" && err != nil:
 		return invalid("%v", err)
 	case l.TLS == nil:

@@ -51,7 +51,7 @@ func (c Condition) holds() bool { return c.Status == "True" }
 func routeConditions(r *HTTPRoute, t ingress.Translation, c *ingress.Cluster) []Condition {
 	conditions := []Condition{met(accepted), checkRefs(r, c)}
 	i := slices.IndexFunc(t.Problems, func(p ingress.Problem) bool {
-		return p.Severity == ingress.Error && refReasons[p.Code] == ""
+		return p.Severity == ingress.Error && p.Code != CodeValue && refReasons[p.Code] == ""
 	})
 	if i < 0 {
 		return conditions

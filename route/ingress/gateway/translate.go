@@ -20,6 +20,9 @@ type Options struct {
 	// no Gateways, or a parent is of another kind, it assumes one HTTP and one HTTPS
 	// listener, and guesses which of them a sectionName or port means.
 	InferListeners bool
+	// Kong, from kong.New, applies the konghq.com/ annotations of routes and their
+	// Services, such as strip-path. If it is nil, those of routes get a warning.
+	Kong ingress.Rewriter
 }
 
 // Translate returns an entry for each match and each hostname of the routes of
@@ -39,7 +42,7 @@ func Translate(routes []*HTTPRoute, c *ingress.Cluster) ingress.Translation {
 
 // Translate is like the function [Translate], with options.
 func (o *Options) Translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
-	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), c)
+	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), nil, c)
 	return ingress.Translation{Entries: t.Entries, Problems: append(t.Problems, out.Problems...)}
 }
 
@@ -61,9 +64,9 @@ func ordered(routes []*HTTPRoute, out *ingress.Translation) []*HTTPRoute {
 	})
 }
 
-func (o *Options) translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
+func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, c *ingress.Cluster) (out ingress.Translation) {
 	for _, r := range routes {
-		t := translator{c: c, handled: o.Handled}
+		t := translator{Options: o, c: c, classes: classes}
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
 	out.Validate(c)
@@ -78,14 +81,17 @@ func (r *HTTPRoute) source() ingress.Source {
 
 // A translator makes the entries of one HTTPRoute.
 type translator struct {
+	*Options
 	c       *ingress.Cluster
-	handled []string
+	classes map[ingress.Source]gatewayClass // by Gateway
+	kong    *kongRoute
 	hosts   []string
 	guarded bool // by an annotation of the route
 }
 
 func (t *translator) route(spec field, r *HTTPRoute) {
-	t.guarded = readGuards(*spec.Report, dialect.Ingress, r.Annotations, t.handled)
+	t.guarded = readGuards(*spec.Report, dialect.Ingress, r.Annotations, t.Handled)
+	t.kong = t.readKong(spec, r)
 	spec.unread(r.Unread, "useDefaultGateways")
 	if t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames); len(t.hosts) == 0 {
 		return
@@ -101,6 +107,9 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 			continue
 		}
 		total = n
+		if rule.Name != "" && (!isSectionName(rule.Name) || slices.ContainsFunc(r.Rules[:i], func(o Rule) bool { return o.Name == rule.Name })) {
+			at.in(".name").badValue("the name %.64q is invalid or repeated: write a unique one of lower-case letters, digits and hyphens", rule.Name)
+		}
 		t.rule(at, rule)
 	}
 }
@@ -124,8 +133,8 @@ func (t *translator) rule(at field, r Rule) {
 	if len(r.Matches) == 0 {
 		r.Matches = []Match{{}}
 	}
-	at.unread(r.Unread, "timeouts", "retry", "sessionPersistence")
-	guarded := readServiceGuards(at, r.BackendRefs, t.handled, t.c) || t.guarded
+	at.unread(r.Unread, "sessionPersistence.idleTimeout", "sessionPersistence.header")
+	guarded := readServiceGuards(at, r.BackendRefs, t.Handled, t.c) || t.guarded
 	matches := t.matches(at.in(".matches"), r.Matches, guarded)
 	if len(matches) == 0 {
 		return
@@ -136,11 +145,28 @@ func (t *translator) rule(at field, r Rule) {
 	}
 	at.Out.Entries = slices.Grow(at.Out.Entries, len(matches)*len(t.hosts))
 	for _, m := range matches {
-		for _, host := range t.hosts {
-			e.Source, e.Pattern, e.When = at.Source, m.Pattern, m.When
-			e.Source.Path, e.Source.Part, e.Pattern.Host = m.Value, host, host
-			at.Out.Entries = append(at.Out.Entries, e)
+		e.Source, e.Pattern, e.When = at.Source, m.Pattern, m.When
+		e.Source.Path = m.Value
+		for _, e := range t.kong.apply(at, e, r.Matches[m.Value].Path) {
+			t.add(at.Out, e)
 		}
+	}
+}
+
+// add adds an entry of the first hostname for all of them, and that of an alias once.
+func (t *translator) add(out *ingress.Translation, e ingress.Entry) {
+	part, hosts := e.Source.Part, t.hosts
+	if i := slices.Index(hosts, e.Pattern.Host); i > 0 {
+		return
+	} else if i < 0 {
+		hosts = []string{e.Pattern.Host}
+	}
+	for _, host := range hosts {
+		e.Pattern.Host, e.Source.Part = host, host
+		if part != "" {
+			e.Source = dialect.Part(e.Source, part)
+		}
+		out.Entries = append(out.Entries, e)
 	}
 }
 
@@ -165,7 +191,10 @@ func (t *translator) matches(at field, list []Match, guarded bool) (routes []rou
 func (t *translator) action(at field, r *Rule) ingress.Entry {
 	f := filters{hook: rewrite.AfterLocation, matches: r.Matches}
 	f.read(at.in(".filters"), r.Filters, t.c)
-	e := ingress.Entry{Redirect: f.redirect, Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response}
+	e := ingress.Entry{Redirect: f.redirect, Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response, CORS: f.cors}
+	e.Timeouts = r.Timeouts.read(at.in(".timeouts"))
+	e.Retry = r.Retry.read(at.in(".retry"))
+	e.Affinity = r.SessionPersistence.read(at.in(".sessionPersistence"))
 	switch at := at.in(".backendRefs"); {
 	case f.redirect != nil && len(r.BackendRefs) > 0:
 		at.badFilter("a RequestRedirect excludes backendRefs: remove one of them")

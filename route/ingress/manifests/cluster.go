@@ -65,7 +65,7 @@ func (s *Set) serviceInfo(namespace, name string) (ingress.ServiceInfo, bool) {
 	info := ingress.ServiceInfo{Annotations: o.Annotations}
 	if v, ok := o.value.(*service); ok {
 		for _, p := range v.Spec.Ports {
-			info.Ports = append(info.Ports, ingress.ServicePort{Name: p.Name, Number: p.Port})
+			info.Ports = append(info.Ports, ingress.ServicePort{Name: p.Name, Number: p.Port, AppProtocol: p.AppProtocol})
 		}
 	}
 	return info, true

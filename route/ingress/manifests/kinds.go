@@ -60,8 +60,9 @@ type ingressClass struct {
 type service struct {
 	Spec struct {
 		Ports []struct {
-			Name string
-			Port int
+			Name        string
+			Port        int
+			AppProtocol string
 		}
 	}
 }

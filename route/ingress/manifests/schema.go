@@ -45,14 +45,17 @@ var specSchemas = map[string]schema{
 // spellings lists, for other kinds, the fields that are read at any depth of the
 // spec. They are decoded in any letter case, which the API server does not do.
 var spellings = map[string][]string{
-	"Service":      strings.Fields("name port ports"),
+	"Service":      strings.Fields("appProtocol name port ports"),
 	"ServiceEntry": strings.Fields("addresses exportTo hosts"),
 	"Gateway": strings.Fields(`allowedRoutes certificateRefs from gatewayClassName group hostname kind kinds
 		listeners mode name namespace namespaces port protocol selector tls`),
 	"HTTPRoute": strings.Fields(`add backendRefs filters group headers hostname hostnames kind matches method name
 		namespace parentRefs path port queryParams remove replaceFullPath replacePrefixMatch
 		requestHeaderModifier requestRedirect responseHeaderModifier rules scheme sectionName set
-		statusCode type urlRewrite value weight`),
+		statusCode type urlRewrite value weight
+		absoluteTimeout allowCredentials allowHeaders allowMethods allowOrigins attempts backendRequest
+		backoff codes cookie cookieConfig cors exposeHeaders lifetimeType maxAge request retry
+		sessionName sessionPersistence timeouts`),
 	"HTTPProxy": strings.Fields(`caSecret conditions contains cookieRewritePolicies domainRewrite exact fqdn header
 		hostname ignoreCase includes mirror name namespace notcontains notexact notpresent passthrough
 		path pathRewrite pathRewritePolicy permitInsecure port prefix present protocol queryParameter

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/kong"
 )
 
 var defaultPorts = map[string]int{"http": 80, "https": 443}
@@ -27,7 +28,11 @@ type gatewayTables struct {
 // so that it is counted, reported and converted once.
 func (c *Config) attach(cluster ingress.Cluster, opts *Options) {
 	cluster.Table = &route.Options{AnyDepthWildcard: true, TryNextHost: true}
-	a := gateway.Attach(c.Set.Gateways(), c.Set.HTTPRoutes(), &cluster, &gateway.Options{Handled: opts.Handled, InferListeners: true})
+	kongOptions := kong.Options{Handled: opts.Handled}
+	if opts.Compat {
+		kongOptions.Mode = kong.Compat
+	}
+	a := gateway.Attach(c.Set.Gateways(), c.Set.HTTPRoutes(), &cluster, &gateway.Options{Handled: opts.Handled, InferListeners: true, Kong: kong.New(&kongOptions)})
 	c.Problems = append(c.Problems, a.Problems...)
 	c.gatewaysAt = len(c.tables)
 	type key struct {
@@ -65,7 +70,7 @@ func (c *Config) attach(cluster ingress.Cluster, opts *Options) {
 // restrictSites records the scheme and port that a request needs to reach each
 // site. It runs after the tables are built, where a scheme would affect precedence.
 func (c *Config) restrictSites() {
-	seen := make(map[*Site]bool)
+	schemes := make(map[*Site]string)
 	for _, g := range c.gateways {
 		for i, l := range g.Listeners {
 			scheme, port := strings.ToLower(l.Protocol), l.Port
@@ -76,17 +81,19 @@ func (c *Config) restrictSites() {
 				scheme = ""
 			}
 			for _, s := range g.tables[i].sites {
-				switch {
-				case !seen[s]:
-					s.Entry.When.Scheme, s.Port, seen[s] = scheme, port, true
-				case s.Entry.When.Scheme != scheme:
-					s.Entry.When.Scheme = ""
+				if earlier, seen := schemes[s]; !seen {
+					schemes[s], s.Port = scheme, port
+				} else if earlier != scheme {
+					schemes[s] = ""
 				}
 				if port == 0 {
 					s.Port = 0
 				}
 			}
 		}
+	}
+	for s, scheme := range schemes {
+		s.Entry.When.Scheme = cmp.Or(s.Entry.When.Scheme, scheme)
 	}
 }
 

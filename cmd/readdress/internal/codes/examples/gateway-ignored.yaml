@@ -1,10 +1,8 @@
 # readdress lint web.yaml
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
-metadata:
-  name: web
+metadata: {name: web}
 spec:
-  hostnames: [shop.example]
   rules:
-  - timeouts: {request: 10s}
-    backendRefs: [{name: web, port: 80}]
+  - backendRefs: [{name: web, port: 80}]
+    sessionPersistence: {idleTimeout: 1h}
