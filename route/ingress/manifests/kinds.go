@@ -24,6 +24,7 @@ var kinds = map[string]kind{
 	"Ingress":        {[]string{"networking.k8s.io", "extensions"}, newValue[ingress.Ingress]},
 	"IngressClass":   {[]string{"networking.k8s.io"}, newValue[ingressClass]},
 	"Gateway":        {gatewayGroups, newValue[gateway.Gateway]},
+	"GatewayClass":   {groups: gatewayGroups},
 	"HTTPRoute":      {gatewayGroups, newValue[gateway.HTTPRoute]},
 	"ReferenceGrant": {gatewayGroups, newValue[referenceGrant]},
 	"HTTPProxy":      {[]string{"projectcontour.io"}, newValue[contour.HTTPProxy]},
