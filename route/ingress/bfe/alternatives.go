@@ -1,6 +1,7 @@
 package bfe
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -46,20 +47,46 @@ func (b *brancher) spend(cost, at int) bool {
 func (b *brancher) and(list, others []alternative, at int) (out []alternative) {
 	for _, x := range list {
 		for _, y := range others {
-			when := route.Conditions{Headers: slices.Concat(x.when.Headers, y.when.Headers), Cookies: slices.Concat(x.when.Cookies, y.when.Cookies)}
-			if !b.spend(1+len(when.Headers)+len(when.Cookies)+(len(x.pattern.Path)+len(y.pattern.Path))/16, at) {
+			when, possible := both(x.when, y.when)
+			conditions := len(x.when.Methods) + len(y.when.Methods) + len(when.Headers) + len(when.Cookies) + len(when.Query)
+			if !b.spend(1+conditions+(len(x.pattern.Path)+len(y.pattern.Path))/16, at) {
 				return nil
+			}
+			if !possible {
+				continue
 			}
 			host, hostsMeet := narrower(x, y, coversHost)
 			path, pathsMeet := narrower(x.pattern, y.pattern, coversPath)
 			if path.Host = host.pattern.Host; hostsMeet && pathsMeet {
 				out = append(out, alternative{path, host.deep, when})
 			} else if hostsMeet && (x.pattern.Type == route.Regex || y.pattern.Type == route.Regex) {
-				b.fail(at, "two conditions on the path are unsupported if one ignores letter case: write one")
+				b.fail(at, "two conditions on the path are unsupported if one ignores letter case or is not a prefix or a whole path: write one req_path_regmatch")
 			}
 		}
 	}
 	return out
+}
+
+// both returns the conjunction of x and y, whose methods are sorted. possible is
+// false if they share no scheme or no method.
+func both(x, y route.Conditions) (c route.Conditions, possible bool) {
+	c = route.Conditions{
+		Scheme:  cmp.Or(x.Scheme, y.Scheme),
+		Methods: slices.Concat(x.Methods, y.Methods),
+		Headers: slices.Concat(x.Headers, y.Headers),
+		Cookies: slices.Concat(x.Cookies, y.Cookies),
+		Query:   slices.Concat(x.Query, y.Query),
+	}
+	if x.Methods != nil && y.Methods != nil {
+		c.Methods = slices.DeleteFunc(slices.Clone(x.Methods), func(m string) bool {
+			_, shared := slices.BinarySearch(y.Methods, m)
+			return !shared
+		})
+		if len(c.Methods) == 0 {
+			return c, false
+		}
+	}
+	return c, y.Scheme == "" || y.Scheme == c.Scheme
 }
 
 // narrower returns the one of a and b that the other covers, if there is one.

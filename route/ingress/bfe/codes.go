@@ -42,8 +42,8 @@ const (
 	// CodeSyntax: the data is not a valid mod_rewrite file. Fix: provide Version and
 	// Config, with a list of rules (Cond, Actions, Last) per product.
 	CodeSyntax ingress.Code = "bfe-syntax"
-	// CodeCond: a condition cannot be converted, so the rule is omitted. Fix: match on
-	// host, path, prefix, header or cookie.
+	// CodeCond: a condition cannot be converted, so the rule is omitted, or BFE would
+	// reject it. Fix: match on scheme, method, host, path, header, cookie or query parameter.
 	CodeCond ingress.Code = "bfe-cond"
 	// CodeAction: an action cannot be converted. Read omits the rule; Write emits it
 	// without actions, so that no other rule gets its requests. Fix: use mod_rewrite's
@@ -70,6 +70,9 @@ const (
 	// CodeNotRewrite: a redirect cannot be expressed in mod_rewrite. Fix: configure it
 	// in mod_redirect.
 	CodeNotRewrite ingress.Code = "bfe-not-rewrite"
+	// CodeDecoded: BFE matches a regular expression against the decoded path and a table
+	// against the escaped one. Fix: check paths with escapes, or use a prefix.
+	CodeDecoded ingress.Code = "bfe-decoded"
 	// CodeHostSuffix: req_host_suffix_in matches any number of labels, while a wildcard
 	// host matches one. Fix: list the hosts with req_host_in.
 	CodeHostSuffix ingress.Code = "bfe-host-suffix"

@@ -20,7 +20,7 @@
 //
 // # mod_rewrite
 //
-// Conditions can test the host, the path, headers and cookies:
+// These conditions are converted, where … is req_header, req_cookie or req_query:
 //
 //	an entry                      in BFE
 //	Host a.com                    req_host_in("a.com")
@@ -28,13 +28,21 @@
 //	                              req_host_suffix_in(".a.com"), read only
 //	Prefix, Exact, TextPrefix     req_path_element_prefix_in, req_path_in, req_path_prefix_in
 //	Regex "/", every path         none, and the last rule of its host; write only
-//	header or cookie: Equals      req_header_value_in, req_cookie_value_in
-//	BeginsWith, Matches           …_value_prefix_in, …_value_regmatch
-//	Present, Absent               req_cookie_key_in and "!" before it
+//	other Regex                   req_path_regmatch; req_path_suffix_in and req_path_contain are read
+//	Scheme, Methods               req_proto_secure, req_method_in
+//	Equals, BeginsWith            …_value_in, …_value_prefix_in
+//	Matches                       …_value_regmatch, which cookies lack; …_value_suffix_in,
+//	                              …_value_contain, req_ua_regmatch
+//	Present, Absent               …_key_in and "!" before it; not written for headers
 //
-// Read accepts &&, ||, parentheses, and "!" before conditions on headers and
-// cookies. BFE compares decoded paths, in which %2F is a slash. It treats an absent
-// header as an empty one, and sees only the first of several with one name.
+// Read accepts &&, ||, parentheses, and "!" before req_proto_secure, …_key_in,
+// …_value_in and …_value_prefix_in. It reports any other primitive by name and
+// leaves its rule out: a table cannot test addresses, ports, TLS sessions, protocol
+// versions, tags, hashes, times, bodies, responses, or the query as a whole.
+//
+// BFE compares decoded paths, in which %2F is a slash, and methods in any letter
+// case. It treats an absent header as an empty one, and sees only the first of
+// several with one name.
 //
 // Actions are converted so that they mean the same, or else reported:
 //

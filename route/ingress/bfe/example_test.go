@@ -98,7 +98,7 @@ func ExampleRead() {
 	const data = `{"Version": "1", "Config": {"default": [
 		{"Cond": "req_host_in(\"foo.com|bar.com\") && req_path_element_prefix_in(\"/v1\", false)",
 		 "Actions": [{"Cmd": "PATH_PREFIX_TRIM", "Params": ["/v1"]}], "Last": true},
-		{"Cond": "req_method_in(\"POST\")", "Actions": [], "Last": true}
+		{"Cond": "req_port_in(\"8080\")", "Actions": [], "Last": true}
 	]}}`
 	entries, problems := bfe.Read([]byte(data), nil)
 	for _, e := range entries {
@@ -110,5 +110,5 @@ func ExampleRead() {
 	// Output:
 	// foo.com/v1 Prefix TrimPathPrefix("/v1")
 	// bar.com/v1 Prefix TrimPathPrefix("/v1")
-	// error: mod_rewrite default rules[1].paths[0]: rewrite.data at offset 225: bfe-cond: "req_method_in" is unsupported: write conditions on the host, the path, headers and cookies; the rule is left out
+	// error: mod_rewrite default rules[1].paths[0]: rewrite.data at offset 225: bfe-cond: "req_port_in" is unsupported: write conditions on the scheme, method, host or path, or on a named header, cookie or query parameter; the rule is left out
 }

@@ -2,6 +2,7 @@ package bfe
 
 import (
 	"cmp"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,14 +27,30 @@ var primitives = map[string]struct {
 	"req_path_in":                {"sb", false, pathIn(route.Exact, "$")},
 	"req_path_prefix_in":         {"sb", false, pathIn(route.TextPrefix, "")},
 	"req_path_element_prefix_in": {"sb", false, pathIn(route.Prefix, "(?:/|$)")},
+	"req_path_suffix_in":         {"sb", false, pathContains("$")},
+	"req_path_contain":           {"sb", false, pathContains("")},
+	"req_path_regmatch":          {"s", false, pathMatches},
+	"req_proto_secure":           {"", true, secure},
+	"req_method_in":              {"s", false, methodIn},
+	"req_ua_regmatch":            {"s", false, userAgentMatches},
 	"req_header_key_in":          {"s", true, headerKeyIn},
 	"req_header_value_in":        {"ssb", true, header.valueIn(route.Equals)},
 	"req_header_value_prefix_in": {"ssb", true, header.valueIn(route.BeginsWith)},
+	"req_header_value_suffix_in": {"ssb", false, header.valueContains("")},
+	"req_header_value_contain":   {"ssb", false, header.valueContains(anyText)},
 	"req_header_value_regmatch":  {"ss", false, header.valueMatches},
-	"req_cookie_key_in":          {"s", true, cookieKeyIn},
+	"req_cookie_key_in":          {"s", true, cookie.keyIn},
 	"req_cookie_value_in":        {"ssb", true, cookie.valueIn(route.Equals)},
 	"req_cookie_value_prefix_in": {"ssb", true, cookie.valueIn(route.BeginsWith)},
+	"req_cookie_value_suffix_in": {"ssb", false, cookie.valueContains("")},
+	"req_cookie_value_contain":   {"ssb", false, cookie.valueContains(anyText)},
 	"req_cookie_value_regmatch":  {"ss", false, cookie.valueMatches},
+	"req_query_key_in":           {"s", true, query.keyIn},
+	"req_query_value_in":         {"ssb", true, query.valueIn(route.Equals)},
+	"req_query_value_prefix_in":  {"ssb", true, query.valueIn(route.BeginsWith)},
+	"req_query_value_suffix_in":  {"ssb", false, query.valueContains("")},
+	"req_query_value_contain":    {"ssb", false, query.valueContains(anyText)},
+	"req_query_value_regmatch":   {"ss", false, query.valueMatches},
 }
 
 // branch returns the alternatives of x or of !x. It pushes "!" down to the primitives.
@@ -62,7 +79,7 @@ func (t term) alternatives() []alternative {
 	known, ok := primitives[t.name]
 	switch {
 	case !ok:
-		t.fail(t.at, "%s is unsupported: write conditions on the host, the path, headers and cookies", quote(t.name))
+		t.fail(t.at, "%s is unsupported: write conditions on the scheme, method, host or path, or on a named header, cookie or query parameter", quote(t.name))
 	case len(t.values) != len(known.args):
 		t.fail(t.at, "%s takes %s", t.name, [...]string{"no arguments", "1 argument", "2 arguments", "3 arguments"}[len(known.args)])
 	case t.not && !known.negatable:
@@ -87,6 +104,19 @@ func always(t term) []alternative {
 		return nil
 	}
 	return []alternative{{}}
+}
+
+func secure(t term) []alternative {
+	if t.not {
+		return []alternative{{when: route.Conditions{Scheme: "http"}}}
+	}
+	return []alternative{{when: route.Conditions{Scheme: "https"}}}
+}
+
+// methodIn reads methods in upper case, because BFE ignores their case.
+func methodIn(t term) []alternative {
+	methods := slices.Sorted(strings.SplitSeq(strings.ToUpper(t.values[0].text), "|"))
+	return []alternative{{when: route.Conditions{Methods: slices.Compact(methods)}}}
 }
 
 func onHost(host string, deep bool) alternative {
@@ -140,17 +170,15 @@ func hostMatches(t term) []alternative {
 // pathIn reads a list of paths. One that ignores letter case becomes a regular
 // expression with the given end.
 func pathIn(kind route.PathType, end string) func(term) []alternative {
-	hasCases := func(r rune) bool { return r >= utf8.RuneSelf && unicode.SimpleFold(r) != r }
 	return func(t term) (out []alternative) {
 		for at, path := range t.values[0].list() {
 			p := route.Pattern{Path: encodePath(path), Type: kind}
-			switch i := strings.IndexFunc(path, hasCases); {
+			switch {
 			case !strings.HasPrefix(path, "/"):
 				t.fail(at, "%s is not a path: write a leading slash", quote(path))
 			case t.values[1].text == "false", kind == route.Prefix && path == "/":
-			case i >= 0:
-				t.fail(at+i, "the letter case of %.1q cannot be ignored, because paths have it escaped: write every spelling, with false", path[i:])
 			default:
+				t.checkFoldable(at, path)
 				text := export.Canonical(p.Path)[1:]
 				if kind == route.Prefix {
 					text = strings.TrimSuffix(text, "/")
@@ -163,116 +191,55 @@ func pathIn(kind route.PathType, end string) func(term) []alternative {
 	}
 }
 
-// A subject is what a primitive compares. BFE treats an absent header as an empty
-// one, whereas an absent cookie makes its primitives false.
-type subject string
-
-const (
-	header subject = "header"
-	cookie subject = "cookie"
-)
-
-// is returns the alternative in which name passes the test with all the values.
-func (s subject) is(name string, test route.Test, values ...string) (a alternative) {
-	list := &a.when.Headers
-	if s == cookie {
-		list = &a.when.Cookies
+func (t term) checkFoldable(at int, path string) {
+	if i := strings.IndexFunc(path, func(r rune) bool { return r >= utf8.RuneSelf && unicode.SimpleFold(r) != r }); i >= 0 {
+		t.fail(at+i, "the letter case of %.1q cannot be ignored, because paths have it escaped: write every spelling, with false", path[i:])
 	}
-	for _, v := range values {
-		*list = append(*list, route.Condition{Name: name, Test: test, Value: v})
-	}
-	return a
 }
 
-func headerKeyIn(t term) (out []alternative) {
-	if t.not {
-		out = []alternative{{}}
-	}
-	for _, name := range t.values[0].list() {
-		if t.not {
-			out = t.and(out, []alternative{header.is(name, route.Absent, ""), header.is(name, route.Equals, "")}, t.at)
-		} else {
-			out = append(out, header.is(name, route.Matches, "(?s:.+)"))
-		}
-	}
-	return out
-}
+// anyPath matches any beginning of a path that does not end inside an escape.
+var anyPath = regex.Begin(`(?:[^%]|%..)*`)
 
-func cookieKeyIn(t term) (out []alternative) {
-	var none alternative
-	for _, name := range t.values[0].list() {
-		out = append(out, cookie.is(name, route.Present, ""))
-		none.when.Cookies = append(none.when.Cookies, route.Condition{Name: name, Test: route.Absent})
-	}
-	if t.not {
-		return []alternative{none}
-	}
-	return out
-}
-
-// valueIn reads a list of values that a header or cookie equals or begins with.
-func (s subject) valueIn(test route.Test) func(term) []alternative {
-	return func(t term) (out []alternative) {
-		name, values, fold := t.values[0].text, strings.Split(t.values[1].text, "|"), t.values[2].text == "true"
-		group, hasEmpty := "(?:", slices.Contains(values, "")
-		if fold {
-			group = "(?i:"
-		}
-		switch everyValue := test == route.BeginsWith && hasEmpty; {
-		case everyValue && s == header:
-			return always(t)
-		case everyValue && t.not:
-		case t.not:
-			t.spend(16*len(values), t.at) // each becomes a regular expression
-			for i, v := range values {
-				values[i] = group + differsFrom(v, test) + ")"
+// pathContains reads a list of texts that occur in the path, before the given end.
+func pathContains(end string) func(term) []alternative {
+	return func(t term) []alternative {
+		var texts []string
+		fold := t.values[1].text == "true"
+		for at, text := range t.values[0].list() {
+			if fold {
+				t.checkFoldable(at, text)
 			}
-			out = append(out, s.is(name, route.Matches, values...))
-		case len(values) == 1 && !fold:
-			out = append(out, s.is(name, test, values[0]))
-		default:
-			re := group + strings.ReplaceAll(regexp.QuoteMeta(t.values[1].text), `\|`, "|") + ")"
-			if test == route.BeginsWith {
-				re += "(?s:.*)"
-			}
-			out = append(out, s.is(name, route.Matches, re))
+			texts = append(texts, export.Canonical("/" + encodePath(text))[1:])
 		}
-		if holdsIfAbsent := hasEmpty && s == header; holdsIfAbsent != t.not {
-			out = append(out, s.is(name, route.Absent, ""))
-		}
-		return out
+		return []alternative{{pattern: route.Pattern{Path: anyPath + oneOf(texts, fold) + end, Type: route.Regex}}}
 	}
 }
 
-// differsFrom returns a regular expression for the texts that do not equal v, or
-// do not begin with it: at each character they end, differ, or go on like v.
-func differsFrom(v string, test route.Test) string {
-	var steps []string
-	for _, r := range v {
-		c := regexp.QuoteMeta(string(r))
-		steps = append(steps, "|[^"+strings.ReplaceAll(c, "-", `\-`)+"].*|"+c)
-	}
-	last := `[^\x00-\x{10FFFF}]` // matches nothing
-	if test == route.Equals {
-		last = ".+"
-	}
-	return "(?s:" + strings.Join(steps, "(?:") + last + strings.Repeat(")", max(len(steps), 1))
-}
-
-// valueMatches reads a regular expression, which BFE searches for in the value.
-func (s subject) valueMatches(t term) []alternative {
-	name, text := t.values[0].text, t.values[1].text
-	matchesEmpty, err := regexp.MatchString(text, "")
+// pathMatches reads a regular expression, which BFE searches for in the path.
+func pathMatches(t term) []alternative {
+	v := t.values[0]
+	expr, err := parsePathRegex(v.text)
 	if err != nil {
-		t.fail(t.values[1].at, "%v", err)
+		t.fail(v.at, "%v", err)
+		return nil
 	}
-	whole := strings.TrimSuffix(strings.TrimPrefix(text, "^(?:"), ")$")
-	if _, err := regex.Parse(whole); err != nil || text != "^(?:"+whole+")$" {
-		whole = "(?s:.*)" + regex.Enclose(text) + "(?s:.*)"
+	t.warn(v.at, CodeDecoded, decodedPaths)
+	if !expr.Anchored() {
+		v.text = anyPath + regex.Enclose(v.text)
 	}
-	out := []alternative{s.is(name, route.Matches, whole)}
-	if s == header && matchesEmpty {
-		out = append(out, s.is(name, route.Absent, ""))
+	return []alternative{{pattern: route.Pattern{Path: regex.Begin(v.text), Type: route.Regex}}}
+}
+
+const decodedPaths = "BFE matches this regular expression against the decoded path, and a table against the escaped one: check requests whose paths have escapes"
+
+// parsePathRegex refuses an expression that only suits decoded or escaped paths.
+func parsePathRegex(text string) (*regex.Expr, error) {
+	expr, err := regex.Parse(text)
+	if err != nil {
+		return nil, err
 	}
-	return out
+	if _, found := expr.Unescaped(); found || strings.Contains(text, "%") {
+		return nil, errors.New("a regular expression for escaped characters is unsupported, because BFE matches decoded paths: write a prefix")
+	}
+	return expr, nil
 }

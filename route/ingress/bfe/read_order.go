@@ -1,7 +1,7 @@
 package bfe
 
 // BFE runs the first matching rule of each section, whereas a table finds one
-// entry, the most specific. Conditions on headers and cookies are assumed to overlap.
+// entry, the most specific. Conditions beyond host and path are assumed to overlap.
 
 import (
 	"fmt"
@@ -72,10 +72,11 @@ func (o *ordering) checkAcrossSections(hook rewrite.Hook) {
 			o.add(others, rule)
 		}
 	}
+	leaves := o.leaving()
 	for _, rule := range o.rules {
 		for i := rule.first; i < rule.end && rule.hook == hook; i++ {
 			e := &o.entries[i]
-			if other, ok := o.overtakes(i, others); ok && !twins[requestsOf(e)] && (hook != rewrite.BeforeLocation || !leaves(e)) {
+			if other, ok := o.overtakes(i, others); ok && !twins[requestsOf(e)] && !leaves[e] {
 				o.Source = e.Source
 				o.Warn(CodeOrder, rule.cond, "where rule %d of section %s matches too, BFE runs both, but a table finds only this one: add a rule for what both match to each section", other.Rule, quote(other.Name))
 				break
@@ -84,21 +85,51 @@ func (o *ordering) checkAcrossSections(hook rewrite.Hook) {
 	}
 }
 
-// leaves reports whether e matches nothing that its own rules produce, so that
-// the lookup after BeforeLocation finds another entry.
-func leaves(e *ingress.Entry) bool {
-	own, ownHost := export.PathOf(e.Pattern), e.Pattern.Canonical().Host
-	paths, host := own, ownHost
+// leaving returns the entries that the lookup after BeforeLocation never finds:
+// they rewrite their own requests away, and no rule rewrites others to match them.
+func (o *ordering) leaving() map[*ingress.Entry]bool {
+	leaves := make(map[*ingress.Entry]bool)
+	onHost, belowHost := make(export.Overlaps), make(export.Overlaps)
+	for i := range o.entries {
+		e := &o.entries[i]
+		host, paths, moves := destination(e)
+		if !moves || e.Rules[0].Hook != rewrite.BeforeLocation {
+			continue
+		}
+		leaves[e] = true
+		onHost.Add(host, paths, 1)
+		for _, wider := range export.WiderHosts(host, o.c.Table.AnyDepthWildcard) {
+			belowHost.Add(wider, paths, 1)
+		}
+	}
+	for e := range leaves {
+		host, paths := e.Pattern.Canonical().Host, export.PathOf(e.Pattern)
+		reached := belowHost.Max(host, paths, 0)
+		for _, host := range append(export.WiderHosts(host, o.c.Table.AnyDepthWildcard), host) {
+			reached = onHost.Max(host, paths, reached)
+		}
+		leaves[e] = reached == 0
+	}
+	return leaves
+}
+
+// destination returns the hosts and paths that e's rules produce, and whether a
+// rule changes either.
+func destination(e *ingress.Entry) (host string, paths export.Path, moves bool) {
+	host, paths = e.Pattern.Canonical().Host, export.PathOf(e.Pattern)
 	for _, rule := range e.Rules {
 		switch rule.Action.Op() {
+		case rewrite.OpAddQuery, rewrite.OpRenameQuery, rewrite.OpDeleteQuery, rewrite.OpKeepQuery, rewrite.OpDropQuery:
+			continue
 		case rewrite.OpSetHost:
 			host = route.Pattern{Host: rule.Action.Args()[0]}.Canonical().Host
 		case rewrite.OpHostFromPathPrefix:
-			host = ownHost // it may be any
+			host = "" // it may be any
 		}
 		paths, _ = paths.After(rule.Action)
+		moves = true
 	}
-	return host != ownHost && ownHost != "" && ownHost[0] != '*' || !paths.Contains(own) && !own.Contains(paths)
+	return host, paths, moves
 }
 
 // mergeSections joins the first entries of two sections that have the same route.

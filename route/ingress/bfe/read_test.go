@@ -184,7 +184,7 @@ func TestReadFaults(t *testing.T) {
 		"condition, argument":     {cond(`req_path_in(<<,>> false)`), "bfe-syntax"},
 		"condition, parentheses":  {cond(strings.Repeat("(", 64) + `<<(>>`), "bfe-syntax"},
 		"condition, escapes":      {cond(`req_host_in(\"\u00e9\ud83d\ude00\") && <<nothing>>()`), "bfe-cond"},
-		"condition, primitive":    {cond(`default_t() && <<req_method_in>>(\"GET\")`), "bfe-cond"},
+		"condition, primitive":    {cond(`default_t() && <<req_port_in>>(\"80\")`), "bfe-cond"},
 		"condition, arguments":    {cond(`<<req_path_in>>(\"/a\")`), "bfe-cond"},
 		"condition, no string":    {cond(`req_host_in(<<true>>)`), "bfe-cond"},
 		"condition, no bool":      {cond(`req_path_in(\"/a\", \"<<true\">>)`), "bfe-cond"},

@@ -4,6 +4,7 @@ package bfe
 // of a condition, put into a table, are held against.
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"net/url"
@@ -21,11 +22,13 @@ import (
 
 // A requestCase is a request, and a route.Request.
 type requestCase struct {
-	host, path string
-	headers    map[string]string
+	host, path     string
+	headers        map[string]string
+	method, scheme string
+	query          url.Values
 }
 
-func (r requestCase) Method() string { return "GET" }
+func (r requestCase) Method() string { return cmp.Or(r.method, "GET") }
 
 func (r requestCase) Header(name string) (string, bool) {
 	for key, value := range r.headers {
@@ -34,6 +37,10 @@ func (r requestCase) Header(name string) (string, bool) {
 		}
 	}
 	return "", false
+}
+
+func (r requestCase) url() *rewrite.URL {
+	return &rewrite.URL{Scheme: r.scheme, Host: r.host, Path: r.path, RawQuery: r.query.Encode()}
 }
 
 func (r requestCase) cookie(name string) (string, bool) {
@@ -96,29 +103,49 @@ func evaluate(x *expr, r requestCase) bool {
 		return anyOf(arg(0), path, arg(1) == "true", strings.HasPrefix)
 	case "req_path_element_prefix_in":
 		return anyOf(arg(0), path, arg(1) == "true", element)
+	case "req_path_suffix_in":
+		return anyOf(arg(0), path, arg(1) == "true", strings.HasSuffix)
+	case "req_path_contain":
+		return anyOf(arg(0), path, arg(1) == "true", strings.Contains)
+	case "req_path_regmatch":
+		return regexp.MustCompile(arg(0)).MatchString(path)
+	case "req_proto_secure":
+		return r.scheme == "https"
+	case "req_method_in":
+		return anyOf(arg(0), r.Method(), true, equal)
+	case "req_ua_regmatch":
+		return regexp.MustCompile(arg(0)).MatchString(r.headers["User-Agent"])
 	}
-	value, ok := r.Header(arg(0))
-	if kind == "cookie" {
-		value, ok = r.cookie(arg(0))
+	get := func(name string) (string, bool) {
+		switch kind {
+		case "cookie":
+			return r.cookie(name)
+		case "query":
+			return r.query.Get(name), r.query.Has(name)
+		}
+		value, _ := r.Header(name)
+		return value, value != ""
 	}
+	value, ok := get(arg(0))
+	ok = ok || kind != "cookie"
 	switch test {
 	case "key_in":
-		for _, name := range strings.Split(arg(0), "|") {
-			if kind == "header" {
-				if value, _ := r.Header(name); value != "" {
-					return true
-				}
-			} else if _, ok := r.cookie(name); ok {
+		for name := range strings.SplitSeq(arg(0), "|") {
+			if _, ok := get(name); ok {
 				return true
 			}
 		}
 		return false
 	case "value_in":
-		return (ok || kind == "header") && anyOf(arg(1), value, arg(2) == "true", equal)
+		return ok && anyOf(arg(1), value, arg(2) == "true", equal)
 	case "value_prefix_in":
-		return (ok || kind == "header") && anyOf(arg(1), value, arg(2) == "true", strings.HasPrefix)
+		return ok && anyOf(arg(1), value, arg(2) == "true", strings.HasPrefix)
+	case "value_suffix_in":
+		return ok && anyOf(arg(1), value, arg(2) == "true", strings.HasSuffix)
+	case "value_contain":
+		return ok && anyOf(arg(1), value, arg(2) == "true", strings.Contains)
 	case "value_regmatch":
-		return (ok || kind == "header") && regexp.MustCompile(arg(1)).MatchString(value)
+		return ok && regexp.MustCompile(arg(1)).MatchString(value)
 	}
 	panic("no primitive of BFE: " + x.name)
 }
@@ -140,6 +167,12 @@ var (
 		`req_header_value_regmatch("X", "^$")`,
 		`req_cookie_value_in("c", "v", false)`, `req_cookie_value_in("c", "|ab", true)`, `req_cookie_value_prefix_in("c", "a", false)`,
 		`req_cookie_value_prefix_in("c", "", false)`, `req_cookie_value_regmatch("c", "b$")`,
+		`req_cookie_value_suffix_in("c", "A|^-", true)`, `req_cookie_value_contain("c", "a", false)`, `req_cookie_value_contain("c", "", false)`,
+		`req_cookie_value_prefix_in("c", "a|v", true)`, `req_header_value_suffix_in("X", "a", false)`, `req_header_value_contain("X", "A|^", true)`,
+		`req_proto_secure()`, `req_method_in("get|POST")`, `req_method_in("PUT|POST")`, `req_method_in("GET")`, `req_ua_regmatch("^a")`,
+		`req_query_key_in("q|r")`, `req_query_value_in("q", "v^-", false)`, `req_query_value_in("q", "|V", true)`, `req_query_value_prefix_in("q", "a", false)`,
+		`req_query_value_suffix_in("q", "a", false)`, `req_query_value_contain("q", "", false)`, `req_query_value_regmatch("q", "^v?$")`,
+		`req_path_suffix_in("BAR| b", true)`, `req_path_contain("20|/b", false)`, `req_path_regmatch("^/fo+$|bar")`, `req_path_regmatch("^/foo/")`,
 	}
 )
 
@@ -157,8 +190,12 @@ func someCondition(rng *rand.Rand, depth int) string {
 }
 
 func someRequest(rng *rand.Rand) requestCase {
-	r := requestCase{someHosts[rng.IntN(len(someHosts))], somePaths[rng.IntN(len(somePaths))], map[string]string{}}
-	for _, name := range []string{"X", "Y"} {
+	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
+	r := requestCase{pick(someHosts...), pick(somePaths...), map[string]string{}, pick("GET", "POST", "PUT"), pick("http", "https"), url.Values{}}
+	for range 2 {
+		r.query.Add(pick("q", "r", "s"), pick(someValues...))
+	}
+	for _, name := range []string{"X", "Y", "User-Agent"} {
 		if rng.IntN(2) == 0 {
 			r.headers[name] = someValues[rng.IntN(len(someValues))]
 		}
@@ -203,7 +240,7 @@ func TestAlternativesAgainstEvaluation(t *testing.T) {
 				if strings.Contains(text, "regmatch(`(?i)^[^.]+") && strings.HasPrefix(list[i].pattern.Host, "*.") && !list[i].deep && strings.HasPrefix(r.host, "y.") {
 					continue // in this table every wildcard is of any depth
 				}
-				_, ok := table.Match(&rewrite.URL{Scheme: "http", Host: r.host, Path: r.path}, r)
+				_, ok := table.Match(r.url(), r)
 				got = got || ok
 			}
 			want := evaluate(x, r)
@@ -217,6 +254,33 @@ func TestAlternativesAgainstEvaluation(t *testing.T) {
 	}
 	assert.Greater(t, said, 2000)
 	assert.Greater(t, held, 5000)
+}
+
+func TestWrittenConditionsAgainstEvaluation(t *testing.T) {
+	rng := rand.New(rand.NewPCG(3, 4))
+	written := 0
+	for range 1000 {
+		x, _ := parseCond(someCondition(rng, 2))
+		b := brancher{budget: 1 << 20, warn: func(int, ingress.Code, string) {}}
+		for _, a := range b.branch(x, false) {
+			text, err := writeCondition(&ingress.Entry{Pattern: a.pattern, When: a.when}, false)
+			if b.fault != nil || err != nil {
+				continue
+			}
+			written++
+			require.NotContains(t, text, "req_cookie_value_regmatch", "BFE lacks this primitive")
+			again, fault := parseCond(text)
+			require.Nil(t, fault, text)
+			table, err := route.NewTable([]route.Route[int]{{Pattern: a.pattern, When: a.when}}, nil)
+			require.NoError(t, err)
+			for range 10 {
+				r := someRequest(rng)
+				_, want := table.Match(r.url(), r)
+				require.Equal(t, want, evaluate(again, r), "%s\non %+v", text, r)
+			}
+		}
+	}
+	assert.Greater(t, written, 800)
 }
 
 // What differs makes is the complement of a literal and of a prefix.

@@ -57,10 +57,18 @@ func checkRoundTrip(t testing.TB, e ingress.Entry) (said bool) {
 	assert.Equal(t, export.PathOf(e.Pattern), export.PathOf(got.Pattern))
 	if e.Pattern.Type >= route.Regex && len(e.Pattern.Path) <= len("/") {
 		assert.Equal(t, route.Pattern{Host: got.Pattern.Host, Path: "/"}, got.Pattern)
+	} else if e.Pattern.Type >= route.Regex {
+		assert.Equal(t, route.Regex, got.Pattern.Type)
 	} else {
 		assert.Equal(t, e.Pattern.Type, got.Pattern.Type)
 	}
-	assert.Equal(t, fmt.Sprint(e.When), fmt.Sprint(got.When))
+	if len(e.When.Cookies) > 0 && e.When.Cookies[0].Test == route.Matches { // it is written as a list of texts
+		want, _ := writeCondition(&ingress.Entry{When: e.When}, false)
+		again, _ := writeCondition(&ingress.Entry{When: got.When}, false)
+		assert.Equal(t, want, again)
+	} else {
+		assert.Equal(t, fmt.Sprint(e.When), fmt.Sprint(got.When))
+	}
 	if slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Severity == ingress.Error }) {
 		assert.Empty(t, got.Rules)
 		return false

@@ -118,7 +118,7 @@ func TestSectionsAgainstEvaluation(t *testing.T) {
 		for _, p := range problems {
 			require.Equal(t, ingress.CodeShadowed, p.Code)
 		}
-		for range 20 {
+		for range 40 {
 			r := someRequest(rng)
 			host, path, query := bfeRun(t, r, before, after)
 			gotHost, gotPath, gotQuery := entriesRun(t, r, table)
@@ -146,6 +146,7 @@ func TestSectionsLost(t *testing.T) {
 		"host after all":         {[]sectionRule{add(all, "1")}, []sectionRule{add(host, "2")}, "default 0"},
 		"all after host":         {[]sectionRule{add(host, "1")}, []sectionRule{add(all, "2")}, "before 0"},
 		"host and path":          {[]sectionRule{add(host, "1")}, []sectionRule{add(a, "2")}, "before 0"},
+		"rewritten into a rule":  {[]sectionRule{{ab, "PATH_SET", `"/new"`}, {a, "PATH_SET", `"/a/b"`}}, []sectionRule{add(a, "1")}, "before 0"},
 		"other headers":          {[]sectionRule{add(`req_header_value_in("X", "1", false)`, "1")}, []sectionRule{add(`req_header_value_in("Y", "1", false)`, "2")}, "before 0"},
 		"nothing is lost":        {[]sectionRule{none, add(a, "1")}, []sectionRule{add(a, "2")}, "before 0"},
 		"the same":               {[]sectionRule{add(ab, "1"), add(a, "2")}, []sectionRule{add(ab, "3"), add(a, "4")}, ""},

@@ -74,8 +74,12 @@ func (w *writer) entry(e *ingress.Entry) {
 	} else if err != nil {
 		w.Error(CodeCond, rewrite.Origin{}, "the entry cannot be expressed as a BFE condition and is left out: %v", err)
 	}
-	if err != nil {
+	// A redirect to https accompanies a rule for both schemes, which should stay in force.
+	if err != nil || e.Redirect != nil && e.When.Scheme != "" {
 		return
+	}
+	if p := e.Pattern; (p.Type == route.Regex || p.Type == route.RegexFirst) && cmp.Or(p.Path, "/") != "/" {
+		w.Warn(CodeDecoded, rewrite.Origin{}, decodedPaths)
 	}
 	byHook := w.rulesByHook(e)
 	for _, hook := range rewrite.Hooks() {
@@ -175,11 +179,15 @@ func (w *writer) warnDifferences(e *ingress.Entry, rules []rewrite.Rule) {
 // BFE sees the rewritten URL and no backend.
 func (w *writer) canForward(e *ingress.Entry, at rewrite.Origin) bool {
 	same := func(a, b rewrite.Rule) bool { return a.Order == b.Order && a.Action.Equal(b.Action) }
+	matched := rewrite.HostChanged | rewrite.PathChanged
+	if len(e.When.Query) > 0 {
+		matched |= rewrite.QueryChanged
+	}
 	switch p, err := rewrite.Compile(e.Rules, anyHost); {
 	case slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return !slices.EqualFunc(b.Rules, e.Backends[0].Rules, same) }):
 		w.Error(CodeHook, at, "the backends have different rules at Forward, and a section does not know backends: write the same for all")
-	case err != nil || p.Touches(rewrite.AfterLocation)&(rewrite.HostChanged|rewrite.PathChanged) != 0:
-		w.Error(CodeHook, at, "the rules at AfterLocation change the host or the path that the section for Forward would match: move these rules to AfterLocation")
+	case err != nil || p.Touches(rewrite.AfterLocation)&matched != 0:
+		w.Error(CodeHook, at, "the rules at AfterLocation change the host, path or query that the section for Forward would match: move these rules to AfterLocation")
 	default:
 		return true
 	}

@@ -24,19 +24,17 @@ func writeCondition(e *ingress.Entry, seedPrefix bool) (string, error) {
 	var w condWriter
 	w.host(e.Pattern)
 	w.path(e.Pattern.Canonical(), seedPrefix)
-	switch {
-	case e.When.Scheme != "":
-		w.fail("a condition on the scheme is unsupported: remove it")
-	case len(e.When.Methods) > 0:
-		w.fail("a condition on the method is unsupported: remove it")
-	case len(e.When.Query) > 0:
-		w.fail("a condition on the query is unsupported: remove it")
+	switch e.When.Scheme {
+	case "http":
+		w.add("!req_proto_secure()")
+	case "https":
+		w.add("req_proto_secure()")
 	}
-	for _, c := range e.When.Headers {
-		w.value(header, c)
-	}
-	for _, c := range e.When.Cookies {
-		w.value(cookie, c)
+	w.methods(e.When.Methods)
+	for _, of := range []subject{header, cookie, query} {
+		for _, c := range *of.in(&e.When) {
+			w.value(of, c)
+		}
 	}
 	return cmp.Or(strings.Join(w.terms, " && "), "default_t()"), w.err
 }
@@ -72,13 +70,37 @@ func (w *condWriter) path(p route.Pattern, seedPrefix bool) {
 	case p.Path == "" || p.Path == "/": // also the expression of a default backend
 		return
 	case p.Type != route.Prefix:
-		w.fail("a regular expression on the path is unsupported, because BFE matches decoded paths: write a prefix")
+		w.pathRegex(p.Path)
+		return
 	case !seedPrefix:
 		name = "req_path_element_prefix_in"
 	}
 	decoded, err := writeTrim(p.Path)
 	w.err = cmp.Or(w.err, err)
 	w.add("%s(%s, false)", name, w.item(decoded))
+}
+
+func (w *condWriter) pathRegex(re string) {
+	// BFE searches by itself, so what Read added for that is not needed.
+	if rest, ok := strings.CutPrefix(re, anyPath); ok && !regex.HasAlternatives(re) {
+		re = rest
+	} else {
+		re = regex.Anchor(re)
+	}
+	_, err := parsePathRegex(re)
+	w.err = cmp.Or(w.err, err)
+	w.add("req_path_regmatch(%s)", w.text(re))
+}
+
+func (w *condWriter) methods(list []string) {
+	for _, m := range list {
+		if m != strings.ToUpper(m) || strings.Contains(m, "|") {
+			w.fail(`BFE cannot tell method %s from others: write it in upper case and without "|"`, quote(m))
+		}
+	}
+	if len(list) > 0 {
+		w.add("req_method_in(%s)", w.text(strings.Join(list, "|")))
+	}
 }
 
 func (w *condWriter) value(of subject, c route.Condition) {
@@ -89,6 +111,10 @@ func (w *condWriter) value(of subject, c route.Condition) {
 	case route.BeginsWith:
 		w.add("req_%s_value_prefix_in(%s, %s, false)", of, w.text(c.Name), w.item(c.Value))
 	case route.Matches:
+		if of == cookie {
+			w.cookieTexts(c)
+			return
+		}
 		whole := "^" + regex.Enclose(c.Value) + "$"
 		matchesEmpty, _ = regexp.MatchString(whole, "") // the route is valid
 		w.add("req_%s_value_regmatch(%s, %s)", of, w.text(c.Name), w.text(whole))
@@ -97,9 +123,38 @@ func (w *condWriter) value(of subject, c route.Condition) {
 	case route.Absent:
 		w.add("!req_%s_key_in(%s)", of, w.item(c.Name))
 	}
+	if of == query && matchesEmpty && c.Test != route.Present && c.Test != route.Absent {
+		w.add("req_query_key_in(%s)", w.item(c.Name))
+	}
 	if of == header && matchesEmpty {
 		w.fail("BFE cannot tell an absent header %s from an empty one: compare it with a value", quote(c.Name))
 	}
+}
+
+var escapedByte = regexp.MustCompile(`\\(.)`)
+
+// cookieTexts writes a regular expression on a cookie, for which BFE has no
+// primitive, if it only lists texts that the value is, begins with, ends with or contains.
+func (w *condWriter) cookieTexts(c route.Condition) {
+	re, openStart := strings.CutPrefix(c.Value, anyText)
+	re, openEnd := strings.CutSuffix(re, anyText)
+	if re == c.Value && !strings.HasPrefix(re, "(?") {
+		re = enclose(re, false)
+	}
+	flags, list, _ := strings.Cut(strings.TrimSuffix(re, ")"), ":")
+	list, fold := escapedByte.ReplaceAllString(list, "$1"), flags == "(?i"
+	test := "in"
+	switch {
+	case re != oneOf(strings.Split(list, "|"), fold):
+		w.fail("BFE has no regular expressions for cookies: compare %s with values or prefixes", quote(c.Name))
+	case openStart && openEnd:
+		test = "contain"
+	case openStart:
+		test = "suffix_in"
+	case openEnd:
+		test = "prefix_in"
+	}
+	w.add("req_cookie_value_%s(%s, %s, %t)", test, w.text(c.Name), w.text(list), fold)
 }
 
 // item quotes an argument that BFE splits at "|".

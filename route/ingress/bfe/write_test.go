@@ -115,18 +115,20 @@ func TestWriteProblems(t *testing.T) {
 		detail string // of the problem
 		is     string // the rule: left, none, or empty
 	}{
-		"host with port":        {entry("h.com:80", "/", route.Prefix), nil, "error bfe-cond", "port", left},
-		"host of IPv6":          {entry("[::1]", "/", route.Prefix), nil, "error bfe-cond", "IPv6", left},
-		"host":                  {entry("a..b", "/", route.Prefix), nil, "error bfe-cond", "Pattern.Host", left},
-		"regular expression":    {entry("h.com", "/a.*", route.Regex), nil, "error bfe-cond", "regular expression", left},
-		"path":                  {entry("h.com", "/a/../b", route.Prefix), nil, "error bfe-cond", "Pattern.Path", left},
-		"escaped slash":         {entry("h.com", "/a%2Fb", route.Prefix), nil, "error bfe-cond", "another path", left},
-		"bar in path":           {entry("h.com", "/a|b", route.Prefix), nil, "error bfe-cond", `"|" at offset 2`, left},
-		"control byte in path":  {entry("h.com", "/a%0A", route.Prefix), nil, "error bfe-cond", "control byte", left},
-		"not UTF-8":             {entry("h.com", "/a%FF", route.Prefix), nil, "error bfe-cond", "UTF-8", left},
-		"scheme":                {with(plain, func(e *ingress.Entry) { e.When.Scheme = "http" }), nil, "error bfe-cond", "scheme", left},
-		"method":                {with(plain, func(e *ingress.Entry) { e.When.Methods = []string{"GET"} }), nil, "error bfe-cond", "method", left},
-		"query":                 {with(plain, func(e *ingress.Entry) { e.When.Query = []route.Condition{{Name: "a"}} }), nil, "error bfe-cond", "query", left},
+		"host with port":       {entry("h.com:80", "/", route.Prefix), nil, "error bfe-cond", "port", left},
+		"host of IPv6":         {entry("[::1]", "/", route.Prefix), nil, "error bfe-cond", "IPv6", left},
+		"host":                 {entry("a..b", "/", route.Prefix), nil, "error bfe-cond", "Pattern.Host", left},
+		"regular expression":   {entry("h.com", "/a%20.*", route.Regex), nil, "error bfe-cond", "regular expression", left},
+		"decoded path":         {entry("h.com", "/a.*", route.Regex, rewrite.SetPath("/y")), nil, "warning bfe-decoded", "decoded", ""},
+		"path":                 {entry("h.com", "/a/../b", route.Prefix), nil, "error bfe-cond", "Pattern.Path", left},
+		"escaped slash":        {entry("h.com", "/a%2Fb", route.Prefix), nil, "error bfe-cond", "another path", left},
+		"bar in path":          {entry("h.com", "/a|b", route.Prefix), nil, "error bfe-cond", `"|" at offset 2`, left},
+		"control byte in path": {entry("h.com", "/a%0A", route.Prefix), nil, "error bfe-cond", "control byte", left},
+		"not UTF-8":            {entry("h.com", "/a%FF", route.Prefix), nil, "error bfe-cond", "UTF-8", left},
+		"method":               {with(plain, func(e *ingress.Entry) { e.When.Methods = []string{"get"} }), nil, "error bfe-cond", "method", left},
+		"cookie expression": {with(plain, func(e *ingress.Entry) {
+			e.When.Cookies = []route.Condition{{Name: "c", Test: route.Matches, Value: `\d`}}
+		}), nil, "error bfe-cond", "for cookies", left},
 		"header with bar":       {header(route.Condition{Name: "X", Value: "a|b"}), nil, "error bfe-cond", `"|"`, left},
 		"header, all quotes":    {header(route.Condition{Name: "X", Value: "a`\""}), nil, "error bfe-cond", "quotes", left},
 		"header, escape, quote": {header(route.Condition{Name: "X", Value: "a`\\"}), nil, "error bfe-cond", "quotes", left},
@@ -240,13 +242,13 @@ func TestWriteDefaults(t *testing.T) {
 // nothing of a file with a condition that does not compile.
 func TestWriteOpenQuotation(t *testing.T) {
 	for _, value := range []string{`\Qa.b`, `a\Q.\E\Qb`, `a\Q`, `\Qa.b\E`} {
-		for _, kind := range []string{"header", "cookie"} {
+		for _, kind := range []string{"header", "query"} {
 			e := entry("h.com", "/x", route.Prefix, rewrite.SetPath("/y"))
 			list := []route.Condition{{Name: "k", Test: route.Matches, Value: value}}
 			if kind == "header" {
 				e.When.Headers = list
 			} else {
-				e.When.Cookies = list
+				e.When.Query = list
 			}
 			data, problems := bfe.Write([]ingress.Entry{e}, nil)
 			assert.Empty(t, problems, value)
@@ -254,12 +256,12 @@ func TestWriteOpenQuotation(t *testing.T) {
 			assert.Empty(t, problems, value)
 			require.Len(t, entries, 1)
 			for _, text := range []string{"a.b", "axb", "a", "a.", "xa.b", "a.bx"} {
-				assert.Equal(t, matches(t, list[0].Value, text), matches(t, append(entries[0].When.Headers, entries[0].When.Cookies...)[0].Value, text), "%s on %s", value, text)
+				assert.Equal(t, matches(t, list[0].Value, text), matches(t, append(entries[0].When.Headers, entries[0].When.Query...)[0].Value, text), "%s on %s", value, text)
 			}
 		}
 	}
 	entries, problems := bfe.Read([]byte(file(rule("req_cookie_value_regmatch(\"k\", `\\Qa.b`)"))), nil)
-	assert.Empty(t, problems)
+	assert.Equal(t, []string{"warning bfe-cond"}, codes(problems), "BFE lacks this primitive")
 	require.Len(t, entries, 1)
 	assert.True(t, matches(t, entries[0].When.Cookies[0].Value, "xa.bx"))
 	assert.False(t, matches(t, entries[0].When.Cookies[0].Value, "xaxbx"))

@@ -11,6 +11,6 @@ spec:
   - host: shop.example
     http:
       paths:
-      - path: /a[0-9]+
+      - path: /a%20[0-9]+
         pathType: ImplementationSpecific
         backend: {service: {name: web, port: {number: 80}}}
