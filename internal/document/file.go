@@ -77,7 +77,11 @@ func Parse(name string, data []byte) (*File, *Error) {
 		return nil, err
 	}
 	documents, stop := parseJSON(f.text)
-	if stop < len(f.text) {
+	ok := stop == len(f.text)
+	if !ok {
+		documents, ok = parseSimple(f.text)
+	}
+	if !ok {
 		var err *Error
 		if documents, err = f.parseYAML(); err != nil {
 			return nil, cmp.Or(f.jsonError(stop), err)
@@ -143,6 +147,9 @@ func countValues(text string) int {
 }
 
 func (f *File) checkUTF8() *Error {
+	if utf8.ValidString(f.text) {
+		return nil
+	}
 	for i, r := range f.text {
 		if r == utf8.RuneError && !strings.HasPrefix(f.text[i:], "\uFFFD") {
 			return &Error{f.at(i), fmt.Sprintf("byte 0x%02x is not UTF-8: save the file as UTF-8", f.text[i])}
@@ -152,14 +159,20 @@ func (f *File) checkUTF8() *Error {
 }
 
 func (f *File) indexLines() {
-	f.lines, f.yamlLines = []int{0}, []int{0}
+	f.lines = make([]int, 1, strings.Count(f.text, "\n")+1)
+	var others []int
 	for i, r := range f.text {
 		switch {
 		case r == '\n', r == '\r' && !strings.HasPrefix(f.text[i:], "\r\n"):
-			f.lines, f.yamlLines = append(f.lines, i+1), append(f.yamlLines, i+1)
+			f.lines = append(f.lines, i+1)
 		case r == '\u0085', r == '\u2028', r == '\u2029':
-			f.yamlLines = append(f.yamlLines, i+utf8.RuneLen(r))
+			others = append(others, i+utf8.RuneLen(r))
 		}
+	}
+	f.yamlLines = f.lines
+	if len(others) > 0 {
+		f.yamlLines = append(others, f.lines...)
+		slices.Sort(f.yamlLines)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/jsonread"
@@ -39,14 +40,14 @@ func readJSON(s *jsonread.Scanner) (n Node, ok bool) {
 	n.offset = int32(s.Pos)
 	switch s.Peek() {
 	case '{':
-		n.kind = Object
+		n = newCollection(Object, n.offset, 0)
 		ok = s.Object(func(key jsonread.Value) bool {
 			value, ok := readJSON(s)
 			n.addMember(jsonScalar(key), value)
 			return ok
 		})
 	case '[':
-		n.kind = List
+		n = newCollection(List, n.offset, 0)
 		ok = s.List(func(int) bool {
 			item, ok := readJSON(s)
 			n.children = append(n.children, item)
@@ -92,12 +93,18 @@ func (f *File) jsonError(stop int) *Error {
 // JSON returns n as JSON, or the error of the first Invalid node in it. The
 // booleans in asStrings are written as if they had quotes.
 func (f *File) JSON(n *Node, asStrings ...*Node) ([]byte, *Error) {
-	e := encoder{asStrings: asStrings, target: -1}
+	buffer := buffers.Get().(*[]byte)
+	defer buffers.Put(buffer)
+	e := encoder{out: (*buffer)[:0], asStrings: asStrings, target: -1}
 	if bad := e.value(n, 0); bad != nil {
 		return nil, f.Errorf(bad, "%s", bad.text)
 	}
-	return e.out, nil
+	*buffer = e.out
+	return slices.Clone(e.out), nil
 }
+
+// buffers lets JSON return exactly as much memory as it needs, since callers keep it.
+var buffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // AtJSON returns the node that a byte of the JSON of n was made from.
 func (n *Node) AtJSON(offset int, asStrings ...*Node) *Node {
@@ -161,6 +168,10 @@ func (e *encoder) children(n *Node, depth int, opening, closing byte) (bad *Node
 }
 
 func (e *encoder) number(n *Node) (bad *Node) {
+	if i, err := strconv.ParseInt(n.text, 10, 64); err == nil && n.text[0] > '0' { // not signed or octal
+		e.out = strconv.AppendInt(e.out, i, 10)
+		return nil
+	}
 	var value any
 	ok := parseNumber(n.text, &value)
 	text, err := json.Marshal(value)

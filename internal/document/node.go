@@ -31,11 +31,19 @@ func (k Kind) String() string {
 // A Node is a value, with aliases and merge keys resolved. A nil *Node is an
 // absent value and behaves like null.
 type Node struct {
-	kind     Kind
-	offset   int32
-	text     string         // of a scalar, or the reason why it is Invalid
+	kind        Kind
+	offset      int32
+	text        string // of a scalar, or the reason why it is Invalid
+	*collection        // of a List or Object; apart, because most nodes are scalars
+}
+
+type collection struct {
 	children []Node         // items, or alternating keys and values
 	index    map[string]int // of the keys in children; nil in small objects
+}
+
+func newCollection(kind Kind, offset int32, capacity int) Node {
+	return Node{kind: kind, offset: offset, collection: &collection{children: make([]Node, 0, capacity)}}
 }
 
 func invalid(offset int32, format string, args ...any) Node {
@@ -79,7 +87,7 @@ func (n *Node) Members() iter.Seq2[*Node, *Node] {
 
 // Member returns the key and value with a name, or nils.
 func (n *Node) Member(name string) (key, value *Node) {
-	if n != nil && n.index != nil {
+	if n.Kind() == Object && n.index != nil {
 		if i, ok := n.index[name]; ok {
 			return &n.children[i], &n.children[i+1]
 		}
@@ -157,7 +165,7 @@ var pathStep = regexp.MustCompile(`^\.?(?:\[("(?:[^"\\]|\\.)*")\]|\[(\d+)\]|([^.
 func Follow(path string, bases ...*Node) (key, value *Node, whole bool) {
 	shortest := len(path)
 	for _, n := range bases {
-		for rest := path; n != nil; {
+		for rest := path; n != nil && rest != ""; {
 			m := pathStep.FindStringSubmatch(rest)
 			if m == nil {
 				break

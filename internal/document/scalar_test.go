@@ -82,6 +82,9 @@ func checkMarker(t *testing.T, document string) bool {
 				t.Errorf("the end of %q is at %v\n%s", n.text, end, document)
 			}
 		}
+		if n.collection == nil {
+			return
+		}
 		for _, c := range n.children {
 			walk(&c)
 		}

@@ -96,12 +96,12 @@ func (c *converter) convert(y *yaml.Node, depth int) Node {
 	case y.Kind == yaml.AliasNode:
 		n = c.alias(y, n.offset)
 	case y.Kind == yaml.MappingNode:
-		n.kind, n.children = Object, make([]Node, 0, len(y.Content))
+		n = newCollection(Object, n.offset, len(y.Content))
 		c.members(&n, y, depth)
 	case y.Kind == yaml.SequenceNode:
-		n.kind, n.children = List, make([]Node, len(y.Content))
+		n = newCollection(List, n.offset, len(y.Content))
 		for i, item := range y.Content {
-			n.children[i] = c.convert(item, depth+1)
+			n.children = append(n.children, c.convert(item, depth+1))
 			y.Content[i] = nil // a dump of a cluster is one long list: free it as we go
 		}
 	default:

@@ -14,7 +14,13 @@ const longest = 64
 // a third of the name, or two bytes, or if name is longer than any name would be.
 // Its time is linear in the candidates' bytes.
 func Nearest(name string, candidates []string) string {
-	return closest(name, candidates, func(c string) (edits, limit int) { return Edits(name, c), max(2, len(name)/3) })
+	return closest(name, candidates, func(c string) (edits, limit int) {
+		limit = max(2, len(name)/3)
+		if least := max(len(c)-len(name), len(name)-len(c)); least > limit {
+			return least, limit
+		}
+		return Edits(name, c), limit
+	})
 }
 
 // Guess is like Nearest, for a handful of candidates of which one must have been

@@ -195,13 +195,18 @@ func (o *Object) decode(v any) (notString *document.Node, _ *Error) {
 	if o.err != nil {
 		return nil, o.err
 	}
-	err := json.Unmarshal(o.JSON, v)
+	var err error
+	self, decodesItself := v.(json.Unmarshaler)
+	if decodesItself && v == o.value {
+		err = self.UnmarshalJSON(o.JSON) // json.Unmarshal would first scan it twice
+	} else {
+		err = json.Unmarshal(o.JSON, v)
+	}
 	if err == nil {
 		return nil, nil
 	}
 	// An offset counts from the start of whatever the failing decoder was given.
 	var n *document.Node
-	_, decodesItself := v.(json.Unmarshaler)
 	mismatch, _ := errors.AsType[*json.UnmarshalTypeError](err)
 	if placed, ok := errors.AsType[*jsonread.Error](err); ok && decodesItself {
 		n, err = o.node.AtJSON(placed.Offset, o.asStrings...), placed

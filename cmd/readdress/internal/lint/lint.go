@@ -47,7 +47,7 @@ const (
 
 // Run returns the diagnostics of a configuration in the order of the files.
 func Run(c *engine.Config) []Diagnostic {
-	var list []Diagnostic
+	list := slices.Grow([]Diagnostic(nil), len(c.Set.Problems)+len(c.Problems))
 	for _, p := range c.Set.Problems {
 		list = append(list, Diagnostic{At: p.Position, Level: p.Severity, Code: string(p.Code), Object: p.Source.String(), Detail: p.Detail})
 	}
@@ -116,7 +116,10 @@ func Visibility(d *document.Single, list []visibility.Warning, fields []string) 
 // there twice.
 func Sorted(list []Diagnostic) []Diagnostic {
 	slices.SortStableFunc(list, func(a, b Diagnostic) int {
-		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Code, b.Code), cmp.Compare(a.Message(), b.Message()))
+		if order := cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Code, b.Code)); order != 0 {
+			return order
+		}
+		return cmp.Compare(a.Message(), b.Message())
 	})
 	return slices.CompactFunc(list, func(a, b Diagnostic) bool {
 		return a.At == b.At && a.Code == b.Code && a.Message() == b.Message()

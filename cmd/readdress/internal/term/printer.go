@@ -74,6 +74,10 @@ func (p *Printer) Line(indent, hang int, spans ...Span) error {
 		if p.color && s.Style != Plain {
 			start, end = "\x1b["+string(s.Style)+"m", "\x1b[0m"
 		}
+		if p.width == 0 {
+			out += styled(start, Printable(s.Text), end)
+			continue
+		}
 		var piece string // of s, on one line
 		for rest := Printable(s.Text); rest != ""; {
 			word := nextWord(rest)

@@ -1,0 +1,69 @@
+package document
+
+import (
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/stretchr/testify/require"
+)
+
+// simpleTexts must all take the fast path.
+var simpleTexts = []string{
+	"# Source: a\n---\na: b # c\nd:\n  e: 80\n  f:\n---\n---\ng: null\n",
+	"items:\n- a: yes\n  b:\n  - - c\n    -\n  -   d: 1.5\n- e\nkind: List",
+	"a: {b: [c, 'd', \"e\"], f: {}, g: h:i}\nj:\n  []\n",
+	"a:\n  b: |\n    c\n\n    \t# d\n  e: >+\n   f\n\n# g\nh: i\n",
+	"- a: long\n    text\n  b: 'it''s\n    long'\n- \"\\n\"\n- --flag\n- |2\n    c\n",
+	"a:\r\n  'b': /api(/|$)(.*)\r\n  c: |\r\n    é\r\n  d: café\r\n",
+	"f:spec:\n  .: {}\n  k:{\"a\":1}: {}\na: 2026-01-01T00:00:00Z\na: ~\n",
+}
+
+// checkSimple compares the fast path with package yaml, positions included. It
+// reports whether the fast path took the text.
+func checkSimple(t *testing.T, text string) bool {
+	got, ok := parseSimple(text)
+	if !ok || !utf8.ValidString(text) {
+		return false
+	}
+	f := &File{text: text}
+	f.indexLines()
+	want, err := f.parseYAML()
+	require.Nil(t, err, "%q", text)
+	got, want = slices.DeleteFunc(got, (*Node).IsNull), slices.DeleteFunc(want, (*Node).IsNull)
+	if len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
+		require.Equal(t, want, got, "%q", text)
+	}
+	return true
+}
+
+func TestSimple(t *testing.T) {
+	pieces := append(strings.Split(" \n\t\r:-#,?[]{}'\"\\|>&*!%@`~.0aé\u2028", ""),
+		"", "", "  ", "\n  ", ": ", "- ", " #", "\n#\n", "\n---", "\n...", "<<: ", "k: ", "&a ", "Null", strings.Repeat("k", 1024))
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, text := range simpleTexts {
+		require.True(t, checkSimple(t, text), "%q", text)
+		for range 5000 {
+			edited := text
+			for range 1 + random.IntN(4) {
+				i := random.IntN(len(edited))
+				edited = edited[:i] + pieces[random.IntN(len(pieces))] + edited[min(len(edited), i+random.IntN(3)):]
+			}
+			checkSimple(t, edited)
+		}
+	}
+	for depth := maxDepth - 2; depth < maxDepth+3; depth++ {
+		checkSimple(t, strings.Repeat("- ", depth)+"a: b")
+		checkSimple(t, strings.Repeat("[", depth)+"a"+strings.Repeat("]", depth))
+	}
+}
+
+func FuzzSimple(f *testing.F) {
+	for _, text := range simpleTexts {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) { checkSimple(t, text) })
+}
