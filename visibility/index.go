@@ -77,7 +77,9 @@ type namespace struct {
 // discoverySelectors exclude.
 //
 // Invalid and duplicate entries are reported in an [Errors], and the returned
-// index contains the rest. The index is nil only if opts is invalid.
+// index contains the rest. The index is nil only if opts is invalid. On a data
+// plane that obeys exportTo, an item that is no namespace name is reported too,
+// but its entry stays in the index.
 //
 // With a nil or zero Resolver everything is hidden, including Services. Apart
 // from sorting, the cost is linear in the hosts, addresses and exportTo items.

@@ -69,7 +69,7 @@ func only(namespace string) Scope {
 // Scope returns the clients to which Envoy proxies export an entry in the
 // namespace owner. An empty exportTo uses the mesh's default. "*" means
 // everyone, "." the owner, a name only that namespace, and "~" nobody; "~" is
-// ignored if there are other items.
+// ignored if there are other items. White space around an item is ignored.
 //
 // With ApplyToSidecars the result is intersected with the visibility l, so a
 // Namespace entry exported only to another namespace is visible to nobody.
@@ -92,12 +92,11 @@ func (r *Resolver) Scope(l Level, owner string, exportTo []string) Scope {
 }
 
 func declaredScope(owner string, exportTo []string) Scope {
-	if slices.Contains(exportTo, exportPublic) {
-		return Scope{everyone: true}
-	}
-	names := make([]string, 0, len(exportTo))
+	var names []string
 	for _, name := range exportTo {
-		switch name {
+		switch name = strings.TrimSpace(name); name {
+		case exportPublic:
+			return Scope{everyone: true}
 		case exportNobody:
 		case exportOwn:
 			names = append(names, owner)

@@ -105,3 +105,15 @@ func TestValidateExportTo(t *testing.T) {
 		`visibility: exportTo: "~" cannot be combined with other items: write it alone`,
 	}, "\n"), err.Error())
 }
+
+func TestIndexReportsExportTo(t *testing.T) {
+	entries := []visibility.Entry{{Ref: visibility.Ref{Namespace: "a", Name: "db"}, Hosts: []string{"db.example"}, ExportTo: []string{" b", "c,e", "d"}}}
+	x, err := visibility.NewIndex(visibility.Off(), nil, entries, &visibility.IndexOptions{DataPlane: visibility.Envoy})
+	assert.ErrorContains(t, err, "entries[0].exportTo[0]")
+	assert.ErrorContains(t, err, "entries[0].exportTo[1]")
+	for client, want := range map[string]bool{"b": true, "c": false, "d": true} {
+		assert.Equal(t, want, x.Explain("db.example", client).Found, client)
+	}
+	_, err = visibility.NewIndex(visibility.Off(), nil, entries, nil)
+	assert.NoError(t, err, "ambient ignores exportTo")
+}

@@ -88,6 +88,11 @@ func (e *edit) parse(entries []Entry) []*record {
 		if r, ok := parseEntry(&entries[i], path, &e.errs); ok {
 			list = append(list, r)
 		}
+		if e.plane != Ambient {
+			for j, item := range entries[i].ExportTo {
+				checkExportTo(item, fmt.Sprintf("%s.exportTo[%d]", path, j), &e.errs)
+			}
+		}
 	}
 	return list
 }
