@@ -59,15 +59,11 @@ func listCodes(w io.Writer, all []codes.Code) error {
 }
 
 func describeCode(w io.Writer, c codes.Code) error {
-	fix := c.Fix
-	if strings.Contains(fix, "Options.Handled") {
-		fix += " On the command line, use -handled NAME."
-	}
 	p := term.NewPrinter(w)
 	for _, field := range []struct{ label, text string }{
 		{"code", c.Name},
 		{"meaning", c.Meaning},
-		{"fix", fix},
+		{"fix", c.Fix},
 		{"in Go", strings.Join(c.Constants, ", ")},
 		{"example", c.Example.Command},
 	} {

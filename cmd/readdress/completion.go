@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/complete"
 	"github.com/readdress/readdress/cmd/readdress/internal/convert"
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 )
 
 func runCompletion(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -54,13 +55,17 @@ func completionWords() (map[string][]string, error) {
 		codeNames = append(codeNames, c.Name)
 	}
 	return map[string][]string{
-		"batch":      nil,
-		"codes":      codeNames,
-		"completion": complete.Shells(),
-		"help":       commandNames(),
-		"version":    nil,
-		"-mode":      {"strict", "compat"},
-		"-scheme":    {"http", "https"},
-		"-to":        convert.Forms(),
+		"batch":       nil,
+		"codes":       codeNames,
+		"completion":  complete.Shells(),
+		"help":        commandNames(),
+		"version":     nil,
+		"-data-plane": engine.DataPlanes(),
+		"-fail-on":    lintLevels,
+		"-format":     lintFormats,
+		"-ignore":     codeNames,
+		"-mode":       {"strict", "compat"},
+		"-scheme":     {"http", "https"},
+		"-to":         convert.Forms(),
 	}, err
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/visibility"
 )
 
 func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -29,6 +30,7 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	fs.Var(&responses, "response", "reverse-map the response header `'NAME: VALUE'`, such as Location or Set-Cookie (repeatable)")
 	mesh := fs.String("visibility", "", "check service visibility with the Istio mesh configuration or serviceEntryVisibility in `FILE`")
 	client := fs.String("client-namespace", "", "`NAMESPACE` of the client, for -visibility")
+	plane := fs.String("data-plane", "ambient", "`KIND` of the client's proxy, for -visibility: ambient, sidecar or gateway")
 	asJSON := fs.Bool("json", false, "write JSON")
 	asMarkdown := fs.Bool("markdown", false, "write Markdown")
 	rest, err := parse(fs, args)
@@ -72,11 +74,13 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 		return 0, err
 	}
 	if *mesh != "" {
-		if err := explainVisibility(env, config, x, &request, *mesh, *client); err != nil {
+		if err := explainVisibility(env, config, x, &request, *mesh, *client, *plane); err != nil {
 			return 0, err
 		}
 	} else if *client != "" {
 		return 0, errors.New("-client-namespace requires -visibility FILE")
+	} else if *plane != "ambient" {
+		return 0, errors.New("-data-plane requires -visibility FILE")
 	}
 	switch {
 	case *asJSON:
@@ -138,6 +142,9 @@ func concerned(c *engine.Config, x *engine.Explanation) []lint.Diagnostic {
 		}
 	}
 	return slices.DeleteFunc(lint.Run(c), func(d lint.Diagnostic) bool {
+		if slices.ContainsFunc(x.Visibility, func(v engine.Visibility) bool { return v.Entry != "" && v.Entry == d.Object }) {
+			return d.Level == ingress.Note
+		}
 		if object == "" && d.Code == string(manifests.CodeKind) {
 			return false // perhaps that was meant to be the route
 		}
@@ -150,8 +157,12 @@ func hasObject(place, object string) bool {
 	return len(place) > len(object) && place[:len(object)] == object && place[len(object)] == ' '
 }
 
-func explainVisibility(env *environment, c *engine.Config, x *engine.Explanation, r *engine.Request, file, client string) error {
-	mesh, _, err := loadMesh(env, file, c.Set)
+func explainVisibility(env *environment, c *engine.Config, x *engine.Explanation, r *engine.Request, file, client, plane string) error {
+	if err := checkChoice("-data-plane", plane, engine.DataPlanes()); err != nil {
+		return err
+	}
+	engine.CheckExportTo(c.Set)
+	mesh, _, err := loadMesh(env, file, c.Set, visibility.DataPlane(slices.Index(engine.DataPlanes(), plane)))
 	if err != nil {
 		return err
 	}

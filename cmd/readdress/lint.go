@@ -6,62 +6,107 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"slices"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/codes"
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/cmd/readdress/internal/term"
 )
 
+var (
+	lintFormats = []string{"text", "json", "github", "sarif"}
+	lintLevels  = []string{"error", "warning", "note"} // from the most severe
+)
+
+// lintFlags are the flags of lint.
+type lintFlags struct {
+	inputs
+	format, failOn, mesh      string
+	ignore                    list
+	asJSON, unfolded, lenient bool
+}
+
 func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
-	var in inputs
-	in.register(fs)
-	asJSON := fs.Bool("json", false, "write JSON")
-	format := fs.String("format", "text", "output `FORMAT`: text, json or github (GitHub Actions annotations)")
-	mesh := fs.String("visibility", "", "also check the Istio serviceEntryVisibility in `FILE`")
-	lenient := fs.Bool("lenient", false, "parse -visibility as istiod does, dropping unknown fields")
+	var f lintFlags
+	f.register(fs)
+	fs.BoolVar(&f.asJSON, "json", false, "write JSON")
+	fs.StringVar(&f.format, "format", "text", "output `FORMAT`: text, json, github (GitHub Actions annotations) or sarif")
+	fs.BoolVar(&f.unfolded, "all", false, "show every finding in text output, however many have the same code")
+	fs.StringVar(&f.failOn, "fail-on", "warning", "exit with status 1 for findings of `LEVEL` or worse: error, warning or note")
+	fs.Var(&f.ignore, "ignore", "do not report `CODE` (repeatable); the annotation "+lint.IgnoreAnnotation+" does this for one object")
+	fs.StringVar(&f.mesh, "visibility", "", "also check the Istio serviceEntryVisibility in `FILE`")
+	fs.BoolVar(&f.lenient, "lenient", false, "parse -visibility as istiod does, dropping unknown fields")
 	rest, err := parse(fs, args)
 	if err != nil {
 		return 0, err
 	}
-	in.files = append(in.files, rest...)
-	if *asJSON {
-		if *format != "text" && *format != "json" {
-			return 0, fmt.Errorf("-json and -format %s are mutually exclusive", *format)
-		}
-		*format = "json"
+	f.files = append(f.files, rest...)
+	if err := f.check(); err != nil {
+		return 0, err
 	}
-	write := map[string]func([]lint.Diagnostic) error{
-		"text":   func(l []lint.Diagnostic) error { return lint.WriteText(env.stdout, l) },
-		"github": func(l []lint.Diagnostic) error { return lint.WriteGitHub(env.stdout, l) },
-		"json": func(l []lint.Diagnostic) error {
-			if l == nil {
-				l = []lint.Diagnostic{}
-			}
-			return writeJSON(env, l)
-		},
-	}[*format]
-	if write == nil {
-		return 0, fmt.Errorf("-format %q is unknown: write text, json or github", *format)
-	}
-	if len(in.files) == 0 && *mesh == "" {
-		return 0, errors.New("no input: name files with -f FILE or -visibility FILE")
-	}
-	config, err := in.loadAny(env)
+	all, err := codes.All()
 	if err != nil {
 		return 0, err
 	}
-	var about []lint.Diagnostic
-	if *mesh != "" {
-		warnings, document, err := loadWarnings(env, *mesh, config.Set, *lenient)
-		if err != nil {
-			return 0, err
-		}
-		about = lint.Visibility(document, warnings, meshFields)
-	}
-	found := lint.Sorted(append(lint.Run(config), about...)) // Run knows what the mesh has found in the objects
-	if err := write(found); err != nil {
+	found, err := f.find(env, all)
+	if err != nil {
 		return 0, err
 	}
-	if lint.Faults(found) > 0 {
-		return exitFound, nil
+	exit, failing := exitOK, lintLevels[:slices.Index(lintLevels, f.failOn)+1]
+	if slices.ContainsFunc(found, func(d lint.Diagnostic) bool { return slices.Contains(failing, d.Level.String()) }) {
+		exit = exitFound
 	}
-	return exitOK, nil
+	return exit, f.write(env, found, all)
+}
+
+func (f *lintFlags) check() error {
+	switch {
+	case f.asJSON && f.format != "text" && f.format != "json":
+		return fmt.Errorf("-json and -format %s are mutually exclusive", f.format)
+	case len(f.files) == 0 && f.mesh == "":
+		return errors.New("no input: name files with -f FILE or -visibility FILE")
+	}
+	return errors.Join(checkChoice("-format", f.format, lintFormats), checkChoice("-fail-on", f.failOn, lintLevels))
+}
+
+// find returns the findings that are not ignored, in order.
+func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic, error) {
+	ignored, err := lint.ParseCodes(all, f.ignore.String())
+	if err != nil {
+		return nil, fmt.Errorf("-ignore: %w", err)
+	}
+	config, err := f.loadAny(env)
+	if err != nil {
+		return nil, err
+	}
+	var aboutMesh []lint.Diagnostic
+	if f.mesh != "" {
+		warnings, document, err := loadWarnings(env, f.mesh, config.Set, f.lenient)
+		if err != nil {
+			return nil, err
+		}
+		aboutMesh = lint.Visibility(document, warnings, meshFields)
+	}
+	defer term.Busy(env.stderr, "locating the findings")()
+	engine.CheckExportTo(config.Set)
+	found := append(lint.Run(config), aboutMesh...) // Run knows what the mesh has found in the objects
+	return lint.Sorted(lint.Ignore(found, config.Set, all, ignored)), nil
+}
+
+func (f *lintFlags) write(env *environment, found []lint.Diagnostic, all []codes.Code) error {
+	switch {
+	case f.asJSON || f.format == "json":
+		if found == nil {
+			found = []lint.Diagnostic{}
+		}
+		return writeJSON(env, found)
+	case f.format == "sarif":
+		return writeJSON(env, lint.SARIF(found, all, version()))
+	case f.format == "github":
+		return lint.WriteGitHub(env.stdout, found)
+	case f.unfolded:
+		return lint.WriteText(env.stdout, found)
+	}
+	return lint.WriteFolded(env.stdout, found)
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/names"
 )
@@ -35,14 +36,14 @@ func commands() []command {
 		{"explain", "-f FILE… URL", "trace how a request is routed and rewritten",
 			"-f shop.yaml https://shop.example/api/cart", runExplain},
 		{"lint", "-f FILE… [FILE…]", "report problems in manifests",
-			"shop.yaml", runLint},
+			"-fail-on error -ignore no-host shop.yaml", runLint},
 		{"test", "TABLE…", "check requests against expected results",
 			"-min-coverage 80 table.yaml", runTest},
 		{"diff", "A B [URL…]", "find requests that two configurations handle differently",
 			"shop.yaml shop-gateway.yaml", runDiff},
 		{"convert", "-to FORMAT -f FILE…", "convert manifests to another format",
 			"-to httproute -gateway public -f shop.yaml", runConvert},
-		{"batch", "<QUESTIONS >ANSWERS", "answer JSON queries, one per line",
+		{"batch", "<QUERIES >ANSWERS", "answer JSON queries, one per line",
 			`<<< '{"rules": [{"action": {"trimPathPrefix": "/api"}}], "url": "http://shop.example/api/cart"}'`, runBatch},
 		{"codes", "[CODE]", "list the diagnostic codes, or explain one",
 			"nginx-unknown", runCodes},
@@ -130,7 +131,7 @@ func run(env *environment, args []string) int {
 	}
 	prefix := "readdress " + c.name + ": "
 	for _, one := range split(err) { // names of files may have line breaks
-		fmt.Fprintln(env.stderr, prefix+term.Printable(one.Error()))
+		fmt.Fprintln(env.stderr, prefix+term.Printable(codes.NameFlags(one.Error())))
 		prefix = ""
 	}
 	return exitUnusable
@@ -181,6 +182,15 @@ func flagError(fs *flag.FlagSet, err error) error {
 		}
 	}
 	return fmt.Errorf(`%w: run "readdress %s -h" for the flags`, err, fs.Name())
+}
+
+// checkChoice reports a value of a flag that is not one of its choices.
+func checkChoice(name, value string, choices []string) error {
+	if slices.Contains(choices, value) {
+		return nil
+	}
+	last := len(choices) - 1
+	return fmt.Errorf("%s %q is unknown: write %s or %s", name, value, strings.Join(choices[:last], ", "), choices[last])
 }
 
 // A list is a flag that may be given several times.

@@ -17,12 +17,12 @@ import (
 var meshFields = []string{"serviceEntryVisibility", "spec.meshConfig.serviceEntryVisibility", "spec.meshConfig"}
 
 // loadMesh reads the configuration of a mesh, which is one YAML document.
-func loadMesh(env *environment, file string, set *manifests.Set) (*engine.Mesh, *document.Single, error) {
+func loadMesh(env *environment, file string, set *manifests.Set, plane visibility.DataPlane) (*engine.Mesh, *document.Single, error) {
 	d, err := readMesh(env, file)
 	if err != nil {
 		return nil, nil, err
 	}
-	mesh, err := engine.NewMesh(d.JSON, set)
+	mesh, err := engine.NewMesh(d.JSON, set, plane)
 	return mesh, d, placed(d, err)
 }
 
@@ -30,7 +30,7 @@ func loadMesh(env *environment, file string, set *manifests.Set) (*engine.Mesh, 
 // lenient one is read as istiod does.
 func loadWarnings(env *environment, file string, set *manifests.Set, lenient bool) ([]visibility.Warning, *document.Single, error) {
 	if !lenient {
-		mesh, d, err := loadMesh(env, file, set)
+		mesh, d, err := loadMesh(env, file, set, visibility.Ambient) // the warnings are the same for all
 		if err != nil {
 			return nil, nil, err
 		}

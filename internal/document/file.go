@@ -106,6 +106,11 @@ func decodeText(data []byte) string {
 	return strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\n\uFEFF", "\n")
 }
 
+// Lines returns the lines of a file as positions count them.
+func Lines(data []byte) []string {
+	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(decodeText(data)), "\n")
+}
+
 // decodeUTF16 ends the text with an invalid byte where data is malformed, for
 // checkUTF8 to report.
 func decodeUTF16(data []byte, order binary.ByteOrder) string {

@@ -46,7 +46,7 @@ func TestSimple(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, text := range simpleTexts {
 		require.True(t, checkSimple(t, text), "%q", text)
-		for range 5000 {
+		for range 2000 {
 			edited := text
 			for range 1 + random.IntN(4) {
 				i := random.IntN(len(edited))

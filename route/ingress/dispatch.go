@@ -163,7 +163,7 @@ func unmatched(at Source, class string, known bool) Problem {
 		p.Code = CodeUnregistered
 		p.Detail = fmt.Sprintf("the rewriter for class %q is not registered, so it is not served", class)
 	case class != "":
-		p.Detail += fmt.Sprintf(": class %.64q is unknown; map it to the name of a rewriter", class)
+		p.Detail += fmt.Sprintf(": class %.64q is unknown; map it to a dialect in Cluster.Classes", class)
 	}
 	return p
 }

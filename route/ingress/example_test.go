@@ -47,7 +47,7 @@ const manifest = `{
 	"metadata": {"namespace": "shop", "name": "web", "annotations": {"nginx.ingress.kubernetes.io/proxy-body-size": "8m"}},
 	"spec": {"rules": [{"host": "app.example.com", "http": {"paths": [
 		{"path": "/api", "pathType": "Prefix", "backend": {"service": {"name": "api", "port": {"number": 8080}}}},
-		{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"name": "http"}}}}
+		{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"number": 80}}}}
 	]}}]}
 }`
 

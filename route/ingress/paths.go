@@ -165,6 +165,10 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 		if b.Service.Port == 0 {
 			return invalid(CodeUnresolvedPort, "port %.64q of Service %s is not known: write its number", ref.PortName, ref.Service)
 		}
+		if !known {
+			problems = append(problems, Problem{Severity: Warning, Code: CodeUnresolvedPort, Detail: fmt.Sprintf(
+				"port %q is taken for %d, but Service %s may give it another number: provide the Service, or write the number", ref.PortName, b.Service.Port, ref.Service)})
+		}
 	case ref.Port == 0:
 		b.Service.Port = 80
 		problems = append(problems, Problem{Severity: Warning, Code: CodeDefaultPort, Detail: "the backend has no port, so 80 is used"})

@@ -104,8 +104,8 @@ func TestResolve(t *testing.T) {
 	}{
 		{"number", nil, ingress.BackendRef{Service: "app", Port: 81}, "app.shop.svc.cluster.local:81", ""},
 		{"no port", nil, ingress.BackendRef{Service: "app"}, "app.shop.svc.cluster.local:80", "warning default-port"},
-		{"http", nil, ingress.BackendRef{Service: "app", PortName: "http"}, "app.shop.svc.cluster.local:80", ""},
-		{"https", nil, ingress.BackendRef{Service: "app", PortName: "https"}, "app.shop.svc.cluster.local:443", ""},
+		{"http", nil, ingress.BackendRef{Service: "app", PortName: "http"}, "app.shop.svc.cluster.local:80", "warning unresolved-port"},
+		{"https", nil, ingress.BackendRef{Service: "app", PortName: "https"}, "app.shop.svc.cluster.local:443", "warning unresolved-port"},
 		{"a name that nobody knows", nil, ingress.BackendRef{Service: "app", PortName: "web"}, "", "error unresolved-port"},
 		{"a name that the Service knows", known, ingress.BackendRef{Service: "app", PortName: "web"}, "app.shop.svc.cluster.local:8080", ""},
 		{"a name that the Service does not have", known, ingress.BackendRef{Service: "app", PortName: "http"}, "", "error unresolved-port"},

@@ -104,7 +104,8 @@ const (
 	CodeDefaultBackend Code = "default-backend"
 	// CodeDefaultPort: a backend has no port, so 80 is used. Fix: set the port.
 	CodeDefaultPort Code = "default-port"
-	// CodeUnresolvedPort: a named port cannot be resolved, so requests answer 500.
+	// CodeUnresolvedPort: a named port cannot be resolved, so requests answer 500. If
+	// the Service is unknown, http and https are taken for 80 and 443 with a warning.
 	// Fix: use the port number, or provide the Service.
 	CodeUnresolvedPort Code = "unresolved-port"
 	// CodeUnknownPort: the Service has no such port, so requests answer 500. Fix: use a
@@ -123,7 +124,7 @@ const (
 	// not served. Fix: pass each object once.
 	CodeDuplicateIngress Code = "duplicate-ingress"
 	// CodeUnmatched: no dialect claims an Ingress, so it is not served. Fix: set a
-	// known class, or map the class with -class or Cluster.Classes.
+	// known class, or map the class in Cluster.Classes.
 	CodeUnmatched Code = "unmatched"
 	// CodeUnregistered: the dialect of an Ingress's class is not registered, so it is
 	// not served. Fix: register its Rewriter, or change the class.

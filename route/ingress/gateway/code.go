@@ -47,7 +47,7 @@ const (
 	CodeNoBackend ingress.Code = "gateway-no-backend"
 	// CodeGuard: konghq.com/plugins on a route or Service, or spec.tls.frontend of a
 	// Gateway, can restrict access, so requests answer 500. Fix: enforce it in the proxy
-	// and list it in Options.Handled (-handled).
+	// and list it in Options.Handled.
 	CodeGuard ingress.Code = "gateway-guard"
 	// CodeValue: the API server would reject a rule's name, timeouts, retry or
 	// sessionPersistence. The rule is served without it. Fix: follow the message.

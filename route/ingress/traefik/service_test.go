@@ -86,8 +86,9 @@ func TestWeightedServices(t *testing.T) {
 		"c.default.svc.cluster.local:80 http 0 false 0", "  1 true 0", "e.granted.svc.cluster.local:443 https 1 false 0",
 		"  1 true 0", "g.default.svc.cluster.local:80 http 0 false 0", "h.default.svc.cluster.local:80 https 1 false 1",
 	}, list)
-	assert.Len(t, got.Problems, 3)
-	for _, p := range got.Problems {
+	require.Len(t, got.Problems, 4)
+	assert.Equal(t, ingress.CodeUnresolvedPort, got.Problems[0].Code)
+	for _, p := range got.Problems[1:] {
 		assert.Equal(t, traefik.CodeService, p.Code)
 		assert.Equal(t, in.At(0, 0, ""), p.Source)
 	}

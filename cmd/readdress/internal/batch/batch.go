@@ -11,6 +11,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/rewrite"
@@ -32,7 +33,7 @@ type Question struct {
 	Headers      []engine.Header   `json:"headers,omitempty"`       // request headers
 	ListenPort   int               `json:"listen_port,omitempty"`   // 0: not known
 	Key          string            `json:"key,omitempty"`           // hashed to pick a backend
-	Response     []engine.Header   `json:"response,omitempty"`      // response headers to reverse-map
+	Response     []engine.Header   `json:"response,omitempty"`      // response headers to reverse-map; ignored with rules
 }
 
 // An Answer is one line of the output.
@@ -171,7 +172,7 @@ func (b *batch) rewrite(q *Question) (*Rewrite, *Error) {
 		if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 			e := &Error{Kind: "rules", Message: "the rules do not compile"}
 			for _, f := range faults {
-				e.Faults = append(e.Faults, f.Error())
+				e.Faults = append(e.Faults, codes.NameFields(f.Error()))
 			}
 			return nil, e
 		}
@@ -265,6 +266,9 @@ func (b *batch) explain(q *Question, opts *engine.Options, a *Answer) {
 		return
 	}
 	a.Explanation, a.Diagnostics = x, lint.Run(config)
+	for i := range a.Diagnostics {
+		a.Diagnostics[i].Detail = codes.NameFields(a.Diagnostics[i].Detail)
+	}
 }
 
 func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Error) {

@@ -56,7 +56,8 @@ func All() ([]Code, error) {
 		return nil, fmt.Errorf("reading the embedded codes.json: %w", err)
 	}
 	for i := range all {
-		all[i].Example = example(all[i].Name)
+		c := &all[i]
+		c.Meaning, c.Fix, c.Example = NameFlags(c.Meaning), NameFlags(c.Fix), example(c.Name)
 	}
 	return all, nil
 }
@@ -79,7 +80,7 @@ func Find(all []Code, name string) (Code, error) {
 		suggestion = names.Nearest(lower, known)
 	}
 	if suggestion == "" {
-		return Code{}, fmt.Errorf(`unknown code %q: run "readdress codes" for the list`, name)
+		return Code{}, fmt.Errorf(`unknown code %.64q: run "readdress codes" for the list`, name)
 	}
 	return Code{}, fmt.Errorf("unknown code %q: did you mean %s?", name, suggestion)
 }

@@ -46,9 +46,9 @@ type table struct {
 type Site struct {
 	Entry    *ingress.Entry
 	Compiled *ingress.Compiled
-	Picker   *split.Picker
-	Names    []string // of the backends, as for people
-	Port     int      // that a URL must name to reach the site, or 0
+	Picker   *split.Picker // nil unless there are several backends
+	Names    []string      // of the backends, as for people
+	Port     int           // that a URL must name to reach the site, or 0
 }
 
 // Load compiles the objects of set and lists what is wrong with them.
@@ -164,7 +164,9 @@ func newSite(e *ingress.Entry, compiled *ingress.Compiled) (*Site, error) {
 		backends[i] = split.Backend{Name: name, Weight: e.Backends[i].Weight, Invalid: e.Backends[i].Invalid}
 	}
 	var err error
-	s.Picker, err = split.New(backends, nil)
+	if len(backends) > 1 {
+		s.Picker, err = split.New(backends, nil)
+	}
 	return s, err
 }
 

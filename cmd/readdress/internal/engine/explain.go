@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -114,7 +115,7 @@ func (c *Config) lookup(x *Explanation, t *table, r *Request, u *rewrite.URL) *S
 		}
 		l.Candidates = append(l.Candidates, Candidate{
 			Place: c.place(candidate.Pattern, s.Entry.Source),
-			Code:  string(candidate.Code), Detail: t.named(candidate.Detail),
+			Code:  string(candidate.Code), Detail: t.named(codes.NameFlags(candidate.Detail)),
 		})
 	}
 	x.Lookups = append(x.Lookups, l)

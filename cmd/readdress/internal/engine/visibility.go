@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -24,17 +25,25 @@ type Visibility struct {
 	Level   string `json:"level,omitempty"`
 	Policy  string `json:"policy,omitempty"` // what decided the level
 	Reason  string `json:"reason"`           // visibility.Reason
+
+	DataPlane string `json:"dataPlane,omitempty"` // the kind of proxy assumed: ambient, sidecar or gateway
 }
 
 // A Mesh is a visibility configuration, and the entries it is about.
 type Mesh struct {
 	Resolver *visibility.Resolver
 	index    *visibility.Index
+	plane    string
+}
+
+// DataPlanes returns the name of each [visibility.DataPlane], indexed by its value.
+func DataPlanes() []string {
+	return []string{visibility.Ambient: "ambient", visibility.Envoy: "sidecar", visibility.Gateway: "gateway"}
 }
 
 // NewMesh reads a configuration, which is JSON, and the Namespaces, Services and
 // ServiceEntries of set. Faults of these are problems of the set.
-func NewMesh(config []byte, set *manifests.Set) (*Mesh, error) {
+func NewMesh(config []byte, set *manifests.Set, plane visibility.DataPlane) (*Mesh, error) {
 	parsed, err := visibility.ParseConfig(config)
 	if err != nil {
 		return nil, err
@@ -43,7 +52,7 @@ func NewMesh(config []byte, set *manifests.Set) (*Mesh, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Mesh{Resolver: visibility.Off(exportTo...)}
+	m := &Mesh{Resolver: visibility.Off(exportTo...), plane: DataPlanes()[plane]}
 	if parsed != nil {
 		if m.Resolver, err = visibility.Compile(parsed); err != nil {
 			return nil, err
@@ -62,29 +71,89 @@ func NewMesh(config []byte, set *manifests.Set) (*Mesh, error) {
 	for _, o := range set.OfKind("", "Service") {
 		objects = append(objects, o)
 		entries = append(entries, visibility.Entry{
-			Ref:   visibility.Ref{Kind: visibility.Service, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
-			Hosts: []string{o.Ref.Name + "." + o.Ref.Namespace + ".svc.cluster.local"},
+			Ref:      visibility.Ref{Kind: visibility.Service, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
+			Hosts:    []string{o.Ref.Name + "." + o.Ref.Namespace + ".svc.cluster.local"},
+			ExportTo: exportList(o),
+			Created:  created(set, o),
 		})
 	}
 	for _, o := range set.OfKind("networking.istio.io", "ServiceEntry") {
 		if e, ok := m.entry(set, o); ok {
 			entries, objects = append(entries, e), append(objects, o)
-			if faults, ok := errors.AsType[visibility.Errors](visibility.ValidateExportTo(o.Ref.Namespace, e.ExportTo)); ok {
-				for _, f := range faults {
-					reportField(set, o, "spec."+f.Path, f.Err)
-				}
-			}
 		}
 	}
-	m.index, err = visibility.NewIndex(m.Resolver, namespaces, entries, nil)
+	m.index, err = visibility.NewIndex(m.Resolver, namespaces, entries, &visibility.IndexOptions{DataPlane: plane})
 	if faults, ok := errors.AsType[visibility.Errors](err); ok {
 		for _, f := range faults {
-			if i, field := entryPath(f.Path); i < len(objects) {
+			if i, field := entryPath(f.Path); i < len(objects) && !strings.HasPrefix(field, "exportTo") { // see CheckExportTo
 				reportField(set, objects[i], "spec."+field, f.Err)
 			}
 		}
 	}
 	return m, nil
+}
+
+// exportAnnotation holds the exportTo of a Service, separated by commas.
+const exportAnnotation = "networking.istio.io/exportTo"
+
+// exportList returns the exportTo of a Service.
+func exportList(o *manifests.Object) (items []string) {
+	if value := o.Annotations[exportAnnotation]; value != "" {
+		for item := range strings.SplitSeq(value, ",") {
+			items = append(items, strings.TrimSpace(item))
+		}
+	}
+	return items
+}
+
+// CheckExportTo adds the invalid exportTo lists in set to its problems. It needs
+// no mesh configuration.
+func CheckExportTo(set *manifests.Set) {
+	faults := func(o *manifests.Object, items ...string) visibility.Errors {
+		list, _ := errors.AsType[visibility.Errors](visibility.ValidateExportTo(o.Ref.Namespace, items))
+		return list
+	}
+	for _, o := range set.OfKind("networking.istio.io", "ServiceEntry") {
+		var from struct{ Spec struct{ ExportTo []string } }
+		if decode(set, o, &from) {
+			for _, f := range faults(o, from.Spec.ExportTo...) {
+				reportField(set, o, "spec."+f.Path, f.Err)
+			}
+		}
+	}
+	for _, o := range set.OfKind("", "Service") {
+		for _, item := range exportList(o) { // one by one, since an annotation may combine them freely
+			for _, f := range faults(o, item) {
+				reportField(set, o, `metadata.annotations["`+exportAnnotation+`"]`, f.Err)
+			}
+		}
+	}
+}
+
+// created returns when an object was created. One without a timestamp is yet to
+// be applied, so it is newer than all that are in the cluster.
+func created(set *manifests.Set, o *manifests.Object) int64 {
+	var from struct {
+		Metadata struct{ CreationTimestamp string }
+	}
+	if !decode(set, o, &from) || from.Metadata.CreationTimestamp == "" {
+		return math.MaxInt64
+	}
+	at, err := time.Parse(time.RFC3339, from.Metadata.CreationTimestamp)
+	if err != nil {
+		reportField(set, o, "metadata.creationTimestamp", errors.New("this is not a time: write one like 2026-01-31T12:00:00Z"))
+		return math.MaxInt64
+	}
+	return at.Unix()
+}
+
+// decode decodes o into v, or reports why it cannot.
+func decode(set *manifests.Set, o *manifests.Object, v any) bool {
+	err, failed := errors.AsType[*manifests.Error](o.Decode(v))
+	if failed {
+		report(set, o, err.Position, err.Detail)
+	}
+	return !failed
 }
 
 // report adds an error in an object to the problems of set.
@@ -113,13 +182,12 @@ func (m *Mesh) entry(set *manifests.Set, o *manifests.Object) (visibility.Entry,
 			Hosts, Addresses, ExportTo []string
 		}
 	}
-	if err, ok := errors.AsType[*manifests.Error](o.Decode(&from)); ok {
-		report(set, o, err.Position, err.Detail)
+	if !decode(set, o, &from) {
 		return visibility.Entry{}, false
 	}
 	e := visibility.Entry{
 		Ref:   visibility.Ref{Kind: visibility.ServiceEntry, Namespace: o.Ref.Namespace, Name: o.Ref.Name},
-		Hosts: from.Spec.Hosts, ExportTo: from.Spec.ExportTo,
+		Hosts: from.Spec.Hosts, ExportTo: from.Spec.ExportTo, Created: created(set, o),
 	}
 	for i, text := range from.Spec.Addresses {
 		prefix, err := visibility.ParseAddress(text)
@@ -146,7 +214,7 @@ func (m *Mesh) Explain(x *Explanation, host string, addresses []string, client s
 		seen[h] = true
 		if addr, err := netip.ParseAddr(h); err == nil {
 			ref, ok := m.index.LookupAddr(addr, client)
-			v := Visibility{Host: h, Client: client, Visible: ok, Reason: string(visibility.Absent)}
+			v := Visibility{Host: h, Client: client, DataPlane: m.plane, Visible: ok, Reason: string(visibility.Absent)}
 			if ok {
 				v.Entry, v.Reason = ref.String(), "address"
 			}
@@ -154,7 +222,7 @@ func (m *Mesh) Explain(x *Explanation, host string, addresses []string, client s
 			continue
 		}
 		e := m.index.Explain(h, client)
-		v := Visibility{Host: h, Client: client, Visible: e.Found, Reason: string(e.Reason)}
+		v := Visibility{Host: h, Client: client, DataPlane: m.plane, Visible: e.Found, Reason: string(e.Reason)}
 		if e.Ref != (visibility.Ref{}) {
 			v.Entry, v.Level, v.Policy = e.Ref.String(), e.Level.String(), policy(e)
 		}

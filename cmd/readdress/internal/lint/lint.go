@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/document"
@@ -37,6 +38,8 @@ type Diagnostic struct {
 	Key     string // of the annotation or field
 	Detail  string
 	Related []string
+
+	owner string // Object without the rule and path
 }
 
 // The prefixes of codes that packages have without one.
@@ -49,7 +52,10 @@ const (
 func Run(c *engine.Config) []Diagnostic {
 	list := slices.Grow([]Diagnostic(nil), len(c.Set.Problems)+len(c.Problems))
 	for _, p := range c.Set.Problems {
-		list = append(list, Diagnostic{At: p.Position, Level: p.Severity, Code: string(p.Code), Object: p.Source.String(), Detail: p.Detail})
+		list = append(list, Diagnostic{
+			At: p.Position, Level: p.Severity, Code: string(p.Code),
+			Object: p.Source.String(), owner: p.Source.Object().String(), Detail: codes.NameFlags(p.Detail),
+		})
 	}
 	for i := range c.Problems {
 		list = append(list, FromProblem(c.Set, &c.Problems[i]))
@@ -65,7 +71,7 @@ func FromProblem(set *manifests.Set, p *ingress.Problem) Diagnostic {
 	}
 	d := Diagnostic{
 		At: locate(p.Source, p.Origin), Level: p.Severity, Code: string(p.Code),
-		Object: p.Source.String(), Key: p.Origin.Key, Detail: p.Detail,
+		Object: p.Source.String(), owner: p.Source.Object().String(), Key: p.Origin.Key, Detail: p.Detail,
 	}
 	if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
 		d.Cause = annotationPrefix + string(fault.Code)
@@ -75,6 +81,10 @@ func FromProblem(set *manifests.Set, p *ingress.Problem) Diagnostic {
 		for _, o := range fault.Related {
 			d.Related = append(d.Related, o.Key+" "+set.Locate(p.Source, o).String())
 		}
+	}
+	d.Detail = codes.NameFlags(d.Detail)
+	if p.Code == ingress.CodeUnknownService {
+		d.Detail += "; it counts as missing because the files contain other Services: add it, or leave all Services out"
 	}
 	for _, r := range p.Related {
 		d.Related = append(d.Related, strings.TrimSpace(r.String()+" "+set.Locate(r, rewrite.Origin{}).String()))

@@ -5,6 +5,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,7 +34,7 @@ func Markdown(w io.Writer, x *engine.Explanation, found []lint.Diagnostic) error
 
 // summary writes which request it is and what becomes of it.
 func summary(b *strings.Builder, x *engine.Explanation) {
-	fmt.Fprintf(b, "### %s %s\n\n", x.Method, code(x.URL))
+	fmt.Fprintf(b, "### %s %s\n\n", plain(x.Method), code(x.URL))
 	b.WriteString(outcome(x) + "\n")
 	if x.Hint != "" {
 		b.WriteString("\n" + plain(x.Hint) + "\n")
@@ -150,6 +151,9 @@ func visible(b *strings.Builder, x *engine.Explanation) {
 		rows = append(rows, []string{code(v.Host), code(v.Client), fmt.Sprint(v.Visible), plain(v.Reason), code(v.Entry), plain(v.Policy)})
 	}
 	table(b, "Visibility", []string{"host", "client", "visible", "reason", "entry", "decided by"}, rows)
+	if len(rows) > 0 {
+		b.WriteString("\nThis " + assumption(x.Visibility[0].DataPlane) + ".\n")
+	}
 }
 
 // diagnostics writes what was found about the objects.
@@ -168,7 +172,7 @@ func outcome(x *engine.Explanation) string {
 	case x.Location != "":
 		return fmt.Sprintf("is redirected: %d %s.", x.Status, code(x.Location))
 	case x.Status != 0 && x.Error != "":
-		return fmt.Sprintf("is answered with %d: %s.", x.Status, plain(x.Error))
+		return fmt.Sprintf("is answered with %d: %s.", x.Status, plain(cause(x)))
 	case x.Status != 0:
 		return fmt.Sprintf("is answered with %d.", x.Status)
 	case x.Picked != "":
@@ -211,7 +215,21 @@ func code(s string) string {
 // begins a formula.
 var markdownEscapes = strings.NewReplacer(`\`, `\\`, "*", `\*`, "_", `\_`, "`", "\\`", "<", "&lt;", "&", "&amp;", "[", `\[`, "]", `\]`, "$", `\$`, "~", `\~`)
 
+// autolink matches what GitHub turns into a link, a mention or an emoji even if it
+// is escaped.
+var autolink = regexp.MustCompile(`(?i)@|://|www\.|(#|gh-)\d|:[-+\w]+:`)
+
 // plain returns s as plain text on one line.
-func plain(s string) string { return markdownEscapes.Replace(term.Printable(s)) }
+func plain(s string) string {
+	words := strings.Split(term.Printable(s), " ")
+	for i, word := range words {
+		if autolink.MatchString(word) {
+			words[i] = code(word)
+		} else {
+			words[i] = markdownEscapes.Replace(word)
+		}
+	}
+	return strings.Join(words, " ")
+}
 
 func place(p *engine.Position) string { return code(p.String()) }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/split"
 )
 
 // Text writes an explanation as lines, each with a label at its beginning.
@@ -50,6 +51,9 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	}
 	for _, v := range x.Visibility {
 		t.visibility(v)
+	}
+	if len(x.Visibility) > 0 {
+		t.below(term.Span{Text: assumption(x.Visibility[0].DataPlane)})
 	}
 	return t.err
 }
@@ -233,10 +237,19 @@ func (t *text) headers(label string, list []engine.HeaderOp) {
 	}
 }
 
+// cause returns why the proxy answers. A closed route looks like an invalid backend
+// to package split, whose error would send the reader to the Service.
+func cause(x *engine.Explanation) string {
+	if x.Error == split.ErrInvalidBackend.Error() {
+		return "the route is closed or its backend is invalid; see the errors of its object"
+	}
+	return x.Error
+}
+
 func (t *text) answer(x *engine.Explanation) {
 	reason := ""
 	if x.Error != "" {
-		reason = ": " + x.Error
+		reason = ": " + cause(x)
 	}
 	switch {
 	case x.Location != "":
@@ -272,6 +285,14 @@ func (t *text) back(b *engine.Back) {
 	default:
 		t.below(term.Span{Text: "+ " + b.Becomes, Style: term.Bold})
 	}
+}
+
+// assumption says for which data plane visibility was decided.
+func assumption(plane string) string {
+	if plane == "ambient" {
+		return "assumes -data-plane ambient, which ignores exportTo"
+	}
+	return "assumes -data-plane " + plane + ", which obeys exportTo"
 }
 
 func (t *text) visibility(v engine.Visibility) {

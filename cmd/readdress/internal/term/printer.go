@@ -154,6 +154,7 @@ func Cut(s string, columns int) (head, tail string) {
 // Printable returns s with everything escaped, as in Go, that does not show or
 // that a terminal would obey: manifests and URLs may be hostile.
 func Printable(s string) string {
+	s = strings.ReplaceAll(s, "##[", `#\x23[`) // a command to GitHub Actions, anywhere in a line of its log
 	plain := true
 	for _, r := range s {
 		plain = plain && r != utf8.RuneError && unicode.IsPrint(r)

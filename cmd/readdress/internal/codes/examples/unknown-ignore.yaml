@@ -1,0 +1,7 @@
+# readdress lint web.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  name: web
+  annotations:
+    readdress/ignore: manifest-feild

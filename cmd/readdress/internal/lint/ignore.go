@@ -1,0 +1,59 @@
+package lint
+
+// Findings that the user has accepted.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/codes"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// IgnoreAnnotation lists the codes that lint does not report for an object.
+const IgnoreAnnotation = "readdress/ignore"
+
+// CodeIgnore: the annotation readdress/ignore names a code that does not exist.
+// Fix: correct the code or remove it.
+const CodeIgnore ingress.Code = "unknown-ignore"
+
+// ParseCodes returns the known codes in a list that is separated by commas or
+// white space, and an error for the first unknown one.
+func ParseCodes(all []codes.Code, list string) (known []string, err error) {
+	for name := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }) {
+		if slices.ContainsFunc(all, func(c codes.Code) bool { return c.Name == name }) {
+			known = append(known, name)
+		} else if err == nil {
+			_, err = codes.Find(all, name)
+		}
+	}
+	slices.Sort(known)
+	return slices.Compact(known), err
+}
+
+// Ignore removes the diagnostics whose code or cause is listed in everywhere or
+// in their object's [IgnoreAnnotation]. It appends one for each invalid annotation.
+func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere []string) []Diagnostic {
+	byObject := make(map[string][]string)
+	for _, o := range set.Objects() {
+		value, ok := o.Annotations[IgnoreAnnotation]
+		if !ok {
+			continue
+		}
+		object := o.Source().String()
+		var err error
+		if byObject[object], err = ParseCodes(all, value); err != nil {
+			list = append(list, Diagnostic{
+				At: o.Locate(fmt.Sprintf("metadata.annotations[%q]", IgnoreAnnotation)), Level: ingress.Warning, Code: string(CodeIgnore),
+				Object: object, owner: object, Key: IgnoreAnnotation, Detail: err.Error(),
+			})
+		}
+	}
+	return slices.DeleteFunc(list, func(d Diagnostic) bool {
+		matches := func(code string) bool { return code == d.Code || code == d.Cause }
+		return slices.ContainsFunc(everywhere, matches) || slices.ContainsFunc(byObject[d.owner], matches)
+	})
+}
