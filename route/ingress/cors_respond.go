@@ -49,7 +49,7 @@ type corsPolicy struct {
 // answer with that status, those headers and no body.
 //
 // Call it after the entry's redirect. It does not allocate if dst has room. A nil
-// or zero CORSResponder returns dst and 0.
+// or zero CORSResponder returns dst and 0; ResponseHeaders then apply as they are.
 func (c *CORSResponder) Respond(dst []HeaderOp, r CORSRequest) (ops []HeaderOp, status int) {
 	if c == nil || c.policy == nil {
 		return dst, 0
@@ -113,7 +113,6 @@ func isOutsideOrigin(r rune) bool { return !isNameRune(r) && !strings.ContainsRu
 
 // matches compares an origin with one of AllowOrigins.
 func (p *corsPolicy) matches(allowed, origin string) bool {
-	allowed, origin = trimDefaultPort(allowed), trimDefaultPort(origin)
 	before, after, wild := strings.Cut(allowed, "*")
 	if !wild {
 		return strings.EqualFold(allowed, origin)
@@ -126,6 +125,7 @@ func (p *corsPolicy) matches(allowed, origin string) bool {
 	return !strings.ContainsAny(labels, "/:+[]") && !(p.SingleLabel && strings.Contains(labels, "."))
 }
 
+// trimDefaultPort returns an origin as browsers send it.
 func trimDefaultPort(origin string) string {
 	switch scheme, _, _ := strings.Cut(origin, ":"); scheme {
 	case "http":
@@ -191,6 +191,9 @@ func isNameList(s string) bool {
 func (c *CORS) compile() (*corsPolicy, error) {
 	p := &corsPolicy{CORS: *c, anyOrigin: slices.Contains(c.AllowOrigins, "*"), granted: c.grants(), fallback: c.Fallback()}
 	p.AllowOrigins, p.AllowOriginPatterns = slices.Clone(c.AllowOrigins), nil
+	for i, origin := range p.AllowOrigins {
+		p.AllowOrigins[i] = trimDefaultPort(strings.ToLower(origin))
+	}
 	for _, pattern := range c.AllowOriginPatterns {
 		re, err := regexp.Compile(pattern)
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 // settings holds what the annotations of one Ingress or Service ask for.
 type settings struct {
 	dialect.Reader[*settings]
+	dialect.Forwarding
 	forceHTTPS, allowHTTP dialect.Value
 
 	port     []string // the number and names of the Service port in question
@@ -34,10 +35,10 @@ var table = dialect.New(dialect.Table[*settings]{
 		{Name: "ingress.kubernetes.io/force-ssl-redirect", Class: class.Scheme, Type: boolean, Read: (*settings).readForceHTTPS, Doc: "Redirects http to https with 301, including ACME challenges."},
 		{Name: "kubernetes.io/ingress.allow-http", Class: class.Scheme, Type: boolean, Default: "true", Read: (*settings).readAllowHTTP, Doc: "If false, the paths are not served over http."},
 		{Name: "ingress.class", Class: class.Route, Read: func(*settings, dialect.Value) {}, Doc: "Claims an Ingress that has no other known class."},
-		{Name: "response-timeout", Aliases: []string{"request-timeout"}, Class: class.Harmless, Doc: "The time allowed for a response."},
-		{Name: "retry-on", Class: class.Harmless, Doc: "The failures after which a request is retried."},
-		{Name: "num-retries", With: "retry-on", Doc: "The number of retries."},
-		{Name: "per-try-timeout", With: "retry-on", Doc: "The time allowed for each attempt."},
+		{Name: "response-timeout", Aliases: []string{"request-timeout"}, Class: class.Harmless, Type: timeout, Read: (*settings).readResponseTimeout, Doc: "The time allowed for a response."},
+		{Name: "retry-on", Class: class.Harmless, Read: (*settings).readRetry, Doc: "The failures after which a request is retried."},
+		{Name: "num-retries", With: "retry-on", Type: dialect.Int, Doc: "The number of retries; 0 means 1, and -1 none."},
+		{Name: "per-try-timeout", With: "retry-on", Type: timeout, Doc: "The time allowed for each attempt."},
 		{Name: "tls-cert-namespace", Class: class.Harmless, Doc: "Where the TLS Secrets are."},
 		{Name: "tls-minimum-protocol-version", Class: class.Harmless, Doc: "The lowest TLS version accepted."},
 		{Name: "tls-maximum-protocol-version", Class: class.Harmless, Doc: "The highest TLS version accepted."},
@@ -45,8 +46,8 @@ var table = dialect.New(dialect.Table[*settings]{
 
 		// If two of these list a port, the first wins.
 		{Name: "upstream-protocol.tls", On: dialect.Service, Class: class.Backend, Type: dialect.List, Read: (*settings).readProtocol, Doc: "The ports that use TLS."},
-		{Name: "upstream-protocol.h2c", On: dialect.Service, Class: class.Backend, Type: dialect.List, Read: (*settings).readProtocol, Doc: "The ports that use cleartext HTTP/2; their scheme is http."},
-		{Name: "upstream-protocol.h2", On: dialect.Service, Class: class.Backend, Type: dialect.List, Read: (*settings).readProtocol, Doc: "The ports that use HTTP/2 with TLS; their scheme is https."},
+		{Name: "upstream-protocol.h2c", On: dialect.Service, Class: class.Backend, Type: dialect.List, Read: (*settings).readProtocol, Doc: "The ports that use cleartext HTTP/2."},
+		{Name: "upstream-protocol.h2", On: dialect.Service, Class: class.Backend, Type: dialect.List, Read: (*settings).readProtocol, Doc: "The ports that use HTTP/2 with TLS."},
 
 		{Name: "max-connections", On: dialect.Service, Class: class.Harmless, Doc: "Bounds the connections to the Service."},
 		{Name: "per-host-max-connections", On: dialect.Service, Class: class.Harmless, Doc: "Bounds the connections to each Pod."},

@@ -15,10 +15,22 @@ import (
 // schemes has the scheme of each of Contour's upstream protocols.
 var schemes = map[string]string{"tls": "https", "h2": "https", "h2c": "http"}
 
-// scheme returns the scheme that a Service's annotations give one of its ports.
-func scheme(c *ingress.Cluster, service ingress.Service) string {
+// connect sets the scheme and protocol of b. If protocol is not one of Contour's,
+// the Service's annotations decide.
+func connect(b *ingress.Backend, c *ingress.Cluster, protocol string) {
+	if schemes[protocol] == "" {
+		protocol = protocolOf(c, b.Service)
+	}
+	b.Scheme = cmp.Or(schemes[protocol], "http")
+	if protocol == "h2" || protocol == "h2c" {
+		b.Protocol = ingress.HTTP2
+	}
+}
+
+// protocolOf returns the protocol that a Service's annotations give one of its ports.
+func protocolOf(c *ingress.Cluster, service ingress.Service) string {
 	if len(dialect.ServiceAnnotations(c, service)) == 0 {
-		return "http"
+		return ""
 	}
 	info, _ := c.Service(service.Namespace, service.Name)
 	s := &settings{port: []string{strconv.Itoa(service.Port)}}
@@ -30,7 +42,7 @@ func scheme(c *ingress.Cluster, service ingress.Service) string {
 	s.Table, s.Out = table, new(ingress.Translation) // its other annotations do not concern the route
 	s.Find(dialect.Service, info.Annotations)
 	s.Apply(s)
-	return cmp.Or(schemes[s.protocol], "http")
+	return s.protocol
 }
 
 // backends adds the services of a route to e.
@@ -66,7 +78,7 @@ func (f field) backend(s *Service) ingress.Backend {
 	if s.Protocol != "" && schemes[s.Protocol] == "" {
 		f.child("protocol").warn(CodeUnknown, "%.64q is not a valid protocol: write tls, h2 or h2c", s.Protocol)
 	}
-	b.Scheme = cmp.Or(schemes[s.Protocol], scheme(f.cluster, b.Service))
+	connect(&b, f.cluster, s.Protocol)
 	if s.Validation != nil {
 		f.child("validation").validation(&b, s.Validation)
 	}

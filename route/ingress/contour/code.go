@@ -74,7 +74,7 @@ const (
 	// CodePath: a path that Contour treats as a regular expression is invalid and is
 	// omitted. Fix: use RE2 syntax, or remove the special characters.
 	CodePath ingress.Code = "contour-path"
-	// CodeValue: an annotation has an invalid value and is ignored. Fix: use a value
+	// CodeValue: an annotation or policy has an invalid value and is ignored. Fix: use a value
 	// listed in the message.
 	CodeValue ingress.Code = "contour-value"
 	// CodeKind: an annotation is on the wrong kind of object and has no effect.
@@ -83,7 +83,7 @@ const (
 	// CodeUnknown: Contour has no annotation or field of this name. Inside a rewrite or
 	// redirect, it makes the route answer 500. Fix: correct the name or remove it.
 	CodeUnknown ingress.Code = "contour-unknown"
-	// CodeIgnored: a setting that does not affect URLs, such as a timeout, is ignored.
+	// CodeIgnored: a setting that does not affect URLs, such as a health check, is ignored.
 	// Fix: none is needed.
 	CodeIgnored ingress.Code = "contour-ignored"
 )

@@ -50,8 +50,9 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingr
 }
 
 func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster) {
-	p.Backend.Scheme = scheme(c, p.Backend.Service)
+	connect(&p.Backend, c, "")
 	e := ingress.Entry{Source: p.Source, Pattern: route.Pattern{Host: p.Host, Path: p.Path}, Backends: []ingress.Backend{p.Backend}}
+	s.CopyTo(&e)
 	switch {
 	case p.Type == "Exact":
 		e.Pattern.Type = route.Exact

@@ -31,15 +31,17 @@ type Options struct {
 	Handled []string
 }
 
-// unsupported lists the fields of an HTTPProxy that are not translated, by class.
+// unsupported lists the fields of an HTTPProxy that are not translated, by class. It
+// includes the forwarding policies, for when their values are unknown or misplaced.
 var unsupported = map[class.Class][]string{
 	class.Guard:  {"authPolicy", "authorization", "clientValidation", "ipAllowPolicy", "ipDenyPolicy", "jwtVerificationPolicy", "jwtProviders"},
 	class.Answer: {"directResponsePolicy", "passthrough"},
-	class.Extra:  {"internalRedirectPolicy", "corsPolicy"},
+	class.Extra:  {"internalRedirectPolicy", "corsPolicy", "allowPrivateNetwork"},
 	class.Limit:  {"rateLimitPolicy"},
 	class.Harmless: {
 		"enableWebsockets", "timeoutPolicy", "retryPolicy", "healthCheckPolicy", "loadBalancerPolicy", "healthPort", "slowStartPolicy",
 		"ingressClassName", "status", "minimumProtocolVersion", "maximumProtocolVersion", "enableFallbackCertificate",
+		"idleConnection", "requestHashPolicies",
 	},
 }
 
@@ -95,11 +97,11 @@ func (f field) fail(c class.Class, code ingress.Code, format string, args ...any
 }
 
 // unread gives each child of f that was not decoded the outcome of its class.
-func (f field) unread(names []string, values *guardValues) {
+func (f field) unread(names []string, values *unreadValues) {
 	const advice = "this field is unsupported (%s): implement it in the proxy and list it in Options.Handled"
 	for _, name := range names {
 		switch f, c := f.child(name), classOf(name); {
-		case slices.Contains(f.Handled, name), values.admitsEveryone(name):
+		case slices.Contains(f.Handled, name), values.admitsEveryone(name), values.policy(name).Raw != "":
 		case f.at.Key == "spec.tcpproxy": // reported with the root whose https it takes
 		case c == "":
 			f.warn(CodeUnknown, "this field is unknown and is ignored: check the spelling")

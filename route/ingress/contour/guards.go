@@ -3,11 +3,13 @@ package contour
 import (
 	"slices"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// guardValues holds the fields of a virtual host or route that can restrict access.
-type guardValues struct {
+// unreadValues holds the values of the fields that the Unread of a virtual host or
+// route names: those that can restrict access, and the policies for forwarding.
+type unreadValues struct {
 	AuthPolicy            struct{ Disabled bool }
 	Authorization         struct{ AuthPolicy struct{ Disabled bool } }
 	IPAllowPolicy         []struct{ CIDR, Source string }
@@ -18,6 +20,27 @@ type guardValues struct {
 		Disabled bool
 	}
 	TLS struct{ ClientValidation clientValidation }
+
+	// These are decoded later, so that a malformed one affects only itself.
+	TimeoutPolicy, RetryPolicy, LoadBalancerPolicy, CORSPolicy jsonread.Value
+	ofHost                                                     bool
+}
+
+// policy returns the value of a policy that is translated here, or the zero Value.
+func (g *unreadValues) policy(field string) jsonread.Value {
+	switch {
+	case g == nil:
+	case g.ofHost && field == "corsPolicy":
+		return g.CORSPolicy
+	case g.ofHost:
+	case field == "timeoutPolicy":
+		return g.TimeoutPolicy
+	case field == "retryPolicy":
+		return g.RetryPolicy
+	case field == "loadBalancerPolicy":
+		return g.LoadBalancerPolicy
+	}
+	return jsonread.Value{}
 }
 
 type (
@@ -27,7 +50,7 @@ type (
 
 // admitsEveryone reports whether the value of a guard keeps nobody out. It is
 // false for a nil g, whose values are unknown.
-func (g *guardValues) admitsEveryone(field string) bool {
+func (g *unreadValues) admitsEveryone(field string) bool {
 	if g == nil {
 		return false
 	}

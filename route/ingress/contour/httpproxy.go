@@ -22,7 +22,7 @@ type VirtualHost struct {
 	FQDN   string // a name, or "*." and a name
 	TLS    *TLS   // nil: http only
 	Unread []string
-	guards *guardValues
+	values *unreadValues
 }
 
 // TLS is how a virtual host answers https.
@@ -72,7 +72,7 @@ type Route struct {
 	ResponseHeadersPolicy *HeadersPolicy
 	CookieRewritePolicies []CookieRewritePolicy
 	Unread                []string
-	guards                *guardValues
+	values                *unreadValues
 }
 
 // A Service is what requests are forwarded to, and its share.

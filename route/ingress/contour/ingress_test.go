@@ -90,7 +90,7 @@ func TestIngressAnnotations(t *testing.T) {
 		assert.Equal(t, c.http, ask(t, got.Entries, "http://h/x", nil), key)
 		assert.Equal(t, c.https, ask(t, got.Entries, "https://h/x", nil), key)
 	}
-	got := rewriteOne(made("/", "Prefix", map[string]string{"ingress.kubernetes.io/force-ssl-redirect": "yes", "projectcontour.io/retry-on": "5xx"}), nil)
+	got := rewriteOne(made("/", "Prefix", map[string]string{"ingress.kubernetes.io/force-ssl-redirect": "yes", "projectcontour.io/websocket-routes": "/"}), nil)
 	assert.Equal(t, []ingress.Code{contour.CodeIgnored, contour.CodeValue}, []ingress.Code{got.Problems[0].Code, got.Problems[1].Code})
 	got = rewriteOne(made("/", "Prefix", map[string]string{"projectcontour.io/response-timeuot": "5s"}), nil)
 	assert.Contains(t, got.Problems[0].Detail, "projectcontour.io/response-timeout")

@@ -40,17 +40,17 @@ func (p *HTTPProxy) UnmarshalJSON(data []byte) error {
 		}
 		p.Annotations[a.Name] = a.Value.Text()
 	}
-	p.decodeGuards(data)
+	p.decodeUnread(data)
 	return nil
 }
 
-// decodeGuards keeps the values of the guards that Unread only names. If one is
+// decodeUnread keeps the values of the fields that Unread only names. If a guard is
 // malformed, they all stay unknown and so in force.
-func (p *HTTPProxy) decodeGuards(data []byte) {
+func (p *HTTPProxy) decodeUnread(data []byte) {
 	var m struct {
 		Spec struct {
-			VirtualHost guardValues
-			Routes      []guardValues
+			VirtualHost unreadValues
+			Routes      []unreadValues
 		}
 	}
 	if jsonread.Unmarshal(data, &m) != nil || len(m.Spec.Routes) != len(p.Routes) {
@@ -58,11 +58,12 @@ func (p *HTTPProxy) decodeGuards(data []byte) {
 	}
 	for i := range p.Routes {
 		if len(p.Routes[i].Unread) > 0 {
-			p.Routes[i].guards = &m.Spec.Routes[i]
+			p.Routes[i].values = &m.Spec.Routes[i]
 		}
 	}
 	if vh := p.VirtualHost; vh != nil && (len(vh.Unread) > 0 || vh.TLS != nil && len(vh.TLS.Unread) > 0) {
-		vh.guards = &m.Spec.VirtualHost
+		vh.values = &m.Spec.VirtualHost
+		vh.values.ofHost = true
 	}
 }
 

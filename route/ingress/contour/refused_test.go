@@ -129,8 +129,8 @@ func TestAnnotationsTogether(t *testing.T) {
 	got := rewriteOne(made("/", "Prefix", map[string]string{
 		"ingress.kubernetes.io/force-ssl-redirect": "true", "kubernetes.io/ingress.allow-http": "false", "projectcontour.io/request-timeout": "5s",
 	}), nil)
-	require.Len(t, got.Problems, 1)
-	assert.Equal(t, contour.CodeIgnored, got.Problems[0].Code)
+	assert.Empty(t, got.Problems)
+	assert.Equal(t, "5s", got.Entries[1].Timeouts.Request.String())
 	assert.Equal(t, "301 https://h/x", ask(t, got.Entries, "http://h/x", nil))
 	assert.Equal(t, "https://h/x", ask(t, got.Entries, "https://h/x", nil))
 }

@@ -56,6 +56,9 @@ func (f field) route(r *Route, m match, spelled spellings) (e ingress.Entry, dou
 			}
 		}
 		f.backends(&e, r.Services)
+		if r.values != nil {
+			f.forwarding(&e, r.values)
+		}
 	}
 	var host []rewrite.Rule
 	if e.RequestHeaders, host = f.headers(requestHeaders, r.RequestHeadersPolicy, nil); e.Redirect == nil {

@@ -103,7 +103,8 @@ func parseFQDN(s string) (string, error) {
 func (w *walk) serve(spec field, root *object, host string) {
 	w.site, w.budget.own = site{root: root.source, host: host}, ownParts
 	vh, all := root.VirtualHost, match{path: "/"}
-	spec.child("virtualhost").unread(vh.Unread, vh.guards)
+	spec.child("virtualhost").unread(vh.Unread, vh.values)
+	w.cors = spec.child("virtualhost").cors(vh.values)
 	if vh.TLS != nil {
 		f := spec.child("virtualhost.tls")
 		if vh.TLS.Passthrough {
@@ -115,7 +116,7 @@ func (w *walk) serve(spec field, root *object, host string) {
 		if w.toHTTPS = vh.TLS.SecretName != ""; !w.toHTTPS {
 			f.warn(CodeUnsupported, "there is no secretName, so http is not redirected to https: add one")
 		}
-		f.unread(vh.TLS.Unread, vh.guards)
+		f.unread(vh.TLS.Unread, vh.values)
 	}
 	if hasField(root.Unread, "tcpproxy") && !slices.Contains(spec.Handled, "tcpproxy") {
 		f := spec.child("tcpproxy").apart()

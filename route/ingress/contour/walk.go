@@ -38,6 +38,7 @@ type site struct {
 	root    ingress.Source
 	host    string
 	toHTTPS bool
+	cors    *ingress.CORS
 	scheme  string // the only one that routes serve, or ""
 	cut     bool   // the budget ran out
 
@@ -80,7 +81,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 	for i, m := range matches {
 		f, r := spec.item("routes", i).apart(), &routes[i]
 		f.Source.Rule, f.Source.Path = i, 0
-		f.unread(r.Unread, r.guards)
+		f.unread(r.Unread, r.values)
 		if f.Closed() {
 			faults[i] = cmp.Or(faults[i], m.widen(f))
 		}
@@ -179,6 +180,8 @@ func (w *walk) pay(f field, o *object) bool {
 func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 	if f.Closed() {
 		e = ingress.Entry{Pattern: e.Pattern, When: e.When, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
+	} else if e.Redirect == nil {
+		e.CORS = w.cors
 	}
 	e.Source, e.Pattern.Host = f.Source, w.host
 	e.When.Scheme = cmp.Or(e.When.Scheme, w.scheme)

@@ -61,10 +61,10 @@ const (
 	// cannot enforce it, so the affected paths answer 500. Fix: implement it in the
 	// proxy and list it in Options.Handled.
 	CodeAccess ingress.Code = "haproxy-access"
-	// CodeNotTranslated: an unsupported annotation, such as cors-enable, is not
+	// CodeNotTranslated: an unsupported annotation, such as server-crt, is not
 	// applied. Fix: implement it in the proxy and list it in Options.Handled.
 	CodeNotTranslated ingress.Code = "haproxy-not-translated"
-	// CodeIgnored: an annotation that does not affect URLs, such as a timeout, is
+	// CodeIgnored: an annotation that does not affect URLs, such as a health check, is
 	// ignored. Fix: none is needed.
 	CodeIgnored ingress.Code = "haproxy-ignored"
 	// CodeUnknown: the controller has no annotation of this name. Fix: correct the name

@@ -84,7 +84,7 @@ func readRedirectFrom(r *reader, v dialect.Value) {
 }
 
 func readProtocol(r *reader, v dialect.Value) {
-	r.impliesTLS = false
+	r.impliesTLS, r.protocol = false, protocols[strings.ToLower(v.Text)]
 	switch strings.ToLower(v.Text) {
 	case "h1", "http", "h2", "grpc":
 	case "h1-ssl", "https", "h2-ssl", "grpcs":

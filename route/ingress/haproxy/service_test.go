@@ -27,7 +27,7 @@ func TestServiceProblems(t *testing.T) {
 		{"server-sni", "a b", haproxy.CodeValue, ingress.Error, false},
 		{"server-ca", "a b", haproxy.CodeValue, ingress.Error, false},
 		{"path-rewrite", "/x", haproxy.CodeDead, ingress.Warning, false},
-		{"server-proto", "h2", haproxy.CodeNotTranslated, ingress.Warning, false},
+		{"send-proxy-protocol", "proxy", haproxy.CodeNotTranslated, ingress.Warning, false},
 		{"backend-config-snippet", "x", haproxy.CodeSnippet, ingress.Error, true},
 		{"check", "true", haproxy.CodeIgnored, ingress.Note, false},
 		{"servr-ssl", "true", haproxy.CodeUnknown, ingress.Warning, false},

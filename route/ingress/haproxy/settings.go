@@ -24,6 +24,7 @@ type reader struct {
 	hosts   sharedHosts
 	first   int // the index of its first problem
 
+	parent   *reader // of the Ingress, if this reads a Service
 	services map[string]*reader
 	guarded  bool  // what closes the paths closes the default backend too
 	failures []int // the indexes of the errors that list the paths they affect
@@ -32,6 +33,9 @@ type reader struct {
 // settings are what annotations say about a path. Those of a Service begin as a
 // copy of those of the Ingress.
 type settings struct {
+	dialect.Forwarding
+	protocol ingress.Protocol
+
 	pathType route.PathType // of ImplementationSpecific paths
 	aliases  []string
 	lines    []*replacement // of path-rewrite
@@ -76,8 +80,11 @@ func (r *reader) service(p *ingress.PathRule) *reader {
 	if found := dialect.ServiceAnnotations(r.cluster, p.Backend.Service); len(found) > 0 && r.services[name] == nil {
 		s, first := *r, len(r.Out.Problems)
 		s.Outcome, s.failures = class.Served, nil
+		s.parent = r
 		s.OpenService(p, found)
 		s.read(first)
+		s.reread("cors-enable", "cors-", readCommunityCORS)
+		s.reread("affinity", "session-cookie-", readAffinity)
 		r.services[name] = &s
 	}
 	return cmp.Or(r.services[name], r)
@@ -115,11 +122,13 @@ func (s *settings) pattern(p *ingress.PathRule) route.Pattern {
 // entry returns an entry that forwards to the Service of p.
 func (s *settings) entry(p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
 	b := p.Backend
-	b.CASecret, b.SNI = s.caSecret, s.serverName
+	b.CASecret, b.SNI, b.Protocol = s.caSecret, s.serverName, s.protocol
 	if s.secure || s.impliesTLS {
 		b.Scheme = "https"
 	}
-	return ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{b}, MaxBodySize: s.bodySize}
+	e := ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{b}, MaxBodySize: s.bodySize}
+	s.CopyTo(&e)
+	return e
 }
 
 func readSecure(r *reader, v dialect.Value)      { r.secure = v.Bool() }

@@ -141,6 +141,7 @@ func (r *reader) writeTech() {
 			e = dialect.ClosedEntry(p, pattern)
 		case p.Default:
 			s.setHeaders(&e, headerRules{})
+			e.CORS = nil // like the header annotations, it applies only to paths
 		case r.redirect != nil:
 			e.Redirect, e.ResponseHeaders = r.redirect, r.headers.response
 		default:

@@ -14,7 +14,7 @@ const (
 	CodeKind ingress.Code = "kong-kind"
 	// CodeUnknown: Kong has no annotation of this name. Fix: correct or remove it.
 	CodeUnknown ingress.Code = "kong-unknown"
-	// CodeIgnored: an annotation that does not affect URLs, such as a timeout, is
+	// CodeIgnored: an annotation that does not affect URLs, such as a tag, is
 	// ignored. Fix: none is needed.
 	CodeIgnored ingress.Code = "kong-ignored"
 	// CodeUnsupported: an unsupported annotation is not applied. Fix: implement it in

@@ -147,7 +147,7 @@ func TestMode(t *testing.T) {
 func TestService(t *testing.T) {
 	annotations := map[string]string{
 		"konghq.com/path": "/base", "konghq.com/protocol": "https", "konghq.com/ca-certificates-secrets": "ca, other",
-		"konghq.com/strip-path": "true", "konghq.com/retries": "5", "konghq.com/client-cert": "x", "other/x": "y",
+		"konghq.com/strip-path": "true", "konghq.com/tags": "5", "konghq.com/client-cert": "x", "other/x": "y",
 	}
 	c := &ingress.Cluster{Service: func(string, string) (ingress.ServiceInfo, bool) {
 		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 443}}, Annotations: annotations}, true

@@ -57,6 +57,9 @@ func (r *reader) path(p *ingress.PathRule) {
 
 // write adds e under each of its hosts, after its redirect to https.
 func (l *location) write(e ingress.Entry) {
+	if !l.Closed() {
+		l.CopyTo(&e)
+	}
 	add := func(host string, source ingress.Source) {
 		e.Pattern.Host, e.Source, e.When = host, source, l.when
 		if l.https.Status != 0 {

@@ -33,6 +33,10 @@ func readBase(r *reader, v dialect.Value) {
 
 func readProtocol(r *reader, v dialect.Value) { r.protocol = v.Text }
 
+func readRetries(r *reader, v dialect.Value) {
+	r.Retry = &ingress.Retry{Attempts: 1 + v.Int, OnReset: true, OnTimeout: true}
+}
+
 func readCA(r *reader, v dialect.Value) {
 	first, _, _ := strings.Cut(v.Text, ",")
 	r.caSecret = strings.TrimSpace(first)
@@ -66,6 +70,9 @@ func (s *settings) backend(b ingress.Backend) ingress.Backend {
 	defaultPort := ":80"
 	if s.protocol == "https" || s.protocol == "grpcs" {
 		b.Scheme, defaultPort = "https", ":443"
+	}
+	if strings.HasPrefix(s.protocol, "grpc") {
+		b.Protocol = ingress.GRPC
 	}
 	host, at := s.hostHeader, rewrite.Origin{Key: prefix + "host-header"}
 	if host == "" && s.preserveHost.Set && !s.preserveHost.Bool() {

@@ -21,6 +21,8 @@ type reader struct {
 // settings are what annotations say about a path. Those of a Service begin as a
 // copy of those of the Ingress.
 type settings struct {
+	dialect.Forwarding
+
 	regexPrefix string
 	priority    int
 	aliases     []string

@@ -38,9 +38,8 @@ const (
 	// redirects, while readdress keeps it. Fix: set preserve-trailing-slash: "true" so
 	// that both agree.
 	CodeDropsSlash ingress.Code = "nginx-drops-slash"
-	// CodeCorsPreflight: ingress-nginx answers OPTIONS itself, while readdress forwards
-	// the request and adds the CORS headers to the response. Fix: answer OPTIONS in the
-	// backend or the proxy.
+	// CodeCorsPreflight: ingress-nginx answers a preflight before it redirects, while
+	// readdress redirects it. Fix: have clients call the new URL.
 	CodeCorsPreflight ingress.Code = "nginx-cors-preflight"
 	// CodeAlternation: in a path such as /a|/b, nginx anchors only the first
 	// alternative and readdress anchors all. Fix: use two paths.
@@ -102,7 +101,7 @@ const (
 	// CodeUnknown: ingress-nginx has no annotation of this name. Fix: correct the name
 	// or remove the annotation.
 	CodeUnknown ingress.Code = "nginx-unknown"
-	// CodeIgnored: a setting that does not affect URLs, such as a timeout, is ignored.
+	// CodeIgnored: a setting that does not affect URLs, such as a buffer size, is ignored.
 	// Fix: none is needed.
 	CodeIgnored ingress.Code = "nginx-ignored"
 	// CodeAccess: an annotation restricts access or bypasses the proxy. readdress
@@ -121,8 +120,8 @@ const (
 	// CodeHeaderCapture: a header is not set because its value depends on the request
 	// path. Fix: use a literal value.
 	CodeHeaderCapture ingress.Code = "nginx-header-capture"
-	// CodeCorsOrigin: the allowed origins do not fit one static header, so no CORS
-	// headers are set. Fix: allow one origin or "*".
+	// CodeCorsOrigin: an allowed origin is invalid and is skipped. Fix: write
+	// scheme://host[:port] without a path, or "*".
 	CodeCorsOrigin ingress.Code = "nginx-cors-origin"
 	// CodeForeign: an annotation belongs to another controller and has no effect. If it
 	// was access control, the path is open. Fix: use this controller's equivalent, or

@@ -3,6 +3,7 @@ package nginx
 // This file writes a plan as entries.
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -137,6 +138,13 @@ func (l *location) write() {
 	}
 	if l.fallback {
 		return
+	}
+	l.o.CopyTo(&e)
+	if e.Affinity != nil && e.Affinity.Path == "" {
+		e.Affinity = new(*e.Affinity)
+		if e.Affinity.Path = l.p.Path; l.p.Path == "" || regexp.QuoteMeta(l.p.Path) != l.p.Path && l.allRegex() || e.Affinity.Validate() != nil {
+			e.Affinity.Path = "/"
+		}
 	}
 	e.Backends = []ingress.Backend{l.o.backend(l.p.Backend)}
 	if l.canary != nil {

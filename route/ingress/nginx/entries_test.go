@@ -97,7 +97,7 @@ set Access-Control-Max-Age 60
 		"cors-allow-origin": "https://a.example.com", "cors-allow-methods": "GET", "cors-allow-headers": "X-A",
 		"cors-expose-headers": "X-B", "cors-allow-credentials": "false", "cors-max-age": "60",
 	}))
-	assert.Empty(t, show(map[string]string{"cors-allow-origin": "https://*.example.com"}))
+	assert.Equal(t, "add Vary Origin\n", show(map[string]string{"cors-allow-origin": "https://*.example.com"}))
 }
 
 func TestHeadersOfSnippets(t *testing.T) {

@@ -33,6 +33,7 @@ func (e env) quirk(r *dialect.Report, code ingress.Code, at rewrite.Origin, comp
 // An object is one Ingress, with what its annotations say about all its paths.
 type object struct {
 	dialect.Reader[*object]
+	dialect.Forwarding
 	env
 	paths  []ingress.PathRule
 	hasTLS func(host string) bool
@@ -61,9 +62,10 @@ type object struct {
 	aliasesOf   string // the host that they stand for
 
 	scheme, caSecret, sni string
+	protocol              ingress.Protocol
 	maxBodySize           int64
 	back                  []rewrite.Mapping
-	cors                  []ingress.HeaderOp
+	cors                  []ingress.HeaderOp // the fallback of CORS
 
 	canary                         *canary
 	locationSnippet, serverSnippet *script

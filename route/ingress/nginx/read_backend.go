@@ -3,7 +3,9 @@ package nginx
 // This file reads the annotations about the connection to the upstream.
 
 import (
+	"cmp"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
@@ -19,11 +21,11 @@ func readProtocol(o *object, v value) {
 	switch protocol {
 	case "HTTP", "HTTPS":
 	case "GRPC", "GRPCS":
-		o.Warn(CodeProtocol, v.Origin(), "%s needs HTTP/2 to the upstream, which the proxy must arrange; the scheme is %s", protocol, o.scheme)
+		o.protocol = ingress.GRPC
 	case "FCGI", "AJP":
 		o.Fail(class.Rewrite, CodeProtocol, v.Origin(), "%s is unsupported: put an HTTP server in front of the application", protocol)
 	default:
-		o.Warn(CodeProtocol, v.Origin(), "%.64q is unsupported, so HTTP is used: write HTTP or HTTPS", protocol)
+		o.Warn(CodeProtocol, v.Origin(), "%.64q is unsupported, so HTTP is used: write HTTP, HTTPS, GRPC or GRPCS", protocol)
 	}
 }
 
@@ -73,6 +75,21 @@ func readBodySize(o *object, v value) {
 
 // backend returns b with the settings of o.
 func (o *object) backend(b ingress.Backend) ingress.Backend {
-	b.Scheme, b.CASecret, b.SNI = o.scheme, o.caSecret, o.sni
+	b.Scheme, b.CASecret, b.SNI, b.Protocol = o.scheme, o.caSecret, o.sni, o.protocol
 	return b
+}
+
+func readRetry(o *object, _ value) { o.Retry = o.NextUpstream() }
+
+func readAffinity(o *object, v value) {
+	if v.Text != "cookie" {
+		o.Warn(CodeValue, v.Origin(), "%.64q is not a kind of affinity and is ignored: write cookie", v.Text)
+		return
+	}
+	get := func(option string) value { return o.Get("session-cookie-" + option) }
+	o.Affinity = o.Sticky(v.Origin(), ingress.Affinity{
+		Cookie: get("name").Text, Path: get("path").Text, Domain: get("domain").Text,
+		MaxAge: time.Duration(cmp.Or(get("max-age").Int, get("expires").Int)) * time.Second,
+		Secure: get("secure").Bool(), HTTPOnly: true, SameSite: get("samesite").Text,
+	})
 }

@@ -4,7 +4,6 @@ package nginx
 
 import (
 	"errors"
-	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
@@ -83,44 +82,12 @@ func readCORS(o *object, enable value) {
 	if !enable.Bool() {
 		return
 	}
-	origin := o.Get("cors-allow-origin")
-	if i := charset("-._~:/*[], ").outside(origin.Text); i >= 0 {
-		o.Error(CodeCorsOrigin, origin.At(i), "%q is not valid in an origin, so no CORS headers are set: write one origin or *", origin.Text[i])
-		return
+	c := o.NewCORS(o.Get)
+	c.SingleLabel, c.ForwardDenied = true, true
+	if o.Allow(c, dialect.AllowOrigin, o.Get("cors-allow-origin"), ","); len(c.AllowOrigins) > 0 {
+		o.CORS, o.cors = c, c.Fallback()
 	}
-	if origin.Text != "*" && strings.ContainsAny(origin.Text, ",*") {
-		o.Error(CodeCorsOrigin, origin.Origin(), "several origins are unsupported, so no CORS headers are set: write one origin or *")
-		return
+	if o.redirect != nil {
+		o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers preflights before it redirects, but here they are redirected: have clients call the new URL")
 	}
-	set := func(name, text string) {
-		if text != "" {
-			o.cors = append(o.cors, ingress.HeaderOp{Name: name, Value: text})
-		}
-	}
-	set("Access-Control-Allow-Origin", origin.Text)
-	if origin.Text != "*" {
-		o.cors = append(o.cors, ingress.HeaderOp{Op: ingress.AddHeader, Name: "Vary", Value: "Origin"})
-	}
-	if o.Get("cors-allow-credentials").Bool() {
-		set("Access-Control-Allow-Credentials", "true")
-	}
-	set("Access-Control-Allow-Methods", o.nameList("cors-allow-methods", defaultMethods))
-	set("Access-Control-Allow-Headers", o.nameList("cors-allow-headers", defaultHeaders))
-	set("Access-Control-Expose-Headers", o.nameList("cors-expose-headers", ""))
-	if age := o.Get("cors-max-age"); age.Int < 0 {
-		o.Error(CodeValue, age.Origin(), "%d is negative, so the header is not set: write a number of seconds", age.Int)
-	} else {
-		set("Access-Control-Max-Age", strconv.Itoa(age.Int))
-	}
-	o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers OPTIONS itself; here the upstream gets the request, and the headers are added to its response")
-}
-
-// nameList returns a list of methods or headers, or otherwise if it is invalid.
-func (o *object) nameList(name, otherwise string) string {
-	v := o.Get(name)
-	if i := charset("-_*, ").outside(v.Text); i >= 0 {
-		o.Error(CodeValue, v.At(i), "%q is not valid here, so the value is ignored: list plain names, without variables", v.Text[i])
-		return otherwise
-	}
-	return v.Text
 }

@@ -17,7 +17,7 @@ const (
 	onService = dialect.Service
 )
 
-// schemeType is a protocol towards a Service. An entry has http in place of h2c.
+// schemeType is a protocol towards a Service.
 var schemeType = dialect.OneOf("scheme", "http", "https", "h2c")
 
 // rows are the annotations, besides the guards in [dialect.Traefik].
@@ -44,14 +44,14 @@ var rows = []dialect.Row[*router]{
 	{Name: "service.serverstransport", On: onService, Class: class.Backend, Doc: "Names the upstream TLS settings and timeouts."},
 	{Name: "service.nativelb", On: onService, Class: class.Harmless, Doc: "Connects to the cluster IP."},
 	{Name: "service.nodeportlb", On: onService, Class: class.Harmless, Doc: "Connects to node ports."},
-	{Name: "service.sticky.cookie", Aliases: []string{"service.sticky"}, On: onService, Class: class.Split, Type: dialect.Bool, Doc: "Pins a client to a Pod with a cookie."},
+	{Name: "service.sticky.cookie", Aliases: []string{"service.sticky"}, On: onService, Class: class.Split, Type: dialect.Bool, Default: "false", Read: (*router).readSticky, Doc: "Pins a client to a Pod with a cookie."},
 	{Name: "service.sticky.cookie.name", With: "service.sticky.cookie", Doc: "The cookie's name."},
 	{Name: "service.sticky.cookie.domain", With: "service.sticky.cookie", Doc: "The cookie's Domain."},
-	{Name: "service.sticky.cookie.path", With: "service.sticky.cookie", Doc: "The cookie's Path."},
-	{Name: "service.sticky.cookie.maxage", With: "service.sticky.cookie", Doc: "The cookie's Max-Age."},
+	{Name: "service.sticky.cookie.path", With: "service.sticky.cookie", Default: "/", Doc: "The cookie's Path."},
+	{Name: "service.sticky.cookie.maxage", With: "service.sticky.cookie", Type: dialect.Count, Doc: "The cookie's Max-Age."},
 	{Name: "service.sticky.cookie.samesite", With: "service.sticky.cookie", Doc: "The cookie's SameSite."},
-	{Name: "service.sticky.cookie.secure", With: "service.sticky.cookie", Doc: "Marks the cookie Secure."},
-	{Name: "service.sticky.cookie.httponly", With: "service.sticky.cookie", Doc: "Marks the cookie HttpOnly."},
+	{Name: "service.sticky.cookie.secure", With: "service.sticky.cookie", Type: dialect.Bool, Doc: "Marks the cookie Secure."},
+	{Name: "service.sticky.cookie.httponly", With: "service.sticky.cookie", Type: dialect.Bool, Doc: "Marks the cookie HttpOnly."},
 
 	{Name: "rule-type", Aliases: []string{frontend + "rule.type"}, Class: class.Rewrite, Read: (*router).readRuleType, Doc: "Traefik 1: PathPrefix, PathPrefixStrip, Path or PathStrip."},
 	{Name: "rewrite-target", Class: class.Rewrite, Read: (*router).readRewriteTarget, Doc: "Traefik 1: replaces the matched part of the path."},
@@ -103,11 +103,11 @@ var rows = []dialect.Row[*router]{
 	{Name: "pass-client-tls-cert", Class: class.Header, Doc: "Traefik 1: sends details of the client certificate upstream."},
 	{Name: "pass-tls-cert", Aliases: []string{frontend + "passTLSCert"}, Class: class.Backend, Type: dialect.Bool, Doc: "Traefik 1: sends the client certificate upstream."},
 
-	{Name: "affinity", Aliases: []string{backend + "loadbalancer.stickiness"}, On: onService, Class: class.Split, Type: dialect.Bool, Doc: "Traefik 1: pins a client to a Pod with a cookie."},
+	{Name: "affinity", Aliases: []string{backend + "loadbalancer.stickiness"}, On: onService, Class: class.Split, Type: dialect.Bool, Read: (*router).readAffinity, Doc: "Traefik 1: pins a client to a Pod with a cookie."},
 	{Name: "session-cookie-name", Aliases: []string{backend + "loadbalancer.stickiness.cookieName"}, With: "affinity", Doc: "The cookie's name."},
 	{Name: "session-same-site", With: "affinity", Doc: "The cookie's SameSite."},
-	{Name: "session-secure", With: "affinity", Doc: "Marks the cookie Secure."},
-	{Name: "session-http-only", With: "affinity", Doc: "Marks the cookie HttpOnly."},
+	{Name: "session-secure", With: "affinity", Type: dialect.Bool, Doc: "Marks the cookie Secure."},
+	{Name: "session-http-only", With: "affinity", Type: dialect.Bool, Doc: "Marks the cookie HttpOnly."},
 	{Name: "max-conn-amount", On: onService, Class: class.Harmless, Doc: "Traefik 1: bounds upstream connections."},
 	{Name: "max-conn-extractor-func", With: "max-conn-amount", Doc: "The key by which connections are counted."},
 	{Name: "load-balancer-method", Aliases: []string{backend + "loadbalancer.method"}, On: onService, Class: class.Harmless, Doc: "Traefik 1: the balancing algorithm."},

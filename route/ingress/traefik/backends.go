@@ -55,10 +55,18 @@ func (r *backendReader) connect(b ingress.Backend, own connection) ingress.Backe
 	if scheme == "https" || scheme == "" && (b.Service.Port == 443 || strings.HasPrefix(portName, "https")) {
 		b.Scheme = "https"
 	}
+	if scheme == "h2c" {
+		b.Protocol = ingress.HTTP2
+	}
 	if pass := cmp.Or(own.passHost, service.passHost); pass != nil && !*pass {
 		b.Rules = []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetHost(b.Upstream), Origin: cmp.Or(own.passAt, rewrite.Origin{Key: prefix + "service.passhostheader"})}}
 	}
 	return b
+}
+
+// affinity returns the affinity of the Service of p, whose backends have been read.
+func (r *backendReader) affinity(p *ingress.PathRule) *ingress.Affinity {
+	return r.services[p.Backend.Service.Namespace+"/"+p.Backend.Service.Name].affinity
 }
 
 func (r *backendReader) readService(s ingress.Service, annotations map[string]string) connection {

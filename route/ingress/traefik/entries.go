@@ -94,6 +94,7 @@ func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []in
 		Source: p.Source, Pattern: pattern, Backends: backends, Rules: r.rulesFor(pattern, r.rules),
 		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), MaxBodySize: r.maxBody,
 	}
+	r.CopyTo(&e)
 	to := r.redirects
 	if v1 := r.v1Redirects; !p.Default {
 		to = redirects{cmp.Or(to.byScheme, v1.byScheme), cmp.Or(to.from, v1.from), cmp.Or(to.byURL, v1.byURL)}

@@ -20,9 +20,12 @@ func headers(s step) {
 	if err := jsonread.Decode(s.config, &config); err != nil {
 		s.fail(CodeMiddleware, "%v", err)
 	}
+	if slices.ContainsFunc(corsFields, func(field string) bool { return !slices.Contains(zeros, config[field].Raw) }) {
+		cors(s)
+	}
 	for _, field := range slices.Sorted(maps.Keys(config)) {
 		switch value := config[field]; {
-		case slices.Contains(zeros, value.Raw):
+		case slices.Contains(zeros, value.Raw), slices.Contains(corsFields, field):
 		case field == "customRequestHeaders":
 			s.request = append(s.request, s.headerOps(field, value)...)
 		case field == "customResponseHeaders":

@@ -25,6 +25,7 @@ var kinds = map[string]struct {
 	"redirectScheme":    {apply: redirectScheme},
 	"headers":           {apply: headers},
 	"buffering":         {apply: buffering},
+	"retry":             {apply: retry},
 	"basicAuth":         {class: class.Guard},
 	"digestAuth":        {class: class.Guard},
 	"forwardAuth":       {class: class.Guard},
@@ -40,7 +41,6 @@ var kinds = map[string]struct {
 	"contentType":       {class: class.Harmless},
 	"encodedCharacters": {class: class.Harmless},
 	"grpcWeb":           {class: class.Harmless},
-	"retry":             {class: class.Harmless},
 }
 
 func buffering(s step) {

@@ -31,6 +31,7 @@ type router struct {
 	upstream connection
 
 	// What the middlewares do.
+	dialect.Forwarding
 	rules             []rewrite.Rule
 	request, response []ingress.HeaderOp
 	maxBody           int64
@@ -56,6 +57,7 @@ type connection struct {
 	scheme   string // "" leaves it to the port
 	passHost *bool  // nil is true
 	passAt   rewrite.Origin
+	affinity *ingress.Affinity
 	closed   bool
 }
 

@@ -157,9 +157,8 @@ func TestServiceAnnotations(t *testing.T) {
 		{"passhostheaders", "false", traefik.CodeUnknown, "http", true},
 		{"router.middleware", "x", traefik.CodeUnknown, "http", true},
 		{"service.middlewares", "", "", "http", true},
-		{"service.sticky.cookie", "true", traefik.CodeNotTranslated, "http", true},
+		{"service.sticky.cookie.samesite", "often", traefik.CodeValue, "http", true},
 		{"service.nativelb", "true", traefik.CodeIgnored, "http", true},
-		{"affinity", "true", traefik.CodeNotTranslated, "http", true},
 		{"router.middlewares", "default-auth@kubernetescrd", traefik.CodeDead, "http", true},
 		{"whitelist-source-range", "10.0.0.0/8", traefik.CodeDead, "http", true},
 	} {

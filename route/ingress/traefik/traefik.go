@@ -135,6 +135,7 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 			t.Entries = append(t.Entries, dialect.ClosedEntry(p, pattern))
 		default:
 			host := strings.ToLower(p.Host)
+			r.Affinity = r.affinity(p)
 			r.write(p, pattern, backends, r.appRoot != nil && !p.Default && !hasRoot[host])
 			hasRoot[host] = true
 			if r.tls && t.mode == Compat {

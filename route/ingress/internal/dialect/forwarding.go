@@ -12,7 +12,7 @@ import (
 )
 
 // Forwarding holds the timeouts, retries, affinity and CORS of an object. A dialect
-// embeds it in its S, so that its rows can name the Read methods.
+// embeds it in its S, so that its rows can name the Set methods.
 type Forwarding struct {
 	Timeouts ingress.Timeouts
 	Retry    *ingress.Retry

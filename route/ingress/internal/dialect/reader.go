@@ -281,7 +281,11 @@ func (r *Reader[S]) convert(f *found) Value {
 		if f.Text, f.Int, f.Set = usual.Text, usual.Int, usual.Set; f.Text != "" {
 			then = "the default " + f.Text + " applies"
 		}
-		r.Add(r.Table.Invalid, cmp.Or(row.Code, r.Table.Codes.Value), f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
+		severity := r.Table.Invalid
+		if row.Class == class.Harmless {
+			severity = ingress.Warning
+		}
+		r.Add(severity, cmp.Or(row.Code, r.Table.Codes.Value), f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
 	} else if r.Table.Untrimmed && text != f.Raw {
 		r.Warn(r.Table.Codes.Value, f.Origin(), "%s rejects %.64q because of the white space, which Strict mode ignores: remove it", r.Table.Name, f.Raw)
 	}

@@ -16,7 +16,8 @@ type Table[S any] struct {
 	Rows  []Row[S] // their functions run in this order
 	On    Scope    // of the rows that have none; zero is Ingress
 	Codes Codes
-	// Invalid is the severity of a value that is not of its type.
+	// Invalid is the severity of a value that is not of its type. That of a
+	// harmless row is always a warning.
 	Invalid ingress.Severity
 	// KeepBlank is for a controller to which a blank annotation is not the same as
 	// none.

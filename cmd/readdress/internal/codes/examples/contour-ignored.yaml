@@ -6,5 +6,5 @@ metadata:
 spec:
   virtualhost: {fqdn: shop.example}
   routes:
-  - timeoutPolicy: {response: 10s}
+  - healthCheckPolicy: {path: /healthz}
     services: [{name: web, port: 80}]

@@ -4,7 +4,7 @@ kind: Ingress
 metadata:
   name: web
   annotations:
-    haproxy.org/timeout-server: 5s
+    haproxy.org/timeout-check: 5s
 spec:
   rules:
   - host: shop.example

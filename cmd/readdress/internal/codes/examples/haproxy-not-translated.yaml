@@ -4,7 +4,7 @@ kind: Ingress
 metadata:
   name: web
   annotations:
-    haproxy.org/cors-enable: "true"
+    haproxy.org/server-crt: client
 spec:
   rules:
   - host: shop.example

@@ -5,6 +5,7 @@ metadata:
   name: web
   annotations:
     nginx.ingress.kubernetes.io/enable-cors: 'true'
+    nginx.ingress.kubernetes.io/permanent-redirect: https://new.example/
 spec:
   ingressClassName: nginx
   rules:

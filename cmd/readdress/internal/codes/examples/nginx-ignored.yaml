@@ -4,7 +4,7 @@ kind: Ingress
 metadata:
   name: web
   annotations:
-    nginx.ingress.kubernetes.io/proxy-read-timeout: '30'
+    nginx.ingress.kubernetes.io/proxy-buffer-size: 8k
 spec:
   ingressClassName: nginx
   rules:
