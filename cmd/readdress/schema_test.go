@@ -26,8 +26,8 @@ var schemas = map[string]string{
 
 func TestSchemas(t *testing.T) {
 	s := schemaMaker{types: make(map[string]*ast.TypeSpec), docs: make(map[string]string)}
-	for _, pkg := range []string{"engine", "lint", "batch"} {
-		s.read(t, pkg)
+	for _, dir := range []string{"internal/engine", "internal/lint", "internal/batch", "../../route/ingress"} {
+		s.read(t, dir)
 	}
 	for name, typ := range schemas {
 		s.defs = make(map[string]any)
@@ -65,9 +65,10 @@ type schemaMaker struct {
 	defs  map[string]any
 }
 
-func (s *schemaMaker) read(t *testing.T, pkg string) {
+func (s *schemaMaker) read(t *testing.T, dir string) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join("internal", pkg, "*.go"))
+	pkg := filepath.Base(dir)
+	files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,8 +88,8 @@ func (s *schemaMaker) read(t *testing.T, pkg string) {
 			for _, spec := range types.Specs {
 				typ := spec.(*ast.TypeSpec)
 				key := pkg + "." + typ.Name.Name
-				if typ.Name.Name == "diagnosticJSON" { // what a Diagnostic is encoded as
-					key = pkg + ".Diagnostic"
+				if name, ok := strings.CutSuffix(typ.Name.Name, "JSON"); ok { // a Retry is encoded as a retryJSON
+					key = pkg + "." + strings.ToUpper(name[:1]) + name[1:]
 				} else if _, ok := s.types[key]; ok {
 					continue
 				}
@@ -156,7 +157,7 @@ func (s *schemaMaker) value(pkg string, typ ast.Expr) map[string]any {
 		}
 		return s.ref(t.X.(*ast.Ident).Name + "." + t.Sel.Name)
 	case *ast.Ident:
-		if name, ok := map[string]string{"string": "string", "int": "integer", "uint32": "integer", "bool": "boolean", "float64": "number"}[t.Name]; ok {
+		if name, ok := map[string]string{"string": "string", "duration": "string", "int": "integer", "uint32": "integer", "bool": "boolean", "float64": "number"}[t.Name]; ok {
 			return map[string]any{"type": name}
 		}
 		return s.ref(pkg + "." + t.Name)
