@@ -5,7 +5,7 @@ metadata:
   name: web
   annotations:
     nginx.ingress.kubernetes.io/enable-cors: 'true'
-    nginx.ingress.kubernetes.io/cors-allow-origin: 'https://a.example, https://b.example/'
+    nginx.ingress.kubernetes.io/cors-allow-origin: 'https://a.example/'
 spec:
   ingressClassName: nginx
   rules:
