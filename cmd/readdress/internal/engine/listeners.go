@@ -115,6 +115,9 @@ func (g *gatewayTables) port(scheme string, want int) (port int) {
 // say which Gateway a host resolves to, so it takes the one whose route names the
 // host most closely, and then the one that listens on the request's port.
 func (c *Config) tablesFor(u *rewrite.URL, r *Request) []table {
+	if len(c.gateways) == 0 {
+		return c.tables
+	}
 	_, digits, _ := net.SplitHostPort(u.Host)
 	inURL, _ := strconv.Atoi(digits) // 0 if there is none
 	want := cmp.Or(r.ListenerPort, inURL, defaultPorts[u.Scheme])
@@ -138,7 +141,7 @@ func (c *Config) tablesFor(u *rewrite.URL, r *Request) []table {
 		}
 	}
 	if best == nil {
-		return c.tables
+		best = &table{name: "HTTPRoute", listener: "none for this scheme, port and host"}
 	}
 	return slices.Insert(slices.Clone(c.tables), c.gatewaysAt, *best)
 }

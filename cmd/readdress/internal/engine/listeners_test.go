@@ -64,6 +64,12 @@ spec:
 		assert.Equal(t, r.want, got, "%+v", r)
 	}
 
+	for port, want := range map[int]string{80: "plain of Gateway default/edge", 81: "none for this scheme, port and host"} {
+		x, err := c.Explain(&Request{URL: "http://h/", ListenerPort: port})
+		require.NoError(t, err)
+		assert.Equal(t, want, x.Lookups[0].Listener)
+	}
+
 	var sites []string
 	for _, s := range c.Sites {
 		sites = append(sites, fmt.Sprintf("%s %s:%d", s.Entry.Source.Name, s.Entry.When.Scheme, s.Port))

@@ -112,6 +112,11 @@ func (t *text) claim(c engine.Claim) {
 // rules of BeforeLocation stand before the lookups of what they have made. Tables
 // without a route for the host are left out, unless there is no other.
 func (t *text) route(x *engine.Explanation) {
+	for _, l := range x.Lookups {
+		if l.Listener != "" {
+			t.line("listener", term.Span{Text: l.Listener})
+		}
+	}
 	some := slices.DeleteFunc(slices.Clone(x.Lookups), func(l engine.Lookup) bool { return len(l.Candidates) == 0 })
 	steps := x.Steps
 	for i := range some {
@@ -137,9 +142,6 @@ func (t *text) route(x *engine.Explanation) {
 
 func (t *text) lookup(l *engine.Lookup, several bool) {
 	if several {
-		if l.Listener != "" {
-			t.line("listener", term.Span{Text: l.Listener})
-		}
 		t.line("lookup", term.Span{Text: l.URL + " among the routes of kind " + l.Table})
 	}
 	chosen, elsewhere := false, 0
