@@ -17,6 +17,7 @@ import (
 type Cluster struct {
 	// Classes maps lower-case ingress class names to rewriter names, as an
 	// IngressClass does. It is applied once, and empty values are ignored.
+	// See [DialectOf].
 	Classes map[string]string
 	// Known lists classes that belong to some controller, even if its rewriter is
 	// not registered. A Dispatcher adds the built-in and registered names.
@@ -62,6 +63,33 @@ type ServicePort struct {
 	Name        string
 	Number      int
 	AppProtocol string // such as kubernetes.io/h2c
+}
+
+// controllers maps prefixes of an IngressClass's spec.controller to dialects.
+var controllers = []struct{ controller, dialect string }{
+	{"k8s.io/ingress-nginx", "nginx"},
+	{"nginx.org/", "nginxorg"},
+	{"haproxy.org/", "haproxy"},
+	{"haproxy-ingress.github.io/", "haproxy-ingress"},
+	{"traefik.io/", "traefik"},
+	{"projectcontour.io/", "contour"},
+	{"ingress-controllers.konghq.com/", "kong"},
+	{"bfe-networks.com/", "bfe"},
+}
+
+// DialectOf returns the dialect for the spec.controller of an IngressClass, as a
+// value for Cluster.Classes, or "" if the controller is unknown.
+//
+// The class names nginx and haproxy are each the default of two controllers. An
+// entry in Classes says which one is meant. Without it, the annotations of each
+// Ingress decide.
+func DialectOf(controller string) string {
+	for _, known := range controllers {
+		if strings.HasPrefix(controller, known.controller) {
+			return known.dialect
+		}
+	}
+	return ""
 }
 
 // classAnnotation is how the class was named before spec.ingressClassName.

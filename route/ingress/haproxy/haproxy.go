@@ -129,12 +129,12 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	return t
 }
 
-// isCommunity reports whether an Ingress is haproxy-ingress's. The class haproxy
-// does not decide, because it is the default of both controllers.
+// isCommunity reports whether an Ingress is haproxy-ingress's. The name haproxy
+// alone does not decide, because it is the default of both controllers.
 func (w *rewriter) isCommunity(in *ingress.Ingress, c *ingress.Cluster) bool {
 	class, _ := c.Class(in)
 	isTech := ingress.HasAnnotation(in, techPrefix, techOldPrefix)
-	if class == techClass && isTech {
+	if class == techClass && (isTech || dialect.IsMapped(in, c)) {
 		return false
 	}
 	return class == communityClass || ingress.HasAnnotation(in, communityPrefix) || !isTech && w.communityMap != nil && w.techMap == nil

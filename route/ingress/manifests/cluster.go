@@ -8,17 +8,6 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// controllers maps prefixes of an IngressClass's spec.controller to dialects.
-var controllers = []struct{ controller, dialect string }{
-	{"k8s.io/ingress-nginx", "nginx"},
-	{"haproxy.org/", "haproxy"},
-	{"haproxy-ingress.github.io/", "haproxy-ingress"},
-	{"traefik.io/", "traefik"},
-	{"projectcontour.io/", "contour"},
-	{"ingress-controllers.konghq.com/", "kong"},
-	{"bfe-networks.com/", "bfe"},
-}
-
 // Cluster returns a new Cluster that answers from the Set. Call it after reading.
 // The caller may change its fields and set the remaining ones.
 //
@@ -38,10 +27,8 @@ func (s *Set) Cluster() *ingress.Cluster {
 		case *referenceGrant:
 			granted.add(o.Ref.Namespace, v)
 		case *ingressClass:
-			for _, known := range controllers {
-				if strings.HasPrefix(v.Spec.Controller, known.controller) {
-					c.Classes[strings.ToLower(o.Ref.Name)] = known.dialect
-				}
+			if dialect := ingress.DialectOf(v.Spec.Controller); dialect != "" {
+				c.Classes[strings.ToLower(o.Ref.Name)] = dialect
 			}
 		}
 	}

@@ -85,3 +85,10 @@ func ServiceAnnotations(c *ingress.Cluster, s ingress.Service) map[string]string
 	info, _ := c.Service(s.Namespace, s.Name)
 	return info.Annotations
 }
+
+// IsMapped reports whether c names the dialect of in's class, as an IngressClass
+// does. Annotations then have no say in which controller is meant.
+func IsMapped(in *ingress.Ingress, c *ingress.Cluster) bool {
+	written, _ := new(ingress.Cluster).Class(in)
+	return c != nil && c.Classes[written] != ""
+}
