@@ -13,7 +13,7 @@
 //	readdress version                    print the version
 //	readdress help [COMMAND]             list the commands, or describe one
 //
-// It reads Ingresses for ingress-nginx, HAProxy, Traefik, Contour, Kong and BFE,
+// It reads Ingresses for ingress-nginx, F5 NGINX, HAProxy, Traefik, Contour, Kong and BFE,
 // HTTPRoutes, HTTPProxies and the objects that they refer to. Input is YAML or
 // JSON from files, folders or standard input ("-"). No cluster is needed.
 //

@@ -25,6 +25,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/nginxorg"
 	"github.com/readdress/readdress/route/ingress/traefik"
 	"github.com/readdress/readdress/split"
 )
@@ -166,6 +167,7 @@ func (l *loader) dialects(configs map[string]*ingress.ConfigMap) []ingress.Regis
 	return []ingress.Registration{
 		{Rewriter: bfe.New(redirects)},
 		{Rewriter: nginx.New(&nginx.Options{ConfigMap: configs["nginx"]})},
+		{Rewriter: nginxorg.New(&nginxorg.Options{ConfigMap: configs["nginxorg"]})},
 		{Rewriter: traefik.New(nil)},
 		{Rewriter: contour.New(nil)},
 		{Rewriter: kong.New(nil)},

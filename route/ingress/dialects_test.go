@@ -14,13 +14,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/haproxy"
 	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/nginxorg"
 	"github.com/readdress/readdress/route/ingress/traefik"
 )
 
 // rewriters are those of all dialects of Ingresses, with their defaults.
 func rewriters() []ingress.Rewriter {
 	return []ingress.Rewriter{
-		bfe.New(nil), contour.New(nil), haproxy.New(nil), kong.New(nil), nginx.New(nil), traefik.New(nil),
+		bfe.New(nil), contour.New(nil), haproxy.New(nil), kong.New(nil), nginx.New(nil), nginxorg.New(nil), traefik.New(nil),
 	}
 }
 

@@ -13,16 +13,17 @@ import (
 	"github.com/readdress/readdress/route/ingress/haproxy"
 	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/nginxorg"
 	"github.com/readdress/readdress/route/ingress/traefik"
 )
 
-var allClasses = []string{"nginx", "haproxy", "haproxy-ingress", "traefik", "contour", "kong", "bfe"}
+var allClasses = []string{"nginx", "nginxorg", "haproxy", "haproxy-ingress", "traefik", "contour", "kong", "bfe"}
 
 // dispatchOne dispatches an Ingress with one path to all dialects.
 func dispatchOne(t *testing.T, class string, onIngress, onService map[string]string) (closed bool, problems []ingress.Problem) {
 	t.Helper()
 	var all []ingress.Registration
-	for _, r := range []ingress.Rewriter{nginx.New(nil), haproxy.New(nil), traefik.New(nil), contour.New(nil), kong.New(nil), bfe.New(nil)} {
+	for _, r := range []ingress.Rewriter{nginx.New(nil), nginxorg.New(nil), haproxy.New(nil), traefik.New(nil), contour.New(nil), kong.New(nil), bfe.New(nil)} {
 		all = append(all, ingress.Registration{Rewriter: r})
 	}
 	d, err := ingress.NewDispatcher(all...)
@@ -46,7 +47,9 @@ func TestGuardsOfEveryPair(t *testing.T) {
 	}{
 		{"nginx.ingress.kubernetes.io/auth-url", "https://login/", "ingress-nginx", classes{"nginx"}, false},
 		{"nginx.ingress.kubernetes.io/server-snippet", "deny all;", "ingress-nginx", classes{"nginx"}, false},
-		{"nginx.org/basic-auth-secret", "users", "F5", nil, false},
+		{"nginx.org/basic-auth-secret", "users", "F5", classes{"nginx", "nginxorg"}, false},
+		{"nginx.com/jwt-key", "key", "F5", classes{"nginx", "nginxorg"}, false},
+		{"nginx.org/location-snippets", "deny all;", "F5", classes{"nginx", "nginxorg"}, false},
 		{"haproxy.org/allow-list", "10.0.0.0/8", "HAProxy Technologies", classes{"haproxy"}, false},
 		{"haproxy.org/backend-config-snippet", "http-request deny", "HAProxy Technologies", classes{"haproxy"}, true},
 		{"haproxy-ingress.github.io/oauth", "oauth2_proxy", "haproxy-ingress", classes{"haproxy", "haproxy-ingress"}, false},

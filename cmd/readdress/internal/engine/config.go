@@ -18,6 +18,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/nginxorg"
 	"github.com/readdress/readdress/route/ingress/traefik"
 	"github.com/readdress/readdress/split"
 )
@@ -104,6 +105,7 @@ func dialects(opts *Options, configs map[string]*ingress.ConfigMap) []ingress.Re
 	}
 	return []ingress.Registration{
 		{Rewriter: nginx.New(&nginxOptions)},
+		{Rewriter: nginxorg.New(&nginxorg.Options{Mode: nginxOptions.Mode, Handled: opts.Handled, ConfigMap: configs["nginxorg"]})},
 		{Rewriter: haproxy.New(&haproxyOptions)},
 		{Rewriter: traefik.New(&traefikOptions)},
 		{Rewriter: contour.New(contourOptions(opts))},

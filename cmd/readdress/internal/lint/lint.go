@@ -24,6 +24,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/nginxorg"
 	"github.com/readdress/readdress/route/ingress/traefik"
 	"github.com/readdress/readdress/visibility"
 )
@@ -99,7 +100,7 @@ func aboutKey(p *ingress.Problem) bool {
 		return fault.Code == annotation.CodeUnknownKey
 	}
 	switch p.Code {
-	case bfe.CodeUnknown, gateway.CodeUnknownField, haproxy.CodeUnknown, kong.CodeUnknown, nginx.CodeUnknown:
+	case bfe.CodeUnknown, gateway.CodeUnknownField, haproxy.CodeUnknown, kong.CodeUnknown, nginxorg.CodeUnknown, nginx.CodeUnknown:
 		return true
 	case contour.CodeUnknown:
 		return !strings.HasSuffix(p.Origin.Key, ".protocol") // that is a value

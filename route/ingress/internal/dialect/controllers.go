@@ -83,14 +83,15 @@ var (
 	Contour = &Controller{"Contour", []string{"projectcontour.io/"}, nil}
 	BFE     = &Controller{"BFE", []string{"bfe.ingress.kubernetes.io/"}, nil}
 
-	nginxOrg = &Controller{"F5's NGINX Ingress Controller", []string{"nginx.org/", "nginx.com/"}, []Row[any]{
-		{Name: "basic-auth-secret"},
-		{Name: "jwt-key"},
-		{Name: "policies", Type: List},
+	NginxOrg = &Controller{"F5's NGINX Ingress Controller", []string{"nginx.org/"}, []Row[any]{
+		{Name: "basic-auth-secret", Doc: "Requires basic authentication."},
+		{Name: "nginx.com/jwt-key", Doc: "Requires a JSON Web Token."},
+		{Name: "policies", Type: List, Doc: "Applies Policy objects, any of which may reject a request."},
+		{Name: "nginx.com/policies", Type: List, Doc: "Applies Policy objects that need NGINX Plus."},
 		{Name: "location-snippets", Class: class.Snippet, Type: nginxSnippet},
 		{Name: "server-snippets", Class: class.Snippet, Type: nginxSnippet},
-		{Name: "appprotect.f5.com/app-protect-enable", Type: Bool},
-		{Name: "appprotectdos.f5.com/app-protect-dos-resource"},
+		{Name: "appprotect.f5.com/app-protect-enable", Type: Bool, Doc: "Runs the App Protect firewall."},
+		{Name: "appprotectdos.f5.com/app-protect-dos-resource", Doc: "Runs App Protect's denial-of-service protection."},
 	}}
 	gce = &Controller{"the GKE ingress controller", []string{"cloud.google.com/", "beta.cloud.google.com/"}, []Row[any]{
 		{Name: "backend-config", On: Service},
@@ -110,6 +111,21 @@ func gceForcesHTTPS(key, value string) bool {
 	return key == "kubernetes.io/ingress.allow-http" && value == "false" || key == "networking.gke.io/v1beta1.FrontendConfig"
 }
 
+// translated are the controllers that have a dialect.
+var translated = []*Controller{IngressNginx, HAProxyTech, HAProxyIngress, Traefik, Kong, Contour, BFE, NginxOrg}
+
+// Others returns the prefixes that identify the other controllers with a dialect.
+func (c *Controller) Others() (prefixes []string) {
+	for _, other := range translated {
+		for _, prefix := range other.Prefixes {
+			if other != c && prefix != sharedPrefix {
+				prefixes = append(prefixes, prefix)
+			}
+		}
+	}
+	return prefixes
+}
+
 // A guard is a row of a controller's Guards.
 type guard struct {
 	of  *Controller
@@ -119,7 +135,7 @@ type guard struct {
 // guards has the guards of all controllers, by key.
 var guards = func() map[string][]guard {
 	all := make(map[string][]guard)
-	for _, c := range []*Controller{IngressNginx, HAProxyTech, HAProxyIngress, Traefik, Kong, Contour, BFE, nginxOrg, gce, oldNginx} {
+	for _, c := range append(translated, gce, oldNginx) {
 		for i, row := range c.Guards {
 			for _, key := range c.keys(row.Name, row.Aliases) {
 				if row.With == "" {

@@ -6,6 +6,7 @@ metadata:
   annotations:
     nginx.org/rewrites: serviceName=service1 rewrite=/
 spec:
+  ingressClassName: haproxy
   rules:
   - host: shop.example
     http:

@@ -1,0 +1,119 @@
+package nginxorg
+
+import (
+	_ "embed"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+var prefixes = []string{"nginx.org/", "nginx.com/", "appprotect.f5.com/", "appprotectdos.f5.com/", "nsm.nginx.com/"}
+
+var atRole = rewrite.Origin{Key: "nginx.org/mergeable-ingress-type"}
+
+// ignoredOn lists the annotations that have no effect in each role.
+var ignoredOn = map[string][]string{
+	"master": strings.Fields(`rewrites rewrite-target path-regex ssl-services grpc-services websocket-services
+		sticky-cookie-services nginx.com/sticky-cookie-services`),
+	"minion": strings.Fields(`app-root ssl-redirect ingress.kubernetes.io/ssl-redirect redirect-to-https http-redirect-code hsts
+		hsts-max-age hsts-include-subdomains listen-ports listen-ports-ssl proxy-hide-headers proxy-pass-headers server-snippets server-tokens`),
+}
+
+//go:embed names.txt
+var names string
+
+// annotations has all rows but the guards, which are in dialect.NginxOrg.
+var annotations = dialect.New(dialect.Table[*object]{
+	Controller: dialect.NginxOrg,
+	Names:      names,
+	Labels:     prefixes[1:],
+	Foreign:    dialect.NginxOrg.Others(),
+	Misnomers:  map[string]string{"use-regex": "path-regex", "proxy-body-size": "client-max-body-size", "jwt-key": "nginx.com/jwt-key"},
+	Codes: dialect.Codes{Unknown: CodeUnknown, Value: CodeValue, Ignored: CodeIgnored, Duplicate: CodeIgnored,
+		Unsupported: CodeUnsupported, Closed: CodeUnsupported},
+	Rows: []dialect.Row[*object]{
+		{Name: "mergeable-ingress-type", Class: class.Route, Read: readRole, Doc: "A master configures a host, and its minions add paths."},
+		{Name: "path-regex", Class: class.Route, Read: readPathRegex, Doc: "Makes the paths case_sensitive or case_insensitive expressions, or exact."},
+		{Name: "listen-ports", Class: class.Route, Read: readPorts, Doc: "The ports for http. Other ports than 80 get a warning."},
+		{Name: "listen-ports-ssl", Class: class.Route, Read: readPorts, Doc: "The same for https and 443. ssl-redirect uses the first."},
+		{Name: "rewrites", Class: class.Rewrite, Read: readRewrites, Doc: "Replaces the matched prefix, for each Service."},
+		{Name: "rewrite-target", Class: class.Rewrite, Read: readTarget, Doc: "Replaces the whole path, with captures $1 to $9."},
+		{Name: "app-root", Class: class.Redirect, Read: readAppRoot, Doc: "Redirects / to this path with 302."},
+		{Name: "ssl-redirect", Aliases: []string{"ingress.kubernetes.io/ssl-redirect"}, Class: class.Scheme, Type: dialect.Bool, Default: "true",
+			Doc: "Redirects hosts with TLS to https.", Read: func(o *object, v value) { o.sslRedirect = v }},
+		{Name: "redirect-to-https", Class: class.Scheme, Type: dialect.Bool, Read: readForwarded, Doc: "Redirects if X-Forwarded-Proto is http, and otherwise sets it to https."},
+		{Name: "http-redirect-code", Class: class.Scheme, Type: dialect.OneOf("status", "301", "302", "307", "308"), Default: "301",
+			Doc: "The status of redirects to https.", Read: func(o *object, v value) { o.status = v.Int }},
+
+		{Name: "ssl-services", Class: class.Backend, Read: eachService(func(s *service) { s.tls = true }), Doc: "The Services that expect TLS."},
+		{Name: "websocket-services", Class: class.Backend, Read: eachService(func(s *service) { s.protocol = ingress.HTTP1 }), Doc: "The Services that accept WebSockets."},
+		{Name: "grpc-services", Class: class.Backend, Read: readGRPC, Doc: "The Services that expect gRPC."},
+		{Name: "http2", With: "grpc-services", On: dialect.ConfigMap, Type: dialect.Bool, Doc: "Enables grpc-services. It is assumed if no ConfigMap is given."},
+		{Name: "sticky-cookie-services", Aliases: []string{"nginx.com/sticky-cookie-services"}, Class: class.Split, Read: readSticky, Doc: "Cookie affinity, for each Service."},
+		{Name: "client-max-body-size", Class: class.Harmless, Read: readBodySize, Doc: "Limits the request body; 0 is unlimited."},
+		{Name: "proxy-connect-timeout", Class: class.Harmless, Type: duration, Read: (*object).SetConnectTimeout, Doc: "The timeout for connecting to the upstream."},
+		{Name: "proxy-read-timeout", Class: class.Harmless, Type: duration, Read: (*object).SetReadTimeout, Doc: "The timeout between two reads from the upstream."},
+		{Name: "proxy-send-timeout", Class: class.Harmless, Type: duration, Read: (*object).SetWriteTimeout, Doc: "The timeout between two writes to the upstream."},
+		{Name: "proxy-next-upstream", Class: class.Harmless, Default: "error timeout", Doc: "The failures after which a request is retried.",
+			Read: func(o *object, _ value) { o.Retry = o.NextUpstream() }},
+		{Name: "proxy-next-upstream-timeout", With: "proxy-next-upstream", Type: duration, Doc: "The time allowed for retries."},
+		{Name: "proxy-next-upstream-tries", With: "proxy-next-upstream", Type: dialect.Count, Doc: "The number of attempts."},
+
+		{Name: "proxy-set-headers", Class: class.Header, Read: readSetHeaders, Doc: "Sets request headers. A name alone passes the client's on."},
+		{Name: "add-header", Class: class.Header, Read: readAddHeader, Doc: "Adds response headers, here to responses of any status."},
+		{Name: "proxy-hide-headers", Class: class.Header, Read: readHideHeaders, Doc: "Removes response headers."},
+		{Name: "proxy-pass-headers", With: "proxy-hide-headers", Doc: "Keeps headers that nginx removes by default. Here all are kept."},
+		{Name: "hsts", Class: class.Header, Type: dialect.Bool, Read: readHSTS, Doc: "Sets Strict-Transport-Security on https responses."},
+		{Name: "hsts-max-age", With: "hsts", Type: dialect.Int, Default: "2592000", Doc: "Its lifetime in seconds."},
+		{Name: "hsts-include-subdomains", With: "hsts", Type: dialect.Bool, Doc: "Extends HSTS to subdomains."},
+		{Name: "hsts-behind-proxy", With: "hsts", Type: dialect.Bool, Doc: "Takes the scheme for HSTS from X-Forwarded-Proto."},
+		{Name: "proxy-redirect-from", Class: class.Header, Read: readProxyRedirect, Doc: "The text to replace in the Location of responses."},
+		{Name: "proxy-redirect-to", With: "proxy-redirect-from", Doc: "Its replacement."},
+		{Name: "server-snippets", Class: class.Snippet, Read: readSnippets, Doc: "Directives for the host. Only those for headers are applied."},
+		{Name: "location-snippets", Class: class.Snippet, Read: readSnippets, Doc: "Directives for each path. Only those for headers are applied."},
+
+		{Name: "add-header-inherit", Class: class.Header, Off: []string{"on"}, Doc: "Changes how paths inherit the host's response headers."},
+		{Name: "server-tokens", Class: class.Header, Off: []string{"false", "False"}, Doc: "Shows the version of nginx in the Server header."},
+		{Name: "nsm.nginx.com/internal-route", Class: class.Backend, Type: dialect.Bool, Doc: "Makes this an egress route of NGINX Service Mesh."},
+		{Name: "limit-req-rate", Class: class.Limit, Doc: "Limits the rate of requests."},
+		{Name: "limit-req-burst", With: "limit-req-rate", Doc: "The requests allowed above the rate."},
+		{Name: "limit-req-delay", With: "limit-req-rate", Doc: "How many of a burst are not delayed."},
+		{Name: "limit-req-no-delay", With: "limit-req-rate", Doc: "Forwards a burst at once."},
+		{Name: "limit-req-dry-run", With: "limit-req-rate", Doc: "Only logs excess requests."},
+		{Name: "limit-req-key", With: "limit-req-rate", Doc: "What the rate is measured for."},
+		{Name: "limit-req-log-level", With: "limit-req-rate", Doc: "The log level of rejections."},
+		{Name: "limit-req-reject-code", With: "limit-req-rate", Doc: "The status of rejections."},
+		{Name: "limit-req-scale", With: "limit-req-rate", Doc: "Shares the rate among the controller's replicas."},
+		{Name: "limit-req-zone-size", With: "limit-req-rate", Doc: "The memory for the counters."},
+		{Name: "basic-auth-realm", With: "basic-auth-secret", Doc: "The realm of basic authentication."},
+		{Name: "nginx.com/jwt-login-url", With: "nginx.com/jwt-key", Doc: "Where clients without a token are sent."},
+		{Name: "nginx.com/jwt-realm", With: "nginx.com/jwt-key", Doc: "The realm of token authentication."},
+		{Name: "nginx.com/jwt-token", With: "nginx.com/jwt-key", Doc: "Where the token is in the request."},
+		{Name: "appprotect.f5.com/app-protect-policy", With: "appprotect.f5.com/app-protect-enable", Doc: "The firewall's policy."},
+		{Name: "appprotect.f5.com/app-protect-security-log", Class: class.Harmless, Doc: "Configures the firewall's log."},
+		{Name: "appprotect.f5.com/app-protect-security-log-destination", Class: class.Harmless, Doc: "Where the firewall logs."},
+		{Name: "appprotect.f5.com/app-protect-security-log-enable", Class: class.Harmless, Doc: "Turns the firewall's log on."},
+		{Name: "nginx.com/health-checks", Class: class.Harmless, Doc: "Probes the endpoints."},
+		{Name: "nginx.com/health-checks-mandatory", Class: class.Harmless, Doc: "Probes new endpoints before using them."},
+		{Name: "nginx.com/health-checks-mandatory-queue", Class: class.Harmless, Doc: "The requests that may wait for a probe."},
+		{Name: "nginx.com/slow-start", Class: class.Harmless, Doc: "Ramps up traffic to a recovered endpoint."},
+		{Name: "client-body-buffer-size", Class: class.Harmless, Doc: "The buffer for request bodies."},
+		{Name: "fail-timeout", Class: class.Harmless, Doc: "How long a failed endpoint is avoided."},
+		{Name: "keepalive", Class: class.Harmless, Doc: "The number of idle upstream connections."},
+		{Name: "lb-method", Class: class.Harmless, Doc: "The load-balancing algorithm."},
+		{Name: "max-conns", Class: class.Harmless, Doc: "The connections to each endpoint."},
+		{Name: "max-fails", Class: class.Harmless, Doc: "The failures after which an endpoint is avoided."},
+		{Name: "proxy-buffer-size", Class: class.Harmless, Doc: "The buffer for response headers."},
+		{Name: "proxy-buffering", Class: class.Harmless, Doc: "Buffers responses."},
+		{Name: "proxy-buffers", Class: class.Harmless, Doc: "The number and size of response buffers."},
+		{Name: "proxy-busy-buffers-size", Class: class.Harmless, Doc: "Limits the buffers that are being sent."},
+		{Name: "proxy-max-temp-file-size", Class: class.Harmless, Doc: "Limits buffering on disk."},
+		{Name: "ssl-ciphers", Class: class.Harmless, Doc: "The TLS ciphers offered to clients."},
+		{Name: "ssl-prefer-server-ciphers", Class: class.Harmless, Doc: "Lets the server choose the cipher."},
+		{Name: "upstream-zone-size", Class: class.Harmless, Doc: "The shared memory of an upstream."},
+		{Name: "use-cluster-ip", Class: class.Harmless, Doc: "Forwards to the Service's cluster IP."},
+	},
+})

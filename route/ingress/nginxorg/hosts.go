@@ -1,0 +1,154 @@
+package nginxorg
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// hosts is what the Ingresses of one translation share.
+type hosts struct {
+	owners  map[[2]string]*object // the oldest for a host, or for a host and a minion's path
+	masters map[string]*object
+	written map[route.Pattern]bool
+	inUse   map[ingress.Source]bool // the rules that have an effect even without paths
+}
+
+func newHosts() *hosts {
+	return &hosts{map[[2]string]*object{}, map[string]*object{}, map[route.Pattern]bool{}, map[ingress.Source]bool{}}
+}
+
+// owner returns the first object that asked for a host and path.
+func (h *hosts) owner(o *object, host, path string) *object {
+	key := [2]string{dialect.HostKey(host), path}
+	h.owners[key] = cmp.Or(h.owners[key], o)
+	return h.owners[key]
+}
+
+// serves reports whether o may have entries for a host.
+func (h *hosts) serves(o *object, host string) bool {
+	return o.opts.Mode != ingress.Compat || h.owner(o.master, host, "") == o.master
+}
+
+// claim registers the hosts of an object that is not a minion.
+func (h *hosts) claim(o *object) {
+	for i := 0; i < len(o.in.Rules) && !o.Omitted(); i++ {
+		host, report, c := dialect.HostKey(o.in.Rules[i].Host), o.For(o.in.At(i, -1, "")), class.Harmless
+		if !h.serves(o, host) {
+			c = class.Route
+		} else if o.role == "master" {
+			h.masters[host] = cmp.Or(h.masters[host], o)
+		}
+		if owner := h.owner(o, host, ""); owner != o {
+			report.Fail(c, CodeHost, rewrite.Origin{}, "%v has this host, so the controller ignores the rule, unlike Strict mode: use a master and minions", owner.Source)
+		}
+	}
+}
+
+// adopt reads a minion, which gets the values of the ConfigMap through its master.
+func (h *hosts) adopt(o *object) {
+	if len(o.in.Rules) == 1 {
+		o.master = cmp.Or(h.masters[dialect.HostKey(o.in.Rules[0].Host)], o)
+	}
+	if o.master == o && !o.Omitted() {
+		o.Fail(class.Route, CodeHost, atRole, "the host has no valid master: add one")
+	}
+	o.inherited = o.master.inherited
+	o.Apply(o)
+	o.paths = slices.DeleteFunc(o.paths, func(p ingress.PathRule) bool {
+		taken := !o.Omitted() && h.owner(o, p.Host, p.Path) != o
+		if report := o.For(p.Source); taken {
+			report.Fail(class.Route, CodeHost, atPath, "%v has the same path: remove one of them", h.owner(o, p.Host, p.Path).Source)
+		}
+		return taken
+	})
+}
+
+// sortKey orders the minions whose paths are tried one by one.
+func (o *object) sortKey() string {
+	if o.role == "minion" && o.hasRegex() {
+		return o.Source.Namespace + "/" + o.Source.Name
+	}
+	return ""
+}
+
+// writeAll writes the paths, and then the redirects of patterns that no path has.
+func (h *hosts) writeAll(objects []*object) {
+	slices.SortStableFunc(objects, func(a, b *object) int { return strings.Compare(a.sortKey(), b.sortKey()) })
+	for _, o := range objects {
+		for i := range o.paths {
+			if e, ok := o.entry(&o.paths[i]); ok && h.serves(o, e.Pattern.Host) {
+				o.addRedirects(&e)
+				h.write(o, e)
+			}
+		}
+	}
+	for _, o := range objects {
+		for _, e := range o.slashes {
+			h.fill(o, e, route.Exact, route.Prefix, route.TextPrefix)
+		}
+		for i, rule := range o.in.Rules {
+			at, before := o.in.At(i, -1, ""), len(o.Out.Entries)
+			if root := (route.Pattern{Host: rule.Host, Path: "/"}); o.master == o && !o.Omitted() && h.serves(o, rule.Host) {
+				h.fill(o, ingress.Entry{Source: at, Pattern: root}, route.Prefix, route.Regex)
+				if root.Type = route.Exact; o.appRoot != nil {
+					h.fill(o, ingress.Entry{Source: dialect.Part(at, "app-root"), Pattern: root, Redirect: o.appRoot}, route.Exact)
+				}
+			}
+			if len(rule.Paths) == 0 {
+				h.inUse[at] = o.role == "master" || len(o.Out.Entries) > before
+			}
+		}
+	}
+}
+
+// fill writes e unless its path has been written with one of the types.
+func (h *hosts) fill(o *object, e ingress.Entry, types ...route.PathType) {
+	for _, t := range types {
+		if h.written[route.Pattern{Host: e.Pattern.Host, Path: e.Pattern.Path, Type: t}.Canonical()] {
+			return
+		}
+	}
+	h.write(o, e)
+}
+
+// write adds e, if it answers anything, and its variants for http and https. A
+// duplicate gets no variants, since their conditions would make them win.
+func (h *hosts) write(o *object, e ingress.Entry) {
+	m, out, first := o.master, &o.Out.Entries, !h.written[e.Pattern.Canonical()]
+	add := func(e ingress.Entry, scheme, forwarded string) {
+		if e.When.Scheme = scheme; forwarded != "" {
+			e.When.Headers = []route.Condition{{Name: "X-Forwarded-Proto", Value: forwarded}}
+		}
+		*out, h.written[e.Pattern.Canonical()] = append(*out, e), true
+	}
+	if first && m.sslRedirect.Bool() && m.hasTLS(e.Pattern.Host) {
+		add(dialect.HTTPS{Status: m.status, Port: m.port, Origin: m.sslRedirect.Origin()}.Entry(&e, "ssl-redirect"), "http", "")
+	}
+	headers, hsts := o.responseHeaders(e.Pattern.Host)
+	if to := (dialect.HTTPS{Status: m.status, Origin: m.forwardedRedirect.Origin()}); first && m.forwardedRedirect.Bool() {
+		add(to.Entry(&e, "redirect-to-https"), "", "http")
+		if hsts { // or the variant for https would outrank it
+			add(to.Entry(&e, "redirect-to-https hsts"), "https", "http")
+		}
+	}
+	if e.Backends == nil && e.Redirect == nil {
+		return
+	}
+	e.ResponseHeaders = headers
+	add(e, "", "")
+	if first && hsts {
+		e.Source, e.ResponseHeaders = dialect.Part(e.Source, "hsts"), append(slices.Clip(headers), ingress.HeaderOp{Name: hstsHeader, Value: m.hsts})
+		if m.behindProxy {
+			add(e, "", "https")
+		} else {
+			add(e, "https", "")
+		}
+	}
+}
