@@ -6,6 +6,7 @@ package rewrite_test
 import (
 	"errors"
 	"math/rand/v2"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -227,7 +228,7 @@ func TestLongListsStaySmall(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := rewrite.MustCompile(rulesOf(c.list...), anyHost)
+			p := compileWithinBudget(t, rulesOf(c.list...))
 			code, passes := instructions(p)
 			if len(code) > c.most || len(passes) > 1 {
 				t.Errorf("%d instructions and %d passes, want at most %d and 1", len(code), len(passes), c.most)
@@ -237,6 +238,19 @@ func TestLongListsStaySmall(t *testing.T) {
 			}
 		})
 	}
+}
+
+// compileWithinBudget fails if compiling allocates as unbounded fusion would.
+func compileWithinBudget(t *testing.T, rules []rewrite.Rule) *rewrite.Program {
+	t.Helper()
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	p := rewrite.MustCompile(rules, anyHost)
+	runtime.ReadMemStats(&after)
+	if n := int64(after.TotalAlloc - before.TotalAlloc); n > compileBudget.Bytes {
+		t.Errorf("compiling allocated %d bytes, want at most %d", n, compileBudget.Bytes)
+	}
+	return p
 }
 
 func tooComplexLists() map[string][]rewrite.Action {
@@ -307,7 +321,7 @@ func TestRandomLists(t *testing.T) {
 			}
 		}
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
-			p := rewrite.MustCompile(rules, anyHost)
+			p := compileWithinBudget(t, rules)
 			for range 20 {
 				judge(t, p, rewrite.AfterLocation, rewritetest.CleanURL(r))
 			}
