@@ -51,7 +51,7 @@ func (o *object) directive(b *block, at rewrite.Origin, d snippet.Directive) {
 func readSnippets(o *object, v value) {
 	b := &o.server
 	if v.Name == "location-snippets" {
-		b, o.location = &o.location, block{} // a minion's replaces its master's
+		b = &o.location
 	}
 	list, bad := snippet.Nginx(v.Text)
 	for _, d := range list {

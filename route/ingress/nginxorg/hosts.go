@@ -60,6 +60,13 @@ func (h *hosts) adopt(o *object) {
 		o.Fail(class.Route, CodeHost, atRole, "the host has no valid master: add one")
 	}
 	o.inherited = o.master.inherited
+	if o.Get("location-snippets").Set {
+		o.location = block{}
+	}
+	if o.master != o && max(o.master.Outcome, o.blockOutcome()) == class.Closed {
+		o.Fail(class.Guard, CodeUnsupported, atRole, "the minion inherits a setting that cannot be applied: fix the errors of its master or of the ConfigMap")
+		o.Relate(o.master.Source)
+	}
 	o.Apply(o)
 	o.paths = slices.DeleteFunc(o.paths, func(p ingress.PathRule) bool {
 		taken := !o.Omitted() && h.owner(o, p.Host, p.Path) != o

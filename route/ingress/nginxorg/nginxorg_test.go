@@ -247,9 +247,9 @@ func TestSharedHost(t *testing.T) {
 		"misspelled role":   {list{master, made("b", values{role: "Minion"}, "/b")}, "404", "value"},
 		"same path":         {list{master, minion, made("c", values{role: "minion"}, "/b Exact")}, "b /b", "host"},
 		"master's TLS":      {list{withTLS(made("z", values{role: "master"})), made("b", values{role: "minion", "ssl-redirect": "false"}, "/b")}, "301 https://h/b", "ignored"},
-		"master's guard":    {list{made("z", values{role: "master", "policies": "p"}), minion}, "500", "unsupported"},
+		"master's guard":    {list{made("z", values{role: "master", "policies": "p"}), minion}, "500", "unsupported unsupported"},
 		"sibling's guard":   {list{master, minion, made("a", values{role: "minion", "policies": "p"}, "/")}, "b /b", "unsupported"},
-		"inherited snippet": {list{guarded, minion}, "500", "unsupported"},
+		"inherited snippet": {list{guarded, minion}, "500", "unsupported unsupported"},
 		"replaced snippet":  {list{guarded, made("b", values{role: "minion", "location-snippets": "gzip on;"}, "/b")}, "b /b", "unsupported"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -56,6 +56,11 @@ type block struct {
 	outcome                class.Outcome
 }
 
+// blockOutcome returns the outcome of the directives that apply to o's paths.
+func (o *object) blockOutcome() class.Outcome {
+	return max(o.location.outcome, o.request.outcome, o.master.server.outcome)
+}
+
 // A service has the settings for the paths that lead to one Service.
 type service struct {
 	tls       bool

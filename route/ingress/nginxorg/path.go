@@ -27,7 +27,7 @@ type location struct {
 // entry returns the entry that forwards the requests of p, unless p is left out.
 func (o *object) entry(p *ingress.PathRule) (e ingress.Entry, ok bool) {
 	l := location{Report: o.For(p.Source), o: o, pattern: route.Pattern{Host: p.Host, Path: p.Path}, expr: "^/"}
-	l.Outcome = max(l.Outcome, o.location.outcome, o.request.outcome, o.master.Outcome, o.master.server.outcome)
+	l.Outcome = max(l.Outcome, o.blockOutcome())
 	if l.Omitted() || !l.match(p) {
 		return e, false
 	}
