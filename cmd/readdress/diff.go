@@ -3,19 +3,22 @@ package main
 // diff: whether two configurations give the same result.
 
 import (
-	"bufio"
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
-	"strings"
+	"regexp"
+	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
 // diffFlags are the flags of diff beside those about manifests.
@@ -35,13 +38,13 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var in inputs
 	var f diffFlags
 	in.registerMode(fs)
-	fs.IntVar(&f.n, "n", 10_000, "generate `N` requests from the routes of both sides")
+	fs.IntVar(&f.n, "n", diff.MinRequests, "generate `N` requests from the routes of both sides; the default grows with their number")
 	fs.Uint64Var(&f.seed, "seed", 1, "random `SEED` for the generated requests")
-	fs.IntVar(&f.most, "max", 10, "show at most `N` kinds of difference (0: all)")
+	fs.IntVar(&f.most, "max", 10, "show at most `N` kinds of difference, unreached routes and skipped lines (0: all)")
 	fs.StringVar(&f.urls, "urls", "", "also compare the URLs in `FILE`, one per line (-: standard input)")
 	fs.StringVar(&f.log, "log", "", "also replay the access log `FILE`, in common or combined format (-: standard input)")
-	fs.Var(&f.hosts, "host", "`HOST` of the requests in the access log (repeatable)")
-	fs.StringVar(&f.scheme, "scheme", "https", "`SCHEME` of the requests in the access log")
+	fs.Var(&f.hosts, "host", "`HOST` of the paths in the access log or URL list (repeatable)")
+	fs.StringVar(&f.scheme, "scheme", "https", "`SCHEME` of the paths in the access log or URL list")
 	fs.StringVar(&f.method, "X", "GET", "HTTP `METHOD` for the given URLs")
 	fs.Var(&f.headers, "H", "add the header `'NAME: VALUE'` to the given requests (repeatable)")
 	fs.IntVar(&f.listenPort, "listen-port", 0, "listener `PORT` that receives the requests")
@@ -59,41 +62,103 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	}
 	var sides [2]*engine.Config
 	for i := range sides {
-		side := in
-		side.files = list{rest[i]}
-		if sides[i], err = side.load(env); err != nil {
+		if sides[i], err = loadSide(env, in, rest[i]); err != nil {
 			return 0, err
 		}
-		if !f.asJSON && (i == 0 || rest[1] != rest[0]) {
-			mention(env, rest[i], sides[i])
+		if i == 0 || rest[1] != rest[0] {
+			f.mention(env, rest[i], sides[i])
 		}
 	}
-	d := diff.New(sides[0], sides[1])
-	skipped, err := f.compare(env, d, request, rest[2:])
-	if err != nil {
+	c := comparison{Diff: diff.New(sides[0], sides[1]), diffFlags: &f, env: env, names: [2]string(rest), request: request}
+	if err := c.given(rest[2:]); err != nil {
 		return 0, err
 	}
-	if d.Requests == 0 {
-		return 0, errors.New("nothing was compared: give URLs, a non-empty -urls or -log file, or -n above 0")
+	g, sized := diff.NewGenerator(c.A, c.B, f.seed), false
+	fs.Visit(func(set *flag.Flag) { sized = sized || set.Name == "n" })
+	if !sized {
+		f.n = g.Enough()
 	}
-	if f.asJSON {
-		err = writeDiffJSON(env, d, skipped, f.most)
-	} else {
-		err = writeDiff(env, d, rest[0], rest[1], skipped, f.most)
+	if err := c.generated(g); err != nil {
+		return 0, err
 	}
-	if err != nil || d.Different == 0 {
+	if err := c.write(); err != nil || c.Different == 0 {
 		return exitOK, err
 	}
 	return exitFound, nil
 }
 
-// mention says that a side has faults.
-func mention(env *environment, name string, c *engine.Config) {
-	if n := lint.Faults(lint.Run(c)); n > 0 {
-		_ = term.NewPrinter(env.stderr).Line(0, 4, term.Span{ // there is nowhere else to say it
-			Text: fmt.Sprintf("%s has %s: run readdress lint for details", name, count(n, "error or warning", "errors and warnings")),
-		})
+// loadSide loads manifests, or what convert -to bfe-data writes.
+func loadSide(env *environment, in inputs, name string) (*engine.Config, error) {
+	if !isRewriteData(name) {
+		in.files = list{name}
+		return in.load(env)
 	}
+	data, err := readFile(env, name)
+	if err != nil {
+		return nil, err
+	}
+	c := engine.LoadRewrites(data)
+	for _, p := range c.Problems {
+		if p.Severity == ingress.Error {
+			return nil, fmt.Errorf("%s: %w", name, p)
+		}
+	}
+	return c, nil
+}
+
+var rewriteData = regexp.MustCompile(`^\s*\{\s*"(Version|Config)"`)
+
+// isRewriteData looks at the beginning of a regular file. A pipe would lose it.
+func isRewriteData(name string) bool {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	head, err := io.ReadAll(io.LimitReader(file, 256))
+	return err == nil && rewriteData.Match(head)
+}
+
+// mention reports the objects of a side that are not compared and the listeners
+// that were guessed, and counts its other faults.
+func (f *diffFlags) mention(env *environment, name string, c *engine.Config) {
+	if c.RewritesOnly {
+		for _, p := range first(c.Problems, f.most) {
+			say(env.stderr, "%s: %v", name, p)
+		}
+		say(env.stderr, "%s has only rewrites, so backends, redirects and headers are not compared", name)
+		return
+	}
+	found := lint.Run(c)
+	n := lint.Faults(found)
+	if slices.ContainsFunc(found, func(d lint.Diagnostic) bool { return d.Code == string(gateway.CodeInferred) }) {
+		say(env.stderr, "%s lacks the Gateway of some routes, so their listeners are inferred: run readdress lint for details", name)
+	}
+	for _, d := range found {
+		if d.Unread() {
+			say(env.stderr, "%v: not compared: %s", d.At, d.Message())
+		}
+	}
+	if n > 0 && !f.asJSON {
+		say(env.stderr, "%s has %s: run readdress lint for details", name, count(n, "error or warning", "errors and warnings"))
+	}
+}
+
+// say writes a line for people. It is used where an error cannot be reported, or
+// where a later write would fail too.
+func say(w io.Writer, format string, args ...any) {
+	_ = term.NewPrinter(w).Line(0, 4, term.Span{Text: fmt.Sprintf(format, args...)})
+}
+
+// first returns the first n items, or all if n is 0.
+func first[T any](items []T, n int) []T {
+	if n > 0 && len(items) > n {
+		return items[:n]
+	}
+	return items
 }
 
 // check reports flags that cannot be obeyed. It returns what the requests have in
@@ -109,6 +174,8 @@ func (f *diffFlags) check() (engine.Request, error) {
 		return request, fmt.Errorf("-max %d: write 0 for all, or more", f.most)
 	case f.scheme != "http" && f.scheme != "https":
 		return request, fmt.Errorf("-scheme %q: write http or https", f.scheme)
+	case f.log == "-" && f.urls == "-":
+		return request, errors.New("standard input can be read once: name a file for -urls or -log")
 	case f.log != "" && len(f.hosts) == 0:
 		return request, errors.New("-log requires -host, because access logs do not record the host")
 	}
@@ -120,192 +187,145 @@ func (f *diffFlags) check() (engine.Request, error) {
 	return request, nil
 }
 
-// compare compares what the flags and arguments name, and then generated
-// requests. It returns how many lines of the access log are no requests.
-func (f *diffFlags) compare(env *environment, d *diff.Diff, request engine.Request, urls []string) (skipped int, err error) {
-	one := func(url string) error {
-		r := request
-		r.URL = engine.Absolute(url)
-		return d.Compare(&r)
+// write reports the result. It fails if nothing speaks for or against equality.
+func (c *comparison) write() error {
+	for _, remark := range c.remarks {
+		say(c.env.stderr, "%s", remark)
 	}
-	for _, url := range urls {
-		if err := one(url); err != nil {
-			return 0, err
-		}
+	switch {
+	case c.Requests > c.Unrouted && c.asJSON:
+		return c.writeJSON()
+	case c.Requests > c.Unrouted:
+		return c.writeText()
+	case c.Closed > 0:
+		return errors.New("nothing was compared: both sides answer 500 on every route that was reached: run readdress lint, and name the guards that the proxy enforces with -handled")
+	case c.Unrouted > 0:
+		return errors.New("nothing was compared: no request reached a route on either side: check the hosts and paths, and run readdress lint")
+	case c.Refused > 0:
+		return errors.New("nothing was compared: both sides refuse every request")
 	}
-	if f.urls != "" {
-		if err := f.compareList(env, one); err != nil {
-			return 0, err
-		}
-	}
-	if f.log != "" {
-		if skipped, err = f.compareLog(env, d, request); err != nil {
-			return 0, err
-		}
-	}
-	progress := newProgress(env, int64(f.n))
-	defer progress.Clear()
-	g := diff.NewGenerator(d.A, d.B, f.seed)
-	for i := range f.n {
-		progress.Show(i, "generated requests", int64(i))
-		r := g.Next()
-		r.ListenerPort = f.listenPort
-		if err := d.Compare(&r); err != nil {
-			return 0, err
-		}
-	}
-	return skipped, nil
+	return errors.New("nothing was compared: give URLs, a non-empty -urls or -log file, or -n above 0")
 }
 
-func (f *diffFlags) compareList(env *environment, one func(url string) error) error {
-	in, _, err := open(env, f.urls)
+// A way is an example of one way to differ.
+type way struct {
+	What    string              `json:"what"`
+	Count   int                 `json:"count"`
+	Headers []engine.Header     `json:"headers,omitempty"`
+	A       *engine.Explanation `json:"a"`
+	B       *engine.Explanation `json:"b"`
+	request engine.Request
+}
+
+func (c *comparison) ways() ([]way, error) {
+	ways := []way{}
+	for _, g := range first(c.Groups(), c.most) {
+		r := c.Shorten(g)
+		a, errA := c.A.Explain(&r)
+		b, errB := c.B.Explain(&r)
+		if err := errors.Join(errA, errB); err != nil {
+			return nil, err
+		}
+		ways = append(ways, way{g.What, g.Count, r.Headers, a, b, r})
+	}
+	return ways, nil
+}
+
+// An unreached is a route that no request was routed to.
+type unreached struct {
+	Side    string `json:"side"`
+	Source  string `json:"source"`
+	Pattern string `json:"pattern"`
+}
+
+// reach returns the number of routes on both sides, and those that were not reached.
+func (c *comparison) reach() (routes int, missed []unreached) {
+	for i, side := range []*engine.Config{c.A, c.B} {
+		routes += len(side.Sites)
+		for _, s := range side.Sites {
+			if !c.Reached(s) {
+				missed = append(missed, unreached{c.names[i], s.Entry.Source.String(), s.Entry.Pattern.String()})
+			}
+		}
+	}
+	return routes, missed
+}
+
+func (c *comparison) writeText() error {
+	ways, err := c.ways()
 	if err != nil {
 		return err
 	}
-	defer in.Close()
-	lines := bufio.NewScanner(in)
-	for n := 1; lines.Scan(); n++ {
-		url := strings.TrimSuffix(lines.Text(), "\r")
-		if url == "" || strings.HasPrefix(url, "#") {
-			continue
-		}
-		if err := one(url); err != nil {
-			return fmt.Errorf("%s:%d:1: %w", f.urls, n, err)
-		}
-	}
-	if err := lines.Err(); err != nil {
-		return fmt.Errorf("%s: %w", f.urls, err)
-	}
-	return nil
-}
-
-func (f *diffFlags) compareLog(env *environment, d *diff.Diff, request engine.Request) (skipped int, err error) {
-	in, size, err := open(env, f.log)
-	if err != nil {
-		return 0, err
-	}
-	defer in.Close()
-	progress := newProgress(env, size)
-	defer progress.Clear()
-	log, before := diff.NewLogReader(in), d.Requests
-	for {
-		method, target, err := log.Next()
-		if errors.Is(err, io.EOF) {
-			if d.Requests == before {
-				return 0, fmt.Errorf("%s: no requests found: expected an access log in common or combined format", f.log)
-			}
-			return log.Skipped, nil
-		}
-		if err != nil {
-			return 0, fmt.Errorf("%s: %w", f.log, err)
-		}
-		urls := []string{target}
-		if strings.HasPrefix(target, "/") {
-			urls = urls[:0]
-			for _, host := range f.hosts {
-				urls = append(urls, f.scheme+"://"+host+target)
-			}
-		}
-		understood := true
-		for _, url := range urls {
-			r := request
-			r.Method, r.URL = method, url
-			understood = d.Compare(&r) == nil && understood
-		}
-		if !understood {
-			log.Skipped++
-		}
-		progress.Show(log.Lines, "lines", log.Bytes)
-	}
-}
-
-// newProgress returns a Progress on standard error.
-func newProgress(env *environment, total int64) *term.Progress {
-	if out, ok := env.stderr.(*os.File); ok {
-		return term.NewProgress(out, total)
-	}
-	return nil
-}
-
-// shown returns the ways to differ that are to be shown.
-func shown(d *diff.Diff, most int) (groups []*diff.Group, more int) {
-	groups = d.Groups()
-	if most > 0 && len(groups) > most {
-		return groups[:most], len(groups) - most
-	}
-	return groups, 0
-}
-
-func writeDiff(env *environment, d *diff.Diff, nameA, nameB string, skipped, most int) error {
-	p := term.NewPrinter(env.stdout)
-	groups, more := shown(d, most)
-	for _, g := range groups {
-		a, err := d.A.Explain(&g.Request)
-		if err != nil {
-			return err
-		}
-		b, err := d.B.Explain(&g.Request)
-		if err != nil {
-			return err
-		}
-		title := a.Method + " " + a.URL
-		for _, h := range g.Request.Headers {
-			title += "  " + h.Name + ": " + h.Value
-		}
-		err = p.Line(0, 4, term.Span{Text: "DIFFERENT " + g.What, Style: term.Red}, term.Span{Text: " for " + count(g.Count, "request", "requests") + ", such as "},
-			term.Span{Text: title, Style: term.Bold})
-		if err == nil {
-			err = report.SideBySide(env.stdout, nameA, a, nameB, b)
-		}
-		if err == nil {
-			err = p.Line(0, 0)
-		}
+	p := term.NewPrinter(c.env.stdout)
+	for _, w := range ways {
+		err := cmp.Or(
+			p.Line(0, 4, term.Span{Text: "DIFFERENT " + w.What, Style: term.Red}, term.Span{Text: " for " + count(w.Count, "request", "requests") + ", such as "},
+				term.Span{Text: w.request.String(), Style: term.Bold}),
+			report.SideBySide(c.env.stdout, c.names[0], w.A, c.names[1], w.B),
+			p.Line(0, 0))
 		if err != nil {
 			return err
 		}
 	}
-	if skipped > 0 {
-		fmt.Fprintf(env.stderr, "skipped %s of the access log without a request\n", count(skipped, "line", "lines"))
+	if c.skipped > 0 {
+		say(c.env.stderr, "skipped %s of the access log without a request", count(c.skipped, "line", "lines"))
 	}
-	if d.Different == 0 {
-		return p.Line(0, 4, term.Span{Text: "equal", Style: term.Green}, term.Span{Text: " for " + count(d.Requests, "request", "requests")})
+	c.writeSample(c.env.stdout)
+	if c.Different == 0 {
+		return p.Line(0, 4, term.Span{Text: "equal", Style: term.Green}, term.Span{Text: " for " + count(c.Requests, "request", "requests")})
 	}
-	text := fmt.Sprintf(" for %d of %d requests, in %s", d.Different, d.Requests, count(len(groups)+more, "way", "ways"))
-	if more > 0 {
+	text := fmt.Sprintf(" for %d of %d requests, in %s", c.Different, c.Requests, count(len(c.Groups()), "way", "ways"))
+	if more := len(c.Groups()) - len(ways); more > 0 {
 		text += fmt.Sprintf(", %d of which are not shown: use -max 0 to see all", more)
 	}
 	return p.Line(0, 4, term.Span{Text: "different", Style: term.Red}, term.Span{Text: text})
 }
 
-func writeDiffJSON(env *environment, d *diff.Diff, skipped, most int) error {
-	type way struct {
-		What    string              `json:"what"`
-		Count   int                 `json:"count"`
-		Headers []engine.Header     `json:"headers,omitempty"`
-		A       *engine.Explanation `json:"a"`
-		B       *engine.Explanation `json:"b"`
+// writeSample says what the verdict does not cover.
+func (c *comparison) writeSample(w io.Writer) {
+	routes, missed := c.reach()
+	shown := first(missed, c.most)
+	for _, m := range shown {
+		say(w, "not reached in %s: %s  %s", m.Side, m.Pattern, m.Source)
 	}
-	out := struct {
-		Requests  int   `json:"requests"`
-		Different int   `json:"different"`
-		Skipped   int   `json:"skipped,omitempty"`
-		Ways      []way `json:"ways"`
-	}{d.Requests, d.Different, skipped, []way{}}
-	groups, _ := shown(d, most)
-	for _, g := range groups {
-		a, err := d.A.Explain(&g.Request)
-		if err != nil {
-			return err
-		}
-		b, err := d.B.Explain(&g.Request)
-		if err != nil {
-			return err
-		}
-		a.EscapeBytes()
-		b.EscapeBytes()
-		out.Ways = append(out.Ways, way{g.What, g.Count, g.Request.Headers, a, b})
+	if more := len(missed) - len(shown); more > 0 {
+		say(w, "not reached: %d more: use -max 0 to see all", more)
 	}
-	return writeJSON(env, out)
+	if c.Refused > 0 {
+		say(w, "not compared: %s refused by both sides with 400", count(c.Refused, "request", "requests"))
+	}
+	if c.Closed > 0 {
+		say(w, "not compared: %s refused by both sides with 500", count(c.Closed, "request", "requests"))
+	}
+	text := fmt.Sprintf("this sample of requests reached %d of %s", routes-len(missed), count(routes, "route", "routes"))
+	if c.Unrouted > 0 && c.n == 0 { // generated requests miss on purpose
+		text += fmt.Sprintf("; %s no route on either side", count(c.Unrouted, "request has", "requests have"))
+	}
+	say(w, "%s", text)
+}
+
+func (c *comparison) writeJSON() error {
+	ways, err := c.ways()
+	if err != nil {
+		return err
+	}
+	for _, w := range ways {
+		w.A.EscapeBytes()
+		w.B.EscapeBytes()
+	}
+	routes, missed := c.reach()
+	return writeJSON(c.env, struct {
+		Requests  int         `json:"requests"`
+		Different int         `json:"different"`
+		Unrouted  int         `json:"unrouted,omitempty"`
+		Refused   int         `json:"refused,omitempty"`
+		Closed    int         `json:"closed,omitempty"`
+		Skipped   int         `json:"skipped,omitempty"`
+		Routes    int         `json:"routes"`
+		Reached   int         `json:"reached"`
+		Unreached []unreached `json:"unreached,omitempty"`
+		Ways      []way       `json:"ways"`
+	}{c.Requests, c.Different, c.Unrouted, c.Refused, c.Closed, c.skipped, routes, routes - len(missed), missed, ways})
 }
 
 // count returns a number and its noun.

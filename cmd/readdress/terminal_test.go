@@ -123,7 +123,7 @@ func TestTerminalProgress(t *testing.T) {
 		out = onTerminal(t, 80, nil, args...)
 	}
 	last := out[strings.LastIndexByte(out, '\r')+1:]
-	if want := fmt.Sprintf("equal for %d requests\n", lines); escapeSequence.ReplaceAllString(last, "") != want {
+	if want := fmt.Sprintf("equal for %d requests\n", lines); !strings.HasSuffix(escapeSequence.ReplaceAllString(last, ""), want) || strings.Contains(last, "%") {
 		t.Errorf("at the end stands %q, want %q", last, want)
 	}
 }

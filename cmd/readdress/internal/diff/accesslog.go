@@ -4,54 +4,17 @@ package diff
 // nginx.
 
 import (
-	"bufio"
-	"errors"
-	"io"
 	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 )
 
-// A LogReader reads requests from an access log, one line at a time.
-type LogReader struct {
-	in      *bufio.Reader
-	Lines   int
-	Skipped int   // lines without a request that can be understood
-	Bytes   int64 // that were read
-}
-
-// NewLogReader returns a LogReader of r.
-func NewLogReader(r io.Reader) *LogReader { return &LogReader{in: bufio.NewReaderSize(r, 64<<10)} }
-
-// Next returns the method and the target of the next request. The error is
-// io.EOF at the end.
-func (l *LogReader) Next() (method, target string, err error) {
-	for {
-		line, err := l.in.ReadSlice('\n')
-		l.Bytes += int64(len(line))
-		long := false
-		for errors.Is(err, bufio.ErrBufferFull) { // no server takes so long a target
-			long = true
-			line, err = l.in.ReadSlice('\n')
-			l.Bytes += int64(len(line))
-		}
-		if err != nil && (!errors.Is(err, io.EOF) || len(line) == 0) {
-			return "", "", err
-		}
-		l.Lines++
-		if method, target, ok := parseLine(line); ok && !long {
-			return method, target, nil
-		}
-		l.Skipped++
-	}
-}
-
-// parseLine finds the request in
+// ParseLogLine finds the request in
 //
 //	address ident user [time] "METHOD target HTTP/1.1" status bytes …
-func parseLine(line []byte) (method, target string, ok bool) {
-	_, rest, ok := strings.Cut(string(line), `] "`)
+func ParseLogLine(line string) (method, target string, ok bool) {
+	_, rest, ok := strings.Cut(line, `] "`)
 	if !ok {
 		return "", "", false
 	}

@@ -1,8 +1,6 @@
 package diff
 
 import (
-	"errors"
-	"io"
 	"strings"
 	"testing"
 )
@@ -28,27 +26,10 @@ func TestAccessLog(t *testing.T) {
 		{"", ""},
 		{"nonsense", ""},
 	} {
-		l := NewLogReader(strings.NewReader(c.line + "\n"))
-		method, target, err := l.Next()
+		method, target, ok := ParseLogLine(c.line)
 		got := strings.TrimSpace(method + " " + target)
-		if got != c.want || (err == nil) != (c.want != "") {
-			t.Errorf("%s\n got %q, %v\nwant %q", c.line, got, err, c.want)
+		if got != c.want || ok != (c.want != "") {
+			t.Errorf("%s\n got %q, %v\nwant %q", c.line, got, ok, c.want)
 		}
-		if c.want == "" && (!errors.Is(err, io.EOF) || l.Skipped != 1 || l.Lines != 1) {
-			t.Errorf("%s: %v, %d of %d lines skipped", c.line, err, l.Skipped, l.Lines)
-		}
-	}
-}
-
-// TestAccessLogLongLine wants a line that no server writes to be skipped and the
-// next to be read.
-func TestAccessLogLongLine(t *testing.T) {
-	text := `- - - [x] "GET /` + strings.Repeat("a", 1<<20) + ` HTTP/1.1" 200 1` + "\n" + `- - - [x] "GET /b HTTP/1.1" 200 1`
-	l := NewLogReader(strings.NewReader(text))
-	if _, target, err := l.Next(); target != "/b" || err != nil {
-		t.Errorf("the target is %.20q, %v", target, err)
-	}
-	if l.Skipped != 1 || l.Lines != 2 || l.Bytes != int64(len(text)) {
-		t.Errorf("%d of %d lines skipped, %d of %d bytes", l.Skipped, l.Lines, l.Bytes, len(text))
 	}
 }

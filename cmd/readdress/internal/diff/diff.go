@@ -4,96 +4,114 @@ package diff
 
 import (
 	"cmp"
-	"slices"
+	"net/http"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/route/ingress"
 )
 
 // A Diff compares two configurations. It keeps one request of each way in which
-// they differ, and so needs little memory however many it is asked about.
+// they differ, so its memory does not grow with the number of requests.
 type Diff struct {
-	A, B      *engine.Config
+	A, B *engine.Config
+
 	Requests  int // that were compared
-	Different int
-	groups    map[groupKey]*Group
+	Different int // of Requests
+	Unrouted  int // of Requests: neither side has a route
+	Refused   int // not compared: both sides answer 400
+	Closed    int // not compared: both sides answer 500
+
+	groups  []*Group
+	byWay   map[Way]*Group
+	reached map[*engine.Site]bool
 }
 
-// A Group is one way in which the two differ.
+// A Way is one way in which two configurations differ.
+type Way struct {
+	What string       // the first thing that differs, such as "path"
+	A, B *engine.Site // nil if that side has no route
+}
+
+// A Group is the requests that differ in one way.
 type Group struct {
-	What    string         // the first thing that differs, such as "path"
-	Count   int            // of requests
-	Request engine.Request // the first of them, shortened
-	first   int
+	Way
+	Count   int
+	Request engine.Request // the first of them
 }
-
-// A groupKey tells ways to differ apart: by what differs and by the routes.
-type groupKey struct {
-	what string
-	a, b ingress.Source
-}
-
-// maxGroups is how many ways are kept.
-const maxGroups = 1000
 
 // New returns a Diff of a and b.
 func New(a, b *engine.Config) *Diff {
-	return &Diff{A: a, B: b, groups: make(map[groupKey]*Group)}
+	return &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool)}
 }
 
-// Compare compares what becomes of one request. The error says that its URL is
-// none.
+// Compare compares the answers to one request. It fails if the URL does not parse.
 func (d *Diff) Compare(r *engine.Request) error {
-	key, err := d.key(r)
+	way, status, err := d.run(r)
 	if err != nil {
 		return err
 	}
-	d.Requests++
-	if key.what == "" {
-		return nil
-	}
-	d.Different++
-	g := d.groups[key]
-	if g == nil {
-		if len(d.groups) == maxGroups {
-			return nil
+	d.reached[way.A], d.reached[way.B] = true, true
+	switch {
+	case way.What != "":
+		if d.byWay[way] == nil {
+			d.byWay[way] = &Group{Way: way, Request: *r}
+			d.groups = append(d.groups, d.byWay[way])
 		}
-		g = &Group{What: key.what, Request: *r, first: d.Requests}
-		d.groups[key] = g
+		d.byWay[way].Count++
+		d.Different++
+	case status == http.StatusBadRequest:
+		d.Refused++
+		return nil
+	case status == http.StatusInternalServerError:
+		d.Closed++
+		return nil
+	case status == http.StatusNotFound:
+		d.Unrouted++
 	}
-	g.Count++
+	d.Requests++
 	return nil
 }
 
-// key returns how a and b differ for a request.
-func (d *Diff) key(r *engine.Request) (groupKey, error) {
+// run returns how the two sides differ for a request, and the proxy's own answer
+// if they do not.
+func (d *Diff) run(r *engine.Request) (way Way, status int, err error) {
 	a, err := d.A.Run(r)
 	if err != nil {
-		return groupKey{}, err
+		return way, 0, err
 	}
 	b, err := d.B.Run(r)
 	if err != nil {
-		return groupKey{}, err
+		return way, 0, err
+	}
+	if d.A.RewritesOnly || d.B.RewritesOnly {
+		return Way{rewriteDifference(&a, &b), a.Site, b.Site}, cmp.Or(a.Status, b.Status), nil
 	}
 	oa, ob := outcomeOf(&a), outcomeOf(&b)
-	return groupKey{oa.difference(&ob), source(&a), source(&b)}, nil
+	return Way{oa.difference(&ob), a.Site, b.Site}, a.Status, nil
 }
 
-func source(a *engine.Answer) ingress.Source {
-	if a.Site == nil {
-		return ingress.Source{}
+// rewriteDifference compares only the URLs that are forwarded.
+func rewriteDifference(a, b *engine.Answer) string {
+	if a.Status+b.Status == http.StatusBadRequest { // one refuses what the other forwards
+		return "status"
 	}
-	return a.Site.Entry.Source
+	for _, x := range a.Targets {
+		for _, y := range b.Targets {
+			switch {
+			case x.Weight == 0, y.Weight == 0, x.Invalid, y.Invalid:
+			case x.Host != y.Host:
+				return "host"
+			case x.Path != y.Path:
+				return "path"
+			case x.Query != y.Query:
+				return "query"
+			}
+		}
+	}
+	return ""
 }
 
-// Groups returns the ways in which the two differ, in the order in which they
-// were met, with shortened requests.
-func (d *Diff) Groups() []*Group {
-	var list []*Group
-	for key, g := range d.groups {
-		g.Request = d.shorten(g.Request, key)
-		list = append(list, g)
-	}
-	slices.SortFunc(list, func(a, b *Group) int { return cmp.Compare(a.first, b.first) })
-	return list
-}
+// Groups returns the ways in which the two differ, in the order they were found.
+func (d *Diff) Groups() []*Group { return d.groups }
+
+// Reached reports whether a request was routed to a site of either side.
+func (d *Diff) Reached(s *engine.Site) bool { return d.reached[s] }

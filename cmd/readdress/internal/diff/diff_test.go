@@ -2,7 +2,6 @@ package diff
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"regexp"
 	"strings"
 	"testing"
@@ -96,8 +95,8 @@ func TestDifferences(t *testing.T) {
 				t.Errorf("difference %q for %d of %d requests, want %q", got, d.Different, d.Requests, c.want)
 			}
 			for _, g := range groups {
-				if key, err := d.key(&g.Request); err != nil || key.what != g.What {
-					t.Errorf("%s differs in %q, %v; the shortened request is of %q", g.Request.URL, key.what, err, g.What)
+				if way, _, err := d.run(new(d.Shorten(g))); err != nil || way.What != g.What {
+					t.Errorf("%s differs in %q, %v; the shortened request is of %q", g.Request.URL, way.What, err, g.What)
 				}
 			}
 		})
@@ -113,7 +112,7 @@ func TestShorten(t *testing.T) {
 	if err := d.Compare(&long); err != nil {
 		t.Fatal(err)
 	}
-	got := d.Groups()[0].Request
+	got := d.Shorten(d.Groups()[0])
 	if got.URL != "http://h.example/api" || got.Method != "" || len(got.Headers) != 0 {
 		t.Errorf("shortened to %+v", got)
 	}
@@ -142,7 +141,7 @@ func TestGeneratorRepeats(t *testing.T) {
 }
 
 func TestSample(t *testing.T) {
-	g := &Generator{rng: rand.New(rand.NewPCG(1, 1))}
+	g := NewGenerator(new(engine.Config), new(engine.Config), 1)
 	for _, expression := range []string{
 		`/a(/|$)(.*)`, `/v[0-9]+/x`, `/(foo|bar)?/baz{2,3}`, `/[^/]+/[a-z]{1,5}`, `/\d+\.html`, `/x*y+z?`, `/(?i)abc`,
 	} {

@@ -4,10 +4,13 @@ package diff
 // configurations say.
 
 import (
+	"cmp"
 	"maps"
 	"math/rand/v2"
 	"net/url"
+	"regexp/syntax"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
@@ -23,12 +26,17 @@ type Generator struct {
 	keys    []string // of queries
 	hosts   []string
 	methods []string
+	parsed  map[string]*syntax.Regexp
 	turn    int // how many there were
 	at      int // how many of them were systematic
 }
 
 // A seed is a route: for which requests it is there.
 type seed struct {
+	config       *engine.Config
+	site         *engine.Site
+	scheme, host string // with which it is reached
+
 	pattern route.Pattern
 	when    route.Conditions
 	paths   []string // of its actions, in their order
@@ -37,14 +45,23 @@ type seed struct {
 	cors    *ingress.CORS
 }
 
+// withPort adds the port of the route's listener to a host, if a URL has to name it.
+func (s *seed) withPort(host string) string {
+	if s.site == nil || s.site.Port == 0 || strings.Contains(host, ":") {
+		return host
+	}
+	return host + ":" + strconv.Itoa(s.site.Port)
+}
+
 // NewGenerator returns a generator for what a and b say.
 func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
-	g := &Generator{rng: rand.New(rand.NewPCG(seedNumber, 0))}
-	keys, hosts, methods := map[string]bool{"a": true}, map[string]bool{}, map[string]bool{"GET": true, "POST": true, "PATCH": true} // the last is seldom named
+	g := &Generator{rng: rand.New(rand.NewPCG(seedNumber, 0)), parsed: make(map[string]*syntax.Regexp)}
+	keys, hosts, methods := map[string]bool{"a": true}, map[string]bool{}, map[string]bool{"GET": true, "POST": true, "PROPFIND": true} // no HTTPRoute can name the last
 	for _, c := range []*engine.Config{a, b} {
 		for _, s := range c.Sites {
 			e := s.Entry
-			from := seed{pattern: e.Pattern, when: e.When, cors: e.CORS}
+			from := seed{config: c, site: s, pattern: e.Pattern, when: e.When, cors: e.CORS}
+			from.host = from.withPort(host(e.Pattern.Host, 0))
 			hosts[e.Pattern.Host] = true
 			for _, m := range e.When.Methods {
 				methods[m] = true
@@ -68,7 +85,7 @@ func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
 	g.hosts = slices.Sorted(maps.Keys(hosts))
 	g.methods = slices.Sorted(maps.Keys(methods))
 	if len(g.routes) == 0 {
-		g.routes = []seed{{}}
+		g.routes, g.hosts = []seed{{config: a, host: host("", 0)}}, []string{""}
 	}
 	return g
 }
@@ -81,7 +98,7 @@ func (g *Generator) Next() engine.Request {
 	if v := g.at / len(g.routes); g.turn%2 == 1 && v < len(variants) {
 		s := &g.routes[g.at%len(g.routes)]
 		g.at++
-		return g.request(s, "", host(s.pattern.Host, 0), variants[v](g.path(&s.pattern)), "", false)
+		return g.request(s, s.scheme, s.host, variants[v](g.path(&s.pattern)), "", false)
 	}
 	s := &g.routes[g.rng.IntN(len(g.routes))]
 	if s.url != "" && g.rng.IntN(3) == 0 {
@@ -102,7 +119,7 @@ func (g *Generator) Next() engine.Request {
 	if len(s.queries) > 0 && g.rng.IntN(2) == 0 {
 		query = strings.TrimPrefix(query+"&"+g.pick(s.queries), "&")
 	}
-	return g.request(s, "", name, path, query, true)
+	return g.request(s, "", s.withPort(name), path, query, true)
 }
 
 func (g *Generator) pick(list []string) string { return list[g.rng.IntN(len(list))] }
@@ -119,29 +136,30 @@ func (g *Generator) request(s *seed, scheme, host, path, query string, random bo
 		scheme = []string{"http", "https"}[g.rng.IntN(2)]
 	}
 	if len(s.when.Methods) > 0 && maybe() {
-		r.Method = s.when.Methods[0]
+		r.Method = g.pick(s.when.Methods)
 	} else if random {
 		r.Method = g.pick(g.methods)
 	}
-	headers, cookies := s.when.Headers, s.when.Cookies
+	headers, cookies, params := s.when.Headers, s.when.Cookies, s.when.Query
 	if random && g.rng.IntN(4) == 0 { // another route may come before this one by what it asks for
 		other := &g.routes[g.rng.IntN(len(g.routes))].when
-		headers, cookies = slices.Concat(headers, other.Headers), slices.Concat(cookies, other.Cookies)
+		headers, cookies, params = slices.Concat(headers, other.Headers), slices.Concat(cookies, other.Cookies), slices.Concat(params, other.Query)
 	}
-	for _, c := range headers {
+	for _, c := range g.onePerName(headers) {
 		if value, ok := g.value(c, maybe()); ok {
 			r.Headers = append(r.Headers, engine.Header{Name: c.Name, Value: value})
 		}
 	}
-	for _, c := range cookies {
-		if value, ok := g.value(c, maybe()); ok {
+	for _, c := range g.onePerName(cookies) {
+		sent := slices.ContainsFunc(r.Headers, func(h engine.Header) bool { return h.Name == "Cookie" && strings.Contains(h.Value, c.Name+"=") })
+		if value, ok := g.value(c, maybe()); ok && !sent {
 			r.Headers = append(r.Headers, engine.Header{Name: "Cookie", Value: c.Name + "=" + value})
 		}
 	}
 	if s.cors != nil && maybe() {
 		g.crossOrigin(&r, s.cors)
 	}
-	for _, c := range s.when.Query {
+	for _, c := range g.onePerName(params) {
 		if value, ok := g.value(c, maybe()); ok {
 			query = strings.TrimPrefix(query+"&"+url.QueryEscape(c.Name)+"="+url.QueryEscape(value), "&")
 		}
@@ -153,6 +171,15 @@ func (g *Generator) request(s *seed, scheme, host, path, query string, random bo
 	return r
 }
 
+// onePerName picks one of the conditions on each name. The value for the
+// strictest of them usually meets the others.
+func (g *Generator) onePerName(list []route.Condition) []route.Condition {
+	list = slices.Clone(list)
+	g.rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+	slices.SortStableFunc(list, func(a, b route.Condition) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(list, func(a, b route.Condition) bool { return a.Name == b.Name })
+}
+
 // value returns one for which a condition holds or, if that is not to be,
 // perhaps one for which it does not. ok is false where there is none.
 func (g *Generator) value(c route.Condition, holds bool) (value string, ok bool) {
@@ -160,16 +187,20 @@ func (g *Generator) value(c route.Condition, holds bool) (value string, ok bool)
 	case c.Test == route.Absent:
 		return "x", !holds
 	case !holds:
-		return "x", c.Test != route.Present && g.rng.IntN(2) == 0
+		near, _ := g.value(c, true)
+		return g.pick([]string{"x", "", near + "x", "x" + near, strings.ToUpper(near)}), g.rng.IntN(2) == 0
 	case c.Test == route.Present:
 		return "x", true
 	case c.Test == route.BeginsWith:
-		return c.Value + "x", true
+		return c.Value + g.pick([]string{"", "x"}), true
 	case c.Test == route.Matches:
 		return g.text(c.Value), true
 	}
 	return c.Value, true
 }
+
+// unlisted is the variant of a wildcard host that no other route is likely to name.
+const unlisted = 5
 
 // host returns a name that a pattern's host stands for, or nearly so.
 func host(pattern string, variant int) string {
@@ -189,6 +220,8 @@ func host(pattern string, variant int) string {
 		return "a." + name
 	case 4:
 		return name + "."
+	case unlisted:
+		return strings.Replace(cmp.Or(pattern, "*.invalid"), "*", "unlisted", 1)
 	}
 	return name
 }
@@ -201,7 +234,7 @@ func (g *Generator) path(p *route.Pattern) string {
 	if p.Path == "" {
 		return "/"
 	}
-	return p.Path
+	return pathBytes.Replace(p.Path)
 }
 
 // variants are paths beside a path: on it, below it, next to it, and the same in

@@ -8,8 +8,8 @@ import (
 	"unicode"
 )
 
-// maxSample is how many bytes a sample has, about.
-const maxSample = 64
+// maxSample is the length beyond which a sample repeats only what it has to.
+const maxSample = 256
 
 // sample returns a path that an expression matches, with a slash at its
 // beginning.
@@ -27,19 +27,20 @@ var pathBytes = strings.NewReplacer(" ", "%20", "?", "%3F", "#", "%23")
 // text returns a text that an expression matches. It does not look at assertions
 // in the middle.
 func (g *Generator) text(expression string) string {
-	re, err := syntax.Parse(expression, syntax.Perl)
-	if err != nil {
-		return ""
+	re := g.parsed[expression]
+	if re == nil {
+		var err error
+		if re, err = syntax.Parse(expression, syntax.Perl); err != nil {
+			return ""
+		}
+		g.parsed[expression] = re
 	}
 	var b strings.Builder
-	g.write(&b, re.Simplify())
+	g.write(&b, re)
 	return b.String()
 }
 
 func (g *Generator) write(b *strings.Builder, re *syntax.Regexp) {
-	if b.Len() > maxSample {
-		return
-	}
 	switch re.Op {
 	case syntax.OpLiteral:
 		for _, r := range re.Rune {
@@ -56,16 +57,29 @@ func (g *Generator) write(b *strings.Builder, re *syntax.Regexp) {
 	case syntax.OpAlternate:
 		g.write(b, re.Sub[g.rng.IntN(len(re.Sub))])
 	case syntax.OpQuest:
-		if g.rng.IntN(2) == 0 {
-			g.write(b, re.Sub[0])
+		g.repeat(b, re.Sub[0], 0, 1)
+	case syntax.OpStar:
+		g.repeat(b, re.Sub[0], 0, -1)
+	case syntax.OpPlus:
+		g.repeat(b, re.Sub[0], 1, -1)
+	case syntax.OpRepeat:
+		g.repeat(b, re.Sub[0], re.Min, re.Max)
+	}
+}
+
+// repeat writes re from least to most times, and favours these two. A most of -1
+// is no limit.
+func (g *Generator) repeat(b *strings.Builder, re *syntax.Regexp, least, most int) {
+	if most < 0 {
+		most = least + 3
+	}
+	for i := range []int{least, most, least + g.rng.IntN(most-least+1)}[g.rng.IntN(3)] {
+		before := b.Len()
+		if i >= least && before > maxSample {
+			return
 		}
-	case syntax.OpStar, syntax.OpPlus:
-		n := g.rng.IntN(4)
-		if re.Op == syntax.OpPlus {
-			n++
-		}
-		for range n {
-			g.write(b, re.Sub[0])
+		if g.write(b, re); b.Len() == before { // nested empty loops would take exponential time
+			return
 		}
 	}
 }
@@ -84,7 +98,7 @@ func (g *Generator) class(b *strings.Builder, ranges []rune) {
 		}
 	}
 	i := g.rng.IntN(len(ranges)/2) * 2
-	writeRune(b, ranges[i]+rune(g.rng.IntN(int(min(ranges[i+1]-ranges[i], maxSample)+1))))
+	writeRune(b, ranges[i]+rune(g.rng.IntN(int(min(ranges[i+1]-ranges[i], 64)+1))))
 }
 
 // writeRune writes what is no control character.

@@ -12,13 +12,13 @@ import (
 // maxTries bounds the work for one request.
 const maxTries = 500
 
-// shorten takes away whatever leaves the difference as it is.
-func (d *Diff) shorten(r engine.Request, key groupKey) engine.Request {
-	tries := 0
+// Shorten returns the simplest request it can find that belongs to g.
+func (d *Diff) Shorten(g *Group) engine.Request {
+	r, tries := g.Request, 0
 	keeps := func(candidate engine.Request) bool {
 		tries++
-		got, err := d.key(&candidate)
-		return err == nil && got == key
+		got, _, err := d.run(&candidate)
+		return err == nil && got == g.Way
 	}
 	for again := true; again; {
 		again = false

@@ -25,6 +25,9 @@ import (
 
 // A Config is what manifests compile to. It does not change.
 type Config struct {
+	// RewritesOnly is set if the configuration says nothing about backends.
+	RewritesOnly bool
+
 	Set        *manifests.Set
 	Decisions  []ingress.Decision
 	Problems   []ingress.Problem

@@ -24,6 +24,15 @@ type Request struct {
 	Key          string // by which a backend is picked; "": none is
 }
 
+// String returns the method, URL and headers in one line.
+func (r *Request) String() string {
+	text := r.method() + " " + r.URL
+	for _, h := range r.Headers {
+		text += "  " + h.Name + ": " + h.Value
+	}
+	return text
+}
+
 // A Header is a header field.
 type Header struct {
 	Name  string `json:"name"`

@@ -148,6 +148,15 @@ func Faults(list []Diagnostic) int {
 	return n
 }
 
+// Unread reports whether d is about an object whose routes are missing altogether.
+func (d *Diagnostic) Unread() bool {
+	switch ingress.Code(d.Code) {
+	case ingress.CodeUnmatched, ingress.CodeUnregistered, manifests.CodeKind, manifests.CodeObject, manifests.CodeValue, manifests.CodeDuplicate:
+		return d.Level != ingress.Note
+	}
+	return false
+}
+
 // Message returns what stands behind the code.
 func (d *Diagnostic) Message() string {
 	var b strings.Builder
