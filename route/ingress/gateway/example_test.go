@@ -71,7 +71,7 @@ func ExampleWrite() {
 		},
 		{
 			Source: canary, Pattern: route.Pattern{Host: "shop.example.com", Path: "/app"}, Backends: backends,
-			When: route.Conditions{Cookies: []route.Condition{{Name: "canary", Value: "always"}}},
+			When: route.Conditions{Cookies: []route.Condition{{Name: "stable", Test: route.Absent}}},
 		},
 	}, &gateway.WriteOptions{Parents: []gateway.ParentRef{{Name: "public"}}})
 	text, err := json.MarshalIndent(routes[0], "", "  ")
@@ -131,7 +131,7 @@ func ExampleWrite() {
 	//     ]
 	//   }
 	// }
-	// error: Ingress shop/web rules[0].paths[0] (canary): gateway-unsayable: the entry cannot be expressed as an HTTPRoute and is left out: cookies cannot be matched
+	// error: Ingress shop/web rules[0].paths[0] (canary): gateway-unsayable: the entry cannot be expressed as an HTTPRoute and is left out: cookies cannot be matched, except for the exact value of one
 }
 
 func ExampleAttach() {

@@ -49,7 +49,7 @@ func readPath(at field, m PathMatch, host string, c *ingress.Cluster) route.Patt
 	case !parses(at, p.Path):
 		at.cause(&ingress.LeftOutError{Pattern: p})
 	default:
-		p.Path = regex.Whole(p.Path)
+		p.Path = regex.Whole(unanchored(p.Path))
 		validate(at, p, route.Conditions{}, c)
 	}
 	return p
@@ -69,7 +69,7 @@ func readConditions(at field, list []ValueMatch, kind valueKind, c *ingress.Clus
 		switch v.Type {
 		case matchExact, "":
 		case matchRegex:
-			cond.Test = route.Matches
+			cond.Test, cond.Value = route.Matches, unanchored(v.Value)
 			parses(at.in(".value"), v.Value)
 		default:
 			at.in(".type").badMatch("type %.64q is unknown: write Exact or RegularExpression", v.Type)

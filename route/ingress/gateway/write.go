@@ -35,14 +35,25 @@ type WriteOptions struct {
 // out with an error ([CodeUnsayable]). A smaller difference, such as a priority
 // that the API cannot express, is a warning ([CodeApproximate]), and so is a
 // setting that belongs in another object ([CodeElsewhere]).
+//
+// An entry whose backends are all invalid, as those of a path with an unhandled
+// guard are, becomes a rule that answers 500, with a wider match if need be. The
+// routes use only fields of the API's standard channel.
 func Write(entries []ingress.Entry, opts *WriteOptions) ([]*HTTPRoute, []ingress.Problem) {
 	w := writer{
 		Report: dialect.Report{Out: new(ingress.Translation)}, opts: cmp.Or(opts, new(WriteOptions)),
 		byKey: make(map[groupKey]*group), byHost: make(map[string][]*group), catchAll: make(map[string]bool), names: make(map[string]int),
 	}
 	_, rank := export.Order(entries, nil)
+	owners := prefixOwners(entries, rank)
 	for i := range entries {
-		w.add(&draft{Entry: &entries[i], rank: rank[i]})
+		w.add(&draft{Entry: &entries[i], rank: rank[i], taken: func(prefix string) bool {
+			owner, ok := owners[hostPrefix(entries[i].Pattern.Host, prefix)]
+			return ok && owner < rank[i]
+		}})
+	}
+	for _, same := range w.byHost {
+		w.addPrefixes(same)
 	}
 	for _, g := range w.groups {
 		if len(g.drafts) > 0 {
@@ -90,13 +101,16 @@ func (w *writer) add(d *draft) {
 	if !hostname.IsLabel(key.namespace) {
 		d.fail("%.64q is not a valid namespace", key.namespace)
 	}
-	g := w.byKey[key]
-	if g == nil && d.failure == nil {
+	g, placed := w.byKey[key], d.failure == nil
+	if g == nil && placed {
 		g = &group{groupKey: key, first: d.Source}
 		w.byKey[key], w.byHost[key.host] = g, append(w.byHost[key.host], g)
 		w.groups = append(w.groups, g)
 	}
-	if d.writeRules(w.opts.Sections); d.failure != nil {
+	if d.writeRules(w.opts.Sections); d.failure != nil && placed && d.isClosed() {
+		d = w.keepClosed(d)
+	}
+	if d.failure != nil {
 		w.Out.Problems = append(w.Out.Problems, *d.failure)
 		return
 	}
@@ -145,6 +159,7 @@ func (w *writer) checkOrder(groups []*group) {
 func (w *writer) writeGroup(g *group) {
 	// The first rule wins a tie, which is as much of a priority as the API has.
 	slices.SortStableFunc(g.drafts, func(a, b *draft) int { return cmp.Compare(b.Pattern.Priority, a.Pattern.Priority) })
+	sortExpressions(g.drafts)
 	if !slices.ContainsFunc(g.drafts, func(d *draft) bool { return d.When.Scheme != "" }) {
 		w.writeRoutes(g, g.name(), w.opts.Parents, g.drafts)
 		return

@@ -44,6 +44,7 @@ func (d *draft) follow(rules []rewrite.Rule, hook rewrite.Hook) (t target) {
 	p := d.matched
 	defaultPort := false // SetPort drops a port that is the default of the current scheme
 	for _, r := range export.InOrder(rules) {
+		before := p
 		switch op, args := r.Action.Op(), r.Action.Args(); {
 		case r.Hook != hook:
 			d.failAt(r.Origin, "no filter runs at %v", r.Hook)
@@ -66,7 +67,7 @@ func (d *draft) follow(rules []rewrite.Rule, hook rewrite.Hook) (t target) {
 				d.failAt(r.Origin, "%.200s: a filter can only replace the whole host", r.Action)
 			}
 			t.host = rest + strings.TrimPrefix(args[1], ".")
-		case !p.apply(r.Action):
+		case !p.apply(r.Action) && !d.applyToOwnPaths(&p, before, r.Action):
 			d.failAt(r.Origin, "%.200s: a filter can only replace the whole path or the matched prefix", r.Action)
 		}
 	}
@@ -79,6 +80,19 @@ func (d *draft) follow(rules []rewrite.Rule, hook rewrite.Hook) (t target) {
 	}
 	t.path = p.modifier(d.matched.Path)
 	return t
+}
+
+// applyToOwnPaths sets p to what a trim makes of before, without the prefixes whose
+// requests other entries take. One middleware often strips those of several paths.
+func (d *draft) applyToOwnPaths(p *path, before path, a rewrite.Action) bool {
+	trim := map[rewrite.Op]func(...string) rewrite.Action{rewrite.OpTrimPathPrefix: rewrite.TrimPathPrefix, rewrite.OpTrimPathText: rewrite.TrimPathText}[a.Op()]
+	if trim == nil || before.opaque || before.Exact || before.Path != d.matched.Path {
+		return false
+	}
+	*p = before
+	p.differs(a.Op() == rewrite.OpTrimPathText, "the prefixes of other paths are no longer stripped where they end inside a segment")
+	own := slices.DeleteFunc(a.Args(), func(prefix string) bool { return !export.Prefix(prefix).Contains(p.Path) && d.taken(prefix) })
+	return len(own) == 0 || p.apply(trim(own...))
 }
 
 // hostname returns the API's form of a host, which may be empty.

@@ -22,8 +22,9 @@ import (
 // failure, and only the first is reported.
 type draft struct {
 	*ingress.Entry
-	rank     int  // its position in a table
-	matched  path // what its match accepts; opaque for a regular expression
+	rank     int                      // its position in a table
+	matched  path                     // what its match accepts; opaque for a regular expression
+	taken    func(prefix string) bool // whether an earlier entry gets all requests below it
 	rules    []Rule
 	warnings []ingress.Problem
 	failure  *ingress.Problem
@@ -59,10 +60,53 @@ func (d *draft) match(sections map[string]string) Match {
 		d.fail("scheme %.64q is unknown: write http or https", s)
 	case s != "" && (sections["http"] == "" || sections["https"] == ""):
 		d.fail("a route for %s alone needs listeners: name those for http and for https in WriteOptions.Sections", s)
-	case len(d.When.Cookies) > 0:
-		d.fail("cookies cannot be matched")
 	}
-	return Match{Path: path, Headers: d.valueMatches(d.When.Headers, headerKind), QueryParams: d.valueMatches(d.When.Query, paramKind)}
+	headers := slices.Concat(d.When.Headers, d.cookieCondition())
+	return Match{Path: path, Headers: d.valueMatches(headers, headerKind), QueryParams: d.valueMatches(d.When.Query, paramKind)}
+}
+
+// cookieCondition returns the entry's condition on a cookie as one on the Cookie
+// header, which a match can name only once. If a request repeats the cookie, any
+// of its values can match, where a table tests the first.
+func (d *draft) cookieCondition() []route.Condition {
+	if len(d.When.Cookies) == 0 {
+		return nil
+	}
+	c := d.When.Cookies[0]
+	if len(d.When.Cookies) > 1 || c.Test != route.Equals || strings.Contains(c.Value, ";") {
+		d.fail("cookies cannot be matched, except for the exact value of one")
+	}
+	return []route.Condition{{Name: "Cookie", Test: route.Matches, Value: `(.*;)?\s*` + regexp.QuoteMeta(c.Name+"="+c.Value) + `\s*(;.*)?`}}
+}
+
+// anchored makes an expression for whole values mean the same to an implementation
+// that searches with it.
+func anchored(expression string) string {
+	re, err := regex.Parse(expression)
+	switch {
+	case err != nil:
+		return expression
+	case regex.HasAlternatives(expression), strings.Contains(expression, `\Q`):
+		return "^" + regex.Enclose(expression) + "$"
+	case !re.EndAnchored():
+		expression += "$"
+	}
+	if !re.Anchored() {
+		expression = "^" + expression
+	}
+	return expression
+}
+
+// unanchored is the inverse of anchored. Without the anchors, a table can index an
+// expression by its literal beginning.
+func unanchored(expression string) string {
+	for _, ends := range [][2]string{{"^(?:", ")$"}, {"^", "$"}} {
+		inner, ok := strings.CutPrefix(strings.TrimSuffix(expression, ends[1]), ends[0])
+		if ok && inner != "" && anchored(inner) == expression {
+			return inner
+		}
+	}
+	return expression
 }
 
 // pathMatch prefers a prefix to a regular expression if the two are equivalent,
@@ -106,6 +150,7 @@ func (d *draft) prefixMatch(prefix, note string) PathMatch {
 }
 
 func (d *draft) regexMatch(expression string) PathMatch {
+	expression = anchored(expression)
 	d.check(checkLength(expression, maxPath))
 	d.matched.opaque = true
 	d.warn(CodeApproximate, "path %.64q becomes a RegularExpression, whose syntax and precedence depend on the implementation", d.Pattern.Path)
@@ -144,6 +189,9 @@ func (d *draft) valueMatches(list []route.Condition, kind valueKind) (out []Valu
 			m.Value = kind.anything
 		case c.Test != route.Matches:
 			d.fail("%s %.64q cannot be required to be absent", kind.name, c.Name)
+		}
+		if m.Type == matchRegex {
+			m.Value = anchored(m.Value)
 		}
 		_, err := kind.check(m.Name, m.Value)
 		d.check(err)

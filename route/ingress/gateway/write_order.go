@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
@@ -26,13 +27,46 @@ func forScheme(drafts []*draft, scheme string) []*draft {
 	})
 }
 
+// sortExpressions puts the regular expressions among drafts in a table's order,
+// because the API does not rank them by length. The other drafts stay in place.
+func sortExpressions(drafts []*draft) {
+	sorted := slices.DeleteFunc(slices.Clone(drafts), func(d *draft) bool { return !d.matched.opaque })
+	slices.SortFunc(sorted, func(a, b *draft) int { return a.rank - b.rank })
+	for i, d := range drafts {
+		if d.matched.opaque {
+			drafts[i], sorted = sorted[0], sorted[1:]
+		}
+	}
+}
+
+func hostPrefix(host, prefix string) route.Pattern {
+	return route.Pattern{Host: host, Path: prefix}.Canonical()
+}
+
+// prefixOwners returns the rank of the first entry that takes all requests for
+// each host and prefix.
+func prefixOwners(entries []ingress.Entry, rank []int) map[route.Pattern]int {
+	owners := make(map[route.Pattern]int)
+	for i := range entries {
+		d, p := draft{Entry: &entries[i]}, entries[i].Pattern
+		if d.isConditional() || d.When.Scheme != "" || p.Type != route.Prefix && p.Type != route.TextPrefix {
+			continue
+		}
+		key := hostPrefix(p.Host, p.Path)
+		if first, ok := owners[key]; !ok || rank[i] < first {
+			owners[key] = rank[i]
+		}
+	}
+	return owners
+}
+
 // specificity returns the numbers by which the API ranks matches, highest first.
 func (d *draft) specificity() []int {
 	length := len(d.matched.Text)
 	if d.matched.Exact {
 		length = math.MaxInt
 	}
-	return []int{length, min(len(d.When.Methods), 1), len(d.When.Headers), len(d.When.Query)}
+	return []int{length, min(len(d.When.Methods), 1), len(d.When.Headers) + len(d.When.Cookies), len(d.When.Query)}
 }
 
 // findOvertaken maps each draft of one host and listener to one that a table

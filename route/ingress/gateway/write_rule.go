@@ -21,18 +21,11 @@ func (d *draft) writeRules(sections map[string]string) {
 	} else {
 		rule.Filters = d.rewriteFilter(d.Rules, rewrite.AfterLocation)
 		rule.BackendRefs = d.backendRefs(len(rule.Filters) > 0)
+		rule.Timeouts = d.timeouts()
 	}
-	rule.Filters = append(rule.Filters, d.headerFilters(d.RequestHeaders, d.ResponseHeaders)...)
-	if d.MaxBodySize != 0 {
-		d.warn(CodeElsewhere, "an HTTPRoute cannot limit the body size: use a policy of the implementation")
-	}
-	if len(d.Back) > 0 {
-		d.warn(CodeElsewhere, "an HTTPRoute cannot reverse-map Location and Set-Cookie: use a policy of the implementation")
-	}
-	//lint:ignore SA1019 dropping them has to be reported
-	if len(d.ExtraDirectives) > 0 {
-		d.warn(CodeElsewhere, "extra directives are not converted")
-	}
+	response := slices.Concat(d.CORS.Cut(d.ResponseHeaders))
+	rule.Filters = slices.Concat(rule.Filters, d.headerFilters(d.RequestHeaders, response), d.corsFilter())
+	d.reportSettings()
 	for _, m.Method = range d.When.Methods {
 		d.check(checkMethod(m.Method))
 		rule.Matches = []Match{m}
@@ -48,7 +41,7 @@ func (d *draft) writeRules(sections map[string]string) {
 
 // isConditional reports whether the entry's match has more than a path.
 func (d *draft) isConditional() bool {
-	return len(d.When.Methods)+len(d.When.Headers)+len(d.When.Query) > 0
+	return len(d.When.Methods)+len(d.When.Headers)+len(d.When.Cookies)+len(d.When.Query) > 0
 }
 
 // backendRefs returns nothing if all backends are invalid. An implementation
@@ -57,7 +50,7 @@ func (d *draft) backendRefs(rewritten bool) (refs []BackendRef) {
 	if len(d.Backends) == 0 {
 		return nil
 	}
-	if !slices.ContainsFunc(d.Backends, func(b ingress.Backend) bool { return !b.Invalid }) {
+	if d.isClosed() {
 		if _, err := reference(&d.Backends[0]); err == nil {
 			d.warn(CodeApproximate, "all backends are invalid, so the rule has none and answers 500: a path with an unsupported guard stays closed")
 		}
@@ -83,8 +76,12 @@ func (d *draft) backendRef(b *ingress.Backend, rewritten bool) BackendRef {
 	if b.Scheme == "https" || b.CASecret != "" || b.SNI != "" {
 		d.warn(CodeElsewhere, "Service %.64s is reached over TLS: write a BackendTLSPolicy", ref.Name)
 	}
-	if b.Invalid {
-		d.warn(CodeApproximate, "Service %.64s does not resolve here, but may in the implementation", ref.Name)
+	if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
+		d.warn(CodeElsewhere, "Service %.64s expects HTTP/2: set appProtocol on its port, such as kubernetes.io/h2c", ref.Name)
+	}
+	if b.Invalid { // the Service may exist, and be guarded
+		ref.Name = fmt.Sprintf("%.48s-is-closed", ref.Name)
+		d.warn(CodeApproximate, "Service %.64s is invalid or has an unsupported guard: its share goes to the missing Service %s, and so answers 500", b.Service.Name, ref.Name)
 	}
 	if ref.Filters = d.rewriteFilter(b.Rules, rewrite.Forward); rewritten && len(ref.Filters) > 0 {
 		d.fail("the URL is rewritten for all backends and again for Service %.64s", ref.Name)

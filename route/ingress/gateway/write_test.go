@@ -93,14 +93,14 @@ func TestWritePaths(t *testing.T) {
 		{regex("/(?i)app(/|$)(.*)"), []rewrite.Action{rewrite.RewritePath("(?i)^/app(/|$)(.*)", "/$2")}, "PathPrefix /app ReplacePrefixMatch /", []ingress.Code{approximate}},
 		{regex("/(?i)app(/|$)(.*)"), []rewrite.Action{rewrite.RewritePath("^(?i)/app(/|$)(.*)", "/$2")}, "PathPrefix /app ReplacePrefixMatch /", []ingress.Code{approximate}},
 		{regex("/(?i)app(/|$)(.*)"), []rewrite.Action{rewrite.RewritePath("^/(?i)app(/|$)(.*)", "/$2")}, "PathPrefix /app ReplacePrefixMatch /", []ingress.Code{approximate}},
-		{regex("/(?i)app(/|$)(.*)"), nil, "RegularExpression /(?i)app(/|$)(.*).*", []ingress.Code{approximate}},
+		{regex("/(?i)app(/|$)(.*)"), nil, "RegularExpression ^/(?i)app(/|$)(.*).*$", []ingress.Code{approximate}},
 		{regex("^/app(/|$)"), nil, "PathPrefix /app", nil},
 		{text("/app"), []rewrite.Action{rewrite.TrimPathText("/app")}, "PathPrefix /app ReplacePrefixMatch /", []ingress.Code{approximate}},
 		{text("/app/"), []rewrite.Action{rewrite.TrimPathText("/app")}, "PathPrefix /app/ ReplacePrefixMatch /", []ingress.Code{approximate}},
 		{text("/"), []rewrite.Action{rewrite.AddPathPrefix("/x")}, "PathPrefix / ReplacePrefixMatch /x", nil},
-		{text("/app"), nil, "RegularExpression /app.*", []ingress.Code{approximate}},
-		{regex("/a/[0-9]+"), nil, "RegularExpression /a/[0-9]+.*", []ingress.Code{approximate}},
-		{regex("/a/[0-9]+"), []rewrite.Action{rewrite.SetPath("/x")}, "RegularExpression /a/[0-9]+.* ReplaceFullPath /x", []ingress.Code{approximate}},
+		{text("/app"), nil, "RegularExpression ^/app.*$", []ingress.Code{approximate}},
+		{regex("/a/[0-9]+"), nil, "RegularExpression ^/a/[0-9]+.*$", []ingress.Code{approximate}},
+		{regex("/a/[0-9]+"), []rewrite.Action{rewrite.SetPath("/x")}, "RegularExpression ^/a/[0-9]+.*$ ReplaceFullPath /x", []ingress.Code{approximate}},
 	} {
 		t.Run(fmt.Sprint(c.pattern, c.actions), func(t *testing.T) {
 			routes, problems := gateway.Write([]ingress.Entry{entry(c.pattern, c.actions...)}, nil)
@@ -186,7 +186,7 @@ func TestUnsayable(t *testing.T) {
 		"location address":   redirect(ingress.Redirect{Location: "https://10.0.0.1/"}),
 		"redirect regex":     redirect(ingress.Redirect{Rules: []rewrite.Rule{{Action: rewrite.RewritePath("^/a/([0-9]+)", "/$1")}}}),
 		"redirect address":   redirect(ingress.Redirect{Rules: []rewrite.Rule{{Action: rewrite.SetHostname("10.0.0.1")}}}),
-		"cookie":             with(func(e *ingress.Entry) { e.When.Cookies = []route.Condition{{Name: "a"}} }),
+		"cookie":             with(func(e *ingress.Entry) { e.When.Cookies = []route.Condition{{Name: "a", Test: route.Absent}} }),
 		"absent":             with(func(e *ingress.Entry) { e.When.Headers = []route.Condition{{Name: "a", Test: route.Absent}} }),
 		"empty value":        with(func(e *ingress.Entry) { e.When.Query = []route.Condition{{Name: "a"}} }),
 		"method":             with(func(e *ingress.Entry) { e.When.Methods = []string{"PURGE"} }),
@@ -233,7 +233,7 @@ func TestWriteWarnings(t *testing.T) {
 		"one invalid": {func(e *ingress.Entry) {
 			e.Backends = append(e.Backends, e.Backends[0])
 			e.Backends[0].Invalid = true
-		}, gateway.CodeApproximate, "does not resolve here"},
+		}, gateway.CodeApproximate, "missing Service web-is-closed"},
 		"hostname": {func(e *ingress.Entry) { e.Rules = []rewrite.Rule{{Action: rewrite.SetHostname("x.y")}} }, gateway.CodeApproximate, "port"},
 		"status": {func(e *ingress.Entry) {
 			e.Redirect = &ingress.Redirect{Status: 300, ListenerPort: true, Rules: []rewrite.Rule{{Action: rewrite.SetPath("/x")}}}
@@ -291,7 +291,7 @@ func TestWriteConditions(t *testing.T) {
 	assert.Empty(t, problems)
 	m := routes[0].Rules[0].Matches[0]
 	assert.Equal(t, []gateway.ValueMatch{
-		{Type: "RegularExpression", Name: "A", Value: ".*"}, {Type: "RegularExpression", Name: "B", Value: `x\..*`}, {Type: "RegularExpression", Name: "C", Value: "y+"},
+		{Type: "RegularExpression", Name: "A", Value: "^.*$"}, {Type: "RegularExpression", Name: "B", Value: `^x\..*$`}, {Type: "RegularExpression", Name: "C", Value: "^y+$"},
 	}, m.Headers)
 	assert.Equal(t, []gateway.ValueMatch{{Type: "Exact", Name: "q", Value: "z"}}, m.QueryParams)
 }

@@ -1,0 +1,104 @@
+package gateway
+
+// Rules that stand in for an entry, so that no broader rule gets its requests.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/export"
+)
+
+// isClosed reports whether the entry answers 500 because its backends are invalid.
+func (d *draft) isClosed() bool {
+	if r := d.Redirect; r != nil && r.Pattern == "" && r.FromQuery == "" {
+		return false // every request is redirected
+	}
+	return len(d.Backends) > 0 && !slices.ContainsFunc(d.Backends, func(b ingress.Backend) bool { return !b.Invalid })
+}
+
+// redraft converts e in the place of d.
+func (w *writer) redraft(d *draft, e ingress.Entry) *draft {
+	next := &draft{Entry: &e, rank: d.rank, taken: d.taken}
+	next.writeRules(w.opts.Sections)
+	return next
+}
+
+// keepClosed replaces a closed entry that cannot be written with the narrowest
+// rule that can, and that answers all of its requests with 500.
+func (w *writer) keepClosed(d *draft) *draft {
+	e := ingress.Entry{Source: d.Source, Pattern: d.Pattern, When: d.When, Backends: d.Backends}
+	next := w.redraft(d, e)
+	if d.Redirect != nil {
+		w.Source = d.Source
+		w.Error(CodeUnsayable, rewrite.Origin{}, "the redirect cannot be expressed as an HTTPRoute, so its requests answer 500 too")
+	}
+	if next.failure == nil {
+		return next
+	}
+	e.When = route.Conditions{}
+	next = w.redraft(d, e)
+	for prefix := directory(d.Pattern); next.failure != nil; prefix = prefix[:max(0, strings.LastIndexByte(prefix, '/'))] {
+		e.Pattern.Type, e.Pattern.Path = route.Prefix, prefix
+		next = w.redraft(d, e)
+	}
+	next.warn(CodeApproximate, "the match cannot be expressed, so all requests for %.64q answer 500 to keep the path closed", e.Pattern.Canonical().Path)
+	return next
+}
+
+// directory returns whole segments that all paths of p begin with, letter case aside.
+func directory(p route.Pattern) string {
+	text := p.Path
+	if re, err := regex.Parse(text); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
+		if text = re.FoldedPrefix(); text != re.Prefix() {
+			text = strings.ToLower(text)
+		}
+	}
+	return text[:max(0, strings.LastIndexByte(text[:min(len(text), maxPath)], '/'))]
+}
+
+// addPrefixes backs up the regular expressions of one host that have to win over
+// a prefix such as "/". An implementation may try expressions last, so those that
+// are nearly a prefix, or are closed, also get a PathPrefix rule.
+func (w *writer) addPrefixes(groups []*group) {
+	prefixes := make(export.Overlaps)
+	for _, g := range groups {
+		for _, d := range g.drafts {
+			if !d.matched.opaque {
+				prefixes.Add("", d.matched.Path, d.rank)
+			}
+		}
+	}
+	for _, g := range groups {
+		for _, d := range g.drafts {
+			if !d.matched.opaque {
+				continue
+			}
+			e := *d.Entry
+			e.Pattern.Type, e.Pattern.Path = route.Prefix, d.nearestPrefix()
+			if e.Pattern.Path == "" || prefixes.Max("", export.PathOf(e.Pattern), d.rank) == d.rank {
+				continue
+			}
+			if extra := w.redraft(d, e); extra.failure == nil {
+				g.drafts = append(g.drafts, extra)
+			}
+		}
+	}
+}
+
+// nearestPrefix returns the prefix that can stand in for the entry's path, or "".
+func (d *draft) nearestPrefix() string {
+	switch f, ok := parsePrefixForm(d.Pattern.Path); {
+	case d.Pattern.Type == route.TextPrefix:
+		return d.Pattern.Path
+	case ok:
+		return f.Prefix
+	case d.isClosed():
+		return directory(d.Pattern)
+	}
+	return ""
+}
