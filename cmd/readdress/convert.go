@@ -5,13 +5,12 @@ package main
 import (
 	"errors"
 	"flag"
-	"fmt"
-	"slices"
+	"io"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
-	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/cmd/readdress/internal/term"
 )
 
 func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -19,55 +18,90 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	var opts convert.Options
 	in.register(fs)
 	to := fs.String("to", "", "output `FORMAT`: "+strings.Join(convert.Forms(), ", "))
-	fs.StringVar(&opts.Gateway, "gateway", "", "attach the HTTPRoutes to the Gateway `NAME`")
-	fs.StringVar(&opts.HTTP, "http-listener", "", "`NAME` of the Gateway's http listener; scheme-specific routes need both listeners")
-	fs.StringVar(&opts.HTTPS, "https-listener", "", "`NAME` of the Gateway's https listener")
+	verify := fs.Bool("verify", false, "end with a verdict on each object, and exit with 1 unless all are equal")
+	fs.Var(&opts.Gateway, "gateway", "attach the HTTPRoutes to the Gateway `[NAMESPACE/]NAME`")
+	fs.Var(&opts.HTTP, "http-listener", "`NAME` of the Gateway's http listener (default: those on port 80)")
+	fs.Var(&opts.HTTPS, "https-listener", "`NAME` of the Gateway's https listener (default: those on port 443)")
+	fs.Var(&opts.Class, "gateway-class", "also write the Gateway, of this `CLASS`, with its certificates and ReferenceGrants")
+	fs.Var(&opts.Certificate, "default-certificate", "give that Gateway the Secret `[NAMESPACE/]NAME` for hosts without a certificate")
 	rest, err := parse(fs, args)
 	if err != nil {
 		return 0, err
 	}
 	in.files = append(in.files, rest...)
-	if *to == "" {
-		return 0, errors.New("no output format: set -to to one of " + strings.Join(convert.Forms(), ", "))
+	if err := checkConvert(*to, &opts); err != nil {
+		return 0, err
 	}
-	listeners := opts.HTTP != "" || opts.HTTPS != ""
-	switch {
-	case *to != "httproute" && (listeners || opts.Gateway != ""):
-		return 0, errors.New("-gateway, -http-listener and -https-listener require -to httproute")
-	case listeners && opts.Gateway == "":
-		return 0, errors.New("-http-listener and -https-listener require -gateway")
+	read, err := in.options()
+	if err != nil {
+		return 0, err
 	}
 	config, err := in.load(env)
 	if err != nil {
 		return 0, err
 	}
-	var entries []ingress.Entry
-	for _, s := range config.Sites {
-		entries = append(entries, *s.Entry)
-	}
-	found := lint.Run(config)
-	if len(entries) == 0 && lint.Faults(found) == 0 {
+	if len(config.Sites) == 0 && lint.Faults(lint.Run(config)) == 0 {
 		return 0, errors.New("there is nothing to convert: no Ingress, HTTPRoute or HTTPProxy has a route")
 	}
-	out, problems, err := convert.Write(*to, entries, &opts)
+	stop := term.Busy(env.stderr, "converting and comparing")
+	result, err := convert.Run(*to, config, read, &opts)
+	stop()
 	if err != nil {
-		return 0, fmt.Errorf("-to: %w", err)
-	}
-	if _, err := env.stdout.Write(out); err != nil {
 		return 0, err
 	}
-	found = slices.DeleteFunc(found, func(d lint.Diagnostic) bool {
-		return d.Level != ingress.Error // it is there, so it was converted
-	})
-	for i := range problems {
-		found = append(found, lint.FromProblem(config.Set, &problems[i]))
-	}
-	found = lint.Sorted(found)
-	if err := lint.WriteText(env.stderr, found); err != nil {
+	if _, err := env.stdout.Write(result.Output); err != nil {
 		return 0, err
 	}
-	if lint.Faults(found) > 0 {
+	if err := lint.WriteText(env.stderr, result.Findings); err != nil {
+		return 0, err
+	}
+	if *verify && !writeVerdicts(env.stderr, result) || result.Incomplete {
 		return exitFound, nil
 	}
 	return exitOK, nil
+}
+
+// checkConvert reports flags that do not go together.
+func checkConvert(to string, opts *convert.Options) error {
+	listeners, gateway := opts.HTTP != "" || opts.HTTPS != "", opts.Gateway.Name != ""
+	switch {
+	case to == "":
+		return errors.New("no output format: set -to to one of " + strings.Join(convert.Forms(), ", "))
+	case to != "httproute" && (listeners || gateway):
+		return errors.New("-gateway, -http-listener and -https-listener require -to httproute")
+	case listeners && !gateway:
+		return errors.New("-http-listener and -https-listener require -gateway")
+	case opts.Class != "" && !gateway:
+		return errors.New("-gateway-class requires -gateway")
+	case opts.Certificate.Name != "" && opts.Class == "":
+		return errors.New("-default-certificate requires -gateway-class")
+	}
+	return nil
+}
+
+// writeVerdicts writes the summary of -verify, and reports whether all is equal.
+func writeVerdicts(w io.Writer, result *convert.Result) bool {
+	var equal, different, review int
+	if len(result.Findings) > 0 {
+		say(w, "")
+	}
+	for _, v := range result.Verdicts() {
+		switch {
+		case v.Difference != "":
+			different++
+			say(w, "different: %s: %s", v.Object, v.Difference)
+		case len(v.Review) > 0:
+			review++
+			say(w, "needs a person: %s: %s", v.Object, strings.Join(v.Review, ", "))
+		default:
+			equal++
+		}
+	}
+	c := comparison{Diff: result.Diff, diffFlags: &diffFlags{n: result.Diff.Requests, most: 10}, names: [2]string{"the source", "the output"}}
+	if c.B.RewritesOnly {
+		say(w, "the output has only rewrites, so backends, redirects and headers are not compared")
+	}
+	c.writeSample(w)
+	say(w, "equal: %d, different: %d, needs a person: %d", equal, different, review)
+	return different+review == 0
 }

@@ -289,7 +289,7 @@ func (c *comparison) writeSample(w io.Writer) {
 		say(w, "not reached in %s: %s  %s", m.Side, m.Pattern, m.Source)
 	}
 	if more := len(missed) - len(shown); more > 0 {
-		say(w, "not reached: %d more: use -max 0 to see all", more)
+		say(w, "not reached: %d more, which diff -max 0 lists", more)
 	}
 	if c.Refused > 0 {
 		say(w, "not compared: %s refused by both sides with 400", count(c.Refused, "request", "requests"))

@@ -136,7 +136,7 @@ func TestConvertedIsEqual(t *testing.T) {
 				for _, s := range c.Sites {
 					entries = append(entries, *s.Entry)
 				}
-				out, problems, err := convert.Write(form, entries, &convert.Options{})
+				out, problems, err := convert.Write(form, entries, c.Set, &convert.Options{})
 				if err != nil {
 					t.Fatal(err)
 				}

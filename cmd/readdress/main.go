@@ -42,7 +42,7 @@ func commands() []command {
 		{"diff", "A B [URL…]", "find requests that two configurations handle differently",
 			"shop.yaml shop-gateway.yaml", runDiff},
 		{"convert", "-to FORMAT -f FILE…", "convert manifests to another format",
-			"-to httproute -gateway public -f shop.yaml", runConvert},
+			"-to httproute -gateway infra/edge -verify -f shop.yaml", runConvert},
 		{"batch", "<QUERIES >ANSWERS", "answer JSON queries, one per line",
 			`<<< '{"rules": [{"action": {"trimPathPrefix": "/api"}}], "url": "http://shop.example/api/cart"}'`, runBatch},
 		{"codes", "[CODE]", "list the diagnostic codes, or explain one",

@@ -45,7 +45,7 @@ func TestManual(t *testing.T) {
 func runBlock(t *testing.T, language, body string) string {
 	t.Helper()
 	switch language {
-	case "console": // one command and its standard output
+	case "console": // one command and its standard output, or its standard error if that is redirected
 		prompt, _, _ := strings.Cut(body, "\n")
 		out, _ := runLine(t, strings.TrimPrefix(prompt, "$ "), "")
 		return prompt + "\n" + out
@@ -81,6 +81,7 @@ func runLine(t *testing.T, line, stdin string) (string, int) {
 	require.NotEqual(t, exitUnusable, exit, "%s\n%s", line, &stderr)
 	if redirected {
 		require.NoError(t, os.WriteFile(target, stdout.Bytes(), 0o644))
+		return stderr.String(), exit
 	}
 	return stdout.String(), exit
 }

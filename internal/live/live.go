@@ -12,6 +12,17 @@ import (
 // fails instead.
 func Find(t testing.TB, program, debianPackage string) string {
 	t.Helper()
+	return find(t, program, "Debian: apt-get install "+debianPackage)
+}
+
+// FindConda is like Find for a program that comes from conda-forge.
+func FindConda(t testing.TB, program, packages string) string {
+	t.Helper()
+	return find(t, program, "micromamba create -p DIR -c conda-forge "+packages+", then add DIR/bin to PATH")
+}
+
+func find(t testing.TB, program, install string) string {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("-short: this test starts " + program)
 	}
@@ -24,6 +35,6 @@ func Find(t testing.TB, program, debianPackage string) string {
 	if os.Getenv("READDRESS_LIVE") == "1" {
 		stop = t.Fatalf
 	}
-	stop("this test needs %s (Debian: apt-get install %s)", program, debianPackage)
+	stop("this test needs %s (%s)", program, install)
 	return ""
 }

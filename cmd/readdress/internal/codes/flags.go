@@ -13,7 +13,7 @@ var flagWording = strings.NewReplacer(
 	"in Options.AllowedHosts, or set AllowAnyHost", "with -allow-host",
 	"Options.Rewrite is", "an -allow-host value is",
 	"in Cluster.Classes", "with -class NAME=DIALECT",
-	"in WriteOptions.Sections", "with -http-listener and -https-listener",
+	"in WriteOptions.Sections", "with -http-listener and -https-listener, or attach by port with -gateway alone",
 	"use Strict mode", "use -mode strict",
 	"use Compat mode", "use -mode compat",
 	"use Compat", "use -mode compat",

@@ -62,27 +62,22 @@ type backendJSON struct {
 
 // annotations writes an Ingress for all entries of one object that have the same
 // annotations, because these are for every path of an Ingress.
-func annotations(entries []ingress.Entry) ([]byte, []ingress.Problem, error) {
-	w := writer{index: make(map[string]int), names: make(map[ingress.Source]int)}
+func annotations(entries []ingress.Entry) (objects []any, problems []ingress.Problem) {
+	w := writer{index: make(map[string]int), names: make(names)}
 	for i := range entries {
 		w.entry(&entries[i])
 	}
 	w.checkPriorities()
-	var out []byte
 	for _, m := range w.manifests {
-		text, err := appendYAML(out, m)
-		if err != nil {
-			return nil, nil, err
-		}
-		out = text
+		objects = append(objects, m)
 	}
-	return out, w.problems, nil
+	return objects, w.problems
 }
 
 type writer struct {
 	manifests []*manifestJSON
-	index     map[string]int         // by object and annotations
-	names     map[ingress.Source]int // how many manifests an object has become
+	index     map[string]int // by object and annotations
+	names     names
 	written   []written
 	problems  []ingress.Problem
 }
@@ -109,6 +104,11 @@ func (w *writer) entry(e *ingress.Entry) {
 		{len(e.RequestHeaders)+len(b.RequestHeaders) > 0, "request headers"},
 		{len(e.ResponseHeaders)+len(b.ResponseHeaders) > 0, "response headers"},
 		{e.MaxBodySize != 0, "the body size limit"},
+		{e.Timeouts != ingress.Timeouts{}, "timeouts"},
+		{e.Retry != nil, "retries"},
+		{e.Affinity != nil, "session affinity"},
+		{e.CORS != nil, "CORS"},
+		{b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC, "HTTP/2 to the backend"},
 		{len(e.Back) > 0, "Location and cookie mappings"},
 		{b.Scheme == "https" || b.CASecret != "" || b.SNI != "", "TLS to the backend"},
 	} {
@@ -137,6 +137,10 @@ func unsayable(e *ingress.Entry) string {
 		return "its backend is not a Service"
 	case e.Backends[0].Invalid:
 		return "its backend is invalid"
+	case e.Backends[0].Weight == 0:
+		return "its backend has weight 0"
+	case cmp.Or(e.Backends[0].Service.Namespace, e.Source.Namespace) != e.Source.Namespace:
+		return "its backend is in another namespace"
 	}
 	return ""
 }
@@ -173,10 +177,7 @@ func (w *writer) add(e *ingress.Entry, made map[string]string) {
 		i = len(w.manifests)
 		w.index[key] = i
 		m := &manifestJSON{APIVersion: "networking.k8s.io/v1", Kind: "Ingress"}
-		m.Metadata = metadataJSON{Name: object.Name, Namespace: object.Namespace, Annotations: made}
-		if w.names[object]++; w.names[object] > 1 {
-			m.Metadata.Name += fmt.Sprintf("-%d", w.names[object])
-		}
+		m.Metadata = metadataJSON{Name: w.names.unique(object.Namespace, object.Name), Namespace: object.Namespace, Annotations: made}
 		m.Spec.ClassName = "bfe"
 		w.manifests = append(w.manifests, m)
 	}

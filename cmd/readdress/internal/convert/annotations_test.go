@@ -6,6 +6,7 @@ import (
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // The class that is written takes no asterisk in a path: what is written has to
@@ -15,7 +16,7 @@ func TestAsterisk(t *testing.T) {
 		Pattern:  route.Pattern{Host: "*.shop.example", Path: "/old/(.*)", Type: route.Prefix},
 		Backends: []ingress.Backend{{Service: ingress.Service{Namespace: "shop", Name: "web", Port: 80}, Weight: 1}},
 	}
-	out, problems, err := Write("annotations", []ingress.Entry{entry}, &Options{})
+	out, problems, err := Write("annotations", []ingress.Entry{entry}, new(manifests.Set), &Options{})
 	if err != nil || len(out) != 0 || len(problems) != 1 || problems[0].Code != CodeLeftOut || !strings.Contains(problems[0].Detail, "asterisk") {
 		t.Errorf("%q, %v, %v", out, problems, err)
 	}
@@ -28,7 +29,7 @@ func TestPriorities(t *testing.T) {
 			out, problems, err := Write("annotations", []ingress.Entry{
 				{Source: ingress.Source{Name: "b"}, Pattern: route.Pattern{Host: host, Path: high, Priority: 1}, Backends: backends},
 				{Source: ingress.Source{Name: "a"}, Pattern: route.Pattern{Host: host, Path: "/api"}, Backends: backends},
-			}, &Options{})
+			}, new(manifests.Set), &Options{})
 			if err != nil || strings.Count(string(out), "pathType") != 2 || len(problems) != warnings {
 				t.Errorf("%s%s before /api: %q, %v, %v", host, high, out, problems, err)
 			}

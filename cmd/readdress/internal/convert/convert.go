@@ -7,14 +7,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
-	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // Codes of this package.
@@ -25,60 +24,46 @@ const (
 	// CodePartly: part of an entry cannot be expressed as rewrite annotations; the rest
 	// is written. Fix: add that part by hand.
 	CodePartly ingress.Code = "convert-partly"
+	// CodeDiffers: the output answers the request in the message differently from the
+	// source. Fix: run readdress diff on both for the traces, and edit the output if
+	// the difference matters.
+	CodeDiffers ingress.Code = "convert-differs"
+	// CodeHandled: a guard or setting that is listed with -handled is not in the
+	// output. Fix: configure it in the new proxy before you apply the output.
+	CodeHandled ingress.Code = "convert-handled"
+	// CodeBypass: a path is not served, because in the output it would pass the
+	// requests of a closed path to the same Service. Fix: resolve the errors of the
+	// closed path, and make its guard cover those requests.
+	CodeBypass ingress.Code = "convert-bypass"
+	// CodeListener: a certificate or the https listener of a host is missing from the
+	// output, or is on an additional Gateway. Fix: follow the message.
+	CodeListener ingress.Code = "convert-listener"
 )
 
 // Forms are the values of -to.
 func Forms() []string { return []string{"bfe-data", "httproute", "annotations"} }
 
-// Options say where HTTPRoutes belong.
-type Options struct {
-	Gateway string // the name that routes attach to; empty: none
-	// HTTP and HTTPS are the names of its listeners; empty: routes do not say.
-	HTTP, HTTPS string
-}
-
-// Write returns entries in a form and what could not be said in it.
-func Write(form string, entries []ingress.Entry, opts *Options) ([]byte, []ingress.Problem, error) {
+// Write returns entries in a form and what could not be said in it. The entries
+// were read from set.
+func Write(form string, entries []ingress.Entry, set *manifests.Set, opts *Options) (out []byte, problems []ingress.Problem, err error) {
+	var objects []any
 	switch form {
 	case "bfe-data":
-		data, problems := bfe.Write(entries, nil)
-		return append(bytes.TrimRight(data, "\n"), '\n'), problems, nil
+		out, problems = bfe.Write(entries, nil)
+		return append(bytes.TrimRight(out, "\n"), '\n'), problems, nil
 	case "httproute":
-		return httproutes(entries, opts)
+		objects, problems, err = httproutes(entries, set, opts)
 	case "annotations":
-		return annotations(entries)
+		objects, problems = annotations(entries)
+		problems = append(problems, lostCertificates(set, "add it to spec.tls")...)
+	default:
+		err = fmt.Errorf("-to: unknown format %q: write bfe-data, httproute or annotations", form)
 	}
-	return nil, nil, fmt.Errorf("unknown format %q: write bfe-data, httproute or annotations", form)
+	for i := 0; i < len(objects) && err == nil; i++ {
+		out, err = appendYAML(out, objects[i])
+	}
+	return out, problems, err
 }
-
-func httproutes(entries []ingress.Entry, opts *Options) ([]byte, []ingress.Problem, error) {
-	w := &gateway.WriteOptions{Sections: map[string]string{}}
-	if opts.Gateway != "" {
-		w.Parents = []gateway.ParentRef{{Name: opts.Gateway}}
-	}
-	if opts.HTTP != "" {
-		w.Sections["http"] = opts.HTTP
-	}
-	if opts.HTTPS != "" {
-		w.Sections["https"] = opts.HTTPS
-	}
-	routes, problems := gateway.Write(entries, w)
-	for i := range problems {
-		problems[i].Detail = flags.Replace(problems[i].Detail)
-	}
-	var out []byte
-	for _, r := range routes {
-		text, err := appendYAML(out, r)
-		if err != nil {
-			return nil, nil, err
-		}
-		out = text
-	}
-	return out, problems, nil
-}
-
-// flags are what the options of package gateway are on the command line.
-var flags = strings.NewReplacer("in WriteOptions.Sections", "by -http-listener and -https-listener")
 
 // appendYAML appends the JSON of v as a YAML document, with the fields in the
 // order that they have in it.

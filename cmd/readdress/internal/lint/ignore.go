@@ -48,12 +48,12 @@ func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere 
 		if byObject[object], err = ParseCodes(all, value); err != nil {
 			list = append(list, Diagnostic{
 				At: o.Locate(fmt.Sprintf("metadata.annotations[%q]", IgnoreAnnotation)), Level: ingress.Warning, Code: string(CodeIgnore),
-				Object: object, owner: object, Key: IgnoreAnnotation, Detail: err.Error(),
+				Object: object, Owner: object, Key: IgnoreAnnotation, Detail: err.Error(),
 			})
 		}
 	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
 		matches := func(code string) bool { return code == d.Code || code == d.Cause }
-		return slices.ContainsFunc(everywhere, matches) || slices.ContainsFunc(byObject[d.owner], matches)
+		return slices.ContainsFunc(everywhere, matches) || slices.ContainsFunc(byObject[d.Owner], matches)
 	})
 }

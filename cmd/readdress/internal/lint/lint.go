@@ -40,7 +40,7 @@ type Diagnostic struct {
 	Detail  string
 	Related []string
 
-	owner string // Object without the rule and path
+	Owner string // Object without the rule and path
 }
 
 // The prefixes of codes that packages have without one.
@@ -55,7 +55,7 @@ func Run(c *engine.Config) []Diagnostic {
 	for _, p := range c.Set.Problems {
 		list = append(list, Diagnostic{
 			At: p.Position, Level: p.Severity, Code: string(p.Code),
-			Object: p.Source.String(), owner: p.Source.Object().String(), Detail: codes.NameFlags(p.Detail),
+			Object: p.Source.String(), Owner: p.Source.Object().String(), Detail: codes.NameFlags(p.Detail),
 		})
 	}
 	for i := range c.Problems {
@@ -72,7 +72,7 @@ func FromProblem(set *manifests.Set, p *ingress.Problem) Diagnostic {
 	}
 	d := Diagnostic{
 		At: locate(p.Source, p.Origin), Level: p.Severity, Code: string(p.Code),
-		Object: p.Source.String(), owner: p.Source.Object().String(), Key: p.Origin.Key, Detail: p.Detail,
+		Object: p.Source.String(), Owner: p.Source.Object().String(), Key: p.Origin.Key, Detail: p.Detail,
 	}
 	if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
 		d.Cause = annotationPrefix + string(fault.Code)

@@ -1,0 +1,230 @@
+package convert
+
+// The Gateway for the routes, and the ReferenceGrants that both need.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+const (
+	apiGroup     = "gateway.networking.k8s.io"
+	maxListeners = 64 // of a Gateway
+	maxGranted   = 16 // objects in a ReferenceGrant
+)
+
+// A builder writes a Gateway with one http listener, and an https listener for
+// each host with a certificate. Listeners that do not fit go into further Gateways.
+type builder struct {
+	Options
+	problems []ingress.Problem
+	gateways []*gateway.Gateway
+	https    map[string]listener   // by hostname
+	users    map[listener][]string // the namespaces of its routes
+	grants   map[grant][]string    // the names of the objects
+	names    names
+}
+
+// A listener is identified by the index of its Gateway, and its index there.
+type listener struct{ gateway, index int }
+
+// A grant lets objects of one kind and namespace refer to those of another.
+type grant struct{ fromKind, from, toKind, to string }
+
+// build returns the Gateways and ReferenceGrants, and attaches the routes.
+func (b *builder) build(routes []*gateway.HTTPRoute, entries []ingress.Entry, set *manifests.Set) (objects []any, err error) {
+	if b.Gateway.Namespace == "" {
+		b.Gateway.Namespace = routes[0].Namespace
+		if slices.ContainsFunc(routes, func(r *gateway.HTTPRoute) bool { return r.Namespace != routes[0].Namespace }) {
+			return nil, errors.New("the routes are in several namespaces: choose that of the Gateway with -gateway NAMESPACE/NAME")
+		}
+	}
+	b.https, b.users, b.grants, b.names = make(map[string]listener), make(map[listener][]string), make(map[grant][]string), make(names)
+	b.addGateway()
+	for _, c := range b.choose(certificatesOf(set), routes) {
+		b.addListener(c)
+	}
+	for _, r := range routes {
+		b.attach(r)
+	}
+	b.checkEntries(entries)
+	for l, namespaces := range b.users {
+		b.gateways[l.gateway].Listeners[l.index].AllowedRoutes.Namespaces = b.selecting(namespaces)
+	}
+	for _, g := range b.gateways {
+		objects = append(objects, g)
+	}
+	return append(objects, b.referenceGrants()...), nil
+}
+
+func (b *builder) warn(at ingress.Source, format string, args ...any) {
+	b.problems = append(b.problems, ingress.Problem{Severity: ingress.Warning, Code: CodeListener, Source: at, Detail: fmt.Sprintf(format, args...)})
+}
+
+func routeHost(r *gateway.HTTPRoute) string { return cmp.Or(r.Hostnames...) }
+
+func isWildcard(host string) bool { return host == "" || host[0] == '*' }
+
+// choose returns one valid certificate for each host that a route serves. Those that
+// routes of several hosts can need come first, so that they share a Gateway.
+func (b *builder) choose(all []certificate, routes []*gateway.HTTPRoute) []certificate {
+	if b.Certificate.Name != "" {
+		all = slices.Insert(all, 0, certificate{secret: Ref{cmp.Or(b.Certificate.Namespace, b.Gateway.Namespace), b.Certificate.Name}})
+	}
+	routed, covering := make(map[string]bool), make(map[string]bool)
+	for _, r := range routes {
+		routed[routeHost(r)] = true
+		for host := range widerHosts(routeHost(r)) {
+			covering[host] = true
+		}
+	}
+	var shared, own []certificate
+	chosen := make(map[string]Ref)
+	for _, c := range all {
+		err := new(Ref).Set(c.secret.String())
+		if c.host != "" {
+			err = cmp.Or(err, new(Name).Set(strings.Replace(c.host, "*.", "x.", 1)))
+		}
+		switch first, taken := chosen[c.host]; {
+		case err != nil:
+			b.warn(c.of, "a certificate is left out: %v", err)
+		case taken && first != c.secret:
+			b.warn(c.of, "certificate %v is left out, because host %q already has %v", &c.secret, c.host, &first)
+		case taken:
+		case routed[c.host] && !isWildcard(c.host):
+			own, chosen[c.host] = append(own, c), c.secret
+		case covering[c.host] || slices.ContainsFunc(slices.Collect(widerHosts(c.host)), func(host string) bool { return routed[host] }):
+			shared, chosen[c.host] = append(shared, c), c.secret
+		}
+	}
+	return append(shared, own...)
+}
+
+func (b *builder) addGateway() {
+	name := b.names.unique("Gateway", b.Gateway.Name)
+	b.gateways = append(b.gateways, &gateway.Gateway{
+		Namespace: b.Gateway.Namespace, Name: name, ClassName: string(b.Class),
+		Listeners: []gateway.Listener{{Name: b.names.unique("Gateway "+name, cmp.Or(string(b.HTTP), "http")), Port: ports["http"], Protocol: "HTTP"}},
+	})
+}
+
+func (b *builder) addListener(c certificate) {
+	if len(b.gateways[len(b.gateways)-1].Listeners) == maxListeners {
+		b.addGateway()
+	}
+	last := len(b.gateways) - 1
+	g := b.gateways[last]
+	if last > 0 {
+		b.warn(c.of, "a Gateway has at most %d listeners, so host %q is on Gateway %s: point its DNS record there", maxListeners, c.host, g.Name)
+	}
+	ref := gateway.SecretRef{Name: c.secret.Name}
+	if c.secret.Namespace != g.Namespace {
+		ref.Namespace = c.secret.Namespace
+		b.allow(grant{"Gateway", g.Namespace, "Secret", ref.Namespace}, ref.Name)
+	}
+	name := cmp.Or(string(b.HTTPS), "https")
+	if c.host != "" {
+		name += "-" + strings.Replace(c.host, "*", "any", 1)
+	}
+	b.https[c.host] = listener{last, len(g.Listeners)}
+	g.Listeners = append(g.Listeners, gateway.Listener{
+		Name: b.names.unique("Gateway "+g.Name, name), Hostname: c.host, Port: ports["https"], Protocol: "HTTPS",
+		TLS: &gateway.ListenerTLS{CertificateRefs: []gateway.SecretRef{ref}},
+	})
+}
+
+// listenerFor returns the https listener that gets the requests for a host.
+func (b *builder) listenerFor(host string) (l listener, ok bool) {
+	for wider := range widerHosts(host) {
+		if l, ok = b.https[wider]; ok {
+			break
+		}
+	}
+	return l, ok
+}
+
+// attach sets the parent of r, and admits its namespace to the listeners.
+func (b *builder) attach(r *gateway.HTTPRoute) {
+	host, p := routeHost(r), r.Parents[0]
+	secure, ok := b.listenerFor(host)
+	g := b.gateways[secure.gateway]
+	for i, l := range g.Listeners {
+		if i == 0 || i == secure.index || isWildcard(host) && strings.HasSuffix(l.Hostname, strings.TrimPrefix(host, "*")) {
+			at := listener{secure.gateway, i}
+			b.users[at] = append(b.users[at], r.Namespace)
+		}
+	}
+	switch p.Name = g.Name; {
+	case p.SectionName == "":
+	case p.SectionName == "http":
+		p.SectionName = g.Listeners[0].Name
+	case ok && !isWildcard(host):
+		p.SectionName = g.Listeners[secure.index].Name
+	default: // it has several listeners, or none yet
+		p.SectionName, p.Port = "", ports["https"]
+	}
+	r.Parents = []gateway.ParentRef{p}
+}
+
+// checkEntries warns about hosts without https, and grants access to the Services
+// that the source reaches in other namespaces.
+func (b *builder) checkEntries(entries []ingress.Entry) {
+	for i := range entries {
+		e := &entries[i]
+		host := e.Pattern.Canonical().Host
+		if _, ok := b.listenerFor(host); !ok && e.When.Scheme != "http" {
+			b.warn(e.Source.Object(), "host %q has no certificate, so it gets no https listener: name a Secret in the source, or with -default-certificate", host)
+		}
+		for _, backend := range e.Backends {
+			if s := backend.Service; !backend.Invalid && s.Namespace != "" && s.Namespace != e.Source.Namespace {
+				b.allow(grant{"HTTPRoute", e.Source.Namespace, "Service", s.Namespace}, s.Name)
+			}
+		}
+	}
+	b.problems = slices.DeleteFunc(b.problems, func(p ingress.Problem) bool {
+		return p.Code == gateway.CodeElsewhere && strings.Contains(p.Detail, ": write a ReferenceGrant there")
+	})
+}
+
+// selecting admits the routes of exactly the given namespaces.
+func (b *builder) selecting(namespaces []string) gateway.RouteNamespaces {
+	if namespaces = distinct(namespaces); slices.Equal(namespaces, []string{b.Gateway.Namespace}) {
+		return gateway.RouteNamespaces{}
+	}
+	return gateway.RouteNamespaces{From: "Selector", Selector: &gateway.LabelSelector{
+		MatchExpressions: []gateway.LabelRequirement{{Key: "kubernetes.io/metadata.name", Operator: "In", Values: namespaces}},
+	}}
+}
+
+func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
+
+func (b *builder) allow(g grant, name string) { b.grants[g] = append(b.grants[g], name) }
+
+// referenceGrants names each object, so that no other Secret becomes readable.
+func (b *builder) referenceGrants() (objects []any) {
+	type object = map[string]any
+	for _, g := range slices.SortedFunc(maps.Keys(b.grants), func(x, y grant) int {
+		return cmp.Or(cmp.Compare(x.to, y.to), cmp.Compare(x.toKind, y.toKind), cmp.Compare(x.from, y.from))
+	}) {
+		for part := range slices.Chunk(distinct(b.grants[g]), maxGranted) {
+			var to []object
+			for _, name := range part {
+				to = append(to, object{"group": "", "kind": g.toKind, "name": name})
+			}
+			objects = append(objects, object{
+				"apiVersion": apiGroup + "/v1beta1", "kind": "ReferenceGrant",
+				"metadata": Ref{g.to, b.names.unique(g.to, fmt.Sprintf("%ss-for-%s-%s", strings.ToLower(g.toKind), g.from, b.Gateway.Name))},
+				"spec":     object{"from": []object{{"group": apiGroup, "kind": g.fromKind, "namespace": g.from}}, "to": to},
+			})
+		}
+	}
+	return objects
+}

@@ -1,0 +1,133 @@
+package convert
+
+// HTTPRoutes, and the listeners that they attach to.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"iter"
+	"regexp"
+	"strings"
+
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// Options say where HTTPRoutes belong.
+type Options struct {
+	// Gateway is the parent of the routes, if it has a name. Without a namespace,
+	// each route looks for it in its own.
+	Gateway Ref
+	// HTTP and HTTPS name its listeners. Without a name, routes attach by port.
+	HTTP, HTTPS Name
+	// Class, if set, causes the Gateway to be written too.
+	Class Name
+	// Certificate is the Secret for the hosts of that Gateway that have none.
+	Certificate Ref
+
+	requests int // that Run compares, if tests want fewer than diff's default
+}
+
+// A Name is the name of an object or a listener. It implements flag.Value.
+type Name string
+
+var nameSyntax = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
+
+const maxName = 253
+
+func (n *Name) String() string { return string(*n) }
+
+// Set accepts the names that Kubernetes accepts, and "" for none.
+func (n *Name) Set(s string) error {
+	if len(s) > maxName || s != "" && !nameSyntax.MatchString(s) {
+		return fmt.Errorf("%.64q is not a valid name: write lower-case letters, digits, hyphens and dots", s)
+	}
+	*n = Name(s)
+	return nil
+}
+
+// A Ref names an object. It implements flag.Value.
+type Ref struct {
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
+}
+
+func (r *Ref) String() string { return strings.TrimPrefix(r.Namespace+"/"+r.Name, "/") }
+
+// Set parses NAME or NAMESPACE/NAME.
+func (r *Ref) Set(s string) error {
+	namespace, name, ok := strings.Cut(s, "/")
+	if !ok {
+		namespace, name = "", s
+	} else if name == "" {
+		return errors.New("the name is missing: write NAMESPACE/NAME")
+	} else if !hostname.IsLabel(namespace) {
+		return fmt.Errorf("%.64q is not a valid namespace: write lower-case letters, digits and hyphens", namespace)
+	}
+	*r = Ref{namespace, name}
+	return new(Name).Set(name)
+}
+
+// names hands out valid names that differ within each namespace.
+type names map[Ref]int
+
+var notInName = regexp.MustCompile(`[^a-z0-9]+`)
+
+func (taken names) unique(namespace, name string) string {
+	const stem = maxName - 13 // leaves room for a number
+	if name == "" || new(Name).Set(name) != nil {
+		name = notInName.ReplaceAllString(strings.ToLower(name), "-")
+		name = cmp.Or(strings.Trim(name[:min(len(name), stem)], "-"), "unnamed")
+	}
+	key := Ref{namespace, name}
+	if taken[key]++; taken[key] == 1 {
+		return name
+	}
+	return taken.unique(namespace, fmt.Sprintf("%.*s-%d", stem, name, taken[key]))
+}
+
+var ports = map[string]int{"http": 80, "https": 443}
+
+func httproutes(entries []ingress.Entry, set *manifests.Set, opts *Options) (objects []any, problems []ingress.Problem, err error) {
+	w := new(gateway.WriteOptions)
+	if opts.Gateway.Name != "" {
+		// Until they are attached below, the routes have their scheme as section name.
+		w.Parents = []gateway.ParentRef{{Namespace: opts.Gateway.Namespace, Name: opts.Gateway.Name}}
+		w.Sections = map[string]string{"http": "http", "https": "https"}
+	}
+	routes, problems := gateway.Write(entries, w)
+	switch {
+	case opts.Gateway.Name == "":
+		problems = append(problems, lostCertificates(set, "write a Gateway for it with -gateway and -gateway-class")...)
+	case opts.Class == "":
+		for _, r := range routes {
+			p, scheme := r.Parents[0], r.Parents[0].SectionName
+			if p.SectionName = string(map[string]Name{"http": opts.HTTP, "https": opts.HTTPS}[scheme]); p.SectionName == "" {
+				p.Port = ports[scheme]
+			}
+			r.Parents = []gateway.ParentRef{p}
+		}
+	case len(routes) > 0:
+		b := builder{Options: *opts, problems: problems}
+		objects, err = b.build(routes, entries, set)
+		problems = b.problems
+	}
+	for _, r := range routes {
+		objects = append(objects, r)
+	}
+	return objects, problems, err
+}
+
+// widerHosts yields host, the wildcards that match it, and "" for all hosts.
+func widerHosts(host string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for h := host; yield(h) && h != ""; {
+			if _, h, _ = strings.Cut(strings.TrimPrefix(h, "*."), "."); h != "" {
+				h = "*." + h
+			}
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package convert
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/diff"
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+var withGateway = Options{Gateway: Ref{"infra", "edge"}, Class: "example", Certificate: Ref{Name: "any"}}
+
+var outputs = []struct {
+	form string
+	opts Options
+}{
+	{"httproute", Options{Gateway: Ref{Name: "edge"}}},
+	{"httproute", withGateway},
+	{"annotations", Options{}},
+	{"bfe-data", Options{}},
+}
+
+func mustLoad(t testing.TB, text string, read *engine.Options) *engine.Config {
+	t.Helper()
+	c, err := load("", []byte(text), read)
+	require.NoError(t, err, text)
+	return c
+}
+
+// TestConvertAndDiffAgree compares source and output with other requests than Run
+// has used. Whatever differs must be named, and must not get past a guard.
+func TestConvertAndDiffAgree(t *testing.T) {
+	seeds := uint64(16)
+	if testing.Short() {
+		seeds = 2
+	}
+	for _, name := range append(engine.Dialects(), "HTTPRoute", "HTTPProxy") {
+		require.Contains(t, dialects, name)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			complete := make([]int, len(outputs))
+			for seed := range seeds {
+				text, read := randomManifests(name, seed), &engine.Options{Compat: seed%2 == 1}
+				source := mustLoad(t, text, read)
+				for i, o := range outputs {
+					o.opts.requests = 1500
+					r, err := Run(o.form, source, read, &o.opts)
+					require.NoError(t, err, text)
+					require.Empty(t, surprise(r), "seed %d to %s:\n%s\n%s", seed, o.form, text, r.Output)
+					if !r.Incomplete {
+						complete[i]++
+					}
+				}
+			}
+			if !testing.Short() {
+				assert.NotContains(t, complete, 0, "naming everything would pass too")
+			}
+		})
+	}
+}
+
+// surprise returns a difference that r does not account for, or "".
+func surprise(r *Result) string {
+	named := make(map[string]bool)
+	for _, p := range r.problems {
+		object := p.Source.Object().String()
+		named[object] = named[object] || p.Severity != ingress.Note
+	}
+	d := diff.New(r.Diff.A, r.Diff.B)
+	for request := range diff.NewGenerator(d.A, d.B, 2).Requests(400) {
+		if err := d.Compare(&request); err != nil {
+			return err.Error()
+		}
+	}
+	for _, g := range d.Groups() {
+		switch {
+		case !r.Incomplete, g.A != nil && !named[g.A.Entry.Source.Object().String()]:
+			return "not named: " + r.example(g)
+		case g.A != nil && g.B != nil && slices.ContainsFunc(g.A.Entry.Backends, func(b ingress.Backend) bool {
+			return b.Invalid && !forwardsTo(g.A, b.Service) && forwardsTo(g.B, b.Service)
+		}):
+			return "opened: " + r.example(g)
+		}
+	}
+	return ""
+}
+
+// manyHosts returns Ingresses with TLS in two namespaces, with the longest names.
+func manyHosts(hosts, paths int) string {
+	var b strings.Builder
+	for i := range hosts {
+		fmt.Fprintf(&b, "---\nkind: Ingress\nmetadata: {name: a%0252d, namespace: %s}\n", i, []string{"default", "shop"}[i%2])
+		fmt.Fprintf(&b, "spec: {ingressClassName: nginx, tls: [{hosts: [h%d.example], secretName: s%[1]d}], rules: [{host: h%[1]d.example, http: {paths: [", i)
+		for j := range paths {
+			fmt.Fprintf(&b, "{path: /p%d, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}},", j)
+		}
+		b.WriteString("]}}]}\n")
+	}
+	return b.String()
+}
+
+func TestMoreHostsThanListeners(t *testing.T) {
+	r, err := Run("httproute", mustLoad(t, manyHosts(70, 1), nil), new(engine.Options), &withGateway)
+	require.NoError(t, err)
+	assert.Zero(t, r.Diff.Different)
+	assert.Empty(t, r.Diff.B.Problems, "all routes attach and all Secrets are granted")
+	assert.Len(t, r.Diff.B.Set.Gateways(), 2)
+	require.Len(t, r.Findings, 70-62)
+	assert.Contains(t, r.Findings[0].Detail, "is on Gateway edge-2")
+}
+
+func TestNames(t *testing.T) {
+	taken, long := make(names), strings.Repeat("a.", 126)+"a"
+	var got []string
+	for _, name := range []string{"web", "web", "web-2", "My_Web", "", long, long, long + "a"} {
+		got = append(got, taken.unique("shop", name))
+		assert.NoError(t, new(Name).Set(got[len(got)-1]))
+	}
+	assert.Equal(t, []string{"web", "web-2", "web-2-2", "my-web", "unnamed", long}, got[:6])
+	assert.Len(t, distinct(got), len(got))
+}
+
+func BenchmarkRun(b *testing.B) {
+	for _, n := range []int{100, 1000} {
+		b.Run(fmt.Sprint(n), func(b *testing.B) {
+			source := mustLoad(b, manyHosts(n, 1), nil)
+			for b.Loop() {
+				_, err := Run("httproute", source, new(engine.Options), &outputs[0].opts)
+				require.NoError(b, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,96 @@
+package convert
+
+// The verdict on each object of the source.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// A Verdict says how one object was converted. It is equal in the output if both
+// Difference and Review are empty.
+type Verdict struct {
+	Object     string
+	Difference string   // a request that the output handles differently
+	Review     []string // why a person has to look at it: mostly codes of findings
+}
+
+// Verdicts returns a verdict on each object that has routes or faults, by name.
+func (r *Result) Verdicts() []*Verdict {
+	var list []*Verdict
+	byName := make(map[string]*Verdict)
+	verdict := func(object string) *Verdict {
+		if byName[object] == nil {
+			byName[object] = &Verdict{Object: object}
+			list = append(list, byName[object])
+		}
+		return byName[object]
+	}
+	review := func(v *Verdict, why string) {
+		if !slices.Contains(v.Review, why) {
+			v.Review = append(v.Review, why)
+		}
+	}
+	for _, d := range r.Findings {
+		if d.Level != ingress.Note && d.Code != string(CodeDiffers) {
+			review(verdict(cmp.Or(d.Owner, d.At.File)), d.Code)
+		}
+	}
+	owners := ownersIn(r.source)
+	for _, d := range r.differences {
+		for _, object := range owners(d.site) {
+			v := verdict(object)
+			v.Difference = cmp.Or(v.Difference, d.example)
+		}
+	}
+	compared := make(map[*Verdict]bool)
+	for _, s := range r.source.Sites {
+		for _, object := range owners(s) {
+			v := verdict(object)
+			compared[v] = compared[v] || r.Diff.Reached(s)
+			if s.Entry.Redirect == nil && len(v.Review) == 0 && slices.ContainsFunc(s.Entry.Backends, func(b ingress.Backend) bool { return b.Invalid }) {
+				review(v, "it answers 500")
+			}
+		}
+	}
+	for _, in := range r.source.Set.Ingresses() {
+		verdict(in.Source().String())
+	}
+	for _, v := range list {
+		if !compared[v] && len(v.Review) == 0 {
+			review(v, "no request reached it")
+		}
+	}
+	slices.SortFunc(list, func(a, b *Verdict) int { return cmp.Compare(a.Object, b.Object) })
+	return list
+}
+
+// ownersIn returns a function that lists the objects which a route was made of:
+// its source, and the canaries that only contribute a backend to it.
+func ownersIn(c *engine.Config) func(*engine.Site) []string {
+	type use struct{ namespace, host, service string }
+	hasRoutes, canaries := make(map[ingress.Source]bool), make(map[use][]string)
+	for _, s := range c.Sites {
+		hasRoutes[s.Entry.Source.Object()] = true
+	}
+	for _, in := range c.Set.Ingresses() {
+		for _, rule := range in.Rules {
+			for _, p := range rule.Paths {
+				if object := in.Source(); p.Backend != nil && !hasRoutes[object] {
+					u := use{object.Namespace, rule.Host, p.Backend.Service}
+					canaries[u] = append(canaries[u], object.String())
+				}
+			}
+		}
+	}
+	return func(s *engine.Site) []string {
+		objects := []string{s.Entry.Source.Object().String()}
+		for _, b := range s.Entry.Backends {
+			objects = append(objects, canaries[use{b.Service.Namespace, s.Entry.Pattern.Host, b.Service.Name}]...)
+		}
+		return objects
+	}
+}
