@@ -17,8 +17,8 @@ const (
 	// CodeIgnored: an annotation that does not affect URLs, such as a tag, is
 	// ignored. Fix: none is needed.
 	CodeIgnored ingress.Code = "kong-ignored"
-	// CodeUnsupported: an unsupported annotation is not applied. Fix: implement it in
-	// the proxy and list it in Options.Handled.
+	// CodeUnsupported: an unsupported annotation is not applied, or a Service does not
+	// speak HTTP. Fix: implement it in the proxy and list it in Options.Handled.
 	CodeUnsupported ingress.Code = "kong-unsupported"
 	// CodeCondition: a match condition is invalid or unsupported, so the paths are not
 	// served. Fix: follow the message.

@@ -160,7 +160,7 @@ func TestService(t *testing.T) {
 	for _, p := range got.Problems {
 		codes = append(codes, p.Code)
 	}
-	assert.Equal(t, []ingress.Code{kong.CodeKind, kong.CodeUnsupported, kong.CodeIgnored}, codes, "once for each Service")
+	assert.Equal(t, []ingress.Code{kong.CodeKind, kong.CodeUnsupported, kong.CodeIgnored, kong.CodeKind}, codes, "once for each Service")
 	e := got.Entries[0]
 	assert.Equal(t, rewrite.ReplacePathPrefix("/share", "/base"), e.Rules[0].Action)
 	b := e.Backends[0]
@@ -173,7 +173,7 @@ func TestService(t *testing.T) {
 		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: annotations}, true
 	}})
 	assert.True(t, got.Entries[0].Backends[0].Invalid)
-	assert.Equal(t, []ingress.Code{kong.CodeGuard, kong.CodeValue}, []ingress.Code{got.Problems[0].Code, got.Problems[1].Code})
+	assert.Equal(t, []ingress.Code{kong.CodeGuard, kong.CodeUnsupported}, []ingress.Code{got.Problems[0].Code, got.Problems[1].Code})
 }
 
 // What the caller says that it handles is not read, and not spoken of.

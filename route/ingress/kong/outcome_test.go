@@ -77,3 +77,30 @@ func TestTLSVerify(t *testing.T) {
 		assert.Equal(t, want, got.Entries[0].Backends[0].CASecret)
 	}
 }
+
+func TestAnnotationsOfAService(t *testing.T) {
+	for _, c := range []struct {
+		name, value string
+		closed      bool
+		code        ingress.Code
+	}{
+		{"protocol", "tcp", true, kong.CodeUnsupported},
+		{"protocol", "tls_passthrough", true, kong.CodeUnsupported},
+		{"protocol", "wss", false, ""},
+		{"ca-certificates-secrets", "ca", false, ""},
+		{"ca-certificates-secret", "ca", false, kong.CodeUnknown},
+		{"strip-path", "true", false, kong.CodeKind},
+	} {
+		cluster := &ingress.Cluster{Service: func(_, _ string) (ingress.ServiceInfo, bool) {
+			return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: map[string]string{prefix + c.name: c.value}}, true
+		}}
+		got := kong.New(nil).Rewrite([]*ingress.Ingress{made("/", "Prefix", nil)}, cluster)
+		var codes ingress.Code
+		for _, p := range got.Problems {
+			codes += p.Code
+		}
+		assert.Equal(t, c.code, codes, c)
+		assert.Equal(t, c.closed, got.Entries[0].Backends[0].Invalid, c)
+		assert.Equal(t, c.value == "wss", got.Entries[0].Backends[0].Scheme == "https", c)
+	}
+}

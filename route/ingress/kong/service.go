@@ -6,6 +6,7 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
@@ -31,13 +32,20 @@ func readBase(r *reader, v dialect.Value) {
 	}
 }
 
-func readProtocol(r *reader, v dialect.Value) { r.protocol = v.Text }
+func readProtocol(r *reader, v dialect.Value) {
+	if r.protocol = v.Text; v.Text == "tcp" || strings.HasPrefix(v.Text, "tls") {
+		r.Fail(class.Rewrite, CodeUnsupported, v.Origin(), "the Service expects %s, not HTTP: write http or https, or route to it with a TCPRoute", v.Text)
+	}
+}
 
 func readRetries(r *reader, v dialect.Value) {
 	r.Retry = &ingress.Retry{Attempts: 1 + v.Int, OnReset: true, OnTimeout: true}
 }
 
 func readCA(r *reader, v dialect.Value) {
+	if v.Key != prefix+v.Name {
+		r.Warn(CodeUnknown, v.Origin(), "Kong has no such annotation, and it is applied only here: write %s", prefix+v.Name)
+	}
 	first, _, _ := strings.Cut(v.Text, ",")
 	r.caSecret = strings.TrimSpace(first)
 }
@@ -68,7 +76,7 @@ func readHostHeader(r *reader, v dialect.Value) {
 func (s *settings) backend(b ingress.Backend) ingress.Backend {
 	b.CASecret = s.caSecret
 	defaultPort := ":80"
-	if s.protocol == "https" || s.protocol == "grpcs" {
+	if s.protocol == "https" || s.protocol == "grpcs" || s.protocol == "wss" {
 		b.Scheme, defaultPort = "https", ":443"
 	}
 	if strings.HasPrefix(s.protocol, "grpc") {

@@ -55,6 +55,9 @@ func readPriority(r *reader, v dialect.Value)     { r.priority = v.Int }
 func readPreserveHost(r *reader, v dialect.Value) { r.preserveHost = v }
 
 func readStripPath(r *reader, v dialect.Value) {
+	if r.onService {
+		r.Warn(CodeKind, v.Origin(), "Kong reads this annotation only on an Ingress: move it there; here it applies unless the Ingress sets it too")
+	}
 	if !r.strip.Set { // the Ingress wins over the Service
 		r.strip = v
 	}
