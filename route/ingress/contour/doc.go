@@ -8,9 +8,19 @@
 //
 // # HTTPProxy
 //
-// The fields of [HTTPProxy] are supported, except for mirrors, TLS passthrough,
-// the conditions notexact and notcontains, and Envoy's variables in headers. A
-// cookie policy applies to every cookie. Other fields are reported and skipped.
+// These fields of an [HTTPProxy] are read:
+//
+//   - virtualhost: fqdn, corsPolicy, and tls, which redirects http to https
+//   - includes: name, namespace and conditions
+//   - conditions: prefix, exact, regex, header and queryParameter
+//   - routes: permitInsecure, pathRewritePolicy, requestRedirectPolicy,
+//     cookieRewritePolicies, timeoutPolicy, retryPolicy and loadBalancerPolicy
+//   - services: name, port, weight, protocol and validation
+//   - routes and services: requestHeadersPolicy and responseHeadersPolicy
+//
+// Mirrors, TLS passthrough, the conditions notexact and notcontains, and Envoy's
+// variables in headers are unsupported. A cookie policy applies to every cookie.
+// Other fields are reported and skipped.
 //
 // A route answers 500, so that no broader route serves it, if it is invalid or if
 // it or its host restricts access. [Options].Handled lists what the proxy
