@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -143,6 +144,16 @@ func TestConfigMapSetsFieldsOfEntries(t *testing.T) {
 		got := configured(class, keys{"ssl-redirect": "false", "proxy-body-size": "2k"}, nil)
 		assert.EqualValues(t, 2048, got.Entries[0].MaxBodySize, class)
 	}
+	for class, data := range map[string]keys{
+		"nginx":           {"proxy-connect-timeout": "3", "proxy-read-timeout": "90"},
+		"haproxy":         {"timeout-connect": "3s", "timeout-server": "90s"},
+		"haproxy-ingress": {"timeout-connect": "3s", "timeout-server": "90s"},
+	} {
+		data["ssl-redirect"] = "false"
+		got := configured(class, data, nil).Entries[0].Timeouts
+		assert.Equal(t, 3*time.Second, got.Connect, class)
+		assert.Equal(t, 90*time.Second, got.Read, class)
+	}
 	got := configured("nginx", keys{"http-redirect-code": "301"}, keys{"from-to-www-redirect": "true"})
 	assert.Equal(t, "www.a", got.Entries[0].Pattern.Host)
 	assert.Equal(t, 301, got.Entries[0].Redirect.Status)
@@ -158,6 +169,7 @@ func TestConfigMapProblems(t *testing.T) {
 		assert.Contains(t, got.Problems[0].Detail, "did you mean ssl-redirect?")
 		assert.Regexp(t, "^error: ConfigMap system/config: data."+guard+": .*; see Ingress default/a, Ingress default/b$", got.Problems[1].Error())
 		assert.Equal(t, "200", summarize(configured(class, keys{guard: "x", "ssl-redirect": "false"}, nil, guard)))
+		assert.Empty(t, configured(class, keys{guard: "x", "ssl-redirect": "false"}, nil, "data."+guard).Problems)
 	}
 	got := configured("nginx", keys{"allow-snippet-annotations": "false"}, keys{"configuration-snippet": "add_header A b;"})
 	assert.Contains(t, got.Problems[0].Detail, "reject this snippet")

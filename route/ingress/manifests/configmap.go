@@ -44,7 +44,7 @@ func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap
 		case dialect == "":
 		case found[dialect] != nil:
 			first := found[dialect].Namespace + "/" + found[dialect].Name
-			warn(CodeKind, "metadata.name", "%.128q already configures %s, so this ConfigMap is not read: select one, or check each controller's Ingresses separately", first, dialect)
+			warn(CodeKind, "metadata.name", "%.128q already configures %s, so this ConfigMap is not read: select one by its name, or check each controller's Ingresses separately", first, dialect)
 		default:
 			data := make(map[string]string)
 			for key, value := range o.node.Get("data").Members() {

@@ -14,6 +14,7 @@ var flagWording = strings.NewReplacer(
 	"Options.Rewrite is", "an -allow-host value is",
 	"in Cluster.Classes", "with -class NAME=DIALECT",
 	"in WriteOptions.Sections", "with -http-listener and -https-listener, or attach by port with -gateway alone",
+	"select one by its name", "select one with -configmap",
 	"use Strict mode", "use -mode strict",
 	"use Compat mode", "use -mode compat",
 	"use Compat", "use -mode compat",
@@ -37,6 +38,7 @@ var fieldWording = strings.NewReplacer(
 	"with -handled", "in the field handled",
 	"with -allow-host", "in the field allowed_hosts",
 	"with -class NAME=DIALECT", "in the field classes",
+	"with -configmap", "in the field config_maps",
 	"use -mode", "set the field mode to",
 )
 

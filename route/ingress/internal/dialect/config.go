@@ -73,7 +73,7 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	global := t.globals[v.Name]
 	v.Class = cmp.Or(global, row.Class)
 	switch {
-	case r.isHandled(key, name):
+	case r.isHandled(key, name), r.Handles(v.Key):
 	case global == "" && row.On&ConfigMap == 0:
 		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, r.adviseKey(key, hasRow))
 	case v.Text == "" && row.On != ConfigMap:
