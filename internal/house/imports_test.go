@@ -118,6 +118,11 @@ var importRules = []importRule{
 		fix:    "the runner of test cases is shared by all dialects: pass the dialect in",
 	},
 	{
+		pkg:    "route/ingress/internal/dialecttest",
+		module: []string{"route/ingress", "internal/...", "route/ingress/internal/..."},
+		fix:    "the checks of tables are shared by all dialects: pass the table in",
+	},
+	{
 		pkg: "route/ingress/manifests/...",
 		module: []string{
 			"internal/...", "rewrite", "route/ingress", "route/ingress/internal/...",

@@ -7,3 +7,7 @@ import (
 )
 
 func TestAnnotations(t *testing.T) { dialecttest.Check(t, "bfe", table) }
+
+func TestSurvey(t *testing.T) {
+	dialecttest.Compare(t, table, nil, "bfe")
+}

@@ -67,8 +67,8 @@ const (
 	// CodeIgnored: an annotation that does not affect URLs, such as a health check, is
 	// ignored. Fix: none is needed.
 	CodeIgnored ingress.Code = "haproxy-ignored"
-	// CodeUnknown: the controller has no annotation of this name. Fix: correct the name
-	// or remove the annotation.
+	// CodeUnknown: the controller has no annotation or ConfigMap key of this name, or no
+	// longer has it. Fix: correct, move or remove it, as the message says.
 	CodeUnknown ingress.Code = "haproxy-unknown"
 	// CodeDuplicate: an annotation is set under two prefixes, and only one is used.
 	// Fix: remove the other.

@@ -98,8 +98,8 @@ const (
 	// CodeStatus: a redirect status is invalid, so the default is used. Fix: use 301,
 	// 302, 303, 307 or 308.
 	CodeStatus ingress.Code = "nginx-status"
-	// CodeUnknown: ingress-nginx has no annotation of this name. Fix: correct the name
-	// or remove the annotation.
+	// CodeUnknown: ingress-nginx has no annotation or ConfigMap key of this name, or no
+	// longer has it. Fix: correct, move or remove it, as the message says.
 	CodeUnknown ingress.Code = "nginx-unknown"
 	// CodeIgnored: a setting that does not affect URLs, such as a buffer size, is ignored.
 	// Fix: none is needed.
