@@ -95,7 +95,6 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "session-cookie-expires", With: "affinity", Type: dialect.Count, Doc: "The cookie's lifetime in seconds, if it has no Max-Age."},
 		{Name: "session-cookie-max-age", With: "affinity", Type: dialect.Count, Doc: "The cookie's Max-Age."},
 		{Name: "session-cookie-name", With: "affinity", Default: "INGRESSCOOKIE", Doc: "The cookie's name."},
-		{Name: "session-cookie-partitioned", Class: class.Harmless, Doc: "Marks the cookie as Partitioned."},
 		{Name: "session-cookie-path", With: "affinity", Doc: "The cookie's Path, in place of the Ingress path, or of / for a regular expression."},
 		{Name: "session-cookie-samesite", With: "affinity", Doc: "The cookie's SameSite."},
 		{Name: "session-cookie-secure", With: "affinity", Type: dialect.Bool, Doc: "Marks the cookie as Secure."},
