@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -56,9 +57,10 @@ type File struct {
 	Name      string
 	Documents []*Node // without the empty ones
 
-	text      string // in UTF-8, without byte-order marks
-	lines     []int  // offsets of the lines that an editor shows
-	yamlLines []int  // offsets of the lines that package yaml counts
+	text      string                // in UTF-8, without byte-order marks
+	lines     []int                 // offsets of the lines that an editor shows
+	yamlLines []int                 // offsets of the lines that package yaml counts
+	parseAt   func(offset int) Node // parses an object again; nil if it may depend on anchors
 	aligned   atomic.Pointer[alignment]
 }
 
@@ -78,10 +80,13 @@ func Parse(name string, data []byte) (*File, *Error) {
 	}
 	documents, stop := parseJSON(f.text)
 	ok := stop == len(f.text)
+	f.parseAt = f.jsonAt
 	if !ok {
 		documents, ok = parseSimple(f.text)
+		f.parseAt = f.simpleAt
 	}
 	if !ok {
+		f.parseAt = nil
 		var err *Error
 		if documents, err = f.parseYAML(); err != nil {
 			return nil, cmp.Or(f.jsonError(stop), err)
@@ -89,6 +94,16 @@ func Parse(name string, data []byte) (*File, *Error) {
 	}
 	f.Documents = slices.DeleteFunc(documents, (*Node).IsNull)
 	return f, nil
+}
+
+// Lazy returns a function that returns a node equal to n. Where it can, the
+// function does not keep n in memory, but parses it again on its first call.
+func (f *File) Lazy(n *Node) func() *Node {
+	if f.parseAt == nil || n.Kind() != Object {
+		return func() *Node { return n }
+	}
+	offset := int(n.offset)
+	return sync.OnceValue(func() *Node { return new(f.parseAt(offset)) })
 }
 
 // decodeText converts UTF-16 to UTF-8 and drops byte-order marks, which files

@@ -36,6 +36,11 @@ func parseJSON(text string) (documents []*Node, stop int) {
 	}
 }
 
+func (f *File) jsonAt(offset int) Node {
+	n, _ := readJSON(&jsonread.Scanner{Text: f.text, Pos: offset}) // it succeeded before
+	return n
+}
+
 func readJSON(s *jsonread.Scanner) (n Node, ok bool) {
 	n.offset = int32(s.Pos)
 	switch s.Peek() {

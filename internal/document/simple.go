@@ -33,6 +33,16 @@ func parseSimple(text string) (documents []*Node, ok bool) {
 	return documents, !p.failed
 }
 
+// simpleAt reads an object that parseSimple has read before.
+func (f *File) simpleAt(offset int) Node {
+	p := simpleParser{text: f.text, pos: offset, line: offset - (f.at(offset).Column - 1), stack: make([]Node, 0, 32)}
+	if p.peek(0) == '{' {
+		n, _ := p.flow(false, 0)
+		return n
+	}
+	return p.block(-1, 0)
+}
+
 // isUnusual reports whether package yaml may reject r or take it for a line break.
 func isUnusual(r rune) bool {
 	if r < 0x7F {

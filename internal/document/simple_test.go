@@ -37,7 +37,30 @@ func checkSimple(t *testing.T, text string) bool {
 	if len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
 		require.Equal(t, want, got, "%q", text)
 	}
+	f.parseAt = f.simpleAt
+	for _, n := range got {
+		checkLazy(t, f, n)
+	}
 	return true
+}
+
+// checkLazy checks that every collection in n is the same when it is parsed again.
+func checkLazy(t *testing.T, f *File, n *Node) {
+	if n.collection == nil {
+		return
+	}
+	require.Equal(t, n, f.Lazy(n)(), "%q", f.text)
+	for _, child := range n.children {
+		checkLazy(t, f, &child)
+	}
+}
+
+func TestLazy(t *testing.T) {
+	for _, text := range []string{` {"a": [ {"b": {"c": 1}} , {}]}`, "a: &x {b: c}\nd: {e: *x}"} {
+		f, err := Parse("f", []byte(text))
+		require.Nil(t, err)
+		checkLazy(t, f, f.Documents[0])
+	}
 }
 
 func TestSimple(t *testing.T) {

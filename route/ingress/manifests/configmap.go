@@ -47,7 +47,7 @@ func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap
 			warn(CodeKind, "metadata.name", "%.128q already configures %s, so this ConfigMap is not read: select one by its name, or check each controller's Ingresses separately", first, dialect)
 		default:
 			data := make(map[string]string)
-			for key, value := range o.node.Get("data").Members() {
+			for key, value := range o.root().Get("data").Members() {
 				if data[key.Text()] = value.Text(); value.Kind() != document.String && !value.IsNull() {
 					warn(CodeField, "data."+key.Text(), "Kubernetes rejects a value that is not a string: put it in quotes")
 					text, _ := o.file.JSON(value) // it succeeded for the whole object
@@ -67,7 +67,7 @@ func (o *Object) configures(names map[string]string) string {
 			return dialect
 		}
 	}
-	for key := range o.node.Get("data").Members() {
+	for key := range o.root().Get("data").Members() {
 		if strings.HasSuffix(key.Text(), ".conf") {
 			return "" // applications that run nginx use the same names for their files
 		}

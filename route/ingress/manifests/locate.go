@@ -40,17 +40,17 @@ func (s *Set) resolve(source ingress.Source, name string) (o *Object, key, value
 	if o == nil {
 		return nil, nil, nil, false
 	}
-	spec := o.node.Get("spec")
+	spec := o.root().Get("spec")
 	rule := cmp.Or(spec.Get("rules"), spec.Get("routes")).Item(source.Rule)
 	path := cmp.Or(rule.Get("http", "paths"), rule.Get("matches")).Item(source.Path)
 
 	// Some controllers read annotations from the Service of a path too.
 	backend := ingress.ObjectRef{Kind: "Service", Namespace: source.Namespace, Name: path.Get("backend", "service", "name").Text()}
 	for _, owner := range []*Object{o, cmp.Or(s.byRef[backend], o)} {
-		if key, value = owner.node.Get("metadata", "annotations").Member(name); key != nil {
+		if key, value = owner.root().Get("metadata", "annotations").Member(name); key != nil {
 			return owner, key, value, true
 		}
 	}
-	key, value, exact = document.Follow(name, path, rule, spec, o.node)
+	key, value, exact = document.Follow(name, path, rule, spec, o.root())
 	return o, key, cmp.Or(value, path, rule), exact
 }

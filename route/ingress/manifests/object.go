@@ -30,12 +30,29 @@ type Object struct {
 	JSON []byte
 
 	file       *document.File
-	node       *document.Node
+	node       *document.Node // nil once it is released; see root
+	reparse    func() *document.Node
 	apiVersion string
 	err        *Error           // why JSON is nil
 	asStrings  []*document.Node // words such as yes that the Set takes for strings
 	rejected   bool             // by the Set
 	value      any              // decoded by the Set, for the kinds that it interprets
+}
+
+// root returns the tree of the object.
+func (o *Object) root() *document.Node {
+	if o.reparse != nil {
+		return o.reparse()
+	}
+	return o.node
+}
+
+// release frees the tree, which is most of an object's memory, until a position
+// in it is asked for.
+func (o *Object) release() {
+	if len(o.asStrings) == 0 { // those point into the tree
+		o.node, o.reparse = nil, o.file.Lazy(o.node)
+	}
 }
 
 // Parse returns the documents of a file in order, with lists replaced by their
@@ -69,25 +86,25 @@ func parse(name string, data []byte) ([]*Object, *Error) {
 // appendObjects completes o and appends it or, if it is a list, its items. On
 // entry o has the kind and version that the enclosing list implies.
 func appendObjects(objects []*Object, o *Object, depth int) []*Object {
-	if o.node.IsNull() || len(objects) > maxObjects {
+	if o.root().IsNull() || len(objects) > maxObjects {
 		return objects
 	}
-	o.apiVersion = cmp.Or(o.node.Get("apiVersion").Text(), o.apiVersion)
-	o.Ref.Kind = cmp.Or(o.node.Get("kind").Text(), o.Ref.Kind)
+	o.apiVersion = cmp.Or(o.root().Get("apiVersion").Text(), o.apiVersion)
+	o.Ref.Kind = cmp.Or(o.root().Get("kind").Text(), o.Ref.Kind)
 	itemKind, isList := strings.CutSuffix(o.Ref.Kind, "List")
-	items := o.node.Get("items")
-	if depth == 0 && o.node.Kind() == document.List {
-		isList, items = true, o.node
+	items := o.root().Get("items")
+	if depth == 0 && o.root().Kind() == document.List {
+		isList, items = true, o.root()
 	}
 	o.readMetadata()
 	var err *document.Error
 	switch {
 	case !isList || items == nil:
-		o.JSON, err = o.file.JSON(o.node)
+		o.JSON, err = o.file.JSON(o.root())
 	case items.Kind() != document.List && !items.IsNull():
 		err = o.file.Errorf(items, "items is %v: write a list of objects", items.Kind())
 	case depth == maxListDepth:
-		err = o.file.Errorf(o.node, "Lists are nested more than %d deep: write one List", maxListDepth)
+		err = o.file.Errorf(o.root(), "Lists are nested more than %d deep: write one List", maxListDepth)
 	default:
 		for n := range items.Items() {
 			item := &Object{file: o.file, node: n}
@@ -109,7 +126,7 @@ func appendObjects(objects []*Object, o *Object, depth int) []*Object {
 // checkKeys reports a duplicate key of a List. Two dumps that were concatenated
 // would otherwise lose the items of the second.
 func (o *Object) checkKeys() *document.Error {
-	for key := range o.node.Members() {
+	for key := range o.root().Members() {
 		if _, err := o.file.JSON(key); err != nil {
 			return err
 		}
@@ -124,7 +141,7 @@ func (o *Object) readMetadata() {
 	if group, _, ok := strings.Cut(o.apiVersion, "/"); ok {
 		o.Ref.Group = group
 	}
-	metadata := o.node.Get("metadata")
+	metadata := o.root().Get("metadata")
 	o.Ref.Name = metadata.Get("name").Text()
 	o.Ref.Namespace = cmp.Or(metadata.Get("namespace").Text(), defaultNamespace(o.Ref.Kind))
 	o.Labels = stringMap(metadata.Get("labels"))
@@ -159,12 +176,12 @@ func (o *Object) Source() ingress.Source {
 }
 
 // Position returns where the object begins.
-func (o *Object) Position() Position { return o.position(o.node) }
+func (o *Object) Position() Position { return o.position(o.root()) }
 
 // Locate returns the position of the value at a path, such as spec.rules[0].host
 // or metadata.labels["example.com/team"], or of as much of the path as exists.
 func (o *Object) Locate(path string) Position {
-	_, n, _ := document.Follow(path, o.node)
+	_, n, _ := document.Follow(path, o.root())
 	return o.position(n)
 }
 
@@ -173,7 +190,7 @@ func (o *Object) position(n *document.Node) Position {
 	if o.file == nil {
 		return Position{}
 	}
-	return Position(o.file.Position(cmp.Or(n, o.node)))
+	return Position(o.file.Position(cmp.Or(n, o.root())))
 }
 
 func (o *Object) errorf(n *document.Node, format string, args ...any) *Error {
@@ -209,9 +226,9 @@ func (o *Object) decode(v any) (notString *document.Node, _ *Error) {
 	var n *document.Node
 	mismatch, _ := errors.AsType[*json.UnmarshalTypeError](err)
 	if placed, ok := errors.AsType[*jsonread.Error](err); ok && decodesItself {
-		n, err = o.node.AtJSON(placed.Offset, o.asStrings...), placed
+		n, err = o.root().AtJSON(placed.Offset, o.asStrings...), placed
 	} else if !ok && mismatch != nil {
-		n = o.node.AtJSON(int(mismatch.Offset)-1, o.asStrings...)
+		n = o.root().AtJSON(int(mismatch.Offset)-1, o.asStrings...)
 	}
 	if n == nil || mismatch == nil {
 		return nil, o.errorf(n, "%v", err)

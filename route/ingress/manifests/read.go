@@ -37,14 +37,16 @@ func (s *Set) Read(name string, r io.Reader) error {
 		return &notManifestError{err: err, empty: true}
 	case !slices.ContainsFunc(objects, func(o *Object) bool { return o.Ref.Kind != "" }):
 		err := cmp.Or(objects[0].err, objects[0].errorf(nil, notAnObject))
-		if objects[0].node.Get("metadata") != nil && objects[0].apiVersion != "" {
+		if objects[0].root().Get("metadata") != nil && objects[0].apiVersion != "" {
 			return err // only the kind is missing
 		}
 		return &notManifestError{err: err}
 	}
 	s.reportBareLists(objects[0].file)
+	objects[0].file.Documents = nil
 	for _, o := range objects {
 		s.add(o)
+		o.release()
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func (s *Set) add(o *Object) {
 		s.reportError(ingress.Error, CodeObject, o.Source(), cmp.Or(o.err, o.errorf(nil, notAnObject)))
 		return
 	}
-	if prefix := o.node.Get("metadata", "generateName").Text(); prefix != "" && o.Ref.Name == "" {
+	if prefix := o.root().Get("metadata", "generateName").Text(); prefix != "" && o.Ref.Name == "" {
 		s.generated++
 		o.Ref.Name = fmt.Sprintf("%s%05d", prefix, s.generated)
 	}
@@ -67,7 +67,7 @@ func (s *Set) add(o *Object) {
 func (s *Set) checkStrings(o *Object) bool {
 	before := len(s.Problems)
 	for _, field := range []string{"annotations", "labels"} {
-		for key, value := range o.node.Get("metadata", field).Members() {
+		for key, value := range o.root().Get("metadata", field).Members() {
 			if key.Kind() != document.String || value.Kind() == document.String || value.IsNull() {
 				continue
 			}
@@ -119,7 +119,7 @@ func (s *Set) decodeValue(o *Object) *Error {
 		}
 		s.report(ingress.Warning, CodeField, o, n, "Kubernetes reads an unquoted %s as a boolean and rejects it here: put it in quotes", n.Text())
 		o.asStrings = append(o.asStrings, n)
-		o.JSON, _ = o.file.JSON(o.node, o.asStrings...) // it succeeded before
+		o.JSON, _ = o.file.JSON(o.root(), o.asStrings...) // it succeeded before
 	}
 }
 

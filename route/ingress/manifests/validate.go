@@ -22,13 +22,13 @@ func (s *Set) reportUnread(o *Object) {
 	name := strings.TrimSuffix(o.Ref.Kind+"."+o.Ref.Group, ".")
 	switch meant := meantKind(o.Ref); {
 	case meant != "":
-		s.report(ingress.Warning, CodeKind, o, o.node.Get("kind"), "there is no kind %q, so the object is not read: write %s%s", o.Ref.Kind, meant, document.Hint(o.Ref.Kind))
-	case o.node.Get("items").Kind() == document.List && !strings.HasSuffix(o.Ref.Kind, "List"):
-		s.report(ingress.Warning, CodeKind, o, o.node.Get("kind"), "the items of kind %.64q are not read: write List, or a kind such as IngressList", o.Ref.Kind)
+		s.report(ingress.Warning, CodeKind, o, o.root().Get("kind"), "there is no kind %q, so the object is not read: write %s%s", o.Ref.Kind, meant, document.Hint(o.Ref.Kind))
+	case o.root().Get("items").Kind() == document.List && !strings.HasSuffix(o.Ref.Kind, "List"):
+		s.report(ingress.Warning, CodeKind, o, o.root().Get("kind"), "the items of kind %.64q are not read: write List, or a kind such as IngressList", o.Ref.Kind)
 	case !kindName.MatchString(o.Ref.Kind):
-		s.report(ingress.Warning, CodeKind, o, o.node.Get("kind"), "there is no kind %.64q, so the object is not read: write it in ASCII letters and digits%s", o.Ref.Kind, document.Hint(o.Ref.Kind))
+		s.report(ingress.Warning, CodeKind, o, o.root().Get("kind"), "there is no kind %.64q, so the object is not read: write it in ASCII letters and digits%s", o.Ref.Kind, document.Hint(o.Ref.Kind))
 	case o.Ref.Kind == "Ingress" || o.Ref.Kind == "HTTPRoute" || o.Ref.Kind == "HTTPProxy":
-		s.report(ingress.Warning, CodeKind, o, o.node.Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
+		s.report(ingress.Warning, CodeKind, o, o.root().Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
 	case slices.Contains(trafficKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name)
 	case name == "ConfigMap":
@@ -86,11 +86,11 @@ func (v validator) warn(n *document.Node, format string, args ...any) {
 }
 
 func (v validator) validate() {
-	v.checkFields(v.node, "the object", schema{
+	v.checkFields(v.root(), "the object", schema{
 		"apiVersion": nil, "kind": nil, "metadata": metadataSchema, "spec": specSchemas[v.Ref.Kind], "status": nil,
 	})
-	v.checkMetadata(v.node.Get("metadata"))
-	spec := v.node.Get("spec")
+	v.checkMetadata(v.root().Get("metadata"))
+	spec := v.root().Get("spec")
 	v.checkSpelling(spec, spellings[v.Ref.Kind])
 	switch v.Ref.Kind {
 	case "Ingress":

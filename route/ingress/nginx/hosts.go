@@ -103,13 +103,16 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 // appendDefaultLocation adds the location "/" that the controller gives a host
 // without one. It has no Service, so it matters only if it redirects.
 func appendDefaultLocation(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
-	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
 	cause, redirects := o.redirectCause(s)
 	bare := first.Path == ""
-	if redirects && !bare && !l.Closed() {
+	if !redirects && !bare {
+		return list
+	}
+	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
+	if !bare && !l.Closed() {
 		o.quirk(&l.Report, CodeDefaultLocation, cause, "this redirect also applies to requests that match no path of the host", "they get 404")
 	}
-	if l.Closed() || !bare && !(redirects && o.compat) {
+	if l.Closed() || !bare && !o.compat {
 		return list
 	}
 	l.p.Source.Path, l.p.Source.Part = -1, "default-location"
