@@ -6,6 +6,8 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
+	"runtime/debug"
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
@@ -48,6 +50,10 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	all, err := codes.All()
 	if err != nil {
 		return 0, err
+	}
+	if os.Getenv("GOGC") == "" {
+		// CI containers are short of memory: trade a little time for a lower peak.
+		defer debug.SetGCPercent(debug.SetGCPercent(75))
 	}
 	found, err := f.find(env, all)
 	if err != nil {
