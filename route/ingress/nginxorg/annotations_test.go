@@ -7,3 +7,7 @@ import (
 )
 
 func TestAnnotations(t *testing.T) { dialecttest.Check(t, "nginxorg", annotations) }
+
+func TestSurvey(t *testing.T) {
+	dialecttest.Compare(t, annotations, nil, "nginx-org")
+}
