@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
@@ -144,6 +145,9 @@ func concerned(c *engine.Config, x *engine.Explanation) []lint.Diagnostic {
 	return slices.DeleteFunc(lint.Run(c), func(d lint.Diagnostic) bool {
 		if slices.ContainsFunc(x.Visibility, func(v engine.Visibility) bool { return v.Entry != "" && v.Entry == d.Object }) {
 			return d.Level == ingress.Note
+		}
+		if strings.HasPrefix(d.Object, "ConfigMap ") && slices.ContainsFunc(d.Related, func(r string) bool { return hasObject(r, object) }) {
+			return false // a global setting affects the route
 		}
 		if object == "" && d.Code == string(manifests.CodeKind) {
 			return false // perhaps that was meant to be the route

@@ -49,6 +49,10 @@ const (
 	visibilityPrefix = "visibility-"
 )
 
+// maxRelated limits the other places in a line of text. A guard in a ConfigMap
+// relates to every Ingress.
+const maxRelated = 10
+
 // Run returns the diagnostics of a configuration in the order of the files.
 func Run(c *engine.Config) []Diagnostic {
 	list := slices.Grow([]Diagnostic(nil), len(c.Set.Problems)+len(c.Problems))
@@ -168,7 +172,10 @@ func (d *Diagnostic) Message() string {
 	}
 	b.WriteString(d.Detail)
 	if len(d.Related) > 0 {
-		b.WriteString("; see " + strings.Join(d.Related, ", "))
+		b.WriteString("; see " + strings.Join(d.Related[:min(len(d.Related), maxRelated)], ", "))
+	}
+	if len(d.Related) > maxRelated {
+		fmt.Fprintf(&b, " and %d more", len(d.Related)-maxRelated)
 	}
 	if d.Cause != "" {
 		b.WriteString(" [" + d.Cause + "]")
