@@ -189,7 +189,12 @@ func (e *encoder) number(n *Node) (bad *Node) {
 
 func (e *encoder) string(s string) {
 	e.out = append(e.out, '"')
-	for _, r := range s {
+	plain := 0
+	for plain < len(s) && ' ' <= s[plain] && s[plain] < utf8.RuneSelf && s[plain] != '"' && s[plain] != '\\' {
+		plain++
+	}
+	e.out = append(e.out, s[:plain]...)
+	for _, r := range s[plain:] {
 		switch {
 		case r == '"' || r == '\\':
 			e.out = append(e.out, '\\', byte(r))

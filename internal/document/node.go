@@ -7,6 +7,7 @@ import (
 	"iter"
 	"regexp"
 	"strconv"
+	"strings"
 )
 
 // A Kind is the type of a Node.
@@ -156,8 +157,27 @@ func (n *Node) addMember(key, value Node) {
 	}
 }
 
-// pathStep matches the first step of a path: ["key"], [0] or a name.
-var pathStep = regexp.MustCompile(`^\.?(?:\[("(?:[^"\\]|\\.)*")\]|\[(\d+)\]|([^.\[]+))`)
+// subscript matches a step of a path that is not a name: ["key"] or [0].
+var subscript = regexp.MustCompile(`^\[(?:("(?:[^"\\]|\\.)*")|(\d+))\]`)
+
+// descend takes the first step of a path. The value is nil if it leads nowhere.
+func (n *Node) descend(path string) (key, value *Node, rest string) {
+	path = strings.TrimPrefix(path, ".")
+	if end := strings.IndexAny(path+".", ".["); end > 0 {
+		key, value = n.Member(path[:end])
+		return key, value, path[end:]
+	}
+	m := subscript.FindStringSubmatch(path)
+	if m == nil {
+		return nil, nil, path
+	}
+	if i, err := strconv.Atoi(m[2]); err == nil {
+		value = n.Item(i)
+	} else if name, err := strconv.Unquote(m[1]); err == nil {
+		key, value = n.Member(name)
+	}
+	return key, value, path[len(m[0]):]
+}
 
 // Follow follows a path, such as rules[0].labels["a.b"], from whichever base leads
 // furthest. It returns the last value that it reached, if any, with its key, and
@@ -166,18 +186,8 @@ func Follow(path string, bases ...*Node) (key, value *Node, whole bool) {
 	shortest := len(path)
 	for _, n := range bases {
 		for rest := path; n != nil && rest != ""; {
-			m := pathStep.FindStringSubmatch(rest)
-			if m == nil {
-				break
-			}
 			var k *Node
-			if i, err := strconv.Atoi(m[2]); err == nil {
-				n = n.Item(i)
-			} else {
-				quoted, _ := strconv.Unquote(m[1]) // "" if the step is a name
-				k, n = n.Member(quoted + m[3])
-			}
-			if rest = rest[len(m[0]):]; n != nil && len(rest) < shortest {
+			if k, n, rest = n.descend(rest); n != nil && len(rest) < shortest {
 				key, value, shortest = k, n, len(rest)
 			}
 		}

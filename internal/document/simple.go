@@ -17,8 +17,10 @@ const maxKey = 1000
 
 // parseSimple returns the same documents as parseYAML, or false.
 func parseSimple(text string) (documents []*Node, ok bool) {
-	if strings.ContainsFunc(text, isUnusual) || strings.Count(text, "\r") != strings.Count(text, "\r\n") {
-		return nil, false
+	for i, r := range text {
+		if isUnusual(r) || r == '\r' && !strings.HasPrefix(text[i:], "\r\n") {
+			return nil, false
+		}
 	}
 	p := simpleParser{text: text}
 	for p.skip(); p.pos < len(text); {

@@ -123,6 +123,9 @@ func (v validator) checkFields(n *document.Node, parent string, known schema) {
 }
 
 func (v validator) checkSpelling(n *document.Node, known []string) {
+	if len(known) == 0 {
+		return
+	}
 	for item := range n.Items() {
 		v.checkSpelling(item, known)
 	}
@@ -136,20 +139,40 @@ func (v validator) checkSpelling(n *document.Node, known []string) {
 	}
 }
 
-var (
-	kindName      = regexp.MustCompile(`^[-[:alnum:]]+$`)
-	subdomain     = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$`)
-	annotationKey = regexp.MustCompile(`^([-.[:alnum:]]+/)?[[:alnum:]]([-.\w]*[[:alnum:]])?$`)
+var kindName = regexp.MustCompile(`^[-[:alnum:]]+$`)
+
+const (
+	lowerAlnum = "abcdefghijklmnopqrstuvwxyz0123456789"
+	alnum      = lowerAlnum + "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 )
+
+// consistsOf reports whether s has only the given characters, and at least one.
+func consistsOf(s, characters string) bool { return s != "" && strings.TrimLeft(s, characters) == "" }
+
+func isSubdomain(name string) bool {
+	for label := range strings.SplitSeq(name, ".") {
+		if !consistsOf(label, lowerAlnum+"-") || strings.Trim(label, "-") != label {
+			return false
+		}
+	}
+	return true
+}
+
+func isAnnotationKey(key string) bool {
+	if prefix, name, ok := strings.Cut(key, "/"); ok && consistsOf(prefix, alnum+"-.") {
+		key = name
+	}
+	return consistsOf(key, alnum+"-_.") && strings.Trim(key, "-_.") == key
+}
 
 func (v validator) checkMetadata(metadata *document.Node) {
 	if v.Ref.Name == "" {
 		v.warn(metadata, "Kubernetes rejects an object without a name: write metadata.name")
-	} else if !subdomain.MatchString(v.Ref.Name) {
+	} else if !isSubdomain(v.Ref.Name) {
 		v.warn(metadata.Get("name"), `Kubernetes rejects this name: write lower-case letters and digits, joined by "-" or "."`)
 	}
 	for key := range metadata.Get("annotations").Members() {
-		if !annotationKey.MatchString(key.Text()) {
+		if !isAnnotationKey(key.Text()) {
 			v.warn(key, `Kubernetes rejects the annotation name %.128q: write [prefix/]name with letters and digits, joined by "-", "_" or "."`, key.Text())
 		}
 	}
@@ -198,7 +221,7 @@ func (v validator) checkHost(n *document.Node) {
 	switch _, err := netip.ParseAddr(host); {
 	case err == nil:
 		v.warn(n, "host %.64q is an IP address, which Kubernetes does not allow: write a DNS name, or no host", host)
-	case host == "" || subdomain.MatchString(strings.TrimPrefix(host, "*.")):
+	case host == "" || isSubdomain(strings.TrimPrefix(host, "*.")):
 	case withPort.MatchString(host):
 		v.warn(n, "host %.64q has a port, which Kubernetes rejects: remove the port", host)
 	default:

@@ -24,6 +24,7 @@ var flagWording = strings.NewReplacer(
 	"name it in ReadOptions.Sections", "add it to the list of sections",
 	"make one with a constructor, such as rewrite.SetPath", "write one, such as setPath",
 	"here rewrite.Input decides", "here the proxy decides",
+	", or map their hook in the Sections option", "",
 	", with rewrite.SetHost", "",
 	"in Problem.Err", "in the message",
 	" or through Cluster.Object", "",

@@ -130,11 +130,11 @@ func Visibility(d *document.Single, list []visibility.Warning, fields []string) 
 // Sorted returns list in order of position, code and text, without what is
 // there twice.
 func Sorted(list []Diagnostic) []Diagnostic {
-	slices.SortStableFunc(list, func(a, b Diagnostic) int {
+	slices.SortFunc(list, func(a, b Diagnostic) int {
 		if order := cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Code, b.Code)); order != 0 {
 			return order
 		}
-		return cmp.Compare(a.Message(), b.Message())
+		return cmp.Or(cmp.Compare(a.Message(), b.Message()), cmp.Compare(a.Level, b.Level))
 	})
 	return slices.CompactFunc(list, func(a, b Diagnostic) bool {
 		return a.At == b.At && a.Code == b.Code && a.Message() == b.Message()
