@@ -124,7 +124,7 @@ func (c *comparison) eachLine(name, expected string, f func(n int, line string, 
 	}
 }
 
-// generated compares n requests of g.
+// generated compares as many requests of g as -n says.
 func (c *comparison) generated(g *diff.Generator) error {
 	progress := newProgress(c.env, int64(c.n))
 	defer progress.Clear()

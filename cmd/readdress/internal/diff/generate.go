@@ -21,14 +21,15 @@ import (
 // A Generator makes requests. Of the same configurations and seed it makes the
 // same ones.
 type Generator struct {
-	rng     *rand.Rand
-	routes  []seed
-	keys    []string // of queries
-	hosts   []string
-	methods []string
-	parsed  map[string]*syntax.Regexp
-	turn    int // how many there were
-	at      int // how many of them were systematic
+	rng      *rand.Rand
+	routes   []seed
+	distinct []*seed  // the routes, without those that repeat another's match
+	keys     []string // of queries
+	hosts    []string
+	methods  []string
+	parsed   map[string]*syntax.Regexp
+	turn     int // how many there were
+	at       int // how many of them were systematic
 }
 
 // A seed is a route: for which requests it is there.
@@ -87,7 +88,23 @@ func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
 	if len(g.routes) == 0 {
 		g.routes, g.hosts = []seed{{config: a, host: host("", 0)}}, []string{""}
 	}
+	g.distinct = distinct(g.routes)
 	return g
+}
+
+// distinct returns the first route with each match. Most are on both sides.
+func distinct(routes []seed) (list []*seed) {
+	type match struct {
+		pattern    route.Pattern
+		host, when string
+	}
+	seen := make(map[match]bool)
+	for i, s := range routes {
+		if m := (match{s.pattern, s.host, s.when.Key()}); !seen[m] {
+			list, seen[m] = append(list, &routes[i]), true
+		}
+	}
+	return list
 }
 
 // Next returns the next request. Every second one is a variant of a path with its
@@ -95,8 +112,8 @@ func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
 // the others are random mixtures of all.
 func (g *Generator) Next() engine.Request {
 	g.turn++
-	if v := g.at / len(g.routes); g.turn%2 == 1 && v < len(variants) {
-		s := &g.routes[g.at%len(g.routes)]
+	if v := g.at / len(g.distinct); g.turn%2 == 1 && v < len(variants) {
+		s := g.distinct[g.at%len(g.distinct)]
 		g.at++
 		return g.request(s, s.scheme, s.host, variants[v](g.path(&s.pattern)), "", false)
 	}

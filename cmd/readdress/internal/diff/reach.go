@@ -17,7 +17,9 @@ const (
 )
 
 // Enough returns how many requests it takes to try the edges of every route.
-func (g *Generator) Enough() int { return max(MinRequests, len(g.routes)*(1+2*len(variants))) }
+func (g *Generator) Enough() int {
+	return max(MinRequests, len(g.routes)+2*len(variants)*len(g.distinct))
+}
 
 // Requests returns n valid requests. It begins with one for each route that it
 // can reach, and continues with those of [Generator.Next].

@@ -34,7 +34,8 @@ type Config struct {
 	Sites      []*Site
 	tables     []table // in the order in which they are asked
 	gateways   []gatewayTables
-	gatewaysAt int // the place of a listener's table among tables
+	gatewaysOf map[string][]int // indexes into gateways, by host
+	gatewaysAt int              // the place of a listener's table among tables
 	rewrite    *rewrite.Options
 }
 
@@ -200,7 +201,7 @@ func (c *Config) AllowedHosts() []string {
 // find returns the site for a request, and what the BeforeLocation hook did to
 // u. An error is route.ErrNoRoute or rewrite.ErrRefused by errors.Is.
 func (c *Config) find(u *rewrite.URL, r *Request) (*Site, rewrite.Result, error) {
-	for _, t := range c.tablesFor(u, r) {
+	for _, t := range c.tablesFor(u, r, c.candidates(u.Host)) {
 		s, result, err := t.table.Route(u, r.header(), program, nil)
 		if !errors.Is(err, route.ErrNoRoute) {
 			return s, result, err

@@ -64,7 +64,7 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 // explainRoute does the lookups and the hooks up to the choice of a backend
 // again, as Table.Route and Apply do them.
 func (c *Config) explainRoute(x *Explanation, r *Request, client rewrite.URL) {
-	for _, t := range c.tablesFor(&client, r) {
+	for _, t := range c.tablesFor(&client, r, c.gateways) {
 		if c.explainTable(x, &t, r, client) {
 			return
 		}

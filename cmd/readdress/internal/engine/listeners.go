@@ -65,6 +65,40 @@ func (c *Config) attach(cluster ingress.Cluster, opts *Options) {
 		c.gateways = append(c.gateways, gatewayTables{g, tables})
 	}
 	c.restrictSites()
+	c.indexGateways()
+}
+
+// indexGateways lists each Gateway under the hosts of its routes, and under "" if
+// one is a wildcard.
+func (c *Config) indexGateways() {
+	c.gatewaysOf = make(map[string][]int)
+	for i, g := range c.gateways {
+		for _, t := range g.tables {
+			for _, s := range t.sites {
+				host := s.Entry.Pattern.Host
+				if strings.HasPrefix(host, "*") {
+					host = ""
+				}
+				if list := c.gatewaysOf[host]; len(list) == 0 || list[len(list)-1] != i {
+					c.gatewaysOf[host] = append(list, i)
+				}
+			}
+		}
+	}
+}
+
+// candidates returns the Gateways that can have a route for a host, in order.
+func (c *Config) candidates(host string) (list []gatewayTables) {
+	if len(c.gateways) < 2 {
+		return c.gateways
+	}
+	host, _, _ = strings.Cut(strings.ToLower(host), ":")
+	indexes := slices.Concat(c.gatewaysOf[strings.TrimSuffix(host, ".")], c.gatewaysOf[""])
+	slices.Sort(indexes)
+	for _, i := range slices.Compact(indexes) {
+		list = append(list, c.gateways[i])
+	}
+	return list
 }
 
 // restrictSites records the scheme and port that a request needs to reach each
@@ -114,8 +148,8 @@ func (g *gatewayTables) port(scheme string, want int) (port int) {
 // tablesFor returns the tables to ask for a request, in order. Manifests do not
 // say which Gateway a host resolves to, so it takes the one whose route names the
 // host most closely, and then the one that listens on the request's port.
-func (c *Config) tablesFor(u *rewrite.URL, r *Request) []table {
-	if len(c.gateways) == 0 {
+func (c *Config) tablesFor(u *rewrite.URL, r *Request, gateways []gatewayTables) []table {
+	if len(gateways) == 0 {
 		return c.tables
 	}
 	_, digits, _ := net.SplitHostPort(u.Host)
@@ -123,7 +157,7 @@ func (c *Config) tablesFor(u *rewrite.URL, r *Request) []table {
 	want := cmp.Or(r.ListenerPort, inURL, defaultPorts[u.Scheme])
 	var best *table
 	var bestRank [2]int
-	for _, g := range c.gateways {
+	for _, g := range gateways {
 		port := g.port(u.Scheme, want)
 		i := g.Match(port, u.Host)
 		if i < 0 || r.ListenerPort != 0 && port != want && g.Source.Kind != "" {
