@@ -129,6 +129,8 @@ func unsayable(e *ingress.Entry) string {
 		return "it has conditions other than host and path"
 	case e.Pattern.Type != route.Prefix && e.Pattern.Type != route.Exact && !isDefault(e):
 		return "the path is a " + e.Pattern.Type.String()
+	case checkHost(e.Pattern.Canonical().Host) != nil:
+		return "Kubernetes rejects its host"
 	case strings.Contains(e.Pattern.Path, "*"):
 		return "the path has an asterisk, which class bfe refuses"
 	case len(e.Backends) != 1:
@@ -186,14 +188,14 @@ func (w *writer) add(e *ingress.Entry, made map[string]string) {
 	if backend := backendOf(e); isDefault(e) {
 		spec.Default = &backend
 		if e.Pattern.Host != "" {
-			spec.rule(e.Pattern.Host)
+			spec.rule(e.Pattern.Canonical().Host)
 		}
 	} else {
 		p := pathJSON{Path: cmp.Or(e.Pattern.Path, "/"), PathType: "Prefix", Backend: backend}
 		if e.Pattern.Type == route.Exact {
 			p.PathType = "Exact"
 		}
-		r := spec.rule(e.Pattern.Host)
+		r := spec.rule(e.Pattern.Canonical().Host)
 		if r.HTTP == nil {
 			r.HTTP = new(httpJSON)
 		}

@@ -22,6 +22,17 @@ func TestAsterisk(t *testing.T) {
 	}
 }
 
+func TestHostsAreValid(t *testing.T) {
+	backends := []ingress.Backend{{Service: ingress.Service{Name: "web", Port: 80}, Weight: 1}}
+	out, problems, err := Write("annotations", []ingress.Entry{
+		{Pattern: route.Pattern{Host: "Shop.example"}, Backends: backends},
+		{Pattern: route.Pattern{Host: "a_b"}, Backends: backends},
+	}, new(manifests.Set), nil)
+	if err != nil || !strings.Contains(string(out), "host: shop.example") || len(problems) != 1 || problems[0].Code != CodeLeftOut {
+		t.Errorf("%s, %v, %v", out, problems, err)
+	}
+}
+
 func TestPriorities(t *testing.T) {
 	for _, host := range []string{"shop.example", "*.shop.example", ""} {
 		for high, warnings := range map[string]int{"/": 1, "/api": 1, "/api/v1": 0, "/other": 0} {

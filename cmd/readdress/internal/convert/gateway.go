@@ -89,10 +89,7 @@ func (b *builder) choose(all []certificate, routes []*gateway.HTTPRoute) []certi
 	var shared, own []certificate
 	chosen := make(map[string]Ref)
 	for _, c := range all {
-		err := new(Ref).Set(c.secret.String())
-		if c.host != "" {
-			err = cmp.Or(err, new(Name).Set(strings.Replace(c.host, "*.", "x.", 1)))
-		}
+		err := cmp.Or(new(Ref).Set(c.secret.String()), checkHost(c.host))
 		switch first, taken := chosen[c.host]; {
 		case err != nil:
 			b.warn(c.of, "a certificate is left out: %v", err)

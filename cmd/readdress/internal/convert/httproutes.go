@@ -49,6 +49,9 @@ func (n *Name) Set(s string) error {
 	return nil
 }
 
+// checkHost validates the host of an Ingress rule or a listener, which may be empty.
+func checkHost(host string) error { return new(Name).Set(strings.TrimPrefix(host, "*.")) }
+
 // A Ref names an object. It implements flag.Value.
 type Ref struct {
 	Namespace string `json:"namespace,omitempty"`

@@ -63,13 +63,17 @@ const middlewares = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadat
 `
 
 // randomManifests returns up to three objects, which mostly compete for one host.
+// Low seeds give one object, and the lowest no annotations.
 func randomManifests(name string, seed uint64) string {
 	r, d, text := rand.New(rand.NewPCG(seed, uint64(len(name)))), dialects[name], middlewares
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
-	for i := range 1 + r.IntN(3) {
+	for i := range 1 + r.IntN(min(3, 1+int(seed/4))) {
 		meta := fmt.Sprintf("name: web%d, namespace: %s", i, pick("default", "default", "default", "shop"))
 		host := pick("a.example", "a.example", "a.example", "a.example", "b.example", "*.example")
 		group := pick("", pick(d.groups...), pick(d.groups...))
+		if seed < 2 {
+			group = ""
+		}
 		var rules string
 		for range 1 + r.IntN(2) {
 			path, service := pick("/", "/", "/api", "/api/", "/api/v1", "/app"), pick("s1", "s2", `"on"`)
