@@ -59,10 +59,15 @@
 // # Writing
 //
 // [Write] converts the entries of any dialect, and reports what cannot be
-// expressed as an HTTPRoute: conditions on cookies or on absence, regular
-// expression and query rewrites, priorities, body sizes, TLS to backends, and
+// expressed as an HTTPRoute: conditions on absence, regular expression and query
+// rewrites, priorities, body sizes, retries, affinity, TLS to backends, and
 // reverse mappings. Adding, trimming or replacing a prefix becomes
 // ReplacePrefixMatch, even if a dialect uses captures for it: /app(/|$)(.*) with
 // /$2 becomes PathPrefix /app with ReplacePrefixMatch "/". Replacements are
 // normalized, so adding /base to the prefix /%61pp gives /base/app.
+//
+// Regular expressions are anchored at both ends. One that is nearly a prefix, and
+// has to win over a broader rule, is also written as a PathPrefix. A condition on
+// the value of a cookie becomes an expression for the Cookie header. A read
+// timeout becomes the request timeout, with a warning.
 package gateway

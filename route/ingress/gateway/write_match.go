@@ -124,7 +124,7 @@ func (d *draft) pathMatch() PathMatch {
 	case kind == route.Prefix, text == "/":
 		return d.prefixMatch(escaped, "")
 	case kind == route.TextPrefix && !d.needsPrefix():
-		return d.regexMatch(regexp.QuoteMeta(escaped) + ".*")
+		return d.regexMatch(regexp.QuoteMeta(export.Canonical(text)) + ".*")
 	case kind == route.TextPrefix && strings.HasSuffix(text, "/"):
 		return d.prefixMatch(escaped, noteNeedsSlash)
 	case kind == route.TextPrefix:

@@ -30,6 +30,10 @@ type prefixForm struct {
 }
 
 func parsePrefixForm(expression string) (f prefixForm, ok bool) {
+	// An empty group lets "/" share the target /$2 with other paths.
+	if head, found := strings.CutSuffix(strings.Replace(expression, "(?i)", "", 1), "/()(.*)"); found && (head == "" || head == "^") {
+		expression = head + "(/)(.*)"
+	}
 	re, err := regex.Parse(expression)
 	if err != nil {
 		return f, false
@@ -37,6 +41,9 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 	f.Shape, ok = re.Shape()
 	text, slash := strings.CutSuffix(f.Prefix, "/")
 	switch {
+	case text == "": // every path begins with the slash of /(.*) or /?(.*)
+		f.Prefix = "/"
+		return f, ok && (slash && f.Tail == regex.AnyTail || !slash && f.Tail == regex.OptionalSlashTail)
 	case slash:
 		ok, f.note = f.Tail == regex.AnyTail, noteNeedsSlash
 	case f.Tail == regex.SubpathTail:
@@ -46,7 +53,7 @@ func parsePrefixForm(expression string) (f prefixForm, ok bool) {
 	case f.Tail != regex.BoundaryTail && f.Tail != regex.SegmentTail:
 		f.keepsSlash, f.note = f.Tail == regex.AnyTail, noteOpenEnd
 	}
-	ok = ok && text != "" && checkPath(f.Prefix) == nil
+	ok = ok && checkPath(f.Prefix) == nil
 	f.Prefix = export.Canonical(text)
 	return f, ok
 }
@@ -142,7 +149,7 @@ func (p *path) rewrite(expression, template string) bool {
 	if !ok || !f.Anchored || !export.Prefix(f.Prefix).Contains(p.Path) || strings.Contains(template, "?") {
 		return false
 	}
-	rest := p.Text[len(f.Prefix):]
+	rest := p.Text[len(export.Prefix(f.Prefix).Text):]
 	with, group, captures := strings.Cut(template, "$")
 	number := strconv.Itoa(f.Rest)
 	switch slash := strings.HasSuffix(with, "/"); {
