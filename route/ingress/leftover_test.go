@@ -140,3 +140,17 @@ func TestSharedGuardThatIsSwitchedOff(t *testing.T) {
 		}
 	}
 }
+
+func TestMistypedPrefix(t *testing.T) {
+	for _, c := range []struct{ class, key, meant string }{
+		{"nginx", "nginx.ingress.kubernets.io/rewrite-target", "nginx.ingress.kubernetes.io/rewrite-target"},
+		{"nginx", "nginx.kubernetes.io/auth-url", "nginx.ingress.kubernetes.io/auth-url"},
+		{"kong", "konghq.io/plugins", "konghq.com/plugins"},
+	} {
+		_, problems := dispatchOne(t, c.class, map[string]string{c.key: "x"}, nil)
+		require.Len(t, problems, 1, c.key)
+		assert.Contains(t, problems[0].Detail, "did you mean "+c.meant)
+	}
+	_, problems := dispatchOne(t, "nginx", map[string]string{"example.com/auth-url": "x"}, nil)
+	assert.Empty(t, problems)
+}

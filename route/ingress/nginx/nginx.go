@@ -122,7 +122,7 @@ func (o *object) addBareHosts(in *ingress.Ingress, first int) {
 	redirects = redirects || o.appRoot != nil || o.www
 	own := slices.DeleteFunc(o.Out.Problems[first:], func(p ingress.Problem) bool {
 		bare := p.Code == ingress.CodeNoRule && p.Source.Rule >= 0 && in.Rules[p.Source.Rule].Host != ""
-		if bare && (redirects || o.compat) {
+		if bare && (redirects || o.compat || o.Closed()) {
 			o.paths = append(o.paths, ingress.PathRule{Source: p.Source, Host: in.Rules[p.Source.Rule].Host, Default: true})
 		}
 		return bare && redirects

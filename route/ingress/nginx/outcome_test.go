@@ -67,6 +67,9 @@ func TestStrictWarnsOfHostWideGuard(t *testing.T) {
 		problems := nginx.New(nil).Rewrite([]*ingress.Ingress{made(guard), named("other", "h", nil, "Prefix /a")}, nil).Problems
 		require.Len(t, problems, 2)
 		assert.Regexp(t, "^warning: Ingress shop/other .*the path is open", problems[1].Error())
+
+		problems = nginx.New(nil).Rewrite([]*ingress.Ingress{named("bare", "h", guard), named("other", "h", nil, "Prefix /a")}, nil).Problems
+		assert.Contains(t, problems[len(problems)-1].Detail, "the path is open")
 	}
 }
 

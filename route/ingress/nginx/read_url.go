@@ -10,14 +10,18 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
 func readTarget(o *object, v value) {
-	if !o.accepts(v, pathWithCapture) {
+	if o.validate && !o.accepts(v, pathWithCapture) {
 		return
 	}
 	to, f := parseTarget(v.Text)
+	if i := strings.IndexFunc(v.Text, dialect.IsControl); i >= 0 {
+		f = &fault{CodeValue, i, "the value has a line break or another control character: remove it"}
+	}
 	if f != nil {
 		// It stays set, because it still makes expressions of the closed paths.
 		o.target = &setting{value: v}

@@ -78,7 +78,7 @@ func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op
 	}
 	switch _, unknown := expandVariables(text, &ingress.PathRule{}); {
 	case unknown >= 0:
-		r.o.Error(CodeVariable, r.at, "%s: a value that depends on the request is unsupported, so the header is not set: set it in the proxy", d)
+		r.fail(class.Header, CodeVariable, "%s: a value that depends on the request is unsupported: set the header in the proxy", d)
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
 		r.o.Error(CodeValue, r.at, "%s: the name or the value has an invalid character, so the header is not set", d)
 	case r.expanded+size > maxText:

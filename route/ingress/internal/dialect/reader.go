@@ -148,9 +148,26 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 	case on != Ingress:
 	case isShared && hasRow && !t.has(short, annotations): // charts for several controllers set both
 		r.Warn(codeForeign, at, "%s does not read this prefix: write %s", t.Name, t.keys(short, nil)[0])
+	case !isShared && t.intendedKey(key) != "":
+		r.Warn(t.Codes.Unknown, at, "%s does not read this prefix: did you mean %s?", t.Name, t.intendedKey(key))
 	case gceForcesHTTPS(key, annotations[key]):
 		r.Warn(codeForeign, at, "this can keep http out in %s, but %s does not read it: use its own redirect to https, and remove this annotation", gce.Name, t.Name)
 	}
+}
+
+// intendedKey returns the key that was meant if only the prefix of key is mistyped.
+// For a guard it is enough that the prefix begins like the controller's.
+func (t *Table[S]) intendedKey(key string) string {
+	domain, name, _ := strings.Cut(key, "/")
+	i, ok := t.byName[name]
+	if !ok {
+		return ""
+	}
+	vendor, _, _ := strings.Cut(domain, ".")
+	if names.Edits(t.Prefixes[0], domain+"/") <= 2 || t.Rows[i].Class == class.Guard && strings.HasPrefix(t.Prefixes[0], vendor+".") {
+		return t.keyOf[i]
+	}
+	return ""
 }
 
 // unknownName reports a name without a row under one of the controller's prefixes.
