@@ -31,7 +31,7 @@ const (
 	// CodeHandled: a guard or setting that is listed with -handled is not in the
 	// output. Fix: configure it in the new proxy before you apply the output.
 	CodeHandled ingress.Code = "convert-handled"
-	// CodeBypass: a path is not served, because in the output it would pass the
+	// CodeBypass: a path is not served, because in the output it could pass the
 	// requests of a closed path to the same Service. Fix: resolve the errors of the
 	// closed path, and make its guard cover those requests.
 	CodeBypass ingress.Code = "convert-bypass"

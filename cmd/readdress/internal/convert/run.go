@@ -117,7 +117,7 @@ func entriesOf(c *engine.Config, closed map[*engine.Site]*engine.Site) (entries 
 			}
 			problems = append(problems, ingress.Problem{
 				Code: CodeBypass, Source: s.Entry.Source, Related: []ingress.Source{guarded.Entry.Source},
-				Detail: fmt.Sprintf("the path is not served, because it would pass requests for the closed path %.64q to the same Service: resolve that path's errors first", guarded.Entry.Pattern.Path),
+				Detail: fmt.Sprintf("the path is not served, because it would forward requests for the closed path %.64q: resolve that path's errors first", guarded.Entry.Pattern.Path),
 			})
 		}
 	}
@@ -145,9 +145,12 @@ func (r *Result) closeBypasses(closed map[*engine.Site]*engine.Site) bool {
 	return len(found) > 0
 }
 
+// forwardsTo reports whether s forwards to service. Some closed routes do not say
+// which Service they protect, so one without a name stands for all.
 func forwardsTo(s *engine.Site, service ingress.Service) bool {
 	return slices.ContainsFunc(s.Entry.Backends, func(b ingress.Backend) bool {
-		return !b.Invalid && b.Service.Namespace == service.Namespace && b.Service.Name == service.Name && b.Service.Port == service.Port
+		same := b.Service.Namespace == service.Namespace && b.Service.Name == service.Name && b.Service.Port == service.Port
+		return !b.Invalid && (same || service.Name == "")
 	})
 }
 
