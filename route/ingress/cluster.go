@@ -30,7 +30,8 @@ type Cluster struct {
 	// Service looks up a Service. If it is nil, every Service is assumed to exist.
 	Service func(namespace, name string) (ServiceInfo, bool)
 	// Object returns the JSON of a referenced object, such as a Middleware. If it
-	// is nil, no such objects exist.
+	// is nil, no such objects exist. Traefik's TLSOption named default applies from
+	// any namespace, so it is also asked for without one.
 	Object func(ref ObjectRef) (json []byte, ok bool)
 	// Grant reports whether a ReferenceGrant allows the kind and namespace in from
 	// to refer to the object to. If it is nil, nothing is granted.

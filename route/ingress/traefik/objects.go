@@ -19,7 +19,14 @@ type object struct {
 }
 
 func (r *router) object(kind, namespace, name string) (object, bool) {
-	if r.cluster.Object == nil || namespace == "" || name == "" {
+	if namespace == "" || name == "" {
+		return object{}, false
+	}
+	return r.lookup(kind, namespace, name)
+}
+
+func (r *router) lookup(kind, namespace, name string) (object, bool) {
+	if r.cluster.Object == nil {
 		return object{}, false
 	}
 	for _, group := range groups {
@@ -62,7 +69,7 @@ func (r *router) resolve(kind, reference string) (object, bool) {
 func (r *router) readTLSOptions(v dialect.Value) {
 	o, found := r.resolve("TLSOption", v.Text)
 	if v.Text == "default" { // the option that applies without the annotation; it need not exist
-		if o, found = r.object("TLSOption", r.Source.Namespace, v.Text); !found {
+		if o, found = r.defaultTLSOption(); !found {
 			return
 		}
 	}
@@ -73,6 +80,31 @@ func (r *router) readTLSOptions(v dialect.Value) {
 		s.unsupported(v.Class, "the TLSOption's clientAuth", v.Name)
 	default:
 		s.unsupported(class.Harmless, "the TLSOption", v.Name)
+	}
+}
+
+// defaultTLSOption returns the TLSOption named default, which may be in any namespace.
+func (r *router) defaultTLSOption() (object, bool) {
+	if o, found := r.object("TLSOption", r.Source.Namespace, "default"); found {
+		return o, true
+	}
+	return r.lookup("TLSOption", "", "default")
+}
+
+// inheritTLSOption applies the default TLSOption to an Ingress that names none.
+func (r *router) inheritTLSOption(in *ingress.Ingress) {
+	v := r.Get("router.tls.options")
+	if v.Text != "" || r.Handles(v.Name) {
+		return
+	}
+	if o, found := r.defaultTLSOption(); !found || !requiresCertificate(o) {
+		return
+	}
+	if s := (step{router: r}); r.tls || len(in.TLS) > 0 || ingress.HasAnnotation(in, prefix+"router.tls.") {
+		s.unsupported(class.Guard, "the clientAuth of the TLSOption named default", v.Name)
+	} else {
+		s.warn(CodeAccess, "the TLSOption named default requires client certificates on entry points with TLS, but here the paths are open: "+
+			"implement it in the proxy and list %s in Options.Handled", v.Name)
 	}
 }
 

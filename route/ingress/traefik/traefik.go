@@ -84,6 +84,7 @@ func (r *router) read(in *ingress.Ingress) []ingress.PathRule {
 	first := len(r.Out.Problems)
 	paths := r.Open(in, r.cluster)
 	r.Apply(r)
+	r.inheritTLSOption(in)
 	if r.appRoot != nil && (len(paths) == 0 || paths[0].Default) {
 		r.Warn(CodeDead, r.Get("app-root").Origin(), "this annotation has no effect without a rule that has a path")
 	}
