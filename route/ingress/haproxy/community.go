@@ -155,6 +155,9 @@ func (r *reader) writeCommunity() {
 		return hasTLS(host) && r.hosts[dialect.HostKey(host)].tls && r.writeAppRoot(r.in.At(p.Source.Rule, 0, ""), host, true, rooted)
 	})
 	r.Out.Problems = r.Out.Problems[:r.first+len(own)]
+	if len(r.paths) == 0 {
+		r.dead("no rule has a path", "redirect-to")
+	}
 	if len(rooted) == 0 && (len(r.paths) == 0 || r.paths[0].Default) {
 		r.dead("no rule has a path", "app-root")
 	}

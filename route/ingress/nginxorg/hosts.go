@@ -47,6 +47,10 @@ func (h *hosts) claim(o *object) {
 		}
 		if owner := h.owner(o, host, ""); owner != o {
 			report.Fail(c, CodeHost, rewrite.Origin{}, "%v has this host, so the controller ignores the rule, unlike Strict mode: use a master and minions", owner.Source)
+			if c == class.Harmless && owner.server.outcome == class.Closed && max(o.Outcome, o.blockOutcome()) != class.Closed {
+				report.Warn(CodeHost, rewrite.Origin{}, "the controller applies another Ingress's server-snippets to this whole host, but here the paths are open: use a master and minions")
+				report.Relate(owner.Source)
+			}
 		}
 	}
 }
