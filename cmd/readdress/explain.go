@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
@@ -149,7 +150,10 @@ func concerned(c *engine.Config, x *engine.Explanation) []lint.Diagnostic {
 		if strings.HasPrefix(d.Object, "ConfigMap ") && slices.ContainsFunc(d.Related, func(r string) bool { return hasObject(r, object) }) {
 			return false // a global setting affects the route
 		}
-		if object == "" && d.Code == string(manifests.CodeKind) {
+		if d.Code == string(manifests.CodeGuard) {
+			return false // it may cover any route
+		}
+		if object == "" && (d.Code == string(manifests.CodeKind) || d.Code == string(gateway.CodeInferred)) {
 			return false // perhaps that was meant to be the route
 		}
 		return d.Level == ingress.Note || object != "" && d.Object != object && !hasObject(d.Object, object)

@@ -22,8 +22,6 @@ func (s *Set) Cluster() *ingress.Cluster {
 	c := &ingress.Cluster{Classes: make(map[string]string), Object: s.objectJSON, Grant: granted.allow}
 	for _, o := range s.objects {
 		switch v := o.value.(type) {
-		case *service:
-			c.Service = s.serviceInfo
 		case *referenceGrant:
 			granted.add(o.Ref.Namespace, v)
 		case *ingressClass:
@@ -32,10 +30,22 @@ func (s *Set) Cluster() *ingress.Cluster {
 			}
 		}
 	}
+	for ref := range s.byRef { // a rejected Service counts, or its guards would be lost
+		if ref.Kind == "Service" && ref.Group == "" {
+			c.Service = s.serviceInfo
+		}
+	}
 	return c
 }
 
+func isDefaultTLSOption(ref ingress.ObjectRef) bool {
+	return ref.Kind == "TLSOption" && ref.Name == "default" && isKnown(ref)
+}
+
 func (s *Set) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
+	if ref.Namespace == "" && isDefaultTLSOption(ref) {
+		ref = s.defaultTLS
+	}
 	if o := s.Find(ref); o != nil {
 		return o.JSON, true
 	}

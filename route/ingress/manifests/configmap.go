@@ -68,7 +68,7 @@ func (o *Object) configures(names map[string]string) string {
 		}
 	}
 	for key := range o.root().Get("data").Members() {
-		if strings.HasSuffix(key.Text(), ".conf") {
+		if strings.Contains(key.Text(), ".conf") {
 			return "" // applications that run nginx use the same names for their files
 		}
 	}

@@ -32,6 +32,7 @@ var kinds = map[string]kind{
 	"TraefikService": {groups: traefikGroups},
 	"TLSOption":      {groups: traefikGroups},
 	"Service":        {newValue: newValue[service]},
+	"ConfigMap":      {},
 	"Namespace":      {},
 	"ServiceEntry":   {groups: []string{"networking.istio.io"}},
 }

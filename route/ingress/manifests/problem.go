@@ -63,6 +63,10 @@ const (
 	// read. Fix: none is needed unless the object routes traffic or its kind is
 	// misspelled.
 	CodeKind ingress.Code = "manifest-kind"
+	// CodeGuard: a policy, a global plugin or a ConfigMap's setting may restrict
+	// access but is not applied, so the paths are open. Fix: enforce it in the proxy,
+	// or follow the message.
+	CodeGuard ingress.Code = "manifest-guard"
 	// CodeField: Kubernetes would reject the object or drop a field of it, because
 	// the field is unknown, missing or invalid. The object is still used here.
 	// Fix: correct the field named in the message.

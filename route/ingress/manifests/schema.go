@@ -21,6 +21,8 @@ var metadataSchema = leaves(`annotations creationTimestamp deletionGracePeriodSe
 	finalizers generateName generation labels managedFields name namespace ownerReferences
 	resourceVersion selfLink uid`)
 
+var configMapSchema = schema{"apiVersion": nil, "kind": nil, "metadata": metadataSchema, "data": nil, "binaryData": nil, "immutable": nil}
+
 var backendSchema = schema{
 	"service":     {"name": nil, "port": leaves("name number")},
 	"resource":    leaves("apiGroup kind name"),
@@ -66,6 +68,16 @@ var spellings = map[string][]string{
 
 // userKeyed are the fields of those specs whose keys the user chooses.
 var userKeyed = []string{"annotations", "context", "labels", "options", "selector"}
+
+// ingressVersions are those that Kubernetes has or had.
+var ingressVersions = []string{"networking.k8s.io/v1", "networking.k8s.io/v1beta1", "extensions/v1beta1"}
+
+// annotationDomains end the prefixes of the controllers' annotations.
+var annotationDomains = strings.Fields(`ingress.kubernetes.io nginx.org nginx.com haproxy.org haproxy.com
+	haproxy-ingress.github.io konghq.com projectcontour.io`)
+
+// upstreamPolicies attach to Services and keep no client out.
+var upstreamPolicies = strings.Fields("BackendLBPolicy BackendTLSPolicy HealthCheckPolicy UpstreamSettingsPolicy XBackendTrafficPolicy")
 
 // trafficKinds route requests, but no translator reads them.
 var trafficKinds = strings.Fields(`ApisixRoute GRPCRoute IngressRoute IngressRouteTCP IngressRouteUDP Mapping Route

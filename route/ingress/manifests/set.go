@@ -25,10 +25,11 @@ type Set struct {
 	// Problems are those found while reading, file by file.
 	Problems []Problem
 
-	objects   []*Object                     // that are usable
-	byRef     map[ingress.ObjectRef]*Object // by identity, including rejected ones
-	paths     map[string]bool               // real paths of the files that ReadPath has added
-	generated int                           // number of names generated
+	objects    []*Object                     // that are usable
+	byRef      map[ingress.ObjectRef]*Object // by identity, including rejected ones
+	paths      map[string]bool               // real paths of the files that ReadPath has added
+	defaultTLS ingress.ObjectRef             // the first TLSOption named default
+	generated  int                           // number of names generated
 }
 
 const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and metadata"
@@ -55,9 +56,15 @@ func (s *Set) add(o *Object) {
 		s.reportUnread(o)
 	}
 	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
+		if v := new(service); o.Ref.Kind == "Service" && o.Decode(v) == nil {
+			o.value = v // its ports spare each route to it a second error
+		}
 		return
 	}
 	s.objects = append(s.objects, o)
+	if isDefaultTLSOption(o.Ref) {
+		s.defaultTLS = cmp.Or(s.defaultTLS, o.Ref)
+	}
 	if isKnown(o.Ref) {
 		validator{s, o}.validate()
 	}

@@ -31,13 +31,24 @@ func (s *Set) reportUnread(o *Object) {
 		s.report(ingress.Warning, CodeKind, o, o.root().Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
 	case slices.Contains(trafficKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name)
-	case name == "ConfigMap":
-		if o.configures(nil) == "" {
-			s.report(ingress.Note, CodeKind, o, nil, "a ConfigMap of this name is read only if it is selected as a controller's")
-		}
+	case o.mayGuard():
+		s.report(ingress.Warning, CodeGuard, o, nil, "this %.128s may restrict access but is not read, so the paths that it covers are open: enforce it in the proxy", name)
 	default:
 		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", name)
 	}
+}
+
+// mayGuard reports whether o can restrict access to routes that do not refer to it.
+func (o *Object) mayGuard() bool {
+	switch o.Ref.Kind {
+	case "KongClusterPlugin", "KongPlugin":
+		return o.Labels["global"] == "true" && o.root().Get("disabled").Text() != "true"
+	case "AuthorizationPolicy": // without a target, Istio's covers its namespace
+		return true
+	}
+	spec := o.root().Get("spec")
+	attached := cmp.Or(spec.Get("targetRefs"), spec.Get("targetRef"), spec.Get("targetSelectors")) != nil
+	return attached && strings.HasSuffix(o.Ref.Kind, "Policy") && !slices.Contains(upstreamPolicies, o.Ref.Kind)
 }
 
 func (s *Set) reportBareLists(f *document.File) {
@@ -86,6 +97,13 @@ func (v validator) warn(n *document.Node, format string, args ...any) {
 }
 
 func (v validator) validate() {
+	if v.Ref.Kind == "ConfigMap" {
+		v.checkFields(v.root(), "the object", configMapSchema)
+		if v.configures(nil) == "" {
+			v.set.report(ingress.Note, CodeKind, v.Object, nil, "a ConfigMap of this name is read only if it is selected as a controller's")
+		}
+		return
+	}
 	v.checkFields(v.root(), "the object", schema{
 		"apiVersion": nil, "kind": nil, "metadata": metadataSchema, "spec": specSchemas[v.Ref.Kind], "status": nil,
 	})
@@ -165,11 +183,28 @@ func isAnnotationKey(key string) bool {
 	return consistsOf(key, alnum+"-_.") && strings.Trim(key, "-_.") == key
 }
 
+// isControllerAnnotation reports whether a key looks like a controller's annotation.
+// Operators use the same prefixes to label what they own.
+func isControllerAnnotation(key string) bool {
+	prefix, name, _ := strings.Cut(key, "/")
+	if strings.Contains(key, "operator") || strings.HasPrefix(name, "owning-") {
+		return false
+	}
+	return key == "kubernetes.io/ingress.class" || slices.ContainsFunc(annotationDomains, func(domain string) bool {
+		return prefix == domain || strings.HasSuffix(prefix, "."+domain)
+	})
+}
+
 func (v validator) checkMetadata(metadata *document.Node) {
 	if v.Ref.Name == "" {
 		v.warn(metadata, "Kubernetes rejects an object without a name: write metadata.name")
 	} else if !isSubdomain(v.Ref.Name) {
 		v.warn(metadata.Get("name"), `Kubernetes rejects this name: write lower-case letters and digits, joined by "-" or "."`)
+	}
+	for key := range metadata.Get("labels").Members() {
+		if isControllerAnnotation(key.Text()) {
+			v.warn(key, "%.128q has no effect as a label: move it to metadata.annotations", key.Text())
+		}
 	}
 	for key := range metadata.Get("annotations").Members() {
 		if !isAnnotationKey(key.Text()) {
@@ -186,6 +221,9 @@ func (v validator) checkIngress(spec *document.Node) {
 		for host := range tls.Get("hosts").Items() {
 			v.checkHost(host)
 		}
+	}
+	if v.apiVersion != "" && !slices.Contains(ingressVersions, v.apiVersion) {
+		v.warn(v.root().Get("apiVersion"), "Kubernetes has no Ingress in %.64q: write %s", v.apiVersion, ingressVersions[0])
 	}
 	if v.apiVersion != "networking.k8s.io/v1" {
 		return

@@ -64,6 +64,13 @@ func TestWarnings(t *testing.T) {
 		{"HTTPRoute", "list\nitems: []", `15:7: .*write List`},
 		{"Ingress", "Ｉｎｇｒｅｓｓ", `2:7: .*ASCII`},
 		{"k8s.io", "k8s.oi", `1:13: .*networking.k8s.io`},
+		{"/v1", "/v2", `1:13: .*write networking.k8s.io/v1`},
+		{"networking.k8s.io/", "", `1:13: .*write networking.k8s.io/v1`},
+		{"annotations: {a/b", "labels: {projectcontour.io/owning-gateway-name: a, konghq.com/plugins", `5:54: .*move it to metadata.annotations`},
+		{"Service", "Configmap", `23:7: .*write ConfigMap`},
+		{"Service\nmetadata: {name: web}\nspec", "ConfigMap\nmetadata: {name: nginx-config}\nData", `25:1: .*write data`},
+		{"Service\nmetadata: {", "KongClusterPlugin\nmetadata: {labels: {global: 'true'}, ", `23:1: manifest-guard`},
+		{"Service\nmetadata: {name: web}\nspec: {", "SecurityPolicy\nspec: {targetRefs: [{name: web}], ", `23:1: manifest-guard`},
 		{"HTTPRoute", "TCPRoute", `15:1: .*route traffic`},
 		{"HTTPProxy", "IngressRoute", `19:1: .*route traffic`},
 	} {

@@ -75,9 +75,12 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 		cluster.Rewrite = &rewrite.Options{AllowedHosts: opts.Hosts}
 	}
 	c := &Config{Set: set, rewrite: cluster.Rewrite}
-	result := dispatcher.Dispatch(set.Ingresses(), cluster)
+	ingresses := set.Ingresses()
+	inferNginxClass(cluster.Classes, configs, ingresses)
+	result := dispatcher.Dispatch(ingresses, cluster)
 	c.Decisions = result.Decisions
 	c.Problems = append(result.Problems, warnings...)
+	c.warnUnappliedGuards(opts, configs)
 	c.build("Ingress", result.Entries, cluster)
 	c.attach(*cluster, opts)
 	if proxies := set.HTTPProxies(); len(proxies) > 0 {

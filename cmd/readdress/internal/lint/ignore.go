@@ -5,6 +5,7 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"unicode"
 
@@ -35,7 +36,8 @@ func ParseCodes(all []codes.Code, list string) (known []string, err error) {
 }
 
 // Ignore removes the diagnostics whose code or cause is listed in everywhere or
-// in their object's [IgnoreAnnotation]. It appends one for each invalid annotation.
+// in the [IgnoreAnnotation] of their object, or of the Service in which they are
+// located. It appends one for each invalid annotation.
 func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere []string) []Diagnostic {
 	byObject := make(map[string][]string)
 	for _, o := range set.Objects() {
@@ -52,8 +54,35 @@ func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere 
 			})
 		}
 	}
+	holder := func(manifests.Position) string { return "" }
+	if len(byObject) > 0 {
+		holder = serviceAt(set)
+	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
 		matches := func(code string) bool { return code == d.Code || code == d.Cause }
-		return slices.ContainsFunc(everywhere, matches) || slices.ContainsFunc(byObject[d.Owner], matches)
+		return slices.ContainsFunc(everywhere, matches) || slices.ContainsFunc(byObject[d.Owner], matches) || slices.ContainsFunc(byObject[holder(d.At)], matches)
 	})
+}
+
+// serviceAt returns a function that names the Service around a position, if any.
+func serviceAt(set *manifests.Set) func(manifests.Position) string {
+	type start struct {
+		at     manifests.Position
+		source ingress.Source
+	}
+	var starts []start
+	for _, o := range set.Objects() {
+		starts = append(starts, start{o.Position(), o.Source()})
+	}
+	for _, p := range set.Problems { // they mark the objects that were rejected
+		starts = append(starts, start{p.Position, p.Source})
+	}
+	slices.SortFunc(starts, func(a, b start) int { return a.at.Compare(b.at) })
+	return func(at manifests.Position) string {
+		i := sort.Search(len(starts), func(i int) bool { return starts[i].at.Compare(at) > 0 }) - 1
+		if i < 0 || starts[i].at.File != at.File || starts[i].source.Kind != "Service" {
+			return ""
+		}
+		return starts[i].source.String()
+	}
 }

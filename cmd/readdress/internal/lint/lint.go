@@ -152,10 +152,10 @@ func Faults(list []Diagnostic) int {
 	return n
 }
 
-// Unread reports whether d is about an object whose routes are missing altogether.
+// Unread reports whether d is about an object whose routes or guards are missing altogether.
 func (d *Diagnostic) Unread() bool {
 	switch ingress.Code(d.Code) {
-	case ingress.CodeUnmatched, ingress.CodeUnregistered, manifests.CodeKind, manifests.CodeObject, manifests.CodeValue, manifests.CodeDuplicate:
+	case ingress.CodeUnmatched, ingress.CodeUnregistered, manifests.CodeKind, manifests.CodeGuard, manifests.CodeObject, manifests.CodeValue, manifests.CodeDuplicate:
 		return d.Level != ingress.Note
 	}
 	return false
