@@ -151,7 +151,7 @@ func communityConfig(t *testing.T, h *ingressHosts, dir, addr, upstream string) 
 			roots.entries = append(roots.entries, pathEntry{"exact", host, "", root})
 		}
 		if from := value("redirect-from"); from != "" {
-			froms.entries = append(froms.entries, pathEntry{"exact", from, "", value("redirect-from-code") + "|" + host})
+			froms.entries = append(froms.entries, pathEntry{"exact", from, "", redirectCode + "|" + host})
 		}
 		for _, p := range in.Rules[0].Paths {
 			kind := value("path-type")
@@ -162,7 +162,7 @@ func communityConfig(t *testing.T, h *ingressHosts, dir, addr, upstream string) 
 				switch to := value("redirect-to"); {
 				case host == "":
 				case to != "":
-					redirects.entries = append(redirects.entries, pathEntry{kind, host, p.Path, value("redirect-to-code") + "|" + to})
+					redirects.entries = append(redirects.entries, pathEntry{kind, host, p.Path, redirectCode + "|" + to})
 				default:
 					services.entries = append(services.entries, pathEntry{kind, host, p.Path, p.Backend.Service})
 				}
@@ -212,3 +212,7 @@ func TestHAProxyCommunity(t *testing.T) {
 	s := start(t, addr, dir, communityConfig(t, h, dir, addr, echo(t)), path, "-db", "-f", "%s")
 	compareIngress(t, s, h, haproxyTable(t, haproxy.Strict, h.list), rng, communityKinds)
 }
+
+// redirectCode is the controller's default. Only its ConfigMap can change it, so
+// the annotations of the generated Ingresses must have no effect.
+const redirectCode = "302"
