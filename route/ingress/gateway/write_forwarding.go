@@ -117,7 +117,8 @@ func (d *draft) reportSettings() {
 		used        bool
 		what, where string
 	}{
-		{d.MaxBodySize != 0, "limit the body size", ""},
+		{d.MaxBodySize > 0, "limit the body size", ""},
+		{d.MaxBodySize < 0, "lift the limit on the body size", ""},
 		{len(d.Back) > 0, "reverse-map Location and Set-Cookie", ""},
 		{d.Timeouts.Connect != 0, "set a connect timeout", ""},
 		{d.Retry != nil, "configure retries", "the experimental field retry"},

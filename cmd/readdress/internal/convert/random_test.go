@@ -22,6 +22,7 @@ var dialects = map[string]dialect{
 		`@canary: "true", @canary-weight: "30"`, `@canary: "true", @canary-by-header: X-A, @canary-by-header-value: "yes", @canary-by-cookie: c`,
 		`@enable-cors: "true"`, `@enable-cors: "true", @cors-allow-origin: "https://a.example, https://*.b.example"`,
 		`@proxy-read-timeout: "360000"`, `@affinity: cookie`, `@backend-protocol: GRPC`, `@from-to-www-redirect: "true"`,
+		`@proxy-body-size: 8m`, `@rewrite-target: /, @x-forwarded-prefix: /api`, `@configuration-snippet: "proxy_set_header X-A b;"`,
 	}},
 	"nginxorg": {"nginx.org/", "", []string{
 		`@rewrites: "serviceName=s1 rewrite=/v2/"`, `@path-regex: case_sensitive`, `@redirect-to-https: "true"`, `@basic-auth-secret: users`, `@ssl-services: s2`,

@@ -5,6 +5,7 @@ package diff
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -29,9 +30,10 @@ type target struct {
 	host    string
 	path    string
 	query   string
-	headers string // what is done to the response
 
-	cors, protocol, timeouts, retry, affinity string
+	requestHeaders, responseHeaders string // see headerEffect
+
+	cors, protocol, timeouts, retry, affinity, bodyLimit string
 }
 
 func outcomeOf(a *engine.Answer) outcome {
@@ -50,13 +52,14 @@ func outcomeOf(a *engine.Answer) outcome {
 			continue
 		}
 		t := target{backend: from.Service, status: from.Status()}
-		t.headers = headers(slices.Concat(before, after, b.ResponseHeaders))
+		t.responseHeaders = headerEffect(slices.Concat(before, after, b.ResponseHeaders))
 		if t.status == 0 {
 			t.scheme, t.host, t.path, t.query = from.Scheme, from.Host, from.Path, from.Query
 			if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
 				t.protocol = "HTTP/2"
 			}
-			t.cors = permissions(a)
+			t.requestHeaders = headerEffect(slices.Concat(e.RequestHeaders, b.RequestHeaders))
+			t.cors, t.bodyLimit = permissions(a), engine.DescribeBodyLimit(e.MaxBodySize)
 			t.timeouts, t.retry, t.affinity = engine.DescribeTimeouts(e.Timeouts), engine.DescribeRetry(e.Retry), engine.DescribeAffinity(e.Affinity)
 		}
 		weights[t] += uint64(from.Weight)
@@ -69,8 +72,8 @@ func outcomeOf(a *engine.Answer) outcome {
 	}
 	slices.SortFunc(o.targets, func(a, b target) int {
 		return cmp.Or(cmp.Compare(a.backend, b.backend), cmp.Compare(a.status, b.status), cmp.Compare(a.scheme, b.scheme),
-			cmp.Compare(a.host, b.host), cmp.Compare(a.path, b.path), cmp.Compare(a.query, b.query), cmp.Compare(a.headers, b.headers),
-			cmp.Compare(a.protocol, b.protocol))
+			cmp.Compare(a.host, b.host), cmp.Compare(a.path, b.path), cmp.Compare(a.query, b.query),
+			cmp.Compare(a.responseHeaders, b.responseHeaders), cmp.Compare(a.protocol, b.protocol), cmp.Compare(a.requestHeaders, b.requestHeaders))
 	})
 	if len(o.targets) > 0 && !slices.ContainsFunc(o.targets, func(t target) bool { return t.status != o.targets[0].status }) {
 		if o.status = o.targets[0].status; o.status != 0 {
@@ -92,20 +95,31 @@ func reduced(of, total uint64) fraction {
 	return fraction{of / a, total / a}
 }
 
-// headers returns operations by name, in lower case, and for each name in the
-// order in which they are done.
-func headers(list []ingress.HeaderOp) string {
-	if len(list) == 0 {
+// headerEffect returns the same text for lists of operations that leave every
+// message with the same headers.
+func headerEffect(ops []ingress.HeaderOp) string {
+	if len(ops) == 0 {
 		return ""
 	}
-	sorted := slices.Clone(list)
-	for i := range sorted {
-		sorted[i].Name = strings.ToLower(sorted[i].Name)
+	type effect struct {
+		cleared bool // the message's own values are dropped
+		added   []string
 	}
-	slices.SortStableFunc(sorted, func(a, b ingress.HeaderOp) int { return cmp.Compare(a.Name, b.Name) })
+	effects := make(map[string]effect)
+	for _, op := range ops {
+		name := strings.ToLower(op.Name)
+		e := effects[name]
+		if op.Op != ingress.AddHeader {
+			e = effect{cleared: true}
+		}
+		if op.Op != ingress.RemoveHeader {
+			e.added = append(e.added, op.Value)
+		}
+		effects[name] = e
+	}
 	var b strings.Builder
-	for _, h := range sorted {
-		fmt.Fprintf(&b, "%v %q: %q\n", h.Op, h.Name, h.Value)
+	for _, name := range slices.Sorted(maps.Keys(effects)) {
+		fmt.Fprintf(&b, "%q %t %q\n", name, effects[name].cleared, effects[name].added)
 	}
 	return b.String()
 }
@@ -132,12 +146,14 @@ func (o *outcome) difference(p *outcome) string {
 		{"host", func(t *target) string { return t.host }},
 		{"path", func(t *target) string { return t.path }},
 		{"query", func(t *target) string { return t.query }},
-		{"response headers", func(t *target) string { return t.headers }},
+		{"response headers", func(t *target) string { return t.responseHeaders }},
 		{"CORS", func(t *target) string { return t.cors }},
 		{"protocol", func(t *target) string { return t.protocol }},
 		{"timeouts", func(t *target) string { return t.timeouts }},
 		{"retries", func(t *target) string { return t.retry }},
 		{"affinity", func(t *target) string { return t.affinity }},
+		{"request headers", func(t *target) string { return t.requestHeaders }},
+		{"body limit", func(t *target) string { return t.bodyLimit }},
 	} {
 		for i := range o.targets {
 			if part.of(&o.targets[i]) != part.of(&p.targets[i]) {

@@ -51,6 +51,14 @@ func TestDifferences(t *testing.T) {
 	redirect := func(filter string) string {
 		return fmt.Sprintf(`{matches: [{path: {value: /a}}], filters: [{type: RequestRedirect, requestRedirect: {%s}}]}`, filter)
 	}
+	const (
+		set    = "{type: RequestHeaderModifier, requestHeaderModifier: {set: [{name: A, value: b}]}}"
+		add    = "{type: RequestHeaderModifier, requestHeaderModifier: {add: [{name: a, value: b}]}}"
+		remove = "{type: RequestHeaderModifier, requestHeaderModifier: {remove: [A]}}"
+	)
+	request := func(ofRule, ofBackend string) string {
+		return rule("/a", "{name: web, port: 80, filters: ["+ofBackend+"]}", ofRule)
+	}
 	for _, c := range []struct{ name, a, b, want string }{
 		{"the same", base, base, ""},
 		{"order of rules", base, other + ", " + strings.TrimSuffix(base, ", "+other), ""},
@@ -72,6 +80,15 @@ func TestDifferences(t *testing.T) {
 		{"response header names", rule("/a", "{name: web, port: 80}", "{type: ResponseHeaderModifier, responseHeaderModifier: {set: [{name: A, value: b}]}}"), rule("/a", "{name: web, port: 80}", "{type: ResponseHeaderModifier, responseHeaderModifier: {set: [{name: a, value: b}]}}"), ""},
 		{"order of response headers", rule("/a", "{name: web, port: 80}", setAB), rule("/a", "{name: web, port: 80}", setBA), ""},
 		{"order for one response header", rule("/a", "{name: web, port: 80}", addAA("b", "c")), rule("/a", "{name: web, port: 80}", addAA("c", "b")), "response headers"},
+		{"request headers", base, request(set, ""), "request headers"},
+		{"request headers of a backend", base, request("", set), "request headers"},
+		{"set and add", request(set, ""), request(add, ""), "request headers"},
+		{"set and remove", request(set, ""), request(remove, ""), "request headers"},
+		{"set on the rule or the backend", request(set, ""), request("", set), ""},
+		{"remove, then add", request(set, ""), request(remove, add), ""},
+		{"add, then set", request(set, ""), request(add, set), ""},
+		{"set, then add", request(set, ""), request(set, add), "request headers"},
+		{"response headers set twice", rule("/a", "{name: web, port: 80}", setAB), rule("/a", "{name: web, port: 80, filters: ["+setBA+"]}", setAB), ""},
 		{"status", redirect("hostname: i.example"), redirect("hostname: i.example, statusCode: 301"), "status"},
 		{"location", redirect("hostname: i.example"), redirect("hostname: j.example"), "location"},
 		{"no route", base, strings.TrimSuffix(base, ", "+other), "status"},

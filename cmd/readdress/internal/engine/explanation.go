@@ -37,6 +37,8 @@ type Explanation struct {
 	Retry    *ingress.Retry    `json:"retry,omitempty"`
 	Affinity *ingress.Affinity `json:"affinity,omitempty"`
 	CORS     *CORS             `json:"cors,omitempty"`
+	// MaxBodySize limits the request body, in bytes. It is -1 if unlimited.
+	MaxBodySize int64 `json:"max_body_bytes,omitempty"`
 	// Status is the proxy's own response status, or 0 if the request is forwarded.
 	Status   int    `json:"status,omitempty"`
 	Location string `json:"location,omitempty"`

@@ -1,6 +1,6 @@
 package engine
 
-// This file describes CORS, timeouts, retries and affinity.
+// This file describes CORS, timeouts, retries, affinity and body limits.
 
 import (
 	"cmp"
@@ -66,18 +66,20 @@ func (x *Explanation) explainForwarding(a *Answer) {
 	}
 	if !a.Preflight {
 		x.RequestHeaders, x.Timeouts, x.Retry, x.Affinity = headerOps(e.RequestHeaders), e.Timeouts, e.Retry, e.Affinity
+		x.MaxBodySize = e.MaxBodySize
 	}
 }
 
 // A Setting is one of a route's policies, in words.
 type Setting struct{ Name, Text string }
 
-// Settings describes the timeouts, retries, affinity and CORS that x has.
+// Settings describes the timeouts, retries, affinity, body limit and CORS that x has.
 func (x *Explanation) Settings() []Setting {
 	return slices.DeleteFunc([]Setting{
 		{"timeouts", DescribeTimeouts(x.Timeouts)},
 		{"retry", DescribeRetry(x.Retry)},
 		{"affinity", DescribeAffinity(x.Affinity)},
+		{"body", DescribeBodyLimit(x.MaxBodySize)},
 		{"cors", describeCORS(x.CORS)},
 	}, func(s Setting) bool { return s.Text == "" })
 }
@@ -151,6 +153,17 @@ func DescribeAffinity(a *ingress.Affinity) string {
 	p.addIf(a.HTTPOnly, "HttpOnly")
 	p.addIf(a.SameSite != "", "SameSite="+a.SameSite)
 	return strings.Join(p, "; ")
+}
+
+// DescribeBodyLimit describes an entry's MaxBodySize, and returns "" if it is unset.
+func DescribeBodyLimit(size int64) string {
+	switch {
+	case size == 0:
+		return ""
+	case size < 0:
+		return "unlimited"
+	}
+	return fmt.Sprintf("at most %d bytes", size)
 }
 
 func describeCORS(c *CORS) string {
