@@ -6,6 +6,8 @@ package rewrite
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -19,6 +21,42 @@ var opNamed = func() map[string]Op {
 	}
 	return m
 }()
+
+// NewAction returns the action with the given name and arguments, for
+// configuration formats that have their own syntax. The name is a constructor's,
+// ignoring case, underscores and hyphens, so TrimPathPrefix can be written
+// trim_path_prefix. The arguments are those that [Action.Args] returns.
+//
+// It checks the name and the number and type of the arguments; [Compile]
+// validates their values.
+func NewAction(name string, args ...string) (Action, error) {
+	op := lookUpOp(name)
+	if op == 0 {
+		known := strings.Join(slices.Sorted(maps.Keys(opNamed)), ", ")
+		return Action{}, fmt.Errorf("rewrite: unknown action %s: write one of %s", quote(name), known)
+	}
+	action, err := makeAction(op, args)
+	if err != nil {
+		return Action{}, fmt.Errorf("rewrite: %w", err)
+	}
+	if opInfo[op].numeric {
+		if err := checkWhole(args[0]); err != nil {
+			return Action{}, fmt.Errorf("rewrite: %v: %w", op, err)
+		}
+	}
+	return action, nil
+}
+
+// lookUpOp returns the op for a name that NewAction accepts, or 0.
+func lookUpOp(name string) Op {
+	name = strings.ReplaceAll(strings.ReplaceAll(name, "_", ""), "-", "")
+	for known, op := range opNamed {
+		if strings.EqualFold(known, name) {
+			return op
+		}
+	}
+	return 0
+}
 
 // makeAction is an Action from data: it checks the number and the kind of the
 // arguments, which constructors cannot get wrong.
