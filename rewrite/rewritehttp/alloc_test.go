@@ -104,3 +104,19 @@ func TestAllocationsOfRequest(t *testing.T) {
 		t.Errorf("%v allocations, want 0", got)
 	}
 }
+
+func TestAllocationsOfRewriteAndMapHeader(t *testing.T) {
+	p, r := rules(rewrite.TrimPathPrefix("/api")), read(t, "GET /api/a%2Fb?x=1")
+	u, header := *r.URL, http.Header{"Content-Type": {"text/plain"}}
+	got := testing.AllocsPerRun(100, func() {
+		*r.URL = u
+		change, err := rewritehttp.Rewrite(p, rewrite.AfterLocation, nil, r)
+		if err != nil || r.URL.RawPath != "/a%2Fb" {
+			t.Fatal(r.URL, err)
+		}
+		rewritehttp.MapHeader(header, change.Inverse)
+	})
+	if got != 0 {
+		t.Errorf("%v allocations, want 0", got)
+	}
+}

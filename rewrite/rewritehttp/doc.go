@@ -17,6 +17,9 @@
 // [SetForwarded] sends X-Forwarded-Prefix so that the upstream can build public
 // URLs itself. Using both can add the prefix twice.
 //
+// In a framework with its own handler type, [Rewrite] changes the request in
+// place, and [ResponseWriter] or [MapHeader] reverse-maps the response.
+//
 // # Preserving bytes
 //
 // A [url.URL] stores its path both decoded and escaped. This package rewrites

@@ -103,42 +103,73 @@ func ModifyResponse(inverse func(*http.Response) rewrite.Inverse, more ...string
 			return Inverse(res.Request)
 		}
 	}
-	headers := []takenBack{
-		{"Location", rewrite.Inverse.Location},
-		{"Content-Location", rewrite.Inverse.Location},
-		{"Refresh", rewrite.Inverse.Refresh},
-		{"Set-Cookie", rewrite.Inverse.SetCookie},
-	}
-	for _, name := range more {
-		h := takenBack{http.CanonicalHeaderKey(name), rewrite.Inverse.Location}
-		if h.name == "Link" {
-			h.method = rewrite.Inverse.Link
-		}
-		if !slices.ContainsFunc(headers, func(has takenBack) bool { return has.name == h.name }) {
-			headers = append(headers, h)
-		}
-	}
+	headers := mappedHeaders(more)
 	return func(res *http.Response) error {
-		if slices.ContainsFunc(headers, func(h takenBack) bool { return len(res.Header[h.name]) > 0 }) {
-			v := inverse(res)
-			for _, h := range headers {
-				h.takeBack(res.Header, v)
-			}
-		}
+		headers.apply(res.Header, nil, func() rewrite.Inverse { return inverse(res) })
 		return nil
 	}
 }
 
-// A takenBack is a header with the method for its values.
-type takenBack struct {
+// MapHeader reverse-maps a response header in place, as [ModifyResponse] does.
+// It calls inverse at most once. If h has nothing to map, it does not call
+// inverse, and allocates only to process more.
+func MapHeader(h http.Header, inverse func() rewrite.Inverse, more ...string) {
+	mappedHeaders(more).apply(h, nil, inverse)
+}
+
+// A mappedHeader is a response header and the method that maps its values.
+type mappedHeader struct {
 	name   string // canonical
 	method func(rewrite.Inverse, string) (string, bool)
 }
 
-func (h takenBack) takeBack(header http.Header, v rewrite.Inverse) {
+type headerList []mappedHeader
+
+var defaultHeaders = headerList{
+	{"Location", rewrite.Inverse.Location},
+	{"Content-Location", rewrite.Inverse.Location},
+	{"Refresh", rewrite.Inverse.Refresh},
+	{"Set-Cookie", rewrite.Inverse.SetCookie},
+}
+
+// mappedHeaders returns the default headers and those in more, each once.
+func mappedHeaders(more []string) headerList {
+	headers := slices.Clip(defaultHeaders)
+	for _, name := range more {
+		h := mappedHeader{http.CanonicalHeaderKey(name), rewrite.Inverse.Location}
+		if h.name == "Link" {
+			h.method = rewrite.Inverse.Link
+		}
+		if !slices.ContainsFunc(headers, func(has mappedHeader) bool { return has.name == h.name }) {
+			headers = append(headers, h)
+		}
+	}
+	return headers
+}
+
+// anyIn reports whether header has a value for one of the listed headers.
+func (l headerList) anyIn(header http.Header) bool {
+	return slices.ContainsFunc(l, func(h mappedHeader) bool { return len(header[h.name]) > 0 })
+}
+
+// apply maps the listed headers, except for the values that are also in keep.
+func (l headerList) apply(header, keep http.Header, inverse func() rewrite.Inverse) {
+	if !l.anyIn(header) {
+		return
+	}
+	v := inverse()
+	for _, h := range l {
+		h.apply(header, keep[h.name], v)
+	}
+}
+
+func (h mappedHeader) apply(header http.Header, keep []string, v rewrite.Inverse) {
 	values := header[h.name]
 	refused := false
 	for i, value := range values {
+		if slices.Contains(keep, value) {
+			continue
+		}
 		if to, changed := h.method(v, value); changed {
 			values[i] = to
 			refused = refused || to == ""

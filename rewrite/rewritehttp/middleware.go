@@ -18,21 +18,58 @@ import (
 // URL is only cleaned.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		u, err := URL(r)
-		if err == nil {
-			err = in.Clean(&u, nil)
-		}
-		client := u
-		var result rewrite.Result
-		if err == nil {
-			result, err = p.Apply(h, &u, nil)
-		}
-		if err != nil {
+		var c Change
+		if err := c.compute(p, h, in, r); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		next.ServeHTTP(w, WithInverse(r, client, u, result))
+		next.ServeHTTP(w, WithInverse(r, c.Before, c.After, c.Result))
 	})
+}
+
+// Rewrite cleans and rewrites the URL as [Middleware] does, but changes r in
+// place and leaves the response to the caller. It is for frameworks that have
+// their own error handling, or that keep a pointer to the request. It sets the
+// same fields as [With] and allocates like [Apply].
+//
+// An error matches [rewrite.ErrRefused] and leaves r unchanged; respond with
+// 400 Bad Request.
+//
+// Rewrite records nothing in the request's context, which [SetUpstream],
+// [SetForwarded] and [Inverse] rely on. Use Middleware in front of an
+// httputil.ReverseProxy.
+func Rewrite(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (c Change, err error) {
+	if err := c.compute(p, h, in, r); err != nil {
+		return Change{}, err
+	}
+	set(r, c.After)
+	return c, nil
+}
+
+// A Change describes what [Rewrite] did to a request.
+type Change struct {
+	Before rewrite.URL // the client's URL, after cleaning
+	After  rewrite.URL
+	Result rewrite.Result
+}
+
+// Inverse returns the inverse of the change for a handler in the same process.
+// For an upstream with its own scheme or address, use [rewrite.NewInverse].
+func (c Change) Inverse() rewrite.Inverse {
+	return rewrite.NewInverse(c.Before, c.After, c.Result)
+}
+
+// compute fills in c without modifying r.
+func (c *Change) compute(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (err error) {
+	if c.Before, err = URL(r); err != nil {
+		return err
+	}
+	if err := in.Clean(&c.Before, nil); err != nil {
+		return err
+	}
+	c.After = c.Before
+	c.Result, err = p.Apply(h, &c.After, nil)
+	return err
 }
 
 // A Request adapts an *http.Request to the Request interface of package route,
