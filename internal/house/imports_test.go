@@ -133,6 +133,18 @@ var importRules = []importRule{
 		fix:      "manifests reads files into objects: leave translating and serving them to the caller",
 	},
 	{
+		pkg:    "route/ingress/site",
+		module: []string{"rewrite", "route", "route/ingress", "split"},
+		deny:   effects,
+		fix:    "site only decides: put I/O in route/ingress/sitehttp, and let the caller choose the dialects",
+	},
+	{
+		pkg:    "route/ingress/dialects",
+		module: []string{"rewrite", "route", "route/ingress/..."},
+		deny:   append([]string{"route/ingress/sitehttp"}, effects...),
+		fix:    "dialects only translates objects: leave reading and serving them to the caller",
+	},
+	{
 		pkg:    "route/ingress/bfe",
 		module: []string{"annotation", "internal/...", "rewrite", "route", "route/ingress", "route/ingress/internal/..."},
 		deny:   effectsButTime,

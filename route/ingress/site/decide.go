@@ -1,0 +1,153 @@
+package site
+
+// This file takes a request as far as the choice of a backend.
+
+import (
+	"errors"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/split"
+)
+
+const (
+	statusBadRequest    = 400
+	statusNotFound      = 404
+	statusInternalError = 500
+)
+
+// A Request is the part of an HTTP request on which a decision depends.
+type Request struct {
+	URL    rewrite.URL   // as the client sent it; Decide cleans it
+	Header route.Request // the method and headers; may be nil
+	Port   int           // of the listener, or 0 if it is unknown
+}
+
+func (r *Request) method() string {
+	if r.Header == nil {
+		return ""
+	}
+	return r.Header.Method()
+}
+
+func (r *Request) cors() ingress.CORSRequest {
+	c := ingress.CORSRequest{Method: r.method()}
+	if r.Header != nil {
+		c.Origin, _ = r.Header.Header("Origin")
+		c.RequestMethod, _ = r.Header.Header("Access-Control-Request-Method")
+		c.RequestHeaders, _ = r.Header.Header("Access-Control-Request-Headers")
+	}
+	return c
+}
+
+// A Decision says what to do with one request. It is valid until it is passed to
+// [Site.Decide] again or the Scratch is reused.
+type Decision struct {
+	// Route is the route that matched, or nil.
+	Route *Route
+	// Status is 0 if the request is to be forwarded. Otherwise it is the status to
+	// answer with: that of a refusal if Err is set, of a redirect if Location is
+	// set, or else of a CORS preflight.
+	Status int
+	// Err is [route.ErrNoRoute] for 404, and matches [rewrite.ErrRefused] for 400.
+	Err error
+	// Location is the target of a redirect.
+	Location string
+	// Client is the request's URL after cleaning, or zero if cleaning refused it.
+	Client rewrite.URL
+	// Rewritten is the URL after the route's rules and before a backend's. It is
+	// meaningful only if Status is 0.
+	Rewritten rewrite.URL
+	// ResponseHeaders are the route's header changes, with the CORS headers for this
+	// request. They apply to every response of the route, including redirects and
+	// errors. The caller must not modify them.
+	ResponseHeaders []ingress.HeaderOp
+
+	result rewrite.Result     // from Client to Rewritten
+	picker *split.Picker      // nil unless the route has several backends
+	buffer []ingress.HeaderOp // reused for CORS; never aliases an entry's headers
+}
+
+// Decide overwrites d with the decision for r, reusing its memory. New strings come
+// from scratch, or from the heap if that is nil.
+//
+// It cleans the URL and finds the route, running the BeforeLocation rules. It then
+// tries the route's redirect, then its answer to a CORS preflight, and otherwise
+// runs the AfterLocation rules. It does not pick a backend, so a request that the
+// caller rejects afterwards takes no turn of a split.
+func (s *Site) Decide(d *Decision, r Request, scratch *rewrite.Scratch) {
+	*d = Decision{buffer: d.buffer}
+	err := s.find(d, &r, scratch)
+	if err == nil {
+		err = d.apply(&r, scratch)
+	} else if d.Client.Path == "" && errors.Is(err, route.ErrNoRoute) {
+		// No table was asked, so the URL has yet to be validated.
+		err = new(Site).lookup(d, &r, scratch)
+	}
+	switch {
+	case err == nil:
+	case errors.Is(err, route.ErrNoRoute):
+		d.Status, d.Err = statusNotFound, err
+	default:
+		d.Status, d.Err = statusBadRequest, err
+	}
+}
+
+// find looks for the route in s or its parts.
+func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) error {
+	switch {
+	case s == nil:
+	case s.table != nil:
+		return s.lookup(d, r, scratch)
+	case s.choose != nil:
+		if i := s.choose(r.Port, r.URL.Host); 0 <= i && i < len(s.parts) {
+			return s.parts[i].find(d, r, scratch)
+		}
+	default:
+		for _, part := range s.parts {
+			if err := part.find(d, r, scratch); !errors.Is(err, route.ErrNoRoute) {
+				return err
+			}
+		}
+	}
+	return route.ErrNoRoute
+}
+
+// lookup cleans the URL and looks for the route in the table of s.
+func (s *Site) lookup(d *Decision, r *Request, scratch *rewrite.Scratch) (err error) {
+	d.Client = r.URL
+	if err := s.input.Clean(&d.Client, scratch); err != nil {
+		d.Client = rewrite.URL{}
+		return err
+	}
+	d.Rewritten = d.Client
+	d.Route, d.result, err = s.table.Route(&d.Rewritten, r.Header, (*Route).program, scratch)
+	if err == nil && len(d.Route.Entry.Backends) > 1 {
+		d.picker = s.splits[d.Route.split].picker
+	}
+	return err
+}
+
+// apply applies the route's CORS policy, redirect and rules.
+func (d *Decision) apply(r *Request, scratch *rewrite.Scratch) error {
+	c := d.Route.Compiled
+	d.ResponseHeaders = d.Route.Entry.ResponseHeaders
+	if c.CORS != nil {
+		d.buffer, d.Status = c.CORS.Respond(d.buffer[:0], r.cors())
+		d.ResponseHeaders = d.buffer
+	}
+	if c.Redirect != nil {
+		status, location, err := c.Redirect.Answer(ingress.RedirectRequest{URL: d.Client, Method: r.method(), ListenerPort: r.Port})
+		if status != 0 || err != nil {
+			d.Status, d.Location = status, location
+			return err
+		}
+	}
+	if d.Status != 0 {
+		return nil
+	}
+	after, err := c.Program.Apply(rewrite.AfterLocation, &d.Rewritten, scratch)
+	d.result = d.result.Then(after)
+	return err
+}

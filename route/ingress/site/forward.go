@@ -1,0 +1,97 @@
+package site
+
+// This file prepares one attempt to reach a backend.
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/split"
+)
+
+// A Forward says what to send to one backend and how to change its response. It is
+// valid for as long as its Decision.
+type Forward struct {
+	// Status is 0 if the request can be sent. Otherwise it is the status to answer
+	// with, and Err is the reason.
+	Status int
+	// Err is [split.ErrNoBackend] or [split.ErrInvalidBackend] for 500, and matches
+	// [rewrite.ErrRefused] for 400.
+	Err error
+	// Backend is nil if there is none. It must not be modified.
+	Backend *ingress.Backend
+	// URL has the backend's scheme, the Host header and the request target.
+	URL rewrite.URL
+	// Result describes the whole rewrite, from the Decision's Client to URL.
+	Result rewrite.Result
+
+	decision *Decision
+	index    int // of Backend
+}
+
+// Forward runs the rules of backend i, an index from [Decision.Pick] or
+// [Decision.PickExcept]. It does not change d, so it can be called again for a
+// retry. If i is out of range or d.Status is not 0, there is no backend.
+func (d *Decision) Forward(i int, scratch *rewrite.Scratch) Forward {
+	backends := d.backends()
+	if i < 0 || i >= len(backends) {
+		return Forward{Status: statusInternalError, Err: split.ErrNoBackend, decision: d}
+	}
+	u := d.Rewritten
+	result, err := d.Route.Compiled.Forward[i].Apply(rewrite.Forward, &u, scratch)
+	u.Scheme = cmp.Or(backends[i].Scheme, "http")
+	f := Forward{Backend: &backends[i], URL: u, Result: d.result.Then(result), decision: d, index: i}
+	switch {
+	case f.Backend.Invalid:
+		f.Status, f.Err = statusInternalError, split.ErrInvalidBackend
+	case err != nil:
+		f.Status, f.Err = statusBadRequest, err
+	}
+	return f
+}
+
+// RequestHeaders iterates over the changes to the request's headers: the entry's,
+// then the backend's.
+func (f *Forward) RequestHeaders() iter.Seq[ingress.HeaderOp] {
+	return func(yield func(ingress.HeaderOp) bool) {
+		if f.Backend != nil && yieldAll(f.decision.Route.Entry.RequestHeaders, yield) {
+			yieldAll(f.Backend.RequestHeaders, yield)
+		}
+	}
+}
+
+// ResponseHeaders iterates over the changes to the response's headers: the
+// Decision's, then the backend's. Apply them after the reverse mapping, so that a
+// configured Location is not mapped.
+func (f *Forward) ResponseHeaders() iter.Seq[ingress.HeaderOp] {
+	return func(yield func(ingress.HeaderOp) bool) {
+		if f.decision != nil && yieldAll(f.decision.ResponseHeaders, yield) && f.Backend != nil {
+			yieldAll(f.Backend.ResponseHeaders, yield)
+		}
+	}
+}
+
+func yieldAll(ops []ingress.HeaderOp, yield func(ingress.HeaderOp) bool) bool {
+	for _, op := range ops {
+		if !yield(op) {
+			return false
+		}
+	}
+	return true
+}
+
+// Inverse returns the reverse mapping for Location, Set-Cookie and similar response
+// headers, including the entry's explicit mappings. It knows the backend by the
+// Host header and by its Upstream. aliases are further host[:port] names, such as
+// the dialed address; passing any costs one allocation.
+func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
+	if f.Backend == nil {
+		return rewrite.Inverse{}
+	}
+	r := f.decision.Route
+	names := append(slices.Clip(r.upstreams[f.index:f.index+1]), aliases...)
+	return rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
+}

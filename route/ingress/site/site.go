@@ -1,0 +1,136 @@
+package site
+
+// This file builds and combines Sites.
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// Options configure [New]. A nil *Options is the same as the zero value.
+type Options struct {
+	// Cluster provides the options for rules and for the route table, as in
+	// [ingress.Build]. It may be nil.
+	Cluster *ingress.Cluster
+	// Input is the policy for URLs. If it is nil, dot-segments are refused and
+	// escapes reach the backend as the client wrote them.
+	Input *rewrite.Input
+}
+
+// A Site is a compiled set of routes. It is safe for concurrent use, and immutable
+// apart from the position of its traffic splits. A nil or zero Site has no routes.
+type Site struct {
+	// These are set by New.
+	input  rewrite.Input
+	table  *route.Table[*Route]
+	routes []*Route
+	splits []trafficSplit
+
+	// These are set by Join and Select.
+	parts  []*Site
+	choose func(port int, host string) int
+}
+
+// A Route is an entry of a Site with its compiled form. It must not be modified.
+type Route struct {
+	Entry    *ingress.Entry
+	Compiled *ingress.Compiled
+
+	split     int      // index into Site.splits, if there are several backends
+	upstreams []string // of each backend, so that Inverse need not allocate
+}
+
+func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
+
+// New compiles entries into a Site, which is never nil. It retains the entries, so
+// the caller must not modify them afterwards.
+//
+// The problems are those of [ingress.Build]: an entry that does not compile answers
+// 500, and the others are served.
+func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
+	if opts == nil {
+		opts = &Options{}
+	}
+	s := &Site{routes: make([]*Route, 0, len(entries))}
+	if opts.Input != nil {
+		s.input = *opts.Input
+	}
+	var problems []ingress.Problem
+	s.table, problems = ingress.Build(entries, opts.Cluster, s.add)
+	return s, problems
+}
+
+func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error) {
+	r := &Route{Entry: e, Compiled: compiled, upstreams: make([]string, len(e.Backends))}
+	for i := range e.Backends {
+		r.upstreams[i] = e.Backends[i].Upstream
+	}
+	if len(e.Backends) > 1 {
+		t, err := newSplit(r)
+		if err != nil {
+			return nil, err
+		}
+		r.split, s.splits = len(s.splits), append(s.splits, t)
+	}
+	s.routes = append(s.routes, r)
+	return r, nil
+}
+
+// Join returns a Site that asks sites in order, until one has a route for the
+// request or refuses its URL. Ingresses, HTTPRoutes and HTTPProxies rank hosts
+// differently, so each kind needs a Site of its own.
+func Join(sites ...*Site) *Site {
+	return &Site{parts: slices.Clone(sites)}
+}
+
+// Select returns a Site that asks only the site whose index choose returns for the
+// request's Port and host. An index out of range, such as -1, means 404. For the
+// listeners of a Gateway, choose is the Match method of gateway.AttachedGateway.
+//
+// choose must be safe for concurrent use, and gets the host before it is validated.
+// If it is nil, Select is [Join].
+func Select(choose func(port int, host string) int, sites ...*Site) *Site {
+	return &Site{parts: slices.Clone(sites), choose: choose}
+}
+
+// Routes iterates over the routes in the order of their entries, including those
+// that no request can reach.
+func (s *Site) Routes() iter.Seq[*Route] {
+	return func(yield func(*Route) bool) {
+		for part := range s.walk {
+			for _, r := range part.routes {
+				if !yield(r) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Table returns the route table, for tracing a lookup with [route.Table.Explain].
+// Its routes are numbered in the order of [Site.Routes]. It is nil for a Site made
+// by Join or Select.
+func (s *Site) Table() *route.Table[*Route] {
+	if s == nil {
+		return nil
+	}
+	return s.table
+}
+
+// walk iterates over s and all the Sites that it is made of.
+func (s *Site) walk(yield func(*Site) bool) {
+	if s == nil || !yield(s) {
+		return
+	}
+	for _, part := range s.parts {
+		for inner := range part.walk {
+			if !yield(inner) {
+				return
+			}
+		}
+	}
+}
