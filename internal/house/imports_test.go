@@ -139,6 +139,13 @@ var importRules = []importRule{
 		fix:    "site only decides: put I/O in route/ingress/sitehttp, and let the caller choose the dialects",
 	},
 	{
+		pkg:      "route/ingress/sitehttp",
+		module:   []string{"internal/...", "rewrite", "rewrite/rewritehttp", "route/ingress", "route/ingress/site", "split"},
+		external: []string{"golang.org/x/net/http/httpguts"},
+		deny:     []string{"log/..."},
+		fix:      "sitehttp serves any Site and logs nothing: let the caller choose the dialects, and report through Options.Done",
+	},
+	{
 		pkg:    "route/ingress/dialects",
 		module: []string{"rewrite", "route", "route/ingress/..."},
 		deny:   append([]string{"route/ingress/sitehttp"}, effects...),

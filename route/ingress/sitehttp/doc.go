@@ -1,0 +1,44 @@
+// Package sitehttp serves a [site.Site] as a reverse proxy.
+//
+// A [Handler] does everything that an [ingress.Entry] describes: redirects, CORS,
+// rewrites and their reverse mapping, header changes, weights, body limits,
+// timeouts, retries and affinity. It proxies WebSockets, streams, trailers and
+// gRPC. Listeners, certificates, logging and signals are left to the caller.
+//
+// # Forwarding headers
+//
+// Backends receive X-Forwarded-For, X-Forwarded-Host, X-Forwarded-Port,
+// X-Forwarded-Proto and X-Real-IP. Unless the peer is in Options.TrustedProxies,
+// its own Forwarded, X-Forwarded-* and similar headers are removed. Spellings
+// such as X_Forwarded_For, and X-Original-URL, X-Rewrite-URL and Proxy, are
+// removed from every request.
+//
+// # Failures
+//
+// An endpoint that cannot be reached is left out for Options.DownTime, and the
+// request goes to another endpoint of the same backend. If all of those are down,
+// it goes to another of the route's backends. An invalid backend keeps its share
+// and answers 500, and one without endpoints answers 503, as the Gateway API
+// requires. A timeout is answered with 504 and any other failure with 502.
+//
+// Once a request has been sent, it is repeated only if it is a GET, HEAD or
+// OPTIONS without a body, or if an [ingress.Retry] asks for more. A request whose
+// body was streamed is never repeated.
+//
+// If a backend fails in the middle of a response, the Handler aborts it with
+// [http.ErrAbortHandler], so that the client cannot take it for complete.
+//
+// # Bodies and connections
+//
+// A request body with a declared length of up to 32 KiB is read before it is
+// forwarded. All other bodies are streamed, in constant memory. The Handler waits
+// for a slow client as long as the server's ReadTimeout and WriteTimeout allow.
+// An upgraded connection is closed for being idle only if its route sets a Read
+// timeout.
+//
+// Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or
+// they have none and the request is gRPC. On Unix, the request's own goroutine
+// writes and reads plain HTTP/1.1 exchanges. TLS, HTTP/2, upgrades and streamed
+// uploads go through an [http.Transport]. Either way, a connection is reused only
+// if its last response was read to the end and nothing has arrived since.
+package sitehttp

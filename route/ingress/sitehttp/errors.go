@@ -1,0 +1,88 @@
+package sitehttp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+
+	"github.com/readdress/readdress/rewrite"
+)
+
+const statusClientLeft = 499
+
+var (
+	errNoEndpoint = errors.New("sitehttp: the backend has no ready endpoints")
+	errTimeout    = fmt.Errorf("sitehttp: the upstream took too long: %w", os.ErrDeadlineExceeded)
+	errBody       = errors.New("sitehttp: the request body is malformed or incomplete")
+	errClientLeft = errors.New("sitehttp: the client closed the connection")
+)
+
+func isTimeout(err error) bool {
+	e, ok := errors.AsType[net.Error](err)
+	return ok && e.Timeout()
+}
+
+// fail answers a request that could not be forwarded.
+func (x *exchange) fail(err error) {
+	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
+	switch {
+	case tooLarge:
+		x.refuse(http.StatusRequestEntityTooLarge, err)
+	case errors.Is(err, errBody):
+		x.refuse(http.StatusBadRequest, err)
+	case x.clientLeft():
+		x.rec.Err = fmt.Errorf("%w: %w", errClientLeft, context.Canceled)
+		x.closeIfUnread()
+		x.w.WriteHeader(statusClientLeft)
+	case isTimeout(err):
+		x.refuse(http.StatusGatewayTimeout, err)
+	default:
+		x.refuse(http.StatusBadGateway, err)
+	}
+}
+
+func (x *exchange) clientLeft() bool { return x.r.Context().Err() == context.Canceled }
+
+func (x *exchange) refuse(status int, err error) {
+	x.rec.Err = err
+	applyOps(x.w.Header(), slices.Values(x.decision.ResponseHeaders))
+	x.closeIfUnread()
+	x.h.opts.ErrorPage(x.w, x.r, status, err)
+}
+
+// abort breaks off a response that has begun.
+func (x *exchange) abort(err error) {
+	x.rec.Err = fmt.Errorf("sitehttp: the response broke off: %w", err)
+	if x.clientLeft() {
+		x.rec.Err = fmt.Errorf("%w: %w", errClientLeft, context.Canceled)
+	}
+	// A client that has received nothing at all might send the request again.
+	flush(x.w)
+	if x.r.Context().Value(http.ServerContextKey) != nil {
+		panic(http.ErrAbortHandler) // only a server recovers from it
+	}
+}
+
+var errorTexts = map[int]string{
+	http.StatusBadRequest:            "the request body is malformed or incomplete",
+	http.StatusNotFound:              "no route for this host and path",
+	http.StatusRequestEntityTooLarge: "the request body exceeds this route's limit",
+	http.StatusInternalServerError:   "this route has no service for the request",
+	http.StatusBadGateway:            "the upstream did not answer",
+	http.StatusServiceUnavailable:    "the service has no ready endpoints",
+	http.StatusGatewayTimeout:        "the upstream did not answer in time",
+}
+
+// plainErrorPage tells a client what is wrong with its URL, but nothing about the
+// backends.
+func plainErrorPage(w http.ResponseWriter, _ *http.Request, status int, err error) {
+	text := errorTexts[status]
+	if errors.Is(err, rewrite.ErrRefused) {
+		text = err.Error()
+	}
+	http.Error(w, text, status)
+}

@@ -1,0 +1,111 @@
+package sitehttp
+
+import (
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// An exchange is the state of one request. It is recycled, so neither the
+// caller's code nor another goroutine may keep a reference into it.
+type exchange struct {
+	h        *Handler
+	w        http.ResponseWriter
+	r        *http.Request
+	rec      Record
+	peer     peer
+	decision site.Decision
+	route    *route
+
+	header    http.Header // for the backend, before the route's changes
+	forwarded [5]string   // the values of the forwarding headers
+	upgrade   string      // the protocols that the client offers to switch to
+	body      []byte      // the request body, unless it is streamed
+	upload    *upload     // the streamed request body of the latest attempt
+
+	backend *backend     // of the latest attempt
+	target  site.Forward // of the latest attempt
+	failed  []failure
+	interim int // the number of 1xx responses so far
+
+	wire      []byte // the encoded request, if it is plain
+	plainBody plainBody
+}
+
+var exchanges = sync.Pool{New: func() any { return &exchange{header: make(http.Header)} }}
+
+func (h *Handler) newExchange(w http.ResponseWriter, r *http.Request) *exchange {
+	x := exchanges.Get().(*exchange)
+	x.h, x.w, x.r = h, w, r
+	return x
+}
+
+func (x *exchange) release() {
+	if len(x.header) > 64 {
+		return // a map never shrinks, and a large one would slow down later requests
+	}
+	clear(x.header)
+	*x = exchange{header: x.header, wire: x.wire}
+	exchanges.Put(x)
+}
+
+// ServeHTTP answers or forwards a request, as the current Site decides. It does
+// not modify r.
+func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	h.active.Add(1)
+	defer h.active.Add(-1)
+	out := &recorder{ResponseWriter: w, draining: &h.draining, http10: !r.ProtoAtLeast(1, 1)}
+	x := h.newExchange(out, r)
+	defer x.finish(out)
+	x.rec.Start = time.Now()
+
+	x.decide(h.config.Load())
+	switch d := &x.decision; {
+	case d.Err != nil:
+		x.refuse(d.Status, d.Err)
+	case d.Status != 0:
+		if d.Location != "" {
+			out.Header().Set("Location", d.Location)
+		}
+		applyOps(out.Header(), slices.Values(d.ResponseHeaders))
+		out.WriteHeader(d.Status)
+	case x.route.maxBodySize > 0 && r.ContentLength > x.route.maxBodySize:
+		x.fail(&http.MaxBytesError{Limit: x.route.maxBodySize})
+	case x.route.middleware != nil:
+		x.prepareHeader()
+		x.callMiddleware(out)
+	default:
+		x.prepareHeader()
+		x.forward()
+	}
+}
+
+func (x *exchange) decide(c *config) {
+	x.peer = x.h.peerOf(x.r)
+	x.rec.Client.Addr = x.peer.client
+	u, err := rewritehttp.URL(x.r)
+	if err != nil {
+		x.decision = site.Decision{Status: http.StatusBadRequest, Err: err}
+		return
+	}
+	if x.peer.scheme != "" {
+		u.Scheme = x.peer.scheme
+	}
+	c.site.Decide(&x.decision, site.Request{URL: u, Header: rewritehttp.Of(x.r), Port: x.h.opts.Port}, nil)
+	x.rec.Client.URL, x.rec.Route = x.decision.Client, x.decision.Route
+	x.route = c.routes[x.decision.Route]
+}
+
+func (x *exchange) finish(out *recorder) {
+	if done := x.h.opts.Done; done != nil {
+		x.rec.Status = out.status
+		x.rec.BytesOut += out.written
+		x.rec.Duration = time.Since(x.rec.Start)
+		done(x.r, x.rec)
+	}
+	x.release()
+}

@@ -1,0 +1,172 @@
+package sitehttp
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+)
+
+// An outcome is the result of sending a request once.
+type outcome struct {
+	res         *http.Response // nil if err is set
+	err         error
+	sent        bool // the backend may have seen the request
+	unreachable bool // no connection could be opened
+}
+
+// forward sends the request to a backend and relays the response.
+func (x *exchange) forward() {
+	ctx, cancel := withTimeout(x.r.Context(), x.route.timeouts.Request)
+	defer cancel()
+	c := x.firstChoice()
+	if !x.prepare(c) {
+		return
+	}
+	if err := x.readBody(); err != nil {
+		x.fail(err)
+		return
+	}
+	for {
+		var again bool
+		if c, again = x.attempt(ctx, c); !again || !x.prepare(c) {
+			return
+		}
+		if err := sleep(ctx, cmp.Or(x.route.Retry, &x.h.opts.Retry).Backoff); err != nil {
+			x.fail(err)
+			return
+		}
+	}
+}
+
+// prepare rewrites the request for a backend. If that cannot take the request,
+// prepare answers it and returns false.
+func (x *exchange) prepare(c choice) bool {
+	x.target = x.decision.Forward(c.backend, nil)
+	x.rec.Backend = x.target.Backend
+	switch {
+	case x.target.Status != 0:
+		x.refuse(x.target.Status, x.target.Err)
+	case x.route.backends[c.backend].err != nil:
+		x.refuse(http.StatusInternalServerError, x.route.backends[c.backend].err)
+	case c.endpoint == "":
+		x.refuse(http.StatusServiceUnavailable, errNoEndpoint)
+	default:
+		x.backend, x.rec.Endpoint = &x.route.backends[c.backend], c.endpoint
+		return true
+	}
+	return false
+}
+
+// attempt sends the request once. It either answers the client, or returns where
+// to try again.
+func (x *exchange) attempt(request context.Context, c choice) (next choice, again bool) {
+	ctx, cancel := withTimeout(request, x.route.timeouts.Attempt)
+	defer cancel()
+	x.rec.Attempts++
+	o := x.send(ctx)
+	defer x.endUpload()
+	if o.err == nil {
+		defer o.res.Body.Close()
+		x.h.health.markUp(c.endpoint, x.rec.Start)
+	} else if o.unreachable && !x.clientLeft() {
+		x.h.health.markDown(c.endpoint, x.h.opts.DownTime)
+	}
+
+	if x.wantsRetry(o) && request.Err() == nil {
+		x.failed = append(x.failed, failure{c.endpoint, o.unreachable})
+		if next = x.choose(c.backend); next.endpoint != "" && x.upload.withdraw() {
+			return next, true
+		}
+	}
+	switch {
+	case o.err != nil:
+		x.fail(o.err)
+	case o.res.StatusCode == http.StatusSwitchingProtocols:
+		x.tunnel(o.res)
+	case o.res.StatusCode < http.StatusOK:
+		x.fail(fmt.Errorf("sitehttp: the upstream answered with the invalid status %03d", o.res.StatusCode))
+	default:
+		if err := x.relay(o.res); err != nil {
+			x.abort(x.cause(ctx, err))
+		}
+	}
+	return choice{}, false
+}
+
+func (x *exchange) send(ctx context.Context) outcome {
+	x.interim = 0
+	var o outcome
+	if x.isPlain() {
+		o = x.sendPlain(ctx)
+	} else {
+		o = x.roundTrip(ctx)
+	}
+	if o.err != nil {
+		o.err = x.cause(ctx, o.err)
+	}
+	return o
+}
+
+// cause returns the reason behind an error on the backend's connection, which is
+// closed when the client's body fails or the time is up.
+func (x *exchange) cause(ctx context.Context, err error) error {
+	return cmp.Or(x.upload.failure(), context.Cause(ctx), err)
+}
+
+// wantsRetry reports whether the route's policy asks for another attempt.
+func (x *exchange) wantsRetry(o outcome) bool {
+	policy := cmp.Or(x.route.Retry, &x.h.opts.Retry)
+	switch {
+	case x.rec.Attempts >= cmp.Or(policy.Attempts, x.h.opts.Retry.Attempts):
+		return false
+	case policy.Within > 0 && time.Since(x.rec.Start)+policy.Backoff >= policy.Within:
+		return false
+	case !o.sent:
+		return o.unreachable
+	case !policy.NonIdempotent && !isIdempotent(x.r.Method):
+		return false
+	case o.err == nil:
+		return slices.Contains(policy.OnStatus, o.res.StatusCode)
+	case x.interim > 0 || errors.Is(o.err, errBody):
+		return false
+	case isTimeout(o.err):
+		return policy.OnTimeout
+	}
+	byDefault := x.route.Retry == nil && !policy.OnTimeout && len(policy.OnStatus) == 0
+	return policy.OnReset || byDefault && x.isSafe()
+}
+
+// isSafe reports whether the request has no effect (RFC 9110, section 9.2.1).
+func (x *exchange) isSafe() bool {
+	m := x.r.Method
+	return x.r.ContentLength == 0 && (m == http.MethodGet || m == http.MethodHead || m == http.MethodOptions)
+}
+
+func isIdempotent(method string) bool {
+	switch method {
+	case http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodPut, http.MethodDelete:
+		return true
+	}
+	return false
+}
+
+// withTimeout returns ctx itself unless d is positive.
+func withTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	if d <= 0 {
+		return ctx, func() {}
+	}
+	return context.WithTimeoutCause(ctx, d, errTimeout)
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}

@@ -1,0 +1,150 @@
+package sitehttp
+
+import (
+	"bytes"
+	"iter"
+	"maps"
+	"net/http"
+	"strings"
+
+	"golang.org/x/net/http/httpguts"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// prepareHeader fills x.header with what the backend may see of the client's
+// headers, and with the forwarding headers.
+func (x *exchange) prepareHeader() {
+	in := x.r.Header
+	for name, values := range in {
+		if passes(name, x.peer.trusted) {
+			x.header[name] = values
+		}
+	}
+	removeListed(x.header, in["Connection"])
+	if httpguts.HeaderValuesContainsToken(in["Te"], "trailers") {
+		x.header.Set("Te", "trailers") // gRPC servers insist on it
+	}
+	if x.upgrade = upgradeOf(x.r); x.upgrade != "" {
+		x.header.Set("Connection", "Upgrade")
+		x.header.Set("Upgrade", x.upgrade)
+	}
+	x.setForwarded()
+}
+
+// requestHeader returns the headers of the current attempt, for reading only.
+func (x *exchange) requestHeader() http.Header {
+	if len(x.route.RequestHeaders)+len(x.backend.RequestHeaders) == 0 {
+		return x.header
+	}
+	replaced := make(map[string]bool)
+	for op := range x.target.RequestHeaders() {
+		if op.Op != ingress.AddHeader {
+			replaced[string(fold(nil, op.Name))] = true
+		}
+	}
+	h := x.header.Clone()
+	var buf [64]byte
+	maps.DeleteFunc(h, func(name string, _ []string) bool { return replaced[string(fold(buf[:0], name))] })
+	applyOps(h, x.target.RequestHeaders())
+	return h
+}
+
+func applyOps(h http.Header, ops iter.Seq[ingress.HeaderOp]) {
+	for op := range ops {
+		applyOp(h, op)
+	}
+}
+
+func applyOp(h http.Header, op ingress.HeaderOp) {
+	switch op.Op {
+	case ingress.SetHeader:
+		h.Set(op.Name, op.Value)
+	case ingress.AddHeader:
+		h.Add(op.Name, op.Value)
+	case ingress.RemoveHeader:
+		h[http.CanonicalHeaderKey(op.Name)] = nil // also keeps net/http from adding its own
+	}
+}
+
+// isHopByHop reports whether a header concerns only one connection (RFC 9110,
+// section 7.6.1).
+func isHopByHop(name string) bool {
+	switch name {
+	case "Connection", "Keep-Alive", "Proxy-Connection", "Proxy-Authenticate", "Proxy-Authorization",
+		"Te", "Trailer", "Transfer-Encoding", "Upgrade", "Http2-Settings":
+		return true
+	}
+	return false
+}
+
+// removeListed removes the headers that the values of Connection name.
+func removeListed(h http.Header, connection []string) {
+	for _, list := range connection {
+		if list == "keep-alive" {
+			continue
+		}
+		for name := range strings.SplitSeq(list, ",") {
+			h.Del(strings.TrimSpace(name))
+		}
+	}
+}
+
+// passes reports whether a header from the peer may reach the backend.
+func passes(name string, trusted bool) bool {
+	var buf [64]byte
+	folded := fold(buf[:0], name)
+	switch string(folded) {
+	case "x-original-url", "x-rewrite-url": // some frameworks route by these instead of the path
+		return false
+	case "proxy": // CGI turns it into HTTP_PROXY
+		return false
+	case "content-length", "transfer-encoding": // each attempt frames the body anew
+		return false
+	}
+	if isForwarding(folded) {
+		return trusted && strings.EqualFold(name, string(folded))
+	}
+	return !isHopByHop(name)
+}
+
+// isForwarding reports whether backends take a header for a proxy's statement
+// about the client.
+func isForwarding(folded []byte) bool {
+	switch string(folded) {
+	case "forwarded", "x-real-ip", "x-client-ip", "client-ip", "true-client-ip", "x-cluster-client-ip", "cf-connecting-ip",
+		"x-scheme", "x-url-scheme", "front-end-https", "x-original-uri", "x-original-host", "x-original-method", "x-replaced-path":
+		return true
+	}
+	return bytes.HasPrefix(folded, []byte("x-forwarded")) || bytes.HasPrefix(folded, []byte("x-original-forwarded"))
+}
+
+// fold appends name in lower case, with a hyphen for all punctuation. Backends
+// that turn headers into variables cannot tell X_User from X-User.
+func fold(dst []byte, name string) []byte {
+	for _, c := range []byte(name) {
+		switch {
+		case 'a' <= c|0x20 && c|0x20 <= 'z':
+			c |= 0x20
+		case c < '0' || c > '9':
+			c = '-'
+		}
+		dst = append(dst, c)
+	}
+	return dst
+}
+
+// copyEndToEnd moves a response's headers to dst, except the hop-by-hop ones.
+func copyEndToEnd(dst, src http.Header) {
+	removeListed(src, src["Connection"])
+	merge := len(dst) > 0
+	for name, values := range src {
+		switch {
+		case isHopByHop(name):
+		case merge:
+			dst[name] = append(dst[name][:len(dst[name]):len(dst[name])], values...)
+		default:
+			dst[name] = values
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package sitehttp
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"net/http"
+	"sync/atomic"
+
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+var errContextLost = errors.New("sitehttp: middleware replaced the request's context: derive the new one from r.Context()")
+
+// A call carries a request through the caller's middleware, which may call the
+// next handler never, twice, or on a goroutine that outlives the request.
+type call struct {
+	decision site.Decision
+	route    *route
+	before   Record
+	passed   atomic.Bool
+	after    atomic.Pointer[Record]
+}
+
+type callKey struct{}
+
+// ClientOf returns the client of a request within Options.Middleware. For any
+// other request it returns the zero Client.
+func ClientOf(r *http.Request) Client {
+	if c, ok := r.Context().Value(callKey{}).(*call); ok {
+		return c.before.Client
+	}
+	return Client{}
+}
+
+// middleware returns the caller's handler for a route, or nil if it adds nothing.
+func (h *Handler) middleware(r *site.Route) http.Handler {
+	if h.opts.Middleware == nil {
+		return nil
+	}
+	switch wrapped := h.opts.Middleware(r, forwarder{h}); wrapped {
+	case forwarder{h}:
+		return nil
+	case nil: // a guard that failed to build must not open its route
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			h.opts.ErrorPage(w, r, http.StatusInternalServerError, errors.New("sitehttp: Options.Middleware returned nil: return next to add nothing"))
+		})
+	default:
+		return wrapped
+	}
+}
+
+func (x *exchange) callMiddleware(out *recorder) {
+	c := &call{decision: x.decision, route: x.route, before: x.rec}
+	c.after.Store(&c.before)
+	defer func() { x.rec = *c.after.Load() }()
+	out.call = c
+
+	r := x.r.WithContext(context.WithValue(x.r.Context(), callKey{}, c))
+	r.Header = x.header.Clone()
+	r.Body = x.limitedBody()
+	x.route.middleware.ServeHTTP(out, r)
+	out.begin()
+}
+
+// A forwarder is the handler that middleware wraps.
+type forwarder struct{ h *Handler }
+
+func (f forwarder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	c, ok := r.Context().Value(callKey{}).(*call)
+	if !ok {
+		f.h.opts.ErrorPage(w, r, http.StatusInternalServerError, errContextLost)
+		return
+	}
+	c.passed.Store(true)
+	x := f.h.newExchange(w, r)
+	defer func() {
+		c.after.Store(new(x.rec))
+		x.release()
+	}()
+	x.decision, x.route, x.rec, x.upgrade = c.decision, c.route, c.before, upgradeOf(r)
+	maps.Copy(x.header, r.Header)
+	x.forward()
+}

@@ -1,0 +1,107 @@
+package sitehttp
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// Options configures a [Handler]. The zero value trusts no client, verifies
+// backend certificates and times out on silent backends. The functions must be
+// safe for concurrent use.
+type Options struct {
+	// Endpoints returns the ready addresses of a backend, as host:port. They take
+	// turns. It is called for each request, so endpoints can change without a
+	// Swap, but a slice must not change once it is returned. If Endpoints is nil,
+	// the only endpoint is b.Upstream.
+	Endpoints func(b *ingress.Backend) []string
+	// TrustedProxies lists the peers whose forwarding headers are kept, and
+	// believed about the client's address and scheme.
+	TrustedProxies []netip.Prefix
+	// Port is the listener's port as clients see it, or 0 if it is not known. The
+	// Gateway API chooses listeners and builds redirects by it.
+	Port int
+
+	// Timeouts applies where a route sets none. The defaults are 5 seconds for
+	// Connect, and 60 seconds for Read and Write.
+	Timeouts ingress.Timeouts
+	// Retry applies to routes without one. The default is 3 attempts. If it names
+	// no reason to retry, a GET, HEAD or OPTIONS is still retried after a reset.
+	Retry ingress.Retry
+	// MaxBodySize applies to routes without one. The default is no limit.
+	MaxBodySize int64
+	// DownTime is how long an unreachable endpoint is left out, as long as there is
+	// another. The default is 10 seconds, and a negative value leaves none out.
+	DownTime time.Duration
+
+	// MaxConnAge is how long a connection to a backend takes new requests, which
+	// bounds how long a change in DNS goes unnoticed. The default is 30 seconds.
+	MaxConnAge time.Duration
+	// DialContext connects to an endpoint. The default is a [net.Dialer]. Requests
+	// cost more if its connections do not implement [syscall.Conn].
+	DialContext func(ctx context.Context, network, addr string) (net.Conn, error)
+	// TLSConfig is called by New and Swap for each https backend, typically to load
+	// its CASecret. After an error, the backend answers 500. Return the same
+	// pointer to keep using the same connections. If TLSConfig is nil, certificates
+	// are verified against the system's roots, and a CASecret is an error.
+	//
+	// The server name is the backend's SNI, the config's ServerName, the endpoint's
+	// DNS name or the host of Upstream, whichever is found first.
+	TLSConfig func(b *ingress.Backend) (*tls.Config, error)
+	// Transport, if set, sends every request. It then takes the place of MaxConnAge,
+	// DialContext and TLSConfig, and of each backend's Protocol, SNI and CASecret.
+	// An [http.Transport] should have DisableCompression set.
+	Transport http.RoundTripper
+
+	// Middleware is called by New and Swap for each route, and may wrap next, which
+	// forwards a request. This is the place to enforce a guard that a dialect was
+	// told is handled. Redirects and CORS preflights are answered before it runs.
+	//
+	// The request already has the forwarding headers that the backend will get.
+	// Changes to its headers and body are forwarded, but changes to its URL are not.
+	// A replacement context must derive from the request's. See also [ClientOf].
+	Middleware func(route *site.Route, next http.Handler) http.Handler
+	// ErrorPage writes the response when the Handler refuses a request or cannot
+	// forward it. The default is one line of text. err may name internal addresses.
+	ErrorPage func(w http.ResponseWriter, r *http.Request, status int, err error)
+	// Done is called once after each request, for logs and metrics.
+	Done func(r *http.Request, rec Record)
+}
+
+// withDefaults returns a copy of o, which may be nil, with the defaults filled in.
+func (o *Options) withDefaults() Options {
+	out := *cmp.Or(o, &Options{})
+	out.TrustedProxies = slices.Clone(out.TrustedProxies)
+	out.Timeouts = mergeTimeouts(out.Timeouts, ingress.Timeouts{Connect: 5 * time.Second, Read: time.Minute, Write: time.Minute})
+	out.Retry.Attempts = cmp.Or(out.Retry.Attempts, 3)
+	out.Retry.OnStatus = slices.Clone(out.Retry.OnStatus)
+	out.DownTime = cmp.Or(out.DownTime, 10*time.Second)
+	if out.MaxConnAge <= 0 {
+		out.MaxConnAge = 30 * time.Second
+	}
+	if out.DialContext == nil {
+		out.DialContext = new(net.Dialer).DialContext
+	}
+	if out.ErrorPage == nil {
+		out.ErrorPage = plainErrorPage
+	}
+	return out
+}
+
+func mergeTimeouts(t, defaults ingress.Timeouts) ingress.Timeouts {
+	return ingress.Timeouts{
+		Request: cmp.Or(t.Request, defaults.Request),
+		Attempt: cmp.Or(t.Attempt, defaults.Attempt),
+		Connect: cmp.Or(t.Connect, defaults.Connect),
+		Read:    cmp.Or(t.Read, defaults.Read),
+		Write:   cmp.Or(t.Write, defaults.Write),
+	}
+}

@@ -1,0 +1,8 @@
+//go:build !unix
+
+package sitehttp
+
+// Without a way to check idle connections, all requests use http.Transport.
+const canProbe = false
+
+func isQuiet(uintptr) bool { return false }

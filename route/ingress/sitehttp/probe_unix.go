@@ -1,0 +1,14 @@
+//go:build unix
+
+package sitehttp
+
+import "syscall"
+
+const canProbe = true
+
+// isQuiet reports whether a socket is open and has nothing to read.
+func isQuiet(fd uintptr) bool {
+	var b [1]byte
+	_, err := syscall.Read(int(fd), b[:])
+	return err == syscall.EAGAIN
+}

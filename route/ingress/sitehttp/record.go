@@ -1,0 +1,94 @@
+package sitehttp
+
+import (
+	"bufio"
+	"net"
+	"net/http"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// A Record describes a finished request, for Options.Done.
+type Record struct {
+	Client Client
+	Route  *site.Route // nil if none matched
+
+	Attempts int              // 0 if the request was not forwarded
+	Backend  *ingress.Backend // the last one chosen, or nil
+	Endpoint string           // of the last attempt
+
+	// Status is 499, as in nginx, if the client left before the response.
+	Status int
+	// BytesIn and BytesOut count the bodies, or the traffic after an upgrade.
+	BytesIn, BytesOut int64
+	Start             time.Time
+	Duration          time.Duration
+	// Err says why the request was refused or failed. If a response broke off, Err
+	// is set and Status is still the backend's.
+	Err error
+}
+
+// A recorder sees every response, whether it comes from a backend, middleware or
+// an error page.
+type recorder struct {
+	http.ResponseWriter
+	draining *atomic.Bool
+	// net/http hides the Transfer-Encoding of an HTTP/1.0 request, and would read
+	// its body as the next request. Such connections are therefore never kept.
+	http10 bool
+	call   *call // nil without middleware
+
+	status  int
+	written int64
+}
+
+func (w *recorder) WriteHeader(status int) {
+	if w.status == 0 && status >= http.StatusOK {
+		w.status = status
+		if w.call != nil && !w.call.passed.Load() {
+			// Without the route's CORS headers, a script could not see a guard's 401.
+			applyOps(w.Header(), slices.Values(w.call.decision.ResponseHeaders))
+		}
+		if w.http10 || w.draining.Load() {
+			w.Header().Set("Connection", "close")
+		}
+	}
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// begin sends the implicit status, unless one was sent.
+func (w *recorder) begin() {
+	if w.status == 0 {
+		w.WriteHeader(http.StatusOK)
+	}
+}
+
+func (w *recorder) Write(p []byte) (int, error) {
+	w.begin()
+	n, err := w.ResponseWriter.Write(p)
+	w.written += int64(n)
+	return n, err
+}
+
+func (w *recorder) Flush() {
+	w.begin()
+	flush(w.ResponseWriter)
+}
+
+func (w *recorder) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	conn, buffered, err := http.NewResponseController(w.ResponseWriter).Hijack()
+	if err == nil {
+		w.status = http.StatusSwitchingProtocols
+	}
+	return conn, buffered, err
+}
+
+func (w *recorder) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// flush ignores errors: not every writer can flush, and a broken connection also
+// fails the next write.
+func flush(w http.ResponseWriter) { _ = http.NewResponseController(w).Flush() }

@@ -1,0 +1,109 @@
+package sitehttp
+
+import (
+	"errors"
+	"io"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+)
+
+// maxInterim limits the 1xx responses to one request.
+const maxInterim = 100
+
+var errInterim = errors.New("sitehttp: the upstream sent too many 1xx responses")
+
+type buffer [32 << 10]byte
+
+var buffers = sync.Pool{New: func() any { return new(buffer) }}
+
+// inform passes on a 1xx response.
+func (x *exchange) inform(status int, header http.Header) error {
+	switch x.interim++; {
+	case x.interim > maxInterim:
+		return errInterim
+	case status == http.StatusContinue:
+		if x.upload != nil {
+			x.upload.proceed()
+		}
+	case !x.r.ProtoAtLeast(1, 1): // HTTP/1.0 has no such responses
+	case x.upload != nil && x.upload.size.Load() == 0 && len(x.header["Expect"]) > 0:
+		// The server may be writing 100 Continue from the upload's goroutine.
+	default:
+		h := x.w.Header()
+		final := maps.Clone(h)
+		clear(h)
+		copyEndToEnd(h, header)
+		x.w.WriteHeader(status)
+		clear(h)
+		maps.Copy(h, final)
+	}
+	return nil
+}
+
+// responseHeader adds the backend's headers to h, in the client's terms.
+func (x *exchange) responseHeader(h http.Header, res *http.Response) {
+	rewritehttp.MapHeader(res.Header, func() rewrite.Inverse { return x.target.Inverse(x.rec.Endpoint) })
+	copyEndToEnd(h, res.Header)
+	for op := range x.target.ResponseHeaders() {
+		applyOp(h, op)
+	}
+	x.setAffinity(h)
+}
+
+// relay passes on the final response.
+func (x *exchange) relay(res *http.Response) error {
+	h := x.w.Header()
+	x.responseHeader(h, res)
+	if _, ok := h["Content-Type"]; !ok {
+		h["Content-Type"] = nil // keeps net/http from guessing one
+	}
+	var announced []string
+	if len(res.Trailer) > 0 {
+		announced = slices.Sorted(maps.Keys(res.Trailer))
+		h.Set("Trailer", strings.Join(announced, ", "))
+		h.Del("Content-Length") // HTTP/1.1 needs chunks for trailers
+	}
+	x.closeIfUnread()
+	x.w.WriteHeader(res.StatusCode)
+	if res.ContentLength < 0 || announced != nil {
+		flush(x.w) // the first piece of a stream may be far off
+	}
+	if err := x.copyBody(res.Body); err != nil {
+		return err
+	}
+	for name, values := range res.Trailer {
+		if _, ok := slices.BinarySearch(announced, name); !ok {
+			name = http.TrailerPrefix + name
+		}
+		h[name] = values
+	}
+	return nil
+}
+
+// copyBody sends each piece of the body as soon as it arrives.
+func (x *exchange) copyBody(body io.Reader) error {
+	buf := buffers.Get().(*buffer)
+	defer buffers.Put(buf)
+	for {
+		n, err := body.Read(buf[:])
+		if n > 0 {
+			if _, err := x.w.Write(buf[:n]); err != nil {
+				return err
+			}
+		}
+		switch err {
+		case nil:
+			flush(x.w)
+		case io.EOF:
+			return nil
+		default:
+			return err
+		}
+	}
+}

@@ -1,0 +1,60 @@
+package sitehttp
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// NewServer returns a server for h that speaks HTTP/1 and HTTP/2, with or without
+// TLS. A client has a minute and 64 KiB for its request line and headers, and may
+// be idle for two minutes. Bodies have no time limit, so that streams work. The
+// caller may change any field.
+func NewServer(h http.Handler) *http.Server {
+	s := &http.Server{
+		Handler:           h,
+		Protocols:         new(http.Protocols),
+		MaxHeaderBytes:    64 << 10,
+		ReadHeaderTimeout: time.Minute,
+		IdleTimeout:       2 * time.Minute,
+	}
+	s.Protocols.SetHTTP1(true)
+	s.Protocols.SetHTTP2(true)
+	s.Protocols.SetUnencryptedHTTP2(true)
+	return s
+}
+
+// Drain stops the servers of h gracefully. For one second, responses ask clients
+// to close their connections, because Server.Shutdown alone would close those on
+// which a request is just arriving. Drain then shuts the servers down and waits
+// for all requests, including WebSockets.
+//
+// If ctx ends first, Drain closes the remaining connections and returns the
+// context's error. The Handler should not be used afterwards.
+func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
+	defer h.transports.closeIdle()
+	defer h.pool.closeIf(func(*conn) bool { return true })
+	defer h.endGrace()
+
+	h.draining.Store(true)
+	_ = sleep(ctx, time.Second) // it is an error only if work is left, as found below
+
+	errs := make([]error, len(servers))
+	var shutdowns sync.WaitGroup
+	for i, s := range servers {
+		shutdowns.Go(func() {
+			if errs[i] = s.Shutdown(ctx); errs[i] != nil {
+				s.Close()
+			}
+		})
+	}
+	shutdowns.Wait()
+	for h.active.Load() > 0 { // a server forgets connections once they are upgraded
+		if sleep(ctx, 10*time.Millisecond) != nil {
+			return ctx.Err()
+		}
+	}
+	return cmp.Or(errs...)
+}

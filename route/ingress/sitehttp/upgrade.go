@@ -1,0 +1,110 @@
+package sitehttp
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/net/http/httpguts"
+)
+
+// upgradeOf returns the protocols that a client offers to switch to. An offer of
+// HTTP itself is withdrawn: later requests would bypass routes and guards.
+func upgradeOf(r *http.Request) string {
+	if !httpguts.HeaderValuesContainsToken(r.Header["Connection"], "upgrade") || r.ProtoMinor != 1 || r.ContentLength != 0 {
+		return ""
+	}
+	offer := r.Header.Get("Upgrade")
+	for _, protocol := range [...]string{"h2", "http/", "tls/"} {
+		if strings.Contains(strings.ToLower(offer), protocol) {
+			return ""
+		}
+	}
+	return offer
+}
+
+// tunnel passes on a 101 response, and then copies bytes in both directions.
+func (x *exchange) tunnel(res *http.Response) {
+	var backend io.ReadWriteCloser
+	if t, ok := res.Body.(*trip); ok {
+		backend, _ = t.body.(io.ReadWriteCloser)
+	}
+	protocol := res.Header.Get("Upgrade")
+	if backend == nil || protocol == "" || !httpguts.HeaderValuesContainsToken([]string{x.upgrade}, protocol) {
+		x.fail(fmt.Errorf("sitehttp: the upstream switched to protocol %q, which the client did not offer", protocol))
+		return
+	}
+	h := x.w.Header().Clone()
+	x.responseHeader(h, res)
+	h.Set("Connection", "Upgrade")
+	h.Set("Upgrade", protocol)
+
+	client, buffered, err := http.NewResponseController(x.w).Hijack()
+	if err != nil {
+		x.fail(fmt.Errorf("sitehttp: cannot switch protocols: give the ResponseWriter's wrappers an Unwrap method: %w", err))
+		return
+	}
+	hangUp := func() {
+		backend.Close()
+		client.Close()
+	}
+	defer hangUp()
+	defer context.AfterFunc(x.h.drained, hangUp)()
+
+	buffered.WriteString("HTTP/1.1 101 Switching Protocols\r\n")
+	h.Write(buffered)
+	buffered.WriteString("\r\n")
+	if x.rec.Err = buffered.Flush(); x.rec.Err != nil {
+		return
+	}
+	s := &splice{idleTimeout: x.route.Timeouts.Read, idle: time.AfterFunc(time.Hour, hangUp), hangUp: hangUp}
+	defer s.idle.Stop()
+	s.touch()
+	var inbound sync.WaitGroup
+	inbound.Go(func() { x.rec.BytesIn = s.copy(backend, buffered) })
+	x.rec.BytesOut = s.copy(client, backend)
+	inbound.Wait()
+}
+
+// halfClosedTimeout ends a tunnel that is silent after one side has finished.
+const halfClosedTimeout = time.Minute
+
+// A splice joins two connections until they end or fall idle.
+type splice struct {
+	hangUp func()
+	idle   *time.Timer
+
+	mu          sync.Mutex
+	idleTimeout time.Duration
+}
+
+func (s *splice) touch() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	resetTimer(s.idle, s.idleTimeout)
+}
+
+// Write notes that there is traffic.
+func (s *splice) Write(p []byte) (int, error) {
+	s.touch()
+	return len(p), nil
+}
+
+// copy copies one direction, and passes on its end.
+func (s *splice) copy(dst io.Writer, src io.Reader) int64 {
+	n, err := io.Copy(dst, io.TeeReader(src, s))
+	if half, ok := dst.(interface{ CloseWrite() error }); err != nil || !ok || half.CloseWrite() != nil {
+		s.hangUp()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.idleTimeout <= 0 {
+		s.idleTimeout = halfClosedTimeout
+		s.idle.Reset(s.idleTimeout)
+	}
+	return n
+}
