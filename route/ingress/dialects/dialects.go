@@ -1,5 +1,6 @@
 // Package dialects configures all the dialects of this module from one set of
-// options. Programs that use it read manifests as the readdress tool does.
+// options. Programs that use it read manifests as the readdress tool does. [Load]
+// goes from manifests to a Site in one call.
 //
 // It links every dialect. A program that needs only some can register them itself
 // with [ingress.NewDispatcher].
@@ -29,6 +30,10 @@ type Options struct {
 	// "nginxorg", "haproxy" and "haproxy-ingress", as manifests.Set.ConfigMaps
 	// returns them.
 	ConfigMaps map[string]*ingress.ConfigMap
+	// ConfigMapNames selects ConfigMaps in the Set given to [Load] or [Dispatch], as
+	// in manifests.Set.ConfigMaps. By default they are found by their usual names.
+	// Those in ConfigMaps take precedence.
+	ConfigMapNames map[string]string
 	// RedirectHosts are the other hosts that a redirect taken from the query may
 	// lead to: names, and "*.suffix" for every name below suffix.
 	RedirectHosts []string

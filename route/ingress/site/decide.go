@@ -31,6 +31,18 @@ func (r *Request) method() string {
 	return r.Header.Method()
 }
 
+// port returns the port that selects a listener. The one in the Host header would
+// let a client reach a listener that it has not connected to.
+func (r *Request) port() int {
+	switch {
+	case r.Port != 0:
+		return r.Port
+	case r.URL.Scheme == "https":
+		return 443
+	}
+	return 80
+}
+
 func (r *Request) cors() ingress.CORSRequest {
 	c := ingress.CORSRequest{Method: r.method()}
 	if r.Header != nil {
@@ -56,17 +68,18 @@ type Decision struct {
 	Location string
 	// Client is the request's URL after cleaning, or zero if cleaning refused it.
 	Client rewrite.URL
-	// Rewritten is the URL after the route's rules and before a backend's. It is
-	// meaningful only if Status is 0.
+	// Rewritten is the URL after the route's rules and before a backend's. It is zero
+	// if the request is answered before the AfterLocation rules run.
 	Rewritten rewrite.URL
 	// ResponseHeaders are the route's header changes, with the CORS headers for this
 	// request. They apply to every response of the route, including redirects and
 	// errors. The caller must not modify them.
 	ResponseHeaders []ingress.HeaderOp
 
-	result rewrite.Result     // from Client to Rewritten
-	picker *split.Picker      // nil unless the route has several backends
-	buffer []ingress.HeaderOp // reused for CORS; never aliases an entry's headers
+	located rewrite.URL        // after the BeforeLocation rules
+	result  rewrite.Result     // from Client to Rewritten
+	picker  *split.Picker      // nil unless the route has several backends
+	buffer  []ingress.HeaderOp // reused for CORS; never aliases an entry's headers
 }
 
 // Decide overwrites d with the decision for r, reusing its memory. New strings come
@@ -101,7 +114,7 @@ func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) error {
 	case s.table != nil:
 		return s.lookup(d, r, scratch)
 	case s.choose != nil:
-		if i := s.choose(r.Port, r.URL.Host); 0 <= i && i < len(s.parts) {
+		if i := s.choose(r.port(), r.URL.Host); 0 <= i && i < len(s.parts) {
 			return s.parts[i].find(d, r, scratch)
 		}
 	default:
@@ -121,8 +134,8 @@ func (s *Site) lookup(d *Decision, r *Request, scratch *rewrite.Scratch) (err er
 		d.Client = rewrite.URL{}
 		return err
 	}
-	d.Rewritten = d.Client
-	d.Route, d.result, err = s.table.Route(&d.Rewritten, r.Header, (*Route).program, scratch)
+	d.located = d.Client
+	d.Route, d.result, err = s.table.Route(&d.located, r.Header, (*Route).program, scratch)
 	if err == nil && len(d.Route.Entry.Backends) > 1 {
 		d.picker = s.splits[d.Route.split].picker
 	}
@@ -147,6 +160,7 @@ func (d *Decision) apply(r *Request, scratch *rewrite.Scratch) error {
 	if d.Status != 0 {
 		return nil
 	}
+	d.Rewritten = d.located
 	after, err := c.Program.Apply(rewrite.AfterLocation, &d.Rewritten, scratch)
 	d.result = d.result.Then(after)
 	return err

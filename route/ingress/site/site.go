@@ -90,6 +90,7 @@ func Join(sites ...*Site) *Site {
 // Select returns a Site that asks only the site whose index choose returns for the
 // request's Port and host. An index out of range, such as -1, means 404. For the
 // listeners of a Gateway, choose is the Match method of gateway.AttachedGateway.
+// If the Port is 0, choose gets 443 for https and otherwise 80.
 //
 // choose must be safe for concurrent use, and gets the host before it is validated.
 // If it is nil, Select is [Join].

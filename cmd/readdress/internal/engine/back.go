@@ -21,12 +21,10 @@ type Back struct {
 // ExplainBack adds to x what becomes of response header fields of the backend
 // that gets the request, or of each that can.
 func (c *Config) ExplainBack(x *Explanation, r *Request, fields []Header) error {
-	u, err := r.Parse()
+	a, err := c.Run(r)
 	if err != nil {
 		return err
 	}
-	t := trace{}
-	a := t.run(c, r, u)
 	before := len(x.Back)
 	for i := range a.Targets {
 		target := &a.Targets[i]
@@ -34,7 +32,7 @@ func (c *Config) ExplainBack(x *Explanation, r *Request, fields []Header) error 
 			continue
 		}
 		for _, f := range fields {
-			x.Back = append(x.Back, t.back(a.Site, target, i, f))
+			x.Back = append(x.Back, a.back(i, f))
 		}
 	}
 	if len(x.Back) > before {
@@ -48,24 +46,24 @@ func (c *Config) ExplainBack(x *Explanation, r *Request, fields []Header) error 
 	return nil
 }
 
-func (t *trace) back(s *Site, target *Target, i int, f Header) Back {
-	upstream := t.forward[i]
-	upstream.Scheme = target.Scheme
-	derived := rewrite.NewInverse(t.client, upstream, t.results[i], target.Address)
+// back traces a header of the response of target i.
+func (a *Answer) back(i int, f Header) Back {
+	target, forward := &a.Targets[i], a.decision.Forward(i, nil)
+	client, upstream := a.decision.Client, forward.URL
 	b := Back{Backend: target.Backend, Name: f.Name, Value: f.Value}
 
 	name := textproto.CanonicalMIMEHeaderKey(f.Name)
 	if name == "Link" {
 		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which is off by default")
 	}
-	becomes, known := apply(derived.With(s.Compiled.Back), f)
+	becomes, known := apply(forward.Inverse(), f)
 	b.Becomes, b.Changed = becomes, becomes != f.Value
 	if !known {
 		b.Steps = append(b.Steps, f.Name+" is not a reverse-mapped header and is unchanged")
 		return b
 	}
 	cookie := name == "Set-Cookie"
-	for _, m := range s.Entry.Back {
+	for _, m := range a.Site.Entry.Back {
 		one, err := rewrite.CompileMappings([]rewrite.Mapping{m}, nil)
 		if err != nil || cookie == (m.Kind == rewrite.MapLocation) {
 			continue
@@ -77,13 +75,13 @@ func (t *trace) back(s *Site, target *Target, i int, f Header) Back {
 		}
 		b.Steps = append(b.Steps, text+": no match")
 	}
-	if cut, put, ok := t.results[i].Splice(); ok {
-		b.Steps = append(b.Steps, "the rewrite replaced "+quote(t.client.Path[:cut])+" with "+quote(t.forward[i].Path[:put]))
+	if cut, put, ok := forward.Result.Splice(); ok {
+		b.Steps = append(b.Steps, "the rewrite replaced "+quote(client.Path[:cut])+" with "+quote(upstream.Path[:put]))
 	} else {
 		b.Steps = append(b.Steps, "the path rewrite is not reversible, so paths are unchanged")
 	}
 	b.Steps = append(b.Steps, "mapping the upstream's names "+upstream.Scheme+"://"+upstream.Host+" and "+target.Address+
-		" to the client's "+t.client.Scheme+"://"+t.client.Host)
+		" to the client's "+client.Scheme+"://"+client.Host)
 	if !b.Changed {
 		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
 	}

@@ -31,13 +31,13 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		return nil, err
 	}
 	x := &Explanation{Method: r.method(), URL: u.String(), NetHTTP: r.netHTTP(u), visit: visit}
-	t := trace{}
-	a := t.run(c, r, u)
-	if t.client != (rewrite.URL{}) {
-		if t.client != u {
-			x.Cleaned = t.client.String()
+	a := c.run(r, u)
+	client := a.decision.Client
+	if client != (rewrite.URL{}) {
+		if client != u {
+			x.Cleaned = client.String()
 		}
-		c.explainRoute(x, r, t.client)
+		c.explainRoute(x, r, &a)
 		c.explainClaims(x, a.Site)
 	} else {
 		x.Hint = hint(u)
@@ -45,12 +45,13 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 	if a.Site != nil {
 		e := a.Site.Entry
 		x.Route = new(c.place(e.Pattern, e.Source))
-		c.explainRedirect(x, a, t.client)
+		c.explainRedirect(x, a, client)
+		x.ResponseHeaders = headerOps(a.ResponseHeaders)
 		if x.Redirect == nil || x.Redirect.Status == 0 {
 			x.explainForwarding(&a)
 		}
 	}
-	c.explainBackends(x, &t, a)
+	c.explainBackends(x, a)
 	x.Status, x.Location = a.Status, a.Location
 	if a.Err != nil {
 		x.Error = a.Err.Error()
@@ -63,17 +64,17 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 
 // explainRoute does the lookups and the hooks up to the choice of a backend
 // again, as Table.Route and Apply do them.
-func (c *Config) explainRoute(x *Explanation, r *Request, client rewrite.URL) {
-	for _, t := range c.tablesFor(&client, r, c.gateways) {
-		if c.explainTable(x, &t, r, client) {
+func (c *Config) explainRoute(x *Explanation, r *Request, a *Answer) {
+	for _, t := range c.tablesFor(a.decision.Client, r, c.gateways) {
+		if c.explainTable(x, &t, r, a) {
 			return
 		}
 	}
 }
 
 // explainTable reports whether the search ends with this table.
-func (c *Config) explainTable(x *Explanation, t *table, r *Request, client rewrite.URL) bool {
-	u := client
+func (c *Config) explainTable(x *Explanation, t *table, r *Request, a *Answer) bool {
+	u := a.decision.Client
 	chosen := c.lookup(x, t, r, &u)
 	if chosen == nil {
 		return x.overBudget()
@@ -89,8 +90,7 @@ func (c *Config) explainTable(x *Explanation, t *table, r *Request, client rewri
 			return x.overBudget()
 		}
 	}
-	status, _, err := chosen.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: client, Method: r.method(), ListenerPort: r.ListenerPort})
-	if _, preflight := chosen.Compiled.CORS.Respond(nil, r.cors()); status == 0 && preflight == 0 && err == nil {
+	if a.decision.Rewritten != (rewrite.URL{}) {
 		steps, _, _ = chosen.Compiled.Program.Explain(rewrite.AfterLocation, u)
 		x.Steps = append(x.Steps, c.steps(x, chosen, partRules, rewrite.AfterLocation, steps)...)
 	}
@@ -108,7 +108,7 @@ func (x *Explanation) overBudget() bool {
 func (c *Config) lookup(x *Explanation, t *table, r *Request, u *rewrite.URL) *Site {
 	l := Lookup{Table: t.name, Listener: t.listener, URL: u.String()}
 	var chosen *Site
-	for candidate := range t.table.Explain(u, r.header()) {
+	for candidate := range t.routes.Table().Explain(u, r.header()) {
 		s := t.sites[candidate.Route]
 		if candidate.Code == route.Chosen {
 			chosen = s
@@ -237,7 +237,7 @@ func (c *Config) explainRedirect(x *Explanation, a Answer, client rewrite.URL) {
 	}
 }
 
-func (c *Config) explainBackends(x *Explanation, t *trace, a Answer) {
+func (c *Config) explainBackends(x *Explanation, a Answer) {
 	for i := range a.Targets {
 		from := &a.Targets[i]
 		b := &a.Site.Entry.Backends[i]
@@ -252,7 +252,7 @@ func (c *Config) explainBackends(x *Explanation, t *trace, a Answer) {
 		if from.Err != nil {
 			to.Error = from.Err.Error()
 		}
-		steps, _, _ := a.Site.Compiled.Forward[i].Explain(rewrite.Forward, t.located)
+		steps, _, _ := a.Site.Compiled.Forward[i].Explain(rewrite.Forward, a.decision.Rewritten)
 		part := partBackend(i)
 		if a.Picked >= 0 && a.Picked != i {
 			part = ""

@@ -57,7 +57,6 @@ func (a *Answer) AllowsOrigin() bool {
 // explainForwarding adds what applies to a request that is not redirected.
 func (x *Explanation) explainForwarding(a *Answer) {
 	e := a.Site.Entry
-	x.ResponseHeaders = headerOps(a.ResponseHeaders)
 	if e.CORS != nil {
 		x.CORS = &CORS{a.CORS.Origin, a.AllowsOrigin(), a.Preflight, slices.Clone(e.CORS.AllowOrigins)}
 		for _, pattern := range e.CORS.AllowOriginPatterns {

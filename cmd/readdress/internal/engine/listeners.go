@@ -12,8 +12,9 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
-	"github.com/readdress/readdress/route/ingress/kong"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 var defaultPorts = map[string]int{"http": 80, "https": 443}
@@ -28,11 +29,9 @@ type gatewayTables struct {
 // so that it is counted, reported and converted once.
 func (c *Config) attach(cluster ingress.Cluster, opts *Options) {
 	cluster.Table = &route.Options{AnyDepthWildcard: true, TryNextHost: true}
-	kongOptions := kong.Options{Handled: opts.Handled}
-	if opts.Compat {
-		kongOptions.Mode = kong.Compat
-	}
-	a := gateway.Attach(c.Set.Gateways(), c.Set.HTTPRoutes(), &cluster, &gateway.Options{Handled: opts.Handled, InferListeners: true, Kong: kong.New(&kongOptions)})
+	options := dialects.Gateway(opts.dialects())
+	options.InferListeners = true
+	a := gateway.Attach(c.Set.Gateways(), c.Set.HTTPRoutes(), &cluster, options)
 	c.Problems = append(c.Problems, a.Problems...)
 	c.gatewaysAt = len(c.tables)
 	type key struct {
@@ -41,18 +40,19 @@ func (c *Config) attach(cluster ingress.Cluster, opts *Options) {
 		open bool // a listener can close its entries
 	}
 	sites, reported := make(map[key]*Site), make(map[ingress.Source]bool)
-	share := func(e *ingress.Entry, compiled *ingress.Compiled) (_ *Site, err error) {
+	share := func(r *site.Route) *Site {
+		e := r.Entry
 		k := key{e.Source, e.Pattern, e.Redirect != nil || slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return !b.Invalid })}
 		if sites[k] == nil {
-			sites[k], err = c.addSite(e, compiled)
+			sites[k] = c.addSite(r)
 		}
-		return sites[k], err
+		return sites[k]
 	}
 	for _, g := range a.Gateways {
 		tables := make([]table, len(g.Listeners))
 		for i, l := range g.Listeners {
 			var problems []ingress.Problem
-			tables[i], problems = newTable("HTTPRoute", l.Entries, &cluster, share)
+			tables[i], problems = c.newTable("HTTPRoute", l.Entries, &cluster, share)
 			if g.Source.Kind != "" {
 				tables[i].listener = l.Name + " of " + g.Source.String()
 			}
@@ -148,8 +148,8 @@ func (g *gatewayTables) port(scheme string, want int) (port int) {
 // tablesFor returns the tables to ask for a request, in order. Manifests do not
 // say which Gateway a host resolves to, so it takes the one whose route names the
 // host most closely, and then the one that listens on the request's port.
-func (c *Config) tablesFor(u *rewrite.URL, r *Request, gateways []gatewayTables) []table {
-	if len(gateways) == 0 {
+func (c *Config) tablesFor(u rewrite.URL, r *Request, gateways []gatewayTables) []table {
+	if len(gateways) == 0 || new(rewrite.Input).Clean(&u, nil) != nil {
 		return c.tables
 	}
 	_, digits, _ := net.SplitHostPort(u.Host)
@@ -164,7 +164,7 @@ func (c *Config) tablesFor(u *rewrite.URL, r *Request, gateways []gatewayTables)
 			continue
 		}
 		var rank [2]int
-		if s, ok := g.tables[i].table.Match(u, r.header()); ok {
+		if s, ok := g.tables[i].routes.Table().Match(&u, r.header()); ok {
 			rank[0] = 1 + len(strings.TrimPrefix(s.Entry.Pattern.Host, "*"))
 		}
 		if port == want {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -24,12 +25,21 @@ type Options struct {
 	ConfigMaps map[string]string // by dialect, the names of those that do not have the usual one
 }
 
+func (o *Options) dialects() *dialects.Options {
+	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts}
+	if o.Compat {
+		out.Mode = ingress.Compat
+	}
+	return out
+}
+
 // configurable are the dialects whose controllers have a ConfigMap.
 var configurable = []string{"haproxy", "haproxy-ingress", "nginx", "nginxorg"}
 
 // checkConfigMaps reports a ConfigMap that is selected and was not found. Manifests
 // without Ingresses need none, as on the second side of a diff after a migration.
-func (o *Options) checkConfigMaps(set *manifests.Set, found map[string]*ingress.ConfigMap) error {
+func (o *Options) checkConfigMaps(set *manifests.Set) error {
+	found, _ := set.ConfigMaps(o.ConfigMaps) // dialects.Dispatch reports the warnings
 	for _, dialect := range slices.Sorted(maps.Keys(o.ConfigMaps)) {
 		switch name := o.ConfigMaps[dialect]; {
 		case !slices.Contains(configurable, dialect):
@@ -56,11 +66,11 @@ func ParseMode(mode string) (compat bool, err error) {
 // first name, in their order, that cannot be used.
 func (o *Options) SetClasses(classes map[string]string) error {
 	o.Classes = make(map[string]string, len(classes))
-	dialects := Dialects()
+	known := Dialects()
 	for _, name := range slices.Sorted(maps.Keys(classes)) {
 		dialect, lower := classes[name], strings.ToLower(name)
-		if !slices.Contains(dialects, dialect) {
-			return &ClassError{name, fmt.Sprintf("class %.64q: unknown dialect %.64q: write one of %s", name, dialect, strings.Join(dialects, ", "))}
+		if !slices.Contains(known, dialect) {
+			return &ClassError{name, fmt.Sprintf("class %.64q: unknown dialect %.64q: write one of %s", name, dialect, strings.Join(known, ", "))}
 		}
 		if other, ok := o.Classes[lower]; ok && other != dialect {
 			return &ClassError{name, fmt.Sprintf("class %.64q is both %s and %s: names are case-insensitive, so remove one", name, other, dialect)}

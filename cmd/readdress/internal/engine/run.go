@@ -3,7 +3,6 @@ package engine
 // Run: what becomes of a request, without the reasons.
 
 import (
-	"cmp"
 	"errors"
 	"net/http"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/split"
 )
 
@@ -27,6 +27,8 @@ type Answer struct {
 	ResponseHeaders []ingress.HeaderOp // the route's, with its CORS headers for this request
 	CORS            ingress.CORSRequest
 	Preflight       bool // Status answers a CORS preflight
+
+	decision *site.Decision
 }
 
 // A Target is one backend and what it is sent.
@@ -66,68 +68,34 @@ func (c *Config) Run(r *Request) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	t := trace{}
-	return t.run(c, r, u), nil
+	return c.run(r, u), nil
 }
 
-// A trace is one run, and what of it the way back needs.
-type trace struct {
-	client  rewrite.URL // clean
-	located rewrite.URL // after AfterLocation
-	result  rewrite.Result
-	forward []rewrite.URL    // by target
-	results []rewrite.Result // of all hooks, by target
-}
-
-func (t *trace) run(c *Config, r *Request, u rewrite.URL) Answer {
-	if err := (*rewrite.Input)(nil).Clean(&u, nil); err != nil {
-		return refused(nil, err)
+func (c *Config) run(r *Request, u rewrite.URL) Answer {
+	var parts []*site.Site
+	for _, t := range c.tablesFor(u, r, c.candidates(u.Host)) {
+		parts = append(parts, t.routes)
 	}
-	t.client = u
-	site, result, err := c.find(&u, r)
-	switch {
-	case errors.Is(err, route.ErrNoRoute):
-		return Answer{Status: http.StatusNotFound, Picked: -1}
-	case err != nil:
-		return refused(nil, err)
+	d := new(site.Decision)
+	site.Join(parts...).Decide(d, site.Request{URL: u, Header: r.header(), Port: r.ListenerPort}, nil)
+	a := Answer{
+		Site: c.siteOf[d.Route], Status: d.Status, Location: d.Location, Picked: -1,
+		ResponseHeaders: d.ResponseHeaders, CORS: r.cors(), decision: d,
+		Preflight: d.Status != 0 && d.Location == "" && d.Err == nil,
 	}
-	status, location, err := site.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: t.client, Method: r.method(), ListenerPort: r.ListenerPort})
-	if err != nil {
-		return refused(site, err)
+	if !errors.Is(d.Err, route.ErrNoRoute) {
+		a.Err = d.Err
 	}
-	if status != 0 {
-		return Answer{Site: site, Status: status, Location: location, Picked: -1}
+	if d.Status == 0 {
+		a.addTargets(r.Key)
 	}
-	cors, ops := r.cors(), site.Entry.ResponseHeaders
-	if site.Compiled.CORS != nil {
-		ops, status = site.Compiled.CORS.Respond(nil, cors)
-	}
-	a := Answer{Site: site, Status: status, Preflight: true, Picked: -1}
-	if status == 0 {
-		a = t.rewrite(site, u, result, r.Key)
-	}
-	a.ResponseHeaders, a.CORS = ops, cors
 	return a
 }
 
-// rewrite applies the rules of a site to a request that it forwards.
-func (t *trace) rewrite(site *Site, u rewrite.URL, result rewrite.Result, key string) Answer {
-	after, err := site.Compiled.Program.Apply(rewrite.AfterLocation, &u, nil)
-	if err != nil {
-		return refused(site, err)
-	}
-	t.located, t.result = u, result.Then(after)
-	return t.split(site, key)
-}
-
-func refused(s *Site, err error) Answer {
-	return Answer{Site: s, Status: http.StatusBadRequest, Err: err, Picked: -1}
-}
-
-// split shares the request among the backends of a site.
-func (t *trace) split(s *Site, key string) Answer {
-	a := Answer{Site: s, Picked: -1}
-	backends := s.Entry.Backends
+// addTargets adds what each backend would be sent. It takes no turn of the split,
+// so the answer does not depend on earlier requests.
+func (a *Answer) addTargets(key string) {
+	backends := a.Site.Entry.Backends
 	weights := make([]uint32, len(backends))
 	for i := range backends {
 		weights[i] = backends[i].Weight
@@ -141,30 +109,29 @@ func (t *trace) split(s *Site, key string) Answer {
 	}
 	if positive == 0 {
 		a.Status, a.Err = http.StatusInternalServerError, split.ErrNoBackend
-		return a
+		return
 	}
 	if positive > 1 {
 		a.Picked = -1
 		if key != "" {
-			a.Picked, _ = s.Picker.PickHash(split.Hash(key)) // an invalid backend is picked too
+			a.Picked = a.decision.Pick(split.Hash(key))
 		}
 	}
-	for i := range backends {
-		b, u := &backends[i], t.located
-		result, err := s.Compiled.Forward[i].Apply(rewrite.Forward, &u, nil)
-		t.forward = append(t.forward, u)
-		t.results = append(t.results, t.result.Then(result))
-		target := string(u.AppendTarget(nil))
+	for i, name := range a.Site.Names {
+		f := a.decision.Forward(i, nil)
+		target := string(f.URL.AppendTarget(nil))
 		path, _, _ := strings.Cut(target, "?")
-		a.Targets = append(a.Targets, Target{
-			Backend: s.Names[i], Service: backendName(b), Weight: b.Weight, Percent: shares[i], Invalid: b.Invalid, Address: b.Upstream,
-			Scheme: cmp.Or(b.Scheme, "http"), Host: u.Host, Path: path, Query: target[len(path):], Err: err,
-		})
+		service, _, _ := strings.Cut(name, "#")
+		t := Target{
+			Backend: name, Service: service, Weight: weights[i], Percent: shares[i], Invalid: f.Backend.Invalid,
+			Address: f.Backend.Upstream, Scheme: f.URL.Scheme, Host: f.URL.Host, Path: path, Query: target[len(path):],
+		}
+		if !t.Invalid {
+			t.Err = f.Err
+		}
+		a.Targets = append(a.Targets, t)
 	}
-	if status, err := a.shared(); status != 0 {
-		a.Status, a.Err = status, err
-	}
-	return a
+	a.Status, a.Err = a.shared()
 }
 
 // shared returns what the proxy answers itself, whichever target it would be that

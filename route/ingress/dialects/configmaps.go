@@ -1,8 +1,9 @@
-package engine
+package dialects
 
-// ConfigMaps whose controller has to be inferred.
+// This file works out which controller a ConfigMap was written for.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -13,6 +14,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/nginxorg"
 )
+
+// configurable are the dialects whose controllers have a ConfigMap.
+var configurable = []string{"haproxy", "haproxy-ingress", "nginx", "nginxorg"}
 
 // namesake pairs the dialects whose controllers have the same default class.
 var namesake = map[string]string{"nginx": "nginxorg", "nginxorg": "nginx", "haproxy": "haproxy-ingress", "haproxy-ingress": "haproxy"}
@@ -37,34 +41,48 @@ type setting struct {
 	key    string
 }
 
-// warnUnappliedGuards reports the guards in ConfigMaps that no dialect has applied.
-func (c *Config) warnUnappliedGuards(opts *Options, configs map[string]*ingress.ConfigMap) {
-	objects := c.Set.OfKind("", "ConfigMap")
-	if len(objects) == 0 || len(c.Decisions) == 0 {
-		return
+// UnappliedGuards warns about access restrictions in opts.ConfigMaps that neither
+// took effect nor closed a path, for example because the Ingresses have another
+// dialect. result is the outcome of dispatching ingresses with the same options.
+func UnappliedGuards(ingresses []*ingress.Ingress, result *ingress.Result, opts *Options) []ingress.Problem {
+	o := cmp.Or(opts, &Options{})
+	var list []*ingress.ConfigMap
+	for _, dialect := range configurable {
+		if m := o.ConfigMaps[dialect]; m != nil {
+			list = append(list, m)
+		}
 	}
-	used, reported, unknown := c.usedDialects(), make(map[setting]bool), make(map[setting]bool)
-	for _, p := range c.Problems {
+	return o.unappliedGuards(list, ingresses, result)
+}
+
+func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingress.Ingress, result *ingress.Result) (problems []ingress.Problem) {
+	if len(list) == 0 || result == nil || len(result.Decisions) == 0 {
+		return nil
+	}
+	used, reported, unknown := usedDialects(ingresses, result.Decisions), make(map[setting]bool), make(map[setting]bool)
+	for _, p := range result.Problems {
 		if at := (setting{p.Source, p.Origin.Key}); p.Severity == ingress.Error {
 			reported[at] = true
 		} else if p.Code == nginx.CodeUnknown || p.Code == nginxorg.CodeUnknown || p.Code == haproxy.CodeUnknown {
 			unknown[at] = true
 		}
 	}
-	for _, o := range objects {
-		owner := ownerOf(o, configs)
+	for _, m := range list {
+		owner := o.ownerOf(m)
+		source := ingress.Source{Kind: "ConfigMap", Namespace: m.Namespace, Name: m.Name}.Object()
 		for _, dialect := range configurable {
-			if _, selected := opts.ConfigMaps[dialect]; dialect != owner && (selected || !used[dialect] && !used[namesake[dialect]]) {
+			if _, selected := o.ConfigMapNames[dialect]; dialect != owner && (selected || !used[dialect] && !used[namesake[dialect]]) {
 				continue
 			}
-			for _, key := range guardKeys(o, dialect, opts) {
-				if at := (setting{o.Source(), key}); !reported[at] && (!used[owner] || unknown[at]) {
+			for _, key := range o.guardKeys(m, dialect) {
+				if at := (setting{source, key}); !reported[at] && (!used[owner] || unknown[at]) {
 					reported[at] = true
-					c.Problems = append(c.Problems, unappliedGuard(at, dialect, owner))
+					problems = append(problems, unappliedGuard(at, dialect, owner))
 				}
 			}
 		}
 	}
+	return problems
 }
 
 func unappliedGuard(at setting, dialect, owner string) ingress.Problem {
@@ -78,10 +96,10 @@ func unappliedGuard(at setting, dialect, owner string) ingress.Problem {
 	}
 }
 
-// ownerOf returns the dialect whose ConfigMap o is, or "".
-func ownerOf(o *manifests.Object, configs map[string]*ingress.ConfigMap) string {
-	for dialect, m := range configs {
-		if m.Namespace == o.Ref.Namespace && m.Name == o.Ref.Name {
+// ownerOf returns the dialect whose ConfigMap m is, or "".
+func (o *Options) ownerOf(m *ingress.ConfigMap) string {
+	for _, dialect := range configurable {
+		if own := o.ConfigMaps[dialect]; own != nil && own.Namespace == m.Namespace && own.Name == m.Name {
 			return dialect
 		}
 	}
@@ -89,12 +107,14 @@ func ownerOf(o *manifests.Object, configs map[string]*ingress.ConfigMap) string 
 }
 
 // usedDialects returns the dialects that have an Ingress.
-func (c *Config) usedDialects() map[string]bool {
+func usedDialects(ingresses []*ingress.Ingress, decisions []ingress.Decision) map[string]bool {
 	used, community := make(map[string]bool), make(map[ingress.Source]bool)
-	for _, in := range c.Set.Ingresses() {
-		community[in.Source()] = ingress.HasAnnotation(in, "haproxy-ingress.github.io/")
+	for _, in := range ingresses {
+		if in != nil && ingress.HasAnnotation(in, "haproxy-ingress.github.io/") {
+			community[in.Source()] = true
+		}
 	}
-	for _, d := range c.Decisions {
+	for _, d := range decisions {
 		if d.Rewriter == "haproxy" && (d.Class == "haproxy-ingress" || community[d.Ingress]) {
 			used["haproxy-ingress"] = true // one rewriter reads both dialects
 		} else if d.Rewriter != "" {
@@ -104,24 +124,32 @@ func (c *Config) usedDialects() map[string]bool {
 	return used
 }
 
-// guardKeys returns the keys of o that would close the path of an Ingress without
-// annotations if o were the ConfigMap of a dialect.
-func guardKeys(o *manifests.Object, dialect string, opts *Options) (keys []string) {
-	var object struct{ Data map[string]any }
-	if o.Decode(&object) != nil {
-		return nil // data is not a map, so it has no keys
-	}
-	m := &ingress.ConfigMap{Data: make(map[string]string)}
-	for key, value := range object.Data {
-		if value != nil {
-			m.Data[key] = fmt.Sprint(value)
+// allConfigMaps returns every ConfigMap of set, with its values as strings.
+func allConfigMaps(set *manifests.Set) (list []*ingress.ConfigMap) {
+	for _, o := range set.OfKind("", "ConfigMap") {
+		var object struct{ Data map[string]any }
+		if o.Decode(&object) != nil {
+			continue // data is not a map, so it has no keys
 		}
+		m := &ingress.ConfigMap{Namespace: o.Ref.Namespace, Name: o.Ref.Name, Data: make(map[string]string)}
+		for key, value := range object.Data {
+			if value != nil {
+				m.Data[key] = fmt.Sprint(value)
+			}
+		}
+		list = append(list, m)
 	}
+	return list
+}
+
+// guardKeys returns the keys of m that would close the path of an Ingress without
+// annotations if m were the ConfigMap of a dialect.
+func (o *Options) guardKeys(m *ingress.ConfigMap, dialect string) (keys []string) {
 	plain := &ingress.Ingress{Namespace: "default", Name: "plain", ClassName: dialect, Rules: []ingress.Rule{{
 		Host: "example.com", Paths: []ingress.Path{{Path: "/", Backend: &ingress.BackendRef{Service: "web", Port: 80}}},
 	}}}
 	closed := func(e ingress.Entry) bool { return len(e.Backends) > 0 && e.Backends[0].Invalid }
-	for _, r := range dialects(opts, map[string]*ingress.ConfigMap{dialect: m}) {
+	for _, r := range All(&Options{Mode: o.Mode, Handled: o.Handled, ConfigMaps: map[string]*ingress.ConfigMap{dialect: m}}) {
 		if !r.Rewriter.Match(plain, nil) {
 			continue
 		}
