@@ -122,9 +122,9 @@ func (c *Cluster) awaitCRD(ctx context.Context, crd *unstructured.Unstructured) 
 	})
 }
 
-// installGatewayAPI applies the standard CRDs that the controller watches. They
-// are files of the Gateway API's Go module.
-func (c *Cluster) installGatewayAPI(ctx context.Context) error {
+// InstallGatewayAPI applies the CRDs that the controller watches, from the Gateway
+// API's Go module. The channel is "standard", as in a new cluster, or "experimental".
+func (c *Cluster) InstallGatewayAPI(ctx context.Context, channel string) error {
 	download := exec.CommandContext(ctx, "go", "mod", "download", "-json", "sigs.k8s.io/gateway-api@"+consts.BundleVersion)
 	download.Dir = c.Dir // outside of any module, whose go.sum it would change
 	out, err := download.Output()
@@ -133,7 +133,7 @@ func (c *Cluster) installGatewayAPI(ctx context.Context) error {
 		return fmt.Errorf("%s: %w\n%s", download, err, out)
 	}
 	for _, resource := range []string{"gatewayclasses", "gateways", "httproutes", "referencegrants"} {
-		name := filepath.Join(module.Dir, "config/crd/standard/gateway.networking.k8s.io_"+resource+".yaml")
+		name := filepath.Join(module.Dir, "config/crd", channel, "gateway.networking.k8s.io_"+resource+".yaml")
 		if err := c.applyFile(ctx, name); err != nil {
 			return err
 		}

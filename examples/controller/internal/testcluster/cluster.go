@@ -133,7 +133,7 @@ func (c *Cluster) start(ctx context.Context) (err error) {
 	if err := c.StartAPIServer(ctx); err != nil {
 		return err
 	}
-	return c.installGatewayAPI(ctx)
+	return c.InstallGatewayAPI(ctx, "standard")
 }
 
 // createAdmin writes the credentials that the API server starts with, and makes
