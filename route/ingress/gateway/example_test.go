@@ -163,3 +163,16 @@ func ExampleAttach() {
 	// office: Accepted=True (Accepted)
 	// vpn: Accepted=False (NoMatchingParent)
 }
+
+func ExampleGrants() {
+	routes := ingress.ObjectRef{Group: "gateway.networking.k8s.io", Kind: "HTTPRoute", Namespace: "shop"}
+	var grants gateway.Grants
+	grants.Add("payments", []ingress.ObjectRef{routes}, []ingress.ObjectRef{{Kind: "Service", Name: "api"}})
+
+	cluster := &ingress.Cluster{Grant: grants.Allow}
+	fmt.Println(cluster.Grant(routes, ingress.ObjectRef{Kind: "Service", Namespace: "payments", Name: "api"}))
+	fmt.Println(cluster.Grant(routes, ingress.ObjectRef{Kind: "Service", Namespace: "payments", Name: "admin"}))
+	// Output:
+	// true
+	// false
+}

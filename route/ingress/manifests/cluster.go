@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
 // Cluster returns a new Cluster that answers from the Set. Call it after reading.
@@ -18,12 +19,12 @@ import (
 //   - Object returns the JSON of any usable object.
 //   - Grant follows the ReferenceGrants.
 func (s *Set) Cluster() *ingress.Cluster {
-	granted := make(grants)
-	c := &ingress.Cluster{Classes: make(map[string]string), Object: s.objectJSON, Grant: granted.allow}
+	var grants gateway.Grants
+	c := &ingress.Cluster{Classes: make(map[string]string), Object: s.objectJSON, Grant: grants.Allow}
 	for _, o := range s.objects {
 		switch v := o.value.(type) {
 		case *referenceGrant:
-			granted.add(o.Ref.Namespace, v)
+			grants.Add(o.Ref.Namespace, v.Spec.From, v.Spec.To)
 		case *ingressClass:
 			if dialect := ingress.DialectOf(v.Spec.Controller); dialect != "" {
 				c.Classes[strings.ToLower(o.Ref.Name)] = dialect
@@ -66,27 +67,4 @@ func (s *Set) serviceInfo(namespace, name string) (ingress.ServiceInfo, bool) {
 		}
 	}
 	return info, true
-}
-
-// grants indexes ReferenceGrants by who may refer into which namespace.
-type grants map[grantKey][]*referenceGrant
-
-type grantKey struct{ fromGroup, fromKind, fromNamespace, toNamespace string }
-
-func (g grants) add(namespace string, grant *referenceGrant) {
-	for _, from := range grant.Spec.From {
-		key := grantKey{from.Group, from.Kind, from.Namespace, namespace}
-		g[key] = append(g[key], grant)
-	}
-}
-
-func (g grants) allow(from, to ingress.ObjectRef) bool {
-	for _, grant := range g[grantKey{from.Group, from.Kind, from.Namespace, to.Namespace}] {
-		for _, t := range grant.Spec.To {
-			if t.Group == to.Group && t.Kind == to.Kind && (t.Name == "" || t.Name == to.Name) {
-				return true
-			}
-		}
-	}
-	return false
 }
