@@ -152,6 +152,12 @@ var importRules = []importRule{
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},
 	{
+		pkg:    "route/ingress/guard",
+		module: []string{"internal/...", "rewrite", "route/ingress/..."},
+		deny:   []string{"log/...", "os/...", "route/ingress/manifests/..."},
+		fix:    "guard gets Secrets, password hashes and connections from its caller: add an option",
+	},
+	{
 		pkg:    "route/ingress/bfe",
 		module: []string{"annotation", "internal/...", "rewrite", "route", "route/ingress", "route/ingress/internal/..."},
 		deny:   effectsButTime,

@@ -1,0 +1,111 @@
+package guard_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/guard"
+)
+
+// None of these guards admits an outsider without credentials.
+var someGuards = []values{
+	byAddress, byPassword, byService,
+	{"whitelist-source-range": office}, {"allow-list": office}, {"whitelist": office}, {"whitelist-source-range": "10/8"},
+	{"denylist-source-range": "203.0.113.1"}, {"deny-list": "203.0.113.1"}, {"blacklist": "203.0.113.1"},
+	{"auth-type": "basic-auth", "auth-secret": "map"}, {"auth-type": "digest"}, {"auth-secret": "other/file"}, {"basic-auth-secret": "f5"},
+	{"auth-url": "http://$host/auth"}, {"global-auth-url": "http://auth/"}, {"enable-global-auth": "true"},
+	{"auth-tls-secret": "ca"}, {"block-cidrs": "203.0.113.1"}, {"plugins": "key-auth"}, {"router.middlewares": "auth"},
+}
+
+var someSettings = []values{
+	{"canary": "true", "canary-weight": "100"}, {"canary": " true", "canary-weight": "100"}, {"canary-weight": "1"},
+	{"server-alias": "alias"}, {"server-alias": "*.h"}, {"app-root": "/a"}, {"from-to-www-redirect": "true"},
+	{"use-regex": "true", "path-type": "regex", "path-regex": "case_sensitive"}, {"rewrite-target": "/"}, {"path-rewrite": "("},
+	{"satisfy": "any"}, {"enable-global-auth": "false"}, {"no-auth-locations": "/a"}, {"whitelist-source-range": " "},
+	{"mergeable-ingress-type": "master"}, {"mergeable-ingress-type": "minion"}, {"http-header-match": "?"},
+}
+
+var someClasses = []struct{ name, prefix string }{
+	{"nginx", prefix}, {"nginx", prefix}, {"nginx", prefix}, {"", prefix}, {"nginx", "nginx.org/"}, {"nginxorg", "nginx.org/"},
+	{"haproxy", "haproxy.org/"}, {"haproxy", "haproxy-ingress.github.io/"}, {"haproxy", "ingress.kubernetes.io/"},
+	{"haproxy-ingress", "haproxy-ingress.github.io/"}, {"haproxy-ingress", "ingress.kubernetes.io/"},
+	{"traefik", "traefik.ingress.kubernetes.io/"}, {"kong", "konghq.com/"}, {"contour", "ingress.kubernetes.io/"},
+}
+
+func pick[T any](rnd *rand.Rand, from ...T) T { return from[rnd.IntN(len(from))] }
+
+func randomAnnotations(rnd *rand.Rand, prefix string) values {
+	all := values{}
+	for range rnd.IntN(4) {
+		for name, value := range pick(rnd, pick(rnd, someGuards, someSettings)...) {
+			all[prefix+name] = value
+		}
+	}
+	return all
+}
+
+// randomWorld returns a rig and its Ingresses, each with a Service of its own.
+func randomWorld(rnd *rand.Rand) (r *rig, list []*ingress.Ingress) {
+	class, services := pick(rnd, someClasses...), make(map[string]values)
+	r = &rig{mode: pick(rnd, ingress.Strict, ingress.Compat), cluster: new(ingress.Cluster)}
+	r.cluster.Classes = pick(rnd, nil, values{"haproxy": "haproxy", "nginx": "nginx"})
+	r.cluster.Service = func(_, name string) (ingress.ServiceInfo, bool) {
+		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}, Annotations: services[name]}, true
+	}
+	r.config = pick(rnd, nil, map[string]values{class.name: randomAnnotations(rnd, "")})
+	for i := range 1 + rnd.IntN(3) {
+		class, other := pick(rnd, class, class, class, pick(rnd, someClasses...)), pick(rnd, someClasses...)
+		annotations := with(randomAnnotations(rnd, class.prefix), pick(rnd, nil, nil, randomAnnotations(rnd, other.prefix)))
+		in := newIngress(fmt.Sprint("s", i), class.name, annotations, pick(rnd, "/", "/", "/a", "/a", "/a/(?!x)", "/a/ü.*", acme))
+		in.Rules[0].Host = pick(rnd, "h", "h", "h", "h", "*.h", "")
+		in.Default = pick(rnd, nil, nil, nil, in.Rules[0].Paths[0].Backend)
+		if annotations["nginx.org/mergeable-ingress-type"] == "master" {
+			in.Rules[0].Paths = nil
+		}
+		services[in.Name] = pick(rnd, nil, nil, randomAnnotations(rnd, class.prefix))
+		list = append(list, in)
+	}
+	return r, list
+}
+
+// The dialects alone are the reference: they close every guarded path. An outsider
+// must get no further when this package opens some of those paths.
+func TestOpensNothingToOutsiders(t *testing.T) {
+	opened := 0
+	for seed := range uint64(3000) {
+		r, list := randomWorld(rand.New(rand.NewPCG(seed, 0)))
+		describe := func() string {
+			text, err := json.Marshal([]any{seed, r.mode, r.config, list})
+			require.NoError(t, err)
+			return string(text)
+		}
+		world := describe()
+		d, err := ingress.NewDispatcher(dialects.All(&r.options().Dialects)...)
+		require.NoError(t, err)
+		reference := new(rig).use(&guard.Result{Result: *d.Dispatch(list, r.cluster)})
+		r.load(list...)
+		require.Equal(t, world, describe(), "Dispatch modified its arguments")
+		require.Equal(t, reference.Decisions, r.Decisions, world)
+
+		for _, host := range []string{"h", "alias", "x.h"} {
+			for _, path := range []string{"/", "/a", "/a/%C3%BC", acme} {
+				url := "http://" + host + path
+				closed := reference.get(outsider, url).Code == 500
+				if r.get(outsider, url); r.backend() != "" {
+					require.Equal(t, reference.backend(), r.backend(), "%s in %s", url, world)
+				}
+				if closed && r.get(insider, url, "Authorization", ann, "Cookie", "session=ann").Code == 200 {
+					opened++
+				}
+			}
+		}
+	}
+	assert.Greater(t, opened, 1000, "too few guards were enforced for the test to mean much")
+}

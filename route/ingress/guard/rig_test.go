@@ -1,0 +1,179 @@
+package guard_test
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/guard"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+const (
+	prefix   = "nginx.ingress.kubernetes.io/"
+	office   = "192.0.2.0/24"
+	insider  = "192.0.2.1:1"
+	outsider = "203.0.113.1:1"
+	everyone = "0.0.0.0/0,::/0"
+	acme     = "/.well-known/acme-challenge/token"
+	ann      = "Basic YW5uOnNlc2FtZQ==" // ann:sesame
+)
+
+type values = map[string]string
+
+// newIngress returns an Ingress for the host h whose paths, by default "/", lead to
+// the Service of the same name. Keys without a slash are those of ingress-nginx.
+func newIngress(name, class string, annotations values, paths ...string) *ingress.Ingress {
+	in := &ingress.Ingress{Namespace: "shop", Name: name, ClassName: class, Annotations: values{}, Rules: []ingress.Rule{{Host: "h"}}}
+	for key, value := range annotations {
+		if !strings.Contains(key, "/") {
+			key = prefix + key
+		}
+		in.Annotations[key] = value
+	}
+	if paths == nil {
+		paths = []string{"/"}
+	}
+	for _, path := range paths {
+		in.Rules[0].Paths = append(in.Rules[0].Paths, ingress.Path{Path: path, Type: "ImplementationSpecific", Backend: &ingress.BackendRef{Service: name, Port: 80}})
+	}
+	return in
+}
+
+var secrets = map[string]map[string][]byte{
+	"shop/file":  {"auth": []byte("# staff\r\nann:=sesame:Ann\r\n\nann:=second\nbob:=other\n")},
+	"shop/f5":    {"htpasswd": []byte("ann:=sesame")},
+	"shop/map":   {"ann": []byte("=sesame\n")},
+	"shop/empty": {"auth": nil},
+	"shop/plain": {"auth": []byte("ann:=sesame\nbob:classified")},
+	"shop/torn":  {"auth": []byte("classified")},
+	"other/file": {"auth": []byte("ann:=sesame")},
+}
+
+// parseHash knows one hash: the password after an equals sign.
+func parseHash(hash string) (func(string) bool, error) {
+	if hash[0] != '=' {
+		return nil, errors.New("unknown hash")
+	}
+	return func(password string) bool { return password == hash[1:] }, nil
+}
+
+// A transport answers requests in memory.
+type transport http.HandlerFunc
+
+func (f transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	f(w, r)
+	if w.Code == http.StatusBadGateway {
+		return nil, errors.New("connection refused")
+	}
+	response := w.Result()
+	response.Request = r
+	return response, nil
+}
+
+// A rig is a proxy with a backend and an authentication service.
+type rig struct {
+	mode    ingress.Mode
+	config  map[string]values
+	cluster *ingress.Cluster
+	service http.HandlerFunc // by default, it admits the cookie session=ann
+
+	*guard.Result
+	handler          http.Handler
+	asked, forwarded *http.Request // during the last request
+}
+
+func (r *rig) options() *guard.Options {
+	opts := &guard.Options{
+		Secret:    func(namespace, name string) map[string][]byte { return secrets[namespace+"/"+name] },
+		ParseHash: parseHash,
+		Transport: transport(r.authenticate),
+	}
+	opts.Dialects.Mode, opts.Dialects.ConfigMaps = r.mode, make(map[string]*ingress.ConfigMap)
+	for name, data := range r.config {
+		opts.Dialects.ConfigMaps[name] = &ingress.ConfigMap{Name: name, Data: data}
+	}
+	return opts
+}
+
+func (r *rig) authenticate(w http.ResponseWriter, req *http.Request) {
+	switch r.asked = req; {
+	case r.service != nil:
+		r.service(w, req)
+	case req.Header.Get("Cookie") == "session=ann":
+		w.Header().Set("X-User", "ann")
+		w.Header().Set("X-Private", "unlisted")
+		w.Header().Set("Set-Cookie", "session=renewed")
+		w.WriteHeader(http.StatusAccepted)
+	default:
+		w.Header().Set("WWW-Authenticate", "Bearer")
+		w.WriteHeader(http.StatusUnauthorized)
+	}
+}
+
+func (r *rig) load(list ...*ingress.Ingress) *rig {
+	return r.use(guard.Dispatch(list, r.cluster, r.options()))
+}
+
+func (r *rig) use(result *guard.Result) *rig {
+	s, _ := site.New(result.Entries, nil)
+	r.Result, r.handler = result, sitehttp.New(s, &sitehttp.Options{
+		Middleware: result.Middleware,
+		Transport: transport(func(w http.ResponseWriter, req *http.Request) {
+			r.forwarded = req.Clone(req.Context())
+			w.Header().Set("Set-Cookie", "cart=1")
+		}),
+	})
+	return r
+}
+
+// serve returns a rig with one Ingress of ingress-nginx.
+func serve(annotations values, paths ...string) *rig {
+	return new(rig).load(newIngress("web", "nginx", annotations, paths...))
+}
+
+// get sends a request for a URL, or for a path of the host h, with pairs of header
+// names and values.
+func (r *rig) get(from, target string, header ...string) *httptest.ResponseRecorder {
+	if target[0] == '/' {
+		target = "http://h" + target
+	}
+	req := httptest.NewRequest("GET", target, nil)
+	req.RemoteAddr = from
+	for i := 0; i < len(header); i += 2 {
+		req.Header.Add(header[i], header[i+1])
+	}
+	return r.do(req)
+}
+
+func (r *rig) do(req *http.Request) *httptest.ResponseRecorder {
+	w := httptest.NewRecorder()
+	r.asked, r.forwarded = nil, nil
+	r.handler.ServeHTTP(w, req)
+	return w
+}
+
+// backend returns the Service that got the last request, or "".
+func (r *rig) backend() string {
+	if r.forwarded == nil {
+		return ""
+	}
+	name, _, _ := strings.Cut(r.forwarded.URL.Host, ".")
+	return name
+}
+
+// errors returns the problems of that severity, or "none".
+func (r *rig) errors() string {
+	var lines []string
+	for _, p := range r.Problems {
+		if p.Severity == ingress.Error {
+			lines = append(lines, p.Error())
+		}
+	}
+	return cmp.Or(strings.Join(lines, "\n"), "none")
+}
