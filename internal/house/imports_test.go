@@ -79,7 +79,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/rewritetest",
-		module: []string{"rewrite"},
+		module: []string{"rewrite", "rewrite/rewritehttp"},
 		fix:    "users import rewritetest into their tests, so it brings no dependency: generators for gopter go in rewritegen",
 	},
 	{

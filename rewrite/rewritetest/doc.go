@@ -14,5 +14,8 @@
 //		}
 //	}
 //
+// [CheckProxy] compares a running proxy with the engine. The examples include a
+// fuzz target and a benchmark to copy.
+//
 // Package rewritegen has the same generators for gopter.
 package rewritetest

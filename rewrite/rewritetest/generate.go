@@ -73,6 +73,11 @@ func URL(r *rand.Rand) rewrite.URL {
 	if r.IntN(5) < 2 {
 		return u
 	}
+	return damage(r, u)
+}
+
+// damage adds one to three defects to u.
+func damage(r *rand.Rand, u rewrite.URL) rewrite.URL {
 	for range 1 + r.IntN(3) {
 		switch r.IntN(5) {
 		case 0:

@@ -1,0 +1,92 @@
+package rewritetest_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+)
+
+var echo = http.HandlerFunc(rewritetest.Echo)
+
+func serve(t *testing.T, h http.Handler) string {
+	s := httptest.NewServer(h)
+	t.Cleanup(s.Close)
+	return s.URL
+}
+
+func TestCheckProxyShrinks(t *testing.T) {
+	for got, fault := range map[string]http.HandlerFunc{
+		"status 404":                        http.NotFound,
+		"/other":                            func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "h /other") },
+		"no valid response: unexpected EOF": func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+		"status 200, but not from rewritetest.Echo": func(http.ResponseWriter, *http.Request) {},
+	} {
+		proxy := serve(t, rewritehttp.Middleware(nil, rewrite.AfterLocation, nil, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.WriteHeader(http.StatusEarlyHints)
+			if strings.Contains(r.URL.RawPath, "%2F") && strings.Contains(r.URL.RawQuery, "+") {
+				fault(w, r)
+			} else {
+				echo(w, r)
+			}
+		})))
+		for seed := range uint64(2) {
+			err := rewritetest.CheckProxy(t.Context(), proxy, nil, &rewritetest.ProxyOptions{Hosts: []string{"h"}, Seed: seed})
+			require.Equal(t, &rewritetest.Mismatch{Host: "h", Target: "/%2F?+", Got: got, Want: "/%2F?+"}, err)
+		}
+	}
+}
+
+func TestCheckProxyOptions(t *testing.T) {
+	rules := []rewrite.Rule{
+		{Hook: rewrite.Forward, Action: rewrite.SetPort("443")},
+		{Hook: rewrite.BeforeLocation, Action: rewrite.HostFromPathPrefix()},
+	}
+	opts := &rewritetest.ProxyOptions{
+		Input:    &rewrite.Input{DotSegments: rewrite.ResolveDotSegments},
+		Compile:  &rewrite.Options{AllowedHosts: []string{"*.shop.example"}},
+		Hosts:    []string{"h"},
+		Requests: 100,
+	}
+	p := rewrite.MustCompile(rules, opts.Compile)
+	s := httptest.NewUnstartedServer(rewritehttp.Middleware(p, rewrite.BeforeLocation, opts.Input, rewritehttp.Middleware(p, rewrite.Forward, nil, echo)))
+	s.EnableHTTP2 = true
+	s.StartTLS()
+	defer s.Close()
+	opts.TLSConfig = s.Client().Transport.(*http.Transport).TLSClientConfig
+	require.NoError(t, rewritetest.CheckProxy(t.Context(), s.URL, rules, opts))
+
+	rules[0].Action = rewrite.ReplaceHostSuffix("shop.example", "test")
+	want := &rewritetest.Mismatch{Host: "h", Target: "/a.shop.example/", Got: "a.shop.example/", Want: "a.test/"}
+	require.Equal(t, want, rewritetest.CheckProxy(t.Context(), s.URL, rules, opts))
+}
+
+func TestCheckProxyErrors(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	silent := serve(t, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		cancel()
+		<-t.Context().Done()
+	}))
+	for _, invalid := range []string{"", "http://", silent[len("http://"):], silent + "/api", silent + "?a"} {
+		require.ErrorContains(t, rewritetest.CheckProxy(ctx, invalid, nil, nil), "invalid proxy URL")
+	}
+	require.ErrorAs(t, rewritetest.CheckProxy(ctx, silent, []rewrite.Rule{{}}, nil), new(rewrite.RuleErrors))
+	for want, opts := range map[string]*rewritetest.ProxyOptions{
+		`invalid host "a b"`:        {Hosts: []string{"a b"}},
+		`invalid host ""`:           {Hosts: []string{""}},
+		"every request was skipped": {Skip: func(rewrite.URL) bool { return true }},
+	} {
+		require.ErrorContains(t, rewritetest.CheckProxy(ctx, silent, nil, opts), want)
+	}
+	require.ErrorIs(t, rewritetest.CheckProxy(ctx, silent, nil, nil), context.Canceled, "while waiting")
+	require.ErrorIs(t, rewritetest.CheckProxy(ctx, silent, nil, nil), context.Canceled, "while dialing")
+}

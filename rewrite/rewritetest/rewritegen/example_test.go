@@ -1,0 +1,30 @@
+package rewritegen_test
+
+import (
+	"fmt"
+	"net/url"
+
+	"github.com/leanovate/gopter"
+	"github.com/leanovate/gopter/prop"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+	"github.com/readdress/readdress/rewrite/rewritetest/rewritegen"
+)
+
+// A property of your own rules: the upstream never sees a token. In a test, add
+// the property to a gopter.Properties and call TestingRun.
+func ExampleCleanURLFor() {
+	rules := []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}
+	program := rewrite.MustCompile(rules, nil)
+	property := prop.ForAll(func(in rewrite.URL) (bool, error) {
+		out := in
+		result, err := program.Apply(rewrite.AfterLocation, &out, nil)
+		query, _ := url.ParseQuery(out.RawQuery) // as a Go upstream reads it
+		return err != nil || !query.Has("token"), rewritetest.Check(program, rewrite.AfterLocation, in, out, result, err)
+	}, rewritegen.CleanURLFor(rules))
+
+	outcome := property.Check(gopter.DefaultTestParametersWithSeed(1))
+	fmt.Println(outcome.Status, outcome.Succeeded)
+	// Output: PASSED 100
+}
