@@ -1,0 +1,111 @@
+package routers_test
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/labstack/echo/v4"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/valyala/fasthttp"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+)
+
+var (
+	stripAPI       = []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}
+	everyComponent = []rewrite.Rule{
+		{Action: rewrite.ReplacePathPrefix("/api", "/v2")},
+		{Action: rewrite.DeleteQuery("token")},
+		{Action: rewrite.SetQuery("via", "a b")},
+		{Action: rewrite.ReplaceHostSuffix("example", "internal")},
+	}
+)
+
+func serve(t *testing.T, h http.Handler) string {
+	s := httptest.NewServer(h)
+	t.Cleanup(s.Close)
+	return s.Listener.Addr().String()
+}
+
+func serveFast(t *testing.T, h fasthttp.RequestHandler) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { l.Close() })
+	go fasthttp.Serve(l, h)
+	return l.Addr().String()
+}
+
+// serveAll starts every example and returns their addresses.
+func serveAll(t *testing.T, rules []rewrite.Rule) map[string]string {
+	p := rewrite.MustCompile(rules, nil)
+	return map[string]string{
+		"chi":      serve(t, newChi(p)),
+		"gin":      serve(t, newGin(p)),
+		"echo":     serve(t, newEcho(p)),
+		"fasthttp": serveFast(t, newFastProxy(p, serve(t, http.HandlerFunc(rewritetest.Echo)))),
+	}
+}
+
+// get returns the target that reached Echo, or else the status.
+func get(t *testing.T, addr, target string) string {
+	res, err := http.Get("http://" + addr + target)
+	require.NoError(t, err)
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		return fmt.Sprint(res.StatusCode)
+	}
+	body, err := io.ReadAll(res.Body)
+	require.NoError(t, err)
+	return strings.TrimSpace(strings.TrimPrefix(string(body), addr))
+}
+
+func TestReadmeTable(t *testing.T) {
+	readme, err := os.ReadFile("../../README.md")
+	require.NoError(t, err)
+	firstAndLastCell := regexp.MustCompile("(?m)^\\| `(/\\S*)` .*\\| `?([^ `]+)`? ✓ \\|$")
+	rows := firstAndLastCell.FindAllStringSubmatch(string(readme), -1)
+	require.GreaterOrEqual(t, len(rows), 5)
+	for name, addr := range serveAll(t, stripAPI) {
+		for _, row := range rows {
+			assert.Equal(t, row[2], get(t, addr, row[1]), "%s: %s", name, row[1])
+		}
+	}
+}
+
+func TestMatchesEngine(t *testing.T) {
+	opts := &rewritetest.ProxyOptions{Hosts: []string{"shop.example", "Shop.Example:8080", "[::1]"}}
+	for _, rules := range [][]rewrite.Rule{stripAPI, everyComponent} {
+		for name, addr := range serveAll(t, rules) {
+			assert.NoError(t, rewritetest.CheckProxy(t.Context(), "http://"+addr, rules, opts), name)
+		}
+	}
+}
+
+func TestEchoPreIgnoresMiddleware(t *testing.T) {
+	middleware := func(next http.Handler) http.Handler {
+		return rewritehttp.Middleware(rewrite.MustCompile(stripAPI, nil), rewrite.AfterLocation, nil, next)
+	}
+	e := echo.New()
+	e.Pre(echo.WrapMiddleware(middleware))
+	e.GET("/users", echo.WrapHandler(http.HandlerFunc(rewritetest.Echo)))
+	assert.Equal(t, "404", get(t, serve(t, e), "/api/users"))
+	assert.Equal(t, "/users", get(t, serve(t, middleware(e)), "/api/users"))
+}
+
+func TestFasthttpNormalizesPath(t *testing.T) {
+	var ctx fasthttp.RequestCtx
+	ctx.Request.SetRequestURI("http://shop.example/api/public/..%2Fadmin")
+	require.NoError(t, rewriteRequest(rewrite.MustCompile(stripAPI, nil), &ctx))
+	assert.Equal(t, "/admin", string(ctx.Path()))
+	assert.Equal(t, "/public/..%2Fadmin", string(ctx.URI().PathOriginal()))
+}
