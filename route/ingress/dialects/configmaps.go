@@ -45,17 +45,16 @@ type setting struct {
 // took effect nor closed a path, for example because the Ingresses have another
 // dialect. result is the outcome of dispatching ingresses with the same options.
 func UnappliedGuards(ingresses []*ingress.Ingress, result *ingress.Result, opts *Options) []ingress.Problem {
-	o := cmp.Or(opts, &Options{})
-	var list []*ingress.ConfigMap
+	return cmp.Or(opts, &Options{}).unappliedGuards(nil, ingresses, result)
+}
+
+// unappliedGuards checks the ConfigMaps in list and those in o.
+func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingress.Ingress, result *ingress.Result) (problems []ingress.Problem) {
 	for _, dialect := range configurable {
 		if m := o.ConfigMaps[dialect]; m != nil {
 			list = append(list, m)
 		}
 	}
-	return o.unappliedGuards(list, ingresses, result)
-}
-
-func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingress.Ingress, result *ingress.Result) (problems []ingress.Problem) {
 	if len(list) == 0 || result == nil || len(result.Decisions) == 0 {
 		return nil
 	}

@@ -1,0 +1,60 @@
+package dialects_test
+
+import (
+	"fmt"
+	"log"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+func ExampleLoad() {
+	var set manifests.Set
+	err := set.Read("shop.yaml", strings.NewReader(`
+apiVersion: projectcontour.io/v1
+kind: HTTPProxy
+metadata: {name: shop}
+spec:
+  virtualhost: {fqdn: shop.example}
+  routes: [{services: [{name: web, port: 80}]}]
+`))
+	if err != nil {
+		log.Fatal(err)
+	}
+	s, problems := dialects.Load(&set, nil, nil)
+	for _, p := range problems {
+		fmt.Println(set.Locate(p.Source, p.Origin), p)
+	}
+	for r := range s.Routes() {
+		fmt.Println(r.Entry.Pattern.Host, r.BackendNames())
+	}
+	// Output: shop.example [default/web:80]
+}
+
+func ExampleAll() {
+	d, err := ingress.NewDispatcher(dialects.All(&dialects.Options{Mode: ingress.Compat})...)
+	if err != nil {
+		log.Fatal(err)
+	}
+	result := d.Dispatch([]*ingress.Ingress{{Name: "shop", Annotations: map[string]string{"konghq.com/strip-path": "true"}}}, nil)
+	fmt.Println(result.Decisions[0].Rewriter)
+	// Output: kong
+}
+
+// The ConfigMap of ingress-nginx does not protect an Ingress of Traefik.
+func ExampleUnappliedGuards() {
+	opts := &dialects.Options{ConfigMaps: map[string]*ingress.ConfigMap{
+		"nginx": {Namespace: "edge", Name: "settings", Data: map[string]string{"block-cidrs": "192.0.2.0/24"}},
+	}}
+	d, err := ingress.NewDispatcher(dialects.All(opts)...)
+	if err != nil {
+		log.Fatal(err)
+	}
+	ingresses := []*ingress.Ingress{{Name: "shop", ClassName: "traefik"}}
+	for _, p := range dialects.UnappliedGuards(ingresses, d.Dispatch(ingresses, nil), opts) {
+		fmt.Println(p.Severity, p.Source, p.Origin.Key)
+	}
+	// Output: warning ConfigMap edge/settings data.block-cidrs
+}
