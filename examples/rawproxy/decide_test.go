@@ -2,19 +2,21 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
-func demoRoutes(t testing.TB, upstreams map[string]string) *routes {
+func demoRoutes(t testing.TB) *site.Site {
 	t.Helper()
 	var ingresses []*ingress.Ingress
 	if err := json.Unmarshal(demo, &ingresses); err != nil {
 		t.Fatal(err)
 	}
-	table, problems, err := load(ingresses, upstreams)
+	table, problems, err := load(ingresses)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +27,8 @@ func demoRoutes(t testing.TB, upstreams map[string]string) *routes {
 }
 
 func TestDecide(t *testing.T) {
-	table := demoRoutes(t, nil)
+	table := demoRoutes(t)
+	var d site.Decision
 	for _, test := range []struct {
 		host, target string
 		want         string
@@ -43,15 +46,13 @@ func TestDecide(t *testing.T) {
 		{"a b", "/api", "400"},
 	} {
 		h := head{line: [3]string{"GET", test.target, "HTTP/1.1"}, host: test.host}
-		d := decide(table, &h, nil)
-		got := d.upstream + " " + d.url.String()
+		f := decide(table, &d, &h, nil)
+		got := fmt.Sprint(f.Status)
 		switch {
-		case d.location != "":
-			got = "308 " + d.location
-		case d.status == 404:
-			got = "404"
-		case d.status == 400:
-			got = "400"
+		case f.Status == 0:
+			got = f.Backend.Upstream + " " + f.URL.String()
+		case d.Location != "":
+			got += " " + d.Location
 		}
 		if got != test.want {
 			t.Errorf("%s %s: got %s, want %s", test.host, test.target, got, test.want)
@@ -62,13 +63,14 @@ func TestDecide(t *testing.T) {
 // TestDecideAllocates holds the whole decision, of requests that are rewritten,
 // split and refused, to no allocation.
 func TestDecideAllocates(t *testing.T) {
-	table := demoRoutes(t, nil)
+	table := demoRoutes(t)
+	var d site.Decision
 	var scratch rewrite.Scratch
 	for _, target := range []string{"/api/items?debug=1&page=2", "/coffee/1", "/apix", "/api/../x"} {
 		h := head{line: [3]string{"GET", target, "HTTP/1.1"}, host: "Shop.Example:8081"}
 		allocs := testing.AllocsPerRun(1000, func() {
 			scratch.Reuse()
-			decide(table, &h, &scratch)
+			decide(table, &d, &h, &scratch)
 		})
 		if allocs != 0 {
 			t.Errorf("%s: %v allocations", target, allocs)
@@ -77,12 +79,13 @@ func TestDecideAllocates(t *testing.T) {
 }
 
 func BenchmarkDecide(b *testing.B) {
-	table := demoRoutes(b, nil)
+	table := demoRoutes(b)
+	var d site.Decision
 	var scratch rewrite.Scratch
 	h := head{line: [3]string{"GET", "/api/items?debug=1&page=2", "HTTP/1.1"}, host: "shop.example"}
 	b.ReportAllocs()
 	for b.Loop() {
 		scratch.Reuse()
-		decide(table, &h, &scratch)
+		decide(table, &d, &h, &scratch)
 	}
 }

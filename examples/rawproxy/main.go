@@ -7,12 +7,13 @@
 // Without -manifest it serves demo.json. Use -upstream to set Service
 // addresses.
 //
-// head.go parses the request, decide.go routes and rewrites it without
-// allocating, and proxy.go forwards it.
+// head.go parses the request, decide.go routes and rewrites it with package site
+// and without allocating, headers.go applies the header changes and the reverse
+// mapping, and proxy.go forwards it.
 //
 // As an example, it omits TLS, protocol upgrades, upstream and body timeouts,
-// upstream keep-alive, X-Forwarded-For, and reverse mapping of Location and
-// Set-Cookie.
+// upstream keep-alive and X-Forwarded-For. A route with a setting that it cannot
+// apply answers 501.
 package main
 
 import (
@@ -80,7 +81,7 @@ func run(listen, manifest string, upstreams map[string]string) error {
 	if len(objects) > 0 && len(ingresses) == 0 {
 		return fmt.Errorf("%s: none of its objects is a valid Ingress", file)
 	}
-	routes, problems, err := load(ingresses, upstreams)
+	routes, problems, err := load(ingresses)
 	if err != nil {
 		return err
 	}
@@ -92,5 +93,5 @@ func run(listen, manifest string, upstreams map[string]string) error {
 		return err
 	}
 	fmt.Printf("listening on %s\n", listener.Addr())
-	return (&proxy{routes: routes, dial: (&net.Dialer{Timeout: 10 * time.Second}).Dial}).serve(listener)
+	return (&proxy{routes: routes, upstreams: upstreams, dial: (&net.Dialer{Timeout: 10 * time.Second}).Dial}).serve(listener)
 }

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"io"
 	"net"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 const (
@@ -19,8 +21,9 @@ const (
 )
 
 type proxy struct {
-	routes *routes
-	dial   func(network, address string) (net.Conn, error)
+	routes    *site.Site
+	upstreams map[string]string // addresses that replace those of Services
+	dial      func(network, address string) (net.Conn, error)
 }
 
 func (p *proxy) serve(l net.Listener) error {
@@ -43,6 +46,7 @@ func (p *proxy) connection(client net.Conn) {
 	var (
 		in      = bufio.NewReaderSize(client, maxHead)
 		request head
+		d       site.Decision
 		scratch rewrite.Scratch
 		out     []byte
 	)
@@ -51,35 +55,37 @@ func (p *proxy) connection(client net.Conn) {
 		buf, err := readHead(in)
 		if err != nil {
 			if in.Buffered() > 0 { // half a request: who says nothing gets no answer
-				client.Write(decision{status: 400}.appendAnswer(nil))
+				client.Write(answer(400, new(site.Decision)))
 			}
 			return
 		}
 		client.SetReadDeadline(time.Time{})
 		scratch.Reuse() // the last request is done
-		d := decision{status: 400}
-		if err := request.parse(string(buf), true); err == nil {
-			d = decide(p.routes, &request, &scratch)
-		}
-		if d.status != 0 {
-			client.Write(d.appendAnswer(out[:0]))
+		if err := request.parse(string(buf), true); err != nil {
+			client.Write(answer(400, new(site.Decision)))
 			return
 		}
-		upstream, err := p.dial("tcp", d.upstream)
+		f := decide(p.routes, &d, &request, &scratch)
+		if f.Status != 0 {
+			client.Write(answer(f.Status, &d))
+			return
+		}
+		upstream, err := p.dial("tcp", cmp.Or(p.upstreams[f.Backend.Upstream], f.Backend.Upstream))
 		if err != nil {
-			client.Write(decision{status: 502}.appendAnswer(out[:0]))
+			client.Write(answer(502, &d))
 			return
 		}
-		out = appendRequest(out[:0], &request, &d.url)
+		request.edit(f.RequestHeaders())
+		out = appendRequest(out[:0], &request, &f.URL)
 		in.Discard(len(buf))
-		again = exchange(client, in, upstream, &request, out)
+		again = exchange(client, in, upstream, &request, out, &d, &f)
 		upstream.Close()
 	}
 }
 
 // exchange sends a request and returns its response. It reports whether the
 // client's connection can serve another.
-func exchange(client net.Conn, in *bufio.Reader, upstream net.Conn, request *head, out []byte) (again bool) {
+func exchange(client net.Conn, in *bufio.Reader, upstream net.Conn, request *head, out []byte, d *site.Decision, f *site.Forward) (again bool) {
 	sent := make(chan error, 1)
 	go func() {
 		_, err := upstream.Write(out)
@@ -92,11 +98,11 @@ func exchange(client net.Conn, in *bufio.Reader, upstream net.Conn, request *hea
 		sent <- err
 	}()
 	back := bufio.NewReaderSize(upstream, maxHead)
-	again, err := respond(client, back, request)
+	again, err := respond(client, back, request, f)
 	if err != nil {
 		// The client has had nothing yet, or cannot be told any more.
 		if errors.Is(err, errNoResponse) {
-			client.Write(decision{status: 502}.appendAnswer(nil))
+			client.Write(answer(502, d))
 		}
 		again = false
 	}
@@ -110,7 +116,7 @@ func exchange(client net.Conn, in *bufio.Reader, upstream net.Conn, request *hea
 var errNoResponse = errors.New("the upstream sent no response")
 
 // respond copies responses to the client until one is final.
-func respond(client net.Conn, back *bufio.Reader, request *head) (again bool, err error) {
+func respond(client net.Conn, back *bufio.Reader, request *head, f *site.Forward) (again bool, err error) {
 	for {
 		var response head
 		buf, err := readHead(back)
@@ -121,6 +127,8 @@ func respond(client net.Conn, back *bufio.Reader, request *head) (again bool, er
 		interim := status[0] == '1'
 		bodyless := interim || status == "204" || status == "304" || request.line[0] == "HEAD"
 		untilEOF := !bodyless && !response.chunked && response.length < 0
+		response.mapBack(f.Inverse())
+		response.edit(f.ResponseHeaders())
 		out := appendResponse(nil, &response, untilEOF || !interim && request.close)
 		back.Discard(len(buf))
 		if _, err := client.Write(out); err != nil {
@@ -160,7 +168,7 @@ func appendRequest(dst []byte, h *head, u *rewrite.URL) []byte {
 	dst = u.AppendTarget(dst)
 	dst = append(dst, " HTTP/1.1\r\nHost: "...)
 	dst = append(append(dst, u.Host...), "\r\n"...)
-	return append(appendKept(dst, h), "Connection: close\r\n\r\n"...)
+	return append(appendFields(dst, h), "Connection: close\r\n\r\n"...)
 }
 
 // appendResponse appends the head that goes to the client, and whether it is the
@@ -168,18 +176,15 @@ func appendRequest(dst []byte, h *head, u *rewrite.URL) []byte {
 func appendResponse(dst []byte, h *head, last bool) []byte {
 	dst = append(append(dst, "HTTP/1.1 "...), h.line[1]...)
 	dst = append(append(append(dst, ' '), h.line[2]...), "\r\n"...)
-	dst = appendKept(dst, h)
+	dst = appendFields(dst, h)
 	if last {
 		dst = append(dst, "Connection: close\r\n"...)
 	}
 	return append(dst, "\r\n"...)
 }
 
-func appendKept(dst []byte, h *head) []byte {
+func appendFields(dst []byte, h *head) []byte {
 	for _, f := range h.fields {
-		if h.hopByHop(f.name) || strings.EqualFold(f.name, "Host") {
-			continue
-		}
 		dst = append(append(dst, f.name...), ": "...)
 		dst = append(append(dst, f.value...), "\r\n"...)
 	}

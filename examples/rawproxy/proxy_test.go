@@ -34,7 +34,7 @@ func start(t *testing.T, handler http.HandlerFunc) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	go (&proxy{routes: demoRoutes(t, upstreams), dial: net.Dial}).serve(l)
+	go (&proxy{routes: demoRoutes(t), upstreams: upstreams, dial: net.Dial}).serve(l)
 	return l.Addr().String()
 }
 
@@ -93,7 +93,7 @@ func TestAccept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, served := &proxy{routes: demoRoutes(t, nil)}, make(chan error, 1)
+	p, served := &proxy{routes: demoRoutes(t)}, make(chan error, 1)
 	go func() { served <- p.serve(&flaky{l, 2}) }()
 	conn, r := dial(t, l.Addr().String())
 	if status, _, _ := ask(t, conn, r, "GET / HTTP/1.1\r\nHost: shop.example\r\n\r\n"); status != 404 {
@@ -182,13 +182,13 @@ func TestHopByHop(t *testing.T) {
 }
 
 func TestUpstreamIsGone(t *testing.T) {
-	table := demoRoutes(t, map[string]string{"catalog.default.svc.cluster.local:80": "127.0.0.1:1"})
+	upstreams := map[string]string{"catalog.default.svc.cluster.local:80": "127.0.0.1:1"}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	go (&proxy{routes: table, dial: net.Dial}).serve(l)
+	go (&proxy{routes: demoRoutes(t), upstreams: upstreams, dial: net.Dial}).serve(l)
 	conn, r := dial(t, l.Addr().String())
 	if status, _, _ := ask(t, conn, r, "GET /api HTTP/1.1\r\nHost: shop.example\r\n\r\n"); status != 502 {
 		t.Errorf("got %d, want 502", status)

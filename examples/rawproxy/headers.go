@@ -1,0 +1,49 @@
+package main
+
+// This file changes the headers of a message that is passed on.
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// edit removes Host and the hop-by-hop headers, and then applies ops. In the other
+// order, a client could remove a route's header by naming it in Connection.
+func (h *head) edit(ops iter.Seq[ingress.HeaderOp]) {
+	h.fields = slices.DeleteFunc(h.fields, func(f field) bool { return h.hopByHop(f.name) || strings.EqualFold(f.name, "Host") })
+	for op := range ops {
+		if strings.EqualFold(op.Name, "Content-Length") || strings.EqualFold(op.Name, "Transfer-Encoding") {
+			continue // the body keeps the framing that it came with
+		}
+		if op.Op != ingress.AddHeader {
+			h.fields = slices.DeleteFunc(h.fields, func(f field) bool { return strings.EqualFold(f.name, op.Name) })
+		}
+		if op.Op != ingress.RemoveHeader {
+			h.fields = append(h.fields, field{op.Name, op.Value})
+		}
+	}
+}
+
+// mapBack turns the upstream's URLs in a response into the client's.
+func (h *head) mapBack(v rewrite.Inverse) {
+	kept := h.fields[:0]
+	for _, f := range h.fields {
+		changed := false
+		switch strings.ToLower(f.name) {
+		case "location", "content-location":
+			f.value, changed = v.Location(f.value)
+		case "refresh":
+			f.value, changed = v.Refresh(f.value)
+		case "set-cookie":
+			f.value, changed = v.SetCookie(f.value)
+		}
+		if !changed || f.value != "" { // a mapping can remove a header
+			kept = append(kept, f)
+		}
+	}
+	h.fields = kept
+}
