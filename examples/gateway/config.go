@@ -1,60 +1,33 @@
 package main
 
-// The configuration: an immutable snapshot of all sites, and how a manifest
-// becomes one.
+// This file compiles a manifest and describes its problems.
 
 import (
 	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"log"
-	"net/http"
-	"net/http/httputil"
-	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/bfe"
-	"github.com/readdress/readdress/route/ingress/contour"
-	"github.com/readdress/readdress/route/ingress/haproxy"
-	"github.com/readdress/readdress/route/ingress/kong"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
-	"github.com/readdress/readdress/route/ingress/nginx"
-	"github.com/readdress/readdress/route/ingress/nginxorg"
-	"github.com/readdress/readdress/route/ingress/traefik"
-	"github.com/readdress/readdress/split"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// A config is what one manifest compiles to. It never changes: a reload makes
-// another one.
+// A config is a compiled manifest.
 type config struct {
-	table    *route.Table[*site]
-	sites    map[ingress.Source]*site
+	site     *site.Site
 	problems []string // one or more lines each, to print
 	faulty   bool     // something that was asked for is not served
 }
 
-// A site is an entry, compiled, with the services behind it.
-type site struct {
-	entry     *ingress.Entry
-	compiled  *ingress.Compiled
-	backends  []split.Backend
-	upstreams []*url.URL // of the backends
-	proxies   []*httputil.ReverseProxy
-	picker    *split.Picker
-}
-
 // A loader makes configurations from manifests.
 type loader struct {
-	upstreams map[string]string // host:port by service or namespace/service
-	options   *rewrite.Options
-	transport http.RoundTripper // of the proxies
-	log       *log.Logger
+	upstreams map[string][]string // addresses by service or namespace/service
+	options   rewrite.Options
 }
 
 // load compiles a manifest. Objects with faults are listed in the problems and
@@ -64,30 +37,17 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	if err := set.Read(file, bytes.NewReader(data)); err != nil {
 		return nil, err
 	}
-	c := &config{sites: make(map[ingress.Source]*site)}
+	c := new(config)
 	c.reportUnserved(set)
-	ingresses := set.Ingresses()
-	if len(ingresses) == 0 && !c.faulty {
-		return nil, fmt.Errorf("%s: there is no Ingress in this manifest", file)
+	if len(set.Ingresses())+len(set.HTTPRoutes())+len(set.HTTPProxies()) == 0 && !c.faulty {
+		return nil, fmt.Errorf("%s: there is no Ingress, HTTPRoute or HTTPProxy in this manifest", file)
 	}
-	configs, warnings := set.ConfigMaps(nil)
-	d, err := ingress.NewDispatcher(l.dialects(configs)...)
-	if err != nil {
-		return nil, err
-	}
-	cluster := set.Cluster()
-	cluster.Rewrite = l.options
-	l.assumeServices(cluster, d, ingresses)
-	result := d.Dispatch(ingresses, cluster)
-	table, problems := ingress.Build(result.Entries, cluster, func(e *ingress.Entry, compiled *ingress.Compiled) (*site, error) {
-		s, err := l.site(e, compiled)
-		if err == nil {
-			c.sites[e.Source] = s
-		}
-		return s, err
-	})
-	c.table = table
-	for _, p := range slices.Concat(warnings, result.Problems, problems) {
+	cluster, opts := set.Cluster(), &dialects.Options{RedirectHosts: l.options.AllowedHosts}
+	cluster.Rewrite = &l.options
+	l.assumeServices(set, cluster, opts)
+	var problems []ingress.Problem
+	c.site, problems = dialects.Load(set, cluster, opts)
+	for _, p := range problems {
 		c.report(p.Severity, "%v: %v%s", set.Locate(p.Source, p.Origin), p, caret(set, p))
 	}
 	return c, nil
@@ -95,25 +55,26 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 
 // assumeServices lets the Services that the file leaves out exist, with the ports
 // that routes use. A file often has only some of them.
-func (l *loader) assumeServices(cluster *ingress.Cluster, d *ingress.Dispatcher, ingresses []*ingress.Ingress) {
+func (l *loader) assumeServices(set *manifests.Set, cluster *ingress.Cluster, opts *dialects.Options) {
 	inFile := cluster.Service
 	cluster.Service = nil
 	used := make(map[string][]ingress.ServicePort)
 	use := func(s ingress.Service) {
-		if s.Port == 0 && l.upstream(s) != "" {
+		if s.Port == 0 && l.upstream(s) != nil {
 			s.Port = 80 // any number resolves the name, since -upstream has the real one
 		}
 		key := s.Namespace + "/" + s.Name
 		used[key] = append(used[key], ingress.ServicePort{Name: s.PortName, Number: s.Port})
 	}
-	for _, in := range ingresses {
+	for _, in := range set.Ingresses() {
 		paths, _ := cluster.Paths(in)
 		for _, p := range paths {
 			use(p.Backend.Service)
 		}
 	}
-	for _, e := range d.Dispatch(ingresses, cluster).Entries { // annotations name Services too
-		for _, b := range e.Backends {
+	draft, _ := dialects.Load(set, cluster, opts) // annotations and other kinds name Services too
+	for r := range draft.Routes() {
+		for _, b := range r.Entry.Backends {
 			use(b.Service)
 		}
 	}
@@ -134,16 +95,23 @@ func (c *config) report(severity ingress.Severity, format string, args ...any) {
 	c.faulty = c.faulty || severity == ingress.Error
 }
 
-// reportUnserved lists malformed objects, and routes that are not Ingresses.
+// reportUnserved lists malformed objects, and what this program changes about Gateways.
 func (c *config) reportUnserved(set *manifests.Set) {
 	for _, p := range set.Problems {
 		if p.Severity != ingress.Note {
 			c.report(p.Severity, "%v", p)
 		}
 	}
-	for _, o := range set.Objects() {
-		if o.Ref.Kind == "HTTPRoute" || o.Ref.Kind == "HTTPProxy" {
-			c.report(ingress.Error, "%v: error: %v: it is not served: this gateway reads only Ingresses", o.Position(), o.Source())
+	for i, g := range set.Gateways() {
+		source := ingress.Source{Kind: "Gateway", Namespace: cmp.Or(g.Namespace, "default"), Name: g.Name}.Object()
+		at := set.Locate(source, rewrite.Origin{})
+		if i > 0 {
+			c.report(ingress.Warning, "%v: warning: %v: all Gateways share one address, and the first matching route wins: run one process for each", at, source)
+		}
+		for _, l := range g.Listeners {
+			if l.Port != 80 && l.Port != 443 {
+				c.report(ingress.Warning, "%v: warning: %v: listener %q is not served: use port 80 for -listen or 443 for -listen-tls", at, source, l.Name)
+			}
 		}
 	}
 }
@@ -158,61 +126,19 @@ func caret(set *manifests.Set, p ingress.Problem) string {
 	return strings.ReplaceAll(strings.TrimSuffix("\n"+e.Caret(o.Annotations[e.Key]), "\n"), "\n", "\n\t")
 }
 
-// dialects are the controllers whose annotations the gateway reads.
-func (l *loader) dialects(configs map[string]*ingress.ConfigMap) []ingress.Registration {
-	redirects := &bfe.Options{}
-	if l.options != nil {
-		redirects.RedirectHosts = l.options.AllowedHosts
+// upstream returns the addresses that -upstream gives a Service, if any.
+func (l *loader) upstream(s ingress.Service) []string {
+	if list := l.upstreams[s.Namespace+"/"+s.Name]; list != nil {
+		return list
 	}
-	return []ingress.Registration{
-		{Rewriter: bfe.New(redirects)},
-		{Rewriter: nginx.New(&nginx.Options{ConfigMap: configs["nginx"]})},
-		{Rewriter: nginxorg.New(&nginxorg.Options{ConfigMap: configs["nginxorg"]})},
-		{Rewriter: traefik.New(nil)},
-		{Rewriter: contour.New(nil)},
-		{Rewriter: kong.New(nil)},
-		// The last to be asked: it takes those without a class.
-		{Rewriter: haproxy.New(&haproxy.Options{TechConfigMap: configs["haproxy"], CommunityConfigMap: configs["haproxy-ingress"]})},
-	}
+	return l.upstreams[s.Name]
 }
 
-// upstream returns the address that -upstream gives a Service, if any.
-func (l *loader) upstream(s ingress.Service) string {
-	return cmp.Or(l.upstreams[s.Namespace+"/"+s.Name], l.upstreams[s.Name])
-}
-
-// site makes the site of an entry.
-func (l *loader) site(e *ingress.Entry, compiled *ingress.Compiled) (*site, error) {
-	s := &site{entry: e, compiled: compiled}
-	for i := range e.Backends {
-		b := &e.Backends[i]
-		s.backends = append(s.backends, split.Backend{
-			Name: b.Service.Namespace + "/" + b.Service.Name, Weight: b.Weight, Invalid: b.Invalid,
-		})
-		s.upstreams = append(s.upstreams, &url.URL{Scheme: cmp.Or(b.Scheme, "http"), Host: cmp.Or(l.upstream(b.Service), b.Upstream)})
-		s.proxies = append(s.proxies, l.proxy(s, i, compiled.Back))
+// endpoints returns the addresses of a backend. The Handler never forwards to an
+// invalid one, so -upstream cannot open a path that a guard has closed.
+func (l *loader) endpoints(b *ingress.Backend) []string {
+	if list := l.upstream(b.Service); list != nil {
+		return list
 	}
-	var err error
-	s.picker, err = split.New(s.backends, nil)
-	return s, err
-}
-
-// carryOver lets sites of old that c has too take their turns from where they
-// are; with the same weights, as if nothing had happened. c must not be in use.
-func (c *config) carryOver(old *config) error {
-	if old == nil {
-		return nil
-	}
-	for source, s := range c.sites {
-		before := old.sites[source]
-		if before == nil {
-			continue
-		}
-		picker, err := before.picker.With(s.backends)
-		if err != nil {
-			return fmt.Errorf("%v: %w", source, err)
-		}
-		s.picker = picker
-	}
-	return nil
+	return []string{b.Upstream}
 }

@@ -2,12 +2,14 @@ package main
 
 import (
 	"fmt"
-	"net/http/httptest"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // routes is a manifest with one Ingress whose service names its route. A
@@ -36,6 +38,25 @@ func mustLoad(t *testing.T, l *loader, manifest string) *config {
 	return c
 }
 
+type decision struct {
+	site.Forward
+	location string
+}
+
+// decide returns what c does with a GET, without sending it.
+func decide(c *config, url string) (decision, error) {
+	u, err := rewrite.Parse(url)
+	if err != nil {
+		return decision{}, err
+	}
+	var d site.Decision
+	if c.site.Decide(&d, site.Request{URL: u}, nil); d.Status != 0 {
+		return decision{location: d.Location}, d.Err
+	}
+	f := d.Forward(d.Pick(0), nil)
+	return decision{Forward: f}, f.Err
+}
+
 func TestUpstreamAddress(t *testing.T) {
 	for _, tt := range []struct{ service, want string }{
 		{"plain", "plain.shop.svc.cluster.local:8080"},
@@ -43,14 +64,14 @@ func TestUpstreamAddress(t *testing.T) {
 		{"narrow", "127.0.0.1:2"},
 	} {
 		l := newLoader()
-		l.upstreams = map[string]string{"given": "127.0.0.1:1", "narrow": "127.0.0.1:1", "shop/narrow": "127.0.0.1:2", "else/plain": "127.0.0.1:3"}
+		l.upstreams = map[string][]string{"given": {"127.0.0.1:1"}, "narrow": {"127.0.0.1:1"}, "shop/narrow": {"127.0.0.1:2"}, "else/plain": {"127.0.0.1:3"}}
 		manifest := strings.NewReplacer("name: test", "namespace: shop", "name: svc", "name: "+tt.service, "80", "8080").Replace(oneRoute())
 		c := mustLoad(t, &l, manifest)
-		d, err := c.decide(httptest.NewRequest("GET", "http://shop.example/", nil))
+		d, err := decide(c, "http://shop.example/")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := d.site.upstreams[d.backend].String(); got != "http://"+tt.want {
+		if got := d.URL.Scheme + "://" + l.endpoints(d.Backend)[0]; got != "http://"+tt.want {
 			t.Errorf("%s: got %s, want http://%s", tt.service, got, tt.want)
 		}
 	}
@@ -92,9 +113,9 @@ spec:
 	l := newLoader()
 	c := mustLoad(t, &l, manifest)
 	for host, want := range map[string]string{"a.example": "/set", "b.example": "/x"} {
-		d, err := c.decide(httptest.NewRequest("GET", "http://"+host+"/x", nil))
-		if err != nil || d.url.Path != want {
-			t.Errorf("%s: got %s, %v, want %s", host, d.url.Path, err, want)
+		d, err := decide(c, "http://"+host+"/x")
+		if err != nil || d.URL.Path != want {
+			t.Errorf("%s: got %s, %v, want %s", host, d.URL.Path, err, want)
 		}
 	}
 }
@@ -104,7 +125,7 @@ func TestNotAManifest(t *testing.T) {
 	for _, tt := range []struct{ name, manifest, want string }{
 		{"empty", "", "m.yaml:1:1: there is no object in this file: write one with kind and metadata.name"},
 		{"no kind", "a: b\n", "m.yaml:1:1: this is not a Kubernetes object: write apiVersion, kind and metadata"},
-		{"no Ingress", "kind: Service\nmetadata: {name: x}\n", "m.yaml: there is no Ingress in this manifest"},
+		{"no Ingress", "kind: Service\nmetadata: {name: x}\n", "m.yaml: there is no Ingress, HTTPRoute or HTTPProxy in this manifest"},
 		{"YAML syntax", "a: b\nc: d: e\n", "m.yaml:2:1: this is not YAML: mapping values are not allowed in this context: put a string with a colon in quotes, or correct the indentation"},
 		{"YAML anchor", "a: b\nc: *nowhere\n", "m.yaml:2:4: this is not YAML: unknown anchor 'nowhere' referenced: put a string that begins with * in quotes, or name an anchor that is written before"},
 		{"control byte", "a: b\nc: \x01\n", "m.yaml:2:4: there is a control character, U+0001: remove it, or write it as an escape in double quotes"},
@@ -141,8 +162,10 @@ func TestFaults(t *testing.T) {
 		{"kind", "kind: [Ingress]\n", []string{"1: error: manifest-object: this is not a Kubernetes object…"}},
 		{"no object", "- Ingress\n", []string{"1: error: manifest-object: this is not a Kubernetes object…"}},
 		{"no kind, beside an Ingress", "Kind: Ingress\n", []string{"1: error: manifest-object: this is not a Kubernetes object…"}},
-		{"routes that are no Ingress", "kind: HTTPRoute\nmetadata: {name: r}\n",
-			[]string{"1: error: HTTPRoute default/r: it is not served: this gateway reads only Ingresses"}},
+		{"listener on another port", "kind: Gateway\nmetadata: {name: g}\nspec: {listeners: [{name: admin, protocol: HTTP, port: 9000}]}\n",
+			[]string{`1: warning: Gateway default/g: listener "admin" is not served…`}},
+		{"guard that is not applied", "kind: ConfigMap\nmetadata: {name: ingress-nginx-controller}\ndata: {block-cidrs: 10.0.0.0/8}\n",
+			[]string{"3: warning: ConfigMap default/ingress-nginx-controller: data.block-cidrs: manifest-guard: …"}},
 		{"items", "kind: IngressList\nitems: {a: b}\n", []string{"2: error: IngressList default/: manifest-object: items is an object…"}},
 		{"the same Ingress twice", oneRoute() + "---\n" + strings.Replace(oneRoute(), "shop.example", "other.example", 1),
 			[]string{"14: error: Ingress default/test: manifest-duplicate: it is already defined at m.yaml:1:1…"}},
@@ -180,7 +203,7 @@ func TestFaults(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := c.decide(httptest.NewRequest("GET", "http://good.example/", nil)); err != nil {
+			if _, err := decide(c, "http://good.example/"); err != nil {
 				t.Errorf("the good Ingress: %v", err)
 			}
 			for _, want := range tt.want {
@@ -212,7 +235,7 @@ func TestRedirectHosts(t *testing.T) {
 		"/x":                          "/x",
 		"https://other.example/x":     "",
 	} {
-		d, err := c.decide(httptest.NewRequest("GET", "http://shop.example/?next="+next, nil))
+		d, err := decide(c, "http://shop.example/?next="+next)
 		if d.location != want || (err == nil) != (want != "") {
 			t.Errorf("%s: got %q, %v", next, d.location, err)
 		}
@@ -243,11 +266,11 @@ items:
 		t.Error(c.problems)
 	}
 	for path, want := range map[string]string{"/": "web.default.svc.cluster.local:8080", "/api": "api.default.svc.cluster.local:9000"} {
-		d, err := c.decide(httptest.NewRequest("GET", "http://shop.example"+path, nil))
+		d, err := decide(c, "http://shop.example"+path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := d.site.upstreams[d.backend].Host; got != want {
+		if got := l.endpoints(d.Backend)[0]; got != want {
 			t.Errorf("%s goes to %s, want %s", path, got, want)
 		}
 	}
@@ -258,11 +281,11 @@ func TestConfigMap(t *testing.T) {
 	const web = "kind: Ingress\nmetadata: {name: web}\nspec: {ingressClassName: nginx, defaultBackend: {service: {name: web}}}"
 	l := newLoader()
 	c, err := l.load("cluster.yaml", []byte(guard+web))
-	if err != nil || len(c.sites) != 1 {
+	if err != nil || len(slices.Collect(c.site.Routes())) != 1 {
 		t.Fatalf("load = %v, %v; want one site", c, err)
 	}
-	for _, s := range c.sites {
-		if !s.entry.Backends[0].Invalid {
+	for r := range c.site.Routes() {
+		if !r.Entry.Backends[0].Invalid {
 			t.Error("the path is served without the ConfigMap's guard")
 		}
 	}

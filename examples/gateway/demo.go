@@ -67,7 +67,7 @@ func startServices(l *loader) (stop func(), err error) {
 		server := &http.Server{Handler: echo(name)}
 		servers = append(servers, server)
 		go server.Serve(listener)
-		l.upstreams[name] = listener.Addr().String()
+		l.upstreams[name] = []string{listener.Addr().String()}
 	}
 	l.options.AllowedHosts = demoAllowedHosts
 	return stop, nil

@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"strings"
 
@@ -20,33 +21,47 @@ type settings struct {
 	once      bool
 	listenTLS string
 	cert, key string // PEM files; without them there is no https
+	accessLog bool
+	trusted   []netip.Prefix
 	loader    loader
 }
 
 // parseFlags reads the command line, or says what is wrong with it and exits.
 func parseFlags() *settings {
-	s := &settings{loader: loader{upstreams: make(map[string]string), options: new(rewrite.Options)}}
+	s := &settings{loader: loader{upstreams: make(map[string][]string)}}
 	flag.StringVar(&s.listen, "listen", "", "listen on `address`; port 0 picks a free port\n(default 127.0.0.1:8080, or a free port if that is in use)")
-	flag.StringVar(&s.manifest, "manifest", "", "serve the Ingresses in this YAML `file` (default: a demo with echo backends)")
+	flag.StringVar(&s.manifest, "manifest", "", "serve the routes in this YAML `file` (default: a demo with echo backends)")
 	flag.StringVar(&s.cert, "cert", "", "PEM `file` with a certificate for all hosts; with -key, it turns https on")
 	flag.StringVar(&s.key, "key", "", "PEM `file` with the certificate's private key")
 	flag.StringVar(&s.listenTLS, "listen-tls", "", "`address` to serve https on (default 127.0.0.1:8443)")
 	flag.BoolVar(&s.once, "once", false, "exit after the demo or, with -manifest, after validating the file")
-	flag.Func("upstream", "set a Service's address, as `[namespace/]service=host:port` (repeatable;\ndefault service.namespace.svc.cluster.local)", func(v string) error {
-		service, addr, _ := strings.Cut(v, "=")
-		if _, _, err := net.SplitHostPort(addr); err != nil || service == "" {
-			return errors.New("write service=host:port")
+	flag.BoolVar(&s.accessLog, "access-log", false, "write a line of JSON for each request to standard output")
+	flag.Func("trusted-proxy", "trust the forwarding headers of peers in this `CIDR` range (repeatable)", func(v string) error {
+		prefix, err := netip.ParsePrefix(v)
+		if err != nil {
+			return errors.New("write a range such as 10.0.0.0/8, or 10.0.0.1/32 for one address")
 		}
-		s.loader.upstreams[service] = addr
+		s.trusted = append(s.trusted, prefix)
+		return nil
+	})
+	flag.Func("upstream", "set a Service's addresses, as `[namespace/]service=host:port[,host:port...]`\n(repeatable; default service.namespace.svc.cluster.local)", func(v string) error {
+		service, list, _ := strings.Cut(v, "=")
+		addrs := strings.Split(list, ",")
+		for _, addr := range addrs {
+			if _, _, err := net.SplitHostPort(addr); err != nil || service == "" || strings.Contains(addr, " ") {
+				return errors.New("write service=host:port, with only a comma between addresses")
+			}
+		}
+		s.loader.upstreams[service] = addrs
 		return nil
 	})
 	flag.Func("allow-host", "allow `host` or *.suffix for host-from-path-prefix and\nredirect.url-from-query (repeatable)", func(v string) error {
 		s.loader.options.AllowedHosts = append(s.loader.options.AllowedHosts, v)
-		_, err := rewrite.Compile(nil, s.loader.options)
+		_, err := rewrite.Compile(nil, &s.loader.options)
 		return err
 	})
 	flag.Usage = func() {
-		fmt.Fprintln(flag.CommandLine.Output(), "usage: gateway [flags]\n\nServes the Ingresses of BFE, nginx, HAProxy, Traefik, Contour and Kong in a file; SIGHUP reads it again.")
+		fmt.Fprintln(flag.CommandLine.Output(), "usage: gateway [flags]\n\nServes the Ingresses, HTTPRoutes and HTTPProxies in a file; SIGHUP reads it again.")
 		flag.PrintDefaults()
 	}
 	flag.Parse()

@@ -1,31 +1,20 @@
-// Command gateway is a reverse proxy configured by Ingress manifests:
+// Command gateway is a reverse proxy configured by Kubernetes manifests:
 //
 //	go run ./examples/gateway                       # run a demo, then keep serving it
 //	go run ./examples/gateway -manifest shop.yaml   # serve your own
 //
-// config.go builds the route table, and proxy.go takes these steps for a
-// request:
+// It serves Ingresses of every dialect, HTTPRoutes and HTTPProxies. Package
+// dialects compiles them and package sitehttp does the proxying; this program adds
+// flags, listeners, logs and signals.
 //
-//	rewritehttp.URL   get the URL as the client wrote it
-//	Input.Clean       validate and normalize it
-//	Table.Route       match a route, running the BeforeLocation rules
-//	Redirect          send the route's redirect, if any
-//	CORS              answer a preflight, or choose the response's CORS headers
-//	AfterLocation     apply the route's rules
-//	pick              choose a backend by weight
-//	Forward           apply the backend's rules
-//	ModifyResponse    reverse-map Location and Set-Cookie
+// An invalid object is reported and the others are served. SIGHUP reloads the
+// manifest. If that cannot be parsed or has no routes, the old configuration
+// stays. SIGTERM gives requests and WebSockets ten seconds to finish.
 //
-// An invalid Ingress is reported and the others are served. SIGHUP reloads the
-// manifest. If that cannot be parsed or has no Ingress, the old configuration
-// stays.
-//
-// An Ingress with TLS usually redirects to https, which needs -cert and -key.
-// The example reads no Secrets, does not trust X-Forwarded-Proto, and serves no
-// routes other than Ingresses.
-//
-// It does not apply an entry's Timeouts, Retry or Affinity, or a backend's Protocol:
-// all routes share one HTTP/1.1 transport, so gRPC backends do not work.
+// An Ingress with TLS usually redirects to https, which needs -cert and -key, or
+// -trusted-proxy behind a load balancer that terminates TLS. For a Gateway, http
+// counts as port 80 and https as 443. The example reads no Secrets and enforces no
+// authentication, so a path that requires it answers 500.
 package main
 
 import (
@@ -36,12 +25,15 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
 	"os/signal"
 	"syscall"
 	"time"
+
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 func main() {
@@ -66,25 +58,25 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		}
 		defer stop()
 	}
-	transport := newTransport()
-	defer transport.CloseIdleConnections()
-	g := &gateway{log: log.New(stderr, "", 0)}
-	s.loader.transport, s.loader.log = transport, g.log
-	if err := s.load(g); err != nil {
+	logger := log.New(stderr, "", 0)
+	c, err := s.load(logger)
+	if err != nil {
 		return err
 	}
 	if s.once && !demo {
-		if g.config.Load().faulty {
+		if c.faulty {
 			return errors.New("not all of the manifest can be served")
 		}
 		return nil
 	}
 
-	listener, err := s.open(g.log)
+	listener, err := s.open(logger)
 	if err != nil {
 		return err
 	}
-	server := newServer(g)
+	handler := sitehttp.New(c.site, s.options(logger, stdout))
+	server := sitehttp.NewServer(handler)
+	server.ErrorLog = logger
 	served := make(chan error, 2)
 	go func() { served <- server.Serve(listener) }()
 	defer server.Close()
@@ -95,7 +87,7 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		}
 	}
 	if s.once {
-		return shutDown(server)
+		return server.Shutdown(ctx)
 	}
 	fmt.Fprintf(stdout, "listening on http://%s\n", listener.Addr())
 	if s.cert != "" || s.key != "" || s.listenTLS != "" {
@@ -109,23 +101,33 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 	for {
 		select {
 		case <-reload:
-			if err := s.load(g); err != nil {
-				g.log.Printf("%v\nnot reloaded: the old configuration stays", err)
+			if c, err := s.load(logger); err != nil {
+				logger.Printf("%v\nnot reloaded: the old configuration stays", err)
 			} else {
-				g.log.Print("reloaded")
+				handler.Swap(c.site)
+				logger.Print("reloaded")
 			}
 		case err := <-served:
 			return err
 		case <-ctx.Done():
-			return shutDown(server)
+			return drain(handler, server)
 		}
 	}
 }
 
-// newServer returns the server of g. A client that says nothing for too long is
-// hung up on, before its first request or between two; bodies may take their time.
-func newServer(g *gateway) *http.Server {
-	return &http.Server{Handler: g, ReadHeaderTimeout: time.Minute, IdleTimeout: 2 * time.Minute, ErrorLog: g.log}
+// options returns the options of the Handler.
+func (s *settings) options(logger *log.Logger, stdout io.Writer) *sitehttp.Options {
+	access := slog.New(slog.NewJSONHandler(stdout, nil))
+	return &sitehttp.Options{
+		Endpoints:      s.loader.endpoints,
+		TrustedProxies: s.trusted,
+		Done: func(r *http.Request, rec sitehttp.Record) {
+			logFailure(logger, r, rec)
+			if s.accessLog {
+				logAccess(access, r, rec)
+			}
+		},
+	}
 }
 
 // open returns what to serve on: where the user said, or the usual port. The
@@ -149,37 +151,34 @@ func (s *settings) openTLS() (net.Listener, error) {
 	if err != nil {
 		return nil, fmt.Errorf("https needs the PEM files -cert and -key: %w", err)
 	}
-	return tls.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"), &tls.Config{Certificates: []tls.Certificate{cert}})
+	config := &tls.Config{Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2", "http/1.1"}}
+	return tls.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"), config)
 }
 
-// load compiles the manifest, prints what is wrong with it and swaps the
-// configuration of g, or changes nothing if there is nothing to serve.
-func (s *settings) load(g *gateway) error {
-	file, manifest := "demo.yaml", demoManifest
+// load compiles the manifest and prints its problems.
+func (s *settings) load(logger *log.Logger) (c *config, err error) {
+	manifest := demoManifest
 	if s.manifest != "" {
-		var err error
 		if manifest, err = os.ReadFile(s.manifest); err != nil {
-			return err
+			return nil, err
 		}
-		file = s.manifest
 	}
-	c, err := s.loader.load(file, manifest)
-	if err != nil {
-		return err
+	if c, err = s.loader.load(cmp.Or(s.manifest, "demo.yaml"), manifest); err != nil {
+		return nil, err
 	}
 	for _, p := range c.problems {
-		g.log.Print(p)
+		logger.Print(p)
 	}
-	if err := c.carryOver(g.config.Load()); err != nil {
-		return err
-	}
-	g.config.Store(c)
-	return nil
+	return c, nil
 }
 
-// shutDown lets running requests end, but not for ever.
-func shutDown(server *http.Server) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+// drain gives requests in progress time to finish.
+func drain(handler *sitehttp.Handler, server *http.Server) error {
+	const grace = 10 * time.Second
+	ctx, cancel := context.WithTimeout(context.Background(), grace)
 	defer cancel()
-	return server.Shutdown(ctx)
+	if err := handler.Drain(ctx, server); err != nil {
+		return fmt.Errorf("closed the connections that were still active after %v: %w", grace, err)
+	}
+	return nil
 }

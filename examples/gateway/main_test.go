@@ -152,6 +152,8 @@ func TestCommandLine(t *testing.T) {
 		{"arguments", []string{"m.yaml"}, 2, "gateway takes no arguments"},
 		{"flags of a manifest", []string{"-allow-host", "a.example"}, 2, "gateway takes no arguments; -upstream and -allow-host require -manifest"},
 		{"upstream without port", []string{"-manifest", good, "-upstream", "svc=10.0.0.1"}, 2, `invalid value "svc=10.0.0.1" for flag -upstream: write service=host:port`},
+		{"second address without port", []string{"-manifest", good, "-upstream", "svc=a:1,b"}, 2, `invalid value "svc=a:1,b" for flag -upstream: write service=host:port`},
+		{"trusted proxy", []string{"-trusted-proxy", "all"}, 2, `invalid value "all" for flag -trusted-proxy: write a range`},
 		{"allowed host", []string{"-manifest", good, "-allow-host", "a b"}, 2, `invalid value "a b" for flag -allow-host: rewrite: options: AllowedHosts[0]: `},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -210,7 +212,7 @@ func (l lines) next(t *testing.T) string {
 }
 
 func newLoader() loader {
-	return loader{upstreams: make(map[string]string), options: new(rewrite.Options)}
+	return loader{upstreams: make(map[string][]string)}
 }
 
 // oneRoute is a manifest of one Ingress with one route for shop.example, whose

@@ -11,7 +11,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 // newGateway serves a manifest whose service "svc" is upstream.
@@ -20,14 +21,10 @@ func newGateway(t *testing.T, manifest string, upstream http.Handler) *httptest.
 	service := httptest.NewServer(upstream)
 	t.Cleanup(service.Close)
 	l := newLoader()
-	transport := newTransport()
-	t.Cleanup(transport.CloseIdleConnections)
-	l.transport, l.log = transport, log.New(io.Discard, "", 0)
-	l.upstreams["svc"] = address(service)
+	l.upstreams["svc"] = []string{address(service)}
 	l.options.AllowedHosts = []string{"*.tenants.example"}
-	g := &gateway{log: l.log}
-	g.config.Store(mustLoad(t, &l, manifest))
-	server := httptest.NewServer(g)
+	opts := (&settings{loader: l}).options(log.New(io.Discard, "", 0), io.Discard)
+	server := httptest.NewServer(sitehttp.New(mustLoad(t, &l, manifest).site, opts))
 	t.Cleanup(server.Close)
 	return server
 }
@@ -72,7 +69,7 @@ func TestRequests(t *testing.T) {
 		{"final question mark", "GET /x?", "shop.example", 200, "svc\tshop.example\t/x?"},
 		{"hidden name", "GET /x?%73ecret=1", "shop.example", 200, "svc\tshop.example\t/x"},
 		{"escaped slash", "GET /api%2Fx", "shop.example", 200, "svc\tshop.example\t/api%2Fx"},
-		{"normal form", "GET /%61pi/%7ex%2f", "shop.example", 200, "svc\tshop.example\t/~x%2F"},
+		{"escapes as written", "GET /%61pi/%7ex%2f", "shop.example", 200, "svc\tshop.example\t/%7ex%2f"},
 		{"double slash", "GET /api//x", "shop.example", 200, "svc\tshop.example\t/x"},
 		{"host from the path at Forward", "GET /api/ann.tenants.example/x", "shop.example", 200, "svc\tann.tenants.example\t/x"},
 		{"host not allowed at Forward", "GET /api/evil.example/x", "shop.example", 400, refusedHost},
@@ -116,13 +113,12 @@ func TestClientGoes(t *testing.T) {
 	var logged strings.Builder
 	ctx, goAway := context.WithCancel(t.Context())
 	l := newLoader()
-	l.log = log.New(&logged, "", 0)
-	l.transport = roundTripper(func(r *http.Request) (*http.Response, error) {
+	opts := (&settings{loader: l}).options(log.New(&logged, "", 0), io.Discard)
+	opts.Transport = roundTripper(func(r *http.Request) (*http.Response, error) {
 		goAway()
 		return nil, r.Context().Err()
 	})
-	g := &gateway{log: l.log}
-	g.config.Store(mustLoad(t, &l, oneRoute()))
+	g := sitehttp.New(mustLoad(t, &l, oneRoute()).site, opts)
 	g.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, http.MethodGet, "http://shop.example/", nil))
 	if logged.Len() > 0 {
 		t.Errorf("logged %q", &logged)
@@ -132,22 +128,6 @@ func TestClientGoes(t *testing.T) {
 type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
-
-// Nobody who says nothing is waited for without a limit.
-func TestTimeLimits(t *testing.T) {
-	server, transport := newServer(new(gateway)), newTransport()
-	for name, limit := range map[string]time.Duration{
-		"head of a request":         server.ReadHeaderTimeout,
-		"next request":              server.IdleTimeout,
-		"handshake of a service":    transport.TLSHandshakeTimeout,
-		"head of a response":        transport.ResponseHeaderTimeout,
-		"use of an idle connection": transport.IdleConnTimeout,
-	} {
-		if limit <= 0 {
-			t.Errorf("%s: no limit", name)
-		}
-	}
-}
 
 func TestRedirect(t *testing.T) {
 	manifest := strings.Replace(oneRoute(), "  annotations:\n", "  annotations:\n    bfe.ingress.kubernetes.io/redirect.url-prefix-add: 'https://new.example/base'\n", 1)
@@ -162,7 +142,7 @@ func TestRedirect(t *testing.T) {
 		t.Fatal(err)
 	}
 	res.Body.Close()
-	if location := res.Header.Get("Location"); res.StatusCode != http.StatusFound || location != "https://new.example/base/a%2Fb?c=;" {
+	if location := res.Header.Get("Location"); res.StatusCode != http.StatusFound || location != "https://new.example/base/%61%2Fb?c=;" {
 		t.Errorf("got %d %s", res.StatusCode, location)
 	}
 }

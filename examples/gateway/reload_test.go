@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -14,6 +13,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 // versioned is a manifest in which every part of the answer says the version:
@@ -84,7 +85,7 @@ func TestReloadUnderLoad(t *testing.T) {
 	}
 	var arrived atomic.Int64
 	s := &settings{listen: "127.0.0.1:0", manifest: file, loader: newLoader()}
-	s.loader.upstreams["none"] = "127.0.0.1:1" // BeforeLocation leads away from it
+	s.loader.upstreams["none"] = []string{"127.0.0.1:1"} // BeforeLocation leads away from it
 	for _, name := range []string{"a", "b"} {
 		service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			switch n := arrived.Add(1); {
@@ -97,7 +98,7 @@ func TestReloadUnderLoad(t *testing.T) {
 			echo(name)(w, r)
 		}))
 		t.Cleanup(service.Close)
-		s.loader.upstreams[name] = address(service)
+		s.loader.upstreams[name] = []string{address(service)}
 	}
 	checkGoroutines(t) // while the services are still there
 
@@ -156,28 +157,26 @@ func wait(failed context.Context, gate <-chan struct{}) {
 // comes: here, as soon as the proxy looks at the request's context.
 func TestReloadDuringRequest(t *testing.T) {
 	l := newLoader()
-	transport := newTransport()
-	defer transport.CloseIdleConnections()
-	l.transport, l.log = transport, log.New(io.Discard, "", 0)
-	l.upstreams["none"] = "127.0.0.1:1"
+	l.upstreams["none"] = []string{"127.0.0.1:1"}
 	configs := make(map[string]*config)
 	for _, name := range []string{"a", "b"} {
 		service := httptest.NewServer(echo(name))
 		t.Cleanup(service.Close)
-		l.upstreams[name] = address(service)
+		l.upstreams[name] = []string{address(service)}
 		configs[name] = mustLoad(t, &l, strings.ReplaceAll(versioned, "VERSION", name))
 	}
-	g := &gateway{log: l.log}
-	g.config.Store(configs["a"])
+	g := sitehttp.New(configs["a"].site, &sitehttp.Options{Endpoints: l.endpoints})
 
 	r := httptest.NewRequest(http.MethodGet, "http://shop.example/app/x", nil)
-	r = r.WithContext(watchedContext{r.Context(), func() { g.config.Store(configs["b"]) }})
+	r = r.WithContext(watchedContext{r.Context(), func() { g.Swap(configs["b"].site) }})
 	w := httptest.NewRecorder()
 	g.ServeHTTP(w, r)
 	if got, want := w.Body.String(), "a\ta.internal\t/a/app/x?version=a\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if g.config.Load() != configs["b"] {
+	w = httptest.NewRecorder()
+	g.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://shop.example/app/x", nil))
+	if !strings.HasPrefix(w.Body.String(), "b\t") {
 		t.Error("nothing was reloaded")
 	}
 }

@@ -44,7 +44,7 @@ func start(t *testing.T, manifest string, services ...string) *running {
 	for _, name := range services {
 		service := httptest.NewServer(echo(name))
 		t.Cleanup(service.Close)
-		s.loader.upstreams[name] = address(service)
+		s.loader.upstreams[name] = []string{address(service)}
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	stdout := make(lineWriter, 1)
@@ -230,25 +230,23 @@ func TestUnresolvedShare(t *testing.T) {
 	}
 
 	// The services need not be there for this: what counts is who is asked.
-	resolved := &loader{upstreams: map[string]string{"v1": "v1:1", "v2": "v2:1"}}
+	resolved := &loader{upstreams: map[string][]string{"v1": {"v1:1"}, "v2": {"v2:1"}}}
 	c, err := resolved.load("m.yaml", []byte(manifest))
 	if err != nil {
 		t.Fatal(err)
 	}
-	old, err := (&loader{upstreams: map[string]string{"v1": "v1:1"}}).load("m.yaml", []byte(manifest))
+	old, err := (&loader{upstreams: map[string][]string{"v1": {"v1:1"}}}).load("m.yaml", []byte(manifest))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i, want := range order {
 		if i == 4 {
-			if err := c.carryOver(old); err != nil {
-				t.Fatal(err)
-			}
+			c.site = c.site.Continue(old.site)
 			old = c
 		}
 		got := "v2"
-		if d, err := old.decide(httptest.NewRequest("GET", "http://shop.example/x", nil)); err == nil {
-			got = d.site.upstreams[d.backend].Hostname()
+		if d, err := decide(old, "http://shop.example/x"); err == nil {
+			got = d.Backend.Service.Name
 		}
 		if got != want {
 			t.Errorf("pick %d: got %s, want %s of %v", i, got, want, order)
