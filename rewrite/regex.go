@@ -93,8 +93,10 @@ func (p *pattern) rewrite(path string, most int, s *Scratch) (out, query string,
 		searches := p.allow / (len(path) + 1)
 		if normal != nil {
 			matches = p.re.FindAllSubmatchIndex(normal, searches+1)
-		} else {
+		} else if p.mayRepeat(path) {
 			matches = p.re.FindAllStringSubmatchIndex(path, searches+1)
+		} else if m := p.re.FindStringSubmatchIndex(path); m != nil {
+			matches = [][]int{m} // saves a search and the list that FindAll allocates
 		}
 		if len(matches) > searches {
 			return path, "", false, ErrBudget
@@ -127,6 +129,13 @@ func (p *pattern) rewrite(path string, most int, s *Scratch) (out, query string,
 		}
 	}
 	return out, query, true, nil
+}
+
+// mayRepeat reports whether path could have more than one match. Each begins with
+// the expression's literal prefix.
+func (p *pattern) mayRepeat(path string) bool {
+	prefix, _ := p.re.LiteralPrefix()
+	return prefix == "" || strings.Count(path, prefix) > 1
 }
 
 // sourceIndex maps the offsets of a match in the normal form to the path.
