@@ -1,0 +1,137 @@
+package controller
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/client-go/rest"
+)
+
+// Name is the default controllerName of GatewayClasses.
+const Name = "readdress.example/controller"
+
+var (
+	configMapDialects = []string{"nginx", "nginxorg", "haproxy", "haproxy-ingress"}
+	allDialects       = slices.Concat(configMapDialects, []string{"traefik", "contour", "kong", "bfe"})
+)
+
+// A Config configures [Run]. [Config.RegisterFlags] describes the fields that have
+// flags. Zero fields get their defaults, except for ShutdownDelay.
+type Config struct {
+	Kubeconfig         string
+	Namespace, Service string
+
+	IngressClasses     map[string]string // the dialect of each class, or ""
+	DefaultClass       string
+	ControllerName     string
+	ConfigMaps         map[string]string // by dialect
+	DefaultCertificate string
+	Strict             bool
+	NoStatus           bool
+	ExternalNames      bool
+	InsecureBackends   bool
+	TrustedProxies     []netip.Prefix
+
+	HTTP, HTTPS, Admin          string
+	GatewayPort                 int
+	ShutdownDelay, DrainTimeout time.Duration
+
+	REST          *rest.Config // overrides Kubeconfig
+	Identity      string       // of this replica in the Lease
+	LeaseDuration time.Duration
+	Logger        *slog.Logger
+	// Listen opens every listening socket.
+	Listen func(network, addr string) (net.Listener, error)
+	// DialContext connects to backends and to authentication services.
+	DialContext func(ctx context.Context, network, addr string) (net.Conn, error)
+}
+
+// RegisterFlags defines the flags that set c.
+func (c *Config) RegisterFlags(fs *flag.FlagSet) {
+	c.setDefaults()
+	fs.StringVar(&c.Kubeconfig, "kubeconfig", "", "the kubeconfig `file`, when running outside the cluster")
+	fs.StringVar(&c.Namespace, "namespace", c.Namespace, "the controller's own namespace")
+	fs.StringVar(&c.Service, "service", c.Service, "the `name` of the Service in front of the controller, and of its Lease")
+	fs.Func("ingress-class", "serve the class `name[=dialect]`; by default its IngressClass decides the dialect (repeatable)", pairFlag(&c.IngressClasses))
+	fs.StringVar(&c.DefaultClass, "default-class", "", "the `class` of objects that name none, in place of the default IngressClass")
+	fs.StringVar(&c.ControllerName, "controller-name", c.ControllerName, "serve the GatewayClasses with this controllerName")
+	fs.Func("configmap", "read a dialect's settings from `dialect=[namespace/]name` (repeatable)", pairFlag(&c.ConfigMaps))
+	fs.StringVar(&c.DefaultCertificate, "default-certificate", "", "the Secret `[namespace/]name` for hosts without a certificate")
+	fs.BoolVar(&c.Strict, "strict", false, "follow the Kubernetes rules where a dialect's own controller departs from them")
+	fs.BoolVar(&c.NoStatus, "no-status", false, "write no status and no Events, to run beside another controller of the same classes")
+	fs.BoolVar(&c.ExternalNames, "external-names", false, "follow ExternalName Services, which lets every namespace reach all that the controller can")
+	fs.BoolVar(&c.InsecureBackends, "insecure-backends", false, "do not verify HTTPS backends that have no CA Secret, like ingress-nginx")
+	fs.Func("trusted-proxy", "accept forwarding headers from this `CIDR` (repeatable)", func(s string) error {
+		prefix, err := netip.ParsePrefix(s)
+		c.TrustedProxies = append(c.TrustedProxies, prefix)
+		return err
+	})
+	fs.StringVar(&c.HTTP, "http", c.HTTP, "the `address` for Ingresses over HTTP")
+	fs.StringVar(&c.HTTPS, "https", c.HTTPS, "the `address` for Ingresses over HTTPS")
+	fs.StringVar(&c.Admin, "admin", c.Admin, "the `address` for /healthz, /readyz and /metrics")
+	fs.IntVar(&c.GatewayPort, "gateway-port", c.GatewayPort, "the first `port` to assign to Gateways, on the host of -http")
+	fs.DurationVar(&c.ShutdownDelay, "shutdown-delay", 5*time.Second, "how long to accept connections after SIGTERM")
+	fs.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout, "how long to wait for requests after that")
+}
+
+// pairFlag returns a function that adds key=value to a map.
+func pairFlag(m *map[string]string) func(string) error {
+	return func(s string) error {
+		if *m == nil {
+			*m = make(map[string]string)
+		}
+		key, value, _ := strings.Cut(s, "=")
+		(*m)[key] = value
+		return nil
+	}
+}
+
+func (c *Config) setDefaults() {
+	host, _ := os.Hostname() // only for people who read the Lease
+	c.Identity = cmp.Or(c.Identity, host+"_"+rand.Text())
+	c.Namespace = cmp.Or(c.Namespace, "readdress")
+	c.Service = cmp.Or(c.Service, "readdress")
+	c.ControllerName = cmp.Or(c.ControllerName, Name)
+	c.HTTP = cmp.Or(c.HTTP, ":8080")
+	c.HTTPS = cmp.Or(c.HTTPS, ":8443")
+	c.Admin = cmp.Or(c.Admin, ":8081")
+	c.GatewayPort = cmp.Or(c.GatewayPort, 10000)
+	c.DrainTimeout = cmp.Or(c.DrainTimeout, 20*time.Second)
+	c.LeaseDuration = cmp.Or(c.LeaseDuration, 15*time.Second)
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	if c.Listen == nil {
+		c.Listen = net.Listen
+	}
+}
+
+func (c *Config) validate() error {
+	var errs []error
+	for class, dialect := range c.IngressClasses {
+		if class == "" || strings.Contains(class, ",") || dialect != "" && !slices.Contains(allDialects, dialect) {
+			errs = append(errs, fmt.Errorf("-ingress-class %s=%s: write one name, or name=dialect with one of %v", class, dialect, allDialects))
+		}
+	}
+	for dialect, name := range c.ConfigMaps {
+		if name == "" || !slices.Contains(configMapDialects, dialect) {
+			errs = append(errs, fmt.Errorf("-configmap %s=%s: write dialect=name with one of %v", dialect, name, configMapDialects))
+		}
+	}
+	if _, ok := c.IngressClasses[c.DefaultClass]; !ok && c.DefaultClass != "" {
+		errs = append(errs, fmt.Errorf("-default-class %s is not served: add -ingress-class %[1]s", c.DefaultClass))
+	}
+	if c.GatewayPort < 1 || c.GatewayPort > 65535 {
+		errs = append(errs, fmt.Errorf("-gateway-port %d: write 1 to 65535", c.GatewayPort))
+	}
+	return errors.Join(errs...)
+}

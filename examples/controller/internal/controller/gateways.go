@@ -1,0 +1,182 @@
+package controller
+
+// From Gateways and HTTPRoutes to the routes and conditions of listeners.
+
+import (
+	"cmp"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// A gatewayBuild is what is being served of the Gateway API.
+type gatewayBuild struct {
+	*view
+	classes  []*object
+	gateways []*servedGateway
+	parents  map[key][]gateway.ParentStatus // of each HTTPRoute
+	retry    time.Time                      // when to try again, if a port could not be opened
+}
+
+// A servedGateway is a Gateway of one of our classes.
+type servedGateway struct {
+	gateway.AttachedGateway
+	object       *object
+	accepted     gateway.Condition
+	service      *corev1.Service // nil until the leader has created it
+	site         *site.Site
+	certificates [][]*tls.Certificate // of each listener
+	ports        map[int]bool         // of the valid listeners, and whether they use TLS
+	open         map[int]bool         // the ports that this replica serves
+}
+
+// A gatewaySpec is a Gateway, with a verdict on the fields that the library leaves
+// to the controller.
+type gatewaySpec struct {
+	gateway.Gateway
+	accepted gateway.Condition
+}
+
+func decodeGateway(data []byte) (any, error) {
+	var full gatewayv1.Gateway
+	g := &gatewaySpec{accepted: met("Accepted")}
+	err := errors.Join(json.Unmarshal(data, &g.Gateway), json.Unmarshal(data, &full))
+	if slices.ContainsFunc(full.Spec.Addresses, func(a gatewayv1.GatewaySpecAddress) bool { return a.Value != "" }) {
+		g.accepted = unmet("Accepted", "UnsupportedAddress", "the Gateway gets the address of its Service: remove spec.addresses")
+	} else if i := full.Spec.Infrastructure; i != nil && i.ParametersRef != nil {
+		g.accepted = unmet("Accepted", "InvalidParameters", "there are no parameters: remove spec.infrastructure.parametersRef")
+	}
+	return g, err
+}
+
+// buildGateways attaches the HTTPRoutes to the Gateways and starts serving them.
+func (c *controller) buildGateways() {
+	b := &gatewayBuild{view: newView(c.store), parents: make(map[key][]gateway.ParentStatus)}
+	b.cluster.Table = &route.Options{AnyDepthWildcard: true, TryNextHost: true}
+	b.classes = b.list(gatewayClasses, func(o *object) bool { return o.class == c.ControllerName })
+	objects := b.list(gateways, func(o *object) bool {
+		return slices.ContainsFunc(b.classes, func(class *object) bool { return class.name == o.class })
+	})
+	var specs []*gateway.Gateway
+	for _, o := range objects {
+		specs = append(specs, &valueOf[gatewaySpec](o).Gateway)
+	}
+	var routes []*gateway.HTTPRoute
+	for _, o := range b.list(httpRoutes, b.hasParent) {
+		routes = append(routes, valueOf[gateway.HTTPRoute](o))
+	}
+
+	attachment := gateway.Attach(specs, routes, b.cluster, dialects.Gateway(&dialects.Options{Mode: c.mode()}))
+	for _, p := range attachment.Problems {
+		// The warning about an unknown parent is wrong for another controller's Gateway.
+		if p.Code != gateway.CodeParent || p.Severity == ingress.Error {
+			b.problems = append(b.problems, p)
+		}
+	}
+	for _, r := range attachment.Routes {
+		b.parents[keyOf(r.Source)] = r.Parents
+	}
+	// Depending on all of these Services makes the leader notice any that is out of date.
+	b.list(ownServices, func(*object) bool { return true })
+	for i, o := range objects {
+		g := b.addGateway(o, attachment.Gateways[i])
+		g.service = valueOf[corev1.Service](b.get(key{ownServices, c.Namespace, c.serviceName(o)}))
+	}
+	if !c.updatePorts(b.gateways) {
+		b.retry = time.Now().Add(retryInterval)
+	}
+	c.gatewayBuild.Store(b)
+}
+
+// hasParent reports whether an HTTPRoute may belong to one of our Gateways.
+func (b *gatewayBuild) hasParent(o *object) bool {
+	r := valueOf[gateway.HTTPRoute](o)
+	if r == nil {
+		return len(b.classes) > 0
+	}
+	return slices.ContainsFunc(r.Parents, func(p gateway.ParentRef) bool {
+		return b.read[key{gateways, cmp.Or(p.Namespace, o.namespace), p.Name}] != nil
+	})
+}
+
+func (b *gatewayBuild) addGateway(o *object, attached gateway.AttachedGateway) *servedGateway {
+	g := &servedGateway{
+		AttachedGateway: attached,
+		object:          o,
+		accepted:        valueOf[gatewaySpec](o).accepted,
+		certificates:    make([][]*tls.Certificate, len(attached.Listeners)),
+		ports:           make(map[int]bool),
+		open:            make(map[int]bool),
+	}
+	sites := make([]*site.Site, len(g.Listeners))
+	for i := range g.Listeners {
+		l := &g.Listeners[i]
+		if l.Protocol == "HTTPS" {
+			g.certificates[i] = b.listenerCertificates(o, l)
+		}
+		if g.valid(i) {
+			g.ports[l.Port] = l.Protocol == "HTTPS"
+			sites[i] = b.compile(l.Entries)
+		}
+	}
+	g.site = site.Select(g.Match, sites...)
+	b.gateways = append(b.gateways, g)
+	return g
+}
+
+// valid reports whether listener i can be served.
+func (g *servedGateway) valid(i int) bool {
+	l := &g.Listeners[i]
+	return holds(g.accepted) && holds(*condition(l, "Accepted")) && (l.Protocol == "HTTP" || len(g.certificates[i]) > 0)
+}
+
+// listenerCertificates returns the certificates of l. If one is unusable, it returns
+// none and says why in the condition ResolvedRefs.
+func (b *gatewayBuild) listenerCertificates(o *object, l *gateway.AttachedListener) (certificates []*tls.Certificate) {
+	resolved := condition(l, "ResolvedRefs")
+	if !holds(*resolved) && resolved.Reason != "InvalidRouteKinds" {
+		return nil
+	}
+	invalid := func(message string) []*tls.Certificate {
+		*resolved = unmet("ResolvedRefs", "InvalidCertificateRef", message)
+		b.errorf(o.source(), codeCertificate, "listener %s serves nothing: %s", l.Name, message)
+		return nil
+	}
+	if l.TLS == nil || len(l.TLS.CertificateRefs) == 0 {
+		return invalid("it has no certificate: write tls.certificateRefs")
+	}
+	for _, ref := range l.TLS.CertificateRefs {
+		certificate, err := b.certificate(o.key, key{secrets, cmp.Or(ref.Namespace, o.namespace), ref.Name})
+		if err != nil {
+			return invalid(err.Error())
+		}
+		certificates = append(certificates, certificate)
+	}
+	return certificates
+}
+
+// condition returns one of the conditions that every listener has.
+func condition(l *gateway.AttachedListener, typ string) *gateway.Condition {
+	return &l.Conditions[slices.IndexFunc(l.Conditions, func(c gateway.Condition) bool { return c.Type == typ })]
+}
+
+func holds(c gateway.Condition) bool { return c.Status == "True" }
+
+func met(typ string) gateway.Condition {
+	return gateway.Condition{Type: typ, Status: "True", Reason: typ}
+}
+
+func unmet(typ, reason, message string) gateway.Condition {
+	return gateway.Condition{Type: typ, Status: "False", Reason: reason, Message: message}
+}

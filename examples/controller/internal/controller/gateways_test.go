@@ -1,0 +1,93 @@
+package controller
+
+import (
+	"crypto/tls"
+	"errors"
+	"net"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/api/meta"
+	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
+)
+
+var edge = key{gateways, "shop", "edge"}
+
+// putGateway stores the Gateway edge with its class, its Service and a route.
+func (r rig) putGateway(spec string) {
+	r.put(gatewayClasses, "/ours", `spec: {controllerName: `+Name+`}`)
+	r.put(gateways, "edge", `spec: {gatewayClassName: ours, `+spec+`}`)
+	r.put(ownServices, "readdress/"+r.serviceName(r.store.get(edge)), `spec: {clusterIP: 192.0.2.9, ports: [{port: 443, targetPort: 10000}]}`)
+	r.put(httpRoutes, "all", `spec: {parentRefs: [{name: edge}, {name: foreign}], rules: [{backendRefs: [{name: web, port: 80}]}]}`)
+}
+
+func (r rig) gatewayReason(condition string) string {
+	var s gatewayv1.GatewayStatus
+	r.gatewayBuild.Load().gateways[0].setStatus(&s)
+	return meta.FindStatusCondition(s.Conditions, condition).Reason
+}
+
+const plainListener = `listeners: [{name: a, port: 443, protocol: HTTP}]`
+
+func TestGatewayPort(t *testing.T) {
+	r := newRig(t, Config{})
+	r.putGateway(plainListener)
+	assert.Empty(t, r.gatewayBuild.Load().problems, "another controller's parent is no problem")
+	plain := r.ports[portKey{edge, 443, 10000, false}]
+	require.NotNil(t, plain)
+
+	certificate, secret := newCertificate(t, "*.example")
+	r.put(secrets, "cert", secret)
+	r.putGateway(`listeners: [
+		{name: a, hostname: a.example, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: cert}]}},
+		{name: b, hostname: b.example, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: missing}]}}]`)
+	assert.ErrorIs(t, plain.listener.Close(), net.ErrClosed)
+	p := r.ports[portKey{edge, 443, 10000, true}]
+	require.NotNil(t, p)
+
+	got, _ := p.certificate(&tls.ClientHelloInfo{ServerName: "a.example"})
+	assert.Equal(t, certificate.Certificate, got.Certificate)
+	got, _ = p.certificate(&tls.ClientHelloInfo{ServerName: "b.example"})
+	assert.Nil(t, got)
+	for host, want := range map[string]int{"a.example": 200, "b.example": 421, "c.example": 404} {
+		w, request := httptest.NewRecorder(), httptest.NewRequest("GET", "https://"+host+"/", nil)
+		request.TLS.ServerName = "a.example"
+		p.ServeHTTP(w, request)
+		assert.Equal(t, want, w.Code, host)
+	}
+
+	r.put(gatewayClasses, "/ours", `spec: {controllerName: other.example/controller}`)
+	assert.Empty(t, r.ports)
+}
+
+func TestBusyPortIsRetried(t *testing.T) {
+	r := newRig(t, Config{})
+	listen := r.Listen
+	r.Listen = func(_, _ string) (net.Listener, error) { return nil, errors.New("in use") }
+	r.putGateway(plainListener)
+	assert.Equal(t, "Pending", r.gatewayReason("Programmed"))
+
+	r.Listen = listen
+	b := r.gatewayBuild.Load()
+	require.NotZero(t, b.retry)
+	b.retry = b.retry.Add(-time.Hour)
+	r.rebuild()
+	assert.Equal(t, "Programmed", r.gatewayReason("Programmed"))
+}
+
+func TestRejectedGateway(t *testing.T) {
+	for spec, want := range map[string]string{
+		plainListener + `, addresses: [{value: 192.0.2.7}]`:              "UnsupportedAddress",
+		plainListener + `, infrastructure: {parametersRef: {name: big}}`: "InvalidParameters",
+		`listeners: [{name: a, port: 443, protocol: TCP}]`:               "ListenersNotValid",
+	} {
+		r := newRig(t, Config{})
+		r.putGateway(spec)
+		assert.Equal(t, want, r.gatewayReason("Accepted"))
+		assert.Equal(t, "Invalid", r.gatewayReason("Programmed"))
+		assert.Empty(t, r.ports)
+	}
+}

@@ -1,0 +1,227 @@
+package controller
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"flag"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+func TestWhatRebuilds(t *testing.T) {
+	r := newRig(t, Config{})
+	spec := ingressSpec("nginx", "a.example", `tls: [{secretName: cert}]`)
+	assert.True(t, r.put(ingresses, "a", spec), "a new Ingress")
+
+	assert.False(t, r.put(ingresses, "a", spec+`, metadata: {resourceVersion: "2"}, status: {loadBalancer: {}}`), "its status")
+	assert.False(t, r.delete(endpointSlices, "web"), "its endpoints")
+	assert.Equal(t, 503, r.get("https://a.example/").Code)
+	assert.False(t, r.put(secrets, "other", ``), "another Secret")
+	assert.False(t, r.put(services, "other", ``), "another Service")
+	assert.False(t, r.put(namespaces, "/other", ``), "a Namespace")
+	assert.False(t, r.put(httpRoutes, "other", `spec: {parentRefs: [{name: other}]}`), "a route of another Gateway")
+	assert.False(t, r.put(ingresses, "b", ingressSpec("other", "b.example", ``)), "another class")
+	assert.False(t, r.delete(ingresses, "b"), "another class")
+
+	assert.True(t, r.put(secrets, "cert", ``), "the missing Secret")
+	assert.True(t, r.delete(services, "web"), "its Service")
+	assert.True(t, r.put(ingresses, "a", ingressSpec("other", "a.example", ``)), "leaving the class")
+	assert.Equal(t, 404, r.get("https://a.example/").Code)
+}
+
+func TestRelist(t *testing.T) {
+	r := newRig(t, Config{})
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	r.put(ingresses, "b", ingressSpec("nginx", "b.example", ``))
+	f := feed{r.store, key{kind: ingresses}, func() {}}
+	require.NoError(t, f.Replace([]any{r.object(ingresses, "a", ingressSpec("nginx", "a.example", ``))}, ""))
+	assert.Equal(t, map[key]*object{{ingresses, "shop", "b"}: nil}, r.store.takeChanges())
+
+	r.put(configMaps, "a", ``)
+	f.scope = key{configMaps, "shop", "b"}
+	require.NoError(t, f.Replace(nil, ""))
+	assert.Len(t, r.store.list(configMaps), 1, "each ConfigMap has its own feed")
+}
+
+func TestClasses(t *testing.T) {
+	r := newRig(t, Config{IngressClasses: map[string]string{"declared": "", "forced": "kong", "traefik": "", "unknown": ""}})
+	r.put(ingressClasses, "/declared", `spec: {controller: projectcontour.io/contour}`)
+	r.put(ingressClasses, "/forced", `spec: {controller: projectcontour.io/contour}`)
+	dialect := func(class string) string {
+		r.put(ingresses, "a", ingressSpec(class, "a.example", ``))
+		if decisions := r.ingressBuild.Load().guards.Decisions; len(decisions) > 0 {
+			return decisions[0].Rewriter
+		}
+		return ""
+	}
+	for class, want := range map[string]string{"declared": "contour", "forced": "kong", "traefik": "traefik", "unknown": "nginx", "nginx": "", "": ""} {
+		assert.Equal(t, want, dialect(class), "class %q", class)
+	}
+	r.put(ingressClasses, "/forced", `metadata: {annotations: {ingressclass.kubernetes.io/is-default-class: "true"}}`)
+	assert.Equal(t, "kong", dialect(""))
+
+	r = newRig(t, Config{DefaultClass: "nginx"})
+	assert.Equal(t, "nginx", dialect(""))
+}
+
+func TestUndecodableObject(t *testing.T) {
+	r := newRig(t, Config{})
+	r.put(httpProxies, "bad", `spec: {ingressClassName: nginx, routes: 7}`)
+	r.put(httpProxies, "foreign", `spec: {ingressClassName: other, routes: 7}`)
+	r.put(httpProxies, "good", `spec: {ingressClassName: nginx, virtualhost: {fqdn: a.example}, routes: [{services: [{name: web, port: 80}]}]}`)
+	assert.Equal(t, []ingress.Code{codeUndecodable}, r.errors())
+	assert.Equal(t, 200, r.get("http://a.example/").Code)
+}
+
+func TestTraefikObjects(t *testing.T) {
+	r := newRig(t, Config{IngressClasses: map[string]string{"traefik": ""}})
+	r.put(ingresses, "a", `metadata: {annotations: {traefik.ingress.kubernetes.io/router.middlewares: shop-secure@kubernetescrd}}, `+
+		ingressSpec("traefik", "a.example", `tls: [{}]`))
+	assert.Equal(t, 500, r.get("https://a.example/").Code)
+	r.put(keyOf(ingress.Source{Kind: "Middleware"}).kind, "secure", `spec: {addPrefix: {prefix: /v1}}`)
+	assert.Equal(t, 200, r.get("https://a.example/").Code)
+	r.put(keyOf(ingress.Source{Kind: "TLSOption"}).kind, "elsewhere/default", `spec: {clientAuth: {secretNames: [ca]}}`)
+	assert.Equal(t, 500, r.get("https://a.example/").Code)
+}
+
+func TestExternalName(t *testing.T) {
+	for _, allowed := range []bool{false, true} {
+		r := newRig(t, Config{ExternalNames: allowed})
+		port := r.store.endpoints.Lookup(&ingress.Backend{Service: ingress.Service{Namespace: "shop", Name: "web", Port: 80}})[0][len("192.0.2.1:"):]
+		r.put(services, "web", `spec: {type: ExternalName, externalName: 192.0.2.2, ports: [{port: `+port+`}]}`)
+		r.put(ingresses, "a", strings.Replace(ingressSpec("nginx", "a.example", ``), "80", port, 1))
+		if allowed {
+			assert.Equal(t, 200, r.get("http://a.example/").Code)
+		} else {
+			assert.Equal(t, 500, r.get("http://a.example/").Code)
+			assert.Contains(t, r.errors(), codeExternalName)
+		}
+	}
+}
+
+func TestH2C(t *testing.T) {
+	r := newRig(t, Config{})
+	backend := httptest.NewUnstartedServer(protocolHandler)
+	backend.Config.Protocols = new(http.Protocols)
+	backend.Config.Protocols.SetUnencryptedHTTP2(true)
+	backend.Start()
+	r.setEndpoint(backend)
+	r.put(services, "web", `spec: {ports: [{port: 80, appProtocol: kubernetes.io/h2c}]}`)
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	assert.Equal(t, "HTTP/2.0", r.get("http://a.example/").Body.String())
+}
+
+func TestBackendTLS(t *testing.T) {
+	certificate, right := newCertificate(t, "web.example")
+	_, wrong := newCertificate(t, "web.example")
+	for insecure, withoutCA := range map[bool]int{false: 502, true: 200} {
+		r := newRig(t, Config{InsecureBackends: insecure})
+		backend := httptest.NewUnstartedServer(protocolHandler)
+		backend.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
+		backend.StartTLS()
+		r.setEndpoint(backend)
+		status := func() int { return r.get("http://a.example/").Code }
+		const proxy = `spec: {ingressClassName: nginx, virtualhost: {fqdn: a.example}, routes: [{services: [{name: web, port: 80, protocol: tls, %s}]}]}`
+
+		r.put(httpProxies, "a", fmt.Sprintf(proxy, ``))
+		assert.Equal(t, withoutCA, status())
+		r.put(secrets, "pki/ca", right)
+		r.put(httpProxies, "a", fmt.Sprintf(proxy, `validation: {caSecret: pki/ca, subjectName: web.example}`))
+		assert.Equal(t, 500, status(), "without a grant")
+		r.put(referenceGrants, "pki/shop", `spec: {from: [{group: projectcontour.io, kind: HTTPProxy, namespace: shop}], to: [{kind: Secret}]}`)
+		assert.Equal(t, 200, status())
+		r.put(secrets, "pki/ca", wrong)
+		assert.Equal(t, 502, status(), "with another CA")
+		r.put(secrets, "pki/ca", ``)
+		assert.Equal(t, 500, status(), "without ca.crt")
+		assert.Equal(t, []ingress.Code{codeCertificate}, r.errors())
+	}
+}
+
+func TestProblemsAreReportedOnce(t *testing.T) {
+	r := newRig(t, Config{})
+	var reported []string
+	failure := errors.New("unavailable")
+	pass := r.reportOnce(func(_ context.Context, f finding) error {
+		if failure == nil && f.code == codeCertificate {
+			reported = append(reported, f.source.Name)
+		}
+		return failure
+	})
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", `tls: [{secretName: none}, {secretName: none}]`))
+	require.ErrorIs(t, pass(t.Context()), failure)
+	failure = nil
+	require.NoError(t, pass(t.Context()))
+	r.put(ingresses, "b", ingressSpec("nginx", "b.example", `tls: [{secretName: none}]`))
+	require.NoError(t, pass(t.Context()))
+	assert.Equal(t, []string{"a", "b"}, reported)
+}
+
+func TestMetricLabelsAreBounded(t *testing.T) {
+	r := newRig(t, Config{})
+	metrics := func() string {
+		w := httptest.NewRecorder()
+		r.adminHandler().ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
+		return w.Body.String()
+	}
+	r.put(ingresses, "a", ingressSpec("nginx", "*.a.example", ``))
+	for i := range 3 {
+		r.get(fmt.Sprintf("http://h%d.a.example/%[1]d", i))
+		r.get(fmt.Sprintf("http://h%d.example/", i))
+	}
+	assert.Contains(t, metrics(), `readdress_requests_total{code="2xx",kind="Ingress",name="a",namespace="shop"} 3`)
+	assert.Contains(t, metrics(), `readdress_requests_total{code="4xx",kind="",name="",namespace=""} 3`)
+	r.delete(ingresses, "a")
+	assert.NotContains(t, metrics(), `"shop"`)
+}
+
+func TestInvalidFlags(t *testing.T) {
+	for arg, want := range map[string]string{
+		"-ingress-class=a=apache": "name=dialect",
+		"-ingress-class=a,b":      "write one name",
+		"-configmap=settings":     "write dialect=name",
+		"-default-class=a":        "add -ingress-class a",
+		"-gateway-port=70000":     "1 to 65535",
+	} {
+		var cfg Config
+		flags := flag.NewFlagSet("", flag.ContinueOnError)
+		cfg.RegisterFlags(flags)
+		require.NoError(t, flags.Parse([]string{arg}))
+		assert.ErrorContains(t, cfg.validate(), want)
+	}
+}
+
+// BenchmarkChange changes one of 10,000 Ingresses, each with its own host and Service.
+func BenchmarkChange(b *testing.B) {
+	r := newRig(b, Config{})
+	for i := range 10_000 {
+		name := fmt.Sprint("app-", i)
+		spec := strings.Replace(ingressSpec("nginx", name+".example", ``), "web", name, 1)
+		if i%5 == 0 {
+			spec = `metadata: {annotations: {nginx.ingress.kubernetes.io/rewrite-target: /$2}}, ` +
+				strings.Replace(spec, "/, pathType: Prefix", `"/`+name+`(/|$)(.*)", pathType: ImplementationSpecific`, 1)
+		}
+		in, service := r.object(ingresses, name, spec), r.object(services, name, `spec: {ports: [{port: 80}]}`)
+		r.store.update(map[key]*object{in.key: in, service.key: service})
+	}
+	r.rebuild()
+	b.ReportAllocs()
+	for i := 0; b.Loop(); i++ {
+		r.put(ingresses, "a", ingressSpec("nginx", fmt.Sprintf("a%d.example", i), ``))
+	}
+	var stats runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&stats)
+	b.ReportMetric(float64(stats.HeapAlloc)/1e6, "live-MB")
+	require.Empty(b, r.errors())
+}

@@ -1,0 +1,87 @@
+package controller
+
+import (
+	"net/http"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// metrics are the Prometheus metrics. No label comes from a request, and the series
+// of an object are deleted with it, so their number is bounded by the cluster's size.
+type metrics struct {
+	registry                         *prometheus.Registry
+	requests                         *prometheus.CounterVec
+	rebuilds                         prometheus.Counter
+	requestDuration, rebuildDuration prometheus.Histogram
+	routes, leader                   prometheus.Gauge
+	problems                         *prometheus.GaugeVec
+}
+
+var statusClasses = [...]string{"none", "1xx", "2xx", "3xx", "4xx", "5xx"}
+
+func newMetrics() *metrics {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	f := promauto.With(prometheus.WrapRegistererWithPrefix("readdress_", registry))
+	return &metrics{
+		registry: registry,
+		requests: f.NewCounterVec(prometheus.CounterOpts{Name: "requests_total", Help: "Requests, by the object that routed them."},
+			[]string{"kind", "namespace", "name", "code"}),
+		requestDuration: f.NewHistogram(prometheus.HistogramOpts{Name: "request_duration_seconds", Help: "Time to the end of a response."}),
+		rebuilds:        f.NewCounter(prometheus.CounterOpts{Name: "rebuilds_total", Help: "Rebuilds of the routes."}),
+		rebuildDuration: f.NewHistogram(prometheus.HistogramOpts{Name: "rebuild_duration_seconds", Help: "Time to rebuild the routes."}),
+		routes:          f.NewGauge(prometheus.GaugeOpts{Name: "routes", Help: "Routes being served."}),
+		leader:          f.NewGauge(prometheus.GaugeOpts{Name: "leader", Help: "1 if this replica holds the Lease."}),
+		problems:        f.NewGaugeVec(prometheus.GaugeOpts{Name: "problems", Help: "Problems in the objects being served."}, []string{"severity"}),
+	}
+}
+
+func (m *metrics) forget(k key) {
+	for _, class := range statusClasses {
+		m.requests.DeleteLabelValues(k.kind.name, k.namespace, k.name, class)
+	}
+}
+
+func (c *controller) observeRequest(_ *http.Request, rec sitehttp.Record) {
+	var s ingress.Source
+	// A request that outlives its object must not bring the series back.
+	if rec.Route != nil && c.store.get(keyOf(rec.Route.Entry.Source)) != nil {
+		s = rec.Route.Entry.Source
+	}
+	c.metrics.requests.WithLabelValues(s.Kind, s.Namespace, s.Name, statusClasses[min(rec.Status/100, 5)]).Inc()
+	c.metrics.requestDuration.Observe(rec.Duration.Seconds())
+}
+
+func (c *controller) observeBuilds() {
+	routes, problems := 0, map[ingress.Severity]int{ingress.Error: 0, ingress.Warning: 0, ingress.Note: 0}
+	for _, v := range c.views() {
+		routes += v.routes
+		for _, p := range v.problems {
+			problems[p.Severity]++
+		}
+	}
+	c.metrics.routes.Set(float64(routes))
+	for severity, n := range problems {
+		c.metrics.problems.WithLabelValues(severity.String()).Set(float64(n))
+	}
+}
+
+// adminHandler serves the probes and the metrics. Neither probe depends on the API
+// server, so its failure takes no replica out of service.
+func (c *controller) adminHandler() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(c.metrics.registry, promhttp.HandlerOpts{}))
+	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
+	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
+		if !c.ready.Load() {
+			http.Error(w, "starting or shutting down", http.StatusServiceUnavailable)
+		}
+	})
+	return mux
+}

@@ -1,0 +1,148 @@
+package controller
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/endpoints"
+	"github.com/readdress/readdress/route/ingress/gateway"
+)
+
+// Codes of the problems that only a controller can find.
+const (
+	codeUndecodable  ingress.Code = "undecodable"
+	codeCertificate  ingress.Code = "certificate"
+	codeConfigMap    ingress.Code = "configmap"
+	codeExternalName ingress.Code = "external-name"
+)
+
+// A view is the cluster as one build sees it. It records what the build reads,
+// including what is missing, so that only a change of that causes another build.
+// After the build it is immutable.
+type view struct {
+	store    *store
+	cluster  *ingress.Cluster
+	read     map[key]*object
+	filters  map[*kind]func(*object) bool
+	problems []ingress.Problem
+	routes   int
+}
+
+func newView(s *store) *view {
+	v := &view{store: s, read: make(map[key]*object), filters: make(map[*kind]func(*object) bool)}
+	var grants *gateway.Grants
+	v.cluster = &ingress.Cluster{Service: v.service, Object: v.objectJSON, Grant: func(from, to ingress.ObjectRef) bool {
+		if grants == nil {
+			grants = new(gateway.Grants)
+			for _, o := range v.list(referenceGrants, func(*object) bool { return true }) {
+				spec := valueOf[referenceGrant](o).Spec
+				grants.Add(o.namespace, spec.From, spec.To)
+			}
+		}
+		return grants.Allow(from, to)
+	}}
+	return v
+}
+
+// get returns an object, or nil. It returns the same version each time.
+func (v *view) get(k key) *object {
+	o, ok := v.read[k]
+	if !ok {
+		o = v.store.get(k)
+		v.read[k] = o
+	}
+	return o
+}
+
+// list returns the objects that pass a filter, oldest first, and reports those that
+// could not be decoded. A build may use only one filter for each kind.
+func (v *view) list(k *kind, filter func(*object) bool) (objects []*object) {
+	v.filters[k] = filter
+	for _, o := range v.store.list(k) {
+		if !filter(o) {
+			continue
+		}
+		v.read[o.key] = o
+		if o.err != nil {
+			v.errorf(o.source(), codeUndecodable, "the object is ignored: %v", o.err)
+			continue
+		}
+		objects = append(objects, o)
+	}
+	slices.SortFunc(objects, func(a, b *object) int {
+		return cmp.Or(cmp.Compare(a.created, b.created), cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
+	})
+	return objects
+}
+
+// affectedBy reports whether the changes could alter the result of the build.
+func (v *view) affectedBy(changes map[key]*object) bool {
+	for k, o := range changes {
+		old, read := v.read[k]
+		filter := v.filters[k.kind]
+		if (read || o != nil && filter != nil && filter(o)) && !same(old, o) {
+			return true
+		}
+	}
+	return false
+}
+
+func (v *view) errorf(at ingress.Source, code ingress.Code, format string, args ...any) {
+	v.problems = append(v.problems, ingress.Problem{Code: code, Source: at, Detail: fmt.Sprintf(format, args...)})
+}
+
+func (v *view) service(namespace, name string) (ingress.ServiceInfo, bool) {
+	s := valueOf[endpoints.Service](v.get(key{services, namespace, name}))
+	if s == nil || s.ExternalName != "" && !v.store.endpoints.ExternalNames {
+		return ingress.ServiceInfo{}, false
+	}
+	return s.Info, true
+}
+
+func (v *view) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
+	i := slices.IndexFunc(kinds, func(k *kind) bool { return k.group == ref.Group && k.name == ref.Kind })
+	if i < 0 {
+		return nil, false
+	}
+	o := v.get(key{kinds[i], ref.Namespace, ref.Name})
+	if ref.Kind == "TLSOption" && ref.Namespace == "" { // Traefik's default may be in any namespace
+		o = cmp.Or(v.list(kinds[i], func(o *object) bool { return o.name == "default" })...)
+	}
+	if o == nil {
+		return nil, false
+	}
+	data, ok := o.value.([]byte)
+	return data, ok
+}
+
+// checkBackends applies what only the cluster knows about the backends of entries.
+func (v *view) checkBackends(entries []ingress.Entry) {
+	for i := range entries {
+		at := entries[i].Source.Object()
+		for j := range entries[i].Backends {
+			b := &entries[i].Backends[j]
+			s := valueOf[endpoints.Service](v.read[key{services, b.Service.Namespace, b.Service.Name}])
+			if s == nil {
+				continue
+			}
+			if s.ExternalName != "" && !v.store.endpoints.ExternalNames {
+				v.errorf(at, codeExternalName, "Service %s is ignored, because an ExternalName can lead into other namespaces: "+
+					"use another type, or start the controller with -external-names", s.Name)
+			}
+			for _, p := range s.Info.Ports {
+				if p.Number == b.Service.Port && p.AppProtocol == "kubernetes.io/h2c" {
+					b.Protocol = cmp.Or(b.Protocol, ingress.HTTP2)
+				}
+			}
+			if b.Invalid || b.Scheme != "https" || b.CASecret == "" {
+				continue
+			}
+			if err := v.checkCA(keyOf(at), b); err != nil {
+				b.Invalid = true
+				v.errorf(at, codeCertificate, "requests for Service %s are answered with 500: %v", s.Name, err)
+			}
+		}
+	}
+}
