@@ -153,7 +153,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/guard",
-		module: []string{"internal/...", "rewrite", "route/ingress/..."},
+		module: []string{"internal/...", "rewrite", "route", "route/ingress/..."},
 		deny:   []string{"log/...", "os/...", "route/ingress/manifests/..."},
 		fix:    "guard gets Secrets, password hashes and connections from its caller: add an option",
 	},

@@ -7,6 +7,9 @@
 // for. An invalid value, an unsupported option, or a Secret that is missing or in
 // another namespace leaves them closed, and a problem says why.
 //
+// A request gets 400 if repeated slashes or %2F take it around a guarded or closed
+// path, as //admin would go around /admin to a route for "/".
+//
 // # Annotations
 //
 //	nginx            allowlist-source-range, whitelist-source-range,

@@ -31,7 +31,8 @@ type Options struct {
 // [Result.Middleware], because nothing else protects them.
 type Result struct {
 	ingress.Result
-	policies map[ingress.Source]*policy // by Ingress
+	policies  map[ingress.Source]*policy // by Ingress
+	spellings spellings
 }
 
 // Dispatch translates Ingresses as an [ingress.Dispatcher] with all dialects does,
@@ -52,16 +53,21 @@ func Dispatch(list []*ingress.Ingress, c *ingress.Cluster, opts *Options) *Resul
 		all[i].Rewriter = rewriter{all[i].Rewriter, r}
 	}
 	dispatcher, _ := ingress.NewDispatcher(all...) // the built-in registrations are valid
-	return &Result{*dispatcher.Dispatch(list, c), r.policies}
+	result := &Result{Result: *dispatcher.Dispatch(list, c), policies: r.policies}
+	result.spellings = newSpellings(result, cmp.Or(c, &ingress.Cluster{}).Table)
+	return result
 }
 
 // Middleware puts the guards of a route in front of next. It is meant for
-// sitehttp.Options.Middleware, and returns next itself if the route has no guards or
-// was not made from r.Entries. It is safe for concurrent use.
+// sitehttp.Options.Middleware. It returns next itself if the route is not that of an
+// Ingress, or cannot share a host with a guarded one. It is safe for concurrent use.
 func (r *Result) Middleware(route *site.Route, next http.Handler) http.Handler {
-	p := r.policies[route.Entry.Source.Object()]
-	if p == nil {
-		return next
+	e := route.Entry
+	if p := r.policies[e.Source.Object()]; p != nil {
+		next = &handler{policy: p, entry: e, next: next}
 	}
-	return &handler{policy: p, entry: route.Entry, next: next}
+	if e.Source.Kind == "Ingress" && r.spellings.concern(e) {
+		next = r.spellings.check(r.protection(e), next)
+	}
+	return next
 }

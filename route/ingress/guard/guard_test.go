@@ -3,13 +3,16 @@ package guard_test
 import (
 	"encoding/base64"
 	"maps"
+	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/guard"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 var (
@@ -225,6 +228,40 @@ func TestLostPathIsClosed(t *testing.T) {
 		assert.Equal(t, 500, r.get(outsider, target).Code, path)
 		assert.Equal(t, 200, r.get(outsider, "/").Code, path)
 		assert.Contains(t, r.errors(), "a route without guards")
+	}
+}
+
+func TestOtherSpellingsOfGuardedPaths(t *testing.T) {
+	for _, host := range []string{"h", "H", ""} {
+		web, exact := newIngress("web", "nginx", nil), newIngress("exact", "nginx", byAddress, "/dir/")
+		web.Rules[0].Host, exact.Rules[0].Paths[0].Type = host, "Exact"
+		r := &rig{cluster: &ingress.Cluster{Table: &route.Options{TryNextHost: true}}}
+		r.load(web, exact,
+			newIngress("admin", "nginx", byPassword, "/admin", "/a/b", acme),
+			newIngress("assets", "nginx", nil, "/admin/assets"),
+			newIngress("closed", "nginx", values{"enable-modsecurity": "true"}, "/closed"),
+		)
+		for want, paths := range map[int][]string{
+			200: {"//shop", "/group%2Fproject", "/admin/assets//x", "//dir"},
+			401: {"/%61dmin", "/admin//x", "/admin/a%2Fb", "/admin/..%2Fa/b"},
+			400: {
+				"///admin", "/a//b", "/a%2fb", "/admin%2Fx", "/%2F%61dmin", "/x/%2e.%2Fadmin", "/admin%2F..%2Fx",
+				"/admin/assets/..%2Fusers", acme + "/..%2F..%2F..%2Fadmin", "//closed", "/dir//", "/dir/x%2F..",
+			},
+		} {
+			for _, path := range paths {
+				assert.Equal(t, want, r.get(outsider, path).Code, "%s with a route for %q", path, host)
+			}
+		}
+	}
+}
+
+func TestOtherHostsGetNoMiddleware(t *testing.T) {
+	open := newIngress("open", "nginx", nil)
+	open.Rules[0].Host = "other"
+	r, next := new(rig).load(open, newIngress("web", "nginx", byAddress)), http.NewServeMux()
+	for _, e := range r.Entries {
+		assert.Equal(t, e.Source.Name == "open", r.Middleware(&site.Route{Entry: &e}, next) == http.Handler(next), e.Source)
 	}
 }
 

@@ -6,7 +6,6 @@ package guard
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -83,8 +82,7 @@ func verify(t *ingress.Translation, objects map[ingress.Source]*object) (ok bool
 			continue
 		}
 		served[pathOf(e.Source)] = true
-		anyHost := e.Pattern.Host == "" || strings.HasPrefix(e.Pattern.Host, "*")
-		if x := o.policy.external; anyHost && x != nil && x.usesHost() && !o.policy.public[pathOf(e.Source)] {
+		if x := o.policy.external; servesManyHosts(e) && x != nil && x.usesHost() && !o.policy.public[pathOf(e.Source)] {
 			o.refuse(o.get("auth-url").Origin(), "the Ingress serves hosts that it does not name, so a client could choose the host of this URL: write a fixed host")
 			ok = false
 		}

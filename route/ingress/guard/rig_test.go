@@ -121,7 +121,7 @@ func (r *rig) load(list ...*ingress.Ingress) *rig {
 }
 
 func (r *rig) use(result *guard.Result) *rig {
-	s, _ := site.New(result.Entries, nil)
+	s, _ := site.New(result.Entries, &site.Options{Cluster: r.cluster})
 	r.Result, r.handler = result, sitehttp.New(s, &sitehttp.Options{
 		Middleware: result.Middleware,
 		Transport: transport(func(w http.ResponseWriter, req *http.Request) {
