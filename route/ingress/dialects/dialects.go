@@ -9,6 +9,7 @@ package dialects
 import (
 	"cmp"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -37,6 +38,8 @@ type Options struct {
 	// RedirectHosts are the other hosts that a redirect taken from the query may
 	// lead to: names, and "*.suffix" for every name below suffix.
 	RedirectHosts []string
+	// Input is the URL policy of the Site that [Load] returns. It may be nil.
+	Input *rewrite.Input
 }
 
 // All returns the rewriters of all Ingress dialects, for [ingress.NewDispatcher].

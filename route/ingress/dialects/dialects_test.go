@@ -49,15 +49,16 @@ func TestLoad(t *testing.T) {
 		`{kind: HTTPRoute, metadata: {name: web}, spec: {parentRefs: [{name: edge, port: 80}], hostnames: ["*.example"], rules: [{backendRefs: [{name: route, port: 80}]}]}}`,
 		`{kind: HTTPRoute, metadata: {name: admin}, spec: {parentRefs: [{name: edge, port: 9000}], rules: [{backendRefs: [{name: admin, port: 80}]}]}}`,
 		`{kind: HTTPProxy, metadata: {name: web}, spec: {virtualhost: {fqdn: shop.test}, routes: [{services: [{name: proxy, port: 80}]}]}}`,
-	), nil, nil)
+	), nil, &dialects.Options{Input: &rewrite.Input{DotSegments: rewrite.ResolveDotSegments}})
 	assert.Empty(t, problems)
 	for url, want := range map[string]string{
-		"http://shop.example/a":  "ingress",
-		"http://shop.example/b":  "route",
-		"http://a.b.example/":    "route",
-		"http://shop.test/":      "proxy",
-		"https://shop.example/b": "404",
-		"http://other:9000/":     "404",
+		"http://shop.example/a":   "ingress",
+		"http://shop.example/b":   "route",
+		"http://a.b.example/":     "route",
+		"http://shop.test/a/../b": "proxy",
+		"http://shop.test/":       "proxy",
+		"https://shop.example/b":  "404",
+		"http://other:9000/":      "404",
 	} {
 		assert.Equal(t, want, answer(t, s, url), url)
 	}

@@ -27,11 +27,13 @@ func Load(set *manifests.Set, c *ingress.Cluster, opts *Options) (*site.Site, []
 	if c == nil {
 		c = set.Cluster()
 	}
+	opts = cmp.Or(opts, &Options{})
+	siteOptions := &site.Options{Cluster: c, Input: opts.Input}
 	result := Dispatch(set, c, opts)
-	ingresses, ingressProblems := site.New(result.Entries, &site.Options{Cluster: c})
+	ingresses, ingressProblems := site.New(result.Entries, siteOptions)
 	routes, routeProblems := loadHTTPRoutes(set, *c, opts)
 	translation := Contour(opts).Translate(set.HTTPProxies(), c)
-	proxies, proxyProblems := site.New(translation.Entries, &site.Options{Cluster: c})
+	proxies, proxyProblems := site.New(translation.Entries, siteOptions)
 	problems := slices.Concat(result.Problems, ingressProblems, routeProblems, translation.Problems, proxyProblems)
 	return site.Join(ingresses, routes, proxies), problems
 }
@@ -49,7 +51,7 @@ func loadHTTPRoutes(set *manifests.Set, c ingress.Cluster, opts *Options) (*site
 	for _, g := range attached.Gateways {
 		var listeners []*site.Site
 		for _, l := range g.Listeners {
-			s, found := site.New(l.Entries, &site.Options{Cluster: &c})
+			s, found := site.New(l.Entries, &site.Options{Cluster: &c, Input: opts.Input})
 			listeners = append(listeners, s)
 			for _, p := range found {
 				if !reported[p.Source] { // a route can have several listeners
