@@ -20,9 +20,15 @@
 // tables from Kubernetes objects. The readdress command runs the same code on
 // manifest files.
 //
+// [github.com/readdress/readdress/route/ingress/site] combines routing, rewriting
+// and picking into one decision, and
+// [github.com/readdress/readdress/route/ingress/sitehttp] serves that as a complete
+// reverse proxy. Start there to embed a gateway.
+//
 // # Handling a request
 //
-// A proxy takes these steps, of which only the first two are required:
+// A proxy built on the core packages takes these steps, of which only the first two
+// are required:
 //
 //  1. Get the escaped URL with rewritehttp.URL or rewrite.ParseTarget.
 //  2. Validate it with rewrite.Input.Clean.

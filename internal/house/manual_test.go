@@ -139,7 +139,7 @@ func Example_rules() {
 
 // TestManualPrograms checks the go and text blocks of the manual. A whole
 // program is run, and the next text block must be its output. A fragment and its
-// output must be part of an Example in this file, which go test runs.
+// output must be part of an Example in this file or in package sitehttp.
 func TestManualPrograms(t *testing.T) {
 	read := func(name string) string {
 		text, err := os.ReadFile(name)
@@ -148,8 +148,8 @@ func TestManualPrograms(t *testing.T) {
 		}
 		return string(text)
 	}
-	examples := read("internal/house/manual_test.go")
-	for _, name := range []string{"README.md", "docs/embedding.md"} {
+	examples := read("internal/house/manual_test.go") + read("route/ingress/sitehttp/example_test.go")
+	for _, name := range []string{"README.md", "docs/embedding.md", "docs/gateway.md"} {
 		page := read(name)
 		t.Run(name, func(t *testing.T) { checkBlocks(t, page, examples) })
 	}
@@ -186,7 +186,7 @@ func checkBlocks(t *testing.T, page, examples string) {
 			t.Errorf("the page has a block that no example has:\n%s", text)
 		}
 	}
-	if programs == 0 || outputs == 0 {
+	if programs == 0 || outputs == 0 && strings.Contains(page, "fmt.Print") {
 		t.Errorf("the page has %d Go blocks and %d outputs", programs, outputs)
 	}
 }

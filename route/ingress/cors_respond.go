@@ -48,8 +48,9 @@ type corsPolicy struct {
 // [CORS.Fallback]. If status is not 0, r is a preflight: do not forward it, but
 // answer with that status, those headers and no body.
 //
-// Call it after the entry's redirect. It does not allocate if dst has room. A nil
-// or zero CORSResponder returns dst and 0; ResponseHeaders then apply as they are.
+// The entry's redirect takes precedence over status. Respond does not allocate if
+// dst has room. A nil or zero CORSResponder returns dst and 0; ResponseHeaders then
+// apply as they are.
 func (c *CORSResponder) Respond(dst []HeaderOp, r CORSRequest) (ops []HeaderOp, status int) {
 	if c == nil || c.policy == nil {
 		return dst, 0

@@ -1,0 +1,108 @@
+package sitehttp_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// This is a whole gateway for the Ingresses, HTTPRoutes and HTTPProxies in a folder.
+func Example() {
+	var set manifests.Set
+	if err := set.ReadPath("manifests"); err != nil { // a file or a folder
+		log.Fatal(err)
+	}
+	for _, p := range set.Problems {
+		log.Print(p)
+	}
+	s, problems := dialects.Load(&set, nil, nil)
+	for _, p := range problems {
+		log.Printf("%v: %v", set.Locate(p.Source, p.Origin), p)
+	}
+	server := sitehttp.NewServer(sitehttp.New(s, nil))
+	server.Addr = "localhost:8080"
+	log.Fatal(server.ListenAndServe())
+}
+
+// Middleware can enforce a guard that would otherwise close its path. Once an
+// annotation is declared as handled, the caller must enforce it wherever it appears.
+func Example_middleware() {
+	var set manifests.Set
+	err := set.Read("admin.yaml", strings.NewReader(`
+kind: Ingress
+metadata: {name: admin, annotations: {konghq.com/plugins: office-only}}
+spec: {defaultBackend: {service: {name: admin, port: {number: 80}}}}
+`))
+	if err != nil {
+		log.Fatal(err)
+	}
+	s, _ := dialects.Load(&set, nil, &dialects.Options{Handled: []string{"plugins"}})
+	h := sitehttp.New(s, &sitehttp.Options{
+		Middleware: func(route *site.Route, next http.Handler) http.Handler {
+			if route.Entry.Source.Name != "admin" {
+				return next
+			}
+			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if addr := sitehttp.ClientOf(r).Addr; !addr.IsPrivate() {
+					http.Error(w, addr.String()+" is not in the office", http.StatusForbidden)
+					return
+				}
+				next.ServeHTTP(w, r)
+			})
+		},
+	})
+
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+	fmt.Println(w.Code, w.Body)
+	// Output: 403 192.0.2.1 is not in the office
+}
+
+func ExampleHandler_Swap() {
+	h := sitehttp.New(nil, nil)
+	for _, location := range []string{"https://blue.example/", "https://green.example/"} {
+		s, _ := site.New([]ingress.Entry{{Redirect: &ingress.Redirect{Status: 302, Location: location}}}, nil)
+		h.Swap(s)
+
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		fmt.Println(w.Code, w.Header().Get("Location"))
+	}
+	// Output:
+	// 302 https://blue.example/
+	// 302 https://green.example/
+}
+
+func ExampleHandler_Drain() {
+	stop := make(chan os.Signal, 1)
+	signal.Notify(stop, os.Interrupt, syscall.SIGTERM)
+
+	h := sitehttp.New(nil, nil)
+	server := sitehttp.NewServer(h)
+	server.Addr = "localhost:8080"
+	go func() {
+		if err := server.ListenAndServe(); err != http.ErrServerClosed {
+			log.Fatal(err)
+		}
+	}()
+
+	<-stop
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	if err := h.Drain(ctx, server); err != nil {
+		log.Printf("some requests were cut off: %v", err)
+	}
+}
