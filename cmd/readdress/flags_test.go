@@ -39,6 +39,9 @@ func TestMessagesNameFlags(t *testing.T) {
 	found := 0
 	for _, dir := range []string{"annotation", "rewrite", "route", "split", "visibility"} {
 		require.NoError(t, filepath.WalkDir(filepath.Join(root, dir), func(file string, _ fs.DirEntry, err error) error {
+			if name := filepath.Base(file); name == "sitehttp" || name == "guard" {
+				return fs.SkipDir // the tool serves no requests, so it does not link these
+			}
 			for _, text := range messagesIn(t, file) {
 				if goOption.MatchString(text) {
 					check(file, codes.NameFlags(text))
