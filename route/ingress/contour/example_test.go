@@ -83,3 +83,17 @@ func ExampleNew() {
 	// shop.example.com/img/[0-9]+\z Regex http true
 	// shop.example.com/img/[0-9]+\z Regex  false
 }
+
+func ExampleOptions_requireGrants() {
+	proxies := []*contour.HTTPProxy{{
+		Namespace: "blog", Name: "root",
+		VirtualHost: &contour.VirtualHost{FQDN: "blog.example"},
+		Includes:    []contour.Include{{Namespace: "shop", Name: "admin"}},
+	}, {
+		Namespace: "shop", Name: "admin",
+		Routes: []contour.Route{{Services: []contour.Service{{Name: "admin", Port: 80}}}},
+	}}
+	opts := contour.Options{RequireGrants: true}
+	fmt.Println(opts.Translate(proxies, nil).Problems[0].Detail)
+	// Output: HTTPProxy shop/admin is not included, because no ReferenceGrant in its namespace allows that
+}

@@ -29,6 +29,10 @@ type Options struct {
 	// Handled lists the fields of an HTTPProxy, such as "authPolicy", that the caller
 	// implements itself. They are not reported, and they close no route.
 	Handled []string
+	// RequireGrants lets an HTTPProxy include one in another namespace only if
+	// Cluster.Grant allows it. Otherwise, as in Contour, any root can publish the
+	// routes of another namespace under its own host.
+	RequireGrants bool
 }
 
 // unsupported lists the fields of an HTTPProxy that are not translated, by class. It

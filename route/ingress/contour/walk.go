@@ -137,6 +137,8 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 	closes := fault == nil && m.kind == kindPrefix && (m.path != inherited.path || m.tests() > inherited.tests())
 	var cause string
 	switch {
+	case !f.mayInclude(name):
+		cause = "no ReferenceGrant in its namespace allows that"
 	case child == nil:
 		cause = "it does not exist"
 	case child.VirtualHost != nil:
@@ -162,6 +164,12 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		f.error(CodeInclude, format, name.namespace, name.name, cause)
 	}
 	return nil, m
+}
+
+func (f field) mayInclude(name objectName) bool {
+	from := ingress.ObjectRef{Group: "projectcontour.io", Kind: proxyKind, Namespace: f.Source.Namespace}
+	to := ingress.ObjectRef{Group: from.Group, Kind: proxyKind, Namespace: name.namespace, Name: name.name}
+	return !f.RequireGrants || from.Namespace == to.Namespace || f.cluster != nil && f.cluster.Grant != nil && f.cluster.Grant(from, to)
 }
 
 // pay charges the root for including o, which is free the first time that its
