@@ -21,6 +21,7 @@ import (
 // An ingressBuild is what is being served of Ingresses and HTTPProxies.
 type ingressBuild struct {
 	*view
+	serves       func(*object) bool // whether an object has one of our classes
 	guards       *guard.Result
 	certificates sni.Store
 }
@@ -29,12 +30,12 @@ type ingressBuild struct {
 func (c *controller) buildIngresses() {
 	b := &ingressBuild{view: newView(c.store)}
 	defaultClass := c.readClasses(b.view)
-	ours := func(o *object) bool {
+	b.serves = func(o *object) bool {
 		_, ok := c.IngressClasses[cmp.Or(o.class, defaultClass)]
 		return ok
 	}
 	var list []*ingress.Ingress
-	for _, o := range b.list(ingresses, ours) {
+	for _, o := range b.list(ingresses, b.serves) {
 		in := valueOf[ingress.Ingress](o)
 		if o.class == "" {
 			in = new(*in)
@@ -46,7 +47,7 @@ func (c *controller) buildIngresses() {
 		}
 	}
 	var proxies []*contour.HTTPProxy
-	for _, o := range b.list(httpProxies, ours) {
+	for _, o := range b.list(httpProxies, b.serves) {
 		proxy := valueOf[contour.HTTPProxy](o)
 		proxies = append(proxies, proxy)
 		if host := proxy.VirtualHost; host != nil && host.TLS != nil {
@@ -69,9 +70,11 @@ func (c *controller) buildIngresses() {
 		ParseHash: password.Parse,
 		Transport: c.authTransport,
 	})
-	translated := dialects.Contour(&opts).Translate(proxies, b.cluster)
+	proxyOpts := dialects.Contour(&opts)
+	proxyOpts.RequireGrants = true
+	translated := proxyOpts.Translate(proxies, b.cluster)
 	s := site.Join(b.compile(b.guards.Entries), b.compile(translated.Entries))
-	b.problems = slices.Concat(b.problems, b.guards.Problems, translated.Problems)
+	b.problems = slices.Concat(b.problems, b.guards.Problems, translated.Problems, dialects.UnappliedGuards(list, &b.guards.Result, &opts))
 
 	c.ingressBuild.Store(b) // first, because Swap asks it for the guards
 	c.handler.Swap(s)

@@ -83,6 +83,18 @@ func TestUndecodableObject(t *testing.T) {
 	assert.Equal(t, 200, r.get("http://a.example/").Code)
 }
 
+func TestIncludeNeedsGrant(t *testing.T) {
+	r := newRig(t, Config{DefaultClass: "nginx"})
+	r.put(httpProxies, "child", `spec: {routes: [{services: [{name: web, port: 80}]}]}`)
+	const root = `spec: {virtualhost: {fqdn: %s}, includes: [{namespace: shop, name: child, conditions: [{prefix: /shop}]}]}`
+	r.put(httpProxies, "root", fmt.Sprintf(root, "shop.example"))
+	r.put(httpProxies, "other/root", fmt.Sprintf(root, "other.example"))
+	assert.Equal(t, 200, r.get("http://shop.example/shop").Code)
+	assert.Equal(t, 500, r.get("http://other.example/shop").Code)
+	r.put(referenceGrants, "other", `spec: {from: [{group: projectcontour.io, kind: HTTPProxy, namespace: other}], to: [{group: projectcontour.io, kind: HTTPProxy}]}`)
+	assert.Equal(t, 200, r.get("http://other.example/shop").Code)
+}
+
 func TestTraefikObjects(t *testing.T) {
 	r := newRig(t, Config{IngressClasses: map[string]string{"traefik": ""}})
 	r.put(ingresses, "a", `metadata: {annotations: {traefik.ingress.kubernetes.io/router.middlewares: shop-secure@kubernetescrd}}, `+

@@ -52,6 +52,9 @@ func (c *controller) elect(ctx context.Context) {
 func (c *controller) lead(ctx context.Context) {
 	c.metrics.leader.Inc()
 	defer c.metrics.leader.Dec()
+	if c.ownService() == nil {
+		c.Logger.Warn("the Service does not exist, so nothing gets an address: check -namespace and -service", "namespace", c.Namespace, "service", c.Service)
+	}
 	var wg sync.WaitGroup
 	wg.Go(func() { c.follow(ctx, "Services", c.gatewayBuilds.Load, c.writeServices) })
 	if !c.NoStatus {

@@ -64,6 +64,11 @@ func (c *controller) writeServices(ctx context.Context) error {
 		return err
 	}
 	existing, used := make(map[string]*corev1.Service), make(map[int]bool)
+	for _, addr := range []string{c.HTTP, c.HTTPS, c.Admin} {
+		if port, err := strconv.Atoi(addr[strings.LastIndex(addr, ":")+1:]); err == nil {
+			used[port] = true
+		}
+	}
 	for _, s := range list.Items {
 		existing[s.Name] = &s
 		for _, p := range s.Spec.Ports {

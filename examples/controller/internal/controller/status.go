@@ -91,11 +91,17 @@ func (c *controller) writeIngressStatus(ctx context.Context) (err error) {
 	b := c.ingressBuild.Load()
 	var want networkingv1.IngressStatus
 	want.LoadBalancer.Ingress = addresses(c.ownService())
+	hasAddress := len(want.LoadBalancer.Ingress) > 0
 	encoded, _ := json.Marshal(want) // to skip most Ingresses without decoding their status
 	for _, o := range c.store.list(ingresses) {
-		if b.abandoned(o, c.fieldManager()) {
-			err = cmp.Or(err, updateStatus(ctx, c, o, func(s *networkingv1.IngressStatus) { s.LoadBalancer.Ingress = nil }))
-		} else if same(o, b.read[o.key]) && !bytes.Equal(o.status, encoded) {
+		switch {
+		case !hasAddress || !b.serves(o):
+			// The address of a previous controller stays until we have one, because
+			// DNS records may follow it.
+			if c.wroteStatus(o) {
+				err = cmp.Or(err, updateStatus(ctx, c, o, func(s *networkingv1.IngressStatus) { s.LoadBalancer.Ingress = nil }))
+			}
+		case same(o, b.read[o.key]) && !bytes.Equal(o.status, encoded):
 			err = cmp.Or(err, updateStatus(ctx, c, o, func(s *networkingv1.IngressStatus) { *s = want }))
 		}
 	}
@@ -109,21 +115,26 @@ func (c *controller) writeIngressStatus(ctx context.Context) (err error) {
 	for _, o := range c.store.list(httpProxies) {
 		status, ok := invalid[o.key]
 		switch {
-		case b.abandoned(o, c.fieldManager()):
+		case !b.serves(o) && c.wroteStatus(o):
 			status = httpProxyStatus{}
 		case !same(o, b.read[o.key]):
 			continue
 		case !ok:
 			status = httpProxyStatus{want, "valid", "Valid HTTPProxy"}
 		}
-		err = cmp.Or(err, updateStatus(ctx, c, o, func(s *httpProxyStatus) { *s = status }))
+		err = cmp.Or(err, updateStatus(ctx, c, o, func(s *httpProxyStatus) {
+			if !hasAddress && !c.wroteStatus(o) {
+				status.IngressStatus = s.IngressStatus
+			}
+			*s = status
+		}))
 	}
 	return err
 }
 
-// abandoned reports whether o is of another class, but has only a status of ours.
-func (b *ingressBuild) abandoned(o *object, manager string) bool {
-	return slices.Equal(o.statusWriters, []string{manager}) && !b.filters[o.kind](o)
+// wroteStatus reports whether all of the status of o comes from this installation.
+func (c *controller) wroteStatus(o *object) bool {
+	return slices.Equal(o.statusWriters, []string{c.fieldManager()})
 }
 
 func (c *controller) writeGatewayStatus(ctx context.Context) (err error) {

@@ -59,7 +59,7 @@ func TestWrites(t *testing.T) {
 	var writes atomic.Int64
 	config := rest.CopyConfig(cluster.Config)
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return writeCounter{next, &writes} })
-	c := newController(testConfig(Config{REST: config}))
+	c := newController(testConfig(Config{REST: config, Admin: "127.0.0.1:10001"}))
 	ctx, stop := context.WithCancel(t.Context())
 	stopped := make(chan error)
 	go func() { stopped <- c.run(ctx) }()
@@ -68,10 +68,21 @@ func TestWrites(t *testing.T) {
 		assert.NoError(t, <-stopped)
 	}()
 
+	// Until the controller has an address, an Ingress keeps that of its predecessor.
+	const address = `{.items[*].status.loadBalancer.ingress[*].ip}`
+	apply(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	taken, err := cluster.Client.NetworkingV1().Ingresses("shop").Patch(ctx, "a", types.MergePatchType,
+		[]byte(`{"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.8"}]}}}`), metav1.PatchOptions{}, "status")
+	require.NoError(t, err)
+	require.Eventually(t, func() bool {
+		o := c.store.get(key{ingresses, "shop", "a"})
+		return c.ready.Load() && o != nil && o.resourceVersion == taken.ResourceVersion && same(o, c.ingressBuild.Load().read[o.key])
+	}, time.Minute, 100*time.Millisecond)
+	require.NoError(t, c.writeIngressStatus(ctx))
+	expect(ingresses, address, "192.0.2.8")
+
 	apply(services, "readdress/readdress", `spec: {type: NodePort, selector: {app: proxy}, externalIPs: [192.0.2.9], ports: [{port: 80}]}`)
 	apply(services, "web", `spec: {ports: [{port: 80}]}`)
-	apply(ingresses, "a", ingressSpec("nginx", "a.example", ``))
-	const address = `{.items[*].status.loadBalancer.ingress[*].ip}`
 	expect(ingresses, address, "192.0.2.9")
 
 	// The controller is running, so this CRD comes late.
@@ -89,13 +100,13 @@ func TestWrites(t *testing.T) {
 	apply(gatewayClasses, "ours", `spec: {controllerName: `+Name+`}`)
 	apply(gateways, "a", fmt.Sprintf(gateway, 80))
 	apply(gateways, "b", fmt.Sprintf(gateway, 80))
-	expect(services, targets, "https port-80 port-80 10000 10001")
+	expect(services, targets, "https port-80 port-80 10000 10002")
 	expect(gateways, `{.items[*].status.conditions[*].status}`, "True True True True")
 
 	const parents = `{.items[*].status.parents[*].parentRef.name}`
 	apply(httpRoutes, "a", `spec: {parentRefs: [{name: a}, {name: foreign}]}`)
 	expect(httpRoutes, parents, "a")
-	_, err := cluster.Dynamic.Resource(httpRoutes.resource()).Namespace("shop").Patch(ctx, "a", types.JSONPatchType, []byte(`[
+	_, err = cluster.Dynamic.Resource(httpRoutes.resource()).Namespace("shop").Patch(ctx, "a", types.JSONPatchType, []byte(`[
 		{"op": "copy", "from": "/status/parents/0", "path": "/status/parents/-"},
 		{"op": "replace", "path": "/status/parents/1/parentRef/name", "value": "foreign"},
 		{"op": "replace", "path": "/status/parents/1/controllerName", "value": "other.example/controller"}]`), metav1.PatchOptions{}, "status")

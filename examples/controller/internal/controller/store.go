@@ -161,18 +161,18 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 
 	// A kind without its CRD has no objects until the CRD is installed. An API server
 	// that is starting may not know it yet, so a single 404 deletes nothing.
-	absent := true
+	absent := false
 	for pause := time.Duration(0); sleep(ctx, wait.Jitter(pause, 0.2)); {
 		err := reflector.ListAndWatchWithContext(ctx)
-		if apierrors.IsNotFound(err) && absent {
-			err = f.Replace(nil, "")
+		if pause = time.Second; err != nil {
 			pause = retryInterval
-		} else {
-			absent, pause = apierrors.IsNotFound(err), time.Second
+		}
+		trusted := absent || reflector.LastSyncResourceVersion() == ""
+		if absent = apierrors.IsNotFound(err); absent && trusted {
+			err = f.Replace(nil, "")
 		}
 		if err != nil && ctx.Err() == nil {
 			c.Logger.Warn("cannot watch", "resource", resource.GroupResource(), "error", err)
-			pause = retryInterval
 		}
 	}
 }

@@ -118,6 +118,7 @@ func (v *view) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 }
 
 // checkBackends applies what only the cluster knows about the backends of entries.
+// Entries of one rule may share their backends, which is harmless here.
 func (v *view) checkBackends(entries []ingress.Entry) {
 	for i := range entries {
 		at := entries[i].Source.Object()
