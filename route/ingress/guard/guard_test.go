@@ -105,6 +105,10 @@ func TestSatisfy(t *testing.T) {
 	} {
 		assert.Equal(t, c.want, serve(c.annotations).get(c.from, "/", c.header...).Code, c)
 	}
+
+	r := serve(with(all, anyOf))
+	r.service = func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }
+	assert.Equal(t, 401, r.get(outsider, "/").Code, "the client is still asked for a password")
 }
 
 func TestClosed(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 // None of these guards admits an outsider without credentials.
 var someGuards = []values{
-	byAddress, byPassword, byService,
+	byAddress, byPassword, byService, {"basic-auth-secret": "f5", "basic-auth-realm": "Cafe"},
 	{"whitelist-source-range": office}, {"allow-list": office}, {"whitelist": office}, {"whitelist-source-range": "10/8"},
 	{"denylist-source-range": "203.0.113.1"}, {"deny-list": "203.0.113.1"}, {"blacklist": "203.0.113.1"},
 	{"auth-type": "basic-auth", "auth-secret": "map"}, {"auth-type": "digest"}, {"auth-secret": "other/file"}, {"basic-auth-secret": "f5"},
@@ -29,7 +29,7 @@ var someSettings = []values{
 	{"server-alias": "alias"}, {"server-alias": "*.h"}, {"app-root": "/a"}, {"from-to-www-redirect": "true"},
 	{"use-regex": "true", "path-type": "regex", "path-regex": "case_sensitive"}, {"rewrite-target": "/"}, {"path-rewrite": "("},
 	{"satisfy": "any"}, {"enable-global-auth": "false"}, {"no-auth-locations": "/a"}, {"whitelist-source-range": " "},
-	{"mergeable-ingress-type": "master"}, {"mergeable-ingress-type": "minion"}, {"http-header-match": "?"},
+	{"http-header-match": "?"},
 }
 
 var someClasses = []struct{ name, prefix string }{
@@ -66,8 +66,10 @@ func randomWorld(rnd *rand.Rand) (r *rig, list []*ingress.Ingress) {
 		in := newIngress(fmt.Sprint("s", i), class.name, annotations, pick(rnd, "/", "/", "/a", "/a", "/a/(?!x)", "/a/ü.*", acme))
 		in.Rules[0].Host = pick(rnd, "h", "h", "h", "h", "*.h", "")
 		in.Default = pick(rnd, nil, nil, nil, in.Rules[0].Paths[0].Backend)
-		if annotations["nginx.org/mergeable-ingress-type"] == "master" {
-			in.Rules[0].Paths = nil
+		if class.name == "nginxorg" && i == 0 {
+			in.Annotations["nginx.org/mergeable-ingress-type"], in.Rules[0].Paths = "master", nil
+		} else if class.name == "nginxorg" {
+			in.Annotations["nginx.org/mergeable-ingress-type"] = "minion"
 		}
 		services[in.Name] = pick(rnd, nil, nil, randomAnnotations(rnd, class.prefix))
 		list = append(list, in)
