@@ -14,6 +14,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -30,7 +31,7 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	port := fs.Int("listen-port", 0, "listener `PORT` that receives the request")
 	key := fs.String("key", "", "pick a backend by hashing `TEXT`, such as a session cookie")
 	fs.Var(&responses, "response", "reverse-map the response header `'NAME: VALUE'`, such as Location or Set-Cookie (repeatable)")
-	mesh := fs.String("visibility", "", "check service visibility with the Istio mesh configuration or serviceEntryVisibility in `FILE`")
+	meshFile := fs.String("visibility", "", "check service visibility with the Istio mesh configuration or serviceEntryVisibility in `FILE`")
 	client := fs.String("client-namespace", "", "`NAMESPACE` of the client, for -visibility")
 	plane := fs.String("data-plane", "ambient", "`KIND` of the client's proxy, for -visibility: ambient, sidecar or gateway")
 	asJSON := fs.Bool("json", false, "write JSON")
@@ -75,8 +76,8 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if err := config.ExplainBack(x, &request, back); err != nil {
 		return 0, err
 	}
-	if *mesh != "" {
-		if err := explainVisibility(env, config, x, &request, *mesh, *client, *plane); err != nil {
+	if *meshFile != "" {
+		if err := explainVisibility(env, config, x, &request, *meshFile, *client, *plane); err != nil {
 			return 0, err
 		}
 	} else if *client != "" {
@@ -170,18 +171,9 @@ func explainVisibility(env *environment, c *engine.Config, x *engine.Explanation
 		return err
 	}
 	engine.CheckExportTo(c.Set)
-	mesh, _, err := loadMesh(env, file, c.Set, visibility.DataPlane(slices.Index(engine.DataPlanes(), plane)))
+	m, _, err := loadMesh(env, file, c.Set, visibility.DataPlane(slices.Index(engine.DataPlanes(), plane)))
 	if err != nil {
 		return err
 	}
-	a, err := c.Run(r)
-	if err != nil {
-		return err
-	}
-	var addresses []string
-	for _, t := range a.Targets {
-		addresses = append(addresses, t.Address)
-	}
-	mesh.Explain(x, r.Host(), addresses, client)
-	return nil
+	return mesh.Explain(m, c, x, r, client)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 )
 
@@ -92,7 +93,7 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 		if err != nil {
 			return nil, err
 		}
-		aboutMesh = lint.Visibility(document, warnings, meshFields)
+		aboutMesh = lint.Visibility(document, warnings, mesh.Fields)
 	}
 	defer term.Busy(env.stderr, "locating the findings")()
 	engine.CheckExportTo(config.Set)

@@ -4,17 +4,12 @@ package main
 // judges it.
 
 import (
-	"errors"
-	"fmt"
-
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
-
-// meshFields are where the fields that visibility.ParseConfig names can be.
-var meshFields = []string{"serviceEntryVisibility", "spec.meshConfig.serviceEntryVisibility", "spec.meshConfig"}
 
 // loadMesh reads the configuration of a mesh, which is one YAML document.
 func loadMesh(env *environment, file string, set *manifests.Set, plane visibility.DataPlane) (*engine.Mesh, *document.Single, error) {
@@ -22,19 +17,19 @@ func loadMesh(env *environment, file string, set *manifests.Set, plane visibilit
 	if err != nil {
 		return nil, nil, err
 	}
-	mesh, err := engine.NewMesh(d.JSON, set, plane)
-	return mesh, d, placed(d, err)
+	m, err := engine.NewMesh(d.JSON, set, plane)
+	return m, d, mesh.Locate(d, err)
 }
 
 // loadWarnings returns what is surprising in the configuration of a mesh. A
 // lenient one is read as istiod does.
 func loadWarnings(env *environment, file string, set *manifests.Set, lenient bool) ([]visibility.Warning, *document.Single, error) {
 	if !lenient {
-		mesh, d, err := loadMesh(env, file, set, visibility.Ambient) // the warnings are the same for all
+		m, d, err := loadMesh(env, file, set, visibility.Ambient) // the warnings are the same for all
 		if err != nil {
 			return nil, nil, err
 		}
-		return mesh.Resolver.Warnings(), d, nil
+		return m.Resolver.Warnings(), d, nil
 	}
 	d, err := readMesh(env, file)
 	if err != nil {
@@ -42,11 +37,11 @@ func loadWarnings(env *environment, file string, set *manifests.Set, lenient boo
 	}
 	config, warnings, err := visibility.ParseConfigLenient(d.JSON)
 	if err != nil || config == nil {
-		return warnings, d, placed(d, err)
+		return warnings, d, mesh.Locate(d, err)
 	}
 	r, err := visibility.Compile(config)
 	if err != nil {
-		return nil, nil, placed(d, err)
+		return nil, nil, mesh.Locate(d, err)
 	}
 	return append(warnings, r.Warnings()...), d, nil
 }
@@ -57,17 +52,4 @@ func readMesh(env *environment, file string) (*document.Single, error) {
 		return nil, err
 	}
 	return document.ParseSingle(file, data)
-}
-
-// placed adds positions to the faults of a configuration.
-func placed(d *document.Single, err error) error {
-	faults, ok := errors.AsType[visibility.Errors](err)
-	if !ok {
-		return err
-	}
-	var list []error
-	for _, f := range faults {
-		list = append(list, fmt.Errorf("%v: %w", d.Locate(f.Path, meshFields...), f))
-	}
-	return errors.Join(list...)
 }

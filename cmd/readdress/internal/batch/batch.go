@@ -140,7 +140,7 @@ func (b *batch) answer(line []byte) Answer {
 		q.Rules = nil // as it is of every other field
 	}
 	a := Answer{ID: q.ID}
-	opts, err := q.options()
+	opts, err := q.Options()
 	if err != nil {
 		a.Error = &Error{Kind: "question", Message: err.Error()}
 		return a
@@ -184,13 +184,13 @@ func (b *batch) rewrite(q *Question) (*Rewrite, *Error) {
 		}
 		b.programs[key] = p
 	}
-	return run(p, q.URL)
+	return q.Rewrite(p, nil)
 }
 
-// run runs all hooks of a program on a URL.
-func run(p *rewrite.Program, text string) (*Rewrite, *Error) {
-	r := &engine.Request{URL: text}
-	u, err := r.Parse()
+// Rewrite runs all hooks of a program on the question's URL. If locate is not nil,
+// it gives each step the position of its rule.
+func (q *Question) Rewrite(p *rewrite.Program, locate func(rewrite.Origin) *engine.Position) (*Rewrite, *Error) {
+	u, err := q.Request().Parse()
 	if err != nil {
 		return nil, &Error{Kind: "url", Message: err.Error()}
 	}
@@ -202,7 +202,12 @@ func run(p *rewrite.Program, text string) (*Rewrite, *Error) {
 	var all rewrite.Result
 	for _, hook := range rewrite.Hooks() {
 		steps, _, _ := p.Explain(hook, u)
-		out.Steps = append(out.Steps, engine.Steps(hook, steps)...)
+		for i, step := range engine.Steps(hook, steps) {
+			if locate != nil && steps[i].Rule >= 0 {
+				step.At = locate(steps[i].Origin)
+			}
+			out.Steps = append(out.Steps, step)
+		}
 		result, err := p.Apply(hook, &u, nil)
 		if err != nil {
 			out.Refused = err.Error()
@@ -220,15 +225,15 @@ func run(p *rewrite.Program, text string) (*Rewrite, *Error) {
 	return out, nil
 }
 
-// options checks all of a question but its URL and what that is asked about.
-func (q *Question) options() (*engine.Options, error) {
+// Options checks all of a question but its URL and what that is asked about.
+func (q *Question) Options() (*engine.Options, error) {
 	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps}
 	var err error
 	if opts.Compat, err = engine.ParseMode(q.Mode); err == nil {
 		err = opts.SetClasses(q.Classes)
 	}
 	if err == nil {
-		err = q.request().Check()
+		err = q.Request().Check()
 	}
 	if err != nil {
 		return nil, err
@@ -246,7 +251,8 @@ func (q *Question) options() (*engine.Options, error) {
 	return opts, nil
 }
 
-func (q *Question) request() *engine.Request {
+// Request returns the request that the question is about.
+func (q *Question) Request() *engine.Request {
 	return &engine.Request{Method: q.Method, URL: q.URL, Headers: q.Headers, ListenerPort: q.ListenPort, Key: q.Key}
 }
 
@@ -256,19 +262,26 @@ func (b *batch) explain(q *Question, opts *engine.Options, a *Answer) {
 		a.Error = fault
 		return
 	}
-	r := q.request()
+	if a.Explanation, a.Error = q.Explain(config); a.Error != nil {
+		return
+	}
+	a.Diagnostics = lint.Run(config)
+	for i := range a.Diagnostics {
+		a.Diagnostics[i].Detail = codes.NameFields(a.Diagnostics[i].Detail)
+	}
+}
+
+// Explain traces the question's request through a configuration.
+func (q *Question) Explain(config *engine.Config) (*engine.Explanation, *Error) {
+	r := q.Request()
 	x, err := config.Explain(r)
 	if err == nil {
 		err = config.ExplainBack(x, r, q.Response)
 	}
 	if err != nil {
-		a.Error = &Error{Kind: "url", Message: err.Error()}
-		return
+		return nil, &Error{Kind: "url", Message: err.Error()}
 	}
-	a.Explanation, a.Diagnostics = x, lint.Run(config)
-	for i := range a.Diagnostics {
-		a.Diagnostics[i].Detail = codes.NameFields(a.Diagnostics[i].Detail)
-	}
+	return x, nil
 }
 
 func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Error) {

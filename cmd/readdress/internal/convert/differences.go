@@ -12,10 +12,20 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// A difference is an example of how the output departs from a route of the source.
-type difference struct {
-	site    *engine.Site
-	example string
+// A Difference is an example of how the output departs from a route of the source.
+type Difference struct {
+	Site     *engine.Site
+	Request  engine.Request
+	What     string // the first thing that differs, such as "path"
+	Was, Now string // the two answers in short; equal if a detail such as a header differs
+}
+
+func (d Difference) String() string {
+	text := fmt.Sprintf("%v differs in %s", &d.Request, d.What)
+	if d.Was != d.Now {
+		text += fmt.Sprintf(": was %s, now %s", d.Was, d.Now)
+	}
+	return text
 }
 
 // nameDifferences reports one request for each path and each thing that differs.
@@ -41,22 +51,19 @@ func (r *Result) nameDifferences() {
 			continue
 		}
 		seen[k] = true
-		example := r.example(g)
-		r.differences = append(r.differences, difference{site, example})
+		d := r.example(g)
+		d.Site = site
+		r.Differences = append(r.Differences, d)
 		if !failed[site.Entry.Source] { // an error has said that it is left out
-			r.problems = append(r.problems, ingress.Problem{Severity: ingress.Warning, Code: CodeDiffers, Source: k.path, Detail: example})
+			r.problems = append(r.problems, ingress.Problem{Severity: ingress.Warning, Code: CodeDiffers, Source: k.path, Detail: d.String()})
 		}
 	}
 }
 
 // example describes a request of g and its two answers.
-func (r *Result) example(g *diff.Group) string {
+func (r *Result) example(g *diff.Group) Difference {
 	request := r.Diff.Shorten(g)
-	text := fmt.Sprintf("%v differs in %s", &request, g.What)
-	if was, now := describe(r.Diff.A, &request), describe(r.Diff.B, &request); was != now {
-		text += fmt.Sprintf(": was %s, now %s", was, now)
-	}
-	return text
+	return Difference{Request: request, What: g.What, Was: describe(r.Diff.A, &request), Now: describe(r.Diff.B, &request)}
 }
 
 func describe(c *engine.Config, request *engine.Request) string {

@@ -28,11 +28,12 @@ type Result struct {
 	Incomplete bool
 	// Diff has compared the source with the output.
 	Diff *diff.Diff
+	// Differences has one request for each path and each thing that differs.
+	Differences []Difference
 
-	source      *engine.Config
-	origins     origins
-	problems    []ingress.Problem // of writing and comparing
-	differences []difference
+	source   *engine.Config
+	origins  origins
+	problems []ingress.Problem // of writing and comparing
 }
 
 // Run converts source, which was loaded with read, to a form. The writers report

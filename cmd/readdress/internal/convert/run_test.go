@@ -81,11 +81,11 @@ func surprise(r *Result) string {
 	for _, g := range d.Groups() {
 		switch {
 		case !r.Incomplete, g.A != nil && !named[g.A.Entry.Source.Object().String()]:
-			return "not named: " + r.example(g)
+			return "not named: " + r.example(g).String()
 		case g.A != nil && g.B != nil && slices.ContainsFunc(g.A.Entry.Backends, func(b ingress.Backend) bool {
 			return b.Invalid && !forwardsTo(g.A, b.Service) && forwardsTo(g.B, b.Service)
 		}):
-			return "opened: " + r.example(g)
+			return "opened: " + r.example(g).String()
 		}
 	}
 	return ""

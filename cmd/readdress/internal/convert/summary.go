@@ -40,10 +40,10 @@ func (r *Result) Verdicts() []*Verdict {
 		}
 	}
 	owners := ownersIn(r.source)
-	for _, d := range r.differences {
-		for _, object := range owners(d.site) {
+	for _, d := range r.Differences {
+		for _, object := range owners(d.Site) {
 			v := verdict(object)
-			v.Difference = cmp.Or(v.Difference, d.example)
+			v.Difference = cmp.Or(v.Difference, d.String())
 		}
 	}
 	compared := make(map[*Verdict]bool)

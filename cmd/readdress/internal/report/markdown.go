@@ -172,7 +172,7 @@ func outcome(x *engine.Explanation) string {
 	case x.Location != "":
 		return fmt.Sprintf("is redirected: %d %s.", x.Status, code(x.Location))
 	case x.Status != 0 && x.Error != "":
-		return fmt.Sprintf("is answered with %d: %s.", x.Status, plain(cause(x)))
+		return fmt.Sprintf("is answered with %d: %s.", x.Status, plain(Cause(x)))
 	case x.Status != 0:
 		return fmt.Sprintf("is answered with %d.", x.Status)
 	case x.Picked != "":

@@ -239,9 +239,9 @@ func (t *text) headers(label string, list []engine.HeaderOp) {
 	}
 }
 
-// cause returns why the proxy answers. A closed route looks like an invalid backend
+// Cause returns why the proxy answers. A closed route looks like an invalid backend
 // to package split, whose error would send the reader to the Service.
-func cause(x *engine.Explanation) string {
+func Cause(x *engine.Explanation) string {
 	if x.Error == split.ErrInvalidBackend.Error() {
 		return "the route is closed or its backend is invalid; see the errors of its object"
 	}
@@ -251,7 +251,7 @@ func cause(x *engine.Explanation) string {
 func (t *text) answer(x *engine.Explanation) {
 	reason := ""
 	if x.Error != "" {
-		reason = ": " + cause(x)
+		reason = ": " + Cause(x)
 	}
 	switch {
 	case x.Location != "":
