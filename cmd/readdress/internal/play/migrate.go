@@ -1,0 +1,92 @@
+package play
+
+// The Migrate view.
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/convert"
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// A Gateway holds the values of the convert command's -gateway and -gateway-class.
+type Gateway struct {
+	Name  string `json:"gateway,omitempty"`
+	Class string `json:"gatewayClass,omitempty"`
+}
+
+// A Migration is the result of converting the manifests to HTTPRoutes.
+type Migration struct {
+	Output      string            `json:"output"`
+	Requests    int               `json:"requests"` // how many were compared
+	Differences []Difference      `json:"differences,omitempty"`
+	Review      []string          `json:"review,omitempty"`   // objects that need a person, and why
+	Findings    []lint.Diagnostic `json:"findings,omitempty"` // besides the differences and the source's own problems
+
+	gateway Gateway
+	config  *engine.Config // of Output
+}
+
+// A Difference is a request that the HTTPRoutes handle differently.
+type Difference struct {
+	Request Request          `json:"request"`
+	What    string           `json:"what"`
+	Was     string           `json:"was"`
+	Now     string           `json:"now"`
+	At      *engine.Position `json:"at,omitempty"`
+}
+
+func (g Gateway) parse() (*convert.Options, error) {
+	opts := new(convert.Options)
+	if err := opts.Gateway.Set(strings.TrimSpace(g.Name)); err != nil {
+		return nil, fmt.Errorf("-gateway: %w", err)
+	}
+	if err := opts.Class.Set(strings.TrimSpace(g.Class)); err != nil {
+		return nil, fmt.Errorf("-gateway-class: %w", err)
+	}
+	if opts.Class != "" && opts.Gateway.Name == "" {
+		return nil, errors.New("-gateway-class requires -gateway")
+	}
+	return opts, nil
+}
+
+func (c *compiled) migrate(g Gateway) (*Migration, error) {
+	if c.migration != nil && c.migration.gateway == g {
+		return c.migration, nil
+	}
+	if c.config == nil || len(c.config.Sites) == 0 {
+		return nil, errors.New("there is nothing to convert: no Ingress, HTTPRoute or HTTPProxy has a route")
+	}
+	opts, err := g.parse()
+	if err != nil {
+		return nil, err
+	}
+	result, err := convert.Run("httproute", c.config, c.options, opts)
+	if err != nil {
+		return nil, err
+	}
+	m := &Migration{Output: string(result.Output), Requests: result.Diff.Requests, gateway: g, config: result.Diff.B}
+	for _, d := range result.Differences {
+		at := engine.NewPosition(c.config.Set.Locate(d.Site.Entry.Source, rewrite.Origin{}))
+		m.Differences = append(m.Differences, Difference{newRequest(&d.Request), d.What, d.Was, d.Now, at})
+	}
+	for _, v := range result.Verdicts() {
+		if len(v.Review) > 0 {
+			m.Review = append(m.Review, v.Object+": "+strings.Join(v.Review, ", "))
+		}
+	}
+	shown := make(map[string]bool)
+	for _, d := range c.diagnostics {
+		shown[d.Message()] = true
+	}
+	m.Findings = slices.DeleteFunc(result.Findings, func(d lint.Diagnostic) bool {
+		return d.Code == string(convert.CodeDiffers) || shown[d.Message()]
+	})
+	c.migration = m
+	return m, nil
+}

@@ -1,0 +1,213 @@
+package play
+
+// Compiling the files in the editor.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/batch"
+	"github.com/readdress/readdress/cmd/readdress/internal/diff"
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/visibility"
+)
+
+// A Source is the part of a query that is compiled.
+type Source struct {
+	Files []File `json:"files,omitempty"`
+	Options
+}
+
+// A File holds manifests, a list of rules or a mesh configuration. Its text tells which.
+type File struct {
+	Name string `json:"name"`
+	Text string `json:"text"`
+}
+
+// Options mirror the tool's flags. Lists are separated by commas or white space.
+type Options struct {
+	Mode       string `json:"mode,omitempty"`
+	Classes    string `json:"classes,omitempty"`
+	ConfigMaps string `json:"configMaps,omitempty"`
+	Handled    string `json:"handled,omitempty"`
+	AllowHosts string `json:"allowHosts,omitempty"`
+	DataPlane  string `json:"dataPlane,omitempty"`
+}
+
+func (o *Options) parse() (*engine.Options, error) {
+	q := batch.Question{Mode: o.Mode, Handled: items(o.Handled), AllowedHosts: items(o.AllowHosts)}
+	var err error
+	if q.Classes, err = pairs("-class", o.Classes, "NAME=DIALECT"); err != nil {
+		return nil, err
+	}
+	if q.ConfigMaps, err = pairs("-configmap", o.ConfigMaps, "DIALECT=NAME"); err != nil {
+		return nil, err
+	}
+	return q.Options()
+}
+
+func items(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
+
+func pairs(flag, list, form string) (map[string]string, error) {
+	m := make(map[string]string)
+	for _, item := range items(list) {
+		key, value, ok := strings.Cut(item, "=")
+		if !ok || key == "" {
+			return nil, fmt.Errorf("%s %.64q: write %s", flag, item, form)
+		}
+		m[key] = value
+	}
+	return m, nil
+}
+
+// A compiled source has either rules or a config, unless err is set.
+type compiled struct {
+	Source
+	err         error
+	diagnostics []lint.Diagnostic
+	options     *engine.Options
+	rules       *rules
+	config      *engine.Config
+	mesh        *engine.Mesh
+
+	// These are computed when they are first needed.
+	suggestions []Request
+	migration   *Migration
+}
+
+func compile(source Source) *compiled {
+	c := &compiled{Source: source}
+	if err := c.load(); err != nil {
+		c.fail(err)
+	}
+	return c
+}
+
+func (c *compiled) load() (err error) {
+	if c.options, err = c.Options.parse(); err != nil {
+		return err
+	}
+	files := slices.DeleteFunc(slices.Clone(c.Files), File.isBlank)
+	if i := slices.IndexFunc(files, File.isRules); i >= 0 {
+		if len(files) > 1 {
+			return fmt.Errorf("%s is a list of rules, which runs alone: close the other files", files[i].Name)
+		}
+		c.rules, err = compileRules(files[i], c.options.Hosts)
+		return err
+	}
+	set := new(manifests.Set)
+	var meshes []File
+	var errs []error
+	for _, f := range files {
+		if f.isMesh() {
+			meshes = append(meshes, f)
+		} else {
+			errs = append(errs, set.Read(f.Name, strings.NewReader(f.Text)))
+		}
+	}
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	if c.config, err = engine.Load(set, c.options); err != nil {
+		return err
+	}
+	engine.CheckExportTo(set)
+	warnings, err := c.loadMesh(meshes)
+	c.diagnostics = append(lint.Run(c.config), warnings...)
+	return err
+}
+
+func (c *compiled) loadMesh(files []File) (warnings []lint.Diagnostic, err error) {
+	plane := slices.Index(engine.DataPlanes(), cmp.Or(c.DataPlane, "ambient"))
+	switch {
+	case len(files) == 0:
+		return nil, nil
+	case len(files) > 1:
+		return nil, fmt.Errorf("%s and %s are both mesh configurations: close one", files[0].Name, files[1].Name)
+	case plane < 0:
+		return nil, fmt.Errorf("data plane %.64q is unknown: write one of %s", c.DataPlane, strings.Join(engine.DataPlanes(), ", "))
+	}
+	d, err := document.ParseSingle(files[0].Name, []byte(files[0].Text))
+	if err != nil {
+		return nil, err
+	}
+	if c.mesh, err = engine.NewMesh(d.JSON, c.config.Set, visibility.DataPlane(plane)); err != nil {
+		return nil, mesh.Locate(d, err)
+	}
+	return lint.Visibility(d, c.mesh.Resolver.Warnings(), mesh.Fields), nil
+}
+
+// fail keeps the first of the errors joined in err, and adds a diagnostic for each
+// that has a position.
+func (c *compiled) fail(err error) {
+	mark := func(at manifests.Position, detail string) {
+		c.diagnostics = append(c.diagnostics, lint.Diagnostic{At: at, Level: ingress.Error, Detail: detail})
+	}
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, one := range joined.Unwrap() {
+			c.fail(one)
+		}
+	} else if e, ok := errors.AsType[*manifests.Error](err); ok {
+		mark(e.Position, e.Detail)
+	} else if e, ok := errors.AsType[*document.Error](err); ok {
+		mark(manifests.Position(e.Position), e.Detail)
+	}
+	if c.err == nil {
+		c.err = err
+	}
+}
+
+// isBlank reports whether a file has nothing but comments and document separators,
+// like a new one, or one whose Secrets were left out of a link.
+func (f File) isBlank() bool {
+	for line := range strings.Lines(f.Text) {
+		if line = strings.TrimSpace(line); line != "" && line != "---" && line[0] != '#' {
+			return false
+		}
+	}
+	return true
+}
+
+// isRules reports whether a file is a JSON list of something other than manifests.
+// It does not parse the text, which is often half typed.
+func (f File) isRules() bool {
+	return strings.HasPrefix(strings.TrimSpace(f.Text), "[") &&
+		(strings.Contains(f.Text, `"action"`) && !strings.Contains(f.Text, "apiVersion") || !strings.Contains(f.Text, "metadata"))
+}
+
+// isMesh reports whether a file is a mesh configuration with visibility settings.
+func (f File) isMesh() bool {
+	keys := []string{"serviceEntryVisibility", "defaultVisibility", "defaultServiceExportTo"}
+	if !slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(f.Text, key) }) {
+		return false // manifests are not parsed twice
+	}
+	file, err := document.Parse(f.Name, []byte(f.Text))
+	if err != nil || len(file.Documents) != 1 {
+		return false
+	}
+	root := file.Documents[0]
+	return root.Get("kind") == nil || root.Get("spec", "meshConfig") != nil
+}
+
+const maxSuggestions = 5
+
+// suggest returns requests for the first few routes.
+func (c *compiled) suggest() []Request {
+	if c.suggestions != nil || c.config == nil || len(c.config.Sites) == 0 {
+		return c.suggestions
+	}
+	for r := range diff.NewGenerator(c.config, c.config, 1).Requests(min(len(c.config.Sites), maxSuggestions)) {
+		if a, err := c.config.Run(&r); err == nil && a.Site != nil && !slices.Contains(c.suggestions, newRequest(&r)) {
+			c.suggestions = append(c.suggestions, newRequest(&r))
+		}
+	}
+	return c.suggestions
+}

@@ -1,0 +1,20 @@
+# Of two rules with one path, the one with a header match wins.
+# Remove the header to reach the other.
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: api
+spec:
+  hostnames: [shop.example]
+  rules:
+  - matches:
+    - path: {type: PathPrefix, value: /api}
+    backendRefs: [{name: api, port: 80}]
+  - matches:
+    - path: {type: PathPrefix, value: /api}
+      headers: [{name: X-Version, value: "2"}]
+    filters:
+    - type: URLRewrite
+      urlRewrite:
+        path: {type: ReplacePrefixMatch, replacePrefixMatch: /v2}
+    backendRefs: [{name: api-next, port: 80}]
