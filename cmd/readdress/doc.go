@@ -3,6 +3,7 @@
 // Usage:
 //
 //	readdress explain -f FILE… URL       trace how a request is routed and rewritten
+//	readdress play [-f FILE…]            try manifests and URLs in a browser
 //	readdress lint FILE…                 report problems in manifests
 //	readdress test TABLE…                check requests against expected results
 //	readdress diff A B [URL…]            find requests that two configurations handle differently

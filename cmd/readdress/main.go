@@ -35,6 +35,8 @@ func commands() []command {
 	return []command{
 		{"explain", "-f FILE… URL", "trace how a request is routed and rewritten",
 			"-f shop.yaml https://shop.example/api/cart", runExplain},
+		{"play", "[-f FILE…]", "try manifests and URLs in a browser",
+			"-f shop.yaml", runPlay},
 		{"lint", "-f FILE… [FILE…]", "report problems in manifests",
 			"-fail-on error -ignore no-host shop.yaml", runLint},
 		{"test", "TABLE…", "check requests against expected results",

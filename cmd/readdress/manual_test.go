@@ -51,7 +51,9 @@ func runBlock(t *testing.T, language, body string) string {
 		return prompt + "\n" + out
 	case "sh":
 		for line := range strings.SplitSeq(body, "\n") {
-			if strings.HasPrefix(line, "readdress ") {
+			if strings.HasPrefix(line, "readdress play") {
+				runLine(t, line+" -h", "") // checks the flags, without serving until interrupted
+			} else if strings.HasPrefix(line, "readdress ") {
 				runLine(t, line, "")
 			}
 		}

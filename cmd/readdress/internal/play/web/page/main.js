@@ -1,0 +1,230 @@
+// Connects the controls, the engine, the views and the address bar.
+
+import { byId, count, el, fill, list, messageOf, onAction, outcome, problemRow, tabs } from './dom.js';
+import { Editor } from './editor.js';
+import { connect } from './engine.js';
+import { decode, encode } from './link.js';
+import { migrateView } from './migrate.js';
+import { traceView } from './trace.js';
+
+const SAVE_DELAY = 350; // in milliseconds; Safari limits how often the URL may change
+const VIEWS = ['trace', 'migrate'];
+
+const form = /** @type {HTMLFormElement} */ (byId('fields'));
+const controls = /** @type {(HTMLInputElement | HTMLSelectElement)[]} */ ([...form.elements]);
+const menu = /** @type {HTMLSelectElement} */ (byId('examples'));
+const result = byId('result');
+
+/** @type {Setup} */
+const setup = await fetchJSON('setup.json');
+const localFiles = await fetchLocalFiles();
+const ask = connect(setup, render);
+const editor = new Editor(() => {
+  menu.value = '';
+  changed();
+});
+
+/** @type {Map<number, State>} By history entry, so that Back also restores what a link leaves out. */
+const visited = new Map();
+let view = VIEWS[0];
+let saveTimer = 0;
+let shownProblems = '';
+
+/** @param {string} url */
+async function fetchJSON(url) {
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
+
+/** Returns the files that were named on the command line. @returns {Promise<SourceFile[]>} */
+async function fetchLocalFiles() {
+  if (setup.wasm || !new URLSearchParams(location.search).has('key')) return [];
+  try {
+    return await fetchJSON(`files.json${location.search}`);
+  } catch (error) {
+    notify('error', `Your files were not loaded: ${messageOf(error)}`);
+    return [];
+  }
+}
+
+/** @param {'good' | 'warning' | 'error'} tone @param {string} text */
+function notify(tone, text) {
+  const dismiss = el('button.quiet', 'Dismiss');
+  dismiss.onclick = () => fill(byId('notice'), []);
+  fill(byId('notice'), [el(`p.${tone}`, text, dismiss)]);
+}
+
+/** @returns {State} */
+function currentState() {
+  const fields = controls.filter(({ value }) => value).map(({ name, value }) => [name, value]);
+  return { ...Object.fromEntries(fields), view, files: editor.files };
+}
+
+/** Resets the controls that the state does not name. @param {State} state */
+function setControls(state) {
+  for (const control of controls) {
+    control.value = String(state[control.name] ?? '');
+    if (control instanceof HTMLSelectElement && !control.value) control.selectedIndex = 0;
+  }
+}
+
+/** @param {State} state */
+function load(state) {
+  setControls(state);
+  editor.open(state.files);
+  const example = setup.examples.findIndex((e) => e.state.files[0].text === state.files[0]?.text);
+  menu.value = example < 0 ? '' : String(example);
+  // Options that affect the result should not be out of sight.
+  showOptions(state.mode === 'compat' || [...byId('options').querySelectorAll('input')].some(({ value }) => value));
+  selectView(Math.max(0, VIEWS.indexOf(state.view ?? '')));
+}
+
+/** Loads a state in a new history entry, so that Back undoes it. @param {State} state */
+function navigate(state) {
+  history.pushState(null, '');
+  fill(byId('notice'), []);
+  load(state);
+}
+
+/** @returns {Promise<State>} */
+async function stateInAddressBar() {
+  const initial = { ...setup.options, ...(localFiles.length ? { files: localFiles } : setup.examples[0].state) };
+  try {
+    return visited.get(history.state) ?? (location.hash ? await decode(location.hash, localFiles, setup.maxQuery) : initial);
+  } catch (error) {
+    notify('error', messageOf(error));
+    return editor.files.length ? currentState() : initial;
+  }
+}
+
+async function restore() {
+  clearTimeout(saveTimer);
+  result.ariaBusy = 'true';
+  const { href } = location;
+  const state = await stateInAddressBar();
+  if (href === location.href) load(state);
+}
+
+/** @param {boolean} open */
+function showOptions(open) {
+  byId('options').hidden = !open;
+  byId('toggle-options').ariaExpanded = String(open);
+}
+
+/** @param {number} index */
+function selectView(index) {
+  view = VIEWS[index];
+  tabs(byId('views'), ['Trace', 'Migrate'], index, selectView);
+  byId('panel').scrollTop = 0;
+  changed();
+}
+
+function changed() {
+  const state = currentState();
+  if (history.state === null) history.replaceState(Math.random(), '');
+  visited.set(history.state, state);
+  byId('notice').querySelector('.good')?.remove();
+  result.ariaBusy = 'true';
+  ask(state);
+  clearTimeout(saveTimer);
+  saveTimer = setTimeout(save, SAVE_DELAY, state);
+}
+
+/** Local files stay out of the browser's history until they are edited. @param {State} state */
+async function save(state) {
+  const url = new URL(location.href);
+  try {
+    url.hash = (await encode(state, localFiles, setup.maxQuery)).fragment;
+    byId('notice').querySelector('.warning')?.remove();
+  } catch (error) {
+    url.hash = '';
+    notify('warning', messageOf(error));
+  }
+  if (visited.get(history.state) === state) history.replaceState(history.state, '', url);
+}
+
+async function share() {
+  try {
+    const { fragment, redacted } = await encode(currentState(), [], setup.maxQuery);
+    await copy(location.origin + location.pathname + fragment, [
+      `Link copied. It contains the request and the text of ${count(editor.files.length, 'file')}.`,
+      redacted ? 'Secrets and Authorization headers were left out.' : '',
+      setup.wasm ? '' : 'It opens wherever readdress play runs on this port.',
+    ].join(' '));
+  } catch (error) {
+    notify('warning', messageOf(error));
+  }
+}
+
+/** @param {string} text @param {string} confirmation */
+async function copy(text, confirmation) {
+  try {
+    await navigator.clipboard.writeText(text);
+    notify('good', confirmation);
+  } catch {
+    // Pages on plain HTTP have no clipboard, and users can deny access to it.
+    notify('good', 'The clipboard is not available. Copy the selected text:');
+    const field = Object.assign(document.createElement('textarea'), { value: text, rows: 1, readOnly: true, ariaLabel: 'Text to copy' });
+    byId('notice').querySelector('button')?.before(field);
+    field.focus();
+    field.select();
+  }
+}
+
+/** @param {Reply} reply */
+function render(reply) {
+  const focused = [...result.querySelectorAll('button')].find((button) => button === document.activeElement);
+  const expanded = result.querySelector('details')?.open ?? false;
+  const failure = reply.error && outcome('error', 'No result', reply.error);
+  if (reply.migration) fill(result, [failure, ...migrateView(reply.migration, reply)]);
+  else fill(result, failure ? [failure] : traceView(reply));
+  result.querySelector('details')?.toggleAttribute('open', expanded);
+  if (focused) {
+    const same = [...result.querySelectorAll('button')].find((button) => button.isEqualNode(focused));
+    (same ?? byId('panel')).focus({ preventScroll: true });
+    result.querySelector('.pair')?.scrollIntoView({ block: 'nearest' });
+  }
+  byId('mesh').hidden = !reply.mesh || view !== 'trace';
+  byId('gateway').hidden = view !== 'migrate';
+  const headline = [...result.querySelector('.outcome')?.children ?? []].slice(0, 2);
+  byId('summary').textContent = headline.map((line) => line.textContent).join('\n');
+  renderProblems(reply);
+  result.ariaBusy = 'false';
+}
+
+/** @param {Reply} reply */
+function renderProblems({ diagnostics = [], trace, error }) {
+  const groups = ['error', 'warning', 'note'].map((level) => diagnostics.filter((d) => d.level === level));
+  const totals = groups.filter((group) => group.length).map((group) => count(group.length, group[0].level));
+  const problems = groups.flat();
+  const title = totals.join(', ') || (error ? 'No lines marked' : 'No problems');
+  // An unchanged list keeps its focus and the pages that were opened.
+  const key = JSON.stringify([title, problems]);
+  if (key !== shownProblems) fill(byId('problems'), [el('h2', title), list(problems, problemRow)]);
+  shownProblems = key;
+  const winner = trace?.route?.at;
+  editor.mark(winner ? [...problems, { ...winner, level: 'good' }] : problems);
+}
+
+for (const [label, examples] of Map.groupBy(setup.examples, (example) => example.group)) {
+  const options = examples.map((example) => new Option(example.title, String(setup.examples.indexOf(example))));
+  menu.append(Object.assign(el('optgroup', ...options), { label }));
+}
+menu.onchange = () => navigate({ ...setup.examples[Number(menu.value)].state, view });
+for (const control of controls) control.oninput = changed;
+byId('toggle-options').onclick = () => showOptions(byId('options').hidden);
+byId('share').onclick = share;
+byId('add-file').onclick = () => {
+  editor.addFile();
+  changed();
+};
+byId('close-file').onclick = () => navigate({ ...currentState(), files: editor.files.toSpliced(editor.selected, 1) });
+onAction('reveal', (at) => editor.reveal(at));
+onAction('copy', (text) => copy(text, 'The HTTPRoutes were copied.'));
+onAction('request', ({ method, url, headers }) => {
+  setControls({ ...currentState(), method, url, headers });
+  changed();
+});
+addEventListener('popstate', restore);
+await restore();

@@ -1,0 +1,122 @@
+// The JSON that the page exchanges with package play, for the JSDoc comments.
+// Only the type checker reads this file.
+
+interface Setup {
+  wasm: boolean;
+  maxQuery: number;
+  options: Partial<State>;
+  examples: { group: string; title: string; state: State }[];
+}
+
+/** A play.Query. Its other keys are the names of the form's controls. */
+interface State {
+  files: SourceFile[];
+  view?: string;
+  headers?: string;
+  [field: string]: unknown;
+}
+
+interface SourceFile { name: string; text: string }
+interface TypedRequest { method?: string; url: string; headers?: string }
+interface Position { file: string; line?: number }
+interface HeaderOp { op: string; name: string; value?: string }
+interface Route { pattern: string; priority?: number; source: string; at?: Position }
+interface Candidate extends Route { code: string; detail?: string }
+
+interface Reply {
+  error?: string;
+  diagnostics?: Diagnostic[];
+  mesh?: boolean;
+  trace?: Trace;
+  rewrite?: Rewrite;
+  suggestions?: TypedRequest[];
+  migration?: Migration;
+  migrated?: Trace;
+}
+
+interface Diagnostic extends Position {
+  level: 'error' | 'warning' | 'note';
+  code: string;
+  key?: string;
+  detail: string;
+  related?: string[];
+}
+
+interface Rewrite { url: string; refused?: string; changed?: string[]; steps?: Step[] }
+
+interface Trace {
+  url: string;
+  cleaned?: string;
+  net_http_refuses?: string;
+  claims?: { object: string; rewriter?: string }[];
+  lookups?: { listener?: string; url: string; candidates?: Candidate[] }[];
+  route?: Route;
+  steps?: Step[];
+  redirect?: { how: string; steps?: Step[]; status?: number };
+  backends?: Backend[];
+  request_headers?: HeaderOp[];
+  response_headers?: HeaderOp[];
+  settings?: { Name: string; Text: string }[];
+  status?: number;
+  location?: string;
+  cause?: string;
+  hint?: string;
+  visibility?: Visibility[];
+}
+
+interface Step {
+  hook: string;
+  action?: string;
+  code: string;
+  before: string;
+  after: string;
+  error?: string;
+  origin?: string;
+  at?: Position;
+}
+
+interface Backend {
+  name: string;
+  percent: number;
+  weight: number;
+  upstream?: string;
+  protocol?: string;
+  forwarded?: string;
+  steps?: Step[];
+  status?: number;
+  error?: string;
+  request_headers?: HeaderOp[];
+  response_headers?: HeaderOp[];
+}
+
+interface Visibility {
+  host: string;
+  client: string;
+  visible: boolean;
+  reason: string;
+  entry?: string;
+  level?: string;
+  policy?: string;
+}
+
+interface Migration {
+  output: string;
+  requests: number;
+  differences?: { request: TypedRequest; what: string; was: string; now: string; at?: Position }[];
+  review?: string[];
+  findings?: Diagnostic[];
+}
+
+/** The content of an element. Strings become text, and falsy values are skipped. */
+type Child = Node | string | false | undefined;
+
+/** What a click in a result asks the page to do, with its argument. */
+interface Actions { reveal: Position; request: TypedRequest; copy: string }
+
+// Globals from wasm_exec.js, the engine, and browsers that have Trusted Types.
+declare class Go {
+  importObject: WebAssembly.Imports;
+  run(instance: WebAssembly.Instance): Promise<void>;
+}
+declare function readdressAnswer(query: string): string | undefined;
+declare var trustedTypes: { createPolicy<T>(name: string, rules: T): T } | undefined;
