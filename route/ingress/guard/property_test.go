@@ -77,6 +77,18 @@ func randomWorld(rnd *rand.Rand) (r *rig, list []*ingress.Ingress) {
 	return r, list
 }
 
+// promote returns the named canary, if there is one, as an ordinary Ingress for all hosts.
+func promote(list []*ingress.Ingress, name string) []*ingress.Ingress {
+	for _, in := range list {
+		if in.Name == name && in.Annotations[prefix+"canary"] != "" {
+			main := newIngress(name, "nginx", with(in.Annotations, values{prefix + "canary": "", prefix + "canary-weight": ""}))
+			main.Rules = []ingress.Rule{{Paths: in.Rules[0].Paths}}
+			return []*ingress.Ingress{main}
+		}
+	}
+	return nil
+}
+
 // The dialects alone are the reference: they close every guarded path. An outsider
 // must get no further when this package opens some of those paths.
 func TestOpensNothingToOutsiders(t *testing.T) {
@@ -100,8 +112,12 @@ func TestOpensNothingToOutsiders(t *testing.T) {
 			for _, path := range []string{"/", "/a", "/a/%C3%BC", acme} {
 				url := "http://" + host + path
 				closed := reference.get(outsider, url).Code == 500
-				if r.get(outsider, url); r.backend() != "" {
-					require.Equal(t, reference.backend(), r.backend(), "%s in %s", url, world)
+				if r.get(outsider, url); r.backend() != "" && r.backend() != reference.backend() {
+					// The dialect drops a guarded canary even from a path that needs no
+					// login. It may share such a path if it would be open on its own.
+					require.NotEmpty(t, reference.backend(), "%s in %s", url, world)
+					alone := new(rig).use(&guard.Result{Result: *d.Dispatch(promote(list, r.backend()), r.cluster)})
+					require.Equal(t, 200, alone.get(outsider, url).Code, "%s in %s", url, world)
 				}
 				if closed && r.get(insider, url, "Authorization", ann, "Cookie", "session=ann").Code == 200 {
 					opened++
