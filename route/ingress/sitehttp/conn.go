@@ -66,6 +66,11 @@ func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeo
 	return cmp.Or(c.err, err)
 }
 
+func isQuiet(fd uintptr) bool {
+	quiet, _ := probe(fd)
+	return quiet
+}
+
 func deadline(timeout time.Duration) time.Time {
 	if timeout <= 0 {
 		return time.Time{}

@@ -18,6 +18,7 @@ var (
 	errNoEndpoint = errors.New("sitehttp: the backend has no ready endpoints")
 	errTimeout    = fmt.Errorf("sitehttp: the upstream took too long: %w", os.ErrDeadlineExceeded)
 	errBody       = errors.New("sitehttp: the request body is malformed or incomplete")
+	errMethod     = errors.New("sitehttp: the request method is not a token")
 	errClientLeft = errors.New("sitehttp: the client closed the connection")
 )
 
@@ -81,7 +82,7 @@ var errorTexts = map[int]string{
 // backends.
 func plainErrorPage(w http.ResponseWriter, _ *http.Request, status int, err error) {
 	text := errorTexts[status]
-	if errors.Is(err, rewrite.ErrRefused) {
+	if errors.Is(err, rewrite.ErrRefused) || err == errMethod {
 		text = err.Error()
 	}
 	http.Error(w, text, status)

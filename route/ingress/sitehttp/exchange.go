@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/net/http/httpguts"
+
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -88,6 +90,9 @@ func (x *exchange) decide(c *config) {
 	x.peer = x.h.peerOf(x.r)
 	x.rec.Client.Addr = x.peer.client
 	u, err := rewritehttp.URL(x.r)
+	if x.r.ProtoMajor > 1 && !httpguts.ValidHeaderFieldName(x.r.Method) {
+		err = errMethod // only the HTTP/1 server validates it
+	}
 	if err != nil {
 		x.decision = site.Decision{Status: http.StatusBadRequest, Err: err}
 		return

@@ -114,6 +114,10 @@ func (x *exchange) send(ctx context.Context) outcome {
 // cause returns the reason behind an error on the backend's connection, which is
 // closed when the client's body fails or the time is up.
 func (x *exchange) cause(ctx context.Context, err error) error {
+	if x.upload != nil && !x.upload.complete.Load() && x.r.ProtoMajor == 1 && x.clientLeft() {
+		// The server cancels the request before the failed read of its body returns.
+		return cmp.Or(x.upload.failure(), errBody)
+	}
 	return cmp.Or(x.upload.failure(), context.Cause(ctx), err)
 }
 
@@ -127,6 +131,8 @@ func (x *exchange) wantsRetry(o outcome) bool {
 		return false
 	case !o.sent:
 		return o.unreachable
+	case o.unreachable && x.isSafe(): // the backend closed an idle connection, and is gone
+		return true
 	case !policy.NonIdempotent && !isIdempotent(x.r.Method):
 		return false
 	case o.err == nil:

@@ -58,7 +58,9 @@ type Options struct {
 	TLSConfig func(b *ingress.Backend) (*tls.Config, error)
 	// Transport, if set, sends every request. It then takes the place of MaxConnAge,
 	// DialContext and TLSConfig, and of each backend's Protocol, SNI and CASecret.
-	// An [http.Transport] should have DisableCompression set.
+	// An [http.Transport] should have DisableCompression set. It may take surplus
+	// bytes after a response for the next one, which the Handler's own connections
+	// are checked for.
 	Transport http.RoundTripper
 
 	// Middleware is called by New and Swap for each route, and may wrap next, which

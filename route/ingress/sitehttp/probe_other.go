@@ -5,4 +5,4 @@ package sitehttp
 // Without a way to check idle connections, all requests use http.Transport.
 const canProbe = false
 
-func isQuiet(uintptr) bool { return false }
+func probe(uintptr) (quiet bool, err error) { return false, nil }

@@ -6,9 +6,13 @@ import "syscall"
 
 const canProbe = true
 
-// isQuiet reports whether a socket is open and has nothing to read.
-func isQuiet(fd uintptr) bool {
+// probe reports whether a socket is open and has nothing to read. It consumes no
+// data, but a later read does not repeat its error.
+func probe(fd uintptr) (quiet bool, err error) {
 	var b [1]byte
-	_, err := syscall.Read(int(fd), b[:])
-	return err == syscall.EAGAIN
+	_, _, err = syscall.Recvfrom(int(fd), b[:], syscall.MSG_PEEK)
+	if err == syscall.EAGAIN {
+		return true, nil
+	}
+	return false, err
 }

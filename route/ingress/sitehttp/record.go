@@ -21,7 +21,8 @@ type Record struct {
 	Backend  *ingress.Backend // the last one chosen, or nil
 	Endpoint string           // of the last attempt
 
-	// Status is 499, as in nginx, if the client left before the response.
+	// Status is 499, as in nginx, if the client left before the response, but 400
+	// if it left an HTTP/1 body unfinished.
 	Status int
 	// BytesIn and BytesOut count the bodies, or the traffic after an upgrade.
 	BytesIn, BytesOut int64

@@ -29,10 +29,10 @@ type trip struct {
 	watchdog *time.Timer
 	body     io.ReadCloser
 
-	connecting, connected atomic.Bool
+	connecting, connected, stale atomic.Bool
 
 	mu sync.Mutex
-	x  *exchange // nil once RoundTrip has returned
+	x  *exchange // nil once RoundTrip has returned or is abandoned
 }
 
 // roundTrip sends any request that sendPlain does not.
@@ -43,6 +43,12 @@ func (x *exchange) roundTrip(ctx context.Context) outcome {
 	t.await(t.timeouts.Read) // not every RoundTripper reports its progress
 
 	res, err := t.send(x.transport(), x.outgoing(t))
+	if t.stale.Load() {
+		if err == nil {
+			res.Body.Close() // it is not the response to this request
+		}
+		return x.roundTrip(ctx)
+	}
 	if err != nil {
 		op, ok := errors.AsType[*net.OpError](err)
 		unreachable := t.connecting.Load() || ok && op.Op == "dial"
@@ -102,7 +108,10 @@ func (t *trip) trace() *httptrace.ClientTrace {
 			t.connecting.Store(true)
 			t.await(t.timeouts.Connect)
 		},
-		GotConn: func(httptrace.GotConnInfo) {
+		GotConn: func(info httptrace.GotConnInfo) {
+			if info.Reused && closeIfStale(info.Conn) {
+				t.abandon()
+			}
 			t.connected.Store(true)
 			t.connecting.Store(false)
 			t.await(t.timeouts.Read)
@@ -116,6 +125,18 @@ func (t *trip) trace() *httptrace.ClientTrace {
 			return t.x.inform(status, http.Header(header))
 		},
 	}
+}
+
+// abandon ends a trip that got a stale connection, before anything is sent.
+func (t *trip) abandon() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.x != nil {
+		t.x.upload.withdraw()
+		t.x = nil
+	}
+	t.stale.Store(true)
+	t.cancel(errStale)
 }
 
 // await gives the backend d for its next step, or unlimited time if d is not

@@ -72,7 +72,7 @@ func (ts *transports) get(key transportKey) *http.Transport {
 		return t.(*http.Transport)
 	}
 	t := &http.Transport{
-		DialContext:            ts.dial,
+		DialContext:            ts.dialWatched,
 		TLSClientConfig:        cmp.Or(key.tls.Clone(), new(tls.Config)),
 		TLSHandshakeTimeout:    time.Minute,
 		Protocols:              new(http.Protocols),
@@ -82,6 +82,9 @@ func (ts *transports) get(key transportKey) *http.Transport {
 		MaxResponseHeaderBytes: maxResponseHeader,
 	}
 	t.TLSClientConfig.ServerName, t.TLSClientConfig.NextProtos = key.serverName, nil
+	if key.http2 {
+		t.DialContext = ts.dial
+	}
 	t.Protocols.SetHTTP1(!key.http2)
 	t.Protocols.SetHTTP2(key.http2)
 	t.Protocols.SetUnencryptedHTTP2(key.http2)
@@ -100,6 +103,14 @@ func (ts *transports) dial(ctx context.Context, network, addr string) (net.Conn,
 	ctx, cancel := withTimeout(ctx, timeout)
 	defer cancel()
 	return ts.opts.DialContext(ctx, network, addr)
+}
+
+func (ts *transports) dialWatched(ctx context.Context, network, addr string) (net.Conn, error) {
+	socket, err := ts.dial(ctx, network, addr)
+	if err != nil {
+		return nil, err
+	}
+	return watch(socket), nil
 }
 
 func (ts *transports) closeIdle() {
