@@ -1,0 +1,198 @@
+package sitehttp_test
+
+// This file tests HTTP/2 and TLS, on both sides of the proxy. The module in
+// internal/grpctest has the tests with a real gRPC client and server.
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// certificate returns httptest's certificate, which is valid for example.com and
+// 127.0.0.1, and a configuration that trusts it.
+func (t *rig) certificate() (certificate []tls.Certificate, trust *tls.Config) {
+	s := httptest.NewTLSServer(nil)
+	defer s.Close()
+	trust = &tls.Config{RootCAs: x509.NewCertPool()}
+	trust.RootCAs.AddCert(s.Certificate())
+	return s.TLS.Certificates, trust
+}
+
+func (t *rig) tlsServer(s *http.Server) (addr string, trust *tls.Config) {
+	certificate, trust := t.certificate()
+	s.TLSConfig, s.ErrorLog = &tls.Config{Certificates: certificate}, log.New(io.Discard, "", 0)
+	l := t.listen()
+	go s.ServeTLS(l, "", "")
+	t.Cleanup(func() { s.Close() })
+	return l.Addr().String(), trust
+}
+
+func TestHTTP2Clients(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		addr, seen := t.recorder(response(200, chunked, "Connection: keep-alive") + chunk("hello") + head("0", "A: 1"))
+		p := t.proxyTo(addr)
+		tlsAddr, trust := t.tlsServer(sitehttp.NewServer(p))
+		secure := t.newTransport()
+		secure.TLSClientConfig, secure.ForceAttemptHTTP2 = trust, true
+
+		for _, via := range []struct {
+			scheme, addr, port string
+			client             *http.Transport
+		}{{"http", p.addr, "80", t.newH2CTransport()}, {"https", tlsAddr, "443", secure}} {
+			for _, tt := range []struct {
+				method  string
+				body    io.Reader
+				trailer http.Header
+				want    message
+			}{
+				{"GET", nil, nil, message{"Content-Length": "", "Transfer-Encoding": ""}},
+				{"POST", strings.NewReader("abc"), nil, message{"Content-Length": "3", "body": "abc"}},
+				{"POST", io.MultiReader(strings.NewReader("abc")), nil, message{"Transfer-Encoding": "chunked", "body": "abc"}},
+				{"POST", strings.NewReader("abc"), http.Header{"X-Sum": {"6"}}, message{"body": "abc", "trailer X-Sum": "6"}},
+			} {
+				r := p.newRequest(tt.method, tt.body)
+				r.URL.Scheme, r.URL.Host, r.Trailer = via.scheme, via.addr, tt.trailer
+				r.Header.Set("Cookie", "a=1; b=2")
+				res := t.roundTrip(via.client, r)
+				assert.Equal(t, "HTTP/2.0", res.Proto)
+				assert.Equal(t, "hello", t.readAll(res.Body))
+				assert.Equal(t, "1", res.Trailer.Get("A"))
+
+				got := receive(t, seen)
+				t.expect(got, tt.want)
+				t.expect(got, message{"target": "/v2/x", "Cookie": "a=1; b=2", "X-Forwarded-Proto": via.scheme, "X-Forwarded-Port": via.port})
+			}
+		}
+	})
+}
+
+// The HTTP/2 server accepts text that would change the meaning of an HTTP/1 head.
+func TestRequestLineFromHTTP2(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		addr, seen := t.recorder(ok(""))
+		p := t.proxyTo(addr)
+		r := httptest.NewRequest("GET", "http://site.test/api/x", nil)
+		r.Method, r.ProtoMajor, r.ProtoMinor = "GET /admin", 2, 0
+		w := httptest.NewRecorder()
+		p.ServeHTTP(w, r)
+		assert.Equal(t, 400, w.Code)
+
+		r = p.newRequest("GET", nil)
+		r.URL.RawQuery = "a HTTP/1.0"
+		t.roundTrip(t.newH2CTransport(), r)
+		t.expect(receive(t, seen), message{"target": "/v2/x?a%20HTTP/1.0"})
+	})
+}
+
+func TestH2CBackends(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		addr := t.server(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Trailer", "Grpc-Status")
+			fmt.Fprintln(w, r.Proto, r.Header.Get("Te"), t.readAll(r.Body))
+			w.Header().Set("Grpc-Status", "0")
+		})
+		opts := sitehttp.Options{Endpoints: endpoints(addr)}
+		if t.transport {
+			opts.Transport = t.newH2CTransport()
+		}
+		e := api(addr)
+		e.Backends[0].Protocol = ingress.HTTP2
+		const want = "HTTP/2.0 trailers abc\n"
+		for _, p := range []*proxy{t.proxy(opts, e), t.proxy(opts, t.annotated("backend-protocol", "GRPC")...)} {
+			t.expect(p.do(upload("POST", "abc", "TE: trailers")), message{"body": want, "trailer Grpc-Status": "0"})
+
+			r := p.newRequest("POST", strings.NewReader("abc"))
+			r.Header.Set("Te", "trailers")
+			res := t.roundTrip(t.newH2CTransport(), r)
+			assert.Equal(t, want, t.readAll(res.Body))
+			assert.Equal(t, "0", res.Trailer.Get("Grpc-Status"))
+		}
+	})
+}
+
+func TestGRPCWithoutProtocol(t *testing.T) {
+	rig := newRig(t)
+	p := rig.proxyTo(rig.server(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Proto) }))
+	for contentType, want := range map[string]string{"application/grpc+proto": "HTTP/2.0", "application/grpc-web": "HTTP/1.1"} {
+		r := p.newRequest("POST", nil)
+		r.Header.Set("Content-Type", contentType)
+		assert.Equal(t, want, rig.readAll(rig.roundTrip(rig.newH2CTransport(), r).Body))
+	}
+}
+
+func TestTLSBackends(t *testing.T) {
+	rig := newRig(t)
+	addr, trust := rig.tlsServer(&http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Proto", r.Proto)
+		w.Header().Set("Sni", r.TLS.ServerName)
+		w.Header().Set("Peer", r.RemoteAddr)
+	})})
+	secure := func(b ingress.Backend) ingress.Entry {
+		e := api()
+		b.Scheme, b.Weight = "https", 1
+		e.Backends = []ingress.Backend{b}
+		return e
+	}
+	secrets := map[string]*tls.Config{"ca": trust, "other-ca": {RootCAs: x509.NewCertPool()}, "named": {RootCAs: trust.RootCAs, ServerName: "example.com"}}
+	p := rig.proxy(sitehttp.Options{Endpoints: endpoints(addr), TLSConfig: func(b *ingress.Backend) (*tls.Config, error) {
+		if config := secrets[b.CASecret]; config != nil {
+			return config, nil
+		}
+		return nil, errors.New("no such Secret")
+	}})
+
+	// The rows share a proxy, because a connection that was verified for one backend
+	// must not serve another.
+	trusted := ingress.Backend{Upstream: "example.com:443", CASecret: "ca"}
+	for _, tt := range []struct {
+		name    string
+		backend ingress.Backend
+		request string
+		want    message
+	}{
+		{"name of the upstream", trusted, get(), message{"status": "200", "Sni": "example.com"}},
+		{"wrong CA", ingress.Backend{Upstream: "example.com:443", CASecret: "other-ca"}, get(), message{"status": "502"}},
+		{"SNI", ingress.Backend{Upstream: addr, CASecret: "ca", SNI: "example.com"}, get(), message{"status": "200", "Sni": "example.com"}},
+		{"name in the configuration", ingress.Backend{Upstream: addr, CASecret: "named"}, get(), message{"status": "200", "Sni": "example.com"}},
+		{"wrong SNI", ingress.Backend{Upstream: addr, CASecret: "ca", SNI: "other.test"}, get(), message{"status": "502"}},
+		{"missing Secret", ingress.Backend{Upstream: addr, CASecret: "missing"}, get(), message{"status": "500"}},
+		{"HTTP2", ingress.Backend{Upstream: addr, CASecret: "ca", Protocol: ingress.HTTP2}, get(), message{"Proto": "HTTP/2.0"}},
+		{"HTTP1", ingress.Backend{Upstream: addr, CASecret: "ca", Protocol: ingress.HTTP1}, get(), message{"Proto": "HTTP/1.1"}},
+		{"WebSocket", trusted, get(webSocket), message{"Proto": "HTTP/1.1"}},
+		{"another upgrade", trusted, get("Connection: Upgrade", "Upgrade: SPDY/3.1"), message{"Proto": "HTTP/1.1"}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			p.Swap(rig.site(secure(tt.backend)))
+			newRig(t).expect(p.do(tt.request), tt.want)
+		})
+	}
+	assert.Empty(t, trust.NextProtos, "the caller's configuration is unchanged")
+
+	w := p.dial()
+	rig.eventually("a connection survives a swap", func() bool {
+		peer := w.do(get())["Peer"]
+		p.Swap(rig.site(secure(trusted)))
+		return peer != "" && peer == w.do(get())["Peer"]
+	})
+
+	// Without TLSConfig the system's roots apply, and a CASecret cannot.
+	rig.expect(rig.proxy(sitehttp.Options{}, secure(ingress.Backend{Upstream: addr})).do(get()), message{"status": "502"})
+	rig.expect(rig.proxy(sitehttp.Options{}, secure(ingress.Backend{Upstream: addr, CASecret: "ca"})).do(get()), message{"status": "500"})
+
+	transport := rig.newTransport()
+	transport.TLSClientConfig = trust
+	rig.expect(rig.proxy(sitehttp.Options{Transport: transport}, secure(ingress.Backend{Upstream: addr})).do(get()), message{"status": "200"})
+}

@@ -1,0 +1,149 @@
+package sitehttp_test
+
+// This file tests what a client gets for each form of response.
+
+import (
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestResponses(t *testing.T) {
+	abc := chunk("a") + chunk("bc")
+	badGateway := message{"status": "502"}
+	tests := []struct {
+		name, request, response string
+		want                    message
+	}{
+		{"length", get(), ok("abc"), message{"status": "200", "Content-Length": "3", "body": "abc"}},
+		{"chunks", get(), response(200, chunked) + abc + lastChunk, message{"body": "abc"}},
+		{"length and chunks", get(), response(200, length(2), chunked) + abc + lastChunk, message{"body": "abc"}},
+		{"ended by closing", get(), head("HTTP/1.0 200 OK") + "abc", message{"proto": "HTTP/1.1", "body": "abc"}},
+		{"error of the backend", get(), response(503, length(3)) + "abc", message{"status": "503", "body": "abc"}},
+		{"unknown status", get(), response(599, length(0)), message{"status": "599"}},
+		{"HEAD", request("HEAD /api/x"), response(200, length(1000)), message{"status": "200", "Content-Length": "1000"}},
+		{"HEAD of unknown length", request("HEAD /api/x"), response(200, chunked), message{"status": "200", "Content-Length": ""}},
+		{"no content", get(), response(204), message{"status": "204", "Content-Type": "", "Content-Length": "", "Transfer-Encoding": ""}},
+		{"type is not guessed", get(), ok("<html>"), message{"Content-Type": ""}},
+		{"gzip", get(), ok("\x1f\x8b\x08", "Content-Encoding: gzip"), message{"Content-Encoding": "gzip", "body": "\x1f\x8b\x08"}},
+		{"headers", get(), ok("", "A: 2", "a: caf\xe9", "Date: today", "Server: s"), message{"A": "2 | caf\xe9", "Date": "today", "Server": "s"}},
+		{"header of 30 KB", get(), ok("", "A: "+kilobytes(30)), message{"A": kilobytes(30)}},
+		{
+			"hop-by-hop headers", get(), ok("", "Connection: a", "A: 1", "Keep-Alive: 5", "Proxy-Authenticate: Basic", "Upgrade: h2"),
+			message{"Connection": "", "A": "", "Keep-Alive": "", "Proxy-Authenticate": "", "Upgrade": ""},
+		},
+		{"Connection close", get(), ok("", "Connection: close"), message{"Connection": ""}},
+		{
+			"trailers", get(), response(200, chunked, "Trailer: A") + abc + head("0", "A: 1", "B: 2"),
+			message{"Trailer": "A", "A": "", "body": "abc", "trailer A": "1", "trailer B": "2"},
+		},
+		{"unannounced trailer without a body", get(), response(200, chunked) + head("0", "A: 1"), message{"trailer A": "1"}},
+		{"header and trailer of one name", get(), response(200, chunked, "A: 1", "Trailer: A") + abc + head("0", "A: 2"), message{"A": "1", "trailer A": "2"}},
+		{"early hints", get(), response(103, "Link: </a>") + response(103) + ok("abc"), message{"interim": "103 | 103", "Link": "", "body": "abc"}},
+		{"early hints in HTTP 1.0", head("GET /api/x HTTP/1.0", "Host: site.test"), response(103) + ok("abc"), message{"interim": "", "body": "abc"}},
+		{
+			"cookies", get(), response(204, "Set-Cookie: a=1; Path=/v2", "Set-Cookie: b=2; Path=/v2/b", "Set-Cookie: c=3"),
+			message{"Set-Cookie": "a=1; Path=/api | b=2; Path=/api/b | c=3"},
+		},
+		{"redirect", get(), response(302, length(0), "Location: /v2/a%2Fb"), message{"status": "302", "Location": "/api/a%2Fb"}},
+		{"redirect to another site", get(), response(302, length(0), "Location: http://other.test/v2"), message{"Location": "http://other.test/v2"}},
+
+		{"not HTTP", get(), "SSH-2.0-server\r\n", badGateway},
+		{"half a head", get(), "HTTP/1.1 200 OK\r\nA: 1\r\n", message{"status": "502", "A": ""}},
+		{"status below 100", get(), head("HTTP/1.1 099 Low", length(0)), badGateway},
+		{"unequal lengths", get(), response(200, length(3), length(2)) + "abc", badGateway},
+		{"unknown encoding", get(), response(200, "Transfer-Encoding: gzip") + "abc", badGateway},
+		{"unrequested upgrade", get(), response(101, webSocket), badGateway},
+		{"upgrade to another protocol", get(webSocket), response(101, "Connection: Upgrade", "Upgrade: h2c"), badGateway},
+	}
+	bothPaths(t, func(t *rig) {
+		for _, tt := range tests {
+			t.run(tt.name, func(t *rig) {
+				w := t.proxyTo(t.backend(closesAfter(tt.response)).addr).dial()
+				if got := w.do(tt.request); t.expect(got, tt.want) && got["proto"] == "HTTP/1.1" {
+					// No byte may follow the response.
+					t.expect(w.do(request("GET /other")), message{"status": "404"})
+				}
+			})
+		}
+	})
+}
+
+// A response that breaks off must not look complete, or gain the text of an error.
+func TestBrokenResponses(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		for name, text := range map[string]string{
+			"short body":      response(200, length(100)) + "aaa",
+			"short long body": response(200, length(1<<20)) + kilobytes(100),
+			"no last chunk":   response(200, chunked) + chunk("aaa"),
+			"half a chunk":    response(200, chunked) + "9\r\naaa",
+			"bad chunk size":  response(200, chunked) + chunk("aaa") + "zz\r\n" + lastChunk,
+		} {
+			t.run(name, func(t *rig) {
+				b := t.backend(closesAfter(text))
+				p := t.proxyTo(b.addr)
+				got := p.do(get())
+				t.expect(got, message{"end": "broken"})
+				assert.Empty(t, strings.Trim(got["body"], "a"))
+
+				rec := receive(t, p.records)
+				assert.Error(t, rec.Err)
+				assert.Equal(t, "http://site.test/api/x", rec.Client.URL.String())
+				assert.Equal(t, b.addr, rec.Endpoint)
+				assert.EqualValues(t, 1, b.requests.Load())
+			})
+		}
+		for name, request := range map[string]string{"GET": get(), "upload": post(chunked) + lastChunk} {
+			t.run("reset of a response without a length to "+name, func(t *rig) {
+				_, client, upstream := t.begin(request)
+				_, body, _ := strings.Cut(request, "\r\n\r\n")
+				t.arrives(upstream.in, body)
+				upstream.send(response(200) + "aaa")
+				got := client.readHead()
+				upstream.Conn.(*net.TCPConn).SetLinger(0)
+				upstream.Close()
+				t.expect(client.readBody(got), message{"end": "broken"})
+			})
+		}
+	})
+}
+
+func TestEndlessResponseHeads(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		for _, tt := range []struct{ name, first, repeated string }{
+			{"one line", "HTTP/1.1 200 OK\r\nA: ", kilobytes(4)},
+			{"many lines", "HTTP/1.1 200 OK\r\n", "A: " + kilobytes(4) + "\r\n"},
+			{"interim responses", "", response(103, "A: "+kilobytes(4))},
+		} {
+			t.run(tt.name, func(t *rig) {
+				b := t.backend(func(w *wire, _ message) {
+					w.send(tt.first)
+					for range 4096 { // more than http.Transport's default limit of 10 MB
+						w.send(tt.repeated)
+					}
+				})
+				t.expect(t.proxyTo(b.addr).do(get()), message{"status": "502"})
+			})
+		}
+	})
+}
+
+func TestRangesAndConditions(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		w := t.proxyTo(t.server(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Etag", `"1"`)
+			http.ServeContent(w, r, "", time.Time{}, strings.NewReader("0123456789"))
+		})).dial()
+		t.expect(w.do(get(`If-None-Match: "1"`)), message{"status": "304", "Etag": `"1"`})
+		t.expect(w.do(get("Range: bytes=2-4")), message{"status": "206", "Content-Range": "bytes 2-4/10", "body": "234"})
+
+		got := w.do(get("Range: bytes=0-1,8-"))
+		t.expect(got, message{"status": "206"})
+		assert.Contains(t, got["Content-Type"], "multipart/byteranges")
+		assert.Regexp(t, `(?s)\r\n01\r\n.*\r\n89\r\n`, got["body"])
+	})
+}

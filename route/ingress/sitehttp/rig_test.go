@@ -1,0 +1,403 @@
+package sitehttp_test
+
+// This file starts the proxies and backends of the tests.
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// A rig is a test with a network. What it starts ends with the test.
+type rig struct {
+	*testing.T
+	transport bool          // whether proxies get Options.Transport
+	patience  time.Duration // how long to wait before the test fails
+	pipes     *sync.Map     // listeners by address, or nil to use sockets
+}
+
+// newRig returns a rig on loopback sockets. It gives up before the proxy's default
+// timeouts expire, so that they cannot make a test pass.
+func newRig(t *testing.T) *rig { return &rig{T: t, patience: 45 * time.Second} }
+
+// bothPaths runs a test with the handler's own connections to backends, and again
+// with an http.Transport in their place.
+func bothPaths(t *testing.T, test func(t *rig)) {
+	for _, path := range []string{"default", "transport"} {
+		newRig(t).run(path, func(t *rig) {
+			t.transport = path == "transport"
+			test(t)
+		})
+	}
+}
+
+func (t *rig) run(name string, test func(t *rig)) {
+	t.Run(name, func(sub *testing.T) { test(&rig{T: sub, transport: t.transport, patience: t.patience}) })
+}
+
+// simulate runs a subtest with a fake clock and an in-memory network, in which
+// durations are exact and take no time. Without sockets, only a proxy's first plain
+// request bypasses http.Transport.
+func (t *rig) simulate(name string, test func(t *rig)) {
+	t.Run(name, func(sub *testing.T) {
+		synctest.Test(sub, func(sub *testing.T) {
+			sub.Cleanup(func() { time.Sleep(24 * time.Hour) }) // lets sleeping backends end
+			test(&rig{T: sub, transport: t.transport, patience: 24 * time.Hour, pipes: new(sync.Map)})
+		})
+	})
+}
+
+// expect checks the keys of got that want has, where "" stands for an absent key.
+// The message must be complete unless want says otherwise.
+func (t *rig) expect(got, want message) bool {
+	t.Helper()
+	matches := got["end"] == want["end"]
+	for key, value := range want {
+		matches = matches && got[key] == value
+	}
+	if !matches {
+		t.Errorf("\n got %.200q\nwant %.200q", got, want)
+	}
+	return matches
+}
+
+func receive[T any](t *rig, c <-chan T) (v T) {
+	t.Helper()
+	select {
+	case v = <-c:
+	case <-time.After(t.patience):
+		t.Fatalf("timed out waiting for a %T", v)
+	}
+	return v
+}
+
+func (t *rig) eventually(what string, holds func() bool) {
+	t.Helper()
+	require.Eventually(t, holds, t.patience, time.Millisecond, what)
+}
+
+// scaled returns n, or a tenth of it with -short.
+func scaled(n int) int {
+	if testing.Short() {
+		return n / 10
+	}
+	return n
+}
+
+func (t *rig) listen() net.Listener {
+	if t.pipes != nil {
+		l := &pipeListener{port: int(pipePorts.Add(1)%60000 + 1), conns: make(chan net.Conn)}
+		l.ctx, l.cancel = context.WithCancel(t.Context())
+		t.pipes.Store(l.Addr().String(), l)
+		return l
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { l.Close() })
+	return l
+}
+
+func (t *rig) dialContext(ctx context.Context, network, addr string) (net.Conn, error) {
+	if t.pipes == nil {
+		return new(net.Dialer).DialContext(ctx, network, addr)
+	}
+	if l, ok := t.pipes.Load(addr); ok {
+		return l.(*pipeListener).dial()
+	}
+	return nil, errRefused
+}
+
+func (t *rig) dial(addr string) *wire {
+	c, err := t.dialContext(t.Context(), "tcp", addr)
+	require.NoError(t, err)
+	return t.adopt(c)
+}
+
+func (t *rig) adopt(c net.Conn) *wire {
+	c.SetDeadline(time.Now().Add(t.patience))
+	context.AfterFunc(t.Context(), func() {
+		if tcp, ok := c.(*net.TCPConn); ok {
+			tcp.SetLinger(0) // frees the port at once, or fuzzing would use them all
+		}
+		c.Close()
+	})
+	return newWire(c)
+}
+
+// down returns an address that refuses connections. One connection stays open, so
+// that no other program is given the port.
+func (t *rig) down() string {
+	l := t.listen()
+	defer l.Close()
+	if t.pipes == nil {
+		t.dial(l.Addr().String())
+		c, err := l.Accept()
+		require.NoError(t, err)
+		t.adopt(c)
+	}
+	return l.Addr().String()
+}
+
+var (
+	errRefused = &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
+	pipePorts  atomic.Int64
+)
+
+type pipeListener struct {
+	port   int
+	conns  chan net.Conn
+	ctx    context.Context
+	cancel func()
+}
+
+func (l *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: l.port} }
+func (l *pipeListener) Close() error   { l.cancel(); return nil }
+
+func (l *pipeListener) Accept() (net.Conn, error) {
+	select {
+	case c := <-l.conns:
+		return c, nil
+	case <-l.ctx.Done():
+		return nil, net.ErrClosed
+	}
+}
+
+func (l *pipeListener) dial() (net.Conn, error) {
+	client, server := net.Pipe()
+	select {
+	case l.conns <- server:
+		return client, nil
+	case <-l.ctx.Done():
+		return nil, errRefused
+	}
+}
+
+// A backend is a mock HTTP/1 server.
+type backend struct {
+	addr                  string
+	conns, open, requests atomic.Int32
+}
+
+// A behavior is what a backend does once it has read the head of a request. The
+// connection stays open unless the behavior closes it.
+type behavior func(w *wire, r message)
+
+func (t *rig) backend(behave behavior) *backend { return t.backendOn(t.listen(), behave) }
+
+func (t *rig) backendOn(l net.Listener, behave behavior) *backend {
+	b := &backend{addr: l.Addr().String()}
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			b.conns.Add(1)
+			b.open.Add(1)
+			go func() {
+				defer b.open.Add(-1)
+				defer c.Close()
+				w := t.adopt(c)
+				w.SetDeadline(time.Time{})
+				for r := w.readHead(); r["end"] == ""; r = w.readHead() {
+					b.requests.Add(1)
+					behave(w, r)
+				}
+			}()
+		}
+	}()
+	return b
+}
+
+func replies(text string) behavior {
+	return func(w *wire, r message) { w.readBody(r); w.send(text) }
+}
+
+func closesAfter(text string) behavior {
+	return func(w *wire, r message) { replies(text)(w, r); w.Close() }
+}
+
+func hangsUp(w *wire, r message)     { w.readBody(r); w.Close() }
+func staysSilent(w *wire, _ message) { w.rest() }
+
+// echoes responds with the X-Id header and the body, or echoes a WebSocket's bytes.
+func echoes(w *wire, r message) {
+	if r["Upgrade"] != "" {
+		w.send(response(101, webSocket))
+		io.Copy(w, w.in)
+	} else if w.readBody(r)["end"] == "" {
+		w.send(ok(r["X-Id"] + r["body"]))
+	}
+}
+
+// inTurn uses one behavior for each request, and the last for all further ones.
+func inTurn(behaviors ...behavior) behavior {
+	var n atomic.Int32
+	return func(w *wire, r message) { behaviors[min(int(n.Add(1)), len(behaviors))-1](w, r) }
+}
+
+// named starts a backend that responds with its name, and returns its address.
+func (t *rig) named(name string) string { return t.backend(replies(ok(name))).addr }
+
+// recorder starts a backend that reports the complete requests it gets.
+func (t *rig) recorder(reply string) (addr string, seen <-chan message) {
+	requests := make(chan message, 16)
+	return t.backend(func(w *wire, r message) {
+		if w.readBody(r)["end"] == "" {
+			requests <- r
+			w.send(reply)
+		}
+	}).addr, requests
+}
+
+// server starts a backend on net/http that speaks HTTP/1 and h2c.
+func (t *rig) server(h http.HandlerFunc) string {
+	s := &http.Server{Handler: h, Protocols: new(http.Protocols)}
+	s.Protocols.SetHTTP1(true)
+	s.Protocols.SetUnencryptedHTTP2(true)
+	return t.serve(s)
+}
+
+func (t *rig) serve(s *http.Server) string {
+	l := t.listen()
+	go s.Serve(l)
+	t.Cleanup(func() { s.Close() })
+	return l.Addr().String()
+}
+
+// api returns a route from site.test/api to /v2 on backends of equal weight.
+func api(upstreams ...string) ingress.Entry {
+	e := ingress.Entry{
+		Source:  ingress.Source{Kind: "Ingress", Namespace: "shop", Name: "api"},
+		Pattern: route.Pattern{Host: "site.test", Path: "/api"},
+		Rules:   []rewrite.Rule{{Action: rewrite.ReplacePathPrefix("/api", "/v2")}},
+	}
+	for i, upstream := range upstreams {
+		service := ingress.Service{Namespace: "shop", Name: fmt.Sprint("api-", i), Port: 80}
+		e.Backends = append(e.Backends, ingress.Backend{Service: service, Upstream: upstream, Weight: 1})
+	}
+	return e
+}
+
+func (t *rig) site(entries ...ingress.Entry) *site.Site {
+	s, problems := site.New(entries, nil)
+	require.Empty(t, problems)
+	return s
+}
+
+// endpoints returns an Options.Endpoints that is the same for all backends.
+func endpoints(addrs ...string) func(*ingress.Backend) []string {
+	return func(*ingress.Backend) []string { return addrs }
+}
+
+// A proxy is a Handler that is being served.
+type proxy struct {
+	*sitehttp.Handler
+	t       *rig
+	server  *http.Server
+	addr    string
+	records chan sitehttp.Record // of the first requests, unless Options.Done is set
+}
+
+func (t *rig) proxy(opts sitehttp.Options, entries ...ingress.Entry) *proxy {
+	p := &proxy{t: t, records: make(chan sitehttp.Record, 16)}
+	if opts.Done == nil {
+		opts.Done = func(_ *http.Request, rec sitehttp.Record) {
+			select {
+			case p.records <- rec:
+			default:
+			}
+		}
+	}
+	if opts.DialContext == nil && t.pipes != nil {
+		opts.DialContext = t.dialContext
+	}
+	if opts.Transport == nil && t.transport {
+		transport := t.newTransport()
+		transport.DialContext = opts.DialContext
+		opts.Transport = transport
+	}
+	p.Handler = sitehttp.New(t.site(entries...), &opts)
+	p.server = sitehttp.NewServer(p.Handler)
+	p.addr = t.serve(p.server)
+	t.Cleanup(func() { p.Drain(t.Context(), p.server) })
+	return p
+}
+
+// proxyTo starts a proxy with default options for the api route.
+func (t *rig) proxyTo(upstreams ...string) *proxy {
+	return t.proxy(sitehttp.Options{}, api(upstreams...))
+}
+
+func (t *rig) newTransport() *http.Transport {
+	transport := &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: 1024, ExpectContinueTimeout: t.patience}
+	t.Cleanup(transport.CloseIdleConnections)
+	return transport
+}
+
+func (t *rig) newH2CTransport() *http.Transport {
+	transport := t.newTransport()
+	transport.Protocols = new(http.Protocols)
+	transport.Protocols.SetUnencryptedHTTP2(true)
+	return transport
+}
+
+func (p *proxy) dial() *wire { return p.t.dial(p.addr) }
+
+// do sends a request on a new connection.
+func (p *proxy) do(request string) message {
+	w := p.dial()
+	defer w.Close()
+	return w.do(request)
+}
+
+// tally sends a request n times. It counts 200s by body and the rest by status.
+func (p *proxy) tally(n int, request string) map[string]int {
+	counts := map[string]int{}
+	for range n {
+		if m := p.do(request); assert.Empty(p.t, m["end"]) && m["status"] == "200" {
+			counts[m["body"]]++
+		} else {
+			counts[m["status"]]++
+		}
+	}
+	return counts
+}
+
+// newRequest returns a request for the api route, for a net/http client.
+func (p *proxy) newRequest(method string, body io.Reader) *http.Request {
+	ctx, cancel := context.WithTimeout(p.t.Context(), p.t.patience)
+	p.t.Cleanup(cancel)
+	r, err := http.NewRequestWithContext(ctx, method, "http://"+p.addr+"/api/x", body)
+	require.NoError(p.t, err)
+	r.Host = "site.test"
+	return r
+}
+
+func (t *rig) roundTrip(transport http.RoundTripper, r *http.Request) *http.Response {
+	t.Helper()
+	res, err := transport.RoundTrip(r)
+	require.NoError(t, err)
+	t.Cleanup(func() { res.Body.Close() })
+	return res
+}
+
+func (t *rig) readAll(r io.Reader) string {
+	t.Helper()
+	data, err := io.ReadAll(r)
+	assert.NoError(t, err)
+	return string(data)
+}
