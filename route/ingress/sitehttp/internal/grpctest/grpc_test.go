@@ -1,0 +1,171 @@
+// Package grpctest puts sitehttp between a real gRPC client and server. It is a
+// module of its own, so that the library does not depend on gRPC.
+package grpctest
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+const method = "/test.Service/Call"
+
+type payload = wrapperspb.BytesValue
+
+// A client calls the server through the proxy.
+type client struct {
+	*grpc.ClientConn
+	ctx    context.Context
+	server *grpc.Server
+}
+
+// bothPaths runs test against a server whose every method is serve: with default
+// options, and with an http.Transport.
+func bothPaths(t *testing.T, serve func(grpc.ServerStream) error, test func(*testing.T, client)) {
+	h2c := &http.Transport{Protocols: new(http.Protocols)}
+	h2c.Protocols.SetUnencryptedHTTP2(true)
+	for name, opts := range map[string]*sitehttp.Options{"default": nil, "transport": {Transport: h2c}} {
+		t.Run(name, func(t *testing.T) {
+			server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, s grpc.ServerStream) error { return serve(s) }))
+			defer server.Stop()
+			backend := ingress.Backend{Upstream: start(t, server.Serve), Protocol: ingress.GRPC, Weight: 1}
+			s, problems := site.New([]ingress.Entry{{Backends: []ingress.Backend{backend}}}, nil)
+			require.Empty(t, problems)
+			proxy := sitehttp.NewServer(sitehttp.New(s, opts))
+			defer proxy.Close()
+
+			conn, err := grpc.NewClient("passthrough:///"+start(t, proxy.Serve), grpc.WithTransportCredentials(insecure.NewCredentials()))
+			require.NoError(t, err)
+			defer conn.Close()
+			ctx, cancel := context.WithTimeout(t.Context(), 45*time.Second)
+			defer cancel()
+			test(t, client{conn, ctx, server})
+		})
+	}
+}
+
+func start(t *testing.T, serve func(net.Listener) error) (addr string) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	go serve(l)
+	return l.Addr().String()
+}
+
+func (c client) stream(t *testing.T) grpc.ClientStream {
+	s, err := c.NewStream(c.ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, method)
+	require.NoError(t, err)
+	return s
+}
+
+// echo returns each message, and the metadata id-bin as a header and a trailer.
+func echo(s grpc.ServerStream) error {
+	id := metadata.MD{"id-bin": metadata.ValueFromIncomingContext(s.Context(), "id-bin")}
+	s.SetTrailer(id)
+	err := s.SendHeader(id)
+	for err == nil {
+		var m payload
+		if err = s.RecvMsg(&m); err == nil {
+			err = s.SendMsg(&m)
+		}
+	}
+	if err == io.EOF {
+		return nil
+	}
+	return err
+}
+
+func ping(t *testing.T, s grpc.ClientStream, text string) {
+	t.Helper()
+	var got payload
+	require.NoError(t, s.SendMsg(&payload{Value: []byte(text)}))
+	require.NoError(t, s.RecvMsg(&got))
+	assert.Equal(t, text, string(got.Value))
+}
+
+func TestUnary(t *testing.T) {
+	bothPaths(t, echo, func(t *testing.T, c client) {
+		ctx := metadata.AppendToOutgoingContext(c.ctx, "id-bin", "\x00\xff")
+		for _, size := range []int{0, 10, 3 << 20} {
+			var got payload
+			var header, trailer metadata.MD
+			sent := bytes.Repeat([]byte{'a'}, size)
+			require.NoError(t, c.Invoke(ctx, method, &payload{Value: sent}, &got, grpc.Header(&header), grpc.Trailer(&trailer)))
+			assert.True(t, bytes.Equal(sent, got.Value), "message of %d bytes", size)
+			assert.Equal(t, []string{"\x00\xff"}, header["id-bin"])
+			assert.Equal(t, []string{"\x00\xff"}, trailer["id-bin"])
+		}
+	})
+}
+
+func TestStreamingBothWays(t *testing.T) {
+	bothPaths(t, echo, func(t *testing.T, c client) {
+		s := c.stream(t)
+		header, _ := s.Header()
+		require.NotNil(t, header, "headers arrive before any message is sent")
+		for _, text := range []string{"one", "two", "three"} {
+			ping(t, s, text)
+		}
+		require.NoError(t, s.CloseSend())
+		assert.Equal(t, io.EOF, s.RecvMsg(new(payload)))
+	})
+}
+
+func TestErrorStatus(t *testing.T) {
+	refusal := status.Error(codes.FailedPrecondition, "the café is 100% closed")
+	for name, serve := range map[string]func(grpc.ServerStream) error{
+		"trailers only": func(grpc.ServerStream) error { return refusal },
+		"after headers": func(s grpc.ServerStream) error { s.SendHeader(nil); return refusal },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bothPaths(t, serve, func(t *testing.T, c client) {
+				for range 50 { // the response races with the request's body
+					require.ErrorIs(t, c.Invoke(c.ctx, method, new(payload), new(payload)), refusal)
+					require.ErrorIs(t, c.stream(t).RecvMsg(new(payload)), refusal)
+				}
+			})
+		})
+	}
+}
+
+func TestCancellation(t *testing.T) {
+	contexts := make(chan context.Context, 2)
+	serve := func(s grpc.ServerStream) error { contexts <- s.Context(); return echo(s) }
+	bothPaths(t, serve, func(t *testing.T, c client) {
+		var cancel func()
+		c.ctx, cancel = context.WithCancel(c.ctx)
+		ping(t, c.stream(t), "one")
+		served := <-contexts
+		_, hasDeadline := served.Deadline()
+		require.True(t, hasDeadline, "the client's deadline reaches the server")
+		cancel()
+		<-served.Done()
+		assert.Equal(t, context.Canceled, served.Err())
+	})
+}
+
+func TestServerStops(t *testing.T) {
+	bothPaths(t, echo, func(t *testing.T, c client) {
+		s := c.stream(t)
+		ping(t, s, "one")
+		c.server.Stop()
+		assert.Equal(t, codes.Internal, status.Code(s.RecvMsg(new(payload))), "the stream is reset")
+		assert.Equal(t, codes.Unavailable, status.Code(c.Invoke(c.ctx, method, new(payload), new(payload))))
+	})
+}
