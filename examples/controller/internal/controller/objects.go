@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
@@ -165,7 +166,11 @@ func newObject(k *kind, u *unstructured.Unstructured) *object {
 	return o
 }
 
-// GetObjectMeta lets client-go index o by its name.
+// These methods let client-go hold an object in its lists and indexes.
+
+func (o *object) GetObjectKind() schema.ObjectKind { return schema.EmptyObjectKind }
+func (o *object) DeepCopyObject() runtime.Object   { return o }
+
 func (o *object) GetObjectMeta() metav1.Object {
 	return &metav1.ObjectMeta{Namespace: o.namespace, Name: o.name, ResourceVersion: o.resourceVersion}
 }

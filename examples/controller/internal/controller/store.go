@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/readdress/readdress/route/ingress/endpoints"
@@ -145,9 +146,8 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 	}
 	client := c.dynamic.Resource(resource).Namespace(f.scope.namespace)
 	reflector := cache.NewReflectorWithOptions(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			opts.FieldSelector = selector
-			return client.List(ctx, opts)
+		ListWithContextFunc: func(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
+			return f.list(ctx, client, selector)
 		},
 		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
 			opts.FieldSelector = selector
@@ -173,6 +173,25 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 		}
 		if err != nil && ctx.Err() == nil {
 			c.Logger.Warn("cannot watch", "resource", resource.GroupResource(), "error", err)
+		}
+	}
+}
+
+// list is for API servers that cannot stream a list. It converts each page before it
+// asks for the next, because a whole unstructured list would double the peak memory.
+func (f *feed) list(ctx context.Context, client dynamic.ResourceInterface, selector string) (runtime.Object, error) {
+	all, opts := new(metav1.List), metav1.ListOptions{FieldSelector: selector, Limit: 500}
+	for {
+		page, err := client.List(ctx, opts)
+		if err != nil {
+			return nil, err
+		}
+		all.ResourceVersion = page.GetResourceVersion()
+		for i := range page.Items {
+			all.Items = append(all.Items, runtime.RawExtension{Object: f.object(&page.Items[i])})
+		}
+		if opts.Continue = page.GetContinue(); opts.Continue == "" {
+			return all, nil
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/endpoints"
@@ -72,7 +73,10 @@ func (v *view) list(k *kind, filter func(*object) bool) (objects []*object) {
 		objects = append(objects, o)
 	}
 	slices.SortFunc(objects, func(a, b *object) int {
-		return cmp.Or(cmp.Compare(a.created, b.created), cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
+		if a.created != b.created {
+			return cmp.Compare(a.created, b.created)
+		}
+		return cmp.Or(strings.Compare(a.namespace, b.namespace), strings.Compare(a.name, b.name))
 	})
 	return objects
 }
