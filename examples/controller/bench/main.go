@@ -10,11 +10,11 @@
 // change gives one Ingress a new path, and is timed from sending the patch until
 // the backend answers on that path. The next change waits until the proxy is idle.
 //
-// The controller runs with the rights of deploy/ and maintains status, which
-// Traefik is spared. By default, Traefik waits two seconds between reloads, which
-// delays only changes that follow each other as these do. Its rows without that
-// throttle are the ones to compare with. Its Ingress provider ignores the
-// rewrites, and its provider for ingress-nginx applies them.
+// The controller runs with the rights of deploy/ and writes status and Events
+// meanwhile, which Traefik does not. By default, Traefik waits two seconds between
+// reloads, which delays only changes that follow each other as these do. Its rows
+// without that throttle are the ones to compare with. Its Ingress provider ignores
+// the rewrites, and its provider for ingress-nginx applies them.
 //
 // Bench also times changes of endpoints, and fails if they rebuild any routes.
 package main
@@ -62,7 +62,7 @@ func (b *bench) parseFlags(args []string) error {
 	sizes := flags.String("sizes", "1000,10000", "comma-separated `numbers` of Ingresses")
 	only := flags.String("only", "", "measure only the proxies whose name contains this `text`")
 	flags.IntVar(&b.changes, "changes", 21, "`number` of changes for each proxy and size")
-	flags.DurationVar(&b.limit, "limit", 12*time.Second, "stop a row early after this time, once it has three changes")
+	flags.DurationVar(&b.limit, "limit", 12*time.Second, "time after which a proxy gets no further change")
 	flags.Parse(args)
 	if flags.NArg() > 0 {
 		return fmt.Errorf("unexpected argument %q: see -help", flags.Arg(0))

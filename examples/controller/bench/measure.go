@@ -57,7 +57,7 @@ func (b *bench) measureIngress(ctx context.Context, p proxy) (r result, err erro
 	if err != nil {
 		return r, err
 	}
-	for start = time.Now(); len(r.times) < b.changes && (len(r.times) < 3 || time.Since(start) < b.limit); {
+	for start = time.Now(); len(r.times) == 0 || len(r.times) < b.changes && time.Since(start) < b.limit; {
 		b.revision++
 		took, err := timeChange(ctx, b.patchIngress, served)
 		if err != nil {

@@ -23,7 +23,7 @@ type node struct {
 	cluster *testcluster.Cluster
 	network *network
 	pods    []*corev1.Pod
-	applied map[string]bool
+	applied map[string]bool // by the keys passed to once
 }
 
 func (n *node) sync(ctx context.Context) error {

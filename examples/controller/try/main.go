@@ -47,8 +47,8 @@ The Services blue and green echo the requests that they get. In another terminal
   kubectl get ingresses,gateways,httproutes,events
 
 The first request goes through the Ingress, and the second through the Gateway.
-Edit the file and apply it again to change them. The Events say where the rewrite
-of the Ingress behaves differently from ingress-nginx, or might surprise you.
+Edit the file and apply it again to change them. The Events about the Ingress are
+expected: they compare its rewrite with that of ingress-nginx.
 Ingresses with TLS are at https://%s, and metrics at http://%s/metrics.
 Press Ctrl-C to stop. This deletes the cluster and that file.
 `
