@@ -12,8 +12,8 @@ async function type(control) {
   control.setSelectionRange(control.value.length, control.value.length);
   for (let i = 0; i < 50; i++) {
     const { promise, resolve } = Promise.withResolvers();
-    const observer = new MutationObserver(resolve);
-    observer.observe(result, { childList: true });
+    const observer = new MutationObserver(() => result.ariaBusy === 'false' && resolve());
+    observer.observe(result, { attributes: true });
     let start;
     addEventListener('input', () => (start = performance.now()), { capture: true, once: true });
     document.execCommand('insertText', false, 'x');

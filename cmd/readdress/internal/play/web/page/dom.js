@@ -20,6 +20,22 @@ export function fill(element, children) {
   return element;
 }
 
+/**
+ * Like fill, but keeps the children that have not changed, which saves their layout.
+ * A list with further pages is replaced, since those pages may differ.
+ * @param {HTMLElement} element @param {Child[]} children elements, without text
+ */
+export function update(element, children) {
+  const old = [...element.children];
+  const next = children.filter((child) => child instanceof Element);
+  next.forEach((child, i) => {
+    if (!old[i]) element.append(child);
+    else if (!child.isEqualNode(old[i]) || child.querySelector('.more')) old[i].replaceWith(child);
+  });
+  old.slice(next.length).forEach((child) => child.remove());
+  return element;
+}
+
 /** @param {string} id */
 export function byId(id) {
   const element = document.getElementById(id);
@@ -87,7 +103,7 @@ export function list(items, render) {
     const end = start + PAGE_SIZE;
     ul.append(...items.slice(start, end).map((item, i) => el('li', render(item, start + i))));
     if (end >= items.length) return;
-    const more = ul.appendChild(el('li', el('button.row.muted', `Show more (${items.length - end} left)`)));
+    const more = ul.appendChild(el('li.more', el('button.row.muted', `Show more (${items.length - end} left)`)));
     more.onclick = () => {
       more.remove();
       addPage(end);

@@ -1,7 +1,7 @@
 // The editor is a plain text area, so selection, undo and screen readers work as
 // usual. Line numbers, colours and marks are painted behind it, for visible lines only.
 
-import { byId, el, fill, tabs } from './dom.js';
+import { byId, el, tabs, update } from './dom.js';
 
 const LINE_HEIGHT = 20; // as in style.css
 
@@ -109,7 +109,7 @@ export class Editor {
     const first = Math.max(0, Math.floor(scrollTop / LINE_HEIGHT) - 1);
     const visible = this.#lines.slice(first, first + Math.ceil(clientHeight / LINE_HEIGHT) + 2);
     const marks = this.#marks.filter((mark) => mark.file === this.files[this.selected].name);
-    const { style } = fill(byId('lines'), visible.map((text, i) => {
+    const { style } = update(byId('lines'), visible.map((text, i) => {
       const number = first + i + 1;
       const level = marks.find((mark) => mark.line === number)?.level ?? '';
       return el(`div.line.${level}`, el('span.number', String(number)), el('span.content', colour(text)));

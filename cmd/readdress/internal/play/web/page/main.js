@@ -1,6 +1,6 @@
 // Connects the controls, the engine, the views and the address bar.
 
-import { byId, count, el, fill, list, messageOf, onAction, outcome, problemRow, tabs } from './dom.js';
+import { byId, count, el, fill, list, messageOf, onAction, outcome, problemRow, tabs, update } from './dom.js';
 import { Editor } from './editor.js';
 import { connect } from './engine.js';
 import { decode, encode } from './link.js';
@@ -177,8 +177,8 @@ function render(reply) {
   const focused = [...result.querySelectorAll('button')].find((button) => button === document.activeElement);
   const expanded = result.querySelector('details')?.open ?? false;
   const failure = reply.error && outcome('error', 'No result', reply.error);
-  if (reply.migration) fill(result, [failure, ...migrateView(reply.migration, reply)]);
-  else fill(result, failure ? [failure] : traceView(reply));
+  if (reply.migration) update(result, [failure, ...migrateView(reply.migration, reply)]);
+  else update(result, failure ? [failure] : traceView(reply));
   result.querySelector('details')?.toggleAttribute('open', expanded);
   if (focused) {
     const same = [...result.querySelectorAll('button')].find((button) => button.isEqualNode(focused));
