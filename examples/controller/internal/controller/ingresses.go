@@ -75,6 +75,7 @@ func (c *controller) buildIngresses() {
 	translated := proxyOpts.Translate(proxies, b.cluster)
 	s := site.Join(b.compile(b.guards.Entries), b.compile(translated.Entries))
 	b.problems = slices.Concat(b.problems, b.guards.Problems, translated.Problems, dialects.UnappliedGuards(list, &b.guards.Result, &opts))
+	b.guards.Problems = nil // one copy is enough
 
 	c.ingressBuild.Store(b) // first, because Swap asks it for the guards
 	c.handler.Swap(s)

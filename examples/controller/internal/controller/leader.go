@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"hash/maphash"
 	"log/slog"
 	"slices"
 	"strings"
@@ -107,27 +108,29 @@ func (f finding) String() string {
 
 // reportOnce returns a pass that reports the problems that are new, worst first.
 func (c *controller) reportOnce(report func(context.Context, finding) error) func(context.Context) error {
-	var reported map[finding]bool
+	seed := maphash.MakeSeed()
+	var reported map[uint64]bool // hashes, which keep no text of earlier builds alive
 	return func(ctx context.Context) (first error) {
 		var fresh []finding
-		current := make(map[finding]bool, len(reported))
+		current := make(map[uint64]bool, len(reported))
 		for _, v := range c.views() {
 			for _, p := range v.problems {
 				f := finding{severity: p.Severity, code: p.Code, source: p.Source, origin: p.Origin.Key, detail: p.Detail}
 				if o := v.read[keyOf(p.Source)]; o != nil {
 					f.uid = o.uid
 				}
-				if !reported[f] && !current[f] {
+				hash := maphash.Comparable(seed, f)
+				if !reported[hash] && !current[hash] {
 					fresh = append(fresh, f)
 				}
-				current[f] = true
+				current[hash] = true
 			}
 		}
 		reported = current
 		slices.SortStableFunc(fresh, func(a, b finding) int { return cmp.Compare(a.severity, b.severity) })
 		for _, f := range fresh {
 			if err := report(ctx, f); err != nil {
-				delete(reported, f)
+				delete(reported, maphash.Comparable(seed, f))
 				first = cmp.Or(first, err)
 			}
 		}

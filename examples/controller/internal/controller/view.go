@@ -136,7 +136,7 @@ func (v *view) checkBackends(entries []ingress.Entry) {
 				v.errorf(at, codeExternalName, "Service %s is ignored, because an ExternalName can lead into other namespaces: "+
 					"use another type, or start the controller with -external-names", s.Name)
 			}
-			for _, p := range s.Info.Ports {
+			for _, p := range s.Info.Ports { // the library does this only for HTTPRoutes
 				if p.Number == b.Service.Port && p.AppProtocol == "kubernetes.io/h2c" {
 					b.Protocol = cmp.Or(b.Protocol, ingress.HTTP2)
 				}
