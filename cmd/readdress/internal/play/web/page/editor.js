@@ -27,8 +27,8 @@ export class Editor {
   constructor(onEdit) {
     this.#area.oninput = () => {
       this.files = this.files.with(this.selected, { name: this.files[this.selected].name, text: this.#area.value });
+      onEdit(); // first, so that the engine works while the lines are painted
       this.#refresh();
-      onEdit();
     };
     this.#area.onkeydown = (event) => this.#keepIndent(event);
     this.#area.onscroll = () => this.#paint();
