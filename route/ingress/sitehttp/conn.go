@@ -6,13 +6,24 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"syscall"
 	"time"
 
 	"github.com/readdress/readdress/route/ingress"
 )
 
-const maxResponseHeader = 1 << 20
+const (
+	maxResponseHeader = 1 << 20
+
+	// Most exchanges end long before any timeout, and watching each one would cost a
+	// tenth of the proxy's time. Consecutive exchanges therefore share one deadline,
+	// the alarm, at most this far ahead. Only an exchange that meets it gets its real
+	// deadlines and is canceled with its request.
+	alarmInterval = 200 * time.Millisecond
+	// Shorter timeouts are set at once, as the alarm would noticeably extend them.
+	shortTimeout = 50 * alarmInterval
+)
 
 var (
 	errStale      = errors.New("sitehttp: the upstream closed or wrote to an idle connection")
@@ -22,48 +33,115 @@ var (
 // A conn is a connection for plain requests. It belongs to the pool or to one
 // request at a time.
 type conn struct {
-	pool     *pool
-	endpoint string
-	expires  time.Time
-	socket   net.Conn
-	raw      syscall.RawConn // nil if the socket is hidden
-	reader   *bufio.Reader   // reads from the conn itself
-	reused   bool
+	pool       *pool
+	endpoint   string
+	expires    time.Time
+	socket     net.Conn
+	raw        syscall.RawConn // nil if the socket is hidden
+	reader     *bufio.Reader   // reads from the conn itself
+	reused     bool
+	alarm      time.Time
+	onReadable func(uintptr) bool // checkAndWrite, bound once
 
 	// These fields concern the current request.
+	ctx      context.Context
 	timeouts *ingress.Timeouts
-	unwatch  func() bool
-	budget   int64 // the bytes that may still be read
-	err      error // the first failure
+	unsent   []byte
+	unwatch  func() bool // nil until the exchange is watched
+	budget   int64       // the bytes that may still be read
+	err      error       // the first failure
 }
 
 // send writes a request. It returns errStale, having written nothing, if anything
 // has arrived since the last response.
 func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeouts) error {
-	c.timeouts, c.budget = timeouts, maxResponseHeader
-	c.unwatch = context.AfterFunc(ctx, func() { c.socket.Close() })
-	c.socket.SetWriteDeadline(deadline(timeouts.Write))
-	if !c.reused {
-		_, c.err = c.socket.Write(request)
-		return c.err
+	c.ctx, c.timeouts, c.unsent, c.budget = ctx, timeouts, request, maxResponseHeader
+	if _, ok := ctx.Deadline(); ok || !c.reused || isShort(timeouts.Read) || isShort(timeouts.Write) {
+		c.watch()
+	} else if time.Until(c.alarm) < alarmInterval/2 {
+		c.alarm = time.Now().Add(alarmInterval)
+		c.socket.SetDeadline(c.alarm)
 	}
-	// A read normally finds the socket empty, and then waits. Writing the request
-	// between those two steps checks the connection without an extra system call.
-	c.socket.SetReadDeadline(deadline(timeouts.Read))
-	written := false
-	err := c.raw.Read(func(fd uintptr) (done bool) {
-		switch {
-		case written:
-			return true
-		case isQuiet(fd):
-			written = true
-			_, c.err = c.socket.Write(request)
-		default:
-			c.err = errStale
+	if !c.reused {
+		return c.write()
+	}
+	err := c.raw.Read(c.onReadable)
+	if c.err == nil && c.rang(err) {
+		err = nil // Read goes on waiting
+		if len(c.unsent) > 0 {
+			err = errStale // the alarm came before the connection was checked
 		}
-		return c.err != nil
-	})
+	}
 	return cmp.Or(c.err, err)
+}
+
+// checkAndWrite is called in place of a read, which would find the socket empty
+// and then wait. Writing the request between those two steps checks the connection
+// without an extra system call.
+func (c *conn) checkAndWrite(fd uintptr) (done bool) {
+	switch {
+	case len(c.unsent) == 0:
+		return true
+	case isQuiet(fd):
+		c.err = c.write()
+	default:
+		c.err = errStale
+	}
+	return c.err != nil
+}
+
+func (c *conn) write() error {
+	n, err := c.socket.Write(c.unsent)
+	if c.unsent = c.unsent[n:]; c.rang(err) {
+		return c.write()
+	}
+	return err
+}
+
+func (c *conn) Read(p []byte) (int, error) {
+	if c.budget <= 0 {
+		c.err = errLongHeader
+	}
+	if c.err != nil {
+		return 0, c.err
+	}
+	if c.unwatch != nil {
+		c.socket.SetReadDeadline(deadline(c.timeouts.Read))
+	}
+	n, err := c.socket.Read(p)
+	if n == 0 && c.rang(err) {
+		return c.Read(p)
+	}
+	c.budget, c.err = c.budget-int64(n), err
+	return n, err
+}
+
+// rang reports whether err is only the alarm, and if so watches the exchange.
+func (c *conn) rang(err error) bool {
+	if c.unwatch != nil || !errors.Is(err, os.ErrDeadlineExceeded) {
+		return false
+	}
+	c.watch()
+	return true
+}
+
+func (c *conn) watch() {
+	c.alarm = time.Time{}
+	c.unwatch = context.AfterFunc(c.ctx, func() { c.socket.Close() })
+	c.socket.SetReadDeadline(deadline(c.timeouts.Read))
+	c.socket.SetWriteDeadline(deadline(c.timeouts.Write))
+}
+
+// release ends the current request. Bytes beyond the response would reach the
+// next client, so a connection that has any is closed.
+func (c *conn) release(keep bool) {
+	open := c.unwatch == nil || c.unwatch()
+	if open && keep && c.err == nil && c.reader.Buffered() == 0 && c.raw != nil {
+		c.reused, c.ctx, c.timeouts, c.unsent, c.unwatch = true, nil, nil, nil, nil
+		c.pool.put(c)
+	} else {
+		c.socket.Close()
+	}
 }
 
 func isQuiet(fd uintptr) bool {
@@ -71,32 +149,11 @@ func isQuiet(fd uintptr) bool {
 	return quiet
 }
 
+func isShort(timeout time.Duration) bool { return 0 < timeout && timeout < shortTimeout }
+
 func deadline(timeout time.Duration) time.Time {
 	if timeout <= 0 {
 		return time.Time{}
 	}
 	return time.Now().Add(timeout)
-}
-
-func (c *conn) Read(p []byte) (n int, err error) {
-	if c.budget <= 0 {
-		c.err = errLongHeader
-	}
-	if c.err == nil {
-		c.socket.SetReadDeadline(deadline(c.timeouts.Read))
-		n, c.err = c.socket.Read(p)
-		c.budget -= int64(n)
-	}
-	return n, c.err
-}
-
-// release ends the current request. Bytes beyond the response would reach the
-// next client, so a connection that has any is closed.
-func (c *conn) release(keep bool) {
-	if c.unwatch() && keep && c.err == nil && c.reader.Buffered() == 0 && c.raw != nil {
-		c.reused, c.timeouts, c.unwatch = true, nil, nil
-		c.pool.put(c)
-	} else {
-		c.socket.Close()
-	}
 }

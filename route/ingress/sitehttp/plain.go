@@ -23,7 +23,7 @@ func (x *exchange) isPlain() bool {
 }
 
 func (x *exchange) sendPlain(ctx context.Context) (o outcome) {
-	if o.err = x.encode(); o.err != nil {
+	if o.err = cmp.Or(ctx.Err(), x.encode()); o.err != nil {
 		return o
 	}
 	for {

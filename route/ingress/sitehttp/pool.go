@@ -34,7 +34,7 @@ func (p *pool) dial(ctx context.Context, endpoint string, timeout time.Duration)
 	// Connections that were opened together should not expire together.
 	age := p.opts.MaxConnAge - rand.N(p.opts.MaxConnAge)/4
 	c := &conn{pool: p, endpoint: endpoint, socket: socket, expires: time.Now().Add(age)}
-	c.reader = bufio.NewReader(c)
+	c.reader, c.onReadable = bufio.NewReader(c), c.checkAndWrite
 	if s, ok := socket.(syscall.Conn); ok {
 		c.raw, _ = s.SyscallConn()
 	}
