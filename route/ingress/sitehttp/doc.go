@@ -33,6 +33,7 @@
 // A request body with a declared length of up to 32 KiB is read before it is
 // forwarded. All other bodies are streamed, in constant memory. The Handler waits
 // for a slow client as long as the server's ReadTimeout and WriteTimeout allow.
+// If a client leaves, its request to the backend is canceled within 200 ms.
 // An upgraded connection is closed for being idle only if its route sets a Read
 // timeout.
 //
