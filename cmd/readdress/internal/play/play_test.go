@@ -68,6 +68,15 @@ func TestErrorsHavePositions(t *testing.T) {
 	}
 }
 
+func TestPastedRules(t *testing.T) {
+	const rule = `{"action": {"trimPathPrefix": "/api"}}`
+	reply := ask(t, new(Session), query("h/api/a", File{"f", "\ufeff[" + rule + "]"}))
+	assert.Equal(t, "http://h/a", reply.Rewrite.URL)
+
+	err := new(Session).answer(marshal(t, query("h/api/a", File{"f", rule})), &reply)
+	assert.ErrorContains(t, err, "f:1:1: rules must be in a list")
+}
+
 func TestBadQueries(t *testing.T) {
 	for q, want := range map[string]string{
 		`{`:                             "reading the query",

@@ -31,9 +31,12 @@ func compileRules(f File, allowedHosts []string) (*rules, error) {
 		offset += len(line)
 	}
 	// ParseRules has the offset of a syntax error only in its message.
-	_, syntax := jsonread.Parse(f.Text)
+	root, syntax := jsonread.Parse(f.Text)
 	if syntax = cmp.Or(syntax, jsonread.CheckText(f.Text)); syntax != nil {
 		return nil, &manifests.Error{Position: r.position(syntax.Offset), Detail: syntax.Err.Error()}
+	}
+	if root.Kind() != jsonread.List {
+		return nil, &manifests.Error{Position: r.position(root.Offset), Detail: `rules must be in a list: write [{"action": ...}]`}
 	}
 	list, err := rewrite.ParseRules([]byte(f.Text), "")
 	if err == nil {

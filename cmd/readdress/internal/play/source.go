@@ -95,7 +95,13 @@ func (c *compiled) load() (err error) {
 	if c.options, err = c.Options.parse(); err != nil {
 		return err
 	}
-	files := slices.DeleteFunc(slices.Clone(c.Files), File.isBlank)
+	var files []File
+	for _, f := range c.Files {
+		f.Text = strings.TrimPrefix(f.Text, "\ufeff") // pasted text can have a byte order mark
+		if !f.isBlank() {
+			files = append(files, f)
+		}
+	}
 	if i := slices.IndexFunc(files, File.isRules); i >= 0 {
 		if len(files) > 1 {
 			return fmt.Errorf("%s is a list of rules, which runs alone: close the other files", files[i].Name)
@@ -176,11 +182,17 @@ func (f File) isBlank() bool {
 	return true
 }
 
-// isRules reports whether a file is a JSON list of something other than manifests.
-// It does not parse the text, which is often half typed.
+// isRules reports whether a file is meant as rules: it is JSON with an action, or a
+// list of something other than manifests. It does not parse the text, which is
+// often half typed.
 func (f File) isRules() bool {
-	return strings.HasPrefix(strings.TrimSpace(f.Text), "[") &&
-		(strings.Contains(f.Text, `"action"`) && !strings.Contains(f.Text, "apiVersion") || !strings.Contains(f.Text, "metadata"))
+	text := strings.TrimSpace(f.Text)
+	hasAction := strings.Contains(text, `"action"`) && !strings.Contains(text, "apiVersion")
+	hasMetadata := strings.Contains(text, "metadata")
+	if strings.HasPrefix(text, "{") {
+		return hasAction && !hasMetadata
+	}
+	return strings.HasPrefix(text, "[") && (hasAction || !hasMetadata)
 }
 
 // isMesh reports whether a file is a mesh configuration with visibility settings.
