@@ -22,6 +22,7 @@ func TestValidateReportsLines(t *testing.T) {
 		allowed_hosts
 		strip_path_segments one
 		set_path /a/../b
+		add_path_prefix /{tenant}
 	}
 }`)
 	require.Error(t, err)
@@ -35,6 +36,7 @@ func TestValidateReportsLines(t *testing.T) {
 		"10: allowed_hosts: write one or more",
 		"11: strip_path_segments: .*whole number",
 		"12: set_path: .*dot-segment",
+		"13: add_path_prefix: placeholder {tenant} is unsupported",
 	} {
 		assert.Regexp(t, "Caddyfile:"+want, out)
 	}
@@ -43,6 +45,14 @@ func TestValidateReportsLines(t *testing.T) {
 	out, err = validate(t, "Caddyfile", "http://127.0.0.1:0\nreaddress allowed_hosts a/b\n")
 	require.Error(t, err)
 	assert.Contains(t, out, "Caddyfile:2: allowed_hosts: ")
+}
+
+func TestOtherBracesAreNotPlaceholders(t *testing.T) {
+	out, err := validate(t, "Caddyfile", `http://127.0.0.1:0 {
+	readdress rewrite_path ^/(\p{L}{2,3})\P{Lu}\x{61} /${1}
+	readdress set_query filter {"a":1}
+}`)
+	assert.NoError(t, err, out)
 }
 
 func withHandler(handler string) string {

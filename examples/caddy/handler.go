@@ -64,16 +64,27 @@ func (h *Handler) Provision(caddy.Context) (err error) {
 	return err
 }
 
-// placeholder matches Caddy's placeholders, once shorthands such as {host} have
-// been expanded. It does not match ${1} or a{2,3}.
-var placeholder = regexp.MustCompile(`\{(http|env|file|system|time)\.[^}]*\}`)
+// bracedName matches a name in braces. Its group is set for the forms that belong
+// to regular expressions, such as \p{L} and \x{e9}.
+var bracedName = regexp.MustCompile(`(\\[pPx])?\{[A-Za-z_][\w-]*(?:\.[^}]*)?\}`)
+
+// findPlaceholder returns the first Caddy placeholder in an action, or "". Any
+// name counts, because the map directive and plugins define their own.
+func findPlaceholder(action rewrite.Action) string {
+	for _, match := range bracedName.FindAllStringSubmatch(action.String(), -1) {
+		if match[1] == "" {
+			return match[0]
+		}
+	}
+	return ""
+}
 
 // check returns the errors of rules that are invalid or cannot work in Caddy.
 func (h *Handler) check(rules []rewrite.Rule) rewrite.RuleErrors {
 	errs, _ := errors.AsType[rewrite.RuleErrors](rewrite.Validate(rules, &rewrite.Options{AllowAnyHost: true}))
 	for i, rule := range rules {
 		var err error
-		switch found := placeholder.FindString(rule.Action.String()); {
+		switch found := findPlaceholder(rule.Action); {
 		case found != "":
 			err = fmt.Errorf("placeholder %s is unsupported: write a constant", found)
 		case rule.Hook != rewrite.AfterLocation:
