@@ -43,6 +43,11 @@ func (x *exchange) readBody() error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errBody, err)
 	}
+	if x.route.middleware != nil && x.r.Body != x.original {
+		if n, _ := io.CopyN(io.Discard, x.r.Body, 1); n > 0 {
+			return errLongBody
+		}
+	}
 	x.body = body
 	return nil
 }
@@ -51,7 +56,7 @@ func (x *exchange) readBody() error {
 // end of the request body, whose rest must not be taken for the next request.
 func (x *exchange) closeIfUnread() {
 	read := x.r.ContentLength == 0 || x.body != nil || x.upload != nil && x.upload.complete.Load()
-	if !read && x.r.ProtoMajor == 1 {
+	if (!read || x.original.unread()) && x.r.ProtoMajor == 1 {
 		x.w.Header().Set("Connection", "close")
 	}
 }

@@ -18,6 +18,7 @@ var (
 	errNoEndpoint = errors.New("sitehttp: the backend has no ready endpoints")
 	errTimeout    = fmt.Errorf("sitehttp: the upstream took too long: %w", os.ErrDeadlineExceeded)
 	errBody       = errors.New("sitehttp: the request body is malformed or incomplete")
+	errLongBody   = errors.New("sitehttp: middleware made the request body longer than r.ContentLength: set that to the new length, or to -1")
 	errMethod     = errors.New("sitehttp: the request method is not a token")
 	errClientLeft = errors.New("sitehttp: the client closed the connection")
 )
@@ -29,12 +30,14 @@ func isTimeout(err error) bool {
 
 // fail answers a request that could not be forwarded.
 func (x *exchange) fail(err error) {
-	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
+	limit, tooLarge := errors.AsType[*http.MaxBytesError](err)
 	switch {
 	case tooLarge:
-		x.refuse(http.StatusRequestEntityTooLarge, err)
+		x.refuse(http.StatusRequestEntityTooLarge, limit)
 	case errors.Is(err, errBody):
 		x.refuse(http.StatusBadRequest, err)
+	case err == errLongBody:
+		x.refuse(http.StatusInternalServerError, err)
 	case x.clientLeft():
 		x.rec.Err = fmt.Errorf("%w: %w", errClientLeft, context.Canceled)
 		x.closeIfUnread()

@@ -28,6 +28,7 @@ type exchange struct {
 	upgrade   string      // the protocols that the client offers to switch to
 	body      []byte      // the request body, unless it is streamed
 	upload    *upload     // the streamed request body of the latest attempt
+	original  *clientBody // the request body before middleware, if there are both
 
 	backend *backend     // of the latest attempt
 	target  site.Forward // of the latest attempt

@@ -3,6 +3,7 @@ package sitehttp
 import (
 	"context"
 	"errors"
+	"io"
 	"maps"
 	"net/http"
 	"sync/atomic"
@@ -18,11 +19,30 @@ type call struct {
 	decision site.Decision
 	route    *route
 	before   Record
+	body     *clientBody // nil if the request has none
 	passed   atomic.Bool
 	after    atomic.Pointer[Record]
 }
 
 type callKey struct{}
+
+// A clientBody is the request body as middleware gets it. Middleware may forward
+// another one, whose end says nothing about this one.
+type clientBody struct {
+	io.ReadCloser
+	ended atomic.Bool
+}
+
+func (b *clientBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	if err == io.EOF {
+		b.ended.Store(true)
+	}
+	return n, err
+}
+
+// unread reports whether the end is yet to be read. b may be nil.
+func (b *clientBody) unread() bool { return b != nil && !b.ended.Load() }
 
 // ClientOf returns the client of a request within Options.Middleware. For any
 // other request it returns the zero Client.
@@ -58,7 +78,10 @@ func (x *exchange) callMiddleware(out *recorder) {
 
 	r := x.r.WithContext(context.WithValue(x.r.Context(), callKey{}, c))
 	r.Header = x.header.Clone()
-	r.Body = x.limitedBody()
+	if r.ContentLength != 0 {
+		c.body = &clientBody{ReadCloser: x.limitedBody()}
+		r.Body = c.body
+	}
 	x.route.middleware.ServeHTTP(out, r)
 	out.begin()
 }
@@ -79,6 +102,7 @@ func (f forwarder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		x.release()
 	}()
 	x.decision, x.route, x.rec, x.upgrade = c.decision, c.route, c.before, upgradeOf(r)
+	x.original = c.body
 	maps.Copy(x.header, r.Header)
 	x.forward()
 }

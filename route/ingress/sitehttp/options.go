@@ -69,6 +69,7 @@ type Options struct {
 	//
 	// The request already has the forwarding headers that the backend will get.
 	// Changes to its headers and body are forwarded, but changes to its URL are not.
+	// A replacement body needs its own ContentLength, or -1 if that is unknown.
 	// A replacement context must derive from the request's. See also [ClientOf].
 	Middleware func(route *site.Route, next http.Handler) http.Handler
 	// ErrorPage writes the response when the Handler refuses a request or cannot

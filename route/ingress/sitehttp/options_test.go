@@ -168,6 +168,24 @@ func TestMiddleware(t *testing.T) {
 			})}, api(t.backend(echoes).addr))
 			t.expect(p.do(upload("POST", "abc")), message{"body": "longer"})
 		})
+		t.run("replaces the body but not its length", func(t *rig) {
+			b := t.backend(echoes)
+			p := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+				r.Body = io.NopCloser(strings.NewReader("longer"))
+				return 0
+			})}, api(b.addr))
+			t.expect(p.do(upload("POST", "abc")), message{"status": "500"})
+			assert.ErrorContains(t, receive(t, p.records).Err, "ContentLength")
+			assert.Zero(t, b.conns.Load())
+		})
+		t.run("leaves the client's body unread", func(t *rig) {
+			w := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
+				r.Body, r.ContentLength = io.NopCloser(io.LimitReader(r.Body, 4)), -1
+				return 0
+			})}, api(t.backend(echoes).addr)).dial()
+			t.expect(w.do(upload("POST", "abc")), message{"body": "abc", "Connection": ""})
+			t.expect(w.do(upload("POST", "abcdef")), message{"body": "abcd", "Connection": "close"})
+		})
 		t.run("cannot split a request", func(t *rig) {
 			b := t.backend(echoes)
 			p := t.proxy(sitehttp.Options{Middleware: before(func(_ http.ResponseWriter, r *http.Request) int {
