@@ -22,6 +22,7 @@ type config struct {
 	site     *site.Site
 	problems []string // one or more lines each, to print
 	faulty   bool     // something that was asked for is not served
+	empty    bool     // no Ingress, HTTPRoute or HTTPProxy could be read
 }
 
 // A loader makes configurations from manifests.
@@ -39,7 +40,8 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	}
 	c := new(config)
 	c.reportUnserved(set)
-	if len(set.Ingresses())+len(set.HTTPRoutes())+len(set.HTTPProxies()) == 0 && !c.faulty {
+	c.empty = len(set.Ingresses())+len(set.HTTPRoutes())+len(set.HTTPProxies()) == 0
+	if c.empty && !c.faulty {
 		return nil, fmt.Errorf("%s: there is no Ingress, HTTPRoute or HTTPProxy in this manifest", file)
 	}
 	cluster, opts := set.Cluster(), &dialects.Options{RedirectHosts: l.options.AllowedHosts}

@@ -48,7 +48,7 @@ func parseFlags() *settings {
 		service, list, _ := strings.Cut(v, "=")
 		addrs := strings.Split(list, ",")
 		for _, addr := range addrs {
-			if _, _, err := net.SplitHostPort(addr); err != nil || service == "" || strings.Contains(addr, " ") {
+			if _, _, err := net.SplitHostPort(addr); err != nil || service == "" || strings.ContainsAny(addr, " /") {
 				return errors.New("write service=host:port, with only a comma between addresses")
 			}
 		}

@@ -8,8 +8,8 @@
 // flags, listeners, logs and signals.
 //
 // An invalid object is reported and the others are served. SIGHUP reloads the
-// manifest. If that cannot be parsed or has no routes, the old configuration
-// stays. SIGTERM gives requests and WebSockets ten seconds to finish.
+// manifest. If no Ingress, HTTPRoute or HTTPProxy can be read from it, the old
+// configuration stays. SIGTERM gives requests and WebSockets ten seconds to finish.
 //
 // An Ingress with TLS usually redirects to https, which needs -cert and -key, or
 // -trusted-proxy behind a load balancer that terminates TLS. For a Gateway, http
@@ -63,6 +63,10 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 	if err != nil {
 		return err
 	}
+	tlsConfig, err := s.tlsConfig()
+	if err != nil {
+		return err
+	}
 	if s.once && !demo {
 		if c.faulty {
 			return errors.New("not all of the manifest can be served")
@@ -90,8 +94,8 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		return server.Shutdown(ctx)
 	}
 	fmt.Fprintf(stdout, "listening on http://%s\n", listener.Addr())
-	if s.cert != "" || s.key != "" || s.listenTLS != "" {
-		secure, err := s.openTLS()
+	if tlsConfig != nil {
+		secure, err := tls.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"), tlsConfig)
 		if err != nil {
 			return err
 		}
@@ -103,6 +107,8 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		case <-reload:
 			if c, err := s.load(logger); err != nil {
 				logger.Printf("%v\nnot reloaded: the old configuration stays", err)
+			} else if c.empty {
+				logger.Print("not reloaded: the old configuration stays")
 			} else {
 				handler.Swap(c.site)
 				logger.Print("reloaded")
@@ -145,14 +151,19 @@ func (s *settings) open(log *log.Logger) (net.Listener, error) {
 	return listener, err
 }
 
-// openTLS returns the listener for https.
-func (s *settings) openTLS() (net.Listener, error) {
+// tlsConfig loads the certificate. It returns nil if no flag asks for https.
+func (s *settings) tlsConfig() (*tls.Config, error) {
+	switch {
+	case s.cert == "" && s.key == "" && s.listenTLS == "":
+		return nil, nil
+	case s.cert == "" || s.key == "":
+		return nil, errors.New("https needs both -cert and -key")
+	}
 	cert, err := tls.LoadX509KeyPair(s.cert, s.key)
 	if err != nil {
 		return nil, fmt.Errorf("https needs the PEM files -cert and -key: %w", err)
 	}
-	config := &tls.Config{Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2", "http/1.1"}}
-	return tls.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"), config)
+	return &tls.Config{Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2", "http/1.1"}}, nil
 }
 
 // load compiles the manifest and prints its problems.

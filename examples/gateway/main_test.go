@@ -119,6 +119,10 @@ func TestSignals(t *testing.T) {
 	hangUp(file+":1:1: this is not YAML: ", "not reloaded: the old configuration stays")
 	expect("svc\tshop.example\t/one/x")
 
+	write(t, file, "{kind: Ingress, metadata: {name: test}, spec: {rules: 3}}")
+	hangUp(file+":1:", "not reloaded: the old configuration stays")
+	expect("svc\tshop.example\t/one/x")
+
 	broken := strings.NewReplacer("shop.example", "broken.example", "name: test", "name: broken").Replace(oneRoute(`path: '[{"params": 3}]'`))
 	write(t, file, broken+"---\n"+oneRoute(`path-prefix-add: '[{"params": "/two"}]'`))
 	hangUp(
@@ -153,6 +157,9 @@ func TestCommandLine(t *testing.T) {
 		{"flags of a manifest", []string{"-allow-host", "a.example"}, 2, "gateway takes no arguments; -upstream and -allow-host require -manifest"},
 		{"upstream without port", []string{"-manifest", good, "-upstream", "svc=10.0.0.1"}, 2, `invalid value "svc=10.0.0.1" for flag -upstream: write service=host:port`},
 		{"second address without port", []string{"-manifest", good, "-upstream", "svc=a:1,b"}, 2, `invalid value "svc=a:1,b" for flag -upstream: write service=host:port`},
+		{"upstream as a URL", []string{"-once", "-manifest", good, "-upstream", "svc=http://a"}, 2, `invalid value "svc=http://a" for flag -upstream: write service=host:port`},
+		{"certificate without key", []string{"-once", "-manifest", good, "-cert", good}, 1, "https needs both -cert and -key"},
+		{"check of a bad certificate", []string{"-once", "-manifest", good, "-cert", good, "-key", good}, 1, "https needs the PEM files -cert and -key: tls: "},
 		{"trusted proxy", []string{"-trusted-proxy", "all"}, 2, `invalid value "all" for flag -trusted-proxy: write a range`},
 		{"allowed host", []string{"-manifest", good, "-allow-host", "a b"}, 2, `invalid value "a b" for flag -allow-host: rewrite: options: AllowedHosts[0]: `},
 	} {
