@@ -91,3 +91,21 @@ func TestRejectedGateway(t *testing.T) {
 		assert.Empty(t, r.ports)
 	}
 }
+
+func TestExposureAnnotation(t *testing.T) {
+	for name, want := range map[string]bool{
+		"networking.gke.io/load-balancer-type":                               true,
+		"service.beta.kubernetes.io/aws-load-balancer-scheme":                true,
+		"service.beta.kubernetes.io/azure-load-balancer-internal":            true,
+		"service.beta.kubernetes.io/openstack-internal-load-balancer":        true,
+		"service.beta.kubernetes.io/cce-load-balancer-internal-vpc":          true,
+		"service.beta.kubernetes.io/alibaba-cloud-loadbalancer-address-type": true,
+		"service.kubernetes.io/ibm-load-balancer-cloud-provider-ip-type":     true,
+		"service.kubernetes.io/qcloud-loadbalancer-internal-subnetid":        true,
+		"networking.gke.io/load-balancer-ip-addresses":                       false,
+		"service.beta.kubernetes.io/aws-load-balancer-name":                  false,
+		"external-dns.alpha.kubernetes.io/internal-hostname":                 false,
+	} {
+		assert.Equal(t, want, exposureAnnotation.MatchString(name), name)
+	}
+}

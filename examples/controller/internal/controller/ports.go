@@ -15,6 +15,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,6 +35,11 @@ const (
 	ownerLabel        = "readdress.example/gateway-of" // Config.Service
 	gatewayAnnotation = "readdress.example/gateway"    // namespace/name
 )
+
+// exposureAnnotation matches the annotations that make a load balancer internal, for
+// the clouds in the Kubernetes documentation of Services. A Gateway's Service inherits
+// only these, because others claim an address or a name that two cannot share.
+var exposureAnnotation = regexp.MustCompile(`internal-load-balancer|load-?balancer-(internal|scheme|type|address-type|cloud-provider-ip-type|source-ranges)`)
 
 // serviceName returns the name of a Gateway's Service.
 func (c *controller) serviceName(gateway *object) string {
@@ -114,14 +120,21 @@ func (c *controller) writeService(ctx context.Context, g *servedGateway, old *co
 		spec.WithPorts(applycore.ServicePort().WithName("port-" + strconv.Itoa(port)).
 			WithProtocol(corev1.ProtocolTCP).WithPort(int32(port)).WithTargetPort(intstr.FromInt(target)))
 	}
+	annotations := map[string]string{gatewayAnnotation: g.object.key.String()}
+	for name, value := range model.Annotations {
+		if exposureAnnotation.MatchString(name) {
+			annotations[name] = value
+		}
+	}
 	if old != nil {
-		if applied, err := applycore.ExtractService(old, c.fieldManager()); err == nil && equality.Semantic.DeepEqual(applied.Spec, spec) {
+		applied, err := applycore.ExtractService(old, c.fieldManager())
+		if err == nil && equality.Semantic.DeepEqual(applied.Spec, spec) && maps.Equal(applied.Annotations, annotations) {
 			return nil
 		}
 	}
 	service := applycore.Service(c.serviceName(g.object), c.Namespace).WithSpec(spec).
 		WithLabels(map[string]string{ownerLabel: c.Service}).
-		WithAnnotations(map[string]string{gatewayAnnotation: g.object.key.String()}).
+		WithAnnotations(annotations).
 		WithOwnerReferences(applymeta.OwnerReference().WithAPIVersion("v1").WithKind("Service").WithName(model.Name).WithUID(model.UID))
 	_, err := c.core.Services(c.Namespace).Apply(ctx, service, metav1.ApplyOptions{FieldManager: c.fieldManager(), Force: true})
 	return err

@@ -103,6 +103,11 @@ func TestWrites(t *testing.T) {
 	expect(services, targets, "https port-80 port-80 10000 10002")
 	expect(gateways, `{.items[*].status.conditions[*].status}`, "True True True True")
 
+	_, err = cluster.Client.CoreV1().Services("readdress").Patch(ctx, "readdress", types.MergePatchType,
+		[]byte(`{"metadata": {"annotations": {"load-balancer-scheme": "internal", "load-balancer-name": "main"}}}`), metav1.PatchOptions{})
+	require.NoError(t, err)
+	expect(services, `{.items[*].metadata.annotations.load-balancer-scheme} {.items[*].metadata.annotations.load-balancer-name}`, "internal internal internal main")
+
 	const parents = `{.items[*].status.parents[*].parentRef.name}`
 	apply(httpRoutes, "a", `spec: {parentRefs: [{name: a}, {name: foreign}]}`)
 	expect(httpRoutes, parents, "a")
