@@ -237,3 +237,18 @@ func BenchmarkChange(b *testing.B) {
 	b.ReportMetric(float64(stats.HeapAlloc)/1e6, "live-MB")
 	require.Empty(b, r.errors())
 }
+
+// Each of Traefik's Ingresses looks for the default TLSOption. If it appears during a
+// build, those that came first must not stay open.
+func TestChangeDuringBuild(t *testing.T) {
+	k := keyOf(ingress.Source{Kind: "TLSOption"}).kind
+	for _, namespace := range []string{"", "shop"} {
+		r := newRig(t, Config{})
+		v := newView(r.store)
+		v.objectJSON(key{k, namespace, "default"}.ref())
+		o := r.object(k, "default", `spec: {clientAuth: {secretNames: [ca]}}`)
+		r.store.update(map[key]*object{o.key: o})
+		v.objectJSON(key{k, "", "default"}.ref())
+		assert.True(t, v.affectedBy(r.store.takeChanges()), "first lookup in %q", namespace)
+	}
+}

@@ -27,12 +27,13 @@ type view struct {
 	cluster  *ingress.Cluster
 	read     map[key]*object
 	filters  map[*kind]func(*object) bool
+	lists    map[*kind][]*object
 	problems []ingress.Problem
 	routes   int
 }
 
 func newView(s *store) *view {
-	v := &view{store: s, read: make(map[key]*object), filters: make(map[*kind]func(*object) bool)}
+	v := &view{store: s, read: make(map[key]*object), filters: make(map[*kind]func(*object) bool), lists: make(map[*kind][]*object)}
 	var grants *gateway.Grants
 	v.cluster = &ingress.Cluster{Service: v.service, Object: v.objectJSON, Grant: func(from, to ingress.ObjectRef) bool {
 		if grants == nil {
@@ -58,14 +59,20 @@ func (v *view) get(k key) *object {
 }
 
 // list returns the objects that pass a filter, oldest first, and reports those that
-// could not be decoded. A build may use only one filter for each kind.
+// could not be decoded. A build may use only one filter for each kind, and gets the
+// same list each time.
 func (v *view) list(k *kind, filter func(*object) bool) (objects []*object) {
+	if objects, ok := v.lists[k]; ok {
+		return objects
+	}
 	v.filters[k] = filter
 	for _, o := range v.store.list(k) {
 		if !filter(o) {
 			continue
 		}
-		v.read[o.key] = o
+		if _, ok := v.read[o.key]; !ok { // or a change since get would go unnoticed
+			v.read[o.key] = o
+		}
 		if o.err != nil {
 			v.errorf(o.source(), codeUndecodable, "the object is ignored: %v", o.err)
 			continue
@@ -78,6 +85,7 @@ func (v *view) list(k *kind, filter func(*object) bool) (objects []*object) {
 		}
 		return cmp.Or(strings.Compare(a.namespace, b.namespace), strings.Compare(a.name, b.name))
 	})
+	v.lists[k] = objects
 	return objects
 }
 
