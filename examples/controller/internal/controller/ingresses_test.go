@@ -252,3 +252,19 @@ func TestChangeDuringBuild(t *testing.T) {
 		assert.True(t, v.affectedBy(r.store.takeChanges()), "first lookup in %q", namespace)
 	}
 }
+
+func TestProblemsAddressOperators(t *testing.T) {
+	r := newRig(t, Config{ConfigMaps: map[string]string{"nginx": "shop/settings"}})
+	r.put(configMaps, "settings", `data: {use-proxy-protocol: "true"}`)
+	r.put(ingresses, "a", `metadata: {annotations: {nginx.ingress.kubernetes.io/auth-tls-secret: ca,
+		nginx.ingress.kubernetes.io/configuration-snippet: "deny all;"}}, `+ingressSpec("nginx", "a.example", ``))
+	var all string
+	require.NoError(t, r.reportOnce(func(_ context.Context, f finding) error {
+		all += f.String() + "\n"
+		return nil
+	})(t.Context()))
+	assert.Contains(t, all, "unsupported (it may restrict access); the path answers 500")
+	assert.Contains(t, all, "use an annotation; the path answers 500")
+	assert.Contains(t, all, "use-proxy-protocol: this setting is ignored")
+	assert.NotContains(t, all, "Options.")
+}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"log/slog"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -103,7 +104,17 @@ type finding struct {
 }
 
 func (f finding) String() string {
-	return strings.TrimSpace(f.source.String()+" "+f.origin) + ": " + f.detail
+	return strings.TrimSpace(f.source.String()+" "+f.origin) + ": " + forOperators(f.detail)
+}
+
+var authorAdvice = regexp.MustCompile(`(: |, or )(implement|run|validate|list) [^:;]*(in the proxy|in Options\.\w+)| \(see route\.Options\.\w+\)`)
+
+// forOperators rewords a message of the library, whose advice is partly meant for the
+// author of a controller.
+func forOperators(message string) string {
+	message = strings.ReplaceAll(message, "in Cluster.Classes", "with -ingress-class")
+	message = strings.ReplaceAll(message, "setting is left to the proxy", "setting is ignored")
+	return authorAdvice.ReplaceAllString(message, "")
 }
 
 // reportOnce returns a pass that reports the problems that are new, worst first.
