@@ -62,6 +62,9 @@ func (c *controller) buildIngresses() {
 			b.certificates.Add("", certificate)
 		}
 	}
+	for _, in := range list {
+		b.checkCertificates(in)
+	}
 
 	opts := dialects.Options{Mode: c.mode(), ConfigMaps: c.readConfigMaps(b.view)}
 	b.guards = guard.Dispatch(list, b.cluster, &guard.Options{
@@ -149,6 +152,21 @@ func (b *ingressBuild) addCertificate(o *object, secretName string, hosts ...str
 	for _, host := range hosts {
 		if host != "" { // only the operator sets the default
 			b.certificates.Add(host, certificate)
+		}
+	}
+}
+
+// checkCertificates reports the TLS hosts whose handshakes will fail although no
+// Secret is missing or invalid.
+func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
+	at := key{ingresses, in.Namespace, in.Name}.source()
+	for _, tls := range in.TLS {
+		for _, host := range tls.Hosts {
+			if c := b.certificates.Lookup(host); c == nil && tls.Secret == "" {
+				b.errorf(at, codeCertificate, "there is no certificate for %s: write secretName, or start the controller with -default-certificate", host)
+			} else if c != nil && c.Leaf.VerifyHostname(host) != nil {
+				b.errorf(at, codeCertificate, "the certificate served for %s is not valid for that host: check the Secret of the oldest Ingress that lists it", host)
+			}
 		}
 	}
 }

@@ -268,3 +268,19 @@ func TestProblemsAddressOperators(t *testing.T) {
 	assert.Contains(t, all, "use-proxy-protocol: this setting is ignored")
 	assert.NotContains(t, all, "Options.")
 }
+
+func TestUnusableCertificateIsReported(t *testing.T) {
+	r := newRig(t, Config{})
+	_, secret := newCertificate(t, "*.shop.example")
+	r.put(secrets, "cert", secret)
+	for items, want := range map[string][]ingress.Code{
+		`{hosts: [a.shop.example, "*.shop.example"], secretName: cert}`: nil,
+		`{hosts: [a.shop.example]}, {secretName: cert}`:                 nil,
+		`{hosts: [a.shop.example]}`:                                     {codeCertificate},
+		`{hosts: [shop.example], secretName: cert}`:                     {codeCertificate},
+		`{hosts: [shop.example], secretName: none}`:                     {codeCertificate},
+	} {
+		r.put(ingresses, "a", ingressSpec("nginx", "a.shop.example", "tls: ["+items+"]"))
+		assert.Equal(t, want, r.errors(), items)
+	}
+}
