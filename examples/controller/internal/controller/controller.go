@@ -43,6 +43,7 @@ type controller struct {
 	authTransport     *http.Transport
 	defaultBackendTLS *tls.Config
 	ready             atomic.Bool
+	lastFailure       atomic.Int64 // when a failed request was last logged, in Unix seconds
 	draining          sync.WaitGroup
 
 	ingressBuild                 atomic.Pointer[ingressBuild]

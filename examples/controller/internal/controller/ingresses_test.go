@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"runtime"
@@ -16,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 func TestWhatRebuilds(t *testing.T) {
@@ -283,4 +285,22 @@ func TestUnusableCertificateIsReported(t *testing.T) {
 		r.put(ingresses, "a", ingressSpec("nginx", "a.shop.example", "tls: ["+items+"]"))
 		assert.Equal(t, want, r.errors(), items)
 	}
+}
+
+func TestFailedRequestsAreLogged(t *testing.T) {
+	var log strings.Builder
+	r := newRig(t, Config{})
+	r.Logger = slog.New(slog.NewTextHandler(&log, nil))
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	r.get("http://a.example/")
+	r.get("http://unknown.example/")
+	assert.Empty(t, log.String())
+
+	r.delete(endpointSlices, "web")
+	r.get("http://a.example/")
+	assert.Regexp(t, `status=503 route="Ingress shop/a.*endpoints`, log.String())
+	for range 3 {
+		r.observeRequest(nil, sitehttp.Record{Status: 502, Err: errors.New("refused")})
+	}
+	assert.Equal(t, 1, strings.Count(log.String(), "refused"), "in one second")
 }

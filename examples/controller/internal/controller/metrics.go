@@ -56,6 +56,13 @@ func (c *controller) observeRequest(_ *http.Request, rec sitehttp.Record) {
 	}
 	c.metrics.requests.WithLabelValues(s.Kind, s.Namespace, s.Name, statusClasses[min(rec.Status/100, 5)]).Inc()
 	c.metrics.requestDuration.Observe(rec.Duration.Seconds())
+
+	// One line a second names the cause of an outage without flooding the log.
+	if rec.Err != nil && rec.Status >= 500 {
+		if now := rec.Start.Add(rec.Duration).Unix(); c.lastFailure.Swap(now) != now {
+			c.Logger.Warn("request failed", "status", rec.Status, "route", s, "endpoint", rec.Endpoint, "error", rec.Err)
+		}
+	}
 }
 
 func (c *controller) observeBuilds() {
