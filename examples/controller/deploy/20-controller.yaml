@@ -5,7 +5,8 @@ metadata:
 spec:
   controller: readdress.example/controller
 ---
-# This takes the same keys as the ConfigMap of ingress-nginx.
+# This takes the keys of ingress-nginx that concern routing and access control.
+# Others have no effect. For use-forwarded-headers, pass -trusted-proxy.
 apiVersion: v1
 kind: ConfigMap
 metadata:
