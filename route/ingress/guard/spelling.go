@@ -1,17 +1,15 @@
 package guard
 
-// Routes match the path as the client spelled it, but many backends merge slashes and
-// decode %2F, as nginx does before it routes. So //admin could reach a backend through
-// an open route for "/", although /admin is guarded. This file rejects such requests.
+// This file rejects spellings such as //admin that lead around a guarded path.
 
 import (
 	"net/http"
-	"path"
 	"strings"
 	"sync"
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/spelling"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -20,8 +18,6 @@ import (
 func (r *Result) protection(e *ingress.Entry) ingress.Source {
 	p := r.policies[e.Source.Object()]
 	switch {
-	case len(e.Backends) == 1 && e.Backends[0].Invalid: // closed
-		return e.Source
 	case p == nil:
 	case p.public[pathOf(e.Source)]:
 		if p.byAddress {
@@ -72,37 +68,17 @@ func (s spellings) concern(e *ingress.Entry) bool {
 	return len(s.hosts) > 0 && e.Backends != nil && (s.wildcard || servesManyHosts(e) || s.hosts[hostOf(e)])
 }
 
-var decoder = strings.NewReplacer("%2F", "/", "%2f", "/", "%2E", ".", "%2e", ".")
-
 // check answers 400 if the normal spelling of a request's path has a protection other
 // than own.
 func (s spellings) check(own ingress.Source, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if u := sitehttp.ClientOf(r).URL; strings.Contains(u.Path, "//") || strings.Contains(u.Path, "%2F") || strings.Contains(u.Path, "%2f") {
-			decoded := decoder.Replace(u.Path)
-			// A backend may or may not resolve the dot-segments that decoding reveals.
-			for _, u.Path = range []string{mergeSlashes(decoded), resolve(decoded)} {
-				if other, _ := s.table().Match(&u, nil); other != own && other != (ingress.Source{}) {
-					http.Error(w, http.StatusText(http.StatusBadRequest), http.StatusBadRequest)
-					return
-				}
+		u := sitehttp.ClientOf(r).URL
+		for _, u.Path = range spelling.Readings(u.Path) {
+			if other, _ := s.table().Match(&u, nil); other != own && other != (ingress.Source{}) {
+				http.Error(w, http.StatusText(http.StatusBadRequest), http.StatusBadRequest)
+				return
 			}
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-func mergeSlashes(p string) string {
-	for strings.Contains(p, "//") {
-		p = strings.ReplaceAll(p, "//", "/")
-	}
-	return p
-}
-
-// resolve is path.Clean, except that a directory keeps its final slash.
-func resolve(p string) string {
-	if _, last := path.Split(p); last == "" || last == "." || last == ".." {
-		return strings.TrimSuffix(path.Clean(p), "/") + "/"
-	}
-	return path.Clean(p)
 }

@@ -4,10 +4,12 @@ package site
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/spelling"
 	"github.com/readdress/readdress/split"
 )
 
@@ -16,6 +18,8 @@ const (
 	statusNotFound      = 404
 	statusInternalError = 500
 )
+
+var errDisguised = fmt.Errorf("site: repeated or escaped slashes make this another spelling of a closed path: %w", rewrite.ErrRefused)
 
 // A Request is the part of an HTTP request on which a decision depends.
 type Request struct {
@@ -89,6 +93,10 @@ type Decision struct {
 // tries the route's redirect, then its answer to a CORS preflight, and otherwise
 // runs the AfterLocation rules. It does not pick a backend, so a request that the
 // caller rejects afterwards takes no turn of a split.
+//
+// A route whose backends are all invalid is closed. If /admin is, then //admin and
+// /admin%2Fx are refused, because many backends would take them for it. Checking a
+// path with such slashes allocates if the Site has a closed route.
 func (s *Site) Decide(d *Decision, r Request, scratch *rewrite.Scratch) {
 	*d = Decision{buffer: d.buffer}
 	err := s.find(d, &r, scratch)
@@ -136,10 +144,26 @@ func (s *Site) lookup(d *Decision, r *Request, scratch *rewrite.Scratch) (err er
 	}
 	d.located = d.Client
 	d.Route, d.result, err = s.table.Route(&d.located, r.Header, (*Route).program, scratch)
-	if err == nil && len(d.Route.Entry.Backends) > 1 {
+	switch {
+	case err != nil:
+		return err
+	case s.closes && len(d.Route.Entry.Backends) > 0 && !d.Route.closed() && s.disguises(d.located, r.Header):
+		d.Route = nil
+		return errDisguised
+	case len(d.Route.Entry.Backends) > 1:
 		d.picker = s.splits[d.Route.split].picker
 	}
-	return err
+	return nil
+}
+
+// disguises reports whether a backend may take u for the URL of a closed route.
+func (s *Site) disguises(u rewrite.URL, header route.Request) bool {
+	for _, u.Path = range spelling.Readings(u.Path) {
+		if r, ok := s.table.Match(&u, header); ok && r.closed() {
+			return true
+		}
+	}
+	return false
 }
 
 // apply applies the route's CORS policy, redirect and rules.

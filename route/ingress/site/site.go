@@ -29,6 +29,7 @@ type Site struct {
 	table  *route.Table[*Route]
 	routes []*Route
 	splits []trafficSplit
+	closes bool // one of the routes is closed
 
 	// These are set by Join and Select.
 	parts  []*Site
@@ -45,6 +46,12 @@ type Route struct {
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
+
+// closed reports whether the route answers 500 in place of all its backends.
+func (r *Route) closed() bool {
+	valid := func(b ingress.Backend) bool { return !b.Invalid }
+	return len(r.Entry.Backends) > 0 && !slices.ContainsFunc(r.Entry.Backends, valid)
+}
 
 // New compiles entries into a Site, which is never nil. It retains the entries, so
 // the caller must not modify them afterwards.
@@ -76,7 +83,7 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 		}
 		r.split, s.splits = len(s.splits), append(s.splits, t)
 	}
-	s.routes = append(s.routes, r)
+	s.routes, s.closes = append(s.routes, r), s.closes || r.closed()
 	return r, nil
 }
 

@@ -1,0 +1,45 @@
+package site_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+func TestNoSpellingLeadsAroundAClosedPath(t *testing.T) {
+	open := []ingress.Backend{{Upstream: "app:80", Weight: 1}}
+	s, problems := site.New([]ingress.Entry{
+		{Pattern: route.Pattern{Path: "/"}, Backends: open},
+		{Pattern: route.Pattern{Path: "/admin"}, Backends: []ingress.Backend{{Invalid: true, Weight: 1}}},
+		{Pattern: route.Pattern{Path: "/admin/logo"}, Backends: open},
+	}, nil)
+	require.Empty(t, problems)
+	s = s.Continue(s)
+
+	for path, want := range map[string]int{
+		"/admin":             500,
+		"/admin//x":          500,
+		"//admin":            400,
+		"/%2fadmin":          400,
+		"/admin%2Fx":         400,
+		"/x/..%2F%61dmin":    400,
+		"/admin/logo/..%2Fx": 400,
+		"//admin/logo":       0,
+		"//administrator":    0,
+		"/files/a%2Fadmin":   0,
+	} {
+		var d site.Decision
+		s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "shop.example", Path: path}}, nil)
+		status := d.Status
+		if status == 0 {
+			status = d.Forward(d.Pick(0), nil).Status
+		}
+		assert.Equal(t, want, status, path)
+	}
+}
