@@ -36,7 +36,7 @@ func (b *basic) check(r *http.Request) verdict {
 			return verdict{}
 		}
 	}
-	return verdict{http.StatusUnauthorized, []string{b.challenge}}
+	return verdict{status: http.StatusUnauthorized, challenge: []string{b.challenge}}
 }
 
 var quoter = strings.NewReplacer(`\`, `\\`, `"`, `\"`)

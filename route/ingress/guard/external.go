@@ -3,6 +3,8 @@ package guard
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
@@ -124,21 +126,23 @@ func (x *external) usesHost() bool { return strings.Contains(x.origin, "$host") 
 // check asks the service about a request to a route's host, and also returns the
 // headers of its response.
 func (x *external) check(r request, routeHost string) (verdict, http.Header) {
-	failed := verdict{status: http.StatusInternalServerError}
+	failed := func(err error) verdict {
+		return verdict{status: http.StatusInternalServerError, err: fmt.Errorf("guard: auth-url at %s: %w", x.origin, err)}
+	}
 	if strings.Count(strings.Join(r.Header["Via"], ","), via) >= maxHops {
-		return failed, nil
+		return failed(errors.New("it leads to a guarded path: serve it from an Ingress without auth-url")), nil
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), authTimeout)
 	defer cancel()
 	address := strings.ReplaceAll(x.origin, "$host", routeHost) + "/" + strings.TrimPrefix(x.target.expand(r), "/")
 	question, err := http.NewRequestWithContext(ctx, x.method, address, nil)
 	if err != nil {
-		return failed, nil
+		return failed(err), nil
 	}
 	x.describe(r, question.Header)
 	answer, err := x.transport.RoundTrip(question)
 	if err != nil {
-		return failed, nil
+		return failed(err), nil
 	}
 	defer answer.Body.Close()
 	switch status := answer.StatusCode; {
@@ -147,9 +151,9 @@ func (x *external) check(r request, routeHost string) (verdict, http.Header) {
 		return verdict{}, answer.Header
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
 		_, _ = io.CopyN(io.Discard, answer.Body, maxDrain)
-		return verdict{status, answer.Header["Www-Authenticate"]}, answer.Header
+		return verdict{status: status, challenge: answer.Header["Www-Authenticate"]}, answer.Header
 	}
-	return failed, nil
+	return failed(fmt.Errorf("it answered %d, not 2xx, 401 or 403", answer.StatusCode)), nil
 }
 
 // describe fills h with the headers that the service gets.

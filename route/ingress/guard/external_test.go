@@ -107,6 +107,17 @@ func TestGuardedAuthURLEnds(t *testing.T) {
 	assert.Equal(t, 3, hops)
 }
 
+func TestOnlyTheLogLearnsWhyAuthURLFailed(t *testing.T) {
+	for status, cause := range map[int]string{502: "connection refused", 404: "it answered 404"} {
+		r := serve(values{"auth-url": "http://sso/check"})
+		r.service = func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }
+		w := r.get(insider, "/")
+		assert.Equal(t, 500, w.Code)
+		assert.NotContains(t, w.Body.String(), "sso")
+		assert.ErrorContains(t, r.record.Err, "auth-url at http://sso: "+cause)
+	}
+}
+
 func FuzzAuthURL(f *testing.F) {
 	f.Add("$request_uri", "//other/")
 	f.Add("/${host}/$request_method?$escaped_request_uri", "/a?b#c")

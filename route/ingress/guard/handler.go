@@ -32,6 +32,7 @@ func (p *policy) restricts() bool { return p.byAddress || p.basic != nil || p.ex
 type verdict struct {
 	status    int
 	challenge []string // for WWW-Authenticate
+	err       error    // why the guard could not decide
 }
 
 // A handler applies a policy to the requests of one entry.
@@ -96,12 +97,16 @@ func (h *handler) decide(r request) (v verdict, answer http.Header) {
 	last, answer := h.external.check(r, h.entry.Pattern.Host)
 	if v.status == http.StatusUnauthorized && last.status/100 == 4 {
 		// A password would still get the client in.
-		last = verdict{v.status, append(v.challenge, last.challenge...)}
+		last = verdict{status: v.status, challenge: append(v.challenge, last.challenge...)}
 	}
 	return last, answer
 }
 
 func (h *handler) reject(w http.ResponseWriter, r request, v verdict) {
+	if v.err != nil {
+		sitehttp.Error(w, r.Request, v.status, v.err)
+		return
+	}
 	if v.status == http.StatusUnauthorized && h.external != nil && h.external.signIn != nil {
 		w.Header().Set("Location", h.external.signIn.expand(r))
 		w.WriteHeader(http.StatusFound)

@@ -86,6 +86,7 @@ type rig struct {
 	*guard.Result
 	handler          http.Handler
 	asked, forwarded *http.Request // during the last request
+	record           sitehttp.Record
 }
 
 func (r *rig) options() *guard.Options {
@@ -124,6 +125,7 @@ func (r *rig) use(result *guard.Result) *rig {
 	s, _ := site.New(result.Entries, &site.Options{Cluster: r.cluster})
 	r.Result, r.handler = result, sitehttp.New(s, &sitehttp.Options{
 		Middleware: result.Middleware,
+		Done:       func(_ *http.Request, rec sitehttp.Record) { r.record = rec },
 		Transport: transport(func(w http.ResponseWriter, req *http.Request) {
 			r.forwarded = req.Clone(req.Context())
 			w.Header().Set("Set-Cookie", "cart=1")

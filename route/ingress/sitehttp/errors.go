@@ -1,6 +1,7 @@
 package sitehttp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -84,7 +85,7 @@ var errorTexts = map[int]string{
 // plainErrorPage tells a client what is wrong with its URL, but nothing about the
 // backends.
 func plainErrorPage(w http.ResponseWriter, _ *http.Request, status int, err error) {
-	text := errorTexts[status]
+	text := cmp.Or(errorTexts[status], http.StatusText(status))
 	if errors.Is(err, rewrite.ErrRefused) || err == errMethod {
 		text = err.Error()
 	}

@@ -16,6 +16,7 @@ var errContextLost = errors.New("sitehttp: middleware replaced the request's con
 // A call carries a request through the caller's middleware, which may call the
 // next handler never, twice, or on a goroutine that outlives the request.
 type call struct {
+	h        *Handler
 	decision site.Decision
 	route    *route
 	before   Record
@@ -53,6 +54,20 @@ func ClientOf(r *http.Request) Client {
 	return Client{}
 }
 
+// Error answers a request within Options.Middleware with Options.ErrorPage, and
+// reports err to Options.Done. Any other request gets the default page.
+func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
+	c, ok := r.Context().Value(callKey{}).(*call)
+	if !ok {
+		plainErrorPage(w, r, status, err)
+		return
+	}
+	rec := *c.after.Load()
+	rec.Err = err
+	c.after.Store(&rec)
+	c.h.opts.ErrorPage(w, r, status, err)
+}
+
 // middleware returns the caller's handler for a route, or nil if it adds nothing.
 func (h *Handler) middleware(r *site.Route) http.Handler {
 	if h.opts.Middleware == nil {
@@ -63,7 +78,7 @@ func (h *Handler) middleware(r *site.Route) http.Handler {
 		return nil
 	case nil: // a guard that failed to build must not open its route
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			h.opts.ErrorPage(w, r, http.StatusInternalServerError, errors.New("sitehttp: Options.Middleware returned nil: return next to add nothing"))
+			Error(w, r, http.StatusInternalServerError, errors.New("sitehttp: Options.Middleware returned nil: return next to add nothing"))
 		})
 	default:
 		return wrapped
@@ -71,7 +86,7 @@ func (h *Handler) middleware(r *site.Route) http.Handler {
 }
 
 func (x *exchange) callMiddleware(out *recorder) {
-	c := &call{decision: x.decision, route: x.route, before: x.rec}
+	c := &call{h: x.h, decision: x.decision, route: x.route, before: x.rec}
 	c.after.Store(&c.before)
 	defer func() { x.rec = *c.after.Load() }()
 	out.call = c

@@ -70,7 +70,8 @@ type Options struct {
 	// The request already has the forwarding headers that the backend will get.
 	// Changes to its headers and body are forwarded, but changes to its URL are not.
 	// A replacement body needs its own ContentLength, or -1 if that is unknown.
-	// A replacement context must derive from the request's. See also [ClientOf].
+	// A replacement context must derive from the request's. See also [ClientOf]
+	// and [Error].
 	Middleware func(route *site.Route, next http.Handler) http.Handler
 	// ErrorPage writes the response when the Handler refuses a request or cannot
 	// forward it. The default is one line of text. err may name internal addresses.
