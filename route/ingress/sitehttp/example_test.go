@@ -57,18 +57,21 @@ spec: {defaultBackend: {service: {name: admin, port: {number: 80}}}}
 			}
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if addr := sitehttp.ClientOf(r).Addr; !addr.IsPrivate() {
-					http.Error(w, addr.String()+" is not in the office", http.StatusForbidden)
+					sitehttp.Error(w, r, http.StatusForbidden, fmt.Errorf("%v is not in the office", addr))
 					return
 				}
 				next.ServeHTTP(w, r)
 			})
 		},
+		Done: func(_ *http.Request, rec sitehttp.Record) { fmt.Println("log:", rec.Err) },
 	})
 
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
 	fmt.Println(w.Code, w.Body)
-	// Output: 403 192.0.2.1 is not in the office
+	// Output:
+	// log: 192.0.2.1 is not in the office
+	// 403 Forbidden
 }
 
 func ExampleHandler_Swap() {
