@@ -63,6 +63,8 @@ func generate(tree fs.FS) ([]byte, error) {
 			return err
 		case d.IsDir() && name != "." && (d.Name() == "testdata" || d.Name()[0] == '.'):
 			return fs.SkipDir
+		case name == "examples":
+			return fs.SkipDir // the tool cannot report their codes
 		case path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go"):
 			return nil
 		case path.Dir(name) == "rewrite" || path.Dir(name) == "route":
