@@ -42,10 +42,24 @@ func TestHelpExamples(t *testing.T) {
 		_, example, _ := strings.Cut(help, "Example:\n")
 		example, _, _ = strings.Cut(example, "\n")
 		require.Contains(t, example, "readdress "+c.name)
+		if c.name == "play" {
+			servesUntilInterrupted(t, inShell(t, "bash", "-c", "exec "+example))
+			continue
+		}
 		cmd := inShell(t, "bash", "-c", example)
 		out, _ := cmd.CombinedOutput()
 		assert.Contains(t, []int{exitOK, exitFound}, cmd.ProcessState.ExitCode(), "%s\n%s", example, out)
 	}
+}
+
+func servesUntilInterrupted(t *testing.T, cmd *exec.Cmd) {
+	stdout, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
+	line, _ := bufio.NewReader(stdout).ReadString('\n')
+	assert.Contains(t, line, "http://127.0.0.1:")
+	assert.NoError(t, cmd.Process.Signal(os.Interrupt))
+	assert.NoError(t, cmd.Wait())
 }
 
 // TestCompletion types into real shells, where a function in place of the tool
