@@ -17,6 +17,9 @@ const (
 	maxBuffered = 32 << 10
 	// continueTimeout is how long a backend has to answer Expect: 100-continue.
 	continueTimeout = time.Second
+	// lingerTimeout is how long the server may discard the rest of an unwanted body,
+	// so that closing the connection does not destroy the response.
+	lingerTimeout = 5 * time.Second
 )
 
 // streams reports whether the request body is forwarded while it arrives.
@@ -69,6 +72,7 @@ type upload struct {
 	pump      func()
 	started   bool
 	continued chan struct{} // receives when the body may be requested from the client
+	ended     chan struct{} // closed when the pump has returned
 
 	size     atomic.Int64
 	complete atomic.Bool
@@ -80,7 +84,7 @@ func (x *exchange) attachUpload(out *http.Request, t *trip) {
 	// The error is ignored because HTTP/2 is always full duplex.
 	_ = http.NewResponseController(x.w).EnableFullDuplex()
 	reader, writer := io.Pipe()
-	u := &upload{PipeReader: reader, continued: make(chan struct{}, 1)}
+	u := &upload{PipeReader: reader, continued: make(chan struct{}, 1), ended: make(chan struct{})}
 	x.upload, out.Body, out.Trailer = u, u, make(http.Header)
 	if len(out.Header["Expect"]) == 0 {
 		u.proceed()
@@ -97,6 +101,7 @@ func (x *exchange) attachUpload(out *http.Request, t *trip) {
 
 	in, body := x.r, x.limitedBody()
 	u.pump = func() {
+		defer close(u.ended)
 		err := u.copy(writer, body, t)
 		if err == nil {
 			for name := range out.Trailer {
@@ -173,8 +178,21 @@ func (u *upload) failure() error {
 	return *u.err.Load()
 }
 
+// endUpload interrupts a read of the client's body. If one reached the end of the
+// body after the handler had returned, the HTTP/1 server could wait forever.
 func (x *exchange) endUpload() {
-	if x.upload != nil {
-		x.rec.BytesIn = x.upload.size.Load()
+	u := x.upload
+	if u.withdraw() {
+		return
 	}
+	x.rec.BytesIn = u.size.Load()
+	client := http.NewResponseController(x.w)
+	if u.complete.Load() || x.r.ProtoMajor != 1 || client.SetReadDeadline(time.Now()) != nil {
+		return
+	}
+	select {
+	case <-u.ended:
+	case <-time.After(time.Second): // middleware's own body need not heed the deadline
+	}
+	client.SetReadDeadline(time.Now().Add(lingerTimeout))
 }

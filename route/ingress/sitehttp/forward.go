@@ -30,6 +30,7 @@ func (x *exchange) forward() {
 		x.fail(err)
 		return
 	}
+	defer x.endUpload()
 	for {
 		var again bool
 		if c, again = x.attempt(ctx, c); !again || !x.prepare(c) {
@@ -68,7 +69,6 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 	defer cancel()
 	x.rec.Attempts++
 	o := x.send(ctx)
-	defer x.endUpload()
 	if o.err == nil {
 		defer o.res.Body.Close()
 		x.h.health.markUp(c.endpoint, x.rec.Start)
