@@ -46,7 +46,7 @@ type Options struct {
 	// bounds how long a change in DNS goes unnoticed. The default is 30 seconds.
 	MaxConnAge time.Duration
 	// DialContext connects to an endpoint. The default is a [net.Dialer]. Requests
-	// cost more if its connections do not implement [syscall.Conn].
+	// use an http.Transport if its connections do not implement [syscall.Conn].
 	DialContext func(ctx context.Context, network, addr string) (net.Conn, error)
 	// TLSConfig is called by New and Swap for each https backend, typically to load
 	// its CASecret. After an error, the backend answers 500. Return the same

@@ -1,7 +1,7 @@
 package sitehttp
 
-// Plain requests skip http.Transport, whose two goroutines per connection cost
-// more than everything else that a proxy does.
+// Plain requests skip http.Transport, which would hand each one to two more
+// goroutines.
 
 import (
 	"cmp"
