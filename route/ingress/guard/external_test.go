@@ -118,6 +118,15 @@ func TestOnlyTheLogLearnsWhyAuthURLFailed(t *testing.T) {
 	}
 }
 
+func TestNoAliasOfAResponseHeaderPasses(t *testing.T) {
+	r := serve(values{"auth-url": "http://sso/", "auth-response-headers": "X-User"})
+	for _, alias := range []string{"X_User", "X.User"} {
+		require.Equal(t, 200, r.get(insider, "/", "Cookie", "session=ann", alias, "bob").Code)
+		assert.Equal(t, []string{"ann"}, r.forwarded.Header["X-User"])
+		assert.Empty(t, r.forwarded.Header.Get(alias))
+	}
+}
+
 func FuzzAuthURL(f *testing.F) {
 	f.Add("$request_uri", "//other/")
 	f.Add("/${host}/$request_method?$escaped_request_uri", "/a?b#c")

@@ -3,11 +3,12 @@ package guard
 // This file applies the guards of an Ingress to a request.
 
 import (
+	"bytes"
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -68,7 +69,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // sameHeader reports whether a backend might take two names for the same, as those
 // in the tradition of CGI do.
 func sameHeader(a, b string) bool {
-	return len(a) == len(b) && strings.EqualFold(strings.ReplaceAll(a, "_", "-"), strings.ReplaceAll(b, "_", "-"))
+	return len(a) == len(b) && bytes.Equal(token.Fold(nil, a), token.Fold(nil, b))
 }
 
 // decide asks the guards in nginx's order until one settles the matter. It also

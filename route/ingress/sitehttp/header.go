@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -40,12 +41,12 @@ func (x *exchange) requestHeader() http.Header {
 	replaced := make(map[string]bool)
 	for op := range x.target.RequestHeaders() {
 		if op.Op != ingress.AddHeader {
-			replaced[string(fold(nil, op.Name))] = true
+			replaced[string(token.Fold(nil, op.Name))] = true
 		}
 	}
 	h := x.header.Clone()
 	var buf [64]byte
-	maps.DeleteFunc(h, func(name string, _ []string) bool { return replaced[string(fold(buf[:0], name))] })
+	maps.DeleteFunc(h, func(name string, _ []string) bool { return replaced[string(token.Fold(buf[:0], name))] })
 	applyOps(h, x.target.RequestHeaders())
 	return h
 }
@@ -93,7 +94,7 @@ func removeListed(h http.Header, connection []string) {
 // passes reports whether a header from the peer may reach the backend.
 func passes(name string, trusted bool) bool {
 	var buf [64]byte
-	folded := fold(buf[:0], name)
+	folded := token.Fold(buf[:0], name)
 	switch string(folded) {
 	case "x-original-url", "x-rewrite-url": // some frameworks route by these instead of the path
 		return false
@@ -117,21 +118,6 @@ func isForwarding(folded []byte) bool {
 		return true
 	}
 	return bytes.HasPrefix(folded, []byte("x-forwarded")) || bytes.HasPrefix(folded, []byte("x-original-forwarded"))
-}
-
-// fold appends name in lower case, with a hyphen for all punctuation. Backends
-// that turn headers into variables cannot tell X_User from X-User.
-func fold(dst []byte, name string) []byte {
-	for _, c := range []byte(name) {
-		switch {
-		case 'a' <= c|0x20 && c|0x20 <= 'z':
-			c |= 0x20
-		case c < '0' || c > '9':
-			c = '-'
-		}
-		dst = append(dst, c)
-	}
-	return dst
 }
 
 // copyEndToEnd moves a response's headers to dst, except the hop-by-hop ones.
