@@ -1,0 +1,74 @@
+package pathtemplate
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var valid = map[string][]Segment{
+	"/":                     {{Rest, "", 1}},
+	"/{$}":                  {{Literal, "", 1}},
+	"/a":                    {{Literal, "a", 1}},
+	"/a/":                   {{Literal, "a", 1}, {Rest, "", 3}},
+	"/{a}/{$}":              {{Param, "a", 1}, {Literal, "", 5}},
+	"/users/{id}/{rest...}": {{Literal, "users", 1}, {Param, "id", 7}, {Rest, "rest", 12}},
+	"/café/%61%2f/{é_1}":    {{Literal, "caf%C3%A9", 1}, {Literal, "a%2F", 7}, {Param, "é_1", 14}},
+}
+
+var invalid = map[string]string{
+	"":             "no slash at offset 0",
+	"GET /a":       "no slash at offset 0",
+	"/a//b":        "an empty segment at offset 3",
+	"/a/%2e./b":    `the dot-segment "%2e." at offset 3`,
+	"/{id":         "a { without } at offset 1",
+	"/id}":         "a } without { at offset 3",
+	"/v{n}":        "a parameter inside a segment at offset 2",
+	"/{id}.json":   "text after a parameter at offset 5",
+	"/{id:[^/]+}":  "a parameter with a pattern at offset 4",
+	"/{}":          `the parameter name "" at offset 2`,
+	"/{...}":       `the parameter name "" at offset 2`,
+	"/{1a}":        `the parameter name "1a" at offset 2`,
+	"/{user-id}":   `the parameter name "user-id" at offset 2`,
+	"/{$...}":      `the parameter name "$" at offset 2`,
+	"/{a...}/":     `"{a...}" before the end at offset 1`,
+	"/{$}/a":       `"{$}" before the end at offset 1`,
+	"/{a}/{a...}":  `a second parameter named "a" at offset 5`,
+	"/a?id={id}":   "a question mark at offset 2",
+	"/{a}?id={id}": "a question mark at offset 4",
+	"/a#b":         "a # at offset 2",
+	"/a\n":         "a control byte at offset 2",
+	"/100%":        "a % without two hexadecimal digits at offset 4",
+}
+
+func TestParse(t *testing.T) {
+	for template, want := range valid {
+		if got, err := Parse(template); err != nil || !slices.Equal(got, want) {
+			t.Errorf("Parse(%q) = %v, %v, want %v", template, got, err, want)
+		}
+	}
+	for template, want := range invalid {
+		if _, err := Parse(template); err == nil || !strings.HasPrefix(err.Error(), "has "+want+": write ") {
+			t.Errorf("Parse(%q): error %v, want %s", template, err, want)
+		}
+	}
+}
+
+// FuzzParse checks that ServeMux accepts every template that Parse accepts.
+func FuzzParse(f *testing.F) {
+	for template := range valid {
+		f.Add(template)
+	}
+	for template := range invalid {
+		f.Add(template)
+	}
+	f.Fuzz(func(t *testing.T, template string) {
+		if _, err := Parse(template); err == nil {
+			http.NewServeMux().Handle("GET "+template, http.NotFoundHandler()) // panics if invalid
+		} else if e, ok := errors.AsType[*Error](err); !ok || e.Offset < 0 || e.Offset > len(template) {
+			t.Errorf("Parse(%q): %v has no position in the template", template, err)
+		}
+	})
+}
