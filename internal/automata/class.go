@@ -1,0 +1,130 @@
+package automata
+
+// Sets of bytes and of characters, and reading characters from a text.
+
+import (
+	"bytes"
+	"regexp/syntax"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+type input interface{ string | []byte }
+
+// A byteSet has one bit for each byte.
+type byteSet [4]uint64
+
+const allBits = ^uint64(0)
+
+var (
+	allBytes  = byteSet{allBits, allBits, allBits, allBits}
+	highBytes = byteSet{2: allBits, 3: allBits} // those outside ASCII
+)
+
+func (s *byteSet) has(c byte) bool { return s[c/64]&(1<<(c%64)) != 0 }
+
+func (s *byteSet) add(c byte) { s[c/64] |= 1 << (c % 64) }
+
+func (s byteSet) union(t byteSet) byteSet {
+	return byteSet{s[0] | t[0], s[1] | t[1], s[2] | t[2], s[3] | t[3]}
+}
+
+func (s byteSet) overlaps(t byteSet) bool { return s[0]&t[0]|s[1]&t[1]|s[2]&t[2]|s[3]&t[3] != 0 }
+
+// A class is a set of characters. Most classes contain all characters outside
+// ASCII or none of them, so that a run can be matched without decoding it.
+type class struct {
+	bytes byteSet      // the ASCII members, and highBytes if all other characters are members
+	wide  *syntax.Inst // decides on characters outside ASCII, if only some are members
+}
+
+// newClass returns the class of the characters in ranges, which are sorted pairs
+// of a first and a last character.
+func newClass(ranges []rune) (c class) {
+	for i := 0; i < len(ranges); i += 2 {
+		lo, hi := ranges[i], ranges[i+1]
+		for r := lo; r <= min(hi, unicode.MaxASCII); r++ {
+			c.bytes.add(byte(r))
+		}
+		if lo <= utf8.RuneSelf && hi == unicode.MaxRune {
+			c.bytes = c.bytes.union(highBytes)
+		} else if hi >= utf8.RuneSelf {
+			c.wide = &syntax.Inst{Op: syntax.InstRune, Rune: ranges[i:]}
+			break
+		}
+	}
+	return c
+}
+
+// runeClass returns the class of one character, in all of its cases if fold is set.
+func runeClass(r rune, fold bool) class {
+	ranges := []rune{r, r}
+	for other := unicode.SimpleFold(r); fold && other != r; other = unicode.SimpleFold(other) {
+		ranges = append(ranges, other, other)
+	}
+	slices.Sort(ranges)
+	return newClass(ranges)
+}
+
+// alphabet returns a set that includes every byte of every member.
+func (c *class) alphabet() byteSet {
+	if c.wide != nil {
+		return c.bytes.union(highBytes)
+	}
+	return c.bytes
+}
+
+// memberWidth returns the length of the character at pos if it is in c, or else 0.
+func memberWidth[T input](c *class, text T, pos int) int {
+	if pos == len(text) {
+		return 0
+	}
+	if text[pos] < utf8.RuneSelf {
+		if c.bytes.has(text[pos]) {
+			return 1
+		}
+		return 0
+	}
+	if r, width := decode(text, pos); c.bytes.has(text[pos]) || c.wide != nil && c.wide.MatchRune(r) {
+		return width
+	}
+	return 0
+}
+
+func decode[T input](text T, pos int) (r rune, width int) {
+	return utf8.DecodeRuneInString(string(text[pos:min(pos+utf8.UTFMax, len(text))]))
+}
+
+// insideRune reports whether pos is in the middle of a validly encoded character.
+func insideRune[T input](text T, pos int) bool {
+	for start := pos; start >= 0 && start > pos-utf8.UTFMax; start-- {
+		if utf8.RuneStart(text[start]) {
+			_, width := decode(text, start)
+			return start < pos && pos < start+width
+		}
+	}
+	return false
+}
+
+// lineLen returns the number of bytes before the first newline, or in all of text.
+func lineLen[T input](text T) (n int) {
+	switch text := any(text).(type) {
+	case string:
+		n = strings.IndexByte(text, '\n')
+	case []byte:
+		n = bytes.IndexByte(text, '\n')
+	}
+	if n < 0 {
+		return len(text)
+	}
+	return n
+}
+
+func lower(c byte) byte {
+	if c-'A' <= 'Z'-'A' {
+		return c + 'a' - 'A'
+	}
+	return c
+}

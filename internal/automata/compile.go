@@ -1,0 +1,229 @@
+package automata
+
+// Translating a program of package regexp/syntax, which has an instruction for
+// each character, into fewer and larger instructions.
+
+import (
+	"regexp/syntax"
+	"slices"
+	"unicode"
+	"unicode/utf8"
+)
+
+type opcode uint8
+
+const (
+	opFail    opcode = iota
+	opMatch          // the match ends here
+	opNop            // only saves the position
+	opLiteral        // consumes literal
+	opChar           // consumes one character of class
+	opRun            // consumes as many characters of class as possible
+	opLazyRun        // consumes as few characters of class as possible
+	opSplit          // tries next, and then alt
+	opCapture        // stores the position in offsets[slot], and undoes that if next fails
+	opEnd            // requires the end of the text
+	opAssert         // requires assertion
+)
+
+// An inst is an instruction of a Regexp.
+type inst struct {
+	op        opcode
+	assertion syntax.EmptyOp
+	fold      bool // literal, which is in lower case, matches in any case
+	nonEmpty  bool // the run needs at least one character
+	wholeLine bool // the class of the run is every character but the newline
+	givesBack bool // next may match where a shorter run ends
+
+	// save is the element of the offsets that gets the position before the
+	// instruction runs, or -1. It is used for groups that every match passes exactly
+	// once: what a failed attempt stored is overwritten, and needs no undoing.
+	save   int32
+	slot   int32
+	choice int32 // numbers the instructions that can backtrack, from 1
+
+	next, alt *inst
+	literal   string
+	class     class
+	first     byteSet // includes every byte at which a match can continue from here
+}
+
+type translator struct {
+	prog      *syntax.Prog
+	mandatory []bool  // by group: every match passes it exactly once
+	insts     []*inst // by index in prog
+	choices   []int32 // by index in prog, because one choice can be part of several insts
+	count     int32   // of choices
+}
+
+// translate returns the first instruction for prog, which was compiled from tree,
+// and the number of choices.
+func translate(tree *syntax.Regexp, prog *syntax.Prog) (start *inst, choices int) {
+	t := translator{
+		prog:      prog,
+		mandatory: make([]bool, tree.MaxCap()+1),
+		insts:     make([]*inst, len(prog.Inst)),
+		choices:   make([]int32, len(prog.Inst)),
+	}
+	t.markMandatory(tree)
+	start = t.inst(uint32(prog.Start))
+	t.lookAhead()
+	if start.assertion == syntax.EmptyBeginText && start.save < 0 {
+		start = start.next // Regexp.anchored says the same
+	}
+	return start, int(t.count)
+}
+
+func (t *translator) markMandatory(re *syntax.Regexp) {
+	if re.Op == syntax.OpCapture {
+		t.mandatory[re.Cap] = true
+	} else if re.Op != syntax.OpConcat {
+		return
+	}
+	for _, sub := range re.Sub {
+		t.markMandatory(sub)
+	}
+}
+
+// inst returns the instruction that does what the program does from pc on.
+func (t *translator) inst(pc uint32) *inst {
+	if t.insts[pc] != nil {
+		return t.insts[pc]
+	}
+	in := &inst{save: -1}
+	t.insts[pc] = in
+	if t.isSave(pc) {
+		in.save, pc = int32(t.prog.Inst[pc].Arg), t.prog.Inst[pc].Out
+	}
+	source := &t.prog.Inst[pc]
+	next := source.Out
+	switch {
+	case source.Op == syntax.InstFail:
+		return in
+	case source.Op == syntax.InstMatch:
+		in.op, in.first = opMatch, allBytes
+		return in
+	case source.Op == syntax.InstNop:
+		in.op = opNop
+	case t.isSave(pc):
+		in.op, next = opNop, pc
+	case source.Op == syntax.InstCapture:
+		in.op, in.slot, in.choice = opCapture, int32(source.Arg), t.choice(pc)
+	case source.Op == syntax.InstEmptyWidth && syntax.EmptyOp(source.Arg) == syntax.EmptyEndText:
+		in.op = opEnd
+	case source.Op == syntax.InstEmptyWidth:
+		in.op, in.assertion = opAssert, syntax.EmptyOp(source.Arg)
+	case t.repeats(pc, source.Out):
+		next = t.run(in, pc, source.Out)
+	case t.repeats(pc, source.Arg):
+		next = t.run(in, pc, source.Arg)
+	case source.Op == syntax.InstAlt:
+		in.op, in.choice, in.alt = opSplit, t.choice(pc), t.inst(source.Arg)
+	case t.repeats(source.Out, pc):
+		in.nonEmpty, next = true, t.run(in, source.Out, pc)
+	case t.isLiteral(pc):
+		next = t.literal(in, pc)
+	default:
+		in.op, in.class = opChar, classOf(source)
+		in.first = in.class.alphabet()
+	}
+	in.next = t.inst(next)
+	return in
+}
+
+func (t *translator) isSave(pc uint32) bool {
+	return t.prog.Inst[pc].Op == syntax.InstCapture && t.mandatory[t.prog.Inst[pc].Arg/2]
+}
+
+func (t *translator) choice(pc uint32) int32 {
+	if t.choices[pc] == 0 {
+		t.count++
+		t.choices[pc] = t.count
+	}
+	return t.choices[pc]
+}
+
+// repeats reports whether the instruction at loop repeats a single character,
+// which the one at body consumes.
+func (t *translator) repeats(loop, body uint32) bool {
+	alt := &t.prog.Inst[loop]
+	return alt.Op == syntax.InstAlt && (alt.Out == body || alt.Arg == body) &&
+		len(t.prog.Inst[body].Rune) > 0 && t.prog.Inst[body].Out == loop
+}
+
+// run fills in the instruction for such a loop, and returns where the program
+// continues.
+func (t *translator) run(in *inst, loop, body uint32) uint32 {
+	alt, char := &t.prog.Inst[loop], &t.prog.Inst[body]
+	in.choice, in.class, in.wholeLine = t.choice(loop), classOf(char), char.Op == syntax.InstRuneAnyNotNL
+	in.first = in.class.alphabet()
+	if alt.Out == body {
+		in.op = opRun
+		return alt.Arg
+	}
+	in.op = opLazyRun
+	return alt.Out
+}
+
+// isLiteral reports whether the instruction at pc consumes one ASCII character, once.
+func (t *translator) isLiteral(pc uint32) bool {
+	char := &t.prog.Inst[pc]
+	return len(char.Rune) == 1 && char.Rune[0] < utf8.RuneSelf && !t.repeats(char.Out, pc)
+}
+
+// literal fills in the instruction for the longest literal at pc whose letters
+// either all fold or all do not, and returns where the program continues.
+func (t *translator) literal(in *inst, pc uint32) uint32 {
+	first := classOf(&t.prog.Inst[pc])
+	text := make([]byte, 0, 64)
+	for hasLetter := false; t.isLiteral(pc); pc = t.prog.Inst[pc].Out {
+		char := &t.prog.Inst[pc]
+		c := byte(char.Rune[0])
+		if unicode.IsLetter(rune(c)) {
+			if hasLetter && in.fold != folds(char) {
+				break
+			}
+			if hasLetter, in.fold = true, folds(char); in.fold {
+				c = lower(c)
+			}
+		}
+		text = append(text, c)
+	}
+	in.op, in.literal, in.first = opLiteral, string(text), first.alphabet()
+	return pc
+}
+
+func folds(char *syntax.Inst) bool { return syntax.Flags(char.Arg)&syntax.FoldCase != 0 }
+
+func classOf(char *syntax.Inst) class {
+	if len(char.Rune) == 1 {
+		return runeClass(char.Rune[0], folds(char))
+	}
+	return newClass(char.Rune)
+}
+
+// lookAhead completes inst.first for the instructions that may consume nothing,
+// and sets inst.givesBack. Loops make it necessary to repeat until nothing changes.
+func (t *translator) lookAhead() {
+	for changed := true; changed; {
+		changed = false
+		for _, in := range slices.Backward(t.insts) {
+			if in == nil {
+				continue
+			}
+			before := in.first
+			switch in.op {
+			case opSplit:
+				in.first = in.next.first.union(in.alt.first)
+			case opNop, opCapture, opAssert:
+				in.first = in.next.first
+			case opRun, opLazyRun:
+				in.givesBack = in.class.alphabet().overlaps(in.next.first)
+				if !in.nonEmpty {
+					in.first = in.first.union(in.next.first)
+				}
+			}
+			changed = changed || in.first != before
+		}
+	}
+}

@@ -1,0 +1,122 @@
+// Package automata runs regular expressions on short texts, such as paths. It
+// gives the same results as package regexp, several times as fast and without
+// allocating.
+//
+// A [Regexp] is a backtracking matcher whose instructions consume a whole literal
+// or a whole run of a character class, and which looks one byte ahead before it
+// makes a choice. Most searches therefore never backtrack. One that takes more
+// than 64 choices starts again and records the states that it visits, which
+// keeps its time linear in the text.
+//
+// Package regexp takes over, and may allocate, if that record would need more
+// than 32,768 bits (one for each choice in the expression and each position in
+// the text), or if the expression compiles to more than 1,000 instructions.
+package automata
+
+import (
+	"regexp"
+	"regexp/syntax"
+	"slices"
+	"sync"
+)
+
+// The limits that the package comment explains.
+const (
+	quickChoices    = 64
+	maxStates       = 1 << 15
+	maxInstructions = 1000
+)
+
+// A Regexp is a compiled regular expression. It is immutable and safe for
+// concurrent use.
+type Regexp struct {
+	start    *inst // nil if the expression is too large
+	anchored bool  // every match begins at the beginning of the text
+	groups   int
+	choices  int                   // the number of instructions that can backtrack
+	fallback func() *regexp.Regexp // compiles on first use
+}
+
+// Compile compiles an expression. It accepts what regexp.Compile accepts, and
+// returns the same errors.
+func Compile(expr string) (*Regexp, error) {
+	tree, err := syntax.Parse(expr, syntax.Perl)
+	if err != nil {
+		return nil, err
+	}
+	prog, err := syntax.Compile(tree.Simplify())
+	if err != nil {
+		return nil, err
+	}
+	re := &Regexp{
+		anchored: prog.StartCond()&syntax.EmptyBeginText != 0,
+		groups:   tree.MaxCap(),
+		fallback: sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) }),
+	}
+	if len(prog.Inst) <= maxInstructions {
+		re.start, re.choices = translate(tree, prog)
+	}
+	return re, nil
+}
+
+// Offsets returns how many offsets describe one match: a beginning and an end for
+// the whole match and for each group.
+func (re *Regexp) Offsets() int { return 2 * (re.groups + 1) }
+
+// MatchString reports whether text contains a match.
+func (re *Regexp) MatchString(text string) bool {
+	s := search[string]{text: text}
+	result := s.find(re, 0)
+	return result == matched || result == gaveUp && re.fallback().MatchString(text)
+}
+
+// Match is like MatchString for bytes.
+func (re *Regexp) Match(text []byte) bool {
+	s := search[[]byte]{text: text}
+	result := s.find(re, 0)
+	return result == matched || result == gaveUp && re.fallback().Match(text)
+}
+
+// AppendStringMatches appends the offsets of the first n matches in text to dst,
+// or of all matches if n is negative. They are those that regexp's
+// FindAllStringSubmatchIndex returns, one match after the other. It does not
+// allocate if dst has room for [Regexp.Offsets] elements for each search,
+// including one that fails.
+func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
+	if out, ok := appendMatches(re, dst, text, n); ok {
+		return out
+	}
+	return append(dst, slices.Concat(re.fallback().FindAllStringSubmatchIndex(text, n)...)...)
+}
+
+// AppendMatches is like AppendStringMatches for bytes.
+func (re *Regexp) AppendMatches(dst []int, text []byte, n int) []int {
+	if out, ok := appendMatches(re, dst, text, n); ok {
+		return out
+	}
+	return append(dst, slices.Concat(re.fallback().FindAllSubmatchIndex(text, n)...)...)
+}
+
+// appendMatches reports false if package regexp has to take over.
+func appendMatches[T input](re *Regexp, dst []int, text T, n int) ([]int, bool) {
+	s := search[T]{text: text}
+	for from, lastEnd := 0, -1; n != 0 && from <= len(text); {
+		dst = slices.Grow(dst, re.Offsets())
+		s.offsets = dst[len(dst) : len(dst)+re.Offsets()]
+		if result := s.find(re, from); result != matched {
+			return dst, result == failed
+		}
+		end := s.offsets[1]
+		if end != lastEnd { // an empty match directly after another does not count
+			dst = dst[:len(dst)+re.Offsets()]
+			n--
+		}
+		if lastEnd = end; end > from {
+			from = end
+		} else {
+			_, width := decode(text, from)
+			from += max(width, 1)
+		}
+	}
+	return dst, true
+}

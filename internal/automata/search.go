@@ -1,0 +1,310 @@
+package automata
+
+// Running a Regexp.
+
+import (
+	"math"
+	"regexp/syntax"
+	"unicode"
+	"unicode/utf8"
+)
+
+type result uint8
+
+const (
+	failed result = iota
+	matched
+	gaveUp // a limit was reached before the answer was known
+)
+
+// A search looks for one match in a text.
+type search[T input] struct {
+	text    T
+	offsets []int                   // of the match and its groups; nil if they are not wanted
+	fuel    int                     // how many more choices it may take
+	visited *[maxStates / 64]uint64 // a bit for each choice and position; nil in the first attempt
+}
+
+// find looks for the leftmost match that begins at or after from.
+func (s *search[T]) find(re *Regexp, from int) result {
+	if re.start == nil {
+		return gaveUp
+	}
+	s.fuel = quickChoices
+	if r := s.attempt(re, from); r != gaveUp {
+		return r
+	}
+	return s.findRecording(re, from)
+}
+
+// findRecording is the second attempt, which visits no state twice. It is not
+// inlined, so that other searches do not have its record on their stack.
+//
+//go:noinline
+func (s *search[T]) findRecording(re *Regexp, from int) result {
+	if re.choices > maxStates/(len(s.text)+1) {
+		return gaveUp
+	}
+	var visited [maxStates / 64]uint64
+	recording := search[T]{text: s.text, offsets: s.offsets, fuel: math.MaxInt, visited: &visited}
+	return recording.attempt(re, from)
+}
+
+func (s *search[T]) attempt(re *Regexp, from int) (r result) {
+	offsets := s.offsets
+	for i := range offsets {
+		offsets[i] = -1
+	}
+	if !re.anchored {
+		from, r = s.scan(re.start, from)
+	} else if from == 0 {
+		r = s.match(re.start, 0)
+	}
+	if len(offsets) > 0 {
+		offsets[0] = from
+	}
+	return r
+}
+
+// scan tries each position from pos on, and returns the first that does not fail.
+func (s *search[T]) scan(start *inst, pos int) (int, result) {
+	for text := s.text; pos <= len(text); pos++ {
+		for pos < len(text) && !start.first.has(text[pos]) {
+			pos++
+		}
+		if last := len(start.literal) - 1; last > 0 && !start.fold && (pos+last >= len(text) || text[pos+last] != start.literal[last]) {
+			continue
+		}
+		if r := s.try(start, pos); r != failed {
+			return pos, r
+		}
+		if start.op == opRun { // beginning later in the same run would fail too
+			for pos < len(text) && start.class.bytes.has(text[pos]) {
+				pos++
+			}
+		}
+	}
+	return pos, failed
+}
+
+// try takes one of several choices. pos need not be at the beginning of a character.
+func (s *search[T]) try(in *inst, pos int) result {
+	if pos < len(s.text) && !utf8.RuneStart(s.text[pos]) && insideRune(s.text, pos) {
+		return failed
+	}
+	if s.fuel--; s.fuel < 0 {
+		return gaveUp
+	}
+	return s.match(in, pos)
+}
+
+// match runs the instructions from in on. It calls itself only where the next byte
+// leaves more than one way to continue.
+func (s *search[T]) match(in *inst, pos int) result {
+	text := s.text
+	for {
+		if uint(in.save) < uint(len(s.offsets)) {
+			s.offsets[in.save] = pos
+		}
+		switch in.op {
+		case opFail:
+			return failed
+		case opMatch:
+			if len(s.offsets) > 1 {
+				s.offsets[1] = pos
+			}
+			return matched
+		case opLiteral:
+			end := pos + len(in.literal)
+			if end <= len(text) && text[pos] == in.literal[0] && (len(in.literal) == 1 || string(text[pos:end]) == in.literal) {
+				pos = end
+			} else if !in.fold {
+				return failed
+			} else if pos = s.skipFolded(in.literal, pos); pos < 0 {
+				return failed
+			}
+		case opChar:
+			if pos < len(text) && text[pos] < utf8.RuneSelf && in.class.bytes.has(text[pos]) {
+				pos++
+			} else if width := memberWidth(&in.class, text, pos); width > 0 {
+				pos += width
+			} else {
+				return failed
+			}
+		case opRun:
+			shortest := pos
+			if in.nonEmpty {
+				shortest++
+			}
+			if s.visited != nil {
+				pos = s.skipUnvisited(in, pos)
+			} else if in.wholeLine {
+				pos += lineLen(text[pos:])
+			} else {
+				for uint(pos) < uint(len(text)) && in.class.bytes.has(text[pos]) {
+					pos++
+				}
+				if in.class.wide != nil && pos < len(text) && text[pos] >= utf8.RuneSelf {
+					return gaveUp // the second attempt decodes characters
+				}
+			}
+			if pos < shortest {
+				return failed
+			}
+			if in.givesBack && in.next.op != opMatch {
+				return s.longestFirst(in.next, shortest, pos)
+			}
+		case opLazyRun:
+			return s.shortestFirst(in, pos)
+		case opSplit:
+			// Every split uses fuel, which ends a loop that consumes nothing.
+			if s.fuel--; s.fuel < 0 {
+				return gaveUp
+			}
+			if !s.visit(in, pos) {
+				return failed
+			}
+			if s.mayMatch(in.next, pos) {
+				if !s.mayMatch(in.alt, pos) {
+					break
+				}
+				if r := s.match(in.next, pos); r != failed {
+					return r
+				}
+			}
+			in = in.alt
+			continue
+		case opCapture:
+			if len(s.offsets) > 0 {
+				return s.capture(in, pos)
+			}
+		case opEnd:
+			if pos != len(text) {
+				return failed
+			}
+		case opAssert:
+			if in.assertion&^s.context(pos) != 0 {
+				return failed
+			}
+		}
+		in = in.next
+	}
+}
+
+// mayMatch reports false if the byte at pos rules out a match from in.
+func (s *search[T]) mayMatch(in *inst, pos int) bool {
+	return uint(pos) >= uint(len(s.text)) || in.first.has(s.text[pos])
+}
+
+// visit records that the search has reached a choice at pos. It reports false if
+// it is known to have been there before.
+func (s *search[T]) visit(in *inst, pos int) bool {
+	if s.visited == nil {
+		return true
+	}
+	state := uint(int(in.choice-1)*(len(s.text)+1) + pos)
+	word, bit := &s.visited[state/64], uint64(1)<<(state%64)
+	isNew := *word&bit == 0
+	*word |= bit
+	return isNew
+}
+
+// skipUnvisited returns the end of the run at pos, stopping before a position at
+// which it has ended before. It returns -1 if that leaves no run.
+func (s *search[T]) skipUnvisited(in *inst, pos int) int {
+	end := -1
+	for mayEnd := !in.nonEmpty; ; mayEnd = true {
+		if mayEnd {
+			if !s.visit(in, pos) {
+				return end
+			}
+			end = pos
+		}
+		width := memberWidth(&in.class, s.text, pos)
+		if width == 0 {
+			return end
+		}
+		pos += width
+	}
+}
+
+// longestFirst tries next at each position from pos back to shortest.
+func (s *search[T]) longestFirst(next *inst, shortest, pos int) result {
+	text := s.text
+	for pos = min(pos, len(text)-len(next.literal)); pos >= shortest; pos-- {
+		if uint(pos) >= uint(len(text)) || next.first.has(text[pos]) {
+			if r := s.try(next, pos); r != failed {
+				return r
+			}
+		}
+	}
+	return failed
+}
+
+// shortestFirst runs an opLazyRun and what follows it.
+func (s *search[T]) shortestFirst(in *inst, pos int) result {
+	for mayEnd := !in.nonEmpty; ; mayEnd = true {
+		if mayEnd && !s.visit(in, pos) {
+			return failed
+		}
+		if mayEnd && s.mayMatch(in.next, pos) {
+			if r := s.try(in.next, pos); r != failed {
+				return r
+			}
+		}
+		if pos < len(s.text) && in.class.bytes.has(s.text[pos]) {
+			pos++
+		} else if width := memberWidth(&in.class, s.text, pos); width > 0 {
+			pos += width
+		} else {
+			return failed
+		}
+	}
+}
+
+// capture runs an opCapture and what follows it.
+func (s *search[T]) capture(in *inst, pos int) result {
+	before := s.offsets[in.slot]
+	s.offsets[in.slot] = pos
+	r := s.match(in.next, pos)
+	if r == failed {
+		s.offsets[in.slot] = before
+	}
+	return r
+}
+
+// skipFolded returns the position after literal, which is lower-case ASCII, if the
+// text has it at pos in any case. Otherwise it returns -1.
+func (s *search[T]) skipFolded(literal string, pos int) int {
+	text := s.text
+	for i := range len(literal) {
+		switch {
+		case pos >= len(text):
+			return -1
+		case lower(text[pos]) == literal[i]:
+			pos++
+		case text[pos] < utf8.RuneSelf:
+			return -1
+		default: // the Kelvin sign is a k, and the long s an s
+			r, width := decode(text, pos)
+			if r != unicode.SimpleFold(rune(literal[i])) {
+				return -1
+			}
+			pos += width
+		}
+	}
+	return pos
+}
+
+// context returns the assertions that hold at pos. They treat all characters
+// outside ASCII alike, so nothing needs decoding.
+func (s *search[T]) context(pos int) syntax.EmptyOp {
+	before, after := rune(-1), rune(-1)
+	if pos > 0 {
+		before = rune(s.text[pos-1])
+	}
+	if pos < len(s.text) {
+		after = rune(s.text[pos])
+	}
+	return syntax.EmptyOpContext(before, after)
+}
