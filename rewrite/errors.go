@@ -79,7 +79,7 @@ func (e *RuleError) Error() string {
 func (e *RuleError) Unwrap() error { return e.Err }
 
 // RuleErrors lists all errors in a set of rules, ordered by rule and parameter.
-// [Compile] and [Program.Invertible] return it.
+// [Compile], [Program.Lint] and [Program.Invertible] return it.
 type RuleErrors []*RuleError
 
 // Error returns one line per error.
@@ -93,6 +93,11 @@ func (l RuleErrors) err() error {
 	if len(l) == 0 {
 		return nil
 	}
+	return l.sorted()
+}
+
+// sorted sorts l by rule, in place, and returns it.
+func (l RuleErrors) sorted() RuleErrors {
 	slices.SortStableFunc(l, func(a, b *RuleError) int { return a.Index - b.Index })
 	return l
 }

@@ -1,0 +1,164 @@
+package regex
+
+// Expressions that match no path, and why.
+
+import (
+	"fmt"
+	"regexp"
+	"regexp/syntax"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+)
+
+// NeverMatches returns the cause and a remedy if e matches nowhere in any path,
+// and "" otherwise. Paths are escaped, except for unreserved characters. offset
+// is the position of the cause in the expression, or -1.
+func (e *Expr) NeverMatches() (reason string, offset int) {
+	prog, err := syntax.Compile(e.tree.Simplify())
+	if err != nil || matchesSomePath(prog) {
+		return "", -1
+	}
+	if e.Anchored() && !e.First().Slash {
+		return `it sees only the path, which starts with a slash: write "^/"`, -1
+	}
+	if r, found := requiredEscape(e.tree); found {
+		return e.explainEscape(r)
+	}
+	for i := range len(e.text) {
+		if c, ok := escape.Octet(e.text, i); ok && escape.IsUnreserved(c) {
+			return fmt.Sprintf("it sees %s as %q: write %s", e.text[i:i+3], c, regexp.QuoteMeta(string(rune(c)))), i
+		}
+	}
+	return `no path has this form: write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
+}
+
+// explainEscape is NeverMatches for an expression that requires the character r.
+func (e *Expr) explainEscape(r rune) (reason string, offset int) {
+	switch r {
+	case '?':
+		return "it sees the path without the query: use a query action, or a query condition of the route", strings.Index(e.text, `\?`)
+	case '#':
+		return "clients do not send the fragment: remove it, or write %23 for a # in the path", strings.IndexByte(e.text, '#')
+	case '{':
+		return "braces are escaped in a path: write (?P<name>[^/]+) for a parameter, or %7B and %7D for braces", -1
+	}
+	// Under (?i) the parser may have changed the case of r.
+	offset = strings.IndexFunc(e.text, func(c rune) bool { return strings.EqualFold(string(c), string(r)) })
+	if offset >= 0 {
+		r = []rune(e.text[offset:])[0]
+	}
+	if strings.ContainsRune(operators, r) {
+		offset = strings.Index(e.text, `\`+string(r))
+	}
+	return fmt.Sprintf("it sees the escaped path: write %s for %q", escape.AppendPath(nil, string(r)), r), offset
+}
+
+// requiredEscape returns a character that paths have only as an escape, if every
+// match of re needs such a character.
+func requiredEscape(re *syntax.Regexp) (r rune, found bool) {
+	switch {
+	case re.Op == syntax.OpLiteral:
+		if i := slices.IndexFunc(re.Rune, isEscaped); i >= 0 {
+			return re.Rune[i], true
+		}
+	case re.Op == syntax.OpCharClass && len(re.Rune) > 0:
+		if r = pathRune(re.Rune); r < ' ' && inClass(re.Rune, ' ') {
+			r = ' ' // what people mean by \s
+		}
+		return r, isEscaped(r)
+	case needsText(re):
+		// One child decides a concatenation if it needs one, and an alternation if
+		// it does not.
+		for _, sub := range re.Sub {
+			if r, found = requiredEscape(sub); found != (re.Op == syntax.OpAlternate) {
+				break
+			}
+		}
+	}
+	return r, found
+}
+
+// A pathState is a state of the automaton that accepts all paths.
+type pathState struct {
+	previous rune // noRune, or '/' or 'a' for the two kinds of character that \b tells apart
+	digits   int  // that the current escape still lacks
+	high     byte // the value of its first digit
+}
+
+// noRune stands before the start and after the end of a path.
+const noRune = -1
+
+// read returns the state after c, and whether a path can continue with c.
+func (s pathState) read(c byte) (next pathState, ok bool) {
+	next.previous = '/'
+	if syntax.IsWordChar(rune(c)) {
+		next.previous = 'a'
+	}
+	switch {
+	case s.previous == noRune:
+		return next, c == '/'
+	case s.digits == 2:
+		next.digits, next.high = 1, escape.Unhex(c)
+		return next, escape.IsHex(c)
+	case s.digits == 1:
+		return next, escape.IsHex(c) && !escape.IsUnreserved(s.high<<4|escape.Unhex(c))
+	case c == '%':
+		next.digits = 2
+	}
+	return next, true
+}
+
+// matchesSomePath searches the product of prog and the automaton of all paths.
+func matchesSomePath(prog *syntax.Prog) bool {
+	const beforeMatch = ^uint32(0)
+	type state struct {
+		pc      uint32
+		path    pathState
+		pending syntax.EmptyOp // assertions that depend on the next character
+	}
+	var queue []state
+	seen := map[state]bool{}
+	visit := func(s state) {
+		if !seen[s] {
+			seen[s], queue = true, append(queue, s)
+		}
+	}
+	mayPrecede := func(s state, next rune) bool { return s.pending&^syntax.EmptyOpContext(s.path.previous, next) == 0 }
+	consume := func(s state, to uint32, accepts func(rune) bool) {
+		for _, c := range pathRunes {
+			if next, ok := s.path.read(byte(c)); ok && accepts(c) && mayPrecede(s, c) {
+				visit(state{pc: to, path: next})
+			}
+		}
+	}
+	anything := func(rune) bool { return true }
+
+	for visit(state{pc: beforeMatch, path: pathState{previous: noRune}}); len(queue) > 0; queue = queue[1:] {
+		s := queue[0]
+		if s.pc == beforeMatch {
+			visit(state{pc: uint32(prog.Start), path: s.path})
+			consume(s, beforeMatch, anything)
+			continue
+		}
+		switch in := &prog.Inst[s.pc]; in.Op {
+		case syntax.InstFail:
+		case syntax.InstMatch:
+			if s.path.previous != noRune && s.path.digits == 0 && mayPrecede(s, noRune) {
+				return true
+			}
+			consume(s, s.pc, anything)
+		case syntax.InstAlt, syntax.InstAltMatch:
+			visit(state{in.Arg, s.path, s.pending})
+			fallthrough
+		case syntax.InstCapture, syntax.InstNop:
+			visit(state{in.Out, s.path, s.pending})
+		case syntax.InstEmptyWidth:
+			visit(state{in.Out, s.path, s.pending | syntax.EmptyOp(in.Arg)})
+		default:
+			consume(s, in.Out, in.MatchRune)
+		}
+	}
+	return false
+}

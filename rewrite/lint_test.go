@@ -1,0 +1,59 @@
+package rewrite_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/rewrite"
+)
+
+func ExampleProgram_Lint() {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.RewritePath(`^/café/(.*)`, "/coffee/$1")},
+	}, nil)
+	for _, warning := range program.Lint() {
+		fmt.Println(warning)
+	}
+	// Output:
+	// rule 0: RewritePath: regex: "^/café/(.*)" can never match, because it sees the escaped path: write %C3%A9 for 'é'
+}
+
+func TestLintArguments(t *testing.T) {
+	expr := func(text string) rewrite.Action { return rewrite.RewritePath(text, "/x") }
+	for _, c := range []struct {
+		action rewrite.Action
+		offset int
+		advice string
+	}{
+		{expr(`(?i)^/café/`), 9, "write %C3%A9"},
+		{expr(`^/ü?/(a|ö)/é`), 13, "write %C3%A9"},
+		{expr(`^/old\?id=`), 5, "without the query"},
+		{expr(`^/page#top`), 6, "fragment"},
+		{expr(`^/a\|b`), 3, "write %7C"},
+		{expr(`^/users/{id}`), -1, "(?P<name>"},
+		{expr(`^api/`), -1, `write "^/"`},
+		{expr(`^https?://a\.example/`), -1, "only the path"},
+		{expr(`^$`), -1, `write "^/"`},
+		{expr(`^/%7Ebob`), 2, "write ~"},
+		{expr(`^/odata/$metadata`), -1, `write \$`},
+		{expr(`^/100%/`), -1, "%25"},
+		{rewrite.ReplacePathRegex(`\s+`, "-"), -1, "write %20"},
+		{rewrite.TrimPathPrefix("/a", "/api/*"), 5, "prefix[1]"},
+		{rewrite.TrimPathPrefix("^/api"), 0, "regular expression"},
+		{rewrite.ReplacePathPrefix("/users/{id}", "/u/{id}"), 7, "for parameters"},
+	} {
+		found := program(rewrite.DropQuery(), c.action).Lint()
+		if len(found) != 1 || found[0].Index != 1 || found[0].Offset != c.offset || !strings.Contains(found.Error(), c.advice) {
+			t.Errorf("%v: got %v, want one finding at offset %d with %q", c.action, found, c.offset, c.advice)
+		}
+	}
+	for _, p := range []*rewrite.Program{nil, {}, program(
+		expr(`^/caf%C3%A9/`), expr(`^/(café|tea)`), expr(`^/a(\?.*)?$`), expr(`\.php$`), expr(``), expr(`^/a%2fb`),
+		rewrite.TrimPathPrefix("/café", "/%7Bid%7D"), rewrite.ReplacePathPrefix("/a", "/*"),
+	)} {
+		if found := p.Lint(); found != nil {
+			t.Errorf("rules that can match are reported: %v", found)
+		}
+	}
+}
