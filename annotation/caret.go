@@ -1,6 +1,6 @@
 package annotation
 
-// Errors for terminals.
+// This file marks the position of an error for display in a terminal.
 
 import (
 	"strconv"
@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// maxColumns is how much of a line a caret is drawn under.
+// maxColumns is the width to which Caret shortens a line.
 const maxColumns = 72
 
 // Caret returns two lines for a terminal: the line of value that contains the
@@ -38,14 +38,15 @@ func (e *Error) Caret(value string) string {
 		at--
 	}
 
-	// Half of the columns may be before the spot, or more if the rest is short.
+	// The text before the caret gets half of the columns, or more if the text after
+	// it is short.
 	left, right, before, after := value[start:at], value[at:end], "", ""
 	if line, _ := fit(value[start:end], maxColumns, true); len(line) < end-start {
 		_, rightCells := fit(right, maxColumns/2, true)
-		left, before = cut(left, maxColumns-max(rightCells, 1), false)
-		right, after = cut(right, maxColumns-len(before)-columns(left), true)
+		left, before = truncate(left, maxColumns-max(rightCells, 1), false)
+		right, after = truncate(right, maxColumns-len(before)-columns(left), true)
 	}
-	shownLeft, shownRight := before+show(left), show(right)
+	shownLeft, shownRight := before+printable(left), printable(right)
 	carets := 1
 	if e.Offset < 0 {
 		carets = max(columns(right), 1)
@@ -54,58 +55,58 @@ func (e *Error) Caret(value string) string {
 		strings.Repeat(" ", len(before)+columns(left)) + strings.Repeat("^", carets) + "\n"
 }
 
-// cut returns what fit does, or less and the dots that are to stand for the
-// rest, and with them take up no more columns.
-func cut(s string, most int, beginning bool) (part, dots string) {
-	part, _ = fit(s, most, beginning)
+// truncate is like fit, but if s is too long it also returns an ellipsis, and
+// leaves room for it.
+func truncate(s string, limit int, keepStart bool) (part, dots string) {
+	part, _ = fit(s, limit, keepStart)
 	if len(part) == len(s) {
 		return s, ""
 	}
 	dots = "..."
-	part, _ = fit(s, most-len(dots), beginning)
+	part, _ = fit(s, limit-len(dots), keepStart)
 	return part, dots
 }
 
-// fit returns the longest beginning of s, or its longest end, that takes up at
-// most so many columns, and how many it takes up. Characters without width are
-// not shown without end: there are at most four bytes a column.
-func fit(s string, most int, beginning bool) (part string, cells int) {
+// fit returns the longest prefix of s that fits in limit columns, and its
+// width. If keepStart is false it returns a suffix instead. It takes at most
+// four bytes per column, which bounds a run of zero-width characters.
+func fit(s string, limit int, keepStart bool) (part string, cells int) {
 	i := 0
 	for i < len(s) {
 		c, size := utf8.DecodeRuneInString(s[i:])
 		at := i
-		if !beginning {
+		if !keepStart {
 			c, size = utf8.DecodeLastRuneInString(s[:len(s)-i])
 			at = len(s) - i - size
 		}
-		n := len(escaped(c, s[at:at+size]))
+		n := len(escapeRune(c, s[at:at+size]))
 		if n == 0 {
-			n = width(c)
+			n = runeWidth(c)
 		}
-		if cells+n > most || i+size > 4*most {
+		if cells+n > limit || i+size > 4*limit {
 			break
 		}
 		cells += n
 		i += size
 	}
-	if beginning {
+	if keepStart {
 		return s[:i], cells
 	}
 	return s[len(s)-i:], cells
 }
 
-// columns returns how many columns s takes up as show shows it.
+// columns returns the display width of printable(s).
 func columns(s string) int {
 	_, n := fit(s, len(s)*10, true)
 	return n
 }
 
-// show returns s as it may be written to a terminal.
-func show(s string) string {
+// printable escapes the characters of s that are unsafe to write to a terminal.
+func printable(s string) string {
 	var b strings.Builder
 	for i := 0; i < len(s); {
 		c, size := utf8.DecodeRuneInString(s[i:])
-		if text := escaped(c, s[i:i+size]); text != "" {
+		if text := escapeRune(c, s[i:i+size]); text != "" {
 			b.WriteString(text)
 		} else {
 			b.WriteString(s[i : i+size])
@@ -115,9 +116,9 @@ func show(s string) string {
 	return b.String()
 }
 
-// escaped returns what is shown instead of s, the character c; "" if it can be
-// shown.
-func escaped(c rune, s string) string {
+// escapeRune returns the replacement for the character c, whose bytes are s, or
+// "" if c can be printed as it is.
+func escapeRune(c rune, s string) string {
 	switch {
 	case c == '\t':
 		return " "
@@ -129,9 +130,9 @@ func escaped(c rune, s string) string {
 	return strings.Trim(strconv.QuoteRune(c), "'")
 }
 
-// width returns the columns of a printable character: 0 for marks that join
-// the one before, 2 for what East Asian fonts and emoji make wide, else 1.
-func width(c rune) int {
+// runeWidth returns the display width of a printable character: 0 for combining
+// marks, 2 for wide East Asian characters and emoji, and otherwise 1.
+func runeWidth(c rune) int {
 	switch {
 	case unicode.In(c, unicode.Mn, unicode.Me):
 		return 0

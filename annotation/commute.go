@@ -1,14 +1,14 @@
 package annotation
 
-// Which actions may run in either order.
+// This file decides whether two actions can run in either order.
 
 import "github.com/readdress/readdress/rewrite"
 
 // commute reports whether the actions of two annotations have the same effect
-// in either order, on every URL. The annotations do not exclude each other,
-// and that of a is the first of them in keywords.
+// in either order, on every URL. The annotations must not be mutually
+// exclusive, and a's must come before b's in keywords.
 //
-//   - host commutes with all that can stand beside it; host-from-path-prefix
+//   - host commutes with every other action. host-from-path-prefix commutes
 //     with query actions, but not with path actions.
 //   - Two path actions never do, unless one of them is the prefix "/", which
 //     changes nothing.
@@ -16,46 +16,46 @@ import "github.com/readdress/readdress/rewrite"
 //     query-delete-all-except of K if k is in K, and with query-rename from f
 //     to t if k is not f, or f is t.
 //   - query-delete and query-delete-all-except of names S commute with
-//     query-rename from f to t if both or none of f and t are in S, and with
+//     query-rename from f to t if both or neither of f and t are in S, and with
 //     each other always.
 func commute(a, b *draft) bool {
-	if a.onPath() && b.onPath() {
+	if a.changesPath() && b.changesPath() {
 		return false
 	}
-	switch [2]rewrite.Op{a.word.op, b.word.op} {
+	switch [2]rewrite.Op{a.keyword.op, b.keyword.op} {
 	case [2]rewrite.Op{rewrite.OpAddQuery, rewrite.OpDeleteQuery}:
-		return !b.has(a.names[0])
+		return !b.hasArg(a.args[0])
 	case [2]rewrite.Op{rewrite.OpAddQuery, rewrite.OpKeepQuery}:
-		return b.has(a.names[0])
+		return b.hasArg(a.args[0])
 	case [2]rewrite.Op{rewrite.OpAddQuery, rewrite.OpRenameQuery}:
-		from, to := b.names[0], b.names[1]
-		return a.names[0] != from || from == to
+		from, to := b.args[0], b.args[1]
+		return a.args[0] != from || from == to
 	case [2]rewrite.Op{rewrite.OpDeleteQuery, rewrite.OpRenameQuery}:
-		return a.has(b.names[0]) == a.has(b.names[1])
+		return a.hasArg(b.args[0]) == a.hasArg(b.args[1])
 	case [2]rewrite.Op{rewrite.OpRenameQuery, rewrite.OpKeepQuery}:
-		return b.has(a.names[0]) == b.has(a.names[1])
+		return b.hasArg(a.args[0]) == b.hasArg(a.args[1])
 	}
 	return true
 }
 
-// onPath reports whether the action can change the path.
-func (d *draft) onPath() bool {
-	switch d.word.op {
+// changesPath reports whether the action can change the path.
+func (d *draft) changesPath() bool {
+	switch d.keyword.op {
 	case rewrite.OpSetPath, rewrite.OpStripPathSegments, rewrite.OpHostFromPathPrefix:
 		return true
 	case rewrite.OpAddPathPrefix, rewrite.OpTrimPathPrefix:
-		return d.names[0] != "/"
+		return d.args[0] != "/"
 	}
 	return false
 }
 
-// has reports whether name is among the names of the action.
-func (d *draft) has(name string) bool {
-	if d.set == nil {
-		d.set = new(nameSet)
-		for _, n := range d.names {
-			d.set.add(n)
+// hasArg reports whether name is one of the action's arguments.
+func (d *draft) hasArg(name string) bool {
+	if d.argSet == nil {
+		d.argSet = new(nameSet)
+		for _, n := range d.args {
+			d.argSet.add(n)
 		}
 	}
-	return d.set.has(name)
+	return d.argSet.has(name)
 }

@@ -1,7 +1,6 @@
 package annotation
 
-// What goes wrong between annotations: some exclude each other, and some must
-// be put in order.
+// This file has the checks that involve more than one annotation.
 
 import (
 	"strconv"
@@ -9,14 +8,15 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// conflicts reports annotations that exclude each other, good or not.
-func (p *parser) conflicts() {
-	for _, pair := range exclusive {
-		a, b := p.found[keywordNamed(pair[0])], p.found[keywordNamed(pair[1])]
+// checkConflicts records an error for each pair of mutually exclusive
+// annotations, even if their values are invalid.
+func (p *parser) checkConflicts() {
+	for _, pair := range exclusivePairs {
+		a, b := p.found[keywordIndex(pair[0])], p.found[keywordIndex(pair[1])]
 		if a.key == "" || b.key == "" {
 			continue
 		}
-		p.fault(&Error{
+		p.addError(&Error{
 			Key: b.key, Index: -1, Offset: -1, Code: CodeConflict,
 			Detail:  "cannot be combined with " + a.key + ", at any hook: remove one of the two",
 			Related: []rewrite.Origin{{Key: a.key, Index: -1, Offset: -1}},
@@ -24,18 +24,17 @@ func (p *parser) conflicts() {
 	}
 }
 
-// ties reports actions that run at one hook with the same order although the
-// result depends on which is first; one pair for each two annotations of a
-// hook. It returns them instead if Options.TableOrder puts them in order.
-// drafts are sorted.
-func (p *parser) ties() ErrorList {
+// checkTies finds actions that share a hook and an order but do not commute. It
+// records them as errors, or returns them as warnings if Options.TableOrder is
+// set. p.drafts must be sorted.
+func (p *parser) checkTies() ErrorList {
 	var ties ErrorList
 	for start := 0; start < len(p.drafts); {
 		end := start + 1
 		for end < len(p.drafts) && sameOrder(&p.drafts[start].rule, &p.drafts[end].rule) {
 			end++
 		}
-		ties = p.tiesOf(ties, p.drafts[start:end])
+		ties = p.appendTies(ties, p.drafts[start:end])
 		start = end
 	}
 	if p.opts != nil && p.opts.TableOrder {
@@ -43,36 +42,37 @@ func (p *parser) ties() ErrorList {
 		return ties
 	}
 	for _, e := range ties {
-		p.fault(e)
+		p.addError(e)
 	}
 	return nil
 }
 
 func sameOrder(a, b *rewrite.Rule) bool { return a.Hook == b.Hook && a.Order == b.Order }
 
-// tiesOf appends the ties among drafts of one hook and order.
-func (p *parser) tiesOf(ties ErrorList, drafts []draft) ErrorList {
+// appendTies appends the ties among drafts, which share a hook and an order. It
+// reports each pair of annotations once.
+func (p *parser) appendTies(ties ErrorList, drafts []draft) ErrorList {
 	type pair struct{ a, b *keyword }
 	var reported map[pair]bool
 	for j := range drafts {
 		b := &drafts[j]
 		for i := range j {
 			a := &drafts[i]
-			words := pair{a.word, b.word}
-			if a.word == b.word || a.loose || b.loose || reported[words] || excludes(a.word.name, b.word.name) || commute(a, b) {
+			keys := pair{a.keyword, b.keyword}
+			if a.keyword == b.keyword || a.unordered || b.unordered || reported[keys] || mutuallyExclusive(a.keyword.name, b.keyword.name) || commute(a, b) {
 				continue
 			}
 			if reported == nil {
 				reported = make(map[pair]bool)
 			}
-			reported[words] = true
-			ties = append(ties, p.tie(a, b))
+			reported[keys] = true
+			ties = append(ties, p.tieError(a, b))
 		}
 	}
 	return ties
 }
 
-func (p *parser) tie(a, b *draft) *Error {
+func (p *parser) tieError(a, b *draft) *Error {
 	detail := "runs at " + b.rule.Hook.String() + " with order " + strconv.Itoa(b.rule.Order) + ", as " + a.rule.Origin.Key +
 		" does, and the result depends on which is first"
 	if p.opts != nil && p.opts.TableOrder {
@@ -87,18 +87,19 @@ func (p *parser) tie(a, b *draft) *Error {
 	}
 }
 
-// countActions reports the first action that is one too many for its hook.
-func (p *parser) countActions() {
+// checkActionLimit records an error at the first action of each hook that
+// exceeds maxActions.
+func (p *parser) checkActionLimit() {
 	var counts [len(hookNames)]int
 	for i := range p.drafts {
 		d := &p.drafts[i]
-		if d.loose {
+		if d.unordered {
 			continue
 		}
-		n := &counts[hookPlace(d.rule.Hook)]
+		n := &counts[hookIndex(d.rule.Hook)]
 		if *n++; *n == maxActions+1 {
 			o := d.rule.Origin
-			p.fault(&Error{
+			p.addError(&Error{
 				Key: o.Key, Index: o.Index, Offset: o.Offset, Code: CodeLimit,
 				Detail: "more than " + strconv.Itoa(maxActions) + " actions at " + d.rule.Hook.String() + ": remove some",
 			})

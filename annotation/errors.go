@@ -1,6 +1,6 @@
 package annotation
 
-// What Parse returns as its error, and how messages quote what was written.
+// This file defines the errors of Parse and how they quote the input.
 
 import (
 	"cmp"
@@ -93,12 +93,12 @@ func (e *Error) Error() string {
 	if e.Key == "" {
 		b.WriteString("annotations")
 	} else {
-		writePlace(&b, rewrite.Origin{Key: e.Key, Index: e.Index, Offset: e.Offset})
+		writeOrigin(&b, rewrite.Origin{Key: e.Key, Index: e.Index, Offset: e.Offset})
 	}
 	b.WriteString(": " + e.Detail)
 	for i, o := range e.Related {
 		b.WriteString([]string{" (see ", ", "}[min(i, 1)])
-		writePlace(&b, o)
+		writeOrigin(&b, o)
 	}
 	if len(e.Related) > 0 {
 		b.WriteByte(')')
@@ -118,8 +118,8 @@ func (e *Error) FieldPath() string {
 	return "metadata.annotations[" + keyText(e.Key) + "]"
 }
 
-// writePlace writes key[index]@offset and leaves out what is negative.
-func writePlace(b *strings.Builder, o rewrite.Origin) {
+// writeOrigin writes key[index]@offset, omitting a negative index or offset.
+func writeOrigin(b *strings.Builder, o rewrite.Origin) {
 	b.WriteString(keyText(o.Key))
 	if o.Index >= 0 {
 		b.WriteString("[" + strconv.Itoa(o.Index) + "]")
@@ -149,18 +149,18 @@ func (l ErrorList) sort() {
 	})
 }
 
-// quote quotes a value for a message and cuts long ones.
+// quote quotes a value for a message, truncating it if it is long.
 func quote(s string) string { return quoted.Text(s, maxQuoted) }
 
 // maxQuoted is how many bytes of a value a message quotes.
 const maxQuoted = 64
 
-// quotedText matches what is quoted in a message, cut or not.
+// quotedText matches a quoted string, and its ellipsis if it was truncated.
 var quotedText = regexp.MustCompile(`"(?:[^"\\]|\\.)*"(?:\.\.\.)?`)
 
-// cutQuoted returns a message with at most maxQuoted bytes of what it quotes,
-// which the quoted texts share: what the short ones leave is for the others.
-func cutQuoted(message string) string {
+// limitQuotes truncates the quoted strings in message to maxQuoted bytes in
+// total, as Error.Detail promises. The longest strings are truncated first.
+func limitQuotes(message string) string {
 	var texts []string
 	for _, q := range quotedText.FindAllString(message, -1) {
 		text, err := strconv.Unquote(strings.TrimSuffix(q, "..."))
@@ -188,8 +188,9 @@ func cutQuoted(message string) string {
 	})
 }
 
-// keyText returns a key for a message: as it is if it could be one in
-// Kubernetes, which allows 253 bytes, a slash and 63 bytes; else quoted.
+// keyText formats a key for a message. It quotes a key that has unusual
+// characters or is longer than Kubernetes allows: 253 bytes, a slash and 63
+// bytes.
 func keyText(key string) string {
 	if key == "" || len(key) > 253+1+63 {
 		return quote(key)

@@ -1,6 +1,6 @@
 package annotation
 
-// Format: from the rules of a plan back to annotations.
+// This file converts rules back to annotations.
 
 import (
 	"errors"
@@ -24,21 +24,21 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 		return map[string]string{}, nil
 	}
 	var values [len(keywords)]string
-	var faults rewrite.RuleErrors
+	var errs rewrite.RuleErrors
 	var w itemWriter
 	for i := range plan.Rules {
 		r := &plan.Rules[i]
 		row := slices.IndexFunc(keywords[:], func(k keyword) bool { return k.op == r.Action.Op() })
 		if row < 0 {
-			faults = append(faults, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: errors.New("this action cannot be expressed as an annotation")})
+			errs = append(errs, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: errors.New("this action cannot be expressed as an annotation")})
 			continue
 		}
 		if err := w.add(row, r); err != nil {
-			faults = append(faults, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: err})
+			errs = append(errs, &rewrite.RuleError{Index: i, Origin: r.Origin, Op: r.Action.Op(), Err: err})
 		}
 	}
-	if len(faults) > 0 {
-		return nil, faults
+	if len(errs) > 0 {
+		return nil, errs
 	}
 	for _, it := range w.items {
 		separator := ","
@@ -53,56 +53,58 @@ func Format(plan *Plan, opts *Options) (map[string]string, error) {
 			annotations[opts.prefix()+keywords[row].name] = value + "]"
 		}
 	}
-	if err := verify(annotations, plan.Rules, opts); err != nil {
+	if err := checkRoundTrip(annotations, plan.Rules, opts); err != nil {
 		return nil, err
 	}
 	return annotations, nil
 }
 
-// verify holds that annotations ask for rules.
-func verify(annotations map[string]string, rules []rewrite.Rule, opts *Options) error {
+// checkRoundTrip returns an error unless annotations parse back to rules, in
+// the same order.
+func checkRoundTrip(annotations map[string]string, rules []rewrite.Rule, opts *Options) error {
 	again, err := Parse(annotations, opts)
 	if err != nil {
 		return err
 	}
 	advice := "give the rules different orders"
-	if !slices.IsSortedFunc(rules, running) {
+	if !slices.IsSortedFunc(rules, compareRunOrder) {
 		advice = "sort the rules by order, hook by hook"
 	}
-	var faults rewrite.RuleErrors
+	var errs rewrite.RuleErrors
 	for i := range rules {
 		r, got := &rules[i], &again.Rules[i]
 		if r.Hook != got.Hook || r.Order != got.Order || !r.Action.Equal(got.Action) {
-			faults = append(faults, &rewrite.RuleError{
+			errs = append(errs, &rewrite.RuleError{
 				Index: i, Origin: r.Origin, Op: r.Action.Op(),
 				Err: fmt.Errorf("annotations would run %v in its place: %s", got.Action, advice),
 			})
 		}
 	}
-	if len(faults) > 0 {
-		return faults
+	if len(errs) > 0 {
+		return errs
 	}
 	return nil
 }
 
-// An itemWriter sorts rules into the items of annotations.
-type itemWriter struct{ items []outItem }
+// An itemWriter groups rules into items, one per annotation and hook.
+type itemWriter struct{ items []pendingItem }
 
-// An outItem is an item that is being written.
-type outItem struct {
-	row    int
+// A pendingItem is a list item to which rules may still be added.
+type pendingItem struct {
+	row    int // index in keywords
 	hook   rewrite.Hook
 	order  int
-	params string // of pairs without the closing brace
+	params string // JSON; an object lacks its closing brace, so that pairs can be appended
 }
 
-// add writes a rule into the item that is for its key and hook.
+// add adds r to the item for keywords[row] and r's hook, creating it if
+// necessary.
 func (w *itemWriter) add(row int, r *rewrite.Rule) error {
 	args := r.Action.Args()
-	at := slices.IndexFunc(w.items, func(it outItem) bool { return it.row == row && it.hook == r.Hook })
+	at := slices.IndexFunc(w.items, func(it pendingItem) bool { return it.row == row && it.hook == r.Hook })
 	if at < 0 {
 		params, err := paramsText(keywords[row].form, args)
-		w.items = append(w.items, outItem{row, r.Hook, r.Order, params})
+		w.items = append(w.items, pendingItem{row, r.Hook, r.Order, params})
 		return err
 	}
 	it := &w.items[at]
@@ -117,7 +119,7 @@ func (w *itemWriter) add(row int, r *rewrite.Rule) error {
 }
 
 // text returns the item as JSON.
-func (it *outItem) text() string {
+func (it *pendingItem) text() string {
 	b := `{"params":` + it.params
 	if keywords[it.row].form == formPairs {
 		b += "}"
@@ -131,8 +133,8 @@ func (it *outItem) text() string {
 	return b + "}"
 }
 
-// paramsText returns params as JSON.
-func paramsText(f form, args []string) (string, error) {
+// paramsText encodes an action's arguments for pendingItem.params.
+func paramsText(f paramsForm, args []string) (string, error) {
 	switch f {
 	case formTrue:
 		return "true", nil
@@ -163,8 +165,8 @@ func paramsText(f form, args []string) (string, error) {
 
 func pairText(args []string) string { return quoteJSON(args[0]) + ":" + quoteJSON(args[1]) }
 
-// quoteJSON writes text as the shortest JSON string. Control characters stay
-// as they are, for Parse to refuse.
+// quoteJSON returns s as the shortest JSON string. It does not escape control
+// characters, because Parse rejects them either way.
 func quoteJSON(s string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s) + `"`
 }

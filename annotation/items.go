@@ -1,6 +1,7 @@
 package annotation
 
-// The value of an annotation: a list of items, each for one hook.
+// This file parses the value of an annotation, which is a list with one item
+// per hook.
 
 import (
 	"math"
@@ -13,21 +14,21 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// hookNames are the hooks as "when" has them.
+// hookNames are the valid values of "when", in the order of rewrite.Hooks.
 var hookNames = [...]string{"BeforeLocation", "AfterLocation", "Forward"}
 
-// hookItems are, for each of hookNames, the item that is for it, and where the
-// item says so.
+// hookItems records which item of an annotation uses each hook, to detect
+// duplicates. It is indexed like hookNames.
 type hookItems [len(hookNames)]struct {
 	used  bool
-	index int
-	at    int
+	index int // index of the item
+	at    int // offset of its hook name, or of its closing brace if it has none
 }
 
-// value reads the value of one annotation.
-func (p *parser) value(a annotation, word *keyword) {
-	p.annotation, p.word, p.index, p.hooks = a, word, -1, hookItems{}
-	example := `[{"params": ` + word.example + `}]`
+// readValue reads the value of one annotation.
+func (p *parser) readValue(a annotation, kw *keyword) {
+	p.annotation, p.keyword, p.index, p.hooks = a, kw, -1, hookItems{}
+	example := `[{"params": ` + kw.example + `}]`
 	if len(a.value) > maxValue {
 		p.fail(-1, CodeLimit, strconv.Itoa(len(a.value))+" bytes long: at most "+strconv.Itoa(maxValue)+", so remove something")
 		return
@@ -36,7 +37,7 @@ func (p *parser) value(a annotation, word *keyword) {
 		p.fail(0, CodeText, "byte-order mark: remove it")
 		return
 	}
-	r := p.reader(a.value, 0)
+	r := p.newReader(a.value, 0)
 	if c := r.Peek(); r.Pos == len(r.Text) {
 		p.fail(r.Pos, CodeEmpty, "empty: write a list, such as "+example)
 		return
@@ -47,9 +48,9 @@ func (p *parser) value(a annotation, word *keyword) {
 	ok := r.list(func(i int) bool {
 		p.index = i
 		if r.Peek() == '{' {
-			return p.item(&r)
+			return p.readItem(&r)
 		}
-		return p.wrongType(&r, "an object, such as "+example[1:len(example)-1], false)
+		return p.rejectType(&r, "an object, such as "+example[1:len(example)-1], false)
 	})
 	if !ok {
 		return
@@ -58,61 +59,61 @@ func (p *parser) value(a annotation, word *keyword) {
 		p.fail(r.Pos-1, CodeEmpty, "empty list: write an item, such as "+example+", or remove the annotation")
 	}
 	p.index = -1
-	r.end()
+	r.checkEnd()
 }
 
-// item reads one item, an object that configures one hook.
-func (p *parser) item(r *reader) bool {
-	p.first = len(p.drafts)
+// readItem reads one item, an object that configures one hook.
+func (p *parser) readItem(r *reader) bool {
+	p.firstDraft = len(p.drafts)
 	hook, order := "AfterLocation", 0
-	hookAt, loose := -1, false
-	seen, left := 0, fields // left: the fields that may still come
-	ok := r.object(func(name str) bool {
-		if name.bad >= 0 {
-			loose = true
-			p.fail(r.offset(name.bad), CodeText, name.why)
+	hookAt, unordered := -1, false
+	seen, remaining := 0, fieldNames // a field is blanked in remaining once it is read
+	ok := r.object(func(name jsonString) bool {
+		if name.badPos >= 0 {
+			unordered = true
+			p.fail(r.offset(name.badPos), CodeText, name.badReason)
 			return r.skip()
 		}
 		field := -1
-		for i, f := range left {
+		for i, f := range remaining {
 			if f == name.text && f != "" {
 				field = i
 			}
 		}
 		if field < 0 {
-			loose = true
-			p.noField(r, name, left[:])
+			unordered = true
+			p.rejectField(r, name, remaining[:])
 			return r.skip()
 		}
 		seen |= 1 << field
-		left[field] = ""
-		good, ok := true, true
+		remaining[field] = ""
+		valid, ok := true, true
 		switch 1 << field {
 		case fieldParams:
-			ok = p.params(r)
+			ok = p.readParams(r)
 		case fieldWhen:
-			hook, hookAt, good, ok = p.when(r)
+			hook, hookAt, valid, ok = p.readWhen(r)
 		case fieldOrder:
-			order, good, ok = p.order(r)
+			order, valid, ok = p.readOrder(r)
 		}
-		loose = loose || !good
+		unordered = unordered || !valid
 		return ok
 	})
-	loose = loose || !ok // fields may be missing
+	unordered = unordered || !ok // "when" or "order" may follow the syntax error
 	if ok {
-		shut := r.offset(r.Pos - 1)
+		closingBrace := r.offset(r.Pos - 1)
 		if seen&fieldParams == 0 {
-			p.fail(shut, CodeMissing, `no "params": write one, such as "params": `+p.word.example)
+			p.fail(closingBrace, CodeMissing, `no "params": write one, such as "params": `+p.keyword.example)
 		}
 		if hookAt < 0 {
-			hookAt = shut
+			hookAt = closingBrace
 		}
-		loose = loose || !p.claim(hook, hookAt)
+		unordered = unordered || !p.claimHook(hook, hookAt)
 	}
-	for i := p.first; i < len(p.drafts); i++ {
+	for i := p.firstDraft; i < len(p.drafts); i++ {
 		d := &p.drafts[i]
-		d.loose = loose
-		if !loose {
+		d.unordered = unordered
+		if !unordered {
 			d.rule.Order = order
 			d.rule.Hook = hookNamed(hook)
 		}
@@ -120,30 +121,32 @@ func (p *parser) item(r *reader) bool {
 	return ok
 }
 
-// noField reports a name that is no field, or none any more.
-func (p *parser) noField(r *reader, name str, left []string) {
-	for _, f := range fields {
+// rejectField records an error for a duplicate or unknown field. remaining
+// lists the fields that the item has not set yet.
+func (p *parser) rejectField(r *reader, name jsonString, remaining []string) {
+	for _, f := range fieldNames {
 		if f == name.text {
 			p.fail(r.locate(name, 0), CodeDuplicateField, strconv.Quote(f)+" appears twice: remove one")
 			return
 		}
 	}
-	at := r.locate(name, diverges(name.text, left))
-	advice := instead(name.text, "params, when or order", fields[:])
-	if near := names.Guess(name.text, fields[:]); near != "" && !slices.Contains(left, near) {
+	at := r.locate(name, firstMismatch(name.text, remaining))
+	advice := suggestName(name.text, "params, when or order", fieldNames[:])
+	if near := names.Guess(name.text, fieldNames[:]); near != "" && !slices.Contains(remaining, near) {
 		advice = near + " is already set, so remove it"
 	}
 	p.fail(at, CodeUnknownField, "unknown field "+quote(name.text)+": "+advice)
 }
 
-// when reads the hook of an item and returns where its name begins.
-func (p *parser) when(r *reader) (name string, at int, good, ok bool) {
-	s, good, ok := p.string(r, "the name of a hook, or remove the field for AfterLocation")
-	if !good {
+// readWhen reads the value of "when", and returns the hook's name and its
+// offset.
+func (p *parser) readWhen(r *reader) (name string, at int, valid, ok bool) {
+	s, valid, ok := p.readString(r, "the name of a hook, or remove the field for AfterLocation")
+	if !valid {
 		return "", 0, false, ok
 	}
-	if i := diverges(s.text, hookNames[:]); i < len(s.text) || hookRow(s.text) < 0 {
-		code, detail := CodeUnknownHook, "unknown hook "+quote(s.text)+": "+instead(s.text, "BeforeLocation, AfterLocation or Forward", hookNames[:])
+	if i := firstMismatch(s.text, hookNames[:]); i < len(s.text) || hookNameIndex(s.text) < 0 {
+		code, detail := CodeUnknownHook, "unknown hook "+quote(s.text)+": "+suggestName(s.text, "BeforeLocation, AfterLocation or Forward", hookNames[:])
 		if s.text == "" {
 			code, detail = CodeEmpty, "empty: write BeforeLocation, AfterLocation or Forward, or remove the field for AfterLocation"
 		}
@@ -153,11 +156,12 @@ func (p *parser) when(r *reader) (name string, at int, good, ok bool) {
 	return s.text, r.offset(s.Offset + 1), true, true
 }
 
-// claim notes that the item is for a hook. It fails if another is already.
-func (p *parser) claim(hook string, at int) bool {
-	h := &p.hooks[hookRow(hook)]
+// claimHook reserves a hook for the current item. If an earlier item has it,
+// claimHook records an error and returns false.
+func (p *parser) claimHook(hook string, at int) bool {
+	h := &p.hooks[hookNameIndex(hook)]
 	if h.used {
-		p.fault(&Error{
+		p.addError(&Error{
 			Key: p.key, Index: p.index, Offset: at, Code: CodeDuplicateHook,
 			Detail:  "a second item for " + hook + `: write another "when", or one item for both`,
 			Related: []rewrite.Origin{{Key: p.key, Index: h.index, Offset: h.at}},
@@ -168,7 +172,8 @@ func (p *parser) claim(hook string, at int) bool {
 	return true
 }
 
-func hookRow(name string) int {
+// hookNameIndex returns the index of name in hookNames, or -1.
+func hookNameIndex(name string) int {
 	for i, n := range hookNames {
 		if n == name {
 			return i
@@ -177,49 +182,49 @@ func hookRow(name string) int {
 	return -1
 }
 
-func hookNamed(name string) rewrite.Hook { return rewrite.Hooks()[hookRow(name)] }
+func hookNamed(name string) rewrite.Hook { return rewrite.Hooks()[hookNameIndex(name)] }
 
-// order reads the order of an item.
-func (p *parser) order(r *reader) (n int, good, ok bool) {
+// readOrder reads the value of "order".
+func (p *parser) readOrder(r *reader) (n int, valid, ok bool) {
 	const want = "a whole number from -2147483648 to 2147483647, without quotes"
 	c := r.Peek()
 	at := r.offset(r.Pos)
 	switch {
 	case c == '"':
 		s, ok := r.string()
-		if ok && r.ended() {
+		if ok && r.stringEndedCleanly() {
 			detail := "a string: write " + want
-			if n, bad := wholeNumber(s.text, math.MinInt32); bad < 0 {
+			if n, bad := parseInt32(s.text, math.MinInt32); bad < 0 {
 				detail = "write " + strconv.Itoa(n) + ", not " + quote(s.text)
 			}
 			p.fail(at, CodeType, detail)
 		}
 		return 0, false, ok
 	case c == '-' || isDigit(c):
-		return p.number(r, math.MinInt32, want)
+		return p.readInt(r, math.MinInt32, want)
 	}
-	return 0, false, p.wrongType(r, want, false)
+	return 0, false, p.rejectType(r, want, false)
 }
 
-// number reads a whole number, which is at least least.
-func (p *parser) number(r *reader, least int64, want string) (n int, good, ok bool) {
+// readInt reads an unquoted 32-bit integer. minimum is 1 or math.MinInt32.
+func (p *parser) readInt(r *reader, minimum int64, want string) (n int, valid, ok bool) {
 	start, text := r.Pos, r.Word()
-	n, bad := wholeNumber(text, least)
+	n, bad := parseInt32(text, minimum)
 	detail := quote(text) + ": write " + want
 	if !isNumber(text) {
-		if bad < 0 && int64(n) >= least {
+		if bad < 0 && int64(n) >= minimum {
 			detail = "leading zero: write " + strconv.Itoa(n)
 		}
-		if end := jsonread.NumberLen(text); bad < 0 || end < bad { // behind a leading zero
+		if end := jsonread.NumberLen(text); bad < 0 || end < bad { // a JSON number ends after a leading zero
 			bad = end
 		}
 	}
-	if least > 0 && text[0] == '0' {
+	if minimum > 0 && text[0] == '0' {
 		bad = 0
 	}
 	if !isNumber(text) {
 		r.Pos += bad
-		return 0, false, r.syntax(detail)
+		return 0, false, r.failSyntax(detail)
 	}
 	r.Pos += len(text)
 	if bad >= 0 {
@@ -228,14 +233,15 @@ func (p *parser) number(r *reader, least int64, want string) (n int, good, ok bo
 	return n, bad < 0, true
 }
 
-// wholeNumber returns the number that text is, and the first byte that no
-// number from least to the largest int32 could have there; -1: there is none.
-// Leading zeros are for the caller to judge.
-func wholeNumber(text string, least int64) (n, bad int) {
+// parseInt32 parses a decimal integer. bad is the offset of the first byte that
+// is invalid or causes an overflow, or -1 on success. A minus sign is valid
+// only if minimum is negative. The caller must check for zero and for leading
+// zeros.
+func parseInt32(text string, minimum int64) (n, bad int) {
 	sign, value := int64(1), int64(0)
 	for i := range len(text) {
 		switch c := text[i]; {
-		case c == '-' && i == 0 && least < 0:
+		case c == '-' && i == 0 && minimum < 0:
 			sign = -1
 		case !isDigit(c):
 			return 0, i

@@ -1,6 +1,6 @@
 package annotation
 
-// The "params" of an item: each form of them to actions.
+// This file parses the "params" of an item into actions.
 
 import (
 	"strconv"
@@ -8,75 +8,76 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// params reads the params of an item.
-func (p *parser) params(r *reader) bool {
-	switch p.word.form {
+// readParams reads the value of "params" in the form that the current key
+// requires.
+func (p *parser) readParams(r *reader) bool {
+	switch p.keyword.form {
 	case formText:
-		return p.text(r)
+		return p.readText(r)
 	case formTrue:
-		return p.onlyTrue(r)
+		return p.readTrue(r)
 	case formCount:
-		return p.count(r)
+		return p.readCount(r)
 	case formPairs:
-		return p.either(r, '{', p.pairs)
+		return p.readCollection(r, '{', p.readPairs)
 	case formNames, formNameOrNames:
-		return p.either(r, '[', p.names)
+		return p.readCollection(r, '[', p.readNames)
 	}
 	return r.skip()
 }
 
-// text reads one string.
-func (p *parser) text(r *reader) bool {
-	want := "a string, such as " + p.word.example
-	s, good, ok := p.string(r, want)
-	if good && p.notEmpty(r, s, want) {
+// readText reads a non-empty string and emits its action.
+func (p *parser) readText(r *reader) bool {
+	want := "a string, such as " + p.keyword.example
+	s, valid, ok := p.readString(r, want)
+	if valid && p.checkNotEmpty(r, s, want) {
 		p.emit(r.offset(s.Offset), s, s.text)
 	}
 	return ok
 }
 
-// onlyTrue reads true or "true".
-func (p *parser) onlyTrue(r *reader) bool {
+// readTrue reads true or "true" and emits the action.
+func (p *parser) readTrue(r *reader) bool {
 	const want = "true, or remove the annotation"
 	at := r.offset(r.Pos)
 	switch r.Peek() {
 	case '"':
-		s, good, ok := p.string(r, want)
-		if !good || !p.notEmpty(r, s, want) {
+		s, valid, ok := p.readString(r, want)
+		if !valid || !p.checkNotEmpty(r, s, want) {
 			return ok
 		}
 		if s.text != "true" {
-			p.fail(r.locate(s, diverges(s.text, []string{"true"})), CodeType, quote(s.text)+": write "+want)
+			p.fail(r.locate(s, firstMismatch(s.text, []string{"true"})), CodeType, quote(s.text)+": write "+want)
 			return true
 		}
 	case 't':
 		if word := r.Word(); word != "true" {
-			r.Pos += diverges(word, []string{"true"})
-			return r.syntax(quote(word) + ": write " + want)
+			r.Pos += firstMismatch(word, []string{"true"})
+			return r.failSyntax(quote(word) + ": write " + want)
 		}
 		r.Pos += len("true")
 	default:
-		return p.wrongType(r, want, false)
+		return p.rejectType(r, want, false)
 	}
-	p.emit(at, str{})
+	p.emit(at, jsonString{})
 	return true
 }
 
-// count reads a whole number from 1, or its digits in a string.
-func (p *parser) count(r *reader) bool {
+// readCount reads a positive integer, quoted or not, and emits its action.
+func (p *parser) readCount(r *reader) bool {
 	const want = "a whole number from 1 to 2147483647"
 	c := r.Peek()
 	at := r.offset(r.Pos)
 	var n int
-	var good, ok bool
+	var valid, ok bool
 	switch {
 	case c == '"':
-		var s str
-		if s, good, ok = p.string(r, want); !good || !p.notEmpty(r, s, want) {
+		var s jsonString
+		if s, valid, ok = p.readString(r, want); !valid || !p.checkNotEmpty(r, s, want) {
 			return ok
 		}
 		var bad int
-		n, bad = wholeNumber(s.text, 1)
+		n, bad = parseInt32(s.text, 1)
 		detail := quote(s.text) + ": write " + want
 		if s.text[0] == '0' {
 			if n > 0 && bad < 0 {
@@ -84,174 +85,177 @@ func (p *parser) count(r *reader) bool {
 			}
 			bad = 0
 		}
-		if good = bad < 0; !good {
+		if valid = bad < 0; !valid {
 			p.fail(r.locate(s, bad), CodeNumber, detail)
 		}
 	case c == '-' || isDigit(c):
-		n, good, ok = p.number(r, 1, want)
+		n, valid, ok = p.readInt(r, 1, want)
 	default:
-		return p.wrongType(r, want, false)
+		return p.rejectType(r, want, false)
 	}
-	if good {
-		p.emit(at, str{}, strconv.Itoa(n))
+	if valid {
+		p.emit(at, jsonString{}, strconv.Itoa(n))
 	}
 	return ok
 }
 
-// either reads a value that begins with a bracket, or a string that holds one.
-func (p *parser) either(r *reader, bracket byte, read func(*reader) bool) bool {
-	want := "an object, such as " + p.word.example
+// readCollection calls read for the list or object that opens with bracket,
+// which may be JSON-encoded in a string. For formNameOrNames, any other string
+// is a single name.
+func (p *parser) readCollection(r *reader, bracket byte, read func(*reader) bool) bool {
+	want := "an object, such as " + p.keyword.example
 	if bracket == '[' {
-		want = "a list of strings, such as " + p.word.example
+		want = "a list of strings, such as " + p.keyword.example
 	}
 	c := r.Peek()
 	if c == bracket {
 		return read(r)
 	}
 	if c != '"' {
-		return p.wrongType(r, want, p.word.form == formNameOrNames)
+		return p.rejectType(r, want, p.keyword.form == formNameOrNames)
 	}
-	s, good, ok := p.string(r, want)
-	if !good || !p.notEmpty(r, s, want) {
+	s, valid, ok := p.readString(r, want)
+	if !valid || !p.checkNotEmpty(r, s, want) {
 		return ok
 	}
-	in := p.reader(s.text, r.Depth)
-	if in.Peek() != bracket && p.word.form == formNameOrNames {
+	embedded := p.newReader(s.text, r.Depth)
+	if embedded.Peek() != bracket && p.keyword.form == formNameOrNames {
 		p.emit(r.offset(s.Offset), s, s.text)
 		return true
 	}
-	in.at = s.Offsets()
-	if in.Peek() != bracket {
-		p.fail(in.offset(in.Pos), CodeType, quote(s.text)+": write "+want)
-	} else if read(&in) {
-		in.end()
+	embedded.offsets = s.Offsets()
+	if embedded.Peek() != bracket {
+		p.fail(embedded.offset(embedded.Pos), CodeType, quote(s.text)+": write "+want)
+	} else if read(&embedded) {
+		embedded.checkEnd()
 	} else {
-		p.drafts = p.drafts[:p.first] // pairs, with which nothing can be wrong
+		p.drafts = p.drafts[:p.firstDraft] // discard the pairs that precede the syntax error
 	}
 	return true
 }
 
-// pairs reads an object from string to string and makes an action of each.
-func (p *parser) pairs(r *reader) bool {
+// readPairs reads an object of strings and emits one action per pair.
+func (p *parser) readPairs(r *reader) bool {
 	var seen nameSet
 	empty := true
-	ok := r.object(func(name str) bool {
+	ok := r.object(func(name jsonString) bool {
 		empty = false
-		s, good, ok := p.string(r, "a string")
-		if !p.name(r, name) {
+		s, valid, ok := p.readString(r, "a string")
+		if !p.checkQueryName(r, name) {
 			return ok
 		}
 		if !seen.add(name.text) {
 			p.fail(r.offset(name.closingQuote()), CodeDuplicateField, quote(name.text)+" appears twice: remove one")
 			return ok
 		}
-		if good && (s.text != "" || p.word.op == rewrite.OpAddQuery || p.notEmpty(r, s, "the new name of the parameter")) {
-			p.emit(r.offset(name.Offset), str{}, name.text, s.text)
+		if valid && (s.text != "" || p.keyword.op == rewrite.OpAddQuery || p.checkNotEmpty(r, s, "the new name of the parameter")) {
+			p.emit(r.offset(name.Offset), jsonString{}, name.text, s.text)
 		}
 		return ok
 	})
 	if ok && empty {
-		p.fail(r.offset(r.Pos-1), CodeEmpty, "empty object: write a pair, such as "+r.written(p.word.example))
+		p.fail(r.offset(r.Pos-1), CodeEmpty, "empty object: write a pair, such as "+r.escapeIfEmbedded(p.keyword.example))
 	}
 	return ok
 }
 
-// names reads a list of strings and makes one action of them.
-func (p *parser) names(r *reader) bool {
+// readNames reads a list of strings and emits one action for all of them.
+func (p *parser) readNames(r *reader) bool {
 	var names []string
-	at, good := r.offset(r.Pos), true
+	at, valid := r.offset(r.Pos), true
 	ok := r.list(func(int) bool {
-		s, textOK, ok := p.string(r, "a name as a string")
-		good = textOK && p.notEmpty(r, s, "the name of a query parameter, or remove it") && good
+		s, textOK, ok := p.readString(r, "a name as a string")
+		valid = textOK && p.checkNotEmpty(r, s, "the name of a query parameter, or remove it") && valid
 		names = append(names, s.text)
 		return ok
 	})
-	if ok && len(names) == 0 && good {
-		p.fail(r.offset(r.Pos-1), CodeEmpty, "empty list: write a name, such as "+r.written(p.word.example))
-	} else if ok && good {
-		p.emit(at, str{}, names...)
+	if ok && len(names) == 0 && valid {
+		p.fail(r.offset(r.Pos-1), CodeEmpty, "empty list: write a name, such as "+r.escapeIfEmbedded(p.keyword.example))
+	} else if ok && valid {
+		p.emit(at, jsonString{}, names...)
 	}
 	return ok
 }
 
-// string reads a string of text, and reports what is not. good is false if
-// it is no use; ok is false after a fault of syntax.
-func (p *parser) string(r *reader, want string) (s str, good, ok bool) {
+// readString reads a string. It records an error for a value of another type,
+// and for a forbidden character.
+func (p *parser) readString(r *reader, want string) (s jsonString, valid, ok bool) {
 	if r.Peek() != '"' {
-		return s, false, p.wrongType(r, want, true)
+		return s, false, p.rejectType(r, want, true)
 	}
-	if s, ok = r.string(); !ok || !r.ended() {
+	if s, ok = r.string(); !ok || !r.stringEndedCleanly() {
 		return s, false, ok
 	}
-	if s.bad >= 0 {
-		p.fail(r.offset(s.bad), CodeText, s.why)
+	if s.badPos >= 0 {
+		p.fail(r.offset(s.badPos), CodeText, s.badReason)
 		return s, false, true
 	}
 	return s, true, true
 }
 
-// notEmpty reports a string that is empty, and what to write instead.
-func (p *parser) notEmpty(r *reader, s str, want string) bool {
+// checkNotEmpty records an error and returns false if s is empty.
+func (p *parser) checkNotEmpty(r *reader, s jsonString, want string) bool {
 	if s.text == "" {
 		p.fail(r.offset(s.closingQuote()), CodeEmpty, "empty string: write "+want)
 	}
 	return s.text != ""
 }
 
-// name reports a name in an object that is not text or empty.
-func (p *parser) name(r *reader, name str) bool {
-	if name.bad >= 0 {
-		p.fail(r.offset(name.bad), CodeText, name.why)
+// checkQueryName records an error and returns false if name is empty or has a
+// forbidden character.
+func (p *parser) checkQueryName(r *reader, name jsonString) bool {
+	if name.badPos >= 0 {
+		p.fail(r.offset(name.badPos), CodeText, name.badReason)
 		return false
 	}
-	return p.notEmpty(r, name, "the name of a query parameter")
+	return p.checkNotEmpty(r, name, "the name of a query parameter")
 }
 
-// wrongType reads a value and reports it for what it is. text: what is wanted
-// may be a string.
-func (p *parser) wrongType(r *reader, want string, text bool) bool {
+// rejectType skips a value of the wrong type and records an error. If stringOK
+// is set, the advice for a bare word is to quote it.
+func (p *parser) rejectType(r *reader, want string, stringOK bool) bool {
 	c := r.Peek()
 	start := r.Pos
 	report := func() {
-		is := map[byte]string{'{': "an object", '[': "a list", '"': "a string", 't': "true", 'f': "false", 'n': "null"}[c]
-		if is == "" {
-			is = "a number"
+		got := map[byte]string{'{': "an object", '[': "a list", '"': "a string", 't': "true", 'f': "false", 'n': "null"}[c]
+		if got == "" {
+			got = "a number"
 		}
-		p.fail(r.offset(start), CodeType, is+": write "+want)
+		p.fail(r.offset(start), CodeType, got+": write "+want)
 	}
 	if c == '{' || c == '[' {
-		report() // a fault of syntax may be far away
+		report() // before skipping, which may fail for an unrelated reason
 		return r.skip()
 	}
-	if c != '"' && !r.scalar() {
-		return r.noValue(want, text)
+	if c != '"' && !r.atScalar() {
+		return r.failValue(want, stringOK)
 	}
 	if !r.skip() {
 		return false
 	}
-	if c != '"' || r.ended() {
+	if c != '"' || r.stringEndedCleanly() {
 		report()
 	}
 	return true
 }
 
-// emit makes an action of the item. One more than a hook may have is enough to
-// see that there are too many.
-func (p *parser) emit(at int, param str, args ...string) {
-	if len(p.drafts)-p.first > maxActions {
+// emit adds a draft for an action of the current item. It stops one past
+// maxActions, which is enough for checkActionLimit to notice.
+func (p *parser) emit(at int, param jsonString, args ...string) {
+	if len(p.drafts)-p.firstDraft > maxActions {
 		return
 	}
 	p.drafts = append(p.drafts, draft{
 		rule: rewrite.Rule{
-			Action: action(p.word.op, args),
+			Action: newAction(p.keyword.op, args),
 			Origin: rewrite.Origin{Key: p.key, Index: p.index, Offset: at},
 		},
-		word: p.word, names: args, param: param.Value,
+		keyword: p.keyword, args: args, param: param.Value,
 	})
 }
 
-// action makes the action of a row of keywords.
-func action(op rewrite.Op, args []string) rewrite.Action {
+// newAction calls the constructor for op, which must appear in keywords.
+func newAction(op rewrite.Op, args []string) rewrite.Action {
 	switch op {
 	case rewrite.OpSetHost:
 		return rewrite.SetHost(args[0])
@@ -277,7 +281,8 @@ func action(op rewrite.Op, args []string) rewrite.Action {
 	}
 }
 
-// A nameSet is a set of names, most of which are small.
+// A nameSet is a set of strings. Most sets are small, so the first fewNames are
+// kept in a slice and only the rest in a map.
 type nameSet struct {
 	few  []string
 	many map[string]struct{}
@@ -285,7 +290,7 @@ type nameSet struct {
 
 const fewNames = 8
 
-// add reports whether name was not there yet.
+// add inserts name and reports whether it is new.
 func (s *nameSet) add(name string) bool {
 	if s.has(name) {
 		return false

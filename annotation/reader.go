@@ -1,6 +1,6 @@
 package annotation
 
-// The JSON of an annotation, with the offset of each byte in its value.
+// This file reads JSON and tracks offsets in the annotation's value.
 
 import (
 	"strconv"
@@ -12,90 +12,91 @@ import (
 // maxDepth is how deep lists and objects may nest, the list of items included.
 const maxDepth = 8
 
-// A reader reads JSON (RFC 8259) one token after the other and knows where
-// each byte of it is in the annotation's value. Its methods return false after
-// a fault of syntax, which they report and after which the text cannot be read
-// any further.
+// A reader reads JSON (RFC 8259) token by token. Its text is either the value
+// of an annotation, or embedded JSON: the decoded content of a string in that
+// value. On a syntax error its methods record the error and return false, and
+// the reader cannot continue.
 type reader struct {
 	jsonread.Scanner
-	at []int   // of text out of a JSON string: where its bytes and its end are in the value
-	p  *parser // to whom faults are reported
+	offsets []int   // for embedded JSON, the offset in the value of each byte and of the end
+	p       *parser // receives the errors
 }
 
-// offset returns where in the value the byte of the text at pos is.
+// offset converts a position in r.Text to an offset in the annotation's value.
 func (r *reader) offset(pos int) int {
-	if r.at == nil {
+	if r.offsets == nil {
 		return pos
 	}
-	return r.at[pos]
+	return r.offsets[pos]
 }
 
-// reader returns a reader of text that is inside depth lists and objects.
-func (p *parser) reader(text string, depth int) reader {
+// newReader returns a reader for text that is already nested depth levels deep.
+func (p *parser) newReader(text string, depth int) reader {
 	return reader{Scanner: jsonread.Scanner{Text: text, Depth: depth, MaxDepth: maxDepth}, p: p}
 }
 
-// ended reports whether the string that was just read seems to end where it was
-// meant to. If not, the fault of syntax that comes next explains what is odd
-// about it.
-func (r *reader) ended() bool {
+// stringEndedCleanly reports whether the closing quote of the last string looks
+// intended, unlike the second quote of "{"name": 1}". If it does not, a syntax
+// error follows, and errors about the string's content would only mislead.
+func (r *reader) stringEndedCleanly() bool {
 	if r.Pos < len(r.Text) && strings.IndexByte(" \n\t\r,]}:\"", r.Text[r.Pos]) < 0 {
 		return false
 	}
 	c := r.Peek()
-	return c == ',' || c == ']' || c == '}' || !r.opensBracket()
+	return c == ',' || c == ']' || c == '}' || !r.stringEndsInBracket()
 }
 
-// opensBracket reports whether the string read last ends in an opening
-// bracket, so that the quote behind it was likely not meant to end it.
-func (r *reader) opensBracket() bool {
+// stringEndsInBracket reports whether the last string ends in "{" or "[", which
+// suggests embedded JSON whose quotes are not escaped.
+func (r *reader) stringEndsInBracket() bool {
 	inside := strings.TrimRight(r.Text[:r.Last.End()-1], " ")
 	return strings.HasSuffix(inside, "{") || strings.HasSuffix(inside, "[")
 }
 
-// list reads a list; each reads the element that begins at Pos.
+// list reads a list. It calls each to read every element, which begins at Pos.
 func (r *reader) list(each func(i int) bool) bool {
-	return r.List(func(i int) bool { return !r.p.full() && each(i) }) || r.explain()
+	return r.List(func(i int) bool { return !r.p.tooManyErrors() && each(i) }) || r.failScan()
 }
 
-// object reads an object; each reads the value of a name, which begins at Pos.
-func (r *reader) object(each func(name str) bool) bool {
-	return r.Object(func(name jsonread.Value) bool { return !r.p.full() && each(newStr(name)) }) || r.explain()
+// object reads an object. It calls each to read every value, which begins at
+// Pos.
+func (r *reader) object(each func(name jsonString) bool) bool {
+	return r.Object(func(name jsonread.Value) bool { return !r.p.tooManyErrors() && each(newJSONString(name)) }) || r.failScan()
 }
 
 // skip reads a value of any kind.
-func (r *reader) skip() bool { return r.Skip() || r.explain() }
+func (r *reader) skip() bool { return r.Skip() || r.failScan() }
 
 // string reads the string that begins at Pos.
-func (r *reader) string() (str, bool) {
+func (r *reader) string() (jsonString, bool) {
 	if !r.skip() {
-		return str{}, false
+		return jsonString{}, false
 	}
-	return newStr(r.Last), true
+	return newJSONString(r.Last), true
 }
 
-// A str is a JSON string.
-type str struct {
+// A jsonString is a decoded JSON string with its position in the source.
+type jsonString struct {
 	jsonread.Value
-	text string // decoded
-	bad  int    // position of the first character that is not allowed, or -1
-	why  string // the reason it is not allowed
+	text      string
+	badPos    int    // position of the first forbidden character, or -1
+	badReason string // the error message for that character
 }
 
-func newStr(v jsonread.Value) str {
+func newJSONString(v jsonread.Value) jsonString {
 	if isPlainASCII(v.Raw) {
-		return str{Value: v, text: v.Raw[1 : len(v.Raw)-1], bad: -1}
+		return jsonString{Value: v, text: v.Raw[1 : len(v.Raw)-1], badPos: -1}
 	}
 	for at, c := range v.Runes() {
-		why := notText(c)
+		why := forbiddenReason(c)
 		if c == jsonread.Invalid {
 			why = "byte " + strconv.Quote(v.Raw[at-v.Offset:][:1]) + " is not UTF-8: write the text in UTF-8"
 		}
 		if why != "" {
-			return str{v, v.Text(), at, why}
+			return jsonString{v, v.Text(), at, why}
 		}
 	}
-	return str{Value: v, text: v.Text(), bad: -1}
+	return jsonString{Value: v, text: v.Text(), badPos: -1}
 }
 
 // isPlainASCII reports whether a JSON string needs neither decoding nor checking.
@@ -109,12 +110,12 @@ func isPlainASCII(raw string) bool {
 }
 
 // closingQuote returns the position of the quote that ends s.
-func (s str) closingQuote() int { return s.End() - 1 }
+func (s jsonString) closingQuote() int { return s.End() - 1 }
 
-// notText says why a character may not be in a string; "" if it may. U+2028
-// and U+2029 end a line where U+0085 does, and a reader of lines must not see
-// more of them than we do.
-func notText(c rune) string {
+// forbiddenReason returns the error message for a character that strings must
+// not contain, or "" if c is allowed. U+0085, U+2028 and U+2029 are forbidden
+// because some programs treat them as line breaks.
+func forbiddenReason(c rune) string {
 	switch {
 	case 0xD800 <= c && c <= 0xDFFF:
 		return "half of a surrogate pair: write both, or the character itself"
@@ -124,8 +125,9 @@ func notText(c rune) string {
 	return ""
 }
 
-// locate returns where in the value byte i of s.text is; i may be len(s.text).
-func (r *reader) locate(s str, i int) int { return r.offset(s.Locate(i)) }
+// locate returns the offset in the annotation's value of byte i of s.text. i
+// may be len(s.text).
+func (r *reader) locate(s jsonString, i int) int { return r.offset(s.Locate(i)) }
 
 // isNumber reports whether word is a JSON number.
 func isNumber(word string) bool {

@@ -1,6 +1,6 @@
 package annotation
 
-// What was likely meant by a name that there is not.
+// This file suggests corrections for misspelled names.
 
 import (
 	"strings"
@@ -8,8 +8,9 @@ import (
 	"github.com/readdress/readdress/internal/names"
 )
 
-// keywordNames are the names in keywords, allKeywords is their list.
-var keywordNames, allKeywords = func() ([]string, string) {
+// keywordNames are the names in keywords, and keywordList joins them for a
+// message.
+var keywordNames, keywordList = func() ([]string, string) {
 	names := make([]string, len(keywords))
 	for i := range keywords {
 		names[i] = keywords[i].name
@@ -20,15 +21,15 @@ var keywordNames, allKeywords = func() ([]string, string) {
 
 // nearestKeyword returns the keyword that name most likely means, or "".
 func nearestKeyword(name string) string {
-	if to, ok := slips[strings.ToLower(name)]; ok {
+	if to, ok := commonMisnames[strings.ToLower(name)]; ok {
 		return to
 	}
 	return names.Guess(name, keywordNames)
 }
 
-// instead says what to write for a name that is none of candidates, which are
-// listed in the sentence list.
-func instead(name, list string, candidates []string) string {
+// suggestName returns the advice for an unknown name: the closest candidate, or
+// else list, which names them all.
+func suggestName(name, list string, candidates []string) string {
 	near := names.Guess(name, candidates)
 	switch {
 	case near == "":
@@ -39,9 +40,9 @@ func instead(name, list string, candidates []string) string {
 	return "write " + near
 }
 
-// diverges returns the first byte of s that is in none of candidates with the
-// same beginning; len(s) if s is the beginning of one.
-func diverges(s string, candidates []string) int {
+// firstMismatch returns the offset at which s stops matching any candidate,
+// which is the length of the longest prefix that it shares with one.
+func firstMismatch(s string, candidates []string) int {
 	n := 0
 	for _, c := range candidates {
 		i := 0

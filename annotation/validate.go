@@ -1,6 +1,6 @@
 package annotation
 
-// What only package rewrite knows: whether an action compiles.
+// This file checks that the parsed actions compile.
 
 import (
 	"cmp"
@@ -12,16 +12,16 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// judge reports the actions that do not compile. Most are seen to be right at
-// a glance; rewrite.Validate, which allocates for each rule,
-// is asked about the others only. (It also bounds what a hook compiles to, far
-// beyond what the few path actions of this grammar can reach.)
-func (p *parser) judge() {
+// validateActions records an error for each action that does not compile.
+// rewrite.Validate allocates for every rule, so it gets only those that are not
+// obviously valid. That bypasses its limit on the size of a program, which the
+// few path actions of this grammar cannot reach.
+func (p *parser) validateActions() {
 	opts := p.opts.rewrite()
 	var rules []rewrite.Rule
-	var drafts []*draft // of rules
+	var drafts []*draft // parallel to rules
 	for i := range p.drafts {
-		if d := &p.drafts[i]; !d.surelyRight(opts) {
+		if d := &p.drafts[i]; !d.obviouslyValid(opts) {
 			rules = append(rules, d.rule)
 			drafts = append(drafts, d)
 		}
@@ -30,10 +30,10 @@ func (p *parser) judge() {
 		return
 	}
 	err := rewrite.Validate(rules, opts)
-	faults, _ := errors.AsType[rewrite.RuleErrors](err)
-	for _, f := range faults {
+	errs, _ := errors.AsType[rewrite.RuleErrors](err)
+	for _, f := range errs {
 		if f.Index < 0 {
-			p.fault(&Error{Index: -1, Offset: -1, Code: CodeOptions, Detail: cutQuoted("Options.Rewrite." + f.Param + ": " + f.Err.Error()), Err: f.Err})
+			p.addError(&Error{Index: -1, Offset: -1, Code: CodeOptions, Detail: limitQuotes("Options.Rewrite." + f.Param + ": " + f.Err.Error()), Err: f.Err})
 			continue
 		}
 		d := drafts[f.Index]
@@ -42,7 +42,7 @@ func (p *parser) judge() {
 		if d.param.Exists() {
 			e.Offset = d.param.Locate(max(f.Offset, 0))
 		}
-		p.fault(e)
+		p.addError(e)
 	}
 }
 
@@ -54,42 +54,43 @@ func (d *draft) detail(f *rewrite.RuleError) string {
 	}
 	text := d.param.Text()
 	if host, ok := errors.AsType[*hostname.Error](f.Err); ok {
-		return cutQuoted(quote(text) + ": " + host.Reason)
+		return limitQuotes(quote(text) + ": " + host.Reason)
 	}
 	// Its message is the parameter, quoted, and the error that it wraps.
 	rest := cmp.Or(errors.Unwrap(f.Err), f.Err).Error()
 	rest = strings.Replace(rest, " at offset "+strconv.Itoa(f.Offset), "", 1)
 	rest = strings.Replace(rest, "with AddQuery or SetQuery", "with query-add", 1)
-	return cutQuoted(quote(text) + " " + rest)
+	return limitQuotes(quote(text) + " " + rest)
 }
 
-// surelyRight reports whether it is plain that the action compiles.
-func (d *draft) surelyRight(opts *rewrite.Options) bool {
-	switch d.word.op {
+// obviouslyValid reports whether a cheap check proves that the action compiles.
+func (d *draft) obviouslyValid(opts *rewrite.Options) bool {
+	switch d.keyword.op {
 	case rewrite.OpSetHost:
-		_, err := hostname.Parse(d.names[0])
+		_, err := hostname.Parse(d.args[0])
 		return err == nil
 	case rewrite.OpHostFromPathPrefix:
 		return opts != nil && opts.AllowAnyHost
 	case rewrite.OpSetPath, rewrite.OpAddPathPrefix, rewrite.OpTrimPathPrefix:
-		return plainPath(d.names[0])
+		return isPlainPath(d.args[0])
 	}
-	return true // numbers and names have been checked where they were read
+	return true // numbers and query names were checked during parsing
 }
 
-// plainPath reports whether a path is of the simplest kind: letters, digits,
-// "-", "_" and "." in segments that do not begin with a dot.
-func plainPath(path string) bool {
-	before := byte(0)
+// isPlainPath reports whether path is absolute, has no repeated slash, and
+// consists of letters, digits, "-", "_" and "." in segments that do not begin
+// with a dot.
+func isPlainPath(path string) bool {
+	prev := byte(0)
 	for i := range len(path) {
 		c := path[i]
 		switch {
-		case i == 0 && c != '/', c == '/' && before == '/', c == '.' && before == '/':
+		case i == 0 && c != '/', c == '/' && prev == '/', c == '.' && prev == '/':
 			return false
 		case !isDigit(c) && c|0x20-'a' >= 26 && strings.IndexByte("/._-", c) < 0:
 			return false
 		}
-		before = c
+		prev = c
 	}
 	return path != ""
 }

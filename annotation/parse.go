@@ -1,6 +1,6 @@
 package annotation
 
-// Parse: from annotations to a plan of rules.
+// This file has Parse, its options and its result.
 
 import (
 	"cmp"
@@ -73,20 +73,20 @@ func (p *Plan) String() string {
 		fmt.Fprintf(&b, "%-14v %d %v", r.Hook, r.Order, r.Action)
 		if r.Origin != (rewrite.Origin{}) {
 			b.WriteString(" from ")
-			writePlace(&b, r.Origin)
+			writeOrigin(&b, r.Origin)
 		}
 		b.WriteByte('\n')
 	}
 	return b.String()
 }
 
-// Sizes beyond which nothing is read. The sum is the limit of Kubernetes,
-// counted as there: the keys and values of all annotations.
+// Limits on the input. maxTotal is the limit of Kubernetes, and is counted in
+// the same way: over the keys and values of all annotations.
 const (
 	maxValue   = 64 << 10
 	maxTotal   = 256 << 10
-	maxActions = 64  // of one hook
-	maxFaults  = 256 // in one ErrorList
+	maxActions = 64  // per hook
+	maxErrors  = 256 // per ErrorList
 )
 
 // Parse reads the annotations under opts.Prefix. If there are none, the Plan is
@@ -102,7 +102,7 @@ func Parse(annotations map[string]string, opts *Options) (*Plan, error) {
 	for key, value := range annotations {
 		size += len(key) + len(value)
 		if name, ok := strings.CutPrefix(key, p.prefix); ok {
-			if row := keywordNamed(name); row >= 0 {
+			if row := keywordIndex(name); row >= 0 {
 				p.found[row] = annotation{key, value}
 			} else {
 				p.unknown = append(p.unknown, annotation{key, value})
@@ -112,24 +112,24 @@ func Parse(annotations map[string]string, opts *Options) (*Plan, error) {
 		}
 	}
 	if size > maxTotal {
-		p.fault(&Error{Index: -1, Offset: -1, Code: CodeLimit, Detail: fmt.Sprintf("%d bytes of annotations: at most %d, so remove some", size, maxTotal)})
-		return nil, p.faults
+		p.addError(&Error{Index: -1, Offset: -1, Code: CodeLimit, Detail: fmt.Sprintf("%d bytes of annotations: at most %d, so remove some", size, maxTotal)})
+		return nil, p.errs
 	}
 
 	for row := range keywords {
-		if a := p.found[row]; a.key != "" && !p.full() {
-			p.value(a, &keywords[row])
+		if a := p.found[row]; a.key != "" && !p.tooManyErrors() {
+			p.readValue(a, &keywords[row])
 		}
 	}
-	p.unknownKeys()
-	p.conflicts()
+	p.checkUnknownKeys()
+	p.checkConflicts()
 	p.sortDrafts()
-	warnings := p.ties()
-	p.countActions()
-	p.judge()
-	if len(p.faults) > 0 {
-		p.faults.sort()
-		return nil, p.faults
+	warnings := p.checkTies()
+	p.checkActionLimit()
+	p.validateActions()
+	if len(p.errs) > 0 {
+		p.errs.sort()
+		return nil, p.errs
 	}
 
 	plan := &Plan{Warnings: warnings, opts: opts.rewrite()}
@@ -142,68 +142,75 @@ func Parse(annotations map[string]string, opts *Options) (*Plan, error) {
 	return plan, nil
 }
 
-// An annotation is one entry of the map.
+// An annotation is one entry of the map given to Parse.
 type annotation struct{ key, value string }
 
-// A parser collects the actions and the faults of one map of annotations.
+// A parser collects the rules and the errors of one call to Parse.
+//
+// Its read methods record errors and continue where they can. Their last result
+// is false if the rest of the JSON text cannot be read, as after a syntax
+// error. Some also return valid, which reports whether the value is usable. An
+// argument named want describes the expected value for an error message.
 type parser struct {
 	opts    *Options
 	prefix  string
-	found   [len(keywords)]annotation // by row of keywords
-	unknown []annotation
+	found   [len(keywords)]annotation // indexed like keywords
+	unknown []annotation              // keys that have the prefix but are not recognized
 
 	drafts []draft
-	faults ErrorList
+	errs   ErrorList
 
-	// Where the reader is.
+	// The state of the annotation being read.
 	annotation
-	word  *keyword
-	index int // of the item
-	first int // index of the item's first draft
-	hooks hookItems
+	keyword    *keyword
+	index      int // index of the current item, or -1
+	firstDraft int // index in drafts of the current item's first rule
+	hooks      hookItems
 }
 
-// A draft is a rule on its way into the Plan.
+// A draft is a parsed rule, with the details needed to validate it and to
+// compare it with other rules.
 type draft struct {
-	rule  rewrite.Rule
-	word  *keyword
-	names []string       // the arguments of the action
-	set   *nameSet       // of names, once it was needed
-	param jsonread.Value // that the action was made of, if it was one string
-	loose bool           // hook and order are not what was meant, because of a fault
+	rule      rewrite.Rule
+	keyword   *keyword
+	args      []string       // the arguments of the action
+	argSet    *nameSet       // args as a set, built on first use
+	param     jsonread.Value // the JSON source of the argument, if it is a single string
+	unordered bool           // an error in the item left its hook and order unknown
 }
 
-// fail reports a fault of the value that is being read.
+// fail records an error at an offset in the current annotation's value.
 func (p *parser) fail(offset int, code Code, detail string) {
-	p.fault(&Error{Key: p.key, Index: p.index, Offset: offset, Code: code, Detail: detail})
+	p.addError(&Error{Key: p.key, Index: p.index, Offset: offset, Code: code, Detail: detail})
 }
 
-// fault reports a fault. The last of too many says so.
-func (p *parser) fault(e *Error) {
-	if p.full() {
+// addError records e. The last error that fits in the list is replaced by one
+// that says that there are too many.
+func (p *parser) addError(e *Error) {
+	if p.tooManyErrors() {
 		return
 	}
-	if len(p.faults) == maxFaults-1 {
+	if len(p.errs) == maxErrors-1 {
 		e = &Error{Index: -1, Offset: -1, Code: CodeLimit, Detail: "too many errors to list: fix the others first"}
 	}
-	p.faults = append(p.faults, e)
+	p.errs = append(p.errs, e)
 }
 
-// full reports whether there are so many faults that it is no use to look for
-// more.
-func (p *parser) full() bool { return len(p.faults) == maxFaults }
+// tooManyErrors reports whether the error list is full, so that parsing can
+// stop.
+func (p *parser) tooManyErrors() bool { return len(p.errs) == maxErrors }
 
-// unknownKeys reports the keys that are none of the table. A value that was
-// likely meant for another key is read for its faults, all but those of
-// params, so that they need not be mended one after the other.
-func (p *parser) unknownKeys() {
+// checkUnknownKeys records an error for each unknown key. If the key looks like
+// a misspelling, its value is checked too, except for params, so that the user
+// can fix the key and the value at once.
+func (p *parser) checkUnknownKeys() {
 	slices.SortFunc(p.unknown, func(a, b annotation) int { return cmp.Compare(a.key, b.key) })
 	for _, a := range p.unknown {
-		if p.full() {
+		if p.tooManyErrors() {
 			return
 		}
 		name := a.key[len(p.prefix):]
-		detail := "unknown key: after " + p.prefix + " write " + allKeywords
+		detail := "unknown key: after " + p.prefix + " write " + keywordList
 		near := nearestKeyword(name)
 		if near != "" {
 			detail = "unknown key: write " + p.prefix + near
@@ -211,27 +218,26 @@ func (p *parser) unknownKeys() {
 				detail = "keys are case-sensitive: write " + p.prefix + near
 			}
 		}
-		p.fault(&Error{Key: a.key, Index: -1, Offset: -1, Code: CodeUnknownKey, Detail: detail})
+		p.addError(&Error{Key: a.key, Index: -1, Offset: -1, Code: CodeUnknownKey, Detail: detail})
 		if near != "" {
-			p.value(a, &unknownKeyword)
+			p.readValue(a, &unknownKeyword)
 		}
 	}
 }
 
 func (p *parser) sortDrafts() {
 	slices.SortStableFunc(p.drafts, func(a, b draft) int {
-		return running(a.rule, b.rule)
+		return compareRunOrder(a.rule, b.rule)
 	})
 }
 
-// running compares rules by when they run.
-func running(a, b rewrite.Rule) int {
-	return cmp.Or(cmp.Compare(hookPlace(a.Hook), hookPlace(b.Hook)), cmp.Compare(a.Order, b.Order))
+// compareRunOrder orders rules by hook, and then by their Order.
+func compareRunOrder(a, b rewrite.Rule) int {
+	return cmp.Or(cmp.Compare(hookIndex(a.Hook), hookIndex(b.Hook)), cmp.Compare(a.Order, b.Order))
 }
 
-// hookPlace returns the place of a hook among the three, in the order in which
-// a request meets them.
-func hookPlace(h rewrite.Hook) int {
+// hookIndex returns the position of h in the order in which the hooks run.
+func hookIndex(h rewrite.Hook) int {
 	hooks := rewrite.Hooks()
 	return slices.Index(hooks[:], h)
 }

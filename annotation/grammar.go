@@ -1,33 +1,33 @@
 package annotation
 
-// The grammar as tables: the keys, the form of their "params", and the fields of
-// an item.
+// This file defines the grammar: the keys, the form of their "params", and the
+// fields of an item.
 
 import "github.com/readdress/readdress/rewrite"
 
-// A form is how "params" is written.
-type form uint8
+// A paramsForm is the JSON type that a key requires for "params".
+type paramsForm uint8
 
 const (
-	formAny         form = iota // anything, for a key that is not known
-	formText                    // a string
-	formTrue                    // true, or "true"
-	formCount                   // a whole number from 1, or its digits as a string
-	formPairs                   // an object from string to string
-	formNames                   // a list of strings
-	formNameOrNames             // a string, or a list of strings
+	formAny         paramsForm = iota // any value; used for unknown keys
+	formText                          // a string
+	formTrue                          // true, or "true"
+	formCount                         // a positive integer, quoted or not
+	formPairs                         // an object whose values are strings
+	formNames                         // a list of strings
+	formNameOrNames                   // a string, or a list of strings
 )
 
-// A keyword is the last part of an annotation's key, behind the prefix.
+// A keyword describes one annotation. Its name is the key without the prefix.
 type keyword struct {
 	name    string
 	op      rewrite.Op
-	form    form
-	example string // of params
+	form    paramsForm
+	example string // valid params, for error messages
 }
 
-// keywords is the table of the grammar. Its order is the one in which
-// Options.TableOrder runs actions that nothing else puts in order.
+// keywords lists all annotations. Their order breaks ties between actions; see
+// Options.TableOrder.
 var keywords = [...]keyword{
 	{"host", rewrite.OpSetHost, formText, `"www.example.com"`},
 	{"host-from-path-prefix", rewrite.OpHostFromPathPrefix, formTrue, `true`},
@@ -41,13 +41,13 @@ var keywords = [...]keyword{
 	{"query-delete-all-except", rewrite.OpKeepQuery, formNameOrNames, `["name"]`},
 }
 
-// unknownKeyword stands for the keyword of a key that is not known.
+// unknownKeyword is used to read the value of a misspelled key.
 var unknownKeyword = keyword{form: formAny, example: "..."}
 
-// slips are names that people write and that are too far from what they mean
-// for names.Guess. path-add and path-prefix-delete are in the design document of
-// ingress-bfe.
-var slips = map[string]string{
+// commonMisnames maps wrong names to the intended keyword where they differ too
+// much for names.Guess. path-add and path-prefix-delete appear in the design
+// document of ingress-bfe.
+var commonMisnames = map[string]string{
 	"path-add":           "path-prefix-add",
 	"path-trim":          "path-prefix-trim",
 	"path-strip":         "path-prefix-strip",
@@ -62,16 +62,17 @@ var slips = map[string]string{
 	"query-del":          "query-delete",
 }
 
-// exclusive are the names that exclude each other, whatever the hooks.
-var exclusive = [...][2]string{
+// exclusivePairs lists the keywords that cannot be combined, even at different
+// hooks.
+var exclusivePairs = [...][2]string{
 	{"host", "host-from-path-prefix"},
 	{"path", "path-prefix-add"},
 	{"path", "path-prefix-trim"},
 	{"path", "path-prefix-strip"},
 }
 
-// keywordNamed returns the row of keywords with a name, or -1.
-func keywordNamed(name string) int {
+// keywordIndex returns the index of name in keywords, or -1.
+func keywordIndex(name string) int {
 	for i := range keywords {
 		if keywords[i].name == name {
 			return i
@@ -80,9 +81,9 @@ func keywordNamed(name string) int {
 	return -1
 }
 
-// excludes reports whether two names exclude each other.
-func excludes(a, b string) bool {
-	for _, pair := range exclusive {
+// mutuallyExclusive reports whether the keywords a and b cannot be combined.
+func mutuallyExclusive(a, b string) bool {
+	for _, pair := range exclusivePairs {
 		if pair == [2]string{a, b} || pair == [2]string{b, a} {
 			return true
 		}
@@ -90,11 +91,11 @@ func excludes(a, b string) bool {
 	return false
 }
 
-// The fields of an item.
+// The fields of an item, as a bit set. Bit i stands for fieldNames[i].
 const (
 	fieldParams = 1 << iota
 	fieldWhen
 	fieldOrder
 )
 
-var fields = [...]string{"params", "when", "order"}
+var fieldNames = [...]string{"params", "when", "order"}
