@@ -80,10 +80,10 @@ func TestMessagesCut(t *testing.T) {
 	e100 := strings.Repeat("é", 100)
 	for _, c := range []struct{ key, value, want string }{
 		{"path", `[{"params": "x` + e100 + `?"}]`, `"x` + e100[:62] + `"... has a question mark: write %3F for one in the path, and set a query with query-add`},
-		{"path", `[{"params": "` + e100 + `"}]`, `"` + e100[:32] + `"... has no slash: write "/` + e100[:30] + `"...`},
-		{"path", `[{"params": "` + e100[:40] + `"}]`, `"` + e100[:32] + `"... has no slash: write "/` + e100[:30] + `"...`},
-		{"path", `[{"params": "/../` + e100 + `"}]`, `"/../` + e100[:58] + `"... has the dot-segment "..": write the resolved path`},
-		{"path", `[{"params": "x at offset 0: y"}]`, `"x at offset 0: y" has no slash: write "/x at offset 0: y"`},
+		{"path", `[{"params": "` + e100 + `"}]`, `"` + e100[:32] + `"... has no slash at offset 0: write "/` + e100[:30] + `"...`},
+		{"path", `[{"params": "` + e100[:40] + `"}]`, `"` + e100[:32] + `"... has no slash at offset 0: write "/` + e100[:30] + `"...`},
+		{"path", `[{"params": "/../` + e100 + `"}]`, `"/../` + e100[:58] + `"... has the dot-segment ".." at offset 1: write the resolved path`},
+		{"path", `[{"params": "x at offset 0: y"}]`, `"x at offset 0: y" has no slash at offset 0: write "/x at offset 0: y"`},
 		{"host", `[{"params": "a.com/x"}]`, `"a.com/x": a host has no path: write only what precedes '/'`},
 		{"host", `[{"params": x` + e100 + `}]`, `not JSON: write it in double quotes, "x` + e100[:62] + `"...`},
 		{"host", "[{\"params\": x" + strings.Repeat("\xbf", 100) + "}]", `not JSON: write it in double quotes, "x` + strings.Repeat(`\xbf`, 63) + `"...`},

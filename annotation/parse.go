@@ -23,7 +23,8 @@ type Options struct {
 	// The actions then run in the order of the table in the package documentation.
 	TableOrder bool
 	// Rewrite is used to validate the rules and later by Plan.Compile, so it must
-	// not change in between. It may be nil.
+	// not change in between. It may be nil, but host-from-path-prefix is an error
+	// unless Rewrite.AllowedHosts or Rewrite.AllowAnyHost is set.
 	Rewrite *rewrite.Options
 }
 

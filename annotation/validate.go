@@ -3,9 +3,7 @@ package annotation
 // This file checks that the parsed actions compile.
 
 import (
-	"cmp"
 	"errors"
-	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -33,12 +31,12 @@ func (p *parser) validateActions() {
 	errs, _ := errors.AsType[rewrite.RuleErrors](err)
 	for _, f := range errs {
 		if f.Index < 0 {
-			p.addError(&Error{Index: -1, Offset: -1, Code: CodeOptions, Detail: limitQuotes("Options.Rewrite." + f.Param + ": " + f.Err.Error()), Err: f.Err})
+			p.addError(&Error{Index: -1, Offset: -1, Code: CodeOptions, Detail: limitQuotes("Options." + f.Param + ": " + f.Err.Error()), Err: f.Err})
 			continue
 		}
 		d := drafts[f.Index]
 		o := d.rule.Origin
-		e := &Error{Key: o.Key, Index: o.Index, Offset: o.Offset, Code: CodeParam, Detail: d.detail(f), Err: f.Err}
+		e := &Error{Key: o.Key, Index: o.Index, Offset: o.Offset, Code: CodeParam, Detail: limitQuotes(d.errorDetail(f)), Err: f.Err}
 		if d.param.Exists() {
 			e.Offset = d.param.Locate(max(f.Offset, 0))
 		}
@@ -46,21 +44,20 @@ func (p *parser) validateActions() {
 	}
 }
 
-// detail says what package rewrite does, to people who write annotations: with
-// their names for things, and without the offset, which the Error has.
-func (d *draft) detail(f *rewrite.RuleError) string {
-	if f.Op == rewrite.OpHostFromPathPrefix {
-		return "lets the request choose the host: ask the operator of the gateway to allow it"
+// errorDetail returns the message for an action that does not compile. It is that
+// of package rewrite, unless an annotation calls for different advice.
+func (d *draft) errorDetail(e *rewrite.RuleError) string {
+	if e.Op == rewrite.OpHostFromPathPrefix {
+		return "lets the request choose the host: list the hosts that it may choose in Options.AllowedHosts"
 	}
 	text := d.param.Text()
-	if host, ok := errors.AsType[*hostname.Error](f.Err); ok {
-		return limitQuotes(quote(text) + ": " + host.Reason)
+	if host, ok := errors.AsType[*hostname.Error](e.Err); ok {
+		return quote(text) + ": " + host.Reason
 	}
-	// Its message is the parameter, quoted, and the error that it wraps.
-	rest := cmp.Or(errors.Unwrap(f.Err), f.Err).Error()
-	rest = strings.Replace(rest, " at offset "+strconv.Itoa(f.Offset), "", 1)
-	rest = strings.Replace(rest, "with AddQuery or SetQuery", "with query-add", 1)
-	return limitQuotes(quote(text) + " " + rest)
+	if e.Offset >= 0 && e.Offset == strings.IndexByte(text, '?') {
+		return quote(text) + " has a question mark: write %3F for one in the path, and set a query with query-add"
+	}
+	return e.Err.Error()
 }
 
 // obviouslyValid reports whether a cheap check proves that the action compiles.

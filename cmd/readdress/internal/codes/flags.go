@@ -11,6 +11,7 @@ var flagWording = strings.NewReplacer(
 	"in Options.Handled", "with -handled",
 	"in Options.RedirectHosts", "with -allow-host",
 	"in Options.AllowedHosts, or set AllowAnyHost", "with -allow-host",
+	"in Options.AllowedHosts", "with -allow-host",
 	"Options.Rewrite is", "an -allow-host value is",
 	"in Cluster.Classes", "with -class NAME=DIALECT",
 	"in WriteOptions.Sections", "with -http-listener and -https-listener, or attach by port with -gateway alone",
