@@ -103,7 +103,7 @@ var adversaries = map[string]adversary{
 	"pile on those behind": func(rng *rand.Rand, r *run) ([]uint32, int) {
 		return pile(rng, r), 1
 	},
-	// Where weights differ by orders of magnitude, the light ones are not settled
+	// Where weights differ by orders of magnitude, the light ones have not caught up
 	// when the cycle begins. It is worst if those are most ahead.
 	"pile, then orders of magnitude": func(rng *rand.Rand, r *run) ([]uint32, int) {
 		if rng.IntN(50) > 0 {

@@ -1,6 +1,6 @@
 package split
 
-// Picking without a shared counter.
+// This file picks backends without a shared counter.
 
 // A Cursor picks from a [Picker] using a private counter, which avoids
 // contention between workers. Each cursor is as smooth as the picker; k cursors
@@ -8,7 +8,7 @@ package split
 // use. The zero Cursor has no backends.
 type Cursor struct {
 	p *Picker
-	t uint64
+	t uint64 // number of the next pick
 }
 
 // Cursor returns a cursor that starts at position phase, modulo the cycle
@@ -21,7 +21,7 @@ func (p *Picker) Cursor(phase uint64) Cursor {
 	if p.cycle > 0 {
 		phase %= p.cycle
 	}
-	return Cursor{p, uint64(len(p.lead)) + phase}
+	return Cursor{p, uint64(len(p.catchUp)) + phase}
 }
 
 // Pick is like [Picker.Pick], but advances only the cursor.
@@ -31,5 +31,5 @@ func (c *Cursor) Pick() (int, error) {
 	}
 	t := c.t
 	c.t++
-	return c.p.judge(c.p.at(t))
+	return c.p.result(c.p.backendAt(t))
 }

@@ -12,12 +12,12 @@ func Mod(n, t uint64) uint64 {
 	return d.mod(t)
 }
 
-// NegLog2 is the age of a hash, in units of 2^-36.
+// NegLog2 is the rendezvous score of a hash, in units of 2^-36.
 func NegLog2(u uint64) uint64 { return negLog2(u) }
 
 // The number of picks from a change to the cycle of a table, and to that of a
 // tree over a few backends.
 const (
-	Settling     = settling
-	SettlingTree = settlingTree
+	CatchUpPicks     = catchUpPicks
+	CatchUpPicksTree = catchUpPicksTree
 )

@@ -1,6 +1,7 @@
 package split
 
-// Hashes of keys, and the mixing of hashes.
+// This file has the hash functions. Changing them would move users to other
+// backends.
 
 // Hash returns the 64-bit FNV-1a hash of key, for [Picker.PickHash]. It is
 // stable across releases and platforms. Only the empty key hashes to 0, which
@@ -24,11 +25,11 @@ func hash[T string | []byte](key T) uint64 {
 	return h
 }
 
-// golden is 2^64 divided by the golden ratio, made odd.
-const golden = 0x9e3779b97f4a7c15
+// goldenRatio is 2^64 divided by the golden ratio, made odd.
+const goldenRatio = 0x9e3779b97f4a7c15
 
-// mix spreads every bit of x over all bits of the result, one to one. It is the
-// finalizer of SplitMix64.
+// mix is the finalizer of SplitMix64: a bijection in which every bit of x
+// affects every bit of the result.
 func mix(x uint64) uint64 {
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb

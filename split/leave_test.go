@@ -176,18 +176,18 @@ func TestWithLeaversWorst(t *testing.T) {
 		updates, step = 600, 3
 	}
 	pairs := func(rng *rand.Rand, r *run) ([]uint32, int) { return apart(rng, r), 1 }
-	waiting := func(play adversary, most, settling int) adversary {
+	waiting := func(play adversary, most, catchUp int) adversary {
 		return func(rng *rand.Rand, r *run) ([]uint32, int) {
 			if rng.IntN(60) > 0 {
 				return play(rng, r)
 			}
 			weights := leave(rng, someWeights(rng, len(r.list), most>>rng.IntN(5)))
-			for range len(weights) / 3 { // too light to be settled
+			for range len(weights) / 3 { // too light to catch up
 				if i := rng.IntN(len(weights)); weights[i] > 0 {
 					weights[i] = 1
 				}
 			}
-			return weights, settling + rng.IntN(100)
+			return weights, catchUp + rng.IntN(100)
 		}
 	}
 	tests := []struct {
@@ -197,9 +197,9 @@ func TestWithLeaversWorst(t *testing.T) {
 	}{
 		{"pairs", pairs, 1e-3},
 		{"pairs and more", mixed, 1e-3},
-		{"pairs, waiting for a table", waiting(pairs, 8_000, split.Settling), .25},
-		{"pairs and more, waiting for a table", waiting(mixed, 8_000, split.Settling), .25},
-		{"pairs, waiting for a tree", waiting(pairs, split.MaxWeight, split.SettlingTree), .25},
+		{"pairs, waiting for a table", waiting(pairs, 8_000, split.CatchUpPicks), .25},
+		{"pairs and more, waiting for a table", waiting(mixed, 8_000, split.CatchUpPicks), .25},
+		{"pairs, waiting for a tree", waiting(pairs, split.MaxWeight, split.CatchUpPicksTree), .25},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

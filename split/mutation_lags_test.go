@@ -1,5 +1,5 @@
-// What calm, byLag, tijdeman and lefts promise of lags, where picks alone seldom
-// tell whether they keep it.
+// These tests check how the schedules treat lags, which picks alone seldom
+// reveal.
 
 package split
 
@@ -10,32 +10,32 @@ import (
 	"testing"
 )
 
-// What calm makes of lags has a sum of 0, nothing in the tree is more than 1/2
-// ahead, and all who remain behind were lowered by the same.
-func TestCalm(t *testing.T) {
+// After balanceLags, the lags sum to 0, no subtree is more than 1/2 ahead, and
+// all backends that remain behind were lowered equally.
+func TestBalanceLags(t *testing.T) {
 	rng := rand.New(rand.NewPCG(51, 52))
 	for range 20_000 {
 		weights := make([]int64, 2+rng.IntN(8))
 		before := make([]int64, len(weights))
 		for j := range weights {
 			weights[j] = 1 + rng.Int64N(1<<rng.IntN(20))
-			before[j] = rng.Int64N(6*one) - 3*one
+			before[j] = rng.Int64N(6*lagUnit) - 3*lagUnit
 		}
 		nodes, lags := newTree(weights), slices.Clone(before)
-		calm(nodes, lags)
+		balanceLags(nodes, lags)
 
-		const little = one / 100
+		const little = lagUnit / 100
 		below := make([]int64, len(nodes))
 		for at := range nodes {
-			for _, kid := range nodes[at].kids {
+			for _, child := range nodes[at].children {
 				var ahead int64
-				if kid < 0 {
-					ahead = -lags[^kid]
+				if child < 0 {
+					ahead = -lags[^child]
 				} else {
-					ahead = -below[kid]
+					ahead = -below[child]
 				}
 				below[at] -= ahead
-				if ahead > one/2+little {
+				if ahead > lagUnit/2+little {
 					t.Fatalf("%d with lags %d: %d, where %+v is ahead", weights, before, lags, nodes[at])
 				}
 			}
@@ -56,8 +56,8 @@ func TestCalm(t *testing.T) {
 }
 
 // Equal weights take turns in the order of what they are owed.
-func TestByLag(t *testing.T) {
-	got := byLag([]int32{2, 3, 5, 7, 8}, []int64{0, one, -one, one, 0})
+func TestSortedByLag(t *testing.T) {
+	got := sortedByLag([]int32{2, 3, 5, 7, 8}, []int64{0, lagUnit, -lagUnit, lagUnit, 0})
 	if want := []int32{3, 7, 2, 8, 5}; !slices.Equal(got, want) {
 		t.Errorf("%d, want %d", got, want)
 	}
@@ -69,10 +69,10 @@ func TestTijdemanOwed(t *testing.T) {
 		lags []int64
 		want []int32
 	}{
-		{[]int64{one, 2 * one, -one, -2 * one}, []int32{1, 0, 1}},
-		{[]int64{one, 3 * one, -2 * one, -2 * one}, []int32{1, 1, 0}},
-		{[]int64{one, 100 * one, -50 * one, -51 * one}, []int32{1, 1, 1}},
-		{[]int64{-250 * one, -250 * one, 500 * one, 0}, []int32{2, 2, 2}},
+		{[]int64{lagUnit, 2 * lagUnit, -lagUnit, -2 * lagUnit}, []int32{1, 0, 1}},
+		{[]int64{lagUnit, 3 * lagUnit, -2 * lagUnit, -2 * lagUnit}, []int32{1, 1, 0}},
+		{[]int64{lagUnit, 100 * lagUnit, -50 * lagUnit, -51 * lagUnit}, []int32{1, 1, 1}},
+		{[]int64{-250 * lagUnit, -250 * lagUnit, 500 * lagUnit, 0}, []int32{2, 2, 2}},
 	} {
 		if got := tijdeman([]int64{3, 3, 3, 3}, 12, tt.lags); !slices.Equal(got[:3], tt.want) {
 			t.Errorf("%d: %d, want %d first", tt.lags, got, tt.want)
@@ -80,8 +80,8 @@ func TestTijdemanOwed(t *testing.T) {
 	}
 }
 
-// lefts is (t·left + offset)/total, rounded down, from 0 to t.
-func TestLefts(t *testing.T) {
+// leftCount is (t·left + offset)/total, rounded down and clamped to 0 to t.
+func TestLeftCount(t *testing.T) {
 	rng := rand.New(rand.NewPCG(53, 54))
 	for range 20_000 {
 		v := node{total: 2 + rng.Uint64N(1<<40)>>rng.IntN(38)}
@@ -100,7 +100,7 @@ func TestLefts(t *testing.T) {
 		if most := new(big.Int).SetUint64(picks); want.Cmp(most) > 0 {
 			want = most
 		}
-		if got := v.lefts(picks); got != want.Uint64() {
+		if got := v.leftCount(picks); got != want.Uint64() {
 			t.Fatalf("%+v: %d of %d, want %d", v, got, picks, want)
 		}
 	}

@@ -1,6 +1,6 @@
 package split
 
-// Weighted backends as split_clients blocks of nginx.
+// This file writes weighted backends as split_clients blocks for nginx.
 
 import (
 	"errors"
@@ -83,23 +83,23 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 	if o.Names != Injective && o.Names != NKG || o.Rows != Star && o.Rows != Percent {
 		return dst, nil, fmt.Errorf("split: invalid NginxOptions: Names %d, Rows %d", o.Names, o.Rows)
 	}
-	if !word(o.Invalid, "") {
+	if !isNginxWord(o.Invalid, "") {
 		return dst, nil, fmt.Errorf("%w: invalid target %q", ErrNginxName, o.Invalid)
 	}
-	if !word(o.Key, "$") || !variables(o.Key) {
+	if !isNginxWord(o.Key, "$") || !validVariableRefs(o.Key) {
 		return dst, nil, fmt.Errorf("%w: key %q", ErrNginxName, o.Key)
 	}
 	out := dst
 	targets = make([]string, len(rules))
 	owner := make(map[string]int, len(rules))
 	for i, r := range rules {
-		if err := checkNginx(r.Backends); err != nil {
+		if err := checkNginxBackends(r.Backends); err != nil {
 			return dst, nil, fmt.Errorf("rule %d: %w", i, err)
 		}
 		if len(r.Backends) < 2 {
 			targets[i] = o.Invalid
 			for _, b := range r.Backends {
-				targets[i] = single(b, &o)
+				targets[i] = soleTarget(b, &o)
 			}
 			continue
 		}
@@ -107,7 +107,7 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 		if err != nil {
 			return dst, nil, fmt.Errorf("rule %d: %w", i, err)
 		}
-		// nginx does not tell upper from lower case in variables.
+		// Variable names are case-insensitive in nginx.
 		folded := strings.ToLower(name)
 		if first, ok := owner[folded]; ok {
 			return dst, nil, fmt.Errorf("%w: %d and %d, $%s", ErrNginxCollision, first, i, name)
@@ -119,44 +119,46 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 	return out, targets, nil
 }
 
-func checkNginx(backends []Backend) error {
+func checkNginxBackends(backends []Backend) error {
 	for i, b := range backends {
 		if b.Weight > MaxWeight {
 			return &WeightError{i, b.Name, b.Weight}
 		}
-		if !b.Invalid && !word(b.Name, "") {
+		if !b.Invalid && !isNginxWord(b.Name, "") {
 			return fmt.Errorf("%w: backend %d, %q", ErrNginxName, i, b.Name)
 		}
 	}
 	return nil
 }
 
-// word tells whether s is a word to nginx that means itself.
-func word(s, also string) bool {
+// isNginxWord reports whether s can be written in an nginx configuration
+// without quotes or escapes. extra lists further bytes to allow.
+func isNginxWord(s, extra string) bool {
 	for _, c := range []byte(s) {
-		if !alphanumeric(c) && !strings.ContainsRune("_.:/@-", rune(c)) && !strings.ContainsRune(also, rune(c)) {
+		if !isAlnum(c) && !strings.ContainsRune("_.:/@-", rune(c)) && !strings.ContainsRune(extra, rune(c)) {
 			return false
 		}
 	}
 	return s != ""
 }
 
-// variables tells whether every dollar sign of s begins the name of a variable.
-func variables(s string) bool {
+// validVariableRefs reports whether every dollar sign in s is followed by a
+// variable name.
+func validVariableRefs(s string) bool {
 	for i := range len(s) {
-		if s[i] == '$' && (i+1 == len(s) || !alphanumeric(s[i+1]) && s[i+1] != '_') {
+		if s[i] == '$' && (i+1 == len(s) || !isAlnum(s[i+1]) && s[i+1] != '_') {
 			return false
 		}
 	}
 	return true
 }
 
-func alphanumeric(c byte) bool {
+func isAlnum(c byte) bool {
 	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
 }
 
-// single returns where a backend's requests go if it is the only one.
-func single(b Backend, o *NginxOptions) string {
+// soleTarget returns the proxy target for a rule whose only backend is b.
+func soleTarget(b Backend, o *NginxOptions) string {
 	if b.Invalid || b.Weight == 0 {
 		return o.Invalid
 	}
@@ -168,7 +170,7 @@ func (r *NginxRule) variable(names Names) (string, error) {
 	if names == NKG {
 		name := strings.ReplaceAll(r.Namespace+"_"+r.Route+"_rule"+strconv.Itoa(r.Rule), "-", "_")
 		for _, c := range []byte(name) {
-			if !alphanumeric(c) && c != '_' {
+			if !isAlnum(c) && c != '_' {
 				return "", fmt.Errorf("%w: variable $%s", ErrNginxName, name)
 			}
 		}
@@ -183,10 +185,10 @@ func (r *NginxRule) variable(names Names) (string, error) {
 	return string(appendEscaped(name, strconv.Itoa(r.Rule))), nil
 }
 
-// appendEscaped appends s so that it can be told from every other string and
-// from _route_ and _rule_: lower-case letters and digits are themselves, a
-// hyphen is two underscores, and any other byte an underscore and two
-// hexadecimal digits, none of which is an r.
+// appendEscaped appends a reversible encoding of s for a variable name.
+// Lower-case letters and digits are kept, a hyphen becomes two underscores, and
+// any other byte becomes an underscore and two hexadecimal digits. No escape
+// begins with "_r", so the separators _route_ and _rule_ stay unambiguous.
 func appendEscaped(dst []byte, s string) []byte {
 	const hex = "0123456789abcdef"
 	for _, c := range []byte(s) {
@@ -202,6 +204,7 @@ func appendEscaped(dst []byte, s string) []byte {
 	return dst
 }
 
+// appendBlock appends the split_clients block that sets the variable name.
 func appendBlock(dst []byte, name string, backends []Backend, o *NginxOptions) []byte {
 	dst = append(dst, "split_clients "+o.Key+" $"+name+" {\n"...)
 	weights := make([]uint32, len(backends))

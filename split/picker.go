@@ -1,6 +1,6 @@
 package split
 
-// The picker: what it is made of, and how it answers.
+// This file defines Picker and its picks by weight.
 
 import (
 	"errors"
@@ -82,15 +82,15 @@ func (e *WeightError) Error() string {
 // nothing.
 type Picker struct {
 	plan
-	targets []target
-	opts    Options
-	members []member
-	invalid []bool // by index; nil: none is
-	steady  uint64 // from this pick on the table alone decides; never, if it does not
-	chose   bool   // there were several to choose from, here or before With
+	targets   []target // the backends of positive weight
+	opts      Options
+	members   []member // all backends, in the caller's order
+	invalid   []bool   // indexed like members; nil if all backends are valid
+	fastFrom  uint64   // first pick that needs only a table lookup, or MaxUint64
+	hadChoice bool     // this picker or a predecessor had two or more positive weights
 
-	// The counters are written by every pick, so they share no cache line with
-	// what every pick reads.
+	// Picks write to the counters, so padding keeps them off the cache lines of the
+	// read-only fields above.
 	_       [64]byte
 	picks   atomic.Uint64
 	_       [64]byte
@@ -112,12 +112,12 @@ func New(backends []Backend, opts *Options) (*Picker, error) {
 	if opts != nil {
 		p.opts = *opts
 	}
-	if err := p.fill(backends); err != nil {
+	if err := p.setBackends(backends); err != nil {
 		return nil, err
 	}
 	p.plan = newPlan(p.opts.Schedule, p.members, nil)
-	p.settle()
-	p.chose = p.kind > kindOne
+	p.enableFastPath()
+	p.hadChoice = p.kind > kindOne
 	if p.cycle > 0 {
 		p.picks.Store(p.opts.Phase % p.cycle)
 		p.retries.Store(p.opts.Phase % p.cycle)
@@ -125,16 +125,17 @@ func New(backends []Backend, opts *Options) (*Picker, error) {
 	return p, nil
 }
 
-// settle finds steady, once the plan is there.
-func (p *Picker) settle() {
-	p.steady = math.MaxUint64
+// enableFastPath sets p.fastFrom. The plan must be complete.
+func (p *Picker) enableFastPath() {
+	p.fastFrom = math.MaxUint64
 	if p.table != nil && p.invalid == nil {
-		p.steady = uint64(len(p.lead))
+		p.fastFrom = uint64(len(p.catchUp))
 	}
 }
 
-// fill checks backends and takes from them everything but the plan.
-func (p *Picker) fill(backends []Backend) error {
+// setBackends validates the backends and the options, and sets p.members,
+// p.targets and p.invalid.
+func (p *Picker) setBackends(backends []Backend) error {
 	if p.opts.Schedule != Tijdeman && p.opts.Schedule != SmoothWRR {
 		return fmt.Errorf("split: unknown schedule %d", p.opts.Schedule)
 	}
@@ -173,25 +174,25 @@ func (p *Picker) fill(backends []Backend) error {
 // [ErrNoBackend], with -1.
 func (p *Picker) Pick() (int, error) {
 	if p == nil || p.kind <= kindOne {
-		return p.pickFew()
+		return p.pickTrivial()
 	}
 	t := p.picks.Add(1) - 1
-	if t >= p.steady {
-		return int(p.table[p.slots.mod(t-p.steady)]), nil
+	if t >= p.fastFrom {
+		return int(p.table[p.tableLen.mod(t-p.fastFrom)]), nil
 	}
-	return p.judge(p.at(t))
+	return p.result(p.backendAt(t))
 }
 
-// pickFew picks where there is nothing to choose.
-func (p *Picker) pickFew() (int, error) {
+// pickTrivial is Pick for at most one backend of positive weight.
+func (p *Picker) pickTrivial() (int, error) {
 	if p == nil || p.kind == kindNone {
 		return -1, ErrNoBackend
 	}
-	return p.judge(int(p.order[0]))
+	return p.result(int(p.order[0]))
 }
 
-// judge returns i as a pick.
-func (p *Picker) judge(i int) (int, error) {
+// result returns i, with ErrInvalidBackend if that backend is invalid.
+func (p *Picker) result(i int) (int, error) {
 	if p.invalid != nil && p.invalid[i] {
 		return i, ErrInvalidBackend
 	}

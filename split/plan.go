@@ -1,6 +1,12 @@
 package split
 
-// The plan: a schedule in the form that suits its weights.
+// This file chooses how to represent the order of picks for a set of weights.
+//
+// A backend's lag is its ideal number of picks minus its actual number. A
+// backend with a positive lag is behind, and one with a negative lag is ahead.
+// With the weights 3 and 1, for example, the first pick goes to the first
+// backend and leaves the lags -1/4 and +1/4. A backend is active if its weight
+// is positive.
 
 import (
 	"cmp"
@@ -8,130 +14,135 @@ import (
 	"slices"
 )
 
-// maxTable is the longest cycle that is held as a table. Indexes in a table
-// are 16 bits.
+// maxTable is the longest cycle that is stored as a table. It also limits the
+// number of backends, because a table holds 16-bit indexes.
 const maxTable = 1 << 16
 
-// maxSmooth bounds the steps to build a table of SmoothWRR, each of which looks
-// at every backend. It is milliseconds.
-const maxSmooth = 1 << 24
+// maxSmoothSteps limits the work of building a SmoothWRR table, which is the
+// cycle length times the number of backends.
+const maxSmoothSteps = 1 << 24
 
+// A kind is the representation of a plan.
 type kind int8
 
 const (
-	kindNone  kind = iota // no backend of positive weight
-	kindOne               // one
-	kindEqual             // all have the same weight: the count modulo their number
-	kindTable             // a cycle of slots
-	kindTree              // computed from the count
+	kindNone  kind = iota // no active backend
+	kindOne               // a single active backend
+	kindEqual             // round robin over equal weights
+	kindTable             // one precomputed cycle
+	kindTree              // a longer cycle, computed from the pick number
 )
 
 func (k kind) String() string {
 	return [...]string{"none", "one", "equal", "table", "tree"}[k]
 }
 
-// A plan says which backend pick t, counted from 0, falls on. It is immutable.
-// The lead comes first, then the cycle over and over.
+// A plan maps a pick number, counted from 0, to the index of a backend. The
+// catch-up picks come first, and then the cycle repeats forever. A plan is
+// immutable.
 type plan struct {
-	kind  kind
-	table []uint16 // kindTable, kindEqual unless there are too many: indexes of backends
-	slots divisor  // the length of table
-	order []int32  // kindOne, kindEqual without a table: indexes; kindTree: of the leaves
-	nodes []node   // kindTree: the root is the last
-	lead  []int32
-	cycle uint64
-	start []int64 // lag of every backend before pick 0, in units of one
+	kind        kind
+	table       []uint16 // one cycle, for kindTable and for a kindEqual within maxTable
+	tableLen    divisor  // len(table)
+	order       []int32  // if table is nil: one cycle, or for kindTree the backend of each leaf
+	nodes       []node   // for kindTree; the root is last
+	catchUp     []int32  // picks that reduce the lags inherited through Picker.With
+	cycle       uint64   // length of the cycle
+	initialLags []int64  // each backend's lag before pick 0; nil means all zero
 }
 
-// one is a request in the fixed point of lags. A lag is what a backend has
-// earned and not got; negative: got and not earned.
-const one = 1 << 30
+// lagUnit is a lag of one pick. Lags are fixed-point numbers.
+const lagUnit = 1 << 30
 
-// newPlan makes the plan for members. lag is nil, or holds the lag with which
-// each begins. Those of positive weight need not sum to 0: what others have got
-// and not earned, these are owed together, and share equally.
+// newPlan returns the plan for members. lag holds their initial lags, or is nil
+// for a fresh start. The lags of the active members need not sum to 0, because
+// inactive and removed backends account for the rest. That remainder is spread
+// equally over the active members.
 func newPlan(s Schedule, members []member, lag []int64) plan {
-	active := positive(members)
-	p := plan{order: slices.Clone(active), start: lag}
+	active := activeIndexes(members)
+	p := plan{order: slices.Clone(active), initialLags: lag}
 	if len(active) == 0 {
 		return p
 	}
-	weights, total := reduced(members, active)
+	weights, total := reducedWeights(members, active)
 	p.cycle = uint64(total)
 	if len(active) == 1 {
 		p.kind = kindOne
 		return p
 	}
 
-	fits := total <= maxTable && len(members) <= maxTable
+	fitsTable := total <= maxTable && len(members) <= maxTable
 	n := int64(len(active))
-	tree := total > n && (!fits || s == SmoothWRR && n*total > maxSmooth)
+	needsTree := total > n && (!fitsTable || s == SmoothWRR && n*total > maxSmoothSteps)
 	lags := make([]int64, n)
 	if lag != nil {
 		for j, i := range active {
 			lags[j] = lag[i]
 		}
-		picks := settling
-		if tree {
-			picks = max(picks, min(settlingTree, maxSettling/len(active)))
+		picks := catchUpPicks
+		if needsTree {
+			picks = max(picks, min(catchUpPicksTree, maxCatchUpSteps/len(active)))
 		}
-		p.lead = settle(weights, total, lags, picks)
+		p.catchUp = planCatchUp(weights, total, lags, picks)
 	}
 	switch {
 	case total == n:
 		p.kind = kindEqual
-		p.order = byLag(active, lags)
-		if fits {
-			p.tabulate(p.order)
+		p.order = sortedByLag(active, lags)
+		if fitsTable {
+			p.setTable(p.order)
 		}
-	case tree:
+	case needsTree:
 		p.kind = kindTree
 		p.nodes = newTree(weights)
 		if lag != nil {
-			calm(p.nodes, lags)
-			lean(p.nodes, lags)
+			balanceLags(p.nodes, lags)
+			applyLags(p.nodes, lags)
 		}
 	default:
 		p.kind = kindTable
 		if lag != nil {
-			calm(newTree(weights), lags)
+			balanceLags(newTree(weights), lags)
 		}
 		var slots []int32
 		if s == SmoothWRR {
-			slots = smooth(weights, total, lags)
+			slots = smoothWRR(weights, total, lags)
 		} else {
 			slots = tijdeman(weights, total, lags)
 		}
 		for t, j := range slots {
 			slots[t] = active[j]
 		}
-		p.tabulate(slots)
+		p.setTable(slots)
 	}
-	for t, j := range p.lead {
-		p.lead[t] = active[j]
+	for t, j := range p.catchUp {
+		p.catchUp[t] = active[j]
 	}
 	return p
 }
 
-// tabulate makes the table of indexes, in place of the order.
-func (p *plan) tabulate(slots []int32) {
+// setTable stores one cycle of backend indexes as p.table, which replaces
+// p.order.
+func (p *plan) setTable(slots []int32) {
 	p.table = make([]uint16, len(slots))
 	for t, i := range slots {
 		p.table[t] = uint16(i)
 	}
-	p.slots = newDivisor(uint64(len(slots)))
+	p.tableLen = newDivisor(uint64(len(slots)))
 	p.order = nil
 }
 
-// A divisor divides by multiplying, which takes a third of the time.
+// A divisor computes remainders by multiplying with a precomputed reciprocal,
+// which is faster than dividing.
 type divisor struct {
 	n, magic uint64
 	shift    uint8
 }
 
-// newDivisor returns the divisor n ≥ 2. With magic = 2^(64+shift)/n, rounded
-// up by less than one, the quotient of t < 2^63 is t·magic/2^(64+shift): the
-// excess is below t/2^(64+shift) ≤ 1/2^(shift+1) < 1/n.
+// newDivisor returns the divisor for n ≥ 2. magic is 2^(64+shift)/n, rounded
+// up. For t < 2^63, the integer part of t·magic/2^(64+shift) is the exact
+// quotient, because rounding adds less than t/2^(64+shift) ≤ 1/2^(shift+1) <
+// 1/n.
 func newDivisor(n uint64) divisor {
 	shift := bits.Len64(n-1) - 1
 	magic, rest := bits.Div64(1<<shift, 0, n)
@@ -147,8 +158,8 @@ func (d *divisor) mod(t uint64) uint64 {
 	return t - q>>(d.shift&63)*d.n
 }
 
-// positive returns the indexes of the members of positive weight.
-func positive(members []member) []int32 {
+// activeIndexes returns the indexes of the members of positive weight.
+func activeIndexes(members []member) []int32 {
 	var active []int32
 	for i, m := range members {
 		if m.weight > 0 {
@@ -158,9 +169,9 @@ func positive(members []member) []int32 {
 	return active
 }
 
-// byLag returns the indexes of backends in order of their lags, the largest
-// first.
-func byLag(active []int32, lags []int64) []int32 {
+// sortedByLag returns a copy of active in order of decreasing lag. lags is
+// indexed like active.
+func sortedByLag(active []int32, lags []int64) []int32 {
 	turns := make([]int, len(active))
 	for j := range turns {
 		turns[j] = j
@@ -173,9 +184,9 @@ func byLag(active []int32, lags []int64) []int32 {
 	return order
 }
 
-// reduced returns the weights of the active members divided by their greatest
+// reducedWeights returns the weights of the active members divided by their greatest
 // common divisor, and their sum.
-func reduced(members []member, active []int32) (weights []int64, total int64) {
+func reducedWeights(members []member, active []int32) (weights []int64, total int64) {
 	var gcd int64
 	for _, i := range active {
 		for a := int64(members[i].weight); a != 0; {
@@ -190,62 +201,65 @@ func reduced(members []member, active []int32) (weights []int64, total int64) {
 	return weights, total
 }
 
-// at returns the backend of pick t. There must be one.
-func (p *plan) at(t uint64) int {
-	if t < uint64(len(p.lead)) {
-		return int(p.lead[t])
+// backendAt returns the backend for pick t. p.kind must not be kindNone.
+func (p *plan) backendAt(t uint64) int {
+	if t < uint64(len(p.catchUp)) {
+		return int(p.catchUp[t])
 	}
-	t -= uint64(len(p.lead))
+	t -= uint64(len(p.catchUp))
 	switch {
 	case p.table != nil:
-		return int(p.table[p.slots.mod(t)])
+		return int(p.table[p.tableLen.mod(t)])
 	case p.kind == kindTree:
-		return int(p.order[descend(p.nodes, t)])
+		return int(p.order[leafAt(p.nodes, t)])
 	}
 	return int(p.order[t%uint64(len(p.order))])
 }
 
-// lags returns the lag of every member after t picks, by which a plan for
-// other weights can continue.
-func (p *plan) lags(members []member, t uint64) []int64 {
+// lagsAfter returns each member's lag after t picks, from which the plan for
+// the next weights starts.
+func (p *plan) lagsAfter(members []member, t uint64) []int64 {
 	lags := make([]int64, len(members))
-	copy(lags, p.start)
+	copy(lags, p.initialLags)
 	if p.kind <= kindOne {
 		return lags
 	}
-	lead := p.lead[:min(t, uint64(len(p.lead)))]
-	for _, i := range lead {
-		lags[i] -= one
+	// Subtract the picks that each backend received. Whole cycles cancel out.
+	catchUp := p.catchUp[:min(t, uint64(len(p.catchUp)))]
+	for _, i := range catchUp {
+		lags[i] -= lagUnit
 	}
-	t -= uint64(len(lead))
+	t -= uint64(len(catchUp))
 	if p.kind != kindTree {
 		t %= p.cycle
 		for s := range t {
-			lags[p.at(uint64(len(p.lead))+s)] -= one
+			lags[p.backendAt(uint64(len(p.catchUp))+s)] -= lagUnit
 		}
 	}
-	active := positive(members)
+	active := activeIndexes(members)
 	var counts []uint64
 	if p.kind == kindTree {
 		active = p.order
 		counts = make([]uint64, len(active))
-		count(p.nodes, len(p.nodes)-1, t, counts)
+		countPicks(p.nodes, len(p.nodes)-1, t, counts)
 	}
-	weights, _ := reduced(members, active)
+	// Add the picks that each should have received.
+	weights, _ := reducedWeights(members, active)
 	for j, i := range active {
 		w := uint64(weights[j])
-		lags[i] += mulDiv(w, int64(len(lead))*one, p.cycle)
+		lags[i] += mulDiv(w, int64(len(catchUp))*lagUnit, p.cycle)
 		hi, lo := bits.Mul64(t, w)
 		whole, rest := bits.Div64(hi, lo, p.cycle)
 		if counts != nil {
 			whole -= counts[j]
 		}
-		lags[i] += int64(whole)*one + mulDiv(one, int64(rest), p.cycle)
+		lags[i] += int64(whole)*lagUnit + mulDiv(lagUnit, int64(rest), p.cycle)
 	}
 	return lags
 }
 
-// mulDiv returns a·b/c, rounded down. The result must fit.
+// mulDiv returns a·b/c, rounded down, using a 128-bit product. The result must
+// fit in an int64.
 func mulDiv(a uint64, b int64, c uint64) int64 {
 	if b < 0 {
 		hi, lo := bits.Mul64(a, uint64(-b))

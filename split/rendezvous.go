@@ -1,14 +1,15 @@
 package split
 
-// Picks by hash: weighted rendezvous.
+// This file has sticky picks, which use weighted rendezvous hashing, and picks
+// for retries.
 
 import "math/bits"
 
-// A target is a backend of positive weight as PickHash sees it.
+// A target is a backend of positive weight, prepared for hashing.
 type target struct {
-	id     uint64 // hash of the identity
+	id     uint64 // from member.hash
 	weight uint64
-	index  int
+	index  int // in the caller's list of backends
 }
 
 func newTargets(members []member) []target {
@@ -35,20 +36,24 @@ func (p *Picker) PickHash(h uint64) (int, error) {
 	if h == 0 || p == nil || p.kind <= kindOne {
 		return p.Pick()
 	}
-	return p.judge(p.claim(h, nil))
+	return p.result(p.rendezvous(h, nil))
 }
 
-// claim returns the backend, of those not skipped, that belongs to a hash, or -1.
-func (p *Picker) claim(h uint64, skip func(i int) bool) int {
-	h = mix(h ^ mix(p.opts.Salt*golden)) // multiplied, so that salts that differ little are apart
+// rendezvous returns the backend for hash h, or -1 if all are skipped.
+//
+// Each backend derives an exponentially distributed score from h and its own
+// ID. The lowest score/weight wins, which happens with a probability
+// proportional to the weight. The quotients are compared by cross-multiplying.
+func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
+	h = mix(h ^ mix(p.opts.Salt*goldenRatio)) // the product spreads similar salts apart
 	best := -1
-	var weight, youngest uint64
+	var bestWeight, bestScore uint64
 	for _, c := range p.targets {
 		if skip != nil && skip(c.index) {
 			continue
 		}
-		if age := negLog2(mix(h ^ c.id)); best < 0 || age*weight < youngest*c.weight {
-			best, weight, youngest = c.index, c.weight, age
+		if score := negLog2(mix(h ^ c.id)); best < 0 || score*bestWeight < bestScore*c.weight {
+			best, bestWeight, bestScore = c.index, c.weight, score
 		}
 	}
 	return best
@@ -72,21 +77,24 @@ func (p *Picker) PickExcept(h uint64, skip func(i int) bool) (int, error) {
 	}
 	var i int
 	if h == 0 {
-		i = p.share(skip)
+		i = p.nextRetry(skip)
 	} else {
-		i = p.claim(h, skip)
+		i = p.rendezvous(h, skip)
 	}
 	if i < 0 {
 		return -1, ErrExhausted
 	}
-	return p.judge(i)
+	return p.result(i)
 }
 
-// share returns the backend, of those not skipped, on whose stretch of the sum
-// of their weights the next multiple of the golden ratio falls, or -1. Every
-// arithmetic progression of such multiples is evenly spread, so callers that
-// take turns with different skips each get theirs.
-func (p *Picker) share(skip func(i int) bool) int {
+// nextRetry picks by weight among the backends that are not skipped, or returns
+// -1 if all are.
+//
+// It lays their weights end to end, and selects the point given by the
+// fractional part of the retry count times the golden ratio. Every k-th such
+// point is evenly distributed too, so callers that alternate between skip
+// functions each get the right proportions.
+func (p *Picker) nextRetry(skip func(i int) bool) int {
 	var total uint64
 	for _, c := range p.targets {
 		if skip == nil || !skip(c.index) {
@@ -96,7 +104,7 @@ func (p *Picker) share(skip func(i int) bool) int {
 	if total == 0 {
 		return -1
 	}
-	at, _ := bits.Mul64(p.retries.Add(1)*golden, total)
+	at, _ := bits.Mul64(p.retries.Add(1)*goldenRatio, total)
 	last := -1
 	for _, c := range p.targets {
 		if skip != nil && skip(c.index) {
@@ -112,17 +120,17 @@ func (p *Picker) share(skip func(i int) bool) int {
 }
 
 const (
-	logBits  = 36 // fraction of what negLog2 returns; below 64·2^36, times MaxWeight fits
-	logIndex = 8  // bits of the mantissa that choose an entry of log2
+	logBits  = 36 // fractional bits of a score; 64·2^36 times MaxWeight fits in 64 bits
+	logIndex = 8  // leading bits of the mantissa that index log2
 )
 
-// log2 holds the binary logarithm of 1 + i/256 with logBits fractional bits,
-// computed in integers, so that hashes go to the same backends everywhere.
+// log2 holds the binary logarithm of 1 + i/256 with logBits fractional bits. It
+// is computed with integers, so that every platform picks the same backends.
 var log2 = func() (log [1<<logIndex + 1]int64) {
 	for i := range 1 << logIndex {
-		x := uint64(1)<<63 + uint64(i)<<(63-logIndex) // in [1, 2), the leading bit being 1
+		x := uint64(1)<<63 + uint64(i)<<(63-logIndex) // in [1, 2), with 63 fractional bits
 		for bit := int64(1) << (logBits - 1); bit > 0; bit >>= 1 {
-			// Squaring doubles the logarithm, whose integral part is a bit of it.
+			// Squaring x doubles its logarithm, so the next bit is 1 if x² ≥ 2.
 			hi, lo := bits.Mul64(x, x)
 			if hi>>63 == 1 {
 				log[i] += bit
@@ -136,21 +144,19 @@ var log2 = func() (log [1<<logIndex + 1]int64) {
 	return log
 }()
 
-// negLog2 returns -log2(u/2^64), with logBits fractional bits, at least 1: the
-// age at which a backend of weight 1 claims the hash, exponentially distributed
-// if u is uniform. Divided by a weight it is that of a backend of that weight,
-// and the youngest of all wins in proportion to the weights.
+// negLog2 returns -log2(u/2^64) with logBits fractional bits, and never 0. The
+// result is exponentially distributed if u is uniform.
 func negLog2(u uint64) uint64 {
 	zeros := bits.LeadingZeros64(u | 1)
-	m := u << zeros << 1 // behind the leading bit
+	m := u << zeros << 1 // the mantissa without its leading 1
 	i := m >> (64 - logIndex)
-	f := int64(m << logIndex >> 32) // between entries, of 2^32
+	f := int64(m << logIndex >> 32) // position between entries i and i+1, in units of 2^-32
 	step := log2[i+1] - log2[i]
-	// The curve bulges above the chord by half the second difference, which
-	// near 1 + x is about 2^logBits/(ln 2 · 256² · (1+x)²).
+	// Interpolate quadratically. The curve lies above the chord by f·(1-f) times
+	// half the second difference of the table, which is about step²·ln 2.
 	bulge := step * step >> (logBits + 1) * ln2 >> logBits
 	log := log2[i] + step*f>>32 + (bulge*f>>32)*(1<<32-f)>>32
 	return uint64(max(int64(zeros+1)<<logBits-log, 1))
 }
 
-const ln2 = 47632711549 // the natural logarithm of 2, of 2^logBits
+const ln2 = 47632711549 // the natural logarithm of 2, with logBits fractional bits

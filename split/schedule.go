@@ -1,22 +1,24 @@
 package split
 
-// The two schedules, and the way from arbitrary lags into them.
+// This file computes one cycle of each Schedule, and the catch-up picks that
+// precede the cycle after a change of weights.
 
 import "math/bits"
 
-// A turn is the next request of one backend in Tijdeman's schedule.
+// A turn is the next pick of one backend in Tijdeman's schedule.
 type turn struct {
-	num  uint64 // its deadline is num/w
-	w    uint64
-	done int64 // requests before it
-	next int32 // in the list of those released in the same slot
+	due    uint64 // the deadline is due/weight
+	weight uint64
+	done   int64 // picks that the backend has received so far
+	next   int32 // next backend released in the same slot, or -1
 }
 
-// before compares deadlines, then indexes.
-func before(turns []turn, a, b int32) bool {
+// dueBefore reports whether turn a has an earlier deadline than turn b. Ties go
+// to the lower index.
+func dueBefore(turns []turn, a, b int32) bool {
 	x, y := &turns[a], &turns[b]
-	xh, xl := bits.Mul64(x.num, y.w)
-	yh, yl := bits.Mul64(y.num, x.w)
+	xh, xl := bits.Mul64(x.due, y.weight)
+	yh, yl := bits.Mul64(y.due, x.weight)
 	if xh != yh {
 		return xh < yh
 	}
@@ -26,92 +28,96 @@ func before(turns []turn, a, b int32) bool {
 	return a < b
 }
 
-// most is the lag, in requests, beyond which more does not mean more urgent.
-const most = 4
+// maxUrgentLag caps the initial lag, in picks, that counts towards a deadline.
+const maxUrgentLag = 4
 
-// tijdeman returns one cycle in which backend i, of lag[i] at its beginning,
-// gets exactly weights[i] of total slots. There are n ≥ 2, total is at most
-// maxTable.
+// tijdeman returns a cycle of total slots, of which backend i gets exactly
+// weights[i], starting from lag[i]. It requires n ≥ 2 backends and
+// total ≤ maxTable.
 //
-// With d = 2n-2, request k of a backend, counted from 0, is released when the
-// lag before it is at least 1/d and due when waiting would raise the lag above
-// 1 - 1/d. Of those released the one due first goes. Without initial lags one is
-// always released; with them it may be that none is, and then time skips to the
-// next release.
+// This is earliest-deadline-first scheduling. With d = 2n-2, a backend's next
+// turn is released when its lag reaches 1/d, and is due when waiting would
+// raise the lag above 1 - 1/d. Each slot goes to the released turn that is due
+// first. Initial lags can leave a slot with no released turn, in which case the
+// clock skips to the next release.
 func tijdeman(weights []int64, total int64, lag []int64) []int32 {
 	n := len(weights)
 	d := uint64(2*n - 2)
 	turns := make([]turn, n)
 	ready := make([]int32, 0, n)
-	released := make([]int32, total+1) // by slot, the first of a list; -1: none
+	released := make([]int32, total+1) // per slot, the head of a list linked by turn.next, or -1
 	for t := range released {
 		released[t] = -1
 	}
-	arrive := func(i int32, t int64) {
-		// Deadlines are in slots times d·one/total, moved by most·d·one, so
-		// that an overdue one is not negative.
+	// enqueue computes backend i's next turn. It adds the turn to ready if it is
+	// released by slot t, and otherwise to the list for its slot.
+	enqueue := func(i int32, t int64) {
+		// A deadline is a slot number scaled by d·lagUnit/total. Adding
+		// maxUrgentLag·d·lagUnit keeps an overdue one from being negative.
 		x := &turns[i]
 		w := uint64(weights[i])
-		x.num = (uint64(x.done+1)*d-1)*one + w*d*most*one - uint64(min(lag[i], most*one)*int64(d))
-		x.w = w
+		x.due = (uint64(x.done+1)*d-1)*lagUnit + w*d*maxUrgentLag*lagUnit - uint64(min(lag[i], maxUrgentLag*lagUnit)*int64(d))
+		x.weight = w
 		slot := int64(0)
-		if rest := int64((1+uint64(x.done)*d)*one) - lag[i]*int64(d); rest > 0 {
+		if rest := int64((1+uint64(x.done)*d)*lagUnit) - lag[i]*int64(d); rest > 0 {
 			hi, lo := bits.Mul64(uint64(total), uint64(rest))
-			q, r := bits.Div64(hi, lo, w*d*one)
+			q, r := bits.Div64(hi, lo, w*d*lagUnit)
 			if slot = int64(q); r != 0 {
 				slot++
 			}
 			slot = min(slot, total)
 		}
 		if slot <= t {
-			ready = push(turns, ready, i)
+			ready = pushTurn(turns, ready, i)
 			return
 		}
 		x.next = released[slot]
 		released[slot] = i
 	}
 	for i := range turns {
-		arrive(int32(i), 0)
+		enqueue(int32(i), 0)
 	}
 
 	slots := make([]int32, total)
-	clock := int64(0) // everything released until then has been put into ready
+	clock := int64(0) // turns released up to this slot have been moved to ready
 	for t := range slots {
 		for clock <= int64(t) || len(ready) == 0 {
 			clock++
 			for i := released[clock]; i >= 0; {
 				next := turns[i].next
-				ready = push(turns, ready, i)
+				ready = pushTurn(turns, ready, i)
 				i = next
 			}
 		}
 		var i int32
-		i, ready = pop(turns, ready)
+		i, ready = popTurn(turns, ready)
 		slots[t] = i
 		if turns[i].done++; turns[i].done < weights[i] {
-			arrive(i, min(clock, total))
+			enqueue(i, min(clock, total))
 		}
 	}
 	return slots
 }
 
-// push and pop keep ready a binary heap with the turn due first on top.
-func push(turns []turn, ready []int32, i int32) []int32 {
+// pushTurn adds backend i to ready, a binary heap ordered by dueBefore.
+func pushTurn(turns []turn, ready []int32, i int32) []int32 {
 	ready = append(ready, i)
 	at := len(ready) - 1
 	for at > 0 {
-		up := (at - 1) / 2
-		if !before(turns, i, ready[up]) {
+		parent := (at - 1) / 2
+		if !dueBefore(turns, i, ready[parent]) {
 			break
 		}
-		ready[at] = ready[up]
-		at = up
+		ready[at] = ready[parent]
+		at = parent
 	}
 	ready[at] = i
 	return ready
 }
 
-func pop(turns []turn, ready []int32) (int32, []int32) {
+// popTurn removes the backend that is due first, and returns it with the
+// remaining heap.
+func popTurn(turns []turn, ready []int32) (int32, []int32) {
 	top := ready[0]
 	last := ready[len(ready)-1]
 	ready = ready[:len(ready)-1]
@@ -120,76 +126,71 @@ func pop(turns []turn, ready []int32) (int32, []int32) {
 	}
 	at := 0
 	for {
-		down := 2*at + 1
-		if down >= len(ready) {
+		child := 2*at + 1
+		if child >= len(ready) {
 			break
 		}
-		if down+1 < len(ready) && before(turns, ready[down+1], ready[down]) {
-			down++
+		if child+1 < len(ready) && dueBefore(turns, ready[child+1], ready[child]) {
+			child++
 		}
-		if !before(turns, ready[down], last) {
+		if !dueBefore(turns, ready[child], last) {
 			break
 		}
-		ready[at] = ready[down]
-		at = down
+		ready[at] = ready[child]
+		at = child
 	}
 	ready[at] = last
 	return top, ready
 }
 
-// smooth returns one cycle of nginx's smooth weighted round robin: the largest
-// lag goes, ties to the lower index. Backend i gets exactly weights[i] slots.
-func smooth(weights []int64, total int64, lag []int64) []int32 {
+// smoothWRR returns one cycle of nginx's smooth weighted round robin. Each slot
+// goes to the largest lag, with ties going to the lower index. Backend i gets
+// exactly weights[i] slots.
+func smoothWRR(weights []int64, total int64, lag []int64) []int32 {
 	lags := make([]int64, len(weights))
-	left := make([]int64, len(weights))
+	remaining := make([]int64, len(weights))
 	for i, w := range weights {
-		lags[i] = mulDiv(uint64(total), lag[i], one)
-		left[i] = w
+		lags[i] = mulDiv(uint64(total), lag[i], lagUnit)
+		remaining[i] = w
 	}
 	slots := make([]int32, total)
 	for t := range slots {
 		best := -1
 		for i, w := range weights {
 			lags[i] += w
-			if left[i] > 0 && (best < 0 || lags[i] > lags[best]) {
+			if remaining[i] > 0 && (best < 0 || lags[i] > lags[best]) {
 				best = i
 			}
 		}
 		lags[best] -= total
-		left[best]--
+		remaining[best]--
 		slots[t] = int32(best)
 	}
 	return slots
 }
 
-// The number of picks that follow a change of weights before the cycle begins.
-// A tree is no smoother than they are, so it may as well begin later, when more
-// of the light backends are settled.
+// The number of catch-up picks after a change of weights. A tree is no smoother
+// than these picks, so it gets more of them, which gives light backends time to
+// catch up too.
 const (
-	settling     = 64
-	settlingTree = 4096
-	maxSettling  = 1 << 16 // times the number of backends, for a tree
+	catchUpPicks     = 64
+	catchUpPicksTree = 4096
+	maxCatchUpSteps  = 1 << 16 // limit on picks times backends, for a tree
 )
 
-// settle returns as many picks, which lead from arbitrary lags into a cycle, and
-// leaves in lag what they have made of them. The largest lag goes: no rule that
-// cannot see the next change of weights does better, and after a change one is
-// more likely than otherwise.
-//
-// With n names, those of weight 0 included, the k largest lags sum to at most
-// k(n-k)/2: if they do before a pick, then after it, whatever the weights. So no
-// lag is beyond (n-1)/2. And weights can be chosen that bring two lags less than
-// 1 apart to a distance of 1, whoever is picked, until all are as far apart as
-// that.
-func settle(weights []int64, total int64, lag []int64, picks int) []int32 {
-	lead := make([]int32, picks)
+// planCatchUp returns the given number of picks, and updates lag to the state
+// after them. Each pick goes to the largest lag. One change of weights is often
+// followed by another, and this rule has the best worst case when future
+// weights are unknown; with.go has the proof.
+func planCatchUp(weights []int64, total int64, lag []int64, picks int) []int32 {
+	catchUp := make([]int32, picks)
 	rates := make([]int64, len(weights))
 	lags := make([]int64, len(weights))
 	for i, w := range weights {
-		rates[i] = mulDiv(one, w, uint64(total))
+		rates[i] = mulDiv(lagUnit, w, uint64(total))
 		lags[i] = lag[i]
 	}
-	for t := range lead {
+	for t := range catchUp {
 		best := 0
 		for i, rate := range rates {
 			lags[i] += rate
@@ -197,12 +198,12 @@ func settle(weights []int64, total int64, lag []int64, picks int) []int32 {
 				best = i
 			}
 		}
-		lags[best] -= one
-		lag[best] -= one
-		lead[t] = int32(best)
+		lags[best] -= lagUnit
+		lag[best] -= lagUnit
+		catchUp[t] = int32(best)
 	}
 	for i, w := range weights {
-		lag[i] += mulDiv(uint64(w), int64(picks)*one, uint64(total))
+		lag[i] += mulDiv(uint64(w), int64(picks)*lagUnit, uint64(total))
 	}
-	return lead
+	return catchUp
 }

@@ -1,6 +1,7 @@
 package split
 
-// Schedules whose cycle is too long for a table: computed from the count.
+// This file handles cycles that are too long for a table. A binary tree with
+// one backend per leaf computes each pick from its number.
 
 import (
 	"cmp"
@@ -8,39 +9,40 @@ import (
 	"slices"
 )
 
-// A node splits the picks that reach it between two sides. Of its first t
-// picks, floor((t·left + offset)/total) go left, never less than 0 nor more
-// than t. Without an initial lag offset is total/2, so that the side that is
-// nearer to its share always goes.
+// A node divides the picks that reach it between its two children. Of the first
+// t picks, floor((t·left + offset)/total) go left, clamped to the range 0 to t.
+// Without initial lags offset is total/2, which rounds the left child's share
+// to the nearest integer.
 type node struct {
-	total, left uint64 // weights of the node and its left side
+	total, left uint64 // weights of the whole subtree and of the left child
 	offset      int64
-	kids        [2]int32 // left and right: a node, or ^leaf
+	children    [2]int32 // left and right: the index of a node, or ^i for leaf i
 }
 
 // newTree returns the nodes of a Huffman tree over at least two weights, the
 // root last.
 //
-// A leaf's deviation from its share of all picks is the sum over its ancestors
-// of an error of at most 1/2 each, times the leaf's part of the weight below
-// it. In a Huffman tree the weights on the way up grow at least as the
-// Fibonacci numbers do, so the sum is below 1/2·(1/1 + 1/1 + 1/2 + 1/3 + 1/5 +
-// …) = 1.68, for however many leaves. Heavy leaves are also near the root.
+// Each ancestor of a leaf makes a rounding error of at most 1/2, which reaches
+// the leaf in proportion to its share of the subtree on that side. In a Huffman
+// tree, weights grow towards the root at least as fast as the Fibonacci
+// numbers. A leaf therefore deviates by less than
+// 1/2·(1/1 + 1/1 + 1/2 + 1/3 + 1/5 + …) = 1.68, for any number of leaves. Heavy
+// leaves are also near the root, which keeps the average pick short.
 func newTree(weights []int64) []node {
 	n := len(weights)
-	type part struct {
+	type subtree struct {
 		weight uint64
-		kid    int32
+		child  int32
 	}
-	leaves := make([]part, n)
+	leaves := make([]subtree, n)
 	for i, w := range weights {
-		leaves[i] = part{uint64(w), ^int32(i)}
+		leaves[i] = subtree{uint64(w), ^int32(i)}
 	}
-	slices.SortStableFunc(leaves, func(a, b part) int { return cmp.Compare(a.weight, b.weight) })
+	slices.SortStableFunc(leaves, func(a, b subtree) int { return cmp.Compare(a.weight, b.weight) })
 
-	// Inner nodes come to be in the order of their weights.
-	inner := make([]part, 0, n-1)
-	least := func() (p part) {
+	// Inner nodes are created in order of weight, so two queues replace a heap.
+	inner := make([]subtree, 0, n-1)
+	popLightest := func() (p subtree) {
 		if len(inner) == 0 || len(leaves) > 0 && leaves[0].weight <= inner[0].weight {
 			p, leaves = leaves[0], leaves[1:]
 		} else {
@@ -50,29 +52,30 @@ func newTree(weights []int64) []node {
 	}
 	nodes := make([]node, 0, n-1)
 	for range n - 1 {
-		r, l := least(), least()
-		sum := part{l.weight + r.weight, int32(len(nodes))}
+		r, l := popLightest(), popLightest()
+		sum := subtree{l.weight + r.weight, int32(len(nodes))}
 		nodes = append(nodes, node{
-			total:  sum.weight,
-			left:   l.weight,
-			offset: int64(sum.weight / 2),
-			kids:   [2]int32{l.kid, r.kid},
+			total:    sum.weight,
+			left:     l.weight,
+			offset:   int64(sum.weight / 2),
+			children: [2]int32{l.child, r.child},
 		})
 		inner = append(inner, sum)
 	}
 	return nodes
 }
 
-// calm turns the lags with which the settling ends into those with which a cycle
-// begins, whose sum is nearly 0. Backends too light to have been settled may be
-// ahead, many of them at once, and the heavy ones are behind by as much together.
-// A cycle that began so would let the heavy ones beside them wait until all are
-// even. So no leaf and no node begins more than 1/2 ahead, as far as a node puts
-// one of its sides by itself. Leaves keep the rest of what they have had too
-// much, so that it never grows, and the others the rest of what they are owed,
-// in equal parts.
-func calm(nodes []node, lags []int64) {
-	const rounds = 16 // lowering the others may put a node ahead again, by less
+// balanceLags adjusts the lags left by the catch-up picks so that a cycle can
+// start from them: they sum to nearly 0, and no leaf or subtree is more than
+// 1/2 ahead, which is the rounding error of a node.
+//
+// Many light backends can still be ahead at that point. Without the limit, a
+// heavy backend in the same subtree would get no picks until their combined
+// surplus was paid off. The surplus that is cut off is deducted equally from
+// the lags of the other backends. The cycle does not repay it, but it stays in
+// the plan's accounts for the next Picker.With.
+func balanceLags(nodes []node, lags []int64) {
+	const rounds = 16 // the deduction can put a subtree ahead again, by less each round
 	raised := make([]bool, len(lags))
 	for range rounds {
 		var sum, others int64
@@ -90,73 +93,78 @@ func calm(nodes []node, lags []int64) {
 				lags[j] -= sum / others
 			}
 		}
-		if !raise(nodes, lags, raised) {
+		if !limitSurplus(nodes, lags, raised) {
 			return
 		}
 	}
 }
 
-// raise brings leaves that are ahead nearer to 0, in proportion, until no leaf
-// and no node is more than 1/2 ahead. It marks them, and reports whether there
-// are any.
-func raise(nodes []node, lags []int64, raised []bool) bool {
-	type side struct{ behind, ahead, keep int64 } // keep is the part of ahead that stays, of one
+// limitSurplus scales negative lags towards 0 until no leaf or subtree is more
+// than 1/2 ahead. It marks the leaves that it changes in raised, and reports
+// whether there were any.
+func limitSurplus(nodes []node, lags []int64, raised []bool) bool {
+	// A side sums the positive and the negative lags of a subtree. keep is the
+	// factor by which to scale the negative ones, where lagUnit means 1.
+	type side struct{ behind, ahead, keep int64 }
 	limit := func(s side) side {
-		s.keep = one
-		if most := s.behind + one/2; s.ahead > most {
-			s.keep = mulDiv(one, most, uint64(s.ahead))
-			s.ahead = most
+		s.keep = lagUnit
+		if allowed := s.behind + lagUnit/2; s.ahead > allowed {
+			s.keep = mulDiv(lagUnit, allowed, uint64(s.ahead))
+			s.ahead = allowed
 		}
 		return s
 	}
+	// Compute each subtree's factor from the leaves up.
 	sides := make([][2]side, len(nodes))
 	for at := range nodes {
-		for i, kid := range nodes[at].kids {
-			if kid < 0 {
-				sides[at][i] = limit(side{behind: max(lags[^kid], 0), ahead: max(-lags[^kid], 0)})
+		for i, child := range nodes[at].children {
+			if child < 0 {
+				sides[at][i] = limit(side{behind: max(lags[^child], 0), ahead: max(-lags[^child], 0)})
 				continue
 			}
-			l, r := sides[kid][0], sides[kid][1]
+			l, r := sides[child][0], sides[child][1]
 			sides[at][i] = limit(side{behind: l.behind + r.behind, ahead: l.ahead + r.ahead})
 		}
 	}
-	some := false
+	// Multiply the factors from the root down, and apply them to the leaves.
+	changed := false
 	keep := make([]int64, len(nodes))
-	keep[len(nodes)-1] = one
+	keep[len(nodes)-1] = lagUnit
 	for at := len(nodes) - 1; at >= 0; at-- {
-		for i, kid := range nodes[at].kids {
-			part := mulDiv(uint64(keep[at]), sides[at][i].keep, one)
-			if kid >= 0 {
-				keep[kid] = part
-			} else if j := ^kid; lags[j] < 0 && part < one {
-				lags[j] = -mulDiv(uint64(part), -lags[j], one)
-				raised[j], some = true, true
+		for i, child := range nodes[at].children {
+			factor := mulDiv(uint64(keep[at]), sides[at][i].keep, lagUnit)
+			if child >= 0 {
+				keep[child] = factor
+			} else if j := ^child; lags[j] < 0 && factor < lagUnit {
+				lags[j] = -mulDiv(uint64(factor), -lags[j], lagUnit)
+				raised[j], changed = true, true
 			}
 		}
 	}
-	return some
+	return changed
 }
 
-// lean makes the leaves begin with lags, which sum to 0.
-func lean(nodes []node, lags []int64) {
-	below := make([]int64, len(nodes))
+// applyLags shifts the offsets of the nodes so that each leaf starts with its
+// lag. The lags must sum to about 0.
+func applyLags(nodes []node, lags []int64) {
+	subtreeLag := make([]int64, len(nodes))
 	for at := range nodes {
 		v := &nodes[at]
 		var side [2]int64
-		for s, kid := range v.kids {
-			if kid < 0 {
-				side[s] = lags[^kid]
+		for s, child := range v.children {
+			if child < 0 {
+				side[s] = lags[^child]
 			} else {
-				side[s] = below[kid]
+				side[s] = subtreeLag[child]
 			}
 		}
-		below[at] = side[0] + side[1]
-		v.offset += mulDiv(v.total, side[0]-mulDiv(v.left, below[at], v.total), one)
+		subtreeLag[at] = side[0] + side[1]
+		v.offset += mulDiv(v.total, side[0]-mulDiv(v.left, subtreeLag[at], v.total), lagUnit)
 	}
 }
 
-// lefts returns how many of the first t picks go left.
-func (v *node) lefts(t uint64) uint64 {
+// leftCount returns how many of the first t picks go left.
+func (v *node) leftCount(t uint64) uint64 {
 	hi, lo := bits.Mul64(t, v.left)
 	if v.offset < 0 {
 		var borrow uint64
@@ -174,41 +182,41 @@ func (v *node) lefts(t uint64) uint64 {
 	return min(q, t)
 }
 
-// descend returns the leaf of pick t.
-func descend(nodes []node, t uint64) int32 {
+// leafAt returns the leaf that receives pick t.
+func leafAt(nodes []node, t uint64) int32 {
 	at := int32(len(nodes) - 1)
 	for at >= 0 {
 		v := &nodes[at]
 		var left uint64
-		var goes bool
-		if uint64(v.offset) < v.total { // and so at least 0: the count is within bounds by itself
+		var goesLeft bool
+		if uint64(v.offset) < v.total { // 0 ≤ offset < total, so no clamping is needed
 			hi, lo := bits.Mul64(t, v.left)
 			lo, carry := bits.Add64(lo, uint64(v.offset), 0)
 			q, r := bits.Div64(hi+carry, lo, v.total)
-			left, goes = q, r+v.left >= v.total
+			left, goesLeft = q, r+v.left >= v.total
 		} else {
-			left = v.lefts(t)
-			goes = v.lefts(t+1) > left
+			left = v.leftCount(t)
+			goesLeft = v.leftCount(t+1) > left
 		}
-		if goes {
-			at, t = v.kids[0], left
+		if goesLeft {
+			at, t = v.children[0], left
 		} else {
-			at, t = v.kids[1], t-left
+			at, t = v.children[1], t-left
 		}
 	}
 	return ^at
 }
 
-// count adds to counts how many of the first t picks below node at go to each
-// leaf.
-func count(nodes []node, at int, t uint64, counts []uint64) {
+// countPicks adds to counts how many of the first t picks that reach nodes[at]
+// go to each leaf.
+func countPicks(nodes []node, at int, t uint64, counts []uint64) {
 	v := &nodes[at]
-	left := v.lefts(t)
+	left := v.leftCount(t)
 	for side, t := range [2]uint64{left, t - left} {
-		if kid := v.kids[side]; kid < 0 {
-			counts[^kid] += t
+		if child := v.children[side]; child < 0 {
+			counts[^child] += t
 		} else {
-			count(nodes, int(kid), t, counts)
+			countPicks(nodes, int(child), t, counts)
 		}
 	}
 }

@@ -1,13 +1,14 @@
 package split
 
-// New weights for a picker, without a new beginning.
+// This file changes the weights of a picker without restarting its schedule.
 
 import "slices"
 
-// A member is what tells a backend from others, and its weight.
+// A member is a backend's weight and the identity by which it is recognized
+// across updates.
 type member struct {
 	name   string
-	nth    int // among equal names, from 0; of the empty name, the index
+	nth    int // position among backends of the same name, or the index if unnamed
 	weight uint32
 }
 
@@ -25,12 +26,13 @@ func newMembers(backends []Backend) []member {
 	return members
 }
 
+// identity returns m without its weight, for use as a map key.
 func (m member) identity() member {
 	m.weight = 0
 	return m
 }
 
-func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*golden) }
+func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*goldenRatio) }
 
 // Why no lag exceeds (n-1)/2. A backend's lag is its ideal number of picks minus
 // its actual number. Let F(k) = k(n-k)/2, and assume that any k lags sum to at
@@ -70,85 +72,87 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 		p = new(Picker)
 	}
 	next := &Picker{opts: p.opts}
-	if err := next.fill(backends); err != nil {
+	if err := next.setBackends(backends); err != nil {
 		return nil, err
 	}
 	t := p.picks.Load()
 	next.retries.Store(p.retries.Load())
 
-	was := make(map[member]int, len(p.members))
+	oldIndex := make(map[member]int, len(p.members))
 	for i, m := range p.members {
-		was[m.identity()] = i
+		oldIndex[m.identity()] = i
 	}
-	old := p.lags(p.members, t)
-	from := make([]int, len(next.members)) // index in p, -1: new
+	oldLags := p.lagsAfter(p.members, t)
+	from := make([]int, len(next.members)) // each backend's index in p, or -1 if it is new
 	lags := make([]int64, len(next.members))
-	renamed := len(next.members) != len(p.members)
+	namesChanged := len(next.members) != len(p.members)
 	for i, m := range next.members {
-		j, ok := was[m.identity()]
+		j, ok := oldIndex[m.identity()]
 		if !ok {
-			from[i], renamed = -1, true
+			from[i], namesChanged = -1, true
 			continue
 		}
-		from[i], lags[i] = j, old[j]
+		from[i], lags[i] = j, oldLags[j]
 	}
 
-	// Of the backends of positive weight: are they the same, is one of them
-	// known, and is one of them owed anything?
-	same, known, owed := len(next.targets) == len(p.targets), false, false
+	// Find out whether the active backends are the same as in p, whether p knows
+	// any of them, and whether any has a lag.
+	sameActive, anyKnown, anyLag := len(next.targets) == len(p.targets), false, false
 	for _, c := range next.targets {
 		j := from[c.index]
-		same = same && j >= 0 && p.members[j].weight > 0
-		known = known || j >= 0
-		owed = owed || lags[c.index] != 0
+		sameActive = sameActive && j >= 0 && p.members[j].weight > 0
+		anyKnown = anyKnown || j >= 0
+		anyLag = anyLag || lags[c.index] != 0
 	}
 	switch {
-	case same && next.proportional(p, from):
-		next.plan = p.renamed(from, lags, next.members)
+	case sameActive && next.canReusePlan(p, from):
+		next.plan = p.reindexedPlan(from, lags, next.members)
 		next.picks.Store(t)
-	case !owed:
+	case !anyLag:
 		next.plan = newPlan(next.opts.Schedule, next.members, nil)
-		next.start = lags
-		if !known || !p.chose {
-			next.picks.Store(p.phase(t, next.cycle))
+		next.initialLags = lags
+		if !anyKnown || !p.hadChoice {
+			next.picks.Store(p.scaledPhase(t, next.cycle))
 		}
 	default:
-		if renamed {
+		if namesChanged {
 			for i := range lags {
-				lags[i] = min(max(lags[i], -one), one)
+				lags[i] = min(max(lags[i], -lagUnit), lagUnit)
 			}
 		}
 		next.plan = newPlan(next.opts.Schedule, next.members, lags)
 	}
-	next.settle()
-	next.chose = p.chose || next.kind > kindOne
+	next.enableFastPath()
+	next.hadChoice = p.hadChoice || next.kind > kindOne
 	return next, nil
 }
 
-// proportional tells whether p gives the backends of positive weight, which
-// are those of old, the same shares, in a plan that can be renamed.
-func (p *Picker) proportional(old *Picker, from []int) bool {
+// canReusePlan reports whether old's plan also serves p: the shares are equal,
+// and p's indexes fit in the table. Both must have the same active backends.
+func (p *Picker) canReusePlan(old *Picker, from []int) bool {
 	if len(p.members) > maxTable && old.table != nil {
 		return false
 	}
-	var was, is uint64
+	var oldTotal, newTotal uint64
 	for i, c := range p.targets {
-		was += old.targets[i].weight
-		is += c.weight
+		oldTotal += old.targets[i].weight
+		newTotal += c.weight
 	}
 	for _, c := range p.targets {
-		if c.weight*was != uint64(old.members[from[c.index]].weight)*is {
+		if c.weight*oldTotal != uint64(old.members[from[c.index]].weight)*newTotal {
 			return false
 		}
 	}
 	return true
 }
 
-// renamed returns p's plan for members, of which number i is number from[i] of
-// p, or new if that is negative. Those of weight 0 have lags.
-func (p *Picker) renamed(from []int, lags []int64, members []member) plan {
+// reindexedPlan returns p's plan with its indexes translated to those of
+// members. from[i] is the index in p of members[i], or -1. The plan keeps p's
+// pick numbers, so active members keep their initial lags. The others take
+// theirs from lags, which is modified and retained.
+func (p *Picker) reindexedPlan(from []int, lags []int64, members []member) plan {
 	q := p.plan
-	q.start = lags
+	q.initialLags = lags
 	to := make([]int32, len(p.members))
 	moved := false
 	for i, j := range from {
@@ -156,7 +160,7 @@ func (p *Picker) renamed(from []int, lags []int64, members []member) plan {
 			continue
 		}
 		if members[i].weight > 0 {
-			q.start[i] = p.started(j)
+			q.initialLags[i] = p.initialLag(j)
 		}
 		to[j] = int32(i)
 		moved = moved || i != j
@@ -172,30 +176,31 @@ func (p *Picker) renamed(from []int, lags []int64, members []member) plan {
 	for t, i := range q.order {
 		q.order[t] = to[i]
 	}
-	q.lead = slices.Clone(q.lead)
-	for t, i := range q.lead {
-		q.lead[t] = to[i]
+	q.catchUp = slices.Clone(q.catchUp)
+	for t, i := range q.catchUp {
+		q.catchUp[t] = to[i]
 	}
 	return q
 }
 
-// started returns the lag with which backend i began.
-func (p *plan) started(i int) int64 {
-	if p.start == nil {
+// initialLag returns the lag of backend i before pick 0.
+func (p *plan) initialLag(i int) int64 {
+	if p.initialLags == nil {
 		return 0
 	}
-	return p.start[i]
+	return p.initialLags[i]
 }
 
-// phase returns the slot of a cycle that is as far through it as pick t is
-// through p's, or the one that the options ask for if p has had no choice yet.
-func (p *Picker) phase(t, cycle uint64) uint64 {
+// scaledPhase converts the position of pick t in p's cycle to the same fraction
+// of a cycle of another length. If p has fewer than two active backends it has
+// no position, and Options.Phase applies.
+func (p *Picker) scaledPhase(t, cycle uint64) uint64 {
 	switch {
 	case cycle == 0:
 		return 0
 	case p.kind <= kindOne:
 		return p.opts.Phase % cycle
 	}
-	t -= min(t, uint64(len(p.lead)))
+	t -= min(t, uint64(len(p.catchUp)))
 	return uint64(mulDiv(cycle, int64(t%p.cycle), p.cycle))
 }

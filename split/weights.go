@@ -1,14 +1,14 @@
 package split
 
-// Shares as percentages, and shares without the unhealthy.
+// This file converts weights to percentages and adjusts them for health.
 
 import (
 	"cmp"
 	"slices"
 )
 
-// hundred is 100 % in hundredths of a percent.
-const hundred = 10_000
+// hundredPercent is 100% in hundredths of a percent.
+const hundredPercent = 10_000
 
 // Percentages returns each weight's share in hundredths of a percent. The
 // shares sum to exactly 10,000, using the largest remainder method with ties
@@ -24,16 +24,16 @@ func Percentages(weights []uint32) []int {
 	if total == 0 {
 		return shares
 	}
-	left := hundred
+	unassigned := hundredPercent
 	order := make([]int, len(weights))
 	for i, w := range weights {
-		shares[i] = int(uint64(w) * hundred / total)
-		left -= shares[i]
+		shares[i] = int(uint64(w) * hundredPercent / total)
+		unassigned -= shares[i]
 		order[i] = i
 	}
-	lost := func(i int) uint64 { return uint64(weights[i]) * hundred % total }
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(lost(b), lost(a)) })
-	for _, i := range order[:left] {
+	remainder := func(i int) uint64 { return uint64(weights[i]) * hundredPercent % total }
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(remainder(b), remainder(a)) })
+	for _, i := range order[:unassigned] {
 		shares[i]++
 	}
 	return shares
@@ -46,17 +46,17 @@ func Percentages(weights []uint32) []int {
 // The Gateway API instead keeps an unhealthy backend's share and answers it
 // with 503.
 func Renormalize(backends []Backend, healthy func(i int) bool) []Backend {
-	left := slices.Clone(backends)
-	up := false
-	for i := range left {
+	adjusted := slices.Clone(backends)
+	anyActive := false
+	for i := range adjusted {
 		if healthy == nil || healthy(i) {
-			up = up || left[i].Weight > 0
+			anyActive = anyActive || adjusted[i].Weight > 0
 		} else {
-			left[i].Weight = 0
+			adjusted[i].Weight = 0
 		}
 	}
-	if !up {
-		copy(left, backends)
+	if !anyActive {
+		copy(adjusted, backends)
 	}
-	return left
+	return adjusted
 }

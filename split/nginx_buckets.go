@@ -1,6 +1,6 @@
 package split
 
-// What nginx's split_clients makes of a key.
+// This file predicts which row of a split_clients block nginx selects.
 
 import (
 	"errors"
@@ -18,7 +18,7 @@ type Row struct {
 // Buckets evaluates a split_clients block exactly as nginx does. It is
 // immutable and safe for concurrent use. A nil or zero Buckets has no rows.
 type Buckets struct {
-	bounds []uint32 // row i has the hashes below it that no earlier row has; 0: all
+	bounds []uint32 // exclusive upper bound of each row's hashes; 0 matches any hash
 }
 
 // BucketOptions configures [NewBuckets]. The default matches nginx 1.31.2 and
@@ -54,20 +54,20 @@ func NewBuckets(rows []Row, opts *BucketOptions) (*Buckets, error) {
 		}
 		b.bounds[i] = percent
 	}
-	var sum, last uint32 // as nginx has them: they overflow
+	var sum, last uint32 // 32 bits, to overflow as they do in nginx
 	for i, percent := range b.bounds {
 		if percent == 0 {
-			sum = hundred
+			sum = hundredPercent
 		} else {
 			sum += percent
 		}
-		if sum > hundred {
+		if sum > hundredPercent {
 			return nil, fmt.Errorf("row %d: %w", i, ErrPercentTotal)
 		}
-		last += uint32(uint64(percent) * math.MaxUint32 / hundred)
+		last += uint32(uint64(percent) * math.MaxUint32 / hundredPercent)
 		switch {
 		case percent == 0:
-		case sum == hundred && !gap:
+		case sum == hundredPercent && !gap:
 			b.bounds[i] = 0
 		default:
 			b.bounds[i] = last
@@ -92,7 +92,7 @@ func (b *Buckets) Row(key string) int {
 }
 
 // parsePercent returns hundredths of a percent modulo 2^32, as nginx stores
-// them. Zero is refused, but what overflows to it is not.
+// them. It rejects zero, but accepts a value that overflows to zero.
 func parsePercent(s string) (uint32, bool) {
 	s, ok := strings.CutSuffix(s, "%")
 	if !ok || s == "" {
@@ -128,7 +128,7 @@ func parsePercent(s string) (uint32, bool) {
 	return uint32(value), value != 0
 }
 
-// murmur2 is MurmurHash2 of 32 bits with the seed 0.
+// murmur2 is the 32-bit MurmurHash2 with seed 0, which split_clients uses.
 func murmur2(key string) uint32 {
 	const m = 0x5bd1e995
 	h := uint32(len(key))
