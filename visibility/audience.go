@@ -1,6 +1,6 @@
 package visibility
 
-// Who may see what.
+// This file lists the entries of an Index and the clients that can see them.
 
 import (
 	"iter"
@@ -52,7 +52,7 @@ func (x *Index) VisibleFrom(namespace string) []Ref {
 	}
 	var refs []Ref
 	for r := range x.entries.all {
-		if x.shows(r, namespace) {
+		if x.visibleTo(r, namespace) {
 			refs = append(refs, r.Ref)
 		}
 	}

@@ -1,6 +1,6 @@
 package visibility
 
-// What is reported in the status of an entry, and which waypoints it may use.
+// This file computes an entry's status conditions and checks its waypoints.
 
 import (
 	"errors"
@@ -86,7 +86,7 @@ func (x *Index) Conditions(ref Ref, waypoints ...Waypoint) []Condition {
 	add := func(typ, status, reason, message string) {
 		list = append(list, Condition{typ, status, reason, message})
 	}
-	applied := x.plane == Ambient || x.resolver.capped
+	applied := x.plane == Ambient || x.resolver.applyToSidecars
 	switch {
 	case !applied:
 	case r.level == Public:
@@ -94,7 +94,7 @@ func (x *Index) Conditions(ref Ref, waypoints ...Waypoint) []Condition {
 	case r.level == Namespace:
 		add(ConditionVisibilityApplied, "True", r.level.Reason(), "the visibility of the entry is its own namespace")
 	}
-	if refused := x.refused(ref, waypoints); len(refused) > 0 {
+	if refused := x.forbiddenWaypoints(ref, waypoints); len(refused) > 0 {
 		message := "the visibility of the entry forbids the use of " + strings.Join(refused, ", ")
 		add(ConditionWaypointBound, "False", "CrossNamespaceWaypointForbidden", message)
 	}
@@ -102,7 +102,7 @@ func (x *Index) Conditions(ref Ref, waypoints ...Waypoint) []Condition {
 		add(ConditionHidden, "True", r.level.Reason(), "the entry is visible to nobody"+decidedBy(r.policy))
 		return list
 	}
-	if shadows := x.shadows(r); len(shadows) > 0 {
+	if shadows := x.shadowMessages(r); len(shadows) > 0 {
 		add(ConditionShadowed, "True", "HostTaken", strings.Join(shadows, "; "))
 	}
 	return list
@@ -115,8 +115,8 @@ func decidedBy(policy int) string {
 	return fmt.Sprintf(" by policies[%d]", policy)
 }
 
-// refused returns the waypoints that the entry may not use.
-func (x *Index) refused(ref Ref, waypoints []Waypoint) []string {
+// forbiddenWaypoints returns the waypoints that the entry may not use.
+func (x *Index) forbiddenWaypoints(ref Ref, waypoints []Waypoint) []string {
 	var list []string
 	for _, w := range waypoints {
 		if x.BindWaypoint(ref, w.Namespace) != nil {
@@ -126,42 +126,44 @@ func (x *Index) refused(ref Ref, waypoints []Waypoint) []string {
 	return list
 }
 
-// shadows says, for each host of r, who sees r and gets another entry.
-func (x *Index) shadows(r *record) []string {
+// shadowMessages describes, for each host of r, the clients that can see r but
+// resolve the host to another entry.
+func (x *Index) shadowMessages(r *record) []string {
 	var list []string
 	for _, key := range r.hosts {
 		v := &x.host(key).view
 		clients := append([]string{r.Namespace}, r.scope.names...)
 		if r.scope.everyone {
-			for c := range v.choices.all {
+			for c := range v.overrides.all {
 				if !c.own {
 					clients = append(clients, c.client)
 				}
 			}
 		}
 		slices.Sort(clients)
-		instead := make(map[Ref][]string)
+		clientsByWinner := make(map[Ref][]string)
 		for _, client := range slices.Compact(clients) {
-			got, own := v.pick(client, x.hashName(client), false)
-			if r.scope.Allows(client) && got != nil && got != r && (!own || client == r.Namespace) {
-				instead[got.Ref] = append(instead[got.Ref], client)
+			winner, own := v.pick(client, x.hashName(client), false)
+			if r.scope.Allows(client) && winner != nil && winner != r && (!own || client == r.Namespace) {
+				clientsByWinner[winner.Ref] = append(clientsByWinner[winner.Ref], client)
 			}
 		}
-		for _, ref := range slices.SortedFunc(maps.Keys(instead), Ref.Compare) {
-			list = append(list, fmt.Sprintf("%s: clients in %s get %v", hostOf(key), enumerate(instead[ref]), ref))
+		for _, ref := range slices.SortedFunc(maps.Keys(clientsByWinner), Ref.Compare) {
+			list = append(list, fmt.Sprintf("%s: clients in %s get %v", hostOf(key), abbreviateList(clientsByWinner[ref]), ref))
 		}
-		if got := v.canonical; r.scope.everyone && got != nil && got != r {
-			list = append(list, fmt.Sprintf("%s: clients in other namespaces get %v", hostOf(key), got.Ref))
+		if winner := v.canonical; r.scope.everyone && winner != nil && winner != r {
+			list = append(list, fmt.Sprintf("%s: clients in other namespaces get %v", hostOf(key), winner.Ref))
 		}
 	}
 	return list
 }
 
-// enumerate names a few of the namespaces: a condition is a message, and short.
-func enumerate(namespaces []string) string {
-	const most = 10
-	if n := len(namespaces); n > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(namespaces[:most], ", "), n-most)
+// abbreviateList joins the first few namespaces and counts the rest, to keep a
+// condition's message short.
+func abbreviateList(namespaces []string) string {
+	const limit = 10
+	if n := len(namespaces); n > limit {
+		return fmt.Sprintf("%s and %d more", strings.Join(namespaces[:limit], ", "), n-limit)
 	}
 	return strings.Join(namespaces, ", ")
 }

@@ -1,6 +1,6 @@
 package visibility
 
-// What a mesh administrator configures, as data.
+// This file defines Config and encodes it as JSON.
 
 import (
 	"encoding/json"
@@ -56,7 +56,7 @@ func RootNamespace(name string) *Config {
 	return c
 }
 
-// The wire form of a Config: what MarshalJSON writes.
+// These types mirror Config for MarshalJSON.
 type (
 	jsonMesh struct {
 		DefaultServiceExportTo []string   `json:"defaultServiceExportTo"`
@@ -92,7 +92,7 @@ func (c Config) MarshalJSON() ([]byte, error) {
 	for _, p := range c.Policies {
 		policy := jsonPolicy{Visibility: p.Visibility}
 		for _, rule := range p.MatchingRules {
-			policy.MatchingRules = append(policy.MatchingRules, jsonRule{rule.NamespaceSelector.wire()})
+			policy.MatchingRules = append(policy.MatchingRules, jsonRule{rule.NamespaceSelector.toJSON()})
 		}
 		message.Policies = append(message.Policies, policy)
 	}
@@ -102,7 +102,7 @@ func (c Config) MarshalJSON() ([]byte, error) {
 	return json.Marshal(message)
 }
 
-func (s *LabelSelector) wire() *jsonSelector {
+func (s *LabelSelector) toJSON() *jsonSelector {
 	if s == nil {
 		return nil
 	}

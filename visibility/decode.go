@@ -1,6 +1,7 @@
 package visibility
 
-// Which texts are a Config.
+// This file finds a Config in a JSON document and decodes it. As in Istio's
+// protobuf schema, "the message" is the serviceEntryVisibility object itself.
 
 import (
 	"cmp"
@@ -35,7 +36,7 @@ import (
 // linear time.
 func ParseConfig(data []byte) (*Config, error) {
 	d := decoder{}
-	c := d.config(data)
+	c := d.document(data)
 	if err := d.errs.err(); err != nil {
 		return nil, err
 	}
@@ -48,7 +49,7 @@ func ParseConfig(data []byte) (*Config, error) {
 // non-nil but empty if it exports to nobody.
 func ParseDefaultExportTo(data []byte) ([]string, error) {
 	d := decoder{}
-	d.config(data)
+	d.document(data)
 	if err := d.errs.err(); err != nil {
 		return nil, err
 	}
@@ -69,37 +70,40 @@ func ParseDefaultExportTo(data []byte) ([]string, error) {
 // settings in spec.values.meshConfig are an error, although Istio accepts them.
 func ParseConfigLenient(data []byte) (*Config, []Warning, error) {
 	d := decoder{lenient: true}
-	c := d.config(data)
+	c := d.document(data)
 	if err := d.errs.err(); err != nil {
 		return nil, nil, err
 	}
 	return c, d.warnings, nil
 }
 
-// A decoder reads one Config and collects what is wrong with it.
+// A decoder reads one Config and collects its errors and warnings. The path
+// argument of its methods locates the value being read, as in Error.Path.
 type decoder struct {
-	lenient  bool
+	lenient  bool // accept what istiod accepts, with a warning
 	errs     Errors
 	warnings []Warning
 	exportTo []string // defaultServiceExportTo
 }
 
-// Names outside the message.
+// Fields of the objects that enclose the message.
 const (
 	fieldMesh       = "meshConfig"
 	fieldVisibility = "serviceEntryVisibility"
 	fieldExportTo   = "defaultServiceExportTo"
 )
 
-// Names by which an object is told to be the message: its own fields, and those
-// inside it, which one level too high are a mistake in it.
-var messageNames = bothCases("defaultVisibility", "applyToSidecars", "policies",
+// messageNames are the fields that identify a top-level object as the message.
+// They include fields of its nested objects, so that a wrongly nested message
+// is reported instead of being ignored as an unrelated mesh configuration.
+var messageNames = withProtoNames("defaultVisibility", "applyToSidecars", "policies",
 	"policy", "visibility", "matchingRules", "namespaceSelector")
 
-// meshNames are the names that are read in the configuration of a mesh.
-var meshNames = bothCases(fieldVisibility, fieldExportTo)
+// meshNames are the fields of a mesh configuration that this package reads.
+var meshNames = withProtoNames(fieldVisibility, fieldExportTo)
 
-func bothCases(names ...string) []string {
+// withProtoNames returns each name in camelCase and in its protobuf spelling.
+func withProtoNames(names ...string) []string {
 	var list []string
 	for _, name := range names {
 		list = append(list, name, protoName(name))
@@ -107,7 +111,9 @@ func bothCases(names ...string) []string {
 	return list
 }
 
-func (d *decoder) config(data []byte) *Config {
+// document reads any of the formats that ParseConfig accepts. It returns nil if
+// visibility is not configured.
+func (d *decoder) document(data []byte) *Config {
 	text, encoding := jsonread.FileText(data)
 	v, err := jsonread.Parse(text)
 	if err = cmp.Or(encoding, err); err != nil {
@@ -126,42 +132,43 @@ func (d *decoder) config(data []byte) *Config {
 		return nil
 	}
 	if spec, ok := d.find("", top, "spec"); ok {
-		return d.operator(top, d.members("spec", spec))
+		return d.istioOperator(top, d.members("spec", spec))
 	}
 	if isMessage(top) {
 		return d.message("", v)
 	}
-	d.misplaced("", top, "spec", fieldMesh)
+	d.checkMisplaced("", top, "spec", fieldMesh)
 	return d.mesh("", top)
 }
 
-// operator reads an IstioOperator.
-func (d *decoder) operator(top, spec []member) *Config {
+// istioOperator reads an IstioOperator.
+func (d *decoder) istioOperator(top, spec []member) *Config {
 	const path = "spec." + fieldMesh
-	d.misplaced("", top, "spec", fieldMesh)
-	d.misplaced("", top, path, fieldVisibility, fieldExportTo)
-	d.misplaced("spec", spec, path, fieldVisibility, fieldExportTo)
-	d.misspelt("spec", spec, bothCases(fieldMesh))
-	d.helm(spec)
+	d.checkMisplaced("", top, "spec", fieldMesh)
+	d.checkMisplaced("", top, path, fieldVisibility, fieldExportTo)
+	d.checkMisplaced("spec", spec, path, fieldVisibility, fieldExportTo)
+	d.checkMisspelled("spec", spec, withProtoNames(fieldMesh))
+	d.rejectHelmValues(spec)
 	mesh, _ := d.find("spec", spec, fieldMesh)
 	return d.mesh(path, d.members(path, mesh))
 }
 
-// helm refuses what stands among the values of Helm, from where Istio takes the
-// configuration of a mesh too.
-func (d *decoder) helm(spec []member) {
+// rejectHelmValues records an error for visibility settings in
+// spec.values.meshConfig. Istio reads them there too, so ignoring them would
+// give wrong answers.
+func (d *decoder) rejectHelmValues(spec []member) {
 	const path = "spec.values"
-	mesh := d.inside(path, d.inside("spec", spec, "values"), fieldMesh)
-	d.misspelt(join(path, fieldMesh), mesh, meshNames)
+	mesh := d.nestedMembers(path, d.nestedMembers("spec", spec, "values"), fieldMesh)
+	d.checkMisspelled(joinPath(path, fieldMesh), mesh, meshNames)
 	for _, m := range mesh {
 		if slices.Contains(meshNames, m.Name) && !isNull(m.Value) {
-			d.errs.addf(join(path, fieldMesh+"."+m.Name), "the field is not read here: write it in spec.%s", fieldMesh)
+			d.errs.addf(joinPath(path, fieldMesh+"."+m.Name), "the field is not read here: write it in spec.%s", fieldMesh)
 		}
 	}
 }
 
-// isMessage reports whether the fields are those of the message, rather than of
-// the configuration of a mesh.
+// isMessage reports whether an object with these fields is the message rather
+// than a mesh configuration.
 func isMessage(fields []member) bool {
 	message := len(fields) == 0
 	for _, m := range fields {
@@ -174,46 +181,46 @@ func isMessage(fields []member) bool {
 	return message
 }
 
-// mesh reads the configuration of a mesh.
+// mesh reads a mesh configuration.
 func (d *decoder) mesh(path string, fields []member) *Config {
-	d.misplaced(path, fields, join(path, fieldVisibility), "defaultVisibility", "applyToSidecars", "policies")
-	d.misspelt(path, fields, meshNames)
+	d.checkMisplaced(path, fields, joinPath(path, fieldVisibility), "defaultVisibility", "applyToSidecars", "policies")
+	d.checkMisspelled(path, fields, meshNames)
 	if list, ok := d.find(path, fields, fieldExportTo); ok && !isNull(list) {
-		d.exportTo = d.namespaces(join(path, fieldExportTo), list)
+		d.exportTo = d.exportToList(joinPath(path, fieldExportTo), list)
 	}
 	v, ok := d.find(path, fields, fieldVisibility)
 	if !ok || isNull(v) {
 		return nil
 	}
-	c := d.message(join(path, fieldVisibility), v)
+	c := d.message(joinPath(path, fieldVisibility), v)
 	c.DefaultExportTo = d.exportTo
 	return c
 }
 
-// misspelt refuses fields that can only have been meant as one of names, of an
-// object of which other fields are ignored.
-func (d *decoder) misspelt(path string, fields []member, names []string) {
+// checkMisspelled reports fields that are near misses of names. It is for
+// objects whose unknown fields are otherwise ignored.
+func (d *decoder) checkMisspelled(path string, fields []member, names []string) {
 	for _, m := range fields {
 		if name, near := nearest(m.Name, names); near && name != m.Name {
-			d.unknown(path, m.Name, []string{name})
+			d.reportUnknown(path, m.Name, []string{name})
 		}
 	}
 }
 
-// misplaced refuses fields of such an object that are read in the object at the
-// path to: they are likely not indented as they were meant to be.
-func (d *decoder) misplaced(path string, fields []member, to string, names ...string) {
+// checkMisplaced reports fields with one of the given names, which belong in
+// the object at wantPath. The usual cause is wrong indentation in YAML.
+func (d *decoder) checkMisplaced(path string, fields []member, wantPath string, names ...string) {
 	for i := range fields {
 		for _, name := range names {
-			if fields[i].is(name) {
-				d.unknown(path, fields[i].Name, []string{join(to, name)})
+			if fields[i].hasName(name) {
+				d.reportUnknown(path, fields[i].Name, []string{joinPath(wantPath, name)})
 			}
 		}
 	}
 }
 
-// namespaces reads an exportTo.
-func (d *decoder) namespaces(path string, v jsonread.Value) []string {
+// exportToList reads a list in the syntax of exportTo.
+func (d *decoder) exportToList(path string, v jsonread.Value) []string {
 	errs := len(d.errs)
 	list := d.strings(path, v)
 	if d.lenient || len(d.errs) > errs {
@@ -271,7 +278,7 @@ func (d *decoder) requirement(path string, v jsonread.Value) (r Requirement) {
 
 func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
 	list := d.members(path, v)
-	last := make(map[string]int, len(list)) // member of each name
+	last := make(map[string]int, len(list)) // index of the last member with each name
 	for i, m := range list {
 		last[m.Name] = i
 	}
@@ -280,7 +287,7 @@ func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
 	for i, m := range list {
 		at := fmt.Sprintf("%s[%s]", path, quote(m.Name))
 		if seen[m.Name] {
-			d.twice(at, "label")
+			d.reportDuplicate(at, "label")
 		}
 		seen[m.Name] = true
 		if i != last[m.Name] {
@@ -288,7 +295,7 @@ func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
 		}
 		if isNull(m.Value) {
 			if !d.lenient {
-				d.mismatch(at, "text in quotes", m.Value)
+				d.reportWrongType(at, "text in quotes", m.Value)
 				continue
 			}
 			d.warn(NullValue, at, "the value is null, which istiod reads as empty: write text in quotes")
@@ -298,10 +305,10 @@ func (d *decoder) labels(path string, v jsonread.Value) map[string]string {
 	return labels
 }
 
-// level reads the text form of a Level. Istio takes numbers too, whole ones in
-// any notation, and means Public by those that it does not know.
+// level reads a Level by name. In lenient mode it also accepts an enum number,
+// and reads an unknown number as Public, as istiod does.
 func (d *decoder) level(path string, v jsonread.Value) Level {
-	if n, ok := wholeNumber(v); ok {
+	if n, ok := enumNumber(v); ok {
 		known := 0 <= n && n < len(levelNames)
 		switch {
 		case d.lenient && known:
@@ -317,7 +324,7 @@ func (d *decoder) level(path string, v jsonread.Value) Level {
 		}
 		return Unspecified
 	}
-	if !d.is(path, v, jsonread.String, oneOf(levelNames[1:])) {
+	if !d.expect(path, v, jsonread.String, oneOf(levelNames[1:])) {
 		return Unspecified
 	}
 	for i, name := range levelNames {
@@ -329,8 +336,9 @@ func (d *decoder) level(path string, v jsonread.Value) Level {
 	return Unspecified
 }
 
-// wholeNumber reads a number that protobuf takes for one of an enum.
-func wholeNumber(v jsonread.Value) (int, bool) {
+// enumNumber returns v as a protobuf enum number, which is a 32-bit integer in
+// any notation, such as 2, 2.0 or 2e0.
+func enumNumber(v jsonread.Value) (int, bool) {
 	f, err := strconv.ParseFloat(v.Raw, 64)
 	if err != nil || f != math.Trunc(f) || f < math.MinInt32 || f > math.MaxInt32 {
 		return 0, false

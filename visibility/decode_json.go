@@ -1,7 +1,7 @@
 package visibility
 
-// How JSON is read so that every fault has a path: objects and arrays are cut
-// into their members, whose bytes are looked at one level at a time.
+// This file has the decoder's helpers for JSON types. They read one level of
+// nesting at a time, so that every error has a path.
 
 import (
 	"fmt"
@@ -14,11 +14,10 @@ import (
 // A member is one name and value of an object.
 type member jsonread.Member
 
-// is reports whether m is a field, named in camelCase or snake_case.
-func (m *member) is(name string) bool { return m.Name == name || m.Name == protoName(name) }
+// hasName reports whether m is the given field, in camelCase or snake_case.
+func (m *member) hasName(name string) bool { return m.Name == name || m.Name == protoName(name) }
 
-// A field is a name that an object may have, in camelCase, with what reads its
-// value.
+// A field pairs a camelCase name with the function that reads its value.
 type field struct {
 	name string
 	read func(path string, v jsonread.Value)
@@ -26,8 +25,8 @@ type field struct {
 
 type fields []field
 
-// object reads an object. null is an object without fields, and a field that
-// is null is one that is not there.
+// object reads an object with the known fields. It treats null as an empty
+// object, and a null field as absent.
 func (d *decoder) object(path string, v jsonread.Value, known fields) {
 	names := make([]string, len(known))
 	for i, f := range known {
@@ -37,51 +36,53 @@ func (d *decoder) object(path string, v jsonread.Value, known fields) {
 		names = append(names, fieldVisibility)
 	}
 	list := d.members(path, v)
-	which := make([]int, len(list))  // the field of each member, -1 if it is of none
-	taken := make([]int, len(known)) // the member that is read as the field, -1 if none is
-	for k := range taken {
-		taken[k] = -1
+	fieldOf := make([]int, len(list))   // per member, its index in known, or -1
+	memberOf := make([]int, len(known)) // per field, the index in list of the member to read, or -1
+	for k := range memberOf {
+		memberOf[k] = -1
 	}
 	for i := range list {
-		which[i] = slices.IndexFunc(known, func(f field) bool { return list[i].is(f.name) })
-		if k := which[i]; k >= 0 {
-			taken[k] = later(list, taken[k], i, known[k].name)
+		fieldOf[i] = slices.IndexFunc(known, func(f field) bool { return list[i].hasName(f.name) })
+		if k := fieldOf[i]; k >= 0 {
+			memberOf[k] = preferredMember(list, memberOf[k], i, known[k].name)
 		}
 	}
 	seen := make([]bool, len(known))
 	for i, m := range list {
-		k := which[i]
+		k := fieldOf[i]
 		if k < 0 {
-			d.unknown(path, m.Name, names)
+			d.reportUnknown(path, m.Name, names)
 			continue
 		}
-		at := join(path, m.Name)
+		at := joinPath(path, m.Name)
 		if seen[k] {
-			d.twice(at, "field")
+			d.reportDuplicate(at, "field")
 		}
 		seen[k] = true
-		if i == taken[k] && !isNull(m.Value) {
+		if i == memberOf[k] && !isNull(m.Value) {
 			known[k].read(at, m.Value)
 		}
 	}
 }
 
-// later returns which of two members of a field counts: i, which stands behind
-// the one at, unless only that one is in camelCase. at is -1 if there is none.
-func later(list []member, at, i int, name string) int {
-	if at >= 0 && list[at].Name == name && list[i].Name != name {
-		return at
+// preferredMember chooses between list[prev] and the later list[i], which set
+// the same field. The later one wins, unless only the earlier one is in
+// camelCase. prev is -1 for a field's first occurrence.
+func preferredMember(list []member, prev, i int, name string) int {
+	if prev >= 0 && list[prev].Name == name && list[i].Name != name {
+		return prev
 	}
 	return i
 }
 
-// unknown refuses a field that is none of names, or drops it as istiod does.
-func (d *decoder) unknown(path, name string, names []string) {
+// reportUnknown records an error for an unknown field, or a warning in lenient
+// mode. It suggests one of names.
+func (d *decoder) reportUnknown(path, name string, names []string) {
 	at := quote(name)
 	if isLabelText(name) && len(name) <= maxLabelName {
 		at = name
 	}
-	at = join(path, at)
+	at = joinPath(path, at)
 	if d.lenient {
 		d.warn(UnknownField, at, "the field is unknown and dropped: "+suggest(name, names))
 		return
@@ -89,8 +90,9 @@ func (d *decoder) unknown(path, name string, names []string) {
 	d.errs.addf(at, "the field is unknown: %s", suggest(name, names))
 }
 
-// twice refuses what is written a second time, or takes one as istiod does.
-func (d *decoder) twice(at, what string) {
+// reportDuplicate records an error for a repeated field or label, or a warning
+// in lenient mode.
+func (d *decoder) reportDuplicate(at, what string) {
 	if d.lenient {
 		d.warn(WrittenTwice, at, "the "+what+" is written twice, and istiod takes one: remove the other")
 		return
@@ -98,15 +100,16 @@ func (d *decoder) twice(at, what string) {
 	d.errs.addf(at, "the %s is written twice: remove one", what)
 }
 
-// readList reads an array of what read reads. null is an empty one.
+// readList reads a list by calling read for each item. It treats null as an
+// empty list.
 func readList[T any](d *decoder, path string, v jsonread.Value, read func(path string, v jsonread.Value) T) []T {
-	if !d.is(path, v, jsonread.List, "a list") {
+	if !d.expect(path, v, jsonread.List, "a list") {
 		return nil
 	}
 	var list []T
 	for i, item := range v.Items() {
 		at := fmt.Sprintf("%s[%d]", path, i)
-		if isNull(item) { // which as a policy matches everything
+		if isNull(item) { // dangerous, because an empty policy matches everything
 			if !d.lenient {
 				d.errs.addf(at, "the item is null: remove it")
 				continue
@@ -119,34 +122,35 @@ func readList[T any](d *decoder, path string, v jsonread.Value, read func(path s
 }
 
 func (d *decoder) string(path string, v jsonread.Value) string {
-	d.is(path, v, jsonread.String, "text in quotes")
+	d.expect(path, v, jsonread.String, "text in quotes")
 	return v.Text()
 }
 
-// strings returns a list that is not nil.
+// strings reads a list of strings. The result is never nil.
 func (d *decoder) strings(path string, v jsonread.Value) []string {
 	return append([]string{}, readList(d, path, v, d.string)...)
 }
 
 func (d *decoder) bool(path string, v jsonread.Value) bool {
-	return d.is(path, v, jsonread.Bool, "true or false") && v.Raw == "true"
+	return d.expect(path, v, jsonread.Bool, "true or false") && v.Raw == "true"
 }
 
-// is reports whether v is of a kind. Any other value but null is an error.
-func (d *decoder) is(path string, v jsonread.Value, kind jsonread.Kind, want string) bool {
+// expect reports whether v has the given kind. If not, it records an error
+// unless v is null.
+func (d *decoder) expect(path string, v jsonread.Value, kind jsonread.Kind, want string) bool {
 	if v.Kind() != kind && !isNull(v) {
-		d.mismatch(path, want, v)
+		d.reportWrongType(path, want, v)
 	}
 	return v.Kind() == kind
 }
 
-func (d *decoder) mismatch(path, want string, v jsonread.Value) {
+func (d *decoder) reportWrongType(path, want string, v jsonread.Value) {
 	d.errs.addf(path, "write %s, not %s", want, kindOf(v))
 }
 
-// members returns the members of an object in their order. null has none.
+// members returns the members of an object in source order, or none for null.
 func (d *decoder) members(path string, v jsonread.Value) []member {
-	d.is(path, v, jsonread.Object, "an object")
+	d.expect(path, v, jsonread.Object, "an object")
 	var list []member
 	for _, m := range v.Members() {
 		list = append(list, member(m))
@@ -154,18 +158,18 @@ func (d *decoder) members(path string, v jsonread.Value) []member {
 	return list
 }
 
-// find returns the value of a field, named in camelCase or snake_case, of an
-// object of which other fields are ignored.
+// find returns the value of one field, in camelCase or snake_case, and ignores
+// the other members of list.
 func (d *decoder) find(path string, list []member, name string) (value jsonread.Value, ok bool) {
 	at := -1
 	for i := range list {
-		if !list[i].is(name) {
+		if !list[i].hasName(name) {
 			continue
 		}
 		if at >= 0 {
-			d.twice(join(path, list[i].Name), "field")
+			d.reportDuplicate(joinPath(path, list[i].Name), "field")
 		}
-		at = later(list, at, i, name)
+		at = preferredMember(list, at, i, name)
 	}
 	if at < 0 {
 		return jsonread.Value{}, false
@@ -173,19 +177,21 @@ func (d *decoder) find(path string, list []member, name string) (value jsonread.
 	return list[at].Value, true
 }
 
-// inside returns the members of every object that a field of such an object is.
-func (d *decoder) inside(path string, list []member, name string) []member {
+// nestedMembers returns the members of the object in the named field. It
+// concatenates them if the field is repeated, and ignores values of other
+// types.
+func (d *decoder) nestedMembers(path string, list []member, name string) []member {
 	var members []member
 	for i := range list {
-		if list[i].is(name) && list[i].Value.Kind() == jsonread.Object {
-			members = append(members, d.members(join(path, name), list[i].Value)...)
+		if list[i].hasName(name) && list[i].Value.Kind() == jsonread.Object {
+			members = append(members, d.members(joinPath(path, name), list[i].Value)...)
 		}
 	}
 	return members
 }
 
-// protoName returns the name that a field has in protobuf: snake_case, but
-// camelCase too in Istio's LabelSelector.
+// protoName returns the protobuf name of a field. That is snake_case, except in
+// Istio's LabelSelector, which declares its fields in camelCase.
 func protoName(camel string) string {
 	if camel == "matchLabels" || camel == "matchExpressions" {
 		return camel
@@ -203,7 +209,7 @@ func protoName(camel string) string {
 
 func isNull(v jsonread.Value) bool { return v.Kind() == jsonread.Null }
 
-// kindOf names what a value is, in the words of a message.
+// kindOf describes the type of v for an error message.
 func kindOf(v jsonread.Value) string {
 	switch v.Kind() {
 	case jsonread.String:

@@ -1,6 +1,7 @@
 package visibility
 
-// What would change for clients if one index took the place of another.
+// This file compares the lookups of two indexes. Arrays of two hold the old
+// state and then the new one.
 
 import (
 	"cmp"
@@ -41,12 +42,12 @@ func (c *Change) Affects(client string) bool {
 // and in the hosts and addresses times the namespaces that own them or appear
 // in exportTo.
 func Diff(before, after *Index) []Change {
-	both := [2]*Index{before, after}
+	indexes := [2]*Index{before, after}
 	hosts := make(map[string]bool)
 	addresses := make(map[netip.Prefix]bool)
-	for i, x := range both {
+	for i, x := range indexes {
 		if x == nil || x.entries == nil {
-			both[i], _ = NewIndex(nil, nil, nil, nil)
+			indexes[i], _ = NewIndex(nil, nil, nil, nil)
 			continue
 		}
 		for s := range x.hosts.all {
@@ -58,33 +59,35 @@ func Diff(before, after *Index) []Change {
 	}
 	var list []Change
 	for _, key := range slices.Sorted(maps.Keys(hosts)) {
-		list = append(list, diffHost(key, both)...)
+		list = append(list, diffHost(key, indexes)...)
 	}
-	moves := make(map[netip.Prefix][]string, len(addresses))
+	owners := make(map[netip.Prefix][]string, len(addresses))
 	for p := range addresses {
-		if clients := moved(p, both); len(clients) > 0 {
-			moves[p] = clients
+		if clients := changedOwners(p, indexes); len(clients) > 0 {
+			owners[p] = clients
 		}
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(addresses), netip.Prefix.Compare) {
-		list = append(list, diffAddress(p, both, moves)...)
+		list = append(list, diffAddress(p, indexes, owners)...)
 	}
 	return list
 }
 
-func diffHost(key string, both [2]*Index) []Change {
+// diffHost returns the changes for one host key: those of LookupHost, and then
+// those of LookupDNS that differ from them.
+func diffHost(key string, indexes [2]*Index) []Change {
 	name := hostOf(key)
-	host := pair{[2]question{askHost(both[0], key, false), askHost(both[1], key, false)}, nil}
-	clients := host.clients()
-	list := changes(name, clients, host.changed)
-	dns := pair{[2]question{askHost(both[0], key, true), askHost(both[1], key, true)}, nil}
+	host := comparison{[2]probe{hostProbe(indexes[0], key, false), hostProbe(indexes[1], key, false)}, nil}
+	clients := host.specialClients()
+	list := groupChanges(name, clients, host.changed)
+	dns := comparison{[2]probe{hostProbe(indexes[0], key, true), hostProbe(indexes[1], key, true)}, nil}
 	if dns.sameViews(&host) {
 		return list
 	}
-	maps.Copy(clients, dns.clients())
-	for _, c := range changes(name, clients, func(client string) (outcome, bool) {
+	maps.Copy(clients, dns.specialClients())
+	for _, c := range groupChanges(name, clients, func(client string) (outcome, bool) {
 		o, changed := dns.changed(client)
-		asHost, _ := host.ask(client)
+		asHost, _ := host.resolve(client)
 		return o, changed && o != asHost
 	}) {
 		c.DNS = true
@@ -93,31 +96,34 @@ func diffHost(key string, both [2]*Index) []Change {
 	return list
 }
 
-func diffAddress(p netip.Prefix, both [2]*Index, moves map[netip.Prefix][]string) []Change {
-	q := pair{[2]question{askAddress(both[0], p), askAddress(both[1], p)}, nil}
+// diffAddress returns the changes for one prefix. owners holds the result of
+// changedOwners for every prefix.
+func diffAddress(p netip.Prefix, indexes [2]*Index, owners map[netip.Prefix][]string) []Change {
+	q := comparison{[2]probe{addressProbe(indexes[0], p), addressProbe(indexes[1], p)}, nil}
 	name := p.String()
 	if p.IsSingleIP() {
 		name = p.Addr().String()
 	} else {
-		// The clients to whom own entries for wider prefixes come first.
-		q.ownFirst = make(map[string]bool)
+		// A client's own entry for a wider prefix beats another namespace's entry for
+		// p, so gaining or losing one can change the result.
+		q.widerOwners = make(map[string]bool)
 		for bits := range p.Bits() {
-			for _, client := range moves[netip.PrefixFrom(p.Addr(), bits).Masked()] {
-				q.ownFirst[client] = true
+			for _, client := range owners[netip.PrefixFrom(p.Addr(), bits).Masked()] {
+				q.widerOwners[client] = true
 			}
 		}
 	}
-	return changes(name, q.clients(), q.changed)
+	return groupChanges(name, q.specialClients(), q.changed)
 }
 
-// moved returns the clients that have an entry of their own for a prefix in one
-// of the indexes only.
-func moved(p netip.Prefix, both [2]*Index) []string {
+// changedOwners returns the namespaces that have their own entry for p in
+// exactly one of the indexes.
+func changedOwners(p netip.Prefix, indexes [2]*Index) []string {
 	var own [2]map[string]bool
-	for i, x := range both {
+	for i, x := range indexes {
 		own[i] = make(map[string]bool)
 		if s := x.address(p); s != nil {
-			for c := range s.view.choices.all {
+			for c := range s.view.overrides.all {
 				if c.own {
 					own[i][c.client] = true
 				}
@@ -135,21 +141,21 @@ func moved(p netip.Prefix, both [2]*Index) []string {
 	return clients
 }
 
-// A question is what Diff asks one index about one name.
-type question struct {
+// A probe looks up one host or prefix in one index, for any client.
+type probe struct {
 	index *Index
-	own   *view   // of the name; nil if no entry has it
-	wider []*view // of the wildcards or prefixes that are asked too
+	exact *view   // view of the host or prefix itself; nil if no entry has it
+	wider []*view // views of the wildcards or prefixes that contain it
 	find  func(client string) *record
 }
 
-func askHost(x *Index, key string, dns bool) question {
-	q := question{index: x, find: func(client string) *record { return find(x, key, client, dns) }}
-	for wider := range keysOf(key) {
+func hostProbe(x *Index, key string, dns bool) probe {
+	q := probe{index: x, find: func(client string) *record { return resolveName(x, key, client, dns) }}
+	for wider := range searchKeys(key) {
 		switch s := x.host(wider); {
 		case s == nil:
 		case wider == key:
-			q.own = s.viewOf(dns)
+			q.exact = s.viewOf(dns)
 		default:
 			q.wider = append(q.wider, s.viewOf(dns))
 		}
@@ -157,12 +163,12 @@ func askHost(x *Index, key string, dns bool) question {
 	return q
 }
 
-func askAddress(x *Index, p netip.Prefix) question {
-	q := question{index: x, find: func(client string) *record { return x.at(p, client) }}
+func addressProbe(x *Index, p netip.Prefix) probe {
+	q := probe{index: x, find: func(client string) *record { return x.resolvePrefix(p, client) }}
 	if s := x.address(p); s != nil {
-		q.own = &s.view
+		q.exact = &s.view
 	}
-	for _, bits := range x.lengthsOf(p).desc {
+	for _, bits := range x.lengthsOf(p).inUse {
 		if bits >= p.Bits() {
 			continue
 		}
@@ -173,103 +179,111 @@ func askAddress(x *Index, p netip.Prefix) question {
 	return q
 }
 
-// ask returns what a client gets, and whether it is of the name itself.
-func (q *question) ask(client string) (ref Ref, here bool) {
+// resolve returns the entry that a client gets, and whether it comes from the
+// exact view rather than a wider one.
+func (q *probe) resolve(client string) (ref Ref, exact bool) {
 	r := q.find(client)
 	if r == nil {
 		return Ref{}, false
 	}
-	if q.own != nil {
-		own, _ := q.own.pick(client, q.index.hashName(client), false)
-		here = own == r
+	if q.exact != nil {
+		picked, _ := q.exact.pick(client, q.index.hashName(client), false)
+		exact = picked == r
 	}
-	return r.Ref, here
+	return r.Ref, exact
 }
 
-// canonical reports whether the name has an entry for those whom it does not
-// single out.
-func (q *question) canonical() bool { return q.own != nil && q.own.canonical != nil }
+// hasCanonical reports whether the exact view has an entry that every client
+// can see.
+func (q *probe) hasCanonical() bool { return q.exact != nil && q.exact.canonical != nil }
 
-// An outcome is what a client gets before and after.
+// An outcome is the entry that a client gets from each index.
 type outcome struct{ before, after Ref }
 
-// A pair is the same question to both indexes.
-type pair struct {
-	q [2]question
-	// ownFirst is not nil if own entries of wider views come before what the
-	// name has for everyone. It has the clients for which these come or go.
-	ownFirst map[string]bool
+// A comparison probes the same host or prefix in both indexes.
+type comparison struct {
+	probes [2]probe
+	// widerOwners holds the namespaces that gain or lose their own entry for a
+	// wider prefix. It is nil for hosts and single addresses, where a visible exact
+	// match always wins.
+	widerOwners map[string]bool
 }
 
-func (p *pair) ask(client string) (o outcome, here bool) {
-	before, hereBefore := p.q[0].ask(client)
-	after, hereAfter := p.q[1].ask(client)
-	return outcome{before, after}, hereBefore || hereAfter
+// resolve returns a client's outcome, and whether either side is an exact
+// match.
+func (p *comparison) resolve(client string) (o outcome, exact bool) {
+	before, exactBefore := p.probes[0].resolve(client)
+	after, exactAfter := p.probes[1].resolve(client)
+	return outcome{before, after}, exactBefore || exactAfter
 }
 
-// changed returns what a client gets, and whether that is a change of this name
-// rather than of a wider one.
-func (p *pair) changed(client string) (o outcome, here bool) {
-	o, here = p.ask(client)
-	return o, here && o.before != o.after
+// changed returns a client's outcome, and whether it is a change to list under
+// this name. A change between two wider matches is listed under their names.
+func (p *comparison) changed(client string) (o outcome, exact bool) {
+	o, exact = p.resolve(client)
+	return o, exact && o.before != o.after
 }
 
-// sameViews reports whether both ask the same views.
-func (p *pair) sameViews(other *pair) bool {
-	for i := range p.q {
-		if p.q[i].own != other.q[i].own || !slices.Equal(p.q[i].wider, other.q[i].wider) {
+// sameViews reports whether p and other consult the same views, and so have the
+// same outcomes.
+func (p *comparison) sameViews(other *comparison) bool {
+	for i := range p.probes {
+		if p.probes[i].exact != other.probes[i].exact || !slices.Equal(p.probes[i].wider, other.probes[i].wider) {
 			return false
 		}
 	}
 	return true
 }
 
-// anyOther is a client that no choice is for, as it is no namespace.
-const anyOther = "*"
+// defaultClient stands for all clients without an override. It is not a valid
+// namespace name, so it never has one itself.
+const defaultClient = "*"
 
-// clients returns those for whom changed may say something else than for
-// anyOther. The choices of wider views are among them only if they have to be:
-// each of them is then a change, or an exception of one.
-func (p *pair) clients() map[string]bool {
+// specialClients returns the clients whose outcome may differ from that of
+// defaultClient. It includes the overrides of wider views only when they will
+// appear in the result, as a change or as an exception, which keeps the cost of
+// Diff linear.
+func (p *comparison) specialClients() map[string]bool {
 	set := make(map[string]bool)
 	add := func(v *view) {
-		for c := range v.choices.all {
+		for c := range v.overrides.all {
 			set[c.client] = true
 		}
 	}
-	for i := range p.q {
-		if p.q[i].own != nil {
-			add(p.q[i].own)
+	for i := range p.probes {
+		if p.probes[i].exact != nil {
+			add(p.probes[i].exact)
 		}
 	}
-	if !p.q[0].canonical() && !p.q[1].canonical() {
-		return set // the others get what is of wider names
+	if !p.probes[0].hasCanonical() && !p.probes[1].hasCanonical() {
+		return set // all other clients fall through to wider views
 	}
-	o, _ := p.ask(anyOther)
-	if p.q[0].canonical() != p.q[1].canonical() || p.ownFirst != nil && o.before != o.after {
-		for i := range p.q {
-			for _, v := range p.q[i].wider {
+	o, _ := p.resolve(defaultClient)
+	if p.probes[0].hasCanonical() != p.probes[1].hasCanonical() || p.widerOwners != nil && o.before != o.after {
+		for i := range p.probes {
+			for _, v := range p.probes[i].wider {
 				add(v)
 			}
 		}
 	} else {
-		maps.Copy(set, p.ownFirst)
+		maps.Copy(set, p.widerOwners)
 	}
 	return set
 }
 
-// changes returns the changes of a name. changed says what each of the clients
-// gets and whether it is to be listed; the others are as anyOther.
-func changes(name string, clients map[string]bool, changed func(client string) (outcome, bool)) []Change {
-	others, listed := changed(anyOther)
+// groupChanges returns one Change for each distinct outcome that changed
+// reports. Namespaces that are not in clients share the outcome of
+// defaultClient.
+func groupChanges(name string, clients map[string]bool, changed func(client string) (outcome, bool)) []Change {
+	others, othersChanged := changed(defaultClient)
 	var except []string
 	groups := make(map[outcome][]string)
 	for _, client := range slices.Sorted(maps.Keys(clients)) {
 		o, ok := changed(client)
-		if listed && ok && o == others {
+		if othersChanged && ok && o == others {
 			continue
 		}
-		if listed {
+		if othersChanged {
 			except = append(except, client)
 		}
 		if ok {
@@ -277,7 +291,7 @@ func changes(name string, clients map[string]bool, changed func(client string) (
 		}
 	}
 	var list []Change
-	if listed {
+	if othersChanged {
 		list = append(list, Change{Name: name, Before: others.before, After: others.after, Except: except})
 	}
 	for _, o := range slices.SortedFunc(maps.Keys(groups), func(a, b outcome) int {

@@ -1,6 +1,6 @@
 package visibility
 
-// What an Index is made of: entries, and the order among them.
+// This file defines entries, their validation and their order of precedence.
 
 import (
 	"cmp"
@@ -81,19 +81,19 @@ func ParseAddress(s string) (netip.Prefix, error) {
 	return p, nil
 }
 
-// A record is an entry in an Index, with what is computed of it. It is
-// immutable.
+// A record is a validated Entry with its lookup keys and resolved visibility.
+// It is immutable once it is in an Index.
 type record struct {
 	Entry
-	hosts     []string // keys of hosts
-	addresses []netip.Prefix
+	hosts     []string       // from hostKey, sorted and distinct
+	addresses []netip.Prefix // from canonicalPrefix, sorted and distinct
 	level     Level
-	policy    int   // that decided level; -1: the default, or none had to
-	scope     Scope // who may see it on this data plane
+	policy    int   // index of the policy that set level, or -1
+	scope     Scope // the clients that can see it on the index's data plane
 }
 
-// compare is the order in which entries compete: Kubernetes Services first,
-// then the older, then by namespace and name.
+// compare orders records by precedence: Kubernetes Services first, then the
+// oldest, then by namespace and name.
 func (r *record) compare(s *record) int {
 	return cmp.Or(
 		cmp.Compare(s.Kind, r.Kind),
@@ -103,8 +103,8 @@ func (r *record) compare(s *record) int {
 	)
 }
 
-// parseEntry checks and copies e, and makes the keys by which it is found.
-// Level, policy and scope are left.
+// parseEntry copies e into a record and reports whether it is valid. The level,
+// policy and scope are set later, by Index.setVisibility.
 func parseEntry(e *Entry, path string, errs *Errors) (*record, bool) {
 	before := len(*errs)
 	if e.Kind > Service {
@@ -129,7 +129,7 @@ func parseEntry(e *Entry, path string, errs *Errors) (*record, bool) {
 	r.hosts = slices.Compact(r.hosts)
 	for i, address := range e.Addresses {
 		if !address.IsValid() {
-			errs.add(fmt.Sprintf("%s.addresses[%d]", path, i), badPrefix(address))
+			errs.add(fmt.Sprintf("%s.addresses[%d]", path, i), prefixError(address))
 			continue
 		}
 		r.addresses = append(r.addresses, canonicalPrefix(address))
@@ -139,16 +139,17 @@ func parseEntry(e *Entry, path string, errs *Errors) (*record, bool) {
 	return r, len(*errs) == before
 }
 
-// badPrefix says what is wrong with a prefix that is not valid.
-func badPrefix(p netip.Prefix) error {
+// prefixError returns the error for an invalid prefix.
+func prefixError(p netip.Prefix) error {
 	if addr := p.Addr(); addr.IsValid() {
 		return fmt.Errorf("the prefix of %v has an invalid length: write one from 0 to %d", addr, addr.BitLen())
 	}
 	return errors.New("the zero netip.Prefix is invalid: use ParseAddress")
 }
 
-// hostKey returns the key of a host: the name, and for a wildcard the name
-// below which it is, with its dot.
+// hostKey returns the lookup key for a host, which is its normalized name. The
+// key for *.example.com is ".example.com", a suffix of every name that it
+// matches.
 func hostKey(host string) (string, error) {
 	name, wildcard := strings.CutPrefix(host, "*.")
 	if strings.Contains(name, "*") {
@@ -168,7 +169,7 @@ func hostKey(host string) (string, error) {
 	return "." + parsed, nil
 }
 
-// hostOf returns the host that has the key.
+// hostOf is the inverse of hostKey.
 func hostOf(key string) string {
 	if strings.HasPrefix(key, ".") {
 		return "*" + key
@@ -176,7 +177,8 @@ func hostOf(key string) string {
 	return key
 }
 
-// canonicalPrefix returns the one prefix by which p is found.
+// canonicalPrefix returns the lookup key for p. It clears the host bits and
+// converts an IPv4-mapped prefix to IPv4.
 func canonicalPrefix(p netip.Prefix) netip.Prefix {
 	addr, bits := p.Addr(), p.Bits()
 	if addr.Is4In6() && bits >= 96 {

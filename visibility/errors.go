@@ -1,6 +1,6 @@
 package visibility
 
-// What is wrong with a configuration or an entry, and where.
+// This file defines the errors for configurations and entries.
 
 import (
 	"fmt"
@@ -56,12 +56,13 @@ func (l *Errors) addf(path, format string, args ...any) {
 	l.add(path, fmt.Errorf(format, args...))
 }
 
-// unknownName says that s is none of names, and what to write instead.
+// unknownName returns the error for a value s that is not one of names.
 func unknownName(s string, names []string) error {
 	return fmt.Errorf("%s is unknown: %s", quote(s), suggest(s, names))
 }
 
-// suggest says which of names s may have been meant to be.
+// suggest returns the advice for an unknown name s: the closest of names, or
+// else all of them.
 func suggest(s string, names []string) string {
 	if near, ok := nearest(s, names); ok {
 		return "write " + near
@@ -69,6 +70,7 @@ func suggest(s string, names []string) string {
 	return "write " + oneOf(names)
 }
 
+// oneOf joins names as in "a, b or c".
 func oneOf(names []string) string {
 	if len(names) < 2 {
 		return strings.Join(names, "")
@@ -77,28 +79,28 @@ func oneOf(names []string) string {
 	return strings.Join(names[:last], ", ") + " or " + names[last]
 }
 
-// quote returns s as it stands in a message: quoted, and not without end.
+// quote quotes s for a message, truncating it if it is long.
 func quote(s string) string {
-	const most = 80
-	if len(s) > most {
-		return fmt.Sprintf("%q… (%d bytes)", quoted.Beginning(s, most), len(s))
+	const limit = 80
+	if len(s) > limit {
+		return fmt.Sprintf("%q… (%d bytes)", quoted.Beginning(s, limit), len(s))
 	}
 	return strconv.Quote(s)
 }
 
 // nearest returns the name that s is a misspelling of, if there is one.
 func nearest(s string, candidates []string) (string, bool) {
-	const longest = 40 // bytes of s: what is longer is no misspelling of a name
+	const longest = 40 // a longer s cannot be close to any field name
 	if len(s) > longest {
 		return "", false
 	}
-	best, least := "", 3 // edits
+	best, bestDistance := "", 3 // accept at most two edits
 	for _, name := range candidates {
 		if strings.EqualFold(name, s) {
 			return name, true
 		}
-		if d := names.Edits(strings.ToLower(s), strings.ToLower(name)); d < least && d < len(name)/2 {
-			best, least = name, d
+		if d := names.Edits(strings.ToLower(s), strings.ToLower(name)); d < bestDistance && d < len(name)/2 {
+			best, bestDistance = name, d
 		}
 	}
 	return best, best != ""

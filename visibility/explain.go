@@ -1,6 +1,6 @@
 package visibility
 
-// Why a client gets what it gets.
+// This file explains the result of a host lookup.
 
 // A Reason explains why a lookup did or did not return an entry. Reasons are
 // stable across releases.
@@ -55,20 +55,20 @@ func (x *Index) Explain(host, clientNS string) Explanation {
 		return e
 	}
 	hash := x.hashName(clientNS)
-	for key := range keysOf(string(lower(nil, name))) {
+	for key := range searchKeys(string(appendLower(nil, name))) {
 		s := x.host(key)
 		if s == nil {
 			continue
 		}
-		var got *record
+		var winner *record
 		own := false
-		if x.sees(clientNS) {
-			got, own = s.view.pick(clientNS, hash, x.unknown == UnknownAll)
+		if x.servesClient(clientNS) {
+			winner, own = s.view.pick(clientNS, hash, x.unknown == UnknownAll)
 		}
-		x.explainSlot(&e, hostOf(key), s.candidates, got, clientNS)
-		if got != nil {
-			e.Found, e.Reason = true, foundBy(got, own, clientNS)
-			e.Host, e.Ref, e.Level, e.Policy = hostOf(key), got.Ref, got.level, got.policy
+		x.explainSlot(&e, hostOf(key), s.candidates, winner, clientNS)
+		if winner != nil {
+			e.Found, e.Reason = true, foundReason(winner, own, clientNS)
+			e.Host, e.Ref, e.Level, e.Policy = hostOf(key), winner.Ref, winner.level, winner.policy
 			return e
 		}
 	}
@@ -79,9 +79,9 @@ func (x *Index) Explain(host, clientNS string) Explanation {
 	return e
 }
 
-// keysOf goes through the keys under which a name is searched: itself and
-// what begins with each of its dots.
-func keysOf(name string) func(yield func(key string) bool) {
+// searchKeys yields the keys that can match name, most specific first. For
+// a.example.com they are "a.example.com", ".example.com" and ".com".
+func searchKeys(name string) func(yield func(key string) bool) {
 	return func(yield func(string) bool) {
 		for i := range len(name) {
 			if (i == 0 || name[i] == '.') && !yield(name[i:]) {
@@ -91,39 +91,40 @@ func keysOf(name string) func(yield func(key string) bool) {
 	}
 }
 
-// explainSlot notes the candidates that are not got.
-func (x *Index) explainSlot(e *Explanation, host string, candidates []*record, got *record, client string) {
+// explainSlot adds every candidate other than the winner, which may be nil, to
+// e.Hidden or e.Shadowed.
+func (x *Index) explainSlot(e *Explanation, host string, candidates []*record, winner *record, client string) {
 	for _, r := range candidates {
-		if r == got {
+		if r == winner {
 			continue
 		}
 		c := Candidate{Host: host, Ref: r.Ref, Level: r.level, Policy: r.policy}
-		if x.shows(r, client) {
+		if x.visibleTo(r, client) {
 			c.Reason = ShadowedBy
-			if got != nil {
-				c.By = got.Ref
+			if winner != nil {
+				c.By = winner.Ref
 			}
 			e.Shadowed = append(e.Shadowed, c)
 			continue
 		}
-		c.Reason = x.hiddenBy(r, client)
+		c.Reason = x.hiddenReason(r, client)
 		e.Hidden = append(e.Hidden, c)
 	}
 }
 
-// shows reports whether the client may see the record.
-func (x *Index) shows(r *record, client string) bool {
+// visibleTo reports whether the client may see the record.
+func (x *Index) visibleTo(r *record, client string) bool {
 	switch {
 	case client != "" || x.unknown == UnknownPublic:
 		return r.scope.Allows(client)
 	case x.unknown == UnknownAll:
-		return !r.scope.nobody()
+		return !r.scope.isEmpty()
 	}
 	return false
 }
 
-// foundBy returns why a client gets r.
-func foundBy(r *record, own bool, client string) Reason {
+// foundReason returns why a client gets r.
+func foundReason(r *record, own bool, client string) Reason {
 	switch {
 	case own:
 		return OwnNamespace
@@ -135,8 +136,8 @@ func foundBy(r *record, own bool, client string) Reason {
 	return ExportTo
 }
 
-// hiddenBy returns why a client does not see r.
-func (x *Index) hiddenBy(r *record, client string) Reason {
+// hiddenReason returns why a client does not see r.
+func (x *Index) hiddenReason(r *record, client string) Reason {
 	if x.plane != Ambient && x.resolver != nil && x.resolver.valid {
 		if !x.resolver.Scope(Public, r.Namespace, r.ExportTo).Allows(client) {
 			return ExportTo

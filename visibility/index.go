@@ -1,6 +1,11 @@
 package visibility
 
-// What an Index holds, and how it comes to hold it.
+// This file defines Index and its constructor.
+//
+// An Index maps each host and address to a slot, which holds the records that
+// claim it. A slot precomputes a view: one canonical record, and overrides for
+// the client namespaces that are treated differently. A lookup therefore finds
+// the slot and then the client's override, and never scans the records.
 
 import (
 	"fmt"
@@ -49,25 +54,26 @@ type IndexOptions struct {
 // immutable and safe for concurrent use; [Index.With] returns an updated copy
 // that shares most of its memory. A nil or zero Index is empty.
 type Index struct {
-	resolver   *Resolver
-	plane      DataPlane
-	unknown    Unknown
-	cluster    string // .svc. and the cluster domain, in lower case
-	seed       maphash.Seed
-	namespaces *table[namespace]
-	entries    *table[record]
-	hosts      *table[hostSlot]
-	wildcards  lengths // of the keys of wildcards, in bytes
-	addresses  *table[addressSlot]
-	prefixes   [2]lengths // of IPv4 and IPv6 prefixes that are no single address, in bits
+	resolver      *Resolver
+	plane         DataPlane
+	unknown       Unknown
+	serviceSuffix string // ".svc." followed by the cluster domain, in lower case
+	seed          maphash.Seed
+	namespaces    *table[namespace]
+	entries       *table[record]
+	hosts         *table[hostSlot]
+	wildcards     keyLengths // lengths of the wildcard keys, in bytes
+	addresses     *table[addressSlot]
+	prefixes      [2]keyLengths // lengths of the IPv4 and IPv6 prefixes, except single addresses
 }
 
-// A namespace has labels or entries, or both. It is immutable.
+// A namespace holds the labels and entries of a Kubernetes namespace, and
+// exists while it has either. It is immutable.
 type namespace struct {
 	name    string
 	labels  map[string]string
-	level   Level // of its ServiceEntries
-	policy  int
+	level   Level // visibility of its ServiceEntries
+	policy  int   // index of the policy that set level, or -1
 	records *table[record]
 }
 
@@ -78,7 +84,7 @@ type namespace struct {
 //
 // Invalid and duplicate entries are reported in an [Errors], and the returned
 // index contains the rest. The index is nil only if opts is invalid. On a data
-// plane that obeys exportTo, an item that is no namespace name is reported too,
+// plane that obeys exportTo, an invalid exportTo item is reported too,
 // but its entry stays in the index.
 //
 // With a nil or zero Resolver everything is hidden, including Services. Apart
@@ -105,17 +111,17 @@ func NewIndex(r *Resolver, namespaces map[string]map[string]string, entries []En
 		return nil, errs
 	}
 	x := &Index{
-		resolver:   r,
-		plane:      opts.DataPlane,
-		unknown:    opts.Unknown,
-		cluster:    ".svc." + cluster,
-		seed:       maphash.MakeSeed(),
-		namespaces: newTable[namespace](),
-		entries:    newTable[record](),
-		hosts:      newTable[hostSlot](),
-		wildcards:  newLengths(maxName + 1),
-		addresses:  newTable[addressSlot](),
-		prefixes:   [2]lengths{newLengths(32), newLengths(128)},
+		resolver:      r,
+		plane:         opts.DataPlane,
+		unknown:       opts.Unknown,
+		serviceSuffix: ".svc." + cluster,
+		seed:          maphash.MakeSeed(),
+		namespaces:    newTable[namespace](),
+		entries:       newTable[record](),
+		hosts:         newTable[hostSlot](),
+		wildcards:     newKeyLengths(maxName + 1),
+		addresses:     newTable[addressSlot](),
+		prefixes:      [2]keyLengths{newKeyLengths(32), newKeyLengths(128)},
 	}
 	return x.With(Changes{Namespaces: namespaces, Set: entries})
 }
@@ -151,8 +157,8 @@ func (x *Index) Refs() []Ref {
 	return refs
 }
 
-// judge sets the visibility of a record and who sees it.
-func (x *Index) judge(r *record, ns *namespace) {
+// setVisibility sets the level, policy and scope of r, which belongs to ns.
+func (x *Index) setVisibility(r *record, ns *namespace) {
 	r.level, r.policy = ns.level, ns.policy
 	if r.Kind == Service && x.resolver != nil && x.resolver.valid {
 		r.level, r.policy = Public, -1
@@ -165,7 +171,7 @@ func (x *Index) judge(r *record, ns *namespace) {
 	case Public:
 		r.scope = Scope{everyone: true}
 	case Namespace:
-		r.scope = only(r.Namespace)
+		r.scope = namespaceScope(r.Namespace)
 	default:
 		r.scope = Scope{}
 	}

@@ -1,6 +1,6 @@
 package visibility
 
-// The syntax of label keys and values, as Kubernetes has it.
+// This file validates label keys and values by the rules of Kubernetes.
 
 import (
 	"errors"
@@ -8,11 +8,11 @@ import (
 )
 
 const (
-	maxLabelName   = 63  // bytes of a label's name, of its value and of a DNS label
-	maxLabelPrefix = 253 // bytes of the prefix of a label's key
+	maxLabelName   = 63  // longest label name, label value or DNS label, in bytes
+	maxLabelPrefix = 253 // longest prefix of a label key, in bytes
 )
 
-// checkLabelKey says what is wrong with [prefix/]name as the key of a label.
+// checkLabelKey validates a label key, which has the form [prefix/]name.
 func checkLabelKey(key string) error {
 	name := key
 	if prefix, rest, ok := strings.Cut(key, "/"); ok {
@@ -37,7 +37,7 @@ func checkLabelKey(key string) error {
 	return nil
 }
 
-// checkLabelValue says what is wrong with the value of a label.
+// checkLabelValue validates a label value, which may be empty.
 func checkLabelValue(value string) error {
 	switch {
 	case len(value) > maxLabelName:
@@ -61,8 +61,8 @@ func isLabelText(s string) bool {
 	return s != ""
 }
 
-// isSubdomain reports whether s is a DNS-1123 subdomain, whose labels
-// Kubernetes does not hold to 63 bytes.
+// isSubdomain reports whether s is a DNS-1123 subdomain. Like Kubernetes, it
+// does not limit each label to 63 bytes.
 func isSubdomain(s string) bool {
 	for label := range strings.SplitSeq(s, ".") {
 		if !isDNSLabel(label) || label != strings.ToLower(label) {

@@ -1,6 +1,6 @@
 package visibility
 
-// What a visibility is.
+// This file defines the levels of visibility.
 
 import "fmt"
 

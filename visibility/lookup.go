@@ -1,6 +1,6 @@
 package visibility
 
-// Which entry a name or an address is for a client.
+// This file resolves a host or an address for a client.
 
 import (
 	"net/netip"
@@ -9,8 +9,8 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// maxName is how many bytes a name has at most: RFC 1035 section 2.3.4. Longer
-// ones are not looked at.
+// maxName is the longest DNS name in bytes (RFC 1035 section 2.3.4). Longer
+// names are never found.
 const maxName = 253
 
 // LookupHost resolves a host name for a client in the namespace clientNS, which
@@ -52,34 +52,34 @@ func (r *record) ref() (Ref, bool) {
 	return r.Ref, true
 }
 
-// sees reports whether there is anything that the client could see.
-func (x *Index) sees(client string) bool {
+// servesClient reports whether a lookup for client can succeed at all.
+func (x *Index) servesClient(client string) bool {
 	return x != nil && x.entries != nil && (client != "" || x.unknown != UnknownDeny)
 }
 
 func (x *Index) byName(host, client string, dns bool) *record {
 	name, ok := searchName(host)
-	if !ok || !x.sees(client) {
+	if !ok || !x.servesClient(client) {
 		return nil
 	}
 	for i := range len(name) {
 		if 'A' <= name[i] && name[i] <= 'Z' {
 			var buf [maxName]byte
-			return find(x, lower(buf[:0], name), client, dns)
+			return resolveName(x, appendLower(buf[:0], name), client, dns)
 		}
 	}
-	return find(x, name, client, dns)
+	return resolveName(x, name, client, dns)
 }
 
-// searchName returns the name in host[:port] as it is to be searched, but for
-// its case.
+// searchName strips the port and the trailing dot from host, and reports
+// whether the rest can be looked up. It does not change the case.
 func searchName(host string) (string, bool) {
 	name, _ := hostname.Split(host)
 	name = strings.TrimSuffix(name, ".")
-	return name, name != "" && len(name) <= maxName && name[0] != '.' // which begins the key of a wildcard
+	return name, name != "" && len(name) <= maxName && name[0] != '.' // a leading dot marks a wildcard key
 }
 
-func lower(dst []byte, s string) []byte {
+func appendLower(dst []byte, s string) []byte {
 	for i := range len(s) {
 		c := s[i]
 		if 'A' <= c && c <= 'Z' {
@@ -90,10 +90,10 @@ func lower(dst []byte, s string) []byte {
 	return dst
 }
 
-// find searches a name in lower case, and then what begins with each of its
-// dots as a wildcard. It takes bytes for names that had to be put in lower
-// case, of which no string is made.
-func find[T string | []byte](x *Index, name T, client string, dns bool) *record {
+// resolveName looks up a lower-case name, and then its wildcards from longest
+// to shortest. It also accepts bytes, so that a name can be converted to lower
+// case on the stack.
+func resolveName[T string | []byte](x *Index, name T, client string, dns bool) *record {
 	hash := x.hashName(client)
 	for i := 0; i < len(name); i++ {
 		if i > 0 && (name[i] != '.' || !x.wildcards.has(len(name)-i)) {
@@ -118,27 +118,27 @@ func hostSlotOf[T string | []byte](x *Index, name T) *hostSlot {
 }
 
 func (x *Index) byAddress(addr netip.Addr, client string) *record {
-	if !addr.IsValid() || !x.sees(client) {
+	if !addr.IsValid() || !x.servesClient(client) {
 		return nil
 	}
 	addr = addr.Unmap()
-	return x.at(netip.PrefixFrom(addr, addr.BitLen()), client) // which has no zone
+	return x.resolvePrefix(netip.PrefixFrom(addr, addr.BitLen()), client) // PrefixFrom drops the zone
 }
 
-// at returns what a client gets of the addresses in a canonical prefix for
-// which no entry has a longer one.
-func (x *Index) at(p netip.Prefix, client string) *record {
+// resolvePrefix returns the record that a client gets for the addresses in the
+// canonical prefix p, or nil. It ignores entries for prefixes longer than p.
+func (x *Index) resolvePrefix(p netip.Prefix, client string) *record {
 	hash := x.hashName(client)
-	all := x.unknown == UnknownAll
+	unknownAll := x.unknown == UnknownAll
 	if p.IsSingleIP() {
 		if s := x.address(p); s != nil {
-			if r, _ := s.view.pick(client, hash, all); r != nil {
+			if r, _ := s.view.pick(client, hash, unknownAll); r != nil {
 				return r
 			}
 		}
 	}
 	var longest *record
-	for _, bits := range x.lengthsOf(p).desc {
+	for _, bits := range x.lengthsOf(p).inUse {
 		if bits > p.Bits() {
 			continue
 		}
@@ -146,7 +146,7 @@ func (x *Index) at(p netip.Prefix, client string) *record {
 		if s == nil {
 			continue
 		}
-		r, own := s.view.pick(client, hash, all)
+		r, own := s.view.pick(client, hash, unknownAll)
 		if own {
 			return r
 		}
@@ -157,8 +157,8 @@ func (x *Index) at(p netip.Prefix, client string) *record {
 	return longest
 }
 
-// lengthsOf returns the lengths of the prefixes of p's family.
-func (x *Index) lengthsOf(p netip.Prefix) *lengths {
+// lengthsOf returns the prefix lengths in use for p's address family.
+func (x *Index) lengthsOf(p netip.Prefix) *keyLengths {
 	if p.Addr().Is4() {
 		return &x.prefixes[0]
 	}

@@ -1,6 +1,6 @@
 package visibility
 
-// Which visibility the entries of a namespace have.
+// This file compiles a Config and resolves the visibility of a namespace.
 
 import (
 	"cmp"
@@ -8,26 +8,27 @@ import (
 	"slices"
 )
 
-// A Resolver is a Config, compiled: immutable and safe for concurrent use.
+// A Resolver is a compiled Config. It is immutable and safe for concurrent use.
 // A nil or zero Resolver resolves every namespace to None and scopes every
 // entry to nobody.
 type Resolver struct {
-	valid      bool
-	configured bool
-	capped     bool // ApplyToSidecars
-	level      Level
-	exportTo   []string // of entries without; never nil in a valid Resolver
-	policies   []policy
-	pivots     map[string]*pivot
-	loose      []int32 // policies without a pivot, ascending
-	warnings   []Warning
+	valid           bool // false for the zero Resolver
+	configured      bool // false for Off
+	applyToSidecars bool
+	defaultLevel    Level
+	defaultExportTo []string // for entries without exportTo; never nil in a valid Resolver
+	policies        []policy
+	byLabelKey      map[string]*keyPolicies
+	unindexed       []int32 // policies that are not in byLabelKey, ascending
+	warnings        []Warning
 }
 
-// A policy is a Policy, compiled: the requirements of all of its rules.
+// A policy is a compiled Policy, with the requirements of all its rules in one
+// list.
 type policy struct {
-	level    Level
-	never    bool
-	requires []requirement
+	level        Level
+	neverMatches bool // one of its rules has no selector
+	requires     []requirement
 }
 
 // Compile validates and compiles c, which is not retained. A nil c is an error;
@@ -41,26 +42,26 @@ func Compile(c *Config) (*Resolver, error) {
 		return nil, errs
 	}
 	r := &Resolver{
-		valid:      true,
-		configured: true,
-		capped:     c.ApplyToSidecars,
-		level:      compileLevel(c.DefaultVisibility, "defaultVisibility", &errs),
-		exportTo:   slices.Clone(c.DefaultExportTo),
-		policies:   make([]policy, len(c.Policies)),
+		valid:           true,
+		configured:      true,
+		applyToSidecars: c.ApplyToSidecars,
+		defaultLevel:    compileLevel(c.DefaultVisibility, "defaultVisibility", &errs),
+		defaultExportTo: slices.Clone(c.DefaultExportTo),
+		policies:        make([]policy, len(c.Policies)),
 	}
 	for i := range c.Policies {
 		r.policies[i] = compilePolicy(&c.Policies[i], fmt.Sprintf("policies[%d]", i), &errs)
 	}
 	if c.DefaultExportTo == nil {
-		r.exportTo = []string{exportPublic}
+		r.defaultExportTo = []string{exportPublic}
 	}
-	for i, name := range r.exportTo {
+	for i, name := range r.defaultExportTo {
 		checkExportTo(name, fmt.Sprintf("defaultServiceExportTo[%d]", i), &errs)
 	}
 	if len(errs) > 0 {
 		return nil, errs
 	}
-	r.hang()
+	r.indexPolicies()
 	r.warnings = lint(c, r)
 	return r, nil
 }
@@ -70,13 +71,13 @@ func Compile(c *Config) (*Resolver, error) {
 // defaultExportTo comes from [ParseDefaultExportTo]. Nil means "*", a non-nil
 // empty slice means nobody, and invalid items match nobody.
 func Off(defaultExportTo ...string) *Resolver {
-	r := &Resolver{valid: true, level: Public, exportTo: []string{exportPublic}}
+	r := &Resolver{valid: true, defaultLevel: Public, defaultExportTo: []string{exportPublic}}
 	if defaultExportTo != nil {
 		var errs Errors
-		r.exportTo = slices.DeleteFunc(slices.Clone(defaultExportTo), func(name string) bool {
-			faults := len(errs)
+		r.defaultExportTo = slices.DeleteFunc(slices.Clone(defaultExportTo), func(name string) bool {
+			before := len(errs)
 			checkExportTo(name, "", &errs)
-			return len(errs) > faults
+			return len(errs) > before
 		})
 	}
 	return r
@@ -97,7 +98,7 @@ func compilePolicy(p *Policy, path string, errs *Errors) policy {
 	for i, rule := range p.MatchingRules {
 		at := fmt.Sprintf("%s.matchingRules[%d].namespaceSelector", path, i)
 		s := compileSelector(rule.NamespaceSelector, at, errs)
-		c.never = c.never || !s.ok
+		c.neverMatches = c.neverMatches || !s.canMatch
 		c.requires = append(c.requires, s.requires...)
 	}
 	return c
@@ -115,23 +116,24 @@ func (r *Resolver) Resolve(namespaceLabels map[string]string) (Level, int) {
 	if r == nil || !r.valid {
 		return None, -1
 	}
-	m := memo{labels: namespaceLabels}
-	best := r.first(r.loose, int32(len(r.policies)), &m)
-	if len(r.pivots) <= len(namespaceLabels) {
-		for key, at := range r.pivots {
+	cache := labelCache{labels: namespaceLabels}
+	best := r.firstMatch(r.unindexed, int32(len(r.policies)), &cache)
+	// Iterate over the smaller of the two maps.
+	if len(r.byLabelKey) <= len(namespaceLabels) {
+		for key, indexed := range r.byLabelKey {
 			if value, ok := namespaceLabels[key]; ok {
-				best = r.along(at, value, best, &m)
+				best = r.firstMatchForLabel(indexed, value, best, &cache)
 			}
 		}
 	} else {
 		for key, value := range namespaceLabels {
-			if at := r.pivots[key]; at != nil {
-				best = r.along(at, value, best, &m)
+			if indexed := r.byLabelKey[key]; indexed != nil {
+				best = r.firstMatchForLabel(indexed, value, best, &cache)
 			}
 		}
 	}
 	if int(best) == len(r.policies) {
-		return r.level, -1
+		return r.defaultLevel, -1
 	}
 	return r.policies[best].level, int(best)
 }

@@ -1,6 +1,6 @@
 package visibility
 
-// To which namespaces an entry is exported: exportTo, capped by the visibility.
+// This file combines an entry's exportTo with its visibility.
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// The values of exportTo that are no names of namespaces.
+// The special values of exportTo.
 const (
 	exportPublic = "*"
 	exportOwn    = "."
@@ -39,8 +39,8 @@ func (s Scope) Everyone() bool { return s.everyone }
 // none if it is nobody. The slice must not be changed.
 func (s Scope) Namespaces() []string { return s.names }
 
-// nobody reports whether no client is in the scope.
-func (s Scope) nobody() bool { return !s.everyone && len(s.names) == 0 }
+// isEmpty reports whether no client is in the scope.
+func (s Scope) isEmpty() bool { return !s.everyone && len(s.names) == 0 }
 
 // Equal reports whether both scopes are the same set.
 func (s Scope) Equal(t Scope) bool {
@@ -58,8 +58,8 @@ func (s Scope) String() string {
 	return strings.Join(s.names, ",")
 }
 
-// only returns the scope of one namespace.
-func only(namespace string) Scope {
+// namespaceScope returns the scope that contains only the given namespace.
+func namespaceScope(namespace string) Scope {
 	if namespace == "" {
 		return Scope{}
 	}
@@ -79,18 +79,20 @@ func (r *Resolver) Scope(l Level, owner string, exportTo []string) Scope {
 		return Scope{}
 	}
 	if len(exportTo) == 0 {
-		exportTo = r.exportTo
+		exportTo = r.defaultExportTo
 	}
 	declared := declaredScope(owner, exportTo)
-	if !r.capped || l == Public {
+	if !r.applyToSidecars || l == Public {
 		return declared
 	}
 	if l == Namespace && declared.Allows(owner) {
-		return only(owner)
+		return namespaceScope(owner)
 	}
 	return Scope{}
 }
 
+// declaredScope returns the scope that exportTo asks for, regardless of
+// visibility.
 func declaredScope(owner string, exportTo []string) Scope {
 	var names []string
 	for _, name := range exportTo {
@@ -106,7 +108,7 @@ func declaredScope(owner string, exportTo []string) Scope {
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	if len(names) > 0 && names[0] == "" { // no client is in a namespace without a name
+	if len(names) > 0 && names[0] == "" { // an empty item must not match the unknown client
 		names = names[1:]
 	}
 	return Scope{names: names}
@@ -151,7 +153,7 @@ func validateExportTo(owner string, exportTo []string, path string, errs *Errors
 	}
 }
 
-// checkExportTo judges one value of an exportTo.
+// checkExportTo validates one item of an exportTo list.
 func checkExportTo(name, path string, errs *Errors) {
 	switch {
 	case name == exportPublic, name == exportOwn, name == exportNobody:

@@ -1,6 +1,6 @@
 package visibility
 
-// Which sets of labels a Kubernetes label selector matches.
+// This file compiles and evaluates Kubernetes label selectors.
 
 import (
 	"fmt"
@@ -13,16 +13,16 @@ import (
 type Operator string
 
 const (
-	In           Operator = "In"           // the label is there and has one of the values
-	NotIn        Operator = "NotIn"        // the label is not there, or has none of the values
-	Exists       Operator = "Exists"       // the label is there
-	DoesNotExist Operator = "DoesNotExist" // the label is not there
+	In           Operator = "In"           // the label is present and has one of the values
+	NotIn        Operator = "NotIn"        // the label is absent, or has none of the values
+	Exists       Operator = "Exists"       // the label is present
+	DoesNotExist Operator = "DoesNotExist" // the label is absent
 )
 
 // A LabelSelector is a Kubernetes label selector: all of its requirements must
 // hold. An empty one matches everything, a nil one nothing.
 type LabelSelector struct {
-	// MatchLabels are labels that must be there with exactly these values.
+	// MatchLabels are labels that must be present with exactly these values.
 	MatchLabels map[string]string
 	// MatchExpressions are further requirements.
 	MatchExpressions []Requirement
@@ -36,10 +36,10 @@ type Requirement struct {
 	Values   []string
 }
 
-// A Selector is a LabelSelector, compiled: immutable and safe for concurrent
-// use. A nil or zero Selector matches nothing.
+// A Selector is a compiled LabelSelector. It is immutable and safe for
+// concurrent use. A nil or zero Selector matches nothing.
 type Selector struct {
-	ok       bool // it may match
+	canMatch bool // false if compiled from nil
 	requires []requirement
 }
 
@@ -57,7 +57,7 @@ func CompileSelector(s *LabelSelector) (*Selector, error) {
 // Matches reports whether the selector matches labels, which may be nil. It
 // does not allocate and looks up each required label once.
 func (s *Selector) Matches(labels map[string]string) bool {
-	if s == nil || !s.ok {
+	if s == nil || !s.canMatch {
 		return false
 	}
 	for i := range s.requires {
@@ -69,17 +69,18 @@ func (s *Selector) Matches(labels map[string]string) bool {
 	return true
 }
 
-// A requirement is a Requirement, compiled. An equality is an In of one value.
+// A requirement is a compiled Requirement. An item of MatchLabels becomes an In
+// with one value.
 type requirement struct {
-	key      string
-	operator Operator
-	value    string   // the one value
-	values   []string // several, sorted; nil if there is one or none
-	memo     uint8    // the place of key in a memo, from 1; 0: none
+	key       string
+	operator  Operator
+	value     string   // the value, if there is exactly one
+	values    []string // the sorted values if there are several, or nil
+	cacheSlot uint8    // 1 + the index of key in labelCache.values, or 0 if it is not cached
 }
 
-// matches reports whether r holds where its label has the value, or is not
-// there.
+// matches reports whether r holds, given the result of looking up its key in a
+// map of labels.
 func (r *requirement) matches(value string, ok bool) bool {
 	switch r.operator {
 	case In:
@@ -108,15 +109,15 @@ func (r *requirement) negative() bool {
 	return r.operator == NotIn || r.operator == DoesNotExist
 }
 
-// compileSelector adds the faults of s, which stands at path, to errs. It
-// returns a selector in any case.
+// compileSelector compiles s and adds its errors to errs, under path. It never
+// returns nil.
 func compileSelector(s *LabelSelector, path string, errs *Errors) *Selector {
 	if s == nil {
 		return new(Selector)
 	}
-	c := &Selector{ok: true}
+	c := &Selector{canMatch: true}
 	for _, key := range slices.Sorted(maps.Keys(s.MatchLabels)) {
-		at := join(path, fmt.Sprintf("matchLabels[%s]", quote(key)))
+		at := joinPath(path, fmt.Sprintf("matchLabels[%s]", quote(key)))
 		if err := checkLabelKey(key); err != nil {
 			errs.add(at, err)
 		}
@@ -127,7 +128,7 @@ func compileSelector(s *LabelSelector, path string, errs *Errors) *Selector {
 		c.requires = append(c.requires, requirement{key: key, operator: In, value: value})
 	}
 	for i, e := range s.MatchExpressions {
-		at := join(path, fmt.Sprintf("matchExpressions[%d]", i))
+		at := joinPath(path, fmt.Sprintf("matchExpressions[%d]", i))
 		c.requires = append(c.requires, compileRequirement(&e, at, errs))
 	}
 	return c
@@ -166,8 +167,8 @@ func compileRequirement(e *Requirement, path string, errs *Errors) requirement {
 	return r
 }
 
-// join appends a field to a path.
-func join(path, field string) string {
+// joinPath appends a field to a path.
+func joinPath(path, field string) string {
 	if path == "" {
 		return field
 	}

@@ -1,18 +1,18 @@
 package visibility
 
-// Which of the entries that have the same host or address each client gets.
+// This file precomputes which entry each client gets when several claim the
+// same host or address.
 
 import "net/netip"
 
-// A slot is the entries that have the same key. It is immutable.
+// A slot holds the records that claim one host or address. It is immutable.
 type slot struct {
 	view       view
-	dns        *view     // the view of those with an address; nil if that is all of them
-	candidates []*record // every one, hidden ones too, in the order of record.compare
+	dns        *view     // omits records without an address; nil if view serves DNS too
+	candidates []*record // all records, including hidden ones, in order of precedence
 }
 
-// A hostSlot is the slot of a name, or of a wildcard by what it stands before,
-// dot included.
+// A hostSlot is the slot for a host or wildcard. Its name comes from hostKey.
 type hostSlot struct {
 	name string
 	slot
@@ -24,12 +24,12 @@ type addressSlot struct {
 	slot
 }
 
-// A view says in advance what each client gets, so that a lookup costs the same
-// however many entries are hidden from it.
+// A view is the precomputed result of a lookup for every client, so that hidden
+// entries add no cost.
 type view struct {
-	canonical *record // for all whom no choice is for; nil: nothing
-	choices   choices // for those who get something else, or this one because it is theirs
-	any       *record // the first that anybody may see
+	canonical    *record     // the result for clients without an override; may be nil
+	overrides    overrideMap // clients that get another record, or one from their own namespace
+	firstVisible *record     // the first record that some client can see, for UnknownAll
 }
 
 // viewOf returns the view for LookupHost or for LookupDNS.
@@ -40,21 +40,23 @@ func (s *slot) viewOf(dns bool) *view {
 	return &s.view
 }
 
-// pick returns what a client gets, whose record is nil if that is nothing, and
-// whether that is because of the client's namespace. An unknown client gets the
-// canonical entry, and with all any other rather than nothing.
-func (v *view) pick(client string, hash uint64, all bool) (r *record, own bool) {
-	if c := v.choices.find(client, hash); c != nil {
+// pick returns the record for a client, or nil, and whether it was preferred
+// for being in the client's namespace. hash is the hash of client. If
+// unknownAll is set and there is no canonical record, the unknown client gets
+// v.firstVisible.
+func (v *view) pick(client string, hash uint64, unknownAll bool) (r *record, own bool) {
+	if c := v.overrides.find(client, hash); c != nil {
 		return c.record, c.own
 	}
-	if v.canonical == nil && all && client == "" {
-		return v.any, false
+	if v.canonical == nil && unknownAll && client == "" {
+		return v.firstVisible, false
 	}
 	return v.canonical, false
 }
 
-// newSlot makes the slot of the candidates, which must be in order. With
-// headless, entries without an address are an answer to DNS too.
+// newSlot returns the slot for candidates, which must be in order of
+// precedence. If headless is set, LookupDNS also finds entries without an
+// address.
 func (x *Index) newSlot(candidates []*record, headless bool) slot {
 	s := slot{candidates: candidates}
 	published := x.published(candidates)
@@ -75,9 +77,9 @@ func (x *Index) newSlot(candidates []*record, headless bool) slot {
 	return s
 }
 
-// published returns the candidates that a data plane is told of: those that
-// anybody may see and, as ambient has one service a host and namespace, there
-// only the first of each namespace.
+// published returns the candidates that are sent to the data plane, which are
+// those that some client can see. Ambient allows one service per host and
+// namespace, so it gets only the first from each namespace.
 func (x *Index) published(candidates []*record) []*record {
 	list := make([]*record, 0, len(candidates))
 	var seen map[string]bool
@@ -85,7 +87,7 @@ func (x *Index) published(candidates []*record) []*record {
 		seen = make(map[string]bool, len(candidates))
 	}
 	for _, r := range candidates {
-		if r.scope.nobody() || seen[r.Namespace] {
+		if r.scope.isEmpty() || seen[r.Namespace] {
 			continue
 		}
 		if seen != nil {
@@ -96,14 +98,14 @@ func (x *Index) published(candidates []*record) []*record {
 	return list
 }
 
-// newView says who gets which of the published candidates: the first of the
-// client's own namespace, else the first that it may see.
+// newView computes the view for the published records. Each client gets the
+// first visible one in its own namespace, or else the first that it can see.
 func (x *Index) newView(published []*record) view {
 	var v view
-	var served map[string]bool // namespaces in which a Service comes first, though it is not preferred
+	var hasService map[string]bool // on Gateway, namespaces whose public Service outranks their own entries
 	for _, r := range published {
-		if v.any == nil {
-			v.any = r
+		if v.firstVisible == nil {
+			v.firstVisible = r
 		}
 		if r.scope.everyone {
 			if v.canonical == nil {
@@ -112,15 +114,15 @@ func (x *Index) newView(published []*record) view {
 			if x.plane != Gateway {
 				v.prefer(r.Namespace, x.hashName(r.Namespace), r, true)
 			} else if r.Kind == Service {
-				if served == nil {
-					served = make(map[string]bool)
+				if hasService == nil {
+					hasService = make(map[string]bool)
 				}
-				served[r.Namespace] = true
+				hasService[r.Namespace] = true
 			}
 			continue
 		}
 		for _, client := range r.scope.names {
-			own := client == r.Namespace && (r.Kind == Service || !served[client])
+			own := client == r.Namespace && (r.Kind == Service || !hasService[client])
 			if own || v.canonical == nil {
 				v.prefer(client, x.hashName(client), r, own)
 			}
@@ -129,34 +131,35 @@ func (x *Index) newView(published []*record) view {
 	return v
 }
 
-// prefer notes that a client gets r unless an earlier choice is as good.
+// prefer sets a client's override to r. An earlier override stays, unless only
+// r is from the client's own namespace.
 func (v *view) prefer(client string, hash uint64, r *record, own bool) {
-	c := v.choices.find(client, hash)
+	c := v.overrides.find(client, hash)
 	switch {
 	case c == nil:
-		v.choices.add(choice{hash, r, client, own})
+		v.overrides.add(override{hash, r, client, own})
 	case own && !c.own:
 		c.record, c.own = r, true
 	}
 }
 
-// A choice is what one client gets.
-type choice struct {
-	hash   uint64 // of client
+// An override is the result of a lookup for one client namespace.
+type override struct {
+	hash   uint64 // hash of client
 	record *record
 	client string
-	own    bool // the record is preferred for being of the client's namespace
+	own    bool // record is preferred because it is in the client's namespace
 }
 
-// choices are choices by client. The usual one is at hand, and several are in a
-// hash table.
-type choices struct {
-	only choice
-	many []choice // a power of two, half of it empty
+// An overrideMap holds overrides by client. Most views have only one, which is
+// stored inline. Two or more go in a hash table with linear probing.
+type overrideMap struct {
+	only override
+	many []override // the length is a power of two; at most half full
 	len  int
 }
 
-func (s *choices) find(client string, hash uint64) *choice {
+func (s *overrideMap) find(client string, hash uint64) *override {
 	if s.many == nil {
 		if s.only.hash == hash && s.only.client == client && s.only.record != nil {
 			return &s.only
@@ -169,8 +172,8 @@ func (s *choices) find(client string, hash uint64) *choice {
 	return nil
 }
 
-// cell returns the cell of a client, or the empty one where it would be.
-func (s *choices) cell(client string, hash uint64) *choice {
+// cell returns the client's cell in s.many, or the empty cell where it belongs.
+func (s *overrideMap) cell(client string, hash uint64) *override {
 	for i := int(hash); ; i++ {
 		c := &s.many[i&(len(s.many)-1)]
 		if c.record == nil || c.hash == hash && c.client == client {
@@ -179,8 +182,8 @@ func (s *choices) cell(client string, hash uint64) *choice {
 	}
 }
 
-// add adds the choice of a client that has none.
-func (s *choices) add(c choice) {
+// add inserts c, whose client must not have an override yet.
+func (s *overrideMap) add(c override) {
 	s.len++
 	if s.len == 1 {
 		s.only = c
@@ -189,9 +192,9 @@ func (s *choices) add(c choice) {
 	if 2*s.len > len(s.many) {
 		old := s.many
 		if old == nil {
-			old = []choice{s.only}
+			old = []override{s.only}
 		}
-		s.many = make([]choice, max(4, 2*len(s.many)))
+		s.many = make([]override, max(4, 2*len(s.many)))
 		for _, c := range old {
 			if c.record != nil {
 				*s.cell(c.client, c.hash) = c
@@ -201,8 +204,8 @@ func (s *choices) add(c choice) {
 	*s.cell(c.client, c.hash) = c
 }
 
-// all goes through the choices in no order.
-func (s *choices) all(yield func(*choice) bool) {
+// all yields the overrides in unspecified order.
+func (s *overrideMap) all(yield func(*override) bool) {
 	if s.len == 1 {
 		yield(&s.only)
 		return

@@ -41,7 +41,7 @@ func TestViewsOfMixedNamespaces(t *testing.T) {
 				if e.Kind == "Service" {
 					r.Kind = Service
 				}
-				x.judge(r, &namespace{level: e.Visibility})
+				x.setVisibility(r, &namespace{level: e.Visibility})
 				candidates = append(candidates, r)
 			}
 			slices.SortFunc(candidates, (*record).compare)
@@ -63,13 +63,13 @@ func TestViewsOfMixedNamespaces(t *testing.T) {
 	}
 }
 
-// A set of choices is the same however many there are.
-func TestChoices(t *testing.T) {
+// An overrideMap behaves the same at every size.
+func TestOverrideMap(t *testing.T) {
 	for _, hash := range []func(int) uint64{
 		func(i int) uint64 { return uint64(i) * 0x9E3779B97F4A7C15 },
 		func(int) uint64 { return 0 },
 	} {
-		var s choices
+		var s overrideMap
 		name := func(i int) string { return "ns-" + string(rune('a'+i)) }
 		for n := range 20 {
 			for i := range 25 {
@@ -85,7 +85,7 @@ func TestChoices(t *testing.T) {
 				count++
 			}
 			require.Equal(t, n, count)
-			s.add(choice{hash(n), new(record), name(n), false})
+			s.add(override{hash(n), new(record), name(n), false})
 		}
 	}
 }

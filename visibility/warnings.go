@@ -1,6 +1,6 @@
 package visibility
 
-// What a configuration that compiles may not have been meant to say.
+// This file warns about configurations that are valid but probably unintended.
 
 import "fmt"
 
@@ -66,24 +66,24 @@ func (r *Resolver) Warnings() []Warning {
 	return r.warnings
 }
 
-// lint returns the warnings of c, of which r was compiled.
+// lint returns the warnings for c. r is its compiled form.
 func lint(c *Config, r *Resolver) []Warning {
 	var list []Warning
 	warn := func(code WarningCode, path, format string, args ...any) {
 		list = append(list, Warning{code, path, fmt.Sprintf(format, args...)})
 	}
-	end, level := r.end()
-	none := "" // where NONE is decided: by default, or else by the first policy
-	if r.level == None && end < 0 {
-		none = "defaultVisibility"
+	catchAll, fallback := r.catchAll()
+	nonePath := "" // path of a setting that yields NONE: the default, or else the first such policy
+	if r.defaultLevel == None && catchAll < 0 {
+		nonePath = "defaultVisibility"
 	}
-	redundant := r.redundant(level)
+	redundant := r.firstRedundant(fallback)
 	for i := range c.Policies {
 		path := fmt.Sprintf("policies[%d]", i)
 		p := &r.policies[i]
-		dead := end >= 0 && i > end
+		dead := catchAll >= 0 && i > catchAll
 		if dead {
-			warn(DeadPolicy, path, "the policy is unreachable, because policies[%d] matches everything: put it before that one", end)
+			warn(DeadPolicy, path, "the policy is unreachable, because policies[%d] matches everything: put it before that one", catchAll)
 		}
 		if c.Policies[i].Visibility == Unspecified {
 			warn(PolicyWithoutVisibility, path, "the policy has no visibility, which means PUBLIC: write it explicitly")
@@ -94,57 +94,58 @@ func lint(c *Config, r *Resolver) []Warning {
 					"the rule has no matcher, so its policy never matches: write a namespaceSelector, {} for every namespace")
 			}
 		}
-		if dead || p.never {
+		if dead || p.neverMatches {
 			continue
 		}
-		if none == "" && p.level == None {
-			none = path + ".visibility"
+		if nonePath == "" && p.level == None {
+			nonePath = path + ".visibility"
 		}
-		if p.level > level && p.negativeOnly() {
+		if p.level > fallback && p.negativeOnly() {
 			warn(NegativeOnlyGrant, path,
 				"the policy makes entries %v when a label is missing or different, which includes new namespaces: require a label to be present", p.level)
 		}
 		switch {
-		case i == end && p.level == r.level && i < len(r.policies)-1:
+		case i == catchAll && p.level == r.defaultLevel && i < len(r.policies)-1:
 			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it and the unreachable policies after it")
-		case i == end && p.level == r.level:
+		case i == catchAll && p.level == r.defaultLevel:
 			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it")
-		case i == end:
-		case i >= redundant && end >= 0:
-			warn(PolicyEqualsDefault, path, "the policy has the same result as policies[%d], which matches everything: remove it", end)
+		case i == catchAll:
+		case i >= redundant && catchAll >= 0:
+			warn(PolicyEqualsDefault, path, "the policy has the same result as policies[%d], which matches everything: remove it", catchAll)
 		case i >= redundant:
 			warn(PolicyEqualsDefault, path, "the policy has the same result as the default: remove it")
 		}
 	}
-	if none != "" && !r.capped {
-		warn(NoneReachesSidecars, none,
+	if nonePath != "" && !r.applyToSidecars {
+		warn(NoneReachesSidecars, nonePath,
 			"sidecars and gateways use only exportTo and still see these entries: write applyToSidecars: true to hide them there too")
 	}
 	return list
 }
 
-// end returns the first policy that matches everything and its level, which is
-// then the default of those before it; -1 and the default if there is none.
-func (r *Resolver) end() (int, Level) {
+// catchAll returns the index and level of the first policy that matches every
+// namespace, and so replaces the default. If there is none, it returns -1 and
+// the default level.
+func (r *Resolver) catchAll() (int, Level) {
 	for i := range r.policies {
-		if p := &r.policies[i]; !p.never && len(p.requires) == 0 {
+		if p := &r.policies[i]; !p.neverMatches && len(p.requires) == 0 {
 			return i, p.level
 		}
 	}
-	return -1, r.level
+	return -1, r.defaultLevel
 }
 
-// redundant returns the index from which on no policy that can decide has
-// another level than the given one, that of the default. One that equals it is
-// of use before one that does not.
-func (r *Resolver) redundant(level Level) int {
+// firstRedundant returns the index from which every reachable policy has the
+// fallback level, and so has no effect. An earlier policy with that level is
+// not redundant, because it may make an exception to a later one.
+func (r *Resolver) firstRedundant(fallback Level) int {
 	last := 0
 	for i := range r.policies {
 		p := &r.policies[i]
-		if p.never {
+		if p.neverMatches {
 			continue
 		}
-		if p.level != level {
+		if p.level != fallback {
 			last = i + 1
 		}
 		if len(p.requires) == 0 {
@@ -154,8 +155,8 @@ func (r *Resolver) redundant(level Level) int {
 	return last
 }
 
-// negativeOnly reports whether p asks for labels, and only that they be missing
-// or different.
+// negativeOnly reports whether p has requirements and all of them are NotIn or
+// DoesNotExist.
 func (p *policy) negativeOnly() bool {
 	for i := range p.requires {
 		if !p.requires[i].negative() {

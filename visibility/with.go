@@ -1,6 +1,6 @@
 package visibility
 
-// How an Index changes.
+// This file updates an Index incrementally.
 
 import (
 	"fmt"
@@ -35,9 +35,9 @@ func (x *Index) With(c Changes) (*Index, error) {
 		return NewIndex(nil, c.Namespaces, c.Set, nil)
 	}
 	y := *x
-	e := edit{Index: &y, gone: make(map[*record]bool)}
+	e := edit{Index: &y, removed: make(map[*record]bool)}
 	e.begin()
-	fresh := e.parse(c.Set)
+	added := e.parse(c.Set)
 	for _, ref := range c.Remove {
 		e.remove(ref)
 	}
@@ -47,22 +47,24 @@ func (x *Index) With(c Changes) (*Index, error) {
 	for name, labels := range c.Namespaces {
 		e.relabel(name, labels)
 	}
-	for _, r := range fresh {
-		y.judge(r, e.known(r.Namespace))
-		e.fresh = append(e.fresh, r)
+	for _, r := range added {
+		y.setVisibility(r, e.ensureNamespace(r.Namespace))
+		e.added = append(e.added, r)
 	}
 	e.apply(c.Namespaces)
 	return &y, e.errs.err()
 }
 
-// An edit makes one Index of another.
+// An edit is one call to With in progress. It collects the records to remove
+// and to add, and then applies them to a copy of the Index.
 type edit struct {
 	*Index
-	errs  Errors
-	gone  map[*record]bool
-	fresh []*record
+	errs    Errors
+	removed map[*record]bool
+	added   []*record
 }
 
+// begin replaces the tables shared with the old index by editable copies.
 func (e *edit) begin() {
 	e.namespaces = e.namespaces.edit()
 	e.entries = e.entries.edit()
@@ -74,7 +76,7 @@ func (e *edit) begin() {
 	}
 }
 
-// parse returns the entries without a fault.
+// parse returns the records for the valid entries, and collects the errors.
 func (e *edit) parse(entries []Entry) []*record {
 	list := make([]*record, 0, len(entries))
 	seen := make(map[Ref]int, len(entries))
@@ -99,14 +101,14 @@ func (e *edit) parse(entries []Entry) []*record {
 
 func (e *edit) remove(ref Ref) {
 	if r := e.record(ref); r != nil {
-		e.gone[r] = true
+		e.removed[r] = true
 	}
 }
 
-// relabel gives a namespace labels. If that changes the visibility of its
-// entries, they are replaced.
+// relabel sets the labels of a namespace. If that changes its level or deciding
+// policy, the records of its ServiceEntries are replaced.
 func (e *edit) relabel(name string, labels map[string]string) {
-	before := e.known(name)
+	before := e.ensureNamespace(name)
 	after := &namespace{name: name, labels: maps.Clone(labels), records: before.records}
 	after.level, after.policy = e.resolver.Resolve(labels)
 	e.namespaces.replace(e.hashName(name), before, after)
@@ -114,18 +116,19 @@ func (e *edit) relabel(name string, labels map[string]string) {
 		return
 	}
 	for r := range before.records.all {
-		if r.Kind == Service || e.gone[r] {
+		if r.Kind == Service || e.removed[r] {
 			continue
 		}
 		replacement := *r
-		e.judge(&replacement, after)
-		e.gone[r] = true
-		e.fresh = append(e.fresh, &replacement)
+		e.setVisibility(&replacement, after)
+		e.removed[r] = true
+		e.added = append(e.added, &replacement)
 	}
 }
 
-// known returns a namespace, which is made if it is not known.
-func (e *edit) known(name string) *namespace {
+// ensureNamespace returns the named namespace, creating it without labels if
+// necessary.
+func (e *edit) ensureNamespace(name string) *namespace {
 	ns := e.namespace(name)
 	if ns == nil {
 		ns = &namespace{name: name, records: newTable[record]()}
@@ -135,24 +138,25 @@ func (e *edit) known(name string) *namespace {
 	return ns
 }
 
-// apply takes out what is gone and puts in what is fresh.
+// apply writes e.removed and e.added to the tables, rebuilds the slots that
+// they affect, and drops namespaces that have neither labels nor entries.
 func (e *edit) apply(relabelled map[string]map[string]string) {
 	hosts := make(map[string][]*record)
 	addresses := make(map[netip.Prefix][]*record)
 	namespaces := make(map[string]*namespace)
-	for r := range e.gone {
+	for r := range e.removed {
 		hash := e.hashRef(r.Ref)
 		e.entries.replace(hash, r, nil)
 		e.editNamespace(namespaces, r.Namespace).records.replace(hash, r, nil)
-		touch(hosts, r.hosts...)
-		touch(addresses, r.addresses...)
+		markDirty(hosts, r.hosts...)
+		markDirty(addresses, r.addresses...)
 	}
-	for _, r := range e.fresh {
+	for _, r := range e.added {
 		hash := e.hashRef(r.Ref)
 		e.entries.replace(hash, nil, r)
 		e.editNamespace(namespaces, r.Namespace).records.replace(hash, nil, r)
-		touchWith(hosts, r, r.hosts...)
-		touchWith(addresses, r, r.addresses...)
+		addPending(hosts, r, r.hosts...)
+		addPending(addresses, r, r.addresses...)
 	}
 	for name, labels := range relabelled {
 		if labels == nil {
@@ -164,19 +168,20 @@ func (e *edit) apply(relabelled map[string]map[string]string) {
 			e.namespaces.replace(e.hashName(name), ns, nil)
 		}
 	}
-	for key, fresh := range hosts {
-		e.applyHost(key, fresh)
+	for key, added := range hosts {
+		e.rebuildHostSlot(key, added)
 	}
-	for key, fresh := range addresses {
-		e.applyAddress(key, fresh)
+	for key, added := range addresses {
+		e.rebuildAddressSlot(key, added)
 	}
-	e.wildcards.done()
+	e.wildcards.finish()
 	for i := range e.prefixes {
-		e.prefixes[i].done()
+		e.prefixes[i].finish()
 	}
 }
 
-func touch[K comparable](m map[K][]*record, keys ...K) {
+// markDirty adds keys to m, which maps each slot to rebuild to its new records.
+func markDirty[K comparable](m map[K][]*record, keys ...K) {
 	for _, key := range keys {
 		if _, ok := m[key]; !ok {
 			m[key] = nil
@@ -184,32 +189,34 @@ func touch[K comparable](m map[K][]*record, keys ...K) {
 	}
 }
 
-func touchWith[K comparable](m map[K][]*record, r *record, keys ...K) {
+// addPending is like markDirty, and also lists r as new under each key.
+func addPending[K comparable](m map[K][]*record, r *record, keys ...K) {
 	for _, key := range keys {
 		m[key] = append(m[key], r)
 	}
 }
 
-// merge returns, in order, the records of before that are not gone and the
-// fresh ones.
-func (e *edit) merge(before, fresh []*record) []*record {
-	list := make([]*record, 0, len(before)+len(fresh))
+// merge returns the records of before that were not removed, together with
+// added, in order of precedence.
+func (e *edit) merge(before, added []*record) []*record {
+	list := make([]*record, 0, len(before)+len(added))
 	for _, r := range before {
-		if !e.gone[r] {
+		if !e.removed[r] {
 			list = append(list, r)
 		}
 	}
-	list = append(list, fresh...)
+	list = append(list, added...)
 	slices.SortFunc(list, (*record).compare)
 	return list
 }
 
-// editNamespace returns the copy of a namespace that this edit changes.
+// editNamespace returns an editable copy of a namespace. It makes the copy on
+// first use and keeps it in edited.
 func (e *edit) editNamespace(edited map[string]*namespace, name string) *namespace {
 	if ns := edited[name]; ns != nil {
 		return ns
 	}
-	before := e.known(name)
+	before := e.ensureNamespace(name)
 	after := *before
 	after.records = before.records.edit()
 	e.namespaces.replace(e.hashName(name), before, &after)
@@ -217,36 +224,36 @@ func (e *edit) editNamespace(edited map[string]*namespace, name string) *namespa
 	return &after
 }
 
-func (e *edit) applyHost(key string, fresh []*record) {
+func (e *edit) rebuildHostSlot(key string, added []*record) {
 	before := e.host(key)
 	var candidates []*record
 	if before != nil {
 		candidates = before.candidates
 	}
-	candidates = e.merge(candidates, fresh)
+	candidates = e.merge(candidates, added)
 	var after *hostSlot
 	if len(candidates) > 0 {
-		after = &hostSlot{key, e.newSlot(candidates, strings.HasSuffix(key, e.cluster))}
+		after = &hostSlot{key, e.newSlot(candidates, strings.HasSuffix(key, e.serviceSuffix))}
 	}
 	e.hosts.replace(e.hashName(key), before, after)
 	if strings.HasPrefix(key, ".") {
-		e.wildcards.replace(len(key), before != nil, after != nil)
+		e.wildcards.update(len(key), before != nil, after != nil)
 	}
 }
 
-func (e *edit) applyAddress(key netip.Prefix, fresh []*record) {
+func (e *edit) rebuildAddressSlot(key netip.Prefix, added []*record) {
 	before := e.address(key)
 	var candidates []*record
 	if before != nil {
 		candidates = before.candidates
 	}
-	candidates = e.merge(candidates, fresh)
+	candidates = e.merge(candidates, added)
 	var after *addressSlot
 	if len(candidates) > 0 {
 		after = &addressSlot{key, e.newSlot(candidates, true)}
 	}
 	e.addresses.replace(e.hashPrefix(key), before, after)
 	if !key.IsSingleIP() {
-		e.lengthsOf(key).replace(key.Bits(), before != nil, after != nil)
+		e.lengthsOf(key).update(key.Bits(), before != nil, after != nil)
 	}
 }

@@ -1,27 +1,28 @@
 package visibility
 
-// How a large set is changed without a copy of all of it, and without anybody
-// who holds the old one seeing it.
+// This file implements the copy-on-write hash table that lets Index.With share
+// most of its memory with the old index.
 
 import (
 	"math/bits"
 	"slices"
 )
 
-// A table is a hash table of pointers to values that know their own keys. It
-// consists of many small ones, the shards, of which an edit copies those that
-// it changes. A table is immutable except to the edit that made it.
+// A table is a hash table of values that contain their own keys, so it stores
+// only hashes and pointers. It is divided into small shards, and an edit copies
+// only the shards that it changes. After that edit the table is immutable.
 //
-// A lookup reads a shard, a cell and the value, and no map could do with less
-// of the memory that is not in a cache.
+// A lookup usually touches three places in memory: a shard, a cell and the
+// value.
 type table[V any] struct {
-	shards []shard[V] // a power of two, chosen by the upper bits of a hash
-	owned  []bool     // those that this edit has copied
+	shards []shard[V] // indexed by the high bits of a hash; the length is a power of two
+	owned  []bool     // shards that are not shared with an older table
 	len    int
 }
 
+// A shard is a hash table with linear probing, at most three quarters full.
 type shard[V any] struct {
-	cells []cell[V] // a power of two, chosen by the lower bits; then the next ones in turn
+	cells []cell[V] // indexed by the low bits of a hash; the length is a power of two
 	used  int
 }
 
@@ -32,8 +33,8 @@ type cell[V any] struct {
 }
 
 const (
-	perShard = 64 // values on average at most, which is what an edit of one copies
-	minCells = 8
+	maxShardLoad = 64 // limit on the average number of values in a shard
+	minCells     = 8
 )
 
 func newTable[V any]() *table[V] {
@@ -45,25 +46,27 @@ func (t *table[V]) edit() *table[V] {
 	return &table[V]{slices.Clone(t.shards), make([]bool, len(t.shards)), t.len}
 }
 
-// first returns a value with this hash, nil if there is none. Whether it has
-// the right key is for the caller to see, and to ask for the next.
+// first returns the first value with the given hash, or nil, and its position.
+// The caller must compare the key, and call next if it differs.
 func (t *table[V]) first(hash uint64) (v *V, at int) {
-	return t.shard(hash).from(hash, int(hash))
+	return t.shard(hash).scan(hash, int(hash))
 }
 
-// next returns the value with this hash behind the one at at.
+// next continues the search of first after position at.
 func (t *table[V]) next(hash uint64, at int) (v *V, next int) {
-	return t.shard(hash).from(hash, at+1)
+	return t.shard(hash).scan(hash, at+1)
 }
 
-func (t *table[V]) index(hash uint64) int {
+func (t *table[V]) shardIndex(hash uint64) int {
 	return int(hash >> 1 >> (63 - bits.TrailingZeros(uint(len(t.shards)))))
 }
 
-func (t *table[V]) shard(hash uint64) *shard[V] { return &t.shards[t.index(hash)] }
+func (t *table[V]) shard(hash uint64) *shard[V] { return &t.shards[t.shardIndex(hash)] }
 
-func (s *shard[V]) from(hash uint64, at int) (*V, int) {
-	if len(s.cells) == 0 { // the one shard of a table to which nothing was added
+// scan returns the first value with the given hash at or after position at, or
+// nil if it reaches an empty cell.
+func (s *shard[V]) scan(hash uint64, at int) (*V, int) {
+	if len(s.cells) == 0 { // a new table has no cells yet
 		return nil, 0
 	}
 	for mask := len(s.cells) - 1; ; at++ {
@@ -74,10 +77,10 @@ func (s *shard[V]) from(hash uint64, at int) (*V, int) {
 	}
 }
 
-// replace puts after in the place of before, both of the same key and hash.
-// Without before it is added, and without after removed; one of them is there.
+// replace replaces before with after, which must have the same key. A nil
+// before inserts, and a nil after deletes. They must not both be nil.
 func (t *table[V]) replace(hash uint64, before, after *V) {
-	i := t.index(hash)
+	i := t.shardIndex(hash)
 	s := &t.shards[i]
 	if !t.owned[i] {
 		s.cells = slices.Clone(s.cells)
@@ -89,7 +92,7 @@ func (t *table[V]) replace(hash uint64, before, after *V) {
 		}
 		s.add(hash, after)
 		t.len++
-		if t.len > perShard*len(t.shards) {
+		if t.len > maxShardLoad*len(t.shards) {
 			t.split()
 		}
 		return
@@ -101,7 +104,7 @@ func (t *table[V]) replace(hash uint64, before, after *V) {
 	}
 	s.cells[at&mask].value = after
 	if after == nil {
-		s.resize(len(s.cells)) // which closes the gap
+		s.resize(len(s.cells)) // rehash, or the empty cell would cut later searches short
 		t.len--
 	}
 }
@@ -116,7 +119,7 @@ func (s *shard[V]) add(hash uint64, v *V) {
 	s.used++
 }
 
-// resize gives the shard n cells.
+// resize rehashes the shard into n cells.
 func (s *shard[V]) resize(n int) {
 	old := s.cells
 	s.cells, s.used = make([]cell[V], n), 0
@@ -133,7 +136,7 @@ func (t *table[V]) split() {
 	t.shards = make([]shard[V], 2*len(old))
 	t.owned = make([]bool, len(t.shards))
 	for i := range t.shards {
-		t.shards[i].cells = make([]cell[V], 2*perShard)
+		t.shards[i].cells = make([]cell[V], 2*maxShardLoad)
 		t.owned[i] = true
 	}
 	for i := range old {
@@ -150,7 +153,7 @@ func (t *table[V]) split() {
 	}
 }
 
-// all goes through the values in no order.
+// all yields the values in unspecified order.
 func (t *table[V]) all(yield func(*V) bool) {
 	for i := range t.shards {
 		for _, c := range t.shards[i].cells {

@@ -1,6 +1,6 @@
 package visibility
 
-// How values are found in the tables of an Index by their keys.
+// This file hashes keys and finds them in the tables of an Index.
 
 import (
 	"hash/maphash"
@@ -15,7 +15,7 @@ func (x *Index) hashRef(ref Ref) uint64 {
 	return bits.RotateLeft64(x.hashName(ref.Namespace), 1) + x.hashName(ref.Name) + uint64(ref.Kind)
 }
 
-// record returns an entry, nil if it is not known.
+// record returns the record for ref, or nil.
 func (x *Index) record(ref Ref) *record {
 	if x == nil || x.entries == nil {
 		return nil
@@ -28,7 +28,7 @@ func (x *Index) record(ref Ref) *record {
 	return r
 }
 
-// namespace returns a namespace, nil if it is not known.
+// namespace returns the namespace with the given name, or nil.
 func (x *Index) namespace(name string) *namespace {
 	hash := x.hashName(name)
 	ns, at := x.namespaces.first(hash)
@@ -38,8 +38,7 @@ func (x *Index) namespace(name string) *namespace {
 	return ns
 }
 
-// host returns the slot of a name, nil if there is none. Its hash is that of
-// the name.
+// host returns the slot for a host key, or nil.
 func (x *Index) host(name string) *hostSlot {
 	hash := x.hashName(name)
 	s, at := x.hosts.first(hash)
@@ -49,7 +48,7 @@ func (x *Index) host(name string) *hostSlot {
 	return s
 }
 
-// hostBytes is host, for a name of which no string is made.
+// hostBytes is like host, but avoids allocating a string.
 func (x *Index) hostBytes(name []byte) *hostSlot {
 	hash := maphash.Bytes(x.seed, name)
 	s, at := x.hosts.first(hash)
@@ -59,8 +58,8 @@ func (x *Index) hostBytes(name []byte) *hostSlot {
 	return s
 }
 
-// hashPrefix hashes bytes, because maphash.Comparable allocates for a value that
-// has a pointer in it.
+// hashPrefix hashes the bytes of p. maphash.Comparable would allocate, because
+// a netip.Prefix contains a pointer.
 func (x *Index) hashPrefix(p netip.Prefix) uint64 {
 	var key [17]byte
 	addr := p.Addr().As16()
@@ -69,7 +68,7 @@ func (x *Index) hashPrefix(p netip.Prefix) uint64 {
 	return maphash.Bytes(x.seed, key[:])
 }
 
-// address returns the slot of a canonical prefix, nil if there is none.
+// address returns the slot for a canonical prefix, or nil.
 func (x *Index) address(p netip.Prefix) *addressSlot {
 	hash := x.hashPrefix(p)
 	s, at := x.addresses.first(hash)
@@ -79,29 +78,30 @@ func (x *Index) address(p netip.Prefix) *addressSlot {
 	return s
 }
 
-// lengths counts the keys of each length, so that a search for a shorter and
-// shorter key asks only where there is one.
-type lengths struct {
+// keyLengths counts the keys of each length, so that a longest-match search can
+// skip the lengths that no key has.
+type keyLengths struct {
 	count []int
-	desc  []int // the lengths that are there, longest first
+	inUse []int // the lengths with a positive count, longest first
 }
 
-func newLengths(most int) lengths { return lengths{count: make([]int, most+1)} }
+func newKeyLengths(limit int) keyLengths { return keyLengths{count: make([]int, limit+1)} }
 
-func (l *lengths) edit() lengths { return lengths{slices.Clone(l.count), nil} }
+// edit returns a copy to modify. Call finish on it before using it for lookups.
+func (l *keyLengths) edit() keyLengths { return keyLengths{slices.Clone(l.count), nil} }
 
-// done makes desc after an edit.
-func (l *lengths) done() {
+// finish computes l.inUse after an edit.
+func (l *keyLengths) finish() {
 	for n, count := range slices.Backward(l.count) {
 		if count > 0 {
-			l.desc = append(l.desc, n)
+			l.inUse = append(l.inUse, n)
 		}
 	}
 }
 
-// replace counts a key of length n that was there before, is there after, or
-// both.
-func (l *lengths) replace(n int, before, after bool) {
+// update adjusts the count for a key of length n, given whether the key exists
+// before and after an edit.
+func (l *keyLengths) update(n int, before, after bool) {
 	switch {
 	case after && !before:
 		l.count[n]++
@@ -110,4 +110,4 @@ func (l *lengths) replace(n int, before, after bool) {
 	}
 }
 
-func (l *lengths) has(n int) bool { return n < len(l.count) && l.count[n] > 0 }
+func (l *keyLengths) has(n int) bool { return n < len(l.count) && l.count[n] > 0 }

@@ -104,22 +104,22 @@ func TestTableSharesShards(t *testing.T) {
 		}
 	}
 	require.Equal(t, 1, copied)
-	require.LessOrEqual(t, len(before.shards)*perShard/2, 10_000)
+	require.LessOrEqual(t, len(before.shards)*maxShardLoad/2, 10_000)
 }
 
-func TestLengths(t *testing.T) {
-	l := newLengths(32)
-	l.replace(8, false, true)
-	l.replace(24, false, true)
-	l.replace(24, false, true)
-	l.done()
-	require.Equal(t, []int{24, 8}, l.desc)
+func TestKeyLengths(t *testing.T) {
+	l := newKeyLengths(32)
+	l.update(8, false, true)
+	l.update(24, false, true)
+	l.update(24, false, true)
+	l.finish()
+	require.Equal(t, []int{24, 8}, l.inUse)
 	m := l.edit()
-	m.replace(24, true, false)
-	m.replace(8, true, false)
-	m.replace(32, true, true)
-	m.done()
-	require.Equal(t, []int{24}, m.desc)
+	m.update(24, true, false)
+	m.update(8, true, false)
+	m.update(32, true, true)
+	m.finish()
+	require.Equal(t, []int{24}, m.inUse)
 	require.False(t, m.has(8))
 	require.False(t, m.has(33))
 	require.True(t, l.has(8))
