@@ -40,33 +40,33 @@ const (
 // parameter or a number.
 var opInfo = [numOps]struct {
 	name    string
-	aims    Changes
+	touches Changes
 	params  []string
 	list    bool
 	numeric bool
 }{
 	0:                    {name: "Action{}"},
-	OpSetHost:            {name: "SetHost", aims: HostChanged, params: []string{"host"}},
-	OpSetHostname:        {name: "SetHostname", aims: HostChanged, params: []string{"hostname"}},
-	OpSetPort:            {name: "SetPort", aims: HostChanged, params: []string{"port"}},
-	OpHostFromPathPrefix: {name: "HostFromPathPrefix", aims: HostChanged | PathChanged},
-	OpReplaceHostSuffix:  {name: "ReplaceHostSuffix", aims: HostChanged, params: []string{"old", "new"}},
-	OpSetPath:            {name: "SetPath", aims: PathChanged, params: []string{"path"}},
-	OpAddPathPrefix:      {name: "AddPathPrefix", aims: PathChanged, params: []string{"prefix"}},
-	OpTrimPathPrefix:     {name: "TrimPathPrefix", aims: PathChanged, params: []string{"prefix"}, list: true},
-	OpStripPathSegments:  {name: "StripPathSegments", aims: PathChanged, params: []string{"n"}, numeric: true},
-	OpReplacePathPrefix:  {name: "ReplacePathPrefix", aims: PathChanged, params: []string{"match", "with"}},
-	OpTrimPathText:       {name: "TrimPathText", aims: PathChanged, params: []string{"prefix"}, list: true},
-	OpReplacePathText:    {name: "ReplacePathText", aims: PathChanged, params: []string{"prefix", "with"}},
-	OpRewritePath:        {name: "RewritePath", aims: PathChanged, params: []string{"regex", "template"}},
-	OpReplacePathRegex:   {name: "ReplacePathRegex", aims: PathChanged, params: []string{"regex", "template"}},
-	OpAddQuery:           {name: "AddQuery", aims: QueryChanged, params: []string{"name", "value"}},
-	OpSetQuery:           {name: "SetQuery", aims: QueryChanged, params: []string{"name", "value"}},
-	OpDeleteQuery:        {name: "DeleteQuery", aims: QueryChanged, params: []string{"name"}, list: true},
-	OpRenameQuery:        {name: "RenameQuery", aims: QueryChanged, params: []string{"from", "to"}},
-	OpKeepQuery:          {name: "KeepQuery", aims: QueryChanged, params: []string{"name"}, list: true},
-	OpDropQuery:          {name: "DropQuery", aims: QueryChanged},
-	OpSetScheme:          {name: "SetScheme", aims: SchemeChanged, params: []string{"scheme"}},
+	OpSetHost:            {name: "SetHost", touches: HostChanged, params: []string{"host"}},
+	OpSetHostname:        {name: "SetHostname", touches: HostChanged, params: []string{"hostname"}},
+	OpSetPort:            {name: "SetPort", touches: HostChanged, params: []string{"port"}},
+	OpHostFromPathPrefix: {name: "HostFromPathPrefix", touches: HostChanged | PathChanged},
+	OpReplaceHostSuffix:  {name: "ReplaceHostSuffix", touches: HostChanged, params: []string{"old", "new"}},
+	OpSetPath:            {name: "SetPath", touches: PathChanged, params: []string{"path"}},
+	OpAddPathPrefix:      {name: "AddPathPrefix", touches: PathChanged, params: []string{"prefix"}},
+	OpTrimPathPrefix:     {name: "TrimPathPrefix", touches: PathChanged, params: []string{"prefix"}, list: true},
+	OpStripPathSegments:  {name: "StripPathSegments", touches: PathChanged, params: []string{"n"}, numeric: true},
+	OpReplacePathPrefix:  {name: "ReplacePathPrefix", touches: PathChanged, params: []string{"match", "with"}},
+	OpTrimPathText:       {name: "TrimPathText", touches: PathChanged, params: []string{"prefix"}, list: true},
+	OpReplacePathText:    {name: "ReplacePathText", touches: PathChanged, params: []string{"prefix", "with"}},
+	OpRewritePath:        {name: "RewritePath", touches: PathChanged, params: []string{"regex", "template"}},
+	OpReplacePathRegex:   {name: "ReplacePathRegex", touches: PathChanged, params: []string{"regex", "template"}},
+	OpAddQuery:           {name: "AddQuery", touches: QueryChanged, params: []string{"name", "value"}},
+	OpSetQuery:           {name: "SetQuery", touches: QueryChanged, params: []string{"name", "value"}},
+	OpDeleteQuery:        {name: "DeleteQuery", touches: QueryChanged, params: []string{"name"}, list: true},
+	OpRenameQuery:        {name: "RenameQuery", touches: QueryChanged, params: []string{"from", "to"}},
+	OpKeepQuery:          {name: "KeepQuery", touches: QueryChanged, params: []string{"name"}, list: true},
+	OpDropQuery:          {name: "DropQuery", touches: QueryChanged},
+	OpSetScheme:          {name: "SetScheme", touches: SchemeChanged, params: []string{"scheme"}},
 }
 
 // String returns the name of the constructor, such as "TrimPathPrefix";

@@ -179,7 +179,7 @@ func readName[T any](v jsonread.Value, parse func(string) (T, error)) (T, *jsonr
 // readCount reads the numeric argument of an action, which is kept as text.
 func readCount(v jsonread.Value) (string, *jsonread.Error) {
 	_, fault := readInt(v)
-	return v.Raw, cmp.Or(fault, errorAt(v.Offset, checkWhole(v.Raw)))
+	return v.Raw, cmp.Or(fault, errorAt(v.Offset, checkInteger(v.Raw)))
 }
 
 func readInt(v jsonread.Value) (int, *jsonread.Error) {
@@ -188,7 +188,7 @@ func readInt(v jsonread.Value) (int, *jsonread.Error) {
 	}
 	n, err := strconv.Atoi(v.Raw)
 	if err != nil {
-		return 0, errorAt(v.Offset, notWhole(v.Raw, err))
+		return 0, errorAt(v.Offset, integerError(v.Raw, err))
 	}
 	return n, nil
 }
@@ -204,7 +204,7 @@ func readInt(v jsonread.Value) (int, *jsonread.Error) {
 //
 // It fails for the zero Action and for arguments that are not valid UTF-8.
 func (a Action) MarshalJSON() ([]byte, error) {
-	if err := a.encodable(); err != nil {
+	if err := a.checkEncodable(); err != nil {
 		return nil, err
 	}
 	b := []byte(`{"` + a.op.jsonName() + `":`)

@@ -40,7 +40,7 @@ func NewAction(name string, args ...string) (Action, error) {
 		return Action{}, fmt.Errorf("rewrite: %w", err)
 	}
 	if opInfo[op].numeric {
-		if err := checkWhole(args[0]); err != nil {
+		if err := checkInteger(args[0]); err != nil {
 			return Action{}, fmt.Errorf("rewrite: %v: %w", op, err)
 		}
 	}
@@ -66,31 +66,31 @@ func makeAction(op Op, args []string) (Action, error) {
 	case info.list && len(args) == 0:
 		return Action{}, fmt.Errorf("%s takes one or more strings", info.name)
 	case !info.list && len(args) != len(info.params):
-		return Action{}, fmt.Errorf("%s takes %s, not %d arguments", info.name, countArgs(info.params), len(args))
+		return Action{}, fmt.Errorf("%s takes %s, not %d arguments", info.name, describeParams(info.params), len(args))
 	}
 	return newAction(op, args...), nil
 }
 
-// checkWhole returns what is wrong with s as the number of an action.
-func checkWhole(s string) error {
+// checkInteger returns what is wrong with s as the number of an action.
+func checkInteger(s string) error {
 	if s == "" {
 		return errors.New("write a whole number, without quotes")
 	}
 	if n, err := strconv.Atoi(s); err != nil || strconv.Itoa(n) != s {
-		return notWhole(s, err)
+		return integerError(s, err)
 	}
 	return nil
 }
 
-// notWhole is the error for s, of which strconv.Atoi has said err.
-func notWhole(s string, err error) error {
+// integerError is the error for s, of which strconv.Atoi has said err.
+func integerError(s string, err error) error {
 	if errors.Is(err, strconv.ErrRange) {
 		return fmt.Errorf("%s is out of range: write a number that an int can hold", quote(s))
 	}
 	return fmt.Errorf("write a whole number, not %s", quote(s))
 }
 
-func countArgs(params []string) string {
+func describeParams(params []string) string {
 	if len(params) == 0 {
 		return "no arguments"
 	}
@@ -100,13 +100,13 @@ func countArgs(params []string) string {
 // MarshalText implements encoding.TextMarshaler with the form of String. The
 // zero Action and arguments that are not UTF-8 are errors.
 func (a Action) MarshalText() ([]byte, error) {
-	if err := a.encodable(); err != nil {
+	if err := a.checkEncodable(); err != nil {
 		return nil, err
 	}
 	return []byte(a.String()), nil
 }
 
-func (a Action) encodable() error {
+func (a Action) checkEncodable() error {
 	if a.op == 0 || a.op >= numOps {
 		return errors.New("rewrite: the zero Action has no text form")
 	}
@@ -142,15 +142,15 @@ type textReader struct {
 	at int
 }
 
-func (r *textReader) space() {
+func (r *textReader) skipSpace() {
 	for r.at < len(r.s) && strings.IndexByte(" \t\r\n", r.s[r.at]) >= 0 {
 		r.at++
 	}
 }
 
-// eat takes the byte c, if it comes next.
-func (r *textReader) eat(c byte) bool {
-	r.space()
+// accept takes the byte c, if it comes next.
+func (r *textReader) accept(c byte) bool {
+	r.skipSpace()
 	if r.at < len(r.s) && r.s[r.at] == c {
 		r.at++
 		return true
@@ -159,7 +159,7 @@ func (r *textReader) eat(c byte) bool {
 }
 
 func (r *textReader) action() (Action, error) {
-	r.space()
+	r.skipSpace()
 	start := r.at
 	for r.at < len(r.s) && isLetter(r.s[r.at]) {
 		r.at++
@@ -170,12 +170,12 @@ func (r *textReader) action() (Action, error) {
 		r.at = start
 		return Action{}, unknownAction(name)
 	}
-	if !r.eat('(') {
+	if !r.accept('(') {
 		return Action{}, fmt.Errorf("write %s(…)", name)
 	}
 	var args []string
-	for !r.eat(')') {
-		if len(args) > 0 && !r.eat(',') {
+	for !r.accept(')') {
+		if len(args) > 0 && !r.accept(',') {
 			return Action{}, errors.New("write a comma or a closing parenthesis")
 		}
 		arg, err := r.arg(opInfo[op].numeric)
@@ -184,7 +184,7 @@ func (r *textReader) action() (Action, error) {
 		}
 		args = append(args, arg)
 	}
-	if r.space(); r.at < len(r.s) {
+	if r.skipSpace(); r.at < len(r.s) {
 		return Action{}, errors.New("unexpected text after the action")
 	}
 	action, err := makeAction(op, args)
@@ -196,14 +196,14 @@ func (r *textReader) action() (Action, error) {
 
 // arg reads a Go string literal or a whole number.
 func (r *textReader) arg(numeric bool) (string, error) {
-	r.space()
+	r.skipSpace()
 	if numeric {
 		end := r.at
 		for end < len(r.s) && (r.s[end] == '-' || '0' <= r.s[end] && r.s[end] <= '9') {
 			end++
 		}
 		n := r.s[r.at:end]
-		if err := checkWhole(n); err != nil {
+		if err := checkInteger(n); err != nil {
 			return "", err
 		}
 		r.at = end
@@ -217,7 +217,7 @@ func (r *textReader) arg(numeric bool) (string, error) {
 	if err != nil {
 		return "", errors.New("write a string in quotes")
 	}
-	if i := notUTF8(literal); i >= 0 || !utf8.ValidString(arg) {
+	if i := indexInvalidUTF8(literal); i >= 0 || !utf8.ValidString(arg) {
 		r.at += max(i, 0)
 		return "", errors.New("write UTF-8")
 	}
@@ -225,8 +225,8 @@ func (r *textReader) arg(numeric bool) (string, error) {
 	return arg, nil
 }
 
-// notUTF8 returns the offset of the first byte that is not UTF-8, or -1.
-func notUTF8(s string) int {
+// indexInvalidUTF8 returns the offset of the first byte that is not UTF-8, or -1.
+func indexInvalidUTF8(s string) int {
 	for i, c := range s {
 		if c == utf8.RuneError {
 			if _, size := utf8.DecodeRuneInString(s[i:]); size == 1 {

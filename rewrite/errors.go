@@ -102,8 +102,8 @@ func (l RuleErrors) sorted() RuleErrors {
 	return l
 }
 
-// mostQuoted is how many bytes of a value a message has.
-const mostQuoted = 64
+// maxQuoted is how many bytes of a value a message has.
+const maxQuoted = 64
 
 // quote quotes a value for a message and cuts long ones.
-func quote(s string) string { return quoted.Text(s, mostQuoted) }
+func quote(s string) string { return quoted.Text(s, maxQuoted) }

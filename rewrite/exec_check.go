@@ -27,8 +27,8 @@ func dropSlashes(text, path string) (string, string) {
 	return "/", trimmed
 }
 
-// doubleSlash2 is doubleSlash of text + path.
-func doubleSlash2(text, path string) bool {
+// joinedDoubleSlash is doubleSlash of text + path.
+func joinedDoubleSlash(text, path string) bool {
 	switch {
 	case len(text) > 1:
 		return text[1] == '/'
@@ -43,8 +43,8 @@ func doubleSlash2(text, path string) bool {
 // slashes dropped that it may not begin with. It looks for what the compiler
 // could not rule out: an escape cut in two, or more dot-segments than before.
 func (in *inst) verify(text, path, before string) (string, string, error) {
-	check := in.check
-	if !doubleSlash(before) && doubleSlash2(text, path) {
+	check := in.end.check
+	if !doubleSlash(before) && joinedDoubleSlash(text, path) {
 		if text, path = dropSlashes(text, path); text == "/" {
 			check = checkAll // what stood behind a backslash is a segment now
 		}
@@ -53,14 +53,14 @@ func (in *inst) verify(text, path, before string) (string, string, error) {
 	case noCheck:
 		return text, path, nil
 	case checkJoint:
-		if jointDot(text[max(len(text)-in.n, 0):], path) == escape.NoDot {
+		if jointDot(text[max(len(text)-int(in.end.jointLen), 0):], path) == escape.NoDot {
 			return text, path, nil
 		}
 	}
-	if !in.dotted && scanPath(path) == 0 {
+	if !in.end.dotInText && scanPath(path) == 0 {
 		return text, path, nil
 	}
-	if in.opaque && !legal(path) {
+	if in.end.opaque && !validEscapes(path) {
 		return "", "", ErrPath
 	}
 	i := strings.LastIndexByte(text, '/')
@@ -95,9 +95,9 @@ func jointDot(part, path string) escape.Dot {
 	return escape.DotSegment(part + path)
 }
 
-// legal reports whether path, which a regular expression may have cut and
+// validEscapes reports whether path, which a regular expression may have cut and
 // pasted, still has only whole escapes.
-func legal(path string) bool {
+func validEscapes(path string) bool {
 	for i := strings.IndexByte(path, '%'); i >= 0 && i < len(path); i++ {
 		if path[i] == '%' {
 			if _, ok := escape.Octet(path, i); !ok {

@@ -46,10 +46,10 @@ func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 		return nil, result, err
 	}
 	hook := &p.hooks[h.index()]
-	if hook.aims == 0 {
+	if hook.touches == 0 {
 		return nil, result, err
 	}
-	e := explainer{hook: hook, most: p.MaxLength(), input: u, url: u, pairs: splitQuery(u.RawQuery)}
+	e := explainer{hook: hook, limit: p.MaxLength(), input: u, url: u, pairs: splitQuery(u.RawQuery)}
 	e.run()
 	if err != nil {
 		e.refuse(err)
@@ -62,13 +62,13 @@ func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 // than the checked parameters and the regular expressions.
 type explainer struct {
 	hook  *hookProgram
-	most  int
+	limit int
 	input URL
 	url   URL
 	pairs []string // of the query
 	trace []Step
 
-	regexed bool // a regular expression has replaced the path
+	expanded bool // a regular expression has replaced the path
 }
 
 // refuse makes the last step the refusal that Apply gives: where there are two
@@ -89,7 +89,7 @@ func splitQuery(query string) []string {
 }
 
 func (e *explainer) run() {
-	if e.hook.aims&PathChanged != 0 && e.url.Path != "*" && !strings.HasPrefix(e.url.Path, "/") {
+	if e.hook.touches&PathChanged != 0 && e.url.Path != "*" && !strings.HasPrefix(e.url.Path, "/") {
 		e.trace = append(e.trace, Step{Rule: -1, Before: e.url, After: e.url, Code: StepRefused, Err: ErrPath})
 		return
 	}
@@ -101,7 +101,7 @@ func (e *explainer) run() {
 		switch {
 		case err != nil:
 			t.Code, t.Err, t.After = StepRefused, err, before
-		case e.input.Path == "*" && opInfo[s.action.op].aims&(PathChanged|QueryChanged) != 0:
+		case e.input.Path == "*" && opInfo[s.action.op].touches&(PathChanged|QueryChanged) != 0:
 			t.Code = StepSkipped
 		case e.url != before:
 			t.Code = StepChanged
@@ -114,7 +114,7 @@ func (e *explainer) run() {
 		}
 	}
 	before := e.url
-	err := e.guard()
+	err := e.checkResult()
 	switch {
 	case err != nil:
 		e.trace = append(e.trace, Step{Rule: -1, Before: before, After: before, Code: StepRefused, Err: err})
@@ -123,13 +123,13 @@ func (e *explainer) run() {
 	}
 }
 
-// guard checks the result as a whole.
-func (e *explainer) guard() error {
+// checkResult checks the result as a whole.
+func (e *explainer) checkResult() error {
 	path := e.url.Path
 	if path != e.input.Path && !doubleSlash(e.input.Path) && doubleSlash(path) {
 		path = "/" + strings.TrimLeft(path, `/\`)
 	}
-	if e.regexed && !legal(path) {
+	if e.expanded && !validEscapes(path) {
 		return ErrPath
 	}
 	one, two := escape.CountDots(path)
@@ -137,7 +137,7 @@ func (e *explainer) guard() error {
 	if path != e.input.Path && (one > mayOne || two > mayTwo) {
 		return ErrDotSegment
 	}
-	if path != e.input.Path && len(path) > e.most || e.url.RawQuery != e.input.RawQuery && len(e.url.RawQuery) > e.most {
+	if path != e.input.Path && len(path) > e.limit || e.url.RawQuery != e.input.RawQuery && len(e.url.RawQuery) > e.limit {
 		return ErrTooLong
 	}
 	e.url.Path = path
@@ -148,7 +148,7 @@ func (e *explainer) guard() error {
 // act on.
 func (e *explainer) step(s *step) (matched bool, err error) {
 	u := &e.url
-	if u.Path == "*" && opInfo[s.action.op].aims&(PathChanged|QueryChanged) != 0 {
+	if u.Path == "*" && opInfo[s.action.op].touches&(PathChanged|QueryChanged) != 0 {
 		return false, nil
 	}
 	switch s.op {
@@ -156,8 +156,8 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		u.Host = s.args[0]
 		return true, nil
 	case OpSetHostname, OpSetPort, OpReplaceHostSuffix:
-		in := inst{op: hostCode[s.op], text: s.args[0], more: s.args[len(s.args)-1]}
-		host, ok := in.setHost(u.Host, u.Scheme, nil)
+		in := authorityInst(s)
+		host, ok := in.editHost(u.Host, u.Scheme, nil)
 		if !ok {
 			return true, ErrHost
 		}
@@ -173,7 +173,7 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		if len(parts) < 3 {
 			return false, nil
 		}
-		if !hostAllowed(parts[1], e.hook.hosts) {
+		if !hostAllowed(parts[1], e.hook.allowedHosts) {
 			return true, ErrHost
 		}
 		u.Host, u.Path = parts[1], "/"+parts[2]
@@ -190,10 +190,10 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		if segments[count-1] == "" {
 			count--
 		}
-		if count < s.n {
+		if count < s.segments {
 			return false, nil
 		}
-		u.Path = "/" + strings.Join(segments[s.n:], "/")
+		u.Path = "/" + strings.Join(segments[s.segments:], "/")
 		return true, nil
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		return e.prefix(s), nil
@@ -208,8 +208,8 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 func (e *explainer) prefix(s *step) bool {
 	segment := s.op == OpTrimPathPrefix || s.op == OpReplacePathPrefix
 	for _, prefix := range s.match {
-		rest, ok := cutUnits(e.url.Path, prefix, s.fold)
-		if !ok || segment && rest != "" && rest[0] != '/' || s.exact == needsSlash && rest == "" {
+		rest, ok := cutOctets(e.url.Path, prefix, s.fold)
+		if !ok || segment && rest != "" && rest[0] != '/' || s.slash == needsSlash && rest == "" {
 			continue
 		}
 		with := ""
@@ -217,7 +217,7 @@ func (e *explainer) prefix(s *step) bool {
 			with = s.args[0]
 		}
 		switch {
-		case s.exact == putSlash:
+		case s.slash == putSlash:
 			with = "/"
 		case strings.HasSuffix(with, "/") && strings.HasPrefix(rest, "/"):
 			with = with[:len(with)-1]
@@ -231,13 +231,13 @@ func (e *explainer) prefix(s *step) bool {
 	return false
 }
 
-// cutUnits cuts a prefix off path, one character or escape after the other.
-func cutUnits(path, prefix string, fold bool) (rest string, ok bool) {
+// cutOctets cuts a prefix off path, one character or escape after the other.
+func cutOctets(path, prefix string, fold bool) (rest string, ok bool) {
 	for prefix != "" {
 		if path == "" {
 			return "", false
 		}
-		p, q := unit(path), unit(prefix)
+		p, q := firstOctet(path), firstOctet(prefix)
 		a, b := canonical(p), canonical(q)
 		if fold && len(a) == 1 && len(b) == 1 {
 			a, b = strings.ToLower(a), strings.ToLower(b)
@@ -250,8 +250,8 @@ func cutUnits(path, prefix string, fold bool) (rest string, ok bool) {
 	return path, true
 }
 
-// unit returns the escape or the byte that s begins with.
-func unit(s string) string {
+// firstOctet returns the escape or the byte that s begins with.
+func firstOctet(s string) string {
 	if _, ok := escape.Octet(s, 0); ok {
 		return s[:3]
 	}
@@ -259,17 +259,14 @@ func unit(s string) string {
 }
 
 func (e *explainer) regexp(s *step) (matched bool, err error) {
-	if s.re == nil {
-		return e.prefix(s), nil
-	}
-	out, query, ok, err := s.re.rewrite(e.url.Path, intermediate(e.most), nil)
+	out, query, ok, err := s.re.rewrite(e.url.Path, intermediateLimit(e.limit), nil)
 	if err != nil || !ok {
 		return false, err
 	}
-	e.url.Path, e.regexed = out, true
+	e.url.Path, e.expanded = out, true
 	if s.re.template.hasQuery {
 		own := e.pairs
-		if s.re.template.dropOwn {
+		if s.re.template.dropsQuery {
 			own = nil
 		}
 		e.pairs = append(splitQuery(query), own...)

@@ -14,19 +14,19 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A tail is what is known of the rest of the base.
-type tail uint8
+// A restKind is what is known of the rest of the base.
+type restKind uint8
 
 const (
-	noTail    tail = iota // there is none: the constant is the whole path
-	slashTail             // not empty, begins with a slash
-	wordTail              // not empty, begins otherwise
+	noRest         restKind = iota // there is none: the constant is the whole path
+	slashRest                      // not empty, begins with a slash
+	midSegmentRest                 // not empty, begins otherwise
 )
 
-// A form is what is known of the path between two actions.
-type form struct {
+// A pathForm is what is known of the path between two actions.
+type pathForm struct {
 	text string // constant
-	tail tail
+	rest restKind
 	// opaque: SetPath or a regular expression decided the path, so the base is
 	// not the path that Apply was given.
 	opaque bool
@@ -43,52 +43,52 @@ const (
 
 // A fuser compiles the steps of one hook.
 type fuser struct {
-	prog  *hookProgram
+	hook  *hookProgram
 	steps []step
 
-	memo map[place]int32
-	text int
-	over int // the step at which a bound was exceeded; negative: none
+	memo      map[position]int32
+	textBytes int
+	overflow  int // the step at which a bound was exceeded; negative: none
 }
 
-// A place is a point in the chain: before parameter arg of step, with a form.
-type place struct {
+// A position is a point in the chain: before parameter arg of step, with a form.
+type position struct {
 	step, arg int
-	form      form
+	form      pathForm
 }
 
 // emit appends an instruction for a step and returns its index.
 func (f *fuser) emit(in inst, step int) int32 {
-	if len(f.prog.code) >= maxCode {
-		f.exceed(step)
+	if len(f.hook.code) >= maxCode {
+		f.overflowAt(step)
 		return 0
 	}
-	f.prog.code = append(f.prog.code, in)
-	return int32(len(f.prog.code) - 1)
+	f.hook.code = append(f.hook.code, in)
+	return int32(len(f.hook.code) - 1)
 }
 
-func (f *fuser) exceed(step int) {
-	if f.over < 0 {
-		f.over = min(step, len(f.steps)-1)
+func (f *fuser) overflowAt(step int) {
+	if f.overflow < 0 {
+		f.overflow = min(step, len(f.steps)-1)
 	}
 }
 
-// from compiles the chain from p on and returns where that code begins. Steps
+// compileFrom compiles the chain from p on and returns where that code begins. Steps
 // that the form decides are passed in a loop: there may be any number of them.
-func (f *fuser) from(p place) int32 {
-	passed := make([]place, 0, 4) // that lead to the same code
+func (f *fuser) compileFrom(p position) int32 {
+	passed := make([]position, 0, 4) // that lead to the same code
 	for {
 		pc, known := f.memo[p]
 		if !known {
-			f.text += len(p.form.text)
-			if f.text > maxText {
-				f.exceed(p.step)
+			f.textBytes += len(p.form.text)
+			if f.textBytes > maxText {
+				f.overflowAt(p.step)
 			}
-			if f.over >= 0 {
+			if f.overflow >= 0 {
 				return 0
 			}
 			passed = append(passed, p)
-			if pc, p = f.compile(p); pc == noCode {
+			if pc, p = f.compileStep(p); pc == noCode {
 				continue
 			}
 		}
@@ -104,18 +104,18 @@ func (f *fuser) from(p place) int32 {
 // on.
 const noCode = -1
 
-// compile compiles the chain from p on, up to the first step that needs code.
-func (f *fuser) compile(p place) (pc int32, next place) {
+// compileStep compiles the chain from p on, up to the first step that needs code.
+func (f *fuser) compileStep(p position) (pc int32, next position) {
 	if p.step == len(f.steps) {
 		return f.emit(f.end(p.form), p.step), p
 	}
 	s := &f.steps[p.step]
-	next = place{step: p.step + 1, form: p.form}
+	next = position{step: p.step + 1, form: p.form}
 	switch s.op {
 	case OpSetHost, OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpSetScheme:
-		return f.then(inst{op: hostCode[s.op], text: s.args[0], more: s.args[len(s.args)-1]}, next), p
+		return f.emitThen(authorityInst(s), next), p
 	case OpSetPath:
-		next.form = form{text: s.args[0], opaque: true}
+		next.form = pathForm{text: s.args[0], opaque: true}
 	case OpAddPathPrefix:
 		next.form.text = s.args[0] + p.form.text
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
@@ -130,41 +130,41 @@ func (f *fuser) compile(p place) (pc int32, next place) {
 	return noCode, next // query actions, and nothing, too
 }
 
-// then emits an instruction that is always followed by next.
-func (f *fuser) then(in inst, next place) int32 {
+// emitThen emits an instruction that is always followed by next.
+func (f *fuser) emitThen(in inst, next position) int32 {
 	pc := f.emit(in, next.step-1)
-	to := f.from(next)
-	if f.over < 0 {
-		f.prog.code[pc].next = [4]int32{to, to, to, to}
+	to := f.compileFrom(next)
+	if f.overflow < 0 {
+		f.hook.code[pc].next = [numOutcomes]int32{to, to, to, to}
 	}
 	return pc
 }
 
 // branch emits an instruction and the chain behind each of its outcomes.
-func (f *fuser) branch(in inst, step int, to [4]place) int32 {
+func (f *fuser) branch(in inst, step int, to [numOutcomes]position) int32 {
 	pc := f.emit(in, step)
 	for i, p := range to {
-		at := f.from(p)
-		if f.over >= 0 {
+		at := f.compileFrom(p)
+		if f.overflow >= 0 {
 			return 0
 		}
-		f.prog.code[pc].next[i] = at
+		f.hook.code[pc].next[i] = at
 	}
 	return pc
 }
 
 // strip compiles StripPathSegments.
-func (f *fuser) strip(s *step, p place) (pc int32, next place) {
-	next = place{step: p.step + 1, form: p.form}
-	text, rest := p.form.text, p.form.tail
-	at, n := 0, s.n
+func (f *fuser) strip(s *step, p position) (pc int32, next position) {
+	next = position{step: p.step + 1, form: p.form}
+	text, rest := p.form.text, p.form.rest
+	at, n := 0, s.segments
 	for ; n > 0 && at < len(text); n-- {
-		if text[at:] == "/" && rest == noTail {
+		if text[at:] == "/" && rest == noRest {
 			return noCode, next // fewer segments
 		}
 		end := strings.IndexByte(text[at+1:], '/')
-		if end < 0 && rest == wordTail {
-			return f.stripTail(n, true, p, next), p
+		if end < 0 && rest == midSegmentRest {
+			return f.stripRest(n, p, next), p
 		}
 		if end < 0 {
 			at = len(text)
@@ -173,93 +173,94 @@ func (f *fuser) strip(s *step, p place) (pc int32, next place) {
 		}
 	}
 	if n > 0 {
-		if rest == noTail {
+		if rest == noRest {
 			return noCode, next
 		}
-		return f.stripTail(n, false, p, next), p
+		return f.stripRest(n, p, next), p
 	}
 	next.form.text = text[at:]
-	if next.form.text == "" && rest == noTail {
+	if next.form.text == "" && rest == noRest {
 		next.form.text = "/"
 	}
 	return noCode, next
 }
 
-// stripTail compiles the removal of n segments from the tail. word: the first
+// stripRest compiles the removal of n segments from the tail. word: the first
 // of them began in the constant.
-func (f *fuser) stripTail(n int, word bool, p, fewer place) int32 {
+func (f *fuser) stripRest(n int, p, fewer position) int32 {
 	empty, slash := fewer, fewer
-	empty.form = form{"/", noTail, p.form.opaque}
-	slash.form = form{"", slashTail, p.form.opaque}
-	return f.branch(inst{op: codeStrip, n: n, flag: word}, p.step,
-		[4]place{onNo: fewer, onEmpty: empty, onSlash: slash, onWord: fewer})
+	empty.form = pathForm{"/", noRest, p.form.opaque}
+	slash.form = pathForm{"", slashRest, p.form.opaque}
+	return f.branch(inst{op: codeStrip, rest: p.form.rest, segments: n}, p.step,
+		[numOutcomes]position{onMiss: fewer, onEmpty: empty, onSlash: slash, onMidSegment: fewer})
 }
 
 // hostFromPath compiles HostFromPathPrefix.
-func (f *fuser) hostFromPath(p place) (pc int32, next place) {
-	next = place{step: p.step + 1, form: p.form}
-	text, rest := p.form.text, p.form.tail
+func (f *fuser) hostFromPath(p position) (pc int32, next position) {
+	next = position{step: p.step + 1, form: p.form}
+	text, rest := p.form.text, p.form.rest
 	if text != "" {
 		host, end := text[1:], strings.IndexByte(text[1:], '/')
-		if end < 0 && rest == slashTail {
+		if end < 0 && rest == slashRest {
 			end = len(host)
 		}
 		if end >= 0 {
 			host = host[:end]
-			if !hostAllowed(host, f.prog.hosts) {
-				return f.emit(inst{op: codeFail}, p.step), p
+			if !hostAllowed(host, f.hook.allowedHosts) {
+				return f.emit(inst{op: codeRefuseHost}, p.step), p
 			}
 			next.form.text = text[1+end:]
-			return f.then(inst{op: codeSetHost, text: host}, next), p
+			return f.emitThen(inst{op: codeSetHost, text: host}, next), p
 		}
-		if rest == noTail {
+		if rest == noRest {
 			return noCode, next
 		}
 	}
 	found := next
-	found.form = form{"", slashTail, p.form.opaque}
-	in := inst{op: codeHost, flag: rest == wordTail}
+	found.form = pathForm{"", slashRest, p.form.opaque}
+	in := inst{op: codeHostFromPath, rest: rest}
 	if text != "" {
 		in.text = text[1:]
 	}
-	return f.branch(in, p.step, [4]place{onNo: next, onEmpty: next, onSlash: found, onWord: next}), p
+	return f.branch(in, p.step, [numOutcomes]position{onMiss: next, onEmpty: next, onSlash: found, onMidSegment: next}), p
 }
 
 // regexp compiles an action that package regexp has to run. What follows a
 // match begins anew, with its result as the base.
-func (f *fuser) regexp(s *step, p place) int32 {
-	next := place{step: p.step + 1, form: p.form}
+func (f *fuser) regexp(s *step, p position) int32 {
+	next := position{step: p.step + 1, form: p.form}
 	matched := next
-	matched.form = form{"", slashTail, true}
+	matched.form = pathForm{"", slashRest, true}
 	re := *s.re
+	re.step = p.step
 	for matched.step < len(f.steps) && f.steps[matched.step].op == OpAddPathPrefix {
 		re.lead = f.steps[matched.step].args[0] + re.lead
-		if f.text += len(re.lead); f.text > maxText {
-			f.exceed(matched.step)
+		if f.textBytes += len(re.lead); f.textBytes > maxText {
+			f.overflowAt(matched.step)
 			return 0
 		}
 		matched.step++
 	}
-	in := inst{op: codeRegex, text: p.form.text, flag: p.form.tail == noTail, n: p.step, re: &re}
-	return f.branch(in, p.step, [4]place{onNo: next, onEmpty: next, onSlash: matched, onWord: next})
+	in := inst{op: codeRegex, text: p.form.text, rest: p.form.rest, re: &re}
+	return f.branch(in, p.step, [numOutcomes]position{onMiss: next, onEmpty: next, onSlash: matched, onMidSegment: next})
 }
 
 // end returns the instruction that makes a path of a form.
-func (f *fuser) end(at form) inst {
-	in := inst{op: codeEnd, text: at.text, flag: at.tail == noTail, opaque: at.opaque}
+func (f *fuser) end(at pathForm) inst {
+	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{opaque: at.opaque}}
 	whole := at.text
-	if at.tail == wordTail {
+	if at.rest == midSegmentRest {
 		i := strings.LastIndexByte(at.text, '/')
 		whole = at.text[:max(i, 0)]
 		if part := at.text[i+1:]; part == "" || escape.DotSegment(part) != escape.NoDot {
-			in.n = len(part)
-			in.check = checkJoint
+			in.end.jointLen = uint8(len(part))
+			in.end.check = checkJoint
 		}
 	}
 	if one, two := escape.CountDots(whole); one+two > 0 {
-		in.dotted, in.check = true, checkAll
-	} else if at.opaque && at.tail != noTail {
-		in.check = checkAll
+		in.end.dotInText, in.end.check = true, checkAll
+	} else if at.opaque && at.rest != noRest {
+		in.end.check = checkAll
 	}
 	return in
 }

@@ -12,14 +12,14 @@ import (
 
 // compile fills in what the rules in hook.steps become. If that is too much it
 // returns the step at which it became so.
-func (hook *hookProgram) compile() (guilty *step, err error) {
+func (hook *hookProgram) compile() (offender *step, err error) {
 	regexps, added := 0, 0
 	for i := range hook.steps {
-		hook.aims |= opInfo[hook.steps[i].action.op].aims
+		hook.touches |= opInfo[hook.steps[i].action.op].touches
 		s := &hook.steps[i]
 		if s.re != nil {
 			if s.re.template.hasQuery {
-				hook.aims |= QueryChanged
+				hook.touches |= QueryChanged
 			}
 			if regexps++; regexps > maxRegexps {
 				return s, errTooManyRegexps
@@ -31,60 +31,60 @@ func (hook *hookProgram) compile() (guilty *step, err error) {
 			}
 		}
 	}
-	if hook.aims == 0 {
+	if hook.touches == 0 {
 		return nil, nil
 	}
 	hook.query = compileQuery(hook.steps)
 	hook.code = make([]inst, 0, 5) // enough for one prefix
 	steps := slices.Clone(hook.steps)
 	simplify(steps)
-	if !hook.liftHost(steps) {
-		hook.general = true
+	if !hook.hoistAuthority(steps) {
+		hook.needsMachine = true
 	}
 	first, at := hook.fuse(steps)
 	if at >= 0 {
 		return &hook.steps[at], errTooComplex
 	}
-	atStar := slices.DeleteFunc(append(steps[:0], hook.steps...), func(s step) bool {
-		return opInfo[s.action.op].aims&(PathChanged|QueryChanged) != 0
+	forAsterisk := slices.DeleteFunc(append(steps[:0], hook.steps...), func(s step) bool {
+		return opInfo[s.action.op].touches&(PathChanged|QueryChanged) != 0
 	})
-	simplify(atStar)
-	star, _ := hook.fuse(atStar)
-	hook.first, hook.star = &hook.code[first], &hook.code[star]
+	simplify(forAsterisk)
+	asterisk, _ := hook.fuse(forAsterisk)
+	hook.start, hook.asterisk = &hook.code[first], &hook.code[asterisk]
 	return nil, nil
 }
 
-// liftHost looks for a scheme and a host that do not depend on the request. It
+// hoistAuthority looks for a scheme and a host that do not depend on the request. It
 // takes the steps that set them out of the code, and reports whether what is
 // left are prefixes of the path and one pass over the query.
-func (hook *hookProgram) liftHost(steps []step) bool {
-	var lifted []*step
+func (hook *hookProgram) hoistAuthority(steps []step) bool {
+	var hoisted []*step
 	scheme, host := "", ""
 	for i := range steps {
 		s := &steps[i]
 		switch s.op {
 		case OpSetHost:
 			host = s.args[0]
-			lifted = append(lifted, s)
+			hoisted = append(hoisted, s)
 		case OpSetScheme:
 			scheme = s.args[0]
-			lifted = append(lifted, s)
+			hoisted = append(hoisted, s)
 		case OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex:
 			return false
 		}
 	}
-	for _, s := range lifted {
+	for _, s := range hoisted {
 		s.op = 0
 	}
-	hook.target = authority{scheme, host}
+	hook.authority = authority{scheme, host}
 	return true
 }
 
 // fuse compiles steps and returns where their code begins. If they exceed a
 // bound, over is the index of the step that does, else it is negative.
 func (hook *hookProgram) fuse(steps []step) (pc int32, over int) {
-	f := fuser{prog: hook, steps: steps, memo: map[place]int32{}, over: -1}
-	return f.from(place{form: form{tail: slashTail}}), f.over
+	f := fuser{hook: hook, steps: steps, memo: map[position]int32{}, overflow: -1}
+	return f.compileFrom(position{form: pathForm{rest: slashRest}}), f.overflow
 }
 
 // simplify makes steps do the same with less.

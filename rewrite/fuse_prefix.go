@@ -6,59 +6,48 @@ package rewrite
 import "strings"
 
 // prefix compiles the comparison with one prefix of s after the other.
-func (f *fuser) prefix(s *step, p place) (pc int32, next place) {
-	next = place{step: p.step + 1, form: p.form}
+func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
+	next = position{step: p.step + 1, form: p.form}
 	if p.arg == len(s.match) {
 		return noCode, next
 	}
-	other := place{step: p.step, arg: p.arg + 1, form: p.form} // if this one does not match
+	other := position{step: p.step, arg: p.arg + 1, form: p.form} // if this one does not match
 	segment := s.op == OpTrimPathPrefix || s.op == OpReplacePathPrefix
 	prefix, text := s.match[p.arg], p.form.text
 
 	n, left, ok := matchConst(text, prefix, s.fold)
 	switch {
-	case !ok, left != "" && p.form.tail == noTail:
+	case !ok, left != "" && p.form.rest == noRest:
 		return noCode, other
-	case left == "" && (n < len(text) || p.form.tail == noTail || prefix == ""):
-		// The constant decides.
-		rest := form{text[n:], p.form.tail, p.form.opaque}
-		if segment && !rest.onBoundary(s.exact == needsSlash) {
+	case left == "": // the constant contains the whole prefix
+		after := pathForm{text[n:], p.form.rest, p.form.opaque}
+		if segment && !after.onBoundary(s.slash == needsSlash) {
 			return noCode, other
 		}
-		next.form = s.replaced(rest)
-		return noCode, next
-	case left == "" && segment:
-		// The constant is the prefix, the tail begins with a slash or a word.
-		if p.form.tail == wordTail {
-			return noCode, other
-		}
-		next.form = s.replaced(form{"", p.form.tail, p.form.opaque})
-		return noCode, next
-	case left == "":
-		next.form = s.replaced(form{"", p.form.tail, p.form.opaque})
+		next.form = s.afterMatch(after)
 		return noCode, next
 	}
 
-	outcome := func(t tail) place {
+	outcome := func(t restKind) position {
 		next := next
-		next.form = s.replaced(form{"", t, p.form.opaque})
+		next.form = s.afterMatch(pathForm{"", t, p.form.opaque})
 		return next
 	}
-	in := inst{op: codeText, text: left, fold: s.fold}
-	to := [4]place{onNo: other, onEmpty: outcome(noTail), onSlash: outcome(slashTail), onWord: outcome(wordTail)}
+	in := inst{op: codeTextPrefix, rest: p.form.rest, text: left, prefix: prefixOperands{fold: s.fold}}
+	to := [numOutcomes]position{onMiss: other, onEmpty: outcome(noRest), onSlash: outcome(slashRest), onMidSegment: outcome(midSegmentRest)}
 	if segment {
-		in.op, to[onWord] = codeTrim, other
-		in.word, in.mask = shortWord(left, s.fold)
-		if s.exact == needsSlash {
-			in.flag, to[onEmpty] = true, other
+		in.op, to[onMidSegment] = codeSegmentPrefix, other
+		in.prefix.bits, in.prefix.mask = prefixBits(left, s.fold)
+		if s.slash == needsSlash {
+			in.prefix.needsSlash, to[onEmpty] = true, other
 		}
 	}
 	return f.branch(in, p.step, to), p
 }
 
-// shortWord returns what the first eight bytes of a path are, under a mask, if
+// prefixBits returns what the first eight bytes of a path are, under a mask, if
 // it begins with prefix and a slash. The mask is 0 if that takes more.
-func shortWord(prefix string, fold bool) (word, mask uint64) {
+func prefixBits(prefix string, fold bool) (bits, mask uint64) {
 	if len(prefix) > 7 || fold {
 		return 0, 0
 	}
@@ -69,36 +58,36 @@ func shortWord(prefix string, fold bool) (word, mask uint64) {
 }
 
 // onBoundary reports whether a prefix that ends before rest ends a segment.
-func (rest form) onBoundary(needsSlash bool) bool {
-	if rest.text != "" {
-		return rest.text[0] == '/'
+func (f pathForm) onBoundary(needsSlash bool) bool {
+	if f.text != "" {
+		return f.text[0] == '/'
 	}
-	return rest.tail == slashTail || rest.tail == noTail && !needsSlash
+	return f.rest == slashRest || f.rest == noRest && !needsSlash
 }
 
-// replaced returns the path after a prefix action whose prefix matched and
+// afterMatch returns the path after a prefix action whose prefix matched and
 // left rest.
-func (s *step) replaced(rest form) form {
+func (s *step) afterMatch(left pathForm) pathForm {
 	with := ""
 	if len(s.args) > 0 {
 		with = s.args[0]
 	}
-	empty := rest.text == "" && rest.tail == noTail
-	slash := rest.text == "" && rest.tail == slashTail || rest.text != "" && rest.text[0] == '/'
+	empty := left.text == "" && left.rest == noRest
+	slash := left.text == "" && left.rest == slashRest || left.text != "" && left.text[0] == '/'
 	switch {
 	case empty:
 		if with == "" {
 			with = "/"
 		}
-	case s.exact == putSlash:
+	case s.slash == putSlash:
 		with = "/"
 	case slash:
 		with = strings.TrimSuffix(with, "/")
 	case with == "":
 		with = "/"
 	}
-	rest.text = with + rest.text
-	return rest
+	left.text = with + left.text
+	return left
 }
 
 // matchConst compares the constant text with a canonical prefix. ok is false

@@ -8,7 +8,7 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// recognise reports whether a regular expression with its template is a prefix
+// reduceToPrefix reports whether a regular expression with its template is a prefix
 // rewrite in disguise, and if so gives s the op and the parameters of that.
 // With p a literal prefix, the idioms are
 //
@@ -22,7 +22,7 @@ import (
 // everything to the end. (?i) around letters compares without case. Each of
 // these covers the whole path with its only match, so it is the same for
 // RewritePath and ReplacePathRegex.
-func recognise(s *step, expr *regex.Expr, t template) bool {
+func reduceToPrefix(s *step, expr *regex.Expr, t template) bool {
 	shape, ok := expr.Shape()
 	if !ok || t.hasQuery || !shape.Anchored || shape.Rest == 0 || shape.Prefix == "/" || !regex.IsPlainPath(shape.Prefix) {
 		return false
@@ -41,9 +41,9 @@ func recognise(s *step, expr *regex.Expr, t template) bool {
 	case shape.Tail == regex.OptionalSlashTail:
 		s.op = OpTrimPathText
 	case slash:
-		s.op, s.exact = OpTrimPathPrefix, needsSlash
+		s.op, s.slash = OpTrimPathPrefix, needsSlash
 	default:
-		s.op, s.exact = OpTrimPathText, putSlash
+		s.op, s.slash = OpTrimPathText, putSlash
 	}
 	if shape.Fold {
 		prefix = strings.ToLower(prefix)

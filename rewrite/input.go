@@ -63,25 +63,25 @@ func (in *Input) Clean(u *URL, s *Scratch) error {
 	if in != nil {
 		policy = *in
 	}
-	most := policy.MaxLength
-	if most <= 0 {
-		most = defaultMaxLength
+	limit := policy.MaxLength
+	if limit <= 0 {
+		limit = defaultMaxLength
 	}
 	path, query := u.Path, u.RawQuery
-	if len(path) > most || len(query) > most {
+	if len(path) > limit || len(query) > limit {
 		return ErrTooLong
 	}
 	// Every check comes before the first write: u is unchanged on error.
 	bits := scanPath(path)
 	if bits != 0 || policy.MergeSlashes {
 		var err error
-		if path, err = policy.cleanPath(path, bits, most, s); err != nil {
+		if path, err = policy.cleanPath(path, bits, limit, s); err != nil {
 			return err
 		}
 	}
 	if !queryIsClean(query) {
 		var err error
-		if query, err = cleanQuery(query, most, s); err != nil {
+		if query, err = cleanQuery(query, limit, s); err != nil {
 			return err
 		}
 	}
@@ -93,7 +93,7 @@ func (in *Input) Clean(u *URL, s *Scratch) error {
 }
 
 // cleanPath returns the text that path becomes. bits is what scanPath found.
-func (in *Input) cleanPath(path string, bits uint8, most int, s *Scratch) (string, error) {
+func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (string, error) {
 	if path == "*" {
 		return path, nil
 	}
@@ -112,7 +112,7 @@ func (in *Input) cleanPath(path string, bits uint8, most int, s *Scratch) (strin
 			}
 		}
 	}
-	if len(path)+2*escapes > most {
+	if len(path)+2*escapes > limit {
 		return "", ErrTooLong
 	}
 	if in.Strict {
@@ -211,7 +211,7 @@ func resolveDots(b []byte) []byte {
 }
 
 // cleanQuery returns query with what may not stand in a query escaped.
-func cleanQuery(query string, most int, s *Scratch) (string, error) {
+func cleanQuery(query string, limit int, s *Scratch) (string, error) {
 	escapes := 0
 	for i := range len(query) {
 		switch c := query[i]; {
@@ -221,7 +221,7 @@ func cleanQuery(query string, most int, s *Scratch) (string, error) {
 			escapes++
 		}
 	}
-	if len(query)+2*escapes > most {
+	if len(query)+2*escapes > limit {
 		return "", ErrTooLong
 	}
 	if escapes == 0 {

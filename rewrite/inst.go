@@ -9,95 +9,139 @@ import (
 	"strings"
 )
 
-// An opcode says what an inst does. The path and host rules of a hook compile
-// to a flat array of them, run by inst.walk and machine.run with a handful of registers:
-// the base (the path, or what a regular expression made), the offset of what is
-// left of it, the host and the scheme.
+// An opcode is the kind of an instruction.
+//
+// Instructions do not edit the path. They move an offset through a string called
+// the base, which is the request's path or the output of the latest template.
+// The part after the offset is called the rest. The final instruction joins a
+// constant and the rest to form the new path.
 type opcode uint8
 
 const (
-	codeEnd        opcode = iota // the path is text and what is left of the base
-	codeFail                     // refuse: no host, or not allowed
-	codeTrim                     // take the prefix text from what is left, by segment
-	codeText                     // take the prefix text from what is left
-	codeStrip                    // take n segments from what is left
-	codeHost                     // take the first segment from what is left as host
-	codeRegex                    // run re on text and what is left
-	codeSetHost                  // host = text
-	codeSetName                  // name of host = text
-	codeSetPort                  // port of host = text
-	codeHostSuffix               // suffix text of host becomes more
-	codeScheme                   // scheme = text
+	codeEnd           opcode = iota // finish with the path text + rest
+	codeRefuseHost                  // fail with ErrHost
+	codeSegmentPrefix               // consume text if the rest starts with these whole segments
+	codeTextPrefix                  // consume text if the rest starts with it
+	codeStrip                       // consume a number of segments
+	codeHostFromPath                // consume one segment and set the host to text + that segment
+	codeRegex                       // match text + rest, and make the expanded template the base
+	codeSetHost                     // set the host and port to text
+	codeSetHostname                 // set the host name to text
+	codeSetPort                     // set the port to text
+	codeHostSuffix                  // replace the suffix text of the host name with newSuffix
+	codeSetScheme                   // set the scheme to text
 )
 
 var codeNames = [...]string{
-	codeEnd: "end", codeFail: "fail", codeTrim: "trim", codeText: "text", codeStrip: "strip", codeHost: "host-from-path",
-	codeRegex: "regex", codeSetHost: "host", codeSetName: "hostname", codeSetPort: "port", codeHostSuffix: "host-suffix", codeScheme: "scheme",
+	codeEnd:           "end",
+	codeRefuseHost:    "fail",
+	codeSegmentPrefix: "trim",
+	codeTextPrefix:    "text",
+	codeStrip:         "strip",
+	codeHostFromPath:  "host-from-path",
+	codeRegex:         "regex",
+	codeSetHost:       "host",
+	codeSetHostname:   "hostname",
+	codeSetPort:       "port",
+	codeHostSuffix:    "host-suffix",
+	codeSetScheme:     "scheme",
 }
 
-// hostCode maps the ops that become one instruction as they are.
-var hostCode = [numOps]opcode{
-	OpSetHost: codeSetHost, OpSetHostname: codeSetName, OpSetPort: codeSetPort,
-	OpReplaceHostSuffix: codeHostSuffix, OpSetScheme: codeScheme,
-}
-
-// The outcomes of an instruction, indices into inst.next.
+// The outcomes of an instruction, which are indices into inst.next.
 const (
-	onNo    = iota // nothing taken
-	onEmpty        // taken, nothing is left
-	onSlash        // taken, what is left begins with a slash
-	onWord         // taken, what is left begins otherwise
+	onMiss       = iota // it did not match and consumed nothing
+	onEmpty             // it matched, and the rest is empty
+	onSlash             // it matched, and the rest starts with a slash
+	onMidSegment        // it matched, and the rest starts inside a segment
+	numOutcomes
+
+	onMatch = onSlash // for instructions that can match in only one way
 )
 
 // An inst is one instruction.
 type inst struct {
-	op     opcode
-	check  check
-	fold   bool // codeTrim, codeText: compare without ASCII letter case
-	flag   bool // codeEnd, codeRegex: without what is left; codeTrim: a slash must follow; codeStrip, codeHost: the first segment began in text
-	opaque bool // codeEnd: the path has no splice
-	dotted bool // codeEnd: text has a dot-segment
-	n      int  // codeStrip: segments; codeRegex: index of the step; checkJoint: bytes of text in the segment
-	next   [4]int32
-	text   string
-	word   uint64 // codeTrim: text and a slash, if they fit into mask
-	mask   uint64
-	more   string
-	re     *pattern
+	op   opcode
+	rest restKind           // what the compiler knows about the rest at this point
+	next [numOutcomes]int32 // for each outcome, an index into hookProgram.code
+	text string             // the constant operand; see opcode
+
+	// The other operands each belong to one kind of instruction.
+	prefix    prefixOperands // codeSegmentPrefix and codeTextPrefix
+	end       endOperands    // codeEnd
+	segments  int            // codeStrip
+	newSuffix string         // codeHostSuffix
+	re        *pattern       // codeRegex
 }
 
-// A check says what codeEnd has to look for before the path is accepted.
-type check uint8
+// prefixOperands say how a prefix is compared.
+type prefixOperands struct {
+	// A short prefix and the slash after it are compared in one step: the path
+	// starts with them if load64(path, 0)&mask == bits. Otherwise mask is 0.
+	bits, mask uint64
+	fold       bool // ignore ASCII case
+	needsSlash bool // the prefix does not match at the end of the path
+}
+
+// endOperands say how the new path is checked and reported.
+type endOperands struct {
+	check     dotCheck
+	jointLen  uint8 // for checkJoint: the length of the last segment of text
+	dotInText bool  // text contains a dot-segment
+	opaque    bool  // as in pathForm
+}
+
+// A dotCheck says where the new path could have a dot-segment that the request
+// did not have.
+type dotCheck uint8
 
 const (
-	noCheck    check = iota // every segment is whole: of the input, or checked when compiled
-	checkJoint              // the segment at the joint may have become a dot-segment
-	checkAll                // anything may have become one
+	noCheck    dotCheck = iota // nowhere
+	checkJoint                 // in the segment where text and the rest meet
+	checkAll                   // anywhere
 )
+
+// authorityInst returns the instruction for a step that sets the scheme or edits
+// the host.
+func authorityInst(s *step) inst {
+	in := inst{text: s.args[0]}
+	switch s.op {
+	case OpSetHost:
+		in.op = codeSetHost
+	case OpSetHostname:
+		in.op = codeSetHostname
+	case OpSetPort:
+		in.op = codeSetPort
+	case OpReplaceHostSuffix:
+		in.op, in.newSuffix = codeHostSuffix, s.args[1]
+	case OpSetScheme:
+		in.op = codeSetScheme
+	}
+	return in
+}
 
 // String lists the instructions of every hook, one per line, for debugging. The
 // format may change.
 func (p *Program) String() string {
 	var b strings.Builder
 	for _, h := range Hooks() {
-		if p == nil || p.hooks[h.index()].aims == 0 {
+		if p == nil || p.hooks[h.index()].touches == 0 {
 			continue
 		}
 		hook := &p.hooks[h.index()]
-		fmt.Fprintf(&b, "%v: %v\n", h, hook.aims)
+		fmt.Fprintf(&b, "%v: %v\n", h, hook.touches)
 		for pc := range hook.code {
-			if hook.aims&^QueryChanged == 0 {
+			if hook.touches&^QueryChanged == 0 {
 				break
 			}
 			in := &hook.code[pc]
-			if in == hook.star && in.op == codeEnd {
+			if in == hook.asterisk && in.op == codeEnd {
 				continue // nothing to do at the path "*"
 			}
 			mark := " "
 			switch in {
-			case hook.first:
+			case hook.start:
 				mark = ">"
-			case hook.star:
+			case hook.asterisk:
 				mark = "*"
 			}
 			fmt.Fprintf(&b, "%s%3d  %v\n", mark, pc, in)
@@ -117,27 +161,27 @@ func (in *inst) String() string {
 	switch in.op {
 	case codeEnd:
 		switch {
-		case in.flag:
+		case in.rest == noRest:
 			arg("%q", in.text)
 		case in.text == "":
 			arg("rest")
 		default:
 			arg("%q + rest", in.text)
 		}
-		if in.check == checkJoint {
+		if in.end.check == checkJoint {
 			arg("check-joint")
-		} else if in.check == checkAll {
+		} else if in.end.check == checkAll {
 			arg("check-all")
 		}
-		if in.opaque {
+		if in.end.opaque {
 			arg("opaque")
 		}
 		return b.String()
-	case codeFail:
+	case codeRefuseHost:
 		return b.String()
 	case codeStrip:
-		arg("%d", in.n)
-		if in.flag {
+		arg("%d", in.segments)
+		if in.rest == midSegmentRest {
 			arg("from-word")
 		}
 	case codeRegex:
@@ -149,29 +193,27 @@ func (in *inst) String() string {
 			arg("lead %q", in.re.lead)
 		}
 	case codeHostSuffix:
-		arg("%q %q", in.text, in.more)
-	case codeHost:
-		if in.flag {
+		arg("%q %q", in.text, in.newSuffix)
+	case codeHostFromPath:
+		if in.rest == midSegmentRest {
 			arg("%q + rest", in.text)
 		}
 	default:
 		arg("%q", in.text)
 	}
-	if in.fold {
+	if in.prefix.fold {
 		arg("fold")
 	}
 	switch in.op {
-	case codeTrim, codeText:
-		arg("no:%d empty:%d slash:%d", in.next[onNo], in.next[onEmpty], in.next[onSlash])
-		if in.op == codeText {
-			arg("word:%d", in.next[onWord])
+	case codeSegmentPrefix, codeTextPrefix, codeStrip:
+		arg("no:%d empty:%d slash:%d", in.next[onMiss], in.next[onEmpty], in.next[onSlash])
+		if in.op == codeTextPrefix {
+			arg("word:%d", in.next[onMidSegment])
 		}
-	case codeStrip:
-		arg("no:%d empty:%d slash:%d", in.next[onNo], in.next[onEmpty], in.next[onSlash])
-	case codeHost, codeRegex:
-		arg("no:%d yes:%d", in.next[onNo], in.next[onSlash])
+	case codeHostFromPath, codeRegex:
+		arg("no:%d yes:%d", in.next[onMiss], in.next[onMatch])
 	default:
-		b.WriteString(" -> " + strconv.Itoa(int(in.next[onSlash])))
+		b.WriteString(" -> " + strconv.Itoa(int(in.next[onMatch])))
 	}
 	return b.String()
 }

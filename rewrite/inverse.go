@@ -22,15 +22,15 @@ import (
 // split the response or disguise a "//", they return "" and true, and the
 // caller must remove the header.
 type Inverse struct {
-	client   world
-	upstream world
+	client   endpoint
+	upstream endpoint
 	aliases  []string // other authorities of the upstream
 	spliced  bool     // the prefixes say how the path was rewritten
 	mappings *Mappings
 }
 
-// A world is how one side of the proxy sees a URL.
-type world struct {
+// A endpoint is how one side of the proxy sees a URL.
+type endpoint struct {
 	scheme string
 	host   string // host[:port]
 	prefix string // of the path; what follows it is the same on both sides, and begins with a slash or is empty
@@ -51,8 +51,8 @@ type world struct {
 // paths.
 func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	v := Inverse{
-		client:   world{scheme: client.Scheme, host: client.Host},
-		upstream: world{scheme: upstream.Scheme, host: upstream.Host},
+		client:   endpoint{scheme: client.Scheme, host: client.Host},
+		upstream: endpoint{scheme: upstream.Scheme, host: upstream.Host},
 		aliases:  aliases,
 	}
 	cut, _, ok := r.Splice()
@@ -60,28 +60,28 @@ func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	if !ok || cut > len(client.Path) || put < 0 || client.Path[cut:] != upstream.Path[put:] {
 		return v
 	}
-	was, is, rest := client.Path[:cut], upstream.Path[:put], client.Path[cut:]
+	removed, inserted, rest := client.Path[:cut], upstream.Path[:put], client.Path[cut:]
 	if rest == "" || rest[0] != '/' {
 		// A slash that was supplied because nothing was left, or behind which
 		// the splice was recorded, belongs to what follows.
-		shortWas, cutSlash := strings.CutSuffix(was, "/")
-		shortIs, putSlash := strings.CutSuffix(is, "/")
+		shortRemoved, cutSlash := strings.CutSuffix(removed, "/")
+		shortInserted, putSlash := strings.CutSuffix(inserted, "/")
 		if putSlash {
-			was, is = shortWas, shortIs
+			removed, inserted = shortRemoved, shortInserted
 		}
 		if rest != "" && !(cutSlash && putSlash) {
 			return v
 		}
 	}
-	if isPrefix(was) && isPrefix(is) {
-		v.client.prefix, v.upstream.prefix, v.spliced = was, is, true
+	if isCleanPrefix(removed) && isCleanPrefix(inserted) {
+		v.client.prefix, v.upstream.prefix, v.spliced = removed, inserted, true
 	}
 	return v
 }
 
-// isPrefix reports whether s is empty or the beginning of a clean path without
+// isCleanPrefix reports whether s is empty or the beginning of a clean path without
 // dot-segments.
-func isPrefix(s string) bool {
+func isCleanPrefix(s string) bool {
 	if s == "" {
 		return true
 	}
@@ -107,7 +107,7 @@ func (v Inverse) With(m *Mappings) Inverse {
 // host, as with a leading "//". It is also "" if it contains a comma, because
 // upstreams read the header as a list.
 func (v Inverse) Prefix() string {
-	if leadsAway(v.client.prefix, "/") || strings.Contains(v.client.prefix, ",") {
+	if looksLikeHost(v.client.prefix, "/") || strings.Contains(v.client.prefix, ",") {
 		return ""
 	}
 	return strings.TrimRight(v.client.prefix, "/")
@@ -135,7 +135,7 @@ func (v Inverse) Location(value string) (string, bool) {
 	if hasControl(value) {
 		return "", true
 	}
-	to, ok := v.locate(value)
+	to, ok := v.mapIfDifferent(value)
 	if !ok {
 		return value, false
 	}
@@ -152,13 +152,23 @@ func hasControl(s string) bool {
 	return false
 }
 
-// pieces are the parts of a URL, to be joined once: the scheme, "://" or "//",
+// urlPieces are the parts of a URL, to be joined once: the scheme, "://" or "//",
 // the authority, the path in two parts, the query and the fragment. An
 // authority is never without what precedes it. A text that is not known by its
 // parts is in the first of the path.
-type pieces [6]string
+type urlPieces [numPieces]string
 
-func (p *pieces) len() int {
+const (
+	pieceScheme  = iota
+	pieceSlashes // "://" or "//" if there is a host
+	pieceHost
+	piecePrefix // the start of the path, or all that a regular expression produced
+	pieceRest   // the remainder of the path
+	pieceTail   // the query and fragment, with their delimiters
+	numPieces
+)
+
+func (p *urlPieces) len() int {
 	n := 0
 	for _, piece := range p {
 		n += len(piece)
@@ -166,13 +176,13 @@ func (p *pieces) len() int {
 	return n
 }
 
-func (p *pieces) write(w *writer) {
+func (p *urlPieces) write(w *writer) {
 	for _, piece := range p {
 		w.write(piece)
 	}
 }
 
-func (p *pieces) equal(s string) bool {
+func (p *urlPieces) equal(s string) bool {
 	for _, piece := range p {
 		if len(s) < len(piece) || s[:len(piece)] != piece {
 			return false
@@ -183,7 +193,7 @@ func (p *pieces) equal(s string) bool {
 }
 
 // join returns the text with another before and behind it.
-func (p *pieces) join(before, after string) string {
+func (p *urlPieces) join(before, after string) string {
 	var w writer
 	w.begin(nil, len(before)+p.len()+len(after))
 	w.write(before)

@@ -33,7 +33,7 @@ func (v Inverse) SetCookie(value string) (string, bool) {
 	}
 	const hostOnly = "__host-"
 	name := strings.TrimLeft(value, " \t")
-	if len(name) >= len(hostOnly) && equalFold(name[:len(hostOnly)], hostOnly) {
+	if len(name) >= len(hostOnly) && equalLower(name[:len(hostOnly)], hostOnly) {
 		return value, false
 	}
 	path, domain := cookieAttributes(value)
@@ -44,7 +44,7 @@ func (v Inverse) SetCookie(value string) (string, bool) {
 		n++
 	}
 	if to, ok := v.cookieDomain(domain.of(value)); ok {
-		edits[n] = edit{domain, pair{to}}
+		edits[n] = edit{domain, splitText{to}}
 		n++
 	}
 	if n == 0 {
@@ -78,13 +78,13 @@ func (s extent) of(text string) string { return text[s.from:s.end] }
 // An edit puts the text of two pieces in the place of an extent.
 type edit struct {
 	extent
-	to pair
+	to splitText
 }
 
-// A pair is a text in two pieces.
-type pair [2]string
+// A splitText is a text in two pieces.
+type splitText [2]string
 
-func (p pair) equal(s string) bool {
+func (p splitText) equal(s string) bool {
 	return len(s) == len(p[0])+len(p[1]) && s[:len(p[0])] == p[0] && s[len(p[0]):] == p[1]
 }
 
@@ -106,8 +106,8 @@ func cookieAttributes(value string) (path, domain extent) {
 			eq = end - from
 		}
 		name := strings.Trim(value[from:from+eq], " \t")
-		isPath := equalFold(name, "path")
-		if !isPath && !equalFold(name, "domain") {
+		isPath := equalLower(name, "path")
+		if !isPath && !equalLower(name, "domain") {
 			continue
 		}
 		s := extent{min(from+eq+1, end), end}
@@ -130,7 +130,7 @@ func isBlank(c byte) bool { return c == ' ' || c == '\t' }
 
 // cookiePath returns what a cookie's Path becomes, in two pieces. ok is false
 // if it stays.
-func (v *Inverse) cookiePath(path string) (to pair, ok bool) {
+func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	if path == "" || path[0] != '/' {
 		return to, false
 	}

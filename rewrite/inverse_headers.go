@@ -18,7 +18,7 @@ func (v Inverse) Refresh(value string) (string, bool) {
 	if !ok {
 		return value, false
 	}
-	to, ok := v.locate(at.of(value))
+	to, ok := v.mapIfDifferent(at.of(value))
 	if !ok {
 		return value, false
 	}
@@ -51,7 +51,7 @@ func refreshURL(value string) (at extent, ok bool) {
 		i = skip(value, i+1, " ")
 	}
 	end := len(value)
-	if len(value)-i >= 3 && equalFold(value[i:i+3], "url") {
+	if len(value)-i >= 3 && equalLower(value[i:i+3], "url") {
 		if eq := skip(value, i+3, " "); eq < len(value) && value[eq] == '=' {
 			i = skip(value, eq+1, " ")
 		}
@@ -89,7 +89,7 @@ func (v Inverse) Link(value string) (string, bool) {
 	}
 	size, changed := len(value), false
 	for at, next := nextLink(value, 0); at.end > 0; at, next = nextLink(value, next) {
-		if to, ok := v.target(at.of(value)); ok {
+		if to, ok := v.mapLinkTarget(at.of(value)); ok {
 			size += to.len() - (at.end - at.from)
 			changed = true
 		}
@@ -101,7 +101,7 @@ func (v Inverse) Link(value string) (string, bool) {
 	w.begin(nil, size)
 	written := 0
 	for at, next := nextLink(value, 0); at.end > 0; at, next = nextLink(value, next) {
-		if to, ok := v.target(at.of(value)); ok {
+		if to, ok := v.mapLinkTarget(at.of(value)); ok {
 			w.write(value[written:at.from])
 			to.write(&w)
 			written = at.end
@@ -111,10 +111,10 @@ func (v Inverse) Link(value string) (string, bool) {
 	return w.end(), true
 }
 
-// target is locate for the target of a link, which a ">" would end.
-func (v *Inverse) target(value string) (to pieces, ok bool) {
-	to, ok = v.locate(value)
-	return to, ok && strings.IndexByte(to[3], '>') < 0
+// mapLinkTarget is locate for the target of a link, which a ">" would end.
+func (v *Inverse) mapLinkTarget(value string) (to urlPieces, ok bool) {
+	to, ok = v.mapIfDifferent(value)
+	return to, ok && strings.IndexByte(to[piecePrefix], '>') < 0
 }
 
 // nextLink returns where the target of the first link of value[from:] is, and
@@ -155,8 +155,8 @@ func (v Inverse) Destination(value string) (string, bool) {
 	if !v.spliced || hasControl(value) {
 		return "", false
 	}
-	forth := Inverse{client: v.upstream, upstream: v.client, spliced: true}
-	to, ok := forth.resolve(value)
+	forward := Inverse{client: v.upstream, upstream: v.client, spliced: true}
+	to, ok := forward.mapURL(value)
 	switch {
 	case !ok:
 		return "", false

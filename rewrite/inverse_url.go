@@ -50,60 +50,60 @@ func splitReference(value string) (ref reference, ok bool) {
 }
 
 // isHTTP reports whether s is http or https, in any letter case.
-func isHTTP(s string) bool { return equalFold(s, "http") || equalFold(s, "https") }
+func isHTTP(s string) bool { return equalLower(s, "http") || equalLower(s, "https") }
 
-// locate returns what value is in the client's world. ok is false if that is
+// mapIfDifferent returns what value is in the client's world. ok is false if that is
 // value itself, or not known.
-func (v *Inverse) locate(value string) (to pieces, ok bool) {
-	to, ok = v.resolve(value)
+func (v *Inverse) mapIfDifferent(value string) (to urlPieces, ok bool) {
+	to, ok = v.mapURL(value)
 	return to, ok && !to.equal(value)
 }
 
-// resolve returns what value is in the client's world. ok is false if that is
+// mapURL returns what value is in the client's world. ok is false if that is
 // not known.
-func (v *Inverse) resolve(value string) (to pieces, ok bool) {
+func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	if v.mappings != nil {
-		if to, ok = v.mappings.locate(value); ok {
-			return v.guarded(to)
+		if to, ok = v.mappings.mapURL(value); ok {
+			return v.disambiguate(to)
 		}
 	}
 	ref, ok := splitReference(value)
 	if !ok || !v.spliced {
 		return to, false
 	}
-	to[4], to[5] = ref.path, ref.tail
+	to[pieceRest], to[pieceTail] = ref.path, ref.tail
 	if ref.absolute {
-		if to[0], ok = v.scheme(ref.scheme); !ok || !v.names(ref) || !hostname.Check(v.client.host) {
+		if to[pieceScheme], ok = v.mapScheme(ref.scheme); !ok || !v.isUpstream(ref) || !hostname.Check(v.client.host) {
 			return to, false
 		}
-		to[1], to[2] = "//", v.client.host
-		if to[0] != "" {
-			to[1] = "://"
+		to[pieceSlashes], to[pieceHost] = "//", v.client.host
+		if to[pieceScheme] != "" {
+			to[pieceSlashes] = "://"
 		}
 	}
 	if v.client.prefix != "" || v.upstream.prefix != "" {
-		if to[3], to[4], ok = movePath(ref.path, v.upstream.prefix, v.client.prefix); !ok {
+		if to[piecePrefix], to[pieceRest], ok = movePath(ref.path, v.upstream.prefix, v.client.prefix); !ok {
 			return to, false
 		}
 	}
-	return v.guarded(to)
+	return v.disambiguate(to)
 }
 
-// guarded returns to, or, if that is a path that would lead away, the absolute
+// disambiguate returns to, or, if that is a path that would lead away, the absolute
 // URL. ok is false if that is not known.
-func (v *Inverse) guarded(to pieces) (safe pieces, ok bool) {
-	if to[0] == "" && to[2] == "" && leadsAway(to[3], to[4]) {
+func (v *Inverse) disambiguate(to urlPieces) (safe urlPieces, ok bool) {
+	if to[pieceScheme] == "" && to[pieceHost] == "" && looksLikeHost(to[piecePrefix], to[pieceRest]) {
 		if !isHTTP(v.client.scheme) || !hostname.Check(v.client.host) {
 			return to, false
 		}
-		to[0], to[1], to[2] = v.client.scheme, "://", v.client.host
+		to[pieceScheme], to[pieceSlashes], to[pieceHost] = v.client.scheme, "://", v.client.host
 	}
 	return to, true
 }
 
-// leadsAway reports whether a + b begins with two slashes, of which the second
+// looksLikeHost reports whether a + b begins with two slashes, of which the second
 // may be a backslash: clients take what follows for a host.
-func leadsAway(a, b string) bool {
+func looksLikeHost(a, b string) bool {
 	if a == "" {
 		a, b = b, ""
 	}
@@ -116,8 +116,8 @@ func leadsAway(a, b string) bool {
 	return b != "" && (b[0] == '/' || b[0] == '\\')
 }
 
-// scheme returns the scheme that a URL of the upstream's gets.
-func (v *Inverse) scheme(scheme string) (string, bool) {
+// mapScheme returns the scheme that a URL of the upstream's gets.
+func (v *Inverse) mapScheme(scheme string) (string, bool) {
 	client := v.client.scheme
 	switch {
 	case scheme == "" || client == "":
@@ -131,8 +131,8 @@ func (v *Inverse) scheme(scheme string) (string, bool) {
 	return scheme, port == ""
 }
 
-// names reports whether ref has an authority of the upstream.
-func (v *Inverse) names(ref reference) bool {
+// isUpstream reports whether ref has an authority of the upstream.
+func (v *Inverse) isUpstream(ref reference) bool {
 	scheme := ref.scheme
 	if scheme == "" {
 		scheme = v.upstream.scheme
@@ -165,9 +165,9 @@ func sameAuthority(a, aScheme, b, bScheme string) bool {
 
 func defaultPort(scheme string) string {
 	switch {
-	case equalFold(scheme, "http"):
+	case equalLower(scheme, "http"):
 		return "80"
-	case equalFold(scheme, "https"):
+	case equalLower(scheme, "https"):
 		return "443"
 	}
 	return ""
@@ -219,7 +219,7 @@ func movePath(path, from, to string) (prefix, rest string, ok bool) {
 		path = "/"
 	}
 	n, ok := cutSegments(path, from)
-	if !ok || climbs(path[n:]) {
+	if !ok || escapesRoot(path[n:]) {
 		return "", "", false
 	}
 	if rest = path[n:]; to == "" && rest == "" {
@@ -250,10 +250,10 @@ func cutSegments(path, prefix string) (n int, ok bool) {
 	return n, n == len(path) || path[n] == '/'
 }
 
-// climbs reports whether dot-segments of path, which begins with a slash or is
+// escapesRoot reports whether dot-segments of path, which begins with a slash or is
 // empty, lead above where it begins. A backslash counts as a slash, as it does
 // to clients that follow the WHATWG URL standard.
-func climbs(path string) bool {
+func escapesRoot(path string) bool {
 	depth := 0
 	for path != "" {
 		path = path[1:]

@@ -4,9 +4,6 @@ package rewrite
 
 import "errors"
 
-// errNotInvertible is the cause of every fault that Invertible reports.
-var errNotInvertible = errors.New("has no inverse")
-
 // Invertible returns nil if [NewInverse] can reverse-map Location and
 // Set-Cookie for every rule of p. Otherwise it returns a [RuleErrors] that
 // lists the irreversible rules: SetPath, TrimPathText, ReplacePathText, and
@@ -33,15 +30,9 @@ func (p *Program) Invertible() error {
 			}
 			errs = append(errs, &RuleError{
 				Index: s.rule, Origin: s.origin, Op: s.action.op, Offset: -1,
-				Err: &notInvertible{why},
+				Err: errors.New("has no inverse: " + why),
 			})
 		}
 	}
 	return errs.err()
 }
-
-// A notInvertible says why a rule has no inverse.
-type notInvertible struct{ why string }
-
-func (e *notInvertible) Error() string { return errNotInvertible.Error() + ": " + e.why }
-func (e *notInvertible) Unwrap() error { return errNotInvertible }

@@ -101,7 +101,7 @@ func (m Mapping) MarshalJSON() ([]byte, error) {
 		return nil, err
 	}
 	for _, text := range []string{m.From, m.To} {
-		if i := notUTF8(text); i >= 0 {
+		if i := indexInvalidUTF8(text); i >= 0 {
 			return nil, fmt.Errorf("rewrite: mapping %s: not UTF-8 at offset %d", quote(text), i)
 		}
 	}

@@ -20,22 +20,22 @@ type step struct {
 	action Action
 	origin Origin
 
-	op    Op       // RewritePath that is a prefix rewrite in disguise has the op of that
-	args  []string // as written into a URL
-	match []string // prefixes in canonical form, as compared; names in plain text
-	n     int      // StripPathSegments
-	fold  bool     // compare prefixes without ASCII letter case
-	exact textMode // variants of the text prefix that only regular expressions have
-	re    *pattern // RewritePath and ReplacePathRegex
+	op       Op        // RewritePath that is a prefix rewrite in disguise has the op of that
+	args     []string  // as written into a URL
+	match    []string  // prefixes in canonical form, as compared; names in plain text
+	segments int       // StripPathSegments
+	fold     bool      // compare prefixes without ASCII letter case
+	slash    slashMode // variants of the text prefix that only regular expressions have
+	re       *pattern  // RewritePath and ReplacePathRegex
 }
 
-// A textMode refines OpTrimPathText and OpTrimPathPrefix.
-type textMode uint8
+// A slashMode refines OpTrimPathText and OpTrimPathPrefix.
+type slashMode uint8
 
 const (
-	plainText  textMode = iota
-	putSlash            // a slash goes before what is left, even if it begins with one
-	needsSlash          // the prefix must be followed by a slash
+	mergeSlash slashMode = iota
+	putSlash             // a slash goes before what is left, even if it begins with one
+	needsSlash           // the prefix must be followed by a slash
 )
 
 // maxParam is the longest parameter that Compile takes, in bytes.
@@ -43,13 +43,13 @@ const maxParam = 64 << 10
 
 // A preparer turns rules into steps and collects what is wrong with them.
 type preparer struct {
-	opts  Options
-	hosts *hostname.AllowList
-	errs  RuleErrors
-	dry   bool // only validate: compile no regular expression
+	opts         Options
+	allowedHosts *hostname.AllowList
+	errs         RuleErrors
+	validateOnly bool // only validate: compile no regular expression
 
-	rule *Rule
-	at   int // index of rule
+	rule  *Rule
+	index int // index of rule
 }
 
 func newPreparer(opts *Options) preparer {
@@ -57,12 +57,12 @@ func newPreparer(opts *Options) preparer {
 	if opts != nil {
 		p.opts = *opts
 	}
-	p.options()
+	p.checkOptions()
 	return p
 }
 
 func (p *preparer) fail(param string, err error) {
-	e := &RuleError{Index: p.at, Param: param, Offset: -1, Err: err}
+	e := &RuleError{Index: p.index, Param: param, Offset: -1, Err: err}
 	if at, ok := errors.AsType[*textError](err); ok {
 		e.Offset = at.offset
 	} else if host, ok := errors.AsType[*hostname.Error](err); ok {
@@ -78,9 +78,9 @@ func (p *preparer) failf(param, format string, args ...any) {
 	p.fail(param, fmt.Errorf(format, args...))
 }
 
-// options checks what does not belong to a rule.
-func (p *preparer) options() {
-	p.at = -1
+// checkOptions checks what does not belong to a rule.
+func (p *preparer) checkOptions() {
+	p.index = -1
 	if len(p.opts.AllowedHosts) > 0 {
 		hosts, errs := hostname.NewAllowList(p.opts.AllowedHosts)
 		for i, entry := range p.opts.AllowedHosts {
@@ -96,14 +96,14 @@ func (p *preparer) options() {
 			}
 		}
 		if !p.opts.AllowAnyHost {
-			p.hosts = hosts
+			p.allowedHosts = hosts
 		}
 	}
 }
 
-// step checks one rule. What it returns is of use only if nothing failed.
-func (p *preparer) step(i int, r *Rule) step {
-	p.at, p.rule = i, r
+// prepare checks one rule. What it returns is of use only if nothing failed.
+func (p *preparer) prepare(i int, r *Rule) step {
+	p.index, p.rule = i, r
 	a := r.Action
 	s := step{rule: i, action: a, origin: r.Origin, op: a.op}
 	if !r.Hook.Valid() {
@@ -122,7 +122,7 @@ func (p *preparer) step(i int, r *Rule) step {
 		}
 		return s
 	}
-	p.params(&s)
+	p.prepareArgs(&s)
 	return s
 }
 
@@ -133,21 +133,21 @@ func (p *preparer) arg(i int) (arg string, ok bool) {
 		p.failf(p.rule.Action.op.param(i), "%d bytes long: at most %d", len(arg), maxParam)
 		return "", false
 	}
-	if at := notUTF8(arg); at >= 0 {
+	if at := indexInvalidUTF8(arg); at >= 0 {
 		p.fail(p.rule.Action.op.param(i), &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", arg[at]), at, fmt.Sprintf("UTF-8, or %%%02X in a path", arg[at])})
 		return "", false
 	}
 	return arg, true
 }
 
-// params fills in what the op of s needs.
-func (p *preparer) params(s *step) {
+// prepareArgs fills in what the op of s needs.
+func (p *preparer) prepareArgs(s *step) {
 	args := s.action.args
 	switch s.op {
 	case OpSetHost:
-		s.args = []string{p.host(0, hostname.Parse)}
+		s.args = []string{p.hostArg(0, hostname.Parse)}
 	case OpSetHostname:
-		s.args = []string{p.host(0, hostname.ParseName)}
+		s.args = []string{p.hostArg(0, hostname.ParseName)}
 	case OpSetPort:
 		if port, ok := p.arg(0); ok && port != "" {
 			if err := hostname.ParsePort(port); err != nil {
@@ -156,51 +156,51 @@ func (p *preparer) params(s *step) {
 		}
 		s.args = args
 	case OpReplaceHostSuffix:
-		s.args = []string{p.suffix(0), p.suffix(1)}
+		s.args = []string{p.suffixArg(0), p.suffixArg(1)}
 	case OpHostFromPathPrefix:
 		if len(p.opts.AllowedHosts) == 0 && !p.opts.AllowAnyHost {
 			p.failf("", "lets the request choose the host: list what it may choose in Options.AllowedHosts, or set AllowAnyHost")
 		}
 	case OpSetPath:
-		s.args = []string{p.path(0, 0)}
+		s.args = []string{p.pathArg(0, 0)}
 	case OpAddPathPrefix:
-		s.args = []string{strings.TrimRight(p.path(0, supplySlash), "/")}
+		s.args = []string{strings.TrimRight(p.pathArg(0, supplySlash), "/")}
 	case OpTrimPathPrefix:
 		for i := range args {
-			s.match = append(s.match, canonicalPrefix(p.path(i, supplySlash)))
+			s.match = append(s.match, canonicalPrefix(p.pathArg(i, supplySlash)))
 		}
 	case OpStripPathSegments:
 		n, err := strconv.Atoi(args[0])
 		if err != nil || n < 1 {
 			p.failf("n", "%s: write a number of segments, 1 or more", quote(args[0]))
 		}
-		s.n = n
+		s.segments = n
 	case OpReplacePathPrefix:
-		s.match = []string{canonicalPrefix(p.path(0, 0))}
-		s.args = []string{strings.TrimRight(p.path(1, mayBeEmpty), "/")}
+		s.match = []string{canonicalPrefix(p.pathArg(0, 0))}
+		s.args = []string{strings.TrimRight(p.pathArg(1, mayBeEmpty), "/")}
 	case OpTrimPathText:
 		for i := range args {
-			s.match = append(s.match, canonical(p.path(i, 0)))
+			s.match = append(s.match, canonical(p.pathArg(i, 0)))
 		}
 		s.args = []string{""}
 	case OpReplacePathText:
-		s.match = []string{canonical(p.path(0, 0))}
-		s.args = []string{p.path(1, mayBeEmpty)}
+		s.match = []string{canonical(p.pathArg(0, 0))}
+		s.args = []string{p.pathArg(1, mayBeEmpty)}
 	case OpRewritePath, OpReplacePathRegex:
-		p.regexp(s)
+		p.prepareRegex(s)
 	case OpAddQuery, OpSetQuery:
-		p.name(0)
+		p.checkQueryName(0)
 		p.arg(1)
 		s.match = args[:1]
-		s.args = []string{queryText(args[0]), queryText(args[1])}
+		s.args = []string{escapeQuery(args[0]), escapeQuery(args[1])}
 	case OpRenameQuery:
-		p.name(0)
-		p.name(1)
+		p.checkQueryName(0)
+		p.checkQueryName(1)
 		s.match = args
-		s.args = []string{queryText(args[0]), queryText(args[1])}
+		s.args = []string{escapeQuery(args[0]), escapeQuery(args[1])}
 	case OpDeleteQuery, OpKeepQuery:
 		for i := range args {
-			p.name(i)
+			p.checkQueryName(i)
 		}
 		s.match = args
 	case OpSetScheme:
@@ -211,8 +211,8 @@ func (p *preparer) params(s *step) {
 	}
 }
 
-// host returns parameter i as parse makes it.
-func (p *preparer) host(i int, parse func(string) (string, error)) string {
+// hostArg returns parameter i as parse makes it.
+func (p *preparer) hostArg(i int, parse func(string) (string, error)) string {
 	arg, ok := p.arg(i)
 	if !ok {
 		return ""
@@ -224,8 +224,8 @@ func (p *preparer) host(i int, parse func(string) (string, error)) string {
 	return h
 }
 
-// suffix returns parameter i, a host without a port, without one leading dot.
-func (p *preparer) suffix(i int) string {
+// suffixArg returns parameter i, a host without a port, without one leading dot.
+func (p *preparer) suffixArg(i int) string {
 	arg, ok := p.arg(i)
 	if !ok {
 		return ""
@@ -243,8 +243,8 @@ func (p *preparer) suffix(i int) string {
 	return name
 }
 
-// name checks parameter i, a query name.
-func (p *preparer) name(i int) {
+// checkQueryName checks parameter i, a query name.
+func (p *preparer) checkQueryName(i int) {
 	if name, ok := p.arg(i); ok && name == "" {
 		p.failf(p.rule.Action.op.param(i), "empty: write the name of a query parameter")
 	}
@@ -256,13 +256,13 @@ const (
 	mayBeEmpty
 )
 
-// path checks parameter i, URL text, and returns it escaped.
-func (p *preparer) path(i int, allow int) string {
+// pathArg checks parameter i, URL text, and returns it escaped.
+func (p *preparer) pathArg(i int, flags int) string {
 	s, ok := p.arg(i)
 	if !ok {
 		return "/"
 	}
-	if s == "" && allow&mayBeEmpty != 0 {
+	if s == "" && flags&mayBeEmpty != 0 {
 		return s
 	}
 	if err := checkPath(s); err != nil {
@@ -270,7 +270,7 @@ func (p *preparer) path(i int, allow int) string {
 		return "/"
 	}
 	if s[0] != '/' {
-		if allow&supplySlash == 0 {
+		if flags&supplySlash == 0 {
 			p.failf(p.rule.Action.op.param(i), "%s %w", quote(s), &textError{"no slash", 0, quote("/" + s)})
 		}
 		s = "/" + s
@@ -283,13 +283,13 @@ func (p *preparer) path(i int, allow int) string {
 
 // A textError is a fault of a parameter that is URL text.
 type textError struct {
-	what   string
+	found  string
 	offset int
-	write  string // instead
+	remedy string // instead
 }
 
 func (e *textError) Error() string {
-	return fmt.Sprintf("has %s at offset %d: write %s", e.what, e.offset, e.write)
+	return fmt.Sprintf("has %s at offset %d: write %s", e.found, e.offset, e.remedy)
 }
 
 // checkPath returns what is wrong with s as URL text for a path.
@@ -351,4 +351,4 @@ func canonicalPrefix(path string) string {
 	return strings.TrimSuffix(canonical(path), "/")
 }
 
-func queryText(s string) string { return string(escape.AppendQuery(nil, s)) }
+func escapeQuery(s string) string { return string(escape.AppendQuery(nil, s)) }

@@ -14,16 +14,16 @@ import (
 //
 // A nil *Program and the zero Program have no rules: Apply does nothing.
 type Program struct {
-	hooks [numHooks]hookProgram
-	max   int // Options.MaxLength in effect
+	hooks     [numHooks]hookProgram
+	maxLength int // Options.MaxLength in effect
 }
 
 // MaxLength returns the maximum length in bytes of a rewritten path or query.
 func (p *Program) MaxLength() int {
-	if p == nil || p.max <= 0 {
+	if p == nil || p.maxLength <= 0 {
 		return defaultMaxLength
 	}
-	return p.max
+	return p.maxLength
 }
 
 // Touches returns the components that the rules of a hook may change. It is
@@ -32,7 +32,7 @@ func (p *Program) Touches(h Hook) Changes {
 	if p == nil || !h.Valid() {
 		return 0
 	}
-	return p.hooks[h.index()].aims
+	return p.hooks[h.index()].touches
 }
 
 // Apply runs the rules of hook h on u, which must have passed [Input.Clean].
@@ -61,22 +61,22 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		return Result{}, nil
 	}
 	hook := &p.hooks[h.index()]
-	if hook.aims == 0 {
+	if hook.touches == 0 {
 		return Result{}, nil
 	}
 	// Decide about every component before one is written.
 	before := u.Path
 	base, off := before, 0 // the path is in.text and base[off:], once in is the end
-	in, target := hook.first, &hook.target
+	in, target := hook.start, &hook.authority
 	var m *machine
-	if hook.general || before == "" || before[0] != '/' {
+	if hook.needsMachine || before == "" || before[0] != '/' {
 		m = &machine{hook: hook, s: s, base: before}
 		if err := m.run(u); err != nil {
 			return Result{}, err
 		}
-		in, base, off, target = m.end, m.base, m.off, &m.to
+		in, base, off, target = m.end, m.base, m.off, &m.authority
 	} else if in.op != codeEnd {
-		if in.mask != 0 && len(before) >= 8 && load64(before, 0)&in.mask == in.word {
+		if in.prefix.mask != 0 && len(before) >= 8 && load64(before, 0)&in.prefix.mask == in.prefix.bits {
 			in, off = &hook.code[in.next[onSlash]], len(in.text) // the usual prefix
 		}
 		if in.op != codeEnd {
@@ -86,37 +86,37 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 
 	var r Result
 	text, path := in.text, ""
-	if off != 0 || text != "" || in.opaque { // the path was touched
-		if !in.flag {
+	if off != 0 || text != "" || in.end.opaque { // the path was touched
+		if in.rest != noRest {
 			path = base[off:]
 		}
-		if in.check != noCheck || doubleSlash2(text, path) {
+		if in.end.check != noCheck || joinedDoubleSlash(text, path) {
 			var err error
 			if text, path, err = in.verify(text, path, before); err != nil {
 				return Result{}, err
 			}
 		}
-		if !in.opaque {
+		if !in.end.opaque {
 			r.cut, r.put = len(base)-len(path), len(text)
 		}
-		r.opaque = in.opaque
+		r.opaque = in.end.opaque
 		n := len(text) + len(path)
 		if n != len(before) || before[:len(text)] != text || before[len(text):] != path {
-			if n > hook.max {
+			if n > hook.maxLength {
 				return Result{}, ErrTooLong
 			}
 			r.changed = PathChanged
 		}
 	}
-	if hook.aims&QueryChanged != 0 {
+	if hook.touches&QueryChanged != 0 {
 		query, ok := u.RawQuery, true
 		if m == nil {
-			query, _, ok = hook.query[0].pass.run(query, query == "", hook.max, s)
+			query, _, ok = hook.query[0].pass.run(query, query == "", hook.maxLength, s)
 		} else {
 			query, ok = m.runQuery(query)
 		}
 		changed := query != u.RawQuery
-		if !ok || changed && len(query) > hook.max {
+		if !ok || changed && len(query) > hook.maxLength {
 			return Result{}, ErrTooLong
 		}
 		if changed {
@@ -127,7 +127,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if r.changed&PathChanged != 0 {
 		u.Path = s.concat(text, path)
 	}
-	if hook.aims&(HostChanged|SchemeChanged) != 0 {
+	if hook.touches&(HostChanged|SchemeChanged) != 0 {
 		r.changed |= u.setAuthority(target)
 	}
 	return r, nil
@@ -150,16 +150,16 @@ func (u *URL) setAuthority(to *authority) (changed Changes) {
 
 // hookProgram is what the rules of one hook compile to.
 type hookProgram struct {
-	aims    Changes
-	general bool      // it needs a machine
-	max     int       // bytes of a changed path or query
-	first   *inst     // of code: all rules
-	star    *inst     // of code: those about host and scheme alone, for the path "*"
-	target  authority // unless general
-	code    []inst
-	query   []queryStage        // the first is not behind an expression, unless general
-	hosts   *hostname.AllowList // of HostFromPathPrefix; nil: any name
-	steps   []step              // as checked, for Explain and Invertible
+	touches      Changes
+	needsMachine bool      // it needs a machine
+	maxLength    int       // bytes of a changed path or query
+	start        *inst     // of code: all rules
+	asterisk     *inst     // of code: those about host and scheme alone, for the path "*"
+	authority    authority // unless general
+	code         []inst
+	query        []queryStage        // the first is not behind an expression, unless general
+	allowedHosts *hostname.AllowList // of HostFromPathPrefix; nil: any name
+	steps        []step              // as checked, for Explain and Invertible
 }
 
 // Compile validates rules and compiles them into a Program. Within a hook,
@@ -172,13 +172,13 @@ type hookProgram struct {
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {
 	p := newPreparer(opts)
-	return p.program(rules)
+	return p.compile(rules)
 }
 
-func (p *preparer) program(rules []Rule) (*Program, error) {
+func (p *preparer) compile(rules []Rule) (*Program, error) {
 	steps := make([]step, 0, len(rules))
 	for i := range rules {
-		steps = append(steps, p.step(i, &rules[i]))
+		steps = append(steps, p.prepare(i, &rules[i]))
 	}
 	if err := p.errs.err(); err != nil {
 		return nil, err
@@ -188,17 +188,17 @@ func (p *preparer) program(rules []Rule) (*Program, error) {
 		return cmp.Or(cmp.Compare(x.Hook.index(), y.Hook.index()), cmp.Compare(x.Order, y.Order))
 	})
 
-	prog := &Program{max: p.opts.MaxLength}
+	prog := &Program{maxLength: p.opts.MaxLength}
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
-		hook.hosts, hook.max = p.hosts, prog.MaxLength()
+		hook.allowedHosts, hook.maxLength = p.allowedHosts, prog.MaxLength()
 		n := 0
 		for n < len(steps) && rules[steps[n].rule].Hook == h {
 			n++
 		}
 		hook.steps, steps = steps[:n:n], steps[n:]
-		if guilty, err := hook.compile(); err != nil {
-			p.at, p.rule = guilty.rule, &rules[guilty.rule]
+		if offender, err := hook.compile(); err != nil {
+			p.index, p.rule = offender.rule, &rules[offender.rule]
 			p.fail("", err)
 		}
 	}

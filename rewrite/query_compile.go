@@ -11,16 +11,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/readdress/readdress/internal/escape"
 )
 
 // A queryStage is one pass, or the query part of a regular expression's
 // template that goes before the pass if the expression matched.
 type queryStage struct {
-	pass  queryPass
-	regex int  // index of the step; -1: none
-	own   bool // the request's own query follows the template's
+	pass         queryPass
+	templateStep int  // index of the step; -1: none
+	keepsQuery   bool // the request's own query follows the template's
 }
 
 // compileQuery returns the stages of a hook; nil if no rule is about the query.
@@ -30,7 +28,7 @@ func compileQuery(steps []step) []queryStage {
 	regex, own := -1, true
 	flush := func() {
 		if len(chain) > 0 || regex >= 0 {
-			stages = append(stages, queryStage{pass: fuseQuery(chain), regex: regex, own: own})
+			stages = append(stages, queryStage{pass: fuseQuery(chain), templateStep: regex, keepsQuery: own})
 		}
 		chain = nil
 	}
@@ -38,8 +36,8 @@ func compileQuery(steps []step) []queryStage {
 		s := &steps[i]
 		if s.re != nil && s.re.template.hasQuery {
 			flush()
-			regex, own = i, !s.re.template.dropOwn
-		} else if opInfo[s.op].aims&QueryChanged != 0 {
+			regex, own = i, !s.re.template.dropsQuery
+		} else if opInfo[s.op].touches&QueryChanged != 0 {
 			chain = append(chain, s)
 		}
 	}
@@ -59,7 +57,7 @@ const (
 // fuseQuery folds a chain of query actions into one pass, in time linear in the
 // names that it mentions.
 func fuseQuery(chain []*step) queryPass {
-	f := queryFuser{pass: queryPass{raw: map[string]bool{}}, groups: map[string]*nameGroup{}}
+	f := queryFuser{pass: queryPass{rawDrops: map[string]bool{}}, groups: map[string]*nameGroup{}}
 	index := map[string]bool{}
 	for _, s := range chain {
 		if s.op == OpAddQuery {
@@ -68,7 +66,7 @@ func fuseQuery(chain []*step) queryPass {
 		for _, name := range s.match {
 			if !index[name] {
 				index[name] = true
-				f.group(name).asIs = append(f.group(name).asIs, member{name: len(f.pass.names)})
+				f.group(name).members = append(f.group(name).members, member{index: len(f.pass.names)})
 				f.pass.names = append(f.pass.names, name)
 			}
 		}
@@ -77,7 +75,7 @@ func fuseQuery(chain []*step) queryPass {
 	for _, s := range chain {
 		f.step(s)
 	}
-	f.settle()
+	f.finish()
 	return f.pass
 }
 
@@ -91,20 +89,20 @@ type queryFuser struct {
 
 // A nameGroup is what has one name by now: names of the chain, and added pairs.
 type nameGroup struct {
-	asIs   []member     // that never had another
-	merged []*nameGroup // that were renamed to it
+	members []member     // that never had another
+	merged  []*nameGroup // that were renamed to it
 }
 
 // A member is an index into names, or that of an added pair.
 type member struct {
-	name  int
+	index int
 	added bool
 }
 
 // An addedPair is appended to the list; later actions still see it.
 type addedPair struct {
 	name, value string // as written
-	gone        bool
+	dropped     bool
 }
 
 // group returns the group of a name.
@@ -123,8 +121,8 @@ func (f *queryFuser) step(s *step) {
 	case OpDeleteQuery, OpSetQuery:
 		for _, name := range s.match {
 			f.drop(name)
-			if !decodes(name) {
-				f.pass.raw[name] = true
+			if !validEscapes(name) {
+				f.pass.rawDrops[name] = true
 			}
 		}
 	case OpKeepQuery, OpDropQuery:
@@ -147,7 +145,7 @@ func (f *queryFuser) step(s *step) {
 	}
 	if s.op == OpAddQuery || s.op == OpSetQuery {
 		g := f.group(s.match[0])
-		g.asIs = append(g.asIs, member{name: len(f.added), added: true})
+		g.members = append(g.members, member{index: len(f.added), added: true})
 		f.added = append(f.added, addedPair{name: s.args[0], value: s.args[1]})
 	}
 }
@@ -170,42 +168,42 @@ func (f *queryFuser) assign(g *nameGroup, fate fate, text string, all bool) {
 	for len(open) > 0 {
 		g := open[len(open)-1]
 		open = append(open[:len(open)-1], g.merged...)
-		for _, m := range g.asIs {
+		for _, m := range g.members {
 			switch {
 			case !m.added:
-				f.pass.fates[m.name] = fate
+				f.pass.fates[m.index] = fate
 			case fate == drop:
-				f.added[m.name].gone = true
+				f.added[m.index].dropped = true
 			default:
-				f.added[m.name].name = text
+				f.added[m.index].name = text
 			}
 		}
 	}
 }
 
-// settle makes the pass of the groups that are left.
-func (f *queryFuser) settle() {
+// finish makes the pass of the groups that are left.
+func (f *queryFuser) finish() {
 	p := &f.pass
 	names := slices.Sorted(maps.Keys(f.groups))
 	for _, name := range names {
 		if g := f.groups[name]; len(g.merged) > 0 {
-			text := queryText(name)
-			p.texts = append(p.texts, "&"+text)
-			f.assign(g, fate(len(p.texts)), text, false)
+			text := escapeQuery(name)
+			p.newNames = append(p.newNames, "&"+text)
+			f.assign(g, fate(len(p.newNames)), text, false)
 		}
 	}
 	var b strings.Builder
 	for _, a := range f.added {
-		if !a.gone {
+		if !a.dropped {
 			b.WriteString("&" + a.name + "=" + a.value)
 		}
 	}
 	p.added = b.String()
-	p.idle = p.others == keep && len(p.raw) == 0
+	p.appendOnly = p.others == keep && len(p.rawDrops) == 0
 	for _, f := range p.fates {
-		p.idle = p.idle && f == keep
+		p.appendOnly = p.appendOnly && f == keep
 	}
-	p.keys = newKeySet(p.names, p.raw)
+	p.keys = newKeySet(p.names, p.rawDrops)
 	for i, name := range p.names {
 		if len(p.names) <= fewNames && !strings.ContainsAny(name, "%+&=") {
 			p.direct = append(p.direct, directName{name, p.fates[i]})
@@ -213,24 +211,12 @@ func (f *queryFuser) settle() {
 	}
 }
 
-// decodes reports whether every "%" of s begins an escape.
-func decodes(s string) bool {
-	for i := range len(s) {
-		if s[i] == '%' {
-			if _, ok := escape.Octet(s, i); !ok {
-				return false
-			}
-		}
-	}
-	return true
-}
-
 // String returns the pass in one line.
 func (q *queryStage) String() string {
 	var b strings.Builder
-	if q.regex >= 0 {
-		fmt.Fprintf(&b, "after step %d", q.regex)
-		if !q.own {
+	if q.templateStep >= 0 {
+		fmt.Fprintf(&b, "after step %d", q.templateStep)
+		if !q.keepsQuery {
 			b.WriteString(" alone")
 		}
 		b.WriteString("; ")
@@ -243,7 +229,7 @@ func (q *queryStage) String() string {
 		case drop:
 			fmt.Fprintf(&b, "drop %q, ", name)
 		default:
-			fmt.Fprintf(&b, "rename %q %q, ", name, p.texts[f-1][1:])
+			fmt.Fprintf(&b, "rename %q %q, ", name, p.newNames[f-1][1:])
 		}
 	}
 	if p.others == keep {

@@ -6,15 +6,15 @@ import "strings"
 
 // A queryPass is a fused chain of query actions.
 type queryPass struct {
-	names  []string        // plain
-	fates  []fate          // of the names
-	texts  []string        // what pairs are renamed to, as written, behind a "&"
-	others fate            // of all other keys, empty pairs and keys that do not decode
-	raw    map[string]bool // keys that do not decode, to be dropped
-	added  string          // "&name=value" for each appended pair
-	idle   bool            // no pair can change
-	direct []directName
-	keys   keySet
+	names      []string        // plain
+	fates      []fate          // of the names
+	newNames   []string        // what pairs are renamed to, as written, behind a "&"
+	others     fate            // of all other keys, empty pairs and keys that do not decode
+	rawDrops   map[string]bool // keys that do not decode, to be dropped
+	added      string          // "&name=value" for each appended pair
+	appendOnly bool            // no pair can change
+	direct     []directName
+	keys       keySet
 }
 
 // A directName is a name that a key without escapes is compared with before it
@@ -27,27 +27,27 @@ type directName struct {
 // fewNames is where hashing a key starts to cost less than comparing it.
 const fewNames = 4
 
-// regexQueries are the query parts of the templates whose expressions matched.
-type regexQueries struct {
-	first  regexQuery
-	more   []regexQuery
+// templateQueries are the query parts of the templates whose expressions matched.
+type templateQueries struct {
+	first  templateQuery
+	more   []templateQuery
 	filled bool
 }
 
-type regexQuery struct {
+type templateQuery struct {
 	step int
 	text string
 }
 
-func (q *regexQueries) add(step int, text string) {
+func (q *templateQueries) add(step int, text string) {
 	if !q.filled {
-		q.first, q.filled = regexQuery{step, text}, true
+		q.first, q.filled = templateQuery{step, text}, true
 	} else {
-		q.more = append(q.more, regexQuery{step, text})
+		q.more = append(q.more, templateQuery{step, text})
 	}
 }
 
-func (q *regexQueries) of(step int) (text string, ok bool) {
+func (q *templateQueries) lookup(step int) (text string, ok bool) {
 	if q.filled && q.first.step == step {
 		return q.first.text, true
 	}
@@ -62,30 +62,30 @@ func (q *regexQueries) of(step int) (text string, ok bool) {
 // runQuery returns what query becomes behind the path that m has run; false if
 // it would become too long.
 func (m *machine) runQuery(query string) (string, bool) {
-	if m.star {
+	if m.asterisk {
 		return query, true
 	}
-	none := query == ""
+	noPairs := query == ""
 	stages := m.hook.query
-	most := max(intermediate(m.hook.max), len(query))
-	if len(stages) == 1 && stages[0].regex < 0 {
-		most = m.hook.max // nothing follows that may cut it
+	limit := max(intermediateLimit(m.hook.maxLength), len(query))
+	if len(stages) == 1 && stages[0].templateStep < 0 {
+		limit = m.hook.maxLength // nothing follows that may cut it
 	}
 	for i := len(stages) - 1; i > 0; i-- {
 		// What a template has replaced need not be made.
-		if _, ok := m.queries.of(stages[i].regex); ok && !stages[i].own {
+		if _, ok := m.queries.lookup(stages[i].templateStep); ok && !stages[i].keepsQuery {
 			stages = stages[i:]
 			break
 		}
 	}
 	for i := range stages {
 		stage := &stages[i]
-		if text, ok := m.queries.of(stage.regex); ok {
+		if text, ok := m.queries.lookup(stage.templateStep); ok {
 			switch {
-			case !stage.own || none:
-				query, none = text, text == ""
+			case !stage.keepsQuery || noPairs:
+				query, noPairs = text, text == ""
 			case text != "":
-				if len(text)+1+len(query) > most {
+				if len(text)+1+len(query) > limit {
 					return "", false
 				}
 				var w writer
@@ -97,7 +97,7 @@ func (m *machine) runQuery(query string) (string, bool) {
 			}
 		}
 		var ok bool
-		if query, none, ok = stage.pass.run(query, none, most, m.s); !ok {
+		if query, noPairs, ok = stage.pass.run(query, noPairs, limit, m.s); !ok {
 			return "", false
 		}
 	}
@@ -109,7 +109,7 @@ func (m *machine) runQuery(query string) (string, bool) {
 // the new name's place in queryPass.texts.
 type span struct {
 	from, to int
-	text     fate
+	rename   fate
 }
 
 // maxSpans is how many spans are found before any is written. A query with
@@ -120,59 +120,59 @@ const maxSpans = 6
 // a query "" may also be a list of one empty pair. ok is false if the result is
 // not query and has more than most bytes, as far as that shows before memory is
 // taken for it.
-func (p *queryPass) run(query string, none bool, most int, s *Scratch) (out string, noneLeft, ok bool) {
-	if none {
-		return p.alone()
+func (p *queryPass) run(query string, noPairs bool, limit int, s *Scratch) (out string, noPairsLeft, ok bool) {
+	if noPairs {
+		return p.onlyAdded()
 	}
-	if p.idle {
-		return p.addTo(query, query, most, s)
+	if p.appendOnly {
+		return p.appendAdded(query, query, limit, s)
 	}
-	start := p.keys.next(query, 0) // the first pair that may have a fate of its own
+	start := p.keys.nextCandidate(query, 0) // the first pair that may have a fate of its own
 	if start > len(query) {
 		if p.others == drop {
-			return p.alone()
+			return p.onlyAdded()
 		}
-		return p.addTo(query, query, most, s)
+		return p.appendAdded(query, query, limit, s)
 	}
 
 	end := pairEnd(query, start)
-	f, key := p.fate(query[start:end])
-	if f > keep && p.texts[f-1][1:] == query[start:start+key] {
+	f, key := p.fateOf(query[start:end])
+	if f > keep && p.newNames[f-1][1:] == query[start:start+key] {
 		f = keep
 	}
-	if end < len(query) && p.keys.next(query, end+1) <= len(query) {
-		return p.runMany(query, start, most, s)
+	if end < len(query) && p.keys.nextCandidate(query, end+1) <= len(query) {
+		return p.runMany(query, start, limit, s)
 	}
 	// The usual case: one pair has a fate of its own.
 	var a, text, b string
 	switch {
 	case p.others == drop && f == drop:
-		return p.alone()
+		return p.onlyAdded()
 	case p.others == drop && f == keep:
 		a = query[start:end]
 	case p.others == drop:
-		text, b = p.texts[f-1][1:], query[start+key:end]
+		text, b = p.newNames[f-1][1:], query[start+key:end]
 	case f == keep:
 		a = query
 	case f != drop:
-		a, text, b = query[:start], p.texts[f-1][1:], query[start+key:]
+		a, text, b = query[:start], p.newNames[f-1][1:], query[start+key:]
 	case end < len(query):
 		a, b = query[:start], query[end+1:]
 	case start > 0:
 		a = query[:start-1]
 	default:
-		return p.alone()
+		return p.onlyAdded()
 	}
 	switch {
 	case text == "" && b == "":
-		return p.addTo(a, query, most, s)
+		return p.appendAdded(a, query, limit, s)
 	case text == "" && a == "":
-		return p.addTo(b, query, most, s)
+		return p.appendAdded(b, query, limit, s)
 	case a == "":
 		a, text = text, ""
 	}
 	size := len(a) + len(text) + len(b) + len(p.added)
-	if p.tooLong(size, query, most) {
+	if p.tooLong(size, query, limit) {
 		return "", false, false
 	}
 	if text == "" && p.added == "" {
@@ -188,23 +188,23 @@ func (p *queryPass) run(query string, none bool, most int, s *Scratch) (out stri
 }
 
 // runMany is run for any query.
-func (p *queryPass) runMany(query string, start, most int, s *Scratch) (out string, noneLeft, ok bool) {
+func (p *queryPass) runMany(query string, start, limit int, s *Scratch) (out string, noPairsLeft, ok bool) {
 	var spans [maxSpans]span
 	n, at := p.scan(query, 0, start, spans[:])
 	if at > len(query) {
 		switch {
 		case n == 0:
-			return p.alone()
-		case n == 1 && spans[0].text == keep:
-			return p.addTo(query[spans[0].from:spans[0].to], query, most, s)
+			return p.onlyAdded()
+		case n == 1 && spans[0].rename == keep:
+			return p.appendAdded(query[spans[0].from:spans[0].to], query, limit, s)
 		}
 	}
 	size := p.size(spans[:n])
 	if at <= len(query) {
-		size += p.sizeFrom(query, at, max(most, len(query)))
+		size += p.sizeFrom(query, at, max(limit, len(query)))
 	}
 	size += len(p.added) - 1 // every span brings its separator, the first has none
-	if p.tooLong(size, query, most) {
+	if p.tooLong(size, query, limit) {
 		return "", false, false
 	}
 	var w writer
@@ -213,7 +213,7 @@ func (p *queryPass) runMany(query string, start, most int, s *Scratch) (out stri
 		p.write(&w, query, &spans[i], i == 0)
 	}
 	for at <= len(query) {
-		n, at = p.scan(query, at, p.keys.next(query, at), spans[:])
+		n, at = p.scan(query, at, p.keys.nextCandidate(query, at), spans[:])
 		for i := range spans[:n] {
 			p.write(&w, query, &spans[i], false)
 		}
@@ -222,8 +222,8 @@ func (p *queryPass) runMany(query string, start, most int, s *Scratch) (out stri
 	return w.end(), false, true
 }
 
-// alone is the result of run where no pair is left but those that are added.
-func (p *queryPass) alone() (out string, noneLeft, ok bool) {
+// onlyAdded is the result of run where no pair is left but those that are added.
+func (p *queryPass) onlyAdded() (out string, noPairsLeft, ok bool) {
 	if p.added == "" {
 		return "", true, true
 	}
@@ -233,16 +233,16 @@ func (p *queryPass) alone() (out string, noneLeft, ok bool) {
 // tooLong reports whether a result of size bytes is too long. One that may be
 // query itself is not: with fewer pairs or other keys it is not, unless pairs
 // that query ends in are added.
-func (p *queryPass) tooLong(size int, query string, most int) bool {
-	return size > most && (size != len(query) || p.added == "" || !strings.HasSuffix(query, p.added[1:]))
+func (p *queryPass) tooLong(size int, query string, limit int) bool {
+	return size > limit && (size != len(query) || p.added == "" || !strings.HasSuffix(query, p.added[1:]))
 }
 
-// addTo is the result of run where pairs is left.
-func (p *queryPass) addTo(pairs, query string, most int, s *Scratch) (out string, noneLeft, ok bool) {
+// appendAdded is the result of run where pairs is left.
+func (p *queryPass) appendAdded(pairs, query string, limit int, s *Scratch) (out string, noPairsLeft, ok bool) {
 	switch {
 	case p.added == "":
 		return pairs, false, true
-	case p.tooLong(len(pairs)+len(p.added), query, most):
+	case p.tooLong(len(pairs)+len(p.added), query, limit):
 		return "", false, false
 	}
 	return s.concat(pairs, p.added), false, true
@@ -253,8 +253,8 @@ func (p *queryPass) size(spans []span) int {
 	n := 0
 	for i := range spans {
 		n += spans[i].to - spans[i].from
-		if t := spans[i].text; t != keep {
-			n += len(p.texts[t-1])
+		if t := spans[i].rename; t != keep {
+			n += len(p.newNames[t-1])
 		} else {
 			n++
 		}
@@ -264,12 +264,12 @@ func (p *queryPass) size(spans []span) int {
 
 // sizeFrom is size for the spans of query from at on; more than most may be
 // any number above it.
-func (p *queryPass) sizeFrom(query string, at, most int) int {
+func (p *queryPass) sizeFrom(query string, at, limit int) int {
 	size := 0
-	for at <= len(query) && size <= most {
+	for at <= len(query) && size <= limit {
 		var spans [maxSpans]span
 		var n int
-		n, at = p.scan(query, at, p.keys.next(query, at), spans[:])
+		n, at = p.scan(query, at, p.keys.nextCandidate(query, at), spans[:])
 		size += p.size(spans[:n])
 	}
 	return size
@@ -279,8 +279,8 @@ func (p *queryPass) sizeFrom(query string, at, most int) int {
 // separator is the "&" before the span in query: only the first has none.
 func (p *queryPass) write(w *writer, query string, sp *span, first bool) {
 	from := sp.from
-	if sp.text != keep {
-		text := p.texts[sp.text-1]
+	if sp.rename != keep {
+		text := p.newNames[sp.rename-1]
 		if first {
 			text = text[1:]
 		}
@@ -309,7 +309,7 @@ func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int
 		f, key, end := drop, 0, 0
 		if start <= len(query) {
 			end = pairEnd(query, start)
-			if f, key = p.fate(query[start:end]); f > keep && p.texts[f-1][1:] == query[start:start+key] {
+			if f, key = p.fateOf(query[start:end]); f > keep && p.newNames[f-1][1:] == query[start:start+key] {
 				f = keep
 			}
 		}
@@ -326,7 +326,7 @@ func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int
 				if n == len(spans) {
 					return n, start
 				}
-				open, sp = true, span{from: start, text: f}
+				open, sp = true, span{from: start, rename: f}
 				if f > keep {
 					sp.from += key
 				}
@@ -334,16 +334,16 @@ func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int
 			sp.to = end
 		}
 		if at = end + 1; at <= len(query) {
-			start = p.keys.next(query, at)
+			start = p.keys.nextCandidate(query, at)
 		} else {
 			start = at
 		}
 	}
 }
 
-// fate returns what becomes of a pair that may have a name as its key, and the
+// fateOf returns what becomes of a pair that may have a name as its key, and the
 // length of that key.
-func (p *queryPass) fate(pair string) (f fate, key int) {
+func (p *queryPass) fateOf(pair string) (f fate, key int) {
 	for i := range p.direct {
 		d := &p.direct[i]
 		if n := len(d.name); n < len(pair) && pair[n] == '=' && pair[:n] == d.name {
@@ -354,7 +354,7 @@ func (p *queryPass) fate(pair string) (f fate, key int) {
 	if i >= 0 {
 		return p.fates[i], key
 	}
-	if i == badKey && p.raw[pair[:key]] {
+	if i == badKey && p.rawDrops[pair[:key]] {
 		return drop, key
 	}
 	return p.others, key

@@ -22,9 +22,9 @@ type keySet struct {
 	sorted        []int32 // indices into names, by name, instead of a table that is crowded
 }
 
-// crowded is how many places of the table in a row may be taken. More are not by
+// maxProbes is how many places of the table in a row may be taken. More are not by
 // chance: whoever writes the names may have sought them for requests to be slow.
-const crowded = 128
+const maxProbes = 128
 
 // anySecond is the bit of first bytes that any second may follow.
 const anySecond = 0x80
@@ -37,7 +37,7 @@ func newKeySet(names []string, raw map[string]bool) keySet {
 	}
 	k := keySet{names: names, table: make([]int32, size)}
 	for i, name := range names {
-		k.mayBegin(name, 1<<(i%7))
+		k.addToFilter(name, 1<<(i%7))
 		h := hashSeed
 		for j := range len(name) {
 			h = hashByte(h, name[j])
@@ -52,7 +52,7 @@ func newKeySet(names []string, raw map[string]bool) keySet {
 			taken++
 		}
 		k.table[slot] = int32(i + 1)
-		if taken > crowded {
+		if taken > maxProbes {
 			k.sorted = sortedIndices(names)
 		}
 	}
@@ -69,8 +69,8 @@ func newKeySet(names []string, raw map[string]bool) keySet {
 	return k
 }
 
-// mayBegin lets keys through that begin as name does.
-func (k *keySet) mayBegin(name string, bit uint8) {
+// addToFilter lets keys through that begin as name does.
+func (k *keySet) addToFilter(name string, bit uint8) {
 	k.first[name[0]] |= bit
 	if name[0] == ' ' {
 		k.first['+'] |= bit
@@ -96,10 +96,10 @@ const hashSeed uint32 = 2166136261
 
 func hashByte(h uint32, c byte) uint32 { return (h ^ uint32(c)) * 16777619 }
 
-// next returns where the first pair of query begins, from at on, that may have
+// nextCandidate returns where the first pair of query begins, from at on, that may have
 // one of the names as its key; len(query)+1 if there is none. at is where a
 // pair begins.
-func (k *keySet) next(query string, at int) int {
+func (k *keySet) nextCandidate(query string, at int) int {
 	if k.candidate(query, at) {
 		return at
 	}

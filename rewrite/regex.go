@@ -15,26 +15,27 @@ import (
 // A pattern is a regular expression that package regexp has to run, within
 // bounds, with the template that its matches are replaced by.
 type pattern struct {
-	re       *regexp.Regexp
-	template template
-	all      bool   // ReplacePathRegex: replace every match, not the whole path
-	lead     string // constant text that the rules behind it put before its result
-	allow    int    // budget / instructions: searches × (bytes of path + 1)
+	re        *regexp.Regexp
+	template  template
+	step      int    // index into hookProgram.steps
+	all       bool   // ReplacePathRegex: replace every match, not the whole path
+	lead      string // constant text that the rules behind it put before its result
+	allowance int    // budget / instructions: searches × (bytes of path + 1)
 }
 
-// regexp prepares RewritePath and ReplacePathRegex.
-func (p *preparer) regexp(s *step) {
-	expr, allow := p.regex(false)
+// prepareRegex prepares RewritePath and ReplacePathRegex.
+func (p *preparer) prepareRegex(s *step) {
+	expr, allowance := p.regexArg(false)
 	groups := math.MaxInt // so that the template is judged as far as it can be
 	if expr != nil {
 		groups = expr.Groups()
 	}
-	t, ok := p.template(groups, s.op == OpReplacePathRegex)
-	if expr == nil || !ok || recognise(s, expr, t) {
+	t, ok := p.templateArg(groups, s.op == OpReplacePathRegex)
+	if expr == nil || !ok || reduceToPrefix(s, expr, t) {
 		return
 	}
-	s.re = &pattern{template: t, all: s.op == OpReplacePathRegex, allow: allow}
-	if p.dry {
+	s.re = &pattern{template: t, all: s.op == OpReplacePathRegex, allowance: allowance}
+	if p.validateOnly {
 		return
 	}
 	var err error
@@ -43,9 +44,9 @@ func (p *preparer) regexp(s *step) {
 	}
 }
 
-// regex checks the regular expression, parameter 0, and returns it with what the
+// regexArg checks the regular expression, parameter 0, and returns it with what the
 // budget allows it; nil if there is a fault.
-func (p *preparer) regex(fold bool) (expr *regex.Expr, allow int) {
+func (p *preparer) regexArg(fold bool) (expr *regex.Expr, allowance int) {
 	text, ok := p.arg(0)
 	if !ok {
 		return nil, 0
@@ -53,17 +54,17 @@ func (p *preparer) regex(fold bool) (expr *regex.Expr, allow int) {
 	limits := regex.Limits(p.opts.Regexp)
 	expr, err := limits.Parse(text, fold)
 	if err == nil {
-		allow, err = limits.Allowance(expr, 0)
+		allowance, err = limits.Allowance(expr, 0)
 	}
 	if err != nil {
 		p.fail("regex", err)
 		return nil, 0
 	}
-	return expr, allow
+	return expr, allowance
 }
 
-// template checks the template, parameter 1, and returns it.
-func (p *preparer) template(groups int, partial bool) (t template, ok bool) {
+// templateArg checks the template, parameter 1, and returns it.
+func (p *preparer) templateArg(groups int, partial bool) (t template, ok bool) {
 	text, ok := p.arg(1)
 	if !ok {
 		return t, false
@@ -80,8 +81,8 @@ func (p *preparer) template(groups int, partial bool) (t template, ok bool) {
 // and out is path, if it does not match. query is what the template's query
 // part became. Every check comes before the memory for the result is taken
 // from s.
-func (p *pattern) rewrite(path string, most int, s *Scratch) (out, query string, ok bool, err error) {
-	if len(path) >= p.allow {
+func (p *pattern) rewrite(path string, limit int, s *Scratch) (out, query string, ok bool, err error) {
+	if len(path) >= p.allowance {
 		return path, "", false, ErrBudget
 	}
 	var normal []byte // the normal form of path, if that is not path
@@ -90,7 +91,7 @@ func (p *pattern) rewrite(path string, most int, s *Scratch) (out, query string,
 	}
 	if p.all {
 		var matches [][]int
-		searches := p.allow / (len(path) + 1)
+		searches := p.allowance / (len(path) + 1)
 		if normal != nil {
 			matches = p.re.FindAllSubmatchIndex(normal, searches+1)
 		} else if p.mayRepeat(path) {
@@ -107,7 +108,7 @@ func (p *pattern) rewrite(path string, most int, s *Scratch) (out, query string,
 		for _, m := range matches {
 			sourceIndex(path, normal, m)
 		}
-		out, err = p.replace(path, matches, most, s)
+		out, err = p.replace(path, matches, limit, s)
 		return out, "", err == nil, err
 	}
 	var m []int
@@ -120,11 +121,11 @@ func (p *pattern) rewrite(path string, most int, s *Scratch) (out, query string,
 		return path, "", false, nil
 	}
 	sourceIndex(path, normal, m)
-	if out, err = p.expand(path, m, most, s); err != nil {
+	if out, err = p.expand(path, m, limit, s); err != nil {
 		return path, "", false, err
 	}
 	if p.template.hasQuery {
-		if query, err = p.expandQuery(path, m, most, s); err != nil {
+		if query, err = p.expandQuery(path, m, limit, s); err != nil {
 			return path, "", false, err
 		}
 	}
@@ -177,8 +178,8 @@ func (t *template) write(w *writer, path string, m []int) {
 	}
 }
 
-// first returns the first byte of the template's path, 0 if it is empty.
-func (t *template) first(path string, m []int) byte {
+// firstByte returns the first byte of the template's path, 0 if it is empty.
+func (t *template) firstByte(path string, m []int) byte {
 	for _, p := range t.path {
 		if p.group == 0 {
 			return p.text[0]
@@ -190,9 +191,9 @@ func (t *template) first(path string, m []int) byte {
 }
 
 // expand returns lead and the template's path for the match m.
-func (p *pattern) expand(path string, m []int, most int, s *Scratch) (string, error) {
+func (p *pattern) expand(path string, m []int, limit int, s *Scratch) (string, error) {
 	var w writer
-	if !p.begin(&w, p.template.size(m), p.template.first(path, m) != '/', most, s) {
+	if !p.begin(&w, p.template.size(m), p.template.firstByte(path, m) != '/', limit, s) {
 		return "", ErrTooLong
 	}
 	p.template.write(&w, path, m)
@@ -200,7 +201,7 @@ func (p *pattern) expand(path string, m []int, most int, s *Scratch) (string, er
 }
 
 // replace returns lead and path with every match replaced.
-func (p *pattern) replace(path string, matches [][]int, most int, s *Scratch) (string, error) {
+func (p *pattern) replace(path string, matches [][]int, limit int, s *Scratch) (string, error) {
 	n, first, last := int64(len(path)), byte(0), 0
 	for _, m := range matches {
 		n += p.template.size(m) - int64(m[1]-m[0])
@@ -208,7 +209,7 @@ func (p *pattern) replace(path string, matches [][]int, most int, s *Scratch) (s
 			first = path[last]
 		}
 		if first == 0 {
-			first = p.template.first(path, m)
+			first = p.template.firstByte(path, m)
 		}
 		last = m[1]
 	}
@@ -216,7 +217,7 @@ func (p *pattern) replace(path string, matches [][]int, most int, s *Scratch) (s
 		first = path[last]
 	}
 	var w writer
-	if !p.begin(&w, n, first != '/', most, s) {
+	if !p.begin(&w, n, first != '/', limit, s) {
 		return "", ErrTooLong
 	}
 	last = 0
@@ -232,12 +233,12 @@ func (p *pattern) replace(path string, matches [][]int, most int, s *Scratch) (s
 // begin starts a result whose template text has n bytes: lead, and the slash
 // that is supplied where the text has none. It reports false if the
 // whole would be too long.
-func (p *pattern) begin(w *writer, n int64, slash bool, most int, s *Scratch) bool {
+func (p *pattern) begin(w *writer, n int64, slash bool, limit int, s *Scratch) bool {
 	n += int64(len(p.lead))
 	if slash {
 		n++
 	}
-	if n > int64(most) {
+	if n > int64(limit) {
 		return false
 	}
 	w.begin(s, int(n))
@@ -250,7 +251,7 @@ func (p *pattern) begin(w *writer, n int64, slash bool, most int, s *Scratch) bo
 
 // expandQuery returns the template's query part for the match m: captures are
 // decoded once and escaped for a query.
-func (p *pattern) expandQuery(path string, m []int, most int, s *Scratch) (string, error) {
+func (p *pattern) expandQuery(path string, m []int, limit int, s *Scratch) (string, error) {
 	n := 0
 	for _, part := range p.template.query {
 		if part.group == 0 {
@@ -263,13 +264,13 @@ func (p *pattern) expandQuery(path string, m []int, most int, s *Scratch) (strin
 		return "", nil
 	}
 	// An escape cut in two by a capture is data: its bytes are escaped.
-	buf := s.temp(min(n, most+1)) // the normal form has been used
+	buf := s.temp(min(n, limit+1)) // the normal form has been used
 	for _, part := range p.template.query {
 		if part.group == 0 {
 			buf = append(buf, part.text...)
 		} else if from := m[2*part.group]; from >= 0 {
 			capture := path[from:m[2*part.group+1]]
-			for i := 0; i < len(capture) && len(buf) <= most; {
+			for i := 0; i < len(capture) && len(buf) <= limit; {
 				c, width := octetAt(capture, i)
 				if escape.IsUnreserved(c) {
 					buf = append(buf, c)
@@ -279,7 +280,7 @@ func (p *pattern) expandQuery(path string, m []int, most int, s *Scratch) (strin
 				i += width
 			}
 		}
-		if len(buf) > most {
+		if len(buf) > limit {
 			return "", ErrTooLong
 		}
 	}

@@ -75,3 +75,14 @@ func (s *Scratch) join(a, b string) string {
 	w.write(b)
 	return w.end()
 }
+
+// concat returns text + path; the one that is not empty as it is.
+func (s *Scratch) concat(text, path string) string {
+	switch {
+	case text == "":
+		return path
+	case path == "":
+		return text
+	}
+	return s.join(text, path)
+}

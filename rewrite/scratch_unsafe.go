@@ -9,11 +9,11 @@ import "unsafe"
 // An arena is a chunk of bytes of which strings are made. Bytes that belong to
 // a string are never written again, except after rewind.
 type arena struct {
-	buf   []byte   // the chunk; len is what strings have taken
-	spent int      // bytes that strings have taken of earlier chunks since rewind
-	grown bool     // the chunk is new since rewind
-	keep  bool     // rewind has been called: chunks may be larger than chunkSize
-	old   [][]byte // earlier chunks since rewind, where poisons is set
+	buf    []byte   // the chunk; len is what strings have taken
+	spent  int      // bytes that strings have taken of earlier chunks since rewind
+	grown  bool     // the chunk is new since rewind
+	reused bool     // rewind has been called: chunks may be larger than chunkSize
+	old    [][]byte // earlier chunks since rewind, where poisons is set
 }
 
 // grow starts a new chunk with room for n bytes. The old one stays with the
@@ -27,7 +27,7 @@ func (a *arena) grow(n int) {
 	}
 	a.grown = true
 	size := max(chunkSize, n)
-	if a.keep {
+	if a.reused {
 		size = max(size, keptSize(a.spent+n))
 	}
 	a.buf = make([]byte, 0, size)
@@ -45,15 +45,15 @@ func keptSize(n int) int {
 // rewind makes all of the chunk free again.
 func (a *arena) rewind() {
 	if a.grown || poisons {
-		a.settle()
+		a.resize()
 	}
 	a.buf = a.buf[:0]
 }
 
-// settle makes the chunk as large as what was used calls for.
+// resize makes the chunk as large as what was used calls for.
 //
 //go:noinline
-func (a *arena) settle() {
+func (a *arena) resize() {
 	poison(a.buf[:cap(a.buf)])
 	for _, chunk := range a.old {
 		poison(chunk)
@@ -63,18 +63,18 @@ func (a *arena) settle() {
 	if cap(a.buf) > maxKept || cap(a.buf) < size {
 		a.buf = make([]byte, 0, size)
 	}
-	a.spent, a.grown, a.keep = 0, false, true
+	a.spent, a.grown, a.reused = 0, false, true
 }
 
-// room returns the next n bytes for a string, of a chunk or of the heap.
-func (s *Scratch) room(n int) []byte {
+// alloc returns the next n bytes for a string, of a chunk or of the heap.
+func (s *Scratch) alloc(n int) []byte {
 	if s == nil {
 		return make([]byte, n)
 	}
-	return s.arena.room(n)
+	return s.arena.alloc(n)
 }
 
-func (a *arena) room(n int) []byte {
+func (a *arena) alloc(n int) []byte {
 	at := len(a.buf)
 	if cap(a.buf)-at < n {
 		a.grow(n)
@@ -91,7 +91,7 @@ type writer struct {
 }
 
 // begin starts a string of exactly n bytes, in the memory of s.
-func (w *writer) begin(s *Scratch, n int) { w.b = s.room(n) }
+func (w *writer) begin(s *Scratch, n int) { w.b = s.alloc(n) }
 
 func (w *writer) write(s string)      { w.at += copy(w.b[w.at:], s) }
 func (w *writer) writeBytes(b []byte) { w.at += copy(w.b[w.at:], b) }

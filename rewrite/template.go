@@ -13,14 +13,14 @@ import (
 // A template is what a regular expression's match is replaced by: literal
 // text and captures, in turn.
 type template struct {
-	path     []part
-	query    []part
-	hasQuery bool // there is a "?"
-	dropOwn  bool // it ends in "?": the request's own query goes
+	path       []templatePart
+	query      []templatePart
+	hasQuery   bool // there is a "?"
+	dropsQuery bool // it ends in "?": the request's own query goes
 }
 
-// A part is literal text, already escaped, or the capture of a group.
-type part struct {
+// A templatePart is literal text, already escaped, or the capture of a group.
+type templatePart struct {
 	text  string
 	group int // 0: text
 }
@@ -49,7 +49,7 @@ func parseTemplate(s string, groups int, partial bool) (template, error) {
 	}
 	whole := len(query)
 	query = strings.TrimSuffix(query, "?")
-	t.dropOwn = query == "" || len(query) < whole
+	t.dropsQuery = query == "" || len(query) < whole
 	if t.query, text, err = parseParts(query, len(path)+1, groups, appendQueryLiteral); err != nil {
 		return t, err
 	}
@@ -59,18 +59,18 @@ func parseTemplate(s string, groups int, partial bool) (template, error) {
 // parseParts splits s, at offset base of a template, into literal text, which
 // write escapes, and captures. text is s with an "x" for every byte of a
 // capture: what the literal text is judged by, at its own offsets.
-func parseParts(s string, base, groups int, write func([]byte, string) []byte) (parts []part, text string, err error) {
-	var literal, judged []byte
+func parseParts(s string, base, groups int, write func([]byte, string) []byte) (parts []templatePart, text string, err error) {
+	var literal, masked []byte
 	flush := func() {
 		if len(literal) > 0 {
-			parts = append(parts, part{text: string(write(nil, string(literal)))})
+			parts = append(parts, templatePart{text: string(write(nil, string(literal)))})
 			literal = literal[:0]
 		}
 	}
 	for i := 0; i < len(s); {
 		if s[i] != '$' {
 			literal = append(literal, s[i])
-			judged = append(judged, s[i])
+			masked = append(masked, s[i])
 			i++
 			continue
 		}
@@ -81,17 +81,17 @@ func parseParts(s string, base, groups int, write func([]byte, string) []byte) (
 		}
 		if group > 0 {
 			flush()
-			parts = append(parts, part{group: group})
+			parts = append(parts, templatePart{group: group})
 		} else {
 			literal = append(literal, '$')
 		}
 		for range width {
-			judged = append(judged, 'x')
+			masked = append(masked, 'x')
 		}
 		i += width
 	}
 	flush()
-	return parts, string(judged), nil
+	return parts, string(masked), nil
 }
 
 // parseDollar reads what follows a dollar sign at s[0]: a group, or 0 for "$$".
@@ -106,20 +106,20 @@ func parseDollar(s string, groups int) (group, width int, fault *textError) {
 	case len(s) > 1 && s[1] == '{':
 		end := strings.IndexByte(s, '}')
 		if end < 0 {
-			return 0, 0, &textError{what: "${ without }", write: "${1}"}
+			return 0, 0, &textError{found: "${ without }", remedy: "${1}"}
 		}
 		digits, width = s[2:end], end+1
 	default:
-		return 0, 0, &textError{what: "a lone $", write: "$$ for a dollar sign, or $1 to $9 for a capture; names are not supported"}
+		return 0, 0, &textError{found: "a lone $", remedy: "$$ for a dollar sign, or $1 to $9 for a capture; names are not supported"}
 	}
 	n, err := strconv.Atoi(digits)
 	switch {
 	case err != nil || digits[0] == '+' || digits[0] == '-':
-		return 0, 0, &textError{what: "capture " + quote(digits) + ", which is not a number,", write: "${1} for the first group; names are not supported"}
+		return 0, 0, &textError{found: "capture " + quote(digits) + ", which is not a number,", remedy: "${1} for the first group; names are not supported"}
 	case n == 0:
-		return 0, 0, &textError{what: "$0, which is not supported,", write: "$1, and put the whole regular expression in parentheses"}
+		return 0, 0, &textError{found: "$0, which is not supported,", remedy: "$1, and put the whole regular expression in parentheses"}
 	case n > groups:
-		return 0, 0, &textError{what: fmt.Sprintf("capture %d of a regular expression with %d groups", n, groups), write: "the number of a group"}
+		return 0, 0, &textError{found: fmt.Sprintf("capture %d of a regular expression with %d groups", n, groups), remedy: "the number of a group"}
 	}
 	return n, width, nil
 }

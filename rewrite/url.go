@@ -35,9 +35,9 @@ func ParseTarget(scheme, host, target string) (URL, error) {
 		return URL{}, ErrTarget
 	}
 	switch s := target[:i]; {
-	case equalFold(s, "http"):
+	case equalLower(s, "http"):
 		u.Scheme = "http"
-	case equalFold(s, "https"):
+	case equalLower(s, "https"):
 		u.Scheme = "https"
 	default:
 		return URL{}, ErrTarget
@@ -115,8 +115,8 @@ func (u URL) AppendTo(dst []byte) []byte {
 // form of the path "*" has neither path nor query (RFC 9112 section 3.2.4).
 func (u URL) String() string { return string(u.AppendTo(nil)) }
 
-// equalFold reports whether s, in ASCII lower case, is lower.
-func equalFold(s, lower string) bool {
+// equalLower reports whether s, in ASCII lower case, is lower.
+func equalLower(s, lower string) bool {
 	if len(s) != len(lower) {
 		return false
 	}

@@ -5,13 +5,13 @@ package rewrite
 // many or so long that it might be too large.
 func Validate(rules []Rule, opts *Options) error {
 	p := newPreparer(opts)
-	p.dry = true
+	p.validateOnly = true
 	if mayBeTooLarge(rules) {
-		_, err := p.program(rules)
+		_, err := p.compile(rules)
 		return err
 	}
 	for i := range rules {
-		p.step(i, &rules[i])
+		p.prepare(i, &rules[i])
 	}
 	return p.errs.err()
 }
@@ -23,7 +23,7 @@ func mayBeTooLarge(rules []Rule) bool {
 	var branches, length, text int64 = 1, 1, 1
 	for i := range rules {
 		a := &rules[i].Action
-		if a.op < numOps && opInfo[a.op].aims&PathChanged != 0 {
+		if a.op < numOps && opInfo[a.op].touches&PathChanged != 0 {
 			branches *= 1 + 3*int64(max(len(a.args), 1))
 		}
 		length += 1 + int64(len(a.args))
@@ -41,7 +41,7 @@ func mayBeTooLarge(rules []Rule) bool {
 // ValidateMappings returns the error that CompileMappings would return, without
 // compiling a regular expression.
 func ValidateMappings(list []Mapping, opts *Options) error {
-	c := mappingCompiler{dry: true}
-	_, err := c.mappings(list, opts)
+	c := mappingCompiler{validateOnly: true}
+	_, err := c.compileAll(list, opts)
 	return err
 }

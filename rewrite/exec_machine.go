@@ -12,29 +12,29 @@ import (
 // constants (a host that depends on the request, regular expressions), or a
 // path that is none.
 type machine struct {
-	hook    *hookProgram
-	s       *Scratch
-	end     *inst  // the end that was reached
-	base    string // what the path instructions work on: the path, or what an expression made
-	off     int    // of what is left of base
-	to      authority
-	star    bool         // the path is "*"
-	queries regexQueries // of the expressions that matched
+	hook      *hookProgram
+	s         *Scratch
+	end       *inst  // the end that was reached
+	base      string // what the path instructions work on: the path, or what an expression made
+	off       int    // of what is left of base
+	authority authority
+	asterisk  bool            // the path is "*"
+	queries   templateQueries // of the expressions that matched
 }
 
 // run runs the hook on u, which it does not change.
 func (m *machine) run(u *URL) error {
 	hook := m.hook
-	in := hook.first
+	in := hook.start
 	if u.Path == "*" {
-		in, m.star = hook.star, true
-	} else if hook.aims&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {
+		in, m.asterisk = hook.asterisk, true
+	} else if hook.touches&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {
 		return ErrPath
 	}
-	if hook.general {
-		m.to = authority{u.Scheme, u.Host}
+	if hook.needsMachine {
+		m.authority = authority{u.Scheme, u.Host}
 	} else {
-		m.to = hook.target
+		m.authority = hook.authority
 	}
 	for in.op != codeEnd {
 		outcome, err := m.step(in)
@@ -50,77 +50,77 @@ func (m *machine) run(u *URL) error {
 // step executes one instruction.
 func (m *machine) step(in *inst) (outcome int, err error) {
 	switch in.op {
-	case codeTrim, codeText, codeStrip:
+	case codeSegmentPrefix, codeTextPrefix, codeStrip:
 		var n int
-		n, outcome = in.take(m.base[m.off:])
+		n, outcome = in.consume(m.base[m.off:])
 		m.off += n
 		return outcome, nil
-	case codeHost:
-		segment, ok := firstSegment(m.base[m.off:], in.flag)
+	case codeHostFromPath:
+		segment, ok := firstSegment(m.base[m.off:], in.rest == midSegmentRest)
 		if !ok {
-			return onNo, nil
+			return onMiss, nil
 		}
 		name := segment
 		if in.text != "" { // a text prefix left half a segment
 			name = m.s.join(in.text, segment)
 		}
-		if !hostAllowed(name, m.hook.hosts) {
-			return onNo, ErrHost
+		if !hostAllowed(name, m.hook.allowedHosts) {
+			return onMiss, ErrHost
 		}
-		m.to.host = name
+		m.authority.host = name
 		m.off += len(segment)
-		if !in.flag {
+		if in.rest != midSegmentRest {
 			m.off++
 		}
-		return onSlash, nil
+		return onMatch, nil
 	case codeRegex:
 		return m.regex(in)
-	case codeFail:
-		return onNo, ErrHost
+	case codeRefuseHost:
+		return onMiss, ErrHost
 	case codeSetHost:
-		m.to.host = in.text
-	case codeScheme:
-		m.to.scheme = in.text
+		m.authority.host = in.text
+	case codeSetScheme:
+		m.authority.scheme = in.text
 	default:
-		host, ok := in.setHost(m.to.host, m.to.scheme, m.s)
+		host, ok := in.editHost(m.authority.host, m.authority.scheme, m.s)
 		if !ok {
-			return onNo, ErrHost
+			return onMiss, ErrHost
 		}
-		m.to.host = host
+		m.authority.host = host
 	}
-	return onNo, nil
+	return onMiss, nil
 }
 
 // regex runs a regular expression on the path and, if it matches, makes its
 // result the base.
 func (m *machine) regex(in *inst) (outcome int, err error) {
 	path := m.base[m.off:]
-	if in.flag {
+	if in.rest == noRest {
 		path = ""
 	}
-	if len(in.text)+len(path) >= in.re.allow {
-		return onNo, ErrBudget
+	if len(in.text)+len(path) >= in.re.allowance {
+		return onMiss, ErrBudget
 	}
-	out, query, ok, err := in.re.rewrite(m.s.concat(in.text, path), intermediate(m.hook.max), m.s)
+	out, query, ok, err := in.re.rewrite(m.s.concat(in.text, path), intermediateLimit(m.hook.maxLength), m.s)
 	if err != nil || !ok {
-		return onNo, err
+		return onMiss, err
 	}
 	m.base, m.off = out, 0
 	if in.re.template.hasQuery {
-		m.queries.add(in.n, query)
+		m.queries.add(in.re.step, query)
 	}
-	return onSlash, nil
+	return onMatch, nil
 }
 
-// intermediate returns the number of bytes that the result of an expression or
+// intermediateLimit returns the number of bytes that the result of an expression or
 // of a pass may have, where others follow that may cut it: more than may be
 // left of it, but not what takes any amount of memory.
-func intermediate(most int) int { return max(most, defaultMaxLength) }
+func intermediateLimit(limit int) int { return max(limit, defaultMaxLength) }
 
 // firstSegment returns the first segment of path, which a slash must follow.
-// With word, path begins within the segment.
-func firstSegment(path string, word bool) (segment string, ok bool) {
-	if !word {
+// With midSegment, path begins within the segment.
+func firstSegment(path string, midSegment bool) (segment string, ok bool) {
+	if !midSegment {
 		path = path[1:]
 	}
 	end := strings.IndexByte(path, '/')
@@ -140,16 +140,16 @@ func hostAllowed(name string, allowed *hostname.AllowList) bool {
 	return hostname.Check(name) && !hostname.IsIP(bare)
 }
 
-// setHost runs the instructions that depend on the host. It reports false if
+// editHost runs the instructions that depend on the host. It reports false if
 // the result would be no host.
-func (in *inst) setHost(host, scheme string, s *Scratch) (string, bool) {
+func (in *inst) editHost(host, scheme string, s *Scratch) (string, bool) {
 	name, port := hostname.Split(host)
 	if name == "" && in.op == codeSetPort {
 		return host, true
 	}
 	last := "" // labels behind name
 	switch in.op {
-	case codeSetName:
+	case codeSetHostname:
 		name = in.text
 	case codeSetPort:
 		port = in.text
@@ -161,7 +161,7 @@ func (in *inst) setHost(host, scheme string, s *Scratch) (string, bool) {
 		if !found {
 			return host, true
 		}
-		name, last = rest, in.more
+		name, last = rest, in.newSuffix
 	}
 	if last == "" && port == "" {
 		return name, true
@@ -187,7 +187,7 @@ func (in *inst) setHost(host, scheme string, s *Scratch) (string, bool) {
 func cutHostSuffix(name, suffix string) (rest string, found bool) {
 	name = strings.TrimSuffix(name, ".")
 	n := len(name) - len(suffix)
-	if n < 0 || n > 0 && name[n-1] != '.' || !equalFold(name[n:], suffix) {
+	if n < 0 || n > 0 && name[n-1] != '.' || !equalLower(name[n:], suffix) {
 		return "", false
 	}
 	return name[:n], true

@@ -16,33 +16,33 @@ import (
 // two extra allocations, and a literal none. A value too long for an
 // expression's budget ([RegexpLimits]) does not match it.
 type Mappings struct {
-	kinds [len(mappingKindNames)][]mapping
+	kinds [len(mappingKindNames)][]compiledMapping
 }
 
-// A mapping is one Mapping of text, or, if re is not nil, with a regular
+// A compiledMapping is one Mapping of text, or, if re is not nil, with a regular
 // expression.
-type mapping struct {
-	from, to site
+type compiledMapping struct {
+	from, to mappingURL
 
-	re    *regexp.Regexp
-	parts []part
-	allow int // bytes of a value, and one
+	re        *regexp.Regexp
+	parts     []templatePart
+	allowance int // bytes of a value, and one
 }
 
-// A site is a URL, a path or the name of a host. With scheme and host empty it
+// A mappingURL is a URL, a path or the name of a host. With scheme and host empty it
 // is a path.
-type site struct {
+type mappingURL struct {
 	scheme string
 	host   string
 	path   string
 }
 
 // prefix returns the path of s without its final slash.
-func (s *site) prefix() string { return strings.TrimSuffix(s.path, "/") }
+func (s *mappingURL) prefix() string { return strings.TrimSuffix(s.path, "/") }
 
-// locate returns the pieces of what the first mapping that matches makes of a
+// mapURL returns the pieces of what the first mapping that matches makes of a
 // URL.
-func (m *Mappings) locate(value string) (to pieces, ok bool) {
+func (m *Mappings) mapURL(value string) (to urlPieces, ok bool) {
 	list := m.kinds[MapLocation]
 	if len(list) == 0 {
 		return to, false
@@ -51,7 +51,7 @@ func (m *Mappings) locate(value string) (to pieces, ok bool) {
 	for i := range list {
 		c := &list[i]
 		if c.re != nil {
-			if to[3], ok = c.expand(value); ok && begins(to[3]) {
+			if to[piecePrefix], ok = c.expand(value); ok && hasSafeStart(to[piecePrefix]) {
 				return to, true
 			}
 			continue
@@ -66,29 +66,29 @@ func (m *Mappings) locate(value string) (to pieces, ok bool) {
 		if !ok {
 			continue
 		}
-		to = pieces{c.to.scheme, "", c.to.host, path[0], path[1], ref.tail}
+		to = urlPieces{c.to.scheme, "", c.to.host, path[0], path[1], ref.tail}
 		if c.to.host != "" {
-			to[1] = "://"
+			to[pieceSlashes] = "://"
 		}
 		return to, true
 	}
-	return pieces{}, false
+	return urlPieces{}, false
 }
 
-// begins reports whether clients read a URL as it stands: a space in front they
+// hasSafeStart reports whether clients read a URL as it stands: a space in front they
 // would leave out, and a backslash they would take for a slash, so that what
 // follows could be a host.
-func begins(s string) bool { return s != "" && s[0] != ' ' && s[0] != '\\' }
+func hasSafeStart(s string) bool { return s != "" && s[0] != ' ' && s[0] != '\\' }
 
 // move returns what the mapping makes of a path. Where From ends in a slash,
 // the slash is part of what must match, and where nothing follows it, To stands
 // as it was written. Otherwise there is one slash at the joint.
-func (c *mapping) move(path string) (to pair, ok bool) {
+func (c *compiledMapping) move(path string) (to splitText, ok bool) {
 	if path == "" {
 		path = "/"
 	}
 	n, ok := cutSegments(path, c.from.prefix())
-	if !ok || climbs(path[n:]) {
+	if !ok || escapesRoot(path[n:]) {
 		return to, false
 	}
 	rest, left := path[n:], path[n:]
@@ -98,13 +98,13 @@ func (c *mapping) move(path string) (to pair, ok bool) {
 		}
 	}
 	if left == "" {
-		return pair{c.to.path}, true
+		return splitText{c.to.path}, true
 	}
-	return pair{c.to.prefix(), rest}, true
+	return splitText{c.to.prefix(), rest}, true
 }
 
 // cookiePath returns what the first mapping that matches makes of a Path.
-func (m *Mappings) cookiePath(path string) (to pair, ok bool) {
+func (m *Mappings) cookiePath(path string) (to splitText, ok bool) {
 	list := m.kinds[MapCookiePath]
 	for i := range list {
 		c := &list[i]
@@ -116,7 +116,7 @@ func (m *Mappings) cookiePath(path string) (to pair, ok bool) {
 			return to, true
 		}
 	}
-	return pair{}, false
+	return splitText{}, false
 }
 
 // forgesCookie reports whether a client that splits Set-Cookie at commas would
@@ -147,8 +147,8 @@ func (m *Mappings) cookieDomain(domain string) (to string, ok bool) {
 }
 
 // expand returns what the regular expression makes of a value.
-func (c *mapping) expand(value string) (string, bool) {
-	if len(value) >= c.allow {
+func (c *compiledMapping) expand(value string) (string, bool) {
+	if len(value) >= c.allowance {
 		return "", false
 	}
 	m := c.re.FindStringSubmatchIndex(value)
@@ -157,18 +157,18 @@ func (c *mapping) expand(value string) (string, bool) {
 	}
 	n := 0
 	for _, p := range c.parts {
-		n += len(p.of(value, m))
+		n += len(p.value(value, m))
 	}
 	var w writer
 	w.begin(nil, n)
 	for _, p := range c.parts {
-		w.write(p.of(value, m))
+		w.write(p.value(value, m))
 	}
 	return w.end(), true
 }
 
-// of returns the text of p for one match in value.
-func (p *part) of(value string, m []int) string {
+// value returns the text of p for one match in value.
+func (p *templatePart) value(value string, m []int) string {
 	switch {
 	case p.group == 0:
 		return p.text

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/errlist"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 )
@@ -35,42 +36,30 @@ func (e *MappingError) Unwrap() error { return e.Err }
 type MappingErrors []*MappingError
 
 // Error returns one line per error.
-func (l MappingErrors) Error() string {
-	lines := make([]string, len(l))
-	for i, e := range l {
-		lines[i] = "rewrite: " + e.Error()
-	}
-	return strings.Join(lines, "\n")
-}
+func (l MappingErrors) Error() string { return errlist.Lines("rewrite: ", l) }
 
 // Unwrap returns the individual errors, for errors.Is and errors.As.
-func (l MappingErrors) Unwrap() []error {
-	errs := make([]error, len(l))
-	for i, e := range l {
-		errs[i] = e
-	}
-	return errs
-}
+func (l MappingErrors) Unwrap() []error { return errlist.Unwrap(l) }
 
 // CompileMappings validates and compiles a list of mappings, which may be empty
 // and is not retained. Only opts.Regexp is used, and opts may be nil. On
 // failure it returns nil and a [MappingErrors].
 func CompileMappings(list []Mapping, opts *Options) (*Mappings, error) {
-	return new(mappingCompiler).mappings(list, opts)
+	return new(mappingCompiler).compileAll(list, opts)
 }
 
-func (c *mappingCompiler) mappings(list []Mapping, opts *Options) (*Mappings, error) {
+func (c *mappingCompiler) compileAll(list []Mapping, opts *Options) (*Mappings, error) {
 	if opts != nil {
 		c.opts = *opts
 	}
 	out := new(Mappings)
 	for i, m := range list {
-		c.at, c.kind = i, m.Kind
+		c.index, c.kind = i, m.Kind
 		if m.Kind < 0 || int(m.Kind) >= len(out.kinds) {
 			c.fail("kind", errors.New("unknown: use MapLocation, MapCookiePath or MapCookieDomain"))
 			continue
 		}
-		out.kinds[m.Kind] = append(out.kinds[m.Kind], c.mapping(m))
+		out.kinds[m.Kind] = append(out.kinds[m.Kind], c.compile(m))
 	}
 	if len(c.errs) > 0 {
 		return nil, c.errs
@@ -80,46 +69,46 @@ func (c *mappingCompiler) mappings(list []Mapping, opts *Options) (*Mappings, er
 
 // A mappingCompiler collects what is wrong with mappings.
 type mappingCompiler struct {
-	opts Options
-	errs MappingErrors
-	dry  bool // only validate: compile no regular expression
+	opts         Options
+	errs         MappingErrors
+	validateOnly bool // only validate: compile no regular expression
 
-	at   int
-	kind MappingKind
+	index int
+	kind  MappingKind
 }
 
 func (c *mappingCompiler) fail(param string, err error) {
-	e := &MappingError{Index: c.at, Kind: c.kind, Param: param, Offset: -1, Err: err}
+	e := &MappingError{Index: c.index, Kind: c.kind, Param: param, Offset: -1, Err: err}
 	if at, ok := errors.AsType[*textError](err); ok {
 		e.Offset = at.offset
 	}
 	c.errs = append(c.errs, e)
 }
 
-// mapping compiles m. What it returns is of use only if nothing failed.
-func (c *mappingCompiler) mapping(m Mapping) mapping {
-	readable := true
+// compile compiles m. What it returns is of use only if nothing failed.
+func (c *mappingCompiler) compile(m Mapping) compiledMapping {
+	valid := true
 	for _, p := range []struct{ name, text string }{{"from", m.From}, {"to", m.To}} {
-		if err := c.readable(p.name, p.text); err != nil {
+		if err := c.checkText(p.name, p.text); err != nil {
 			c.fail(p.name, err)
-			readable = false
+			valid = false
 		}
 	}
-	if !readable {
-		return mapping{}
+	if !valid {
+		return compiledMapping{}
 	}
 	if expr, ok := strings.CutPrefix(m.From, "~"); ok {
-		return c.regexp(expr, m.To)
+		return c.compileRegex(expr, m.To)
 	}
-	var out mapping
+	var out compiledMapping
 	for _, p := range []struct {
 		name, text string
-		site       *site
+		url        *mappingURL
 	}{{"from", m.From, &out.from}, {"to", m.To, &out.to}} {
 		var err error
 		if i := strings.IndexByte(p.text, '$'); i >= 0 {
 			err = &textError{"a $ (variables are not supported)", i, "the text itself, or %24 for a dollar sign"}
-		} else if *p.site, err = c.site(p.text); err == nil {
+		} else if *p.url, err = c.parseLiteral(p.text); err == nil {
 			continue
 		}
 		c.fail(p.name, fmt.Errorf("%s %w", quote(p.text), err))
@@ -127,12 +116,12 @@ func (c *mappingCompiler) mapping(m Mapping) mapping {
 	return out
 }
 
-// readable returns what is wrong with a parameter of any kind.
-func (c *mappingCompiler) readable(param, s string) error {
+// checkText returns what is wrong with a parameter of any kind.
+func (c *mappingCompiler) checkText(param, s string) error {
 	if len(s) > maxParam {
 		return fmt.Errorf("%d bytes long: at most %d", len(s), maxParam)
 	}
-	if i := notUTF8(s); i >= 0 {
+	if i := indexInvalidUTF8(s); i >= 0 {
 		return &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", s[i]), i, fmt.Sprintf("%%%02X in a path", s[i])}
 	}
 	for i := range len(s) {
@@ -148,29 +137,29 @@ func (c *mappingCompiler) readable(param, s string) error {
 	return nil
 }
 
-// site reads From or To without a regular expression.
-func (c *mappingCompiler) site(s string) (site, error) {
+// parseLiteral reads From or To without a regular expression.
+func (c *mappingCompiler) parseLiteral(s string) (mappingURL, error) {
 	switch c.kind {
 	case MapCookieDomain:
 		name, err := hostname.ParseName(strings.TrimPrefix(s, "."))
 		if err != nil {
-			return site{}, hostFault(err, len(s)-len(strings.TrimPrefix(s, ".")))
+			return mappingURL{}, hostError(err, len(s)-len(strings.TrimPrefix(s, ".")))
 		}
-		return site{host: name}, nil
+		return mappingURL{host: name}, nil
 	case MapCookiePath:
 		path, err := mappedPath(s, 0)
-		return site{path: path}, err
+		return mappingURL{path: path}, err
 	}
 	if s == "default" || s == "off" {
-		return site{}, errors.New(`is an nginx keyword: remove the mapping; "default" is derived automatically`)
+		return mappingURL{}, errors.New(`is an nginx keyword: remove the mapping; "default" is derived automatically`)
 	}
 	scheme, rest, ok := strings.Cut(s, "://")
 	if !ok || strings.HasPrefix(s, "/") {
 		path, err := mappedPath(s, 0)
-		return site{path: path}, err
+		return mappingURL{path: path}, err
 	}
 	if !isHTTP(scheme) {
-		return site{}, &textError{"the scheme " + quote(scheme), 0, "http or https"}
+		return mappingURL{}, &textError{"the scheme " + quote(scheme), 0, "http or https"}
 	}
 	host, path := rest, ""
 	if i := strings.IndexAny(rest, "/?#"); i >= 0 {
@@ -179,18 +168,18 @@ func (c *mappingCompiler) site(s string) (site, error) {
 	at := len(scheme) + len("://")
 	name, err := hostname.Parse(host)
 	if err != nil {
-		return site{}, hostFault(err, at)
+		return mappingURL{}, hostError(err, at)
 	}
-	out := site{scheme: strings.ToLower(scheme), host: name}
+	out := mappingURL{scheme: strings.ToLower(scheme), host: name}
 	if path != "" {
 		out.path, err = mappedPath(path, at+len(host))
 	}
 	return out, err
 }
 
-// hostFault returns err with its offset in the parameter, where the host begins
+// hostError returns err with its offset in the parameter, where the host begins
 // at base.
-func hostFault(err error, base int) error {
+func hostError(err error, base int) error {
 	if h, ok := errors.AsType[*hostname.Error](err); ok {
 		return &textError{"no host (" + h.Reason + ")", base + h.Offset, "a name such as example.com"}
 	}
@@ -207,7 +196,7 @@ func mappedPath(s string, base int) (string, error) {
 	}
 	err := checkPath(s)
 	if at, ok := errors.AsType[*textError](err); ok {
-		err = &textError{at.what, base + at.offset, at.write}
+		err = &textError{at.found, base + at.offset, at.remedy}
 	}
 	if err != nil {
 		return "", err
@@ -215,31 +204,31 @@ func mappedPath(s string, base int) (string, error) {
 	return string(escape.AppendPath(nil, s)), nil
 }
 
-// regexp compiles a mapping with a regular expression, whose From is "~" and
+// compileRegex compiles a mapping with a regular expression, whose From is "~" and
 // expr.
-func (c *mappingCompiler) regexp(expr, to string) mapping {
+func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 	expr, fold := strings.CutPrefix(expr, "*")
 	fold = fold || c.kind == MapCookieDomain // names have no letter case
 	// One judge for all regular expressions: the one of RewritePath.
 	p := preparer{opts: c.opts, rule: &Rule{Action: RewritePath(expr, "/")}}
-	parsed, allow := p.regex(fold)
+	parsed, allowance := p.regexArg(fold)
 	if parsed == nil {
 		for _, e := range p.errs {
 			c.fail("from", e.Err)
 		}
-		return mapping{}
+		return compiledMapping{}
 	}
 	parts, _, err := parseParts(to, 0, parsed.Groups(), func(dst []byte, s string) []byte { return append(dst, s...) })
 	if err != nil {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
-		return mapping{}
+		return compiledMapping{}
 	}
-	if err := c.usable(parts); err != nil {
+	if err := c.checkReplacement(parts); err != nil {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
-		return mapping{}
+		return compiledMapping{}
 	}
-	if c.dry {
-		return mapping{}
+	if c.validateOnly {
+		return compiledMapping{}
 	}
 	if fold {
 		expr = "(?i)" + expr
@@ -247,27 +236,27 @@ func (c *mappingCompiler) regexp(expr, to string) mapping {
 	re, err := regexp.Compile(expr)
 	if err != nil {
 		c.fail("from", fmt.Errorf("%s: %w", quote(expr), err))
-		return mapping{}
+		return compiledMapping{}
 	}
-	return mapping{re: re, parts: slices.Clip(parts), allow: allow}
+	return compiledMapping{re: re, parts: slices.Clip(parts), allowance: allowance}
 }
 
-// usable returns why nothing that parts become could be used; such a result
+// checkReplacement returns why nothing that parts become could be used; such a result
 // counts as no match, so that the mapping would do nothing. A Domain without a
 // capture is checked, and mapped, as one without a regular expression.
-func (c *mappingCompiler) usable(parts []part) error {
+func (c *mappingCompiler) checkReplacement(parts []templatePart) error {
 	if len(parts) == 0 {
 		return errors.New("is empty: write the replacement")
 	}
 	text := parts[0].text
 	switch {
 	case parts[0].group != 0:
-	case c.kind == MapLocation && !begins(text):
+	case c.kind == MapLocation && !hasSafeStart(text):
 		return &textError{"a leading space or backslash", 0, "a URL or a path"}
 	case c.kind == MapCookiePath && text[0] != '/':
 		return &textError{"no slash", 0, `a path that begins with "/"`}
 	case c.kind == MapCookieDomain && len(parts) == 1:
-		to, err := c.site(text)
+		to, err := c.parseLiteral(text)
 		parts[0].text = to.host
 		return err
 	}
