@@ -1,6 +1,6 @@
 package rewrite
 
-// Action and Op: one change to a URL, as data.
+// Actions and their kinds.
 
 import (
 	"slices"
@@ -35,15 +35,13 @@ const (
 	numOps
 )
 
-// opInfo describes the ops: the constructor's name, the components that the op
-// aims at, the names of its parameters, and whether it takes a list of the one
-// parameter or a number.
+// opInfo describes each Op.
 var opInfo = [numOps]struct {
-	name    string
-	touches Changes
-	params  []string
-	list    bool
-	numeric bool
+	name    string   // of the constructor
+	touches Changes  // the components that the action can change
+	params  []string // the names of its parameters
+	list    bool     // its only parameter is variadic
+	numeric bool     // its only parameter is an integer
 }{
 	0:                    {name: "Action{}"},
 	OpSetHost:            {name: "SetHost", touches: HostChanged, params: []string{"host"}},
@@ -78,7 +76,7 @@ func (op Op) String() string {
 	return opInfo[op].name
 }
 
-// param names the i-th argument for messages.
+// param returns the name of argument i, for error messages.
 func (op Op) param(i int) string {
 	info := &opInfo[op]
 	if info.list {

@@ -1,10 +1,6 @@
 package rewrite
 
-// The JSON form of a rule is {"hook": …, "order": …, "action": …}, of which
-// hook and order may be absent. That of an action is an object with one key:
-// the constructor's name in lower camel case. Its value is the parameter, a
-// string or a number; two or more are an array in constructor order; true
-// stands for none.
+// The JSON forms of rules and actions.
 
 import (
 	"bytes"
@@ -246,7 +242,7 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 	return err
 }
 
-// readAction reads an object of one key.
+// readAction reads an action, which is an object with one field.
 func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 	members := v.Members()
 	switch {
@@ -272,7 +268,7 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 	return action, errorAt(m.Key.Offset, err)
 }
 
-// readArgs reads the value of an action's key.
+// readArgs reads the value of that field as the arguments of op.
 func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
 	info := &opInfo[op]
 	items := []jsonread.Value{v}
@@ -298,7 +294,7 @@ func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
 	return args, nil
 }
 
-// wrongValue is the error for a value of an action's key that is of no use.
+// wrongValue returns the error for arguments of the wrong JSON type.
 func (op Op) wrongValue() error {
 	info := &opInfo[op]
 	switch {

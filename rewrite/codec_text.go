@@ -58,8 +58,7 @@ func lookUpOp(name string) Op {
 	return 0
 }
 
-// makeAction is an Action from data: it checks the number and the kind of the
-// arguments, which constructors cannot get wrong.
+// makeAction checks the number of arguments and returns the action.
 func makeAction(op Op, args []string) (Action, error) {
 	info := &opInfo[op]
 	switch {
@@ -71,7 +70,7 @@ func makeAction(op Op, args []string) (Action, error) {
 	return newAction(op, args...), nil
 }
 
-// checkInteger returns what is wrong with s as the number of an action.
+// checkInteger checks that s is an integer in its shortest decimal form.
 func checkInteger(s string) error {
 	if s == "" {
 		return errors.New("write a whole number, without quotes")
@@ -82,7 +81,8 @@ func checkInteger(s string) error {
 	return nil
 }
 
-// integerError is the error for s, of which strconv.Atoi has said err.
+// integerError explains why s is not accepted as an integer. err is from
+// strconv.Atoi and may be nil.
 func integerError(s string, err error) error {
 	if errors.Is(err, strconv.ErrRange) {
 		return fmt.Errorf("%s is out of range: write a number that an int can hold", quote(s))
@@ -135,11 +135,10 @@ func (a *Action) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// A textReader reads the text form of an action; at is where it is, or where
-// the fault is.
+// A textReader parses the text form of an action.
 type textReader struct {
 	s  string
-	at int
+	at int // the offset of the next byte, or of the error
 }
 
 func (r *textReader) skipSpace() {
@@ -148,7 +147,7 @@ func (r *textReader) skipSpace() {
 	}
 }
 
-// accept takes the byte c, if it comes next.
+// accept skips white space, and consumes c if it comes next.
 func (r *textReader) accept(c byte) bool {
 	r.skipSpace()
 	if r.at < len(r.s) && r.s[r.at] == c {
@@ -239,8 +238,8 @@ func indexInvalidUTF8(s string) int {
 
 func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
 
-// unknownAction is the error for a name that is no constructor's. A name in
-// the wrong letter case is told so.
+// unknownAction returns the error for an unknown name, with the right spelling
+// if only its case is wrong.
 func unknownAction(name string) error {
 	for known := range opNamed {
 		if strings.EqualFold(known, name) {

@@ -1,6 +1,6 @@
 package rewrite
 
-// What Clean, Apply and Compile return as errors.
+// The errors of Clean, Apply and Compile.
 
 import (
 	"errors"
@@ -102,7 +102,7 @@ func (l RuleErrors) sorted() RuleErrors {
 	return l
 }
 
-// maxQuoted is how many bytes of a value a message has.
+// maxQuoted is the number of bytes of a value that an error message repeats.
 const maxQuoted = 64
 
 // quote quotes a value for a message and cuts long ones.

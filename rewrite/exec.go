@@ -1,11 +1,11 @@
 package rewrite
 
-// The prefix instructions, run: how much of a path they take.
+// Running the instructions that consume a prefix of the path.
 
 import "github.com/readdress/readdress/internal/escape"
 
-// walk runs the prefix instructions from in on, on path[from:], and returns the
-// end that they lead to and the offset in path of what is rest of it.
+// walk runs prefix instructions on path[from:], starting with in. It returns the
+// final instruction and the offset of the rest of the path.
 func (in *inst) walk(code []inst, path string, from int) (end *inst, off int) {
 	off = from
 	for in.op != codeEnd {
@@ -16,8 +16,8 @@ func (in *inst) walk(code []inst, path string, from int) (end *inst, off int) {
 	return in, off
 }
 
-// consume runs a prefix instruction on what is rest of the path and returns the
-// number of bytes that it takes away, and its outcome.
+// consume runs one prefix instruction and returns how many bytes of rest it
+// consumes.
 func (in *inst) consume(rest string) (n, outcome int) {
 	if in.op == codeStrip {
 		return skipSegments(rest, in.segments, in.rest == midSegmentRest)
@@ -41,8 +41,8 @@ func (in *inst) consume(rest string) (n, outcome int) {
 	return 0, onMiss
 }
 
-// skipSegments takes the first n segments of path. With midSegment, path begins
-// within the first of them.
+// skipSegments returns the offset after the first n segments of path. If
+// midSegment is set, path starts inside the first segment and not at its slash.
 func skipSegments(path string, n int, midSegment bool) (at, outcome int) {
 	for ; n > 0; n-- {
 		if !midSegment {

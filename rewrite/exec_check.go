@@ -1,7 +1,7 @@
 package rewrite
 
-// What the end of a program checks of a path: that it does not begin as the
-// name of another host does, and what the compiler could not rule out.
+// The final check of a rewritten path, which is still in two pieces at this
+// point.
 
 import (
 	"strings"
@@ -9,13 +9,13 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// doubleSlash reports whether path begins as a network-path reference does,
-// for a browser: with a slash and another one of either kind.
+// doubleSlash reports whether path starts with "//" or "/\". A browser would
+// read what follows as a host.
 func doubleSlash(path string) bool {
 	return len(path) > 1 && path[0] == '/' && (path[1] == '/' || path[1] == '\\')
 }
 
-// dropSlashes makes one slash of the slashes that text + path begins with.
+// dropSlashes reduces the leading slashes of text + path to one.
 func dropSlashes(text, path string) (string, string) {
 	if rest := strings.TrimLeft(text, "/"); rest != "" {
 		return text[len(text)-len(rest)-1:], path
@@ -27,7 +27,7 @@ func dropSlashes(text, path string) (string, string) {
 	return "/", trimmed
 }
 
-// joinedDoubleSlash is doubleSlash of text + path.
+// joinedDoubleSlash returns doubleSlash(text + path) without joining them.
 func joinedDoubleSlash(text, path string) bool {
 	switch {
 	case len(text) > 1:
@@ -39,14 +39,15 @@ func joinedDoubleSlash(text, path string) bool {
 	return false
 }
 
-// verify checks the new path, text + path, and returns it with the extra
-// slashes dropped that it may not begin with. It looks for what the compiler
-// could not rule out: an escape cut in two, or more dot-segments than before.
+// verify checks the new path, text + path, for the problems that the compiler
+// could not rule out: a truncated escape, or more dot-segments than the path had
+// before. It returns the two pieces with any new leading "//" reduced to one
+// slash.
 func (in *inst) verify(text, path, before string) (string, string, error) {
 	check := in.end.check
 	if !doubleSlash(before) && joinedDoubleSlash(text, path) {
 		if text, path = dropSlashes(text, path); text == "/" {
-			check = checkAll // what stood behind a backslash is a segment now
+			check = checkAll // the text after a dropped backslash is now a segment of its own
 		}
 	}
 	switch check {
@@ -83,8 +84,7 @@ func (in *inst) verify(text, path, before string) (string, string, error) {
 	return text, path, nil
 }
 
-// jointDot returns the kind of the segment that part and the beginning of path
-// make together.
+// jointDot classifies the segment that starts with part and continues in path.
 func jointDot(part, path string) escape.Dot {
 	if end := strings.IndexByte(path, '/'); end >= 0 {
 		path = path[:end]
@@ -95,8 +95,8 @@ func jointDot(part, path string) escape.Dot {
 	return escape.DotSegment(part + path)
 }
 
-// validEscapes reports whether path, which a regular expression may have cut and
-// pasted, still has only whole escapes.
+// validEscapes reports whether two hexadecimal digits follow every "%". A
+// capture can end in the middle of an escape.
 func validEscapes(path string) bool {
 	for i := strings.IndexByte(path, '%'); i >= 0 && i < len(path); i++ {
 		if path[i] == '%' {

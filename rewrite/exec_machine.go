@@ -1,6 +1,6 @@
 package rewrite
 
-// Hooks that run more than prefixes and constants, instruction by instruction.
+// The interpreter for hooks that the fast path in Apply cannot run.
 
 import (
 	"strings"
@@ -8,18 +8,18 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// A machine runs a hook that has more to its path and host than prefixes and
-// constants (a host that depends on the request, regular expressions), or a
-// path that is none.
+// A machine runs any instruction. Apply uses one if the hook does more than
+// replace prefixes and set constants, or if the path does not start with a
+// slash.
 type machine struct {
 	hook      *hookProgram
 	s         *Scratch
-	end       *inst  // the end that was reached
-	base      string // what the path instructions work on: the path, or what an expression made
-	off       int    // of what is left of base
+	end       *inst  // the final instruction, once run has reached it
+	base      string // see opcode
+	off       int    // the rest is base[off:]
 	authority authority
 	asterisk  bool            // the path is "*"
-	queries   templateQueries // of the expressions that matched
+	queries   templateQueries // for runQuery
 }
 
 // run runs the hook on u, which it does not change.
@@ -112,13 +112,12 @@ func (m *machine) regex(in *inst) (outcome int, err error) {
 	return onMatch, nil
 }
 
-// intermediateLimit returns the number of bytes that the result of an expression or
-// of a pass may have, where others follow that may cut it: more than may be
-// left of it, but not what takes any amount of memory.
+// intermediateLimit returns the length limit for a path or query that later
+// rules may still shorten. It exists only to bound memory.
 func intermediateLimit(limit int) int { return max(limit, defaultMaxLength) }
 
-// firstSegment returns the first segment of path, which a slash must follow.
-// With midSegment, path begins within the segment.
+// firstSegment returns the first segment of path, if a slash follows it. If
+// midSegment is set, path starts inside that segment and not at its slash.
 func firstSegment(path string, midSegment bool) (segment string, ok bool) {
 	if !midSegment {
 		path = path[1:]
@@ -140,14 +139,14 @@ func hostAllowed(name string, allowed *hostname.AllowList) bool {
 	return hostname.Check(name) && !hostname.IsIP(bare)
 }
 
-// editHost runs the instructions that depend on the host. It reports false if
-// the result would be no host.
+// editHost runs an instruction that changes a part of host. It reports false if
+// the result is not a valid host.
 func (in *inst) editHost(host, scheme string, s *Scratch) (string, bool) {
 	name, port := hostname.Split(host)
 	if name == "" && in.op == codeSetPort {
 		return host, true
 	}
-	last := "" // labels behind name
+	last := "" // the new suffix of name
 	switch in.op {
 	case codeSetHostname:
 		name = in.text
@@ -182,8 +181,8 @@ func (in *inst) editHost(host, scheme string, s *Scratch) (string, bool) {
 	return out, in.op != codeHostSuffix || hostname.Check(out)
 }
 
-// cutHostSuffix cuts the labels suffix off the end of a name, and the name's
-// final dot.
+// cutHostSuffix removes suffix from name if it matches whole labels. A final dot
+// in name is ignored.
 func cutHostSuffix(name, suffix string) (rest string, found bool) {
 	name = strings.TrimSuffix(name, ".")
 	n := len(name) - len(suffix)

@@ -57,22 +57,22 @@ func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 	return e.trace, result, err
 }
 
-// An explainer runs the rules of a hook one by one, in the obvious way. It is
-// what the fused program is tested against, so it shares no more with that
-// than the checked parameters and the regular expressions.
+// An explainer runs the rules of a hook one by one, without fusion. Tests
+// compare the fused program with it, so the two share as little code as
+// possible.
 type explainer struct {
 	hook  *hookProgram
 	limit int
 	input URL
 	url   URL
-	pairs []string // of the query
+	pairs []string // the query, split at "&"
 	trace []Step
 
 	expanded bool // a regular expression has replaced the path
 }
 
-// refuse makes the last step the refusal that Apply gives: where there are two
-// reasons, the rules run one by one may meet the other one first.
+// refuse ends the trace with Apply's error. If a URL has two problems, the
+// explainer may have found the other one first.
 func (e *explainer) refuse(err error) {
 	if last := &e.trace[len(e.trace)-1]; last.Err != nil {
 		last.Err = err
@@ -123,7 +123,7 @@ func (e *explainer) run() {
 	}
 }
 
-// checkResult checks the result as a whole.
+// checkResult checks the final URL, and reduces a new leading "//" to one slash.
 func (e *explainer) checkResult() error {
 	path := e.url.Path
 	if path != e.input.Path && !doubleSlash(e.input.Path) && doubleSlash(path) {
@@ -144,8 +144,7 @@ func (e *explainer) checkResult() error {
 	return nil
 }
 
-// step runs one action on e.url and reports whether it found what it was to
-// act on.
+// step runs one action on e.url and reports whether it matched.
 func (e *explainer) step(s *step) (matched bool, err error) {
 	u := &e.url
 	if u.Path == "*" && opInfo[s.action.op].touches&(PathChanged|QueryChanged) != 0 {
@@ -231,7 +230,7 @@ func (e *explainer) prefix(s *step) bool {
 	return false
 }
 
-// cutOctets cuts a prefix off path, one character or escape after the other.
+// cutOctets removes prefix from path, comparing one byte or escape at a time.
 func cutOctets(path, prefix string, fold bool) (rest string, ok bool) {
 	for prefix != "" {
 		if path == "" {

@@ -1,11 +1,16 @@
 package rewrite
 
-// Fusing a chain of path actions rests on one fact: whatever the chain has
-// done so far, the path is a constant followed by a rest of what the chain
-// began with (the base). So the chain is run at compile time, on that form.
-// Actions that only see the constant cost nothing at run time; one that has to
-// look at the rest becomes an instruction that branches, and the chain goes on
-// separately behind each outcome. At the end the two pieces are joined, once.
+// Fusion compiles a chain of path actions so that the path is copied only once.
+//
+// After any number of prefix actions, the path is a constant followed by the
+// rest of the original. The fuser runs the chain at compile time on that form.
+// An action that looks only at the constant needs no instruction. One that has
+// to look at the rest becomes a branch, and the remaining actions are compiled
+// once for each outcome.
+//
+// For example, AddPathPrefix("/a") followed by TrimPathPrefix("/a/b") becomes
+// one test for "/b". The result is the rest if it matches, and "/a" + rest if
+// not.
 
 import (
 	"fmt"
@@ -14,16 +19,17 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A restKind is what is known of the rest of the base.
+// A restKind is what the compiler knows about the unconsumed rest of the base.
 type restKind uint8
 
 const (
-	noRest         restKind = iota // there is none: the constant is the whole path
-	slashRest                      // not empty, begins with a slash
-	midSegmentRest                 // not empty, begins otherwise
+	noRest         restKind = iota // the constant is the whole path
+	slashRest                      // the rest starts with a slash
+	midSegmentRest                 // the rest starts with another byte
 )
 
-// A pathForm is what is known of the path between two actions.
+// A pathForm describes the path between two actions as a constant followed by
+// the rest of the base.
 type pathForm struct {
 	text string // constant
 	rest restKind
@@ -47,14 +53,15 @@ type fuser struct {
 	steps []step
 
 	memo      map[position]int32
-	textBytes int
-	overflow  int // the step at which a bound was exceeded; negative: none
+	textBytes int // the size of all constants so far
+	overflow  int // the step at which a bound was exceeded; otherwise -1
 }
 
-// A position is a point in the chain: before parameter arg of step, with a form.
+// A position is a state of the compilation. Equal positions share their code.
 type position struct {
-	step, arg int
-	form      pathForm
+	step int // the next step
+	arg  int // the next of its prefixes to try
+	form pathForm
 }
 
 // emit appends an instruction for a step and returns its index.
@@ -73,10 +80,11 @@ func (f *fuser) overflowAt(step int) {
 	}
 }
 
-// compileFrom compiles the chain from p on and returns where that code begins. Steps
-// that the form decides are passed in a loop: there may be any number of them.
+// compileFrom compiles the chain from p on and returns the index of its first
+// instruction. It loops over steps that need no code, because recursion over
+// them would be unbounded.
 func (f *fuser) compileFrom(p position) int32 {
-	passed := make([]position, 0, 4) // that lead to the same code
+	passed := make([]position, 0, 4) // all of these get the same code
 	for {
 		pc, known := f.memo[p]
 		if !known {
@@ -99,12 +107,13 @@ func (f *fuser) compileFrom(p position) int32 {
 	}
 }
 
-// noCode is what compile and its parts return instead of the index of an
-// instruction where the form decides a step: then next is where the chain goes
-// on.
+// noCode is returned in place of an instruction index if a step was resolved at
+// compile time.
 const noCode = -1
 
-// compileStep compiles the chain from p on, up to the first step that needs code.
+// compileStep compiles the step at p. If the step needs an instruction, it
+// compiles the remaining chain too and returns the index of that instruction.
+// Otherwise it returns noCode and the position after the step.
 func (f *fuser) compileStep(p position) (pc int32, next position) {
 	if p.step == len(f.steps) {
 		return f.emit(f.end(p.form), p.step), p
@@ -127,7 +136,7 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 	case OpRewritePath, OpReplacePathRegex:
 		return f.regexp(s, p), p
 	}
-	return noCode, next // query actions, and nothing, too
+	return noCode, next // also for query actions and removed steps
 }
 
 // emitThen emits an instruction that is always followed by next.
@@ -140,7 +149,8 @@ func (f *fuser) emitThen(in inst, next position) int32 {
 	return pc
 }
 
-// branch emits an instruction and the chain behind each of its outcomes.
+// branch emits an instruction and compiles the remaining chain for each of its
+// outcomes.
 func (f *fuser) branch(in inst, step int, to [numOutcomes]position) int32 {
 	pc := f.emit(in, step)
 	for i, p := range to {
@@ -185,8 +195,8 @@ func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 	return noCode, next
 }
 
-// stripRest compiles the removal of n segments from the tail. word: the first
-// of them began in the constant.
+// stripRest emits the removal of n segments from the rest. The chain continues
+// at fewer if there are not that many.
 func (f *fuser) stripRest(n int, p, fewer position) int32 {
 	empty, slash := fewer, fewer
 	empty.form = pathForm{"/", noRest, p.form.opaque}
@@ -245,7 +255,8 @@ func (f *fuser) regexp(s *step, p position) int32 {
 	return f.branch(in, p.step, [numOutcomes]position{onMiss: next, onEmpty: next, onSlash: matched, onMidSegment: next})
 }
 
-// end returns the instruction that makes a path of a form.
+// end returns the final instruction for a path of the given form, with the
+// cheapest check that is sufficient.
 func (f *fuser) end(at pathForm) inst {
 	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{opaque: at.opaque}}
 	whole := at.text

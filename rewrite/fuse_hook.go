@@ -1,8 +1,7 @@
 package rewrite
 
-// What the rules of one hook become: a name and its port become one host, the
-// rules that the others make pointless go, a host and a scheme that do not
-// depend on the request go aside, and the rest is fused.
+// Compiling one hook: its steps are simplified, a constant scheme and host are
+// set aside, and the remainder is fused.
 
 import (
 	"slices"
@@ -10,8 +9,8 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// compile fills in what the rules in hook.steps become. If that is too much it
-// returns the step at which it became so.
+// compile compiles hook.steps. If they exceed a limit, it returns the step at
+// which that happened.
 func (hook *hookProgram) compile() (offender *step, err error) {
 	regexps, added := 0, 0
 	for i := range hook.steps {
@@ -54,9 +53,9 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 	return nil, nil
 }
 
-// hoistAuthority looks for a scheme and a host that do not depend on the request. It
-// takes the steps that set them out of the code, and reports whether what is
-// left are prefixes of the path and one pass over the query.
+// hoistAuthority reports whether the steps can run without a machine. If so, it
+// moves the scheme and host that they set, which are then constants, into
+// hook.authority.
 func (hook *hookProgram) hoistAuthority(steps []step) bool {
 	var hoisted []*step
 	scheme, host := "", ""
@@ -80,21 +79,22 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 	return true
 }
 
-// fuse compiles steps and returns where their code begins. If they exceed a
-// bound, over is the index of the step that does, else it is negative.
+// fuse compiles steps and returns the index of their first instruction. over is
+// the index of the step that exceeded a limit, or -1.
 func (hook *hookProgram) fuse(steps []step) (pc int32, over int) {
 	f := fuser{hook: hook, steps: steps, memo: map[position]int32{}, overflow: -1}
 	return f.compileFrom(position{form: pathForm{rest: slashRest}}), f.overflow
 }
 
-// simplify makes steps do the same with less.
+// simplify merges and removes steps without changing their effect. A removed
+// step stays in the slice with op 0, so that indices remain valid.
 func simplify(steps []step) {
 	joinHosts(steps)
 	dropDead(steps)
 }
 
-// joinHosts makes one SetHost of a step that sets the name and one behind it
-// that sets a port, unless a scheme has that port for its own.
+// joinHosts merges a step that sets the host name and a later SetPort into one
+// SetHost. It skips ports 80 and 443, whose effect depends on the scheme.
 func joinHosts(steps []step) {
 	named := -1 // the step that decides the name
 	for i := range steps {
@@ -119,10 +119,10 @@ func joinHosts(steps []step) {
 	}
 }
 
-// dropDead replaces steps whose outcome a later one overwrites, and which can
-// neither fail nor touch anything else, by nothing.
+// dropDead removes steps whose result a later step overwrites, unless they can
+// fail or have another effect.
 func dropDead(steps []step) {
-	host, path := false, false // overwritten by what follows
+	host, path := false, false // whether a later step overwrites them
 	for i := len(steps) - 1; i >= 0; i-- {
 		s := &steps[i]
 		dead := false

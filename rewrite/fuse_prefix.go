@@ -1,11 +1,11 @@
 package rewrite
 
-// The prefix actions, on a form: what the constant decides, and the comparison
-// with the rest of the base where it does not.
+// Fusing the actions that trim or replace a prefix.
 
 import "strings"
 
-// prefix compiles the comparison with one prefix of s after the other.
+// prefix compiles the comparison with prefix number p.arg of s. Only the part of
+// the prefix that extends beyond the constant needs an instruction.
 func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	next = position{step: p.step + 1, form: p.form}
 	if p.arg == len(s.match) {
@@ -45,8 +45,8 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	return f.branch(in, p.step, to), p
 }
 
-// prefixBits returns what the first eight bytes of a path are, under a mask, if
-// it begins with prefix and a slash. The mask is 0 if that takes more.
+// prefixBits returns the bits and mask of prefixOperands, or zeros if the prefix
+// cannot be compared that way.
 func prefixBits(prefix string, fold bool) (bits, mask uint64) {
 	if len(prefix) > 7 || fold {
 		return 0, 0
@@ -57,7 +57,8 @@ func prefixBits(prefix string, fold bool) (bits, mask uint64) {
 	return load64(prefix+"/\x00\x00\x00\x00\x00\x00\x00", 0), mask
 }
 
-// onBoundary reports whether a prefix that ends before rest ends a segment.
+// onBoundary reports whether f starts with a slash or, unless needsSlash is set,
+// is empty.
 func (f pathForm) onBoundary(needsSlash bool) bool {
 	if f.text != "" {
 		return f.text[0] == '/'
@@ -65,8 +66,8 @@ func (f pathForm) onBoundary(needsSlash bool) bool {
 	return f.rest == slashRest || f.rest == noRest && !needsSlash
 }
 
-// afterMatch returns the path after a prefix action whose prefix matched and
-// left rest.
+// afterMatch returns the path that a prefix action produces, given what is left
+// after its prefix.
 func (s *step) afterMatch(left pathForm) pathForm {
 	with := ""
 	if len(s.args) > 0 {
@@ -90,9 +91,9 @@ func (s *step) afterMatch(left pathForm) pathForm {
 	return left
 }
 
-// matchConst compares the constant text with a canonical prefix. ok is false
-// if they differ. Else n bytes of text were taken, and left is what the prefix
-// has beyond text: if it is not empty, text was taken whole.
+// matchConst compares text with a canonical prefix until one of them ends, and
+// reports whether they agree. n is the number of bytes of text that matched, and
+// left is the part of prefix that extends beyond text.
 func matchConst(text, prefix string, fold bool) (n int, left string, ok bool) {
 	for n < len(text) && prefix != "" {
 		unit := text[n : n+1]

@@ -1,6 +1,7 @@
 package rewrite
 
-// Regular expressions that are prefix rewrites in disguise.
+// Patterns that are equivalent to a prefix action, which is faster and
+// reversible.
 
 import (
 	"strings"
@@ -8,9 +9,8 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 )
 
-// reduceToPrefix reports whether a regular expression with its template is a prefix
-// rewrite in disguise, and if so gives s the op and the parameters of that.
-// With p a literal prefix, the idioms are
+// reduceToPrefix turns s into a prefix action if the expression and template are
+// equivalent to one, and reports whether it did. For a literal p, the forms are:
 //
 //	^/p(/|$)(.*)  /$2   TrimPathPrefix(/p)
 //	^/p(/.*)?$    $1    TrimPathPrefix(/p)
@@ -18,10 +18,9 @@ import (
 //	^/p(.*)$      /$1   TrimPathText(/p), with a slash put before every rest
 //	^/p/(.*)$     /$1   TrimPathPrefix(/p), only where a slash follows
 //
-// where a final $ behind (.*) may be there or not, because (.*) takes
-// everything to the end. (?i) around letters compares without case. Each of
-// these covers the whole path with its only match, so it is the same for
-// RewritePath and ReplacePathRegex.
+// A $ after (.*) is optional, and (?i) makes the prefix ignore case. Each form
+// matches the whole path at once, so RewritePath and ReplacePathRegex behave
+// alike.
 func reduceToPrefix(s *step, expr *regex.Expr, t template) bool {
 	shape, ok := expr.Shape()
 	if !ok || t.hasQuery || !shape.Anchored || shape.Rest == 0 || shape.Prefix == "/" || !regex.IsPlainPath(shape.Prefix) {

@@ -1,6 +1,6 @@
 package rewrite
 
-// Input: which URLs are accepted, and Clean, which brings them into one form.
+// Validating and normalizing the URL of a request.
 
 import (
 	"strings"
@@ -92,7 +92,7 @@ func (in *Input) Clean(u *URL, s *Scratch) error {
 	return nil
 }
 
-// cleanPath returns the text that path becomes. bits is what scanPath found.
+// cleanPath is the slow path of Clean. bits is the result of scanPath.
 func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (string, error) {
 	if path == "*" {
 		return path, nil
@@ -181,8 +181,8 @@ func mergeSlashes(b []byte) []byte {
 	return out
 }
 
-// resolveDots removes dot-segments as RFC 3986 section 5.2.4 does: ".." takes
-// the segment before it along, and a final dot-segment leaves its slash.
+// resolveDots removes dot-segments as in RFC 3986, section 5.2.4. ".." also
+// removes the preceding segment, and a final dot-segment leaves a final slash.
 func resolveDots(b []byte) []byte {
 	out := b[:0]
 	for start := 0; start < len(b); {
@@ -210,7 +210,8 @@ func resolveDots(b []byte) []byte {
 	return out
 }
 
-// cleanQuery returns query with what may not stand in a query escaped.
+// cleanQuery escapes spaces and non-ASCII bytes, and rejects other illegal
+// bytes.
 func cleanQuery(query string, limit int, s *Scratch) (string, error) {
 	escapes := 0
 	for i := range len(query) {

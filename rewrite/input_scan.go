@@ -1,6 +1,6 @@
 package rewrite
 
-// What there is in a path or a query for Clean to do, found eight bytes at a time.
+// The fast checks by which Clean recognizes a URL that needs no work.
 
 import (
 	"strings"
@@ -9,7 +9,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// What scanPath finds in a path that needs a second look.
+// The flags of scanPath.
 const (
 	pathPercent uint8 = 1 << iota // an escape
 	pathDot                       // a dot where a dot-segment may begin
@@ -33,8 +33,8 @@ var pathBits = func() (t [256]uint8) {
 	return t
 }()
 
-// scanPath returns what is remarkable about path; 0 for a clean path without
-// escapes and dot-segments. It looks at eight bytes a step.
+// scanPath returns the flags of all bytes in path. The result is 0 for a clean
+// path without escapes or dot-segments.
 func scanPath(path string) uint8 {
 	if path == "" || path[0] != '/' {
 		return pathBad
@@ -74,14 +74,15 @@ func load64(s string, i int) uint64 {
 		uint64(s[4])<<32 | uint64(s[5])<<40 | uint64(s[6])<<48 | uint64(s[7])<<56
 }
 
+// Masks for working on eight bytes at a time.
 const (
 	ones  = 0x0101010101010101
 	highs = 0x80 * ones
 	lows  = 0x7F * ones
 )
 
-// queryIsClean reports whether every byte of q may stand in a query: from "!"
-// to "~", but no "#".
+// queryIsClean reports whether q consists of visible ASCII characters other than
+// "#".
 func queryIsClean(q string) bool {
 	if len(q) < 8 {
 		for i := range len(q) {
@@ -98,9 +99,9 @@ func queryIsClean(q string) bool {
 	return bad|badQueryBytes(load64(q, len(q)-8)) == 0
 }
 
-// badQueryBytes returns a word whose bytes have their high bit set if one of
-// the eight bytes may not stand in a query. As long as none is ≥ 0x80 there
-// are no carries between bytes; if one is, the word is not zero anyway.
+// badQueryBytes returns a non-zero value if any of the eight bytes in w is
+// illegal in a query. The additions carry into a neighboring byte only from a
+// non-ASCII byte, which makes the result non-zero anyway.
 func badQueryBytes(w uint64) uint64 {
 	graphic := w + (0x80-'!')*ones // high bit set: c ≥ '!'
 	del := w + ones                // high bit set: c = DEL

@@ -1,7 +1,6 @@
 package rewrite
 
-// The instructions that the path and host rules of a hook compile to, and their
-// text.
+// The instructions that path, host and scheme rules compile to.
 
 import (
 	"fmt"
@@ -153,7 +152,7 @@ func (p *Program) String() string {
 	return b.String()
 }
 
-// String returns one line.
+// String returns the instruction's line in Program.String.
 func (in *inst) String() string {
 	var b strings.Builder
 	b.WriteString(codeNames[in.op])

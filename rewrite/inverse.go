@@ -1,7 +1,6 @@
 package rewrite
 
-// The way back: what one request's response says about URLs, in the client's
-// terms.
+// Reverse-mapping the URLs in a response.
 
 import (
 	"strings"
@@ -25,15 +24,15 @@ type Inverse struct {
 	client   endpoint
 	upstream endpoint
 	aliases  []string // other authorities of the upstream
-	spliced  bool     // the prefixes say how the path was rewritten
+	spliced  bool     // the rewrite replaced the client's prefix with the upstream's
 	mappings *Mappings
 }
 
-// A endpoint is how one side of the proxy sees a URL.
+// An endpoint describes the request's URL on one side of the proxy.
 type endpoint struct {
 	scheme string
 	host   string // host[:port]
-	prefix string // of the path; what follows it is the same on both sides, and begins with a slash or is empty
+	prefix string // the leading segments of the path; the others are the same on both sides
 }
 
 // NewInverse returns the inverse of one rewrite. client is the URL before the
@@ -62,8 +61,7 @@ func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	}
 	removed, inserted, rest := client.Path[:cut], upstream.Path[:put], client.Path[cut:]
 	if rest == "" || rest[0] != '/' {
-		// A slash that was supplied because nothing was left, or behind which
-		// the splice was recorded, belongs to what follows.
+		// Prefixes consist of whole segments, so a final slash belongs to the rest.
 		shortRemoved, cutSlash := strings.CutSuffix(removed, "/")
 		shortInserted, putSlash := strings.CutSuffix(inserted, "/")
 		if putSlash {
@@ -152,10 +150,8 @@ func hasControl(s string) bool {
 	return false
 }
 
-// urlPieces are the parts of a URL, to be joined once: the scheme, "://" or "//",
-// the authority, the path in two parts, the query and the fragment. An
-// authority is never without what precedes it. A text that is not known by its
-// parts is in the first of the path.
+// urlPieces holds a mapped URL in pieces, so that it can be compared with the
+// original without allocating.
 type urlPieces [numPieces]string
 
 const (
@@ -192,7 +188,7 @@ func (p *urlPieces) equal(s string) bool {
 	return s == ""
 }
 
-// join returns the text with another before and behind it.
+// join returns before + the URL + after.
 func (p *urlPieces) join(before, after string) string {
 	var w writer
 	w.begin(nil, len(before)+p.len()+len(after))

@@ -1,6 +1,6 @@
 package rewrite
 
-// The way back for Set-Cookie.
+// Reverse-mapping Set-Cookie.
 
 import (
 	"strings"
@@ -70,28 +70,27 @@ func (v Inverse) SetCookie(value string) (string, bool) {
 	return w.end(), true
 }
 
-// An extent is a part of a text.
+// An extent is a range of byte offsets.
 type extent struct{ from, end int }
 
 func (s extent) of(text string) string { return text[s.from:s.end] }
 
-// An edit puts the text of two pieces in the place of an extent.
+// An edit replaces an extent with new text.
 type edit struct {
 	extent
 	to splitText
 }
 
-// A splitText is a text in two pieces.
+// A splitText is a string in two pieces that have not been joined yet.
 type splitText [2]string
 
 func (p splitText) equal(s string) bool {
 	return len(s) == len(p[0])+len(p[1]) && s[:len(p[0])] == p[0] && s[len(p[0]):] == p[1]
 }
 
-// cookieAttributes returns where the values of the last Path and of the last
-// Domain that has one are in a Set-Cookie, as RFC 6265 section 5.2 splits it:
-// without white space around them, quotes being no delimiters. Empty extents:
-// there is none.
+// cookieAttributes locates the values of the last Path and the last non-empty
+// Domain, without surrounding white space. As in RFC 6265, section 5.2, quotes
+// have no special meaning. A missing attribute gives an empty extent.
 func cookieAttributes(value string) (path, domain extent) {
 	at := strings.IndexByte(value, ';')
 	for at >= 0 {
@@ -119,7 +118,7 @@ func cookieAttributes(value string) (path, domain extent) {
 		}
 		if isPath {
 			path = s
-		} else if s.from < s.end { // an empty Domain is none
+		} else if s.from < s.end { // an empty Domain is ignored
 			domain = s
 		}
 	}
@@ -128,8 +127,7 @@ func cookieAttributes(value string) (path, domain extent) {
 
 func isBlank(c byte) bool { return c == ' ' || c == '\t' }
 
-// cookiePath returns what a cookie's Path becomes, in two pieces. ok is false
-// if it stays.
+// cookiePath maps a cookie's Path and reports whether it changed.
 func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	if path == "" || path[0] != '/' {
 		return to, false
@@ -139,8 +137,8 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 			return to, !to.equal(path)
 		}
 	}
-	// More than one slash at the end is in the client's spelling and in no
-	// other, for which the cookie is too.
+	// Drop any extra slashes that this request had after the prefix, so that the
+	// cookie also applies to requests without them.
 	from, prefix := v.upstream.prefix, strings.TrimRight(v.client.prefix, "/")
 	if !v.spliced || from == prefix || strings.ContainsAny(prefix, ";,") {
 		return to, false
@@ -161,7 +159,7 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 	return to, !to.equal(path)
 }
 
-// cookieDomain returns what a cookie's Domain becomes. ok is false if it stays.
+// cookieDomain maps a cookie's Domain and reports whether it changed.
 func (v *Inverse) cookieDomain(domain string) (to string, ok bool) {
 	if domain == "" {
 		return "", false
@@ -173,7 +171,7 @@ func (v *Inverse) cookieDomain(domain string) (to string, ok bool) {
 	}
 	domain = strings.TrimPrefix(domain, ".")
 	client, _ := hostname.Split(v.client.host)
-	client = strings.TrimSuffix(client, ".") // with which clients refuse a Domain
+	client = strings.TrimSuffix(client, ".") // clients reject a Domain with a final dot
 	if sameName(domain, client) || !hostname.Check(v.client.host) {
 		return "", false
 	}

@@ -1,6 +1,6 @@
 package rewrite
 
-// The way back for headers that have URLs in a syntax of their own.
+// Mapping the Refresh, Link and Destination headers.
 
 import "strings"
 
@@ -36,7 +36,7 @@ func (v Inverse) Refresh(value string) (string, bool) {
 	return mapped, true
 }
 
-// refreshURL returns where the URL of a Refresh is.
+// refreshURL locates the URL in the value of a Refresh header.
 func refreshURL(value string) (at extent, ok bool) {
 	i := skip(value, 0, " ")
 	time := i
@@ -111,14 +111,15 @@ func (v Inverse) Link(value string) (string, bool) {
 	return w.end(), true
 }
 
-// mapLinkTarget is locate for the target of a link, which a ">" would end.
+// mapLinkTarget is like mapIfDifferent, but rejects a result with a ">", which
+// would end the target early.
 func (v *Inverse) mapLinkTarget(value string) (to urlPieces, ok bool) {
 	to, ok = v.mapIfDifferent(value)
 	return to, ok && strings.IndexByte(to[piecePrefix], '>') < 0
 }
 
-// nextLink returns where the target of the first link of value[from:] is, and
-// where the next one begins. An empty extent with end 0: there is none.
+// nextLink locates the target of the first link in value[from:], and returns the
+// offset of the link after it. If there is no link, at.end is 0.
 func nextLink(value string, from int) (at extent, next int) {
 	i := skip(value, from, " ,")
 	if i == len(value) || value[i] != '<' {

@@ -1,6 +1,6 @@
 package rewrite
 
-// Where a URL of the upstream's is in the client's world.
+// Mapping one URL from the upstream's side of the proxy to the client's.
 
 import (
 	"net/netip"
@@ -20,9 +20,8 @@ type reference struct {
 	tail      string // query and fragment, with their delimiters
 }
 
-// splitReference splits value. ok is false for one that is relative or has
-// another scheme, and for one with a backslash where clients that follow the
-// WHATWG URL standard take it for a slash before an authority.
+// splitReference splits an http or https URL, or a reference that starts with a
+// slash. It rejects a leading "/\", which browsers read as "//".
 func splitReference(value string) (ref reference, ok bool) {
 	rest := value
 	if i := strings.IndexByte(value, ':'); i > 0 && value[0] != '/' {
@@ -52,15 +51,15 @@ func splitReference(value string) (ref reference, ok bool) {
 // isHTTP reports whether s is http or https, in any letter case.
 func isHTTP(s string) bool { return equalLower(s, "http") || equalLower(s, "https") }
 
-// mapIfDifferent returns what value is in the client's world. ok is false if that is
-// value itself, or not known.
+// mapIfDifferent is like mapURL, but also reports false if the result equals
+// value.
 func (v *Inverse) mapIfDifferent(value string) (to urlPieces, ok bool) {
 	to, ok = v.mapURL(value)
 	return to, ok && !to.equal(value)
 }
 
-// mapURL returns what value is in the client's world. ok is false if that is
-// not known.
+// mapURL returns the client's form of a URL. It reports false if neither an
+// explicit mapping nor the derived inverse applies.
 func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	if v.mappings != nil {
 		if to, ok = v.mappings.mapURL(value); ok {
@@ -89,8 +88,8 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 	return v.disambiguate(to)
 }
 
-// disambiguate returns to, or, if that is a path that would lead away, the absolute
-// URL. ok is false if that is not known.
+// disambiguate adds the client's scheme and host to a path that would otherwise
+// be read as a host. It reports false if they are needed but unknown.
 func (v *Inverse) disambiguate(to urlPieces) (safe urlPieces, ok bool) {
 	if to[pieceScheme] == "" && to[pieceHost] == "" && looksLikeHost(to[piecePrefix], to[pieceRest]) {
 		if !isHTTP(v.client.scheme) || !hostname.Check(v.client.host) {
@@ -101,8 +100,8 @@ func (v *Inverse) disambiguate(to urlPieces) (safe urlPieces, ok bool) {
 	return to, true
 }
 
-// looksLikeHost reports whether a + b begins with two slashes, of which the second
-// may be a backslash: clients take what follows for a host.
+// looksLikeHost reports whether a + b starts with "//" or "/\", after which
+// clients expect a host.
 func looksLikeHost(a, b string) bool {
 	if a == "" {
 		a, b = b, ""
@@ -116,7 +115,8 @@ func looksLikeHost(a, b string) bool {
 	return b != "" && (b[0] == '/' || b[0] == '\\')
 }
 
-// mapScheme returns the scheme that a URL of the upstream's gets.
+// mapScheme returns the scheme of a mapped URL. It reports false if the client's
+// port is not known to serve that scheme.
 func (v *Inverse) mapScheme(scheme string) (string, bool) {
 	client := v.client.scheme
 	switch {
@@ -131,7 +131,7 @@ func (v *Inverse) mapScheme(scheme string) (string, bool) {
 	return scheme, port == ""
 }
 
-// isUpstream reports whether ref has an authority of the upstream.
+// isUpstream reports whether ref points to the upstream's host or to an alias.
 func (v *Inverse) isUpstream(ref reference) bool {
 	scheme := ref.scheme
 	if scheme == "" {
@@ -148,8 +148,8 @@ func (v *Inverse) isUpstream(ref reference) bool {
 	return false
 }
 
-// sameAuthority compares two authorities as parsed. A default port, each of its
-// own scheme, is equal to another and to none.
+// sameAuthority reports whether a and b have the same host and port. Two ports
+// also count as equal if each is absent or the default of its scheme.
 func sameAuthority(a, aScheme, b, bScheme string) bool {
 	aName, aPort := hostname.Split(a)
 	bName, bPort := hostname.Split(b)
@@ -173,7 +173,8 @@ func defaultPort(scheme string) string {
 	return ""
 }
 
-// sameName compares two hosts without a port. An empty one is equal to none.
+// sameName reports whether a and b are the same host name or IP address. An
+// empty name matches nothing.
 func sameName(a, b string) bool {
 	a, b = strings.TrimSuffix(a, "."), strings.TrimSuffix(b, ".")
 	switch {
@@ -212,8 +213,8 @@ func lower(c byte) byte {
 	return c
 }
 
-// movePath moves an escaped path from below one prefix to below another. ok is
-// false if it is not below the first.
+// movePath replaces the prefix from of path with to, and returns the result in
+// two pieces. It reports false if path is not under from.
 func movePath(path, from, to string) (prefix, rest string, ok bool) {
 	if path == "" {
 		path = "/"
@@ -228,8 +229,9 @@ func movePath(path, from, to string) (prefix, rest string, ok bool) {
 	return to, rest, true
 }
 
-// cutSegments reports whether path is prefix or below it by segment, and how
-// many bytes of path the prefix takes.
+// cutSegments reports whether path starts with the whole segments of prefix, and
+// returns their length in path. Unlike escape.CutSegments, it accepts a prefix
+// in any spelling.
 func cutSegments(path, prefix string) (n int, ok bool) {
 	if len(path) >= len(prefix) && path[:len(prefix)] == prefix {
 		n = len(prefix)
@@ -250,9 +252,9 @@ func cutSegments(path, prefix string) (n int, ok bool) {
 	return n, n == len(path) || path[n] == '/'
 }
 
-// escapesRoot reports whether dot-segments of path, which begins with a slash or is
-// empty, lead above where it begins. A backslash counts as a slash, as it does
-// to clients that follow the WHATWG URL standard.
+// escapesRoot reports whether ".." segments lead above the start of path, which
+// must be empty or start with a slash. A backslash counts as a slash, as it does
+// in browsers.
 func escapesRoot(path string) bool {
 	depth := 0
 	for path != "" {

@@ -1,6 +1,6 @@
 package rewrite
 
-// Which rules can be taken back in a response.
+// Finding the rules that cannot be reverse-mapped.
 
 import "errors"
 

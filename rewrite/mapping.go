@@ -1,6 +1,6 @@
 package rewrite
 
-// Explicit mappings of the way back, as data and as JSON.
+// Explicit reverse mappings and their JSON form.
 
 import (
 	"fmt"

@@ -1,6 +1,6 @@
 package rewrite
 
-// What is wrong with explicit mappings.
+// Validating and compiling explicit reverse mappings.
 
 import (
 	"errors"
@@ -67,11 +67,11 @@ func (c *mappingCompiler) compileAll(list []Mapping, opts *Options) (*Mappings, 
 	return out, nil
 }
 
-// A mappingCompiler collects what is wrong with mappings.
+// A mappingCompiler compiles mappings and collects their errors.
 type mappingCompiler struct {
 	opts         Options
 	errs         MappingErrors
-	validateOnly bool // only validate: compile no regular expression
+	validateOnly bool // do not compile regular expressions
 
 	index int
 	kind  MappingKind
@@ -85,7 +85,7 @@ func (c *mappingCompiler) fail(param string, err error) {
 	c.errs = append(c.errs, e)
 }
 
-// compile compiles m. What it returns is of use only if nothing failed.
+// compile compiles m. The result is usable only if no error was recorded.
 func (c *mappingCompiler) compile(m Mapping) compiledMapping {
 	valid := true
 	for _, p := range []struct{ name, text string }{{"from", m.From}, {"to", m.To}} {
@@ -116,7 +116,7 @@ func (c *mappingCompiler) compile(m Mapping) compiledMapping {
 	return out
 }
 
-// checkText returns what is wrong with a parameter of any kind.
+// checkText checks the length and the bytes of From or To.
 func (c *mappingCompiler) checkText(param, s string) error {
 	if len(s) > maxParam {
 		return fmt.Errorf("%d bytes long: at most %d", len(s), maxParam)
@@ -137,7 +137,7 @@ func (c *mappingCompiler) checkText(param, s string) error {
 	return nil
 }
 
-// parseLiteral reads From or To without a regular expression.
+// parseLiteral parses From or To of a mapping that has no regular expression.
 func (c *mappingCompiler) parseLiteral(s string) (mappingURL, error) {
 	switch c.kind {
 	case MapCookieDomain:
@@ -177,8 +177,8 @@ func (c *mappingCompiler) parseLiteral(s string) (mappingURL, error) {
 	return out, err
 }
 
-// hostError returns err with its offset in the parameter, where the host begins
-// at base.
+// hostError converts an error about a host that starts at offset base of a
+// parameter.
 func hostError(err error, base int) error {
 	if h, ok := errors.AsType[*hostname.Error](err); ok {
 		return &textError{"no host (" + h.Reason + ")", base + h.Offset, "a name such as example.com"}
@@ -186,7 +186,8 @@ func hostError(err error, base int) error {
 	return err
 }
 
-// mappedPath returns the path s, which begins at base of the parameter, escaped.
+// mappedPath validates and escapes a path that starts at offset base of a
+// parameter.
 func mappedPath(s string, base int) (string, error) {
 	if s != "" && s[0] != '/' && s[0] != '?' && s[0] != '#' {
 		return "", &textError{"no slash", base, `a path that begins with "/", or "http://host/path"`}
@@ -204,12 +205,11 @@ func mappedPath(s string, base int) (string, error) {
 	return string(escape.AppendPath(nil, s)), nil
 }
 
-// compileRegex compiles a mapping with a regular expression, whose From is "~" and
-// expr.
+// compileRegex compiles a mapping whose From is "~" + expr.
 func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 	expr, fold := strings.CutPrefix(expr, "*")
-	fold = fold || c.kind == MapCookieDomain // names have no letter case
-	// One judge for all regular expressions: the one of RewritePath.
+	fold = fold || c.kind == MapCookieDomain // host names ignore case
+	// The limits and error messages are those of RewritePath.
 	p := preparer{opts: c.opts, rule: &Rule{Action: RewritePath(expr, "/")}}
 	parsed, allowance := p.regexArg(fold)
 	if parsed == nil {
@@ -241,9 +241,9 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 	return compiledMapping{re: re, parts: slices.Clip(parts), allowance: allowance}
 }
 
-// checkReplacement returns why nothing that parts become could be used; such a result
-// counts as no match, so that the mapping would do nothing. A Domain without a
-// capture is checked, and mapped, as one without a regular expression.
+// checkReplacement rejects a To whose every expansion would be invalid, because
+// such a mapping would silently do nothing. It also normalizes a constant cookie
+// domain in place.
 func (c *mappingCompiler) checkReplacement(parts []templatePart) error {
 	if len(parts) == 0 {
 		return errors.New("is empty: write the replacement")

@@ -1,6 +1,6 @@
 package rewrite
 
-// Explicit mappings, compiled and run.
+// Applying explicit reverse mappings.
 
 import (
 	"regexp"
@@ -19,18 +19,18 @@ type Mappings struct {
 	kinds [len(mappingKindNames)][]compiledMapping
 }
 
-// A compiledMapping is one Mapping of text, or, if re is not nil, with a regular
-// expression.
+// A compiledMapping is a validated Mapping. It uses either from and to, or a
+// regular expression.
 type compiledMapping struct {
 	from, to mappingURL
 
 	re        *regexp.Regexp
 	parts     []templatePart
-	allowance int // bytes of a value, and one
+	allowance int // only shorter values are within the budget
 }
 
-// A mappingURL is a URL, a path or the name of a host. With scheme and host empty it
-// is a path.
+// A mappingURL is a parsed From or To, which can be a URL, a path or a host
+// name.
 type mappingURL struct {
 	scheme string
 	host   string
@@ -40,8 +40,7 @@ type mappingURL struct {
 // prefix returns the path of s without its final slash.
 func (s *mappingURL) prefix() string { return strings.TrimSuffix(s.path, "/") }
 
-// mapURL returns the pieces of what the first mapping that matches makes of a
-// URL.
+// mapURL applies the first MapLocation mapping that matches value.
 func (m *Mappings) mapURL(value string) (to urlPieces, ok bool) {
 	list := m.kinds[MapLocation]
 	if len(list) == 0 {
@@ -75,14 +74,14 @@ func (m *Mappings) mapURL(value string) (to urlPieces, ok bool) {
 	return urlPieces{}, false
 }
 
-// hasSafeStart reports whether clients read a URL as it stands: a space in front they
-// would leave out, and a backslash they would take for a slash, so that what
-// follows could be a host.
+// hasSafeStart rejects an empty URL and one that starts with a space or a
+// backslash. Browsers drop the space and read the backslash as a slash, either
+// of which could disguise a "//".
 func hasSafeStart(s string) bool { return s != "" && s[0] != ' ' && s[0] != '\\' }
 
-// move returns what the mapping makes of a path. Where From ends in a slash,
-// the slash is part of what must match, and where nothing follows it, To stands
-// as it was written. Otherwise there is one slash at the joint.
+// move replaces the prefix From of path with To, joining with one slash. A final
+// slash in From must be present in path. If nothing follows the prefix, the
+// result is To exactly as written.
 func (c *compiledMapping) move(path string) (to splitText, ok bool) {
 	if path == "" {
 		path = "/"
@@ -103,7 +102,7 @@ func (c *compiledMapping) move(path string) (to splitText, ok bool) {
 	return splitText{c.to.prefix(), rest}, true
 }
 
-// cookiePath returns what the first mapping that matches makes of a Path.
+// cookiePath applies the first MapCookiePath mapping that matches path.
 func (m *Mappings) cookiePath(path string) (to splitText, ok bool) {
 	list := m.kinds[MapCookiePath]
 	for i := range list {
@@ -127,7 +126,7 @@ func forgesCookie(path, mapped string) bool {
 	return i >= 0 && !strings.HasSuffix(path, mapped[i:])
 }
 
-// cookieDomain returns what the first mapping that matches makes of a Domain.
+// cookieDomain applies the first MapCookieDomain mapping that matches domain.
 func (m *Mappings) cookieDomain(domain string) (to string, ok bool) {
 	list := m.kinds[MapCookieDomain]
 	for i := range list {
@@ -146,7 +145,8 @@ func (m *Mappings) cookieDomain(domain string) (to string, ok bool) {
 	return "", false
 }
 
-// expand returns what the regular expression makes of a value.
+// expand returns To with its captures filled in, if the regular expression
+// matches value.
 func (c *compiledMapping) expand(value string) (string, bool) {
 	if len(value) >= c.allowance {
 		return "", false

@@ -4,7 +4,7 @@ package rewrite
 
 // Under the race detector, Reuse overwrites the memory that it takes back.
 
-// poisons says that poison has work to do each time.
+// poisons makes the arena track its chunks and overwrite them on every rewind.
 const poisons = true
 
 // poison overwrites memory that may still be visible through a string that

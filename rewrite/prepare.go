@@ -1,7 +1,7 @@
 package rewrite
 
-// From rules to steps: every parameter is checked, and brought into the form in
-// which it is written or compared.
+// The first phase of Compile, which validates rules and normalizes their
+// arguments.
 
 import (
 	"errors"
@@ -13,43 +13,44 @@ import (
 	"github.com/readdress/readdress/internal/hostname"
 )
 
-// A step is a rule that was found right, with its parameters in the form in
-// which they are written or compared.
+// A step is a validated rule with normalized arguments.
 type step struct {
 	rule   int // index into the rules given to Compile
 	action Action
 	origin Origin
 
-	op       Op        // RewritePath that is a prefix rewrite in disguise has the op of that
-	args     []string  // as written into a URL
-	match    []string  // prefixes in canonical form, as compared; names in plain text
-	segments int       // StripPathSegments
-	fold     bool      // compare prefixes without ASCII letter case
-	slash    slashMode // variants of the text prefix that only regular expressions have
+	op       Op        // differs from action.op if a pattern was reduced to a prefix action
+	args     []string  // the text to insert, escaped
+	match    []string  // the canonical prefixes or unescaped query names to look for
+	segments int       // for StripPathSegments
+	fold     bool      // prefixes ignore ASCII case
+	slash    slashMode // for prefix actions
 	re       *pattern  // RewritePath and ReplacePathRegex
 }
 
-// A slashMode refines OpTrimPathText and OpTrimPathPrefix.
+// A slashMode says how a prefix action treats the slash after its prefix. Only
+// patterns that were reduced to a prefix action use a mode other than
+// mergeSlash.
 type slashMode uint8
 
 const (
-	mergeSlash slashMode = iota
-	putSlash             // a slash goes before what is left, even if it begins with one
-	needsSlash           // the prefix must be followed by a slash
+	mergeSlash slashMode = iota // a double slash at the join becomes one
+	putSlash                    // a slash is inserted even if the rest starts with one
+	needsSlash                  // the prefix must be followed by a slash
 )
 
 // maxParam is the longest parameter that Compile takes, in bytes.
 const maxParam = 64 << 10
 
-// A preparer turns rules into steps and collects what is wrong with them.
+// A preparer turns rules into steps and collects their errors.
 type preparer struct {
 	opts         Options
 	allowedHosts *hostname.AllowList
 	errs         RuleErrors
-	validateOnly bool // only validate: compile no regular expression
+	validateOnly bool // do not compile regular expressions
 
-	rule  *Rule
-	index int // index of rule
+	rule  *Rule // the current rule, or nil while the options are checked
+	index int   // index of rule
 }
 
 func newPreparer(opts *Options) preparer {
@@ -78,7 +79,7 @@ func (p *preparer) failf(param, format string, args ...any) {
 	p.fail(param, fmt.Errorf(format, args...))
 }
 
-// checkOptions checks what does not belong to a rule.
+// checkOptions validates the options and builds the list of allowed hosts.
 func (p *preparer) checkOptions() {
 	p.index = -1
 	if len(p.opts.AllowedHosts) > 0 {
@@ -101,7 +102,7 @@ func (p *preparer) checkOptions() {
 	}
 }
 
-// prepare checks one rule. What it returns is of use only if nothing failed.
+// prepare validates rule i. The step is usable only if no error was recorded.
 func (p *preparer) prepare(i int, r *Rule) step {
 	p.index, p.rule = i, r
 	a := r.Action
@@ -126,7 +127,8 @@ func (p *preparer) prepare(i int, r *Rule) step {
 	return s
 }
 
-// arg returns parameter i, if it is what every parameter must be.
+// arg returns argument i of the current rule. It records an error if the
+// argument is too long or is not UTF-8.
 func (p *preparer) arg(i int) (arg string, ok bool) {
 	arg = p.rule.Action.args[i]
 	if len(arg) > maxParam {
@@ -140,7 +142,8 @@ func (p *preparer) arg(i int) (arg string, ok bool) {
 	return arg, true
 }
 
-// prepareArgs fills in what the op of s needs.
+// prepareArgs validates the arguments of the current rule and stores their
+// normalized forms in s.
 func (p *preparer) prepareArgs(s *step) {
 	args := s.action.args
 	switch s.op {
@@ -211,7 +214,7 @@ func (p *preparer) prepareArgs(s *step) {
 	}
 }
 
-// hostArg returns parameter i as parse makes it.
+// hostArg returns argument i, validated and normalized by parse.
 func (p *preparer) hostArg(i int, parse func(string) (string, error)) string {
 	arg, ok := p.arg(i)
 	if !ok {
@@ -224,7 +227,7 @@ func (p *preparer) hostArg(i int, parse func(string) (string, error)) string {
 	return h
 }
 
-// suffixArg returns parameter i, a host without a port, without one leading dot.
+// suffixArg returns argument i as a host name, ignoring one leading dot.
 func (p *preparer) suffixArg(i int) string {
 	arg, ok := p.arg(i)
 	if !ok {
@@ -243,20 +246,20 @@ func (p *preparer) suffixArg(i int) string {
 	return name
 }
 
-// checkQueryName checks parameter i, a query name.
+// checkQueryName validates argument i as the name of a query parameter.
 func (p *preparer) checkQueryName(i int) {
 	if name, ok := p.arg(i); ok && name == "" {
 		p.failf(p.rule.Action.op.param(i), "empty: write the name of a query parameter")
 	}
 }
 
-// What a path parameter may be beside a path that begins with a slash.
+// Flags that make pathArg more lenient.
 const (
 	supplySlash = 1 << iota // a missing leading slash is supplied
 	mayBeEmpty
 )
 
-// pathArg checks parameter i, URL text, and returns it escaped.
+// pathArg validates argument i as a path and returns it escaped.
 func (p *preparer) pathArg(i int, flags int) string {
 	s, ok := p.arg(i)
 	if !ok {
@@ -281,18 +284,18 @@ func (p *preparer) pathArg(i int, flags int) string {
 	return s
 }
 
-// A textError is a fault of a parameter that is URL text.
+// A textError is a mistake at a known position in an argument.
 type textError struct {
 	found  string
 	offset int
-	remedy string // instead
+	remedy string // what to write instead
 }
 
 func (e *textError) Error() string {
 	return fmt.Sprintf("has %s at offset %d: write %s", e.found, e.offset, e.remedy)
 }
 
-// checkPath returns what is wrong with s as URL text for a path.
+// checkPath validates a configured path, which need not be escaped yet.
 func checkPath(s string) error {
 	if s == "" {
 		return errors.New(`is empty: write a path, such as "/"`)
@@ -319,8 +322,8 @@ func checkPath(s string) error {
 	return nil
 }
 
-// checkBytes returns which byte of s may not stand in URL text. base is the
-// offset of s in what the user wrote.
+// checkBytes rejects the bytes that are not escaped automatically because they
+// are probably mistakes. base is the offset of s in the argument.
 func checkBytes(s string, base int) error {
 	for i := range len(s) {
 		switch c := s[i]; {
@@ -345,8 +348,8 @@ func canonical(path string) string {
 	return string(escape.AppendNormal(nil, path, true))
 }
 
-// canonicalPrefix is canonical for a prefix by segment: without final slash,
-// so "/" is the empty prefix, which matches everything.
+// canonicalPrefix is like canonical, but drops a final slash. "/" thus becomes
+// the empty prefix, which matches every path.
 func canonicalPrefix(path string) string {
 	return strings.TrimSuffix(canonical(path), "/")
 }

@@ -1,6 +1,6 @@
 package rewrite
 
-// Program: rules compiled, hook by hook, and Apply, which runs those of one.
+// Compile and Apply.
 
 import (
 	"cmp"
@@ -64,9 +64,9 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if hook.touches == 0 {
 		return Result{}, nil
 	}
-	// Decide about every component before one is written.
+	// All checks come before the first write, so that an error leaves u unchanged.
 	before := u.Path
-	base, off := before, 0 // the path is in.text and base[off:], once in is the end
+	base, off := before, 0 // the new path will be in.text + base[off:]
 	in, target := hook.start, &hook.authority
 	var m *machine
 	if hook.needsMachine || before == "" || before[0] != '/' {
@@ -77,7 +77,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		in, base, off, target = m.end, m.base, m.off, &m.authority
 	} else if in.op != codeEnd {
 		if in.prefix.mask != 0 && len(before) >= 8 && load64(before, 0)&in.prefix.mask == in.prefix.bits {
-			in, off = &hook.code[in.next[onSlash]], len(in.text) // the usual prefix
+			in, off = &hook.code[in.next[onSlash]], len(in.text) // a short prefix, matched without a call
 		}
 		if in.op != codeEnd {
 			in, off = in.walk(hook.code, before, off)
@@ -133,7 +133,8 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	return r, nil
 }
 
-// An authority is a scheme and a host to set; empty: leave it as it is.
+// An authority is a scheme and a host to set. An empty field leaves the URL's
+// value unchanged.
 type authority struct{ scheme, host string }
 
 func (u *URL) setAuthority(to *authority) (changed Changes) {
@@ -148,18 +149,18 @@ func (u *URL) setAuthority(to *authority) (changed Changes) {
 	return changed
 }
 
-// hookProgram is what the rules of one hook compile to.
+// A hookProgram is the compiled form of the rules of one hook.
 type hookProgram struct {
 	touches      Changes
-	needsMachine bool      // it needs a machine
-	maxLength    int       // bytes of a changed path or query
-	start        *inst     // of code: all rules
-	asterisk     *inst     // of code: those about host and scheme alone, for the path "*"
-	authority    authority // unless general
+	needsMachine bool      // the fast path in Apply cannot run it
+	maxLength    int       // the limit for a changed path or query
+	start        *inst     // the entry point into code
+	asterisk     *inst     // the entry point for the path "*", which skips path rules
+	authority    authority // the constant scheme and host, unless needsMachine is set
 	code         []inst
-	query        []queryStage        // the first is not behind an expression, unless general
-	allowedHosts *hostname.AllowList // of HostFromPathPrefix; nil: any name
-	steps        []step              // as checked, for Explain and Invertible
+	query        []queryStage        // at most one plain pass, unless needsMachine is set
+	allowedHosts *hostname.AllowList // for HostFromPathPrefix; nil allows any name
+	steps        []step              // before simplification, for Explain, Lint and Invertible
 }
 
 // Compile validates rules and compiles them into a Program. Within a hook,

@@ -1,10 +1,11 @@
 package rewrite
 
-// Fusing a chain of query actions: with the names that the chain mentions,
-// what it does is a fate for each of them (keep, drop, or a new name), one
-// fate for all other keys, and a list of pairs to append. Every action maps
-// such a state to another, so any chain is one pass over the pairs. A template
-// with a query part is a barrier: a new pass begins behind it.
+// Fusing a chain of query actions into one pass over the query.
+//
+// The effect of any chain is a fate (keep, drop or rename) for each name that it
+// mentions, one fate for all other names, and a list of pairs to append. A pair
+// is one name=value parameter. A template with a query part adds pairs that are
+// not known at compile time, so it starts a new pass.
 
 import (
 	"fmt"
@@ -13,15 +14,16 @@ import (
 	"strings"
 )
 
-// A queryStage is one pass, or the query part of a regular expression's
-// template that goes before the pass if the expression matched.
+// A queryStage is a pass over the query. Before the pass, it can prepend the
+// query part of a template whose rule matched.
 type queryStage struct {
 	pass         queryPass
-	templateStep int  // index of the step; -1: none
-	keepsQuery   bool // the request's own query follows the template's
+	templateStep int  // the index of the step with the template, or -1
+	keepsQuery   bool // the existing query follows the template's instead of being dropped
 }
 
-// compileQuery returns the stages of a hook; nil if no rule is about the query.
+// compileQuery returns the stages of a hook, or nil if no rule affects the
+// query.
 func compileQuery(steps []step) []queryStage {
 	var stages []queryStage
 	var chain []*step
@@ -45,8 +47,8 @@ func compileQuery(steps []step) []queryStage {
 	return stages
 }
 
-// A fate is what becomes of a pair: dropped, kept, or from 1 on renamed to
-// queryPass.texts[fate-1].
+// A fate says what happens to a pair. A positive fate renames it to
+// queryPass.newNames[fate-1].
 type fate int32
 
 const (
@@ -79,29 +81,30 @@ func fuseQuery(chain []*step) queryPass {
 	return f.pass
 }
 
-// A queryFuser runs a chain of query actions on groups of names: all that are
-// called the same by now.
+// A queryFuser runs a chain of query actions at compile time. It groups pairs by
+// their current name, so that renaming any number of them takes constant time.
 type queryFuser struct {
 	pass   queryPass
-	groups map[string]*nameGroup // by what they are called now
+	groups map[string]*nameGroup // by current name
 	added  []addedPair
 }
 
-// A nameGroup is what has one name by now: names of the chain, and added pairs.
+// A nameGroup is the set of pairs that currently have the same name.
 type nameGroup struct {
-	members []member     // that never had another
-	merged  []*nameGroup // that were renamed to it
+	members []member     // the pairs that had this name from the start
+	merged  []*nameGroup // the groups that were renamed to it
 }
 
-// A member is an index into names, or that of an added pair.
+// A member stands for the request's pairs with one name, or for one added pair.
 type member struct {
-	index int
+	index int // into queryFuser.added if added is set, else into queryPass.names
 	added bool
 }
 
-// An addedPair is appended to the list; later actions still see it.
+// An addedPair comes from AddQuery or SetQuery. Later actions can rename or drop
+// it.
 type addedPair struct {
-	name, value string // as written
+	name, value string // escaped
 	dropped     bool
 }
 
@@ -150,7 +153,7 @@ func (f *queryFuser) step(s *step) {
 	}
 }
 
-// drop gives what is called name by now the fate to be dropped.
+// drop drops the pairs that currently have the given name.
 func (f *queryFuser) drop(name string) {
 	if g := f.groups[name]; g != nil {
 		delete(f.groups, name)
@@ -158,8 +161,8 @@ func (f *queryFuser) drop(name string) {
 	}
 }
 
-// assign gives a fate to the members of a group that were renamed, and of all
-// groups that were merged into it; all: to the others of it too.
+// assign sets the fate of the pairs that were renamed into g and, if all is set,
+// of g's own members. text is the escaped new name.
 func (f *queryFuser) assign(g *nameGroup, fate fate, text string, all bool) {
 	open := slices.Clone(g.merged)
 	if all {
@@ -181,7 +184,7 @@ func (f *queryFuser) assign(g *nameGroup, fate fate, text string, all bool) {
 	}
 }
 
-// finish makes the pass of the groups that are left.
+// finish completes f.pass after the last action.
 func (f *queryFuser) finish() {
 	p := &f.pass
 	names := slices.Sorted(maps.Keys(f.groups))

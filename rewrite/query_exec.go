@@ -1,24 +1,24 @@
 package rewrite
 
-// One pass over a query: which pairs stay, go, get another name or are added.
+// Running fused query actions.
 
 import "strings"
 
 // A queryPass is a fused chain of query actions.
 type queryPass struct {
-	names      []string        // plain
-	fates      []fate          // of the names
-	newNames   []string        // what pairs are renamed to, as written, behind a "&"
-	others     fate            // of all other keys, empty pairs and keys that do not decode
-	rawDrops   map[string]bool // keys that do not decode, to be dropped
+	names      []string        // the names that the actions mention, unescaped
+	fates      []fate          // one for each name
+	newNames   []string        // "&name", escaped, for each target of a rename
+	others     fate            // for all other pairs, including empty and undecodable ones
+	rawDrops   map[string]bool // undecodable keys to drop, compared byte for byte
 	added      string          // "&name=value" for each appended pair
-	appendOnly bool            // no pair can change
+	appendOnly bool            // no existing pair can change
 	direct     []directName
 	keys       keySet
 }
 
-// A directName is a name that a key without escapes is compared with before it
-// is hashed: where there are few names, most keys are one of these as it stands.
+// A directName is a name that is compared with keys byte for byte, which is
+// faster than hashing if there are only a few.
 type directName struct {
 	name string
 	fate fate
@@ -27,7 +27,8 @@ type directName struct {
 // fewNames is where hashing a key starts to cost less than comparing it.
 const fewNames = 4
 
-// templateQueries are the query parts of the templates whose expressions matched.
+// templateQueries holds the expanded query parts of the templates that matched.
+// The first is stored inline, because there is rarely a second.
 type templateQueries struct {
 	first  templateQuery
 	more   []templateQuery
@@ -59,8 +60,8 @@ func (q *templateQueries) lookup(step int) (text string, ok bool) {
 	return "", false
 }
 
-// runQuery returns what query becomes behind the path that m has run; false if
-// it would become too long.
+// runQuery runs the query stages, after run has finished. It reports false if
+// the result would be too long.
 func (m *machine) runQuery(query string) (string, bool) {
 	if m.asterisk {
 		return query, true
@@ -69,10 +70,10 @@ func (m *machine) runQuery(query string) (string, bool) {
 	stages := m.hook.query
 	limit := max(intermediateLimit(m.hook.maxLength), len(query))
 	if len(stages) == 1 && stages[0].templateStep < 0 {
-		limit = m.hook.maxLength // nothing follows that may cut it
+		limit = m.hook.maxLength // no later stage can shorten the result
 	}
 	for i := len(stages) - 1; i > 0; i-- {
-		// What a template has replaced need not be made.
+		// Skip the stages whose result a later template discards.
 		if _, ok := m.queries.lookup(stages[i].templateStep); ok && !stages[i].keepsQuery {
 			stages = stages[i:]
 			break
@@ -104,9 +105,9 @@ func (m *machine) runQuery(query string) (string, bool) {
 	return query, true
 }
 
-// A span is a run of pairs in the result, query[from:to]. If it begins with a
-// renamed pair, from is the end of that pair's key, and text, from 1 on, is
-// the new name's place in queryPass.texts.
+// A span is a run of consecutive pairs, query[from:to], that is copied to the
+// result. If its first pair is renamed, rename is that pair's fate and from is
+// the end of its key.
 type span struct {
 	from, to int
 	rename   fate
@@ -116,10 +117,11 @@ type span struct {
 // more is read twice: once for the length of the result, once to write it.
 const maxSpans = 6
 
-// run returns query after the pass. none says that the list of pairs is empty;
-// a query "" may also be a list of one empty pair. ok is false if the result is
-// not query and has more than most bytes, as far as that shows before memory is
-// taken for it.
+// run returns query after the pass. noPairs and noPairsLeft distinguish a query
+// without pairs from one with a single empty pair, which is also "".
+//
+// It reports false instead of allocating a changed result longer than limit. The
+// caller must still check the length of results that needed no memory.
 func (p *queryPass) run(query string, noPairs bool, limit int, s *Scratch) (out string, noPairsLeft, ok bool) {
 	if noPairs {
 		return p.onlyAdded()
@@ -127,7 +129,7 @@ func (p *queryPass) run(query string, noPairs bool, limit int, s *Scratch) (out 
 	if p.appendOnly {
 		return p.appendAdded(query, query, limit, s)
 	}
-	start := p.keys.nextCandidate(query, 0) // the first pair that may have a fate of its own
+	start := p.keys.nextCandidate(query, 0) // the first pair that an action may name
 	if start > len(query) {
 		if p.others == drop {
 			return p.onlyAdded()
@@ -143,7 +145,7 @@ func (p *queryPass) run(query string, noPairs bool, limit int, s *Scratch) (out 
 	if end < len(query) && p.keys.nextCandidate(query, end+1) <= len(query) {
 		return p.runMany(query, start, limit, s)
 	}
-	// The usual case: one pair has a fate of its own.
+	// Usually only one pair is affected. The result is then a + text + b + p.added.
 	var a, text, b string
 	switch {
 	case p.others == drop && f == drop:
@@ -187,7 +189,8 @@ func (p *queryPass) run(query string, noPairs bool, limit int, s *Scratch) (out 
 	return w.end(), false, true
 }
 
-// runMany is run for any query.
+// runMany is the general case of run, in which several pairs may be affected.
+// start is the offset of the first of them.
 func (p *queryPass) runMany(query string, start, limit int, s *Scratch) (out string, noPairsLeft, ok bool) {
 	var spans [maxSpans]span
 	n, at := p.scan(query, 0, start, spans[:])
@@ -203,7 +206,7 @@ func (p *queryPass) runMany(query string, start, limit int, s *Scratch) (out str
 	if at <= len(query) {
 		size += p.sizeFrom(query, at, max(limit, len(query)))
 	}
-	size += len(p.added) - 1 // every span brings its separator, the first has none
+	size += len(p.added) - 1 // the first span has no "&"
 	if p.tooLong(size, query, limit) {
 		return "", false, false
 	}
@@ -222,7 +225,7 @@ func (p *queryPass) runMany(query string, start, limit int, s *Scratch) (out str
 	return w.end(), false, true
 }
 
-// onlyAdded is the result of run where no pair is left but those that are added.
+// onlyAdded returns the result of run when none of the request's pairs remain.
 func (p *queryPass) onlyAdded() (out string, noPairsLeft, ok bool) {
 	if p.added == "" {
 		return "", true, true
@@ -230,14 +233,14 @@ func (p *queryPass) onlyAdded() (out string, noPairsLeft, ok bool) {
 	return p.added[1:], false, true
 }
 
-// tooLong reports whether a result of size bytes is too long. One that may be
-// query itself is not: with fewer pairs or other keys it is not, unless pairs
-// that query ends in are added.
+// tooLong reports whether a result of size bytes can be rejected before it is
+// built. The limit does not apply to an unchanged query, and the result may
+// equal query if the pass drops its last pairs and appends them again.
 func (p *queryPass) tooLong(size int, query string, limit int) bool {
 	return size > limit && (size != len(query) || p.added == "" || !strings.HasSuffix(query, p.added[1:]))
 }
 
-// appendAdded is the result of run where pairs is left.
+// appendAdded returns the result of run when pairs is what remains of query.
 func (p *queryPass) appendAdded(pairs, query string, limit int, s *Scratch) (out string, noPairsLeft, ok bool) {
 	switch {
 	case p.added == "":
@@ -248,7 +251,7 @@ func (p *queryPass) appendAdded(pairs, query string, limit int, s *Scratch) (out
 	return s.concat(pairs, p.added), false, true
 }
 
-// size returns the bytes of spans with a separator before each.
+// size returns the length of spans in the result, with an "&" before each.
 func (p *queryPass) size(spans []span) int {
 	n := 0
 	for i := range spans {
@@ -262,8 +265,8 @@ func (p *queryPass) size(spans []span) int {
 	return n
 }
 
-// sizeFrom is size for the spans of query from at on; more than most may be
-// any number above it.
+// sizeFrom returns the size of all spans in query[at:]. It stops counting once
+// that exceeds limit.
 func (p *queryPass) sizeFrom(query string, at, limit int) int {
 	size := 0
 	for at <= len(query) && size <= limit {
@@ -275,8 +278,8 @@ func (p *queryPass) sizeFrom(query string, at, limit int) int {
 	return size
 }
 
-// write writes a span with a separator, or without if it is the first. That
-// separator is the "&" before the span in query: only the first has none.
+// write writes a span, preceded by "&" unless it is the first. It copies that
+// "&" from query along with the span.
 func (p *queryPass) write(w *writer, query string, sp *span, first bool) {
 	from := sp.from
 	if sp.rename != keep {
@@ -291,11 +294,11 @@ func (p *queryPass) write(w *writer, query string, sp *span, first bool) {
 	w.write(query[from:sp.to])
 }
 
-// scan finds the spans of query from at on, as many as fit, and returns how
-// many there are and where to go on; that is beyond query if it is done. start
-// is what keys.next says of at.
+// scan fills spans from query[at:]. It returns their number and the offset at
+// which to resume, which exceeds len(query) at the end. start must be
+// p.keys.nextCandidate(query, at).
 func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int) {
-	open, sp := false, span{} // the last span, which may go on
+	open, sp := false, span{} // the current span, which can grow while open is set
 	for {
 		if start > at && p.others == keep { // the pairs before start stay
 			if !open {
@@ -341,8 +344,7 @@ func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int
 	}
 }
 
-// fateOf returns what becomes of a pair that may have a name as its key, and the
-// length of that key.
+// fateOf returns the fate of a pair and the length of its key.
 func (p *queryPass) fateOf(pair string) (f fate, key int) {
 	for i := range p.direct {
 		d := &p.direct[i]

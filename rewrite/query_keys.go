@@ -1,6 +1,7 @@
 package rewrite
 
-// Which pairs of a query have one of the names as their key.
+// Finding the pairs of a query that the rules name. A key is a name as the
+// request spells it, which may include escapes.
 
 import (
 	"math/bits"
@@ -10,26 +11,29 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A keySet finds the pairs of a query whose key may be one of a list of names.
-// Most pairs are passed over by a look at their first two bytes.
+// A keySet looks up keys in a list of names. A filter on the first two bytes
+// rejects most other keys without decoding them.
 type keySet struct {
-	// A key may be a name only if first and second of its first two bytes have
-	// a bit in common: names share seven bits, the eighth is in all of second.
+	// The filter admits a key if first[key[0]] and second[key[1]] share a bit. Each
+	// name sets one of the low seven bits in both.
 	first, second [256]uint8
 	names         []string
 	hashes        []uint32
 	table         []int32 // hash table of indices into names, plus 1
-	sorted        []int32 // indices into names, by name, instead of a table that is crowded
+	sorted        []int32 // indices in the order of the names; replaces table beyond maxProbes
 }
 
-// maxProbes is how many places of the table in a row may be taken. More are not by
-// chance: whoever writes the names may have sought them for requests to be slow.
+// maxProbes is the longest run of collisions that the hash table tolerates. A
+// longer one suggests names that were chosen to collide, so the set switches to
+// binary search.
 const maxProbes = 128
 
-// anySecond is the bit of first bytes that any second may follow.
+// anySecond is set in every entry of keySet.second. Setting it in an entry of
+// keySet.first admits all keys that start with that byte.
 const anySecond = 0x80
 
-// newKeySet returns the set of names and of raw keys, those without decoding.
+// newKeySet returns the set of names. Its filter also admits the keys in raw,
+// which cannot be decoded.
 func newKeySet(names []string, raw map[string]bool) keySet {
 	size := 1
 	for size < 2*len(names) {
@@ -69,7 +73,7 @@ func newKeySet(names []string, raw map[string]bool) keySet {
 	return k
 }
 
-// addToFilter lets keys through that begin as name does.
+// addToFilter admits the keys that start with the same two bytes as name.
 func (k *keySet) addToFilter(name string, bit uint8) {
 	k.first[name[0]] |= bit
 	if name[0] == ' ' {
@@ -83,8 +87,7 @@ func (k *keySet) addToFilter(name string, bit uint8) {
 	}
 }
 
-// candidate reports whether the pair that begins at at may have a name as its
-// key.
+// candidate reports whether the filter admits the pair that starts at query[at].
 func (k *keySet) candidate(query string, at int) bool {
 	if at+1 >= len(query) {
 		return at < len(query) && k.first[query[at]] != 0
@@ -94,11 +97,12 @@ func (k *keySet) candidate(query string, at int) bool {
 
 const hashSeed uint32 = 2166136261
 
+// hashByte is one step of FNV-1a.
 func hashByte(h uint32, c byte) uint32 { return (h ^ uint32(c)) * 16777619 }
 
-// nextCandidate returns where the first pair of query begins, from at on, that may have
-// one of the names as its key; len(query)+1 if there is none. at is where a
-// pair begins.
+// nextCandidate returns the offset of the first pair in query[at:] that the
+// filter admits, or len(query)+1. A pair must start at query[at]. It looks for
+// "&" in eight bytes at a time.
 func (k *keySet) nextCandidate(query string, at int) int {
 	if k.candidate(query, at) {
 		return at
@@ -122,8 +126,8 @@ func (k *keySet) nextCandidate(query string, at int) int {
 	return len(query) + 1
 }
 
-// pairEnd returns the index of the first "&" of query from at on, or its
-// length. Pairs are short: a few steps of eight bytes beat a call.
+// pairEnd returns the end of the pair that starts at query[at]. Most pairs are
+// so short that checking a few words is faster than calling IndexByte.
 func pairEnd(query string, at int) int {
 	for range 4 {
 		if at+8 > len(query) {
@@ -141,7 +145,7 @@ func pairEnd(query string, at int) int {
 	return len(query)
 }
 
-// lastBytes is load64 where fewer than eight bytes follow; the others are 0.
+// lastBytes is like load64 for fewer than eight bytes, which it pads with zeros.
 func lastBytes(s string, at int) (w uint64) {
 	if len(s) >= 8 {
 		return load64(s, len(s)-8) >> (8 * uint(at+8-len(s)))
@@ -152,16 +156,16 @@ func lastBytes(s string, at int) (w uint64) {
 	return w
 }
 
-// What find returns beside an index.
+// The negative results of find.
 const (
 	noKey  = -1 // the key is none of the names
 	badKey = -2 // the key does not decode
 )
 
-// find returns which of the names the key of pair is, decoded, and the length
-// of that key in pair.
+// find returns the index of the name that the pair's key decodes to, or noKey or
+// badKey. It also returns the length of the key.
 func (k *keySet) find(pair string) (index, key int) {
-	// Its end, its hash and its validity in one pass.
+	// One pass finds the end of the key, decodes it and hashes it.
 	h := hashSeed
 	plain, valid := true, true
 	for key < len(pair) && pair[key] != '=' {
@@ -223,7 +227,7 @@ func compareKey(key, name string) int {
 	return n - len(name)
 }
 
-// search is find for a valid key without the table.
+// search looks up a valid key by binary search.
 func (k *keySet) search(key string) int {
 	low, high := 0, len(k.sorted)
 	for low < high {

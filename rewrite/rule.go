@@ -1,6 +1,6 @@
 package rewrite
 
-// Rule and Options: what Compile is given.
+// Rules and options, the input of Compile.
 
 import "strconv"
 

@@ -18,7 +18,7 @@ package rewrite
 type Scratch struct {
 	_     noCopy
 	arena arena
-	work  []byte // memory that never leaves a call
+	work  []byte // the buffer that temp returns
 }
 
 const (
@@ -76,7 +76,7 @@ func (s *Scratch) join(a, b string) string {
 	return w.end()
 }
 
-// concat returns text + path; the one that is not empty as it is.
+// concat returns text + path. It copies nothing if either is empty.
 func (s *Scratch) concat(text, path string) string {
 	switch {
 	case text == "":

@@ -6,8 +6,8 @@ package rewrite
 
 import "strings"
 
-// An arena is a strings.Builder of which strings are cut: the same chunks as
-// in the build with unsafe, except that rewind can only drop them.
+// An arena allocates strings as substrings of a strings.Builder. A Builder
+// cannot be overwritten, so rewind discards it.
 type arena struct{ b strings.Builder }
 
 func (a *arena) rewind() { a.b = strings.Builder{} }

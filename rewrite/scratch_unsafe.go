@@ -2,22 +2,23 @@
 
 package rewrite
 
-// The memory of a Scratch: strings that are made in chunks of bytes.
+// The memory of a Scratch, which package unsafe turns into strings without a
+// copy.
 
 import "unsafe"
 
-// An arena is a chunk of bytes of which strings are made. Bytes that belong to
-// a string are never written again, except after rewind.
+// An arena allocates strings from a chunk of bytes. The bytes of a string are
+// not written again until rewind.
 type arena struct {
-	buf    []byte   // the chunk; len is what strings have taken
-	spent  int      // bytes that strings have taken of earlier chunks since rewind
+	buf    []byte   // the current chunk; its length is the part in use
+	spent  int      // bytes used in earlier chunks since rewind
 	grown  bool     // the chunk is new since rewind
 	reused bool     // rewind has been called: chunks may be larger than chunkSize
-	old    [][]byte // earlier chunks since rewind, where poisons is set
+	old    [][]byte // earlier chunks since rewind, if poisons is set
 }
 
-// grow starts a new chunk with room for n bytes. The old one stays with the
-// strings in it.
+// grow starts a new chunk with room for n bytes. Existing strings keep the old
+// chunk alive.
 //
 //go:noinline
 func (a *arena) grow(n int) {
@@ -33,7 +34,7 @@ func (a *arena) grow(n int) {
 	a.buf = make([]byte, 0, size)
 }
 
-// keptSize returns the size of a chunk for n bytes, as far as one is kept.
+// keptSize rounds n up to a power of two between chunkSize and maxKept.
 func keptSize(n int) int {
 	size := chunkSize
 	for size < n && size < maxKept {
@@ -50,7 +51,8 @@ func (a *arena) rewind() {
 	a.buf = a.buf[:0]
 }
 
-// resize makes the chunk as large as what was used calls for.
+// resize replaces the chunk, if necessary, with one that can hold everything
+// allocated since the last rewind, up to maxKept.
 //
 //go:noinline
 func (a *arena) resize() {
@@ -66,7 +68,7 @@ func (a *arena) resize() {
 	a.spent, a.grown, a.reused = 0, false, true
 }
 
-// alloc returns the next n bytes for a string, of a chunk or of the heap.
+// alloc returns n bytes for a new string. They come from the heap if s is nil.
 func (s *Scratch) alloc(n int) []byte {
 	if s == nil {
 		return make([]byte, n)
@@ -84,7 +86,7 @@ func (a *arena) alloc(n int) []byte {
 	return a.buf[at:]
 }
 
-// A writer makes one string from pieces, without copying it once more.
+// A writer builds a string of known length in its final location.
 type writer struct {
 	b  []byte
 	at int

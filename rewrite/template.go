@@ -19,7 +19,7 @@ type template struct {
 	dropsQuery bool // it ends in "?": the request's own query goes
 }
 
-// A templatePart is literal text, already escaped, or the capture of a group.
+// A templatePart is escaped literal text or a reference to a capture.
 type templatePart struct {
 	text  string
 	group int // 0: text
@@ -124,7 +124,8 @@ func parseDollar(s string, groups int) (group, width int, fault *textError) {
 	return n, width, nil
 }
 
-// appendQueryLiteral escapes what may not stand in a query; "&" and "=" stay.
+// appendQueryLiteral escapes the bytes that are illegal in a query. It keeps "&"
+// and "=".
 func appendQueryLiteral(dst []byte, s string) []byte {
 	for i := range len(s) {
 		if c := s[i]; c <= ' ' || c >= 0x7F {

@@ -1,6 +1,6 @@
 package rewrite
 
-// URL: its components, and how text is split into them and made of them.
+// Splitting and formatting URLs.
 
 import "strings"
 
@@ -115,7 +115,7 @@ func (u URL) AppendTo(dst []byte) []byte {
 // form of the path "*" has neither path nor query (RFC 9112 section 3.2.4).
 func (u URL) String() string { return string(u.AppendTo(nil)) }
 
-// equalLower reports whether s, in ASCII lower case, is lower.
+// equalLower reports whether s equals lower, ignoring the ASCII case of s.
 func equalLower(s, lower string) bool {
 	if len(s) != len(lower) {
 		return false
