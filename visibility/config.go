@@ -45,6 +45,8 @@ func NamespaceOnly() *Config {
 
 // RootNamespace is like [NamespaceOnly], but entries in the named namespace are
 // Public. It selects on the immutable label kubernetes.io/metadata.name.
+// Kubernetes sets that label, but this package does not: include it in the labels
+// given to [NewIndex] or [Resolver.Resolve].
 func RootNamespace(name string) *Config {
 	c := NamespaceOnly()
 	c.Policies = []Policy{{

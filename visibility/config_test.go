@@ -13,6 +13,21 @@ import (
 	"github.com/readdress/readdress/visibility"
 )
 
+func TestParseConfigAdvisesConvertingYAML(t *testing.T) {
+	for text, isYAML := range map[string]bool{
+		"serviceEntryVisibility:\n  defaultVisibility: NAMESPACE\n": true,
+		"\uFEFF# mesh\n---\nkind: IstioOperator\n":                  true,
+		`"policies": []`:            true,
+		"{defaultVisibility: NONE}": true,
+		"{\n  \"policies\": [}":     false,
+		"":                          false,
+	} {
+		_, err := visibility.ParseConfig([]byte(text))
+		require.Error(t, err)
+		assert.Equal(t, isYAML, strings.Contains(err.Error(), "YAML, convert it to JSON"), "%q: %v", text, err)
+	}
+}
+
 func TestParseConfigShapes(t *testing.T) {
 	message := `{"defaultVisibility":"NAMESPACE","applyToSidecars":true}`
 	want := &visibility.Config{DefaultVisibility: visibility.Namespace, ApplyToSidecars: true}

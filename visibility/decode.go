@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
 )
@@ -117,7 +118,11 @@ func (d *decoder) document(data []byte) *Config {
 	text, encoding := jsonread.FileText(data)
 	v, err := jsonread.Parse(text)
 	if err = cmp.Or(encoding, err); err != nil {
-		d.errs.addf("", "invalid JSON: byte %d: %w", min(err.Offset+1, len(data)), err)
+		advice := ""
+		if looksLikeYAML(text) {
+			advice = ": if this is YAML, convert it to JSON first"
+		}
+		d.errs.addf("", "invalid JSON: byte %d: %w%s", min(err.Offset+1, len(data)), err, advice)
 		return nil
 	}
 	if isNull(v) {
@@ -139,6 +144,13 @@ func (d *decoder) document(data []byte) *Config {
 	}
 	d.checkMisplaced("", top, "spec", fieldMesh)
 	return d.mesh("", top)
+}
+
+// looksLikeYAML reports whether text, which is not valid JSON, has a key but does
+// not begin like a JSON object, with a brace and a double quote.
+func looksLikeYAML(text string) bool {
+	rest, brace := strings.CutPrefix(strings.TrimSpace(text), "{")
+	return strings.Contains(rest, ":") && !(brace && strings.HasPrefix(strings.TrimSpace(rest), `"`))
 }
 
 // istioOperator reads an IstioOperator.

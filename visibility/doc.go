@@ -7,7 +7,7 @@
 // still connect unless an AuthorizationPolicy forbids it, and hidden entries
 // remain readable through the Kubernetes API and this package's listings.
 //
-//	config, err := visibility.ParseConfig(meshConfig)
+//	config, err := visibility.ParseConfig(meshConfig) // JSON; convert YAML first
 //	…
 //	exportTo, err := visibility.ParseDefaultExportTo(meshConfig)
 //	…
