@@ -38,10 +38,14 @@ func (p *parser) readValue(a annotation, kw *keyword) {
 		return
 	}
 	r := p.newReader(a.value, 0)
-	if c := r.Peek(); r.Pos == len(r.Text) {
+	switch c := r.Peek(); {
+	case r.Pos == len(r.Text):
 		p.fail(r.Pos, CodeEmpty, "empty: write a list, such as "+example)
 		return
-	} else if c != '[' {
+	case strings.HasPrefix(r.Text[r.Pos:], "'["):
+		p.fail(r.Pos, CodeType, "not a list: remove the single quotes, which belong to YAML and not to the value")
+		return
+	case c != '[':
 		p.fail(r.Pos, CodeType, "not a list: write one, such as "+example)
 		return
 	}

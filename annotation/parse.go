@@ -17,7 +17,8 @@ const DefaultPrefix = "bfe.ingress.kubernetes.io/rewrite-url."
 
 // Options configures Parse. A nil or zero Options uses the defaults.
 type Options struct {
-	// Prefix selects the annotations to read. The default is DefaultPrefix.
+	// Prefix selects the annotations to read. It includes the final "." or "/"
+	// before the name. The default is DefaultPrefix.
 	Prefix string
 	// TableOrder turns an ambiguous order of actions from an error into a warning.
 	// The actions then run in the order of the table in the package documentation.
