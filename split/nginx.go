@@ -54,6 +54,8 @@ var (
 	ErrNginxCollision = errors.New("split: two rules with the same variable")
 )
 
+const upstreamAdvice = "write the name of an upstream, using letters, digits and _.:/@-"
+
 // AppendNginx appends a split_clients block for every rule with two or more
 // backends. It also returns each rule's proxy target: the block's $variable,
 // the name of the only backend, or NginxOptions.Invalid if there is no usable
@@ -81,13 +83,13 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 		o.Key = "$request_id"
 	}
 	if o.Names != Injective && o.Names != NKG || o.Rows != Star && o.Rows != Percent {
-		return dst, nil, fmt.Errorf("split: invalid NginxOptions: Names %d, Rows %d", o.Names, o.Rows)
+		return dst, nil, fmt.Errorf("split: invalid NginxOptions: Names %d, Rows %d: use Injective or NKG, and Star or Percent", o.Names, o.Rows)
 	}
 	if !isNginxWord(o.Invalid, "") {
-		return dst, nil, fmt.Errorf("%w: invalid target %q", ErrNginxName, o.Invalid)
+		return dst, nil, fmt.Errorf("%w: invalid target %q: %s", ErrNginxName, o.Invalid, upstreamAdvice)
 	}
 	if !isNginxWord(o.Key, "$") || !validVariableRefs(o.Key) {
-		return dst, nil, fmt.Errorf("%w: key %q", ErrNginxName, o.Key)
+		return dst, nil, fmt.Errorf("%w: key %q: write a variable, such as $request_id, without braces or spaces", ErrNginxName, o.Key)
 	}
 	out := dst
 	targets = make([]string, len(rules))
@@ -110,7 +112,7 @@ func AppendNginx(dst []byte, rules []NginxRule, opts *NginxOptions) (config []by
 		// Variable names are case-insensitive in nginx.
 		folded := strings.ToLower(name)
 		if first, ok := owner[folded]; ok {
-			return dst, nil, fmt.Errorf("%w: %d and %d, $%s", ErrNginxCollision, first, i, name)
+			return dst, nil, fmt.Errorf("%w: %d and %d, $%s: give each rule its own Namespace, Route or Rule, and use Injective names", ErrNginxCollision, first, i, name)
 		}
 		owner[folded] = i
 		targets[i] = "$" + name
@@ -125,7 +127,7 @@ func checkNginxBackends(backends []Backend) error {
 			return &WeightError{i, b.Name, b.Weight}
 		}
 		if !b.Invalid && !isNginxWord(b.Name, "") {
-			return fmt.Errorf("%w: backend %d, %q", ErrNginxName, i, b.Name)
+			return fmt.Errorf("%w: backend %d, %q: %s", ErrNginxName, i, b.Name, upstreamAdvice)
 		}
 	}
 	return nil
@@ -171,11 +173,11 @@ func (r *NginxRule) variable(names Names) (string, error) {
 		name := strings.ReplaceAll(r.Namespace+"_"+r.Route+"_rule"+strconv.Itoa(r.Rule), "-", "_")
 		for _, c := range []byte(name) {
 			if !isAlnum(c) && c != '_' {
-				return "", fmt.Errorf("%w: variable $%s", ErrNginxName, name)
+				return "", fmt.Errorf("%w: variable $%s: use Injective names", ErrNginxName, name)
 			}
 		}
 		if '0' <= name[0] && name[0] <= '9' {
-			return "", fmt.Errorf("%w: variable $%s would be read as a regular expression capture", ErrNginxName, name)
+			return "", fmt.Errorf("%w: variable $%s would be read as a regular expression capture: use Injective names", ErrNginxName, name)
 		}
 		return name, nil
 	}

@@ -50,7 +50,7 @@ func NewBuckets(rows []Row, opts *BucketOptions) (*Buckets, error) {
 		}
 		percent, ok := parsePercent(row.Percent)
 		if !ok {
-			return nil, fmt.Errorf("row %d: %w %q", i, ErrPercent, row.Percent)
+			return nil, fmt.Errorf("row %d: %w %q: write * or a percentage above 0 with at most two decimals, such as 33.33%%", i, ErrPercent, row.Percent)
 		}
 		b.bounds[i] = percent
 	}

@@ -223,3 +223,23 @@ func randomBackends(rng *rand.Rand) []split.Backend {
 	}
 	return list
 }
+
+func TestNginxErrorsGiveAdvice(t *testing.T) {
+	write := func(opts split.NginxOptions, rules ...split.NginxRule) error {
+		_, _, err := split.AppendNginx(nil, rules, &opts)
+		return err
+	}
+	rule := split.NginxRule{Route: "cafe.example", Backends: []split.Backend{{Name: "a"}, {Name: "b"}}}
+	_, percentErr := split.NewBuckets([]split.Row{{Percent: "0.00%"}}, nil)
+	for advice, err := range map[string]error{
+		"the name of an upstream": write(split.NginxOptions{}, split.NginxRule{Backends: []split.Backend{{Weight: 1}}}),
+		"without braces":          write(split.NginxOptions{Key: "${remote_addr}"}),
+		"use Injective names":     write(split.NginxOptions{Names: split.NKG}, rule),
+		"give each rule its own":  write(split.NginxOptions{}, rule, rule),
+		"a percentage above 0":    percentErr,
+	} {
+		if err == nil || !strings.Contains(err.Error(), advice) {
+			t.Errorf("got %v, want advice with %q", err, advice)
+		}
+	}
+}

@@ -19,7 +19,8 @@ type Backend struct {
 	// [Picker.PickExcept] and [AppendNginx]. Backends with the same name are
 	// identified by their relative order, and unnamed ones by index.
 	Name string
-	// Weight ranges from 0, which is never picked, to MaxWeight.
+	// Weight ranges from 0, which is never picked, to MaxWeight. Unlike in the
+	// Gateway API, it does not default to 1.
 	Weight uint32
 	// Invalid marks an unresolvable backend. It keeps its share, and picking it
 	// returns ErrInvalidBackend.
@@ -137,7 +138,7 @@ func (p *Picker) enableFastPath() {
 // p.targets and p.invalid.
 func (p *Picker) setBackends(backends []Backend) error {
 	if p.opts.Schedule != Tijdeman && p.opts.Schedule != SmoothWRR {
-		return fmt.Errorf("split: unknown schedule %d", p.opts.Schedule)
+		return fmt.Errorf("split: unknown schedule %d: use Tijdeman or SmoothWRR", p.opts.Schedule)
 	}
 	var errs []error
 	for i, b := range backends {
