@@ -1,0 +1,29 @@
+package main
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/split"
+)
+
+func Example() {
+	main()
+	// Output:
+	// /api/cart goes to v1.internal as http://shop.example/cart?page=2
+	// /api/a%2Fb goes to v2.internal as http://shop.example/a%2Fb?page=2
+	// /api goes to v1.internal as http://shop.example/?page=2
+	// /apix fails: route: no route matches
+	// /api/../admin fails: rewrite: path has a dot-segment
+}
+
+func TestBackendsAreHiddenFromOtherNamespaces(t *testing.T) {
+	table := newTable("blog")
+	for range 3 { // one cycle of the split
+		backend, err := decide(table, &rewrite.URL{Host: "shop.example", Path: "/api"})
+		if !errors.Is(err, split.ErrInvalidBackend) {
+			t.Errorf("decide = %q, %v; want %v", backend, err, split.ErrInvalidBackend)
+		}
+	}
+}
