@@ -17,7 +17,7 @@
 //
 // [github.com/readdress/readdress/rewrite/rewritehttp] adapts rewrites to
 // net/http, and [github.com/readdress/readdress/route/ingress] builds route
-// tables from Kubernetes objects. The readdress command runs the same code on
+// tables from Kubernetes objects. The readdress command runs the library on
 // manifest files.
 //
 // [github.com/readdress/readdress/route/ingress/site] combines routing, rewriting
@@ -41,6 +41,7 @@
 //     rewrite.NewInverse.
 //
 // If validation or a rewrite fails, the URL is unchanged and the proxy responds
-// with 400 Bad Request. See examples/gateway for a proxy on net/http, and
-// examples/rawproxy for one on raw connections.
+// with 400 Bad Request. See examples/compose for the five packages in one short
+// program, examples/gateway for a proxy on net/http, and examples/rawproxy for one
+// on raw connections.
 package readdress

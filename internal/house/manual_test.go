@@ -1,18 +1,23 @@
 package house_test
 
 import (
+	"errors"
 	"fmt"
 	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/split"
 	"github.com/readdress/readdress/visibility"
 )
@@ -49,19 +54,19 @@ func Example_manifests() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	type site struct {
+	type service struct {
 		*ingress.Compiled
 		picker *split.Picker
 	}
 	cluster := set.Cluster()
 	result := dispatcher.Dispatch(set.Ingresses(), cluster)
-	table, problems := ingress.Build(result.Entries, cluster, func(e *ingress.Entry, c *ingress.Compiled) (*site, error) {
+	table, problems := ingress.Build(result.Entries, cluster, func(e *ingress.Entry, c *ingress.Compiled) (*service, error) {
 		var backends []split.Backend
 		for _, b := range e.Backends {
 			backends = append(backends, split.Backend{Name: b.Upstream, Weight: b.Weight, Invalid: b.Invalid})
 		}
 		picker, err := split.New(backends, nil)
-		return &site{c, picker}, err
+		return &service{c, picker}, err
 	})
 	for _, p := range set.Problems {
 		log.Print(p)
@@ -74,7 +79,7 @@ func Example_manifests() {
 	for candidate := range table.Explain(&u, nil) {
 		fmt.Println(candidate)
 	}
-	s, _, err := table.Route(&u, nil, func(s *site) *rewrite.Program { return s.Program }, nil)
+	s, _, err := table.Route(&u, nil, func(s *service) *rewrite.Program { return s.Program }, nil)
 	if err != nil {
 		log.Fatal(err) // for a client: 404 if it is route.ErrNoRoute, else 400
 	}
@@ -101,7 +106,6 @@ func Example_visibility() {
 		{Ref: visibility.Ref{Namespace: "istio-system", Name: "github"}, Hosts: []string{"github.com"}},
 		{Ref: visibility.Ref{Namespace: "team-a", Name: "ledger"}, Hosts: []string{"ledger.example"}},
 	}
-
 	resolver, err := visibility.Compile(visibility.RootNamespace("istio-system")) // or a Config from ParseConfig
 	if err != nil {
 		log.Fatal(err)
@@ -137,6 +141,181 @@ func Example_rules() {
 	// Output: path host
 }
 
+func Example_route() {
+	table, _ := route.NewTable([]route.Route[string]{
+		{Pattern: route.Pattern{Host: "shop.example", Path: "/api"}, Value: "api"},
+		{Pattern: route.Pattern{Host: "shop.example", Path: "/"}, Value: "web"},
+	}, nil)
+	fmt.Println(table.Lookup("shop.example", "/api/users")) // api true
+	// Output:
+	// api true
+}
+
+func Example_split() {
+	backends := []split.Backend{{Name: "stable", Weight: 80}, {Name: "canary", Weight: 20}}
+	picker, _ := split.New(backends, nil)
+	i, _ := picker.Pick()
+	fmt.Println(backends[i].Name) // stable
+	// Output:
+	// stable
+}
+
+func Example_annotation() {
+	plan, _ := annotation.Parse(map[string]string{
+		"bfe.ingress.kubernetes.io/rewrite-url.path-prefix-trim": `[{"params": "/api"}]`,
+	}, nil)
+	fmt.Println(plan.Rules[0].Action) // TrimPathPrefix("/api")
+	// Output:
+	// TrimPathPrefix("/api")
+}
+
+func Example_namespaceOnly() {
+	resolver, _ := visibility.Compile(visibility.NamespaceOnly())
+	index, _ := visibility.NewIndex(resolver, nil, []visibility.Entry{
+		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
+	}, nil)
+	fmt.Println(index.LookupHost("db.example", "team-a")) // ServiceEntry team-a/db true
+	fmt.Println(index.LookupHost("db.example", "team-b")) // none false
+	// Output:
+	// ServiceEntry team-a/db true
+	// none false
+}
+
+func Example_conditions() {
+	beta := route.Conditions{Query: []route.Condition{{Name: "beta", Value: "1"}}}
+	table, err := route.NewTable([]route.Route[string]{
+		{Pattern: route.Pattern{Host: "*.shop.example", Path: "/api"}, Value: "api"},
+		{Pattern: route.Pattern{Host: "*.shop.example", Path: "/api"}, When: beta, Value: "api-beta"},
+	}, nil)
+	if err != nil {
+		log.Print(err) // the table still has the valid routes
+	}
+	u := rewrite.URL{Host: "eu.shop.example", Path: "/api/cart", RawQuery: "beta=1"}
+	fmt.Println(table.Match(&u, nil))
+	// Output:
+	// api-beta true
+}
+
+func Example_weights() {
+	backends := []split.Backend{{Name: "v1", Weight: 80}, {Name: "v2", Weight: 20}}
+	picker, err := split.New(backends, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	var picks []string
+	for range 10 {
+		i, err := picker.Pick()
+		if err != nil {
+			log.Fatal(err) // a proxy would answer 500
+		}
+		picks = append(picks, backends[i].Name)
+	}
+	fmt.Println(picks)
+	// Output:
+	// [v1 v1 v2 v1 v1 v1 v1 v2 v1 v1]
+}
+
+func Example_annotationOrder() {
+	plan, err := annotation.Parse(map[string]string{
+		"example.com/query-rename":            `[{"params": {"name": "user"}, "order": 1}]`,
+		"example.com/query-delete-all-except": `[{"params": "user", "order": 2}]`,
+	}, &annotation.Options{Prefix: "example.com/"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	program, err := plan.Compile()
+	if err != nil {
+		log.Fatal(err)
+	}
+	u := rewrite.URL{Path: "/", RawQuery: "name=alice&age=18"}
+	_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+	fmt.Println(u.RawQuery, err)
+	// Output:
+	// user=alice <nil>
+}
+
+func Example_annotationErrors() {
+	annotations := map[string]string{annotation.DefaultPrefix + "path": `[{"params": "/a" "order": 1}]`}
+	_, err := annotation.Parse(annotations, nil)
+	list, _ := errors.AsType[annotation.ErrorList](err)
+	for _, e := range list {
+		fmt.Println(e.Caret(annotations[e.Key]) + e.Detail)
+	}
+	// Output:
+	// [{"params": "/a" "order": 1}]
+	//                  ^
+	// no comma before this: write one
+}
+
+func Example_entry() {
+	s, problems := site.New([]ingress.Entry{{
+		Pattern:  route.Pattern{Host: "shop.example", Path: "/api"},
+		Rules:    []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}},
+		Backends: []ingress.Backend{{Upstream: "127.0.0.1:9001", Weight: 1}},
+	}}, nil)
+	for _, p := range problems {
+		log.Print(p)
+	}
+	var d site.Decision
+	s.Decide(&d, site.Request{URL: rewrite.URL{Host: "shop.example", Path: "/api/cart"}}, nil)
+	if d.Status != 0 {
+		log.Fatal(d.Status) // a proxy would answer with this status
+	}
+	f := d.Forward(d.Pick(0), nil)
+	if f.Status != 0 {
+		log.Fatal(f.Status)
+	}
+	fmt.Println(f.Backend.Upstream, f.URL)
+	// Output:
+	// 127.0.0.1:9001 http://shop.example/cart
+}
+
+func Example_rewriter() {
+	ingresses := []*ingress.Ingress{{
+		Namespace: "shop", Name: "api",
+		Annotations: map[string]string{"acme.example/strip-prefix": "/api"},
+		Rules: []ingress.Rule{{Host: "shop.example", Paths: []ingress.Path{
+			{Path: "/api", Backend: &ingress.BackendRef{Service: "api", Port: 80}},
+		}}},
+	}}
+
+	claims := func(in *ingress.Ingress, c *ingress.Cluster) bool {
+		return c.Claims(in, []string{"acme"}, []string{"acme.example/"}) // by class or annotation prefix
+	}
+	acme := ingress.Each("acme", claims, func(in *ingress.Ingress, c *ingress.Cluster) ingress.Translation {
+		paths, problems := c.Paths(in) // with their backends resolved
+		t := ingress.Translation{Problems: problems}
+		for _, p := range paths {
+			e := ingress.Entry{
+				Source:   p.Source,
+				Pattern:  route.Pattern{Host: p.Host, Path: p.Path},
+				Backends: []ingress.Backend{p.Backend},
+			}
+			if p.Type == "Exact" {
+				e.Pattern.Type = route.Exact
+			}
+			if prefix, ok := in.Annotations["acme.example/strip-prefix"]; ok {
+				e.Rules = []rewrite.Rule{{Action: rewrite.TrimPathPrefix(prefix)}}
+			}
+			t.Entries = append(t.Entries, e)
+		}
+		return t
+	})
+	dispatcher, err := ingress.NewDispatcher(ingress.Registration{Rewriter: acme, External: true})
+	if err != nil {
+		log.Fatal(err)
+	}
+	result := dispatcher.Dispatch(ingresses, nil)
+	for _, p := range result.Problems {
+		log.Print(p)
+	}
+	for _, e := range result.Entries {
+		fmt.Println(e.Pattern, e.Rules[0].Action, e.Backends[0].Upstream)
+	}
+	// Output:
+	// shop.example/api Prefix TrimPathPrefix("/api") api.shop.svc.cluster.local:80
+}
+
 // TestManualPrograms checks the go and text blocks of the manual. A whole
 // program is run, and the next text block must be its output. A fragment and its
 // output must be part of an Example in this file or in package sitehttp.
@@ -154,6 +333,9 @@ func TestManualPrograms(t *testing.T) {
 		t.Run(name, func(t *testing.T) { checkBlocks(t, page, examples) })
 	}
 }
+
+// printComment matches a print statement whose comment shows its output.
+var printComment = regexp.MustCompile(`fmt\.Println\(.*\) +// (.*)`)
 
 func checkBlocks(t *testing.T, page, examples string) {
 	blocks := strings.Split("\n"+page, "\n```")
@@ -184,6 +366,13 @@ func checkBlocks(t *testing.T, page, examples string) {
 		}
 		if want := strings.ReplaceAll("\n"+text, "\n", indent) + "\n"; !strings.Contains(examples, want) {
 			t.Errorf("the page has a block that no example has:\n%s", text)
+		}
+		_, rest, _ := strings.Cut(examples, strings.ReplaceAll(text, "\n", indent))
+		output, _, _ := strings.Cut(rest, "\n}")
+		for _, m := range printComment.FindAllStringSubmatch(text, -1) {
+			if !strings.Contains(output+"\n", "\t// "+m[1]+"\n") {
+				t.Errorf("the example does not print what this comment says:\n%s", m[0])
+			}
 		}
 	}
 	if programs == 0 || outputs == 0 && strings.Contains(page, "fmt.Print") {
