@@ -40,6 +40,8 @@ kind: Ingress
 metadata:
   name: web
   namespace: shop
+  annotations:
+    nginx.ingress.kubernetes.io/use-regex: "true" # ingress-nginx applies it to the whole host
 spec:
   ingressClassName: nginx
   rules:
