@@ -11,6 +11,8 @@
 // Package regexp takes over, and may allocate, if that record would need more
 // than 32,768 bits (one for each choice in the expression and each position in
 // the text), or if the expression compiles to more than 1,000 instructions.
+//
+// A [Filter] selects the few of many expressions that are worth running.
 package automata
 
 import (
