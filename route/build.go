@@ -178,7 +178,7 @@ func (b *builder) build(x *index) {
 	x.records = slices.Clip(x.records)
 	slices.SortFunc(x.clashes, func(a, b clash) int { return cmp.Compare(a.loser, b.loser) })
 	x.hashHosts()
-	x.hashPaths()
+	x.indexPaths()
 }
 
 // byHost returns the items sorted by host, in the order of declaration within

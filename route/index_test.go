@@ -12,7 +12,7 @@ import (
 
 func TestIndexHasNoPointers(t *testing.T) {
 	// What grows with different conditions and expressions, not with routes.
-	few := map[string]bool{"when": true, "exprs": true}
+	few := map[string]bool{"when": true, "exprs": true, "mixed": true}
 	arrays := 0
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[index]()) {
 		array := f.Type

@@ -19,14 +19,10 @@ type large struct {
 	first uint32 // its groups of cells: a hash table
 	last  uint32 // and behind it one group for what matches every path
 	root  uint32 // the best cell of that, plus 1; 0: none
-	early uint32 // of its records each RegexFirst, between the Exact ones and the rest; they have no cells
-	late  uint32 // and what is behind them
+	mixed uint32 // index in index.mixed, plus 1; 0 if the host is not mixed
 	depth uint64 // bit d: it has a Prefix with d slashes, 63 or more
 	text  uint64 // bit n: it has a TextPrefix of n bytes modulo 64
 	exact bool   // it has an Exact
-
-	ranked bool   // its records differ in priority
-	exprs  uint32 // if so, the list of those that are regular expressions
 }
 
 // A cell is a copy of a record without what only a scan asks for, or empty. In
@@ -41,22 +37,7 @@ type cell struct {
 // inLarge is inHost for the records of a large host before host.regex, of
 // which longest is the bytes of the longest.
 func (x *index) inLarge(l *large, longest uint32, path string, req *request) (int32, error) {
-	at := x.best(l, longest, path)
-	if l.ranked {
-		return x.inRanked(l, at, path, req)
-	}
-	if l.early < l.late {
-		if at != 0 && PathType(x.cells[at-1].size&typeMask) == Exact {
-			if route, err := x.choose(x.cells[at-1].to, req); route >= 0 || err != nil {
-				return route, err
-			}
-			at = x.parents[at-1]
-		}
-		if route, err := x.scanSlow(x.records[l.early:l.late], path, req); route >= 0 || err != nil {
-			return route, err
-		}
-	}
-	for ; at != 0; at = x.parents[at-1] {
+	for at := x.best(l, longest, path); at != 0; at = x.parents[at-1] {
 		if route, err := x.choose(x.cells[at-1].to, req); route >= 0 || err != nil {
 			return route, err
 		}

@@ -8,61 +8,48 @@ import (
 	"strings"
 )
 
-// hashPaths makes the cells of the large hosts.
-func (x *index) hashPaths() {
-	total := 0
+// indexPaths builds the indexes of the hosts that are not scanned.
+func (x *index) indexPaths() {
+	groups := uint32(0)
 	for h := range x.hostCount() {
-		if n := x.hashable(h); n > 0 {
-			total += groups(n) + 1
+		if host := &x.hosts[h]; host.regex-host.first > fewRecords || x.isMixed(h) {
+			last := groups + x.groupsFor(h)
+			x.large = append(x.large, large{first: groups, last: last})
+			host.large, groups = uint32(len(x.large)), last+1
 		}
 	}
-	if total == 0 {
+	if groups == 0 {
 		return
 	}
-	x.tags = make([]uint64, total)
-	x.cells = make([]cell, total*8)
-	x.parents = make([]uint32, total*8)
-	first := 0
+	x.tags = make([]uint64, groups)
+	x.cells = make([]cell, groups*8)
+	x.parents = make([]uint32, groups*8)
+	filters := filterCache{}
 	for h := range x.hostCount() {
-		if n := x.hashable(h); n > 0 {
-			last := first + groups(n)
-			x.large = append(x.large, x.hashPathsOf(&x.hosts[h], uint32(first), uint32(last)))
-			x.hosts[h].large = uint32(len(x.large))
-			first = last + 1
+		switch host := &x.hosts[h]; {
+		case host.large == 0:
+		case x.isMixed(h):
+			x.indexMixed(&x.large[host.large-1], h, filters)
+		default:
+			for at := host.regex; at > host.first; at-- { // backwards, so that parents come first
+				r := &x.records[at-1]
+				x.addCell(&x.large[host.large-1], r, r.to, host.longest())
+			}
 		}
 	}
 }
 
-// hashable returns how many records of a host are to be found by hash; 0: the
-// host is scanned.
-func (x *index) hashable(h int32) int {
-	n := int(x.hosts[h].regex - x.hosts[h].first)
-	if n <= fewRecords {
-		return 0
-	}
-	return n
-}
-
-// groups returns how many groups of eight cells n records have: so few are full
-// that a search mostly ends where it begins, and at least one cell is empty.
-// With its tag and parent a cell takes 17 bytes.
-func groups(n int) int { return n/6 + 1 }
-
-// hashPathsOf makes the cells of a host in groups that are empty.
-func (x *index) hashPathsOf(host *host, first, last uint32) large {
-	l := large{first: first, last: last}
-	if x.needsRanking(host) {
-		x.rank(&l, host)
-		return l
-	}
-	for at := host.regex; at > host.first; at-- { // from the last on: parents first
-		if r := &x.records[at-1]; r.pathType() == RegexFirst {
-			l.early, l.late = at-1, max(l.late, at)
-		} else {
-			x.addCell(&l, r, r.to, host.longest())
+// groupsFor returns how many groups of eight cells the literal paths of a host
+// need. A quarter of the cells stay empty, so that most searches end in the group
+// in which they begin.
+func (x *index) groupsFor(h int32) uint32 {
+	n := uint32(0)
+	for _, r := range x.run(h) {
+		if !r.pathType().isRegex() {
+			n++
 		}
 	}
-	return l
+	return n/6 + 1
 }
 
 // addCell adds the path of a record to its host, which has all that are less

@@ -1,9 +1,8 @@
 package route
 
-// Ranked hosts: large hosts whose paths differ in priority, so that the longest
-// match need not be the best. The cells still chain all paths that match a
-// request, but the field to of a cell is the list of all records with its path.
-// Of two records, the one with the lower index is tried first.
+// Lookups on hosts whose patterns need several indexes, or differ in priority so
+// that the longest match need not be the best. Each index yields records in
+// ascending order, which is their order of precedence, and the lookup merges them.
 
 import (
 	"cmp"
@@ -13,75 +12,124 @@ import (
 
 const noRecord = math.MaxUint32
 
-// needsRanking reports whether the hashed records of a host differ in priority.
-func (x *index) needsRanking(h *host) bool { return x.priority(h.first) != x.priority(h.regex-1) }
+// A mixedHost holds the indexes of such a host. Its literal paths are in the
+// host's hash table, where each cell refers to the list of the records with that
+// path, one for each priority.
+type mixedHost struct {
+	expressions expressionIndex
+	hasLiterals bool
+	onePriority bool // of all literal paths, so that a longer match is a better one
+}
 
-// rank makes the lists and the cells of a host.
-func (x *index) rank(l *large, h *host) {
-	var paths, exprs []uint32
-	for at := h.first; at < h.regex; at++ {
-		if x.records[at].pathType().isRegex() {
-			exprs = append(exprs, at)
-		} else {
-			paths = append(paths, at)
+// isMixed reports whether a host needs a mixedHost.
+func (x *index) isMixed(h int32) bool {
+	var count [len(pathTypeNames)]int
+	for _, r := range x.run(h) {
+		count[r.pathType()]++
+	}
+	if count[Regex]+count[RegexFirst] > fewExpressions {
+		return true
+	}
+	host := &x.hosts[h]
+	return host.regex-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regex-1))
+}
+
+// indexMixed builds the indexes of a host, whose hash table l is still empty.
+func (x *index) indexMixed(l *large, h int32, filters filterCache) {
+	var literals, expressions []uint32
+	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
+		switch x.records[at].pathType() {
+		case Regex, RegexFirst:
+			expressions = append(expressions, at)
+		default:
+			literals = append(literals, at)
 		}
 	}
+	x.mixed = append(x.mixed, mixedHost{
+		expressions: x.indexExpressions(expressions, filters),
+		hasLiterals: len(literals) > 0,
+		onePriority: len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
+	})
+	l.mixed = uint32(len(x.mixed))
+
 	key := func(at uint32) uint64 {
 		r := &x.records[at]
 		return pathKey(r.path, r.pathType(), int(r.size>>typeBits))
 	}
-	slices.SortFunc(paths, func(a, b uint32) int { // parents first
+	slices.SortFunc(literals, func(a, b uint32) int { // parents first
 		return cmp.Or(cmp.Compare(key(b), key(a)), cmp.Compare(a, b))
 	})
 	first := 0
-	for i, at := range paths {
-		if i+1 == len(paths) || key(at) != key(paths[i+1]) {
-			x.addCell(l, &x.records[at], x.addList(paths[first:i+1]), h.longest())
+	for i, at := range literals {
+		if i+1 == len(literals) || key(at) != key(literals[i+1]) {
+			x.addCell(l, &x.records[at], x.addList(literals[first:i+1]), x.hosts[h].longest())
 			first = i + 1
 		}
 	}
-	l.ranked, l.exprs = true, x.addList(exprs)
 }
 
-// addList stores ascending records and returns the offset by which list finds
-// them.
+// addList stores a list of records in ascending order, and returns a reference to
+// it that is never 0.
 func (x *index) addList(records []uint32) uint32 {
-	at := uint32(len(x.lists))
 	x.lists = append(append(x.lists, uint32(len(records))), records...)
-	return at
+	return uint32(len(x.lists) - len(records))
 }
 
-func (x *index) list(at uint32) []uint32 { return x.lists[at+1:][:x.lists[at]] }
+// nextInList returns the first record of a list that is at least from, or noRecord.
+func (x *index) nextInList(list, from uint32) uint32 {
+	if x.lists[list] >= from {
+		return x.lists[list]
+	}
+	records := x.lists[list:][:x.lists[list-1]]
+	if i, _ := slices.BinarySearch(records, from); i < len(records) {
+		return records[i]
+	}
+	return noRecord
+}
 
-// inRanked is inLarge for a ranked host, where best is the cell of the
-// longest match, plus 1. It merges the records of that chain with the regular
-// expressions.
-func (x *index) inRanked(l *large, best uint32, path string, req *request) (int32, error) {
-	exprs := x.list(l.exprs)
-	for at := x.nextRanked(best, 0); ; at = x.nextRanked(best, at+1) {
-		for ; len(exprs) > 0 && exprs[0] < at; exprs = exprs[1:] {
-			if route, err := x.scanSlow(x.records[exprs[0]:][:1], path, req); route >= 0 || err != nil {
-				return route, err
-			}
+// inMixed is inHost for a mixed host. Regular expressions cost the most, so they
+// are left alone until one of them outranks the next match of another kind.
+func (x *index) inMixed(l *large, longest uint32, path string, req *request) (int32, error) {
+	m := matchCursor{host: &x.mixed[l.mixed-1], path: path}
+	if m.host.hasLiterals {
+		m.chain = x.best(l, longest, path)
+	}
+	x.advance(&m, 0)
+	first := m.host.expressions.first
+	if route, err := x.chooseBefore(&m, first, req); route >= 0 || err != nil || first == noRecord {
+		return route, err
+	}
+	return x.mergeExpressions(&m, req)
+}
+
+// A matchCursor visits the records that match a path, other than regular
+// expressions, in order of precedence.
+type matchCursor struct {
+	host   *mixedHost
+	path   string
+	chain  uint32 // the cell of the longest literal match that is left, plus 1
+	record uint32 // the current one, or noRecord after the last
+}
+
+// advance moves m to the first matching record that is at least from.
+func (x *index) advance(m *matchCursor, from uint32) {
+	m.record = noRecord
+	for at := m.chain; at != 0; at = x.parents[at-1] {
+		m.record = min(m.record, x.nextInList(x.cells[at-1].to, from))
+		if m.record == noRecord {
+			m.chain = x.parents[at-1]
+		} else if m.host.onePriority {
+			break
 		}
-		if at == noRecord {
-			return -1, nil
-		}
-		if route, err := x.choose(x.records[at].to, req); route >= 0 || err != nil {
+	}
+}
+
+// chooseBefore tries the records of m that come before end.
+func (x *index) chooseBefore(m *matchCursor, end uint32, req *request) (int32, error) {
+	for ; m.record < end; x.advance(m, m.record+1) {
+		if route, err := x.choose(x.records[m.record].to, req); route >= 0 || err != nil {
 			return route, err
 		}
 	}
-}
-
-// nextRanked returns the first record at or after from in a chain of cells, or
-// noRecord.
-func (x *index) nextRanked(chain, from uint32) uint32 {
-	next := uint32(noRecord)
-	for ; chain != 0; chain = x.parents[chain-1] {
-		records := x.list(x.cells[chain-1].to)
-		if i, _ := slices.BinarySearch(records, from); i < len(records) {
-			next = min(next, records[i])
-		}
-	}
-	return next
+	return -1, nil
 }

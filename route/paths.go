@@ -19,7 +19,11 @@ func (x *index) inHost(h int32, path string, req *request) (int32, error) {
 	host := &x.hosts[h]
 	records := x.run(h)
 	if host.large != 0 {
-		route, err := x.inLarge(&x.large[host.large-1], host.longest(), path, req)
+		l := &x.large[host.large-1]
+		if l.mixed != 0 {
+			return x.inMixed(l, host.longest(), path, req)
+		}
+		route, err := x.inLarge(l, host.longest(), path, req)
 		if route >= 0 || err != nil {
 			return route, err
 		}

@@ -4,8 +4,7 @@ package route
 // budget of a lookup.
 
 import (
-	"regexp"
-
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -22,10 +21,11 @@ func (e *budgetError) Unwrap() error { return rewrite.ErrBudget }
 
 // An expression is a compiled regular expression.
 type expression struct {
-	text  string // as configured
-	re    *regexp.Regexp
-	allow int  // budget / instructions: bytes + 1
-	every bool // it matches every path, and re is nil
+	text   string // as configured
+	source string // of a path, with its escapes in either case; empty if every is set
+	re     *automata.Regexp
+	allow  int  // budget / instructions: bytes + 1
+	every  bool // it matches every path, and re is nil
 
 	// What Shadows needs to know of a path.
 	span      span
@@ -53,7 +53,8 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
 		// "/.*$" fails on a newline, which a path that was not cleaned can have.
 		if e.every = parsed.MatchesAll() && !parsed.EndAnchored(); !e.every {
-			e.re, err = regexp.Compile("^" + regex.Enclose(parsed.String()))
+			e.source = parsed.String()
+			e.re, err = automata.Compile("^" + regex.Enclose(e.source))
 		}
 	}
 	return e, c.check(field, err)
@@ -68,7 +69,7 @@ func (c *checker) valueExpression(text string) (expression, error) {
 	}
 	e := expression{text: text}
 	if e.allow, err = limits.Allowance(parsed, 2); err == nil && c.compile {
-		e.re, err = regexp.Compile(`\A` + regex.Enclose(text) + `\z`)
+		e.re, err = automata.Compile(`\A` + regex.Enclose(text) + `\z`)
 	}
 	return e, err
 }

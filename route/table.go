@@ -32,12 +32,15 @@ type Options struct {
 // use; replace it through an atomic.Pointer. A nil or zero Table matches
 // nothing.
 //
-// A lookup does not allocate, apart from pooled memory for regular expressions.
-// Its cost depends on the length of the path, up to the host's longest pattern,
-// and not on the number of routes or their priorities. The exceptions are
-// regular expressions and conditions, which are tried one by one; a cookie or
-// query condition scans the whole header or query. With Options.TryNextHost a
-// lookup may visit one host per label.
+// A lookup does not allocate, apart from pooled memory for decoding escapes and
+// for regular expressions on very long texts. Its cost depends on the length of
+// the path, and not on the number of routes or their priorities. Conditions are
+// tried one by one, and a cookie or query condition scans the whole header or
+// query. With Options.TryNextHost a lookup may visit one host per label.
+//
+// One pass over the path selects the regular expressions of a host that are worth
+// running. Only if that pass finds more than 64, or has to follow more than 64
+// different beginnings at once, are all of them tried.
 //
 // If a regular expression could exceed Options.Regexp.Budget, the lookup finds
 // nothing. Falling through would let a client choose its route by padding the
@@ -59,7 +62,8 @@ func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 //
 // Apart from sorting each host's routes, it takes linear time. A table uses at
 // most 64 bytes per route, plus 16 with priorities, in addition to text,
-// values, and each distinct regular expression and set of conditions.
+// values, each distinct regular expression and set of conditions, and an index
+// for each host that has many expressions.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
 	b := newBuilder(len(routes), newChecker(opts, true))
