@@ -192,20 +192,13 @@ func checkPath(path string) error {
 	return err
 }
 
+// noSlash returns the error for a path that does not begin with a slash.
 func noSlash(path string) error {
 	if anchored, ok := strings.CutPrefix(path, "^"); ok {
-		return fmt.Errorf("%s does not begin with a slash: write %s, which is matched from the beginning anyway", quote(path), quote(anchored))
+		return fmt.Errorf("%s does not begin with a slash: write %s, which is matched from the beginning anyway",
+			quote(path), quote("/"+strings.TrimPrefix(anchored, "/")))
 	}
 	return fmt.Errorf("%s does not begin with a slash: write %s", quote(path), quote("/"+path))
-}
-
-// noSlashExpr is noSlash for a regular expression. One that begins with a flag
-// or a group says something else with a slash in front of that.
-func noSlashExpr(expr string) error {
-	if strings.HasPrefix(expr, "(") {
-		return fmt.Errorf("%s does not begin with a slash: write one in front of flags and groups, as in /(?i)api and /(a|b)", quote(expr))
-	}
-	return noSlash(expr)
 }
 
 // mostQuoted is how many bytes of a configured text an error repeats.

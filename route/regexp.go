@@ -4,6 +4,9 @@ package route
 // budget of a lookup.
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
@@ -38,11 +41,11 @@ func (e *expression) affords(s string) bool { return len(s) < e.allow }
 // pathExpression compiles the path of a Regex or RegexFirst.
 func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	const field = "Pattern.Path"
-	if text != "" && text[0] != '/' {
-		return e, c.check(field, noSlashExpr(text))
-	}
 	limits := regex.Limits(c.opts.Regexp)
 	parsed, err := limits.Parse(text, false)
+	if text != "" && text[0] != '/' {
+		err = noSlashExpr(text, parsed)
+	}
 	if err == nil {
 		parsed, err = parsed.EitherCase()
 	}
@@ -58,6 +61,34 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		}
 	}
 	return e, c.check(field, err)
+}
+
+// noSlashExpr is noSlash for a regular expression, whose meaning a slash in front
+// would often change. parsed is nil if the expression is invalid.
+func noSlashExpr(text string, parsed *regex.Expr) error {
+	var advice string
+	switch body := strings.TrimPrefix(text, "^"); {
+	case strings.HasPrefix(body, `\/`):
+		advice = quote(body[1:])
+	case parsed != nil && isSuffix(parsed):
+		if regex.HasAlternatives(body) {
+			body = regex.Enclose(body)
+		}
+		advice = quote("/.*"+body) + ", because an expression is matched from the beginning of the path"
+	case strings.HasPrefix(body, "("):
+		advice = "one in front of flags and groups, as in /(?i)api and /(a|b)"
+	case strings.HasPrefix(body, "*"):
+		advice = `one, and .* for any text, as in /.*\.php$`
+	default:
+		return noSlash(text)
+	}
+	return fmt.Errorf("%s does not begin with a slash: write %s", quote(text), advice)
+}
+
+// isSuffix reports whether e, like \.php or (jpg|png)$, seems meant for the end of
+// a path.
+func isSuffix(e *regex.Expr) bool {
+	return !e.Anchored() && !e.First().Slash && (strings.HasSuffix(e.String(), "$") || strings.HasPrefix(e.FoldedPrefix(), "."))
 }
 
 // valueExpression compiles the value of a Matches.
