@@ -10,7 +10,7 @@ import "fmt"
 //
 // Scheme and Query are read from the URL and the rest from the [Request]. If
 // the Request is nil, every method, header and cookie condition fails, even
-// Absent.
+// Absent and the negated tests.
 type Conditions struct {
 	// Scheme is "http", "https", or empty for both.
 	Scheme string
@@ -32,7 +32,7 @@ type Conditions struct {
 type Condition struct {
 	Name  string
 	Test  Test
-	Value string // literal text, a regular expression for Matches, or empty for Present and Absent
+	Value string // literal text, an expression for Matches and NotMatches, or empty for Present and Absent
 }
 
 // A Test says how a value is compared. The zero Test is Equals.
@@ -44,9 +44,33 @@ const (
 	Matches                // the whole value matches it, a regular expression of package regexp
 	Present                // there is a value, which may be empty
 	Absent                 // there is none
+
+	// The negated tests hold exactly where their counterparts do not, so they also
+	// hold if there is no value. Add a Present condition to require one.
+
+	NotEquals     // the opposite of Equals
+	NotBeginsWith // the opposite of BeginsWith
+	NotMatches    // the opposite of Matches
 )
 
-var testNames = [...]string{"Equals", "BeginsWith", "Matches", "Present", "Absent"}
+var testNames = [...]string{"Equals", "BeginsWith", "Matches", "Present", "Absent", "NotEquals", "NotBeginsWith", "NotMatches"}
+
+// Not returns the test that holds exactly where t does not, such as NotEquals for
+// Equals and Present for Absent. It returns an unknown test unchanged.
+func (t Test) Not() Test {
+	if !t.valid() {
+		return t
+	}
+	return [...]Test{
+		Equals: NotEquals, NotEquals: Equals,
+		BeginsWith: NotBeginsWith, NotBeginsWith: BeginsWith,
+		Matches: NotMatches, NotMatches: Matches,
+		Present: Absent, Absent: Present,
+	}[t]
+}
+
+// negated reports whether t holds if there is no value.
+func (t Test) negated() bool { return t >= Absent }
 
 // String returns the Go name of the test, or Test(n) for an unknown one.
 func (t Test) String() string {

@@ -5,6 +5,8 @@ package route
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/rewrite"
@@ -107,33 +109,51 @@ func (x *index) witnessPaths(r *record) []string {
 	return paths
 }
 
-// witnessQuery returns a query for which all conditions hold; false if none was
-// found.
+// witnessQuery returns a query for which all conditions hold, and whether it found
+// one. The conditions are sorted by name.
 func (x *index) witnessQuery(list []condition) (string, bool) {
-	var b []byte
+	var pairs []string
+	for len(list) > 0 {
+		n := 1
+		for n < len(list) && list[n].Name == list[0].Name {
+			n++
+		}
+		guesses, sameName := guessPairs(list[:min(n, maxGuessed)]), conditions{query: list[:n]}
+		i := slices.IndexFunc(guesses, func(pair string) bool {
+			lost, _, err := x.holds(&sameName, &request{query: pair})
+			return lost == "" && err == nil
+		})
+		if i < 0 {
+			return "", false
+		}
+		if guesses[i] != "" {
+			pairs = append(pairs, guesses[i])
+		}
+		list = list[n:]
+	}
+	return strings.Join(pairs, "&"), true
+}
+
+// maxGuessed is the number of conditions on one name from which values are
+// guessed. It keeps the search linear.
+const maxGuessed = 8
+
+// guessPairs returns query pairs that may satisfy conditions on one name. The
+// first is empty, which stands for no pair.
+func guessPairs(list []condition) []string {
+	name := string(escape.AppendQuery(nil, list[0].Name))
+	pairs := []string{""}
 	for i := range list {
-		c := &list[i]
-		if c.Test == Absent {
-			continue
+		values := []string{list[i].Value, list[i].Value + "x"}
+		switch list[i].Test {
+		case Matches:
+			values = list[i].expr.samples()
+		case Present:
+			pairs = append(pairs, name)
 		}
-		value := c.Value
-		if c.Test == Matches {
-			for _, s := range c.expr.samples() {
-				if c.expr.re.MatchString(s) {
-					value = s
-					break
-				}
-			}
-		}
-		if len(b) > 0 {
-			b = append(b, '&')
-		}
-		b = escape.AppendQuery(b, c.Name)
-		if c.Test != Present {
-			b = append(b, '=')
-			b = escape.AppendQuery(b, value)
+		for _, value := range values {
+			pairs = append(pairs, name+"="+string(escape.AppendQuery(nil, value)))
 		}
 	}
-	lost, _, err := x.holds(&conditions{query: list}, &request{query: string(b)})
-	return string(b), lost == "" && err == nil
+	return pairs
 }

@@ -81,7 +81,7 @@ func TestErrors(t *testing.T) {
 		{when(route.Conditions{Query: one("a", route.Absent, "1")}), `When.Query[0].Value: "1": Absent compares no value`},
 		{when(route.Conditions{Query: one("a", route.Matches, "(")}), `When.Query[0].Value: …missing closing )`},
 		{when(route.Conditions{Headers: one("a", route.Matches, strings.Repeat("a", 513))}), `When.Headers[0].Value: "aaa…is 513 bytes long: at most 512; write a shorter expression`},
-		{when(route.Conditions{Query: one("a", 5, "")}), `When.Query[0].Test: unknown Test(5)`},
+		{when(route.Conditions{Query: one("a", 99, "")}), `When.Query[0].Test: unknown Test(99)`},
 	} {
 		table, err := route.NewTable([]route.Route[int]{tt.route, {Pattern: route.Pattern{Host: "good", Path: "/good"}, Value: 1}}, nil)
 		if err == nil {

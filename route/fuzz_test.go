@@ -53,11 +53,11 @@ func randomPath(r *rand.Rand) string {
 
 func randomConditions(r *rand.Rand, names ...string) (list []route.Condition) {
 	for range r.IntN(3) {
-		c := route.Condition{Name: pick(r, names), Test: route.Test(r.IntN(5))}
+		c := route.Condition{Name: pick(r, names), Test: route.Test(r.IntN(8))}
 		switch c.Test {
-		case route.Equals, route.BeginsWith:
+		case route.Equals, route.BeginsWith, route.NotEquals, route.NotBeginsWith:
 			c.Value = pick(r, values)
-		case route.Matches:
+		case route.Matches, route.NotMatches:
 			c.Value = pick(r, []string{"1", "[0-9]*", "x|x y"})
 		}
 		list = append(list, c)

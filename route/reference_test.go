@@ -124,6 +124,11 @@ func refHostRank(pattern, host string, anyDepth bool) int {
 
 // refHolds reports whether a condition of any kind holds of the values that it is about.
 func refHolds(c route.Condition, values []string) bool {
+	opposites := map[route.Test]route.Test{route.NotEquals: route.Equals, route.NotBeginsWith: route.BeginsWith, route.NotMatches: route.Matches}
+	if opposite, ok := opposites[c.Test]; ok {
+		c.Test = opposite
+		return !refHolds(c, values)
+	}
 	if len(values) == 0 {
 		return c.Test == route.Absent
 	}

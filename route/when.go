@@ -125,20 +125,21 @@ func findCookie(cookies, name string) (value string, ok bool) {
 // holds judges a value; ok is false if there is none.
 func (c *condition) holds(value string, ok bool) (bool, error) {
 	if !ok {
-		return c.Test == Absent, nil
+		return c.Test.negated(), nil
 	}
+	held := true
 	switch c.Test {
-	case Equals:
-		return value == c.Value, nil
-	case BeginsWith:
-		return strings.HasPrefix(value, c.Value), nil
-	case Matches:
+	case Equals, NotEquals:
+		held = value == c.Value
+	case BeginsWith, NotBeginsWith:
+		held = strings.HasPrefix(value, c.Value)
+	case Matches, NotMatches:
 		if !c.expr.affords(value) {
 			return false, c.tooLong
 		}
-		return c.expr.re.MatchString(value), nil
+		held = c.expr.re.MatchString(value)
 	}
-	return c.Test == Present, nil
+	return held != c.Test.negated(), nil
 }
 
 // queryHolds judges the value of a pair as it stands in the query.
@@ -146,20 +147,20 @@ func (x *index) queryHolds(c *condition, raw string, ok bool) (held bool, err er
 	if !ok || c.Test == Present || c.Test == Absent || query.IsPlain(raw) {
 		return c.holds(raw, ok)
 	}
-	if c.Test == Matches && !c.expr.affords(raw) {
+	if c.expr.re != nil && !c.expr.affords(raw) {
 		return false, c.tooLong
 	}
 	buf := x.buffer()
 	value := query.AppendDecoded((*buf)[:0], raw)
 	switch c.Test {
-	case Equals:
+	case Equals, NotEquals:
 		held = string(value) == c.Value
-	case BeginsWith:
+	case BeginsWith, NotBeginsWith:
 		held = len(value) >= len(c.Value) && string(value[:len(c.Value)]) == c.Value
 	default:
 		held = c.expr.re.Match(value)
 	}
 	*buf = value
 	x.buffers.Put(buf)
-	return held, nil
+	return held != c.Test.negated(), nil
 }

@@ -53,8 +53,8 @@ func (c *checker) list(name string, in []Condition) []condition {
 			}
 		}
 		switch next.Test {
-		case Equals, BeginsWith:
-		case Matches:
+		case Equals, NotEquals, BeginsWith, NotBeginsWith:
+		case Matches, NotMatches:
 			var err error
 			next.expr, err = c.valueExpression(next.Value)
 			check("Value", err)
@@ -64,7 +64,7 @@ func (c *checker) list(name string, in []Condition) []condition {
 				check("Value", fmt.Errorf("%s: %s compares no value: leave it empty", quote(next.Value), next.Test))
 			}
 		default:
-			check("Test", fmt.Errorf("unknown %v: write Equals, BeginsWith, Matches, Present or Absent", next.Test))
+			check("Test", fmt.Errorf("unknown %v: write Equals, BeginsWith, Matches, Present, Absent, NotEquals, NotBeginsWith or NotMatches", next.Test))
 		}
 		out = append(out, next)
 	}
