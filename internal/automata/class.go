@@ -122,6 +122,14 @@ func lineLen[T input](text T) (n int) {
 	return n
 }
 
+// index returns the first position at which text may contain literal, or -1.
+func index[T input](text T, literal string) int {
+	if b, ok := any(text).([]byte); ok {
+		return bytes.IndexByte(b, literal[0])
+	}
+	return strings.Index(string(text), literal)
+}
+
 func lower(c byte) byte {
 	if c-'A' <= 'Z'-'A' {
 		return c + 'a' - 'A'

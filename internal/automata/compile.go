@@ -13,17 +13,19 @@ import (
 type opcode uint8
 
 const (
-	opFail    opcode = iota
-	opMatch          // the match ends here
-	opNop            // only saves the position
-	opLiteral        // consumes literal
-	opChar           // consumes one character of class
-	opRun            // consumes as many characters of class as possible
-	opLazyRun        // consumes as few characters of class as possible
-	opSplit          // tries next, and then alt
-	opCapture        // stores the position in offsets[slot], and undoes that if next fails
-	opEnd            // requires the end of the text
-	opAssert         // requires assertion
+	opFail       opcode = iota
+	opMatch             // the match ends here
+	opMatchAtEnd        // opEnd and opMatch in one
+	opByte              // consumes one byte of first, which are all ASCII
+	opNop               // only saves the position
+	opLiteral           // consumes literal
+	opChar              // consumes one character of class
+	opRun               // consumes as many characters of class as possible
+	opLazyRun           // consumes as few characters of class as possible
+	opSplit             // tries next, and then alt
+	opCapture           // stores the position in offsets[slot], and undoes that if next fails
+	opEnd               // requires the end of the text
+	opAssert            // requires assertion
 )
 
 // An inst is an instruction of a Regexp.
@@ -48,6 +50,9 @@ type inst struct {
 	first     byteSet // includes every byte at which a match can continue from here
 }
 
+// succeeds reports whether in is certain to complete the match.
+func (in *inst) succeeds(atEnd bool) bool { return in.op == opMatch || in.op == opMatchAtEnd && atEnd }
+
 type translator struct {
 	prog      *syntax.Prog
 	mandatory []bool  // by group: every match passes it exactly once
@@ -56,9 +61,8 @@ type translator struct {
 	count     int32   // of choices
 }
 
-// translate returns the first instruction for prog, which was compiled from tree,
-// and the number of choices.
-func translate(tree *syntax.Regexp, prog *syntax.Prog) (start *inst, choices int) {
+// translate gives re the instructions for prog, which was compiled from tree.
+func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 	t := translator{
 		prog:      prog,
 		mandatory: make([]bool, tree.MaxCap()+1),
@@ -66,12 +70,12 @@ func translate(tree *syntax.Regexp, prog *syntax.Prog) (start *inst, choices int
 		choices:   make([]int32, len(prog.Inst)),
 	}
 	t.markMandatory(tree)
-	start = t.inst(uint32(prog.Start))
+	start := t.inst(uint32(prog.Start))
 	t.lookAhead()
 	if start.assertion == syntax.EmptyBeginText && start.save < 0 {
 		start = start.next // Regexp.anchored says the same
 	}
-	return start, int(t.count)
+	re.start, re.choices, re.hasOptional = start, int(t.count), slices.Contains(t.mandatory[1:], false)
 }
 
 func (t *translator) markMandatory(re *syntax.Regexp) {
@@ -111,6 +115,10 @@ func (t *translator) inst(pc uint32) *inst {
 		in.op, in.slot, in.choice = opCapture, int32(source.Arg), t.choice(pc)
 	case source.Op == syntax.InstEmptyWidth && syntax.EmptyOp(source.Arg) == syntax.EmptyEndText:
 		in.op = opEnd
+		if t.prog.Inst[next].Op == syntax.InstMatch {
+			in.op = opMatchAtEnd
+			return in
+		}
 	case source.Op == syntax.InstEmptyWidth:
 		in.op, in.assertion = opAssert, syntax.EmptyOp(source.Arg)
 	case t.repeats(pc, source.Out):
@@ -126,6 +134,9 @@ func (t *translator) inst(pc uint32) *inst {
 	default:
 		in.op, in.class = opChar, classOf(source)
 		in.first = in.class.alphabet()
+	}
+	if (in.op == opChar || len(in.literal) == 1) && !in.first.overlaps(highBytes) {
+		in.op = opByte
 	}
 	in.next = t.inst(next)
 	return in
@@ -218,7 +229,7 @@ func (t *translator) lookAhead() {
 			case opNop, opCapture, opAssert:
 				in.first = in.next.first
 			case opRun, opLazyRun:
-				in.givesBack = in.class.alphabet().overlaps(in.next.first)
+				in.givesBack = in.next.op != opMatch && in.class.alphabet().overlaps(in.next.first)
 				if !in.nonEmpty {
 					in.first = in.first.union(in.next.first)
 				}

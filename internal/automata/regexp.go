@@ -32,11 +32,12 @@ const (
 // A Regexp is a compiled regular expression. It is immutable and safe for
 // concurrent use.
 type Regexp struct {
-	start    *inst // nil if the expression is too large
-	anchored bool  // every match begins at the beginning of the text
-	groups   int
-	choices  int                   // the number of instructions that can backtrack
-	fallback func() *regexp.Regexp // compiles on first use
+	start       *inst // nil if the expression is too large
+	anchored    bool  // every match begins at the beginning of the text
+	hasOptional bool  // a match may skip a group, or pass it more than once
+	groups      int
+	choices     int                   // the number of instructions that can backtrack
+	fallback    func() *regexp.Regexp // compiles on first use
 }
 
 // Compile compiles an expression. It accepts what regexp.Compile accepts, and
@@ -56,7 +57,7 @@ func Compile(expr string) (*Regexp, error) {
 		fallback: sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) }),
 	}
 	if len(prog.Inst) <= maxInstructions {
-		re.start, re.choices = translate(tree, prog)
+		re.translate(tree, prog)
 	}
 	return re, nil
 }
@@ -103,15 +104,18 @@ func (re *Regexp) AppendMatches(dst []int, text []byte, n int) []int {
 func appendMatches[T input](re *Regexp, dst []int, text T, n int) ([]int, bool) {
 	s := search[T]{text: text}
 	for from, lastEnd := 0, -1; n != 0 && from <= len(text); {
-		dst = slices.Grow(dst, re.Offsets())
-		s.offsets = dst[len(dst) : len(dst)+re.Offsets()]
+		longer := slices.Grow(dst, re.Offsets())[:len(dst)+re.Offsets()]
+		s.offsets = longer[len(dst):]
 		if result := s.find(re, from); result != matched {
-			return dst, result == failed
+			return longer[:len(dst)], result == failed
 		}
 		end := s.offsets[1]
 		if end != lastEnd { // an empty match directly after another does not count
-			dst = dst[:len(dst)+re.Offsets()]
+			dst = longer
 			n--
+		}
+		if n == 0 || re.anchored {
+			break
 		}
 		if lastEnd = end; end > from {
 			from = end

@@ -52,8 +52,10 @@ func (s *search[T]) findRecording(re *Regexp, from int) result {
 
 func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	offsets := s.offsets
-	for i := range offsets {
-		offsets[i] = -1
+	if re.hasOptional {
+		for i := range offsets {
+			offsets[i] = -1
+		}
 	}
 	if !re.anchored {
 		from, r = s.scan(re.start, from)
@@ -69,11 +71,15 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 // scan tries each position from pos on, and returns the first that does not fail.
 func (s *search[T]) scan(start *inst, pos int) (int, result) {
 	for text := s.text; pos <= len(text); pos++ {
+		if start.literal != "" && !start.fold {
+			skipped := index(text[pos:], start.literal)
+			if skipped < 0 {
+				break
+			}
+			pos += skipped
+		}
 		for pos < len(text) && !start.first.has(text[pos]) {
 			pos++
-		}
-		if last := len(start.literal) - 1; last > 0 && !start.fold && (pos+last >= len(text) || text[pos+last] != start.literal[last]) {
-			continue
 		}
 		if r := s.try(start, pos); r != failed {
 			return pos, r
@@ -109,14 +115,24 @@ func (s *search[T]) match(in *inst, pos int) result {
 		switch in.op {
 		case opFail:
 			return failed
+		case opMatchAtEnd:
+			if pos != len(text) {
+				return failed
+			}
+			fallthrough
 		case opMatch:
 			if len(s.offsets) > 1 {
 				s.offsets[1] = pos
 			}
 			return matched
+		case opByte:
+			if uint(pos) >= uint(len(text)) || !in.first.has(text[pos]) {
+				return failed
+			}
+			pos++
 		case opLiteral:
 			end := pos + len(in.literal)
-			if end <= len(text) && text[pos] == in.literal[0] && (len(in.literal) == 1 || string(text[pos:end]) == in.literal) {
+			if end <= len(text) && text[pos] == in.literal[0] && string(text[pos:end]) == in.literal {
 				pos = end
 			} else if !in.fold {
 				return failed
@@ -124,13 +140,11 @@ func (s *search[T]) match(in *inst, pos int) result {
 				return failed
 			}
 		case opChar:
-			if pos < len(text) && text[pos] < utf8.RuneSelf && in.class.bytes.has(text[pos]) {
-				pos++
-			} else if width := memberWidth(&in.class, text, pos); width > 0 {
-				pos += width
-			} else {
+			width := memberWidth(&in.class, text, pos)
+			if width == 0 {
 				return failed
 			}
+			pos += width
 		case opRun:
 			shortest := pos
 			if in.nonEmpty {
@@ -151,7 +165,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if pos < shortest {
 				return failed
 			}
-			if in.givesBack && in.next.op != opMatch {
+			if in.givesBack {
 				return s.longestFirst(in.next, shortest, pos)
 			}
 		case opLazyRun:
@@ -175,9 +189,13 @@ func (s *search[T]) match(in *inst, pos int) result {
 			in = in.alt
 			continue
 		case opCapture:
-			if len(s.offsets) > 0 {
+			if len(s.offsets) == 0 {
+				break
+			}
+			if !in.next.succeeds(pos == len(text)) {
 				return s.capture(in, pos)
 			}
+			s.offsets[in.slot] = pos
 		case opEnd:
 			if pos != len(text) {
 				return failed
