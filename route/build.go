@@ -6,6 +6,7 @@ package route
 import (
 	"cmp"
 	"errors"
+	"iter"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -14,15 +15,16 @@ import (
 type builder struct {
 	checker
 
-	text    []byte
-	hosts   []host
-	hostIDs map[string]uint32 // by name, and by other spellings of it
-	paths   map[string]uint32 // offsets in text
-	exprs   []expression
-	exprIDs map[string]uint32
-	when    []conditions
-	whenIDs map[string]uint32
-	items   []item
+	text      []byte
+	hosts     []host
+	hostIDs   map[string]uint32 // by name, and by other spellings of it
+	paths     map[string]uint32 // offsets in text
+	exprs     []expression
+	exprIDs   map[string]uint32
+	when      []conditions
+	whenIDs   map[string]uint32
+	templates map[uint32]string
+	items     []item
 
 	lastHost string // of the route before, which is often the same
 	lastID   uint32
@@ -42,13 +44,14 @@ type item struct {
 // newBuilder returns a builder for so many routes.
 func newBuilder(routes int, c checker) *builder {
 	return &builder{
-		checker: c,
-		items:   make([]item, 0, routes),
-		hostIDs: map[string]uint32{},
-		paths:   make(map[string]uint32, routes/2),
-		exprIDs: map[string]uint32{},
-		when:    make([]conditions, 1),
-		whenIDs: map[string]uint32{},
+		checker:   c,
+		items:     make([]item, 0, routes),
+		templates: map[uint32]string{},
+		hostIDs:   map[string]uint32{},
+		paths:     make(map[string]uint32, routes/2),
+		exprIDs:   map[string]uint32{},
+		when:      make([]conditions, 1),
+		whenIDs:   map[string]uint32{},
 	}
 }
 
@@ -61,19 +64,35 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 		return
 	}
 	it := item{route: uint32(i), host: b.host(p.Host), priority: p.Priority}
-	if p.Type.isRegex() {
+	switch p.Type {
+	case Regex, RegexFirst:
 		b.regex(&it, p)
-	} else if path, ok := b.literalPath(p); ok {
-		var err error
-		it.path, err = b.intern(path)
-		b.check("Pattern.Path", err)
-		it.size = uint32(len(path))<<typeBits | uint32(p.Type)
-		it.key = pathKey(it.path, p.Type, len(path))
+	case Template:
+		if canonical, outline, ok := b.template(p.Path); ok {
+			b.templates[it.route] = canonical
+			b.setPath(&it, outline, Template)
+		}
+	default:
+		if path, ok := b.literalPath(p); ok {
+			b.setPath(&it, path, p.Type)
+		}
 	}
 	if when := b.conditions(w); len(b.errs) == faults {
 		it.when = b.whenID(when)
 		b.items = append(b.items, it)
 	}
+}
+
+// setPath fills in an item for a canonical path or the outline of a template.
+func (b *builder) setPath(it *item, path string, t PathType) {
+	var err error
+	it.path, err = b.intern(path)
+	b.check("Pattern.Path", err)
+	it.size = uint32(len(path))<<typeBits | uint32(t)
+	if t == Template {
+		path = literalStart(path)
+	}
+	it.key = pathKey(it.path, t, len(path))
 }
 
 // host returns the index of a host, which is new if its name is.
@@ -157,14 +176,15 @@ func (b *builder) regex(it *item, p *Pattern) {
 
 // build fills in the index.
 func (b *builder) build(x *index) {
-	*x = index{text: string(b.text), exprs: b.exprs, when: b.when, anyHost: -1, seed: rand.Uint64(),
-		anyDepth: b.opts.AnyDepthWildcard, tryNext: b.opts.TryNextHost}
+	*x = index{text: string(b.text), exprs: b.exprs, when: b.when, templates: b.templates,
+		anyHost: -1, seed: rand.Uint64(), anyDepth: b.opts.AnyDepthWildcard, tryNext: b.opts.TryNextHost}
 	x.hosts = append(make([]host, 0, len(b.hosts)+1), b.hosts...)
 	x.hosts = append(x.hosts, host{})
 	x.records = make([]record, 0, len(b.items))
 	if slices.ContainsFunc(b.items, func(it item) bool { return it.priority != 0 }) {
 		x.priorities = make([]int, 0, len(b.items))
 	}
+	b.numberTemplates()
 	items, ends := b.byHost()
 	from := 0
 	for h := range b.hosts {
@@ -210,14 +230,8 @@ func (x *index) addHost(h int, items []item) {
 	// Without priorities equal patterns are neighbours, so most need no lookup.
 	mixed := len(items) > 0 && items[0].priority != items[len(items)-1].priority
 	winners := map[item]clash{}
-	for len(items) > 0 {
-		n := 1
-		for n < len(items) && items[n].key == items[0].key && items[n].priority == items[0].priority {
-			n++
-		}
-		routes := items[:n]
-		items = items[n:]
-		if n > 1 || mixed {
+	for routes := range runs(items, func(a, b item) bool { return a.key == b.key && a.priority == b.priority }) {
+		if len(routes) > 1 || mixed {
 			routes = x.dropLosers(routes, winners)
 		}
 		if len(routes) == 0 {
@@ -286,5 +300,19 @@ func (x *index) hashHosts() {
 			x.wildcards.add(len(name))
 		}
 		x.names.insert(hashHost(name, x.seed), uint32(h))
+	}
+}
+
+// runs divides a list into runs of neighbors that are the same.
+func runs[E any](list []E, same func(a, b E) bool) iter.Seq[[]E] {
+	return func(yield func([]E) bool) {
+		for start, end := 0, 1; start < len(list); end++ {
+			if end == len(list) || !same(list[start], list[end]) {
+				if !yield(list[start:end]) {
+					return
+				}
+				start = end
+			}
+		}
 	}
 }

@@ -13,9 +13,9 @@ import (
 )
 
 // A Conflict is two routes with the same pattern and the same conditions: the
-// spelling of hosts and paths, the order of conditions and the priorities do
-// not matter. The higher priority wins, then the earlier route, and the other
-// can never be chosen.
+// spelling of hosts and paths, the names of parameters, the order of conditions
+// and the priorities do not matter. The higher priority wins, then the earlier
+// route, and the other can never be chosen.
 type Conflict struct {
 	Winner, Loser int // indexes in the slice given to NewTable
 	// Witness is a URL that matches both routes, apart from their method, header
@@ -93,6 +93,9 @@ func (x *index) witness(h int32, r *record, c *conditions) rewrite.URL {
 
 // witnessPaths returns paths of which one should match.
 func (x *index) witnessPaths(r *record) []string {
+	if r.pathType() == Template {
+		return []string{strings.ReplaceAll(strings.TrimSuffix(x.pathOf(r), restMark), paramMark, "x")}
+	}
 	if !r.pathType().isRegex() {
 		return []string{cmp.Or(x.pathOf(r), "/")}
 	}
@@ -113,14 +116,10 @@ func (x *index) witnessPaths(r *record) []string {
 // one. The conditions are sorted by name.
 func (x *index) witnessQuery(list []condition) (string, bool) {
 	var pairs []string
-	for len(list) > 0 {
-		n := 1
-		for n < len(list) && list[n].Name == list[0].Name {
-			n++
-		}
-		guesses, sameName := guessPairs(list[:min(n, maxGuessed)]), conditions{query: list[:n]}
+	for sameName := range runs(list, func(a, b condition) bool { return a.Name == b.Name }) {
+		guesses := guessPairs(sameName[:min(len(sameName), maxGuessed)])
 		i := slices.IndexFunc(guesses, func(pair string) bool {
-			lost, _, err := x.holds(&sameName, &request{query: pair})
+			lost, _, err := x.holds(&conditions{query: sameName}, &request{query: pair})
 			return lost == "" && err == nil
 		})
 		if i < 0 {
@@ -129,7 +128,6 @@ func (x *index) witnessQuery(list []condition) (string, bool) {
 		if guesses[i] != "" {
 			pairs = append(pairs, guesses[i])
 		}
-		list = list[n:]
 	}
 	return strings.Join(pairs, "&"), true
 }

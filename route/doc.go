@@ -14,6 +14,7 @@
 //
 // [Table.Lookup] matches only host and path. [Table.Match] also evaluates
 // conditions, and [Table.Route] also runs rewrites that can change the route.
+// [Pattern.Params] returns the parameters of a [Template] such as /users/{id}.
 //
 // The URL must have passed [rewrite.Input.Clean]. Paths are compared as in
 // package rewrite, so a [Prefix] matches exactly where [rewrite.TrimPathPrefix]
@@ -27,11 +28,16 @@
 //
 //   - [Pattern].Priority, highest first.
 //   - Path: [Exact], then [RegexFirst] in declaration order, then the longest
-//     [Prefix] or [TextPrefix] (Prefix wins a tie), then [Regex] in declaration
-//     order.
+//     [Template], [Prefix] or [TextPrefix] (a tie is decided in that order), then
+//     [Regex] in declaration order.
 //   - Conditions: a scheme, then a method, then the most header, cookie and
 //     query conditions, in that order.
 //   - Declaration order.
+//
+// The length of a template is that of the text before its first parameter, so
+// /users/{id} comes after the Prefix /users/admin and before the Prefix /users.
+// Between two templates, the first segment in which they differ decides: a literal
+// beats {name}, which beats {name...}.
 //
 // The first route whose path and conditions match wins. [Table.Explain] shows
 // why the others lost. [Table.Conflicts] reports duplicate routes, and

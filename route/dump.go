@@ -23,7 +23,7 @@ func (x *index) String() string {
 		if len(records) == 0 {
 			continue
 		}
-		name := x.pattern(h, 0).Host
+		name := hostPattern(x.nameOf(h))
 		if name == "" {
 			name = "any host"
 		}
@@ -33,9 +33,12 @@ func (x *index) String() string {
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, how)
 		for i := range records {
-			p := x.pattern(h, i)
-			fmt.Fprintf(&b, "\t%-10s %s%s\n", p.Type, p.Path, p.priorityText())
+			var last Pattern
 			for _, m := range x.routes(&records[i]) {
+				if p := x.pattern(h, i, m.route); p != last { // templates can differ in their names
+					fmt.Fprintf(&b, "\t%-10s %s%s\n", p.Type, p.Path, p.priorityText())
+					last = p
+				}
 				fmt.Fprintf(&b, "\t\troute %d%s\n", m.route, &x.when[m.when])
 			}
 		}

@@ -86,14 +86,13 @@ type explainer struct {
 func (e *explainer) host(h int32) bool {
 	for i := range e.x.run(h) {
 		r := &e.x.run(h)[i]
-		pattern := e.x.pattern(h, i)
 		matched, err := e.x.matches(r, e.path)
 		for _, m := range e.x.routes(r) {
-			c := Candidate{Route: int(m.route), Pattern: pattern, Code: LostPath}
+			c := Candidate{Route: int(m.route), Pattern: e.x.pattern(h, i, m.route), Code: LostPath}
 			if matched || err != nil {
 				c.Code, c.Detail = e.judge(&m, err)
 			}
-			if !e.yield(c) || !e.conflicts(m.route, pattern) {
+			if !e.yield(c) || !e.conflicts(h, i, m.route) {
 				return false
 			}
 		}
@@ -128,8 +127,9 @@ func (e *explainer) judge(m *member, err error) (Code, string) {
 }
 
 // conflicts yields the routes that conflict with a better one.
-func (e *explainer) conflicts(winner uint32, pattern Pattern) bool {
+func (e *explainer) conflicts(h int32, i int, winner uint32) bool {
 	for _, c := range e.losers[winner] {
+		pattern := e.x.pattern(h, i, c.loser)
 		pattern.Priority = c.priority
 		detail := fmt.Sprintf("route %d has the same pattern and conditions", winner)
 		if !e.yield(Candidate{int(c.loser), pattern, LostConflict, detail}) {

@@ -85,7 +85,7 @@ func randomRoutes(r *rand.Rand) []route.Route[int] {
 	if r.IntN(2) == 0 {
 		hosts = slices.Concat(hosts[:2], slices.Repeat([]string{"b.example"}, 20))
 	}
-	plain := r.IntN(2) == 0
+	plain, templates := r.IntN(2) == 0, r.IntN(3) == 0
 	for i := range routes {
 		p := route.Pattern{Host: pick(r, hosts), Path: randomPath(r), Type: route.PathType(r.IntN(3))}
 		switch r.IntN(12) {
@@ -93,6 +93,10 @@ func randomRoutes(r *rand.Rand) []route.Route[int] {
 			p.Path, p.Type = pick(r, regexes), pick(r, []route.PathType{route.Regex, route.RegexFirst})
 		case 1:
 			p.Path = pick(r, []string{"", "/"})
+		case 2, 3, 4, 5:
+			if templates {
+				p.Path, p.Type = randomTemplate(r, segments), route.Template
+			}
 		}
 		routes[i] = route.Route[int]{Pattern: p, Value: i}
 		if !plain && r.IntN(2) == 0 {
@@ -322,6 +326,7 @@ func FuzzTable(f *testing.F) {
 		{"an expression with an escape in lower case", nil, 0, "/a%2fb|/%C3", 3, "a.example", "/a%2Fb", ""},
 		{"an expression that is tried first", nil, 0, "/v[0-9]", 4, "a.example", "/v1", ""},
 		{"one that matches every path, tried first", []byte{255, 200, 0, 255, 128, 64, 32, 16, 8}, 2, "/.*", 4, "b.example", "/ab/a/b", ""},
+		{"a template", nil, 0, "/%61/{b}/{c...}", 5, "a.example", "/a/b%2f/", ""},
 		{"an IPv6 address", []byte{250}, 0, "/", 0, "[2001:db8:0:0::1]:80", "/", ""},
 		{"many routes of one host", []byte{255, 200, 0, 255, 128, 64, 32, 16, 8, 4, 2, 1, 9, 99, 199, 77, 177, 33, 133}, 2, "/ab/a", 0, "b.example", "/ab/a/b", "%61=1"},
 		{"the root as a prefix and as a text prefix", []byte{128, 30, 60, 1, 1, 1}, 0, "/", 2, "", "/", ""},
@@ -330,13 +335,13 @@ func FuzzTable(f *testing.F) {
 		f.Add(seed.choices, seed.flags, seed.patternPath, seed.pathType, seed.host, seed.path, seed.rawQuery)
 	}
 	f.Fuzz(func(t *testing.T, choices []byte, flags byte, patternPath string, pathType byte, host, path, query string) {
-		if refRegex(route.PathType(pathType%5)) && strings.Contains(patternPath, "%") && strings.ContainsAny(patternPath, `[\*?{`) {
+		if refRegex(route.PathType(pathType%6)) && strings.Contains(patternPath, "%") && strings.ContainsAny(patternPath, `[\*?{`) {
 			t.Skip("the reference reads escapes in simple expressions only")
 		}
 		r := rand.New(&byteSource{choices})
 		routes := randomRoutes(r)
 		routes = append(routes, route.Route[int]{
-			Pattern: route.Pattern{Host: pick(r, patternHosts), Path: patternPath, Type: route.PathType(pathType % 5)},
+			Pattern: route.Pattern{Host: pick(r, patternHosts), Path: patternPath, Type: route.PathType(pathType % 6)},
 			Value:   len(routes),
 		})
 		opts := route.Options{AnyDepthWildcard: flags&1 != 0, TryNextHost: flags&2 != 0}

@@ -25,6 +25,10 @@ type index struct {
 	priorities []int    // of records, for reports: lookups go by their order; nil if all are 0
 	lists      []uint32 // of ranked hosts: a count and so many records, again and again
 
+	nodes     []node
+	labels    []byte
+	templates map[uint32]string
+
 	seed      uint64
 	wildcards lengths // of hosts that are wildcards, so that no other is looked up
 	anyDepth  bool    // Options.AnyDepthWildcard
@@ -120,12 +124,14 @@ func (x *index) priority(record uint32) int {
 
 // pattern returns the pattern of record i of a host as requests are compared
 // with it.
-func (x *index) pattern(h int32, i int) Pattern {
+func (x *index) pattern(h int32, i int, route uint32) Pattern {
 	r := &x.run(h)[i]
 	p := Pattern{Host: hostPattern(x.nameOf(h)), Type: r.pathType(), Priority: x.priority(x.hosts[h].first + uint32(i))}
 	switch {
 	case p.Type.isRegex():
 		p.Path = x.exprs[r.path].text
+	case p.Type == Template:
+		p.Path = x.templates[route]
 	case r.size>>typeBits == 0:
 		p.Path = "/"
 	default:

@@ -45,7 +45,7 @@ func (x *index) indexPaths() {
 func (x *index) groupsFor(h int32) uint32 {
 	n := uint32(0)
 	for _, r := range x.run(h) {
-		if !r.pathType().isRegex() {
+		if t := r.pathType(); t != Template && !t.isRegex() {
 			n++
 		}
 	}

@@ -17,6 +17,7 @@ const noRecord = math.MaxUint32
 // path, one for each priority.
 type mixedHost struct {
 	expressions expressionIndex
+	templates   uint32 // the root of their tree, or 0
 	hasLiterals bool
 	onePriority bool // of all literal paths, so that a longer match is a better one
 }
@@ -27,7 +28,7 @@ func (x *index) isMixed(h int32) bool {
 	for _, r := range x.run(h) {
 		count[r.pathType()]++
 	}
-	if count[Regex]+count[RegexFirst] > fewExpressions {
+	if count[Template] > 0 || count[Regex]+count[RegexFirst] > fewExpressions {
 		return true
 	}
 	host := &x.hosts[h]
@@ -36,17 +37,20 @@ func (x *index) isMixed(h int32) bool {
 
 // indexMixed builds the indexes of a host, whose hash table l is still empty.
 func (x *index) indexMixed(l *large, h int32, filters filterCache) {
-	var literals, expressions []uint32
+	var literals, templates, expressions []uint32
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		switch x.records[at].pathType() {
 		case Regex, RegexFirst:
 			expressions = append(expressions, at)
+		case Template:
+			templates = append(templates, at)
 		default:
 			literals = append(literals, at)
 		}
 	}
 	x.mixed = append(x.mixed, mixedHost{
 		expressions: x.indexExpressions(expressions, filters),
+		templates:   x.indexTemplates(templates),
 		hasLiterals: len(literals) > 0,
 		onePriority: len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
 	})
@@ -59,12 +63,8 @@ func (x *index) indexMixed(l *large, h int32, filters filterCache) {
 	slices.SortFunc(literals, func(a, b uint32) int { // parents first
 		return cmp.Or(cmp.Compare(key(b), key(a)), cmp.Compare(a, b))
 	})
-	first := 0
-	for i, at := range literals {
-		if i+1 == len(literals) || key(at) != key(literals[i+1]) {
-			x.addCell(l, &x.records[at], x.addList(literals[first:i+1]), x.hosts[h].longest())
-			first = i + 1
-		}
+	for samePath := range runs(literals, func(a, b uint32) bool { return key(a) == key(b) }) {
+		x.addCell(l, &x.records[samePath[0]], x.addList(samePath), x.hosts[h].longest())
 	}
 }
 
@@ -96,6 +96,9 @@ func (x *index) inMixed(l *large, longest uint32, path string, req *request) (in
 	}
 	x.advance(&m, 0)
 	first := m.host.expressions.first
+	if m.record < first && x.records[m.record].to&grouped == 0 {
+		return int32(x.records[m.record].to), nil
+	}
 	if route, err := x.chooseBefore(&m, first, req); route >= 0 || err != nil || first == noRecord {
 		return route, err
 	}
@@ -121,6 +124,9 @@ func (x *index) advance(m *matchCursor, from uint32) {
 		} else if m.host.onePriority {
 			break
 		}
+	}
+	if m.host.templates != 0 {
+		m.record = x.nextTemplate(m.host.templates, m.path, from, m.record)
 	}
 }
 

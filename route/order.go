@@ -3,6 +3,7 @@ package route
 // The order in which routes are tried.
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"slices"
@@ -18,6 +19,7 @@ func Order[T any](routes []Route[T], opts *Options) []int {
 	for i := range routes {
 		b.add(i, &routes[i].Pattern, &routes[i].When)
 	}
+	b.numberTemplates()
 	numberExpressions(b.items)
 	slices.SortFunc(b.items, func(p, q item) int {
 		if p.host != q.host {
@@ -49,34 +51,57 @@ func (b *builder) specificity(id uint32) uint32 {
 const (
 	exactKey = iota << 62
 	regexFirstKey
-	prefixKey // both kinds
+	prefixKey // Template, Prefix and TextPrefix
 	regexKey
 )
 
-// pathKey returns the key of a path of n bytes at an offset in the text: exact
-// ones first, then long ones, then Prefix. "/" has one byte, although as a
-// Prefix none is left of it.
+// pathKey returns the sort key of a path at an offset in the text that begins with
+// n literal bytes. Exact paths come first, then the longest, and among equally long
+// ones Template, Prefix and TextPrefix. The Prefix "/" is stored as "", but counts
+// as one byte.
 func pathKey(offset uint32, t PathType, n int) uint64 {
 	key := uint64(offset)
-	if t == Exact {
+	switch t {
+	case Exact:
 		return exactKey | key
-	}
-	if t == TextPrefix {
+	case Prefix:
 		key |= 1 << 32
+	case TextPrefix:
+		key |= 2 << 32
 	}
-	return prefixKey | uint64(1<<28-max(n, 1))<<33 | key
+	return prefixKey | uint64(1<<28-max(n, 1))<<34 | key
 }
 
 // rank returns the key without the offset, which only tells apart paths that no
 // request matches together.
 func (it *item) rank() uint64 {
-	if it.isRegex() {
+	if t := it.pathType(); t == Template || t.isRegex() {
 		return it.key
 	}
 	return it.key &^ math.MaxUint32
 }
 
-func (it *item) isRegex() bool { return PathType(it.size & typeMask).isRegex() }
+func (it *item) pathType() PathType { return PathType(it.size & typeMask) }
+
+// numberTemplates replaces the offset in the key of each template with the rank of
+// its outline, which puts a literal segment before a parameter.
+func (b *builder) numberTemplates() {
+	templates := make([]*item, 0, len(b.templates))
+	for i := range b.items {
+		if b.items[i].pathType() == Template {
+			templates = append(templates, &b.items[i])
+		}
+	}
+	outline := func(it *item) []byte { return b.text[it.path:][:it.size>>typeBits] }
+	slices.SortFunc(templates, func(p, q *item) int { return bytes.Compare(outline(p), outline(q)) })
+	rank := uint64(0)
+	for i, it := range templates {
+		if i > 0 && it.path != templates[i-1].path {
+			rank++
+		}
+		it.key = it.key&^math.MaxUint32 | rank
+	}
+}
 
 // numberExpressions completes the keys of regular expressions. Routes with one
 // pattern are tried together, at the place of the first that was declared.
@@ -84,7 +109,7 @@ func numberExpressions(items []item) {
 	firsts := map[item]uint32{}
 	for i := range items {
 		it := &items[i]
-		if !it.isRegex() {
+		if !it.pathType().isRegex() {
 			continue
 		}
 		pattern := item{host: it.host, path: it.path, size: it.size, priority: it.priority}

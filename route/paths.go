@@ -110,6 +110,8 @@ func (x *index) matches(r *record, path string) (bool, error) {
 	case Exact:
 		n, ok := escape.CutPrefix(path, x.pathOf(r), false)
 		return ok && n == len(path), nil
+	case Template:
+		return outlineMatches(x.pathOf(r), path), nil
 	case TextPrefix:
 		_, ok := escape.CutPrefix(path, x.pathOf(r), false)
 		return ok, nil

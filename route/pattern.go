@@ -54,12 +54,18 @@ func (p Pattern) priorityText() string {
 
 // Canonical returns p as a table compares it and as [Table.All] yields it, so
 // that two spellings of one pattern are equal. A regular expression, and a host
-// or path that is invalid, stay as they are.
+// or path that is invalid, stay as they are. A Template keeps the names of its
+// parameters, although the table ignores them.
 func (p Pattern) Canonical() Pattern {
 	if name, err := canonicalHost(p.Host); err == nil {
 		p.Host = hostPattern(name)
 	}
 	if p.Type.isRegex() {
+		return p
+	}
+	if p.Type == Template {
+		canonical, _, _ := parseTemplate(p.Path)
+		p.Path = cmp.Or(canonical, p.Path)
 		return p
 	}
 	if path, err := canonicalPath(p.Path, p.Type); err == nil {
@@ -90,9 +96,17 @@ const (
 	// is reachable next to "/". It runs for every request to the host that has no
 	// Exact match, and a path that exceeds its budget matches no route.
 	RegexFirst
+	// Template matches a path pattern of http.ServeMux, of at most 8 KiB and without
+	// a method or host, such as /users/{id}/files/{rest...}. {name} matches one
+	// segment that is not empty. A final {name...} or a final slash matches the rest
+	// of the path, and a final /{$} only the slash. [Pattern.Params] returns the values.
+	//
+	// Unlike ServeMux, a table never redirects, accepts templates that overlap in any
+	// way, and compares literal segments like other paths, so that %3A is not ":".
+	Template
 )
 
-var pathTypeNames = [...]string{"Prefix", "Exact", "TextPrefix", "Regex", "RegexFirst"}
+var pathTypeNames = [...]string{"Prefix", "Exact", "TextPrefix", "Regex", "RegexFirst", "Template"}
 
 // String returns the Go name of the type, or PathType(n) for an unknown one.
 func (t PathType) String() string {

@@ -64,7 +64,33 @@ func refPath(p route.Pattern) []string {
 	if p.Type == route.Prefix && path != "/" {
 		path = strings.TrimSuffix(path, "/")
 	}
+	if p.Type == route.Template { // with "{" for a parameter and "}" for the rest
+		path = refParam.ReplaceAllString(strings.TrimSuffix(refRest.ReplaceAllString(path, "/}"), "{$}"), "{")
+	}
 	return units(path)
+}
+
+var refParam, refRest = regexp.MustCompile(`\{[^}]*\}`), regexp.MustCompile(`/(\{[^}]*\.\.\.\})?$`)
+
+func refSegments(units []string) []string { return strings.Split(strings.Join(units, ""), "/") }
+
+func refTemplateMatches(want, have []string) bool {
+	switch {
+	case len(want) == 0 || len(have) == 0:
+		return len(want) == len(have)
+	case want[0] == "}":
+		return true
+	}
+	return (want[0] == have[0] || want[0] == "{" && have[0] != "") && refTemplateMatches(want[1:], have[1:])
+}
+
+// refLength is the number of units before the first parameter.
+func refLength(p route.Pattern) int {
+	path := refPath(p)
+	if i := slices.IndexFunc(path, func(u string) bool { return u == "{" || u == "}" }); i >= 0 {
+		return i
+	}
+	return len(path)
 }
 
 func refPathMatches(p route.Pattern, path string) bool {
@@ -73,6 +99,8 @@ func refPathMatches(p route.Pattern, path string) bool {
 	}
 	have, want := units(path), refPath(p)
 	switch p.Type {
+	case route.Template:
+		return refTemplateMatches(refSegments(want), refSegments(have))
 	case route.Exact:
 		return slices.Equal(have, want)
 	case route.TextPrefix:
@@ -237,17 +265,21 @@ func refBetter(routes []route.Route[int], a, b int) bool {
 		return p.Priority > q.Priority
 	}
 	class := func(t route.PathType) int {
-		return map[route.PathType]int{route.Exact: 4, route.RegexFirst: 3, route.Prefix: 2, route.TextPrefix: 2, route.Regex: 1}[t]
+		return map[route.PathType]int{route.Exact: 4, route.RegexFirst: 3, route.Template: 2, route.Prefix: 2, route.TextPrefix: 2, route.Regex: 1}[t]
 	}
 	if class(p.Type) != class(q.Type) {
 		return class(p.Type) > class(q.Type)
 	}
 	if class(p.Type) == 2 {
-		if m, n := len(refPath(p)), len(refPath(q)); m != n {
+		if m, n := refLength(p), refLength(q); m != n {
 			return m > n
 		}
 		if p.Type != q.Type {
-			return p.Type == route.Prefix
+			return p.Type == route.Template || q.Type == route.TextPrefix
+		}
+		kinds := map[string]int{"{": 1, "}": 2}
+		if order := slices.CompareFunc(refSegments(refPath(p)), refSegments(refPath(q)), func(a, b string) int { return kinds[a] - kinds[b] }); order != 0 {
+			return order < 0
 		}
 	}
 	if refRegex(p.Type) && p.Path != q.Path { // by declaration, each with the others that are equal

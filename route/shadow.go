@@ -75,6 +75,12 @@ func (x *index) span(r *record) span {
 	switch {
 	case r.pathType().isRegex():
 		return x.exprs[r.path].span
+	case r.pathType() == Template:
+		outline := x.pathOf(r)
+		if text := literalStart(outline); text != outline {
+			return span{text: text, kind: TextPrefix, full: outline[len(text):] == restMark}
+		}
+		return span{text: outline, kind: Exact, full: true}
 	case x.pathOf(r) == "":
 		return span{text: "/", kind: TextPrefix, full: true}
 	}
@@ -104,6 +110,9 @@ func (x *index) covers(outer, inner *record) bool {
 	if a.full {
 		return a.contains(b)
 	}
+	if outer.pathType() == Template {
+		return x.templateCovers(x.pathOf(outer), inner)
+	}
 	if inner.pathType().isRegex() && inner.path == outer.path {
 		return true
 	}
@@ -113,6 +122,23 @@ func (x *index) covers(outer, inner *record) bool {
 	}
 	ok, _ := x.matches(outer, text) // over the budget nothing is proved
 	return ok
+}
+
+// templateCovers is covers for the outline of a template. It matches the shortest
+// path of inner, in which a paramMark stands for a segment that equals no literal.
+func (x *index) templateCovers(outline string, inner *record) bool {
+	s := x.span(inner)
+	shortest, open := s.text, s.kind != Exact
+	if inner.pathType() == Template {
+		shortest, open = strings.CutSuffix(x.pathOf(inner), restMark)
+	}
+	if open && !strings.HasSuffix(outline, restMark) {
+		return false
+	}
+	if s.fold {
+		return outlineMatches(outline, strings.ToLower(shortest)) && outlineMatches(outline, strings.ToUpper(shortest))
+	}
+	return outlineMatches(outline, shortest)
 }
 
 // implies reports whether d provably holds wherever c does.

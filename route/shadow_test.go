@@ -56,6 +56,19 @@ func TestShadowedPaths(t *testing.T) {
 	for _, expr := range strings.Fields(`/ /.*$ /a /a$ /a/(.*) /a(/|$) /a(/|$)(.*) /a(/.*)?$ /a(/.*)? /a/?(.*) /(?i)a /(?i)ab$ /(?i)a(/|$) /[ab]+ /a/[ab]+ /[bA]$`) {
 		patterns = append(patterns, route.Pattern{Path: expr, Type: route.Regex})
 	}
+	checkShadowedPaths(t, patterns)
+}
+
+func TestShadowedTemplates(t *testing.T) {
+	patterns := []route.Pattern{{}, {Path: "/a"}, {Path: "/a/b"}, {Path: "/a/b", Type: route.Exact}, {Path: "/a/", Type: route.TextPrefix}, {Path: "/(?i)a/b$", Type: route.Regex}}
+	for _, path := range strings.Fields(`/ /{$} /a /a/ /a/{$} /{x} /{x}/ /{x}/{$} /{x}/b /a/{y} /{x}/{y} /a/{y}/{z...}`) {
+		patterns = append(patterns, template(path))
+	}
+	checkShadowedPaths(t, patterns)
+}
+
+func checkShadowedPaths(t *testing.T, patterns []route.Pattern) {
+	t.Helper()
 	paths := texts.UpTo("/", []string{"/", "a", "A", "b", "B", "%2f"}, 4)
 	for _, first := range patterns {
 		for _, second := range patterns {

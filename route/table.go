@@ -63,7 +63,7 @@ func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 // Apart from sorting each host's routes, it takes linear time. A table uses at
 // most 64 bytes per route, plus 16 with priorities, in addition to text,
 // values, each distinct regular expression and set of conditions, and an index
-// for each host that has many expressions.
+// for each host that has templates or many expressions.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
 	b := newBuilder(len(routes), newChecker(opts, true))
@@ -157,7 +157,7 @@ func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 			for i := range t.index.run(h) {
 				r := &t.index.run(h)[i]
 				for _, m := range t.index.routes(r) {
-					if !yield(t.index.pattern(h, i), t.values[m.route]) {
+					if !yield(t.index.pattern(h, i, m.route), t.values[m.route]) {
 						return
 					}
 				}
@@ -171,6 +171,9 @@ func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 func (x *index) find(host, path string, req *request) (int32, error) {
 	if path == "" || path[0] != '/' {
 		return -1, nil
+	}
+	if x.anyHost == 0 && x.hostCount() == 1 { // the table routes by path alone
+		return x.inHost(0, path, req)
 	}
 	var s hostSearch
 	for h := x.firstHost(&s, host); h >= 0; h = x.nextHost(&s) {

@@ -9,6 +9,8 @@ func Validate(p Pattern, when Conditions, opts *Options) error {
 	c.hostName(p.Host)
 	if p.Type.isRegex() {
 		c.pathExpression(p.Path)
+	} else if p.Type == Template {
+		c.template(p.Path)
 	} else {
 		c.literalPath(&p)
 	}
@@ -53,11 +55,16 @@ func (c *checker) hostName(host string) (string, bool) {
 	return name, c.check("Pattern.Host", err)
 }
 
-// literalPath returns the canonical path of a pattern that is not a regular
-// expression.
+func (c *checker) template(path string) (canonical, outline string, ok bool) {
+	canonical, outline, err := parseTemplate(path)
+	return canonical, outline, c.check("Pattern.Path", err)
+}
+
+// literalPath returns the canonical path of a pattern that is neither a regular
+// expression nor a template.
 func (c *checker) literalPath(p *Pattern) (string, bool) {
 	if !p.Type.valid() {
-		c.failf("Pattern.Type", "unknown %v: write Prefix, Exact, TextPrefix, Regex or RegexFirst", p.Type)
+		c.failf("Pattern.Type", "unknown %v: write Prefix, Exact, TextPrefix, Regex, RegexFirst or Template", p.Type)
 		return "", false
 	}
 	path, err := canonicalPath(p.Path, p.Type)
