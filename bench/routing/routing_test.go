@@ -16,6 +16,16 @@ func BenchmarkBuild(b *testing.B) {
 	}
 }
 
+func BenchmarkTemplates(b *testing.B) {
+	BenchTemplates(b, ReaddressTemplates)
+	BenchTemplates(b, ServeMuxTemplates)
+}
+
+func TestTemplates(t *testing.T) {
+	CheckTemplates(t, ReaddressTemplates)
+	CheckTemplates(t, ServeMuxTemplates)
+}
+
 func TestPeers(t *testing.T) {
 	for _, p := range peers {
 		t.Run(p.Name, func(t *testing.T) { Check(t, p) })

@@ -13,7 +13,8 @@ import (
 // Readdress is package route.
 var Readdress = Peer{Name: "readdress", New: newTable, Most: Any(100_000)}
 
-func newTable(tb testing.TB, patterns []route.Pattern, asked []Lookup) Find {
+// tableOf returns a table whose values are the indexes of the patterns.
+func tableOf(tb testing.TB, patterns []route.Pattern) *route.Table[int32] {
 	routes := make([]route.Route[int32], len(patterns))
 	for i, p := range patterns {
 		routes[i] = route.Route[int32]{Pattern: p, Value: int32(i)}
@@ -22,6 +23,11 @@ func newTable(tb testing.TB, patterns []route.Pattern, asked []Lookup) Find {
 	if err != nil {
 		tb.Fatal(err)
 	}
+	return table
+}
+
+func newTable(tb testing.TB, patterns []route.Pattern, asked []Lookup) Find {
+	table := tableOf(tb, patterns)
 	return func(i int) int {
 		index, ok := table.Lookup(asked[i].Host, asked[i].Path)
 		if !ok {

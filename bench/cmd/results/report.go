@@ -19,6 +19,8 @@ type section struct{ name, title, text string }
 var sections = []section{
 	{"Rewriting", "Rewriting a URL", "Every row includes `restore-only`, the cost of resetting the input. H1 and H2 are hostile queries of 8 KiB. net/url and Caddy also sort and re-escape the query."},
 	{"Lookup", "Finding a route", "Requests are random, and one in fifty matches nothing. `many-hosts` has ten routes per host, five of them nested prefixes; `one-host` has all routes on one host; `exact` has ten exact paths per host. A cell is empty if the router cannot hold the table or is too slow."},
+	{"Templates", "Matching a path template", "Each router finds a random route of a REST API, such as `/v1/NAME/{id}/comments/{comment}`, and reads all of its parameters. Routes have up to three."},
+	{"Expressions", "Finding a route among regular expressions", "All expressions are on one host. `late` is `/api/v[0-9]+/NAME/(.*)`, `anywhere` is `/.*/NAME/.*`, and `nginx` is `/(?i)NAME(/|$)(.*)` with a priority for each. `regexp` runs one after the other."},
 	{"Build", "Building a route table", "`heap-B/route` is the memory retained, without strings shared with the caller. `gc-ns` is the time that 100,000 routes add to a garbage collection."},
 	{"Pick", "Picking a backend", "One goroutine picks by weight. `random` is stateless and not smooth; `grpc-wrr` allocates a closure for load reports."},
 	{"LookupHost", "Looking up a visible service", "The meshes have 1,000, 20,000 and 100,000 entries."},

@@ -1,10 +1,11 @@
 // Package httprouter looks routes up with httprouter: a map of hosts to a
 // Router each, because it routes by path. Its tree cannot hold /a, /a/b and
-// everything below /a at once, so it takes part with exact paths only.
+// everything below /a at once, so it takes part with exact paths and templates only.
 package httprouter
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/julienschmidt/httprouter"
@@ -36,3 +37,21 @@ func newFind(_ testing.TB, patterns []route.Pattern, asked []routing.Lookup) rou
 		return hosts
 	})
 }
+
+// Templates is httprouter with parameters. It calls Lookup, which does less than
+// ServeHTTP.
+var Templates = routing.TemplatePeer{Name: "httprouter", New: func(_ testing.TB, templates []string) routing.FindParams {
+	router, found := &httprouter.Router{}, 0
+	syntax := strings.NewReplacer("{path...}", "*path", "{", ":", "}", "")
+	for i, template := range templates {
+		router.GET(syntax.Replace(template), func(http.ResponseWriter, *http.Request, httprouter.Params) { found = i })
+	}
+	return func(path string) (index, size int) {
+		handle, params, _ := router.Lookup("GET", path)
+		handle(nil, nil, params)
+		for _, p := range params {
+			size += len(strings.TrimPrefix(p.Value, "/")) // *path includes its slash
+		}
+		return found, size
+	}
+}}
