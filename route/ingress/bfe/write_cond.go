@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
 // A condWriter collects the terms of a condition, and the first reason why BFE
@@ -23,7 +24,7 @@ type condWriter struct {
 func writeCondition(e *ingress.Entry, seedPrefix bool) (string, error) {
 	var w condWriter
 	w.host(e.Pattern)
-	w.path(e.Pattern.Canonical(), seedPrefix)
+	w.path(export.WithoutTemplate(e.Pattern).Canonical(), seedPrefix)
 	switch e.When.Scheme {
 	case "http":
 		w.add("!req_proto_secure()")
@@ -106,6 +107,13 @@ func (w *condWriter) methods(list []string) {
 func (w *condWriter) value(of subject, c route.Condition) {
 	matchesEmpty := c.Value == ""
 	switch c.Test {
+	case route.NotEquals, route.NotBeginsWith, route.NotMatches:
+		var opposite condWriter
+		c.Test = c.Test.Not()
+		opposite.value(of, c)
+		w.add("!(%s)", strings.Join(opposite.terms, " && "))
+		w.err = cmp.Or(w.err, opposite.err)
+		return
 	case route.Equals:
 		w.add("req_%s_value_in(%s, %s, false)", of, w.text(c.Name), w.item(c.Value))
 	case route.BeginsWith:

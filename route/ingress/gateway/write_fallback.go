@@ -53,6 +53,9 @@ func (w *writer) keepClosed(d *draft) *draft {
 // directory returns whole segments that all paths of p begin with, letter case aside.
 func directory(p route.Pattern) string {
 	text := p.Path
+	if p.Type == route.Template {
+		text, _, _ = strings.Cut(text, "{")
+	}
 	if re, err := regex.Parse(text); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
 		if text = re.FoldedPrefix(); text != re.Prefix() {
 			text = strings.ToLower(text)
@@ -92,9 +95,10 @@ func (w *writer) addPrefixes(groups []*group) {
 
 // nearestPrefix returns the prefix that can stand in for the entry's path, or "".
 func (d *draft) nearestPrefix() string {
-	switch f, ok := parsePrefixForm(d.Pattern.Path); {
-	case d.Pattern.Type == route.TextPrefix:
-		return d.Pattern.Path
+	p := export.WithoutTemplate(d.Pattern)
+	switch f, ok := parsePrefixForm(p.Path); {
+	case p.Type == route.TextPrefix:
+		return p.Path
 	case ok:
 		return f.Prefix
 	case d.isClosed():

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/pathtemplate"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -112,14 +113,18 @@ func unanchored(expression string) string {
 // pathMatch prefers a prefix to a regular expression if the two are equivalent,
 // or if the entry rewrites the path, which only a prefix allows.
 func (d *draft) pathMatch() PathMatch {
-	text := cmp.Or(d.Pattern.Path, "/")
+	p := export.WithoutTemplate(d.Pattern)
+	text := cmp.Or(p.Path, "/")
 	escaped := string(escape.AppendPath(nil, text))
-	switch kind := d.Pattern.Type; {
+	switch kind := p.Type; {
+	case kind == route.Template:
+		_, err := pathtemplate.Parse(text)
+		d.fail("path %.64q %v", text, err)
 	case kind < route.Prefix || kind > route.RegexFirst:
 		d.fail("%v is not a path type", kind)
 	case kind == route.Exact:
 		d.check(checkPath(escaped))
-		d.matched.Path = export.PathOf(d.Pattern)
+		d.matched.Path = export.PathOf(p)
 		return PathMatch{matchExact, escaped}
 	case kind == route.Prefix, text == "/":
 		return d.prefixMatch(escaped, "")
@@ -187,8 +192,10 @@ func (d *draft) valueMatches(list []route.Condition, kind valueKind) (out []Valu
 			m.Value = regexp.QuoteMeta(c.Value) + kind.anything
 		case c.Test == route.Present:
 			m.Value = kind.anything
-		case c.Test != route.Matches:
+		case c.Test == route.Absent:
 			d.fail("%s %.64q cannot be required to be absent", kind.name, c.Name)
+		case c.Test != route.Matches:
+			d.fail("%s %.64q has the test %v, and a match cannot be negated: route the opposite case first", kind.name, c.Name, c.Test)
 		}
 		if m.Type == matchRegex {
 			m.Value = anchored(m.Value)

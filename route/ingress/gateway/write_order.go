@@ -19,12 +19,21 @@ func forScheme(drafts []*draft, scheme string) []*draft {
 	hidden := make(map[route.Pattern]bool)
 	for _, d := range drafts {
 		if d.When.Scheme == scheme && !d.isConditional() {
-			hidden[d.Pattern.Canonical()] = true
+			hidden[patternKey(d.Pattern)] = true
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(drafts), func(d *draft) bool {
-		return d.When.Scheme != scheme && (d.When.Scheme != "" || hidden[d.Pattern.Canonical()])
+		return d.When.Scheme != scheme && (d.When.Scheme != "" || hidden[patternKey(d.Pattern)])
 	})
+}
+
+// patternKey is equal for patterns that a table takes to be the same. Unlike the
+// canonical form, it ignores the names of parameters.
+func patternKey(p route.Pattern) route.Pattern {
+	if p = p.Canonical(); p.Type == route.Template {
+		p.Path = export.WithoutTemplate(p).String()
+	}
+	return p
 }
 
 // sortExpressions puts the regular expressions among drafts in a table's order,
@@ -48,7 +57,7 @@ func hostPrefix(host, prefix string) route.Pattern {
 func prefixOwners(entries []ingress.Entry, rank []int) map[route.Pattern]int {
 	owners := make(map[route.Pattern]int)
 	for i := range entries {
-		d, p := draft{Entry: &entries[i]}, entries[i].Pattern
+		d, p := draft{Entry: &entries[i]}, export.WithoutTemplate(entries[i].Pattern)
 		if d.isConditional() || d.When.Scheme != "" || p.Type != route.Prefix && p.Type != route.TextPrefix {
 			continue
 		}
@@ -92,6 +101,8 @@ func (d *draft) whyBefore(other *draft) string {
 	switch {
 	case d.Pattern.Priority != other.Pattern.Priority:
 		return "an HTTPRoute cannot express the controller's priorities"
+	case d.Pattern.Type == route.Template || other.Pattern.Type == route.Template:
+		return "a template is ranked as the exact path or the prefix that it becomes"
 	case d.matched.Path != other.matched.Path:
 		return "a prefix is ranked by its length, and a regular expression is not"
 	case d.namespace() != other.namespace() && slices.Equal(d.specificity(), other.specificity()):

@@ -25,6 +25,12 @@ func PathOf(p route.Pattern) Path {
 		return Prefix(text)
 	case route.TextPrefix:
 		return Path{Text: text[:strings.LastIndexByte(text, '/')]}
+	case route.Template:
+		if plain := WithoutTemplate(p); plain.Type == route.Exact {
+			return PathOf(plain)
+		}
+		literal, _, _ := strings.Cut(p.Path, "{")
+		return PathOf(route.Pattern{Path: literal, Type: route.TextPrefix})
 	}
 	return Path{}
 }

@@ -1,0 +1,31 @@
+package export
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/route"
+)
+
+func TestTemplatesKeepTheirPaths(t *testing.T) {
+	tableOf := func(p route.Pattern) *route.Table[int] {
+		table, err := route.NewTable([]route.Route[int]{{Pattern: p}}, nil)
+		require.NoError(t, err)
+		return table
+	}
+	paths := texts.UpTo("/", []string{"/", "a", "%61", "+", "%2f"}, 5)
+	for text := range strings.SplitSeq(" / /{$} /a /%61/ /a/{$} /a/{r...} /{x} /a+/{x} /{x}/%2F /a/{x}/ /{x}/{$} /{x}/{y}/{r...}", " ") {
+		p := route.Pattern{Path: text, Type: route.Template}
+		require.NotEqual(t, route.Template, WithoutTemplate(p).Type)
+		original, converted := tableOf(p), tableOf(WithoutTemplate(p))
+		for _, path := range paths {
+			_, want := original.Lookup("", path)
+			_, got := converted.Lookup("", path)
+			require.Equal(t, want, got, "%s on %s", text, path)
+			require.True(t, !want || PathOf(p).Contains(Path{Canonical(path), true}), "%s on %s", text, path)
+		}
+	}
+}
