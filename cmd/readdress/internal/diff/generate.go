@@ -197,12 +197,15 @@ func (g *Generator) onePerName(list []route.Condition) []route.Condition {
 	return slices.CompactFunc(list, func(a, b route.Condition) bool { return a.Name == b.Name })
 }
 
-// value returns one for which a condition holds or, if that is not to be,
-// perhaps one for which it does not. ok is false where there is none.
+// value returns a value for which a condition probably holds, or probably does
+// not. ok is false if the request should have no value.
 func (g *Generator) value(c route.Condition, holds bool) (value string, ok bool) {
 	switch {
 	case c.Test == route.Absent:
 		return "x", !holds
+	case c.Test == route.NotEquals, c.Test == route.NotBeginsWith, c.Test == route.NotMatches:
+		c.Test = c.Test.Not()
+		return g.value(c, !holds)
 	case !holds:
 		near, _ := g.value(c, true)
 		return g.pick([]string{"x", "", near + "x", "x" + near, strings.ToUpper(near)}), g.rng.IntN(2) == 0
@@ -247,6 +250,9 @@ func host(pattern string, variant int) string {
 func (g *Generator) path(p *route.Pattern) string {
 	if p.Type == route.Regex || p.Type == route.RegexFirst {
 		return g.sample(p.Path)
+	}
+	if p.Type == route.Template {
+		return g.fill(p.Path)
 	}
 	if p.Path == "" {
 		return "/"

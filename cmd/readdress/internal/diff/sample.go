@@ -1,11 +1,13 @@
 package diff
 
-// Sample: a path that a regular expression matches.
+// Paths that match a regular expression or a template.
 
 import (
 	"regexp/syntax"
 	"strings"
 	"unicode"
+
+	"github.com/readdress/readdress/internal/pathtemplate"
 )
 
 // maxSample is the length beyond which a sample repeats only what it has to.
@@ -19,6 +21,24 @@ func (g *Generator) sample(expression string) string {
 		return s
 	}
 	return "/" + s
+}
+
+// fill returns a path that a template matches. The values vary, so that a rewrite
+// that swaps two parameters or escapes one differently is noticed.
+func (g *Generator) fill(template string) string {
+	segments, _ := pathtemplate.Parse(template) // the empty template has none, and means "/"
+	texts := make([]string, len(segments))
+	for i, s := range segments {
+		switch s.Kind {
+		case pathtemplate.Literal:
+			texts[i] = s.Text
+		case pathtemplate.Param:
+			texts[i] = g.pick([]string{"x", "42", "Ab-1.c", "a%2Fb", "a+b&c"})
+		case pathtemplate.Rest:
+			texts[i] = g.pick([]string{"", "y", "y/z.html"})
+		}
+	}
+	return "/" + strings.Join(texts, "/")
 }
 
 // pathBytes escapes what cannot stand in a path.
