@@ -134,9 +134,9 @@ func (x *Index) shadowMessages(r *record) []string {
 		v := &x.host(key).view
 		clients := append([]string{r.Namespace}, r.scope.names...)
 		if r.scope.everyone {
-			for c := range v.overrides.all {
-				if !c.own {
-					clients = append(clients, c.client)
+			for o := range v.overrides.all {
+				if !o.own {
+					clients = append(clients, o.client)
 				}
 			}
 		}

@@ -99,21 +99,21 @@ func diffHost(key string, indexes [2]*Index) []Change {
 // diffAddress returns the changes for one prefix. owners holds the result of
 // changedOwners for every prefix.
 func diffAddress(p netip.Prefix, indexes [2]*Index, owners map[netip.Prefix][]string) []Change {
-	q := comparison{[2]probe{addressProbe(indexes[0], p), addressProbe(indexes[1], p)}, nil}
+	c := comparison{[2]probe{addressProbe(indexes[0], p), addressProbe(indexes[1], p)}, nil}
 	name := p.String()
 	if p.IsSingleIP() {
 		name = p.Addr().String()
 	} else {
 		// A client's own entry for a wider prefix beats another namespace's entry for
 		// p, so gaining or losing one can change the result.
-		q.widerOwners = make(map[string]bool)
+		c.widerOwners = make(map[string]bool)
 		for bits := range p.Bits() {
 			for _, client := range owners[netip.PrefixFrom(p.Addr(), bits).Masked()] {
-				q.widerOwners[client] = true
+				c.widerOwners[client] = true
 			}
 		}
 	}
-	return groupChanges(name, q.specialClients(), q.changed)
+	return groupChanges(name, c.specialClients(), c.changed)
 }
 
 // changedOwners returns the namespaces that have their own entry for p in
@@ -123,9 +123,9 @@ func changedOwners(p netip.Prefix, indexes [2]*Index) []string {
 	for i, x := range indexes {
 		own[i] = make(map[string]bool)
 		if s := x.address(p); s != nil {
-			for c := range s.view.overrides.all {
-				if c.own {
-					own[i][c.client] = true
+			for o := range s.view.overrides.all {
+				if o.own {
+					own[i][o.client] = true
 				}
 			}
 		}
@@ -150,44 +150,44 @@ type probe struct {
 }
 
 func hostProbe(x *Index, key string, dns bool) probe {
-	q := probe{index: x, find: func(client string) *record { return resolveName(x, key, client, dns) }}
+	p := probe{index: x, find: func(client string) *record { return resolveName(x, key, client, dns) }}
 	for wider := range searchKeys(key) {
 		switch s := x.host(wider); {
 		case s == nil:
 		case wider == key:
-			q.exact = s.viewOf(dns)
+			p.exact = s.viewOf(dns)
 		default:
-			q.wider = append(q.wider, s.viewOf(dns))
+			p.wider = append(p.wider, s.viewOf(dns))
 		}
 	}
-	return q
+	return p
 }
 
-func addressProbe(x *Index, p netip.Prefix) probe {
-	q := probe{index: x, find: func(client string) *record { return x.resolvePrefix(p, client) }}
-	if s := x.address(p); s != nil {
-		q.exact = &s.view
+func addressProbe(x *Index, prefix netip.Prefix) probe {
+	p := probe{index: x, find: func(client string) *record { return x.resolvePrefix(prefix, client) }}
+	if s := x.address(prefix); s != nil {
+		p.exact = &s.view
 	}
-	for _, bits := range x.lengthsOf(p).inUse {
-		if bits >= p.Bits() {
+	for _, bits := range x.lengthsOf(prefix).inUse {
+		if bits >= prefix.Bits() {
 			continue
 		}
-		if s := x.address(netip.PrefixFrom(p.Addr(), bits).Masked()); s != nil {
-			q.wider = append(q.wider, &s.view)
+		if s := x.address(netip.PrefixFrom(prefix.Addr(), bits).Masked()); s != nil {
+			p.wider = append(p.wider, &s.view)
 		}
 	}
-	return q
+	return p
 }
 
 // resolve returns the entry that a client gets, and whether it comes from the
 // exact view rather than a wider one.
-func (q *probe) resolve(client string) (ref Ref, exact bool) {
-	r := q.find(client)
+func (p *probe) resolve(client string) (ref Ref, exact bool) {
+	r := p.find(client)
 	if r == nil {
 		return Ref{}, false
 	}
-	if q.exact != nil {
-		picked, _ := q.exact.pick(client, q.index.hashName(client), false)
+	if p.exact != nil {
+		picked, _ := p.exact.pick(client, p.index.hashName(client), false)
 		exact = picked == r
 	}
 	return r.Ref, exact
@@ -195,7 +195,7 @@ func (q *probe) resolve(client string) (ref Ref, exact bool) {
 
 // hasCanonical reports whether the exact view has an entry that every client
 // can see.
-func (q *probe) hasCanonical() bool { return q.exact != nil && q.exact.canonical != nil }
+func (p *probe) hasCanonical() bool { return p.exact != nil && p.exact.canonical != nil }
 
 // An outcome is the entry that a client gets from each index.
 type outcome struct{ before, after Ref }
@@ -211,24 +211,24 @@ type comparison struct {
 
 // resolve returns a client's outcome, and whether either side is an exact
 // match.
-func (p *comparison) resolve(client string) (o outcome, exact bool) {
-	before, exactBefore := p.probes[0].resolve(client)
-	after, exactAfter := p.probes[1].resolve(client)
+func (c *comparison) resolve(client string) (o outcome, exact bool) {
+	before, exactBefore := c.probes[0].resolve(client)
+	after, exactAfter := c.probes[1].resolve(client)
 	return outcome{before, after}, exactBefore || exactAfter
 }
 
 // changed returns a client's outcome, and whether it is a change to list under
 // this name. A change between two wider matches is listed under their names.
-func (p *comparison) changed(client string) (o outcome, exact bool) {
-	o, exact = p.resolve(client)
+func (c *comparison) changed(client string) (o outcome, exact bool) {
+	o, exact = c.resolve(client)
 	return o, exact && o.before != o.after
 }
 
-// sameViews reports whether p and other consult the same views, and so have the
+// sameViews reports whether c and other consult the same views, and so have the
 // same outcomes.
-func (p *comparison) sameViews(other *comparison) bool {
-	for i := range p.probes {
-		if p.probes[i].exact != other.probes[i].exact || !slices.Equal(p.probes[i].wider, other.probes[i].wider) {
+func (c *comparison) sameViews(other *comparison) bool {
+	for i := range c.probes {
+		if c.probes[i].exact != other.probes[i].exact || !slices.Equal(c.probes[i].wider, other.probes[i].wider) {
 			return false
 		}
 	}
@@ -243,30 +243,30 @@ const defaultClient = "*"
 // defaultClient. It includes the overrides of wider views only when they will
 // appear in the result, as a change or as an exception, which keeps the cost of
 // Diff linear.
-func (p *comparison) specialClients() map[string]bool {
+func (c *comparison) specialClients() map[string]bool {
 	set := make(map[string]bool)
 	add := func(v *view) {
-		for c := range v.overrides.all {
-			set[c.client] = true
+		for o := range v.overrides.all {
+			set[o.client] = true
 		}
 	}
-	for i := range p.probes {
-		if p.probes[i].exact != nil {
-			add(p.probes[i].exact)
+	for i := range c.probes {
+		if c.probes[i].exact != nil {
+			add(c.probes[i].exact)
 		}
 	}
-	if !p.probes[0].hasCanonical() && !p.probes[1].hasCanonical() {
+	if !c.probes[0].hasCanonical() && !c.probes[1].hasCanonical() {
 		return set // all other clients fall through to wider views
 	}
-	o, _ := p.resolve(defaultClient)
-	if p.probes[0].hasCanonical() != p.probes[1].hasCanonical() || p.widerOwners != nil && o.before != o.after {
-		for i := range p.probes {
-			for _, v := range p.probes[i].wider {
+	o, _ := c.resolve(defaultClient)
+	if c.probes[0].hasCanonical() != c.probes[1].hasCanonical() || c.widerOwners != nil && o.before != o.after {
+		for i := range c.probes {
+			for _, v := range c.probes[i].wider {
 				add(v)
 			}
 		}
 	} else {
-		maps.Copy(set, p.widerOwners)
+		maps.Copy(set, c.widerOwners)
 	}
 	return set
 }

@@ -45,8 +45,8 @@ func (s *slot) viewOf(dns bool) *view {
 // unknownAll is set and there is no canonical record, the unknown client gets
 // v.firstVisible.
 func (v *view) pick(client string, hash uint64, unknownAll bool) (r *record, own bool) {
-	if c := v.overrides.find(client, hash); c != nil {
-		return c.record, c.own
+	if o := v.overrides.find(client, hash); o != nil {
+		return o.record, o.own
 	}
 	if v.canonical == nil && unknownAll && client == "" {
 		return v.firstVisible, false
@@ -134,12 +134,12 @@ func (x *Index) newView(published []*record) view {
 // prefer sets a client's override to r. An earlier override stays, unless only
 // r is from the client's own namespace.
 func (v *view) prefer(client string, hash uint64, r *record, own bool) {
-	c := v.overrides.find(client, hash)
+	o := v.overrides.find(client, hash)
 	switch {
-	case c == nil:
+	case o == nil:
 		v.overrides.add(override{hash, r, client, own})
-	case own && !c.own:
-		c.record, c.own = r, true
+	case own && !o.own:
+		o.record, o.own = r, true
 	}
 }
 
@@ -166,8 +166,8 @@ func (s *overrideMap) find(client string, hash uint64) *override {
 		}
 		return nil
 	}
-	if c := s.cell(client, hash); c.record != nil {
-		return c
+	if o := s.cell(client, hash); o.record != nil {
+		return o
 	}
 	return nil
 }
@@ -175,18 +175,18 @@ func (s *overrideMap) find(client string, hash uint64) *override {
 // cell returns the client's cell in s.many, or the empty cell where it belongs.
 func (s *overrideMap) cell(client string, hash uint64) *override {
 	for i := int(hash); ; i++ {
-		c := &s.many[i&(len(s.many)-1)]
-		if c.record == nil || c.hash == hash && c.client == client {
-			return c
+		o := &s.many[i&(len(s.many)-1)]
+		if o.record == nil || o.hash == hash && o.client == client {
+			return o
 		}
 	}
 }
 
-// add inserts c, whose client must not have an override yet.
-func (s *overrideMap) add(c override) {
+// add inserts o, whose client must not have an override yet.
+func (s *overrideMap) add(o override) {
 	s.len++
 	if s.len == 1 {
-		s.only = c
+		s.only = o
 		return
 	}
 	if 2*s.len > len(s.many) {
@@ -195,13 +195,13 @@ func (s *overrideMap) add(c override) {
 			old = []override{s.only}
 		}
 		s.many = make([]override, max(4, 2*len(s.many)))
-		for _, c := range old {
-			if c.record != nil {
-				*s.cell(c.client, c.hash) = c
+		for _, o := range old {
+			if o.record != nil {
+				*s.cell(o.client, o.hash) = o
 			}
 		}
 	}
-	*s.cell(c.client, c.hash) = c
+	*s.cell(o.client, o.hash) = o
 }
 
 // all yields the overrides in unspecified order.
