@@ -1,7 +1,6 @@
 package route
 
-// The builder: from routes to an index, in time linear in their text but for
-// sorting the routes of one host.
+// Building an index from routes.
 
 import (
 	"cmp"
@@ -12,40 +11,42 @@ import (
 	"slices"
 )
 
+// A builder validates and collects routes. Equal hosts, paths, expressions and
+// conditions are stored once.
 type builder struct {
 	checker
 
 	text      []byte
 	hosts     []host
-	hostIDs   map[string]uint32 // by name, and by other spellings of it
+	hostIDs   map[string]uint32 // by each spelling of the name
 	paths     map[string]uint32 // offsets in text
 	exprs     []expression
 	exprIDs   map[string]uint32
 	when      []conditions
 	whenIDs   map[string]uint32
-	templates map[uint32]string
-	items     []item
+	templates map[uint32]string // becomes index.templates
+	pending   []pendingRoute
 
-	lastHost string // of the route before, which is often the same
+	lastHost string // the host of the previous route, which the next often repeats
 	lastID   uint32
 }
 
-// An item is a route on its way into the index.
-type item struct {
-	priority int
-	key      uint64 // orders the items of a host and a priority; equal for equal patterns
-	path     uint32 // as record.path
-	size     uint32 // as record.size
-	route    uint32
-	when     uint32
-	host     uint32
+// A pendingRoute is a valid route that has not been sorted into a record yet.
+type pendingRoute struct {
+	priority    int
+	key         uint64 // orders the routes of one host and priority; equal for equal patterns
+	path        uint32 // as in a record
+	sizeAndType uint32 // as in a record
+	route       uint32
+	when        uint32
+	host        uint32
 }
 
-// newBuilder returns a builder for so many routes.
+// newBuilder returns a builder with room for the given number of routes.
 func newBuilder(routes int, c checker) *builder {
 	return &builder{
 		checker:   c,
-		items:     make([]item, 0, routes),
+		pending:   make([]pendingRoute, 0, routes),
 		templates: map[uint32]string{},
 		hostIDs:   map[string]uint32{},
 		paths:     make(map[string]uint32, routes/2),
@@ -55,48 +56,49 @@ func newBuilder(routes int, c checker) *builder {
 	}
 }
 
-// add adds a route, or its faults.
+// add adds route i if it is valid, and otherwise records its errors.
 func (b *builder) add(i int, p *Pattern, w *Conditions) {
-	b.at = i
-	faults := len(b.errs)
-	if i >= maxIndex {
-		b.failf("Pattern", "too many routes: at most %d", maxIndex)
+	b.route = i
+	errsBefore := len(b.errs)
+	if i >= maxRoutes {
+		b.failf("Pattern", "too many routes: at most %d", maxRoutes)
 		return
 	}
-	it := item{route: uint32(i), host: b.host(p.Host), priority: p.Priority}
+	pr := pendingRoute{route: uint32(i), host: b.hostID(p.Host), priority: p.Priority}
 	switch p.Type {
 	case Regex, RegexFirst:
-		b.regex(&it, p)
+		b.setExpression(&pr, p)
 	case Template:
 		if canonical, outline, ok := b.template(p.Path); ok {
-			b.templates[it.route] = canonical
-			b.setPath(&it, outline, Template)
+			b.templates[pr.route] = canonical
+			b.setPath(&pr, outline, Template)
 		}
 	default:
 		if path, ok := b.literalPath(p); ok {
-			b.setPath(&it, path, p.Type)
+			b.setPath(&pr, path, p.Type)
 		}
 	}
-	if when := b.conditions(w); len(b.errs) == faults {
-		it.when = b.whenID(when)
-		b.items = append(b.items, it)
+	if when := b.conditions(w); len(b.errs) == errsBefore {
+		pr.when = b.whenID(when)
+		b.pending = append(b.pending, pr)
 	}
 }
 
-// setPath fills in an item for a canonical path or the outline of a template.
-func (b *builder) setPath(it *item, path string, t PathType) {
+// setPath stores a canonical path, or the outline of a template, in a route.
+func (b *builder) setPath(pr *pendingRoute, path string, t PathType) {
 	var err error
-	it.path, err = b.intern(path)
+	pr.path, err = b.intern(path)
 	b.check("Pattern.Path", err)
-	it.size = uint32(len(path))<<typeBits | uint32(t)
+	pr.sizeAndType = uint32(len(path))<<typeBits | uint32(t)
 	if t == Template {
 		path = literalStart(path)
 	}
-	it.key = pathKey(it.path, t, len(path))
+	pr.key = pathKey(pr.path, t, len(path))
 }
 
-// host returns the index of a host, which is new if its name is.
-func (b *builder) host(spelling string) uint32 {
+// hostID returns the index of a host, which it adds if it is new. For an invalid
+// host it records an error.
+func (b *builder) hostID(spelling string) uint32 {
 	if len(b.hosts) > 0 && spelling == b.lastHost {
 		return b.lastID
 	}
@@ -107,7 +109,7 @@ func (b *builder) host(spelling string) uint32 {
 			return 0
 		}
 		var err error
-		if id, err = b.newHost(name); !b.check("Pattern.Host", err) {
+		if id, err = b.internHost(name); !b.check("Pattern.Host", err) {
 			return 0
 		}
 		b.hostIDs[spelling] = id
@@ -116,28 +118,28 @@ func (b *builder) host(spelling string) uint32 {
 	return id
 }
 
-// newHost returns the index of the host with a canonical name.
-func (b *builder) newHost(name string) (uint32, error) {
+// internHost is hostID for a canonical name.
+func (b *builder) internHost(name string) (uint32, error) {
 	key := hostPattern(name)
 	if id, ok := b.hostIDs[key]; ok {
 		return id, nil
 	}
-	at, err := b.append(name)
+	at, err := b.appendText(name)
 	if err != nil {
 		return 0, err
 	}
 	id := uint32(len(b.hosts))
-	b.hosts = append(b.hosts, host{name: at, sizes: uint32(len(name))})
+	b.hosts = append(b.hosts, host{name: at, lengths: uint32(len(name))})
 	b.hostIDs[key] = id
 	return id, nil
 }
 
-// intern returns the offset of a path in the text.
+// intern returns the offset of a path in b.text, to which it appends a new one.
 func (b *builder) intern(path string) (uint32, error) {
 	at, ok := b.paths[path]
 	if !ok {
 		var err error
-		if at, err = b.append(path); err != nil {
+		if at, err = b.appendText(path); err != nil {
 			return 0, err
 		}
 		b.paths[path] = at
@@ -145,7 +147,7 @@ func (b *builder) intern(path string) (uint32, error) {
 	return at, nil
 }
 
-func (b *builder) append(s string) (uint32, error) {
+func (b *builder) appendText(s string) (uint32, error) {
 	if uint64(len(b.text))+uint64(len(s)) > math.MaxUint32 {
 		return 0, errors.New("the names and paths of the table have more than 4 GiB")
 	}
@@ -153,12 +155,12 @@ func (b *builder) append(s string) (uint32, error) {
 	return uint32(len(b.text) - len(s)), nil
 }
 
-// regex fills in an item whose path is a regular expression. Its key is set
-// when the host is built, for it depends on the other routes of the host.
-func (b *builder) regex(it *item, p *Pattern) {
-	it.size, it.key = uint32(p.Type), regexKey
+// setExpression stores a regular expression in a route. numberExpressions completes
+// the key later, because that depends on the other routes.
+func (b *builder) setExpression(pr *pendingRoute, p *Pattern) {
+	pr.sizeAndType, pr.key = uint32(p.Type), regexKey
 	if p.Type == RegexFirst {
-		it.key = regexFirstKey
+		pr.key = regexFirstKey
 	}
 	text := p.Path
 	id, ok := b.exprIDs[text]
@@ -171,7 +173,7 @@ func (b *builder) regex(it *item, p *Pattern) {
 		b.exprIDs[text] = id
 		b.exprs = append(b.exprs, e)
 	}
-	it.path = id
+	pr.path = id
 }
 
 // build fills in the index.
@@ -180,116 +182,116 @@ func (b *builder) build(x *index) {
 		anyHost: -1, seed: rand.Uint64(), anyDepth: b.opts.AnyDepthWildcard, tryNext: b.opts.TryNextHost}
 	x.hosts = append(make([]host, 0, len(b.hosts)+1), b.hosts...)
 	x.hosts = append(x.hosts, host{})
-	x.records = make([]record, 0, len(b.items))
-	if slices.ContainsFunc(b.items, func(it item) bool { return it.priority != 0 }) {
-		x.priorities = make([]int, 0, len(b.items))
+	x.records = make([]record, 0, len(b.pending))
+	if slices.ContainsFunc(b.pending, func(pr pendingRoute) bool { return pr.priority != 0 }) {
+		x.priorities = make([]int, 0, len(b.pending))
 	}
 	b.numberTemplates()
-	items, ends := b.byHost()
+	routes, ends := b.byHost()
 	from := 0
 	for h := range b.hosts {
-		x.addHost(h, items[from:ends[h]])
+		x.addHost(h, routes[from:ends[h]])
 		from = ends[h]
 	}
 	x.hosts[len(b.hosts)].first = uint32(len(x.records))
-	if x.groups != nil {
-		x.groups = append(x.groups, uint32(len(x.members)))
+	if x.memberStarts != nil {
+		x.memberStarts = append(x.memberStarts, uint32(len(x.members)))
 	}
 	x.records = slices.Clip(x.records)
-	slices.SortFunc(x.clashes, func(a, b clash) int { return cmp.Compare(a.loser, b.loser) })
+	slices.SortFunc(x.duplicates, func(a, b duplicate) int { return cmp.Compare(a.loser, b.loser) })
 	x.hashHosts()
 	x.indexPaths()
 }
 
-// byHost returns the items sorted by host, in the order of declaration within
-// one, and where those of each host end.
-func (b *builder) byHost() (items []item, ends []int) {
+// byHost groups the pending routes by host with a stable counting sort. ends[h] is
+// the index after the last route of host h.
+func (b *builder) byHost() (routes []pendingRoute, ends []int) {
 	ends = make([]int, len(b.hosts)+1)
-	for i := range b.items {
-		ends[b.items[i].host+1]++
+	for i := range b.pending {
+		ends[b.pending[i].host+1]++
 	}
 	for h := range b.hosts {
 		ends[h+1] += ends[h]
 	}
-	items = make([]item, len(b.items))
-	for i := range b.items {
-		at := &ends[b.items[i].host]
-		items[*at] = b.items[i]
+	routes = make([]pendingRoute, len(b.pending))
+	for i := range b.pending {
+		at := &ends[b.pending[i].host]
+		routes[*at] = b.pending[i]
 		*at++
 	}
-	return items, ends[:len(b.hosts)]
+	return routes, ends[:len(b.hosts)]
 }
 
 // addHost adds the records of a host.
-func (x *index) addHost(h int, items []item) {
-	x.sortHost(items)
+func (x *index) addHost(h int, routes []pendingRoute) {
+	x.sortHost(routes)
 	host := &x.hosts[h]
 	host.first = uint32(len(x.records))
-	host.regex = host.first
+	host.regexTail = host.first
 	longest := uint32(0)
-	// Without priorities equal patterns are neighbours, so most need no lookup.
-	mixed := len(items) > 0 && items[0].priority != items[len(items)-1].priority
-	winners := map[item]clash{}
-	for routes := range runs(items, func(a, b item) bool { return a.key == b.key && a.priority == b.priority }) {
-		if len(routes) > 1 || mixed {
-			routes = x.dropLosers(routes, winners)
+	// With a single priority, duplicates are neighbors and most routes can skip the map.
+	prioritized := len(routes) > 0 && routes[0].priority != routes[len(routes)-1].priority
+	winners := map[pendingRoute]duplicate{}
+	for same := range runs(routes, func(a, b pendingRoute) bool { return a.key == b.key && a.priority == b.priority }) {
+		if len(same) > 1 || prioritized {
+			same = x.dropLosers(same, winners)
 		}
-		if len(routes) == 0 {
+		if len(same) == 0 {
 			continue
 		}
-		x.addRecord(routes)
-		if routes[0].key < regexKey {
-			host.regex = uint32(len(x.records))
-			longest = max(longest, routes[0].size>>typeBits)
+		x.addRecord(same)
+		if same[0].key < regexKey {
+			host.regexTail = uint32(len(x.records))
+			longest = max(longest, same[0].sizeAndType>>typeBits)
 		}
 	}
-	host.sizes |= longest << nameBits
+	host.lengths |= longest << nameBits
 }
 
-// dropLosers returns the routes of the next record without those whose path and
-// conditions are in winners, and notes these as clashes. It adds the others to
-// winners.
-func (x *index) dropLosers(items []item, winners map[item]clash) []item {
-	kept := items[:0]
-	for _, it := range items {
-		same := item{path: it.path, size: it.size, when: it.when}
+// dropLosers filters the routes of the next record. A route whose path and
+// conditions are already in winners is recorded as a duplicate and removed; the
+// others are added to winners.
+func (x *index) dropLosers(routes []pendingRoute, winners map[pendingRoute]duplicate) []pendingRoute {
+	kept := routes[:0]
+	for _, pr := range routes {
+		same := pendingRoute{path: pr.path, sizeAndType: pr.sizeAndType, when: pr.when}
 		if c, ok := winners[same]; ok {
-			c.loser, c.priority = it.route, it.priority
-			x.clashes = append(x.clashes, c)
+			c.loser, c.priority = pr.route, pr.priority
+			x.duplicates = append(x.duplicates, c)
 			continue
 		}
-		winners[same] = clash{winner: it.route, record: uint32(len(x.records)), when: it.when}
-		kept = append(kept, it)
+		winners[same] = duplicate{winner: pr.route, record: uint32(len(x.records)), when: pr.when}
+		kept = append(kept, pr)
 	}
 	return kept
 }
 
 // addRecord adds the record of a pattern with its routes, which are in order of
 // precedence.
-func (x *index) addRecord(items []item) {
-	r := record{path: items[0].path, size: items[0].size, to: items[0].route}
-	if n := r.size >> typeBits; n >= 4 {
+func (x *index) addRecord(routes []pendingRoute) {
+	r := record{path: routes[0].path, sizeAndType: routes[0].sizeAndType, target: routes[0].route}
+	if n := r.sizeAndType >> typeBits; n >= 4 {
 		r.tail = load32(x.text, int(r.path+n-4))
 	}
-	if len(items) > 1 || items[0].when != 0 {
-		r.to = grouped | uint32(len(x.groups))
-		x.groups = append(x.groups, uint32(len(x.members)))
-		for _, it := range items {
-			x.members = append(x.members, member{it.route, it.when})
+	if len(routes) > 1 || routes[0].when != 0 {
+		r.target = hasMembers | uint32(len(x.memberStarts))
+		x.memberStarts = append(x.memberStarts, uint32(len(x.members)))
+		for _, pr := range routes {
+			x.members = append(x.members, member{pr.route, pr.when})
 		}
 	}
 	x.records = append(x.records, r)
 	if x.priorities != nil {
-		x.priorities = append(x.priorities, items[0].priority)
+		x.priorities = append(x.priorities, routes[0].priority)
 	}
 }
 
 // hashHosts makes the hash table of the hosts.
 func (x *index) hashHosts() {
-	x.names = newHashed(int(x.hostCount()) + 1) // a slot is always free
+	x.names = newHostTable(int(x.hostCount()) + 1) // a free slot ends every search
 	for h := range x.hostCount() {
-		if len(x.run(h)) == 0 {
-			continue // all of its routes are at fault
+		if len(x.recordsOf(h)) == 0 {
+			continue // all of its routes are invalid
 		}
 		name := x.nameOf(h)
 		if name == "" {
@@ -297,7 +299,7 @@ func (x *index) hashHosts() {
 			continue
 		}
 		if name[0] == '.' {
-			x.wildcards.add(len(name))
+			x.wildcardLengths.add(len(name))
 		}
 		x.names.insert(hashHost(name, x.seed), uint32(h))
 	}

@@ -1,7 +1,6 @@
 package route
 
-// Conditions: what a request must have beside the host and the path, as the
-// caller writes it.
+// Conditions as the caller writes them.
 
 import "fmt"
 

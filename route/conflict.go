@@ -1,6 +1,6 @@
 package route
 
-// Conflicts: routes that can never be chosen, and a URL that shows it.
+// Reporting duplicate routes, each with a URL that both match.
 
 import (
 	"cmp"
@@ -45,27 +45,14 @@ func (t *Table[T]) Conflicts() []Conflict {
 
 func (x *index) conflicts() []Conflict {
 	var list []Conflict
-	for _, c := range x.clashes {
+	for _, c := range x.duplicates {
 		list = append(list, Conflict{int(c.winner), int(c.loser), x.witness(x.hostOf(c.record), &x.records[c.record], &x.when[c.when])})
 	}
 	return list
 }
 
-// hostOf returns the host of a record.
-func (x *index) hostOf(record uint32) int32 {
-	low, high := int32(0), x.hostCount() // its host is in [low, high)
-	for high-low > 1 {
-		if mid := (low + high) / 2; x.hosts[mid].first <= record {
-			low = mid
-		} else {
-			high = mid
-		}
-	}
-	return low
-}
-
-// witness returns a URL that a record of a host and conditions match; the zero
-// URL if none was found.
+// witness returns a URL that matches host h, record r and the conditions c, or the
+// zero URL if it finds none.
 func (x *index) witness(h int32, r *record, c *conditions) rewrite.URL {
 	u := rewrite.URL{Scheme: c.scheme, Host: x.nameOf(h)}
 	if u.Scheme == "" {
@@ -73,7 +60,7 @@ func (x *index) witness(h int32, r *record, c *conditions) rewrite.URL {
 	}
 	switch {
 	case u.Host == "":
-		u.Scheme = c.scheme // no name is every table's "any"
+		u.Scheme = c.scheme // any name could belong to another host, so the URL has none
 	case u.Host[0] == '.':
 		u.Host = "x" + u.Host
 	}
@@ -91,7 +78,7 @@ func (x *index) witness(h int32, r *record, c *conditions) rewrite.URL {
 	return rewrite.URL{}
 }
 
-// witnessPaths returns paths of which one should match.
+// witnessPaths returns paths that probably match a record.
 func (x *index) witnessPaths(r *record) []string {
 	if r.pathType() == Template {
 		return []string{strings.ReplaceAll(strings.TrimSuffix(x.pathOf(r), restMark), paramMark, "x")}
@@ -119,7 +106,7 @@ func (x *index) witnessQuery(list []condition) (string, bool) {
 	for sameName := range runs(list, func(a, b condition) bool { return a.Name == b.Name }) {
 		guesses := guessPairs(sameName[:min(len(sameName), maxGuessed)])
 		i := slices.IndexFunc(guesses, func(pair string) bool {
-			lost, _, err := x.holds(&conditions{query: sameName}, &request{query: pair})
+			lost, _, err := x.firstFailure(&conditions{query: sameName}, &request{query: pair})
 			return lost == "" && err == nil
 		})
 		if i < 0 {

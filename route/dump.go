@@ -1,6 +1,6 @@
 package route
 
-// String: the index as text, for tools and tests.
+// Printing a table for debugging.
 
 import (
 	"fmt"
@@ -19,7 +19,7 @@ func (t *Table[T]) String() string {
 func (x *index) String() string {
 	var b strings.Builder
 	for h := range x.hostCount() {
-		records := x.run(h)
+		records := x.recordsOf(h)
 		if len(records) == 0 {
 			continue
 		}
@@ -28,13 +28,13 @@ func (x *index) String() string {
 			name = "any host"
 		}
 		how := "scan"
-		if x.hosts[h].large != 0 {
+		if x.hosts[h].pathTable != 0 {
 			how = "hash"
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, how)
 		for i := range records {
 			var last Pattern
-			for _, m := range x.routes(&records[i]) {
+			for _, m := range x.routesOf(&records[i]) {
 				if p := x.pattern(h, i, m.route); p != last { // templates can differ in their names
 					fmt.Fprintf(&b, "\t%-10s %s%s\n", p.Type, p.Path, p.priorityText())
 					last = p
@@ -46,7 +46,7 @@ func (x *index) String() string {
 	return b.String()
 }
 
-// String returns the conditions, each behind a comma.
+// String returns the conditions, each preceded by a comma.
 func (c *conditions) String() string {
 	var b strings.Builder
 	if c.scheme != "" {

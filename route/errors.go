@@ -1,6 +1,6 @@
 package route
 
-// What NewTable and Route return as errors.
+// The errors of NewTable and Table.Route.
 
 import (
 	"errors"

@@ -1,6 +1,6 @@
 package route
 
-// Explain: every route that had a chance, and why it lost.
+// Explaining why each route won or lost a lookup.
 
 import (
 	"fmt"
@@ -54,45 +54,45 @@ func (t *Table[T]) Explain(u *rewrite.URL, r Request) iter.Seq[Candidate] {
 			return
 		}
 		e := explainer{x: &t.index, path: u.Path, req: request{u.Scheme, u.RawQuery, r}, yield: yield}
-		if len(e.x.clashes) > 0 {
-			e.losers = map[uint32][]clash{}
-			for _, c := range e.x.clashes {
+		if len(e.x.duplicates) > 0 {
+			e.losers = map[uint32][]duplicate{}
+			for _, c := range e.x.duplicates {
 				e.losers[c.winner] = append(e.losers[c.winner], c)
 			}
 		}
 		var s hostSearch
 		for h := e.x.firstHost(&s, u.Host); h >= 0; h = e.x.nextHost(&s) {
-			if !e.host(h) {
+			if !e.yieldHost(h) {
 				return
 			}
-			e.behind = !e.x.tryNext
+			e.hostHidden = !e.x.tryNext
 		}
 	}
 }
 
-// An explainer is one Explain.
+// An explainer holds the state of one call of Explain.
 type explainer struct {
-	x      *index
-	path   string
-	req    request
-	yield  func(Candidate) bool
-	behind bool               // the host is not the best, and that is the only one asked
-	code   Code               // of what matches from now on: LostRank or LostEnd; empty: Chosen
-	detail string             // of that
-	losers map[uint32][]clash // of conflicts, by winner
+	x          *index
+	path       string
+	req        request
+	yield      func(Candidate) bool
+	hostHidden bool                   // a lookup would have stopped at a more specific host
+	code       Code                   // for all further matches: LostRank or LostEnd; empty while the lookup is open
+	detail     string                 // goes with code
+	losers     map[uint32][]duplicate // by the route that they lost to
 }
 
-// host yields the routes of a host and reports whether to go on.
-func (e *explainer) host(h int32) bool {
-	for i := range e.x.run(h) {
-		r := &e.x.run(h)[i]
+// yieldHost yields the routes of a host, and reports whether to continue.
+func (e *explainer) yieldHost(h int32) bool {
+	for i := range e.x.recordsOf(h) {
+		r := &e.x.recordsOf(h)[i]
 		matched, err := e.x.matches(r, e.path)
-		for _, m := range e.x.routes(r) {
+		for _, m := range e.x.routesOf(r) {
 			c := Candidate{Route: int(m.route), Pattern: e.x.pattern(h, i, m.route), Code: LostPath}
 			if matched || err != nil {
-				c.Code, c.Detail = e.judge(&m, err)
+				c.Code, c.Detail = e.outcome(&m, err)
 			}
-			if !e.yield(c) || !e.conflicts(h, i, m.route) {
+			if !e.yield(c) || !e.yieldLosers(h, i, m.route) {
 				return false
 			}
 		}
@@ -100,34 +100,35 @@ func (e *explainer) host(h int32) bool {
 	return true
 }
 
-// judge returns what becomes of a route whose path matches, or could not be
-// matched because of err.
-func (e *explainer) judge(m *member, err error) (Code, string) {
+// outcome returns the code and detail for a route whose path matches, or whose
+// expression failed with err.
+func (e *explainer) outcome(m *member, err error) (Code, string) {
 	c := &e.x.when[m.when]
 	var lost Code
 	at := 0
 	if err == nil {
-		lost, at, err = e.x.holds(c, &e.req)
+		lost, at, err = e.x.firstFailure(c, &e.req)
 	}
 	switch {
 	case err != nil:
-		if e.code == "" && !e.behind {
+		if e.code == "" && !e.hostHidden {
 			e.code, e.detail = LostEnd, fmt.Sprintf("route %d ended the lookup", m.route)
 		}
 		return LostBudget, err.Error()
 	case lost != "":
-		return lost, c.detail(lost, at, &e.req)
+		return lost, c.describeFailure(lost, at, &e.req)
 	case e.code != "":
 		return e.code, e.detail
-	case e.behind:
+	case e.hostHidden:
 		return LostHost, "a better host is in the table, and Options.TryNextHost is not set"
 	}
 	e.code, e.detail = LostRank, fmt.Sprintf("route %d comes before it", m.route)
 	return Chosen, ""
 }
 
-// conflicts yields the routes that conflict with a better one.
-func (e *explainer) conflicts(h int32, i int, winner uint32) bool {
+// yieldLosers yields the duplicates of a route in record i of host h, and reports
+// whether to continue.
+func (e *explainer) yieldLosers(h int32, i int, winner uint32) bool {
 	for _, c := range e.losers[winner] {
 		pattern := e.x.pattern(h, i, c.loser)
 		pattern.Priority = c.priority
@@ -139,8 +140,8 @@ func (e *explainer) conflicts(h int32, i int, winner uint32) bool {
 	return true
 }
 
-// detail says what did not hold.
-func (c *conditions) detail(lost Code, at int, req *request) string {
+// describeFailure puts a result of firstFailure into words.
+func (c *conditions) describeFailure(lost Code, at int, req *request) string {
 	switch lost {
 	case LostScheme:
 		return fmt.Sprintf("%q is not %s", req.scheme, c.scheme)

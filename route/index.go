@@ -1,118 +1,125 @@
 package route
 
-// The index: every array of a table but the values. It has offsets instead of
-// pointers, so that the garbage collector has nothing to follow in it.
+// The layout of a table in memory. A host has a range of records, one for each
+// distinct pattern. A record leads to a route, or to a list of members if
+// conditions choose among several. These refer to each other by index instead of by
+// pointer, so the garbage collector does not scan them.
 
 import "sync"
 
+// An index is a Table without its values.
 type index struct {
-	text    string   // names of hosts and canonical paths; an equal path is there once
-	hosts   []host   // in order of declaration, and one more that ends the last
-	names   hashed   // of hosts
-	anyHost int32    // the host ""; -1: none
-	records []record // host by host, in order of precedence
-	large   []large  // hosts whose records are found by hash
-	mixed   []mixedHost
-	tags    []uint64 // eight for each group of cells: a byte of each hash
-	cells   []cell   // large host by large host
-	parents []uint32 // of cells: what else matches the path of each, plus 1; 0: nothing
-	groups  []uint32 // group g is members[groups[g]:groups[g+1]]
-	members []member
-	when    []conditions // 0 are those that always hold
-	exprs   []expression
-	clashes []clash // by loser
+	text string // host names, canonical paths and outlines of templates, each stored once
 
-	priorities []int    // of records, for reports: lookups go by their order; nil if all are 0
-	lists      []uint32 // of ranked hosts: a count and so many records, again and again
+	hosts           []host    // in declaration order, followed by a sentinel
+	names           hostTable // finds a host by its name
+	anyHost         int32     // the host with the empty name, or -1
+	wildcardLengths lengthSet // saves hashing a suffix that no wildcard can equal
 
-	nodes     []node
-	labels    []byte
-	templates map[uint32]string
+	records      []record // host by host, in order of precedence
+	members      []member
+	memberStarts []uint32     // list n is members[memberStarts[n]:memberStarts[n+1]]
+	when         []conditions // the first is empty, and always holds
+	exprs        []expression
 
-	seed      uint64
-	wildcards lengths // of hosts that are wildcards, so that no other is looked up
-	anyDepth  bool    // Options.AnyDepthWildcard
-	tryNext   bool    // Options.TryNextHost
-	buffers   sync.Pool
+	// Hosts that are not scanned share these arrays for their indexes.
+	pathTables []pathTable
+	tags       []uint64 // by group of eight cells: one byte of the hash of each
+	cells      []cell
+	parents    []uint32 // by cell: the next best cell that matches its path, plus 1; 0 if none does
+	mixed      []mixedHost
+	lists      []uint32 // lists of records, each preceded by its length
+	nodes      []node   // the trees of templates
+	labels     []byte   // by node: the byte that leads to it
+
+	// Only reports need these.
+	duplicates []duplicate       // sorted by loser
+	priorities []int             // by record; nil if all are 0
+	templates  map[uint32]string // by route: its template with the names of the parameters
+
+	seed     uint64    // of all hashes
+	anyDepth bool      // Options.AnyDepthWildcard
+	tryNext  bool      // Options.TryNextHost
+	buffers  sync.Pool // of *[]byte
 }
 
-// A host is a host of the table, with its run of records.
+// A host owns the records from its first up to the first of the next host.
 type host struct {
-	name  uint32 // offset in text
-	sizes uint32 // bytes of the longest path << nameBits | bytes of the name
-	first uint32 // record; the next host's first ends the run
-	regex uint32 // the record from which the rest of the run are all Regex
-	large uint32 // index in index.large, plus 1; 0: the run is scanned
+	name      uint32 // offset in index.text
+	lengths   uint32 // longestPath<<nameBits | nameLen
+	first     uint32
+	regexTail uint32 // the record from which on all are of type Regex
+	pathTable uint32 // index in index.pathTables, plus 1; 0 if the records are scanned
 }
 
-// nameBits are enough for the bytes of a name.
+// nameBits is the number of bits that the length of a host name needs.
 const nameBits = 8
 
-// size returns the bytes of the name.
-func (h *host) size() uint32 { return h.sizes & (1<<nameBits - 1) }
+// nameLen returns the length of the host's name.
+func (h *host) nameLen() uint32 { return h.lengths & (1<<nameBits - 1) }
 
-// longest returns the bytes of the longest path that is no regular expression.
-func (h *host) longest() uint32 { return h.sizes >> nameBits }
+// longestPath returns the length of the host's longest path, regular expressions
+// aside.
+func (h *host) longestPath() uint32 { return h.lengths >> nameBits }
 
 // A record is one pattern of a host.
 type record struct {
-	path uint32 // offset in text; of a regular expression, index in exprs
-	size uint32 // bytes of the path << typeBits | type
-	tail uint32 // the last four bytes of the path, if it has as many
-	to   uint32 // the route, or grouped | the group of routes
+	path        uint32 // offset in index.text, or index in index.exprs for a regular expression
+	sizeAndType uint32 // len(path)<<typeBits | PathType
+	tail        uint32 // the last four bytes of the path, which rule out most records in a scan
+	target      uint32 // the index of the route, or hasMembers | the number of a list of members
 }
 
 const (
-	typeBits = 3
-	typeMask = 1<<typeBits - 1
-	grouped  = 1 << 31
-	maxIndex = grouped - 1
+	typeBits   = 3
+	typeMask   = 1<<typeBits - 1
+	hasMembers = 1 << 31
+	maxRoutes  = hasMembers - 1
 )
 
-// A member is a route of a pattern that has conditions or has several routes.
-// The members of a group are in order of precedence.
+// A member is one of the routes that share a record, with its conditions.
 type member struct {
 	route uint32
 	when  uint32 // index in index.when
 }
 
-// A clash is two routes with the same pattern and conditions.
-type clash struct {
+// A duplicate is a route that lost to another with the same pattern and conditions.
+type duplicate struct {
 	winner, loser uint32
 	record, when  uint32 // of the winner
 	priority      int    // of the loser
 }
 
-func (r *record) pathType() PathType { return PathType(r.size & typeMask) }
+func (r *record) pathType() PathType { return PathType(r.sizeAndType & typeMask) }
 
-// pathOf returns the canonical path of a record that is no regular
-// expression.
+// pathOf returns the canonical path of a record, or the outline of its template. It
+// must not be called for a regular expression.
 func (x *index) pathOf(r *record) string {
-	return x.text[r.path : r.path+r.size>>typeBits]
+	return x.text[r.path : r.path+r.sizeAndType>>typeBits]
 }
 
 func (x *index) nameOf(h int32) string {
 	host := &x.hosts[h]
-	return x.text[host.name : host.name+host.size()]
+	return x.text[host.name : host.name+host.nameLen()]
 }
 
-// run returns the records of a host.
-func (x *index) run(h int32) []record {
+// recordsOf returns the records of a host.
+func (x *index) recordsOf(h int32) []record {
 	return x.records[x.hosts[h].first:x.hosts[h+1].first]
 }
 
-// routes returns the routes of a record, best first.
-func (x *index) routes(r *record) []member {
-	if r.to&grouped == 0 {
-		return []member{{route: r.to}}
+// routesOf returns the routes of a record, best first.
+func (x *index) routesOf(r *record) []member {
+	if r.target&hasMembers == 0 {
+		return []member{{route: r.target}}
 	}
-	return x.group(r.to)
+	return x.membersOf(r.target)
 }
 
-// group returns the routes of a group, which is record.to, best first.
-func (x *index) group(to uint32) []member {
-	g := to &^ grouped
-	return x.members[x.groups[g]:x.groups[g+1]]
+// membersOf returns the routes of a target that has the flag hasMembers, best first.
+func (x *index) membersOf(target uint32) []member {
+	g := target &^ hasMembers
+	return x.members[x.memberStarts[g]:x.memberStarts[g+1]]
 }
 
 func (x *index) priority(record uint32) int {
@@ -122,17 +129,16 @@ func (x *index) priority(record uint32) int {
 	return x.priorities[record]
 }
 
-// pattern returns the pattern of record i of a host as requests are compared
-// with it.
+// pattern returns the canonical pattern of a route in record i of host h.
 func (x *index) pattern(h int32, i int, route uint32) Pattern {
-	r := &x.run(h)[i]
+	r := &x.recordsOf(h)[i]
 	p := Pattern{Host: hostPattern(x.nameOf(h)), Type: r.pathType(), Priority: x.priority(x.hosts[h].first + uint32(i))}
 	switch {
 	case p.Type.isRegex():
 		p.Path = x.exprs[r.path].text
 	case p.Type == Template:
 		p.Path = x.templates[route]
-	case r.size>>typeBits == 0:
+	case r.sizeAndType>>typeBits == 0:
 		p.Path = "/"
 	default:
 		p.Path = x.pathOf(r)
@@ -140,35 +146,27 @@ func (x *index) pattern(h int32, i int, route uint32) Pattern {
 	return p
 }
 
-// hashed is a hash table of indexes, with linear probing.
-type hashed struct {
-	slots []slot // a power of two
-}
+// hostCount returns the number of hosts, without the sentinel.
+func (x *index) hostCount() int32 { return int32(len(x.hosts) - 1) }
 
-type slot struct {
-	tag uint32
-	ref uint32 // index, plus 1; 0: empty
-}
-
-// mostSpare is up to how many slots a table has four for each index, so that
-// mostly the first is the one. Beyond, they are too many for a cache.
-const mostSpare = 1 << 13
-
-// newHashed returns an empty table with room for n.
-func newHashed(n int) hashed {
-	size := 1
-	for size*3 < n*4 || size < min(n*4, mostSpare) {
-		size *= 2
+// hostOf returns the host of a record.
+func (x *index) hostOf(record uint32) int32 {
+	low, high := int32(0), x.hostCount() // its host is in [low, high)
+	for high-low > 1 {
+		if mid := (low + high) / 2; x.hosts[mid].first <= record {
+			low = mid
+		} else {
+			high = mid
+		}
 	}
-	return hashed{make([]slot, size)}
+	return low
 }
 
-// insert adds an index that is not in the table. There is room for it.
-func (t *hashed) insert(hash uint64, i uint32) {
-	mask := uint32(len(t.slots) - 1)
-	at := uint32(hash) & mask
-	for t.slots[at].ref != 0 {
-		at = (at + 1) & mask
+// buffer returns memory for a decoded path or query value. The caller puts it back
+// into x.buffers.
+func (x *index) buffer() *[]byte {
+	if b, ok := x.buffers.Get().(*[]byte); ok {
+		return b
 	}
-	t.slots[at] = slot{uint32(hash >> 32), i + 1}
+	return new([]byte)
 }

@@ -16,8 +16,8 @@ func TestIndexHasNoPointers(t *testing.T) {
 	arrays := 0
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[index]()) {
 		array := f.Type
-		if array == reflect.TypeFor[hashed]() {
-			array = reflect.TypeFor[hashed]().Field(0).Type
+		if array == reflect.TypeFor[hostTable]() {
+			array = reflect.TypeFor[hostTable]().Field(0).Type
 		}
 		if array.Kind() != reflect.Slice || few[f.Name] {
 			continue
@@ -59,39 +59,39 @@ func TestEqualHashes(t *testing.T) {
 		t.Fatal(err)
 	}
 	x := &table.index
-	l := &x.large[0]
+	pt := &x.pathTables[0]
 	hash := pathHash{sum: x.seed}
 	for i, c := range []byte("/a07") {
 		hash.add(c, uint32(i))
 	}
 	other := uint32(0) // a cell, plus 1, with which it shares no path
-	for other == 0 || x.cells[other-1].size == 0 || x.text[x.cells[other-1].path:][:4] == "/a07" {
+	for other == 0 || x.cells[other-1].sizeAndType == 0 || x.text[x.cells[other-1].path:][:4] == "/a07" {
 		other++
 	}
 	for _, tt := range []struct {
 		path string
-		from match
+		from cellMatch
 		want bool
 	}{
-		{"/a07", match{}, true},
-		{"/%6107", match{}, true},
-		{"/b07", match{}, false},
-		{"/a07x", match{}, false},
-		{"/a07", match{at: other, size: 2, end: 2}, false},
+		{"/a07", cellMatch{}, true},
+		{"/%6107", cellMatch{}, true},
+		{"/b07", cellMatch{}, false},
+		{"/a07x", cellMatch{}, false},
+		{"/a07", cellMatch{cell: other, size: 2, end: 2}, false},
 	} {
 		m := tt.from
-		var list candidates
+		var list probeList
 		list.add(hash, len(tt.path), uint32(len("/a07")), Prefix)
-		x.improve(&m, l, tt.path, &list)
+		x.probe(&m, pt, tt.path, &list)
 		if found := m != tt.from; found != tt.want {
 			t.Errorf("%s behind %+v: found %v", tt.path, tt.from, found)
 		}
 	}
-	m := match{}
-	var list candidates
+	m := cellMatch{}
+	var list probeList
 	list.add(hash, len("/a07"), uint32(len("/a07")), Exact)
-	x.improve(&m, l, "/a07", &list)
-	if m != (match{}) {
+	x.probe(&m, pt, "/a07", &list)
+	if m != (cellMatch{}) {
 		t.Error("a Prefix is found as an Exact")
 	}
 }
@@ -111,30 +111,30 @@ func TestCellsOfHosts(t *testing.T) {
 		t.Fatal(err)
 	}
 	x := &table.index
-	if len(x.large) != 3 || len(x.cells) != 8*len(x.tags) || len(x.parents) != len(x.cells) {
-		t.Fatalf("%d hosts, %d groups, %d cells and %d parents", len(x.large), len(x.tags), len(x.cells), len(x.parents))
+	if len(x.pathTables) != 3 || len(x.cells) != 8*len(x.tags) || len(x.parents) != len(x.cells) {
+		t.Fatalf("%d hosts, %d groups, %d cells and %d parents", len(x.pathTables), len(x.tags), len(x.cells), len(x.parents))
 	}
 	group := uint32(0)
-	for i, l := range x.large {
+	for i, pt := range x.pathTables {
 		roots := []uint32{2, 2, 0}[i]
 		root := uint32(0)
 		if roots > 0 {
-			root = 8*l.last + roots
+			root = 8*pt.rootGroup + roots
 		}
-		if l.first != group || l.root != root {
-			t.Errorf("host %d: groups from %d on, want %d, with the root %d, want %d", i, l.first, group, l.root, root)
+		if pt.firstGroup != group || pt.root != root {
+			t.Errorf("host %d: groups from %d on, want %d, with the root %d, want %d", i, pt.firstGroup, group, pt.root, root)
 		}
-		if first, last := l.start(0), l.start(1<<32-1); first != l.first || last != l.last-1 || l.next(last) != first {
-			t.Errorf("host %d: searches begin in groups %d to %d, want %d to %d", i, first, last, l.first, l.last-1)
+		if first, last := pt.groupFor(0), pt.groupFor(1<<32-1); first != pt.firstGroup || last != pt.rootGroup-1 || pt.nextGroup(last) != first {
+			t.Errorf("host %d: searches begin in groups %d to %d, want %d to %d", i, first, last, pt.firstGroup, pt.rootGroup-1)
 		}
 		empty := 0
-		for g := l.first; g < l.last; g++ {
-			empty += bits.OnesCount64(bytesOf(x.tags[g], 0))
+		for g := pt.firstGroup; g < pt.rootGroup; g++ {
+			empty += bits.OnesCount64(matchBytes(x.tags[g], 0))
 		}
-		if want := 8*int(l.last-l.first) - 100; empty != want || empty == 0 {
+		if want := 8*int(pt.rootGroup-pt.firstGroup) - 100; empty != want || empty == 0 {
 			t.Errorf("host %d: %d cells are empty, want %d", i, empty, want)
 		}
-		group = l.last + 1
+		group = pt.rootGroup + 1
 	}
 	if int(group) != len(x.tags) {
 		t.Errorf("%d groups belong to hosts, of %d", group, len(x.tags))
@@ -149,7 +149,7 @@ func TestBytesOf(t *testing.T) {
 			if c == other {
 				want = 0x8080_8080_8080_8080
 			}
-			if got := bytesOf(word, byte(c)); got != want {
+			if got := matchBytes(word, byte(c)); got != want {
 				t.Fatalf("%#02x in %#016x: %#016x, want %#016x", c, word, got, want)
 			}
 		}

@@ -25,18 +25,18 @@ type mixedHost struct {
 // isMixed reports whether a host needs a mixedHost.
 func (x *index) isMixed(h int32) bool {
 	var count [len(pathTypeNames)]int
-	for _, r := range x.run(h) {
+	for _, r := range x.recordsOf(h) {
 		count[r.pathType()]++
 	}
 	if count[Template] > 0 || count[Regex]+count[RegexFirst] > fewExpressions {
 		return true
 	}
 	host := &x.hosts[h]
-	return host.regex-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regex-1))
+	return host.regexTail-host.first > fewRecords && (count[RegexFirst] > 0 || x.priority(host.first) != x.priority(host.regexTail-1))
 }
 
-// indexMixed builds the indexes of a host, whose hash table l is still empty.
-func (x *index) indexMixed(l *large, h int32, filters filterCache) {
+// indexMixed builds the indexes of a host, whose hash table pt is still empty.
+func (x *index) indexMixed(pt *pathTable, h int32, filters filterCache) {
 	var literals, templates, expressions []uint32
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
 		switch x.records[at].pathType() {
@@ -54,17 +54,17 @@ func (x *index) indexMixed(l *large, h int32, filters filterCache) {
 		hasLiterals: len(literals) > 0,
 		onePriority: len(literals) > 0 && x.priority(literals[0]) == x.priority(literals[len(literals)-1]),
 	})
-	l.mixed = uint32(len(x.mixed))
+	pt.mixed = uint32(len(x.mixed))
 
 	key := func(at uint32) uint64 {
 		r := &x.records[at]
-		return pathKey(r.path, r.pathType(), int(r.size>>typeBits))
+		return pathKey(r.path, r.pathType(), int(r.sizeAndType>>typeBits))
 	}
 	slices.SortFunc(literals, func(a, b uint32) int { // parents first
 		return cmp.Or(cmp.Compare(key(b), key(a)), cmp.Compare(a, b))
 	})
 	for samePath := range runs(literals, func(a, b uint32) bool { return key(a) == key(b) }) {
-		x.addCell(l, &x.records[samePath[0]], x.addList(samePath), x.hosts[h].longest())
+		x.addCell(pt, &x.records[samePath[0]], x.addList(samePath), x.hosts[h].longestPath())
 	}
 }
 
@@ -87,17 +87,17 @@ func (x *index) nextInList(list, from uint32) uint32 {
 	return noRecord
 }
 
-// inMixed is inHost for a mixed host. Regular expressions cost the most, so they
+// findMixed is findInHost for a mixed host. Regular expressions cost the most, so they
 // are left alone until one of them outranks the next match of another kind.
-func (x *index) inMixed(l *large, longest uint32, path string, req *request) (int32, error) {
-	m := matchCursor{host: &x.mixed[l.mixed-1], path: path}
+func (x *index) findMixed(pt *pathTable, longest uint32, path string, req *request) (int32, error) {
+	m := matchCursor{host: &x.mixed[pt.mixed-1], path: path}
 	if m.host.hasLiterals {
-		m.chain = x.best(l, longest, path)
+		m.chain = x.longestMatch(pt, longest, path)
 	}
 	x.advance(&m, 0)
 	first := m.host.expressions.first
-	if m.record < first && x.records[m.record].to&grouped == 0 {
-		return int32(x.records[m.record].to), nil
+	if m.record < first && x.records[m.record].target&hasMembers == 0 { // the common case saves two calls
+		return int32(x.records[m.record].target), nil
 	}
 	if route, err := x.chooseBefore(&m, first, req); route >= 0 || err != nil || first == noRecord {
 		return route, err
@@ -118,7 +118,7 @@ type matchCursor struct {
 func (x *index) advance(m *matchCursor, from uint32) {
 	m.record = noRecord
 	for at := m.chain; at != 0; at = x.parents[at-1] {
-		m.record = min(m.record, x.nextInList(x.cells[at-1].to, from))
+		m.record = min(m.record, x.nextInList(x.cells[at-1].target, from))
 		if m.record == noRecord {
 			m.chain = x.parents[at-1]
 		} else if m.host.onePriority {
@@ -133,7 +133,7 @@ func (x *index) advance(m *matchCursor, from uint32) {
 // chooseBefore tries the records of m that come before end.
 func (x *index) chooseBefore(m *matchCursor, end uint32, req *request) (int32, error) {
 	for ; m.record < end; x.advance(m, m.record+1) {
-		if route, err := x.choose(x.records[m.record].to, req); route >= 0 || err != nil {
+		if route, err := x.chooseRoute(x.records[m.record].target, req); route >= 0 || err != nil {
 			return route, err
 		}
 	}

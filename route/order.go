@@ -20,8 +20,8 @@ func Order[T any](routes []Route[T], opts *Options) []int {
 		b.add(i, &routes[i].Pattern, &routes[i].When)
 	}
 	b.numberTemplates()
-	numberExpressions(b.items)
-	slices.SortFunc(b.items, func(p, q item) int {
+	numberExpressions(b.pending)
+	slices.SortFunc(b.pending, func(p, q pendingRoute) int {
 		if p.host != q.host {
 			return cmp.Or(cmp.Compare(b.specificity(q.host), b.specificity(p.host)), cmp.Compare(p.host, q.host))
 		}
@@ -29,25 +29,25 @@ func Order[T any](routes []Route[T], opts *Options) []int {
 			b.when[p.when].compare(&b.when[q.when]), cmp.Compare(p.route, q.route))
 	})
 	order := make([]int, 0, len(routes))
-	for _, it := range b.items {
-		order = append(order, int(it.route))
+	for _, pr := range b.pending {
+		order = append(order, int(pr.route))
 	}
 	for _, fault := range b.errs {
 		order = append(order, fault.Index)
 	}
-	return slices.Compact(order) // a route can have several faults
+	return slices.Compact(order) // a route can have several errors
 }
 
 // specificity is greater for a host that is tried earlier.
 func (b *builder) specificity(id uint32) uint32 {
 	h := &b.hosts[id]
-	if h.size() == 0 || b.text[h.name] == '.' {
-		return h.size()
+	if h.nameLen() == 0 || b.text[h.name] == '.' {
+		return h.nameLen()
 	}
 	return math.MaxUint32
 }
 
-// The classes of item keys, in order of precedence.
+// The top bits of pendingRoute.key, in order of precedence.
 const (
 	exactKey = iota << 62
 	regexFirstKey
@@ -72,58 +72,58 @@ func pathKey(offset uint32, t PathType, n int) uint64 {
 	return prefixKey | uint64(1<<28-max(n, 1))<<34 | key
 }
 
-// rank returns the key without the offset, which only tells apart paths that no
-// request matches together.
-func (it *item) rank() uint64 {
-	if t := it.pathType(); t == Template || t.isRegex() {
-		return it.key
+// rank returns the key without the offset of a literal path. The offset only
+// separates paths that never match the same request.
+func (pr *pendingRoute) rank() uint64 {
+	if t := pr.pathType(); t == Template || t.isRegex() {
+		return pr.key
 	}
-	return it.key &^ math.MaxUint32
+	return pr.key &^ math.MaxUint32
 }
 
-func (it *item) pathType() PathType { return PathType(it.size & typeMask) }
+func (pr *pendingRoute) pathType() PathType { return PathType(pr.sizeAndType & typeMask) }
 
 // numberTemplates replaces the offset in the key of each template with the rank of
 // its outline, which puts a literal segment before a parameter.
 func (b *builder) numberTemplates() {
-	templates := make([]*item, 0, len(b.templates))
-	for i := range b.items {
-		if b.items[i].pathType() == Template {
-			templates = append(templates, &b.items[i])
+	templates := make([]*pendingRoute, 0, len(b.templates))
+	for i := range b.pending {
+		if b.pending[i].pathType() == Template {
+			templates = append(templates, &b.pending[i])
 		}
 	}
-	outline := func(it *item) []byte { return b.text[it.path:][:it.size>>typeBits] }
-	slices.SortFunc(templates, func(p, q *item) int { return bytes.Compare(outline(p), outline(q)) })
+	outline := func(pr *pendingRoute) []byte { return b.text[pr.path:][:pr.sizeAndType>>typeBits] }
+	slices.SortFunc(templates, func(p, q *pendingRoute) int { return bytes.Compare(outline(p), outline(q)) })
 	rank := uint64(0)
-	for i, it := range templates {
-		if i > 0 && it.path != templates[i-1].path {
+	for i, pr := range templates {
+		if i > 0 && pr.path != templates[i-1].path {
 			rank++
 		}
-		it.key = it.key&^math.MaxUint32 | rank
+		pr.key = pr.key&^math.MaxUint32 | rank
 	}
 }
 
 // numberExpressions completes the keys of regular expressions. Routes with one
 // pattern are tried together, at the place of the first that was declared.
-func numberExpressions(items []item) {
-	firsts := map[item]uint32{}
-	for i := range items {
-		it := &items[i]
-		if !it.pathType().isRegex() {
+func numberExpressions(routes []pendingRoute) {
+	firsts := map[pendingRoute]uint32{}
+	for i := range routes {
+		pr := &routes[i]
+		if !pr.pathType().isRegex() {
 			continue
 		}
-		pattern := item{host: it.host, path: it.path, size: it.size, priority: it.priority}
+		pattern := pendingRoute{host: pr.host, path: pr.path, sizeAndType: pr.sizeAndType, priority: pr.priority}
 		if _, ok := firsts[pattern]; !ok {
-			firsts[pattern] = it.route
+			firsts[pattern] = pr.route
 		}
-		it.key |= uint64(firsts[pattern])
+		pr.key |= uint64(firsts[pattern])
 	}
 }
 
-// sortHost sorts the items of one host by precedence.
-func (x *index) sortHost(items []item) {
-	numberExpressions(items)
-	slices.SortFunc(items, func(a, b item) int {
+// sortHost sorts the routes of one host by precedence.
+func (x *index) sortHost(routes []pendingRoute) {
+	numberExpressions(routes)
+	slices.SortFunc(routes, func(a, b pendingRoute) int {
 		switch {
 		case a.priority != b.priority:
 			return cmp.Compare(b.priority, a.priority)

@@ -1,7 +1,6 @@
 package route
 
-// Pattern: which hosts and paths a route is for, and how a configured one is
-// brought into the form in which requests are compared with it.
+// Patterns, and the canonical form in which requests are compared with them.
 
 import (
 	"cmp"
@@ -121,8 +120,8 @@ func (t PathType) valid() bool { return 0 <= t && int(t) < len(pathTypeNames) }
 // isRegex reports whether paths of the type are regular expressions.
 func (t PathType) isRegex() bool { return t == Regex || t == RegexFirst }
 
-// canonicalHost returns what the name of a request's host is compared with. A
-// wildcard is the text from the dot on, which no name begins with.
+// canonicalHost returns the name under which a host is stored. That of
+// *.example.com is ".example.com", which cannot be confused with an ordinary name.
 func canonicalHost(host string) (string, error) {
 	if host == "" {
 		return "", nil
@@ -132,7 +131,7 @@ func canonicalHost(host string) (string, error) {
 	}
 	one, wildcard := host, strings.HasPrefix(host, "*.")
 	if wildcard {
-		one = "x" + host[1:] // the shortest host that it stands for
+		one = "x" + host[1:] // validate the shortest name that it matches
 	}
 	parsed, err := hostname.Parse(one)
 	if at := strings.IndexByte(one, '*'); err != nil && at >= 0 {
@@ -151,7 +150,7 @@ func canonicalHost(host string) (string, error) {
 	return name, nil
 }
 
-// hostPattern returns the Pattern.Host for what canonicalHost returns.
+// hostPattern converts a result of canonicalHost back to a Pattern.Host.
 func hostPattern(name string) string {
 	if strings.HasPrefix(name, ".") {
 		return "*" + name
@@ -159,13 +158,13 @@ func hostPattern(name string) string {
 	return name
 }
 
-// canonicalPath returns what paths are compared with, of a path that is not a
-// regular expression. Prefix has no final slash, so "/" is empty.
+// canonicalPath validates an Exact, Prefix or TextPrefix path and normalizes its
+// escapes. A Prefix loses its final slash, so "/" becomes empty.
 func canonicalPath(path string, t PathType) (string, error) {
 	if path == "" {
 		path = "/"
 	}
-	if !isPlain(path) {
+	if !isPlainPath(path) {
 		if path[0] != '/' {
 			return "", noSlash(path)
 		}
@@ -180,8 +179,9 @@ func canonicalPath(path string, t PathType) (string, error) {
 	return path, nil
 }
 
-// isPlain reports whether path is at first sight canonical and sound.
-func isPlain(path string) bool {
+// isPlainPath reports whether path is obviously valid and canonical, which saves
+// the full check.
+func isPlainPath(path string) bool {
 	if len(path) > 1024 || path[0] != '/' {
 		return false
 	}
@@ -196,8 +196,8 @@ func isPlain(path string) bool {
 	return true
 }
 
-// checkPath judges path as a parameter of TrimPathPrefix, by which the two
-// accept the same.
+// checkPath validates path as an argument of TrimPathPrefix, so that routes and
+// rewrites accept the same paths.
 func checkPath(path string) error {
 	err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(path)}}, nil)
 	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
@@ -215,7 +215,7 @@ func noSlash(path string) error {
 	return fmt.Errorf("%s does not begin with a slash: write %s", quote(path), quote("/"+path))
 }
 
-// mostQuoted is how many bytes of a configured text an error repeats.
-const mostQuoted = 128
+// maxQuoted is the number of bytes of a configured text that an error quotes.
+const maxQuoted = 128
 
-func quote(s string) string { return quoted.Text(s, mostQuoted) }
+func quote(s string) string { return quoted.Text(s, maxQuoted) }

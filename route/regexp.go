@@ -1,7 +1,6 @@
 package route
 
-// Regular expressions: the limits that a configured one must keep, and the
-// budget of a lookup.
+// Compiling regular expressions within the configured limits.
 
 import (
 	"fmt"
@@ -12,8 +11,8 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// A budgetError is rewrite.ErrBudget for a text that is not the path. It says
-// what is too long.
+// A budgetError wraps rewrite.ErrBudget, and names the header, cookie or query
+// parameter that is too long.
 type budgetError struct{ what string }
 
 func (e *budgetError) Error() string {
@@ -24,19 +23,19 @@ func (e *budgetError) Unwrap() error { return rewrite.ErrBudget }
 
 // An expression is a compiled regular expression.
 type expression struct {
-	text   string // as configured
-	source string // of a path, with its escapes in either case; empty if every is set
-	re     *automata.Regexp
-	allow  int  // budget / instructions: bytes + 1
-	every  bool // it matches every path, and re is nil
+	text        string // as configured
+	source      string // the text of a path with its escapes in either case; empty if matchesAll is set
+	re          *automata.Regexp
+	lengthLimit int  // texts of this length or more exceed the budget
+	matchesAll  bool // it matches every path, and re is nil
 
-	// What Shadows needs to know of a path.
+	// Shadows uses these for the expression of a path.
 	span      span
 	openEnded bool
 }
 
-// affords reports whether matching s is within the budget.
-func (e *expression) affords(s string) bool { return len(s) < e.allow }
+// withinBudget reports whether matching s is within the budget.
+func (e *expression) withinBudget(s string) bool { return len(s) < e.lengthLimit }
 
 // pathExpression compiles the path of a Regex or RegexFirst.
 func (c *checker) pathExpression(text string) (e expression, ok bool) {
@@ -50,12 +49,12 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 		parsed, err = parsed.EitherCase()
 	}
 	if err == nil {
-		e.allow, err = limits.Allowance(parsed, 1)
+		e.lengthLimit, err = limits.Allowance(parsed, 1)
 	}
 	if err == nil && c.compile {
 		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
 		// "/.*$" fails on a newline, which a path that was not cleaned can have.
-		if e.every = parsed.MatchesAll() && !parsed.EndAnchored(); !e.every {
+		if e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored(); !e.matchesAll {
 			e.source = parsed.String()
 			e.re, err = automata.Compile("^" + regex.Enclose(e.source))
 		}
@@ -91,7 +90,7 @@ func isSuffix(e *regex.Expr) bool {
 	return !e.Anchored() && !e.First().Slash && (strings.HasSuffix(e.String(), "$") || strings.HasPrefix(e.FoldedPrefix(), "."))
 }
 
-// valueExpression compiles the value of a Matches.
+// valueExpression compiles the value of a Matches or NotMatches condition.
 func (c *checker) valueExpression(text string) (expression, error) {
 	limits := regex.Limits(c.opts.Regexp)
 	parsed, err := limits.Parse(text, false)
@@ -99,7 +98,7 @@ func (c *checker) valueExpression(text string) (expression, error) {
 		return expression{}, err
 	}
 	e := expression{text: text}
-	if e.allow, err = limits.Allowance(parsed, 2); err == nil && c.compile {
+	if e.lengthLimit, err = limits.Allowance(parsed, 2); err == nil && c.compile {
 		e.re, err = automata.Compile(`\A` + regex.Enclose(text) + `\z`)
 	}
 	return e, err
@@ -112,13 +111,4 @@ func (e *expression) samples() []string {
 		return nil
 	}
 	return parsed.Samples()
-}
-
-// buffer returns memory for a text that an expression is to see. It is to be
-// given back to x.buffers.
-func (x *index) buffer() *[]byte {
-	if b, ok := x.buffers.Get().(*[]byte); ok {
-		return b
-	}
-	return new([]byte)
 }

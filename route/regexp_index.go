@@ -31,13 +31,13 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 		return expressionIndex{first: noRecord}
 	}
 	ei := expressionIndex{first: records[0], records: records}
-	sources, key, allow := make([]string, len(records)), make([]byte, 0, 4*len(records)), math.MaxInt
+	sources, key, limit := make([]string, len(records)), make([]byte, 0, 4*len(records)), math.MaxInt
 	for i, at := range records {
 		id := x.records[at].path
 		e := &x.exprs[id]
 		sources[i], key = e.source, binary.LittleEndian.AppendUint32(key, id)
-		if !e.every && e.allow < allow {
-			ei.tightest, allow = append(ei.tightest, at), e.allow
+		if !e.matchesAll && e.lengthLimit < limit {
+			ei.tightest, limit = append(ei.tightest, at), e.lengthLimit
 		}
 	}
 	if ei.filter = filters[string(key)]; ei.filter == nil {
@@ -65,7 +65,7 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (int32, error) {
 		if route, err := x.chooseBefore(m, at, req); route >= 0 || err != nil {
 			return route, err
 		}
-		if route, err := x.scanSlow(x.records[at:at+1], m.path, req); route >= 0 || err != nil {
+		if route, err := x.tryRecords(x.records[at:at+1], m.path, req); route >= 0 || err != nil {
 			return route, err
 		}
 	}
@@ -78,7 +78,7 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (int32, error) {
 // firstOverBudget returns the first record for which path is too long, or noRecord.
 func (x *index) firstOverBudget(ei *expressionIndex, path string) uint32 {
 	first := uint32(noRecord)
-	for i := len(ei.tightest) - 1; i >= 0 && !x.exprs[x.records[ei.tightest[i]].path].affords(path); i-- {
+	for i := len(ei.tightest) - 1; i >= 0 && !x.exprs[x.records[ei.tightest[i]].path].withinBudget(path); i-- {
 		first = ei.tightest[i]
 	}
 	return first
@@ -86,7 +86,7 @@ func (x *index) firstOverBudget(ei *expressionIndex, path string) uint32 {
 
 // filterPath runs a filter on the normal form of path.
 func (x *index) filterPath(filter *automata.Filter, buf *automata.Buffer, path string) []uint32 {
-	if !hasEscapedLetter(path) {
+	if !hasEscapedUnreserved(path) {
 		return filter.StringCandidates(buf, path)
 	}
 	normal := x.buffer()

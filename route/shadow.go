@@ -36,7 +36,7 @@ func (t *Table[T]) Shadows() []Shadow {
 		s.found = append(s.found, Shadow{Route: c.Loser, By: c.Winner, Equal: true, Witness: c.Witness})
 	}
 	for h := range s.x.hostCount() {
-		s.host(h)
+		s.searchHost(h)
 	}
 	slices.SortFunc(s.found, func(a, b Shadow) int { return cmp.Compare(a.Route, b.Route) })
 	return s.found
@@ -47,10 +47,10 @@ const maxCovers = 16
 
 // A span is a set of paths that includes all that a pattern matches.
 type span struct {
-	text string
-	kind PathType // Exact, Prefix or TextPrefix
-	fold bool     // text stands for every letter case
-	full bool     // the pattern matches all of the span
+	text    string
+	kind    PathType // Exact, Prefix or TextPrefix
+	fold    bool     // text matches in any letter case
+	precise bool     // the pattern matches every path of the span
 }
 
 // spanOf returns the span of a path's regular expression.
@@ -59,9 +59,9 @@ func spanOf(e *regex.Expr) span {
 	if !ok || !regex.IsPlainPath(shape.Prefix) {
 		folded := e.FoldedPrefix()
 		text, _, _ := strings.Cut(folded, "%") // an escape has several spellings
-		return span{text: cmp.Or(text, "/"), kind: TextPrefix, fold: folded != e.Prefix(), full: e.MatchesAll()}
+		return span{text: cmp.Or(text, "/"), kind: TextPrefix, fold: folded != e.Prefix(), precise: e.MatchesAll()}
 	}
-	s := span{text: shape.Prefix, kind: TextPrefix, fold: shape.Fold, full: true}
+	s := span{text: shape.Prefix, kind: TextPrefix, fold: shape.Fold, precise: true}
 	switch {
 	case shape.Tail == regex.NoTail && shape.End:
 		s.kind = Exact
@@ -78,13 +78,13 @@ func (x *index) span(r *record) span {
 	case r.pathType() == Template:
 		outline := x.pathOf(r)
 		if text := literalStart(outline); text != outline {
-			return span{text: text, kind: TextPrefix, full: outline[len(text):] == restMark}
+			return span{text: text, kind: TextPrefix, precise: outline[len(text):] == restMark}
 		}
-		return span{text: outline, kind: Exact, full: true}
+		return span{text: outline, kind: Exact, precise: true}
 	case x.pathOf(r) == "":
-		return span{text: "/", kind: TextPrefix, full: true}
+		return span{text: "/", kind: TextPrefix, precise: true}
 	}
-	return span{text: x.pathOf(r), kind: r.pathType(), full: true}
+	return span{text: x.pathOf(r), kind: r.pathType(), precise: true}
 }
 
 // contains reports whether all paths of inner are in s.
@@ -107,7 +107,7 @@ func (s span) contains(inner span) bool {
 // covers reports whether outer provably matches every path that inner matches.
 func (x *index) covers(outer, inner *record) bool {
 	a, b := x.span(outer), x.span(inner)
-	if a.full {
+	if a.precise {
 		return a.contains(b)
 	}
 	if outer.pathType() == Template {
@@ -120,7 +120,7 @@ func (x *index) covers(outer, inner *record) bool {
 	if single := b.kind == Exact && !escaped; b.fold || !single && !x.exprs[outer.path].openEnded {
 		return false
 	}
-	ok, _ := x.matches(outer, text) // over the budget nothing is proved
+	ok, _ := x.matches(outer, text) // exceeding the budget proves nothing
 	return ok
 }
 
@@ -157,42 +157,43 @@ func isSubset[E any](list, sorted []E, compare func(a, b E) int) bool {
 	})
 }
 
-// A shadowSearch visits the records of a host in the order of the texts of their
-// spans. Those that can cover a record are then a stack of shorter texts.
+// A shadowSearch visits the records of a host, sorted by the texts of their spans.
+// Only a record whose text is a prefix of another's can cover it, and in this order
+// those prefixes form a stack.
 type shadowSearch struct {
 	x             *index
-	sorted, stack []spanned
+	sorted, stack []spanStart
 	found         []Shadow
 }
 
-// A spanned is a record and the text of its span in lower case.
-type spanned struct {
+// A spanStart is a record with the text of its span in lower case.
+type spanStart struct {
 	text   string
 	record uint32
 }
 
-func (s *shadowSearch) host(h int32) {
+func (s *shadowSearch) searchHost(h int32) {
 	x := s.x
 	s.sorted, s.stack = s.sorted[:0], s.stack[:0]
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
-		s.sorted = append(s.sorted, spanned{strings.ToLower(x.span(&x.records[at]).text), at})
+		s.sorted = append(s.sorted, spanStart{strings.ToLower(x.span(&x.records[at]).text), at})
 	}
-	slices.SortFunc(s.sorted, func(a, b spanned) int {
+	slices.SortFunc(s.sorted, func(a, b spanStart) int {
 		return cmp.Or(strings.Compare(a.text, b.text), cmp.Compare(a.record, b.record))
 	})
 	for _, next := range s.sorted {
 		for len(s.stack) > 0 && !strings.HasPrefix(next.text, s.stack[len(s.stack)-1].text) {
 			s.stack = s.stack[:len(s.stack)-1]
 		}
-		s.record(h, next.record)
+		s.checkRecord(h, next.record)
 		if n := len(s.stack); n < maxCovers || s.stack[n-maxCovers].text != next.text {
 			s.stack = append(s.stack, next)
 		}
 	}
 }
 
-// record finds the shadowed routes of one record.
-func (s *shadowSearch) record(h int32, at uint32) {
+// checkRecord finds the shadowed routes of one record.
+func (s *shadowSearch) checkRecord(h int32, at uint32) {
 	x, r := s.x, &s.x.records[at]
 	var covering []uint32
 	for _, outer := range s.stack {
@@ -203,11 +204,11 @@ func (s *shadowSearch) record(h int32, at uint32) {
 	slices.Sort(covering)
 	before := make([]member, 0, maxCovers) // routes that are tried first and match the same paths
 	for _, outer := range covering {
-		routes := x.routes(&x.records[outer])
+		routes := x.routesOf(&x.records[outer])
 		last := len(routes) - 1 // it has the fewest conditions
 		before = append(append(before, routes[:min(last, maxCovers)]...), routes[last])
 	}
-	for i, m := range x.routes(r) {
+	for i, m := range x.routesOf(r) {
 		when := &x.when[m.when]
 		if by := slices.IndexFunc(before, func(b member) bool { return when.implies(&x.when[b.when]) }); by >= 0 {
 			s.found = append(s.found, Shadow{Route: int(m.route), By: int(before[by].route), Witness: x.witness(h, r, when)})

@@ -1,6 +1,6 @@
 package route
 
-// Table: the questions that a request asks.
+// Tables and their lookup methods.
 
 import (
 	"iter"
@@ -50,7 +50,7 @@ type Table[T any] struct {
 	values []T
 }
 
-// empty reports whether there is nothing to find.
+// empty reports whether the table has no routes.
 func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 
 // NewTable builds a table. It does not retain its arguments, and opts may be
@@ -154,9 +154,9 @@ func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 			return
 		}
 		for h := range t.index.hostCount() {
-			for i := range t.index.run(h) {
-				r := &t.index.run(h)[i]
-				for _, m := range t.index.routes(r) {
+			for i := range t.index.recordsOf(h) {
+				r := &t.index.recordsOf(h)[i]
+				for _, m := range t.index.routesOf(r) {
 					if !yield(t.index.pattern(h, i, m.route), t.values[m.route]) {
 						return
 					}
@@ -165,24 +165,3 @@ func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 		}
 	}
 }
-
-// find returns the best route for a request; -1 if there is none. A nil req: no
-// condition holds.
-func (x *index) find(host, path string, req *request) (int32, error) {
-	if path == "" || path[0] != '/' {
-		return -1, nil
-	}
-	if x.anyHost == 0 && x.hostCount() == 1 { // the table routes by path alone
-		return x.inHost(0, path, req)
-	}
-	var s hostSearch
-	for h := x.firstHost(&s, host); h >= 0; h = x.nextHost(&s) {
-		if i, err := x.inHost(h, path, req); i >= 0 || err != nil || !x.tryNext {
-			return i, err
-		}
-	}
-	return -1, nil
-}
-
-// hostCount returns the number of hosts, without the one that ends the last.
-func (x *index) hostCount() int32 { return int32(len(x.hosts) - 1) }

@@ -64,7 +64,7 @@ func cutParam(template, path string) (name, value, templateAfter, pathAfter stri
 	open := 0
 	for n, same := min(len(template), len(path))-8, 8; same == 8 && open <= n; open += same {
 		w := load64(template, open)
-		same = bits.TrailingZeros64(w^load64(path, open)|bytesOf(w, '{')) / 8
+		same = bits.TrailingZeros64(w^load64(path, open)|matchBytes(w, '{')) / 8
 	}
 	path = path[open:]
 	for ; open < len(template) && template[open] != '{'; open++ {

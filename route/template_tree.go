@@ -132,18 +132,11 @@ func (x *index) searchTree(id uint32, path []byte, pos int, from, before uint32)
 			before = x.searchTree(id, path, pos+1, from, before)
 		}
 		for skipped := 8; skipped == 8 && pos < len(path); pos += skipped {
-			skipped = bits.TrailingZeros64(bytesOf(wordAt(path, pos), '/')) / 8
+			skipped = bits.TrailingZeros64(matchBytes(wordAt(path, pos), '/')) / 8
 		}
 		id, pos = n.param, min(pos, len(path))
 	}
 	return before
-}
-
-// wordAt returns the eight bytes at pos, with zeros for those beyond the end.
-func wordAt(path []byte, pos int) uint64 {
-	beyond := pos + 8 - len(path)
-	beyond &^= beyond >> 63 // max(beyond, 0) would compile to a branch
-	return binary.LittleEndian.Uint64(path[pos-beyond:]) >> uint(8*beyond)
 }
 
 // child returns the node that continues n with the literal byte c, or 0. It
@@ -151,7 +144,7 @@ func wordAt(path []byte, pos int) uint64 {
 // that the processor cannot predict.
 func (x *index) child(n *node, c byte) uint32 {
 	for at := n.firstChild; at < n.endChild; at += 8 {
-		if found := bytesOf(binary.LittleEndian.Uint64(x.labels[at:at+8]), c); found != 0 {
+		if found := matchBytes(binary.LittleEndian.Uint64(x.labels[at:at+8]), c); found != 0 {
 			if at += uint32(bits.TrailingZeros64(found) / 8); at < n.endChild {
 				return at
 			}

@@ -21,12 +21,12 @@ func Validate(p Pattern, when Conditions, opts *Options) error {
 	return nil
 }
 
-// A checker converts the parts of routes to the form in which they are compared,
-// and collects their faults.
+// A checker validates the parts of routes, converts them to canonical form and
+// collects the errors.
 type checker struct {
 	opts    Options
-	compile bool // make regular expressions that can run
-	at      int  // the index of the route
+	compile bool // compile regular expressions, rather than only validate them
+	route   int  // the index of the route that is being checked
 	errs    RouteErrors
 }
 
@@ -37,11 +37,11 @@ func newChecker(opts *Options, compile bool) checker {
 	return checker{opts: *opts, compile: compile}
 }
 
-// check records err, if there is one, as a fault of a field, and reports whether
-// there was none.
+// check reports whether err is nil, and otherwise records it for a field of the
+// route.
 func (c *checker) check(field string, err error) bool {
 	if err != nil {
-		c.errs = append(c.errs, &RouteError{c.at, field, err})
+		c.errs = append(c.errs, &RouteError{c.route, field, err})
 	}
 	return err == nil
 }

@@ -1,6 +1,6 @@
 package route
 
-// Conditions as they are compiled, and whether they hold.
+// Evaluating conditions for a request.
 
 import (
 	"strings"
@@ -8,7 +8,8 @@ import (
 	"github.com/readdress/readdress/internal/query"
 )
 
-// conditions is a Conditions: lists sorted, without repetition.
+// conditions is the compiled form of Conditions. Its lists are sorted and have no
+// duplicates.
 type conditions struct {
 	scheme  string
 	methods []string
@@ -19,24 +20,24 @@ type conditions struct {
 
 type condition struct {
 	Condition
-	expr    expression   // of Matches
-	tooLong *budgetError // for a value that expr cannot afford
+	expr    expression   // for Matches and NotMatches
+	tooLong *budgetError // the error for a value that exceeds the budget of expr
 }
 
-// A request is what conditions are about. It holds no pointer to the URL, which
-// calls through r would send to the heap.
+// A request holds what conditions test. It copies the URL's fields, because a
+// pointer stored next to the interface would move the caller's URL to the heap.
 type request struct {
 	scheme, query string
 	r             Request
 }
 
-// choose returns the best of the routes that record.to says whose conditions
-// hold; -1 if there is none. A nil req: none hold.
-func (x *index) choose(to uint32, req *request) (int32, error) {
-	if to&grouped == 0 {
-		return int32(to), nil
+// chooseRoute returns the first route of a record's target whose conditions hold,
+// or -1. If req is nil, only a route without conditions is chosen.
+func (x *index) chooseRoute(target uint32, req *request) (int32, error) {
+	if target&hasMembers == 0 {
+		return int32(target), nil
 	}
-	members := x.group(to)
+	members := x.membersOf(target)
 	for i := range members {
 		m := &members[i]
 		if m.when == 0 {
@@ -45,7 +46,7 @@ func (x *index) choose(to uint32, req *request) (int32, error) {
 		if req == nil {
 			continue
 		}
-		lost, _, err := x.holds(&x.when[m.when], req)
+		lost, _, err := x.firstFailure(&x.when[m.when], req)
 		if err != nil {
 			return -1, err
 		}
@@ -56,9 +57,9 @@ func (x *index) choose(to uint32, req *request) (int32, error) {
 	return -1, nil
 }
 
-// holds returns an empty code if the conditions hold, else that of the first
-// that does not and, in a list, its place there.
-func (x *index) holds(c *conditions, req *request) (lost Code, at int, err error) {
+// firstFailure returns the code of the first condition that fails and its index in
+// its list, or an empty code if all hold.
+func (x *index) firstFailure(c *conditions, req *request) (lost Code, at int, err error) {
 	if c.scheme != "" && c.scheme != req.scheme {
 		return LostScheme, 0, nil
 	}
@@ -110,7 +111,7 @@ func header(r Request, name string) (value string, ok bool) {
 	return r.Header(name)
 }
 
-// findCookie returns the value of the first pair with the name.
+// findCookie returns the value of the first cookie with the given name.
 func findCookie(cookies, name string) (value string, ok bool) {
 	for cookies != "" {
 		var pair string
@@ -122,7 +123,8 @@ func findCookie(cookies, name string) (value string, ok bool) {
 	return "", false
 }
 
-// holds judges a value; ok is false if there is none.
+// holds reports whether a value satisfies c. ok is false if the request has no
+// value.
 func (c *condition) holds(value string, ok bool) (bool, error) {
 	if !ok {
 		return c.Test.negated(), nil
@@ -134,7 +136,7 @@ func (c *condition) holds(value string, ok bool) (bool, error) {
 	case BeginsWith, NotBeginsWith:
 		held = strings.HasPrefix(value, c.Value)
 	case Matches, NotMatches:
-		if !c.expr.affords(value) {
+		if !c.expr.withinBudget(value) {
 			return false, c.tooLong
 		}
 		held = c.expr.re.MatchString(value)
@@ -142,12 +144,12 @@ func (c *condition) holds(value string, ok bool) (bool, error) {
 	return held != c.Test.negated(), nil
 }
 
-// queryHolds judges the value of a pair as it stands in the query.
+// queryHolds is like condition.holds for a query value that is still escaped.
 func (x *index) queryHolds(c *condition, raw string, ok bool) (held bool, err error) {
 	if !ok || c.Test == Present || c.Test == Absent || query.IsPlain(raw) {
 		return c.holds(raw, ok)
 	}
-	if c.expr.re != nil && !c.expr.affords(raw) {
+	if c.expr.re != nil && !c.expr.withinBudget(raw) {
 		return false, c.tooLong
 	}
 	buf := x.buffer()

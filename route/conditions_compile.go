@@ -1,7 +1,6 @@
 package route
 
-// Conditions from what the caller wrote to what is compiled: every fault, and
-// one text for conditions that are equal.
+// Validating conditions and bringing them into a canonical form.
 
 import (
 	"cmp"
@@ -26,11 +25,11 @@ func (c *checker) conditions(w *Conditions) conditions {
 	}
 	methods := append([]string(nil), w.Methods...)
 	slices.Sort(methods)
-	return conditions{w.Scheme, slices.Compact(methods), c.list("Headers", w.Headers), c.list("Cookies", w.Cookies), c.list("Query", w.Query)}
+	return conditions{w.Scheme, slices.Compact(methods), c.conditionList("Headers", w.Headers), c.conditionList("Cookies", w.Cookies), c.conditionList("Query", w.Query)}
 }
 
-// list compiles one of the lists: Headers, Cookies or Query.
-func (c *checker) list(name string, in []Condition) []condition {
+// conditionList compiles one of the lists: Headers, Cookies or Query.
+func (c *checker) conditionList(name string, in []Condition) []condition {
 	var out []condition
 	for i := range in {
 		check := func(field string, err error) {
@@ -98,7 +97,7 @@ func (c *conditions) key() string {
 	return c.scheme + string(b)
 }
 
-// whenID returns the index of conditions, which is equal for equal ones.
+// whenID returns the index of c in b.when, to which it appends new conditions.
 func (b *builder) whenID(c conditions) uint32 {
 	key := c.key()
 	id, ok := b.whenIDs[key]
@@ -110,7 +109,7 @@ func (b *builder) whenID(c conditions) uint32 {
 	return id
 }
 
-// headerName returns name in the form of package net/http, such as X-Canary.
+// headerName returns name as net/http spells it, such as X-Canary.
 func headerName(name string) string {
 	b := []byte(name)
 	first := true
@@ -126,8 +125,8 @@ func headerName(name string) string {
 	return string(b)
 }
 
-// checkToken reports why s is not a token, such as example, which the name of
-// what must be.
+// checkToken returns an error if s is not an HTTP token. The message calls s the
+// name of what, and suggests example.
 func checkToken(s, what, example string) error {
 	if s == "" {
 		return fmt.Errorf("the name is empty: write the name of %s, such as %s", what, example)

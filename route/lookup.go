@@ -1,0 +1,147 @@
+package route
+
+// Finding the route for a request. The records of a small host are scanned in order
+// of precedence. Other hosts have a pathTable, and perhaps a mixedHost.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// fewRecords is the number of records up to which a host is scanned.
+const fewRecords = 64
+
+// find returns the index of the best route for a request, or -1. If req is nil,
+// only routes without conditions match.
+func (x *index) find(host, path string, req *request) (int32, error) {
+	if path == "" || path[0] != '/' {
+		return -1, nil
+	}
+	if x.anyHost == 0 && x.hostCount() == 1 { // the table routes by path alone
+		return x.findInHost(0, path, req)
+	}
+	var s hostSearch
+	for h := x.firstHost(&s, host); h >= 0; h = x.nextHost(&s) {
+		if i, err := x.findInHost(h, path, req); i >= 0 || err != nil || !x.tryNext {
+			return i, err
+		}
+	}
+	return -1, nil
+}
+
+// findInHost is find for the routes of one host.
+func (x *index) findInHost(h int32, path string, req *request) (int32, error) {
+	host := &x.hosts[h]
+	records := x.recordsOf(h)
+	if host.pathTable != 0 {
+		pt := &x.pathTables[host.pathTable-1]
+		if pt.mixed != 0 {
+			return x.findMixed(pt, host.longestPath(), path, req)
+		}
+		route, err := x.findHashed(pt, host.longestPath(), path, req)
+		if route >= 0 || err != nil {
+			return route, err
+		}
+		return x.tryRecords(x.records[host.regexTail:x.hosts[h+1].first], path, req)
+	}
+	// The scan below compares bytes, so it cannot handle escapes. Those beyond the
+	// longest path are never compared.
+	if hasEscape(path[:min(len(path), int(host.longestPath()))]) {
+		return x.tryRecords(records, path, req)
+	}
+	for i := range records {
+		r := &records[i]
+		n := int(r.sizeAndType >> typeBits)
+		if n > len(path) || n >= 4 && load32(path, n-4) != r.tail {
+			continue // most records fail here, which keeps the branches below predictable
+		}
+		switch r.sizeAndType & typeMask {
+		case uint32(Exact):
+			if n != len(path) {
+				continue
+			}
+		case uint32(Prefix):
+			if n < len(path) && path[n] != '/' {
+				continue
+			}
+		case uint32(RegexFirst), uint32(Regex):
+			if route, err := x.tryRecords(records[i:i+1], path, req); route >= 0 || err != nil {
+				return route, err
+			}
+			continue
+		}
+		if path[:n] != x.pathOf(r) {
+			continue
+		}
+		if r.target&hasMembers == 0 {
+			return int32(r.target), nil
+		}
+		if route, err := x.chooseRoute(r.target, req); route >= 0 || err != nil {
+			return route, err
+		}
+	}
+	return -1, nil
+}
+
+// tryRecords returns the first route of the records that matches, or -1. Unlike the
+// faster scan in findInHost, it handles every path type and escapes in the path.
+func (x *index) tryRecords(records []record, path string, req *request) (int32, error) {
+	for i := range records {
+		ok, err := x.matches(&records[i], path)
+		if err != nil {
+			return -1, err
+		}
+		if !ok {
+			continue
+		}
+		if route, err := x.chooseRoute(records[i].target, req); route >= 0 || err != nil {
+			return route, err
+		}
+	}
+	return -1, nil
+}
+
+// matches reports whether the path of one record matches.
+func (x *index) matches(r *record, path string) (bool, error) {
+	switch r.pathType() {
+	case Prefix:
+		_, ok := escape.CutSegments(path, x.pathOf(r), false)
+		return ok, nil
+	case Exact:
+		n, ok := escape.CutPrefix(path, x.pathOf(r), false)
+		return ok && n == len(path), nil
+	case Template:
+		return outlineMatches(x.pathOf(r), path), nil
+	case TextPrefix:
+		_, ok := escape.CutPrefix(path, x.pathOf(r), false)
+		return ok, nil
+	}
+	e := &x.exprs[r.path]
+	if e.matchesAll {
+		return true, nil
+	}
+	if !e.withinBudget(path) { // skipping the record would let a client choose its route
+		return false, rewrite.ErrBudget
+	}
+	if !hasEscapedUnreserved(path) {
+		return e.re.MatchString(path), nil
+	}
+	buf := x.buffer()
+	*buf = escape.AppendNormal((*buf)[:0], path, false)
+	ok := e.re.Match(*buf)
+	x.buffers.Put(buf)
+	return ok, nil
+}
+
+// hasEscapedUnreserved reports whether path has an escape, such as %61, that
+// regular expressions must see decoded.
+func hasEscapedUnreserved(path string) bool {
+	for i := strings.IndexByte(path, '%'); i >= 0 && i < len(path); i++ {
+		if c, ok := escape.Octet(path, i); ok && escape.IsUnreserved(c) {
+			return true
+		}
+	}
+	return false
+}
