@@ -48,6 +48,9 @@ var allocCases = []allocCase{
 
 	{rewrite.RewritePath(`^/api/(.*)$`, "/$1"), usual, 0, rewrite.PathChanged},
 	{rewrite.RewritePath(`^/api(/|$)(.*)`, "/$2"), usual, 0, rewrite.PathChanged},
+	{rewrite.RewritePath(unrecognised, unrecognisedTemplate), usual, 1, rewrite.PathChanged},
+	{rewrite.RewritePath(unrecognised, unrecognisedTemplate), withPath("/orders"), 0, 0},
+	{rewrite.ReplacePathRegex(`[0-9]+`, "n"), usual, 1, rewrite.PathChanged},
 
 	{rewrite.AddQuery("debug", "1"), usual, 1, rewrite.QueryChanged},
 	{rewrite.AddQuery("debug", "1"), withQuery(""), 0, rewrite.QueryChanged},
@@ -73,7 +76,7 @@ func reuseCost(t *testing.T, joined int) int {
 }
 
 func TestAllocsOfEveryAction(t *testing.T) {
-	covered := map[rewrite.Op]bool{rewrite.OpReplacePathRegex: true} // by TestAllocsOfRegexp
+	covered := map[rewrite.Op]bool{}
 	for _, c := range allocCases {
 		covered[c.action.Op()] = true
 		t.Run(c.action.String(), func(t *testing.T) {
@@ -93,37 +96,21 @@ func TestAllocsOfEveryAction(t *testing.T) {
 	}
 }
 
-// Expressions that are no prefix rewrite in disguise cost the slices that
-// package regexp returns, and with a reused Scratch nothing else.
 func TestAllocsOfRegexp(t *testing.T) {
-	if buildSetting(t, "-race") == "true" {
-		t.Skip("sync.Pool, which package regexp uses, drops at random what it is given under the race detector")
+	check := func(path string, list ...rewrite.Action) {
+		t.Helper()
+		if applied(t, program(list...), withPath(path)).Path == path {
+			t.Errorf("%v does not change %s", list, path)
+		}
+		wantAllocs(t, list[0].String(), reuseCost(t, 1), runReuse(list, withPath(path)))
 	}
-	const ten = 10 // matches, for which package regexp makes room at once
-	for _, c := range []struct {
-		action rewrite.Action
-		path   string
-		slices int
-		joined int
-		want   string // target
-	}{
-		{rewrite.RewritePath(unrecognised, unrecognisedTemplate), "/api/v1/users/12345/orders", 1, 1, "/u/12345/orders"},
-		{rewrite.RewritePath(unrecognised, unrecognisedTemplate), "/%61pi/v1/users/12345/orders", 1, 1, "/u/12345/orders"},
-		{rewrite.RewritePath(unrecognised, unrecognisedTemplate), "/orders", 0, 0, "/orders"},
-		{rewrite.RewritePath(unrecognised, "/u/$2?rest=$3"), "/api/v1/users/12345/orders/2026/invoices", 1, 2, "/u/12345?rest=orders%2F2026%2Finvoices"},
-		{rewrite.ReplacePathRegex(`[0-9]+`, "n"), "/api/v1/users/12345", 3, 1, "/api/vn/users/n"},
-		{rewrite.ReplacePathRegex(`x`, "y"), "/" + strings.Repeat("x", ten), ten + 1, 1, "/" + strings.Repeat("y", ten)},
-	} {
-		t.Run(c.action.String(), func(t *testing.T) {
-			list, in := actions(c.action), withPath(c.path)
-			in.RawQuery = ""
-			u := in
-			if _, err := program(list...).Apply(rewrite.AfterLocation, &u, nil); err != nil || string(u.AppendTarget(nil)) != c.want {
-				t.Fatalf("got %s, error %v; want %s", u.AppendTarget(nil), err, c.want)
-			}
-			wantAllocs(t, "reused Scratch", c.slices+reuseCost(t, c.joined), runReuse(list, in))
-		})
+	for _, c := range expressions {
+		check(c.path, c.action)
 	}
+	check("/%61pi/v1/users/12345/orders", rewrite.RewritePath(unrecognised, unrecognisedTemplate))
+	check("/"+strings.Repeat("x", 100), rewrite.ReplacePathRegex(`x`, "y"))
+	toQuery := rewrite.RewritePath(`^/(\w+)(.*)`, "$2?segment=$1")
+	check(usual.Path, toQuery, toQuery, toQuery)
 }
 
 func TestAllocsOfAChain(t *testing.T) {

@@ -98,7 +98,7 @@ var compileFaults = []struct {
 	{rewrite.RewritePath("(a)", "/${0}"), "template", "write $1"},
 	{rewrite.RewritePath("(a)", "/$5"), "template", "capture 5"},
 	{rewrite.RewritePath("(a)", "/${10}"), "template", "capture 10"},
-	{rewrite.RewritePath("(?P<name>a)", "/${name}"), "template", "write ${1}"},
+	{rewrite.RewritePath("(?P<name>a)", "/${other}"), "template", "write ${1}"},
 	{rewrite.RewritePath("(a)", "/${+1}"), "template", "write ${1}"},
 	{rewrite.RewritePath("(a)", "/${1"), "template", "write ${1}"},
 	{rewrite.RewritePath("(a)", "/$1//b"), "template", "at offset 4: write one slash"},

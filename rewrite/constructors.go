@@ -75,8 +75,9 @@ func ReplacePathText(prefix, with string) Action {
 // RewritePath replaces the whole path with template if regex matches anywhere
 // in it. The expression has the syntax of package regexp and sees the escaped
 // path with only unreserved characters decoded. In the template, $1 to $9 and
-// ${n} insert the captured bytes as the client wrote them, and $$ is a dollar
-// sign. A leading slash is added to the result if needed.
+// ${n} insert the captured bytes as the client wrote them, ${name} does so for
+// the group (?P<name>...), and $$ is a dollar sign. A leading slash is added to
+// the result if needed.
 //
 // Text after a "?" in the template is prepended to the query, with captures
 // decoded once and escaped as query values. If the template ends in "?", the

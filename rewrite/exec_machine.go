@@ -98,16 +98,13 @@ func (m *machine) regex(in *inst) (outcome int, err error) {
 	if in.rest == noRest {
 		path = ""
 	}
-	if len(in.text)+len(path) >= in.re.allowance {
-		return onMiss, ErrBudget
-	}
-	out, query, ok, err := in.re.rewrite(m.s.concat(in.text, path), intermediateLimit(m.hook.maxLength), m.s)
-	if err != nil || !ok {
+	out, query, err := in.sub.apply(m.s.concat(in.text, path), intermediateLimit(m.hook.maxLength), m.s)
+	if err != nil || out == "" {
 		return onMiss, err
 	}
 	m.base, m.off = out, 0
-	if in.re.template.hasQuery {
-		m.queries.add(in.re.step, query)
+	if in.sub.template.hasQuery {
+		m.queries.add(templateQuery{in.sub.step, query}, m.s)
 	}
 	return onMatch, nil
 }

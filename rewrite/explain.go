@@ -258,14 +258,14 @@ func firstOctet(s string) string {
 }
 
 func (e *explainer) regexp(s *step) (matched bool, err error) {
-	out, query, ok, err := s.re.rewrite(e.url.Path, intermediateLimit(e.limit), nil)
-	if err != nil || !ok {
+	out, query, err := s.sub.apply(e.url.Path, intermediateLimit(e.limit), nil)
+	if err != nil || out == "" {
 		return false, err
 	}
 	e.url.Path, e.expanded = out, true
-	if s.re.template.hasQuery {
+	if s.sub.template.hasQuery {
 		own := e.pairs
-		if s.re.template.dropsQuery {
+		if s.sub.template.dropsQuery {
 			own = nil
 		}
 		e.pairs = append(splitQuery(query), own...)

@@ -241,17 +241,17 @@ func (f *fuser) regexp(s *step, p position) int32 {
 	next := position{step: p.step + 1, form: p.form}
 	matched := next
 	matched.form = pathForm{"", slashRest, true}
-	re := *s.re
-	re.step = p.step
+	sub := *s.sub
+	sub.step = p.step
 	for matched.step < len(f.steps) && f.steps[matched.step].op == OpAddPathPrefix {
-		re.lead = f.steps[matched.step].args[0] + re.lead
-		if f.textBytes += len(re.lead); f.textBytes > maxText {
+		sub.lead = f.steps[matched.step].args[0] + sub.lead
+		if f.textBytes += len(sub.lead); f.textBytes > maxText {
 			f.overflowAt(matched.step)
 			return 0
 		}
 		matched.step++
 	}
-	in := inst{op: codeRegex, text: p.form.text, rest: p.form.rest, re: &re}
+	in := inst{op: codeRegex, text: p.form.text, rest: p.form.rest, sub: &sub}
 	return f.branch(in, p.step, [numOutcomes]position{onMiss: next, onEmpty: next, onSlash: matched, onMidSegment: next})
 }
 

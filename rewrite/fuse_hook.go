@@ -16,8 +16,8 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 	for i := range hook.steps {
 		hook.touches |= opInfo[hook.steps[i].action.op].touches
 		s := &hook.steps[i]
-		if s.re != nil {
-			if s.re.template.hasQuery {
+		if s.sub != nil {
+			if s.sub.template.hasQuery {
 				hook.touches |= QueryChanged
 			}
 			if regexps++; regexps > maxRegexps {

@@ -69,7 +69,7 @@ type inst struct {
 	end       endOperands    // codeEnd
 	segments  int            // codeStrip
 	newSuffix string         // codeHostSuffix
-	re        *pattern       // codeRegex
+	sub       *substitution  // codeRegex
 }
 
 // prefixOperands say how a prefix is compared.
@@ -184,12 +184,12 @@ func (in *inst) String() string {
 			arg("from-word")
 		}
 	case codeRegex:
-		arg("%q", in.re.re)
+		arg("%q", in.sub.pattern)
 		if in.text != "" {
 			arg("on %q", in.text)
 		}
-		if in.re.lead != "" {
-			arg("lead %q", in.re.lead)
+		if in.sub.lead != "" {
+			arg("lead %q", in.sub.lead)
 		}
 	case codeHostSuffix:
 		arg("%q %q", in.text, in.newSuffix)

@@ -5,11 +5,11 @@ package rewrite
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/errlist"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
@@ -218,7 +218,7 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 		}
 		return compiledMapping{}
 	}
-	parts, _, err := parseParts(to, 0, parsed.Groups(), func(dst []byte, s string) []byte { return append(dst, s...) })
+	parts, _, err := parseParts(to, 0, dollarSyntax(parsed), func(dst []byte, s string) []byte { return append(dst, s...) })
 	if err != nil {
 		c.fail("to", fmt.Errorf("%s %w", quote(to), err))
 		return compiledMapping{}
@@ -233,7 +233,7 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 	if fold {
 		expr = "(?i)" + expr
 	}
-	re, err := regexp.Compile(expr)
+	re, err := automata.Compile(expr)
 	if err != nil {
 		c.fail("from", fmt.Errorf("%s: %w", quote(expr), err))
 		return compiledMapping{}
@@ -244,7 +244,7 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 // checkReplacement rejects a To whose every expansion would be invalid, because
 // such a mapping would silently do nothing. It also normalizes a constant cookie
 // domain in place.
-func (c *mappingCompiler) checkReplacement(parts []templatePart) error {
+func (c *mappingCompiler) checkReplacement(parts templateParts) error {
 	if len(parts) == 0 {
 		return errors.New("is empty: write the replacement")
 	}

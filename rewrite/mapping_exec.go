@@ -3,9 +3,9 @@ package rewrite
 // Applying explicit reverse mappings.
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/readdress/readdress/internal/automata"
 	"github.com/readdress/readdress/internal/hostname"
 )
 
@@ -13,7 +13,7 @@ import (
 // immutable and safe for concurrent use. A nil or zero Mappings maps nothing.
 //
 // Mappings of one kind are tried in order. A matching regular expression costs
-// two extra allocations, and a literal none. A value too long for an
+// one extra allocation, and a literal none. A value too long for an
 // expression's budget ([RegexpLimits]) does not match it.
 type Mappings struct {
 	kinds [len(mappingKindNames)][]compiledMapping
@@ -24,8 +24,8 @@ type Mappings struct {
 type compiledMapping struct {
 	from, to mappingURL
 
-	re        *regexp.Regexp
-	parts     []templatePart
+	re        *automata.Regexp
+	parts     templateParts
 	allowance int // only shorter values are within the budget
 }
 
@@ -151,29 +151,9 @@ func (c *compiledMapping) expand(value string) (string, bool) {
 	if len(value) >= c.allowance {
 		return "", false
 	}
-	m := c.re.FindStringSubmatchIndex(value)
-	if m == nil {
+	match := c.re.AppendStringMatches(make([]int, 0, 32), value, 1)
+	if len(match) == 0 {
 		return "", false
 	}
-	n := 0
-	for _, p := range c.parts {
-		n += len(p.value(value, m))
-	}
-	var w writer
-	w.begin(nil, n)
-	for _, p := range c.parts {
-		w.write(p.value(value, m))
-	}
-	return w.end(), true
-}
-
-// value returns the text of p for one match in value.
-func (p *templatePart) value(value string, m []int) string {
-	switch {
-	case p.group == 0:
-		return p.text
-	case m[2*p.group] < 0:
-		return ""
-	}
-	return value[m[2*p.group]:m[2*p.group+1]]
+	return c.parts.expand(value, match), true
 }

@@ -19,13 +19,13 @@ type step struct {
 	action Action
 	origin Origin
 
-	op       Op        // differs from action.op if a pattern was reduced to a prefix action
-	args     []string  // the text to insert, escaped
-	match    []string  // the canonical prefixes or unescaped query names to look for
-	segments int       // for StripPathSegments
-	fold     bool      // prefixes ignore ASCII case
-	slash    slashMode // for prefix actions
-	re       *pattern  // RewritePath and ReplacePathRegex
+	op       Op            // differs from action.op if a pattern was reduced to a prefix action
+	args     []string      // the text to insert, escaped
+	match    []string      // the canonical prefixes or unescaped query names to look for
+	segments int           // for StripPathSegments
+	fold     bool          // prefixes ignore ASCII case
+	slash    slashMode     // for prefix actions
+	sub      *substitution // RewritePath and ReplacePathRegex
 }
 
 // A slashMode says how a prefix action treats the slash after its prefix. Only

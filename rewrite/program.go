@@ -52,10 +52,11 @@ func (p *Program) Touches(h Hook) Changes {
 //   - The path "*" and its query are left alone.
 //
 // The cost is linear in the bytes read and written, regardless of the number of
-// rules, and nothing is allocated if s is reused. The exception is regular
-// expressions that are not prefix rewrites: each allocates as package regexp
-// does and takes time within Options.Regexp.Budget. Apply does nothing if p or
-// u is nil, or if h is unknown or has no rules.
+// rules, and nothing is allocated if s is reused. Each pattern that is not a
+// prefix rewrite adds a pass over the path. A regular expression takes time
+// within Options.Regexp.Budget, and allocates only if it has thousands of
+// captures or must backtrack heavily in a very long path. Apply does nothing if
+// p or u is nil, or if h is unknown or has no rules.
 func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if p == nil || u == nil || h.index() >= numHooks {
 		return Result{}, nil

@@ -36,9 +36,9 @@ func compileQuery(steps []step) []queryStage {
 	}
 	for i := range steps {
 		s := &steps[i]
-		if s.re != nil && s.re.template.hasQuery {
+		if s.sub != nil && s.sub.template.hasQuery {
 			flush()
-			regex, own = i, !s.re.template.dropsQuery
+			regex, own = i, !s.sub.template.dropsQuery
 		} else if opInfo[s.op].touches&QueryChanged != 0 {
 			chain = append(chain, s)
 		}

@@ -40,11 +40,15 @@ type templateQuery struct {
 	text string
 }
 
-func (q *templateQueries) add(step int, text string) {
-	if !q.filled {
-		q.first, q.filled = templateQuery{step, text}, true
-	} else {
-		q.more = append(q.more, templateQuery{step, text})
+func (q *templateQueries) add(query templateQuery, s *Scratch) {
+	switch {
+	case !q.filled:
+		q.first, q.filled = query, true
+	case s == nil:
+		q.more = append(q.more, query)
+	default:
+		s.queries = append(s.queries[:len(q.more)], query)
+		q.more = s.queries
 	}
 }
 

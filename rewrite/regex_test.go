@@ -2,13 +2,14 @@ package rewrite_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
 )
 
-// Paths in which the literal prefix occurs once take a shortcut. This tries every
-// short path, so that it also occurs never, twice and overlapping itself.
+// This tries every short path, so that an expression matches never, once, twice
+// and overlapping itself.
 func TestReplacePathRegexFindsEveryMatch(t *testing.T) {
 	paths := []string{"/"}
 	for i := 0; len(paths[i]) < 7; i++ {
@@ -27,5 +28,31 @@ func TestReplacePathRegexFindsEveryMatch(t *testing.T) {
 				t.Fatalf("%s on %s: got %s, %v, want %s", expr, path, u.Path, err, want)
 			}
 		}
+	}
+}
+
+func TestNamedCaptures(t *testing.T) {
+	for _, c := range []struct {
+		action     rewrite.Action
+		path, want string
+	}{
+		{rewrite.RewritePath(`^/(?P<kind>\w+)/(?<id>[^/]+)$`, "/${id}x/$1?id=${id}"), "/users/a&b", "/a&bx/users?id=a%26b"},
+		{rewrite.RewritePath(`^/a(?P<rest>/b)?`, "/x${rest}/$${rest}"), "/a", "/x/$%7Brest%7D"},
+		{rewrite.RewritePath(`^/(?P<2>a)(b)`, "/${2}"), "/ab", "/b"}, // a number is never a name
+		{rewrite.ReplacePathRegex(`v(?P<n>\d)`, "${n}"), "/v1/%762", "/1/2"},
+	} {
+		if got, _, err := judge(t, program(c.action), rewrite.AfterLocation, rewrite.URL{Path: c.path}); err != nil || got.String() != c.want {
+			t.Errorf("%v on %s: got %s, %v, want %s", c.action, c.path, got, err, c.want)
+		}
+	}
+	for template, want := range map[string]string{"/${}": "names no group", "/${ID}": "names no group", "/${n}": "several groups", "/$id": "${name}"} {
+		err := rewrite.Validate(rulesOf(rewrite.RewritePath(`(?P<id>a)(?P<n>b)|(?P<n>c)(d)`, template)), nil)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want an error with %q", template, err, want)
+		}
+	}
+	m, err := rewrite.CompileMappings([]rewrite.Mapping{{From: `~^/u/(?P<id>\d+)`, To: "/users/${id}"}}, nil)
+	if got, _ := (rewrite.Inverse{}).With(m).Location("/u/7"); got != "/users/7" {
+		t.Errorf("mapped to %s, %v", got, err)
 	}
 }

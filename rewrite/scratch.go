@@ -18,7 +18,11 @@ package rewrite
 type Scratch struct {
 	_     noCopy
 	arena arena
-	work  []byte // the buffer that temp returns
+
+	// Working memory, which no result refers to.
+	work    []byte          // for temp
+	offsets []int           // for the matches of a pattern; always empty
+	queries []templateQuery // for templateQueries.more
 }
 
 const (
@@ -65,6 +69,13 @@ func (s *Scratch) temp(n int) []byte {
 		s.work = make([]byte, 0, max(n, chunkSize))
 	}
 	return s.work[:0]
+}
+
+// keepOffsets saves a slice for the next match, unless it is very large.
+func (s *Scratch) keepOffsets(offsets []int) {
+	if cap(s.offsets) < cap(offsets) && cap(offsets) <= maxKept/8 {
+		s.offsets = offsets[:0]
+	}
 }
 
 // join returns a + b as a new string.

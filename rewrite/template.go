@@ -1,48 +1,68 @@
 package rewrite
 
-// Templates: what the match of a regular expression is replaced by.
+// Parsing the templates that replace the matches of a pattern.
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/regex"
 )
 
-// A template is what a regular expression's match is replaced by: literal
-// text and captures, in turn.
+// A template is a parsed replacement for a path, with an optional query part.
 type template struct {
-	path       []templatePart
-	query      []templatePart
-	hasQuery   bool // there is a "?"
-	dropsQuery bool // it ends in "?": the request's own query goes
+	path, query templateParts
+	hasQuery    bool // it contains a "?"
+	dropsQuery  bool // it ends in "?", which drops the request's query
 }
 
 // A templatePart is escaped literal text or a reference to a capture.
 type templatePart struct {
 	text  string
-	group int // 0: text
+	group int // the number of the capture, or 0 for text
 }
 
-// parseTemplate reads the template of a pattern with the given number of
-// groups. partial says that its path is put into another one, so that its first
-// and last segment need not be whole. Offsets in errors are bytes of s.
-func parseTemplate(s string, groups int, partial bool) (template, error) {
+// templateParts expand to the concatenation of their values. Literal parts are
+// neither empty nor adjacent.
+type templateParts []templatePart
+
+// A placeholderSyntax reads the placeholder at the start of s, such as $1. It
+// returns width 0 if there is none. The caller sets the offset of the error.
+type placeholderSyntax func(s string) (part templatePart, width int, err *textError)
+
+// templateArg parses argument 1 as a template.
+func (p *preparer) templateArg(syntax placeholderSyntax, partial bool) (t template, ok bool) {
+	text, ok := p.arg(1)
+	if !ok {
+		return t, false
+	}
+	t, err := parseTemplate(text, syntax, partial)
+	if err != nil {
+		p.failf(p.rule.Action.op.param(1), "%s %w", quote(text), err)
+	}
+	return t, err == nil
+}
+
+// parseTemplate parses s. A partial template replaces only a piece of a path, so
+// it has no query and its segments cannot be checked in advance.
+func parseTemplate(s string, syntax placeholderSyntax, partial bool) (template, error) {
 	path, query, hasQuery := strings.Cut(s, "?")
 	t := template{hasQuery: hasQuery}
 	if hasQuery && partial {
 		return t, &textError{"a question mark", len(path), "%3F for a literal one, or use RewritePath to set a query"}
 	}
-	parts, text, err := parseParts(path, 0, groups, escape.AppendPath)
+	parts, masked, err := parseParts(path, 0, syntax, escape.AppendPath)
 	if err != nil {
 		return t, err
 	}
 	t.path = parts
 	if partial {
-		err = checkBytes(text, 0)
-	} else if text != "" {
-		err = checkPath(text)
+		err = checkBytes(masked, 0)
+	} else if masked != "" {
+		err = checkPath(masked)
 	}
 	if err != nil || !hasQuery {
 		return t, err
@@ -50,78 +70,94 @@ func parseTemplate(s string, groups int, partial bool) (template, error) {
 	whole := len(query)
 	query = strings.TrimSuffix(query, "?")
 	t.dropsQuery = query == "" || len(query) < whole
-	if t.query, text, err = parseParts(query, len(path)+1, groups, appendQueryLiteral); err != nil {
+	if t.query, masked, err = parseParts(query, len(path)+1, syntax, appendQueryLiteral); err != nil {
 		return t, err
 	}
-	return t, checkBytes(text, len(path)+1)
+	return t, checkBytes(masked, len(path)+1)
 }
 
-// parseParts splits s, at offset base of a template, into literal text, which
-// write escapes, and captures. text is s with an "x" for every byte of a
-// capture: what the literal text is judged by, at its own offsets.
-func parseParts(s string, base, groups int, write func([]byte, string) []byte) (parts []templatePart, text string, err error) {
-	var literal, masked []byte
+// parseParts splits s, which starts at offset base of a template, into captures
+// and literal text, which it escapes with appendEscaped. masked is s with its
+// placeholders overwritten by "x", so that the caller can validate the literal
+// text and report the original offsets.
+func parseParts(s string, base int, syntax placeholderSyntax, appendEscaped func([]byte, string) []byte) (parts templateParts, masked string, err error) {
+	var literal []byte
 	flush := func() {
 		if len(literal) > 0 {
-			parts = append(parts, templatePart{text: string(write(nil, string(literal)))})
+			parts = append(parts, templatePart{text: string(appendEscaped(nil, string(literal)))})
 			literal = literal[:0]
 		}
 	}
+	mask := []byte(s)
 	for i := 0; i < len(s); {
-		if s[i] != '$' {
-			literal = append(literal, s[i])
-			masked = append(masked, s[i])
-			i++
-			continue
-		}
-		group, width, fault := parseDollar(s[i:], groups)
-		if fault != nil {
+		part, width, fault := syntax(s[i:])
+		switch {
+		case fault != nil:
 			fault.offset = base + i
 			return nil, "", fault
-		}
-		if group > 0 {
+		case width == 0:
+			literal = append(literal, s[i])
+			i++
+		case part.group == 0:
+			literal = append(literal, part.text...)
+		default:
 			flush()
-			parts = append(parts, templatePart{group: group})
-		} else {
-			literal = append(literal, '$')
+			parts = append(parts, part)
 		}
 		for range width {
-			masked = append(masked, 'x')
+			mask[i] = 'x'
+			i++
 		}
-		i += width
 	}
 	flush()
-	return parts, string(masked), nil
+	return parts, string(mask), nil
 }
 
-// parseDollar reads what follows a dollar sign at s[0]: a group, or 0 for "$$".
-// fault is nil, or what is wrong there.
-func parseDollar(s string, groups int) (group, width int, fault *textError) {
-	digits := ""
-	switch {
-	case len(s) > 1 && s[1] == '$':
-		return 0, 2, nil
-	case len(s) > 1 && '0' <= s[1] && s[1] <= '9':
-		digits, width = s[1:2], 2
-	case len(s) > 1 && s[1] == '{':
-		end := strings.IndexByte(s, '}')
-		if end < 0 {
-			return 0, 0, &textError{found: "${ without }", remedy: "${1}"}
+// dollarSyntax reads $1, ${1}, ${name} and $$. If the expression is invalid, expr
+// is nil and any group is accepted, so that other mistakes are still reported.
+func dollarSyntax(expr *regex.Expr) placeholderSyntax {
+	return func(s string) (part templatePart, width int, err *textError) {
+		switch {
+		case s[0] != '$':
+		case strings.HasPrefix(s, "$$"):
+			part.text, width = "$", 2
+		case len(s) > 1 && '0' <= s[1] && s[1] <= '9':
+			part.group, err = findGroup(expr, s[1:2])
+			width = 2
+		case strings.HasPrefix(s, "${"):
+			if width = strings.IndexByte(s, '}') + 1; width == 0 {
+				return part, 0, &textError{found: "${ without }", remedy: "${1}"}
+			}
+			part.group, err = findGroup(expr, s[2:width-1])
+		default:
+			err = &textError{found: "a lone $", remedy: "$$ for a dollar sign, or $1 to $9 or ${name} for a capture"}
 		}
-		digits, width = s[2:end], end+1
+		return part, width, err
+	}
+}
+
+// findGroup returns the group of expr that has the given number or name.
+func findGroup(expr *regex.Expr, ref string) (int, *textError) {
+	n, err := strconv.ParseUint(ref, 10, 31)
+	switch isNumber := err == nil; {
+	case isNumber && n == 0:
+		return 0, &textError{found: "$0, which is not supported,", remedy: "$1, and put the whole regular expression in parentheses"}
+	case expr == nil:
+		return 1, nil
+	case isNumber && int(n) > expr.Groups():
+		return 0, &textError{found: fmt.Sprintf("capture %d of a regular expression with %d groups", n, expr.Groups()), remedy: "the number of a group"}
+	case isNumber:
+		return int(n), nil
+	}
+	names := expr.Names()
+	switch group := slices.Index(names, ref); {
+	case group <= 0:
+		return 0, &textError{found: "capture " + quote(ref) + ", which names no group,", remedy: "${1} for the first group, or name a group with (?P<name>...)"}
+	case slices.Contains(names[group+1:], ref):
+		return 0, &textError{found: "capture " + quote(ref) + ", which names several groups,", remedy: "their numbers, or give them different names"}
 	default:
-		return 0, 0, &textError{found: "a lone $", remedy: "$$ for a dollar sign, or $1 to $9 for a capture; names are not supported"}
+		return group, nil
 	}
-	n, err := strconv.Atoi(digits)
-	switch {
-	case err != nil || digits[0] == '+' || digits[0] == '-':
-		return 0, 0, &textError{found: "capture " + quote(digits) + ", which is not a number,", remedy: "${1} for the first group; names are not supported"}
-	case n == 0:
-		return 0, 0, &textError{found: "$0, which is not supported,", remedy: "$1, and put the whole regular expression in parentheses"}
-	case n > groups:
-		return 0, 0, &textError{found: fmt.Sprintf("capture %d of a regular expression with %d groups", n, groups), remedy: "the number of a group"}
-	}
-	return n, width, nil
 }
 
 // appendQueryLiteral escapes the bytes that are illegal in a query. It keeps "&"

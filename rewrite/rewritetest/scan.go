@@ -132,7 +132,7 @@ type written struct {
 	emptyPairs    int
 }
 
-var capture = regexp.MustCompile(`\$(\d|\{\d+\})`)
+var capture = regexp.MustCompile(`\$(\d|\{\w+\})`)
 
 func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) written {
 	var w written
