@@ -51,6 +51,9 @@ var allocCases = []allocCase{
 	{rewrite.RewritePath(unrecognised, unrecognisedTemplate), usual, 1, rewrite.PathChanged},
 	{rewrite.RewritePath(unrecognised, unrecognisedTemplate), withPath("/orders"), 0, 0},
 	{rewrite.ReplacePathRegex(`[0-9]+`, "n"), usual, 1, rewrite.PathChanged},
+	{rewrite.RewritePathTemplate("/api/{v}/users/{id}/{rest...}", "/u/{id}/{v}/{rest}"), usual, 1, rewrite.PathChanged},
+	{rewrite.RewritePathTemplate("/api/{rest...}", "/{rest}"), usual, 0, rewrite.PathChanged},
+	{rewrite.RewritePathTemplate("/api/{v}", "/{v}"), usual, 0, 0},
 
 	{rewrite.AddQuery("debug", "1"), usual, 1, rewrite.QueryChanged},
 	{rewrite.AddQuery("debug", "1"), withQuery(""), 0, rewrite.QueryChanged},
@@ -89,14 +92,14 @@ func TestAllocsOfEveryAction(t *testing.T) {
 			wantAllocs(t, "nil Scratch", c.joined, runNil(list, c.in))
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpSetScheme; op++ {
+	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
 		if !covered[op] {
 			t.Errorf("no case for %v", op)
 		}
 	}
 }
 
-func TestAllocsOfRegexp(t *testing.T) {
+func TestAllocsOfPatterns(t *testing.T) {
 	check := func(path string, list ...rewrite.Action) {
 		t.Helper()
 		if applied(t, program(list...), withPath(path)).Path == path {
@@ -109,6 +112,7 @@ func TestAllocsOfRegexp(t *testing.T) {
 	}
 	check("/%61pi/v1/users/12345/orders", rewrite.RewritePath(unrecognised, unrecognisedTemplate))
 	check("/"+strings.Repeat("x", 100), rewrite.ReplacePathRegex(`x`, "y"))
+	check("/users/7/files/a/b", rewrite.RewritePathTemplate("/users/{id}/files/{rest...}", "/files/{rest}?user={id}"))
 	toQuery := rewrite.RewritePath(`^/(\w+)(.*)`, "$2?segment=$1")
 	check(usual.Path, toQuery, toQuery, toQuery)
 }

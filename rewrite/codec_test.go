@@ -49,12 +49,13 @@ var forms = []struct {
 	{rewrite.RenameQuery("a", "b"), `{"renameQuery":["a","b"]}`, `RenameQuery("a", "b")`},
 	{rewrite.KeepQuery("a"), `{"keepQuery":"a"}`, `KeepQuery("a")`},
 	{rewrite.DropQuery(), `{"dropQuery":true}`, `DropQuery()`},
+	{rewrite.RewritePathTemplate("/u/{id}", "/p?id={id}"), `{"rewritePathTemplate":["/u/{id}","/p?id={id}"]}`, `RewritePathTemplate("/u/{id}", "/p?id={id}")`},
 	{rewrite.SetScheme("https"), `{"setScheme":"https"}`, `SetScheme("https")`},
 }
 
 func TestForms(t *testing.T) {
 	missing := map[rewrite.Op]bool{}
-	for op := rewrite.OpSetHost; op <= rewrite.OpSetScheme; op++ {
+	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
 		missing[op] = true
 	}
 	for _, f := range forms {
@@ -110,7 +111,7 @@ func TestFormsOfAnyAction(t *testing.T) {
 			}
 		}
 		return err == nil, err
-	}, gen.IntRange(int(rewrite.OpSetHost), int(rewrite.OpSetScheme)), gen.Int(), gen.AnyString(), gen.AnyString()))
+	}, gen.IntRange(int(rewrite.OpSetHost), int(rewrite.OpRewritePathTemplate)), gen.Int(), gen.AnyString(), gen.AnyString()))
 	properties.Property("rules", prop.ForAll(func(rules []rewrite.Rule) (bool, error) {
 		data, err := json.Marshal(rules)
 		read := []rewrite.Rule{}
@@ -372,7 +373,7 @@ func TestDeeplyNestedJSON(t *testing.T) {
 // What has no form that could be read is not written.
 func TestNoForm(t *testing.T) {
 	texts := []rewrite.Action{{}}
-	for op := rewrite.OpSetHost; op <= rewrite.OpSetScheme; op++ {
+	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
 		for _, args := range [][]string{{"a\xff"}, {"a", "\xff"}} {
 			if a, err := makeAction(op, args...); err == nil && op != rewrite.OpStripPathSegments {
 				texts = append(texts, a)

@@ -111,6 +111,7 @@ var compileFaults = []struct {
 	{rewrite.RewritePath("a", "/a?#"), "template", "at offset 3: write %23"},
 	{rewrite.RewritePath("a", "/\x00"), "template", "%00"},
 	{rewrite.RewritePath("a", "/?\r"), "template", "%0D"},
+	{rewrite.RewritePathTemplate("/{id}", "/{name}"), "to", "unknown parameter"},
 	{rewrite.ReplacePathRegex("[", "/"), "regex", "missing closing ]"},
 	{rewrite.ReplacePathRegex("a", "/?b"), "template", "at offset 1: write %3F"},
 	{rewrite.ReplacePathRegex("a", "?%"), "template", "at offset 0: write %3F"},
@@ -170,7 +171,7 @@ func TestCompileFaults(t *testing.T) {
 			}
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpSetScheme; op++ {
+	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
 		if !faulty[op] {
 			t.Errorf("no case for %v", op)
 		}
@@ -365,19 +366,19 @@ func TestNilAndZeroProgram(t *testing.T) {
 
 func TestTouches(t *testing.T) {
 	const host, path, query = rewrite.HostChanged, rewrite.PathChanged, rewrite.QueryChanged
-	aims := map[rewrite.Op]rewrite.Changes{
+	touches := map[rewrite.Op]rewrite.Changes{
 		rewrite.OpSetHost: host, rewrite.OpSetHostname: host, rewrite.OpSetPort: host, rewrite.OpReplaceHostSuffix: host,
 		rewrite.OpHostFromPathPrefix: host | path,
 		rewrite.OpSetPath:            path, rewrite.OpAddPathPrefix: path, rewrite.OpTrimPathPrefix: path, rewrite.OpStripPathSegments: path,
 		rewrite.OpReplacePathPrefix: path, rewrite.OpTrimPathText: path, rewrite.OpReplacePathText: path,
-		rewrite.OpRewritePath: path, rewrite.OpReplacePathRegex: path,
+		rewrite.OpRewritePath: path, rewrite.OpReplacePathRegex: path, rewrite.OpRewritePathTemplate: path,
 		rewrite.OpAddQuery: query, rewrite.OpSetQuery: query, rewrite.OpDeleteQuery: query, rewrite.OpRenameQuery: query,
 		rewrite.OpKeepQuery: query, rewrite.OpDropQuery: query,
 		rewrite.OpSetScheme: rewrite.SchemeChanged,
 	}
 	for _, c := range allocCases {
-		if got := program(c.action).Touches(rewrite.AfterLocation); got != aims[c.action.Op()] {
-			t.Errorf("%v touches %v, want %v", c.action, got, aims[c.action.Op()])
+		if got := program(c.action).Touches(rewrite.AfterLocation); got != touches[c.action.Op()] {
+			t.Errorf("%v touches %v, want %v", c.action, got, touches[c.action.Op()])
 		}
 	}
 	p := rewrite.MustCompile([]rewrite.Rule{

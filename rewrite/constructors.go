@@ -72,6 +72,24 @@ func ReplacePathText(prefix, with string) Action {
 	return newAction(OpReplacePathText, prefix, with)
 }
 
+// RewritePathTemplate replaces a path that matches the template from with the
+// template to. For example, "/users/{id}/files/{rest...}" and
+// "/files/{rest}?user={id}" turn /users/7/files/a/b into /files/a/b?user=7.
+//
+// from has the path syntax of http.ServeMux and must match the whole path.
+// {name} matches one non-empty segment, and a final {name...} matches the
+// remainder, which may be empty. A final slash matches any remainder too, unless
+// {$} follows it. Literal segments are compared as prefixes are.
+//
+// to starts with a slash. {name} inserts a parameter as the client wrote it,
+// anywhere and any number of times, as in /v{n}/{id}.json. If the paths of both
+// templates end in a slash, the remainder is appended. A query part works as in
+// [RewritePath], so a parameter cannot add a query parameter of its own.
+//
+// Responses can be reverse-mapped if the path of to keeps every parameter; see
+// [NewInverse].
+func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePathTemplate, from, to) }
+
 // RewritePath replaces the whole path with template if regex matches anywhere
 // in it. The expression has the syntax of package regexp and sees the escaped
 // path with only unreserved characters decoded. In the template, $1 to $9 and

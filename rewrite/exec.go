@@ -52,9 +52,7 @@ func skipSegments(path string, n int, midSegment bool) (at, outcome int) {
 			at++
 		}
 		midSegment = false
-		for at < len(path) && path[at] != '/' {
-			at++
-		}
+		at = segmentEnd(path, at)
 	}
 	if at == len(path) {
 		return at, onEmpty

@@ -61,7 +61,7 @@ func (in *inst) verify(text, path, before string) (string, string, error) {
 	if !in.end.dotInText && scanPath(path) == 0 {
 		return text, path, nil
 	}
-	if in.end.opaque && !validEscapes(path) {
+	if in.end.source != fromRequest && !validEscapes(path) {
 		return "", "", ErrPath
 	}
 	i := strings.LastIndexByte(text, '/')

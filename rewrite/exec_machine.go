@@ -20,6 +20,8 @@ type machine struct {
 	authority authority
 	asterisk  bool            // the path is "*"
 	queries   templateQueries // for runQuery
+	trail     *trail          // for Result.via
+	entry     splice          // for Result.entry
 }
 
 // run runs the hook on u, which it does not change.
@@ -73,8 +75,8 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 			m.off++
 		}
 		return onMatch, nil
-	case codeRegex:
-		return m.regex(in)
+	case codeSubstitute:
+		return m.substitute(in)
 	case codeRefuseHost:
 		return onMiss, ErrHost
 	case codeSetHost:
@@ -91,9 +93,9 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 	return onMiss, nil
 }
 
-// regex runs a regular expression on the path and, if it matches, makes its
-// result the base.
-func (m *machine) regex(in *inst) (outcome int, err error) {
+// substitute matches a pattern against the path. If it matches, the expanded
+// template becomes the base.
+func (m *machine) substitute(in *inst) (outcome int, err error) {
 	path := m.base[m.off:]
 	if in.rest == noRest {
 		path = ""
@@ -101,6 +103,9 @@ func (m *machine) regex(in *inst) (outcome int, err error) {
 	out, query, err := in.sub.apply(m.s.concat(in.text, path), intermediateLimit(m.hook.maxLength), m.s)
 	if err != nil || out == "" {
 		return onMiss, err
+	}
+	if in.sub.trail != nil {
+		m.trail, m.entry = in.sub.trail, splice{int32(m.off), int32(len(in.text))}
 	}
 	m.base, m.off = out, 0
 	if in.sub.template.hasQuery {

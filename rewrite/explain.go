@@ -16,7 +16,7 @@ type StepCode string
 const (
 	StepChanged   StepCode = "changed"   // it changed the URL
 	StepUnchanged StepCode = "unchanged" // it matched, but the URL is the same
-	StepNoMatch   StepCode = "no-match"  // its prefix, expression or name did not match
+	StepNoMatch   StepCode = "no-match"  // its prefix, pattern or name did not match
 	StepSkipped   StepCode = "skipped"   // path and query rules do not apply to the path "*"
 	StepGuard     StepCode = "guard"     // extra leading slashes were dropped
 	StepRefused   StepCode = "refused"   // it, or the check of the result, refused the URL
@@ -68,7 +68,7 @@ type explainer struct {
 	pairs []string // the query, split at "&"
 	trace []Step
 
-	expanded bool // a regular expression has replaced the path
+	expanded bool // a template has replaced the path
 }
 
 // refuse ends the trace with Apply's error. If a URL has two problems, the
@@ -196,8 +196,8 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		return true, nil
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		return e.prefix(s), nil
-	case OpRewritePath, OpReplacePathRegex:
-		return e.regexp(s)
+	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
+		return e.substitute(s)
 	default:
 		return e.query(s), nil
 	}
@@ -257,7 +257,7 @@ func firstOctet(s string) string {
 	return s[:1]
 }
 
-func (e *explainer) regexp(s *step) (matched bool, err error) {
+func (e *explainer) substitute(s *step) (matched bool, err error) {
 	out, query, err := s.sub.apply(e.url.Path, intermediateLimit(e.limit), nil)
 	if err != nil || out == "" {
 		return false, err

@@ -57,6 +57,9 @@ func TestExplainCodes(t *testing.T) {
 		{rewrite.RewritePath("^/ap/(.*)$", "/$1"), usual, noMatch},
 		{rewrite.RewritePath("^(/api)(.*)$", "$1$2"), usual, unchanged},
 		{rewrite.RewritePath("^/a.c$", "/x"), usual, noMatch},
+		{rewrite.RewritePathTemplate("/api/{v}/", "/{v}/"), usual, changed},
+		{rewrite.RewritePathTemplate("/{x}/", "/{x}/"), usual, unchanged},
+		{rewrite.RewritePathTemplate("/api/{v}", "/{v}"), usual, noMatch},
 		{rewrite.ReplacePathRegex("[0-9]+", "n"), usual, changed},
 		{rewrite.ReplacePathRegex("([0-9])", "$1"), usual, unchanged},
 		{rewrite.ReplacePathRegex("[A-Z]", "n"), usual, noMatch},
@@ -88,7 +91,7 @@ func TestExplainCodes(t *testing.T) {
 			}
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpSetScheme; op++ {
+	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
 		if !covered[op] {
 			t.Errorf("no case for %v", op)
 		}

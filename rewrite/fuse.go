@@ -28,23 +28,29 @@ const (
 	midSegmentRest                 // the rest starts with another byte
 )
 
+// A pathSource says what has produced the path, apart from prefix actions.
+type pathSource uint8
+
+const (
+	fromRequest      pathSource = iota // nothing else has changed it
+	fromTemplate                       // path templates that keep all their parameters
+	fromIrreversible                   // SetPath, a regular expression or another template
+)
+
 // A pathForm describes the path between two actions as a constant followed by
 // the rest of the base.
 type pathForm struct {
-	text string // constant
-	rest restKind
-	// opaque: SetPath or a regular expression decided the path, so the base is
-	// not the path that Apply was given.
-	opaque bool
+	text   string
+	rest   restKind
+	source pathSource
 }
 
-// Bounds on what one hook may compile to.
+// Limits on what one hook may compile to.
 const (
-	maxCode = 1 << 13 // instructions
-	maxText = 8 << 20 // bytes of constants in forms, and of added pairs
-	// maxRegexps is how many expressions package regexp may have to run for one
-	// request: each has the whole budget.
-	maxRegexps = 64
+	maxCode      = 1 << 13 // instructions
+	maxText      = 8 << 20 // bytes of constant paths, and separately of added query parameters
+	maxRegexps   = 64      // each can use the whole budget on one request
+	maxTemplates = 64      // each can copy the whole path of one request
 )
 
 // A fuser compiles the steps of one hook.
@@ -124,7 +130,7 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 	case OpSetHost, OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpSetScheme:
 		return f.emitThen(authorityInst(s), next), p
 	case OpSetPath:
-		next.form = pathForm{text: s.args[0], opaque: true}
+		next.form = pathForm{text: s.args[0], source: fromIrreversible}
 	case OpAddPathPrefix:
 		next.form.text = s.args[0] + p.form.text
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
@@ -133,8 +139,8 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 		return f.strip(s, p)
 	case OpHostFromPathPrefix:
 		return f.hostFromPath(p)
-	case OpRewritePath, OpReplacePathRegex:
-		return f.regexp(s, p), p
+	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
+		return f.substitute(s, p), p
 	}
 	return noCode, next // also for query actions and removed steps
 }
@@ -161,6 +167,14 @@ func (f *fuser) branch(in inst, step int, to [numOutcomes]position) int32 {
 		f.hook.code[pc].next[i] = at
 	}
 	return pc
+}
+
+// test is branch for an instruction that either matches or changes nothing.
+func (f *fuser) test(in inst, p, matched position) int32 {
+	missed := position{step: p.step + 1, form: p.form}
+	to := [numOutcomes]position{missed, missed, missed, missed}
+	to[onMatch] = matched
+	return f.branch(in, p.step, to)
 }
 
 // strip compiles StripPathSegments.
@@ -199,8 +213,8 @@ func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 // at fewer if there are not that many.
 func (f *fuser) stripRest(n int, p, fewer position) int32 {
 	empty, slash := fewer, fewer
-	empty.form = pathForm{"/", noRest, p.form.opaque}
-	slash.form = pathForm{"", slashRest, p.form.opaque}
+	empty.form = pathForm{"/", noRest, p.form.source}
+	slash.form = pathForm{"", slashRest, p.form.source}
 	return f.branch(inst{op: codeStrip, rest: p.form.rest, segments: n}, p.step,
 		[numOutcomes]position{onMiss: fewer, onEmpty: empty, onSlash: slash, onMidSegment: fewer})
 }
@@ -227,38 +241,47 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 		}
 	}
 	found := next
-	found.form = pathForm{"", slashRest, p.form.opaque}
+	found.form = pathForm{"", slashRest, p.form.source}
 	in := inst{op: codeHostFromPath, rest: rest}
 	if text != "" {
 		in.text = text[1:]
 	}
-	return f.branch(in, p.step, [numOutcomes]position{onMiss: next, onEmpty: next, onSlash: found, onMidSegment: next}), p
+	return f.test(in, p, found), p
 }
 
-// regexp compiles an action that package regexp has to run. What follows a
-// match begins anew, with its result as the base.
-func (f *fuser) regexp(s *step, p position) int32 {
-	next := position{step: p.step + 1, form: p.form}
-	matched := next
-	matched.form = pathForm{"", slashRest, true}
+// substitute compiles a regular expression or a path template. After a match,
+// its output is the new base.
+func (f *fuser) substitute(s *step, p position) int32 {
 	sub := *s.sub
 	sub.step = p.step
-	for matched.step < len(f.steps) && f.steps[matched.step].op == OpAddPathPrefix {
-		sub.lead = f.steps[matched.step].args[0] + sub.lead
-		if f.textBytes += len(sub.lead); f.textBytes > maxText {
-			f.overflowAt(matched.step)
-			return 0
-		}
-		matched.step++
+	matched := position{step: p.step + 1, form: pathForm{"", slashRest, fromTemplate}}
+	switch {
+	case sub.to == nil || p.form.source == fromIrreversible:
+		matched.form.source = fromIrreversible
+		sub.lead, matched = f.takeAddedPrefixes(matched)
+	case p.form.source == fromRequest:
+		sub.trail = &trail{{hook: f.hook, pc: int32(len(f.hook.code))}}
 	}
-	in := inst{op: codeRegex, text: p.form.text, rest: p.form.rest, sub: &sub}
-	return f.branch(in, p.step, [numOutcomes]position{onMiss: next, onEmpty: next, onSlash: matched, onMidSegment: next})
+	return f.test(inst{op: codeSubstitute, text: p.form.text, rest: p.form.rest, sub: &sub}, p, matched)
+}
+
+// takeAddedPrefixes returns what the AddPathPrefix steps at p add together, and
+// the position after them.
+func (f *fuser) takeAddedPrefixes(p position) (prefix string, next position) {
+	for f.overflow < 0 && p.step < len(f.steps) && f.steps[p.step].op == OpAddPathPrefix {
+		prefix = f.steps[p.step].args[0] + prefix
+		if f.textBytes += len(prefix); f.textBytes > maxText {
+			f.overflowAt(p.step)
+		}
+		p.step++
+	}
+	return prefix, p
 }
 
 // end returns the final instruction for a path of the given form, with the
 // cheapest check that is sufficient.
 func (f *fuser) end(at pathForm) inst {
-	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{opaque: at.opaque}}
+	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{source: at.source}}
 	whole := at.text
 	if at.rest == midSegmentRest {
 		i := strings.LastIndexByte(at.text, '/')
@@ -270,7 +293,7 @@ func (f *fuser) end(at pathForm) inst {
 	}
 	if one, two := escape.CountDots(whole); one+two > 0 {
 		in.end.dotInText, in.end.check = true, checkAll
-	} else if at.opaque && at.rest != noRest {
+	} else if at.source != fromRequest && at.rest != noRest {
 		in.end.check = checkAll
 	}
 	return in
@@ -279,7 +302,8 @@ func (f *fuser) end(at pathForm) inst {
 var (
 	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook: "+
 		"use prefixes, or combine expressions with |", maxRegexps)
-	errAddsTooMuch = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
+	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook: use routes to choose among them", maxTemplates)
+	errAddsTooMuch      = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
 )
 
 var errTooComplex = fmt.Errorf("the path actions of this hook become more than %d instructions or %d bytes: "+

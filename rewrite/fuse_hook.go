@@ -12,23 +12,11 @@ import (
 // compile compiles hook.steps. If they exceed a limit, it returns the step at
 // which that happened.
 func (hook *hookProgram) compile() (offender *step, err error) {
-	regexps, added := 0, 0
+	if s, err := checkLimits(hook.steps); err != nil {
+		return s, err
+	}
 	for i := range hook.steps {
-		hook.touches |= opInfo[hook.steps[i].action.op].touches
-		s := &hook.steps[i]
-		if s.sub != nil {
-			if s.sub.template.hasQuery {
-				hook.touches |= QueryChanged
-			}
-			if regexps++; regexps > maxRegexps {
-				return s, errTooManyRegexps
-			}
-		}
-		if s.op == OpAddQuery || s.op == OpSetQuery {
-			if added += len(s.args[0]) + len(s.args[1]); added > maxText {
-				return s, errAddsTooMuch
-			}
-		}
+		hook.touches |= hook.steps[i].touches()
 	}
 	if hook.touches == 0 {
 		return nil, nil
@@ -53,6 +41,28 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 	return nil, nil
 }
 
+// checkLimits checks the limits that do not depend on fusion.
+func checkLimits(steps []step) (offender *step, err error) {
+	regexps, templates, added := 0, 0, 0
+	for i := range steps {
+		switch s := &steps[i]; s.op {
+		case OpRewritePath, OpReplacePathRegex:
+			if regexps++; regexps > maxRegexps {
+				return s, errTooManyRegexps
+			}
+		case OpRewritePathTemplate:
+			if templates++; templates > maxTemplates {
+				return s, errTooManyTemplates
+			}
+		case OpAddQuery, OpSetQuery:
+			if added += len(s.args[0]) + len(s.args[1]); added > maxText {
+				return s, errAddsTooMuch
+			}
+		}
+	}
+	return nil, nil
+}
+
 // hoistAuthority reports whether the steps can run without a machine. If so, it
 // moves the scheme and host that they set, which are then constants, into
 // hook.authority.
@@ -68,7 +78,7 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 		case OpSetScheme:
 			scheme = s.args[0]
 			hoisted = append(hoisted, s)
-		case OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex:
+		case OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
 			return false
 		}
 	}
@@ -137,7 +147,7 @@ func dropDead(steps []step) {
 			dead, path = path, true
 		case OpAddPathPrefix, OpTrimPathPrefix, OpStripPathSegments, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 			dead = path
-		case OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex:
+		case OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
 			path = false
 		}
 		if dead {

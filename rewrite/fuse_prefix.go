@@ -20,7 +20,7 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	case !ok, left != "" && p.form.rest == noRest:
 		return noCode, other
 	case left == "": // the constant contains the whole prefix
-		after := pathForm{text[n:], p.form.rest, p.form.opaque}
+		after := pathForm{text[n:], p.form.rest, p.form.source}
 		if segment && !after.onBoundary(s.slash == needsSlash) {
 			return noCode, other
 		}
@@ -30,7 +30,7 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 
 	outcome := func(t restKind) position {
 		next := next
-		next.form = s.afterMatch(pathForm{"", t, p.form.opaque})
+		next.form = s.afterMatch(pathForm{"", t, p.form.source})
 		return next
 	}
 	in := inst{op: codeTextPrefix, rest: p.form.rest, text: left, prefix: prefixOperands{fold: s.fold}}

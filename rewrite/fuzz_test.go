@@ -32,7 +32,7 @@ func (s *byteSource) Uint64() uint64 {
 // arguments of any kind.
 func fuzzRules(r *rand.Rand, op byte, arg1, arg2 string) []rewrite.Rule {
 	rules := rewritetest.Rules(r, r.IntN(8))
-	last := rewrite.Op(op)%rewrite.OpSetScheme + 1
+	last := rewrite.Op(op)%rewrite.OpRewritePathTemplate + 1
 	for _, args := range [][]string{{arg1, arg2}, {arg1}, nil} {
 		if action, err := makeAction(last, args...); err == nil {
 			return append(rules, rewrite.Rule{Order: r.IntN(3) - 1, Action: action})

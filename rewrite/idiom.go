@@ -51,6 +51,18 @@ func reduceToPrefix(s *step, expr *regex.Expr, t template) bool {
 	return true
 }
 
+// reduceTemplatesToPrefix is like reduceToPrefix for path templates of the form
+// /p/{rest...} and /q/{rest}.
+func reduceTemplatesToPrefix(s *step, from *pathPattern, to template) bool {
+	with := to.path[0].text
+	if from.rest != 1 || to.hasQuery || !to.is(with, 1) || !strings.HasSuffix(with, "/") {
+		return false
+	}
+	s.op, s.slash = OpReplacePathPrefix, needsSlash
+	s.match, s.args = []string{canonicalPrefix(from.parts[0].text)}, []string{strings.TrimSuffix(with, "/")}
+	return true
+}
+
 // is reports whether the template is text followed by one capture.
 func (t *template) is(text string, group int) bool {
 	parts := t.path

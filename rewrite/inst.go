@@ -23,7 +23,7 @@ const (
 	codeTextPrefix                  // consume text if the rest starts with it
 	codeStrip                       // consume a number of segments
 	codeHostFromPath                // consume one segment and set the host to text + that segment
-	codeRegex                       // match text + rest, and make the expanded template the base
+	codeSubstitute                  // match text + rest, and make the expanded template the base
 	codeSetHost                     // set the host and port to text
 	codeSetHostname                 // set the host name to text
 	codeSetPort                     // set the port to text
@@ -38,7 +38,7 @@ var codeNames = [...]string{
 	codeTextPrefix:    "text",
 	codeStrip:         "strip",
 	codeHostFromPath:  "host-from-path",
-	codeRegex:         "regex",
+	codeSubstitute:    "regex",
 	codeSetHost:       "host",
 	codeSetHostname:   "hostname",
 	codeSetPort:       "port",
@@ -69,7 +69,7 @@ type inst struct {
 	end       endOperands    // codeEnd
 	segments  int            // codeStrip
 	newSuffix string         // codeHostSuffix
-	sub       *substitution  // codeRegex
+	sub       *substitution  // codeSubstitute
 }
 
 // prefixOperands say how a prefix is compared.
@@ -86,7 +86,7 @@ type endOperands struct {
 	check     dotCheck
 	jointLen  uint8 // for checkJoint: the length of the last segment of text
 	dotInText bool  // text contains a dot-segment
-	opaque    bool  // as in pathForm
+	source    pathSource
 }
 
 // A dotCheck says where the new path could have a dot-segment that the request
@@ -155,7 +155,11 @@ func (p *Program) String() string {
 // String returns the instruction's line in Program.String.
 func (in *inst) String() string {
 	var b strings.Builder
-	b.WriteString(codeNames[in.op])
+	if in.sub != nil && in.sub.from != nil {
+		b.WriteString("template")
+	} else {
+		b.WriteString(codeNames[in.op])
+	}
 	arg := func(format string, args ...any) { fmt.Fprintf(&b, " "+format, args...) }
 	switch in.op {
 	case codeEnd:
@@ -172,7 +176,7 @@ func (in *inst) String() string {
 		} else if in.end.check == checkAll {
 			arg("check-all")
 		}
-		if in.end.opaque {
+		if in.end.source == fromIrreversible {
 			arg("opaque")
 		}
 		return b.String()
@@ -183,7 +187,7 @@ func (in *inst) String() string {
 		if in.rest == midSegmentRest {
 			arg("from-word")
 		}
-	case codeRegex:
+	case codeSubstitute:
 		arg("%q", in.sub.pattern)
 		if in.text != "" {
 			arg("on %q", in.text)
@@ -209,7 +213,7 @@ func (in *inst) String() string {
 		if in.op == codeTextPrefix {
 			arg("word:%d", in.next[onMidSegment])
 		}
-	case codeHostFromPath, codeRegex:
+	case codeHostFromPath, codeSubstitute:
 		arg("no:%d yes:%d", in.next[onMiss], in.next[onMatch])
 	default:
 		b.WriteString(" -> " + strconv.Itoa(int(in.next[onMatch])))

@@ -17,15 +17,16 @@ import (
 // nothing.
 //
 // Its response-header methods return the new value and whether it changed. Only
-// a changed value allocates, once. For a value with a control byte, which could
-// split the response or disguise a "//", they return "" and true, and the
-// caller must remove the header.
+// a changed value allocates, once, unless a path template is involved. For a
+// value with a control byte, which could split the response or disguise a "//",
+// they return "" and true, and the caller must remove the header.
 type Inverse struct {
-	client   endpoint
-	upstream endpoint
-	aliases  []string // other authorities of the upstream
-	spliced  bool     // the rewrite replaced the client's prefix with the upstream's
-	mappings *Mappings
+	client    endpoint
+	upstream  endpoint
+	aliases   []string         // other authorities of the upstream
+	derived   bool             // the path rewrite is known, from the prefixes or from templates
+	templates *templateInverse // used instead of the prefixes if it is not nil
+	mappings  *Mappings
 }
 
 // An endpoint describes the request's URL on one side of the proxy.
@@ -42,39 +43,57 @@ type endpoint struct {
 // names of the upstream, such as the dialed address; the slice is not copied.
 //
 // A base path added after Apply, as by httputil.ProxyRequest.SetURL, is removed
-// too. Paths and Locations are not mapped if [Result.Splice] is unavailable or
-// inconsistent with the URLs, or if the removed prefix is not a clean path
-// without dot-segments. Cookie domains are mapped regardless.
+// too. Paths and Locations are not mapped after a rule that [Program.Invertible]
+// reports, if r is inconsistent with the URLs, or if the removed prefix is not a
+// clean path without dot-segments. Cookie domains are mapped regardless.
+//
+// After [RewritePathTemplate], a path that matches the template to is mapped to
+// the template from, whatever its parameters are. Other paths are unchanged.
+// Where parameters share a segment, the earlier ones take as little as they can.
+// Nothing is mapped if a parameter captured a prefix that a different Program
+// inserted.
 //
 // NewInverse does not consult request headers. It takes time linear in the
-// paths.
+// paths, and allocates only if a path template matched.
 func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	v := Inverse{
 		client:   endpoint{scheme: client.Scheme, host: client.Host},
 		upstream: endpoint{scheme: upstream.Scheme, host: upstream.Host},
 		aliases:  aliases,
 	}
-	cut, _, ok := r.Splice()
-	put := len(upstream.Path) - (len(client.Path) - cut)
-	if !ok || cut > len(client.Path) || put < 0 || client.Path[cut:] != upstream.Path[put:] {
-		return v
-	}
-	removed, inserted, rest := client.Path[:cut], upstream.Path[:put], client.Path[cut:]
-	if rest == "" || rest[0] != '/' {
-		// Prefixes consist of whole segments, so a final slash belongs to the rest.
-		shortRemoved, cutSlash := strings.CutSuffix(removed, "/")
-		shortInserted, putSlash := strings.CutSuffix(inserted, "/")
-		if putSlash {
-			removed, inserted = shortRemoved, shortInserted
-		}
-		if rest != "" && !(cutSlash && putSlash) {
-			return v
-		}
-	}
-	if isCleanPrefix(removed) && isCleanPrefix(inserted) {
-		v.client.prefix, v.upstream.prefix, v.spliced = removed, inserted, true
+	switch r.via {
+	case nil:
+		v.client.prefix, v.upstream.prefix, v.derived = splicedPrefixes(client.Path, upstream.Path, int(r.splice.cut))
+	case irreversible:
+	default:
+		v.templates = retrace(client, upstream.Path, r)
+		v.derived = v.templates != nil
 	}
 	return v
+}
+
+// splicedPrefixes returns the leading segments in which two paths differ, given
+// that the first cut bytes of before were replaced. It reports false if the paths
+// disagree with that, or if the splice ends inside a segment.
+func splicedPrefixes(before, after string, cut int) (removed, inserted string, ok bool) {
+	if cut < 0 || cut > len(before) || !strings.HasSuffix(after, before[cut:]) {
+		return "", "", false
+	}
+	rest := before[cut:]
+	removed, inserted = before[:cut], after[:len(after)-len(rest)]
+	if rest == "" || rest[0] != '/' {
+		// Prefixes consist of whole segments, so a final slash belongs to the rest.
+		if rest != "" && !(strings.HasSuffix(removed, "/") && strings.HasSuffix(inserted, "/")) {
+			return "", "", false
+		}
+		if strings.HasSuffix(inserted, "/") {
+			removed, inserted = strings.TrimSuffix(removed, "/"), inserted[:len(inserted)-1]
+		}
+	}
+	if !isCleanPrefix(removed) || !isCleanPrefix(inserted) {
+		return "", "", false
+	}
+	return removed, inserted, true
 }
 
 // isCleanPrefix reports whether s is empty or the beginning of a clean path without
@@ -123,7 +142,8 @@ func (v Inverse) Prefix() string {
 //     clients read as a host, an absolute URL is returned.
 //   - In both cases the path must be under the prefix that the rewrite
 //     inserted, and must not leave it through dot-segments. That prefix is
-//     replaced with the original one. The query and fragment are kept.
+//     replaced with the original one. The query and fragment are kept. See
+//     [NewInverse] for path templates.
 //   - Relative references, "?query", "#fragment", "" and URLs of other schemes
 //     are unchanged.
 //

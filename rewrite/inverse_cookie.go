@@ -15,7 +15,8 @@ import (
 //   - A Path under the prefix that the rewrite inserted gets the original
 //     prefix instead. "/" and other parents of the inserted prefix become the
 //     original prefix without a trailing slash. A value that does not start
-//     with a slash is unchanged.
+//     with a slash is unchanged. After a path template, a Path is mapped only if
+//     it matches the template, with or without a final slash.
 //   - A Domain that names the upstream or an alias, ignoring the port, case and
 //     a leading dot, becomes the client's host name. Parent domains are
 //     unchanged.
@@ -137,10 +138,14 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 			return to, !to.equal(path)
 		}
 	}
+	if v.templates != nil {
+		to[0], ok = v.templates.mapCookiePath(path)
+		return to, ok && !to.equal(path)
+	}
 	// Drop any extra slashes that this request had after the prefix, so that the
 	// cookie also applies to requests without them.
 	from, prefix := v.upstream.prefix, strings.TrimRight(v.client.prefix, "/")
-	if !v.spliced || from == prefix || strings.ContainsAny(prefix, ";,") {
+	if !v.derived || from == prefix || strings.ContainsAny(prefix, ";,") {
 		return to, false
 	}
 	to[0], to[1], ok = movePath(path, from, prefix)

@@ -153,10 +153,10 @@ func nextLink(value string, from int) (at extent, next int) {
 // rewritten prefix. Respond with 502 then (section 9.8.5), because the upstream
 // could mistake the value for one of its own URLs.
 func (v Inverse) Destination(value string) (string, bool) {
-	if !v.spliced || hasControl(value) {
+	if !v.derived || hasControl(value) {
 		return "", false
 	}
-	forward := Inverse{client: v.upstream, upstream: v.client, spliced: true}
+	forward := Inverse{client: v.upstream, upstream: v.client, derived: true, templates: v.templates.reversed()}
 	to, ok := forward.mapURL(value)
 	switch {
 	case !ok:

@@ -130,7 +130,9 @@ func TestLocationAgainstReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(8, 8))
 	changed := 0
 	for range randomRuns(t) {
-		p := rewrite.MustCompile(rewritetest.Rules(r, r.IntN(5)), anyHost)
+		// The reference knows prefixes only.
+		isTemplate := func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpRewritePathTemplate }
+		p := rewrite.MustCompile(slices.DeleteFunc(rewritetest.Rules(r, r.IntN(5)), isTemplate), anyHost)
 		k, err := applyHooks(p, rewritetest.CleanURL(r))
 		if err != nil {
 			continue

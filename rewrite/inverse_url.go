@@ -67,7 +67,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 	ref, ok := splitReference(value)
-	if !ok || !v.spliced {
+	if !ok || !v.derived {
 		return to, false
 	}
 	to[pieceRest], to[pieceTail] = ref.path, ref.tail
@@ -80,7 +80,11 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 			to[pieceSlashes] = "://"
 		}
 	}
-	if v.client.prefix != "" || v.upstream.prefix != "" {
+	if v.templates != nil {
+		if to[pieceRest], ok = v.templates.mapPath(ref.path); !ok {
+			return to, false
+		}
+	} else if v.client.prefix != "" || v.upstream.prefix != "" {
 		if to[piecePrefix], to[pieceRest], ok = movePath(ref.path, v.upstream.prefix, v.client.prefix); !ok {
 			return to, false
 		}

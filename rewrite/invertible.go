@@ -4,12 +4,13 @@ package rewrite
 
 import "errors"
 
-// Invertible returns nil if [NewInverse] can reverse-map Location and
-// Set-Cookie for every rule of p. Otherwise it returns a [RuleErrors] that
-// lists the irreversible rules: SetPath, TrimPathText, ReplacePathText, and
-// regular expressions that are not segment prefix rewrites. After such a rule,
-// response paths are mapped only by an explicit [Mapping]. Query rules are
-// irrelevant, and a nil or zero Program is invertible.
+// Invertible returns nil if [NewInverse] can reverse-map Location and Set-Cookie
+// for every rule of p. Otherwise it returns a [RuleErrors] that lists the
+// irreversible rules: SetPath, TrimPathText, ReplacePathText, regular
+// expressions that are not segment prefix rewrites, and path templates whose new
+// path lacks a parameter. After such a rule, response paths are mapped only by
+// an explicit [Mapping]. Query rules are irrelevant, and a nil or zero Program
+// is invertible.
 func (p *Program) Invertible() error {
 	if p == nil {
 		return nil
@@ -25,6 +26,11 @@ func (p *Program) Invertible() error {
 				why = "a text prefix may end within a segment; use TrimPathPrefix or ReplacePathPrefix"
 			case OpRewritePath, OpReplacePathRegex:
 				why = "the regular expression is not a segment prefix rewrite"
+			case OpRewritePathTemplate:
+				if s.sub.to != nil {
+					continue
+				}
+				why = "the new path does not keep every parameter"
 			default:
 				continue
 			}

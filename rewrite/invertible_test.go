@@ -41,6 +41,8 @@ func TestInvertible(t *testing.T) {
 		{rewrite.RenameQuery("a", "b"), true},
 		{rewrite.KeepQuery("a"), true},
 		{rewrite.DropQuery(), true},
+		{rewrite.RewritePathTemplate("/u/{id}", "/p/{id}"), true},
+		{rewrite.RewritePathTemplate("/u/{id}", "/p?id={id}"), false},
 		{rewrite.SetScheme("https"), true},
 	} {
 		invertible[c.action.Op()] = c.want
@@ -51,7 +53,7 @@ func TestInvertible(t *testing.T) {
 			}
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpSetScheme; op++ {
+	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
 		if _, ok := invertible[op]; !ok {
 			t.Errorf("no case for %v", op)
 		}

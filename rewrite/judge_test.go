@@ -84,14 +84,15 @@ func makeAction(op rewrite.Op, args ...string) (rewrite.Action, error) {
 		rewrite.OpKeepQuery:      rewrite.KeepQuery,
 	}
 	pairs := map[rewrite.Op]func(_, _ string) rewrite.Action{
-		rewrite.OpReplaceHostSuffix: rewrite.ReplaceHostSuffix,
-		rewrite.OpReplacePathPrefix: rewrite.ReplacePathPrefix,
-		rewrite.OpReplacePathText:   rewrite.ReplacePathText,
-		rewrite.OpRewritePath:       rewrite.RewritePath,
-		rewrite.OpReplacePathRegex:  rewrite.ReplacePathRegex,
-		rewrite.OpAddQuery:          rewrite.AddQuery,
-		rewrite.OpSetQuery:          rewrite.SetQuery,
-		rewrite.OpRenameQuery:       rewrite.RenameQuery,
+		rewrite.OpReplaceHostSuffix:   rewrite.ReplaceHostSuffix,
+		rewrite.OpReplacePathPrefix:   rewrite.ReplacePathPrefix,
+		rewrite.OpReplacePathText:     rewrite.ReplacePathText,
+		rewrite.OpRewritePath:         rewrite.RewritePath,
+		rewrite.OpReplacePathRegex:    rewrite.ReplacePathRegex,
+		rewrite.OpRewritePathTemplate: rewrite.RewritePathTemplate,
+		rewrite.OpAddQuery:            rewrite.AddQuery,
+		rewrite.OpSetQuery:            rewrite.SetQuery,
+		rewrite.OpRenameQuery:         rewrite.RenameQuery,
 	}
 	singles := map[rewrite.Op]func(string) rewrite.Action{
 		rewrite.OpSetHost:       rewrite.SetHost,

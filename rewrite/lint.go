@@ -72,5 +72,5 @@ func patternSyntax(prefix string) (offset int, remedy string) {
 	if strings.HasSuffix(prefix, "*") {
 		return len(prefix) - 1, "remove the wildcard"
 	}
-	return strings.IndexByte(prefix, '{'), "use RewritePath for parameters, or write %7B for a brace"
+	return strings.IndexByte(prefix, '{'), "use RewritePathTemplate for parameters, or write %7B for a brace"
 }

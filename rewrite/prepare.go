@@ -25,7 +25,15 @@ type step struct {
 	segments int           // for StripPathSegments
 	fold     bool          // prefixes ignore ASCII case
 	slash    slashMode     // for prefix actions
-	sub      *substitution // RewritePath and ReplacePathRegex
+	sub      *substitution // for regular expressions and path templates
+}
+
+// touches returns the components that s can change.
+func (s *step) touches() Changes {
+	if s.sub != nil && s.sub.template.hasQuery {
+		return PathChanged | QueryChanged
+	}
+	return opInfo[s.op].touches
 }
 
 // A slashMode says how a prefix action treats the slash after its prefix. Only
@@ -191,6 +199,8 @@ func (p *preparer) prepareArgs(s *step) {
 		s.args = []string{p.pathArg(1, mayBeEmpty)}
 	case OpRewritePath, OpReplacePathRegex:
 		p.prepareRegex(s)
+	case OpRewritePathTemplate:
+		p.prepareTemplates(s)
 	case OpAddQuery, OpSetQuery:
 		p.checkQueryName(0)
 		p.arg(1)

@@ -4,6 +4,7 @@ package rewrite
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -87,7 +88,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 
 	var r Result
 	text, path := in.text, ""
-	if off != 0 || text != "" || in.end.opaque { // the path was touched
+	if off != 0 || text != "" || in.end.source != fromRequest { // the path was touched
 		if in.rest != noRest {
 			path = base[off:]
 		}
@@ -97,10 +98,15 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 				return Result{}, err
 			}
 		}
-		if !in.end.opaque {
-			r.cut, r.put = len(base)-len(path), len(text)
+		switch cut := len(base) - len(path); {
+		case in.end.source == fromIrreversible || cut > math.MaxInt32:
+			r.via = irreversible
+		case in.end.source == fromTemplate:
+			r.via, r.entry = m.trail, m.entry
+			fallthrough
+		default:
+			r.splice = splice{int32(cut), int32(len(text))}
 		}
-		r.opaque = in.end.opaque
 		n := len(text) + len(path)
 		if n != len(before) || before[:len(text)] != text || before[len(text):] != path {
 			if n > hook.maxLength {
@@ -152,6 +158,7 @@ func (u *URL) setAuthority(to *authority) (changed Changes) {
 
 // A hookProgram is the compiled form of the rules of one hook.
 type hookProgram struct {
+	program      *Program // the program that it belongs to
 	touches      Changes
 	needsMachine bool      // the fast path in Apply cannot run it
 	maxLength    int       // the limit for a changed path or query
@@ -193,7 +200,7 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 	prog := &Program{maxLength: p.opts.MaxLength}
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
-		hook.allowedHosts, hook.maxLength = p.allowedHosts, prog.MaxLength()
+		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()
 		n := 0
 		for n < len(steps) && rules[steps[n].rule].Hook == h {
 			n++

@@ -2,7 +2,10 @@ package rewrite
 
 // Result: what Apply did to a URL.
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Changes is a set of URL components.
 type Changes uint8
@@ -32,10 +35,37 @@ func (c Changes) String() string {
 // A Result describes what Apply did to a URL. The zero Result means no change.
 type Result struct {
 	changed Changes
-	opaque  bool // the path is not a spliced form of the path before
-	cut     int
-	put     int
+	// If via is nil, splice is all that happened to the path. Otherwise entry was
+	// applied first, then the templates of via, and then splice.
+	via           *trail
+	entry, splice splice
 }
+
+// A splice replaces the first cut bytes of a path with put other bytes. Its
+// fields are small so that a Result fits in registers.
+type splice struct{ cut, put int32 }
+
+// then returns the splice that has the effect of s followed by next.
+func (s splice) then(next splice) splice {
+	// next removes what s inserted before it removes anything else.
+	overlap := min(s.put, next.cut)
+	return splice{s.cut + next.cut - overlap, s.put + next.put - overlap}
+}
+
+// A trail lists the hooks in which path templates matched, so that NewInverse
+// can run them again. The first such template of a hook has a trail that is
+// allocated at compile time.
+type trail []trailLeg
+
+// A trailLeg is one hook, from its first matching template on.
+type trailLeg struct {
+	hook  *hookProgram
+	pc    int32  // the instruction of that template
+	entry splice // applied since the previous leg; the first leg uses Result.entry
+}
+
+// irreversible is the trail of a path that cannot be mapped back.
+var irreversible = new(trail)
 
 // Changed returns the components whose bytes changed.
 func (r Result) Changed() Changes { return r.changed }
@@ -46,31 +76,32 @@ func (r Result) Changed() Changes { return r.changed }
 //	after.Path == after.Path[:put] + before.Path[cut:]
 //
 // An untouched path gives 0, 0, true. A path produced by SetPath, or by a
-// regular expression that is not a prefix rewrite, gives 0, 0, false and cannot
-// be reverse-mapped. A slash added to an empty result counts in put: trimming
-// /app from /app gives 4 and 1.
+// regular expression or path template that is not a prefix rewrite, gives 0, 0,
+// false. A slash added to an empty result counts in put: trimming /app from /app
+// gives 4 and 1.
 func (r Result) Splice() (cut, put int, ok bool) {
-	if r.opaque {
+	if r.via != nil {
 		return 0, 0, false
 	}
-	return r.cut, r.put, true
+	return int(r.splice.cut), int(r.splice.put), true
 }
 
 // Then combines r with the Result of a later Apply on the same URL. The changed
-// components are the union of both, even if the second undid the first.
+// components are the union of both, even if the second undid the first. Then
+// allocates only if a path template matched in both.
 func (r Result) Then(next Result) Result {
-	out := Result{changed: r.changed | next.changed}
-	if r.opaque || next.opaque {
-		out.opaque = true
-		return out
+	r.changed |= next.changed
+	switch between := r.splice.then(next.entry); {
+	case r.via == irreversible || next.via == irreversible:
+		return Result{changed: r.changed, via: irreversible}
+	case next.via == nil:
+		r.splice = r.splice.then(next.splice)
+	case r.via == nil:
+		r.entry, r.via, r.splice = between, next.via, next.splice
+	default:
+		both := slices.Concat(*r.via, *next.via)
+		both[len(*r.via)].entry = between
+		r.via, r.splice = &both, next.splice
 	}
-	// What next cut is taken from what r put first, then from the input.
-	if next.cut >= r.put {
-		out.cut = r.cut + next.cut - r.put
-		out.put = next.put
-	} else {
-		out.cut = r.cut
-		out.put = next.put + r.put - next.cut
-	}
-	return out
+	return r
 }

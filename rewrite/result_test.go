@@ -4,6 +4,7 @@ package rewrite_test
 
 import (
 	"math/rand/v2"
+	"reflect"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
@@ -132,7 +133,7 @@ func TestResultThen(t *testing.T) {
 			continue
 		}
 		all := results[0].Then(results[1]).Then(results[2])
-		if again := results[0].Then(results[1].Then(results[2])); again != all {
+		if again := results[0].Then(results[1].Then(results[2])); !reflect.DeepEqual(again, all) {
 			t.Fatalf("%+v: the order of Then makes a difference: %+v, %+v", results, all, again)
 		}
 		if all.Changed() != changed {

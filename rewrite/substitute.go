@@ -9,13 +9,16 @@ import "github.com/readdress/readdress/internal/escape"
 // A match is a list of offsets as in package regexp: capture n is
 // path[match[2*n]:match[2*n+1]], and both are -1 if it captured nothing.
 type substitution struct {
-	pattern  string // as configured, for Program.String
-	regex    pathRegex
+	pattern  string       // as configured, for Program.String
+	regex    pathRegex    // the pattern, if it is a regular expression
+	from     *pathPattern // the pattern, if it is a path template
+	to       *pathPattern // matches the rewritten paths; nil if they cannot be reversed
 	template template
 
 	// The fuser sets these in the copy that it makes for each instruction.
-	step int    // index into hookProgram.steps
-	lead string // the prefix that the following rules add, which saves a second copy
+	step  int    // index into hookProgram.steps
+	lead  string // the prefix that the following rules add, which saves a second copy
+	trail *trail // for the Result, if this is the first reversible template to match
 }
 
 // apply returns the new path and the expanded query part of the template. out is
@@ -23,10 +26,10 @@ type substitution struct {
 func (sub *substitution) apply(path string, limit int, s *Scratch) (out, query string, err error) {
 	var matches []int
 	if s == nil {
-		matches, err = sub.regex.appendMatches(make([]int, 0, 32), path, nil)
+		matches, err = sub.appendMatches(make([]int, 0, 32), path, nil)
 	} else {
 		var grown []int // a variable of its own keeps the slice above on the stack
-		grown, err = sub.regex.appendMatches(s.offsets, path, s)
+		grown, err = sub.appendMatches(s.offsets, path, s)
 		s.keepOffsets(grown)
 		matches = grown
 	}
@@ -40,6 +43,13 @@ func (sub *substitution) apply(path string, limit int, s *Scratch) (out, query s
 		}
 	}
 	return out, query, err
+}
+
+func (sub *substitution) appendMatches(dst []int, path string, s *Scratch) ([]int, error) {
+	if sub.from != nil {
+		return sub.from.appendMatch(dst, path), nil
+	}
+	return sub.regex.appendMatches(dst, path, s)
 }
 
 // replaceWhole returns the template's path for one match.

@@ -16,7 +16,7 @@ import (
 //
 // If r already came from WithInverse, the original client URL is kept. The two
 // results are combined if r's URL has not changed in between, or if the new
-// result is not reversible, which makes the whole irreversible.
+// result is not a prefix replacement (see [rewrite.Result.Splice]).
 func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) *http.Request {
 	if before := wayOf(r); before != nil {
 		if _, _, ok := result.Splice(); !ok || client.Path == escapedPath(&before.url, "") {

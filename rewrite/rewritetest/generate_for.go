@@ -4,6 +4,7 @@ package rewritetest
 
 import (
 	"math/rand/v2"
+	"regexp"
 	"regexp/syntax"
 	"strings"
 
@@ -11,7 +12,7 @@ import (
 )
 
 // CleanURLFor is like [CleanURL], but three URLs in four are built to match or
-// nearly match the given rules, using their prefixes, regular expressions,
+// nearly match the given rules, using their prefixes, path patterns,
 // query names and host suffixes. One in five of those has an escaped letter. If
 // rules is empty or does not compile, it is the same as CleanURL.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
@@ -73,6 +74,8 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 			if re, err := syntax.Parse(args[0], syntax.Perl); err == nil {
 				w.wholes = append(w.wholes, rooted(matching(r, re.Simplify())))
 			}
+		case rewrite.OpRewritePathTemplate:
+			w.wholes = append(w.wholes, spelt(r, fillTemplate(r, args[0])))
 		case rewrite.OpSetQuery, rewrite.OpRenameQuery, rewrite.OpAddQuery:
 			w.names = append(w.names, nameEscaper.Replace(args[0]))
 		case rewrite.OpDeleteQuery, rewrite.OpKeepQuery:
@@ -84,6 +87,25 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 		}
 	}
 	return w
+}
+
+var wildcard = regexp.MustCompile(`\{[^}]*\}`)
+
+// fillTemplate returns a path that matches a path template. Some parameters have
+// characters that are special in a query.
+func fillTemplate(r *rand.Rand, template string) string {
+	if strings.HasSuffix(template, "/") {
+		template += "{...}"
+	}
+	return wildcard.ReplaceAllStringFunc(template, func(param string) string {
+		switch {
+		case param == "{$}":
+			return ""
+		case strings.HasSuffix(param, "...}"):
+			return pick(r, []string{"", "a", "a/b/", "/a", "a%2Fb/c&d"})
+		}
+		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "..."})
+	})
 }
 
 // nameEscaper escapes what would end a name, or be decoded.

@@ -28,7 +28,7 @@ func Rules(r *rand.Rand, n int) []rewrite.Rule {
 // are query actions. One in twenty is HostFromPathPrefix, which needs
 // AllowAnyHost or AllowedHosts. Arguments come from the vocabulary of
 // [CleanURL], in varied spellings. Regular expressions include both prefix
-// rewrites and general ones with captures.
+// rewrites and general ones with captures, and so do path templates.
 func Action(r *rand.Rand) rewrite.Action {
 	switch n := r.IntN(20); {
 	case n < 10:
@@ -45,7 +45,7 @@ func Action(r *rand.Rand) rewrite.Action {
 }
 
 func pathAction(r *rand.Rand) rewrite.Action {
-	switch r.IntN(10) {
+	switch r.IntN(12) {
 	case 0:
 		return rewrite.SetPath(prefix(r))
 	case 1:
@@ -67,10 +67,42 @@ func pathAction(r *rand.Rand) rewrite.Action {
 	case 8:
 		p := pick(r, patterns)
 		return rewrite.RewritePath(p[0], p[1])
+	case 9, 10:
+		return templateAction(r)
 	default:
 		p := pick(r, replacements)
 		return rewrite.ReplacePathRegex(p[0], p[1])
 	}
+}
+
+// templateAction returns a RewritePathTemplate whose target reorders the
+// parameters, and sometimes drops one or moves it into the query.
+func templateAction(r *rand.Rand) rewrite.Action {
+	var from string
+	var params []string
+	for _, param := range []string{"{x}", "{y}"}[:r.IntN(3)] {
+		if oneIn(r, 2) {
+			from += strings.TrimSuffix(prefix(r), "/")
+		} else {
+			from, params = from+"/"+param, append(params, param)
+		}
+	}
+	from += pick(r, []string{"", "/", "/{$}", "/{rest...}", "/{rest...}"})
+	if strings.HasSuffix(from, "...}") {
+		params = append(params, "{rest}")
+	}
+	to, query := strings.TrimSuffix(replacement(r), "/"), ""
+	for _, i := range r.Perm(len(params)) {
+		switch r.IntN(8) {
+		case 0:
+			query = "?q=" + params[i] + pick(r, []string{"", "&k", "?"})
+		case 1:
+			to += pick(r, []string{"/v", "/."}) + params[i] + pick(r, []string{"", ".json"})
+		default:
+			to += "/" + params[i]
+		}
+	}
+	return rewrite.RewritePathTemplate(rooted(from), rooted(to+pick(r, []string{"", "", "/", "/b"}))+query)
 }
 
 // idioms are the prefix rewrites that operators write as regular expressions,

@@ -132,7 +132,7 @@ type written struct {
 	emptyPairs    int
 }
 
-var capture = regexp.MustCompile(`\$(\d|\{\w+\})`)
+var capture = regexp.MustCompile(`\$\d|\$?\{[^}&]+\}`)
 
 func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) written {
 	var w written
@@ -144,7 +144,7 @@ func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) writte
 			w.values = append(w.values, "="+escapeText(args[1]))
 		case rewrite.OpRenameQuery:
 			w.keys = append(w.keys, escapeText(args[1]))
-		case rewrite.OpRewritePath:
+		case rewrite.OpRewritePath, rewrite.OpRewritePathTemplate:
 			_, query, found := strings.Cut(args[1], "?")
 			w.template = w.template || found
 			w.questionMarks += strings.Count(query, "?")

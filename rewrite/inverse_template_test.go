@@ -1,0 +1,113 @@
+package rewrite_test
+
+import (
+	"math/rand/v2"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+)
+
+// inverseAfter applies each list of actions as a hook of its own, adds a base
+// path, and returns the upstream's path with the inverse.
+func inverseAfter(path, base string, hooks ...[]rewrite.Action) (string, rewrite.Inverse) {
+	client := rewrite.URL{Scheme: "https", Host: "shop.example", Path: path}
+	upstream := client
+	var all rewrite.Result
+	for _, list := range hooks {
+		result, _ := program(list...).Apply(rewrite.AfterLocation, &upstream, nil)
+		all = all.Then(result)
+	}
+	upstream.Scheme, upstream.Host, upstream.Path = "http", "up.internal", base+upstream.Path
+	return upstream.Path, rewrite.NewInverse(client, upstream, all)
+}
+
+func TestInverseOfATemplate(t *testing.T) {
+	const from, request = "/users/{id}/files/{rest...}", "/users/7/files/a"
+	for _, c := range []struct{ to, header, value, want string }{ // an empty want means unchanged
+		{"/f/{id}/{rest}", "Location", "http://up.internal/%66/8/b/c?q#x", "https://shop.example/users/8/files/b/c?q#x"},
+		{"/f/{id}/{rest}", "Location", "http://other.example/f/8/b", ""},
+		{"/f/{id}/{rest}", "Location", "/login", ""},
+		{"/f/{id}/{rest}", "Location", "/f//b", ""},
+		{"/f/{id}/{rest}", "Location", "/f/8/../../x", ""},
+		{"/f/{id}/{rest}", "Location", `/f/8/..\x`, ""},
+		{"/f/{id}/{rest}", "Refresh", "1; url=/f/8/", "1; url=/users/8/files/"},
+		{"/f/{id}/{rest}", "Set-Cookie", "a=1; Path=/f/7", "a=1; Path=/users/7/files"},
+		{"/f/{id}/{rest}", "Set-Cookie", "a=1; Path=/", ""},
+		{"/f/{id}/{rest}?user={id}", "Location", "/f/8/b", "/users/8/files/b"},
+		{"/f/{rest}?user={id}", "Location", "/f/b?user=8", ""},
+		{"/{rest}/by/{id}", "Location", "/b/by/c/by/8", "/users/8/files/b/by/c"},
+		{"/{rest}/v{id}.json", "Location", "/b/v8.json.json", "/users/8.json/files/b"},
+		{"/{rest}/v{id}.json", "Location", "/b/v...json", ""},
+		{"/{id}0/{rest}", "Location", "/%20/b", ""},
+		{"/{id}-{rest}", "Location", "/8-b-c/d", "/users/8/files/b-c/d"},
+		{"/{id}/{rest}/{id}/{rest}", "Location", "/8/b/c/8/b/c", "/users/8/files/b/c"},
+		{"/{id}/{rest}/{id}", "Location", "/8/b/9", ""},
+	} {
+		list := actions(rewrite.RewritePathTemplate(from, c.to))
+		_, v := inverseAfter(request, "", list)
+		if got, changed := inverseMethods[c.header](v, c.value); changed != (c.want != "") || changed && got != c.want {
+			t.Errorf("%s, %s: %s became %s, want %q", c.to, c.header, c.value, got, c.want)
+		}
+		if err := program(list...).Invertible(); (err != nil) != (c.to == "/f/{rest}?user={id}") {
+			t.Errorf("%s: Invertible returns %v", c.to, err)
+		}
+	}
+	_, v := inverseAfter("/a", "", actions(rewrite.RewritePathTemplate("/{rest...}", "/f/{rest}/x")))
+	if got, _ := v.Location("/f//other.example/x"); got != "https://shop.example//other.example" {
+		t.Errorf("a path that looks like a host became %s", got)
+	}
+}
+
+// A chain is reversed in the same way however it is divided among hooks.
+func TestInverseOfAChainOfTemplates(t *testing.T) {
+	chain := actions(
+		rewrite.ReplacePathPrefix("/app/people", "/users"),
+		rewrite.RewritePathTemplate("/users/{id}/{tab}", "/internal/{tab}/{id}"),
+		rewrite.ReplacePathPrefix("/internal", "/v2"),
+		rewrite.RewritePathTemplate("/v2/{a}/{b}", "/x/{a}/{b}.json"),
+		rewrite.StripPathSegments(1),
+		rewrite.AddPathPrefix("/data"),
+	)
+	const outside, inside = "/app/people/8/likes", "/base/data/likes/8.json"
+	for i := range chain {
+		for j := i; j < len(chain); j++ {
+			_, v := inverseAfter("/app/people/7/posts", "/base", chain[:i], chain[i:j], chain[j:])
+			location, _ := v.Location(inside)
+			destination, _ := v.Destination(outside)
+			if location != outside || destination != inside || v.Prefix() != "" {
+				t.Errorf("divided at %d and %d: Location %s, Destination %s, Prefix %q", i, j, location, destination, v.Prefix())
+			}
+		}
+	}
+}
+
+// The upstream's own path maps back to the client's.
+func TestInverseOfRandomTemplates(t *testing.T) {
+	r := rand.New(rand.NewPCG(6, 6))
+	mapped := 0
+	for range 4000 {
+		list := actions(randomTemplate(r), rewrite.AddPathPrefix("/a"), randomTemplate(r))[r.IntN(3):]
+		p, client := program(list...), rewritetest.CleanURLFor(r, rulesOf(list...))
+		steps, result, err := p.Explain(rewrite.AfterLocation, client)
+		if err != nil || len(steps) > len(list) || p.Invertible() != nil || strings.HasPrefix(client.Path, "//") || client.Path == "*" {
+			continue // refused, or not reversible because slashes were dropped
+		}
+		path, v := inverseAfter(client.Path, "/base", list)
+		back, _ := v.Location(path)
+		got, _ := url.PathUnescape(back)
+		if want, _ := url.PathUnescape(client.Path); got != want {
+			t.Fatalf("%v: %s became %s and then %s", list, client.Path, path, back)
+		}
+		if _, _, spliced := result.Splice(); !spliced {
+			mapped++
+		}
+		// A Result that belongs to other URLs must not cause a panic.
+		rewrite.NewInverse(rewritetest.CleanURL(r), client, result.Then(result)).Location(path)
+	}
+	if mapped < 400 {
+		t.Errorf("only %d paths went through a template", mapped)
+	}
+}

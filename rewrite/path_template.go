@@ -1,0 +1,139 @@
+package rewrite
+
+// Compiling and matching the templates of RewritePathTemplate.
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/pathtemplate"
+)
+
+// A pathPattern is a path template in the form in which it is matched. Its
+// parameters are captures, numbered from 1 in the order of the template from.
+type pathPattern struct {
+	parts  templateParts // starts with a literal; literals are canonical
+	groups int           // the number of parameters
+	rest   int           // the parameter that can span segments, or 0
+}
+
+// prepareTemplates prepares RewritePathTemplate.
+func (p *preparer) prepareTemplates(s *step) {
+	from, groups := p.patternArg()
+	to := s.action.args[1]
+	path, _, _ := strings.Cut(to, "?")
+	t, ok := p.templateArg(braceSyntax(groups, strings.HasSuffix(path, "/{$}")), false)
+	if ok && !strings.HasPrefix(to, "/") {
+		p.failf("to", "%s %w", quote(to), &textError{"no slash", 0, quote("/" + to)})
+		return
+	}
+	if from == nil || !ok {
+		return
+	}
+	if unnamed := groups[""]; unnamed > 0 && strings.HasSuffix(path, "/") {
+		t.path = append(t.path, templatePart{group: unnamed})
+	}
+	if !reduceTemplatesToPrefix(s, from, t) {
+		s.sub = &substitution{pattern: s.action.args[0], from: from, to: reversePattern(from, t.path), template: t}
+	}
+}
+
+// patternArg parses argument 0 as a path template, and returns it with the number
+// of each parameter by name. It returns nils after recording an error.
+func (p *preparer) patternArg() (*pathPattern, map[string]int) {
+	text, ok := p.arg(0)
+	if !ok {
+		return nil, nil
+	}
+	segments, err := pathtemplate.Parse(text)
+	if e, ok := errors.AsType[*pathtemplate.Error](err); ok {
+		p.failf("from", "%s %w", quote(text), &textError{e.Found, e.Offset, e.Remedy})
+		return nil, nil
+	}
+	pattern, groups := new(pathPattern), map[string]int{}
+	var literal []byte
+	for _, segment := range segments {
+		literal = append(literal, '/')
+		if segment.Kind == pathtemplate.Literal {
+			literal = append(literal, segment.Text...)
+			continue
+		}
+		pattern.groups++
+		groups[segment.Text] = pattern.groups
+		if segment.Kind == pathtemplate.Rest {
+			pattern.rest = pattern.groups
+		}
+		pattern.parts = append(pattern.parts, templatePart{text: string(literal)}, templatePart{group: pattern.groups})
+		literal = literal[:0]
+	}
+	if len(literal) > 0 {
+		pattern.parts = append(pattern.parts, templatePart{text: string(literal)})
+	}
+	return pattern, groups
+}
+
+// braceSyntax reads {name} and {name...}, and a final {$} if allowEnd is set. If
+// the template from is invalid, groups is nil and any name is accepted.
+func braceSyntax(groups map[string]int, allowEnd bool) placeholderSyntax {
+	return func(s string) (part templatePart, width int, err *textError) {
+		switch {
+		case s[0] == '}':
+			return part, 0, &textError{found: "a } without {", remedy: "{name}, or %7D for a brace"}
+		case s[0] == '$' && len(s) > 1 && strings.Contains("{123456789", s[1:2]):
+			return part, 0, &textError{found: "the capture of a regular expression", remedy: "{name} for a parameter, or %24 for a dollar sign"}
+		case s[0] != '{':
+			return part, 0, nil
+		case s == "{$}" && allowEnd:
+			return part, len(s), nil
+		}
+		if width = strings.IndexByte(s, '}') + 1; width == 0 {
+			return part, 0, &textError{found: "a { without }", remedy: "{name}, or %7B for a brace"}
+		}
+		name := strings.TrimSuffix(s[1:width-1], "...")
+		if name == "" || groups != nil && groups[name] == 0 {
+			return part, 0, &textError{found: "the unknown parameter " + quote(s[:width]), remedy: "a parameter of the first template"}
+		}
+		return templatePart{group: max(groups[name], 1)}, width, nil
+	}
+}
+
+// appendMatch appends the offsets of the whole path and of each parameter, if
+// path matches. Each parameter of p must be a whole segment or the remainder,
+// and occur once.
+func (p *pathPattern) appendMatch(dst []int, path string) []int {
+	dst = slices.Grow(dst, 2*(p.groups+1))
+	match, at := append(dst, 0, len(path)), 0
+	for _, part := range p.parts {
+		start := at
+		switch part.group {
+		case 0:
+			n, ok := escape.CutPrefix(path[at:], part.text, false)
+			if !ok {
+				return dst
+			}
+			at += n
+			continue
+		case p.rest:
+			at = len(path)
+		default:
+			if at = segmentEnd(path, at); at == start {
+				return dst
+			}
+		}
+		match = append(match, start, at)
+	}
+	if at < len(path) {
+		return dst
+	}
+	return match
+}
+
+// segmentEnd returns the offset of the first slash in path[at:], or len(path).
+func segmentEnd(path string, at int) int {
+	for at < len(path) && path[at] != '/' {
+		at++
+	}
+	return at
+}
