@@ -33,6 +33,7 @@ const (
 	OpDropQuery
 	OpSetScheme
 	OpRewritePathTemplate
+	OpLast
 	numOps
 )
 
@@ -67,6 +68,7 @@ var opInfo = [numOps]struct {
 	OpDropQuery:           {name: "DropQuery", touches: QueryChanged},
 	OpSetScheme:           {name: "SetScheme", touches: SchemeChanged, params: []string{"scheme"}},
 	OpRewritePathTemplate: {name: "RewritePathTemplate", touches: PathChanged, params: []string{"from", "to"}},
+	OpLast:                {name: "Last"},
 }
 
 // String returns the name of the constructor, such as "TrimPathPrefix";
@@ -101,7 +103,19 @@ func (a Action) Op() Op { return a.op }
 
 // Args returns a copy of the arguments in constructor order, as they were
 // given; StripPathSegments's number is in decimal. It is nil if there are none.
+// For [Last] it is the name of the inner action followed by its arguments.
 func (a Action) Args() []string { return slices.Clone(a.args) }
+
+// Inner returns the action that [Last] wraps, or a itself if its Op is not OpLast.
+func (a Action) Inner() Action {
+	switch {
+	case a.op != OpLast:
+		return a
+	case len(a.args) == 1:
+		return Action{op: opNamed[a.args[0]]}
+	}
+	return Action{opNamed[a.args[0]], a.args[1:]}
+}
 
 // Equal reports whether a and b have the same op and the same arguments.
 func (a Action) Equal(b Action) bool {
@@ -111,8 +125,11 @@ func (a Action) Equal(b Action) bool {
 // String returns the text form, such as TrimPathPrefix("/a", "/b"). For the
 // zero Action it returns "Action{}", which cannot be parsed.
 func (a Action) String() string {
-	if a.op == 0 {
+	switch a.op {
+	case 0:
 		return opInfo[0].name
+	case OpLast:
+		return "Last(" + a.Inner().String() + ")"
 	}
 	b := []byte(a.op.String() + "(")
 	for i, arg := range a.args {

@@ -117,6 +117,8 @@ func (r *Rule) UnmarshalJSON(data []byte) error {
 	return err
 }
 
+const lastExample = `{"last": {"trimPathPrefix": "/api"}}`
+
 func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 	fault = readFields(v, []string{"action"}, func(m jsonread.Member) (fault *jsonread.Error) {
 		switch m.Name {
@@ -126,6 +128,8 @@ func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 			rule.Order, fault = readInt(m.Value)
 		case "action":
 			rule.Action, fault = readAction(m.Value)
+		case "last":
+			fault = m.Key.Errorf(`unknown field "last": write "action": %s`, lastExample)
 		default:
 			fault = m.Key.Errorf("unknown field %s: the fields are hook, order and action", quote(m.Name))
 		}
@@ -197,6 +201,7 @@ func readInt(v jsonread.Value) (int, *jsonread.Error) {
 //	{"stripPathSegments": 1}
 //	{"setQuery": ["via", "gateway"]}
 //	{"dropQuery": true}
+//	{"last": {"trimPathPrefix": "/a"}}
 //
 // It fails for the zero Action and for arguments that are not valid UTF-8.
 func (a Action) MarshalJSON() ([]byte, error) {
@@ -205,6 +210,9 @@ func (a Action) MarshalJSON() ([]byte, error) {
 	}
 	b := []byte(`{"` + a.op.jsonName() + `":`)
 	switch {
+	case a.op == OpLast:
+		inner, _ := a.Inner().MarshalJSON() // checked above
+		b = append(b, inner...)
 	case len(a.args) == 0:
 		b = append(b, "true"...)
 	case opInfo[a.op].numeric:
@@ -270,6 +278,13 @@ func readAction(v jsonread.Value) (Action, *jsonread.Error) {
 
 // readArgs reads the value of that field as the arguments of op.
 func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
+	if op == OpLast {
+		if members := v.Members(); len(members) == 0 || members[0].Name == "last" {
+			return nil, v.Errorf("%v: %s", errLastArgument, lastExample)
+		}
+		inner, fault := readAction(v)
+		return Last(inner).args, fault
+	}
 	info := &opInfo[op]
 	items := []jsonread.Value{v}
 	switch takes := len(info.params) > 0; {

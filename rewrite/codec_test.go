@@ -50,6 +50,7 @@ var forms = []struct {
 	{rewrite.KeepQuery("a"), `{"keepQuery":"a"}`, `KeepQuery("a")`},
 	{rewrite.DropQuery(), `{"dropQuery":true}`, `DropQuery()`},
 	{rewrite.RewritePathTemplate("/u/{id}", "/p?id={id}"), `{"rewritePathTemplate":["/u/{id}","/p?id={id}"]}`, `RewritePathTemplate("/u/{id}", "/p?id={id}")`},
+	{rewrite.Last(rewrite.StripPathSegments(2)), `{"last":{"stripPathSegments":2}}`, `Last(StripPathSegments(2))`},
 	{rewrite.SetScheme("https"), `{"setScheme":"https"}`, `SetScheme("https")`},
 }
 

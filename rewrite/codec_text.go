@@ -35,6 +35,13 @@ func NewAction(name string, args ...string) (Action, error) {
 		known := strings.Join(slices.Sorted(maps.Keys(opNamed)), ", ")
 		return Action{}, fmt.Errorf("rewrite: unknown action %s: write one of %s", quote(name), known)
 	}
+	if op == OpLast {
+		if len(args) == 0 || lookUpOp(args[0]) == OpLast {
+			return Action{}, fmt.Errorf("rewrite: %w", errLastArgument)
+		}
+		inner, err := NewAction(args[0], args[1:]...)
+		return Last(inner), err
+	}
 	action, err := makeAction(op, args)
 	if err != nil {
 		return Action{}, fmt.Errorf("rewrite: %w", err)
@@ -46,6 +53,9 @@ func NewAction(name string, args ...string) (Action, error) {
 	}
 	return action, nil
 }
+
+// errLastArgument also keeps the parsers from recursing more than once.
+var errLastArgument = errors.New("write one other action inside Last")
 
 // lookUpOp returns the op for a name that NewAction accepts, or 0.
 func lookUpOp(name string) Op {
@@ -62,6 +72,7 @@ func lookUpOp(name string) Op {
 func makeAction(op Op, args []string) (Action, error) {
 	info := &opInfo[op]
 	switch {
+	case op == OpLast: // the inner action has been checked
 	case info.list && len(args) == 0:
 		return Action{}, fmt.Errorf("%s takes one or more strings", info.name)
 	case !info.list && len(args) != len(info.params):
@@ -107,6 +118,7 @@ func (a Action) MarshalText() ([]byte, error) {
 }
 
 func (a Action) checkEncodable() error {
+	a = a.Inner()
 	if a.op == 0 || a.op >= numOps {
 		return errors.New("rewrite: the zero Action has no text form")
 	}
@@ -127,7 +139,7 @@ func (a Action) checkEncodable() error {
 // byte offset and leaves a unchanged.
 func (a *Action) UnmarshalText(text []byte) error {
 	r := textReader{s: string(text)}
-	action, err := r.action()
+	action, err := r.action(false)
 	if err != nil {
 		return fmt.Errorf("rewrite: at offset %d: %w", r.at, err)
 	}
@@ -157,7 +169,9 @@ func (r *textReader) accept(c byte) bool {
 	return false
 }
 
-func (r *textReader) action() (Action, error) {
+// action reads the remaining text as an action. insideLast says that "Last(" has
+// been read already.
+func (r *textReader) action(insideLast bool) (Action, error) {
 	r.skipSpace()
 	start := r.at
 	for r.at < len(r.s) && isLetter(r.s[r.at]) {
@@ -172,6 +186,14 @@ func (r *textReader) action() (Action, error) {
 	if !r.accept('(') {
 		return Action{}, fmt.Errorf("write %s(…)", name)
 	}
+	if op == OpLast {
+		if insideLast {
+			r.at = start
+			return Action{}, errLastArgument
+		}
+		inner, err := r.action(true)
+		return Last(inner), err
+	}
 	var args []string
 	for !r.accept(')') {
 		if len(args) > 0 && !r.accept(',') {
@@ -182,6 +204,9 @@ func (r *textReader) action() (Action, error) {
 			return Action{}, err
 		}
 		args = append(args, arg)
+	}
+	if insideLast && !r.accept(')') {
+		return Action{}, errors.New("write the closing parenthesis of Last")
 	}
 	if r.skipSpace(); r.at < len(r.s) {
 		return Action{}, errors.New("unexpected text after the action")

@@ -134,3 +134,19 @@ func DropQuery() Action { return newAction(OpDropQuery) }
 // SetScheme sets the scheme to http or https. It is meant for redirects and
 // route conditions, and does not affect the connection to the upstream.
 func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
+
+// Last runs a and, if a matches, ends the hook. None of the hook's later rules
+// run, not even those for the host or query; other hooks are not affected. In a
+// list of such rules the first match wins.
+//
+// A match counts even if it changes nothing. Actions without a condition, such
+// as [SetPath], always match. Last of a query action does not compile.
+//
+// The text form is Last(SetPath("/a")) and the JSON form is {"last": {"setPath":
+// "/a"}}. The Op is OpLast, and [Action.Inner] returns a.
+func Last(a Action) Action {
+	if a.op == 0 || a.op == OpLast {
+		return a
+	}
+	return Action{OpLast, append([]string{a.op.String()}, a.args...)}
+}

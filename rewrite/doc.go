@@ -39,7 +39,12 @@
 //
 // The actions of a hook run in order, each on the result of the previous one,
 // and the final path is checked once. An action that does not match does
-// nothing.
+// nothing. Wrap actions in [Last] to stop at the first that matches.
+// [Program.Lint] finds rules that compile but can never match.
+//
+// A path can be matched by prefix, by a template such as /users/{id}
+// ([RewritePathTemplate]) or by a regular expression ([RewritePath]). Prefer them
+// in that order: the simpler ones are faster and can be reversed.
 //
 // # Arguments
 //
@@ -77,9 +82,10 @@
 // [Program.String] prints the compiled instructions.
 //
 // Trimming and setting do not allocate, because the results are substrings of
-// the URL or constants. Concatenation uses a [Scratch] if one is given, and
-// does not allocate if the caller also calls [Scratch.Reuse]. The build tag
-// purego disables the package's only use of unsafe.
+// the URL or constants. Concatenation, templates and regular expressions use a
+// [Scratch] if one is given, and do not allocate if the caller also calls
+// [Scratch.Reuse]. The build tag purego disables the package's only use of
+// unsafe.
 //
 // # Concurrency
 //

@@ -46,7 +46,7 @@ func (e *refusal) Is(target error) bool { return target == ErrRefused }
 type RuleError struct {
 	Index  int    // index in the slice passed to Compile, or -1 for Options
 	Origin Origin // copied from the rule
-	Op     Op     // kind of the rule's action, or 0 if there is none
+	Op     Op     // kind of the rule's action (the inner one for Last), or 0 if there is none
 	Param  string // invalid parameter, such as "prefix[1]", or "" for the whole rule
 	Offset int    // byte offset in the parameter, or -1 for all of it
 	Err    error  // what is wrong and what to write instead

@@ -14,7 +14,7 @@ import (
 type machine struct {
 	hook      *hookProgram
 	s         *Scratch
-	end       *inst  // the final instruction, once run has reached it
+	final     *inst  // the final instruction, once run has reached it
 	base      string // see opcode
 	off       int    // the rest is base[off:]
 	authority authority
@@ -45,7 +45,7 @@ func (m *machine) run(u *URL) error {
 		}
 		in = &hook.code[in.next[outcome]]
 	}
-	m.end = in
+	m.final = in
 	return nil
 }
 
@@ -84,13 +84,9 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 	case codeSetScheme:
 		m.authority.scheme = in.text
 	default:
-		host, ok := in.editHost(m.authority.host, m.authority.scheme, m.s)
-		if !ok {
-			return onMiss, ErrHost
-		}
-		m.authority.host = host
+		return in.editHost(&m.authority, m.s)
 	}
-	return onMiss, nil
+	return onMatch, nil
 }
 
 // substitute matches a pattern against the path. If it matches, the expanded
@@ -141,12 +137,11 @@ func hostAllowed(name string, allowed *hostname.AllowList) bool {
 	return hostname.Check(name) && !hostname.IsIP(bare)
 }
 
-// editHost runs an instruction that changes a part of host. It reports false if
-// the result is not a valid host.
-func (in *inst) editHost(host, scheme string, s *Scratch) (string, bool) {
-	name, port := hostname.Split(host)
+// editHost runs an instruction that changes a part of a.host.
+func (in *inst) editHost(a *authority, s *Scratch) (outcome int, err error) {
+	name, port := hostname.Split(a.host)
 	if name == "" && in.op == codeSetPort {
-		return host, true
+		return onMatch, nil
 	}
 	last := "" // the new suffix of name
 	switch in.op {
@@ -154,18 +149,19 @@ func (in *inst) editHost(host, scheme string, s *Scratch) (string, bool) {
 		name = in.text
 	case codeSetPort:
 		port = in.text
-		if port == "80" && scheme == "http" || port == "443" && scheme == "https" {
+		if port == "80" && a.scheme == "http" || port == "443" && a.scheme == "https" {
 			port = ""
 		}
 	case codeHostSuffix:
 		rest, found := cutHostSuffix(name, in.text)
 		if !found {
-			return host, true
+			return onMiss, nil
 		}
 		name, last = rest, in.newSuffix
 	}
 	if last == "" && port == "" {
-		return name, true
+		a.host = name
+		return onMatch, nil
 	}
 	n := len(name) + len(last)
 	if port != "" {
@@ -179,8 +175,10 @@ func (in *inst) editHost(host, scheme string, s *Scratch) (string, bool) {
 		w.write(":")
 		w.write(port)
 	}
-	out := w.end()
-	return out, in.op != codeHostSuffix || hostname.Check(out)
+	if a.host = w.end(); in.op == codeHostSuffix && !hostname.Check(a.host) {
+		return onMiss, ErrHost
+	}
+	return onMatch, nil
 }
 
 // cutHostSuffix removes suffix from name if it matches whole labels. A final dot

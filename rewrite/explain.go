@@ -7,19 +7,19 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
-	"github.com/readdress/readdress/internal/hostname"
 )
 
 // A StepCode says what one rule did to a URL.
 type StepCode string
 
 const (
-	StepChanged   StepCode = "changed"   // it changed the URL
-	StepUnchanged StepCode = "unchanged" // it matched, but the URL is the same
-	StepNoMatch   StepCode = "no-match"  // its prefix, pattern or name did not match
-	StepSkipped   StepCode = "skipped"   // path and query rules do not apply to the path "*"
-	StepGuard     StepCode = "guard"     // extra leading slashes were dropped
-	StepRefused   StepCode = "refused"   // it, or the check of the result, refused the URL
+	StepChanged    StepCode = "changed"     // it changed the URL
+	StepUnchanged  StepCode = "unchanged"   // it matched, but the URL is the same
+	StepNoMatch    StepCode = "no-match"    // its prefix, pattern or name did not match
+	StepSkipped    StepCode = "skipped"     // path and query rules do not apply to the path "*"
+	StepGuard      StepCode = "guard"       // extra leading slashes were dropped
+	StepRefused    StepCode = "refused"     // it, or the check of the result, refused the URL
+	StepNotReached StepCode = "not-reached" // an earlier rule made with Last ended the hook
 )
 
 // A Step records the effect of one rule on a URL.
@@ -93,11 +93,20 @@ func (e *explainer) run() {
 		e.trace = append(e.trace, Step{Rule: -1, Before: e.url, After: e.url, Code: StepRefused, Err: ErrPath})
 		return
 	}
+	ended := false
 	for i := range e.hook.steps {
 		s := &e.hook.steps[i]
 		before := e.url
+		t := Step{Rule: s.rule, Action: s.action, Origin: s.origin, Before: before, After: before, Code: StepNotReached}
+		if s.last {
+			t.Action = Last(s.action)
+		}
+		if ended {
+			e.trace = append(e.trace, t)
+			continue
+		}
 		matched, err := e.step(s)
-		t := Step{Rule: s.rule, Action: s.action, Origin: s.origin, Before: before, After: e.url, Code: StepNoMatch}
+		t.After, t.Code, ended = e.url, StepNoMatch, matched && s.last
 		switch {
 		case err != nil:
 			t.Code, t.Err, t.After = StepRefused, err, before
@@ -155,15 +164,12 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		u.Host = s.args[0]
 		return true, nil
 	case OpSetHostname, OpSetPort, OpReplaceHostSuffix:
-		in := authorityInst(s)
-		host, ok := in.editHost(u.Host, u.Scheme, nil)
-		if !ok {
-			return true, ErrHost
+		in, a := authorityInst(s), authority{u.Scheme, u.Host}
+		outcome, err := in.editHost(&a, nil)
+		if err == nil {
+			u.Host = a.host
 		}
-		name, _ := hostname.Split(u.Host)
-		_, found := cutHostSuffix(name, s.args[0])
-		u.Host = host
-		return found || s.op != OpReplaceHostSuffix, nil
+		return outcome == onMatch, err
 	case OpSetScheme:
 		u.Scheme = s.args[0]
 		return true, nil
@@ -205,7 +211,7 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 
 // prefix runs an action on the first of its prefixes that matches.
 func (e *explainer) prefix(s *step) bool {
-	segment := s.op == OpTrimPathPrefix || s.op == OpReplacePathPrefix
+	segment := s.bySegment()
 	for _, prefix := range s.match {
 		rest, ok := cutOctets(e.url.Path, prefix, s.fold)
 		if !ok || segment && rest != "" && rest[0] != '/' || s.slash == needsSlash && rest == "" {

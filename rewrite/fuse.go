@@ -14,6 +14,7 @@ package rewrite
 
 import (
 	"fmt"
+	"sort"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -59,20 +60,22 @@ type fuser struct {
 	steps []step
 
 	memo      map[position]int32
+	codeLimit int // for len(hook.code); each entry point may add maxCode
 	textBytes int // the size of all constants so far
 	overflow  int // the step at which a bound was exceeded; otherwise -1
 }
 
 // A position is a state of the compilation. Equal positions share their code.
 type position struct {
-	step int // the next step
-	arg  int // the next of its prefixes to try
-	form pathForm
+	step       int // the next step
+	arg        int // the next of its prefixes to try
+	form       pathForm
+	skipStages int32 // as in endOperands
 }
 
 // emit appends an instruction for a step and returns its index.
 func (f *fuser) emit(in inst, step int) int32 {
-	if len(f.hook.code) >= maxCode {
+	if len(f.hook.code) >= f.codeLimit {
 		f.overflowAt(step)
 		return 0
 	}
@@ -122,17 +125,19 @@ const noCode = -1
 // Otherwise it returns noCode and the position after the step.
 func (f *fuser) compileStep(p position) (pc int32, next position) {
 	if p.step == len(f.steps) {
-		return f.emit(f.end(p.form), p.step), p
+		in := f.end(p.form)
+		in.end.skipStages = p.skipStages
+		return f.emit(in, p.step), p
 	}
-	s := &f.steps[p.step]
-	next = position{step: p.step + 1, form: p.form}
-	switch s.op {
-	case OpSetHost, OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpSetScheme:
-		return f.emitThen(authorityInst(s), next), p
+	switch s := &f.steps[p.step]; s.op {
+	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme:
+		return f.emitThen(authorityInst(s), p, f.matched(p, p.form)), p
+	case OpReplaceHostSuffix:
+		return f.test(authorityInst(s), p, f.matched(p, p.form)), p
 	case OpSetPath:
-		next.form = pathForm{text: s.args[0], source: fromIrreversible}
+		return noCode, f.matched(p, pathForm{s.args[0], noRest, fromIrreversible})
 	case OpAddPathPrefix:
-		next.form.text = s.args[0] + p.form.text
+		return noCode, f.matched(p, pathForm{s.args[0] + p.form.text, p.form.rest, p.form.source})
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		return f.prefix(s, p)
 	case OpStripPathSegments:
@@ -142,17 +147,26 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
 		return f.substitute(s, p), p
 	}
-	return noCode, next // also for query actions and removed steps
+	return noCode, p.missed() // a query action or a removed step
 }
 
-// emitThen emits an instruction that is always followed by next.
-func (f *fuser) emitThen(in inst, next position) int32 {
-	pc := f.emit(in, next.step-1)
-	to := f.compileFrom(next)
-	if f.overflow < 0 {
-		f.hook.code[pc].next = [numOutcomes]int32{to, to, to, to}
+// matched returns the position after the step at p has matched and produced form.
+// After a rule made with Last, that is the end of the chain.
+func (f *fuser) matched(p position, form pathForm) position {
+	if !f.steps[p.step].last {
+		return position{step: p.step + 1, form: form}
 	}
-	return pc
+	stages := f.hook.query
+	reached := sort.Search(len(stages), func(i int) bool { return stages[i].firstStep > p.step })
+	return position{step: len(f.steps), form: form, skipStages: int32(len(stages) - reached)}
+}
+
+// missed returns the position after the step at p has left the path alone.
+func (p position) missed() position { return position{step: p.step + 1, form: p.form} }
+
+// emitThen emits an instruction for the step at p that is always followed by next.
+func (f *fuser) emitThen(in inst, p, next position) int32 {
+	return f.branch(in, p.step, [numOutcomes]position{next, next, next, next})
 }
 
 // branch emits an instruction and compiles the remaining chain for each of its
@@ -171,7 +185,7 @@ func (f *fuser) branch(in inst, step int, to [numOutcomes]position) int32 {
 
 // test is branch for an instruction that either matches or changes nothing.
 func (f *fuser) test(in inst, p, matched position) int32 {
-	missed := position{step: p.step + 1, form: p.form}
+	missed := p.missed()
 	to := [numOutcomes]position{missed, missed, missed, missed}
 	to[onMatch] = matched
 	return f.branch(in, p.step, to)
@@ -179,16 +193,15 @@ func (f *fuser) test(in inst, p, matched position) int32 {
 
 // strip compiles StripPathSegments.
 func (f *fuser) strip(s *step, p position) (pc int32, next position) {
-	next = position{step: p.step + 1, form: p.form}
 	text, rest := p.form.text, p.form.rest
 	at, n := 0, s.segments
 	for ; n > 0 && at < len(text); n-- {
 		if text[at:] == "/" && rest == noRest {
-			return noCode, next // fewer segments
+			return noCode, p.missed() // fewer segments
 		}
 		end := strings.IndexByte(text[at+1:], '/')
 		if end < 0 && rest == midSegmentRest {
-			return f.stripRest(n, p, next), p
+			return f.stripRest(n, p), p
 		}
 		if end < 0 {
 			at = len(text)
@@ -198,30 +211,28 @@ func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 	}
 	if n > 0 {
 		if rest == noRest {
-			return noCode, next
+			return noCode, p.missed()
 		}
-		return f.stripRest(n, p, next), p
+		return f.stripRest(n, p), p
 	}
-	next.form.text = text[at:]
-	if next.form.text == "" && rest == noRest {
-		next.form.text = "/"
+	if text = text[at:]; text == "" && rest == noRest {
+		text = "/"
 	}
-	return noCode, next
+	return noCode, f.matched(p, pathForm{text, rest, p.form.source})
 }
 
-// stripRest emits the removal of n segments from the rest. The chain continues
-// at fewer if there are not that many.
-func (f *fuser) stripRest(n int, p, fewer position) int32 {
-	empty, slash := fewer, fewer
-	empty.form = pathForm{"/", noRest, p.form.source}
-	slash.form = pathForm{"", slashRest, p.form.source}
-	return f.branch(inst{op: codeStrip, rest: p.form.rest, segments: n}, p.step,
-		[numOutcomes]position{onMiss: fewer, onEmpty: empty, onSlash: slash, onMidSegment: fewer})
+// stripRest emits the removal of n segments from the rest.
+func (f *fuser) stripRest(n int, p position) int32 {
+	return f.branch(inst{op: codeStrip, rest: p.form.rest, segments: n}, p.step, [numOutcomes]position{
+		onMiss:       p.missed(),
+		onEmpty:      f.matched(p, pathForm{"/", noRest, p.form.source}),
+		onSlash:      f.matched(p, pathForm{"", slashRest, p.form.source}),
+		onMidSegment: p.missed(),
+	})
 }
 
 // hostFromPath compiles HostFromPathPrefix.
 func (f *fuser) hostFromPath(p position) (pc int32, next position) {
-	next = position{step: p.step + 1, form: p.form}
 	text, rest := p.form.text, p.form.rest
 	if text != "" {
 		host, end := text[1:], strings.IndexByte(text[1:], '/')
@@ -233,15 +244,14 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 			if !hostAllowed(host, f.hook.allowedHosts) {
 				return f.emit(inst{op: codeRefuseHost}, p.step), p
 			}
-			next.form.text = text[1+end:]
-			return f.emitThen(inst{op: codeSetHost, text: host}, next), p
+			next = f.matched(p, pathForm{text[1+end:], rest, p.form.source})
+			return f.emitThen(inst{op: codeSetHost, text: host}, p, next), p
 		}
 		if rest == noRest {
-			return noCode, next
+			return noCode, p.missed()
 		}
 	}
-	found := next
-	found.form = pathForm{"", slashRest, p.form.source}
+	found := f.matched(p, pathForm{"", slashRest, p.form.source})
 	in := inst{op: codeHostFromPath, rest: rest}
 	if text != "" {
 		in.text = text[1:]
@@ -254,7 +264,7 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 func (f *fuser) substitute(s *step, p position) int32 {
 	sub := *s.sub
 	sub.step = p.step
-	matched := position{step: p.step + 1, form: pathForm{"", slashRest, fromTemplate}}
+	matched := f.matched(p, pathForm{"", slashRest, fromTemplate})
 	switch {
 	case sub.to == nil || p.form.source == fromIrreversible:
 		matched.form.source = fromIrreversible
@@ -273,7 +283,7 @@ func (f *fuser) takeAddedPrefixes(p position) (prefix string, next position) {
 		if f.textBytes += len(prefix); f.textBytes > maxText {
 			f.overflowAt(p.step)
 		}
-		p.step++
+		p = f.matched(p, p.form)
 	}
 	return prefix, p
 }

@@ -36,7 +36,10 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 		return opInfo[s.action.op].touches&(PathChanged|QueryChanged) != 0
 	})
 	simplify(forAsterisk)
-	asterisk, _ := hook.fuse(forAsterisk)
+	asterisk, at := hook.fuse(forAsterisk)
+	if at >= 0 {
+		return &forAsterisk[at], errTooComplex
+	}
 	hook.start, hook.asterisk = &hook.code[first], &hook.code[asterisk]
 	return nil, nil
 }
@@ -68,9 +71,12 @@ func checkLimits(steps []step) (offender *step, err error) {
 // hook.authority.
 func (hook *hookProgram) hoistAuthority(steps []step) bool {
 	var hoisted []*step
-	scheme, host := "", ""
+	scheme, host, mayEnd := "", "", false
 	for i := range steps {
 		s := &steps[i]
+		if mayEnd = mayEnd || s.last; mayEnd && s.touches()&^PathChanged != 0 {
+			return false // whether it runs can depend on the request
+		}
 		switch s.op {
 		case OpSetHost:
 			host = s.args[0]
@@ -92,7 +98,7 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 // fuse compiles steps and returns the index of their first instruction. over is
 // the index of the step that exceeded a limit, or -1.
 func (hook *hookProgram) fuse(steps []step) (pc int32, over int) {
-	f := fuser{hook: hook, steps: steps, memo: map[position]int32{}, overflow: -1}
+	f := fuser{hook: hook, steps: steps, memo: map[position]int32{}, codeLimit: len(hook.code) + maxCode, overflow: -1}
 	return f.compileFrom(position{form: pathForm{rest: slashRest}}), f.overflow
 }
 
@@ -108,8 +114,10 @@ func simplify(steps []step) {
 func joinHosts(steps []step) {
 	named := -1 // the step that decides the name
 	for i := range steps {
-		s := &steps[i]
-		switch s.op {
+		if i > 0 && steps[i-1].last {
+			named = -1 // the hook may end between the two
+		}
+		switch s := &steps[i]; s.op {
 		case OpSetHost, OpSetHostname:
 			named = i
 		case OpReplaceHostSuffix, OpHostFromPathPrefix:
@@ -135,6 +143,9 @@ func dropDead(steps []step) {
 	host, path := false, false // whether a later step overwrites them
 	for i := len(steps) - 1; i >= 0; i-- {
 		s := &steps[i]
+		if s.last {
+			host, path = false, false // the later steps may not run
+		}
 		dead := false
 		switch s.op {
 		case OpSetHost:

@@ -7,12 +7,11 @@ import "strings"
 // prefix compiles the comparison with prefix number p.arg of s. Only the part of
 // the prefix that extends beyond the constant needs an instruction.
 func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
-	next = position{step: p.step + 1, form: p.form}
 	if p.arg == len(s.match) {
-		return noCode, next
+		return noCode, p.missed()
 	}
 	other := position{step: p.step, arg: p.arg + 1, form: p.form} // if this one does not match
-	segment := s.op == OpTrimPathPrefix || s.op == OpReplacePathPrefix
+	segment := s.bySegment()
 	prefix, text := s.match[p.arg], p.form.text
 
 	n, left, ok := matchConst(text, prefix, s.fold)
@@ -24,14 +23,11 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 		if segment && !after.onBoundary(s.slash == needsSlash) {
 			return noCode, other
 		}
-		next.form = s.afterMatch(after)
-		return noCode, next
+		return noCode, f.matched(p, s.afterMatch(after))
 	}
 
 	outcome := func(t restKind) position {
-		next := next
-		next.form = s.afterMatch(pathForm{"", t, p.form.source})
-		return next
+		return f.matched(p, s.afterMatch(pathForm{"", t, p.form.source}))
 	}
 	in := inst{op: codeTextPrefix, rest: p.form.rest, text: left, prefix: prefixOperands{fold: s.fold}}
 	to := [numOutcomes]position{onMiss: other, onEmpty: outcome(noRest), onSlash: outcome(slashRest), onMidSegment: outcome(midSegmentRest)}

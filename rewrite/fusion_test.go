@@ -310,13 +310,14 @@ func tooComplex(err error) bool {
 }
 
 // Random lists of 200 rules at one hook compile, and do what the rules do one
-// by one. SetPath is left out: all before it would be dead.
+// by one. SetPath is left out: all before it would be dead. So is Last, which
+// would leave most of the list unused.
 func TestRandomLists(t *testing.T) {
 	r := rand.New(rand.NewPCG(4, 4))
 	for i := range 20 {
 		var rules []rewrite.Rule
 		for len(rules) < 200 {
-			if a := rewritetest.Action(r); a.Op() != rewrite.OpSetPath {
+			if a := rewritetest.Action(r).Inner(); a.Op() != rewrite.OpSetPath {
 				rules = append(rules, rewrite.Rule{Action: a})
 			}
 		}

@@ -81,12 +81,14 @@ type prefixOperands struct {
 	needsSlash bool // the prefix does not match at the end of the path
 }
 
-// endOperands say how the new path is checked and reported.
+// endOperands say how the new path is checked and reported, and how much of
+// the query is rewritten.
 type endOperands struct {
-	check     dotCheck
-	jointLen  uint8 // for checkJoint: the length of the last segment of text
-	dotInText bool  // text contains a dot-segment
-	source    pathSource
+	check      dotCheck
+	jointLen   uint8 // for checkJoint: the length of the last segment of text
+	dotInText  bool  // text contains a dot-segment
+	source     pathSource
+	skipStages int32 // how many query stages follow the rule that ended the hook
 }
 
 // A dotCheck says where the new path could have a dot-segment that the request
@@ -179,6 +181,9 @@ func (in *inst) String() string {
 		if in.end.source == fromIrreversible {
 			arg("opaque")
 		}
+		if in.end.skipStages > 0 {
+			arg("skip-query:%d", in.end.skipStages)
+		}
 		return b.String()
 	case codeRefuseHost:
 		return b.String()
@@ -216,6 +221,9 @@ func (in *inst) String() string {
 	case codeHostFromPath, codeSubstitute:
 		arg("no:%d yes:%d", in.next[onMiss], in.next[onMatch])
 	default:
+		if in.next[onMiss] != in.next[onMatch] {
+			arg("no:%d", in.next[onMiss])
+		}
 		b.WriteString(" -> " + strconv.Itoa(int(in.next[onMatch])))
 	}
 	return b.String()

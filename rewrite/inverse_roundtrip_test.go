@@ -5,6 +5,7 @@ package rewrite_test
 
 import (
 	"math/rand/v2"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -34,13 +35,20 @@ func (k knownRewrite) inverse() rewrite.Inverse {
 // URL becomes the client's URL in normal form: with the query that the upstream
 // wrote, and with the slash of an upstream's path where the rules left nothing
 // of the client's. p makes the same of that as of the client's URL, unless the
-// slash makes a host for HostFromPathPrefix of the last segment.
+// slash makes HostFromPathPrefix or a template match.
 func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRewrite) {
 	t.Helper()
 	v := k.inverse()
 	path := k.client.Path
 	if cut, _, ok := k.result.Splice(); ok && cut == len(path) && strings.HasSuffix(k.upstream.Path, "/") && !strings.HasSuffix(path, "/") {
 		path += "/"
+	} else if !ok && !leadsAway(k.upstream.Path) {
+		// The literal text of a template comes back as the rule spells it.
+		back, _ := v.Location(k.upstream.Path)
+		got, _ := url.PathUnescape(back)
+		if want, _ := url.PathUnescape(path); got == want {
+			path = back
+		}
 	}
 	query := string(rewrite.URL{RawQuery: k.upstream.RawQuery, ForceQuery: k.upstream.ForceQuery}.AppendTarget(nil))
 	if k.client.Host != "" {
@@ -73,8 +81,11 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 	}
 	again := k.client
 	again.Path = path
-	takesHost := slices.ContainsFunc(rules, func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpHostFromPathPrefix })
-	if takesHost && path != k.client.Path {
+	slashMatters := slices.ContainsFunc(rules, func(r rewrite.Rule) bool {
+		op := r.Action.Inner().Op()
+		return op == rewrite.OpHostFromPathPrefix || op == rewrite.OpRewritePathTemplate
+	})
+	if slashMatters && path != k.client.Path {
 		return
 	}
 	if k2, err := applyHooks(p, again); err != nil || k2.upstream.Path != k.upstream.Path || k2.upstream.Host != k.upstream.Host {
@@ -131,7 +142,7 @@ func TestLocationAgainstReference(t *testing.T) {
 	changed := 0
 	for range randomRuns(t) {
 		// The reference knows prefixes only.
-		isTemplate := func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpRewritePathTemplate }
+		isTemplate := func(r rewrite.Rule) bool { return r.Action.Inner().Op() == rewrite.OpRewritePathTemplate }
 		p := rewrite.MustCompile(slices.DeleteFunc(rewritetest.Rules(r, r.IntN(5)), isTemplate), anyHost)
 		k, err := applyHooks(p, rewritetest.CleanURL(r))
 		if err != nil {

@@ -32,7 +32,8 @@ type templateInverse []pathChange
 // A pathChange either applied a template or, if from is nil, replaced a prefix.
 type pathChange struct {
 	from, to          *pathPattern
-	removed, inserted string
+	removed, inserted string // the prefixes
+	before, after     string // the whole paths of this request
 }
 
 // retrace recovers the changes behind a Result by running its hooks again, which
@@ -65,7 +66,7 @@ type tracer struct {
 func (t *tracer) spliceTo(path string, cut int) bool {
 	removed, inserted, ok := splicedPrefixes(t.path, path, cut)
 	if removed != "" || inserted != "" {
-		t.changes = append(t.changes, pathChange{removed: removed, inserted: inserted})
+		t.changes = append(t.changes, pathChange{removed: removed, inserted: inserted, before: t.path, after: path})
 	}
 	t.path = path
 	return ok
@@ -137,7 +138,7 @@ func (v *templateInverse) reversed() *templateInverse {
 	}
 	var out templateInverse
 	for _, c := range slices.Backward(*v) {
-		out = append(out, pathChange{from: c.to, to: c.from, removed: c.inserted, inserted: c.removed})
+		out = append(out, pathChange{c.to, c.from, c.inserted, c.removed, c.after, c.before})
 	}
 	return &out
 }
@@ -148,19 +149,27 @@ func (v *templateInverse) mapPath(path string) (string, bool) {
 		return "", false
 	}
 	for _, c := range slices.Backward(*v) {
-		if c.from == nil {
-			prefix, rest, ok := movePath(path, c.inserted, c.removed)
-			if !ok {
-				return "", false
-			}
-			path = prefix + rest
-		} else if match := c.to.solve(path); match != nil && c.from.parts.size(match) <= defaultMaxLength {
-			path = c.from.parts.expand(path, match)
-		} else {
+		if path = c.undo(path); path == "" {
 			return "", false
 		}
 	}
 	return path, hasPlainSegments(path) // /{id}.json finds ".." in /...json
+}
+
+// undo returns a path that c turns into path, or "".
+func (c *pathChange) undo(path string) string {
+	switch {
+	case c.from != nil:
+		if match := c.to.solve(path); match != nil && c.from.parts.size(match) <= defaultMaxLength {
+			return c.from.parts.expand(path, match)
+		}
+		return ""
+	case path == c.after:
+		// Trimming /a turns both /a and /a/ into /, but a template matches only one.
+		return c.before
+	}
+	prefix, rest, _ := movePath(path, c.inserted, c.removed)
+	return prefix + rest
 }
 
 // hasPlainSegments reports whether a client would leave the segments of path as

@@ -34,10 +34,7 @@ func (p *Program) Invertible() error {
 			default:
 				continue
 			}
-			errs = append(errs, &RuleError{
-				Index: s.rule, Origin: s.origin, Op: s.action.op, Offset: -1,
-				Err: errors.New("has no inverse: " + why),
-			})
+			errs = append(errs, s.ruleError(errors.New("has no inverse: "+why)))
 		}
 	}
 	return errs.err()

@@ -5,8 +5,6 @@ package rewrite
 import (
 	"fmt"
 	"strings"
-
-	"github.com/readdress/readdress/internal/regex"
 )
 
 // Lint reports rules that compile but can never match, in the order of the
@@ -15,7 +13,10 @@ import (
 //   - regular expressions that match no clean path, such as ^/café/ (paths are
 //     escaped), ^/old\?id= (the query is not part of the path) and ^api/;
 //   - prefixes written as patterns, such as /api/* and /users/{id}, which match
-//     only that very text.
+//     only that very text;
+//   - prefixes and templates whose paths are all taken by an earlier prefix of the
+//     same action or by an earlier [Last] rule, such as /api/v1 after /api;
+//   - rules after a Last rule that always matches.
 //
 // The list is empty if there are none, or if p is nil.
 func (p *Program) Lint() RuleErrors {
@@ -24,9 +25,11 @@ func (p *Program) Lint() RuleErrors {
 	}
 	var l linter
 	for h := range p.hooks {
-		for i := range p.hooks[h].steps {
-			l.checkArguments(&p.hooks[h].steps[i])
+		steps := p.hooks[h].steps
+		for i := range steps {
+			l.checkArguments(&steps[i])
 		}
+		l.checkOrder(steps)
 	}
 	return l.found.sorted()
 }
@@ -38,18 +41,16 @@ type linter struct {
 
 // report adds a finding about argument arg of s.
 func (l *linter) report(s *step, arg, offset int, problem string) {
-	l.found = append(l.found, &RuleError{
-		Index: s.rule, Origin: s.origin, Op: s.action.op, Param: s.action.op.param(arg), Offset: offset,
-		Err: fmt.Errorf("%s %s", quote(s.action.args[arg]), problem),
-	})
+	e := s.ruleError(fmt.Errorf("%s %s", quote(s.action.args[arg]), problem))
+	e.Param, e.Offset = s.action.op.param(arg), offset
+	l.found = append(l.found, e)
 }
 
 // checkArguments finds the mistakes that do not depend on other rules.
 func (l *linter) checkArguments(s *step) {
 	switch s.action.op {
 	case OpRewritePath, OpReplacePathRegex:
-		expr, _ := regex.Parse(s.action.args[0]) // Compile has accepted it
-		if reason, offset := expr.NeverMatches(); reason != "" {
+		if reason, offset := s.expression().NeverMatches(); reason != "" {
 			l.report(s, 0, offset, "can never match, because "+reason)
 		}
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:

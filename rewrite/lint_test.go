@@ -57,3 +57,34 @@ func TestLintArguments(t *testing.T) {
 		}
 	}
 }
+
+func TestLintOrder(t *testing.T) {
+	last, trim := rewrite.Last, rewrite.TrimPathPrefix
+	template := func(from string) rewrite.Action { return last(rewrite.RewritePathTemplate(from, "/x")) }
+	expr := func(text string) rewrite.Action { return last(rewrite.RewritePath(text, "/x")) }
+	for _, c := range []struct {
+		list     []rewrite.Action
+		reported bool // the final rule
+	}{
+		{actions(trim("/api", "/api/v1")), true},
+		{actions(trim("/api/v1", "/api", "/apis")), false},
+		{actions(rewrite.TrimPathText("/api", "/apis")), true},
+		{actions(trim("/api"), trim("/api/v1")), false},
+		{actions(last(trim("/api")), rewrite.DropQuery(), trim("/api/v1")), true},
+		{actions(last(trim("/api")), trim("/x"), trim("/api/v1")), false},
+		{actions(last(trim("/api")), expr(`^/api/v\d`)), true},
+		{actions(last(trim("/api")), expr(`^/api.`), expr(`/api/v\d`), expr(`(?i)^/api/v`)), false},
+		{actions(expr(`\.php$`), expr(`\.php$`)), true},
+		{actions(template("/users/{id}"), template("/users/me")), true},
+		{actions(template("/users/me"), template("/users/{id}"), template("/users/{$}"), template("/users/"), trim("/users")), false},
+		{actions(template("/{a}/"), template("/b/{c}/{d...}")), true},
+		{actions(template("/"), rewrite.DropQuery()), true},
+		{actions(expr(`^/(.*)`), rewrite.DropQuery()), true},
+		{actions(last(rewrite.SetHost("x.com")), trim("/a")), true},
+	} {
+		found := program(c.list...).Lint()
+		if (len(found) > 0) != c.reported || c.reported && (len(found) != 1 || found[0].Index != len(c.list)-1) {
+			t.Errorf("%v: got %v", c.list, found)
+		}
+	}
+}

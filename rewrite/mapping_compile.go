@@ -210,7 +210,7 @@ func (c *mappingCompiler) compileRegex(expr, to string) compiledMapping {
 	expr, fold := strings.CutPrefix(expr, "*")
 	fold = fold || c.kind == MapCookieDomain // host names ignore case
 	// The limits and error messages are those of RewritePath.
-	p := preparer{opts: c.opts, rule: &Rule{Action: RewritePath(expr, "/")}}
+	p := preparer{opts: c.opts, action: RewritePath(expr, "/")}
 	parsed, allowance := p.regexArg(fold)
 	if parsed == nil {
 		for _, e := range p.errs {

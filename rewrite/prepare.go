@@ -15,9 +15,10 @@ import (
 
 // A step is a validated rule with normalized arguments.
 type step struct {
-	rule   int // index into the rules given to Compile
-	action Action
+	rule   int    // index into the rules given to Compile
+	action Action // without Last
 	origin Origin
+	last   bool // a match ends the hook
 
 	op       Op            // differs from action.op if a pattern was reduced to a prefix action
 	args     []string      // the text to insert, escaped
@@ -34,6 +35,14 @@ func (s *step) touches() Changes {
 		return PathChanged | QueryChanged
 	}
 	return opInfo[s.op].touches
+}
+
+// bySegment reports whether the prefixes of s match only whole segments.
+func (s *step) bySegment() bool { return s.op == OpTrimPathPrefix || s.op == OpReplacePathPrefix }
+
+// ruleError attributes err to the whole rule.
+func (s *step) ruleError(err error) *RuleError {
+	return &RuleError{Index: s.rule, Origin: s.origin, Op: s.action.op, Offset: -1, Err: err}
 }
 
 // A slashMode says how a prefix action treats the slash after its prefix. Only
@@ -57,8 +66,10 @@ type preparer struct {
 	errs         RuleErrors
 	validateOnly bool // do not compile regular expressions
 
-	rule  *Rule // the current rule, or nil while the options are checked
-	index int   // index of rule
+	// The rule that errors are attributed to. index is -1 for the options.
+	index  int
+	origin Origin
+	action Action
 }
 
 func newPreparer(opts *Options) preparer {
@@ -71,14 +82,11 @@ func newPreparer(opts *Options) preparer {
 }
 
 func (p *preparer) fail(param string, err error) {
-	e := &RuleError{Index: p.index, Param: param, Offset: -1, Err: err}
+	e := &RuleError{Index: p.index, Origin: p.origin, Op: p.action.op, Param: param, Offset: -1, Err: err}
 	if at, ok := errors.AsType[*textError](err); ok {
 		e.Offset = at.offset
 	} else if host, ok := errors.AsType[*hostname.Error](err); ok {
 		e.Offset = host.Offset
-	}
-	if p.rule != nil {
-		e.Origin, e.Op = p.rule.Origin, p.rule.Action.op
 	}
 	p.errs = append(p.errs, e)
 }
@@ -112,9 +120,9 @@ func (p *preparer) checkOptions() {
 
 // prepare validates rule i. The step is usable only if no error was recorded.
 func (p *preparer) prepare(i int, r *Rule) step {
-	p.index, p.rule = i, r
-	a := r.Action
-	s := step{rule: i, action: a, origin: r.Origin, op: a.op}
+	a := r.Action.Inner()
+	p.index, p.origin, p.action = i, r.Origin, a
+	s := step{rule: i, action: a, origin: r.Origin, op: a.op, last: r.Action.op == OpLast}
 	if !r.Hook.Valid() {
 		p.failf("", "unknown hook %d: write BeforeLocation, AfterLocation or Forward", int8(r.Hook))
 	}
@@ -123,6 +131,9 @@ func (p *preparer) prepare(i int, r *Rule) step {
 		return s
 	}
 	info := &opInfo[a.op]
+	if s.last && info.touches == QueryChanged {
+		p.failf("", "a query action cannot end the hook: remove Last, or choose the rules with a query condition of the route")
+	}
 	if info.list && len(a.args) == 0 {
 		if a.op == OpKeepQuery {
 			p.failf("", "no names: write DropQuery() to delete the whole query")
@@ -138,13 +149,13 @@ func (p *preparer) prepare(i int, r *Rule) step {
 // arg returns argument i of the current rule. It records an error if the
 // argument is too long or is not UTF-8.
 func (p *preparer) arg(i int) (arg string, ok bool) {
-	arg = p.rule.Action.args[i]
+	arg = p.action.args[i]
 	if len(arg) > maxParam {
-		p.failf(p.rule.Action.op.param(i), "%d bytes long: at most %d", len(arg), maxParam)
+		p.failf(p.action.op.param(i), "%d bytes long: at most %d", len(arg), maxParam)
 		return "", false
 	}
 	if at := indexInvalidUTF8(arg); at >= 0 {
-		p.fail(p.rule.Action.op.param(i), &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", arg[at]), at, fmt.Sprintf("UTF-8, or %%%02X in a path", arg[at])})
+		p.fail(p.action.op.param(i), &textError{fmt.Sprintf("byte %#02x, which is not UTF-8,", arg[at]), at, fmt.Sprintf("UTF-8, or %%%02X in a path", arg[at])})
 		return "", false
 	}
 	return arg, true
@@ -232,7 +243,7 @@ func (p *preparer) hostArg(i int, parse func(string) (string, error)) string {
 	}
 	h, err := parse(arg)
 	if err != nil {
-		p.failf(p.rule.Action.op.param(i), "%s: %w", quote(arg), err)
+		p.failf(p.action.op.param(i), "%s: %w", quote(arg), err)
 	}
 	return h
 }
@@ -251,7 +262,7 @@ func (p *preparer) suffixArg(i int) string {
 		err = errors.New("an IP address has no suffix: write the last labels of a name, such as example.com")
 	}
 	if err != nil {
-		p.failf(p.rule.Action.op.param(i), "%s: %w", quote(arg), err)
+		p.failf(p.action.op.param(i), "%s: %w", quote(arg), err)
 	}
 	return name
 }
@@ -259,7 +270,7 @@ func (p *preparer) suffixArg(i int) string {
 // checkQueryName validates argument i as the name of a query parameter.
 func (p *preparer) checkQueryName(i int) {
 	if name, ok := p.arg(i); ok && name == "" {
-		p.failf(p.rule.Action.op.param(i), "empty: write the name of a query parameter")
+		p.failf(p.action.op.param(i), "empty: write the name of a query parameter")
 	}
 }
 
@@ -279,12 +290,12 @@ func (p *preparer) pathArg(i int, flags int) string {
 		return s
 	}
 	if err := checkPath(s); err != nil {
-		p.failf(p.rule.Action.op.param(i), "%s %w", quote(s), err)
+		p.failf(p.action.op.param(i), "%s %w", quote(s), err)
 		return "/"
 	}
 	if s[0] != '/' {
 		if flags&supplySlash == 0 {
-			p.failf(p.rule.Action.op.param(i), "%s %w", quote(s), &textError{"no slash", 0, quote("/" + s)})
+			p.failf(p.action.op.param(i), "%s %w", quote(s), &textError{"no slash", 0, quote("/" + s)})
 		}
 		s = "/" + s
 	}

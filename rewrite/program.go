@@ -76,7 +76,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		if err := m.run(u); err != nil {
 			return Result{}, err
 		}
-		in, base, off, target = m.end, m.base, m.off, &m.authority
+		in, base, off, target = m.final, m.base, m.off, &m.authority
 	} else if in.op != codeEnd {
 		if in.prefix.mask != 0 && len(before) >= 8 && load64(before, 0)&in.prefix.mask == in.prefix.bits {
 			in, off = &hook.code[in.next[onSlash]], len(in.text) // a short prefix, matched without a call
@@ -176,7 +176,8 @@ type hookProgram struct {
 // retained, and a nil opts uses safe defaults.
 //
 // An argument is limited to 64 KiB. Each hook is limited to 8,192 instructions,
-// 8 MiB of constants and 64 regular expressions that are not prefix rewrites.
+// 8 MiB of constants, 64 regular expressions and 64 path templates, not counting
+// those that are prefix rewrites.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {
@@ -207,8 +208,7 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 		}
 		hook.steps, steps = steps[:n:n], steps[n:]
 		if offender, err := hook.compile(); err != nil {
-			p.index, p.rule = offender.rule, &rules[offender.rule]
-			p.fail("", err)
+			p.errs = append(p.errs, offender.ruleError(err))
 		}
 	}
 	if err := p.errs.err(); err != nil {

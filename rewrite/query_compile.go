@@ -5,7 +5,8 @@ package rewrite
 // The effect of any chain is a fate (keep, drop or rename) for each name that it
 // mentions, one fate for all other names, and a list of pairs to append. A pair
 // is one name=value parameter. A template with a query part adds pairs that are
-// not known at compile time, so it starts a new pass.
+// not known at compile time, so it starts a new pass. So
+// does a rule that can end the hook.
 
 import (
 	"fmt"
@@ -18,6 +19,7 @@ import (
 // query part of a template whose rule matched.
 type queryStage struct {
 	pass         queryPass
+	firstStep    int  // the stage is skipped if an earlier step ends the hook
 	templateStep int  // the index of the step with the template, or -1
 	keepsQuery   bool // the existing query follows the template's instead of being dropped
 }
@@ -27,23 +29,25 @@ type queryStage struct {
 func compileQuery(steps []step) []queryStage {
 	var stages []queryStage
 	var chain []*step
-	regex, own := -1, true
-	flush := func() {
-		if len(chain) > 0 || regex >= 0 {
-			stages = append(stages, queryStage{pass: fuseQuery(chain), templateStep: regex, keepsQuery: own})
+	stage := queryStage{templateStep: -1}
+	flush := func(next queryStage) {
+		if len(chain) > 0 || stage.templateStep >= 0 {
+			stage.pass = fuseQuery(chain)
+			stages = append(stages, stage)
 		}
-		chain = nil
+		stage, chain = next, nil
 	}
 	for i := range steps {
 		s := &steps[i]
 		if s.sub != nil && s.sub.template.hasQuery {
-			flush()
-			regex, own = i, !s.sub.template.dropsQuery
-		} else if opInfo[s.op].touches&QueryChanged != 0 {
+			flush(queryStage{firstStep: i, templateStep: i, keepsQuery: !s.sub.template.dropsQuery})
+		} else if s.touches() == QueryChanged {
 			chain = append(chain, s)
 		}
+		if s.last || i == len(steps)-1 {
+			flush(queryStage{firstStep: i + 1, templateStep: -1})
+		}
 	}
-	flush()
 	return stages
 }
 

@@ -71,7 +71,7 @@ func (m *machine) runQuery(query string) (string, bool) {
 		return query, true
 	}
 	noPairs := query == ""
-	stages := m.hook.query
+	stages := m.hook.query[:len(m.hook.query)-int(m.final.end.skipStages)]
 	limit := max(intermediateLimit(m.hook.maxLength), len(query))
 	if len(stages) == 1 && stages[0].templateStep < 0 {
 		limit = m.hook.maxLength // no later stage can shorten the result

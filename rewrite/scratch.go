@@ -11,7 +11,7 @@ package rewrite
 //
 // A nil *Scratch is valid everywhere. Each concatenated path or query then
 // costs one allocation, as does each result of SetHostname, SetPort,
-// ReplaceHostSuffix or a regular expression. SetHostname followed by a SetPort
+// ReplaceHostSuffix or a template. SetHostname followed by a SetPort
 // other than 80 or 443 costs none.
 //
 // A Scratch must not be copied after first use, or used concurrently.

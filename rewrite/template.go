@@ -41,7 +41,7 @@ func (p *preparer) templateArg(syntax placeholderSyntax, partial bool) (t templa
 	}
 	t, err := parseTemplate(text, syntax, partial)
 	if err != nil {
-		p.failf(p.rule.Action.op.param(1), "%s %w", quote(text), err)
+		p.failf(p.action.op.param(1), "%s %w", quote(text), err)
 	}
 	return t, err == nil
 }

@@ -22,7 +22,10 @@ func Validate(rules []Rule, opts *Options) error {
 func mayBeTooLarge(rules []Rule) bool {
 	var branches, length, text int64 = 1, 1, 1
 	for i := range rules {
-		a := &rules[i].Action
+		a := rules[i].Action.Inner()
+		if rules[i].Action.op == OpLast {
+			length++ // it can have a final instruction of its own
+		}
 		if a.op < numOps && opInfo[a.op].touches&PathChanged != 0 {
 			branches *= 1 + 3*int64(max(len(a.args), 1))
 		}

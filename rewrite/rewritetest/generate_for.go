@@ -59,11 +59,12 @@ type words struct {
 
 func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 	for _, rule := range rules {
-		args := rule.Action.Args()
+		action := rule.Action.Inner()
+		args := action.Args()
 		if len(args) == 0 {
 			continue
 		}
-		switch rule.Action.Op() {
+		switch action.Op() {
 		case rewrite.OpTrimPathPrefix, rewrite.OpTrimPathText:
 			for _, prefix := range args {
 				w.prefixes = append(w.prefixes, rooted(prefix))

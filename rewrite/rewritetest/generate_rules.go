@@ -28,20 +28,26 @@ func Rules(r *rand.Rand, n int) []rewrite.Rule {
 // are query actions. One in twenty is HostFromPathPrefix, which needs
 // AllowAnyHost or AllowedHosts. Arguments come from the vocabulary of
 // [CleanURL], in varied spellings. Regular expressions include both prefix
-// rewrites and general ones with captures, and so do path templates.
+// rewrites and general ones with captures, and so do path templates. One in
+// eight actions that allow it is wrapped in Last.
 func Action(r *rand.Rand) rewrite.Action {
+	var a rewrite.Action
 	switch n := r.IntN(20); {
 	case n < 10:
-		return pathAction(r)
+		a = pathAction(r)
 	case n < 16:
 		return queryAction(r)
 	case n == 16:
-		return rewrite.HostFromPathPrefix()
+		a = rewrite.HostFromPathPrefix()
 	case n == 17:
-		return rewrite.SetScheme(pick(r, []string{"http", "https"}))
+		a = rewrite.SetScheme(pick(r, []string{"http", "https"}))
 	default:
-		return hostAction(r)
+		a = hostAction(r)
 	}
+	if r.IntN(8) == 7 { // not 0, which a fuzzer's exhausted input always draws
+		return rewrite.Last(a)
+	}
+	return a
 }
 
 func pathAction(r *rand.Rand) rewrite.Action {

@@ -93,7 +93,7 @@ func TestActionCompilesAndIsOfEveryOp(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
+	for op := rewrite.OpSetHost; op <= rewrite.OpLast; op++ {
 		if seen[op] < draws/200 {
 			t.Errorf("%v: %d of %d actions", op, seen[op], draws)
 		}

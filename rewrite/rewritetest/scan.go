@@ -138,7 +138,11 @@ func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) writte
 	var w written
 	steps, _, _ := p.Explain(h, in)
 	for _, step := range steps {
-		switch args := step.Action.Args(); step.Action.Op() {
+		if step.Code == rewrite.StepNotReached {
+			break
+		}
+		action := step.Action.Inner()
+		switch args := action.Args(); action.Op() {
 		case rewrite.OpAddQuery, rewrite.OpSetQuery:
 			w.keys = append(w.keys, escapeText(args[0]))
 			w.values = append(w.values, "="+escapeText(args[1]))

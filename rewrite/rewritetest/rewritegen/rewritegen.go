@@ -133,6 +133,9 @@ var lists = map[rewrite.Op]func(...string) rewrite.Action{
 
 func shrinkAction(v any) gopter.Shrink {
 	a := v.(rewrite.Action)
+	if a.Op() == rewrite.OpLast {
+		return gopter.ConcatShrinks(shrinkTo([]rewrite.Action{a.Inner()}), shrinkAction(a.Inner()).Map(rewrite.Last))
+	}
 	makeAction, args := lists[a.Op()], a.Args()
 	if makeAction == nil || len(args) < 2 {
 		return gopter.NoShrink

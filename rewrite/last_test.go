@@ -1,0 +1,118 @@
+package rewrite_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+)
+
+func ExampleLast() {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.Last(rewrite.RewritePathTemplate("/users/me", "/account"))},
+		{Action: rewrite.Last(rewrite.RewritePathTemplate("/users/{id}", "/profiles/{id}"))},
+		{Action: rewrite.AddPathPrefix("/legacy")},
+	}, nil)
+	for _, path := range []string{"/users/me", "/users/7", "/about"} {
+		u := rewrite.URL{Path: path}
+		_, err := program.Apply(rewrite.AfterLocation, &u, nil)
+		fmt.Println(u, err)
+	}
+	// Output:
+	// /account <nil>
+	// /profiles/7 <nil>
+	// /legacy/about <nil>
+}
+
+func TestLastEndsOnlyItsHook(t *testing.T) {
+	last := rewrite.Last(rewrite.ReplacePathPrefix("/api", "/api"))
+	list := actions(rewrite.AddQuery("a", "1"), last, rewrite.AddQuery("b", "2"), rewrite.SetHost("x.com"), rewrite.SetPath("/x"))
+	p := rewrite.MustCompile(append(rulesOf(list...), rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/f")}), nil)
+	for path, want := range map[string]string{"/api/7": "/f/api/7?a=1", "/apis": "//x.com/f/x?a=1&b=2", "*": "//x.com"} {
+		if k, err := applyHooks(p, rewrite.URL{Path: path}); err != nil || k.upstream.String() != want {
+			t.Errorf("%s became %s, %v, want %s", path, k.upstream, err, want)
+		}
+	}
+	steps, _, _ := p.Explain(rewrite.AfterLocation, usual)
+	if len(steps) != 5 || !steps[1].Action.Equal(last) || steps[1].Code != rewrite.StepUnchanged || steps[4].Code != rewrite.StepNotReached {
+		t.Errorf("steps: %+v", steps)
+	}
+	wantAllocs(t, "reused Scratch", reuseCost(t, 1), runReuse(list, usual))
+}
+
+// A hook that ends does what its rules up to that point do without Last, and no
+// rule that Lint reports as a whole ever matches.
+func TestLastOnRandomRules(t *testing.T) {
+	r := rand.New(rand.NewPCG(9, 9))
+	ended := 0
+	for range 3000 {
+		rules := rulesOf(numbered(2+r.IntN(5), func(string) rewrite.Action {
+			a := rewritetest.Action(r)
+			if r.IntN(3) == 0 && rewrite.Validate(rulesOf(rewrite.Last(a)), anyHost) == nil {
+				return rewrite.Last(a)
+			}
+			return a
+		})...)
+		p, in := rewrite.MustCompile(rules, anyHost), rewritetest.CleanURLFor(r, rules)
+		got, _, err := judge(t, p, rewrite.AfterLocation, in)
+		if err != nil || in.Path == "*" {
+			continue
+		}
+		steps, _, _ := p.Explain(rewrite.AfterLocation, in)
+		matched := func(i int) bool {
+			return steps[i].Code == rewrite.StepChanged || steps[i].Code == rewrite.StepUnchanged
+		}
+		var plain []rewrite.Action
+		for i, rule := range rules {
+			if plain = append(plain, rule.Action.Inner()); rule.Action.Op() == rewrite.OpLast && matched(i) {
+				ended++
+				break
+			}
+		}
+		if want := applied(t, rewrite.MustCompile(rulesOf(plain...), anyHost), in); got != want {
+			t.Fatalf("%v on %s: got %s, want %s", rules, in, got, want)
+		}
+		for _, e := range p.Lint() {
+			if matched(e.Index) && !strings.HasPrefix(e.Param, "prefix[") {
+				t.Fatalf("%v: %v, but it matches %s", rules, e, in)
+			}
+		}
+	}
+	if ended < 1000 {
+		t.Errorf("only %d hooks ended early", ended)
+	}
+}
+
+func TestLastErrors(t *testing.T) {
+	text := func(s string) error { return new(rewrite.Action).UnmarshalText([]byte(s)) }
+	json := func(s string) error { return new(rewrite.Rule).UnmarshalJSON([]byte(s)) }
+	words := func(args ...string) error { _, err := rewrite.NewAction("last", args...); return err }
+	compile := func(a rewrite.Action) error { return rewrite.Validate(rulesOf(rewrite.Last(a)), nil) }
+	for i, c := range []struct {
+		err  error
+		want string
+	}{
+		{text(strings.Repeat("Last(", 1e5)), "offset 5: write one other action"},
+		{text(`Last(SetPath("/a")`), "offset 18: write the closing parenthesis"},
+		{text(`Last("SetPath", "/a")`), "offset 5: unknown action"},
+		{json(`{"action": {"last": true}}`), "offset 20: write one other action"},
+		{json(`{"action": {"last": ["SetPath"]}}`), "write one other action"},
+		{json(`{"action": {"last": {"last": {"setPath": "/a"}}}}`), "write one other action"},
+		{json(`{"action": {"last": {"setPath": []}}}`), "SetPath takes 1"},
+		{json(`{"action": {"setPath": "/a"}, "last": true}`), `write "action": {"last"`},
+		{words(), "write one other action"},
+		{words("last", "set_path", "/a"), "write one other action"},
+		{words("set_path"), "SetPath takes 1"},
+		{compile(rewrite.Action{}), "no action"},
+		{compile(rewrite.DeleteQuery("a")), "cannot end the hook"},
+		{compile(rewrite.Last(rewrite.SetPath("a"))), "SetPath: path: "},
+		{compile(rewrite.HostFromPathPrefix()), "AllowedHosts"},
+	} {
+		if c.err == nil || !strings.Contains(c.err.Error(), c.want) {
+			t.Errorf("case %d: got %v, want %s", i, c.err, c.want)
+		}
+	}
+}
