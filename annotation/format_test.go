@@ -61,6 +61,8 @@ func TestFormatFaults(t *testing.T) {
 		want  string
 	}{
 		{"no annotation", after(0, rewrite.SetPath("/"), rewrite.DropQuery(), rewrite.Action{}), "rule 1: DropQuery: this action cannot be expressed as an annotation"},
+		{"a template", after(0, rewrite.RewritePathTemplate("/{a}", "/b/{a}")), "rule 0: RewritePathTemplate: this action cannot be expressed"},
+		{"a rule that ends its hook", after(0, rewrite.Last(rewrite.SetPath("/"))), "rule 0: Last: this action cannot be expressed"},
 		{"two prefixes", after(0, rewrite.TrimPathPrefix("/a", "/b")), "2 parameters"},
 		{"no names", after(0, rewrite.DeleteQuery()), "no names"},
 		{"two of one key", after(0, rewrite.SetHost("a.com"), rewrite.SetHost("b.com")), "rule 1: SetHost: second action of host at AfterLocation"},

@@ -133,6 +133,8 @@ func (w *writer) actions(e *ingress.Entry, rules []rewrite.Rule) (out []action) 
 		w.Error(CodeAction, rules[0].Origin, "the rules do not compile: %v"+noActions, err)
 		return nil
 	}
+	final := &rules[len(rules)-1]
+	final.Action = final.Action.Inner() // Last has no rule to skip
 	paths := export.PathOf(e.Pattern)
 	for _, r := range rules {
 		if a, code, err := writeAction(r.Action, paths); err != nil {
@@ -198,6 +200,8 @@ func (w *writer) canForward(e *ingress.Entry, at rewrite.Origin) bool {
 func writeAction(a rewrite.Action, paths export.Path) (action, ingress.Code, error) {
 	args, op := a.Args(), a.Op()
 	switch {
+	case op == rewrite.OpLast:
+		return action{}, CodeAction, errors.New("BFE runs all actions of a rule: write an entry for each alternative")
 	case op == rewrite.OpDropQuery:
 		op = rewrite.OpKeepQuery
 	case op == rewrite.OpStripPathSegments:

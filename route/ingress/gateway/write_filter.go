@@ -43,11 +43,16 @@ func (d *draft) follow(rules []rewrite.Rule, hook rewrite.Hook) (t target) {
 	}
 	p := d.matched
 	defaultPort := false // SetPort drops a port that is the default of the current scheme
-	for _, r := range export.InOrder(rules) {
+	for i, r := range export.InOrder(rules) {
+		if i == len(rules)-1 {
+			r.Action = r.Action.Inner() // Last has no rule to skip
+		}
 		before := p
 		switch op, args := r.Action.Op(), r.Action.Args(); {
 		case r.Hook != hook:
 			d.failAt(r.Origin, "no filter runs at %v", r.Hook)
+		case op == rewrite.OpLast:
+			d.failAt(r.Origin, "%.200s: a filter cannot skip the rules after it: write a route for each alternative", r.Action)
 		case op == rewrite.OpSetScheme:
 			if t.scheme == "" && defaultPort {
 				d.warn(CodeApproximate, "port %s is set before the scheme, so the original drops it where it is the default of the request's scheme", t.port)

@@ -34,7 +34,7 @@ const maxSegments = 64
 // something. hosts are those that it may take from a path.
 func paths(a rewrite.Action, hosts []string) []string {
 	var list []string
-	switch a.Op() {
+	switch a = a.Inner(); a.Op() {
 	case rewrite.OpTrimPathPrefix, rewrite.OpReplacePathPrefix, rewrite.OpTrimPathText, rewrite.OpReplacePathText, rewrite.OpSetPath, rewrite.OpAddPathPrefix:
 		for _, arg := range a.Args() {
 			if strings.HasPrefix(arg, "/") {
@@ -43,6 +43,8 @@ func paths(a rewrite.Action, hosts []string) []string {
 		}
 	case rewrite.OpRewritePath, rewrite.OpReplacePathRegex:
 		list = append(list, regexMark+a.Args()[0])
+	case rewrite.OpRewritePathTemplate:
+		list = append(list, templateMark+a.Args()[0])
 	case rewrite.OpStripPathSegments:
 		n, err := strconv.Atoi(a.Args()[0])
 		if err == nil {
@@ -56,8 +58,11 @@ func paths(a rewrite.Action, hosts []string) []string {
 	return list
 }
 
-// regexMark stands before a regular expression in a list of paths.
-const regexMark = "~"
+// These marks stand before the patterns in a list of paths.
+const (
+	regexMark    = "~"
+	templateMark = "="
+)
 
 func queryKeys(a rewrite.Action) []string {
 	switch a.Op() {
@@ -95,6 +100,8 @@ func (g *Generator) chain(s *seed, own string) string {
 	for _, p := range s.paths[first:last] {
 		if expression, ok := strings.CutPrefix(p, regexMark); ok {
 			p = g.sample(expression)
+		} else if template, ok := strings.CutPrefix(p, templateMark); ok {
+			p = g.fill(template)
 		}
 		b.WriteString(strings.TrimSuffix(p, "/"))
 	}

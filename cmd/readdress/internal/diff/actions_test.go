@@ -1,0 +1,42 @@
+package diff
+
+import (
+	"testing"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+func TestGeneratorTellsActionsApart(t *testing.T) {
+	template, last := rewrite.RewritePathTemplate, rewrite.Last
+	const named = `^/u/(?P<a>\d+)/(?P<b>\d+)$`
+	for _, pair := range [][2]rewrite.Action{
+		{template("/u/{a}/f/{b}", "/{a}/{b}"), template("/u/{b}/f/{a}", "/{a}/{b}")},
+		{template("/u/{a}/f/{b}", "/{b}"), template("/u/{a}/f/{b...}", "/{b}")},
+		{template("/u/{a}/{$}", "/?a={a}"), template("/u/{a}/{$}", "/?a={a}?")},
+		{template("/u/{a}", "/{a}"), last(template("/u/{a}", "/{a}"))},
+		{last(rewrite.TrimPathPrefix("/u/v")), last(rewrite.TrimPathPrefix("/u/w"))},
+		{last(rewrite.RewritePath(named, "/${a}")), last(rewrite.RewritePath(named, "/${b}"))},
+	} {
+		var configs [2]engine.Config
+		var programs [2]*rewrite.Program
+		for i, action := range pair {
+			rules := []rewrite.Rule{{Action: action}, {Action: rewrite.AddQuery("via", "x")}}
+			configs[i].Sites = []*engine.Site{{Route: &site.Route{Entry: &ingress.Entry{Rules: rules}}}}
+			programs[i] = rewrite.MustCompile(rules, nil)
+		}
+		g, differ := NewGenerator(&configs[0], &configs[1], 1), false
+		for range 500 {
+			a, _ := rewrite.Parse(g.Next().URL)
+			b := a
+			programs[0].Apply(rewrite.AfterLocation, &a, nil)
+			programs[1].Apply(rewrite.AfterLocation, &b, nil)
+			differ = differ || a != b
+		}
+		if !differ {
+			t.Errorf("no request tells %v from %v", pair[0], pair[1])
+		}
+	}
+}
