@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
+	"strings"
 
 	"github.com/caddyserver/caddy/v2/caddyconfig/caddyfile"
 	"github.com/caddyserver/caddy/v2/caddyconfig/httpcaddyfile"
@@ -24,7 +26,7 @@ func init() {
 // its line. An action is a constructor of package rewrite in snake case.
 //
 //	readdress [<matcher>] [<action> <arguments...>] {
-//		<action> <arguments...>
+//		[last] <action> <arguments...>
 //		allowed_hosts <hosts...>
 //		keep_response
 //	}
@@ -73,12 +75,33 @@ func (p *parser) readLine(d *caddyfile.Dispenser) {
 		}
 	default:
 		action, err := rewrite.NewAction(name.Text, args...)
+		if err == nil {
+			action, err = restoreNames(action)
+		}
 		if err != nil {
 			p.report(name, err)
 			return
 		}
 		p.rules, p.names = append(p.rules, rewrite.Rule{Action: action}), append(p.names, name)
 	}
+}
+
+// expanded matches what Caddy makes of shorthands such as {path}, {file} and {uuid}.
+var expanded = regexp.MustCompile(`(\$?)\{http\.request\.(?:uri\.(?:path\.)?)?([a-z]+)\}`)
+
+// restoreNames undoes the expansion of shorthands where they are the names of
+// parameters or captures. Caddy expands them before a directive sees its arguments.
+func restoreNames(action rewrite.Action) (rewrite.Action, error) {
+	op, args := action.Inner().Op(), action.Args()
+	for i := range args {
+		args[i] = expanded.ReplaceAllStringFunc(args[i], func(text string) string {
+			if op == rewrite.OpRewritePathTemplate || hasRegex(op) && strings.HasPrefix(text, "$") {
+				return expanded.ReplaceAllString(text, "$1{$2}")
+			}
+			return text
+		})
+	}
+	return rewrite.NewAction(action.Op().String(), args...)
 }
 
 func (p *parser) report(name caddyfile.Token, err error) {

@@ -23,6 +23,9 @@ func TestValidateReportsLines(t *testing.T) {
 		strip_path_segments one
 		set_path /a/../b
 		add_path_prefix /{tenant}
+		last host_from_path_prefix
+		rewrite_path_template /{id} /{host}/{id}
+		set_path /${tenant}
 	}
 }`)
 	require.Error(t, err)
@@ -37,6 +40,9 @@ func TestValidateReportsLines(t *testing.T) {
 		"11: strip_path_segments: .*whole number",
 		"12: set_path: .*dot-segment",
 		"13: add_path_prefix: placeholder {tenant} is unsupported",
+		"14: last: add allowed_hosts",
+		`15: rewrite_path_template: .*unknown parameter .*{host}`,
+		"16: set_path: placeholder {tenant} is unsupported",
 	} {
 		assert.Regexp(t, "Caddyfile:"+want, out)
 	}

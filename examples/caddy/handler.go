@@ -64,19 +64,28 @@ func (h *Handler) Provision(caddy.Context) (err error) {
 	return err
 }
 
-// bracedName matches a name in braces. Its group is set for the forms that belong
-// to regular expressions, such as \p{L} and \x{e9}.
-var bracedName = regexp.MustCompile(`(\\[pPx])?\{[A-Za-z_][\w-]*(?:\.[^}]*)?\}`)
+// bracedName matches a name in braces. Its first group is what can give the
+// braces another meaning, as in \p{L}, \x{e9} and ${name}.
+var bracedName = regexp.MustCompile(`(\\[pPx]|\$\$?)?(\{[A-Za-z_][\w-]*(?:\.[^}]*)?\})`)
 
 // findPlaceholder returns the first Caddy placeholder in an action, or "". Any
-// name counts, because the map directive and plugins define their own.
+// name counts, because the map directive and plugins define their own. Parameters
+// and captures do not count, because Compile checks that the rule defines them.
 func findPlaceholder(action rewrite.Action) string {
+	op := action.Inner().Op()
+	if op == rewrite.OpRewritePathTemplate {
+		return ""
+	}
 	for _, match := range bracedName.FindAllStringSubmatch(action.String(), -1) {
-		if match[1] == "" {
-			return match[0]
+		if before := match[1]; before == "" || before == "$$" || before == "$" && !hasRegex(op) {
+			return match[2]
 		}
 	}
 	return ""
+}
+
+func hasRegex(op rewrite.Op) bool {
+	return op == rewrite.OpRewritePath || op == rewrite.OpReplacePathRegex
 }
 
 // check returns the errors of rules that are invalid or cannot work in Caddy.
@@ -89,12 +98,12 @@ func (h *Handler) check(rules []rewrite.Rule) rewrite.RuleErrors {
 			err = fmt.Errorf("placeholder %s is unsupported: write a constant", found)
 		case rule.Hook != rewrite.AfterLocation:
 			err = fmt.Errorf("hook %v is unsupported: remove it, and place the handler where the rule should run", rule.Hook)
-		case rule.Action.Op() == rewrite.OpHostFromPathPrefix && len(h.AllowedHosts) == 0:
+		case rule.Action.Inner().Op() == rewrite.OpHostFromPathPrefix && len(h.AllowedHosts) == 0:
 			err = errors.New("add allowed_hosts with the hosts that it may set")
 		default:
 			continue
 		}
-		errs = append(errs, &rewrite.RuleError{Index: i, Origin: rule.Origin, Op: rule.Action.Op(), Offset: -1, Err: err})
+		errs = append(errs, &rewrite.RuleError{Index: i, Origin: rule.Origin, Op: rule.Action.Inner().Op(), Offset: -1, Err: err})
 	}
 	return errs
 }

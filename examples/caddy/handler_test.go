@@ -65,6 +65,11 @@ func TestEveryAction(t *testing.T) {
 		`keep_query a b`:                       rewrite.KeepQuery("a", "b"),
 		`drop_query`:                           rewrite.DropQuery(),
 		`set_scheme https`:                     rewrite.SetScheme("https"),
+
+		// Caddy has its own meanings for {uuid}, {path}, {file} and {$NAME}.
+		`rewrite_path_template /{uuid}/{path...} /{path}?u={uuid}`: rewrite.RewritePathTemplate("/{uuid}/{path...}", "/{path}?u={uuid}"),
+		`last rewrite_path_template /a/{id}/{$} /b/{id}`:           rewrite.Last(rewrite.RewritePathTemplate("/a/{id}/{$}", "/b/{id}")),
+		`rewrite_path ^/(?P<id>.)/(?P<file>.*) /${file}/${id}`:     rewrite.RewritePath("^/(?P<id>.)/(?P<file>.*)", "/${file}/${id}"),
 	} {
 		tested[action.Op()] = true
 		t.Run(action.Op().String(), func(t *testing.T) {
@@ -100,6 +105,7 @@ func TestReverseMapping(t *testing.T) {
 	const rules = "replace_path_prefix /api /v2\nset_host api.internal\n"
 	for name, directives := range map[string]string{
 		"one handler":  "readdress {\n" + rules + "}",
+		"template":     "readdress {\nlast rewrite_path_template /other /x\nset_host api.internal\nrewrite_path_template /api/{page} /v2/{page}\n}",
 		"two handlers": "route {\nreaddress trim_path_prefix /api\nreaddress add_path_prefix /v2 {\nset_host api.internal\n}\n}",
 	} {
 		t.Run(name, func(t *testing.T) {
