@@ -316,6 +316,41 @@ func Example_rewriter() {
 	// shop.example/api Prefix TrimPathPrefix("/api") api.shop.svc.cluster.local:80
 }
 
+func Example_firstMatch() {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.Last(rewrite.RewritePathTemplate("/users/{id}/files/{rest...}", "/files/{rest}?user={id}"))},
+		{Action: rewrite.Last(rewrite.RewritePath(`^/(?P<year>[0-9]{4})\.html$`, "/archive/${year}"))},
+		{Action: rewrite.AddPathPrefix("/web")},
+	}, nil)
+	for _, path := range []string{"/users/7/files/a/b", "/2024.html", "/about"} {
+		u := rewrite.URL{Path: path}
+		_, err := program.Apply(rewrite.AfterLocation, &u, nil)
+		fmt.Println(u, err)
+	}
+	// Output:
+	// /files/a/b?user=7 <nil>
+	// /archive/2024 <nil>
+	// /web/about <nil>
+}
+
+func Example_template() {
+	files := route.Pattern{Path: "/users/{id}/files/{rest...}", Type: route.Template}
+	notBeta := route.Conditions{Query: []route.Condition{{Name: "beta", Test: route.Equals.Not(), Value: "1"}}}
+	table, err := route.NewTable([]route.Route[route.Pattern]{{Pattern: files, When: notBeta, Value: files}}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	u := rewrite.URL{Path: "/users/7/files/a/b"}
+	if pattern, ok := table.Match(&u, nil); ok {
+		for name, value := range pattern.Params(u.Path) {
+			fmt.Println(name, value)
+		}
+	}
+	// Output:
+	// id 7
+	// rest a/b
+}
+
 // TestManualPrograms checks the go and text blocks of the manual. A whole
 // program is run, and the next text block must be its output. A fragment and its
 // output must be part of an Example in this file or in package sitehttp.
