@@ -33,6 +33,14 @@ func (s byteSet) union(t byteSet) byteSet {
 
 func (s byteSet) overlaps(t byteSet) bool { return s[0]&t[0]|s[1]&t[1]|s[2]&t[2]|s[3]&t[3] != 0 }
 
+func (s *byteSet) table() *[256]bool {
+	var table [256]bool
+	for c := range table {
+		table[c] = s.has(byte(c))
+	}
+	return &table
+}
+
 // A class is a set of characters. Most classes contain all characters outside
 // ASCII or none of them, so that a run can be matched without decoding it.
 type class struct {

@@ -34,7 +34,6 @@ type inst struct {
 	assertion syntax.EmptyOp
 	fold      bool // literal, which is in lower case, matches in any case
 	nonEmpty  bool // the run needs at least one character
-	wholeLine bool // the class of the run is every character but the newline
 	givesBack bool // next may match where a shorter run ends
 
 	// save is the element of the offsets that gets the position before the
@@ -46,6 +45,7 @@ type inst struct {
 
 	next, alt *inst
 	literal   string
+	members   *[256]bool // class.bytes of a run in a faster form; nil for .* and .+
 	class     class
 	first     byteSet // includes every byte at which a match can continue from here
 }
@@ -166,10 +166,13 @@ func (t *translator) repeats(loop, body uint32) bool {
 // continues.
 func (t *translator) run(in *inst, loop, body uint32) uint32 {
 	alt, char := &t.prog.Inst[loop], &t.prog.Inst[body]
-	in.choice, in.class, in.wholeLine = t.choice(loop), classOf(char), char.Op == syntax.InstRuneAnyNotNL
+	in.choice, in.class = t.choice(loop), classOf(char)
 	in.first = in.class.alphabet()
 	if alt.Out == body {
 		in.op = opRun
+		if char.Op != syntax.InstRuneAnyNotNL {
+			in.members = in.class.bytes.table()
+		}
 		return alt.Arg
 	}
 	in.op = opLazyRun

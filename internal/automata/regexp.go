@@ -86,6 +86,19 @@ func (re *Regexp) Match(text []byte) bool {
 // allocate if dst has room for [Regexp.Offsets] elements for each search,
 // including one that fails.
 func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
+	// Most expressions are anchored. On a short path, the three calls that lead to
+	// their instructions would take a good part of the time.
+	if end := len(dst) + re.Offsets(); re.anchored && !re.hasOptional && re.start != nil && n != 0 && end <= cap(dst) {
+		var s search[string] // a composite literal would be copied
+		s.text, s.offsets, s.fuel = text, dst[len(dst):end], quickChoices
+		switch s.match(re.start, 0) {
+		case matched:
+			s.offsets[0] = 0
+			return dst[:end]
+		case failed:
+			return dst
+		}
+	}
 	if out, ok := appendMatches(re, dst, text, n); ok {
 		return out
 	}

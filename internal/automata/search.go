@@ -152,10 +152,10 @@ func (s *search[T]) match(in *inst, pos int) result {
 			}
 			if s.visited != nil {
 				pos = s.skipUnvisited(in, pos)
-			} else if in.wholeLine {
+			} else if members := in.members; members == nil {
 				pos += lineLen(text[pos:])
 			} else {
-				for uint(pos) < uint(len(text)) && in.class.bytes.has(text[pos]) {
+				for uint(pos) < uint(len(text)) && members[text[pos]] {
 					pos++
 				}
 				if in.class.wide != nil && pos < len(text) && text[pos] >= utf8.RuneSelf {
