@@ -98,7 +98,8 @@ func (p Path) After(a rewrite.Action) (next Path, precise bool) {
 		if prefix, ok := p.Segments(1); ok && prefix != p.Text {
 			next, _ = p.replace("/", prefix)
 		}
-	case rewrite.OpTrimPathText, rewrite.OpReplacePathText, rewrite.OpRewritePath, rewrite.OpReplacePathRegex:
+	case rewrite.OpTrimPathText, rewrite.OpReplacePathText, rewrite.OpRewritePath, rewrite.OpReplacePathRegex,
+		rewrite.OpRewritePathTemplate, rewrite.OpLast:
 	default:
 		next = p
 	}

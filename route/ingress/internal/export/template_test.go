@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/texts"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
 
@@ -27,5 +28,12 @@ func TestTemplatesKeepTheirPaths(t *testing.T) {
 			require.Equal(t, want, got, "%s on %s", text, path)
 			require.True(t, !want || PathOf(p).Contains(Path{Canonical(path), true}), "%s on %s", text, path)
 		}
+	}
+}
+
+func TestNothingIsKnownAfterATemplateOrLast(t *testing.T) {
+	for _, a := range []rewrite.Action{rewrite.RewritePathTemplate("/a/{x}", "/b/{x}"), rewrite.Last(rewrite.TrimPathPrefix("/a"))} {
+		next, precise := Prefix("/a").After(a)
+		require.True(t, next == Path{} && !precise, a)
 	}
 }
