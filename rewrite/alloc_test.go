@@ -107,9 +107,8 @@ func TestAllocsOfPatterns(t *testing.T) {
 		}
 		wantAllocs(t, list[0].String(), reuseCost(t, 1), runReuse(list, withPath(path)))
 	}
-	for _, c := range expressions {
-		check(c.path, c.action)
-	}
+	check("/FR/docs/caf%C3%A9.html", rewrite.RewritePath(`(?i)^/(en|de|fr)/(.*)\.html$`, "/$2?lang=$1"))
+	check("/static/img/logo.png", rewrite.RewritePath(`/([^/]+)\.(png|jpe?g)$`, "/$1.$2"), rewrite.AddPathPrefix("/images"))
 	check("/%61pi/v1/users/12345/orders", rewrite.RewritePath(unrecognised, unrecognisedTemplate))
 	check("/"+strings.Repeat("x", 100), rewrite.ReplacePathRegex(`x`, "y"))
 	check("/users/7/files/a/b", rewrite.RewritePathTemplate("/users/{id}/files/{rest...}", "/files/{rest}?user={id}"))

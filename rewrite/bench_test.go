@@ -209,30 +209,12 @@ func runFind(pattern, path string) cost.Setup {
 	}
 }
 
-// expressions are the kinds that people write and that are not prefix rewrites.
-var expressions = []struct {
-	name, path string
-	action     rewrite.Action
-}{
-	{"classes", usual.Path, rewrite.RewritePath(unrecognised, unrecognisedTemplate)},
-	{"segment", "/users/12345", rewrite.RewritePath(`^/users/(?P<id>[^/]+)$`, "/people/${id}")},
-	{"alternatives", "/fr/docs/getting-started", rewrite.RewritePath(`^/(en|de|fr)/(docs|blog)/(.*)`, "/$2/$1/$3")},
-	{"suffix", "/blog/2026/hello-world.html", rewrite.RewritePath(`^/blog/(.*)\.html$`, "/posts/$1")},
-	{"ignore-case", "/API/V1/users/12345/orders", rewrite.RewritePath(`(?i)^/api/v1(/|$)(.*)`, "/v2/$2")},
-	{"unanchored", "/static/img/logo.png", rewrite.RewritePath(`/([^/]+)\.(png|jpe?g)$`, "/images/$1.$2")},
-	{"query", "/users/12345/files/report.pdf", rewrite.RewritePath(`^/users/([^/]+)/files/(.*)$`, "/files/$2?user=$1")},
-	{"escaped", "/api/v1/users/12345/caf%C3%A9", rewrite.RewritePath(unrecognised, unrecognisedTemplate)},
-	{"replace-anchored", usual.Path, rewrite.ReplacePathRegex(`^/api/v([0-9]+)/(.*)`, "/v$1/$2")},
-	{"replace-inside", usual.Path, rewrite.ReplacePathRegex(`/users/([0-9]+)`, "/u/$1")},
-}
-
-// BenchmarkRegexp compares a whole rewrite with package regexp's search alone.
 func BenchmarkRegexp(b *testing.B) {
-	for _, c := range expressions {
-		bench(b, c.name+"/find", runFind(c.action.Args()[0], c.path))
-		bench(b, c.name+"/reuse", runReuse(actions(c.action), withPath(c.path)))
-		bench(b, c.name+"/nil", runNil(actions(c.action), withPath(c.path)))
-	}
+	list := actions(rewrite.RewritePath(unrecognised, unrecognisedTemplate))
+	bench(b, "find", runFind(unrecognised, usual.Path))
+	bench(b, "reuse", runReuse(list, usual))
+	bench(b, "default", runDefault(list, usual))
+	bench(b, "nil", runNil(list, usual))
 }
 
 // A chain is a family of programs of different length with the same outcome.

@@ -48,6 +48,13 @@ func applying(u rewrite.URL, list ...rewrite.Action) func() {
 // of actions or names.
 func TestApplyWork(t *testing.T) {
 	c := cost.NewCounter(t)
+	c.Growth("a path template and its inverse", 1000, 10_000, 12, func(n int) func() {
+		path, list := "/"+strings.Repeat("a-", n)+strings.Repeat("/b", n), actions(rewrite.RewritePathTemplate("/{x}/{r...}", "/{r}/{x}-a"))
+		return func() {
+			upstream, v := inverseAfter(path, "", list)
+			v.Location(upstream)
+		}
+	})
 	for _, chain := range chains {
 		c.Growth(chain.name, chain.sizes[0], slices.Max(chain.sizes), 2, func(n int) func() {
 			return applying(usual, chain.build(n)...)

@@ -64,6 +64,9 @@ func (in *inst) verify(text, path, before string) (string, string, error) {
 	if in.end.source != fromRequest && !validEscapes(path) {
 		return "", "", ErrPath
 	}
+	if text == "" && !mayHaveDots(path) {
+		return text, path, nil
+	}
 	i := strings.LastIndexByte(text, '/')
 	one, two := escape.CountDots(text[:max(i, 0)])
 	switch jointDot(text[i+1:], path) {

@@ -41,6 +41,7 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 		return &forAsterisk[at], errTooComplex
 	}
 	hook.start, hook.asterisk = &hook.code[first], &hook.code[asterisk]
+	hook.shortcut = findShortcut(hook)
 	return nil, nil
 }
 

@@ -4,7 +4,6 @@ package rewrite
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -72,6 +71,14 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	in, target := hook.start, &hook.authority
 	var m *machine
 	if hook.needsMachine || before == "" || before[0] != '/' {
+		if hook.shortcut != nil {
+			if r, done := hook.shortcut.apply(u, s); done {
+				if hook.touches&(HostChanged|SchemeChanged) != 0 {
+					r.changed |= u.setAuthority(target)
+				}
+				return r, nil
+			}
+		}
 		m = &machine{hook: hook, s: s, base: before}
 		if err := m.run(u); err != nil {
 			return Result{}, err
@@ -86,8 +93,8 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		}
 	}
 
-	var r Result
-	text, path := in.text, ""
+	var changed Changes
+	text, path, cut := in.text, "", 0
 	if off != 0 || text != "" || in.end.source != fromRequest { // the path was touched
 		if in.rest != noRest {
 			path = base[off:]
@@ -98,21 +105,13 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 				return Result{}, err
 			}
 		}
-		switch cut := len(base) - len(path); {
-		case in.end.source == fromIrreversible || cut > math.MaxInt32:
-			r.via = irreversible
-		case in.end.source == fromTemplate:
-			r.via, r.entry = m.trail, m.entry
-			fallthrough
-		default:
-			r.splice = splice{int32(cut), int32(len(text))}
-		}
+		cut = len(base) - len(path)
 		n := len(text) + len(path)
 		if n != len(before) || before[:len(text)] != text || before[len(text):] != path {
 			if n > hook.maxLength {
 				return Result{}, ErrTooLong
 			}
-			r.changed = PathChanged
+			changed = PathChanged
 		}
 	}
 	if hook.touches&QueryChanged != 0 {
@@ -122,22 +121,22 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		} else {
 			query, ok = m.runQuery(query)
 		}
-		changed := query != u.RawQuery
-		if !ok || changed && len(query) > hook.maxLength {
+		differs := query != u.RawQuery
+		if !ok || differs && len(query) > hook.maxLength {
 			return Result{}, ErrTooLong
 		}
-		if changed {
-			r.changed |= QueryChanged
+		if differs {
+			changed |= QueryChanged
 			u.RawQuery = query
 		}
 	}
-	if r.changed&PathChanged != 0 {
+	if changed&PathChanged != 0 {
 		u.Path = s.concat(text, path)
 	}
 	if hook.touches&(HostChanged|SchemeChanged) != 0 {
-		r.changed |= u.setAuthority(target)
+		changed |= u.setAuthority(target)
 	}
-	return r, nil
+	return newResult(changed, in.end.source, m, cut, len(text)), nil
 }
 
 // An authority is a scheme and a host to set. An empty field leaves the URL's
@@ -164,7 +163,8 @@ type hookProgram struct {
 	maxLength    int       // the limit for a changed path or query
 	start        *inst     // the entry point into code
 	asterisk     *inst     // the entry point for the path "*", which skips path rules
-	authority    authority // the constant scheme and host, unless needsMachine is set
+	authority    authority // the constant scheme and host, where no machine runs
+	shortcut     *shortcut // tried before the machine, if it is not nil
 	code         []inst
 	query        []queryStage        // at most one plain pass, unless needsMachine is set
 	allowedHosts *hostname.AllowList // for HostFromPathPrefix; nil allows any name

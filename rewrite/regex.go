@@ -14,6 +14,7 @@ import (
 type pathRegex struct {
 	re        *automata.Regexp
 	all       bool // find every match, for ReplacePathRegex
+	nested    bool // a group contains another, so captures can overlap
 	allowance int  // the budget, in searches × (bytes of the path + 1)
 }
 
@@ -25,7 +26,7 @@ func (p *preparer) prepareRegex(s *step) {
 	if expr == nil || !ok || reduceToPrefix(s, expr, t) {
 		return
 	}
-	s.sub = &substitution{pattern: expr.String(), regex: pathRegex{all: all, allowance: allowance}, template: t}
+	s.sub = &substitution{pattern: expr.String(), regex: pathRegex{all: all, nested: expr.HasNestedGroups(), allowance: allowance}, template: t}
 	if p.validateOnly {
 		return
 	}
@@ -65,7 +66,7 @@ func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, er
 		allowed = min(r.allowance/(len(path)+1), len(path)+1)
 		wanted = allowed + 1
 	}
-	if hasEscapedUnreserved(path) {
+	if i := strings.IndexByte(path, '%'); i >= 0 && !isNormal(path[i:]) {
 		dst = r.re.AppendMatches(dst, escape.AppendNormal(s.temp(len(path)), path, false), wanted)
 		r.restoreOffsets(dst, path)
 	} else {
@@ -77,19 +78,18 @@ func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, er
 	return dst, nil
 }
 
-// hasEscapedUnreserved reports whether path differs from the normal form that
-// expressions see, in which %61 is "a".
-func hasEscapedUnreserved(path string) bool {
-	for {
-		i := strings.IndexByte(path, '%')
-		if i < 0 {
-			return false
+// isNormal reports whether s is in the form that expressions see: its escapes are
+// valid, and none stands for an unreserved character as %61 does.
+func isNormal(s string) bool {
+	for i := 0; i < len(s); i++ {
+		if s[i] == '%' {
+			if c, ok := escape.Octet(s, i); !ok || escape.IsUnreserved(c) {
+				return false
+			}
+			i += 2
 		}
-		if c, ok := escape.Octet(path, i); ok && escape.IsUnreserved(c) {
-			return true
-		}
-		path = path[i+1:]
 	}
+	return true
 }
 
 // restoreOffsets converts offsets in the normal form of path to offsets in path.

@@ -3,6 +3,7 @@ package rewrite
 // Result: what Apply did to a URL.
 
 import (
+	"math"
 	"slices"
 	"strings"
 )
@@ -66,6 +67,19 @@ type trailLeg struct {
 
 // irreversible is the trail of a path that cannot be mapped back.
 var irreversible = new(trail)
+
+// newResult returns the Result of a hook whose last step replaced cut bytes of the
+// base with put others. m is needed only if source is fromTemplate.
+func newResult(changed Changes, source pathSource, m *machine, cut, put int) Result {
+	r := Result{changed: changed, splice: splice{int32(cut), int32(put)}}
+	switch {
+	case source == fromIrreversible || cut > math.MaxInt32:
+		return Result{changed: changed, via: irreversible}
+	case source == fromTemplate:
+		r.via, r.entry = m.trail, m.entry
+	}
+	return r
+}
 
 // Changed returns the components whose bytes changed.
 func (r Result) Changed() Changes { return r.changed }

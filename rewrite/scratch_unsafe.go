@@ -86,6 +86,21 @@ func (a *arena) alloc(n int) []byte {
 	return a.buf[at:]
 }
 
+// reserve returns at least n bytes for a string whose length is not known yet.
+// They stay free until commit, which must be the next use of s. s must not be nil.
+func (s *Scratch) reserve(n int) []byte {
+	if cap(s.arena.buf)-len(s.arena.buf) < n {
+		s.arena.grow(n)
+	}
+	return s.arena.buf[len(s.arena.buf):cap(s.arena.buf)]
+}
+
+// commit turns the first of the reserved bytes, b, into a string.
+func (s *Scratch) commit(b []byte) string {
+	s.arena.buf = s.arena.buf[:len(s.arena.buf)+len(b)]
+	return unsafe.String(unsafe.SliceData(b), len(b))
+}
+
 // A writer builds a string of known length in its final location.
 type writer struct {
 	b  []byte

@@ -161,31 +161,38 @@ func (parts templateParts) expand(input string, match []int) string {
 	return w.end()
 }
 
-// expandQuery returns the expansion with each capture decoded once and escaped
-// as a query value. The "%" of an escape that a capture cut short is data.
+// expandQuery returns the result of appendQuery as a string.
 func (parts templateParts) expandQuery(path string, match []int, limit int, s *Scratch) (string, error) {
-	size := parts.size(match)
-	if size == 0 {
-		return "", nil
-	}
-	buf := s.temp(int(min(3*size, int64(limit))))
-	for _, p := range parts {
-		if text := p.value(path, match); p.group == 0 {
-			buf = append(buf, text...)
-		} else {
-			for i := 0; i < len(text) && len(buf) <= limit; {
-				c, width := octetAt(text, i)
-				if escape.IsUnreserved(c) {
-					buf = append(buf, c)
-				} else {
-					buf = escape.Append(buf, c)
-				}
-				i += width
-			}
-		}
-		if len(buf) > limit {
-			return "", ErrTooLong
-		}
+	buf := parts.appendQuery(s.temp(int(min(3*parts.size(match), int64(limit)))), path, match, limit)
+	if len(buf) > limit {
+		return "", ErrTooLong
 	}
 	return s.String(buf), nil
+}
+
+// appendQuery appends the expansion with each capture decoded once and escaped as
+// a query value. The "%" of an escape that a capture cut short is data. It stops
+// copying captures once dst is longer than limit.
+func (parts templateParts) appendQuery(dst []byte, path string, match []int, limit int) []byte {
+	for _, p := range parts {
+		if p.group == 0 {
+			dst = append(dst, p.text...)
+			continue
+		}
+		text := p.value(path, match)
+		for i := 0; i < len(text) && len(dst) <= limit; i++ {
+			c := text[i]
+			if c == '%' {
+				if decoded, ok := escape.Octet(text, i); ok {
+					c, i = decoded, i+2
+				}
+			}
+			if escape.IsUnreserved(c) {
+				dst = append(dst, c)
+			} else {
+				dst = escape.Append(dst, c)
+			}
+		}
+	}
+	return dst
 }

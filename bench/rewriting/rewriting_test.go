@@ -56,6 +56,12 @@ func BenchmarkRewriting(b *testing.B) {
 		run(s.Name, "readdress-clean", cleanLoop(p, s.In))
 		run(s.Name, "readdress-heap", heapLoop(p, s.In))
 	}
+	for _, c := range patternCases() {
+		p, in := program(b, &Scenario{Actions: c.actions}), path(c.path)(usual)
+		run(c.name, "readdress", reuseLoop(p, in))
+		run(c.name, "readdress-heap", heapLoop(p, in))
+		run(c.name, "regexp-find", findLoop(c.expr, c.path))
+	}
 	for _, p := range append(ours, Std()...) {
 		Bench(b, p)
 	}

@@ -60,6 +60,11 @@ func (e *Expr) String() string { return e.text }
 // Groups returns the number of capturing groups.
 func (e *Expr) Groups() int { return e.tree.MaxCap() }
 
+// HasNestedGroups reports whether a capturing group contains another.
+func (e *Expr) HasNestedGroups() bool {
+	return find(e.tree, func(re *syntax.Regexp) bool { return re.Op == syntax.OpCapture && re.MaxCap() > re.Cap }) != nil
+}
+
 // Names returns the names of the groups, as Regexp.SubexpNames does.
 func (e *Expr) Names() []string { return e.tree.CapNames() }
 

@@ -1,0 +1,47 @@
+package rewrite_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/rewrite"
+)
+
+// The shortcut runs only with a Scratch, so Apply without one is its reference.
+// The patterns cut the paths at every position, and the templates put the pieces
+// next to slashes, dots and each other.
+func TestShortcutAgreesWithMachine(t *testing.T) {
+	paths := []string{"/"}
+	for i := 0; i < 1+5+25+125; i++ {
+		for _, unit := range []string{"/", ".", "a", "%2F", "/../"} {
+			paths = append(paths, paths[i]+unit)
+		}
+	}
+	paths = append(paths, "", "*", "a", "/%", "/a%2", "/a/%2e", "/%61/a", `/a\b`, "/a/"+strings.Repeat("&", 170), "/a/"+strings.Repeat("b", 600))
+	var list []rewrite.Action
+	for _, to := range []string{"/$1/$2", "/$2$1", "$2", "/$1.$2", "/x/%2e$2", "/${1}e/$2/$2", "/$2?q=$1$2", "/x?$2", "/x?$1?"} {
+		for _, expr := range []string{`^/(.)(.*)`, `^/(..)(.*)`, `^(.*)(.)$`, `^(.(.*))`, `(a)|(%.)`} {
+			list = append(list, rewrite.RewritePath(expr, to))
+			if !strings.Contains(to, "?") {
+				list = append(list, rewrite.ReplacePathRegex(expr, to))
+			}
+		}
+		to = strings.NewReplacer("$1", "{x}", "${1}", "{x}", "$2", "{y}").Replace(to)
+		list = append(list, rewrite.RewritePathTemplate("/{x}/{y...}", supplied(to)))
+	}
+	var s rewrite.Scratch
+	for _, opts := range []*rewrite.Options{nil, {MaxLength: 8}, {Regexp: rewrite.RegexpLimits{Budget: 80}}} {
+		for _, action := range list {
+			p := rewrite.MustCompile(rulesOf(action), opts)
+			for i, path := range paths {
+				got := rewrite.URL{Path: path, RawQuery: "k=1"[:i%4]}
+				want := got
+				s.Reuse()
+				result, err := p.Apply(rewrite.AfterLocation, &got, &s)
+				if wantResult, wantErr := p.Apply(rewrite.AfterLocation, &want, nil); got != want || result != wantResult || err != wantErr {
+					t.Fatalf("%v on %s: got %s, %v, %v, want %s, %v, %v", action, path, got, result, err, want, wantResult, wantErr)
+				}
+			}
+		}
+	}
+}
