@@ -53,6 +53,7 @@ func FuzzApply(f *testing.F) {
 		query                  string
 	}{
 		{"a chain that set, trim, strip and add fuse into", []byte{90, 0, 0, 0, 60, 60, 60, 120, 120, 120, 180, 180, 180}, rewrite.OpAddPathPrefix, "/v1", "", "x.com", "/a/api/v1/b", "a=1"},
+		{"a template that puts a parameter next to a dot and into the query", nil, rewrite.OpRewritePathTemplate, "/{x}/{r...}", "/.{r}/{x}?q={x}", "x.com", "/a&b/", "k"},
 		{"a trim that leaves what begins with //", nil, rewrite.OpTrimPathPrefix, "/a", "/b", "x.com", "/a//evil.com", ""},
 		{"a text trim that makes a dot-segment", nil, rewrite.OpTrimPathText, "/api", "/a", "x.com", "/api../b", ""},
 		{"a dot-segment that was there, spelled %2e", nil, rewrite.OpStripPathSegments, "1", "", "x.com", "/a/%2e%2E/b", ""},
