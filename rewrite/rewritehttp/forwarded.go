@@ -1,6 +1,6 @@
 package rewritehttp
 
-// The headers by which an upstream learns what the client asked for.
+// The X-Forwarded headers, which tell an upstream the original URL.
 
 import (
 	"net/http/httputil"
@@ -35,11 +35,11 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	header := pr.Out.Header
 	for name := range header {
 		if name != forwardedFor && name != forwardedProto &&
-			slices.ContainsFunc(forwarded, func(own string) bool { return spells(name, own) }) {
+			slices.ContainsFunc(forwarded, func(own string) bool { return isAliasOf(name, own) }) {
 			delete(header, name)
 		}
 	}
-	w := wayOf(pr.Out)
+	w := inverseContextOf(pr.Out)
 	if w == nil {
 		return
 	}
@@ -51,10 +51,10 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	}
 }
 
-// spells reports whether an upstream may take name for header: without letter
-// case, and with any byte in the place of a hyphen, as in the names of
-// environment variables.
-func spells(name, header string) bool {
+// isAliasOf reports whether an upstream could confuse name with header. Servers
+// that turn headers into environment variables ignore case and treat other
+// punctuation like a hyphen.
+func isAliasOf(name, header string) bool {
 	if len(name) != len(header) {
 		return false
 	}

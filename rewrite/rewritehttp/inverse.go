@@ -1,6 +1,6 @@
 package rewritehttp
 
-// The way back: the headers of a response in the client's terms.
+// Reverse-mapping the headers of a response.
 
 import (
 	"net/http"
@@ -18,7 +18,7 @@ import (
 // results are combined if r's URL has not changed in between, or if the new
 // result is not a prefix replacement (see [rewrite.Result.Splice]).
 func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) *http.Request {
-	if before := wayOf(r); before != nil {
+	if before := inverseContextOf(r); before != nil {
 		if _, _, ok := result.Splice(); !ok || client.Path == escapedPath(&before.url, "") {
 			result = before.result.Then(result)
 		} else {
@@ -26,32 +26,33 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 		}
 		client = before.client
 	}
-	w := &way{derived: derived{Context: r.Context(), url: *r.URL}, client: client, result: result}
+	w := &inverseContext{copyContext: copyContext{Context: r.Context(), url: *r.URL}, client: client, result: result}
 	r = r.WithContext(w)
 	r.URL = &w.url
-	set(r, u)
+	setURL(r, u)
 	return r
 }
 
-// A way is the context of a request that WithInverse made.
-type way struct {
-	derived
+// An inverseContext is the context of a request made by WithInverse.
+type inverseContext struct {
+	copyContext
 	client rewrite.URL
 	result rewrite.Result
 }
 
-type wayKey struct{}
+type inverseKey struct{}
 
-func (w *way) Value(key any) any {
-	if key == (wayKey{}) {
+func (w *inverseContext) Value(key any) any {
+	if key == (inverseKey{}) {
 		return w
 	}
-	return w.derived.Value(key)
+	return w.copyContext.Value(key)
 }
 
-// wayOf returns the last WithInverse behind r, or nil.
-func wayOf(r *http.Request) *way {
-	w, _ := r.Context().Value(wayKey{}).(*way)
+// inverseContextOf returns the context from the latest WithInverse that r went
+// through, or nil.
+func inverseContextOf(r *http.Request) *inverseContext {
+	w, _ := r.Context().Value(inverseKey{}).(*inverseContext)
 	return w
 }
 
@@ -63,13 +64,14 @@ func wayOf(r *http.Request) *way {
 //
 // It also undoes a base path added by SetUpstream and the Forward rules run by
 // [Transport]. Paths are not mapped after an irreversible rule, or if there is
-// a base path and Forward rules removed more than had been added.
+// a base path and Forward rules removed more than had been added or matched a
+// path template.
 //
 // To map the WebDAV Destination header, call this in ReverseProxy.Rewrite:
 //
 //	to, ok := rewritehttp.Inverse(pr.Out).Destination(pr.Out.Header.Get("Destination"))
 func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
-	w := wayOf(r)
+	w := inverseContextOf(r)
 	if w == nil {
 		return rewrite.Inverse{}
 	}

@@ -42,7 +42,7 @@ func Rewrite(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Requ
 	if err := c.compute(p, h, in, r); err != nil {
 		return Change{}, err
 	}
-	set(r, c.After)
+	setURL(r, c.After)
 	return c, nil
 }
 

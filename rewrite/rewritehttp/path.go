@@ -5,17 +5,16 @@ import (
 	"strings"
 )
 
-// escapedPath returns the path of u in its wire form. wire is the path of the
-// request line: where u still says the same, it saves the allocation of a new
-// escaped form.
+// escapedPath returns the escaped path of u. wire is the path from the request
+// line, which saves an allocation if u still agrees with it.
 //
-// URL.EscapedPath alone would not do: one byte that it thinks should have been
-// escaped, such as "|", makes it discard RawPath, and every %2F with it.
+// URL.EscapedPath alone is not enough. A single byte that it would have escaped,
+// such as "|", makes it discard RawPath and thus decode every %2F.
 func escapedPath(u *url.URL, wire string) string {
 	switch {
 	case u.RawPath != "" && decodesTo(u.RawPath, u.Path):
 		return u.RawPath
-	case u.RawPath == "" && len(wire) > len(u.Path) && isDefault(wire) && decodesTo(wire, u.Path):
+	case u.RawPath == "" && len(wire) > len(u.Path) && hasDefaultEscaping(wire) && decodesTo(wire, u.Path):
 		return wire
 	case u.Path == "":
 		return "/"
@@ -23,15 +22,13 @@ func escapedPath(u *url.URL, wire string) string {
 	return u.EscapedPath()
 }
 
-// setPath makes u.EscapedPath return escaped. Bytes that may not stand in a
-// path are escaped first: for one of them net/url would escape the whole anew
-// from its decoded form, and lose every %2F. "%" is data where it escapes
-// nothing. RawPath is set only where the default escaping of Path is something
-// else.
+// setPath makes u.EscapedPath return escaped. It first escapes any illegal
+// bytes, which would make net/url ignore RawPath. A "%" that starts no escape is
+// data. RawPath is set only if it differs from the default escaping of Path.
 func setPath(u *url.URL, escaped string) {
 	raw := ""
-	if !isDefault(escaped) {
-		escaped = legal(escaped)
+	if !hasDefaultEscaping(escaped) {
+		escaped = escapeIllegal(escaped)
 		raw = escaped
 	}
 	decoded := escaped
@@ -49,11 +46,11 @@ func setPath(u *url.URL, escaped string) {
 	u.Path, u.RawPath = decoded, raw
 }
 
-// legal returns escaped with the bytes escaped that may not stand in a path.
-func legal(escaped string) string {
+// escapeIllegal escapes the bytes that are not allowed in a path.
+func escapeIllegal(escaped string) string {
 	bad := 0
 	for i := range len(escaped) {
-		if class[escaped[i]]&path == 0 {
+		if byteClass[escaped[i]]&rawPathByte == 0 {
 			bad++
 		}
 	}
@@ -62,7 +59,7 @@ func legal(escaped string) string {
 	}
 	out := make([]byte, 0, len(escaped)+2*bad)
 	for i := range len(escaped) {
-		if c := escaped[i]; class[c]&path != 0 {
+		if c := escaped[i]; byteClass[c]&rawPathByte != 0 {
 			out = append(out, c)
 		} else {
 			out = append(out, '%', "0123456789ABCDEF"[c>>4], "0123456789ABCDEF"[c&15])
@@ -77,7 +74,7 @@ func decodesTo(escaped, path string) bool {
 	for i := 0; i < len(escaped); i++ {
 		c := escaped[i]
 		if c == '%' {
-			if i+2 >= len(escaped) || class[escaped[i+1]]&hex == 0 || class[escaped[i+2]]&hex == 0 {
+			if i+2 >= len(escaped) || byteClass[escaped[i+1]]&hex == 0 || byteClass[escaped[i+2]]&hex == 0 {
 				return false
 			}
 			c = unhex(escaped[i+1])<<4 | unhex(escaped[i+2])
@@ -91,22 +88,22 @@ func decodesTo(escaped, path string) bool {
 	return n == len(path)
 }
 
-// isDefault reports whether escaped is what URL.EscapedPath makes of the path
-// that it stands for when there is no RawPath: only what must be escaped is,
-// and in upper case.
-func isDefault(escaped string) bool {
+// hasDefaultEscaping reports whether URL.EscapedPath would produce escaped
+// without a RawPath, which means that it has only necessary escapes, in upper
+// case.
+func hasDefaultEscaping(escaped string) bool {
 	for i := 0; i < len(escaped); i++ {
 		c := escaped[i]
 		if c != '%' {
-			if class[c]&plain == 0 {
+			if byteClass[c]&unescapedByte == 0 {
 				return false
 			}
 			continue
 		}
-		if i+2 >= len(escaped) || class[escaped[i+1]]&upperHex == 0 || class[escaped[i+2]]&upperHex == 0 {
+		if i+2 >= len(escaped) || byteClass[escaped[i+1]]&upperHex == 0 || byteClass[escaped[i+2]]&upperHex == 0 {
 			return false
 		}
-		if class[unhex(escaped[i+1])<<4|unhex(escaped[i+2])]&plain != 0 {
+		if byteClass[unhex(escaped[i+1])<<4|unhex(escaped[i+2])]&unescapedByte != 0 {
 			return false
 		}
 		i += 2
@@ -122,13 +119,13 @@ func unhex(c byte) byte {
 }
 
 const (
-	plain    = 1 << iota // net/url does not escape the byte in a path
-	upperHex             // 0-9 A-F
-	hex                  // 0-9 A-F a-f
-	path                 // the byte may stand in RawPath, by itself or in an escape
+	unescapedByte = 1 << iota // net/url does not escape the byte in a path
+	upperHex                  // 0-9 A-F
+	hex                       // 0-9 A-F a-f
+	rawPathByte               // the byte may stand in RawPath, by itself or in an escape
 )
 
-var class = func() (t [256]uint8) {
+var byteClass = func() (t [256]uint8) {
 	add := func(bits uint8, bytes string) {
 		for _, c := range []byte(bytes) {
 			t[c] |= bits
@@ -139,8 +136,8 @@ var class = func() (t [256]uint8) {
 		lower  = "abcdefghijklmnopqrstuvwxyz"
 		upper  = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	)
-	add(plain, digits+lower+upper+"-_.~$&+,/:;=@")
-	add(path, digits+lower+upper+"-_.~$&+,/:;=@!'()*[]%")
+	add(unescapedByte, digits+lower+upper+"-_.~$&+,/:;=@")
+	add(rawPathByte, digits+lower+upper+"-_.~$&+,/:;=@!'()*[]%")
 	add(upperHex|hex, digits+"ABCDEF")
 	add(hex, "abcdef")
 	return t

@@ -24,7 +24,7 @@ import (
 // prefix with a rule.
 func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	out := pr.Out.URL
-	if d := derivation(pr.In); d != nil && d == derivation(pr.Out) {
+	if d := copyContextOf(pr.In); d != nil && d == copyContextOf(pr.Out) {
 		out.RawQuery = pr.In.URL.RawQuery
 	}
 	if target.RawQuery != "" && out.RawQuery != "" {
@@ -32,12 +32,12 @@ func SetUpstream(pr *httputil.ProxyRequest, target *url.URL) {
 	} else {
 		out.RawQuery += target.RawQuery
 	}
-	setPath(out, join(escapedPath(target, ""), escapedPath(out, "")))
+	setPath(out, joinPaths(escapedPath(target, ""), escapedPath(out, "")))
 	out.Scheme, out.Host = target.Scheme, target.Host
 }
 
-// join joins two escaped paths at one slash.
-func join(base, path string) string {
+// joinPaths joins two escaped paths at one slash.
+func joinPaths(base, path string) string {
 	base = strings.TrimSuffix(base, "/")
 	if base != "" && base[0] != '/' {
 		base = "/" + base
@@ -90,7 +90,7 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 		return nil, err
 	}
-	if wayOf(r) != nil {
+	if inverseContextOf(r) != nil {
 		return t.next.RoundTrip(WithInverse(r, before, u, result))
 	}
 	return t.next.RoundTrip(With(r, u))

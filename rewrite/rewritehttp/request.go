@@ -62,10 +62,10 @@ func host(r *http.Request) string {
 // returns u.Path. If the query changes, a parsed Form is discarded. u.Scheme is
 // ignored, and URL.Scheme, URL.Host and URL.User are unchanged.
 func With(r *http.Request, u rewrite.URL) *http.Request {
-	d := &derived{Context: r.Context(), url: *r.URL}
+	d := &copyContext{Context: r.Context(), url: *r.URL}
 	r = r.WithContext(d)
 	r.URL = &d.url
-	set(r, u)
+	setURL(r, u)
 	return r
 }
 
@@ -92,18 +92,19 @@ func Apply(p *rewrite.Program, h rewrite.Hook, r *http.Request) (rewrite.Result,
 	if err != nil {
 		return rewrite.Result{}, err
 	}
-	if d := derivation(r); d != nil && &d.url != r.URL && touched&rewrite.QueryChanged != 0 {
+	if d := copyContextOf(r); d != nil && &d.url != r.URL && touched&rewrite.QueryChanged != 0 {
 		// r is somebody's copy of a request that With made, such as Out. From
 		// now on its query is its own, and SetUpstream must be able to tell.
 		*r = *With(r, u)
 	} else if res.Changed() != 0 {
-		set(r, u)
+		setURL(r, u)
 	}
 	return res, nil
 }
 
-// set writes what u says about the message, not where it is sent, to r.
-func set(r *http.Request, u rewrite.URL) {
+// setURL sets the Host header, path and query of r. It does not change the
+// address to which r is sent.
+func setURL(r *http.Request, u rewrite.URL) {
 	if u.Host != host(r) {
 		r.Host = u.Host
 	}
@@ -115,25 +116,26 @@ func set(r *http.Request, u rewrite.URL) {
 	r.URL.ForceQuery = u.ForceQuery
 }
 
-// A derived is the context of a request that With made, by which SetUpstream
-// recognises the request and its copies. It holds the request's URL to save an
+// A copyContext is the context of a request made by With. SetUpstream uses it to
+// recognize the request and its copies. It holds the request's URL to save an
 // allocation.
-type derived struct {
+type copyContext struct {
 	context.Context
 	url url.URL
 }
 
-type derivedKey struct{}
+type copyKey struct{}
 
-func (d *derived) Value(key any) any {
-	if key == (derivedKey{}) {
+func (d *copyContext) Value(key any) any {
+	if key == (copyKey{}) {
 		return d
 	}
 	return d.Context.Value(key)
 }
 
-// derivation returns the last With behind r, or nil.
-func derivation(r *http.Request) *derived {
-	d, _ := r.Context().Value(derivedKey{}).(*derived)
+// copyContextOf returns the context from the latest With that r went through, or
+// nil.
+func copyContextOf(r *http.Request) *copyContext {
+	d, _ := r.Context().Value(copyKey{}).(*copyContext)
 	return d
 }

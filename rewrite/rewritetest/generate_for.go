@@ -1,6 +1,6 @@
 package rewritetest
 
-// Generated URLs in which given rules find what they look for.
+// Generating URLs that match a given list of rules.
 
 import (
 	"math/rand/v2"
@@ -24,16 +24,16 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	u := plain
 	if len(w.prefixes) > 0 {
 		first := r.IntN(len(w.prefixes))
-		u.Path = before(r, w.prefixes[first], pick(r, []string{"", "", "x"})+u.Path)
+		u.Path = prependPrefix(r, w.prefixes[first], pick(r, []string{"", "", "x"})+u.Path)
 		if first > 0 && oneIn(r, 3) { // what an earlier rule takes stands before it
-			u.Path = before(r, w.prefixes[r.IntN(first)], u.Path)
+			u.Path = prependPrefix(r, w.prefixes[r.IntN(first)], u.Path)
 		}
 	}
 	if len(w.wholes) > 0 && oneIn(r, 2) {
 		u.Path = pick(r, w.wholes)
 	}
 	if len(w.names) > 0 && !oneIn(r, 4) {
-		pair := spelt(r, pick(r, w.names)) + pick(r, []string{"", "=", "=1", "=a%20b"})
+		pair := varySpelling(r, pick(r, w.names)) + pick(r, []string{"", "=", "=1", "=a%20b"})
 		if u.RawQuery != "" {
 			pair = pick(r, []string{pair + "&" + u.RawQuery, u.RawQuery + "&" + pair})
 		}
@@ -73,10 +73,10 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 			w.prefixes = append(w.prefixes, rooted(args[0]))
 		case rewrite.OpRewritePath, rewrite.OpReplacePathRegex:
 			if re, err := syntax.Parse(args[0], syntax.Perl); err == nil {
-				w.wholes = append(w.wholes, rooted(matching(r, re.Simplify())))
+				w.wholes = append(w.wholes, rooted(sampleMatch(r, re.Simplify())))
 			}
 		case rewrite.OpRewritePathTemplate:
-			w.wholes = append(w.wholes, spelt(r, fillTemplate(r, args[0])))
+			w.wholes = append(w.wholes, varySpelling(r, fillTemplate(r, args[0])))
 		case rewrite.OpSetQuery, rewrite.OpRenameQuery, rewrite.OpAddQuery:
 			w.names = append(w.names, nameEscaper.Replace(args[0]))
 		case rewrite.OpDeleteQuery, rewrite.OpKeepQuery:
@@ -112,36 +112,35 @@ func fillTemplate(r *rand.Rand, template string) string {
 // nameEscaper escapes what would end a name, or be decoded.
 var nameEscaper = strings.NewReplacer("%", "%25", "&", "%26", "=", "%3D", "+", "%2B", "#", "%23", " ", "+")
 
-// before puts a prefix before a path, whose slash makes its final one go.
-func before(r *rand.Rand, prefix, path string) string {
-	return spelt(r, strings.TrimSuffix(prefix, "/")) + path
+// prependPrefix joins prefix and path, dropping a final slash of prefix.
+func prependPrefix(r *rand.Rand, prefix, path string) string {
+	return varySpelling(r, strings.TrimSuffix(prefix, "/")) + path
 }
 
 // rooted returns s with one slash in front.
 func rooted(s string) string { return "/" + strings.TrimLeft(s, "/") }
 
-// spelt escapes a letter of one word in five.
-func spelt(r *rand.Rand, word string) string {
+// varySpelling escapes one letter of word, one time in five.
+func varySpelling(r *rand.Rand, word string) string {
 	if oneIn(r, 5) {
 		return escapeOneLetter(r, word)
 	}
 	return word
 }
 
-// matching returns a text that re matches at its beginning, as far as a path can
-// have it: of a class one of its bytes, of a repetition none to two more than it
-// asks for.
-func matching(r *rand.Rand, re *syntax.Regexp) string {
+// sampleMatch returns a text that re probably matches. A repetition occurs up to
+// two times more often than it must.
+func sampleMatch(r *rand.Rand, re *syntax.Regexp) string {
 	var b strings.Builder
 	switch re.Op {
 	case syntax.OpLiteral:
 		b.WriteString(string(re.Rune))
 	case syntax.OpCharClass:
-		b.WriteByte(oneOf(r, re.Rune))
+		b.WriteByte(sampleClass(r, re.Rune))
 	case syntax.OpAnyChar, syntax.OpAnyCharNotNL:
 		b.WriteByte(pick(r, []byte("ab1/")))
 	case syntax.OpAlternate:
-		return matching(r, pick(r, re.Sub))
+		return sampleMatch(r, pick(r, re.Sub))
 	case syntax.OpStar, syntax.OpPlus, syntax.OpQuest, syntax.OpCapture, syntax.OpConcat:
 		times := 1
 		switch re.Op {
@@ -154,16 +153,16 @@ func matching(r *rand.Rand, re *syntax.Regexp) string {
 		}
 		for range times {
 			for _, sub := range re.Sub {
-				b.WriteString(matching(r, sub))
+				b.WriteString(sampleMatch(r, sub))
 			}
 		}
 	}
 	return b.String()
 }
 
-// oneOf returns a byte of a class, which is pairs of its first and last runes: a
-// letter, a digit or a hyphen if there is one.
-func oneOf(r *rand.Rand, class []rune) byte {
+// sampleClass returns a member of a character class, given as ranges. It falls
+// back to a slash if the class has no letter, digit or common punctuation.
+func sampleClass(r *rand.Rand, class []rune) byte {
 	const likely = alphanumeric + "-_."
 	start := r.IntN(len(likely))
 	for i := range len(likely) {

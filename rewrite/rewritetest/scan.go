@@ -1,7 +1,7 @@
 package rewritetest
 
-// Paths, queries and hosts, looked at in the plainest way, so that Check does
-// not share a mistake with the code it judges.
+// Simple parsers for paths, queries and hosts. They share no code with package
+// rewrite, so that Check does not repeat its mistakes.
 
 import (
 	"fmt"
