@@ -52,6 +52,7 @@ const (
 	maxText      = 8 << 20 // bytes of constant paths, and separately of added query parameters
 	maxRegexps   = 64      // each can use the whole budget on one request
 	maxTemplates = 64      // each can copy the whole path of one request
+	maxPasses    = 64      // groups of query actions that follow a Last; each can copy the whole query
 )
 
 // A fuser compiles the steps of one hook.
@@ -313,6 +314,7 @@ var (
 	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook: "+
 		"use prefixes, or combine expressions with |", maxRegexps)
 	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook: use routes to choose among them", maxTemplates)
+	errTooManyPasses    = fmt.Errorf("query actions and Last rules alternate more than %d times at this hook: put the query actions together", maxPasses)
 	errAddsTooMuch      = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
 )
 

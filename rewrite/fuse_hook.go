@@ -25,9 +25,7 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 	hook.code = make([]inst, 0, 5) // enough for one prefix
 	steps := slices.Clone(hook.steps)
 	simplify(steps)
-	if !hook.hoistAuthority(steps) {
-		hook.needsMachine = true
-	}
+	hook.needsMachine = !hook.hoistAuthority(steps)
 	first, at := hook.fuse(steps)
 	if at >= 0 {
 		return &hook.steps[at], errTooComplex
@@ -47,9 +45,16 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 
 // checkLimits checks the limits that do not depend on fusion.
 func checkLimits(steps []step) (offender *step, err error) {
-	regexps, templates, added := 0, 0, 0
+	var regexps, templates, added, passes int
+	afterLast := false
 	for i := range steps {
-		switch s := &steps[i]; s.op {
+		s := &steps[i]
+		if afterLast = afterLast || s.last; afterLast && s.touches() == QueryChanged {
+			if passes, afterLast = passes+1, false; passes > maxPasses {
+				return s, errTooManyPasses
+			}
+		}
+		switch s.op {
 		case OpRewritePath, OpReplacePathRegex:
 			if regexps++; regexps > maxRegexps {
 				return s, errTooManyRegexps

@@ -3,6 +3,7 @@ package rewrite_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -91,6 +92,7 @@ func TestLastErrors(t *testing.T) {
 	json := func(s string) error { return new(rewrite.Rule).UnmarshalJSON([]byte(s)) }
 	words := func(args ...string) error { _, err := rewrite.NewAction("last", args...); return err }
 	compile := func(a rewrite.Action) error { return rewrite.Validate(rulesOf(rewrite.Last(a)), nil) }
+	alternating := slices.Repeat(actions(rewrite.Last(rewrite.ReplaceHostSuffix("a", "b")), rewrite.AddQuery("a", "1")), 65)
 	for i, c := range []struct {
 		err  error
 		want string
@@ -103,6 +105,7 @@ func TestLastErrors(t *testing.T) {
 		{json(`{"action": {"last": {"last": {"setPath": "/a"}}}}`), "write one other action"},
 		{json(`{"action": {"last": {"setPath": []}}}`), "SetPath takes 1"},
 		{json(`{"action": {"setPath": "/a"}, "last": true}`), `write "action": {"last"`},
+		{rewrite.Validate(rulesOf(alternating...), nil), "rule 129: AddQuery: query actions and Last rules alternate"},
 		{words(), "write one other action"},
 		{words("last", "set_path", "/a"), "write one other action"},
 		{words("set_path"), "SetPath takes 1"},

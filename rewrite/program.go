@@ -177,7 +177,8 @@ type hookProgram struct {
 //
 // An argument is limited to 64 KiB. Each hook is limited to 8,192 instructions,
 // 8 MiB of constants, 64 regular expressions and 64 path templates, not counting
-// those that are prefix rewrites.
+// those that are prefix rewrites. Query actions can alternate with [Last] rules
+// 64 times.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {

@@ -24,7 +24,7 @@ func mayBeTooLarge(rules []Rule) bool {
 	for i := range rules {
 		a := rules[i].Action.Inner()
 		if rules[i].Action.op == OpLast {
-			length++ // it can have a final instruction of its own
+			branches *= 2 // the hook ends here or goes on
 		}
 		if a.op < numOps && opInfo[a.op].touches&PathChanged != 0 {
 			branches *= 1 + 3*int64(max(len(a.args), 1))
