@@ -4,6 +4,7 @@ package automata
 
 import (
 	"bytes"
+	"math/bits"
 	"regexp/syntax"
 	"slices"
 	"strings"
@@ -25,8 +26,6 @@ var (
 
 func (s *byteSet) has(c byte) bool { return s[c/64]&(1<<(c%64)) != 0 }
 
-func (s *byteSet) add(c byte) { s[c/64] |= 1 << (c % 64) }
-
 func (s byteSet) union(t byteSet) byteSet {
 	return byteSet{s[0] | t[0], s[1] | t[1], s[2] | t[2], s[3] | t[3]}
 }
@@ -35,8 +34,10 @@ func (s byteSet) overlaps(t byteSet) bool { return s[0]&t[0]|s[1]&t[1]|s[2]&t[2]
 
 func (s *byteSet) table() *[256]bool {
 	var table [256]bool
-	for c := range table {
-		table[c] = s.has(byte(c))
+	for i, word := range s {
+		for ; word != 0; word &= word - 1 {
+			table[64*i+bits.TrailingZeros64(word)] = true
+		}
 	}
 	return &table
 }
@@ -53,8 +54,8 @@ type class struct {
 func newClass(ranges []rune) (c class) {
 	for i := 0; i < len(ranges); i += 2 {
 		lo, hi := ranges[i], ranges[i+1]
-		for r := lo; r <= min(hi, unicode.MaxASCII); r++ {
-			c.bytes.add(byte(r))
+		for r := lo; r <= min(hi, unicode.MaxASCII); r = (r | 63) + 1 { // a word at a time
+			c.bytes[r/64] |= (allBits << (r % 64)) & (allBits >> (63 - min(hi, r|63)%64))
 		}
 		if lo <= utf8.RuneSelf && hi == unicode.MaxRune {
 			c.bytes = c.bytes.union(highBytes)
@@ -67,7 +68,11 @@ func newClass(ranges []rune) (c class) {
 }
 
 // runeClass returns the class of one character, in all of its cases if fold is set.
-func runeClass(r rune, fold bool) class {
+func runeClass(r rune, fold bool) (c class) {
+	if r < utf8.RuneSelf && !fold {
+		c.bytes[r/64] = 1 << (r % 64)
+		return c
+	}
 	ranges := []rune{r, r}
 	for other := unicode.SimpleFold(r); fold && other != r; other = unicode.SimpleFold(other) {
 		ranges = append(ranges, other, other)

@@ -14,10 +14,10 @@ import (
 // NewFilter returns a Filter for expressions in the syntax of package regexp. An
 // invalid expression is a candidate for every text.
 func NewFilter(exprs []string) *Filter {
-	const typicalStates = 8 // that an expression shares with no other
+	const typicalStates = 12 // that an expression shares with no other
 	b := filterBuilder{
 		filter:   &Filter{all: make([]uint32, len(exprs))},
-		links:    make([]link, 0, 2*typicalStates*len(exprs)),
+		links:    make([]link, 0, typicalStates*len(exprs)),
 		steps:    make(map[step]uint32, typicalStates*len(exprs)),
 		joins:    map[[2]uint32]uint32{},
 		classIDs: map[byteSet]uint32{},
@@ -67,7 +67,12 @@ type link struct {
 	edge
 }
 
-type step struct{ from, kind, label uint32 }
+// A step identifies an edge by its state, kind and label, and sorts by these.
+type step uint64
+
+func newStep(from uint32, kind edgeKind, label uint32) step {
+	return step(from)<<32 | step(kind)<<29 | step(label)
+}
 
 func (b *filterBuilder) link(from uint32, e edge) { b.links = append(b.links, link{from, e}) }
 
@@ -112,7 +117,7 @@ func (b *filterBuilder) add(at uint32, re *syntax.Regexp) uint32 {
 
 // step returns the state behind an edge, and creates both if they are new.
 func (b *filterBuilder) step(from uint32, kind edgeKind, label uint32) uint32 {
-	key := step{from, uint32(kind), label}
+	key := newStep(from, kind, label)
 	if to, ok := b.steps[key]; ok {
 		return to
 	}
@@ -186,10 +191,7 @@ func alphabet(re *syntax.Regexp) (set byteSet) {
 // finish lays out the edges state by state.
 func (b *filterBuilder) finish() *Filter {
 	slices.SortFunc(b.links, func(p, q link) int {
-		if p.from != q.from {
-			return cmp.Compare(p.from, q.from)
-		}
-		return cmp.Or(cmp.Compare(p.kind, q.kind), cmp.Compare(p.label, q.label))
+		return cmp.Compare(newStep(p.from, p.kind, p.label), newStep(q.from, q.kind, q.label))
 	})
 	f := b.filter
 	f.states, f.edges = make([]state, b.lastState+1), make([]edge, len(b.links))
