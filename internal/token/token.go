@@ -4,6 +4,7 @@ package token
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -40,4 +41,12 @@ func CheckField(name, value string) error {
 		return fmt.Errorf("the value of %s is not UTF-8", name)
 	}
 	return nil
+}
+
+var framing = []string{"Connection", "Content-Length", "Expect", "Host", "Te", "Trailer", "Transfer-Encoding", "Upgrade"}
+
+// IsFraming reports whether a header delimits or addresses one message, and so must
+// not be copied to another.
+func IsFraming(name string) bool {
+	return slices.ContainsFunc(framing, func(s string) bool { return strings.EqualFold(s, name) })
 }

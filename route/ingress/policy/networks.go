@@ -1,0 +1,55 @@
+package policy
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// Networks is a set of client addresses.
+type Networks []netip.Prefix
+
+// Add adds an address or a network in CIDR notation.
+func (n *Networks) Add(text string) error {
+	p, err := netip.ParsePrefix(text)
+	if addr, addrErr := netip.ParseAddr(text); addrErr == nil && addr.Zone() == "" {
+		p, err = addr.Prefix(addr.BitLen())
+	}
+	if err != nil {
+		return fmt.Errorf("%.64q is not a valid network: write an address, or a network such as 192.0.2.0/24", text)
+	}
+	if p = p.Masked(); p.Addr().Is4In6() {
+		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
+	}
+	*n = append(*n, p)
+	return nil
+}
+
+// Contains reports whether addr is in one of the networks. It ignores a zone, and
+// treats an IPv4-mapped address as IPv4.
+func (n Networks) Contains(addr netip.Addr) bool {
+	addr = addr.Unmap().WithZone("")
+	return slices.ContainsFunc(n, func(p netip.Prefix) bool { return p.Contains(addr) })
+}
+
+// String lists the networks in ascending order, without those that another covers.
+func (n Networks) String() string {
+	var texts []string
+	var last netip.Prefix
+	for _, p := range slices.SortedFunc(slices.Values(n), netip.Prefix.Compare) {
+		if !last.Contains(p.Addr()) {
+			texts, last = append(texts, p.Masked().String()), p
+		}
+	}
+	return strings.Join(texts, ", ")
+}
+
+func (n Networks) validate() error {
+	for _, p := range n {
+		if !p.IsValid() || p.Addr().Is4In6() {
+			return fmt.Errorf("the network %v matches no client: write one such as 192.0.2.0/24", p)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+// Package policy describes who may use a route, and how often.
+//
+// A policy is plain data in an ingress.Entry. The dialects make policies from
+// annotations and objects, package guard enforces them, and the readdress tool
+// prints and compares them. A policy names the Secrets that it needs and never
+// holds their contents.
+//
+// A required policy, or guard, keeps clients out. Its route answers 500 unless the
+// policy has an enforcer or the caller handles it. A route is served without any
+// other policy that nothing enforces, such as a rate limit.
+package policy
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
+)
+
+// A Spec says what a policy demands. It is a pointer to one of [Access],
+// [ClientCertificate], [RateLimit], [ConnectionLimit] and [Opaque]. More kinds may
+// be added. Entries share their Specs, so do not modify one.
+type Spec interface {
+	// Kind names the type in JSON, such as "rate_limit".
+	Kind() string
+	// Required reports whether the route must not be served without the policy.
+	Required() bool
+	// Validate reports the first invalid field.
+	Validate() error
+	// String describes the policy in one line. Two Specs with the same text treat
+	// clients alike.
+	String() string
+}
+
+// kinds returns an empty Spec of each kind.
+func kinds() []Spec {
+	return []Spec{new(Access), new(ClientCertificate), new(RateLimit), new(ConnectionLimit), new(Opaque)}
+}
+
+// A Policy is a Spec together with who applies it.
+type Policy struct {
+	Spec Spec
+	// Origin is the annotation or field that asks for the policy, if there is one.
+	Origin string
+	// Handled is set if the caller has declared that its own code applies the policy.
+	Handled bool
+	// Enforcer is what ingress.Cluster.Enforce returned for the Spec, or nil. For
+	// package sitehttp it has to be a *sitehttp.Enforcer. It is not part of the JSON.
+	Enforcer any
+}
+
+// Required reports whether p is a guard. A Policy without a Spec counts as one.
+func (p Policy) Required() bool { return p.Spec == nil || p.Spec.Required() }
+
+// Applied reports whether p is handled or has an enforcer.
+func (p Policy) Applied() bool { return p.Handled || p.Enforcer != nil }
+
+// Validate reports why p is invalid.
+func (p Policy) Validate() error {
+	if p.Spec == nil {
+		return errors.New("the policy is empty: give it a kind, such as access")
+	}
+	return p.Spec.Validate()
+}
+
+// String describes the Spec.
+func (p Policy) String() string { return fmt.Sprint(p.Spec) }
+
+// MarshalJSON writes an object whose key for the Spec is its kind, such as
+// {"access": {"allow": ["192.0.2.0/24"]}, "handled": true}.
+func (p Policy) MarshalJSON() ([]byte, error) {
+	if p.Spec == nil {
+		return nil, p.Validate()
+	}
+	out := map[string]any{p.Spec.Kind(): p.Spec}
+	if p.Origin != "" {
+		out["origin"] = p.Origin
+	}
+	if p.Handled {
+		out["handled"] = true
+	}
+	return json.Marshal(out)
+}
+
+// UnmarshalJSON reads the output of MarshalJSON. An unknown kind or field is an
+// error, because ignoring it could open a route. On an error p is unchanged.
+func (p *Policy) UnmarshalJSON(data []byte) error {
+	var object jsonread.Value
+	if err := jsonread.Unmarshal(data, &object); err != nil {
+		return err
+	}
+	var out Policy
+	for _, m := range object.Members() {
+		var into any
+		switch i := slices.IndexFunc(kinds(), func(s Spec) bool { return s.Kind() == m.Name }); {
+		case m.Name == "origin":
+			into = &out.Origin
+		case m.Name == "handled":
+			into = &out.Handled
+		case i < 0:
+			return fmt.Errorf("%.64q is not a kind of policy: write one such as access or rate_limit", m.Name)
+		case out.Spec != nil:
+			return fmt.Errorf("the policy has both %s and %s: write one policy for each", out.Spec.Kind(), m.Name)
+		default:
+			out.Spec = kinds()[i]
+			into = out.Spec
+		}
+		decoder := json.NewDecoder(strings.NewReader(m.Value.Raw))
+		decoder.DisallowUnknownFields()
+		if err := decoder.Decode(into); err != nil {
+			return fmt.Errorf("%s: %w", m.Name, err)
+		}
+	}
+	if err := out.Validate(); err != nil {
+		return err
+	}
+	*p = out
+	return nil
+}
+
+// A List holds the policies of a route. A request has to pass them all, in order.
+type List []Policy
+
+// Guarded reports whether one of the policies is required.
+func (l List) Guarded() bool { return slices.ContainsFunc(l, Policy.Required) }
+
+// Covers reports whether l has every guard that other has, so that it admits no
+// request which other refuses.
+func (l List) Covers(other List) bool {
+	for _, p := range other {
+		if p.Required() && !slices.ContainsFunc(l, func(q Policy) bool { return reflect.DeepEqual(p.Spec, q.Spec) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// checkStatus validates the status with which a policy refuses requests.
+func checkStatus(status int) error {
+	if status != 0 && (status < 400 || status > 599) {
+		return fmt.Errorf("%d is not a valid status for a refusal: write 400 to 599", status)
+	}
+	return nil
+}
+
+// when formats an optional part of a description.
+func when(ok bool, format string, args ...any) string {
+	if !ok {
+		return ""
+	}
+	return fmt.Sprintf(format, args...)
+}
