@@ -38,6 +38,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var in inputs
 	var f diffFlags
 	in.registerMode(fs)
+	in.registerEnforce(fs)
 	fs.IntVar(&f.n, "n", diff.MinRequests, "generate `N` requests from the routes of both sides; the default grows with their number")
 	fs.Uint64Var(&f.seed, "seed", 1, "random `SEED` for the generated requests")
 	fs.IntVar(&f.most, "max", 10, "show at most `N` kinds of difference, unreached routes and skipped lines (0: all)")

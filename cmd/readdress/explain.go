@@ -26,6 +26,8 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	var in inputs
 	var headers, responses list
 	in.register(fs)
+	in.registerEnforce(fs)
+	address := fs.String("client", "", "let the policies decide on a client's IP `ADDRESS`; implies -enforce")
 	method := fs.String("X", "GET", "HTTP `METHOD` of the request")
 	fs.Var(&headers, "H", "add the request header `'NAME: VALUE'` (repeatable)")
 	port := fs.Int("listen-port", 0, "listener `PORT` that receives the request")
@@ -61,6 +63,10 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 		return 0, err
 	}
 	request.URL, request.Key = rest[last], *key
+	if request.Client, err = engine.ParseClient(*address); err != nil {
+		return 0, fmt.Errorf("-%w", err)
+	}
+	in.enforce = in.enforce || *address != ""
 	back, err := parseHeaders("-response", responses)
 	if err != nil {
 		return 0, err

@@ -26,6 +26,7 @@ type inputs struct {
 	hosts   list
 	handled list
 	configs list
+	enforce bool
 }
 
 func (in *inputs) register(fs *flag.FlagSet) {
@@ -42,8 +43,13 @@ func (in *inputs) registerMode(fs *flag.FlagSet) {
 	fs.Var(&in.hosts, "allow-host", "allow rewrites and redirects to take `HOST` or *.suffix from the request (repeatable)")
 }
 
+// registerEnforce is for the commands that say what a proxy does with the manifests.
+func (in *inputs) registerEnforce(fs *flag.FlagSet) {
+	fs.BoolVar(&in.enforce, "enforce", false, "assume that the proxy enforces source ranges, logins and limits, as package guard does")
+}
+
 func (in *inputs) options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, ConfigMaps: make(map[string]string)}
+	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, Enforce: in.enforce, ConfigMaps: make(map[string]string)}
 	var err error
 	if opts.Compat, err = engine.ParseMode(in.mode); err != nil {
 		return nil, fmt.Errorf("-%w", err)

@@ -33,6 +33,7 @@ type lintFlags struct {
 func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var f lintFlags
 	f.register(fs)
+	f.registerEnforce(fs)
 	fs.BoolVar(&f.asJSON, "json", false, "write JSON")
 	fs.StringVar(&f.format, "format", "text", "output `FORMAT`: text, json, github (GitHub Actions annotations) or sarif")
 	fs.BoolVar(&f.unfolded, "all", false, "show every finding in text output, however many have the same code")

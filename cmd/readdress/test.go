@@ -60,7 +60,7 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	if err != nil {
 		return false, err
 	}
-	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled}
+	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled, enforce: t.Enforce}
 	var missing []error
 	for i, file := range t.Manifests {
 		if !filepath.IsAbs(file) && name != "-" {

@@ -47,8 +47,9 @@ func decide(s *site.Site, d *site.Decision, h *head, scratch *rewrite.Scratch) s
 // supported reports whether this proxy can do all that a route asks for. BFE's
 // annotations ask for nothing more, but those of other dialects can.
 func supported(e *ingress.Entry, b *ingress.Backend) bool {
-	plain := b.Scheme != "https" && (b.Protocol == "" || b.Protocol == ingress.HTTP1)
-	return plain && e.MaxBodySize <= 0 && e.Timeouts == ingress.Timeouts{} && e.Retry == nil && e.Affinity == nil
+	return !slices.ContainsFunc(append(e.Settings(), b.Settings()...), func(s ingress.Setting) bool {
+		return !slices.Contains([]string{"request headers", "response headers", "CORS", "reverse mapping"}, s.Name) && s.Text != "unlimited"
+	})
 }
 
 var reasons = map[int]string{400: "Bad Request", 404: "Not Found", 500: "Internal Server Error", 501: "Not Implemented", 502: "Bad Gateway"}

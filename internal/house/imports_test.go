@@ -103,9 +103,15 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress/internal/..."},
+		module: []string{"internal/...", "rewrite", "route", "route/ingress/policy", "route/ingress/internal/..."},
 		deny:   effectsButTime,
 		fix:    "route/ingress is shared by all dialects: move what only one needs into its package",
+	},
+	{
+		pkg:    "route/ingress/policy",
+		module: []string{"internal/..."},
+		deny:   effects,
+		fix:    "a policy is data: read it in a dialect, and enforce it in route/ingress/guard",
 	},
 	{
 		pkg:    "route/ingress/ingresstest",
@@ -126,7 +132,7 @@ var importRules = []importRule{
 		pkg: "route/ingress/manifests/...",
 		module: []string{
 			"internal/...", "rewrite", "route/ingress", "route/ingress/internal/...",
-			"route/ingress/manifests/...", "route/ingress/contour", "route/ingress/gateway",
+			"route", "route/ingress/policy", "route/ingress/manifests/...", "route/ingress/contour", "route/ingress/gateway",
 		},
 		external: []string{"go.yaml.in/yaml/v3"},
 		deny:     []string{"log/...", "net", "net/http/..."},
@@ -134,7 +140,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/site",
-		module: []string{"rewrite", "route", "route/ingress", "route/ingress/internal/spelling", "split"},
+		module: []string{"rewrite", "route", "route/ingress", "route/ingress/internal/overlap", "route/ingress/internal/spelling", "split"},
 		deny:   effects,
 		fix:    "site only decides: put I/O in route/ingress/sitehttp, and let the caller choose the dialects",
 	},
@@ -147,15 +153,16 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/dialects",
-		module: []string{"rewrite", "route", "route/ingress/..."},
+		module: []string{"internal/hostname", "rewrite", "route", "route/ingress/..."},
 		deny:   append([]string{"route/ingress/sitehttp"}, effects...),
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},
 	{
-		pkg:    "route/ingress/guard",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress/..."},
-		deny:   []string{"log/...", "os/...", "route/ingress/manifests/..."},
-		fix:    "guard gets Secrets, password hashes and connections from its caller: add an option",
+		pkg:      "route/ingress/guard",
+		module:   []string{"internal/...", "rewrite", "route", "route/ingress/..."},
+		external: []string{"golang.org/x/crypto/bcrypt"},
+		deny:     []string{"log/...", "os/...", "route/ingress/manifests/...", "route/ingress/internal/dialect"},
+		fix:      "guard gets policies from the dialects, and Secrets and connections from its caller: add a policy or an option",
 	},
 	{
 		pkg:    "route/ingress/bfe",
@@ -165,7 +172,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/...",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/internal/..."},
+		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/internal/..."},
 		deny:   effectsButTime,
 		fix:    "dialects do no I/O and do not import each other: move shared code to route/ingress/internal",
 	},

@@ -41,8 +41,8 @@ func TestGoMod(t *testing.T) {
 			direct = append(direct, r.Path)
 		}
 	}
-	if len(direct) > 8 {
-		t.Errorf("go.mod requires %q directly, want at most 8: use the others in a module of their own", direct)
+	if len(direct) > 9 {
+		t.Errorf("go.mod requires %q directly, want at most 9: use the others in a module of their own", direct)
 	}
 	for _, r := range mod.Replace {
 		t.Errorf("go.mod replaces %s: go install refuses that, remove the replace", r.Old.Path)

@@ -42,7 +42,8 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 		compiled, err := compiler.entry(e)
 		if err != nil {
 			problems = append(problems, badEntry(e, err))
-			e, compiled = new(e.closed()), Compiled{Forward: []*rewrite.Program{nil}}
+			e, compiled = new(*e), Compiled{Forward: []*rewrite.Program{nil}}
+			e.Close(CodeBadEntry)
 		}
 		if len(e.ExtraDirectives) > 0 {
 			problems = append(problems, Problem{

@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Cluster provides the context for a translation: classes, Services and other
@@ -36,7 +37,24 @@ type Cluster struct {
 	// Grant reports whether a ReferenceGrant allows the kind and namespace in from
 	// to refer to the object to. If it is nil, nothing is granted.
 	Grant func(from, to ObjectRef) bool
+
+	// AssumePort, if set, lets a Service exist although it is unknown or has no ports,
+	// as suits files that hold only part of a cluster. It returns the number of the
+	// port, or 0 if there is none. s.Port is 0 for a name other than http and https.
+	AssumePort func(s Service) int
+
+	// Enforce is offered the policies that the dialects find. If it is nil, a path with
+	// a guard is closed, and a path with a limit is served without it.
+	Enforce EnforceFunc
 }
+
+// An EnforceFunc takes responsibility for a valid policy by returning a value for its
+// Enforcer field. The proxy that serves the entries must then apply it. The function
+// returns nil if it does not support the policy, and an error if the policy cannot
+// work, for example because c lacks its Secret. The error appears in a [Problem].
+//
+// The Enforce method of guard.Guard is one, for package sitehttp.
+type EnforceFunc func(spec policy.Spec, c *Cluster) (enforcer any, err error)
 
 // An ObjectRef names an object, or with an empty Name a kind in a namespace.
 type ObjectRef struct {

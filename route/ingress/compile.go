@@ -40,6 +40,7 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 		c.fault("MaxBodySize is %d: write a number of bytes, 0 for no limit of its own or -1 for unlimited", e.MaxBodySize)
 	}
 	c.forwarding(e)
+	c.checkPolicies(e)
 	out.CORS = c.cors(e)
 	return out, errors.Join(c.faults...)
 }

@@ -151,7 +151,8 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		keepExactFirst(all.Entries, func(e *Entry) string { return result.Decisions[rank[e.Source.Object()]].Rewriter })
 	}
 	all.Validate(c)
-	all.dropCompanions() // last, because an entry that is left out shadows nothing
+	all.dropCompanions() // after Validate, because an entry that is left out shadows nothing
+	all.Protect(nil, c)
 	result.Entries, result.Problems = all.Entries, all.Problems
 	return result
 }

@@ -289,7 +289,7 @@ func TestLaws(t *testing.T) {
 	}
 	assert.Equal(t, []string{"twin", "twin#2", "twin#3", "twin#4"}, parts[len(faults)-4:], "four have no valid route")
 	for _, e := range result.Entries[:len(faults)-4] {
-		assert.Equal(t, ingress.Entry{Source: e.Source, Pattern: e.Pattern, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}, e)
+		assert.Equal(t, ingress.Entry{Source: e.Source, Pattern: e.Pattern, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}, Closed: ingress.CodeBadEntry}, e)
 	}
 	listed := make(map[string]ingress.Problem)
 	for _, p := range result.Problems {

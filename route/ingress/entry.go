@@ -1,6 +1,6 @@
 package ingress
 
-// Entry: what any dialect says, in words of none.
+// This file defines entries, which all dialects translate into.
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // An Entry describes one route, independently of any dialect. It is plain data,
@@ -49,6 +50,14 @@ type Entry struct {
 	// CORS is optional. ResponseHeaders may contain its [CORS.Fallback], for
 	// proxies that do not apply it.
 	CORS *CORS
+
+	// Policies say who may use the route, and how often. They apply to the requests
+	// that would be forwarded. [Build] closes an entry with a guard that is neither
+	// handled nor has an enforcer.
+	Policies policy.List
+	// Closed, unless it is empty, is the code of the problem for which the route
+	// answers 500. Its backends are then invalid. See [Entry.Close].
+	Closed Code
 }
 
 // A Backend is a weighted upstream, usually a Service.

@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 type entryJSON struct {
@@ -38,6 +39,9 @@ type entryJSON struct {
 	Retry    *Retry    `json:"retry,omitempty"`
 	Affinity *Affinity `json:"affinity,omitempty"`
 	CORS     *CORS     `json:"cors,omitempty"`
+
+	Policies policy.List `json:"policies,omitempty"`
+	Closed   Code        `json:"closed,omitempty"`
 }
 
 type backendJSONFields struct {
@@ -111,13 +115,17 @@ type conditionJSON struct {
 // max_body_size and extra_directives. Everything else, such as weighted
 // backends and general rules, has additional keys. An empty Scheme is written
 // as http, and rule Origins are omitted.
+//
+// An enforcer cannot be stored, so an entry with a guard that is not handled is
+// written, and read, as a closed entry.
 func (e Entry) MarshalJSON() ([]byte, error) {
+	e.closeForStorage()
 	out := entryJSON{
 		Source: sourceJSON(e.Source),
 		Host:   e.Pattern.Host, Path: e.Pattern.Path, PathType: pathType(e.Pattern.Type), Priority: e.Pattern.Priority,
 		Redirect: (*redirectJSON)(e.Redirect), RequestHeaders: e.RequestHeaders, ResponseHeaders: e.ResponseHeaders,
 		MaxBodySize: size(e.MaxBodySize), ExtraDirectives: e.ExtraDirectives,
-		Timeouts: e.Timeouts, Retry: e.Retry, Affinity: e.Affinity, CORS: e.CORS,
+		Timeouts: e.Timeouts, Retry: e.Retry, Affinity: e.Affinity, CORS: e.CORS, Policies: e.Policies, Closed: e.Closed,
 	}
 	for _, m := range e.Back {
 		out.Back = append(out.Back, mappingJSON(m))
@@ -182,7 +190,7 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		Pattern:  route.Pattern{Host: in.Host, Path: in.Path, Type: route.PathType(in.PathType), Priority: in.Priority},
 		Redirect: (*Redirect)(in.Redirect), Rules: in.Rules, RequestHeaders: in.RequestHeaders, ResponseHeaders: in.ResponseHeaders,
 		MaxBodySize: int64(in.MaxBodySize), ExtraDirectives: in.ExtraDirectives,
-		Timeouts: in.Timeouts, Retry: in.Retry, Affinity: in.Affinity, CORS: in.CORS,
+		Timeouts: in.Timeouts, Retry: in.Retry, Affinity: in.Affinity, CORS: in.CORS, Policies: in.Policies, Closed: in.Closed,
 	}
 	for _, m := range in.Back {
 		out.Back = append(out.Back, rewrite.Mapping(m))
@@ -216,6 +224,7 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 	if in.StripPrefix != "" {
 		out.Rules = append([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(in.StripPrefix), Origin: rewrite.Origin{Key: "strip_prefix"}}}, out.Rules...)
 	}
+	out.closeForStorage()
 	*e = out
 	return nil
 }

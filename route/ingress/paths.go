@@ -154,9 +154,14 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 	var info ServiceInfo
 	known := false
 	if c != nil && c.Service != nil {
-		if info, known = c.Service(namespace, ref.Service); !known {
+		if info, known = c.Service(namespace, ref.Service); !known && c.AssumePort == nil {
 			return invalid(CodeUnknownService, "there is no Service %s in namespace %s", ref.Service, namespace)
 		}
+	}
+	if c != nil && c.AssumePort != nil && len(info.Ports) == 0 {
+		assumed := b.Service
+		assumed.Port = cmp.Or(ref.Port, namedPort(info, false, ref.PortName))
+		info.Ports, known = []ServicePort{{Name: ref.PortName, Number: c.AssumePort(assumed)}}, true
 	}
 	var problems []Problem
 	switch {

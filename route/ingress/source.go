@@ -135,6 +135,18 @@ const (
 	// CodeShadowed: a route is unreachable because another gets all its requests.
 	// Fix: remove one, or change its host, path or conditions.
 	CodeShadowed Code = "shadowed"
+	// CodeBypass: a broader route, such as a default backend or one under an alias,
+	// leads to the Service of a guarded or closed path, so that path answers 500 there.
+	// Fix: serve the path under that host too, or narrow the other route.
+	CodeBypass Code = "guard-bypass"
+	// CodeDropped: a guarded path is not served, for example because its object could not
+	// be read, so it answers 500 where a broader route would get its requests.
+	// Fix: correct the other problems of the object.
+	CodeDropped Code = "guard-dropped"
+	// CodeUnenforced: a guarded entry was stored or converted without what enforces
+	// it, so it answers 500. Fix: load the manifests again, or configure the guard in
+	// the new proxy and restore the backends.
+	CodeUnenforced Code = "guard-unenforced"
 	// CodeRawDirectives: an entry has ExtraDirectives, which are passed on but not
 	// interpreted. Fix: use the entry's header, body size or rule fields.
 	CodeRawDirectives Code = "raw-directives"

@@ -34,7 +34,7 @@ func (t *Translation) Validate(c *Cluster) {
 		}
 		if _, err := dry.entry(e); err != nil {
 			t.Problems = append(t.Problems, badEntry(e, err))
-			*e = e.closed()
+			e.Close(CodeBadEntry)
 		}
 		if n := seen[e.Source]; n > 0 {
 			t.Problems = append(t.Problems, Problem{
@@ -52,15 +52,6 @@ func (t *Translation) Validate(c *Cluster) {
 	}
 	t.Entries = t.Entries[:len(kept)]
 	explainLeftOut(t.Problems, kept, c)
-}
-
-// closed returns an entry that answers the requests of e with 500.
-func (e *Entry) closed() Entry {
-	invalid := Backend{Weight: 1, Invalid: true}
-	if len(e.Backends) > 0 {
-		invalid.Service = e.Backends[0].Service
-	}
-	return Entry{Source: e.Source, Pattern: e.Pattern, When: e.When, Backends: []Backend{invalid}}
 }
 
 func badEntry(e *Entry, err error) Problem {

@@ -43,7 +43,7 @@ func TestBuildClosesWhatDoesNotCompile(t *testing.T) {
 	table, problems := buildEntries(entries...)
 	assert.Equal(t, []string{"error bad-entry"}, codes(problems))
 	e, _ := table.Lookup("h", "/admin/x")
-	assert.Equal(t, ingress.Entry{Source: entries[0].Source, Pattern: entries[0].Pattern, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}, *e)
+	assert.Equal(t, ingress.Entry{Source: entries[0].Source, Pattern: entries[0].Pattern, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}, Closed: ingress.CodeBadEntry}, *e)
 	assert.False(t, entries[0].Backends[0].Invalid, "the caller's entry is not changed")
 }
 

@@ -112,14 +112,15 @@ func (t *translator) path(p *ingress.PathRule) {
 		t.Out.Problems[len(t.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: pattern}
 	case t.unmatchable:
 	case backends == nil:
-		e := dialect.ClosedEntry(p, pattern)
+		r.Close(CodeWeight)
+		e := r.ClosedEntry(p, pattern)
 		e.When = t.when
 		t.Out.Entries = append(t.Out.Entries, e)
 	default:
 		if n, strip := strings.Count(strings.TrimSuffix(p.Path, "/"), "/"), export.Stripped(t.strip.Action); n < strip && !p.Default {
 			r.Warn(CodeStripShort, t.strip.Origin, "path %.64q has %d of the %d segments to strip: a request with fewer than %[3]d is not stripped", p.Path, n, strip)
 		}
-		t.serve(ingress.Entry{Source: p.Source, Pattern: pattern, When: t.when, Backends: backends, Rules: slices.Clip(t.rules)})
+		t.serve(ingress.Entry{Source: p.Source, Pattern: pattern, When: t.when, Backends: backends, Rules: slices.Clip(t.rules), Policies: r.Policies})
 	}
 }
 

@@ -53,6 +53,7 @@ func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster) {
 	connect(&p.Backend, c, "")
 	e := ingress.Entry{Source: p.Source, Pattern: route.Pattern{Host: p.Host, Path: p.Path}, Backends: []ingress.Backend{p.Backend}}
 	s.CopyTo(&e)
+	s.Finish(&e)
 	switch {
 	case p.Type == "Exact":
 		e.Pattern.Type = route.Exact
@@ -61,7 +62,9 @@ func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster) {
 		e.Pattern.Type = route.Regex
 		if _, err := regex.Parse(p.Path); err != nil {
 			report := s.For(p.Source)
-			report.Unroutable(&e.Pattern, CodePath, rewrite.Origin{Key: "path", Offset: err.Offset}, err.Error())
+			if report.Unroutable(&e.Pattern, CodePath, rewrite.Origin{Key: "path", Offset: err.Offset}, err.Error()) {
+				s.Out.Entries = append(s.Out.Entries, report.ClosedEntry(p, e.Pattern))
+			}
 			return
 		}
 		e.Pattern.Path = regex.Whole(p.Path)

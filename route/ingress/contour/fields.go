@@ -105,7 +105,9 @@ func (f field) unread(names []string, values *unreadValues) {
 	const advice = "this field is unsupported (%s): implement it in the proxy and list it in Options.Handled"
 	for _, name := range names {
 		switch f, c := f.child(name), classOf(name); {
-		case slices.Contains(f.Handled, name), values.admitsEveryone(name), values.policy(name).Raw != "":
+		case values.admitsEveryone(name), values.policy(name).Raw != "":
+		case (c == class.Guard || c == class.Limit) && f.offer(name, c, values):
+		case slices.Contains(f.Handled, name):
 		case f.at.Key == "spec.tcpproxy": // reported with the root whose https it takes
 		case c == "":
 			f.warn(CodeUnknown, "this field is unknown and is ignored: check the spelling")

@@ -60,9 +60,9 @@ func (f field) retry(conditions []string, count int, codes []int) *ingress.Retry
 	return r
 }
 
-// policy decodes the child of f that has a policy, and reports whether it is to be
+// decodePolicy decodes the child of f that has a policy, and reports whether it is to be
 // applied. unread is the Unread field of config.
-func policy[T any](f field, values *unreadValues, name string, config *T, unread *[]string) (field, bool) {
+func decodePolicy[T any](f field, values *unreadValues, name string, config *T, unread *[]string) (field, bool) {
 	v := values.policy(name)
 	if v.Raw == "" || v.Kind() == jsonread.Null || slices.Contains(f.Handled, name) {
 		return f, false
@@ -90,7 +90,7 @@ func (f field) forwarding(e *ingress.Entry, values *unreadValues) {
 		Response, Idle string
 		Unread         []string
 	}
-	if f, ok := policy(f, values, "timeoutPolicy", &timeouts, &timeouts.Unread); ok {
+	if f, ok := decodePolicy(f, values, "timeoutPolicy", &timeouts, &timeouts.Unread); ok {
 		idle := f.child("idle").timeout(timeouts.Idle)
 		e.Timeouts = ingress.Timeouts{Request: f.child("response").timeout(timeouts.Response), Read: idle, Write: idle}
 	}
@@ -100,7 +100,7 @@ func (f field) forwarding(e *ingress.Entry, values *unreadValues) {
 		RetriableStatusCodes []int
 		RetryOn, Unread      []string
 	}
-	if f, ok := policy(f, values, "retryPolicy", &retry, &retry.Unread); ok {
+	if f, ok := decodePolicy(f, values, "retryPolicy", &retry, &retry.Unread); ok {
 		if len(retry.RetryOn) == 0 {
 			retry.RetryOn = []string{"5xx"}
 		}
@@ -111,7 +111,7 @@ func (f field) forwarding(e *ingress.Entry, values *unreadValues) {
 		Strategy string
 		Unread   []string
 	}
-	if f, ok := policy(f, values, "loadBalancerPolicy", &balancer, &balancer.Unread); ok && balancer.Strategy == "Cookie" {
+	if f, ok := decodePolicy(f, values, "loadBalancerPolicy", &balancer, &balancer.Unread); ok && balancer.Strategy == "Cookie" {
 		e.Affinity = &ingress.Affinity{Cookie: "X-Contour-Session-Affinity", Path: "/", HTTPOnly: true}
 	} else if ok {
 		f.Note(CodeIgnored, f.at, "this strategy is ignored: the proxy picks the endpoint")
@@ -125,7 +125,7 @@ func (f field) cors(values *unreadValues) *ingress.CORS {
 		AllowCredentials                                               bool
 		MaxAge                                                         string
 	}
-	f, ok := policy(f, values, "corsPolicy", &in, &in.Unread)
+	f, ok := decodePolicy(f, values, "corsPolicy", &in, &in.Unread)
 	if !ok {
 		return nil
 	}

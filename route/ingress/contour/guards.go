@@ -1,6 +1,7 @@
 package contour
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/readdress/readdress/internal/jsonread"
@@ -23,7 +24,16 @@ type unreadValues struct {
 
 	// These are decoded later, so that a malformed one affects only itself.
 	TimeoutPolicy, RetryPolicy, LoadBalancerPolicy, CORSPolicy jsonread.Value
+	whole                                                      jsonread.Value
 	ofHost                                                     bool
+}
+
+// field returns the value of a field as it was written, if that is known.
+func (g *unreadValues) field(name string) jsonread.Value {
+	if g == nil {
+		return jsonread.Value{}
+	}
+	return cmp.Or(g.whole.Get(name), g.whole.Get("tls", name))
 }
 
 // policy returns the value of a policy that is translated here, or the zero Value.

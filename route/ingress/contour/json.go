@@ -53,17 +53,24 @@ func (p *HTTPProxy) decodeUnread(data []byte) {
 			Routes      []unreadValues
 		}
 	}
-	if jsonread.Unmarshal(data, &m) != nil || len(m.Spec.Routes) != len(p.Routes) {
+	var raw struct {
+		Spec struct {
+			VirtualHost jsonread.Value
+			Routes      []jsonread.Value
+		}
+	}
+	if jsonread.Unmarshal(data, &m) != nil || jsonread.Unmarshal(data, &raw) != nil || len(m.Spec.Routes) != len(p.Routes) {
 		return
 	}
 	for i := range p.Routes {
 		if len(p.Routes[i].Unread) > 0 {
 			p.Routes[i].values = &m.Spec.Routes[i]
+			p.Routes[i].values.whole = raw.Spec.Routes[i]
 		}
 	}
 	if vh := p.VirtualHost; vh != nil && (len(vh.Unread) > 0 || vh.TLS != nil && len(vh.TLS.Unread) > 0) {
 		vh.values = &m.Spec.VirtualHost
-		vh.values.ofHost = true
+		vh.values.whole, vh.values.ofHost = raw.Spec.VirtualHost, true
 	}
 }
 

@@ -31,6 +31,7 @@ func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Tr
 	var out ingress.Translation
 	spec := field{&dialect.Report{Out: &out}, cmp.Or(o, &Options{}), c, rewrite.Origin{Key: "spec"}}
 	w := walk{objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies))}
+	var dropped []ingress.Entry
 	objects, roots := w.index(spec, proxies), make(map[string]ingress.Source)
 	for _, p := range objects {
 		spec.Source = p.source
@@ -46,6 +47,10 @@ func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Tr
 		case taken:
 			f.error(CodeDuplicate, "%s already has a root, so this one is not served: let one include the other", host)
 			f.Relate(other)
+			unserved := spec.apart()
+			unserved.Out = new(ingress.Translation)
+			w.serve(unserved, &object{HTTPProxy: &HTTPProxy{VirtualHost: p.VirtualHost, Routes: p.Routes}, source: p.source}, host)
+			dropped = append(dropped, dialect.Dropped(unserved.Out.Entries...)...)
 		default:
 			roots[host] = p.source
 			w.serve(spec.apart(), p, host)
@@ -60,6 +65,7 @@ func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Tr
 		regexFirst(&out)
 	}
 	out.Validate(c)
+	out.Protect(dropped, c)
 	out.Problems = distinct(out.Problems)
 	return out
 }

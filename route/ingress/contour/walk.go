@@ -81,8 +81,9 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 	for i, m := range matches {
 		f, r := spec.item("routes", i).apart(), &routes[i]
 		f.Source.Rule, f.Source.Path = i, 0
+		f.override(r.values)
 		f.unread(r.Unread, r.values)
-		if f.Closed() {
+		if f.Protected() {
 			faults[i] = cmp.Or(faults[i], m.widen(f))
 		}
 		switch fault := faults[i]; {
@@ -92,7 +93,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 			if doubled && spec.Source != w.root {
 				w.emitSlashed(f, e, r.PermitInsecure)
 			}
-		case f.Closed(): // no broader route may get its requests
+		case f.Protected(): // no broader route may get its requests
 			f.Fail(class.Guard, CodeCondition, fault.at, "%s", fault.detail)
 			w.emit(f, m.entry(), r.PermitInsecure)
 		default:
@@ -187,10 +188,11 @@ func (w *walk) pay(f field, o *object) bool {
 // emit appends e, closed if f is, after its redirect to https.
 func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 	if f.Closed() {
-		e = ingress.Entry{Pattern: e.Pattern, When: e.When, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
+		e.Backends = nil // it protects all of them
 	} else if e.Redirect == nil {
 		e.CORS = w.cors
 	}
+	f.Finish(&e)
 	e.Source, e.Pattern.Host = f.Source, w.host
 	e.When.Scheme = cmp.Or(e.When.Scheme, w.scheme)
 	e.Source.Part = strings.TrimSuffix(w.host+e.Pattern.Path, "/")

@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/haproxy"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/nginxorg"
@@ -24,14 +25,33 @@ var namesake = map[string]string{"nginx": "nginxorg", "nginxorg": "nginx", "hapr
 // inferNginxClass gives the class nginx to the only one of its two controllers
 // that has a ConfigMap. Applications use the names of F5's too, so an annotation
 // of ingress-nginx outweighs that one.
-func inferNginxClass(classes map[string]string, configs map[string]*ingress.ConfigMap, list []*ingress.Ingress) {
-	annotated := func(in *ingress.Ingress) bool { return ingress.HasAnnotation(in, "nginx.ingress.kubernetes.io/") }
-	switch {
+func (l *loader) inferNginxClass() {
+	annotated := func(in *ingress.Ingress) bool { return ingress.HasAnnotation(in, dialect.IngressNginx.Prefixes...) }
+	switch classes, configs := l.cluster.Classes, l.opts.ConfigMaps; {
 	case classes["nginx"] != "", (configs["nginx"] == nil) == (configs["nginxorg"] == nil):
 	case configs["nginx"] != nil:
+		l.keepF5Guards()
 		classes["nginx"] = "nginx"
-	case !slices.ContainsFunc(list, annotated):
+	case !slices.ContainsFunc(l.Ingresses, annotated):
 		classes["nginx"] = "nginxorg"
+	}
+}
+
+// keepF5Guards keeps the guess that class nginx is ingress-nginx's from opening a path.
+// An Ingress with a guard of F5's stays F5's. If it would then lose a guard of the
+// ConfigMap, it is closed.
+func (l *loader) keepF5Guards() {
+	f5, global := nginxorg.New(nil), l.opts.guardKeys(l.opts.ConfigMaps["nginx"], "nginx")
+	l.Ingresses = slices.Clone(l.Ingresses)
+	for i, in := range l.Ingresses {
+		switch class, _ := l.cluster.Class(in); {
+		case class != "nginx" || !f5.Match(in, &l.cluster) || !dialect.NginxOrg.HasGuard(in.Annotations):
+		case global != nil:
+			l.addUnserved(in, ingress.CodeDropped)
+		default:
+			l.Ingresses[i] = new(*in)
+			l.Ingresses[i].ClassName = f5.Name()
+		}
 	}
 }
 
@@ -141,22 +161,12 @@ func allConfigMaps(set *manifests.Set) (list []*ingress.ConfigMap) {
 	return list
 }
 
-// guardKeys returns the keys of m that would close the path of an Ingress without
-// annotations if m were the ConfigMap of a dialect.
-func (o *Options) guardKeys(m *ingress.ConfigMap, dialect string) (keys []string) {
-	plain := &ingress.Ingress{Namespace: "default", Name: "plain", ClassName: dialect, Rules: []ingress.Rule{{
-		Host: "example.com", Paths: []ingress.Path{{Path: "/", Backend: &ingress.BackendRef{Service: "web", Port: 80}}},
-	}}}
-	closed := func(e ingress.Entry) bool { return len(e.Backends) > 0 && e.Backends[0].Invalid }
-	for _, r := range All(&Options{Mode: o.Mode, Handled: o.Handled, ConfigMaps: map[string]*ingress.ConfigMap{dialect: m}}) {
-		if !r.Rewriter.Match(plain, nil) {
-			continue
-		}
-		t := r.Rewriter.Rewrite([]*ingress.Ingress{plain}, nil)
-		for _, p := range t.Problems {
-			if p.Severity == ingress.Error && p.Source.Kind == "ConfigMap" && slices.ContainsFunc(t.Entries, closed) {
-				keys = append(keys, p.Origin.Key)
-			}
+// guardKeys returns the keys of m that would keep clients out if m were the ConfigMap
+// of the named dialect.
+func (o *Options) guardKeys(m *ingress.ConfigMap, name string) (keys []string) {
+	for _, r := range All(&Options{Handled: o.Handled}) {
+		if checker, ok := r.Rewriter.(dialect.ConfigChecker); ok {
+			keys = append(keys, checker.GuardKeys(name, m)...)
 		}
 	}
 	return keys

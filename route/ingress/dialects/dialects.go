@@ -1,6 +1,6 @@
-// Package dialects configures all the dialects of this module from one set of
-// options. Programs that use it read manifests as the readdress tool does. [Load]
-// goes from manifests to a Site in one call.
+// Package dialects loads the objects of all dialects into a Site. The readdress
+// tool, the example gateway and the controller all use [Objects.Compile], and differ
+// only in their [Options]. [Load] is the shortcut for a set of manifests.
 //
 // It links every dialect. A program that needs only some can register them itself
 // with [ingress.NewDispatcher].
@@ -38,8 +38,31 @@ type Options struct {
 	// RedirectHosts are the other hosts that a redirect taken from the query may
 	// lead to: names, and "*.suffix" for every name below suffix.
 	RedirectHosts []string
-	// Input is the URL policy of the Site that [Load] returns. It may be nil.
+	// Input is the URL policy of the Site. It may be nil.
 	Input *rewrite.Input
+
+	// Enforce turns policies on; see package guard. Without it, a path with a guard
+	// answers 500. It replaces Cluster.Enforce, which callers of [All] set instead.
+	Enforce ingress.EnforceFunc
+
+	// RequireGrants lets an HTTPProxy include one in another namespace only if a
+	// ReferenceGrant allows it.
+	RequireGrants bool
+	// RequireGateways serves an HTTPRoute only on the Gateways that are given. By
+	// default, listeners are inferred as gateway.Options.InferListeners describes.
+	RequireGateways bool
+	// GuessListener is for tools, which know a URL but not the address and port at
+	// which it would arrive. Config.Site then asks only the Gateway whose route names
+	// the host most closely, on its [CompiledGateway.MappedPort]. By default, the first
+	// Gateway with a matching route on the request's port wins. Do not use it in a
+	// proxy, where it would let the Host header choose a listener.
+	GuessListener bool
+	// AppProtocol selects HTTP/2 for a Service port whose appProtocol is
+	// kubernetes.io/h2c. By default only HTTPRoutes do that.
+	AppProtocol bool
+	// CheckBackend, if set, is called for each backend of each route. If it returns
+	// false, the backend becomes invalid.
+	CheckBackend func(route ingress.Source, b ingress.Backend) bool
 }
 
 // All returns the rewriters of all Ingress dialects, for [ingress.NewDispatcher].
@@ -62,7 +85,7 @@ func All(opts *Options) []ingress.Registration {
 // Contour returns new options for translating HTTPProxies.
 func Contour(opts *Options) *contour.Options {
 	o := cmp.Or(opts, &Options{})
-	return &contour.Options{Mode: o.Mode, Handled: o.Handled}
+	return &contour.Options{Mode: o.Mode, Handled: o.Handled, RequireGrants: o.RequireGrants}
 }
 
 // Gateway returns new options for [gateway.Attach], which apply Kong's annotations.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -32,6 +33,7 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 		opts:    cmp.Or(opts, new(Options)),
 		index:   make(map[ingress.Source]int),
 		classes: make(map[ingress.Source]gatewayClass),
+		refused: make(map[int][]ingress.Entry),
 		labels:  make(map[string]map[string]string),
 	}
 	for _, g := range gateways {
@@ -62,6 +64,9 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 	if a.inferred != nil {
 		a.gateways = append(a.gateways, AttachedGateway{Listeners: a.inferred})
 	}
+	for i, g := range a.gateways {
+		a.protect(g.Listeners, a.refused[i])
+	}
 	return Attachment{a.gateways, a.routes, a.log.Problems}
 }
 
@@ -73,6 +78,7 @@ type attacher struct {
 	classes  map[ingress.Source]gatewayClass // by Gateway
 	inferred []AttachedListener
 	routes   []RouteStatus
+	refused  map[int][]ingress.Entry      // the guarded paths that each Gateway does not accept
 	labels   map[string]map[string]string // by namespace
 	log      ingress.Translation          // only has problems
 }
@@ -97,6 +103,29 @@ func (a *attacher) addGateway(g *Gateway) {
 	a.classes[spec.Source] = gatewayClass{g.ClassName, class.Spec.ControllerName}
 	a.index[spec.Source] = len(a.gateways)
 	a.gateways = append(a.gateways, readGateway(spec, g, a.opts.Handled, a.c))
+}
+
+// protect keeps broader routes from serving guarded paths. Ports 80 and 443 count as one
+// address, so a path that is guarded on one of them is not open on the other.
+func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry) {
+	isUsual := func(l *AttachedListener) bool { return l.Port == 80 || l.Port == 443 }
+	guarded := slices.Clip(refused)
+	for i := range listeners {
+		for _, e := range listeners[i].Entries {
+			if isUsual(&listeners[i]) && e.Policies.Guarded() {
+				guarded = append(guarded, e)
+			}
+		}
+	}
+	for i := range listeners {
+		l, others := &listeners[i], guarded
+		if !isUsual(l) {
+			others = refused
+		}
+		t := ingress.Translation{Entries: l.Entries, Problems: a.log.Problems}
+		t.Protect(others, &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}})
+		l.Entries, a.log.Problems = t.Entries, t.Problems
+	}
 }
 
 // parent returns the object that p names. A kind of another group is qualified.
@@ -132,6 +161,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 			if c := a.bind(listeners, &a.gateways[g], p, r.namespace(), hosts); !c.holds() {
 				at.Error(CodeParent, at.origin(), "%v does not accept the route (%s): %s", parent, c.Reason, c.Message)
 				at.Relate(parent)
+				a.refused[g] = append(a.refused[g], dialect.Dropped(t.Entries...)...)
 				s.Conditions = []Condition{c, conditions[1]}
 			}
 			status.Parents = append(status.Parents, s)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
@@ -45,7 +44,7 @@ func hasFilter(list []Filter, name string) bool {
 // read adds a list of filters. If one cannot be applied, the outcome of at says so.
 func (f *filters) read(at field, list []Filter, c *ingress.Cluster) {
 	if len(list) > maxItems {
-		at.Outcome = class.Closed
+		at.Close(CodeLimit)
 	}
 	for i := range bounded(at, list, maxItems) {
 		f.add(at.item(i), &list[i], list[:i])

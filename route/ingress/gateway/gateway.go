@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 const gatewayKind = "Gateway"
@@ -18,6 +19,8 @@ type Gateway struct {
 	ClassName       string
 	Listeners       []Listener
 	Unread          []string // names of further fields of spec, such as addresses
+
+	clientTLS string // spec.tls.frontend, as JSON
 }
 
 // A Listener accepts the requests for a port, a protocol and a set of hosts.
@@ -101,7 +104,7 @@ func (g *Gateway) UnmarshalJSON(data []byte) error {
 	if m.Kind != "" && m.Kind != gatewayKind {
 		return fmt.Errorf("gateway: kind is %.64q: only a Gateway can be decoded into one", m.Kind)
 	}
-	*g = Gateway{m.Metadata.Namespace, m.Metadata.Name, m.Spec.ClassName, m.Spec.Listeners, m.Spec.Unread}
+	*g = Gateway{m.Metadata.Namespace, m.Metadata.Name, m.Spec.ClassName, m.Spec.Listeners, m.Spec.Unread, dialect.CanonicalJSON(specOf(data).Get("tls", "frontend"))}
 	return nil
 }
 

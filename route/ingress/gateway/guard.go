@@ -1,10 +1,13 @@
 package gateway
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -19,27 +22,57 @@ const kongPlugins = "konghq.com/plugins"
 
 var anyGateway = &dialect.Controller{Name: "a Gateway"}
 
-// readGuards reports the guards among the annotations of a route or a Service,
-// and whether one of them closes its paths.
-func readGuards(r dialect.Report, on dialect.Scope, annotations map[string]string, handled []string) (closed bool) {
+// readGuards records and reports the guards among the annotations of a route or a Service.
+func readGuards(r *dialect.Report, on dialect.Scope, annotations map[string]string, handled []string) {
 	r.Leftovers(anyGateway, on, annotations, append(slices.Clip(handled), kongPlugins))
-	plugins, _ := dialect.List.Parse(strings.TrimSpace(annotations[kongPlugins]))
-	if plugins > 0 && !slices.Contains(handled, kongPlugins) && !slices.Contains(handled, "plugins") {
-		r.Fail(class.Guard, CodeGuard, rewrite.Origin{Key: kongPlugins}, "Kong plugins can reject requests and are unsupported: run them in the proxy and list %s in Options.Handled", kongPlugins)
+	plugins := strings.TrimSpace(annotations[kongPlugins])
+	if n, _ := dialect.List.Parse(plugins); n == 0 {
+		return
 	}
-	return r.Closed()
+	at, isHandled := rewrite.Origin{Key: kongPlugins}, slices.Contains(handled, kongPlugins) || slices.Contains(handled, "plugins")
+	if r.Record(at, "plugins", plugins, isHandled); !isHandled {
+		r.Fail(class.Guard, CodeGuard, at, "Kong plugins can reject requests and are unsupported: run them in the proxy and list %s in Options.Handled", kongPlugins)
+	}
 }
 
-// readServiceGuards is readGuards for the Services of a rule. One guard closes
-// the whole rule, so that access does not depend on which backend is picked.
-func readServiceGuards(at field, refs []BackendRef, handled []string, c *ingress.Cluster) (closed bool) {
-	for _, ref := range refs[:min(len(refs), maxItems)] {
-		if s := ref.service(at.Source.Namespace); ref.isService() && mayRefer(at.Source.Namespace, s, c) {
-			r := dialect.Report{Out: at.Out, Source: at.Source, Where: "on Service " + s.Name + ": "}
-			closed = readGuards(r, dialect.Service, dialect.ServiceAnnotations(c, s), handled) || closed
+// ruleGuards returns the guards of the route, of a rule's Services and of its filters.
+// One guard covers the whole rule, so that access does not depend on which backend is picked.
+func (t *translator) ruleGuards(at field, rule *Rule) dialect.Report {
+	r := t.guards.For(at.Source)
+	for _, ref := range rule.BackendRefs[:min(len(rule.BackendRefs), maxItems)] {
+		if s := ref.service(at.Source.Namespace); ref.isService() && mayRefer(at.Source.Namespace, s, t.c) {
+			r.Where = "on Service " + s.Name + ": "
+			readGuards(&r, dialect.Service, dialect.ServiceAnnotations(t.c, s), t.Handled)
 		}
 	}
-	return closed
+	for i, f := range rule.Filters[:min(len(rule.Filters), maxItems)] {
+		if f.mayGuard() { // reading the filter closes the rule
+			r.Record(at.in(".filters").item(i).origin(), f.Type, f.config, false)
+		}
+	}
+	return r
+}
+
+func (f *Filter) mayGuard() bool { return f.Type == "ExtensionRef" || f.Type == "ExternalAuth" }
+
+// specOf returns the spec of a manifest that is valid JSON.
+func specOf(data []byte) jsonread.Value {
+	return jsonread.Value{Raw: string(bytes.TrimSpace(data))}.Get("spec")
+}
+
+// keepGuardFilters stores the configuration of the filters that may be guards, which
+// has no field. data is the manifest of r.
+func (r *HTTPRoute) keepGuardFilters(data []byte) {
+	rules := sync.OnceValue(func() []jsonread.Value { return specOf(data).Get("rules").Items() })
+	for i, rule := range r.Rules {
+		for j := range min(len(rule.Filters), maxItems) {
+			if f := &rule.Filters[j]; f.mayGuard() && i < len(rules()) {
+				if raw := rules()[i].Get("filters").Items(); j < len(raw) {
+					f.config = dialect.CanonicalJSON(cmp.Or(raw[j].Get("extensionRef"), raw[j].Get("externalAuth")))
+				}
+			}
+		}
+	}
 }
 
 // standIn returns a pattern that covers an invalid match of a guarded rule, so

@@ -75,6 +75,8 @@ type Filter struct {
 	ResponseHeaderModifier *HeaderModifier  `json:"responseHeaderModifier,omitempty"`
 	CORS                   *CORS            `json:"cors,omitempty"`
 	Unread                 []string         `json:"-"` // names of further fields, such as requestRedirect.query, and of empty ones
+
+	config string // of a filter that may be a guard, as JSON
 }
 
 // The types of filters that are translated.

@@ -70,6 +70,7 @@ func (r *HTTPRoute) UnmarshalJSON(data []byte) error {
 	if s := m.Spec; s != nil {
 		r.Parents, r.Hostnames, r.Rules, r.Unread = s.ParentRefs, s.Hostnames, s.Rules, s.Unread
 	}
+	r.keepGuardFilters(data)
 	return nil
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // An AttachedGateway is a Gateway with the routes of its listeners.
@@ -30,8 +32,8 @@ type AttachedListener struct {
 	// that the certificates exist and are valid, and adds Programmed.
 	Conditions []Condition
 
-	down    bool // it serves nothing
-	guarded bool // it answers 500
+	down   bool        // it serves nothing
+	guards policy.List // of the Gateway; unless they are handled, it answers 500
 }
 
 // Match returns the index of the listener for a request that arrived on a port:
@@ -69,12 +71,13 @@ func (l *Listener) isHTTP() bool { return l.Protocol == "HTTP" || l.Protocol == 
 const clientTLS = "tls.frontend"
 
 func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) AttachedGateway {
-	guarded := false
+	var guards dialect.Report
 	for _, name := range g.Unread {
 		switch at := spec.in("." + name); name {
 		case "addresses", "infrastructure", "allowedListeners": // they do not affect these listeners' routes
 		case clientTLS:
-			if guarded = !slices.Contains(handled, at.key); guarded {
+			isHandled := slices.Contains(handled, at.key)
+			if guards.Record(at.origin(), clientTLS, g.clientTLS, isHandled); !isHandled {
 				at.Error(CodeGuard, at.origin(), "client certificates are unsupported, so HTTPS listeners answer 500: validate them in the proxy and list %s in Options.Handled", at.key)
 			}
 		default:
@@ -89,7 +92,11 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 		if host, err := parseHostname(l.Hostname); err == nil {
 			l.Hostname = host
 		}
-		out.Listeners = append(out.Listeners, AttachedListener{Listener: l, guarded: guarded && l.Protocol == "HTTPS"})
+		attached := AttachedListener{Listener: l}
+		if l.Protocol == "HTTPS" {
+			attached.guards = guards.Policies
+		}
+		out.Listeners = append(out.Listeners, attached)
 	}
 	for i := range out.Listeners {
 		out.Listeners[i].check(at.item(i), out.Listeners, c)
@@ -188,8 +195,9 @@ func (l *AttachedListener) add(entries []ingress.Entry, hosts []string) {
 		if l.down || e.Pattern.Host != covering && !covers(l.Hostname, e.Pattern.Host) {
 			continue
 		}
-		if l.guarded {
-			e = ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When, Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
+		if e.Policies = slices.Concat(l.guards, e.Policies); l.guards != nil && !l.guards[0].Handled {
+			e.Backends = nil
+			e.Close(CodeGuard)
 		}
 		l.Entries = append(l.Entries, e)
 	}

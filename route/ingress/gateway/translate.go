@@ -43,6 +43,7 @@ func Translate(routes []*HTTPRoute, c *ingress.Cluster) ingress.Translation {
 // Translate is like the function [Translate], with options.
 func (o *Options) Translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
 	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), nil, c)
+	t.Protect(nil, c)
 	return ingress.Translation{Entries: t.Entries, Problems: append(t.Problems, out.Problems...)}
 }
 
@@ -86,11 +87,12 @@ type translator struct {
 	classes map[ingress.Source]gatewayClass // by Gateway
 	kong    *kongRoute
 	hosts   []string
-	guarded bool // by an annotation of the route
+	guards  dialect.Report // of the route's annotations
 }
 
 func (t *translator) route(spec field, r *HTTPRoute) {
-	t.guarded = readGuards(*spec.Report, dialect.Ingress, r.Annotations, t.Handled)
+	t.guards = *spec.Report
+	readGuards(&t.guards, dialect.Ingress, r.Annotations, t.Handled)
 	t.kong = t.readKong(spec, r)
 	spec.unread(r.Unread, "useDefaultGateways")
 	if t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames); len(t.hosts) == 0 {
@@ -134,15 +136,16 @@ func (t *translator) rule(at field, r Rule) {
 		r.Matches = []Match{{}}
 	}
 	at.unread(r.Unread, "sessionPersistence.idleTimeout", "sessionPersistence.header")
-	guarded := readServiceGuards(at, r.BackendRefs, t.Handled, t.c) || t.guarded
-	matches := t.matches(at.in(".matches"), r.Matches, guarded)
+	guards := t.ruleGuards(at, &r)
+	matches := t.matches(at.in(".matches"), r.Matches, &guards)
 	if len(matches) == 0 {
 		return
 	}
 	e := t.action(at, &r)
-	if guarded || at.Closed() {
-		e = ingress.Entry{Backends: []ingress.Backend{{Weight: 1, Invalid: true}}}
+	if guards.Include(at.Report); guards.Closed() {
+		e.Backends = nil // it protects all of them
 	}
+	guards.Finish(&e)
 	at.Out.Entries = slices.Grow(at.Out.Entries, len(matches)*len(t.hosts))
 	for _, m := range matches {
 		e.Source, e.Pattern, e.When = at.Source, m.Pattern, m.When
@@ -171,12 +174,13 @@ func (t *translator) add(out *ingress.Translation, e ingress.Entry) {
 }
 
 // matches returns the routes of a rule's matches, with their indexes as values.
-func (t *translator) matches(at field, list []Match, guarded bool) (routes []route.Route[int]) {
+func (t *translator) matches(at field, list []Match, guards *dialect.Report) (routes []route.Route[int]) {
 	for i := range bounded(at, list, maxMatches) {
 		at, r := at.item(i).part(), route.Route[int]{Value: i}
 		r.Pattern, r.When = readMatch(at, &list[i], t.hosts[0], t.c)
 		ok := !at.Omitted()
-		if !ok && guarded {
+		if !ok && guards.Protected() {
+			guards.Close(CodeGuard)
 			r.Pattern, ok = standIn(at, r.Pattern, t.c)
 			r.When = route.Conditions{}
 		}

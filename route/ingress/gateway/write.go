@@ -36,8 +36,8 @@ type WriteOptions struct {
 // that the API cannot express, is a warning ([CodeApproximate]), and so is a
 // setting that belongs in another object ([CodeElsewhere]).
 //
-// An entry whose backends are all invalid, as those of a path with an unhandled
-// guard are, becomes a rule that answers 500, with a wider match if need be. The
+// An entry whose backends are all invalid, or that has a guard which is not
+// handled, becomes a rule that answers 500, with a wider match if need be. The
 // routes use only fields of the API's standard channel.
 func Write(entries []ingress.Entry, opts *WriteOptions) ([]*HTTPRoute, []ingress.Problem) {
 	w := writer{
@@ -47,7 +47,7 @@ func Write(entries []ingress.Entry, opts *WriteOptions) ([]*HTTPRoute, []ingress
 	_, rank := export.Order(entries, nil)
 	owners := prefixOwners(entries, rank)
 	for i := range entries {
-		w.add(&draft{Entry: &entries[i], rank: rank[i], taken: func(prefix string) bool {
+		w.add(&draft{Entry: w.closeGuarded(&entries[i]), rank: rank[i], taken: func(prefix string) bool {
 			owner, ok := owners[hostPrefix(entries[i].Pattern.Host, prefix)]
 			return ok && owner < rank[i]
 		}})

@@ -3,12 +3,13 @@ package gateway
 // Writing timeouts and CORS, and reporting the settings that an HTTPRoute lacks.
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -111,25 +112,60 @@ func corsList(text string) (items []string) {
 	return items
 }
 
-// reportSettings warns about what the standard channel of the API has no field for.
+// reportSettings warns about the settings that the rule does not have, because the
+// standard channel of the API has no field for them.
 func (d *draft) reportSettings() {
-	for _, s := range []struct {
-		used        bool
-		what, where string
-	}{
-		{d.MaxBodySize > 0, "limit the body size", ""},
-		{d.MaxBodySize < 0, "lift the limit on the body size", ""},
-		{len(d.Back) > 0, "reverse-map Location and Set-Cookie", ""},
-		{d.Timeouts.Connect != 0, "set a connect timeout", ""},
-		{d.Retry != nil, "configure retries", "the experimental field retry"},
-		{d.Affinity != nil, "keep a client on one endpoint", "the experimental field sessionPersistence"},
-	} {
-		if s.used {
-			d.warn(CodeElsewhere, "an HTTPRoute cannot %s: use %s", s.what, cmp.Or(s.where, "a policy of the implementation"))
+	for _, s := range d.Settings() {
+		what, where := "express the "+s.Name+" "+strconv.Quote(s.Text), "a policy of the implementation"
+		switch s.Name {
+		case "request headers", "response headers", "CORS":
+			continue
+		case "policy":
+			if d.isClosed() {
+				continue
+			}
+		case "timeouts":
+			if what = "set a connect timeout"; d.Timeouts.Connect == 0 {
+				continue
+			}
+		case "body limit":
+			if what = "limit the body size"; d.MaxBodySize < 0 {
+				what = "lift the limit on the body size"
+			}
+		case "reverse mapping":
+			what = "reverse-map Location and Set-Cookie"
+		case "retries":
+			what, where = "configure retries", "the experimental field retry"
+		case "affinity":
+			what, where = "keep a client on one endpoint", "the experimental field sessionPersistence"
+		}
+		d.warn(CodeElsewhere, "an HTTPRoute cannot %s: use %s", what, where)
+	}
+}
+
+// reportBackendSettings is like reportSettings for a backend.
+func (d *draft) reportBackendSettings(b *ingress.Backend) {
+	for _, s := range b.Settings() {
+		switch s.Name {
+		case "request headers", "response headers":
+		case "upstream TLS":
+			d.warn(CodeElsewhere, "Service %.64s is reached over TLS: write a BackendTLSPolicy", b.Service.Name)
+		case "protocol":
+			d.warn(CodeElsewhere, "Service %.64s expects HTTP/2: set appProtocol on its port, such as kubernetes.io/h2c", b.Service.Name)
+		default:
+			d.warn(CodeElsewhere, "an HTTPRoute cannot express the %s of Service %.64s: use a policy of the implementation", s.Name, b.Service.Name)
 		}
 	}
-	//lint:ignore SA1019 dropping them has to be reported
-	if len(d.ExtraDirectives) > 0 {
-		d.warn(CodeElsewhere, "extra directives are not converted")
+}
+
+// closeGuarded returns e, or a closed copy if e must not be served without a setting.
+func (w *writer) closeGuarded(e *ingress.Entry) *ingress.Entry {
+	for _, s := range e.Settings() {
+		if s.Required && !e.IsClosed() {
+			w.Source, e = e.Source, new(*e)
+			w.Error(ingress.CodeUnenforced, rewrite.Origin{}, "an HTTPRoute cannot express the %s %q, so the rule answers 500: use a policy of the implementation, and then add the backends", s.Name, s.Text)
+			e.Close(ingress.CodeUnenforced)
+		}
 	}
+	return e
 }

@@ -73,12 +73,7 @@ func (d *draft) backendRef(b *ingress.Backend, rewritten bool) BackendRef {
 		ref.Namespace = ns
 		d.warn(CodeElsewhere, "Service %.64s is in namespace %.64s: write a ReferenceGrant there for HTTPRoutes of namespace %s", ref.Name, ns, d.namespace())
 	}
-	if b.Scheme == "https" || b.CASecret != "" || b.SNI != "" {
-		d.warn(CodeElsewhere, "Service %.64s is reached over TLS: write a BackendTLSPolicy", ref.Name)
-	}
-	if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
-		d.warn(CodeElsewhere, "Service %.64s expects HTTP/2: set appProtocol on its port, such as kubernetes.io/h2c", ref.Name)
-	}
+	d.reportBackendSettings(b)
 	if b.Invalid { // the Service may exist, and be guarded
 		ref.Name = fmt.Sprintf("%.48s-is-closed", ref.Name)
 		d.warn(CodeApproximate, "Service %.64s is invalid or has an unsupported guard: its share goes to the missing Service %s, and so answers 500", b.Service.Name, ref.Name)

@@ -1,53 +1,29 @@
-// Package guard enforces the commonest access controls of Ingresses as middleware
-// for package sitehttp: source ranges, basic authentication and external
-// authentication.
+// Package guard enforces the policies of routes for package sitehttp: source ranges,
+// basic and external authentication, and limits on rates and connections.
 //
-// A dialect closes a guarded path, so that it answers 500. [Dispatch] opens the
-// paths of an Ingress only if [Result.Middleware] can enforce what the Ingress asks
-// for. An invalid value, an unsupported option, or a Secret that is missing or in
-// another namespace leaves them closed, and a problem says why.
+//	g := guard.New(nil) // one for the life of the proxy
+//	s, problems := dialects.Load(set, nil, &dialects.Options{Enforce: g.Enforce})
+//	handler := sitehttp.New(s, nil) // or handler.Swap(s)
 //
-// A request gets 400 if repeated slashes or %2F take it around a guarded or closed
-// path, as //admin would go around /admin to a route for "/".
+// The dialects find the policies, and this package reads no annotation. A guard that
+// it cannot enforce, such as a client certificate or a login whose Secret is missing,
+// leaves its path closed, and a problem says why.
 //
-// # Annotations
+// # Passwords
 //
-//	nginx            allowlist-source-range, whitelist-source-range,
-//	                 denylist-source-range, satisfy
-//	                 auth-type, auth-secret, auth-secret-type, auth-realm
-//	                 auth-url, auth-method, auth-response-headers, auth-signin,
-//	                 auth-signin-redirect-param, auth-request-redirect
-//	haproxy          allow-list, whitelist, deny-list, blacklist
-//	                 auth-type, auth-secret, auth-realm
-//	haproxy-ingress  allowlist-source-range, whitelist-source-range,
-//	                 denylist-source-range
-//	                 auth-secret, auth-realm
-//	nginxorg         basic-auth-secret, basic-auth-realm
+// A password that was verified is remembered as a keyed digest, so that it is hashed
+// once and not for each request. Changing its hash in the Secret ends that. At most
+// half of the processors hash at a time. If 1,024 requests are waiting for their turn,
+// further ones get 503.
 //
-// The ConfigMap of ingress-nginx supplies defaults in whitelist-source-range,
-// denylist-source-range, and global-auth-url with its options. Paths below its
-// no-auth-locations, by default those of ACME challenges, need no authentication.
-// A canary has the guards of its main Ingress. It gets no requests if it asks for
-// different ones.
+// # Limits
 //
-// Every other guard closes its paths as usual. That includes the guards of
-// Services, of other ConfigMaps, and of Traefik's Middlewares.
+// A Guard keeps the counters of limits across reloads. It remembers up to 131,072
+// rate counters, in less than 16 MB, and forgets first those that were not used
+// recently. Each replica of a proxy counts on its own.
 //
 // # External authentication
 //
-// The service at auth-url gets the request's headers, but not its body, along with
-// X-Original-URL and X-Original-Method. A 2xx status admits the request, 401 and 403
-// are passed on, and any other result is a 500. With auth-signin, a 401 becomes a
-// redirect. The backend gets the headers of auth-response-headers only from the
-// service, never from the client.
-//
-// URLs may use the variables $scheme, $pass_access_scheme, $host, $http_host,
-// $best_http_host, $request_uri, $escaped_request_uri, $request_method and
-// $remote_addr.
-//
-// These things differ from ingress-nginx:
-//   - In the host of auth-url, $host and its variants stand for the route's host,
-//     which must not be a wildcard. A client cannot choose who authenticates it.
-//   - Variables in a query are escaped, so a client cannot add parameters.
-//   - The service's cookies are always passed on, and its answers are never cached.
+// [policy.ExternalAuth] describes the exchange. The service has a minute to answer,
+// and its answers are never cached.
 package guard

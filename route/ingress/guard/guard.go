@@ -6,68 +6,74 @@ import (
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
-// Options configure [Dispatch]. With a nil *Options or the zero value, only source
-// ranges can be enforced.
+// Options configure [New] and [Dispatch]. A nil *Options is the same as the zero value.
 type Options struct {
-	// Dialects configure the translation. Do not list the annotations of this package
-	// in its Handled, which would also open paths that this package leaves closed.
+	// Dialects configure the translation of Dispatch. New ignores them.
 	Dialects dialects.Options
+
 	// Secret returns the data of a Secret, or nil if it does not exist. It is called
-	// only during Dispatch, so dispatch again when such a Secret changes.
+	// only while routes are loaded, so load them again when such a Secret changes.
+	// If it is nil, a Guard gets Secrets from Cluster.Object, and so from the manifests.
 	Secret func(namespace, name string) map[string][]byte
+
 	// ParseHash parses a password hash of an htpasswd file. The function that it
 	// returns must be safe for concurrent use. Its errors appear in problems and must
-	// not quote the hash. Basic authentication needs both Secret and ParseHash.
+	// not quote the hash. If it is nil, a Guard accepts bcrypt up to a cost of 14,
+	// MD5-crypt and SHA-1, which htpasswd writes with -B, -m and -s.
 	ParseHash func(hash string) (matches func(password string) bool, err error)
-	// Transport sends the requests of external authentication, which needs it.
-	// Whoever can write an Ingress chooses their URLs.
+
+	// Transport sends the requests of external authentication, which needs it. It has
+	// no default, because whoever can write an Ingress chooses their URLs.
 	Transport http.RoundTripper
+
+	// NoLimits leaves rate and connection limits unenforced.
+	NoLimits bool
 }
 
-// A Result is a translation with its guards. Its entries must be served behind
-// [Result.Middleware], because nothing else protects them.
-type Result struct {
-	ingress.Result
-	policies  map[ingress.Source]*policy // by Ingress
-	spellings spellings
+// A Guard enforces policies. Use the same one for each reload, because it holds the
+// counters of limits and the verified passwords. It is safe for concurrent use, and
+// starts no goroutines.
+type Guard struct {
+	opts      Options
+	passwords *verifier
+	counters  *counters
 }
 
-// Dispatch translates Ingresses as an [ingress.Dispatcher] with all dialects does,
-// but leaves open the paths whose guards it can enforce. It does not modify its
-// arguments, and c and opts may be nil.
-func Dispatch(list []*ingress.Ingress, c *ingress.Cluster, opts *Options) *Result {
-	r := &reader{
-		Options:  cmp.Or(opts, &Options{}),
-		cluster:  c,
-		policies: make(map[ingress.Source]*policy),
-		users:    make(map[secretKey]parsedUsers),
+// New returns a Guard.
+func New(opts *Options) *Guard {
+	g := &Guard{*cmp.Or(opts, &Options{}), newVerifier(), newCounters()}
+	if g.opts.ParseHash == nil {
+		g.opts.ParseHash = parseHash
 	}
-	all := dialects.All(withoutDefaults(r.Dialects))
-	for i := range all {
-		if p, ok := all[i].Rewriter.(interface{ Priority() int }); ok {
-			all[i].Priority = cmp.Or(all[i].Priority, p.Priority())
-		}
-		all[i].Rewriter = rewriter{all[i].Rewriter, r}
-	}
-	dispatcher, _ := ingress.NewDispatcher(all...) // the built-in registrations are valid
-	result := &Result{Result: *dispatcher.Dispatch(list, c), policies: r.policies}
-	result.spellings = newSpellings(result, cmp.Or(c, &ingress.Cluster{}).Table)
-	return result
+	return g
 }
 
-// Middleware puts the guards of a route in front of next. It is meant for
-// sitehttp.Options.Middleware. It returns next itself if the route is not that of an
-// Ingress, or cannot share a host with a guarded one. It is safe for concurrent use.
-func (r *Result) Middleware(route *site.Route, next http.Handler) http.Handler {
-	e := route.Entry
-	if p := r.policies[e.Source.Object()]; p != nil {
-		next = &handler{policy: p, entry: e, next: next}
+// Enforce is an [ingress.EnforceFunc], for dialects.Options.Enforce. It returns a
+// *sitehttp.Enforcer, or nil for a policy that g does not support. c may be nil.
+func (g *Guard) Enforce(spec policy.Spec, c *ingress.Cluster) (enforcer any, err error) {
+	if err := (policy.Policy{Spec: spec}).Validate(); err != nil || g.opts.NoLimits && spec.Kind() != "access" {
+		return nil, err
 	}
-	if e.Source.Kind == "Ingress" && r.spellings.concern(e) {
-		next = r.spellings.check(r.protection(e), next)
+	var wrap middleware
+	switch spec := spec.(type) {
+	case *policy.Access:
+		wrap, err = g.access(spec, c)
+	case *policy.RateLimit:
+		wrap = g.counters.limitRate(spec)
+	case *policy.ConnectionLimit:
+		wrap = g.counters.limitConnections(spec)
 	}
-	return next
+	if wrap == nil {
+		return nil, err
+	}
+	return &sitehttp.Enforcer{Wrap: wrap}, nil
 }
+
+type middleware = func(route *site.Route, next http.Handler) http.Handler
+
+func refuse(w http.ResponseWriter, status int) { http.Error(w, http.StatusText(status), status) }

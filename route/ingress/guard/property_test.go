@@ -101,9 +101,11 @@ func TestOpensNothingToOutsiders(t *testing.T) {
 			return string(text)
 		}
 		world := describe()
-		d, err := ingress.NewDispatcher(dialects.All(&r.options().Dialects)...)
-		require.NoError(t, err)
-		reference := new(rig).use(&guard.Result{Result: *d.Dispatch(list, r.cluster)})
+		unenforced := func(list []*ingress.Ingress) *rig {
+			objects := dialects.Objects{Ingresses: list}
+			return new(rig).use(&guard.Result{Result: *objects.Dispatch(r.cluster, &r.options().Dialects)})
+		}
+		reference := unenforced(list)
 		r.load(list...)
 		require.Equal(t, world, describe(), "Dispatch modified its arguments")
 		require.Equal(t, reference.Decisions, r.Decisions, world)
@@ -116,7 +118,7 @@ func TestOpensNothingToOutsiders(t *testing.T) {
 					// The dialect drops a guarded canary even from a path that needs no
 					// login. It may share such a path if it would be open on its own.
 					require.NotEmpty(t, reference.backend(), "%s in %s", url, world)
-					alone := new(rig).use(&guard.Result{Result: *d.Dispatch(promote(list, r.backend()), r.cluster)})
+					alone := unenforced(promote(list, r.backend()))
 					require.Equal(t, 200, alone.get(outsider, url).Code, "%s in %s", url, world)
 				}
 				if closed && r.get(insider, url, "Authorization", ann, "Cookie", "session=ann").Code == 200 {

@@ -41,7 +41,7 @@ func (r *reader) headersFor(report *dialect.Report, s ingress.Service) headerRul
 	path := *r
 	path.Report = *report
 	readRequestHeaders(&path, v)
-	report.Outcome = path.Outcome
+	*report = path.Report
 	return path.headers
 }
 
@@ -199,9 +199,10 @@ func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (
 func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
 	headers := r.headersFor(report, p.Backend.Service)
 	if report.Closed() {
-		return dialect.ClosedEntry(p, pattern)
+		return report.ClosedEntry(p, pattern)
 	}
 	e := r.entry(p, pattern)
+	report.Finish(&e)
 	if r.redirect != nil && !dialect.HasListedPrefix(p.Path, r.Get("no-redirect-locations").Text) {
 		e.Redirect = &ingress.Redirect{Status: r.Get("redirect-to-code").Int, Location: r.redirect.Location}
 		return e
@@ -215,7 +216,7 @@ func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pat
 	}
 	actions, bad := targetActions(report, r.cluster, r.target, p.Path, pattern.Type)
 	if bad.failed(report, class.Rewrite) {
-		return dialect.ClosedEntry(p, pattern)
+		return report.ClosedEntry(p, pattern)
 	}
 	for _, action := range actions {
 		e.Rules = append(e.Rules, rewrite.Rule{Action: action, Origin: r.target.at})

@@ -109,8 +109,9 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 			r.Table, r.Handled, config, write = communityAnnotations, w.communityHandled, communityConfig, r.writeCommunity
 		}
 		firstEntry, firstProblem := len(t.Entries), len(t.Problems)
+		r.Use(config)
 		r.paths = r.Open(in, c)
-		r.Inherit(config)
+		r.Inherit()
 		r.read(firstProblem)
 		write()
 		config.Claim(firstProblem)
@@ -138,4 +139,15 @@ func (w *rewriter) isCommunity(in *ingress.Ingress, c *ingress.Cluster) bool {
 		return false
 	}
 	return class == communityClass || ingress.HasAnnotation(in, communityPrefix) || !isTech && w.communityMap != nil && w.techMap == nil
+}
+
+// GuardKeys implements dialect.ConfigChecker.
+func (w *rewriter) GuardKeys(name string, m *ingress.ConfigMap) []string {
+	switch name {
+	case techClass:
+		return techAnnotations.GuardKeys(m, w.techHandled)
+	case communityClass:
+		return communityAnnotations.GuardKeys(m, w.communityHandled)
+	}
+	return nil
 }

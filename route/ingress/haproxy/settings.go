@@ -26,7 +26,7 @@ type reader struct {
 
 	parent   *reader // of the Ingress, if this reads a Service
 	services map[string]*reader
-	guarded  bool  // what closes the paths closes the default backend too
+	guarded  bool  // what closes or guards the paths applies to the default backend too
 	failures []int // the indexes of the errors that list the paths they affect
 }
 
@@ -65,7 +65,7 @@ const maxItems = 64
 
 // read runs the functions of the rows. first is the index of r's first problem.
 func (r *reader) read(first int) {
-	r.first, r.guarded = first, r.Closed()
+	r.first, r.guarded = first, r.Protected()
 	r.Apply(r)
 	for i, p := range r.Out.Problems[first:] {
 		if r.Outcome >= class.Omitted && p.Severity == ingress.Error && p.Origin.Key != "" && len(r.failures) < maxItems {
@@ -79,7 +79,7 @@ func (r *reader) service(p *ingress.PathRule) *reader {
 	name := p.Backend.Service.Name
 	if found := dialect.ServiceAnnotations(r.cluster, p.Backend.Service); len(found) > 0 && r.services[name] == nil {
 		s, first := *r, len(r.Out.Problems)
-		s.Outcome, s.failures = class.Served, nil
+		s.Report, s.failures = dialect.Report{Out: r.Out}, nil
 		s.parent = r
 		s.OpenService(p, found)
 		s.read(first)
@@ -90,9 +90,9 @@ func (r *reader) service(p *ingress.PathRule) *reader {
 	return cmp.Or(r.services[name], r)
 }
 
-// affect gives a path the outcome of r, and lists the path in r's errors.
+// affect gives a path the outcome and policies of r, and lists the path in r's errors.
 func (r *reader) affect(path *dialect.Report) {
-	path.Outcome = max(path.Outcome, r.Outcome)
+	path.Include(&r.Report)
 	for _, i := range r.failures {
 		r.Out.Problems[i].Related = append(r.Out.Problems[i].Related, path.Source)
 	}

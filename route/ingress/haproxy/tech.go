@@ -138,7 +138,6 @@ func (r *reader) writeTech() {
 		e := s.entry(p, pattern)
 		switch {
 		case report.Closed():
-			e = dialect.ClosedEntry(p, pattern)
 		case p.Default:
 			s.setHeaders(&e, headerRules{})
 			e.CORS = nil // like the header annotations, it applies only to paths
@@ -148,6 +147,7 @@ func (r *reader) writeTech() {
 			s.setHeaders(&e, r.headers)
 			e.Rules = append(e.Rules, rewriteRules(report, r.lines, pattern, r.compat)...)
 		}
+		report.Finish(&e)
 		if toHTTPS && !p.Default && !report.Closed() {
 			r.Out.Entries = append(r.Out.Entries, https.Entry(&e, "ssl-redirect"))
 		}

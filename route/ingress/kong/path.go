@@ -27,8 +27,9 @@ var pathField = rewrite.Origin{Key: "path"}
 
 // path writes the entries of one path.
 func (r *reader) path(p *ingress.PathRule) {
-	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source, Outcome: r.Outcome}, settings: r.settings, rule: p}
-	if l.Omitted() || !l.match(r.compat) || l.Closed() && !l.Routable(&l.pattern, r.cluster, CodeRegex) {
+	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, rule: p}
+	l.Include(&r.Report)
+	if l.Omitted() || !l.match(r.compat) || l.Protected() && !l.Routable(&l.pattern, r.cluster, CodeRegex) {
 		return
 	}
 	if l.base != "" && (l.target != nil || strings.HasPrefix(l.protocol, "grpc")) {
@@ -49,17 +50,13 @@ func (r *reader) path(p *ingress.PathRule) {
 			l.write(ingress.Entry{Source: dialect.Part(p.Source, "whole"), Pattern: pattern, Backends: e.Backends, Rules: rules("path", action)})
 		}
 	}
-	if l.Closed() {
-		e = dialect.ClosedEntry(p, l.pattern)
-	}
 	l.write(e)
 }
 
 // write adds e under each of its hosts, after its redirect to https.
 func (l *location) write(e ingress.Entry) {
-	if !l.Closed() {
-		l.CopyTo(&e)
-	}
+	l.CopyTo(&e)
+	l.Finish(&e)
 	add := func(host string, source ingress.Source) {
 		e.Pattern.Host, e.Source, e.When = host, source, l.when
 		if l.https.Status != 0 {

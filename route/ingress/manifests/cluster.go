@@ -47,7 +47,8 @@ func (s *Set) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 	if ref.Namespace == "" && isDefaultTLSOption(ref) {
 		ref = s.defaultTLS
 	}
-	if o := s.Find(ref); o != nil {
+	// Without the default TLSOption, the routes that it guards would be open.
+	if o := s.byRef[identity(ref)]; o != nil && (!o.rejected || isDefaultTLSOption(ref)) {
 		return o.JSON, true
 	}
 	return nil, false

@@ -30,11 +30,12 @@ var usualNames = []struct{ dialect, patterns string }{
 // names, which may be nil, selects a dialect's ConfigMap as "name" or
 // "namespace/name", or none as "". The others are found by their usual names, such
 // as ingress-nginx-controller. Of several that match, the first is used and the
-// rest get a warning, as does a value that is not a string.
+// rest get a warning, as does a value that is not a string. A ConfigMap that the Set has
+// rejected is read too, or its guards would be lost.
 func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap, []ingress.Problem) {
 	found := make(map[string]*ingress.ConfigMap)
 	var problems []ingress.Problem
-	for _, o := range s.OfKind("", "ConfigMap") {
+	for _, o := range s.configMaps {
 		warn := func(code ingress.Code, field, format string, args ...any) {
 			problems = append(problems, ingress.Problem{
 				Severity: ingress.Warning, Code: code, Source: o.Source(), Origin: rewrite.Origin{Key: field}, Detail: fmt.Sprintf(format, args...),
@@ -50,7 +51,7 @@ func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap
 			for key, value := range o.root().Get("data").Members() {
 				if data[key.Text()] = value.Text(); value.Kind() != document.String && !value.IsNull() {
 					warn(CodeField, "data."+key.Text(), "Kubernetes rejects a value that is not a string: put it in quotes")
-					text, _ := o.file.JSON(value) // it succeeded for the whole object
+					text, _ := o.file.JSON(value) // an error has been reported for the whole object
 					data[key.Text()] = string(text)
 				}
 			}

@@ -29,7 +29,9 @@ type Set struct {
 	byRef      map[ingress.ObjectRef]*Object // by identity, including rejected ones
 	paths      map[string]bool               // real paths of the files that ReadPath has added
 	defaultTLS ingress.ObjectRef             // the first TLSOption named default
-	generated  int                           // number of names generated
+	configMaps []*Object                     // including rejected ones, whose guards still count
+	dropped    []ingress.Entry
+	generated  int // number of names generated
 }
 
 const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and metadata"
@@ -50,21 +52,25 @@ func (s *Set) add(o *Object) {
 		s.byRef[identity(o.Ref)] = o
 	} else if o.Ref.Name != "" {
 		s.report(ingress.Error, CodeDuplicate, o, nil, "it is already defined at %v: remove or rename one", first.Position())
+		s.salvage(o)
 		return
 	}
 	if !isKnown(o.Ref) {
 		s.reportUnread(o)
+		s.salvage(o)
+	} else if o.Ref.Kind == "ConfigMap" {
+		s.configMaps = append(s.configMaps, o)
+	} else if isDefaultTLSOption(o.Ref) {
+		s.defaultTLS = cmp.Or(s.defaultTLS, o.Ref)
 	}
 	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
 		if v := new(service); o.Ref.Kind == "Service" && o.Decode(v) == nil {
 			o.value = v // its ports spare each route to it a second error
 		}
+		s.salvage(o)
 		return
 	}
 	s.objects = append(s.objects, o)
-	if isDefaultTLSOption(o.Ref) {
-		s.defaultTLS = cmp.Or(s.defaultTLS, o.Ref)
-	}
 	if isKnown(o.Ref) {
 		validator{s, o}.validate()
 	}

@@ -1,6 +1,6 @@
 package nginx
 
-// This file lists the annotations of ingress-nginx v1.15.1. Its guards are in
+// This file lists the annotations of ingress-nginx v1.15.1. Its guards are described in
 // dialect.IngressNginx, where the other dialects see them too.
 
 import (
@@ -139,11 +139,20 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "stream-snippet", Class: class.Extra, Doc: "Configures TCP and UDP listeners."},
 
 		// Rate limits.
-		{Name: "limit-connections", Class: class.Limit, Type: dialect.Int, Doc: "Limits the connections of one client."},
-		{Name: "limit-rpm", Class: class.Limit, Type: dialect.Int, Doc: "Limits the requests of one client per minute."},
-		{Name: "limit-rps", Class: class.Limit, Type: dialect.Int, Doc: "Limits the requests of one client per second."},
+		{Name: "limit-connections", Class: class.Limit, Type: dialect.Int, Policy: readConnections, Doc: "Limits the connections of one client."},
+		{Name: "limit-rpm", Class: class.Limit, Type: dialect.Int, Policy: readRate(60), Doc: "Limits the requests of one client per minute."},
+		{Name: "limit-rps", Class: class.Limit, Type: dialect.Int, Policy: readRate(1), Doc: "Limits the requests of one client per second."},
 		{Name: "limit-burst-multiplier", With: "limit-rps", Doc: "The size of a burst, as a multiple of the rate."},
 		{Name: "limit-allowlist", Aliases: []string{"limit-whitelist"}, With: "limit-rps", Doc: "The networks that are exempt from limits."},
+
+		// Guards.
+		{Name: "allowlist-source-range", Policy: readAllowList},
+		{Name: "whitelist-source-range", Policy: dialect.Unless("allowlist-source-range", readAllowList)},
+		{Name: "denylist-source-range", Policy: readDenyList},
+		{Name: "auth-type", Policy: readBasicAuth},
+		{Name: "auth-url", Policy: readAuthURL},
+		{Name: "enable-global-auth", Policy: readGlobalAuth},
+		{Name: "auth-tls-secret", Policy: readClientCertificate},
 
 		// Options of guards.
 		{Name: "satisfy", Class: class.Harmless, Doc: "Whether one guard or all of them must admit a request."},

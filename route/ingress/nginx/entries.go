@@ -118,7 +118,7 @@ func (l *location) writeWWW() {
 
 func (l *location) write() {
 	if l.Closed() {
-		l.emit(dialect.ClosedEntry(l.p, l.pattern), l.part)
+		l.emit(l.ClosedEntry(l.p, l.pattern), l.part)
 	}
 	if l.Closed() || l.Omitted() {
 		return
@@ -140,6 +140,7 @@ func (l *location) write() {
 		return
 	}
 	l.o.CopyTo(&e)
+	l.Finish(&e)
 	if e.Affinity != nil && e.Affinity.Path == "" {
 		e.Affinity = new(*e.Affinity)
 		if e.Affinity.Path = l.p.Path; l.p.Path == "" || regexp.QuoteMeta(l.p.Path) != l.p.Path && l.allRegex() || e.Affinity.Validate() != nil {

@@ -84,7 +84,7 @@ func (p *plan) locate(o *object) (list []*location) {
 func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule) []*location {
 	for _, l := range split(o, s, p) {
 		// The controller discards a duplicate, with all that it would add to the host.
-		if first := s.paths[keyOf(p)]; o.compat && first != p && !p.Default {
+		if first := s.paths[keyOf(p)]; o.compat && first != p && !p.Default && !l.guardsAgainst(first) {
 			l.Warn(ingress.CodeShadowed, atPath, "an older Ingress has the same host, path and pathType and gets all requests: remove one of the two")
 			l.Relate(first.Source)
 			break
@@ -98,6 +98,13 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 		list = append(list, l)
 	}
 	return list
+}
+
+// guardsAgainst reports whether l has guards for the Service of an older duplicate. It
+// is then kept, so that they are not lost.
+func (l *location) guardsAgainst(older *ingress.PathRule) bool {
+	a, b := l.p.Backend.Service, older.Backend.Service
+	return l.Policies.Guarded() && a.Namespace == b.Namespace && a.Name == b.Name
 }
 
 // appendDefaultLocation adds the location "/" that the controller gives a host
@@ -173,6 +180,9 @@ func (p *plan) attach(canaries []*object) {
 				r.Warn(CodeCanarySecond, atCanary, "the path already has a canary, so this one gets no requests")
 			case main[0].p.Backend.Service == path.Backend.Service:
 				r.Warn(CodeNoEffect, atCanary, "the canary has the same backend as the main Ingress")
+			case !o.isGuardedBy(main[0].o):
+				r.Error(CodeAccess, atCanary, "a canary has the guards of its main Ingress, and this one asks for others, so it gets no requests: make them the same, or remove the canary's guards")
+				r.Relate(main[0].Source)
 			default:
 				for _, l := range main {
 					l.canary, l.canaryBackend = o.canary, &path.Backend
@@ -252,7 +262,7 @@ func (h *host) chooseWWW(all servers) {
 // adds to the host, and reports whether it did.
 func (h *host) hides(l *location) bool {
 	switch {
-	case !l.o.compat || l.guarded || keyOf(l.p) != pathKey{path: "/", exact: true}:
+	case !l.o.compat || l.guarded || l.Policies.Guarded() || keyOf(l.p) != pathKey{path: "/", exact: true}:
 		return false
 	case l.allRegex():
 		l.Warn(ingress.CodeShadowed, atPath, "on a host with regular expressions, the controller's own location / comes first and gets all requests: use pathType Prefix")

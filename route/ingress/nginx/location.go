@@ -5,6 +5,7 @@ package nginx
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
@@ -55,10 +56,13 @@ type location struct {
 
 func newLocation(o *object, s *server, p *ingress.PathRule, text string) *location {
 	l := &location{Report: o.For(p.Source), o: o, s: s, p: p, text: text}
+	if l.Policies != nil && !l.Closed() && l.staysBelow(o.publicPaths) {
+		l.Policies = slices.Concat(o.publicPolicies)
+	}
 	// Challenges arrive over http, where the host's client certificates do not apply.
 	byHost := o.compat && s.guardedBy != nil && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
 	if byHost || o.needsLogin && !l.staysBelow(o.publicPaths) {
-		l.Outcome = class.Closed
+		l.Close(CodeAccess)
 	} else if s.guards(o) && !l.Closed() {
 		l.Note(CodeAccess, atPath, "this path is an exception: the controller serves it without authentication, so it is open here too")
 	}
@@ -200,8 +204,8 @@ func (l *location) lintRegex(meant bool) {
 	if r, found := l.expr.Unescaped(); found {
 		at := dialect.Advance(atPath, max(0, strings.IndexRune(l.text, r)))
 		l.Warn(CodeEscapes, at, "paths are matched in escaped form and without the query, so %q never matches: write %s", r, normalize(string(r)))
-		if l.Closed() {
-			l.closeBelow(regex.Beginning(l.text)) // nginx would match, and guard, such paths
+		if l.Protected() {
+			l.closeBelow(CodeEscapes, regex.Beginning(l.text)) // nginx would match, and guard, such paths
 		}
 	}
 	if meant {
@@ -213,14 +217,14 @@ func (l *location) lintRegex(meant bool) {
 }
 
 // noPattern reports a path that no pattern can express. It is left out, unless
-// it is closed: then every path that begins like it is closed.
+// it is protected: then every path that begins like it is closed.
 func (l *location) noPattern(code ingress.Code, offset int, format string, args ...any) {
 	at, beginning := dialect.Advance(atPath, offset), regex.Beginning(l.text)
 	if code == ingress.CodeBadEntry {
 		beginning = withSlash(l.literal)
 	}
-	if l.Closed() {
-		l.closeBelow(beginning)
+	if l.Protected() {
+		l.closeBelow(code, beginning)
 		l.Error(code, at, format+"; every path that begins with %s answers 500", append(args, l.literal)...)
 		return
 	}
@@ -228,9 +232,12 @@ func (l *location) noPattern(code ingress.Code, offset int, format string, args 
 	l.Out.Problems[len(l.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
 }
 
-// closeBelow makes l match the paths that begin with text. The pattern is an
+// closeBelow closes l and makes it match the paths that begin with text. The pattern is an
 // expression, since text need not be a valid prefix.
-func (l *location) closeBelow(text string) {
+func (l *location) closeBelow(code ingress.Code, text string) {
+	if !l.Closed() {
+		l.Fail(class.Guard, code, atPath, "%.64q cannot be matched, and its requests could reach a route without guards: correct the path", l.text)
+	}
 	const most = 64 // bytes, to stay within the limits of an expression
 	text = normalize(text)
 	l.literal = text[:min(len(text), most)]

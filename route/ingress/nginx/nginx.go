@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Mode says whose rules apply where the controller and Kubernetes disagree.
@@ -96,20 +97,19 @@ func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect
 	o := &object{hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
 	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, compat
 	first := len(out.Problems)
+	o.Use(config)
 	o.paths = o.Open(in, c)
 	canary := o.Get("canary")
 	if !canary.Bool() {
-		o.Inherit(config)
+		o.Inherit()
 	}
 	o.scopeGuards(out.Problems[first:])
+	o.arrangePolicies(in.Annotations)
 	if canary.Bool() {
 		readCanary(o, canary) // it inherits everything else
 	} else {
 		o.Apply(o)
 		o.addBareHosts(in, first)
-	}
-	if o.needsLogin && o.Omitted() {
-		o.Outcome = class.Closed // or a broader path would serve its requests unguarded
 	}
 	return o
 }
@@ -134,16 +134,25 @@ func (o *object) addBareHosts(in *ingress.Ingress, first int) {
 func (o *object) scopeGuards(problems []ingress.Problem) {
 	o.Outcome = class.Served
 	for _, p := range problems {
-		if p.Code != CodeAccess {
-			continue
-		}
-		switch strings.TrimPrefix(p.Origin.Key, prefix) {
-		case "auth-type", "auth-url", "enable-global-auth", dialect.ConfigPrefix + "global-auth-url":
+		switch name := strings.TrimPrefix(p.Origin.Key, prefix); {
+		case p.Severity != ingress.Error, p.Code != CodeAccess && p.Code != CodeForeign:
+		case isLogin(p.Origin.Key):
 			o.needsLogin = true
-		case "auth-tls-secret", "auth-tls-match-cn", "ssl-passthrough":
-			o.Outcome, o.guardsHost = class.Closed, true
 		default:
-			o.Outcome = class.Closed
+			o.Close(p.Code)
+			o.guardsHost = o.guardsHost || strings.HasPrefix(name, "auth-tls-") || name == "ssl-passthrough"
 		}
 	}
+	// An enforcer would apply a client certificate only to the paths of this Ingress.
+	o.guardsHost = o.guardsHost || slices.ContainsFunc(o.Policies, func(p policy.Policy) bool {
+		return p.Enforcer != nil && p.Origin == prefix+"auth-tls-secret"
+	})
+}
+
+// GuardKeys implements dialect.ConfigChecker.
+func (r *rewriter) GuardKeys(name string, m *ingress.ConfigMap) []string {
+	if name != r.Name() {
+		return nil
+	}
+	return annotations.GuardKeys(m, r.Handled)
 }

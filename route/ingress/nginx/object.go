@@ -7,6 +7,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 const prefix = "nginx.ingress.kubernetes.io/"
@@ -37,6 +38,10 @@ type object struct {
 	env
 	paths  []ingress.PathRule
 	hasTLS func(host string) bool
+
+	written        policy.List // the policies before they are joined
+	publicPolicies policy.List // those of publicPaths
+	satisfyAny     bool
 
 	needsLogin bool // an authentication guard closes all paths but publicPaths
 	guardsHost bool // in Compat, a guard closes the paths of other Ingresses too

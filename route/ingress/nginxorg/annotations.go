@@ -25,7 +25,7 @@ var ignoredOn = map[string][]string{
 //go:embed names.txt
 var names string
 
-// annotations has all rows but the guards, which are in dialect.NginxOrg.
+// The guards among the annotations are described in dialect.NginxOrg.
 var annotations = dialect.New(dialect.Table[*object]{
 	Controller: dialect.NginxOrg,
 	Names:      names,
@@ -78,7 +78,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "add-header-inherit", Class: class.Header, Off: []string{"on"}, Doc: "Changes how paths inherit the host's response headers."},
 		{Name: "server-tokens", Class: class.Header, Off: []string{"false", "False"}, Doc: "Shows the version of nginx in the Server header."},
 		{Name: "nsm.nginx.com/internal-route", Class: class.Backend, Type: dialect.Bool, Doc: "Makes this an egress route of NGINX Service Mesh."},
-		{Name: "limit-req-rate", Class: class.Limit, Doc: "Limits the rate of requests."},
+		{Name: "limit-req-rate", Class: class.Limit, Policy: readRate, Doc: "Limits the rate of requests."},
 		{Name: "limit-req-burst", With: "limit-req-rate", Doc: "The requests allowed above the rate."},
 		{Name: "limit-req-delay", With: "limit-req-rate", Doc: "How many of a burst are not delayed."},
 		{Name: "limit-req-no-delay", With: "limit-req-rate", Doc: "Forwards a burst at once."},
@@ -88,6 +88,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "limit-req-reject-code", With: "limit-req-rate", Doc: "The status of rejections."},
 		{Name: "limit-req-scale", With: "limit-req-rate", Doc: "Shares the rate among the controller's replicas."},
 		{Name: "limit-req-zone-size", With: "limit-req-rate", Doc: "The memory for the counters."},
+		{Name: "basic-auth-secret", Policy: readBasicAuth},
 		{Name: "basic-auth-realm", With: "basic-auth-secret", Doc: "The realm of basic authentication."},
 		{Name: "nginx.com/jwt-login-url", With: "nginx.com/jwt-key", Doc: "Where clients without a token are sent."},
 		{Name: "nginx.com/jwt-realm", With: "nginx.com/jwt-key", Doc: "The realm of token authentication."},

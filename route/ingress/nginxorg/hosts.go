@@ -17,11 +17,12 @@ type hosts struct {
 	owners  map[[2]string]*object // the oldest for a host, or for a host and a minion's path
 	masters map[string]*object
 	written map[route.Pattern]bool
+	dropped []ingress.Entry         // the guarded paths of hosts that another Ingress has
 	inUse   map[ingress.Source]bool // the rules that have an effect even without paths
 }
 
 func newHosts() *hosts {
-	return &hosts{map[[2]string]*object{}, map[string]*object{}, map[route.Pattern]bool{}, map[ingress.Source]bool{}}
+	return &hosts{map[[2]string]*object{}, map[string]*object{}, map[route.Pattern]bool{}, nil, map[ingress.Source]bool{}}
 }
 
 // owner returns the first object that asked for a host and path.
@@ -64,6 +65,7 @@ func (h *hosts) adopt(o *object) {
 		o.Fail(class.Route, CodeHost, atRole, "the host has no valid master: add one")
 	}
 	o.inherited = o.master.inherited
+	o.inheritPolicies()
 	if o.Get("location-snippets").Set {
 		o.location = block{}
 	}
@@ -94,9 +96,13 @@ func (h *hosts) writeAll(objects []*object) {
 	slices.SortStableFunc(objects, func(a, b *object) int { return strings.Compare(a.sortKey(), b.sortKey()) })
 	for _, o := range objects {
 		for i := range o.paths {
-			if e, ok := o.entry(&o.paths[i]); ok && h.serves(o, e.Pattern.Host) {
+			switch e, ok := o.entry(&o.paths[i]); {
+			case !ok:
+			case h.serves(o, e.Pattern.Host):
 				o.addRedirects(&e)
 				h.write(o, e)
+			default:
+				h.dropped = append(h.dropped, dialect.Dropped(e)...)
 			}
 		}
 	}

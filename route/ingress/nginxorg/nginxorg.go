@@ -62,7 +62,8 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		o := &object{opts: (*Options)(r), cluster: c, services: make(map[string]*service)}
 		o.Table, o.Out, o.Handled, o.master = annotations, &out, r.Handled, o
 		if o.open(*in); o.role != "minion" {
-			o.Inherit(config)
+			o.Use(config)
+			o.Inherit()
 			o.Apply(o)
 			h.claim(o)
 		}
@@ -78,6 +79,9 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	// A rule without paths is no mistake if its host has minions or redirects.
 	out.Problems = slices.DeleteFunc(out.Problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeNoRule && h.inUse[p.Source] })
 	out.Entries = ingress.DefaultsLast(out.Entries)
+	if h.dropped != nil {
+		out.Protect(h.dropped, c)
+	}
 	return out
 }
 
@@ -116,4 +120,12 @@ func (o *object) tlsHosts() func(host string) bool {
 		}
 	}
 	return func(host string) bool { return named[host] }
+}
+
+// GuardKeys implements dialect.ConfigChecker.
+func (r *rewriter) GuardKeys(name string, m *ingress.ConfigMap) []string {
+	if name != r.Name() {
+		return nil
+	}
+	return annotations.GuardKeys(m, r.Handled)
 }

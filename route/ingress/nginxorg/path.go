@@ -27,14 +27,14 @@ type location struct {
 // entry returns the entry that forwards the requests of p, unless p is left out.
 func (o *object) entry(p *ingress.PathRule) (e ingress.Entry, ok bool) {
 	l := location{Report: o.For(p.Source), o: o, pattern: route.Pattern{Host: p.Host, Path: p.Path}, expr: "^/"}
-	l.Outcome = max(l.Outcome, o.blockOutcome())
+	l.Include(&dialect.Report{Outcome: o.blockOutcome(), Reason: CodeUnsupported})
 	if l.Omitted() || !l.match(p) {
 		return e, false
 	}
 	b, s := p.Backend, o.services[p.Backend.Service.Name]
 	rules := l.rules(s)
 	if l.Closed() {
-		return dialect.ClosedEntry(p, l.pattern), true
+		return l.ClosedEntry(p, l.pattern), true
 	}
 	if b.Protocol = s.protocol; s.tls {
 		b.Scheme = "https"
@@ -42,7 +42,7 @@ func (o *object) entry(p *ingress.PathRule) (e ingress.Entry, ok bool) {
 	return ingress.Entry{
 		Source: p.Source, Pattern: l.pattern, Backends: []ingress.Backend{b}, Rules: rules, Back: o.back,
 		RequestHeaders: slices.Concat(o.location.request, o.request.request, o.master.server.request),
-		MaxBodySize:    o.bodySize, Timeouts: o.Timeouts, Retry: o.Retry, Affinity: s.affinity,
+		MaxBodySize:    o.bodySize, Timeouts: o.Timeouts, Retry: o.Retry, Affinity: s.affinity, Policies: l.Policies,
 	}, true
 }
 

@@ -4,12 +4,11 @@ package site
 
 import (
 	"errors"
-	"fmt"
+	"iter"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/spelling"
 	"github.com/readdress/readdress/split"
 )
 
@@ -18,8 +17,6 @@ const (
 	statusNotFound      = 404
 	statusInternalError = 500
 )
-
-var errDisguised = fmt.Errorf("site: repeated or escaped slashes make this another spelling of a closed path: %w", rewrite.ErrRefused)
 
 // A Request is the part of an HTTP request on which a decision depends.
 type Request struct {
@@ -94,9 +91,12 @@ type Decision struct {
 // runs the AfterLocation rules. It does not pick a backend, so a request that the
 // caller rejects afterwards takes no turn of a split.
 //
-// A route whose backends are all invalid is closed. If /admin is, then //admin and
-// /admin%2Fx are refused, because many backends would take them for it. Checking a
-// path with such slashes allocates if the Site has a closed route.
+// If /admin is guarded or closed, then spellings such as //admin, /admin%2Fx and
+// /admin;x are refused rather than given to a broader route, because many backends
+// would take them for it. So is /%40corp for /@corp. Checking such a path allocates.
+//
+// Decide does not apply the route's policies. A route with a guard is closed unless the
+// caller has given it an enforcer or handles it, and then the caller must apply it.
 func (s *Site) Decide(d *Decision, r Request, scratch *rewrite.Scratch) {
 	*d = Decision{buffer: d.buffer}
 	err := s.find(d, &r, scratch)
@@ -117,22 +117,45 @@ func (s *Site) Decide(d *Decision, r Request, scratch *rewrite.Scratch) {
 
 // find looks for the route in s or its parts.
 func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) error {
+	from, err := s, error(route.ErrNoRoute)
+	if s != nil && s.table != nil {
+		err = s.lookup(d, r, scratch)
+	} else {
+		s.eachTable(r, func(part *Site) bool {
+			from, err = part, part.lookup(d, r, scratch)
+			return err != nil && errors.Is(err, route.ErrNoRoute)
+		})
+	}
+	if err != nil || s.protected.tables == 0 {
+		return err
+	}
+	return s.protect(d, r, from, scratch)
+}
+
+// Parts iterates over the Sites made by [New] that s can ask about a request, in order.
+// Their tables explain the choice of a route.
+func (s *Site) Parts(r Request) iter.Seq[*Site] {
+	return func(yield func(*Site) bool) { s.eachTable(&r, yield) }
+}
+
+// eachTable calls yield as Parts does, and reports whether it was not stopped.
+func (s *Site) eachTable(r *Request, yield func(*Site) bool) bool {
 	switch {
 	case s == nil:
 	case s.table != nil:
-		return s.lookup(d, r, scratch)
+		return yield(s)
 	case s.choose != nil:
-		if i := s.choose(r.port(), r.URL.Host); 0 <= i && i < len(s.parts) {
-			return s.parts[i].find(d, r, scratch)
+		if i := s.choose(*r); 0 <= i && i < len(s.parts) {
+			return s.parts[i].eachTable(r, yield)
 		}
 	default:
 		for _, part := range s.parts {
-			if err := part.find(d, r, scratch); !errors.Is(err, route.ErrNoRoute) {
-				return err
+			if !part.eachTable(r, yield) {
+				return false
 			}
 		}
 	}
-	return route.ErrNoRoute
+	return true
 }
 
 // lookup cleans the URL and looks for the route in the table of s.
@@ -144,26 +167,10 @@ func (s *Site) lookup(d *Decision, r *Request, scratch *rewrite.Scratch) (err er
 	}
 	d.located = d.Client
 	d.Route, d.result, err = s.table.Route(&d.located, r.Header, (*Route).program, scratch)
-	switch {
-	case err != nil:
-		return err
-	case s.closes && len(d.Route.Entry.Backends) > 0 && !d.Route.closed() && s.disguises(d.located, r.Header):
-		d.Route = nil
-		return errDisguised
-	case len(d.Route.Entry.Backends) > 1:
+	if err == nil && len(d.Route.Entry.Backends) > 1 {
 		d.picker = s.splits[d.Route.split].picker
 	}
-	return nil
-}
-
-// disguises reports whether a backend may take u for the URL of a closed route.
-func (s *Site) disguises(u rewrite.URL, header route.Request) bool {
-	for _, u.Path = range spelling.Readings(u.Path) {
-		if r, ok := s.table.Match(&u, header); ok && r.closed() {
-			return true
-		}
-	}
-	return false
+	return err
 }
 
 // apply applies the route's CORS policy, redirect and rules.

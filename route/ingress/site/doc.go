@@ -13,7 +13,7 @@
 //
 // The caller applies the header changes and the reverse mapping of the [Forward].
 // It also enforces the settings that need a connection or a clock: the entry's
-// MaxBodySize, Timeouts, Retry and Affinity, and the backend's protocol and TLS.
+// Policies, MaxBodySize, Timeouts, Retry and Affinity, and the backend's protocol and TLS.
 //
 // # Performance
 //

@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
 // Options configure [New]. A nil *Options is the same as the zero value.
@@ -24,16 +25,17 @@ type Options struct {
 // A Site is a compiled set of routes. It is safe for concurrent use, and immutable
 // apart from the position of its traffic splits. A nil or zero Site has no routes.
 type Site struct {
+	protected protection
+
 	// These are set by New.
 	input  rewrite.Input
 	table  *route.Table[*Route]
 	routes []*Route
 	splits []trafficSplit
-	closes bool // one of the routes is closed
 
-	// These are set by Join and Select.
+	// These are set by Join, Select and Switch.
 	parts  []*Site
-	choose func(port int, host string) int
+	choose func(Request) int
 }
 
 // A Route is an entry of a Site with its compiled form. It must not be modified.
@@ -43,15 +45,12 @@ type Route struct {
 
 	split     int      // index into Site.splits, if there are several backends
 	upstreams []string // of each backend, so that Inverse need not allocate
+	path      *overlap.Path
+	forwards  bool // it has a valid backend
+	protected bool // it is guarded or closed
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
-
-// closed reports whether the route answers 500 in place of all its backends.
-func (r *Route) closed() bool {
-	valid := func(b ingress.Backend) bool { return !b.Invalid }
-	return len(r.Entry.Backends) > 0 && !slices.ContainsFunc(r.Entry.Backends, valid)
-}
 
 // New compiles entries into a Site, which is never nil. It retains the entries, so
 // the caller must not modify them afterwards.
@@ -68,6 +67,10 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	}
 	var problems []ingress.Problem
 	s.table, problems = ingress.Build(entries, opts.Cluster, s.add)
+	paths := make([]overlap.Path, len(s.routes))
+	for i, r := range s.routes {
+		r.path, paths[i].Of = &paths[i], &r.Entry.Pattern
+	}
 	return s, problems
 }
 
@@ -83,16 +86,21 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 		}
 		r.split, s.splits = len(s.splits), append(s.splits, t)
 	}
-	s.routes, s.closes = append(s.routes, r), s.closes || r.closed()
+	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.IsClosed() || e.Policies.Guarded()
+	if r.protected {
+		s.protected.tables = 1
+		s.protected.addReserved(e.Pattern.Path)
+	}
+	s.routes = append(s.routes, r)
 	return r, nil
 }
 
 // Join returns a Site that asks sites in order, until one has a route for the
 // request or refuses its URL. Ingresses, HTTPRoutes and HTTPProxies rank hosts
 // differently, so each kind needs a Site of its own.
-func Join(sites ...*Site) *Site {
-	return &Site{parts: slices.Clone(sites)}
-}
+//
+// A guarded or closed route of a later Site wins over a broader route of an earlier one.
+func Join(sites ...*Site) *Site { return Switch(nil, sites...) }
 
 // Select returns a Site that asks only the site whose index choose returns for the
 // request's Port and host. An index out of range, such as -1, means 404. For the
@@ -102,7 +110,23 @@ func Join(sites ...*Site) *Site {
 // choose must be safe for concurrent use, and gets the host before it is validated.
 // If it is nil, Select is [Join].
 func Select(choose func(port int, host string) int, sites ...*Site) *Site {
-	return &Site{parts: slices.Clone(sites), choose: choose}
+	if choose == nil {
+		return Join(sites...)
+	}
+	return Switch(func(r Request) int { return choose(r.port(), r.URL.Host) }, sites...)
+}
+
+// Switch is like [Select], but choose gets the whole request, and may be called more
+// than once for it.
+func Switch(choose func(Request) int, sites ...*Site) *Site {
+	s := &Site{parts: slices.Clone(sites), choose: choose}
+	for _, part := range sites {
+		if part != nil {
+			s.protected.tables += part.protected.tables
+			s.protected.addReserved(part.protected.reserved)
+		}
+	}
+	return s
 }
 
 // Routes iterates over the routes in the order of their entries, including those
@@ -121,7 +145,7 @@ func (s *Site) Routes() iter.Seq[*Route] {
 
 // Table returns the route table, for tracing a lookup with [route.Table.Explain].
 // Its routes are numbered in the order of [Site.Routes]. It is nil for a Site made
-// by Join or Select.
+// of others; see [Site.Parts].
 func (s *Site) Table() *route.Table[*Route] {
 	if s == nil {
 		return nil

@@ -2,7 +2,8 @@
 //
 // A [Handler] does everything that an [ingress.Entry] describes: redirects, CORS,
 // rewrites and their reverse mapping, header changes, weights, body limits,
-// timeouts, retries and affinity. It proxies WebSockets, streams, trailers and
+// timeouts, retries, affinity, and each policy that has an [Enforcer].
+// It proxies WebSockets, streams, trailers and
 // gRPC. Listeners, certificates, logging and signals are left to the caller.
 //
 // # Forwarding headers

@@ -31,6 +31,7 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestEntries, ingress.Entry{}, "Pattern When Redirect Rules RequestHeaders ResponseHeaders Back CORS"},
 		{TestEntries, ingress.Backend{}, "Upstream Rules RequestHeaders ResponseHeaders"},
 		{TestEntries, ingress.HeaderOp{}, "Op Name Value"},
+		{TestPolicies, ingress.Entry{}, "Policies Closed"},
 		{TestSplits, ingress.Entry{}, "Backends"},
 		{TestSplits, ingress.Backend{}, "Weight Invalid"},
 		{TestMaxBodySize, ingress.Entry{}, "MaxBodySize"},

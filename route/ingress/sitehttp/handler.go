@@ -65,8 +65,9 @@ func New(s *site.Site, opts *Options) *Handler {
 	return h
 }
 
-// Swap atomically replaces the Site. Requests in progress finish with the old
-// one. Connections, the health of endpoints and the position of each weighted
+// Swap atomically replaces the Site, together with its policies. Requests in
+// progress finish with the old one.
+// Connections, the health of endpoints and the position of each weighted
 // split carry over.
 func (h *Handler) Swap(s *site.Site) {
 	h.swapping.Lock()

@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"io"
+	"iter"
 	"maps"
 	"net/http"
+	"net/netip"
+	"strings"
 	"sync/atomic"
 
 	"github.com/readdress/readdress/route/ingress/site"
@@ -20,6 +23,7 @@ type call struct {
 	decision site.Decision
 	route    *route
 	before   Record
+	claims   http.Header // as received, unless a trusted proxy has named the client
 	body     *clientBody // nil if the request has none
 	passed   atomic.Bool
 	after    atomic.Pointer[Record]
@@ -54,6 +58,26 @@ func ClientOf(r *http.Request) Client {
 	return Client{}
 }
 
+// ClaimedAddrs iterates over the addresses in a header such as X-Forwarded-For, as a
+// request within Options.Middleware arrived with it. It yields nothing if a trusted
+// proxy has named the client, and the zero Addr for text that is not an address.
+//
+// Anybody can claim an address, so use these only to refuse a request.
+func ClaimedAddrs(r *http.Request, header string) iter.Seq[netip.Addr] {
+	return func(yield func(netip.Addr) bool) {
+		c, ok := r.Context().Value(callKey{}).(*call)
+		if !ok {
+			return
+		}
+		for hops := strings.Join(c.claims.Values(header), ","); hops != ""; {
+			var hop string
+			if hops, hop = cutLast(hops); !yield(parseAddr(hop)) {
+				return
+			}
+		}
+	}
+}
+
 // Error answers a request within Options.Middleware with Options.ErrorPage, and
 // reports err to Options.Done. Any other request gets the default page.
 func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
@@ -68,25 +92,24 @@ func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 	c.h.opts.ErrorPage(w, r, status, err)
 }
 
-// middleware returns the caller's handler for a route, or nil if it adds nothing.
+// middleware returns the handler with a route's policies and the caller's middleware,
+// or nil if they add nothing.
 func (h *Handler) middleware(r *site.Route) http.Handler {
-	if h.opts.Middleware == nil {
+	next := enforce(r, forwarder{h}, true)
+	if h.opts.Middleware != nil {
+		next = orFail(h.opts.Middleware(r, next), "Options.Middleware")
+	}
+	if next = enforce(r, next, false); next == (forwarder{h}) {
 		return nil
 	}
-	switch wrapped := h.opts.Middleware(r, forwarder{h}); wrapped {
-	case forwarder{h}:
-		return nil
-	case nil: // a guard that failed to build must not open its route
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			Error(w, r, http.StatusInternalServerError, errors.New("sitehttp: Options.Middleware returned nil: return next to add nothing"))
-		})
-	default:
-		return wrapped
-	}
+	return next
 }
 
 func (x *exchange) callMiddleware(out *recorder) {
 	c := &call{h: x.h, decision: x.decision, route: x.route, before: x.rec}
+	if x.peer.client == x.peer.addr {
+		c.claims = x.r.Header
+	}
 	c.after.Store(&c.before)
 	defer func() { x.rec = *c.after.Load() }()
 	out.call = c

@@ -65,7 +65,7 @@ type Options struct {
 
 	// Middleware is called by New and Swap for each route, and may wrap next, which
 	// forwards a request. This is the place to enforce a guard that a dialect was
-	// told is handled. Redirects and CORS preflights are answered before it runs.
+	// told is handled. Redirects, CORS preflights and the route's policies come first.
 	//
 	// The request already has the forwarding headers that the backend will get.
 	// Changes to its headers and body are forwarded, but changes to its URL are not.

@@ -69,6 +69,7 @@ var rows = []dialect.Row[*router]{
 	{Name: "error-pages", Class: class.Extra, Doc: "Traefik 1: replaces error responses."},
 	{Name: "rate-limit", Class: class.Limit, Doc: "Traefik 1: limits the request rate."},
 
+	{Name: "whitelist-source-range", Policy: readSourceRange},
 	{Name: "auth-secret", With: "auth-type", Doc: "The Secret with the credentials."},
 	{Name: "auth-realm", With: "auth-type", Doc: "The realm."},
 	{Name: "auth-header-field", With: "auth-type", Doc: "The header that carries the user name upstream."},

@@ -44,7 +44,7 @@ func (r *backendReader) connect(b ingress.Backend, own connection) ingress.Backe
 		info, _ = r.cluster.Service(b.Service.Namespace, b.Service.Name)
 	}
 	service := r.readService(b.Service, info.Annotations)
-	if service.closed {
+	if service.closed != "" {
 		return ingress.Backend{Service: b.Service, Weight: b.Weight, Invalid: true}
 	}
 	portName := b.Service.PortName
@@ -69,6 +69,17 @@ func (r *backendReader) affinity(p *ingress.PathRule) *ingress.Affinity {
 	return r.services[p.Backend.Service.Namespace+"/"+p.Backend.Service.Name].affinity
 }
 
+// addServiceGuards records the guards of the Services of e. One that is unsupported has
+// made only its own backend invalid, so it is left out while e has other backends.
+func (r *backendReader) addServiceGuards(e *ingress.Entry) {
+	for i := 0; i < len(e.Backends) && len(r.services) > 0; i++ {
+		s := e.Backends[i].Service
+		if c := r.services[s.Namespace+"/"+s.Name]; c.closed == "" || e.IsClosed() {
+			e.Policies, e.Closed = slices.Concat(e.Policies, c.guards), cmp.Or(e.Closed, c.closed)
+		}
+	}
+}
+
 func (r *backendReader) readService(s ingress.Service, annotations map[string]string) connection {
 	if len(annotations) == 0 {
 		return connection{}
@@ -79,7 +90,9 @@ func (r *backendReader) readService(s ingress.Service, annotations map[string]st
 		service.Report = dialect.Report{Out: r.Out, Source: r.Source, Where: "Service " + id + ": "}
 		service.Find(onService, annotations)
 		service.Apply(service)
-		service.upstream.closed = service.Closed()
+		if service.upstream.guards = service.Policies; service.Closed() {
+			service.upstream.closed = service.Reason
+		}
 		r.services[id] = service.upstream
 	}
 	return r.services[id]

@@ -92,7 +92,7 @@ func (r *router) rulesFor(p route.Pattern, rules []rewrite.Rule) []rewrite.Rule 
 func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []ingress.Backend, withRoot bool) {
 	e := ingress.Entry{
 		Source: p.Source, Pattern: pattern, Backends: backends, Rules: r.rulesFor(pattern, r.rules),
-		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), MaxBodySize: r.maxBody,
+		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), MaxBodySize: r.maxBody, Policies: r.Policies,
 	}
 	r.CopyTo(&e)
 	to := r.redirects

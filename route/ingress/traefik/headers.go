@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // zeros are the values with which a field of the headers middleware does nothing.
@@ -31,6 +32,7 @@ func headers(s step) {
 		case field == "customResponseHeaders":
 			s.response = append(s.response, s.headerOps(field, value)...)
 		case field == "allowedHosts":
+			s.Record(s.at, field, dialect.CanonicalJSON(value), false)
 			s.unsupported(class.Guard, field, "headers")
 		default:
 			s.unsupported(class.Header, field, "headers")

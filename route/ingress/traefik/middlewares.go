@@ -13,8 +13,9 @@ import (
 // kinds has every kind of Middleware except chain. One without a function is
 // unsupported and gets the outcome of its class.
 var kinds = map[string]struct {
-	class class.Class
-	apply func(step)
+	class  class.Class
+	apply  func(step)
+	policy policyFunc
 }{
 	"addPrefix":         {apply: addPrefix},
 	"replacePath":       {apply: replacePath},
@@ -26,16 +27,16 @@ var kinds = map[string]struct {
 	"headers":           {apply: headers},
 	"buffering":         {apply: buffering},
 	"retry":             {apply: retry},
-	"basicAuth":         {class: class.Guard},
+	"basicAuth":         {class: class.Guard, policy: basicAuth},
 	"digestAuth":        {class: class.Guard},
-	"forwardAuth":       {class: class.Guard},
-	"ipAllowList":       {class: class.Guard},
-	"ipWhiteList":       {class: class.Guard},
+	"forwardAuth":       {class: class.Guard, policy: forwardAuth},
+	"ipAllowList":       {class: class.Guard, policy: ipAllowList},
+	"ipWhiteList":       {class: class.Guard, policy: ipAllowList},
 	"plugin":            {class: class.Snippet},
 	"errors":            {class: class.Extra},
 	"passTLSClientCert": {class: class.Header},
-	"inFlightReq":       {class: class.Limit},
-	"rateLimit":         {class: class.Limit},
+	"inFlightReq":       {class: class.Limit, policy: inFlightReq},
+	"rateLimit":         {class: class.Limit, policy: rateLimit},
 	"circuitBreaker":    {class: class.Harmless},
 	"compress":          {class: class.Harmless},
 	"contentType":       {class: class.Harmless},
@@ -86,6 +87,7 @@ func (r *router) readMiddlewares(v dialect.Value) {
 		if o, ok := r.resolve("Middleware", name); ok {
 			m.apply(o)
 		} else {
+			m.Record(at, "Middleware", name, false)
 			m.fail(CodeMiddleware, "there is no Middleware for %.64q: provide the object, and refer to it as namespace-name@kubernetescrd", name)
 		}
 	}
@@ -108,11 +110,17 @@ func (m *resolver) apply(o object) {
 	outer := m.Where
 	m.Where, m.config = "Middleware "+o.namespace+"/"+o.name+": "+name+": ", config
 	switch kind, known := kinds[name]; {
-	case slices.Contains(m.Handled, name):
 	case (name == "ipAllowList" || name == "ipWhiteList") && admitsEveryone(config):
+	case kind.class == class.Guard, kind.class == class.Snippet, kind.class == class.Limit:
+		m.offer(o, name, kind.class, kind.policy)
+	case slices.Contains(m.Handled, name):
+		if !known || config.Get("allowedHosts").Exists() {
+			m.Record(m.at, name, dialect.CanonicalJSON(config), true)
+		}
 	case name == "chain":
 		m.expand(o)
 	case !known:
+		m.Record(m.at, name, dialect.CanonicalJSON(config), false)
 		m.fail(CodeUnknown, "Traefik has no such kind of middleware: check the spelling")
 	case kind.apply == nil:
 		m.unsupported(kind.class, "this middleware", name)

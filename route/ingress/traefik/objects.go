@@ -75,9 +75,10 @@ func (r *router) readTLSOptions(v dialect.Value) {
 	}
 	switch s := (step{router: r, at: v.Origin(), failure: v.Class}); {
 	case !found:
+		s.Record(s.at, v.Name, v.Text, false)
 		s.fail(CodeAccess, "TLSOption %.64q was not found and may require client certificates: provide the object, or list %s in Options.Handled", v.Text, v.Name)
 	case requiresCertificate(o):
-		s.unsupported(v.Class, "the TLSOption's clientAuth", v.Name)
+		s.requireCertificate(o, "the TLSOption's clientAuth")
 	default:
 		s.unsupported(class.Harmless, "the TLSOption", v.Name)
 	}
@@ -94,15 +95,16 @@ func (r *router) defaultTLSOption() (object, bool) {
 // inheritTLSOption applies the default TLSOption to an Ingress that names none.
 func (r *router) inheritTLSOption(in *ingress.Ingress) {
 	v := r.Get("router.tls.options")
-	if v.Text != "" || r.Handles(v.Name) {
+	if v.Text != "" || in.Annotations[v.Key] != "" && r.Handles(v.Name) {
 		return
 	}
-	if o, found := r.defaultTLSOption(); !found || !requiresCertificate(o) {
+	o, found := r.defaultTLSOption()
+	if !found || !requiresCertificate(o) {
 		return
 	}
 	if s := (step{router: r}); r.tls || len(in.TLS) > 0 || ingress.HasAnnotation(in, prefix+"router.tls.") {
-		s.unsupported(class.Guard, "the clientAuth of the TLSOption named default", v.Name)
-	} else {
+		s.requireCertificate(o, "the clientAuth of the TLSOption named default")
+	} else if !r.Handles(v.Name) {
 		s.warn(CodeAccess, "the TLSOption named default requires client certificates on entry points with TLS, but here the paths are open: "+
 			"implement it in the proxy and list %s in Options.Handled", v.Name)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // The path matchers of Traefik's rules.
@@ -58,7 +59,8 @@ type connection struct {
 	passHost *bool  // nil is true
 	passAt   rewrite.Origin
 	affinity *ingress.Affinity
-	closed   bool
+	closed   ingress.Code
+	guards   policy.List
 }
 
 // A step is one middleware, or one annotation of Traefik 1, being applied.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -83,6 +84,7 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress
 func (r *router) read(in *ingress.Ingress) []ingress.PathRule {
 	first := len(r.Out.Problems)
 	paths := r.Open(in, r.cluster)
+	r.recordHandled()
 	r.Apply(r)
 	r.inheritTLSOption(in)
 	if r.appRoot != nil && (len(paths) == 0 || paths[0].Default) {
@@ -117,6 +119,9 @@ func (t *translation) keepHTTPS(first int) {
 		kept[i].When.Scheme = "https"
 	}
 	t.Entries = t.Entries[:first+len(kept)]
+	if e := &kept[len(kept)-1]; e.Policies.Guarded() { // or a broader route would serve the path over http
+		t.Entries = append(t.Entries, dialect.HTTPS{Status: 308, Origin: rewrite.Origin{Key: prefix + "router.tls"}}.Entry(e, "https"))
+	}
 }
 
 func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingress.PathRule) {
@@ -133,7 +138,7 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 		switch {
 		case !p.Default && !r.match(&pattern, &report, p, t.mode):
 		case report.Closed():
-			t.Entries = append(t.Entries, dialect.ClosedEntry(p, pattern))
+			t.Entries = append(t.Entries, report.ClosedEntry(p, pattern))
 		default:
 			host := strings.ToLower(p.Host)
 			r.Affinity = r.affinity(p)
@@ -142,6 +147,9 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 			if r.tls && t.mode == Compat {
 				t.keepHTTPS(first)
 			}
+		}
+		for j := first; j < len(t.Entries); j++ {
+			r.addServiceGuards(&t.Entries[j])
 		}
 		for j := first; j < len(t.Entries); j++ {
 			if r.priority.Int != 0 || t.Entries[j].Pattern.Type == route.RegexFirst {

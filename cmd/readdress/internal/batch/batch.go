@@ -34,6 +34,8 @@ type Question struct {
 	ListenPort   int               `json:"listen_port,omitempty"`   // 0: not known
 	Key          string            `json:"key,omitempty"`           // hashed to pick a backend
 	Response     []engine.Header   `json:"response,omitempty"`      // response headers to reverse-map; ignored with rules
+	Enforce      bool              `json:"enforce,omitempty"`       // assume that the proxy enforces policies
+	Client       string            `json:"client,omitempty"`        // the address that policies decide on; it implies enforce
 }
 
 // An Answer is one line of the output.
@@ -227,8 +229,11 @@ func (q *Question) Rewrite(p *rewrite.Program, locate func(rewrite.Origin) *engi
 
 // Options checks all of a question but its URL and what that is asked about.
 func (q *Question) Options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps}
-	var err error
+	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps, Enforce: q.Enforce || q.Client != ""}
+	_, err := engine.ParseClient(q.Client)
+	if err != nil {
+		return nil, err
+	}
 	if opts.Compat, err = engine.ParseMode(q.Mode); err == nil {
 		err = opts.SetClasses(q.Classes)
 	}
@@ -253,7 +258,8 @@ func (q *Question) Options() (*engine.Options, error) {
 
 // Request returns the request that the question is about.
 func (q *Question) Request() *engine.Request {
-	return &engine.Request{Method: q.Method, URL: q.URL, Headers: q.Headers, ListenerPort: q.ListenPort, Key: q.Key}
+	client, _ := engine.ParseClient(q.Client) // Options reports the error
+	return &engine.Request{Client: client, Method: q.Method, URL: q.URL, Headers: q.Headers, ListenerPort: q.ListenPort, Key: q.Key}
 }
 
 func (b *batch) explain(q *Question, opts *engine.Options, a *Answer) {
@@ -285,7 +291,7 @@ func (q *Question) Explain(config *engine.Config) (*engine.Explanation, *Error) 
 }
 
 func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Error) {
-	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps}) // what came from JSON has JSON
+	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps, opts.Enforce}) // what came from JSON has JSON
 	if c := b.configs[string(parts)]; c != nil {
 		return c, nil
 	}

@@ -97,23 +97,11 @@ func (w *writer) entry(e *ingress.Entry) {
 		w.report(ingress.Error, CodeLeftOut, e, "%v: the entry is left out", err)
 		return
 	}
-	for _, part := range []struct {
-		there bool
-		what  string
-	}{
-		{len(e.RequestHeaders)+len(b.RequestHeaders) > 0, "request headers"},
-		{len(e.ResponseHeaders)+len(b.ResponseHeaders) > 0, "response headers"},
-		{e.MaxBodySize != 0, "the body size limit"},
-		{e.Timeouts != ingress.Timeouts{}, "timeouts"},
-		{e.Retry != nil, "retries"},
-		{e.Affinity != nil, "session affinity"},
-		{e.CORS != nil, "CORS"},
-		{b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC, "HTTP/2 to the backend"},
-		{len(e.Back) > 0, "Location and cookie mappings"},
-		{b.Scheme == "https" || b.CASecret != "" || b.SNI != "", "TLS to the backend"},
-	} {
-		if part.there {
-			w.report(ingress.Warning, CodePartly, e, "there is no annotation for %s", part.what)
+	var reported []string
+	for _, s := range slices.Concat(e.Settings(), b.Settings()) {
+		if !slices.Contains(reported, s.Name) {
+			reported = append(reported, s.Name)
+			w.report(ingress.Warning, CodePartly, e, "there is no annotation for %s", s.Name)
 		}
 	}
 	w.add(e, made)
@@ -139,6 +127,8 @@ func unsayable(e *ingress.Entry) string {
 		return "its backend is not a Service"
 	case e.Backends[0].Invalid:
 		return "its backend is invalid"
+	case slices.ContainsFunc(e.Settings(), func(s ingress.Setting) bool { return s.Required }):
+		return "it has a guard"
 	case e.Backends[0].Weight == 0:
 		return "its backend has weight 0"
 	case cmp.Or(e.Backends[0].Service.Namespace, e.Source.Namespace) != e.Source.Namespace:

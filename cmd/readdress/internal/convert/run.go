@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Result is a converted configuration that was compared with its source.
@@ -111,6 +112,8 @@ func entriesOf(c *engine.Config, closed map[*engine.Site]*engine.Site) (entries 
 	entries = make([]ingress.Entry, len(c.Sites))
 	for i, s := range c.Sites {
 		entries[i] = *s.Entry
+		// A policy without an enforcer has a finding already: it is unsupported or handled.
+		entries[i].Policies = slices.DeleteFunc(slices.Clone(s.Entry.Policies), func(p policy.Policy) bool { return p.Enforcer == nil })
 		if guarded := closed[s]; guarded != nil {
 			entries[i].Backends = slices.Clone(s.Entry.Backends)
 			for j := range entries[i].Backends {
@@ -163,6 +166,7 @@ func (r *Result) compare(form string, read engine.Options, requests int) error {
 		return err
 	}
 	r.Diff = diff.New(r.source, output)
+	r.Diff.SkipPolicies = true // no format has any, and each one that is lost has a finding
 	g := diff.NewGenerator(r.source, output, 1)
 	for request := range g.Requests(cmp.Or(requests, g.Enough())) {
 		if err := r.Diff.Compare(&request); err != nil {

@@ -20,6 +20,7 @@ type outcome struct {
 	location string
 	targets  []target // by name
 	cors     string   // the permissions that a preflight gets
+	guards   string   // of a route that answers 500
 }
 
 type target struct {
@@ -33,10 +34,11 @@ type target struct {
 
 	requestHeaders, responseHeaders string // see headerEffect
 
-	cors, protocol, timeouts, retry, affinity, bodyLimit string
+	cors     string
+	settings string // see settingsOf
 }
 
-func outcomeOf(a *engine.Answer) outcome {
+func (d *Diff) outcomeOf(a *engine.Answer) outcome {
 	if settlesPreflight(a) {
 		return outcome{status: http.StatusNoContent, cors: permissions(a)}
 	}
@@ -55,12 +57,8 @@ func outcomeOf(a *engine.Answer) outcome {
 		t.responseHeaders = headerEffect(slices.Concat(before, after, b.ResponseHeaders))
 		if t.status == 0 {
 			t.scheme, t.host, t.path, t.query = from.Scheme, from.Host, from.Path, from.Query
-			if b.Protocol == ingress.HTTP2 || b.Protocol == ingress.GRPC {
-				t.protocol = "HTTP/2"
-			}
 			t.requestHeaders = headerEffect(slices.Concat(e.RequestHeaders, b.RequestHeaders))
-			t.cors, t.bodyLimit = permissions(a), engine.DescribeBodyLimit(e.MaxBodySize)
-			t.timeouts, t.retry, t.affinity = engine.DescribeTimeouts(e.Timeouts), engine.DescribeRetry(e.Retry), engine.DescribeAffinity(e.Affinity)
+			t.cors, t.settings = permissions(a), d.settingsOf(e, b)
 		}
 		weights[t] += uint64(from.Weight)
 		total += uint64(from.Weight)
@@ -73,11 +71,15 @@ func outcomeOf(a *engine.Answer) outcome {
 	slices.SortFunc(o.targets, func(a, b target) int {
 		return cmp.Or(cmp.Compare(a.backend, b.backend), cmp.Compare(a.status, b.status), cmp.Compare(a.scheme, b.scheme),
 			cmp.Compare(a.host, b.host), cmp.Compare(a.path, b.path), cmp.Compare(a.query, b.query),
-			cmp.Compare(a.responseHeaders, b.responseHeaders), cmp.Compare(a.protocol, b.protocol), cmp.Compare(a.requestHeaders, b.requestHeaders))
+			cmp.Compare(a.responseHeaders, b.responseHeaders), cmp.Compare(a.settings, b.settings), cmp.Compare(a.requestHeaders, b.requestHeaders))
 	})
 	if len(o.targets) > 0 && !slices.ContainsFunc(o.targets, func(t target) bool { return t.status != o.targets[0].status }) {
 		if o.status = o.targets[0].status; o.status != 0 {
 			o.targets = nil // the client gets the same, whoever would have had the request
+		}
+		// A proxy that enforces the guards of a closed route serves it by them.
+		if o.status == http.StatusInternalServerError && e.Policies.Guarded() && !d.SkipPolicies {
+			o.guards = d.settingsOf(e, &e.Backends[0])
 		}
 	}
 	return o
@@ -133,6 +135,8 @@ func (o *outcome) difference(p *outcome) string {
 		return "location"
 	case o.cors != p.cors:
 		return "CORS"
+	case o.guards != p.guards && o.guards != "" && p.guards != "":
+		return firstDifferent(o.guards, p.guards)
 	case len(o.targets) != len(p.targets):
 		return "backends"
 	}
@@ -148,12 +152,7 @@ func (o *outcome) difference(p *outcome) string {
 		{"query", func(t *target) string { return t.query }},
 		{"response headers", func(t *target) string { return t.responseHeaders }},
 		{"CORS", func(t *target) string { return t.cors }},
-		{"protocol", func(t *target) string { return t.protocol }},
-		{"timeouts", func(t *target) string { return t.timeouts }},
-		{"retries", func(t *target) string { return t.retry }},
-		{"affinity", func(t *target) string { return t.affinity }},
 		{"request headers", func(t *target) string { return t.requestHeaders }},
-		{"body limit", func(t *target) string { return t.bodyLimit }},
 	} {
 		for i := range o.targets {
 			if part.of(&o.targets[i]) != part.of(&p.targets[i]) {
@@ -161,5 +160,45 @@ func (o *outcome) difference(p *outcome) string {
 			}
 		}
 	}
+	for i := range o.targets {
+		if a, b := o.targets[i].settings, p.targets[i].settings; a != b {
+			return firstDifferent(a, b)
+		}
+	}
 	return ""
+}
+
+// A backendOf identifies a backend, which several entries can share.
+type backendOf struct {
+	entry   *ingress.Entry
+	backend *ingress.Backend
+}
+
+// settingsOf returns a sorted line for each setting of an entry and one of its backends,
+// except those that are compared by their effect on a request.
+func (d *Diff) settingsOf(e *ingress.Entry, b *ingress.Backend) string {
+	text, ok := d.settings[backendOf{e, b}]
+	if !ok {
+		var lines []string
+		for _, s := range slices.Concat(e.Settings(), b.Settings()) {
+			if s.Name != "request headers" && s.Name != "response headers" && s.Name != "CORS" && !(d.SkipPolicies && s.Name == "policy") {
+				lines = append(lines, fmt.Sprintf("%s: %q\n", s.Name, s.Text))
+			}
+		}
+		slices.Sort(lines)
+		text = strings.Join(slices.Compact(lines), "")
+		d.settings[backendOf{e, b}] = text
+	}
+	return text
+}
+
+// firstDifferent names a setting in which two results of settingsOf differ.
+func firstDifferent(a, b string) (name string) {
+	for line := range strings.Lines(a + b) {
+		if !strings.Contains(a, line) || !strings.Contains(b, line) {
+			name, _, _ = strings.Cut(line, ":")
+			break
+		}
+	}
+	return cmp.Or(name, "settings")
 }

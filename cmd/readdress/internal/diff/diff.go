@@ -12,6 +12,8 @@ import (
 // A Diff compares two configurations. It keeps one request of each way in which
 // they differ, so its memory does not grow with the number of requests.
 type Diff struct {
+	SkipPolicies bool // leave guards and limits out of the comparison
+
 	A, B *engine.Config
 
 	Requests  int // that were compared
@@ -20,9 +22,10 @@ type Diff struct {
 	Refused   int // not compared: both sides answer 400
 	Closed    int // not compared: both sides answer 500
 
-	groups  []*Group
-	byWay   map[Way]*Group
-	reached map[*engine.Site]bool
+	groups   []*Group
+	byWay    map[Way]*Group
+	reached  map[*engine.Site]bool
+	settings map[backendOf]string // see settingsOf
 }
 
 // A Way is one way in which two configurations differ.
@@ -40,7 +43,7 @@ type Group struct {
 
 // New returns a Diff of a and b.
 func New(a, b *engine.Config) *Diff {
-	return &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool)}
+	return &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool), settings: make(map[backendOf]string)}
 }
 
 // Compare compares the answers to one request. It fails if the URL does not parse.
@@ -85,7 +88,7 @@ func (d *Diff) run(r *engine.Request) (way Way, status int, err error) {
 	if d.A.RewritesOnly || d.B.RewritesOnly {
 		return Way{rewriteDifference(&a, &b), a.Site, b.Site}, cmp.Or(a.Status, b.Status), nil
 	}
-	oa, ob := outcomeOf(&a), outcomeOf(&b)
+	oa, ob := d.outcomeOf(&a), d.outcomeOf(&b)
 	return Way{oa.difference(&ob), a.Site, b.Site}, a.Status, nil
 }
 

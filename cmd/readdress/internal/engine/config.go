@@ -18,16 +18,15 @@ type Config struct {
 	// RewritesOnly is set if the configuration says nothing about backends.
 	RewritesOnly bool
 
-	Set        *manifests.Set
-	Decisions  []ingress.Decision
-	Problems   []ingress.Problem
-	Sites      []*Site
-	siteOf     map[*site.Route]*Site
-	tables     []table // in the order in which they are asked
-	gateways   []gatewayTables
-	gatewaysOf map[string][]int // indexes into gateways, by host
-	gatewaysAt int              // the place of a listener's table among tables
-	rewrite    *rewrite.Options
+	Set         *manifests.Set
+	Decisions   []ingress.Decision
+	Problems    []ingress.Problem
+	Sites       []*Site
+	siteOf      map[*site.Route]*Site
+	site        *site.Site
+	tables      map[*site.Site]*table // for the parts of site
+	hasGateways bool
+	rewrite     *rewrite.Options
 }
 
 // A table has the routes of one API: the APIs rank hosts in different ways.
@@ -58,16 +57,11 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	if len(opts.Hosts) > 0 {
 		cluster.Rewrite = &rewrite.Options{AllowedHosts: opts.Hosts}
 	}
-	c := &Config{Set: set, rewrite: cluster.Rewrite}
-	result := dialects.Dispatch(set, cluster, opts.dialects())
-	c.Decisions, c.Problems = result.Decisions, result.Problems
-	c.build("Ingress", result.Entries, cluster)
-	c.attach(*cluster, opts)
-	if proxies := set.HTTPProxies(); len(proxies) > 0 {
-		t := dialects.Contour(opts.dialects()).Translate(proxies, cluster)
-		c.Problems = append(c.Problems, t.Problems...)
-		c.build("HTTPProxy", t.Entries, cluster)
-	}
+	loaded := dialects.ObjectsOf(set, opts.dialects()).Compile(cluster, opts.dialects())
+	c := &Config{Set: set, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
+	c.addTable("Ingress", loaded.Ingresses, c.addSite)
+	c.addGateways(loaded.Gateways)
+	c.addTable("HTTPProxy", loaded.HTTPProxies, c.addSite)
 	return c, nil
 }
 
@@ -82,28 +76,18 @@ func Dialects() []string {
 	return names
 }
 
-// build adds a table of entries.
-func (c *Config) build(name string, entries []ingress.Entry, cluster *ingress.Cluster) {
-	if len(entries) == 0 {
-		return
+// addTable adds a part of c.site, and calls siteFor for each of its routes.
+func (c *Config) addTable(name string, routes *site.Site, siteFor func(*site.Route) *Site) *table {
+	if c.tables == nil {
+		c.tables, c.siteOf = make(map[*site.Site]*table), make(map[*site.Route]*Site)
 	}
-	t, problems := c.newTable(name, entries, cluster, c.addSite)
-	c.Problems = append(c.Problems, problems...)
-	c.tables = append(c.tables, t)
-}
-
-// newTable compiles entries, and calls siteFor for each route.
-func (c *Config) newTable(name string, entries []ingress.Entry, cluster *ingress.Cluster, siteFor func(*site.Route) *Site) (table, []ingress.Problem) {
-	routes, problems := site.New(entries, &site.Options{Cluster: cluster})
-	t := table{name: name, routes: routes}
-	if c.siteOf == nil {
-		c.siteOf = make(map[*site.Route]*Site, len(entries))
-	}
+	t := &table{name: name, routes: routes}
 	for r := range routes.Routes() {
 		s := siteFor(r)
 		c.siteOf[r], t.sites = s, append(t.sites, s)
 	}
-	return t, problems
+	c.tables[routes] = t
+	return t
 }
 
 func (c *Config) addSite(r *site.Route) *Site {

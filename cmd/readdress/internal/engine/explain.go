@@ -59,14 +59,17 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 	if a.Status == http.StatusNotFound {
 		x.Error = route.ErrNoRoute.Error()
 	}
+	if a.Site != nil {
+		c.explainPolicies(x, a.Site.Entry, r.Client)
+	}
 	return x, nil
 }
 
 // explainRoute does the lookups and the hooks up to the choice of a backend
 // again, as Table.Route and Apply do them.
 func (c *Config) explainRoute(x *Explanation, r *Request, a *Answer) {
-	for _, t := range c.tablesFor(a.decision.Client, r, c.gateways) {
-		if c.explainTable(x, &t, r, a) {
+	for _, t := range c.tablesFor(a.decision.Client, r) {
+		if c.explainTable(x, t, r, a) {
 			return
 		}
 	}
@@ -78,6 +81,12 @@ func (c *Config) explainTable(x *Explanation, t *table, r *Request, a *Answer) b
 	chosen := c.lookup(x, t, r, &u)
 	if chosen == nil {
 		return x.overBudget()
+	}
+	if a.Site != nil && a.Site != chosen && !slices.Contains(t.sites, a.Site) {
+		candidates := x.Lookups[len(x.Lookups)-1].Candidates
+		lost := &candidates[slices.IndexFunc(candidates, func(c Candidate) bool { return c.Code == string(route.Chosen) })]
+		lost.Code, lost.Detail = "guard", "a guarded or closed path of "+a.Site.Entry.Source.Object().String()+" is more specific"
+		return false
 	}
 	steps, _, err := chosen.Compiled.Program.Explain(rewrite.BeforeLocation, u)
 	x.Steps = append(x.Steps, c.steps(x, chosen, partRules, rewrite.BeforeLocation, steps)...)

@@ -38,7 +38,11 @@ type Explanation struct {
 	Affinity *ingress.Affinity `json:"affinity,omitempty"`
 	CORS     *CORS             `json:"cors,omitempty"`
 	// MaxBodySize limits the request body, in bytes. It is -1 if unlimited.
-	MaxBodySize int64 `json:"max_body_bytes,omitempty"`
+	MaxBodySize int64    `json:"max_body_bytes,omitempty"`
+	Policies    []Policy `json:"policies,omitempty"`
+	// Closed is the code of the problem for which the route answers 500, if there is one.
+	Closed string `json:"closed,omitempty"`
+
 	// Status is the proxy's own response status, or 0 if the request is forwarded.
 	Status   int    `json:"status,omitempty"`
 	Location string `json:"location,omitempty"`
@@ -52,7 +56,8 @@ type Explanation struct {
 	Back       []Back       `json:"back,omitempty"`
 	Visibility []Visibility `json:"visibility,omitempty"`
 
-	visit visitor
+	settings []ingress.Setting // of the entry and of the backend that is picked
+	visit    visitor
 }
 
 // EscapeBytes writes the bytes of the URL that are no UTF-8, which JSON cannot

@@ -1,14 +1,11 @@
 package engine
 
-// This file describes CORS, timeouts, retries, affinity and body limits.
+// This file describes the settings of a route.
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -65,115 +62,50 @@ func (x *Explanation) explainForwarding(a *Answer) {
 	}
 	if !a.Preflight {
 		x.RequestHeaders, x.Timeouts, x.Retry, x.Affinity = headerOps(e.RequestHeaders), e.Timeouts, e.Retry, e.Affinity
-		x.MaxBodySize = e.MaxBodySize
+		x.MaxBodySize, x.settings = e.MaxBodySize, e.Settings()
+		if a.Picked >= 0 {
+			x.settings = append(x.settings, e.Backends[a.Picked].Settings()...)
+		}
 	}
 }
 
-// A Setting is one of a route's policies, in words.
+// A Setting is one line about a route's settings.
 type Setting struct{ Name, Text string }
 
-// Settings describes the timeouts, retries, affinity, body limit and CORS that x has.
+// labels shortens the names of settings. Those without a label are shown in another form.
+var labels = map[string]string{
+	"retries": "retry", "body limit": "body", "reverse mapping": "mapping", "upstream TLS": "tls",
+	"request headers": "", "response headers": "", "protocol": "", "policy": "", "CORS": "",
+}
+
+// Settings describes the policies and the other settings that apply to the request.
 func (x *Explanation) Settings() []Setting {
-	return slices.DeleteFunc([]Setting{
-		{"timeouts", DescribeTimeouts(x.Timeouts)},
-		{"retry", DescribeRetry(x.Retry)},
-		{"affinity", DescribeAffinity(x.Affinity)},
-		{"body", DescribeBodyLimit(x.MaxBodySize)},
-		{"cors", describeCORS(x.CORS)},
-	}, func(s Setting) bool { return s.Text == "" })
-}
-
-// phrases collects the parts of a description.
-type phrases []string
-
-func (p *phrases) addIf(ok bool, text string) {
-	if ok {
-		*p = append(*p, text)
+	list := []Setting{}
+	for i := range x.Policies {
+		list = append(list, Setting{"policy", x.Policies[i].describe()})
 	}
-}
-
-func (p *phrases) addDuration(name string, d time.Duration) {
-	p.addIf(d > 0, name+" "+d.String())
-	p.addIf(d == ingress.NoTimeout, name+" unlimited")
-}
-
-// DescribeTimeouts lists the timeouts that are set.
-func DescribeTimeouts(t ingress.Timeouts) string {
-	if t == (ingress.Timeouts{}) {
-		return ""
-	}
-	var p phrases
-	p.addDuration("request", t.Request)
-	p.addDuration("attempt", t.Attempt)
-	p.addDuration("connect", t.Connect)
-	p.addDuration("read", t.Read)
-	p.addDuration("write", t.Write)
-	return strings.Join(p, ", ")
-}
-
-// DescribeRetry returns the same text for policies that mean the same, and "" for nil.
-func DescribeRetry(r *ingress.Retry) string {
-	if r == nil {
-		return ""
-	}
-	if r.Attempts == 1 {
-		return "never"
-	}
-	on := phrases{"connect failure"}
-	on.addIf(r.OnReset, "reset")
-	on.addIf(r.OnTimeout, "timeout")
-	for rest := slices.Compact(slices.Sorted(slices.Values(r.OnStatus))); len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n] == rest[0]+n {
-			n++
+	for _, s := range x.settings {
+		if label, ok := labels[s.Name]; !ok || label != "" {
+			list = append(list, Setting{cmp.Or(label, s.Name), s.Text})
 		}
-		on.addIf(n == 1, strconv.Itoa(rest[0]))
-		on.addIf(n > 1, fmt.Sprintf("%d-%d", rest[0], rest[n-1]))
-		rest = rest[n:]
 	}
-	p := phrases{"on " + strings.Join(on, ", ")}
-	p.addIf(r.Attempts > 0, fmt.Sprintf("up to %d attempts", r.Attempts))
-	p.addIf(r.NonIdempotent, "any method")
-	p.addDuration("backoff", r.Backoff)
-	p.addDuration("within", r.Within)
-	return strings.Join(p, "; ")
+	if x.CORS != nil {
+		list = append(list, Setting{"cors", x.CORS.describe()})
+	}
+	return list
 }
 
-// DescribeAffinity returns the cookie with its attributes, and "" for nil.
-func DescribeAffinity(a *ingress.Affinity) string {
-	if a == nil {
-		return ""
+func (c *CORS) describe() (text string) {
+	switch allows := "; the route allows " + cmp.Or(strings.Join(c.AllowOrigins, ", "), "no origin"); {
+	case c.Allowed:
+		text = c.Origin + " is allowed"
+	case c.Origin == "":
+		text = "the request has no Origin" + allows
+	default:
+		text = c.Origin + " is not allowed" + allows
 	}
-	p := phrases{"cookie " + cmp.Or(a.Cookie, "named by the proxy")}
-	p.addIf(a.Path != "", "Path="+a.Path)
-	p.addIf(a.Domain != "", "Domain="+a.Domain)
-	p.addIf(a.MaxAge > 0, fmt.Sprintf("Max-Age=%.0f", a.MaxAge.Seconds()))
-	p.addIf(a.Secure, "Secure")
-	p.addIf(a.HTTPOnly, "HttpOnly")
-	p.addIf(a.SameSite != "", "SameSite="+a.SameSite)
-	return strings.Join(p, "; ")
-}
-
-// DescribeBodyLimit describes an entry's MaxBodySize, and returns "" if it is unset.
-func DescribeBodyLimit(size int64) string {
-	switch {
-	case size == 0:
-		return ""
-	case size < 0:
-		return "unlimited"
+	if c.Preflight {
+		text += "; the proxy answers this preflight"
 	}
-	return fmt.Sprintf("at most %d bytes", size)
-}
-
-func describeCORS(c *CORS) string {
-	if c == nil {
-		return ""
-	}
-	var p phrases
-	p.addIf(c.Origin == "", "the request has no Origin")
-	p.addIf(c.Allowed, c.Origin+" is allowed")
-	p.addIf(!c.Allowed && c.Origin != "", c.Origin+" is not allowed")
-	p.addIf(!c.Allowed, "the route allows "+cmp.Or(strings.Join(c.AllowOrigins, ", "), "no origin"))
-	p.addIf(c.Preflight, "the proxy answers this preflight")
-	return strings.Join(p, "; ")
+	return text
 }

@@ -21,12 +21,16 @@ type Options struct {
 	Classes map[string]string // names of ingress classes, in lower case, and the dialects that they are
 	Hosts   []string          // where rules may take the host to, and redirects may lead
 	Handled []string          // annotations, fields and kinds that the proxy obeys itself
+	Enforce bool              // the proxy enforces the policies that package guard supports
 
 	ConfigMaps map[string]string // by dialect, the names of those that do not have the usual one
 }
 
 func (o *Options) dialects() *dialects.Options {
-	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts}
+	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, GuessListener: true}
+	if o.Enforce {
+		out.Enforce = assumeEnforced
+	}
 	if o.Compat {
 		out.Mode = ingress.Compat
 	}

@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"net/textproto"
 	"strings"
 	"unicode/utf8"
@@ -20,8 +21,9 @@ type Request struct {
 	Method       string // "": GET
 	URL          string // as typed; without a scheme it is http
 	Headers      []Header
-	ListenerPort int    // 0: not known
-	Key          string // by which a backend is picked; "": none is
+	ListenerPort int        // 0: not known
+	Key          string     // by which a backend is picked; "": none is
+	Client       netip.Addr // zero if it is not known
 }
 
 // String returns the method, URL and headers in one line.

@@ -8,6 +8,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // LoadRewrites compiles BFE's rewrite.data. The file has no backends, so the
@@ -21,7 +22,8 @@ func LoadRewrites(data []byte) *Config {
 		entries[i].Backends = []ingress.Backend{{Upstream: "backend:80", Weight: 1}}
 	}
 	c := &Config{Set: new(manifests.Set), RewritesOnly: true, rewrite: cluster.Rewrite}
-	c.build("rewrite.data", entries, cluster)
+	c.site, _ = site.New(entries, &site.Options{Cluster: cluster}) // Read has reported the problems
+	c.addTable("rewrite.data", c.site, c.addSite)
 	c.Problems, c.Sites = problems, c.Sites[:len(c.Sites)-1] // the last is not the user's
 	return c
 }

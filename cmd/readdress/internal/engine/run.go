@@ -72,12 +72,8 @@ func (c *Config) Run(r *Request) (Answer, error) {
 }
 
 func (c *Config) run(r *Request, u rewrite.URL) Answer {
-	var parts []*site.Site
-	for _, t := range c.tablesFor(u, r, c.candidates(u.Host)) {
-		parts = append(parts, t.routes)
-	}
 	d := new(site.Decision)
-	site.Join(parts...).Decide(d, site.Request{URL: u, Header: r.header(), Port: r.ListenerPort}, nil)
+	c.site.Decide(d, site.Request{URL: u, Header: r.header(), Port: r.ListenerPort}, nil)
 	a := Answer{
 		Site: c.siteOf[d.Route], Status: d.Status, Location: d.Location, Picked: -1,
 		ResponseHeaders: d.ResponseHeaders, CORS: r.cors(), decision: d,

@@ -224,14 +224,14 @@ func (m *Mesh) Explain(x *Explanation, host string, addresses []string, client s
 		e := m.index.Explain(h, client)
 		v := Visibility{Host: h, Client: client, DataPlane: m.plane, Visible: e.Found, Reason: string(e.Reason)}
 		if e.Ref != (visibility.Ref{}) {
-			v.Entry, v.Level, v.Policy = e.Ref.String(), e.Level.String(), policy(e)
+			v.Entry, v.Level, v.Policy = e.Ref.String(), e.Level.String(), describePolicy(e)
 		}
 		x.Visibility = append(x.Visibility, v)
 	}
 }
 
-// policy names what decided the level of an entry.
-func policy(e visibility.Explanation) string {
+// describePolicy names what decided the level of an entry.
+func describePolicy(e visibility.Explanation) string {
 	switch {
 	case e.Policy >= 0:
 		return "policies[" + strconv.Itoa(e.Policy) + "]"

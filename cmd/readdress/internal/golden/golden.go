@@ -21,6 +21,7 @@ type Table struct {
 	Classes    map[string]string `yaml:"classes"`
 	Hosts      []string          `yaml:"allowHosts"`
 	Handled    []string          `yaml:"handled"`
+	Enforce    bool              `yaml:"enforce"`
 	ConfigMaps map[string]string `yaml:"configMaps"`
 	Cases      []Case            `yaml:"cases"`
 

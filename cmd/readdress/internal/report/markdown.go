@@ -106,7 +106,7 @@ func backends(b *strings.Builder, x *engine.Explanation) {
 	table(b, "Backends", []string{"share", "backend", "address", "URL sent"}, rows)
 }
 
-// settings writes the route's timeouts, retries, affinity, body limit and CORS.
+// settings writes the route's policies and other settings.
 func settings(b *strings.Builder, x *engine.Explanation) {
 	var rows [][]string
 	for _, s := range x.Settings() {

@@ -242,10 +242,13 @@ func (t *text) headers(label string, list []engine.HeaderOp) {
 // Cause returns why the proxy answers. A closed route looks like an invalid backend
 // to package split, whose error would send the reader to the Service.
 func Cause(x *engine.Explanation) string {
-	if x.Error == split.ErrInvalidBackend.Error() {
-		return "the route is closed or its backend is invalid; see the errors of its object"
+	switch {
+	case x.Error != split.ErrInvalidBackend.Error():
+		return x.Error
+	case x.Closed != "":
+		return "the route is closed because of " + x.Closed
 	}
-	return x.Error
+	return "the backend is invalid; see the errors of its object"
 }
 
 func (t *text) answer(x *engine.Explanation) {

@@ -17,13 +17,16 @@ import (
 const ConfigPrefix = "data."
 
 // A Config is a controller's ConfigMap during one translation. A dialect gets it
-// from [Table.ReadConfig], calls [Reader.Inherit] for each Ingress, and then
-// [Config.Claim]. A nil Config is an absent ConfigMap.
+// from [Table.ReadConfig], calls [Reader.Use] and [Reader.Inherit] for each Ingress, and
+// then [Config.Claim]. A nil Config is an absent ConfigMap.
 type Config struct {
 	out      *ingress.Translation
 	source   ingress.Source
 	values   map[int]Value     // the supported keys, by row
-	guards   []Value           // the keys that close paths
+	guards   []Value           // the keys that close paths, or are policies
+	handled  []Value           // those that would, but for the caller
+	snippets []Value           // the supported keys that may keep clients out
+	data     map[string]string // without the keys that the caller handles
 	switches map[string]string // the options that can switch those off, as annotations
 	claimed  map[claim]int     // indexes into out.Problems
 }
@@ -52,6 +55,7 @@ func (t *Table[S]) ReadConfig(m *ingress.ConfigMap, handled []string, out *ingre
 		source:   ingress.Source{Kind: "ConfigMap", Namespace: m.Namespace, Name: m.Name, Rule: -1, Path: -1},
 		values:   make(map[int]Value),
 		switches: make(map[string]string),
+		data:     maps.Clone(m.Data),
 		claimed:  make(map[claim]int),
 	}
 	r := Reader[S]{Report: Report{Out: out, Source: c.source}, Table: t, Handled: handled, Verbatim: t.Untrimmed}
@@ -74,6 +78,8 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	v.Class = cmp.Or(global, row.Class)
 	switch {
 	case r.isHandled(key, name), r.Handles(v.Key):
+		delete(c.data, key)
+		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
 	case global == "" && row.On&ConfigMap == 0:
 		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, r.adviseKey(key, hasRow))
 	case v.Text == "" && row.On != ConfigMap:
@@ -84,11 +90,17 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		if v = r.convert(&found{Value: v, spelling: s}); v.Set {
 			c.values[s.row] = v
 		}
+		if v.Class == class.Snippet && t.restricts(row, v.Text) {
+			c.snippets = append(c.snippets, v)
+		}
 	case global == "" && row.With != "":
 		if row.Off != nil {
 			c.switches[t.Prefixes[len(t.Prefixes)-1]+name] = v.Text // the prefix that loses
 		}
-	case !row.isOff(v.Text):
+	case row.isOff(v.Text):
+	case row.Policy != nil:
+		c.guards = append(c.guards, v)
+	default:
 		r.unsupportedKey(c, v)
 	}
 }
@@ -125,19 +137,74 @@ func (r *Reader[S]) unsupportedKey(c *Config, v Value) {
 	}
 }
 
-// Inherit applies c to the Ingress that r has opened. Get and Apply then use c's
-// values where the Ingress has no valid one, and c's guards close its paths.
-func (r *Reader[S]) Inherit(c *Config) {
-	if r.config = c; c == nil || c.guards == nil {
+// get returns a key that the caller does not handle. c may be nil.
+func (c *Config) get(key string) Value {
+	if c == nil {
+		return Value{}
+	}
+	return valueOf(ConfigPrefix+key, key, c.data[key])
+}
+
+// restrictions returns the keys of m that keep clients out or limit them.
+func (t *Table[S]) restrictions(m *ingress.ConfigMap, handled []string) []Value {
+	c := t.ReadConfig(m, handled, new(ingress.Translation))
+	return append(slices.DeleteFunc(c.guards, func(v Value) bool { return t.switchedOff(v.Name, c.switches) }), c.snippets...)
+}
+
+// A ConfigChecker is a rewriter whose controller has a ConfigMap.
+type ConfigChecker interface {
+	// GuardKeys returns the keys of m that would keep clients out if m configured the
+	// named dialect. It returns nil if the dialect is another rewriter's.
+	GuardKeys(dialect string, m *ingress.ConfigMap) []string
+}
+
+// GuardKeys returns the keys of m that keep clients out and are not handled.
+func (t *Table[S]) GuardKeys(m *ingress.ConfigMap, handled []string) (keys []string) {
+	for _, v := range t.restrictions(m, handled) {
+		if v.Class.Outcome() == class.Closed {
+			keys = append(keys, v.Key)
+		}
+	}
+	return keys
+}
+
+// Use makes Get, Apply and the policies use c's values where an Ingress has no valid
+// one. The policies of annotations see them only if it is called before Open.
+func (r *Reader[S]) Use(c *Config) { r.config = c }
+
+// Inherit gives the Ingress that r has opened the guards and limits of the ConfigMap.
+func (r *Reader[S]) Inherit() {
+	c, t := r.config, r.Table
+	if c == nil || len(c.guards)+len(c.handled)+len(c.snippets) == 0 {
 		return
 	}
 	merged := maps.Clone(c.switches)
 	maps.Copy(merged, r.ofIngress)
-	for _, v := range c.guards {
-		if !r.overrides(v.Name) && !r.Table.switchedOff(v.Name, merged) {
-			r.Fail(v.Class, r.Table.Codes.Closed, v.Origin(), unsupportedSetting, v.Class.Effect())
+	for i, v := range slices.Concat(c.guards, c.handled) {
+		if r.overrides(v.Name) || t.switchedOff(v.Name, merged) {
+			continue
+		}
+		row := new(Row[S])
+		if j, ok := t.byName[strings.TrimPrefix(v.Name, globalPrefix)]; ok {
+			row = &t.Rows[j]
+		}
+		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
+			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect())
 		}
 	}
+	for _, v := range c.snippets {
+		if !r.overrides(v.Name) {
+			r.suspect(v)
+		}
+	}
+}
+
+// codeOf returns the code for a guard or a limit that cannot be applied.
+func (t *Table[S]) codeOf(c class.Class) ingress.Code {
+	if c == class.Limit {
+		return t.Codes.Unsupported
+	}
+	return t.Codes.Closed
 }
 
 // overrides reports whether an annotation of the Ingress replaces a key of the

@@ -1,6 +1,8 @@
 package dialect
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -93,9 +95,6 @@ var (
 		{Name: "appprotect.f5.com/app-protect-enable", Type: Bool, Doc: "Runs the App Protect firewall."},
 		{Name: "appprotectdos.f5.com/app-protect-dos-resource", Doc: "Runs App Protect's denial-of-service protection."},
 	}}
-	gce = &Controller{"the GKE ingress controller", []string{"cloud.google.com/", "beta.cloud.google.com/"}, []Row[any]{
-		{Name: "backend-config", On: Service},
-	}}
 	oldNginx = &Controller{"ingress-nginx before version 0.27.0", IngressNginx.Prefixes, []Row[any]{
 		{Name: "lua-resty-waf", Off: []string{"inactive", "simulate"}},
 	}}
@@ -132,10 +131,15 @@ type guard struct {
 	row *Row[any]
 }
 
+// inForce reports whether the guard, under one of its keys, keeps somebody out.
+func (g guard) inForce(on Scope, key string, annotations map[string]string) bool {
+	return cmp.Or(g.row.On, Ingress)&on != 0 && !g.row.isOff(strings.TrimSpace(annotations[key])) && !g.of.switchedOff(g.row.Name, annotations)
+}
+
 // guards has the guards of all controllers, by key.
 var guards = func() map[string][]guard {
 	all := make(map[string][]guard)
-	for _, c := range append(translated, gce, oldNginx) {
+	for _, c := range append(translated, gce, alb, openShift, oldNginx) {
 		for i, row := range c.Guards {
 			for _, key := range c.keys(row.Name, row.Aliases) {
 				if row.With == "" {
@@ -146,6 +150,16 @@ var guards = func() map[string][]guard {
 	}
 	return all
 }()
+
+// HasGuard reports whether one of c's guards is in force among an Ingress's annotations.
+func (c *Controller) HasGuard(annotations map[string]string) bool {
+	for key := range annotations {
+		if slices.ContainsFunc(guards[key], func(g guard) bool { return g.of == c && g.inForce(Ingress, key, annotations) }) {
+			return true
+		}
+	}
+	return false
+}
 
 // keys returns every key of an annotation, in order of precedence.
 func (c *Controller) keys(name string, aliases []string) []string {

@@ -33,8 +33,8 @@ func (r *Report) Routable(p *route.Pattern, c *ingress.Cluster, regexCode ingres
 // maxBeginning keeps the stand-in for a pattern within the limits on expressions.
 const maxBeginning = 64
 
-// Unroutable reports a pattern that no table accepts. If the path is closed, p
-// becomes a pattern for all paths that begin as it does, so that no broader route
+// Unroutable reports a pattern that no table accepts. If the path is protected, it is closed
+// and p becomes a pattern for all paths that begin as it does, so that no broader route
 // gets its requests. Otherwise the path is left out and kept is false.
 func (r *Report) Unroutable(p *route.Pattern, code ingress.Code, at rewrite.Origin, detail string) (kept bool) {
 	text, kind := p.Path, route.RegexFirst
@@ -43,7 +43,8 @@ func (r *Report) Unroutable(p *route.Pattern, code ingress.Code, at rewrite.Orig
 	}
 	text = string(escape.AppendNormal(nil, string(escape.AppendPath(nil, "/"+strings.TrimPrefix(text, "/"))), true))
 	text = text[:min(len(text), maxBeginning)]
-	if wider := (route.Pattern{Host: p.Host, Path: regexp.QuoteMeta(text), Type: kind}); r.Closed() && judge.Pattern(wider, nil) == nil {
+	if wider := (route.Pattern{Host: p.Host, Path: regexp.QuoteMeta(text), Type: kind}); r.Protected() && judge.Pattern(wider, nil) == nil {
+		r.Close(code)
 		r.Error(code, at, "%s; paths that begin with %q answer 500", detail, text)
 		*p = wider
 		return true

@@ -27,10 +27,12 @@ type Reader[S any] struct {
 	found   []found // sorted by row and name
 	unknown int
 	config  *Config
+	cluster *ingress.Cluster
 	// ofIngress are the annotations that Open found, and overriding is set once
 	// OpenService has put a Service's over them.
 	ofIngress  map[string]string
 	overriding bool
+	ofServices []map[string]string
 }
 
 // A found is an annotation that has a row.
@@ -43,29 +45,30 @@ type found struct {
 // Open finds the annotations of an Ingress and returns its paths. It also warns
 // about other controllers' guards on the Services of those paths.
 func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
-	r.Source, r.ofIngress = in.Source(), in.Annotations
+	r.Source, r.ofIngress, r.cluster = in.Source(), in.Annotations, c
 	paths, problems := c.Paths(in)
 	r.Out.Problems = append(r.Out.Problems, problems...)
-	r.Find(Ingress, in.Annotations)
-	if c == nil || c.Service == nil {
-		return paths
-	}
+	var annotated []*ingress.PathRule // the first path of each Service in r.ofServices
 	seen := make(map[string]bool)
-	for i := range paths {
-		s := paths[i].Backend.Service
-		if s.Name == "" || seen[s.Name] {
-			continue
+	for i := 0; i < len(paths) && c != nil && c.Service != nil; i++ {
+		if s := paths[i].Backend.Service; !seen[s.Name] {
+			seen[s.Name] = true
+			if found := ServiceAnnotations(c, s); len(found) > 0 {
+				annotated, r.ofServices = append(annotated, &paths[i]), append(r.ofServices, found)
+			}
 		}
-		seen[s.Name] = true
-		if info, _ := c.Service(s.Namespace, s.Name); len(info.Annotations) > 0 {
-			report := Report{Out: r.Out, Source: paths[i].Source, Where: "on Service " + s.Name + ": "}
-			others := maps.Clone(info.Annotations)
-			maps.DeleteFunc(others, func(key, _ string) bool {
-				s, ok := r.Table.byKey[key]
-				return ok && r.Table.Rows[s.row].On&Service != 0 && r.Table.Rows[s.row].Class.Outcome() == class.Closed
-			})
-			report.Leftovers(r.Table.Controller, Service, others, r.Handled)
-		}
+	}
+	r.Find(Ingress, r.closeForCloud(in, Ingress, in.Annotations))
+	for i, p := range annotated {
+		r.Where = "on Service " + p.Backend.Service.Name + ": "
+		others := maps.Clone(r.closeForCloud(in, Service, r.ofServices[i]))
+		maps.DeleteFunc(others, func(key, _ string) bool {
+			s, ok := r.Table.byKey[key]
+			return ok && r.Table.Rows[s.row].On&Service != 0 && r.Table.Rows[s.row].Class.Outcome() == class.Closed
+		})
+		report := r.For(p.Source)
+		report.Leftovers(r.Table.Controller, Service, others, r.Handled)
+		r.Where = ""
 	}
 	return paths
 }
@@ -96,12 +99,13 @@ func (r *Reader[S]) Find(on Scope, annotations map[string]string) {
 		keys = append(keys, key)
 	}
 	slices.Sort(keys)
+	settled := r.offerAll(on, keys, annotations)
 	r.found = make([]found, 0, len(keys))
 	for _, key := range keys {
 		s, name, ok := t.lookup(key)
 		v := Value{Key: key, Name: name, Set: true, Raw: annotations[key], Text: strings.TrimSpace(annotations[key])}
 		switch {
-		case r.isHandled(key, name):
+		case r.isHandled(key, name), slices.Contains(settled, key):
 		case !ok:
 			r.stranger(on, key, annotations)
 		case v.Text == "" && !t.KeepBlank:
@@ -201,9 +205,7 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 	switch outcome := row.Class.Outcome(); {
 	case outcome == class.Served:
 		r.Note(t.Codes.Ignored, v.Origin(), "this annotation is ignored: it does not affect routing or rewriting")
-	case row.isOff(v.Text), t.switchedOff(row.Name, annotations):
-	case slices.ContainsFunc(guards[row.Name], func(g guard) bool { return g.of.switchedOff(g.row.Name, annotations) }):
-		// A row that is named by another controller's key has that controller's switches.
+	case row.isOff(v.Text), t.isDisabled(row, annotations):
 	case row.With != "" && !r.overriding && !t.has(row.With, annotations) && r.leftover(t.Controller, row.On, v.Key, annotations):
 		// On its own, an option under the shared prefix can be another controller's guard.
 	case row.With != "" && !r.rearms(row):

@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Report records the problems of an object or of one of its paths, and their
@@ -21,12 +22,29 @@ type Report struct {
 	Source  ingress.Source
 	Where   string // begins every detail, such as "on Service web: "
 	Outcome class.Outcome
+	Reason  ingress.Code // of the first problem that closes the paths or leaves them out
+
+	// Policies are those of the paths. Reports share the slice, so clip it to append.
+	Policies policy.List
+	snippets policy.List // that may be guards; only a closed entry gets them
 }
 
-// For returns a report for one path of r's object. It begins with r's outcome.
+// For returns a report for one path of r's object. It begins with r's outcome
+// and policies.
 func (r *Report) For(path ingress.Source) Report {
-	return Report{Out: r.Out, Source: path, Where: r.Where, Outcome: r.Outcome}
+	part := *r
+	part.Source = path
+	return part
 }
+
+// Include adds the outcome and the policies of another object that applies to the path.
+func (r *Report) Include(other *Report) {
+	r.Outcome, r.Reason = max(r.Outcome, other.Outcome), cmp.Or(r.Reason, other.Reason)
+	r.Policies, r.snippets = slices.Concat(r.Policies, other.Policies), slices.Concat(r.snippets, other.snippets)
+}
+
+// Close closes the path for a problem that is reported elsewhere.
+func (r *Report) Close(code ingress.Code) { r.Outcome, r.Reason = class.Closed, cmp.Or(r.Reason, code) }
 
 // Add records a problem. Control characters in its detail are escaped.
 func (r *Report) Add(s ingress.Severity, code ingress.Code, at rewrite.Origin, format string, args ...any) {
@@ -60,8 +78,15 @@ func (r *Report) Relate(to ...ingress.Source) {
 // Fail records that something of class c cannot be applied. The class decides
 // the outcome and the severity, and the consequence is appended to the detail.
 func (r *Report) Fail(c class.Class, code ingress.Code, at rewrite.Origin, format string, args ...any) {
-	r.Outcome = max(r.Outcome, c.Outcome())
-	switch c.Outcome() {
+	outcome := c.Outcome()
+	if outcome == class.Omitted && r.Policies.Guarded() {
+		outcome = class.Closed
+	}
+	if outcome > max(r.Outcome, class.Warned) {
+		r.Reason = code
+	}
+	r.Outcome = max(r.Outcome, outcome)
+	switch outcome {
 	case class.Served:
 		r.Note(code, at, format, args...)
 	case class.Warned:
@@ -73,15 +98,32 @@ func (r *Report) Fail(c class.Class, code ingress.Code, at rewrite.Origin, forma
 	}
 }
 
-// Closed reports whether the path answers 500.
-func (r *Report) Closed() bool { return r.Outcome == class.Closed }
+// Closed reports whether the path answers 500. A guarded path is closed where another
+// would be left out.
+func (r *Report) Closed() bool {
+	return r.Outcome == class.Closed || r.Outcome == class.Omitted && r.Policies.Guarded()
+}
 
 // Omitted reports whether the path is left out.
-func (r *Report) Omitted() bool { return r.Outcome == class.Omitted }
+func (r *Report) Omitted() bool { return r.Outcome == class.Omitted && !r.Closed() }
 
-// ClosedEntry returns the entry of a path that answers 500.
-func ClosedEntry(p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
-	return ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{{Service: p.Backend.Service, Weight: 1, Invalid: true}}}
+// Protected reports whether the path is closed or guarded, so that no broader route
+// may get its requests.
+func (r *Report) Protected() bool { return r.Closed() || r.Policies.Guarded() }
+
+// Finish gives e the policies of r, and closes e if r is closed.
+func (r *Report) Finish(e *ingress.Entry) {
+	if e.Policies = r.Policies; r.Closed() {
+		e.Policies = slices.Concat(r.Policies, r.snippets)
+		e.Close(cmp.Or(r.Reason, ingress.CodeBadEntry))
+	}
+}
+
+// ClosedEntry returns the entry of a path that r has closed.
+func (r *Report) ClosedEntry(p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
+	e := ingress.Entry{Source: p.Source, Pattern: pattern, Backends: []ingress.Backend{{Service: p.Backend.Service, Weight: 1, Invalid: true}}}
+	r.Finish(&e)
+	return e
 }
 
 // Leftovers warns about the guards of other controllers among the annotations
@@ -106,7 +148,7 @@ func (r *Report) leftover(own *Controller, on Scope, key string, annotations map
 		if g.of == own {
 			return false
 		}
-		if cmp.Or(g.row.On, Ingress)&on != 0 && !g.row.isOff(strings.TrimSpace(annotations[key])) && !g.of.switchedOff(g.row.Name, annotations) {
+		if g.inForce(on, key, annotations) {
 			owners = append(owners, g.of.Name)
 		}
 	}

@@ -40,6 +40,10 @@ type Row[S any] struct {
 	// Read applies the annotation, if it is set or has a default. A row without
 	// Read or With is unsupported and gets the outcome of its class.
 	Read func(S, Value)
+	// Policy takes the place of Read for a guard or a limit. If nothing enforces the
+	// policy, the row counts as unsupported. A row with only Name and Policy completes
+	// one of the controller's Guards.
+	Policy PolicyFunc
 }
 
 // A Scope is a set of the kinds of objects on which an annotation is read.

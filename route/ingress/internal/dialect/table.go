@@ -76,9 +76,14 @@ type spelling struct{ row, rank int }
 // New adds the controller's guards to t and indexes its rows.
 func New[S any](t Table[S]) *Table[S] {
 	for _, g := range t.Guards {
-		if !slices.ContainsFunc(t.Rows, func(row Row[S]) bool { return row.Name == g.Name }) {
-			t.Rows = append(t.Rows, guardRow[S](g))
+		row := guardRow[S](g)
+		if i := slices.IndexFunc(t.Rows, func(own Row[S]) bool { return own.Name == g.Name }); i >= 0 {
+			if row.Policy = t.Rows[i].Policy; row.Policy == nil {
+				continue
+			}
+			t.Rows = slices.Delete(t.Rows, i, i+1)
 		}
+		t.Rows = append(t.Rows, row)
 	}
 	t.byKey, t.byName = make(map[string]spelling), make(map[string]int)
 	for i, row := range t.Rows {
@@ -150,4 +155,11 @@ func cutPrefix(key string, prefixes []string) (prefix, name string) {
 		}
 	}
 	return "", key
+}
+
+// isDisabled reports whether one of the annotations switches a guard off. A row that
+// is named by another controller's key has that controller's switches.
+func (t *Table[S]) isDisabled(row *Row[S], annotations map[string]string) bool {
+	return t.switchedOff(row.Name, annotations) ||
+		slices.ContainsFunc(guards[row.Name], func(g guard) bool { return g.of.switchedOff(g.row.Name, annotations) })
 }

@@ -68,6 +68,8 @@ func page[S any](test string, table *dialect.Table[S]) string {
 		}
 		if table.Main(&row).Read != nil {
 			support = "supported"
+		} else if row.Policy != nil {
+			support = "policy; unless enforced, " + support
 		} else if row.With != "" {
 			support = "see `" + row.With + "`"
 		}

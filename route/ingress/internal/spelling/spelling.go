@@ -1,26 +1,86 @@
 // Package spelling predicts how backends may read a path.
 //
 // Routes match the path as the client spelled it, but many backends merge slashes
-// and decode %2F, as nginx does before it routes. So //admin could reach a backend
+// and decode escapes, as nginx does before it routes. So //admin could reach a backend
 // through an open route for "/", although /admin is guarded or closed.
 package spelling
 
 import (
 	"path"
+	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 )
 
-var decoder = strings.NewReplacer("%2F", "/", "%2f", "/", "%2E", ".", "%2e", ".")
+// Reserved are the characters that a path can have both as they are and as escapes,
+// and that routes tell apart.
+const Reserved = "!$&'()*+,;=:@[]"
 
-// Readings returns the other paths that a backend may take p for. It returns nil,
-// without allocating, if p has no repeated or escaped slash.
-func Readings(p string) []string {
-	if !strings.Contains(p, "//") && !strings.Contains(p, "%2F") && !strings.Contains(p, "%2f") {
+// escapeAt returns the byte that an escape at p[i] stands for, or 0.
+func escapeAt(p string, i int) byte {
+	if p[i] != '%' || i+2 >= len(p) {
+		return 0
+	}
+	c, _ := strconv.ParseUint(p[i+1:i+3], 16, 8)
+	return byte(c)
+}
+
+// Decode decodes the escapes of slashes, dots and reserved characters.
+func Decode(p string) string {
+	if !strings.Contains(p, "%") {
+		return p
+	}
+	out := make([]byte, 0, len(p))
+	for i := 0; i < len(p); i++ {
+		if c := escapeAt(p, i); strings.IndexByte("/."+Reserved, c) >= 0 {
+			out, i = append(out, c), i+2
+		} else {
+			out = append(out, p[i])
+		}
+	}
+	return string(out)
+}
+
+// isAmbiguous reports whether p has a repeated slash, a path parameter, or an escape
+// of a slash, a backslash or one of the reserved characters.
+func isAmbiguous(p, reserved string) bool {
+	for i := range len(p) {
+		switch p[i] {
+		case ';':
+			return true
+		case '/':
+			if i > 0 && p[i-1] == '/' {
+				return true
+			}
+		case '%':
+			if c := escapeAt(p, i); c == '/' || c == '\\' || strings.IndexByte(reserved, c) >= 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+var (
+	parameters  = regexp.MustCompile(`;[^/]*`)
+	backslashes = strings.NewReplacer("%5C", "/", "%5c", "/")
+)
+
+// Readings returns the other paths that a backend may take p for. reserved holds
+// those of the [Reserved] characters whose escapes matter. For an ordinary path it
+// returns nil without allocating.
+func Readings(p, reserved string) (list []string) {
+	if !isAmbiguous(p, reserved) {
 		return nil
 	}
-	// A backend may or may not resolve the dot-segments that decoding reveals.
-	decoded := decoder.Replace(p)
-	return []string{mergeSlashes(decoded), resolve(decoded)}
+	// Java's servers drop path parameters, and those of Windows accept backslashes.
+	for _, p := range slices.Compact([]string{p, backslashes.Replace(parameters.ReplaceAllString(p, ""))}) {
+		// A backend may or may not resolve the dot-segments that decoding reveals.
+		decoded := Decode(p)
+		list = append(list, mergeSlashes(decoded), resolve(decoded))
+	}
+	return slices.Compact(list)
 }
 
 func mergeSlashes(p string) string {

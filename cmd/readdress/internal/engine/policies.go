@@ -1,0 +1,75 @@
+package engine
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/netip"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// This file explains the policies of a route.
+
+// A Policy says who may use a route, or how often.
+type Policy struct {
+	Kind string `json:"kind"` // such as access or rate_limit
+	Text string `json:"text"`
+	// State is enforced, handled or unenforced.
+	State string `json:"state"`
+	// Required is set if the route answers 500 while the policy is unenforced.
+	Required bool `json:"required,omitempty"`
+	// Verdict is what the policy makes of the client's address, if one was given:
+	// admitted, refused or "needs login".
+	Verdict string    `json:"verdict,omitempty"`
+	At      *Position `json:"at,omitempty"`
+}
+
+// assumeEnforced accepts the policies that package guard supports. It assumes that their
+// Secrets exist, because manifests seldom include them.
+func assumeEnforced(spec policy.Spec, _ *ingress.Cluster) (any, error) {
+	if _, ok := spec.(*policy.Access); !ok && spec.Required() {
+		return nil, nil
+	}
+	return true, nil
+}
+
+// explainPolicies lists the policies of the chosen route, and lets them refuse the client.
+func (c *Config) explainPolicies(x *Explanation, e *ingress.Entry, client netip.Addr) {
+	x.Closed = string(e.Closed)
+	for _, p := range e.Policies {
+		out := Policy{Kind: p.Spec.Kind(), Text: p.String(), State: "unenforced", Required: p.Required(), At: c.locate(e.Source, rewrite.Origin{Key: p.Origin})}
+		if p.Handled {
+			out.State = "handled"
+		} else if p.Applied() {
+			out.State = "enforced"
+		}
+		if a, ok := p.Spec.(*policy.Access); ok && client.IsValid() && a.Required() {
+			verdict := a.Decide(client)
+			if out.Verdict = string(verdict); verdict == policy.Refused && x.Status == 0 {
+				x.Status, x.Error = cmp.Or(a.Status, http.StatusForbidden), "a policy refuses the client "+client.String()
+				x.Backends, x.Picked, x.Upstream, x.Forwarded = nil, "", "", ""
+			}
+		}
+		x.Policies = append(x.Policies, out)
+	}
+}
+
+func (p *Policy) describe() string {
+	text := p.Text + " (" + p.State + ")"
+	if p.Verdict != "" {
+		text += ": " + p.Verdict
+	}
+	return text
+}
+
+// ParseClient parses a client's address. An empty text gives the zero Addr.
+func ParseClient(text string) (netip.Addr, error) {
+	addr, err := netip.ParseAddr(text)
+	if err != nil && text != "" {
+		return addr, fmt.Errorf("client %.64q is not an IP address: write one such as 192.0.2.1", text)
+	}
+	return addr, nil
+}

@@ -1,0 +1,94 @@
+package contour
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// This file makes policies of the fields that are guards or limits.
+
+// offer records the policy of the field f, as dialect.Report.Offer does.
+func (f field) offer(name string, c class.Class, values *unreadValues) (settled bool) {
+	value := values.field(name)
+	d := dialect.Demand{
+		Written: policy.Opaque{Name: name, Value: dialect.CanonicalJSON(value), Limit: c == class.Limit},
+		At:      f.at, Handled: slices.Contains(f.Handled, name),
+	}
+	code := CodeGuard
+	switch {
+	case !value.Exists():
+	case isIPPolicy(name):
+		d.Spec, d.Err = ipPolicy(name, value)
+	case name == "clientValidation" && len(value.Members()) == 1 && !strings.Contains(value.Get("caSecret").Text(), "/"):
+		d.Spec = &policy.ClientCertificate{CA: []policy.Secret{{Namespace: f.Source.Namespace, Name: value.Get("caSecret").Text()}}}
+	case name == "rateLimitPolicy":
+		code = CodeUnsupported
+		d.Spec, d.Err = rateLimit(value, policy.Limit{Scope: f.Source.Object().String(), Shared: true, PerRoute: !values.ofHost})
+	}
+	return f.Offer(f.cluster, code, d)
+}
+
+func isIPPolicy(key string) bool {
+	return strings.HasSuffix(key, "ipAllowPolicy") || strings.HasSuffix(key, "ipDenyPolicy")
+}
+
+// override removes the policies of the virtual host that a route replaces or disables.
+func (f field) override(values *unreadValues) {
+	if values == nil || f.Closed() {
+		return
+	}
+	ip, rate := len(values.IPAllowPolicy)+len(values.IPDenyPolicy) > 0, values.field("rateLimitPolicy").Get("local").Exists()
+	f.Policies = slices.DeleteFunc(slices.Clone(f.Policies), func(p policy.Policy) bool {
+		return ip && isIPPolicy(p.Origin) || rate && !p.Required() ||
+			values.AuthPolicy.Disabled && strings.HasSuffix(p.Origin, ".authorization") ||
+			values.JWTVerificationPolicy.Disabled && strings.HasSuffix(p.Origin, ".jwtProviders")
+	})
+}
+
+func ipPolicy(name string, value jsonread.Value) (_ policy.Spec, err error) {
+	a := new(policy.Access)
+	list := &a.Allow
+	if name == "ipDenyPolicy" {
+		list = &a.Deny
+	}
+	for _, rule := range value.Items() {
+		switch source := rule.Get("source").Text(); source {
+		case "Peer":
+		case "Remote":
+			a.AddressHeader = "X-Forwarded-For"
+		default:
+			return nil, fmt.Errorf("%.64q is not a valid source: write Peer or Remote", source)
+		}
+		err = cmp.Or(err, list.Add(rule.Get("cidr").Text()))
+	}
+	return a, err
+}
+
+var rateUnits = map[string]float64{"second": 1, "minute": 60, "hour": 3600}
+
+// rateLimit translates a local rate limit. A global one needs Envoy's rate limit service.
+func rateLimit(value jsonread.Value, limit policy.Limit) (policy.Spec, error) {
+	var c struct {
+		Local struct {
+			Requests, Burst, ResponseStatusCode int
+			Unit                                string
+			Unread                              []string
+		}
+		Unread []string
+	}
+	if err := jsonread.Decode(value, &c); err != nil || len(c.Unread)+len(c.Local.Unread) > 0 {
+		return nil, err
+	}
+	if rateUnits[c.Local.Unit] == 0 {
+		return nil, fmt.Errorf("%.64q is not a valid unit: write second, minute or hour", c.Local.Unit)
+	}
+	limit.Status = c.Local.ResponseStatusCode
+	return &policy.RateLimit{Requests: c.Local.Requests, Seconds: rateUnits[c.Local.Unit], Burst: c.Local.Requests + c.Local.Burst, Limit: limit}, nil
+}

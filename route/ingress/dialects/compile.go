@@ -1,0 +1,216 @@
+package dialects
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file is the loader, which turns objects into a Site.
+
+// Objects are the objects that define routes. Get them from files with [ObjectsOf], or
+// fill them in from a controller's caches. The objects that they refer to, such as
+// Services, come from an [ingress.Cluster].
+type Objects struct {
+	Ingresses   []*ingress.Ingress // with any default class applied
+	Gateways    []*gateway.Gateway
+	HTTPRoutes  []*gateway.HTTPRoute
+	HTTPProxies []*contour.HTTPProxy
+	// Dropped are the guarded paths of objects that could not be decoded, as
+	// manifests.Set.Dropped returns them.
+	Dropped []ingress.Entry
+
+	// ObjectsOf sets these.
+	configMaps    map[string]*ingress.ConfigMap // by dialect
+	allConfigMaps []*ingress.ConfigMap
+	problems      []ingress.Problem
+}
+
+// A Config is what objects compile to. None of its Sites is nil.
+type Config struct {
+	// Site serves everything on one address. It tries Ingresses, HTTPRoutes and
+	// HTTPProxies in that order, as [site.Join] describes.
+	Site *site.Site
+
+	// These are the parts of Site.
+	Ingresses, HTTPProxies *site.Site
+	Gateways               []CompiledGateway // in the order given, then an inferred one
+
+	Decisions []ingress.Decision    // which dialect has read each Ingress
+	Routes    []gateway.RouteStatus // the status of each HTTPRoute
+	Problems  []ingress.Problem
+}
+
+// Compile translates and compiles the objects, which it does not modify. An object with
+// problems does not keep the others from being served. c and opts may be nil.
+//
+// An HTTPRoute is served on the ports of its listeners, as [site.Select] describes.
+// Without any Gateway, those are 80 and 443.
+func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
+	l := o.newLoader(c, opts)
+	ingresses := l.dispatch()
+	attached := gateway.Attach(o.Gateways, o.HTTPRoutes, l.gatewayCluster(), l.gatewayOptions())
+	proxies := Contour(&l.opts).Translate(o.HTTPProxies, &l.cluster)
+
+	routes := protectedRoutes(attached.Gateways)
+	aroundIngresses, aroundRoutes := slices.Concat(routes, protected(proxies.Entries)), protected(ingresses.Entries, proxies.Entries)
+	aroundProxies := slices.Concat(routes, protected(ingresses.Entries))
+
+	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes}
+	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
+	config.Ingresses, ingressProblems = l.compile(ingresses.Entries, aroundIngresses, &l.cluster)
+	config.Gateways, routeProblems = l.compileGateways(attached.Gateways, aroundRoutes)
+	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, aroundProxies, &l.cluster)
+	config.Site = site.Join(config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies)
+	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
+	return config
+}
+
+// Dispatch is the first step of [Objects.Compile], for callers that want the entries of
+// the Ingresses without a Site.
+//
+// Two controllers use the class nginx. If c does not say which, and only one has a
+// ConfigMap, that one gets the class. The problems include the [UnappliedGuards].
+func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
+	l := o.newLoader(c, opts)
+	result := l.dispatch()
+	t := l.finish(result.Entries, nil, &l.cluster)
+	result.Entries, result.Problems = t.Entries, append(result.Problems, t.Problems...)
+	return result
+}
+
+// A loader is the state of one translation.
+type loader struct {
+	Objects
+	opts     Options
+	cluster  ingress.Cluster
+	unserved []ingress.Entry // guarded paths that are in no table
+}
+
+func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
+	l := &loader{*o, *cmp.Or(opts, &Options{}), *cmp.Or(c, &ingress.Cluster{}), slices.Clip(o.Dropped)}
+	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
+	l.inferNginxClass()
+	if l.opts.Enforce != nil {
+		l.cluster.Enforce = shareAccess(l.opts.Enforce)
+	}
+	return l
+}
+
+// shareAccess asks enforce once for equal access policies, so that a Secret is not
+// parsed for each Ingress that names it.
+func shareAccess(enforce ingress.EnforceFunc) ingress.EnforceFunc {
+	answers := make(map[string]func() (any, error))
+	return func(spec policy.Spec, c *ingress.Cluster) (any, error) {
+		if _, ok := spec.(*policy.Access); !ok {
+			return enforce(spec, c)
+		}
+		key := spec.String()
+		if answers[key] == nil {
+			answers[key] = sync.OnceValues(func() (any, error) { return enforce(spec, c) })
+		}
+		return answers[key]()
+	}
+}
+
+func (l *loader) dispatch() *ingress.Result {
+	dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
+	result := dispatcher.Dispatch(l.Ingresses, &l.cluster)
+	result.Problems = append(result.Problems, l.problems...)
+	result.Problems = append(result.Problems, l.opts.unappliedGuards(slices.Clip(l.allConfigMaps), l.Ingresses, result)...)
+	l.addUnclaimed(result.Decisions)
+	return result
+}
+
+// addUnclaimed records the guarded paths of the Ingresses that no dialect has read.
+func (l *loader) addUnclaimed(decisions []ingress.Decision) {
+	unclaimed := make(map[ingress.Source]bool)
+	for _, d := range decisions {
+		if d.Rewriter == "" {
+			unclaimed[d.Ingress] = true
+		}
+	}
+	for _, in := range l.Ingresses {
+		if in != nil && unclaimed[in.Source()] {
+			l.addUnserved(in, ingress.CodeUnmatched)
+		}
+	}
+}
+
+func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
+	guards := dialect.Report{Policies: dialect.GuardsAmong(in.Annotations)}
+	guards.Close(why)
+	paths, _ := l.cluster.Paths(in) // only a dialect reports their problems
+	for i := 0; i < len(paths) && guards.Policies != nil; i++ {
+		p := &paths[i]
+		l.unserved = append(l.unserved, guards.ClosedEntry(p, dialect.DroppedPattern(p.Host, p.Path, p.Type == "Exact")))
+	}
+}
+
+// protected returns the entries of the hosts that have a guarded or closed path.
+func protected(tables ...[]ingress.Entry) (list []ingress.Entry) {
+	for _, entries := range tables {
+		hosts := make(map[string]bool)
+		for i := range entries {
+			if e := &entries[i]; e.Closed != "" || e.Policies.Guarded() {
+				hosts[e.Pattern.Host] = true
+			}
+		}
+		for i := range entries {
+			if hosts[entries[i].Pattern.Host] {
+				list = append(list, entries[i])
+			}
+		}
+	}
+	return list
+}
+
+// finish applies to the entries of one table what no dialect knows: the protected paths
+// around the table, and the options about backends.
+func (l *loader) finish(entries, around []ingress.Entry, c *ingress.Cluster) ingress.Translation {
+	t := ingress.Translation{Entries: entries}
+	if len(entries) > 0 && len(around)+len(l.unserved) > 0 {
+		t.Protect(slices.Concat(around, l.unserved), c)
+	}
+	for i := range t.Entries {
+		e := &t.Entries[i]
+		for j := range e.Backends {
+			if l.opts.AppProtocol && l.expectsH2C(e.Backends[j].Service) {
+				e.Backends[j].Protocol = cmp.Or(e.Backends[j].Protocol, ingress.HTTP2)
+			}
+			if l.opts.CheckBackend != nil && !l.opts.CheckBackend(e.Source, e.Backends[j]) {
+				e.Backends[j].Invalid = true
+			}
+		}
+	}
+	return t
+}
+
+func (l *loader) expectsH2C(s ingress.Service) bool {
+	if l.cluster.Service == nil || s.Name == "" {
+		return false
+	}
+	info, _ := l.cluster.Service(s.Namespace, s.Name)
+	return slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port && p.AppProtocol == "kubernetes.io/h2c" })
+}
+
+func (l *loader) compile(entries, around []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
+	t := l.finish(entries, around, c)
+	s, problems := site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.Input})
+	return s, append(t.Problems, problems...)
+}
+
+// merged returns a new map with the elements of both, where those of b win.
+func merged[V any](a, b map[string]V) map[string]V {
+	m := maps.Collect(maps.All(a))
+	maps.Copy(m, b)
+	return m
+}

@@ -1,0 +1,132 @@
+package guard
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// This file applies an access policy to a request.
+
+// An access is an access policy with its Secret and its service.
+type access struct {
+	*policy.Access
+	basic    *basic
+	external *external
+	withheld []string // the client's headers that the upstream does not get
+}
+
+func (g *Guard) access(spec *policy.Access, c *ingress.Cluster) (_ middleware, err error) {
+	a := &access{Access: spec, withheld: slices.Clip(spec.Withhold)}
+	if spec.Basic != nil {
+		if a.basic, err = g.newBasic(spec.Basic, c); err != nil {
+			return nil, err
+		}
+		a.withheld = append(a.withheld, spec.Basic.UserHeader)
+	}
+	if spec.External != nil {
+		if a.external, err = newExternal(spec.External, g.opts.Transport); err != nil {
+			return nil, err
+		}
+		a.withheld = append(a.withheld, spec.External.ResponseHeaders...)
+	}
+	return func(route *site.Route, next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if a.admit(w, r, route.Entry.Pattern.Host) {
+				next.ServeHTTP(w, r)
+			}
+		})
+	}, nil
+}
+
+// A verdict is the answer of one or more guards.
+type verdict struct {
+	status   int         // 0 admits the request
+	err      error       // why a guard could not decide
+	response http.Header // for the client, whatever the status is
+	body     []byte      // replaces the text of the status, unless it is nil
+	identity http.Header // for the upstream
+}
+
+// admit answers a request and returns false, or prepares it for the upstream.
+func (a *access) admit(w http.ResponseWriter, r *http.Request, routeHost string) bool {
+	v := a.decide(r, routeHost)
+	for name, values := range v.response {
+		w.Header()[name] = append(w.Header()[name], values...)
+	}
+	switch {
+	case v.status == 0:
+		maps.DeleteFunc(r.Header, func(name string, _ []string) bool {
+			return slices.ContainsFunc(a.withheld, func(withheld string) bool { return sameHeader(name, withheld) })
+		})
+		maps.Copy(r.Header, v.identity)
+	case v.err != nil:
+		sitehttp.Error(w, r, v.status, v.err)
+	case v.status == http.StatusUnauthorized && a.External != nil && a.External.SignIn != "":
+		w.Header().Del(challengeHeader)
+		w.Header().Set("Location", a.external.signIn.Expand(variables(r)))
+		w.WriteHeader(http.StatusFound)
+	case v.body != nil:
+		w.WriteHeader(v.status)
+		_, _ = w.Write(v.body) // the client may have left
+	default:
+		refuse(w, v.status)
+	}
+	return v.status == 0
+}
+
+// sameHeader reports whether a backend might take two names for the same, as those
+// in the tradition of CGI do.
+func sameHeader(a, b string) bool {
+	return len(a) == len(b) && bytes.Equal(token.Fold(nil, a), token.Fold(nil, b))
+}
+
+const challengeHeader = "Www-Authenticate"
+
+// decide asks the parts of the policy in order until one settles the matter.
+func (a *access) decide(r *http.Request, routeHost string) (v verdict) {
+	switch a.byAddress(r) {
+	case policy.Admitted:
+		return verdict{}
+	case policy.Refused:
+		return verdict{status: cmp.Or(a.Status, http.StatusForbidden)}
+	}
+	if a.basic != nil {
+		if v = a.basic.check(r); a.external == nil || a.Any == (v.status == 0) {
+			return v
+		}
+	}
+	last := a.external.check(r, routeHost)
+	if last.status == 0 {
+		maps.Copy(last.identity, v.identity)
+	} else if v.status == http.StatusUnauthorized && last.status/100 == 4 {
+		// A password would still get the client in.
+		last.status, last.response[challengeHeader] = v.status, append(v.response[challengeHeader], last.response[challengeHeader]...)
+	}
+	return last
+}
+
+// byAddress returns the strictest verdict for the addresses that may be the client's.
+func (a *access) byAddress(r *http.Request) policy.Verdict {
+	verdict := a.Decide(sitehttp.ClientOf(r).Addr)
+	if a.AddressHeader == "" || verdict == policy.Refused {
+		return verdict
+	}
+	for addr := range sitehttp.ClaimedAddrs(r, a.AddressHeader) {
+		switch other := a.Decide(addr); other {
+		case policy.Refused:
+			return other
+		case policy.NeedsLogin:
+			verdict = other
+		}
+	}
+	return verdict
+}

@@ -1,0 +1,78 @@
+package haproxy
+
+import (
+	"cmp"
+
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// This file reads the guards and limits of both controllers.
+
+type policyReader = dialect.PolicyReader
+
+// rangeReaders returns the functions for a controller's allow list and deny list. The
+// arguments name its two ways of learning the client's address from a load balancer.
+func rangeReaders(headerOption, proxyProtocolKey string) (allow, deny dialect.PolicyFunc) {
+	networks := func(p *policyReader) policy.Networks {
+		if v := p.Option(headerOption); v.Set {
+			p.Refuse(v.Origin(), "the option %s is unsupported: remove it, and configure trusted proxies instead", v.Name)
+		}
+		p.RefuseProxyProtocol(proxyProtocolKey)
+		return p.Networks(p.Value)
+	}
+	return func(p *policyReader) policy.Spec { return &policy.Access{Allow: networks(p)} },
+		func(p *policyReader) policy.Spec { return &policy.Access{Deny: networks(p)} }
+}
+
+var (
+	readTechAllow, readTechDeny           = rangeReaders("src-ip-header", "proxy-protocol")
+	readCommunityAllow, readCommunityDeny = rangeReaders("allowlist-source-header", "use-proxy-protocol")
+)
+
+func readTechAuth(p *policyReader) policy.Spec {
+	if p.Text != "basic-auth" {
+		p.Refuse(p.Origin(), "%.64q is unsupported: write basic-auth", p.Text)
+	}
+	realm := cmp.Or(p.Option("auth-realm").Text, "Protected-Content")
+	return &policy.Access{Basic: &policy.BasicAuth{Secret: p.Secret(p.Option("auth-secret")), Realm: realm}}
+}
+
+func readCommunityAuth(p *policyReader) policy.Spec {
+	if kind := p.Option("auth-type"); kind.Set && kind.Text != "basic" {
+		p.Refuse(kind.Origin(), "%.64q is unsupported: write basic", kind.Text)
+	}
+	realm := cmp.Or(p.Option("auth-realm").Text, "localhost")
+	return &policy.Access{Basic: &policy.BasicAuth{Secret: p.Secret(p.Value), Key: "auth", Realm: realm}}
+}
+
+func readTechCertificate(p *policyReader) policy.Spec {
+	optional, _ := boolean.Parse(p.Global("client-crt-optional").Text)
+	return &policy.ClientCertificate{CA: []policy.Secret{p.Secret(p.Value)}, Optional: optional != 0}
+}
+
+func readCommunityCertificate(p *policyReader) policy.Spec { return dialect.ReadClientCertificate(p) }
+
+func readTechRate(p *policyReader) policy.Spec {
+	n, period := p.Number(p.Value, 0), p.Option("rate-limit-period")
+	milliseconds, ok := techTimeout.Parse(cmp.Or(period.Text, "1s"))
+	if !ok {
+		p.Refuse(period.Origin(), "%.64q is not a valid period: write %s", period.Text, techTimeout.Want)
+	}
+	return &policy.RateLimit{Requests: n, Seconds: float64(milliseconds) / 1000, Burst: n, Limit: policy.Limit{
+		Scope: p.Scope(), Exempt: p.Networks(p.Option("rate-limit-whitelist")), Status: p.Number(p.Option("rate-limit-status-code"), 403),
+	}}
+}
+
+func readCommunityRate(p *policyReader) policy.Spec {
+	n := p.Number(p.Value, 0)
+	return &policy.RateLimit{Requests: n, Seconds: 1, Burst: n, Limit: communityLimit(p)}
+}
+
+func readCommunityConnections(p *policyReader) policy.Spec {
+	return &policy.ConnectionLimit{Max: p.Number(p.Value, 0), Limit: communityLimit(p)}
+}
+
+func communityLimit(p *policyReader) policy.Limit {
+	return policy.Limit{Scope: p.Scope(), Exempt: p.Networks(p.Option("limit-whitelist"))}
+}

@@ -1,0 +1,55 @@
+package dialect
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// This file describes the guarded paths that are not served, for ingress.Translation.Protect.
+
+// Dropped returns closed copies of the guarded ones among entries.
+func Dropped(entries ...ingress.Entry) (list []ingress.Entry) {
+	for _, e := range entries {
+		if e.Policies.Guarded() {
+			e.Close(ingress.CodeDropped)
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// GuardsAmong returns the annotations of an Ingress that restrict access in any
+// controller, for an object that no dialect reads.
+func GuardsAmong(annotations map[string]string) policy.List {
+	var r Report
+	for _, key := range slices.Sorted(maps.Keys(annotations)) {
+		if slices.ContainsFunc(guards[key], func(g guard) bool { return g.inForce(Ingress, key, annotations) }) {
+			r.Record(rewrite.Origin{Key: key}, key, annotations[key], false)
+		}
+	}
+	return r.Policies
+}
+
+// DroppedPattern returns a valid pattern that covers a path of such an object, whether
+// or not its controller would take it for a regular expression.
+func DroppedPattern(host, path string, exact bool) route.Pattern {
+	p := route.Pattern{Host: host, Path: "/" + strings.TrimLeft(strings.TrimPrefix(path, "/~"), "^/")}
+	if exact {
+		p.Type = route.Exact
+	}
+	if strings.ContainsAny(p.Path, `()[]{}*+?|\$`) {
+		p.Path, p.Type = regex.Beginning(p.Path), route.TextPrefix
+	}
+	if judge.Pattern(route.Pattern{Path: p.Path, Type: p.Type}, nil) != nil {
+		p.Path, p.Type = "/", route.Prefix
+	}
+	return p
+}

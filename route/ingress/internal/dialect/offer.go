@@ -1,0 +1,86 @@
+package dialect
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// This file records policies and offers them to the caller's enforcer.
+
+// A Demand is a guard or a limit as a dialect has read it.
+type Demand struct {
+	// Written is what gets recorded if there is no valid Spec.
+	Written policy.Opaque
+	Spec    policy.Spec // nil if package policy has no model for it
+	Err     error       // why Spec does not do all that was asked for
+	At      rewrite.Origin
+	ErrAt   rewrite.Origin // zero if Err is about At
+	Handled bool
+}
+
+// Offer records a policy for the entries of r, and offers it to c.Enforce. It reports
+// whether that settles the matter: the policy is handled, or enforced, or a problem
+// with the given code says why it cannot be. Otherwise the caller has to report it
+// as unsupported.
+func (r *Report) Offer(c *ingress.Cluster, code ingress.Code, d Demand) (settled bool) {
+	if d.Spec != nil && d.Err == nil {
+		d.Err = d.Spec.Validate()
+	}
+	p := policy.Policy{Spec: d.Spec, Origin: d.At.Key, Handled: d.Handled}
+	offered := !d.Handled && enforces(c)
+	if d.Spec == nil || d.Err != nil {
+		d.Written.Value = redact(d.Written.Value)
+		p.Spec = &d.Written
+	} else if offered {
+		p.Enforcer, d.Err = c.Enforce(d.Spec, c)
+	}
+	if failed := offered && d.Err != nil; failed {
+		kind := class.Guard
+		if d.Written.Limit {
+			kind = class.Limit
+		}
+		r.Fail(kind, code, cmp.Or(d.ErrAt, d.At), "%v", d.Err)
+		p.Enforcer, settled = nil, true
+	}
+	r.Policies = append(slices.Clip(r.Policies), p)
+	return settled || p.Applied()
+}
+
+// Record records a guard that package policy has no model for.
+func (r *Report) Record(at rewrite.Origin, name, value string, handled bool) {
+	r.Offer(nil, "", Demand{Written: policy.Opaque{Name: name, Value: value}, At: at, Handled: handled})
+}
+
+func enforces(c *ingress.Cluster) bool { return c != nil && c.Enforce != nil }
+
+// credential matches the user information of a URL, and the values of JSON fields
+// that usually hold a credential rather than the name of a Secret.
+var credential = regexp.MustCompile(`(?i)(://)[^/\s"]+(@)|("\w*(?:users|password|tokens?|keys?|\wsecret)":)(?:"(?:[^"\\]|\\.)*"|\[[^\]]*\])`)
+
+// redact replaces credentials with a digest that is long enough to show a change, and
+// too short to confirm a guess.
+func redact(text string) string {
+	return credential.ReplaceAllStringFunc(text, func(match string) string {
+		return credential.ReplaceAllString(match, fmt.Sprintf("${1}${3}redacted-%.3x${2}", sha256.Sum256([]byte(match))))
+	})
+}
+
+// CanonicalJSON returns v without white space and with sorted keys, or "" if v is absent.
+func CanonicalJSON(v jsonread.Value) string {
+	var tree any
+	if json.Unmarshal([]byte(v.Raw), &tree) != nil {
+		return v.Raw
+	}
+	text, _ := json.Marshal(tree) // it came from JSON
+	return string(text)
+}

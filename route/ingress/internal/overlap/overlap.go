@@ -1,0 +1,167 @@
+// Package overlap decides which of two path patterns is more specific, whatever
+// their types and priorities are.
+//
+// The pattern with the longer literal beginning is more specific, as /admin is
+// beside "/". The exception is an expression that picks out only some of the other's
+// paths, as /.*/actuator does beside /api.
+package overlap
+
+import (
+	"cmp"
+	"iter"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/spelling"
+)
+
+// A Path is the path of a valid pattern. It analyses the pattern on first use, and
+// is safe for concurrent use.
+type Path struct {
+	Of *route.Pattern
+
+	parse, compile sync.Once
+	beginning      string
+	samples        []string // its shortest path, and one below that if it has any
+	table          *route.Table[bool]
+}
+
+// IsLiteral reports whether p is an exact path or a prefix.
+func IsLiteral(p *route.Pattern) bool {
+	return p.Type == route.Prefix || p.Type == route.Exact || p.Type == route.TextPrefix
+}
+
+var parameter, templateEnd = regexp.MustCompile(`\{.*?\}`), regexp.MustCompile(`\{(\$|[^/]*\.\.\.)\}$`)
+
+// Beginning returns the text with which all paths of p begin, in lower case.
+func (p *Path) Beginning() string {
+	p.parse.Do(func() {
+		text := route.Pattern{Path: p.Of.Path, Type: p.Of.Type}.Canonical().Path
+		p.samples = []string{text}
+		if p.Of.Type == route.Template {
+			p.samples[0] = parameter.ReplaceAllString(templateEnd.ReplaceAllString(text, ""), "~")
+			text, _, _ = strings.Cut(text, "{")
+		} else if !IsLiteral(p.Of) {
+			p.samples[0], text = regex.Example(text), "/"
+			if e, err := regex.Parse(p.Of.Path); err == nil {
+				text = cmp.Or(e.FoldedPrefix(), "/")
+			}
+			if strings.Contains(p.Of.Path, "(?i") { // the parser folds to upper case
+				p.samples[0] = strings.ToLower(p.samples[0])
+			}
+		}
+		p.beginning, p.samples[0] = strings.ToLower(text), "/"+strings.TrimPrefix(p.samples[0], "/")
+	})
+	return p.beginning
+}
+
+func (p *Path) prepare() {
+	p.compile.Do(func() {
+		p.Beginning()
+		p.table, _ = route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Of.Path, Type: p.Of.Type}}}, nil)
+		if below := strings.TrimSuffix(p.samples[0], "/") + "/~"; p.matches(below) {
+			p.samples = append(p.samples, below)
+		}
+	})
+}
+
+func (p *Path) matches(path string) bool {
+	_, ok := p.table.Lookup("", path)
+	return ok
+}
+
+// covers reports whether p matches any of the samples of q, and whether all.
+func (p *Path) covers(q *Path) (some, all bool) {
+	first, last := p.matches(q.samples[0]), p.matches(q.samples[len(q.samples)-1])
+	return first || last, first && last
+}
+
+// A Relation says how one path relates to another.
+type Relation int8
+
+// The relations.
+const (
+	Apart    Relation = iota // no request matches both
+	Wider                    // the other is more specific
+	Same                     // each matches the other's typical requests
+	Crossing                 // neither does, but some request may match both
+	Narrower                 // it is more specific than the other
+)
+
+var converse = [...]Relation{Apart: Apart, Wider: Narrower, Same: Same, Crossing: Crossing, Narrower: Wider}
+
+// Compare returns how p relates to q. It allocates only on the first use of each.
+func (p *Path) Compare(q *Path) Relation {
+	if len(p.Beginning()) < len(q.Beginning()) {
+		return converse[q.Compare(p)]
+	}
+	if !strings.HasPrefix(p.beginning, q.beginning) {
+		return Apart
+	}
+	p.prepare()
+	q.prepare()
+	touched, inside := q.covers(p)
+	_, around := p.covers(q)
+	switch longer := len(p.beginning) > len(q.beginning); {
+	case inside && around:
+		return Same
+	case inside, longer && touched:
+		return Narrower
+	case around:
+		return Wider
+	case p.Of.Type == route.Exact, q.Of.Type == route.Exact, IsLiteral(p.Of) && IsLiteral(q.Of):
+		return Apart
+	case longer && !IsLiteral(q.Of):
+		return Wider
+	}
+	return Crossing
+}
+
+// An Index finds the paths that can overlap a given one.
+type Index[T interface{ Beginning() string }] struct {
+	sorted []T
+}
+
+// NewIndex indexes items, which it does not modify.
+func NewIndex[T interface{ Beginning() string }](items []T) Index[T] {
+	return Index[T]{slices.SortedStableFunc(slices.Values(items), func(a, b T) int { return strings.Compare(a.Beginning(), b.Beginning()) })}
+}
+
+// Near iterates over the items whose beginning is a prefix of text or extends it.
+func (x Index[T]) Near(text string) iter.Seq[T] {
+	return func(yield func(T) bool) {
+		rest := x.sorted
+		for n := 1; n <= len(text); n++ {
+			i, _ := slices.BinarySearchFunc(rest, text[:n], func(item T, s string) int { return strings.Compare(item.Beginning(), s) })
+			for rest = rest[i:]; len(rest) > 0 && (rest[0].Beginning() == text[:n] || strings.HasPrefix(rest[0].Beginning(), text)); rest = rest[1:] {
+				if !yield(rest[0]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Decoded returns a pattern for the requests that p matches only in a controller that
+// decodes paths before it routes, if there are any.
+func Decoded(p route.Pattern) (_ route.Pattern, ok bool) {
+	if IsLiteral(&p) || p.Type == route.Template {
+		written := p.Path
+		p.Path = spelling.Decode(written)
+		return p, p.Path != written && route.Validate(p, route.Conditions{}, nil) == nil
+	}
+	e, err := regex.Parse(p.Path)
+	if err != nil {
+		return p, false
+	}
+	if _, ok := e.Unescaped(); !ok {
+		return p, false
+	}
+	p.Path, p.Type = string(escape.AppendPath(nil, cmp.Or(e.Prefix(), "/"))), route.TextPrefix
+	return p, route.Validate(p, route.Conditions{}, nil) == nil
+}

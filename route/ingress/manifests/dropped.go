@@ -1,0 +1,109 @@
+package manifests
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// This file salvages the guarded paths of objects that are not used.
+
+// Dropped returns a closed entry for each guarded path of the Ingresses, HTTPRoutes and
+// HTTPProxies that were rejected, or skipped as duplicates. Package dialects keeps other
+// routes from serving those paths; see [ingress.Translation.Protect].
+func (s *Set) Dropped() []ingress.Entry { return slices.Clone(s.dropped) }
+
+// salvage adds the guarded paths of o to s.dropped. The object may be malformed in any
+// way, so it looks for the usual keys at any depth.
+func (s *Set) salvage(o *Object) {
+	if findFold(o.Ref.Kind, []string{"Ingress", "HTTPRoute", "HTTPProxy"}) == "" {
+		return
+	}
+	t := &salvager{budget: maxSalvaged}
+	whole := t.collect(o.root())
+	rules := t.rules
+	if len(rules) == 0 || t.budget <= 0 {
+		rules = []*document.Node{nil}
+	}
+	for i, n := range rules {
+		rule := t.collect(n)
+		guards, hosts, paths := slices.Concat(whole.guards, rule.guards), slices.Concat(whole.hosts, rule.hosts), slices.Concat(whole.paths, rule.paths)
+		if len(hosts) == 0 {
+			hosts = []string{""}
+		}
+		if len(paths) == 0 || len(hosts)*len(paths) > t.budget {
+			paths = []route.Pattern{{Path: "/"}}
+		}
+		for j := 0; j < len(paths) && guards != nil && (t.budget > 0 || j == 0); j++ {
+			for _, paths[j].Host = range hosts {
+				e := ingress.Entry{Source: o.Source(), Pattern: paths[j], Policies: guards}
+				e.Source.Rule, e.Source.Path = i, j
+				e.Close(ingress.CodeDropped)
+				s.dropped = append(s.dropped, e)
+				t.budget--
+			}
+		}
+		if t.budget <= 0 {
+			break
+		}
+	}
+}
+
+// maxSalvaged limits the nodes and entries of one object, whose aliases may expand without end.
+const maxSalvaged = 1 << 16
+
+// guardFields are the fields of HTTPRoutes and HTTPProxies that can keep clients out.
+var guardFields = strings.Fields("extensionRef externalAuth authorization authPolicy clientValidation ipAllowPolicy ipDenyPolicy jwtProviders jwtVerificationPolicy")
+
+type salvager struct {
+	budget int
+	rules  []*document.Node // which collect leaves for a call of their own
+}
+
+// findings are what a part of an object mentions.
+type findings struct {
+	hosts  []string
+	paths  []route.Pattern
+	guards policy.List
+}
+
+func (t *salvager) collect(root *document.Node) (f findings) {
+	var visit func(key string, n, parent *document.Node)
+	visit = func(key string, n, parent *document.Node) {
+		if t.budget--; t.budget <= 0 {
+			return
+		}
+		switch text := cmp.Or(n.Text(), n.Get("value").Text()); {
+		case slices.Contains(guardFields, key):
+			f.guards = append(f.guards, policy.Policy{Spec: &policy.Opaque{Name: key}, Origin: key})
+		case strings.Contains(key, "/"):
+			if n.Kind() == document.List || n.Kind() == document.Object {
+				text = n.Kind().String()
+			}
+			f.guards = append(f.guards, dialect.GuardsAmong(map[string]string{key: text})...)
+		case n.Kind() == document.List:
+			for item := range n.Items() {
+				visit(key, item, parent)
+			}
+		case key == "rules", key == "routes":
+			t.rules = append(t.rules, n)
+		case key == "host", key == "hostnames", key == "fqdn":
+			f.hosts = append(f.hosts, text)
+		case text != "" && (key == "path" || key == "prefix" || key == "exact" || key == "regex"):
+			exact := key == "exact" || cmp.Or(parent.Get("pathType"), n.Get("type")).Text() == "Exact"
+			f.paths = append(f.paths, dialect.DroppedPattern("", text, exact))
+		case key != "labels" && key != "header" && key != "queryParameter" && !strings.HasSuffix(key, "Policy"):
+			for name, value := range n.Members() {
+				visit(name.Text(), value, n)
+			}
+		}
+	}
+	visit("", root, nil)
+	return f
+}

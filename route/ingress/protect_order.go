@@ -1,0 +1,152 @@
+package ingress
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
+)
+
+// This file puts the protected routes of a host before the broader ones. A table
+// does that by itself only for literal paths without priorities. Dialects that share
+// a host number their priorities independently, and most try expressions last.
+
+// Routes are compared in pairs, and a wildcard's guards are repeated for each host.
+// These limits for one host keep a tenant from stalling every reload.
+const (
+	maxWork    = 1 << 20
+	maxDetours = 256
+)
+
+// isConditional reports whether e has a condition on more than the scheme.
+func (e *Entry) isConditional() bool {
+	return len(e.When.Methods)+len(e.When.Headers)+len(e.When.Cookies)+len(e.When.Query) > 0
+}
+
+// within reports whether c is more specific than outer.
+func (c *candidate) within(outer *candidate) bool {
+	relation := c.Compare(&outer.Path)
+	return relation == overlap.Narrower || relation == overlap.Same && c.isConditional() && !outer.isConditional()
+}
+
+// outranks reports whether g, which is protected, has to be tried before r.
+func (g *candidate) outranks(r *candidate) bool {
+	if !r.weakerThan(g.Entry) {
+		return false
+	}
+	switch relation := g.Compare(&r.Path); {
+	case relation < overlap.Same, r.within(g):
+		return false
+	case !r.Exposes(g.Entry):
+		// A positive priority can be meant to divert a whole host, as for maintenance.
+		return relation == overlap.Narrower && g.home != nil && r.Pattern.Priority <= 0 && len(g.Beginning()) > len(r.Beginning())
+	case relation == overlap.Same:
+		return g.home == nil || g.Policies.Guarded() && g.Policies.Covers(r.Policies)
+	}
+	return true
+}
+
+// surelyPrecedes reports whether the table obviously does not let r take requests of g.
+func (g *candidate) surelyPrecedes(r *candidate) bool {
+	a, b := &g.Pattern, &r.Pattern
+	return g.home != nil && (a.Priority > b.Priority ||
+		a.Priority == b.Priority && overlap.IsLiteral(a) && overlap.IsLiteral(b) && len(g.Beginning()) != len(r.Beginning()))
+}
+
+// reorder sets the priorities of the entries of h and of those added to it, if the
+// table's order would let a route take the requests of a protected one.
+func (p *protector) reorder(h *hostRoutes, added []*candidate) {
+	all := slices.Concat(h.list, added)
+	index := sync.OnceValue(func() overlap.Index[*candidate] { return overlap.NewIndex(all) })
+	rank := sync.OnceFunc(func() { p.rank(h.list, added) })
+	misordered := false
+	for _, g := range all {
+		if !g.isProtected() || len(all) == 1 || h.work > maxWork {
+			continue
+		}
+		for r := range index().Near(g.Beginning()) {
+			if h.work++; r == g || g.surelyPrecedes(r) || !g.outranks(r) {
+				continue
+			}
+			if rank(); r.rank < g.rank {
+				r.yieldsTo, misordered = append(r.yieldsTo, g), true
+			}
+		}
+	}
+	if misordered || len(added) > 0 {
+		rank()
+		setPriorities(h.sorted(all, index()))
+	}
+	if h.work > maxWork {
+		p.closeHost(h)
+	}
+}
+
+// rank numbers the entries of a host in the table's order, and then those added.
+func (p *protector) rank(list, added []*candidate) {
+	routes := make([]route.Route[*candidate], len(list))
+	for i, c := range list {
+		routes[i] = route.Route[*candidate]{Pattern: c.Pattern, When: c.When, Value: c}
+	}
+	for i, c := range slices.Concat(list, added) {
+		c.rank = len(list) + i // a duplicate, which the table omits, keeps this
+	}
+	table, _ := route.NewTable(routes, p.options) // they are valid
+	next := 0
+	for _, c := range table.All() {
+		c.rank = next
+		next++
+	}
+}
+
+// sorted returns all by rank, except that each route follows those that it yields to.
+// One that moves ahead takes along the earlier routes that are more specific, or
+// that belong to the same path, such as its redirect to https.
+func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (order []*candidate) {
+	var place func(list []*candidate, moved bool)
+	place = func(list []*candidate, moved bool) {
+		for _, c := range slices.SortedFunc(slices.Values(list), func(a, b *candidate) int { return a.rank - b.rank }) {
+			if c.placed {
+				continue
+			}
+			c.placed = true
+			if moved && h.work <= maxWork {
+				for r := range index.Near(c.Beginning()) {
+					if h.work++; !r.placed && r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.Pattern == c.Pattern || r.within(c)) {
+						c.yieldsTo = append(c.yieldsTo, r)
+					}
+				}
+			}
+			place(c.yieldsTo, true)
+			order = append(order, c)
+		}
+	}
+	place(all, false)
+	return order
+}
+
+// setPriorities makes a table follow order. Neighbours that it already tries in that
+// order share a priority.
+func setPriorities(order []*candidate) {
+	priority, previous := 0, 0
+	for i, c := range order {
+		if i > 0 && (c.rank != order[i-1].rank+1 || c.Pattern.Priority != previous || c.home == nil || order[i-1].home == nil) {
+			priority--
+		}
+		previous, c.Pattern.Priority = c.Pattern.Priority, priority
+	}
+}
+
+// closeHost closes the routes of a host that is past a limit, if they lead to a
+// Service with a protected path.
+func (p *protector) closeHost(h *hostRoutes) {
+	isGuarded := func(to target) bool { return p.guards[guardKey{everyHost, to}] != nil }
+	for _, r := range h.list {
+		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.targets(), isGuarded) }) {
+			r.Close(CodeBypass)
+			p.problems = append(p.problems, Problem{Code: CodeBypass, Source: r.Source,
+				Detail: "too many protected paths overlap the routes of this host to check them, so the path answers 500: use fewer paths, or more hosts"})
+		}
+	}
+}
