@@ -5,14 +5,19 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"net"
+	"net/http"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -29,6 +34,7 @@ type config struct {
 type loader struct {
 	upstreams map[string][]string // addresses by service or namespace/service
 	options   rewrite.Options
+	enforce   ingress.EnforceFunc // nil unless policies are enforced
 }
 
 // load compiles a manifest. Objects with faults are listed in the problems and
@@ -45,8 +51,7 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 		return nil, fmt.Errorf("%s: there is no Ingress, HTTPRoute or HTTPProxy in this manifest", file)
 	}
 	cluster, opts := set.Cluster(), &dialects.Options{RedirectHosts: l.options.AllowedHosts}
-	cluster.Rewrite = &l.options
-	l.assumeServices(set, cluster, opts)
+	cluster.Rewrite, cluster.AssumePort, opts.Enforce = &l.options, l.assumePort, l.enforce
 	var problems []ingress.Problem
 	c.site, problems = dialects.Load(set, cluster, opts)
 	for _, p := range problems {
@@ -55,41 +60,31 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	return c, nil
 }
 
-// assumeServices lets the Services that the file leaves out exist, with the ports
-// that routes use. A file often has only some of them.
-func (l *loader) assumeServices(set *manifests.Set, cluster *ingress.Cluster, opts *dialects.Options) {
-	inFile := cluster.Service
-	cluster.Service = nil
-	used := make(map[string][]ingress.ServicePort)
-	use := func(s ingress.Service) {
-		if s.Port == 0 && l.upstream(s) != nil {
-			s.Port = 80 // any number resolves the name, since -upstream has the real one
-		}
-		key := s.Namespace + "/" + s.Name
-		used[key] = append(used[key], ingress.ServicePort{Name: s.PortName, Number: s.Port})
+// assumePort lets the Services that the file leaves out exist. A file often has only
+// some of them.
+func (l *loader) assumePort(s ingress.Service) int {
+	if s.Port == 0 && l.upstream(s) != nil {
+		return 80 // any number resolves the name, since -upstream has the real one
 	}
-	for _, in := range set.Ingresses() {
-		paths, _ := cluster.Paths(in)
-		for _, p := range paths {
-			use(p.Backend.Service)
+	return s.Port
+}
+
+// enforcePolicies makes l enforce guards and limits. The one Guard serves all reloads.
+func (l *loader) enforcePolicies() {
+	transport := &http.Transport{DialContext: l.dialAuth, MaxIdleConnsPerHost: 256, IdleConnTimeout: time.Minute}
+	l.enforce = guard.New(&guard.Options{Transport: transport}).Enforce
+}
+
+// dialAuth connects to an authentication service. -upstream applies to one whose host
+// is service.namespace.svc, with or without the cluster's domain.
+func (l *loader) dialAuth(ctx context.Context, network, addr string) (net.Conn, error) {
+	host, _, _ := net.SplitHostPort(addr)
+	if labels := strings.Split(host, "."); len(labels) > 2 && labels[2] == "svc" {
+		if list := l.upstream(ingress.Service{Name: labels[0], Namespace: labels[1]}); list != nil {
+			addr = list[0]
 		}
 	}
-	draft, _ := dialects.Load(set, cluster, opts) // annotations and other kinds name Services too
-	for r := range draft.Routes() {
-		for _, b := range r.Entry.Backends {
-			use(b.Service)
-		}
-	}
-	cluster.Service = func(namespace, name string) (ingress.ServiceInfo, bool) {
-		var info ingress.ServiceInfo
-		if inFile != nil {
-			info, _ = inFile(namespace, name)
-		}
-		if len(info.Ports) == 0 {
-			info.Ports = used[namespace+"/"+name]
-		}
-		return info, true
-	}
+	return new(net.Dialer).DialContext(ctx, network, addr)
 }
 
 func (c *config) report(severity ingress.Severity, format string, args ...any) {

@@ -36,6 +36,7 @@ func parseFlags() *settings {
 	flag.StringVar(&s.listenTLS, "listen-tls", "", "`address` to serve https on (default 127.0.0.1:8443)")
 	flag.BoolVar(&s.once, "once", false, "exit after the demo or, with -manifest, after validating the file")
 	flag.BoolVar(&s.accessLog, "access-log", false, "write a line of JSON for each request to standard output")
+	enforce := flag.Bool("enforce", false, "enforce source ranges, logins and limits, with the Secrets in the manifest\n(without it, a guarded path answers 500)")
 	flag.Func("trusted-proxy", "trust the forwarding headers of peers in this `CIDR` range (repeatable)", func(v string) error {
 		prefix, err := netip.ParsePrefix(v)
 		if err != nil {
@@ -69,6 +70,9 @@ func parseFlags() *settings {
 		fmt.Fprintln(flag.CommandLine.Output(), "gateway takes no arguments; -upstream and -allow-host require -manifest")
 		flag.Usage()
 		os.Exit(2)
+	}
+	if *enforce {
+		s.loader.enforcePolicies()
 	}
 	return s
 }

@@ -13,8 +13,10 @@
 //
 // An Ingress with TLS usually redirects to https, which needs -cert and -key, or
 // -trusted-proxy behind a load balancer that terminates TLS. For a Gateway, http
-// counts as port 80 and https as 443. The example reads no Secrets and enforces no
-// authentication, so a path that requires it answers 500.
+// counts as port 80 and https as 443.
+//
+// A path with an allow list or a login answers 500 unless you pass -enforce, which
+// also applies rate limits. The Secrets of basic authentication go in the manifest.
 package main
 
 import (
