@@ -254,13 +254,14 @@ type (
 func (t pathType) MarshalText() ([]byte, error) { return []byte(route.PathType(t).String()), nil }
 
 func (t *pathType) UnmarshalText(text []byte) error {
-	return unmarshalName(t, text, route.Prefix, route.Exact, route.TextPrefix, route.Regex, route.RegexFirst)
+	return unmarshalName(t, text, route.Prefix, route.Exact, route.TextPrefix, route.Regex, route.RegexFirst, route.Template)
 }
 
 func (t testName) MarshalText() ([]byte, error) { return []byte(route.Test(t).String()), nil }
 
 func (t *testName) UnmarshalText(text []byte) error {
-	return unmarshalName(t, text, route.Equals, route.BeginsWith, route.Matches, route.Present, route.Absent)
+	return unmarshalName(t, text, route.Equals, route.BeginsWith, route.Matches, route.Present, route.Absent,
+		route.NotEquals, route.NotBeginsWith, route.NotMatches)
 }
 
 func unmarshalName[D ~int8, S interface {
