@@ -38,6 +38,7 @@ type Config struct {
 	ConfigMaps         map[string]string // by dialect
 	DefaultCertificate string
 	Strict             bool
+	EnforceLimits      bool
 	NoStatus           bool
 	ExternalNames      bool
 	InsecureBackends   bool
@@ -68,6 +69,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	fs.StringVar(&c.ControllerName, "controller-name", c.ControllerName, "serve the GatewayClasses with this controllerName")
 	fs.Func("configmap", "read a dialect's settings from `dialect=[namespace/]name` (repeatable)", pairFlag(&c.ConfigMaps))
 	fs.StringVar(&c.DefaultCertificate, "default-certificate", "", "the Secret `[namespace/]name` for hosts without a certificate")
+	fs.BoolVar(&c.EnforceLimits, "enforce-limits", false, "enforce limits, such as limit-rps, as well as guards; behind a load balancer, set -trusted-proxy first")
 	fs.BoolVar(&c.Strict, "strict", false, "follow the Kubernetes rules where a dialect's own controller departs from them")
 	fs.BoolVar(&c.NoStatus, "no-status", false, "write no status and no Events, to run beside another controller of the same classes")
 	fs.BoolVar(&c.ExternalNames, "external-names", false, "follow ExternalName Services, which lets every namespace reach all that the controller can")

@@ -26,7 +26,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/examples/controller/internal/password"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -38,8 +40,10 @@ type controller struct {
 	store   *store
 	metrics *metrics
 
-	handler           *sitehttp.Handler // for Ingresses and HTTPProxies
-	ports             map[portKey]*port // for Gateways; owned by the goroutine that builds
+	handler           *sitehttp.Handler             // for Ingresses and HTTPProxies
+	ports             map[portKey]*port             // for Gateways; owned by the goroutine that builds
+	lastConfigMaps    map[string]*ingress.ConfigMap // by dialect; owned by that goroutine too
+	guard             *guard.Guard
 	authTransport     *http.Transport
 	defaultBackendTLS *tls.Config
 	ready             atomic.Bool
@@ -86,16 +90,14 @@ func newController(cfg Config) *controller {
 		Config:            cfg,
 		metrics:           newMetrics(),
 		ports:             make(map[portKey]*port),
+		lastConfigMaps:    make(map[string]*ingress.ConfigMap),
 		authTransport:     &http.Transport{DialContext: cfg.DialContext, MaxIdleConnsPerHost: 256, IdleConnTimeout: time.Minute},
 		defaultBackendTLS: &tls.Config{InsecureSkipVerify: cfg.InsecureBackends},
 	}
 	c.store = newStore(c.metrics.forget)
 	c.store.endpoints.ExternalNames = c.ExternalNames
-	opts := c.proxyOptions()
-	opts.Middleware = func(r *site.Route, next http.Handler) http.Handler {
-		return c.ingressBuild.Load().guards.Middleware(r, next)
-	}
-	c.handler = sitehttp.New(nil, opts)
+	c.guard = guard.New(&guard.Options{ParseHash: password.Parse, Transport: c.authTransport, NoLimits: !c.EnforceLimits})
+	c.handler = sitehttp.New(nil, c.proxyOptions())
 	return c
 }
 

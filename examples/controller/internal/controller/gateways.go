@@ -13,8 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
-	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -63,7 +61,6 @@ func decodeGateway(data []byte) (any, error) {
 // buildGateways attaches the HTTPRoutes to the Gateways and starts serving them.
 func (c *controller) buildGateways() {
 	b := &gatewayBuild{view: newView(c.store), parents: make(map[key][]gateway.ParentStatus)}
-	b.cluster.Table = &route.Options{AnyDepthWildcard: true, TryNextHost: true}
 	b.classes = b.list(gatewayClasses, func(o *object) bool { return o.class == c.ControllerName })
 	objects := b.list(gateways, func(o *object) bool {
 		return slices.ContainsFunc(b.classes, func(class *object) bool { return class.name == o.class })
@@ -77,20 +74,14 @@ func (c *controller) buildGateways() {
 		routes = append(routes, valueOf[gateway.HTTPRoute](o))
 	}
 
-	attachment := gateway.Attach(specs, routes, b.cluster, dialects.Gateway(&dialects.Options{Mode: c.mode()}))
-	for _, p := range attachment.Problems {
-		// The warning about an unknown parent is wrong for another controller's Gateway.
-		if p.Code != gateway.CodeParent || p.Severity == ingress.Error {
-			b.problems = append(b.problems, p)
-		}
-	}
-	for _, r := range attachment.Routes {
+	config := b.compile(&dialects.Objects{Gateways: specs, HTTPRoutes: routes}, c.loadOptions(b.view))
+	for _, r := range config.Routes {
 		b.parents[keyOf(r.Source)] = r.Parents
 	}
 	// Depending on all of these Services makes the leader notice any that is out of date.
 	b.list(ownServices, func(*object) bool { return true })
 	for i, o := range objects {
-		g := b.addGateway(o, attachment.Gateways[i])
+		g := b.addGateway(o, config.Gateways[i])
 		g.service = valueOf[corev1.Service](b.get(key{ownServices, c.Namespace, c.serviceName(o)}))
 	}
 	if !c.updatePorts(b.gateways) {
@@ -110,9 +101,9 @@ func (b *gatewayBuild) hasParent(o *object) bool {
 	})
 }
 
-func (b *gatewayBuild) addGateway(o *object, attached gateway.AttachedGateway) *servedGateway {
+func (b *gatewayBuild) addGateway(o *object, attached dialects.CompiledGateway) *servedGateway {
 	g := &servedGateway{
-		AttachedGateway: attached,
+		AttachedGateway: attached.AttachedGateway,
 		object:          o,
 		accepted:        valueOf[gatewaySpec](o).accepted,
 		certificates:    make([][]*tls.Certificate, len(attached.Listeners)),
@@ -127,7 +118,7 @@ func (b *gatewayBuild) addGateway(o *object, attached gateway.AttachedGateway) *
 		}
 		if g.valid(i) {
 			g.ports[l.Port] = l.Protocol == "HTTPS"
-			sites[i] = b.compile(l.Entries)
+			sites[i] = attached.Sites[i]
 		}
 	}
 	g.site = site.Select(g.Match, sites...)

@@ -4,17 +4,16 @@ package controller
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/readdress/readdress/examples/controller/internal/password"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/dialects"
-	"github.com/readdress/readdress/route/ingress/guard"
-	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/sni"
 )
 
@@ -22,7 +21,7 @@ import (
 type ingressBuild struct {
 	*view
 	serves       func(*object) bool // whether an object has one of our classes
-	guards       *guard.Result
+	decisions    []ingress.Decision
 	certificates sni.Store
 }
 
@@ -66,31 +65,36 @@ func (c *controller) buildIngresses() {
 		b.checkCertificates(in)
 	}
 
-	opts := dialects.Options{Mode: c.mode(), ConfigMaps: c.readConfigMaps(b.view)}
-	b.guards = guard.Dispatch(list, b.cluster, &guard.Options{
-		Dialects:  opts,
-		Secret:    b.secretData,
-		ParseHash: password.Parse,
-		Transport: c.authTransport,
-	})
-	proxyOpts := dialects.Contour(&opts)
-	proxyOpts.RequireGrants = true
-	translated := proxyOpts.Translate(proxies, b.cluster)
-	s := site.Join(b.compile(b.guards.Entries), b.compile(translated.Entries))
-	b.problems = slices.Concat(b.problems, b.guards.Problems, translated.Problems, dialects.UnappliedGuards(list, &b.guards.Result, &opts))
-	b.guards.Problems = nil // one copy is enough
-
-	c.ingressBuild.Store(b) // first, because Swap asks it for the guards
-	c.handler.Swap(s)
+	opts := c.loadOptions(b.view)
+	opts.ConfigMaps = c.readConfigMaps(b.view)
+	config := b.compile(&dialects.Objects{Ingresses: list, HTTPProxies: proxies}, opts)
+	b.decisions = config.Decisions
+	c.ingressBuild.Store(b)
+	c.handler.Swap(config.Site)
 }
 
-// compile makes a Site of entries.
-func (v *view) compile(entries []ingress.Entry) *site.Site {
-	v.checkBackends(entries)
-	v.routes += len(entries)
-	s, problems := site.New(entries, &site.Options{Cluster: v.cluster})
-	v.problems = append(v.problems, problems...)
-	return s
+// loadOptions lists how the controller's reading of objects differs from the default.
+func (c *controller) loadOptions(v *view) *dialects.Options {
+	return &dialects.Options{
+		Mode: c.mode(), Enforce: c.guard.Enforce, CheckBackend: v.checkBackend,
+		RequireGrants: true, RequireGateways: true, AppProtocol: true,
+	}
+}
+
+// compile loads objects and keeps their problems.
+func (v *view) compile(objects *dialects.Objects, opts *dialects.Options) *dialects.Config {
+	objects.Dropped = v.dropped
+	config := objects.Compile(v.cluster, opts)
+	for range config.Site.Routes() {
+		v.routes++
+	}
+	for _, p := range config.Problems {
+		// The warning about an unknown parent is wrong for another controller's Gateway.
+		if p.Code != gateway.CodeParent || p.Severity == ingress.Error {
+			v.problems = append(v.problems, p)
+		}
+	}
+	return config
 }
 
 func (c *controller) mode() ingress.Mode {
@@ -103,12 +107,12 @@ func (c *controller) mode() ingress.Mode {
 // readClasses tells v the dialect of each class that is served, and returns the
 // class of objects that name none.
 func (c *controller) readClasses(v *view) (defaultClass string) {
-	declared := make(map[string]string)
+	declared, newest := make(map[string]string), int64(math.MinInt64)
 	for _, o := range v.list(ingressClasses, func(*object) bool { return true }) {
 		class := valueOf[ingressClass](o)
 		declared[o.name] = ingress.DialectOf(class.Spec.Controller)
-		if class.Metadata.Annotations["ingressclass.kubernetes.io/is-default-class"] == "true" {
-			defaultClass = o.name // the newest wins
+		if class.Metadata.Annotations["ingressclass.kubernetes.io/is-default-class"] == "true" && o.created > newest {
+			defaultClass, newest = o.name, o.created // of equally new ones the first by name, as in the API server
 		}
 	}
 	v.cluster.Classes = make(map[string]string)
@@ -122,12 +126,16 @@ func (c *controller) readClasses(v *view) (defaultClass string) {
 	return cmp.Or(c.DefaultClass, defaultClass)
 }
 
+// readConfigMaps returns the ConfigMap of each dialect. One that is deleted keeps its
+// last settings, as in ingress-nginx, because they may include guards.
 func (c *controller) readConfigMaps(v *view) map[string]*ingress.ConfigMap {
-	found := make(map[string]*ingress.ConfigMap)
+	found := c.lastConfigMaps
 	for dialect, name := range c.ConfigMaps {
 		k := parseKey(configMaps, c.Namespace, name)
 		if m := valueOf[corev1.ConfigMap](v.get(k)); m != nil {
 			found[dialect] = &ingress.ConfigMap{Namespace: m.Namespace, Name: m.Name, Data: m.Data}
+		} else if found[dialect] != nil {
+			v.errorf(k.source(), codeConfigMap, "it was deleted, so its last settings stay until the controller restarts: create it again, empty for the defaults")
 		} else {
 			v.errorf(k.source(), codeConfigMap, "it does not exist, so the defaults of %s apply: create it, or correct -configmap", dialect)
 		}
@@ -169,11 +177,4 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 			}
 		}
 	}
-}
-
-func (v *view) secretData(namespace, name string) map[string][]byte {
-	if s := valueOf[secret](v.get(key{secrets, namespace, name})); s != nil {
-		return s.Data
-	}
-	return nil
 }

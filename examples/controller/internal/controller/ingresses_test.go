@@ -61,7 +61,7 @@ func TestClasses(t *testing.T) {
 	r.put(ingressClasses, "/forced", `spec: {controller: projectcontour.io/contour}`)
 	dialect := func(class string) string {
 		r.put(ingresses, "a", ingressSpec(class, "a.example", ``))
-		if decisions := r.ingressBuild.Load().guards.Decisions; len(decisions) > 0 {
+		if decisions := r.ingressBuild.Load().decisions; len(decisions) > 0 {
 			return decisions[0].Rewriter
 		}
 		return ""
@@ -71,6 +71,8 @@ func TestClasses(t *testing.T) {
 	}
 	r.put(ingressClasses, "/forced", `metadata: {annotations: {ingressclass.kubernetes.io/is-default-class: "true"}}`)
 	assert.Equal(t, "kong", dialect(""))
+	r.put(ingressClasses, "/traefik", `metadata: {annotations: {ingressclass.kubernetes.io/is-default-class: "true"}}`)
+	assert.Equal(t, "kong", dialect(""), "of equally old defaults the first by name wins, as in package manifests")
 
 	r = newRig(t, Config{DefaultClass: "nginx"})
 	assert.Equal(t, "nginx", dialect(""))
@@ -83,6 +85,31 @@ func TestUndecodableObject(t *testing.T) {
 	r.put(httpProxies, "good", `spec: {ingressClassName: nginx, virtualhost: {fqdn: a.example}, routes: [{services: [{name: web, port: 80}]}]}`)
 	assert.Equal(t, []ingress.Code{codeUndecodable}, r.errors())
 	assert.Equal(t, 200, r.get("http://a.example/").Code)
+
+	r.put(httpProxies, "bad", `kind: HTTPProxy, spec: {ingressClassName: nginx, routes: [{conditions: [{prefix: /admin}], authPolicy: {}, services: 7}]}`)
+	assert.Equal(t, 500, r.get("http://a.example/admin").Code)
+}
+
+func TestDeletedConfigMapKeepsItsGuards(t *testing.T) {
+	r := newRig(t, Config{ConfigMaps: map[string]string{"nginx": "shop/settings"}})
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	r.put(configMaps, "settings", `data: {whitelist-source-range: 10.0.0.0/8}`)
+	r.delete(configMaps, "settings")
+	assert.Equal(t, 403, r.get("http://a.example/").Code)
+	assert.Equal(t, []ingress.Code{codeConfigMap}, r.errors())
+	r.put(configMaps, "settings", ``)
+	assert.Equal(t, 200, r.get("http://a.example/").Code)
+}
+
+func TestLimitsAreOptIn(t *testing.T) {
+	for enforce, want := range map[bool]int{false: 200, true: 503} {
+		r := newRig(t, Config{EnforceLimits: enforce})
+		r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``)+`, metadata: {annotations: {nginx.ingress.kubernetes.io/limit-rpm: "1"}}`)
+		for range 10 {
+			r.get("http://a.example/")
+		}
+		assert.Equal(t, want, r.get("http://a.example/").Code)
+	}
 }
 
 func TestIncludeNeedsGrant(t *testing.T) {

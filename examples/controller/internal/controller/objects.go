@@ -3,6 +3,7 @@ package controller
 // The kinds that are watched, and what is kept of each object.
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
@@ -19,6 +20,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A kind is a type of object in the Kubernetes API.
@@ -119,6 +121,7 @@ type object struct {
 	digest               [sha256.Size]byte // of all that value depends on
 	value                any               // the result of kind.decode, or nil
 	err                  error             // why value is nil
+	dropped              []ingress.Entry   // the guarded paths, if value is nil
 	status               []byte            // as JSON
 	statusWriters        []string          // the field managers of status
 }
@@ -161,7 +164,9 @@ func newObject(k *kind, u *unstructured.Unstructured) *object {
 	data, _ := json.Marshal(u.Object)
 	o.digest = sha256.Sum256(data)
 	if o.value, o.err = k.decode(data); o.err != nil {
-		o.value = nil
+		var set manifests.Set
+		_ = set.Read(o.name, bytes.NewReader(data)) // it is valid JSON
+		o.value, o.dropped = nil, set.Dropped()
 	}
 	return o
 }

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,6 +30,7 @@ type view struct {
 	filters  map[*kind]func(*object) bool
 	lists    map[*kind][]*object
 	problems []ingress.Problem
+	dropped  []ingress.Entry // the guarded paths of undecodable objects
 	routes   int
 }
 
@@ -75,6 +77,7 @@ func (v *view) list(k *kind, filter func(*object) bool) (objects []*object) {
 		}
 		if o.err != nil {
 			v.errorf(o.source(), codeUndecodable, "the object is ignored: %v", o.err)
+			v.dropped = append(v.dropped, o.dropped...)
 			continue
 		}
 		objects = append(objects, o)
@@ -125,37 +128,26 @@ func (v *view) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 	if o == nil {
 		return nil, false
 	}
-	data, ok := o.value.([]byte)
-	return data, ok
+	if data, ok := o.value.([]byte); ok || o.value == nil {
+		return data, ok
+	}
+	data, err := json.Marshal(o.value) // a Secret or an IngressClass
+	return data, err == nil
 }
 
-// checkBackends applies what only the cluster knows about the backends of entries.
-// Entries of one rule may share their backends, which is harmless here.
-func (v *view) checkBackends(entries []ingress.Entry) {
-	for i := range entries {
-		at := entries[i].Source.Object()
-		for j := range entries[i].Backends {
-			b := &entries[i].Backends[j]
-			s := valueOf[endpoints.Service](v.read[key{services, b.Service.Namespace, b.Service.Name}])
-			if s == nil {
-				continue
-			}
-			if s.ExternalName != "" && !v.store.endpoints.ExternalNames {
-				v.errorf(at, codeExternalName, "Service %s is ignored, because an ExternalName can lead into other namespaces: "+
-					"use another type, or start the controller with -external-names", s.Name)
-			}
-			for _, p := range s.Info.Ports { // the library does this only for HTTPRoutes
-				if p.Number == b.Service.Port && p.AppProtocol == "kubernetes.io/h2c" {
-					b.Protocol = cmp.Or(b.Protocol, ingress.HTTP2)
-				}
-			}
-			if b.Invalid || b.Scheme != "https" || b.CASecret == "" {
-				continue
-			}
-			if err := v.checkCA(keyOf(at), b); err != nil {
-				b.Invalid = true
-				v.errorf(at, codeCertificate, "requests for Service %s are answered with 500: %v", s.Name, err)
-			}
+// checkBackend reports what only the cluster knows about a backend, and whether it can be used.
+func (v *view) checkBackend(route ingress.Source, b ingress.Backend) bool {
+	at, s := route.Object(), valueOf[endpoints.Service](v.read[key{services, b.Service.Namespace, b.Service.Name}])
+	switch {
+	case s == nil:
+	case s.ExternalName != "" && !v.store.endpoints.ExternalNames:
+		v.errorf(at, codeExternalName, "Service %s is ignored, because an ExternalName can lead into other namespaces: "+
+			"use another type, or start the controller with -external-names", s.Name)
+	case !b.Invalid && b.Scheme == "https" && b.CASecret != "":
+		if err := v.checkCA(keyOf(at), &b); err != nil {
+			v.errorf(at, codeCertificate, "requests for Service %s are answered with 500: %v", s.Name, err)
+			return false
 		}
 	}
+	return true
 }
