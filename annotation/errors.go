@@ -62,7 +62,9 @@ const (
 	// CodeLimit: a limit on size, nesting, actions or reported errors is exceeded.
 	// Fix: stay within the limit given in the message.
 	CodeLimit Code = "limit"
-	// CodeOptions: Options.Rewrite is invalid. Fix: correct it in the calling program.
+	// CodeOptions: an allowed host is invalid. Fix: correct it in the calling program.
+	//
+	// The hosts are those of Options.Rewrite.
 	CodeOptions Code = "options"
 )
 

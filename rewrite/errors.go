@@ -42,6 +42,10 @@ type refusal struct{ msg string }
 func (e *refusal) Error() string        { return "rewrite: " + e.msg }
 func (e *refusal) Is(target error) bool { return target == ErrRefused }
 
+// ErrNoAllowedHosts is the cause of a RuleError for [HostFromPathPrefix] if the
+// Options allow no host.
+var ErrNoAllowedHosts = errors.New("lets the request choose the host: list what it may choose in Options.AllowedHosts, or set AllowAnyHost")
+
 // A RuleError describes an invalid rule.
 type RuleError struct {
 	Index  int    // index in the slice passed to Compile, or -1 for Options

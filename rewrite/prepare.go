@@ -127,7 +127,7 @@ func (p *preparer) prepare(i int, r *Rule) step {
 		p.failf("", "unknown hook %d: write BeforeLocation, AfterLocation or Forward", int8(r.Hook))
 	}
 	if a.op == 0 || a.op >= numOps {
-		p.failf("", "no action: make one with a constructor, such as rewrite.SetPath")
+		p.failf("", "no action: give the rule one, such as setPath")
 		return s
 	}
 	info := &opInfo[a.op]
@@ -181,7 +181,7 @@ func (p *preparer) prepareArgs(s *step) {
 		s.args = []string{p.suffixArg(0), p.suffixArg(1)}
 	case OpHostFromPathPrefix:
 		if len(p.opts.AllowedHosts) == 0 && !p.opts.AllowAnyHost {
-			p.failf("", "lets the request choose the host: list what it may choose in Options.AllowedHosts, or set AllowAnyHost")
+			p.fail("", ErrNoAllowedHosts)
 		}
 	case OpSetPath:
 		s.args = []string{p.pathArg(0, 0)}

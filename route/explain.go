@@ -120,7 +120,7 @@ func (e *explainer) outcome(m *member, err error) (Code, string) {
 	case e.code != "":
 		return e.code, e.detail
 	case e.hostHidden:
-		return LostHost, "a better host is in the table, and Options.TryNextHost is not set"
+		return LostHost, "a better host is in the table, and only its routes are tried"
 	}
 	e.code, e.detail = LostRank, fmt.Sprintf("route %d comes before it", m.route)
 	return Chosen, ""

@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -27,6 +28,7 @@ type inputs struct {
 	handled list
 	configs list
 	enforce bool
+	wording engine.Wording
 }
 
 func (in *inputs) register(fs *flag.FlagSet) {
@@ -36,6 +38,7 @@ func (in *inputs) register(fs *flag.FlagSet) {
 
 // registerMode registers what can be said about manifests beside their names.
 func (in *inputs) registerMode(fs *flag.FlagSet) {
+	in.wording = engine.Flags.Without(ingress.OptionEnforce)
 	fs.StringVar(&in.mode, "mode", "strict", "`MODE`: strict follows the Kubernetes rules, compat reproduces each controller's quirks")
 	fs.Var(&in.classes, "class", "map an ingress class to a dialect, as `NAME=DIALECT` (repeatable)")
 	fs.Var(&in.configs, "configmap", "select a controller's ConfigMap, as `DIALECT=NAME` (repeatable; default: by its usual name)")
@@ -45,11 +48,12 @@ func (in *inputs) registerMode(fs *flag.FlagSet) {
 
 // registerEnforce is for the commands that say what a proxy does with the manifests.
 func (in *inputs) registerEnforce(fs *flag.FlagSet) {
+	in.wording = engine.Flags
 	fs.BoolVar(&in.enforce, "enforce", false, "assume that the proxy enforces source ranges, logins and limits, as package guard does")
 }
 
 func (in *inputs) options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, Enforce: in.enforce, ConfigMaps: make(map[string]string)}
+	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, Enforce: in.enforce, Wording: in.wording, ConfigMaps: make(map[string]string)}
 	var err error
 	if opts.Compat, err = engine.ParseMode(in.mode); err != nil {
 		return nil, fmt.Errorf("-%w", err)

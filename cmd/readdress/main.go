@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/names"
 )
@@ -133,7 +132,7 @@ func run(env *environment, args []string) int {
 	}
 	prefix := "readdress " + c.name + ": "
 	for _, one := range split(err) { // names of files may have line breaks
-		fmt.Fprintln(env.stderr, prefix+term.Printable(codes.NameFlags(one.Error())))
+		fmt.Fprintln(env.stderr, prefix+term.Printable(one.Error()))
 		prefix = ""
 	}
 	return exitUnusable

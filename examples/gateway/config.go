@@ -37,6 +37,13 @@ type loader struct {
 	enforce   ingress.EnforceFunc // nil unless policies are enforced
 }
 
+// optionFlags words the library's remedies for the flags that this program has.
+var optionFlags = map[ingress.Option]string{
+	ingress.OptionEnforce:       "with -enforce",
+	ingress.OptionAllowedHosts:  "with -allow-host",
+	ingress.OptionRedirectHosts: "with -allow-host",
+}
+
 // load compiles a manifest. Objects with faults are listed in the problems and
 // do not keep others from being served; the error says why nothing can be read.
 func (l *loader) load(file string, data []byte) (*config, error) {
@@ -55,6 +62,7 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	var problems []ingress.Problem
 	c.site, problems = dialects.Load(set, cluster, opts)
 	for _, p := range problems {
+		p.Detail = p.Reword(optionFlags)
 		c.report(p.Severity, "%v: %v%s", set.Locate(p.Source, p.Origin), p, caret(set, p))
 	}
 	return c, nil

@@ -156,7 +156,7 @@ func (c *compiler) headers(field string, ops []HeaderOp) {
 		if err := h.check(); err != nil {
 			c.fault("%s[%d]: %w", field, i, err)
 		} else if field == requestHeaders && strings.EqualFold(h.Name, "Host") {
-			c.fault("%s[%d]: a request has one Host: set it by a rule, with rewrite.SetHost", field, i)
+			c.fault("%s[%d]: a request has one Host: set it by a rule", field, i)
 		}
 	}
 }

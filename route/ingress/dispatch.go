@@ -164,7 +164,8 @@ func unmatched(at Source, class string, known bool) Problem {
 		p.Code = CodeUnregistered
 		p.Detail = fmt.Sprintf("the rewriter for class %q is not registered, so it is not served", class)
 	case class != "":
-		p.Detail += fmt.Sprintf(": class %.64q is unknown; map it to a dialect in Cluster.Classes", class)
+		p.Remedy = Suggest(OptionClasses)
+		p.Detail += fmt.Sprintf(": class %.64q is unknown; %v", class, p.Remedy)
 	}
 	return p
 }

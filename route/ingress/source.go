@@ -154,7 +154,7 @@ const (
 	// same Source. Fix: test it with package ingresstest.
 	CodeRewriter Code = "rewriter"
 	// CodeCaller: the function passed to Build returned an error, so the entry is
-	// omitted. Fix: see that error in Problem.Err.
+	// omitted. Fix: correct the cause that the message names.
 	CodeCaller Code = "caller"
 )
 
@@ -167,6 +167,7 @@ type Problem struct {
 	Detail   string         // what is wrong and what to write instead
 	Related  []Source       // other locations involved
 	Err      error          // the underlying error, or nil
+	Remedy   *Remedy        // the advice in Detail that names options, or nil; see [Problem.Reword]
 }
 
 // Error returns the problem in one line: severity, place, code and detail.

@@ -10,6 +10,9 @@
 //	CodeNoPath Code = "no-path"
 //
 // If several constants share a value, exactly one of them has the "Fix:".
+//
+// The catalogue is for users of the tool, so it names the flag where the comment names
+// a field of the library. Paragraphs after the first are for Go callers and are left out.
 package main
 
 import (
@@ -24,6 +27,7 @@ import (
 	"maps"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +37,26 @@ const output = "cmd/readdress/internal/codes/codes.json"
 
 // prefixes are what the tool prepends to the codes of these packages.
 var prefixes = map[string]string{"annotation": "annotation-", "visibility": "visibility-"}
+
+// flags are the tool's flags for the fields that a fix can name.
+var flags = map[string]string{
+	"Options.Handled":       "-handled",
+	"Options.Enforce":       "-enforce",
+	"Options.RedirectHosts": "-allow-host",
+	"Cluster.Classes":       "-class NAME=DIALECT",
+}
+
+// goName matches a name from the library's API, with its preposition.
+var goName = regexp.MustCompile(`\b(?:in |with )?(?:dialects\.)?((?:\w*Options|Cluster|Problem|rewrite)\.[A-Z]\w*)`)
+
+func nameFlags(fix string) string {
+	return goName.ReplaceAllStringFunc(fix, func(phrase string) string {
+		if flag, ok := flags[goName.FindStringSubmatch(phrase)[1]]; ok {
+			return "with " + flag
+		}
+		return phrase
+	})
+}
 
 type code struct {
 	Name      string   `json:"code"`
@@ -111,12 +135,16 @@ func collect(codes map[string]code, tree fs.FS, name string) error {
 		if ident.IsExported() && !strings.Contains("/"+name, "/internal/") {
 			c.Constants = append(c.Constants, file.Name.Name+"."+ident.Name)
 		}
-		doc, named := strings.CutPrefix(strings.Join(strings.Fields(spec.Doc.Text()), " "), ident.Name+": ")
+		paragraph, _, _ := strings.Cut(spec.Doc.Text(), "\n\n")
+		doc, named := strings.CutPrefix(strings.Join(strings.Fields(paragraph), " "), ident.Name+": ")
 		if meaning, fix, ok := strings.Cut(doc, " Fix: "); ok && named {
 			if c.Fix != "" {
 				return fmt.Errorf(`%s: code %s is documented twice: keep the "Fix:" on one constant`, name, value)
 			}
-			c.Meaning, c.Fix = meaning, fix
+			c.Meaning, c.Fix = meaning, nameFlags(fix)
+			if m := goName.FindStringSubmatch(c.Meaning + " " + c.Fix); m != nil {
+				return fmt.Errorf("%s: code %s names %s, for which the tool has no flag: move that to a second paragraph", name, value, m[1])
+			}
 		}
 		codes[value] = c
 	}

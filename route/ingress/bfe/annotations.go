@@ -99,6 +99,9 @@ func (s *settings) readRewrites(dialect.Value) {
 func (s *settings) reportRewrites(severity ingress.Severity, list annotation.ErrorList) {
 	for _, e := range list {
 		p := ingress.Problem{Severity: severity, Code: CodeRewrite, Source: s.Source, Detail: e.Detail, Err: e}
+		if errors.Is(e.Err, rewrite.ErrNoAllowedHosts) {
+			p.Remedy = ingress.Suggest(ingress.OptionAllowedHosts)
+		}
 		if e.Key != "" {
 			p.Origin = rewrite.Origin{Key: e.Key, Index: e.Index, Offset: e.Offset}
 		}
@@ -154,7 +157,7 @@ func redirectBy(read func(*redirect, string) *fault) func(*settings, dialect.Val
 		if f := s.redirect.set(read, v.Raw, s.c); f != nil {
 			s.reject(CodeRedirect, v.Key, f)
 		} else if s.redirect.FromQuery != "" && len(s.redirect.Hosts) == 0 {
-			s.Warn(CodeRedirectHosts, v.Origin(), "this only redirects to paths of the same host: list other hosts in Options.RedirectHosts")
+			s.Warn(CodeRedirectHosts, v.Origin(), "this only redirects to paths of the same host: %v", ingress.Suggest(ingress.OptionRedirectHosts))
 		}
 	}
 }

@@ -6,9 +6,10 @@ import "github.com/readdress/readdress/route/ingress"
 
 // Codes of problems with Ingresses, which the rewriter reports.
 const (
-	// CodeRewrite: a rewrite-url annotation is invalid, so the paths answer 500.
-	// As a warning, an ambiguous order was resolved. Problem.Err is the
-	// *annotation.Error. Fix: follow the message.
+	// CodeRewrite: a rewrite-url annotation is invalid, so the paths answer 500. As a
+	// warning, an ambiguous order was resolved. Fix: follow the message.
+	//
+	// Problem.Err is the *annotation.Error.
 	CodeRewrite ingress.Code = "bfe-rewrite"
 	// CodeRouter: router.header or router.cookie is malformed or can never match, so
 	// the Ingress is not served. Fix: use the form "name: value".
@@ -54,8 +55,9 @@ const (
 	// need escaping.
 	CodeParam ingress.Code = "bfe-param"
 	// CodeTrim: BFE would trim a prefix in the middle of a segment, or the entry's path
-	// lacks the segments to strip. With WriteOptions.SeedPrefix the rule is written
-	// anyway. Fix: start the entry's path with those segments.
+	// lacks the segments to strip. Fix: start the entry's path with those segments.
+	//
+	// With WriteOptions.SeedPrefix the rule is written anyway.
 	CodeTrim ingress.Code = "bfe-trim"
 	// CodeAddGlues: PATH_PREFIX_ADD lacks a trailing slash, so BFE joins /bar and /foo
 	// into /barfoo. It is read as if it had one. Fix: add the slash.
@@ -63,9 +65,10 @@ const (
 	// CodeAnyHost: BFE takes any host from the path, without an allow-list.
 	// Fix: restrict the first segment in BFE, or use one rule per host.
 	CodeAnyHost ingress.Code = "bfe-any-host"
-	// CodeHook: rules are omitted because hooks and sections do not correspond, or
-	// because BFE cannot run them at their hook. Fix: move the rules to AfterLocation,
-	// or map their hook in the Sections option.
+	// CodeHook: rules are omitted because hooks and sections do not correspond, or because
+	// BFE cannot run them at their hook. Fix: move the rules to AfterLocation.
+	//
+	// The Sections option maps other hooks.
 	CodeHook ingress.Code = "bfe-hook"
 	// CodeNotRewrite: a redirect cannot be expressed in mod_rewrite. Fix: configure it
 	// in mod_redirect.

@@ -102,7 +102,7 @@ func (f field) fail(c class.Class, code ingress.Code, format string, args ...any
 
 // unread gives each child of f that was not decoded the outcome of its class.
 func (f field) unread(names []string, values *unreadValues) {
-	const advice = "this field is unsupported (%s): implement it in the proxy and list it in Options.Handled"
+	const advice = "this field is unsupported (%s): %v"
 	for _, name := range names {
 		switch f, c := f.child(name), classOf(name); {
 		case values.admitsEveryone(name), values.policy(name).Raw != "":
@@ -114,9 +114,9 @@ func (f field) unread(names []string, values *unreadValues) {
 		case c == class.Harmless:
 			f.fail(c, CodeIgnored, "this field is ignored: it does not affect routing or rewriting")
 		case c == class.Guard:
-			f.fail(c, CodeGuard, advice, c.Effect())
+			f.fail(c, CodeGuard, advice, c.Effect(), f.EnforceOrHandle(c, f.at, ""))
 		default:
-			f.fail(c, CodeUnsupported, advice, c.Effect())
+			f.fail(c, CodeUnsupported, advice, c.Effect(), f.EnforceOrHandle(c, f.at, ""))
 		}
 	}
 }

@@ -126,7 +126,7 @@ func (w *walk) serve(spec field, root *object, host string) {
 	}
 	if hasField(root.Unread, "tcpproxy") && !slices.Contains(spec.Handled, "tcpproxy") {
 		f := spec.child("tcpproxy").apart()
-		f.fail(class.Answer, CodeUnsupported, "a TCP proxy takes all https requests of the host: implement it in the proxy and list it in Options.Handled")
+		f.fail(class.Answer, CodeUnsupported, "a TCP proxy takes all https requests of the host: %v", dialect.Handle(""))
 		w.emit(f, ingress.Entry{Pattern: all.pattern(), When: route.Conditions{Scheme: "https"}}, true)
 		w.scheme = "http"
 	}

@@ -105,13 +105,14 @@ func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingres
 }
 
 func unappliedGuard(at setting, dialect, owner string) ingress.Problem {
-	why := "this is not that dialect's ConfigMap, so the paths are open: select one by its name"
+	why, option := "this is not that dialect's ConfigMap, so the paths are open: ", ingress.OptionConfigMap
 	if dialect == owner {
-		why = "no Ingress has that dialect, so the paths are open: use their own controller's access control, or map their class in Cluster.Classes"
+		why, option = "no Ingress has that dialect, so the paths are open: use their own controller's access control, or ", ingress.OptionClasses
 	}
+	remedy := ingress.Suggest(option)
 	return ingress.Problem{
 		Severity: ingress.Warning, Code: manifests.CodeGuard, Source: at.source, Origin: rewrite.Origin{Key: at.key},
-		Detail: fmt.Sprintf("this setting can restrict access in %s, but %s", dialect, why),
+		Detail: fmt.Sprintf("this setting can restrict access in %s, but %s%v", dialect, why, remedy), Remedy: remedy,
 	}
 }
 

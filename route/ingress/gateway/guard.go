@@ -31,7 +31,7 @@ func readGuards(r *dialect.Report, on dialect.Scope, annotations map[string]stri
 	}
 	at, isHandled := rewrite.Origin{Key: kongPlugins}, slices.Contains(handled, kongPlugins) || slices.Contains(handled, "plugins")
 	if r.Record(at, "plugins", plugins, isHandled); !isHandled {
-		r.Fail(class.Guard, CodeGuard, at, "Kong plugins can reject requests and are unsupported: run them in the proxy and list %s in Options.Handled", kongPlugins)
+		r.Fail(class.Guard, CodeGuard, at, "a Kong plugin can reject requests and is unsupported: %v", dialect.Handle(kongPlugins))
 	}
 }
 

@@ -78,7 +78,7 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 		case clientTLS:
 			isHandled := slices.Contains(handled, at.key)
 			if guards.Record(at.origin(), clientTLS, g.clientTLS, isHandled); !isHandled {
-				at.Error(CodeGuard, at.origin(), "client certificates are unsupported, so HTTPS listeners answer 500: validate them in the proxy and list %s in Options.Handled", at.key)
+				at.Error(CodeGuard, at.origin(), "validation of client certificates is unsupported, so HTTPS listeners answer 500: %v", dialect.Handle(at.key))
 			}
 		default:
 			spec.unread([]string{name}, "tls.backend", "defaultScope")

@@ -56,7 +56,7 @@ func routeConditions(r *HTTPRoute, t ingress.Translation, c *ingress.Cluster) []
 	if i < 0 {
 		return conditions
 	}
-	message := t.Problems[i].Origin.Key + ": " + t.Problems[i].Detail
+	message := t.Problems[i].Origin.Key + ": " + t.Problems[i].Reword(nil) // the owner of a route sets no options
 	if slices.ContainsFunc(t.Entries, isOpen) {
 		// The API prescribes how this message begins.
 		return append(conditions, Condition{"PartiallyInvalid", "True", "UnsupportedValue", "Dropped Rule: " + message})

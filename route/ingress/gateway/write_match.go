@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
@@ -36,7 +37,7 @@ func (d *draft) namespace() string { return cmp.Or(d.Source.Namespace, "default"
 // failAt records why the entry is left out.
 func (d *draft) failAt(at rewrite.Origin, format string, args ...any) {
 	detail := "the entry cannot be expressed as an HTTPRoute and is left out: " + fmt.Sprintf(format, args...)
-	d.failure = cmp.Or(d.failure, &ingress.Problem{Code: CodeUnsayable, Source: d.Source, Origin: at, Detail: detail})
+	d.failure = cmp.Or(d.failure, &ingress.Problem{Code: CodeUnsayable, Source: d.Source, Origin: at, Detail: detail, Remedy: dialect.RemedyIn(args)})
 }
 
 func (d *draft) fail(format string, args ...any) { d.failAt(rewrite.Origin{}, format, args...) }
@@ -60,7 +61,7 @@ func (d *draft) match(sections map[string]string) Match {
 	case s != "" && s != "http" && s != "https":
 		d.fail("scheme %.64q is unknown: write http or https", s)
 	case s != "" && (sections["http"] == "" || sections["https"] == ""):
-		d.fail("a route for %s alone needs listeners: name those for http and for https in WriteOptions.Sections", s)
+		d.fail("a route for %s alone needs listeners: %v", s, ingress.Suggest(ingress.OptionSections))
 	}
 	headers := slices.Concat(d.When.Headers, d.cookieCondition())
 	return Match{Path: path, Headers: d.valueMatches(headers, headerKind), QueryParams: d.valueMatches(d.When.Query, paramKind)}

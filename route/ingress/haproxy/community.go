@@ -90,7 +90,7 @@ func readProtocol(r *reader, v dialect.Value) {
 	case "h1-ssl", "https", "h2-ssl", "grpcs":
 		r.impliesTLS = true
 	case "fcgi", "fcgi-ssl":
-		r.Fail(class.Rewrite, CodeNotTranslated, v.Origin(), "the Service expects FastCGI, not HTTP: implement that in the proxy and list this annotation in Options.Handled")
+		r.Fail(class.Rewrite, CodeNotTranslated, v.Origin(), "the Service expects FastCGI, not HTTP: %v", dialect.Handle(v.Name))
 	default:
 		r.Error(CodeValue, v.Origin(), "%.64q is not a protocol, so h1 applies: write h1, h1-ssl, h2, h2-ssl, grpc or grpcs", v.Text)
 	}

@@ -86,7 +86,7 @@ func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
 // directive gets the outcome of its class.
 func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 	fail := func(c class.Class, offset int, what string) {
-		r.Fail(c, CodeSnippet, dialect.Advance(v.Origin(), offset), "%s: implement the snippet in the proxy and list it in Options.Handled", what)
+		r.Fail(c, CodeSnippet, dialect.Advance(v.Origin(), offset), "%s: %v", what, dialect.Handle(v.Name))
 		r.guarded = r.guarded || c.Outcome() == class.Closed
 	}
 	list, bad := snippet.HAProxy(v.Raw)

@@ -45,7 +45,9 @@ func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap
 		case dialect == "":
 		case found[dialect] != nil:
 			first := found[dialect].Namespace + "/" + found[dialect].Name
-			warn(CodeKind, "metadata.name", "%.128q already configures %s, so this ConfigMap is not read: select one by its name, or check each controller's Ingresses separately", first, dialect)
+			remedy := ingress.Suggest(ingress.OptionConfigMap)
+			warn(CodeKind, "metadata.name", "%.128q already configures %s, so this ConfigMap is not read: check each controller's Ingresses separately, or %v", first, dialect, remedy)
+			problems[len(problems)-1].Remedy = remedy
 		default:
 			data := make(map[string]string)
 			for key, value := range o.root().Get("data").Members() {

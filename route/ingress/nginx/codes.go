@@ -23,8 +23,9 @@ const (
 	// path.
 	CodeSlashRedirect ingress.Code = "nginx-slash-redirect"
 	// CodeNormalises: nginx merges slashes, resolves dot-segments and decodes the path
-	// before matching, and neither mode does. Fix: configure normalisation in the proxy
-	// with rewrite.Input.
+	// before matching, and neither mode does. Fix: configure normalisation in the proxy.
+	//
+	// See rewrite.Input.
 	CodeNormalises ingress.Code = "nginx-normalises"
 )
 

@@ -213,7 +213,7 @@ func (h *host) lintNeighbours() {
 			if toldClosed = o; l.guarded {
 				l.Fail(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
 			} else {
-				l.Warn(CodeAccess, atPath, "the controller applies another Ingress's guard to this whole host, but in Strict mode the path is open: repeat the guard here, or use Compat mode")
+				l.Warn(CodeAccess, atPath, "the controller applies another Ingress's guard to this whole host, but in Strict mode the path is open: repeat the guard here, or %v", ingress.Suggest(ingress.OptionCompat))
 			}
 			l.Relate(s.guardedBy.Source)
 		}

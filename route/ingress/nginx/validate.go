@@ -5,6 +5,7 @@ package nginx
 import (
 	"strings"
 
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -35,7 +36,7 @@ func (o *object) accepts(v value, set charset) bool {
 		return false
 	}
 	if i := set.outside(v.Raw); o.validate && i >= 0 {
-		o.Error(CodeValue, dialect.Advance(v.Origin(), i), "the controller rejects %q here, so the value is ignored: remove the character, or use Strict mode", v.Raw[i])
+		o.Error(CodeValue, dialect.Advance(v.Origin(), i), "the controller rejects %q here, so the value is ignored: remove the character, or %v", v.Raw[i], ingress.Suggest(ingress.OptionStrict))
 		return false
 	}
 	return true
@@ -49,7 +50,7 @@ func (o *object) dropsIngress(v value, text string, set charset) bool {
 		return false
 	}
 	v.Text = text
-	o.Fail(class.Route, CodeValue, v.At(i), "the controller rejects an Ingress with %q here: remove the character, or use Strict mode", text[i])
+	o.Fail(class.Route, CodeValue, v.At(i), "the controller rejects an Ingress with %q here: remove the character, or %v", text[i], ingress.Suggest(ingress.OptionStrict))
 	return true
 }
 

@@ -181,7 +181,7 @@ func (r *backendReader) weightedBackend(report *dialect.Report, item jsonread.Va
 	ref := ingress.BackendRef{Service: s.Name, PortName: s.Port.Text()}
 	switch number, err := strconv.Atoi(cmp.Or(ref.PortName, s.Port.Raw)); {
 	case len(s.Middlewares) > 0 && !slices.Contains(r.Handled, "service.middlewares"):
-		return invalid("middlewares of a Service are unsupported and may restrict access: use router.middlewares, or list service.middlewares in Options.Handled")
+		return invalid("a middleware of a Service is unsupported and may restrict access: use router.middlewares, or %v", dialect.Handle("service.middlewares"))
 	case to.Kind != "Service":
 		return invalid("kind %.64q is unsupported: list Services", s.Kind)
 	case to.Namespace != from.Namespace && (r.cluster.Grant == nil || !r.cluster.Grant(from, to)):

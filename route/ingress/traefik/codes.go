@@ -4,9 +4,11 @@ import "github.com/readdress/readdress/route/ingress"
 
 // The codes of this package.
 const (
-	// CodeMiddleware: a Middleware is missing or invalid, so the paths that use it
-	// answer 500. Fix: refer to it as namespace-name@kubernetescrd, and provide it in
-	// the manifests or through Cluster.Object.
+	// CodeMiddleware: a Middleware is missing or invalid, so the paths that use it answer
+	// 500. Fix: refer to it as namespace-name@kubernetescrd, and provide it in the
+	// manifests.
+	//
+	// Objects are looked up through Cluster.Object.
 	CodeMiddleware ingress.Code = "traefik-middleware"
 	// CodeChain: a middleware chain is too long or cyclic, so the paths answer 500.
 	// Fix: use at most 64 middlewares and no cycles.

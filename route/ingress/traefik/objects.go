@@ -76,7 +76,7 @@ func (r *router) readTLSOptions(v dialect.Value) {
 	switch s := (step{router: r, at: v.Origin(), failure: v.Class}); {
 	case !found:
 		s.Record(s.at, v.Name, v.Text, false)
-		s.fail(CodeAccess, "TLSOption %.64q was not found and may require client certificates: provide the object, or list %s in Options.Handled", v.Text, v.Name)
+		s.fail(CodeAccess, "TLSOption %.64q was not found and may require client certificates: provide the object, or %v", v.Text, dialect.Handle(v.Name))
 	case requiresCertificate(o):
 		s.requireCertificate(o, "the TLSOption's clientAuth")
 	default:
@@ -105,8 +105,7 @@ func (r *router) inheritTLSOption(in *ingress.Ingress) {
 	if s := (step{router: r}); r.tls || len(in.TLS) > 0 || ingress.HasAnnotation(in, prefix+"router.tls.") {
 		s.requireCertificate(o, "the clientAuth of the TLSOption named default")
 	} else if !r.Handles(v.Name) {
-		s.warn(CodeAccess, "the TLSOption named default requires client certificates on entry points with TLS, but here the paths are open: "+
-			"implement it in the proxy and list %s in Options.Handled", v.Name)
+		s.warn(CodeAccess, "the TLSOption named default requires client certificates on entry points with TLS, but here the paths are open: %v", dialect.Handle(v.Name))
 	}
 }
 

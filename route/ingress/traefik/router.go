@@ -91,7 +91,7 @@ func (s step) unsupported(c class.Class, what, handledAs string) {
 	case class.Snippet:
 		code = CodeRefused
 	}
-	s.Fail(c, code, s.at, "%.64s is unsupported (%s): implement it in the proxy and list %s in Options.Handled", what, c.Effect(), handledAs)
+	s.Fail(c, code, s.at, "%.64s is unsupported (%s): %v", what, c.Effect(), s.EnforceOrHandle(c, s.at, handledAs))
 }
 
 // valid reports whether an action compiles, and fails the step if it does not.

@@ -11,7 +11,6 @@ import (
 	"io"
 	"strings"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/rewrite"
@@ -174,7 +173,7 @@ func (b *batch) rewrite(q *Question) (*Rewrite, *Error) {
 		if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 			e := &Error{Kind: "rules", Message: "the rules do not compile"}
 			for _, f := range faults {
-				e.Faults = append(e.Faults, codes.NameFields(f.Error()))
+				e.Faults = append(e.Faults, engine.Fields.RuleError(f).Error())
 			}
 			return nil, e
 		}
@@ -272,9 +271,6 @@ func (b *batch) explain(q *Question, opts *engine.Options, a *Answer) {
 		return
 	}
 	a.Diagnostics = lint.Run(config)
-	for i := range a.Diagnostics {
-		a.Diagnostics[i].Detail = codes.NameFields(a.Diagnostics[i].Detail)
-	}
 }
 
 // Explain traces the question's request through a configuration.
@@ -306,6 +302,7 @@ func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Erro
 			return nil, &Error{Kind: "manifests", Message: err.Error()}
 		}
 	}
+	opts.Wording = engine.Fields
 	c, err := engine.Load(set, opts)
 	if err != nil {
 		return nil, &Error{Kind: "manifests", Message: err.Error()}

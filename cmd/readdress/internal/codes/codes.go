@@ -56,8 +56,7 @@ func All() ([]Code, error) {
 		return nil, fmt.Errorf("reading the embedded codes.json: %w", err)
 	}
 	for i := range all {
-		c := &all[i]
-		c.Meaning, c.Fix, c.Example = NameFlags(c.Meaning), NameFlags(c.Fix), example(c.Name)
+		all[i].Example = example(all[i].Name)
 	}
 	return all, nil
 }

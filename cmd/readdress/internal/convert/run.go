@@ -64,7 +64,7 @@ func Run(form string, source *engine.Config, read *engine.Options, opts *Options
 	r.Incomplete = r.Incomplete || slices.ContainsFunc(r.problems, func(p ingress.Problem) bool { return p.Severity != ingress.Note })
 	handled, err := handledProblems(source, *read)
 	for _, p := range slices.Concat(r.problems, handled) {
-		r.Findings = append(r.Findings, lint.FromProblem(source.Set, &p))
+		r.Findings = append(r.Findings, lint.FromProblem(source, p))
 	}
 	r.Findings = lint.Sorted(r.Findings)
 	return r, err

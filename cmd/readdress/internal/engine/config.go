@@ -21,6 +21,7 @@ type Config struct {
 	Set         *manifests.Set
 	Decisions   []ingress.Decision
 	Problems    []ingress.Problem
+	Wording     Wording // for the remedies of Problems
 	Sites       []*Site
 	siteOf      map[*site.Route]*Site
 	site        *site.Site
@@ -58,7 +59,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 		cluster.Rewrite = &rewrite.Options{AllowedHosts: opts.Hosts}
 	}
 	loaded := dialects.ObjectsOf(set, opts.dialects()).Compile(cluster, opts.dialects())
-	c := &Config{Set: set, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
+	c := &Config{Set: set, Wording: opts.Wording, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
 	c.addTable("Ingress", loaded.Ingresses, c.addSite)
 	c.addGateways(loaded.Gateways)
 	c.addTable("HTTPProxy", loaded.HTTPProxies, c.addSite)

@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -124,7 +123,7 @@ func (c *Config) lookup(x *Explanation, t *table, r *Request, u *rewrite.URL) *S
 		}
 		l.Candidates = append(l.Candidates, Candidate{
 			Place: c.place(candidate.Pattern, s.Entry.Source),
-			Code:  string(candidate.Code), Detail: t.named(codes.NameFlags(candidate.Detail)),
+			Code:  string(candidate.Code), Detail: t.named(candidate.Detail),
 		})
 	}
 	x.Lookups = append(x.Lookups, l)

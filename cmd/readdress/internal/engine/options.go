@@ -24,6 +24,7 @@ type Options struct {
 	Enforce bool              // the proxy enforces the policies that package guard supports
 
 	ConfigMaps map[string]string // by dialect, the names of those that do not have the usual one
+	Wording    Wording           // how the user sets these options; nil leaves such advice out
 }
 
 func (o *Options) dialects() *dialects.Options {

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/annotation"
-	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/document"
@@ -59,35 +58,36 @@ func Run(c *engine.Config) []Diagnostic {
 	for _, p := range c.Set.Problems {
 		list = append(list, Diagnostic{
 			At: p.Position, Level: p.Severity, Code: string(p.Code),
-			Object: p.Source.String(), Owner: p.Source.Object().String(), Detail: codes.NameFlags(p.Detail),
+			Object: p.Source.String(), Owner: p.Source.Object().String(), Detail: p.Reword(c.Wording),
 		})
 	}
 	for i := range c.Problems {
-		list = append(list, FromProblem(c.Set, &c.Problems[i]))
+		list = append(list, FromProblem(c, c.Problems[i]))
 	}
 	return Sorted(list)
 }
 
 // FromProblem returns the diagnostic of a problem.
-func FromProblem(set *manifests.Set, p *ingress.Problem) Diagnostic {
+func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
+	set := c.Set
 	locate := set.Locate
-	if aboutKey(p) {
+	if aboutKey(&p) {
 		locate = set.LocateKey
 	}
 	d := Diagnostic{
 		At: locate(p.Source, p.Origin), Level: p.Severity, Code: string(p.Code),
-		Object: p.Source.String(), Owner: p.Source.Object().String(), Key: p.Origin.Key, Detail: p.Detail,
+		Object: p.Source.String(), Owner: p.Source.Object().String(), Key: p.Origin.Key,
 	}
 	if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
 		d.Cause = annotationPrefix + string(fault.Code)
-		if strings.HasPrefix(d.Detail, fault.Detail) {
-			d.Detail = fault.Detail // behind it are offsets, which the positions of the other places say better
+		if strings.HasPrefix(p.Detail, fault.Detail) {
+			p.Detail = fault.Detail // behind it are offsets, which the positions of the other places say better
 		}
 		for _, o := range fault.Related {
 			d.Related = append(d.Related, o.Key+" "+set.Locate(p.Source, o).String())
 		}
 	}
-	d.Detail = codes.NameFlags(d.Detail)
+	d.Detail = p.Reword(c.Wording)
 	if p.Code == ingress.CodeUnknownService {
 		d.Detail += "; it counts as missing because the files contain other Services: add it, or leave all Services out"
 	}

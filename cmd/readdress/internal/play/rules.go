@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/batch"
-	"github.com/readdress/readdress/cmd/readdress/internal/codes"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
@@ -50,7 +49,7 @@ func compileRules(f File, allowedHosts []string) (*rules, error) {
 	for _, fault := range faults {
 		at := r.position(fault.Origin.Offset)
 		fault.Origin = rewrite.Origin{} // the message need not repeat the position
-		errs = append(errs, &manifests.Error{Position: at, Detail: codes.NameFlags(fault.Error())})
+		errs = append(errs, &manifests.Error{Position: at, Detail: engine.Flags.RuleError(fault).Error()})
 	}
 	return nil, errors.Join(errs...)
 }

@@ -122,6 +122,7 @@ func (c *compiled) load() (err error) {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce)
 	if c.config, err = engine.Load(set, c.options); err != nil {
 		return err
 	}

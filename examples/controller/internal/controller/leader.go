@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -104,17 +103,16 @@ type finding struct {
 }
 
 func (f finding) String() string {
-	return strings.TrimSpace(f.source.String()+" "+f.origin) + ": " + forOperators(f.detail)
+	return strings.TrimSpace(f.source.String()+" "+f.origin) + ": " + f.detail
 }
 
-var authorAdvice = regexp.MustCompile(`(: |, or )(implement|run|validate|list) [^:;]*(in the proxy|in Options\.\w+)| \(see route\.Options\.\w+\)`)
-
-// forOperators rewords a message of the library, whose advice is partly meant for the
-// author of a controller.
-func forOperators(message string) string {
-	message = strings.ReplaceAll(message, "in Cluster.Classes", "with -ingress-class")
-	message = strings.ReplaceAll(message, "setting is left to the proxy", "setting is ignored")
-	return authorAdvice.ReplaceAllString(message, "")
+// optionFlags words the library's remedies for the flags that the controller has.
+var optionFlags = map[ingress.Option]string{
+	ingress.OptionEnforce:   "with -enforce-limits", // guards are always enforced
+	ingress.OptionStrict:    "-strict",
+	ingress.OptionCompat:    "the controller without -strict",
+	ingress.OptionClasses:   "with -ingress-class",
+	ingress.OptionConfigMap: "with -configmap",
 }
 
 // reportOnce returns a pass that reports the problems that are new, worst first.
@@ -126,7 +124,7 @@ func (c *controller) reportOnce(report func(context.Context, finding) error) fun
 		current := make(map[uint64]bool, len(reported))
 		for _, v := range c.views() {
 			for _, p := range v.problems {
-				f := finding{severity: p.Severity, code: p.Code, source: p.Source, origin: p.Origin.Key, detail: p.Detail}
+				f := finding{severity: p.Severity, code: p.Code, source: p.Source, origin: p.Origin.Key, detail: p.Reword(optionFlags)}
 				if o := v.read[keyOf(p.Source)]; o != nil {
 					f.uid = o.uid
 				}

@@ -109,7 +109,7 @@ func (c *controller) writeIngressStatus(ctx context.Context) (err error) {
 	invalid := make(map[key]httpProxyStatus)
 	for _, p := range slices.Backward(b.problems) {
 		if p.Severity == ingress.Error && p.Source.Kind == httpProxies.name {
-			invalid[keyOf(p.Source)] = httpProxyStatus{want, "invalid", forOperators(p.Detail)}
+			invalid[keyOf(p.Source)] = httpProxyStatus{want, "invalid", p.Reword(optionFlags)}
 		}
 	}
 	for _, o := range c.store.list(httpProxies) {
@@ -264,7 +264,7 @@ func optional[T comparable](value T) *T {
 func setConditions(list *[]metav1.Condition, o *object, conditions ...gateway.Condition) {
 	for _, c := range conditions {
 		meta.SetStatusCondition(list, metav1.Condition{
-			Type: c.Type, Status: metav1.ConditionStatus(c.Status), Reason: c.Reason, Message: forOperators(c.Message), ObservedGeneration: o.generation,
+			Type: c.Type, Status: metav1.ConditionStatus(c.Status), Reason: c.Reason, Message: c.Message, ObservedGeneration: o.generation,
 		})
 	}
 }

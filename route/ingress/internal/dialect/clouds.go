@@ -80,7 +80,7 @@ func (r *Reader[S]) closeForCloud(in *ingress.Ingress, on Scope, annotations map
 		at, handled := rewrite.Origin{Key: key}, slices.Contains(r.Handled, key)
 		if r.Record(at, key, annotations[key], handled); !handled {
 			r.Fail(class.Guard, codeForeign, at, "%s can restrict access in %s, whose class this Ingress has, and is unsupported: "+
-				"replace it with the access control of %s, or list it in Options.Handled", key, guards[key][0].of.Name, r.Table.Name)
+				"replace it with the access control of %s, or %v", key, guards[key][0].of.Name, r.Table.Name, Handle(""))
 		}
 		delete(rest, key)
 	}

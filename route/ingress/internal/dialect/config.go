@@ -124,14 +124,14 @@ func (r *Reader[S]) adviseKey(key string, isAnnotation bool) string {
 	return "remove it"
 }
 
-const unsupportedSetting = "this setting is unsupported (%s): implement it in the proxy and list it in Options.Handled"
+const unsupportedSetting = "this setting is unsupported (%s): %v"
 
 func (r *Reader[S]) unsupportedKey(c *Config, v Value) {
 	switch v.Class.Outcome() {
 	case class.Served:
-		r.Note(r.Table.Codes.Ignored, v.Origin(), "this setting is left to the proxy")
+		r.Note(r.Table.Codes.Ignored, v.Origin(), "this setting is ignored")
 	case class.Warned:
-		r.Warn(r.Table.Codes.Unsupported, v.Origin(), unsupportedSetting+"; paths are served without it", v.Class.Effect())
+		r.Warn(r.Table.Codes.Unsupported, v.Origin(), unsupportedSetting+"; paths are served without it", v.Class.Effect(), Handle(""))
 	default:
 		c.guards = append(c.guards, v)
 	}
@@ -189,7 +189,7 @@ func (r *Reader[S]) Inherit() {
 			row = &t.Rows[j]
 		}
 		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
-			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect())
+			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect(), r.EnforceOrHandle(v.Class, v.Origin(), ""))
 		}
 	}
 	for _, v := range c.snippets {

@@ -24,7 +24,8 @@ type Demand struct {
 	Spec    policy.Spec // nil if package policy has no model for it
 	Err     error       // why Spec does not do all that was asked for
 	At      rewrite.Origin
-	ErrAt   rewrite.Origin // zero if Err is about At
+	ErrAt   rewrite.Origin  // zero if Err is about At
+	Remedy  *ingress.Remedy // the one that Err names, if any
 	Handled bool
 }
 
@@ -50,10 +51,34 @@ func (r *Report) Offer(c *ingress.Cluster, code ingress.Code, d Demand) (settled
 			kind = class.Limit
 		}
 		r.Fail(kind, code, cmp.Or(d.ErrAt, d.At), "%v", d.Err)
+		r.Out.Problems[len(r.Out.Problems)-1].Remedy = d.Remedy
 		p.Enforcer, settled = nil, true
 	}
 	r.Policies = append(slices.Clip(r.Policies), p)
 	return settled || p.Applied()
+}
+
+// EnforceOrHandle returns the remedy for something of class c that is not applied. It is
+// that of [Handle], and also offers enforcement if package guard supports the policy
+// that was last recorded for at.
+func (r *Report) EnforceOrHandle(c class.Class, at rewrite.Origin, name string) *ingress.Remedy {
+	remedy := Handle(name)
+	if c != class.Guard && c != class.Limit {
+		return remedy
+	}
+	for _, p := range slices.Backward(r.Policies) {
+		if p.Origin != at.Key {
+			continue
+		}
+		switch p.Spec.(type) {
+		case *policy.Access, *policy.RateLimit, *policy.ConnectionLimit:
+			if !p.Applied() {
+				remedy.Options = slices.Insert(remedy.Options, 0, ingress.OptionEnforce)
+			}
+		}
+		break
+	}
+	return remedy
 }
 
 // Record records a guard that package policy has no model for.

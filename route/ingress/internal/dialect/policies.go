@@ -58,7 +58,7 @@ func (p *PolicyReader) Skip() policy.Spec {
 // Refuse says why the policy cannot be enforced. The first reason counts.
 func (p *PolicyReader) Refuse(at rewrite.Origin, format string, args ...any) {
 	if p.demand.Err == nil {
-		p.demand.ErrAt, p.demand.Err = at, fmt.Errorf(format, args...)
+		p.demand.ErrAt, p.demand.Err, p.demand.Remedy = at, fmt.Errorf(format, args...), RemedyIn(args)
 	}
 }
 
@@ -254,6 +254,6 @@ func ReadClientCertificate(p *PolicyReader) *policy.ClientCertificate {
 // protocol on. Applied to the load balancer's address, they could admit everyone.
 func (p *PolicyReader) RefuseProxyProtocol(key string) {
 	if v := p.Global(key); !p.demand.Handled && !(&Row[any]{Type: Bool}).isOff(v.Text) {
-		p.Refuse(v.Origin(), "source ranges need the client's address from the PROXY protocol: remove this key, or implement it in the listener and list it in Options.Handled")
+		p.Refuse(v.Origin(), "source ranges need the client's address from the PROXY protocol: remove this key, or %v", Handle(""))
 	}
 }

@@ -216,7 +216,8 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 		if row.Type == AllowList && row.isOff(v.Text+",::/0") {
 			advice = "add ::/0 to admit IPv6 clients too, or "
 		}
-		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "this annotation is unsupported (%s): "+advice+"implement it in the proxy and list it in Options.Handled", row.Class.Effect())
+		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "this annotation is unsupported (%s): %s%v",
+			row.Class.Effect(), advice, r.EnforceOrHandle(row.Class, v.Origin(), ""))
 	}
 }
 

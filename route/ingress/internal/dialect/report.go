@@ -46,12 +46,29 @@ func (r *Report) Include(other *Report) {
 // Close closes the path for a problem that is reported elsewhere.
 func (r *Report) Close(code ingress.Code) { r.Outcome, r.Reason = class.Closed, cmp.Or(r.Reason, code) }
 
-// Add records a problem. Control characters in its detail are escaped.
+// Add records a problem. Control characters in its detail are escaped. If the last
+// argument is an *ingress.Remedy, it also becomes the problem's Remedy.
 func (r *Report) Add(s ingress.Severity, code ingress.Code, at rewrite.Origin, format string, args ...any) {
 	if len(args) > 0 || strings.Contains(format, "%") {
 		format = fmt.Sprintf(format, args...)
 	}
-	r.Out.Problems = append(r.Out.Problems, ingress.Problem{Severity: s, Code: code, Source: r.Source, Origin: at, Detail: oneLine(r.Where + format)})
+	r.Out.Problems = append(r.Out.Problems, ingress.Problem{
+		Severity: s, Code: code, Source: r.Source, Origin: at, Detail: oneLine(r.Where + format), Remedy: RemedyIn(args),
+	})
+}
+
+// RemedyIn returns the last argument of a message if it is a remedy, and otherwise nil.
+func RemedyIn(args []any) (remedy *ingress.Remedy) {
+	if len(args) > 0 {
+		remedy, _ = args[len(args)-1].(*ingress.Remedy)
+	}
+	return remedy
+}
+
+// Handle returns the remedy of listing name as handled. An empty name stands for the
+// annotation or field that the problem is about.
+func Handle(name string) *ingress.Remedy {
+	return &ingress.Remedy{Options: []ingress.Option{ingress.OptionHandled}, Name: oneLine(name)}
 }
 
 // Note records a note.
