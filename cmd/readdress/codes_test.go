@@ -42,7 +42,11 @@ func TestCodeExamples(t *testing.T) {
 				return // a fragment of a program
 			}
 			name := regexp.QuoteMeta(c.Name)
-			assert.Regexp(t, `: `+name+`: |\[`+name+`\]\n`, runExample(t, c.Example))
+			out := runExample(t, c.Example)
+			assert.Regexp(t, `: `+name+`: |\[`+name+`\]\n`, out)
+			if c.Example.Command != "bfe.Read" {
+				assert.NotRegexp(t, `(Options|Cluster)\.[A-Z]`, out, "give the problem a Remedy")
+			}
 		})
 	}
 }
