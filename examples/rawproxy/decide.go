@@ -55,14 +55,24 @@ func supported(e *ingress.Entry, b *ingress.Backend) bool {
 var reasons = map[int]string{400: "Bad Request", 404: "Not Found", 500: "Internal Server Error", 501: "Not Implemented", 502: "Bad Gateway"}
 
 // answer returns a response of the proxy's own, which ends the connection.
-func answer(status int, d *site.Decision) []byte {
+func answer(status int, d *site.Decision, method string) []byte {
+	var body string
+	if r := d.Response(); r != nil {
+		body = r.Text
+	}
 	h := head{line: [3]string{"HTTP/1.1", fmt.Sprint(status), reasons[status]}}
-	if status != 204 {
-		h.fields = append(h.fields, field{"Content-Length", "0"})
+	if status != 204 && status != 304 {
+		h.fields = append(h.fields, field{"Content-Length", fmt.Sprint(len(body))})
 	}
 	if d.Location != "" {
 		h.fields = append(h.fields, field{"Location", d.Location})
 	}
 	h.edit(slices.Values(d.ResponseHeaders))
-	return appendResponse(nil, &h, true)
+	if _, ok := h.Header("Content-Type"); !ok && body != "" {
+		h.fields = append(h.fields, field{"Content-Type", "text/plain; charset=utf-8"})
+	}
+	if method == "HEAD" {
+		body = ""
+	}
+	return append(appendResponse(nil, &h, true), body...)
 }

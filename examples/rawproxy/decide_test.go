@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -88,4 +90,13 @@ func BenchmarkDecide(b *testing.B) {
 		scratch.Reuse()
 		decide(table, &d, &h, &scratch)
 	}
+}
+
+func TestFixedResponse(t *testing.T) {
+	s, _ := site.New([]ingress.Entry{{Response: &ingress.Response{Status: 200, Text: "ok"}}}, nil)
+	var d site.Decision
+	s.Decide(&d, site.Request{URL: rewrite.URL{Path: "/"}}, nil)
+	head := string(answer(d.Status, &d, "HEAD"))
+	assert.Contains(t, head, "Content-Length: 2\r\nContent-Type: text/plain")
+	assert.Equal(t, head+"ok", string(answer(d.Status, &d, "GET")))
 }

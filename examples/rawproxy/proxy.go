@@ -55,24 +55,24 @@ func (p *proxy) connection(client net.Conn) {
 		buf, err := readHead(in)
 		if err != nil {
 			if in.Buffered() > 0 { // half a request: who says nothing gets no answer
-				client.Write(answer(400, new(site.Decision)))
+				client.Write(answer(400, new(site.Decision), ""))
 			}
 			return
 		}
 		client.SetReadDeadline(time.Time{})
 		scratch.Reuse() // the last request is done
 		if err := request.parse(string(buf), true); err != nil {
-			client.Write(answer(400, new(site.Decision)))
+			client.Write(answer(400, new(site.Decision), ""))
 			return
 		}
 		f := decide(p.routes, &d, &request, &scratch)
 		if f.Status != 0 {
-			client.Write(answer(f.Status, &d))
+			client.Write(answer(f.Status, &d, request.Method()))
 			return
 		}
 		upstream, err := p.dial("tcp", cmp.Or(p.upstreams[f.Backend.Upstream], f.Backend.Upstream))
 		if err != nil {
-			client.Write(answer(502, &d))
+			client.Write(answer(502, &d, ""))
 			return
 		}
 		request.edit(f.RequestHeaders())
@@ -102,7 +102,7 @@ func exchange(client net.Conn, in *bufio.Reader, upstream net.Conn, request *hea
 	if err != nil {
 		// The client has had nothing yet, or cannot be told any more.
 		if errors.Is(err, errNoResponse) {
-			client.Write(answer(502, d))
+			client.Write(answer(502, d, ""))
 		}
 		again = false
 	}

@@ -4,37 +4,28 @@ package authurl
 
 import (
 	"errors"
-	"fmt"
 	"net/url"
 	"regexp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/variable"
 )
 
 // A Request holds the values of the variables.
-type Request struct {
-	Scheme, Host, Target string // Host may have a port, and Target has the query
-	Method, Address      string
-}
+type Request = variable.Request
 
-var variables = map[string]func(*Request) string{
-	"scheme":              func(r *Request) string { return r.Scheme },
-	"pass_access_scheme":  func(r *Request) string { return r.Scheme },
-	"http_host":           func(r *Request) string { return r.Host },
-	"best_http_host":      func(r *Request) string { return r.Host },
-	"request_uri":         func(r *Request) string { return r.Target },
-	"escaped_request_uri": func(r *Request) string { return r.Target },
-	"request_method":      func(r *Request) string { return url.PathEscape(r.Method) },
-	"remote_addr":         func(r *Request) string { return r.Address },
-	"host": func(r *Request) string {
-		name, _ := hostname.Split(r.Host)
-		return strings.ToLower(strings.TrimSuffix(name, "."))
-	},
+func lookup(name string) variable.Func {
+	switch name {
+	case "escaped_request_uri":
+		return variable.Basic("request_uri")
+	case "request_method":
+		return func(r *Request) string { return url.PathEscape(r.Method) }
+	}
+	return variable.Basic(name)
 }
 
 var (
-	variable     = regexp.MustCompile(`\$(\{\w+\}|\w*)`)
 	originOfURL  = regexp.MustCompile(`^(https?://)(.*?)(?:[/?]|\$\{?request_uri|$)`)
 	hostVariable = regexp.MustCompile(`\$((best_http_|http_)?host\b|\{(best_http_|http_)?host\})`)
 )
@@ -54,16 +45,13 @@ func ParseTemplate(text string) (t Template, err error) {
 	if strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return nil, errors.New("the URL has white space or a character that is not ASCII: percent-encode it")
 	}
-	from, inQuery := 0, false
-	for _, match := range variable.FindAllStringIndex(text, -1) {
-		before, name := text[from:match[0]], strings.Trim(text[match[0]:match[1]], "${}")
-		if variables[name] == nil {
-			return nil, fmt.Errorf("the variable $%.64s is unsupported: use one such as $scheme, $host or $request_uri", name)
-		}
-		inQuery = inQuery || strings.Contains(before, "?")
-		t, from = append(t, piece{before, variables[name], inQuery || name == "escaped_request_uri"}), match[1]
+	pieces, err := variable.Parse(text, lookup)
+	inQuery := false
+	for _, p := range pieces {
+		inQuery = inQuery || strings.Contains(p.Text, "?")
+		t = append(t, piece{p.Text, p.Value, inQuery && p.Value != nil || p.Name == "escaped_request_uri"})
 	}
-	return append(t, piece{text: text[from:]}), nil
+	return t, err
 }
 
 // Expand replaces the variables.

@@ -41,6 +41,9 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 	}
 	c.forwarding(e)
 	c.checkPolicies(e)
+	c.checkResponse(e)
+	c.checkTemplates("RequestTemplates", e.RequestTemplates)
+	c.checkTemplates("ResponseTemplates", e.ResponseTemplates)
 	out.CORS = c.cors(e)
 	return out, errors.Join(c.faults...)
 }

@@ -44,6 +44,9 @@ type CORS struct {
 	// AnyOptions treats every OPTIONS request as a preflight, and sends the same
 	// headers for all methods, as nginx and HAProxy controllers do.
 	AnyOptions bool `json:"any_options,omitempty"`
+	// BeforeRedirect answers a preflight even if the entry would redirect it. Browsers
+	// do not follow the redirect of a preflight.
+	BeforeRedirect bool `json:"before_redirect,omitempty"`
 }
 
 const (

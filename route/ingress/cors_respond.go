@@ -48,9 +48,9 @@ type corsPolicy struct {
 // [CORS.Fallback]. If status is not 0, r is a preflight: do not forward it, but
 // answer with that status, those headers and no body.
 //
-// The entry's redirect takes precedence over status. Respond does not allocate if
-// dst has room. A nil or zero CORSResponder returns dst and 0; ResponseHeaders then
-// apply as they are.
+// The entry's redirect takes precedence over status, unless BeforeRedirect is set.
+// Respond does not allocate if dst has room. A nil or zero CORSResponder returns dst
+// and 0; ResponseHeaders then apply as they are.
 func (c *CORSResponder) Respond(dst []HeaderOp, r CORSRequest) (ops []HeaderOp, status int) {
 	if c == nil || c.policy == nil {
 		return dst, 0

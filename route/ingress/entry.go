@@ -16,9 +16,9 @@ import (
 // An Entry describes one route, independently of any dialect. It is plain data,
 // which [Build] compiles.
 //
-// A matching request is redirected if Redirect applies to it. Otherwise it is
-// rewritten and forwarded to one of the Backends. If none has a positive
-// weight, respond with 500.
+// A matching request is redirected if Redirect applies to it. Otherwise it gets the
+// fixed Response, or is rewritten and forwarded to one of the Backends. If none has a
+// positive weight, respond with 500.
 type Entry struct {
 	Source  Source
 	Pattern route.Pattern
@@ -58,6 +58,13 @@ type Entry struct {
 	// Closed, unless it is empty, is the code of the problem for which the route
 	// answers 500. Its backends are then invalid. See [Entry.Close].
 	Closed Code
+
+	// Response is optional, and takes the place of the 500 of a route without valid
+	// backends. Set it with [Entry.Respond].
+	Response *Response
+	// RequestTemplates and ResponseTemplates add headers after RequestHeaders and
+	// ResponseHeaders have been applied. Each may have up to 64 elements.
+	RequestTemplates, ResponseTemplates []HeaderTemplate
 }
 
 // A Backend is a weighted upstream, usually a Service.

@@ -42,6 +42,10 @@ type entryJSON struct {
 
 	Policies policy.List `json:"policies,omitempty"`
 	Closed   Code        `json:"closed,omitempty"`
+
+	Response          *Response        `json:"response,omitempty"`
+	RequestTemplates  []HeaderTemplate `json:"request_templates,omitempty"`
+	ResponseTemplates []HeaderTemplate `json:"response_templates,omitempty"`
 }
 
 type backendJSONFields struct {
@@ -126,6 +130,7 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		Redirect: (*redirectJSON)(e.Redirect), RequestHeaders: e.RequestHeaders, ResponseHeaders: e.ResponseHeaders,
 		MaxBodySize: size(e.MaxBodySize), ExtraDirectives: e.ExtraDirectives,
 		Timeouts: e.Timeouts, Retry: e.Retry, Affinity: e.Affinity, CORS: e.CORS, Policies: e.Policies, Closed: e.Closed,
+		Response: e.Response, RequestTemplates: e.RequestTemplates, ResponseTemplates: e.ResponseTemplates,
 	}
 	for _, m := range e.Back {
 		out.Back = append(out.Back, mappingJSON(m))
@@ -191,6 +196,7 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		Redirect: (*Redirect)(in.Redirect), Rules: in.Rules, RequestHeaders: in.RequestHeaders, ResponseHeaders: in.ResponseHeaders,
 		MaxBodySize: int64(in.MaxBodySize), ExtraDirectives: in.ExtraDirectives,
 		Timeouts: in.Timeouts, Retry: in.Retry, Affinity: in.Affinity, CORS: in.CORS, Policies: in.Policies, Closed: in.Closed,
+		Response: in.Response, RequestTemplates: in.RequestTemplates, ResponseTemplates: in.ResponseTemplates,
 	}
 	for _, m := range in.Back {
 		out.Back = append(out.Back, rewrite.Mapping(m))

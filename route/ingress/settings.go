@@ -30,8 +30,9 @@ type Setting struct {
 
 // Settings returns the settings of e that are not zero, without those of its
 // backends. Their names are "request headers", "response headers", "timeouts",
-// "retries", "affinity", "body limit", "CORS", "reverse mapping" and "directives",
-// and "policy" for each policy.
+// "retries", "affinity", "body limit", "CORS", "reverse mapping", "directives",
+// "request templates", "response templates" and "fixed response", and "policy" for
+// each policy.
 func (e *Entry) Settings() []Setting {
 	var s settings
 	for _, p := range e.Policies {
@@ -48,6 +49,9 @@ func (e *Entry) Settings() []Setting {
 	}
 	s.add("reverse mapping", describeEach(e.Back, func(m rewrite.Mapping) string { return fmt.Sprintf("%v %q to %q", m.Kind, m.From, m.To) }))
 	s.add("directives", describeEach(e.ExtraDirectives, strconv.Quote))
+	s.add("request templates", describeEach(e.RequestTemplates, HeaderTemplate.String))
+	s.add("response templates", describeEach(e.ResponseTemplates, HeaderTemplate.String))
+	s.add("fixed response", e.Response.String())
 	return s
 }
 

@@ -74,6 +74,9 @@ func (w *writer) entry(e *ingress.Entry) {
 	} else if err != nil {
 		w.Error(CodeCond, rewrite.Origin{}, "the entry cannot be expressed as a BFE condition and is left out: %v", err)
 	}
+	if e.Response != nil {
+		w.Warn(CodeNotRewrite, rewrite.Origin{}, "the fixed response %d is left out: configure it in another module of BFE", e.Response.Status)
+	}
 	// A redirect to https accompanies a rule for both schemes, which should stay in force.
 	if err != nil || e.Redirect != nil && e.When.Scheme != "" {
 		return

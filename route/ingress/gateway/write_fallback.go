@@ -13,12 +13,13 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
-// isClosed reports whether the entry answers 500 because its backends are invalid.
+// isClosed reports whether the rule has to answer 500, because the entry has a fixed
+// response or only invalid backends.
 func (d *draft) isClosed() bool {
 	if r := d.Redirect; r != nil && r.Pattern == "" && r.FromQuery == "" {
 		return false // every request is redirected
 	}
-	return len(d.Backends) > 0 && !slices.ContainsFunc(d.Backends, func(b ingress.Backend) bool { return !b.Invalid })
+	return d.Response != nil || len(d.Backends) > 0 && !slices.ContainsFunc(d.Backends, func(b ingress.Backend) bool { return !b.Invalid })
 }
 
 // redraft converts e in the place of d.
@@ -31,7 +32,7 @@ func (w *writer) redraft(d *draft, e ingress.Entry) *draft {
 // keepClosed replaces a closed entry that cannot be written with the narrowest
 // rule that can, and that answers all of its requests with 500.
 func (w *writer) keepClosed(d *draft) *draft {
-	e := ingress.Entry{Source: d.Source, Pattern: d.Pattern, When: d.When, Backends: d.Backends}
+	e := ingress.Entry{Source: d.Source, Pattern: d.Pattern, When: d.When, Backends: d.Backends, Response: d.Response}
 	next := w.redraft(d, e)
 	if d.Redirect != nil {
 		w.Source = d.Source
@@ -101,7 +102,7 @@ func (d *draft) nearestPrefix() string {
 		return p.Path
 	case ok:
 		return f.Prefix
-	case d.isClosed():
+	case d.isClosed() && (d.Response == nil || d.Response.Refuses()):
 		return directory(d.Pattern)
 	}
 	return ""

@@ -134,6 +134,8 @@ func (d *draft) reportSettings() {
 			}
 		case "reverse mapping":
 			what = "reverse-map Location and Set-Cookie"
+		case "fixed response":
+			what, where = "send the fixed response "+strconv.Itoa(d.Response.Status)+", so the rule answers 500", "a filter of the implementation"
 		case "retries":
 			what, where = "configure retries", "the experimental field retry"
 		case "affinity":

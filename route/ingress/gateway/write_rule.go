@@ -51,7 +51,7 @@ func (d *draft) backendRefs(rewritten bool) (refs []BackendRef) {
 		return nil
 	}
 	if d.isClosed() {
-		if _, err := reference(&d.Backends[0]); err == nil {
+		if _, err := reference(&d.Backends[0]); err == nil && d.Response == nil {
 			d.warn(CodeApproximate, "all backends are invalid, so the rule has none and answers 500: a path with an unsupported guard stays closed")
 		}
 		return nil

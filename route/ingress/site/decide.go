@@ -5,6 +5,7 @@ package site
 import (
 	"errors"
 	"iter"
+	"net/netip"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -17,6 +18,8 @@ const (
 	statusNotFound      = 404
 	statusInternalError = 500
 )
+
+var errFixed = errors.New("site: the route has a fixed response")
 
 // A Request is the part of an HTTP request on which a decision depends.
 type Request struct {
@@ -64,6 +67,7 @@ type Decision struct {
 	// set, or else of a CORS preflight.
 	Status int
 	// Err is [route.ErrNoRoute] for 404, and matches [rewrite.ErrRefused] for 400.
+	// It is also set for a fixed response of any status; see [Decision.Response].
 	Err error
 	// Location is the target of a redirect.
 	Location string
@@ -76,6 +80,9 @@ type Decision struct {
 	// request. They apply to every response of the route, including redirects and
 	// errors. The caller must not modify them.
 	ResponseHeaders []ingress.HeaderOp
+	// RequestHeaders are the route's changes to the request, and must not be modified
+	// either. Both lists end with the route's expanded templates.
+	RequestHeaders []ingress.HeaderOp
 
 	located rewrite.URL        // after the BeforeLocation rules
 	result  rewrite.Result     // from Client to Rewritten
@@ -83,13 +90,21 @@ type Decision struct {
 	buffer  []ingress.HeaderOp // reused for CORS; never aliases an entry's headers
 }
 
+// Response returns the fixed response to answer with, or nil. It must not be modified.
+func (d *Decision) Response() *ingress.Response {
+	if d.Err != errFixed {
+		return nil
+	}
+	return d.Route.Entry.Response
+}
+
 // Decide overwrites d with the decision for r, reusing its memory. New strings come
 // from scratch, or from the heap if that is nil.
 //
 // It cleans the URL and finds the route, running the BeforeLocation rules. It then
-// tries the route's redirect, then its answer to a CORS preflight, and otherwise
-// runs the AfterLocation rules. It does not pick a backend, so a request that the
-// caller rejects afterwards takes no turn of a split.
+// tries the route's redirect, its answer to a CORS preflight and its fixed response,
+// and otherwise runs the AfterLocation rules. It does not pick a backend, so a request
+// that the caller rejects afterwards takes no turn of a split.
 //
 // If /admin is guarded or closed, then spellings such as //admin, /admin%2Fx and
 // /admin;x are refused rather than given to a broader route, because many backends
@@ -98,10 +113,18 @@ type Decision struct {
 // Decide does not apply the route's policies. A route with a guard is closed unless the
 // caller has given it an enforcer or handles it, and then the caller must apply it.
 func (s *Site) Decide(d *Decision, r Request, scratch *rewrite.Scratch) {
+	s.DecideFor(netip.Addr{}, d, r, scratch)
+}
+
+// DecideFor is like [Site.Decide], but also takes the client's address for header
+// templates. Without a valid one, $remote_addr is "unknown".
+func (s *Site) DecideFor(client netip.Addr, d *Decision, r Request, scratch *rewrite.Scratch) {
 	*d = Decision{buffer: d.buffer}
 	err := s.find(d, &r, scratch)
 	if err == nil {
-		err = d.apply(&r, scratch)
+		if err = d.apply(&r, scratch); d.Route.templates != nil {
+			d.expand(&r, client)
+		}
 	} else if d.Client.Path == "" && errors.Is(err, route.ErrNoRoute) {
 		// No table was asked, so the URL has yet to be validated.
 		err = new(Site).lookup(d, &r, scratch)
@@ -173,20 +196,23 @@ func (s *Site) lookup(d *Decision, r *Request, scratch *rewrite.Scratch) (err er
 	return err
 }
 
-// apply applies the route's CORS policy, redirect and rules.
+// apply applies the route's CORS policy, redirect, fixed response and rules.
 func (d *Decision) apply(r *Request, scratch *rewrite.Scratch) error {
-	c := d.Route.Compiled
-	d.ResponseHeaders = d.Route.Entry.ResponseHeaders
+	e, c := d.Route.Entry, d.Route.Compiled
+	d.RequestHeaders, d.ResponseHeaders = e.RequestHeaders, e.ResponseHeaders
 	if c.CORS != nil {
 		d.buffer, d.Status = c.CORS.Respond(d.buffer[:0], r.cors())
 		d.ResponseHeaders = d.buffer
 	}
-	if c.Redirect != nil {
+	if c.Redirect != nil && (d.Status == 0 || !e.CORS.BeforeRedirect) {
 		status, location, err := c.Redirect.Answer(ingress.RedirectRequest{URL: d.Client, Method: r.method(), ListenerPort: r.Port})
 		if status != 0 || err != nil {
 			d.Status, d.Location = status, location
 			return err
 		}
+	}
+	if d.Status == 0 && e.Response != nil {
+		d.Status, d.Err = e.Response.Status, errFixed
 	}
 	if d.Status != 0 {
 		return nil

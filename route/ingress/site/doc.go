@@ -1,12 +1,12 @@
 // Package site decides what a proxy does with a request: refuse it, redirect it,
-// answer a CORS preflight, or rewrite it and forward it to a backend.
+// answer it itself, or rewrite it and forward it to a backend.
 //
 // It combines packages rewrite, route and split, does no I/O, and works with any
 // HTTP implementation. Package sitehttp serves a [Site] with net/http.
 //
 //	var d site.Decision
 //	s.Decide(&d, site.Request{URL: u, Header: header}, nil)
-//	if d.Status != 0 { … } // answer with Status, Location and ResponseHeaders
+//	if d.Status != 0 { … } // answer with Status, Location, ResponseHeaders and Response
 //	f := d.Forward(d.Pick(0), nil)
 //	if f.Status != 0 { … } // answer with Status
 //	// Send f.URL to f.Backend.
@@ -18,5 +18,6 @@
 // # Performance
 //
 // Deciding takes no lock. If the [Decision] and the [rewrite.Scratch] are reused,
-// only a computed Location and a rewrite by regular expression allocate.
+// only a computed Location, a header template and a rewrite by regular expression
+// allocate.
 package site

@@ -53,11 +53,11 @@ func (d *Decision) Forward(i int, scratch *rewrite.Scratch) Forward {
 	return f
 }
 
-// RequestHeaders iterates over the changes to the request's headers: the entry's,
+// RequestHeaders iterates over the changes to the request's headers: the Decision's,
 // then the backend's.
 func (f *Forward) RequestHeaders() iter.Seq[ingress.HeaderOp] {
 	return func(yield func(ingress.HeaderOp) bool) {
-		if f.Backend != nil && yieldAll(f.decision.Route.Entry.RequestHeaders, yield) {
+		if f.Backend != nil && yieldAll(f.decision.RequestHeaders, yield) {
 			yieldAll(f.Backend.RequestHeaders, yield)
 		}
 	}

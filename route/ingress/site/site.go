@@ -46,8 +46,9 @@ type Route struct {
 	split     int      // index into Site.splits, if there are several backends
 	upstreams []string // of each backend, so that Inverse need not allocate
 	path      *overlap.Path
-	forwards  bool // it has a valid backend
-	protected bool // it is guarded or closed
+	templates *templates // nil if it has none
+	forwards  bool       // it has a valid backend
+	protected bool       // it is guarded or closed
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
@@ -86,7 +87,10 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 		}
 		r.split, s.splits = len(s.splits), append(s.splits, t)
 	}
-	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.IsClosed() || e.Policies.Guarded()
+	if len(e.RequestTemplates)+len(e.ResponseTemplates) > 0 {
+		r.templates = &templates{parseTemplates(e.RequestTemplates), parseTemplates(e.ResponseTemplates)}
+	}
+	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.IsClosed() || e.Policies.Guarded() || e.Response.Refuses()
 	if r.protected {
 		s.protected.tables = 1
 		s.protected.addReserved(e.Pattern.Path)

@@ -68,6 +68,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	x.decide(h.config.Load())
 	switch d := &x.decision; {
+	case d.Response() != nil:
+		x.respond(d.Response())
 	case d.Err != nil:
 		x.refuse(d.Status, d.Err)
 	case d.Status != 0:
@@ -101,7 +103,7 @@ func (x *exchange) decide(c *config) {
 	if x.peer.scheme != "" {
 		u.Scheme = x.peer.scheme
 	}
-	c.site.Decide(&x.decision, site.Request{URL: u, Header: rewritehttp.Of(x.r), Port: x.h.opts.Port}, nil)
+	c.site.DecideFor(x.peer.client, &x.decision, site.Request{URL: u, Header: rewritehttp.Of(x.r), Port: x.h.opts.Port}, nil)
 	x.rec.Client.URL, x.rec.Route = x.decision.Client, x.decision.Route
 	x.route = c.routes[x.decision.Route]
 }

@@ -35,7 +35,7 @@ func (x *exchange) prepareHeader() {
 
 // requestHeader returns the headers of the current attempt, for reading only.
 func (x *exchange) requestHeader() http.Header {
-	if len(x.route.RequestHeaders)+len(x.backend.RequestHeaders) == 0 {
+	if len(x.decision.RequestHeaders)+len(x.backend.RequestHeaders) == 0 {
 		return x.header
 	}
 	replaced := make(map[string]bool)

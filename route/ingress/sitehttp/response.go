@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // maxInterim limits the 1xx responses to one request.
@@ -21,6 +22,19 @@ var errInterim = errors.New("sitehttp: the upstream sent too many 1xx responses"
 type buffer [32 << 10]byte
 
 var buffers = sync.Pool{New: func() any { return new(buffer) }}
+
+// respond sends a route's fixed response.
+func (x *exchange) respond(r *ingress.Response) {
+	h := x.w.Header()
+	applyOps(h, slices.Values(x.decision.ResponseHeaders))
+	if _, ok := h["Content-Type"]; !ok && r.Text != "" {
+		h.Set("Content-Type", "text/plain; charset=utf-8")
+	}
+	h.Del("Content-Length") // a configured one could be wrong
+	x.closeIfUnread()
+	x.w.WriteHeader(r.Status)
+	io.WriteString(x.w, r.Text) // it fails only if the client has left
+}
 
 // inform passes on a 1xx response.
 func (x *exchange) inform(status int, header http.Header) error {

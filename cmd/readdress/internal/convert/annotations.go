@@ -87,6 +87,14 @@ func (w *writer) report(s ingress.Severity, code ingress.Code, e *ingress.Entry,
 }
 
 func (w *writer) entry(e *ingress.Entry) {
+	if e.Response != nil {
+		w.report(ingress.Error, CodePartly, e, "there is no annotation for a fixed response, so the path leads to the missing Service path-is-closed")
+		closed := ingress.Backend{Service: ingress.Service{Name: "path-is-closed", Port: 80}, Weight: 1}
+		e = &ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When, Backends: []ingress.Backend{closed}}
+		if e.Pattern.Type == route.TextPrefix {
+			e.Pattern.Type = route.Prefix
+		}
+	}
 	if why := unsayable(e); why != "" {
 		w.report(ingress.Error, CodeLeftOut, e, "%s: the entry is left out", why)
 		return

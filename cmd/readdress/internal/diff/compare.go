@@ -21,6 +21,7 @@ type outcome struct {
 	targets  []target // by name
 	cors     string   // the permissions that a preflight gets
 	guards   string   // of a route that answers 500
+	response string   // the text and the headers of a fixed response
 }
 
 type target struct {
@@ -41,6 +42,9 @@ type target struct {
 func (d *Diff) outcomeOf(a *engine.Answer) outcome {
 	if settlesPreflight(a) {
 		return outcome{status: http.StatusNoContent, cors: permissions(a)}
+	}
+	if a.Response != nil {
+		return outcome{status: a.Status, response: a.Response.String() + headerEffect(a.ResponseHeaders)}
 	}
 	if len(a.Targets) == 0 {
 		return outcome{status: a.Status, location: a.Location}
@@ -133,6 +137,8 @@ func (o *outcome) difference(p *outcome) string {
 		return "status"
 	case o.location != p.location:
 		return "location"
+	case o.response != p.response:
+		return "fixed response"
 	case o.cors != p.cors:
 		return "CORS"
 	case o.guards != p.guards && o.guards != "" && p.guards != "":

@@ -46,16 +46,14 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		x.Route = new(c.place(e.Pattern, e.Source))
 		c.explainRedirect(x, a, client)
 		x.ResponseHeaders = headerOps(a.ResponseHeaders)
-		if x.Redirect == nil || x.Redirect.Status == 0 {
-			x.explainForwarding(&a)
-		}
+		x.explainForwarding(&a)
 	}
 	c.explainBackends(x, a)
 	x.Status, x.Location = a.Status, a.Location
 	if a.Err != nil {
 		x.Error = a.Err.Error()
 	}
-	if a.Status == http.StatusNotFound {
+	if a.Status == http.StatusNotFound && a.Response == nil {
 		x.Error = route.ErrNoRoute.Error()
 	}
 	if a.Site != nil {

@@ -46,6 +46,8 @@ type Explanation struct {
 	// Status is the proxy's own response status, or 0 if the request is forwarded.
 	Status   int    `json:"status,omitempty"`
 	Location string `json:"location,omitempty"`
+	// Response is set if Status is that of a fixed response.
+	Response *ingress.Response `json:"response,omitempty"`
 	// Upstream is the scheme://host:port to connect to, and Forwarded is the URL
 	// sent there, with the Host header as its host. Both need Picked.
 	Upstream  string `json:"upstream,omitempty"`

@@ -51,7 +51,7 @@ func (a *Answer) AllowsOrigin() bool {
 	return a.CORS.Origin != "" && (allowed == "*" || allowed == a.CORS.Origin)
 }
 
-// explainForwarding adds what applies to a request that is not redirected.
+// explainForwarding adds the settings that apply to the request.
 func (x *Explanation) explainForwarding(a *Answer) {
 	e := a.Site.Entry
 	if e.CORS != nil {
@@ -60,8 +60,8 @@ func (x *Explanation) explainForwarding(a *Answer) {
 			x.CORS.AllowOrigins = append(x.CORS.AllowOrigins, "~"+pattern)
 		}
 	}
-	if !a.Preflight {
-		x.RequestHeaders, x.Timeouts, x.Retry, x.Affinity = headerOps(e.RequestHeaders), e.Timeouts, e.Retry, e.Affinity
+	if x.Response = a.Response; !a.Preflight && a.Location == "" {
+		x.RequestHeaders, x.Timeouts, x.Retry, x.Affinity = headerOps(a.decision.RequestHeaders), e.Timeouts, e.Retry, e.Affinity
 		x.MaxBodySize, x.settings = e.MaxBodySize, e.Settings()
 		if a.Picked >= 0 {
 			x.settings = append(x.settings, e.Backends[a.Picked].Settings()...)
@@ -75,6 +75,7 @@ type Setting struct{ Name, Text string }
 // labels shortens the names of settings. Those without a label are shown in another form.
 var labels = map[string]string{
 	"retries": "retry", "body limit": "body", "reverse mapping": "mapping", "upstream TLS": "tls",
+	"fixed response": "fixed", "request templates": "template", "response templates": "template",
 	"request headers": "", "response headers": "", "protocol": "", "policy": "", "CORS": "",
 }
 

@@ -38,7 +38,9 @@ func assumeEnforced(spec policy.Spec, _ *ingress.Cluster) (any, error) {
 
 // explainPolicies lists the policies of the chosen route, and lets them refuse the client.
 func (c *Config) explainPolicies(x *Explanation, e *ingress.Entry, client netip.Addr) {
-	x.Closed = string(e.Closed)
+	if e.Response == nil {
+		x.Closed = string(e.Closed)
+	}
 	for _, p := range e.Policies {
 		out := Policy{Kind: p.Spec.Kind(), Text: p.String(), State: "unenforced", Required: p.Required(), At: c.locate(e.Source, rewrite.Origin{Key: p.Origin})}
 		if p.Handled {

@@ -26,7 +26,8 @@ type Answer struct {
 
 	ResponseHeaders []ingress.HeaderOp // the route's, with its CORS headers for this request
 	CORS            ingress.CORSRequest
-	Preflight       bool // Status answers a CORS preflight
+	Preflight       bool              // Status answers a CORS preflight
+	Response        *ingress.Response // the fixed response that Status belongs to, or nil
 
 	decision *site.Decision
 }
@@ -73,13 +74,13 @@ func (c *Config) Run(r *Request) (Answer, error) {
 
 func (c *Config) run(r *Request, u rewrite.URL) Answer {
 	d := new(site.Decision)
-	c.site.Decide(d, site.Request{URL: u, Header: r.header(), Port: r.ListenerPort}, nil)
+	c.site.DecideFor(r.Client, d, site.Request{URL: u, Header: r.header(), Port: r.ListenerPort}, nil)
 	a := Answer{
 		Site: c.siteOf[d.Route], Status: d.Status, Location: d.Location, Picked: -1,
 		ResponseHeaders: d.ResponseHeaders, CORS: r.cors(), decision: d,
-		Preflight: d.Status != 0 && d.Location == "" && d.Err == nil,
+		Preflight: d.Status != 0 && d.Location == "" && d.Err == nil, Response: d.Response(),
 	}
-	if !errors.Is(d.Err, route.ErrNoRoute) {
+	if !errors.Is(d.Err, route.ErrNoRoute) && a.Response == nil {
 		a.Err = d.Err
 	}
 	if d.Status == 0 {

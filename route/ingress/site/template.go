@@ -1,0 +1,67 @@
+package site
+
+// This file expands the header templates of a route.
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/internal/variable"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+const maxExpanded = 32 << 10
+
+type templates struct{ request, response []template }
+
+type template struct {
+	name   string
+	pieces []variable.Piece
+}
+
+func parseTemplates(list []ingress.HeaderTemplate) (parsed []template) {
+	for _, t := range list {
+		pieces, _ := variable.Parse(t.Value, variable.Any) // Build has validated it
+		parsed = append(parsed, template{t.Name, pieces})
+	}
+	return parsed
+}
+
+// expand adds the headers of the route's templates to d.
+func (d *Decision) expand(r *Request, client netip.Addr) {
+	values := &variable.Request{
+		Scheme: d.Client.Scheme, Host: d.Client.Host, Target: string(d.Client.AppendTarget(nil)), Method: r.method(),
+		Address: "unknown", Path: cmp.Or(d.Rewritten.Path, d.located.Path), Port: r.port(), Header: r.Header,
+	}
+	if client.IsValid() {
+		values.Address = client.String()
+	}
+	d.RequestHeaders = appendExpanded(slices.Clip(d.RequestHeaders), d.Route.templates.request, values)
+	d.ResponseHeaders = appendExpanded(slices.Clip(d.ResponseHeaders), d.Route.templates.response, values)
+}
+
+func appendExpanded(ops []ingress.HeaderOp, list []template, values *variable.Request) []ingress.HeaderOp {
+	for _, t := range list {
+		if value := t.expand(values); value != "" && token.CheckField(t.name, value) == nil {
+			ops = append(ops, ingress.HeaderOp{Op: ingress.AddHeader, Name: t.name, Value: value})
+		}
+	}
+	return ops
+}
+
+// expand returns "" if the value is too long.
+func (t template) expand(values *variable.Request) string {
+	var b strings.Builder
+	for _, p := range t.pieces {
+		if b.WriteString(p.Text); p.Value != nil {
+			b.WriteString(p.Value(values))
+		}
+		if b.Len() > maxExpanded {
+			return ""
+		}
+	}
+	return strings.Trim(b.String(), " \t")
+}
