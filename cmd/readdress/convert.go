@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"strings"
 
@@ -39,6 +40,9 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	config, err := in.load(env)
 	if err != nil {
 		return 0, err
+	}
+	if config.Rules != nil {
+		return 0, fmt.Errorf("%s is a rule file, which has no routes to convert: name manifests", config.Rules.Name)
 	}
 	if len(config.Sites) == 0 && lint.Faults(lint.Run(config)) == 0 {
 		return 0, errors.New("there is nothing to convert: no Ingress, HTTPRoute or HTTPProxy has a route")

@@ -55,7 +55,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	if len(rest) < 2 {
-		return 0, errors.New("expected two manifest files or folders")
+		return 0, errors.New("expected two manifest files or folders, or two rule files")
 	}
 	request, err := f.check()
 	if err != nil {
@@ -68,6 +68,11 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		}
 		if i == 0 || rest[1] != rest[0] {
 			f.mention(env, rest[i], sides[i])
+		}
+	}
+	for i, side := range sides {
+		if side.RewritesOnly && (side.Rules == nil || sides[1-i].Rules == nil) {
+			say(env.stderr, "%s has only rewrites, so backends, redirects and headers are not compared", rest[i])
 		}
 	}
 	c := comparison{Diff: diff.New(sides[0], sides[1]), diffFlags: &f, env: env, names: [2]string(rest), request: request}
@@ -88,7 +93,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	return exitFound, nil
 }
 
-// loadSide loads manifests, or what convert -to bfe-data writes.
+// loadSide loads manifests, a rule file, or what convert -to bfe-data writes.
 func loadSide(env *environment, in inputs, name string) (*engine.Config, error) {
 	if !isRewriteData(name) {
 		in.files = list{name}
@@ -126,11 +131,10 @@ func isRewriteData(name string) bool {
 // mention reports the objects of a side that are not compared and the listeners
 // that were guessed, and counts its other faults.
 func (f *diffFlags) mention(env *environment, name string, c *engine.Config) {
-	if c.RewritesOnly {
+	if c.RewritesOnly && c.Rules == nil {
 		for _, p := range first(c.Problems, f.most) {
 			say(env.stderr, "%s: %v", name, p)
 		}
-		say(env.stderr, "%s has only rewrites, so backends, redirects and headers are not compared", name)
 		return
 	}
 	found := lint.Run(c)
@@ -240,8 +244,16 @@ type unreached struct {
 }
 
 // reach returns the number of routes on both sides, and those that were not reached.
+// Each rule of a rule file counts as a route.
 func (c *comparison) reach() (routes int, missed []unreached) {
 	for i, side := range []*engine.Config{c.A, c.B} {
+		if v := c.Rules[i]; v != nil {
+			routes += v.Len()
+			for _, rule := range v.Missed() {
+				missed = append(missed, unreached{c.names[i], rule.Of, rule.What})
+			}
+			continue
+		}
 		routes += len(side.Sites)
 		for _, s := range side.Sites {
 			if !c.Reached(s) {
@@ -298,7 +310,11 @@ func (c *comparison) writeSample(w io.Writer) {
 	if c.Closed > 0 {
 		say(w, "not compared: %s refused by both sides with 500", count(c.Closed, "request", "requests"))
 	}
-	text := fmt.Sprintf("this sample of requests reached %d of %s", routes-len(missed), count(routes, "route", "routes"))
+	total := count(routes, "route", "routes")
+	if c.A.Rules != nil && c.B.Rules != nil {
+		total = count(routes, "rule", "rules")
+	}
+	text := fmt.Sprintf("this sample of requests reached %d of %s", routes-len(missed), total)
 	if c.Unrouted > 0 && c.n == 0 { // generated requests miss on purpose
 		text += fmt.Sprintf("; %s no route on either side", count(c.Unrouted, "request has", "requests have"))
 	}

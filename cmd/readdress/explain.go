@@ -141,6 +141,9 @@ func writeJSON(env *environment, v any) error {
 // concerned returns the errors and warnings about the object of the route, or,
 // if none was found, about all objects.
 func concerned(c *engine.Config, x *engine.Explanation) []lint.Diagnostic {
+	if c.Rules != nil {
+		return lint.Run(c)
+	}
 	if x.Route == nil && x.Status != http.StatusNotFound {
 		return nil
 	}
@@ -175,6 +178,9 @@ func hasObject(place, object string) bool {
 func explainVisibility(env *environment, c *engine.Config, x *engine.Explanation, r *engine.Request, file, client, plane string) error {
 	if err := checkChoice("-data-plane", plane, engine.DataPlanes()); err != nil {
 		return err
+	}
+	if c.Rules != nil {
+		return fmt.Errorf("-visibility requires manifests, and %s is a rule file", c.Rules.Name)
 	}
 	engine.CheckExportTo(c.Set)
 	m, _, err := loadMesh(env, file, c.Set, visibility.DataPlane(slices.Index(engine.DataPlanes(), plane)))

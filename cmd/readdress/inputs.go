@@ -4,11 +4,13 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -84,26 +86,42 @@ func (in *inputs) options() (*engine.Options, error) {
 	return opts, nil
 }
 
-// load reads the files and compiles what they say.
+// load compiles the files, which are manifests or one rule file.
 func (in *inputs) load(env *environment) (*engine.Config, error) {
 	if len(in.files) == 0 {
 		return nil, errors.New("there are no manifests: name them with -f FILE")
 	}
-	return in.loadAny(env)
+	config, rules, err := in.loadAll(env)
+	switch {
+	case err != nil || len(rules) == 0:
+		return config, err
+	case len(in.files) > 1:
+		return nil, fmt.Errorf("%s is a rule file, which runs alone: leave out the other files", rules[0].Name)
+	}
+	return rules[0].Config()
 }
 
-// loadAny is load for a command that can do without manifests.
-func (in *inputs) loadAny(env *environment) (*engine.Config, error) {
+// loadAll compiles the manifests together, and each rule file on its own. The error
+// joins what is wrong with each file.
+func (in *inputs) loadAll(env *environment) (config *engine.Config, rules []*engine.RuleFile, err error) {
 	opts, err := in.options()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer showLoading(env, in.files)()
-	set, err := read(env, in.files)
-	if err != nil {
-		return nil, err
+	set := new(manifests.Set)
+	var errs []error
+	for _, name := range in.files {
+		file, err := readInput(env, name, set, opts)
+		if errs = append(errs, err); file != nil {
+			rules = append(rules, file)
+		}
 	}
-	return engine.Load(set, opts)
+	if err := errors.Join(errs...); err != nil {
+		return nil, nil, err
+	}
+	config, err = engine.Load(set, opts)
+	return config, rules, err
 }
 
 // showLoading shows progress while files are loaded, but does not write over what
@@ -120,27 +138,33 @@ func showLoading(env *environment, files []string) (stop func()) {
 	return term.Busy(env.stderr, "loading manifests")
 }
 
-// read reads files and folders, each file once. The error joins what is wrong
-// with each.
-func read(env *environment, names []string) (*manifests.Set, error) {
-	set := new(manifests.Set)
-	var errs []error
-	for _, name := range names {
-		errs = append(errs, readInto(set, env, name))
-	}
-	return set, errors.Join(errs...)
-}
+// headSize is how much of a file tells rules from manifests.
+const headSize = 16 << 10
 
-func readInto(set *manifests.Set, env *environment, name string) error {
-	if name != "-" && name != "" {
-		return set.ReadPath(name)
-	}
-	in, _, err := open(env, name)
+// readInput returns the rules in a rule file, or adds the manifests in a file or
+// folder to set.
+func readInput(env *environment, name string, set *manifests.Set, opts *engine.Options) (*engine.RuleFile, error) {
+	file, _, err := open(env, name)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer in.Close()
-	return set.Read(name, in)
+	defer file.Close()
+	head, err := io.ReadAll(io.LimitReader(file, headSize))
+	in := io.Reader(bytes.NewReader(head))
+	if len(head) == headSize || err != nil { // a terminal reports the end only once; an error recurs
+		in = io.MultiReader(in, file)
+	}
+	if engine.IsRules(head, strings.EqualFold(filepath.Ext(name), ".json")) {
+		data, err := io.ReadAll(io.LimitReader(in, engine.MaxRuleFile+1))
+		if err != nil {
+			return nil, err
+		}
+		return engine.ReadRules(filepath.ToSlash(filepath.Clean(name)), data, opts)
+	}
+	if info, err := os.Stat(name); name != "-" && err == nil && (info.IsDir() || info.Mode().IsRegular()) {
+		return nil, set.ReadPath(name) // which reads each file once
+	}
+	return nil, set.Read(name, in)
 }
 
 // readFile reads a file for package document, which rejects one that is too large.

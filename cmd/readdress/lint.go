@@ -84,7 +84,7 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	if err != nil {
 		return nil, fmt.Errorf("-ignore: %w", err)
 	}
-	config, err := f.loadAny(env)
+	config, rules, err := f.loadAll(env)
 	if err != nil {
 		return nil, err
 	}
@@ -99,6 +99,9 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	defer term.Busy(env.stderr, "locating the findings")()
 	engine.CheckExportTo(config.Set)
 	found := append(lint.Run(config), aboutMesh...) // Run knows what the mesh has found in the objects
+	for _, file := range rules {
+		found = append(found, lint.Rules(file)...)
+	}
 	return lint.Sorted(lint.Ignore(found, config.Set, all, ignored)), nil
 }
 

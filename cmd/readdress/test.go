@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/golden"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 func runTest(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -60,14 +61,15 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	if err != nil {
 		return false, err
 	}
-	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled, enforce: t.Enforce}
+	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled, enforce: t.Enforces()}
+	in.wording = engine.Wording{ingress.OptionAllowedHosts: "in the table's allowHosts"} // for the errors of rules
 	var missing []error
-	for i, file := range t.Manifests {
+	for i, file := range t.Files() {
 		if !filepath.IsAbs(file) && name != "-" {
 			file = filepath.Join(filepath.Dir(name), file)
 		}
 		if _, err := os.Stat(file); err != nil {
-			missing = append(missing, fmt.Errorf("%v: %w: paths are relative to the table", t.Manifest(i), err))
+			missing = append(missing, fmt.Errorf("%v: %w: paths are relative to the table", t.LocateFile(i), err))
 		}
 		in.files = append(in.files, file)
 	}

@@ -5,6 +5,7 @@ package ingress
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -31,48 +32,69 @@ const MaxWeight = 1_000_000
 // An entry that does not compile keeps its requests and answers them with 500: mk
 // gets a copy with its pattern, its conditions and one Invalid backend. One whose
 // pattern or conditions are invalid, or for which mk returns an error, is left
-// out. The problems list these, and the entries that can never get a request.
+// out. The problems list these, and the entries that can never get a request. They
+// name an entry that has no Source by its index and pattern.
 func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compiled) (T, error)) (*route.Table[T], []Problem) {
 	var problems []Problem
 	compiler := compiler{opts: c.rewrite()}
 	routes := make([]route.Route[T], 0, len(entries))
 	built := make([]*Entry, 0, len(entries)) // the entry of each route
+	indexes := make([]int, 0, len(entries))  // and its place in entries
+	report := func(i int, p Problem) { problems = append(problems, p.naming(&entries[i], i)) }
 	for i := range entries {
 		e := &entries[i]
 		compiled, err := compiler.entry(e)
 		if err != nil {
-			problems = append(problems, badEntry(e, err))
+			report(i, badEntry(e, err))
 			e, compiled = new(*e), Compiled{Forward: []*rewrite.Program{nil}}
 			e.Close(CodeBadEntry)
 		}
 		if len(e.ExtraDirectives) > 0 {
-			problems = append(problems, Problem{
+			report(i, Problem{
 				Severity: Warning, Code: CodeRawDirectives, Source: e.Source,
 				Detail: "extra_directives are passed on but not interpreted: use response_headers, max_body_size or rules",
 			})
 		}
+		if e.lacksWeight() {
+			report(i, Problem{Severity: Note, Code: CodeNoWeight, Source: e.Source, Detail: "every backend has weight 0, so the path answers 500: set Weight to 1 or more"})
+		}
 		value, err := mk(e, &compiled)
 		if err != nil {
-			problems = append(problems, Problem{Code: CodeCaller, Source: e.Source, Detail: err.Error(), Err: err})
+			report(i, Problem{Code: CodeCaller, Source: e.Source, Detail: err.Error(), Err: err})
 			continue
 		}
 		routes = append(routes, route.Route[T]{Pattern: e.Pattern, When: e.When, Value: value})
-		built = append(built, e)
+		built, indexes = append(built, e), append(indexes, i)
 	}
 	table, err := route.NewTable(routes, c.table())
 	if faults, ok := errors.AsType[route.RouteErrors](err); ok {
 		for _, f := range faults {
-			problems = append(problems, badRoute(built[f.Index], f))
+			report(indexes[f.Index], badRoute(built[f.Index], f))
 		}
 		explainLeftOut(problems, built, c)
 	}
-	return table, append(problems, shadowed(table.Shadows(), built)...)
+	return table, append(problems, shadowed(table.Shadows(), built, indexes)...)
+}
+
+// naming returns p with the index and pattern of its entry, if no Source identifies it.
+func (p Problem) naming(e *Entry, index int) Problem {
+	if e.Source == (Source{}) {
+		p.Detail = fmt.Sprintf("entry %d (%.128q): %s", index, e.Pattern, p.Detail)
+	}
+	return p
+}
+
+// lacksWeight reports whether the weights of e may have been forgotten. The backend of
+// a Service comes from a manifest, where weight 0 has to be written.
+func (e *Entry) lacksWeight() bool {
+	return len(e.Backends) > 0 && e.Redirect == nil && e.Response == nil &&
+		!slices.ContainsFunc(e.Backends, func(b Backend) bool { return b.Weight > 0 || b.Invalid || b.Service.Name != "" })
 }
 
 // shadowed returns the problems for the shadows among entries. One path can have
 // several entries, and is reported as covered once, if all of them are. A default
 // backend is meant to be covered.
-func shadowed(shadows []route.Shadow, entries []*Entry) (problems []Problem) {
+func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems []Problem) {
 	if len(shadows) == 0 {
 		return nil
 	}
@@ -88,18 +110,22 @@ func shadowed(shadows []route.Shadow, entries []*Entry) (problems []Problem) {
 	for _, s := range shadows {
 		winner, loser := entries[s.By], entries[s.Route]
 		p := Problem{Severity: Warning, Code: CodeShadowed, Source: loser.Source, Related: []Source{winner.Source}}
+		which := ""
+		if winner.Source == (Source{}) {
+			which = fmt.Sprintf(" (entry %d)", indexes[s.By])
+		}
 		switch reachable[pathOf(loser)]--; {
 		case s.Equal && winner.Pattern.Priority == loser.Pattern.Priority:
-			p.Detail = "an earlier entry has the same host, path and conditions and gets all requests"
+			p.Detail = "an earlier entry" + which + " has the same host, path and conditions and gets all requests"
 		case loser.Source == Source{} || reachable[pathOf(loser)] == 0 && !loser.Source.isDefault():
-			p.Detail = fmt.Sprintf("the route %.128q is tried first and gets all requests", winner.Pattern)
+			p.Detail = fmt.Sprintf("the route %.128q%s is tried first and gets all requests", winner.Pattern, which)
 		default:
 			continue
 		}
 		if s.Witness != (rewrite.URL{}) {
 			p.Detail += ", such as " + s.Witness.String()
 		}
-		problems = append(problems, p)
+		problems = append(problems, p.naming(loser, indexes[s.Route]))
 	}
 	return problems
 }

@@ -132,6 +132,9 @@ const (
 	// CodeBadEntry: a path, condition or rule does not compile. Fix: correct the value
 	// named in the message.
 	CodeBadEntry Code = "bad-entry"
+	// CodeNoWeight: all backends of an entry have weight 0, so it answers 500.
+	// Fix: give a backend a Weight of 1 or more.
+	CodeNoWeight Code = "no-weight"
 	// CodeShadowed: a route is unreachable because another gets all its requests.
 	// Fix: remove one, or change its host, path or conditions.
 	CodeShadowed Code = "shadowed"
@@ -190,8 +193,10 @@ func (p Problem) Error() string {
 	}
 	separator := "; see "
 	for _, r := range p.Related {
-		b.WriteString(separator + r.String())
-		separator = ", "
+		if r != (Source{}) {
+			b.WriteString(separator + r.String())
+			separator = ", "
+		}
 	}
 	return b.String()
 }

@@ -28,18 +28,18 @@ func (t *Translation) Validate(c *Cluster) {
 		e := &t.Entries[i]
 		if faults, ok := errors.AsType[route.RouteErrors](route.Validate(e.Pattern, e.When, c.table())); ok {
 			for _, fault := range faults {
-				t.Problems = append(t.Problems, badRoute(e, fault))
+				t.Problems = append(t.Problems, badRoute(e, fault).naming(e, i))
 			}
 			continue
 		}
 		if _, err := dry.entry(e); err != nil {
-			t.Problems = append(t.Problems, badEntry(e, err))
+			t.Problems = append(t.Problems, badEntry(e, err).naming(e, i))
 			e.Close(CodeBadEntry)
 		}
 		if n := seen[e.Source]; n > 0 {
 			t.Problems = append(t.Problems, Problem{
 				Severity: Warning, Code: CodeRewriter, Source: e.Source, Detail: "the rewriter made two entries of one Source: set Part",
-			})
+			}.naming(e, i))
 			from := e.Source
 			for ; seen[e.Source] > 0; n++ {
 				e.Source.Part = from.Part + "#" + strconv.Itoa(n+1)

@@ -74,7 +74,7 @@ func shop() []ingress.Entry {
 func build(t testing.TB, entries ...ingress.Entry) *site.Site {
 	t.Helper()
 	s, problems := site.New(entries, &site.Options{Cluster: cluster})
-	require.Empty(t, problems)
+	require.Empty(t, slices.DeleteFunc(problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeNoWeight }))
 	return s
 }
 

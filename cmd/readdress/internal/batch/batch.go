@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -42,7 +43,7 @@ type Answer struct {
 	ID          json.RawMessage     `json:"id,omitempty"`
 	Rewrite     *Rewrite            `json:"rewrite,omitempty"`     // the result for rules
 	Explanation *engine.Explanation `json:"explanation,omitempty"` // the result for manifests
-	Diagnostics []lint.Diagnostic   `json:"diagnostics,omitempty"` // problems in the manifests
+	Diagnostics []lint.Diagnostic   `json:"diagnostics,omitempty"` // problems in the manifests, or rules that can never match
 	Error       *Error              `json:"error,omitempty"`       // set if there is no result
 }
 
@@ -77,7 +78,7 @@ func Run(r io.Reader, w io.Writer) (usable bool, err error) {
 	in, out := bufio.NewReaderSize(r, 64<<10), bufio.NewWriter(w)
 	enc := json.NewEncoder(out)
 	enc.SetEscapeHTML(false)
-	b := &batch{configs: make(map[string]*engine.Config), programs: make(map[string]*rewrite.Program)}
+	b := &batch{configs: make(map[string]*engine.Config), programs: make(map[string]program)}
 	usable = true
 	for first := true; ; first = false {
 		line, tooLong, err := readLine(in)
@@ -126,7 +127,7 @@ func readLine(r *bufio.Reader) (line []byte, tooLong bool, err error) {
 // configuration.
 type batch struct {
 	configs  map[string]*engine.Config
-	programs map[string]*rewrite.Program
+	programs map[string]program
 }
 
 // maxKept is how many configurations and programs are kept.
@@ -152,40 +153,59 @@ func (b *batch) answer(line []byte) Answer {
 	case (q.Rules == nil) == (q.Manifests == nil):
 		a.Error = &Error{Kind: "question", Message: "write either rules or manifests"}
 	case q.Rules != nil:
-		a.Rewrite, a.Error = b.rewrite(&q)
+		b.rewrite(&q, &a)
 	default:
 		b.explain(&q, opts, &a)
 	}
 	return a
 }
 
-func (b *batch) rewrite(q *Question) (*Rewrite, *Error) {
+// A program is compiled rules with their warnings.
+type program struct {
+	*rewrite.Program
+	warnings []lint.Diagnostic
+}
+
+func (b *batch) rewrite(q *Question, a *Answer) {
 	key := string(q.Rules) + "\x00" + strings.Join(q.AllowedHosts, "\x00")
-	p := b.programs[key]
-	if p == nil {
-		rules, err := rewrite.ParseRules(q.Rules, "rules")
-		for i := range rules {
-			rules[i].Origin = rewrite.Origin{} // their index says as much
-		}
-		if err == nil {
-			p, err = rewrite.Compile(rules, &rewrite.Options{AllowedHosts: q.AllowedHosts})
-		}
-		if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
-			e := &Error{Kind: "rules", Message: "the rules do not compile"}
-			for _, f := range faults {
-				e.Faults = append(e.Faults, engine.Fields.RuleError(f).Error())
-			}
-			return nil, e
-		}
-		if err != nil {
-			return nil, &Error{Kind: "rules", Message: err.Error()}
+	p, ok := b.programs[key]
+	if !ok {
+		if p, a.Error = q.compile(); a.Error != nil {
+			return
 		}
 		if len(b.programs) == maxKept {
 			clear(b.programs)
 		}
 		b.programs[key] = p
 	}
-	return q.Rewrite(p, nil)
+	a.Rewrite, a.Error = q.Rewrite(p.Program, nil)
+	a.Diagnostics = p.warnings
+}
+
+func (q *Question) compile() (p program, _ *Error) {
+	rules, err := rewrite.ParseRules(q.Rules, "rules")
+	for i := range rules {
+		rules[i].Origin = rewrite.Origin{} // their index says as much
+	}
+	if err == nil {
+		p.Program, err = rewrite.Compile(rules, &rewrite.Options{AllowedHosts: q.AllowedHosts})
+	}
+	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
+		e := &Error{Kind: "rules", Message: "the rules do not compile"}
+		for _, f := range faults {
+			e.Faults = append(e.Faults, engine.Fields.RuleError(f).Error())
+		}
+		return p, e
+	}
+	if err != nil {
+		return p, &Error{Kind: "rules", Message: err.Error()}
+	}
+	for _, e := range p.Lint() {
+		p.warnings = append(p.warnings, lint.Diagnostic{
+			At: manifests.Position{File: "rules"}, Level: ingress.Warning, Code: string(lint.CodeRuleNeverMatches), Detail: e.Error(),
+		})
+	}
+	return p, nil
 }
 
 // Rewrite runs all hooks of a program on the question's URL. If locate is not nil,
@@ -196,31 +216,23 @@ func (q *Question) Rewrite(p *rewrite.Program, locate func(rewrite.Origin) *engi
 		return nil, &Error{Kind: "url", Message: err.Error()}
 	}
 	out := &Rewrite{URL: u.String()}
-	if err := (*rewrite.Input)(nil).Clean(&u, nil); err != nil {
-		out.Refused = err.Error()
-		return out, nil
-	}
-	var all rewrite.Result
-	for _, hook := range rewrite.Hooks() {
-		steps, _, _ := p.Explain(hook, u)
+	r, err := engine.Rewrite(p, u, func(hook rewrite.Hook, steps []rewrite.Step) {
 		for i, step := range engine.Steps(hook, steps) {
 			if locate != nil && steps[i].Rule >= 0 {
 				step.At = locate(steps[i].Origin)
 			}
 			out.Steps = append(out.Steps, step)
 		}
-		result, err := p.Apply(hook, &u, nil)
-		if err != nil {
-			out.Refused = err.Error()
-			return out, nil
-		}
-		all = all.Then(result)
+	})
+	if err != nil {
+		out.Refused = err.Error()
+		return out, nil
 	}
-	out.URL = u.String()
-	if c := all.Changed(); c != 0 {
+	out.URL = r.Upstream.String()
+	if c := r.Result.Changed(); c != 0 {
 		out.Changed = strings.Split(c.String(), "|")
 	}
-	if cut, put, ok := all.Splice(); ok {
+	if cut, put, ok := r.Result.Splice(); ok {
 		out.Splice = &Splice{cut, put}
 	}
 	return out, nil

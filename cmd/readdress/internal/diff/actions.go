@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -63,6 +64,36 @@ const (
 	regexMark    = "~"
 	templateMark = "="
 )
+
+// ruleSeeds returns a seed for each path that a template or a Last rule looks for.
+// Such rules choose among requests as routes do, so their edges are tried as
+// systematically. A rule file has no routes, so all its paths and hosts get a seed.
+func ruleSeeds(routes []seed) (list []seed) {
+	for _, s := range routes {
+		if s.site == nil {
+			continue
+		}
+		for _, r := range rules(s.site.Entry) {
+			if a := r.Action.Inner(); a.Op() == rewrite.OpReplaceHostSuffix && s.config.Rules != nil {
+				suffix := strings.TrimPrefix(a.Args()[0], ".")
+				for _, name := range []string{suffix, "a." + suffix, "a" + suffix} {
+					list = append(list, seed{config: s.config, site: s.site, host: name})
+				}
+			}
+			if op := r.Action.Op(); s.config.Rules == nil && op != rewrite.OpLast && op != rewrite.OpRewritePathTemplate {
+				continue
+			}
+			for _, path := range paths(r.Action, nil) {
+				s.pattern.Path, s.pattern.Type = path, route.Prefix
+				if kind, ok := map[string]route.PathType{regexMark: route.Regex, templateMark: route.Template}[path[:1]]; ok {
+					s.pattern.Path, s.pattern.Type = path[1:], kind
+				}
+				list = append(list, s)
+			}
+		}
+	}
+	return list
+}
 
 func queryKeys(a rewrite.Action) []string {
 	switch a.Op() {

@@ -1,6 +1,8 @@
 package diff
 
 import (
+	"fmt"
+	"regexp"
 	"testing"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
@@ -38,5 +40,23 @@ func TestGeneratorTellsActionsApart(t *testing.T) {
 		if !differ {
 			t.Errorf("no request tells %v from %v", pair[0], pair[1])
 		}
+	}
+}
+
+func TestGeneratorReachesEveryRule(t *testing.T) {
+	e := new(ingress.Entry)
+	for i := range 64 {
+		e.Rules = append(e.Rules, rewrite.Rule{Action: rewrite.Last(rewrite.RewritePathTemplate(fmt.Sprintf("/%d/{id}/edit", i), "/{id}"))})
+	}
+	c := &engine.Config{Sites: []*engine.Site{{Route: &site.Route{Entry: e}}}}
+	g, matching, reached := NewGenerator(c, c, 1), regexp.MustCompile(`^/(\d+)/[^/]+/edit$`), map[string]bool{}
+	for range g.Enough() {
+		u, _ := rewrite.Parse(g.Next().URL)
+		if m := matching.FindStringSubmatch(u.Path); m != nil {
+			reached[m[1]] = true
+		}
+	}
+	if len(reached) != len(e.Rules) {
+		t.Errorf("%d of %d rules were reached", len(reached), len(e.Rules))
 	}
 }

@@ -15,6 +15,8 @@ type Diff struct {
 	SkipPolicies bool // leave guards and limits out of the comparison
 
 	A, B *engine.Config
+	// Rules says which rules of A and of B have matched. It is nil for manifests.
+	Rules [2]*engine.Coverage
 
 	Requests  int // that were compared
 	Different int // of Requests
@@ -43,7 +45,13 @@ type Group struct {
 
 // New returns a Diff of a and b.
 func New(a, b *engine.Config) *Diff {
-	return &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool), settings: make(map[backendOf]string)}
+	d := &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool), settings: make(map[backendOf]string)}
+	for i, side := range []*engine.Config{a, b} {
+		if side.Rules != nil {
+			d.Rules[i] = engine.NewCoverage(side)
+		}
+	}
+	return d
 }
 
 // Compare compares the answers to one request. It fails if the URL does not parse.
@@ -53,6 +61,11 @@ func (d *Diff) Compare(r *engine.Request) error {
 		return err
 	}
 	d.reached[way.A], d.reached[way.B] = true, true
+	for _, v := range d.Rules {
+		if v != nil && v.Percent() < 100 {
+			_, _ = v.Explain(r) // run has parsed the URL
+		}
+	}
 	switch {
 	case way.What != "":
 		if d.byWay[way] == nil {
@@ -86,14 +99,14 @@ func (d *Diff) run(r *engine.Request) (way Way, status int, err error) {
 		return way, 0, err
 	}
 	if d.A.RewritesOnly || d.B.RewritesOnly {
-		return Way{rewriteDifference(&a, &b), a.Site, b.Site}, cmp.Or(a.Status, b.Status), nil
+		return Way{d.rewriteDifference(&a, &b), a.Site, b.Site}, cmp.Or(a.Status, b.Status), nil
 	}
 	oa, ob := d.outcomeOf(&a), d.outcomeOf(&b)
 	return Way{oa.difference(&ob), a.Site, b.Site}, a.Status, nil
 }
 
 // rewriteDifference compares only the URLs that are forwarded.
-func rewriteDifference(a, b *engine.Answer) string {
+func (d *Diff) rewriteDifference(a, b *engine.Answer) string {
 	if a.Status+b.Status == http.StatusBadRequest { // one refuses what the other forwards
 		return "status"
 	}
@@ -101,6 +114,8 @@ func rewriteDifference(a, b *engine.Answer) string {
 		for _, y := range b.Targets {
 			switch {
 			case x.Weight == 0, y.Weight == 0, x.Invalid, y.Invalid:
+			case x.Scheme != y.Scheme && d.A.Rules != nil && d.B.Rules != nil: // elsewhere the backend decides it
+				return "scheme"
 			case x.Host != y.Host:
 				return "host"
 			case x.Path != y.Path:

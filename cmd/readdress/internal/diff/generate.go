@@ -88,7 +88,7 @@ func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
 	if len(g.routes) == 0 {
 		g.routes, g.hosts = []seed{{config: a, host: host("", 0)}}, []string{""}
 	}
-	g.distinct = distinct(g.routes)
+	g.distinct = append(distinct(g.routes), distinct(ruleSeeds(g.routes))...)
 	return g
 }
 

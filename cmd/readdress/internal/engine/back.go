@@ -10,7 +10,7 @@ import (
 
 // A Back traces the reverse mapping of one response header.
 type Back struct {
-	Backend string   `json:"backend"` // empty if the request is not forwarded
+	Backend string   `json:"backend"` // empty if the request is not forwarded, and for a rule file
 	Name    string   `json:"name"`
 	Value   string   `json:"value"`
 	Becomes string   `json:"becomes"` // empty if the header is removed
@@ -48,15 +48,15 @@ func (c *Config) ExplainBack(x *Explanation, r *Request, fields []Header) error 
 
 // back traces a header of the response of target i.
 func (a *Answer) back(i int, f Header) Back {
-	target, forward := &a.Targets[i], a.decision.Forward(i, nil)
-	client, upstream := a.decision.Client, forward.URL
+	target := &a.Targets[i]
+	r, inverse := a.inverse(i)
 	b := Back{Backend: target.Backend, Name: f.Name, Value: f.Value}
 
 	name := textproto.CanonicalMIMEHeaderKey(f.Name)
 	if name == "Link" {
 		b.Steps = append(b.Steps, "assuming that the proxy asks rewritehttp.ModifyResponse to map Link, which is off by default")
 	}
-	becomes, known := apply(forward.Inverse(), f)
+	becomes, known := apply(inverse, f)
 	b.Becomes, b.Changed = becomes, becomes != f.Value
 	if !known {
 		b.Steps = append(b.Steps, f.Name+" is not a reverse-mapped header and is unchanged")
@@ -75,17 +75,35 @@ func (a *Answer) back(i int, f Header) Back {
 		}
 		b.Steps = append(b.Steps, text+": no match")
 	}
-	if cut, put, ok := forward.Result.Splice(); ok {
-		b.Steps = append(b.Steps, "the rewrite replaced "+quote(client.Path[:cut])+" with "+quote(upstream.Path[:put]))
-	} else {
-		b.Steps = append(b.Steps, "the path rewrite is not reversible, so paths are unchanged")
+	names := "name " + r.Upstream.Scheme + "://" + r.Upstream.Host
+	if target.Address != "" {
+		names = "names " + r.Upstream.Scheme + "://" + r.Upstream.Host + " and " + target.Address
 	}
-	b.Steps = append(b.Steps, "mapping the upstream's names "+upstream.Scheme+"://"+upstream.Host+" and "+target.Address+
-		" to the client's "+client.Scheme+"://"+client.Host)
+	b.Steps = append(b.Steps, r.describeReversal(), "mapping the upstream's "+names+" to the client's "+r.Client.Scheme+"://"+r.Client.Host)
 	if !b.Changed {
 		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
 	}
 	return b
+}
+
+// inverse returns what target i is sent, and the reverse mapping of its response.
+func (a *Answer) inverse(i int) (*Rewritten, rewrite.Inverse) {
+	if r := a.rewritten; r != nil {
+		return r, rewrite.NewInverse(r.Client, r.Upstream, r.Result)
+	}
+	f := a.decision.Forward(i, nil)
+	return &Rewritten{a.decision.Client, f.URL, f.Result}, f.Inverse()
+}
+
+// describeReversal says how the paths of a response are mapped back.
+func (r *Rewritten) describeReversal() string {
+	if cut, put, ok := r.Result.Splice(); ok {
+		return "the rewrite replaced " + quote(r.Client.Path[:cut]) + " with " + quote(r.Upstream.Path[:put])
+	}
+	if _, mapped := rewrite.NewInverse(r.Client, r.Upstream, r.Result).Location(r.Upstream.Path); mapped {
+		return "a template rewrote the path, so paths that match its target are mapped back"
+	}
+	return "the path rewrite is not reversible, so paths are unchanged"
 }
 
 func quote(s string) string {

@@ -13,10 +13,12 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// A Config is what manifests compile to. It does not change.
+// A Config is what manifests or rules compile to. It does not change.
 type Config struct {
 	// RewritesOnly is set if the configuration says nothing about backends.
 	RewritesOnly bool
+	// Rules is set if the configuration is a rule file.
+	Rules *RuleFile
 
 	Set         *manifests.Set
 	Decisions   []ingress.Decision

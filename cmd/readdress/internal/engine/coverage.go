@@ -3,6 +3,9 @@ package engine
 // Coverage: which routes and actions some requests have met.
 
 import (
+	"cmp"
+	"strconv"
+
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -17,7 +20,7 @@ type Coverage struct {
 // A Unit is a route or an action.
 type Unit struct {
 	What string // a route's pattern, or an action
-	Of   string // the source of the route
+	Of   string // the source of the route, or the number of a rule in its file
 	At   *Position
 	Hit  bool
 }
@@ -33,7 +36,9 @@ func NewCoverage(c *Config) *Coverage {
 	v := &Coverage{c: c, index: make(map[unitKey]int)}
 	for _, s := range c.Sites {
 		e := s.Entry
-		v.add(unitKey{s, "", 0}, "route "+e.Pattern.String(), s, rewrite.Origin{})
+		if c.Rules == nil {
+			v.add(unitKey{s, "", 0}, "route "+e.Pattern.String(), s, rewrite.Origin{})
+		}
 		v.rules(s, partRules, e.Rules)
 		if e.Redirect != nil {
 			v.rules(s, partRedirect, e.Redirect.Rules)
@@ -53,7 +58,8 @@ func (v *Coverage) rules(s *Site, part string, rules []rewrite.Rule) {
 
 func (v *Coverage) add(key unitKey, what string, s *Site, origin rewrite.Origin) {
 	v.index[key] = len(v.units)
-	v.units = append(v.units, Unit{What: what, Of: s.Entry.Source.String(), At: v.c.locate(s.Entry.Source, origin)})
+	of := cmp.Or(s.Entry.Source.String(), "rule "+strconv.Itoa(key.rule))
+	v.units = append(v.units, Unit{What: what, Of: of, At: v.c.locate(s.Entry.Source, origin)})
 }
 
 // Explain is Config.Explain, counted.

@@ -30,6 +30,10 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		return nil, err
 	}
 	x := &Explanation{Method: r.method(), URL: u.String(), NetHTTP: r.netHTTP(u), visit: visit}
+	if c.Rules != nil {
+		c.explainRules(x, u)
+		return x, nil
+	}
 	a := c.run(r, u)
 	client := a.decision.Client
 	if client != (rewrite.URL{}) {

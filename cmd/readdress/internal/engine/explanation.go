@@ -49,7 +49,8 @@ type Explanation struct {
 	// Response is set if Status is that of a fixed response.
 	Response *ingress.Response `json:"response,omitempty"`
 	// Upstream is the scheme://host:port to connect to, and Forwarded is the URL
-	// sent there, with the Host header as its host. Both need Picked.
+	// sent there, with the Host header as its host. Both need Picked, except that
+	// a rule file gives Forwarded alone.
 	Upstream  string `json:"upstream,omitempty"`
 	Forwarded string `json:"forwarded,omitempty"`
 	Error     string `json:"error,omitempty"`
@@ -203,8 +204,11 @@ func NewPosition(p manifests.Position) *Position {
 	return &Position{p.File, p.Line, p.Column, p.Plus}
 }
 
-// locate returns the position of a place in the manifests.
+// locate returns the position of a place in the files.
 func (c *Config) locate(source ingress.Source, origin rewrite.Origin) *Position {
+	if c.Rules != nil {
+		return c.Rules.Locate(origin)
+	}
 	return NewPosition(c.Set.Locate(source, origin))
 }
 

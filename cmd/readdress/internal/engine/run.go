@@ -29,7 +29,8 @@ type Answer struct {
 	Preflight       bool              // Status answers a CORS preflight
 	Response        *ingress.Response // the fixed response that Status belongs to, or nil
 
-	decision *site.Decision
+	decision  *site.Decision
+	rewritten *Rewritten // in place of decision, for a rule file
 }
 
 // A Target is one backend and what it is sent.
@@ -73,6 +74,9 @@ func (c *Config) Run(r *Request) (Answer, error) {
 }
 
 func (c *Config) run(r *Request, u rewrite.URL) Answer {
+	if c.Rules != nil {
+		return c.runRules(u)
+	}
 	d := new(site.Decision)
 	c.site.DecideFor(r.Client, d, site.Request{URL: u, Header: r.header(), Port: r.ListenerPort}, nil)
 	a := Answer{

@@ -24,7 +24,7 @@ var Flags = Wording{
 	ingress.OptionSections:      "with -http-listener and -https-listener, or attach by port with -gateway alone",
 }
 
-// Fields is the wording for batch questions and test tables.
+// Fields is the wording for batch questions.
 var Fields = Wording{
 	ingress.OptionHandled:       "in the field handled",
 	ingress.OptionEnforce:       "with the field enforce",

@@ -17,11 +17,12 @@ import (
 type Table struct {
 	// Manifests are files and folders, relative to the table.
 	Manifests  []string          `yaml:"manifests"`
-	Mode       string            `yaml:"mode"` // strict or compat; empty: strict
+	Rules      string            `yaml:"rules"` // a rule file, in place of Manifests
+	Mode       string            `yaml:"mode"`  // strict or compat; empty: strict
 	Classes    map[string]string `yaml:"classes"`
 	Hosts      []string          `yaml:"allowHosts"`
 	Handled    []string          `yaml:"handled"`
-	Enforce    bool              `yaml:"enforce"`
+	Enforce    string            `yaml:"enforce"` // see Enforces
 	ConfigMaps map[string]string `yaml:"configMaps"`
 	Cases      []Case            `yaml:"cases"`
 
@@ -59,8 +60,11 @@ func Parse(name string, data []byte) (*Table, error) {
 	fault := func(path, format string, args ...any) {
 		faults = append(faults, &document.Error{Position: doc.Locate(path), Detail: fmt.Sprintf(format, args...)})
 	}
-	if len(t.Manifests) == 0 {
-		fault("", "there are no manifests: name the files in a list under manifests")
+	if len(t.Files()) == 0 {
+		fault("", "there are no manifests: name the files in a list under manifests, or a rule file under rules")
+	}
+	if t.Rules != "" && len(t.Manifests) > 0 {
+		fault("rules", "a rule file runs alone: write either rules or manifests")
 	}
 	for i, file := range t.Manifests {
 		if file == "" {
@@ -69,6 +73,9 @@ func Parse(name string, data []byte) (*Table, error) {
 	}
 	if _, err := engine.ParseMode(t.Mode); err != nil {
 		fault("mode", "%v", err)
+	}
+	if _, ok := document.ParseBool(t.Enforce); !ok && t.Enforce != "" {
+		fault("enforce", "%.64q is not a boolean: write true or false", t.Enforce)
 	}
 	if bad, ok := errors.AsType[*engine.ClassError](new(engine.Options).SetClasses(t.Classes)); ok {
 		faults = append(faults, &document.Error{Position: doc.Locate(fmt.Sprintf("classes[%q]", bad.Name)), Detail: bad.Detail})
@@ -90,6 +97,9 @@ func Parse(name string, data []byte) (*Table, error) {
 		if c.URL == "" && c.Backend == "" && len(c.Backends) == 0 && c.Redirect == "" && c.Status == 0 && c.Error == "" {
 			fault(path, "nothing is expected: write url, backend, backends, redirect, status or error")
 		}
+		if t.Rules != "" && (c.Backend != "" || len(c.Backends) > 0 || c.Redirect != "") {
+			fault(path, "rules have no backends or redirects: write url, status or error")
+		}
 		if status, location, _ := strings.Cut(c.Redirect, " "); c.Redirect != "" && (!isNumber(status) || location == "") {
 			fault(path+".redirect", "%q is not a valid redirect: write STATUS LOCATION", c.Redirect)
 		}
@@ -97,8 +107,25 @@ func Parse(name string, data []byte) (*Table, error) {
 	return t, errors.Join(faults...)
 }
 
-// Manifest returns where the table names its i-th manifest.
-func (t *Table) Manifest(i int) document.Position {
+// Enforces reports whether the cases assume that the proxy enforces policies.
+func (t *Table) Enforces() bool {
+	on, _ := document.ParseBool(t.Enforce)
+	return on
+}
+
+// Files returns the rule file or the manifests.
+func (t *Table) Files() []string {
+	if t.Rules != "" {
+		return []string{t.Rules}
+	}
+	return t.Manifests
+}
+
+// LocateFile returns where the table names the i-th of its Files.
+func (t *Table) LocateFile(i int) document.Position {
+	if t.Rules != "" {
+		return t.doc.Locate("rules")
+	}
 	return t.doc.Locate(fmt.Sprintf("manifests[%d]", i))
 }
 

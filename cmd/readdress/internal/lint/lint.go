@@ -1,4 +1,4 @@
-// Package lint lists what is wrong with manifests, each with its position.
+// Package lint lists what is wrong with manifests and rule files, each with its position.
 package lint
 
 import (
@@ -54,6 +54,9 @@ const maxRelated = 10
 
 // Run returns the diagnostics of a configuration in the order of the files.
 func Run(c *engine.Config) []Diagnostic {
+	if c.Rules != nil {
+		return Rules(c.Rules)
+	}
 	list := slices.Grow([]Diagnostic(nil), len(c.Set.Problems)+len(c.Problems))
 	for _, p := range c.Set.Problems {
 		list = append(list, Diagnostic{

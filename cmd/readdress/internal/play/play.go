@@ -121,8 +121,11 @@ func (c *compiled) run(q *Query, reply *Reply) error {
 		reply.Suggestions = c.suggest()
 		return nil
 	case c.rules != nil:
-		reply.Rewrite, err = c.rules.run(question)
-		return err
+		var fault *batch.Error
+		if reply.Rewrite, fault = question.Rewrite(c.rules.Program, c.rules.Locate); fault != nil {
+			return errors.New(fault.Message)
+		}
+		return nil
 	}
 	if reply.Trace, err = trace(question, c.config); err != nil {
 		return err

@@ -77,6 +77,13 @@ func TestPastedRules(t *testing.T) {
 	assert.ErrorContains(t, err, "f:1:1: rules must be in a list")
 }
 
+func TestRuleThatNeverMatches(t *testing.T) {
+	reply := ask(t, new(Session), query("h/api/a", File{"f", `[{"action": {"trimPathPrefix": "/api/*"}}]`}))
+	assert.Equal(t, "http://h/api/a", reply.Rewrite.URL)
+	require.Len(t, reply.Diagnostics, 1)
+	assert.Equal(t, "rule-never-matches", reply.Diagnostics[0].Code)
+}
+
 func TestBadQueries(t *testing.T) {
 	for q, want := range map[string]string{
 		`{`:                             "reading the query",

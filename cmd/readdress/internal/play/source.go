@@ -74,7 +74,7 @@ type compiled struct {
 	err         error
 	diagnostics []lint.Diagnostic
 	options     *engine.Options
-	rules       *rules
+	rules       *engine.RuleFile
 	config      *engine.Config
 	mesh        *engine.Mesh
 
@@ -95,6 +95,7 @@ func (c *compiled) load() (err error) {
 	if c.options, err = c.Options.parse(); err != nil {
 		return err
 	}
+	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce)
 	var files []File
 	for _, f := range c.Files {
 		f.Text = strings.TrimPrefix(f.Text, "\ufeff") // pasted text can have a byte order mark
@@ -106,7 +107,12 @@ func (c *compiled) load() (err error) {
 		if len(files) > 1 {
 			return fmt.Errorf("%s is a list of rules, which runs alone: close the other files", files[i].Name)
 		}
-		c.rules, err = compileRules(files[i], c.options.Hosts)
+		if c.rules, err = engine.ReadRules(files[i].Name, []byte(files[i].Text), c.options); err != nil {
+			return err
+		}
+		if err = c.rules.Err(); err == nil {
+			c.diagnostics = lint.Rules(c.rules)
+		}
 		return err
 	}
 	set := new(manifests.Set)
@@ -122,7 +128,6 @@ func (c *compiled) load() (err error) {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce)
 	if c.config, err = engine.Load(set, c.options); err != nil {
 		return err
 	}
@@ -183,18 +188,7 @@ func (f File) isBlank() bool {
 	return true
 }
 
-// isRules reports whether a file is meant as rules: it is JSON with an action, or a
-// list of something other than manifests. It does not parse the text, which is
-// often half typed.
-func (f File) isRules() bool {
-	text := strings.TrimSpace(f.Text)
-	hasAction := strings.Contains(text, `"action"`) && !strings.Contains(text, "apiVersion")
-	hasMetadata := strings.Contains(text, "metadata")
-	if strings.HasPrefix(text, "{") {
-		return hasAction && !hasMetadata
-	}
-	return strings.HasPrefix(text, "[") && (hasAction || !hasMetadata)
-}
+func (f File) isRules() bool { return engine.IsRules([]byte(f.Text), true) }
 
 // isMesh reports whether a file is a mesh configuration with visibility settings.
 func (f File) isMesh() bool {

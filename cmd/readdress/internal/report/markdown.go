@@ -177,6 +177,8 @@ func outcome(x *engine.Explanation) string {
 		return fmt.Sprintf("is answered with %d.", x.Status)
 	case x.Picked != "":
 		return fmt.Sprintf("is forwarded as %s to %s.", code(x.Forwarded), code(x.Upstream))
+	case x.Forwarded != "":
+		return fmt.Sprintf("is forwarded as %s.", code(x.Forwarded))
 	}
 	return "is forwarded to one of the backends by weight."
 }

@@ -265,6 +265,8 @@ func (t *text) answer(x *engine.Explanation) {
 		t.line("answer", term.Span{Text: strconv.Itoa(x.Status), Style: term.Red}, term.Span{Text: reason})
 	case x.Picked != "":
 		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold}, term.Span{Text: " to " + x.Upstream})
+	case x.Forwarded != "":
+		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold})
 	default:
 		t.line("answer", term.Span{Text: "forwarded to one of the backends by weight"})
 	}
