@@ -1,4 +1,4 @@
-// Edges that other tests step over: what internal/cmd/mutate has found to be changed
+// Edges that other tests step over: what mutation testing has found to be changed
 // without a failing test.
 
 package rewrite_test

@@ -32,7 +32,7 @@ func (c *candidate) within(outer *candidate) bool {
 
 // outranks reports whether g, which is protected, has to be tried before r.
 func (g *candidate) outranks(r *candidate) bool {
-	if !r.weakerThan(g.Entry) {
+	if !r.weakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
@@ -101,8 +101,6 @@ func (p *protector) rank(list, added []*candidate) {
 }
 
 // sorted returns all by rank, except that each route follows those that it yields to.
-// One that moves ahead takes along the earlier routes that are more specific, or
-// that belong to the same path, such as its redirect to https.
 func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (order []*candidate) {
 	var place func(list []*candidate, moved bool)
 	place = func(list []*candidate, moved bool) {
@@ -113,7 +111,7 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 			c.placed = true
 			if moved && h.work <= maxWork {
 				for r := range index.Near(c.Beginning()) {
-					if h.work++; !r.placed && r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.Pattern == c.Pattern || r.within(c)) {
+					if h.work++; !r.placed && r.movesWith(c) {
 						c.yieldsTo = append(c.yieldsTo, r)
 					}
 				}
@@ -124,6 +122,15 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 	}
 	place(all, false)
 	return order
+}
+
+// movesWith reports whether c takes r along when it moves ahead: an earlier route that is
+// more specific, or one for the same path of its object, such as its redirect to https.
+func (r *candidate) movesWith(c *candidate) bool {
+	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() {
+		return r.rank < c.rank || r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
+	}
+	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && r.within(c)
 }
 
 // setPriorities makes a table follow order. Neighbours that it already tries in that

@@ -29,7 +29,7 @@ func (t *Translation) dropCompanions() {
 		when.Scheme = ""
 		key := match{e.Pattern.Canonical(), when.Key()}
 		winner := winners[key]
-		if e.When.Scheme != "" && winner != nil && winner.Source.Object() != e.Source.Object() && !winner.Exposes(e) {
+		if e.When.Scheme != "" && winner != nil && winner.Source.Object() != e.Source.Object() && !e.isProtected() {
 			t.Problems = append(t.Problems, Problem{
 				Severity: Warning, Code: CodeShadowed, Source: e.Source, Related: []Source{winner.Source},
 				Detail: "an earlier object has the same host, path and conditions: it gets all requests, of either scheme",

@@ -65,7 +65,7 @@ func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Tr
 		regexFirst(&out)
 	}
 	out.Validate(c)
-	out.Protect(dropped, c)
+	dialect.Protect(&out, dropped, c)
 	out.Problems = distinct(out.Problems)
 	return out
 }

@@ -59,6 +59,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	ingresses := l.dispatch()
 	attached := gateway.Attach(o.Gateways, o.HTTPRoutes, l.gatewayCluster(), l.gatewayOptions())
 	proxies := Contour(&l.opts).Translate(o.HTTPProxies, &l.cluster)
+	l.unserved = append(l.unserved, dialect.DroppedAmong(proxies.Problems)...)
 
 	routes := protectedRoutes(attached.Gateways)
 	aroundIngresses, aroundRoutes := slices.Concat(routes, protected(proxies.Entries)), protected(ingresses.Entries, proxies.Entries)
@@ -127,6 +128,7 @@ func (l *loader) dispatch() *ingress.Result {
 	result.Problems = append(result.Problems, l.problems...)
 	result.Problems = append(result.Problems, l.opts.unappliedGuards(slices.Clip(l.allConfigMaps), l.Ingresses, result)...)
 	l.addUnclaimed(result.Decisions)
+	l.unserved = append(l.unserved, dialect.DroppedAmong(result.Problems)...)
 	return result
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -57,4 +58,23 @@ func ExampleUnappliedGuards() {
 		fmt.Println(p.Severity, p.Source, p.Origin.Key)
 	}
 	// Output: warning ConfigMap edge/settings data.block-cidrs
+}
+
+func ExampleObjects_Compile() {
+	objects := dialects.Objects{
+		Gateways: []*gateway.Gateway{{Name: "edge", Listeners: []gateway.Listener{{Name: "http", Protocol: "HTTP", Port: 80}}}},
+		HTTPRoutes: []*gateway.HTTPRoute{{
+			Name: "shop", Parents: []gateway.ParentRef{{Name: "edge"}},
+			Rules: []gateway.Rule{{BackendRefs: []gateway.BackendRef{{Name: "web", Port: 80}}}},
+		}},
+	}
+	config := objects.Compile(nil, &dialects.Options{RequireGateways: true})
+	accepted := config.Routes[0].Parents[0].Conditions[0]
+	fmt.Println(config.Routes[0].Source, accepted.Type, accepted.Status)
+	for r := range config.Gateways[0].Sites[0].Routes() {
+		fmt.Println(r.Entry.Pattern, r.BackendNames())
+	}
+	// Output:
+	// HTTPRoute default/shop Accepted True
+	// / Prefix [default/web:80]
 }

@@ -2,10 +2,14 @@ package guard_test
 
 import (
 	"fmt"
+	"log"
 	"net/http/httptest"
+	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -25,4 +29,36 @@ func ExampleDispatch() {
 	proxy.ServeHTTP(w, r)
 	fmt.Print(w.Code, " ", w.Body)
 	// Output: 403 Forbidden
+}
+
+func ExampleNew() {
+	const manifest = `
+kind: Ingress
+metadata:
+  name: search
+  annotations:
+    nginx.ingress.kubernetes.io/limit-rpm: "1"
+    nginx.ingress.kubernetes.io/limit-burst-multiplier: "1"
+    nginx.ingress.kubernetes.io/allowlist-source-range: 10.0.0.0/8
+spec:
+  defaultBackend: {service: {name: search, port: {number: 80}}}
+`
+	var set manifests.Set
+	if err := set.Read("search.yaml", strings.NewReader(manifest)); err != nil {
+		log.Fatal(err)
+	}
+	opts := &dialects.Options{Enforce: guard.New(nil).Enforce}
+	proxy := sitehttp.New(nil, nil)
+	for range 3 {
+		s, _ := dialects.Load(&set, nil, opts)
+		proxy.Swap(s) // the count of requests survives
+
+		w := httptest.NewRecorder()
+		proxy.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		fmt.Print(w.Code, " ", w.Body)
+	}
+	// Output:
+	// 403 Forbidden
+	// 403 Forbidden
+	// 503 Service Unavailable
 }

@@ -84,7 +84,7 @@ func (p *plan) locate(o *object) (list []*location) {
 func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule) []*location {
 	for _, l := range split(o, s, p) {
 		// The controller discards a duplicate, with all that it would add to the host.
-		if first := s.paths[keyOf(p)]; o.compat && first != p && !p.Default && !l.guardsAgainst(first) {
+		if first := s.paths[keyOf(p)]; o.compat && first != p && !p.Default && !l.Protected() && !l.guardsAgainst(first) {
 			l.Warn(ingress.CodeShadowed, atPath, "an older Ingress has the same host, path and pathType and gets all requests: remove one of the two")
 			l.Relate(first.Source)
 			break

@@ -80,7 +80,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	out.Problems = slices.DeleteFunc(out.Problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeNoRule && h.inUse[p.Source] })
 	out.Entries = ingress.DefaultsLast(out.Entries)
 	if h.dropped != nil {
-		out.Protect(h.dropped, c)
+		dialect.Protect(&out, h.dropped, c)
 	}
 	return out
 }

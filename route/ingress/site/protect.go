@@ -1,7 +1,9 @@
 package site
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -18,8 +20,9 @@ var errDisguised = fmt.Errorf("site: a backend may take this for another spellin
 
 // protection summarizes the guarded and closed routes of a Site and its parts.
 type protection struct {
-	tables   int    // how many tables have any
-	reserved string // the characters in their paths that a client could escape
+	tables   int              // how many tables have any
+	reserved string           // the characters in their paths that a client could escape
+	services map[service]bool // of the Site's own table; without a name, all of a namespace
 }
 
 func (p *protection) addReserved(text string) {
@@ -75,25 +78,61 @@ func (g *Route) overrules(r *Route) bool {
 
 // restricts reports whether g, which is protected, refuses requests that r forwards.
 func (g *Route) restricts(r *Route) bool {
-	return !g.forwards || !r.Entry.Policies.Covers(g.Entry.Policies)
+	standsIn := g.Entry.Closed == ingress.CodeBypass && g.Entry.Policies.Guarded()
+	return !g.forwards && !standsIn || !r.Entry.Policies.Covers(g.Entry.Policies)
 }
 
 // disguises reports whether a backend may take u for the URL of a route that is more
 // restricted than the chosen one.
 func (s *Site) disguises(u rewrite.URL, r *Request, chosen *Route) bool {
 	for _, u.Path = range spelling.Readings(u.Path, s.protected.reserved) {
-		g := s.match(&Request{u, r.Header, r.Port})
-		if g != nil && g.Entry.Redirect != nil && !g.protected && u.Scheme == "http" {
-			// A redirect to https can stand in front of the guarded route.
-			secure := u
-			secure.Scheme = "https"
-			g = s.match(&Request{URL: secure, Header: r.Header})
-		}
-		if g != nil && g.protected && g.restricts(chosen) {
+		switch g := s.match(&Request{u, r.Header, r.Port}); {
+		case g == nil, g == chosen:
+		case g.protected && g.restricts(chosen):
 			return true
+		case !g.protected && g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r):
+			return true // g, such as a redirect to https, may stand in front of a protected route
 		}
 	}
 	return false
+}
+
+// A service is the Service of a backend without its port.
+type service struct{ namespace, name string }
+
+func serviceOf(b *ingress.Backend) service {
+	return service{b.Service.Namespace, cmp.Or(b.Service.Name, b.Upstream)}
+}
+
+// reaches reports whether g forwards to every Service of r.
+func (g *Route) reaches(r *Route) bool {
+	return g.forwards && !slices.ContainsFunc(r.Entry.Backends, func(a ingress.Backend) bool {
+		return !slices.ContainsFunc(g.Entry.Backends, func(b ingress.Backend) bool { return serviceOf(&a) == serviceOf(&b) })
+	})
+}
+
+// addProtected records a protected route of the table of s.
+func (s *Site) addProtected(e *ingress.Entry) {
+	if s.protected.tables == 0 {
+		s.protected.tables, s.protected.services = 1, make(map[service]bool)
+	}
+	s.protected.addReserved(e.Pattern.Path)
+	for i := range e.Backends {
+		to := serviceOf(&e.Backends[i])
+		if to.name == "" {
+			to.namespace = e.Source.Namespace
+		}
+		s.protected.services[to] = true
+	}
+}
+
+// protectsServiceOf reports whether a Service of chosen has a protected route.
+func (s *Site) protectsServiceOf(chosen *Route, r *Request) bool {
+	return !s.eachTable(r, func(part *Site) bool {
+		return !slices.ContainsFunc(chosen.Entry.Backends, func(b ingress.Backend) bool {
+			return part.protected.services[serviceOf(&b)] || part.protected.services[service{namespace: b.Service.Namespace}]
+		})
+	})
 }
 
 // match returns the route for a clean request, or nil. It runs no rules.

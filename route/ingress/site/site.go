@@ -92,8 +92,7 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 	}
 	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.IsClosed() || e.Policies.Guarded() || e.Response.Refuses()
 	if r.protected {
-		s.protected.tables = 1
-		s.protected.addReserved(e.Pattern.Path)
+		s.addProtected(e)
 	}
 	s.routes = append(s.routes, r)
 	return r, nil

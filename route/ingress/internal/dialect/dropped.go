@@ -26,6 +26,30 @@ func Dropped(entries ...ingress.Entry) (list []ingress.Entry) {
 	return list
 }
 
+// Protect is t.Protect for a result of [Dropped]. It also adds a note, from which
+// [DroppedAmong] recovers the paths for the routes of other dialects.
+func Protect(t *ingress.Translation, dropped []ingress.Entry, c *ingress.Cluster) {
+	t.Protect(dropped, c)
+	for i := range dropped {
+		err := droppedError{&dropped[i]}
+		t.Problems = append(t.Problems, ingress.Problem{Severity: ingress.Note, Code: ingress.CodeDropped, Source: dropped[i].Source, Detail: err.Error(), Err: err})
+	}
+}
+
+type droppedError struct{ entry *ingress.Entry }
+
+func (droppedError) Error() string { return "the path is guarded, so no broader route may serve it" }
+
+// DroppedAmong returns the entries that were given to [Protect].
+func DroppedAmong(problems []ingress.Problem) (list []ingress.Entry) {
+	for i := range problems {
+		if err, ok := problems[i].Err.(droppedError); ok {
+			list = append(list, *err.entry)
+		}
+	}
+	return list
+}
+
 // GuardsAmong returns the annotations of an Ingress that restrict access in any
 // controller, for an object that no dialect reads.
 func GuardsAmong(annotations map[string]string) policy.List {

@@ -195,13 +195,20 @@ func (r *Reader[S]) offer(row *Row[S], v Value, handled bool, annotations map[st
 		return p.used, handled || enforces(r.cluster)
 	}
 	for i := range r.Table.Rows {
-		if option := &r.Table.Rows[i]; option.With == row.Name && row.Name != "" || slices.Contains(p.named, option.Name) {
+		if option := &r.Table.Rows[i]; option.configures(row) || slices.Contains(p.named, option.Name) {
 			if v := p.Peek(option.Name); v.Set {
 				p.demand.Written.Value += "; " + v.Name + ": " + v.Text
 			}
 		}
 	}
 	return p.used, r.Offer(r.cluster, r.Table.codeOf(v.Class), p.demand)
+}
+
+// configures reports whether row is an option of main, or its snippet, as
+// modsecurity-snippet is that of enable-modsecurity.
+func (row *Row[S]) configures(main *Row[S]) bool {
+	feature, isSnippet := strings.CutSuffix(row.Name, "-snippet")
+	return row.With != "" && row.With == main.Name || isSnippet && main.Name == "enable-"+feature
 }
 
 // globalPrefix begins the keys of a ConfigMap that have the meaning of an annotation,

@@ -81,6 +81,12 @@ func (p *Path) covers(q *Path) (some, all bool) {
 	return first || last, first && last
 }
 
+// isContentOf reports whether p has all paths of q but the bare prefix, as /admin/ has
+// those of /admin. Controllers split a prefix into these two.
+func (p *Path) isContentOf(q *Path) bool {
+	return len(q.samples) > 1 && p.beginning[len(q.beginning):] == "/" && strings.EqualFold(p.samples[0], p.beginning) && p.matches(q.samples[1])
+}
+
 // A Relation says how one path relates to another.
 type Relation int8
 
@@ -108,7 +114,7 @@ func (p *Path) Compare(q *Path) Relation {
 	touched, inside := q.covers(p)
 	_, around := p.covers(q)
 	switch longer := len(p.beginning) > len(q.beginning); {
-	case inside && around:
+	case inside && around, inside && p.isContentOf(q):
 		return Same
 	case inside, longer && touched:
 		return Narrower

@@ -1,0 +1,73 @@
+package policy
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// samples has a Spec of each kind, with every field set.
+func samples() []Spec {
+	networks := func() Networks { return Networks{netip.MustParsePrefix("192.0.2.0/24")} }
+	limit := Limit{"web", true, true, networks(), 503}
+	return []Spec{
+		&Access{networks(), networks(), "X-Forwarded-For", 404, &BasicAuth{Secret{"shop", "users"}, "auth", "Shop", "X-User"},
+			&ExternalAuth{"http://sso/", "HEAD", true, []string{"Cookie"}, []string{"X-Groups"}, "/login", "/home"}, true, []string{"Authorization"}},
+		&ClientCertificate{[]Secret{{"shop", "ca"}}, true, 2},
+		&RateLimit{10, 0.5, 20, limit},
+		&ConnectionLimit{5, limit},
+		&Opaque{"waf", strings.Repeat("rule ", 50), true},
+	}
+}
+
+func TestJSON(t *testing.T) {
+	require.Len(t, samples(), len(kinds()))
+	for _, spec := range samples() {
+		data, err := json.Marshal(Policy{spec, "key", true, "enforcer"})
+		require.NoError(t, err)
+		var read Policy
+		require.NoError(t, json.Unmarshal(data, &read))
+		assert.Equal(t, Policy{spec, "key", true, nil}, read)
+	}
+	for text, want := range map[string]string{
+		`{}`:                             "the policy is empty",
+		`{"jwt": {}}`:                    "not a kind of policy",
+		`{"access": {"alow": []}}`:       `unknown field "alow"`,
+		`{"access": {"allow": []}}`:      "the list is empty",
+		`{"access": {"deny": [""]}}`:     "matches no client",
+		`{"opaque": {}, "access": {}}`:   "write one policy for each",
+		`{"rate_limit": {"seconds": 1}}`: "not a valid number of requests",
+		`{"connection_limit": {"max": 1, "status": 200}}`: "write 400 to 599",
+	} {
+		assert.ErrorContains(t, json.Unmarshal([]byte(text), new(Policy)), want)
+	}
+}
+
+// diff compares descriptions, so a field that they omit could change unnoticed.
+func TestEveryFieldIsDescribed(t *testing.T) {
+	for _, spec := range samples() {
+		describe := func() string { return fmt.Sprint(spec, spec.Required()) }
+		whole := describe()
+		var check func(v reflect.Value)
+		check = func(v reflect.Value) {
+			for field, value := range v.Fields() {
+				if inner := reflect.Indirect(value); inner.Kind() == reflect.Struct {
+					check(inner)
+				} else if was := value.Interface(); field.Name != "Scope" {
+					value.SetZero()
+					assert.NotEqual(t, whole, describe(), "%s: %s", spec.Kind(), field.Name)
+					value.Set(reflect.ValueOf(was))
+				}
+			}
+		}
+		check(reflect.ValueOf(spec).Elem())
+	}
+	long := strings.Repeat("x", 300)
+	assert.NotEqual(t, (&Opaque{Value: long + "a"}).String(), (&Opaque{Value: long + "b"}).String())
+}

@@ -1,0 +1,228 @@
+package ingress
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// This file closes the detours by which a request for a protected path would reach its
+// Service although the table does not try the protected route.
+
+// findAliases records the further hosts under which a dialect repeats a path.
+func (p *protector) findAliases(entries []Entry) {
+	first := make(map[Source]string)
+	for i := range entries {
+		e := &entries[i]
+		if e.Source.Kind != "Ingress" || len(e.Backends) == 0 || e.Closed == CodeBypass {
+			continue
+		}
+		path, h := e.Source, p.own[e.host()]
+		path.Part = ""
+		if main, ok := first[path]; !ok {
+			first[path] = h.name
+		} else if main != h.name && !slices.Contains(h.aliasOf, main) {
+			h.aliasOf = append(h.aliasOf, main)
+		}
+	}
+}
+
+// guardsNear iterates over the protected entries that the table does not try for h,
+// although a route of h leads to their Service and may get their requests.
+func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
+	hosts := []string{everyHost}
+	if h.name != "" {
+		hosts = []string{""}
+		for _, name := range append([]string{h.name}, h.aliasOf...) {
+			hosts = append(hosts, name)
+			for _, rest, ok := strings.Cut(name, "."); ok; _, rest, ok = strings.Cut(rest, ".") {
+				hosts = append(hosts, "*."+rest)
+				if p.options == nil || !p.options.AnyDepthWildcard {
+					break
+				}
+			}
+		}
+	}
+	return func(yield func(*candidate) bool) {
+		for to := range h.targets {
+			for _, host := range hosts {
+				for _, g := range p.guards[guardKey{host, to}] {
+					tried := g.home == h || h.sharesWith(g) && g.Source.Kind == "Ingress" // those come first
+					if (!tried || g.isUnserved() || g.When.Scheme != "" && g.Policies.Guarded()) && !yield(g) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// sharesWith reports whether g has the same host in the table of another kind of object.
+func (h *hostRoutes) sharesWith(g *candidate) bool {
+	return g.home.name == h.name && g.Source.Kind != h.list[0].Source.Kind
+}
+
+// targets iterates over the distinct targets of the host's valid backends.
+func (h *hostRoutes) targets(yield func(target) bool) {
+	seen := make(map[target]bool)
+	for _, r := range h.list {
+		for i := range r.Backends {
+			for _, to := range r.Backends[i].targets() {
+				if !r.Backends[i].Invalid && !seen[to] {
+					if seen[to] = true; !yield(to) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// closeDetours returns the entries to add to h: a closed one for each protected path
+// that has a detour there, preceded by the open paths within those.
+func (p *protector) closeDetours(h *hostRoutes) []*candidate {
+	var open, closed []*candidate
+	opened, standIns := make(map[match]bool), make(map[match]*candidate)
+	for g := range p.guardsNear(h) {
+		if h.work++; h.name != "" && len(closed) > maxDetours {
+			h.work = maxWork + 1
+		}
+		if h.work > maxWork {
+			return nil
+		}
+		key := h.matchOf(g)
+		detour := h.detour(g, standIns[key])
+		if detour == nil {
+			continue
+		}
+		if standIns[key] == nil {
+			standIns[key] = h.repeat(g, Entry{Policies: g.Policies, Closed: CodeBypass})
+			closed = append(closed, standIns[key])
+			if g.isUnserved() || !h.sharesWith(g) {
+				p.report(g, detour)
+			}
+		}
+		standIns[key].standIn(g, detour)
+		for inner := range g.home.index().Near(g.Beginning()) {
+			if h.work++; g.home != h && inner.Exposes(g.Entry) && !detour.weakerThan(inner.Entry) && inner.within(g) && !opened[h.matchOf(inner)] {
+				open, opened[h.matchOf(inner)] = append(open, h.repeat(inner, *detour.Entry)), true
+			}
+		}
+	}
+	return append(open, closed...)
+}
+
+// standIn makes the closed entry c protect the Services of g from detour.
+func (c *candidate) standIn(g, detour *candidate) {
+	for _, b := range g.Backends {
+		b.Service.Namespace = b.target(g.Entry).namespace
+		c.Backends = append(c.Backends, Backend{Service: b.Service, Upstream: b.Upstream, Weight: 1, Invalid: true})
+	}
+	if !detour.weakerThan(c.Entry) {
+		c.Policies = nil // they are not what the detour lacks
+	}
+}
+
+func (p *protector) report(g, detour *candidate) {
+	code, remedy := CodeBypass, "serve the path there too, or narrow that route"
+	if g.isUnserved() {
+		code, remedy = CodeDropped, "correct what keeps the path from being served"
+	}
+	p.problems = append(p.problems, Problem{
+		Severity: Warning, Code: code, Source: g.Source, Related: []Source{detour.Source},
+		Detail: fmt.Sprintf("the route %.128q would forward its requests without its protection, so %.64q answers 500 under %s: %s",
+			detour.Pattern, g.Pattern.Path, cmp.Or(detour.Pattern.Host, "unknown hosts"), remedy),
+	})
+}
+
+// repeats reports whether e has a policy from each annotation or field that one of guards
+// comes from, as the copy of an object has.
+func (e *Entry) repeats(guards policy.List) bool {
+	return !slices.ContainsFunc(guards, func(g policy.Policy) bool {
+		return !slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return strings.HasSuffix(p.Origin, g.Origin) })
+	})
+}
+
+// isUnserved reports whether e is in no table.
+func (e *Entry) isUnserved() bool { return e.Closed == CodeDropped || e.Closed == CodeUnmatched }
+
+// A match is a pattern with conditions other than the scheme.
+type match struct {
+	pattern route.Pattern
+	when    string
+}
+
+// matchOf returns what c would match under the host h.
+func (h *hostRoutes) matchOf(c *candidate) match {
+	when := c.When
+	when.Scheme = ""
+	return match{route.Pattern{Host: h.name, Path: c.Pattern.Path, Type: c.Pattern.Type}, when.Key()}
+}
+
+// repeat returns a route of h that matches as c does, and does what e does.
+func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
+	m, scheme := h.matchOf(c), e.When.Scheme
+	e.Source, e.Pattern, e.When = c.Source, m.pattern, c.When
+	e.When.Scheme, e.Source.Part = scheme, strings.TrimSpace(e.Source.Part+" under "+cmp.Or(h.name, "*")+m.pattern.Path)
+	return newCandidate(&e, nil)
+}
+
+// detour returns a route of h that takes requests for the path of g to its Service, and
+// that standIn, which may be nil, does not protect it from yet.
+func (h *hostRoutes) detour(g, standIn *candidate) *candidate {
+	covered := make(map[string]bool) // the schemes for which h protects the path itself
+	var broader, equal, accident *candidate
+	for r := range h.index().Near(g.Beginning()) {
+		h.work++
+		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
+			if covered[r.When.Scheme] = true; covered[""] || len(covered) > 1 {
+				return nil
+			}
+		}
+		if !r.Exposes(g.Entry) || standIn != nil && r.Exposes(standIn.Entry) {
+			continue
+		}
+		switch relation := g.Compare(&r.Path); {
+		case relation > overlap.Same:
+			broader = cmp.Or(broader, r)
+		case relation < overlap.Same, r.within(g):
+		case h.isAccident(r, g):
+			accident = cmp.Or(accident, r)
+		default:
+			equal = r
+		}
+	}
+	if equal != nil {
+		return accident
+	}
+	return cmp.Or(accident, broader)
+}
+
+// isAccident reports whether r has the path of g although nobody meant to open that.
+// Otherwise, whoever writes the same path under another host means the route to differ.
+func (h *hostRoutes) isAccident(r, g *candidate) bool {
+	switch {
+	case g.Closed == CodeDropped && g.home.name == h.name:
+		return !r.repeats(g.Policies)
+	case h.sharesWith(g), g.home == h:
+		return g.Policies.Guarded() && g.Policies.Covers(r.Policies) && !g.isUnserved()
+	}
+	return r.isDefaultBackend() && h.name == "" || slices.Contains(h.aliasOf, g.home.name)
+}
+
+// isCopyOf reports whether c protects the Services of g as well as g does, or is the
+// redirect that g has for its other scheme.
+func (c *candidate) isCopyOf(g *candidate) bool {
+	if len(c.Backends) == 0 {
+		return c.When.Scheme != "" && c.Source.Object() == g.Source.Object()
+	}
+	return c.isProtected() && !c.weakerThan(g.Entry) && !slices.ContainsFunc(g.Backends, func(b Backend) bool {
+		return !slices.ContainsFunc(c.Backends, func(own Backend) bool { return own.target(c.Entry) == b.target(g.Entry) })
+	})
+}
