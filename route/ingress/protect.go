@@ -2,9 +2,7 @@ package ingress
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"sync"
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
@@ -31,12 +29,13 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
 	}
-	p := protector{options: c.table(), own: groupByHost(t.Entries), others: groupByHost(others), guards: make(map[guardKey][]*candidate)}
-	p.indexGuards()
-	p.findAliases(t.Entries)
+	p := protector{options: c.table(), guards: make(map[guardKey][]*candidate)}
+	own, byName := groupByHost(t.Entries)
+	foreign, _ := groupByHost(others)
+	p.indexGuards(slices.Concat(own, foreign))
+	findAliases(t.Entries, byName)
 	var added []Entry
-	for _, name := range slices.Sorted(maps.Keys(p.own)) {
-		h := p.own[name]
+	for _, h := range own {
 		detours := p.closeDetours(h)
 		p.reorder(h, detours)
 		for _, d := range detours {
@@ -115,32 +114,37 @@ func newCandidate(e *Entry, home *hostRoutes) *candidate {
 type hostRoutes struct {
 	name    string
 	list    []*candidate
-	index   func() overlap.Index[*candidate]
+	indexed *overlap.Index[*candidate]
 	aliasOf []string
 	work    int // pairs of routes that were compared
 }
 
-func groupByHost(entries []Entry) map[string]*hostRoutes {
-	hosts := make(map[string]*hostRoutes)
+func (h *hostRoutes) index() *overlap.Index[*candidate] {
+	if h.indexed == nil {
+		h.indexed = new(overlap.NewIndex(h.list))
+	}
+	return h.indexed
+}
+
+func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostRoutes) {
+	byName = make(map[string]*hostRoutes, len(entries))
 	for i := range entries {
 		name := entries[i].host()
-		h := hosts[name]
+		h := byName[name]
 		if h == nil {
 			h = &hostRoutes{name: name}
-			h.index = sync.OnceValue(func() overlap.Index[*candidate] { return overlap.NewIndex(h.list) })
-			hosts[name] = h
+			hosts, byName[name] = append(hosts, h), h
 		}
 		h.list = append(h.list, newCandidate(&entries[i], h))
 	}
-	return hosts
+	return hosts, byName
 }
 
 // A protector is the state of one call of Protect.
 type protector struct {
-	options     *route.Options
-	own, others map[string]*hostRoutes
-	guards      map[guardKey][]*candidate // the protected entries
-	problems    []Problem
+	options  *route.Options
+	guards   map[guardKey][]*candidate // the protected entries
+	problems []Problem
 }
 
 type guardKey struct {
@@ -150,13 +154,11 @@ type guardKey struct {
 
 const everyHost = "*"
 
-func (p *protector) indexGuards() {
-	for _, hosts := range []map[string]*hostRoutes{p.own, p.others} {
-		for _, name := range slices.Sorted(maps.Keys(hosts)) {
-			for _, g := range hosts[name].list {
-				if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() {
-					p.addGuard(g)
-				}
+func (p *protector) indexGuards(hosts []*hostRoutes) {
+	for _, h := range hosts {
+		for _, g := range h.list {
+			if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() {
+				p.addGuard(g)
 			}
 		}
 	}

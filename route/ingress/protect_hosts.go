@@ -16,14 +16,14 @@ import (
 // Service although the table does not try the protected route.
 
 // findAliases records the further hosts under which a dialect repeats a path.
-func (p *protector) findAliases(entries []Entry) {
-	first := make(map[Source]string)
+func findAliases(entries []Entry, hosts map[string]*hostRoutes) {
+	first := make(map[Source]string, len(entries))
 	for i := range entries {
 		e := &entries[i]
 		if e.Source.Kind != "Ingress" || len(e.Backends) == 0 || e.Closed == CodeBypass {
 			continue
 		}
-		path, h := e.Source, p.own[e.host()]
+		path, h := e.Source, hosts[e.host()]
 		path.Part = ""
 		if main, ok := first[path]; !ok {
 			first[path] = h.name

@@ -57,12 +57,15 @@ func (g *candidate) surelyPrecedes(r *candidate) bool {
 // reorder sets the priorities of the entries of h and of those added to it, if the
 // table's order would let a route take the requests of a protected one.
 func (p *protector) reorder(h *hostRoutes, added []*candidate) {
-	all := slices.Concat(h.list, added)
+	all := append(slices.Clip(h.list), added...)
+	if h.work <= maxWork && (len(all) == 1 || !slices.ContainsFunc(all, (*candidate).isProtected)) {
+		return
+	}
 	index := sync.OnceValue(func() overlap.Index[*candidate] { return overlap.NewIndex(all) })
 	rank := sync.OnceFunc(func() { p.rank(h.list, added) })
 	misordered := false
 	for _, g := range all {
-		if !g.isProtected() || len(all) == 1 || h.work > maxWork {
+		if !g.isProtected() || h.work > maxWork {
 			continue
 		}
 		for r := range index().Near(g.Beginning()) {

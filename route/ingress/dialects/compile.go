@@ -61,15 +61,19 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	proxies := Contour(&l.opts).Translate(o.HTTPProxies, &l.cluster)
 	l.unserved = append(l.unserved, dialect.DroppedAmong(proxies.Problems)...)
 
-	routes := protectedRoutes(attached.Gateways)
-	aroundIngresses, aroundRoutes := slices.Concat(routes, protected(proxies.Entries)), protected(ingresses.Entries, proxies.Entries)
-	aroundProxies := slices.Concat(routes, protected(ingresses.Entries))
+	l.addProtected(ingresses.Entries)
+	l.addProtected(proxies.Entries)
+	for _, g := range attached.Gateways {
+		for i := range g.Listeners {
+			l.addProtected(g.Listeners[i].Entries)
+		}
+	}
 
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
-	config.Ingresses, ingressProblems = l.compile(ingresses.Entries, aroundIngresses, &l.cluster)
-	config.Gateways, routeProblems = l.compileGateways(attached.Gateways, aroundRoutes)
-	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, aroundProxies, &l.cluster)
+	config.Ingresses, ingressProblems = l.compile(ingresses.Entries, &l.cluster)
+	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
+	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, &l.cluster)
 	config.Site = site.Join(config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
 	return config
@@ -83,7 +87,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
 	l := o.newLoader(c, opts)
 	result := l.dispatch()
-	t := l.finish(result.Entries, nil, &l.cluster)
+	t := l.finish(result.Entries, &l.cluster)
 	result.Entries, result.Problems = t.Entries, append(result.Problems, t.Problems...)
 	return result
 }
@@ -91,13 +95,14 @@ func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
 // A loader is the state of one translation.
 type loader struct {
 	Objects
-	opts     Options
-	cluster  ingress.Cluster
-	unserved []ingress.Entry // guarded paths that are in no table
+	opts      Options
+	cluster   ingress.Cluster
+	unserved  []ingress.Entry // guarded paths that are in no table
+	protected map[tableKey][]*ingress.Entry
 }
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
-	l := &loader{*o, *cmp.Or(opts, &Options{}), *cmp.Or(c, &ingress.Cluster{}), slices.Clip(o.Dropped)}
+	l := &loader{*o, *cmp.Or(opts, &Options{}), *cmp.Or(c, &ingress.Cluster{}), slices.Clip(o.Dropped), make(map[tableKey][]*ingress.Entry)}
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
 	l.inferNginxClass()
 	if l.opts.Enforce != nil {
@@ -132,55 +137,12 @@ func (l *loader) dispatch() *ingress.Result {
 	return result
 }
 
-// addUnclaimed records the guarded paths of the Ingresses that no dialect has read.
-func (l *loader) addUnclaimed(decisions []ingress.Decision) {
-	unclaimed := make(map[ingress.Source]bool)
-	for _, d := range decisions {
-		if d.Rewriter == "" {
-			unclaimed[d.Ingress] = true
-		}
-	}
-	for _, in := range l.Ingresses {
-		if in != nil && unclaimed[in.Source()] {
-			l.addUnserved(in, ingress.CodeUnmatched)
-		}
-	}
-}
-
-func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
-	guards := dialect.Report{Policies: dialect.GuardsAmong(in.Annotations)}
-	guards.Close(why)
-	paths, _ := l.cluster.Paths(in) // only a dialect reports their problems
-	for i := 0; i < len(paths) && guards.Policies != nil; i++ {
-		p := &paths[i]
-		l.unserved = append(l.unserved, guards.ClosedEntry(p, dialect.DroppedPattern(p.Host, p.Path, p.Type == "Exact")))
-	}
-}
-
-// protected returns the entries of the hosts that have a guarded or closed path.
-func protected(tables ...[]ingress.Entry) (list []ingress.Entry) {
-	for _, entries := range tables {
-		hosts := make(map[string]bool)
-		for i := range entries {
-			if e := &entries[i]; e.Closed != "" || e.Policies.Guarded() {
-				hosts[e.Pattern.Host] = true
-			}
-		}
-		for i := range entries {
-			if hosts[entries[i].Pattern.Host] {
-				list = append(list, entries[i])
-			}
-		}
-	}
-	return list
-}
-
 // finish applies to the entries of one table what no dialect knows: the protected paths
 // around the table, and the options about backends.
-func (l *loader) finish(entries, around []ingress.Entry, c *ingress.Cluster) ingress.Translation {
+func (l *loader) finish(entries []ingress.Entry, c *ingress.Cluster) ingress.Translation {
 	t := ingress.Translation{Entries: entries}
-	if len(entries) > 0 && len(around)+len(l.unserved) > 0 {
-		t.Protect(slices.Concat(around, l.unserved), c)
+	if others := l.around(entries); len(others) > 0 {
+		t.Protect(others, c)
 	}
 	for i := range t.Entries {
 		e := &t.Entries[i]
@@ -204,8 +166,8 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 	return slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port && p.AppProtocol == "kubernetes.io/h2c" })
 }
 
-func (l *loader) compile(entries, around []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
-	t := l.finish(entries, around, c)
+func (l *loader) compile(entries []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
+	t := l.finish(entries, c)
 	s, problems := site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.Input})
 	return s, append(t.Problems, problems...)
 }

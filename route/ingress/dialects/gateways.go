@@ -51,22 +51,13 @@ func (l *loader) gatewayOptions() *gateway.Options {
 	return opts
 }
 
-func protectedRoutes(gateways []gateway.AttachedGateway) (list []ingress.Entry) {
-	for _, g := range gateways {
-		for i := range g.Listeners {
-			list = append(list, protected(g.Listeners[i].Entries)...)
-		}
-	}
-	return list
-}
-
-func (l *loader) compileGateways(attached []gateway.AttachedGateway, around []ingress.Entry) (gateways []CompiledGateway, problems []ingress.Problem) {
+func (l *loader) compileGateways(attached []gateway.AttachedGateway) (gateways []CompiledGateway, problems []ingress.Problem) {
 	c, reported := l.gatewayCluster(), make(map[ingress.Source]bool)
 	for _, g := range attached {
 		sites := make([]*site.Site, len(g.Listeners))
 		for i := range g.Listeners {
 			var found []ingress.Problem
-			sites[i], found = l.compile(g.Listeners[i].Entries, around, c)
+			sites[i], found = l.compile(g.Listeners[i].Entries, c)
 			for _, p := range found {
 				if !reported[p.Source] { // a route can have several listeners
 					problems, reported[p.Source] = append(problems, p), true

@@ -113,21 +113,30 @@ func (d *Decision) Response() *ingress.Response {
 // Decide does not apply the route's policies. A route with a guard is closed unless the
 // caller has given it an enforcer or handles it, and then the caller must apply it.
 func (s *Site) Decide(d *Decision, r Request, scratch *rewrite.Scratch) {
-	s.DecideFor(netip.Addr{}, d, r, scratch)
+	s.decide(netip.Addr{}, d, &r, scratch)
 }
 
 // DecideFor is like [Site.Decide], but also takes the client's address for header
 // templates. Without a valid one, $remote_addr is "unknown".
 func (s *Site) DecideFor(client netip.Addr, d *Decision, r Request, scratch *rewrite.Scratch) {
-	*d = Decision{buffer: d.buffer}
-	err := s.find(d, &r, scratch)
+	s.decide(client, d, &r, scratch)
+}
+
+func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewrite.Scratch) {
+	buffer := d.buffer
+	*d = Decision{} // a literal with the buffer would be built aside and copied
+	d.buffer = buffer
+	from, err := s.find(d, r, scratch)
+	if err == nil && s.protected.tables > 0 {
+		err = s.protect(d, r, from, scratch)
+	}
 	if err == nil {
-		if err = d.apply(&r, scratch); d.Route.templates != nil {
-			d.expand(&r, client)
+		if err = d.apply(r, scratch); d.Route.templates != nil {
+			d.expand(r, client)
 		}
 	} else if d.Client.Path == "" && errors.Is(err, route.ErrNoRoute) {
 		// No table was asked, so the URL has yet to be validated.
-		err = new(Site).lookup(d, &r, scratch)
+		err = new(Site).lookup(d, r, scratch)
 	}
 	switch {
 	case err == nil:
@@ -138,21 +147,25 @@ func (s *Site) DecideFor(client netip.Addr, d *Decision, r Request, scratch *rew
 	}
 }
 
-// find looks for the route in s or its parts.
-func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) error {
-	from, err := s, error(route.ErrNoRoute)
-	if s != nil && s.table != nil {
-		err = s.lookup(d, r, scratch)
-	} else {
-		s.eachTable(r, func(part *Site) bool {
-			from, err = part, part.lookup(d, r, scratch)
-			return err != nil && errors.Is(err, route.ErrNoRoute)
-		})
+// find looks for the route in s or its parts, and returns the Site whose table has it.
+// It walks them as eachTable does, without the cost of a callback.
+func (s *Site) find(d *Decision, r *Request, scratch *rewrite.Scratch) (*Site, error) {
+	switch {
+	case s == nil:
+	case s.table != nil:
+		return s, s.lookup(d, r, scratch)
+	case s.choose != nil:
+		if i := s.choose(*r); 0 <= i && i < len(s.parts) {
+			return s.parts[i].find(d, r, scratch)
+		}
+	default:
+		for _, part := range s.parts {
+			if from, err := part.find(d, r, scratch); err == nil || !errors.Is(err, route.ErrNoRoute) {
+				return from, err
+			}
+		}
 	}
-	if err != nil || s.protected.tables == 0 {
-		return err
-	}
-	return s.protect(d, r, from, scratch)
+	return nil, route.ErrNoRoute
 }
 
 // Parts iterates over the Sites made by [New] that s can ask about a request, in order.

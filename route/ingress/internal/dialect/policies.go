@@ -131,7 +131,7 @@ func Unless(newer string, read PolicyFunc) PolicyFunc {
 func (t *Table[S]) restricts(row *Row[S], text string) bool {
 	switch row.Class {
 	case class.Snippet:
-		return slices.ContainsFunc(guards[t.keyOf[t.byName[row.Name]]], func(g guard) bool { return !g.row.isOff(text) })
+		return slices.ContainsFunc(guards[t.keysOf[t.byName[row.Name]][0]], func(g guard) bool { return !g.row.isOff(text) })
 	case class.Answer:
 		return row.Read == nil && !row.isOff(text)
 	case class.Guard, class.Limit:
@@ -220,7 +220,7 @@ const globalPrefix = "global-"
 func (r *Reader[S]) options(p *PolicyReader, name string, annotations map[string]string) (values []Value) {
 	t := r.Table
 	row := &t.Rows[t.byName[name]]
-	keys := t.keys(name, row.Aliases)
+	keys := t.keysOf[t.byName[name]]
 	switch {
 	case r.Handles(name) && !p.demand.Handled:
 	case strings.HasPrefix(p.Name, globalPrefix):
@@ -230,7 +230,9 @@ func (r *Reader[S]) options(p *PolicyReader, name string, annotations map[string
 	default:
 		for _, from := range []map[string]string{annotations, r.ofIngress} {
 			for _, key := range keys {
-				values = append(values, valueOf(key, name, from[key]))
+				if raw := from[key]; raw != "" {
+					values = append(values, valueOf(key, name, raw))
+				}
 			}
 		}
 		if row.On&ConfigMap != 0 {

@@ -169,7 +169,7 @@ func (t *Table[S]) intendedKey(key string) string {
 	}
 	vendor, _, _ := strings.Cut(domain, ".")
 	if names.Edits(t.Prefixes[0], domain+"/") <= 2 || t.Rows[i].Class == class.Guard && strings.HasPrefix(t.Prefixes[0], vendor+".") {
-		return t.keyOf[i]
+		return t.keysOf[i][0]
 	}
 	return ""
 }
@@ -315,7 +315,7 @@ func (r *Reader[S]) convert(f *found) Value {
 // absent returns the value of a row that an object does not have.
 func (t *Table[S]) absent(i int) Value {
 	row := &t.Rows[i]
-	v := Value{Key: t.keyOf[i], Name: row.Name, Class: row.Class, Text: row.Default}
+	v := Value{Key: t.keysOf[i][0], Name: row.Name, Class: row.Class, Text: row.Default}
 	if row.Type != nil && row.Default != "" {
 		v.Int, _ = row.Type.Parse(row.Default)
 	}

@@ -53,9 +53,9 @@ type Table[S any] struct {
 	removed map[string]removal
 	byKey   map[string]spelling
 	byName  map[string]int
-	keyOf   []string // the first key of each row
-	names   []string // sorted, for suggestions
-	open    []string // the keys that end in "*"
+	keysOf  [][]string // the keys of each row, in order of precedence
+	names   []string   // sorted, for suggestions
+	open    []string   // the keys that end in "*"
 }
 
 // Codes are a dialect's own codes for the problems that a Reader finds.
@@ -94,7 +94,7 @@ func New[S any](t Table[S]) *Table[S] {
 				t.open = append(t.open, key)
 			}
 		}
-		t.byName[row.Name], t.keyOf = i, append(t.keyOf, keys[0])
+		t.byName[row.Name], t.keysOf = i, append(t.keysOf, slices.Clip(keys))
 		if row.On != ConfigMap {
 			t.names = append(append(t.names, row.Name), row.Aliases...)
 		}
@@ -139,7 +139,7 @@ func (t *Table[S]) lookup(key string) (s spelling, name string, ok bool) {
 
 // has reports whether the named row is among the annotations.
 func (t *Table[S]) has(name string, annotations map[string]string) bool {
-	return slices.ContainsFunc(t.keys(name, t.Rows[t.byName[name]].Aliases), func(key string) bool { return annotations[key] != "" })
+	return slices.ContainsFunc(t.keysOf[t.byName[name]], func(key string) bool { return annotations[key] != "" })
 }
 
 func hasPrefix(key string, prefixes []string) bool {

@@ -45,21 +45,12 @@ func Decode(p string) string {
 // isAmbiguous reports whether p has a repeated slash, a path parameter, or an escape
 // of a slash, a backslash or one of the reserved characters.
 func isAmbiguous(p, reserved string) bool {
-	for i := range len(p) {
-		switch p[i] {
-		case ';':
+	for i := strings.IndexByte(p, '%'); 0 <= i && i < len(p); i++ {
+		if c := escapeAt(p, i); c != 0 && (c == '/' || c == '\\' || strings.IndexByte(reserved, c) >= 0) {
 			return true
-		case '/':
-			if i > 0 && p[i-1] == '/' {
-				return true
-			}
-		case '%':
-			if c := escapeAt(p, i); c == '/' || c == '\\' || strings.IndexByte(reserved, c) >= 0 {
-				return true
-			}
 		}
 	}
-	return false
+	return strings.Contains(p, "//") || strings.IndexByte(p, ';') >= 0
 }
 
 var (

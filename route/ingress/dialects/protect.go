@@ -1,0 +1,83 @@
+package dialects
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// This file collects the guarded and closed paths that lie outside a table.
+
+// addUnclaimed records the guarded paths of the Ingresses that no dialect has read.
+func (l *loader) addUnclaimed(decisions []ingress.Decision) {
+	unclaimed := make(map[ingress.Source]bool)
+	for _, d := range decisions {
+		if d.Rewriter == "" {
+			unclaimed[d.Ingress] = true
+		}
+	}
+	for _, in := range l.Ingresses {
+		if in != nil && unclaimed[in.Source()] {
+			l.addUnserved(in, ingress.CodeUnmatched)
+		}
+	}
+}
+
+func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
+	guards := dialect.Report{Policies: dialect.GuardsAmong(in.Annotations)}
+	guards.Close(why)
+	paths, _ := l.cluster.Paths(in) // only a dialect reports their problems
+	for i := 0; i < len(paths) && guards.Policies != nil; i++ {
+		p := &paths[i]
+		l.unserved = append(l.unserved, guards.ClosedEntry(p, dialect.DroppedPattern(p.Host, p.Path, p.Type == "Exact")))
+	}
+}
+
+// A tableKey selects the entries of one kind of object that lead into one namespace.
+type tableKey struct{ kind, namespace string }
+
+// addProtected records the entries of the hosts that have a guarded or closed path.
+func (l *loader) addProtected(entries []ingress.Entry) {
+	hosts := make(map[string]bool)
+	for i := range entries {
+		if e := &entries[i]; e.Closed != "" || e.Policies.Guarded() {
+			hosts[e.Pattern.Host] = true
+		}
+	}
+	for i := range entries {
+		e := &entries[i]
+		for j := 0; j < len(e.Backends) && hosts[e.Pattern.Host]; j++ {
+			key := tableKey{e.Source.Kind, cmp.Or(e.Backends[j].Service.Namespace, e.Source.Namespace)}
+			if list := l.protected[key]; len(list) == 0 || list[len(list)-1] != e {
+				l.protected[key] = append(list, e)
+			}
+		}
+	}
+}
+
+// around returns the paths outside a table to whose Services its entries may lead.
+func (l *loader) around(entries []ingress.Entry) []ingress.Entry {
+	if len(entries) == 0 {
+		return nil
+	}
+	list, seen := slices.Clip(l.unserved), make(map[string]bool)
+	for i := 0; i < len(entries) && len(l.protected) > 0; i++ {
+		for _, b := range entries[i].Backends {
+			if seen[b.Service.Namespace] {
+				continue
+			}
+			seen[b.Service.Namespace] = true
+			for _, kind := range []string{"Ingress", "HTTPRoute", "HTTPProxy"} {
+				if kind == entries[0].Source.Kind {
+					continue
+				}
+				for _, e := range l.protected[tableKey{kind, b.Service.Namespace}] {
+					list = append(list, *e)
+				}
+			}
+		}
+	}
+	return list
+}
