@@ -7,6 +7,7 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
@@ -52,9 +53,9 @@ func (r *snippetReader) directive(d snippet.Directive) {
 	case c == class.Harmless:
 		r.fail(c, CodeIgnored, "%s is ignored: it does not affect routing or rewriting", d.Name)
 	case c.Outcome() == class.Warned:
-		r.fail(c, CodeRefused, "%s is unsupported (%s): implement it in the proxy", d, c.Effect())
+		r.fail(c, CodeRefused, "%s is unsupported (%s): %v", d, c.Effect(), dialect.Handle(""))
 	default:
-		r.fail(c, CodeSnippet, "%s is unsupported or malformed, and may restrict or divert requests: use an annotation, or implement it in the proxy", d)
+		r.fail(c, CodeSnippet, "%s is unsupported or malformed, and may restrict or divert requests: use an annotation, or %v", d, dialect.Handle(""))
 	}
 }
 

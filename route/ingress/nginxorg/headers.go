@@ -29,7 +29,7 @@ func (o *object) directive(b *block, at rewrite.Origin, d snippet.Directive) {
 		report.Note(CodeIgnored, at, "%s is left to the proxy", d.Name)
 	case sets && c == class.Rewrite && clientHost.MatchString(text):
 	case c != class.Header, strings.Contains(text, "$"), !sets && d.Name != "add_header" && d.Name != "proxy_hide_header":
-		report.Fail(c, CodeUnsupported, at, "%s is unsupported (%s): implement it in the proxy", d, c.Effect())
+		report.Fail(c, CodeUnsupported, at, "%s is unsupported (%s): %v", d, c.Effect(), dialect.Handle(""))
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
 		report.Fail(c, CodeValue, at, "%s has an invalid character: remove it", d)
 	case len(b.request)+len(b.added)+len(b.hidden) >= maxHeaders:
