@@ -15,6 +15,8 @@ type Directive struct {
 	Args   []string
 	Block  string // the block after the arguments, with its braces, or ""
 	Offset int    // of Name in the snippet
+
+	BlockOffset int // of Block in the snippet
 }
 
 // String returns the directive, shortened for use in a message.
@@ -57,7 +59,7 @@ func Nginx(text string) (list []Directive, bad int) {
 			}
 		case c == '}':
 			if depth--; depth == 0 {
-				d.Block = text[block : i+1]
+				d.Block, d.BlockOffset = text[block:i+1], block
 				list, d = append(list, *d), nil
 			}
 		default:
