@@ -41,6 +41,9 @@ func (s *server) route(host, target string, header fields) string {
 		}
 		return service + " " + path
 	}
+	if resp.StatusCode == http.StatusOK {
+		return fmt.Sprintf("200 %q", body)
+	}
 	return strings.TrimSpace(fmt.Sprint(resp.StatusCode, " ", resp.Header.Get("Location")))
 }
 
@@ -93,11 +96,11 @@ var compatKinds = []compatKind{
 	{"a line without a flag before rewrite-target", func(w *world, _, _, _ string) bool {
 		return w.has("configuration-snippet", "/b/$1;") && w.has("rewrite-target", "")
 	}},
-	{"a line of the default location", func(w *world, _, _, ours string) bool {
-		return ours == "404" && (w.has("configuration-snippet", "rewrite ") || w.has("server-snippet", "rewrite "))
-	}},
 	{"nginx-snippet-chain: a line of the server before those of a path", func(w *world, target, _, _ string) bool {
 		return w.hasCode(nginx.CodeSnippetChain) && w.has("server-snippet", "/a/$1") && w.has("configuration-snippet", "rewrite ") && strings.Contains(pathOf(target), "/b/")
+	}},
+	{"nginx-snippet-chain: a redirect sees the client's path", func(w *world, _, theirs, ours string) bool {
+		return strings.HasPrefix(theirs, "30") && w.hasCode(nginx.CodeSnippetChain) && strings.Replace(theirs, ".test/b/", ".test/a/", 1) == ours
 	}},
 	{"nginx-snippet-chain: a redirect before a line that leads elsewhere", func(w *world, _, theirs, _ string) bool {
 		return strings.HasPrefix(theirs, "30") && w.hasCode(nginx.CodeSnippetChain) && w.has("server-snippet", "redirect;") && w.has("configuration-snippet", "last;")

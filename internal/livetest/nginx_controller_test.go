@@ -60,7 +60,7 @@ func vhosts(list []*ingress.Ingress) []*vhost {
 				s.aliases = strings.Split(aliases, ",")
 			}
 			s.snippet = cmp.Or(s.snippet, in.Annotations[nginxPrefix+"server-snippet"])
-			s.tls = s.tls || in.HasTLS(rule.Host)
+			s.tls = s.tls || len(in.TLS) > 0
 		}
 	}
 	for _, in := range list {
@@ -207,7 +207,9 @@ func (c *controllerConf) server(s *vhost, taken map[string]bool) {
 			names += " " + alias
 		}
 	}
-	c.printf("server {\nlisten %s;\nserver_name %s;\nport_in_redirect off;\n%s", c.addr, names, s.snippet)
+	c.printf("server {\nlisten %s;\nserver_name %s;\nport_in_redirect off;", c.addr, names)
+	// No alias has a certificate.
+	c.printf("set $certified off;\nif ($host = %s) {\nset $certified on;\n}\n%s", s.name, s.snippet)
 	// The controller redirects at the end of the rewrite phase, and this at the
 	// beginning of the next.
 	c.printf("location @https {\nreturn 308 https://$host$without_slash;\n}\nlocation @https_slash {\nreturn 308 https://$host$request_uri;\n}")
@@ -237,7 +239,12 @@ func (c *controllerConf) location(p *place, regex, tls bool) {
 		if p.get("preserve-trailing-slash") == "true" {
 			to = "@https_slash"
 		}
-		c.printf("deny all;\nerror_page 403 = %s;", to)
+		if p.get("force-ssl-redirect") == "true" {
+			c.printf("deny all;")
+		} else {
+			c.printf("auth_basic $certified;\nauth_basic_user_file none;")
+		}
+		c.printf("error_page 401 403 = %s;", to)
 	}
 	c.printf("%s", p.get("configuration-snippet"))
 	to, code := p.get("temporal-redirect"), cmp.Or(p.get("temporal-redirect-code"), "302")

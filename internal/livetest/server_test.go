@@ -126,9 +126,11 @@ func (s *server) tryGet(host, target string, header fields) (*http.Response, str
 	}
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(patience))
-	request := "GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n"
+	request := header.Method() + " " + target + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n"
 	for name, value := range header {
-		request += name + ": " + value + "\r\n"
+		if name != methodField {
+			request += name + ": " + value + "\r\n"
+		}
 	}
 	if _, err := io.WriteString(conn, request+"\r\n"); err != nil {
 		return nil, "", err

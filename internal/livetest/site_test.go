@@ -3,8 +3,10 @@ package livetest
 // What the library makes of a request by a table of Ingresses.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 
 	"github.com/readdress/readdress/rewrite"
@@ -26,10 +28,12 @@ func siteTable(entries []ingress.Entry) *route.Table[site] {
 	return table
 }
 
-// fields are the header of a GET.
+// fields are the header of a request, which is a GET unless they have methodField.
 type fields map[string]string
 
-func (f fields) Method() string { return http.MethodGet }
+const methodField = ":method"
+
+func (f fields) Method() string { return cmp.Or(f[methodField], http.MethodGet) }
 
 func (f fields) Header(name string) (string, bool) {
 	value, ok := f[name]
@@ -46,8 +50,9 @@ func dispatched(table *route.Table[site], in *rewrite.Input, host, target string
 	if err != nil {
 		return s, u, "400"
 	}
-	client := u
-	s, _, err = table.Route(&u, header, func(s site) *rewrite.Program { return s.compiled.Program }, nil)
+	client, sent := u, fields{"Host": host}
+	maps.Copy(sent, header)
+	s, _, err = table.Route(&u, sent, func(s site) *rewrite.Program { return s.compiled.Program }, nil)
 	switch {
 	case errors.Is(err, route.ErrNoRoute):
 		return s, u, "404"
@@ -57,6 +62,9 @@ func dispatched(table *route.Table[site], in *rewrite.Input, host, target string
 	status, location, err := s.compiled.Redirect.Answer(ingress.RedirectRequest{URL: client, Method: header.Method()})
 	if err == nil && status != 0 {
 		return s, u, fmt.Sprint(status, " ", location)
+	}
+	if err == nil && s.entry.Response != nil {
+		return s, u, s.entry.Response.String()
 	}
 	if err == nil {
 		_, err = s.compiled.Program.Apply(rewrite.AfterLocation, &u, nil)

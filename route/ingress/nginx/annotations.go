@@ -47,7 +47,9 @@ var annotations = dialect.New(dialect.Table[*object]{
 			Read: func(o *object, v value) { o.publicPaths = v.Text }},
 		{Name: "strict-validate-path-type", On: dialect.ConfigMap, Class: class.Route, Type: dialect.Bool, Default: "true", Doc: "In Compat, rejects expressions in Exact and Prefix paths.",
 			Read: func(o *object, v value) { o.validatePaths = o.validate && v.Bool() }},
-		{Name: "allow-snippet-annotations", On: dialect.ConfigMap, Class: class.Snippet, Type: dialect.Bool, Read: readAllowSnippets, Doc: "If false, snippets get a warning."},
+		{Name: "allow-snippet-annotations", On: dialect.ConfigMap, With: "configuration-snippet", Type: dialect.Bool, Doc: "Unless it is true, Compat ignores snippets. If it is false, Strict warns."},
+		{Name: "annotations-risk-level", On: dialect.ConfigMap, With: "configuration-snippet", Doc: "Unless it is Critical, Compat rejects an Ingress with a snippet."},
+		{Name: "enable-underscores-in-headers", On: dialect.ConfigMap, With: "canary", Type: dialect.Bool, Doc: "In Compat, lets clients write the canary's header with underscores."},
 
 		// Paths and rewrites.
 		{Name: "use-regex", Class: class.Route, Type: dialect.Bool, Default: "false", Doc: "Makes the paths regular expressions, in RE2 syntax here.",

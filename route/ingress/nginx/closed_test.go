@@ -41,6 +41,8 @@ func ask(t *testing.T, opts *nginx.Options, list []*ingress.Ingress, url string)
 	switch {
 	case err != nil:
 		return "404"
+	case b.e.Redirect == nil && b.e.Response != nil:
+		return b.e.Response.String()
 	case b.e.Redirect == nil && b.e.Backends[0].Invalid:
 		return "500"
 	}
@@ -78,10 +80,10 @@ func TestClosed(t *testing.T) {
 			map[string]string{"http://secure.com/x": "500", "http://a.com/x": "open http://a.com/x"}},
 		{"a redirect to www", both, []*ingress.Ingress{named("open", "foo.com", values{"from-to-www-redirect": "true"}, "Prefix /"), named("guarded", "www.foo.com", guard, "Prefix /")},
 			map[string]string{"http://www.foo.com/x": "500"}},
-		{"no redirects of its own", both, []*ingress.Ingress{named("guarded", "h", values{
+		{"no redirects of its own", both[:1], []*ingress.Ingress{named("guarded", "h", values{
 			"auth-url": "x", "permanent-redirect": "http://x", "app-root": "/x", "force-ssl-redirect": "true", "from-to-www-redirect": "true",
 		}, "Prefix /")}, map[string]string{"http://h/x": "500", "http://h/": "500", "http://www.h/": "404"}},
-		{"nor an app-root that another Ingress makes", both, []*ingress.Ingress{
+		{"nor an app-root that another Ingress makes", both[:1], []*ingress.Ingress{
 			named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "app-root": "/x"}, "Prefix /b"),
 		}, map[string]string{"http://h/": "open http://h/", "http://h/b": "500"}},
 		{"before a redirect of some paths", both, []*ingress.Ingress{
@@ -123,7 +125,7 @@ func TestClosed(t *testing.T) {
 		{"an alias of a host that is not served", both, []*ingress.Ingress{
 			named("a", "h", values{"backend-protocol": "FCGI"}, "Prefix /a"), named("b", "b", values{"server-alias": "h"}, "Prefix /"),
 		}, map[string]string{"http://h/a": "500"}},
-		{"a default backend", both, []*ingress.Ingress{func() *ingress.Ingress {
+		{"a default backend", both[:1], []*ingress.Ingress{func() *ingress.Ingress {
 			in := named("a", "h", guard, "Prefix /a")
 			in.Default = &ingress.BackendRef{Service: "default", Port: 80}
 			return in

@@ -22,6 +22,9 @@ const (
 	// lacks the slash. Strict mode does not. Fix: remove the trailing slash from the
 	// path.
 	CodeSlashRedirect ingress.Code = "nginx-slash-redirect"
+	// CodeCorsPreflight: ingress-nginx answers a preflight before it redirects, while
+	// Strict mode redirects it. Fix: have clients call the new URL.
+	CodeCorsPreflight ingress.Code = "nginx-cors-preflight"
 	// CodeNormalises: nginx merges slashes, resolves dot-segments and decodes the path
 	// before matching, and neither mode does. Fix: configure normalisation in the proxy.
 	//
@@ -39,9 +42,6 @@ const (
 	// redirects, while readdress keeps it. Fix: set preserve-trailing-slash: "true" so
 	// that both agree.
 	CodeDropsSlash ingress.Code = "nginx-drops-slash"
-	// CodeCorsPreflight: ingress-nginx answers a preflight before it redirects, while
-	// readdress redirects it. Fix: have clients call the new URL.
-	CodeCorsPreflight ingress.Code = "nginx-cors-preflight"
 	// CodeAlternation: in a path such as /a|/b, nginx anchors only the first
 	// alternative and readdress anchors all. Fix: use two paths.
 	CodeAlternation ingress.Code = "nginx-alternation"
@@ -121,7 +121,8 @@ const (
 	// CodeHeaderCapture: a header is not set because its value depends on the request
 	// path. Fix: use a literal value.
 	CodeHeaderCapture ingress.Code = "nginx-header-capture"
-	// CodeCorsOrigin: an allowed origin is invalid and is skipped. Fix: write
+	// CodeCorsOrigin: an allowed origin is invalid and is skipped. For some mistakes,
+	// such as a final slash, ingress-nginx admits every origin instead. Fix: write
 	// scheme://host[:port] without a path, or "*".
 	CodeCorsOrigin ingress.Code = "nginx-cors-origin"
 	// CodeForeign: an annotation belongs to another controller and has no effect. If it
@@ -136,8 +137,8 @@ const (
 	// Fix: remove one of them.
 	CodeRedirectWins ingress.Code = "nginx-redirect-wins"
 	// CodeRedirectOrder: ingress-nginx applies app-root and snippet redirects before
-	// the https redirect. Strict mode redirects to https first, as does Compat for
-	// conditional snippet redirects. Fix: redirect to an https URL, or use Compat mode.
+	// the https redirect. Strict mode redirects to https first, except in a snippet
+	// with blocks. Fix: redirect to an https URL, or use Compat mode.
 	CodeRedirectOrder ingress.Code = "nginx-redirect-order"
 	// CodeDefaultLocation: ingress-nginx adds a path "/" with the first Ingress's
 	// redirects to a host that lacks one. Strict mode does not. Fix: add the path "/"
@@ -163,6 +164,9 @@ const (
 	// CodeCanarySecond: a path has several canaries and only the first is used.
 	// Fix: keep one canary per path.
 	CodeCanarySecond ingress.Code = "nginx-canary-second"
+	// CodeCanaryService: in Compat mode, a canary applies to every path that has the
+	// Service of its main path. Fix: give the other paths a Service of their own.
+	CodeCanaryService ingress.Code = "nginx-canary-service"
 	// CodeCanaryIgnored: an annotation on a canary is ignored, because it is inherited
 	// from the main Ingress. Fix: set it on the main Ingress.
 	CodeCanaryIgnored ingress.Code = "nginx-canary-ignored"
@@ -177,8 +181,8 @@ const (
 // Snippets.
 const (
 	// CodeSnippet: a snippet directive is invalid or unsupported. If it could reject,
-	// answer or rewrite requests, the paths answer 500. Fix: use an annotation, or
-	// implement it in the proxy.
+	// answer or rewrite requests, the paths answer 500, or only the requests of its block.
+	// Fix: use an annotation, or implement it in the proxy.
 	CodeSnippet ingress.Code = "nginx-snippet"
 	// CodeSnippetChain: a snippet relies on nginx's control flow between rewrites,
 	// redirects or locations. In readdress each rewrite sees the previous one's result,

@@ -18,8 +18,14 @@ func (l *location) decide() {
 	rewrites := l.targetRules()
 	for _, s := range l.s.snippetsOf(l.o) {
 		l.rules = append(l.rules, s.rules...)
+		if s == own || !l.s.hoists(l.o) {
+			l.addClauses(s.clauses)
+		} else {
+			l.addClauses(slices.DeleteFunc(slices.Clone(s.clauses), func(c clause) bool { return !c.forwards() }))
+			l.answered = s.ends()
+		}
 		for _, line := range s.redirects {
-			if !l.always && !l.Closed() {
+			if !l.always && !l.answered && !l.Closed() {
 				l.addRedirect(line)
 			}
 		}
@@ -62,11 +68,24 @@ func (l *location) addRedirect(line *redirectLine) {
 		l.Fail(class.Answer, CodeSnippet, rewrite.Origin{Key: line.at.Key}, "a second redirect is unsupported on this path: anchor the first below the path, or move both to the path /")
 	case line.expr == nil:
 		l.redirect, l.always = line.to, true
+	case l.o.compat && l.toHTTPS() && l.addNarrowed(line):
 	case line.onURL == nil:
 		l.Fail(class.Answer, CodeSnippet, line.at, "a redirect with a query, $scheme, inner anchors or a leading capture is unsupported on this path: anchor it below the path, or move it to the path /")
 	default:
 		l.redirect, l.redirectKey = line.onURL, line.at.Key
 	}
+}
+
+// addNarrowed makes a route of the paths of l that line redirects, if it can. Only a route
+// precedes the redirect to https.
+func (l *location) addNarrowed(line *redirectLine) bool {
+	paths, exact := l.narrow(false, line.area())
+	if exact && paths != (area{}) {
+		line = new(*line)
+		line.branch, line.literal = paths.expr, l.literal
+		l.branches = append(l.branches, line)
+	}
+	return exact
 }
 
 // annotatedRedirect returns the redirect of temporal-redirect or permanent-redirect.
@@ -85,7 +104,7 @@ func (l *location) redirectAll(to *ingress.Redirect) {
 	switch own := l.o.locationSnippet; {
 	case l.redirect != nil:
 		l.Fail(class.Answer, CodeSnippet, rewrite.Origin{Key: l.redirectKey}, "a directive redirects some requests and an annotation all, which is unsupported on this path: remove one of the two")
-	case own != nil && (own.leaves || own.breaks):
+	case own != nil && (own.leaves || own.breaks || l.variants != nil):
 		l.Fail(class.Answer, CodeSnippetChain, own.origin, "a rewrite exempts some requests from an annotation's redirect, which is unsupported: give them a path of their own")
 	default:
 		l.warnUnused(l.rules[len(l.s.rules()):])
@@ -116,7 +135,7 @@ func (l *location) lintRedirects() {
 	if l.s.moves && (partial || usesPath) {
 		l.Warn(CodeSnippetChain, atPath, "a snippet of this host rewrites requests between paths, but this redirect sees the client's path: make the expressions exclude each other")
 	}
-	if partial && l.toHTTPS() {
+	if partial && l.toHTTPS() && (!l.o.compat || l.redirect != nil && !l.always) {
 		l.Warn(CodeRedirectOrder, atPath, "requests over http are redirected to https before the snippet's redirect applies")
 	}
 }

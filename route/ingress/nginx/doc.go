@@ -11,7 +11,8 @@
 //
 // A guard is an annotation or a snippet directive that may keep clients out.
 // Unless it admits everyone or is listed in [Options].Handled, its paths answer
-// 500 under all their hosts and aliases, instead of redirecting. As in the controller,
+// 500 under all their hosts and aliases, instead of redirecting. In Compat, app-root
+// and from-to-www-redirect still apply. As in the controller,
 // a path that begins with /.well-known/acme-challenge is exempt from the redirect
 // to https and, unless it is an expression or rewritten, from authentication.
 //
@@ -36,12 +37,19 @@
 //   - A host without "/" redirects as its oldest Ingress does ([CodeDefaultLocation]).
 //   - Aliases, certificates, client certificates, the oldest server-snippet and
 //     the app-root of the longest path apply to the whole host.
+//   - Only the oldest Ingress gives a host its default backend, to which rewrite-target
+//     applies.
+//   - Of Ingresses created in the same second, the last name counts as the oldest.
+//   - spec.tls redirects all hosts of its Ingress to https, but only the aliases it lists.
+//   - A canary applies to all paths of its main Service ([CodeCanaryService]).
+//   - If there is a ConfigMap, snippets need allow-snippet-annotations and
+//     annotations-risk-level. What an unused snippet would refuse answers 500.
 //   - White space invalidates a boolean or a number, a temporal redirect has at
 //     most status 307, and a canary's total is at least 100.
 //
 // Neither mode decodes %2F, merges slashes or drops a trailing slash. A capture
-// never becomes part of a host, and $server_name is $host. A canary belongs to its
-// host and path, not to their Service. testdata/differences.json gives the reasons.
+// never becomes part of a host, and $server_name is $host.
+// testdata/differences.json gives the reasons.
 //
 // # Redirects and snippets
 //
@@ -51,14 +59,29 @@
 //
 // In a snippet, rewrite, return, add_header, proxy_set_header, proxy_hide_header
 // and the headers-more directives are translated. Header values may use the
-// variables of upstream-vhost. Other directives get the outcome of their class:
+// variables of upstream-vhost and those of [ingress.HeaderTemplate]. allow and deny
+// become an access policy. Other directives get the outcome of their class:
 // a timeout is ignored, and an unknown directive is taken for a guard.
 //
 // The rewrites of a server-snippet, and those after which nginx would look for a
-// location again, run at BeforeLocation, for requests that some path of the host
-// matches. The others run at AfterLocation, before rewrite-target.
+// location again, run at BeforeLocation, in Strict only for requests that match a
+// path. The others run at AfterLocation, before rewrite-target.
 //
 // A snippet's redirect of some paths becomes a route of its own if the location
 // covers those paths, as "/" always does. Otherwise it tests the whole URL, and
 // refuses one that is too long for its expression. A path can have one of those.
+//
+// # Blocks
+//
+// A location block, exact, prefix or expression, may contain allow, deny, return, rewrite,
+// if and header directives. It becomes routes in nginx's order. It has no Service, so the
+// requests that it neither answers nor rewrites get 404, or 403 after deny all.
+//
+// An if may contain return and rewrite, and test $host, $scheme, $request_method, $uri,
+// $request_uri, $http_NAME or $arg_NAME. Under a wildcard, $host is the header "Host" of
+// the route.Request. Conditions are tested before the snippet's rewrites, and again after a
+// rewrite to another route. In Strict, those of a server-snippet spare other Ingresses.
+//
+// A block with anything else answers 500 to the requests that it can match. A fixed
+// response of 400 or more protects its paths as a guard does.
 package nginx

@@ -3,6 +3,7 @@ package nginx
 // This file writes a plan as entries.
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -64,17 +65,44 @@ func join(a, b string) string {
 func (l *location) withAliases(write func()) {
 	first := len(l.Out.Entries)
 	write()
-	written := l.Out.Entries[first:]
-	for _, alias := range l.s.aliases(l.o) {
-		for _, e := range written {
-			e.Pattern.Host, e.Source.Part = alias, join(e.Source.Part, "alias="+alias)
-			l.Out.Entries = append(l.Out.Entries, e)
+	aliases := l.s.aliases(l.o)
+	if l.block != nil {
+		aliases = l.s.allAliases
+	}
+	if len(aliases) == 0 && len(l.only) == 0 {
+		return
+	}
+	written := slices.Clone(l.Out.Entries[first:])
+	l.Out.Entries = l.Out.Entries[:first]
+	for _, name := range append([]string{l.s.name}, aliases...) {
+		for i, e := range written {
+			if name != l.s.name {
+				e.Pattern.Host, e.Source.Part = name, join(e.Source.Part, "alias="+name)
+			}
+			if applies := l.only[first+i]; applies == nil || applies(name) {
+				l.Out.Entries = append(l.Out.Entries, e)
+			}
 		}
+	}
+	l.only = nil
+}
+
+// restrict limits the entries from index first on to some names of the host, unless
+// applies is nil.
+func (l *location) restrict(first int, applies func(host string) bool) {
+	if applies == nil {
+		return
+	}
+	if l.only == nil {
+		l.only = make(map[int]func(string) bool)
+	}
+	for i := first; i < len(l.Out.Entries); i++ {
+		l.only[i] = applies
 	}
 }
 
 func (l *location) exactly(path string) route.Pattern {
-	return route.Pattern{Host: l.p.Host, Path: path, Type: route.Exact}
+	return route.Pattern{Host: l.p.Host, Path: path, Type: route.Exact, Priority: l.s.top}
 }
 
 // httpsEntry returns the entry that redirects a pattern's http requests to https,
@@ -123,20 +151,23 @@ func (l *location) write() {
 	if l.Closed() || l.Omitted() {
 		return
 	}
+	if l.writeAnswers(); l.block != nil {
+		return
+	}
 	l.writeSnippetRedirects()
-	l.writeSlashRedirect()
+	if l.writeSlashRedirect(); l.answered {
+		return
+	}
 	e := ingress.Entry{Pattern: l.pattern, Redirect: l.redirect, Rules: l.rules, MaxBodySize: l.o.maxBodySize, Back: l.o.back}
-	e.RequestHeaders, e.ResponseHeaders = l.headers()
-	if l.always {
+	server := cmp.Or(l.s.snippet, l.o.serverSnippet)
+	if l.setHeaders(&e, server == nil || !server.redirectsAll(), nil); l.always {
 		l.emit(e, l.part)
 		return
 	}
-	if l.toHTTPS() && l.o.compat {
-		l.emit(l.httpsEntry(l.pattern, l.rules), l.part, "https")
-	} else if l.toHTTPS() {
-		l.emit(l.httpsEntry(l.pattern, nil), l.part, "https")
+	if l.toHTTPS() {
+		l.writeHTTPS()
 	}
-	if l.fallback {
+	if l.fallback && !l.o.answersUnrouted(l.s) || !l.spareMethods(&e) {
 		return
 	}
 	l.o.CopyTo(&e)
@@ -147,11 +178,35 @@ func (l *location) write() {
 			e.Affinity.Path = "/"
 		}
 	}
-	e.Backends = []ingress.Backend{l.o.backend(l.p.Backend)}
-	if l.canary != nil {
-		e.Backends = l.writeCanary(e)
+	l.writeVariants(e)
+	l.writeBackends(e, l.part)
+}
+
+// writeBackends writes e with the backends of l.
+func (l *location) writeBackends(e ingress.Entry, part string) {
+	if l.fallback {
+		e.Response, e.Policies = &ingress.Response{Status: 404}, nil
+	} else if e.Backends = []ingress.Backend{l.o.backend(l.p.Backend)}; l.canary != nil {
+		e.Backends = l.writeCanary(e, part)
 	}
-	l.emit(e, l.part)
+	l.emit(e, part)
+}
+
+// writeHTTPS writes the redirect to https, which precedes all that l forwards.
+func (l *location) writeHTTPS() {
+	pattern := l.pattern
+	if l.variants != nil {
+		pattern, _ = l.route(branch{paths: l.area()}, len(l.variants)+1)
+	}
+	if !l.o.compat {
+		l.emit(l.httpsEntry(pattern, nil), l.part, "https")
+		return
+	}
+	e := l.httpsEntry(pattern, l.rules)
+	e.CORS, e.ResponseHeaders = l.o.CORS, l.o.cors
+	if l.emit(e, l.part, "https"); len(l.s.plainAliases) > 0 && !l.o.forceSSL {
+		l.restrict(len(l.Out.Entries)-1, func(host string) bool { return !slices.Contains(l.s.plainAliases, host) })
+	}
 }
 
 // writeSnippetRedirects writes the redirects that are routes of their own.
@@ -160,7 +215,7 @@ func (l *location) writeSnippetRedirects() {
 	for _, line := range slices.Concat(l.exact, l.branches) {
 		e, part := ingress.Entry{Redirect: line.to}, strings.TrimPrefix(line.at.Key, prefix)
 		if part == "configuration-snippet" {
-			e.Rules = l.s.rules()
+			e.Rules, e.CORS, e.ResponseHeaders = l.s.rules(), l.o.CORS, l.o.cors
 		}
 		if line.exact {
 			e.Pattern = l.exactly(line.literal)
@@ -171,8 +226,8 @@ func (l *location) writeSnippetRedirects() {
 			part += "@" + strconv.Itoa(line.at.Offset)
 		}
 		previous = line.at.Key
-		e.Pattern = route.Pattern{Host: l.p.Host, Path: line.branch, Type: route.Regex, Priority: l.pattern.Priority + 1}
-		if l.toHTTPS() {
+		e.Pattern = route.Pattern{Host: l.p.Host, Path: line.branch, Type: route.Regex, Priority: l.pattern.Priority + l.room() + 1}
+		if l.toHTTPS() && !l.o.compat {
 			l.emit(l.httpsEntry(e.Pattern, e.Rules), l.part, part, "https")
 		}
 		l.emit(e, l.part, part)
@@ -194,49 +249,73 @@ func (l *location) writeSlashRedirect() {
 	}
 }
 
-// headers returns the header operations of l. A location inherits the server's
-// add_header and proxy_hide_header only if it has none of its own.
-func (l *location) headers() (request, response []ingress.HeaderOp) {
+// setHeaders gives e the headers of the server, those of l if located is set, and those of
+// a block, which may be nil. Only the innermost add_header and proxy_hide_header apply.
+func (l *location) setHeaders(e *ingress.Entry, located bool, block *script) {
+	var request, response, hidden, cors []ingress.HeaderOp
+	var own *script
+	if located {
+		own, e.CORS, cors = l.o.locationSnippet, l.o.CORS, l.o.cors
+	}
 	if l.forwardedPrefix != nil {
 		request = []ingress.HeaderOp{{Name: "X-Forwarded-Prefix", Value: *l.forwardedPrefix}}
 	}
-	own := l.o.locationSnippet
-	var hidden []ingress.HeaderOp
-	for _, s := range l.s.snippetsOf(l.o) {
+	e.RequestTemplates, e.ResponseTemplates = nil, nil
+	for _, s := range []*script{cmp.Or(l.s.snippet, l.o.serverSnippet), own, block} {
+		if s == nil {
+			continue
+		}
 		if s.hidden != nil {
 			hidden = s.hidden
 		}
-		for _, h := range s.request {
-			request = append(request, l.expand(h))
+		if s.adds {
+			response = slices.DeleteFunc(response, func(h ingress.HeaderOp) bool { return h.Op == ingress.AddHeader })
 		}
-		for _, h := range s.response {
-			if h.Op != ingress.AddHeader || s == own || own == nil || !own.adds {
-				response = append(response, l.expand(h))
-			}
+		if s.contentType != "" && e.Response != nil && e.Response.Text != "" {
+			response = append(response, ingress.HeaderOp{Name: "Content-Type", Value: s.contentType})
 		}
+		request, response = l.expand(request, &e.RequestTemplates, s.request), append(response, s.response...)
 	}
 	// Only the upstream's headers are hidden, not those that nginx adds.
-	return request, slices.Concat(hidden, l.o.cors, response)
+	e.RequestHeaders, e.ResponseHeaders = request, l.expand(slices.Concat(hidden, cors), &e.ResponseTemplates, response)
 }
 
-// expand replaces the variables in h. An object name with control characters,
-// which Kubernetes does not allow, empties the value.
-func (l *location) expand(h ingress.HeaderOp) ingress.HeaderOp {
-	if strings.Contains(h.Value, "$") {
-		if h.Value, _ = expandVariables(h.Value, l.p); strings.ContainsFunc(h.Value, dialect.IsControl) {
-			h.Value = ""
+// expand appends ops to list, except the values that depend on the request, which become
+// templates. An object name with control characters, which Kubernetes does not allow,
+// empties a value.
+func (l *location) expand(list []ingress.HeaderOp, templates *[]ingress.HeaderTemplate, ops []ingress.HeaderOp) []ingress.HeaderOp {
+	for _, h := range ops {
+		if h.Op != ingress.AddHeader {
+			*templates = slices.DeleteFunc(*templates, func(t ingress.HeaderTemplate) bool { return strings.EqualFold(t.Name, h.Name) })
+		}
+		variable := -1
+		if strings.Contains(h.Value, "$") {
+			if h.Value, variable = expandVariables(h.Value, l.p); strings.ContainsFunc(h.Value, dialect.IsControl) {
+				h.Value = ""
+			}
+		}
+		if variable < 0 {
+			list = append(list, h)
+		} else if *templates = append(*templates, ingress.HeaderTemplate{Name: h.Name, Value: h.Value}); h.Op == ingress.SetHeader {
+			list = append(list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: h.Name})
 		}
 	}
-	return h
+	return list
 }
 
 // writeCanary writes a copy of e for each condition of the canary, and returns the
 // weighted backends for all other requests. A table tries headers before cookies.
-func (l *location) writeCanary(e ingress.Entry) []ingress.Backend {
-	c, stable, next := l.canary, e.Backends[0], l.o.backend(*l.canaryBackend)
+func (l *location) writeCanary(e ingress.Entry, of string) []ingress.Backend {
+	c, stable, next := l.canary.canary, e.Backends[0], l.o.backend(*l.canaryBackend)
+	headers := e.When.Headers
 	write := func(part string, when route.Conditions, to ingress.Backend) {
-		e.When, e.Backends = when, []ingress.Backend{to}
-		l.emit(e, l.part, part)
+		e.When.Headers, e.When.Cookies, e.Backends = slices.Concat(when.Headers, headers), when.Cookies, []ingress.Backend{to}
+		l.emit(e, of, part)
+		if c.underscored != "" && when.Headers != nil {
+			e.When.Headers = slices.Clone(e.When.Headers)
+			e.When.Headers[0].Name = c.underscored
+			l.emit(e, of, part, "underscores")
+		}
 	}
 	switch {
 	case c.header == "":

@@ -4,9 +4,11 @@ package nginx
 // the other locations of a host.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -22,7 +24,8 @@ type plan struct {
 // A host is the locations of one server.
 type host struct {
 	locations []*location
-	leads     []*location // the first unguarded location of each Ingress
+	blocks    []*location // those of server-snippets, until they are placed
+	leads     []*location // the first location of each Ingress that adds to the host
 	appRoot   *location   // the one whose app-root applies
 	www       *location   // the one whose from-to-www-redirect applies
 }
@@ -47,6 +50,7 @@ func newPlan(objects, canaries []*object) *plan {
 		h.chooseAppRoot()
 		h.chooseWWW(p.servers)
 		h.locations = slices.DeleteFunc(h.locations, h.hides)
+		h.placeBlocks()
 		slices.SortStableFunc(h.locations, compare)
 		prioritize(h.locations)
 		keepReachable(h.locations)
@@ -60,6 +64,7 @@ func (p *plan) locate(o *object) (list []*location) {
 		return nil
 	}
 	var fallbacks []*location
+	hasBlocks := make(map[*server]bool)
 	for i := range o.paths {
 		path := &o.paths[i]
 		s := p.servers[dialect.HostKey(path.Host)]
@@ -68,6 +73,9 @@ func (p *plan) locate(o *object) (list []*location) {
 		}
 		if s.hasDefaultLocation() && (path == s.firstPath || path.Path == "" && !o.compat) {
 			fallbacks = appendDefaultLocation(fallbacks, o, s, path)
+		}
+		if o.serverSnippet != nil && !hasBlocks[s] {
+			fallbacks, hasBlocks[s] = appendBlocks(fallbacks, o, s, path), true
 		}
 	}
 	for i := 1; i < len(list) && o.target != nil && o.target.captures(); i++ {
@@ -89,6 +97,10 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 			l.Relate(first.Source)
 			break
 		}
+		if first := s.defaultBackend(); o.compat && p.Default && first != p && (first == nil || !l.guardsAgainst(first)) {
+			l.Warn(ingress.CodeShadowed, atPath, "only the oldest Ingress of a host gives it a default backend: move this one there, or add the path /")
+			break
+		}
 		if l.setPattern(); l.Omitted() {
 			break
 		}
@@ -104,19 +116,19 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 // is then kept, so that they are not lost.
 func (l *location) guardsAgainst(older *ingress.PathRule) bool {
 	a, b := l.p.Backend.Service, older.Backend.Service
-	return l.Policies.Guarded() && a.Namespace == b.Namespace && a.Name == b.Name
+	return (l.Policies.Guarded() || l.o.locationSnippet.withholds()) && a.Namespace == b.Namespace && a.Name == b.Name
 }
 
 // appendDefaultLocation adds the location "/" that the controller gives a host
-// without one. It has no Service, so it matters only if it redirects.
+// without one. It has no Service, so it matters only if it answers or rewrites.
 func appendDefaultLocation(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	cause, redirects := o.redirectCause(s)
 	bare := first.Path == ""
-	if !redirects && !bare {
+	if !redirects && !bare && !o.answersUnrouted(s) || o.compat && s.defaultBackend() != nil {
 		return list
 	}
 	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
-	if !bare && !l.Closed() {
+	if redirects && !bare && !l.Closed() {
 		o.quirk(&l.Report, CodeDefaultLocation, cause, "this redirect also applies to requests that match no path of the host", "they get 404")
 	}
 	if l.Closed() || !bare && !o.compat {
@@ -127,6 +139,12 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 	l.setPattern()
 	l.decide()
 	return append(list, l)
+}
+
+// answersUnrouted reports whether the default location needs a route for its 404, because
+// it has CORS headers, clauses, or rewrites that lead to a path.
+func (o *object) answersUnrouted(s *server) bool {
+	return o.compat && (o.CORS != nil || o.locationSnippet.withholds() || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves }))
 }
 
 // redirectCause returns the first annotation that redirects o's requests on a host.
@@ -166,18 +184,19 @@ func (p *plan) attach(canaries []*object) {
 	}
 	oldest := make(map[place][]*location)
 	for _, l := range slices.Concat(p.locations...) {
-		if at := (place{l.s.name, keyOf(l.p)}); !l.fallback && (oldest[at] == nil || oldest[at][0].p == l.p) {
+		if at := (place{l.s.name, keyOf(l.p)}); !l.fallback && l.block == nil && (oldest[at] == nil || oldest[at][0].p == l.p) {
 			oldest[at] = append(oldest[at], l)
 		}
 	}
+	byService := make(map[ingress.Service]*location)
 	for _, o := range canaries {
 		for _, path := range o.paths {
 			main := oldest[place{dialect.HostKey(path.Host), keyOf(&path)}]
 			switch r := o.For(path.Source); {
 			case main == nil:
 				r.Error(CodeCanaryAlone, atCanary, "no other Ingress has this host, path and pathType, so the canary gets no requests: create the main Ingress")
-			case main[0].canary != nil:
-				r.Warn(CodeCanarySecond, atCanary, "the path already has a canary, so this one gets no requests")
+			case main[0].canary != nil, o.compat && byService[main[0].p.Backend.Service] != nil && byService[main[0].p.Backend.Service].canary != o:
+				r.Warn(CodeCanarySecond, atCanary, "the path, or in Compat mode its Service, already has a canary, so this one gets no requests")
 			case main[0].p.Backend.Service == path.Backend.Service:
 				r.Warn(CodeNoEffect, atCanary, "the canary has the same backend as the main Ingress")
 			case !o.isGuardedBy(main[0].o):
@@ -185,16 +204,70 @@ func (p *plan) attach(canaries []*object) {
 				r.Relate(main[0].Source)
 			default:
 				for _, l := range main {
-					l.canary, l.canaryBackend = o.canary, &path.Backend
+					l.canary, l.canaryBackend = o, &path.Backend
+					byService[l.p.Backend.Service] = cmp.Or(byService[l.p.Backend.Service], l)
 				}
 			}
 		}
 	}
+	if canaries[0].compat {
+		p.spread(byService)
+	}
+}
+
+// spread gives the canary of a path to all paths of its Service, as the controller does,
+// unless that could lead around a guard.
+func (p *plan) spread(byService map[ingress.Service]*location) {
+	all, protected := slices.Concat(p.locations...), make(map[ingress.Service]bool)
+	for _, l := range all {
+		protected[l.p.Backend.Service] = protected[l.p.Backend.Service] || l.protects() || l.s.snippet.withholds()
+	}
+	for _, l := range all {
+		switch main := byService[l.p.Backend.Service]; {
+		case main == nil || l.canary != nil || l.fallback || l.block != nil || l.Closed():
+			continue
+		case !main.canary.isGuardedBy(l.o) || l.s != main.s && protected[l.p.Backend.Service]:
+			l.Warn(CodeAccess, atPath, "the controller gives this path the canary of its Service, but here it has none, because that could lead around a guard: add the path to the canary")
+		default:
+			l.canary, l.canaryBackend = main.canary, main.canaryBackend
+			l.Note(CodeCanaryService, atPath, "the canary of another path with the same Service also gets requests of this one; in Strict mode it does not")
+		}
+		l.Relate(byService[l.p.Backend.Service].canary.Source)
+	}
+}
+
+// placeBlocks adds the blocks to the locations, and tells them which Services they protect.
+func (h *host) placeBlocks() {
+	if h.blocks == nil {
+		return
+	}
+	var prefixes []string
+	seen := make(map[ingress.Service]bool)
+	for _, l := range h.locations {
+		if service := l.p.Backend.Service; !seen[service] && !l.fallback {
+			seen[service], l.s.services = true, append(l.s.services, ingress.Backend{Service: service, Weight: 1, Invalid: true})
+		}
+		if l.expr == nil && l.pattern.Type == route.Prefix {
+			prefixes = append(prefixes, l.literal+"/")
+		}
+	}
+	var blocks []*block
+	for _, l := range h.blocks {
+		if blocks = append(blocks, l.block); l.block.modifier == "=" || l.block.modifier == "" && !l.allRegex() {
+			l.s.paths[pathKey{path: l.literal, exact: true}] = l.p // nginx adds no slash to it
+		}
+	}
+	demote(blocks, prefixes)
+	h.locations = append(h.locations, h.blocks...)
 }
 
 func (h *host) add(l *location) {
+	if l.block != nil {
+		h.blocks = append(h.blocks, l)
+		return
+	}
 	h.locations = append(h.locations, l)
-	if n := len(h.leads); !l.guarded && (n == 0 || h.leads[n-1].o != l.o) {
+	if n := len(h.leads); l.addsToHost() && (n == 0 || h.leads[n-1].o != l.o) {
 		h.leads = append(h.leads, l)
 	}
 }
@@ -209,7 +282,7 @@ func (h *host) lintNeighbours() {
 			l.Warn(CodeHostWide, atPath, "another path of this host has use-regex or rewrite-target, so the controller and Compat mode match this one as a regular expression too; Strict mode follows its pathType")
 			l.Relate(s.regexBy.Source)
 		}
-		if s.guardedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin && (l.guarded || !l.staysBelow(acmePath)) {
+		if s.guardedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin && (l.guarded || s.guardedBy != o && !l.staysBelow(acmePath)) {
 			if toldClosed = o; l.guarded {
 				l.Fail(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
 			} else {
@@ -219,7 +292,7 @@ func (h *host) lintNeighbours() {
 		}
 	}
 	for _, l := range h.leads {
-		if l.o.compat && l.toHTTPS() && !l.o.keepSlash {
+		if l.o.compat && !l.guarded && l.toHTTPS() && !l.o.keepSlash {
 			l.Warn(CodeDropsSlash, atSSLRedirect, `the controller's redirect to https drops a trailing slash, which is kept here: add preserve-trailing-slash: "true"`)
 		}
 	}
@@ -228,7 +301,7 @@ func (h *host) lintNeighbours() {
 // chooseAppRoot picks the oldest app-root, or in Compat that of the longest path.
 func (h *host) chooseAppRoot() {
 	for _, l := range h.locations {
-		if l.o.appRoot == nil || l.guarded || l.s.snippet.redirectOf("/") != nil {
+		if l.o.appRoot == nil || !l.addsToHost() || l.s.snippet.redirectOf("/") != nil {
 			continue
 		}
 		if h.appRoot == nil || l.o.compat && longerFirst(l.p.Path, h.appRoot.p.Path) < 0 {
@@ -262,7 +335,7 @@ func (h *host) chooseWWW(all servers) {
 // adds to the host, and reports whether it did.
 func (h *host) hides(l *location) bool {
 	switch {
-	case !l.o.compat || l.guarded || l.Policies.Guarded() || keyOf(l.p) != pathKey{path: "/", exact: true}:
+	case !l.o.compat || l.guarded || l.Policies.Guarded() || l.answers != nil || keyOf(l.p) != pathKey{path: "/", exact: true}:
 		return false
 	case l.allRegex():
 		l.Warn(ingress.CodeShadowed, atPath, "on a host with regular expressions, the controller's own location / comes first and gets all requests: use pathType Prefix")

@@ -76,7 +76,7 @@ func TestHosts(t *testing.T) {
 		{"a redirect of one path is where the path is", []*ingress.Ingress{
 			with("a", "a", map[string]string{"configuration-snippet": "rewrite ^/x/old$ /new permanent; rewrite ^/y$ /new permanent; rewrite ^/x/[0-9]$ /new;"}, "/w", "/xy", "/x"),
 		}, []string{"a/w ", "a/xy ", "a/x/old configuration-snippet=/x/old", "a/x "},
-			[]string{"a/w ", "a/xy ", "a/x/old configuration-snippet=/x/old", "a/x ", "a/y default-location,configuration-snippet=/y"}, ""},
+			[]string{"a/w ", "a/xy ", "a/x/old configuration-snippet=/x/old", "a/x ", "a/y default-location,configuration-snippet=/y", "a/ default-location"}, ""},
 		{"a redirect of one path beside expressions", []*ingress.Ingress{
 			with("a", "a", map[string]string{"configuration-snippet": "rewrite ^/x/old$ /new permanent;", "use-regex": "true"}, "/x/[a-n]+", "/x/[a-z]+"),
 		}, []string{"a/x/[a-n]+ ", "a/x/old configuration-snippet=/x/old", "a/x/[a-z]+ "},
@@ -114,11 +114,11 @@ func TestHosts(t *testing.T) {
 func TestCanaryOfDefaultBackend(t *testing.T) {
 	stable, canary := named("stable", "h", nil, "Prefix /a"), named("canary", "", map[string]string{"canary": "true", "canary-weight": "20"})
 	stable.Default, canary.Default = &ingress.BackendRef{Service: "stable", Port: 80}, &ingress.BackendRef{Service: "canary", Port: 80}
-	canary.Rules = nil
+	stable.Rules, canary.Rules = nil, nil
 	for _, mode := range []nginx.Mode{nginx.Strict, nginx.Compat} {
-		list := []*ingress.Ingress{stable, canary}
+		list := []*ingress.Ingress{stable, canary, named("web", "h", nil, "Prefix /a")}
 		table := tableOf(t, &nginx.Options{Mode: mode}, list)
-		for url, want := range map[string]string{"http://other/x": "stable 80 canary 20 ", "http://h/b": "stable 1 ", "http://h/a": "stable 1 "} {
+		for url, want := range map[string]string{"http://other/x": "stable 80 canary 20 ", "http://h/a": "web 1 "} {
 			u, err := rewrite.Parse(url)
 			require.NoError(t, err)
 			b, ok := table.Match(&u, nil)
@@ -142,8 +142,8 @@ func TestDefaultBackends(t *testing.T) {
 		n := len(got.Entries)
 		assert.Equal(t, 4, n)
 		for i, e := range got.Entries {
-			assert.Equal(t, i >= n-2, e.Source.Path < 0, e.Source)
+			assert.Equal(t, i >= 2, e.Source.Path < 0, e.Source)
 		}
-		assert.Empty(t, got.Entries[n-1].Rules, "rewrite-target is for the paths")
+		assert.Equal(t, mode == nginx.Compat, got.Entries[n-1].Rules != nil, "only the controller rewrites it")
 	}
 }

@@ -32,8 +32,8 @@ type location struct {
 	p        *ingress.PathRule
 	text     string // the path in nginx's configuration
 	part     string // tells the two locations of one path apart
-	guarded  bool   // its Ingress or host is closed, so it adds nothing to the host
-	fallback bool   // it is the default location, which only redirects
+	guarded  bool   // its Ingress or host is closed
+	fallback bool   // it is the default location, which has no Service
 
 	// Which requests it matches.
 	pattern route.Pattern
@@ -50,14 +50,23 @@ type location struct {
 	redirectKey     string          // of the snippet, if redirect answers only some requests
 	always          bool            // redirect answers every request
 	branches, exact []*redirectLine // redirects that are routes of their own
-	canary          *canary
+	canary          *object
 	canaryBackend   *ingress.Backend
+
+	block             *block   // set if it is a block of a server-snippet, and p only names its source
+	answers, variants []branch // the clauses that answer, and those that rewrite
+	answered          bool     // the answers leave no request
+
+	only map[int]func(host string) bool // by index, the entries that are not for all names of the host
 }
 
 func newLocation(o *object, s *server, p *ingress.PathRule, text string) *location {
 	l := &location{Report: o.For(p.Source), o: o, s: s, p: p, text: text}
 	if l.Policies != nil && !l.Closed() && l.staysBelow(o.publicPaths) {
 		l.Policies = slices.Concat(o.publicPolicies)
+	}
+	if s.snippet != nil && s.snippet != o.serverSnippet && s.snippet.policies != nil {
+		l.Policies = slices.Concat(s.snippet.policies, l.Policies)
 	}
 	// Challenges arrive over http, where the host's client certificates do not apply.
 	byHost := o.compat && s.guardedBy != nil && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
@@ -68,6 +77,15 @@ func newLocation(o *object, s *server, p *ingress.PathRule, text string) *locati
 	}
 	l.guarded = l.Closed()
 	return l
+}
+
+// addsToHost reports whether l's app-root and from-to-www-redirect apply. The controller
+// answers with them before it checks any guard.
+func (l *location) addsToHost() bool { return !l.guarded || l.o.compat && !l.o.rejected }
+
+// protects reports whether l keeps any requests from its Service.
+func (l *location) protects() bool {
+	return l.Protected() || l.o.locationSnippet.withholds() || !l.o.compat && l.o.serverSnippet.withholds()
 }
 
 // staysBelow reports whether l is a plain path, not rewritten, with a listed prefix.
@@ -103,7 +121,9 @@ func (l *location) setPattern() {
 	switch {
 	case p.Default:
 		l.literal = "/"
-	case typed && (o.validatePaths && !isPlainPath(p.Path) || !o.compat && meantRegex):
+	case typed && o.validatePaths && !isPlainPath(p.Path):
+		l.noPattern(CodePathType, 0, `the admission webhook rejects path %.64s with pathType %s: use ImplementationSpecific, or set strict-validate-path-type: "false" in the ConfigMap`, p.Path, cmp.Or(p.Type, "Prefix"))
+	case typed && !o.compat && meantRegex:
 		l.noPattern(CodePathType, 0, "path %.64s cannot be used with pathType %s: use ImplementationSpecific", p.Path, cmp.Or(p.Type, "Prefix"))
 	case l.allRegex() || !o.compat && meantRegex:
 		l.setRegex(meantRegex)
@@ -179,11 +199,15 @@ func (l *location) setRegex(meant bool) {
 // prefixShape returns the shape of expr if a route can match it as plain text.
 func prefixShape(expr *regex.Expr) *regex.Shape {
 	s, ok := expr.Shape()
-	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
-	if !ok || s.Anchored || s.Fold || !regex.IsPlainPath(s.Prefix) || twoSlashes || s.Tail == regex.BoundaryTail && s.End {
+	if !ok || s.Anchored || !isPrefixShape(&s) {
 		return nil
 	}
 	return &s
+}
+
+func isPrefixShape(s *regex.Shape) bool {
+	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
+	return !s.Fold && regex.IsPlainPath(s.Prefix) && !twoSlashes && (s.Tail != regex.BoundaryTail || !s.End)
 }
 
 func pathType(s *regex.Shape) route.PathType {
@@ -204,11 +228,11 @@ func (l *location) lintRegex(meant bool) {
 	if r, found := l.expr.Unescaped(); found {
 		at := dialect.Advance(atPath, max(0, strings.IndexRune(l.text, r)))
 		l.Warn(CodeEscapes, at, "paths are matched in escaped form and without the query, so %q never matches: write %s", r, normalize(string(r)))
-		if l.Protected() {
+		if l.protects() {
 			l.closeBelow(CodeEscapes, regex.Beginning(l.text)) // nginx would match, and guard, such paths
 		}
 	}
-	if meant {
+	if bounded := l.shape != nil && l.shape.Tail == regex.SegmentTail; meant && !bounded {
 		l.o.quirk(&l.Report, CodeRegexPrefix, atPath, "the expression ignores letter case and matches a prefix unless it ends in $", "letter case matters")
 	}
 	if l.shape != nil && l.shape.Tail == regex.OptionalSlashTail {
@@ -223,7 +247,7 @@ func (l *location) noPattern(code ingress.Code, offset int, format string, args 
 	if code == ingress.CodeBadEntry {
 		beginning = withSlash(l.literal)
 	}
-	if l.Protected() {
+	if l.protects() {
 		l.closeBelow(code, beginning)
 		l.Error(code, at, format+"; every path that begins with %s answers 500", append(args, l.literal)...)
 		return
@@ -232,15 +256,17 @@ func (l *location) noPattern(code ingress.Code, offset int, format string, args 
 	l.Out.Problems[len(l.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
 }
 
+// maxBeginning keeps the beginning of a closed path within the limits of an expression.
+const maxBeginning = 64
+
 // closeBelow closes l and makes it match the paths that begin with text. The pattern is an
 // expression, since text need not be a valid prefix.
 func (l *location) closeBelow(code ingress.Code, text string) {
 	if !l.Closed() {
 		l.Fail(class.Guard, code, atPath, "%.64q cannot be matched, and its requests could reach a route without guards: correct the path", l.text)
 	}
-	const most = 64 // bytes, to stay within the limits of an expression
 	text = normalize(text)
-	l.literal = text[:min(len(text), most)]
+	l.literal = text[:min(len(text), maxBeginning)]
 	l.pattern.Path, l.pattern.Type = regexp.QuoteMeta(l.literal), route.Regex
 	if l.o.compat {
 		l.pattern.Path = regex.Fold(l.pattern.Path)

@@ -1,11 +1,10 @@
 package nginx
 
-// A translation runs one way, and each file needs only those before it:
+// A translation runs one way:
 //
-//	read    codes, target, object, validate, read_*, snippet_rewrite,
-//	        snippet_redirect, snippet_headers, snippet, annotations
+//	read    codes, target, area, object, validate, read_*, snippet*, annotations
 //	decide  server, location, rewrite, decide, order, hosts
-//	write   entries, nginx
+//	write   clauses, entries, nginx
 
 import (
 	"slices"
@@ -73,11 +72,9 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	var out ingress.Translation
 	var objects, canaries []*object
 	config := annotations.ReadConfig(r.ConfigMap, r.Handled, &out)
-	for _, in := range list {
-		if in == nil {
-			continue
-		}
+	for _, in := range r.oldestFirst(list) {
 		switch o := r.read(in, c, config, &out); {
+		case o.rejected && o.Omitted():
 		case o.canary == nil:
 			objects = append(objects, o)
 		case o.Closed() || o.needsLogin:
@@ -92,12 +89,30 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	return out
 }
 
+// oldestFirst returns the Ingresses that are not nil. Of those created in the same
+// second, the controller takes the last name for the oldest.
+func (r *rewriter) oldestFirst(list []*ingress.Ingress) []*ingress.Ingress {
+	list = slices.DeleteFunc(slices.Clone(list), func(in *ingress.Ingress) bool { return in == nil })
+	key := func(in *ingress.Ingress) string { return in.Source().Namespace + "/" + in.Name }
+	if r.Mode == Compat {
+		slices.SortStableFunc(list, func(a, b *ingress.Ingress) int {
+			if order := a.Created.Compare(b.Created); order != 0 || a.Created.IsZero() {
+				return order
+			}
+			return strings.Compare(key(b), key(a))
+		})
+	}
+	return list
+}
+
 func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect.Config, out *ingress.Translation) *object {
 	compat := r.Mode == Compat
-	o := &object{hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
+	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
 	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, compat
 	first := len(out.Problems)
-	o.Use(config)
+	if o.Use(config); r.ConfigMap != nil {
+		o.settings = r.ConfigMap.Data
+	}
 	o.paths = o.Open(in, c)
 	canary := o.Get("canary")
 	if !canary.Bool() {
@@ -110,8 +125,23 @@ func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect
 	} else {
 		o.Apply(o)
 		o.addBareHosts(in, first)
+		o.scopeDefaultBackend(in)
+	}
+	if r.ConfigMap != nil {
+		o.checkSnippetsAllowed(in)
+	}
+	if o.Omitted() && (o.locationSnippet.withholds() || o.serverSnippet.withholds()) {
+		o.Fail(class.Guard, CodeSnippet, atPath, "another route could get the requests that a snippet of this Ingress keeps from the Service: correct its other errors")
 	}
 	return o
+}
+
+// scopeDefaultBackend applies the controller's rule that an Ingress without rules serves
+// unknown hosts without its redirects and rewrites.
+func (o *object) scopeDefaultBackend(in *ingress.Ingress) {
+	if o.compat && len(in.Rules) == 0 {
+		o.redirect, o.target, o.appRoot, o.forceSSL = nil, nil, nil, false
+	}
 }
 
 // addBareHosts adds an empty path for each rule that has only a host, since the

@@ -17,6 +17,7 @@ type value = dialect.Value
 // An env is what one translation depends on besides its Ingresses.
 type env struct {
 	cluster  *ingress.Cluster
+	settings map[string]string // of the ConfigMap
 	compat   bool
 	validate bool // reject what the controller's validation rejects
 }
@@ -37,7 +38,10 @@ type object struct {
 	dialect.Forwarding
 	env
 	paths  []ingress.PathRule
+	tls    []ingress.TLS
 	hasTLS func(host string) bool
+
+	rejected bool // the controller drops it, so only its guards count
 
 	written        policy.List // the policies before they are joined
 	publicPolicies policy.List // those of publicPaths
@@ -93,6 +97,7 @@ type hostSetting struct {
 type canary struct {
 	header, value, pattern string
 	cookie                 string
+	underscored            string // a second spelling of header, or ""
 	weight, total          int
 }
 
@@ -102,6 +107,12 @@ type script struct {
 	redirects []*redirectLine // in order; all precede the rules
 	rules     []rewrite.Rule
 	host      *hostSetting // of proxy_set_header Host
+
+	text        string      // as written
+	clauses     []clause    // in order; a snippet has either these or redirects
+	blocks      []*block    // of a server-snippet
+	policies    policy.List // of allow and deny
+	contentType string      // of default_type
 
 	request  []ingress.HeaderOp
 	hidden   []ingress.HeaderOp // of proxy_hide_header
@@ -149,4 +160,32 @@ func (s *script) redirectOf(path string) *redirectLine {
 		}
 	}
 	return nil
+}
+
+// area returns the paths that m matches.
+func (m matcher) area() area {
+	if m.expr == nil {
+		return everywhere
+	}
+	return searchArea(m.expr, false)
+}
+
+// ends reports whether the clauses of s answer every request.
+func (s *script) ends() bool { return len(s.clauses) > 0 && s.clauses[len(s.clauses)-1].isFinal() }
+
+// withholds reports whether a block or a fixed response keeps some requests from the
+// Service. s may be nil.
+func (s *script) withholds() bool {
+	return s != nil && (s.blocks != nil || closeClauses(s.clauses) != nil)
+}
+
+// ignore keeps only what s closes or withholds. s may be nil.
+func (s *script) ignore() {
+	if s == nil {
+		return
+	}
+	*s = script{origin: s.origin, text: s.text, closes: s.closes, policies: s.policies, clauses: closeClauses(s.clauses), blocks: s.blocks}
+	for _, b := range s.blocks {
+		b.clauses = closeClauses(b.clauses)
+	}
 }

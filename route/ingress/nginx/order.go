@@ -14,29 +14,66 @@ import (
 // longerFirst is the order in which the controller writes the paths of a host.
 func longerFirst(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(b, a)) }
 
+// The kinds of locations, in the order in which they are tried.
+const (
+	serverGroup = iota
+	exactGroup
+	preferredGroup // blocks with ^~
+	searchedGroup  // blocks with an expression
+	prefixGroup    // and the expressions of Ingresses
+	defaultGroup
+)
+
 // compare orders exact paths first, default backends last, and the others by
 // length. A prefix in disguise counts as the prefix that it is.
 func compare(a, b *location) int {
 	key := func(l *location) (group int, text string) {
 		switch {
+		case l.block != nil:
+			return l.block.rank()
 		case l.p.Default:
-			return 2, ""
+			return defaultGroup, ""
 		case l.pattern.Type == route.Exact:
-			return 0, ""
+			return exactGroup, ""
 		case l.pattern.Type == route.Regex:
-			return 1, l.p.Path
+			return prefixGroup, l.p.Path
 		}
-		return 1, l.literal
+		return prefixGroup, l.literal
 	}
 	groupA, textA := key(a)
 	groupB, textB := key(b)
-	return cmp.Or(groupA-groupB, len(textB)-len(textA), cmp.Compare(a.pattern.Type, b.pattern.Type), longerFirst(textA, textB))
+	return cmp.Or(groupA-groupB, len(textB)-len(textA), a.tieRank()-b.tieRank(), longerFirst(textA, textB))
+}
+
+// tieRank orders locations of one kind and length. Expression blocks keep their order, and a
+// block that refuses precedes the path that it is meant to guard.
+func (l *location) tieRank() int {
+	if l.block != nil && (l.block.modifier != "" || l.block.refuses()) {
+		return -1
+	}
+	return int(l.pattern.Type)
+}
+
+// enumerate gives each of the sorted locations priorities of its own, since the table's
+// order says nothing about clauses.
+func enumerate(sorted []*location) {
+	next := 0
+	for _, l := range slices.Backward(sorted) {
+		l.pattern.Priority = next
+		if next += l.room() + 2; l.block == nil || l.block.modifier != serverModifier {
+			l.s.top = next
+		}
+	}
 }
 
 // prioritize gives falling priorities to those of the sorted locations that
 // compete with an expression, which a table would otherwise try after all
 // prefixes. The others keep priority 0, like other controllers' paths on the host.
 func prioritize(sorted []*location) {
+	if slices.ContainsFunc(sorted, func(l *location) bool { return l.room() > 0 }) {
+		enumerate(sorted)
+		return
+	}
 	var contested []string // the literal beginnings of all expressions
 	for _, l := range sorted {
 		if l.pattern.Type == route.Regex {
@@ -108,6 +145,9 @@ func owners(sorted []*location) func(path string) *location {
 	byBeginning := make(map[string][]int)
 	matches := make([]func(string) bool, len(sorted))
 	for i, l := range sorted {
+		if l.block != nil && l.block.modifier == serverModifier {
+			continue
+		}
 		matches[i] = func(path string) bool { return path == l.literal || l.covers(path) }
 		beginning := l.literal
 		if l.pattern.Type == route.Regex {

@@ -25,7 +25,12 @@ func readCanary(o *object, enable value) {
 		pattern: o.canaryText("canary-by-header-pattern", regexText),
 		cookie:  o.canaryName("canary-by-cookie"),
 	}
-	o.canary = c
+	if o.canary = c; o.compat && strings.ContainsAny(c.header, "_-") {
+		// nginx has one variable for both spellings, and by default drops the second.
+		if c.header = strings.ReplaceAll(c.header, "_", "-"); o.Get("enable-underscores-in-headers").Bool() {
+			c.underscored = strings.ReplaceAll(c.header, "-", "_")
+		}
+	}
 	if header := o.Get("canary-by-header"); !header.Set && (c.value != "" || c.pattern != "") {
 		o.Warn(CodeNoEffect, header.Origin(), "canary-by-header-value and canary-by-header-pattern need a header: set canary-by-header")
 	}

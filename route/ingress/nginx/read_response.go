@@ -4,6 +4,7 @@ package nginx
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
@@ -78,16 +79,23 @@ const (
 	defaultHeaders = "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization"
 )
 
+// isOriginList reports whether a value without spaces passes the controller's validation.
+var isOriginList = regexp.MustCompile(`^(?:[a-z]+://|\*\.|:\d+|[-.,A-Za-z0-9])*$`).MatchString
+
 func readCORS(o *object, enable value) {
 	if !enable.Bool() {
 		return
 	}
 	c := o.NewCORS(o.Get)
-	c.SingleLabel, c.ForwardDenied = true, true
-	if o.Allow(c, dialect.AllowOrigin, o.Get("cors-allow-origin"), ","); len(c.AllowOrigins) > 0 {
+	c.SingleLabel, c.ForwardDenied, c.BeforeRedirect = true, true, o.compat
+	origins, first := o.Get("cors-allow-origin"), len(o.Out.Problems)
+	if o.Allow(c, dialect.AllowOrigin, origins, ","); len(c.AllowOrigins) > 0 {
 		o.CORS, o.cors = c, c.Fallback()
 	}
-	if o.redirect != nil {
-		o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers preflights before it redirects, but here they are redirected: have clients call the new URL")
+	if skipped := o.Out.Problems[first:]; len(skipped) > 0 && !isOriginList(strings.ReplaceAll(origins.Text, " ", "")) {
+		skipped[0].Detail += "; the controller discards the whole list and admits every origin"
+	}
+	if o.redirect != nil && !o.compat {
+		o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers preflights before it redirects, but Strict mode redirects them: have clients call the new URL, or %v", ingress.Suggest(ingress.OptionCompat))
 	}
 }

@@ -61,7 +61,7 @@ func readWWW(o *object, v value) { o.www = o.isWellTyped(v) && v.Bool() }
 // type, the controller drops the Ingress.
 func (o *object) isWellTyped(v value) bool {
 	if o.validate && v.Raw != "" && !v.Set {
-		o.Fail(class.Route, CodeValue, v.Origin(), "the controller rejects an Ingress with this value: correct it, or %v", ingress.Suggest(ingress.OptionStrict))
+		o.reject(CodeValue, v.Origin(), "the controller rejects an Ingress with this value: correct it, or %v", ingress.Suggest(ingress.OptionStrict))
 		return false
 	}
 	return true
@@ -170,7 +170,7 @@ func readAliases(o *object, v value) {
 		name, wildcard := strings.CutPrefix(alias, "*.")
 		switch host, err := hostname.ParseName(name); {
 		case o.validate && regexText.outside(alias) >= 0:
-			o.Fail(class.Route, CodeValue, at, "the controller rejects an Ingress with the alias %.64q: correct it, or %v", alias, ingress.Suggest(ingress.OptionStrict))
+			o.reject(CodeValue, at, "the controller rejects an Ingress with the alias %.64q: correct it, or %v", alias, ingress.Suggest(ingress.OptionStrict))
 			return
 		case alias[0] == '~':
 			o.Error(CodeValue, at, "a regular expression is unsupported as an alias, so %.64q is ignored: list the names", alias)

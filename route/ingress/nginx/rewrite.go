@@ -21,7 +21,8 @@ func (l *location) targetRules() []rewrite.Rule {
 	switch {
 	case t == nil:
 		return nil
-	case l.fallback && t.absolute:
+	case l.fallback && t.absolute, l.p.Default && !l.fallback && l.o.compat && t.Text != "/":
+		l.setForwardedPrefix()
 		return rules(t.Origin(), t.upTo(0).actions("")...)
 	case l.p.Default:
 		return nil

@@ -21,14 +21,21 @@ type server struct {
 	paths     map[pathKey]*ingress.PathRule // the oldest of each
 	regexBy   *object                       // the first that makes the controller match all paths as expressions
 	guardedBy *object                       // the first with a guard that the controller applies to all paths
-	tls       bool                          // an Ingress has a certificate for the host
+	wildcard  *server                       // the one whose name covers this one's, or nil
 	hasRoot   bool                          // a path covers "/"
 	moves     bool                          // a snippet sends requests from one path to another
 	www       bool                          // an Ingress asks for from-to-www-redirect
 
+	allAliases []string          // of any of the Ingresses
+	services   []ingress.Backend // those of all paths, made invalid; set if there are blocks
+	top        int               // the priority of the exact paths that precede all locations
+
 	// In Compat, one Ingress decides each of these for the whole host.
-	aliasedBy *object
-	snippet   *script
+	owner        *object // of the default location
+	securedBy    *object // the first with spec.tls, whichever hosts that lists
+	aliasedBy    *object
+	plainAliases []string // those without a certificate
+	snippet      *script
 }
 
 // A pathKey identifies a path within its host.
@@ -41,7 +48,26 @@ func keyOf(p *ingress.PathRule) pathKey { return pathKey{p.Path, p.Type == "Exac
 
 // wantsHTTPS reports whether o asks for the redirect to https on a host.
 func (o *object) wantsHTTPS(s *server) bool {
-	return o.forceSSL || o.sslRedirect && (o.compat && s.tls || o.hasTLS(s.name))
+	if o.compat {
+		return o.forceSSL || o.sslRedirect && (s.isSecured() || s.wildcard.isSecured())
+	}
+	return o.forceSSL || o.sslRedirect && o.hasTLS(s.name)
+}
+
+// isSecured reports whether the controller has a certificate under the name of s, if
+// only its default one. s may be nil.
+func (s *server) isSecured() bool { return s != nil && s.name != "" && s.securedBy != nil }
+
+// certificate returns a function that reports whether the certificate of s has a name.
+// It is assumed to have the hosts that are listed with its Secret.
+func (s *server) certificate() func(name string) bool {
+	var same ingress.Ingress
+	if s.isSecured() {
+		list := s.securedBy.tls
+		i := slices.IndexFunc(list, func(t ingress.TLS) bool { return (&ingress.Ingress{TLS: []ingress.TLS{t}}).HasTLS(s.name) })
+		same.TLS = slices.DeleteFunc(slices.Clone(list), func(t ingress.TLS) bool { return i < 0 || t.Secret != list[i].Secret })
+	}
+	return dialect.TLSHosts(&same)
 }
 
 // forcesRegex reports whether p makes the controller match all paths of its host
@@ -59,14 +85,15 @@ func newServers(objects []*object) servers {
 		for i := range o.paths {
 			name := dialect.HostKey(o.paths[i].Host)
 			if all[name] == nil {
-				all[name] = &server{name: name, firstPath: &o.paths[i], paths: make(map[pathKey]*ingress.PathRule)}
+				all[name] = &server{name: name, paths: make(map[pathKey]*ingress.PathRule)}
 			}
 			all[name].add(o, &o.paths[i])
 		}
 	}
 	for _, s := range all {
+		s.wildcard = all.wildcardOf(s.name)
 		// The default location counts as a path of the oldest Ingress.
-		if o := s.objects[0]; o.compat && s.hasDefaultLocation() && !o.Omitted() && o.target != nil && o.target.Text != "/" {
+		if o := s.owner; o != nil && o.compat && s.hasDefaultLocation() && !o.Omitted() && (o.useRegex || o.target != nil && o.target.Text != "/") {
 			s.regexBy = cmp.Or(s.regexBy, o)
 		}
 	}
@@ -79,26 +106,37 @@ func newServers(objects []*object) servers {
 	return all
 }
 
+func (all servers) wildcardOf(name string) *server {
+	_, parent, _ := strings.Cut(name, ".")
+	return all["*."+parent]
+}
+
 func (s *server) add(o *object, p *ingress.PathRule) {
+	if s.owner == nil && !o.rejected {
+		s.owner, s.firstPath = o, p
+	}
 	if n := len(s.objects); n == 0 || s.objects[n-1] != o {
 		s.objects = append(s.objects, o)
-		s.tls = s.tls || o.hasTLS(s.name)
-		if o.compat {
+		if len(o.tls) > 0 && !o.rejected {
+			s.securedBy = cmp.Or(s.securedBy, o)
+		}
+		if o.compat && (!o.rejected || o.serverSnippet != nil && o.serverSnippet.closes) {
 			s.addSnippet(o)
 		}
-		if snippet := cmp.Or(s.snippet, o.serverSnippet); o.guardsHost || snippet != nil && snippet.closes {
+		snippet := cmp.Or(s.snippet, o.serverSnippet)
+		if o.guardsHost || snippet != nil && (snippet.closes || !o.compat && (snippet.policies != nil || closeClauses(snippet.clauses) != nil)) {
 			s.guardedBy = cmp.Or(s.guardedBy, o)
 		}
 	}
 	if o.Omitted() {
 		return
 	}
-	s.www = s.www || o.www && !o.Closed() && !s.guards(o)
-	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact"
+	s.www = s.www || o.www && !o.rejected && (o.compat || !o.Closed() && !s.guards(o))
+	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact" && !(o.compat && p.Default)
 	s.moves = s.moves || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves })
 	if s.paths[keyOf(p)] == nil {
 		s.paths[keyOf(p)] = p
-		if !p.Default && o.forcesRegex(p) {
+		if !p.Default && (!o.rejected || looksRegex(p.Path)) && o.forcesRegex(p) {
 			s.regexBy = cmp.Or(s.regexBy, o)
 		}
 	}
@@ -108,9 +146,16 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 func (s *server) addSnippet(o *object) {
 	if s.snippet != nil && o.serverSnippet != nil {
 		o.Warn(CodeNoEffect, o.serverSnippet.origin, "only the oldest server-snippet of %.64s applies: move these directives there", s.name)
+		if o.serverSnippet.withholds() && o.serverSnippet.text != s.snippet.text {
+			o.Error(CodeSnippet, o.serverSnippet.origin, "the controller forwards the requests that this snippet would keep from the Service, but here they answer 500")
+		}
 	}
 	s.snippet = cmp.Or(s.snippet, o.serverSnippet)
 }
+
+// hoists reports whether the clauses of o's server-snippet apply to the whole host. In
+// Strict they leave the paths of other Ingresses alone.
+func (s *server) hoists(o *object) bool { return o.compat || len(s.objects) == 1 }
 
 // guards reports whether a login, or in Compat a guard of the host, covers o's paths.
 func (s *server) guards(o *object) bool { return o.needsLogin || o.compat && s.guardedBy != nil }
@@ -160,6 +205,12 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 	}
 	s := all[dialect.HostKey(o.paths[first].Host)]
 	if o.compat {
+		// Every host gets the aliases, and nginx finds them first in alphabetical order.
+		for _, p := range o.paths {
+			if other := all[dialect.HostKey(p.Host)]; p.Host != "" && other.aliasedBy == nil && (other.name < s.name || s.aliasedBy != nil) {
+				s = other
+			}
+		}
 		if s.aliasedBy = cmp.Or(s.aliasedBy, o); s.aliasedBy != o {
 			refuse("only the oldest aliases of %s apply: move these there", s.name)
 			return
@@ -178,10 +229,16 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 		case taken[alias] != nil && taken[alias] != s:
 			refuse("%s is already an alias of %s, so it is ignored here", alias, taken[alias].name)
 		default:
-			taken[alias] = s
+			if taken[alias] == nil {
+				taken[alias], s.allAliases = s, append(s.allAliases, alias)
+			}
 		}
 		return taken[alias] != s
 	})
+	if o.compat {
+		covers := s.certificate()
+		s.plainAliases = slices.DeleteFunc(slices.Clone(o.aliases), func(alias string) bool { return covers(alias) || all.wildcardOf(alias).isSecured() })
+	}
 }
 
 // aliases returns the other names under which o's paths of this host are served.
@@ -190,4 +247,12 @@ func (s *server) aliases(o *object) []string {
 		return nil
 	}
 	return o.aliases
+}
+
+// defaultBackend returns the default backend that the controller gives the host, or nil.
+func (s *server) defaultBackend() *ingress.PathRule {
+	if p := s.paths[pathKey{path: "/", isDefault: true}]; p != nil && (s.name == "" || s.owner != nil && p.Source.Object() == s.owner.Source) {
+		return p
+	}
+	return nil
 }

@@ -11,35 +11,58 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
-// maxDirectives limits a snippet, since every path repeats its directives.
-const maxDirectives = 100
-
-func readAllowSnippets(o *object, allow value) {
-	for v := range o.All() {
-		if v.Class == class.Snippet && !allow.Bool() {
-			o.Warn(CodeNoEffect, v.Origin(), "the ConfigMap makes the controller reject this snippet, which is applied here: remove it, or set allow-snippet-annotations")
-		}
-	}
-}
+// These limit a snippet, since every path repeats its directives.
+const (
+	maxDirectives = 100
+	maxClauses    = 200
+)
 
 func readSnippet(o *object, v value) *script {
-	r := &snippetReader{script: &script{origin: v.Origin()}, o: o, server: v.Name == "server-snippet", at: v.Origin()}
-	list, bad := snippet.Nginx(v.Raw)
+	r := &snippetReader{script: &script{origin: v.Origin(), text: v.Text}, o: o, report: &o.Report, server: v.Name == "server-snippet", at: v.Origin()}
+	r.read(v.Raw, 0)
+	r.offerAccess()
+	size := len(r.clauses)
+	for _, b := range r.blocks {
+		size += len(b.clauses)
+	}
+	switch r.at = r.origin; {
+	case size > maxClauses:
+		r.fail(v.Class, CodeSnippet, "the blocks of a snippet may make %d routes: shorten it", maxClauses)
+		r.clauses, r.blocks = nil, nil
+	case r.structured:
+		r.redirects = nil // the clauses have them too, in their place among the blocks
+	default:
+		r.clauses = nil
+	}
+	if !r.server {
+		r.nestBlocks()
+	}
+	return r.script
+}
+
+// read translates the directives of text, which begins at an offset of the snippet.
+func (r *snippetReader) read(text string, offset int) {
+	list, bad := snippet.Nginx(text)
 	if len(list) > maxDirectives {
-		r.at.Offset = list[maxDirectives].Offset
-		r.fail(v.Class, CodeSnippet, "a snippet may have %d directives: shorten it", maxDirectives)
-		return r.script
+		r.at.Offset = offset + list[maxDirectives].Offset
+		r.fail(class.Snippet, CodeSnippet, "a snippet may have %d directives: shorten it", maxDirectives)
+		return
 	}
 	for _, d := range list {
-		r.at.Offset = d.Offset
+		r.at.Offset, d.BlockOffset = offset+d.Offset, offset+d.BlockOffset
 		r.directive(d)
 	}
 	if bad >= 0 {
-		r.at.Offset = bad
-		r.fail(v.Class, CodeSnippet, "the snippet is malformed here: check its semicolons, quotes and braces")
+		r.at.Offset = offset + bad
+		r.fail(class.Snippet, CodeSnippet, "the snippet is malformed here: check its semicolons, quotes and braces")
 	}
 	r.makeRules()
-	return r.script
+}
+
+// hasReturn reports whether the block of d has a return directive.
+func hasReturn(d snippet.Directive) bool {
+	list, _ := snippet.Nginx(d.Block[1 : len(d.Block)-1])
+	return slices.ContainsFunc(list, func(d snippet.Directive) bool { return d.Name == "return" })
 }
 
 // directive translates d, or else gives it the outcome of its class.
@@ -49,6 +72,12 @@ func (r *snippetReader) directive(d snippet.Directive) {
 		r.rewrite(d)
 	case simple && d.Name == "return":
 		r.returns(d)
+	case simple && (d.Name == "allow" || d.Name == "deny") && r.inside != "if" && r.access.add(d, r.at):
+	case simple && d.Name == "default_type" && len(d.Args) == 1:
+		r.contentType = d.Args[0]
+	case simple && d.Name == "break" && r.ends():
+	case !simple && d.Name == "location" && r.inside == "" && r.locationBlock(d):
+	case !simple && d.Name == "if" && r.inside != "if" && (c == class.Guard || hasReturn(d)) && r.ifBlock(d):
 	case simple && c != class.Guard && r.headers(d):
 	case c == class.Harmless:
 		r.fail(c, CodeIgnored, "%s is ignored: it does not affect routing or rewriting", d.Name)
@@ -78,7 +107,7 @@ func (r *snippetReader) rewrite(d snippet.Directive) {
 		r.fail(class.Rewrite, f.code, "%s: %s", d, f.text)
 		return
 	}
-	r.tests = true
+	r.tests, r.captures = true, nil
 	if n := to.lastGroup(); n > expr.Groups() {
 		r.o.Warn(CodeNoGroup, r.at, "$%d is empty, because %.64s has no group %[1]d", n, expr)
 		to = to.upTo(expr.Groups())
@@ -91,7 +120,10 @@ func (r *snippetReader) rewrite(d snippet.Directive) {
 	case r.unreachable(d):
 	case to.whole:
 		r.fail(class.Rewrite, CodeVariable, "%s: the request URI is supported only in a redirect: use a capture", d)
+	case r.inside == "location" && flag == "break", r.inside == "if" && r.outer.inside != "":
+		r.fail(class.Rewrite, CodeSnippet, "%s is unsupported here: in a location block, write it outside any if and with the flag last", d)
 	default:
+		r.chained = r.chained || flag == ""
 		r.lines = append(r.lines, &rewriteLine{matcher: m, at: r.at, to: to, flag: flag})
 	}
 }

@@ -70,19 +70,27 @@ func (r *snippetReader) moreHeaders(d snippet.Directive, list *[]ingress.HeaderO
 	return true
 }
 
+// maxTemplates keeps the two snippets of a path within the limit of an entry.
+const maxTemplates = 32
+
 // header adds an operation to list. An empty value removes the header.
 func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op ingress.HeaderAction, name, text string) {
 	size := 0
 	if strings.Contains(text, "$") {
 		size = len(text)
 	}
-	switch _, unknown := expandVariables(text, &ingress.PathRule{}); {
-	case unknown >= 0:
-		r.fail(class.Header, CodeVariable, "%s: a value that depends on the request is unsupported: set the header in the proxy", d)
+	var err error
+	if template, variable := expandVariables(text, &ingress.PathRule{}); variable >= 0 {
+		err = ingress.HeaderTemplate{Name: name, Value: template}.Validate()
+		size = max(size, maxText/maxTemplates)
+	}
+	switch {
+	case err != nil:
+		r.fail(class.Header, CodeVariable, "%s: %v", d, err)
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
 		r.o.Error(CodeValue, r.at, "%s: the name or the value has an invalid character, so the header is not set", d)
 	case r.expanded+size > maxText:
-		r.o.Error(CodeValue, r.at, "%s: values with variables may have %d bytes in all, so the header is not set", d, maxText)
+		r.o.Error(CodeValue, r.at, "%s: values with variables may have %d bytes in all, and %d may depend on the request, so the header is not set", d, maxText, maxTemplates)
 	case text == "":
 		*list = append(*list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
 	default:

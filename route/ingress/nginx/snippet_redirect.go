@@ -1,6 +1,6 @@
 package nginx
 
-// This file translates the directives of a snippet that redirect.
+// This file translates the directives of a snippet that redirect or answer.
 
 import (
 	"fmt"
@@ -21,21 +21,49 @@ var redirectStatuses = []int{301, 302, 303, 307, 308}
 // returns translates a return directive.
 func (r *snippetReader) returns(d snippet.Directive) {
 	status, text := 0, ""
-	if len(d.Args) == 2 {
+	if n := len(d.Args); n == 1 || n == 2 {
 		status, _ = strconv.Atoi(d.Args[0])
-		text = d.Args[1]
-	} else if len(d.Args) == 1 {
-		status, text = 302, d.Args[0]
+		if n == 2 || status == 0 {
+			text = d.Args[n-1]
+		}
 	}
-	switch to, f := parseReturn(text); {
-	case !slices.Contains(redirectStatuses, status) || len(d.Args) == 1 && !to.absolute:
-		r.fail(class.Answer, CodeSnippet, "%s is unsupported: only a return with a redirect status and a URL is translated", d)
+	to, f := parseReturn(text)
+	if len(d.Args) == 1 && to.absolute {
+		status = 302
+	}
+	switch redirects := slices.Contains(redirectStatuses, status); {
+	case status < 200 || status > 599 || redirects && text == "":
+		r.fail(class.Answer, CodeSnippet, "%s is unsupported: write a redirect status and a URL, or another status from 200 to 599", d)
+	case !redirects:
+		r.respond(d, status, text)
 	case f != nil:
 		r.fail(class.Answer, f.code, "%s: %s", d, f.text)
-	case to.captures():
-		r.fail(class.Answer, CodeVariable, "%s has captures but no regular expression: use rewrite", d)
-	default:
+	case !to.captures():
 		r.addRedirect(d, &redirectLine{to: to.returned(status, "", r.origin)})
+	case r.captures == nil:
+		r.fail(class.Answer, CodeVariable, "%s has captures but no regular expression for the path: use rewrite", d)
+	default:
+		rest, _ := r.captures.Rest()
+		to.keepArgs = to.keepArgs || r.withQuery && strings.HasSuffix(text, capture(rest))
+		r.addRedirect(d, &redirectLine{to: to.upTo(r.captures.Groups()).returned(status, r.captures.String(), r.origin)})
+	}
+}
+
+// respond translates a return directive that does not redirect.
+func (r *snippetReader) respond(d snippet.Directive, status int, text string) {
+	if status == 204 || status == 205 || status == 304 {
+		text = ""
+	}
+	switch {
+	case r.unreachable(d):
+	case strings.Contains(text, "$"):
+		r.fail(class.Answer, CodeVariable, "%s has a variable, which is unsupported in a body: write plain text", d)
+	case len(text) > maxText:
+		r.fail(class.Answer, CodeValue, "%s has more than %d bytes: serve the text from a Service", d, maxText)
+	case r.varies, len(r.lines) > 0 && (r.inside != "location" || r.chained):
+		r.fail(class.Answer, CodeSnippetChain, "%s depends on the rewrites before it, which is unsupported: put it and them in a location block, with the flag last", d)
+	default:
+		r.clauses, r.structured = append(r.clauses, clause{at: r.at, response: &ingress.Response{Status: status, Text: text}}), true
 	}
 }
 
@@ -67,22 +95,23 @@ func (r *snippetReader) rewriteToRedirect(d snippet.Directive, m matcher, to tar
 func (r *snippetReader) addRedirect(d snippet.Directive, line *redirectLine) {
 	switch err := judge.Redirect(line.to, r.o.cluster); {
 	case r.unreachable(d):
-	case len(r.lines) > 0:
+	case len(r.lines) > 0, r.varies:
 		r.fail(class.Answer, CodeSnippetChain, "%s depends on the rewrites before it, but a redirect sees the client's path: move it in front of them", d)
 	case err != nil:
 		r.fail(class.Answer, CodeSnippet, "%s is invalid: %v", d, judge.Reason(err))
 	default:
 		line.at = r.at
 		r.redirects = append(r.redirects, line)
+		r.clauses = append(r.clauses, clause{at: r.at, redirect: line.to}.within(line.area()))
 	}
 }
 
-// unreachable reports d if an earlier directive redirects every request.
+// unreachable reports d if an earlier directive answers every request.
 func (r *snippetReader) unreachable(d snippet.Directive) bool {
-	if r.redirectsAll() {
-		r.o.Warn(CodeRedirectWins, r.at, "%s is never reached, because an earlier directive redirects every request: remove one of the two", d)
+	if r.ends() {
+		r.o.Warn(CodeRedirectWins, r.at, "%s is never reached, because an earlier directive answers every request: remove one of the two", d)
 	}
-	return r.redirectsAll()
+	return r.ends()
 }
 
 // urlPattern returns an expression and a template that do to a whole URL what

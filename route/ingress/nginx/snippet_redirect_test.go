@@ -77,7 +77,7 @@ func TestBranches(t *testing.T) {
 	}
 	for url, want := range map[string]string{
 		"http://h/a/b/c": "longer http://h/a/b/c", "http://h/a/c/d": "exact http://h/a/c/d", "http://h/a/x/y": "301 http://h/x", "http://alias/a/x/y": "301 http://alias/x",
-		"http://h/a": "web http://h/a", "http://s/a": "308 https://s/a", "https://s/a": "301 https://s/b", "http://b/a": "301 http://b/b", "http://b/c": "301 http://x",
+		"http://h/a": "web http://h/a", "http://s/c": "308 https://s/c", "https://s/a": "301 https://s/b", "http://b/a": "301 http://b/b", "http://b/c": "301 http://x",
 		"http://t/a": "301 http://t/b", "http://t/c": "301 http://t/d", "http://l/c": "301 http://l/b",
 	} {
 		for _, mode := range []nginx.Mode{nginx.Strict, nginx.Compat} {

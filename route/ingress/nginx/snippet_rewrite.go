@@ -14,10 +14,11 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
-// A snippetReader translates one snippet.
+// A snippetReader translates one snippet, or one of its blocks.
 type snippetReader struct {
 	*script
 	o        *object
@@ -25,11 +26,21 @@ type snippetReader struct {
 	at       rewrite.Origin // of the current directive
 	lines    []*rewriteLine // that do not redirect
 	expanded int            // bytes of header values that each path expands
+
+	report     *dialect.Report // of the Ingress, or of the block
+	outer      *snippetReader  // nil outside a block
+	inside     string          // "if", "location" or ""
+	captures   *regex.Expr     // the block's test of the path, or nil
+	withQuery  bool            // it is a test of $request_uri
+	access     accessList
+	structured bool // there is a block or a fixed response
+	chained    bool // a rewrite has changed the path that later directives see
+	varies     bool // an if has rewrites
 }
 
 // fail reports that the current directive, of class c, cannot be applied.
 func (r *snippetReader) fail(c class.Class, code ingress.Code, format string, args ...any) {
-	r.o.Fail(c, code, r.at, format, args...)
+	r.report.Fail(c, code, r.at, format, args...)
 	r.closes = r.closes || c.Outcome() == class.Closed
 }
 
@@ -121,18 +132,18 @@ func reorder(lines []*rewriteLine) (ordered []*rewriteLine) {
 // after which nginx looks for a location again. It does so after a line without
 // a flag too, unless a break follows, such as that of rewrite-target.
 func (r *snippetReader) assignHooks() {
-	stays := r.o.target != nil
+	stays, moves := r.o.target != nil && r.inside != "location", false
 	for _, line := range slices.Backward(r.lines) {
 		last, breaks := line.flag == "last", line.flag == "break"
-		r.moves = r.moves || r.server || last || line.flag == "" && !stays
-		stays = stays || breaks
+		moves = moves || r.server || last || line.flag == "" && !stays
+		stays, r.moves = stays || breaks, r.moves || moves
 		line.hook, line.ends = rewrite.AfterLocation, breaks || last && r.server
-		if r.moves {
+		if moves {
 			line.hook = rewrite.BeforeLocation
 		}
 		if !r.server {
 			r.leaves, r.breaks = r.leaves || last, r.breaks || breaks
-			line.leaks = breaks && r.moves // into another location
+			line.leaks = breaks && moves // into another location
 		}
 	}
 }

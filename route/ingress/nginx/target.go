@@ -236,6 +236,7 @@ func rules(from rewrite.Origin, actions ...rewrite.Action) []rewrite.Rule {
 // returns the offset of the first other variable, or -1.
 func expandVariables(text string, p *ingress.PathRule) (expanded string, unknown int) {
 	var b strings.Builder
+	unknown = -1
 	for i := 0; i < len(text); i++ {
 		if text[i] != '$' {
 			b.WriteByte(text[i])
@@ -252,11 +253,13 @@ func expandVariables(text string, p *ingress.PathRule) (expanded string, unknown
 		case "service_port":
 			fmt.Fprint(&b, p.Backend.Service.Port)
 		default:
-			return "", i
+			if b.WriteString("${" + strings.Trim(name, "${}") + "}"); unknown < 0 {
+				unknown = i
+			}
 		}
 		i += len(name) - 1
 	}
-	return b.String(), -1
+	return b.String(), unknown
 }
 
 // isClientHost reports whether a value stands for the host that the client asked for.

@@ -5,6 +5,7 @@ package nginx
 import (
 	"strings"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -50,8 +51,35 @@ func (o *object) dropsIngress(v value, text string, set charset) bool {
 		return false
 	}
 	v.Text = text
-	o.Fail(class.Route, CodeValue, v.At(i), "the controller rejects an Ingress with %q here: remove the character, or %v", text[i], ingress.Suggest(ingress.OptionStrict))
+	o.reject(CodeValue, v.At(i), "the controller rejects an Ingress with %q here: remove the character, or %v", text[i], ingress.Suggest(ingress.OptionStrict))
 	return true
+}
+
+// reject reports why the controller drops the whole Ingress.
+func (o *object) reject(code ingress.Code, at rewrite.Origin, format string, args ...any) {
+	o.rejected = true
+	o.Fail(class.Route, code, at, format, args...)
+}
+
+// checkSnippetsAllowed applies the two keys of the ConfigMap that snippets need.
+func (o *object) checkSnippetsAllowed(in *ingress.Ingress) {
+	const remedy = `set allow-snippet-annotations: "true" and annotations-risk-level: Critical there, or remove the snippet`
+	allow := o.Get("allow-snippet-annotations")
+	allowed := allow.Bool() || o.Handles(allow.Name)
+	critical := strings.EqualFold(o.Get("annotations-risk-level").Text, "Critical") || o.Handles("annotations-risk-level")
+	for _, name := range []string{"configuration-snippet", "server-snippet", "auth-snippet", "modsecurity-snippet", "stream-snippet"} {
+		switch at := (rewrite.Origin{Key: prefix + name}); {
+		case in.Annotations[at.Key] == "", o.Handles(name):
+		case o.validate && !critical:
+			o.reject(CodeSnippet, at, "the ConfigMap makes the controller reject an Ingress with a snippet: "+remedy)
+		case o.validate && !allowed:
+			o.Warn(CodeNoEffect, at, "the ConfigMap makes the controller ignore this snippet, so the requests that it would keep from the Service answer 500: "+remedy)
+			o.locationSnippet.ignore()
+			o.serverSnippet.ignore()
+		case allow.Set && !allowed:
+			o.Warn(CodeNoEffect, at, "the ConfigMap makes the controller reject this snippet, which is applied here: "+remedy)
+		}
+	}
 }
 
 // isPlainPath reports whether the controller accepts path as Exact or Prefix

@@ -1,0 +1,160 @@
+package nginx
+
+// This file describes the paths to which a part of a snippet applies.
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
+)
+
+// An area is a set of paths. The zero area is empty.
+type area struct {
+	kind route.PathType // Regex unless text alone describes the paths
+	text string         // what they all begin with
+	fold bool           // text may have any letter case
+	expr string         // matches them from their beginning
+}
+
+var everywhere = literalArea(route.TextPrefix, "/", false)
+
+func literalArea(kind route.PathType, text string, fold bool) area {
+	if text == "/" && kind != route.Exact {
+		kind, fold = route.TextPrefix, false
+	}
+	expr := regexp.QuoteMeta(text)
+	switch kind {
+	case route.Exact:
+		expr += "$"
+	case route.Prefix:
+		expr += "(?:/|$)"
+	}
+	if fold {
+		expr = regex.Fold(expr)
+	}
+	return area{kind, text, fold, expr}
+}
+
+// searchArea returns the paths in which e matches anywhere.
+func searchArea(e *regex.Expr, fold bool) area {
+	a := area{kind: route.Regex, text: "/", fold: fold, expr: e.String()}
+	anchored := strings.HasPrefix(a.expr, "^") && e.Anchored() && !regex.HasAlternatives(a.expr)
+	switch s, shaped := e.Shape(); {
+	case e.MatchesAll():
+		return everywhere
+	case !anchored:
+		a.expr = ".*?" + regex.Enclose(a.expr)
+	case shaped && isPrefixShape(&s) && (s.Tail != regex.SubpathTail || s.End):
+		return literalArea(pathType(&s), s.Prefix, fold)
+	case regex.IsPlainPath(e.Prefix()):
+		a.text = e.Prefix()
+	}
+	if fold && a.text != "/" && a.expr[1] == '/' {
+		a.expr = regex.Fold(a.expr[1:])
+	} else if fold {
+		a.expr = "(?i)" + a.expr
+	}
+	a.expr = regex.Begin(a.expr)
+	return a
+}
+
+// pattern returns the pattern of a route for the paths of a.
+func (a area) pattern(host string, priority int) route.Pattern {
+	switch p := (route.Pattern{Host: host, Path: a.text, Priority: priority}); {
+	case a == everywhere:
+		return p
+	case a.kind != route.Regex && !a.fold:
+		p.Type = a.kind
+		return p
+	}
+	return route.Pattern{Host: host, Path: a.expr, Type: route.Regex, Priority: priority}
+}
+
+// contains reports whether b plainly lies within a.
+func (a area) contains(b area) bool {
+	outer, inner := a.text, b.text
+	if a.fold {
+		outer, inner = strings.ToLower(outer), strings.ToLower(inner)
+	}
+	return a == everywhere || a.expr == b.expr || (a.fold || !b.fold) &&
+		(a.kind == route.TextPrefix && strings.HasPrefix(inner, outer) || a.kind == route.Prefix && strings.HasPrefix(inner, outer+"/"))
+}
+
+// and returns the paths that are in both areas, or a and false if no route can match
+// just those. Where only one of the two ignores letter case, the result errs on the
+// side of more spellings if wide is set, and of fewer otherwise.
+func (a area) and(b area, wide bool) (both area, ok bool) {
+	switch {
+	case a == area{}, b == area{}, !nested(strings.ToLower(a.text), strings.ToLower(b.text)):
+		return area{}, true
+	case b.contains(a):
+		return a, true
+	case a.contains(b):
+		return b, true
+	case a.kind == route.Regex && b.kind != route.Regex:
+		both, ok = b.narrow(a, wide)
+	default:
+		both, ok = a.narrow(b, wide)
+	}
+	if !ok {
+		return a, false
+	}
+	return both, true
+}
+
+// narrow joins the text of a with what remains of b's expression after it.
+func (a area) narrow(b area, wide bool) (area, bool) {
+	fold := a.fold && (wide || b.fold)
+	slash, flags := "", ""
+	if a.kind == route.Prefix {
+		slash = "/"
+	}
+	if fold {
+		flags = "(?i)"
+	}
+	rests, ok := snippet.Remainders(b.expr, a.text+slash, fold)
+	itself, all := lazyMatch(flags+regex.Anchor(b.expr))(a.text), slices.Contains(rests, "")
+	switch {
+	case a.kind == route.Exact && !itself, ok && rests == nil && !itself:
+		return area{}, true
+	case a.kind == route.Regex:
+		return a, all
+	case a.kind == route.Exact, ok && rests == nil:
+		return literalArea(route.Exact, a.text, fold), true
+	case all && itself:
+		return literalArea(a.kind, a.text, fold), true
+	}
+	tail := slash + "(?:" + strings.Join(rests, "|") + ")"
+	if itself {
+		tail += "|$"
+	}
+	return area{route.Regex, a.text, fold, literalArea(route.TextPrefix, a.text, fold).expr + "(?-i:" + tail + ")"}, ok
+}
+
+// not returns the paths outside a, if a is plain text.
+func (a area) not() (area, bool) {
+	if a == everywhere || a.kind == route.Regex {
+		return area{}, a == everywhere
+	}
+	expr := "/" + unlike(a.text[1:], map[route.PathType]string{route.Exact: ".", route.Prefix: "[^/]"}[a.kind])
+	if a.fold {
+		expr = regex.Fold(expr)
+	}
+	return area{route.Regex, "/", a.fold, expr}, true
+}
+
+// unlike returns an expression for what does not begin with text. Unless tail is empty,
+// it also matches text followed by tail.
+func unlike(text, tail string) string {
+	var b strings.Builder
+	for i := range len(text) {
+		c := regexp.QuoteMeta(text[i : i+1])
+		b.WriteString("(?:$|[^" + c + "]|" + c)
+	}
+	return b.String() + cmp.Or(tail, `[^\s\S]`) + strings.Repeat(")", len(text))
+}
