@@ -128,7 +128,7 @@ var compileFaults = []struct {
 	{rewrite.SetScheme("HTTP"), "scheme", "http or https"},
 	{rewrite.SetScheme("ftp"), "scheme", "http or https"},
 	{rewrite.SetScheme(""), "scheme", "http or https"},
-	{rewrite.Action{}, "", "constructor"},
+	{rewrite.Action{}, "", "give the rule one"},
 }
 
 // offsetInText finds the offset in the text of a fault of a path or a host.
