@@ -49,7 +49,8 @@ type endpoint struct {
 //
 // After [RewritePathTemplate], a path that matches the template to is mapped to
 // the template from, whatever its parameters are. Other paths are unchanged.
-// Where parameters share a segment, the earlier ones take as little as they can.
+// Where parameters share a segment, the earlier ones take as little as they can,
+// except that the request's own path maps to the one that the client sent.
 // Nothing is mapped if a parameter captured a prefix that a different Program
 // inserted.
 //

@@ -97,7 +97,8 @@ func (t *tracer) follow(leg trailLeg) bool {
 			if in.sub.to == nil || !t.spliceTo(in.text+rest, cut) {
 				return false
 			}
-			t.path, t.changes = m.base, append(t.changes, pathChange{from: in.sub.from, to: in.sub.to})
+			t.changes = append(t.changes, pathChange{from: in.sub.from, to: in.sub.to, before: t.path, after: m.base})
+			t.path = m.base
 		}
 		in = &leg.hook.code[in.next[outcome]]
 	}
@@ -159,14 +160,15 @@ func (v *templateInverse) mapPath(path string) (string, bool) {
 // undo returns a path that c turns into path, or "".
 func (c *pathChange) undo(path string) string {
 	switch {
+	case path == c.after:
+		// Several paths can have this result, so prefer the client's own. Trimming /a
+		// turns both /a and /a/ into /, and /{name}.{type} splits /v1.2.json in two ways.
+		return c.before
 	case c.from != nil:
 		if match := c.to.solve(path); match != nil && c.from.parts.size(match) <= defaultMaxLength {
 			return c.from.parts.expand(path, match)
 		}
 		return ""
-	case path == c.after:
-		// Trimming /a turns both /a and /a/ into /, but a template matches only one.
-		return c.before
 	}
 	prefix, rest, _ := movePath(path, c.inserted, c.removed)
 	return prefix + rest

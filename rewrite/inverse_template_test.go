@@ -61,6 +61,13 @@ func TestInverseOfATemplate(t *testing.T) {
 	}
 }
 
+func TestInverseOfAnAmbiguousTemplate(t *testing.T) {
+	_, v := inverseAfter("/docs/v1.2/json", "", actions(rewrite.RewritePathTemplate("/docs/{name}/{type}", "/{name}.{type}")))
+	if got, _ := v.Location("/v1.2.json?page=2"); got != "/docs/v1.2/json?page=2" {
+		t.Errorf("a redirect to the request's own path became %s", got)
+	}
+}
+
 // A chain is reversed in the same way however it is divided among hooks.
 func TestInverseOfAChainOfTemplates(t *testing.T) {
 	chain := actions(
