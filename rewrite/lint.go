@@ -5,6 +5,8 @@ package rewrite
 import (
 	"fmt"
 	"strings"
+
+	"github.com/readdress/readdress/internal/pathtemplate"
 )
 
 // Lint reports rules that compile but can never match, in the order of the
@@ -14,6 +16,7 @@ import (
 //     escaped), ^/old\?id= (the query is not part of the path) and ^api/;
 //   - prefixes written as patterns, such as /api/* and /users/{id}, which match
 //     only that very text;
+//   - templates in the syntax of other routers, such as /users/:id and /files/*;
 //   - prefixes and templates whose paths are all taken by an earlier prefix of the
 //     same action or by an earlier [Last] rule, such as /api/v1 after /api;
 //   - rules after a Last rule that always matches.
@@ -53,6 +56,10 @@ func (l *linter) checkArguments(s *step) {
 		if reason, offset := s.expression().NeverMatches(); reason != "" {
 			l.report(s, 0, offset, "can never match, because "+reason)
 		}
+	case OpRewritePathTemplate:
+		if offset, remedy := foreignSyntax(s.action.args[0]); offset >= 0 {
+			l.report(s, 0, offset, "can never match as a pattern, because text outside braces is literal: "+remedy)
+		}
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for i, prefix := range s.action.args[:len(s.match)] {
 			if offset, remedy := patternSyntax(prefix); offset >= 0 {
@@ -65,13 +72,48 @@ func (l *linter) checkArguments(s *step) {
 // patternSyntax returns the offset of a sign that prefix was meant as a pattern,
 // or -1.
 func patternSyntax(prefix string) (offset int, remedy string) {
-	for _, sign := range []string{"^", "(.*)", "(.+)", "|"} {
-		if i := strings.Index(prefix, sign); i >= 0 {
-			return i, "use RewritePath for a regular expression"
-		}
+	if i := regexSign(prefix); i >= 0 {
+		return i, useRegex
 	}
 	if strings.HasSuffix(prefix, "*") {
 		return len(prefix) - 1, "remove the wildcard"
 	}
+	if i := routerParameter(prefix); i >= 0 {
+		return i, "use RewritePathTemplate, and write {name} for a parameter"
+	}
 	return strings.IndexByte(prefix, '{'), "use RewritePathTemplate for parameters, or write %7B for a brace"
+}
+
+// foreignSyntax returns the offset of a sign that template was written as another
+// kind of pattern, or -1.
+func foreignSyntax(template string) (offset int, remedy string) {
+	if i := regexSign(template); i >= 0 {
+		return i, useRegex
+	}
+	return routerParameter(template), "write {name} for one segment, or {name...} for the rest of the path"
+}
+
+const useRegex = "use RewritePath for a regular expression"
+
+// regexSign returns the offset of text that is typical of a regular expression, or -1.
+func regexSign(path string) int {
+	for _, sign := range []string{"^", "(.*)", "(.+)", "|"} {
+		if i := strings.Index(path, sign); i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// routerParameter returns the offset of the first segment such as :id, * or *rest,
+// which many routers read as a parameter, or -1.
+func routerParameter(path string) int {
+	offset := 0
+	for segment := range strings.SplitSeq(path, "/") {
+		if name, ok := strings.CutPrefix(segment, ":"); ok && pathtemplate.IsName(name) || strings.HasPrefix(segment, "*") {
+			return offset
+		}
+		offset += len(segment) + 1
+	}
+	return -1
 }

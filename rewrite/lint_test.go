@@ -42,6 +42,12 @@ func TestLintArguments(t *testing.T) {
 		{rewrite.TrimPathPrefix("/a", "/api/*"), 5, "prefix[1]"},
 		{rewrite.TrimPathPrefix("^/api"), 0, "regular expression"},
 		{rewrite.ReplacePathPrefix("/users/{id}", "/u/{id}"), 7, "for parameters"},
+		{rewrite.TrimPathPrefix("/users/:id"), 7, "use RewritePathTemplate"},
+		{rewrite.TrimPathPrefix("/users/*/files"), 7, "use RewritePathTemplate"},
+		{rewrite.RewritePathTemplate("/users/:id", "/u/:id"), 7, "write {name}"},
+		{rewrite.RewritePathTemplate("/users/:id/", "/u/"), 7, "write {name}"},
+		{rewrite.RewritePathTemplate("/{id}/*rest", "/f"), 6, "{name...}"},
+		{rewrite.RewritePathTemplate("/files/(.*)", "/f"), 7, "regular expression"},
 	} {
 		found := program(rewrite.DropQuery(), c.action).Lint()
 		if len(found) != 1 || found[0].Index != 1 || found[0].Offset != c.offset || !strings.Contains(found.Error(), c.advice) {
@@ -51,6 +57,7 @@ func TestLintArguments(t *testing.T) {
 	for _, p := range []*rewrite.Program{nil, {}, program(
 		expr(`^/caf%C3%A9/`), expr(`^/(café|tea)`), expr(`^/a(\?.*)?$`), expr(`\.php$`), expr(``), expr(`^/a%2fb`),
 		rewrite.TrimPathPrefix("/café", "/%7Bid%7D"), rewrite.ReplacePathPrefix("/a", "/*"),
+		rewrite.RewritePathTemplate("/:x:/{id}/books:list", "/x"),
 	)} {
 		if found := p.Lint(); found != nil {
 			t.Errorf("rules that can match are reported: %v", found)

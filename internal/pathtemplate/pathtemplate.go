@@ -109,7 +109,7 @@ func parseParam(text string, last bool) (Segment, *Error) {
 		return Segment{}, &Error{quote(text) + " before the end", 0, "it as the last segment"}
 	case inner == "$":
 		return Segment{Kind: Literal}, nil
-	case !isIdentifier(name):
+	case !IsName(name):
 		return Segment{}, &Error{"the parameter name " + quote(name), 1, "a name of letters, digits and underscores that does not start with a digit"}
 	case rest:
 		return Segment{Kind: Rest, Text: name}, nil
@@ -153,8 +153,9 @@ func questionMark(offset int) *Error {
 	return &Error{"a question mark", offset, "the path without a query, or %3F for a question mark in the path"}
 }
 
-// isIdentifier reports whether name is a Go identifier, as ServeMux requires.
-func isIdentifier(name string) bool {
+// IsName reports whether a parameter can have this name. ServeMux requires a Go
+// identifier.
+func IsName(name string) bool {
 	for i, r := range name {
 		if r != '_' && !unicode.IsLetter(r) && (i == 0 || !unicode.IsDigit(r)) {
 			return false
