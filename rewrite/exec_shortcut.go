@@ -1,8 +1,8 @@
 package rewrite
 
 // The fast path for a hook that has one regular expression or path template, and
-// at most sets a constant scheme and host besides. For a short path, the machine
-// and its final scan would take longer than the match.
+// otherwise only query actions and a constant scheme and host. For a short path, the
+// machine and its final scan would take longer than the match.
 
 import (
 	"cmp"
@@ -21,6 +21,7 @@ import (
 type shortcut struct {
 	sub         *substitution
 	via         *trail     // for the Result
+	pass        *queryPass // the query actions, or nil
 	head        paddedText // the literal text before the first copy
 	copies      []pathCopy
 	literalLen  int  // of all literal text together
@@ -46,6 +47,7 @@ const maxShortcutOutput = chunkSize / 2
 // stores the scheme and host that go with the shortcut in hook.authority.
 func findShortcut(hook *hookProgram) *shortcut {
 	var to authority
+	var pass *queryPass
 	patterns := 0
 	for i := range hook.steps {
 		switch s := &hook.steps[i]; {
@@ -57,6 +59,8 @@ func findShortcut(hook *hookProgram) *shortcut {
 			to.scheme = s.args[0]
 		case s.sub != nil:
 			patterns++
+		case s.touches() == QueryChanged && len(hook.query) == 1 && hook.query[0].templateStep < 0:
+			pass = &hook.query[0].pass
 		default:
 			return nil
 		}
@@ -66,11 +70,11 @@ func findShortcut(hook *hookProgram) *shortcut {
 	}
 	hook.authority = to
 	pc := slices.IndexFunc(hook.code, func(in inst) bool { return in.op == codeSubstitute })
-	return newShortcut(hook.code[pc].sub, hook.maxLength)
+	return newShortcut(hook.code[pc].sub, pass, hook.maxLength)
 }
 
-func newShortcut(sub *substitution, maxLength int) *shortcut {
-	c := &shortcut{sub: sub, via: cmp.Or(sub.trail, irreversible), growth: 1, maxPath: maxLength, maxQuery: maxLength, searches: 1}
+func newShortcut(sub *substitution, pass *queryPass, maxLength int) *shortcut {
+	c := &shortcut{sub: sub, pass: pass, via: cmp.Or(sub.trail, irreversible), growth: 1, maxPath: maxLength, maxQuery: maxLength, searches: 1}
 	switch {
 	case sub.from != nil:
 		c.offsets = 2 * (sub.from.groups + 1)
@@ -133,7 +137,10 @@ func (c *shortcut) apply(u *URL, s *Scratch) (r Result, done bool) {
 	found := len(match)
 	match = append(match, 0, len(path))
 	if s.keepOffsets(match); found != c.offsets {
-		return r, found == 0
+		if done = found == 0; done && c.pass != nil {
+			r.changed, done = c.runPass(u, s)
+		}
+		return r, done
 	}
 
 	buf := s.reserve(c.literalLen + c.growth*len(path) + padding)
@@ -161,12 +168,26 @@ func (c *shortcut) apply(u *URL, s *Scratch) (r Result, done bool) {
 		if query != u.RawQuery {
 			r.changed, u.RawQuery = QueryChanged, query
 		}
+	} else if c.pass != nil {
+		if r.changed, done = c.runPass(u, s); !done {
+			return r, false
+		}
 	}
 	if out != path {
 		r.changed, u.Path = r.changed|PathChanged, out
 	}
 	r.via = c.via
 	return r, true
+}
+
+// runPass runs the query actions, or leaves u unchanged and reports false if the
+// result is too long.
+func (c *shortcut) runPass(u *URL, s *Scratch) (changed Changes, ok bool) {
+	query, _, ok := c.pass.run(u.RawQuery, u.RawQuery == "", c.maxQuery, s)
+	if ok = ok && len(query) <= c.maxQuery; ok && query != u.RawQuery {
+		changed, u.RawQuery = QueryChanged, query
+	}
+	return changed, ok
 }
 
 // hasSafeEdges reports whether a non-empty capture neither has a dot at an edge

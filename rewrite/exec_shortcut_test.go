@@ -29,17 +29,28 @@ func TestShortcutAgreesWithMachine(t *testing.T) {
 		to = strings.NewReplacer("$1", "{x}", "${1}", "{x}", "$2", "{y}").Replace(to)
 		list = append(list, rewrite.RewritePathTemplate("/{x}/{y...}", supplied(to)))
 	}
+	var hooks [][]rewrite.Action
+	for i, action := range list {
+		withQuery := [][]rewrite.Action{
+			{action, rewrite.DeleteQuery("k")},
+			{action, rewrite.AddQuery("q", "long")},
+			{rewrite.RenameQuery("k", "q"), rewrite.Last(action)},
+			{rewrite.Last(action), rewrite.DropQuery()},
+			{rewrite.SetQuery("k", "1"), action, rewrite.KeepQuery("k")},
+		}
+		hooks = append(hooks, actions(action), withQuery[i%len(withQuery)])
+	}
 	var s rewrite.Scratch
 	for _, opts := range []*rewrite.Options{nil, {MaxLength: 8}, {Regexp: rewrite.RegexpLimits{Budget: 80}}} {
-		for _, action := range list {
-			p := rewrite.MustCompile(rulesOf(action), opts)
+		for _, hook := range hooks {
+			p := rewrite.MustCompile(rulesOf(hook...), opts)
 			for i, path := range paths {
 				got := rewrite.URL{Path: path, RawQuery: "k=1"[:i%4]}
 				want := got
 				s.Reuse()
 				result, err := p.Apply(rewrite.AfterLocation, &got, &s)
 				if wantResult, wantErr := p.Apply(rewrite.AfterLocation, &want, nil); got != want || result != wantResult || err != wantErr {
-					t.Fatalf("%v on %s: got %s, %v, %v, want %s, %v, %v", action, path, got, result, err, want, wantResult, wantErr)
+					t.Fatalf("%v on %s: got %s, %v, %v, want %s, %v, %v", hook, path, got, result, err, want, wantResult, wantErr)
 				}
 			}
 		}

@@ -34,6 +34,7 @@ func patternCases() []patternCase {
 		regex("R9-replace-anchored", usual.Path, "/v1/users/12345/orders", rewrite.ReplacePathRegex(`^/api/v([0-9]+)/(.*)`, "/v$1/$2")),
 		regex("R10-replace-inside", usual.Path, "/api/v1/u/12345/orders", rewrite.ReplacePathRegex(`/users/([0-9]+)`, "/u/$1")),
 		regex("R11-with-host", usual.Path, "/u/12345/orders", classes, rewrite.SetHost("backend.internal")),
+		regex("R12-with-query", usual.Path, "/u/12345/orders", classes, rewrite.DeleteQuery("token")),
 		{"T1-template", "/users/12345", "/people/12345", user,
 			[]rewrite.Action{rewrite.RewritePathTemplate("/users/{id}", "/people/{id}")}},
 		{"T2-template-into-query", "/users/12345/files/report.pdf", "/files/report.pdf", files,
