@@ -15,7 +15,7 @@ type machine struct {
 	hook      *hookProgram
 	s         *Scratch
 	final     *inst  // the final instruction, once run has reached it
-	base      string // see opcode
+	base      string // the request's path, or the output of the last pattern that matched
 	off       int    // the rest is base[off:]
 	authority authority
 	asterisk  bool            // the path is "*"

@@ -5,8 +5,8 @@ package rewrite
 // The effect of any chain is a fate (keep, drop or rename) for each name that it
 // mentions, one fate for all other names, and a list of pairs to append. A pair
 // is one name=value parameter. A template with a query part adds pairs that are
-// not known at compile time, so it starts a new pass. So
-// does a rule that can end the hook.
+// not known at compile time, so it starts a new pass. So does a rule that can end
+// the hook.
 
 import (
 	"fmt"

@@ -78,7 +78,7 @@ type explainer struct {
 	yield      func(Candidate) bool
 	hostHidden bool                   // a lookup would have stopped at a more specific host
 	code       Code                   // for all further matches: LostRank or LostEnd; empty while the lookup is open
-	detail     string                 // goes with code
+	detail     string                 // the Candidate.Detail of those matches
 	losers     map[uint32][]duplicate // by the route that they lost to
 }
 

@@ -24,14 +24,14 @@ func (e *budgetError) Unwrap() error { return rewrite.ErrBudget }
 // An expression is a compiled regular expression.
 type expression struct {
 	text        string // as configured
-	source      string // the text of a path with its escapes in either case; empty if matchesAll is set
+	source      string // the expression, changed to match escapes in either case; empty if matchesAll is set
 	re          *automata.Regexp
 	lengthLimit int  // texts of this length or more exceed the budget
 	matchesAll  bool // it matches every path, and re is nil
 
 	// Shadows uses these for the expression of a path.
 	span      span
-	openEnded bool
+	openEnded bool // appending to a path that it matches gives another match
 }
 
 // withinBudget reports whether matching s is within the budget.
