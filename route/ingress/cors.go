@@ -47,6 +47,8 @@ type CORS struct {
 	// BeforeRedirect answers a preflight even if the entry would redirect it. Browsers
 	// do not follow the redirect of a preflight.
 	BeforeRedirect bool `json:"before_redirect,omitempty"`
+	// SkipRedirect sends the entry's redirects with its ResponseHeaders alone.
+	SkipRedirect bool `json:"skip_redirect,omitempty"`
 }
 
 const (

@@ -83,6 +83,7 @@ type redirectJSON struct {
 	Hosts        []string       `json:"hosts,omitempty"`
 	Pattern      string         `json:"pattern,omitempty"`
 	Template     string         `json:"template,omitempty"`
+	OnlyGET      bool           `json:"only_get,omitempty"`
 }
 
 type mappingJSON struct {

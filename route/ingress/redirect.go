@@ -51,6 +51,9 @@ type Redirect struct {
 	// could exceed RegexpLimits.Budget, the error is rewrite.ErrBudget.
 	Pattern  string
 	Template string
+
+	// OnlyGET keeps Status for GET alone, so that HEAD gets StatusOther.
+	OnlyGET bool
 }
 
 // A RedirectRequest is the input to [Redirector.Answer].
@@ -71,6 +74,7 @@ type Redirector struct {
 	location      string
 	program       *rewrite.Program
 	listenerPort  bool
+	onlyGET       bool
 	query         string
 	hosts         *hostname.AllowList
 	pattern       *regexp.Regexp
@@ -102,7 +106,7 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 	var faults []error
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
 	status := cmp.Or(r.Status, 302)
-	out := &Redirector{status: status, other: cmp.Or(r.StatusOther, status), listenerPort: r.ListenerPort}
+	out := &Redirector{status: status, other: cmp.Or(r.StatusOther, status), listenerPort: r.ListenerPort, onlyGET: r.OnlyGET}
 	for _, status := range []int{out.status, out.other} {
 		if (status < 300 || status > 308) && status != 426 {
 			fault("status %d is not a redirect: write 301, 302, 303, 307 or 308", status)
@@ -208,7 +212,7 @@ func (r *Redirector) Answer(req RedirectRequest) (status int, location string, e
 		return 0, "", err
 	}
 	status = r.other
-	if req.Method == "GET" || req.Method == "HEAD" || req.Method == "" {
+	if req.Method == "GET" || req.Method == "HEAD" && !r.onlyGET || req.Method == "" {
 		status = r.status
 	}
 	return status, location, nil

@@ -26,7 +26,7 @@ var rows = []dialect.Row[*router]{
 	{Name: "router.pathmatcher", Class: class.Route, Default: matchPrefix, Read: (*router).readMatcher, Doc: "Matches ImplementationSpecific paths as PathPrefix, Path or PathRegexp."},
 	{Name: "router.priority", Class: class.Route, Type: dialect.Int, Read: (*router).readPriority, Doc: "Ranks the paths within their host, in place of the rule's length."},
 	{Name: "router.rulesyntax", Class: class.Route, Read: (*router).readRuleSyntax, Doc: "With v2, braces in a path hold an expression; such a path is left out."},
-	{Name: "router.entrypoints", Class: class.Harmless, Doc: "Selects listeners, which belong to the proxy."},
+	{Name: "router.entrypoints", Class: class.Harmless, Read: (*router).readEntryPoints, Doc: "In Compat, web and http serve only http, and websecure and https only https."},
 	{Name: "router.tls", Class: class.Scheme, Type: dialect.Bool, Read: (*router).readTLS, Doc: "In Compat, serves only https."},
 	{Name: "router.tls.options", Class: class.Guard, Read: (*router).readTLSOptions, Doc: "Names a TLSOption. The paths answer 500 if it is missing or requires client certificates."},
 	{Name: "router.tls.certresolver", Class: class.Harmless, Doc: "Names the issuer of certificates."},
@@ -159,7 +159,10 @@ func canonical(key string) string {
 func (r *router) readMatcher(v dialect.Value) { r.matcher = v }
 
 func (r *router) readTLS(v dialect.Value) {
-	if r.tls = v.Bool(); r.tls {
+	if v.Bool() {
+		if r.noHTTP = r.compat; r.noHTTPS {
+			r.Warn(CodeDead, v.Origin(), "a router with TLS gets no requests from an entry point for http: add websecure to router.entrypoints")
+		}
 		r.Note(CodeIgnored, v.Origin(), "Traefik and Compat mode serve these paths only over https; Strict mode leaves that to the proxy's listeners")
 	}
 }

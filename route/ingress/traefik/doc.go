@@ -30,8 +30,26 @@
 // # Order
 //
 // Within a host, paths are tried by router.priority or else by the length of their
-// rule, as in Traefik. Unlike in Traefik, an exact path comes before all prefixes
+// rule, as in Traefik. In Strict mode, an exact path comes before all prefixes
 // and expressions that have no priority.
+//
+// # Compat mode
+//
+// Compat mode also follows Traefik 3 in these ways:
+//
+//   - The entry points web and http serve only http. websecure, https and router.tls
+//     serve only https.
+//   - The rule for an exact path is six characters shorter than that for a prefix, so
+//     the prefix / takes the requests of the exact path /login.
+//   - The default backend of an Ingress that has rules is ignored.
+//   - HEAD is redirected with 307 or 308, and a redirectScheme with a port other than
+//     the default also redirects requests that have the scheme but not the port.
+//   - CORS applies to a redirect only if its middleware comes first, and then answers
+//     preflights.
+//   - After the whole path has been stripped, addPrefix adds no final slash.
+//
+// The first three do not apply to a guarded or closed path, because a broader route
+// would get its requests. A guarded path for https redirects http instead.
 //
 // # TraefikServices
 //
@@ -42,7 +60,3 @@
 //
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/traefik.md
 package traefik
-
-// Each file needs only those before it: codes, router, objects, expressions,
-// rewrites, redirects, headers, middlewares, version1, annotations, backends,
-// order, entries, traefik.

@@ -18,7 +18,7 @@ import (
 var atPath = rewrite.Origin{Key: "path"}
 
 // match sets the type and path of a pattern, or reports why p is left out.
-func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingress.PathRule, mode ingress.Mode) bool {
+func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingress.PathRule) bool {
 	matcher := r.matcher.Text
 	switch p.Type {
 	case "Exact":
@@ -42,7 +42,7 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 		pattern.Type = route.Exact
 	case matcher != matchPrefix && !report.Closed():
 		return report.Unroutable(pattern, CodeValue, r.matcher.Origin(), fmt.Sprintf("%.64q is not a path matcher: write Path, PathPrefix or PathRegexp", matcher))
-	case p.Type == "Prefix" && mode != ingress.Compat:
+	case p.Type == "Prefix" && !r.compat:
 		pattern.Type = route.Prefix
 	case p.Type == "Prefix" && strings.Trim(p.Path, "/") != "":
 		report.Warn(CodeTextPrefix, rewrite.Origin{}, "%s matches every path that begins with this text; Strict mode matches whole segments", p.Path)
@@ -50,6 +50,9 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 	if fault := judge.Pattern(*pattern, r.cluster); fault != nil {
 		at := rewrite.Origin{Key: strings.ToLower(strings.TrimPrefix(fault.Field, "Pattern."))}
 		return report.Unroutable(pattern, ingress.CodeBadEntry, at, fault.Field+": "+fault.Err.Error())
+	}
+	if strings.ContainsAny(p.Path, "{*|^") || strings.Contains(p.Path, ".+") || strings.Contains(p.Path, "]+") {
+		report.Warn(CodeNeverMatches, atPath, "Traefik 3 matches %.64q as text: for a regular expression, use router.pathmatcher PathRegexp with pathType ImplementationSpecific", p.Path)
 	}
 	return true
 }
@@ -84,7 +87,7 @@ func (r *router) rulesFor(p route.Pattern, rules []rewrite.Rule) []rewrite.Rule 
 			rules[i].Action = action
 		}
 	}
-	return rules
+	return r.withEmptyPath(rules)
 }
 
 // write writes the entries of a path that is served, and with withRoot the
@@ -97,7 +100,7 @@ func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []in
 	r.CopyTo(&e)
 	to := r.redirects
 	if v1 := r.v1Redirects; !p.Default {
-		to = redirects{cmp.Or(to.byScheme, v1.byScheme), cmp.Or(to.from, v1.from), cmp.Or(to.byURL, v1.byURL)}
+		to.byScheme, to.from, to.byURL = cmp.Or(to.byScheme, v1.byScheme), cmp.Or(to.from, v1.from), cmp.Or(to.byURL, v1.byURL)
 	}
 	e.Redirect = to.byURL
 	if r.target.Set && !p.Default {
@@ -113,12 +116,20 @@ func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []in
 	r.emit(e, to)
 }
 
-// emit appends e, after the entry that redirects its requests of the wrong scheme.
+// emit appends e, after the entries that redirect its requests of the wrong scheme or port.
 func (r *router) emit(e ingress.Entry, to redirects) {
 	if to.byScheme != nil {
 		redirect, source := *to.byScheme, dialect.Part(e.Source, "redirect-scheme")
 		redirect.Rules = r.rulesFor(e.Pattern, redirect.Rules)
-		r.Out.Entries = append(r.Out.Entries, ingress.Entry{Source: source, Pattern: e.Pattern, When: route.Conditions{Scheme: to.from}, Redirect: &redirect})
+		r.Out.Entries = append(r.Out.Entries, ingress.Entry{
+			Source: source, Pattern: e.Pattern, When: route.Conditions{Scheme: to.from}, Redirect: &redirect, CORS: to.cors, ResponseHeaders: to.headers,
+		})
+		if to.port != "" {
+			port := e // with its guards, so that other spellings of the path stay protected
+			port.Source, port.Redirect, port.CORS, port.ResponseHeaders = dialect.Part(e.Source, "redirect-port"), &redirect, to.cors, to.headers
+			port.When = route.Conditions{Scheme: otherScheme[to.from], Headers: []route.Condition{otherPort(to.port)}}
+			r.Out.Entries = append(r.Out.Entries, port)
+		}
 	}
 	r.Out.Entries = append(r.Out.Entries, e)
 }

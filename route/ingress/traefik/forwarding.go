@@ -117,6 +117,7 @@ func cors(s step) {
 		AllowCredentials: in.AccessControlAllowCredentials,
 		Reflect:          in.AccessControlAllowCredentials,
 		PreflightStatus:  200,
+		SkipRedirect:     s.compat && s.redirects.byURL != nil,
 	}
 	if age := in.AccessControlMaxAge; age != nil {
 		c.MaxAge = cmp.Or(max(*age, 0), -1)

@@ -30,7 +30,7 @@ func headers(s step) {
 		case field == "customRequestHeaders":
 			s.request = append(s.request, s.headerOps(field, value)...)
 		case field == "customResponseHeaders":
-			s.response = append(s.response, s.headerOps(field, value)...)
+			s.response = append(s.headerOps(field, value), s.response...) // a response passes the first middleware last
 		case field == "allowedHosts":
 			s.Record(s.at, field, dialect.CanonicalJSON(value), false)
 			s.unsupported(class.Guard, field, "headers")

@@ -102,7 +102,7 @@ func (r *router) inheritTLSOption(in *ingress.Ingress) {
 	if !found || !requiresCertificate(o) {
 		return
 	}
-	if s := (step{router: r}); r.tls || len(in.TLS) > 0 || ingress.HasAnnotation(in, prefix+"router.tls.") {
+	if s := (step{router: r}); r.Get("router.tls").Bool() || len(in.TLS) > 0 || ingress.HasAnnotation(in, prefix+"router.tls.") {
 		s.requireCertificate(o, "the clientAuth of the TLSOption named default")
 	} else if !r.Handles(v.Name) {
 		s.warn(CodeAccess, "the TLSOption named default requires client certificates on entry points with TLS, but here the paths are open: %v", dialect.Handle(v.Name))

@@ -2,6 +2,7 @@ package traefik
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -72,10 +73,42 @@ func (h *hostOrder) priority(p route.Pattern) int {
 	return 0
 }
 
+// exactHandicap is how much shorter the rule of an exact path is than that of a prefix.
+const exactHandicap = len(matchPrefix) - len(matchPath)
+
+// lengthRank returns the rank of an exact path or a prefix without a priority.
+func lengthRank(p route.Pattern) int {
+	if p.Type == route.Exact {
+		return len(p.Path) - len("/") - exactHandicap
+	}
+	return len(p.Path) - len("/")
+}
+
+// exactYields reports whether, among the entries of a host, another one may take the
+// requests of one that is in exact.
+func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, exact map[int]bool) bool {
+	prefixes, highest := make(map[string]bool), math.MinInt
+	for _, i := range indexes {
+		if r, ok := ranks[i]; ok {
+			highest = max(highest, r.n)
+		} else if p := entries[i].Pattern; p.Type != route.Exact {
+			prefixes[p.Path] = true
+		}
+	}
+	return slices.ContainsFunc(indexes, func(i int) bool {
+		p := entries[i].Pattern
+		yields := highest > lengthRank(p)
+		for cut := range min(exactHandicap, len(p.Path)) {
+			yields = yields || prefixes[p.Path[:len(p.Path)-cut]]
+		}
+		return exact[i] && yields
+	})
+}
+
 // order sets the priorities of the hosts on which Traefik's order is not the
-// table's. ranks is keyed by the index of the entry.
-func order(entries []ingress.Entry, ranks map[int]rank) {
-	if len(ranks) == 0 {
+// table's. ranks and exact are keyed by the index of the entry.
+func order(entries []ingress.Entry, ranks map[int]rank, exact map[int]bool) {
+	if len(ranks)+len(exact) == 0 {
 		return
 	}
 	hosts := make(map[string][]int)
@@ -92,12 +125,17 @@ func order(entries []ingress.Entry, ranks map[int]rank) {
 				h.add(entries[i].Pattern, r)
 			}
 		}
+		byLength := len(exact) > 0 && exactYields(entries, indexes, ranks, exact)
 		for _, i := range indexes {
-			if _, ok := ranks[i]; !ok {
+			switch _, ok := ranks[i]; {
+			case ok:
+			case byLength && (exact[i] || entries[i].Pattern.Type != route.Exact):
+				ranks[i] = rank{n: lengthRank(entries[i].Pattern)}
+			default:
 				ranks[i] = rank{n: h.priority(entries[i].Pattern)}
 			}
 		}
-		if h.differs {
+		if h.differs || byLength {
 			for _, i := range indexes {
 				entries[i].Pattern.Priority = ranks[i].n
 			}

@@ -10,19 +10,29 @@ import (
 )
 
 // newRedirect returns a redirect that, like Traefik's, preserves methods other
-// than GET and HEAD.
-func newRedirect(permanent bool) *ingress.Redirect {
+// than GET. Strict mode treats HEAD like GET.
+func (r *router) newRedirect(permanent bool) *ingress.Redirect {
 	if permanent {
-		return &ingress.Redirect{Status: 301, StatusOther: 308}
+		return &ingress.Redirect{Status: 301, StatusOther: 308, OnlyGET: r.compat}
 	}
-	return &ingress.Redirect{Status: 302, StatusOther: 307}
+	return &ingress.Redirect{Status: 302, StatusOther: 307, OnlyGET: r.compat}
 }
 
 func schemeRules(scheme, port string, at rewrite.Origin) []rewrite.Rule {
 	return []rewrite.Rule{{Action: rewrite.SetScheme(scheme), Origin: at}, {Action: rewrite.SetPort(port), Origin: at}}
 }
 
-var otherScheme = map[string]string{"http": "https", "https": "http"}
+var (
+	otherScheme = map[string]string{"http": "https", "https": "http"}
+	defaultPort = map[string]string{"http": "80", "https": "443"}
+)
+
+// answerPreflightsFirst puts the CORS settings of an earlier middleware before a redirect.
+func (s step) answerPreflightsFirst() {
+	if s.CORS != nil {
+		s.CORS.BeforeRedirect = s.compat
+	}
+}
 
 func redirectScheme(s step) {
 	var c struct {
@@ -34,12 +44,19 @@ func redirectScheme(s step) {
 	case !decode(s, &c, &c.Unread):
 	case otherScheme[c.Scheme] == "":
 		s.fail(CodeValue, "scheme is %.64q: write https or http", c.Scheme)
-	case s.redirects != redirects{}:
+	case s.redirects.byScheme != nil, s.redirects.byURL != nil:
 		s.fail(CodeOrder, "it follows another redirect: use one redirectScheme, and put it before redirectRegex")
 	case s.valid(rewrite.SetPort(c.Port)):
-		to := newRedirect(c.Permanent)
+		to := s.newRedirect(c.Permanent)
 		to.Rules = slices.Concat(s.rules, schemeRules(c.Scheme, c.Port, s.at)) // it sees what earlier middlewares did
 		s.redirects.byScheme, s.redirects.from = to, otherScheme[c.Scheme]
+		if s.compat {
+			s.redirects.cors, s.redirects.headers = s.CORS, s.response
+			if c.Port != defaultPort[c.Scheme] {
+				s.redirects.port = c.Port
+			}
+		}
+		s.answerPreflightsFirst()
 	}
 }
 
@@ -60,6 +77,7 @@ func redirectRegex(s step) {
 		s.fail(CodeOrder, "it follows another redirectRegex: combine them into one")
 	default:
 		s.redirects.byURL = to
+		s.answerPreflightsFirst()
 	}
 }
 
@@ -74,14 +92,14 @@ func (s step) redirectByURL(expression, with string, withAt rewrite.Origin, perm
 	if x == nil {
 		return nil
 	}
-	if x.Anchored() && strings.HasPrefix(x.Prefix(), "/") {
-		s.warn(CodeNeverMatches, "%.64q never matches, because it is compared with the whole URL: begin it with ^https?://[^/]+", expression)
+	if text := x.Prefix(); x.Anchored() && !strings.HasPrefix("http", text[:min(len(text), len("http"))]) {
+		s.warn(CodeNeverMatches, "%.64q never matches, because it is compared with the whole URL: begin it with ^https?://[^/]+, or with ^https?:// and the host", expression)
 	}
 	if text, _, missing := renumber(x, with, 0); missing != "" {
 		s.Warn(CodeNoGroup, withAt, noGroup, missing)
 		with = text
 	}
-	to := newRedirect(permanent)
+	to := s.newRedirect(permanent)
 	to.Pattern, to.Template = expression, escapeLocation(with)
 	if err := judge.Redirect(to, s.cluster); err != nil {
 		s.fail(CodeValue, "%v", err)

@@ -2,6 +2,7 @@ package traefik
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
@@ -60,7 +61,9 @@ func stripPrefix(s step) {
 		}
 		prefixes = append(prefixes, strings.ReplaceAll(p, "%", "%25"))
 	}
-	s.strip(prefixes)
+	if s.strip(prefixes); !c.ForceSlash && s.compat {
+		s.mayEmpty(wholePaths(prefixes))
+	}
 }
 
 // stripPrefixRegex strips the match of the first expression that matches at the
@@ -90,9 +93,11 @@ func stripPrefixRegex(s step) {
 	}
 	if len(literals) == len(c.Regex) {
 		s.strip(literals)
+		s.mayEmpty(wholePaths(literals))
 		return
 	}
 	s.add(rewrite.RewritePath("^(?:"+strings.Join(alternatives, "|")+")(.*)$", fmt.Sprintf("${%d}", groups+1)), nil)
+	s.mayEmpty(alternatives)
 }
 
 // isLiteral reports whether x is plain text, apart from a leading anchor.
@@ -111,6 +116,9 @@ func addPrefix(s step) {
 	case c.Prefix == "":
 		s.fail(CodeValue, "prefix is empty: write the prefix to add")
 	default:
+		if e := &s.emptying; e.paths != "" && !slices.ContainsFunc(s.rules[e.strip+1:], changesPath) {
+			e.prefix, e.next = c.Prefix, len(s.rules)+1
+		}
 		s.add(rewrite.AddPathPrefix(c.Prefix), nil)
 	}
 }

@@ -24,12 +24,14 @@ const (
 type router struct {
 	dialect.Reader[*router]
 	cluster *ingress.Cluster
+	compat  bool
 
 	matcher  dialect.Value // of ImplementationSpecific paths
 	priority dialect.Value
 	braces   dialect.Value // set if {...} in a path is an expression
-	tls      bool
 	upstream connection
+	// In Compat mode, the router does not serve these schemes.
+	noHTTP, noHTTPS bool
 
 	// What the middlewares do.
 	dialect.Forwarding
@@ -37,6 +39,7 @@ type router struct {
 	request, response []ingress.HeaderOp
 	maxBody           int64
 	redirects         redirects
+	emptying          emptying
 	// narrow, if not nil, returns a cheaper equivalent of the first rule that
 	// changes the path, for the requests that a pattern matches.
 	narrow func(route.Pattern) (rewrite.Action, bool)
@@ -51,6 +54,11 @@ type redirects struct {
 	byScheme *ingress.Redirect // answers all requests whose scheme is from
 	from     string
 	byURL    *ingress.Redirect // answers those whose URL matches
+
+	// These belong to byScheme, and are set only in Compat mode.
+	port    string             // unless it is empty, requests for other ports are redirected too
+	cors    *ingress.CORS      // of an earlier middleware
+	headers []ingress.HeaderOp // likewise
 }
 
 // A connection says how a Service is reached.

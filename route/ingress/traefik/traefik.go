@@ -8,7 +8,6 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A Mode selects whose rules apply where Traefik and Kubernetes differ. The zero
@@ -20,7 +19,7 @@ const (
 	// Traefik does with strictPrefixMatching.
 	Strict = ingress.Strict
 	// Compat matches pathType Prefix as a string, as Traefik does by default, and
-	// serves a router with router.tls only over https.
+	// follows Traefik in the other ways that the package documentation lists.
 	Compat = ingress.Compat
 )
 
@@ -58,9 +57,9 @@ func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 }
 
 func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
-	t := translation{mode: rw.Mode, ranks: make(map[int]rank), weighted: make(map[ingress.Source]bool)}
+	t := translation{exact: make(map[int]bool), ranks: make(map[int]rank), weighted: make(map[ingress.Source]bool)}
 	t.Entries = slices.Grow(t.Entries, len(list))
-	blank := router{cluster: cmp.Or(c, &ingress.Cluster{})}
+	blank := router{cluster: cmp.Or(c, &ingress.Cluster{}), compat: rw.Mode == Compat}
 	blank.Out, blank.Table, blank.Handled = &t.Translation, ingressTable, rw.Handled
 	r := backendReader{new(router), make(map[string]connection)}
 	for _, in := range list {
@@ -70,7 +69,8 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress
 			t.write(&r, in, r.read(in))
 		}
 	}
-	order(t.Entries, t.ranks)
+	order(t.Entries, t.ranks, t.exact)
+	t.redirectGuarded()
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	// Cluster.Paths reports every backend that is not a Service.
 	t.Problems = slices.DeleteFunc(t.Problems, func(p ingress.Problem) bool {
@@ -87,6 +87,13 @@ func (r *router) read(in *ingress.Ingress) []ingress.PathRule {
 	r.recordHandled()
 	r.Apply(r)
 	r.inheritTLSOption(in)
+	r.warnVersion1()
+	if r.compat && len(in.Rules) > 0 && in.Default != nil && !r.Protected() {
+		paths = slices.DeleteFunc(paths, func(p ingress.PathRule) bool { return p.Default })
+		kept := slices.DeleteFunc(r.Out.Problems[first:], func(p ingress.Problem) bool { return p.Code == ingress.CodeDefaultBackend })
+		r.Out.Problems = r.Out.Problems[:first+len(kept)]
+		r.Warn(CodeDead, rewrite.Origin{}, `Traefik ignores the default backend of an Ingress that has rules: add the path "/" instead`)
+	}
 	if r.appRoot != nil && (len(paths) == 0 || paths[0].Default) {
 		r.Warn(CodeDead, r.Get("app-root").Origin(), "this annotation has no effect without a rule that has a path")
 	}
@@ -107,20 +114,33 @@ func (r *router) read(in *ingress.Ingress) []ingress.PathRule {
 // A translation is the state of one call of Rewrite.
 type translation struct {
 	ingress.Translation
-	mode     Mode
 	ranks    map[int]rank            // by index in Entries
+	exact    map[int]bool            // the exact paths that a longer rule may overtake
+	secure   []int                   // the guarded entries that Traefik serves only over https
 	weighted map[ingress.Source]bool // the backends that are usable TraefikServices
 }
 
-// keepHTTPS restricts the entries from index first on to https.
-func (t *translation) keepHTTPS(first int) {
-	kept := slices.DeleteFunc(t.Entries[first:], func(e ingress.Entry) bool { return e.When.Scheme == "http" })
-	for i := range kept {
-		kept[i].When.Scheme = "https"
+// finish applies guards, entry points and ranks to the entries of p, which begin at first.
+// A protected path stays on all entry points, and before the broader routes, which would
+// otherwise get its requests.
+func (t *translation) finish(r *backendReader, p *ingress.PathRule, first int) {
+	for i := first; i < len(t.Entries); i++ {
+		r.addServiceGuards(&t.Entries[i])
 	}
-	t.Entries = t.Entries[:first+len(kept)]
-	if e := &kept[len(kept)-1]; e.Policies.Guarded() { // or a broader route would serve the path over http
-		t.Entries = append(t.Entries, dialect.HTTPS{Status: 308, Origin: rewrite.Origin{Key: prefix + "router.tls"}}.Entry(e, "https"))
+	last := &t.Entries[len(t.Entries)-1]
+	open := last.Closed == "" && !last.Policies.Guarded()
+	if open {
+		t.Entries = append(t.Entries[:first], r.restrict(t.Entries[first:])...)
+	} else if r.noHTTP && last.Closed == "" {
+		t.secure = append(t.secure, len(t.Entries)-1)
+	}
+	for i := first; i < len(t.Entries); i++ {
+		switch e := &t.Entries[i]; {
+		case r.priority.Int != 0, e.Pattern.Type == route.RegexFirst:
+			t.ranks[i] = r.rank(p)
+		case r.compat && open && e.Pattern.Type == route.Exact && !strings.HasPrefix(e.Source.Part, "app-root"):
+			t.exact[i] = true
+		}
 	}
 }
 
@@ -136,7 +156,7 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 		}
 		report, pattern := r.For(p.Source), route.Pattern{Host: p.Host, Path: p.Path}
 		switch {
-		case !p.Default && !r.match(&pattern, &report, p, t.mode):
+		case !p.Default && !r.match(&pattern, &report, p):
 		case report.Closed():
 			t.Entries = append(t.Entries, report.ClosedEntry(p, pattern))
 		default:
@@ -144,17 +164,9 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 			r.Affinity = r.affinity(p)
 			r.write(p, pattern, backends, r.appRoot != nil && !p.Default && !hasRoot[host])
 			hasRoot[host] = true
-			if r.tls && t.mode == Compat {
-				t.keepHTTPS(first)
-			}
 		}
-		for j := first; j < len(t.Entries); j++ {
-			r.addServiceGuards(&t.Entries[j])
-		}
-		for j := first; j < len(t.Entries); j++ {
-			if r.priority.Int != 0 || t.Entries[j].Pattern.Type == route.RegexFirst {
-				t.ranks[j] = r.rank(p)
-			}
+		if len(t.Entries) > first {
+			t.finish(r, p, first)
 		}
 		if r.priority.Int != 0 && !p.Default && r.rank(p).n > 0 && (p.Host == "" || p.Host[0] == '*') {
 			report.Warn(CodePriority, r.priority.Origin(), "a priority only orders the paths of one host, so more specific hosts still come first: name the host")

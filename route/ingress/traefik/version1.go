@@ -64,7 +64,7 @@ func (r *router) readRedirectEntryPoint(v dialect.Value) {
 	case v.Text != "https" && v.Text != "websecure":
 		r.Fail(v.Class, CodeRefused, v.Origin(), "the scheme and port of entry point %.64q are unknown: use a redirectScheme middleware", v.Text)
 	default:
-		to := newRedirect(r.Get("redirect-permanent").Bool())
+		to := r.newRedirect(r.Get("redirect-permanent").Bool())
 		to.Rules = schemeRules("https", "", v.Origin())
 		r.v1Redirects.byScheme, r.v1Redirects.from = to, "http"
 	}

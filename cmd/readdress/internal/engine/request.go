@@ -172,12 +172,13 @@ func hint(u rewrite.URL) string {
 
 // A header answers what conditions ask: it is a route.Request.
 type header struct {
+	of     *Request
 	method string
 	fields map[string][]string
 }
 
 func (r *Request) header() header {
-	h := header{r.method(), make(map[string][]string, len(r.Headers))}
+	h := header{r, r.method(), make(map[string][]string, len(r.Headers))}
 	for _, f := range r.Headers {
 		name := textproto.CanonicalMIMEHeaderKey(f.Name)
 		h.fields[name] = append(h.fields[name], f.Value)
@@ -189,6 +190,9 @@ func (h header) Method() string { return h.method }
 
 func (h header) Header(name string) (string, bool) {
 	values := h.fields[name]
+	if name == "Host" && values == nil {
+		return h.of.Host(), true
+	}
 	separator := ", "
 	if name == "Cookie" {
 		separator = "; "

@@ -1,0 +1,144 @@
+package traefik
+
+// This file has what only Compat mode does, apart from the order of paths.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/judge"
+)
+
+// entryPoints has the schemes of the usual entry points. They are defined in Traefik's
+// static configuration, which no manifest shows.
+var entryPoints = map[string]string{"web": "http", "http": "http", "websecure": "https", "https": "https"}
+
+func (r *router) readEntryPoints(v dialect.Value) {
+	if !r.compat {
+		r.Note(CodeIgnored, v.Origin(), "Strict mode serves these paths on every listener; Compat mode takes web for http and websecure for https")
+		return
+	}
+	var http, https bool
+	for at, name := range v.Items(",") {
+		scheme, known := entryPoints[name]
+		if !known {
+			r.Note(CodeIgnored, at, "the scheme of entry point %.64q is unknown, so it counts for both http and https", name)
+			return
+		}
+		http, https = http || scheme == "http", https || scheme == "https"
+	}
+	r.noHTTP, r.noHTTPS = https && !http, http && !https
+}
+
+// restrict limits the entries of one path to the schemes that the router serves.
+func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
+	scheme := "https"
+	switch {
+	case r.noHTTP && r.noHTTPS:
+		return nil
+	case r.noHTTPS:
+		scheme = "http"
+	case !r.noHTTP:
+		return entries
+	}
+	entries = slices.DeleteFunc(entries, func(e ingress.Entry) bool { return e.When.Scheme == otherScheme[scheme] })
+	for i := range entries {
+		entries[i].When.Scheme = scheme
+	}
+	return entries
+}
+
+// redirectGuarded redirects http to https for the entries in t.secure, unless a router
+// does that already.
+func (t *translation) redirectGuarded() {
+	redirected := make(map[route.Pattern]bool)
+	for i := 0; i < len(t.Entries) && t.secure != nil; i++ {
+		if e := &t.Entries[i]; e.When.Scheme == "http" && len(e.Backends) == 0 {
+			redirected[e.Pattern] = true
+		}
+	}
+	for _, i := range t.secure {
+		if e := &t.Entries[i]; !redirected[e.Pattern] {
+			t.Entries = append(t.Entries, dialect.HTTPS{Status: 308}.Entry(e, "https"))
+		}
+	}
+}
+
+// otherPort returns a condition that the Host header does not name a port.
+func otherPort(port string) route.Condition {
+	rest := "[^:]"
+	for _, digit := range strings.Split(strings.TrimLeft(port, "0"), "") {
+		rest = "(?:[^" + digit + "]|" + rest + digit + ")"
+	}
+	return route.Condition{Name: "Host", Test: route.Matches, Value: "^.*" + rest + "$"}
+}
+
+// An emptying is a middleware that can strip a whole path. Traefik then has an empty
+// path where package rewrite has "/", which shows if addPrefix follows.
+type emptying struct {
+	paths       string // an expression for those that it strips to nothing
+	prefix      string // of addPrefix, once that has followed
+	strip, next int    // the indexes of its rule, and of the one after addPrefix
+}
+
+// mayEmpty records that the last rule strips all of the paths that an expression matches.
+func (r *router) mayEmpty(expressions []string) {
+	if r.compat && r.emptying.prefix == "" && len(expressions) > 0 && !r.Closed() {
+		r.emptying = emptying{paths: "^(?:" + strings.Join(expressions, "|") + ")$", strip: len(r.rules) - 1}
+	}
+}
+
+// maxWholePaths keeps wholePaths quick, and its result within the limits of an expression.
+const maxWholePaths = 32
+
+// wholePaths returns expressions for the prefixes that no earlier one hides.
+func wholePaths(prefixes []string) (expressions []string) {
+	for i, p := range prefixes[:min(len(prefixes), maxWholePaths)] {
+		if !slices.ContainsFunc(prefixes[:i], func(earlier string) bool { return strings.HasPrefix(p, earlier) }) {
+			expressions = append(expressions, regexp.QuoteMeta(p))
+		}
+	}
+	return expressions
+}
+
+// withEmptyPath adds a rule that gives the paths of r.emptying their final value.
+// Other paths keep the prefix rules, which are faster and can be mapped back.
+func (r *router) withEmptyPath(rules []rewrite.Rule) []rewrite.Rule {
+	e := r.emptying
+	if e.prefix == "" || e.next > len(rules) || !changesPath(rules[e.next-1]) { // a redirect can come before addPrefix
+		return rules
+	}
+	u := rewrite.URL{Path: "/"}
+	rest, err := rewrite.Compile(append([]rewrite.Rule{{Action: rewrite.SetPath(e.prefix)}}, rules[e.next:]...), r.cluster.Rewrite)
+	if err == nil {
+		_, err = rest.Apply(rewrite.AfterLocation, &u, nil)
+	}
+	last := rewrite.Last(rewrite.RewritePath(e.paths, strings.ReplaceAll(u.Path, "$", "$$")))
+	if err != nil || judge.Action(last, r.cluster) != nil {
+		return rules
+	}
+	before, after := slices.Clip(rules[:e.strip]), []rewrite.Rule{{Action: last, Origin: rules[e.next-1].Origin}}
+	for _, rule := range rules[e.strip:] {
+		if changesPath(rule) {
+			after = append(after, rule)
+		} else {
+			before = append(before, rule)
+		}
+	}
+	return append(before, after...)
+}
+
+// warnVersion1 reports the annotations of Traefik 1 that are applied. An Ingress does not
+// say which version serves it.
+func (r *router) warnVersion1() {
+	for v := range r.All() {
+		if r.compat && !strings.HasPrefix(v.Name, "router.") {
+			r.Warn(CodeUnknown, v.Origin(), "this annotation is applied as in Traefik 1, but Traefik 2 and 3 ignore it: if you run those, remove it or use a Middleware")
+		}
+	}
+}
