@@ -140,6 +140,9 @@ func (c *compiler) judge(b *Backend) *rewrite.Program {
 	if b.Scheme != "" && b.Scheme != "http" && b.Scheme != "https" {
 		c.fault("Scheme is %.64q: write http or https", b.Scheme)
 	}
+	if b.Verify != nil && b.Scheme != "https" {
+		c.fault("Verify is set, but the connection has no TLS: set Scheme to https")
+	}
 	if !slices.Contains([]Protocol{"", HTTP1, HTTP2, GRPC}, b.Protocol) {
 		c.fault("Protocol is %.64q: write http1, http2 or grpc", b.Protocol)
 	}

@@ -86,6 +86,8 @@ type Backend struct {
 	RequestHeaders, ResponseHeaders []HeaderOp
 	// Protocol is optional.
 	Protocol Protocol
+	// Verify is optional, and requires the scheme https.
+	Verify *Verification
 }
 
 // A Service identifies a port of a Kubernetes Service. The zero value means

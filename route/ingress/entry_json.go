@@ -55,6 +55,7 @@ type backendJSONFields struct {
 	Protocol Protocol       `json:"protocol,omitempty"`
 	CASecret string         `json:"server_ca_secret,omitempty"`
 	SNI      string         `json:"server_sni,omitempty"`
+	Verify   *Verification  `json:"server_verify,omitempty"`
 	Rules    []rewrite.Rule `json:"forward_rules,omitempty"`
 }
 
@@ -164,7 +165,7 @@ func (b *Backend) isPlain() bool {
 }
 
 func (b *Backend) fields() backendJSONFields {
-	f := backendJSONFields{Upstream: b.Upstream, Scheme: b.Scheme, Protocol: b.Protocol, CASecret: b.CASecret, SNI: b.SNI, Rules: b.Rules}
+	f := backendJSONFields{Upstream: b.Upstream, Scheme: b.Scheme, Protocol: b.Protocol, CASecret: b.CASecret, SNI: b.SNI, Verify: b.Verify, Rules: b.Rules}
 	if f.Scheme == "" {
 		f.Scheme = "http"
 	}
@@ -176,7 +177,7 @@ func (b *Backend) fields() backendJSONFields {
 }
 
 func (f *backendJSONFields) backend() Backend {
-	b := Backend{Upstream: f.Upstream, Scheme: f.Scheme, Protocol: f.Protocol, CASecret: f.CASecret, SNI: f.SNI, Rules: f.Rules}
+	b := Backend{Upstream: f.Upstream, Scheme: f.Scheme, Protocol: f.Protocol, CASecret: f.CASecret, SNI: f.SNI, Verify: f.Verify, Rules: f.Rules}
 	if f.Service != nil {
 		b.Service = Service(*f.Service)
 	}
@@ -214,6 +215,8 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		return errors.New("entry: upstream and backends exclude each other: write one")
 	case !lone && (in.Scheme != "" || in.Protocol != "" || in.CASecret != "" || in.SNI != "" || len(in.backendJSONFields.Rules) > 0):
 		return errors.New("entry: protocol, scheme, server_ca_secret, server_sni and forward_rules require an upstream")
+	case !lone && in.Verify != nil:
+		return errors.New("entry: server_verify requires an upstream")
 	case lone:
 		b := in.backend()
 		b.Weight = 1

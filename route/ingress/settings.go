@@ -64,6 +64,7 @@ func (b *Backend) Settings() []Setting {
 	tls.addIf(b.Scheme == "https", "on")
 	tls.addIf(b.CASecret != "", "CA in Secret "+b.CASecret)
 	tls.addIf(b.SNI != "", "server name "+b.SNI)
+	tls.addIf(b.Verify != nil, b.Verify.String())
 	s.add("upstream TLS", strings.Join(tls, ", "))
 	if b.Protocol == HTTP2 || b.Protocol == GRPC {
 		s.add("protocol", "HTTP/2")

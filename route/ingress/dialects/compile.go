@@ -24,6 +24,8 @@ type Objects struct {
 	Gateways    []*gateway.Gateway
 	HTTPRoutes  []*gateway.HTTPRoute
 	HTTPProxies []*contour.HTTPProxy
+	// BackendTLSPolicies apply to the backends of HTTPRoutes.
+	BackendTLSPolicies []*gateway.BackendTLSPolicy
 	// Dropped are the guarded paths of objects that could not be decoded, as
 	// manifests.Set.Dropped returns them.
 	Dropped []ingress.Entry

@@ -15,7 +15,7 @@ import (
 func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 	o := &Objects{
 		Ingresses: set.Ingresses(), Gateways: set.Gateways(), HTTPRoutes: set.HTTPRoutes(), HTTPProxies: set.HTTPProxies(),
-		Dropped: set.Dropped(), allConfigMaps: allConfigMaps(set),
+		BackendTLSPolicies: set.BackendTLSPolicies(), Dropped: set.Dropped(), allConfigMaps: allConfigMaps(set),
 	}
 	o.configMaps, o.problems = set.ConfigMaps(cmp.Or(opts, &Options{}).ConfigMapNames)
 	return o

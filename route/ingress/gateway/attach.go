@@ -48,7 +48,9 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 	for _, p := range all.Problems {
 		problems[p.Source.Object()] = append(problems[p.Source.Object()], p)
 	}
+	bySource := make(map[ingress.Source]*HTTPRoute, len(routes))
 	for _, r := range routes {
+		bySource[r.source()] = r
 		n := 0
 		for n < len(all.Entries) && all.Entries[n].Source.Object() == r.source() {
 			n++
@@ -59,6 +61,7 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 	for _, g := range a.gateways {
 		for i := range g.Listeners {
 			g.Listeners[i].narrow()
+			a.classes[g.Source].ranking().apply(g.Listeners[i].Entries, bySource)
 		}
 	}
 	if a.inferred != nil {

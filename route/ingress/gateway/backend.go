@@ -41,27 +41,32 @@ func readBackend(at field, ref *BackendRef, c *ingress.Cluster) ingress.Backend 
 // setProtocol applies the appProtocol of b's port. Other values, such as http or
 // tcp, leave the choice to the proxy.
 func setProtocol(b *ingress.Backend, c *ingress.Cluster) {
+	switch p, _ := portOf(b, c); strings.ToLower(p.AppProtocol) {
+	case "kubernetes.io/h2c":
+		b.Protocol = ingress.HTTP2
+	case "kubernetes.io/ws":
+		b.Protocol = ingress.HTTP1
+	case "kubernetes.io/wss":
+		b.Scheme, b.Protocol = "https", ingress.HTTP1
+	case "https":
+		b.Scheme = "https"
+	case "grpc":
+		b.Protocol = ingress.GRPC
+	}
+}
+
+// portOf returns the port of a valid backend's Service, if c knows it.
+func portOf(b *ingress.Backend, c *ingress.Cluster) (port ingress.ServicePort, ok bool) {
 	if b.Invalid || c == nil || c.Service == nil {
-		return
+		return port, false
 	}
 	info, _ := c.Service(b.Service.Namespace, b.Service.Name)
 	for _, p := range info.Ports {
-		if p.Number != b.Service.Port {
-			continue
-		}
-		switch strings.ToLower(p.AppProtocol) {
-		case "kubernetes.io/h2c":
-			b.Protocol = ingress.HTTP2
-		case "kubernetes.io/ws":
-			b.Protocol = ingress.HTTP1
-		case "kubernetes.io/wss":
-			b.Scheme, b.Protocol = "https", ingress.HTTP1
-		case "https":
-			b.Scheme = "https"
-		case "grpc":
-			b.Protocol = ingress.GRPC
+		if p.Number == b.Service.Port && (!ok || port.AppProtocol == "" && p.AppProtocol != "") { // TCP and UDP can share a number
+			port, ok = p, true
 		}
 	}
+	return port, ok
 }
 
 func (b *BackendRef) isService() bool { return b.Group == "" && cmp.Or(b.Kind, "Service") == "Service" }

@@ -33,8 +33,9 @@ const (
 	// CodeSameName: a match or filter lists a header or query parameter twice. Only the
 	// first is used, as the Gateway API specifies. Fix: remove one.
 	CodeSameName ingress.Code = "gateway-same-name"
-	// CodeBackend: a backendRef is not a Service port, so its share of requests answers
-	// 500. Fix: refer to a Service and its port.
+	// CodeBackend: a backendRef is not a Service port or has an unusable
+	// BackendTLSPolicy, so its share of requests answers 500. Fix: refer to a Service
+	// and its port, and provide the policy's CA.
 	CodeBackend ingress.Code = "gateway-backend"
 	// CodeGrant: no ReferenceGrant allows a cross-namespace backendRef, so its share of
 	// requests answers 500. Fix: create the ReferenceGrant.

@@ -43,8 +43,19 @@
 // here the replacement "/xyz" turns /foo into /xyz/foo.
 //
 // Precedence is the API's: host, Exact, longest prefix, method, most headers, most
-// query parameters, oldest route, namespace/name, first rule. Regular expressions
-// come after all other paths. PathPrefix /foo and /foo/ are the same prefix.
+// query parameters, oldest route, namespace/name, first rule. PathPrefix /foo and
+// /foo/ are the same prefix.
+//
+// [Attach] ranks regular expressions as the implementation in the GatewayClass does,
+// longest first. Envoy Gateway, Cilium, Contour and NGINX Gateway Fabric try them
+// before prefixes, Traefik among them, and Istio after them. Without the GatewayClass,
+// the class names eg, cilium, contour, nginx, traefik and istio stand for these. In all
+// other cases, expressions come last and in the order of the rules.
+//
+// A [BackendTLSPolicy] sets the Scheme, SNI and Verify of the backends that it targets.
+// One for a port wins over one for the whole Service, and then the oldest wins. Its CA
+// is ca.crt in ConfigMaps or Secrets, and its options are ignored. If it is invalid or
+// a CA is missing, the backend's share answers 500.
 //
 // An unknown field, or an empty one that the API forbids such as method: "",
 // invalidates its match or filter, and is a warning elsewhere. If a list names a

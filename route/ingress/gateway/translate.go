@@ -23,6 +23,9 @@ type Options struct {
 	// Kong, from kong.New, applies the konghq.com/ annotations of routes and their
 	// Services, such as strip-path. If it is nil, those of routes get a warning.
 	Kong ingress.Rewriter
+	// BackendTLSPolicies apply to the backends of the routes. Their CAs come from
+	// Cluster.Object.
+	BackendTLSPolicies []*BackendTLSPolicy
 }
 
 // Translate returns an entry for each match and each hostname of the routes of
@@ -66,8 +69,9 @@ func ordered(routes []*HTTPRoute, out *ingress.Translation) []*HTTPRoute {
 }
 
 func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, c *ingress.Cluster) (out ingress.Translation) {
+	tls := indexTLS(o.BackendTLSPolicies, c)
 	for _, r := range routes {
-		t := translator{Options: o, c: c, classes: classes}
+		t := translator{Options: o, c: c, classes: classes, tls: tls}
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
 	out.Validate(c)
@@ -85,6 +89,7 @@ type translator struct {
 	*Options
 	c       *ingress.Cluster
 	classes map[ingress.Source]gatewayClass // by Gateway
+	tls     tlsPolicies
 	kong    *kongRoute
 	hosts   []string
 	guards  dialect.Report // of the route's annotations
@@ -216,6 +221,7 @@ func (t *translator) action(at field, r *Rule) ingress.Entry {
 
 func (t *translator) backend(at field, ref *BackendRef, r *Rule) ingress.Backend {
 	b := readBackend(at, ref, t.c)
+	t.tls.apply(at, &b, t.c)
 	at.Where = "for this backend's share: "
 	f := filters{hook: rewrite.Forward, matches: r.Matches}
 	f.read(at.in(".filters"), ref.Filters, t.c)

@@ -93,6 +93,7 @@ var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, tech
 	{Name: "ssl-redirect-port", With: "ssl-redirect", Type: port, Doc: "The https port, in place of 443 (Compat: 8443)."},
 	{Name: "server-ssl", Class: class.Backend, Type: boolean, Read: readSecure, Doc: "Connects to the Service with TLS."},
 	{Name: "server-ca", Class: class.Backend, Read: readServerCA, Doc: "Connects with TLS and verifies the Service with the CA in this Secret."},
+	{Name: "server-crt", Class: class.Backend, Read: readServerCertificate, Doc: "Connects with TLS. The client certificate in this Secret is not sent."},
 	{Name: "server-sni", Class: class.Backend, Read: readServerSNI, Doc: "The TLS server name; the controller itself does not read it."},
 	{Name: "backend-config-snippet", Class: class.Snippet, Read: readBackendSnippet, Doc: "HAProxy directives, each treated by its class."},
 
@@ -119,7 +120,6 @@ var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, tech
 	{Name: "rate-limit-whitelist", With: "rate-limit-requests", Doc: "Networks exempt from the limit."},
 	{Name: "cookie-persistence", Class: class.Split, Read: readPersistence, Doc: "Keeps a client on one pod by a cookie."},
 	{Name: "cookie-persistence-no-dynamic", Class: class.Split, Read: readPersistence, Doc: "Keeps a client on one pod by a cookie with the server's name."},
-	{Name: "server-crt", Class: class.Backend, Doc: "The client certificate shown to the Service."},
 	{Name: "server-proto", Class: class.Backend, Type: dialect.OneOf("protocol", "h1", "h2"), Read: readServerProto, Doc: "The Service's protocol, h1 or h2."},
 	{Name: "send-proxy-protocol", Class: class.Backend, Doc: "Sends the PROXY protocol to the Service."},
 

@@ -124,3 +124,11 @@ func TestUnroutableFields(t *testing.T) {
 		assert.Equal(t, rewrite.Origin{Key: c.key}, last.Origin, last.Detail)
 	}
 }
+
+func TestClientCertificateImpliesTLS(t *testing.T) {
+	in := &ingress.Ingress{
+		Name: "web", ClassName: "haproxy", Annotations: map[string]string{"haproxy.org/server-crt": "default/client"},
+		Default: &ingress.BackendRef{Service: "web", Port: 80},
+	}
+	assert.Equal(t, "https", haproxy.New(nil).Rewrite([]*ingress.Ingress{in}, nil).Entries[0].Backends[0].Scheme)
+}

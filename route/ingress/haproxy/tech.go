@@ -26,7 +26,12 @@ func readBackendSnippet(r *reader, v dialect.Value) { r.late = r.snippet(r.late,
 
 func readServerCA(r *reader, v dialect.Value) {
 	readCA(r, v)
-	r.impliesTLS = r.caSecret != ""
+	r.impliesTLS = r.impliesTLS || r.caSecret != ""
+}
+
+func readServerCertificate(r *reader, v dialect.Value) {
+	r.impliesTLS = true
+	r.Fail(v.Class, CodeNotTranslated, v.Origin(), "the connection uses TLS, but a client certificate is unsupported: present it in the proxy")
 }
 
 func readServerSNI(r *reader, v dialect.Value) {

@@ -35,6 +35,8 @@ var kinds = map[string]kind{
 	"ConfigMap":      {},
 	"Namespace":      {},
 	"ServiceEntry":   {groups: []string{"networking.istio.io"}},
+
+	"BackendTLSPolicy": {groups: gatewayGroups},
 }
 
 func newValue[T any]() any { return new(T) }

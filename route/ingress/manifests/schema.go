@@ -42,6 +42,8 @@ var specSchemas = map[string]schema{
 	},
 	"IngressClass":   leaves("controller parameters"),
 	"ReferenceGrant": {"from": leaves("group kind namespace"), "to": leaves("group kind name")},
+
+	"BackendTLSPolicy": {"targetRefs": leaves("group kind name sectionName"), "validation": nil, "options": nil},
 }
 
 // spellings lists, for other kinds, the fields that are read at any depth of the

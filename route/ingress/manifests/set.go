@@ -199,6 +199,23 @@ func (s *Set) Gateways() []*gateway.Gateway { return values[gateway.Gateway](s) 
 // HTTPRoutes returns the HTTPRoutes in the order they were read.
 func (s *Set) HTTPRoutes() []*gateway.HTTPRoute { return values[gateway.HTTPRoute](s) }
 
+// BackendTLSPolicies returns the BackendTLSPolicies by namespace and name. It includes
+// rejected ones, whose Services would otherwise be reached without TLS.
+func (s *Set) BackendTLSPolicies() (list []*gateway.BackendTLSPolicy) {
+	for ref, o := range s.byRef {
+		if ref.Kind != "BackendTLSPolicy" || !isKnown(ref) {
+			continue
+		}
+		if p := new(gateway.BackendTLSPolicy); p.UnmarshalJSON(o.JSON) == nil { // Problems has the error
+			p.Namespace, p.Name, list = ref.Namespace, ref.Name, append(list, p)
+		}
+	}
+	slices.SortFunc(list, func(a, b *gateway.BackendTLSPolicy) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	return list
+}
+
 // HTTPProxies returns Contour's HTTPProxies in the order they were read.
 func (s *Set) HTTPProxies() []*contour.HTTPProxy { return values[contour.HTTPProxy](s) }
 

@@ -57,6 +57,7 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestErrorPage, sitehttp.Options{}, "ErrorPage"},
 		{TestDone, sitehttp.Options{}, "Done"},
 		{TestDone, ingress.Entry{}, "Source"},
+		{TestVerification, ingress.Backend{}, "Verify"},
 		{TestFixedResponse, ingress.Entry{}, "Response"},
 		{TestHeaderTemplates, ingress.Entry{}, "RequestTemplates ResponseTemplates"},
 		// Exempt: this deprecated field holds configuration text for another proxy.

@@ -35,6 +35,8 @@ type config struct {
 	site   *site.Site
 	routes map[*site.Route]*route
 	turns  map[string]*atomic.Uint64 // by Backend.Upstream; they outlive a Swap
+
+	verifiers map[verifierKey]*tls.Config
 }
 
 // A route is a route of the Site, with the Handler's defaults applied.
@@ -76,6 +78,8 @@ func (h *Handler) Swap(s *site.Site) {
 	c := &config{
 		routes: make(map[*site.Route]*route, len(old.routes)),
 		turns:  make(map[string]*atomic.Uint64, len(old.turns)),
+
+		verifiers: make(map[verifierKey]*tls.Config),
 	}
 	for r := range s.Routes() {
 		c.routes[r] = &route{
@@ -99,12 +103,17 @@ func (h *Handler) backends(e *ingress.Entry, c, old *config) []backend {
 		}
 		list[i] = backend{Backend: b, upstream: [1]string{b.Upstream}, turn: c.turns[b.Upstream]}
 		list[i].tls, list[i].err = h.tlsConfig(b)
+		if b.Verify != nil && list[i].err == nil {
+			list[i].tls, list[i].err = c.verifier(list[i].tls, b.Verify, old)
+		}
 	}
 	return list
 }
 
 func (h *Handler) tlsConfig(b *ingress.Backend) (*tls.Config, error) {
 	switch {
+	case b.Verify != nil && h.opts.Transport != nil:
+		return nil, fmt.Errorf("sitehttp: %s must be verified, which Options.Transport may not do: use DialContext and TLSConfig instead", b.Upstream)
 	case b.Scheme != "https" || b.Invalid || h.opts.Transport != nil:
 		return nil, nil
 	case h.opts.TLSConfig != nil:

@@ -54,10 +54,12 @@ type Options struct {
 	// are verified against the system's roots, and a CASecret is an error.
 	//
 	// The server name is the backend's SNI, the config's ServerName, the endpoint's
-	// DNS name or the host of Upstream, whichever is found first.
+	// DNS name or the host of Upstream, whichever is found first. A backend's Verify
+	// overrides InsecureSkipVerify, and with a CA also RootCAs.
 	TLSConfig func(b *ingress.Backend) (*tls.Config, error)
 	// Transport, if set, sends every request. It then takes the place of MaxConnAge,
 	// DialContext and TLSConfig, and of each backend's Protocol, SNI and CASecret.
+	// A backend with Verify answers 500.
 	// An [http.Transport] should have DisableCompression set. It may take surplus
 	// bytes after a response for the next one, which the Handler's own connections
 	// are checked for.

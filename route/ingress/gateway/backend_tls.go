@@ -1,0 +1,176 @@
+package gateway
+
+// BackendTLSPolicies, and what they make of a backend.
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// A BackendTLSPolicy requires verified TLS for the connections to some Services.
+// Decode it with encoding/json, and pass it in [Options].
+type BackendTLSPolicy struct {
+	Namespace, Name string // an absent namespace is "default"
+
+	created string
+	spec    jsonread.Value
+}
+
+// UnmarshalJSON decodes a manifest. It accepts an invalid spec, which is reported for
+// the backends that it targets, so that they are not reached without TLS.
+func (p *BackendTLSPolicy) UnmarshalJSON(data []byte) error {
+	var m struct{ Metadata, Spec jsonread.Value }
+	if err := jsonread.Unmarshal(data, &m); err != nil {
+		return fmt.Errorf("gateway: %w", err)
+	}
+	text := func(field string) string { return m.Metadata.Get(field).Text() }
+	*p = BackendTLSPolicy{text("namespace"), text("name"), text("creationTimestamp"), m.Spec}
+	return nil
+}
+
+// A tlsPolicy is a BackendTLSPolicy that is read when a backend first needs it.
+type tlsPolicy struct {
+	source ingress.Source
+	read   func() (tlsSettings, error)
+}
+
+type tlsSettings struct {
+	serverName string
+	verify     *ingress.Verification
+}
+
+// tlsPolicies has the policy in force for a Service, or for one of its named ports.
+type tlsPolicies map[ingress.Service]*tlsPolicy
+
+// somePort is the PortName under which a Service has the first policy for any one port.
+const somePort = "*"
+
+// indexTLS gives each target the oldest of its policies, and then the first by name.
+func indexTLS(list []*BackendTLSPolicy, c *ingress.Cluster) tlsPolicies {
+	list = slices.DeleteFunc(slices.Clone(list), func(p *BackendTLSPolicy) bool { return p == nil })
+	if len(list) == 0 {
+		return nil
+	}
+	slices.SortFunc(list, func(a, b *BackendTLSPolicy) int {
+		return cmp.Or(cmp.Compare(a.created, b.created), cmp.Compare(a.Name, b.Name))
+	})
+	index := make(tlsPolicies)
+	for _, from := range list {
+		source := ingress.Source{Kind: "BackendTLSPolicy", Namespace: cmp.Or(from.Namespace, "default"), Name: from.Name}.Object()
+		p := &tlsPolicy{source, sync.OnceValues(func() (tlsSettings, error) { return readTLS(from.spec, source.Namespace, c) })}
+		targets := cmp.Or(from.spec.Get("targetRefs"), from.spec.Get("targetRef")) // v1alpha2 has a single one
+		for _, ref := range append(targets.Items(), targets) {
+			s := ingress.Service{Namespace: source.Namespace, Name: ref.Get("name").Text(), PortName: ref.Get("sectionName").Text()}
+			if s.Name == "" || !strings.EqualFold(cmp.Or(ref.Get("kind").Text(), "Service"), "Service") || strings.Contains(ref.Get("group").Text(), ".") {
+				continue
+			}
+			if index[s] = cmp.Or(index[s], p); s.PortName != "" {
+				s.PortName = somePort
+				index[s] = cmp.Or(index[s], p)
+			}
+		}
+	}
+	return index
+}
+
+// apply applies the policy for b, if there is one.
+func (index tlsPolicies) apply(at field, b *ingress.Backend, c *ingress.Cluster) {
+	if index == nil || b.Invalid {
+		return
+	}
+	whole := ingress.Service{Namespace: b.Service.Namespace, Name: b.Service.Name}
+	port := whole
+	port.PortName = somePort
+	if known, ok := portOf(b, c); ok {
+		port.PortName = known.Name
+	} else if p := index[port]; p != nil {
+		at.Warn(CodeBackend, at.origin(), "%.256v is for a named port, which is assumed to be this one: provide Service %s", p.source, whole.Name)
+	}
+	p := cmp.Or(index[port], index[whole])
+	if p == nil {
+		return
+	}
+	settings, err := p.read()
+	if b.Scheme, b.SNI, b.Verify, b.Invalid = "https", settings.serverName, settings.verify, err != nil; err != nil {
+		at.Error(CodeBackend, at.origin(), "%.256v: %v; the backend's share is answered with 500", p.source, err)
+		at.Relate(p.source)
+	}
+}
+
+func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster) (tlsSettings, error) {
+	var in struct {
+		Hostname, WellKnownCACertificates string
+		CACertificateRefs                 []ingress.ObjectRef
+		SubjectAltNames                   []struct{ Type, Hostname, URI string }
+		Unread                            []string
+	}
+	if !spec.Get("validation").Exists() {
+		return tlsSettings{}, errors.New("validation is absent: write it, with a hostname and a CA")
+	}
+	err := jsonread.Decode(spec.Get("validation"), &in)
+	name, nameErr := preciseHostname(in.Hostname)
+	switch refs := len(in.CACertificateRefs); {
+	case err != nil:
+	case in.Unread != nil:
+		err = fmt.Errorf("there is no field %.64q: correct or remove it", in.Unread[0])
+	case nameErr != nil:
+		err = fmt.Errorf("hostname: %w", nameErr)
+	case refs == 0 && in.WellKnownCACertificates != "System", refs > 0 && in.WellKnownCACertificates != "":
+		err = errors.New("the CA is unclear: write either caCertificateRefs or wellKnownCACertificates: System")
+	case refs > 8 || len(in.SubjectAltNames) > 5:
+		err = errors.New("a list is too long: write at most 8 caCertificateRefs and 5 subjectAltNames")
+	}
+	if err != nil {
+		return tlsSettings{}, fmt.Errorf("validation: %w", err)
+	}
+	v := new(ingress.Verification)
+	for _, ref := range in.CACertificateRefs {
+		ref.Namespace = namespace
+		ca := readCA(ref, c)
+		if ca == "" {
+			return tlsSettings{}, fmt.Errorf("there is no certificate in %.256v: provide a ConfigMap or a Secret with PEM under ca.crt", ref)
+		}
+		v.CA += ca
+	}
+	for i, n := range in.SubjectAltNames {
+		switch {
+		case n.Type == "Hostname" && n.Hostname != "":
+			v.Hosts = append(v.Hosts, n.Hostname)
+		case n.Type == "URI" && n.URI != "":
+			v.URIs = append(v.URIs, n.URI)
+		default:
+			return tlsSettings{}, fmt.Errorf("subjectAltNames[%d] is invalid: write type Hostname with a hostname, or URI with a uri", i)
+		}
+	}
+	return tlsSettings{name, v}, nil
+}
+
+// readCA returns the certificates under ca.crt in an object. It leaves out all else,
+// such as a private key, because entries are printed and stored.
+func readCA(ref ingress.ObjectRef, c *ingress.Cluster) string {
+	if ref.Group != "" || ref.Kind != "ConfigMap" && ref.Kind != "Secret" {
+		return ""
+	}
+	o := lookup[struct{ Data, StringData map[string]string }](c, ref)
+	text := o.Data["ca.crt"]
+	if ref.Kind == "Secret" {
+		decoded, _ := base64.StdEncoding.DecodeString(text) // what is not base64 has no certificate
+		text = cmp.Or(o.StringData["ca.crt"], string(decoded))
+	}
+	var certificates []byte
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == "CERTIFICATE" {
+			certificates = append(certificates, pem.EncodeToMemory(block)...)
+		}
+	}
+	return string(certificates)
+}

@@ -1,0 +1,105 @@
+package gateway
+
+// The rank of regular expressions, which the API leaves to each implementation.
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// A ranking scores a match. A higher score is tried first, and the API's rules break ties.
+type ranking func(*Match) int
+
+// implementations are known by the beginning of their controllerName or, if the
+// GatewayClass is not at hand, by its usual name.
+var implementations = []struct {
+	gatewayClass
+	ranking
+}{
+	{gatewayClass{"eg", "gateway.envoyproxy.io/"}, beforePrefixes},
+	{gatewayClass{"cilium", "io.cilium/"}, beforePrefixes},
+	{gatewayClass{"contour", "projectcontour.io/"}, beforePrefixes},
+	{gatewayClass{"nginx", "gateway.nginx.org/"}, beforePrefixes},
+	{gatewayClass{"istio", "istio.io/"}, afterPrefixes},
+	{gatewayClass{"traefik", "traefik.io/"}, amongPrefixes},
+}
+
+// ranking returns nil for an unknown implementation.
+func (c gatewayClass) ranking() ranking {
+	for _, known := range implementations {
+		if strings.HasPrefix(c.controller, known.controller) || c.controller == "" && c.name == known.name {
+			return known.ranking
+		}
+	}
+	return nil
+}
+
+// beforePrefixes tries exact paths, the longest expression, and then prefixes.
+func beforePrefixes(m *Match) int {
+	switch m.Path.Type {
+	case matchExact:
+		return maxPath + 1
+	case matchRegex:
+		return len(m.Path.Value)
+	}
+	return 0
+}
+
+// afterPrefixes tries the longest expression after all other paths.
+func afterPrefixes(m *Match) int {
+	if m.Path.Type == matchRegex {
+		return len(m.Path.Value)
+	}
+	return maxPath + 1
+}
+
+// amongPrefixes is Traefik's order, where an expression counts like a prefix of its
+// length, and conditions add to that length.
+func amongPrefixes(m *Match) int {
+	score := 100*min(len(m.Method), 1) + 10*len(m.Headers) + len(m.QueryParams)
+	switch {
+	case m.Path.Type == matchExact:
+		return score + 10_000
+	case m.Path.Type != matchRegex && len(m.Path.Value) <= len("/"):
+		return score
+	}
+	return score + 1000 + 10*len(m.Path.Value)
+}
+
+// apply refines the priorities on the hosts that have a regular expression. They stay
+// at or below zero, because a positive one would take the requests of guarded paths.
+func (score ranking) apply(entries []ingress.Entry, routes map[ingress.Source]*HTTPRoute) {
+	type rank struct{ priority, score int }
+	hosts := make(map[string]map[rank][]*ingress.Entry)
+	for i := range entries {
+		if p := &entries[i].Pattern; p.Type == route.Regex && score != nil {
+			hosts[p.Host] = make(map[rank][]*ingress.Entry)
+		}
+	}
+	for i := range entries {
+		if e := &entries[i]; hosts[e.Pattern.Host] != nil {
+			ranks, r := hosts[e.Pattern.Host], rank{e.Pattern.Priority, score(routes[e.Source.Object()].match(e.Source))}
+			ranks[r] = append(ranks[r], e)
+		}
+	}
+	for _, ranks := range hosts {
+		for i, r := range slices.SortedFunc(maps.Keys(ranks), func(a, b rank) int { return cmp.Or(b.priority-a.priority, b.score-a.score) }) {
+			for _, e := range ranks[r] {
+				e.Pattern.Priority = -i
+			}
+		}
+	}
+}
+
+// match returns the match that an entry was made from.
+func (r *HTTPRoute) match(s ingress.Source) *Match {
+	if s.Rule < 0 || len(r.Rules[s.Rule].Matches) == 0 {
+		return new(Match)
+	}
+	return &r.Rules[s.Rule].Matches[s.Path]
+}
