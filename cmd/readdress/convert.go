@@ -59,6 +59,9 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if err := lint.WriteText(env.stderr, result.Findings); err != nil {
 		return 0, err
 	}
+	if *verify && *to == "bfe-data" {
+		say(env.stderr, "not compared: BFE does not apply the rules of a host to a request whose Host has a final dot")
+	}
 	if *verify && !writeVerdicts(env.stderr, result) || result.Incomplete {
 		return exitFound, nil
 	}

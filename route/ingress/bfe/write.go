@@ -39,6 +39,9 @@ type WriteOptions struct {
 // the entry is left out; if it is an action, the rule has no actions. The file is
 // valid either way. Write does not modify or retain its arguments, and takes
 // n log n time.
+//
+// Unlike a table, BFE does not take a Host with a final dot for the host without it,
+// so it applies none of that host's rules to such a request.
 func Write(entries []ingress.Entry, opts *WriteOptions) ([]byte, []ingress.Problem) {
 	w := writer{Report: dialect.Report{Out: new(ingress.Translation)}, opts: cmp.Or(opts, new(WriteOptions))}
 	w.sections = sectionsOf(w.opts.Sections, &w.Report)

@@ -13,7 +13,7 @@ func TestSurvey(t *testing.T) {
 		{Reason: "The Service still answers, so a warning is enough.",
 			Of: `class:error-pages`},
 		{Reason: "Entry points are the proxy's listeners, which no manifest describes.",
-			Of: `class:router.entrypoints class:frontend-entry-points class:traefik.frontend.entryPoints`},
+			Of: `class:frontend-entry-points class:traefik.frontend.entryPoints`},
 		{Reason: "Redirecting is unsupported, so it gets a warning on its own too.",
 			Of: `needs:ssl-temporary-redirect`},
 		{Reason: "On a Service it is applied like service.serversscheme.",

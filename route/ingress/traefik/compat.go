@@ -46,28 +46,46 @@ func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
 	case !r.noHTTP:
 		return entries
 	}
-	entries = slices.DeleteFunc(entries, func(e ingress.Entry) bool { return e.When.Scheme == otherScheme[scheme] })
+	redirectsAll := entries[0].When.Scheme == scheme
+	entries = slices.DeleteFunc(entries, func(e ingress.Entry) bool {
+		return e.When.Scheme == otherScheme[scheme] || e.When.Scheme == "" && redirectsAll
+	})
 	for i := range entries {
 		entries[i].When.Scheme = scheme
 	}
 	return entries
 }
 
-// redirectGuarded redirects http to https for the entries in t.secure, unless a router
-// does that already.
+// redirectGuarded redirects http to https for the entries in t.secure, unless an earlier
+// entry does. That of a later Ingress would be dropped by the Dispatcher.
 func (t *translation) redirectGuarded() {
-	redirected := make(map[route.Pattern]bool)
-	for i := 0; i < len(t.Entries) && t.secure != nil; i++ {
-		if e := &t.Entries[i]; e.When.Scheme == "http" && len(e.Backends) == 0 {
-			redirected[e.Pattern] = true
-		}
-	}
+	redirected, next := make(map[route.Pattern]bool), 0
 	for _, i := range t.secure {
+		for ; next < i; next++ {
+			if e := &t.Entries[next]; e.When.Scheme == "http" && len(e.Backends) == 0 {
+				redirected[e.Pattern] = true
+			}
+		}
 		if e := &t.Entries[i]; !redirected[e.Pattern] {
 			t.Entries = append(t.Entries, dialect.HTTPS{Status: 308}.Entry(e, "https"))
 		}
 	}
 }
+
+// unmaskGuards removes the redirects of a port that open routers have for a protected path.
+// They would hide from package site that other spellings of the path have to be refused.
+func (t *translation) unmaskGuards() {
+	key := func(e *ingress.Entry) [2]string { return [2]string{dialect.HostKey(e.Pattern.Host), e.Pattern.Path} }
+	protected := make(map[[2]string]bool)
+	for i := range t.Entries {
+		if e := &t.Entries[i]; !isOpen(e) {
+			protected[key(e)] = true
+		}
+	}
+	t.Entries = slices.DeleteFunc(t.Entries, func(e ingress.Entry) bool { return e.When.Headers != nil && isOpen(&e) && protected[key(&e)] })
+}
+
+func isOpen(e *ingress.Entry) bool { return e.Closed == "" && !e.Policies.Guarded() }
 
 // otherPort returns a condition that the Host header does not name a port.
 func otherPort(port string) route.Condition {

@@ -70,7 +70,10 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress
 		}
 	}
 	order(t.Entries, t.ranks, t.exact)
-	t.redirectGuarded()
+	if rw.Mode == Compat {
+		t.redirectGuarded()
+		t.unmaskGuards()
+	}
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	// Cluster.Paths reports every backend that is not a Service.
 	t.Problems = slices.DeleteFunc(t.Problems, func(p ingress.Problem) bool {
@@ -128,7 +131,7 @@ func (t *translation) finish(r *backendReader, p *ingress.PathRule, first int) {
 		r.addServiceGuards(&t.Entries[i])
 	}
 	last := &t.Entries[len(t.Entries)-1]
-	open := last.Closed == "" && !last.Policies.Guarded()
+	open := isOpen(last)
 	if open {
 		t.Entries = append(t.Entries[:first], r.restrict(t.Entries[first:])...)
 	} else if r.noHTTP && last.Closed == "" {
