@@ -10,6 +10,7 @@ metadata:
   name: readdress
 rules:
   # Secrets hold certificates and passwords. RBAC cannot limit a watch to those.
+  # For -ca-configmaps, add configmaps here.
   - apiGroups: [""]
     resources: [namespaces, secrets, services]
     verbs: [list, watch]
@@ -21,7 +22,7 @@ rules:
     verbs: [list, watch]
   # The next three rules are needed even where their CRDs are not installed.
   - apiGroups: [gateway.networking.k8s.io]
-    resources: [gatewayclasses, gateways, httproutes, referencegrants]
+    resources: [backendtlspolicies, gatewayclasses, gateways, httproutes, referencegrants]
     verbs: [list, watch]
   - apiGroups: [traefik.io, traefik.containo.us]
     resources: [middlewares, tlsoptions, traefikservices]

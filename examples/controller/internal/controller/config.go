@@ -42,6 +42,7 @@ type Config struct {
 	NoStatus           bool
 	ExternalNames      bool
 	InsecureBackends   bool
+	CAConfigMaps       bool // watch all ConfigMaps, for the CAs of BackendTLSPolicies
 	TrustedProxies     []netip.Prefix
 
 	HTTP, HTTPS, Admin          string
@@ -73,6 +74,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&c.Strict, "strict", false, "follow the Kubernetes rules where a dialect's own controller departs from them")
 	fs.BoolVar(&c.NoStatus, "no-status", false, "write no status and no Events, to run beside another controller of the same classes")
 	fs.BoolVar(&c.ExternalNames, "external-names", false, "follow ExternalName Services, which lets every namespace reach all that the controller can")
+	fs.BoolVar(&c.CAConfigMaps, "ca-configmaps", c.CAConfigMaps, "read the CAs of BackendTLSPolicies from ConfigMaps, which needs the right to watch them in all namespaces")
 	fs.BoolVar(&c.InsecureBackends, "insecure-backends", false, "do not verify HTTPS backends that have no CA Secret, like ingress-nginx")
 	fs.Func("trusted-proxy", "accept forwarding headers from this `CIDR` (repeatable)", func(s string) error {
 		prefix, err := netip.ParsePrefix(s)

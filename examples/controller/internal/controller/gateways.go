@@ -73,8 +73,17 @@ func (c *controller) buildGateways() {
 	for _, o := range b.list(httpRoutes, b.hasParent) {
 		routes = append(routes, valueOf[gateway.HTTPRoute](o))
 	}
+	var policies []*gateway.BackendTLSPolicy
+	for _, o := range b.list(tlsPolicies, func(*object) bool { return len(routes) > 0 }) {
+		policies = append(policies, valueOf[gateway.BackendTLSPolicy](o))
+	}
 
-	config := b.compile(&dialects.Objects{Gateways: specs, HTTPRoutes: routes}, c.loadOptions(b.view))
+	config := b.compile(&dialects.Objects{Gateways: specs, HTTPRoutes: routes, BackendTLSPolicies: policies}, c.loadOptions(b.view))
+	for i, p := range b.problems {
+		if p.Code == gateway.CodeBackend && p.Related != nil && !c.CAConfigMaps {
+			b.problems[i].Detail += " (a CA in a ConfigMap needs the controller's flag -ca-configmaps)"
+		}
+	}
 	for _, r := range config.Routes {
 		b.parents[keyOf(r.Source)] = r.Parents
 	}

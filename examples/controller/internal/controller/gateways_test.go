@@ -2,7 +2,9 @@ package controller
 
 import (
 	"crypto/tls"
+	"encoding/pem"
 	"errors"
+	"fmt"
 	"net"
 	"net/http/httptest"
 	"testing"
@@ -108,4 +110,28 @@ func TestExposureAnnotation(t *testing.T) {
 	} {
 		assert.Equal(t, want, exposureAnnotation.MatchString(name), name)
 	}
+}
+
+func TestBackendTLSPolicy(t *testing.T) {
+	r := newRig(t, Config{InsecureBackends: true})
+	certificate, secret := newCertificate(t, "web.test")
+	server := httptest.NewUnstartedServer(protocolHandler)
+	server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
+	server.StartTLS()
+	r.setEndpoint(server)
+	r.putGateway(plainListener)
+	status := func(kind, hostname string) int {
+		r.put(tlsPolicies, "web", fmt.Sprintf(`spec: {targetRefs: [{kind: Service, name: web}],
+			validation: {hostname: %s, caCertificateRefs: [{kind: %s, name: ca}]}}`, hostname, kind))
+		w := httptest.NewRecorder()
+		r.ports[portKey{edge, 443, 10000, false}].ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		return w.Code
+	}
+	assert.Equal(t, 500, status("ConfigMap", "web.test"))
+	assert.Contains(t, fmt.Sprint(r.gatewayBuild.Load().problems), "-ca-configmaps")
+	r.put(caBundles, "ca", fmt.Sprintf("data: {ca.crt: %q}", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]})))
+	assert.Equal(t, 200, status("ConfigMap", "web.test"))
+	r.put(secrets, "ca", secret)
+	assert.Equal(t, 200, status("Secret", "web.test"))
+	assert.Equal(t, 502, status("Secret", "other.test"))
 }

@@ -41,14 +41,17 @@ var (
 	gateways        = &kind{gatewayv1.GroupName, "v1", "Gateway", "gateways", decodeGateway}
 	httpRoutes      = &kind{gatewayv1.GroupName, "v1", "HTTPRoute", "httproutes", decode[gateway.HTTPRoute]}
 	referenceGrants = &kind{gatewayv1.GroupName, "v1beta1", "ReferenceGrant", "referencegrants", decode[referenceGrant]}
+	tlsPolicies     = &kind{gatewayv1.GroupName, "v1", "BackendTLSPolicy", "backendtlspolicies", decode[gateway.BackendTLSPolicy]}
 	httpProxies     = &kind{"projectcontour.io", "v1", "HTTPProxy", "httpproxies", decode[contour.HTTPProxy]}
 
 	// ownServices are those in the controller's namespace, with all their fields.
 	ownServices = &kind{"", "v1", "Service", "services", decode[corev1.Service]}
+	// caBundles are the ConfigMaps of all namespaces, with only their CA.
+	caBundles = &kind{"", "v1", "ConfigMap", "configmaps", decode[caBundle]}
 
 	kinds = []*kind{
-		ingresses, httpRoutes, httpProxies, gateways, ingressClasses, gatewayClasses, referenceGrants,
-		namespaces, configMaps, secrets, services, ownServices, endpointSlices,
+		ingresses, httpRoutes, httpProxies, gateways, ingressClasses, gatewayClasses, referenceGrants, tlsPolicies,
+		namespaces, configMaps, caBundles, secrets, services, ownServices, endpointSlices,
 		{"traefik.io", "v1alpha1", "Middleware", "middlewares", keepJSON},
 		{"traefik.io", "v1alpha1", "TraefikService", "traefikservices", keepJSON},
 		{"traefik.io", "v1alpha1", "TLSOption", "tlsoptions", keepJSON},
@@ -61,6 +64,12 @@ var (
 type ingressClass struct {
 	Metadata struct{ Annotations map[string]string }
 	Spec     struct{ Controller string }
+}
+
+type caBundle struct {
+	Data struct {
+		CA string `json:"ca.crt"`
+	} `json:"data"`
 }
 
 type referenceGrant struct {

@@ -124,6 +124,10 @@ func (c *controller) scopes() (scopes []key) {
 		switch k {
 		case ownServices:
 			scopes = append(scopes, key{kind: k, namespace: c.Namespace})
+		case caBundles:
+			if c.CAConfigMaps {
+				scopes = append(scopes, key{kind: k})
+			}
 		case configMaps:
 			for _, name := range c.ConfigMaps {
 				scopes = append(scopes, parseKey(k, c.Namespace, name))
@@ -170,6 +174,9 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 		trusted := absent || reflector.LastSyncResourceVersion() == ""
 		if absent = apierrors.IsNotFound(err); absent && trusted {
 			err = f.Replace(nil, "")
+		}
+		if f.scope.kind == tlsPolicies && apierrors.IsForbidden(err) {
+			f.synced() // the ClusterRole of an earlier release must not keep the controller from starting
 		}
 		if err != nil && ctx.Err() == nil {
 			c.Logger.Warn("cannot watch", "resource", resource.GroupResource(), "error", err)

@@ -122,6 +122,9 @@ func (v *view) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 		return nil, false
 	}
 	o := v.get(key{kinds[i], ref.Namespace, ref.Name})
+	if o == nil && kinds[i] == configMaps {
+		o = v.get(key{caBundles, ref.Namespace, ref.Name})
+	}
 	if ref.Kind == "TLSOption" && ref.Namespace == "" { // Traefik's default may be in any namespace
 		o = cmp.Or(v.list(kinds[i], func(o *object) bool { return o.name == "default" })...)
 	}
@@ -131,7 +134,7 @@ func (v *view) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 	if data, ok := o.value.([]byte); ok || o.value == nil {
 		return data, ok
 	}
-	data, err := json.Marshal(o.value) // a Secret or an IngressClass
+	data, err := json.Marshal(o.value) // a Secret, a ConfigMap or an IngressClass
 	return data, err == nil
 }
 

@@ -124,7 +124,8 @@ func (c *Cluster) awaitCRD(ctx context.Context, crd *unstructured.Unstructured) 
 
 // InstallGatewayAPI applies the CRDs that the controller watches, from the Gateway
 // API's Go module. The channel is "standard", as in a new cluster, or "experimental".
-func (c *Cluster) InstallGatewayAPI(ctx context.Context, channel string) error {
+// more names further resources.
+func (c *Cluster) InstallGatewayAPI(ctx context.Context, channel string, more ...string) error {
 	download := exec.CommandContext(ctx, "go", "mod", "download", "-json", "sigs.k8s.io/gateway-api@"+consts.BundleVersion)
 	download.Dir = c.Dir // outside of any module, whose go.sum it would change
 	out, err := download.Output()
@@ -132,7 +133,7 @@ func (c *Cluster) InstallGatewayAPI(ctx context.Context, channel string) error {
 	if err := errors.Join(err, json.Unmarshal(out, &module)); err != nil {
 		return fmt.Errorf("%s: %w\n%s", download, err, out)
 	}
-	for _, resource := range []string{"gatewayclasses", "gateways", "httproutes", "referencegrants"} {
+	for _, resource := range append([]string{"backendtlspolicies", "gatewayclasses", "gateways", "httproutes", "referencegrants"}, more...) {
 		name := filepath.Join(module.Dir, "config/crd", channel, "gateway.networking.k8s.io_"+resource+".yaml")
 		if err := c.applyFile(ctx, name); err != nil {
 			return err
