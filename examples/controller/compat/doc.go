@@ -1,0 +1,3 @@
+// Package compat tests that Compat mode answers as Traefik does, when both serve the
+// same objects. It needs etcd, kube-apiserver and traefik on PATH.
+package compat
