@@ -81,14 +81,19 @@ func (l *location) addClauses(clauses []clause) {
 // appendBlocks adds a location for each block of o's server-snippet, and one for the
 // clauses that nginx runs before it chooses among them.
 func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
-	blocks := o.serverSnippet.blocks
-	if answers := slices.DeleteFunc(slices.Clone(o.serverSnippet.clauses), clause.forwards); len(answers) > 0 && s.hoists(o) {
+	own := o.serverSnippet
+	blocks, answers := own.blocks, slices.DeleteFunc(slices.Clone(own.clauses), clause.forwards)
+	ignored := o.rejected || o.compat && s.snippet != own
+	if ignored {
+		answers = closeClauses(own.clauses)
+	}
+	if len(answers) > 0 && s.hoists(o) {
 		blocks = append([]*block{{area: everywhere, modifier: serverModifier, clauses: answers}}, blocks...)
 	}
-	ignored := o.rejected || o.compat && s.snippet != o.serverSnippet
-	if o.serverSnippet.closes && s.snippet == o.serverSnippet || ignored && s.snippet != nil && s.snippet.text == o.serverSnippet.text {
-		return list
+	if own.closes && s.snippet == own || s.placed == own.text {
+		return list // the host is closed, or a chart repeats the snippet on each Ingress
 	}
+	s.placed = cmp.Or(s.placed, own.text)
 	for _, b := range blocks {
 		l := &location{Report: o.For(first.Source), o: o, s: s, p: first, text: b.expr, literal: b.text, block: new(*b), pattern: b.pattern(first.Host, 0)}
 		if l.Outcome, l.Policies = class.Served, nil; ignored {
@@ -110,7 +115,7 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 // author meant to keep the requests from the Service, so these answer 500.
 func closeClauses(list []clause) (closed []clause) {
 	for _, c := range list {
-		if !c.forwards() && (c.body != nil || c.redirect == nil) {
+		if c.screens() || !c.forwards() && (c.body != nil || c.redirect == nil) {
 			closed = append(closed, clause{at: c.at, condition: c.condition, areas: c.areas, closed: true})
 		}
 	}
@@ -155,6 +160,9 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 		report.Finish(&e)
 	case c.response != nil:
 		e.Respond(c.response.Status, c.response.Text)
+	case c.screens() && pattern.Path != "/":
+		c.response = &ingress.Response{Status: 403}
+		e.Respond(403, "") // the redirect comes first; this protects other spellings of the path
 	}
 	switch {
 	case !c.closed && (l.fallback || c.host != nil || c.when.Scheme != "" || !c.refuses()):

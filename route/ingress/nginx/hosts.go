@@ -236,6 +236,10 @@ func (p *plan) spread(byService map[ingress.Service]*location) {
 	}
 }
 
+// maxServices limits the Services that each refusal of a server-snippet names. Above it, a
+// nameless one stands for the whole namespace.
+const maxServices = 16
+
 // placeBlocks adds the blocks to the locations, and tells them which Services they protect.
 func (h *host) placeBlocks() {
 	if h.blocks == nil {
@@ -250,6 +254,9 @@ func (h *host) placeBlocks() {
 		if l.expr == nil && l.pattern.Type == route.Prefix {
 			prefixes = append(prefixes, l.literal+"/")
 		}
+	}
+	if s := h.blocks[0].s; len(s.services) > maxServices {
+		s.services = []ingress.Backend{{Weight: 1, Invalid: true}}
 	}
 	var blocks []*block
 	for _, l := range h.blocks {

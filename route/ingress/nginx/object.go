@@ -78,6 +78,7 @@ type object struct {
 
 	canary                         *canary
 	locationSnippet, serverSnippet *script
+	assigned                       map[string]bool // the variables that they set
 }
 
 // A setting is an annotation whose value is a target.

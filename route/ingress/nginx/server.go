@@ -26,6 +26,7 @@ type server struct {
 	moves     bool                          // a snippet sends requests from one path to another
 	www       bool                          // an Ingress asks for from-to-www-redirect
 
+	placed     string            // the first server-snippet whose blocks became locations
 	allAliases []string          // of any of the Ingresses
 	services   []ingress.Backend // those of all paths, made invalid; set if there are blocks
 	top        int               // the priority of the exact paths that precede all locations

@@ -19,6 +19,7 @@ const (
 
 func readSnippet(o *object, v value) *script {
 	r := &snippetReader{script: &script{origin: v.Origin(), text: v.Text}, o: o, report: &o.Report, server: v.Name == "server-snippet", at: v.Origin()}
+	o.findAssigned()
 	r.read(v.Raw, 0)
 	r.offerAccess()
 	size := len(r.clauses)

@@ -98,7 +98,7 @@ func (r *snippetReader) ifBlock(d snippet.Directive) bool {
 		conditions, ok = r.conditions(c)
 	}
 	switch {
-	case !ok && paths == everywhere, r.o.assigns(c.variable):
+	case !ok && paths == everywhere, r.o.assigned[strings.ToLower(c.variable)]:
 		return false
 	case r.unreachable(d):
 		return true
@@ -115,7 +115,9 @@ func (r *snippetReader) ifBlock(d snippet.Directive) bool {
 	for _, c := range inner.clauses {
 		c.original = inner.withQuery
 		for _, c.condition = range conditions {
-			r.clauses = append(r.clauses, c.within(paths))
+			if c.refuses() || !c.unsure {
+				r.clauses = append(r.clauses, c.within(paths))
+			}
 		}
 	}
 	return true

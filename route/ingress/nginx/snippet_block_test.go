@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -125,4 +127,35 @@ func TestRequestVariablesInHeaders(t *testing.T) {
 func TestProblemInBlockHasItsOffset(t *testing.T) {
 	const text = "gzip on; location /a { if ($arg_x) { unheard_of; } }"
 	assert.Equal(t, strings.Index(text, "unheard_of"), find(t, serve(t, nil, made(values{"server-snippet": text})).Problems, nginx.CodeSnippet).Origin.Offset)
+}
+
+func TestRedirectToLoginIsProtected(t *testing.T) {
+	admin := made(values{"configuration-snippet": "if ($http_key != k) { return 302 /login; }"}, "/admin")
+	serve(t, nil, admin, named("a", "h", nil, "Prefix /")).answers(values{"/admin": "302 http://h/login", "//admin": "400", "/admin Key=k": "web /admin"})
+}
+
+func FuzzBlocks(f *testing.F) {
+	f.Add(`location ~* ^/a/(?!b) { if ($arg_x) { return 302 /y; } deny all; } location ^~ /. { rewrite ^ /a last; }`, "/a(/|$)(.*)")
+	f.Add(`if ($uri !~ ^/a/b$) { return 200 x; } if ($request_uri ~ /(a|[^b]+)) { rewrite (.) /$1; }`, "/a")
+	f.Add(`if ($request_method != GET) { add_header A $host; return 405; } if ($host ~ h$) { return 403; }`, "/[ab]+")
+	f.Fuzz(func(t *testing.T, text, path string) {
+		for _, opts := range []*nginx.Options{nil, compatMode} {
+			in := made(values{"use-regex": "true", "configuration-snippet": text, "server-snippet": text}, "/", path)
+			for _, e := range nginx.New(opts).Rewrite([]*ingress.Ingress{in}, nil).Entries {
+				assert.NoError(t, route.Validate(e.Pattern, e.When, nil), "an invalid route would be left out, and refuse nothing")
+			}
+		}
+	})
+}
+
+type withoutHeaders struct{}
+
+func (withoutHeaders) Method() string { return "GET" }
+
+func (withoutHeaders) Header(string) (string, bool) { return "", false }
+
+func TestRefusalOfHostNeedsNoHeader(t *testing.T) {
+	in := named("web", "*.w", values{"server-snippet": "if ($host = a.w) { return 403; }"}, "Prefix /")
+	b, ok := tableOf(t, nil, []*ingress.Ingress{in}).Match(&rewrite.URL{Host: "a.w", Path: "/"}, withoutHeaders{})
+	assert.True(t, ok && b.e.Response.Refuses())
 }

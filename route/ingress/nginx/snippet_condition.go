@@ -19,9 +19,13 @@ type condition struct {
 	// spared, if set, has the only methods that are not selected. A route cannot say
 	// that, so when lists the other usual methods.
 	spared []string
+	unsure bool // the requests cannot be tested, so only a refusal applies to them
 }
 
 func (c *condition) always() bool { return c.host == nil && c.when.Key() == route.Conditions{}.Key() }
+
+// screens reports whether c may test a credential, so that even a redirect is a guard.
+func (c *condition) screens() bool { return c.host == nil && len(c.when.Headers)+len(c.when.Query) > 0 }
 
 // A comparison is what stands between the parentheses of an if.
 type comparison struct {
@@ -107,13 +111,15 @@ func (c comparison) onValue(name string, matchesEmpty bool) [][]route.Condition 
 	return [][]route.Condition{{test}, {{Name: name, Test: route.Absent}}}
 }
 
-// onHost decides at once for a plain name, and tests the header under a wildcard.
+// onHost decides at once for a plain name, and tests the header under a wildcard. A
+// route.Request need not provide that header.
 func (c comparison) onHost(holds func(string) bool) []condition {
 	isWildcard := func(name string) bool { return name == "" || name[0] == '*' }
 	c.operand, c.regex, c.fold = strings.ReplaceAll(c.expr(), "$", `\.?(?::\d*)?$`), true, true
 	return []condition{
 		{host: func(name string) bool { return !isWildcard(name) && holds(name) }},
 		{host: isWildcard, when: route.Conditions{Headers: c.onValue("Host", false)[0]}},
+		{host: isWildcard, when: route.Conditions{Headers: []route.Condition{{Name: "Host", Test: route.Absent}}}, unsure: true},
 	}
 }
 
@@ -217,15 +223,13 @@ func (r *snippetReader) isValid(a area) bool {
 	return judge.Pattern(a.pattern("", 0), r.o.cluster) == nil
 }
 
-// assigns reports whether a snippet of o sets a variable, which then no longer describes
+var assignment = regexp.MustCompile(`set\s+["']?(\$\w+)`)
+
+// findAssigned records the variables that o's snippets set, which then no longer describe
 // the request.
-func (o *object) assigns(name string) bool {
-	previous := ""
-	for word := range strings.FieldsSeq(o.Get("server-snippet").Text + " " + o.Get("configuration-snippet").Text) {
-		if strings.HasSuffix(previous, "set") && strings.EqualFold(word, name) {
-			return true
-		}
-		previous = word
+func (o *object) findAssigned() {
+	o.assigned = make(map[string]bool)
+	for _, m := range assignment.FindAllStringSubmatch(o.Get("server-snippet").Text+o.Get("configuration-snippet").Text, -1) {
+		o.assigned[strings.ToLower(m[1])] = true
 	}
-	return false
 }
