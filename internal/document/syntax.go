@@ -76,6 +76,9 @@ func (f *File) syntaxError(err error) *Error {
 		return cause
 	}
 	detail := notYAML + problem
+	if strings.HasPrefix(problem, "unknown anchor") && strings.Contains(f.text, "Secret") {
+		detail = notYAML + "unknown anchor" // its name may be a password that begins with *
+	}
 	for _, r := range remedies {
 		if !strings.HasPrefix(problem, r.problem) {
 			continue

@@ -16,6 +16,7 @@ func TestSyntax(t *testing.T) {
 		"kind: x\nm:\n  s:\n    a: 1\n\n   b: 2\n":           "f:6:4: this is not YAML: did not find expected key: indent this line",
 		"a: 1\n---\n\n\nm:\n    a: \"b\" c\n    d: 'e\nf'\n": "f:6:5: this is not YAML: did not find expected key: indent this line like the keys beside it, and write nothing after a closing quote",
 		"l:\n  - a\n  - b\n  c: 1\n":                         "f:4:3: this is not YAML: did not find expected '-' indicator: indent this line",
+		"kind: Secret\na: *b\n":                              "f:2:4: this is not YAML: unknown anchor: put a string",
 		"kind: x\na: *b\n":                                   "f:2:4: this is not YAML: unknown anchor 'b' referenced: put a string",
 		"a: &c 1\nd: *c\n---\nl: [x, *b]\nb: &b 1\n":         "f:4:8: this is not YAML: unknown anchor 'b' referenced: put a string",
 		"kind: x\nhost: *.example\n":                         "f:2:7: this is not YAML: did not find expected alphabetic or numeric character: put a string that begins with * or & in quotes",

@@ -131,13 +131,17 @@ func (c *candidate) standIn(g, detour *candidate) {
 
 func (p *protector) report(g, detour *candidate) {
 	code, remedy := CodeBypass, "serve the path there too, or narrow that route"
+	broader := fmt.Sprintf("the route %.128q", detour.Pattern)
+	if detour.isDefaultBackend() {
+		broader = "a default backend"
+	}
 	if g.isUnserved() {
 		code, remedy = CodeDropped, "correct what keeps the path from being served"
 	}
 	p.problems = append(p.problems, Problem{
 		Severity: Warning, Code: code, Source: g.Source, Related: []Source{detour.Source},
-		Detail: fmt.Sprintf("the route %.128q would forward its requests without its protection, so %.64q answers 500 under %s: %s",
-			detour.Pattern, g.Pattern.Path, cmp.Or(detour.Pattern.Host, "unknown hosts"), remedy),
+		Detail: fmt.Sprintf("%s would forward its requests without its protection, so %.64q answers 500 under %s: %s",
+			broader, g.Pattern.Path, cmp.Or(detour.Pattern.Host, "unknown hosts"), remedy),
 	})
 }
 

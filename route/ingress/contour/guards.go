@@ -24,6 +24,7 @@ type unreadValues struct {
 
 	// These are decoded later, so that a malformed one affects only itself.
 	TimeoutPolicy, RetryPolicy, LoadBalancerPolicy, CORSPolicy jsonread.Value
+	host                                                       jsonread.Value // the virtual host of a route's own object
 	whole                                                      jsonread.Value
 	ofHost                                                     bool
 }

@@ -65,7 +65,7 @@ func (p *HTTPProxy) decodeUnread(data []byte) {
 	for i := range p.Routes {
 		if len(p.Routes[i].Unread) > 0 {
 			p.Routes[i].values = &m.Spec.Routes[i]
-			p.Routes[i].values.whole = raw.Spec.Routes[i]
+			p.Routes[i].values.whole, p.Routes[i].values.host = raw.Spec.Routes[i], raw.Spec.VirtualHost
 		}
 	}
 	if vh := p.VirtualHost; vh != nil && (len(vh.Unread) > 0 || vh.TLS != nil && len(vh.TLS.Unread) > 0) {

@@ -24,6 +24,10 @@ func (f field) offer(name string, c class.Class, values *unreadValues) (settled 
 	code := CodeGuard
 	switch {
 	case !value.Exists():
+	case name == "jwtVerificationPolicy":
+		d.Written.Value += dialect.CanonicalJSON(values.host.Get("jwtProviders"))
+	case name == "authPolicy":
+		d.Written.Value += dialect.CanonicalJSON(values.host.Get("authorization"))
 	case isIPPolicy(name):
 		d.Spec, d.Err = ipPolicy(name, value)
 	case name == "clientValidation" && len(value.Members()) == 1 && !strings.Contains(value.Get("caSecret").Text(), "/"):

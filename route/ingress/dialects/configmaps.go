@@ -42,7 +42,6 @@ func (l *loader) inferNginxClass() {
 // ConfigMap, it is closed.
 func (l *loader) keepF5Guards() {
 	f5, global := nginxorg.New(nil), l.opts.guardKeys(l.opts.ConfigMaps["nginx"], "nginx")
-	l.Ingresses = slices.Clone(l.Ingresses)
 	for i, in := range l.Ingresses {
 		switch class, _ := l.cluster.Class(in); {
 		case class != "nginx" || !f5.Match(in, &l.cluster) || !dialect.NginxOrg.HasGuard(in.Annotations):

@@ -23,14 +23,15 @@ const kongPlugins = "konghq.com/plugins"
 var anyGateway = &dialect.Controller{Name: "a Gateway"}
 
 // readGuards records and reports the guards among the annotations of a route or a Service.
-func readGuards(r *dialect.Report, on dialect.Scope, annotations map[string]string, handled []string) {
+func (t *translator) readGuards(r *dialect.Report, on dialect.Scope, annotations map[string]string) {
+	handled := t.Handled
 	r.Leftovers(anyGateway, on, annotations, append(slices.Clip(handled), kongPlugins))
 	plugins := strings.TrimSpace(annotations[kongPlugins])
 	if n, _ := dialect.List.Parse(plugins); n == 0 {
 		return
 	}
 	at, isHandled := rewrite.Origin{Key: kongPlugins}, slices.Contains(handled, kongPlugins) || slices.Contains(handled, "plugins")
-	if r.Record(at, "plugins", plugins, isHandled); !isHandled {
+	if r.Record(at, "plugins", dialect.WithReferents(t.c, r.Source.Namespace, "plugins", plugins), isHandled); !isHandled {
 		r.Fail(class.Guard, CodeGuard, at, "a Kong plugin can reject requests and is unsupported: %v", dialect.Handle(kongPlugins))
 	}
 }
@@ -42,12 +43,15 @@ func (t *translator) ruleGuards(at field, rule *Rule) dialect.Report {
 	for _, ref := range rule.BackendRefs[:min(len(rule.BackendRefs), maxItems)] {
 		if s := ref.service(at.Source.Namespace); ref.isService() && mayRefer(at.Source.Namespace, s, t.c) {
 			r.Where = "on Service " + s.Name + ": "
-			readGuards(&r, dialect.Service, dialect.ServiceAnnotations(t.c, s), t.Handled)
+			t.readGuards(&r, dialect.Service, dialect.ServiceAnnotations(t.c, s))
 		}
 	}
 	for i, f := range rule.Filters[:min(len(rule.Filters), maxItems)] {
 		if f.mayGuard() { // reading the filter closes the rule
-			r.Record(at.in(".filters").item(i).origin(), f.Type, f.config, false)
+			var ref ingress.ObjectRef
+			_ = jsonread.Unmarshal([]byte(f.config), &ref) // only an ExtensionRef names an object
+			ref.Namespace = at.Source.Namespace
+			r.Record(at.in(".filters").item(i).origin(), f.Type, f.config+dialect.Digest(t.c, ref), false)
 		}
 	}
 	return r

@@ -97,7 +97,7 @@ type translator struct {
 
 func (t *translator) route(spec field, r *HTTPRoute) {
 	t.guards = *spec.Report
-	readGuards(&t.guards, dialect.Ingress, r.Annotations, t.Handled)
+	t.readGuards(&t.guards, dialect.Ingress, r.Annotations)
 	t.kong = t.readKong(spec, r)
 	spec.unread(r.Unread, "useDefaultGateways")
 	if t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames); len(t.hosts) == 0 {

@@ -157,6 +157,8 @@ func TestEveryGuardIsRecorded(t *testing.T) {
 		"waf":                   annotated("haproxy-ingress", "haproxy-ingress.github.io/waf: wVALUE"),
 		"plugins":               annotated("kong", "konghq.com/plugins: pVALUE"),
 		"konghq.com/plugins":    annotated("HTTPRoute", "konghq.com/plugins: pVALUE"),
+		"policies":              annotated("nginxorg", "nginx.org/policies: p") + "\n---\napiVersion: k8s.nginx.org/v1\nkind: Policy\nmetadata: {name: p}\nspec: {apiKey: classifiedVALUE}",
+		"jwtVerificationPolicy": strings.Replace(object{class: "HTTPProxy", more: "jwtVerificationPolicy: {require: p}"}.String(), "fqdn:", "jwtProviders: [{name: p, issuer: iVALUE}], fqdn:", 1),
 		"plugin":                traefik + middleware("plugin: {sso: {clientSecret: classifiedVALUE}}"),
 		"router.middlewares":    traefik + middleware("digestAuth: {secret: sVALUE}"),
 		"authPolicy":            object{class: "HTTPProxy", more: "authPolicy: {context: {group: gVALUE}}"}.String(),

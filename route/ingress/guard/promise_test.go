@@ -181,6 +181,12 @@ func TestDetours(t *testing.T) {
 			map[string]int{"/api/x": 200, "/api/actuator": 403}},
 		"an open expression across a prefix": {[]string{object{path: "/(api|admin)/health", regex: true, annotations: useRegex}.String(), admin},
 			map[string]int{"/admin/health": 200, "/admin/x": 403}},
+		"an open expression for a suffix": {[]string{object{path: "/.*[.](php|json)", regex: true, annotations: useRegex}.String(), admin},
+			map[string]int{"/a.php": 200, "/admin/a.php": 403}},
+		"a misplaced guard":             {[]string{web, strings.Replace(admin, "annotations", "annotation", 1)}, map[string]int{"/": 200, "/admin": 500}},
+		"misplaced paths":               {[]string{web, strings.Replace(admin, "paths", "path", 1)}, map[string]int{"/": 200, "/admin": 500}},
+		"no kind":                       {[]string{web, strings.TrimPrefix(admin, "kind: Ingress")}, map[string]int{"/": 200, "/admin": 500}},
+		"a misplaced key":               {[]string{web, "kind: Configmap\nmetadata: {name: ingress-nginx-controller}\ndata:\nwhitelist-source-range: " + office}, map[string]int{"/": 403}},
 		"a path written with an escape": {[]string{web, guarded(object{path: "/%40a:b"})}, map[string]int{"/%40a:b": 403, "/@a:b": 500, "/@a%3Ab": 400}},
 		"another kind": {[]string{web, public, object{class: "HTTPProxy", path: "/admin", more: vocabularies[8].guards[0]}.String()},
 			map[string]int{"/": 200, "/admin": 403, "//admin": 400, "/admin/pub": 200}},
@@ -201,15 +207,24 @@ func TestDetours(t *testing.T) {
 }
 
 func TestCloudGuards(t *testing.T) {
-	const service = "kind: Service\nmetadata: {name: web, annotations: {cloud.google.com/backend-config: iap}}\nspec: {ports: [{port: 80}]}"
-	const class = "kind: IngressClass\nmetadata: {name: public}\nspec: {controller: ingress.k8s.aws/alb}"
+	const service = "kind: Service\nmetadata: {name: web, annotations: {cloud.google.com/backend-config: '{\"default\": \"b\"}'}}\nspec: {ports: [{port: 80}]}"
+	const class = "kind: IngressClass\nmetadata: {name: public}\nspec: {controller: ingress.k8s.aws/alb, parameters: {apiGroup: elbv2.k8s.aws, kind: IngressClassParams, name: p}}"
+	const backendConfig, group = "apiVersion: cloud.google.com/v1\nkind: BackendConfig\nmetadata: {name: b}\nspec: ", "alb.ingress.kubernetes.io/group.name: g"
 	for want, clusters := range map[int][][]string{
 		500: {
 			{annotated("gce"), service},
+			{annotated("gce"), service, backendConfig + "{iap: {enabled: true}}"},
+			{annotated("public", `alb.ingress.kubernetes.io/conditions.web: '[{"field": "source-ip"}]'`)},
+			{annotated("public"), class, "apiVersion: elbv2.k8s.aws/v1beta1\nkind: IngressClassParams\nmetadata: {name: p}\nspec: {inboundCIDRs: [10.0.0.0/8]}"},
+			{annotated("public", group), object{name: "b", class: "public", host: "b", annotations: []string{group, "alb.ingress.kubernetes.io/security-groups: sg"}}.String()},
 			{annotated("openshift-default", "haproxy.router.openshift.io/ip_whitelist: "+office)},
 			{annotated("public", "alb.ingress.kubernetes.io/inbound-cidrs: "+office), class},
 		},
-		200: {{annotated("nginx"), service}, {annotated("public", "alb.ingress.kubernetes.io/auth-type: none"), class}},
+		200: {
+			{annotated("nginx"), service},
+			{annotated("gce"), service, backendConfig + "{healthCheck: {port: 80}}"},
+			{annotated("public", "alb.ingress.kubernetes.io/auth-type: none"), class},
+		},
 	} {
 		for _, objects := range clusters {
 			p := newProxy()

@@ -57,6 +57,8 @@ func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap
 					data[key.Text()] = string(text)
 				}
 			}
+			delete(data, "") // a repeated key, which has been reported
+			o.addMisplacedGuards(data)
 			found[dialect] = &ingress.ConfigMap{Namespace: o.Ref.Namespace, Name: o.Ref.Name, Data: data}
 		}
 	}

@@ -15,16 +15,25 @@ import (
 // This file salvages the guarded paths of objects that are not used.
 
 // Dropped returns a closed entry for each guarded path of the Ingresses, HTTPRoutes and
-// HTTPProxies that were rejected, or skipped as duplicates. Package dialects keeps other
+// HTTPProxies that were rejected, are duplicates, or have a guard in the wrong place.
+// Package dialects keeps other
 // routes from serving those paths; see [ingress.Translation.Protect].
 func (s *Set) Dropped() []ingress.Entry { return slices.Clone(s.dropped) }
 
 // salvage adds the guarded paths of o to s.dropped. The object may be malformed in any
 // way, so it looks for the usual keys at any depth.
 func (s *Set) salvage(o *Object) {
-	if findFold(o.Ref.Kind, []string{"Ingress", "HTTPRoute", "HTTPProxy"}) == "" {
+	source := o.Source()
+	if metadata := o.root().Get("metadata"); o.Ref.Kind == "" && metadata != nil && o.root().Get("spec", "rules") != nil {
+		source = ingress.Source{Kind: "Ingress", Namespace: cmp.Or(metadata.Get("namespace").Text(), "default"), Name: metadata.Get("name").Text()}
+	}
+	if findFold(source.Kind, []string{"Ingress", "HTTPRoute", "HTTPProxy"}) == "" {
 		return
 	}
+	if s.salvaged == nil {
+		s.salvaged = make(map[ingress.Source]*Object)
+	}
+	s.salvaged[source.Object()] = o
 	t := &salvager{budget: maxSalvaged}
 	whole := t.collect(o.root())
 	rules := t.rules
@@ -42,7 +51,7 @@ func (s *Set) salvage(o *Object) {
 		}
 		for j := 0; j < len(paths) && guards != nil && (t.budget > 0 || j == 0); j++ {
 			for _, paths[j].Host = range hosts {
-				e := ingress.Entry{Source: o.Source(), Pattern: paths[j], Policies: guards}
+				e := ingress.Entry{Source: source, Pattern: paths[j], Policies: guards}
 				e.Source.Rule, e.Source.Path = i, j
 				e.Close(ingress.CodeDropped)
 				s.dropped = append(s.dropped, e)
@@ -51,6 +60,29 @@ func (s *Set) salvage(o *Object) {
 		}
 		if t.budget <= 0 {
 			break
+		}
+	}
+}
+
+// misplacesGuard reports whether o, which has an unknown or invalid field, is an Ingress
+// with a guard outside its annotations, or one that may have lost its paths.
+func (o *Object) misplacesGuard() bool {
+	in, ok := o.value.(*ingress.Ingress)
+	if !ok {
+		return false
+	}
+	t := &salvager{budget: maxSalvaged}
+	return slices.ContainsFunc(t.collect(o.root()).guards, func(p policy.Policy) bool { return in.Annotations[p.Origin] == "" }) ||
+		in.Default == nil && slices.ContainsFunc(in.Rules, func(r ingress.Rule) bool { return r.Paths == nil })
+}
+
+// addMisplacedGuards adds to the data of a ConfigMap the guards that are not indented below it.
+func (o *Object) addMisplacedGuards(data map[string]string) {
+	for key, value := range o.root().Members() {
+		for _, c := range []*dialect.Controller{dialect.IngressNginx, dialect.HAProxyTech, dialect.HAProxyIngress, dialect.NginxOrg} {
+			if c.HasGuard(map[string]string{c.Prefixes[0] + strings.TrimPrefix(key.Text(), "global-"): value.Text()}) {
+				data[key.Text()] = cmp.Or(data[key.Text()], value.Text())
+			}
 		}
 	}
 }
@@ -98,7 +130,7 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 		case text != "" && (key == "path" || key == "prefix" || key == "exact" || key == "regex"):
 			exact := key == "exact" || cmp.Or(parent.Get("pathType"), n.Get("type")).Text() == "Exact"
 			f.paths = append(f.paths, dialect.DroppedPattern("", text, exact))
-		case key != "labels" && key != "header" && key != "queryParameter" && !strings.HasSuffix(key, "Policy"):
+		case key != "header" && key != "queryParameter" && !strings.HasSuffix(key, "Policy"):
 			for name, value := range n.Members() {
 				visit(name.Text(), value, n)
 			}

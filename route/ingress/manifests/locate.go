@@ -37,7 +37,7 @@ func (s *Set) LocateKey(source ingress.Source, origin rewrite.Origin) Position {
 // resolve finds the annotation or field with a name, or the nearest node around it.
 func (s *Set) resolve(source ingress.Source, name string) (o *Object, key, value *document.Node, exact bool) {
 	o = s.byRef[ingress.ObjectRef{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}]
-	if o == nil {
+	if o = cmp.Or(o, s.salvaged[source.Object()]); o == nil {
 		return nil, nil, nil, false
 	}
 	spec := o.root().Get("spec")

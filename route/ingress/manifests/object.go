@@ -150,7 +150,7 @@ func (o *Object) readMetadata() {
 
 func defaultNamespace(kind string) string {
 	switch kind {
-	case "Namespace", "IngressClass", "GatewayClass":
+	case "Namespace", "IngressClass", "IngressClassParams", "GatewayClass":
 		return ""
 	}
 	return "default"

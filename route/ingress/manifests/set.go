@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
@@ -30,6 +31,7 @@ type Set struct {
 	paths      map[string]bool               // real paths of the files that ReadPath has added
 	defaultTLS ingress.ObjectRef             // the first TLSOption named default
 	configMaps []*Object                     // including rejected ones, whose guards still count
+	salvaged   map[ingress.Source]*Object    // which Locate may not find by identity
 	dropped    []ingress.Entry
 	generated  int // number of names generated
 }
@@ -39,6 +41,7 @@ const notAnObject = "this is not a Kubernetes object: write apiVersion, kind and
 func (s *Set) add(o *Object) {
 	if o.Ref.Kind == "" {
 		s.reportError(ingress.Error, CodeObject, o.Source(), cmp.Or(o.err, o.errorf(nil, notAnObject)))
+		s.salvage(o)
 		return
 	}
 	if prefix := o.root().Get("metadata", "generateName").Text(); prefix != "" && o.Ref.Name == "" {
@@ -58,10 +61,11 @@ func (s *Set) add(o *Object) {
 	if !isKnown(o.Ref) {
 		s.reportUnread(o)
 		s.salvage(o)
-	} else if o.Ref.Kind == "ConfigMap" {
-		s.configMaps = append(s.configMaps, o)
 	} else if isDefaultTLSOption(o.Ref) {
 		s.defaultTLS = cmp.Or(s.defaultTLS, o.Ref)
+	}
+	if strings.EqualFold(o.Ref.Kind, "ConfigMap") && o.Ref.Group == "" {
+		s.configMaps = append(s.configMaps, o)
 	}
 	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
 		if v := new(service); o.Ref.Kind == "Service" && o.Decode(v) == nil {
@@ -72,7 +76,10 @@ func (s *Set) add(o *Object) {
 	}
 	s.objects = append(s.objects, o)
 	if isKnown(o.Ref) {
-		validator{s, o}.validate()
+		before := len(s.Problems)
+		if (validator{s, o}).validate(); len(s.Problems) > before && o.misplacesGuard() {
+			s.salvage(o)
+		}
 	}
 }
 

@@ -64,6 +64,9 @@ func (p *Policy) describe() string {
 	if p.Verdict != "" {
 		text += ": " + p.Verdict
 	}
+	if p.Verdict == string(policy.NeedsLogin) {
+		text += ", and is forwarded only with a valid one"
+	}
 	return text
 }
 

@@ -14,11 +14,11 @@ import (
 
 // This file has the guards of platforms' own controllers, which have no dialect.
 
-// A cloud is such a controller, with the words that identify it in the name or the
+// A cloud is such a controller, with the word that identifies it in the name or the
 // spec.controller of an IngressClass.
 type cloud struct {
 	*Controller
-	words []string
+	word string
 }
 
 var (
@@ -28,61 +28,133 @@ var (
 	alb = &Controller{"the AWS Load Balancer Controller", []string{"alb.ingress.kubernetes.io/"}, []Row[any]{
 		{Name: "auth-type", On: both, Off: []string{"none"}},
 		{Name: "inbound-cidrs", Type: AllowList, Off: []string{"0.0.0.0/0"}}, // its default
-		{Name: "security-groups", Aliases: []string{"security-group-prefix-lists"}},
+		{Name: "security-groups", Aliases: []string{"security-group-prefix-lists", "frontend-nlb-security-groups"}},
 		{Name: "wafv2-acl-arn", Aliases: []string{"wafv2-acl-name", "waf-acl-id", "web-acl-id"}, Off: []string{"none"}},
 		{Name: "mutual-authentication", Type: onIf("JSON", func(s string) bool { return strings.Contains(s, "verify") })},
-		{Name: "jwt-validation"},
+		{Name: "jwt-validation", On: both},
 	}}
 	openShift = &Controller{"the OpenShift router", []string{"haproxy.router.openshift.io/"}, []Row[any]{
 		{Name: "ip_allowlist", Aliases: []string{"ip_whitelist"}, Type: onIf("CIDR list", func(s string) bool { return !AdmitsEveryone(strings.Fields(s)) })},
 	}}
 
-	clouds = []cloud{{gce, []string{"gce"}}, {alb, []string{"alb"}}, {openShift, []string{"openshift"}}}
+	clouds = []cloud{{gce, "gce"}, {alb, "alb"}, {openShift, "openshift"}}
 )
 
-// cloudOf returns the controller that the class of in was written for, if it is one
-// of the clouds. Its guards are in force today, so they are no leftovers.
-func cloudOf(in *ingress.Ingress, c *ingress.Cluster) *Controller {
-	name, _ := new(ingress.Cluster).Class(in)
-	if c != nil && c.Object != nil {
-		var class struct{ Spec struct{ Controller string } }
-		if data, ok := c.Object(ingress.ObjectRef{Group: "networking.k8s.io", Kind: "IngressClass", Name: name}); ok && jsonread.Unmarshal(data, &class) == nil {
-			if ingress.DialectOf(class.Spec.Controller) != "" {
-				return nil
-			}
-			name += " " + class.Spec.Controller
-		}
-	}
-	for word := range strings.FieldsFuncSeq(name, func(r rune) bool { return !unicode.IsLetter(r) }) {
-		if i := slices.IndexFunc(clouds, func(c cloud) bool { return slices.Contains(c.words, word) }); i >= 0 {
-			return clouds[i].Controller
-		}
-	}
-	return nil
+// An ingressClass is the part of an IngressClass that says whose it is.
+type ingressClass struct {
+	Controller string
+	Parameters struct{ APIGroup, Kind, Name string }
 }
 
-// closeForCloud closes the paths of in if the annotations, which are its own or a
-// Service's, have guards of the controller that it was written for. It returns the
-// other annotations.
-func (r *Reader[S]) closeForCloud(in *ingress.Ingress, on Scope, annotations map[string]string) map[string]string {
-	var keys []string
-	for key := range annotations {
-		if g := guards[key]; g != nil && !slices.Contains(translated, g[0].of) && g[0].inForce(on, key, annotations) && g[0].of == cloudOf(in, r.cluster) {
-			keys = append(keys, key)
+// mayBeCloud reports whether the name of a class says nothing of a dialect, and so may have
+// been mapped from a cloud.
+func mayBeCloud(name string) bool {
+	return name != "" && !slices.ContainsFunc([]string{"nginx", "haproxy", "traefik", "contour", "kong", "bfe"}, func(s string) bool { return strings.Contains(name, s) })
+}
+
+// A cloudClass is the class of an Ingress that may have been written for a cloud. The
+// guards of that cloud are in force today, so they are no leftovers.
+type cloudClass struct {
+	ingressClass
+	of []*Controller
+}
+
+func cloudClassOf(in *ingress.Ingress, c *ingress.Cluster) (class cloudClass) {
+	name, _ := new(ingress.Cluster).Class(in)
+	if !mayBeCloud(name) {
+		return class
+	}
+	_ = jsonread.Decode(specOf(c, ingress.ObjectRef{Group: "networking.k8s.io", Kind: "IngressClass", Name: name}), &class.ingressClass)
+	words := strings.FieldsFunc(name+" "+class.Controller, func(r rune) bool { return !unicode.IsLetter(r) })
+	for _, cloud := range clouds {
+		if slices.Contains(words, cloud.word) && ingress.DialectOf(class.Controller) == "" || class.Controller == "" && IsMapped(in, c) {
+			class.of = append(class.of, cloud.Controller)
 		}
 	}
-	if keys == nil {
+	return class
+}
+
+// closeForClass closes the paths if the IngressClassParams of AWS restrict their clients.
+func (r *Reader[S]) closeForClass(class cloudClass) {
+	if p := class.Parameters; p.Kind == "IngressClassParams" {
+		spec := specOf(r.cluster, ingress.ObjectRef{Group: p.APIGroup, Kind: p.Kind, Name: p.Name})
+		for _, field := range []string{"inboundCIDRs", "prefixListsIDs", "wafv2AclArn", "wafv2AclName"} {
+			if value := CanonicalJSON(spec.Get(field)); value != "" && !strings.Contains(value, `"0.0.0.0/0"`) {
+				r.closeFor(alb, p.Kind+"."+field, value)
+			}
+		}
+	}
+}
+
+// closeForCloud closes the paths if the annotations of the Ingress or of a Service have
+// guards of its cloud. It returns the other annotations.
+func (r *Reader[S]) closeForCloud(class cloudClass, on Scope, annotations map[string]string) map[string]string {
+	if class.of == nil {
 		return annotations
 	}
-	slices.Sort(keys)
 	rest := maps.Clone(annotations)
-	for _, key := range keys {
-		at, handled := rewrite.Origin{Key: key}, slices.Contains(r.Handled, key)
-		if r.Record(at, key, annotations[key], handled); !handled {
-			r.Fail(class.Guard, codeForeign, at, "%s can restrict access in %s, whose class this Ingress has, and is unsupported: "+
-				"replace it with the access control of %s, or %v", key, guards[key][0].of.Name, r.Table.Name, Handle(""))
+	for _, key := range slices.Sorted(maps.Keys(annotations)) {
+		switch g, value := guards[key], annotations[key]; {
+		case strings.HasPrefix(key, alb.Prefixes[0]+"conditions.") && strings.Contains(value, "source-ip") && slices.Contains(class.of, alb):
+			r.closeFor(alb, key, value)
+		case g == nil || !slices.Contains(class.of, g[0].of) || !g[0].inForce(on, key, annotations):
+			continue
+		case g[0].of != gce || r.backendConfigsGuard(value):
+			r.closeFor(g[0].of, key, value)
 		}
 		delete(rest, key)
 	}
 	return rest
+}
+
+func (r *Reader[S]) closeFor(cloud *Controller, key, value string) {
+	at, handled := rewrite.Origin{Key: key}, slices.Contains(r.Handled, key)
+	if r.Record(at, key, value, handled); !handled {
+		r.Fail(class.Guard, codeForeign, at, "%s can restrict access in %s, for which this Ingress was written, and is unsupported: "+
+			"replace it with the access control of %s, or %v", key, cloud.Name, r.Table.Name, Handle(""))
+	}
+}
+
+// backendConfigsGuard reports whether one of the BackendConfigs that an annotation names
+// has a login or a firewall, or is unknown.
+func (r *Reader[S]) backendConfigsGuard(value string) bool {
+	var names struct {
+		Default string
+		Ports   map[string]string
+	}
+	return jsonread.Unmarshal([]byte(value), &names) != nil ||
+		slices.ContainsFunc(append(slices.Collect(maps.Values(names.Ports)), names.Default), func(name string) bool {
+			spec := specOf(r.cluster, ingress.ObjectRef{Group: "cloud.google.com", Kind: "BackendConfig", Namespace: r.Source.Namespace, Name: name})
+			return name != "" && (!spec.Exists() || spec.Get("iap", "enabled").Raw == "true" || spec.Get("securityPolicy", "name").Text() != "")
+		})
+}
+
+// ShareGroupGuards returns the Ingresses with the guards that they get from other members
+// of their group. AWS gives a group one load balancer, and most of its guards cover all of that.
+func ShareGroupGuards(list []*ingress.Ingress) []*ingress.Ingress {
+	const group = "alb.ingress.kubernetes.io/group.name"
+	shared := make(map[string]map[string]string)
+	for _, in := range list {
+		if in == nil || in.Annotations[group] == "" {
+			continue
+		}
+		name := in.Annotations[group]
+		if shared[name] == nil {
+			shared[name] = make(map[string]string)
+		}
+		for key, value := range in.Annotations {
+			if g := guards[key]; g != nil && g[0].of == alb && g[0].row.On != both && g[0].inForce(Ingress, key, in.Annotations) {
+				shared[name][key] = max(shared[name][key], value)
+			}
+		}
+	}
+	list = slices.Clone(list)
+	for i, in := range list {
+		if in != nil && len(shared[in.Annotations[group]]) > 0 {
+			list[i] = new(*in)
+			list[i].Annotations = maps.Clone(shared[in.Annotations[group]])
+			maps.Copy(list[i].Annotations, in.Annotations)
+		}
+	}
+	return list
 }

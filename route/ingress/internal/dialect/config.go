@@ -129,7 +129,7 @@ const unsupportedSetting = "this setting is unsupported (%s): %v"
 func (r *Reader[S]) unsupportedKey(c *Config, v Value) {
 	switch v.Class.Outcome() {
 	case class.Served:
-		r.Note(r.Table.Codes.Ignored, v.Origin(), "this setting is ignored")
+		r.Note(r.Table.Codes.Ignored, v.Origin(), "this setting is left to the proxy")
 	case class.Warned:
 		r.Warn(r.Table.Codes.Unsupported, v.Origin(), unsupportedSetting+"; paths are served without it", v.Class.Effect(), Handle(""))
 	default:

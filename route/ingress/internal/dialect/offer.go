@@ -5,8 +5,10 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
@@ -108,4 +110,58 @@ func CanonicalJSON(v jsonread.Value) string {
 	}
 	text, _ := json.Marshal(tree) // it came from JSON
 	return string(text)
+}
+
+// specOf returns the spec of an object, which is absent if the object is.
+func specOf(c *ingress.Cluster, ref ingress.ObjectRef) jsonread.Value {
+	return objectOf(c, ref).Get("spec")
+}
+
+func objectOf(c *ingress.Cluster, ref ingress.ObjectRef) (object jsonread.Value) {
+	if c != nil && c.Object != nil {
+		if data, ok := c.Object(ref); ok {
+			object, _ = jsonread.Parse(string(data)) // a malformed object counts as absent
+		}
+	}
+	return object
+}
+
+// referents are the kinds of objects that the annotations of some guards name.
+var referents = map[string][]ingress.ObjectRef{
+	"plugins":                {{Group: "configuration.konghq.com", Kind: "KongPlugin"}, {Group: "configuration.konghq.com", Kind: "KongClusterPlugin"}},
+	"policies":               {{Group: "k8s.nginx.org", Kind: "Policy"}},
+	"nginx.com/policies":     {{Group: "k8s.nginx.org", Kind: "Policy"}},
+	"auth-proxy-set-headers": {{Kind: "ConfigMap"}},
+}
+
+// WithReferents returns the value of the named annotation, followed by the [Digest] of
+// each object in it.
+func WithReferents(c *ingress.Cluster, namespace, name, value string) string {
+	const most = 64
+	text := value
+	for _, ref := range referents[name] {
+		for _, item := range strings.SplitN(value, ",", most) {
+			dir, base := path.Split(strings.TrimSpace(item))
+			if ref.Namespace, ref.Name = cmp.Or(strings.TrimSuffix(dir, "/"), namespace), base; ref.Kind == "KongClusterPlugin" {
+				ref.Namespace = "default" // as package manifests has it
+			}
+			text += Digest(c, ref)
+		}
+	}
+	return text
+}
+
+// Digest returns text that changes with the configuration of an object, and does not
+// reveal it. It is empty if c lacks the object.
+func Digest(c *ingress.Cluster, ref ingress.ObjectRef) string {
+	var parts []string
+	for _, m := range objectOf(c, ref).Members() {
+		if m.Name != "apiVersion" && m.Name != "metadata" && m.Name != "status" {
+			parts = append(parts, m.Name+CanonicalJSON(m.Value))
+		}
+	}
+	if slices.Sort(parts); parts == nil || ref.Kind == "Secret" {
+		return ""
+	}
+	return fmt.Sprintf(" (%s %.4x)", ref.Kind, sha256.Sum256([]byte(strings.Join(parts, ""))))
 }

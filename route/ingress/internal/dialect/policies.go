@@ -186,7 +186,8 @@ func (r *Report) suspect(v Value) {
 // keys that went into the policy.
 func (r *Reader[S]) offer(row *Row[S], v Value, handled bool, annotations map[string]string) (used []string, settled bool) {
 	p := &PolicyReader{Value: v, Source: r.Source, config: r.config, used: r.Table.keys(row.Name, row.Aliases)}
-	p.demand = Demand{Written: policy.Opaque{Name: v.Name, Value: v.Text, Limit: v.Class == class.Limit}, At: v.Origin(), Handled: handled}
+	written := func(v Value) string { return WithReferents(r.cluster, r.Source.Namespace, v.Name, v.Text) }
+	p.demand = Demand{Written: policy.Opaque{Name: v.Name, Value: written(v), Limit: v.Class == class.Limit}, At: v.Origin(), Handled: handled}
 	p.options = func(name string) []Value { return r.options(p, name, annotations) }
 	if row.Policy != nil {
 		p.demand.Spec = row.Policy(p)
@@ -197,7 +198,7 @@ func (r *Reader[S]) offer(row *Row[S], v Value, handled bool, annotations map[st
 	for i := range r.Table.Rows {
 		if option := &r.Table.Rows[i]; option.configures(row) || slices.Contains(p.named, option.Name) {
 			if v := p.Peek(option.Name); v.Set {
-				p.demand.Written.Value += "; " + v.Name + ": " + v.Text
+				p.demand.Written.Value += "; " + v.Name + ": " + written(v)
 			}
 		}
 	}

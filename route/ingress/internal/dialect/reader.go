@@ -58,10 +58,12 @@ func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.Path
 			}
 		}
 	}
-	r.Find(Ingress, r.closeForCloud(in, Ingress, in.Annotations))
+	cloud := cloudClassOf(in, c)
+	r.closeForClass(cloud)
+	r.Find(Ingress, r.closeForCloud(cloud, Ingress, in.Annotations))
 	for i, p := range annotated {
 		r.Where = "on Service " + p.Backend.Service.Name + ": "
-		others := maps.Clone(r.closeForCloud(in, Service, r.ofServices[i]))
+		others := maps.Clone(r.closeForCloud(cloud, Service, r.ofServices[i]))
 		maps.DeleteFunc(others, func(key, _ string) bool {
 			s, ok := r.Table.byKey[key]
 			return ok && r.Table.Rows[s.row].On&Service != 0 && r.Table.Rows[s.row].Class.Outcome() == class.Closed

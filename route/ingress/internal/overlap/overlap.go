@@ -2,13 +2,14 @@
 // their types and priorities are.
 //
 // The pattern with the longer literal beginning is more specific, as /admin is
-// beside "/". The exception is an expression that picks out only some of the other's
-// paths, as /.*/actuator does beside /api.
+// beside "/". The exception is an expression that names the other's prefix and picks out
+// some of its paths, as /(api|admin)/health does. Of /.*\.php and /admin, neither is.
 package overlap
 
 import (
 	"cmp"
 	"iter"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -122,7 +123,7 @@ func (p *Path) Compare(q *Path) Relation {
 		return Wider
 	case p.Of.Type == route.Exact, q.Of.Type == route.Exact, IsLiteral(p.Of) && IsLiteral(q.Of):
 		return Apart
-	case longer && !IsLiteral(q.Of):
+	case longer && !IsLiteral(q.Of) && strings.Contains(strings.ToLower(q.Of.Path), path.Base(p.beginning)):
 		return Wider
 	}
 	return Crossing
