@@ -5,6 +5,7 @@ package engine
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -65,6 +66,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	c.addTable("Ingress", loaded.Ingresses, c.addSite)
 	c.addGateways(loaded.Gateways)
 	c.addTable("HTTPProxy", loaded.HTTPProxies, c.addSite)
+	c.hideCopies()
 	return c, nil
 }
 
@@ -91,6 +93,27 @@ func (c *Config) addTable(name string, routes *site.Site, siteFor func(*site.Rou
 	}
 	c.tables[routes] = t
 	return t
+}
+
+// hideCopies removes from c.Sites the entries that only repeat a route of the same host
+// in the table of another kind, so that they are not counted or converted twice.
+func (c *Config) hideCopies() {
+	pathOf := func(s *Site) ingress.Source {
+		path := s.Entry.Source
+		path.Part = strings.ToLower(s.Entry.Pattern.Host)
+		return path
+	}
+	copies, originals := make(map[*Site]bool), make(map[ingress.Source]bool)
+	for _, t := range c.tables {
+		for _, s := range t.sites {
+			if s.Entry.Source.Kind != t.name {
+				copies[s] = true
+			} else if t.name != "Ingress" { // their table comes first, so they need no copy
+				originals[pathOf(s)] = s.Entry.Closed != ingress.CodeBypass || originals[pathOf(s)]
+			}
+		}
+	}
+	c.Sites = slices.DeleteFunc(c.Sites, func(s *Site) bool { return copies[s] && originals[pathOf(s)] })
 }
 
 func (c *Config) addSite(r *site.Route) *Site {

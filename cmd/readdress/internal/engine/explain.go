@@ -86,7 +86,7 @@ func (c *Config) explainTable(x *Explanation, t *table, r *Request, a *Answer) b
 	if a.Site != nil && a.Site != chosen && !slices.Contains(t.sites, a.Site) {
 		candidates := x.Lookups[len(x.Lookups)-1].Candidates
 		lost := &candidates[slices.IndexFunc(candidates, func(c Candidate) bool { return c.Code == string(route.Chosen) })]
-		lost.Code, lost.Detail = "guard", "a guarded or closed path of "+a.Site.Entry.Source.Object().String()+" is more specific"
+		lost.Code, lost.Detail = "guard", "the path is guarded or closed, so its own route of kind "+a.Site.Entry.Source.Kind+" decides"
 		return false
 	}
 	steps, _, err := chosen.Compiled.Program.Explain(rewrite.BeforeLocation, u)
