@@ -125,6 +125,9 @@ func (d *Diff) rewriteDifference(a, b *engine.Answer) string {
 			}
 		}
 	}
+	if engine.RoutedApart(a, b) {
+		return "the URL for routing"
+	}
 	return ""
 }
 

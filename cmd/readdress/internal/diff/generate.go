@@ -88,7 +88,8 @@ func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
 	if len(g.routes) == 0 {
 		g.routes, g.hosts = []seed{{config: a, host: host("", 0)}}, []string{""}
 	}
-	g.distinct = append(distinct(g.routes), distinct(ruleSeeds(g.routes))...)
+	ofRules := distinct(ruleSeeds(g.routes))
+	g.distinct = slices.Concat(distinct(g.routes), ofRules, distinct(g.crossings(ofRules)))
 	return g
 }
 

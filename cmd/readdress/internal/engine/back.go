@@ -92,7 +92,7 @@ func (a *Answer) inverse(i int) (*Rewritten, rewrite.Inverse) {
 		return r, rewrite.NewInverse(r.Client, r.Upstream, r.Result)
 	}
 	f := a.decision.Forward(i, nil)
-	return &Rewritten{a.decision.Client, f.URL, f.Result}, f.Inverse()
+	return &Rewritten{Client: a.decision.Client, Upstream: f.URL, Result: f.Result}, f.Inverse()
 }
 
 // describeReversal says how the paths of a response are mapped back.

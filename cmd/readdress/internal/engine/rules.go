@@ -26,6 +26,7 @@ func (f *RuleFile) Config() (*Config, error) {
 // A Rewritten is a URL before and after the rules of all hooks.
 type Rewritten struct {
 	Client   rewrite.URL // after cleaning; zero if that rejects it
+	Located  rewrite.URL // after BeforeLocation
 	Upstream rewrite.URL
 	Result   rewrite.Result
 }
@@ -46,9 +47,16 @@ func Rewrite(p *rewrite.Program, u rewrite.URL, trace func(rewrite.Hook, []rewri
 		if err != nil {
 			return r, err
 		}
-		r.Result = r.Result.Then(result)
+		if r.Result = r.Result.Then(result); hook == rewrite.BeforeLocation {
+			r.Located = r.Upstream
+		}
 	}
 	return r, nil
+}
+
+// RoutedApart reports whether two rule files would make a proxy look up different URLs.
+func RoutedApart(a, b *Answer) bool {
+	return a.rewritten != nil && b.rewritten != nil && a.rewritten.Located != b.rewritten.Located
 }
 
 // runRules answers with one nameless target.
