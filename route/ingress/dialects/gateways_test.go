@@ -51,7 +51,8 @@ func TestRankOfExpressions(t *testing.T) {
 	} {
 		class := gatewayObject("GatewayClass", "traefik", fmt.Sprintf("controllerName: %q", controller))
 		for i, path := range []string{"/a", "/a/bc", "/a/longer", "/a/b", "/a/g"} {
-			e, _ := entryAt(t, objects+class, path)
+			e, problems := entryAt(t, objects+class, path)
+			assert.Equal(t, controller == "", strings.Contains(problems, "Traefik finds this expression anywhere"))
 			assert.Equal(t, want[i], e.Source.Rule, "%s %s", controller, path)
 		}
 	}

@@ -23,8 +23,8 @@ const (
 	// CodeHostname: a hostname is invalid and is not served. Fix: use a DNS name,
 	// optionally starting with "*.".
 	CodeHostname ingress.Code = "gateway-hostname"
-	// CodeMatch: a match is invalid or cannot be compiled, and is omitted. Fix: follow
-	// the message.
+	// CodeMatch: a match is invalid or cannot be compiled, and is omitted. As a note,
+	// the Gateway's implementation reads it differently. Fix: follow the message.
 	CodeMatch ingress.Code = "gateway-match"
 	// CodeFilter: a filter is invalid or unsupported. The Gateway API forbids skipping
 	// it, so its rule or backend answers 500. Fix: use a filter that package gateway

@@ -24,15 +24,29 @@ var implementations = []struct {
 	{gatewayClass{"eg", "gateway.envoyproxy.io/"}, beforePrefixes},
 	{gatewayClass{"cilium", "io.cilium/"}, beforePrefixes},
 	{gatewayClass{"contour", "projectcontour.io/"}, beforePrefixes},
-	{gatewayClass{"nginx", "gateway.nginx.org/"}, beforePrefixes},
+	{gatewayClass{"nginx", "gateway.nginx.org/"}, beforePrefixes}, // its order among expressions is assumed
 	{gatewayClass{"istio", "istio.io/"}, afterPrefixes},
-	{gatewayClass{"traefik", "traefik.io/"}, amongPrefixes},
+	{traefik, amongPrefixes},
+}
+
+var traefik = gatewayClass{"traefik", "traefik.io/"}
+
+func (c gatewayClass) is(known gatewayClass) bool {
+	return strings.HasPrefix(c.controller, known.controller) || c.controller == "" && c.name == known.name
+}
+
+// noteSearch reports an expression that matches more paths in Traefik than it does here.
+func noteSearch(at field, p PathMatch) {
+	ends := strings.HasSuffix(p.Value, "$") || strings.HasSuffix(p.Value, ".*")
+	if p.Type == matchRegex && !(strings.HasPrefix(p.Value, "^") && ends) {
+		at.Note(CodeMatch, at.in(".path.value").origin(), "Traefik finds this expression anywhere in a path, while here it has to match the whole path: put it between ^ and $")
+	}
 }
 
 // ranking returns nil for an unknown implementation.
 func (c gatewayClass) ranking() ranking {
 	for _, known := range implementations {
-		if strings.HasPrefix(c.controller, known.controller) || c.controller == "" && c.name == known.name {
+		if c.is(known.gatewayClass) {
 			return known.ranking
 		}
 	}

@@ -91,6 +91,7 @@ type translator struct {
 	classes map[ingress.Source]gatewayClass // by Gateway
 	tls     tlsPolicies
 	kong    *kongRoute
+	traefik bool // a parent belongs to Traefik
 	hosts   []string
 	guards  dialect.Report // of the route's annotations
 }
@@ -99,6 +100,7 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 	t.guards = *spec.Report
 	t.readGuards(&t.guards, dialect.Ingress, r.Annotations)
 	t.kong = t.readKong(spec, r)
+	t.traefik = slices.ContainsFunc(r.Parents, func(p ParentRef) bool { return t.classes[r.parent(p)].is(traefik) })
 	spec.unread(r.Unread, "useDefaultGateways")
 	if t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames); len(t.hosts) == 0 {
 		return
@@ -184,6 +186,9 @@ func (t *translator) matches(at field, list []Match, guards *dialect.Report) (ro
 		at, r := at.item(i).part(), route.Route[int]{Value: i}
 		r.Pattern, r.When = readMatch(at, &list[i], t.hosts[0], t.c)
 		ok := !at.Omitted()
+		if ok && t.traefik {
+			noteSearch(at, list[i].Path)
+		}
 		if !ok && guards.Protected() {
 			guards.Close(CodeGuard)
 			r.Pattern, ok = standIn(at, r.Pattern, t.c)
