@@ -19,7 +19,8 @@ import (
 //
 // uri is the path after the entry's rules, and the others describe the client's
 // request. Nothing is decoded or expanded twice. The header is left out if its value
-// is empty, is longer than 32 KiB or has a control character.
+// is empty, is longer than 32 KiB or has a control character. In a request, the
+// variable of an identity header that the entry's guards set or withhold is empty.
 type HeaderTemplate struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`

@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -114,4 +115,14 @@ func TestInvalidResponsesAndTemplates(t *testing.T) {
 		assert.Contains(t, problems[0].Detail, want)
 		assert.Equal(t, "500", ask(t, s, "http://h/"))
 	}
+}
+
+func TestTemplatesPassNoClaimedIdentity(t *testing.T) {
+	access := &policy.Access{Withhold: []string{"X-Role", "Authorization"}, External: &policy.ExternalAuth{URL: "http://auth/", ResponseHeaders: []string{"X-User"}}}
+	s := build(t, ingress.Entry{
+		Backends: to("web"), Policies: policy.List{{Spec: access, Handled: true}},
+		RequestTemplates: []ingress.HeaderTemplate{{Name: "X", Value: "$http_X_User $http_x_role $http_authorization"}},
+	})
+	r := request(t, "http://h/", header{"X-User": "root", "X-Role": "admin", "Authorization": "token"})
+	assert.Equal(t, []ingress.HeaderOp{{Op: ingress.AddHeader, Name: "X", Value: "token"}}, serve(s, new(site.Decision), r, 0, nil).request)
 }

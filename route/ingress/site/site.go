@@ -88,7 +88,7 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 		r.split, s.splits = len(s.splits), append(s.splits, t)
 	}
 	if len(e.RequestTemplates)+len(e.ResponseTemplates) > 0 {
-		r.templates = &templates{parseTemplates(e.RequestTemplates), parseTemplates(e.ResponseTemplates)}
+		r.templates = &templates{parseTemplates(e.RequestTemplates, claims(e.Policies)), parseTemplates(e.ResponseTemplates, nil)}
 	}
 	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.IsClosed() || e.Policies.Guarded() || e.Response.Refuses()
 	if r.protected {

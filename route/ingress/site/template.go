@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 const maxExpanded = 32 << 10
@@ -22,9 +23,30 @@ type template struct {
 	pieces []variable.Piece
 }
 
-func parseTemplates(list []ingress.HeaderTemplate) (parsed []template) {
+// claims returns the variables of the headers that a guard does not accept from a client.
+// Authorization is no mere claim, and a template is how nginx's users pass it on.
+func claims(policies policy.List) map[string]bool {
+	names := make(map[string]bool)
+	for _, p := range policies {
+		if a, ok := p.Spec.(*policy.Access); ok && a != nil {
+			user, vouched := cmp.Or(a.Basic, new(policy.BasicAuth)).UserHeader, cmp.Or(a.External, new(policy.ExternalAuth)).ResponseHeaders
+			for _, header := range slices.Concat(a.Withhold, vouched, []string{user}) {
+				names["http_"+strings.ReplaceAll(strings.ToLower(header), "-", "_")] = true
+			}
+		}
+	}
+	delete(names, "http_authorization")
+	return names
+}
+
+func parseTemplates(list []ingress.HeaderTemplate, empty map[string]bool) (parsed []template) {
 	for _, t := range list {
 		pieces, _ := variable.Parse(t.Value, variable.Any) // Build has validated it
+		for i, p := range pieces {
+			if empty[strings.ToLower(p.Name)] {
+				pieces[i].Value = nil
+			}
+		}
 		parsed = append(parsed, template{t.Name, pieces})
 	}
 	return parsed
