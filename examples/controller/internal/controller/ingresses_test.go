@@ -284,9 +284,9 @@ func TestChangeDuringBuild(t *testing.T) {
 
 func TestProblemsAddressOperators(t *testing.T) {
 	r := newRig(t, Config{ConfigMaps: map[string]string{"nginx": "shop/settings"}})
-	r.put(configMaps, "settings", `data: {use-proxy-protocol: "true"}`)
+	r.put(configMaps, "settings", `data: {use-proxy-protocol: "true", allow-snippet-annotations: "true", annotations-risk-level: Critical}`)
 	r.put(ingresses, "a", `metadata: {annotations: {nginx.ingress.kubernetes.io/auth-tls-secret: ca,
-		nginx.ingress.kubernetes.io/configuration-snippet: "deny all;"}}, `+ingressSpec("nginx", "a.example", ``))
+		nginx.ingress.kubernetes.io/configuration-snippet: "auth_request /check;"}}, `+ingressSpec("nginx", "a.example", ``))
 	var all string
 	require.NoError(t, r.reportOnce(func(_ context.Context, f finding) error {
 		all += f.String() + "\n"
