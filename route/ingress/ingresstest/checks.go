@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 
@@ -247,8 +248,12 @@ func (s *suite) defaultBackend() {
 			}
 		}
 	}
-	if n < 2 {
-		s.fail("the default backend has %d entries with Source.Path -1: there is one for every host, and one for a.example.com, which has no \"/\"\n%s", n, show(t))
+	if n == 0 {
+		s.fail("the default backend has %d entries with Source.Path -1: there must be one for a.example.com, which has no \"/\"\n%s", n, show(t))
+	}
+	in.Rules = nil
+	if t = s.rewrite(in); !slices.ContainsFunc(t.Entries, func(e ingress.Entry) bool { return e.Pattern.Host == "" }) {
+		s.fail("the default backend of an Ingress without rules has no entry for every host\n%s", show(t))
 	}
 }
 

@@ -98,7 +98,7 @@ func configured(data values) *nginx.Options {
 func TestScopeOfDefaultBackend(t *testing.T) {
 	older, newer := named("a", "h", nil, "Prefix /a"), withDefault(named("b", "h", values{"rewrite-target": "/start"}, "Prefix /b"), "rest")
 	serve(t, compatMode, older, newer).answers(values{"/x": "404"})
-	serve(t, compatMode, newer).answers(values{"/x": "rest /start"})
+	serve(t, compatMode, newer).answers(values{"/x": "rest /start", "http://other/x": "404"})
 	serve(t, nil, older, newer).answers(values{"/x": "rest /x", "http://other/x": "rest /x"})
 	newer.Rules = nil
 	serve(t, compatMode, newer).answers(values{"http://other/x": "rest /x"})

@@ -38,7 +38,7 @@
 //   - Aliases, certificates, client certificates, the oldest server-snippet and
 //     the app-root of the longest path apply to the whole host.
 //   - Only the oldest Ingress gives a host its default backend, to which rewrite-target
-//     applies.
+//     applies. Only an Ingress without rules serves unknown hosts.
 //   - Of Ingresses created in the same second, the last name counts as the oldest.
 //   - spec.tls redirects all hosts of its Ingress to https, but only the aliases it lists.
 //   - A canary applies to all paths of its main Service ([CodeCanaryService]).

@@ -140,7 +140,7 @@ func TestDefaultBackends(t *testing.T) {
 	for _, mode := range []nginx.Mode{nginx.Strict, nginx.Compat} {
 		got := nginx.New(&nginx.Options{Mode: mode}).Rewrite([]*ingress.Ingress{in}, nil)
 		n := len(got.Entries)
-		assert.Equal(t, 4, n)
+		assert.Equal(t, map[nginx.Mode]int{nginx.Strict: 4, nginx.Compat: 3}[mode], n)
 		for i, e := range got.Entries {
 			assert.Equal(t, i >= 2, e.Source.Path < 0, e.Source)
 		}

@@ -125,7 +125,7 @@ func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect
 	} else {
 		o.Apply(o)
 		o.addBareHosts(in, first)
-		o.scopeDefaultBackend(in)
+		o.scopeDefaultBackend(in, out.Problems[first:])
 	}
 	if r.ConfigMap != nil {
 		o.checkSnippetsAllowed(in)
@@ -136,11 +136,20 @@ func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect
 	return o
 }
 
-// scopeDefaultBackend applies the controller's rule that an Ingress without rules serves
-// unknown hosts without its redirects and rewrites.
-func (o *object) scopeDefaultBackend(in *ingress.Ingress) {
-	if o.compat && len(in.Rules) == 0 {
+// scopeDefaultBackend applies the controller's rule that only an Ingress without rules
+// serves unknown hosts, and then without its redirects and rewrites.
+func (o *object) scopeDefaultBackend(in *ingress.Ingress, problems []ingress.Problem) {
+	switch {
+	case !o.compat || in.Default == nil:
+	case len(in.Rules) == 0:
 		o.redirect, o.target, o.appRoot, o.forceSSL = nil, nil, nil, false
+	default:
+		o.paths = slices.DeleteFunc(o.paths, func(p ingress.PathRule) bool { return p.Default && p.Host == "" })
+		for i := range problems {
+			if problems[i].Code == ingress.CodeDefaultBackend {
+				problems[i].Detail = "beside rules, the default backend serves only their hosts; in Strict mode it also serves unknown hosts"
+			}
+		}
 	}
 }
 

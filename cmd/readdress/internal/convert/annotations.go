@@ -64,6 +64,7 @@ type backendJSON struct {
 // annotations, because these are for every path of an Ingress.
 func annotations(entries []ingress.Entry) (objects []any, problems []ingress.Problem) {
 	w := writer{index: make(map[string]int), names: make(names)}
+	w.anyHost = slices.ContainsFunc(entries, func(e ingress.Entry) bool { return isDefault(&e) && e.Pattern.Host == "" })
 	for i := range entries {
 		w.entry(&entries[i])
 	}
@@ -78,6 +79,7 @@ type writer struct {
 	manifests []*manifestJSON
 	index     map[string]int // by object and annotations
 	names     names
+	anyHost   bool // a default backend serves unknown hosts, as one of class bfe would
 	written   []written
 	problems  []ingress.Problem
 }
@@ -183,7 +185,7 @@ func (w *writer) add(e *ingress.Entry, made map[string]string) {
 	}
 	w.written = append(w.written, written{e, &w.manifests[i].Metadata})
 	spec := &w.manifests[i].Spec
-	if backend := backendOf(e); isDefault(e) {
+	if backend := backendOf(e); isDefault(e) && w.anyHost {
 		spec.Default = &backend
 		if e.Pattern.Host != "" {
 			spec.rule(e.Pattern.Canonical().Host)

@@ -179,6 +179,7 @@ type header struct {
 
 func (r *Request) header() header {
 	h := header{r, r.method(), make(map[string][]string, len(r.Headers))}
+	h.fields["Host"] = []string{r.Host()}
 	for _, f := range r.Headers {
 		name := textproto.CanonicalMIMEHeaderKey(f.Name)
 		h.fields[name] = append(h.fields[name], f.Value)
