@@ -26,12 +26,16 @@ func readDenyList(p *policyReader) policy.Spec {
 	return &policy.Access{Deny: p.Networks(p.Value), AddressHeader: addressHeader(p)}
 }
 
-// addressHeader returns the header from which the ConfigMap takes the client's address.
 func addressHeader(p *policyReader) string {
 	p.RefuseProxyProtocol("use-proxy-protocol")
+	return forwardedForHeader(func(key string) string { return p.Global(key).Text })
+}
+
+// forwardedForHeader returns the header from which the ConfigMap takes the client's address.
+func forwardedForHeader(setting func(key string) string) string {
 	for _, key := range []string{"use-forwarded-headers", "enable-real-ip"} {
-		if on, _ := strconv.ParseBool(p.Global(key).Text); on {
-			return cmp.Or(p.Global("forwarded-for-header").Text, "X-Forwarded-For")
+		if on, _ := strconv.ParseBool(setting(key)); on {
+			return cmp.Or(setting("forwarded-for-header"), "X-Forwarded-For")
 		}
 	}
 	return ""

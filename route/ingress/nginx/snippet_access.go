@@ -64,14 +64,10 @@ func (r *snippetReader) offerAccess() {
 	case a.Allow == nil:
 		a.Deny = policy.Networks{netip.PrefixFrom(netip.IPv4Unspecified(), 0), netip.PrefixFrom(netip.IPv6Unspecified(), 0)}
 	}
-	isOn := func(key string) bool {
-		on, _ := strconv.ParseBool(strings.TrimSpace(o.settings[key]))
-		return on && !o.Handles(key)
-	}
-	if isOn("use-proxy-protocol") {
+	setting := func(key string) string { return strings.TrimSpace(o.settings[key]) }
+	a.AddressHeader = forwardedForHeader(setting)
+	if on, _ := strconv.ParseBool(setting("use-proxy-protocol")); on && !o.Handles("use-proxy-protocol") {
 		a.err = errors.New("allow and deny need the client's address from the PROXY protocol: remove use-proxy-protocol from the ConfigMap, or implement it in the listener")
-	} else if isOn("use-forwarded-headers") || isOn("enable-real-ip") {
-		a.AddressHeader = cmp.Or(strings.TrimSpace(o.settings["forwarded-for-header"]), "X-Forwarded-For")
 	}
 	written := policy.Opaque{Name: strings.TrimPrefix(a.at.Key, prefix), Value: strings.TrimSpace(a.text)}
 	if !o.Offer(o.cluster, CodeSnippet, dialect.Demand{Written: written, Spec: new(a.Access), Err: a.err, At: a.at}) {
