@@ -115,6 +115,7 @@ type hostRoutes struct {
 	name    string
 	list    []*candidate
 	indexed *overlap.Index[*candidate]
+	byPath  map[Source][]*candidate
 	aliasOf []string
 	work    int // pairs of routes that were compared
 }
@@ -124,6 +125,18 @@ func (h *hostRoutes) index() *overlap.Index[*candidate] {
 		h.indexed = new(overlap.NewIndex(h.list))
 	}
 	return h.indexed
+}
+
+// routesOf returns the entries that come from the same path of an object as source.
+func (h *hostRoutes) routesOf(source Source) []*candidate {
+	whole := func(s Source) Source { s.Part = ""; return s }
+	if h.byPath == nil {
+		h.byPath = make(map[Source][]*candidate)
+		for _, c := range h.list {
+			h.byPath[whole(c.Source)] = append(h.byPath[whole(c.Source)], c)
+		}
+	}
+	return h.byPath[whole(source)]
 }
 
 func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostRoutes) {

@@ -110,7 +110,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		}
 		standIns[key].standIn(g, detour)
 		for inner := range g.home.index().Near(g.Beginning()) {
-			if h.work++; g.home != h && inner.Exposes(g.Entry) && !detour.weakerThan(inner.Entry) && inner.within(g) && !opened[h.matchOf(inner)] {
+			if h.work++; g.home != h && inner.Exposes(g.Entry) && !detour.weakerThan(inner.Entry) && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
 				open, opened[h.matchOf(inner)] = append(open, h.repeat(inner, *detour.Entry)), true
 			}
 		}
@@ -195,7 +195,7 @@ func (h *hostRoutes) detour(g, standIn *candidate) *candidate {
 		switch relation := g.Compare(&r.Path); {
 		case relation > overlap.Same:
 			broader = cmp.Or(broader, r)
-		case relation < overlap.Same, r.within(g):
+		case relation < overlap.Same, r.isExceptionTo(g):
 		case h.isAccident(r, g):
 			accident = cmp.Or(accident, r)
 		default:

@@ -30,13 +30,25 @@ func (c *candidate) within(outer *candidate) bool {
 	return relation == overlap.Narrower || relation == overlap.Same && c.isConditional() && !outer.isConditional()
 }
 
+// isExceptionTo reports whether r was written to be more specific than g. The routes
+// that a canary or an if block adds to a broader path of an Ingress were not.
+func (r *candidate) isExceptionTo(g *candidate) bool {
+	if !r.within(g) {
+		return false
+	}
+	return r.home == nil || r.Source.Kind != "Ingress" || r.Source.Part == "" || !slices.ContainsFunc(r.home.routesOf(r.Source), func(other *candidate) bool {
+		r.home.work++
+		return other.weakerThan(g.Entry) && g.Compare(&other.Path) >= overlap.Same && !other.within(g)
+	})
+}
+
 // outranks reports whether g, which is protected, has to be tried before r.
 func (g *candidate) outranks(r *candidate) bool {
 	if !r.weakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case relation < overlap.Same, r.within(g):
+	case relation < overlap.Same, r.isExceptionTo(g):
 		return false
 	case !r.Exposes(g.Entry):
 		// A positive priority can be meant to divert a whole host, as for maintenance.

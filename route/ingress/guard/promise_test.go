@@ -265,3 +265,19 @@ func TestStoredEntriesAreClosed(t *testing.T) {
 	assert.Empty(t, routes[0].Rules[0].BackendRefs)
 	assert.Equal(t, ingress.CodeUnenforced, problems[0].Code)
 }
+
+// A canary or an if block gives a path further routes, which are no exceptions to a guard.
+func TestVariantsOfAnOpenPath(t *testing.T) {
+	canary := object{name: "canary", service: "next", annotations: []string{prefix + "canary: 'true'", prefix + "canary-by-header: X-Canary"}}.String()
+	guarded := func(path string) string {
+		return object{name: "guarded", class: "traefik", path: path, annotations: []string{useMiddleware}}.String()
+	}
+	for name, objects := range map[string][]string{
+		"a canary":           {object{}.String(), canary, object{name: "guarded", annotations: []string{officeOnly}}.String()},
+		"a header condition": {annotated("nginx", prefix+`configuration-snippet: 'if ($http_x_canary) { add_header A b; }'`), guarded("/")},
+		"a path condition":   {annotated("nginx", prefix+`configuration-snippet: 'if ($uri = /admin/x) { add_header A b; }'`), guarded("/admin")},
+	} {
+		p := newProxy().apply(t, append(objects, middleware("ipAllowList: {sourceRange: ["+office+"]}"))...)
+		assert.Equal(t, 403, p.get(outsider, "/admin/x", "X-Canary", "never").Code, name)
+	}
+}
