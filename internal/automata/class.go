@@ -143,6 +143,13 @@ func index[T input](text T, literal string) int {
 	return strings.Index(string(text), literal)
 }
 
+// load64 returns the eight bytes at pos, which the compiler reads with one load.
+func load64[T input](text T, pos int) uint64 {
+	b := text[pos : pos+8]
+	return uint64(b[0]) | uint64(b[1])<<8 | uint64(b[2])<<16 | uint64(b[3])<<24 |
+		uint64(b[4])<<32 | uint64(b[5])<<40 | uint64(b[6])<<48 | uint64(b[7])<<56
+}
+
 func lower(c byte) byte {
 	if c-'A' <= 'Z'-'A' {
 		return c + 'a' - 'A'

@@ -18,6 +18,7 @@ const (
 	opMatchAtEnd        // opEnd and opMatch in one
 	opByte              // consumes one byte of first, which are all ASCII
 	opNop               // only saves the position
+	opWord              // an opLiteral of at most 8 bytes that does not fold
 	opLiteral           // consumes literal
 	opChar              // consumes one character of class
 	opRun               // consumes as many characters of class as possible
@@ -43,15 +44,28 @@ type inst struct {
 	slot   int32
 	choice int32 // numbers the instructions that can backtrack, from 1
 
-	next, alt *inst
-	literal   string
-	members   *[256]bool // class.bytes of a run in a faster form; nil for .* and .+
-	class     class
-	first     byteSet // includes every byte at which a match can continue from here
+	next, alt  *inst
+	literal    string
+	word, mask uint64     // for opWord: the literal is at pos if load64(text, pos)&mask == word
+	members    *[256]bool // class.bytes of a run in a faster form; nil for .* and .+
+	class      class
+	first      byteSet // includes every byte at which a match can continue from here
 }
 
 // succeeds reports whether in is certain to complete the match.
 func (in *inst) succeeds(atEnd bool) bool { return in.op == opMatch || in.op == opMatchAtEnd && atEnd }
+
+// minLen returns how many bytes a match must consume between in and the next split.
+func (in *inst) minLen() (n int) {
+	for ; in != nil && in.op != opSplit; in = in.next {
+		if in.op == opByte || in.op == opChar || in.nonEmpty {
+			n++
+		} else {
+			n += len(in.literal)
+		}
+	}
+	return n
+}
 
 type translator struct {
 	prog      *syntax.Prog
@@ -76,6 +90,9 @@ func (re *Regexp) translate(tree *syntax.Regexp, prog *syntax.Prog) {
 		start = start.next // Regexp.anchored says the same
 	}
 	re.start, re.choices, re.hasOptional = start, int(t.count), slices.Contains(t.mandatory[1:], false)
+	if start.literal != "" && !start.fold && start.save < 0 && !re.anchored && !re.hasOptional {
+		re.prefix, re.minLen = start.literal, start.minLen()
+	}
 }
 
 func (t *translator) markMandatory(re *syntax.Regexp) {
@@ -204,6 +221,9 @@ func (t *translator) literal(in *inst, pc uint32) uint32 {
 		text = append(text, c)
 	}
 	in.op, in.literal, in.first = opLiteral, string(text), first.alphabet()
+	if len(text) <= 8 && !in.fold {
+		in.op, in.word, in.mask = opWord, load64(text[:8], 0), allBits>>(64-8*len(text))
+	}
 	return pc
 }
 

@@ -19,6 +19,7 @@ import (
 	"regexp"
 	"regexp/syntax"
 	"slices"
+	"strings"
 	"sync"
 )
 
@@ -32,9 +33,11 @@ const (
 // A Regexp is a compiled regular expression. It is immutable and safe for
 // concurrent use.
 type Regexp struct {
-	start       *inst // nil if the expression is too large
-	anchored    bool  // every match begins at the beginning of the text
-	hasOptional bool  // a match may skip a group, or pass it more than once
+	start       *inst  // nil if the expression is too large
+	anchored    bool   // every match begins at the beginning of the text
+	hasOptional bool   // a match may skip a group, or pass it more than once
+	prefix      string // the literal of start, if appendPrefixed can do the search
+	minLen      int    // no match has fewer bytes; set with prefix
 	groups      int
 	choices     int                   // the number of instructions that can backtrack
 	fallback    func() *regexp.Regexp // compiles on first use
@@ -98,6 +101,10 @@ func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
 		case failed:
 			return dst
 		}
+	} else if re.prefix != "" {
+		if out, ok := re.appendPrefixed(dst, text, n); ok {
+			return out
+		}
 	}
 	if out, ok := appendMatches(re, dst, text, n); ok {
 		return out
@@ -111,6 +118,35 @@ func (re *Regexp) AppendMatches(dst []int, text []byte, n int) []int {
 		return out
 	}
 	return append(dst, slices.Concat(re.fallback().FindAllSubmatchIndex(text, n)...)...)
+}
+
+// appendPrefixed is a faster appendMatches for an expression that begins with a
+// literal. It reports false if it runs out of fuel, or of room in dst.
+func (re *Regexp) appendPrefixed(dst []int, text string, n int) ([]int, bool) {
+	var s search[string]
+	s.text, s.fuel = text, quickChoices
+	for pos := 0; n != 0 && len(text)-pos >= re.minLen; s.fuel-- {
+		skipped := strings.Index(text[pos:], re.prefix)
+		if skipped < 0 {
+			break
+		}
+		end := len(dst) + re.Offsets()
+		if end > cap(dst) || s.fuel <= 0 {
+			return nil, false
+		}
+		pos += skipped
+		s.offsets = dst[len(dst):end]
+		switch s.match(re.start.next, pos+len(re.prefix)) {
+		case matched:
+			s.offsets[0] = pos
+			dst, pos, n = dst[:end], s.offsets[1], n-1
+		case failed:
+			pos++
+		case gaveUp:
+			return nil, false
+		}
+	}
+	return dst, true
 }
 
 // appendMatches reports false if package regexp has to take over.

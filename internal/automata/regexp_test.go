@@ -55,7 +55,7 @@ func compare(t *testing.T, expr string, texts ...string) {
 		}
 		for _, n := range []int{-1, 0, 1, 2} {
 			want := append([]int{7}, slices.Concat(reference.FindAllStringSubmatchIndex(text, n)...)...)
-			got, fromBytes := re.AppendStringMatches(slices.Repeat([]int{7}, 8)[:1], text, n), re.AppendMatches([]int{7}, []byte(text), n)
+			got, fromBytes := re.AppendStringMatches(slices.Repeat([]int{7}, 16)[:1], text, n), re.AppendMatches([]int{7}, []byte(text), n)
 			if !slices.Equal(got, want) || !slices.Equal(fromBytes, want) {
 				t.Fatalf("%q on %q, %d matches: %v and %v, want %v", expr, text, n, got, fromBytes, want)
 			}
@@ -110,7 +110,13 @@ func randomTexts(r *rand.Rand) []string {
 func TestAgainstRegexp(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
-		compare(t, pick(r, "", "^")+randomExpr(r, 1+r.IntN(3)), randomTexts(r)...)
+		compare(t, pick(r, "", "^", "a", "/a")+randomExpr(r, 1+r.IntN(3)), randomTexts(r)...)
+	}
+	for n := range 10 { // literals around the size of a word, and more candidates than fuel
+		literal := "aabcdefghi"[:n+1]
+		for _, expr := range []string{literal + `(\d)`, "(" + literal + ")"} {
+			compare(t, expr, literal, "a"+literal+"1", literal[:n]+"12345678", strings.Repeat(literal, 2*quickChoices)+"1")
+		}
 	}
 }
 

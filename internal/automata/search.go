@@ -130,6 +130,15 @@ func (s *search[T]) match(in *inst, pos int) result {
 				return failed
 			}
 			pos++
+		case opWord:
+			if pos+8 <= len(text) {
+				if load64(text, pos)&in.mask != in.word {
+					return failed
+				}
+				pos += len(in.literal)
+				break
+			}
+			fallthrough
 		case opLiteral:
 			end := pos + len(in.literal)
 			if end <= len(text) && text[pos] == in.literal[0] && string(text[pos:end]) == in.literal {
