@@ -1,9 +1,10 @@
 package rewrite
 
-// Rules that compile but can never match.
+// Rules that compile but cannot do what was meant.
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/pathtemplate"
@@ -21,7 +22,10 @@ import (
 //     same action or by an earlier [Last] rule, such as /api/v1 after /api;
 //   - rules after a Last rule that always matches.
 //
-// The list is empty if there are none, or if p is nil.
+// It also reports {id} in the replacement for a regular expression that has a
+// capture of that name, where ${id} was probably meant.
+//
+// The list is empty if there are no findings, or if p is nil.
 func (p *Program) Lint() RuleErrors {
 	if p == nil {
 		return nil
@@ -53,8 +57,12 @@ func (l *linter) report(s *step, arg, offset int, problem string) {
 func (l *linter) checkArguments(s *step) {
 	switch s.action.op {
 	case OpRewritePath, OpReplacePathRegex:
-		if reason, offset := s.expression().NeverMatches(); reason != "" {
+		expr := s.expression()
+		if reason, offset := expr.NeverMatches(); reason != "" {
 			l.report(s, 0, offset, "can never match, because "+reason)
+		}
+		if offset, name := missingDollar(s.action.args[1], expr.Names()); offset >= 0 {
+			l.report(s, 1, offset, fmt.Sprintf("inserts {%s} as literal text: write ${%[1]s} for the capture, or %%7B for a brace", name))
 		}
 	case OpRewritePathTemplate:
 		if offset, remedy := foreignSyntax(s.action.args[0]); offset >= 0 {
@@ -67,6 +75,21 @@ func (l *linter) checkArguments(s *step) {
 			}
 		}
 	}
+}
+
+// missingDollar returns the offset of the first of names that template has in braces
+// without a "$" before them, or -1.
+func missingDollar(template string, names []string) (offset int, name string) {
+	names = slices.Sorted(slices.Values(names))
+	for piece := range strings.SplitSeq(template, "{") {
+		if name, _, closed := strings.Cut(piece, "}"); closed && name != "" && offset > 0 {
+			if _, known := slices.BinarySearch(names, name); known && !strings.HasSuffix(template[:offset], "${") {
+				return offset - 1, name
+			}
+		}
+		offset += len(piece) + 1
+	}
+	return -1, ""
 }
 
 // patternSyntax returns the offset of a sign that prefix was meant as a pattern,

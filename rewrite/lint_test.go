@@ -39,6 +39,9 @@ func TestLintArguments(t *testing.T) {
 		{expr(`^/odata/$metadata`), -1, `write \$`},
 		{expr(`^/100%/`), -1, "%25"},
 		{rewrite.ReplacePathRegex(`\s+`, "-"), -1, "write %20"},
+		{rewrite.RewritePath(`^/users/(?P<id>\d+)`, "/u/{id}"), 3, "write ${id}"},
+		{rewrite.RewritePath(`^/(?P<b>.)(?P<a>.)`, "/${a}/{c}?q={a}"), 12, "write ${a}"},
+		{rewrite.ReplacePathRegex(`(?P<id>\d+)`, "{id}"), 0, "write ${id}"},
 		{rewrite.TrimPathPrefix("/a", "/api/*"), 5, "prefix[1]"},
 		{rewrite.TrimPathPrefix("^/api"), 0, "regular expression"},
 		{rewrite.ReplacePathPrefix("/users/{id}", "/u/{id}"), 7, "for parameters"},
@@ -56,6 +59,7 @@ func TestLintArguments(t *testing.T) {
 	}
 	for _, p := range []*rewrite.Program{nil, {}, program(
 		expr(`^/caf%C3%A9/`), expr(`^/(café|tea)`), expr(`^/a(\?.*)?$`), expr(`\.php$`), expr(``), expr(`^/a%2fb`),
+		rewrite.RewritePath(`^/(?P<id>.)(.)`, "id}/${id}/%7Bid}/{other}/{}/{id"),
 		rewrite.TrimPathPrefix("/café", "/%7Bid%7D"), rewrite.ReplacePathPrefix("/a", "/*"),
 		rewrite.RewritePathTemplate("/:x:/{id}/books:list", "/x"),
 	)} {
