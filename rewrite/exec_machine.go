@@ -24,10 +24,9 @@ type machine struct {
 	entry     splice          // for Result.entry
 }
 
-// run runs the hook on u, which it does not change.
-func (m *machine) run(u *URL) error {
+// run runs the hook on u from instruction in on. It does not change u.
+func (m *machine) run(in *inst, u *URL) error {
 	hook := m.hook
-	in := hook.start
 	if u.Path == "*" {
 		in, m.asterisk = hook.asterisk, true
 	} else if hook.touches&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {

@@ -1,7 +1,6 @@
 package rewrite
 
-// The fast path for a hook that has one regular expression or path template, and
-// otherwise only query actions and a constant scheme and host. For a short path, the
+// The fast path for regular expressions and path templates. For a short path, the
 // machine and its final scan would take longer than the match.
 
 import (
@@ -22,30 +21,73 @@ type shortcut struct {
 	sub         *substitution
 	via         *trail     // for the Result
 	pass        *queryPass // the query actions, or nil
-	head        paddedText // the literal text before the first copy
-	copies      []pathCopy
-	literalLen  int  // of all literal text together
-	growth      int  // how many times a byte of the path can be copied
-	scanForDots bool // literal text or a repeated capture could form a dot-segment
-	maxPath     int  // a path up to this length cannot exceed a limit
+	head        pathCopy   // has only the literal text before the first copy
+	literalLen  int        // of all literal text together
+	growth      int        // how many times a byte of the path can be copied
+	scanForDots bool       // literal text or a repeated capture could form a dot-segment
+	maxPath     int        // a path up to this length cannot exceed a limit
 	maxQuery    int
-	searches    int // 2 for ReplacePathRegex, to see that there is no second match
+	maxOutput   int // for a path with several matches
+	searches    int // for ReplacePathRegex, one more than the matches that it may replace
 	offsets     int // the number of offsets in one match
+
+	// If other rules run after a miss, onMiss is their first instruction, and next is
+	// its shortcut if it has one.
+	onMiss *inst
+	next   *shortcut
 }
+
+// A shortcutStatus says what a shortcut did with a request.
+type shortcutStatus uint8
+
+const (
+	declined shortcutStatus = iota // it changed nothing, and the machine must run the pattern
+	missed                         // the pattern does not match
+	replaced
+)
 
 // A pathCopy inserts path[match[from]:match[to]] and then literal text.
 type pathCopy struct {
 	from, to int
 	literal  paddedText
+	next     *pathCopy // a loop over a list keeps fewer values in registers than one over a slice
 }
 
 // maxShortcutOutput bounds the bytes that are reserved for an expansion, because
 // reserving much more than is used would waste chunks.
 const maxShortcutOutput = chunkSize / 2
 
-// findShortcut returns the shortcut for a compiled hook, or nil if it has none. It
-// stores the scheme and host that go with the shortcut in hook.authority.
+// maxShortcutMatches bounds the searches that the machine may have to repeat.
+const maxShortcutMatches = 8
+
+// findShortcut returns the first shortcut of a compiled hook, or nil if it has none.
 func findShortcut(hook *hookProgram) *shortcut {
+	c := wholeHookShortcut(hook)
+	if c != nil || slices.ContainsFunc(hook.steps, func(s step) bool { return s.touches() == QueryChanged }) {
+		return c
+	}
+	return shortcutChain(hook, hook.start)
+}
+
+// shortcutChain returns the shortcuts for the patterns from in on that see the
+// request's path and whose output is final, as in a list of Last rules.
+func shortcutChain(hook *hookProgram, in *inst) *shortcut {
+	end := &hook.code[in.next[onMatch]]
+	if in.op != codeSubstitute || in.text != "" || end.op != codeEnd || end.text != "" {
+		return nil
+	}
+	c := newShortcut(in.sub, nil, hook.maxLength)
+	if c != nil {
+		c.onMiss = &hook.code[in.next[onMiss]]
+		c.next = shortcutChain(hook, c.onMiss)
+	}
+	return c
+}
+
+// wholeHookShortcut returns the shortcut for a hook that has one pattern, and
+// otherwise only query actions and a constant scheme and host, which it stores in
+// hook.authority. It returns nil for any other hook.
+func wholeHookShortcut(hook *hookProgram) *shortcut {
 	var to authority
 	var pass *queryPass
 	patterns := 0
@@ -83,111 +125,124 @@ func newShortcut(sub *substitution, pass *queryPass, maxLength int) *shortcut {
 	default:
 		return nil // Validate has not compiled the expression
 	}
-	// apply appends the start and the end of the path to the offsets of the match.
-	pathStart, pathEnd := c.offsets, c.offsets+1
+	last := &c.head
+	c.addLiteral(last, sub.lead)
 	if sub.regex.all {
-		c.searches, c.copies = 2, []pathCopy{{from: pathStart, to: 0}}
+		last = last.then(1, 0) // the text before the match; see newPath
 	}
 	used := make([]bool, c.offsets/2)
 	for _, part := range sub.template.path {
 		if part.group == 0 {
-			c.addLiteral(part.text)
+			c.addLiteral(last, part.text)
 			continue
 		}
-		if used[part.group] || sub.regex.nested && len(c.copies) > 0 {
+		if used[part.group] || sub.regex.nested && last != &c.head {
 			c.growth, c.scanForDots = c.growth+1, true
 		}
 		used[part.group] = true
-		c.copies = append(c.copies, pathCopy{from: 2 * part.group, to: 2*part.group + 1})
+		last = last.then(2*part.group, 2*part.group+1)
 	}
-	if sub.regex.all {
-		c.copies = append(c.copies, pathCopy{from: 1, to: pathEnd})
+	c.maxOutput = min(maxLength, maxShortcutOutput)
+	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.growth)
+	if sub.regex.all && c.maxPath > 0 {
+		c.searches += min(sub.regex.allowance/(c.maxPath+1), maxShortcutMatches)
 	}
-	c.maxPath = min(c.maxPath, (min(maxLength, maxShortcutOutput)-c.literalLen)/c.growth)
 	return c
 }
 
-func (c *shortcut) addLiteral(text string) {
-	literal := paddedText{text: text}
-	copy(literal.padded[:], text)
-	if n := len(c.copies); n > 0 {
-		c.copies[n-1].literal = literal
-	} else {
-		c.head = literal
-	}
+// then adds a copy after p and returns it.
+func (p *pathCopy) then(from, to int) *pathCopy {
+	p.next = &pathCopy{from: from, to: to}
+	return p.next
+}
+
+func (c *shortcut) addLiteral(p *pathCopy, text string) {
+	p.literal.text += text
+	copy(p.literal.padded[:], p.literal.text)
 	one, two := escape.CountDots(text)
 	c.literalLen, c.scanForDots = c.literalLen+len(text), c.scanForDots || one+two > 0
 }
 
-// apply rewrites the path and query, or leaves u unchanged and reports false.
-func (c *shortcut) apply(u *URL, s *Scratch) (r Result, done bool) {
-	path, sub := u.Path, c.sub
+// apply rewrites the path and query of u.
+func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutStatus) {
+	path := u.Path
 	if s == nil || path == "" || path[0] != '/' || len(path) > c.maxPath {
-		return r, false
+		return 0, declined
 	}
 	if i := strings.IndexByte(path, '%'); i >= 0 && !isNormal(path[i:]) {
-		return r, false
+		return 0, declined
 	}
-	match := s.offsets
-	if sub.from != nil {
-		match = sub.from.appendMatch(match, path)
+	matches := s.offsets
+	if c.sub.from != nil {
+		matches = c.sub.from.appendMatch(matches, path)
 	} else {
-		match = sub.regex.re.AppendStringMatches(match, path, c.searches)
+		matches = c.sub.regex.re.AppendStringMatches(matches, path, c.searches)
 	}
-	found := len(match)
-	match = append(match, 0, len(path))
-	if s.keepOffsets(match); found != c.offsets {
-		if done = found == 0; done && c.pass != nil {
-			r.changed, done = c.runPass(u, s)
+	s.keepOffsets(matches)
+	if status = missed; len(matches) > 0 {
+		if status, path = replaced, c.newPath(path, matches, s); path == "" {
+			return 0, declined
 		}
-		return r, done
 	}
-
-	buf := s.reserve(c.literalLen + c.growth*len(path) + padding)
-	n := c.head.copyTo(buf)
-	for i := range c.copies {
-		next := &c.copies[i]
-		if from, to := match[next.from], match[next.to]; from < to {
-			if !hasSafeEdges(path[from:to]) {
-				return r, false
-			}
-			n += copy(buf[n:], path[from:to])
+	if c.pass != nil || c.sub.template.hasQuery && status == replaced {
+		query, ok := u.RawQuery, false
+		if c.pass != nil {
+			query, _, ok = c.pass.run(query, query == "", c.maxQuery, s)
+		} else {
+			query, ok = c.newQuery(u, matches, s)
 		}
-		n += next.literal.copyTo(buf[n:])
-	}
-	out := s.commit(buf[:n])
-	if out == "" || out[0] != '/' || doubleSlash(out) || c.scanForDots && mayHaveDots(out) {
-		return r, false
-	}
-
-	if sub.template.hasQuery {
-		query, ok := c.newQuery(u, match, s)
-		if !ok {
-			return r, false
+		if !ok || len(query) > c.maxQuery {
+			return 0, declined
 		}
 		if query != u.RawQuery {
-			r.changed, u.RawQuery = QueryChanged, query
-		}
-	} else if c.pass != nil {
-		if r.changed, done = c.runPass(u, s); !done {
-			return r, false
+			changed, u.RawQuery = QueryChanged, query
 		}
 	}
-	if out != path {
-		r.changed, u.Path = r.changed|PathChanged, out
+	if status == replaced && path != u.Path {
+		changed, u.Path = changed|PathChanged, path
 	}
-	r.via = c.via
-	return r, true
+	return changed, status
 }
 
-// runPass runs the query actions, or leaves u unchanged and reports false if the
-// result is too long.
-func (c *shortcut) runPass(u *URL, s *Scratch) (changed Changes, ok bool) {
-	query, _, ok := c.pass.run(u.RawQuery, u.RawQuery == "", c.maxQuery, s)
-	if ok = ok && len(query) <= c.maxQuery; ok && query != u.RawQuery {
-		changed, u.RawQuery = QueryChanged, query
+// newPath returns the rewritten path, or "" if the machine must build it. It
+// overwrites the end of each match with that of the match before it, so that the
+// text between the two is copied like a capture.
+func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
+	size := c.literalLen + c.growth*len(path)
+	if len(matches) > c.offsets {
+		n := len(matches) / c.offsets
+		if size += (n - 1) * c.literalLen; n == c.searches || size > c.maxOutput {
+			return ""
+		}
 	}
-	return changed, ok
+	buf, end := c.head.literal.appendTo(s.reserve(size+padding)), 0
+	for at := 0; at < len(matches); at += c.offsets {
+		matches[at+1], end = end, matches[at+1]
+		for p := c.head.next; p != nil; p = p.next {
+			if from, to := matches[at+p.from], matches[at+p.to]; from < to {
+				if !hasSafeEdges(path[from:to]) {
+					return ""
+				}
+				if to <= from+8 && from+8 <= len(path) { // a copy of constant length needs no call
+					buf = append(buf, path[from:from+8]...)[:len(buf)+to-from]
+				} else {
+					buf = append(buf, path[from:to]...)
+				}
+			}
+			buf = p.literal.appendTo(buf)
+		}
+	}
+	if c.sub.regex.all && end < len(path) {
+		if path[end] == '.' {
+			return ""
+		}
+		buf = append(buf, path[end:]...)
+	}
+	out, lead := s.commit(buf), len(c.sub.lead)
+	if len(out) <= lead || out[lead] != '/' || doubleSlash(out) || c.scanForDots && mayHaveDots(out) {
+		return ""
+	}
+	return out
 }
 
 // hasSafeEdges reports whether a non-empty capture neither has a dot at an edge
@@ -206,14 +261,17 @@ type paddedText struct {
 
 const padding = 16
 
-// copyTo copies the text and returns its length. It overwrites at least padding
-// bytes of dst.
-func (t *paddedText) copyTo(dst []byte) int {
-	if len(t.text) > padding {
-		return copy(dst, t.text)
+// appendTo appends the text to dst, which must have room for padding more bytes.
+func (t *paddedText) appendTo(dst []byte) []byte {
+	if t.text == "" {
+		return dst
 	}
-	*(*[padding]byte)(dst) = t.padded
-	return len(t.text)
+	if len(t.text) > padding {
+		return append(dst, t.text...)
+	}
+	n := len(dst)
+	*(*[padding]byte)(dst[n : n+padding : n+padding]) = t.padded
+	return dst[:n+len(t.text)]
 }
 
 // newQuery returns the template's query followed by that of u. It reports false
@@ -227,7 +285,7 @@ func (c *shortcut) newQuery(u *URL, match []int, s *Scratch) (string, bool) {
 	if added > maxShortcutOutput || added+len(existing) > c.maxQuery {
 		return "", false
 	}
-	buf := t.query.appendQuery(s.reserve(added + len(existing))[:0], u.Path, match, added)
+	buf := t.query.appendQuery(s.reserve(added+len(existing)), u.Path, match, added)
 	if len(buf) > 0 && existing != "" {
 		buf = append(buf, '&')
 	}

@@ -17,10 +17,11 @@ func TestShortcutAgreesWithMachine(t *testing.T) {
 			paths = append(paths, paths[i]+unit)
 		}
 	}
-	paths = append(paths, "", "*", "a", "/%", "/a%2", "/a/%2e", "/%61/a", `/a\b`, "/a/"+strings.Repeat("&", 170), "/a/"+strings.Repeat("b", 600))
+	paths = append(paths, "", "*", "a", "/%", "/a%2", "/a/%2e", "/%61/a", `/a\b`, strings.Repeat("/a", 8), strings.Repeat("/a", 9), strings.Repeat("/a", 10))
+	paths = append(paths, "/a/"+strings.Repeat("&", 170), "/a/"+strings.Repeat("b", 600))
 	var list []rewrite.Action
 	for _, to := range []string{"/$1/$2", "/$2$1", "$2", "/$1.$2", "/x/%2e$2", "/${1}e/$2/$2", "/$2?q=$1$2", "/x?$2", "/x?$1?"} {
-		for _, expr := range []string{`^/(.)(.*)`, `^/(..)(.*)`, `^(.*)(.)$`, `^(.(.*))`, `(a)|(%.)`} {
+		for _, expr := range []string{`^/(.)(.*)`, `^/(..)(.*)`, `^(.*)(.)$`, `^(.(.*))`, `(a)|(%.)`, `/(a)(\.*)`} {
 			list = append(list, rewrite.RewritePath(expr, to))
 			if !strings.Contains(to, "?") {
 				list = append(list, rewrite.ReplacePathRegex(expr, to))
@@ -38,7 +39,17 @@ func TestShortcutAgreesWithMachine(t *testing.T) {
 			{rewrite.Last(action), rewrite.DropQuery()},
 			{rewrite.SetQuery("k", "1"), action, rewrite.KeepQuery("k")},
 		}
-		hooks = append(hooks, actions(action), withQuery[i%len(withQuery)])
+		other := list[(7*i+3)%len(list)]
+		chains := [][]rewrite.Action{
+			{action, rewrite.AddPathPrefix("/p")},
+			{rewrite.Last(action), rewrite.Last(other)},
+			{rewrite.Last(action), other, rewrite.AddPathPrefix("/p"), rewrite.AddPathPrefix("/longer-than-padding")},
+			{rewrite.Last(action), rewrite.SetHost("example.com"), other},
+			{rewrite.Last(action), rewrite.TrimPathPrefix("/a"), other},
+			{rewrite.Last(action), rewrite.AddPathPrefix("/a"), other},
+			{action, other},
+		}
+		hooks = append(hooks, actions(action), withQuery[i%len(withQuery)], chains[i%len(chains)])
 	}
 	var s rewrite.Scratch
 	for _, opts := range []*rewrite.Options{nil, {MaxLength: 8}, {Regexp: rewrite.RegexpLimits{Budget: 80}}} {

@@ -71,16 +71,25 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	in, target := hook.start, &hook.authority
 	var m *machine
 	if hook.needsMachine || before == "" || before[0] != '/' {
-		if hook.shortcut != nil {
-			if r, done := hook.shortcut.apply(u, s); done {
-				if hook.touches&(HostChanged|SchemeChanged) != 0 {
-					r.changed |= u.setAuthority(target)
-				}
-				return r, nil
+		for c := hook.shortcut; c != nil; c = c.next {
+			changed, status := c.apply(u, s)
+			if status == declined {
+				break
 			}
+			if status == missed && c.onMiss != nil {
+				in = c.onMiss
+				continue
+			}
+			if hook.touches&(HostChanged|SchemeChanged) != 0 {
+				changed |= u.setAuthority(target)
+			}
+			if status == missed {
+				return Result{changed: changed}, nil
+			}
+			return Result{changed: changed, via: c.via}, nil
 		}
 		m = &machine{hook: hook, s: s, base: before}
-		if err := m.run(u); err != nil {
+		if err := m.run(in, u); err != nil {
 			return Result{}, err
 		}
 		in, base, off, target = m.final, m.base, m.off, &m.authority

@@ -13,7 +13,7 @@ type arena struct{ b strings.Builder }
 func (a *arena) rewind() { a.b = strings.Builder{} }
 
 // reserve and commit build a string of unknown length, here with an extra copy.
-func (s *Scratch) reserve(n int) []byte   { return s.temp(n)[:n] }
+func (s *Scratch) reserve(n int) []byte   { return s.temp(n) }
 func (s *Scratch) commit(b []byte) string { return s.String(b) }
 
 // A writer makes one string from pieces.

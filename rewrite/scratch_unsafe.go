@@ -86,13 +86,14 @@ func (a *arena) alloc(n int) []byte {
 	return a.buf[at:]
 }
 
-// reserve returns at least n bytes for a string whose length is not known yet.
-// They stay free until commit, which must be the next use of s. s must not be nil.
+// reserve returns an empty slice with room for n bytes, for a string whose length
+// is not known yet. They stay free until commit, which must be the next use of s.
+// s must not be nil.
 func (s *Scratch) reserve(n int) []byte {
 	if cap(s.arena.buf)-len(s.arena.buf) < n {
 		s.arena.grow(n)
 	}
-	return s.arena.buf[len(s.arena.buf):cap(s.arena.buf)]
+	return s.arena.buf[len(s.arena.buf):]
 }
 
 // commit turns the first of the reserved bytes, b, into a string.
