@@ -80,11 +80,14 @@ func (w *writer) entry(e *ingress.Entry) {
 	if e.Response != nil {
 		w.Warn(CodeNotRewrite, rewrite.Origin{}, "the fixed response %d is left out: configure it in another module of BFE", e.Response.Status)
 	}
+	if len(e.Policies) > 0 && !e.IsClosed() {
+		w.Warn(CodeNotRewrite, rewrite.Origin{}, "the guards and limits are left out: configure them in other modules of BFE")
+	}
 	// A redirect to https accompanies a rule for both schemes, which should stay in force.
 	if err != nil || e.Redirect != nil && e.When.Scheme != "" {
 		return
 	}
-	if p := e.Pattern; (p.Type == route.Regex || p.Type == route.RegexFirst) && cmp.Or(p.Path, "/") != "/" {
+	if p := export.WithoutTemplate(e.Pattern); (p.Type == route.Regex || p.Type == route.RegexFirst) && cmp.Or(p.Path, "/") != "/" {
 		w.Warn(CodeDecoded, rewrite.Origin{}, decodedPaths)
 	}
 	byHook := w.rulesByHook(e)

@@ -2,6 +2,7 @@ package bfe_test
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -22,6 +23,7 @@ func TestWriteTemplates(t *testing.T) {
 		file, problems := bfe.Write([]ingress.Entry{entry("", c.template, route.Template, rewrite.StripPathSegments(1))}, nil)
 		assert.Contains(t, string(file), strconv.Quote(c.want))
 		assert.Contains(t, string(file), `["/a"]`)
+		assert.Len(t, problems, strings.Count(c.want, "regmatch"))
 		for _, p := range problems {
 			assert.Equal(t, bfe.CodeDecoded, p.Code)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // entry is one for requests to host and path, with actions at AfterLocation.
@@ -302,4 +303,13 @@ func TestWriteForward(t *testing.T) {
 	}
 	_, problems := bfe.Write(nil, &bfe.WriteOptions{Sections: map[rewrite.Hook]string{rewrite.AfterLocation: "x", rewrite.Forward: "x"}})
 	assert.Equal(t, []string{"error bfe-hook"}, codes(problems))
+}
+
+func TestWriteReportsPolicies(t *testing.T) {
+	e := entry("", "/a", route.Prefix)
+	e.Backends = []ingress.Backend{{Upstream: "web:80", Weight: 1}}
+	e.Policies = append(e.Policies, policy.Policy{Spec: &policy.Opaque{Name: "waf"}, Handled: true})
+	_, problems := bfe.Write([]ingress.Entry{e}, nil)
+	require.Len(t, problems, 1)
+	assert.Equal(t, bfe.CodeNotRewrite, problems[0].Code)
 }
