@@ -10,7 +10,8 @@ const (
 	// CodeRuleInvalid: a rule does not compile, so its file cannot be used.
 	// Fix: correct the value named in the message.
 	CodeRuleInvalid ingress.Code = "rule-invalid"
-	// CodeRuleNeverMatches: a rule compiles but can never match. Rules see the escaped
+	// CodeRuleNeverMatches: a rule compiles but can never match, or has {id} in its
+	// replacement where ${id} was meant. Rules see the escaped
 	// path without its query, and a prefix is literal text.
 	// Fix: change the rule as the message says, or remove it.
 	CodeRuleNeverMatches ingress.Code = "rule-never-matches"
