@@ -30,15 +30,21 @@ func (c *candidate) within(outer *candidate) bool {
 	return relation == overlap.Narrower || relation == overlap.Same && c.isConditional() && !outer.isConditional()
 }
 
-// isExceptionTo reports whether r was written to be more specific than g. The routes
-// that a canary or an if block adds to a broader path of an Ingress were not.
-func (r *candidate) isExceptionTo(g *candidate) bool {
-	if !r.within(g) {
+// hasSibling reports whether r is one of several routes for a path of an Ingress, as a
+// canary or an if block makes them, and whether one of those fits.
+func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
+	if r.home == nil || r.Source.Kind != "Ingress" || r.Source.Part == "" {
 		return false
 	}
-	return r.home == nil || r.Source.Kind != "Ingress" || r.Source.Part == "" || !slices.ContainsFunc(r.home.routesOf(r.Source), func(other *candidate) bool {
-		r.home.work++
-		return other.weakerThan(g.Entry) && g.Compare(&other.Path) >= overlap.Same && !other.within(g)
+	siblings := r.home.routesOf(r.Source)
+	r.home.work += len(siblings)
+	return slices.ContainsFunc(siblings, fits)
+}
+
+// isExceptionTo reports whether r was written to be more specific than g.
+func (r *candidate) isExceptionTo(g *candidate) bool {
+	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
+		return s.weakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
 	})
 }
 
@@ -48,13 +54,14 @@ func (g *candidate) outranks(r *candidate) bool {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case relation < overlap.Same, r.isExceptionTo(g):
+	case relation == overlap.Apart, r.isExceptionTo(g):
 		return false
 	case !r.Exposes(g.Entry):
 		// A positive priority can be meant to divert a whole host, as for maintenance.
 		return relation == overlap.Narrower && g.home != nil && r.Pattern.Priority <= 0 && len(g.Beginning()) > len(r.Beginning())
 	case relation == overlap.Same:
-		return g.home == nil || g.Policies.Guarded() && g.Policies.Covers(r.Policies)
+		addsTo := func(s *candidate) bool { return s.weakerThan(g.Entry) && g.Policies.Covers(s.Policies) }
+		return g.home == nil || g.Policies.Guarded() && (addsTo(r) || r.hasSibling(addsTo))
 	}
 	return true
 }

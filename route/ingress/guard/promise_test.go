@@ -269,15 +269,32 @@ func TestStoredEntriesAreClosed(t *testing.T) {
 // A canary or an if block gives a path further routes, which are no exceptions to a guard.
 func TestVariantsOfAnOpenPath(t *testing.T) {
 	canary := object{name: "canary", service: "next", annotations: []string{prefix + "canary: 'true'", prefix + "canary-by-header: X-Canary"}}.String()
-	guarded := func(path string) string {
-		return object{name: "guarded", class: "traefik", path: path, annotations: []string{useMiddleware}}.String()
+	rewriting := func(path, condition string) string {
+		return object{path: path, annotations: []string{prefix + "configuration-snippet: 'if (" + condition + ") { rewrite ^ /admin/y break; }'"}}.String()
 	}
+	guarded := object{name: "guarded", class: "traefik", path: "/admin", annotations: []string{useMiddleware}}.String()
 	for name, objects := range map[string][]string{
 		"a canary":           {object{}.String(), canary, object{name: "guarded", annotations: []string{officeOnly}}.String()},
-		"a header condition": {annotated("nginx", prefix+`configuration-snippet: 'if ($http_x_canary) { add_header A b; }'`), guarded("/")},
-		"a path condition":   {annotated("nginx", prefix+`configuration-snippet: 'if ($uri = /admin/x) { add_header A b; }'`), guarded("/admin")},
+		"a header condition": {rewriting("/admin", "$http_x_canary"), guarded},
+		"a path condition":   {rewriting("/", "$uri = /admin/x"), guarded},
 	} {
 		p := newProxy().apply(t, append(objects, middleware("ipAllowList: {sourceRange: ["+office+"]}"))...)
 		assert.Equal(t, 403, p.get(outsider, "/admin/x", "X-Canary", "never").Code, name)
+	}
+}
+
+func TestSpellingsAroundConditions(t *testing.T) {
+	for snippet, want := range map[string]map[string]int{
+		"if ($arg_debug) { return 403; }": {
+			"/admin?debug=1": 403, "/admin?DEBUG=1": 400, "/admin?debug&debug=1": 400, "/admin?d%65bug=0&debug=1": 400, "//admin?Debug=1": 400,
+			"/admin?DEBUG=0": 200, "/admin?debug": 200, "/?DEBUG=1": 200,
+		},
+		"if ($arg_key != k) { rewrite ^ /login break; }": {"/admin": 200, "//admin": 400, "//admin?key=k": 200},
+	} {
+		admin := object{name: "admin", path: "/admin", annotations: []string{prefix + "configuration-snippet: '" + snippet + "'"}}
+		p := newProxy().apply(t, object{}.String(), admin.String())
+		for target, status := range want {
+			assert.Equal(t, status, p.get(outsider, target).Code, "%s: %s", snippet, target)
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A branch is a clause together with the paths of one location to which it applies.
@@ -205,6 +206,11 @@ func (l *location) writeVariants(e ingress.Entry) {
 		variant.Pattern, variant.When, variant.Rules = pattern, b.when, slices.Concat(b.rules, e.Rules)
 		if b.when.Methods == nil {
 			variant.When.Methods = e.When.Methods
+		}
+		if b.screens() && pattern.Path != "/" {
+			// The rewrite may lead to a login page, which other spellings of the path must not avoid.
+			guard := &policy.Opaque{Name: strings.TrimPrefix(b.at.Key, prefix), Value: "conditional rewrite"}
+			variant.Policies = append(slices.Clip(e.Policies), policy.Policy{Spec: guard, Handled: true})
 		}
 		l.setHeaders(&variant, true, b.body)
 		l.writeBackends(variant, join(l.part, part))

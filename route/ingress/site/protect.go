@@ -22,6 +22,7 @@ var errDisguised = fmt.Errorf("site: a backend may take this for another spellin
 type protection struct {
 	tables   int              // how many tables have any
 	reserved string           // the characters in their paths that a client could escape
+	params   []string         // the query parameters that they test
 	services map[service]bool // of the Site's own table; without a name, all of a namespace
 }
 
@@ -30,6 +31,12 @@ func (p *protection) addReserved(text string) {
 		if strings.ContainsRune(text, c) && !strings.ContainsRune(p.reserved, c) {
 			p.reserved += string(c)
 		}
+	}
+}
+
+func (p *protection) addParam(name string) {
+	if i, found := slices.BinarySearch(p.params, name); !found {
+		p.params = slices.Insert(p.params, i, name)
 	}
 }
 
@@ -85,7 +92,21 @@ func (g *Route) restricts(r *Route) bool {
 // disguises reports whether a backend may take u for the URL of a route that is more
 // restricted than the chosen one.
 func (s *Site) disguises(u rewrite.URL, r *Request, chosen *Route) bool {
-	for _, u.Path = range spelling.Readings(u.Path, s.protected.reserved) {
+	paths := spelling.Readings(u.Path, s.protected.reserved)
+	if paths != nil && s.restrictsAny(paths, u, r, chosen) {
+		return true
+	}
+	if s.protected.params == nil {
+		return false
+	}
+	query := u.RawQuery
+	u.RawQuery = spelling.Query(query, s.protected.params)
+	return u.RawQuery != query && s.restrictsAny(append(paths, u.Path), u, r, chosen)
+}
+
+// restrictsAny reports whether u with one of the paths has such a route.
+func (s *Site) restrictsAny(paths []string, u rewrite.URL, r *Request, chosen *Route) bool {
+	for _, u.Path = range paths {
 		switch g := s.match(&Request{u, r.Header, r.Port}); {
 		case g == nil, g == chosen:
 		case g.protected && g.restricts(chosen):
@@ -117,6 +138,9 @@ func (s *Site) addProtected(e *ingress.Entry) {
 		s.protected.tables, s.protected.services = 1, make(map[service]bool)
 	}
 	s.protected.addReserved(e.Pattern.Path)
+	for _, c := range e.When.Query {
+		s.protected.addParam(c.Name)
+	}
 	for i := range e.Backends {
 		to := serviceOf(&e.Backends[i])
 		if to.name == "" {

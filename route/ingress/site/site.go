@@ -127,6 +127,9 @@ func Switch(choose func(Request) int, sites ...*Site) *Site {
 		if part != nil {
 			s.protected.tables += part.protected.tables
 			s.protected.addReserved(part.protected.reserved)
+			for _, name := range part.protected.params {
+				s.protected.addParam(name)
+			}
 		}
 	}
 	return s

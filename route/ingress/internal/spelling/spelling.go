@@ -88,3 +88,25 @@ func resolve(p string) string {
 	}
 	return path.Clean(p)
 }
+
+// Query returns query as nginx and some backends read the parameters with the given
+// names: they ignore letter case, and skip a name without "=". The pairs that they would
+// find are put first. An ordinary query is returned without allocating.
+func Query(query string, names []string) string {
+	read := query
+	for _, name := range names {
+		skipped := false
+		for pair := range strings.SplitSeq(query, "&") {
+			key, value, hasValue := strings.Cut(pair, "=")
+			if !hasValue || !strings.EqualFold(key, name) {
+				skipped = skipped || key == name || strings.Contains(key, "%")
+				continue
+			}
+			if skipped || key != name {
+				read = name + "=" + value + "&" + read
+			}
+			break
+		}
+	}
+	return read
+}
