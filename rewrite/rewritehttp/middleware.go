@@ -97,6 +97,9 @@ func (q Request) Header(name string) (string, bool) {
 	if name == "Host" {
 		return q.r.Host, q.r.Host != ""
 	}
+	if name == "Transfer-Encoding" && len(q.r.TransferEncoding) > 0 { // net/http moves it there
+		return strings.Join(q.r.TransferEncoding, ", "), true
+	}
 	switch values := q.r.Header[name]; len(values) {
 	case 0:
 		return "", false

@@ -112,6 +112,9 @@ func TestRequest(t *testing.T) {
 			t.Errorf("%s: %q, %v", c.name, got, ok)
 		}
 	}
+	if got, _ := rewritehttp.Of(&http.Request{TransferEncoding: []string{"chunked"}}).Header("transfer-encoding"); got != "chunked" {
+		t.Errorf("Transfer-Encoding: %q", got)
+	}
 	empty := rewritehttp.Of(new(http.Request))
 	if v, ok := empty.Header("Host"); v != "" || ok || empty.Method() != "GET" {
 		t.Errorf("of the zero request: %q, %v, %q", v, ok, empty.Method())
