@@ -44,7 +44,8 @@ async function assertRules(page, { files, url }) {
 async function assertManifests(page, { files: [file, mesh], url, mode = 'strict', method = 'GET', headers, clientNamespace = '' }) {
   const input = ['-json', '-mode', mode, '-f', file.name, '-visibility', mesh?.name ?? ''];
   const problems = JSON.parse(tool(['lint', ...input]).stdout);
-  assert.deepEqual((await texts(page, '#problems .detail')).sort(), problems.map((d) => d.detail).sort());
+  const details = problems.map((d) => d.detail.replace('enforce it with -enforce, or ', '')); // the page has no such option
+  assert.deepEqual((await texts(page, '#problems .detail')).sort(), details.sort());
   assert.deepEqual((await texts(page, '#problems .place')).sort(), problems.map(place).sort());
 
   const x = JSON.parse(tool(['explain', ...input, '-X', method, ...(headers ? ['-H', headers] : []), '-client-namespace', clientNamespace, url]).stdout);
