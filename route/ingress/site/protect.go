@@ -23,6 +23,7 @@ type protection struct {
 	tables   int              // how many tables have any
 	reserved string           // the characters in their paths that a client could escape
 	params   []string         // the query parameters that they test
+	counts   bool             // one of them has Route.counts
 	services map[service]bool // of the Site's own table; without a name, all of a namespace
 }
 
@@ -95,6 +96,15 @@ func (s *Site) disguises(u rewrite.URL, r *Request, chosen *Route) bool {
 	paths := spelling.Readings(u.Path, s.protected.reserved)
 	if paths != nil && s.restrictsAny(paths, u, r, chosen) {
 		return true
+	}
+	if s.protected.counts && strings.Contains(u.Path, "%") {
+		counted := Request{u, r.Header, r.Port}
+		for _, path := range append(paths, u.Path) {
+			counted.URL.Path = spelling.Counted(path)
+			if g := s.match(&counted); g != nil && g.counts && g.restricts(chosen) {
+				return true
+			}
+		}
 	}
 	if s.protected.params == nil {
 		return false

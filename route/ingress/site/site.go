@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
+	"github.com/readdress/readdress/route/ingress/internal/spelling"
 )
 
 // Options configure [New]. A nil *Options is the same as the zero value.
@@ -49,6 +50,7 @@ type Route struct {
 	templates *templates // nil if it has none
 	forwards  bool       // it has a valid backend
 	protected bool       // it is guarded or closed
+	counts    bool       // it is protected, and its expression counts characters
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
@@ -92,6 +94,8 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 	}
 	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.IsClosed() || e.Policies.Guarded() || e.Response.Refuses()
 	if r.protected {
+		r.counts = !overlap.IsLiteral(&e.Pattern) && spelling.Counts(e.Pattern.Path)
+		s.protected.counts = s.protected.counts || r.counts
 		s.addProtected(e)
 	}
 	s.routes = append(s.routes, r)
@@ -126,6 +130,7 @@ func Switch(choose func(Request) int, sites ...*Site) *Site {
 	for _, part := range sites {
 		if part != nil {
 			s.protected.tables += part.protected.tables
+			s.protected.counts = s.protected.counts || part.protected.counts
 			s.protected.addReserved(part.protected.reserved)
 			for _, name := range part.protected.params {
 				s.protected.addParam(name)

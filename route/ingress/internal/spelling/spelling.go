@@ -43,10 +43,10 @@ func Decode(p string) string {
 }
 
 // isAmbiguous reports whether p has a repeated slash, a path parameter, or an escape
-// of a slash, a backslash or one of the reserved characters.
+// of a slash, a backslash, a newline or one of the reserved characters.
 func isAmbiguous(p, reserved string) bool {
 	for i := strings.IndexByte(p, '%'); 0 <= i && i < len(p); i++ {
-		if c := escapeAt(p, i); c != 0 && (c == '/' || c == '\\' || strings.IndexByte(reserved, c) >= 0) {
+		if c := escapeAt(p, i); c != 0 && (c == '/' || c == '\\' || c == '\n' || strings.IndexByte(reserved, c) >= 0) {
 			return true
 		}
 	}
@@ -55,6 +55,8 @@ func isAmbiguous(p, reserved string) bool {
 
 var (
 	parameters  = regexp.MustCompile(`;[^/]*`)
+	escapes     = regexp.MustCompile(`%[[:xdigit:]]{2}`)
+	oneOfAny    = regexp.MustCompile(`(?:[^\\[]\.|\[\^[^\]]*\])(?:[^*+|]|$)`)
 	backslashes = strings.NewReplacer("%5C", "/", "%5c", "/")
 )
 
@@ -70,9 +72,19 @@ func Readings(p, reserved string) (list []string) {
 		// A backend may or may not resolve the dot-segments that decoding reveals.
 		decoded := Decode(p)
 		list = append(list, mergeSlashes(decoded), resolve(decoded))
+		if n := len(decoded) - len("%0A"); n > 0 && escapeAt(decoded, n) == '\n' {
+			list = append(list, resolve(decoded[:n])) // "$" matches before it in PCRE and Python
+		}
 	}
 	return slices.Compact(list)
 }
+
+// Counts reports whether an expression may count arbitrary characters, as .{1,4} does.
+// An escape is three of them to a route, and one to a backend.
+func Counts(expr string) bool { return oneOfAny.MatchString(expr) }
+
+// Counted returns p with one neutral character in place of each escape.
+func Counted(p string) string { return escapes.ReplaceAllString(p, "~") }
 
 func mergeSlashes(p string) string {
 	for strings.Contains(p, "//") {
