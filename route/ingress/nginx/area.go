@@ -3,7 +3,6 @@ package nginx
 // This file describes the paths to which a part of a snippet applies.
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -136,25 +135,18 @@ func (a area) narrow(b area, wide bool) (area, bool) {
 	return area{route.Regex, a.text, fold, literalArea(route.TextPrefix, a.text, fold).expr + "(?-i:" + tail + ")"}, ok
 }
 
-// not returns the paths outside a, if a is plain text.
-func (a area) not() (area, bool) {
-	if a == everywhere || a.kind == route.Regex {
-		return area{}, a == everywhere
+// not returns the paths outside a, which the expression source describes, if that is simple.
+func (a area) not(source string) (area, bool) {
+	if a == everywhere {
+		return area{}, true
 	}
-	expr := "/" + unlike(a.text[1:], map[route.PathType]string{route.Exact: ".", route.Prefix: "[^/]"}[a.kind])
-	if a.fold {
+	if a.kind != route.Regex {
+		source = "^" + literalArea(a.kind, a.text, false).expr
+	}
+	rest, anchored := strings.CutPrefix(source, "^/")
+	expr, ok := snippet.Complement(rest, a.fold)
+	if expr = "/" + expr; a.fold {
 		expr = regex.Fold(expr)
 	}
-	return area{route.Regex, "/", a.fold, expr}, true
-}
-
-// unlike returns an expression for what does not begin with text. Unless tail is empty,
-// it also matches text followed by tail.
-func unlike(text, tail string) string {
-	var b strings.Builder
-	for i := range len(text) {
-		c := regexp.QuoteMeta(text[i : i+1])
-		b.WriteString("(?:$|[^" + c + "]|" + c)
-	}
-	return b.String() + cmp.Or(tail, `[^\s\S]`) + strings.Repeat(")", len(text))
+	return area{route.Regex, "/", a.fold, expr}, ok && anchored && !regex.HasAlternatives(source)
 }

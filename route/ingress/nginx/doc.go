@@ -48,7 +48,7 @@
 //     most status 307, and a canary's total is at least 100.
 //
 // Neither mode decodes %2F, merges slashes or drops a trailing slash. A capture
-// never becomes part of a host, and $server_name is $host.
+// never becomes part of a host, and $server_name in a target is $host.
 // testdata/differences.json gives the reasons.
 //
 // # Redirects and snippets

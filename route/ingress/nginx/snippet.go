@@ -79,6 +79,7 @@ func (r *snippetReader) directive(d snippet.Directive) {
 	case simple && d.Name == "break" && r.ends():
 	case !simple && d.Name == "location" && r.inside == "" && r.locationBlock(d):
 	case !simple && d.Name == "if" && r.inside != "if" && (c == class.Guard || hasReturn(d)) && r.ifBlock(d):
+	case !simple && d.Name == "limit_except" && r.inside == "" && r.limitExcept(d):
 	case simple && c != class.Guard && r.headers(d):
 	case c == class.Harmless:
 		r.fail(c, CodeIgnored, "%s is ignored: it does not affect routing or rewriting", d.Name)

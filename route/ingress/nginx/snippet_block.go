@@ -98,6 +98,9 @@ func (r *snippetReader) ifBlock(d snippet.Directive) bool {
 		conditions, ok = r.conditions(c)
 	}
 	switch {
+	case !ok && r.chained && c.variable == "$uri":
+		r.fail(class.Guard, CodeSnippet, "%s is unsupported after a rewrite without a flag: move it before the rewrite, or add the flag last", d)
+		return true
 	case !ok && paths == everywhere, r.o.assigned[strings.ToLower(c.variable)]:
 		return false
 	case r.unreachable(d):
@@ -120,6 +123,18 @@ func (r *snippetReader) ifBlock(d snippet.Directive) bool {
 			}
 		}
 	}
+	return true
+}
+
+// limitExcept closes the methods that a limit_except block restricts, unless it is malformed.
+func (r *snippetReader) limitExcept(d snippet.Directive) bool {
+	spared := strings.Replace(strings.ToUpper(strings.Join(d.Args, "|")), "GET", "GET|HEAD", 1)
+	conditions, ok := r.conditions(comparison{variable: "$request_method", operand: "^(" + spared + ")$", negated: true, regex: true})
+	if !ok || !isNameList(spared) || len(conditions) != 1 || r.ends() {
+		return false
+	}
+	r.enter(d).fail(class.Guard, CodeSnippet, "the block is unsupported: write an if on $request_method")
+	r.clauses, r.structured = append(r.clauses, clause{at: r.at, condition: conditions[0], closed: true}), true
 	return true
 }
 
@@ -182,15 +197,21 @@ func (r *snippetReader) completeLocation() []clause {
 
 // demote makes a plain prefix of each ^~ block that has a longer prefix below it. nginx
 // tries the expressions for the paths of that prefix, and it has to precede the block.
+// A refusal keeps its place if an expression could then pass its requests on.
 func demote(blocks []*block, prefixes []string) {
+	passesOn := false
 	for _, b := range blocks {
 		if b.modifier == "" {
 			prefixes = append(prefixes, b.text)
 		}
+		passesOn = passesOn || b.modifier == "~" && slices.ContainsFunc(b.clauses, func(c clause) bool { return c.rules != nil })
 	}
 	slices.Sort(prefixes)
 	for _, b := range blocks {
-		if i, _ := slices.BinarySearch(prefixes, b.text); b.modifier == "^~" && i < len(prefixes) && strings.HasPrefix(prefixes[i], b.text) {
+		if b.modifier != "^~" || passesOn && b.refuses() {
+			continue
+		}
+		if i, _ := slices.BinarySearch(prefixes, b.text); i < len(prefixes) && strings.HasPrefix(prefixes[i], b.text) {
 			b.modifier = ""
 		}
 	}

@@ -41,7 +41,17 @@ func TestBlocks(t *testing.T) {
 		"if ($uri !~ ^/pub(/|$)) { return 403; }":                                       {"/pub": "web /pub", "/pub/x": "web /pub/x", "/pubs": "403", "/pu": "403"},
 		"rewrite ^/a /1 redirect; if ($arg_x) { return 403; } rewrite ^/b /2 redirect;": {"/a?x=1": "302 http://h/1?x=1", "/b?x=1": "403", "/b": "302 http://h/2"},
 
+		"if ($uri !~ ^/(api|ok$)) { return 403; }":                                                       {"/api/x": "web /api/x", "/ok": "web /ok", "/ok/": "403", "/": "403"},
+		"location ~* ^/(?!api/|Ab) { deny all; }":                                                        {"/API/x": "web /API/x", "/ab": "web /ab", "/api": "403"},
+		"if ($http_host = h:81) { return 403; }":                                                         {"http://h:81/": "403", "/": "web /"},
+		"if ($request_method ~ ^TRAC) { return 405; }":                                                   {"TRACK /": "405", "/": "web /"},
+		"location ~ ^/m$ { deny all; }":                                                                  {"/m%0a": "400", "/x%0A": "web /x%0A"},
+		`location ~ "^/.{1,3}/p" { deny all; }`:                                                          {"/a%20b/p": "400", "/ab%20c/p": "web /ab%20c/p"},
+		"location ^~ /p { deny all; } location /p/q { return 204; } location ~ x { rewrite ^ /y last; }": {"/p/x": "403", "/x": "web /y"},
+
 		// What cannot be translated closes what it can match.
+		"limit_except GET { deny all; }":                    {"/": "web /", "HEAD /": "web /", "PUT /": "500", "BREW /": "500"},
+		`if ($request_uri ~ (\.env|union)) { return 403; }`: {"/?union": "500"},
 		"location /p { proxy_pass http://e; }":              {"/p": "500", "//p": "400", "/x": "web /x"},
 		`location ~ ^/p/(a)\1 { deny all; }`:                {"/p/b": "500", "/x": "web /x"},
 		`location ~ (?<!ok)\.php { deny all; }`:             {"/ok.php": "500", "/x": "web /x"},

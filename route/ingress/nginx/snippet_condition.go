@@ -4,12 +4,14 @@ package nginx
 
 import (
 	"regexp"
+	"regexp/syntax"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
 // A condition selects requests by anything but their path. The zero condition selects all.
@@ -19,7 +21,7 @@ type condition struct {
 	// spared, if set, has the only methods that are not selected. A route cannot say
 	// that, so when lists the other usual methods.
 	spared []string
-	unsure bool // the requests cannot be tested, so only a refusal applies to them
+	unsure bool // the test is approximate, so only a refusal applies to them
 }
 
 func (c *condition) always() bool { return c.host == nil && c.when.Key() == route.Conditions{}.Key() }
@@ -69,7 +71,11 @@ func (r *snippetReader) conditions(c comparison) (list []condition, ok bool) {
 	holds := func(value string) bool { return matches(value) != c.negated }
 	switch family, name, _ := strings.Cut(c.variable, "_"); {
 	case c.variable == "$host", c.variable == "$http_host", c.variable == "$best_http_host":
-		list = c.onHost(holds)
+		if list = c.onHost(holds); c.variable != "$host" && (c.negated || c.regex || strings.Contains(c.operand, ":")) {
+			// These two include the port.
+			tests := append(c.onValue("Host", false)[0], route.Condition{Name: "Host", Test: route.Present})
+			list = append(list, condition{host: func(string) bool { return true }, when: route.Conditions{Headers: tests}, unsure: true})
+		}
 	case c.variable == "$request_method":
 		list = c.onMethod(holds)
 	case c.variable == "$scheme":
@@ -131,9 +137,14 @@ var (
 // onMethod tries the usual methods and those that c names.
 func (c comparison) onMethod(holds func(string) bool) []condition {
 	var out condition
-	methods := methodName.FindAllString("GET HEAD POST PUT PATCH DELETE OPTIONS TRACE CONNECT PROPFIND PROPPATCH MKCOL COPY MOVE LOCK UNLOCK "+strings.ToUpper(c.operand), -1)
+	const usual = " GET HEAD POST PUT PATCH DELETE OPTIONS TRACE CONNECT PROPFIND PROPPATCH MKCOL COPY MOVE LOCK UNLOCK "
+	isFragment := func(name string) bool {
+		return c.regex && strings.Contains(usual, name) && !strings.Contains(usual, " "+name+" ")
+	}
+	methods := methodName.FindAllString(usual+strings.ToUpper(c.operand), -1)
 	slices.Sort(methods)
-	for _, method := range slices.Compact(methods) {
+	methods = slices.Compact(methods)
+	for _, method := range methods {
 		if holds(method) {
 			out.when.Methods = append(out.when.Methods, method)
 		} else {
@@ -141,7 +152,7 @@ func (c comparison) onMethod(holds func(string) bool) []condition {
 		}
 	}
 	// An expression that is more than a list of names may match any other method.
-	switch others := c.negated || !isNameList(c.operand); {
+	switch others := c.negated || !isNameList(c.operand) || slices.ContainsFunc(methods, isFragment); {
 	case out.spared == nil:
 		out.when.Methods = nil
 	case out.when.Methods == nil && others:
@@ -155,7 +166,25 @@ func (c comparison) onMethod(holds func(string) bool) []condition {
 }
 
 // testsQuery reports whether an expression for $request_uri may be meant for the query.
-var testsQuery = regexp.MustCompile(`\\\?|\[\?|[=&%]|^[^/.]*(\.[*+][^/.]*)*$`).MatchString
+func testsQuery(expr string) bool {
+	re, err := syntax.Parse(lookaround.ReplaceAllString(expr, ""), syntax.Perl)
+	return err != nil || querySign.MatchString(expr) || !needsPathSign(re)
+}
+
+// needsPathSign reports whether re spells out a slash or a dot in each of its matches.
+func needsPathSign(re *syntax.Regexp) bool {
+	switch re.Op {
+	case syntax.OpLiteral:
+		return strings.ContainsAny(string(re.Rune), "/.")
+	case syntax.OpConcat, syntax.OpCapture:
+		return slices.ContainsFunc(re.Sub, needsPathSign)
+	case syntax.OpPlus, syntax.OpRepeat:
+		return re.Sub[0].Op != syntax.OpAnyCharNotNL && needsPathSign(re.Sub[0])
+	case syntax.OpAlternate:
+		return !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !needsPathSign(sub) })
+	}
+	return re.Op == syntax.OpAnyCharNotNL // a dot that nobody escaped
+}
 
 // paths returns the paths for which c holds, or more of them and false.
 func (r *snippetReader) paths(c comparison) (a area, ok bool) {
@@ -178,22 +207,25 @@ func (r *snippetReader) paths(c comparison) (a area, ok bool) {
 		return a, ok
 	}
 	r.captures = nil
-	if outside, plain := a.not(); ok && plain && r.isValid(outside) {
+	if outside, plain := a.not(text); ok && plain && r.isValid(outside) {
 		return outside, true
 	}
 	return everywhere, false
 }
 
 var (
+	querySign      = regexp.MustCompile(`\\\?|\[\?|[=&%]`)
 	lookaround     = regexp.MustCompile(`\(\?<?[!=][^()]*\)`)
-	finalLookahead = regexp.MustCompile(`\(\?!((?:[-\w/]|\\[./-]){1,64})\)(?:\.\*\$?)?$`)
+	finalLookahead = regexp.MustCompile(`\(\?!([^()]+)\)(?:\.\*\$?)?$`)
 )
 
 // parseArea returns the paths in which an expression matches, and keeps it for its
 // captures. If it is unsupported, it returns at least those paths, and false.
 func (r *snippetReader) parseArea(text string, fold bool) (area, bool) {
 	if m := finalLookahead.FindStringSubmatch(text); m != nil {
-		text = strings.TrimSuffix(text, m[0]) + unlike(strings.ReplaceAll(m[1], `\`, ""), "")
+		if others, ok := snippet.Complement(m[1], fold || strings.HasPrefix(text, "(?i)")); ok {
+			text = strings.TrimSuffix(text, m[0]) + others
+		}
 	}
 	wider := lookaround.ReplaceAllString(text, "(?:)")
 	e, err := regex.ParsePCRE(wider)
