@@ -23,7 +23,8 @@ import (
 type Generator struct {
 	rng      *rand.Rand
 	routes   []seed
-	distinct []*seed  // the routes, without those that repeat another's match
+	distinct []*seed // the routes, without those that repeat another's match
+	corners  []engine.Request
 	keys     []string // of queries
 	hosts    []string
 	methods  []string
@@ -88,8 +89,9 @@ func NewGenerator(a, b *engine.Config, seedNumber uint64) *Generator {
 	if len(g.routes) == 0 {
 		g.routes, g.hosts = []seed{{config: a, host: host("", 0)}}, []string{""}
 	}
-	ofRules := distinct(ruleSeeds(g.routes))
-	g.distinct = slices.Concat(distinct(g.routes), ofRules, distinct(g.crossings(ofRules)))
+	ofRoutes, ofRules := distinct(g.routes), distinct(ruleSeeds(g.routes))
+	g.distinct = slices.Concat(ofRoutes, ofRules, distinct(g.crossings(ofRules)))
+	g.corners = corners(ofRoutes, seedNumber)
 	return g
 }
 

@@ -18,11 +18,11 @@ const (
 
 // Enough returns how many requests it takes to try the edges of every route.
 func (g *Generator) Enough() int {
-	return max(MinRequests, len(g.routes)+2*len(variants)*len(g.distinct))
+	return max(MinRequests, len(g.routes)+len(g.corners)+2*len(variants)*len(g.distinct))
 }
 
 // Requests returns n valid requests. It begins with one for each route that it
-// can reach, and continues with those of [Generator.Next].
+// can reach and for each corner, and continues with those of [Generator.Next].
 func (g *Generator) Requests(n int) iter.Seq[engine.Request] {
 	return func(yield func(engine.Request) bool) {
 		// The limit is for routes that match only invalid requests.
@@ -30,6 +30,8 @@ func (g *Generator) Requests(n int) iter.Seq[engine.Request] {
 			var r engine.Request
 			if i < len(g.routes) {
 				r = g.reach(&g.routes[i])
+			} else if at := i - len(g.routes); at < len(g.corners) {
+				r = g.corners[at]
 			} else {
 				r = g.Next()
 			}
