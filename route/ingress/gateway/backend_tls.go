@@ -51,8 +51,12 @@ type tlsSettings struct {
 // tlsPolicies has the policy in force for a Service, or for one of its named ports.
 type tlsPolicies map[ingress.Service]*tlsPolicy
 
-// somePort is the PortName under which a Service has the first policy for any one port.
-const somePort = "*"
+// These are the PortNames under which a Service has the first policy for any one port,
+// and the first for a port that it lacks.
+const (
+	somePort    = "*"
+	missingPort = "?"
+)
 
 // indexTLS gives each target the oldest of its policies, and then the first by name.
 func indexTLS(list []*BackendTLSPolicy, c *ingress.Cluster) tlsPolicies {
@@ -74,12 +78,25 @@ func indexTLS(list []*BackendTLSPolicy, c *ingress.Cluster) tlsPolicies {
 				continue
 			}
 			if index[s] = cmp.Or(index[s], p); s.PortName != "" {
+				if lacksPort(s, c) {
+					s.PortName = missingPort
+					index[s] = cmp.Or(index[s], p)
+				}
 				s.PortName = somePort
 				index[s] = cmp.Or(index[s], p)
 			}
 		}
 	}
 	return index
+}
+
+// lacksPort reports whether c knows the ports of s, and none has its PortName.
+func lacksPort(s ingress.Service, c *ingress.Cluster) bool {
+	if c == nil || c.Service == nil {
+		return false
+	}
+	info, _ := c.Service(s.Namespace, s.Name)
+	return len(info.Ports) > 0 && !slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Name == s.PortName })
 }
 
 // apply applies the policy for b, if there is one.
@@ -94,6 +111,11 @@ func (index tlsPolicies) apply(at field, b *ingress.Backend, c *ingress.Cluster)
 		port.PortName = known.Name
 	} else if p := index[port]; p != nil {
 		at.Warn(CodeBackend, at.origin(), "%.256v is for a named port, which is assumed to be this one: provide Service %s", p.source, whole.Name)
+	}
+	missing := whole
+	missing.PortName = missingPort
+	if p := index[missing]; p != nil && index[port] == nil {
+		at.Warn(CodeBackend, at.origin(), "%.256v does not secure this backend, because its sectionName names no port of Service %s: write the name of a port, or remove sectionName", p.source, whole.Name)
 	}
 	p := cmp.Or(index[port], index[whole])
 	if p == nil {
