@@ -34,6 +34,10 @@ func TestUsualConfigMaps(t *testing.T) {
 	}
 }
 
+func TestConfigMapWithCAGetsNoNote(t *testing.T) {
+	assert.Empty(t, read(t, configMap("ca", "ca.crt: x")).Problems)
+}
+
 func TestSelectedConfigMaps(t *testing.T) {
 	s := read(t, configMap("nginx-configuration", "")+configMap("nginx-configuration, namespace: b", "")+configMap("own", "a: off, b: [c], d: null"))
 	found, problems := s.ConfigMaps(nil)

@@ -99,7 +99,7 @@ func (v validator) warn(n *document.Node, format string, args ...any) {
 func (v validator) validate() {
 	if v.Ref.Kind == "ConfigMap" {
 		v.checkFields(v.root(), "the object", configMapSchema)
-		if v.configures(nil) == "" {
+		if v.configures(nil) == "" && v.root().Get("data").Get("ca.crt") == nil { // a BackendTLSPolicy reads a CA under any name
 			v.set.report(ingress.Note, CodeKind, v.Object, nil, "a ConfigMap of this name is read only if it is selected as a controller's")
 		}
 		return
