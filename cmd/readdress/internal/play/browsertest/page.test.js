@@ -152,7 +152,8 @@ for (const [form, serve] of Object.entries(FORMS)) {
     test('pages through many problems, which do not cover the caret', async () => {
       await choose(page, 'Kong');
       await page.focus('#text');
-      await paste(page, '#text', Array.from({ length: 30 }, (_, i) => ingress(`app${i}`)).join('---\n') + '# caret');
+      const manifests = Array.from({ length: 30 }, (_, i) => ingress(`app${i}`)).join('---\n');
+      await paste(page, '#text', manifests.replaceAll('annotations:', '$&\n    nginx.ingress.kubernetes.io/typo: a') + '# caret');
       await page.waitForSelector('#lines >> text=# caret');
       await page.click('#problems >> text=Show more (5 left)');
       await paste(page, '[name=url]', 'shop.example/app7');
