@@ -34,7 +34,8 @@ const (
 	// first is used, as the Gateway API specifies. Fix: remove one.
 	CodeSameName ingress.Code = "gateway-same-name"
 	// CodeBackend: a backendRef is not a Service port or has an unusable
-	// BackendTLSPolicy, so its share of requests answers 500. Fix: refer to a Service
+	// BackendTLSPolicy, so its share of requests answers 500. It is a warning if a
+	// policy's sectionName cannot be matched to a port. Fix: refer to a Service
 	// and its port, and provide the policy's CA.
 	CodeBackend ingress.Code = "gateway-backend"
 	// CodeGrant: no ReferenceGrant allows a cross-namespace backendRef, so its share of
