@@ -94,11 +94,13 @@ func TestHTTPProxy(t *testing.T) {
 	const web = "services: [{name: web, port: 80}]"
 	ns.httpProxy("shop", "{fqdn: shop.test}", "[{conditions: [{prefix: /api}], pathRewritePolicy: {replacePrefix: [{replacement: /v2}]}, "+web+"}]")
 	ns.httpProxy("guarded", "{fqdn: guarded.test}", "[{ipAllowPolicy: [{source: Peer, cidr: 203.0.113.0/24}], "+web+"}]")
+	ns.httpProxy("closed", "{fqdn: closed.test}", "[{jwtVerificationPolicy: {require: login}, "+web+"}]")
 	ns.httpProxy("malformed", "{fqdn: malformed.test}", "7")
 	r := start(t)
 	r.expect("200 web /v2/x", "http://shop.test/api/x")
-	r.expect("500", "http://guarded.test/")
-	for name, want := range (values{"shop": "valid", "guarded": "invalid", "malformed": "invalid"}) {
+	r.expect("403", "http://guarded.test/")
+	r.expect("500", "http://closed.test/")
+	for name, want := range (values{"shop": "valid", "guarded": "valid", "closed": "invalid", "malformed": "invalid"}) {
 		await(t, want, func() string {
 			proxy, err := cluster.Dynamic.Resource(httpProxies).Namespace(ns.name).Get(t.Context(), name, metav1.GetOptions{})
 			require.NoError(t, err)
