@@ -161,8 +161,8 @@ const (
 	// CodeCanaryAlone: a canary is not served because no main Ingress has the same
 	// host, path and pathType. Fix: create the main Ingress.
 	CodeCanaryAlone ingress.Code = "nginx-canary-alone"
-	// CodeCanarySecond: a path has several canaries and only the first is used.
-	// Fix: keep one canary per path.
+	// CodeCanarySecond: a path, or in Compat mode a Service, has several canaries, and
+	// the controller uses only the first. Fix: keep one canary per path and Service.
 	CodeCanarySecond ingress.Code = "nginx-canary-second"
 	// CodeCanaryService: in Compat mode, a canary applies to every path that has the
 	// Service of its main path. Fix: give the other paths a Service of their own.

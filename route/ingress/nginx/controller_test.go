@@ -180,3 +180,14 @@ func TestLintSaysWhatTheControllerDoes(t *testing.T) {
 	assert.Contains(t, said(compatMode, named("a", "h", values{"use-regex": "true"}, "Prefix /a.*")), "strict-validate-path-type")
 	assert.Equal(t, "[]", said(nil, made(values{"use-regex": "true", "rewrite-target": "/$2"}, "/a(/|$)(.*)")))
 }
+
+func TestHostsKeepTheirOwnCanaries(t *testing.T) {
+	var list []*ingress.Ingress
+	for _, host := range []string{"a", "b"} {
+		main, canary := made(nil), made(values{"canary": "true", "canary-by-header": "X"})
+		main.Name, main.Rules[0].Host = host, host
+		canary.Name, canary.Rules[0].Host, canary.Rules[0].Paths[0].Backend.Service = host+"-next", host, host+"-next"
+		list = append(list, main, canary)
+	}
+	serve(t, &nginx.Options{Mode: nginx.Compat}, list...).answers(values{"http://a/ X=always": "a-next /", "http://b/ X=always": "b-next /"})
+}

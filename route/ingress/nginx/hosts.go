@@ -192,10 +192,16 @@ func (p *plan) attach(canaries []*object) {
 	for _, o := range canaries {
 		for _, path := range o.paths {
 			main := oldest[place{dialect.HostKey(path.Host), keyOf(&path)}]
+			var rival *location // has an older canary for the same Service
+			if main != nil && o.compat {
+				if l := byService[main[0].p.Backend.Service]; l != nil && l.canary != o {
+					rival = l
+				}
+			}
 			switch r := o.For(path.Source); {
 			case main == nil:
 				r.Error(CodeCanaryAlone, atCanary, "no other Ingress has this host, path and pathType, so the canary gets no requests: create the main Ingress")
-			case main[0].canary != nil, o.compat && byService[main[0].p.Backend.Service] != nil && byService[main[0].p.Backend.Service].canary != o:
+			case main[0].canary != nil, rival != nil && rival.s == main[0].s:
 				r.Warn(CodeCanarySecond, atCanary, "the path, or in Compat mode its Service, already has a canary, so this one gets no requests")
 			case main[0].p.Backend.Service == path.Backend.Service:
 				r.Warn(CodeNoEffect, atCanary, "the canary has the same backend as the main Ingress")
@@ -203,6 +209,10 @@ func (p *plan) attach(canaries []*object) {
 				r.Error(CodeAccess, atCanary, "a canary has the guards of its main Ingress, and this one asks for others, so it gets no requests: make them the same, or remove the canary's guards")
 				r.Relate(main[0].Source)
 			default:
+				if rival != nil {
+					r.Warn(CodeCanarySecond, atCanary, "the controller ignores this canary and uses that of another host with the same Service, but here it applies: give each host a Service of its own")
+					r.Relate(rival.canary.Source)
+				}
 				for _, l := range main {
 					l.canary, l.canaryBackend = o, &path.Backend
 					byService[l.p.Backend.Service] = cmp.Or(byService[l.p.Backend.Service], l)
