@@ -20,6 +20,7 @@ const (
 	OptionAllowedHosts  Option = "allowed-hosts"  // rewrite.Options.AllowedHosts
 	OptionRedirectHosts Option = "redirect-hosts" // bfe.Options.RedirectHosts
 	OptionSections      Option = "sections"       // gateway.WriteOptions.Sections
+	OptionDropIn        Option = "drop-in"        // dialects.Options.DropIn
 )
 
 // A Remedy is the part of a problem's advice that takes a change of options rather
@@ -44,6 +45,8 @@ func (r *Remedy) advice(o Option) (action, inGo string) {
 		return "implement it in the proxy and list " + cmp.Or(r.Name, "it"), "in Options.Handled"
 	case OptionEnforce:
 		return "enforce it", "with dialects.Options.Enforce"
+	case OptionDropIn:
+		return "apply it", "with Options.DropIn"
 	case OptionStrict:
 		return "use", "Strict mode"
 	case OptionCompat:

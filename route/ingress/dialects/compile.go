@@ -133,6 +133,7 @@ func shareAccess(enforce ingress.EnforceFunc) ingress.EnforceFunc {
 func (l *loader) dispatch() *ingress.Result {
 	dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
 	result := dispatcher.Dispatch(l.Ingresses, &l.cluster)
+	l.addDefaultServer(result)
 	result.Problems = append(result.Problems, l.problems...)
 	result.Problems = append(result.Problems, l.opts.unappliedGuards(slices.Clip(l.allConfigMaps), l.Ingresses, result)...)
 	l.addUnclaimed(result.Decisions)

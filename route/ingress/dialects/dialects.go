@@ -63,13 +63,19 @@ type Options struct {
 	// CheckBackend, if set, is called for each backend of each route. If it returns
 	// false, the backend becomes invalid.
 	CheckBackend func(route ingress.Source, b ingress.Backend) bool
+
+	// DropIn, DefaultBackend and OnNginxHost are for a proxy that takes the place of
+	// ingress-nginx; see [nginx.Options].
+	DropIn         bool
+	DefaultBackend ingress.Service
+	OnNginxHost    func(nginx.Host)
 }
 
 // All returns the rewriters of all Ingress dialects, for [ingress.NewDispatcher].
 func All(opts *Options) []ingress.Registration {
 	o := cmp.Or(opts, &Options{})
 	return []ingress.Registration{
-		{Rewriter: nginx.New(&nginx.Options{Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginx"]})},
+		{Rewriter: o.nginx()},
 		{Rewriter: nginxorg.New(&nginxorg.Options{Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginxorg"]})},
 		{Rewriter: haproxy.New(&haproxy.Options{
 			Mode: o.Mode, Handled: o.Handled,

@@ -33,6 +33,10 @@ type Options struct {
 
 	// NoLimits leaves rate and connection limits unenforced.
 	NoLimits bool
+
+	// ClientCertificates enforces ingress-nginx's client certificates. Set it if the
+	// listener asks for them, with tls.RequestClientCert.
+	ClientCertificates bool
 }
 
 // A Guard enforces policies. Use the same one for each reload, because it holds the

@@ -19,10 +19,12 @@ type plan struct {
 	servers   servers
 	locations [][]*location // of each Ingress, in the order of its paths
 	hosts     map[*server]*host
+	ordered   []*host // the same in a fixed order
 }
 
 // A host is the locations of one server.
 type host struct {
+	s         *server
 	locations []*location
 	blocks    []*location // those of server-snippets, until they are placed
 	leads     []*location // the first location of each Ingress that adds to the host
@@ -32,20 +34,19 @@ type host struct {
 
 func newPlan(objects, canaries []*object) *plan {
 	p := &plan{servers: newServers(objects), hosts: make(map[*server]*host)}
-	var hosts []*host // in a fixed order, for that of the problems
 	for _, o := range objects {
 		list := p.locate(o)
 		p.locations = append(p.locations, list)
 		for _, l := range list {
 			if p.hosts[l.s] == nil {
-				p.hosts[l.s] = new(host)
-				hosts = append(hosts, p.hosts[l.s])
+				p.hosts[l.s] = &host{s: l.s}
+				p.ordered = append(p.ordered, p.hosts[l.s])
 			}
 			p.hosts[l.s].add(l)
 		}
 	}
 	p.attach(canaries)
-	for _, h := range hosts {
+	for _, h := range p.ordered {
 		h.lintNeighbours()
 		h.chooseAppRoot()
 		h.chooseWWW(p.servers)

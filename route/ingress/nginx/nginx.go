@@ -42,6 +42,16 @@ type Options struct {
 	// ConfigMap is the controller's ConfigMap, or nil for its defaults. Handled
 	// applies to its keys too.
 	ConfigMap *ingress.ConfigMap
+
+	// DropIn is for a proxy that takes the place of the controller. Entries get the
+	// controller's defaults and the global settings of its ConfigMap, as the package
+	// documentation lists. The caller has to apply [ListenerOf] and each [Host].
+	DropIn bool
+	// DefaultBackend, if it has a name, gets the requests that match no path, and serves
+	// the pages of custom-http-errors. Its port may be 0 for the Service's first.
+	DefaultBackend ingress.Service
+	// OnHost, if set, is called during a translation for each name that is served.
+	OnHost func(Host)
 }
 
 // New returns the rewriter for ingress-nginx. It claims Ingresses of class nginx,
@@ -83,7 +93,11 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 			canaries = append(canaries, o)
 		}
 	}
-	newPlan(objects, canaries).write(&out)
+	p := newPlan(objects, canaries)
+	p.write(&out)
+	for i := 0; i < len(p.ordered) && r.OnHost != nil; i++ {
+		p.ordered[i].describe(r.OnHost)
+	}
 	config.Claim(0)
 	out.Entries = ingress.DefaultsLast(out.Entries)
 	return out

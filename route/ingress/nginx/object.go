@@ -17,7 +17,7 @@ type value = dialect.Value
 // An env is what one translation depends on besides its Ingresses.
 type env struct {
 	cluster  *ingress.Cluster
-	settings map[string]string // of the ConfigMap
+	settings settings
 	compat   bool
 	validate bool // reject what the controller's validation rejects
 }
@@ -37,9 +37,10 @@ type object struct {
 	dialect.Reader[*object]
 	dialect.Forwarding
 	env
-	paths  []ingress.PathRule
-	tls    []ingress.TLS
-	hasTLS func(host string) bool
+	paths   []ingress.PathRule
+	tls     []ingress.TLS
+	hasTLS  func(host string) bool
+	secrets map[string][]string // of tls, by host; see secretsFor
 
 	rejected bool // the controller drops it, so only its guards count
 

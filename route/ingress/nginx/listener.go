@@ -1,0 +1,157 @@
+package nginx
+
+// This file describes what the controller does before a request has a route.
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// A Listener holds the settings of the ConfigMap that belong to no route. A proxy that
+// sets [Options].DropIn has to apply them.
+type Listener struct {
+	// ProxyProtocol makes each connection begin with a PROXY header, which has to arrive
+	// within ProxyProtocolTimeout.
+	ProxyProtocol        bool
+	ProxyProtocolTimeout time.Duration
+	// TrustedProxies may name the client, in the PROXY header or in AddressHeader. The
+	// list is empty if neither is in use.
+	TrustedProxies []netip.Prefix
+	AddressHeader  string // empty if no header names the client
+	// ForwardedHeaders also believes X-Forwarded-Host, -Proto and -Port.
+	ForwardedHeaders bool
+	// FullForwardedFor gives backends the whole list of addresses, not only the client's.
+	FullForwardedFor bool
+	Underscores      bool // headers with an underscore in their name are kept
+	RequestID        bool // a request without X-Request-ID gets one
+
+	// MinTLS, MaxTLS and Ciphers have the values of package crypto/tls. Ciphers applies
+	// up to TLS 1.2, and is nil for the proxy's default.
+	MinTLS, MaxTLS uint16
+	Ciphers        []uint16
+	HTTP2          bool
+	RejectUnknown  bool // a handshake for a name that no Ingress has fails
+}
+
+// ListenerOf returns the settings of m, which may be nil. It skips invalid values, which
+// a translation reports.
+func ListenerOf(m *ingress.ConfigMap) Listener {
+	var s settings
+	if m != nil {
+		s = m.Data
+	}
+	l := Listener{
+		ProxyProtocol: s.on("use-proxy-protocol", false), ProxyProtocolTimeout: 5 * time.Second,
+		ForwardedHeaders: s.on("use-forwarded-headers", false), Underscores: s.on("enable-underscores-in-headers", false),
+		RequestID: s.on("generate-request-id", true), HTTP2: s.on("use-http2", true), RejectUnknown: s.on("ssl-reject-handshake", false),
+		Ciphers: parseCiphers(s.text("ssl-ciphers")),
+	}
+	l.FullForwardedFor = l.ForwardedHeaders && s.on("compute-full-forwarded-for", false)
+	l.MinTLS, l.MaxTLS, _ = parseVersions(s.text("ssl-protocols"))
+	if d, err := time.ParseDuration(s.text("proxy-protocol-header-timeout")); err == nil && d > 0 {
+		l.ProxyProtocolTimeout = d
+	}
+	if l.ForwardedHeaders || !l.ProxyProtocol {
+		l.AddressHeader = forwardedForHeader(s.text)
+	}
+	if l.ProxyProtocol || l.AddressHeader != "" {
+		l.TrustedProxies, _ = parseNetworks(cmp.Or(s.text("proxy-real-ip-cidr"), "0.0.0.0/0"))
+	}
+	return l
+}
+
+// settings is the data of the ConfigMap.
+type settings map[string]string
+
+func (s settings) text(key string) string { return strings.TrimSpace(s[key]) }
+
+func (s settings) on(key string, usual bool) bool {
+	on, err := strconv.ParseBool(s[key])
+	return on || err != nil && usual
+}
+
+// parseNetworks returns the valid items of a list, and whether all are.
+func parseNetworks(text string) (list policy.Networks, ok bool) {
+	ok = true
+	for _, item := range (value{Text: text}).Items(",") {
+		ok = list.Add(item) == nil && ok
+	}
+	return list, ok
+}
+
+// A Host says how to answer a TLS handshake for a host, an alias, or the other name of
+// from-to-www-redirect.
+type Host struct {
+	Name string // may be a wildcard, or empty for all other names
+	// Secrets are in the namespace of Source, the oldest Ingress that has both a rule for
+	// the host and spec.tls. Serve the first whose certificate is valid for Name, or else
+	// the default certificate.
+	Source  ingress.Source
+	Secrets []string
+	Ciphers []uint16 // replaces Listener.Ciphers unless it is nil
+
+	// ClientCA, unless it is empty, has the authorities to name when asking for the
+	// client's certificate. Accept any or none: the policies of the routes verify it.
+	ClientCA []policy.Secret
+
+	// Passthrough, if set, gets the unopened connections of the clients that Admits
+	// accepts. It is set only with Options.DropIn.
+	Passthrough *ingress.Backend
+	access      []*policy.Access
+}
+
+// Admits reports whether the source ranges of h let a client connect to Passthrough.
+func (h *Host) Admits(client netip.Addr) bool {
+	return !slices.ContainsFunc(h.access, func(a *policy.Access) bool { return a.Decide(client) != policy.Admitted })
+}
+
+// describe calls yield for each name of h.
+func (h *host) describe(yield func(Host)) {
+	s := h.s
+	out := Host{Name: s.name}
+	if s.isSecured() {
+		out.Source, out.Secrets = s.securedBy.Source, s.securedBy.secretsFor(s.name)
+	}
+	if h.www != nil {
+		yield(Host{Name: otherWWW(s.name), Source: out.Source, Secrets: out.Secrets})
+	}
+	for _, o := range s.objects {
+		for _, p := range o.Policies {
+			if c, ok := p.Spec.(*policy.ClientCertificate); ok && p.Enforcer != nil && !slices.Contains(out.ClientCA, c.CA[0]) {
+				out.ClientCA = append(out.ClientCA, c.CA...)
+			}
+		}
+	}
+	for _, out.Name = range s.allAliases {
+		yield(out)
+	}
+	out.Name = s.name
+	yield(out)
+}
+
+// secretsFor returns the Secret that spec.tls names for a host, or else all of them.
+func (o *object) secretsFor(host string) []string {
+	if o.secrets == nil {
+		o.secrets = make(map[string][]string)
+		for _, t := range o.tls {
+			own := strings.Fields(t.Secret) // empty for the default certificate
+			o.secrets[""] = append(o.secrets[""], own...)
+			for _, name := range t.Hosts {
+				if name = strings.ToLower(name); o.secrets[name] == nil {
+					o.secrets[name] = own
+				}
+			}
+		}
+	}
+	if list, ok := o.secrets[host]; ok {
+		return list
+	}
+	return o.secrets[""]
+}
