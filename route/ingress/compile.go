@@ -44,6 +44,14 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 	c.checkResponse(e)
 	c.checkTemplates("RequestTemplates", e.RequestTemplates)
 	c.checkTemplates("ResponseTemplates", e.ResponseTemplates)
+	c.checkErrorPages(e.ErrorPages)
+	c.checkMirrors(e.Mirrors)
+	c.checkCompression(e.Compression)
+	if e.HSTS != "" {
+		if err := token.CheckField("Strict-Transport-Security", e.HSTS); err != nil {
+			c.fault("HSTS: %w", err)
+		}
+	}
 	out.CORS = c.cors(e)
 	return out, errors.Join(c.faults...)
 }
@@ -142,6 +150,18 @@ func (c *compiler) judge(b *Backend) *rewrite.Program {
 	}
 	if b.Verify != nil && b.Scheme != "https" {
 		c.fault("Verify is set, but the connection has no TLS: set Scheme to https")
+	}
+	if b.Verify != nil && b.SkipVerify {
+		c.fault("Verify and SkipVerify exclude each other: set one")
+	}
+	if err := b.Balance.Validate(); err != nil {
+		c.fault("Balance: %w", err)
+	}
+	if s := b.InvalidStatus; s != 0 && (s < 400 || s > 599) {
+		c.fault("InvalidStatus is %d: write 400 to 599", s)
+	}
+	if b.Fallback != nil {
+		c.checkSecondary("Fallback", b.Fallback)
 	}
 	if !slices.Contains([]Protocol{"", HTTP1, HTTP2, GRPC}, b.Protocol) {
 		c.fault("Protocol is %.64q: write http1, http2 or grpc", b.Protocol)

@@ -65,6 +65,30 @@ type Entry struct {
 	// RequestTemplates and ResponseTemplates add headers after RequestHeaders and
 	// ResponseHeaders have been applied. Each may have up to 64 elements.
 	RequestTemplates, ResponseTemplates []HeaderTemplate
+
+	// Verbatim turns off the reverse mapping that is derived from the rules. The
+	// mappings in Back still apply.
+	Verbatim Verbatim
+	// BufferRequest asks for the whole body to be read before it is forwarded, so that
+	// the backend gets a Content-Length and the request can be retried.
+	BufferRequest bool
+	// HSTS, unless it is empty, is the Strict-Transport-Security of responses over TLS.
+	HSTS string
+	// Of ErrorPages and Compression, the first that applies is used.
+	ErrorPages  []ErrorPage
+	Compression []Compression
+	// Mirrors may have up to 16 elements.
+	Mirrors []Mirror
+
+	// Defaults names the settings that no manifest asked for. See [Setting.Default].
+	Defaults []string
+}
+
+// Verbatim selects the parts of a response for which no reverse mapping is derived.
+type Verbatim struct {
+	Location     bool `json:"location,omitempty"` // and the other headers with a URL
+	CookiePath   bool `json:"cookie_path,omitempty"`
+	CookieDomain bool `json:"cookie_domain,omitempty"`
 }
 
 // A Backend is a weighted upstream, usually a Service.
@@ -88,6 +112,18 @@ type Backend struct {
 	Protocol Protocol
 	// Verify is optional, and requires the scheme https.
 	Verify *Verification
+	// SkipVerify accepts any certificate. It excludes Verify.
+	SkipVerify bool `json:",omitzero"`
+	// Balance is optional. Without it, the backend's endpoints take turns.
+	Balance *Balance `json:",omitzero"`
+	// Fallback, if set, gets the requests of a valid backend that has no endpoints,
+	// with the same URL. It must have neither Rules nor a Fallback, and its Weight
+	// is ignored.
+	Fallback *Backend `json:",omitzero"`
+	// InvalidStatus, unless it is 0, replaces the 500 of an Invalid backend.
+	InvalidStatus int `json:",omitzero"`
+	// Defaults is like [Entry.Defaults].
+	Defaults []string `json:",omitzero"`
 }
 
 // A Service identifies a port of a Kubernetes Service. The zero value means

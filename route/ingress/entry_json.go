@@ -46,6 +46,24 @@ type entryJSON struct {
 	Response          *Response        `json:"response,omitempty"`
 	RequestTemplates  []HeaderTemplate `json:"request_templates,omitempty"`
 	ResponseTemplates []HeaderTemplate `json:"response_templates,omitempty"`
+
+	Verbatim      Verbatim        `json:"verbatim,omitzero"`
+	BufferRequest bool            `json:"buffer_request,omitempty"`
+	HSTS          string          `json:"hsts,omitempty"`
+	ErrorPages    []errorPageJSON `json:"error_pages,omitempty"`
+	Compression   []Compression   `json:"compression,omitempty"`
+	Mirrors       []mirrorJSON    `json:"mirrors,omitempty"`
+	Defaults      []string        `json:"defaults,omitempty"`
+}
+
+type errorPageJSON struct {
+	To backendEntry `json:"backend"`
+	ErrorPage
+}
+
+type mirrorJSON struct {
+	To backendEntry `json:"backend"`
+	Mirror
 }
 
 type backendJSONFields struct {
@@ -57,12 +75,18 @@ type backendJSONFields struct {
 	SNI      string         `json:"server_sni,omitempty"`
 	Verify   *Verification  `json:"server_verify,omitempty"`
 	Rules    []rewrite.Rule `json:"forward_rules,omitempty"`
+
+	SkipVerify      bool          `json:"server_skip_verify,omitempty"`
+	Balance         *Balance      `json:"balance,omitempty"`
+	Fallback        *backendEntry `json:"fallback,omitempty"`
+	BackendDefaults []string      `json:"backend_defaults,omitempty"`
 }
 
 type backendEntry struct {
 	backendJSONFields
 	Weight          *uint32   `json:"weight"` // absent: 1
 	Invalid         bool      `json:"invalid,omitempty"`
+	InvalidStatus   int       `json:"invalid_status,omitempty"`
 	RequestHeaders  headerOps `json:"request_headers,omitempty"`
 	ResponseHeaders headerOps `json:"response_headers,omitempty"`
 }
@@ -133,6 +157,13 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		MaxBodySize: size(e.MaxBodySize), ExtraDirectives: e.ExtraDirectives,
 		Timeouts: e.Timeouts, Retry: e.Retry, Affinity: e.Affinity, CORS: e.CORS, Policies: e.Policies, Closed: e.Closed,
 		Response: e.Response, RequestTemplates: e.RequestTemplates, ResponseTemplates: e.ResponseTemplates,
+		Verbatim: e.Verbatim, BufferRequest: e.BufferRequest, HSTS: e.HSTS, Compression: e.Compression, Defaults: e.Defaults,
+	}
+	for _, p := range e.ErrorPages {
+		out.ErrorPages = append(out.ErrorPages, errorPageJSON{p.Backend.entry(), p})
+	}
+	for _, m := range e.Mirrors {
+		out.Mirrors = append(out.Mirrors, mirrorJSON{m.Backend.entry(), m})
 	}
 	for _, m := range e.Back {
 		out.Back = append(out.Back, mappingJSON(m))
@@ -146,8 +177,7 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		out.backendJSONFields = e.Backends[0].fields()
 	} else {
 		for i := range e.Backends {
-			b := &e.Backends[i]
-			out.Backends = append(out.Backends, backendEntry{b.fields(), &b.Weight, b.Invalid, b.RequestHeaders, b.ResponseHeaders})
+			out.Backends = append(out.Backends, e.Backends[i].entry())
 		}
 	}
 	if prefix, ok := e.StripPrefix(); ok && len(e.Rules) == 1 && e.Rules[0].Order == 0 && prefix != "" {
@@ -164,8 +194,28 @@ func (b *Backend) isPlain() bool {
 		len(b.RequestHeaders)+len(b.ResponseHeaders) == 0
 }
 
+func (b *Backend) entry() backendEntry {
+	return backendEntry{b.fields(), &b.Weight, b.Invalid, b.InvalidStatus, b.RequestHeaders, b.ResponseHeaders}
+}
+
+func (in *backendEntry) backend() Backend {
+	b := in.backendJSONFields.backend()
+	b.Weight, b.Invalid, b.InvalidStatus = 1, in.Invalid, in.InvalidStatus
+	b.RequestHeaders, b.ResponseHeaders = in.RequestHeaders, in.ResponseHeaders
+	if in.Weight != nil {
+		b.Weight = *in.Weight
+	}
+	return b
+}
+
 func (b *Backend) fields() backendJSONFields {
 	f := backendJSONFields{Upstream: b.Upstream, Scheme: b.Scheme, Protocol: b.Protocol, CASecret: b.CASecret, SNI: b.SNI, Verify: b.Verify, Rules: b.Rules}
+	f.SkipVerify, f.Balance, f.BackendDefaults = b.SkipVerify, b.Balance, b.Defaults
+	if b.Fallback != nil {
+		fallback := *b.Fallback
+		fallback.Fallback = nil // it would be invalid, and could be a cycle
+		f.Fallback = new(fallback.entry())
+	}
 	if f.Scheme == "" {
 		f.Scheme = "http"
 	}
@@ -178,6 +228,10 @@ func (b *Backend) fields() backendJSONFields {
 
 func (f *backendJSONFields) backend() Backend {
 	b := Backend{Upstream: f.Upstream, Scheme: f.Scheme, Protocol: f.Protocol, CASecret: f.CASecret, SNI: f.SNI, Verify: f.Verify, Rules: f.Rules}
+	b.SkipVerify, b.Balance, b.Defaults = f.SkipVerify, f.Balance, f.BackendDefaults
+	if f.Fallback != nil {
+		b.Fallback = new(f.Fallback.backend())
+	}
 	if f.Service != nil {
 		b.Service = Service(*f.Service)
 	}
@@ -199,6 +253,15 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		MaxBodySize: int64(in.MaxBodySize), ExtraDirectives: in.ExtraDirectives,
 		Timeouts: in.Timeouts, Retry: in.Retry, Affinity: in.Affinity, CORS: in.CORS, Policies: in.Policies, Closed: in.Closed,
 		Response: in.Response, RequestTemplates: in.RequestTemplates, ResponseTemplates: in.ResponseTemplates,
+		Verbatim: in.Verbatim, BufferRequest: in.BufferRequest, HSTS: in.HSTS, Compression: in.Compression, Defaults: in.Defaults,
+	}
+	for _, p := range in.ErrorPages {
+		p.Backend = p.To.backend()
+		out.ErrorPages = append(out.ErrorPages, p.ErrorPage)
+	}
+	for _, m := range in.Mirrors {
+		m.Backend = m.To.backend()
+		out.Mirrors = append(out.Mirrors, m.Mirror)
 	}
 	for _, m := range in.Back {
 		out.Back = append(out.Back, rewrite.Mapping(m))
@@ -217,19 +280,15 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		return errors.New("entry: protocol, scheme, server_ca_secret, server_sni and forward_rules require an upstream")
 	case !lone && in.Verify != nil:
 		return errors.New("entry: server_verify requires an upstream")
+	case !lone && (in.SkipVerify || in.Balance != nil || in.Fallback != nil || len(in.BackendDefaults) > 0):
+		return errors.New("entry: server_skip_verify, balance, fallback and backend_defaults require an upstream")
 	case lone:
 		b := in.backend()
 		b.Weight = 1
 		out.Backends = []Backend{b}
 	}
 	for i := range in.Backends {
-		from := &in.Backends[i]
-		b := from.backend()
-		b.Weight, b.Invalid, b.RequestHeaders, b.ResponseHeaders = 1, from.Invalid, from.RequestHeaders, from.ResponseHeaders
-		if from.Weight != nil {
-			b.Weight = *from.Weight
-		}
-		out.Backends = append(out.Backends, b)
+		out.Backends = append(out.Backends, in.Backends[i].backend())
 	}
 	if in.StripPrefix != "" {
 		out.Rules = append([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(in.StripPrefix), Origin: rewrite.Origin{Key: "strip_prefix"}}}, out.Rules...)

@@ -56,6 +56,9 @@ type Affinity struct {
 	MaxAge           time.Duration
 	Secure, HTTPOnly bool
 	SameSite         string // Strict, Lax or None
+
+	Expires       time.Duration // counted from the response
+	SecureOverTLS bool          // Secure if the client uses https
 }
 
 // Validate reports why [Build] would reject a. A nil a is valid.
@@ -69,12 +72,37 @@ func (a *Affinity) Validate() error {
 		return fmt.Errorf("%.64q is not a valid cookie path: write printable ASCII without a semicolon", a.Path)
 	case strings.ContainsFunc(a.Domain, func(r rune) bool { return !isNameRune(r) || r == '/' }):
 		return fmt.Errorf("%.64q is not a valid cookie domain: write one host name", a.Domain)
-	case a.MaxAge < 0:
-		return fmt.Errorf("the cookie's lifetime is %v: write a positive one, or 0 for a session cookie", a.MaxAge)
+	case a.MaxAge < 0 || a.Expires < 0:
+		return fmt.Errorf("the cookie's lifetime is %v: write a positive one, or 0 for a session cookie", min(a.MaxAge, a.Expires))
 	case !slices.Contains([]string{"", "Strict", "Lax", "None"}, a.SameSite):
 		return fmt.Errorf("%.64q is not a valid SameSite: write Strict, Lax or None", a.SameSite)
 	}
 	return nil
+}
+
+// A Balance says how to choose among the endpoints of a backend. An [Affinity] cookie
+// takes precedence.
+type Balance struct {
+	// Key is text with the variables of a [HeaderTemplate]. Requests for which it is
+	// the same, and not empty, go to the same endpoint.
+	Key string `json:"key,omitempty"`
+	// Subset, if it is above 1, spreads each key over that many endpoints, up to 64.
+	Subset int `json:"subset,omitempty"`
+	// LeastRequest prefers the endpoint with the fewest requests in progress.
+	LeastRequest bool `json:"least_request,omitempty"`
+}
+
+const maxSubset = 64
+
+// Validate reports why [Build] would reject b. A nil b is valid.
+func (b *Balance) Validate() error {
+	switch {
+	case b == nil:
+		return nil
+	case b.Subset < 0 || b.Subset > maxSubset:
+		return fmt.Errorf("the subset has %d endpoints: write 1 to %d", b.Subset, maxSubset)
+	}
+	return checkVariables(b.Key)
 }
 
 // A Protocol is the version of HTTP that a backend expects. [Backend.Scheme] says

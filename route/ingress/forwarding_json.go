@@ -88,11 +88,14 @@ type affinityJSON struct {
 	Secure   bool     `json:"secure,omitzero"`
 	HTTPOnly bool     `json:"http_only,omitzero"`
 	SameSite string   `json:"same_site,omitzero"`
+
+	Expires       duration `json:"expires,omitzero"`
+	SecureOverTLS bool     `json:"secure_over_tls,omitzero"`
 }
 
-// MarshalJSON writes the fields that are set, with MaxAge as text.
+// MarshalJSON writes the fields that are set, with durations as text.
 func (a Affinity) MarshalJSON() ([]byte, error) {
-	return json.Marshal(affinityJSON{a.Cookie, a.Path, a.Domain, duration(a.MaxAge), a.Secure, a.HTTPOnly, a.SameSite})
+	return json.Marshal(affinityJSON{a.Cookie, a.Path, a.Domain, duration(a.MaxAge), a.Secure, a.HTTPOnly, a.SameSite, duration(a.Expires), a.SecureOverTLS})
 }
 
 // UnmarshalJSON reads the output of MarshalJSON. Unknown keys are errors.
@@ -101,6 +104,6 @@ func (a *Affinity) UnmarshalJSON(data []byte) error {
 	if err := jsonread.UnmarshalStrict(data, &in); err != nil {
 		return err
 	}
-	*a = Affinity{in.Cookie, in.Path, in.Domain, time.Duration(in.MaxAge), in.Secure, in.HTTPOnly, in.SameSite}
+	*a = Affinity{in.Cookie, in.Path, in.Domain, time.Duration(in.MaxAge), in.Secure, in.HTTPOnly, in.SameSite, time.Duration(in.Expires), in.SecureOverTLS}
 	return nil
 }

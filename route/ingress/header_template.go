@@ -15,8 +15,10 @@ import (
 // Value may contain these variables of nginx, as $name or ${name}:
 //
 //	scheme, host, server_port, request_method, request_uri, uri, args, query_string,
-//	is_args, remote_addr, proxy_add_x_forwarded_for, http_NAME, cookie_NAME, arg_NAME
+//	is_args, remote_addr, proxy_add_x_forwarded_for, http_NAME, cookie_NAME, arg_NAME,
+//	request_id, req_id
 //
+// request_id is random, and req_id is the client's X-Request-ID or else the same.
 // uri is the path after the entry's rules, and the others describe the client's
 // request. Nothing is decoded or expanded twice. The header is left out if its value
 // is empty, is longer than 32 KiB or has a control character. In a request, the
@@ -44,10 +46,14 @@ func (t HeaderTemplate) Validate() error {
 	if token.IsFraming(t.Name) {
 		return fmt.Errorf("the proxy sets %s itself: leave it out", t.Name)
 	}
-	if strings.Count(t.Value, "$") > maxVariables {
-		return fmt.Errorf("the value of %.64s has more than %d variables: use fewer", t.Name, maxVariables)
+	return checkVariables(t.Value)
+}
+
+func checkVariables(text string) error {
+	if strings.Count(text, "$") > maxVariables {
+		return fmt.Errorf("%.64q has more than %d variables: use fewer", text, maxVariables)
 	}
-	_, err := variable.Parse(t.Value, variable.Any)
+	_, err := variable.Parse(text, variable.Any)
 	return err
 }
 

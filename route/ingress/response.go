@@ -41,6 +41,7 @@ func (e *Entry) Respond(status int, text string) {
 	e.Close("fixed-response")
 	e.Response, e.Policies = &Response{status, text}, nil
 	e.Redirect, e.CORS, e.ResponseHeaders, e.ResponseTemplates = was.Redirect, was.CORS, was.ResponseHeaders, was.ResponseTemplates
+	e.HSTS, e.Defaults = was.HSTS, was.Defaults
 	if !e.Response.Refuses() {
 		e.Closed, e.Backends = "", nil
 	}

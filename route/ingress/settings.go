@@ -26,17 +26,21 @@ type Setting struct {
 	// Required marks a guard that the caller does not handle itself. A proxy or a
 	// format that does not support it must close the route.
 	Required bool
+	// Default marks what the controller does for every such route without being asked.
+	// A comparison or conversion should mention it once, not for each route.
+	Default bool `json:",omitzero"`
 }
 
 // Settings returns the settings of e that are not zero, without those of its
 // backends. Their names are "request headers", "response headers", "timeouts",
 // "retries", "affinity", "body limit", "CORS", "reverse mapping", "directives",
-// "request templates", "response templates" and "fixed response", and "policy" for
-// each policy.
+// "request templates", "response templates", "fixed response", "verbatim", "request
+// buffering", "HSTS", "error pages", "compression" and "mirrors", and "policy" for each
+// policy.
 func (e *Entry) Settings() []Setting {
 	var s settings
 	for _, p := range e.Policies {
-		s = append(s, Setting{"policy", p.String(), p.Required() && !p.Handled})
+		s = append(s, Setting{Name: "policy", Text: p.String(), Required: p.Required() && !p.Handled})
 	}
 	s.addHeaders(e.RequestHeaders, e.ResponseHeaders)
 	s.add("timeouts", describeTimeouts(e.Timeouts))
@@ -52,11 +56,20 @@ func (e *Entry) Settings() []Setting {
 	s.add("request templates", describeEach(e.RequestTemplates, HeaderTemplate.String))
 	s.add("response templates", describeEach(e.ResponseTemplates, HeaderTemplate.String))
 	s.add("fixed response", e.Response.String())
-	return s
+	s.add("verbatim", describeVerbatim(e.Verbatim))
+	if e.BufferRequest {
+		s.add("request buffering", "on")
+	}
+	s.add("HSTS", e.HSTS)
+	s.add("error pages", describeEach(e.ErrorPages, ErrorPage.describe))
+	s.add("compression", describeEach(e.Compression, Compression.describe))
+	s.add("mirrors", describeEach(e.Mirrors, Mirror.describe))
+	return s.mark(e.Defaults)
 }
 
 // Settings returns the settings of b that differ from plain HTTP/1.1. Their names are
-// "request headers", "response headers", "upstream TLS" and "protocol".
+// "request headers", "response headers", "upstream TLS", "protocol", "balancing" and
+// "fallback".
 func (b *Backend) Settings() []Setting {
 	var s settings
 	s.addHeaders(b.RequestHeaders, b.ResponseHeaders)
@@ -65,14 +78,26 @@ func (b *Backend) Settings() []Setting {
 	tls.addIf(b.CASecret != "", "CA in Secret "+b.CASecret)
 	tls.addIf(b.SNI != "", "server name "+b.SNI)
 	tls.addIf(b.Verify != nil, b.Verify.String())
+	tls.addIf(b.SkipVerify, "not verified")
 	s.add("upstream TLS", strings.Join(tls, ", "))
 	if b.Protocol == HTTP2 || b.Protocol == GRPC {
 		s.add("protocol", "HTTP/2")
 	}
-	return s
+	s.add("balancing", describeBalance(b.Balance))
+	if b.Fallback != nil {
+		s.add("fallback", "without endpoints, to "+b.Fallback.describe())
+	}
+	return s.mark(b.Defaults)
 }
 
 type settings []Setting
+
+func (s settings) mark(defaults []string) []Setting {
+	for i := range s {
+		s[i].Default = !s[i].Required && slices.Contains(defaults, s[i].Name)
+	}
+	return s
+}
 
 func (s *settings) add(name, text string) {
 	if text != "" {
@@ -159,7 +184,9 @@ func describeAffinity(a *Affinity) string {
 	p.addIf(a.Path != "", "Path="+a.Path)
 	p.addIf(a.Domain != "", "Domain="+a.Domain)
 	p.addIf(a.MaxAge > 0, fmt.Sprintf("Max-Age=%.0f", a.MaxAge.Seconds()))
+	p.addDuration("Expires in", a.Expires)
 	p.addIf(a.Secure, "Secure")
+	p.addIf(a.SecureOverTLS && !a.Secure, "Secure over https")
 	p.addIf(a.HTTPOnly, "HttpOnly")
 	p.addIf(a.SameSite != "", "SameSite="+a.SameSite)
 	return strings.Join(p, "; ")
@@ -174,4 +201,23 @@ func describeBodyLimit(size int64) string {
 		return "unlimited"
 	}
 	return fmt.Sprintf("at most %d bytes", size)
+}
+
+func describeVerbatim(v Verbatim) string {
+	p := make(phrases, 0, 3)
+	p.addIf(v.Location, "Location")
+	p.addIf(v.CookiePath, "cookie path")
+	p.addIf(v.CookieDomain, "cookie domain")
+	return strings.Join(p, ", ")
+}
+
+func describeBalance(b *Balance) string {
+	if b == nil {
+		return ""
+	}
+	var p phrases
+	p.addIf(b.Key != "", "hash of "+strconv.Quote(b.Key))
+	p.addIf(b.Key != "" && b.Subset > 1, fmt.Sprint("subsets of ", b.Subset))
+	p.addIf(b.LeastRequest, "fewest requests")
+	return strings.Join(p, ", ")
 }

@@ -16,8 +16,10 @@ import (
 // A field that neither routes a request nor shows in the settings would escape diff and
 // the writers.
 func TestEveryFieldIsASetting(t *testing.T) {
-	routing := strings.Fields("Source Pattern When Backends Redirect Rules Closed Service Upstream Weight Invalid")
+	routing := strings.Fields("Source Pattern When Backends Redirect Rules Closed Service Upstream Weight Invalid InvalidStatus Defaults")
 	special := map[string]any{"Scheme": "https", "Protocol": ingress.HTTP2, "Policies": policy.List{{Spec: &policy.Opaque{Name: "waf"}}}}
+	other := ingress.Backend{Upstream: "other:80"}
+	special["Fallback"], special["MirrorsBackend"], special["ErrorPagesBackend"] = &other, other, other
 	for _, whole := range []interface{ Settings() []ingress.Setting }{new(ingress.Entry), new(ingress.Backend)} {
 		assert.Empty(t, whole.Settings())
 		var fill func(name string, v reflect.Value)
@@ -40,6 +42,9 @@ func TestEveryFieldIsASetting(t *testing.T) {
 				fill(name, v.Index(0))
 			case v.Kind() == reflect.Bool:
 				v.SetBool(true)
+				if name == "AffinitySecure" {
+					defer v.SetBool(false) // it would hide SecureOverTLS
+				}
 			default: // a number or a string
 				v.Set(reflect.ValueOf(2).Convert(v.Type()))
 			}

@@ -18,8 +18,8 @@ type Forward struct {
 	// Status is 0 if the request can be sent. Otherwise it is the status to answer
 	// with, and Err is the reason.
 	Status int
-	// Err is [split.ErrNoBackend] or [split.ErrInvalidBackend] for 500, and matches
-	// [rewrite.ErrRefused] for 400.
+	// Err is [split.ErrNoBackend] or [split.ErrInvalidBackend] for 500 or the backend's
+	// InvalidStatus, and matches [rewrite.ErrRefused] for 400.
 	Err error
 	// Backend is nil if there is none. It must not be modified.
 	Backend *ingress.Backend
@@ -46,7 +46,7 @@ func (d *Decision) Forward(i int, scratch *rewrite.Scratch) Forward {
 	f := Forward{Backend: &backends[i], URL: u, Result: d.result.Then(result), decision: d, index: i}
 	switch {
 	case f.Backend.Invalid:
-		f.Status, f.Err = statusInternalError, split.ErrInvalidBackend
+		f.Status, f.Err = cmp.Or(f.Backend.InvalidStatus, statusInternalError), split.ErrInvalidBackend
 	case err != nil:
 		f.Status, f.Err = statusBadRequest, err
 	}
