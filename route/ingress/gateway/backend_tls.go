@@ -37,6 +37,22 @@ func (p *BackendTLSPolicy) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
+func (p *BackendTLSPolicy) source() ingress.Source {
+	return ingress.Source{Kind: "BackendTLSPolicy", Namespace: cmp.Or(p.Namespace, "default"), Name: p.Name}.Object()
+}
+
+// targets returns the Services of p, with the sectionName as their PortName.
+func (p *BackendTLSPolicy) targets() (list []ingress.Service) {
+	targets := cmp.Or(p.spec.Get("targetRefs"), p.spec.Get("targetRef")) // v1alpha2 has a single one
+	for _, item := range append(targets.Items(), targets) {
+		ref := objectRef(item, p.source().Namespace)
+		if ref.Name != "" && strings.EqualFold(cmp.Or(ref.Kind, "Service"), "Service") && !strings.Contains(ref.Group, ".") {
+			list = append(list, ingress.Service{Namespace: ref.Namespace, Name: ref.Name, PortName: item.Get("sectionName").Text()})
+		}
+	}
+	return list
+}
+
 // A tlsPolicy is a BackendTLSPolicy that is read when a backend first needs it.
 type tlsPolicy struct {
 	source ingress.Source
@@ -69,14 +85,9 @@ func indexTLS(list []*BackendTLSPolicy, c *ingress.Cluster) tlsPolicies {
 	})
 	index := make(tlsPolicies)
 	for _, from := range list {
-		source := ingress.Source{Kind: "BackendTLSPolicy", Namespace: cmp.Or(from.Namespace, "default"), Name: from.Name}.Object()
+		source := from.source()
 		p := &tlsPolicy{source, sync.OnceValues(func() (tlsSettings, error) { return readTLS(from.spec, source.Namespace, c) })}
-		targets := cmp.Or(from.spec.Get("targetRefs"), from.spec.Get("targetRef")) // v1alpha2 has a single one
-		for _, ref := range append(targets.Items(), targets) {
-			s := ingress.Service{Namespace: source.Namespace, Name: ref.Get("name").Text(), PortName: ref.Get("sectionName").Text()}
-			if s.Name == "" || !strings.EqualFold(cmp.Or(ref.Get("kind").Text(), "Service"), "Service") || strings.Contains(ref.Get("group").Text(), ".") {
-				continue
-			}
+		for _, s := range from.targets() {
 			if index[s] = cmp.Or(index[s], p); s.PortName != "" {
 				if lacksPort(s, c) {
 					s.PortName = missingPort
@@ -157,9 +168,9 @@ func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster) (tlsSett
 	v := new(ingress.Verification)
 	for _, ref := range in.CACertificateRefs {
 		ref.Namespace = namespace
-		ca := readCA(ref, c)
-		if ca == "" {
-			return tlsSettings{}, fmt.Errorf("there is no certificate in %.256v: provide a ConfigMap or a Secret with PEM under ca.crt", ref)
+		ca, found := resolveCA(ref, c, "InvalidKind")
+		if !found.holds() {
+			return tlsSettings{}, refError{found}
 		}
 		v.CA += ca
 	}
@@ -176,12 +187,26 @@ func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster) (tlsSett
 	return tlsSettings{name, v}, nil
 }
 
+// resolveCA returns the certificates in an object, and the condition ResolvedRefs.
+// badKind is its reason for a kind of object that cannot have any.
+func resolveCA(ref ingress.ObjectRef, c *ingress.Cluster, badKind string) (string, Condition) {
+	reason := "InvalidCACertificateRef"
+	if ref.Group != "" || ref.Kind != "ConfigMap" && ref.Kind != "Secret" {
+		reason = badKind
+	} else if ca := readCA(ref, c); ca != "" {
+		return ca, met(resolvedRefs)
+	}
+	return "", unmet(resolvedRefs, reason, "there is no certificate in %.256v: provide a ConfigMap or a Secret with PEM under ca.crt", ref)
+}
+
+// A refError is a false condition ResolvedRefs.
+type refError struct{ Condition }
+
+func (e refError) Error() string { return e.Message }
+
 // readCA returns the certificates under ca.crt in an object. It leaves out all else,
 // such as a private key, because entries are printed and stored.
 func readCA(ref ingress.ObjectRef, c *ingress.Cluster) string {
-	if ref.Group != "" || ref.Kind != "ConfigMap" && ref.Kind != "Secret" {
-		return ""
-	}
 	o := lookup[struct{ Data, StringData map[string]string }](c, ref)
 	text := o.Data["ca.crt"]
 	if ref.Kind == "Secret" {

@@ -20,7 +20,7 @@ type Gateway struct {
 	Listeners       []Listener
 	Unread          []string // names of further fields of spec, such as addresses
 
-	clientTLS string // spec.tls.frontend, as JSON
+	clientTLS, backendTLS string // spec.tls.frontend and spec.tls.backend, as JSON
 }
 
 // A Listener accepts the requests for a port, a protocol and a set of hosts.
@@ -104,7 +104,11 @@ func (g *Gateway) UnmarshalJSON(data []byte) error {
 	if m.Kind != "" && m.Kind != gatewayKind {
 		return fmt.Errorf("gateway: kind is %.64q: only a Gateway can be decoded into one", m.Kind)
 	}
-	*g = Gateway{m.Metadata.Namespace, m.Metadata.Name, m.Spec.ClassName, m.Spec.Listeners, m.Spec.Unread, dialect.CanonicalJSON(specOf(data).Get("tls", "frontend"))}
+	tls := specOf(data).Get("tls")
+	*g = Gateway{
+		m.Metadata.Namespace, m.Metadata.Name, m.Spec.ClassName, m.Spec.Listeners, m.Spec.Unread,
+		dialect.CanonicalJSON(tls.Get("frontend")), dialect.CanonicalJSON(tls.Get("backend")),
+	}
 	return nil
 }
 

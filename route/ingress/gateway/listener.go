@@ -81,7 +81,9 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 				at.Error(CodeGuard, at.origin(), "validation of client certificates is unsupported, so HTTPS listeners answer 500: %v", dialect.Handle(at.key))
 			}
 		default:
-			spec.unread([]string{name}, "tls.backend", "defaultScope")
+			if name != "tls.backend" || !slices.Contains(handled, at.key) {
+				spec.unread([]string{name}, "tls.backend", "defaultScope")
+			}
 		}
 	}
 	out, at := AttachedGateway{Source: spec.Source}, spec.in(".listeners")
