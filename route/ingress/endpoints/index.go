@@ -6,9 +6,9 @@
 package endpoints
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
-	"strconv"
 	"sync"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -24,6 +24,11 @@ type Index struct {
 	// has no addresses, because the name can lead into another namespace or to the
 	// proxy itself. Set it before the first use.
 	ExternalNames bool
+	// Lenient finds ports as ingress-nginx does. A backend may name a target port, and
+	// a slice need not repeat the name of the Service's port. An ExternalName is reached
+	// on its target port or on one that it does not declare, unless it spells out a
+	// loopback address. See also [Service.LenientInfo]. Set it before the first use.
+	Lenient bool
 
 	mu       sync.RWMutex
 	services map[objectName]*service
@@ -43,8 +48,8 @@ type service struct {
 // serve while they terminate. The pods of a dual-stack Service are listed once, in
 // its primary IP family.
 //
-// Lookup does not allocate, and the result must not be modified. It can be used as
-// sitehttp.Options.Endpoints.
+// Lookup allocates only for an undeclared port of an ExternalName, and the result must
+// not be modified. It can be used as sitehttp.Options.Endpoints.
 func (x *Index) Lookup(b *ingress.Backend) []string {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
@@ -53,6 +58,9 @@ func (x *Index) Lookup(b *ingress.Backend) []string {
 			if s.object.Info.Ports[i].Number == b.Service.Port {
 				return addresses
 			}
+		}
+		if x.Lenient && s.object != nil {
+			return x.undeclared(s, b.Service.Port)
 		}
 	}
 	return nil
@@ -121,23 +129,30 @@ func (x *Index) resolve(name objectName) {
 	}
 	s.addresses = make([][]string, len(s.object.Info.Ports))
 	for i, port := range s.object.Info.Ports {
+		var target ingress.ServicePort
+		if x.Lenient {
+			target = s.object.target(i)
+		}
 		if s.object.ExternalName == "" {
-			s.addresses[i] = s.pods(port.Name)
-		} else if x.ExternalNames {
-			s.addresses[i] = []string{s.object.ExternalName + ":" + strconv.Itoa(port.Number)}
+			s.addresses[i] = s.pods(port.Name, x.Lenient && port.Name == "", target.Number)
+		} else {
+			s.addresses[i] = x.external(s.object.ExternalName, cmp.Or(target.Number, port.Number))
 		}
 	}
 }
 
-// pods returns the best addresses that the slices have for a port.
-func (s *service) pods(portName string) []string {
+// pods returns the best addresses that the slices have for the named port, or for any.
+// A slice without it has the port fallback, unless that is 0.
+func (s *service) pods(portName string, anyName bool, fallback int) []string {
 	var ready, terminating families
 	for _, slice := range s.slices {
-		for _, port := range slice.Ports {
-			if port.Name == portName {
-				ready.add(slice.Ready, port.Number, s.object.IPv6)
-				terminating.add(slice.Terminating, port.Number, s.object.IPv6)
-			}
+		number := fallback
+		if i := slices.IndexFunc(slice.Ports, func(p ingress.ServicePort) bool { return anyName || p.Name == portName }); i >= 0 {
+			number = slice.Ports[i].Number
+		}
+		if number != 0 {
+			ready.add(slice.Ready, number, s.object.IPv6)
+			terminating.add(slice.Terminating, number, s.object.IPv6)
 		}
 	}
 	for _, list := range [][]string{ready.primary, ready.secondary, terminating.primary, terminating.secondary} {

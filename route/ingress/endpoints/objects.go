@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
@@ -19,6 +21,9 @@ type Service struct {
 	ExternalName string
 	// IPv6 reports whether the Service's primary IP family is IPv6.
 	IPv6 bool
+	// Targets has the targetPort of each of Info.Ports, as a name or as a number. It is
+	// nil if none has one.
+	Targets []ingress.ServicePort
 }
 
 // A Slice holds the routing fields of a discovery.k8s.io/v1 EndpointSlice. Decode
@@ -42,11 +47,28 @@ type metadataJSON struct {
 type portJSON struct {
 	Name, Protocol, AppProtocol string
 	Port                        int
+	TargetPort                  jsonread.Value
+}
+
+func (p portJSON) isTCP() bool {
+	return cmp.Or(p.Protocol, "TCP") == "TCP" && 0 < p.Port && p.Port <= 65535
+}
+
+func targetPorts(all []portJSON) (targets []ingress.ServicePort) {
+	if !slices.ContainsFunc(all, func(p portJSON) bool { return p.TargetPort.Exists() }) {
+		return nil
+	}
+	for _, p := range all {
+		if n, _ := strconv.ParseUint(p.TargetPort.Raw, 10, 16); p.isTCP() { // n is 0 for a name
+			targets = append(targets, ingress.ServicePort{Name: strings.Clone(p.TargetPort.Text()), Number: int(n)})
+		}
+	}
+	return targets
 }
 
 func tcpPorts(all []portJSON) (ports []ingress.ServicePort) {
 	for _, p := range all {
-		if cmp.Or(p.Protocol, "TCP") == "TCP" && 0 < p.Port && p.Port <= 65535 {
+		if p.isTCP() {
 			ports = append(ports, ingress.ServicePort{Name: p.Name, Number: p.Port, AppProtocol: p.AppProtocol})
 		}
 	}
@@ -72,6 +94,7 @@ func (s *Service) UnmarshalJSON(data []byte) error {
 		Name:      m.Metadata.Name,
 		Info:      ingress.ServiceInfo{Ports: tcpPorts(m.Spec.Ports), Annotations: m.Metadata.Annotations},
 		IPv6:      cmp.Or(m.Spec.IPFamilies...) == "IPv6",
+		Targets:   targetPorts(m.Spec.Ports),
 	}
 	if m.Spec.Type == "ExternalName" {
 		s.ExternalName = m.Spec.ExternalName
