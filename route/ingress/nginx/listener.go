@@ -17,20 +17,11 @@ import (
 // A Listener holds the settings of the ConfigMap that belong to no route. A proxy that
 // sets [Options].DropIn has to apply them.
 type Listener struct {
-	// ProxyProtocol makes each connection begin with a PROXY header, which has to arrive
-	// within ProxyProtocolTimeout.
-	ProxyProtocol        bool
+	// With ProxyProtocol, each connection begins with a PROXY header, which has to arrive
+	// within ProxyProtocolTimeout. It names the client if the peer is in ProxyProtocolFrom.
+	ingress.Forwarded
 	ProxyProtocolTimeout time.Duration
-	// TrustedProxies may name the client, in the PROXY header or in AddressHeader. The
-	// list is empty if neither is in use.
-	TrustedProxies []netip.Prefix
-	AddressHeader  string // empty if no header names the client
-	// ForwardedHeaders also believes X-Forwarded-Host, -Proto and -Port.
-	ForwardedHeaders bool
-	// FullForwardedFor gives backends the whole list of addresses, not only the client's.
-	FullForwardedFor bool
-	Underscores      bool // headers with an underscore in their name are kept
-	RequestID        bool // a request without X-Request-ID gets one
+	ProxyProtocolFrom    policy.Networks
 
 	// MinTLS, MaxTLS and Ciphers have the values of package crypto/tls. Ciphers applies
 	// up to TLS 1.2, and is nil for the proxy's default.
@@ -43,26 +34,24 @@ type Listener struct {
 // ListenerOf returns the settings of m, which may be nil. It skips invalid values, which
 // a translation reports.
 func ListenerOf(m *ingress.ConfigMap) Listener {
-	var s settings
-	if m != nil {
-		s = m.Data
-	}
-	l := Listener{
-		ProxyProtocol: s.on("use-proxy-protocol", false), ProxyProtocolTimeout: 5 * time.Second,
-		ForwardedHeaders: s.on("use-forwarded-headers", false), Underscores: s.on("enable-underscores-in-headers", false),
-		RequestID: s.on("generate-request-id", true), HTTP2: s.on("use-http2", true), RejectUnknown: s.on("ssl-reject-handshake", false),
-		Ciphers: parseCiphers(s.text("ssl-ciphers")),
-	}
-	l.FullForwardedFor = l.ForwardedHeaders && s.on("compute-full-forwarded-for", false)
+	s := settings(cmp.Or(m, new(ingress.ConfigMap)).Data)
+	l := Listener{Ciphers: parseCiphers(s.text("ssl-ciphers")), HTTP2: s.on("use-http2", true), RejectUnknown: s.on("ssl-reject-handshake", false)}
 	l.MinTLS, l.MaxTLS, _ = parseVersions(s.text("ssl-protocols"))
-	if d, err := time.ParseDuration(s.text("proxy-protocol-header-timeout")); err == nil && d > 0 {
-		l.ProxyProtocolTimeout = d
+	l.Forwarded = ingress.Forwarded{
+		ProxyProtocol: s.on("use-proxy-protocol", false), AddressHeader: s.text("forwarded-for-header"), ClientOnly: true, NginxHeaders: true,
+		RequestID:       s.on("generate-request-id", true),
+		DropUnderscores: !s.on("enable-underscores-in-headers", false) && s.on("ignore-invalid-headers", true),
 	}
-	if l.ForwardedHeaders || !l.ProxyProtocol {
-		l.AddressHeader = forwardedForHeader(s.text)
+	trusted, _ := parseNetworks(cmp.Or(s.text("proxy-real-ip-cidr"), "0.0.0.0/0"))
+	switch {
+	case s.on("use-forwarded-headers", false):
+		l.TrustedProxies, l.UseHost, l.ClientOnly = trusted, true, !s.on("compute-full-forwarded-for", false)
+	case s.on("enable-real-ip", false) && !l.ProxyProtocol:
+		l.TrustedProxies, l.Pass = trusted, []string{}
 	}
-	if l.ProxyProtocol || l.AddressHeader != "" {
-		l.TrustedProxies, _ = parseNetworks(cmp.Or(s.text("proxy-real-ip-cidr"), "0.0.0.0/0"))
+	if l.ProxyProtocol {
+		timeout, _ := time.ParseDuration(s.text("proxy-protocol-header-timeout"))
+		l.ProxyProtocolFrom, l.ProxyProtocolTimeout = trusted, cmp.Or(max(timeout, 0), 5*time.Second)
 	}
 	return l
 }
@@ -80,7 +69,7 @@ func (s settings) on(key string, usual bool) bool {
 // parseNetworks returns the valid items of a list, and whether all are.
 func parseNetworks(text string) (list policy.Networks, ok bool) {
 	ok = true
-	for _, item := range (value{Text: text}).Items(",") {
+	for _, item := range (value{Raw: text}).Items(",") {
 		ok = list.Add(item) == nil && ok
 	}
 	return list, ok
