@@ -150,6 +150,9 @@ func (l *loader) finish(entries []ingress.Entry, c *ingress.Cluster) ingress.Tra
 	}
 	for i := range t.Entries {
 		e := &t.Entries[i]
+		if l.opts.Edit != nil {
+			l.opts.Edit(e)
+		}
 		for j := range e.Backends {
 			if l.opts.AppProtocol && l.expectsH2C(e.Backends[j].Service) {
 				e.Backends[j].Protocol = cmp.Or(e.Backends[j].Protocol, ingress.HTTP2)

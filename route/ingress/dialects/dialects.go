@@ -63,6 +63,9 @@ type Options struct {
 	// CheckBackend, if set, is called for each backend of each route. If it returns
 	// false, the backend becomes invalid.
 	CheckBackend func(route ingress.Source, b ingress.Backend) bool
+	// Edit, if set, may change each entry just before it is compiled. Entries share what
+	// their fields point to, so replace a field instead of modifying its contents.
+	Edit func(*ingress.Entry)
 
 	// DropIn, DefaultBackend and OnNginxHost are for a proxy that takes the place of
 	// ingress-nginx; see [nginx.Options].
@@ -81,7 +84,7 @@ func All(opts *Options) []ingress.Registration {
 			Mode: o.Mode, Handled: o.Handled,
 			TechConfigMap: o.ConfigMaps["haproxy"], CommunityConfigMap: o.ConfigMaps["haproxy-ingress"],
 		})},
-		{Rewriter: traefik.New(&traefik.Options{Mode: o.Mode, Handled: o.Handled})},
+		{Rewriter: o.traefik()},
 		{Rewriter: contour.New(Contour(o))},
 		{Rewriter: o.kong()},
 		{Rewriter: bfe.New(&bfe.Options{RedirectHosts: o.RedirectHosts})},
@@ -94,12 +97,17 @@ func Contour(opts *Options) *contour.Options {
 	return &contour.Options{Mode: o.Mode, Handled: o.Handled, RequireGrants: o.RequireGrants}
 }
 
-// Gateway returns new options for [gateway.Attach], which apply Kong's annotations.
+// Gateway returns new options for [gateway.Attach], which apply Kong's annotations and
+// Traefik's Middlewares.
 func Gateway(opts *Options) *gateway.Options {
 	o := cmp.Or(opts, &Options{})
-	return &gateway.Options{Handled: o.Handled, Kong: o.kong()}
+	return &gateway.Options{Handled: o.Handled, Kong: o.kong(), Traefik: o.traefik()}
 }
 
 func (o *Options) kong() ingress.Rewriter {
 	return kong.New(&kong.Options{Mode: o.Mode, Handled: o.Handled})
+}
+
+func (o *Options) traefik() ingress.Rewriter {
+	return traefik.New(&traefik.Options{Mode: o.Mode, Handled: o.Handled})
 }

@@ -26,6 +26,9 @@ type Options struct {
 	// BackendTLSPolicies apply to the backends of the routes. Their CAs come from
 	// Cluster.Object.
 	BackendTLSPolicies []*BackendTLSPolicy
+	// Traefik, from traefik.New, reads the Middlewares that ExtensionRef filters name.
+	// If it is nil, their rules answer 500.
+	Traefik ingress.Rewriter
 }
 
 // Translate returns an entry for each match and each hostname of the routes of

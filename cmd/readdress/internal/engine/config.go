@@ -61,7 +61,11 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	if len(opts.Hosts) > 0 {
 		cluster.Rewrite = &rewrite.Options{AllowedHosts: opts.Hosts}
 	}
-	loaded := dialects.ObjectsOf(set, opts.dialects()).Compile(cluster, opts.dialects())
+	objects := dialects.ObjectsOf(set, opts.dialects())
+	if opts.Select != nil {
+		opts.Select(objects)
+	}
+	loaded := objects.Compile(cluster, opts.dialects())
 	c := &Config{Set: set, Wording: opts.Wording, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
 	c.addTable("Ingress", loaded.Ingresses, c.addSite)
 	c.addGateways(loaded.Gateways)

@@ -25,10 +25,13 @@ type Options struct {
 
 	ConfigMaps map[string]string // by dialect, the names of those that do not have the usual one
 	Wording    Wording           // how the user sets these options; nil leaves such advice out
+
+	Select func(*dialects.Objects) // if set, removes the objects that are not to be loaded
+	Edit   func(*ingress.Entry)    // as in dialects.Options
 }
 
 func (o *Options) dialects() *dialects.Options {
-	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, GuessListener: true}
+	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, GuessListener: true, Edit: o.Edit}
 	if o.Enforce {
 		out.Enforce = assumeEnforced
 	}
