@@ -27,6 +27,9 @@ type Inverse struct {
 	derived   bool             // the path rewrite is known, from the prefixes or from templates
 	templates *templateInverse // used instead of the prefixes if it is not nil
 	mappings  *Mappings
+	without   uint8 // a bit for each MappingKind that is not derived
+
+	path, query string // that the client asked for
 }
 
 // An endpoint describes the request's URL on one side of the proxy.
@@ -61,6 +64,8 @@ func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 		client:   endpoint{scheme: client.Scheme, host: client.Host},
 		upstream: endpoint{scheme: upstream.Scheme, host: upstream.Host},
 		aliases:  aliases,
+		path:     client.Path,
+		query:    client.RawQuery,
 	}
 	switch r.via {
 	case nil:
@@ -119,6 +124,15 @@ func (v Inverse) With(m *Mappings) Inverse {
 	return v
 }
 
+// Without returns v without its derived inverse for one part of a response. Explicit
+// mappings still apply to that part.
+func (v Inverse) Without(kind MappingKind) Inverse {
+	v.without |= 1 << uint8(kind)
+	return v
+}
+
+func (v *Inverse) omits(kind MappingKind) bool { return v.without&(1<<kind) != 0 }
+
 // Prefix returns the value for X-Forwarded-Prefix: the path prefix that the
 // rewrite removed, as the client escaped it, without trailing slashes. It
 // returns "" if there is none, or if links built from it would point to another
@@ -138,7 +152,8 @@ func (v Inverse) Prefix() string {
 //     They get the client's host, and the upstream's scheme becomes the
 //     client's. A different scheme, as in an upgrade to https, is kept unless
 //     it would need a port other than the client's. URLs with other hosts or
-//     with user information are unchanged.
+//     with user information are unchanged. https is also kept where http would
+//     give the URL that the client asked for, and so a redirect loop.
 //   - "/path" is mapped to a path. If that would start with "//" or "/\", which
 //     clients read as a host, an absolute URL is returned.
 //   - In both cases the path must be under the prefix that the rewrite

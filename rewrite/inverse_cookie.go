@@ -138,6 +138,9 @@ func (v *Inverse) cookiePath(path string) (to splitText, ok bool) {
 			return to, !to.equal(path)
 		}
 	}
+	if v.omits(MapCookiePath) {
+		return to, false
+	}
 	if v.templates != nil {
 		to[0], ok = v.templates.mapCookiePath(path)
 		return to, ok && !to.equal(path)
@@ -177,7 +180,7 @@ func (v *Inverse) cookieDomain(domain string) (to string, ok bool) {
 	domain = strings.TrimPrefix(domain, ".")
 	client, _ := hostname.Split(v.client.host)
 	client = strings.TrimSuffix(client, ".") // clients reject a Domain with a final dot
-	if sameName(domain, client) || !hostname.Check(v.client.host) {
+	if v.omits(MapCookieDomain) || sameName(domain, client) || !hostname.Check(v.client.host) {
 		return "", false
 	}
 	name, _ := hostname.Split(v.upstream.host)

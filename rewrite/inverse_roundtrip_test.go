@@ -55,7 +55,8 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 		want := path + query
 		if k.upstream.Scheme != "" {
 			scheme := k.client.Scheme
-			if scheme == "" {
+			loops := k.upstream.Scheme == "https" && path == k.client.Path && k.upstream.RawQuery == k.client.RawQuery
+			if scheme == "" || loops {
 				scheme = k.upstream.Scheme
 			}
 			want = scheme + "://" + k.client.Host + want

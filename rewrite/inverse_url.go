@@ -67,7 +67,7 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 	ref, ok := splitReference(value)
-	if !ok || !v.derived {
+	if !ok || !v.derived || v.omits(MapLocation) {
 		return to, false
 	}
 	to[pieceRest], to[pieceTail] = ref.path, ref.tail
@@ -89,7 +89,20 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 			return to, false
 		}
 	}
+	if equalLower(ref.scheme, "https") && equalLower(to[pieceScheme], "http") && v.wasAsked(&to) {
+		to[pieceScheme] = ref.scheme
+	}
 	return v.disambiguate(to)
+}
+
+// wasAsked reports whether a URL has the path and query of the client's request.
+func (v *Inverse) wasAsked(u *urlPieces) bool {
+	path := splitText{u[piecePrefix], u[pieceRest]}
+	if path.equal("") {
+		path[0] = "/"
+	}
+	query, _, _ := strings.Cut(u[pieceTail], "#")
+	return path.equal(v.path) && strings.TrimPrefix(query, "?") == v.query
 }
 
 // disambiguate adds the client's scheme and host to a path that would otherwise
