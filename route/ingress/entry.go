@@ -69,6 +69,10 @@ type Entry struct {
 	// Verbatim turns off the reverse mapping that is derived from the rules. The
 	// mappings in Back still apply.
 	Verbatim Verbatim
+	// SendPrefix tells the backend in X-Forwarded-Prefix which leading part of the path
+	// the Rules have removed. No reverse mapping is derived for a backend that gets this
+	// header, also from a header change, because it writes the prefix itself.
+	SendPrefix bool
 	// BufferRequest asks for the whole body to be read before it is forwarded, so that
 	// the backend gets a Content-Length and the request can be retried.
 	BufferRequest bool

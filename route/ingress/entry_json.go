@@ -48,6 +48,7 @@ type entryJSON struct {
 	ResponseTemplates []HeaderTemplate `json:"response_templates,omitempty"`
 
 	Verbatim      Verbatim        `json:"verbatim,omitzero"`
+	SendPrefix    bool            `json:"send_prefix,omitempty"`
 	BufferRequest bool            `json:"buffer_request,omitempty"`
 	HSTS          string          `json:"hsts,omitempty"`
 	ErrorPages    []errorPageJSON `json:"error_pages,omitempty"`
@@ -157,7 +158,7 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		MaxBodySize: size(e.MaxBodySize), ExtraDirectives: e.ExtraDirectives,
 		Timeouts: e.Timeouts, Retry: e.Retry, Affinity: e.Affinity, CORS: e.CORS, Policies: e.Policies, Closed: e.Closed,
 		Response: e.Response, RequestTemplates: e.RequestTemplates, ResponseTemplates: e.ResponseTemplates,
-		Verbatim: e.Verbatim, BufferRequest: e.BufferRequest, HSTS: e.HSTS, Compression: e.Compression, Defaults: e.Defaults,
+		Verbatim: e.Verbatim, SendPrefix: e.SendPrefix, BufferRequest: e.BufferRequest, HSTS: e.HSTS, Compression: e.Compression, Defaults: e.Defaults,
 	}
 	for _, p := range e.ErrorPages {
 		out.ErrorPages = append(out.ErrorPages, errorPageJSON{p.Backend.entry(), p})
@@ -253,7 +254,7 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 		MaxBodySize: int64(in.MaxBodySize), ExtraDirectives: in.ExtraDirectives,
 		Timeouts: in.Timeouts, Retry: in.Retry, Affinity: in.Affinity, CORS: in.CORS, Policies: in.Policies, Closed: in.Closed,
 		Response: in.Response, RequestTemplates: in.RequestTemplates, ResponseTemplates: in.ResponseTemplates,
-		Verbatim: in.Verbatim, BufferRequest: in.BufferRequest, HSTS: in.HSTS, Compression: in.Compression, Defaults: in.Defaults,
+		Verbatim: in.Verbatim, SendPrefix: in.SendPrefix, BufferRequest: in.BufferRequest, HSTS: in.HSTS, Compression: in.Compression, Defaults: in.Defaults,
 	}
 	for _, p := range in.ErrorPages {
 		p.Backend = p.To.backend()

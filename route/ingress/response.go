@@ -30,7 +30,7 @@ func (r *Response) String() string {
 }
 
 // Respond makes e answer with a fixed response. It keeps what e matches, its
-// redirect, its CORS policy and its response headers. It drops the rest, including
+// redirect, CORS policy, response headers and error pages. It drops the rest, including
 // the policies: like a redirect, the response is the same for every client.
 //
 // A response that refuses also closes e with the reason "fixed-response", so that no
@@ -41,7 +41,7 @@ func (e *Entry) Respond(status int, text string) {
 	e.Close("fixed-response")
 	e.Response, e.Policies = &Response{status, text}, nil
 	e.Redirect, e.CORS, e.ResponseHeaders, e.ResponseTemplates = was.Redirect, was.CORS, was.ResponseHeaders, was.ResponseTemplates
-	e.HSTS, e.Defaults = was.HSTS, was.Defaults
+	e.HSTS, e.ErrorPages, e.Defaults = was.HSTS, was.ErrorPages, was.Defaults
 	if !e.Response.Refuses() {
 		e.Closed, e.Backends = "", nil
 	}

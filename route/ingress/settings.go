@@ -34,9 +34,9 @@ type Setting struct {
 // Settings returns the settings of e that are not zero, without those of its
 // backends. Their names are "request headers", "response headers", "timeouts",
 // "retries", "affinity", "body limit", "CORS", "reverse mapping", "directives",
-// "request templates", "response templates", "fixed response", "verbatim", "request
-// buffering", "HSTS", "error pages", "compression" and "mirrors", and "policy" for each
-// policy.
+// "request templates", "response templates", "fixed response", "verbatim", "forwarded
+// prefix", "request buffering", "HSTS", "error pages", "compression" and "mirrors", and
+// "policy" for each policy.
 func (e *Entry) Settings() []Setting {
 	var s settings
 	for _, p := range e.Policies {
@@ -57,6 +57,9 @@ func (e *Entry) Settings() []Setting {
 	s.add("response templates", describeEach(e.ResponseTemplates, HeaderTemplate.String))
 	s.add("fixed response", e.Response.String())
 	s.add("verbatim", describeVerbatim(e.Verbatim))
+	if e.SendPrefix {
+		s.add("forwarded prefix", "sent in X-Forwarded-Prefix")
+	}
 	if e.BufferRequest {
 		s.add("request buffering", "on")
 	}

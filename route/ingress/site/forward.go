@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -29,7 +30,7 @@ type Forward struct {
 	Result rewrite.Result
 
 	decision *Decision
-	index    int // of Backend
+	index    int // of Backend, or -1 if it is not among the entry's
 }
 
 // Forward runs the rules of backend i, an index from [Decision.Pick] or
@@ -53,11 +54,45 @@ func (d *Decision) Forward(i int, scratch *rewrite.Scratch) Forward {
 	return f
 }
 
-// RequestHeaders iterates over the changes to the request's headers: the Decision's,
-// then the backend's.
+// ForwardTo is like [Decision.Forward] for the backend of a mirror or an error page. It
+// is sent d.Rewritten, and its response is not mapped.
+func (d *Decision) ForwardTo(b *ingress.Backend) Forward {
+	f := Forward{Backend: b, URL: d.Rewritten, decision: d, index: -1}
+	if f.URL.Scheme = cmp.Or(b.Scheme, "http"); b.Invalid {
+		f.Status, f.Err = statusInternalError, split.ErrInvalidBackend
+	}
+	return f
+}
+
+const prefixHeader = "X-Forwarded-Prefix"
+
+// sentPrefix returns the prefix that the entry's SendPrefix asks for, or "".
+func (d *Decision) sentPrefix() string {
+	if d.Route == nil || !d.Route.Entry.SendPrefix {
+		return ""
+	}
+	prefix, ok := strings.CutSuffix(d.Client.Path, strings.TrimPrefix(d.Rewritten.Path, "/"))
+	if cut, _, spliced := d.result.Splice(); spliced {
+		prefix, ok = d.Client.Path[:cut], true
+	}
+	// Backends read the header as a list, and would link to another host after "//".
+	if !ok || strings.HasPrefix(prefix, "//") || strings.ContainsAny(prefix, `,\`) {
+		return ""
+	}
+	return strings.TrimRight(prefix, "/")
+}
+
+// RequestHeaders iterates over the changes to the request's headers: the entry's
+// X-Forwarded-Prefix, the Decision's, then the backend's.
 func (f *Forward) RequestHeaders() iter.Seq[ingress.HeaderOp] {
 	return func(yield func(ingress.HeaderOp) bool) {
-		if f.Backend != nil && yieldAll(f.decision.RequestHeaders, yield) {
+		if f.Backend == nil {
+			return
+		}
+		if prefix := f.decision.sentPrefix(); prefix != "" && !yield(ingress.HeaderOp{Name: prefixHeader, Value: prefix}) {
+			return
+		}
+		if yieldAll(f.decision.RequestHeaders, yield) {
 			yieldAll(f.Backend.RequestHeaders, yield)
 		}
 	}
@@ -88,10 +123,36 @@ func yieldAll(ops []ingress.HeaderOp, yield func(ingress.HeaderOp) bool) bool {
 // Host header and by its Upstream. aliases are further host[:port] names, such as
 // the dialed address; passing any costs one allocation.
 func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
-	if f.Backend == nil {
+	if f.Backend == nil || f.index < 0 {
 		return rewrite.Inverse{}
 	}
 	r := f.decision.Route
 	names := append(slices.Clip(r.upstreams[f.index:f.index+1]), aliases...)
-	return rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
+	v := rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
+	verbatim := f.Verbatim()
+	if verbatim.Location {
+		v = v.Without(rewrite.MapLocation)
+	}
+	if verbatim.CookiePath {
+		v = v.Without(rewrite.MapCookiePath)
+	}
+	if verbatim.CookieDomain {
+		v = v.Without(rewrite.MapCookieDomain)
+	}
+	return v
+}
+
+// Verbatim returns the parts of the response for which [Forward.Inverse] derives no
+// mapping: those that the entry names, or all if the backend is told its prefix.
+func (f *Forward) Verbatim() ingress.Verbatim {
+	told := false
+	for op := range f.RequestHeaders() {
+		if strings.EqualFold(op.Name, prefixHeader) {
+			told = op.Value != ""
+		}
+	}
+	if told || f.Backend == nil || f.index < 0 {
+		return ingress.Verbatim{Location: true, CookiePath: true, CookieDomain: true}
+	}
+	return f.decision.Route.Entry.Verbatim
 }

@@ -14,8 +14,6 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-const maxExpanded = 32 << 10
-
 type templates struct{ request, response []template }
 
 type template struct {
@@ -67,23 +65,9 @@ func (d *Decision) expand(r *Request, client netip.Addr) {
 
 func appendExpanded(ops []ingress.HeaderOp, list []template, values *variable.Request) []ingress.HeaderOp {
 	for _, t := range list {
-		if value := t.expand(values); value != "" && token.CheckField(t.name, value) == nil {
+		if value := strings.Trim(variable.Expand(t.pieces, values), " \t"); value != "" && token.CheckField(t.name, value) == nil {
 			ops = append(ops, ingress.HeaderOp{Op: ingress.AddHeader, Name: t.name, Value: value})
 		}
 	}
 	return ops
-}
-
-// expand returns "" if the value is too long.
-func (t template) expand(values *variable.Request) string {
-	var b strings.Builder
-	for _, p := range t.pieces {
-		if b.WriteString(p.Text); p.Value != nil {
-			b.WriteString(p.Value(values))
-		}
-		if b.Len() > maxExpanded {
-			return ""
-		}
-	}
-	return strings.Trim(b.String(), " \t")
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/readdress/readdress/split"
 )
@@ -39,9 +40,10 @@ func (x *exchange) pinned() (choice, bool) {
 		return choice{}, false
 	}
 	for i := range x.route.backends {
-		for _, endpoint := range x.endpoints(i) {
+		to, endpoints := x.endpoints(i)
+		for _, endpoint := range endpoints {
 			if split.Hash(endpoint) == pin {
-				return choice{i, endpoint}, x.rank(endpoint) == up
+				return choice{i, to, endpoint}, x.rank(endpoint) == up
 			}
 		}
 	}
@@ -51,7 +53,7 @@ func (x *exchange) pinned() (choice, bool) {
 // setAffinity pins the client to the endpoint that answered, unless it already is.
 func (x *exchange) setAffinity(h http.Header) {
 	a := x.route.Affinity
-	if a == nil || x.pin() == split.Hash(x.rec.Endpoint) {
+	if a == nil || x.backend == x.route.lastResort || x.pin() == split.Hash(x.rec.Endpoint) {
 		return
 	}
 	cookie := http.Cookie{
@@ -60,9 +62,12 @@ func (x *exchange) setAffinity(h http.Header) {
 		Path:     a.Path,
 		Domain:   a.Domain,
 		MaxAge:   int(math.Ceil(a.MaxAge.Seconds())),
-		Secure:   a.Secure,
+		Secure:   a.Secure || a.SecureOverTLS && x.decision.Client.Scheme == "https",
 		HttpOnly: a.HTTPOnly,
 		SameSite: sameSite[a.SameSite],
+	}
+	if a.Expires > 0 {
+		cookie.Expires = time.Now().Add(a.Expires)
 	}
 	h.Add("Set-Cookie", cookie.String())
 }

@@ -1,13 +1,17 @@
 package sitehttp
 
 import (
+	"cmp"
+	"iter"
+	"net"
 	"net/http"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // A Client is the sender of a request, which may be behind trusted proxies.
@@ -20,43 +24,100 @@ type Client struct {
 	URL rewrite.URL
 }
 
+// SetForwarded replaces Options.Forwarded for the requests that arrive from now on.
+func (h *Handler) SetForwarded(f ingress.Forwarded) {
+	f.TrustedProxies = slices.Concat(f.TrustedProxies, h.opts.TrustedProxies)
+	f.AddressHeader = http.CanonicalHeaderKey(cmp.Or(f.AddressHeader, "X-Forwarded-For"))
+	if f.Pass != nil {
+		f.Pass = append([]string{f.AddressHeader}, f.Pass...)
+		for i, name := range f.Pass {
+			f.Pass[i] = http.CanonicalHeaderKey(name)
+		}
+	}
+	h.forwarded.Store(&f)
+}
+
 // A peer is the other end of a request's connection.
 type peer struct {
+	rules   *ingress.Forwarded
 	addr    netip.Addr
 	trusted bool
 	client  netip.Addr
-	scheme  string // the client's, if a trusted peer names it
+	scheme  string // the client's, if a proxy names it
+	port    int    // the one that the client connected to, if the PROXY protocol names it
 }
 
 func (h *Handler) peerOf(r *http.Request) peer {
 	addr := parseAddr(r.RemoteAddr)
-	p := peer{addr: addr, client: addr, trusted: h.trusts(addr)}
-	if !p.trusted {
+	p := peer{rules: h.forwarded.Load(), addr: addr, client: addr}
+	if p.rules.ProxyProtocol {
+		if local, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr); ok {
+			p.port = local.Port
+		}
+		if p.port == 443 {
+			p.scheme = "https"
+		}
+	}
+	if p.trusted = p.trusts(addr); !p.trusted {
 		return p
 	}
 	// Each proxy appends to these lists, so only their ends can be believed.
-	for hops := strings.Join(r.Header["X-Forwarded-For"], ","); hops != "" && h.trusts(p.client); {
-		var hop string
-		hops, hop = cutLast(hops)
-		p.client = parseAddr(hop)
+	for hop := range lastToFirst(r.Header[p.rules.AddressHeader]) {
+		if p.client = parseAddr(hop); !p.trusts(p.client) {
+			break
+		}
 	}
-	switch _, scheme := cutLast(strings.Join(r.Header["X-Forwarded-Proto"], ",")); strings.ToLower(scheme) {
-	case "http", "ws":
-		p.scheme = "http"
-	case "https", "wss":
-		p.scheme = "https"
+	if p.scheme == "" && p.accepts("X-Forwarded-Proto") {
+		p.scheme = lastScheme(r.Header["X-Forwarded-Proto"])
 	}
 	return p
 }
 
-func (h *Handler) trusts(addr netip.Addr) bool {
-	return slices.ContainsFunc(h.opts.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) })
+func (p *peer) trusts(addr netip.Addr) bool {
+	return slices.ContainsFunc(p.rules.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
-// cutLast splits the last element off a comma-separated list.
-func cutLast(list string) (rest, last string) {
-	i := strings.LastIndexByte(list, ',')
-	return list[:max(i, 0)], strings.TrimSpace(list[i+1:])
+// accepts reports whether the peer may send a forwarding header.
+func (p *peer) accepts(name string) bool {
+	return p.trusted && (p.rules.Pass == nil || slices.Contains(p.rules.Pass, name))
+}
+
+// passes reports whether a header from the peer may reach the backend.
+func (p *peer) passes(name string) bool {
+	isOdd := func(c rune) bool { return c != '-' && !unicode.IsLetter(c) && !unicode.IsDigit(c) }
+	if p.rules.DropUnderscores && strings.ContainsFunc(name, isOdd) || !p.trusted && name == p.rules.AddressHeader {
+		return false
+	}
+	return passes(name, p.accepts(name))
+}
+
+// lastScheme returns the scheme at the end of a list, or "".
+func lastScheme(values []string) string {
+	var last string
+	for last = range lastToFirst(values) {
+		break
+	}
+	switch strings.ToLower(last) {
+	case "http", "ws":
+		return "http"
+	case "https", "wss":
+		return "https"
+	}
+	return ""
+}
+
+// lastToFirst iterates over the elements of a header's comma-separated lists. Empty ones
+// do not count (RFC 9110, section 5.6.1).
+func lastToFirst(values []string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for list := strings.Join(values, ","); list != ""; {
+			i := strings.LastIndexByte(list, ',')
+			if last := strings.TrimSpace(list[i+1:]); last != "" && !yield(last) {
+				return
+			}
+			list = list[:max(i, 0)]
+		}
+	}
 }
 
 // parseAddr parses an address with or without a port into the form that prefixes
@@ -65,6 +126,9 @@ func parseAddr(s string) netip.Addr {
 	withPort, err := netip.ParseAddrPort(s)
 	addr := withPort.Addr()
 	if err != nil {
+		if len(s) > 2 && s[0] == '[' && s[len(s)-1] == ']' {
+			s = s[1 : len(s)-1]
+		}
 		addr, _ = netip.ParseAddr(s)
 	}
 	return addr.Unmap().WithZone("")
@@ -75,45 +139,4 @@ func addrText(addr netip.Addr) string {
 		return "unknown" // RFC 7239, section 6.2
 	}
 	return addr.String()
-}
-
-// setForwarded adds the forwarding headers to those of a trusted peer.
-func (x *exchange) setForwarded() {
-	free := x.forwarded[:]
-	set := func(name, value string) {
-		free[0] = value
-		x.header[name], free = free[:1:1], free[1:]
-	}
-	given := func(name string) bool { return x.peer.trusted && len(x.header[name]) > 0 }
-
-	u, client := &x.decision.Client, addrText(x.peer.client)
-	set("X-Real-Ip", client)
-	set("X-Forwarded-Proto", u.Scheme)
-	if given("X-Forwarded-For") {
-		set("X-Forwarded-For", strings.Join(x.header["X-Forwarded-For"], ", ")+", "+addrText(x.peer.addr))
-	} else {
-		set("X-Forwarded-For", client)
-	}
-	// A backend would read a host with a comma as a list.
-	if !given("X-Forwarded-Host") && u.Host != "" && !strings.Contains(u.Host, ",") {
-		set("X-Forwarded-Host", u.Host)
-	}
-	if !given("X-Forwarded-Port") {
-		set("X-Forwarded-Port", x.clientPort())
-	}
-}
-
-// clientPort returns the port that the client connected to.
-func (x *exchange) clientPort() string {
-	u := &x.decision.Client
-	_, port, _ := strings.Cut(u.Host[strings.LastIndexByte(u.Host, ']')+1:], ":")
-	switch {
-	case x.h.opts.Port != 0 && x.peer.scheme == "":
-		return strconv.Itoa(x.h.opts.Port)
-	case port != "":
-		return port
-	case u.Scheme == "https":
-		return "443"
-	}
-	return "80"
 }

@@ -2,16 +2,13 @@ package sitehttp
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"sync"
-	"sync/atomic"
-	"time"
 )
 
 // A choice is a backend of the route, or -1, and one of its endpoints, or "".
 type choice struct {
 	backend  int
+	to       *backend // that backend, or the one that takes its place
 	endpoint string
 }
 
@@ -26,6 +23,7 @@ type rank int
 
 const (
 	up          rank = iota
+	failing          // its last attempts broke or timed out
 	tried            // it was reached, but the attempt failed
 	down             // an earlier request could not reach it
 	unreachable      // this request could not reach it
@@ -38,13 +36,14 @@ func (x *exchange) rank(endpoint string) rank {
 		return unreachable
 	case slices.Contains(x.failed, failure{endpoint, false}):
 		return tried
-	case x.h.health.isDown(endpoint, x.rec.Start):
-		return down
 	}
-	return up
+	return x.h.health.rank(endpoint, x.rec.Start)
 }
 
 func (x *exchange) firstChoice() choice {
+	if x.route.secondary {
+		return x.choose(0)
+	}
 	if c, ok := x.pinned(); ok {
 		return c
 	}
@@ -64,7 +63,7 @@ func (x *exchange) choose(i int) choice {
 		if i = x.decision.PickExcept(func(i int) bool { return seen[i] }); i < 0 {
 			break
 		}
-		if c, r := x.nextEndpoint(i); r < bestRank {
+		if c, r := x.nextEndpoint(i); r < bestRank && c.to != x.route.lastResort {
 			best, bestRank = c, r
 		}
 	}
@@ -75,85 +74,38 @@ func (x *exchange) choose(i int) choice {
 	return best
 }
 
-// nextEndpoint returns the endpoint of backend i whose turn it is, among those of
-// the best rank.
+// nextEndpoint returns the best endpoint for backend i.
 func (x *exchange) nextEndpoint(i int) (choice, rank) {
-	endpoints := x.endpoints(i)
-	n := uint64(len(endpoints))
-	switch n {
-	case 0:
+	to, endpoints := x.endpoints(i)
+	if len(endpoints) == 0 {
 		return choice{backend: i}, missing
-	case 1:
-		return choice{i, endpoints[0]}, x.rank(endpoints[0])
 	}
-	turn := x.route.backends[i].turn
-	start := turn.Add(1) - 1
-	skipped, best := uint64(0), missing
-	for k := uint64(0); k < n && best != up; k++ {
-		if r := x.rank(endpoints[(start+k)%n]); r < best {
-			skipped, best = k, r
+	endpoint, r := x.balance(to, endpoints)
+	return choice{i, to, endpoint}, r
+}
+
+// endpoints returns backend i with its endpoints, if it may be used. If it has none,
+// its fallback or the route's error page takes its place.
+func (x *exchange) endpoints(i int) (*backend, []string) {
+	if i < 0 {
+		return nil, nil
+	}
+	own := &x.route.backends[i]
+	if !own.usable() || own.Weight == 0 && !x.route.secondary {
+		return nil, nil
+	}
+	for _, b := range [...]*backend{own, own.fallback, x.route.lastResort} {
+		if !b.usable() {
+			continue
+		}
+		if x.h.opts.Endpoints == nil {
+			return b, b.upstream[:]
+		}
+		if endpoints := x.h.opts.Endpoints(b.Backend); len(endpoints) > 0 {
+			return b, endpoints
 		}
 	}
-	turn.Add(skipped) // or the endpoint after one that is down would get both shares
-	return choice{i, endpoints[(start+skipped)%n]}, best
+	return nil, nil
 }
 
-// endpoints returns the endpoints of backend i, if it may be used.
-func (x *exchange) endpoints(i int) []string {
-	if i < 0 {
-		return nil
-	}
-	switch b := &x.route.backends[i]; {
-	case b.Invalid || b.Weight == 0 || b.err != nil:
-		return nil
-	case x.h.opts.Endpoints != nil:
-		return x.h.opts.Endpoints(b.Backend)
-	default:
-		return b.upstream[:]
-	}
-}
-
-// health remembers which endpoints could not be reached.
-type health struct {
-	latest atomic.Pointer[time.Time] // in until; saves the lock while all is well
-
-	mu      sync.RWMutex
-	until   map[string]time.Time
-	pruneAt int // the size at which expired endpoints are forgotten
-}
-
-func (h *health) isDown(endpoint string, now time.Time) bool {
-	if latest := h.latest.Load(); latest == nil || now.After(*latest) {
-		return false
-	}
-	h.mu.RLock()
-	defer h.mu.RUnlock()
-	return now.Before(h.until[endpoint])
-}
-
-func (h *health) markDown(endpoint string, d time.Duration) {
-	if d < 0 {
-		return
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	now := time.Now()
-	if h.until == nil {
-		h.until = make(map[string]time.Time)
-	}
-	if len(h.until) > h.pruneAt {
-		maps.DeleteFunc(h.until, func(_ string, until time.Time) bool { return now.After(until) })
-		h.pruneAt = 2 * len(h.until)
-	}
-	h.until[endpoint] = now.Add(d)
-	h.latest.Store(new(now.Add(d)))
-}
-
-// markUp ends the down time of an endpoint that was tried as a last resort.
-func (h *health) markUp(endpoint string, now time.Time) {
-	if h.isDown(endpoint, now) {
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		delete(h.until, endpoint)
-	}
-}
+func (b *backend) usable() bool { return b != nil && !b.Invalid && b.err == nil }

@@ -32,6 +32,15 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestEntries, ingress.Backend{}, "Upstream Rules RequestHeaders ResponseHeaders"},
 		{TestEntries, ingress.HeaderOp{}, "Op Name Value"},
 		{TestPolicies, ingress.Entry{}, "Policies Closed"},
+		{TestVerbatim, ingress.Entry{}, "Verbatim SendPrefix"},
+		{TestSecureResponses, ingress.Entry{}, "HSTS"},
+		{TestSecureResponses, ingress.Affinity{}, "Expires SecureOverTLS"},
+		{TestErrorPages, ingress.Entry{}, "ErrorPages"},
+		{TestMirrors, ingress.Entry{}, "Mirrors"},
+		{TestFallback, ingress.Backend{}, "Fallback InvalidStatus"},
+		{TestBalance, ingress.Backend{}, "Balance"},
+		{TestSkipVerify, ingress.Backend{}, "SkipVerify"},
+		{TestForwarded, sitehttp.Options{}, "Forwarded"},
 		{TestSplits, ingress.Entry{}, "Backends"},
 		{TestSplits, ingress.Backend{}, "Weight Invalid"},
 		{TestMaxBodySize, ingress.Entry{}, "MaxBodySize"},
@@ -62,6 +71,9 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestHeaderTemplates, ingress.Entry{}, "RequestTemplates ResponseTemplates"},
 		// Exempt: this deprecated field holds configuration text for another proxy.
 		{nil, ingress.Entry{}, "ExtraDirectives"},
+		// Exempt: middleware compresses, and Defaults has no effect on a request.
+		{nil, ingress.Entry{}, "Compression Defaults BufferRequest"},
+		{nil, ingress.Backend{}, "Defaults"},
 	}
 	listed := map[reflect.Type][]string{}
 	for _, row := range tested {

@@ -54,6 +54,9 @@ func (x *exchange) clientLeft() bool { return x.r.Context().Err() == context.Can
 
 func (x *exchange) refuse(status int, err error) {
 	x.rec.Err = err
+	if x.unanswered = x.route != nil && x.route.secondary; x.unanswered || x.sendErrorPage(status, false) {
+		return
+	}
 	applyOps(x.w.Header(), slices.Values(x.decision.ResponseHeaders))
 	x.closeIfUnread()
 	x.h.opts.ErrorPage(x.w, x.r, status, err)

@@ -20,11 +20,12 @@ type exchange struct {
 	r        *http.Request
 	rec      Record
 	peer     peer
+	received received
 	decision site.Decision
 	route    *route
 
 	header    http.Header // for the backend, before the route's changes
-	forwarded [5]string   // the values of the forwarding headers
+	forwarded [8]string   // the values of the forwarding headers
 	upgrade   string      // the protocols that the client offers to switch to
 	body      []byte      // the request body, unless it is streamed
 	upload    *upload     // the streamed request body of the latest attempt
@@ -34,6 +35,8 @@ type exchange struct {
 	target  site.Forward // of the latest attempt
 	failed  []failure
 	interim int // the number of 1xx responses so far
+
+	unanswered bool // a secondary route has failed, and nothing was written
 
 	wire      []byte // the encoded request, if it is plain
 	plainBody plainBody
@@ -67,6 +70,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x.rec.Start = time.Now()
 
 	x.decide(h.config.Load())
+	if x.route != nil && r.TLS != nil {
+		out.hsts = x.route.HSTS
+	}
 	switch d := &x.decision; {
 	case d.Response() != nil:
 		x.respond(d.Response())
@@ -92,6 +98,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (x *exchange) decide(c *config) {
 	x.peer = x.h.peerOf(x.r)
 	x.rec.Client.Addr = x.peer.client
+	x.received.Request = rewritehttp.Of(x.r)
+	x.identify()
 	u, err := rewritehttp.URL(x.r)
 	if x.r.ProtoMajor > 1 && !httpguts.ValidHeaderFieldName(x.r.Method) {
 		err = errMethod // only the HTTP/1 server validates it
@@ -103,9 +111,10 @@ func (x *exchange) decide(c *config) {
 	if x.peer.scheme != "" {
 		u.Scheme = x.peer.scheme
 	}
-	c.site.DecideFor(x.peer.client, &x.decision, site.Request{URL: u, Header: rewritehttp.Of(x.r), Port: x.h.opts.Port}, nil)
+	c.site.DecideFor(x.peer.client, &x.decision, site.Request{URL: u, Header: &x.received, Port: x.h.opts.Port}, nil)
 	x.rec.Client.URL, x.rec.Route = x.decision.Client, x.decision.Route
 	x.route = c.routes[x.decision.Route]
+	x.useForwardedHost()
 }
 
 func (x *exchange) finish(out *recorder) {

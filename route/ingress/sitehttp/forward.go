@@ -26,6 +26,9 @@ func (x *exchange) forward() {
 	if !x.prepare(c) {
 		return
 	}
+	if len(x.route.mirrors) > 0 {
+		defer x.mirror()()
+	}
 	if err := x.readBody(); err != nil {
 		x.fail(err)
 		return
@@ -46,7 +49,11 @@ func (x *exchange) forward() {
 // prepare rewrites the request for a backend. If that cannot take the request,
 // prepare answers it and returns false.
 func (x *exchange) prepare(c choice) bool {
-	x.target = x.decision.Forward(c.backend, nil)
+	if x.route.secondary {
+		x.target = x.decision.ForwardTo(x.route.backends[0].Backend)
+	} else {
+		x.target = x.decision.Forward(c.backend, nil)
+	}
 	x.rec.Backend = x.target.Backend
 	switch {
 	case x.target.Status != 0:
@@ -56,7 +63,11 @@ func (x *exchange) prepare(c choice) bool {
 	case c.endpoint == "":
 		x.refuse(http.StatusServiceUnavailable, errNoEndpoint)
 	default:
-		x.backend, x.rec.Endpoint = &x.route.backends[c.backend], c.endpoint
+		x.backend, x.rec.Backend, x.rec.Endpoint = c.to, c.to.Backend, c.endpoint
+		x.target.Backend, x.target.URL.Scheme = c.to.Backend, cmp.Or(c.to.Scheme, "http")
+		if c.to == x.route.lastResort {
+			x.describeError(x.header, http.StatusServiceUnavailable)
+		}
 		return true
 	}
 	return false
@@ -68,12 +79,22 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 	ctx, cancel := withTimeout(request, x.route.timeouts.Attempt)
 	defer cancel()
 	x.rec.Attempts++
+	if c.to.countsRequests() {
+		c.to.balancer.count(c.endpoint, 1)
+		defer c.to.balancer.count(c.endpoint, -1)
+	}
+	x.h.health.trying(c.endpoint, x.rec.Start)
+	began := x.elapsed()
+	defer func() { x.rec.UpstreamDuration = x.elapsed() - began }()
+
 	o := x.send(ctx)
+	x.rec.UpstreamHeader, x.rec.UpstreamStatus = x.elapsed()-began, 0
 	if o.err == nil {
 		defer o.res.Body.Close()
-		x.h.health.markUp(c.endpoint, x.rec.Start)
-	} else if o.unreachable && !x.clientLeft() {
-		x.h.health.markDown(c.endpoint, x.h.opts.DownTime)
+		x.rec.UpstreamStatus = o.res.StatusCode
+		x.h.health.answered(c.endpoint, x.rec.Start)
+	} else if x.blames(o) {
+		x.h.health.failed(c.endpoint, o.unreachable)
 	}
 
 	if x.wantsRetry(o) && request.Err() == nil {
@@ -89,12 +110,26 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 		x.tunnel(o.res)
 	case o.res.StatusCode < http.StatusOK:
 		x.fail(fmt.Errorf("sitehttp: the upstream answered with the invalid status %03d", o.res.StatusCode))
+	case len(x.route.pages) > 0 && c.to != x.route.lastResort && x.intercept(o.res):
 	default:
 		if err := x.relay(o.res); err != nil {
 			x.abort(x.cause(ctx, err))
 		}
 	}
 	return choice{}, false
+}
+
+// elapsed returns the age of the request. It reads the clock only for Options.Done.
+func (x *exchange) elapsed() time.Duration {
+	if x.h.opts.Done == nil {
+		return 0
+	}
+	return time.Since(x.rec.Start)
+}
+
+// blames reports whether a failed attempt counts against its endpoint.
+func (x *exchange) blames(o outcome) bool {
+	return !x.clientLeft() && (o.unreachable || o.sent && !errors.Is(o.err, errBody))
 }
 
 func (x *exchange) send(ctx context.Context) outcome {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -19,6 +20,9 @@ type Handler struct {
 	opts     Options
 	config   atomic.Pointer[config]
 	swapping sync.Mutex
+
+	forwarded  atomic.Pointer[ingress.Forwarded]
+	copyMemory copyMemory
 
 	health     health
 	pool       pool
@@ -32,9 +36,9 @@ type Handler struct {
 
 // A config is a Site with what the Handler has prepared for its routes.
 type config struct {
-	site   *site.Site
-	routes map[*site.Route]*route
-	turns  map[string]*atomic.Uint64 // by Backend.Upstream; they outlive a Swap
+	site      *site.Site
+	routes    map[*site.Route]*route
+	balancers map[string]*balancer // by Backend.Upstream
 
 	verifiers map[verifierKey]*tls.Config
 }
@@ -46,12 +50,19 @@ type route struct {
 	maxBodySize int64
 	backends    []backend
 	middleware  http.Handler // nil if there is none
+
+	mirrors    []mirror
+	pages      []errorPage
+	lastResort *backend // of the page for backends without endpoints, or nil
+	secondary  bool     // it leads to a mirror or an error page, and is not in the Site
 }
 
 type backend struct {
 	*ingress.Backend
-	upstream [1]string      // the endpoints if Options.Endpoints is nil
-	turn     *atomic.Uint64 // rotates through the endpoints
+	upstream [1]string // the endpoints if Options.Endpoints is nil
+	balancer *balancer
+	key      []variable.Piece // of its Balance, or nil
+	fallback *backend
 	tls      *tls.Config
 	err      error // why the backend cannot be used
 }
@@ -63,6 +74,8 @@ func New(s *site.Site, opts *Options) *Handler {
 	h.pool.opts, h.transports.opts = &h.opts, &h.opts
 	h.drained, h.endGrace = context.WithCancel(context.Background())
 	h.config.Store(new(config))
+	h.health.downTime = h.opts.DownTime
+	h.SetForwarded(h.opts.Forwarded)
 	h.Swap(s)
 	return h
 }
@@ -76,38 +89,82 @@ func (h *Handler) Swap(s *site.Site) {
 	defer h.swapping.Unlock()
 	old := h.config.Load()
 	c := &config{
-		routes: make(map[*site.Route]*route, len(old.routes)),
-		turns:  make(map[string]*atomic.Uint64, len(old.turns)),
+		routes:    make(map[*site.Route]*route, len(old.routes)),
+		balancers: make(map[string]*balancer, len(old.balancers)),
 
 		verifiers: make(map[verifierKey]*tls.Config),
 	}
 	for r := range s.Routes() {
-		c.routes[r] = &route{
-			Entry:       r.Entry,
-			timeouts:    mergeTimeouts(r.Entry.Timeouts, h.opts.Timeouts),
-			maxBodySize: cmp.Or(r.Entry.MaxBodySize, h.opts.MaxBodySize),
-			backends:    h.backends(r.Entry, c, old),
-			middleware:  h.middleware(r),
-		}
+		c.routes[r] = h.newRoute(r, c, old)
 	}
 	c.site = s.Continue(old.site)
 	h.config.Store(c)
 }
 
-func (h *Handler) backends(e *ingress.Entry, c, old *config) []backend {
-	list := make([]backend, len(e.Backends))
+func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
+	e := from.Entry
+	r := &route{
+		Entry:       e,
+		timeouts:    mergeTimeouts(e.Timeouts, h.opts.Timeouts),
+		maxBodySize: cmp.Or(e.MaxBodySize, h.opts.MaxBodySize),
+		backends:    make([]backend, len(e.Backends)),
+		middleware:  h.middleware(from),
+	}
 	for i := range e.Backends {
-		b := &e.Backends[i]
-		if c.turns[b.Upstream] == nil {
-			c.turns[b.Upstream] = cmp.Or(old.turns[b.Upstream], new(atomic.Uint64))
-		}
-		list[i] = backend{Backend: b, upstream: [1]string{b.Upstream}, turn: c.turns[b.Upstream]}
-		list[i].tls, list[i].err = h.tlsConfig(b)
-		if b.Verify != nil && list[i].err == nil {
-			list[i].tls, list[i].err = c.verifier(list[i].tls, b.Verify, old)
+		r.backends[i] = h.newBackend(&e.Backends[i], c, old)
+	}
+	secondary := func(b *ingress.Backend) *route {
+		return &route{Entry: &noSettings, timeouts: h.opts.Timeouts, backends: []backend{h.newBackend(b, c, old)}, secondary: true}
+	}
+	for i := range e.ErrorPages {
+		p := errorPage{&e.ErrorPages[i], secondary(&e.ErrorPages[i].Backend)}
+		if r.pages = append(r.pages, p); p.NoEndpoints && r.lastResort == nil {
+			r.lastResort = &p.route.backends[0]
 		}
 	}
-	return list
+	for i := range e.Mirrors {
+		m := mirror{&e.Mirrors[i], secondary(&e.Mirrors[i].Backend), parseTemplate(e.Mirrors[i].Target)}
+		m.route.timeouts.Request = copyTimeout
+		r.mirrors = append(r.mirrors, m)
+	}
+	return r
+}
+
+// noSettings is the Entry of all secondary routes.
+var noSettings ingress.Entry
+
+func (h *Handler) newBackend(from *ingress.Backend, c, old *config) backend {
+	b := backend{Backend: from, upstream: [1]string{from.Upstream}}
+	if b.balancer = cmp.Or(c.balancers[b.Upstream], old.balancers[b.Upstream]); b.balancer == nil {
+		b.balancer = new(balancer)
+	}
+	c.balancers[b.Upstream] = b.balancer
+	if b.Balance != nil {
+		b.key = parseTemplate(b.Balance.Key)
+	}
+	if b.Fallback != nil {
+		b.fallback = new(h.newBackend(b.Fallback, c, old))
+	}
+	switch b.tls, b.err = h.tlsConfig(from); {
+	case b.err != nil:
+	case b.Verify != nil:
+		b.tls, b.err = c.verifier(b.tls, b.Verify, old)
+	case b.SkipVerify && b.Scheme == "https":
+		b.tls = c.unverified(b.tls, old)
+	}
+	return b
+}
+
+// unverified returns a copy of base, which may be nil, that accepts any certificate.
+func (c *config) unverified(base *tls.Config, old *config) *tls.Config {
+	key := verifierKey{base: base}
+	out := cmp.Or(c.verifiers[key], old.verifiers[key])
+	if out == nil {
+		out = cmp.Or(base.Clone(), new(tls.Config))
+		out.InsecureSkipVerify, out.ClientSessionCache = true, nil // its sessions must not serve other backends
+	}
+	c.verifiers[key] = out
+	return out
 }
 
 func (h *Handler) tlsConfig(b *ingress.Backend) (*tls.Config, error) {
@@ -118,7 +175,7 @@ func (h *Handler) tlsConfig(b *ingress.Backend) (*tls.Config, error) {
 		return nil, nil
 	case h.opts.TLSConfig != nil:
 		return h.opts.TLSConfig(b)
-	case b.CASecret != "":
+	case b.CASecret != "" && !b.SkipVerify:
 		return nil, fmt.Errorf("sitehttp: %s must be verified with the CA in Secret %s: load it in Options.TLSConfig", b.Upstream, b.CASecret)
 	}
 	return nil, nil

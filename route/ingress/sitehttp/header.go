@@ -18,7 +18,7 @@ import (
 func (x *exchange) prepareHeader() {
 	in := x.r.Header
 	for name, values := range in {
-		if passes(name, x.peer.trusted) {
+		if x.peer.passes(name) {
 			x.header[name] = values
 		}
 	}
@@ -35,7 +35,7 @@ func (x *exchange) prepareHeader() {
 
 // requestHeader returns the headers of the current attempt, for reading only.
 func (x *exchange) requestHeader() http.Header {
-	if len(x.decision.RequestHeaders)+len(x.backend.RequestHeaders) == 0 {
+	if len(x.decision.RequestHeaders)+len(x.backend.RequestHeaders) == 0 && !x.route.SendPrefix {
 		return x.header
 	}
 	replaced := make(map[string]bool)

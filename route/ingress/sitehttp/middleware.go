@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"net/netip"
-	"strings"
 	"sync/atomic"
 
 	"github.com/readdress/readdress/route/ingress/site"
@@ -22,6 +21,8 @@ type call struct {
 	h        *Handler
 	decision site.Decision
 	route    *route
+	peer     peer
+	received received
 	before   Record
 	claims   http.Header // as received, unless a trusted proxy has named the client
 	body     *clientBody // nil if the request has none
@@ -69,17 +70,17 @@ func ClaimedAddrs(r *http.Request, header string) iter.Seq[netip.Addr] {
 		if !ok {
 			return
 		}
-		for hops := strings.Join(c.claims.Values(header), ","); hops != ""; {
-			var hop string
-			if hops, hop = cutLast(hops); !yield(parseAddr(hop)) {
+		for hop := range lastToFirst(c.claims.Values(header)) {
+			if !yield(parseAddr(hop)) {
 				return
 			}
 		}
 	}
 }
 
-// Error answers a request within Options.Middleware with Options.ErrorPage, and
-// reports err to Options.Done. Any other request gets the default page.
+// Error answers a request within Options.Middleware with the route's error page or
+// Options.ErrorPage, and reports err to Options.Done. Any other request gets the
+// default page.
 func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 	c, ok := r.Context().Value(callKey{}).(*call)
 	if !ok {
@@ -89,7 +90,12 @@ func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 	rec := *c.after.Load()
 	rec.Err = err
 	c.after.Store(&rec)
-	c.h.opts.ErrorPage(w, r, status, err)
+	x := c.resume(w, r)
+	defer x.release()
+	x.decision.ResponseHeaders = nil // the recorder applies them
+	if !x.sendErrorPage(status, false) {
+		c.h.opts.ErrorPage(w, r, status, err)
+	}
 }
 
 // middleware returns the handler with a route's policies and the caller's middleware,
@@ -106,7 +112,7 @@ func (h *Handler) middleware(r *site.Route) http.Handler {
 }
 
 func (x *exchange) callMiddleware(out *recorder) {
-	c := &call{h: x.h, decision: x.decision, route: x.route, before: x.rec}
+	c := &call{h: x.h, decision: x.decision, route: x.route, peer: x.peer, received: x.received, before: x.rec}
 	if x.peer.client == x.peer.addr {
 		c.claims = x.r.Header
 	}
@@ -134,13 +140,20 @@ func (f forwarder) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c.passed.Store(true)
-	x := f.h.newExchange(w, r)
+	x := c.resume(w, r)
 	defer func() {
 		c.after.Store(new(x.rec))
 		x.release()
 	}()
+	x.forward()
+}
+
+// resume returns an exchange for the request as middleware has left it.
+func (c *call) resume(w http.ResponseWriter, r *http.Request) *exchange {
+	x := c.h.newExchange(w, r)
+	x.peer, x.received = c.peer, c.received
 	x.decision, x.route, x.rec, x.upgrade = c.decision, c.route, c.before, upgradeOf(r)
 	x.original = c.body
 	maps.Copy(x.header, r.Header)
-	x.forward()
+	return x
 }

@@ -19,13 +19,16 @@ import (
 // safe for concurrent use.
 type Options struct {
 	// Endpoints returns the ready addresses of a backend, as host:port. They take
-	// turns. It is called for each request, so endpoints can change without a
-	// Swap, but a slice must not change once it is returned. If Endpoints is nil,
-	// the only endpoint is b.Upstream.
+	// turns, unless b has a Balance. It is called for each request, so endpoints can
+	// change without a Swap, but a slice must not change once it is returned. b is one of
+	// [ingress.Entry.AllBackends]. If Endpoints is nil, the only endpoint is b.Upstream.
 	Endpoints func(b *ingress.Backend) []string
 	// TrustedProxies lists the peers whose forwarding headers are kept, and
 	// believed about the client's address and scheme.
 	TrustedProxies []netip.Prefix
+	// Forwarded chooses the forwarding headers that are accepted and sent. Its
+	// TrustedProxies add to those above. See also [Handler.SetForwarded].
+	Forwarded ingress.Forwarded
 	// Port is the listener's port as clients see it, or 0 if it is not known. The
 	// Gateway API chooses listeners and builds redirects by it.
 	Port int
@@ -38,8 +41,9 @@ type Options struct {
 	Retry ingress.Retry
 	// MaxBodySize applies to routes without one. The default is no limit.
 	MaxBodySize int64
-	// DownTime is how long an unreachable endpoint is left out, as long as there is
-	// another. The default is 10 seconds, and a negative value leaves none out.
+	// DownTime is how long an endpoint is left out, as long as there is another, after
+	// it was unreachable or three attempts in a row broke or timed out. The default is
+	// 10 seconds, and a negative value leaves none out.
 	DownTime time.Duration
 
 	// MaxConnAge is how long a connection to a backend takes new requests, which

@@ -270,6 +270,18 @@ func TestErrorPage(t *testing.T) {
 }
 
 func TestDone(t *testing.T) {
+	newRig(t).simulate("times", func(t *rig) {
+		slow := t.backend(func(w *wire, _ message) {
+			time.Sleep(time.Second)
+			w.send(response(200, length(1)))
+			time.Sleep(2 * time.Second)
+			w.send("x")
+		})
+		p := t.proxy(sitehttp.Options{Endpoints: endpoints(t.backend(staysSilent).addr, slow.addr), Retry: ingress.Retry{OnTimeout: true}}, api("api:80"))
+		p.do(get())
+		got := receive(t, p.records)
+		assert.Equal(t, []any{2, slow.addr, time.Second, 3 * time.Second, 63 * time.Second}, []any{got.Attempts, got.Endpoint, got.UpstreamHeader, got.UpstreamDuration, got.Duration})
+	})
 	bothPaths(t, func(t *rig) {
 		e := api(t.named("hello"))
 		p, start := t.proxy(sitehttp.Options{}, e), time.Now()
@@ -282,6 +294,7 @@ func TestDone(t *testing.T) {
 				Client: sitehttp.Client{Addr: netip.MustParseAddr("127.0.0.1"), URL: rewrite.URL{Scheme: "http", Host: "site.test", Path: "/api/x"}},
 				Route:  got.Route, Backend: &e.Backends[0], Endpoint: e.Backends[0].Upstream,
 				Attempts: 1, Status: 200, BytesIn: 3, BytesOut: 5, Start: got.Start, Duration: got.Duration,
+				UpstreamStatus: 200, UpstreamHeader: got.UpstreamHeader, UpstreamDuration: got.UpstreamDuration,
 			}, got)
 		}
 

@@ -31,6 +31,17 @@ type Record struct {
 	// Err says why the request was refused or failed. If a response broke off, Err
 	// is set and Status is still the backend's.
 	Err error
+
+	// RequestID is the X-Request-ID, if Forwarded.RequestID is set. The client may have
+	// chosen it.
+	RequestID string
+	// UpstreamStatus is the backend's status in the last attempt, or 0 if it sent none.
+	UpstreamStatus int
+	// UpstreamHeader and UpstreamDuration are the times from the start of the last attempt
+	// to the response's header or the failure, and to the end of the response.
+	UpstreamHeader, UpstreamDuration time.Duration
+	// MirrorsSkipped counts the copies that were due but not sent, usually because of a limit.
+	MirrorsSkipped int
 }
 
 // A recorder sees every response, whether it comes from a backend, middleware or
@@ -42,6 +53,7 @@ type recorder struct {
 	// its body as the next request. Such connections are therefore never kept.
 	http10 bool
 	call   *call // nil without middleware
+	hsts   string
 
 	status  int
 	written int64
@@ -53,6 +65,9 @@ func (w *recorder) WriteHeader(status int) {
 		if w.call != nil && !w.call.passed.Load() {
 			// Without the route's CORS headers, a script could not see a guard's 401.
 			applyOps(w.Header(), slices.Values(w.call.decision.ResponseHeaders))
+		}
+		if w.hsts != "" {
+			w.Header().Set("Strict-Transport-Security", w.hsts)
 		}
 		if w.http10 || w.draining.Load() {
 			w.Header().Set("Connection", "close")

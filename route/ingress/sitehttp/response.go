@@ -25,6 +25,9 @@ var buffers = sync.Pool{New: func() any { return new(buffer) }}
 
 // respond sends a route's fixed response.
 func (x *exchange) respond(r *ingress.Response) {
+	if r.Text == "" && x.sendErrorPage(r.Status, false) {
+		return
+	}
 	h := x.w.Header()
 	applyOps(h, slices.Values(x.decision.ResponseHeaders))
 	if _, ok := h["Content-Type"]; !ok && r.Text != "" {

@@ -1,0 +1,86 @@
+package sitehttp_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+func (t *rig) balanced(b ingress.Balance, pods ...string) *proxy {
+	e := api("api:80")
+	e.Backends[0].Balance = &b
+	return t.proxy(sitehttp.Options{Endpoints: endpoints(pods...)}, e)
+}
+
+func TestBalance(t *testing.T) {
+	newRig(t).simulate("hash", func(t *rig) {
+		byUser, pods := ingress.Balance{Key: "$http_user"}, []string{t.named("a"), t.named("b"), t.named("c")}
+		all, fewer := t.balanced(byUser, pods...), t.balanced(byUser, pods[:2]...)
+		replica := t.balanced(byUser, pods[2], t.down(), pods[1], pods[0], pods[0])
+		used := map[string]bool{}
+		for i := range 60 {
+			request := get(fmt.Sprint("User: ", i))
+			pod := all.do(request)["body"]
+			used[pod] = true
+			assert.Equal(t, map[string]int{pod: 2}, replica.tally(2, request))
+			if pod != "c" {
+				assert.Equal(t, pod, fewer.do(request)["body"], "only the keys of a removed pod move")
+			}
+		}
+		assert.Len(t, used, 3)
+		assert.Equal(t, map[string]int{"a": 2, "b": 2, "c": 2}, all.tally(6, get()), "without a key")
+		for size, want := range map[int]int{2: 2, 64: 3} {
+			assert.Len(t, t.balanced(ingress.Balance{Key: "$uri", Subset: size}, pods...).tally(60, get()), want)
+		}
+	})
+	newRig(t).simulate("least request", func(t *rig) {
+		slow := t.backend(inTurn(func(w *wire, _ message) { time.Sleep(time.Second); w.send(ok("a")) }, replies(ok("a"))))
+		p := t.balanced(ingress.Balance{LeastRequest: true}, slow.addr, t.named("b"), t.named("c"))
+		go p.do(get())
+		synctest.Wait()
+		p.Swap(t.site(ingress.Entry{Backends: []ingress.Backend{{Upstream: "api:80", Weight: 1, Balance: &ingress.Balance{LeastRequest: true}}}}))
+		settled := func() (pods []string) {
+			for range 6 {
+				pods = append(pods, p.do(get())["body"])
+				synctest.Wait()
+			}
+			slices.Sort(pods)
+			return pods
+		}
+		assert.Equal(t, []string{"b", "b", "b", "c", "c", "c"}, settled())
+		time.Sleep(2 * time.Second)
+		assert.Equal(t, []string{"a", "a", "b", "b", "c", "c"}, settled())
+	})
+}
+
+func TestFailingEndpoints(t *testing.T) {
+	for status, fails := range map[string]behavior{"502": hangsUp, "504": staysSilent} {
+		newRig(t).simulate(status, func(t *rig) {
+			bad := t.backend(inTurn(fails, fails, fails, fails, replies(ok("recovered"))))
+			p := t.balanced(ingress.Balance{}, bad.addr, t.named("good"))
+			assert.Equal(t, map[string]int{status: 3, "good": 17}, p.tally(20, post()))
+			time.Sleep(11 * time.Second)
+			for range 10 {
+				go p.do(post())
+				synctest.Wait()
+			}
+			assert.EqualValues(t, 4, bad.requests.Load(), "one request tries it again")
+			time.Sleep(2 * time.Minute)
+			assert.Equal(t, map[string]int{"recovered": 5, "good": 5}, p.tally(10, post()))
+		})
+	}
+	newRig(t).simulate("an answer clears the count", func(t *rig) {
+		flaky := t.backend(inTurn(hangsUp, hangsUp, replies(ok("a")), hangsUp, hangsUp, replies(ok("a"))))
+		assert.Equal(t, map[string]int{"502": 4, "a": 2, "b": 6}, t.balanced(ingress.Balance{}, flaky.addr, t.named("b")).tally(12, post()))
+	})
+	newRig(t).simulate("weights hold", func(t *rig) {
+		assert.Equal(t, map[string]int{"502": 5, "b": 5}, t.proxyTo(t.backend(hangsUp).addr, t.named("b")).tally(10, post()))
+	})
+}

@@ -1,0 +1,92 @@
+package sitehttp
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+type errorPage struct {
+	*ingress.ErrorPage
+	route *route
+}
+
+// aside returns an exchange for a request of the Handler's own, to a secondary route.
+// It has no body, and shares nothing with x that is recycled.
+func (x *exchange) aside(ctx context.Context, w http.ResponseWriter, to *route, method string, u rewrite.URL) *exchange {
+	r := &http.Request{Method: method, ProtoMajor: x.r.ProtoMajor, ProtoMinor: x.r.ProtoMinor, Body: http.NoBody}
+	y := x.h.newExchange(w, r.WithContext(ctx))
+	y.route, y.peer, y.rec.Start, y.header = to, x.peer, time.Now(), x.header.Clone()
+	y.decision.Client, y.decision.Rewritten, y.decision.RequestHeaders = x.decision.Client, u, x.decision.RequestHeaders
+	y.r.Header, y.received.Request = y.header, rewritehttp.Of(y.r)
+	for _, name := range [...]string{"Connection", "Upgrade", "Expect"} {
+		delete(y.header, name)
+	}
+	return y
+}
+
+// sendErrorPage answers with the route's page for a status, if it has one and its
+// backend responds.
+func (x *exchange) sendErrorPage(status int, fromBackend bool) bool {
+	if x.route == nil {
+		return false
+	}
+	i := slices.IndexFunc(x.route.pages, func(p errorPage) bool {
+		return slices.Contains(p.Status, status) && (p.Intercept || !fromBackend)
+	})
+	if i < 0 {
+		return false
+	}
+	if len(x.header) == 0 { // the request was refused before it needed them
+		x.prepareHeader()
+	}
+	method := http.MethodGet
+	if x.r.Method == http.MethodHead {
+		method = http.MethodHead
+	}
+	u := x.decision.Client
+	u.Path = "/"
+	y := x.aside(x.r.Context(), x.w, x.route.pages[i].route, method, u)
+	defer y.release()
+	y.decision.ResponseHeaders = x.decision.ResponseHeaders
+	// These concern the resource that was asked for, and would cut the page short.
+	maps.DeleteFunc(y.header, func(name string, _ []string) bool { return name == "Range" || strings.HasPrefix(name, "If-") })
+	x.describeError(y.header, status)
+	x.closeIfUnread()
+	y.forward()
+	return !y.unanswered
+}
+
+// describeError sets the headers that the backend of an error page expects.
+func (x *exchange) describeError(h http.Header, status int) {
+	var service ingress.Service
+	if len(x.route.Backends) > 0 {
+		service = x.route.Backends[0].Service
+	}
+	h["X-Format"] = h["Accept"]
+	h.Set("X-Code", strconv.Itoa(status))
+	h.Set("X-Original-Uri", string(x.decision.Client.AppendTarget(nil)))
+	h.Set("X-Namespace", x.route.Source.Namespace)
+	h.Set("X-Ingress-Name", x.route.Source.Name)
+	h.Set("X-Service-Name", service.Name)
+	h.Set("X-Service-Port", cmp.Or(service.PortName, strconv.Itoa(service.Port)))
+}
+
+// intercept answers with an error page in place of a backend's response, if there is one.
+func (x *exchange) intercept(res *http.Response) bool {
+	if challenge, h := res.Header["Www-Authenticate"], x.w.Header(); len(challenge) > 0 {
+		// The page needs it too, or a browser would not ask for a password.
+		h["Www-Authenticate"] = slices.Concat(h["Www-Authenticate"], challenge)
+		delete(res.Header, "Www-Authenticate")
+	}
+	return x.sendErrorPage(res.StatusCode, true)
+}
