@@ -28,8 +28,12 @@ const (
 	CodeMatch ingress.Code = "gateway-match"
 	// CodeFilter: a filter is invalid or unsupported. The Gateway API forbids skipping
 	// it, so its rule or backend answers 500. Fix: use a filter that package gateway
-	// supports.
+	// supports, or implement an extension in the proxy and list it in Options.Handled.
 	CodeFilter ingress.Code = "gateway-filter"
+	// CodeCapture: the path of a rewrite or redirect has a reference such as $1, which the
+	// Gateway API does not expand. Fix: use ReplacePrefixMatch, or an extension of your
+	// Gateway implementation.
+	CodeCapture ingress.Code = "gateway-capture"
 	// CodeSameName: a match or filter lists a header or query parameter twice. Only the
 	// first is used, as the Gateway API specifies. Fix: remove one.
 	CodeSameName ingress.Code = "gateway-same-name"

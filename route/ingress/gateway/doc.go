@@ -28,6 +28,7 @@
 //	ResponseHeaderModifier          set, add, remove
 //	CORS                            Entry.CORS
 //	RequestMirror                   unsupported: the rule is served, with a warning
+//	ExtensionRef                    a Middleware of Traefik, see Options.Traefik; or Options.Handled
 //	other filters                   unsupported: the rule answers 500, as the API requires
 //	backendRefs.weight              0 to 1,000,000, by default 1
 //	backendRefs.filters             header modifiers, and URLRewrite (at Forward) if the rule has none

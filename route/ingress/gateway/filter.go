@@ -3,23 +3,33 @@ package gateway
 import (
 	"cmp"
 	"errors"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
 // filters is the effect of the filters of a rule or of a backendRef.
 type filters struct {
+	t                 *translator
 	hook              rewrite.Hook
 	matches           []Match // of the rule
 	rules             []rewrite.Rule
 	redirect          *ingress.Redirect
 	cors              *ingress.CORS
 	request, response []ingress.HeaderOp
+
+	// Only Middlewares set these.
+	upgrade *ingress.Entry    // redirects the requests of one scheme
+	byURL   *ingress.Redirect // redirects those whose URL matches
+	retry   *ingress.Retry
+	maxBody int64
+	buffer  bool
 }
 
 // A filterType is a supported type of filter.
@@ -81,6 +91,15 @@ func (f *filters) add(at field, from *Filter, earlier []Filter) {
 		at.in(".type").badFilter("the type is absent: write one such as URLRewrite")
 	case from.Type == "RequestMirror" && slices.Contains(from.Unread, "requestMirror"): // it changes neither the request nor the response
 		at.unsupported("RequestMirror is unsupported: mirror requests in the proxy")
+	case from.ExtensionRef != nil && from.Type != filterExtension:
+		at.in(".extensionRef").badFilter("the field belongs to type ExtensionRef: remove it")
+	case f.t.handles(from):
+	case f.t.readsMiddleware(from) && f.hook != rewrite.Forward:
+		f.middleware(at.in(".extensionRef"), from.ExtensionRef.Name)
+	case from.mayGuard():
+		at.in(".type").badFilter("%.64q is not supported and can restrict access: %v", from.kind(), dialect.Handle(from.kind()))
+	case from.Type == filterRedirect && (f.byURL != nil || slices.ContainsFunc(f.rules, func(r rewrite.Rule) bool { return r.Action.Op() != rewrite.OpSetHost })):
+		at.badFilter("a RequestRedirect cannot follow a Middleware that rewrites or redirects: remove one")
 	case own < 0:
 		at.in(".type").badFilter("type %.64q is not supported: write URLRewrite, RequestRedirect, RequestHeaderModifier, ResponseHeaderModifier or CORS", from.Type)
 	case len(from.Unread) > 0:
@@ -144,9 +163,15 @@ func (f *filters) requestRedirect(at field, from *Filter) {
 	f.redirect = &ingress.Redirect{Status: status, Rules: to.rules, ListenerPort: r.Port == 0 && r.Scheme == ""}
 }
 
+// captureSyntax finds what other proxies would expand. A path such as /$metadata is real.
+var captureSyntax = regexp.MustCompile(`[$\\][0-9]|\$\{\w+\}|\$(request_uri|uri|args|host)\b`)
+
 func (f *filters) path(at field, p PathModifier) {
 	match := f.matches[0].Path
 	prefix, with := cmp.Or(match.Value, "/"), strings.TrimRight(p.Value, "/")
+	if ref := captureSyntax.FindString(p.Value); ref != "" {
+		at.Warn(CodeCapture, at.origin(), "%.64s is sent as it is written, because the Gateway API has no captures or variables: match a PathPrefix and use ReplacePrefixMatch", ref)
+	}
 	switch err := checkLength(p.Value, maxPath); {
 	case p == PathModifier{}:
 	case err != nil:
@@ -179,7 +204,7 @@ func (f *filters) requestHeaders(at field, from *Filter) {
 }
 
 func (f *filters) responseHeaders(at field, from *Filter) {
-	f.response = readModifier(at, from.ResponseHeaderModifier)
+	f.response = append(readModifier(at, from.ResponseHeaderModifier), f.response...)
 }
 
 // readModifier returns the operations of m in the API's order.

@@ -47,17 +47,22 @@ func (t *translator) ruleGuards(at field, rule *Rule) dialect.Report {
 		}
 	}
 	for i, f := range rule.Filters[:min(len(rule.Filters), maxItems)] {
-		if f.mayGuard() { // reading the filter closes the rule
+		if f.mayGuard() && !t.readsMiddleware(&f) { // unless it is handled, reading the filter closes the rule
 			var ref ingress.ObjectRef
 			_ = jsonread.Unmarshal([]byte(f.config), &ref) // only an ExtensionRef names an object
 			ref.Namespace = at.Source.Namespace
-			r.Record(at.in(".filters").item(i).origin(), f.Type, f.config+dialect.Digest(t.c, ref), false)
+			r.Record(at.in(".filters").item(i).origin(), f.Type, f.config+dialect.Digest(t.c, ref), t.handles(&f))
 		}
 	}
 	return r
 }
 
-func (f *Filter) mayGuard() bool { return f.Type == "ExtensionRef" || f.Type == "ExternalAuth" }
+// mayBeGuarded reports whether a rule has a Middleware, before that has been read.
+func (t *translator) mayBeGuarded(r *Rule) bool {
+	return slices.ContainsFunc(r.Filters, func(f Filter) bool { return t.readsMiddleware(&f) })
+}
+
+func (f *Filter) mayGuard() bool { return f.Type == filterExtension || f.Type == "ExternalAuth" }
 
 // specOf returns the spec of a manifest that is valid JSON.
 func specOf(data []byte) jsonread.Value {

@@ -76,6 +76,8 @@ type Filter struct {
 	CORS                   *CORS            `json:"cors,omitempty"`
 	Unread                 []string         `json:"-"` // names of further fields, such as requestRedirect.query, and of empty ones
 
+	ExtensionRef *ExtensionRef `json:"extensionRef,omitempty"`
+
 	config string // of a filter that may be a guard, as JSON
 }
 

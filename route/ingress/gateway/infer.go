@@ -60,3 +60,8 @@ func upgrades(r Rule) bool {
 		return to != nil && to.Scheme == "https" && to.Hostname == "" && to.Path == PathModifier{} && cmp.Or(to.Port, 443) == 443
 	})
 }
+
+// servesOnly reports whether all parents of r seem to name listeners for one scheme.
+func (r *HTTPRoute) servesOnly(scheme string) bool {
+	return len(r.Parents) > 0 && !slices.ContainsFunc(r.Parents, func(p ParentRef) bool { return guessScheme(r, p) != scheme })
+}

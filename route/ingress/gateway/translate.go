@@ -13,8 +13,9 @@ import (
 // Options configure how HTTPRoutes are read. Nil is the zero value.
 type Options struct {
 	// Handled lists the annotations that the caller enforces itself, such as
-	// "konghq.com/plugins" or, as in package kong, "plugins". They close no path
-	// and are not reported.
+	// "konghq.com/plugins" or, as in package kong, "plugins". It can also list the
+	// filter types ExtensionRef and ExternalAuth, or the kind of an extension. They close
+	// no path and are not reported.
 	Handled []string
 	// InferListeners is for tools that see only a part of a cluster. If [Attach] gets
 	// no Gateways, or a parent is of another kind, it assumes one HTTP and one HTTPS
@@ -77,6 +78,7 @@ func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gate
 		t := translator{Options: o, c: c, classes: classes, tls: tls}
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
+	out.Entries = keepPrecedence(out.Entries)
 	out.Validate(c)
 	return out
 }
@@ -90,13 +92,15 @@ func (r *HTTPRoute) source() ingress.Source {
 // A translator makes the entries of one HTTPRoute.
 type translator struct {
 	*Options
-	c       *ingress.Cluster
-	classes map[ingress.Source]gatewayClass // by Gateway
-	tls     tlsPolicies
-	kong    *kongRoute
-	traefik bool // a parent belongs to Traefik
-	hosts   []string
-	guards  dialect.Report // of the route's annotations
+	c           *ingress.Cluster
+	classes     map[ingress.Source]gatewayClass // by Gateway
+	tls         tlsPolicies
+	kong        *kongRoute
+	traefik     bool // a parent belongs to Traefik
+	middlewares bool // those of Traefik are read
+	object      *HTTPRoute
+	hosts       []string
+	guards      dialect.Report // of the route's annotations
 }
 
 func (t *translator) route(spec field, r *HTTPRoute) {
@@ -104,6 +108,7 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 	t.readGuards(&t.guards, dialect.Ingress, r.Annotations)
 	t.kong = t.readKong(spec, r)
 	t.traefik = slices.ContainsFunc(r.Parents, func(p ParentRef) bool { return t.classes[r.parent(p)].is(traefik) })
+	t.object, t.middlewares = r, t.Traefik != nil && t.mayBeTraefiks(r)
 	spec.unread(r.Unread, "useDefaultGateways")
 	if t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames); len(t.hosts) == 0 {
 		return
@@ -147,11 +152,11 @@ func (t *translator) rule(at field, r Rule) {
 	}
 	at.unread(r.Unread, "sessionPersistence.idleTimeout", "sessionPersistence.header")
 	guards := t.ruleGuards(at, &r)
-	matches := t.matches(at.in(".matches"), r.Matches, &guards)
+	matches := t.matches(at.in(".matches"), &r, &guards)
 	if len(matches) == 0 {
 		return
 	}
-	e := t.action(at, &r)
+	e, upgrade := t.action(at, &r)
 	if guards.Include(at.Report); guards.Closed() {
 		e.Backends = nil // it protects all of them
 	}
@@ -160,7 +165,11 @@ func (t *translator) rule(at field, r Rule) {
 	for _, m := range matches {
 		e.Source, e.Pattern, e.When = at.Source, m.Pattern, m.When
 		e.Source.Path = m.Value
-		for _, e := range t.kong.apply(at, e, r.Matches[m.Value].Path) {
+		entries := t.kong.apply(at, e, r.Matches[m.Value].Path)
+		if upgrade != nil {
+			entries = t.withUpgrade(e, *upgrade, &r)
+		}
+		for _, e := range entries {
 			t.add(at.Out, e)
 		}
 	}
@@ -184,7 +193,8 @@ func (t *translator) add(out *ingress.Translation, e ingress.Entry) {
 }
 
 // matches returns the routes of a rule's matches, with their indexes as values.
-func (t *translator) matches(at field, list []Match, guards *dialect.Report) (routes []route.Route[int]) {
+func (t *translator) matches(at field, rule *Rule, guards *dialect.Report) (routes []route.Route[int]) {
+	list := rule.Matches
 	for i := range bounded(at, list, maxMatches) {
 		at, r := at.item(i).part(), route.Route[int]{Value: i}
 		r.Pattern, r.When = readMatch(at, &list[i], t.hosts[0], t.c)
@@ -192,7 +202,7 @@ func (t *translator) matches(at field, list []Match, guards *dialect.Report) (ro
 		if ok && t.traefik {
 			noteSearch(at, list[i].Path)
 		}
-		if !ok && guards.Protected() {
+		if !ok && (guards.Protected() || t.mayBeGuarded(rule)) {
 			guards.Close(CodeGuard)
 			r.Pattern, ok = standIn(at, r.Pattern, t.c)
 			r.When = route.Conditions{}
@@ -204,34 +214,37 @@ func (t *translator) matches(at field, list []Match, guards *dialect.Report) (ro
 	return routes
 }
 
-// action returns what the entries of a rule have in common.
-func (t *translator) action(at field, r *Rule) ingress.Entry {
-	f := filters{hook: rewrite.AfterLocation, matches: r.Matches}
+// action returns what the entries of a rule have in common, and the redirect of one
+// scheme if a Middleware has one.
+func (t *translator) action(at field, r *Rule) (ingress.Entry, *ingress.Entry) {
+	f := filters{t: t, hook: rewrite.AfterLocation, matches: r.Matches}
 	f.read(at.in(".filters"), r.Filters, t.c)
-	e := ingress.Entry{Redirect: f.redirect, Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response, CORS: f.cors}
+	e := ingress.Entry{Redirect: cmp.Or(f.redirect, f.byURL), Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response, CORS: f.cors}
 	e.Timeouts = r.Timeouts.read(at.in(".timeouts"))
-	e.Retry = r.Retry.read(at.in(".retry"))
+	e.Retry, e.MaxBodySize, e.BufferRequest = cmp.Or(r.Retry.read(at.in(".retry")), f.retry), f.maxBody, f.buffer
 	e.Affinity = r.SessionPersistence.read(at.in(".sessionPersistence"))
 	switch at := at.in(".backendRefs"); {
 	case f.redirect != nil && len(r.BackendRefs) > 0:
 		at.badFilter("a RequestRedirect excludes backendRefs: remove one of them")
 	case f.redirect != nil, at.Closed():
 	case len(r.BackendRefs) == 0:
-		at.Warn(CodeNoBackend, at.origin(), "the rule neither forwards nor redirects: requests are answered with 500; write backendRefs")
+		if f.upgrade == nil && f.byURL == nil {
+			at.Warn(CodeNoBackend, at.origin(), "the rule neither forwards nor redirects: requests are answered with 500; write backendRefs")
+		}
 		e.Backends = []ingress.Backend{{Weight: 1, Invalid: true}}
 	default:
 		for i := range bounded(at, r.BackendRefs, maxItems) {
 			e.Backends = append(e.Backends, t.backend(at.item(i).part(), &r.BackendRefs[i], r))
 		}
 	}
-	return e
+	return e, f.upgrade
 }
 
 func (t *translator) backend(at field, ref *BackendRef, r *Rule) ingress.Backend {
 	b := readBackend(at, ref, t.c)
 	t.tls.apply(at, &b, t.c)
 	at.Where = "for this backend's share: "
-	f := filters{hook: rewrite.Forward, matches: r.Matches}
+	f := filters{t: t, hook: rewrite.Forward, matches: r.Matches}
 	f.read(at.in(".filters"), ref.Filters, t.c)
 	if hasFilter(ref.Filters, filterRewrite) && hasFilter(r.Filters, filterRewrite) {
 		at.in(".filters").badFilter("the rule has a URLRewrite already: remove one")

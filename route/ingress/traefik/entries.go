@@ -45,13 +45,13 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 	case p.Type == "Prefix" && !r.compat:
 		pattern.Type = route.Prefix
 	case p.Type == "Prefix" && strings.Trim(p.Path, "/") != "":
-		report.Warn(CodeTextPrefix, rewrite.Origin{}, "%s matches every path that begins with this text; Strict mode matches whole segments", p.Path)
+		report.Note(CodeTextPrefix, rewrite.Origin{}, "%s matches every path that begins with this text; Strict mode matches whole segments", p.Path)
 	}
 	if fault := judge.Pattern(*pattern, r.cluster); fault != nil {
 		at := rewrite.Origin{Key: strings.ToLower(strings.TrimPrefix(fault.Field, "Pattern."))}
 		return report.Unroutable(pattern, ingress.CodeBadEntry, at, fault.Field+": "+fault.Err.Error())
 	}
-	if strings.ContainsAny(p.Path, "{*|^") || strings.Contains(p.Path, ".+") || strings.Contains(p.Path, "]+") {
+	if strings.ContainsAny(p.Path, `{[*|^\`) || strings.Contains(p.Path, ".+") || strings.HasSuffix(p.Path, "$") {
 		report.Warn(CodeNeverMatches, atPath, "Traefik 3 matches %.64q as text: for a regular expression, use router.pathmatcher PathRegexp with pathType ImplementationSpecific", p.Path)
 	}
 	return true
@@ -98,6 +98,9 @@ func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []in
 		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), MaxBodySize: r.maxBody, Policies: r.Policies,
 	}
 	r.CopyTo(&e)
+	if prefix, ok := r.stripped(pattern); ok {
+		e.RequestHeaders = slices.Insert(e.RequestHeaders, 0, ingress.HeaderOp{Name: "X-Forwarded-Prefix", Value: prefix})
+	}
 	to := r.redirects
 	if v1 := r.v1Redirects; !p.Default {
 		to.byScheme, to.from, to.byURL = cmp.Or(to.byScheme, v1.byScheme), cmp.Or(to.from, v1.from), cmp.Or(to.byURL, v1.byURL)

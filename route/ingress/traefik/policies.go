@@ -108,7 +108,7 @@ func basicAuth(s step, o object) (policy.Spec, error) {
 
 func forwardAuth(s step, _ object) (policy.Spec, error) {
 	var c struct {
-		Address                                         string
+		Address, AuthSigninURL                          string
 		AuthRequestHeaders, AuthResponseHeaders, Unread []string
 		// The proxy's trusted peers and its own limit take the place of these.
 		TrustForwardHeader, MaxResponseBodySize jsonread.Value
@@ -120,6 +120,7 @@ func forwardAuth(s step, _ object) (policy.Spec, error) {
 	}
 	return &policy.Access{External: &policy.ExternalAuth{
 		URL: strings.ReplaceAll(c.Address, "$", "%24"), Forward: true, RequestHeaders: c.AuthRequestHeaders, ResponseHeaders: c.AuthResponseHeaders,
+		SignIn: strings.ReplaceAll(c.AuthSigninURL, "$", "%24"),
 	}}, err
 }
 

@@ -92,8 +92,8 @@ func (s step) redirectByURL(expression, with string, withAt rewrite.Origin, perm
 	if x == nil {
 		return nil
 	}
-	if text := x.Prefix(); x.Anchored() && !strings.HasPrefix("http", text[:min(len(text), len("http"))]) {
-		s.warn(CodeNeverMatches, "%.64q never matches, because it is compared with the whole URL: begin it with ^https?://[^/]+, or with ^https?:// and the host", expression)
+	if x.Anchored() && !matchesSomeURL(expression) {
+		s.warn(CodeNeverMatches, "%.64q never matches, because it is compared with the whole URL: begin it with ^https?://[^/]+/, or with ^https?://, the host and a slash", expression)
 	}
 	if text, _, missing := renumber(x, with, 0); missing != "" {
 		s.Warn(CodeNoGroup, withAt, noGroup, missing)

@@ -33,9 +33,24 @@ func (s step) strip(prefixes []string) {
 	if len(prefixes) == 0 {
 		return
 	}
+	if !slices.ContainsFunc(s.rules, changesPath) {
+		s.prefixes = prefixes
+	}
 	s.add(rewrite.TrimPathText(prefixes...), func(p route.Pattern) (rewrite.Action, bool) {
 		return rewrite.TrimPathPrefix(prefixes[0]), isBelow(p, prefixes[0])
 	})
+}
+
+// stripped returns the prefix that is stripped from every path of p, if there is one.
+func (r *router) stripped(p route.Pattern) (string, bool) {
+	for _, prefix := range r.prefixes {
+		if path := beginning(p); strings.HasPrefix(path, prefix) {
+			return prefix, true
+		} else if strings.HasPrefix(prefix, path) && p.Type != route.Exact {
+			break // only some of the paths have it
+		}
+	}
+	return "", false
 }
 
 func stripPrefix(s step) {

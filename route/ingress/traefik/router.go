@@ -40,6 +40,7 @@ type router struct {
 	maxBody           int64
 	redirects         redirects
 	emptying          emptying
+	prefixes          []string // of a stripPrefix that sees the client's path
 	// narrow, if not nil, returns a cheaper equivalent of the first rule that
 	// changes the path, for the requests that a pattern matches.
 	narrow func(route.Pattern) (rewrite.Action, bool)

@@ -1,0 +1,155 @@
+package gateway
+
+// ExtensionRef filters. A Middleware of Traefik is given to Traefik's rewriter as the
+// annotation of an Ingress with one path, and the result is merged into the rule.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// An ExtensionRef names an object of the implementation, in the route's namespace.
+type ExtensionRef struct {
+	Group string `json:"group"`
+	Kind  string `json:"kind"`
+	Name  string `json:"name"`
+}
+
+const (
+	filterExtension = "ExtensionRef"
+	traefikGroup    = "traefik.io"
+)
+
+// handles reports whether the caller implements f, which it lists by type or by kind.
+func (t *translator) handles(f *Filter) bool {
+	return f.mayGuard() && (slices.Contains(t.Handled, f.Type) || slices.Contains(t.Handled, f.kind()))
+}
+
+// kind returns the kind of an extension, and the type of any other filter.
+func (f *Filter) kind() string {
+	if f.Type == filterExtension && f.ExtensionRef != nil {
+		return cmp.Or(f.ExtensionRef.Kind, f.Type)
+	}
+	return f.Type
+}
+
+// readsMiddleware reports whether f, a filter of a rule, is left to Traefik's rewriter.
+func (t *translator) readsMiddleware(f *Filter) bool {
+	return t.middlewares && !t.handles(f) && f.Type == filterExtension && len(f.Unread) == 0 &&
+		f.kind() == "Middleware" && f.ExtensionRef.Group == traefikGroup && isSectionName(f.ExtensionRef.Name)
+}
+
+// mayBeTraefiks reports whether no parent of r is known to have another controller.
+func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
+	return !slices.ContainsFunc(r.Parents, func(p ParentRef) bool {
+		c := t.classes[r.parent(p)]
+		return !c.is(traefik) && (c.controller != "" || c.ranking() != nil)
+	})
+}
+
+// middleware adds the effect of a Middleware to that of the filters before it.
+func (f *filters) middleware(at field, name string) {
+	if dialect.Digest(f.t.c, ingress.ObjectRef{Group: traefikGroup, Kind: "Middleware", Namespace: at.Source.Namespace, Name: name}) == "" {
+		at.Record(at.origin(), "Middleware", name, false)
+		at.badFilter("Middleware %s was not found in the route's namespace: provide it, or %v", name, dialect.Handle("Middleware"))
+		return
+	}
+	entries := f.translateMiddleware(at, name)
+	if len(entries) == 0 {
+		at.badFilter("Middleware %s cannot be applied to this path: use a filter of the Gateway API", name)
+		return
+	}
+	e, upgrades := &entries[len(entries)-1], len(entries) > 1
+	for _, p := range e.Policies {
+		p.Origin = at.key
+		at.Policies = append(slices.Clip(at.Policies), p)
+		if a, ok := p.Spec.(*policy.Access); ok && a.External != nil && p.Enforcer != nil && (f.rules != nil || slices.ContainsFunc(f.request, concernsAuth)) {
+			at.badFilter("the authentication service would not see what earlier filters change in the request: list this one before them")
+		}
+	}
+	switch {
+	case e.IsClosed():
+		at.Close(cmp.Or(e.Closed, CodeFilter))
+	case (upgrades || e.Redirect != nil) && (f.rules != nil || f.redirect != nil || f.byURL != nil), upgrades && f.upgrade != nil:
+		at.badFilter("a redirecting Middleware cannot follow a rewrite or another redirect: put it first")
+	case upgrades:
+		f.upgrade = &ingress.Entry{When: entries[0].When, Redirect: entries[0].Redirect, ResponseHeaders: f.response, CORS: f.cors}
+	}
+	for _, rule := range e.Rules {
+		f.rule(at, rule.Action)
+	}
+	f.request, f.response = append(f.request, e.RequestHeaders...), slices.Concat(e.ResponseHeaders, f.response)
+	f.byURL, f.cors, f.retry = cmp.Or(f.byURL, e.Redirect), cmp.Or(f.cors, e.CORS), cmp.Or(f.retry, e.Retry)
+	f.maxBody = min(cmp.Or(f.maxBody, e.MaxBodySize), cmp.Or(e.MaxBodySize, f.maxBody))
+	f.buffer = f.buffer || e.BufferRequest
+}
+
+// concernsAuth reports whether an operation changes what an authentication service gets.
+// Package guard never passes it a client's X-Original headers.
+func concernsAuth(op ingress.HeaderOp) bool {
+	return op.Op != ingress.RemoveHeader || !strings.HasPrefix(op.Name, "X-Original-")
+}
+
+// translateMiddleware returns the entries of a path with only that Middleware. If there
+// are several, the first redirects one scheme.
+func (f *filters) translateMiddleware(at field, name string) []ingress.Entry {
+	const key = "traefik.ingress.kubernetes.io/router.middlewares"
+	path := ingress.Path{Path: "/", Type: "Prefix", Backend: &ingress.BackendRef{Service: "none", Port: 80}}
+	if m := f.matches[0].Path; len(f.matches) == 1 && m.Type != matchRegex && f.rules == nil {
+		path.Path = cmp.Or(strings.TrimRight(m.Value, "/"), "/")
+	}
+	c := *cmp.Or(f.t.c, new(ingress.Cluster))
+	c.Service = nil
+	out := f.t.Traefik.Rewrite([]*ingress.Ingress{{
+		Namespace: at.Source.Namespace, Name: at.Source.Name,
+		Annotations: map[string]string{key: at.Source.Namespace + "_" + name + "@kubernetescrd"},
+		Rules:       []ingress.Rule{{Host: f.t.hosts[0], Paths: []ingress.Path{path}}},
+	}}, &c)
+	for _, p := range out.Problems {
+		if p.Origin.Key == key {
+			p.Source, p.Origin, p.Related = at.Source, at.origin(), nil
+			at.Out.Problems = append(at.Out.Problems, p)
+		}
+	}
+	return out.Entries
+}
+
+const partUpgrade = "redirect-scheme"
+
+// withUpgrade returns the entries of a match whose rule redirects one scheme.
+func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.Entry {
+	scheme := upgrade.When.Scheme
+	upgrade.Source, upgrade.Pattern, upgrade.When = dialect.Part(e.Source, partUpgrade), e.Pattern, e.When
+	if upgrade.When.Scheme = scheme; len(r.BackendRefs) == 0 && t.object.servesOnly(scheme) {
+		return []ingress.Entry{upgrade}
+	}
+	return []ingress.Entry{upgrade, e}
+}
+
+// keepPrecedence gives the other rules for the path of such a redirect a copy for its
+// scheme. A table tries a condition on the scheme first, and the API does not.
+func keepPrecedence(entries []ingress.Entry) (out []ingress.Entry) {
+	redirected, own := make(map[route.Pattern]string), make(map[ingress.Source]bool)
+	for i := range entries {
+		if e := &entries[i]; strings.HasSuffix(e.Source.Part, partUpgrade) && e.When.Scheme != "" {
+			redirected[e.Pattern.Canonical()], own[e.Source] = e.When.Scheme, true
+		}
+	}
+	if len(redirected) == 0 {
+		return entries
+	}
+	for _, e := range entries {
+		out = append(out, e)
+		if scheme := redirected[e.Pattern.Canonical()]; scheme != "" && e.When.Scheme == "" && !own[dialect.Part(e.Source, partUpgrade)] {
+			e.Source, e.When.Scheme = dialect.Part(e.Source, scheme), scheme
+			out = append(out, e)
+		}
+	}
+	return out
+}
