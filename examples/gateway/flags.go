@@ -10,8 +10,10 @@ import (
 	"net/netip"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 // settings are what the command line says.
@@ -24,6 +26,10 @@ type settings struct {
 	accessLog bool
 	trusted   []netip.Prefix
 	loader    loader
+
+	clientTimeout         time.Duration
+	maxConns, maxRequests uint
+	buffers               sitehttp.Buffers
 }
 
 // parseFlags reads the command line, or says what is wrong with it and exits.
@@ -36,6 +42,11 @@ func parseFlags() *settings {
 	flag.StringVar(&s.listenTLS, "listen-tls", "", "`address` to serve https on (default 127.0.0.1:8443)")
 	flag.BoolVar(&s.once, "once", false, "exit after the demo or, with -manifest, after validating the file")
 	flag.BoolVar(&s.accessLog, "access-log", false, "write a line of JSON for each request to standard output")
+	flag.DurationVar(&s.clientTimeout, "client-timeout", time.Minute, "drop a client that stops sending or reading for this long; negative for no limit")
+	flag.UintVar(&s.maxConns, "max-conns", 0, "close client connections beyond this `number` (default no limit)")
+	flag.UintVar(&s.maxRequests, "max-requests", 0, "answer 503 beyond this `number` of requests in flight (default no limit)")
+	flag.StringVar(&s.buffers.Dir, "buffer-dir", "", "`directory` for large buffered request bodies (default the temporary directory)")
+	flag.Int64Var(&s.buffers.Disk, "buffer-disk", 1<<30, "limit the files in -buffer-dir to this many `bytes`; negative for no files")
 	enforce := flag.Bool("enforce", false, "enforce source ranges, logins and limits, with the Secrets in the manifest\n(without it, a guarded path answers 500)")
 	flag.Func("trusted-proxy", "trust the forwarding headers of peers in this `CIDR` range (repeatable)", func(v string) error {
 		prefix, err := netip.ParsePrefix(v)

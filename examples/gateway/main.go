@@ -84,7 +84,7 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 	server := sitehttp.NewServer(handler)
 	server.ErrorLog = logger
 	served := make(chan error, 2)
-	go func() { served <- server.Serve(listener) }()
+	go func() { served <- server.Serve(handler.Listener(listener)) }()
 	defer server.Close()
 
 	if demo {
@@ -97,11 +97,11 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 	}
 	fmt.Fprintf(stdout, "listening on http://%s\n", listener.Addr())
 	if tlsConfig != nil {
-		secure, err := tls.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"), tlsConfig)
+		secure, err := net.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"))
 		if err != nil {
 			return err
 		}
-		go func() { served <- server.Serve(secure) }()
+		go func() { served <- server.Serve(tls.NewListener(handler.Listener(secure), tlsConfig)) }()
 		fmt.Fprintf(stdout, "listening on https://%s\n", secure.Addr())
 	}
 	for {
@@ -129,6 +129,10 @@ func (s *settings) options(logger *log.Logger, stdout io.Writer) *sitehttp.Optio
 	return &sitehttp.Options{
 		Endpoints:      s.loader.endpoints,
 		TrustedProxies: s.trusted,
+		ClientTimeout:  s.clientTimeout,
+		MaxConns:       int(s.maxConns),
+		MaxRequests:    int(s.maxRequests),
+		Buffers:        s.buffers,
 		Done: func(r *http.Request, rec sitehttp.Record) {
 			logFailure(logger, r, rec)
 			if s.accessLog {

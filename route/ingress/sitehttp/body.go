@@ -1,32 +1,24 @@
 package sitehttp
 
+// This file decides how a request body is forwarded: in one piece with the head,
+// buffered, or streamed.
+
 import (
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
-	"sync"
-	"sync/atomic"
+	"slices"
 	"time"
 
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/readdress/readdress/internal/token"
 )
 
-const (
-	// maxBuffered is the largest body that is read before it is forwarded. It fits
-	// in a socket's buffers, so it can be written before the response is read.
-	maxBuffered = 32 << 10
-	// continueTimeout is how long a backend has to answer Expect: 100-continue.
-	continueTimeout = time.Second
-	// lingerTimeout is how long the server may discard the rest of an unwanted body,
-	// so that closing the connection does not destroy the response.
-	lingerTimeout = 5 * time.Second
-)
-
-// streams reports whether the request body is forwarded while it arrives.
-func (x *exchange) streams() bool {
-	n := x.r.ContentLength
-	return n < 0 || n > maxBuffered || n > 0 && (len(x.header["Expect"]) > 0 || len(x.r.Trailer) > 0)
-}
+// maxShortBody is the largest body that is always read before it is forwarded. It
+// fits in a socket's buffers, so it can be written before the response is read.
+const maxShortBody = 32 << 10
 
 func (x *exchange) limitedBody() io.ReadCloser {
 	if x.route.maxBodySize <= 0 || x.r.ContentLength == 0 {
@@ -35,164 +27,130 @@ func (x *exchange) limitedBody() io.ReadCloser {
 	return http.MaxBytesReader(nil, x.r.Body, x.route.maxBodySize)
 }
 
-// readBody reads a body that is not streamed.
+// readBody sets x.body or x.upload, if there is a body. Unless it fails, endUpload
+// must follow.
 func (x *exchange) readBody() error {
-	if x.r.ContentLength == 0 || x.streams() {
+	n := x.r.ContentLength
+	if n == 0 {
 		return nil
 	}
-	body := make([]byte, x.r.ContentLength)
-	n, err := io.ReadFull(x.r.Body, body)
-	x.rec.BytesIn = int64(n)
-	if err != nil {
-		return fmt.Errorf("%w: %w", errBody, err)
+	src := &source{body: x.limitedBody(), remaining: n, verify: x.route.middleware != nil || len(x.r.Trailer) > 0}
+	if 0 < n && n <= maxShortBody && len(x.header["Expect"]) == 0 && len(x.r.Trailer) == 0 {
+		x.body = make([]byte, n)
+		read, err := io.ReadFull(src, x.body)
+		x.rec.BytesIn = int64(read)
+		return err
 	}
-	if x.route.middleware != nil && x.r.Body != x.original {
-		if n, _ := io.CopyN(io.Discard, x.r.Body, 1); n > 0 {
-			return errLongBody
+	u := newUpload(src, x.h.storage)
+	if x.route.BufferRequest && n <= x.h.storage.largest && !x.isGRPC() {
+		return x.buffer(u)
+	}
+	// The error is ignored because HTTP/2 is always full duplex.
+	_ = http.NewResponseController(x.w).EnableFullDuplex()
+	u.trailers = slices.Collect(maps.Keys(x.r.Trailer))
+	if x.upload, u.keep = u, x.needsHTTP2(); u.keep && n < 0 {
+		x.client.allowPauses(x.route.timeouts.Read) // it may be a stream of messages
+	}
+	return nil
+}
+
+// buffer reads all of u. Trailers are dropped, as they cannot follow a Content-Length.
+func (x *exchange) buffer(u *upload) error {
+	delete(x.header, "Expect") // the first read answers it
+	err := u.fill()
+	if x.rec.BytesIn = u.length; err == nil && u.length > maxShortBody {
+		x.upload = u
+		return nil
+	}
+	defer u.close()
+	if err == nil {
+		x.body = make([]byte, u.length)
+		_, err = u.kept.readAt(x.body, 0)
+	}
+	return err
+}
+
+// A source reads a request body, and holds it to its declared length.
+type source struct {
+	body      io.Reader
+	remaining int64 // negative if unknown
+	verify    bool  // wait for the end, because something may follow the last byte
+}
+
+func (s *source) Read(p []byte) (int, error) {
+	n, err := s.body.Read(p)
+	if s.remaining > 0 {
+		if s.remaining -= int64(n); s.remaining == 0 && err == nil {
+			if err = io.EOF; s.verify {
+				var surplus int64
+				surplus, err = io.CopyN(io.Discard, s.body, 1)
+				s.remaining -= surplus
+			}
+		}
+		if s.remaining < 0 {
+			return 0, errLongBody
+		}
+		if s.remaining > 0 && err == io.EOF {
+			err = io.ErrUnexpectedEOF
 		}
 	}
-	x.body = body
-	return nil
+	if err != nil && err != io.EOF {
+		return 0, fmt.Errorf("%w: %w", errBody, err)
+	}
+	return n, err
+}
+
+// declaresLength reports whether a request that has no upload gets a Content-Length.
+func (x *exchange) declaresLength() bool {
+	switch x.r.Method {
+	case http.MethodPost, http.MethodPut, http.MethodPatch:
+		return true
+	case http.MethodGet, http.MethodHead:
+		return len(x.body) > 0
+	}
+	return x.body != nil || x.client != nil && len(x.client.r.Header["Content-Length"]) > 0
+}
+
+// trailerFor returns the announced trailers that may follow header, without values.
+// Some backends merge the two, so a trailer must not pass for a header.
+func trailerFor(header http.Header, announced []string) http.Header {
+	if len(announced) == 0 {
+		return nil
+	}
+	trailer, taken := make(http.Header), make(map[string]bool)
+	for name := range header {
+		taken[string(token.Fold(nil, name))] = true
+	}
+	for _, name := range announced {
+		if !taken[string(token.Fold(nil, name))] && passes(name, false) && httpguts.ValidTrailerHeader(name) {
+			trailer[name] = nil
+		}
+	}
+	return trailer
 }
 
 // closeIfUnread ends an HTTP/1 connection after a response that begins before the
 // end of the request body, whose rest must not be taken for the next request.
 func (x *exchange) closeIfUnread() {
-	read := x.r.ContentLength == 0 || x.body != nil || x.upload != nil && x.upload.complete.Load()
-	if (!read || x.original.unread()) && x.r.ProtoMajor == 1 {
+	if x.client.unread() {
 		x.w.Header().Set("Connection", "close")
 	}
 }
 
-// An upload streams the request body to one attempt. A pipe separates the two,
-// because a Transport does not give up while it waits for a read of the body.
-type upload struct {
-	*io.PipeReader
-	start     sync.Once
-	pump      func()
-	started   bool
-	continued chan struct{} // receives when the body may be requested from the client
-	ended     chan struct{} // closed when the pump has returned
-
-	size     atomic.Int64
-	complete atomic.Bool
-	err      atomic.Pointer[error] // the client's fault
-}
-
-// attachUpload makes the client's body and trailers those of out.
-func (x *exchange) attachUpload(out *http.Request, t *trip) {
-	// The error is ignored because HTTP/2 is always full duplex.
-	_ = http.NewResponseController(x.w).EnableFullDuplex()
-	reader, writer := io.Pipe()
-	u := &upload{PipeReader: reader, continued: make(chan struct{}, 1), ended: make(chan struct{})}
-	x.upload, out.Body, out.Trailer = u, u, make(http.Header)
-	if len(out.Header["Expect"]) == 0 {
-		u.proceed()
-	}
-	for name := range x.r.Trailer {
-		// Some backends merge trailers into the headers.
-		if _, isHeader := out.Header[name]; !isHeader && passes(name, false) && httpguts.ValidTrailerHeader(name) {
-			out.Trailer[name], out.ContentLength = nil, -1
-		}
-	}
-	if out.ContentLength < 0 {
-		out.TransferEncoding = []string{"chunked"}
-	}
-
-	in, body := x.r, x.limitedBody()
-	u.pump = func() {
-		defer close(u.ended)
-		err := u.copy(writer, body, t)
-		if err == nil {
-			for name := range out.Trailer {
-				out.Trailer[name] = in.Trailer[name]
-			}
-		}
-		t.await(t.timeouts.Read)
-		writer.CloseWithError(err)
-	}
-}
-
-func (u *upload) Read(p []byte) (int, error) {
-	u.start.Do(func() {
-		u.started = true
-		go u.pump()
-	})
-	return u.PipeReader.Read(p)
-}
-
-func (u *upload) copy(dst io.Writer, src io.Reader, t *trip) error {
-	t.await(0)
-	select { // the first read makes the server send 100 Continue
-	case <-u.continued:
-	case <-time.After(continueTimeout):
-	case <-t.ctx.Done():
-	}
-	buf := buffers.Get().(*buffer)
-	defer buffers.Put(buf)
-	for t.ctx.Err() == nil {
-		t.await(0) // a slow client is not the backend's fault
-		n, err := src.Read(buf[:])
-		u.size.Add(int64(n))
-		u.complete.Store(err == io.EOF)
-		if err != nil && err != io.EOF {
-			err := fmt.Errorf("%w: %w", errBody, err)
-			u.err.Store(&err)
-			return err
-		}
-		if n > 0 {
-			t.await(t.timeouts.Write)
-			if _, err := dst.Write(buf[:n]); err != nil {
-				return err
-			}
-		}
-		if err == io.EOF {
-			return nil
-		}
-	}
-	return t.ctx.Err()
-}
-
-func (u *upload) proceed() {
-	select {
-	case u.continued <- struct{}{}:
-	default:
-	}
-}
-
-// withdraw keeps the body for another attempt, and reports whether it is still
-// untouched. u may be nil.
-func (u *upload) withdraw() bool {
-	if u == nil {
-		return true
-	}
-	u.start.Do(func() {})
-	return !u.started
-}
-
-// failure returns the error from reading the client's body. u may be nil.
-func (u *upload) failure() error {
-	if u == nil || u.err.Load() == nil {
-		return nil
-	}
-	return *u.err.Load()
-}
-
-// endUpload interrupts a read of the client's body. If one reached the end of the
-// body after the handler had returned, the HTTP/1 server could wait forever.
+// endUpload frees the upload, and interrupts a read of the client's body. If one
+// reached the end after the handler had returned, the HTTP/1 server could wait forever.
 func (x *exchange) endUpload() {
 	u := x.upload
-	if u.withdraw() {
+	if u == nil {
 		return
 	}
+	u.close()
 	x.rec.BytesIn = u.size.Load()
-	client := http.NewResponseController(x.w)
-	if u.complete.Load() || x.r.ProtoMajor != 1 || client.SetReadDeadline(time.Now()) != nil {
+	if !u.awaitsClient() || !x.client.unread() || http.NewResponseController(x.w).SetReadDeadline(time.Now()) != nil {
 		return
 	}
 	select {
-	case <-u.ended:
+	case u.reading <- struct{}{}:
 	case <-time.After(time.Second): // middleware's own body need not heed the deadline
 	}
-	client.SetReadDeadline(time.Now().Add(lingerTimeout))
 }

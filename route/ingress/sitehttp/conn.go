@@ -4,7 +4,9 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
+	"io"
 	"net"
 	"os"
 	"syscall"
@@ -31,28 +33,36 @@ var (
 )
 
 // A conn is a connection for plain requests. It belongs to the pool or to one
-// request at a time.
+// request at a time. Its Read and Write are below TLS, which could not go on after
+// the alarm had interrupted a write.
 type conn struct {
+	net.Conn
 	pool       *pool
-	endpoint   string
-	expires    time.Time
-	socket     net.Conn
+	to         destination
+	retires    time.Time       // by its age
+	expires    time.Time       // by its age, or for being idle
+	used       time.Time       // when the last response began
 	raw        syscall.RawConn // nil if the socket is hidden
-	reader     *bufio.Reader   // reads from the conn itself
+	tls        *tls.Conn       // nil for cleartext
+	reader     *bufio.Reader   // above TLS
+	writer     io.Writer       // above TLS
 	reused     bool
 	alarm      time.Time
 	onReadable func(uintptr) bool // checkAndWrite, bound once
 
 	// These fields concern the current request.
+	idle     time.Duration // since the last response
 	ctx      context.Context
 	timeouts *ingress.Timeouts
 	unsent   []byte
+	offline  bool        // Write appends to unsent, and Read finds nothing
+	answered bool        // the response has begun
 	unwatch  func() bool // nil until the exchange is watched
 	budget   int64       // the bytes that may still be read
 	err      error       // the first failure
 }
 
-// send writes a request. It returns errStale, having written nothing, if anything
+// send writes a whole request. It returns errStale, having written nothing, if anything
 // has arrived since the last response.
 func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeouts) error {
 	c.ctx, c.timeouts, c.unsent, c.budget = ctx, timeouts, request, maxResponseHeader
@@ -60,7 +70,7 @@ func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeo
 		c.watch()
 	} else if time.Until(c.alarm) < alarmInterval/2 {
 		c.alarm = time.Now().Add(alarmInterval)
-		c.socket.SetDeadline(c.alarm)
+		c.SetDeadline(c.alarm)
 	}
 	if !c.reused {
 		return c.write()
@@ -73,6 +83,30 @@ func (c *conn) send(ctx context.Context, request []byte, timeouts *ingress.Timeo
 		}
 	}
 	return cmp.Or(c.err, err)
+}
+
+// seal returns the request in buf as it goes to the socket. TLS records are put
+// behind it, where buf may grow.
+func (c *conn) seal(buf *[]byte) ([]byte, error) {
+	request := *buf
+	if c.tls == nil {
+		return request, nil
+	}
+	c.unsent, c.offline = request, true
+	_, err := c.tls.Write(request)
+	*buf, c.offline = c.unsent[:len(request)], false
+	return c.unsent[len(request):], err
+}
+
+// sendHead is like send for the head of an upload, whose trip enforces the timeouts.
+func (c *conn) sendHead(t *trip, head []byte) error {
+	c.ctx, c.timeouts, c.budget = t.ctx, new(ingress.Timeouts), maxResponseHeader
+	if c.watch(); c.reused && !isIdle(c.raw) {
+		return errStale
+	}
+	t.await(t.timeouts.Write)
+	_, err := c.writer.Write(head)
+	return err
 }
 
 // checkAndWrite is called in place of a read, which would find the socket empty
@@ -91,14 +125,25 @@ func (c *conn) checkAndWrite(fd uintptr) (done bool) {
 }
 
 func (c *conn) write() error {
-	n, err := c.socket.Write(c.unsent)
+	n, err := c.Conn.Write(c.unsent)
 	if c.unsent = c.unsent[n:]; c.rang(err) {
 		return c.write()
 	}
 	return err
 }
 
+func (c *conn) Write(p []byte) (int, error) {
+	if c.offline {
+		c.unsent = append(c.unsent, p...)
+		return len(p), nil
+	}
+	return c.Conn.Write(p)
+}
+
 func (c *conn) Read(p []byte) (int, error) {
+	if c.offline {
+		return 0, os.ErrDeadlineExceeded // TLS survives only a timeout
+	}
 	if c.budget <= 0 {
 		c.err = errLongHeader
 	}
@@ -106,9 +151,9 @@ func (c *conn) Read(p []byte) (int, error) {
 		return 0, c.err
 	}
 	if c.unwatch != nil {
-		c.socket.SetReadDeadline(deadline(c.timeouts.Read))
+		c.SetReadDeadline(deadline(c.timeouts.Read))
 	}
-	n, err := c.socket.Read(p)
+	n, err := c.Conn.Read(p)
 	if n == 0 && c.rang(err) {
 		return c.Read(p)
 	}
@@ -118,7 +163,7 @@ func (c *conn) Read(p []byte) (int, error) {
 
 // rang reports whether err is only the alarm, and if so watches the exchange.
 func (c *conn) rang(err error) bool {
-	if c.unwatch != nil || !errors.Is(err, os.ErrDeadlineExceeded) {
+	if c.unwatch != nil || c.ctx == nil || !errors.Is(err, os.ErrDeadlineExceeded) {
 		return false
 	}
 	c.watch()
@@ -127,21 +172,43 @@ func (c *conn) rang(err error) bool {
 
 func (c *conn) watch() {
 	c.alarm = time.Time{}
-	c.unwatch = context.AfterFunc(c.ctx, func() { c.socket.Close() })
-	c.socket.SetReadDeadline(deadline(c.timeouts.Read))
-	c.socket.SetWriteDeadline(deadline(c.timeouts.Write))
+	c.unwatch = context.AfterFunc(c.ctx, func() { c.Close() })
+	c.SetReadDeadline(deadline(c.timeouts.Read))
+	c.SetWriteDeadline(deadline(c.timeouts.Write))
 }
 
 // release ends the current request. Bytes beyond the response would reach the
 // next client, so a connection that has any is closed.
 func (c *conn) release(keep bool) {
 	open := c.unwatch == nil || c.unwatch()
-	if open && keep && c.err == nil && c.reader.Buffered() == 0 && c.raw != nil {
-		c.reused, c.ctx, c.timeouts, c.unsent, c.unwatch = true, nil, nil, nil, nil
+	if open && keep && c.err == nil && c.raw != nil && c.isDrained() {
+		c.reused, c.answered, c.ctx, c.timeouts, c.unsent, c.unwatch = true, false, nil, nil, nil, nil
 		c.pool.put(c)
 	} else {
-		c.socket.Close()
+		c.Close()
 	}
+}
+
+// isDrained reports whether all that was read from the socket has been used.
+func (c *conn) isDrained() bool {
+	c.offline, c.unsent = true, nil
+	_, err := c.reader.Peek(1)
+	c.offline = false
+	return err == os.ErrDeadlineExceeded && c.unsent == nil
+}
+
+// retire closes an idle connection in good order.
+func (c *conn) retire() {
+	if c.tls != nil {
+		c.tls.CloseWrite() // or the backend may log an error
+	}
+	c.Close()
+}
+
+// isIdle reports whether a socket is open and has nothing to read.
+func isIdle(raw syscall.RawConn) (idle bool) {
+	_ = raw.Control(func(fd uintptr) { idle = isQuiet(fd) }) // fails only after Close
+	return idle
 }
 
 func isQuiet(fd uintptr) bool {

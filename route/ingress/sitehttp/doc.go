@@ -23,8 +23,11 @@
 // requires. A timeout is answered with 504 and any other failure with 502.
 //
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
-// OPTIONS without a body, or if an [ingress.Retry] asks for more. A request whose
-// body was streamed is never repeated.
+// OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two
+// exceptions. A PUT or DELETE is repeated once if a connection that had been idle is
+// closed as it arrives, and any request is repeated if an HTTP/2 backend says that it
+// has not processed it. A streamed body can be repeated only to an HTTP/2 backend,
+// and only while what was sent fits in memory; see [Buffers].
 //
 // If a backend fails in the middle of a response, the Handler aborts it with
 // [http.ErrAbortHandler], so that the client cannot take it for complete.
@@ -32,15 +35,17 @@
 // # Bodies and connections
 //
 // A request body with a declared length of up to 32 KiB is read before it is
-// forwarded. All other bodies are streamed, in constant memory. The Handler waits
-// for a slow client as long as the server's ReadTimeout and WriteTimeout allow.
+// forwarded. So is any body on a route with BufferRequest, unless it is gRPC. It is
+// then sent with a Content-Length and without trailers. All other bodies are streamed.
+// A client that stalls is dropped after Options.ClientTimeout, with 408 if possible.
 // If a client leaves, its request to the backend is canceled within 200 ms.
 // An upgraded connection is closed for being idle only if its route sets a Read
 // timeout.
 //
 // Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or
 // they have none and the request is gRPC. On Unix, the request's own goroutine
-// writes and reads plain HTTP/1.1 exchanges. TLS, HTTP/2, upgrades and streamed
-// uploads go through an [http.Transport]. Either way, a connection is reused only
-// if its last response was read to the end and nothing has arrived since.
+// writes and reads HTTP/1.1 exchanges. HTTP/2, upgrades and chunked uploads go through
+// an [http.Transport]. Either way, a connection is reused only if its last response
+// was read to the end, nothing has arrived since, and the backend's Keep-Alive timeout
+// is not near. One that has carried NTLM or Negotiate credentials serves no other client.
 package sitehttp

@@ -57,6 +57,12 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestTLSBackends, sitehttp.Options{}, "TLSConfig"},
 		{TestEndpoints, ingress.Backend{}, "Service"},
 		{TestEndpoints, sitehttp.Options{}, "Endpoints"},
+		{TestStalledBodies, sitehttp.Options{}, "ClientTimeout"},
+		{TestMaxRequests, sitehttp.Options{}, "MaxRequests"},
+		{TestListener, sitehttp.Options{}, "MaxConns"},
+		{TestBuffering, ingress.Entry{}, "BufferRequest"},
+		{TestBufferLimits, sitehttp.Options{}, "Buffers"},
+		{TestBufferLimits, sitehttp.Buffers{}, "Memory Disk Dir"},
 		{TestDownTime, sitehttp.Options{}, "DownTime"},
 		{TestAddressChanges, sitehttp.Options{}, "DialContext MaxConnAge"},
 		{TestForwardingHeaders, sitehttp.Options{}, "TrustedProxies"},
@@ -72,7 +78,7 @@ func TestEveryFieldIsTested(t *testing.T) {
 		// Exempt: this deprecated field holds configuration text for another proxy.
 		{nil, ingress.Entry{}, "ExtraDirectives"},
 		// Exempt: middleware compresses, and Defaults has no effect on a request.
-		{nil, ingress.Entry{}, "Compression Defaults BufferRequest"},
+		{nil, ingress.Entry{}, "Compression Defaults"},
 		{nil, ingress.Backend{}, "Defaults"},
 	}
 	listed := map[reflect.Type][]string{}

@@ -22,7 +22,16 @@ var (
 	errLongBody   = errors.New("sitehttp: middleware made the request body longer than r.ContentLength: set that to the new length, or to -1")
 	errMethod     = errors.New("sitehttp: the request method is not a token")
 	errClientLeft = errors.New("sitehttp: the client closed the connection")
+	errBusy       = &statusError{http.StatusServiceUnavailable, errors.New("sitehttp: too many requests are in flight: raise Options.MaxRequests")}
 )
+
+// A statusError is a failure that no backend is to blame for, with its answer.
+type statusError struct {
+	status int
+	error
+}
+
+func (e *statusError) Unwrap() error { return e.error }
 
 func isTimeout(err error) bool {
 	e, ok := errors.AsType[net.Error](err)
@@ -32,7 +41,10 @@ func isTimeout(err error) bool {
 // fail answers a request that could not be forwarded.
 func (x *exchange) fail(err error) {
 	limit, tooLarge := errors.AsType[*http.MaxBytesError](err)
+	own, isOwn := errors.AsType[*statusError](err)
 	switch {
+	case isOwn:
+		x.refuse(own.status, own)
 	case tooLarge:
 		x.refuse(http.StatusRequestEntityTooLarge, limit)
 	case errors.Is(err, errBody):
@@ -78,11 +90,13 @@ func (x *exchange) abort(err error) {
 var errorTexts = map[int]string{
 	http.StatusBadRequest:            "the request body is malformed or incomplete",
 	http.StatusNotFound:              "no route for this host and path",
+	http.StatusRequestTimeout:        "the request body did not arrive in time",
 	http.StatusRequestEntityTooLarge: "the request body exceeds this route's limit",
 	http.StatusInternalServerError:   "this route has no service for the request",
 	http.StatusBadGateway:            "the upstream did not answer",
 	http.StatusServiceUnavailable:    "the service has no ready endpoints",
 	http.StatusGatewayTimeout:        "the upstream did not answer in time",
+	http.StatusInsufficientStorage:   "the proxy cannot store the request body",
 }
 
 // plainErrorPage tells a client what is wrong with its URL, but nothing about the
@@ -91,6 +105,8 @@ func plainErrorPage(w http.ResponseWriter, _ *http.Request, status int, err erro
 	text := cmp.Or(errorTexts[status], http.StatusText(status))
 	if errors.Is(err, rewrite.ErrRefused) || err == errMethod {
 		text = err.Error()
+	} else if err == errBusy || err == errBuffersFull {
+		text = "the proxy is at its capacity"
 	}
 	http.Error(w, text, status)
 }

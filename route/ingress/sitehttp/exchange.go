@@ -1,6 +1,7 @@
 package sitehttp
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"sync"
@@ -18,6 +19,7 @@ type exchange struct {
 	h        *Handler
 	w        http.ResponseWriter
 	r        *http.Request
+	client   *downstream // below w and r.Body; nil if the request is the Handler's own
 	rec      Record
 	peer     peer
 	received received
@@ -27,14 +29,14 @@ type exchange struct {
 	header    http.Header // for the backend, before the route's changes
 	forwarded [8]string   // the values of the forwarding headers
 	upgrade   string      // the protocols that the client offers to switch to
-	body      []byte      // the request body, unless it is streamed
-	upload    *upload     // the streamed request body of the latest attempt
-	original  *clientBody // the request body before middleware, if there are both
+	body      []byte      // the request body, if it is short
+	upload    *upload     // any other request body
 
-	backend *backend     // of the latest attempt
-	target  site.Forward // of the latest attempt
-	failed  []failure
-	interim int // the number of 1xx responses so far
+	backend  *backend     // of the latest attempt
+	target   site.Forward // of the latest attempt
+	failed   []failure
+	interim  int  // the number of 1xx responses so far
+	repeated bool // it was sent again because a reused connection was closed
 
 	unanswered bool // a secondary route has failed, and nothing was written
 
@@ -62,18 +64,27 @@ func (x *exchange) release() {
 // ServeHTTP answers or forwards a request, as the current Site decides. It does
 // not modify r.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	h.active.Add(1)
-	defer h.active.Add(-1)
-	out := &recorder{ResponseWriter: w, draining: &h.draining, http10: !r.ProtoAtLeast(1, 1)}
+	c, admitted := h.config.Load(), h.requests.take(1)
+	if admitted {
+		defer h.requests.give(1)
+	}
+	client, r := newDownstream(w, r, h.opts.ClientTimeout)
+	out := &recorder{ResponseWriter: client, draining: &h.draining, http10: !r.ProtoAtLeast(1, 1)}
 	x := h.newExchange(out, r)
 	defer x.finish(out)
-	x.rec.Start = time.Now()
+	x.client, x.rec.Start = client, client.start
 
-	x.decide(h.config.Load())
-	if x.route != nil && r.TLS != nil {
-		out.hsts = x.route.HSTS
+	x.decide(c)
+	if x.route != nil {
+		client.deadline = orNever(x.route.timeouts.Request)
+		if r.TLS != nil {
+			out.hsts = x.route.HSTS
+		}
 	}
 	switch d := &x.decision; {
+	case !admitted:
+		x.route = nil // its error pages would be further requests
+		x.fail(errBusy)
 	case d.Response() != nil:
 		x.respond(d.Response())
 	case d.Err != nil:
@@ -118,11 +129,13 @@ func (x *exchange) decide(c *config) {
 }
 
 func (x *exchange) finish(out *recorder) {
+	defer x.client.finish(out.status == http.StatusSwitchingProtocols)
 	if done := x.h.opts.Done; done != nil {
+		x.rec.Err = cmp.Or(x.client.failure(), x.rec.Err)
 		x.rec.Status = out.status
 		x.rec.BytesOut += out.written
 		x.rec.Duration = time.Since(x.rec.Start)
-		done(x.r, x.rec)
+		done(x.client.r, x.rec)
 	}
 	x.release()
 }

@@ -129,7 +129,8 @@ func (x *exchange) elapsed() time.Duration {
 
 // blames reports whether a failed attempt counts against its endpoint.
 func (x *exchange) blames(o outcome) bool {
-	return !x.clientLeft() && (o.unreachable || o.sent && !errors.Is(o.err, errBody))
+	slowClient := isTimeout(o.err) && x.upload.awaitsClient()
+	return !x.clientLeft() && (o.unreachable || o.sent && !slowClient && !errors.Is(o.err, errBody) && x.upload.failure() == nil)
 }
 
 func (x *exchange) send(ctx context.Context) outcome {
@@ -151,9 +152,9 @@ func (x *exchange) send(ctx context.Context) outcome {
 func (x *exchange) cause(ctx context.Context, err error) error {
 	if x.upload != nil && !x.upload.complete.Load() && x.r.ProtoMajor == 1 && x.clientLeft() {
 		// The server cancels the request before the failed read of its body returns.
-		return cmp.Or(x.upload.failure(), errBody)
+		return cmp.Or(x.client.failure(), x.upload.failure(), errBody)
 	}
-	return cmp.Or(x.upload.failure(), context.Cause(ctx), err)
+	return cmp.Or(x.client.failure(), x.upload.failure(), context.Cause(ctx), err)
 }
 
 // wantsRetry reports whether the route's policy asks for another attempt.
@@ -166,7 +167,7 @@ func (x *exchange) wantsRetry(o outcome) bool {
 		return false
 	case !o.sent:
 		return o.unreachable
-	case o.unreachable && x.isSafe(): // the backend closed an idle connection, and is gone
+	case o.unreachable && (x.isSafe() || x.repeated): // the backend closed an idle connection, and is gone
 		return true
 	case !policy.NonIdempotent && !isIdempotent(x.r.Method):
 		return false

@@ -28,7 +28,11 @@ type Handler struct {
 	pool       pool
 	transports transports
 
-	active   atomic.Int64 // requests, including upgraded connections
+	storage   *storage
+	requests  quota // in flight, including upgraded connections
+	conns     quota
+	listeners sync.Map // the keys are the open *listeners
+
 	draining atomic.Bool
 	drained  context.Context // done when the grace period is over
 	endGrace context.CancelFunc
@@ -72,6 +76,8 @@ type backend struct {
 func New(s *site.Site, opts *Options) *Handler {
 	h := &Handler{opts: opts.withDefaults()}
 	h.pool.opts, h.transports.opts = &h.opts, &h.opts
+	h.storage = newStorage(h.opts.Buffers)
+	h.requests.limit, h.conns.limit = orUnlimited(h.opts.MaxRequests), orUnlimited(h.opts.MaxConns)
 	h.drained, h.endGrace = context.WithCancel(context.Background())
 	h.config.Store(new(config))
 	h.health.downTime = h.opts.DownTime

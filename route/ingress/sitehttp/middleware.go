@@ -3,7 +3,6 @@ package sitehttp
 import (
 	"context"
 	"errors"
-	"io"
 	"iter"
 	"maps"
 	"net/http"
@@ -25,30 +24,12 @@ type call struct {
 	received received
 	before   Record
 	claims   http.Header // as received, unless a trusted proxy has named the client
-	body     *clientBody // nil if the request has none
+	client   *downstream
 	passed   atomic.Bool
 	after    atomic.Pointer[Record]
 }
 
 type callKey struct{}
-
-// A clientBody is the request body as middleware gets it. Middleware may forward
-// another one, whose end says nothing about this one.
-type clientBody struct {
-	io.ReadCloser
-	ended atomic.Bool
-}
-
-func (b *clientBody) Read(p []byte) (int, error) {
-	n, err := b.ReadCloser.Read(p)
-	if err == io.EOF {
-		b.ended.Store(true)
-	}
-	return n, err
-}
-
-// unread reports whether the end is yet to be read. b may be nil.
-func (b *clientBody) unread() bool { return b != nil && !b.ended.Load() }
 
 // ClientOf returns the client of a request within Options.Middleware. For any
 // other request it returns the zero Client.
@@ -112,7 +93,7 @@ func (h *Handler) middleware(r *site.Route) http.Handler {
 }
 
 func (x *exchange) callMiddleware(out *recorder) {
-	c := &call{h: x.h, decision: x.decision, route: x.route, peer: x.peer, received: x.received, before: x.rec}
+	c := &call{h: x.h, decision: x.decision, route: x.route, peer: x.peer, received: x.received, client: x.client, before: x.rec}
 	if x.peer.client == x.peer.addr {
 		c.claims = x.r.Header
 	}
@@ -122,10 +103,7 @@ func (x *exchange) callMiddleware(out *recorder) {
 
 	r := x.r.WithContext(context.WithValue(x.r.Context(), callKey{}, c))
 	r.Header = x.header.Clone()
-	if r.ContentLength != 0 {
-		c.body = &clientBody{ReadCloser: x.limitedBody()}
-		r.Body = c.body
-	}
+	r.Body = x.limitedBody()
 	x.route.middleware.ServeHTTP(out, r)
 	out.begin()
 }
@@ -153,7 +131,7 @@ func (c *call) resume(w http.ResponseWriter, r *http.Request) *exchange {
 	x := c.h.newExchange(w, r)
 	x.peer, x.received = c.peer, c.received
 	x.decision, x.route, x.rec, x.upgrade = c.decision, c.route, c.before, upgradeOf(r)
-	x.original = c.body
+	x.client = c.client
 	maps.Copy(x.header, r.Header)
 	return x
 }

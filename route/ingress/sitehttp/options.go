@@ -46,6 +46,22 @@ type Options struct {
 	// 10 seconds, and a negative value leaves none out.
 	DownTime time.Duration
 
+	// ClientTimeout is how long a client may take to send the next piece of its body,
+	// or to accept the next piece of the response. The default is one minute, except
+	// where the server has a ReadTimeout or WriteTimeout, and a negative value means no
+	// limit. A stream may pause for the Read timeout if that is longer, and need not send
+	// while it receives. Any wrapper of the server's ResponseWriter needs an Unwrap
+	// method; see [http.ResponseController].
+	ClientTimeout time.Duration
+	// MaxRequests limits the requests in flight, including WebSockets. Further ones get
+	// 503. The default is no limit.
+	MaxRequests int
+	// MaxConns limits the connections that are accepted through [Handler.Listener].
+	// Further ones are closed at once. The default is no limit.
+	MaxConns int
+	// Buffers limits the memory and disk space for request bodies.
+	Buffers Buffers
+
 	// MaxConnAge is how long a connection to a backend takes new requests, which
 	// bounds how long a change in DNS goes unnoticed. The default is 30 seconds.
 	MaxConnAge time.Duration
@@ -66,7 +82,7 @@ type Options struct {
 	// A backend with Verify answers 500.
 	// An [http.Transport] should have DisableCompression set. It may take surplus
 	// bytes after a response for the next one, which the Handler's own connections
-	// are checked for.
+	// are checked for, and it ignores the time that Keep-Alive announces.
 	Transport http.RoundTripper
 
 	// Middleware is called by New and Swap for each route, and may wrap next, which

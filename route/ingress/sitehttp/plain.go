@@ -11,30 +11,28 @@ import (
 	"math"
 	"net/http"
 	"strconv"
+	"time"
 
 	"golang.org/x/net/http/httpguts"
 )
 
-// isPlain reports whether the attempt is cleartext HTTP/1.1 that can be written
-// in one piece before the response is read.
+// isPlain reports whether the attempt is HTTP/1.1 without chunks or an upgrade.
 func (x *exchange) isPlain() bool {
-	return canProbe && x.h.opts.Transport == nil && !x.h.pool.unusable.Load() &&
-		x.backend.Scheme != "https" && x.upgrade == "" && !x.streams() && !x.needsHTTP2()
+	chunked := x.upload != nil && (x.upload.length < 0 || len(x.upload.trailers) > 0)
+	return canProbe && x.h.opts.Transport == nil && !x.h.pool.unusable.Load() && !chunked && x.upgrade == "" && !x.needsHTTP2()
 }
 
 func (x *exchange) sendPlain(ctx context.Context) (o outcome) {
 	if o.err = cmp.Or(ctx.Err(), x.encode()); o.err != nil {
 		return o
 	}
-	for {
-		// Only one pooled connection is risked, in case the request itself is what
-		// makes the backend hang up.
+	for to := x.destination(); ; {
 		var c *conn
-		if !o.sent {
-			c = x.h.pool.get(x.rec.Endpoint, x.rec.Start)
+		if !x.repeated {
+			c = x.h.pool.get(to)
 		}
 		if c == nil {
-			if c, o.err = x.h.pool.dial(ctx, x.rec.Endpoint, x.route.timeouts.Connect); o.err != nil {
+			if c, o.err = x.h.pool.dial(ctx, to, x.route.timeouts.Connect); o.err != nil {
 				o.unreachable = true
 				return o
 			}
@@ -47,10 +45,8 @@ func (x *exchange) sendPlain(ctx context.Context) (o outcome) {
 		if o.err == errStale {
 			continue
 		}
-		// A backend may close an idle connection just as a request is on its way.
 		o.sent = true
-		closedIdle := c.reused && c.budget == maxResponseHeader && !isTimeout(o.err) && ctx.Err() == nil
-		if !closedIdle || !x.isSafe() {
+		if !c.reused || c.answered || isTimeout(o.err) || ctx.Err() != nil || !x.repeat(c.idle) {
 			return o
 		}
 	}
@@ -77,7 +73,9 @@ func (x *exchange) encode() error {
 			b = appendField(b, name, value)
 		}
 	}
-	if x.body != nil || method == http.MethodPost || method == http.MethodPut || method == http.MethodPatch {
+	if x.upload != nil {
+		b = appendField(b, "Content-Length", strconv.FormatInt(x.upload.length, 10))
+	} else if x.declaresLength() {
 		b = appendField(b, "Content-Length", strconv.Itoa(len(x.body)))
 	}
 	x.wire = append(append(b, "\r\n"...), x.body...)
@@ -96,9 +94,37 @@ func appendField(b []byte, name, value string) []byte {
 // exchangeOn sends the request and reads up to the body of the final response.
 // Closing that body releases c.
 func (x *exchange) exchangeOn(ctx context.Context, c *conn) (*http.Response, error) {
-	if err := c.send(ctx, x.wire, &x.route.timeouts); err != nil {
+	x.plainBody = plainBody{conn: c}
+	if x.upload != nil {
+		t := x.newTrip(ctx)
+		return t.result(x.uploadOn(t, c))
+	}
+	request, err := c.seal(&x.wire)
+	if err == nil {
+		err = c.send(ctx, request, &x.route.timeouts)
+	}
+	if err != nil {
 		return nil, err
 	}
+	return x.receive(c)
+}
+
+func (x *exchange) uploadOn(t *trip, c *conn) (*http.Response, error) {
+	if err := c.sendHead(t, x.wire); err != nil {
+		return nil, err
+	}
+	// A failed write is left for the read to report, as a response may come first.
+	pump, sent := x.newPump(t), make(chan error, 1)
+	go func() { sent <- pump.run(c.writer) }()
+	x.plainBody.pump, x.plainBody.sent = pump, sent
+	return x.receive(c)
+}
+
+func (x *exchange) receive(c *conn) (*http.Response, error) {
+	if _, err := c.reader.Peek(1); err != nil {
+		return nil, fmt.Errorf("sitehttp: no response from the upstream: %w", err)
+	}
+	c.answered = true
 	for {
 		res, err := http.ReadResponse(c.reader, x.r)
 		if err != nil {
@@ -110,9 +136,10 @@ func (x *exchange) exchangeOn(ctx context.Context, c *conn) (*http.Response, err
 			}
 			continue
 		}
-		c.budget = math.MaxInt64
-		x.plainBody = plainBody{conn: c, body: res.Body, keep: !res.Close && res.StatusCode >= http.StatusOK}
-		res.Body = &x.plainBody
+		c.budget, c.used = math.MaxInt64, time.Now()
+		c.expires = c.used.Add(min(c.to.idleTime(res.Header), c.retires.Sub(c.used)))
+		b := &x.plainBody
+		b.body, b.keep, res.Body = res.Body, !res.Close && res.StatusCode >= http.StatusOK, b
 		return res, nil
 	}
 }
@@ -123,6 +150,9 @@ type plainBody struct {
 	body io.Reader // never closed, which would read it to the end
 	keep bool      // the backend expects another request
 	done bool
+
+	pump *pump      // nil without an upload
+	sent chan error // the pump's result
 }
 
 func (b *plainBody) Read(p []byte) (int, error) {
@@ -132,6 +162,12 @@ func (b *plainBody) Read(p []byte) (int, error) {
 }
 
 func (b *plainBody) Close() error {
-	b.conn.release(b.keep && b.done)
+	b.conn.release(b.keep && b.done && b.requestEnded())
 	return nil
+}
+
+// requestEnded reports whether all of the request was written. A response can overtake
+// the return of the last write, so that write is made to return now.
+func (b *plainBody) requestEnded() bool {
+	return b.pump == nil || b.pump.ending.Load() && b.conn.SetWriteDeadline(time.Unix(1, 0)) == nil && <-b.sent == nil
 }

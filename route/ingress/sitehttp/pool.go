@@ -3,6 +3,8 @@ package sitehttp
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -15,26 +17,40 @@ import (
 // clients, connections are closed and opened until no port is left.
 const maxIdle = 4096
 
+// sweepDelay lets one sweep close the connections that expire at about the same time.
+const sweepDelay = 250 * time.Millisecond
+
 // A pool keeps idle connections for plain requests.
 type pool struct {
 	opts     *Options
 	unusable atomic.Bool // the dialer hides its sockets, so they cannot be checked
 
-	mu   sync.Mutex
-	idle map[string][]*conn // by endpoint; a sweep is due unless it is nil
+	mu      sync.Mutex
+	idle    map[destination][]*conn
+	sweeper *time.Timer
+	due     time.Time // of the next sweep, or zero
 }
 
-func (p *pool) dial(ctx context.Context, endpoint string, timeout time.Duration) (*conn, error) {
+func (p *pool) dial(ctx context.Context, to destination, timeout time.Duration) (*conn, error) {
 	ctx, cancel := withTimeout(ctx, timeout)
 	defer cancel()
-	socket, err := p.opts.DialContext(ctx, "tcp", endpoint)
+	socket, err := p.opts.DialContext(ctx, "tcp", to.endpoint)
 	if err != nil {
 		return nil, err
 	}
 	// Connections that were opened together should not expire together.
 	age := p.opts.MaxConnAge - rand.N(p.opts.MaxConnAge)/4
-	c := &conn{pool: p, endpoint: endpoint, socket: socket, expires: time.Now().Add(age)}
-	c.reader, c.onReadable = bufio.NewReader(c), c.checkAndWrite
+	c := &conn{Conn: socket, pool: p, to: to, retires: time.Now().Add(age), budget: maxResponseHeader}
+	var stream io.ReadWriter = c
+	if to.tls != nil {
+		c.tls = tls.Client(c, to.tlsConfig())
+		if err := c.tls.HandshakeContext(ctx); err != nil {
+			c.Close()
+			return nil, err
+		}
+		stream = c.tls
+	}
+	c.reader, c.writer, c.onReadable = bufio.NewReader(stream), stream, c.checkAndWrite
 	if s, ok := socket.(syscall.Conn); ok {
 		c.raw, _ = s.SyscallConn()
 	}
@@ -44,24 +60,24 @@ func (p *pool) dial(ctx context.Context, endpoint string, timeout time.Duration)
 	return c, nil
 }
 
-// get returns the most recently used connection to an endpoint, or nil.
-func (p *pool) get(endpoint string, now time.Time) *conn {
-	for {
-		c := p.pop(endpoint)
-		if c == nil || now.Before(c.expires) {
+// get returns the most recently used connection to a destination, or nil.
+func (p *pool) get(to destination) *conn {
+	for c := p.pop(to); c != nil; c = p.pop(to) {
+		if c.idle = time.Since(c.used); c.idle < c.expires.Sub(c.used) {
 			return c
 		}
-		c.socket.Close()
+		c.retire()
 	}
+	return nil
 }
 
-func (p *pool) pop(endpoint string) (c *conn) {
+func (p *pool) pop(to destination) (c *conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if idle := p.idle[endpoint]; len(idle) > 0 {
+	if idle := p.idle[to]; len(idle) > 0 {
 		last := len(idle) - 1
 		c, idle[last] = idle[last], nil
-		p.idle[endpoint] = idle[:last]
+		p.idle[to] = idle[:last]
 	}
 	return c
 }
@@ -70,13 +86,21 @@ func (p *pool) put(c *conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.idle == nil {
-		p.idle = make(map[string][]*conn)
-		time.AfterFunc(p.opts.MaxConnAge/2, p.sweep)
+		p.idle, p.sweeper = make(map[destination][]*conn), time.AfterFunc(never, p.sweep)
 	}
-	if idle := p.idle[c.endpoint]; len(idle) < maxIdle {
-		p.idle[c.endpoint] = append(idle, c)
+	if idle := p.idle[c.to]; len(idle) < maxIdle {
+		p.idle[c.to] = append(idle, c)
+		p.sweepAfter(c.expires)
 	} else {
-		c.socket.Close()
+		c.Close()
+	}
+}
+
+// sweepAfter makes sure that a sweep follows soon after t. The caller holds p.mu.
+func (p *pool) sweepAfter(t time.Time) {
+	if p.due.IsZero() || t.Before(p.due) {
+		p.due = t
+		p.sweeper.Reset(time.Until(t) + sweepDelay)
 	}
 }
 
@@ -85,30 +109,26 @@ func (p *pool) put(c *conn) {
 func (p *pool) sweep() {
 	now := time.Now()
 	p.closeIf(func(c *conn) bool { return now.After(c.expires) })
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if len(p.idle) == 0 {
-		p.idle = nil
-	} else {
-		time.AfterFunc(p.opts.MaxConnAge/2, p.sweep)
-	}
 }
 
 func (p *pool) closeIf(unwanted func(*conn) bool) {
 	var closing []*conn
 	p.mu.Lock()
-	for endpoint, idle := range p.idle {
+	p.due = time.Time{}
+	for to, idle := range p.idle {
 		for _, c := range idle {
 			if unwanted(c) {
 				closing = append(closing, c)
+			} else {
+				p.sweepAfter(c.expires)
 			}
 		}
-		if p.idle[endpoint] = slices.DeleteFunc(idle, unwanted); len(p.idle[endpoint]) == 0 {
-			delete(p.idle, endpoint)
+		if p.idle[to] = slices.DeleteFunc(idle, unwanted); len(p.idle[to]) == 0 {
+			delete(p.idle, to)
 		}
 	}
 	p.mu.Unlock()
 	for _, c := range closing {
-		c.socket.Close()
+		c.retire()
 	}
 }

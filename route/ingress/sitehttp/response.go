@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -18,10 +17,6 @@ import (
 const maxInterim = 100
 
 var errInterim = errors.New("sitehttp: the upstream sent too many 1xx responses")
-
-type buffer [32 << 10]byte
-
-var buffers = sync.Pool{New: func() any { return new(buffer) }}
 
 // respond sends a route's fixed response.
 func (x *exchange) respond(r *ingress.Response) {
@@ -85,6 +80,10 @@ func (x *exchange) relay(res *http.Response) error {
 		announced = slices.Sorted(maps.Keys(res.Trailer))
 		h.Set("Trailer", strings.Join(announced, ", "))
 		h.Del("Content-Length") // HTTP/1.1 needs chunks for trailers
+	}
+	if x.upload != nil {
+		x.upload.commit()
+		x.client.allowPauses(x.route.timeouts.Read) // the client may now be waiting for the backend
 	}
 	x.closeIfUnread()
 	x.w.WriteHeader(res.StatusCode)

@@ -2,7 +2,6 @@ package sitehttp
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -13,84 +12,93 @@ import (
 	"net/url"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
-	"github.com/readdress/readdress/route/ingress"
 )
 
-// A trip is one attempt through a RoundTripper. It follows the request's progress
-// to enforce the timeouts, and then serves as the response's body.
-type trip struct {
-	ctx      context.Context
-	cancel   context.CancelCauseFunc
-	timeouts ingress.Timeouts
-	watchdog *time.Timer
-	body     io.ReadCloser
+// maxRefusals is how often an HTTP/2 endpoint may turn a request away unprocessed
+// before it counts as unreachable.
+const maxRefusals = 8
 
-	connecting, connected, stale atomic.Bool
-
-	mu sync.Mutex
-	x  *exchange // nil once RoundTrip has returned or is abandoned
-}
+var (
+	errHungUp   = errors.New("sitehttp: the upstream closed the connection without a response")
+	errUnusable = errors.New("sitehttp: the upstream's connection takes no more requests")
+)
 
 // roundTrip sends any request that sendPlain does not.
-func (x *exchange) roundTrip(ctx context.Context) outcome {
-	t := &trip{x: x, timeouts: x.route.timeouts}
-	t.ctx, t.cancel = context.WithCancelCause(context.WithValue(ctx, connectTimeoutKey{}, t.timeouts.Connect))
-	t.watchdog = time.AfterFunc(time.Hour, func() { t.cancel(errTimeout) })
-	t.await(t.timeouts.Read) // not every RoundTripper reports its progress
-
-	res, err := t.send(x.transport(), x.outgoing(t))
-	if t.stale.Load() {
-		if err == nil {
-			res.Body.Close() // it is not the response to this request
+func (x *exchange) roundTrip(ctx context.Context) (o outcome) {
+	for refusals := 0; ; {
+		var p progress
+		if o.res, p, o.err = x.roundTripOnce(ctx); o.err == nil {
+			return outcome{res: o.res, sent: true}
 		}
-		return x.roundTrip(ctx)
+		live := ctx.Err() == nil && !isTimeout(o.err)
+		if live && o.err == errStale && x.upload.withdraw() {
+			continue
+		}
+		if live && x.needsHTTP2() && p.refused(o.err) && x.upload.withdraw() {
+			// Calls that were refused together should not all come back at once.
+			if refusals++; refusals < maxRefusals && sleep(ctx, time.Millisecond<<refusals/4) == nil {
+				continue
+			}
+			o.unreachable = refusals == maxRefusals
+			return o
+		}
+		op, ok := errors.AsType[*net.OpError](o.err)
+		o.unreachable = p.connecting || ok && op.Op == "dial"
+		o.sent = o.sent || p.conn != nil || !o.unreachable
+		if !live || o.unreachable || !p.hungUp() || !x.repeat(p.idle) {
+			return o
+		}
 	}
-	if err != nil {
-		op, ok := errors.AsType[*net.OpError](err)
-		unreachable := t.connecting.Load() || ok && op.Op == "dial"
-		t.cancel(err)
-		return outcome{err: context.Cause(t.ctx), unreachable: unreachable, sent: t.connected.Load() || !unreachable}
-	}
-	t.body, res.Body = cmp.Or[io.ReadCloser](res.Body, http.NoBody), t
-	return outcome{res: res, sent: true}
 }
 
-func (t *trip) send(transport http.RoundTripper, out *http.Request) (*http.Response, error) {
-	defer func() {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		t.x = nil
-		t.watchdog.Stop()
-	}()
-	return transport.RoundTrip(out)
+func (x *exchange) roundTripOnce(ctx context.Context) (*http.Response, progress, error) {
+	t := &tracer{trip: x.newTrip(context.WithValue(ctx, connectTimeoutKey{}, x.route.timeouts.Connect))}
+	defer t.detach() // in case the RoundTripper panics
+	res, err := x.transport().RoundTrip(x.outgoing(t))
+	t.mu.Lock()
+	p, abandoned := t.progress, t.x == nil
+	t.x = nil
+	t.mu.Unlock()
+	if abandoned && err == nil {
+		res.Body.Close() // it is not the response to this request
+		err = errStale
+	}
+	if c := asWatched(p.conn); c != nil && err == nil {
+		c.expireIn(x.destination().idleTime(res.Header))
+	}
+	res, err = t.result(res, err)
+	return res, p, err
 }
 
-func (x *exchange) outgoing(t *trip) *http.Request {
+func (x *exchange) outgoing(t *tracer) *http.Request {
 	out := &http.Request{
-		Method:        x.r.Method,
-		URL:           &url.URL{Scheme: x.target.URL.Scheme, Host: x.rec.Endpoint},
-		Proto:         "HTTP/1.1",
-		ProtoMajor:    1,
-		ProtoMinor:    1,
-		Header:        x.requestHeader().Clone(),
-		ContentLength: x.r.ContentLength,
+		Method:     x.r.Method,
+		URL:        &url.URL{Scheme: x.target.URL.Scheme, Host: x.rec.Endpoint},
+		Proto:      "HTTP/1.1",
+		ProtoMajor: 1,
+		ProtoMinor: 1,
+		Header:     x.requestHeader().Clone(),
 	}
 	out = rewritehttp.With(out.WithContext(httptrace.WithClientTrace(t.ctx, t.trace())), x.target.URL)
 	if _, ok := out.Header["User-Agent"]; !ok {
 		out.Header["User-Agent"] = nil // keeps Go's own out
 	}
+	// The caller's Transport has no private connections. NTLM's opening message
+	// proves nothing yet, and needs its connection for the next one.
+	const ntlmOpening = " TlRMTVNTUAAB"
+	out.Close = x.h.opts.Transport != nil && x.logsIn() && !strings.Contains(x.header.Get("Authorization"), ntlmOpening)
 	switch {
-	case x.streams():
+	case x.upload != nil:
 		x.attachUpload(out, t)
-		body := out.Body
-		context.AfterFunc(t.ctx, func() { body.Close() })
-	case x.body != nil:
-		out.Body = io.NopCloser(bytes.NewReader(x.body))
+	case len(x.body) > 0:
+		out.Body, out.ContentLength = io.NopCloser(bytes.NewReader(x.body)), int64(len(x.body))
 	default:
+		if x.declaresLength() {
+			out.Body, out.TransferEncoding = http.NoBody, []string{"identity"} // sends Content-Length: 0
+		}
 		// A Transport repeats even a POST if it finds one of these in canonical form.
 		for _, name := range [...]string{"Idempotency-Key", "X-Idempotency-Key"} {
 			if values, ok := out.Header[name]; ok {
@@ -102,72 +110,127 @@ func (x *exchange) outgoing(t *trip) *http.Request {
 	return out
 }
 
-func (t *trip) trace() *httptrace.ClientTrace {
+// attachUpload makes the client's body and trailers those of out. A pipe separates
+// the two, because a Transport does not give up while it waits for a read of the body.
+func (x *exchange) attachUpload(out *http.Request, t *tracer) {
+	out.ContentLength, out.Trailer = x.upload.length, trailerFor(out.Header, x.upload.trailers)
+	if out.ContentLength < 0 || len(out.Trailer) > 0 {
+		out.ContentLength, out.TransferEncoding = -1, []string{"chunked"}
+	}
+	in, pump := x.r, x.newPump(t.trip)
+	reader, writer := io.Pipe()
+	context.AfterFunc(t.ctx, func() { reader.Close() })
+	out.Body = &pipedBody{PipeReader: reader, fill: func() {
+		err := pump.run(writer)
+		if err == nil {
+			for name := range out.Trailer {
+				out.Trailer[name] = in.Trailer[name]
+			}
+		}
+		writer.CloseWithError(err)
+	}}
+}
+
+// A pipedBody leaves the upload alone until there is a connection to send it on.
+type pipedBody struct {
+	*io.PipeReader
+	start sync.Once
+	fill  func()
+}
+
+func (b *pipedBody) Read(p []byte) (int, error) {
+	b.start.Do(func() { go b.fill() })
+	return b.PipeReader.Read(p)
+}
+
+// progress is how far a RoundTripper got, if it reports that.
+type progress struct {
+	connecting bool
+	conn       net.Conn // the latest, which the other fields are about
+	reused     bool
+	idle       time.Duration
+	version    int // of HTTP, once the request is being written
+	answered   bool
+}
+
+// hungUp reports whether a failure may be that of an idle HTTP/1 connection.
+func (p *progress) hungUp() bool { return p.reused && p.version < 2 && !p.answered }
+
+// refused reports whether an HTTP/2 backend is known not to have processed the request
+// (RFC 9113, section 8.7). net/http tells that only in the text of the error. Given a
+// GetBody it would retry by itself, but after seconds, and also on a PROTOCOL_ERROR.
+func (p *progress) refused(err error) bool {
+	text := err.Error()
+	return p.conn != nil && p.version == 0 && !strings.Contains(text, "header") || // invalid headers are not written either
+		strings.Contains(text, "REFUSED_STREAM; received from peer") ||
+		strings.Contains(text, "Transport received Server's graceful shutdown GOAWAY") ||
+		strings.Contains(text, "Transport received GOAWAY from server")
+}
+
+// A tracer is a trip through a RoundTripper.
+type tracer struct {
+	*trip
+	progress // guarded by mu
+}
+
+func (t *tracer) trace() *httptrace.ClientTrace {
 	return &httptrace.ClientTrace{
 		GetConn: func(string) {
-			t.connecting.Store(true)
+			t.update(func() { t.connecting = true })
 			t.await(t.timeouts.Connect)
 		},
 		GotConn: func(info httptrace.GotConnInfo) {
-			if info.Reused && closeIfStale(info.Conn) {
-				t.abandon()
-			}
-			t.connected.Store(true)
-			t.connecting.Store(false)
+			stale := info.Reused && asWatched(info.Conn).closeIfStale()
+			t.update(func() {
+				if err := t.gotConn(info, stale); err != nil {
+					t.x = nil
+					t.cancel(err)
+				}
+			})
 			t.await(t.timeouts.Read)
 		},
-		Got1xxResponse: func(status int, header textproto.MIMEHeader) error {
-			t.mu.Lock()
-			defer t.mu.Unlock()
-			if t.x == nil {
-				return nil
+		WroteHeaderField: func(name string, _ []string) {
+			switch name {
+			case "Host":
+				t.update(func() { t.version = 1 })
+			case ":authority":
+				t.update(func() { t.version = 2 })
 			}
-			return t.x.inform(status, http.Header(header))
+		},
+		GotFirstResponseByte: func() { t.update(func() { t.answered = true }) },
+		Got1xxResponse: func(status int, header textproto.MIMEHeader) (err error) {
+			t.update(func() { err = t.x.inform(status, http.Header(header)) })
+			return err
 		},
 	}
 }
 
-// abandon ends a trip that got a stale connection, before anything is sent.
-func (t *trip) abandon() {
+// update calls f, unless the trip is over.
+func (t *tracer) update(f func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.x != nil {
-		t.x.upload.withdraw()
-		t.x = nil
-	}
-	t.stale.Store(true)
-	t.cancel(errStale)
-}
-
-// await gives the backend d for its next step, or unlimited time if d is not
-// positive. It has no effect once the response has begun.
-func (t *trip) await(d time.Duration) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.x != nil {
-		resetTimer(t.watchdog, d)
+		f()
 	}
 }
 
-func resetTimer(timer *time.Timer, d time.Duration) {
-	if d > 0 {
-		timer.Reset(d)
-	} else {
-		timer.Stop()
+// gotConn returns an error if the request must not be sent on a connection.
+func (t *tracer) gotConn(info httptrace.GotConnInfo, stale bool) error {
+	t.connecting = false
+	switch x := t.x; {
+	case t.version == 1 && t.hungUp():
+		// A Transport would go through all of its idle connections. Only closing stops it.
+		if x.repeated || info.Reused && x.h.opts.Transport == nil {
+			info.Conn.Close()
+			return errHungUp
+		}
+		x.repeated = true
+	case stale:
+		x.upload.withdraw()
+		return errStale
+	case t.conn != nil && t.version == 0 && x.upload != nil && x.needsHTTP2():
+		return errUnusable // the Transport would send a body that it has closed
 	}
-}
-
-func (t *trip) Read(p []byte) (int, error) {
-	resetTimer(t.watchdog, t.timeouts.Read)
-	defer t.watchdog.Stop()
-	n, err := t.body.Read(p)
-	if err != nil && err != io.EOF {
-		err = cmp.Or(context.Cause(t.ctx), err)
-	}
-	return n, err
-}
-
-func (t *trip) Close() error {
-	defer t.cancel(nil)
-	return t.body.Close()
+	t.progress = progress{conn: info.Conn, reused: info.Reused, idle: info.IdleTime}
+	return nil
 }

@@ -8,17 +8,36 @@ import (
 	"time"
 )
 
+// An HTTP/2 connection has room for the windows of all its streams, so that a body
+// which is not being read cannot hold up the others.
+const (
+	maxStreams   = 250
+	streamWindow = 128 << 10
+	connWindow   = 32 << 20
+)
+
 // NewServer returns a server for h that speaks HTTP/1 and HTTP/2, with or without
 // TLS. A client has a minute and 64 KiB for its request line and headers, and may
-// be idle for two minutes. Bodies have no time limit, so that streams work. The
-// caller may change any field.
+// be idle for two minutes. Bodies have no total time limit, so that streams work;
+// see Options.ClientTimeout. An HTTP/2 connection has up to 250 requests, each with
+// up to 128 KiB of unread body. The caller may change any field.
 func NewServer(h http.Handler) *http.Server {
+	clientTimeout := defaultClientTimeout
+	if h, ok := h.(*Handler); ok && h != nil {
+		clientTimeout = max(cmp.Or(h.opts.ClientTimeout, clientTimeout), 0)
+	}
 	s := &http.Server{
 		Handler:           h,
 		Protocols:         new(http.Protocols),
 		MaxHeaderBytes:    64 << 10,
 		ReadHeaderTimeout: time.Minute,
 		IdleTimeout:       2 * time.Minute,
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams:          maxStreams,
+			MaxReceiveBufferPerStream:     streamWindow,
+			MaxReceiveBufferPerConnection: connWindow,
+			WriteByteTimeout:              clientTimeout, // a stream cannot be reset while its connection is stuck
+		},
 	}
 	s.Protocols.SetHTTP1(true)
 	s.Protocols.SetHTTP2(true)
@@ -39,6 +58,9 @@ func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
 	defer h.endGrace()
 
 	h.draining.Store(true)
+	for l := range h.listeners.Range {
+		l.(*listener).stop() // Shutdown reports its error
+	}
 	_ = sleep(ctx, time.Second) // it is an error only if work is left, as found below
 
 	errs := make([]error, len(servers))
@@ -51,7 +73,7 @@ func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
 		})
 	}
 	shutdowns.Wait()
-	for h.active.Load() > 0 { // a server forgets connections once they are upgraded
+	for h.requests.used.Load() > 0 { // a server forgets connections once they are upgraded
 		if sleep(ctx, 10*time.Millisecond) != nil {
 			return ctx.Err()
 		}

@@ -1,29 +1,64 @@
 package sitehttp
 
 import (
-	"cmp"
 	"context"
-	"crypto/tls"
+	"math"
 	"net"
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// transports holds a Transport for each way of connecting that is in use. Each is
-// dropped after Options.MaxConnAge, since a Transport cannot age its connections.
+const (
+	// backendWindow is how much of an HTTP/2 response is held for a client that does not
+	// read. It takes over 8,000 such clients to fill the window of their connection.
+	backendWindow     = 256 << 10
+	backendConnWindow = math.MaxInt32 - 1<<16 // net/http adds the initial window
+	// maxSilence is how long an HTTP/2 endpoint may leave all calls unanswered before
+	// a canceled one counts against its connection.
+	maxSilence = time.Second
+)
+
+// transports holds a transport for each destination that is in use. Each is retired
+// after Options.MaxConnAge, since an http.Transport cannot age its connections.
 type transports struct {
 	opts  *Options
-	byKey sync.Map // transportKey to *http.Transport
+	byKey sync.Map // transportKey to *transport
 }
 
 type transportKey struct {
-	http2      bool
-	tls        *tls.Config
-	serverName string
+	destination
+	http2 bool
+	fresh bool // no connection is reused
+}
+
+type transport struct {
+	http.Transport
+	retire      func()
+	silentSince atomic.Pointer[time.Time] // the first call since the last response
+}
+
+// RoundTrip also retires HTTP/2 connections that have fallen silent, so that later calls
+// get new ones. Pings cannot tell: gRPC servers hang up on more than one in five minutes.
+func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.Protocols.HTTP1() {
+		return t.Transport.RoundTrip(r)
+	}
+	t.silentSince.CompareAndSwap(nil, new(time.Now()))
+	since := t.silentSince.Load()
+	res, err := t.Transport.RoundTrip(r)
+	if err == nil {
+		t.silentSince.Store(nil)
+	} else if cause := context.Cause(r.Context()); cause != nil && since != nil && since == t.silentSince.Load() {
+		if cause == errTimeout || time.Since(*since) >= maxSilence {
+			t.retire()
+		}
+	}
+	return res, err
 }
 
 // connectTimeoutKey passes a route's timeout to the dialer. A Transport keeps
@@ -34,11 +69,7 @@ func (x *exchange) transport() http.RoundTripper {
 	if x.h.opts.Transport != nil {
 		return x.h.opts.Transport
 	}
-	key := transportKey{http2: x.needsHTTP2()}
-	if x.backend.Scheme == "https" {
-		key.tls, key.serverName = x.backend.tls, x.backend.serverName(x.rec.Endpoint)
-	}
-	return x.h.transports.get(key)
+	return x.h.transports.get(transportKey{x.destination(), x.needsHTTP2(), x.repeated})
 }
 
 func (x *exchange) needsHTTP2() bool {
@@ -47,54 +78,45 @@ func (x *exchange) needsHTTP2() bool {
 		return false
 	case x.backend.Protocol != "":
 		return x.backend.Protocol != ingress.HTTP1
-	case x.r.ProtoMajor < 2:
-		return false
 	}
+	return x.isGRPC()
+}
+
+func (x *exchange) isGRPC() bool {
 	mediaType, _, _ := strings.Cut(x.header.Get("Content-Type"), "+")
-	return mediaType == "application/grpc"
+	return x.backend.Protocol == ingress.GRPC || x.r.ProtoMajor > 1 && mediaType == "application/grpc"
 }
 
-func (b *backend) serverName(endpoint string) string {
-	switch {
-	case b.SNI != "":
-		return b.SNI
-	case b.tls != nil && b.tls.ServerName != "":
-		return b.tls.ServerName
-	case parseAddr(endpoint).IsValid():
-		endpoint = b.Upstream // certificates name Services, not the addresses of pods
-	}
-	host, _, _ := net.SplitHostPort(endpoint)
-	return host
-}
-
-func (ts *transports) get(key transportKey) *http.Transport {
+func (ts *transports) get(key transportKey) *transport {
 	if t, ok := ts.byKey.Load(key); ok {
-		return t.(*http.Transport)
+		return t.(*transport)
 	}
-	t := &http.Transport{
+	t := &transport{Transport: http.Transport{
 		DialContext:            ts.dialWatched,
-		TLSClientConfig:        cmp.Or(key.tls.Clone(), new(tls.Config)),
+		TLSClientConfig:        key.tlsConfig(),
 		TLSHandshakeTimeout:    time.Minute,
 		Protocols:              new(http.Protocols),
+		HTTP2:                  &http.HTTP2Config{MaxReceiveBufferPerStream: backendWindow, MaxReceiveBufferPerConnection: backendConnWindow},
 		DisableCompression:     true,
+		DisableKeepAlives:      key.fresh,
 		MaxIdleConnsPerHost:    maxIdle,
-		IdleConnTimeout:        ts.opts.MaxConnAge,
+		IdleConnTimeout:        min(ts.opts.MaxConnAge, key.idleTime(nil)),
 		MaxResponseHeaderBytes: maxResponseHeader,
-	}
-	t.TLSClientConfig.ServerName, t.TLSClientConfig.NextProtos = key.serverName, nil
+	}}
 	if key.http2 {
 		t.DialContext = ts.dial
 	}
 	t.Protocols.SetHTTP1(!key.http2)
 	t.Protocols.SetHTTP2(key.http2)
 	t.Protocols.SetUnencryptedHTTP2(key.http2)
-	if other, ok := ts.byKey.LoadOrStore(key, t); ok {
-		return other.(*http.Transport)
-	}
-	time.AfterFunc(ts.opts.MaxConnAge, func() {
-		ts.byKey.Delete(key)
+	t.retire = func() {
+		ts.byKey.CompareAndDelete(key, t)
 		t.CloseIdleConnections()
-	})
+	}
+	if other, ok := ts.byKey.LoadOrStore(key, t); ok {
+		return other.(*transport)
+	}
+	time.AfterFunc(ts.opts.MaxConnAge, t.retire)
 	return t
 }
 
@@ -115,7 +137,7 @@ func (ts *transports) dialWatched(ctx context.Context, network, addr string) (ne
 
 func (ts *transports) closeIdle() {
 	for _, t := range ts.byKey.Range {
-		t.(*http.Transport).CloseIdleConnections()
+		t.(*transport).CloseIdleConnections()
 	}
 	if t, ok := ts.opts.Transport.(interface{ CloseIdleConnections() }); ok {
 		t.CloseIdleConnections()

@@ -1,9 +1,11 @@
 package sitehttp
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -55,6 +57,8 @@ func (x *exchange) tunnel(res *http.Response) {
 	defer hangUp()
 	defer context.AfterFunc(x.h.drained, hangUp)()
 
+	timeout := cmp.Or(x.h.opts.ClientTimeout, defaultClientTimeout)
+	client.SetWriteDeadline(deadline(timeout))
 	buffered.WriteString("HTTP/1.1 101 Switching Protocols\r\n")
 	h.Write(buffered)
 	buffered.WriteString("\r\n")
@@ -66,9 +70,22 @@ func (x *exchange) tunnel(res *http.Response) {
 	s.touch()
 	var inbound sync.WaitGroup
 	inbound.Go(func() { x.rec.BytesIn = s.copy(backend, buffered) })
-	x.rec.BytesOut = s.copy(client, backend)
+	x.rec.BytesOut = s.copy(impatientConn{client, timeout}, backend)
 	inbound.Wait()
 }
+
+// An impatientConn limits the time of each write.
+type impatientConn struct {
+	net.Conn
+	timeout time.Duration
+}
+
+func (c impatientConn) Write(p []byte) (int, error) {
+	c.SetWriteDeadline(deadline(c.timeout))
+	return c.Conn.Write(p)
+}
+
+func (c impatientConn) CloseWrite() error { return closeWrite(c.Conn) }
 
 // halfClosedTimeout ends a tunnel that is silent after one side has finished.
 const halfClosedTimeout = time.Minute
@@ -97,7 +114,7 @@ func (s *splice) Write(p []byte) (int, error) {
 // copy copies one direction, and passes on its end.
 func (s *splice) copy(dst io.Writer, src io.Reader) int64 {
 	n, err := io.Copy(dst, io.TeeReader(src, s))
-	if half, ok := dst.(interface{ CloseWrite() error }); err != nil || !ok || half.CloseWrite() != nil {
+	if err != nil || closeWrite(dst) != nil {
 		s.hangUp()
 	}
 	s.mu.Lock()

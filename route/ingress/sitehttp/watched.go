@@ -2,10 +2,10 @@ package sitehttp
 
 import (
 	"crypto/tls"
-	"errors"
 	"net"
 	"sync"
 	"syscall"
+	"time"
 )
 
 // A watchedConn is an HTTP/1 connection of an http.Transport. It settles two races
@@ -22,6 +22,7 @@ type watchedConn struct {
 	mu      sync.Mutex
 	changed sync.Cond
 	state   connState
+	expires time.Time // zero until there is a response
 }
 
 type connState int
@@ -41,14 +42,25 @@ func watch(socket net.Conn) *watchedConn {
 	return c
 }
 
-// closeIfStale closes a watched connection that is about to be reused, if anything
-// has arrived since its last response. It reports whether it did.
-func closeIfStale(socket net.Conn) bool {
+// asWatched returns the watchedConn below a Transport's connection, or nil.
+func asWatched(socket net.Conn) *watchedConn {
 	if secure, ok := socket.(*tls.Conn); ok {
 		socket = secure.NetConn()
 	}
-	c, ok := socket.(*watchedConn)
-	if !ok || c.isIdle() {
+	c, _ := socket.(*watchedConn)
+	return c
+}
+
+func (c *watchedConn) expireIn(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.expires = time.Now().Add(d)
+}
+
+// closeIfStale closes a connection that is about to be reused, if it has expired or
+// anything has arrived since its last response. It reports whether it did. c may be nil.
+func (c *watchedConn) closeIfStale() bool {
+	if c == nil || c.isIdle() {
 		return false
 	}
 	c.Close()
@@ -63,11 +75,8 @@ func (c *watchedConn) isIdle() bool {
 	for c.state == busy {
 		c.changed.Wait()
 	}
-	idle := c.state == waiting
-	if idle && c.raw != nil {
-		_ = c.raw.Control(func(fd uintptr) { idle = isQuiet(fd) }) // fails only after Close
-	}
-	return idle
+	idle := c.state == waiting && (c.expires.IsZero() || time.Now().Before(c.expires))
+	return idle && (c.raw == nil || isIdle(c.raw))
 }
 
 func (c *watchedConn) setState(s connState) {
@@ -119,9 +128,4 @@ func (c *watchedConn) Close() error {
 }
 
 // CloseWrite lets an upgraded connection be closed by halves.
-func (c *watchedConn) CloseWrite() error {
-	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
-		return half.CloseWrite()
-	}
-	return errors.ErrUnsupported
-}
+func (c *watchedConn) CloseWrite() error { return closeWrite(c.Conn) }

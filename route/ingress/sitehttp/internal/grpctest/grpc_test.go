@@ -5,9 +5,12 @@ package grpctest
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,6 +19,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -38,12 +42,12 @@ type client struct {
 
 // bothPaths runs test against a server whose every method is serve: with default
 // options, and with an http.Transport.
-func bothPaths(t *testing.T, serve func(grpc.ServerStream) error, test func(*testing.T, client)) {
+func bothPaths(t *testing.T, serve func(grpc.ServerStream) error, test func(*testing.T, client), options ...grpc.ServerOption) {
 	h2c := &http.Transport{Protocols: new(http.Protocols)}
 	h2c.Protocols.SetUnencryptedHTTP2(true)
 	for name, opts := range map[string]*sitehttp.Options{"default": nil, "transport": {Transport: h2c}} {
 		t.Run(name, func(t *testing.T) {
-			server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, s grpc.ServerStream) error { return serve(s) }))
+			server := grpc.NewServer(append(options, grpc.UnknownServiceHandler(func(_ any, s grpc.ServerStream) error { return serve(s) }))...)
 			defer server.Stop()
 			backend := ingress.Backend{Upstream: start(t, server.Serve), Protocol: ingress.GRPC, Weight: 1}
 			s, problems := site.New([]ingress.Entry{{Backends: []ingress.Backend{backend}}}, nil)
@@ -168,4 +172,35 @@ func TestServerStops(t *testing.T) {
 		assert.Equal(t, codes.Internal, status.Code(s.RecvMsg(new(payload))), "the stream is reset")
 		assert.Equal(t, codes.Unavailable, status.Code(c.Invoke(c.ctx, method, new(payload), new(payload))))
 	})
+}
+
+// These servers keep turning calls away unprocessed, with GOAWAY or REFUSED_STREAM.
+func TestUnprocessedCalls(t *testing.T) {
+	const callers, calls = 16, 100
+	for name, option := range map[string]grpc.ServerOption{
+		"short-lived connections": grpc.KeepaliveParams(keepalive.ServerParameters{MaxConnectionAge: 50 * time.Millisecond}),
+		"few streams":             grpc.MaxConcurrentStreams(4),
+	} {
+		t.Run(name, func(t *testing.T) {
+			var processed atomic.Int32
+			bothPaths(t, func(s grpc.ServerStream) error {
+				var m payload
+				processed.Add(1)
+				return errors.Join(s.RecvMsg(&m), s.SendMsg(&m))
+			}, func(t *testing.T, c client) {
+				var group sync.WaitGroup
+				for i := range byte(callers) {
+					group.Go(func() {
+						for j := range byte(calls) {
+							var got payload
+							assert.NoError(t, c.Invoke(c.ctx, method, &payload{Value: []byte{i, j}}, &got))
+							assert.Equal(t, []byte{i, j}, got.Value)
+						}
+					})
+				}
+				group.Wait()
+				assert.EqualValues(t, callers*calls, processed.Swap(0))
+			}, option)
+		})
+	}
 }

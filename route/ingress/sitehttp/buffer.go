@@ -1,0 +1,32 @@
+package sitehttp
+
+import "sync"
+
+type (
+	buffer [32 << 10]byte
+	// A largeBuffer saves system calls on a body that is known to be long.
+	largeBuffer [128 << 10]byte
+)
+
+var (
+	buffers      = sync.Pool{New: func() any { return new(buffer) }}
+	largeBuffers = sync.Pool{New: func() any { return new(largeBuffer) }}
+)
+
+// A copyBuffer is a buffer or a largeBuffer.
+type copyBuffer []byte
+
+func newCopyBuffer(large bool) copyBuffer {
+	if large {
+		return largeBuffers.Get().(*largeBuffer)[:]
+	}
+	return buffers.Get().(*buffer)[:]
+}
+
+func (b copyBuffer) free() {
+	if b = b[:cap(b)]; len(b) == len(largeBuffer{}) {
+		largeBuffers.Put((*largeBuffer)(b))
+	} else {
+		buffers.Put((*buffer)(b))
+	}
+}

@@ -1,0 +1,246 @@
+package sitehttp
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+)
+
+const (
+	defaultClientTimeout = time.Minute
+	// lingerTimeout is how long the server may discard the rest of an unwanted body,
+	// so that closing the connection does not destroy the response.
+	lingerTimeout = 5 * time.Second
+	// lastWriteTimeout lets an error page out after the Request timeout.
+	lastWriteTimeout = time.Second
+	// never is longer than any timeout, and can still be added to one.
+	never = time.Duration(math.MaxInt64 / 4)
+)
+
+var (
+	errStalledBody     = &statusError{http.StatusRequestTimeout, fmt.Errorf("%w: the client stopped sending: %w", errBody, os.ErrDeadlineExceeded)}
+	errLateBody        = &statusError{http.StatusGatewayTimeout, fmt.Errorf("%w: the request timeout expired: %w", errBody, os.ErrDeadlineExceeded)}
+	errStalledResponse = fmt.Errorf("sitehttp: the client did not read the response in time: %w", os.ErrDeadlineExceeded)
+)
+
+// A downstream is the client's side of a request. It stands in for both the body and
+// the ResponseWriter, and interrupts a read or write that takes too long.
+//
+// It uses a timer, because deadlines would replace the server's ReadTimeout and
+// WriteTimeout, and in HTTP/2 each one is a message to another goroutine.
+type downstream struct {
+	http.ResponseWriter
+	r        *http.Request // as the server made it
+	server   *http.Server  // nil if there is none
+	start    time.Time     // points in time are measured from here
+	deadline time.Duration // of the whole exchange
+
+	mu          sync.Mutex
+	read, write wait
+	timer       *time.Timer
+	due         time.Duration // when the timer fires
+	remaining   int64         // of the body; negative if unknown
+	finished    bool
+	err         error // why the client was given up
+}
+
+// A wait is the state of one direction.
+type wait struct {
+	pending      bool
+	since, limit time.Duration
+}
+
+// newDownstream also returns a request whose body is read through d.
+func newDownstream(w http.ResponseWriter, r *http.Request, timeout time.Duration) (d *downstream, limited *http.Request) {
+	d = &downstream{ResponseWriter: w, r: r, start: time.Now(), deadline: never, due: never, remaining: r.ContentLength}
+	var readTotal, writeTotal time.Duration
+	if d.server, _ = r.Context().Value(http.ServerContextKey).(*http.Server); d.server != nil {
+		readTotal, writeTotal = d.server.ReadTimeout, d.server.WriteTimeout
+	}
+	d.read.limit, d.write.limit = clientLimit(timeout, readTotal), clientLimit(timeout, writeTotal)
+	if r.ContentLength != 0 {
+		r = r.WithContext(r.Context())
+		r.Body = d
+	}
+	return d, r
+}
+
+// clientLimit returns the limit of one wait. The default yields to a server's own.
+func clientLimit(option, serverTotal time.Duration) time.Duration {
+	if option == 0 && serverTotal == 0 {
+		return defaultClientTimeout
+	}
+	return orNever(option)
+}
+
+func orNever(timeout time.Duration) time.Duration {
+	if timeout <= 0 {
+		return never
+	}
+	return min(timeout, never)
+}
+
+func (d *downstream) Read(p []byte) (int, error) {
+	d.begin(&d.read)
+	n, err := d.r.Body.Read(p)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.read.pending = false
+	switch {
+	case d.err != nil: // even if the read just made it, the connection is spoiled
+		return 0, d.err
+	case err == io.EOF:
+		d.remaining = 0
+	default:
+		d.remaining -= int64(n)
+	}
+	return n, err
+}
+
+// Close waits for the client too, as the HTTP/1 server discards the rest of the body.
+func (d *downstream) Close() error {
+	defer d.end(d.begin(&d.read))
+	return d.r.Body.Close()
+}
+
+func (d *downstream) WriteHeader(status int) {
+	if status < http.StatusOK { // others are only buffered
+		defer d.end(d.begin(&d.write))
+	} else if d.r.ProtoMajor == 1 && d.failure() != nil {
+		d.Header().Set("Connection", "close")
+	}
+	d.ResponseWriter.WriteHeader(status)
+}
+
+func (d *downstream) Write(p []byte) (int, error) {
+	defer d.end(d.begin(&d.write))
+	return d.ResponseWriter.Write(p)
+}
+
+func (d *downstream) Flush() {
+	defer d.end(d.begin(&d.write))
+	flush(d.ResponseWriter)
+}
+
+func (d *downstream) Unwrap() http.ResponseWriter { return d.ResponseWriter }
+
+func (d *downstream) begin(w *wait) *wait {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	now := time.Since(d.start)
+	w.pending, w.since = true, now
+	d.read.since = now // a client that is receiving need not send
+	d.schedule(now)
+	return w
+}
+
+func (d *downstream) end(w *wait) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	w.pending = false
+}
+
+// expiry returns when the pending read and write must have ended.
+func (d *downstream) expiry() (read, write time.Duration) {
+	read, write = never, never
+	if d.read.pending && d.err == nil {
+		read = min(d.read.since+d.read.limit, d.deadline)
+	}
+	if d.write.pending {
+		write = min(d.write.since+d.write.limit, max(d.deadline, d.write.since+lastWriteTimeout))
+	}
+	return read, write
+}
+
+// schedule only ever brings the timer forward, so most calls leave it alone.
+func (d *downstream) schedule(now time.Duration) {
+	read, write := d.expiry()
+	due := min(read, write)
+	if due >= d.due || d.finished {
+		return
+	}
+	if d.due = due; d.timer == nil {
+		d.timer = time.AfterFunc(due-now, d.check)
+	} else {
+		d.timer.Reset(due - now)
+	}
+}
+
+func (d *downstream) check() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	now, client, past := time.Since(d.start), http.NewResponseController(d.ResponseWriter), time.Unix(1, 0)
+	switch read, write := d.expiry(); {
+	case d.finished:
+	case write <= now:
+		d.err, d.write.pending = errStalledResponse, false
+		client.SetWriteDeadline(past)
+		client.SetReadDeadline(past) // the server may be discarding the body first
+	case read <= now:
+		if d.err = errStalledBody; d.deadline <= now {
+			d.err = errLateBody
+		}
+		client.SetReadDeadline(past)
+	}
+	d.due = never
+	d.schedule(now)
+}
+
+// allowPauses lets the body pause for at least timeout. d may be nil.
+func (d *downstream) allowPauses(timeout time.Duration) {
+	if d != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.read.limit = max(d.read.limit, orNever(timeout))
+	}
+}
+
+// failure returns why the client was given up, if it was. d may be nil.
+func (d *downstream) failure() error {
+	if d == nil {
+		return nil
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.err
+}
+
+// unread reports whether an HTTP/1 connection still has part of the body. d may be nil.
+func (d *downstream) unread() bool {
+	if d == nil || d.r.ProtoMajor != 1 {
+		return false
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.remaining != 0
+}
+
+// finish stops the timer, and sets deadlines for what the server does after the
+// handler: it discards the rest of the body, and writes the end of the response.
+func (d *downstream) finish(hijacked bool) {
+	unread := d.unread()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.finished = true; d.timer != nil {
+		d.timer.Stop()
+	}
+	if d.server == nil || hijacked || d.err == errStalledResponse {
+		return
+	}
+	now, client := time.Since(d.start), http.NewResponseController(d.ResponseWriter)
+	if unread && d.err == nil {
+		now += lingerTimeout
+		client.SetReadDeadline(d.start.Add(min(now, orNever(d.server.ReadTimeout))))
+	}
+	if d.r.ProtoMajor > 1 && (d.timer == nil || d.r.Context().Err() != nil) {
+		return // no data can be waiting, and the deadline could outlive the stream
+	}
+	d.write.pending, d.write.since = true, now
+	if _, write := d.expiry(); write < orNever(d.server.WriteTimeout) {
+		client.SetWriteDeadline(d.start.Add(write))
+	}
+}

@@ -1,0 +1,198 @@
+package sitehttp_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/iotest"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/net/http2"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// This file tests flow control and refused streams in HTTP/2.
+
+func (t *rig) http2Client() *http.Transport {
+	client := t.newH2CTransport()
+	client.DialContext = t.dialContext
+	return client
+}
+
+func (t *rig) grpcProxy(opts sitehttp.Options, addr string) *proxy {
+	if t.transport {
+		opts.Transport = t.http2Client()
+	}
+	e := api(addr)
+	e.Backends[0].Protocol, e.BufferRequest = ingress.GRPC, true // which gRPC must ignore
+	return t.proxy(opts, e)
+}
+
+// A counter is an endless body that counts what is read of it.
+type counter struct{ atomic.Int64 }
+
+func (c *counter) Read(p []byte) (int, error) { c.Add(int64(len(p))); return len(p), nil }
+
+func TestStuckUploadsLeaveRoom(t *testing.T) {
+	newRig(t).simulate("on all other streams of a connection", func(t *rig) {
+		p := t.proxyTo(t.backend(func(w *wire, r message) {
+			if r["method"] == "PUT" {
+				<-t.Context().Done()
+			}
+			echoes(w, r)
+		}).addr)
+		conn, err := t.http2Client().NewClientConn(t.Context(), "http", p.addr)
+		require.NoError(t, err)
+		defer conn.Close()
+		synctest.Wait()
+		var sent counter
+		stuck := conn.Available() - 1
+		for range stuck {
+			go conn.RoundTrip(p.newRequest("PUT", iotest.HalfReader(io.LimitReader(&sent, 1<<20))))
+			synctest.Wait()
+		}
+		start := time.Now()
+		assert.Len(t, t.readAll(t.roundTrip(conn, p.newRequest("POST", noise(1<<20))).Body), 1<<20)
+		assert.Zero(t, time.Since(start))
+		assert.LessOrEqual(t, int(sent.Load())/stuck, 256<<10)
+	})
+}
+
+// With net/http's windows, each reader holds 4 MiB and 256 of them stop the connection.
+func TestStalledReadersOfHTTP2Backend(t *testing.T) {
+	newRig(t).simulate("hold little and stop nobody", func(t *rig) {
+		var sent counter
+		backend := sitehttp.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if io.WriteString(w, "abc"); r.Method == "GET" {
+				io.Copy(w, &sent)
+			}
+		}))
+		backend.HTTP2.MaxConcurrentStreams = 1000
+		p, start := t.grpcProxy(sitehttp.Options{}, t.serve(backend)), time.Now()
+		for i := range scaled(300) {
+			p.dial().send(get())
+			synctest.Wait()
+			require.Less(t, int(sent.Load())/(i+1), 400<<10)
+		}
+		t.expect(p.do(post()), message{"body": "abc"})
+		assert.Zero(t, time.Since(start))
+	})
+}
+
+// refuser starts an HTTP/2 backend that echoes, except that it calls refuse for the
+// first n requests once size bytes of their bodies have arrived.
+func (t *rig) refuser(n int32, size int, refuse func(*http2.Framer, uint32)) (addr string, requests *atomic.Int32) {
+	l, requests := t.listen(), new(atomic.Int32)
+	serve := func(w *wire) {
+		take(w.in, len(http2.ClientPreface))
+		frames, missing := http2.NewFramer(w, w.in), map[uint32]int{}
+		frames.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: 1 << 30})
+		frames.WriteWindowUpdate(0, 1<<30)
+		for frame, err := frames.ReadFrame(); err == nil; frame, err = frames.ReadFrame() {
+			switch f := frame.(type) {
+			case *http2.HeadersFrame:
+				if requests.Add(1) <= n {
+					missing[f.StreamID] = size
+				} else {
+					const status200 = 0x88
+					frames.WriteHeaders(http2.HeadersFrameParam{StreamID: f.StreamID, BlockFragment: []byte{status200}, EndHeaders: true})
+				}
+			case *http2.DataFrame:
+				if left, refusing := missing[f.StreamID]; !refusing {
+					frames.WriteData(f.StreamID, f.StreamEnded(), f.Data())
+				} else if missing[f.StreamID] -= len(f.Data()); 0 < left && left <= len(f.Data()) {
+					refuse(frames, f.StreamID)
+				}
+			}
+		}
+	}
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			go serve(t.adopt(c))
+		}
+	}()
+	return l.Addr().String(), requests
+}
+
+func TestRefusedStreams(t *testing.T) {
+	type refusal = func(*http2.Framer, uint32)
+	resets := func(code http2.ErrCode) refusal {
+		return func(f *http2.Framer, id uint32) { f.WriteRSTStream(id, code) }
+	}
+	leaves := func(code http2.ErrCode) refusal {
+		return func(f *http2.Framer, _ uint32) { f.WriteGoAway(0, code, nil) }
+	}
+	bothPaths(t, func(t *rig) {
+		for name, refuse := range map[string]refusal{
+			"GOAWAY": leaves(http2.ErrCodeNo), "GOAWAY with an error": leaves(http2.ErrCodeEnhanceYourCalm), "REFUSED_STREAM": resets(http2.ErrCodeRefusedStream),
+		} {
+			for _, size := range []int{5, 200 << 10} {
+				text := t.readAll(noise(size))
+				for framing, request := range map[string]string{"length": upload("POST", text), "chunks": post(chunked) + chunk(text) + lastChunk} {
+					t.run(fmt.Sprint(name, " ", framing, " ", size), func(t *rig) {
+						addr, requests := t.refuser(3, size/2, refuse)
+						t.expect(t.grpcProxy(sitehttp.Options{}, addr).do(request), message{"status": "200", "body": text})
+						assert.EqualValues(t, 4, requests.Load())
+					})
+				}
+			}
+			t.run(name+" while the client waits for an answer", func(t *rig) {
+				addr, _ := t.refuser(1, 3, refuse)
+				w := t.grpcProxy(sitehttp.Options{}, addr).dial()
+				w.send(post(chunked) + chunk("one"))
+				t.expect(w.readHead(), message{"status": "200"})
+				body := w.chunks()
+				t.arrives(body, "one")
+				w.send(chunk("two") + lastChunk)
+				assert.Equal(t, "two", t.readAll(body))
+			})
+		}
+		for name, tt := range map[string]struct {
+			code       http2.ErrCode
+			size, sent int
+		}{
+			"always refused":    {http2.ErrCodeRefusedStream, 5, 8},
+			"too long to keep":  {http2.ErrCodeRefusedStream, 1<<20 + 1, 1},
+			"perhaps processed": {http2.ErrCodeInternal, 5, 1},
+			"protocol error":    {http2.ErrCodeProtocol, 5, 1},
+		} {
+			t.run(name, func(t *rig) {
+				addr, requests := t.refuser(100, tt.size, resets(tt.code))
+				t.expect(t.grpcProxy(sitehttp.Options{}, addr).do(post(chunked)+chunk(strings.Repeat("a", tt.size))+lastChunk), message{"status": "502"})
+				assert.EqualValues(t, tt.sent, requests.Load())
+			})
+		}
+	})
+}
+
+func TestSilentHTTP2Connection(t *testing.T) {
+	for name, read := range map[string]time.Duration{"the route's timeout": time.Second / 2, "the client's deadline": time.Hour} {
+		newRig(t).simulate("is left after "+name, func(t *rig) {
+			var dialed atomic.Bool
+			p := t.grpcProxy(sitehttp.Options{Timeouts: ingress.Timeouts{Read: read}, DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+				if dialed.Swap(true) {
+					return t.dialContext(ctx, network, addr)
+				}
+				near, far := net.Pipe()
+				go t.adopt(far).rest()
+				return near, nil
+			}}, t.server(func(http.ResponseWriter, *http.Request) {}))
+			w := p.dial()
+			w.send(post())
+			time.Sleep(2 * time.Second)
+			w.Close()
+			assert.Error(t, receive(t, p.records).Err)
+			t.expect(p.do(post()), message{"status": "200"})
+		})
+	}
+}

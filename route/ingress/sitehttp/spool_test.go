@@ -1,0 +1,24 @@
+package sitehttp
+
+import (
+	"net/http"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestFullDisk(t *testing.T) {
+	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
+	if err != nil {
+		t.Skip(err)
+	}
+	s := spool{storage: newStorage(Buffers{}), file: full, unlinked: true}
+	var failure *statusError
+	require.ErrorAs(t, s.write([]byte("a")), &failure)
+	assert.Equal(t, http.StatusInsufficientStorage, failure.status)
+	assert.ErrorContains(t, failure, "no space left on device")
+	s.reset()
+	assert.Zero(t, s.disk.used.Load())
+}

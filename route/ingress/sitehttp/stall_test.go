@@ -1,0 +1,197 @@
+package sitehttp_test
+
+// This file tests clients that stall, and the limits on connections and requests.
+
+import (
+	"io"
+	"net/http"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// floods sends a head, and then bytes until the connection is closed.
+func floods(head string) behavior {
+	return func(w *wire, _ message) { w.send(head); io.Copy(w, noise(1<<30)) }
+}
+
+func TestStalledBodies(t *testing.T) {
+	reads := before(func(_ http.ResponseWriter, r *http.Request) int { io.Copy(io.Discard, r.Body); return 403 })
+	bothPaths(t, func(t *rig) {
+		for form, request := range map[string]string{"short": post(length(9)) + "a", "long": post(length(1<<17)) + "a", "chunks": post(chunked) + chunk("a")} {
+			for _, tt := range []struct {
+				name   string
+				opts   sitehttp.Options
+				entry  func(*ingress.Entry)
+				status string
+				after  time.Duration
+			}{
+				{name: "default", status: "408", after: time.Minute},
+				{name: "option", opts: sitehttp.Options{ClientTimeout: time.Hour}, status: "408", after: time.Hour},
+				{name: "buffered", entry: func(e *ingress.Entry) { e.BufferRequest = true }, status: "408", after: time.Minute},
+				{name: "middleware", opts: sitehttp.Options{Middleware: reads}, status: "403", after: time.Minute},
+				{name: "no route", entry: func(e *ingress.Entry) { e.Pattern.Host = "other.test" }, status: "404", after: 5 * time.Second},
+				{name: "redirect", entry: func(e *ingress.Entry) { e.Backends, e.Redirect = nil, &ingress.Redirect{Location: "/"} }, status: "302", after: 5 * time.Second},
+				{"request timeout", sitehttp.Options{ClientTimeout: -1}, func(e *ingress.Entry) { e.Timeouts.Request = time.Hour }, "504", time.Hour},
+			} {
+				t.simulate(form+" "+tt.name, func(t *rig) {
+					b := t.backend(echoes)
+					e := api(b.addr)
+					if tt.entry != nil {
+						tt.entry(&e)
+					}
+					w, start := t.proxy(tt.opts, e).dial(), time.Now()
+					t.expect(w.do(request), message{"status": tt.status})
+					assert.Empty(t, w.rest())
+					assert.WithinRange(t, time.Now(), start.Add(tt.after), start.Add(tt.after+5*time.Second))
+					synctest.Wait()
+					assert.Zero(t, b.open.Load())
+				})
+			}
+		}
+		t.simulate("HTTP2", func(t *rig) {
+			body, _ := io.Pipe()
+			p, start := t.proxyTo(t.backend(echoes).addr), time.Now()
+			assert.Equal(t, 408, t.roundTrip(t.http2Client(), p.newRequest("POST", body)).StatusCode)
+			assert.Equal(t, time.Minute, time.Since(start))
+		})
+		t.simulate("a slow body is not stalled", func(t *rig) {
+			w := t.proxyTo(t.backend(echoes).addr).dial()
+			w.send(post(length(9)))
+			for range 9 {
+				time.Sleep(59 * time.Second)
+				w.send("a")
+			}
+			t.expect(w.read(), message{"status": "200", "Connection": ""})
+		})
+	})
+}
+
+func TestStalledReaders(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		for limit, timeouts := range map[time.Duration]ingress.Timeouts{time.Minute: {}, 3 * time.Second: {Request: 3 * time.Second}} {
+			for name, behave := range map[string]behavior{
+				"length": floods(response(200, length(1<<30))),
+				"stream": floods(response(200)),
+				"short":  closesAfter(ok("written after the handler has returned")),
+			} {
+				run := func(protocol string, stall func(p *proxy) (resume func() error)) {
+					t.simulate(protocol+" "+name+" "+limit.String(), func(t *rig) {
+						b := t.backend(behave)
+						p := t.proxy(sitehttp.Options{Timeouts: timeouts}, api(b.addr))
+						resume := stall(p)
+						time.Sleep(limit + time.Millisecond)
+						assert.Zero(t, b.open.Load())
+						assert.Error(t, resume())
+						if rec := receive(t, p.records); name != "short" {
+							assert.ErrorIs(t, rec.Err, os.ErrDeadlineExceeded)
+							assert.Equal(t, limit, rec.Duration)
+						}
+					})
+				}
+				run("HTTP1", func(p *proxy) func() error {
+					w := p.dial()
+					w.send(get())
+					return func() error { _, err := w.in.ReadByte(); return err }
+				})
+				run("HTTP2", func(p *proxy) func() error {
+					client := p.t.http2Client()
+					client.HTTP2 = &http.HTTP2Config{MaxReceiveBufferPerStream: 1}
+					res := p.t.roundTrip(client, p.newRequest("GET", nil))
+					return func() error { _, err := io.CopyN(io.Discard, res.Body, 9); return err }
+				})
+			}
+		}
+		t.simulate("WebSocket", func(t *rig) {
+			p := t.proxyTo(t.backend(floods(response(101, webSocket))).addr)
+			p.dial().do(get(webSocket))
+			assert.Equal(t, time.Minute, receive(t, p.records).Duration)
+		})
+		t.simulate("a slow reader is not stalled", func(t *rig) {
+			w := t.proxyTo(t.backend(floods(response(200, length(1<<30)))).addr).dial()
+			w.send(get())
+			for range 100 {
+				time.Sleep(5 * time.Second)
+				require.Len(t, take(w.in, 4096), 4096)
+			}
+		})
+	})
+}
+
+// A stream lives as long as either side sends, and ends when both are silent.
+func TestOneSidedStreams(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		for _, sender := range []string{"client", "backend"} {
+			for name, framing := range map[string]string{"length": length(1 << 20), "chunks": chunked} {
+				t.simulate(sender+" "+name, func(t *rig) {
+					p, client, upstream := t.begin(post(framing))
+					go upstream.rest()
+					go client.rest()
+					upstream.send(response(200, chunked))
+					for range 10 {
+						time.Sleep(30 * time.Second)
+						map[string]*wire{"client": client, "backend": upstream}[sender].send(chunk("a"))
+					}
+					assert.Equal(t, 6*time.Minute, receive(t, p.records).Duration)
+				})
+			}
+		}
+		t.simulate("gRPC may pause for the route's Read timeout", func(t *rig) {
+			body, _ := io.Pipe()
+			addr := t.server(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })
+			p := t.grpcProxy(sitehttp.Options{Timeouts: ingress.Timeouts{Read: time.Hour}}, addr)
+			assert.Equal(t, 408, t.roundTrip(t.http2Client(), p.newRequest("POST", body)).StatusCode)
+			assert.Equal(t, time.Hour, receive(t, p.records).Duration)
+		})
+	})
+}
+
+func TestMaxRequests(t *testing.T) {
+	newRig(t).simulate("a WebSocket counts", func(t *rig) {
+		p := t.proxy(sitehttp.Options{MaxRequests: 1}, api(t.backend(echoes).addr))
+		socket := p.dial()
+		t.expect(socket.do(get(webSocket)), message{"status": "101"})
+		t.expect(p.do(get()), message{"status": "503", "body": "the proxy is at its capacity\n"})
+		assert.ErrorContains(t, receive(t, p.records).Err, "MaxRequests")
+		socket.Close()
+		synctest.Wait()
+		t.expect(p.do(get()), message{"status": "200"})
+	})
+}
+
+func TestListener(t *testing.T) {
+	start := func(t *rig, opts sitehttp.Options) (*proxy, <-chan error) {
+		p, l, served := t.proxy(opts, api(t.backend(echoes).addr)), t.listen(), make(chan error, 1)
+		p.addr = l.Addr().String()
+		go func() { served <- p.server.Serve(p.Listener(l)) }()
+		return p, served
+	}
+	newRig(t).simulate("MaxConns", func(t *rig) {
+		p, _ := start(t, sitehttp.Options{MaxConns: 1})
+		for _, request := range []string{get(), get(webSocket), get()} {
+			w := p.dial()
+			assert.Regexp(t, "200|101", w.do(request)["status"])
+			t.expect(p.do(get()), message{"end": "broken"})
+			w.Close()
+			synctest.Wait()
+		}
+	})
+	newRig(t).simulate("Drain answers or refuses each connection", func(t *rig) {
+		p, served := start(t, sitehttp.Options{})
+		accepted := p.dial()
+		drained := p.drain(time.Minute)
+		time.Sleep(900 * time.Millisecond)
+		_, err := t.dialContext(t.Context(), "tcp", p.addr)
+		assert.ErrorIs(t, err, errRefused)
+		t.expect(accepted.do(upload("POST", "aaa")), message{"body": "aaa"})
+		assert.NoError(t, receive(t, drained))
+		assert.ErrorIs(t, receive(t, served), http.ErrServerClosed)
+	})
+}
