@@ -187,7 +187,7 @@ func (d *Diff) settingsOf(e *ingress.Entry, b *ingress.Backend) string {
 	if !ok {
 		var lines []string
 		for _, s := range slices.Concat(e.Settings(), b.Settings()) {
-			if s.Name != "request headers" && s.Name != "response headers" && s.Name != "CORS" && !(d.SkipPolicies && s.Name == "policy") {
+			if !s.Default && s.Name != "request headers" && s.Name != "response headers" && s.Name != "CORS" && !(d.SkipPolicies && s.Name == "policy") {
 				lines = append(lines, fmt.Sprintf("%s: %q\n", s.Name, s.Text))
 			}
 		}
