@@ -5,6 +5,7 @@ package route
 import (
 	"iter"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -164,4 +165,10 @@ func (t *Table[T]) All() iter.Seq2[Pattern, T] {
 			}
 		}
 	}
+}
+
+func (t *Table[T]) triesNextHost() bool { return t.index.tryNext }
+
+func init() {
+	inspect.TriesNextHost = func(table any) bool { return table.(interface{ triesNextHost() bool }).triesNextHost() }
 }

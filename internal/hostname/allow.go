@@ -3,6 +3,8 @@ package hostname
 // AllowList: the hosts that a request may choose by itself.
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -127,4 +129,13 @@ func (l *AllowList) has(key []byte, n int) bool {
 	}
 	_, ok := l.keys[string(key)]
 	return ok
+}
+
+// Entries returns the canonical entries in order, with wildcards as ".suffix". It returns
+// nil for a nil list.
+func (l *AllowList) Entries() []string {
+	if l == nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(l.keys))
 }

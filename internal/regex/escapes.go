@@ -97,3 +97,12 @@ func (e *Expr) Unescaped() (r rune, found bool) {
 }
 
 func isEscaped(r rune) bool { return !strings.ContainsRune(pathRunes, r) }
+
+// QuotePath returns an expression for the spellings of a canonical path that expressions see.
+func QuotePath(path string) string {
+	pieces := strings.Split(regexp.QuoteMeta(path), "%")
+	for i, piece := range pieces[1:] {
+		pieces[i+1] = "(?i:" + piece[:2] + ")" + piece[2:]
+	}
+	return strings.Join(pieces, "%")
+}

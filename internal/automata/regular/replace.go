@@ -8,7 +8,7 @@ import (
 )
 
 // A Part of a template is a capture or, if Group is 0, literal text.
-type Part struct {
+type Part = struct {
 	Text  string
 	Group int
 }

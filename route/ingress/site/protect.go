@@ -43,7 +43,19 @@ func (p *protection) addParam(name string) {
 
 // protect corrects a decision whose route, which is in the table of from, would bypass
 // a protected one.
-func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) (err error) {
+func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) error {
+	if err := s.overrule(d, r, from, scratch); err != nil || !d.Route.forwards {
+		return err
+	}
+	if s.disguises(d.located, r, d.Route) || d.located.Path != d.Client.Path && s.disguises(d.Client, r, d.Route) {
+		d.Route = nil
+		return errDisguised
+	}
+	return nil
+}
+
+// overrule gives the request to a protected route of another table, if there is one.
+func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Scratch) (err error) {
 	if s.protected.tables > from.protected.tables {
 		s.eachTable(r, func(part *Site) bool {
 			if part == from || part.protected.tables == 0 {
@@ -57,14 +69,7 @@ func (s *Site) protect(d *Decision, r *Request, from *Site, scratch *rewrite.Scr
 			return err == nil
 		})
 	}
-	if err != nil || !d.Route.forwards {
-		return err
-	}
-	if s.disguises(d.located, r, d.Route) || d.located.Path != d.Client.Path && s.disguises(d.Client, r, d.Route) {
-		d.Route = nil
-		return errDisguised
-	}
-	return nil
+	return err
 }
 
 // overrules reports whether g gets a request that r, of an earlier table, matches too.

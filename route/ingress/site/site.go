@@ -37,6 +37,8 @@ type Site struct {
 	// These are set by Join, Select and Switch.
 	parts  []*Site
 	choose func(Request) int
+
+	listeners []Listener // nil until Declare is called
 }
 
 // A Route is an entry of a Site with its compiled form. It must not be modified.

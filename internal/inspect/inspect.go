@@ -1,0 +1,61 @@
+// Package inspect lets package analysis look into compiled programs and Sites, without
+// adding to their API. Their packages set the variables once, while they initialize.
+package inspect
+
+var (
+	// Hook returns the steps of a rewrite.Hook of a *rewrite.Program.
+	Hook func(program any, hook int8) []Step
+	// Site returns the layout of a *site.Site, as an instance of Layout.
+	Site func(site any) any
+	// TriesNextHost returns Options.TryNextHost of a *route.Table.
+	TriesNextHost func(table any) bool
+)
+
+// A Step is a rule in a form that is the same for all ways of writing it.
+type Step struct {
+	Op   uint8    // the rewrite.Op of a change to the scheme or host, or 0
+	Args []string // its arguments, or the allowed hosts
+	Last bool     // a match ends the hook
+
+	Paths   []Substitution // the first that matches is applied
+	Reverse Reverse
+
+	// If the step matches, these apply in order.
+	DropsQuery bool
+	Prepend    []Part   // to the query, with the captures of Paths
+	Query      string   // describes a pass over the query
+	Keys       []string // the parameters that the pass names
+}
+
+// A Substitution replaces the path, or all matches in it. A missing first slash is added.
+type Substitution struct {
+	Expr     string
+	Template []Part
+	All      bool
+}
+
+// A Part of a template is a capture or, if Group is 0, literal text.
+type Part = struct {
+	Text  string
+	Group int
+}
+
+// Reverse says how the paths of responses are mapped after a step.
+type Reverse int8
+
+const (
+	ByPrefix Reverse = iota
+	ByTemplate
+	Irreversible
+)
+
+// A Layout is what a Site's choice of a route depends on.
+type Layout[Site, Route, Request, Listener, Input any] struct {
+	Tables    []*Site
+	Inputs    []Input // of each table
+	Listeners []Listener
+	Opaque    bool // a part is chosen by a function that has not declared its listeners
+	Protected bool // it refuses other spellings of some paths
+	// Locate returns the route for a request, even if its spelling would be refused.
+	Locate func(Request) *Route
+}
