@@ -12,14 +12,11 @@ import (
 )
 
 // LenientInfo returns Info with the further ports that a lenient [Index] accepts: the
-// target ports and, for an ExternalName, the given numbers.
-func (s *Service) LenientInfo(numbers ...int) ingress.ServiceInfo {
+// target ports, or any for an ExternalName.
+func (s *Service) LenientInfo() ingress.ServiceInfo {
 	info := s.Info
-	info.Ports = slices.Clip(info.Ports)
-	if s.ExternalName != "" {
-		for _, n := range numbers {
-			info.Ports = append(info.Ports, ingress.ServicePort{Number: n})
-		}
+	info.Ports, info.External = slices.Clip(info.Ports), s.ExternalName != ""
+	if info.External {
 		return info
 	}
 	for i, port := range s.Info.Ports {

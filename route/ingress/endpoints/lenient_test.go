@@ -41,12 +41,12 @@ func TestLenient(t *testing.T) {
 			x.SetSlice(&slice)
 			cluster := ingress.Cluster{Service: func(_, _ string) (ingress.ServiceInfo, bool) { return info, true }}
 			b, _ := cluster.Resolve("", ingress.BackendRef{Service: "s", Port: c.port, PortName: c.name})
-			if b.Invalid {
+			if b.Invalid && !info.External {
 				return ""
 			}
 			return strings.Join(x.Lookup(&b), " ")
 		}
-		assert.Equal(t, c.lenient, lookup(true, s.LenientInfo(c.port)), c.spec)
+		assert.Equal(t, c.lenient, lookup(true, s.LenientInfo()), c.spec)
 		assert.Equal(t, c.strict, lookup(false, s.Info), c.spec)
 	}
 }

@@ -4,6 +4,7 @@ package sni
 import (
 	"cmp"
 	"crypto/tls"
+	"crypto/x509"
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -54,4 +55,18 @@ func (s *Store) Lookup(name string) *tls.Certificate {
 // a certificate, package tls falls back to Config.Certificates or rejects the name.
 func (s *Store) GetCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return s.Lookup(hello.ServerName), nil
+}
+
+// Covers reports whether the Leaf of cert is for a host, which may be a wildcard. The
+// common name counts if there are no other names, because some clients still accept that.
+// A nil cert covers nothing.
+func Covers(cert *tls.Certificate, host string) bool {
+	if cert == nil || cert.Leaf == nil || host == "" {
+		return false
+	}
+	leaf := cert.Leaf
+	if len(leaf.DNSNames) == 0 {
+		leaf = &x509.Certificate{DNSNames: []string{leaf.Subject.CommonName}}
+	}
+	return leaf.VerifyHostname(host) == nil
 }

@@ -66,3 +66,13 @@ func TestEmpty(t *testing.T) {
 	assert.Nil(t, new(sni.Store).Lookup("h"))
 	assert.Nil(t, (*sni.Store)(nil).Lookup("h"))
 }
+
+func TestCovers(t *testing.T) {
+	cert := &tls.Certificate{Leaf: &x509.Certificate{Subject: pkix.Name{CommonName: "shop.example"}}}
+	assert.True(t, sni.Covers(cert, "shop.example"))
+	cert.Leaf.DNSNames = []string{"*.shop.example"}
+	for host, want := range map[string]bool{"A.shop.example": true, "*.shop.example": true, "a.b.shop.example": false, "shop.example": false, "": false} {
+		assert.Equal(t, want, sni.Covers(cert, host), host)
+		assert.False(t, sni.Covers(nil, host) || sni.Covers(new(tls.Certificate), host))
+	}
+}
