@@ -72,13 +72,27 @@ func (l *loader) compileGateways(attached []gateway.AttachedGateway) (gateways [
 func (l *loader) joinGateways(gateways []CompiledGateway) *site.Site {
 	if l.opts.GuessListener && len(gateways) > 0 {
 		g := newGuesser(gateways)
-		return site.Switch(g.choose, g.sites...)
+		return site.Switch(g.choose, g.sites...).Declare(listenersOf(gateways...)...)
 	}
 	var parts []*site.Site
 	for _, g := range gateways {
-		parts = append(parts, site.Select(g.Match, g.Sites...))
+		parts = append(parts, site.Select(g.Match, g.Sites...).Declare(listenersOf(g)...))
 	}
 	return site.Join(parts...)
+}
+
+func listenersOf(gateways ...CompiledGateway) (list []site.Listener) {
+	for _, g := range gateways {
+		for _, l := range g.Listeners {
+			// Listeners of other protocols have no routes, but can take a host from the others.
+			listener := site.Listener{Scheme: "http", Host: l.Hostname, Port: 80}
+			if scheme := strings.ToLower(l.Protocol); defaultPorts[scheme] != 0 {
+				listener.Scheme, listener.Port = scheme, l.Port
+			}
+			list = append(list, listener)
+		}
+	}
+	return list
 }
 
 // A guesser implements Options.GuessListener.
