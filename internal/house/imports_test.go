@@ -102,6 +102,12 @@ var importRules = []importRule{
 		fix:    "the table is pure and knows rewrite only: let the caller do it, or put it in route/ingress",
 	},
 	{
+		pkg:    "route/ingress/analysis",
+		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/site"},
+		deny:   effects,
+		fix:    "the analysis is pure and knows no dialect: let the caller pass it in through Options",
+	},
+	{
 		pkg:    "route/ingress",
 		module: []string{"internal/...", "rewrite", "route", "route/ingress/policy", "route/ingress/internal/..."},
 		deny:   effectsButTime,

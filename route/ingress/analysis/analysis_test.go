@@ -1,0 +1,278 @@
+package analysis_test
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+type entry = ingress.Entry
+
+// siteOf gives the entries a backend if they have none.
+func siteOf(t testing.TB, entries ...entry) *site.Site {
+	entries = slices.Clone(entries)
+	for i := range entries {
+		if entries[i].Backends == nil {
+			entries[i].Backends = []ingress.Backend{backend("s", 1)}
+		}
+	}
+	s, problems := site.New(entries, nil)
+	for _, p := range problems {
+		require.NotEqual(t, ingress.Error, p.Severity, p)
+	}
+	return s
+}
+
+func rulesOf(actions ...rewrite.Action) (rules []rewrite.Rule) {
+	for _, a := range actions {
+		rules = append(rules, rewrite.Rule{Action: a})
+	}
+	return rules
+}
+
+func summary(r analysis.Report[analysis.Difference]) string {
+	if r.Verdict == analysis.Refuted {
+		return r.Found[0].What
+	}
+	return r.Verdict.String()
+}
+
+func TestCompare(t *testing.T) {
+	api := route.Pattern{Host: "h", Path: "/api"}
+	does := func(actions ...rewrite.Action) entry { return entry{Pattern: api, Rules: rulesOf(actions...)} }
+	redirects := func(r ingress.Redirect) entry { return entry{Pattern: api, Redirect: &r} }
+	cors := func(c ingress.CORS, origins ...string) entry {
+		c.AllowOrigins, c.PreflightStatus = origins, 204
+		return entry{CORS: &c}
+	}
+	header := func(name string, test route.Test, value string) entry {
+		return entry{When: route.Conditions{Headers: []route.Condition{{Name: name, Test: test, Value: value}}}}
+	}
+	cookie := entry{When: route.Conditions{Cookies: []route.Condition{{Name: "beta", Value: "1"}}}}
+	closed := func(value, service string) entry {
+		e := entry{Policies: guard(value), Backends: []ingress.Backend{backend(service, 1)}}
+		e.Close("test")
+		return e
+	}
+	port := func(name string) entry {
+		b := backend("s", 1)
+		b.Service.PortName = name
+		return entry{Backends: []ingress.Backend{b}}
+	}
+	early := entry{Rules: []rewrite.Rule{{Hook: rewrite.BeforeLocation, Action: rewrite.SetPath("/")}}}
+	for name, c := range map[string]struct {
+		a, b entry
+		want string
+	}{
+		"equal only on the route's paths": {does(rewrite.TrimPathPrefix("/api")), does(rewrite.StripPathSegments(1)), "proved"},
+		"a capture keeps its spelling":    {does(rewrite.RewritePath("^/(api)", "/$1")), does(rewrite.SetPath("/api")), "path"},
+		"no longer reversible":            {does(rewrite.TrimPathPrefix("/api")), does(rewrite.RewritePath("^/(api)(/.*)?$", "$2")), "reverse mapping"},
+		"reordered captures":              {does(rewrite.RewritePath(`/(\d+)/(\w+)$`, "/$2/$1")), does(rewrite.RewritePath(`/([0-9]+)/(\w\w*)$`, "/$2/$1")), "proved"},
+		"swapped captures":                {does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$2/$1")), does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$1/$2")), "path"},
+		"a capture in a loop":             {does(rewrite.RewritePath(`(\d)+`, "/$1")), does(rewrite.RewritePath(`\d*(\d)`, "/$1")), "undecided"},
+		"query rules that commute":        {does(rewrite.DeleteQuery("a"), rewrite.SetQuery("b", "1")), does(rewrite.DeleteQuery("b", "a"), rewrite.AddQuery("b", "1")), "proved"},
+		"a rare parameter":                {does(rewrite.DeleteQuery("a", "b")), does(rewrite.DeleteQuery("a")), "query"},
+		"the port of the host":            {does(rewrite.SetHost("x")), does(rewrite.SetHostname("x")), "host"},
+		"a second lookup":                 {early, early, "undecided"},
+
+		"a fixed target as rules": {
+			redirects(ingress.Redirect{Location: "https://n/a"}),
+			redirects(ingress.Redirect{Rules: rulesOf(rewrite.SetScheme("https"), rewrite.SetHost("n"), rewrite.RewritePath(".", "/a?"))}), "proved",
+		},
+		"a respelled pattern": {
+			redirects(ingress.Redirect{Pattern: `^https?://h/(.*)`, Template: "https://n/$1"}),
+			redirects(ingress.Redirect{Pattern: `^(http|https)://h/(?P<rest>.*)$`, Template: "https://n/${rest}"}), "proved",
+		},
+		"a narrower pattern": {
+			redirects(ingress.Redirect{Pattern: `.*/(\d+)$`, Template: "/$1"}), redirects(ingress.Redirect{Pattern: `.*/(\d{1,9})$`, Template: "/$1"}), "status",
+		},
+		"the status for POST":   {redirects(ingress.Redirect{Location: "/", StatusOther: 307}), redirects(ingress.Redirect{Location: "/"}), "status"},
+		"a host to redirect to": {redirects(ingress.Redirect{FromQuery: "to", Hosts: []string{"*.n"}}), redirects(ingress.Redirect{FromQuery: "to"}), "status"},
+
+		"respelled CORS": {
+			cors(ingress.CORS{AllowMethods: "PUT, GET"}, "https://a", "https://b:443"),
+			cors(ingress.CORS{AllowMethods: "GET,PUT", AllowOriginPatterns: []string{"^https://[ab]$"}}), "proved",
+		},
+		"deeper origins":    {cors(ingress.CORS{}, "https://*.a"), cors(ingress.CORS{SingleLabel: true}, "https://*.a"), "CORS"},
+		"reflected methods": {cors(ingress.CORS{AllowMethods: "*"}, "*"), cors(ingress.CORS{AllowMethods: "PUT"}, "*"), "CORS"},
+
+		"a cookie as a header":  {cookie, header("Cookie", route.Matches, `(.*; ?)?beta=1(;.*)?`), "proved"},
+		"a sloppy cookie":       {cookie, header("Cookie", route.Matches, `.*beta=1(;.*)?`), "status"},
+		"the Kelvin sign":       {header("X", route.Matches, "(?i)k"), header("X", route.Matches, "[kK]"), "status"},
+		"other letters":         {header("X", route.Equals, "ü"), header("X", route.Equals, "ö"), "status"},
+		"respelled letters":     {header("X", route.Equals, "ü"), header("X", route.Matches, "ü"), "undecided"},
+		"a closed guard":        {closed("a", "s"), closed("b", "s"), "policy"},
+		"behind a closed guard": {closed("a", "s"), closed("a", "t"), "backends"},
+		"a guessed port":        {port("http"), port("metrics"), "backends"},
+	} {
+		a, b := siteOf(t, c.a), siteOf(t, c.b)
+		assert.Equal(t, c.want, summary(analysis.Compare(a, b, nil)), name)
+		assert.Equal(t, c.want, summary(analysis.Compare(b, a, nil)), name)
+	}
+}
+
+func TestUnusualSites(t *testing.T) {
+	s := siteOf(t, entry{})
+	require.Equal(t, "proved", summary(analysis.Compare(nil, new(site.Site), nil)))
+	require.Equal(t, "status", summary(analysis.Compare(nil, s, nil)))
+	require.Equal(t, "proved", summary(analysis.ComparePrograms(nil, new(rewrite.Program), nil)))
+	require.Equal(t, analysis.Proved, analysis.Unreachable(nil, nil).Verdict)
+	require.Equal(t, analysis.Proved, analysis.Bypasses(nil, nil).Verdict)
+
+	chosen := site.Switch(func(site.Request) int { return 0 }, s)
+	require.Equal(t, "undecided", summary(analysis.Compare(s, chosen, nil)))
+	require.Equal(t, "proved", summary(analysis.Compare(s, chosen.Declare(), nil)))
+
+	merging := func(path string) *site.Site {
+		e := entry{Pattern: route.Pattern{Path: path, Type: route.Regex}, Backends: []ingress.Backend{backend("s", 1)}}
+		s, _ := site.New([]entry{e}, &site.Options{Input: &rewrite.Input{MergeSlashes: true}})
+		return s
+	}
+	require.Equal(t, "path", summary(analysis.Compare(s, merging("/"), nil)))
+	require.Equal(t, "proved", summary(analysis.Compare(merging("/+a"), merging("/a"), nil)))
+}
+
+func TestOptions(t *testing.T) {
+	a, b := siteOf(t, entry{}), siteOf(t, entry{MaxBodySize: 1, Defaults: []string{"body limit"}})
+	require.Equal(t, "body limit", summary(analysis.Compare(a, b, nil)))
+	require.Equal(t, "proved", summary(analysis.Compare(a, b, &analysis.Options{URLsOnly: true})))
+	require.Equal(t, "proved", summary(analysis.Compare(a, b, &analysis.Options{Ignore: func(s ingress.Setting, _, _ *site.Route) bool { return s.Default }})))
+}
+
+// No budget, however small, may turn a difference into a proof.
+func TestSmallBudgets(t *testing.T) {
+	rules := func(expr string) []rewrite.Rule { return rulesOf(rewrite.RewritePath(expr, "/$1")) }
+	a, b := rules(`^/a/(\d+)`), rules(`^/a/(\d{1,5})`)
+	open := siteOf(t, entry{Pattern: route.Pattern{Path: "/12"}, Policies: guard("")}, entry{Pattern: route.Pattern{Path: "/a"}, Rules: a})
+	for steps := 1; steps < 50_000; steps += 1 + steps/8 {
+		opts := &analysis.Options{MaxSteps: steps}
+		require.NotEqual(t, analysis.Proved, analysis.Compare(siteOf(t, entry{Rules: a}), siteOf(t, entry{Rules: b}), opts).Verdict, steps)
+		require.NotEqual(t, analysis.Proved, analysis.ComparePrograms(rewrite.MustCompile(a, nil), rewrite.MustCompile(b, nil), opts).Verdict, steps)
+		require.NotEqual(t, analysis.Proved, analysis.Bypasses(open, opts).Verdict, steps)
+		require.Empty(t, analysis.Unreachable(open, opts).Found, steps)
+	}
+}
+
+func explosive(t testing.TB) *site.Site {
+	entries := []entry{{Pattern: route.Pattern{Host: "plain"}}}
+	for i := range 30 {
+		entries = append(entries, entry{Pattern: route.Pattern{Host: "hard", Path: fmt.Sprintf("/.*/w%d/", i), Type: route.Regex}})
+	}
+	return siteOf(t, entries...)
+}
+
+func TestExplosionStaysOnItsHost(t *testing.T) {
+	report := analysis.Compare(explosive(t), explosive(t), &analysis.Options{MaxSteps: 100_000})
+	require.Equal(t, analysis.Undecided, report.Verdict)
+	require.Len(t, report.Gaps, 1)
+	require.Equal(t, "hard", report.Gaps[0].Host)
+	require.Len(t, report.Gaps[0].Routes, 60)
+}
+
+func TestManyHeaders(t *testing.T) {
+	var entries []entry
+	for i := range 100 {
+		entries = append(entries, entry{When: route.Conditions{Headers: []route.Condition{{Name: "X-" + strconv.Itoa(i), Value: "1"}}}})
+	}
+	require.Equal(t, "proved", summary(analysis.Compare(siteOf(t, entries...), siteOf(t, entries...), nil)))
+}
+
+// cluster returns n routes with different paths, spread over some hosts.
+func cluster(t testing.TB, n, hosts int) *site.Site {
+	entries := make([]entry, n)
+	for i := range entries {
+		path := "/app" + strconv.Itoa(i)
+		entries[i] = entry{Pattern: route.Pattern{Host: "h" + strconv.Itoa(i%hosts), Path: path}, Rules: rulesOf(rewrite.TrimPathPrefix(path))}
+	}
+	return siteOf(t, entries...)
+}
+
+func TestGrowth(t *testing.T) {
+	for _, hosts := range []int{1, 1000} {
+		allocations := func(n int) float64 {
+			a, b := cluster(t, n, hosts), cluster(t, n, hosts)
+			return testing.AllocsPerRun(1, func() { require.Equal(t, "proved", summary(analysis.Compare(a, b, nil))) })
+		}
+		require.Less(t, allocations(800), 4.5*allocations(200))
+	}
+}
+
+func BenchmarkCompare(b *testing.B) {
+	for name, s := range map[string]*site.Site{"1000 hosts": cluster(b, 1000, 1000), "1000 paths": cluster(b, 1000, 1), "explosion": explosive(b)} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				analysis.Compare(s, s, nil)
+			}
+		})
+	}
+}
+
+func TestEveryActionIsGenerated(t *testing.T) {
+	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
+		generated := slices.ContainsFunc(actions, func(a rewrite.Action) bool { return a.Op() == op })
+		require.True(t, generated || op == rewrite.OpLast, "add %v to actions, and lower it in package rewrite", op)
+	}
+}
+
+// Each field of an entry must either change its settings or be listed here.
+func TestEveryFieldIsCompared(t *testing.T) {
+	known := strings.Fields(`.Source .Defaults .Closed .Policies .Rules .Pattern.Host .Pattern.Path .Pattern.Type .Pattern.Priority
+		.When.Scheme .When.Methods .When.Headers .When.Cookies .When.Query
+		.Redirect.Status .Redirect.StatusOther .Redirect.Rules .Redirect.ListenerPort .Redirect.Location .Redirect.FromQuery
+		.Redirect.Hosts .Redirect.Pattern .Redirect.Template .Redirect.OnlyGET
+		.Backends.Service .Backends.Upstream .Backends.Scheme .Backends.Weight .Backends.Invalid .Backends.InvalidStatus
+		.Backends.Rules .Backends.Defaults .Backends.Protocol`)
+	var e entry
+	settings := func() string {
+		text := fmt.Sprint(e.Settings())
+		for _, b := range e.Backends {
+			text += fmt.Sprint(b.Settings())
+		}
+		return text
+	}
+	var check func(name string, v reflect.Value)
+	check = func(name string, v reflect.Value) {
+		before := settings()
+		switch kind := v.Kind(); {
+		case slices.Contains(known, name), strings.HasSuffix(name, "Origin"):
+			return
+		case v.Type() == reflect.TypeFor[ingress.Backend]() && name != ".Backends":
+			check(name, v.FieldByName("Upstream"))
+			return
+		case kind == reflect.Struct:
+			for field, value := range v.Fields() {
+				check(name+"."+field.Name, value)
+			}
+			return
+		case kind == reflect.Pointer:
+			v.Set(reflect.New(v.Type().Elem()))
+			check(name, v.Elem())
+			return
+		case kind == reflect.Slice:
+			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+			check(name, v.Index(0))
+			return
+		case kind == reflect.Bool:
+			v.SetBool(true)
+			defer v.SetBool(false)
+		case kind == reflect.String:
+			v.SetString("x")
+		default:
+			v.Set(reflect.ValueOf(2).Convert(v.Type()))
+		}
+		assert.NotEqual(t, before, settings(), "Entry%s is not compared: add it to Settings, or to the analysis", name)
+	}
+	check("", reflect.ValueOf(&e).Elem())
+}

@@ -1,0 +1,225 @@
+package analysis
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file finds backend paths that one route guards and another leaves open.
+
+// A Bypass is a pair of requests that lead to the same path of the same backend, of which
+// only one has to pass a guard.
+type Bypass struct {
+	Backend                     string // as [site.Route.BackendNames] names it
+	Path                        string // that the backend gets
+	Guarded, Open               *site.Route
+	GuardedRequest, OpenRequest Request
+}
+
+// Bypasses decides whether the backend paths of guarded routes can be reached only through
+// their guards. It finds, for example, a route that rewrites /public/admin to a guarded
+// /admin, or a second host for the same Service. Such a finding may be intended.
+//
+// A route is open if it lacks one of the guards and has none of its own in return. Routes
+// for different methods are not compared. There is one Bypass for each pair of routes, and
+// one for all hosts that repeat the same paths.
+func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
+	b := &bypasses{explorer: newExplorer(opts, s), site: s, flows: make(map[string][]*flow)}
+	b.settled, b.doubted = make(map[[2]*site.Route]bool), make(map[[2]*site.Route]bool)
+	b.assume(assumeLiteral)
+	for r := range s.Routes() {
+		if isGuarded(r) {
+			for _, name := range backendNames(r) {
+				b.flows[name] = nil
+			}
+		}
+	}
+	delete(b.flows, "")
+	concerns := func(c candidate) bool {
+		return slices.ContainsFunc(backendNames(c.Route), func(name string) bool { _, ok := b.flows[name]; return ok })
+	}
+	seen := make(map[flowKey]bool)
+	for _, h := range b.hosts() {
+		if len(b.flows) > 0 && slices.ContainsFunc(b.candidates(h), concerns) {
+			b.explore(h, func(c *cell) { b.collect(c, seen) })
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(b.flows)) {
+		if flows := b.flows[name]; !b.within(len(flows), func() { b.cross(flows) }) {
+			b.giveUp("", "too many routes lead to "+name, routesOf(flows))
+		}
+		delete(b.flows, name)
+	}
+	return newReport(b.prover, b.found)
+}
+
+type bypasses struct {
+	*explorer
+	site             *site.Site
+	flows            map[string][]*flow      // to each backend that has a guarded route
+	settled, doubted map[[2]*site.Route]bool // the pairs that are in found, and in gaps
+	found            []Bypass
+}
+
+// A flow is the requests of a cell on their way to one backend.
+type flow struct {
+	flowKey
+	route   *site.Route
+	backend int
+	request Request
+	sent    []regular.Machine // from the paths of the cell to those that the backend gets, once needed
+}
+
+// Flows with the same key have the same bypasses.
+type flowKey struct {
+	name, method, rules, guards string
+	cell                        *regular.Cell
+}
+
+func isGuarded(r *site.Route) bool { return r.Entry.Policies.Guarded() || r.Entry.Response.Refuses() }
+
+// backendNames returns the names of the backends, with "" for those that get nothing.
+func backendNames(r *site.Route) []string {
+	names := r.BackendNames()
+	for i, b := range r.Entry.Backends {
+		if names[i], _, _ = strings.Cut(names[i], "#"); b.Weight == 0 || b.Invalid && !isGuarded(r) || b.Service.Name+b.Upstream == "" {
+			names[i] = ""
+		}
+	}
+	return names
+}
+
+func (b *bypasses) collect(c *cell, seen map[flowKey]bool) {
+	r := c.winners[0]
+	if r == nil || r.Entry.Redirect != nil && r.Entry.Redirect.Pattern == "" {
+		return
+	}
+	for i, name := range backendNames(r) {
+		key := flowKey{name, c.request().Method, chainTo(r, i).String(), fmt.Sprint(r.Entry.Policies, r.Entry.IsClosed(), r.Entry.Response, r.Entry.Redirect), c.paths}
+		if _, ok := b.flows[name]; ok && !seen[key] {
+			seen[key], b.flows[name] = true, append(b.flows[name], &flow{flowKey: key, route: r, backend: i, request: c.request()})
+		}
+	}
+}
+
+// cross compares the guarded and the open flows to one backend.
+func (b *bypasses) cross(flows []*flow) {
+	for _, guarded := range flows {
+		if !isGuarded(guarded.route) {
+			continue
+		}
+		for _, open := range flows {
+			if !b.budget.Spend(1) {
+				return
+			}
+			routes, sameMethod := [2]*site.Route{guarded.route, open.route}, guarded.method == open.method || guarded.method == "" || open.method == ""
+			if sameMethod && !b.settled[routes] && isWeaker(open, guarded.route.Entry) {
+				b.settled[routes] = b.meet(guarded, open)
+			}
+		}
+	}
+}
+
+func isWeaker(open *flow, guarded *ingress.Entry) bool {
+	e := open.route.Entry
+	return !e.Backends[open.backend].Invalid && e.Response == nil &&
+		guarded.Policies.Covers(e.Policies) && (guarded.Response.Refuses() || !e.Policies.Covers(guarded.Policies))
+}
+
+// meet looks for a path that two flows have in common, and reports whether it has found one.
+func (b *bypasses) meet(guarded, open *flow) bool {
+	suspected := false
+	// The Site refuses many unusual spellings, so a second round tries ordinary ones.
+	for _, spellings := range []domain{{}, {without: "//|[%;]"}} {
+		for _, m := range b.sentBy(guarded) {
+			for _, n := range b.sentBy(open) {
+				if spellings.without != "" {
+					n = b.texts(spellings).Then(n, &b.budget)
+				}
+				paths, ok := regular.Meet(m, n, &b.budget)
+				if ok && b.confirm(guarded, open, paths) {
+					return true
+				}
+				suspected = suspected || ok
+			}
+		}
+		if !suspected {
+			return false
+		}
+	}
+	if routes := [2]*site.Route{guarded.route, open.route}; !b.doubted[routes] {
+		reason := "both routes may lead to one path of " + open.name + ", but no request was found that shows it"
+		b.doubted[routes], b.gaps = true, append(b.gaps, Gap{Host: open.route.Entry.Pattern.Host, Reason: reason, Routes: routes[:]})
+	}
+	return false
+}
+
+// sentBy returns Machines that write at least the paths that a flow sends.
+func (b *bypasses) sentBy(f *flow) []regular.Machine {
+	if f.sent != nil {
+		return f.sent
+	}
+	rules := chainTo(f.route, f.backend)
+	for _, step := range slices.Concat(rules...) {
+		for _, sub := range step.Paths {
+			for i, part := range sub.Template {
+				sub.Template[i].Text = normal(part.Text)
+			}
+		}
+	}
+	for _, branch := range b.run(rules, f.cell.Texts(), effects{}) {
+		m := branch.path[0]
+		if branch.rest != "" && len(m) > 0 {
+			m = regular.All()
+		}
+		f.sent = append(f.sent, m.Then(b.texts(domain{without: dotSegment}), &b.budget))
+	}
+	return f.sent
+}
+
+// normal decodes the escapes that no backend tells from their characters, such as %61.
+func normal(path string) string { return string(escape.AppendNormal(nil, path, false)) }
+
+// confirm replays a path of each flow, and records a bypass if the backend gets the same.
+func (b *bypasses) confirm(guarded, open *flow, paths [2]string) bool {
+	found := Bypass{Backend: open.name, Guarded: guarded.route, Open: open.route, GuardedRequest: guarded.request.withPath(paths[0]), OpenRequest: open.request.withPath(paths[1])}
+	found.GuardedRequest.Method = cmp.Or(guarded.method, open.method)
+	found.OpenRequest.Method = found.GuardedRequest.Method
+	found.Path = b.pathSent(guarded, found.GuardedRequest)
+	if found.Path == "" || normal(found.Path) != normal(b.pathSent(open, found.OpenRequest)) {
+		return false
+	}
+	b.found = append(b.found, found)
+	return true
+}
+
+// pathSent returns the path that the backend of a flow gets or would get for r, or "".
+func (b *bypasses) pathSent(f *flow, r Request) string {
+	var d site.Decision
+	b.site.Decide(&d, r.ForSite(), nil)
+	switch sent := d.Forward(f.backend, nil); {
+	case d.Route != f.route, errors.Is(sent.Err, rewrite.ErrRefused):
+		return ""
+	case d.Response() != nil:
+		return d.Client.Path
+	default:
+		return sent.URL.Path
+	}
+}
+
+func routesOf(flows []*flow) (routes []*site.Route) {
+	for _, f := range flows {
+		routes = append(routes, f.route)
+	}
+	return slices.Compact(routes)
+}

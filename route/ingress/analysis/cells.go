@@ -1,0 +1,243 @@
+package analysis
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file divides requests by listener, host and path.
+
+// A cell is a set of requests for which each Site chooses one route.
+type cell struct {
+	*probe
+	host     host
+	paths    *regular.Cell
+	matching []*site.Route  // whose host and path match
+	winners  [2]*site.Route // of each Site, or nil
+}
+
+// A host stands for all names that the same patterns match.
+type host struct{ pattern, example string }
+
+type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener, rewrite.Input]
+
+// An explorer visits the cells of one or two Sites.
+type explorer struct {
+	*prover
+	layouts      []layout
+	input        rewrite.Input
+	inputsDiffer bool
+	method       variable
+	listeners    []site.Listener        // without hosts
+	byHost       map[string][]candidate // has the hosts of listeners too
+}
+
+// A candidate is a route with an expression for its paths.
+type candidate struct {
+	*site.Route
+	table *route.Table[*site.Route]
+	expr  string
+}
+
+func newExplorer(opts *Options, sites ...*site.Site) *explorer {
+	x := &explorer{prover: newProver(opts), method: methods(sites), byHost: map[string][]candidate{"": nil}}
+	x.listeners = []site.Listener{{Scheme: "http", Port: 80}, {Scheme: "https", Port: 443}}
+	var inputs []rewrite.Input
+	for _, s := range sites {
+		l := inspect.Site(s).(layout)
+		x.layouts, inputs = append(x.layouts, l), append(inputs, l.Inputs...)
+		x.index(l)
+	}
+	if slices.ContainsFunc(x.layouts, func(l layout) bool { return l.Opaque }) {
+		x.giveUp("", "a function chooses among the parts of a Site: call Site.Declare", nil)
+	}
+	if inputs = slices.Compact(inputs); len(inputs) > 1 {
+		x.inputsDiffer = true
+		x.giveUp("", "the Sites clean URLs in different ways", nil)
+	} else if len(inputs) == 1 {
+		x.input = inputs[0]
+	}
+	if x.opts.Port > 0 {
+		x.listeners = x.listeners[:2]
+	} else {
+		x.assume(assumePorts)
+	}
+	return x
+}
+
+func (x *explorer) index(l layout) {
+	for _, part := range l.Tables {
+		for pattern, r := range part.Table().All() {
+			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], candidate{r, part.Table(), expression(pattern)})
+		}
+	}
+	for _, listener := range l.Listeners {
+		name := route.Pattern{Host: listener.Host}.Canonical().Host
+		x.byHost[name] = slices.Clip(x.byHost[name])
+		if listener.Host = ""; !slices.Contains(x.listeners, listener) {
+			x.listeners = append(x.listeners, listener)
+		}
+	}
+}
+
+// expression returns one for the paths of a valid and canonical pattern.
+func expression(p route.Pattern) string {
+	switch p.Type {
+	case route.Exact:
+		return "^" + regex.QuotePath(p.Path) + "$"
+	case route.TextPrefix:
+		return "^" + regex.QuotePath(p.Path)
+	case route.Prefix:
+		return "^" + regex.QuotePath(strings.TrimSuffix(p.Path, "/")) + "(?:/|$)"
+	case route.Template:
+		segments, _ := pathtemplate.Parse(p.Path)
+		expr := "^"
+		for _, s := range segments {
+			switch s.Kind {
+			case pathtemplate.Rest:
+				return expr + "/"
+			case pathtemplate.Param:
+				expr += "/[^/]+"
+			default:
+				expr += "/" + regex.QuotePath(s.Text)
+			}
+		}
+		return expr + "$"
+	}
+	if strings.Contains(p.Path, "%") {
+		parsed, _ := regex.Parse(p.Path)
+		parsed, _ = parsed.EitherCase()
+		p.Path = parsed.String()
+	}
+	return "^" + regex.Enclose(p.Path)
+}
+
+// hosts returns each name, a new name one and two labels below each wildcard, and an
+// unrelated one.
+func (x *explorer) hosts() (list []host) {
+	unused := func(label, suffix string) string {
+		for n, name := 2, label+suffix; ; n, name = n+1, label+strconv.Itoa(n)+suffix {
+			_, exact := x.byHost[name]
+			if _, wildcard := x.byHost["*."+name]; !exact && !wildcard {
+				return name
+			}
+		}
+	}
+	for _, pattern := range slices.Sorted(maps.Keys(x.byHost))[1:] {
+		if suffix, ok := strings.CutPrefix(pattern, "*"); ok {
+			name := unused("a", suffix)
+			list = append(list, host{pattern, name}, host{pattern, "a." + name})
+		} else {
+			list = append(list, host{pattern, pattern})
+		}
+	}
+	return append(list, host{"", unused("other", "."+unused("example", ""))})
+}
+
+// candidates returns the routes that can get requests for h.
+func (x *explorer) candidates(h host) []candidate {
+	list, hiding := slices.Clip(x.byHost[h.example]), make(map[*route.Table[*site.Route]]bool)
+	for _, c := range list {
+		hiding[c.table] = !inspect.TriesNextHost(c.table)
+	}
+	for rest, more := h.example, true; more; {
+		pattern := ""
+		if _, rest, more = strings.Cut(rest, "."); more {
+			pattern = "*." + rest
+		}
+		for _, c := range x.byHost[pattern] {
+			if !hiding[c.table] {
+				list = append(list, c)
+			}
+		}
+	}
+	return list
+}
+
+// pathDomain returns the paths that cleaning leaves as they are.
+func (x *explorer) pathDomain() domain {
+	var changed []string
+	if x.input.DotSegments != rewrite.KeepDotSegments {
+		changed = append(changed, dotSegment)
+	}
+	if x.input.MergeSlashes {
+		changed = append(changed, "//")
+	}
+	if x.input.Normalize {
+		changed = append(changed, "%.?[a-f]")
+	}
+	if x.input.Strict {
+		changed = append(changed, "%(?i:2f|5c|[01])")
+	}
+	return domain{normalPath, strings.Join(changed, "|")}
+}
+
+// maxGlances is how many cells of a host are still visited once its budget is spent.
+const maxGlances = 500
+
+// explore visits the cells of h, and records a gap if it may have missed one.
+func (x *explorer) explore(h host, visit func(*cell)) {
+	var routes []*site.Route
+	byExpr, reason := make(map[string][]*site.Route), ""
+	for _, c := range x.candidates(h) {
+		routes, byExpr[c.expr] = append(routes, c.Route), append(byExpr[c.expr], c.Route)
+		if c.Compiled.Program.Touches(rewrite.BeforeLocation) != 0 {
+			reason = "BeforeLocation rules lead to a second lookup"
+		}
+	}
+	exprs, glances := slices.Sorted(maps.Keys(byExpr)), maxGlances
+	if !x.within(1+len(x.byHost[h.pattern]), func() {
+		for _, paths := range x.divide(x.pathDomain(), exprs) {
+			c := cell{host: h, paths: paths}
+			for _, i := range paths.Matches {
+				c.matching = append(c.matching, byExpr[exprs[i]]...)
+			}
+			reason = cmp.Or(reason, x.exploreCell(&c, visit))
+			if x.budget.Exhausted() {
+				if glances--; glances == 0 {
+					return
+				}
+			}
+		}
+	}) {
+		reason = tooComplex
+	}
+	if n := len(x.gaps); reason != "" && (n == 0 || x.gaps[n-1].Host != h.pattern || x.gaps[n-1].Reason != reason) {
+		x.giveUp(h.pattern, reason, routes)
+	}
+}
+
+// exploreCell divides a cell of paths by listeners and conditions.
+func (x *explorer) exploreCell(c *cell, visit func(*cell)) (reason string) {
+	u := rewrite.URL{Host: c.host.example, Path: c.paths.Example}
+	if x.input.Clean(&u, nil) != nil || u.Path != c.paths.Example {
+		return "the Site refuses the simplest request for a route"
+	}
+	for i, l := range x.listeners {
+		u.Scheme, u.Host = l.Scheme, c.host.example
+		if i >= 2 {
+			u.Host += ":" + strconv.Itoa(l.Port)
+		}
+		c.probe = x.newProbe(c, Request{URL: u, Port: max(cmp.Or(x.opts.Port, l.Port), 0)})
+		reason = cmp.Or(reason, c.gap)
+		for more := true; more; more = x.budget.Spend(50+len(c.matching)) && c.next() {
+			r := c.begin()
+			for side := range x.layouts {
+				c.winners[side] = x.layouts[side].Locate(r)
+			}
+			visit(c)
+		}
+	}
+	return reason
+}

@@ -1,0 +1,187 @@
+package analysis
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file compares two Sites, cell by cell.
+
+// Compare decides whether a and b treat every request alike: its status or redirect, the
+// backends and their shares, the URL that they get, the reverse mapping of their responses,
+// and every [ingress.Setting]. Either Site may be nil.
+//
+// It finds one Difference for each pair of routes and each What. For ordinary
+// configurations, the time is proportional to the number of routes.
+func Compare(a, b *site.Site, opts *Options) Report[Difference] {
+	c := &comparison{explorer: newExplorer(opts, a, b), replayer: newReplayer(a, b, opts), pairs: make(map[[2]*site.Route]*pair)}
+	if c.layouts[0].Protected || c.layouts[1].Protected {
+		c.assume(assumeSpelling)
+	}
+	for _, h := range c.hosts() {
+		c.explore(h, c.visit)
+		clear(c.known)
+	}
+	report := newReport(c.prover, c.found)
+	report.Examples = c.examples
+	return report
+}
+
+type comparison struct {
+	*explorer
+	*replayer
+	pairs    map[[2]*site.Route]*pair
+	found    []Difference
+	examples []Request
+}
+
+// A pair records what was reported about two routes that share requests.
+type pair struct {
+	visited, undecided bool
+	differsIn          []string
+}
+
+func (c *comparison) pair(routes [2]*site.Route) *pair {
+	if c.pairs[routes] == nil {
+		c.pairs[routes] = new(pair)
+	}
+	return c.pairs[routes]
+}
+
+// try replays a request, and reports whether it shows a difference between the given routes.
+func (c *comparison) try(r Request, routes [2]*site.Route) bool {
+	c.budget.Spend(50)
+	d := c.replay(r)
+	if p := c.pair(d.Routes); d.What != "" && !slices.Contains(p.differsIn, d.What) {
+		p.differsIn, c.found = append(p.differsIn, d.What), append(c.found, d)
+	}
+	return d.What != "" && d.Routes == routes
+}
+
+func (c *comparison) visit(at *cell) {
+	if at.winners == [2]*site.Route{} {
+		return
+	}
+	t := trial{prover: c.prover, cell: at}
+	if t.run(c.profiles(at.winners)); t.unproved != "" && t.hasPatterns {
+		t = trial{prover: c.prover, cell: at, thorough: true}
+		t.run(c.profiles(at.winners))
+	}
+	p, r := c.pair(at.winners), at.request()
+	shown := (t.unproved != "" || !p.visited || c.budget.Exhausted()) && c.try(r, at.winners)
+	if !p.visited {
+		p.visited, c.examples = true, append(c.examples, r)
+		c.trySpellings(r, at.winners)
+	}
+	if t.unproved == "" || c.budget.Exhausted() {
+		return
+	}
+	for _, suspect := range t.suspects {
+		shown = c.try(suspect, at.winners) || shown
+	}
+	if !shown { // both sides may have refused the simplest path
+		for _, end := range []string{"x", "/x"} {
+			shown = shown || c.try(r.withPath(r.URL.Path+end), at.winners)
+		}
+	}
+	if !shown && !p.undecided {
+		routes := slices.DeleteFunc(slices.Clone(at.winners[:]), func(r *site.Route) bool { return r == nil })
+		p.undecided, c.gaps = true, append(c.gaps, Gap{Host: at.host.pattern, Reason: t.unproved, Routes: routes})
+	}
+}
+
+// trySpellings replays a few of the unusual spellings that no proof covers.
+func (c *comparison) trySpellings(r Request, routes [2]*site.Route) {
+	if c.inputsDiffer || slices.ContainsFunc(routes[:], func(r *site.Route) bool { return r != nil && (isGuarded(r) || r.Entry.IsClosed()) }) {
+		path := r.URL.Path
+		for _, spelling := range []string{"/" + path, path + "%2fx", path + ";x", path + "/./%61"} {
+			c.try(r.withPath(spelling), routes)
+		}
+	}
+}
+
+// A trial tries to prove that the winners of a cell treat all its requests alike. It makes
+// their outcomes as a replay does, but with the class of each rewrite in place of a URL.
+type trial struct {
+	*prover
+	*cell
+	hasPatterns bool
+	thorough    bool        // look into the patterns of redirects even if they are the same
+	classes     []rewriting // one of each class of equal ones
+
+	unproved string // why, or empty if there is a proof
+	rewrites string // why two rewrites are in different classes
+	suspects []Request
+}
+
+func (t *trial) run(profiles *[2]profile) {
+	var redirects [2]*ingress.Redirect
+	var redirected, served [2]outcome
+	scheme := t.base.URL.Scheme
+	for side := range profiles {
+		p := &profiles[side]
+		if redirects[side] = new(ingress.Redirect); p.Route != nil && p.Entry.Redirect != nil {
+			r := p.Entry.Redirect
+			redirects[side], redirected[side] = r, p.answer(redirectStatus(r, t.cell), scheme, aspect{"location", t.location(r)})
+			if r.Pattern == "" {
+				served[side] = redirected[side]
+				continue
+			}
+			t.hasPatterns = true
+		}
+		served[side] = p.serve(scheme, func(backend int) []aspect { return t.sent(p, backend) })
+	}
+	t.require(served, redirected[0].status != 0 && redirects[0].Pattern == "")
+	if t.hasPatterns && t.comparePatterns(redirects[0], redirects[1]) {
+		t.require(redirected, true)
+	}
+}
+
+// require notes if two outcomes are not the same.
+func (t *trial) require(o [2]outcome, redirected bool) {
+	if what, _ := t.opts.difference(o[0], o[1]); what != "" {
+		t.unproved = cmp.Or(t.unproved, t.rewrites, "the routes may differ in "+what+", but no request was found that shows it")
+	}
+	if t.opts.URLsOnly {
+		return
+	}
+	if suspects := t.compareCORS(t.winners, t.request(), redirected); suspects != nil {
+		t.unproved, t.suspects = cmp.Or(t.unproved, "the CORS policies differ, but no request was found that shows it"), append(t.suspects, suspects...)
+	}
+}
+
+// sent stands for the URLs that a backend gets.
+func (t *trial) sent(p *profile, backend int) []aspect {
+	class := func(c chain) string {
+		return t.classify(rewriting{chain: c, start: effects{scheme: t.base.URL.Scheme, name: asSent, port: asSent}}, p.reverse)
+	}
+	list := []aspect{{"path", class(chainTo(p.Route, backend))}}
+	if slices.ContainsFunc(p.backends[backend], func(a aspect) bool { return strings.Contains(a.text, "$") }) {
+		// Variables see the URL before the backend's rules.
+		list = append(list, aspect{"variables", class(chain(nil).then(p.Compiled.Program, rewrite.AfterLocation))})
+	}
+	return list
+}
+
+// classify returns the same text for rewritings that are proved equal on the cell.
+func (t *trial) classify(r rewriting, reverse bool) string {
+	for i, known := range t.classes {
+		if known.redirect != r.redirect {
+			continue
+		}
+		d := t.compareRewritings(t.paths, known, r, reverse)
+		if d.reason == "" {
+			return "class " + strconv.Itoa(i)
+		}
+		t.rewrites = d.reason
+		t.suspects = append(t.suspects, d.requests(t.request(), slices.Concat(known.chain, r.chain))...)
+	}
+	t.classes = append(t.classes, r)
+	return "class " + strconv.Itoa(len(t.classes)-1)
+}

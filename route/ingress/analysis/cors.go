@@ -1,0 +1,137 @@
+package analysis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file compares CORS by what a browser permits, because controllers spell the same
+// permissions in different ways.
+
+func corsRequestOf(h route.Request) ingress.CORSRequest {
+	c := ingress.CORSRequest{Method: h.Method()}
+	c.Origin, _ = h.Header("Origin")
+	c.RequestMethod, _ = h.Header("Access-Control-Request-Method")
+	c.RequestHeaders, _ = h.Header("Access-Control-Request-Headers")
+	return c
+}
+
+// crossOrigin reports whether a route settles a preflight, and what it lets a script of the
+// request's origin do. A denied preflight counts as settled even if it is forwarded.
+func crossOrigin(r *site.Route, request ingress.CORSRequest, redirected bool) (preflight bool, permitted string) {
+	if r == nil || r.Entry.CORS == nil {
+		return false, ""
+	}
+	policy := r.Entry.CORS
+	ops, status := r.Compiled.CORS.Respond(nil, request)
+	if redirected && (status == 0 || !policy.BeforeRedirect) {
+		if status = 0; policy.SkipRedirect {
+			ops = r.Entry.ResponseHeaders
+		}
+	}
+	permitted = permissions(ops, request)
+	return status != 0 || !redirected && request.IsPreflight() && permitted == "", permitted
+}
+
+func permissions(ops []ingress.HeaderOp, r ingress.CORSRequest) string {
+	get := func(name string) (value string) {
+		for _, op := range ops {
+			if strings.EqualFold(op.Name, "Access-Control-"+name) {
+				if op.Op != ingress.AddHeader {
+					value = ""
+				}
+				value = strings.TrimPrefix(value+", "+op.Value, ", ")
+			}
+		}
+		return value
+	}
+	origin := get("Allow-Origin")
+	if r.Origin == "" || origin != "*" && origin != r.Origin {
+		return ""
+	}
+	credentials := get("Allow-Credentials") == "true" && origin != "*"
+	list := func(name, requested string) []string {
+		value := get(name)
+		if value == "*" && !credentials {
+			value = requested
+		}
+		return slices.Compact(slices.Sorted(strings.FieldsSeq(strings.ReplaceAll(strings.ToLower(value), ",", " "))))
+	}
+	if !r.IsPreflight() {
+		return fmt.Sprint("credentials ", credentials, ", exposed headers ", list("Expose-Headers", "*"))
+	}
+	const defaultMaxAge = "5" // of the Fetch standard
+	return fmt.Sprint("credentials ", credentials, ", methods ", list("Allow-Methods", r.RequestMethod),
+		", headers ", list("Allow-Headers", r.RequestHeaders), ", max age ", cmp.Or(get("Max-Age"), defaultMaxAge))
+}
+
+var origins = domain{with: `^(?:[a-z][-a-z0-9+.]*://[-a-z0-9_.:\[\]]+|null)$`}
+
+// compareCORS returns requests like base for which two routes permit different things.
+func (p *prover) compareCORS(routes [2]*site.Route, base Request, redirected bool) (suspects []Request) {
+	exprs, anyOptions := []string{`^https://other\.example$`}, 0
+	for _, r := range routes {
+		if r != nil && r.Entry.CORS != nil {
+			p.assume(assumeBrowser)
+			if exprs = append(exprs, originExpressions(r.Entry)...); r.Entry.CORS.AnyOptions {
+				anyOptions++
+			}
+		}
+	}
+	if len(exprs) == 1 {
+		return nil
+	}
+	if anyOptions == 1 {
+		p.assume(assumeOptions)
+	}
+	try := func(method string, headers ...[2]string) {
+		r := base
+		r.Method, r.Headers = method, slices.Concat(base.Headers, headers)
+		request := corsRequestOf(Request{Method: method, Headers: headers}.ForSite().Header)
+		preflightA, a := crossOrigin(routes[0], request, redirected)
+		if preflightB, b := crossOrigin(routes[1], request, redirected); a != b || preflightA != preflightB {
+			suspects = append(suspects, r)
+		}
+	}
+	cells := slices.Clone(p.divide(origins, exprs))
+	slices.SortStableFunc(cells, func(a, b *regular.Cell) int { return len(b.Matches) - len(a.Matches) })
+	for _, c := range cells {
+		origin := [2]string{"Origin", c.Example}
+		if try("", origin); anyOptions == 2 {
+			try("OPTIONS", origin)
+		}
+		// Two requests tell a list from a "*" that reflects them.
+		try("OPTIONS", origin, [2]string{"Access-Control-Request-Method", "PUT"}, [2]string{"Access-Control-Request-Headers", "content-type"})
+		try("OPTIONS", origin, [2]string{"Access-Control-Request-Method", "DELETE"})
+	}
+	return suspects
+}
+
+// originExpressions returns at least one expression, and enough to tell apart the origins
+// that e treats differently.
+func originExpressions(e *ingress.Entry) []string {
+	labels, allowed := `[^/:+\[\]]+`, slices.Clone(e.CORS.AllowOrigins)
+	if e.CORS.SingleLabel {
+		labels = `[^/:+\[\].]+`
+	}
+	for _, op := range e.ResponseHeaders {
+		if strings.EqualFold(op.Name, "Access-Control-Allow-Origin") {
+			allowed = append(allowed, op.Value)
+		}
+	}
+	exprs := append([]string{"^https://"}, e.CORS.AllowOriginPatterns...)
+	for _, origin := range allowed {
+		for _, port := range []string{":80", ":443"} { // a default port is dropped
+			exprs = append(exprs, "^"+strings.Replace(regexp.QuoteMeta(strings.ToLower(strings.TrimSuffix(origin, port))), `\*`, labels, 1)+"$")
+		}
+	}
+	return slices.Compact(exprs)
+}

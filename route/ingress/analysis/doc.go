@@ -1,0 +1,31 @@
+// Package analysis answers questions about every request that a Site can get.
+//
+//   - [Compare] and [ComparePrograms]: do two configurations do the same? Call Compare
+//     before a Swap to learn what a reload changes.
+//   - [Unreachable]: does every route get a request?
+//   - [Bypasses]: does a guarded path of a backend stay guarded on all routes?
+//
+// Each returns a [Report] with one of three verdicts. Every finding has a short request,
+// which was run through the real Site. To explain one request, see [site.Site.Explain].
+//
+// # Method
+//
+// Hosts, paths and conditions divide all requests into cells, within which the same routes
+// match. One request of each cell shows which route wins, so precedence is not modelled a
+// second time. The winners' settings are compared as text, and their rewrites as finite
+// transducers on all paths of the cell.
+//
+// # Limits
+//
+// A proof is about the Sites, and not about another controller's reading of the same
+// manifests. [Report.Assumptions] lists the requests that it leaves out. Errors are compared
+// by their status, and Secrets by their names.
+//
+// The verdict is Undecided for routes with BeforeLocation rules, for conditions on text
+// that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. Unless
+// both sides are written alike, that can also hold for captures in loops, HostFromPathPrefix,
+// and rules that follow a template which reorders its captures.
+//
+// The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
+// can run while the Sites serve requests.
+package analysis

@@ -1,0 +1,150 @@
+package analysis_test
+
+// Random configurations over a few names, so that their routes overlap.
+
+import (
+	"encoding/json"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// A genome is a list of choices. Changing one of them changes little.
+type genome struct {
+	genes []int
+	at    int
+}
+
+func newGenomes(seed uint64, size int) (a, b *genome) {
+	r := rand.New(rand.NewPCG(seed, 1))
+	genes := make([]int, size)
+	for i := range genes {
+		genes[i] = r.IntN(1 << 20)
+	}
+	mutated := slices.Clone(genes)
+	for range 1 + r.IntN(2) {
+		mutated[r.IntN(size)]++ // neighbors in the lists below are alike
+	}
+	return &genome{genes: genes}, &genome{genes: mutated}
+}
+
+func oneOf[T any](g *genome, options ...T) T {
+	g.at++
+	return options[g.genes[g.at-1]%len(options)]
+}
+
+// sometimes returns the zero value more often than any of the options.
+func sometimes[T any](g *genome, rarity int, options ...T) T {
+	return oneOf(g, append(make([]T, rarity*len(options)), options...)...)
+}
+
+var actions = []rewrite.Action{
+	rewrite.TrimPathPrefix("/a"), rewrite.ReplacePathPrefix("/a", "/"), rewrite.RewritePath("^/a(/|$)(.*)", "/$2"), rewrite.RewritePath("^/(a)(/|$)(.*)", "/$3"),
+	rewrite.RewritePath("^/a/?(.*)", "/$1"), rewrite.TrimPathText("/a"), rewrite.RewritePath("^/a(.*)", "/$1"), rewrite.RewritePath("(?i)^/a/(.*)", "/$1"),
+	rewrite.StripPathSegments(1), rewrite.TrimPathPrefix("/a", "/a/b"), rewrite.TrimPathPrefix("/a", "/b"), rewrite.TrimPathPrefix("/b", "/a/b", "/a"), rewrite.StripPathSegments(2),
+	rewrite.ReplacePathPrefix("/a", "/b"), rewrite.ReplacePathText("/a", "/b"), rewrite.ReplacePathText("/a", "/b/"), rewrite.ReplacePathText("/a/", "/b/"),
+	rewrite.RewritePathTemplate("/a/{x...}", "/b/{x}"), rewrite.RewritePathTemplate("/a/{x}", "/b/{x}"), rewrite.RewritePath("^/a/([^/]+)$", "/b/$1"),
+	rewrite.RewritePathTemplate("/{x}/{y}", "/{y}/{x}"), rewrite.RewritePath("^/([^/]+)/([^/]+)$", "/$2/$1"), rewrite.RewritePath("^/(.+?)/(.+)$", "/$2/$1"),
+	rewrite.RewritePath("^/(.*)/(.*)", "/$1?q=$2"), rewrite.RewritePath("^/(.*)/([^/]*)$", "/$1?q=$2"), rewrite.RewritePath("^/(.*)/(.?)", "/$1?q=$2"), rewrite.RewritePath("^/(.*)/(.?)", "/$1?q=$2?"),
+	rewrite.RewritePath("^/(a)(.*)", "/$1$2"), rewrite.RewritePath("^/(a)(.*)", "/a$2"), rewrite.RewritePath("^/(a|b)*", "/$1"), rewrite.RewritePath("^/(..)", "/${1}1"),
+	rewrite.ReplacePathRegex("a", "b"), rewrite.ReplacePathRegex("a+?", "b"), rewrite.ReplacePathRegex("a+", "b"), rewrite.ReplacePathRegex("a*", "."), rewrite.ReplacePathRegex("(.*)", "/b$1"),
+	rewrite.AddPathPrefix("/b"), rewrite.ReplacePathPrefix("/", "/b"), rewrite.AddPathPrefix("/%61"), rewrite.AddPathPrefix("/a"), rewrite.SetPath("/a"), rewrite.RewritePath(".", "/a"), rewrite.RewritePath(".", "/a?"),
+	rewrite.DropQuery(), rewrite.KeepQuery("q"), rewrite.DeleteQuery("r"), rewrite.DeleteQuery("q", "r"), rewrite.SetQuery("q", "1"), rewrite.AddQuery("q", "1"), rewrite.RenameQuery("q", "r"),
+	rewrite.SetHost("h.test"), rewrite.SetHostname("h.test"), rewrite.SetPort(""), rewrite.SetPort("80"), rewrite.SetScheme("https"), rewrite.ReplaceHostSuffix("w.test", "test"), rewrite.HostFromPathPrefix(),
+}
+
+var ruleOptions = &rewrite.Options{AllowedHosts: []string{"a"}}
+
+// rules uses 3n genes.
+func (g *genome) rules(n, rarity int, hooks ...rewrite.Hook) (rules []rewrite.Rule) {
+	for range n {
+		action, last, hook := sometimes(g, rarity, actions...), sometimes(g, 4, true), oneOf(g, hooks...)
+		if last && !strings.Contains(action.Op().String(), "Query") {
+			action = rewrite.Last(action)
+		}
+		if action.Op() != 0 {
+			rules = append(rules, rewrite.Rule{Hook: hook, Action: action})
+		}
+	}
+	return rules
+}
+
+func (g *genome) pattern() route.Pattern {
+	p := oneOf(g, []route.Pattern{
+		{Path: "/"}, {Path: "/", Type: route.Template}, {Path: "/.*", Type: route.Regex}, {Path: "/"}, {Path: "/a"}, {Path: "/a(/|$)", Type: route.RegexFirst}, {Path: `/a\b`, Type: route.Regex},
+		{Path: "/a", Type: route.TextPrefix}, {Path: "/a", Type: route.Exact}, {Path: "/a/{$}", Type: route.Template}, {Path: "/a/{x}", Type: route.Template}, {Path: "/a/[^/]+$", Type: route.Regex},
+		{Path: "/a/b"}, {Path: "/.*/b", Type: route.RegexFirst}, {Path: "/.*b$", Type: route.RegexFirst}, {Path: "/b"}, {Path: "/%2F"}, {Path: "/%2f(/|$)", Type: route.Regex}, {Path: "/...$", Type: route.Regex},
+	}...)
+	p.Host, p.Priority = oneOf(g, "h.test", "h.test", "h.test", "*.test", "", "*.w.test"), sometimes(g, 3, 1)
+	return p
+}
+
+func (g *genome) conditions() route.Conditions {
+	is := func(name string, test route.Test, value string) []route.Condition {
+		return []route.Condition{{Name: name, Test: test, Value: value}}
+	}
+	return sometimes(g, 1, []route.Conditions{
+		{Scheme: "https"}, {Methods: []string{"GET", "HEAD", "POST"}}, {Methods: []string{"GET"}},
+		{Headers: is("x", route.Equals, "1")}, {Headers: is("X", route.Matches, "1")}, {Headers: is("X", route.BeginsWith, "1")}, {Headers: is("X", route.Present, "")}, {Headers: is("X", route.NotEquals, "1")},
+		{Cookies: is("c", route.Present, "")}, {Cookies: is("c", route.Equals, "1")}, {Headers: is("Cookie", route.Matches, "(.*; )?c=1(;.*)?")}, {Headers: is("Cookie", route.Equals, "c=1")},
+		{Query: is("q", route.Equals, "1")}, {Query: is("q", route.Matches, "1?")}, {Query: is("q", route.Absent, "")}, {Headers: is("Host", route.Equals, "h.test")},
+	}...)
+}
+
+func backend(name string, weight uint32) ingress.Backend {
+	return ingress.Backend{Service: ingress.Service{Name: name, Port: 80}, Upstream: name + ":80", Weight: weight}
+}
+
+func guard(value string) policy.List {
+	return policy.List{{Spec: &policy.Opaque{Name: "login", Value: value}, Handled: true}}
+}
+
+func (g *genome) entry() ingress.Entry {
+	e := ingress.Entry{Pattern: g.pattern(), When: g.conditions(), Rules: g.rules(1, 0, rewrite.AfterLocation)}
+	e.Backends = oneOf(g, [][]ingress.Backend{
+		{backend("s", 1)}, {backend("s", 1), backend("s", 2)}, {backend("s", 1), backend("t", 0)}, {backend("s", 1), backend("t", 2)}, {backend("t", 4), backend("s", 2)}, {backend("t", 1), backend("s", 1)},
+	}...)
+	e.Backends[0].Rules = g.rules(1, 5, rewrite.Forward)
+	if oneOf(g, false, true) {
+		e.Rules = nil
+	}
+	e.Redirect = sometimes(g, 2, []*ingress.Redirect{
+		{Rules: e.Rules, ListenerPort: true}, {Rules: e.Rules}, {Rules: e.Rules, StatusOther: 307}, {Rules: e.Rules, StatusOther: 307, OnlyGET: true}, {Location: "http://h.test/a"}, {FromQuery: "q"},
+		{Pattern: "^http://[^/]*/a(.*)", Template: "https://n.test/$1"}, {Pattern: "^http://.*?/a(.*)$", Template: "https://n.test/${1}"}, {Pattern: "^http://.*/a(.*)", Template: "https://n.test/$1"},
+	}...)
+	oneOf(g, func() {}, func() {}, func() {}, func() {},
+		func() { e.Policies = guard("a") }, func() { e.Policies = guard("b") }, func() { e.Close("test") }, func() { e.Respond(403, "") }, func() {},
+		func() { e.Timeouts.Read = time.Second }, func() {}, func() { e.ResponseHeaders = []ingress.HeaderOp{{Name: "X", Value: "1"}} },
+		func() { e.RequestTemplates = []ingress.HeaderTemplate{{Name: "X-Path", Value: "$uri"}} },
+	)()
+	return e
+}
+
+const worldGenes = 4*15 + 1
+
+// world returns a table that all requests can reach, and behind it one for a listener.
+func (g *genome) world() (s *site.Site, text string) {
+	var entries [2][]ingress.Entry
+	for range 4 {
+		part := oneOf(g, 0, 0, 0, 1, 1)
+		entries[part] = append(entries[part], g.entry())
+	}
+	listener := oneOf(g, []site.Listener{{Scheme: "http", Port: 80}, {Scheme: "http", Port: 80, Host: "l.test"}, {Scheme: "http", Port: 8080}, {Scheme: "https", Port: 443}}...)
+	front, _ := site.New(entries[0], &site.Options{Cluster: &ingress.Cluster{Rewrite: ruleOptions}})
+	behind, _ := site.New(entries[1], &site.Options{Cluster: &ingress.Cluster{Rewrite: ruleOptions, Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}}})
+	choose := func(port int, host string) int {
+		if port == listener.Port && strings.HasPrefix(strings.ToLower(host), listener.Host) {
+			return 0
+		}
+		return -1
+	}
+	described, _ := json.Marshal([]any{entries, listener})
+	return site.Join(front, site.Select(choose, behind).Declare(listener)), string(described)
+}

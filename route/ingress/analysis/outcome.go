@@ -1,0 +1,289 @@
+package analysis
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file defines what has to be the same for two routes to be equal.
+
+// An aspect is one thing that can differ.
+type aspect struct{ name, text string }
+
+// An outcome is what a route does with a request, or with all requests of a cell.
+type outcome struct {
+	status  int // of the proxy's own answer, or 0
+	aspects []aspect
+	shares  []share
+}
+
+// A share is the part of the requests that is treated in one way.
+type share struct {
+	backend string
+	weight  uint64
+	aspects []aspect
+}
+
+// A profile has the settings of a route, as they are compared with those of one other route.
+type profile struct {
+	*site.Route
+	answers  []aspect   // that apply to redirects and fixed responses
+	backends [][]aspect // that apply to the requests for each backend
+	names    []string   // of the backends
+	// reopened is set if both routes are closed for their guards. A proxy that enforces those
+	// serves the routes, so what is known of them is compared too.
+	reopened bool
+	reverse  bool // the derived reverse mapping counts
+}
+
+func (o *Options) profiles(routes [2]*site.Route) (both [2]profile) {
+	var all [2][]ingress.Setting
+	var own [2][][]ingress.Setting // of the entry, and then of each backend
+	for side, r := range routes {
+		if r != nil {
+			own[side] = settingsOf(r.Entry)
+			all[side] = slices.Concat(own[side]...)
+		}
+	}
+	reopened, reverse := !o.URLsOnly, !o.URLsOnly
+	for side, r := range routes {
+		other, guarded := routes[1-side], false
+		for i := range own[side] {
+			own[side][i] = slices.DeleteFunc(own[side][i], func(s ingress.Setting) bool {
+				shared := slices.ContainsFunc(all[1-side], func(t ingress.Setting) bool { return s.Name == t.Name && s.Text == t.Text })
+				ignored := !shared && other != nil && o.Ignore != nil && o.Ignore(s, r, other)
+				guarded = guarded || s.Name == "policy" && !ignored
+				reverse = reverse && !(s.Name == "verbatim" && (ignored || r.Entry.Verbatim.Location && r.Entry.Verbatim.CookiePath))
+				return ignored
+			})
+		}
+		reopened = reopened && guarded && r.Entry.IsClosed() && r.Entry.Policies.Guarded()
+	}
+	for side, r := range routes {
+		if r != nil {
+			both[side] = newProfile(r, routes[1-side], own[side])
+		}
+		both[side].reopened, both[side].reverse = reopened, reverse
+	}
+	return both
+}
+
+func settingsOf(e *ingress.Entry) [][]ingress.Setting {
+	lists := [][]ingress.Setting{e.Settings()}
+	for i, p := range e.Policies { // they come first
+		if !p.Applied() && !p.Required() {
+			lists[0][i].Text += " (not enforced)"
+		}
+	}
+	for i := range e.Backends {
+		lists = append(lists, e.Backends[i].Settings())
+	}
+	return lists
+}
+
+func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
+	p, e := profile{Route: r, names: r.BackendNames()}, r.Entry
+	// Headers and CORS are compared by their effect.
+	kept := func(from []ingress.Setting, name string, ops ...[]ingress.HeaderOp) []ingress.HeaderOp {
+		if !slices.ContainsFunc(from, func(s ingress.Setting) bool { return s.Name == name }) {
+			return nil
+		}
+		return slices.Concat(ops...)
+	}
+	before, after := e.CORS.Cut(e.ResponseHeaders)
+	request, response := kept(settings[0], "request headers", e.RequestHeaders), kept(settings[0], "response headers", before, after)
+	p.answers = []aspect{{"response headers", headerEffect(response)}}
+	for _, s := range settings[0] {
+		if s.Name == "response templates" || s.Name == "HSTS" {
+			p.answers = append(p.answers, aspect{s.Name, s.Text})
+		}
+	}
+	for i := range e.Backends {
+		b := &e.Backends[i]
+		var list []aspect
+		for _, s := range slices.Concat(settings[0], settings[i+1]) {
+			if s.Name != "request headers" && s.Name != "response headers" && s.Name != "CORS" {
+				list = append(list, aspect{s.Name, s.Text})
+			}
+		}
+		slices.SortFunc(list, compareAspects)
+		p.backends = append(p.backends, append([]aspect{
+			{"response headers", headerEffect(slices.Concat(response, kept(settings[i+1], "response headers", b.ResponseHeaders)))},
+			{"request headers", headerEffect(slices.Concat(request, kept(settings[i+1], "request headers", b.RequestHeaders)))},
+			{"upstream address", b.Upstream},
+		}, slices.Compact(list)...))
+		if p.names[i], _, _ = strings.Cut(p.names[i], "#"); other != nil && renamesPort(b.Service, other.Entry) {
+			p.names[i] += " (" + b.Service.PortName + ")"
+		}
+	}
+	return p
+}
+
+// renamesPort reports whether e has another name for the port of s. The numbers were then
+// guessed, because the Service is not known.
+func renamesPort(s ingress.Service, e *ingress.Entry) bool {
+	return s.PortName != "" && slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool {
+		return b.Service.Name == s.Name && b.Service.Port == s.Port && b.Service.PortName != "" && b.Service.PortName != s.PortName
+	})
+}
+
+func compareAspects(a, b aspect) int {
+	return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.text, b.text))
+}
+
+// headerEffect returns the same text for lists of operations that leave every message with
+// the same headers.
+func headerEffect(ops []ingress.HeaderOp) string {
+	if len(ops) == 0 {
+		return ""
+	}
+	effects := make(map[string]string)
+	for _, op := range ops {
+		name := strings.ToLower(op.Name)
+		if op.Op != ingress.AddHeader {
+			effects[name] = "replace " + name + ":"
+		}
+		if op.Op != ingress.RemoveHeader {
+			effects[name] = cmp.Or(effects[name], "add "+name+":") + " " + strconv.Quote(op.Value)
+		}
+	}
+	return strings.Join(slices.Sorted(maps.Values(effects)), ", ")
+}
+
+// answer returns the outcome of a redirect or a fixed response.
+func (p *profile) answer(status int, scheme string, with aspect) outcome {
+	return outcome{status: status, aspects: over(scheme, append([]aspect{with}, p.answers...))}
+}
+
+// over drops what has no effect on requests with a scheme.
+func over(scheme string, list []aspect) []aspect {
+	return slices.DeleteFunc(list, func(a aspect) bool { return a.name == "HSTS" && scheme != "https" })
+}
+
+// serve returns the outcome of requests that are not redirected. sent describes the URL that
+// a backend gets, and returns nil if the rules refuse it.
+func (p *profile) serve(scheme string, sent func(backend int) []aspect) outcome {
+	if p.Route == nil {
+		return outcome{status: 404}
+	}
+	if r := p.Entry.Response; r != nil {
+		return p.answer(r.Status, scheme, aspect{"fixed response", r.String()})
+	}
+	var o outcome
+	var statuses []int
+	for i, b := range p.Entry.Backends {
+		if b.Weight == 0 {
+			continue
+		}
+		s, status := share{weight: uint64(b.Weight)}, 0
+		if b.Invalid {
+			status = cmp.Or(b.InvalidStatus, 500)
+		}
+		if !b.Invalid || p.reopened {
+			if url := sent(i); url == nil {
+				status = cmp.Or(status, 400)
+			} else {
+				s.backend, s.aspects = p.names[i], over(scheme, slices.Concat([]aspect{{"scheme", cmp.Or(b.Scheme, "http")}}, url, p.backends[i]))
+			}
+		}
+		s.backend = cmp.Or(s.backend, "status "+strconv.Itoa(status))
+		o.shares, statuses = append(o.shares, s), append(statuses, status)
+	}
+	if statuses = slices.Compact(statuses); len(statuses) <= 1 {
+		if o.status = append(statuses, 500)[0]; o.status != 0 && !p.reopened {
+			o.shares = nil
+		}
+	}
+	o.mergeShares()
+	return o
+}
+
+// mergeShares makes the shares independent of how the backends are listed and weights scaled.
+func (o *outcome) mergeShares() {
+	order := func(a, b share) int {
+		return cmp.Or(cmp.Compare(a.backend, b.backend), slices.CompareFunc(a.aspects, b.aspects, compareAspects))
+	}
+	slices.SortFunc(o.shares, order)
+	merged, divisor := o.shares[:0], uint64(0)
+	for _, s := range o.shares {
+		if n := len(merged); n > 0 && order(merged[n-1], s) == 0 {
+			merged[n-1].weight += s.weight
+		} else {
+			merged = append(merged, s)
+		}
+	}
+	for _, s := range merged {
+		for rest := s.weight; rest != 0; {
+			divisor, rest = rest, divisor%rest
+		}
+	}
+	for i := range merged {
+		merged[i].weight /= divisor
+	}
+	o.shares = merged
+}
+
+// difference returns the first thing that is not the same, with its two values.
+func (o *Options) difference(a, b outcome) (what string, values [2]string) {
+	both := func(describe func(outcome) string) [2]string { return [2]string{describe(a), describe(b)} }
+	list := func(of func(share) any) [2]string {
+		return both(func(o outcome) (text string) {
+			for _, s := range o.shares {
+				text += fmt.Sprint(", ", of(s))
+			}
+			return strings.TrimPrefix(text, ", ")
+		})
+	}
+	switch {
+	case o.URLsOnly && a.status+b.status != 400:
+		return urlDifference(a, b)
+	case a.status != b.status:
+		return "status", both(func(o outcome) string { return cmp.Or(strings.TrimPrefix(strconv.Itoa(o.status), "0"), "forwarded") })
+	case !slices.EqualFunc(a.shares, b.shares, func(x, y share) bool { return x.backend == y.backend }):
+		return "backends", list(func(s share) any { return s.backend })
+	case !slices.EqualFunc(a.shares, b.shares, func(x, y share) bool { return x.weight == y.weight }):
+		return "shares", list(func(s share) any { return s.weight })
+	}
+	for i := range a.shares {
+		if what, values = firstDifferent(a.shares[i].aspects, b.shares[i].aspects); what != "" {
+			return what, values
+		}
+	}
+	return firstDifferent(a.aspects, b.aspects)
+}
+
+func urlDifference(a, b outcome) (what string, values [2]string) {
+	url := func(s share) []aspect {
+		return slices.DeleteFunc(slices.Clone(s.aspects), func(a aspect) bool { return a.name != "host" && a.name != "path" && a.name != "query" })
+	}
+	for _, x := range a.shares {
+		for _, y := range b.shares {
+			if what == "" && x.aspects != nil && y.aspects != nil {
+				what, values = firstDifferent(url(x), url(y))
+			}
+		}
+	}
+	return what, values
+}
+
+func firstDifferent(a, b []aspect) (what string, values [2]string) {
+	if slices.Equal(a, b) {
+		return "", values
+	}
+	for side, lists := range [2][2][]aspect{{a, b}, {b, a}} {
+		for _, x := range lists[0] {
+			if x.text != "" && (what == "" || what == x.name) && !slices.Contains(lists[1], x) {
+				what, values[side] = x.name, x.text
+				break
+			}
+		}
+	}
+	return what, values
+}

@@ -1,0 +1,150 @@
+package analysis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file holds what all analyses share: the budget, the gaps and the sets of texts.
+
+// A prover is the state of one analysis.
+type prover struct {
+	opts    Options
+	budget  regular.Budget // of the current task
+	reserve int            // steps that any task may take
+
+	gaps        []Gap
+	assumptions []string
+
+	memo  map[any]any // see remember
+	spent int         // steps since memo was cleared
+}
+
+func newProver(opts *Options) *prover {
+	p := &prover{opts: *cmp.Or(opts, &Options{}), assumptions: []string{assumeOrdinary}, memo: make(map[any]any)}
+	if p.opts.MaxSteps <= 0 {
+		p.opts.MaxSteps = 2_000_000
+	}
+	p.opts.MaxSteps = min(p.opts.MaxSteps, maxBudget/5)
+	p.reserve = 5 * p.opts.MaxSteps
+	return p
+}
+
+const (
+	maxBudget     = 1 << 30 // fits an int
+	maxRemembered = 500_000 // steps
+	tooComplex    = "the expressions and conditions overlap in too many ways"
+)
+
+// within runs a task about some routes on a new budget, and reports whether that was enough.
+func (p *prover) within(routes int, task func()) bool {
+	if p.spent > maxRemembered {
+		p.memo, p.spent = make(map[any]any), 0
+	}
+	own := int(min(int64(routes)*int64(p.opts.MaxSteps/100), maxBudget))
+	all := own + min(p.reserve, p.opts.MaxSteps)
+	p.budget = regular.Budget(all)
+	task()
+	spent := all - max(int(p.budget), 0)
+	p.spent, p.reserve = p.spent+spent, p.reserve-max(spent-own, 0)
+	return !p.budget.Exhausted()
+}
+
+// remember returns what compute has returned for a key before, unless that was incomplete.
+// Each caller has its own type of key.
+func remember[V any](p *prover, key any, compute func() V) V {
+	v, ok := p.memo[key].(V)
+	if !ok {
+		if v = compute(); !p.budget.Exhausted() {
+			p.memo[key] = v
+		}
+	}
+	return v
+}
+
+func (p *prover) assume(clause string) {
+	if !slices.Contains(p.assumptions, clause) {
+		p.assumptions = append(p.assumptions, clause)
+	}
+}
+
+func (p *prover) giveUp(host, reason string, routes []*site.Route) {
+	p.gaps = append(p.gaps, Gap{Host: host, Reason: reason, Routes: routes, Unexplored: true})
+}
+
+func newReport[T any](p *prover, found []T) Report[T] {
+	r := Report[T]{Found: found, Gaps: p.gaps, Assumptions: p.assumptions}
+	if found != nil {
+		r.Verdict = Refuted
+	} else if p.gaps == nil {
+		r.Verdict = Proved
+	}
+	return r
+}
+
+// compile gives up on the task if an expression is too large for package regexp.
+func (p *prover) compile(expr string) *regular.Regexp {
+	type key string
+	return remember(p, key(expr), func() *regular.Regexp {
+		re, err := regular.Compile(expr)
+		if err != nil {
+			p.budget = -1
+			re, _ = regular.Compile("")
+		}
+		return re
+	})
+}
+
+// A domain is the set of texts that match one expression and not another, which is optional.
+type domain struct{ with, without string }
+
+func (p *prover) texts(d domain) regular.Machine {
+	return remember(p, d, func() regular.Machine {
+		set, _ := p.compile(d.with).Split(regular.All(), &p.budget)
+		if d.without != "" {
+			_, set = p.compile(d.without).Split(set, &p.budget)
+		}
+		return set
+	})
+}
+
+func (p *prover) divide(d domain, exprs []string) []*regular.Cell {
+	type key struct {
+		domain
+		exprs string
+	}
+	return remember(p, key{d, fmt.Sprintf("%q", exprs)}, func() []*regular.Cell {
+		compiled := make([]*regular.Regexp, len(exprs))
+		for i, expr := range exprs {
+			compiled[i] = p.compile(expr)
+		}
+		return regular.Divide(p.texts(d), compiled, &p.budget)
+	})
+}
+
+const (
+	// normalPath matches paths as expressions see them: no unreserved character is escaped.
+	normalPath = `^/(?:[-\w.~!$&'()*+,;=:@/\[\]]|%(?i:[0189a-f][0-9a-f]|2[0-9a-cf]|3[a-f]|[46]0|5[b-e]|7[b-df]))*$`
+	dotSegment = `/\.\.?(?:/|$)`
+)
+
+var cleanPaths = domain{normalPath, dotSegment}
+
+// spell writes the characters that a suspect marks as escapes, where that means the same.
+func spell(suspect string) string {
+	var path []byte
+	for _, r := range suspect {
+		if c := byte(r); r >= regular.Respelled && escape.IsUnreserved(c) && !strings.Contains(string(path[max(len(path)-2, 0):]), "%") {
+			path = escape.Append(path, c)
+		} else {
+			path = append(path, c)
+		}
+	}
+	return string(path)
+}

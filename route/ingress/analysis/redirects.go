@@ -1,0 +1,140 @@
+package analysis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// This file compares redirects on all requests of a cell.
+
+// redirectStatus asks for the cell's method if that matters, which divides the cell.
+func redirectStatus(r *ingress.Redirect, c *cell) int {
+	status := cmp.Or(r.Status, 302)
+	if other := cmp.Or(r.StatusOther, status); other != status && c.Method() != "GET" && (c.Method() != "HEAD" || r.OnlyGET) {
+		return other
+	}
+	return status
+}
+
+// location returns the same text for redirects that lead to the same places.
+func (t *trial) location(r *ingress.Redirect) string {
+	switch {
+	case r.Pattern != "":
+		return "pattern" // see comparePatterns
+	case r.FromQuery != "":
+		for _, host := range r.Hosts {
+			t.suspects = append(t.suspects, t.request().withParam(r.FromQuery, "https://"+strings.Replace(host, "*", "a", 1)+"/x"))
+		}
+		t.suspects = append(t.suspects, t.request().withParam(r.FromQuery, "/x"))
+		return fmt.Sprintf("query %q %q", r.FromQuery, slices.Compact(slices.Sorted(slices.Values(r.Hosts))))
+	}
+	program := remember(t.prover, r, func() *rewrite.Program { return programOf(r) })
+	if program == nil {
+		return cmp.Or(r.Location, fmt.Sprintf("%p", r))
+	}
+	start := effects{scheme: t.base.URL.Scheme, name: asSent, port: asSent}
+	if r.ListenerPort && t.base.Port > 0 {
+		start.port = strconv.Itoa(t.base.Port)
+	}
+	return t.classify(rewriting{chain(nil).then(program, rewrite.AfterLocation), start, true}, false)
+}
+
+// programOf returns a program that makes the Location of r, or nil.
+func programOf(r *ingress.Redirect) *rewrite.Program {
+	if r.Location == "" {
+		program, _ := rewrite.Compile(r.Rules, nil)
+		return program
+	}
+	to, _ := rewrite.Parse(r.Location)
+	program, _ := rewrite.Compile([]rewrite.Rule{
+		{Action: rewrite.SetScheme(to.Scheme)}, {Action: rewrite.SetHost(to.Host)}, {Action: rewrite.SetPath(to.Path)}, {Action: rewrite.DropQuery()},
+	}, nil)
+	made := rewrite.URL{Path: "/"}
+	if _, err := program.Apply(rewrite.AfterLocation, &made, nil); err != nil || canonicalURL(made.String()) != canonicalURL(r.Location) {
+		return nil
+	}
+	return program
+}
+
+// comparePatterns compares redirects on the whole URLs of the cell, if either has a pattern.
+// It reports whether one may redirect. A URL that does not change is not redirected.
+func (t *trial) comparePatterns(a, b *ingress.Redirect) bool {
+	if a.Pattern == b.Pattern && a.Template == b.Template && !t.thorough {
+		return true
+	}
+	hosts := domain{with: `^[-\w.:\[\]]+$`}
+	if t.host.pattern == t.host.example {
+		hosts = spellingsOf(t.base)
+	}
+	urls := t.texts(domain{with: "^" + t.base.URL.Scheme + "://$"}).Concat(t.texts(hosts)).
+		Concat(t.paths.Texts()).Concat(t.texts(domain{with: `^(?:\?[!"$-~]*)?$`}))
+	var results [2][]branch
+	var d doubt
+	redirects := false
+	for side, r := range []*ingress.Redirect{a, b} {
+		unmatched := urls
+		if r.Pattern != "" {
+			if matched := urls.Then(t.texts(domain{with: r.Pattern}), &t.budget); len(matched) > 0 {
+				redirects, d.paths = true, append(d.paths, matched.Example())
+				results[side] = append(results[side], t.expand(matched, r))
+			}
+			unmatched = urls.Then(t.texts(domain{without: r.Pattern}), &t.budget)
+		}
+		results[side] = append(results[side], branch{path: []regular.Machine{unmatched}})
+	}
+	for _, x := range results[0] {
+		for _, y := range results[1] {
+			t.compareBranches(&d, &x, &y, false)
+		}
+	}
+	for _, text := range d.paths {
+		if u, err := rewrite.Parse(text); err == nil {
+			r := t.request()
+			u.RawQuery = cmp.Or(u.RawQuery, r.URL.RawQuery)
+			for _, u.Host = range []string{r.URL.Host, u.Host} {
+				r.URL = u
+				t.suspects = append(t.suspects, r)
+			}
+		}
+	}
+	if d.reason != "" {
+		t.unproved = "the redirects are written too differently"
+	}
+	return redirects
+}
+
+// expand returns what a redirect makes of URLs that its pattern matches.
+func (t *trial) expand(urls regular.Machine, r *ingress.Redirect) branch {
+	// Package regexp parses the template: each group expands to its own number.
+	re := regexp.MustCompile(r.Pattern) // Build has compiled it
+	var numbers string
+	var match []int
+	for group := range re.NumSubexp() + 1 {
+		begin := len(numbers)
+		numbers += "\x00" + strconv.Itoa(group) + "\x00"
+		match = append(match, begin, len(numbers))
+	}
+	names := slices.DeleteFunc(slices.Sorted(slices.Values(re.SubexpNames())), func(name string) bool { return name == "" })
+	supported := !strings.Contains(r.Template, "\x00") && len(names) == len(slices.Compact(names))
+	var template []inspect.Part
+	for i, text := range strings.Split(string(re.ExpandString(nil, r.Template, numbers, match)), "\x00") {
+		if group, _ := strconv.Atoi(text); i%2 == 0 {
+			template = append(template, inspect.Part{Text: text})
+		} else {
+			template, supported = append(template, inspect.Part{Group: group}), supported && group > 0
+		}
+	}
+	if pieces := t.substitute(urls, inspect.Substitution{Expr: r.Pattern, Template: template, All: true}); supported && pieces != nil {
+		return branch{path: pieces}
+	}
+	return branch{path: []regular.Machine{urls}, effects: effects{rest: strconv.Quote(r.Pattern) + r.Template}}
+}

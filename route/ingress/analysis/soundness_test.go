@@ -1,0 +1,307 @@
+package analysis_test
+
+// A replay confirms each finding, so only these tests protect the proofs. They send all
+// short requests to generated configurations.
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+var scale = flag.Uint64("scale", 1, "multiply the number of generated configurations")
+
+// shortPaths returns all paths of up to n of the symbols.
+func shortPaths(n int, symbols ...string) []string {
+	paths := []string{"/"}
+	for from := 0; n > 0; n-- {
+		for _, p := range paths[from:] {
+			from++
+			for _, s := range symbols {
+				paths = append(paths, p+s)
+			}
+		}
+	}
+	return paths
+}
+
+var allPaths = slices.Concat(shortPaths(4, "a", "b", "/", ".", "%61", "%2f"), shortPaths(6, "a", "/"), []string{"/A/b"})
+
+// rewritten is the reference for programs.
+func rewritten(p *rewrite.Program, client rewrite.URL) (seen [4]string) {
+	if new(rewrite.Input).Clean(&client, nil) != nil {
+		return seen
+	}
+	u, all := client, rewrite.Result{}
+	for _, hook := range rewrite.Hooks() {
+		result, err := p.Apply(hook, &u, nil)
+		if err != nil {
+			return [4]string{}
+		}
+		if all = all.Then(result); hook == rewrite.BeforeLocation {
+			seen[0] = u.String()
+		}
+	}
+	inverse := rewrite.NewInverse(client, u, all)
+	seen[1] = u.String()
+	seen[2], _ = inverse.Location("/b/z")
+	seen[3], _ = inverse.Location(u.Scheme + "://" + u.Host + "/a/z")
+	return seen
+}
+
+// checkPrograms returns the verdict on two generated programs, and an error if it is wrong.
+func checkPrograms(seed uint64) (analysis.Verdict, error) {
+	n := 1 + int(seed%3)
+	g, h := newGenomes(seed, 3*n)
+	hooks := []rewrite.Hook{rewrite.BeforeLocation, rewrite.AfterLocation, rewrite.AfterLocation, rewrite.AfterLocation, rewrite.Forward, rewrite.AfterLocation}
+	rules := [2][]rewrite.Rule{g.rules(n, 0, hooks...), h.rules(n, 0, hooks...)}
+	if seed%5 == 0 {
+		slices.Reverse(rules[1])
+	}
+	if fmt.Sprint(rules[0]) == fmt.Sprint(rules[1]) {
+		return unchanged, nil
+	}
+	a, b := rewrite.MustCompile(rules[0], ruleOptions), rewrite.MustCompile(rules[1], ruleOptions)
+	verdict := analysis.ComparePrograms(a, b, nil).Verdict
+	if verdict != analysis.Proved {
+		return verdict, nil
+	}
+	for i, path := range allPaths {
+		for _, u := range []rewrite.URL{{Scheme: "http", Host: "x.w.test:81", RawQuery: "q=2&r=3&s"}, {Scheme: "https", Host: "H.test", RawQuery: "r&"}, {Scheme: "http", Host: "h.test"}} {
+			if u.Path = path; rewritten(a, u) != rewritten(b, u) {
+				return verdict, fmt.Errorf("seed %d: %v becomes %q by %v, and %q by %v", seed, u, rewritten(a, u), rules[0], rewritten(b, u), rules[1])
+			}
+			if i > 250 {
+				break
+			}
+		}
+	}
+	return verdict, nil
+}
+
+// unchanged is the verdict on a mutation without effect.
+const unchanged analysis.Verdict = -1
+
+// requestsFor combines every place, short path and value that the configurations mention.
+func requestsFor(worlds string) (list []analysis.Request) {
+	kinds := []analysis.Request{{}}
+	vary := func(mention string, change func(*analysis.Request, string), values ...string) {
+		for _, r := range kinds {
+			for _, value := range values {
+				if r := r; strings.Contains(strings.ToLower(worlds), mention) {
+					r.Headers = slices.Clip(r.Headers)
+					change(&r, value)
+					kinds = append(kinds, r)
+				}
+			}
+		}
+	}
+	setMethod := func(r *analysis.Request, v string) { r.Method = v }
+	vary("methods", setMethod, "POST", "PUT")
+	vary("307", setMethod, "HEAD", "PUT")
+	vary(`"headers"`, func(r *analysis.Request, v string) { r.Headers = append(r.Headers, [2]string{"X", v}) }, "1", "11", "")
+	vary("cookie", func(r *analysis.Request, v string) { r.Headers = append(r.Headers, [2]string{"Cookie", v}) }, "c=1", "d=2; c=1", "c=2")
+	vary("query", func(r *analysis.Request, v string) { r.URL.RawQuery = v }, "q=1&r=2", "q=", "q=/x")
+	places := []analysis.Request{{Port: 80, URL: rewrite.URL{Scheme: "http"}}, {Port: 443, URL: rewrite.URL{Scheme: "https"}}}
+	if strings.Contains(worlds, "8080") {
+		places = append(places, analysis.Request{Port: 8080, URL: rewrite.URL{Scheme: "http"}})
+	}
+	for i, r := range kinds {
+		paths := append(shortPaths(3, "a", "b", "/", "%2F"), "/%61", "/%61/b", "/a.", "/a/a/b", "/a//b", "/a/b/a")
+		if i > 0 {
+			paths = []string{"/", "/a", "/a/", "/b", "/a/b", "/%2F"}
+		}
+		for _, place := range places {
+			for _, r.URL.Host = range []string{"h.test", "H.test:81", "l.test", "x.test", "x.w.test", "y.x.w.test", "z"} {
+				for _, r.URL.Path = range paths {
+					r.Port, r.URL.Scheme = place.Port, place.URL.Scheme
+					list = append(list, r)
+				}
+			}
+		}
+	}
+	return list
+}
+
+func decide(s *site.Site, r analysis.Request) *site.Decision {
+	d := new(site.Decision)
+	s.Decide(d, r.ForSite(), nil)
+	return d
+}
+
+// answered is the reference for Sites. It returns false for a disguised path.
+func answered(s *site.Site, r analysis.Request) (string, bool) {
+	d := decide(s, r)
+	switch {
+	case d.Route == nil:
+		return "no route", d.Status == 404
+	case d.Location != "" || d.Response() != nil:
+		scheme, _, _ := strings.Cut(d.Location, ":")
+		defaultPort := map[string]string{"http": ":80/", "https": ":443/"}[scheme]
+		return fmt.Sprint(d.Status, strings.Replace(d.Location, defaultPort, "/", 1), d.ResponseHeaders), true
+	case d.Status != 0:
+		return fmt.Sprint(map[string]uint32{fmt.Sprint(d.Status): 60}), true
+	}
+	e, total, shares := d.Route.Entry, uint32(0), make(map[string]uint32)
+	for _, b := range e.Backends {
+		total += b.Weight
+	}
+	for i, b := range e.Backends {
+		f := d.Forward(i, nil)
+		text := fmt.Sprint(f.Status)
+		if back, _ := f.Inverse().Location("/b/z"); f.Status == 0 {
+			text = fmt.Sprint(b.Upstream, f.URL, back, d.RequestHeaders, d.ResponseHeaders, e.Policies, e.Timeouts.Read)
+		}
+		if b.Weight > 0 {
+			shares[text] += 60 * b.Weight / total
+		}
+	}
+	return fmt.Sprint(shares), true
+}
+
+func checkSites(seed uint64) (analysis.Verdict, error) {
+	g, h := newGenomes(seed, worldGenes)
+	a, textA := g.world()
+	b, textB := h.world()
+	if textA == textB {
+		return unchanged, nil
+	}
+	report := analysis.Compare(a, b, nil)
+	if report.Verdict != analysis.Proved {
+		return report.Verdict, nil
+	}
+	for _, r := range requestsFor(textA + textB) {
+		x, okX := answered(a, r)
+		if y, okY := answered(b, r); okX && okY && x != y {
+			return report.Verdict, fmt.Errorf("seed %d: %v on port %d gets %s and %s from\n%s\n%s", seed, r, r.Port, x, y, textA, textB)
+		}
+	}
+	return report.Verdict, nil
+}
+
+// checkLint holds Unreachable and Bypasses against all short requests.
+func checkLint(seed uint64) (analysis.Verdict, error) {
+	g, _ := newGenomes(seed, worldGenes)
+	s, text := g.world()
+	dead, bypasses := analysis.Unreachable(s, nil), analysis.Bypasses(s, nil)
+	sent := map[bool]map[string]bool{false: {}, true: {}}
+	for _, r := range requestsFor(text) {
+		d := decide(s, r)
+		if slices.ContainsFunc(dead.Found, func(f analysis.DeadRoute) bool { return f.Route == d.Route }) {
+			return 0, fmt.Errorf("seed %d: %v reaches a dead route of %s", seed, r, text)
+		}
+		for i := range 2 {
+			if f := d.Forward(i, nil); f.Status == 0 && f.Backend.Weight > 0 {
+				key, guarded := r.Method+f.Backend.Upstream+f.URL.Path, d.Route.Entry.Policies.Guarded()
+				if sent[guarded][key] = true; sent[!guarded][key] && bypasses.Verdict == analysis.Proved {
+					return 0, fmt.Errorf("seed %d: %s is both guarded and open in %s", seed, key, text)
+				}
+			}
+		}
+	}
+	return bypasses.Verdict, nil
+}
+
+type check struct {
+	name  string
+	run   func(seed uint64) (analysis.Verdict, error)
+	seeds uint64
+}
+
+var (
+	programs = check{"programs", checkPrograms, 1500}
+	sites    = check{"sites", checkSites, 600}
+	checks   = []check{programs, sites, {"lint", checkLint, 300}}
+)
+
+func TestProofsHold(t *testing.T) {
+	for _, c := range checks {
+		t.Run(c.name, func(t *testing.T) {
+			seeds, verdicts := c.seeds**scale, make(map[analysis.Verdict]int)
+			if testing.Short() {
+				seeds /= 4
+			}
+			for seed := range seeds {
+				verdict, err := c.run(seed)
+				if verdicts[verdict]++; err != nil {
+					t.Error(err)
+				}
+			}
+			t.Log(verdicts)
+			require.Positive(t, verdicts[analysis.Refuted])
+			require.Greater(t, verdicts[analysis.Proved], 2*verdicts[analysis.Undecided])
+		})
+	}
+}
+
+func FuzzProofs(f *testing.F) {
+	f.Add(uint64(0))
+	f.Fuzz(func(t *testing.T, seed uint64) {
+		for _, c := range checks {
+			_, err := c.run(seed)
+			require.NoError(t, err)
+		}
+	})
+}
+
+// TestPlantedFaults misleads the analysis, and expects the checks to notice a false proof.
+func TestPlantedFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("slow")
+	}
+	hook, layoutOf := inspect.Hook, inspect.Site
+	expectFailure := func(name string, c check) {
+		defer func() { inspect.Hook, inspect.Site = hook, layoutOf }()
+		for seed := range c.seeds {
+			if _, err := c.run(seed); err != nil {
+				return
+			}
+		}
+		t.Errorf("the fault %q went unnoticed", name)
+	}
+	for name, spoil := range map[string]func(*inspect.Step){
+		"Last is ignored":        func(s *inspect.Step) { s.Last = false },
+		"only the first prefix":  func(s *inspect.Step) { s.Paths = s.Paths[:min(len(s.Paths), 1)] },
+		"everything is reversed": func(s *inspect.Step) { s.Reverse = inspect.ByPrefix },
+		"the query is kept":      func(s *inspect.Step) { s.DropsQuery = false },
+		"lazy is greedy": func(s *inspect.Step) {
+			for i := range s.Paths {
+				s.Paths[i].Expr = strings.ReplaceAll(s.Paths[i].Expr, "+?", "+")
+			}
+		},
+	} {
+		inspect.Hook = func(program any, h int8) []inspect.Step {
+			steps := hook(program, h)
+			for i := range steps {
+				spoil(&steps[i])
+			}
+			return steps
+		}
+		expectFailure(name, programs)
+	}
+	type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener, rewrite.Input]
+	for name, spoil := range map[string]func(*layout){
+		"no listeners":    func(l *layout) { l.Listeners = nil },
+		"a table is lost": func(l *layout) { l.Tables = l.Tables[:1] },
+		"no conditions": func(l *layout) {
+			locate := l.Locate
+			l.Locate = func(r site.Request) *site.Route { r.Header = nil; return locate(r) }
+		},
+	} {
+		inspect.Site = func(s any) any {
+			l := layoutOf(s).(layout)
+			spoil(&l)
+			return l
+		}
+		expectFailure(name, sites)
+	}
+}

@@ -1,0 +1,75 @@
+package analysis
+
+import (
+	"slices"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// This file finds the routes that win no cell.
+
+// A DeadRoute is a route that no request reaches.
+type DeadRoute struct {
+	Route *site.Route
+	// By lists the routes that get the requests which Route matches, and Request is one that
+	// the first of them gets. Both are zero if no such request has a route.
+	By      []*site.Route
+	Request Request
+}
+
+// Unreachable decides whether every route of s gets a request. Unlike [route.Table.Shadows],
+// it also finds a route that only several others cover together, whose conditions contradict
+// each other, or that another part of s hides. Routes with invalid patterns are left out.
+func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
+	x, reached := newExplorer(opts, s), make(map[*site.Route]bool)
+	if x.gaps != nil {
+		return newReport[DeadRoute](x.prover, nil)
+	}
+	for _, h := range x.hosts() {
+		x.explore(h, func(c *cell) { reached[c.winners[0]] = true })
+	}
+	for _, g := range x.gaps {
+		for _, r := range g.Routes {
+			if reached[r] = true; r.Compiled.Program.Touches(rewrite.BeforeLocation)&rewrite.HostChanged != 0 {
+				return newReport[DeadRoute](x.prover, nil) // its second lookup can reach any route
+			}
+		}
+	}
+	var found []DeadRoute
+	lenient := &route.Options{AnyDepthWildcard: true, Regexp: rewrite.RegexpLimits{PatternBytes: 1 << 20, Instructions: 1 << 20, Budget: 1 << 30}}
+	alone, hosts := make(map[*site.Route]*route.Table[int]), make(map[string]bool)
+	for r := range s.Routes() {
+		if reached[r] {
+			continue
+		}
+		pattern := r.Entry.Pattern.Canonical()
+		table, err := route.NewTable([]route.Route[int]{{Pattern: pattern, When: r.Entry.When, Value: len(found)}}, lenient)
+		if reached[r] = true; err == nil {
+			found, alone[r], hosts[pattern.Host] = append(found, DeadRoute{Route: r}), table, true
+			// A table does not list a route that repeats another.
+			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], candidate{r, new(route.Table[*site.Route]), expression(pattern)})
+		}
+	}
+	report := newReport(x.prover, found)
+	for _, h := range x.hosts() {
+		if hosts[h.pattern] {
+			x.explore(h, func(c *cell) { blame(c, alone, found) })
+		}
+	}
+	return report
+}
+
+// blame adds the winner of a cell to the dead routes that match it. Each has a table of its
+// own, whose value is its index in found.
+func blame(c *cell, alone map[*site.Route]*route.Table[int], found []DeadRoute) {
+	r, winner := c.begin(), c.winners[0]
+	for _, dead := range c.matching {
+		if i, ok := alone[dead].Match(&r.URL, r.Header); ok && winner != nil && !slices.Contains(found[i].By, winner) {
+			if found[i].By = append(found[i].By, winner); len(found[i].By) == 1 {
+				found[i].Request = c.request()
+			}
+		}
+	}
+}
