@@ -150,6 +150,10 @@ func setScalar(out reflect.Value, v Value) bool {
 		n, err := strconv.ParseInt(v.Raw, 10, out.Type().Bits())
 		out.SetInt(n)
 		return err == nil
+	case out.CanFloat():
+		n, err := strconv.ParseFloat(v.Raw, out.Type().Bits())
+		out.SetFloat(n)
+		return err == nil
 	case out.CanUint():
 		n, err := strconv.ParseUint(v.Raw, 10, out.Type().Bits())
 		out.SetUint(n)
