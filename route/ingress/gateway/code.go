@@ -58,7 +58,7 @@ const (
 	// CodeValue: the API server would reject a rule's name, timeouts, retry or
 	// sessionPersistence. The rule is served without it. Fix: follow the message.
 	CodeValue ingress.Code = "gateway-value"
-	// CodeUnsupported: a setting, such as a RequestMirror filter, is not applied, and the
+	// CodeUnsupported: a setting, such as a mirror for one backend, is not applied, and the
 	// rule is served without it. Fix: follow the message, or implement it in the proxy.
 	CodeUnsupported ingress.Code = "gateway-unsupported"
 	// CodeIgnored: a field that does not affect URLs, such as idleTimeout, is ignored.

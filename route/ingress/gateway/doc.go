@@ -27,7 +27,7 @@
 //	RequestHeaderModifier           set, add, remove; it can set Host unless a URLRewrite does
 //	ResponseHeaderModifier          set, add, remove
 //	CORS                            Entry.CORS
-//	RequestMirror                   unsupported: the rule is served, with a warning
+//	RequestMirror                   Entry.Mirrors; the rule is served without an invalid one
 //	ExtensionRef                    a Middleware of Traefik, see Options.Traefik; or Options.Handled
 //	other filters                   unsupported: the rule answers 500, as the API requires
 //	backendRefs.weight              0 to 1,000,000, by default 1

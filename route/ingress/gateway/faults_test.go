@@ -59,7 +59,7 @@ func TestFilterFaults(t *testing.T) {
 		"header no value":   {`"filters": [{"type": "RequestHeaderModifier", "requestHeaderModifier": {"set": [{"name": "a", "value": "b"}, {"name": "b"}]}}]`, "filters[0].requestHeaderModifier.set[1].value", "absent"},
 		"header long name":  {`"filters": [{"type": "RequestHeaderModifier", "requestHeaderModifier": {"add": [{"name": "` + strings.Repeat("a", 257) + `", "value": "b"}]}}]`, "filters[0].requestHeaderModifier.add[0].name", "256"},
 		"header long value": {`"filters": [{"type": "RequestHeaderModifier", "requestHeaderModifier": {"add": [{"name": "a", "value": "` + strings.Repeat("b", 4097) + `"}]}}]`, "filters[0].requestHeaderModifier.add[0].value", "4096"},
-		"mirror twice":      {`"filters": [{"type": "RequestMirror"}, {"type": "RequestMirror"}]`, "filters[0].type", `"RequestMirror" is not supported`},
+		"mirror twice":      {`"filters": [{"type": "RequestMirror"}, {"type": "RequestMirror"}]`, "filters[0]", "requestMirror is absent"},
 		"underscore":        {`"filters": [{"type": "URLRewrite", "urlRewrite": {"hostname": "a_b.example"}}]`, "filters[0].urlRewrite.hostname", "underscore"},
 		"header value":      {`"filters": [{"type": "ResponseHeaderModifier", "responseHeaderModifier": {"add": [{"name": "a", "value": "b\nc"}]}}]`, "filters[0].responseHeaderModifier.add[0].value", "control byte"},
 		"host added":        {`"filters": [{"type": "RequestHeaderModifier", "requestHeaderModifier": {"add": [{"name": "host", "value": "x"}]}}]`, "filters[0].requestHeaderModifier", "only be set"},

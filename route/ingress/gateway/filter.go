@@ -45,6 +45,7 @@ var filterTypes = []filterType{
 	{filterRequestHeaders, ".requestHeaderModifier", func(f *Filter) bool { return f.RequestHeaderModifier != nil }, (*filters).requestHeaders},
 	{filterResponseHeaders, ".responseHeaderModifier", func(f *Filter) bool { return f.ResponseHeaderModifier != nil }, (*filters).responseHeaders},
 	{filterCORS, ".cors", func(f *Filter) bool { return f.CORS != nil }, (*filters).readCORS},
+	{filterMirror, ".requestMirror", func(f *Filter) bool { return f.RequestMirror != nil }, (*filters).requestMirror},
 }
 
 func hasFilter(list []Filter, name string) bool {
@@ -81,7 +82,7 @@ func (f *filters) add(at field, from *Filter, earlier []Filter) {
 	own := slices.IndexFunc(filterTypes, func(t filterType) bool { return t.name == from.Type })
 	other := slices.IndexFunc(filterTypes, func(t filterType) bool { return t.name != from.Type && t.isSet(from) })
 	switch {
-	case own >= 0 && hasFilter(earlier, from.Type):
+	case own >= 0 && from.Type != filterMirror && hasFilter(earlier, from.Type):
 		at.badFilter("%s appears twice: remove one", from.Type)
 	case from.Type == filterRedirect && hasFilter(earlier, filterRewrite), from.Type == filterRewrite && hasFilter(earlier, filterRedirect):
 		at.badFilter("URLRewrite and RequestRedirect exclude each other: remove one")
@@ -89,8 +90,8 @@ func (f *filters) add(at field, from *Filter, earlier []Filter) {
 		at.in(filterTypes[other].field).badFilter("the field belongs to type %s: remove it", filterTypes[other].name)
 	case from.Type == "":
 		at.in(".type").badFilter("the type is absent: write one such as URLRewrite")
-	case from.Type == "RequestMirror" && slices.Contains(from.Unread, "requestMirror"): // it changes neither the request nor the response
-		at.unsupported("RequestMirror is unsupported: mirror requests in the proxy")
+	case from.Type == filterMirror && slices.Contains(from.Unread, "requestMirror"): // it changes neither the request nor the response
+		at.unsupported("the mirror was not read, so nothing is mirrored: set the filter's RequestMirror")
 	case from.ExtensionRef != nil && from.Type != filterExtension:
 		at.in(".extensionRef").badFilter("the field belongs to type ExtensionRef: remove it")
 	case f.t.handles(from):
@@ -101,7 +102,7 @@ func (f *filters) add(at field, from *Filter, earlier []Filter) {
 	case from.Type == filterRedirect && (f.byURL != nil || slices.ContainsFunc(f.rules, func(r rewrite.Rule) bool { return r.Action.Op() != rewrite.OpSetHost })):
 		at.badFilter("a RequestRedirect cannot follow a Middleware that rewrites or redirects: remove one")
 	case own < 0:
-		at.in(".type").badFilter("type %.64q is not supported: write URLRewrite, RequestRedirect, RequestHeaderModifier, ResponseHeaderModifier or CORS", from.Type)
+		at.in(".type").badFilter("type %.64q is not supported: write URLRewrite, RequestRedirect, RequestMirror, RequestHeaderModifier, ResponseHeaderModifier or CORS", from.Type)
 	case len(from.Unread) > 0:
 		at.in("." + from.Unread[0]).badFilter(unknownField)
 	case !filterTypes[own].isSet(from):

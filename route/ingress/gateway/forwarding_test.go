@@ -38,7 +38,6 @@ func TestForwardingSettings(t *testing.T) {
 		{`"sessionPersistence": {"type": "cookie"}`, entry{}, invalid},
 		{`"sessionPersistence": {"type": "Header"}`, entry{}, unsupported},
 		{`"name": "My_Rule"`, entry{}, invalid},
-		{`"filters": [{"type": "RequestMirror", "requestMirror": {}}]`, entry{}, unsupported},
 		{`"filters": [{"type": "CORS", "cors": {}}]`, entry{CORS: &ingress.CORS{MaxAge: 5, Reflect: true, PreflightStatus: 204}}, nil},
 		{
 			`"filters": [{"type": "CORS", "cors": {"allowOrigins": ["https://*.a.example"], "allowMethods": ["GET", "PUT"], "allowHeaders": ["*"], "exposeHeaders": ["A"], "allowCredentials": true, "maxAge": 60}}]`,

@@ -74,6 +74,7 @@ type Filter struct {
 	RequestHeaderModifier  *HeaderModifier  `json:"requestHeaderModifier,omitempty"`
 	ResponseHeaderModifier *HeaderModifier  `json:"responseHeaderModifier,omitempty"`
 	CORS                   *CORS            `json:"cors,omitempty"`
+	RequestMirror          *RequestMirror   `json:"requestMirror,omitempty"`
 	Unread                 []string         `json:"-"` // names of further fields, such as requestRedirect.query, and of empty ones
 
 	ExtensionRef *ExtensionRef `json:"extensionRef,omitempty"`
@@ -88,6 +89,7 @@ const (
 	filterRequestHeaders  = "RequestHeaderModifier"
 	filterResponseHeaders = "ResponseHeaderModifier"
 	filterCORS            = "CORS"
+	filterMirror          = "RequestMirror"
 )
 
 // A URLRewrite changes the URL that is forwarded.

@@ -27,6 +27,9 @@ type Options struct {
 	// BackendTLSPolicies apply to the backends of the routes. Their CAs come from
 	// Cluster.Object.
 	BackendTLSPolicies []*BackendTLSPolicy
+	// Mode, if it is Compat, derives no reverse mapping from a URLRewrite, since the API
+	// has none.
+	Mode ingress.Mode
 	// Traefik, from traefik.New, reads the Middlewares that ExtensionRef filters name.
 	// If it is nil, their rules answer 500.
 	Traefik ingress.Rewriter
@@ -79,6 +82,9 @@ func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gate
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
 	out.Entries = keepPrecedence(out.Entries)
+	if o.Mode == ingress.Compat {
+		dialect.LeaveResponses(out.Entries)
+	}
 	out.Validate(c)
 	return out
 }
@@ -223,6 +229,9 @@ func (t *translator) action(at field, r *Rule) (ingress.Entry, *ingress.Entry) {
 	e.Timeouts = r.Timeouts.read(at.in(".timeouts"))
 	e.Retry, e.MaxBodySize, e.BufferRequest = cmp.Or(r.Retry.read(at.in(".retry")), f.retry), f.maxBody, f.buffer
 	e.Affinity = r.SessionPersistence.read(at.in(".sessionPersistence"))
+	if !at.Closed() {
+		e.Mirrors = t.mirrors(at.in(".filters"), r.Filters)
+	}
 	switch at := at.in(".backendRefs"); {
 	case f.redirect != nil && len(r.BackendRefs) > 0:
 		at.badFilter("a RequestRedirect excludes backendRefs: remove one of them")

@@ -5,4 +5,4 @@ metadata: {name: web}
 spec:
   rules:
   - backendRefs: [{name: web, port: 80}]
-    filters: [{type: RequestMirror, requestMirror: {backendRef: {name: copy, port: 80}}}]
+    sessionPersistence: {type: Header}
