@@ -26,6 +26,8 @@ type Options struct {
 	// RedirectHosts are the other hosts that redirect.url-from-query may redirect
 	// to: names, and "*.suffix" for every name below suffix.
 	RedirectHosts []string
+	// Mode, if it is Compat, derives no reverse mapping from the rewrites.
+	Mode ingress.Mode
 }
 
 // New returns the rewriter for Ingresses of class bfe, or of no known class and
@@ -58,6 +60,9 @@ func (o *Options) translate(in *ingress.Ingress, c *ingress.Cluster) (out ingres
 	}
 	for _, g := range slices.SortedFunc(maps.Values(t.groups), func(a, b *group) int { return a.index - b.index }) {
 		t.reportGroup(g)
+	}
+	if o.Mode == ingress.Compat {
+		dialect.LeaveResponses(out.Entries)
 	}
 	return out
 }

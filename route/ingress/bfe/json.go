@@ -4,7 +4,9 @@ package bfe
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
 )
@@ -14,6 +16,9 @@ const maxDepth = 16
 
 // parseJSON parses a text that must be UTF-8 and have no duplicate names.
 func parseJSON(text string) (jsonread.Value, *jsonread.Error) {
+	if strings.HasPrefix(text, "\uFEFF") {
+		return jsonread.Value{}, &jsonread.Error{Err: errors.New("the file begins with a byte-order mark, which is not JSON: save it as UTF-8 without one")}
+	}
 	if err := jsonread.CheckText(text); err != nil && err.Err == jsonread.ErrUTF8 {
 		return jsonread.Value{}, err
 	}

@@ -44,6 +44,7 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingr
 	}
 	if rw.mode == Compat {
 		regexFirst(&t)
+		dialect.LeaveResponses(t.Entries)
 	}
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	return t

@@ -60,7 +60,7 @@ func ExampleOptions_Translate() {
 	// Output:
 	// shop.example.com/docs Prefix ReplacePathPrefix("/docs", "/v1")
 	// shop.example.com/docs TextPrefix ReplacePathText("/docs", "/v1")
-	// warning contour-trailing-slash
+	// note contour-trailing-slash
 }
 
 func ExampleNew() {

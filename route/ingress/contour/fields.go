@@ -19,7 +19,7 @@ const (
 	// Strict matches a rewritten prefix with a trailing slash by segment, and tries
 	// regular expressions after prefixes.
 	Strict = ingress.Strict
-	// Compat does what Contour does, and warns where Strict differs.
+	// Compat does what Contour does, and reports where Strict differs.
 	Compat = ingress.Compat
 )
 

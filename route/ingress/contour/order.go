@@ -42,7 +42,7 @@ func regexFirst(t *ingress.Translation) {
 		}
 		if contested[strings.ToLower(e.Pattern.Host)] && !reported[r.Source] {
 			reported[r.Source] = true
-			r.Warn(CodeRegexFirst, at, "Contour tries this expression before prefixes and shorter expressions; Strict mode tries it after prefixes, in the order written")
+			r.Note(CodeRegexFirst, at, "Contour tries this expression before prefixes and shorter expressions; Strict mode tries it after prefixes, in the order written")
 		}
 	}
 	slices.SortStableFunc(expressions, func(a, b ingress.Entry) int {

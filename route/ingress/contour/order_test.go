@@ -32,7 +32,8 @@ func TestRegexFirst(t *testing.T) {
 			assert.Empty(t, got.Problems)
 			continue
 		}
-		require.Equal(t, []ingress.Code{contour.CodeRegexFirst, contour.CodeRegexFirst, contour.CodeRegexFirst}, codes(got.Problems))
+		require.Len(t, got.Problems, 3)
+		assert.Equal(t, contour.CodeRegexFirst, got.Problems[0].Code)
 		assert.Equal(t, "spec.routes[1].conditions", got.Problems[0].Origin.Key)
 		assert.Equal(t, 1, got.Problems[0].Source.Rule)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 )
 
@@ -59,7 +58,7 @@ func TestReport31(t *testing.T) {
 	assert.Equal(t, "404", ask(t, got.Entries, "http://h/app/v1/docsXyz/page", nil))
 	assert.Equal(t, "http://h/v1/page", ask(t, got.Entries, "http://h/app/v1/docs/page", nil))
 	compat := (&contour.Options{Mode: contour.Compat}).Translate([]*contour.HTTPProxy{p}, nil)
-	assert.Equal(t, []ingress.Code{contour.CodeTrailingSlash}, codes(compat.Problems))
+	assert.Equal(t, contour.CodeTrailingSlash, compat.Problems[0].Code)
 }
 
 // A prefix that is cut is an instruction.

@@ -130,7 +130,7 @@ func (f field) replacePrefix(e *ingress.Entry, with string, spelled spellings) (
 		if trimmed == full {
 			f.Note(CodeNoBoundary, f.at, "the prefix is a string, so %.64sx is rewritten too: write %.64s/ to match a segment", full, full)
 		} else {
-			f.warn(CodeTrailingSlash, "Contour also routes %.64s and %.64sx; Strict mode matches whole segments", trimmed, trimmed)
+			f.Note(CodeTrailingSlash, f.at, "Contour also routes %.64s and %.64sx; Strict mode matches whole segments", trimmed, trimmed)
 		}
 		e.Pattern.Path, doubled = trimmed, f.Mode == Compat
 		if action = rewrite.ReplacePathText(trimmed, replacement); replacement == "" {

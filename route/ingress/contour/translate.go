@@ -63,6 +63,7 @@ func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Tr
 	}
 	if spec.Mode == Compat {
 		regexFirst(&out)
+		dialect.LeaveResponses(out.Entries)
 	}
 	out.Validate(c)
 	dialect.Protect(&out, dropped, c)

@@ -61,7 +61,7 @@ var annotations = dialect.New(dialect.Table[*reader]{
 		{Name: "write-timeout", Class: class.Harmless, On: service, Type: dialect.Milliseconds, Read: (*reader).SetWriteTimeout, Doc: "Timeout between writes to the upstream."},
 		{Name: "retries", Class: class.Harmless, On: service, Type: dialect.Count, Read: readRetries, Doc: "How often a failed request is retried."},
 		{Name: "ingress.kubernetes.io/service-upstream", Class: class.Harmless, On: service, Doc: "Connects to the Service's address instead of its pods."},
-		{Name: "request-buffering", Class: class.Harmless, Doc: "Buffers request bodies."},
+		{Name: "request-buffering", Class: class.Harmless, Type: boolean, Read: readBuffering, Doc: "Reads a request's body before forwarding it; in Compat, the default is true."},
 		{Name: "response-buffering", Class: class.Harmless, Doc: "Buffers response bodies."},
 		{Name: "tags", Class: class.Harmless, On: both, Doc: "Labels for Kong's admin API."},
 	},

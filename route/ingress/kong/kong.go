@@ -17,7 +17,7 @@ const (
 	// Strict follows Kubernetes: Exact paths are literal, matching is
 	// case-sensitive, and regular expressions are tried after other paths.
 	Strict = ingress.Strict
-	// Compat does what Kong's controller does, and warns where Strict differs.
+	// Compat does what Kong's controller does, and reports where Strict differs.
 	Compat = ingress.Compat
 )
 
@@ -72,6 +72,9 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		if r.priority != 0 {
 			priorities[r.Source] = r.priority
 		}
+	}
+	if w.compat {
+		dialect.LeaveResponses(t.Entries)
 	}
 	order(&t, priorities, w.compat)
 	t.Entries = ingress.DefaultsLast(t.Entries)

@@ -20,7 +20,7 @@ import (
 func TestConformance(t *testing.T) {
 	for _, mode := range []kong.Mode{kong.Strict, kong.Compat} {
 		ingresstest.Run(t, kong.New(&kong.Options{Mode: mode}), &ingresstest.Options{
-			Class: "kong", Annotations: map[string]string{"konghq.com/request-buffering": "true"},
+			Class: "kong", Annotations: map[string]string{"konghq.com/response-buffering": "true"},
 		})
 	}
 }

@@ -46,7 +46,7 @@ func withOtherPaths(t *ingress.Translation, hosts map[string][]int) map[string][
 		if p := e.Pattern.Canonical(); hosts[p.Host] != nil {
 			if p.Type != route.Regex {
 				report := dialect.Report{Out: t, Source: e.Source}
-				report.Warn(CodeRegexFirst, pathField, "Kong tries the regular expressions of this host before %.64q; Strict mode tries them after it", e.Pattern.Path)
+				report.Note(CodeRegexFirst, pathField, "Kong tries the regular expressions of this host before %.64q; Strict mode tries them after it", e.Pattern.Path)
 			}
 			if path := strings.Trim(e.Pattern.Path, "/"); p.Type == route.Prefix && path != "" {
 				itself := e

@@ -18,16 +18,20 @@ import (
 type location struct {
 	dialect.Report
 	settings
+	compat  bool
 	rule    *ingress.PathRule
 	pattern route.Pattern
 	expr    *regex.Expr // nil unless the path is written as an expression
 }
 
+// compatDefaults names what Kong does without being asked.
+var compatDefaults = []string{"request buffering", "forwarded prefix"}
+
 var pathField = rewrite.Origin{Key: "path"}
 
 // path writes the entries of one path.
 func (r *reader) path(p *ingress.PathRule) {
-	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, rule: p}
+	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat, rule: p}
 	l.Include(&r.Report)
 	if l.Omitted() || !l.match(r.compat) || l.Protected() && !l.Routable(&l.pattern, r.cluster, CodeRegex) {
 		return
@@ -56,6 +60,10 @@ func (r *reader) path(p *ingress.PathRule) {
 // write adds e under each of its hosts, after its redirect to https.
 func (l *location) write(e ingress.Entry) {
 	l.CopyTo(&e)
+	e.BufferRequest = (l.buffering.Bool() || l.compat && !l.buffering.Set) && !strings.HasPrefix(l.protocol, "grpc")
+	if l.compat {
+		e.SendPrefix, e.Defaults = l.strip.Bool() && l.target == nil, compatDefaults
+	}
 	l.Finish(&e)
 	add := func(host string, source ingress.Source) {
 		e.Pattern.Host, e.Source, e.When = host, source, l.when
@@ -122,7 +130,7 @@ func (l *location) matchUnescaped() bool {
 		return l.Unroutable(&l.pattern, CodeRegex, dialect.Advance(pathField, err.Offset), err.Error())
 	}
 	if _, literal := expr.Literal(); !literal {
-		l.Warn(CodeExactRegex, pathField, "Kong reads %.64q as a regular expression; Strict mode matches it literally", l.rule.Path)
+		l.Note(CodeExactRegex, pathField, "Kong reads %.64q as a regular expression; Strict mode matches it literally", l.rule.Path)
 		l.pattern.Type, l.pattern.Path = route.Regex, regex.Whole(l.rule.Path)
 	}
 	return true

@@ -30,6 +30,7 @@ type settings struct {
 	when        route.Conditions
 	https       dialect.HTTPS // without a status, http is served
 
+	buffering           dialect.Value
 	strip, preserveHost dialect.Value
 	target              dialect.Template
 
@@ -52,6 +53,7 @@ func origin(name string) rewrite.Origin { return rewrite.Origin{Key: prefix + na
 
 func readRegexPrefix(r *reader, v dialect.Value)  { r.regexPrefix = v.Raw }
 func readPriority(r *reader, v dialect.Value)     { r.priority = v.Int }
+func readBuffering(r *reader, v dialect.Value)    { r.buffering = v }
 func readPreserveHost(r *reader, v dialect.Value) { r.preserveHost = v }
 
 func readStripPath(r *reader, v dialect.Value) {

@@ -111,8 +111,9 @@ func readHSTS(o *object, v value) {
 
 func readProxyRedirect(o *object, from value) {
 	back := []rewrite.Mapping{{Kind: rewrite.MapLocation, From: from.Text, To: o.Get("proxy-redirect-to").Text}}
+	o.verbatim.Location = from.Text == "off"
 	if from.Text == "off" || from.Text == "default" {
-		o.back = nil // the mapping that is derived from the rules applies
+		o.back = nil
 	} else if from.Text[0] != '~' && strings.Contains(from.Text+back[0].To, "$") {
 		o.Fail(from.Class, CodeUnsupported, from.Origin(), "variables are unsupported in this mapping: write a URL or a path")
 	} else if err := rewrite.ValidateMappings(back, judge.Options(o.cluster)); err != nil {

@@ -75,6 +75,10 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		}
 	}
 	h.writeAll(objects)
+	if r.Mode == ingress.Compat {
+		// nginx's default proxy_redirect only matches the internal name of the upstream block.
+		dialect.LeaveResponses(out.Entries)
+	}
 	config.Claim(0)
 	// A rule without paths is no mistake if its host has minions or redirects.
 	out.Problems = slices.DeleteFunc(out.Problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeNoRule && h.inUse[p.Source] })

@@ -45,6 +45,7 @@ type object struct {
 type inherited struct {
 	dialect.Forwarding
 	bodySize int64
+	verbatim ingress.Verbatim
 	back     []rewrite.Mapping
 	location block
 	request  block // proxy-set-headers

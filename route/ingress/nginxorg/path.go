@@ -39,12 +39,19 @@ func (o *object) entry(p *ingress.PathRule) (e ingress.Entry, ok bool) {
 	if b.Protocol = s.protocol; s.tls {
 		b.Scheme = "https"
 	}
-	return ingress.Entry{
-		Source: p.Source, Pattern: l.pattern, Backends: []ingress.Backend{b}, Rules: rules, Back: o.back,
+	made := ingress.Entry{
+		Source: p.Source, Pattern: l.pattern, Backends: []ingress.Backend{b}, Rules: rules, Back: o.back, Verbatim: o.verbatim,
 		RequestHeaders: slices.Concat(o.location.request, o.request.request, o.master.server.request),
 		MaxBodySize:    o.bodySize, Timeouts: o.Timeouts, Retry: o.Retry, Affinity: s.affinity, Policies: l.Policies,
-	}, true
+	}
+	if o.opts.Mode == ingress.Compat && b.Protocol != ingress.GRPC {
+		made.BufferRequest, made.Defaults = true, compatDefaults
+	}
+	return made, true
 }
+
+// compatDefaults names what nginx does without being asked.
+var compatDefaults = []string{"request buffering"}
 
 // match sets the pattern and reports whether the path gets an entry.
 func (l *location) match(p *ingress.PathRule) bool {
