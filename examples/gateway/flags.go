@@ -12,7 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/net/http/httpguts"
+
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -25,6 +28,9 @@ type settings struct {
 	cert, key string // PEM files; without them there is no https
 	accessLog bool
 	trusted   []netip.Prefix
+	forwarded ingress.Forwarded
+	balance   ingress.Balance
+	verbatim  bool
 	loader    loader
 
 	clientTimeout         time.Duration
@@ -55,6 +61,20 @@ func parseFlags() *settings {
 		}
 		s.trusted = append(s.trusted, prefix)
 		return nil
+	})
+	flag.Func("trusted-header", "accept only this forwarding `header` and X-Forwarded-For from a trusted proxy\n(repeatable; default all)", func(v string) error {
+		if !httpguts.ValidHeaderFieldName(v) {
+			return errors.New("write one name, such as X-Forwarded-Proto")
+		}
+		s.forwarded.Pass = append(s.forwarded.Pass, v)
+		return nil
+	})
+	flag.BoolVar(&s.forwarded.RequestID, "request-id", false, "add an X-Request-ID to each request that has none")
+	flag.BoolVar(&s.verbatim, "verbatim", false, "do not undo rewrites in the Location and Set-Cookie headers of responses")
+	flag.BoolVar(&s.balance.LeastRequest, "least-request", false, "prefer the address with the fewest requests in progress")
+	flag.Func("hash-by", "send requests with the same `key`, such as '$remote_addr', to the same address", func(v string) error {
+		s.balance.Key = v
+		return s.balance.Validate()
 	})
 	flag.Func("upstream", "set a Service's addresses, as `[namespace/]service=host:port[,host:port...]`\n(repeatable; default service.namespace.svc.cluster.local)", func(v string) error {
 		service, list, _ := strings.Cut(v, "=")

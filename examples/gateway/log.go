@@ -34,6 +34,13 @@ func logAccess(l *slog.Logger, r *http.Request, rec sitehttp.Record) {
 	if rec.Route != nil {
 		attrs = append(attrs, "route", rec.Route.Entry.Source.String(), "endpoint", rec.Endpoint, "attempts", rec.Attempts)
 	}
+	if rec.Attempts > 0 {
+		attrs = append(attrs, "upstream_status", rec.UpstreamStatus,
+			"upstream_header_seconds", rec.UpstreamHeader.Seconds(), "upstream_seconds", rec.UpstreamDuration.Seconds())
+	}
+	if rec.RequestID != "" {
+		attrs = append(attrs, "request_id", rec.RequestID)
+	}
 	if rec.Err != nil {
 		attrs = append(attrs, "error", rec.Err)
 	}

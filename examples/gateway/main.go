@@ -133,6 +133,9 @@ func (s *settings) options(logger *log.Logger, stdout io.Writer) *sitehttp.Optio
 		MaxConns:       int(s.maxConns),
 		MaxRequests:    int(s.maxRequests),
 		Buffers:        s.buffers,
+		Forwarded:      s.forwarded,
+		Balance:        &s.balance,
+		Verbatim:       s.verbatim,
 		Done: func(r *http.Request, rec sitehttp.Record) {
 			logFailure(logger, r, rec)
 			if s.accessLog {

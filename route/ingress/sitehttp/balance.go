@@ -53,7 +53,7 @@ func (b *balancer) count(endpoint string, n int) {
 	}
 }
 
-func (b *backend) countsRequests() bool { return b.Balance != nil && b.Balance.LeastRequest }
+func (b *backend) countsRequests() bool { return b.balance != nil && b.balance.LeastRequest }
 
 // balance returns the endpoint whose turn it is, among those of the best rank and the
 // least load. There must be at least one.
@@ -72,7 +72,7 @@ func (x *exchange) balance(b *backend, endpoints []string) (string, rank) {
 		active = b.balancer.active
 	}
 	start := b.balancer.turn.Add(1) - 1
-	if b.key != nil && b.Balance.Subset > 1 {
+	if b.key != nil && b.balance.Subset > 1 {
 		start = rand.Uint64N(n) // keys that alternate would each keep to one turn
 	}
 	skipped, best, least := uint64(0), missing, 0
@@ -95,7 +95,7 @@ func (x *exchange) subset(b *backend, endpoints []string) (chosen []string) {
 	}
 	h := b.balancer.hasherFor(endpoints)
 	taken := make([]bool, len(h.distinct))
-	for range max(b.Balance.Subset, 1) {
+	for range max(b.balance.Subset, 1) {
 		i, _ := h.picker.PickExcept(hash, func(i int) bool { return taken[i] || x.rank(h.distinct[i]) != up })
 		if i < 0 {
 			break
@@ -108,7 +108,7 @@ func (x *exchange) subset(b *backend, endpoints []string) (chosen []string) {
 	return chosen
 }
 
-// parseTemplate parses text that Build has validated. It returns nil for "".
+// parseTemplate parses text that has been validated. It returns nil for "".
 func parseTemplate(text string) (pieces []variable.Piece) {
 	if text != "" {
 		pieces, _ = variable.Parse(text, variable.Any)

@@ -36,6 +36,8 @@ func TestBalance(t *testing.T) {
 		}
 		assert.Len(t, used, 3)
 		assert.Equal(t, map[string]int{"a": 2, "b": 2, "c": 2}, all.tally(6, get()), "without a key")
+		assert.Len(t, t.proxy(sitehttp.Options{Endpoints: endpoints(pods...), Balance: &byUser}, api("api:80")).tally(3, get("User: 1")), 1)
+		t.expect(t.proxy(sitehttp.Options{Balance: &ingress.Balance{Key: "$unknown"}}, api(pods[0])).do(get()), message{"status": "500"})
 		for size, want := range map[int]int{2: 2, 64: 3} {
 			assert.Len(t, t.balanced(ingress.Balance{Key: "$uri", Subset: size}, pods...).tally(60, get()), want)
 		}

@@ -1,10 +1,10 @@
 // Package sitehttp serves a [site.Site] as a reverse proxy.
 //
-// A [Handler] does everything that an [ingress.Entry] describes: redirects, CORS,
+// A [Handler] does what an [ingress.Entry] describes: redirects, CORS,
 // rewrites and their reverse mapping, header changes, weights, body limits,
-// timeouts, retries, affinity, and each policy that has an [Enforcer].
-// It proxies WebSockets, streams, trailers and
-// gRPC. Listeners, certificates, logging and signals are left to the caller.
+// timeouts, retries, affinity, balancing, error pages, mirrors, and each policy that
+// has an [Enforcer]. It proxies WebSockets, streams, trailers and gRPC. Listeners,
+// certificates, compression, logging and signals are left to the caller.
 //
 // # Forwarding headers
 //
@@ -12,7 +12,8 @@
 // X-Forwarded-Proto and X-Real-IP. Unless the peer is in Options.TrustedProxies,
 // its own Forwarded, X-Forwarded-* and similar headers are removed. Spellings
 // such as X_Forwarded_For, and X-Original-URL, X-Rewrite-URL and Proxy, are
-// removed from every request.
+// removed from every request. Options.Forwarded narrows what a trusted proxy may
+// pass, and adds a request ID.
 //
 // # Failures
 //
@@ -20,7 +21,12 @@
 // request goes to another endpoint of the same backend. If all of those are down,
 // it goes to another of the route's backends. An invalid backend keeps its share
 // and answers 500, and one without endpoints answers 503, as the Gateway API
-// requires. A timeout is answered with 504 and any other failure with 502.
+// requires, unless it has a Fallback. A timeout is answered with 504 and any other
+// failure with 502.
+//
+// An endpoint is also left out after three attempts in a row broke or timed out, as
+// long as its backend has another. It then gets one request per DownTime until it
+// answers.
 //
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
 // OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two

@@ -39,6 +39,8 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestMirrors, ingress.Entry{}, "Mirrors"},
 		{TestFallback, ingress.Backend{}, "Fallback InvalidStatus"},
 		{TestBalance, ingress.Backend{}, "Balance"},
+		{TestBalance, sitehttp.Options{}, "Balance"},
+		{TestVerbatim, sitehttp.Options{}, "Verbatim"},
 		{TestSkipVerify, ingress.Backend{}, "SkipVerify"},
 		{TestForwarded, sitehttp.Options{}, "Forwarded"},
 		{TestSplits, ingress.Entry{}, "Backends"},

@@ -6,6 +6,7 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"os"
 	"os/signal"
 	"strings"
@@ -108,4 +109,57 @@ func ExampleHandler_Drain() {
 	if err := h.Drain(ctx, server); err != nil {
 		log.Printf("some requests were cut off: %v", err)
 	}
+}
+
+// Behind a load balancer, accept only the headers that it is known to overwrite.
+func Example_forwarded() {
+	pod := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		fmt.Println("the pod's X-Forwarded-Host is", r.Header.Get("X-Forwarded-Host"))
+	}))
+	defer pod.Close()
+	s, _ := site.New([]ingress.Entry{{Backends: []ingress.Backend{{Upstream: pod.Listener.Addr().String(), Weight: 1}}}}, nil)
+	h := sitehttp.New(s, &sitehttp.Options{
+		Forwarded: ingress.Forwarded{
+			TrustedProxies: []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")},
+			Pass:           []string{"X-Forwarded-Proto"},
+			RequestID:      true,
+		},
+		Done: func(_ *http.Request, rec sitehttp.Record) {
+			fmt.Printf("client %v, ID of %d digits, status %d in attempt %d\n", rec.Client.Addr, len(rec.RequestID), rec.UpstreamStatus, rec.Attempts)
+		},
+	})
+	r := httptest.NewRequest("GET", "http://shop.example/", nil) // from 192.0.2.1
+	r.Header.Set("X-Forwarded-For", "203.0.113.7")
+	r.Header.Set("X-Forwarded-Host", "forged.example")
+	h.ServeHTTP(httptest.NewRecorder(), r)
+	// Output:
+	// the pod's X-Forwarded-Host is shop.example
+	// client 203.0.113.7, ID of 32 digits, status 200 in attempt 1
+}
+
+// A hash keeps each tenant on one pod. Requests without one go to the least busy pod.
+func Example_balance() {
+	var pods []string
+	for range 3 {
+		pod := httptest.NewServer(http.NotFoundHandler())
+		defer pod.Close()
+		pods = append(pods, pod.Listener.Addr().String())
+	}
+	used := make(map[string]bool)
+	s, _ := site.New([]ingress.Entry{{Backends: []ingress.Backend{{Upstream: "web:80", Weight: 1}}}}, nil)
+	h := sitehttp.New(s, &sitehttp.Options{
+		Endpoints: func(*ingress.Backend) []string { return pods },
+		Balance:   &ingress.Balance{Key: "$arg_tenant", LeastRequest: true},
+		Done:      func(_ *http.Request, rec sitehttp.Record) { used[rec.Endpoint] = true },
+	})
+	for _, target := range []string{"/?tenant=blue", "/"} {
+		clear(used)
+		for range 6 {
+			h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", target, nil))
+		}
+		fmt.Println(target, "uses", len(used), "of 3")
+	}
+	// Output:
+	// /?tenant=blue uses 1 of 3
+	// / uses 3 of 3
 }

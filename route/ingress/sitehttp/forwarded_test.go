@@ -138,4 +138,7 @@ func TestVerbatim(t *testing.T) {
 		r.expect(got, message{"Location": tt.location, "Set-Cookie": "a=1; Path=" + tt.path + "; Domain=" + tt.domain})
 		r.expect(receive(r, seen), message{"X-Forwarded-Prefix": tt.prefix})
 	}
+	for _, opts := range []sitehttp.Options{{Verbatim: true}, {TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}} {
+		r.expect(r.proxy(opts, api(addr)).do(get("X-Forwarded-Prefix: /api")), message{"Location": "/v2/in"})
+	}
 }

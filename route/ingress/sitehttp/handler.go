@@ -65,7 +65,8 @@ type backend struct {
 	*ingress.Backend
 	upstream [1]string // the endpoints if Options.Endpoints is nil
 	balancer *balancer
-	key      []variable.Piece // of its Balance, or nil
+	balance  *ingress.Balance // its own or the default, or nil
+	key      []variable.Piece // of balance, or nil
 	fallback *backend
 	tls      *tls.Config
 	err      error // why the backend cannot be used
@@ -145,8 +146,12 @@ func (h *Handler) newBackend(from *ingress.Backend, c, old *config) backend {
 		b.balancer = new(balancer)
 	}
 	c.balancers[b.Upstream] = b.balancer
-	if b.Balance != nil {
-		b.key = parseTemplate(b.Balance.Key)
+	if b.balance = cmp.Or(b.Balance, h.opts.Balance); b.balance != nil {
+		if err := b.balance.Validate(); err != nil {
+			b.err = fmt.Errorf("sitehttp: Options.Balance: %w", err)
+			return b
+		}
+		b.key = parseTemplate(b.balance.Key)
 	}
 	if b.Fallback != nil {
 		b.fallback = new(h.newBackend(b.Fallback, c, old))

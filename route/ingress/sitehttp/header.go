@@ -10,6 +10,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -133,4 +134,15 @@ func copyEndToEnd(dst, src http.Header) {
 			dst[name] = values
 		}
 	}
+}
+
+// inverse returns the reverse mapping of the current attempt.
+func (x *exchange) inverse() rewrite.Inverse {
+	v := x.target.Inverse(x.rec.Endpoint)
+	// Middleware or a trusted proxy can also tell the backend its prefix.
+	told := v.Prefix() != "" && v.Prefix() == strings.TrimRight(x.header.Get("X-Forwarded-Prefix"), "/")
+	if told || x.h.opts.Verbatim {
+		return v.Without(rewrite.MapLocation).Without(rewrite.MapCookiePath).Without(rewrite.MapCookieDomain)
+	}
+	return v
 }

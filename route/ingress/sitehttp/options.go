@@ -41,6 +41,11 @@ type Options struct {
 	Retry ingress.Retry
 	// MaxBodySize applies to routes without one. The default is no limit.
 	MaxBodySize int64
+	// Balance applies to backends without one. If it is not valid, they answer 500.
+	Balance *ingress.Balance
+	// Verbatim turns off the derived reverse mapping of all routes, as
+	// [ingress.Entry.Verbatim] does for one.
+	Verbatim bool
 	// DownTime is how long an endpoint is left out, as long as there is another, after
 	// it was unreachable or three attempts in a row broke or timed out. The default is
 	// 10 seconds, and a negative value leaves none out.

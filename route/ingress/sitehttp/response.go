@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -60,7 +59,7 @@ func (x *exchange) inform(status int, header http.Header) error {
 
 // responseHeader adds the backend's headers to h, in the client's terms.
 func (x *exchange) responseHeader(h http.Header, res *http.Response) {
-	rewritehttp.MapHeader(res.Header, func() rewrite.Inverse { return x.target.Inverse(x.rec.Endpoint) })
+	rewritehttp.MapHeader(res.Header, x.inverse)
 	copyEndToEnd(h, res.Header)
 	for op := range x.target.ResponseHeaders() {
 		applyOp(h, op)
