@@ -14,7 +14,8 @@ import (
 
 // logFailure logs a request that failed because of a route or its backend.
 func logFailure(l *log.Logger, r *http.Request, rec sitehttp.Record) {
-	clientsFault := rec.Status/100 == 4 && rec.Attempts == 0 || errors.Is(rec.Err, context.Canceled)
+	var refusal interface{ ClientText() string } // by a guard or a limit
+	clientsFault := errors.As(rec.Err, &refusal) || rec.Status/100 == 4 && rec.Attempts == 0 || errors.Is(rec.Err, context.Canceled)
 	if rec.Err == nil || rec.Route == nil || clientsFault {
 		return
 	}

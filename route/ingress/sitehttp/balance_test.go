@@ -82,6 +82,16 @@ func TestFailingEndpoints(t *testing.T) {
 		flaky := t.backend(inTurn(hangsUp, hangsUp, replies(ok("a")), hangsUp, hangsUp, replies(ok("a"))))
 		assert.Equal(t, map[string]int{"502": 4, "a": 2, "b": 6}, t.balanced(ingress.Balance{}, flaky.addr, t.named("b")).tally(12, post()))
 	})
+	newRig(t).simulate("a slow client does not count", func(t *rig) {
+		e := api("api:80")
+		e.Timeouts.Attempt = time.Second
+		p := t.proxy(sitehttp.Options{Endpoints: endpoints(t.named("a"), t.named("b"))}, e)
+		for range 3 {
+			t.expect(p.do(post(chunked)+chunk("x")), message{"status": "504"})
+			t.expect(p.do(get()), message{"body": "b"})
+		}
+		t.expect(p.do(get()), message{"body": "a"})
+	})
 	newRig(t).simulate("weights hold", func(t *rig) {
 		assert.Equal(t, map[string]int{"502": 5, "b": 5}, t.proxyTo(t.backend(hangsUp).addr, t.named("b")).tally(10, post()))
 	})

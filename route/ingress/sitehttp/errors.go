@@ -66,7 +66,10 @@ func (x *exchange) clientLeft() bool { return x.r.Context().Err() == context.Can
 
 func (x *exchange) refuse(status int, err error) {
 	x.rec.Err = err
-	if x.unanswered = x.route != nil && x.route.secondary; x.unanswered || x.sendErrorPage(status, false) {
+	if x.unanswered = x.route != nil && x.route.secondary; x.unanswered {
+		return
+	}
+	if err != errBusy && x.sendErrorPage(status, false) { // a page would be one more request in flight
 		return
 	}
 	applyOps(x.w.Header(), slices.Values(x.decision.ResponseHeaders))
@@ -99,6 +102,12 @@ var errorTexts = map[int]string{
 	http.StatusInsufficientStorage:   "the proxy cannot store the request body",
 }
 
+// A clientError has its own explanation for the client.
+type clientError interface {
+	error
+	ClientText() string
+}
+
 // plainErrorPage tells a client what is wrong with its URL, but nothing about the
 // backends.
 func plainErrorPage(w http.ResponseWriter, _ *http.Request, status int, err error) {
@@ -107,6 +116,8 @@ func plainErrorPage(w http.ResponseWriter, _ *http.Request, status int, err erro
 		text = err.Error()
 	} else if err == errBusy || err == errBuffersFull {
 		text = "the proxy is at its capacity"
+	} else if e, ok := errors.AsType[clientError](err); ok {
+		text = e.ClientText()
 	}
 	http.Error(w, text, status)
 }

@@ -22,7 +22,7 @@ type Handler struct {
 	swapping sync.Mutex
 
 	forwarded  atomic.Pointer[ingress.Forwarded]
-	copyMemory copyMemory
+	copyMemory quota // for mirrors
 
 	health     health
 	pool       pool
@@ -81,7 +81,7 @@ func New(s *site.Site, opts *Options) *Handler {
 	h.requests.limit, h.conns.limit = orUnlimited(h.opts.MaxRequests), orUnlimited(h.opts.MaxConns)
 	h.drained, h.endGrace = context.WithCancel(context.Background())
 	h.config.Store(new(config))
-	h.health.downTime = h.opts.DownTime
+	h.health.downTime, h.copyMemory.limit = h.opts.DownTime, maxCopyMemory
 	h.SetForwarded(h.opts.Forwarded)
 	h.Swap(s)
 	return h

@@ -61,7 +61,7 @@ func ClaimedAddrs(r *http.Request, header string) iter.Seq[netip.Addr] {
 
 // Error answers a request within Options.Middleware with the route's error page or
 // Options.ErrorPage, and reports err to Options.Done. Any other request gets the
-// default page.
+// default page, whose text is the result of err's ClientText method if it has one.
 func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 	c, ok := r.Context().Value(callKey{}).(*call)
 	if !ok {

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/readdress/readdress/internal/variable"
@@ -31,19 +30,6 @@ type mirror struct {
 	route  *route
 	target []variable.Piece
 }
-
-// A copyMemory counts the bytes that are held for mirrors.
-type copyMemory struct{ used atomic.Int64 }
-
-func (m *copyMemory) take(n int) bool {
-	if m.used.Add(int64(n)) > maxCopyMemory {
-		m.free(n)
-		return false
-	}
-	return true
-}
-
-func (m *copyMemory) free(n int) { m.used.Add(int64(-n)) }
 
 // mirror sends the copies that have no body. The function that it returns sends the
 // others, once the request has been forwarded.
@@ -94,7 +80,7 @@ func (x *exchange) sendCopy(m *mirror, body []byte) bool {
 		}
 	}
 	copies, memory := &m.route.backends[0].balancer.copies, &x.h.copyMemory
-	if copies.Add(1) > maxCopies || !memory.take(size) {
+	if copies.Add(1) > maxCopies || !memory.take(int64(size)) {
 		copies.Add(-1)
 		return false
 	}
@@ -102,7 +88,7 @@ func (x *exchange) sendCopy(m *mirror, body []byte) bool {
 	y.r.Body, y.r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 	go func() {
 		defer copies.Add(-1)
-		defer memory.free(size)
+		defer memory.give(int64(size))
 		defer y.release()
 		y.forward()
 	}()
@@ -113,7 +99,7 @@ func (x *exchange) sendCopy(m *mirror, body []byte) bool {
 type tee struct {
 	io.ReadCloser
 	length int64
-	memory *copyMemory
+	memory *quota
 
 	mu              sync.Mutex
 	kept            []byte
@@ -124,7 +110,7 @@ func (t *tee) Read(p []byte) (int, error) {
 	n, err := t.ReadCloser.Read(p)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.ended = t.ended || len(t.kept)+n > maxCopiedBody || !t.memory.take(n); !t.ended {
+	if t.ended = t.ended || len(t.kept)+n > maxCopiedBody || !t.memory.take(int64(n)); !t.ended {
 		t.kept = append(t.kept, p[:n]...)
 		t.complete = err == io.EOF || int64(len(t.kept)) == t.length
 	}
@@ -135,7 +121,7 @@ func (t *tee) end() (body []byte, complete bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.ended = true
-	t.memory.free(len(t.kept))
+	t.memory.give(int64(len(t.kept)))
 	return t.kept, t.complete
 }
 
