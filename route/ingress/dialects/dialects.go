@@ -87,7 +87,7 @@ func All(opts *Options) []ingress.Registration {
 		{Rewriter: o.traefik()},
 		{Rewriter: contour.New(Contour(o))},
 		{Rewriter: o.kong()},
-		{Rewriter: bfe.New(&bfe.Options{RedirectHosts: o.RedirectHosts})},
+		{Rewriter: bfe.New(&bfe.Options{Mode: o.Mode, RedirectHosts: o.RedirectHosts})},
 	}
 }
 
@@ -101,7 +101,7 @@ func Contour(opts *Options) *contour.Options {
 // Traefik's Middlewares.
 func Gateway(opts *Options) *gateway.Options {
 	o := cmp.Or(opts, &Options{})
-	return &gateway.Options{Handled: o.Handled, Kong: o.kong(), Traefik: o.traefik()}
+	return &gateway.Options{Mode: o.Mode, Handled: o.Handled, Kong: o.kong(), Traefik: o.traefik()}
 }
 
 func (o *Options) kong() ingress.Rewriter {

@@ -59,7 +59,7 @@ var spellings = map[string][]string{
 		statusCode type urlRewrite value weight
 		absoluteTimeout allowCredentials allowHeaders allowMethods allowOrigins attempts backendRequest
 		backoff codes cookie cookieConfig cors exposeHeaders lifetimeType maxAge request retry
-		sessionName sessionPersistence timeouts`),
+		sessionName sessionPersistence timeouts backendRef denominator fraction numerator percent requestMirror`),
 	"HTTPProxy": strings.Fields(`caSecret conditions contains cookieRewritePolicies domainRewrite exact fqdn header
 		hostname ignoreCase includes mirror name namespace notcontains notexact notpresent passthrough
 		path pathRewrite pathRewritePolicy permitInsecure port prefix present protocol queryParameter

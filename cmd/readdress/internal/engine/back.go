@@ -75,6 +75,13 @@ func (a *Answer) back(i int, f Header) Back {
 		}
 		b.Steps = append(b.Steps, text+": no match")
 	}
+	if a.rewritten == nil {
+		forward := a.decision.Forward(i, nil)
+		if v := forward.Verbatim(); !cookie && v.Location || cookie && v.CookiePath {
+			b.Steps = append(b.Steps, "the path is not mapped back, because of Compat mode, an annotation that is off, or X-Forwarded-Prefix")
+			return b
+		}
+	}
 	names := "name " + r.Upstream.Scheme + "://" + r.Upstream.Host
 	if target.Address != "" {
 		names = "names " + r.Upstream.Scheme + "://" + r.Upstream.Host + " and " + target.Address

@@ -4,7 +4,7 @@ kind: Ingress
 metadata:
   name: web
   annotations:
-    konghq.com/request-buffering: "false"
+    konghq.com/response-buffering: "false"
 spec:
   rules:
   - host: shop.example

@@ -1,0 +1,52 @@
+package dialects_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// Each manifest strips /app. No controller maps the response back, and Strict does
+// unless it is told not to.
+func TestDerivedMappingByMode(t *testing.T) {
+	annotated := func(path, annotations string) string {
+		return `{kind: Ingress, metadata: {name: a, annotations: {` + annotations + `}}, spec: {rules: [{host: h, http: {paths: [
+  {path: "` + path + `", pathType: ImplementationSpecific, backend: {service: {name: a, port: {number: 80}}}}]}}]}}`
+	}
+	const mapped, f5 = "/app/in Path=/app", `nginx.org/rewrites: "serviceName=a rewrite=/"`
+	for manifest, strict := range map[string]string{
+		annotated("/app/", f5): mapped,
+		annotated("/app/", f5+`, nginx.org/proxy-redirect-from: "off"`):                                     "/in Path=/app",
+		annotated("/app", `konghq.com/strip-path: "true"`):                                                  mapped,
+		annotated("/app", `bfe.ingress.kubernetes.io/rewrite-url.path-prefix-trim: '[{"params": "/app"}]'`): mapped,
+		`{apiVersion: projectcontour.io/v1, kind: HTTPProxy, metadata: {name: a}, spec: {virtualhost: {fqdn: h}, routes: [{conditions: [{prefix: /app}],
+  services: [{name: a, port: 80}], pathRewritePolicy: {replacePrefix: [{replacement: /}]}}]}}`: mapped,
+		`{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: a}, spec: {rules: [{matches: [{path: {value: /app}}],
+  backendRefs: [{name: a, port: 80}], filters: [{type: URLRewrite, urlRewrite: {path: {type: ReplacePrefixMatch, replacePrefixMatch: /}}}]}]}}`: mapped,
+	} {
+		var set manifests.Set
+		require.NoError(t, set.Read("a.yaml", strings.NewReader("---\n"+manifest)))
+		for mode, want := range map[ingress.Mode]string{ingress.Strict: strict, ingress.Compat: "/in Path=/"} {
+			s, problems := dialects.Load(&set, nil, &dialects.Options{Mode: mode})
+			var d site.Decision
+			s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "h", Path: "/app/x"}}, nil)
+			f := d.Forward(d.Pick(0), nil)
+			require.Equal(t, "/x", f.URL.Path, "%s: %v", manifest, problems)
+			location, _ := f.Inverse().Location("/in")
+			cookie, _ := f.Inverse().SetCookie("a=1; Path=/")
+			assert.Equal(t, want, location+strings.TrimPrefix(cookie, "a=1;"), "%v: %s", mode, manifest)
+			if e := d.Route.Entry; strings.Contains(manifest, "konghq") {
+				assert.Equal(t, mode == ingress.Compat, e.SendPrefix)
+				assert.Equal(t, mode == ingress.Compat, e.BufferRequest)
+			}
+		}
+	}
+}
