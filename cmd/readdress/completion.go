@@ -67,5 +67,6 @@ func completionWords() (map[string][]string, error) {
 		"-mode":       {"strict", "compat"},
 		"-scheme":     {"http", "https"},
 		"-to":         convert.Forms(),
+		"-target":     convert.Targets(),
 	}, err
 }

@@ -19,12 +19,14 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	var opts convert.Options
 	in.register(fs)
 	to := fs.String("to", "", "output `FORMAT`: "+strings.Join(convert.Forms(), ", "))
-	verify := fs.Bool("verify", false, "end with a verdict on each object, and exit with 1 unless all are equal")
+	fs.BoolVar(&opts.Verify, "verify", false, "compare with -mode compat, end with a verdict on each object, and exit with 1 unless all are equal")
 	fs.Var(&opts.Gateway, "gateway", "attach the HTTPRoutes to the Gateway `[NAMESPACE/]NAME`")
 	fs.Var(&opts.HTTP, "http-listener", "`NAME` of the Gateway's http listener (default: those on port 80)")
 	fs.Var(&opts.HTTPS, "https-listener", "`NAME` of the Gateway's https listener (default: those on port 443)")
 	fs.Var(&opts.Class, "gateway-class", "also write the Gateway, of this `CLASS`, with its certificates and ReferenceGrants")
 	fs.Var(&opts.Certificate, "default-certificate", "give that Gateway the Secret `[NAMESPACE/]NAME` for hosts without a certificate")
+	fs.Var(&opts.Target, "target", "write guards and limits for this `IMPLEMENTATION`, and use only its features: "+strings.Join(convert.Targets(), ", "))
+	fs.BoolVar(&opts.MergeClasses, "merge-classes", false, "attach all ingress classes to one Gateway, instead of each to NAME-CLASS")
 	rest, err := parse(fs, args)
 	if err != nil {
 		return 0, err
@@ -59,10 +61,8 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if err := lint.WriteText(env.stderr, result.Findings); err != nil {
 		return 0, err
 	}
-	if *verify && *to == "bfe-data" {
-		say(env.stderr, "not compared: BFE does not apply the rules of a host to a request whose Host has a final dot")
-	}
-	if *verify && !writeVerdicts(env.stderr, result) || result.Incomplete {
+	writeRemarks(env.stderr, result, *to, opts.Verify, read.Compat)
+	if opts.Verify && !writeVerdicts(env.stderr, result) || result.Incomplete {
 		return exitFound, nil
 	}
 	return exitOK, nil
@@ -76,6 +76,8 @@ func checkConvert(to string, opts *convert.Options) error {
 		return errors.New("no output format: set -to to one of " + strings.Join(convert.Forms(), ", "))
 	case to != "httproute" && (listeners || gateway):
 		return errors.New("-gateway, -http-listener and -https-listener require -to httproute")
+	case to != "httproute" && opts.Target != "":
+		return errors.New("-target requires -to httproute")
 	case listeners && !gateway:
 		return errors.New("-http-listener and -https-listener require -gateway")
 	case opts.Class != "" && !gateway:
@@ -86,12 +88,32 @@ func checkConvert(to string, opts *convert.Options) error {
 	return nil
 }
 
+// writeRemarks writes what holds for the whole output.
+func writeRemarks(w io.Writer, result *convert.Result, form string, verify, compat bool) {
+	if verify && len(result.Findings) > 0 {
+		say(w, "")
+	}
+	for _, text := range result.Remarks {
+		say(w, "note: %s", text)
+	}
+	if !verify {
+		return
+	}
+	if len(result.Features) > 0 {
+		say(w, "the implementation has to support: %s", strings.Join(result.Features, ", "))
+	}
+	if form == "bfe-data" {
+		say(w, "not compared: BFE does not apply the rules of a host to a request whose Host has a final dot")
+		say(w, "the output has only rewrites, so backends, redirects and headers are not compared")
+	}
+	if !compat && len(result.Differences) > 0 {
+		say(w, "the output is compared with what the old controller does, which -mode compat follows more closely")
+	}
+}
+
 // writeVerdicts writes the summary of -verify, and reports whether all is equal.
 func writeVerdicts(w io.Writer, result *convert.Result) bool {
 	var equal, different, review int
-	if len(result.Findings) > 0 {
-		say(w, "")
-	}
 	for _, v := range result.Verdicts() {
 		switch {
 		case v.Difference != "":
@@ -104,11 +126,7 @@ func writeVerdicts(w io.Writer, result *convert.Result) bool {
 			equal++
 		}
 	}
-	c := comparison{Diff: result.Diff, diffFlags: &diffFlags{n: result.Diff.Requests, most: 10}, names: [2]string{"the source", "the output"}}
-	if c.B.RewritesOnly {
-		say(w, "the output has only rewrites, so backends, redirects and headers are not compared")
-	}
-	c.writeSample(w)
+	say(w, "this is a sample of %s", count(result.Requests(), "request", "requests"))
 	say(w, "equal: %d, different: %d, needs a person: %d", equal, different, review)
 	return different+review == 0
 }

@@ -42,7 +42,7 @@ func TestTraefik(t *testing.T) {
 	addrs := testcluster.FreeAddrs(2)
 	port := int(netip.MustParseAddrPort(addrs[0]).Port())
 	objects := generate(t, port)
-	ours, theirs := startOurs(t, objects, port), startTraefik(t, objects, addrs)
+	ours, theirs := startOurs(t, objects, port), startTraefik(t, objects, addrs, "http://near.test/", "https://near.test/", "http://g0.test/shop/7")
 
 	statuses, failures := make(map[string]int), 0
 	compare := func(method, url, password string) {
@@ -83,7 +83,10 @@ func generate(t *testing.T, port int) string {
 	g := &generator{Rand: rand.New(rand.NewPCG(*seed, 0))}
 	for _, name := range services {
 		b := testcluster.NewBackend(name, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("X-Seen", fmt.Sprint(name, " ", r.Host, r.RequestURI, r.Header["X-User"], r.Header["Authorization"]))
+			if strings.HasPrefix(r.URL.Path, "/v1") {
+				r.Header.Del("X-Forwarded-Prefix") // see the documentation of package traefik
+			}
+			w.Header().Set("X-Seen", fmt.Sprint(name, " ", r.Host, r.RequestURI, r.Header["X-User"], r.Header["Authorization"], r.Header["X-Forwarded-Prefix"]))
 		}))
 		t.Cleanup(b.Close)
 		g.object("v1", "Service", name, "spec: {type: ExternalName, externalName: 127.0.0.1, ports: [{name: http, port: %d}]}", b.Port)
@@ -154,8 +157,8 @@ providers:
 `
 
 // startTraefik creates the objects first, so that the first configuration of each of
-// Traefik's providers is complete.
-func startTraefik(t *testing.T, objects string, addrs []string) client {
+// Traefik's providers is complete. It waits until the URLs in ready are served.
+func startTraefik(t *testing.T, objects string, addrs []string, ready ...string) client {
 	cluster := testcluster.New(t)
 	require.NoError(t, cluster.InstallGatewayAPI(t.Context(), "standard", "grpcroutes", "tlsroutes"))
 	require.NoError(t, cluster.Apply(t.Context(), "", definitions()+objects))
@@ -170,7 +173,7 @@ func startTraefik(t *testing.T, objects string, addrs []string) client {
 	c := newClient(addrs[0], addrs[1])
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	for _, url := range []string{"http://near.test/", "https://near.test/", "http://g0.test/shop/7"} {
+	for _, url := range ready {
 		require.NoError(t, process.Await(ctx, func(ctx context.Context) error {
 			defer c.CloseIdleConnections() // a connection keeps the TLS settings that it began with
 			answer, err := c.ask(ctx, "GET", url, "")
@@ -204,6 +207,7 @@ func (c client) ask(ctx context.Context, method, url, password string) (string, 
 		return "", err
 	}
 	r.Header = http.Header{"Origin": {"https://app.test"}, "Access-Control-Request-Method": {"PUT"}, "X-User": {"claimed"}, "X-Forwarded-For": {"192.0.2.1"}}
+	r.Header.Set("X-Original-URL", "/forged")
 	if password != "" {
 		r.SetBasicAuth("ann", password)
 	}

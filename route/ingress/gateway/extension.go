@@ -73,13 +73,14 @@ func (f *filters) middleware(at field, name string) {
 			at.badFilter("the authentication service would not see what earlier filters change in the request: list this one before them")
 		}
 	}
+	redirects := f.redirect != nil || f.byURL != nil
 	switch {
 	case e.IsClosed():
 		at.Close(cmp.Or(e.Closed, CodeFilter))
-	case (upgrades || e.Redirect != nil) && (f.rules != nil || f.redirect != nil || f.byURL != nil), upgrades && f.upgrade != nil:
+	case (upgrades || e.Redirect != nil) && (f.rules != nil || redirects), upgrades && f.upgrade != nil:
 		at.badFilter("a redirecting Middleware cannot follow a rewrite or another redirect: put it first")
 	case upgrades:
-		f.upgrade = &ingress.Entry{When: entries[0].When, Redirect: entries[0].Redirect, ResponseHeaders: f.response, CORS: f.cors}
+		f.upgrade = &ingress.Entry{When: entries[0].When, Redirect: entries[0].Redirect, ResponseHeaders: f.response, CORS: f.corsFor(entries[0].Redirect)}
 	}
 	for _, rule := range e.Rules {
 		f.rule(at, rule.Action)
@@ -87,7 +88,18 @@ func (f *filters) middleware(at field, name string) {
 	f.request, f.response = append(f.request, e.RequestHeaders...), slices.Concat(e.ResponseHeaders, f.response)
 	f.byURL, f.cors, f.retry = cmp.Or(f.byURL, e.Redirect), cmp.Or(f.cors, e.CORS), cmp.Or(f.retry, e.Retry)
 	f.maxBody = min(cmp.Or(f.maxBody, e.MaxBodySize), cmp.Or(e.MaxBodySize, f.maxBody))
-	f.buffer = f.buffer || e.BufferRequest
+	f.sendPrefix, f.corsFirst = f.sendPrefix || e.SendPrefix, f.corsFirst || e.CORS != nil && !redirects
+}
+
+// corsFor returns the CORS policy of an entry with a redirect, which may be nil. An earlier
+// Middleware answers preflights itself.
+func (f *filters) corsFor(r *ingress.Redirect) *ingress.CORS {
+	if r == nil || !f.corsFirst {
+		return f.cors
+	}
+	c := *f.cors
+	c.BeforeRedirect = true
+	return &c
 }
 
 // concernsAuth reports whether an operation changes what an authentication service gets.

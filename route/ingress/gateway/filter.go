@@ -25,11 +25,12 @@ type filters struct {
 	request, response []ingress.HeaderOp
 
 	// Only Middlewares set these.
-	upgrade *ingress.Entry    // redirects the requests of one scheme
-	byURL   *ingress.Redirect // redirects those whose URL matches
-	retry   *ingress.Retry
-	maxBody int64
-	buffer  bool
+	upgrade    *ingress.Entry    // redirects the requests of one scheme
+	byURL      *ingress.Redirect // redirects those whose URL matches
+	retry      *ingress.Retry
+	maxBody    int64
+	sendPrefix bool
+	corsFirst  bool // cors comes before any redirect
 }
 
 // A filterType is a supported type of filter.

@@ -53,6 +53,16 @@ func (c gatewayClass) ranking() ranking {
 	return nil
 }
 
+// Rank returns a score by which an implementation orders the matches of a host, the highest
+// first. The API's rules break ties. class is the usual name of its GatewayClass, as the
+// package documentation lists them. For any other, Rank returns 0 and false.
+func (m *Match) Rank(class string) (score int, known bool) {
+	if rank := (gatewayClass{name: class}).ranking(); rank != nil {
+		return rank(m), true
+	}
+	return 0, false
+}
+
 // beforePrefixes tries exact paths, the longest expression, and then prefixes.
 func beforePrefixes(m *Match) int {
 	switch m.Path.Type {

@@ -225,9 +225,10 @@ func (t *translator) matches(at field, rule *Rule, guards *dialect.Report) (rout
 func (t *translator) action(at field, r *Rule) (ingress.Entry, *ingress.Entry) {
 	f := filters{t: t, hook: rewrite.AfterLocation, matches: r.Matches}
 	f.read(at.in(".filters"), r.Filters, t.c)
-	e := ingress.Entry{Redirect: cmp.Or(f.redirect, f.byURL), Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response, CORS: f.cors}
+	e := ingress.Entry{Redirect: cmp.Or(f.redirect, f.byURL), Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response}
+	e.CORS = f.corsFor(e.Redirect)
 	e.Timeouts = r.Timeouts.read(at.in(".timeouts"))
-	e.Retry, e.MaxBodySize, e.BufferRequest = cmp.Or(r.Retry.read(at.in(".retry")), f.retry), f.maxBody, f.buffer
+	e.Retry, e.MaxBodySize, e.SendPrefix = cmp.Or(r.Retry.read(at.in(".retry")), f.retry), f.maxBody, f.sendPrefix
 	e.Affinity = r.SessionPersistence.read(at.in(".sessionPersistence"))
 	if !at.Closed() {
 		e.Mirrors = t.mirrors(at.in(".filters"), r.Filters)

@@ -24,6 +24,23 @@ type WriteOptions struct {
 	// routes of a host attach to them if one of its entries has a condition on the
 	// scheme. Unless both are set, such entries are left out.
 	Sections map[string]string
+	// Extras, if set, has an element for each entry.
+	Extras []Extra
+	// Wrote, if set, is told the index of the entry behind each rule of each route.
+	Wrote func(entry int, r *HTTPRoute, rule int)
+}
+
+// An Extra adapts the rules of one entry to an implementation.
+type Extra struct {
+	// Filters come before the entry's own. They may be guards, so if the entry cannot
+	// be expressed, its rule answers 500 instead of being left out.
+	Filters []Filter
+	// Ranked says that the caller checks the precedence of a regular expression, as with
+	// [Match.Rank]. It then gets no warning, and no PathPrefix rule beside it.
+	Ranked bool
+	// AsExpression writes the path as a regular expression, unless a rewrite needs a
+	// prefix, so that it can come after other expressions.
+	AsExpression bool
 }
 
 // Write converts entries to HTTPRoutes: one for each namespace and host, or more
@@ -38,7 +55,8 @@ type WriteOptions struct {
 //
 // An entry whose backends are all invalid, or that has a guard which is not
 // handled, becomes a rule that answers 500, with a wider match if need be. The
-// routes use only fields of the API's standard channel.
+// routes use only fields of the API's standard channel. A setting that is only the
+// controller's default is not reported.
 func Write(entries []ingress.Entry, opts *WriteOptions) ([]*HTTPRoute, []ingress.Problem) {
 	w := writer{
 		Report: dialect.Report{Out: new(ingress.Translation)}, opts: cmp.Or(opts, new(WriteOptions)),
@@ -47,7 +65,11 @@ func Write(entries []ingress.Entry, opts *WriteOptions) ([]*HTTPRoute, []ingress
 	_, rank := export.Order(entries, nil)
 	owners := prefixOwners(entries, rank)
 	for i := range entries {
-		w.add(&draft{Entry: w.closeGuarded(&entries[i]), rank: rank[i], taken: func(prefix string) bool {
+		var extra Extra
+		if i < len(w.opts.Extras) {
+			extra = w.opts.Extras[i]
+		}
+		w.add(&draft{Entry: w.closeGuarded(&entries[i]), Extra: extra, index: i, rank: rank[i], taken: func(prefix string) bool {
 			owner, ok := owners[hostPrefix(entries[i].Pattern.Host, prefix)]
 			return ok && owner < rank[i]
 		}})
@@ -107,7 +129,12 @@ func (w *writer) add(d *draft) {
 		w.byKey[key], w.byHost[key.host] = g, append(w.byHost[key.host], g)
 		w.groups = append(w.groups, g)
 	}
-	if d.writeRules(w.opts.Sections); d.failure != nil && placed && d.isClosed() {
+	if d.writeRules(w.opts.Sections); d.failure != nil && placed && len(d.Filters) > 0 {
+		w.Out.Problems, d.Entry = append(w.Out.Problems, *d.failure), new(*d.Entry)
+		d.Close(CodeUnsayable)
+	}
+	if d.failure != nil && placed && d.isClosed() {
+		d.Filters = nil
 		d = w.keepClosed(d)
 	}
 	if d.failure != nil {
@@ -175,8 +202,9 @@ func (w *writer) writeGroup(g *group) {
 
 func (w *writer) writeRoutes(g *group, name string, parents []ParentRef, drafts []*draft) {
 	var rules []Rule
+	var origins []int
 	for _, d := range drafts {
-		rules = append(rules, d.rules...)
+		rules, origins = append(rules, d.rules...), append(origins, slices.Repeat([]int{d.index}, len(d.rules))...)
 	}
 	name = w.unique(g.namespace, name)
 	parts := slices.Collect(slices.Chunk(rules, maxItems))
@@ -190,6 +218,9 @@ func (w *writer) writeRoutes(g *group, name string, parents []ParentRef, drafts 
 			r.Hostnames = []string{g.host}
 		}
 		w.routes = append(w.routes, r)
+		for j := 0; j < len(part) && w.opts.Wrote != nil; j++ {
+			w.opts.Wrote(origins[i*maxItems+j], r, j)
+		}
 	}
 }
 

@@ -24,7 +24,7 @@ func (d *draft) isClosed() bool {
 
 // redraft converts e in the place of d.
 func (w *writer) redraft(d *draft, e ingress.Entry) *draft {
-	next := &draft{Entry: &e, rank: d.rank, taken: d.taken}
+	next := &draft{Entry: &e, Extra: d.Extra, index: d.index, rank: d.rank, taken: d.taken}
 	next.writeRules(w.opts.Sections)
 	return next
 }
@@ -32,7 +32,7 @@ func (w *writer) redraft(d *draft, e ingress.Entry) *draft {
 // keepClosed replaces a closed entry that cannot be written with the narrowest
 // rule that can, and that answers all of its requests with 500.
 func (w *writer) keepClosed(d *draft) *draft {
-	e := ingress.Entry{Source: d.Source, Pattern: d.Pattern, When: d.When, Backends: d.Backends, Response: d.Response}
+	e := ingress.Entry{Source: d.Source, Pattern: d.Pattern, When: d.When, Backends: d.Backends, Response: d.Response, Closed: d.Closed}
 	next := w.redraft(d, e)
 	if d.Redirect != nil {
 		w.Source = d.Source
@@ -41,7 +41,7 @@ func (w *writer) keepClosed(d *draft) *draft {
 	if next.failure == nil {
 		return next
 	}
-	e.When = route.Conditions{}
+	e.When, d.AsExpression = route.Conditions{}, false
 	next = w.redraft(d, e)
 	for prefix := directory(d.Pattern); next.failure != nil; prefix = prefix[:max(0, strings.LastIndexByte(prefix, '/'))] {
 		e.Pattern.Type, e.Pattern.Path = route.Prefix, prefix
@@ -79,7 +79,7 @@ func (w *writer) addPrefixes(groups []*group) {
 	}
 	for _, g := range groups {
 		for _, d := range g.drafts {
-			if !d.matched.opaque {
+			if !d.matched.opaque || d.Ranked {
 				continue
 			}
 			e := *d.Entry

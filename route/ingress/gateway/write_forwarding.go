@@ -15,6 +15,9 @@ import (
 
 // timeouts returns nil if the entry has none that the API can express.
 func (d *draft) timeouts() *Timeouts {
+	if slices.Contains(d.Defaults, "timeouts") {
+		return nil
+	}
 	t := d.Timeouts
 	idle := max(t.Read, t.Write)
 	if t.Read < 0 || t.Write < 0 {
@@ -112,10 +115,13 @@ func corsList(text string) (items []string) {
 	return items
 }
 
+// needsNothing reports whether nobody has asked for s, or a Gateway does it anyway.
+func needsNothing(s ingress.Setting) bool { return s.Default || s.Name == "verbatim" }
+
 // reportSettings warns about the settings that the rule does not have, because the
 // standard channel of the API has no field for them.
 func (d *draft) reportSettings() {
-	for _, s := range d.Settings() {
+	for _, s := range slices.DeleteFunc(d.Settings(), needsNothing) {
 		what, where := "express the "+s.Name+" "+strconv.Quote(s.Text), "a policy of the implementation"
 		switch s.Name {
 		case "request headers", "response headers", "CORS":
@@ -147,7 +153,7 @@ func (d *draft) reportSettings() {
 
 // reportBackendSettings is like reportSettings for a backend.
 func (d *draft) reportBackendSettings(b *ingress.Backend) {
-	for _, s := range b.Settings() {
+	for _, s := range slices.DeleteFunc(b.Settings(), needsNothing) {
 		switch s.Name {
 		case "request headers", "response headers":
 		case "upstream TLS":

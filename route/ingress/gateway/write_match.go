@@ -24,6 +24,8 @@ import (
 // failure, and only the first is reported.
 type draft struct {
 	*ingress.Entry
+	Extra
+	index    int                      // among the entries
 	rank     int                      // its position in a table
 	matched  path                     // what its match accepts; opaque for a regular expression
 	taken    func(prefix string) bool // whether an earlier entry gets all requests below it
@@ -123,6 +125,8 @@ func (d *draft) pathMatch() PathMatch {
 		d.fail("path %.64q %v", text, err)
 	case kind < route.Prefix || kind > route.RegexFirst:
 		d.fail("%v is not a path type", kind)
+	case kind == route.Exact && d.AsExpression && !d.needsPrefix():
+		return d.regexMatch(regexp.QuoteMeta(export.Canonical(text)))
 	case kind == route.Exact:
 		d.check(checkPath(escaped))
 		d.matched.Path = export.PathOf(p)
@@ -147,6 +151,12 @@ func (d *draft) pathMatch() PathMatch {
 }
 
 func (d *draft) prefixMatch(prefix, note string) PathMatch {
+	if text := export.Prefix(prefix).Text; d.AsExpression && !d.needsPrefix() {
+		if text == "" {
+			return d.regexMatch("/.*")
+		}
+		return d.regexMatch(regexp.QuoteMeta(text) + "(/.*)?")
+	}
 	d.check(checkPath(prefix))
 	d.matched.Path, d.matched.root = export.Prefix(prefix), prefix == "/"
 	if d.matched.differs(true, note); len(d.matched.notes) > 0 {
@@ -159,7 +169,9 @@ func (d *draft) regexMatch(expression string) PathMatch {
 	expression = anchored(expression)
 	d.check(checkLength(expression, maxPath))
 	d.matched.opaque = true
-	d.warn(CodeApproximate, "path %.64q becomes a RegularExpression, whose syntax and precedence depend on the implementation", d.Pattern.Path)
+	if !d.Ranked {
+		d.warn(CodeApproximate, "path %.64q becomes a RegularExpression, whose syntax and precedence depend on the implementation", d.Pattern.Path)
+	}
 	return PathMatch{matchRegex, expression}
 }
 

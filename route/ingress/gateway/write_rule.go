@@ -24,7 +24,8 @@ func (d *draft) writeRules(sections map[string]string) {
 		rule.Timeouts = d.timeouts()
 	}
 	response := slices.Concat(d.CORS.Cut(d.ResponseHeaders))
-	rule.Filters = slices.Concat(rule.Filters, d.headerFilters(d.RequestHeaders, response), d.corsFilter())
+	rule.Filters = slices.Concat(d.Filters, rule.Filters, d.headerFilters(d.RequestHeaders, response), d.corsFilter())
+	d.check(checkCount(len(rule.Filters), "filters"))
 	d.reportSettings()
 	for _, m.Method = range d.When.Methods {
 		d.check(checkMethod(m.Method))
@@ -53,6 +54,9 @@ func (d *draft) backendRefs(rewritten bool) (refs []BackendRef) {
 	if d.isClosed() {
 		if _, err := reference(&d.Backends[0]); err == nil && d.Response == nil {
 			d.warn(CodeApproximate, "all backends are invalid, so the rule has none and answers 500: a path with an unsupported guard stays closed")
+			if d.Closed != "" { // the problem that has closed it is the one to act on
+				d.warnings[len(d.warnings)-1].Severity = ingress.Note
+			}
 		}
 		return nil
 	}

@@ -19,8 +19,9 @@
 //
 // The supported kinds are addPrefix, stripPrefix, stripPrefixRegex, replacePath,
 // replacePathRegex, redirectScheme, redirectRegex, chain, the custom headers of
-// headers, and maxRequestBodyBytes of buffering. The proxy must set
-// X-Forwarded-Prefix and X-Replaced-Path itself. An Ingress can have one
+// headers, and maxRequestBodyBytes of buffering. A stripped prefix is sent as
+// X-Forwarded-Prefix, though one that varies among the requests of a path can be lost if
+// another rewrite follows. X-Replaced-Path is not set. An Ingress can have one
 // redirectScheme, followed by one redirectRegex that no rewrite precedes.
 //
 // A middleware that is missing, is invalid or may restrict access makes the paths
@@ -47,6 +48,7 @@
 //   - CORS applies to a redirect only if its middleware comes first, and then answers
 //     preflights.
 //   - After the whole path has been stripped, addPrefix adds no final slash.
+//   - A rewrite is not reversed in the Location and the cookies of a response.
 //
 // The first three do not apply to a guarded or closed path, because a broader route
 // would get its requests. A guarded path for https redirects http instead.

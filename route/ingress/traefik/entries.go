@@ -98,7 +98,9 @@ func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []in
 		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), MaxBodySize: r.maxBody, Policies: r.Policies,
 	}
 	r.CopyTo(&e)
-	if prefix, ok := r.stripped(pattern); ok {
+	if prefix, varies := r.stripped(pattern); varies {
+		e.SendPrefix = true
+	} else if prefix != "" {
 		e.RequestHeaders = slices.Insert(e.RequestHeaders, 0, ingress.HeaderOp{Name: "X-Forwarded-Prefix", Value: prefix})
 	}
 	to := r.redirects

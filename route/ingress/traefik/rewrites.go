@@ -33,7 +33,7 @@ func (s step) strip(prefixes []string) {
 	if len(prefixes) == 0 {
 		return
 	}
-	if !slices.ContainsFunc(s.rules, changesPath) {
+	if s.strips++; !slices.ContainsFunc(s.rules, changesPath) {
 		s.prefixes = prefixes
 	}
 	s.add(rewrite.TrimPathText(prefixes...), func(p route.Pattern) (rewrite.Action, bool) {
@@ -41,13 +41,17 @@ func (s step) strip(prefixes []string) {
 	})
 }
 
-// stripped returns the prefix that is stripped from every path of p, if there is one.
-func (r *router) stripped(p route.Pattern) (string, bool) {
+// stripped returns the prefix that is stripped from every path of p, if there is one, or
+// that it depends on the request.
+func (r *router) stripped(p route.Pattern) (prefix string, varies bool) {
+	if r.strips > 1 || r.prefixes == nil {
+		return "", r.strips > 0
+	}
 	for _, prefix := range r.prefixes {
 		if path := beginning(p); strings.HasPrefix(path, prefix) {
-			return prefix, true
+			return prefix, false
 		} else if strings.HasPrefix(prefix, path) && p.Type != route.Exact {
-			break // only some of the paths have it
+			return "", true
 		}
 	}
 	return "", false
@@ -111,6 +115,7 @@ func stripPrefixRegex(s step) {
 		s.mayEmpty(wholePaths(literals))
 		return
 	}
+	s.strips++
 	s.add(rewrite.RewritePath("^(?:"+strings.Join(alternatives, "|")+")(.*)$", fmt.Sprintf("${%d}", groups+1)), nil)
 	s.mayEmpty(alternatives)
 }

@@ -41,6 +41,7 @@ type router struct {
 	redirects         redirects
 	emptying          emptying
 	prefixes          []string // of a stripPrefix that sees the client's path
+	strips            int      // how many middlewares strip a prefix
 	// narrow, if not nil, returns a cheaper equivalent of the first rule that
 	// changes the path, for the requests that a pattern matches.
 	narrow func(route.Pattern) (rewrite.Action, bool)

@@ -8,6 +8,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // A Mode selects whose rules apply where Traefik and Kubernetes differ. The zero
@@ -73,6 +74,7 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress
 	if rw.Mode == Compat {
 		t.redirectGuarded()
 		t.unmaskGuards()
+		dialect.LeaveResponses(t.Entries)
 	}
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	// Cluster.Paths reports every backend that is not a Service.

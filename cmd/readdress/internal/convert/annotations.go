@@ -61,12 +61,12 @@ type backendJSON struct {
 }
 
 // annotations writes an Ingress for all entries of one object that have the same
-// annotations, because these are for every path of an Ingress.
-func annotations(entries []ingress.Entry) (objects []any, problems []ingress.Problem) {
-	w := writer{index: make(map[string]int), names: make(names)}
+// annotations, because these are for every path of an Ingress. It fills in origins.
+func annotations(entries []ingress.Entry, origins map[ingress.Source]int) (objects []any, problems []ingress.Problem) {
+	w := writer{index: make(map[string]int), names: make(names), origins: origins}
 	w.anyHost = slices.ContainsFunc(entries, func(e ingress.Entry) bool { return isDefault(&e) && e.Pattern.Host == "" })
-	for i := range entries {
-		w.entry(&entries[i])
+	for w.current = range entries {
+		w.entry(&entries[w.current])
 	}
 	w.checkPriorities()
 	for _, m := range w.manifests {
@@ -81,6 +81,8 @@ type writer struct {
 	names     names
 	anyHost   bool // a default backend serves unknown hosts, as one of class bfe would
 	written   []written
+	current   int // the index of the entry
+	origins   map[ingress.Source]int
 	problems  []ingress.Problem
 }
 
@@ -109,7 +111,7 @@ func (w *writer) entry(e *ingress.Entry) {
 	}
 	var reported []string
 	for _, s := range slices.Concat(e.Settings(), b.Settings()) {
-		if !slices.Contains(reported, s.Name) {
+		if !s.Default && !slices.Contains(reported, s.Name) {
 			reported = append(reported, s.Name)
 			w.report(ingress.Warning, CodePartly, e, "there is no annotation for %s", s.Name)
 		}
@@ -185,6 +187,7 @@ func (w *writer) add(e *ingress.Entry, made map[string]string) {
 	}
 	w.written = append(w.written, written{e, &w.manifests[i].Metadata})
 	spec := &w.manifests[i].Spec
+	at := ingress.Source{Kind: "Ingress", Namespace: object.Namespace, Name: w.manifests[i].Metadata.Name}.Object()
 	if backend := backendOf(e); isDefault(e) && w.anyHost {
 		spec.Default = &backend
 		if e.Pattern.Host != "" {
@@ -195,12 +198,14 @@ func (w *writer) add(e *ingress.Entry, made map[string]string) {
 		if e.Pattern.Type == route.Exact {
 			p.PathType = "Exact"
 		}
-		r := spec.rule(e.Pattern.Canonical().Host)
+		at.Rule = spec.rule(e.Pattern.Canonical().Host)
+		r := &spec.Rules[at.Rule]
 		if r.HTTP == nil {
 			r.HTTP = new(httpJSON)
 		}
-		r.HTTP.Paths = append(r.HTTP.Paths, p)
+		at.Path, r.HTTP.Paths = len(r.HTTP.Paths), append(r.HTTP.Paths, p)
 	}
+	w.origins[at] = w.current
 }
 
 // A written is an entry and the Ingress that it has become part of.
@@ -238,14 +243,14 @@ func (w *writer) checkPriorities() {
 	}
 }
 
-// rule returns the rule for a host, which it adds if there is none.
-func (s *specJSON) rule(host string) *ruleJSON {
+// rule returns the index of the rule for a host, which it adds if there is none.
+func (s *specJSON) rule(host string) int {
 	i := slices.IndexFunc(s.Rules, func(r ruleJSON) bool { return r.Host == host })
 	if i < 0 {
 		i = len(s.Rules)
 		s.Rules = append(s.Rules, ruleJSON{Host: host})
 	}
-	return &s.Rules[i]
+	return i
 }
 
 func backendOf(e *ingress.Entry) backendJSON {

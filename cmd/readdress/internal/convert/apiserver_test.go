@@ -52,7 +52,7 @@ func TestAPIServerAcceptsOutput(t *testing.T) {
 
 	// The others share names, so they are validated without being stored.
 	sources := []string{manyHosts(70, 1), manyHosts(1, 40)}
-	for name := range dialects {
+	for name := range vocabularies {
 		for seed := range uint64(20) {
 			sources = append(sources, randomManifests(name, seed))
 		}
@@ -72,7 +72,7 @@ func TestAPIServerAcceptsOutput(t *testing.T) {
 // converted returns the YAML documents that source converts to.
 func converted(t *testing.T, source, form string, opts *Options, compat bool) []string {
 	c := mustLoad(t, source, &engine.Options{Compat: compat})
-	entries, _ := entriesOf(c, nil)
+	entries, _ := (&conversion{sites: c.Sites}).entries()
 	out, _, err := Write(form, entries, c.Set, opts)
 	require.NoError(t, err)
 	if len(out) == 0 {

@@ -3,6 +3,7 @@ package convert
 // Tracing the differences between source and output to the source's paths.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,41 +30,44 @@ func (d Difference) String() string {
 }
 
 // nameDifferences reports one request for each path and each thing that differs.
-func (r *Result) nameDifferences() {
+func (c *conversion) nameDifferences() {
 	failed := make(map[ingress.Source]bool)
-	for _, p := range r.problems {
+	for _, p := range slices.Concat(c.problems, c.notices) {
 		failed[p.Source] = failed[p.Source] || p.Severity == ingress.Error
 	}
 	type key struct {
 		path ingress.Source
 		what string
 	}
-	seen := make(map[key]bool)
-	for _, g := range r.Diff.Groups() {
-		site := g.A
-		if site == nil && g.B == nil { // one side refuses the request while routing it
-			site = r.origins.all[0]
-		} else if site == nil {
-			site = r.origins.of(g.B, func(*engine.Site) bool { return true })
+	seen, byHost := make(map[key]bool), sitesByHost(c.diff.A)
+	for _, g := range c.diff.Groups() {
+		if isNotFound(g.A) && g.B == nil {
+			c.result.remark("a path without a route gets the new proxy's 404, without CORS or other headers")
+			continue
+		}
+		site := cmp.Or(g.A, c.originOf(g.B))
+		if site == nil { // one side refuses the request while routing it
+			u, _ := g.Request.Parse() // it was compared, so it parses
+			site = slices.Concat(byHost[u.Host], c.diff.A.Sites, c.source.Sites)[0]
 		}
 		k := key{site.Entry.Source, g.What}
 		if k.path.Part = ""; seen[k] {
 			continue
 		}
 		seen[k] = true
-		d := r.example(g)
+		d := example(c.diff, g)
 		d.Site = site
-		r.Differences = append(r.Differences, d)
+		c.result.Differences = append(c.result.Differences, d)
 		if !failed[site.Entry.Source] { // an error has said that it is left out
-			r.problems = append(r.problems, ingress.Problem{Severity: ingress.Warning, Code: CodeDiffers, Source: k.path, Detail: d.String()})
+			c.warn(CodeDiffers, k.path, "%v", d)
 		}
 	}
 }
 
 // example describes a request of g and its two answers.
-func (r *Result) example(g *diff.Group) Difference {
-	request := r.Diff.Shorten(g)
-	return Difference{Request: request, What: g.What, Was: describe(r.Diff.A, &request), Now: describe(r.Diff.B, &request)}
+func example(d *diff.Diff, g *diff.Group) Difference {
+	request := d.Shorten(g)
+	return Difference{Request: request, What: g.What, Was: describe(d.A, &request), Now: describe(d.B, &request)}
 }
 
 func describe(c *engine.Config, request *engine.Request) string {
@@ -83,61 +87,23 @@ func describe(c *engine.Config, request *engine.Request) string {
 	return strings.Join(targets, " or ")
 }
 
-// origins finds the route of the source from which a route of the output was
-// written. The output does not record that, so it goes by resemblance.
-type origins struct {
-	all    []*engine.Site
-	byHost map[string][]*engine.Site
-}
-
-func newOrigins(c *engine.Config) origins {
-	o := origins{c.Sites, make(map[string][]*engine.Site)}
-	for _, s := range c.Sites {
-		o.byHost[hostOf(s)] = append(o.byHost[hostOf(s)], s)
+// originOf returns the route of the source from which one of the output was written. It
+// returns nil for nil, and for a form that does not keep routes apart.
+func (c *conversion) originOf(written *engine.Site) *engine.Site {
+	if written != nil {
+		if i, ok := c.origins[placeOf(written.Entry.Source)]; ok {
+			return c.sites[i]
+		}
 	}
-	return o
+	return nil
 }
 
 func hostOf(s *engine.Site) string { return s.Entry.Pattern.Canonical().Host }
 
-// of returns the eligible site that is most like written, or nil if there is none.
-func (o origins) of(written *engine.Site, eligible func(*engine.Site) bool) (best *engine.Site) {
-	var most []int
-	consider := func(sites []*engine.Site) {
-		for _, s := range sites {
-			if score := resemblance(s, written); eligible(s) && slices.Compare(score, most) > 0 {
-				best, most = s, score
-			}
-		}
+func sitesByHost(c *engine.Config) map[string][]*engine.Site {
+	byHost := make(map[string][]*engine.Site)
+	for _, s := range c.Sites {
+		byHost[hostOf(s)] = append(byHost[hostOf(s)], s)
 	}
-	// A listener narrows the hosts of its routes, so wider ones are candidates too.
-	for host := range widerHosts(hostOf(written)) {
-		consider(o.byHost[host])
-	}
-	if best == nil {
-		consider(o.all)
-	}
-	return best
-}
-
-var regexpNoise = strings.NewReplacer("/{0}", "", "(?:", "", "(?i)", "", "^", "", `\`, "")
-
-// resemblance returns numbers that grow as two routes are more alike, the most
-// telling first.
-func resemblance(a, b *engine.Site) []int {
-	same := func(ok bool) int {
-		if ok {
-			return 1
-		}
-		return 0
-	}
-	x, y := a.Entry, b.Entry
-	p, q, common := regexpNoise.Replace(x.Pattern.Path), regexpNoise.Replace(y.Pattern.Path), 0
-	for common < min(len(p), len(q)) && p[common] == q[common] {
-		common++
-	}
-	return []int{
-		same(x.Source.Namespace == y.Source.Namespace), same((x.Redirect == nil) == (y.Redirect == nil)), same(slices.Equal(a.Names, b.Names)),
-		common, len(hostOf(a)), -len(p), same(x.Pattern.Type == y.Pattern.Type), same(len(x.When.Headers) == len(y.When.Headers)),
-	}
+	return byHost
 }

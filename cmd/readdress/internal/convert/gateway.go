@@ -76,6 +76,7 @@ func isWildcard(host string) bool { return host == "" || host[0] == '*' }
 // choose returns one valid certificate for each host that a route serves. Those that
 // routes of several hosts can need come first, so that they share a Gateway.
 func (b *builder) choose(all []certificate, routes []*gateway.HTTPRoute) []certificate {
+	all = slices.DeleteFunc(all, func(c certificate) bool { return b.excludes != nil && b.excludes(c.of) })
 	if b.Certificate.Name != "" {
 		all = slices.Insert(all, 0, certificate{secret: Ref{cmp.Or(b.Certificate.Namespace, b.Gateway.Namespace), b.Certificate.Name}})
 	}
@@ -207,19 +208,18 @@ func (b *builder) allow(g grant, name string) { b.grants[g] = append(b.grants[g]
 
 // referenceGrants names each object, so that no other Secret becomes readable.
 func (b *builder) referenceGrants() (objects []any) {
-	type object = map[string]any
 	for _, g := range slices.SortedFunc(maps.Keys(b.grants), func(x, y grant) int {
 		return cmp.Or(cmp.Compare(x.to, y.to), cmp.Compare(x.toKind, y.toKind), cmp.Compare(x.from, y.from))
 	}) {
 		for part := range slices.Chunk(distinct(b.grants[g]), maxGranted) {
-			var to []object
+			var to []fields
 			for _, name := range part {
-				to = append(to, object{"group": "", "kind": g.toKind, "name": name})
+				to = append(to, fields{"group": "", "kind": g.toKind, "name": name})
 			}
-			objects = append(objects, object{
+			objects = append(objects, fields{
 				"apiVersion": apiGroup + "/v1beta1", "kind": "ReferenceGrant",
 				"metadata": Ref{g.to, b.names.unique(g.to, fmt.Sprintf("%ss-for-%s-%s", strings.ToLower(g.toKind), g.from, b.Gateway.Name))},
-				"spec":     object{"from": []object{{"group": apiGroup, "kind": g.fromKind, "namespace": g.from}}, "to": to},
+				"spec":     fields{"from": []fields{{"group": apiGroup, "kind": g.fromKind, "namespace": g.from}}, "to": to},
 			})
 		}
 	}

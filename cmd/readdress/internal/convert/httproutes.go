@@ -16,7 +16,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// Options say where HTTPRoutes belong.
+// Options say where HTTPRoutes belong, and how the output is checked.
 type Options struct {
 	// Gateway is the parent of the routes, if it has a name. Without a namespace,
 	// each route looks for it in its own.
@@ -27,8 +27,15 @@ type Options struct {
 	Class Name
 	// Certificate is the Secret for the hosts of that Gateway that have none.
 	Certificate Ref
+	// Target, if set, is the implementation whose objects and features the output may use.
+	Target Target
+	// MergeClasses puts the routes of all ingress classes on one Gateway.
+	MergeClasses bool
+	// Verify compares the output with the source in Compat mode, whichever mode writes it.
+	Verify bool
 
-	requests int // that Run compares, if tests want fewer than diff's default
+	excludes func(object ingress.Source) bool // if set, tells those of other Gateways
+	requests int                              // that Run compares, if tests want fewer than diff's default
 }
 
 // A Name is the name of an object or a listener. It implements flag.Value.
@@ -94,8 +101,15 @@ func (taken names) unique(namespace, name string) string {
 
 var ports = map[string]int{"http": 80, "https": 443}
 
-func httproutes(entries []ingress.Entry, set *manifests.Set, opts *Options) (objects []any, problems []ingress.Problem, err error) {
-	w := new(gateway.WriteOptions)
+func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, set *manifests.Set, opts *Options) (objects []any, err error) {
+	var extensions []any
+	if t, ok := targets[opts.Target]; ok {
+		extensions, out.problems = t.extend(entries, extras)
+	}
+	w := &gateway.WriteOptions{Extras: extras, Wrote: func(entry int, r *gateway.HTTPRoute, rule int) {
+		at := ingress.Source{Kind: "HTTPRoute", Namespace: r.Namespace, Name: r.Name, Rule: rule}
+		out.origins[at], out.rules[at] = entry, &r.Rules[rule]
+	}}
 	if opts.Gateway.Name != "" {
 		// Until they are attached below, the routes have their scheme as section name.
 		w.Parents = []gateway.ParentRef{{Namespace: opts.Gateway.Namespace, Name: opts.Gateway.Name}}
@@ -118,10 +132,12 @@ func httproutes(entries []ingress.Entry, set *manifests.Set, opts *Options) (obj
 		objects, err = b.build(routes, entries, set)
 		problems = b.problems
 	}
+	objects = append(objects, extensions...)
 	for _, r := range routes {
 		objects = append(objects, r)
 	}
-	return objects, problems, err
+	out.routes, out.problems = routes, append(out.problems, problems...)
+	return objects, err
 }
 
 // widerHosts yields host, the wildcards that match it, and "" for all hosts.

@@ -15,7 +15,7 @@ type dialect struct {
 	groups            []string
 }
 
-var dialects = map[string]dialect{
+var vocabularies = map[string]dialect{
 	"nginx": {"nginx.ingress.kubernetes.io/", "", []string{
 		`@use-regex: "true"`, `@rewrite-target: /$2`, `@rewrite-target: /`, `@app-root: /app`, `@force-ssl-redirect: "true"`,
 		`@permanent-redirect: "https://new.example/a"`, `@auth-url: "https://login.example/"`, `@upstream-vhost: in.example`,
@@ -66,7 +66,7 @@ const middlewares = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadat
 // randomManifests returns up to three objects, which mostly compete for one host.
 // Low seeds give one object, and the lowest no annotations.
 func randomManifests(name string, seed uint64) string {
-	r, d, text := rand.New(rand.NewPCG(seed, uint64(len(name)))), dialects[name], middlewares
+	r, d, text := rand.New(rand.NewPCG(seed, uint64(len(name)))), vocabularies[name], middlewares
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	for i := range 1 + r.IntN(min(3, 1+int(seed/4))) {
 		meta := fmt.Sprintf("name: web%d, namespace: %s", i, pick("default", "default", "default", "shop"))

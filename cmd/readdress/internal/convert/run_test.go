@@ -22,6 +22,7 @@ var outputs = []struct {
 }{
 	{"httproute", Options{Gateway: Ref{Name: "edge"}}},
 	{"httproute", withGateway},
+	{"httproute", Options{Gateway: Ref{Name: "edge"}, Target: "traefik"}},
 	{"annotations", Options{}},
 	{"bfe-data", Options{}},
 }
@@ -41,7 +42,7 @@ func TestConvertAndDiffAgree(t *testing.T) {
 		seeds = 2
 	}
 	for _, name := range append(engine.Dialects(), "HTTPRoute", "HTTPProxy") {
-		require.Contains(t, dialects, name)
+		require.Contains(t, vocabularies, name)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			complete := make([]int, len(outputs))
@@ -67,12 +68,12 @@ func TestConvertAndDiffAgree(t *testing.T) {
 
 // surprise returns a difference that r does not account for, or "".
 func surprise(r *Result) string {
-	named := make(map[string]bool)
-	for _, p := range r.problems {
+	c, named := r.parts[0], make(map[string]bool)
+	for _, p := range slices.Concat(c.problems, c.notices) {
 		object := p.Source.Object().String()
 		named[object] = named[object] || p.Severity != ingress.Note
 	}
-	d := diff.New(r.Diff.A, r.Diff.B)
+	d := diff.New(c.diff.A, c.diff.B)
 	for request := range diff.NewGenerator(d.A, d.B, 2).Requests(400) {
 		if err := d.Compare(&request); err != nil {
 			return err.Error()
@@ -80,12 +81,11 @@ func surprise(r *Result) string {
 	}
 	for _, g := range d.Groups() {
 		switch {
+		case isNotFound(g.A) && g.B == nil:
 		case !r.Incomplete, g.A != nil && !named[g.A.Entry.Source.Object().String()]:
-			return "not named: " + r.example(g).String()
-		case g.A != nil && g.B != nil && slices.ContainsFunc(g.A.Entry.Backends, func(b ingress.Backend) bool {
-			return b.Invalid && !forwardsTo(g.A, b.Service) && forwardsTo(g.B, b.Service)
-		}):
-			return "opened: " + r.example(g).String()
+			return "not named: " + example(d, g).String()
+		case g.A != nil && g.B != nil && exposes(g.B.Entry, g.A.Entry):
+			return "opened: " + example(d, g).String()
 		}
 	}
 	return ""
@@ -108,9 +108,11 @@ func manyHosts(hosts, paths int) string {
 func TestMoreHostsThanListeners(t *testing.T) {
 	r, err := Run("httproute", mustLoad(t, manyHosts(70, 1), nil), new(engine.Options), &withGateway)
 	require.NoError(t, err)
-	assert.Zero(t, r.Diff.Different)
-	assert.Empty(t, r.Diff.B.Problems, "all routes attach and all Secrets are granted")
-	assert.Len(t, r.Diff.B.Set.Gateways(), 2)
+	assert.Empty(t, r.Differences)
+	output, err := r.Load()
+	require.NoError(t, err)
+	assert.Empty(t, output.Problems, "all routes attach and all Secrets are granted")
+	assert.Len(t, output.Set.Gateways(), 2)
 	require.Len(t, r.Findings, 70-62)
 	assert.Contains(t, r.Findings[0].Detail, "is on Gateway edge-2")
 }

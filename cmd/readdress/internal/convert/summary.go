@@ -35,11 +35,11 @@ func (r *Result) Verdicts() []*Verdict {
 		}
 	}
 	for _, d := range r.Findings {
-		if d.Level != ingress.Note && d.Code != string(CodeDiffers) {
+		if needsPerson(&d) {
 			review(verdict(cmp.Or(d.Owner, d.At.File)), d.Code)
 		}
 	}
-	owners := ownersIn(r.source)
+	owners := r.owners()
 	for _, d := range r.Differences {
 		for _, object := range owners(d.Site) {
 			v := verdict(object)
@@ -47,16 +47,18 @@ func (r *Result) Verdicts() []*Verdict {
 		}
 	}
 	compared := make(map[*Verdict]bool)
-	for _, s := range r.source.Sites {
-		for _, object := range owners(s) {
-			v := verdict(object)
-			compared[v] = compared[v] || r.Diff.Reached(s)
-			if s.Entry.Redirect == nil && len(v.Review) == 0 && slices.ContainsFunc(s.Entry.Backends, func(b ingress.Backend) bool { return b.Invalid }) {
-				review(v, "it answers 500")
+	for _, c := range r.parts {
+		for _, s := range c.diff.A.Sites {
+			for _, object := range owners(s) {
+				v := verdict(object)
+				compared[v] = compared[v] || c.diff.Reached(s)
+				if s.Entry.Redirect == nil && len(v.Review) == 0 && slices.ContainsFunc(s.Entry.Backends, func(b ingress.Backend) bool { return b.Invalid }) {
+					review(v, "it answers 500")
+				}
 			}
 		}
 	}
-	for _, in := range r.source.Set.Ingresses() {
+	for _, in := range r.parts[0].set.Ingresses() {
 		verdict(in.Source().String())
 	}
 	for _, v := range list {
@@ -68,15 +70,17 @@ func (r *Result) Verdicts() []*Verdict {
 	return list
 }
 
-// ownersIn returns a function that lists the objects which a route was made of:
+// owners returns a function that lists the objects which a route was made of:
 // its source, and the canaries that only contribute a backend to it.
-func ownersIn(c *engine.Config) func(*engine.Site) []string {
+func (r *Result) owners() func(*engine.Site) []string {
 	type use struct{ namespace, host, service string }
 	hasRoutes, canaries := make(map[ingress.Source]bool), make(map[use][]string)
-	for _, s := range c.Sites {
-		hasRoutes[s.Entry.Source.Object()] = true
+	for _, c := range r.parts {
+		for _, s := range c.diff.A.Sites {
+			hasRoutes[s.Entry.Source.Object()] = true
+		}
 	}
-	for _, in := range c.Set.Ingresses() {
+	for _, in := range r.parts[0].set.Ingresses() {
 		for _, rule := range in.Rules {
 			for _, p := range rule.Paths {
 				if object := in.Source(); p.Backend != nil && !hasRoutes[object] {

@@ -70,7 +70,11 @@ func (c *compiled) migrate(g Gateway) (*Migration, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Migration{Output: string(result.Output), Requests: result.Diff.Requests, gateway: g, config: result.Diff.B}
+	config, err := result.Load()
+	if err != nil {
+		return nil, err
+	}
+	m := &Migration{Output: string(result.Output), Requests: result.Requests(), gateway: g, config: config}
 	for _, d := range result.Differences {
 		at := engine.NewPosition(c.config.Set.Locate(d.Site.Entry.Source, rewrite.Origin{}))
 		m.Differences = append(m.Differences, Difference{newRequest(&d.Request), d.What, d.Was, d.Now, at})

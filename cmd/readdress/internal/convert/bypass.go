@@ -1,0 +1,165 @@
+package convert
+
+// Keeping the requests of guarded and closed paths from other routes of the output.
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/diff"
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// A repair keeps a route from taking the requests of a protected one. The route is first
+// written as a regular expression, so that it no longer wins by being a prefix. Only if
+// that does not help is it closed.
+type repair struct {
+	protected *engine.Site
+	closed    bool
+}
+
+// writeSafely sets c.output, and repairs it until it has no bypass.
+func (c *conversion) writeSafely() (err error) {
+	c.repairs = make(map[*engine.Site]repair)
+	for again := true; again; {
+		entries, extras := c.entries()
+		if c.output, err = write(c.form, entries, extras, c.set, &c.opts); err != nil {
+			return err
+		}
+		again = false
+		for _, implementation := range c.orders() {
+			d, err := c.compare(c.source, implementation)
+			if err != nil {
+				return fmt.Errorf("checking the output: %w", err)
+			}
+			if again = c.repairBypasses(d); again {
+				break
+			}
+		}
+	}
+	c.reportRepairs()
+	return nil
+}
+
+// orders returns the implementations in whose order of rules the output has to be safe.
+func (c *conversion) orders() []string {
+	protected := make(map[string]bool)
+	for _, s := range c.sites {
+		if isProtected(s.Entry) {
+			protected[hostOf(s)] = true
+		}
+	}
+	if len(protected) == 0 || c.form == "bfe-data" {
+		return nil
+	}
+	known := c.opts.implementation()
+	for at, rule := range c.rules {
+		if known == "" && matchOf(rule).Path.Type == "RegularExpression" && protected[hostOf(c.sites[c.origins[at]])] {
+			return []string{"", "eg", "istio", "traefik"} // one for each way to rank expressions
+		}
+	}
+	return []string{known}
+}
+
+func isProtected(e *ingress.Entry) bool {
+	return e.Policies.Guarded() || slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return b.Invalid })
+}
+
+// entries returns the entries of the source with their repairs.
+func (c *conversion) entries() ([]ingress.Entry, []gateway.Extra) {
+	entries, extras := make([]ingress.Entry, len(c.sites)), make([]gateway.Extra, len(c.sites))
+	for i, s := range c.sites {
+		e := &entries[i]
+		*e = *s.Entry
+		e.Policies = policiesToWrite(e)
+		r, repaired := c.repairs[s]
+		extras[i] = gateway.Extra{Ranked: repaired || isProtected(s.Entry) || c.opts.Target != "", AsExpression: repaired && !r.closed}
+		if r.closed {
+			e.Close(CodeBypass)
+		}
+	}
+	return entries, extras
+}
+
+// policiesToWrite leaves out the policies that have a finding already, because they are
+// unsupported or handled, and all those of a route that forwards nothing.
+func policiesToWrite(e *ingress.Entry) policy.List {
+	if r := e.Redirect; r != nil && r.Pattern == "" && r.FromQuery == "" || e.IsClosed() {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(e.Policies), func(p policy.Policy) bool { return p.Enforcer == nil })
+}
+
+// repairBypasses takes the next step for each route that gets requests of a protected one
+// in the output. It reports whether it has changed anything.
+func (c *conversion) repairBypasses(d *diff.Diff) bool {
+	found, byHost := make(map[*engine.Site]repair), sitesByHost(c.source)
+	for _, g := range d.Groups() {
+		rival := c.originOf(g.B)
+		if g.A == nil || rival == nil || rival == g.A || !isProtected(g.A.Entry) || g.B.Entry.IsClosed() || len(g.B.Entry.Backends) == 0 {
+			continue
+		}
+		switch before, tried := c.repairs[rival]; {
+		case !tried && c.form == "httproute" && !isPlain(g.A.Entry) && isPlain(g.B.Entry):
+			for _, s := range byHost[hostOf(rival)] { // a broader prefix would win over the expression
+				if c.repairs[s].protected == nil && !found[s].closed && (s == rival || covers(s.Entry, rival.Entry)) {
+					found[s] = repair{protected: g.A}
+				}
+			}
+		case !before.closed && exposes(rival.Entry, g.A.Entry):
+			found[rival] = repair{protected: g.A, closed: true}
+		}
+	}
+	maps.Copy(c.repairs, found)
+	return len(found) > 0
+}
+
+func isPlain(e *ingress.Entry) bool {
+	return e.Pattern.Type == route.Prefix || e.Pattern.Type == route.Exact
+}
+
+// covers reports whether broad may be written as a prefix of the path of narrow.
+func covers(broad, narrow *ingress.Entry) bool {
+	beginning := func(p route.Pattern) string {
+		if x, err := regex.Parse(p.Path); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
+			p.Path = x.FoldedPrefix()
+		}
+		return strings.ToLower(strings.TrimSuffix(p.Path, "/")) + "/"
+	}
+	a, b := broad.When.Scheme, narrow.When.Scheme
+	return broad.Pattern.Type != route.Exact && (a == "" || b == "" || a == b) && strings.HasPrefix(beginning(narrow.Pattern), beginning(broad.Pattern))
+}
+
+// exposes is like Entry.Exposes, and also covers a guard on one of several backends.
+func exposes(open, protected *ingress.Entry) bool {
+	refused := *protected
+	refused.Backends = slices.DeleteFunc(slices.Clone(protected.Backends), func(b ingress.Backend) bool { return !b.Invalid })
+	return open.Exposes(protected) || open.Exposes(&refused)
+}
+
+func (c *conversion) reportRepairs() {
+	expressions := make(map[*engine.Site]bool)
+	for at, rule := range c.rules {
+		expressions[c.sites[c.origins[at]]] = matchOf(rule).Path.Type == "RegularExpression"
+	}
+	for s, r := range c.repairs {
+		p := ingress.Problem{Code: CodeBypass, Source: s.Entry.Source, Related: []ingress.Source{r.protected.Entry.Source}}
+		switch path := r.protected.Entry.Pattern.Path; {
+		case r.closed:
+			p.Detail = fmt.Sprintf("the path is not served, because it could forward requests for the guarded or closed path %.64q: give it the same guard, or make that path a prefix", path)
+		case expressions[s] && s != r.protected:
+			p.Severity, p.Source.Part = ingress.Note, ""
+			p.Detail = fmt.Sprintf("the path is written as a RegularExpression, because a prefix could take the requests of %.64q", path)
+		default:
+			continue
+		}
+		c.notices = append(c.notices, p)
+	}
+}

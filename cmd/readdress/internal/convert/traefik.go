@@ -1,0 +1,282 @@
+package convert
+
+// Traefik as a target: redirects, CORS, rewrites and what it lacks.
+
+import (
+	"cmp"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/gateway"
+)
+
+var traefikTarget = target{
+	version: "Traefik 3.7.1", apiVersion: "traefik.io/v1alpha1", kind: "Middleware",
+	lacks: []string{"HTTPRouteCORS", "HTTPRouteRequestTimeout", "HTTPRouteBackendTimeout", statusFeature(303), statusFeature(307), statusFeature(308)},
+	concessions: []concession{
+		{apply: redirectLikeTraefik, remark: "a redirect to https answers GET with 301 or 302, and only other methods with 308 or 307"},
+		{apply: corsLikeTraefik, remark: "Traefik answers every CORS preflight with 200, and grants nothing to other origins"},
+		{apply: liftBodyLimit},
+		{apply: splitAccess},
+		{apply: eachPolicy(allowTheRest)},
+		{apply: eachPolicy(readsForwardedFor), remark: "allow lists take the last address of X-Forwarded-For: list the load balancer in the entry point's forwardedHeaders.trustedIPs"},
+		{apply: eachPolicy(basicLikeTraefik), remark: "a Secret for basic authentication must have a single key, with bcrypt, MD5 or SHA-1 hashes"},
+		{apply: forwardLikeTraefik, remark: "an authentication service gets X-Forwarded-Uri instead of X-Original-URL, clients see its refusals as they are, and its cookies are dropped when it admits a request"},
+		{apply: eachPolicy(fixSignIn), warning: "Traefik's sign-in URL is fixed, so users return to / after they log in: if the service has an endpoint that redirects by itself, make that the address"},
+		{apply: eachPolicy(limitLikeTraefik), remark: "a limit counts the requests of each rule and listener separately, by the address of the connection, and refuses with 429"},
+	},
+	writers: []func(*extender, *ingress.Entry){
+		closeUnguardable, writeCORS, writeRedirect, writePolicies, writeBodyLimit, moveBackendFilters, writeRewrites, dropTimeouts,
+	},
+	check: checkHostOrder,
+}
+
+// middleware adds a Middleware of a kind, without the fields that are zero.
+func (x *extender) middleware(kind string, config fields) {
+	maps.DeleteFunc(config, func(_ string, value any) bool {
+		v := reflect.ValueOf(value)
+		return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0
+	})
+	x.add(kind, fields{kind: config})
+}
+
+// upgradePort returns the port of a redirect that does no more than turn http into https.
+func upgradePort(e *ingress.Entry) (port string, ok bool) {
+	if e.Redirect == nil || e.When.Scheme != "http" {
+		return "", false
+	}
+	for _, r := range e.Redirect.Rules {
+		switch r.Action.Op() {
+		case rewrite.OpSetScheme:
+			ok = r.Action.Args()[0] == "https"
+		case rewrite.OpSetPort:
+			port = r.Action.Args()[0]
+		default:
+			return "", false
+		}
+	}
+	return port, ok
+}
+
+// coreStatus has the nearest status of the API's core for each of the others.
+var coreStatus = map[int]int{303: 302, 307: 302, 308: 301}
+
+// redirectLikeTraefik gives a redirect that preserves methods the statuses of redirectScheme.
+func redirectLikeTraefik(e *ingress.Entry) bool {
+	if _, ok := upgradePort(e); !ok {
+		return false
+	}
+	r := *e.Redirect
+	if r.StatusOther = cmp.Or(r.StatusOther, r.Status); r.OnlyGET || r.StatusOther != 307 && r.StatusOther != 308 {
+		return false
+	}
+	r.Status, r.OnlyGET = coreStatus[r.StatusOther], true
+	e.Redirect = &r
+	return true
+}
+
+func writeRedirect(x *extender, e *ingress.Entry) {
+	r := e.Redirect
+	if r == nil {
+		return
+	}
+	// Filters run in order, so those after a redirect would not see it.
+	if ops := e.ResponseHeaders; len(ops) > 0 && !slices.Contains(e.Defaults, "response headers") {
+		headers := make(fields)
+		for _, op := range ops {
+			headers[op.Name] = op.Value
+		}
+		x.middleware("headers", fields{"customResponseHeaders": headers})
+		e.ResponseHeaders = nil
+	}
+	switch port, ok := upgradePort(e); {
+	case ok && r.OnlyGET:
+		x.middleware("redirectScheme", fields{"scheme": "https", "port": port, "permanent": r.Status == 301})
+		*e = ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When}
+	case r.Pattern != "":
+		x.middleware("redirectRegex", fields{"regex": r.Pattern, "replacement": r.Template, "permanent": r.Status == 301 || r.Status == 308})
+		e.Redirect = nil
+	case coreStatus[r.Status] != 0:
+		e.Redirect = new(*r)
+		e.Redirect.Status = coreStatus[r.Status]
+		x.report(ingress.Warning, "Traefik does not support status %d here, so the redirect has %d: check that no client posts to this path", r.Status, e.Redirect.Status)
+	}
+}
+
+// corsLikeTraefik writes wildcard origins as expressions, and sets the status of preflights.
+func corsLikeTraefik(e *ingress.Entry) bool {
+	if e.CORS == nil {
+		return false
+	}
+	c := *e.CORS
+	c.AllowOrigins, c.AllowOriginPatterns, c.SingleLabel = nil, slices.Clip(c.AllowOriginPatterns), false
+	for _, origin := range e.CORS.AllowOrigins {
+		labels := `[a-z0-9.-]+`
+		if e.CORS.SingleLabel {
+			labels = `[a-z0-9-]+`
+		}
+		// Browsers send lower case, and Traefik compares exactly.
+		if origin = strings.ToLower(origin); origin == "*" || !strings.Contains(origin, "*") {
+			c.AllowOrigins = append(c.AllowOrigins, origin)
+		} else {
+			c.AllowOriginPatterns = append(c.AllowOriginPatterns, "^"+strings.Replace(regexp.QuoteMeta(origin), `\*`, labels, 1)+"$")
+		}
+	}
+	changed := c.PreflightStatus == 204 || c.PreflightStatus != 0 && c.ForwardDenied
+	if changed {
+		c.PreflightStatus, c.ForwardDenied = 200, false
+	}
+	e.CORS, e.ResponseHeaders = &c, slices.Concat(e.CORS.Cut(e.ResponseHeaders))
+	return changed
+}
+
+func writeCORS(x *extender, e *ingress.Entry) {
+	c := e.CORS
+	if e.CORS = nil; c == nil || e.Redirect != nil && e.Redirect.Pattern == "" && c.SkipRedirect {
+		return
+	}
+	list := func(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
+	x.middleware("headers", fields{
+		"accessControlAllowOriginList": c.AllowOrigins, "accessControlAllowOriginListRegex": c.AllowOriginPatterns,
+		"accessControlAllowMethods": list(c.AllowMethods), "accessControlAllowHeaders": list(c.AllowHeaders), "accessControlExposeHeaders": list(c.ExposeHeaders),
+		"accessControlMaxAge": c.MaxAge, "addVaryHeader": true,
+		// Browsers refuse credentials with "*". Traefik may echo the origin, and so grant them to every site.
+		"accessControlAllowCredentials": c.AllowCredentials && (c.Reflect || !slices.Contains(c.AllowOrigins, "*")),
+	})
+}
+
+// liftBodyLimit removes an explicit lack of a limit, which is Traefik's default.
+func liftBodyLimit(e *ingress.Entry) bool {
+	unlimited := e.MaxBodySize < 0
+	e.MaxBodySize = max(e.MaxBodySize, 0)
+	return unlimited
+}
+
+func writeBodyLimit(x *extender, e *ingress.Entry) {
+	if e.MaxBodySize > 0 && !slices.Contains(e.Defaults, "body limit") && e.Redirect == nil {
+		x.middleware("buffering", fields{"maxRequestBodyBytes": e.MaxBodySize})
+		x.report(ingress.Warning, "the Middleware that limits the body also buffers responses: remove it if the backend streams them")
+		e.MaxBodySize = 0
+	}
+}
+
+// moveBackendFilters gives the filters of a single backend to its rule. Traefik shares
+// those of a backendRef among all routes to the same Service.
+func moveBackendFilters(x *extender, e *ingress.Entry) {
+	if !slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return len(b.Rules)+len(b.RequestHeaders)+len(b.ResponseHeaders) > 0 }) {
+		return
+	}
+	if len(e.Backends) > 1 {
+		x.report(ingress.Warning, "Traefik shares the filters of a backendRef among all routes to its Service: give this route Services of its own")
+		return
+	}
+	b := e.Backends[0]
+	for _, r := range b.Rules {
+		r.Hook = rewrite.AfterLocation
+		e.Rules = append(slices.Clip(e.Rules), r)
+	}
+	e.RequestHeaders, e.ResponseHeaders = slices.Concat(e.RequestHeaders, b.RequestHeaders), slices.Concat(e.ResponseHeaders, b.ResponseHeaders)
+	b.Rules, b.RequestHeaders, b.ResponseHeaders = nil, nil, nil
+	e.Backends = []ingress.Backend{b}
+}
+
+// writeRewrites uses Middlewares where a URLRewrite would not do the same.
+func writeRewrites(x *extender, e *ingress.Entry) {
+	if e.Pattern.Type == route.Prefix { // Traefik does not replace the prefix /p/ in the path /p
+		e.Pattern.Path = cmp.Or(strings.TrimRight(e.Pattern.Path, "/"), "/")
+	}
+	if len(e.Rules) == 0 || e.Redirect != nil {
+		return
+	}
+	if a := e.Rules[0].Action; e.SendPrefix && len(e.Rules) == 1 && a.Op() == rewrite.OpTrimPathText {
+		x.middleware("stripPrefix", fields{"prefixes": a.Args()})
+		e.Rules, e.SendPrefix = nil, false
+		return
+	}
+	alone := ingress.Entry{Source: e.Source, Pattern: route.Pattern{Path: e.Pattern.Path, Type: e.Pattern.Type}, Rules: e.Rules}
+	if _, problems := gateway.Write([]ingress.Entry{alone}, nil); problems == nil && !x.extra.AsExpression {
+		return
+	}
+	var replacements []fields
+	var rest []rewrite.Rule
+	for _, r := range slices.SortedStableFunc(slices.Values(e.Rules), func(a, b rewrite.Rule) int { return cmp.Compare(a.Order, b.Order) }) {
+		switch expression, template := asReplacement(r.Action); {
+		case r.Action.Op() == rewrite.OpSetHost:
+			rest = append(rest, r)
+		case expression == "" || r.Hook != rewrite.AfterLocation:
+			return
+		default:
+			replacements = append(replacements, fields{"regex": expression, "replacement": template})
+		}
+	}
+	for _, config := range replacements {
+		x.middleware("replacePathRegex", config)
+	}
+	e.Rules = rest
+}
+
+var capture = regexp.MustCompile(`\$[$0-9]`)
+
+// asReplacement returns the arguments of Regexp.ReplaceAllString that do to a path what an
+// action does, or "".
+func asReplacement(a rewrite.Action) (expression, template string) {
+	switch args := a.Args(); a.Op() {
+	case rewrite.OpAddPathPrefix:
+		return "^/(.*)", strings.ReplaceAll(strings.TrimRight(args[0], "/"), "$", "$$") + "/${1}"
+	case rewrite.OpTrimPathPrefix:
+		for i := range args {
+			args[i] = regexp.QuoteMeta(strings.TrimRight(args[i], "/"))
+		}
+		return "^(?:" + strings.Join(args, "|") + ")(/|$)(.*)", "/${2}"
+	case rewrite.OpReplacePathRegex:
+		expression, template = args[0], args[1]
+	case rewrite.OpRewritePath:
+		x, err := regex.Parse(args[0])
+		if err != nil || !x.Anchored() || regex.HasAlternatives(args[0]) || strings.Contains(args[1], "?") {
+			return "", ""
+		}
+		if expression, template = args[0], args[1]; !x.EndAnchored() && !strings.HasSuffix(expression, "(.*)") {
+			expression += ".*"
+		}
+	}
+	return expression, capture.ReplaceAllStringFunc(template, func(ref string) string {
+		if ref == "$$" {
+			return ref
+		}
+		return "${" + ref[1:] + "}"
+	})
+}
+
+func dropTimeouts(x *extender, e *ingress.Entry) {
+	if e.Timeouts != (ingress.Timeouts{}) && !slices.Contains(e.Defaults, "timeouts") && e.Redirect == nil {
+		x.report(ingress.Warning, "Traefik has no timeouts for a route, and by default waits for a response without limit: set serversTransport.forwardingTimeouts if you need one")
+	}
+	e.Timeouts = ingress.Timeouts{}
+}
+
+// checkHostOrder warns about the routes of wildcards that can take another host's requests.
+// Traefik ranks paths before hosts, which the comparison does not know.
+func checkHostOrder(x *extender, entries []ingress.Entry) {
+	narrower := make(map[string]string)
+	for i := range entries {
+		host := entries[i].Pattern.Canonical().Host
+		for wider := range widerHosts(host) {
+			if wider != host {
+				narrower[wider] = host
+			}
+		}
+	}
+	for i := range entries {
+		if p := entries[i].Pattern.Canonical(); narrower[p.Host] != "" && (p.Path != "/" || p.Type == route.Exact) {
+			x.source = entries[i].Source
+			x.report(ingress.Warning, "Traefik ranks paths before hosts, so this path can take requests from shorter ones of %s, even guarded ones: name its hosts", narrower[p.Host])
+		}
+	}
+}

@@ -1,0 +1,170 @@
+package convert
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// nginxIngress returns an Ingress for one path of a.example. An "@" stands for the prefix
+// of the annotations.
+func nginxIngress(name, path, annotations string) string {
+	pathType := "Prefix"
+	if strings.ContainsAny(path, "*[") {
+		pathType, annotations = "ImplementationSpecific", `@use-regex: "true", `+annotations
+	}
+	return fmt.Sprintf("---\nkind: Ingress\nmetadata: {name: %s, annotations: {%s}}\nspec: {ingressClassName: nginx, rules: [{host: a.example, "+
+		"http: {paths: [{path: %q, pathType: %s, backend: {service: {name: web, port: {number: 80}}}}]}}]}\n",
+		name, strings.ReplaceAll(annotations, "@", "nginx.ingress.kubernetes.io/"), path, pathType)
+}
+
+func mustRun(t *testing.T, text string, read engine.Options, opts Options) *Result {
+	t.Helper()
+	opts.Gateway.Name, opts.requests = "edge", 1000
+	r, err := Run("httproute", mustLoad(t, text, &read), &read, &opts)
+	require.NoError(t, err)
+	return r
+}
+
+// verdictOf returns the first verdict in short.
+func verdictOf(r *Result) string {
+	switch v := r.Verdicts()[0]; {
+	case v.Difference != "":
+		return "differs in " + r.Differences[0].What
+	case v.Review != nil:
+		return strings.Join(v.Review, " ")
+	}
+	return "equal"
+}
+
+const (
+	office = `@whitelist-source-range: 192.0.2.0/24`
+	basic  = `@auth-type: basic, @auth-secret: users`
+	login  = `@auth-url: "https://$host/check"`
+)
+
+func TestVerifyComparesWithCompat(t *testing.T) {
+	for _, c := range []struct{ path, annotations, strict, compat string }{
+		{"/docs/", "", "differs in status", "equal"},
+		{"/docs", `@force-ssl-redirect: "true"`, "differs in status", "equal"},
+		{"/", `@rewrite-target: /, @lua-resty-waf: active`, "equal", "equal"},
+		{"/docs", `@enable-cors: "true"`, "equal", "equal"},
+	} {
+		for i, want := range []string{c.strict, c.compat} {
+			r := mustRun(t, nginxIngress("web", c.path, c.annotations), engine.Options{Compat: i == 1}, Options{Verify: true})
+			assert.Equal(t, want, verdictOf(r), "%v: %v", c, r.Findings)
+		}
+	}
+}
+
+func TestFeatures(t *testing.T) {
+	text := nginxIngress("web", "/", `@force-ssl-redirect: "true", @enable-cors: "true"`)
+	opts := Options{Verify: true, Class: "traefik", Certificate: Ref{Name: "tls"}}
+	r := mustRun(t, text, engine.Options{Compat: true}, opts)
+	assert.Equal(t, []string{"HTTPRoute308RedirectStatusCode (status 308)", "HTTPRouteCORS", "HTTPRouteSchemeRedirect"}, r.Features)
+	assert.Equal(t, "convert-target", verdictOf(r))
+
+	opts.Target = "traefik"
+	r = mustRun(t, text, engine.Options{Compat: true}, opts)
+	assert.Equal(t, []string{"Middlewares of traefik.io"}, r.Features)
+	assert.Equal(t, "equal", verdictOf(r), r.Findings)
+}
+
+func TestClassesAreKeptApart(t *testing.T) {
+	text := nginxIngress("public", "/", "") + strings.NewReplacer("nginx", "office", "web", "admin").Replace(nginxIngress("private", "/", ""))
+	read := engine.Options{Classes: map[string]string{"office": "nginx"}}
+	attachments := func(opts Options) (list []string) {
+		r := mustRun(t, text, read, opts)
+		assert.Empty(t, r.Differences)
+		output, err := r.Load()
+		require.NoError(t, err)
+		for _, route := range output.Set.HTTPRoutes() {
+			list = append(list, route.Parents[0].Name+" "+route.Rules[0].BackendRefs[0].Name)
+		}
+		return list
+	}
+	assert.Equal(t, []string{"edge-nginx web", "edge-office admin"}, attachments(Options{}))
+	assert.Equal(t, []string{"edge admin"}, attachments(Options{MergeClasses: true}))
+}
+
+func TestBypasses(t *testing.T) {
+	actuator := nginxIngress("guarded", "/.*/actuator", office)
+	for name, c := range map[string]struct {
+		text         string
+		target       Target
+		open, closed string // paths; a guarded one counts as closed
+	}{
+		"a location":        {nginxIngress("web", "/", `@server-snippet: "location /metrics { deny all; }"`), "", "/ /metric", "/metrics /metricsx"},
+		"an expression":     {actuator + nginxIngress("api", "/api", "") + nginxIngress("web", "/", ""), "", "/ /api/a", "/api/actuator /a/actuator"},
+		"within its folder": {nginxIngress("guarded", "/api/v[0-9]/admin", office) + nginxIngress("web", "/", ""), "", "/api/v1", "/api/v1/admin"},
+		"a longer prefix":   {actuator + nginxIngress("api", "/orders/v1", ""), "", "", "/orders/v1/actuator /orders/v1"},
+		"a known order":     {actuator + nginxIngress("api", "/orders/v1", ""), "traefik", "/orders/v1", "/orders/v1/actuator"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := mustRun(t, c.text, engine.Options{}, Options{Target: c.target})
+			for i, paths := range []string{c.closed, c.open} {
+				for path := range strings.FieldsSeq(paths) {
+					a, err := r.parts[0].diff.B.Run(&engine.Request{URL: "http://a.example" + path})
+					require.NoError(t, err)
+					assert.Equal(t, i == 1, a.Site != nil && !isProtected(a.Site.Entry), "%s in\n%s", path, r.Output)
+				}
+			}
+		})
+	}
+}
+
+func TestTraefikTarget(t *testing.T) {
+	for _, c := range []struct{ annotations, has, verdict string }{
+		{office, "- 192.0.2.0/24", "equal"},
+		{`@denylist-source-range: 128.0.0.0/1`, "- 0.0.0.0/1", "equal"},
+		{basic, "removeHeader: true", "equal"},
+		{login, "address: https://a.example/check", "equal"},
+		{office + "," + basic + "," + login, "- Authorization", "equal"},
+		{login + `, @auth-signin: "https://login.example/"`, "authSigninURL: https://login.example/?rd=https://a.example%2F", "convert-target"},
+		{`@limit-rps: "2", @limit-connections: "3"`, "burst: 11", "equal"},
+		{`@limit-rps: "2", @limit-whitelist: 192.0.2.1`, "backendRefs", "differs in policy"},
+		{`@enable-cors: "true", @cors-allow-origin: "https://*.b.example"`, `^https://[a-z0-9-]+\.b\.example$`, "equal"},
+		{`@rewrite-target: /v1/$2, @upstream-vhost: b.example`, "replacement: /${2}", "equal"},
+		{`@proxy-body-size: "0"`, "backendRefs", "equal"},
+		{`@proxy-body-size: 1k`, "maxRequestBodyBytes: 1024", "convert-target"},
+
+		{office + "," + basic + ", @satisfy: any", "", "differs in status"},
+		{`@denylist-source-range: "0.0.0.0/0,::/0"`, "", "differs in status"},
+		{office + ", @configuration-snippet: 'rewrite ^/api/a /b?c=d break;'", "", "differs in status"},
+		{basic + ", @auth-secret-type: auth-map", "", "differs in status"},
+		{login + ", @auth-method: POST", "", "differs in status"},
+		{`@auth-url: "https://login.example/?u=$request_uri"`, "", "differs in status"},
+	} {
+		r := mustRun(t, nginxIngress("web", "/api(/|$)(.*)", c.annotations), engine.Options{Compat: true}, Options{Target: "traefik", Verify: true})
+		assert.Equal(t, c.verdict, verdictOf(r), "%s: %v", c.annotations, r.Findings)
+		assert.Contains(t, string(r.Output), c.has)
+		assert.Equal(t, c.has != "", strings.Contains(string(r.Output), "backendRefs"), c.annotations)
+	}
+}
+
+// The comparison cannot check this concession, because both sides have it.
+func TestAllowTheRest(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 0))
+	address := func(last int) netip.Addr { return netip.AddrFrom4([4]byte{192, 0, 2, byte(last)}) }
+	networks := func(n int) (list policy.Networks) {
+		for range n {
+			list = append(list, netip.PrefixFrom(address(r.IntN(256)), 24+r.IntN(9)).Masked())
+		}
+		return list
+	}
+	for range 200 {
+		before := &policy.Access{Allow: networks(r.IntN(3)), Deny: networks(1 + r.IntN(4))}
+		after, ok := allowTheRest(before, nil).(*policy.Access)
+		for last := range 256 {
+			require.Equal(t, before.Decide(address(last)) == policy.Admitted, ok && after.Allow.Contains(address(last)), "%v became %v", before, after)
+		}
+	}
+}
