@@ -6,10 +6,12 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
@@ -43,7 +45,7 @@ func (x *exchange) identify() {
 // useForwardedHost puts the host that a trusted proxy names in place of the one that
 // chose the route. Guards still see the latter.
 func (x *exchange) useForwardedHost() {
-	if !x.peer.rules.UseHost || !x.peer.accepts("X-Forwarded-Host") {
+	if !x.peer.rules.UseHost || x.route == nil || !x.peer.accepts("X-Forwarded-Host") {
 		return
 	}
 	host, _, _ := strings.Cut(x.r.Header.Get("X-Forwarded-Host"), ",")
@@ -58,7 +60,8 @@ func (x *exchange) useForwardedHost() {
 			d.Location = "https://" + outer + rest[len(target):]
 		}
 	}
-	if d.Rewritten.Host == d.Client.Host {
+	setsHost := func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpSetHost }
+	if d.Rewritten.Host == d.Client.Host && !slices.ContainsFunc(x.route.Rules, setsHost) {
 		d.Rewritten.Host = host
 	}
 	d.Client.Host = host

@@ -77,6 +77,12 @@ func TestForwarded(t *testing.T) {
 		p.ask(plain)
 		assert.NotEqual(t, id, receive(t, p.records).RequestID)
 
+		receive(t, seen)
+		e.Rules = []rewrite.Rule{{Action: rewrite.SetHost("site.test")}}
+		p.Swap(t.site(e))
+		p.ask(plain, "X-Forwarded-Host: outer.test")
+		t.expect(receive(t, seen), message{"Host": "site.test"})
+
 		for location, want := range map[string]string{"https://site.test:8443/a": "https://outer.test:8443/a", "https://site.test.example/": "https://site.test.example/"} {
 			e.Redirect = &ingress.Redirect{Status: 308, Location: location}
 			p.Swap(t.site(e))
