@@ -38,7 +38,8 @@ func (l Limits) OrDefaults() Limits {
 // fold is set. A syntax error wraps a *syntax.Error.
 func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	if most := l.OrDefaults().PatternBytes; len(text) > most {
-		return nil, fmt.Errorf("%s is %d bytes long: at most %d; write a shorter expression (Options.Regexp.PatternBytes)", quote(text), len(text), most)
+		return nil, fmt.Errorf("%s is %d bytes long: at most %d; write a shorter expression%s",
+			quote(text), len(text), most, setBy("PatternBytes", most != defaults.PatternBytes))
 	}
 	flags := syntax.Perl
 	if fold {
@@ -62,9 +63,18 @@ func (l Limits) Allowance(e *Expr, anchors int) (int, error) {
 	n += anchors + 2 // every program has one instruction to fail and one to match
 	if n > l.Instructions {
 		return 0, fmt.Errorf("%s compiles to %d instructions: at most %d, because each costs time for every byte; "+
-			"write a simpler expression or smaller repeats (Options.Regexp.Instructions)", quote(e.text), n, l.Instructions)
+			"write a simpler expression or smaller repeats%s", quote(e.text), n, l.Instructions, setBy("Instructions", l.Instructions != defaults.Instructions))
 	}
 	return l.Budget / n, nil
+}
+
+// setBy names the option behind a limit that the program has changed. Whoever meets
+// a default is more likely the author of a manifest, who has no such option.
+func setBy(field string, changed bool) string {
+	if !changed {
+		return ""
+	}
+	return " (Options.Regexp." + field + ")"
 }
 
 // instructions counts what syntax.Compile would make of a simplified node, and
