@@ -41,9 +41,9 @@ type Candidate struct {
 	Reason  string // why it lost, for people; empty if it was chosen
 }
 
-// LostGuard is the outcome for a route that is the best of its table, but yields to a
+// LostGuard is the route.Code of a route that is the best of its table, but yields to a
 // guarded or closed route of a later one, as [Join] describes.
-const LostGuard route.Code = "guard"
+const LostGuard = "guard"
 
 // Explain decides on r as [Site.Decide] does, and says why. It takes no turn of a
 // split, so it is safe to call on a Site that is serving. It allocates, and takes time

@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // Explain returns the answer to a request and its reasons. The error says that
@@ -35,12 +36,13 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		return x, nil
 	}
 	a := c.run(r, u)
+	trace := c.site.Explain(site.Request{URL: u, Header: r.header(), Port: r.ListenerPort})
 	client := a.decision.Client
 	if client != (rewrite.URL{}) {
 		if client != u {
 			x.Cleaned = client.String()
 		}
-		c.explainRoute(x, r, &a)
+		c.explainRoute(x, r, trace)
 		c.explainClaims(x, a.Site)
 	} else {
 		x.Hint = hint(u)
@@ -52,7 +54,7 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		x.ResponseHeaders = headerOps(a.ResponseHeaders)
 		x.explainForwarding(&a)
 	}
-	c.explainBackends(x, a)
+	c.explainBackends(x, a, trace)
 	x.Status, x.Location = a.Status, a.Location
 	if a.Err != nil {
 		x.Error = a.Err.Error()
@@ -66,70 +68,40 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 	return x, nil
 }
 
-// explainRoute does the lookups and the hooks up to the choice of a backend
-// again, as Table.Route and Apply do them.
-func (c *Config) explainRoute(x *Explanation, r *Request, a *Answer) {
-	for _, t := range c.tablesFor(a.decision.Client, r) {
-		if c.explainTable(x, t, r, a) {
-			return
+// explainRoute adds names and positions to the lookups and steps of a trace.
+func (c *Config) explainRoute(x *Explanation, r *Request, trace *site.Explanation) {
+	d := &trace.Decision
+	for _, t := range c.tablesFor(d.Client, r) {
+		if t.routes == nil { // it stands for the listener that is missing
+			x.Lookups = append(x.Lookups, Lookup{Table: t.name, Listener: t.listener, URL: d.Client.String()})
 		}
+		last := false
+		for _, l := range trace.Lookups {
+			if last = l.Site == t.routes; last {
+				c.addLookup(x, t, l)
+			}
+		}
+		if last {
+			break
+		}
+	}
+	if d.Route != nil {
+		x.Steps = append(x.Steps, c.steps(x, c.siteOf[d.Route], partRules, rewrite.AfterLocation, trace.Steps)...)
 	}
 }
 
-// explainTable reports whether the search ends with this table.
-func (c *Config) explainTable(x *Explanation, t *table, r *Request, a *Answer) bool {
-	u := a.decision.Client
-	chosen := c.lookup(x, t, r, &u)
-	if chosen == nil {
-		return x.overBudget()
-	}
-	if a.Site != nil && a.Site != chosen && !slices.Contains(t.sites, a.Site) {
-		candidates := x.Lookups[len(x.Lookups)-1].Candidates
-		lost := &candidates[slices.IndexFunc(candidates, func(c Candidate) bool { return c.Code == string(route.Chosen) })]
-		lost.Code, lost.Detail = "guard", "the path is guarded or closed, so its own route of kind "+a.Site.Entry.Source.Kind+" decides"
-		return false
-	}
-	steps, _, err := chosen.Compiled.Program.Explain(rewrite.BeforeLocation, u)
-	x.Steps = append(x.Steps, c.steps(x, chosen, partRules, rewrite.BeforeLocation, steps)...)
-	if err != nil {
-		return true
-	}
-	if n := len(steps); n > 0 && steps[n-1].After != u {
-		u = steps[n-1].After
-		if chosen = c.lookup(x, t, r, &u); chosen == nil {
-			return x.overBudget()
-		}
-	}
-	if a.decision.Rewritten != (rewrite.URL{}) {
-		steps, _, _ = chosen.Compiled.Program.Explain(rewrite.AfterLocation, u)
-		x.Steps = append(x.Steps, c.steps(x, chosen, partRules, rewrite.AfterLocation, steps)...)
-	}
-	return true
-}
-
-// overBudget reports whether the last lookup ended at a regular expression that
-// could take too long, which is a refusal.
-func (x *Explanation) overBudget() bool {
-	last := x.Lookups[len(x.Lookups)-1]
-	return slices.ContainsFunc(last.Candidates, func(c Candidate) bool { return c.Code == string(route.LostBudget) })
-}
-
-// lookup adds a Lookup and returns the site that was chosen.
-func (c *Config) lookup(x *Explanation, t *table, r *Request, u *rewrite.URL) *Site {
-	l := Lookup{Table: t.name, Listener: t.listener, URL: u.String()}
-	var chosen *Site
-	for candidate := range t.routes.Table().Explain(u, r.header()) {
-		s := t.sites[candidate.Route]
-		if candidate.Code == route.Chosen {
-			chosen = s
-		}
+func (c *Config) addLookup(x *Explanation, t *table, from site.Lookup) {
+	l := Lookup{Table: t.name, Listener: t.listener, URL: from.URL.String()}
+	for _, candidate := range from.Candidates {
 		l.Candidates = append(l.Candidates, Candidate{
-			Place: c.place(candidate.Pattern, s.Entry.Source),
-			Code:  string(candidate.Code), Detail: t.named(candidate.Detail),
+			Place: c.place(candidate.Outcome.Pattern, candidate.Route.Entry.Source),
+			Code:  string(candidate.Outcome.Code), Detail: t.named(candidate.Outcome.Detail), Reason: candidate.Reason,
 		})
 	}
 	x.Lookups = append(x.Lookups, l)
-	return chosen
+	if from.Chosen != nil {
+		x.Steps = append(x.Steps, c.steps(x, c.siteOf[from.Chosen], partRules, rewrite.BeforeLocation, from.Steps)...)
+	}
 }
 
 // The lists of rules of an entry.
@@ -199,9 +171,9 @@ func (c *Config) explainClaims(x *Explanation, s *Site) {
 		}
 	}
 	objects := make(map[ingress.Source]bool)
-	for _, site := range c.Sites {
-		if about[site.Entry.Source.String()] {
-			objects[site.Entry.Source.Object()] = true
+	for _, other := range c.Sites {
+		if about[other.Entry.Source.String()] {
+			objects[other.Entry.Source.Object()] = true
 		}
 	}
 	all := len(objects) == 0
@@ -247,7 +219,7 @@ func (c *Config) explainRedirect(x *Explanation, a Answer, client rewrite.URL) {
 	}
 }
 
-func (c *Config) explainBackends(x *Explanation, a Answer) {
+func (c *Config) explainBackends(x *Explanation, a Answer, trace *site.Explanation) {
 	for i := range a.Targets {
 		from := &a.Targets[i]
 		b := &a.Site.Entry.Backends[i]
@@ -262,12 +234,11 @@ func (c *Config) explainBackends(x *Explanation, a Answer) {
 		if from.Err != nil {
 			to.Error = from.Err.Error()
 		}
-		steps, _, _ := a.Site.Compiled.Forward[i].Explain(rewrite.Forward, a.decision.Rewritten)
 		part := partBackend(i)
 		if a.Picked >= 0 && a.Picked != i {
 			part = ""
 		}
-		to.Steps = c.steps(x, a.Site, part, rewrite.Forward, steps)
+		to.Steps = c.steps(x, a.Site, part, rewrite.Forward, trace.ForwardSteps[i])
 		x.Backends = append(x.Backends, to)
 		if i == a.Picked {
 			x.Picked, x.Upstream, x.Forwarded = to.Name, to.Upstream, to.Forwarded

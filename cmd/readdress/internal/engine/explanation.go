@@ -105,6 +105,7 @@ type Candidate struct {
 	Place
 	Code   string `json:"code"` // route.Code: "chosen", or why it lost
 	Detail string `json:"detail,omitempty"`
+	Reason string `json:"reason,omitempty"` // why it lost, in words
 }
 
 // A Place is a route and where it is written.

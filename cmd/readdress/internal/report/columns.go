@@ -64,20 +64,14 @@ func SideBySide(w io.Writer, titleA string, a *engine.Explanation, titleB string
 }
 
 // lines returns an explanation in lines of at most width columns, without
-// the first, which both have.
+// the request, which both have.
 func lines(title string, x *engine.Explanation, width int) ([]string, error) {
 	var b bytes.Buffer
 	if err := write(term.NewPlainPrinter(&b, width), x); err != nil {
 		return nil, err
 	}
 	out := []string{term.Printable(title)}
-	_, rest, _ := strings.Cut(b.String(), "\nmanifest")
-	if rest != "" {
-		rest = "manifest" + rest
-	} else {
-		_, rest, _ = strings.Cut(b.String(), "\n")
-	}
-	for line := range strings.SplitSeq(strings.TrimSuffix(rest, "\n"), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(b.String(), "\n"), "\n") {
 		for term.Width(line) > width { // a word that is longer than the column
 			before := len(line) - len(strings.TrimLeft(line, " "))
 			head, tail := term.Cut(line, width)

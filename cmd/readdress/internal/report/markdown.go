@@ -3,6 +3,7 @@ package report
 // Markdown: an explanation for a pull request or an issue.
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -65,7 +66,7 @@ func routes(b *strings.Builder, x *engine.Explanation) {
 	var rows [][]string
 	for _, l := range x.Lookups {
 		for _, c := range l.Candidates {
-			rows = append(rows, []string{code(c.Label()), plain(c.Source), plain(strings.TrimSuffix(c.Code+": "+c.Detail, ": ")), place(c.At)})
+			rows = append(rows, []string{code(c.Label()), plain(c.Source), plain(cmp.Or(c.Reason, c.Code)), place(c.At)})
 		}
 	}
 	table(b, "Routes", []string{"pattern", "of", "outcome", "at"}, rows)

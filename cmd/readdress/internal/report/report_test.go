@@ -72,7 +72,7 @@ func TestSideBySide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"a", "backend   100.00 % default/web:80 to", "          " + long[:30], "          " + long[30:60], "          " + long[60:], "answer    502"}
+	want := []string{"a", "answer    502", "backend   100.00 % default/web:80 to", "          " + long[:30], "          " + long[30:60], "          " + long[60:]}
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}

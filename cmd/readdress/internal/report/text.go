@@ -2,6 +2,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,12 +14,17 @@ import (
 	"github.com/readdress/readdress/split"
 )
 
-// Text writes an explanation as lines, each with a label at its beginning.
-func Text(w io.Writer, x *engine.Explanation) error { return write(term.NewPrinter(w), x) }
+// Text writes an explanation as labelled lines: the request, its outcome, and then the
+// reasons in the order in which they apply.
+func Text(w io.Writer, x *engine.Explanation) error {
+	p := term.NewPrinter(w)
+	return cmp.Or(p.Line(0, indent, term.Span{Text: x.Method + " " + x.URL, Style: term.Bold}), write(p, x))
+}
 
+// write writes all but the request.
 func write(p *term.Printer, x *engine.Explanation) error {
 	t := text{p: p}
-	t.line("", term.Span{Text: x.Method + " " + x.URL, Style: term.Bold})
+	t.answer(x)
 	if x.NetHTTP != "" {
 		t.line("net/http", term.Span{Text: "would refuse it: " + x.NetHTTP, Style: term.Yellow})
 	}
@@ -45,7 +51,6 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	}
 	t.headers("request", x.RequestHeaders)
 	t.headers("response", x.ResponseHeaders)
-	t.answer(x)
 	for i := range x.Back {
 		t.back(&x.Back[i])
 	}
@@ -74,10 +79,7 @@ func (t *text) line(label string, spans ...term.Span) {
 	if t.err != nil {
 		return
 	}
-	all := spans
-	if label != "" {
-		all = append([]term.Span{{Text: fmt.Sprintf("%-*s", indent-1, label) + " ", Style: term.Dim}}, spans...)
-	}
+	all := append([]term.Span{{Text: fmt.Sprintf("%-*s", indent-1, label) + " ", Style: term.Dim}}, spans...)
 	t.err = t.p.Line(0, indent, all...)
 }
 
@@ -144,50 +146,49 @@ func (t *text) lookup(l *engine.Lookup, several bool) {
 	if several {
 		t.line("lookup", term.Span{Text: l.URL + " among the routes of kind " + l.Table})
 	}
-	chosen, elsewhere := false, 0
-	for _, c := range l.Candidates {
-		if c.Code == "path" {
-			if elsewhere++; elsewhere > maxElsewhere {
-				continue
-			}
-		}
-		style, label, said := term.Plain, "  lost", ": "+c.Code
-		if c.Code == "chosen" {
-			style, label, said, chosen = term.Green, "route", "", true
-		}
-		if c.Detail != "" {
-			said += ": " + c.Detail
-		}
-		t.line(label, term.Span{Text: c.Label(), Style: style}, term.Span{Text: "  " + c.Source + said}, at(c.At))
-	}
-	if more := elsewhere - maxElsewhere; more > 0 {
-		t.line("  lost", term.Span{Text: fmt.Sprintf("%d more routes of this host do not match the path", more)})
-	}
-	if !chosen {
+	if i := slices.IndexFunc(l.Candidates, func(c engine.Candidate) bool { return c.Code == "chosen" }); i >= 0 {
+		c := &l.Candidates[i]
+		t.line("route", term.Span{Text: c.Label(), Style: term.Green}, term.Span{Text: "  " + c.Source}, at(c.At))
+	} else {
 		t.line("route", term.Span{Text: "none", Style: term.Yellow})
 	}
+	var near, elsewhere []engine.Candidate
+	for _, c := range l.Candidates {
+		if c.Code == "path" {
+			elsewhere = append(elsewhere, c)
+		} else if c.Code != "chosen" {
+			near = append(near, c)
+		}
+	}
+	for _, c := range append(near, elsewhere[:min(len(elsewhere), maxElsewhere)]...) {
+		t.line("  lost", term.Span{Text: c.Label() + ": " + c.Reason}, term.Span{Text: "  " + c.Source, Style: term.Dim}, at(c.At))
+	}
+	if more := len(elsewhere) - maxElsewhere; more > 0 {
+		t.line("  lost", term.Span{Text: fmt.Sprintf("%d more routes of this host do not match the path", more)})
+	}
+}
+
+// effects has the values of rewrite.StepCode in words. A change speaks for itself.
+var effects = map[string]term.Span{
+	"unchanged":   {Text: " changes nothing"},
+	"no-match":    {Text: " does not match"},
+	"skipped":     {Text: " does not apply to *"},
+	"not-reached": {Text: " is not reached"},
+	"guard":       {Text: " drops extra leading slashes"},
+	"refused":     {Text: " refuses the URL", Style: term.Red},
 }
 
 func (t *text) steps(steps []engine.Step) {
 	for _, s := range steps {
-		label := "rewrite"
-		what := s.Action
-		if what == "" {
-			what = "check of the result"
+		hook, origin := "", ""
+		if s.Hook != "AfterLocation" { // the default
+			hook = " at " + s.Hook
 		}
-		style := term.Plain
-		switch s.Code {
-		case "changed", "guard":
-			style = term.Green
-		case "refused":
-			style = term.Red
-		}
-		origin := ""
 		if s.Origin != "" {
 			origin = "  " + s.Origin
 		}
-		t.line(label, term.Span{Text: s.Hook + " "}, term.Span{Text: what, Style: term.Bold}, term.Span{Text: " "},
-			term.Span{Text: s.Code, Style: style}, term.Span{Text: origin, Style: term.Dim}, at(s.At))
+		t.line("rewrite", term.Span{Text: cmp.Or(s.Action, "the check of the result"), Style: term.Bold}, term.Span{Text: hook},
+			effects[s.Code], term.Span{Text: origin, Style: term.Dim}, at(s.At))
 		if s.Before != s.After {
 			t.below(term.Span{Text: "- " + s.Before, Style: term.Dim})
 			t.below(term.Span{Text: "+ " + s.After})
@@ -213,7 +214,7 @@ func (t *text) backend(b *engine.Backend, x *engine.Explanation) {
 	}
 	t.line("backend", term.Span{Text: share}, term.Span{Text: b.Name, Style: term.Bold}, to, mark)
 	t.steps(b.Steps)
-	if len(x.Backends) > 1 && b.Forwarded != "" && x.Picked == "" {
+	if len(x.Backends) > 1 && b.Forwarded != "" && x.Picked == "" && commonURL(x) == "" {
 		t.below(term.Span{Text: b.Forwarded})
 	}
 	t.headers("  request", b.RequestHeaders)
@@ -267,12 +268,26 @@ func (t *text) answer(x *engine.Explanation) {
 		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold}, term.Span{Text: " to " + x.Upstream})
 	case x.Forwarded != "":
 		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold})
+	case commonURL(x) != "":
+		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: commonURL(x), Style: term.Bold}, term.Span{Text: " to one of the backends by weight"})
 	default:
 		t.line("answer", term.Span{Text: "forwarded to one of the backends by weight"})
 	}
 	if x.Hint != "" {
 		t.below(term.Span{Text: x.Hint})
 	}
+}
+
+// commonURL returns the URL that every backend with a share is sent, or "".
+func commonURL(x *engine.Explanation) (url string) {
+	for i := range x.Backends {
+		if b := &x.Backends[i]; b.Weight > 0 {
+			if url = cmp.Or(url, b.Forwarded); url == "" || url != b.Forwarded {
+				return ""
+			}
+		}
+	}
+	return url
 }
 
 func (t *text) back(b *engine.Back) {

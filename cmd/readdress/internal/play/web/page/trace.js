@@ -2,21 +2,6 @@
 
 import { count, el, list, muted, outcome, requestRow, row, section } from './dom.js';
 
-/** @type {Record<string, string>} The values of route.Code in words. */
-const REASONS = {
-  path: 'The path does not match',
-  scheme: 'The scheme does not match',
-  method: 'The method does not match',
-  header: 'A header condition fails',
-  cookie: 'A cookie condition fails',
-  query: 'A query condition fails',
-  rank: 'It matches, but ranks lower',
-  host: 'It matches, but a more specific host wins',
-  conflict: 'An earlier route has the same match',
-  budget: 'Its regular expression would take too long',
-  end: 'It matches, but the lookup had already ended',
-};
-
 /** @param {Reply} reply @returns {Child[]} */
 export function traceView({ trace, rewrite, suggestions }) {
   if (rewrite) return [rewriteOutcome(rewrite), section('Steps', list(rewrite.steps, stepRow))];
@@ -81,7 +66,7 @@ function routeSection({ route, lookups = [], claims = [] }) {
     .map((candidate) => ({ ...candidate, url: lookup.url })));
   others.sort((a, b) => Number(a.code === 'path') - Number(b.code === 'path')); // near misses first
   const losers = list(others, (other) => routeRow(other,
-    [REASONS[other.code] ?? 'It matched first', other.detail].filter(Boolean).join(': '),
+    other.reason?.replace(/^./, (first) => first.toUpperCase()) ?? 'It matched first',
     rerouted && `for ${other.url}`));
   if (!route) return section('Routes considered', losers);
 

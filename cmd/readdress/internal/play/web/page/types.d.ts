@@ -21,7 +21,7 @@ interface TypedRequest { method?: string; url: string; headers?: string }
 interface Position { file: string; line?: number }
 interface HeaderOp { op: string; name: string; value?: string }
 interface Route { pattern: string; priority?: number; source: string; at?: Position }
-interface Candidate extends Route { code: string; detail?: string }
+interface Candidate extends Route { code: string; reason?: string }
 
 interface Reply {
   error?: string;
