@@ -152,9 +152,35 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 	}
 	all.Validate(c)
 	all.dropCompanions() // after Validate, because an entry that is left out shadows nothing
+	all.excuseUnusedBackends()
 	all.Protect(nil, c)
 	result.Entries, result.Problems = all.Entries, all.Problems
 	return result
+}
+
+// excuseUnusedBackends makes a note of the error for a backend that gets no request.
+// Kubernetes demands a backend even for a path that always redirects.
+func (t *Translation) excuseUnusedBackends() {
+	var forwards map[Source]bool // by path
+	for i := range t.Problems {
+		p := &t.Problems[i]
+		if p.Severity != Error || p.Code != CodeUnknownService && p.Code != CodeUnknownPort && p.Code != CodeUnresolvedPort {
+			continue
+		}
+		if forwards == nil {
+			forwards = make(map[Source]bool)
+			for j := range t.Entries {
+				e := &t.Entries[j]
+				path := e.Source
+				path.Part = ""
+				forwards[path] = forwards[path] || e.Response == nil && (e.Redirect == nil || e.Redirect.Pattern != "" && len(e.Backends) > 0)
+			}
+		}
+		if used, served := forwards[p.Source]; served && !used {
+			fault, _, _ := strings.Cut(p.Detail, ": ")
+			p.Severity, p.Detail = Note, fault+", but the path forwards no request"
+		}
+	}
 }
 
 func unmatched(at Source, class string, known bool) Problem {

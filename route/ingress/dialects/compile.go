@@ -33,6 +33,7 @@ type Objects struct {
 	// ObjectsOf sets these.
 	configMaps    map[string]*ingress.ConfigMap // by dialect
 	allConfigMaps []*ingress.ConfigMap
+	inManifests   []*ingress.Ingress // all of them, even if the caller removes some
 	problems      []ingress.Problem
 }
 
@@ -101,13 +102,15 @@ type loader struct {
 	cluster   ingress.Cluster
 	unserved  []ingress.Entry // guarded paths that are in no table
 	protected map[tableKey][]*ingress.Entry
+	assumed   map[ingress.Source]bool // the Ingresses that were given a class
 }
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
-	l := &loader{*o, *cmp.Or(opts, &Options{}), *cmp.Or(c, &ingress.Cluster{}), slices.Clip(o.Dropped), make(map[tableKey][]*ingress.Entry)}
+	l := &loader{*o, *cmp.Or(opts, &Options{}), *cmp.Or(c, &ingress.Cluster{}), slices.Clip(o.Dropped), make(map[tableKey][]*ingress.Entry), nil}
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
 	l.Ingresses = dialect.ShareGroupGuards(o.Ingresses) // a copy, which the loader may change
 	l.inferNginxClass()
+	l.assumed = l.assumeClass(cmp.Or(c, &ingress.Cluster{}))
 	if l.opts.Enforce != nil {
 		l.cluster.Enforce = shareAccess(l.opts.Enforce)
 	}
@@ -136,6 +139,11 @@ func (l *loader) dispatch() *ingress.Result {
 	l.addDefaultServer(result)
 	result.Problems = append(result.Problems, l.problems...)
 	result.Problems = append(result.Problems, l.opts.unappliedGuards(slices.Clip(l.allConfigMaps), l.Ingresses, result)...)
+	for i := range result.Decisions {
+		if d := &result.Decisions[i]; l.assumed[d.Ingress] {
+			d.Class, d.Known = "", false
+		}
+	}
 	l.addUnclaimed(result.Decisions)
 	l.unserved = append(l.unserved, dialect.DroppedAmong(result.Problems)...)
 	return result

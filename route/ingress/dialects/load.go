@@ -2,6 +2,7 @@ package dialects
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -12,11 +13,15 @@ import (
 
 // ObjectsOf returns the objects of set. It finds the controllers' ConfigMaps by their
 // usual names, or by opts.ConfigMapNames. opts may be nil.
+//
+// If set points to only one controller, by its classes or annotations, that
+// one also gets the Ingresses that name none. Otherwise they go to package haproxy.
 func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 	o := &Objects{
 		Ingresses: set.Ingresses(), Gateways: set.Gateways(), HTTPRoutes: set.HTTPRoutes(), HTTPProxies: set.HTTPProxies(),
 		BackendTLSPolicies: set.BackendTLSPolicies(), Dropped: set.Dropped(), allConfigMaps: allConfigMaps(set),
 	}
+	o.inManifests = slices.Clone(o.Ingresses)
 	o.configMaps, o.problems = set.ConfigMaps(cmp.Or(opts, &Options{}).ConfigMapNames)
 	return o
 }

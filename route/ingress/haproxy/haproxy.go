@@ -126,6 +126,9 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 			return cmp.Or(len(written[j])-len(written[i]), strings.Compare(written[i], written[j]))
 		})
 	}
+	if w.compat {
+		dialect.LeaveResponses(t.Entries)
+	}
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	return t
 }

@@ -80,7 +80,7 @@ func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, com
 		return rewrite.AddPathPrefix(with)
 	case !keepsRest || prefix == "" || !regex.IsPlainPath(shape.Prefix):
 	case slash && newSlash && s.start == prefix && s.kind != route.Exact:
-		r.Warn(CodeSlash, p.origin, "HAProxy and Compat mode forward %s itself unchanged, and Strict mode rewrites it: write %[1]s(/.*)? to rewrite it in both modes", prefix)
+		r.Note(CodeSlash, p.origin, "HAProxy and Compat mode forward %s itself unchanged, and Strict mode rewrites it: write %[1]s(/.*)? to rewrite it in both modes", prefix)
 		if !compat {
 			return replacePrefix(prefix, newPrefix, true)
 		}

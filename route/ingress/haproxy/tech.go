@@ -113,7 +113,7 @@ func (r *reader) techHTTPS() (h dialect.HTTPS, on bool) {
 	h = dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Port: cmp.Or(port.Text, "443"), Origin: r.sslRedirect.Origin()}
 	if r.compat && !port.Set {
 		h.Port = "8443"
-		r.Warn(CodePort, h.Origin, "http is redirected to port 8443, the controller's default; Strict mode uses 443: set ssl-redirect-port")
+		r.Note(CodePort, h.Origin, "http is redirected to port 8443, the controller's default; Strict mode uses 443: set ssl-redirect-port")
 	}
 	return h, true
 }
