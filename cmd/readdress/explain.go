@@ -7,18 +7,13 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"net/http"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/cmd/readdress/internal/mesh"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
-	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/gateway"
-	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -71,7 +66,7 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if err != nil {
 		return 0, err
 	}
-	config, err := in.load(env)
+	config, err := in.loadPartly(env)
 	if err != nil {
 		return 0, err
 	}
@@ -91,20 +86,21 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	} else if *plane != "ambient" {
 		return 0, errors.New("-data-plane requires -visibility FILE")
 	}
+	found := lint.Explain(config, x, lint.Run(config))
 	switch {
 	case *asJSON:
 		x.EscapeBytes()
 		return exitOK, writeJSON(env, struct {
 			*engine.Explanation
 			Diagnostics []lint.Diagnostic `json:"diagnostics,omitempty"`
-		}{x, concerned(config, x)})
+		}{x, found})
 	case *asMarkdown:
-		return exitOK, report.Markdown(env.stdout, x, concerned(config, x))
+		return exitOK, report.Markdown(env.stdout, x, found)
 	}
 	if err := report.Text(env.stdout, x); err != nil {
 		return 0, err
 	}
-	return exitOK, lint.WriteText(env.stdout, concerned(config, x))
+	return exitOK, lint.WriteText(env.stdout, found)
 }
 
 // requestOf returns a request of the flags that say what it is.
@@ -136,43 +132,6 @@ func writeJSON(env *environment, v any) error {
 	enc.SetEscapeHTML(false)
 	enc.SetIndent("", "  ")
 	return enc.Encode(v)
-}
-
-// concerned returns the errors and warnings about the object of the route, or,
-// if none was found, about all objects.
-func concerned(c *engine.Config, x *engine.Explanation) []lint.Diagnostic {
-	if c.Rules != nil {
-		return lint.Run(c)
-	}
-	if x.Route == nil && x.Status != http.StatusNotFound {
-		return nil
-	}
-	object := ""
-	for _, s := range c.Sites {
-		if x.Route != nil && s.Entry.Source.String() == x.Route.Source {
-			object = s.Entry.Source.Object().String()
-		}
-	}
-	return slices.DeleteFunc(lint.Run(c), func(d lint.Diagnostic) bool {
-		if slices.ContainsFunc(x.Visibility, func(v engine.Visibility) bool { return v.Entry != "" && v.Entry == d.Object }) {
-			return d.Level == ingress.Note
-		}
-		if strings.HasPrefix(d.Object, "ConfigMap ") && slices.ContainsFunc(d.Related, func(r string) bool { return hasObject(r, object) }) {
-			return false // a global setting affects the route
-		}
-		if d.Code == string(manifests.CodeGuard) {
-			return false // it may cover any route
-		}
-		if object == "" && (d.Code == string(manifests.CodeKind) || d.Code == string(gateway.CodeInferred)) {
-			return false // perhaps that was meant to be the route
-		}
-		return d.Level == ingress.Note || object != "" && d.Object != object && !hasObject(d.Object, object)
-	})
-}
-
-// hasObject reports whether a place is in an object.
-func hasObject(place, object string) bool {
-	return len(place) > len(object) && place[:len(object)] == object && place[len(object)] == ' '
 }
 
 func explainVisibility(env *environment, c *engine.Config, x *engine.Explanation, r *engine.Request, file, client, plane string) error {

@@ -30,6 +30,7 @@ type inputs struct {
 	handled list
 	configs list
 	enforce bool
+	dropIn  bool
 	wording engine.Wording
 }
 
@@ -40,8 +41,8 @@ func (in *inputs) register(fs *flag.FlagSet) {
 
 // registerMode registers what can be said about manifests beside their names.
 func (in *inputs) registerMode(fs *flag.FlagSet) {
-	in.wording = engine.Flags.Without(ingress.OptionEnforce)
-	fs.StringVar(&in.mode, "mode", "strict", "`MODE`: strict follows the Kubernetes rules, compat reproduces each controller's quirks")
+	in.wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionDropIn)
+	fs.StringVar(&in.mode, "mode", "", "`MODE`: strict (the default) follows the Kubernetes rules, compat reproduces each controller's quirks")
 	fs.Var(&in.classes, "class", "map an ingress class to a dialect, as `NAME=DIALECT` (repeatable)")
 	fs.Var(&in.configs, "configmap", "select a controller's ConfigMap, as `DIALECT=NAME` (repeatable; default: by its usual name)")
 	fs.Var(&in.handled, "handled", "assume that the proxy implements the annotation, field or middleware kind `NAME` (repeatable)")
@@ -52,12 +53,12 @@ func (in *inputs) registerMode(fs *flag.FlagSet) {
 func (in *inputs) registerEnforce(fs *flag.FlagSet) {
 	in.wording = engine.Flags
 	fs.BoolVar(&in.enforce, "enforce", false, "assume that the proxy enforces source ranges, logins and limits, as package guard does")
+	fs.BoolVar(&in.dropIn, "drop-in", false, "assume that the proxy replaces ingress-nginx, with its defaults and ConfigMap; implies -enforce and -mode compat")
 }
 
 func (in *inputs) options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, Enforce: in.enforce, Wording: in.wording, ConfigMaps: make(map[string]string)}
-	var err error
-	if opts.Compat, err = engine.ParseMode(in.mode); err != nil {
+	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, Enforce: in.enforce || in.dropIn, DropIn: in.dropIn, Wording: in.wording, ConfigMaps: make(map[string]string)}
+	if err := opts.SetMode(in.mode); err != nil {
 		return nil, fmt.Errorf("-%w", err)
 	}
 	classes := make(map[string]string)
@@ -86,8 +87,29 @@ func (in *inputs) options() (*engine.Options, error) {
 	return opts, nil
 }
 
-// load compiles the files, which are manifests or one rule file.
+// load is like loadPartly, for a command whose result would be wrong without all routes.
+// It fails if a file that may affect them was skipped, and names the other skipped files.
 func (in *inputs) load(env *environment) (*engine.Config, error) {
+	config, err := in.loadPartly(env)
+	if err != nil {
+		return nil, err
+	}
+	var errs []error
+	for _, p := range config.Set.Problems {
+		switch {
+		case p.Code != manifests.CodeUnreadable && p.Code != manifests.CodeUnrendered:
+		case p.Severity == ingress.Note:
+			say(env.stderr, "%v: %s", p.Position, p.Detail)
+		default:
+			errs = append(errs, &manifests.Error{Position: p.Position, Detail: p.Detail})
+		}
+	}
+	return config, errors.Join(errs...)
+}
+
+// loadPartly compiles the files, which are manifests or one rule file. What cannot be
+// read in a folder becomes a problem of the configuration.
+func (in *inputs) loadPartly(env *environment) (*engine.Config, error) {
 	if len(in.files) == 0 {
 		return nil, errors.New("there are no manifests: name them with -f FILE")
 	}
@@ -109,7 +131,7 @@ func (in *inputs) loadAll(env *environment) (config *engine.Config, rules []*eng
 		return nil, nil, err
 	}
 	defer showLoading(env, in.files)()
-	set := new(manifests.Set)
+	set := &manifests.Set{Survey: true}
 	var errs []error
 	for _, name := range in.files {
 		file, err := readInput(env, name, set, opts)

@@ -3,6 +3,7 @@ package main
 // lint: what is wrong with manifests, and where.
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -28,6 +29,7 @@ type lintFlags struct {
 	format, failOn, mesh      string
 	ignore                    list
 	asJSON, unfolded, lenient bool
+	keepController            bool
 }
 
 func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -39,6 +41,7 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	fs.BoolVar(&f.unfolded, "all", false, "show every finding in text output, however many have the same code")
 	fs.StringVar(&f.failOn, "fail-on", "warning", "exit with status 1 for findings of `LEVEL` or worse: error, warning or note")
 	fs.Var(&f.ignore, "ignore", "do not report `CODE` (repeatable); the annotation "+lint.IgnoreAnnotation+" does this for one object")
+	fs.BoolVar(&f.keepController, "keep-controller", false, "lint for the manifests' own controller, and leave out what is merely unsupported here; implies -mode compat")
 	fs.StringVar(&f.mesh, "visibility", "", "also check the Istio serviceEntryVisibility in `FILE`")
 	fs.BoolVar(&f.lenient, "lenient", false, "parse -visibility as istiod does, dropping unknown fields")
 	rest, err := parse(fs, args)
@@ -46,6 +49,9 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	f.files = append(f.files, rest...)
+	if f.keepController {
+		f.mode, f.enforce = cmp.Or(f.mode, "compat"), true // enforcing checks the values of guards
+	}
 	if err := f.check(); err != nil {
 		return 0, err
 	}
@@ -99,10 +105,15 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	defer term.Busy(env.stderr, "locating the findings")()
 	engine.CheckExportTo(config.Set)
 	found := append(lint.Run(config), aboutMesh...) // Run knows what the mesh has found in the objects
+	if f.keepController {
+		found = lint.ForController(config, found)
+	}
 	for _, file := range rules {
 		found = append(found, lint.Rules(file)...)
 	}
-	return lint.Sorted(lint.Ignore(found, config.Set, all, ignored)), nil
+	// Review changes codes, and the user may ignore the old one or the new one.
+	found = lint.Review(config, lint.Ignore(append(found, lint.Assumptions(config)...), config.Set, all, ignored))
+	return slices.DeleteFunc(found, func(d lint.Diagnostic) bool { return slices.Contains(ignored, d.Code) }), nil
 }
 
 func (f *lintFlags) write(env *environment, found []lint.Diagnostic, all []codes.Code) error {

@@ -37,7 +37,7 @@ func commands() []command {
 		{"play", "[-f FILE…]", "try manifests and URLs in a browser",
 			"-f shop.yaml", runPlay},
 		{"lint", "-f FILE… [FILE…]", "report problems in manifests and rule files",
-			"-fail-on error -ignore no-host shop.yaml", runLint},
+			"-keep-controller -fail-on error shop.yaml", runLint},
 		{"test", "TABLE…", "check requests against expected results",
 			"-min-coverage 80 table.yaml", runTest},
 		{"diff", "A B [URL…]", "find requests that two configurations handle differently",

@@ -3,6 +3,7 @@ package main
 // The play command serves the playground on loopback.
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -21,6 +22,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/play"
 	"github.com/readdress/readdress/cmd/readdress/internal/play/web"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -43,7 +45,7 @@ func runPlay(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	handler, err := web.NewHandler(play.Source{Files: files, Options: play.Options{
-		Mode: in.mode, Classes: in.classes.String(), ConfigMaps: in.configs.String(),
+		Mode: cmp.Or(in.mode, "strict"), Classes: in.classes.String(), ConfigMaps: in.configs.String(),
 		Handled: in.handled.String(), AllowHosts: in.hosts.String(),
 	}})
 	if err != nil {
@@ -78,7 +80,7 @@ func readTexts(env *environment, paths []string) ([]play.File, error) {
 	var files []play.File
 	seen := make(map[string]bool)
 	for _, path := range paths {
-		names, err := manifestFiles(path)
+		names, err := manifestFiles(env, path)
 		if err != nil {
 			return nil, err
 		}
@@ -110,12 +112,12 @@ func readTexts(env *environment, paths []string) ([]play.File, error) {
 
 // manifestFiles returns path itself or, for a folder, the files in it that the
 // other commands take for manifests, in the order in which they read them.
-func manifestFiles(path string) ([]string, error) {
+func manifestFiles(env *environment, path string) ([]string, error) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		return []string{path}, nil
 	}
 	var names []string
-	set := new(manifests.Set)
+	set := &manifests.Set{Survey: true}
 	for _, err := range split(set.ReadPath(path)) {
 		if broken, ok := errors.AsType[*manifests.Error](err); ok && broken.Position.Line > 0 {
 			names = append(names, broken.Position.File)
@@ -127,7 +129,10 @@ func manifestFiles(path string) ([]string, error) {
 		names = append(names, o.Position().File)
 	}
 	for _, p := range set.Problems {
-		if skipped := p.Code == manifests.CodeKind && p.Source.Kind == ""; !skipped {
+		switch {
+		case p.Code == manifests.CodeUnrendered, p.Code == manifests.CodeUnreadable && p.Severity == ingress.Note:
+			say(env.stderr, "%v: %s", p.Position, p.Detail)
+		case p.Code != manifests.CodeKind || p.Source.Kind != "":
 			names = append(names, p.Position.File)
 		}
 	}

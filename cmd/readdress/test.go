@@ -8,12 +8,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/golden"
+	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 func runTest(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -61,8 +65,8 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	if err != nil {
 		return false, err
 	}
-	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled, enforce: t.Enforces()}
-	in.wording = engine.Wording{ingress.OptionAllowedHosts: "in the table's allowHosts"} // for the errors of rules
+	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled, enforce: t.Enforces(), dropIn: t.IsDropIn()}
+	in.wording = engine.Wording{ingress.OptionAllowedHosts: "in the table's allowHosts", ingress.OptionClasses: "in the table's classes"}
 	var missing []error
 	for i, file := range t.Files() {
 		if !filepath.IsAbs(file) && name != "-" {
@@ -82,22 +86,46 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	for dialect, name := range t.ConfigMaps {
 		in.configs = append(in.configs, dialect+"="+name)
 	}
-	config, err := in.load(env)
+	config, err := in.loadPartly(env)
 	if err != nil {
 		return false, err
 	}
 	stop := term.Busy(env.stderr, "running the cases")
-	coverage := engine.NewCoverage(config)
-	failures := t.Run(coverage)
+	coverage, dropped := engine.NewCoverage(config), lint.Dropped(config)
+	coverage.AddMissing(lint.Missing(dropped))
+	r := testResult{name: name, cases: len(t.Cases), failures: t.Run(coverage), coverage: coverage, least: least}
+	r.broken = slices.ContainsFunc(dropped, func(d lint.Diagnostic) bool { return d.Code == string(manifests.CodeUnreadable) })
+	found := sync.OnceValue(func() []lint.Diagnostic { return lint.Run(config) })
+	for _, f := range r.failures {
+		if f.Explanation != nil {
+			r.causes = append(r.causes, lint.Explain(config, f.Explanation, found())...)
+		}
+	}
+	r.causes = lint.Sorted(append(r.causes, lint.Review(config, dropped)...))
 	stop()
-	return len(failures) == 0 && coverage.Percent() >= least, writeTest(env, name, t, failures, coverage, least, verbose)
+	return r.ok(), r.write(env, verbose)
 }
 
-func writeTest(env *environment, name string, t *golden.Table, failures []golden.Failure, coverage *engine.Coverage, least float64, verbose bool) error {
+// A testResult is the outcome of one table.
+type testResult struct {
+	name     string
+	cases    int
+	failures []golden.Failure
+	causes   []lint.Diagnostic // of the failures, and of all that was dropped
+	broken   bool              // a file that may affect routes cannot be read
+	coverage *engine.Coverage
+	least    float64
+}
+
+func (r *testResult) ok() bool {
+	return len(r.failures) == 0 && !r.broken && r.coverage.Percent() >= r.least
+}
+
+func (r *testResult) write(env *environment, verbose bool) error {
 	p := term.NewPrinter(env.stdout)
 	var faults []error
 	line := func(indent, hang int, spans ...term.Span) { faults = append(faults, p.Line(indent, hang, spans...)) }
-	for _, f := range failures {
+	for _, f := range r.failures {
 		title := f.Request
 		if f.Name != "" {
 			title = f.Name + ": " + f.Request
@@ -109,23 +137,31 @@ func writeTest(env *environment, name string, t *golden.Table, failures []golden
 		}
 		if verbose && f.Explanation != nil {
 			faults = append(faults, report.Text(env.stdout, f.Explanation))
+		} else if f.Explanation != nil {
+			for _, d := range f.Explanation.Dropped {
+				line(4, 13, term.Span{Text: "dropped  " + d.What + " could have taken this request"})
+			}
 		}
 	}
-	missed := coverage.Missed()
-	enough := coverage.Percent() >= least
+	faults = append(faults, lint.WriteText(env.stdout, r.causes))
+	missed, total := r.coverage.Missed(), r.coverage.Len()
+	enough := r.coverage.Percent() >= r.least
 	if verbose || !enough {
 		for _, u := range missed {
 			line(0, 4, term.Span{Text: "not exercised: ", Style: term.Yellow}, term.Span{Text: u.What + "  " + u.Of + "  " + u.At.String()})
 		}
 	}
 	word, style := "ok", term.Green
-	if len(failures) > 0 || !enough {
+	if !r.ok() {
 		word, style = "FAIL", term.Red
 	}
 	text := fmt.Sprintf("  %s: %d of %d cases pass, %s of %d routes and actions are exercised",
-		name, len(t.Cases)-len(failures), len(t.Cases), percentage(coverage.Len()-len(missed), coverage.Len()), coverage.Len())
+		r.name, r.cases-len(r.failures), r.cases, percentage(total-len(missed), total), total)
 	if !enough {
-		text += fmt.Sprintf(", want %g %%", least)
+		text += fmt.Sprintf(", want %g %%", r.least)
+	}
+	if r.broken {
+		text += ", but not every file can be read"
 	}
 	line(0, 4, term.Span{Text: word, Style: style}, term.Span{Text: text})
 	return errors.Join(faults...)

@@ -34,6 +34,12 @@
 // a misspelled field or a host with a port, and objects that route traffic but are
 // not read, such as an IngressRoute. They are not a complete validation.
 //
+// # Source repositories
+//
+// A repository also holds templates, patches and encrypted files. A program that checks
+// one sets the field Survey, and passes each problem through [Set.Attribute]. Nothing is
+// ever rendered.
+//
 // # Limits
 //
 // These limits apply to each file. They admit a kubectl dump of 50,000 ordinary

@@ -27,13 +27,10 @@ func (s *Set) salvage(o *Object) {
 	if metadata := o.root().Get("metadata"); o.Ref.Kind == "" && metadata != nil && o.root().Get("spec", "rules") != nil {
 		source = ingress.Source{Kind: "Ingress", Namespace: cmp.Or(metadata.Get("namespace").Text(), "default"), Name: metadata.Get("name").Text()}
 	}
-	if findFold(source.Kind, []string{"Ingress", "HTTPRoute", "HTTPProxy"}) == "" {
+	if findFold(source.Kind, routeKinds) == "" {
 		return
 	}
-	if s.salvaged == nil {
-		s.salvaged = make(map[ingress.Source]*Object)
-	}
-	s.salvaged[source.Object()] = o
+	put(&s.salvaged, source.Object(), o)
 	t := &salvager{budget: maxSalvaged}
 	whole := t.collect(o.root())
 	rules := t.rules
@@ -41,27 +38,31 @@ func (s *Set) salvage(o *Object) {
 		rules = []*document.Node{nil}
 	}
 	for i, n := range rules {
-		rule := t.collect(n)
-		guards, hosts, paths := slices.Concat(whole.guards, rule.guards), slices.Concat(whole.hosts, rule.hosts), slices.Concat(whole.paths, rule.paths)
-		if len(hosts) == 0 {
-			hosts = []string{""}
-		}
-		if len(paths) == 0 || len(hosts)*len(paths) > t.budget {
-			paths = []route.Pattern{{Path: "/"}}
-		}
-		for j := 0; j < len(paths) && guards != nil && (t.budget > 0 || j == 0); j++ {
-			for _, paths[j].Host = range hosts {
-				e := ingress.Entry{Source: source, Pattern: paths[j], Policies: guards}
-				e.Source.Rule, e.Source.Path = i, j
-				e.Close(ingress.CodeDropped)
-				s.dropped = append(s.dropped, e)
-				t.budget--
-			}
-		}
-		if t.budget <= 0 {
+		source.Rule = i
+		if s.dropped = t.appendClosed(s.dropped, source, whole.with(t.collect(n))); t.budget <= 0 {
 			break
 		}
 	}
+}
+
+// appendClosed appends a closed entry for each host and path of f, if it has guards.
+func (t *salvager) appendClosed(list []ingress.Entry, source ingress.Source, f findings) []ingress.Entry {
+	if len(f.hosts) == 0 {
+		f.hosts = []string{""}
+	}
+	if len(f.paths) == 0 || len(f.hosts)*len(f.paths) > t.budget {
+		f.paths = []route.Pattern{{Path: "/"}}
+	}
+	for i := 0; i < len(f.paths) && f.guards != nil; i++ {
+		for _, host := range f.hosts {
+			e := ingress.Entry{Source: source, Pattern: f.paths[i], Policies: f.guards}
+			e.Source.Path, e.Pattern.Host = i, host
+			e.Close(ingress.CodeDropped)
+			list = append(list, e)
+			t.budget--
+		}
+	}
+	return list
 }
 
 // misplacesGuard reports whether o, which has an unknown or invalid field, is an Ingress
@@ -105,6 +106,19 @@ type findings struct {
 	guards policy.List
 }
 
+func (f findings) with(g findings) findings {
+	return findings{slices.Concat(f.hosts, g.hosts), slices.Concat(f.paths, g.paths), slices.Concat(f.guards, g.guards)}
+}
+
+// addGuard adds a field or an annotation if it is a guard.
+func (f *findings) addGuard(key, value string) {
+	if slices.Contains(guardFields, key) {
+		f.guards = append(f.guards, policy.Policy{Spec: &policy.Opaque{Name: key}, Origin: key})
+	} else if strings.Contains(key, "/") {
+		f.guards = append(f.guards, dialect.GuardsAmong(map[string]string{key: value})...)
+	}
+}
+
 func (t *salvager) collect(root *document.Node) (f findings) {
 	var visit func(key string, n, parent *document.Node)
 	visit = func(key string, n, parent *document.Node) {
@@ -112,13 +126,11 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 			return
 		}
 		switch text := cmp.Or(n.Text(), n.Get("value").Text()); {
-		case slices.Contains(guardFields, key):
-			f.guards = append(f.guards, policy.Policy{Spec: &policy.Opaque{Name: key}, Origin: key})
-		case strings.Contains(key, "/"):
+		case slices.Contains(guardFields, key), strings.Contains(key, "/"):
 			if n.Kind() == document.List || n.Kind() == document.Object {
 				text = n.Kind().String()
 			}
-			f.guards = append(f.guards, dialect.GuardsAmong(map[string]string{key: text})...)
+			f.addGuard(key, text)
 		case n.Kind() == document.List:
 			for item := range n.Items() {
 				visit(key, item, parent)

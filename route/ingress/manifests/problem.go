@@ -71,6 +71,13 @@ const (
 	// the field is unknown, missing or invalid. The object is still used here.
 	// Fix: correct the field named in the message.
 	CodeField ingress.Code = "manifest-field"
+	// CodeUnreadable: a file in a folder cannot be read and is skipped. That is an error
+	// if it looks like a routing object, and otherwise a note. Fix: correct the syntax.
+	CodeUnreadable ingress.Code = "manifest-unreadable"
+	// CodeUnrendered: Helm, kustomize, Flux or SOPS changes a source before the cluster
+	// gets it. That is a warning if routes cannot be checked because of it. Fix: check
+	// the output of the command in the message.
+	CodeUnrendered ingress.Code = "manifest-unrendered"
 )
 
 // report adds a problem at a node of an object.

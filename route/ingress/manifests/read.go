@@ -4,7 +4,6 @@ package manifests
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -16,7 +15,6 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/document"
-	"github.com/readdress/readdress/route/ingress"
 )
 
 // Read adds the objects in r. The name appears in positions. If r cannot be
@@ -45,7 +43,9 @@ func (s *Set) Read(name string, r io.Reader) error {
 	s.reportBareLists(objects[0].file)
 	objects[0].file.Documents = nil
 	for _, o := range objects {
-		s.add(o)
+		if !s.Survey || s.examine(o) {
+			s.add(o)
+		}
 		o.release()
 	}
 	return nil
@@ -70,15 +70,18 @@ func (e *notManifestError) Unwrap() error { return e.err }
 // In a directory it reads the files that end in .yaml, .yml or .json, in any
 // letter case, in lexical order. It skips those that are not manifests, such as
 // the values of a Helm chart, with a note in Problems. It goes on after a file
-// that cannot be read, and joins the errors. A directory without any manifest is
-// an error.
+// that cannot be read, and joins the errors. Do not serve the Set then: the paths
+// that such a file seems to guard are in [Set.Dropped], but that is only a guess.
+// A directory without any manifest is an error.
 //
 // A file that was added before, under any name, is not added again.
 func (s *Set) ReadPath(name string) error {
 	if info, err := os.Stat(name); err != nil || !info.IsDir() {
 		return s.readOnce(name)
 	}
-	return s.readDir(os.DirFS(name), ".", name, func(file string) error { return s.readOnce(filepath.Join(name, file)) })
+	show := func(file string) string { return filepath.ToSlash(filepath.Join(name, file)) }
+	f := folder{set: s, fsys: os.DirFS(name), show: show, read: func(file string) error { return s.readOnce(filepath.Join(name, file)) }}
+	return f.readAll(".")
 }
 
 func (s *Set) readOnce(name string) error {
@@ -124,29 +127,8 @@ func (s *Set) ReadFS(fsys fs.FS, name string) error {
 	if info, err := fs.Stat(fsys, name); err != nil || !info.IsDir() {
 		return read(name)
 	}
-	return s.readDir(fsys, name, name, read)
-}
-
-// readDir calls read for the files under root, which messages call label.
-func (s *Set) readDir(fsys fs.FS, root, label string, read func(file string) error) error {
-	files, errs := listFiles(fsys, root, label)
-	skipped, why := 0, &Error{Position{File: label}, "there is no file that ends in .yaml, .yml or .json"}
-	for _, file := range files {
-		err := read(file)
-		other, skip := errors.AsType[*notManifestError](err)
-		if !skip {
-			errs = append(errs, err)
-			continue
-		}
-		skipped, why = skipped+1, other.err
-		if !other.empty {
-			s.reportError(ingress.Note, CodeKind, ingress.Source{}, &Error{why.Position, "the file is skipped: it is not a Kubernetes manifest"})
-		}
-	}
-	if skipped == len(files) {
-		errs = append(errs, why)
-	}
-	return errors.Join(errs...)
+	f := folder{set: s, fsys: fsys, show: path.Clean, read: read}
+	return f.readAll(name)
 }
 
 func listFiles(fsys fs.FS, root, label string) (files []string, errs []error) {

@@ -81,6 +81,22 @@ var annotationDomains = strings.Fields(`ingress.kubernetes.io nginx.org nginx.co
 // upstreamPolicies attach to Services and keep no client out.
 var upstreamPolicies = strings.Fields("BackendLBPolicy BackendTLSPolicy HealthCheckPolicy UpstreamSettingsPolicy XBackendTrafficPolicy")
 
+// targetFields attach a policy to routes or Gateways.
+var targetFields = strings.Fields("targetRef targetRefs targetSelectors")
+
+// tuningFields are the settings of traffic policies, mostly Envoy Gateway's, that do not
+// decide who may pass.
+var tuningFields = strings.Fields(`body buffering circuitBreaker clientIPDetection compression compressor connection dns
+	enableProxyProtocol grpc headers healthCheck http1 http2 http3 httpUpgrade keepAlive loadBalancer mergeType path
+	proxyProtocol requestBuffer responseOverride retry scheme tcpKeepalive telemetry timeout timeouts tls tracing
+	useClientProtocol`)
+
+// routeKinds are the kinds that routes are read from.
+var routeKinds = strings.Fields("Ingress HTTPRoute HTTPProxy")
+
+// chartKinds make Flux, Argo CD or k3s install objects that need not be in any file.
+var chartKinds = strings.Fields("Application ApplicationSet HelmChart HelmRelease")
+
 // trafficKinds route requests, but no translator reads them.
 var trafficKinds = strings.Fields(`ApisixRoute GRPCRoute IngressRoute IngressRouteTCP IngressRouteUDP Mapping Route
 	RouteGroup TCPIngress TCPRoute TLSRoute TransportServer UDPIngress UDPRoute VirtualServer

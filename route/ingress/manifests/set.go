@@ -5,6 +5,7 @@ package manifests
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,7 +26,15 @@ import (
 type Set struct {
 	// Problems are those found while reading, file by file.
 	Problems []Problem
+	// Survey, if set before reading, is for checking a source repository. A file of a
+	// directory that cannot be read is then a problem rather than an error, unless no
+	// file can be read. Helm templates, kustomize patches and encrypted objects are
+	// skipped, with a problem that says how to render them.
+	//
+	// Never serve such a Set, because what was skipped may hold a guard.
+	Survey bool
 
+	survey
 	objects    []*Object                     // that are usable
 	byRef      map[ingress.ObjectRef]*Object // by identity, including rejected ones
 	paths      map[string]bool               // real paths of the files that ReadPath has added
@@ -54,7 +63,7 @@ func (s *Set) add(o *Object) {
 	if first := s.byRef[identity(o.Ref)]; first == nil {
 		s.byRef[identity(o.Ref)] = o
 	} else if o.Ref.Name != "" {
-		s.report(ingress.Error, CodeDuplicate, o, nil, "it is already defined at %v: remove or rename one", first.Position())
+		s.reportDuplicate(o, first)
 		s.salvage(o)
 		return
 	}
@@ -67,20 +76,39 @@ func (s *Set) add(o *Object) {
 	if strings.EqualFold(o.Ref.Kind, "ConfigMap") && o.Ref.Group == "" {
 		s.configMaps = append(s.configMaps, o)
 	}
+	before := len(s.Problems)
 	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
 		if v := new(service); o.Ref.Kind == "Service" && o.Decode(v) == nil {
 			o.value = v // its ports spare each route to it a second error
+		}
+		for i := before; i < len(s.Problems) && s.Survey && !isKnown(o.Ref); i++ {
+			s.Problems[i].Severity = ingress.Note // it would not have been read anyway
 		}
 		s.salvage(o)
 		return
 	}
 	s.objects = append(s.objects, o)
 	if isKnown(o.Ref) {
-		before := len(s.Problems)
+		before = len(s.Problems)
 		if (validator{s, o}).validate(); len(s.Problems) > before && o.misplacesGuard() {
 			s.salvage(o)
 		}
 	}
+}
+
+// reportDuplicate reports o, which is not used. That is an error only if routes may
+// depend on the choice, since a repository often describes several clusters.
+func (s *Set) reportDuplicate(o, first *Object) {
+	severity := ingress.Error
+	switch kind := o.Ref.Kind; {
+	case kind == "Secret" && !s.Survey: // a server reads its users
+	case !isKnown(o.Ref):
+		s.reportUnread(o)
+		return
+	case kind == "Namespace" && maps.Equal(o.Labels, first.Labels), kind == "ConfigMap" && s.Survey && o.configures(nil) == "":
+		severity = ingress.Note
+	}
+	s.report(severity, CodeDuplicate, o, nil, "it is already defined at %v: remove or rename one", first.Position())
 }
 
 // checkStrings reports whether all annotations and labels are strings.

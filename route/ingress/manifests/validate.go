@@ -27,7 +27,7 @@ func (s *Set) reportUnread(o *Object) {
 		s.report(ingress.Warning, CodeKind, o, o.root().Get("kind"), "the items of kind %.64q are not read: write List, or a kind such as IngressList", o.Ref.Kind)
 	case !kindName.MatchString(o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, o.root().Get("kind"), "there is no kind %.64q, so the object is not read: write it in ASCII letters and digits%s", o.Ref.Kind, document.Hint(o.Ref.Kind))
-	case o.Ref.Kind == "Ingress" || o.Ref.Kind == "HTTPRoute" || o.Ref.Kind == "HTTPProxy":
+	case slices.Contains(routeKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, o.root().Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
 	case slices.Contains(trafficKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name)
@@ -47,8 +47,22 @@ func (o *Object) mayGuard() bool {
 		return true
 	}
 	spec := o.root().Get("spec")
-	attached := cmp.Or(spec.Get("targetRefs"), spec.Get("targetRef"), spec.Get("targetSelectors")) != nil
-	return attached && strings.HasSuffix(o.Ref.Kind, "Policy") && !slices.Contains(upstreamPolicies, o.Ref.Kind)
+	attached := slices.ContainsFunc(targetFields, func(name string) bool { return spec.Get(name) != nil })
+	return attached && strings.HasSuffix(o.Ref.Kind, "Policy") && !slices.Contains(upstreamPolicies, o.Ref.Kind) && !onlyTunes(spec)
+}
+
+// onlyTunes reports whether a policy has settings, and all are known to keep nobody out.
+func onlyTunes(spec *document.Node) (tunes bool) {
+	for key, value := range spec.Members() {
+		switch name := key.Text(); {
+		case slices.Contains(targetFields, name):
+		case slices.Contains(tuningFields, name) && value.Get("clientValidation") == nil:
+			tunes = true
+		default:
+			return false
+		}
+	}
+	return tunes
 }
 
 func (s *Set) reportBareLists(f *document.File) {

@@ -36,6 +36,7 @@ type Question struct {
 	Response     []engine.Header   `json:"response,omitempty"`      // response headers to reverse-map; ignored with rules
 	Enforce      bool              `json:"enforce,omitempty"`       // assume that the proxy enforces policies
 	Client       string            `json:"client,omitempty"`        // the address that policies decide on; it implies enforce
+	DropIn       bool              `json:"drop_in,omitempty"`       // assume a replacement for ingress-nginx; it implies enforce, and compat if mode is empty
 }
 
 // An Answer is one line of the output.
@@ -240,12 +241,12 @@ func (q *Question) Rewrite(p *rewrite.Program, locate func(rewrite.Origin) *engi
 
 // Options checks all of a question but its URL and what that is asked about.
 func (q *Question) Options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps, Enforce: q.Enforce || q.Client != ""}
+	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps, Enforce: q.Enforce || q.Client != "" || q.DropIn, DropIn: q.DropIn}
 	_, err := engine.ParseClient(q.Client)
 	if err != nil {
 		return nil, err
 	}
-	if opts.Compat, err = engine.ParseMode(q.Mode); err == nil {
+	if err = opts.SetMode(q.Mode); err == nil {
 		err = opts.SetClasses(q.Classes)
 	}
 	if err == nil {
@@ -282,7 +283,9 @@ func (b *batch) explain(q *Question, opts *engine.Options, a *Answer) {
 	if a.Explanation, a.Error = q.Explain(config); a.Error != nil {
 		return
 	}
-	a.Diagnostics = lint.Run(config)
+	found := lint.Run(config)
+	lint.Explain(config, a.Explanation, found)
+	a.Diagnostics = lint.Review(config, found)
 }
 
 // Explain traces the question's request through a configuration.
@@ -299,11 +302,11 @@ func (q *Question) Explain(config *engine.Config) (*engine.Explanation, *Error) 
 }
 
 func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Error) {
-	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps, opts.Enforce}) // what came from JSON has JSON
+	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps, opts.Enforce, q.DropIn}) // what came from JSON has JSON
 	if c := b.configs[string(parts)]; c != nil {
 		return c, nil
 	}
-	set := new(manifests.Set)
+	set := &manifests.Set{Survey: true}
 	for i, m := range q.Manifests {
 		data := []byte(m)
 		var text string

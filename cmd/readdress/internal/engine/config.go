@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -28,7 +29,8 @@ type Config struct {
 	Sites       []*Site
 	siteOf      map[*site.Route]*Site
 	site        *site.Site
-	tables      map[*site.Site]*table // for the parts of site
+	tables      map[*site.Site]*table               // for the parts of site
+	addresses   func() map[ingress.Source][]address // nil without manifests
 	hasGateways bool
 	rewrite     *rewrite.Options
 }
@@ -67,6 +69,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	}
 	loaded := objects.Compile(cluster, opts.dialects())
 	c := &Config{Set: set, Wording: opts.Wording, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
+	c.addresses = sync.OnceValue(func() map[ingress.Source][]address { return addressesOf(set) })
 	c.addTable("Ingress", loaded.Ingresses, c.addSite)
 	c.addGateways(loaded.Gateways)
 	c.addTable("HTTPProxy", loaded.HTTPProxies, c.addSite)

@@ -62,6 +62,9 @@ func (v *Coverage) add(key unitKey, what string, s *Site, origin rewrite.Origin)
 	v.units = append(v.units, Unit{What: what, Of: of, At: v.c.locate(s.Entry.Source, origin)})
 }
 
+// AddMissing adds units that no request can meet.
+func (v *Coverage) AddMissing(units []Unit) { v.units = append(v.units, units...) }
+
 // Explain is Config.Explain, counted.
 func (v *Coverage) Explain(r *Request) (*Explanation, error) {
 	x, err := v.c.explain(r, func(s *Site, part string, steps []rewrite.Step) {

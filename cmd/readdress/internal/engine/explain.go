@@ -38,7 +38,7 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 	a := c.run(r, u)
 	trace := c.site.Explain(site.Request{URL: u, Header: r.header(), Port: r.ListenerPort})
 	client := a.decision.Client
-	if client != (rewrite.URL{}) {
+	if x.routed = client; client != (rewrite.URL{}) {
 		if client != u {
 			x.Cleaned = client.String()
 		}
@@ -49,7 +49,7 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 	}
 	if a.Site != nil {
 		e := a.Site.Entry
-		x.Route = new(c.place(e.Pattern, e.Source))
+		x.entry, x.Route = e, new(c.place(e.Pattern, e.Source))
 		c.explainRedirect(x, a, client)
 		x.ResponseHeaders = headerOps(a.ResponseHeaders)
 		x.explainForwarding(&a)

@@ -25,6 +25,7 @@ type Explanation struct {
 	Claims   []Claim   `json:"claims,omitempty"`
 	Lookups  []Lookup  `json:"lookups,omitempty"`
 	Route    *Place    `json:"route,omitempty"`
+	Dropped  []Dropped `json:"dropped,omitempty"`
 	Steps    []Step    `json:"steps,omitempty"`
 	Redirect *Redirect `json:"redirect,omitempty"`
 	Backends []Backend `json:"backends,omitempty"`
@@ -61,6 +62,21 @@ type Explanation struct {
 
 	settings []ingress.Setting // of the entry and of the backend that is picked
 	visit    visitor
+	routed   rewrite.URL
+	entry    *ingress.Entry
+}
+
+// Routed returns the cleaned URL, which is zero if it was refused, and the entry of its
+// route, or nil.
+func (x *Explanation) Routed() (rewrite.URL, *ingress.Entry) { return x.routed, x.entry }
+
+// A Dropped is a file, object or path that could have taken the request, but has no
+// route because of a problem.
+type Dropped struct {
+	What   string    `json:"what"`
+	Code   string    `json:"code"`
+	Detail string    `json:"detail"`
+	At     *Position `json:"at,omitempty"`
 }
 
 // EscapeBytes writes the bytes of the URL that are no UTF-8, which JSON cannot

@@ -86,6 +86,9 @@ func (x *Explanation) Settings() []Setting {
 		list = append(list, Setting{"policy", x.Policies[i].describe()})
 	}
 	for _, s := range x.settings {
+		if s.Default {
+			s.Text += " (the controller's default)"
+		}
 		if label, ok := labels[s.Name]; !ok || label != "" {
 			list = append(list, Setting{cmp.Or(label, s.Name), s.Text})
 		}

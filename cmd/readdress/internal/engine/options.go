@@ -22,6 +22,7 @@ type Options struct {
 	Hosts   []string          // where rules may take the host to, and redirects may lead
 	Handled []string          // annotations, fields and kinds that the proxy obeys itself
 	Enforce bool              // the proxy enforces the policies that package guard supports
+	DropIn  bool              // the proxy takes the place of ingress-nginx, with its defaults
 
 	ConfigMaps map[string]string // by dialect, the names of those that do not have the usual one
 	Wording    Wording           // how the user sets these options; nil leaves such advice out
@@ -31,9 +32,9 @@ type Options struct {
 }
 
 func (o *Options) dialects() *dialects.Options {
-	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, GuessListener: true, Edit: o.Edit}
+	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, GuessListener: true, Edit: o.Edit, DropIn: o.DropIn}
 	if o.Enforce {
-		out.Enforce = assumeEnforced
+		out.Enforce = o.assumeEnforced
 	}
 	if o.Compat {
 		out.Mode = ingress.Compat
@@ -68,6 +69,13 @@ func ParseMode(mode string) (compat bool, err error) {
 		return true, nil
 	}
 	return false, fmt.Errorf("mode %.64q is unknown: write strict or compat", mode)
+}
+
+// SetMode sets Compat. An empty mode is strict, unless DropIn is set.
+func (o *Options) SetMode(mode string) (err error) {
+	o.Compat, err = ParseMode(mode)
+	o.Compat = o.Compat || mode == "" && o.DropIn
+	return err
 }
 
 // SetClasses sets Classes from names in any letter case. The error is about the

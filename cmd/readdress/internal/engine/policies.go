@@ -29,7 +29,10 @@ type Policy struct {
 
 // assumeEnforced accepts the policies that package guard supports. It assumes that their
 // Secrets exist, because manifests seldom include them.
-func assumeEnforced(spec policy.Spec, _ *ingress.Cluster) (any, error) {
+func (o *Options) assumeEnforced(spec policy.Spec, _ *ingress.Cluster) (any, error) {
+	if _, ok := spec.(*policy.ClientCertificate); ok && o.DropIn {
+		return true, nil
+	}
 	if _, ok := spec.(*policy.Access); !ok && spec.Required() {
 		return nil, nil
 	}

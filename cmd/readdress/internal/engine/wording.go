@@ -15,6 +15,7 @@ type Wording map[ingress.Option]string
 var Flags = Wording{
 	ingress.OptionHandled:       "with -handled",
 	ingress.OptionEnforce:       "with -enforce",
+	ingress.OptionDropIn:        "with -drop-in",
 	ingress.OptionStrict:        "-mode strict",
 	ingress.OptionCompat:        "-mode compat",
 	ingress.OptionClasses:       "with -class NAME=DIALECT",
@@ -28,6 +29,7 @@ var Flags = Wording{
 var Fields = Wording{
 	ingress.OptionHandled:       "in the field handled",
 	ingress.OptionEnforce:       "with the field enforce",
+	ingress.OptionDropIn:        "with the field drop_in",
 	ingress.OptionStrict:        "strict in the field mode",
 	ingress.OptionCompat:        "compat in the field mode",
 	ingress.OptionClasses:       "in the field classes",
@@ -36,10 +38,12 @@ var Fields = Wording{
 	ingress.OptionRedirectHosts: "in the field allowed_hosts",
 }
 
-// Without returns the wording for a command that lacks an option.
-func (w Wording) Without(o ingress.Option) Wording {
+// Without returns the wording for a command that lacks options.
+func (w Wording) Without(options ...ingress.Option) Wording {
 	w = maps.Clone(w)
-	delete(w, o)
+	for _, o := range options {
+		delete(w, o)
+	}
 	return w
 }
 

@@ -23,6 +23,7 @@ type Table struct {
 	Hosts      []string          `yaml:"allowHosts"`
 	Handled    []string          `yaml:"handled"`
 	Enforce    string            `yaml:"enforce"` // see Enforces
+	DropIn     string            `yaml:"dropIn"`  // see IsDropIn
 	ConfigMaps map[string]string `yaml:"configMaps"`
 	Cases      []Case            `yaml:"cases"`
 
@@ -77,6 +78,9 @@ func Parse(name string, data []byte) (*Table, error) {
 	if _, ok := document.ParseBool(t.Enforce); !ok && t.Enforce != "" {
 		fault("enforce", "%.64q is not a boolean: write true or false", t.Enforce)
 	}
+	if _, ok := document.ParseBool(t.DropIn); !ok && t.DropIn != "" {
+		fault("dropIn", "%.64q is not a boolean: write true or false", t.DropIn)
+	}
 	if bad, ok := errors.AsType[*engine.ClassError](new(engine.Options).SetClasses(t.Classes)); ok {
 		faults = append(faults, &document.Error{Position: doc.Locate(fmt.Sprintf("classes[%q]", bad.Name)), Detail: bad.Detail})
 	}
@@ -110,6 +114,12 @@ func Parse(name string, data []byte) (*Table, error) {
 // Enforces reports whether the cases assume that the proxy enforces policies.
 func (t *Table) Enforces() bool {
 	on, _ := document.ParseBool(t.Enforce)
+	return on
+}
+
+// IsDropIn reports whether the cases assume a replacement for ingress-nginx.
+func (t *Table) IsDropIn() bool {
+	on, _ := document.ParseBool(t.DropIn)
 	return on
 }
 

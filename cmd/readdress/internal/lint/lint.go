@@ -40,6 +40,16 @@ type Diagnostic struct {
 	Related []string
 
 	Owner string // Object without the rule and path
+
+	source ingress.Source
+	others []ingress.Source // behind Related
+	remedy *ingress.Remedy
+}
+
+func (d *Diagnostic) problem() manifests.Problem {
+	return manifests.Problem{Position: d.At, Problem: ingress.Problem{
+		Severity: d.Level, Code: ingress.Code(d.Code), Source: d.source, Detail: d.Detail, Remedy: d.remedy,
+	}}
 }
 
 // The prefixes of codes that packages have without one.
@@ -59,15 +69,19 @@ func Run(c *engine.Config) []Diagnostic {
 	}
 	list := slices.Grow([]Diagnostic(nil), len(c.Set.Problems)+len(c.Problems))
 	for _, p := range c.Set.Problems {
-		list = append(list, Diagnostic{
-			At: p.Position, Level: p.Severity, Code: string(p.Code),
-			Object: p.Source.String(), Owner: p.Source.Object().String(), Detail: p.Reword(c.Wording),
-		})
+		list = append(list, fromSet(c, p))
 	}
 	for i := range c.Problems {
 		list = append(list, FromProblem(c, c.Problems[i]))
 	}
 	return Sorted(list)
+}
+
+func fromSet(c *engine.Config, p manifests.Problem) Diagnostic {
+	return Diagnostic{
+		At: p.Position, Level: p.Severity, Code: string(p.Code), source: p.Source,
+		Object: p.Source.String(), Owner: p.Source.Object().String(), Detail: p.Reword(c.Wording),
+	}
 }
 
 // FromProblem returns the diagnostic of a problem.
@@ -80,6 +94,7 @@ func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
 	d := Diagnostic{
 		At: locate(p.Source, p.Origin), Level: p.Severity, Code: string(p.Code),
 		Object: p.Source.String(), Owner: p.Source.Object().String(), Key: p.Origin.Key,
+		source: p.Source, others: p.Related, remedy: p.Remedy,
 	}
 	if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
 		d.Cause = annotationPrefix + string(fault.Code)
@@ -91,13 +106,17 @@ func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
 		}
 	}
 	d.Detail = p.Reword(c.Wording)
-	if p.Code == ingress.CodeUnknownService {
+	if p.Code == ingress.CodeUnknownService && p.Severity != ingress.Note {
 		d.Detail += "; it counts as missing because the files contain other Services: add it, or leave all Services out"
 	}
 	for _, r := range p.Related {
-		d.Related = append(d.Related, strings.TrimSpace(r.String()+" "+set.Locate(r, rewrite.Origin{}).String()))
+		d.Related = append(d.Related, placeOf(set, r))
 	}
 	return d
+}
+
+func placeOf(set *manifests.Set, s ingress.Source) string {
+	return strings.TrimSpace(s.String() + " " + set.Locate(s, rewrite.Origin{}).String())
 }
 
 // aboutKey reports whether a problem is with the name of an annotation or field,
@@ -158,7 +177,8 @@ func Faults(list []Diagnostic) int {
 // Unread reports whether d is about an object whose routes or guards are missing altogether.
 func (d *Diagnostic) Unread() bool {
 	switch ingress.Code(d.Code) {
-	case ingress.CodeUnmatched, ingress.CodeUnregistered, manifests.CodeKind, manifests.CodeGuard, manifests.CodeObject, manifests.CodeValue, manifests.CodeDuplicate:
+	case ingress.CodeUnmatched, ingress.CodeUnregistered, manifests.CodeKind, manifests.CodeGuard, manifests.CodeObject, manifests.CodeValue, manifests.CodeDuplicate,
+		manifests.CodeUnreadable, manifests.CodeUnrendered:
 		return d.Level != ingress.Note
 	}
 	return false

@@ -130,6 +130,7 @@ func (c *compiled) run(q *Query, reply *Reply) error {
 	if reply.Trace, err = trace(question, c.config); err != nil {
 		return err
 	}
+	lint.Explain(c.config, reply.Trace.Explanation, c.found)
 	if reply.Trace.Status == http.StatusNotFound {
 		reply.Suggestions = c.suggest()
 	}

@@ -72,6 +72,7 @@ func pairs(flag, list, form string) (map[string]string, error) {
 type compiled struct {
 	Source
 	err         error
+	found       []lint.Diagnostic // in the manifests, before review
 	diagnostics []lint.Diagnostic
 	options     *engine.Options
 	rules       *engine.RuleFile
@@ -95,7 +96,7 @@ func (c *compiled) load() (err error) {
 	if c.options, err = c.Options.parse(); err != nil {
 		return err
 	}
-	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce)
+	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionDropIn)
 	var files []File
 	for _, f := range c.Files {
 		f.Text = strings.TrimPrefix(f.Text, "\ufeff") // pasted text can have a byte order mark
@@ -115,7 +116,7 @@ func (c *compiled) load() (err error) {
 		}
 		return err
 	}
-	set := new(manifests.Set)
+	set := &manifests.Set{Survey: true}
 	var meshes []File
 	var errs []error
 	for _, f := range files {
@@ -133,7 +134,8 @@ func (c *compiled) load() (err error) {
 	}
 	engine.CheckExportTo(set)
 	warnings, err := c.loadMesh(meshes)
-	c.diagnostics = append(lint.Run(c.config), warnings...)
+	c.found = lint.Run(c.config)
+	c.diagnostics = append(lint.Review(c.config, slices.Concat(c.found, lint.Assumptions(c.config))), warnings...)
 	return err
 }
 

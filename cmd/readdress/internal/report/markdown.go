@@ -37,6 +37,9 @@ func Markdown(w io.Writer, x *engine.Explanation, found []lint.Diagnostic) error
 func summary(b *strings.Builder, x *engine.Explanation) {
 	fmt.Fprintf(b, "### %s %s\n\n", plain(x.Method), code(x.URL))
 	b.WriteString(outcome(x) + "\n")
+	for _, d := range x.Dropped {
+		fmt.Fprintf(b, "\n%s could have taken this request, but is left out because of %s.\n", code(d.What), d.Code)
+	}
 	if x.Hint != "" {
 		b.WriteString("\n" + plain(x.Hint) + "\n")
 	}

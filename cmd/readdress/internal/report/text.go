@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
@@ -25,6 +26,9 @@ func Text(w io.Writer, x *engine.Explanation) error {
 func write(p *term.Printer, x *engine.Explanation) error {
 	t := text{p: p}
 	t.answer(x)
+	for _, d := range x.Dropped {
+		t.line("dropped", term.Span{Text: d.What + " could have taken this request, but is left out because of " + d.Code, Style: term.Yellow}, at(d.At))
+	}
 	if x.NetHTTP != "" {
 		t.line("net/http", term.Span{Text: "would refuse it: " + x.NetHTTP, Style: term.Yellow})
 	}
@@ -107,7 +111,12 @@ func (t *text) claim(c engine.Claim) {
 		t.line("manifest", term.Span{Text: said + ": no dialect claims it", Style: term.Yellow}, at(c.At))
 		return
 	}
-	t.line("manifest", term.Span{Text: said + ", read by " + c.Rewriter}, at(c.At))
+	if c.Class == "" && strings.HasPrefix(c.Object, "Ingress ") {
+		said += " has no class, so it is assumed to be for "
+	} else {
+		said += ", read by "
+	}
+	t.line("manifest", term.Span{Text: said + c.Rewriter}, at(c.At))
 }
 
 // route writes the lookups and the steps in the order in which they happen: the
@@ -146,17 +155,22 @@ func (t *text) lookup(l *engine.Lookup, several bool) {
 	if several {
 		t.line("lookup", term.Span{Text: l.URL + " among the routes of kind " + l.Table})
 	}
+	chosen := ""
 	if i := slices.IndexFunc(l.Candidates, func(c engine.Candidate) bool { return c.Code == "chosen" }); i >= 0 {
 		c := &l.Candidates[i]
+		chosen = c.Source
 		t.line("route", term.Span{Text: c.Label(), Style: term.Green}, term.Span{Text: "  " + c.Source}, at(c.At))
 	} else {
 		t.line("route", term.Span{Text: "none", Style: term.Yellow})
 	}
 	var near, elsewhere []engine.Candidate
 	for _, c := range l.Candidates {
-		if c.Code == "path" {
+		switch {
+		case c.Code == "chosen":
+		case c.Code == "scheme" && strings.HasPrefix(c.Source, chosen+" ("): // the route's own redirect to https
+		case c.Code == "path":
 			elsewhere = append(elsewhere, c)
-		} else if c.Code != "chosen" {
+		default:
 			near = append(near, c)
 		}
 	}

@@ -160,6 +160,15 @@ for (const [form, serve] of Object.entries(FORMS)) {
       assert.equal(await page.locator('#problems .detail').count(), 30);
     });
 
+    test('names a dropped Ingress beside the answer', async () => {
+      await choose(page, 'Kong');
+      await paste(page, '#text', `${ingress('api').replace('"true"', 'true')}---\n${ingress('web')}`);
+      await paste(page, '[name=url]', 'shop.example/api');
+      assert.deepEqual(await texts(page, '.dropped'), ['Ingress default/api']);
+      await paste(page, '[name=url]', 'shop.example/web');
+      assert.deepEqual(await texts(page, '.dropped'), []);
+    });
+
     test('shows markup as text', async () => {
       const markup = '<b>bold</b>';
       await choose(page, 'Kong');

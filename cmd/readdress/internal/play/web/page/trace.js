@@ -13,6 +13,7 @@ export function traceView({ trace, rewrite, suggestions }) {
   const { redirect, backends = [] } = trace;
   return [
     traceOutcome(trace),
+    section('Left out, but could have taken this request', list(trace.dropped, droppedRow)),
     section('Visibility', ...visibility),
     trace.cleaned && section('Cleaned before routing', ...change(trace.url, trace.cleaned)),
     routeSection(trace),
@@ -48,6 +49,11 @@ export function traceOutcome({ status, location, cause, hint, net_http_refuses: 
   return outcome(failures.length ? 'warning' : 'good', title, ...urls, ...failures, ...notes);
 }
 
+/** @param {Dropped} dropped */
+function droppedRow({ at, what, code, detail }) {
+  return row(at, [el('span.badge.warning', code), el('code.dropped', what)], el('span', detail));
+}
+
 /** @param {Visibility} v */
 function visibilityOutcome(v) {
   const client = v.client ? `namespace ${v.client}` : 'an unknown namespace';
@@ -72,10 +78,11 @@ function routeSection({ route, lookups = [], claims = [] }) {
 
   const rivals = last?.candidates?.filter(({ code }) => ['rank', 'host', 'conflict', 'end'].includes(code)).length;
   const why = rivals ? `It ranks first of ${rivals + 1} routes that match` : 'It is the only route that matches';
-  const dialect = claims.find(({ object }) => route.source.startsWith(`${object} `))?.rewriter;
+  const claim = claims.find(({ object }) => route.source.startsWith(`${object} `));
+  const assumed = claim?.object.startsWith('Ingress ') && !claim.class;
   return section('Route',
     list([route], () => routeRow(route, why,
-      dialect && `${dialect} dialect`,
+      claim?.rewriter && `${claim.rewriter} dialect${assumed ? ' assumed, as the Ingress has no class' : ''}`,
       last?.listener && `listener ${last.listener}`,
       rerouted && `for ${last?.url}`)),
     losers && el('details', el('summary', `Why ${count(others.length, 'other route')} lost`), losers));

@@ -21,6 +21,7 @@ interface TypedRequest { method?: string; url: string; headers?: string }
 interface Position { file: string; line?: number }
 interface HeaderOp { op: string; name: string; value?: string }
 interface Route { pattern: string; priority?: number; source: string; at?: Position }
+interface Dropped { what: string; code: string; detail: string; at?: Position }
 interface Candidate extends Route { code: string; reason?: string }
 
 interface Reply {
@@ -48,9 +49,10 @@ interface Trace {
   url: string;
   cleaned?: string;
   net_http_refuses?: string;
-  claims?: { object: string; rewriter?: string }[];
+  claims?: { object: string; class?: string; rewriter?: string }[];
   lookups?: { listener?: string; url: string; candidates?: Candidate[] }[];
   route?: Route;
+  dropped?: Dropped[];
   steps?: Step[];
   redirect?: { how: string; steps?: Step[]; status?: number };
   backends?: Backend[];

@@ -1,0 +1,120 @@
+package lint
+
+// This file finds the diagnostics behind the answer to a request.
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/nginx"
+)
+
+// served is the set of the objects, rules and paths that have a route.
+type served map[ingress.Source]bool
+
+func servedBy(c *engine.Config) served {
+	set := make(served)
+	for _, s := range c.Sites {
+		if e := s.Entry; e.Closed != ingress.CodeDropped && e.Closed != ingress.CodeUnmatched {
+			path := withoutPart(e.Source)
+			rule := path
+			rule.Path = -1
+			set[path], set[rule], set[path.Object()] = true, true, true
+		}
+	}
+	return set
+}
+
+func withoutPart(s ingress.Source) ingress.Source {
+	s.Part = ""
+	return s
+}
+
+// drops reports whether d is the reason why a file, an object or a path has no routes.
+func (s served) drops(d *Diagnostic) bool {
+	if d.Unread() {
+		return d.Code != string(manifests.CodeGuard)
+	}
+	if d.Level == ingress.Note || s[withoutPart(d.source)] || !isRoute(d.source) {
+		return false
+	}
+	return d.Level == ingress.Error || slices.Contains(droppingWarnings, ingress.Code(d.Code))
+}
+
+func isRoute(s ingress.Source) bool {
+	return s.Kind == "Ingress" || s.Kind == "HTTPRoute" || s.Kind == "HTTPProxy"
+}
+
+var (
+	droppingWarnings = []ingress.Code{ingress.CodeNoRule, ingress.CodeNoBackend, gateway.CodeParent, contour.CodeOrphan, nginx.CodeCanarySecond}
+	// misdirecting are the codes for a route that exists, but may miss its requests.
+	misdirecting = []string{
+		"bad-entry", "contour-include", "gateway-hostname", "gateway-limit", "gateway-match", "gateway-parent", "gateway-unknown-field",
+		"kong-literal", "kong-path-type", "manifest-field", "nginx-escapes", "nginx-path-type", "traefik-never-matches",
+	}
+)
+
+// Dropped returns the reasons why files, objects or paths of c have no routes.
+func Dropped(c *engine.Config) []Diagnostic {
+	routes := servedBy(c)
+	return slices.DeleteFunc(Run(c), func(d Diagnostic) bool { return !routes.drops(&d) })
+}
+
+// Missing returns the files, objects and paths that a result of [Dropped] is about, each
+// once. It leaves out the kinds that are never read, since no edit would bring them back.
+func Missing(dropped []Diagnostic) (list []engine.Unit) {
+	seen := make(map[string]bool)
+	for _, d := range dropped {
+		if what := d.subject(); !seen[what] && (d.Code != string(manifests.CodeKind) || !d.unsupported()) {
+			seen[what], list = true, append(list, engine.Unit{What: "dropped by " + d.Code, Of: what, At: engine.NewPosition(d.At)})
+		}
+	}
+	return list
+}
+
+// subject names the path, object or file that d is about.
+func (d *Diagnostic) subject() string { return cmp.Or(withoutPart(d.source).String(), d.At.File) }
+
+// Explain sets x.Dropped, and returns the diagnostics among all that bear on the answer:
+// those of the route's object, and of whatever else could have taken the request.
+func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []Diagnostic) {
+	if c.Rules != nil {
+		return all
+	}
+	u, chosen := x.Routed()
+	if u.Path == "" { // it was refused before any lookup
+		return nil
+	}
+	var object ingress.Source
+	if chosen != nil {
+		object = chosen.Source.Object()
+	}
+	routes, named := servedBy(c), make(map[string]bool)
+	for _, d := range all {
+		code, dropped := ingress.Code(d.Code), routes.drops(&d)
+		switch {
+		case d.source.Kind == "ConfigMap" && slices.ContainsFunc(d.others, func(s ingress.Source) bool { return s.Object() == object }):
+		case code == gateway.CodeInferred && chosen == nil:
+		case d.Level == ingress.Note:
+			continue
+		case (dropped || !routes[withoutPart(d.source)] || slices.Contains(misdirecting, d.Code)) && c.Set.Affects(d.problem(), u, chosen):
+			if what := d.subject(); dropped && !named[what] {
+				why := c.Set.Attribute(d.problem())
+				x.Dropped = append(x.Dropped, engine.Dropped{What: what, Code: string(why.Code), Detail: why.Detail, At: engine.NewPosition(d.At)})
+				named[what] = true
+			}
+		case chosen != nil && d.source.Object() == object, code == manifests.CodeGuard: // which may cover any route
+		case chosen == nil && x.Status == http.StatusNotFound: // the mistake may be in the host or the path
+		case !slices.ContainsFunc(x.Visibility, func(v engine.Visibility) bool { return v.Entry != "" && v.Entry == d.Object }):
+			continue
+		}
+		list = append(list, d)
+	}
+	return Review(c, list)
+}

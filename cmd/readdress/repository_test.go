@@ -1,0 +1,182 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const (
+	apiIngress = `apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: api
+  annotations:
+    team: shop
+spec:
+  ingressClassName: nginx
+  tls: [{hosts: [shop.example], secretName: shop}]
+  rules:
+  - host: shop.example
+    http:
+      paths:
+      - path: /api
+        pathType: Prefix
+        backend: {service: {name: api, port: {number: 80}}}
+`
+	apiRoute = `apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: api}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [shop.example]
+  rules:
+  - matches: [{path: {value: /api}}]
+    backendRefs: [{name: api, port: 80}]
+`
+	nginxKey = "nginx.ingress.kubernetes.io/"
+)
+
+// edited returns text with pairs of old and new strings replaced.
+func edited(text string, pairs ...string) string { return strings.NewReplacer(pairs...).Replace(text) }
+
+type tree = map[string]string
+
+// enterRepository changes to a new folder with the files, and a route for shop.example/.
+func enterRepository(t *testing.T, files tree) {
+	inFolder(t, files)
+	require.NoError(t, os.WriteFile("web.yaml", []byte(edited(apiIngress, "name: api", "name: web", "/api", "/")), 0o644))
+}
+
+func runInProcess(line string) (exit int, output string) {
+	var out bytes.Buffer
+	exit = run(&environment{nil, &out, &out}, strings.Fields(line))
+	return exit, out.String()
+}
+
+// assertFaults checks the levels and codes of the errors and warnings of lint.
+func assertFaults(t *testing.T, want, args string) (output string) {
+	t.Helper()
+	_, output = runInProcess("lint -json " + args)
+	var found []struct{ Level, Code string }
+	require.NoError(t, json.Unmarshal([]byte(output), &found), output)
+	var got []string
+	for _, d := range found {
+		if d.Level != "note" {
+			got = append(got, d.Level+" "+d.Code)
+		}
+	}
+	assert.Equal(t, want, strings.Join(got, ", "), output)
+	return output
+}
+
+func TestRepository(t *testing.T) {
+	const (
+		unreadable, unrendered = "error manifest-unreadable", "warning manifest-unrendered"
+
+		sops    = "sops: {mac: 'ENC[x]'}\n"
+		release = "kind: HelmRelease\nmetadata: {name: a, labels: {b: 1}}\n"
+		service = "kind: Service\nmetadata: {name: web}\nspec: {ports: [{port: 80}]}\n"
+		policy  = "kind: ClientTrafficPolicy\nmetadata: {name: a}\nspec:\n  targetRefs: []\n  "
+	)
+	template := "{{- if .Values.on }}\n" + edited(apiIngress, "shop.example", "{{ .Values.host }}")
+	inStore := edited(apiRoute, "port: 80", "port: 80, namespace: store")
+	of := func(name, class string) string {
+		return edited(apiIngress, "name: api", "name: "+name, "nginx", class)
+	}
+	for name, tt := range map[string]struct {
+		files        tree
+		faults, says string
+		incomplete   bool // so diff and convert refuse
+	}{
+		"broken bystander":    {tree{"a.yaml": "kind: Job\nspec: [\n  kind: Ingress"}, "", "seems to have no routes", false},
+		"binary":              {tree{"a.yaml": "\x00GITCRYPT\xff"}, "", "a.yaml", false},
+		"no kind":             {tree{"a.yaml": "apiVersion: v1\nmetadata: {name: a}", "b.yaml": "a: b\n---\nkind: Job"}, "", "b.yaml", false},
+		"broken Ingress":      {tree{"a.yaml": apiIngress + "]"}, unreadable, "not YAML", true},
+		"broken JSON list":    {tree{"a.json": `{"kind":"List","items":[{"kind":"Ingress"`}, unreadable, "not JSON", true},
+		"broken ConfigMap":    {tree{"a.yaml": "kind: ConfigMap\nmetadata: {name: ingress-nginx-controller"}, unreadable, "", true},
+		"chart":               {tree{"c d/Chart.yaml": "name: c", "c d/templates/a.yaml": template, "c d/templates/b/c.yaml": template}, unrendered, "helm template 'c d'", true},
+		"chart of jobs":       {tree{"c/Chart.yaml": "name: c", "c/templates/a.yaml": "kind: Job\nmetadata: {{ .a }}"}, "", "helm template c", false},
+		"lone template":       {tree{"a.yaml": template}, unrendered, "helm template", true},
+		"valid template":      {tree{"a.yaml": edited(apiIngress, "shop.example", "{{ .Values.host }}")}, unrendered, "helm template", false},
+		"variables":           {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${zone}", "name: api", "name: '${APP}'")}, unrendered, "flux envsubst", false},
+		"variable in a list":  {tree{"a.yaml": edited(apiRoute, "example", "${ZONE}")}, unrendered, "flux envsubst", true},
+		"variable port":       {tree{"a.yaml": edited(apiIngress, "80", "'${PORT:=80}'")}, unrendered, "flux envsubst", false},
+		"variable and typo":   {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${ZONE}", "team", nginxKey+"typo")}, "warning nginx-unknown, " + unrendered, "", false},
+		"variable of nginx":   {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /${arg_a}", "shop", "b")}, "error nginx-variable", "", false},
+		"encrypted Secret":    {tree{"a.yaml": "kind: ENC[x]\n" + sops}, "", "sops --decrypt a.yaml", false},
+		"encrypted Ingress":   {tree{"a.yaml": edited(apiIngress, "kind: Ingress", "kind: ENC[x]") + sops}, unrendered, "sops --decrypt", true},
+		"patch":               {tree{"o/kustomization.yaml": "patches: [{path: p.yaml}]", "o/p.yaml": "kind: Ingress\nmetadata: {name: web}"}, unrendered, "kubectl kustomize o", true},
+		"inline patch":        {tree{"kustomization.yaml": "patches: [{target: {kind: Ingress}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
+		"patch of a job":      {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, "", "", false},
+		"namespace":           {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
+		"namespace and typo":  {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, "error unknown-service", "kubectl kustomize", false},
+		"two overlays":        {tree{"a/kustomization.yaml": "resources: [i.yaml]", "a/i.yaml": apiIngress, "b/kustomization.yaml": "resources: [i.yaml]", "b/i.yaml": apiIngress}, unrendered, "", false},
+		"duplicates":          {tree{"a.yaml": release, "b.yaml": release, "c.yaml": apiIngress, "d.yaml": apiIngress}, "error manifest-duplicate", "", false},
+		"Service of a chart":  {tree{"a.yaml": release, "b.yaml": service, "c.yaml": apiIngress}, "", "may provide it", false},
+		"redirect":            {tree{"a.yaml": service, "b.yaml": edited(apiIngress, "team: shop", nginxKey+"permanent-redirect: https://b.example$request_uri")}, "", "forwards no request", false},
+		"tuning":              {tree{"a.yaml": policy + "tls: {minVersion: '1.3'}"}, "", "", false},
+		"client certificates": {tree{"a.yaml": policy + "tls: {clientValidation: {}}"}, "warning manifest-guard", "", false},
+		"two Gateways":        {tree{"a.yaml": edited(apiRoute, "shop", "b"), "b.yaml": edited(apiRoute, "shop", "b", "name: api", "name: b", "edge", "lan")}, "", "one proxy serves both", false},
+		"two classes":         {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik")}, "", "one proxy serves both", false},
+		"two of one class":    {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik"), "c.yaml": of("c", "traefik")}, "warning shadowed", "b.yaml:14", false},
+		"one controller":      {tree{"a.yaml": of("a", "")}, "", "dialect nginx is assumed", false},
+		"two controllers":     {tree{"a.yaml": of("a", ""), "b.yaml": edited(of("b", "kong"), "shop", "b")}, "", "dialect haproxy is assumed", false},
+		"guard of no class":   {tree{"a.yaml": edited(of("a", ""), "team: shop", "ingress.kubernetes.io/allow-list: 10.0.0.0/8")}, "error haproxy-access", "", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			enterRepository(t, tt.files)
+			assert.Contains(t, assertFaults(t, tt.faults, "."), tt.says)
+			exit, out := runInProcess("diff -n 20 . web.yaml")
+			assert.Equal(t, tt.incomplete, exit == exitUnusable, out)
+			if tt.incomplete {
+				exit, out = runInProcess("convert -to httproute -verify .")
+				assert.Equal(t, exitUnusable, exit, out)
+			}
+		})
+	}
+}
+
+func TestNothingReadable(t *testing.T) {
+	enterRepository(t, tree{"jobs/a.yaml": "kind: Job\nspec: ["})
+	for _, line := range []string{"lint . jobs/a.yaml", "lint jobs"} {
+		exit, out := runInProcess(line)
+		assert.Equal(t, exitUnusable, exit, out)
+	}
+}
+
+func TestAnswersNameWhatWasDropped(t *testing.T) {
+	for code, text := range map[string]string{
+		"manifest-value":      edited(apiIngress, "team: shop", "team: true"),
+		"manifest-object":     edited(apiIngress, "80", "[80]"),
+		"manifest-kind":       edited(apiIngress, "kind: Ingress", "kind: Ingres"),
+		"manifest-duplicate":  edited(apiIngress, "name: api", "name: web"),
+		"manifest-unreadable": apiIngress + "]",
+		"manifest-unrendered": edited(apiIngress, "host: shop.example", "host: shop.${ZONE}"),
+		"unmatched":           edited(apiIngress, "nginx", "internal"),
+		"no-rule":             edited(apiIngress, "paths:", "pahts:"),
+		"bad-entry":           edited(apiIngress, "host: shop.example", "host: https://shop.example"),
+		"nginx-regex":         edited(apiIngress, "team: shop", nginxKey+"use-regex: 'true'", "/api", "/api/(?!x)", "Prefix", "ImplementationSpecific"),
+		"nginx-canary-alone":  edited(apiIngress, "team: shop", nginxKey+"canary: 'true'"),
+		"gateway-match":       edited(apiRoute, "value: /api", "type: Prefix, value: /api"),
+	} {
+		t.Run(code, func(t *testing.T) {
+			enterRepository(t, tree{"z.yaml": text, "table": "manifests: [.]\ncases: [{request: 'https://shop.example/', backend: web}, {request: shop.example, status: 308}]"})
+			_, out := runInProcess("explain . https://shop.example/api/users")
+			assert.Regexp(t, `^GET .*\nanswer .*//web.*\ndropped .* because of `+code+`  z.yaml`, out)
+			assert.Contains(t, out, ": "+code+": ")
+			_, out = runInProcess("explain . https://shop.example/cart")
+			assert.NotContains(t, out, "dropped")
+
+			exit, out := runInProcess("test table")
+			assert.Equal(t, code == "manifest-unreadable", exit == exitFound, out)
+			assert.Contains(t, out, ": "+code+": ")
+			assert.NotContains(t, out, "100.0 %")
+		})
+	}
+}

@@ -1,0 +1,242 @@
+package manifests
+
+// This file tells the manifests of a directory from its charts, patches and other files.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// A folder is the state of reading one directory. Its maps are empty without Set.Survey.
+type folder struct {
+	set  *Set
+	fsys fs.FS
+	show func(file string) string // returns the name for positions
+	read func(file string) error
+
+	charts         map[string]*gap           // by directory
+	kustomizations map[string]*kustomization // by directory
+	resources      map[string]*kustomization // by the files that they list
+	patches        map[string]bool
+	gaps           []*gap // of the charts and kustomizations, in order
+}
+
+// A kustomization is what matters here of a kustomization.yaml.
+type kustomization struct {
+	gap
+	resources []string
+	namespace string
+	renames   bool           // it has a namePrefix or nameSuffix
+	mover     *kustomization // itself or one that includes it, if that sets names or namespaces
+}
+
+// readAll reads the files under root.
+func (f *folder) readAll(root string) error {
+	s := f.set
+	files, errs := listFiles(f.fsys, root, f.show(root))
+	if s.Survey {
+		f.findSources(files)
+	}
+	var unread []error
+	var why error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
+	found := false
+	for _, file := range files {
+		if f.patches[file] && f.resources[file] == nil || f.addToChart(file) {
+			continue
+		}
+		before := len(s.Problems)
+		err := f.read(file)
+		if other, ok := errors.AsType[*notManifestError](err); ok {
+			if why = other.err; !other.empty {
+				s.reportError(ingress.Note, CodeKind, ingress.Source{}, &Error{other.err.Position, "the file is skipped: it is not a Kubernetes manifest"})
+			}
+		} else if err != nil {
+			f.skip(file, err)
+			unread = append(unread, err)
+		} else if found = true; s.Survey {
+			f.review(file, s.Problems[before:])
+		}
+	}
+	for _, g := range f.gaps {
+		if g.sketches != nil {
+			s.addGap(g)
+			found = found || anyMatters(g.sketches)
+		}
+	}
+	if !found && unread == nil {
+		errs = append(errs, why)
+	} else if !found || !s.Survey {
+		errs = append(errs, unread...)
+	}
+	return errors.Join(errs...)
+}
+
+func (f *folder) findSources(files []string) {
+	f.charts, f.patches = make(map[string]*gap), make(map[string]bool)
+	f.kustomizations, f.resources = make(map[string]*kustomization), make(map[string]*kustomization)
+	var movers []*kustomization
+	for _, file := range files {
+		switch dir := path.Dir(file); path.Base(file) {
+		case "Chart.yaml":
+			f.charts[dir] = newGap(Position{}, "the templates of this Helm chart are not read: check the output of helm template "+shellWord(f.show(dir)))
+			f.gaps = append(f.gaps, f.charts[dir])
+		case "kustomization.yaml", "kustomization.yml":
+			if k := f.addKustomization(file); k != nil && k.mover != nil {
+				movers = append(movers, k)
+			}
+		}
+	}
+	for i := 0; i < len(movers); i++ {
+		for _, dir := range movers[i].resources {
+			if k := f.kustomizations[dir]; k != nil && k.mover == nil {
+				k.mover, movers = movers[i].mover, append(movers, k)
+			}
+		}
+	}
+}
+
+// addKustomization returns nil for a broken file, which is reported when it is read.
+func (f *folder) addKustomization(file string) *kustomization {
+	text, _ := readText(f.fsys, file)
+	parsed, err := document.Parse(file, []byte(text))
+	if err != nil || len(parsed.Documents) == 0 {
+		return nil
+	}
+	dir, root := path.Dir(file), parsed.Documents[0]
+	k := &kustomization{
+		gap: *newGap(Position{File: f.show(file), Line: 1, Column: 1},
+			"the namespaces, names and patches of a kustomization are not applied: check the output of kubectl kustomize "+shellWord(f.show(dir))+
+				", or of the overlay or Flux Kustomization that includes it"),
+		namespace: root.Get("namespace").Text(),
+		renames:   root.Get("namePrefix").Text()+root.Get("nameSuffix").Text() != "",
+	}
+	if k.namespace != "" || k.renames {
+		k.mover = k
+	}
+	for key, list := range root.Members() {
+		for item := range list.Items() {
+			switch name := path.Join(dir, item.Text()); key.Text() {
+			case "resources", "bases", "components":
+				k.resources, f.resources[name] = append(k.resources, name), k
+			case "patches", "patchesStrategicMerge", "patchesJson6902":
+				k.skip(f.sketchPatch(dir, item))
+			case "helmCharts":
+				f.set.installsCharts = true
+			}
+		}
+	}
+	f.kustomizations[dir], f.gaps = k, append(f.gaps, &k.gap)
+	return k
+}
+
+// sketchPatch describes an item of a list of patches, and keeps its file from being read.
+func (f *folder) sketchPatch(dir string, item *document.Node) []sketch {
+	text := cmp.Or(item.Get("patch"), item.Get("path"), item).Text()
+	if file := path.Join(dir, text); !strings.Contains(text, ":") {
+		f.patches[file] = true
+		text, _ = readText(f.fsys, file) // it may lie outside the directory
+	}
+	list := sketchAll(text)
+	if kind := item.Get("target", "kind").Text(); kind != "" {
+		list = []sketch{{kind: kind, matters: shapesRoutes(kind) || len(list) > 0 && list[0].kind == kind && list[0].matters}}
+	}
+	return slices.DeleteFunc(list, func(k sketch) bool { return !k.matters })
+}
+
+// addToChart reports whether a file is a template of a chart, and if so adds it.
+func (f *folder) addToChart(file string) bool {
+	for dir := path.Dir(file); dir != "."; dir = path.Dir(dir) {
+		if g := f.charts[path.Dir(dir)]; g != nil && path.Base(dir) == "templates" {
+			text, _ := readText(f.fsys, file)
+			if !strings.Contains(text, "{{") {
+				return false
+			}
+			list := append(sketchAll(text), sketch{}) // a chart is reported even if nothing in it is recognized
+			if g.sketches == nil || g.Severity == ingress.Note && anyMatters(list) {
+				g.Position = Position{File: f.show(file), Line: 1, Column: 1}
+			}
+			g.skip(list)
+			return true
+		}
+	}
+	return false
+}
+
+// templateAction matches an action of a Go or Jinja template in place of a key or value.
+var templateAction = regexp.MustCompile(`(?m)(?:^|[:-] )[ \t]*\{[{%]`)
+
+// variableInFlow matches a variable without quotes in a list or an object on one line.
+var variableInFlow = regexp.MustCompile(`[:-] +[\[{][^"'\n]*\$\{\w`)
+
+// skip accounts for a file that cannot be read.
+func (f *folder) skip(file string, err error) {
+	text, searched := readText(f.fsys, file)
+	list, name := sketchAll(text), f.show(file)
+	if !searched {
+		list = []sketch{{matters: true}}
+	}
+	g := newGap(Position{File: name}, err.Error())
+	if cause, ok := errors.AsType[*Error](err); ok {
+		g.Position, g.Detail = cause.Position, cause.Detail
+	}
+	switch g.skip(list); {
+	case !f.set.Survey:
+		f.set.salvageSketches(name, list)
+		return
+	case templateAction.MatchString(text):
+		g.Detail = "the file is a template and is not read: check the output of helm template, or of the program that renders it"
+	case variableInFlow.MatchString(text):
+		g.Detail = "the file is not YAML until its variables are substituted: set them, and check the output of flux envsubst < " + shellWord(name)
+	case g.Severity == ingress.Note:
+		g.Code, g.Detail = CodeUnreadable, "the file is skipped, and seems to have no routes: "+g.Detail
+	default:
+		g.Code, g.Severity, g.Detail = CodeUnreadable, ingress.Error, "the file is skipped, although it may affect routes: "+g.Detail
+		f.set.salvageSketches(name, list)
+	}
+	f.set.addGap(g)
+}
+
+// review relates the objects of a file that was read to their kustomization. If none of
+// them matters, then neither do the documents beside them that are no objects.
+func (f *folder) review(file string, problems []Problem) {
+	objects := f.set.byFile[f.show(file)]
+	if !slices.ContainsFunc(objects, (*surveyed).matters) {
+		for i := range problems {
+			if problems[i].Source.Kind == "" && problems[i].Code != CodeUnrendered {
+				problems[i].Severity = ingress.Note
+			}
+		}
+	}
+	k := f.resources[file]
+	if k == nil {
+		return
+	}
+	for _, o := range objects {
+		o.listedBy = &k.gap
+		if m := k.mover; m != nil && (m.renames || m.namespace != o.Ref.Namespace) {
+			if o.movedBy = &m.gap; slices.Contains(routeKinds, o.Ref.Kind) {
+				m.skip([]sketch{{}}) // to report it
+			}
+		} else if !o.hasNamespace { // Flux and Argo CD set one from outside
+			o.movedBy = &k.gap
+		}
+		f.set.addName(o.Ref.Kind, o.Ref.Name, o.movedBy)
+	}
+}
+
+// shellWord returns a name as it has to be written in a command.
+func shellWord(name string) string {
+	if consistsOf(name, alnum+"-_./+") {
+		return name
+	}
+	return fmt.Sprintf("'%s'", strings.ReplaceAll(name, "'", `'\''`))
+}

@@ -1,0 +1,135 @@
+package manifests
+
+// This file guesses what is in a file that cannot be parsed.
+
+import (
+	"cmp"
+	"io"
+	"io/fs"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// A sketch is what the text of one document seems to say.
+type sketch struct {
+	findings
+	kind, namespace, name string // empty if they are absent, encrypted or templates
+	matters               bool   // it may route or guard requests
+}
+
+// maxSketched is the size of the largest file that is searched.
+const maxSketched = 16 << 20
+
+var (
+	separator    = regexp.MustCompile(`(?m)^---`)
+	topLevelKind = regexp.MustCompile(`(?m)^kind[ \t]*:[ \t]*["']?(\w+)["']?(?:\s|$)`)
+	keyAndValue  = regexp.MustCompile(`([\w./-]+)["']?[ \t]*:[ \t]*["']?((?:\{\{|[^\s"',\[{])[^\s"',]*)?`)
+	hostnameList = regexp.MustCompile(`hostnames["']?:([^:]*)`)
+	dottedName   = regexp.MustCompile(`[\w*${}-]+(?:\.[\w${}-]+)+|\{\{`)
+	routeKeys    = strings.Fields("backendRefs defaultBackend ingressClassName parentRefs pathType virtualhost")
+)
+
+// readText returns a file in UTF-8 with Unix line endings, if it can be searched.
+func readText(fsys fs.FS, file string) (text string, ok bool) {
+	f, err := fsys.Open(file)
+	if err != nil {
+		return "", false
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxSketched+1))
+	if err != nil || len(data) > maxSketched {
+		return "", false
+	}
+	return strings.Join(document.Lines(data), "\n"), true
+}
+
+// sketchAll returns a sketch of each document in text.
+func sketchAll(text string) (list []sketch) {
+	for _, doc := range separator.Split(text, -1) {
+		if k := sketchOne(doc); k.matters || k.kind != "" {
+			list = append(list, k)
+		}
+	}
+	return list
+}
+
+func sketchOne(text string) (k sketch) {
+	var outer, all []string // kinds
+	for _, m := range topLevelKind.FindAllStringSubmatch(text, -1) {
+		outer = append(outer, m[1])
+	}
+	var hasRoutes, annotated, attached bool
+	for _, m := range keyAndValue.FindAllStringSubmatch(text, -1) {
+		switch key, value := m[1], strings.TrimRight(m[2], "}]"); key {
+		case "kind":
+			all = append(all, value)
+		case "name":
+			k.name = cmp.Or(k.name, value)
+		case "namespace":
+			k.namespace = cmp.Or(k.namespace, value)
+		case "host", "fqdn":
+			k.hosts = append(k.hosts, value)
+		case "path", "prefix", "exact", "regex", "value":
+			if value != "" && (key != "value" || value[0] == '/' || value[0] == '{') {
+				k.paths = append(k.paths, dialect.DroppedPattern("", value, false))
+			}
+		default:
+			k.addGuard(key, cmp.Or(value, "unknown"))
+			hasRoutes = hasRoutes || slices.Contains(routeKeys, key)
+			annotated = annotated || isControllerAnnotation(key)
+			attached = attached || slices.Contains(targetFields, key)
+		}
+	}
+	for _, m := range hostnameList.FindAllStringSubmatch(text, -1) {
+		k.hosts = append(k.hosts, dottedName.FindAllString(m[1], -1)...)
+	}
+	if !isSubdomain(k.name) {
+		k.name = ""
+	}
+	if outer == nil || strings.HasSuffix(outer[0], "List") { // any of the kinds may be an object's
+		outer, k.matters = all, hasRoutes || slices.Equal(all, []string{""})
+	}
+	for _, kind := range outer {
+		if shapesRoutes(kind) || kind == "Service" && annotated || kind == "ConfigMap" && dialectOfName(k.name) != "" || attached && strings.HasSuffix(kind, "Policy") {
+			k.kind, k.matters = kind, true
+			return k
+		}
+	}
+	if !k.matters {
+		k.kind = cmp.Or(outer...)
+	}
+	return k
+}
+
+// shapesRoutes reports whether every object of a kind, which may be misspelled, has a
+// say in what becomes of requests.
+func shapesRoutes(kind string) bool {
+	switch meantKind(ingress.ObjectRef{Kind: kind}) {
+	case "Service", "ConfigMap", "Namespace", "ServiceEntry":
+		return false
+	case "":
+		return slices.Contains(trafficKinds, kind) || kind == "AuthorizationPolicy" || strings.HasPrefix(kind, "Kong")
+	}
+	return true
+}
+
+func anyMatters(list []sketch) bool {
+	return slices.ContainsFunc(list, func(k sketch) bool { return k.matters })
+}
+
+// salvageSketches closes the paths that a broken file seems to guard.
+func (s *Set) salvageSketches(file string, list []sketch) {
+	t := &salvager{budget: maxSalvaged}
+	for _, k := range list {
+		source := ingress.Source{Kind: cmp.Or(k.kind, "Ingress"), Namespace: cmp.Or(k.namespace, "default"), Name: k.name}
+		if k.guards != nil && slices.Contains(routeKinds, source.Kind) {
+			put(&s.salvaged, source.Object(), &Object{file: &document.File{Name: file}})
+			s.dropped = t.appendClosed(s.dropped, source, k.findings)
+		}
+	}
+}

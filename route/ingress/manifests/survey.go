@@ -1,0 +1,233 @@
+package manifests
+
+// This file records what a Set lacks because sources were not rendered, and which
+// problems follow from that.
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/gateway"
+)
+
+// A survey is what a Set remembers if its field Survey is set.
+type survey struct {
+	byFile         map[string][]*surveyed // including rejected objects, in order
+	gaps           map[Position]*gap      // those in Set.Problems
+	names          map[[2]string]*gap     // by kind and name, what hides or moves an object; often nil
+	installsCharts bool                   // the cluster gets objects that are in no file
+}
+
+// A gap is a chart, a kustomization or a file that the Set does not have in its final form.
+type gap struct {
+	Problem
+	sketches []sketch // of what was not read
+}
+
+func newGap(at Position, detail string) *gap {
+	return &gap{Problem: Problem{at, ingress.Problem{Severity: ingress.Note, Code: CodeUnrendered, Detail: detail}}}
+}
+
+// skip adds documents that are not read.
+func (g *gap) skip(list []sketch) {
+	if g.sketches = append(g.sketches, list...); anyMatters(list) {
+		g.Severity = ingress.Warning
+	}
+}
+
+func (s *Set) addGap(g *gap) {
+	put(&s.gaps, g.Position, g)
+	s.Problems = append(s.Problems, g.Problem)
+	for _, k := range g.sketches {
+		s.addName(k.kind, k.name, g)
+	}
+}
+
+func (s *survey) addName(kind, name string, g *gap) {
+	if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
+		put(&s.names, key, g)
+	}
+}
+
+// put sets an element of a map that may be nil.
+func put[K comparable, V any](m *map[K]V, key K, value V) {
+	if *m == nil {
+		*m = make(map[K]V)
+	}
+	(*m)[key] = value
+}
+
+// A surveyed is an object with what may still change it.
+type surveyed struct {
+	*Object
+	start             Position
+	hasNamespace      bool
+	listedBy, movedBy *gap         // kustomizations
+	variables         *gap         // about the first placeholder in the file so far
+	lines             map[int]bool // on which this object has placeholders
+}
+
+// matters reports whether o may be, or be a stray part of, an object that is read.
+func (o *surveyed) matters() bool {
+	return isKnown(o.Ref) || o.Ref.Kind == "" && (o.JSON == nil || sketchOne(string(o.JSON)).matters)
+}
+
+// examine records o, and reports whether it can be read.
+func (s *Set) examine(object *Object) bool {
+	root := object.root()
+	o := &surveyed{Object: object, start: object.Position(), hasNamespace: root.Get("metadata", "namespace") != nil}
+	if root.Get("sops").Kind() == document.Object && bytes.Contains(o.JSON, []byte("ENC[")) {
+		g := newGap(o.start, "the object is encrypted and is not read: check the output of sops --decrypt "+shellWord(o.start.File))
+		k := sketchOne("kind: " + o.Ref.Kind + "\n" + string(o.JSON))
+		k.findings = findings{} // any host may be behind the ciphertext
+		g.skip([]sketch{k})
+		s.addGap(g)
+		return false
+	}
+	earlier := s.byFile[o.start.File]
+	if len(earlier) > 0 {
+		o.variables = earlier[len(earlier)-1].variables
+	}
+	put(&s.byFile, o.start.File, append(earlier, o))
+	s.installsCharts = s.installsCharts || slices.Contains(chartKinds, o.Ref.Kind)
+	if !isKnown(o.Ref) || o.Ref.Kind == "ConfigMap" && o.configures(nil) == "" {
+		return true
+	}
+	if o.err != nil && strings.Contains(o.err.Detail, "helm template") {
+		s.addPlaceholder(o, o.err.Position, "{{")
+	}
+	if o.JSON != nil && (bytes.Contains(o.JSON, []byte("${")) || bytes.Contains(o.JSON, []byte("{{"))) {
+		s.findPlaceholders(o, "", root)
+	}
+	if o.lines != nil {
+		s.addName(o.Ref.Kind, o.Ref.Name, o.variables)
+	}
+	s.addName(o.Ref.Kind, o.Ref.Name, nil)
+	return true
+}
+
+// placeholder matches an action of a Helm template, or a variable that is not escaped.
+var placeholder = regexp.MustCompile(`\{\{-?\s*(?:[.$]|include|tpl|template)|\$+\{([A-Za-z_]\w*)([^{}]{0,64})\}`)
+
+// nameFields hold no variables of nginx and no groups of an expression, which look like
+// those of Flux but for their lower case.
+var nameFields = strings.Fields("fqdn host hostname hostnames hosts ingressClassName name namespace number path port secretName sectionName sourceRange weight")
+
+func (s *Set) findPlaceholders(o *surveyed, key string, n *document.Node) {
+	if strings.Contains(key, "/") && !isControllerAnnotation(key) {
+		return
+	}
+	for _, m := range placeholder.FindAllStringSubmatchIndex(n.Text(), -1) {
+		text, name := n.Text()[m[0]:m[1]], n.Text()[max(m[2], 0):max(m[3], 0)]
+		isFlux := name == strings.ToUpper(name) || m[5] > m[4] || slices.Contains(nameFields, key) || strings.HasSuffix(key, "-range")
+		if isFlux && !strings.HasPrefix(text, "$$") {
+			s.addPlaceholder(o, Position(o.file.PositionIn(n, m[0])), text)
+		}
+	}
+	for item := range n.Items() {
+		s.findPlaceholders(o, key, item)
+	}
+	for name, value := range n.Members() {
+		s.findPlaceholders(o, name.Text(), value)
+	}
+}
+
+func (s *Set) addPlaceholder(o *surveyed, at Position, text string) {
+	if put(&o.lines, at.Line, true); o.variables != nil {
+		return
+	}
+	o.variables = newGap(at, "the file is a Helm template, so its values are not final: check the output of helm template")
+	if text[0] == '$' {
+		o.variables.Detail = fmt.Sprintf("variables such as %.80s are not substituted: set them, and check the output of flux envsubst", text)
+		if at.File != "-" {
+			o.variables.Detail += " < " + shellWord(at.File)
+		}
+	}
+	s.addGap(o.variables)
+}
+
+// objectAt returns the object around a position, or nil.
+func (s *survey) objectAt(at Position) *surveyed {
+	list := s.byFile[at.File]
+	if i := sort.Search(len(list), func(i int) bool { return list[i].start.Compare(at) > 0 }); i > 0 {
+		return list[i-1]
+	}
+	return nil
+}
+
+// referents are the kinds of the objects that problems fail to find, with the words
+// that tell such a problem from the others of its code.
+var referents = map[ingress.Code]struct{ kind, words string }{
+	ingress.CodeUnknownService: {"Service", ""},
+	gateway.CodeParent:         {"Gateway", "namespace"},
+	contour.CodeInclude:        {"HTTPProxy", ""},
+	"traefik-middleware":       {"Middleware", "there is no"},
+}
+
+// Attribute returns what to tell a person in place of p, which is a problem of the Set
+// or of its translation. If p may be gone once the sources are rendered, that is the
+// problem that says how to render them, as a warning at least. A Service that a chart
+// may provide is only worth a note. Otherwise, and always without Survey, it returns p.
+func (s *Set) Attribute(p Problem) Problem {
+	o := s.objectAt(p.Position)
+	if o == nil || p.Severity == ingress.Note || p.Code == CodeUnrendered {
+		return p
+	}
+	switch g := s.cause(o, p); {
+	case o.Ref.Kind == "Namespace" && o.listedBy != nil: // kustomize renames it
+		p.Severity = ingress.Note
+	case g != nil:
+		p = g.Problem
+		p.Severity = min(p.Severity, ingress.Warning)
+	case p.Code == ingress.CodeUnknownService && (s.installsCharts || s.names[[2]string{"Service"}] != nil):
+		p.Severity = ingress.Note
+		p.Detail, _, _ = strings.Cut(p.Detail, ": ")
+		p.Detail += " among these files, but one of their charts may provide it"
+	}
+	return p
+}
+
+// cause returns the gap from which a problem of o may follow, or nil.
+func (s *Set) cause(o *surveyed, p Problem) *gap {
+	switch referent, refers := referents[p.Code]; {
+	case o.lines[p.Position.Line] && p.Remedy == nil, o.lines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || placeholder.MatchString(p.Detail)):
+		return o.variables
+	case p.Code == CodeDuplicate:
+		if first := s.objectAt(s.byRef[identity(o.Ref)].Position()); first != nil && first.listedBy != o.listedBy {
+			return cmp.Or(o.listedBy, first.listedBy)
+		}
+	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan:
+		return o.movedBy
+	case refers && strings.Contains(p.Detail, referent.words):
+		return s.hides(referent.kind, p.Detail, o.movedBy)
+	}
+	return nil
+}
+
+// hides returns the gap because of which an object that a message names is not found.
+// movedBy is that of the object which refers to it.
+func (s *survey) hides(kind, message string, movedBy *gap) *gap {
+	for word := range strings.FieldsFuncSeq(message, func(r rune) bool { return !strings.ContainsRune(alnum+"-.", r) }) {
+		if word == "namespace" { // what follows is no object's name
+			break
+		}
+		for more := true; more; more = more && kind == "Middleware" { // Traefik writes namespace-name
+			if g, exists := s.names[[2]string{kind, word}]; exists {
+				return cmp.Or(movedBy, g)
+			}
+			_, word, more = strings.Cut(word, "-")
+		}
+	}
+	if kind == "Service" {
+		return nil
+	}
+	return s.names[[2]string{kind}]
+}

@@ -1,0 +1,95 @@
+package manifests_test
+
+import (
+	"fmt"
+	"strconv"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+func ExampleSet_Attribute() {
+	repository := fstest.MapFS{
+		"web.yaml": {Data: []byte("kind: HTTPRoute\nmetadata: {name: web}\nspec: {hostnames: ['shop.${ZONE}']}")},
+	}
+	set := manifests.Set{Survey: true}
+	if err := set.ReadFS(repository, "."); err != nil {
+		fmt.Println(err)
+		return
+	}
+	p := set.Problems[len(set.Problems)-1]
+	fmt.Println(p.Code, "follows from", set.Attribute(p))
+	fmt.Println(set.Affects(p, rewrite.URL{Host: "shop.example", Path: "/"}, nil))
+	fmt.Println(set.Affects(p, rewrite.URL{Host: "blog.example", Path: "/"}, nil))
+	// Output:
+	// manifest-field follows from web.yaml:3:26: warning: manifest-unrendered: variables such as ${ZONE} are not substituted: set them, and check the output of flux envsubst < web.yaml
+	// true
+	// false
+}
+
+const surveyedIngress = `kind: Ingress
+metadata:
+  name: %s
+  annotations: {%s}
+spec:
+  ingressClassName: nginx
+  rules: [{host: h.example, http: {paths: [{path: %s, backend: {service: {name: web, port: {number: 80}}}}]}}]
+`
+
+func TestBrokenFileOpensNoPath(t *testing.T) {
+	guarded := fmt.Sprintf(surveyedIngress, "admin", "nginx.ingress.kubernetes.io/auth-type: basic", "/admin")
+	for _, broken := range []string{guarded + "]", "{{ if .on }}\n" + guarded, guarded[len("kind: Ingress\n"):] + "apiVersion: v1"} {
+		var set manifests.Set
+		assert.Error(t, set.ReadFS(fstest.MapFS{
+			"admin.yaml": {Data: []byte(broken)},
+			"web.yaml":   {Data: fmt.Appendf(nil, surveyedIngress, "web", "", "/")},
+		}, "."))
+		s, _ := dialects.Load(&set, nil, nil) // as a server would that only logs the error
+		for path, want := range map[string]string{"/admin/users": "^answered with 500", "/cart": "^forwarded"} {
+			assert.Regexp(t, want, s.Explain(site.Request{URL: rewrite.URL{Scheme: "http", Host: "h.example", Path: path}}), broken)
+		}
+	}
+}
+
+func TestSurveyIsLinear(t *testing.T) {
+	cost.NewCounter(t).Linear("overlays", 40, func(n int) func() {
+		files := fstest.MapFS{"top/kustomization.yaml": {Data: []byte("namespace: a\nresources: [../0]")}}
+		for i := range n {
+			dir := strconv.Itoa(i)
+			files[dir+"/kustomization.yaml"] = &fstest.MapFile{Data: fmt.Appendf(nil, "resources: [a.yaml, ../%d]", (i+1)%n)}
+			files[dir+"/a.yaml"] = &fstest.MapFile{Data: fmt.Appendf(nil, surveyedIngress, "${NAME}", "", "/")}
+		}
+		return func() {
+			set := manifests.Set{Survey: true}
+			require.NoError(t, set.ReadFS(files, "."))
+			for _, p := range set.Problems {
+				assert.NotEqual(t, manifests.CodeDuplicate, set.Attribute(p).Code)
+			}
+		}
+	})
+}
+
+func FuzzSurvey(f *testing.F) {
+	text := fmt.Sprintf(surveyedIngress, "${A}", "konghq.com/plugins: '{{ .a }}'", "/")
+	f.Add(text+"---\n"+text, "namespace: a\nresources: [a.yaml, .]\npatches: [b, {patch: 'kind: Ingress'}]")
+	f.Add(text+"]", "sops: {mac: 'ENC['}\nkind: Kustomization")
+	f.Fuzz(func(t *testing.T, text, kustomization string) {
+		set := manifests.Set{Survey: true}
+		require.NoError(t, set.ReadFS(fstest.MapFS{
+			"a.yaml": {Data: []byte(text)}, "kustomization.yaml": {Data: []byte(kustomization)}, "readable:.yaml": {Data: []byte(yamlB)},
+			"Chart.yaml": {}, "templates/a.yaml": {Data: []byte(text)},
+		}, "."))
+		for _, p := range set.Problems {
+			require.NotEmpty(t, set.Attribute(p).Position.File)
+			set.Affects(p, rewrite.URL{Host: "h.example", Path: "/"}, nil)
+		}
+	})
+}
