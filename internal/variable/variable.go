@@ -3,6 +3,7 @@
 package variable
 
 import (
+	"cmp"
 	"fmt"
 	"net/textproto"
 	"regexp"
@@ -30,6 +31,14 @@ func (r *Request) header(name string) (value string) {
 		value, _ = r.Header.Header(name)
 	}
 	return value
+}
+
+// id returns the proxy's identifier for the request, if Header knows one.
+func (r *Request) id() string {
+	if h, ok := r.Header.(interface{ RequestID() string }); ok {
+		return h.RequestID()
+	}
+	return ""
 }
 
 func (r *Request) query() string {
@@ -78,6 +87,10 @@ func Any(name string) Func {
 		return func(r *Request) string { return strconv.Itoa(r.Port) }
 	case name == "proxy_add_x_forwarded_for":
 		return func(r *Request) string { return strings.TrimPrefix(r.header("X-Forwarded-For")+", "+r.Address, ", ") }
+	case name == "request_id":
+		return (*Request).id
+	case name == "req_id":
+		return func(r *Request) string { return cmp.Or(r.header("X-Request-Id"), r.id()) }
 	case key == "":
 	case family == "http":
 		key = textproto.CanonicalMIMEHeaderKey(strings.ReplaceAll(key, "_", "-"))

@@ -81,7 +81,7 @@ func TestDekube(t *testing.T) {
 			assert.Equal(t, test.rewriter, result.Decisions[0].Rewriter)
 			assert.Len(t, result.Entries, test.entries)
 			for _, code := range test.codes {
-				assert.Contains(t, codes(result.Problems), "warning "+string(code))
+				assert.Regexp(t, "(warning|note) "+string(code), codes(result.Problems))
 			}
 			for _, p := range result.Problems {
 				assert.NotEqual(t, ingress.Error, p.Severity, p.Error())

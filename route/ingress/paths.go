@@ -40,7 +40,7 @@ func (c *Cluster) Paths(in *Ingress) ([]PathRule, []Problem) {
 	w := walker{c: c, in: in, rules: slices.Grow([]PathRule(nil), paths)}
 	for i, rule := range in.Rules {
 		if rule.Host == "" && len(rule.Paths) > 0 {
-			w.report(Warning, CodeNoHost, in.At(i, -1, ""), "a rule without a host serves every host that has no route of its own")
+			w.report(Note, CodeNoHost, in.At(i, -1, ""), "a rule without a host serves every host that has no route of its own")
 		}
 		if len(rule.Paths) == 0 && in.Default == nil {
 			w.report(Warning, CodeNoRule, in.At(i, -1, ""), "a rule without paths serves nothing: write a path and its backend")
@@ -69,6 +69,13 @@ func (w *walker) report(s Severity, code Code, at Source, format string, args ..
 	w.problems = append(w.problems, Problem{Severity: s, Code: code, Source: at, Detail: fmt.Sprintf(format, args...)})
 }
 
+func warnIf(needsAction bool) Severity {
+	if needsAction {
+		return Warning
+	}
+	return Note
+}
+
 func (w *walker) path(at Source, host string, p Path) {
 	if p == (Path{}) {
 		w.report(Warning, CodeNoBackend, at, "a path that is null, or has no backend, is skipped")
@@ -77,7 +84,7 @@ func (w *walker) path(at Source, host string, p Path) {
 	rule := PathRule{Source: at, Host: host, Path: p.Path, Type: p.Type}
 	if rule.Path == "" {
 		rule.Path = "/"
-		w.report(Warning, CodeNoPath, at, `the path is missing and defaults to "/"`)
+		w.report(warnIf(p.Type == "Exact" || p.Type == "Prefix"), CodeNoPath, at, `the path is missing and defaults to "/"`)
 	}
 	switch p.Type {
 	case "Exact", "Prefix", "ImplementationSpecific", "":
@@ -91,7 +98,8 @@ func (w *walker) path(at Source, host string, p Path) {
 
 func (w *walker) defaults() {
 	in := w.in
-	w.report(Warning, CodeDefaultBackend, in.Source(), `the default backend serves "/" of every host that has no route of its own`)
+	// Beside rules, its author probably means only their hosts.
+	w.report(warnIf(len(in.Rules) > 0), CodeDefaultBackend, in.Source(), `the default backend serves "/" of every host that has no route of its own`)
 	backend := w.resolve(in.Source(), in.Default)
 	add := func(host string, rule int) {
 		w.rules = append(w.rules, PathRule{

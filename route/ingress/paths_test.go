@@ -50,8 +50,8 @@ func TestPaths(t *testing.T) {
 	assert.Equal(t, "", rules[4].Host)
 	assert.Equal(t, "any.shop.svc.corp:80", rules[4].Backend.Upstream)
 	assert.Equal(t, []string{
-		"warning no-backend", "warning no-path", "warning path-type", "error no-backend",
-		"warning no-host", "warning default-port", "warning no-rule",
+		"warning no-backend", "note no-path", "warning path-type", "error no-backend",
+		"note no-host", "warning default-port", "warning no-rule",
 	}, codes(problems))
 	for _, p := range problems {
 		assert.Equal(t, "web", p.Source.Name)
@@ -85,7 +85,7 @@ func TestDefaultBackend(t *testing.T) {
 func TestDefaultBackendAlone(t *testing.T) {
 	rules, problems := (*ingress.Cluster)(nil).Paths(&ingress.Ingress{Name: "web", Default: service("fallback", 80)})
 	require.Len(t, rules, 1)
-	assert.Equal(t, []string{"warning default-backend"}, codes(problems))
+	assert.Equal(t, []string{"note default-backend"}, codes(problems))
 	rules, problems = (*ingress.Cluster)(nil).Paths(&ingress.Ingress{Name: "web"})
 	assert.Empty(t, rules)
 	assert.Equal(t, []string{"warning no-rule"}, codes(problems))

@@ -119,7 +119,7 @@ func (l *location) httpsEntry(pattern route.Pattern, first []rewrite.Rule) ingre
 
 func (l *location) writeAppRoot() {
 	if l.o.wantsHTTPS(l.s) {
-		l.o.quirk(&l.Report, CodeRedirectOrder, atAppRoot, "the redirect to app-root comes before the redirect to https", "https comes first")
+		l.o.quirk(&l.Report, ingress.Note, CodeRedirectOrder, atAppRoot, "the redirect to app-root comes before the redirect to https", "https comes first")
 		if !l.o.compat {
 			l.emit(l.httpsEntry(l.exactly("/"), nil), "app-root", "https")
 		}
@@ -139,7 +139,7 @@ func (l *location) writeWWW() {
 		write("", "www", rewrite.SetHostname(l.s.name))
 		return
 	}
-	l.Warn(CodeDropsSlash, atWWW, "the controller's redirect drops a trailing slash, which is kept here; it also names the default port, where Strict mode keeps the request's")
+	l.Note(CodeDropsSlash, atWWW, "the controller's redirect drops a trailing slash, which is kept here; it also names the default port, where Strict mode keeps the request's")
 	write("http", "www-http", rewrite.SetHost(l.s.name+":80"))
 	write("https", "www-https", rewrite.SetHost(l.s.name+":443"))
 }
@@ -170,7 +170,7 @@ func (l *location) write() {
 	if l.fallback && !l.o.answersUnrouted(l.s) || !l.spareMethods(&e) {
 		return
 	}
-	l.o.CopyTo(&e)
+	l.o.forward(&e)
 	l.Finish(&e)
 	if e.Affinity != nil && e.Affinity.Path == "" {
 		e.Affinity = new(*e.Affinity)
@@ -241,7 +241,7 @@ func (l *location) writeSlashRedirect() {
 	if !ok || path == "" || l.allRegex() || s.paths[pathKey{path: path}] != nil || s.paths[exact] != nil || s.snippet.redirectOf(normalize(path)) != nil {
 		return
 	}
-	l.o.quirk(&l.Report, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
+	l.o.quirk(&l.Report, ingress.Warning, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
 	if l.o.compat {
 		s.paths[exact] = l.p // an Exact and a Prefix /p/ share one redirect
 		to := &ingress.Redirect{Status: 301, Rules: rules(atPath, rewrite.SetPath(l.text), rewrite.SetPort(""))}
@@ -307,9 +307,15 @@ func (l *location) expand(list []ingress.HeaderOp, templates *[]ingress.HeaderTe
 // weighted backends for all other requests. A table tries headers before cookies.
 func (l *location) writeCanary(e ingress.Entry, of string) []ingress.Backend {
 	c, stable, next := l.canary.canary, e.Backends[0], l.o.backend(*l.canaryBackend)
-	headers := e.When.Headers
+	if next.Balance = l.canary.balance; !stable.Invalid && !next.Invalid {
+		next.Fallback, next.Defaults = new(stable), []string{"fallback"}
+	}
+	headers, affinity := e.When.Headers, e.Affinity
 	write := func(part string, when route.Conditions, to ingress.Backend) {
 		e.When.Headers, e.When.Cookies, e.Backends = slices.Concat(when.Headers, headers), when.Cookies, []ingress.Backend{to}
+		if e.Affinity = affinity; c.legacy && to.Service == next.Service {
+			e.Affinity = nil
+		}
 		l.emit(e, of, part)
 		if c.underscored != "" && when.Headers != nil {
 			e.When.Headers = slices.Clone(e.When.Headers)

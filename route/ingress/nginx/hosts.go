@@ -6,6 +6,7 @@ package nginx
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -130,7 +131,7 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 	}
 	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
 	if redirects && !bare && !l.Closed() {
-		o.quirk(&l.Report, CodeDefaultLocation, cause, "this redirect also applies to requests that match no path of the host", "they get 404")
+		o.quirk(&l.Report, warnIf(!strings.HasSuffix(cause.Key, "ssl-redirect")), CodeDefaultLocation, cause, "this redirect also applies to requests that match no path of the host", "they get 404")
 	}
 	if l.Closed() || !bare && !o.compat {
 		return list
@@ -295,7 +296,7 @@ func (h *host) lintNeighbours() {
 	var toldRegex, toldClosed *object
 	for _, l := range h.locations {
 		o, s := l.o, l.s
-		if s.regexBy != nil && toldRegex != o && !l.p.Default && !o.forcesRegex(l.p) {
+		if s.regexBy != nil && toldRegex != o && !l.p.Default && !o.forcesRegex(l.p) && keyOf(l.p) != (pathKey{path: "/"}) {
 			toldRegex = o
 			l.Warn(CodeHostWide, atPath, "another path of this host has use-regex or rewrite-target, so the controller and Compat mode match this one as a regular expression too; Strict mode follows its pathType")
 			l.Relate(s.regexBy.Source)
@@ -311,7 +312,7 @@ func (h *host) lintNeighbours() {
 	}
 	for _, l := range h.leads {
 		if l.o.compat && !l.guarded && l.toHTTPS() && !l.o.keepSlash {
-			l.Warn(CodeDropsSlash, atSSLRedirect, `the controller's redirect to https drops a trailing slash, which is kept here: add preserve-trailing-slash: "true"`)
+			l.Note(CodeDropsSlash, atSSLRedirect, `the controller's redirect to https drops a trailing slash, which is kept here: add preserve-trailing-slash: "true"`)
 		}
 	}
 }

@@ -233,7 +233,8 @@ func (l *location) lintRegex(meant bool) {
 		}
 	}
 	if bounded := l.shape != nil && l.shape.Tail == regex.SegmentTail; meant && !bounded {
-		l.o.quirk(&l.Report, CodeRegexPrefix, atPath, "the expression ignores letter case and matches a prefix unless it ends in $", "letter case matters")
+		_, toEnd := l.expr.Rest()
+		l.o.quirk(&l.Report, warnIf(!toEnd), CodeRegexPrefix, atPath, "the expression ignores letter case and matches a prefix unless it ends in $", "letter case matters")
 	}
 	if l.shape != nil && l.shape.Tail == regex.OptionalSlashTail {
 		l.Warn(CodeOptionalSlash, atPath, "path %.64s also matches %selse: write %[2]s(/|$)(.*) and $2", l.text, l.shape.Prefix)

@@ -25,7 +25,7 @@ const (
 	// says, letter case matters, and the redirect to https precedes app-root.
 	Strict = ingress.Strict
 	// Compat behaves like ingress-nginx v1.15.1, as far as the guarantees of
-	// package rewrite allow, and warns wherever Strict would differ.
+	// package rewrite allow, and reports wherever Strict would differ.
 	Compat = ingress.Compat
 )
 
@@ -121,7 +121,7 @@ func (r *rewriter) oldestFirst(list []*ingress.Ingress) []*ingress.Ingress {
 
 func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect.Config, out *ingress.Translation) *object {
 	compat := r.Mode == Compat
-	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, validate: compat && !r.SkipValidation}}
+	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, dropIn: r.DropIn, validate: compat && !r.SkipValidation}}
 	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, compat
 	first := len(out.Problems)
 	if o.Use(config); r.ConfigMap != nil {
@@ -138,6 +138,7 @@ func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect
 		readCanary(o, canary) // it inherits everything else
 	} else {
 		o.Apply(o)
+		o.readVerbatim()
 		o.addBareHosts(in, first)
 		o.scopeDefaultBackend(in, out.Problems[first:])
 	}
@@ -161,6 +162,7 @@ func (o *object) scopeDefaultBackend(in *ingress.Ingress, problems []ingress.Pro
 		o.paths = slices.DeleteFunc(o.paths, func(p ingress.PathRule) bool { return p.Default && p.Host == "" })
 		for i := range problems {
 			if problems[i].Code == ingress.CodeDefaultBackend {
+				problems[i].Severity = ingress.Note
 				problems[i].Detail = "beside rules, the default backend serves only their hosts; in Strict mode it also serves unknown hosts"
 			}
 		}

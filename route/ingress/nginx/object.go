@@ -19,17 +19,29 @@ type env struct {
 	cluster  *ingress.Cluster
 	settings settings
 	compat   bool
+	dropIn   bool
 	validate bool // reject what the controller's validation rejects
 }
 
-// quirk reports a behaviour of the controller that Strict does not have: as a
-// warning in Compat, where it applies, and as a note in Strict.
-func (e env) quirk(r *dialect.Report, code ingress.Code, at rewrite.Origin, compat, strict string) {
+// imitates reports whether requests are forwarded as the controller does by default.
+func (e env) imitates() bool { return e.compat || e.dropIn }
+
+// quirk reports a behaviour of the controller that Strict does not have: with the given
+// severity in Compat, where it applies, and as a note in Strict.
+func (e env) quirk(r *dialect.Report, s ingress.Severity, code ingress.Code, at rewrite.Origin, compat, strict string) {
 	if e.compat {
-		r.Warn(code, at, "%s; in Strict mode %s", compat, strict)
+		r.Add(s, code, at, "%s; in Strict mode %s", compat, strict)
 	} else {
 		r.Note(code, at, "in Compat mode %s; here %s", compat, strict)
 	}
+}
+
+// warnIf returns the severity of a finding that needs action only in some cases.
+func warnIf(needsAction bool) ingress.Severity {
+	if needsAction {
+		return ingress.Warning
+	}
+	return ingress.Note
 }
 
 // An object is one Ingress, with what its annotations say about all its paths.
@@ -73,6 +85,10 @@ type object struct {
 
 	scheme, caSecret, sni string
 	protocol              ingress.Protocol
+	balance               *ingress.Balance
+	verbatim              ingress.Verbatim
+	buffer                bool
+	defaults              []string // the names of the settings that nobody asked for
 	maxBodySize           int64
 	back                  []rewrite.Mapping
 	cors                  []ingress.HeaderOp // the fallback of CORS
@@ -100,6 +116,7 @@ type canary struct {
 	header, value, pattern string
 	cookie                 string
 	underscored            string // a second spelling of header, or ""
+	legacy                 bool   // it has no affinity
 	weight, total          int
 }
 

@@ -244,8 +244,8 @@ func TestSurprises(t *testing.T) {
 		nginx.CodeImpliedRegex: ingress.Note, nginx.CodeSlashRedirect: ingress.Note,
 	}, strict)
 	assert.Equal(t, map[ingress.Code]ingress.Severity{
-		nginx.CodeRegexPrefix: ingress.Warning, nginx.CodeHostWide: ingress.Warning, nginx.CodeImpliedRegex: ingress.Warning,
-		nginx.CodeSlashRedirect: ingress.Warning, nginx.CodeNormalises: ingress.Note, nginx.CodeDecodes: ingress.Warning,
+		nginx.CodeRegexPrefix: ingress.Note, nginx.CodeHostWide: ingress.Warning, nginx.CodeImpliedRegex: ingress.Note,
+		nginx.CodeSlashRedirect: ingress.Warning, nginx.CodeNormalises: ingress.Note, nginx.CodeDecodes: ingress.Note,
 	}, compat)
 	assert.Len(t, slices.Collect(maps.Keys(compat)), 6)
 }

@@ -3,9 +3,7 @@ package nginx
 // This file reads the annotations about the connection to the upstream.
 
 import (
-	"cmp"
 	"strings"
-	"time"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
@@ -49,7 +47,7 @@ func readSNI(o *object, v value) {
 		return
 	}
 	if o.caSecret == "" {
-		o.quirk(&o.Report, CodeNoEffect, v.Origin(), "the name is ignored without proxy-ssl-secret", "it is sent")
+		o.quirk(&o.Report, ingress.Warning, CodeNoEffect, v.Origin(), "the name is ignored without proxy-ssl-secret", "it is sent")
 		if o.compat {
 			return
 		}
@@ -76,20 +74,6 @@ func readBodySize(o *object, v value) {
 // backend returns b with the settings of o.
 func (o *object) backend(b ingress.Backend) ingress.Backend {
 	b.Scheme, b.CASecret, b.SNI, b.Protocol = o.scheme, o.caSecret, o.sni, o.protocol
+	b.Balance = o.balance
 	return b
-}
-
-func readRetry(o *object, _ value) { o.Retry = o.NextUpstream() }
-
-func readAffinity(o *object, v value) {
-	if v.Text != "cookie" {
-		o.Warn(CodeValue, v.Origin(), "%.64q is not a kind of affinity and is ignored: write cookie", v.Text)
-		return
-	}
-	get := func(option string) value { return o.Get("session-cookie-" + option) }
-	o.Affinity = o.Sticky(v.Origin(), ingress.Affinity{
-		Cookie: get("name").Text, Path: get("path").Text, Domain: get("domain").Text,
-		MaxAge: time.Duration(cmp.Or(get("max-age").Int, get("expires").Int)) * time.Second,
-		Secure: get("secure").Bool(), HTTPOnly: true, SameSite: get("samesite").Text,
-	})
 }

@@ -45,9 +45,15 @@ func readCanary(o *object, enable value) {
 		}
 	}
 	c.weight, c.total = o.canaryWeight()
+	behavior := o.Get("affinity-canary-behavior")
+	if c.legacy = behavior.Text == "legacy"; c.legacy && c.weight > 0 {
+		o.Warn(CodeRefused, behavior.Origin(), "clients that the weight gives to the canary keep their affinity here: remove this annotation, or select them by a header or cookie")
+	}
+	readLoadBalance(o, o.Get("load-balance"))
+	readHashBy(o, o.Get("upstream-hash-by"))
 	for v := range o.All() {
-		if !strings.HasPrefix(v.Name, "canary") {
-			o.Warn(CodeCanaryIgnored, v.Origin(), "a canary inherits this from the main Ingress of the same path: set it there")
+		if !strings.Contains(v.Name, "canary") && v.Name != "load-balance" && !strings.HasPrefix(v.Name, "upstream-hash-by") {
+			o.Add(warnIf(v.Class != class.Harmless), CodeCanaryIgnored, v.Origin(), "a canary inherits this from the main Ingress of the same path: set it there")
 		}
 	}
 }

@@ -17,12 +17,23 @@ import (
 func readProxyRedirect(o *object, from value) {
 	switch to := o.Get("proxy-redirect-to"); {
 	case !o.accepts(from, urlText+" "), !o.accepts(to, urlText+" "):
-	case from.Set && (from.Text == "off" || from.Text == "default"):
-		// The reverse mapping that is derived from the rules applies.
+	case from.Set && (from.Text == "off" || from.Text == "default"), to.Text == "off":
 	case from.Set != to.Set:
 		o.Error(CodeValue, from.Origin(), "proxy-redirect-from and proxy-redirect-to work only together, so Location is not mapped: set both")
 	case from.Set:
 		o.addMapping(rewrite.Mapping{Kind: rewrite.MapLocation, From: from.Text, To: to.Text}, from.At(0), to.At(0))
+	}
+}
+
+// readVerbatim decides which parts of a response get no mapping that is derived from the
+// rewrite. The controller derives none: even "default" maps only its internal upstream.
+func (o *object) readVerbatim() {
+	off := func(name string) bool { v := o.Get(name); return o.imitates() || v.Set && v.Text == "off" }
+	o.verbatim = ingress.Verbatim{
+		Location: off("proxy-redirect-from") || off("proxy-redirect-to"), CookiePath: off("proxy-cookie-path"), CookieDomain: off("proxy-cookie-domain"),
+	}
+	if o.imitates() {
+		o.byDefault("verbatim")
 	}
 }
 

@@ -30,7 +30,7 @@ func readTarget(o *object, v value) {
 	}
 	o.target = &setting{v, to}
 	if !o.useRegex {
-		o.quirk(&o.Report, CodeImpliedRegex, v.Origin(), "rewrite-target turns use-regex on", "only a path of type ImplementationSpecific can be a regular expression")
+		o.quirk(&o.Report, ingress.Note, CodeImpliedRegex, v.Origin(), "rewrite-target turns use-regex on", "only a path of type ImplementationSpecific can be a regular expression")
 	}
 }
 

@@ -134,7 +134,7 @@ func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) 
 func (l *location) lintCaptures(to target) {
 	at := l.o.target.Origin()
 	if l.o.compat {
-		l.Warn(CodeDecodes, at, "the controller decodes captures, so %%2F becomes a slash; here they keep their escapes")
+		l.Note(CodeDecodes, at, "the controller decodes captures, so %%2F becomes a slash; here they keep their escapes")
 	}
 	if rest, toEnd := l.expr.Rest(); rest > 0 && !strings.Contains(to.path+to.query, capture(rest)) {
 		l.Warn(CodeShiftedGroup, at, "$%d holds the rest of the path but is missing from %.64s: count the groups again", rest, to.text)
