@@ -75,10 +75,8 @@ func (r ObjectRef) String() string {
 type ServiceInfo struct {
 	Ports       []ServicePort
 	Annotations map[string]string
-	// TargetPorts maps each numeric targetPort to the number of its port, and External
-	// marks the type ExternalName. Both are optional, and only ingress-nginx uses them.
-	TargetPorts map[int]int
-	External    bool
+	// External marks the type ExternalName, which ingress-nginx reaches on any port.
+	External bool
 }
 
 // A ServicePort is one of a Service's spec.ports.

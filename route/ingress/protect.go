@@ -48,8 +48,14 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 // isProtected reports whether the requests of e must not go to a broader route.
 func (e *Entry) isProtected() bool { return e.Closed != "" || e.Policies.Guarded() }
 
+// KindController is the Source.Kind of the routes that a controller has without any
+// object, such as its default backend.
+const KindController = "Controller"
+
 // isDefaultBackend reports whether e gets only the requests that no path claims.
-func (e *Entry) isDefaultBackend() bool { return e.Source.Kind == "Ingress" && e.Source.isDefault() }
+func (e *Entry) isDefaultBackend() bool {
+	return (e.Source.Kind == "Ingress" || e.Source.Kind == KindController) && e.Source.isDefault()
+}
 
 func hasProtected(entries []Entry) bool {
 	for i := range entries {

@@ -74,10 +74,11 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
-	config.Ingresses, ingressProblems = l.compile(ingresses.Entries, &l.cluster)
+	entries, last := l.cutDefaultServer(ingresses.Entries)
+	config.Ingresses, ingressProblems = l.compile(entries, &l.cluster)
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
 	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, &l.cluster)
-	config.Site = site.Join(config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies)
+	config.Site = site.Join(append([]*site.Site{config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies}, last...)...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
 	return config
 }
@@ -117,12 +118,12 @@ func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	return l
 }
 
-// shareAccess asks enforce once for equal access policies, so that a Secret is not
+// shareAccess asks enforce once for equal guards, so that a Secret is not
 // parsed for each Ingress that names it.
 func shareAccess(enforce ingress.EnforceFunc) ingress.EnforceFunc {
 	answers := make(map[string]func() (any, error))
 	return func(spec policy.Spec, c *ingress.Cluster) (any, error) {
-		if _, ok := spec.(*policy.Access); !ok {
+		if _, ok := spec.(*policy.Access); !ok && !spec.Required() {
 			return enforce(spec, c)
 		}
 		key := spec.String()
@@ -183,7 +184,7 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 
 func (l *loader) compile(entries []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
 	t := l.finish(entries, c)
-	s, problems := site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.Input})
+	s, problems := site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
 	return s, append(t.Problems, problems...)
 }
 

@@ -87,7 +87,9 @@ func outcome(s *site.Site) string {
 	}
 	text := f.Backend.Service.Name
 	for _, setting := range slices.Concat(d.Route.Entry.Settings(), f.Backend.Settings()) {
-		text += " " + setting.Text
+		if !setting.Default {
+			text += " " + setting.Text
+		}
 	}
 	return text
 }

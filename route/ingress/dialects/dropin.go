@@ -5,8 +5,10 @@ package dialects
 import (
 	"slices"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 func (o *Options) nginx() ingress.Rewriter {
@@ -28,4 +30,24 @@ func (l *loader) addDefaultServer(result *ingress.Result) {
 		t.Protect(nil, &l.cluster)
 	}
 	result.Entries, result.Problems = t.Entries, t.Problems
+}
+
+// cutDefaultServer separates the controller's own routes if there are HTTPRoutes or
+// HTTPProxies. Their hosts are unknown to the table of Ingresses, so those have to come first.
+func (l *loader) cutDefaultServer(entries []ingress.Entry) (others []ingress.Entry, last []*site.Site) {
+	isOwn := func(e ingress.Entry) bool { return e.Source.Kind == ingress.KindController }
+	if len(l.HTTPRoutes)+len(l.HTTPProxies) == 0 || !slices.ContainsFunc(entries, isOwn) {
+		return entries, nil
+	}
+	own := slices.DeleteFunc(slices.Clone(entries), func(e ingress.Entry) bool { return !isOwn(e) })
+	s, _ := l.compile(slices.Clone(own), &l.cluster) // the dialect has validated them
+	return slices.DeleteFunc(slices.Clone(entries), isOwn), []*site.Site{s}
+}
+
+// input returns the URL policy of the Sites. nginx merges slashes.
+func (o *Options) input() *rewrite.Input {
+	if o.DropIn && o.Input == nil {
+		return &rewrite.Input{MergeSlashes: true}
+	}
+	return o.Input
 }

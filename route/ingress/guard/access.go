@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/route/ingress"
@@ -33,14 +34,19 @@ func (g *Guard) access(spec *policy.Access, c *ingress.Cluster) (_ middleware, e
 		a.withheld = append(a.withheld, spec.Basic.UserHeader)
 	}
 	if spec.External != nil {
-		if a.external, err = newExternal(spec.External, g.opts.Transport); err != nil {
+		if a.external, err = g.newExternal(spec.External); err != nil {
 			return nil, err
 		}
 		a.withheld = append(a.withheld, spec.External.ResponseHeaders...)
 	}
 	return func(route *site.Route, next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if a.admit(w, r, route.Entry.Pattern.Host) {
+			v := a.decide(r, route.Entry)
+			if cookies := v.response["Set-Cookie"]; cookies != nil && a.External.CookiesOnSuccess {
+				w = &cookieWriter{w, cookies}
+				delete(v.response, "Set-Cookie")
+			}
+			if a.admit(w, r, v) {
 				next.ServeHTTP(w, r)
 			}
 		})
@@ -49,24 +55,22 @@ func (g *Guard) access(spec *policy.Access, c *ingress.Cluster) (_ middleware, e
 
 // A verdict is the answer of one or more guards.
 type verdict struct {
-	status   int         // 0 admits the request
-	err      error       // why a guard could not decide
-	response http.Header // for the client, whatever the status is
-	body     []byte      // replaces the text of the status, unless it is nil
-	identity http.Header // for the upstream
+	status   int           // 0 admits the request
+	err      error         // why a guard could not decide
+	response http.Header   // for the client, whatever the status is
+	body     []byte        // replaces the text of the status, unless it is nil
+	identity http.Header   // for the upstream
+	lifetime time.Duration // in the cache
 }
 
 // admit answers a request and returns false, or prepares it for the upstream.
-func (a *access) admit(w http.ResponseWriter, r *http.Request, routeHost string) bool {
-	v := a.decide(r, routeHost)
+func (a *access) admit(w http.ResponseWriter, r *http.Request, v verdict) bool {
 	for name, values := range v.response {
 		w.Header()[name] = append(w.Header()[name], values...)
 	}
 	switch {
 	case v.status == 0:
-		maps.DeleteFunc(r.Header, func(name string, _ []string) bool {
-			return slices.ContainsFunc(a.withheld, func(withheld string) bool { return sameHeader(name, withheld) })
-		})
+		withhold(r, a.withheld)
 		maps.Copy(r.Header, v.identity)
 	case v.err != nil:
 		sitehttp.Error(w, r, v.status, v.err)
@@ -78,9 +82,33 @@ func (a *access) admit(w http.ResponseWriter, r *http.Request, routeHost string)
 		w.WriteHeader(v.status)
 		_, _ = w.Write(v.body) // the client may have left
 	default:
-		refuse(w, v.status)
+		refuse(w, r, v.status)
 	}
 	return v.status == 0
+}
+
+// withhold removes fields from the headers and the announced trailers of r.
+func withhold(r *http.Request, names []string) {
+	for _, h := range []http.Header{r.Header, r.Trailer} {
+		maps.DeleteFunc(h, func(name string, _ []string) bool {
+			return slices.ContainsFunc(names, func(withheld string) bool { return sameHeader(name, withheld) })
+		})
+	}
+}
+
+// A cookieWriter adds cookies to a response unless that is an error.
+type cookieWriter struct {
+	http.ResponseWriter
+	cookies []string
+}
+
+func (w *cookieWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+func (w *cookieWriter) WriteHeader(status int) {
+	if status >= 200 && status < 400 {
+		w.Header()["Set-Cookie"] = slices.Concat(w.cookies, w.Header()["Set-Cookie"])
+	}
+	w.ResponseWriter.WriteHeader(status)
 }
 
 // sameHeader reports whether a backend might take two names for the same, as those
@@ -92,7 +120,7 @@ func sameHeader(a, b string) bool {
 const challengeHeader = "Www-Authenticate"
 
 // decide asks the parts of the policy in order until one settles the matter.
-func (a *access) decide(r *http.Request, routeHost string) (v verdict) {
+func (a *access) decide(r *http.Request, e *ingress.Entry) (v verdict) {
 	switch a.byAddress(r) {
 	case policy.Admitted:
 		return verdict{}
@@ -104,7 +132,7 @@ func (a *access) decide(r *http.Request, routeHost string) (v verdict) {
 			return v
 		}
 	}
-	last := a.external.check(r, routeHost)
+	last := a.external.check(r, e)
 	if last.status == 0 {
 		maps.Copy(last.identity, v.identity)
 	} else if v.status == http.StatusUnauthorized && last.status/100 == 4 {

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"cmp"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -112,6 +113,13 @@ func (b *basic) readUsers(data map[string][]byte, parse func(string) (func(strin
 		}
 		name, rest, _ := strings.Cut(line, ":")
 		hash, _, _ := strings.Cut(rest, ":") // a comment may follow
+		parse := parse
+		switch password, plain := strings.CutPrefix(hash, "{PLAIN}"); {
+		case b.Lenient && plain:
+			hash, parse = sha1Hash(password), parseHash
+		case b.Lenient && hash == "":
+			hash, parse = sha1Hash(rand.Text()), parseHash // nobody knows this password
+		}
 		if name == "" || hash == "" {
 			return fmt.Errorf("%s %d is not a user with a hashed password: generate it with htpasswd", unit, i+1)
 		}

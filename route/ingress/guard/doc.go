@@ -1,12 +1,13 @@
 // Package guard enforces the policies of routes for package sitehttp: source ranges,
-// basic and external authentication, and limits on rates and connections.
+// basic and external authentication, client certificates, blocked headers, and limits
+// on rates and connections.
 //
 //	g := guard.New(nil) // one for the life of the proxy
 //	s, problems := dialects.Load(set, nil, &dialects.Options{Enforce: g.Enforce})
 //	handler := sitehttp.New(s, nil) // or handler.Swap(s)
 //
 // The dialects find the policies, and this package reads no annotation. A guard that
-// it cannot enforce, such as a client certificate or a login whose Secret is missing,
+// it cannot enforce, such as a firewall or a login whose Secret is missing,
 // leaves its path closed, and a problem says why.
 //
 // # Passwords
@@ -24,6 +25,14 @@
 //
 // # External authentication
 //
-// [policy.ExternalAuth] describes the exchange. The service has a minute to answer,
-// and its answers are never cached.
+// [policy.ExternalAuth] describes the exchange. The service has a minute to answer.
+// If the policy asks for a cache, a Guard keeps up to 4,096 answers with at most 8 KiB of
+// headers each. It keeps none that sets a cookie or has Expires or Vary, and obeys a
+// stricter Cache-Control.
+//
+// # Client certificates
+//
+// The listener only asks for a certificate; see Options.ClientCertificates. Each request
+// is checked against ca.crt and ca.crl of the policy's Secret. It gets 400 without a valid
+// certificate, even over plain HTTP, and 421 if its connection was made for another name.
 package guard

@@ -8,11 +8,13 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/readdress/readdress/internal/authurl"
 	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -34,46 +36,92 @@ type external struct {
 	transport        http.RoundTripper
 	url              authurl.URL
 	signIn, returnTo authurl.Template
+	headers          map[string]authurl.Template
+
+	answers *cache[verdict] // nil if none are cached
+	key     authurl.Template
+	id      string // of the policy
 }
 
 // newExternal prepares a valid spec.
-func newExternal(spec *policy.ExternalAuth, transport http.RoundTripper) (*external, error) {
-	if transport == nil {
+func (g *Guard) newExternal(spec *policy.ExternalAuth) (*external, error) {
+	if g.opts.Transport == nil {
 		return nil, errors.New("external authentication is not enabled in this proxy: set Options.Transport")
 	}
-	x := &external{ExternalAuth: spec, transport: transport}
+	x := &external{ExternalAuth: spec, transport: g.opts.Transport, headers: make(map[string]authurl.Template)}
 	x.url, _ = authurl.Parse(spec.URL)
 	x.signIn, _ = authurl.ParseTemplate(spec.SignIn)
 	x.returnTo, _ = authurl.ParseTemplate(cmp.Or(spec.ReturnTo, "$request_uri"))
+	for _, name := range slices.Sorted(maps.Keys(spec.SetHeaders)) {
+		x.headers[http.CanonicalHeaderKey(name)], _ = authurl.ParseText(spec.SetHeaders[name])
+	}
+	if len(spec.CacheSeconds) > 0 {
+		x.key, _ = authurl.ParseText(spec.CacheKey)
+		x.answers, x.id = g.answers, (&policy.Access{External: spec}).String()
+	}
 	return x, nil
+}
+
+// requestHeaders implements authurl.Headers.
+type requestHeaders struct{ r *http.Request }
+
+func (h requestHeaders) Header(name string) (string, bool) {
+	values, separator := h.r.Header[name], ", "
+	if name == "Cookie" {
+		separator = "; "
+	}
+	return strings.Join(values, separator), values != nil
+}
+
+func (h requestHeaders) User() string {
+	name, _, _ := h.r.BasicAuth()
+	return name
 }
 
 func variables(r *http.Request) *authurl.Request {
 	c := sitehttp.ClientOf(r)
-	return &authurl.Request{Scheme: c.URL.Scheme, Host: c.URL.Host, Target: string(c.URL.AppendTarget(nil)), Method: r.Method, Address: c.Addr.String()}
+	return &authurl.Request{Scheme: c.URL.Scheme, Host: c.URL.Host, Target: string(c.URL.AppendTarget(nil)), Method: r.Method, Address: c.Addr.String(), Header: requestHeaders{r}}
 }
 
-// check asks the service about a request to a route's host.
-func (x *external) check(r *http.Request, routeHost string) verdict {
-	v, err := x.ask(r, routeHost)
+// check asks the service about a request to a route.
+func (x *external) check(r *http.Request, e *ingress.Entry) verdict {
+	var key digest
+	vars := variables(r)
+	if x.answers != nil {
+		key = x.keyOf(vars, e)
+		if v, ok := x.answers.get(key); ok {
+			return v.clone()
+		}
+	}
+	v, err := x.ask(r, vars, e.Pattern.Host)
 	if err != nil {
 		return verdict{status: http.StatusInternalServerError, err: fmt.Errorf("guard: auth-url at %s: %w", x.url.Origin, err)}
+	}
+	if v.lifetime > 0 {
+		x.answers.put(key, v.clone(), v.lifetime)
 	}
 	return v
 }
 
-func (x *external) ask(r *http.Request, routeHost string) (v verdict, err error) {
+func (x *external) ask(r *http.Request, vars *authurl.Request, routeHost string) (v verdict, err error) {
 	if strings.Count(strings.Join(r.Header["Via"], ","), via) >= maxHops {
 		return v, errors.New("it leads to a guarded path: serve it from a route without external authentication")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), authTimeout)
 	defer cancel()
-	vars := variables(r)
 	question, err := http.NewRequestWithContext(ctx, x.Method, x.url.Expand(vars, routeHost), nil)
 	if err != nil {
 		return v, err
 	}
 	question.Header = x.describe(r, vars)
+	for name, template := range x.headers {
+		if value := template.Expand(vars); value != "" {
+			question.Header.Set(name, value)
+		} else {
+			question.Header.Del(name)
+		}
+	}
+	question.Header["Via"] = append(slices.Clip(r.Header["Via"]), via)
 	answer, err := x.transport.RoundTrip(question)
 	if err != nil {
 		return v, err
@@ -87,9 +135,9 @@ func (x *external) ask(r *http.Request, routeHost string) (v verdict, err error)
 	case status/100 == 2 && x.Forward:
 		return verdict{identity: only(answer.Header, x.ResponseHeaders...)}, nil
 	case status/100 == 2:
-		return verdict{identity: only(answer.Header, x.ResponseHeaders...), response: only(answer.Header, "Set-Cookie")}, nil
+		return verdict{identity: only(answer.Header, x.ResponseHeaders...), response: only(answer.Header, "Set-Cookie"), lifetime: x.lifetime(answer)}, nil
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
-		return verdict{status: status, response: only(answer.Header, "Set-Cookie", challengeHeader)}, nil
+		return verdict{status: status, response: only(answer.Header, "Set-Cookie", challengeHeader), lifetime: x.lifetime(answer)}, nil
 	}
 	return v, fmt.Errorf("it answered %d, not 2xx, 401 or 403", answer.StatusCode)
 }
@@ -117,14 +165,13 @@ func only(h http.Header, names ...string) http.Header {
 func (x *external) describe(r *http.Request, vars *authurl.Request) http.Header {
 	h := r.Header.Clone()
 	if len(x.RequestHeaders) > 0 {
-		h = only(h, append([]string{"Via"}, x.RequestHeaders...)...)
+		h = only(h, x.RequestHeaders...)
 	}
 	// Services trust headers such as X-Forwarded-Uri to say what was requested, and
 	// some read an underscore as a hyphen.
 	maps.DeleteFunc(h, func(name string, _ []string) bool {
 		return token.IsFraming(name) || strings.Contains(name, "_") || strings.HasPrefix(name, "X-Forwarded-") || strings.HasPrefix(name, "X-Original-")
 	})
-	h.Add("Via", via)
 	h.Set("X-Real-IP", vars.Address)
 	h.Set("X-Forwarded-For", vars.Address)
 	if x.Forward {

@@ -46,11 +46,13 @@ type Guard struct {
 	opts      Options
 	passwords *verifier
 	counters  *counters
+	answers   *cache[verdict]
+	chains    *cache[struct{}]
 }
 
 // New returns a Guard.
 func New(opts *Options) *Guard {
-	g := &Guard{*cmp.Or(opts, &Options{}), newVerifier(), newCounters()}
+	g := &Guard{*cmp.Or(opts, &Options{}), newVerifier(), newCounters(), newCache[verdict](), newCache[struct{}]()}
 	if g.opts.ParseHash == nil {
 		g.opts.ParseHash = parseHash
 	}
@@ -60,13 +62,17 @@ func New(opts *Options) *Guard {
 // Enforce is an [ingress.EnforceFunc], for dialects.Options.Enforce. It returns a
 // *sitehttp.Enforcer, or nil for a policy that g does not support. c may be nil.
 func (g *Guard) Enforce(spec policy.Spec, c *ingress.Cluster) (enforcer any, err error) {
-	if err := (policy.Policy{Spec: spec}).Validate(); err != nil || g.opts.NoLimits && spec.Kind() != "access" {
+	if err := (policy.Policy{Spec: spec}).Validate(); err != nil || g.opts.NoLimits && spec.Kind() != "access" && !spec.Required() {
 		return nil, err
 	}
 	var wrap middleware
 	switch spec := spec.(type) {
 	case *policy.Access:
 		wrap, err = g.access(spec, c)
+	case *policy.ClientCertificate:
+		wrap, err = g.certificate(spec, c)
+	case *policy.HeaderBlock:
+		wrap = blockHeader(spec)
 	case *policy.RateLimit:
 		wrap = g.counters.limitRate(spec)
 	case *policy.ConnectionLimit:
@@ -80,4 +86,12 @@ func (g *Guard) Enforce(spec policy.Spec, c *ingress.Cluster) (enforcer any, err
 
 type middleware = func(route *site.Route, next http.Handler) http.Handler
 
-func refuse(w http.ResponseWriter, status int) { http.Error(w, http.StatusText(status), status) }
+// A refusal is an error whose text the default error page shows to the client.
+type refusal string
+
+func (r refusal) Error() string      { return "guard: " + string(r) }
+func (r refusal) ClientText() string { return string(r) }
+
+func refuse(w http.ResponseWriter, r *http.Request, status int) {
+	sitehttp.Error(w, r, status, refusal(http.StatusText(status)))
+}

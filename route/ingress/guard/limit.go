@@ -102,7 +102,7 @@ func (c *counters) limit(spec policy.Spec, l *policy.Limit, enter func(*shard, u
 			admitted := enter(s, key)
 			s.Unlock()
 			if !admitted {
-				refuse(w, cmp.Or(l.Status, http.StatusTooManyRequests))
+				refuse(w, r, cmp.Or(l.Status, http.StatusTooManyRequests))
 				return
 			}
 			if leave != nil {

@@ -45,13 +45,14 @@ func newIngress(name, class string, annotations values, paths ...string) *ingres
 }
 
 var secrets = map[string]map[string][]byte{
-	"shop/file":  {"auth": []byte("# staff\r\nann:=sesame:Ann\r\n\nann:=second\nbob:=other\n")},
-	"shop/f5":    {"htpasswd": []byte("ann:=sesame")},
-	"shop/map":   {"ann": []byte("=sesame\n")},
-	"shop/empty": {"auth": nil},
-	"shop/plain": {"auth": []byte("ann:=sesame\nbob:classified")},
-	"shop/torn":  {"auth": []byte("classified")},
-	"other/file": {"auth": []byte("ann:=sesame")},
+	"shop/file":    {"auth": []byte("# staff\r\nann:=sesame:Ann\r\n\nann:=second\nbob:=other\n")},
+	"shop/f5":      {"htpasswd": []byte("ann:=sesame")},
+	"shop/map":     {"ann": []byte("=sesame\n")},
+	"shop/empty":   {"auth": nil},
+	"shop/plain":   {"auth": []byte("ann:=sesame\nbob:classified")},
+	"shop/torn":    {"auth": []byte("classified")},
+	"shop/lenient": {"auth": []byte("ann:{PLAIN}sesame\nbob:")},
+	"other/file":   {"auth": []byte("ann:=sesame")},
 }
 
 // parseHash knows one hash: the password after an equals sign.
@@ -79,6 +80,7 @@ func (f transport) RoundTrip(r *http.Request) (*http.Response, error) {
 // A rig is a proxy with a backend and an authentication service.
 type rig struct {
 	mode    ingress.Mode
+	dropIn  bool
 	config  map[string]values
 	cluster *ingress.Cluster
 	service http.HandlerFunc // by default, it admits the cookie session=ann
@@ -99,6 +101,7 @@ func (r *rig) options() *guard.Options {
 	for name, data := range r.config {
 		opts.Dialects.ConfigMaps[name] = &ingress.ConfigMap{Name: name, Data: data}
 	}
+	opts.Dialects.DropIn, opts.ClientCertificates = r.dropIn, r.dropIn
 	return opts
 }
 

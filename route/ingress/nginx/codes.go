@@ -109,7 +109,7 @@ const (
 	// cannot enforce it, so the affected paths answer 500. Fix: implement it in the
 	// proxy and list it in Options.Handled.
 	CodeAccess ingress.Code = "nginx-access"
-	// CodeRefused: an unsupported annotation, such as custom-http-errors, is not
+	// CodeRefused: an unsupported annotation, such as stream-snippet, is not
 	// applied. Fix: implement it in the proxy and list it in Options.Handled.
 	CodeRefused ingress.Code = "nginx-refused"
 	// CodeProtocol: the backend protocol is not supported. With FCGI the paths answer

@@ -44,12 +44,22 @@
 //   - A canary applies to all paths of its main Service ([CodeCanaryService]).
 //   - If there is a ConfigMap, snippets need allow-snippet-annotations and
 //     annotations-risk-level. What an unused snippet would refuse answers 500.
+//   - Requests are buffered, and retried after an error or a timeout. Location and cookies
+//     are mapped only as annotations say.
 //   - White space invalidates a boolean or a number, a temporal redirect has at
 //     most status 307, and a canary's total is at least 100.
 //
 // Neither mode decodes %2F, merges slashes or drops a trailing slash. A capture
 // never becomes part of a host, and $server_name in a target is $host.
 // testdata/differences.json gives the reasons.
+//
+// # In place of the controller
+//
+// [Options].DropIn adds, in either mode, what could break a proxy that did without it:
+// HSTS, a body limit of 1 MiB, the controller's timeouts, unverified https backends, 503
+// in place of 500, /healthz for unknown hosts, and snippets that are off unless the ConfigMap
+// allows them. It also applies the ConfigMap's headers and compression, the cache of
+// auth-url, and ssl-passthrough. [Listener] and [Host] describe what belongs to no route.
 //
 // # Redirects and snippets
 //

@@ -17,7 +17,7 @@ import (
 
 func (p *plan) write(out *ingress.Translation) {
 	// Entries are large, so room for the usual ones is made at once.
-	n := 0
+	n := 2 // for the default server
 	for _, l := range slices.Concat(p.locations...) {
 		if n++; l.toHTTPS() {
 			n++
@@ -184,10 +184,22 @@ func (l *location) write() {
 
 // writeBackends writes e with the backends of l.
 func (l *location) writeBackends(e ingress.Entry, part string) {
-	if l.fallback {
+	if l.o.autoScheme && e.When.Scheme == "" && !l.fallback {
+		secure := e
+		secure.When.Scheme = "https"
+		l.writeBackends(secure, join(part, "auto-https"))
+	}
+	switch {
+	case !l.fallback:
+		if e.Backends = []ingress.Backend{l.backend(l.p.Backend, e.When.Scheme)}; l.canary != nil {
+			e.Backends = l.writeCanary(e, part)
+		}
+	case l.o.globals.defaultBackend != nil:
+		e.Backends = []ingress.Backend{l.p.Backend}
+	case l.o.dropIn && e.Policies.Guarded(): // a fixed response would skip them
+		e.Backends = []ingress.Backend{{Weight: 1, Invalid: true, InvalidStatus: 404}}
+	default:
 		e.Response, e.Policies = &ingress.Response{Status: 404}, nil
-	} else if e.Backends = []ingress.Backend{l.o.backend(l.p.Backend)}; l.canary != nil {
-		e.Backends = l.writeCanary(e, part)
 	}
 	l.emit(e, part)
 }
@@ -241,7 +253,7 @@ func (l *location) writeSlashRedirect() {
 	if !ok || path == "" || l.allRegex() || s.paths[pathKey{path: path}] != nil || s.paths[exact] != nil || s.snippet.redirectOf(normalize(path)) != nil {
 		return
 	}
-	l.o.quirk(&l.Report, ingress.Warning, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
+	l.o.quirk(&l.Report, ingress.Note, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
 	if l.o.compat {
 		s.paths[exact] = l.p // an Exact and a Prefix /p/ share one redirect
 		to := &ingress.Redirect{Status: 301, Rules: rules(atPath, rewrite.SetPath(l.text), rewrite.SetPort(""))}
@@ -252,32 +264,38 @@ func (l *location) writeSlashRedirect() {
 // setHeaders gives e the headers of the server, those of l if located is set, and those of
 // a block, which may be nil. Only the innermost add_header and proxy_hide_header apply.
 func (l *location) setHeaders(e *ingress.Entry, located bool, block *script) {
-	var request, response, hidden, cors []ingress.HeaderOp
-	var own *script
+	var request, response, hidden, cors, custom []ingress.HeaderOp
+	g := l.o.globals
+	levels := [...][2]*script{{g.http}, {cmp.Or(l.s.snippet, l.o.serverSnippet), g.server}, {}, {block}}
 	if located {
-		own, e.CORS, cors = l.o.locationSnippet, l.o.CORS, l.o.cors
+		levels[2], e.CORS, cors, custom = [2]*script{l.o.locationSnippet, g.location}, l.o.CORS, l.o.cors, l.o.customHeaders
 	}
 	if l.forwardedPrefix != nil {
 		request = []ingress.HeaderOp{{Name: "X-Forwarded-Prefix", Value: *l.forwardedPrefix}}
 	}
+	if l.o.connection != "" {
+		request = append(request, ingress.HeaderOp{Name: "Connection", Value: l.o.connection})
+	}
 	e.RequestTemplates, e.ResponseTemplates = nil, nil
-	for _, s := range []*script{cmp.Or(l.s.snippet, l.o.serverSnippet), own, block} {
-		if s == nil {
-			continue
+	for _, level := range levels {
+		scripts := slices.DeleteFunc(level[:], func(s *script) bool { return s == nil })
+		for _, s := range scripts {
+			if s.hidden != nil {
+				hidden = nil
+			}
+			if s.adds {
+				response = slices.DeleteFunc(response, func(h ingress.HeaderOp) bool { return h.Op == ingress.AddHeader })
+			}
 		}
-		if s.hidden != nil {
-			hidden = s.hidden
+		for _, s := range scripts {
+			if s.contentType != "" && e.Response != nil && e.Response.Text != "" {
+				response = append(response, ingress.HeaderOp{Name: "Content-Type", Value: s.contentType})
+			}
+			request, response, hidden = l.expand(request, &e.RequestTemplates, s.request), append(response, s.response...), append(hidden, s.hidden...)
 		}
-		if s.adds {
-			response = slices.DeleteFunc(response, func(h ingress.HeaderOp) bool { return h.Op == ingress.AddHeader })
-		}
-		if s.contentType != "" && e.Response != nil && e.Response.Text != "" {
-			response = append(response, ingress.HeaderOp{Name: "Content-Type", Value: s.contentType})
-		}
-		request, response = l.expand(request, &e.RequestTemplates, s.request), append(response, s.response...)
 	}
 	// Only the upstream's headers are hidden, not those that nginx adds.
-	e.RequestHeaders, e.ResponseHeaders = request, l.expand(slices.Concat(hidden, cors), &e.ResponseTemplates, response)
+	e.RequestHeaders, e.ResponseHeaders = request, append(l.expand(slices.Concat(hidden, cors), &e.ResponseTemplates, response), custom...)
 }
 
 // expand appends ops to list, except the values that depend on the request, which become
@@ -306,7 +324,7 @@ func (l *location) expand(list []ingress.HeaderOp, templates *[]ingress.HeaderTe
 // writeCanary writes a copy of e for each condition of the canary, and returns the
 // weighted backends for all other requests. A table tries headers before cookies.
 func (l *location) writeCanary(e ingress.Entry, of string) []ingress.Backend {
-	c, stable, next := l.canary.canary, e.Backends[0], l.o.backend(*l.canaryBackend)
+	c, stable, next := l.canary.canary, e.Backends[0], l.backend(*l.canaryBackend, e.When.Scheme)
 	if next.Balance = l.canary.balance; !stable.Invalid && !next.Invalid {
 		next.Fallback, next.Defaults = new(stable), []string{"fallback"}
 	}

@@ -1,6 +1,7 @@
 package nginx_test
 
 import (
+	"crypto/tls"
 	"fmt"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -50,4 +51,14 @@ func ExampleNew_exclusion() {
 func ExampleMode_String() {
 	fmt.Println(nginx.Strict, nginx.Compat)
 	// Output: strict compat
+}
+
+func ExampleListenerOf() {
+	l := nginx.ListenerOf(&ingress.ConfigMap{Data: map[string]string{
+		"use-forwarded-headers": "true",
+		"proxy-real-ip-cidr":    "192.0.2.0/24",
+		"ssl-protocols":         "TLSv1.3",
+	}})
+	fmt.Println(l.TrustedProxies, tls.VersionName(l.MinTLS))
+	// Output: [192.0.2.0/24] TLS 1.3
 }

@@ -25,12 +25,13 @@ type plan struct {
 
 // A host is the locations of one server.
 type host struct {
-	s         *server
-	locations []*location
-	blocks    []*location // those of server-snippets, until they are placed
-	leads     []*location // the first location of each Ingress that adds to the host
-	appRoot   *location   // the one whose app-root applies
-	www       *location   // the one whose from-to-www-redirect applies
+	s           *server
+	locations   []*location
+	blocks      []*location // those of server-snippets, until they are placed
+	leads       []*location // the first location of each Ingress that adds to the host
+	appRoot     *location   // the one whose app-root applies
+	www         *location   // the one whose from-to-www-redirect applies
+	passthrough *location
 }
 
 func newPlan(objects, canaries []*object) *plan {
@@ -49,6 +50,7 @@ func newPlan(objects, canaries []*object) *plan {
 	p.attach(canaries)
 	for _, h := range p.ordered {
 		h.lintNeighbours()
+		h.choosePassthrough()
 		h.chooseAppRoot()
 		h.chooseWWW(p.servers)
 		h.locations = slices.DeleteFunc(h.locations, h.hides)
@@ -85,7 +87,7 @@ func (p *plan) locate(o *object) (list []*location) {
 			l.Warn(CodeOneTarget, o.target.Origin(), "this path and the one before it share a target but have %d and %d groups: write an Ingress for each", l.groups, list[i-1].groups)
 		}
 	}
-	if o.compat && len(o.paths) > 0 {
+	if o.compat && !o.dropIn && len(o.paths) > 0 {
 		o.Note(CodeNormalises, atPath, "nginx merges slashes, resolves dot-segments and decodes the path before it routes; here that is left to the proxy's input policy")
 	}
 	return append(list, fallbacks...)
@@ -133,8 +135,11 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 	if redirects && !bare && !l.Closed() {
 		o.quirk(&l.Report, warnIf(!strings.HasSuffix(cause.Key, "ssl-redirect")), CodeDefaultLocation, cause, "this redirect also applies to requests that match no path of the host", "they get 404")
 	}
-	if l.Closed() || !bare && !o.compat {
+	if l.Closed() || !bare && !o.compat && o.globals.defaultBackend == nil {
 		return list
+	}
+	if b := o.globals.defaultBackend; b != nil {
+		l.p.Backend = *b
 	}
 	l.p.Source.Path, l.p.Source.Part = -1, "default-location"
 	l.Source, l.fallback = l.p.Source, true
@@ -143,10 +148,10 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 	return append(list, l)
 }
 
-// answersUnrouted reports whether the default location needs a route for its 404, because
-// it has CORS headers, clauses, or rewrites that lead to a path.
+// answersUnrouted reports whether the default location needs a route because it has
+// a backend, guards, CORS headers, clauses, or rewrites that lead to a path.
 func (o *object) answersUnrouted(s *server) bool {
-	return o.compat && (o.CORS != nil || o.locationSnippet.withholds() || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves }))
+	return o.globals.defaultBackend != nil || o.compat && (o.dropIn && o.Policies.Guarded() || o.CORS != nil || o.locationSnippet.withholds() || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves }))
 }
 
 // redirectCause returns the first annotation that redirects o's requests on a host.

@@ -42,7 +42,10 @@ func ListenerOf(m *ingress.ConfigMap) Listener {
 		RequestID:       s.on("generate-request-id", true),
 		DropUnderscores: !s.on("enable-underscores-in-headers", false) && s.on("ignore-invalid-headers", true),
 	}
-	trusted, _ := parseNetworks(cmp.Or(s.text("proxy-real-ip-cidr"), "0.0.0.0/0"))
+	var trusted policy.Networks
+	for item := range strings.SplitSeq(cmp.Or(s.text("proxy-real-ip-cidr"), "0.0.0.0/0"), ",") {
+		_ = trusted.Add(strings.TrimSpace(item)) // checkTrusted reports it
+	}
 	switch {
 	case s.on("use-forwarded-headers", false):
 		l.TrustedProxies, l.UseHost, l.ClientOnly = trusted, true, !s.on("compute-full-forwarded-for", false)
@@ -56,7 +59,7 @@ func ListenerOf(m *ingress.ConfigMap) Listener {
 	return l
 }
 
-// settings is the data of the ConfigMap.
+// settings is the data of the ConfigMap, or the annotations of an Ingress.
 type settings map[string]string
 
 func (s settings) text(key string) string { return strings.TrimSpace(s[key]) }
@@ -64,15 +67,6 @@ func (s settings) text(key string) string { return strings.TrimSpace(s[key]) }
 func (s settings) on(key string, usual bool) bool {
 	on, err := strconv.ParseBool(s[key])
 	return on || err != nil && usual
-}
-
-// parseNetworks returns the valid items of a list, and whether all are.
-func parseNetworks(text string) (list policy.Networks, ok bool) {
-	ok = true
-	for _, item := range (value{Raw: text}).Items(",") {
-		ok = list.Add(item) == nil && ok
-	}
-	return list, ok
 }
 
 // A Host says how to answer a TLS handshake for a host, an alias, or the other name of
@@ -112,6 +106,9 @@ func (h *host) describe(yield func(Host)) {
 		yield(Host{Name: otherWWW(s.name), Source: out.Source, Secrets: out.Secrets})
 	}
 	for _, o := range s.objects {
+		if out.Ciphers == nil && !o.rejected {
+			out.Ciphers = o.ciphers
+		}
 		for _, p := range o.Policies {
 			if c, ok := p.Spec.(*policy.ClientCertificate); ok && p.Enforcer != nil && !slices.Contains(out.ClientCA, c.CA[0]) {
 				out.ClientCA = append(out.ClientCA, c.CA...)
@@ -121,7 +118,14 @@ func (h *host) describe(yield func(Host)) {
 	for _, out.Name = range s.allAliases {
 		yield(out)
 	}
-	out.Name = s.name
+	if out.Name = s.name; h.passthrough != nil {
+		out.Passthrough = new(h.passthrough.p.Backend)
+		for _, p := range h.passthrough.Policies {
+			if a, ok := p.Spec.(*policy.Access); ok {
+				out.access = append(out.access, a)
+			}
+		}
+	}
 	yield(out)
 }
 

@@ -68,8 +68,9 @@ func newLocation(o *object, s *server, p *ingress.PathRule, text string) *locati
 	if s.snippet != nil && s.snippet != o.serverSnippet && s.snippet.policies != nil {
 		l.Policies = slices.Concat(s.snippet.policies, l.Policies)
 	}
+	l.placeCertificates()
 	// Challenges arrive over http, where the host's client certificates do not apply.
-	byHost := o.compat && s.guardedBy != nil && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
+	byHost := s.guardedBy != nil && (o.compat || o.dropIn && s.guardedBy.guardsHost) && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
 	if byHost || o.needsLogin && !l.staysBelow(o.publicPaths) {
 		l.Close(CodeAccess)
 	} else if s.guards(o) && !l.Closed() {

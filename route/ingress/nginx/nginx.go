@@ -2,18 +2,18 @@ package nginx
 
 // A translation runs one way:
 //
-//	read    codes, target, area, object, validate, read_*, snippet*, annotations
-//	decide  server, location, rewrite, decide, order, hosts
-//	write   clauses, entries, nginx
+//	read    codes, target, area, object, validate, read_*, snippet*, annotations, globals
+//	decide  server, location, rewrite, decide, order, certificates, hosts
+//	write   clauses, entries, dropin, listener, nginx
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
-	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A Mode says whose rules apply where the controller and Kubernetes disagree.
@@ -67,6 +67,9 @@ func New(opts *Options) ingress.Rewriter {
 	if r.ConfigMap != nil {
 		r.Handled = append(r.Handled, "enable-global-auth") // the guard is global-auth-url, if that is set
 	}
+	if r.DropIn {
+		r.Handled = append(r.Handled, "ssl-passthrough") // see Host
+	}
 	return r
 }
 
@@ -81,9 +84,17 @@ func (r *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
 	var objects, canaries []*object
-	config := annotations.ReadConfig(r.ConfigMap, r.Handled, &out)
+	g, rest := r.readGlobals(c, &out)
+	e := env{cluster: c, globals: g, dropIn: r.DropIn, compat: r.Mode == Compat, validate: r.Mode == Compat && !r.SkipValidation}
+	if rest != nil {
+		e.settings = maps.Collect(maps.All(rest.Data))
+	}
+	config := annotations.ReadConfig(rest, r.Handled, &out)
+	if !r.DropIn {
+		adviseDropIn(out.Problems, e.settings)
+	}
 	for _, in := range r.oldestFirst(list) {
-		switch o := r.read(in, c, config, &out); {
+		switch o := r.read(in, e, config, &out); {
 		case o.rejected && o.Omitted():
 		case o.canary == nil:
 			objects = append(objects, o)
@@ -95,6 +106,9 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	}
 	p := newPlan(objects, canaries)
 	p.write(&out)
+	if p.writeDefaultServer(e, &out); r.DropIn {
+		g.finish(&out)
+	}
 	for i := 0; i < len(p.ordered) && r.OnHost != nil; i++ {
 		p.ordered[i].describe(r.OnHost)
 	}
@@ -119,15 +133,15 @@ func (r *rewriter) oldestFirst(list []*ingress.Ingress) []*ingress.Ingress {
 	return list
 }
 
-func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect.Config, out *ingress.Translation) *object {
-	compat := r.Mode == Compat
-	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: env{cluster: c, compat: compat, dropIn: r.DropIn, validate: compat && !r.SkipValidation}}
-	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, compat
+func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out *ingress.Translation) *object {
+	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: e}
+	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, e.compat
+	o.Owner, o.AnyNamespace = o, e.globals.Get("allow-cross-namespace-resources").Bool()
 	first := len(out.Problems)
-	if o.Use(config); r.ConfigMap != nil {
-		o.settings = r.ConfigMap.Data
+	o.Use(config)
+	if o.paths = o.Open(in, e.cluster); o.dropIn {
+		o.readUnverified(in.Annotations)
 	}
-	o.paths = o.Open(in, c)
 	canary := o.Get("canary")
 	if !canary.Bool() {
 		o.Inherit()
@@ -142,7 +156,11 @@ func (r *rewriter) read(in *ingress.Ingress, c *ingress.Cluster, config *dialect
 		o.addBareHosts(in, first)
 		o.scopeDefaultBackend(in, out.Problems[first:])
 	}
-	if r.ConfigMap != nil {
+	if o.repairBackends(first); o.dropIn {
+		o.addDefaults()
+		o.checkWords(in.Annotations)
+	}
+	if r.ConfigMap != nil || o.dropIn {
 		o.checkSnippetsAllowed(in)
 	}
 	if o.Omitted() && (o.locationSnippet.withholds() || o.serverSnippet.withholds()) {
@@ -198,10 +216,8 @@ func (o *object) scopeGuards(problems []ingress.Problem) {
 			o.guardsHost = o.guardsHost || strings.HasPrefix(name, "auth-tls-") || name == "ssl-passthrough"
 		}
 	}
-	// An enforcer would apply a client certificate only to the paths of this Ingress.
-	o.guardsHost = o.guardsHost || slices.ContainsFunc(o.Policies, func(p policy.Policy) bool {
-		return p.Enforcer != nil && p.Origin == prefix+"auth-tls-secret"
-	})
+	// In Strict, a client certificate applies only to the paths of this Ingress.
+	o.guardsHost = o.guardsHost || !o.imitates() && slices.ContainsFunc(o.Policies, isCertificate)
 }
 
 // GuardKeys implements dialect.ConfigChecker.

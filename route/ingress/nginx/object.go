@@ -17,7 +17,8 @@ type value = dialect.Value
 // An env is what one translation depends on besides its Ingresses.
 type env struct {
 	cluster  *ingress.Cluster
-	settings settings
+	settings settings // without the keys that globals has read; nil if there is no ConfigMap
+	globals  *globals
 	compat   bool
 	dropIn   bool
 	validate bool // reject what the controller's validation rejects
@@ -92,6 +93,14 @@ type object struct {
 	maxBodySize           int64
 	back                  []rewrite.Mapping
 	cors                  []ingress.HeaderOp // the fallback of CORS
+
+	verify, autoScheme bool // of the upstream
+	connection         string
+	ciphers            []uint16
+	customHeaders      []ingress.HeaderOp
+	fallback           *ingress.Backend // of default-backend
+	errorPages         []ingress.ErrorPage
+	mirrors            []ingress.Mirror
 
 	canary                         *canary
 	locationSnippet, serverSnippet *script

@@ -245,7 +245,7 @@ func TestSurprises(t *testing.T) {
 	}, strict)
 	assert.Equal(t, map[ingress.Code]ingress.Severity{
 		nginx.CodeRegexPrefix: ingress.Note, nginx.CodeHostWide: ingress.Warning, nginx.CodeImpliedRegex: ingress.Note,
-		nginx.CodeSlashRedirect: ingress.Warning, nginx.CodeNormalises: ingress.Note, nginx.CodeDecodes: ingress.Note,
+		nginx.CodeSlashRedirect: ingress.Note, nginx.CodeNormalises: ingress.Note, nginx.CodeDecodes: ingress.Note,
 	}, compat)
 	assert.Len(t, slices.Collect(maps.Keys(compat)), 6)
 }

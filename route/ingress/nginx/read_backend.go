@@ -3,6 +3,7 @@ package nginx
 // This file reads the annotations about the connection to the upstream.
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -20,6 +21,10 @@ func readProtocol(o *object, v value) {
 	case "HTTP", "HTTPS":
 	case "GRPC", "GRPCS":
 		o.protocol = ingress.GRPC
+	case "AUTO_HTTP":
+		if o.autoScheme = o.dropIn; !o.dropIn {
+			o.Warn(CodeProtocol, v.Origin(), "AUTO_HTTP is not applied, so HTTP is used: write HTTP or HTTPS, or %v", ingress.Suggest(ingress.OptionDropIn))
+		}
 	case "FCGI", "AJP":
 		o.Fail(class.Rewrite, CodeProtocol, v.Origin(), "%s is unsupported: put an HTTP server in front of the application", protocol)
 	default:
@@ -33,17 +38,17 @@ func readSecret(o *object, v value) {
 		namespace, name = o.Source.Namespace, v.Text
 	}
 	switch {
-	case namespace != o.Source.Namespace:
+	case namespace != o.Source.Namespace && !(o.AnyNamespace && ok && hostname.IsLabel(namespace)):
 		o.Fail(class.Answer, CodeValue, v.Origin(), "the controller denies all requests unless the Secret is named with the Ingress's own namespace: write %s/NAME", o.Source.Namespace)
 	case strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-.") != "" || strings.Trim(name, ".") == "":
 		o.Error(CodeValue, v.Origin(), "%.64q is not a valid Secret name, so it is ignored", name)
 	default:
-		o.caSecret = name
+		o.caSecret, o.verify = namespace+"/"+name, o.Get("proxy-ssl-verify").Bool()
 	}
 }
 
 func readSNI(o *object, v value) {
-	if !o.Get("proxy-ssl-server-name").Bool() {
+	if !o.Get("proxy-ssl-server-name").Bool() && !o.verify { // the name that is verified is also sent
 		return
 	}
 	if o.caSecret == "" {
@@ -65,15 +70,44 @@ func readBodySize(o *object, v value) {
 	}
 	var err error
 	if o.maxBodySize, err = ingress.ParseSize(text); err != nil {
-		o.Error(CodeValue, v.Origin(), "%v; no limit is set", err)
+		o.Error(CodeValue, v.Origin(), "%v; the default applies", err)
 	} else if o.maxBodySize == 0 {
 		o.maxBodySize = -1
 	}
 }
 
-// backend returns b with the settings of o.
-func (o *object) backend(b ingress.Backend) ingress.Backend {
-	b.Scheme, b.CASecret, b.SNI, b.Protocol = o.scheme, o.caSecret, o.sni, o.protocol
-	b.Balance = o.balance
+// readUpstreamLimit reports the limits on TLS to the upstream, which an entry cannot express.
+func readUpstreamLimit(o *object, v value) {
+	matters := o.scheme == "https" && o.caSecret != "" && !strings.Contains(v.Text, "TLSv1.2") && (o.verify || v.Name != "proxy-ssl-verify-depth")
+	o.Add(warnIf(matters), CodeIgnored, v.Origin(), "this annotation is unsupported: the upstream may choose TLS 1.2 or 1.3, any secure cipher and a chain of any length, so set the limit there")
+}
+
+func readHTTPVersion(o *object, v value) {
+	if v.Text != "1.1" {
+		o.Warn(CodeRefused, v.Origin(), "version %.64q is unsupported, so HTTP/1.1 is used: check that the upstream accepts that, and remove this setting", v.Text)
+	}
+}
+
+func readCiphers(o *object, v value) {
+	if !o.dropIn {
+		o.Note(CodeIgnored, v.Origin(), "this setting is left to the proxy: %v", ingress.Suggest(ingress.OptionDropIn))
+	} else if o.ciphers = parseCiphers(v.Text); o.ciphers == nil {
+		o.Warn(CodeValue, v.Origin(), "all ciphers of this list are unsupported, so it is ignored: write %s", cipherList.Want)
+	}
+}
+
+// backend returns b with the settings of l, for requests with the given condition on their scheme.
+func (l *location) backend(b ingress.Backend, scheme string) ingress.Backend {
+	o, tls := l.o, l.o
+	if b.Scheme, b.Protocol, b.Balance = o.scheme, o.protocol, o.balance; o.autoScheme && scheme == "https" {
+		b.Scheme = scheme
+	}
+	if o.dropIn && b.Scheme == "https" {
+		if o.caSecret == "" && !o.globals.Get("proxy-ssl-location-only").Bool() {
+			tls = cmp.Or(l.s.upstreamTLS, o)
+		}
+		b.SkipVerify = !tls.verify
+	}
+	b.CASecret, b.SNI = strings.TrimPrefix(tls.caSecret, o.Source.Namespace+"/"), tls.sni
 	return b
 }

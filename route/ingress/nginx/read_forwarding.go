@@ -71,5 +71,6 @@ func readAffinity(o *object, v value) {
 // forward gives e the settings of the requests that o's paths forward.
 func (o *object) forward(e *ingress.Entry) {
 	o.CopyTo(e)
+	e.ErrorPages, e.Mirrors = o.errorPages, o.mirrors
 	e.Verbatim, e.BufferRequest, e.Defaults = o.verbatim, o.buffer, slices.Clip(o.defaults)
 }

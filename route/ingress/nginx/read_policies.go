@@ -11,12 +11,21 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // This file reads guards and limits.
 
 type policyReader = dialect.PolicyReader
+
+// ownerOf returns the Ingress that p reads, or an empty one if the table is used alone.
+func ownerOf(p *policyReader) *object {
+	if o, ok := p.Owner.(*object); ok {
+		return o
+	}
+	return new(object)
+}
 
 func readAllowList(p *policyReader) policy.Spec {
 	return &policy.Access{Allow: p.Networks(p.Value), AddressHeader: addressHeader(p)}
@@ -46,7 +55,7 @@ func readBasicAuth(p *policyReader) policy.Spec {
 	if p.Text != "basic" {
 		p.Refuse(p.Origin(), "%.64q is unsupported: write basic", p.Text)
 	}
-	basic := &policy.BasicAuth{Secret: p.Secret(p.Option("auth-secret")), Realm: p.Option("auth-realm").Text}
+	basic := &policy.BasicAuth{Secret: p.Secret(p.Option("auth-secret")), Realm: p.Option("auth-realm").Text, Lenient: ownerOf(p).dropIn}
 	switch format := p.Option("auth-secret-type"); format.Text {
 	case "", "auth-file":
 		basic.Key = "auth"
@@ -75,11 +84,11 @@ func readAuthURL(p *policyReader) policy.Spec {
 		x.ResponseHeaders = append(x.ResponseHeaders, name)
 	}
 	p.Check(headers, access)
-	p.Option("auth-always-set-cookie") // the service's cookies are always passed on
-	for _, name := range []string{"auth-snippet", "auth-proxy-set-headers"} {
-		if v := p.Option(name); v.Set {
-			p.Refuse(v.Origin(), "this option is unsupported, and the service may decide differently without it: remove it")
-		}
+	o := ownerOf(p)
+	o.readAuthHeaders(p, access)
+	if always, _ := strconv.ParseBool(p.Option("auth-always-set-cookie").Text); o.dropIn {
+		x.CookiesOnSuccess = !always
+		o.readAuthCache(p, x)
 	}
 	return access
 }
@@ -104,10 +113,24 @@ func readGlobalAuth(p *policyReader) policy.Spec {
 	return nil
 }
 
-func readClientCertificate(p *policyReader) policy.Spec {
-	c := dialect.ReadClientCertificate(p)
-	c.Depth = p.Number(p.Option("auth-tls-verify-depth"), 1)
-	return c
+// readBlock returns the function for a list of the keys of an nginx map.
+func readBlock(header string) dialect.PolicyFunc {
+	return func(p *policyReader) policy.Spec {
+		b := &policy.HeaderBlock{Header: header}
+		for at, item := range p.Items(",") {
+			list, bad := snippet.Nginx("key " + item + ";") // it may have quotes
+			if bad >= 0 || len(list) != 1 || len(list[0].Args) != 1 {
+				p.Refuse(at, "%.64q is not one word: put it in double quotes", item)
+			} else if expr, ok := strings.CutPrefix(list[0].Args[0], "~*"); ok {
+				b.Patterns = append(b.Patterns, "(?i)"+expr)
+			} else if expr, ok = strings.CutPrefix(expr, "~"); ok {
+				b.Patterns = append(b.Patterns, expr)
+			} else {
+				b.Values = append(b.Values, strings.TrimPrefix(expr, `\`))
+			}
+		}
+		return b
+	}
 }
 
 // readRate returns the function for a limit on the requests in so many seconds.

@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A server is a host as the controller sees it, with all Ingresses that name it
@@ -37,6 +38,9 @@ type server struct {
 	aliasedBy    *object
 	plainAliases []string // those without a certificate
 	snippet      *script
+
+	clientCertificate *policy.Policy
+	upstreamTLS       *object // the first with proxy-ssl-secret
 }
 
 // A pathKey identifies a path within its host.
@@ -118,6 +122,9 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 	}
 	if n := len(s.objects); n == 0 || s.objects[n-1] != o {
 		s.objects = append(s.objects, o)
+		if s.addCertificate(o); o.caSecret != "" && !o.rejected {
+			s.upstreamTLS = cmp.Or(s.upstreamTLS, o)
+		}
 		if len(o.tls) > 0 && !o.rejected {
 			s.securedBy = cmp.Or(s.securedBy, o)
 		}

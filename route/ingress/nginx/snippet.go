@@ -17,8 +17,12 @@ const (
 	maxClauses    = 200
 )
 
+func (o *object) newSnippetReader(v value) *snippetReader {
+	return &snippetReader{script: &script{origin: v.Origin(), text: v.Text}, o: o, report: &o.Report, server: v.Name == "server-snippet", at: v.Origin()}
+}
+
 func readSnippet(o *object, v value) *script {
-	r := &snippetReader{script: &script{origin: v.Origin(), text: v.Text}, o: o, report: &o.Report, server: v.Name == "server-snippet", at: v.Origin()}
+	r := o.newSnippetReader(v)
 	o.findAssigned()
 	r.read(v.Raw, 0)
 	r.offerAccess()

@@ -87,6 +87,9 @@ func (r *snippetReader) header(d snippet.Directive, list *[]ingress.HeaderOp, op
 	switch {
 	case err != nil:
 		r.fail(class.Header, CodeVariable, "%s: %v", d, err)
+		if list == &r.request && strings.Contains(text, "ssl_client_") && token.Is(name) && !token.IsFraming(name) {
+			*list = append(*list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name}) // or the client could name itself
+		}
 	case !token.Is(name) || strings.ContainsFunc(text, dialect.IsControl):
 		r.o.Error(CodeValue, r.at, "%s: the name or the value has an invalid character, so the header is not set", d)
 	case r.expanded+size > maxText:

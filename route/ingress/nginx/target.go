@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -250,6 +251,9 @@ func expandVariables(text string, p *ingress.PathRule) (expanded string, unknown
 			b.WriteString(p.Source.Name)
 		case "service_name":
 			b.WriteString(p.Backend.Service.Name)
+		case "proxy_host", "proxy_upstream_name":
+			s := p.Backend.Service
+			b.WriteString(s.Namespace + "-" + s.Name + "-" + cmp.Or(s.PortName, strconv.Itoa(s.Port)))
 		case "service_port":
 			fmt.Fprint(&b, p.Backend.Service.Port)
 		default:

@@ -61,18 +61,25 @@ func (o *object) reject(code ingress.Code, at rewrite.Origin, format string, arg
 	o.Fail(class.Route, code, at, format, args...)
 }
 
+// gatesSnippets reports whether snippets need the permission of the ConfigMap.
+func (o *object) gatesSnippets() bool { return o.dropIn || o.validate && o.settings != nil }
+
+func (o *object) allowsSnippets() bool {
+	return o.settings.on("allow-snippet-annotations", false) || o.Handles("allow-snippet-annotations")
+}
+
 // checkSnippetsAllowed applies the two keys of the ConfigMap that snippets need.
 func (o *object) checkSnippetsAllowed(in *ingress.Ingress) {
 	const remedy = `set allow-snippet-annotations: "true" and annotations-risk-level: Critical there, or remove the snippet`
 	allow := o.Get("allow-snippet-annotations")
-	allowed := allow.Bool() || o.Handles(allow.Name)
+	allowed := o.allowsSnippets()
 	critical := strings.EqualFold(o.Get("annotations-risk-level").Text, "Critical") || o.Handles("annotations-risk-level")
 	for _, name := range []string{"configuration-snippet", "server-snippet", "auth-snippet", "modsecurity-snippet", "stream-snippet"} {
 		switch at := (rewrite.Origin{Key: prefix + name}); {
 		case in.Annotations[at.Key] == "", o.Handles(name):
-		case o.validate && !critical:
+		case o.gatesSnippets() && !critical:
 			o.reject(CodeSnippet, at, "the ConfigMap makes the controller reject an Ingress with a snippet: "+remedy)
-		case o.validate && !allowed:
+		case o.gatesSnippets() && !allowed:
 			o.Warn(CodeNoEffect, at, "the ConfigMap makes the controller ignore this snippet, so the requests that it would keep from the Service answer 500: "+remedy)
 			o.locationSnippet.ignore()
 			o.serverSnippet.ignore()

@@ -116,6 +116,9 @@ type BasicAuth struct {
 	Realm string `json:"realm,omitempty"`
 	// UserHeader, if set, tells the upstream the user's name.
 	UserHeader string `json:"user_header,omitempty"`
+	// Lenient accepts two kinds of lines as nginx does: a password after {PLAIN}, and a
+	// user without a hash, who cannot log in.
+	Lenient bool `json:"lenient,omitempty"`
 }
 
 func (b *BasicAuth) validate() error {
@@ -133,7 +136,7 @@ func (b *BasicAuth) describe() string {
 		return ""
 	}
 	return "basic authentication with Secret " + b.Secret.String() + when(b.Key != "", ", key %q", b.Key) +
-		when(b.Realm != "", ", realm %q", b.Realm) + when(b.UserHeader != "", ", user in %s", b.UserHeader)
+		when(b.Realm != "", ", realm %q", b.Realm) + when(b.UserHeader != "", ", user in %s", b.UserHeader) + when(b.Lenient, ", plain passwords allowed")
 }
 
 // checkHeaders validates the names that are not empty.

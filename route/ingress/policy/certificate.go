@@ -3,6 +3,8 @@ package policy
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -16,7 +18,30 @@ type ClientCertificate struct {
 	Optional bool `json:"optional,omitempty"`
 	// Depth, unless it is 0, limits the intermediate certificates of a chain.
 	Depth int `json:"depth,omitempty"`
+	// AnyCA also admits certificates of other authorities, for the upstream to judge.
+	AnyCA bool `json:"any_ca,omitempty"`
+	// Subject, if set, is a regular expression that has to match a part of the
+	// certificate's subject, such as "CN=ann,O=Shop". Other clients get 403.
+	Subject string `json:"subject,omitempty"`
+	// ErrorPage, if set, is the URL to which a client without a valid certificate is
+	// redirected instead of getting 400.
+	ErrorPage string `json:"error_page,omitempty"`
+	// Headers tells the upstream the result, the subject and the issuer as ingress-nginx
+	// does, and PassOn adds the certificate itself.
+	Headers bool `json:"headers,omitempty"`
+	PassOn  bool `json:"pass_on,omitempty"`
 }
+
+// HeaderNames returns the headers that describe the certificate, and that the upstream
+// must therefore never get from the client.
+func (c *ClientCertificate) HeaderNames() []string {
+	if !c.Headers {
+		return nil
+	}
+	return []string{"Ssl-Client-Verify", "Ssl-Client-Subject-Dn", "Ssl-Client-Issuer-Dn", "Ssl-Client-Cert"}
+}
+
+var fixedURL = regexp.MustCompile(`^https?://[!#%-~]+$`)
 
 // Kind returns "client_certificate".
 func (*ClientCertificate) Kind() string { return "client_certificate" }
@@ -32,7 +57,10 @@ func (c *ClientCertificate) Validate() (err error) {
 	for _, s := range c.CA {
 		err = cmp.Or(err, s.validate())
 	}
-	return err
+	if c.ErrorPage != "" && !fixedURL.MatchString(c.ErrorPage) {
+		return fmt.Errorf("%.64q is unsupported as an error page: write an http or https URL without variables", c.ErrorPage)
+	}
+	return cmp.Or(err, checkPattern(c.Subject))
 }
 
 // String implements [Spec].
@@ -42,5 +70,7 @@ func (c *ClientCertificate) String() string {
 		names[i] = s.String()
 	}
 	slices.Sort(names)
-	return when(c.Optional, "optional ") + "client certificate of the CA in Secret " + strings.Join(names, " or ") + when(c.Depth > 0, ", depth %d", c.Depth)
+	return when(c.Optional, "optional ") + "client certificate of the CA in Secret " + strings.Join(names, " or ") + when(c.Depth > 0, ", depth %d", c.Depth) +
+		when(c.AnyCA, ", or of any other") + when(c.Subject != "", ", subject matching %q", c.Subject) + when(c.ErrorPage != "", ", else to %s", c.ErrorPage) +
+		when(c.Headers, ", described in headers") + when(c.PassOn, ", passed on")
 }

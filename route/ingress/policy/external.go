@@ -2,13 +2,16 @@ package policy
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/authurl"
+	"github.com/readdress/readdress/internal/token"
 )
 
 // ExternalAuth asks another service about each request. The service gets the
@@ -38,6 +41,16 @@ type ExternalAuth struct {
 	SignIn string `json:"sign_in,omitempty"`
 	// ReturnTo is the value of X-Auth-Request-Redirect. The default is $request_uri.
 	ReturnTo string `json:"return_to,omitempty"`
+	// SetHeaders are up to 64 headers for the service. An empty value removes one. Values
+	// may also use $http_NAME, $cookie_NAME, $arg_NAME, $args and $remote_user.
+	SetHeaders map[string]string `json:"set_headers,omitempty"`
+	// CookiesOnSuccess withholds the service's cookies from a client that gets an error.
+	CookiesOnSuccess bool `json:"cookies_on_success,omitempty"`
+	// CacheSeconds says, by status, how long an answer also holds for other requests to
+	// the same route and host with the same CacheKey. That has the variables of
+	// SetHeaders, and must include whatever identifies the client. Forward has no cache.
+	CacheSeconds map[int]int `json:"cache_seconds,omitempty"`
+	CacheKey     string      `json:"cache_key,omitempty"`
 }
 
 var (
@@ -53,13 +66,37 @@ func (x *ExternalAuth) validate() error {
 		return fmt.Errorf("%.64q is not a supported method: write one of %s", x.Method, strings.Join(methods, ", "))
 	case x.SignIn != "" && !signInURL.MatchString(x.SignIn):
 		return errors.New("the sign-in URL is not valid: begin it with http://, https:// or a fixed path")
+	case len(x.SetHeaders) > maxHeaders:
+		return fmt.Errorf("the service would get %d headers: set at most %d", len(x.SetHeaders), maxHeaders)
+	case len(x.CacheSeconds) > 0 && x.CacheKey == "":
+		return errors.New("the cache needs a key: write one such as $http_authorization")
+	}
+	for _, name := range slices.Sorted(maps.Keys(x.SetHeaders)) {
+		if err := cmp.Or(token.CheckField(name, x.SetHeaders[name]), checkHeaders(name), checkText(x.SetHeaders[name])); err != nil {
+			return err
+		}
 	}
 	_, urlErr := authurl.Parse(x.URL)
 	_, signInErr := authurl.ParseTemplate(x.SignIn)
 	_, returnErr := authurl.ParseTemplate(x.ReturnTo)
-	return cmp.Or(urlErr, signInErr, returnErr, checkHeaders(x.RequestHeaders...), checkHeaders(x.ResponseHeaders...))
+	return cmp.Or(urlErr, signInErr, returnErr, checkText(x.CacheKey), checkHeaders(x.RequestHeaders...), checkHeaders(x.ResponseHeaders...))
 }
 
+// These limits bound the work that one request can cause.
+const (
+	maxHeaders   = 64
+	maxVariables = 16
+)
+
+func checkText(text string) error {
+	if strings.Count(text, "$") > maxVariables {
+		return fmt.Errorf("a value has more than %d variables: use fewer", maxVariables)
+	}
+	_, err := authurl.ParseText(text)
+	return err
+}
+
+// describe shows only a digest of the values in SetHeaders, which may be tokens.
 func (x *ExternalAuth) describe() string {
 	if x == nil {
 		return ""
@@ -67,5 +104,8 @@ func (x *ExternalAuth) describe() string {
 	return "external authentication at " + cmp.Or(x.Method, "GET") + " " + x.URL + when(x.Forward, ", as forwardAuth") +
 		when(len(x.RequestHeaders) > 0, ", sending only %s", headerList(x.RequestHeaders)) +
 		when(len(x.ResponseHeaders) > 0, ", passing on %s", headerList(x.ResponseHeaders)) +
-		when(x.SignIn != "", ", sign-in at %s", x.SignIn) + when(x.ReturnTo != "", ", returning to %s", x.ReturnTo)
+		when(x.SignIn != "", ", sign-in at %s", x.SignIn) + when(x.ReturnTo != "", ", returning to %s", x.ReturnTo) +
+		when(len(x.SetHeaders) > 0, ", setting %s (sha256 %.12x)", headerList(slices.Collect(maps.Keys(x.SetHeaders))), sha256.Sum256(fmt.Appendf(nil, "%q", x.SetHeaders))) +
+		when(x.CookiesOnSuccess, ", cookies only on success") +
+		when(len(x.CacheSeconds) > 0, ", cached by %q for seconds %s", x.CacheKey, strings.TrimPrefix(fmt.Sprint(x.CacheSeconds), "map"))
 }

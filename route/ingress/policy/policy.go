@@ -22,8 +22,8 @@ import (
 )
 
 // A Spec says what a policy demands. It is a pointer to one of [Access],
-// [ClientCertificate], [RateLimit], [ConnectionLimit] and [Opaque]. More kinds may
-// be added. Entries share their Specs, so do not modify one.
+// [ClientCertificate], [HeaderBlock], [RateLimit], [ConnectionLimit] and [Opaque]. More
+// kinds may be added. Entries share their Specs, so do not modify one.
 type Spec interface {
 	// Kind names the type in JSON, such as "rate_limit".
 	Kind() string
@@ -38,7 +38,7 @@ type Spec interface {
 
 // kinds returns an empty Spec of each kind.
 func kinds() []Spec {
-	return []Spec{new(Access), new(ClientCertificate), new(RateLimit), new(ConnectionLimit), new(Opaque)}
+	return []Spec{new(Access), new(ClientCertificate), new(HeaderBlock), new(RateLimit), new(ConnectionLimit), new(Opaque)}
 }
 
 // A Policy is a Spec together with who applies it.

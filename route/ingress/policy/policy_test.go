@@ -17,9 +17,11 @@ func samples() []Spec {
 	networks := func() Networks { return Networks{netip.MustParsePrefix("192.0.2.0/24")} }
 	limit := Limit{"web", true, true, networks(), 503}
 	return []Spec{
-		&Access{networks(), networks(), "X-Forwarded-For", 404, &BasicAuth{Secret{"shop", "users"}, "auth", "Shop", "X-User"},
-			&ExternalAuth{"http://sso/", "HEAD", true, []string{"Cookie"}, []string{"X-Groups"}, "/login", "/home"}, true, []string{"Authorization"}},
-		&ClientCertificate{[]Secret{{"shop", "ca"}}, true, 2},
+		&Access{networks(), networks(), "X-Forwarded-For", 404, &BasicAuth{Secret{"shop", "users"}, "auth", "Shop", "X-User", true},
+			&ExternalAuth{"http://sso/", "HEAD", true, []string{"Cookie"}, []string{"X-Groups"}, "/login", "/home",
+				map[string]string{"Team": "blue"}, true, map[int]int{200: 60}, "$http_cookie"}, true, []string{"Authorization"}},
+		&ClientCertificate{[]Secret{{"shop", "ca"}}, true, 2, true, "CN=ann", "https://help/", true, true},
+		&HeaderBlock{"Referer", []string{"spam"}, []string{"^ads"}},
 		&RateLimit{10, 0.5, 20, limit},
 		&ConnectionLimit{5, limit},
 		&Opaque{"waf", strings.Repeat("rule ", 50), true},

@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // ConfigPrefix begins the Key of a value that comes from the ConfigMap.
@@ -22,13 +23,14 @@ const ConfigPrefix = "data."
 type Config struct {
 	out      *ingress.Translation
 	source   ingress.Source
-	values   map[int]Value     // the supported keys, by row
-	guards   []Value           // the keys that close paths, or are policies
-	handled  []Value           // those that would, but for the caller
-	snippets []Value           // the supported keys that may keep clients out
-	data     map[string]string // without the keys that the caller handles
-	switches map[string]string // the options that can switch those off, as annotations
-	claimed  map[claim]int     // indexes into out.Problems
+	values   map[int]Value            // the supported keys, by row
+	guards   []Value                  // the keys that close paths, or are policies
+	handled  []Value                  // those that would, but for the caller
+	snippets []Value                  // the supported keys that may keep clients out
+	data     map[string]string        // without the keys that the caller handles
+	switches map[string]string        // the options that can switch those off, as annotations
+	enforced map[string]policy.Policy // by key, those that no annotation can change
+	claimed  map[claim]int            // indexes into out.Problems
 }
 
 type claim struct {
@@ -56,6 +58,7 @@ func (t *Table[S]) ReadConfig(m *ingress.ConfigMap, handled []string, out *ingre
 		values:   make(map[int]Value),
 		switches: make(map[string]string),
 		data:     maps.Clone(m.Data),
+		enforced: make(map[string]policy.Policy),
 		claimed:  make(map[claim]int),
 	}
 	r := Reader[S]{Report: Report{Out: out, Source: c.source}, Table: t, Handled: handled, Verbatim: t.Untrimmed}
@@ -184,12 +187,18 @@ func (r *Reader[S]) Inherit() {
 		if r.overrides(v.Name) || t.switchedOff(v.Name, merged) {
 			continue
 		}
-		row := new(Row[S])
+		if p, ok := c.enforced[v.Key]; ok {
+			r.Policies = append(slices.Clip(r.Policies), p)
+			continue
+		}
+		row, n := new(Row[S]), len(r.Policies)
 		if j, ok := t.byName[strings.TrimPrefix(v.Name, globalPrefix)]; ok {
 			row = &t.Rows[j]
 		}
 		if _, settled := r.offer(row, v, i >= len(c.guards), r.ofIngress); !settled {
 			r.Fail(v.Class, t.codeOf(v.Class), v.Origin(), unsupportedSetting, v.Class.Effect(), r.EnforceOrHandle(v.Class, v.Origin(), ""))
+		} else if row.On == ConfigMap && row.Class == class.Guard && len(r.Policies) > n && r.Policies[n].Enforcer != nil {
+			c.enforced[v.Key] = r.Policies[n]
 		}
 	}
 	for _, v := range c.snippets {

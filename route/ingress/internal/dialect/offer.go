@@ -73,7 +73,7 @@ func (r *Report) EnforceOrHandle(c class.Class, at rewrite.Origin, name string) 
 			continue
 		}
 		switch p.Spec.(type) {
-		case *policy.Access, *policy.RateLimit, *policy.ConnectionLimit:
+		case *policy.Access, *policy.HeaderBlock, *policy.RateLimit, *policy.ConnectionLimit:
 			if !p.Applied() {
 				remedy.Options = slices.Insert(remedy.Options, 0, ingress.OptionEnforce)
 			}

@@ -20,6 +20,7 @@ import (
 type PolicyReader struct {
 	Value
 	Source ingress.Source
+	Owner  any // of the Reader
 
 	// options returns the values that an option has, the winning one first.
 	options func(name string) []Value
@@ -28,6 +29,8 @@ type PolicyReader struct {
 	used    []string // the keys of the options that were read
 	named   []string // and their names
 	skipped bool
+
+	anyNamespace bool
 }
 
 // Option returns another annotation, or else its value in the ConfigMap or its default.
@@ -48,6 +51,9 @@ func (p *PolicyReader) Global(key string) Value { return p.config.get(key) }
 
 // HasConfigMap reports whether the controller's ConfigMap is known.
 func (p *PolicyReader) HasConfigMap() bool { return p.config != nil }
+
+// Handled reports whether the caller applies the policy itself.
+func (p *PolicyReader) Handled() bool { return p.demand.Handled }
 
 // Skip says that the annotation asks for nothing after all.
 func (p *PolicyReader) Skip() policy.Spec {
@@ -102,7 +108,7 @@ func (p *PolicyReader) Secret(v Value) policy.Secret {
 		p.Refuse(p.Origin(), "there are no users: name their Secret in %s", v.Name)
 	case !qualified:
 		namespace, name = p.Source.Namespace, v.Text
-	case namespace != p.Source.Namespace && !strings.HasPrefix(v.Key, ConfigPrefix):
+	case namespace != p.Source.Namespace && !p.anyNamespace && !strings.HasPrefix(v.Key, ConfigPrefix):
 		p.Refuse(v.Origin(), "%.128q is in another namespace: copy the Secret to %s", v.Text, p.Source.Namespace)
 	}
 	return policy.Secret{Namespace: namespace, Name: name}
@@ -185,7 +191,7 @@ func (r *Report) suspect(v Value) {
 // offer offers the policy of one value, as [Report.Offer] does. It also returns the
 // keys that went into the policy.
 func (r *Reader[S]) offer(row *Row[S], v Value, handled bool, annotations map[string]string) (used []string, settled bool) {
-	p := &PolicyReader{Value: v, Source: r.Source, config: r.config, used: r.Table.keys(row.Name, row.Aliases)}
+	p := &PolicyReader{Value: v, Source: r.Source, Owner: r.Owner, anyNamespace: r.AnyNamespace, config: r.config, used: r.Table.keys(row.Name, row.Aliases)}
 	written := func(v Value) string { return WithReferents(r.cluster, r.Source.Namespace, v.Name, v.Text) }
 	p.demand = Demand{Written: policy.Opaque{Name: v.Name, Value: written(v), Limit: v.Class == class.Limit}, At: v.Origin(), Handled: handled}
 	p.options = func(name string) []Value { return r.options(p, name, annotations) }

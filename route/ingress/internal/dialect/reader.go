@@ -23,6 +23,10 @@ type Reader[S any] struct {
 	Handled []string
 	// Verbatim makes white space around a boolean or a number an error.
 	Verbatim bool
+	// AnyNamespace lets policies name the Secrets of other namespaces.
+	AnyNamespace bool
+	// Owner is passed on to the Policy functions of rows.
+	Owner any
 
 	found   []found // sorted by row and name
 	unknown int

@@ -44,6 +44,8 @@ type Row[S any] struct {
 	// policy, the row counts as unsupported. A row with only Name and Policy completes
 	// one of the controller's Guards.
 	Policy PolicyFunc
+	// Support replaces what the reference page derives from the other fields.
+	Support string
 }
 
 // A Scope is a set of the kinds of objects on which an annotation is read.

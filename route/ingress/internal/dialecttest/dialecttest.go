@@ -17,7 +17,7 @@ import (
 // Check validates the rows of a table and compares docs/annotations/NAME.md with
 // the page generated from them. With -update it writes the page. It is called
 // from the folder of a dialect.
-func Check[S any](t *testing.T, name string, table *dialect.Table[S]) {
+func Check[S any](t *testing.T, name string, table *dialect.Table[S], appendix ...string) {
 	t.Helper()
 	seen := make(map[string]bool)
 	for i := range table.Rows {
@@ -30,7 +30,7 @@ func Check[S any](t *testing.T, name string, table *dialect.Table[S]) {
 			t.Errorf("%s: %s", row.Name, fault)
 		}
 	}
-	golden.File(t, "../../../docs/annotations/"+name+".md", page(t.Name(), table))
+	golden.File(t, "../../../docs/annotations/"+name+".md", page(t.Name(), table)+strings.Join(appendix, ""))
 }
 
 func validate[S any](table *dialect.Table[S], row *dialect.Row[S]) string {
@@ -41,7 +41,7 @@ func validate[S any](table *dialect.Table[S], row *dialect.Row[S]) string {
 		return "With must name a row that is not itself an option"
 	case row.Class == "" || row.Doc == "":
 		return "a row needs a class and one line of documentation"
-	case row.Class == class.Guard && row.With == "" && !isShared && !strings.Contains(row.Name, "/"):
+	case row.Class == class.Guard && row.With == "" && row.On != dialect.ConfigMap && !isShared && !strings.Contains(row.Name, "/"):
 		return "move this guard to the controller's Guards, so that other dialects warn about it"
 	case row.Type != nil && row.Default != "":
 		if _, ok := row.Type.Parse(row.Default); !ok {
@@ -57,6 +57,13 @@ func page[S any](test string, table *dialect.Table[S]) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Annotations of %s\n\n<!-- generated: go test -run %s -update, in the package of the dialect -->\n\n", table.Name, test)
 	fmt.Fprintf(&b, "Names follow `%s`. [Dialects](../dialects.md) explains the classes.\n\n", strings.Join(table.Prefixes, "` or `"))
+	b.WriteString("Support says what the controller of this project does. Other programs apply an *enforced* annotation only if they turn [policies](../policies.md) on.\n\n")
+	return b.String() + Rows(table)
+}
+
+// Rows returns the rows of a table as Markdown.
+func Rows[S any](table *dialect.Table[S]) string {
+	var b strings.Builder
 	b.WriteString("| Annotation | On | Class | Type | Support | Meaning |\n|---|---|---|---|---|---|\n")
 	for _, row := range slices.SortedFunc(slices.Values(table.Rows), func(a, b dialect.Row[S]) int { return cmp.Compare(a.Name, b.Name) }) {
 		kind, support := "text", outcomes[row.Class.Outcome()]
@@ -66,10 +73,12 @@ func page[S any](test string, table *dialect.Table[S]) string {
 		if row.Default != "" {
 			kind += ", default `" + row.Default + "`"
 		}
-		if table.Main(&row).Read != nil {
+		if row.Support != "" {
+			support = row.Support
+		} else if table.Main(&row).Read != nil {
 			support = "supported"
-		} else if row.Policy != nil {
-			support = "policy; unless enforced, " + support
+		} else if row.Policy != nil && !strings.Contains(row.Doc, "client certificate") { // guard has only ingress-nginx's
+			support = "enforced"
 		} else if row.With != "" {
 			support = "see `" + row.With + "`"
 		}

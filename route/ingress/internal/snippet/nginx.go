@@ -28,7 +28,7 @@ var nginxClasses = byName(map[class.Class]string{
 		proxy_hide_header proxy_pass_header grpc_hide_header expires charset etag if_modified_since
 		proxy_cookie_path proxy_cookie_domain proxy_cookie_flags proxy_redirect
 		ignore_invalid_headers auth_request_set`,
-	class.Backend: `proxy_ssl_name proxy_ssl_server_name`,
+	class.Backend: `proxy_ssl_name proxy_ssl_server_name grpc_ssl_name grpc_ssl_server_name grpc_ssl_ciphers grpc_ssl_protocols`,
 	class.Limit:   `limit_req limit_req_status limit_conn limit_conn_status`,
 	class.Extra:   `error_page proxy_intercept_errors mirror proxy_cache sub_filter server_name`,
 	class.Rewrite: `rewrite`,

@@ -1,0 +1,213 @@
+package guard
+
+// This file verifies client certificates. It does so for each request, because a
+// connection outlives a change of the authorities and can ask for any host.
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/asn1"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
+	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// recheck is how long a chain that was verified stays valid.
+const recheck = 10 * time.Second
+
+var (
+	errOtherName     = refusal("the route needs a client certificate, and the connection was made for another name")
+	errNoCertificate = refusal("the route needs a valid client certificate")
+	errSubject       = refusal("the route does not admit the subject of this certificate")
+	errChain         = errors.New("the chain is too long, is revoked, or lacks a current revocation list")
+)
+
+type certificate struct {
+	*policy.ClientCertificate
+	id      digest // of all that decides whether a chain is valid
+	roots   *x509.CertPool
+	lists   []*x509.RevocationList
+	subject *regexp.Regexp
+	checked *cache[struct{}] // the valid chains
+}
+
+func (g *Guard) certificate(spec *policy.ClientCertificate, cluster *ingress.Cluster) (middleware, error) {
+	if !g.opts.ClientCertificates || !spec.Headers {
+		return nil, nil // other controllers describe the client in headers that it could then forge
+	}
+	c := &certificate{ClientCertificate: spec, roots: x509.NewCertPool(), subject: regexp.MustCompile(spec.Subject), checked: g.chains}
+	for _, name := range spec.CA {
+		data, err := g.secret(name, cluster)
+		if err == nil {
+			err = c.trust(data["ca.crt"], data["ca.crl"])
+		}
+		if err != nil {
+			return nil, fmt.Errorf("the Secret %.128q: %w", name, err)
+		}
+	}
+	return func(route *site.Route, next http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch status, err := c.check(r, route.Entry.Pattern.Host); {
+			case status == 0:
+				next.ServeHTTP(w, r)
+			case status == http.StatusBadRequest && c.ErrorPage != "":
+				w.Header().Set("Location", c.ErrorPage)
+				w.WriteHeader(http.StatusFound)
+			default:
+				sitehttp.Error(w, r, status, err)
+			}
+		})
+	}, nil
+}
+
+// trust adds authorities and their revocation lists, both as PEM.
+func (c *certificate) trust(authorities, lists []byte) error {
+	if !c.roots.AppendCertsFromPEM(authorities) {
+		return errors.New("it does not exist or has no valid ca.crt: put the authority's certificate there, as PEM")
+	}
+	c.id = sha256.Sum256(fmt.Appendf(nil, "%x %d %x %x", c.id, c.Depth, authorities, lists))
+	for len(bytes.TrimSpace(lists)) > 0 {
+		block, rest := pem.Decode(lists)
+		list, err := x509.ParseRevocationList(cmp.Or(block, new(pem.Block)).Bytes)
+		if err != nil {
+			return errors.New("its ca.crl is malformed: write revocation lists of version 2, as PEM")
+		}
+		c.lists, lists = append(c.lists, list), rest
+	}
+	return nil
+}
+
+// check returns the status that refuses r, or 0 after describing the client in its headers.
+func (c *certificate) check(r *http.Request, routeHost string) (status int, err error) {
+	var chain []*x509.Certificate
+	if r.TLS != nil {
+		name, _ := hostname.Split(r.Host)
+		if sni := r.TLS.ServerName; !strings.EqualFold(sni, strings.TrimSuffix(name, ".")) && (sni != "" || routeHost != "") {
+			return http.StatusMisdirectedRequest, errOtherName
+		}
+		chain = r.TLS.PeerCertificates
+	}
+	result, subject := "NONE", ""
+	if len(chain) > 0 {
+		result, subject, err = "SUCCESS", distinguishedName(chain[0].RawSubject), c.verify(chain)
+	} else if !c.Optional {
+		err = errNoCertificate
+	}
+	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown && c.AnyCA {
+		result = "FAILED:unable to verify the first certificate"
+	} else if err != nil {
+		return http.StatusBadRequest, err
+	}
+	if !c.subject.MatchString(subject) {
+		return http.StatusForbidden, errSubject
+	}
+	withhold(r, c.HeaderNames())
+	if r.Header.Set("Ssl-Client-Verify", result); len(chain) == 0 {
+		return 0, nil
+	}
+	r.Header.Set("Ssl-Client-Subject-Dn", subject)
+	r.Header.Set("Ssl-Client-Issuer-Dn", distinguishedName(chain[0].RawIssuer))
+	if c.PassOn {
+		text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: chain[0].Raw})
+		r.Header.Set("Ssl-Client-Cert", strings.ReplaceAll(url.QueryEscape(string(text)), "+", "%20"))
+	}
+	return 0, nil
+}
+
+// verify reports why a chain, which is not empty, is invalid.
+func (c *certificate) verify(chain []*x509.Certificate) error {
+	hash := sha256.New()
+	hash.Write(c.id[:])
+	for _, link := range chain {
+		hash.Write(link.Raw)
+	}
+	key := digest(hash.Sum(nil))
+	if _, ok := c.checked.get(key); ok {
+		return nil
+	}
+	opts := x509.VerifyOptions{Roots: c.roots, Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
+	for _, link := range chain[1:] {
+		opts.Intermediates.AddCert(link)
+	}
+	paths, err := chain[0].Verify(opts)
+	if err == nil && !slices.ContainsFunc(paths, c.accepts) {
+		err = errChain
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNoCertificate, err)
+	}
+	c.checked.put(key, struct{}{}, min(recheck, time.Until(chain[0].NotAfter)))
+	return nil
+}
+
+// accepts checks the length of a verified path and, if there are revocation lists, that
+// each issuer has a current one and no certificate is on any.
+func (c *certificate) accepts(path []*x509.Certificate) bool {
+	for i := 0; i < len(path) && c.lists != nil; i++ {
+		// The last one is trusted, but may be an intermediate that its own issuer has revoked.
+		covered := i == len(path)-1
+		for _, list := range c.lists {
+			if !bytes.Equal(list.RawIssuer, path[i].RawIssuer) {
+				continue
+			}
+			if slices.ContainsFunc(list.RevokedCertificateEntries, func(e x509.RevocationListEntry) bool { return e.SerialNumber.Cmp(path[i].SerialNumber) == 0 }) {
+				return false
+			}
+			covered = covered || (list.NextUpdate.IsZero() || time.Now().Before(list.NextUpdate)) && list.CheckSignatureFrom(path[i+1]) == nil
+		}
+		if !covered {
+			return false
+		}
+	}
+	return c.Depth == 0 || len(path)-2 <= c.Depth
+}
+
+// attributeNames are OpenSSL's names for the usual parts of a distinguished name.
+var attributeNames = map[string]string{
+	"2.5.4.3": "CN", "2.5.4.4": "SN", "2.5.4.5": "serialNumber", "2.5.4.6": "C", "2.5.4.7": "L", "2.5.4.8": "ST", "2.5.4.9": "street",
+	"2.5.4.10": "O", "2.5.4.11": "OU", "2.5.4.12": "title", "2.5.4.17": "postalCode", "2.5.4.42": "GN", "2.5.4.97": "organizationIdentifier",
+	"1.2.840.113549.1.9.1": "emailAddress", "0.9.2342.19200300.100.1.1": "UID", "0.9.2342.19200300.100.1.25": "DC",
+}
+
+// distinguishedName formats a name as nginx does, by RFC 2253 and in printable ASCII.
+// pkix.Name.String would reorder its parts and keep control characters.
+func distinguishedName(der []byte) string {
+	var name pkix.RDNSequence
+	if _, err := asn1.Unmarshal(der, &name); err != nil {
+		return ""
+	}
+	var out []byte
+	for _, set := range slices.Backward(name) {
+		separator := ","
+		for _, part := range slices.Backward(set) {
+			oid, value := part.Type.String(), fmt.Sprint(part.Value)
+			out, separator = append(out, separator+cmp.Or(attributeNames[oid], oid)+"="...), "+"
+			for i, b := range []byte(value) {
+				switch {
+				case b < ' ' || b > '~':
+					out = fmt.Appendf(out, `\%02X`, b)
+				case strings.IndexByte(`,+"\<>;`, b) >= 0, i == 0 && b == '#', b == ' ' && (i == 0 || i == len(value)-1):
+					out = append(out, '\\', b)
+				default:
+					out = append(out, b)
+				}
+			}
+		}
+	}
+	return strings.TrimPrefix(string(out), ",")
+}

@@ -1,0 +1,136 @@
+package nginx
+
+// This file has what the controller does without being asked, for Options.DropIn.
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+var controllerSource = ingress.Source{Kind: ingress.KindController, Namespace: "ingress-nginx", Name: "default-server"}.Object()
+
+var usualTimeouts = ingress.Timeouts{Connect: 5 * time.Second, Read: time.Minute, Write: time.Minute}
+
+// addDefaults fills in what neither an annotation nor the ConfigMap has set.
+func (o *object) addDefaults() {
+	t := &o.Timeouts
+	t.Connect, t.Read, t.Write = cmp.Or(t.Connect, usualTimeouts.Connect), cmp.Or(t.Read, usualTimeouts.Read), cmp.Or(t.Write, usualTimeouts.Write)
+	if *t == usualTimeouts {
+		o.byDefault("timeouts")
+	}
+	if o.maxBodySize == 0 {
+		o.maxBodySize = 1 << 20
+		o.byDefault("body limit")
+	}
+}
+
+// checkWords applies annotation-value-word-blocklist.
+func (o *object) checkWords(annotations map[string]string) {
+	if len(o.globals.blockedWords) == 0 {
+		return
+	}
+	for _, key := range slices.Sorted(maps.Keys(annotations)) {
+		for _, word := range o.globals.blockedWords {
+			if i := strings.Index(annotations[key], word); i >= 0 && strings.HasPrefix(key, prefix) {
+				o.reject(CodeValue, rewrite.Origin{Key: key, Offset: i}, "annotation-value-word-blocklist in the ConfigMap forbids %.64q: remove it", word)
+				return
+			}
+		}
+	}
+}
+
+// repairBackends changes what happens to the backends that did not resolve, and their
+// problems from index first on.
+func (o *object) repairBackends(first int) {
+	c, outcomes := cmp.Or(o.cluster, new(ingress.Cluster)), make(map[ingress.Source]string)
+	for i := range o.paths {
+		b, at := &o.paths[i].Backend, o.paths[i].Source
+		if !b.Invalid {
+			continue
+		}
+		if o.paths[i].Default {
+			at = o.Source
+		}
+		info, exists := ingress.ServiceInfo{}, true
+		if c.Service != nil {
+			info, exists = c.Service(b.Service.Namespace, b.Service.Name)
+		}
+		unchecked, _ := (&ingress.Cluster{Domain: c.Domain}).Resolve(b.Service.Namespace, ingress.BackendRef{Service: b.Service.Name, Port: b.Service.Port})
+		switch {
+		case b.Service.Name == "" && o.dropIn:
+			b.InvalidStatus, outcomes[at] = 404, "are answered with 404"
+		case unchecked.Invalid:
+		case info.External && b.Service.Port != 0 && o.dropIn:
+			*b, outcomes[at] = unchecked, ""
+		case !exists && o.canary != nil && o.imitates():
+			*b, outcomes[at] = unchecked, "go to the main Ingress"
+		case !exists && o.fallback != nil:
+			*b, outcomes[at] = unchecked, "go to the default-backend"
+		}
+	}
+	kept := o.Out.Problems[:first]
+	for _, p := range o.Out.Problems[first:] {
+		outcome, changed := outcomes[p.Source]
+		if cause, ok := strings.CutSuffix(p.Detail, "are answered with 500"); ok && changed {
+			if p.Detail = cause + outcome; outcome == "" {
+				continue
+			}
+		}
+		kept = append(kept, p)
+	}
+	o.Out.Problems = kept
+}
+
+// writeDefaultServer writes the routes that the controller has for unknown hosts.
+func (p *plan) writeDefaultServer(e env, out *ingress.Translation) {
+	const healthPath = "/healthz"
+	s := cmp.Or(p.servers[""], new(server))
+	if e.dropIn && s.paths[pathKey{path: healthPath}] == nil && s.paths[pathKey{path: healthPath, exact: true}] == nil {
+		out.Entries = append(out.Entries, ingress.Entry{
+			Source: dialect.Part(controllerSource, "health"), Pattern: route.Pattern{Path: healthPath, Type: route.Exact, Priority: s.top},
+			Response: &ingress.Response{Status: 200},
+		})
+	}
+	if b := e.globals.defaultBackend; b != nil && !s.hasRoot && s.defaultBackend() == nil {
+		out.Entries = append(out.Entries, ingress.Entry{
+			Source: dialect.Part(controllerSource, "default-backend"), Pattern: route.Pattern{Path: "/"}, Backends: []ingress.Backend{*b},
+		})
+	}
+}
+
+var with503 = strings.NewReplacer(" answers 500", " answers 503", " answer 500", " answer 503", " answered with 500", " answered with 503")
+
+// finish gives all entries the global settings, and the controller's status for a path
+// that it cannot serve.
+func (g *globals) finish(out *ingress.Translation) {
+	for i := range out.Entries {
+		e := &out.Entries[i]
+		for j := range e.Backends {
+			if b := &e.Backends[j]; b.Invalid {
+				b.InvalidStatus = cmp.Or(b.InvalidStatus, 503)
+			}
+		}
+		if len(e.Backends) > 0 && !e.IsClosed() {
+			e.Compression = g.compression
+		}
+		if e.When.Scheme != "http" {
+			e.HSTS, e.Defaults = g.hsts, append(slices.Clip(e.Defaults), g.defaults...)
+		}
+		if len(e.ResponseHeaders) == 1 && e.ResponseHeaders[0] == ownServer {
+			e.Defaults = append(e.Defaults, "response headers")
+		}
+	}
+	for i := range out.Problems {
+		if p := &out.Problems[i]; p.Severity != ingress.Note {
+			p.Detail = with503.Replace(p.Detail)
+		}
+	}
+}

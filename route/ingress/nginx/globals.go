@@ -1,0 +1,250 @@
+package nginx
+
+// This file reads the keys of the ConfigMap that apply only with Options.DropIn. They are
+// read once for all Ingresses.
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// globals are what all paths get. Without DropIn, they are empty but for defaultBackend.
+type globals struct {
+	dialect.Reader[*globals]
+	cluster *ingress.Cluster
+
+	defaultBackend *ingress.Backend
+	hsts           string
+	compression    []ingress.Compression
+	blockedWords   []string
+	// These scripts have only headers. http holds those of the keys that are not snippets.
+	http, server, location *script
+	defaults               []string
+}
+
+const compressedTypes = `application/atom+xml application/javascript application/json application/rss+xml
+		application/vnd.ms-fontobject application/x-font-ttf application/x-javascript application/x-web-app-manifest+json
+		application/xhtml+xml application/xml font/opentype image/svg+xml image/x-icon text/css text/javascript text/plain text/x-component`
+
+// validIf returns a type of text.
+func validIf(name, want string, valid func(string) bool) *dialect.Type {
+	return dialect.Switch(name, want, func(text string) (on, ok bool) { return true, valid(text) })
+}
+
+var (
+	cipherList  = validIf("list of ciphers", "one that includes AES-GCM, AES-CBC or ChaCha20 without DHE", func(s string) bool { return parseCiphers(s) != nil })
+	versionList = validIf("list of TLS versions", "names such as TLSv1.2 TLSv1.3", func(s string) bool { _, _, ok := parseVersions(s); return ok })
+	expression  = validIf("regular expression", "one in RE2 syntax", func(s string) bool { _, err := regexp.Compile(s); return err == nil })
+	duration    = validIf("duration", "one such as 5s", func(s string) bool { _, err := time.ParseDuration(s); return err == nil })
+)
+
+// elsewhere is the function of a key that is only validated here.
+func elsewhere(*globals, value) {}
+
+var globalKeys = dialect.New(dialect.Table[*globals]{
+	Controller: &dialect.Controller{Name: dialect.IngressNginx.Name, Prefixes: []string{prefix}},
+	On:         dialect.ConfigMap,
+	Untrimmed:  true,
+	Codes:      dialect.Codes{Value: CodeValue},
+	Rows: []dialect.Row[*globals]{
+		// The listener.
+		{Name: "use-proxy-protocol", Class: class.Route, Type: dialect.Bool, Default: "false", Read: elsewhere, Doc: "Expects a PROXY header on each connection."},
+		{Name: "proxy-protocol-header-timeout", With: "use-proxy-protocol", Type: duration, Default: "5s", Doc: "The time allowed for that header."},
+		{Name: "use-forwarded-headers", Class: class.Header, Type: dialect.Bool, Default: "false", Read: elsewhere, Doc: "Believes the X-Forwarded headers of trusted proxies."},
+		{Name: "enable-real-ip", With: "use-forwarded-headers", Type: dialect.Bool, Default: "false", Doc: "Believes only the address that they name."},
+		{Name: "forwarded-for-header", With: "use-forwarded-headers", Default: "X-Forwarded-For", Doc: "The header with that address."},
+		{Name: "compute-full-forwarded-for", With: "use-forwarded-headers", Type: dialect.Bool, Default: "false", Doc: "Passes the whole list of addresses on."},
+		{Name: "proxy-real-ip-cidr", Class: class.Header, Default: "0.0.0.0/0", Read: checkTrusted, Doc: "The trusted proxies."},
+		{Name: "generate-request-id", Class: class.Header, Type: dialect.Bool, Default: "true", Read: elsewhere, Doc: "Adds X-Request-ID to requests without one."},
+		{Name: "ignore-invalid-headers", Class: class.Header, Type: dialect.Bool, Default: "true", Read: elsewhere, Doc: "Drops request headers with unusual names, unless underscores are enabled."},
+		{Name: "use-http2", Class: class.Harmless, Type: dialect.Bool, Default: "true", Read: elsewhere, Doc: "Offers HTTP/2 to clients."},
+		{Name: "ssl-protocols", Class: class.Scheme, Type: versionList, Default: "TLSv1.2 TLSv1.3", Read: elsewhere, Doc: "Allows the TLS versions from the lowest to the highest of these."},
+		{Name: "ssl-ciphers", Class: class.Scheme, Type: cipherList, Read: elsewhere, Doc: "The ciphers up to TLS 1.2, in OpenSSL's syntax. Their order is ignored."},
+		{Name: "ssl-reject-handshake", Class: class.Scheme, Type: dialect.Bool, Default: "false", Read: elsewhere, Doc: "Refuses handshakes for unknown names."},
+
+		// Headers.
+		{Name: "hsts", Class: class.Header, Type: dialect.Bool, Default: "true", Read: readHSTS, Doc: "Sets Strict-Transport-Security over TLS."},
+		{Name: "hsts-max-age", With: "hsts", Type: dialect.Count, Default: "31536000", Doc: "Its lifetime in seconds."},
+		{Name: "hsts-include-subdomains", With: "hsts", Type: dialect.Bool, Default: "true", Doc: "Extends it to subdomains."},
+		{Name: "hsts-preload", With: "hsts", Type: dialect.Bool, Default: "false", Doc: "Allows browsers to preload it."},
+		{Name: "server-tokens", Class: class.Header, Type: dialect.Bool, Read: elsewhere, Doc: "If false, removes the Server header. Otherwise that names this proxy."},
+		{Name: "allow-backend-server-header", Class: class.Header, Type: dialect.Bool, Default: "false", Read: readServerHeader, Doc: "With server-tokens, passes the backend's Server header on."},
+		{Name: "hide-headers", Class: class.Header, Read: readHidden, Doc: "Removes these headers of the backends."},
+		{Name: "add-headers", Class: class.Header, Doc: "Names a ConfigMap of headers for responses.",
+			Read: func(g *globals, v value) { g.readHeaders(v, &g.http.response) }},
+		{Name: "proxy-set-headers", Class: class.Header, Doc: "Names a ConfigMap of headers for the backends.",
+			Read: func(g *globals, v value) { g.readHeaders(v, &g.http.request) }},
+		{Name: "proxy-add-original-uri-header", Class: class.Header, Type: dialect.Bool, Default: "false", Read: readOriginalURI, Doc: "Sends X-Original-URI to the backends."},
+		{Name: "server-snippet", Class: class.Snippet, Doc: "Adds header directives to each host. One that may refuse or divert requests closes all paths.",
+			Read: func(g *globals, v value) { g.server = readSnippet(g.standIn(), v) }},
+		{Name: "location-snippet", Class: class.Snippet, Doc: "The same for each path.",
+			Read: func(g *globals, v value) { g.location = readSnippet(g.standIn(), v) }},
+
+		// Compression.
+		{Name: "enable-brotli", Class: class.Harmless, Type: dialect.Bool, Default: "false", Read: readCompression("brotli", "br", 11), Doc: "Compresses responses with Brotli."},
+		{Name: "brotli-level", With: "enable-brotli", Type: dialect.Count, Default: "4", Doc: "The level, up to 11."},
+		{Name: "brotli-min-length", With: "enable-brotli", Type: dialect.Count, Default: "20", Doc: "The smallest response to compress."},
+		{Name: "brotli-types", With: "enable-brotli", Doc: "The media types besides text/html. The default is common text and font types."},
+		{Name: "use-gzip", Class: class.Harmless, Type: dialect.Bool, Default: "false", Read: readCompression("gzip", "gzip", 9), Doc: "Compresses responses with gzip."},
+		{Name: "gzip-level", With: "use-gzip", Type: dialect.Count, Default: "1", Doc: "The level, up to 9."},
+		{Name: "gzip-min-length", With: "use-gzip", Type: dialect.Count, Default: "256", Doc: "The smallest response to compress."},
+		{Name: "gzip-types", With: "use-gzip", Doc: "The media types, as for brotli-types."},
+		{Name: "gzip-disable", With: "use-gzip", Type: expression, Doc: "Spares the User-Agents that match."},
+
+		// What Ingresses may do.
+		{Name: "annotation-value-word-blocklist", Class: class.Route, Doc: "Rejects an Ingress with one of these words in an annotation.",
+			Read: func(g *globals, v value) {
+				g.blockedWords = strings.FieldsFunc(v.Text, func(r rune) bool { return r == ',' })
+			}},
+		{Name: "allow-cross-namespace-resources", Class: class.Route, Type: dialect.Bool, Default: "false", Read: elsewhere, Doc: "Lets annotations name Secrets and ConfigMaps of other namespaces."},
+		{Name: "proxy-ssl-location-only", Class: class.Backend, Type: dialect.Bool, Default: "false", Read: elsewhere, Doc: "Keeps proxy-ssl-secret from applying to the other Ingresses of a host."},
+	},
+})
+
+// isGlobal reports whether globalKeys applies a key with this text.
+func isGlobal(key, text string) bool {
+	if strings.HasSuffix(key, "-snippet") {
+		list, bad := snippet.Nginx(text)
+		if bad >= 0 || len(list) > maxDirectives || slices.ContainsFunc(list, func(d snippet.Directive) bool {
+			return snippet.NginxClass(d).Outcome() > class.Warned || d.Block != "" && hasReturn(d)
+		}) {
+			return false
+		}
+	}
+	return slices.ContainsFunc(globalKeys.Rows, func(row dialect.Row[*globals]) bool { return row.Name == key })
+}
+
+// readGlobals also returns the ConfigMap with only the other keys, or nil if there is none.
+func (r *rewriter) readGlobals(c *ingress.Cluster, out *ingress.Translation) (g *globals, rest *ingress.ConfigMap) {
+	g = &globals{cluster: c}
+	g.Table, g.Out, g.Source = globalKeys, out, controllerSource
+	if r.DefaultBackend.Name != "" {
+		g.defaultBackend = resolveService(&g.Report, c, r.DefaultBackend, rewrite.Origin{})
+	}
+	if !r.DropIn {
+		return g, r.ConfigMap
+	}
+	if own := dialect.CloneConfig(r.ConfigMap); own != nil {
+		rest = dialect.CloneConfig(own)
+		maps.DeleteFunc(rest.Data, isGlobal)
+		maps.DeleteFunc(own.Data, func(key, text string) bool { return strings.TrimSpace(text) == "" || !isGlobal(key, text) })
+		g.Source = ingress.Source{Kind: "ConfigMap", Namespace: own.Namespace, Name: own.Name}.Object()
+		g.Use(globalKeys.ReadConfig(own, r.Handled, out))
+	}
+	g.http = new(script)
+	g.Apply(g)
+	return g, rest
+}
+
+// adviseDropIn rewords the problems of a ConfigMap whose keys DropIn would apply.
+func adviseDropIn(problems []ingress.Problem, s settings) {
+	for i := range problems {
+		p := &problems[i]
+		if key := strings.TrimPrefix(p.Origin.Key, dialect.ConfigPrefix); isGlobal(key, s[key]) && p.Code != CodeValue {
+			p.Remedy = ingress.Suggest(ingress.OptionDropIn, ingress.OptionHandled)
+			p.Detail = "this setting is left to the proxy: " + p.Remedy.String()
+		}
+	}
+}
+
+// standIn returns an Ingress without annotations, whose problems are the ConfigMap's.
+func (g *globals) standIn() *object {
+	o := &object{env: env{cluster: g.cluster, dropIn: true}}
+	o.Report = g.Report
+	o.Table = dialect.New(dialect.Table[*object]{Controller: g.Table.Controller})
+	return o
+}
+
+func checkTrusted(g *globals, v value) {
+	for at, item := range v.Items(",") {
+		if err := new(policy.Networks).Add(item); err != nil {
+			g.Error(CodeValue, at, "%v; it is not trusted", err)
+		}
+	}
+}
+
+func readHSTS(g *globals, v value) {
+	if !v.Bool() {
+		return
+	}
+	age, subdomains, preload := g.Get("hsts-max-age"), g.Get("hsts-include-subdomains"), g.Get("hsts-preload")
+	if g.hsts = "max-age=" + age.Text; subdomains.Bool() {
+		g.hsts += "; includeSubDomains"
+	}
+	if preload.Bool() {
+		g.hsts += "; preload"
+	}
+	if !age.Set && !subdomains.Set && !preload.Set {
+		g.defaults = []string{"HSTS"}
+	}
+}
+
+// ownServer hides the backend's software, as the controller does by default. That sends
+// no Server at all, but the conformance scenarios for Ingresses demand one.
+var ownServer = ingress.HeaderOp{Name: "Server", Value: "readdress"}
+
+func readServerHeader(g *globals, pass value) {
+	switch tokens := g.Get("server-tokens"); {
+	case tokens.Set && !tokens.Bool():
+		g.http.response = []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: "Server"}}
+	case !tokens.Bool() || !pass.Bool():
+		g.http.response = []ingress.HeaderOp{ownServer}
+	}
+}
+
+func readHidden(g *globals, v value) {
+	r := g.standIn().newSnippetReader(v)
+	for _, name := range v.Items(",") {
+		r.header(snippet.Directive{Name: name}, &g.http.hidden, ingress.RemoveHeader, name, "")
+	}
+}
+
+func readOriginalURI(g *globals, v value) {
+	if v.Bool() {
+		g.http.request = append(g.http.request, ingress.HeaderOp{Name: "X-Original-URI", Value: "$request_uri"})
+	}
+}
+
+// readHeaders appends the headers of the ConfigMap that v names.
+func (g *globals) readHeaders(v value, list *[]ingress.HeaderOp) {
+	o := g.standIn()
+	data, err := o.headerMap(v.Text, true)
+	if err != nil {
+		g.Warn(CodeValue, v.Origin(), "%v; paths are served without its headers", err)
+	}
+	r := o.newSnippetReader(v)
+	for _, name := range slices.Sorted(maps.Keys(data)) {
+		r.header(snippet.Directive{Name: name}, &r.request, ingress.SetHeader, name, strings.TrimSpace(data[name]))
+	}
+	*list = append(*list, r.request...)
+}
+
+// readCompression returns the function for the key that turns one of nginx's modules on.
+func readCompression(module, encoding string, maxLevel int) func(*globals, value) {
+	return func(g *globals, v value) {
+		if !v.Bool() {
+			return
+		}
+		c := ingress.Compression{Encoding: encoding, Level: min(g.Get(module+"-level").Int, maxLevel), MinLength: int64(g.Get(module + "-min-length").Int)}
+		if c.Types = strings.Fields("text/html " + strings.ToLower(cmp.Or(g.Get(module+"-types").Text, compressedTypes))); slices.Contains(c.Types, "*") {
+			c.Types = nil
+		}
+		if skip := g.Get(module + "-disable").Text; skip == "msie6" {
+			c.SkipAgents = `MSIE [4-6]\.`
+		} else if skip != "" {
+			c.SkipAgents = "(?i)" + skip
+		}
+		g.compression = append(g.compression, c)
+	}
+}
