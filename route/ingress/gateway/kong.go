@@ -153,9 +153,10 @@ func mergeKong(e ingress.Entry, from *ingress.Entry) ingress.Entry {
 	case e.Redirect != nil, !isOpen(e):
 		return e
 	case !slices.ContainsFunc(e.Rules, func(r rewrite.Rule) bool { return r.Action.Op() != rewrite.OpSetHost }):
-		e.Rules = slices.Concat(e.Rules, from.Rules)
+		e.Rules, e.SendPrefix = slices.Concat(e.Rules, from.Rules), from.SendPrefix
 	}
 	e.Timeouts.Connect, e.Timeouts.Read, e.Timeouts.Write = from.Timeouts.Connect, from.Timeouts.Read, from.Timeouts.Write
 	e.Retry = cmp.Or(e.Retry, from.Retry)
+	e.BufferRequest, e.Verbatim, e.Defaults = from.BufferRequest, from.Verbatim, from.Defaults
 	return e
 }

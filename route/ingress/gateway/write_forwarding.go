@@ -1,9 +1,10 @@
 package gateway
 
-// Writing timeouts and CORS, and reporting the settings that an HTTPRoute lacks.
+// Writing timeouts, CORS and mirrors, and reporting the settings that an HTTPRoute lacks.
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -115,6 +116,23 @@ func corsList(text string) (items []string) {
 	return items
 }
 
+func (d *draft) mirrorFilters() (list []Filter) {
+	for _, m := range d.Mirrors {
+		ref, err := reference(&m.Backend)
+		if err != nil || m.Backend.Invalid || m.Backend.Service.Namespace != d.namespace() || m.Host+m.Target != "" || m.NoBody {
+			d.warn(CodeElsewhere, "a mirror is left out, because it changes the request or is not a Service of this namespace: write its RequestMirror by hand")
+			continue
+		}
+		d.reportBackendSettings(&m.Backend)
+		to := &RequestMirror{BackendRef: BackendRef{Name: ref.Name, Port: ref.Port}}
+		if m.Percent < 100 {
+			to.Fraction = &Fraction{Numerator: int(math.Round(m.Percent * 10_000)), Denominator: new(1_000_000)}
+		}
+		list = append(list, Filter{Type: filterMirror, RequestMirror: to})
+	}
+	return list
+}
+
 // needsNothing reports whether nobody has asked for s, or a Gateway does it anyway.
 func needsNothing(s ingress.Setting) bool { return s.Default || s.Name == "verbatim" }
 
@@ -124,7 +142,7 @@ func (d *draft) reportSettings() {
 	for _, s := range slices.DeleteFunc(d.Settings(), needsNothing) {
 		what, where := "express the "+s.Name+" "+strconv.Quote(s.Text), "a policy of the implementation"
 		switch s.Name {
-		case "request headers", "response headers", "CORS":
+		case "request headers", "response headers", "CORS", "mirrors":
 			continue
 		case "policy":
 			if d.isClosed() {
@@ -142,6 +160,8 @@ func (d *draft) reportSettings() {
 			what = "reverse-map Location and Set-Cookie"
 		case "fixed response":
 			what, where = "send the fixed response "+strconv.Itoa(d.Response.Status)+", so the rule answers 500", "a filter of the implementation"
+		case "HSTS":
+			what, where = "send HSTS over https alone", "a ResponseHeaderModifier on the routes of the https listener"
 		case "retries":
 			what, where = "configure retries", "the experimental field retry"
 		case "affinity":

@@ -24,7 +24,7 @@ func (d *draft) writeRules(sections map[string]string) {
 		rule.Timeouts = d.timeouts()
 	}
 	response := slices.Concat(d.CORS.Cut(d.ResponseHeaders))
-	rule.Filters = slices.Concat(d.Filters, rule.Filters, d.headerFilters(d.RequestHeaders, response), d.corsFilter())
+	rule.Filters = slices.Concat(d.Filters, rule.Filters, d.headerFilters(d.RequestHeaders, response), d.corsFilter(), d.mirrorFilters())
 	d.check(checkCount(len(rule.Filters), "filters"))
 	d.reportSettings()
 	for _, m.Method = range d.When.Methods {

@@ -30,6 +30,11 @@ func featuresOf(r *gateway.Rule) (list []string) {
 	for _, f := range r.Filters {
 		need(f.CORS != nil, "HTTPRouteCORS")
 		need(f.ResponseHeaderModifier != nil, "HTTPRouteResponseHeaderModification")
+		if m := f.RequestMirror; m != nil {
+			need(slices.Contains(list, "HTTPRouteRequestMirror"), "HTTPRouteRequestMultipleMirrors")
+			need(true, "HTTPRouteRequestMirror")
+			need(m.Fraction != nil, "HTTPRouteRequestPercentageMirror")
+		}
 		if x := f.ExtensionRef; x != nil {
 			need(true, x.Kind+"s of "+x.Group)
 		}

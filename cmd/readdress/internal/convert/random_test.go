@@ -52,6 +52,7 @@ var vocabularies = map[string]dialect{
 	"HTTPRoute": {groups: []string{
 		`filters: [{type: URLRewrite, urlRewrite: {path: {type: ReplacePrefixMatch, replacePrefixMatch: /v2}}}]`, `timeouts: {request: 0s, backendRequest: 1s}`,
 		`filters: [{type: CORS, cors: {allowOrigins: ["*"], allowCredentials: true}}]`, `filters: [{type: ExtensionRef}]`,
+		`filters: [{type: RequestMirror, requestMirror: {backendRef: {name: s3, port: 80}, percent: 7}}]`,
 	}},
 	"HTTPProxy": {groups: []string{
 		`pathRewritePolicy: {replacePrefix: [{replacement: /v2}]}`, `timeoutPolicy: {response: 1s}`, `ipAllowPolicy: [{source: Peer, cidr: 10.0.0.0/8}]`,

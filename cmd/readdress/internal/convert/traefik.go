@@ -1,6 +1,6 @@
 package convert
 
-// Traefik as a target: redirects, CORS, rewrites and what it lacks.
+// Traefik as a target: CORS, rewrites and what it lacks.
 
 import (
 	"cmp"
@@ -19,9 +19,11 @@ import (
 
 var traefikTarget = target{
 	version: "Traefik 3.7.1", apiVersion: "traefik.io/v1alpha1", kind: "Middleware",
-	lacks: []string{"HTTPRouteCORS", "HTTPRouteRequestTimeout", "HTTPRouteBackendTimeout", statusFeature(303), statusFeature(307), statusFeature(308)},
+	lacks: []string{
+		"HTTPRouteCORS", "HTTPRouteRequestMirror", "HTTPRouteRequestTimeout", "HTTPRouteBackendTimeout", statusFeature(303), statusFeature(307), statusFeature(308),
+	},
 	concessions: []concession{
-		{apply: redirectLikeTraefik, remark: "a redirect to https answers GET with 301 or 302, and only other methods with 308 or 307"},
+		{apply: redirectLikeTraefik, remark: "a redirect by a Middleware answers GET with 301 or 302, and other methods with 308 or 307"},
 		{apply: corsLikeTraefik, remark: "Traefik answers every CORS preflight with 200, and grants nothing to other origins"},
 		{apply: liftBodyLimit},
 		{apply: splitAccess},
@@ -33,7 +35,7 @@ var traefikTarget = target{
 		{apply: eachPolicy(limitLikeTraefik), remark: "a limit counts the requests of each rule and listener separately, by the address of the connection, and refuses with 429"},
 	},
 	writers: []func(*extender, *ingress.Entry){
-		closeUnguardable, writeCORS, writeRedirect, writePolicies, writeBodyLimit, moveBackendFilters, writeRewrites, dropTimeouts,
+		closeUnguardable, writeCORS, writeRedirect, writePolicies, writeBodyLimit, moveBackendFilters, writeRewrites, dropUnsupported,
 	},
 	check: checkHostOrder,
 }
@@ -45,69 +47,6 @@ func (x *extender) middleware(kind string, config fields) {
 		return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0
 	})
 	x.add(kind, fields{kind: config})
-}
-
-// upgradePort returns the port of a redirect that does no more than turn http into https.
-func upgradePort(e *ingress.Entry) (port string, ok bool) {
-	if e.Redirect == nil || e.When.Scheme != "http" {
-		return "", false
-	}
-	for _, r := range e.Redirect.Rules {
-		switch r.Action.Op() {
-		case rewrite.OpSetScheme:
-			ok = r.Action.Args()[0] == "https"
-		case rewrite.OpSetPort:
-			port = r.Action.Args()[0]
-		default:
-			return "", false
-		}
-	}
-	return port, ok
-}
-
-// coreStatus has the nearest status of the API's core for each of the others.
-var coreStatus = map[int]int{303: 302, 307: 302, 308: 301}
-
-// redirectLikeTraefik gives a redirect that preserves methods the statuses of redirectScheme.
-func redirectLikeTraefik(e *ingress.Entry) bool {
-	if _, ok := upgradePort(e); !ok {
-		return false
-	}
-	r := *e.Redirect
-	if r.StatusOther = cmp.Or(r.StatusOther, r.Status); r.OnlyGET || r.StatusOther != 307 && r.StatusOther != 308 {
-		return false
-	}
-	r.Status, r.OnlyGET = coreStatus[r.StatusOther], true
-	e.Redirect = &r
-	return true
-}
-
-func writeRedirect(x *extender, e *ingress.Entry) {
-	r := e.Redirect
-	if r == nil {
-		return
-	}
-	// Filters run in order, so those after a redirect would not see it.
-	if ops := e.ResponseHeaders; len(ops) > 0 && !slices.Contains(e.Defaults, "response headers") {
-		headers := make(fields)
-		for _, op := range ops {
-			headers[op.Name] = op.Value
-		}
-		x.middleware("headers", fields{"customResponseHeaders": headers})
-		e.ResponseHeaders = nil
-	}
-	switch port, ok := upgradePort(e); {
-	case ok && r.OnlyGET:
-		x.middleware("redirectScheme", fields{"scheme": "https", "port": port, "permanent": r.Status == 301})
-		*e = ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When}
-	case r.Pattern != "":
-		x.middleware("redirectRegex", fields{"regex": r.Pattern, "replacement": r.Template, "permanent": r.Status == 301 || r.Status == 308})
-		e.Redirect = nil
-	case coreStatus[r.Status] != 0:
-		e.Redirect = new(*r)
-		e.Redirect.Status = coreStatus[r.Status]
-		x.report(ingress.Warning, "Traefik does not support status %d here, so the redirect has %d: check that no client posts to this path", r.Status, e.Redirect.Status)
-	}
 }
 
 // corsLikeTraefik writes wildcard origins as expressions, and sets the status of preflights.
@@ -254,11 +193,14 @@ func asReplacement(a rewrite.Action) (expression, template string) {
 	})
 }
 
-func dropTimeouts(x *extender, e *ingress.Entry) {
+func dropUnsupported(x *extender, e *ingress.Entry) {
 	if e.Timeouts != (ingress.Timeouts{}) && !slices.Contains(e.Defaults, "timeouts") && e.Redirect == nil {
 		x.report(ingress.Warning, "Traefik has no timeouts for a route, and by default waits for a response without limit: set serversTransport.forwardingTimeouts if you need one")
 	}
-	e.Timeouts = ingress.Timeouts{}
+	if len(e.Mirrors) > 0 {
+		x.report(ingress.Warning, "Traefik has no RequestMirror filter: use a TraefikService with mirroring as the backend")
+	}
+	e.Timeouts, e.Mirrors = ingress.Timeouts{}, nil
 }
 
 // checkHostOrder warns about the routes of wildcards that can take another host's requests.

@@ -78,6 +78,15 @@ func TestFeatures(t *testing.T) {
 	assert.Equal(t, "equal", verdictOf(r), r.Findings)
 }
 
+func TestMirrors(t *testing.T) {
+	const text = `{kind: HTTPRoute, metadata: {name: web}, spec: {rules: [{backendRefs: [{name: web, port: 80}],
+ filters: [{type: RequestMirror, requestMirror: {backendRef: {name: copy, port: 80}, percent: 7}}]}]}}`
+	r := mustRun(t, "---\n"+text, engine.Options{}, Options{})
+	assert.Equal(t, "equal", verdictOf(r), r.Findings)
+	assert.Contains(t, r.Features, "HTTPRouteRequestPercentageMirror")
+	assert.Empty(t, mustRun(t, "---\n"+text, engine.Options{}, Options{Target: "traefik"}).Features)
+}
+
 func TestClassesAreKeptApart(t *testing.T) {
 	text := nginxIngress("public", "/", "") + strings.NewReplacer("nginx", "office", "web", "admin").Replace(nginxIngress("private", "/", ""))
 	read := engine.Options{Classes: map[string]string{"office": "nginx"}}
@@ -133,6 +142,7 @@ func TestTraefikTarget(t *testing.T) {
 		{`@limit-rps: "2", @limit-whitelist: 192.0.2.1`, "backendRefs", "differs in policy"},
 		{`@enable-cors: "true", @cors-allow-origin: "https://*.b.example"`, `^https://[a-z0-9-]+\.b\.example$`, "equal"},
 		{`@rewrite-target: /v1/$2, @upstream-vhost: b.example`, "replacement: /${2}", "equal"},
+		{`@app-root: /api`, "replacement: ${1}://${2}${3}/api", "equal"},
 		{`@proxy-body-size: "0"`, "backendRefs", "equal"},
 		{`@proxy-body-size: 1k`, "maxRequestBodyBytes: 1024", "convert-target"},
 
