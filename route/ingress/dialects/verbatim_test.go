@@ -22,9 +22,14 @@ func TestDerivedMappingByMode(t *testing.T) {
   {path: "` + path + `", pathType: ImplementationSpecific, backend: {service: {name: a, port: {number: 80}}}}]}}]}}`
 	}
 	const mapped, f5 = "/app/in Path=/app", `nginx.org/rewrites: "serviceName=a rewrite=/"`
+	const nginx = "nginx.ingress.kubernetes.io/rewrite-target: /$2"
 	for manifest, strict := range map[string]string{
 		annotated("/app/", f5): mapped,
 		annotated("/app/", f5+`, nginx.org/proxy-redirect-from: "off"`):                                     "/in Path=/app",
+		annotated("/app(/|$)(.*)", nginx):                                                                   mapped,
+		annotated("/app(/|$)(.*)", nginx+`, nginx.ingress.kubernetes.io/proxy-cookie-path: "off"`):          "/app/in Path=/",
+		annotated("/app(/|$)(.*)", nginx+`, nginx.ingress.kubernetes.io/x-forwarded-prefix: /app`):          "/in Path=/",
+		annotated("/app", `haproxy.org/path-rewrite: '/app/(.*) /\1'`):                                      mapped,
 		annotated("/app", `konghq.com/strip-path: "true"`):                                                  mapped,
 		annotated("/app", `bfe.ingress.kubernetes.io/rewrite-url.path-prefix-trim: '[{"params": "/app"}]'`): mapped,
 		`{apiVersion: projectcontour.io/v1, kind: HTTPProxy, metadata: {name: a}, spec: {virtualhost: {fqdn: h}, routes: [{conditions: [{prefix: /app}],

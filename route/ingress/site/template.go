@@ -26,11 +26,15 @@ type template struct {
 func claims(policies policy.List) map[string]bool {
 	names := make(map[string]bool)
 	for _, p := range policies {
+		var headers []string
 		if a, ok := p.Spec.(*policy.Access); ok && a != nil {
 			user, vouched := cmp.Or(a.Basic, new(policy.BasicAuth)).UserHeader, cmp.Or(a.External, new(policy.ExternalAuth)).ResponseHeaders
-			for _, header := range slices.Concat(a.Withhold, vouched, []string{user}) {
-				names["http_"+strings.ReplaceAll(strings.ToLower(header), "-", "_")] = true
-			}
+			headers = slices.Concat(a.Withhold, vouched, []string{user})
+		} else if c, ok := p.Spec.(*policy.ClientCertificate); ok && c != nil {
+			headers = c.HeaderNames()
+		}
+		for _, header := range headers {
+			names["http_"+strings.ReplaceAll(strings.ToLower(header), "-", "_")] = true
 		}
 	}
 	delete(names, "http_authorization")

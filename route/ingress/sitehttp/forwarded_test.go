@@ -15,6 +15,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -147,4 +148,18 @@ func TestVerbatim(t *testing.T) {
 	for _, opts := range []sitehttp.Options{{Verbatim: true}, {TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}} {
 		r.expect(r.proxy(opts, api(addr)).do(get("X-Forwarded-Prefix: /api")), message{"Location": "/v2/in"})
 	}
+}
+
+func TestTemplatesOfIdentity(t *testing.T) {
+	r := newRig(t)
+	addr, seen := r.recorder(ok(""))
+	e := api(addr)
+	e.Policies = policy.List{{Spec: &policy.ClientCertificate{Headers: true}, Handled: true}}
+	e.RequestTemplates = []ingress.HeaderTemplate{{Name: "Ids", Value: "$req_id $request_id"}, {Name: "Verified", Value: "$http_ssl_client_verify"}}
+	p := r.proxy(sitehttp.Options{Forwarded: ingress.Forwarded{RequestID: true}}, e)
+	p.do(get("Ssl-Client-Verify: SUCCESS"))
+	id := receive(r, p.records).RequestID
+	r.expect(receive(r, seen), message{"Ids": id + " " + id, "Verified": ""})
+	p.do(get("X-Request-Id: mine"))
+	assert.Regexp(t, "^mine [0-9a-f]{32}$", receive(r, seen)["Ids"])
 }
