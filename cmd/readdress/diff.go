@@ -3,7 +3,6 @@ package main
 // diff: whether two configurations give the same result.
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -15,7 +14,6 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
-	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -39,7 +37,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var f diffFlags
 	in.registerMode(fs)
 	in.registerEnforce(fs)
-	fs.IntVar(&f.n, "n", diff.MinRequests, "generate `N` requests from the routes of both sides; the default grows with their number")
+	fs.IntVar(&f.n, "n", diff.MinRequests, "also compare `N` generated requests; the default depends on what is undecided (0: compare only the given requests)")
 	fs.Uint64Var(&f.seed, "seed", 1, "random `SEED` for the generated requests")
 	fs.IntVar(&f.most, "max", 10, "show at most `N` kinds of difference, unreached routes and skipped lines (0: all)")
 	fs.StringVar(&f.urls, "urls", "", "also compare the URLs in `FILE`, one per line (-: standard input)")
@@ -62,12 +60,13 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	var sides [2]*engine.Config
+	var unread []diff.Gap
 	for i := range sides {
 		if sides[i], err = loadSide(env, in, rest[i]); err != nil {
 			return 0, err
 		}
-		if i == 0 || rest[1] != rest[0] {
-			f.mention(env, rest[i], sides[i])
+		if (i == 0 || rest[1] != rest[0]) && !f.mention(env, rest[i], sides[i]) {
+			unread = append(unread, diff.Gap{Reason: "some routes of " + rest[i] + " could not be read, so they are not compared"})
 		}
 	}
 	for i, side := range sides {
@@ -79,14 +78,18 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if err := c.given(rest[2:]); err != nil {
 		return 0, err
 	}
-	g, sized := diff.NewGenerator(c.A, c.B, f.seed), false
-	fs.Visit(func(set *flag.Flag) { sized = sized || set.Name == "n" })
-	if !sized {
-		f.n = g.Enough()
+	n := 0
+	fs.Visit(func(set *flag.Flag) {
+		if set.Name == "n" {
+			n = f.n
+		}
+	})
+	if f.n > 0 {
+		if err := c.all(n); err != nil {
+			return 0, err
+		}
 	}
-	if err := c.generated(g); err != nil {
-		return 0, err
-	}
+	c.Gaps = append(c.Gaps, unread...)
 	if err := c.write(); err != nil || c.Different == 0 {
 		return exitOK, err
 	}
@@ -128,28 +131,34 @@ func isRewriteData(name string) bool {
 	return err == nil && rewriteData.Match(head)
 }
 
-// mention reports the objects of a side that are not compared and the listeners
-// that were guessed, and counts its other faults.
-func (f *diffFlags) mention(env *environment, name string, c *engine.Config) {
+// mention reports the objects of a side that are not compared and the listeners and
+// ports that were guessed, and counts its other faults. It returns whether all routes were read.
+func (f *diffFlags) mention(env *environment, name string, c *engine.Config) bool {
 	if c.RewritesOnly && c.Rules == nil {
 		for _, p := range first(c.Problems, f.most) {
 			say(env.stderr, "%s: %v", name, p)
 		}
-		return
+		return !slices.ContainsFunc(c.Problems, func(p ingress.Problem) bool { return p.Severity != ingress.Note })
 	}
 	found := lint.Run(c)
 	n := lint.Faults(found)
 	if slices.ContainsFunc(found, func(d lint.Diagnostic) bool { return d.Code == string(gateway.CodeInferred) }) {
 		say(env.stderr, "%s lacks the Gateway of some routes, so their listeners are inferred: run readdress lint for details", name)
 	}
+	if i := slices.IndexFunc(found, func(d lint.Diagnostic) bool { return d.Code == string(ingress.CodeUnresolvedPort) }); i >= 0 {
+		say(env.stderr, "%v: the number of a named port is not known, so backends may only seem to differ or agree: provide the Service", found[i].At)
+	}
+	whole := len(lint.Dropped(c)) == 0
 	for _, d := range found {
 		if d.Unread() {
+			whole = false
 			say(env.stderr, "%v: not compared: %s", d.At, d.Message())
 		}
 	}
 	if n > 0 && !f.asJSON {
 		say(env.stderr, "%s has %s: run readdress lint for details", name, count(n, "error or warning", "errors and warnings"))
 	}
+	return whole
 }
 
 // say writes a line for people. It is used where an error cannot be reported, or
@@ -190,159 +199,6 @@ func (f *diffFlags) check() (engine.Request, error) {
 		}
 	}
 	return request, nil
-}
-
-// write reports the result. It fails if nothing speaks for or against equality.
-func (c *comparison) write() error {
-	for _, remark := range c.remarks {
-		say(c.env.stderr, "%s", remark)
-	}
-	switch {
-	case c.Requests > c.Unrouted && c.asJSON:
-		return c.writeJSON()
-	case c.Requests > c.Unrouted:
-		return c.writeText()
-	case c.Closed > 0:
-		return errors.New("nothing was compared: both sides answer 500 on every route that was reached: run readdress lint, and name the guards that the proxy enforces with -handled")
-	case c.Unrouted > 0:
-		return errors.New("nothing was compared: no request reached a route on either side: check the hosts and paths, and run readdress lint")
-	case c.Refused > 0:
-		return errors.New("nothing was compared: both sides refuse every request")
-	}
-	return errors.New("nothing was compared: give URLs, a non-empty -urls or -log file, or -n above 0")
-}
-
-// A way is an example of one way to differ.
-type way struct {
-	What    string              `json:"what"`
-	Count   int                 `json:"count"`
-	Headers []engine.Header     `json:"headers,omitempty"`
-	A       *engine.Explanation `json:"a"`
-	B       *engine.Explanation `json:"b"`
-	request engine.Request
-}
-
-func (c *comparison) ways() ([]way, error) {
-	ways := []way{}
-	for _, g := range first(c.Groups(), c.most) {
-		r := c.Shorten(g)
-		a, errA := c.A.Explain(&r)
-		b, errB := c.B.Explain(&r)
-		if err := errors.Join(errA, errB); err != nil {
-			return nil, err
-		}
-		ways = append(ways, way{g.What, g.Count, r.Headers, a, b, r})
-	}
-	return ways, nil
-}
-
-// An unreached is a route that no request was routed to.
-type unreached struct {
-	Side    string `json:"side"`
-	Source  string `json:"source"`
-	Pattern string `json:"pattern"`
-}
-
-// reach returns the number of routes on both sides, and those that were not reached.
-// Each rule of a rule file counts as a route.
-func (c *comparison) reach() (routes int, missed []unreached) {
-	for i, side := range []*engine.Config{c.A, c.B} {
-		if v := c.Rules[i]; v != nil {
-			routes += v.Len()
-			for _, rule := range v.Missed() {
-				missed = append(missed, unreached{c.names[i], rule.Of, rule.What})
-			}
-			continue
-		}
-		routes += len(side.Sites)
-		for _, s := range side.Sites {
-			if !c.Reached(s) {
-				missed = append(missed, unreached{c.names[i], s.Entry.Source.String(), s.Entry.Pattern.String()})
-			}
-		}
-	}
-	return routes, missed
-}
-
-func (c *comparison) writeText() error {
-	ways, err := c.ways()
-	if err != nil {
-		return err
-	}
-	p := term.NewPrinter(c.env.stdout)
-	for _, w := range ways {
-		err := cmp.Or(
-			p.Line(0, 4, term.Span{Text: "DIFFERENT " + w.What, Style: term.Red}, term.Span{Text: " for " + count(w.Count, "request", "requests") + ", such as "},
-				term.Span{Text: w.request.String(), Style: term.Bold}),
-			report.SideBySide(c.env.stdout, c.names[0], w.A, c.names[1], w.B),
-			p.Line(0, 0))
-		if err != nil {
-			return err
-		}
-	}
-	if c.skipped > 0 {
-		say(c.env.stderr, "skipped %s of the access log without a request", count(c.skipped, "line", "lines"))
-	}
-	c.writeSample(c.env.stdout)
-	if c.Different == 0 {
-		return p.Line(0, 4, term.Span{Text: "equal", Style: term.Green}, term.Span{Text: " for " + count(c.Requests, "request", "requests")})
-	}
-	text := fmt.Sprintf(" for %d of %d requests, in %s", c.Different, c.Requests, count(len(c.Groups()), "way", "ways"))
-	if more := len(c.Groups()) - len(ways); more > 0 {
-		text += fmt.Sprintf(", %d of which are not shown: use -max 0 to see all", more)
-	}
-	return p.Line(0, 4, term.Span{Text: "different", Style: term.Red}, term.Span{Text: text})
-}
-
-// writeSample says what the verdict does not cover.
-func (c *comparison) writeSample(w io.Writer) {
-	routes, missed := c.reach()
-	shown := first(missed, c.most)
-	for _, m := range shown {
-		say(w, "not reached in %s: %s  %s", m.Side, m.Pattern, m.Source)
-	}
-	if more := len(missed) - len(shown); more > 0 {
-		say(w, "not reached: %d more, which diff -max 0 lists", more)
-	}
-	if c.Refused > 0 {
-		say(w, "not compared: %s refused by both sides with 400", count(c.Refused, "request", "requests"))
-	}
-	if c.Closed > 0 {
-		say(w, "not compared: %s refused by both sides with 500", count(c.Closed, "request", "requests"))
-	}
-	total := count(routes, "route", "routes")
-	if c.A.Rules != nil && c.B.Rules != nil {
-		total = count(routes, "rule", "rules")
-	}
-	text := fmt.Sprintf("this sample of requests reached %d of %s", routes-len(missed), total)
-	if c.Unrouted > 0 && c.n == 0 { // generated requests miss on purpose
-		text += fmt.Sprintf("; %s no route on either side", count(c.Unrouted, "request has", "requests have"))
-	}
-	say(w, "%s", text)
-}
-
-func (c *comparison) writeJSON() error {
-	ways, err := c.ways()
-	if err != nil {
-		return err
-	}
-	for _, w := range ways {
-		w.A.EscapeBytes()
-		w.B.EscapeBytes()
-	}
-	routes, missed := c.reach()
-	return writeJSON(c.env, struct {
-		Requests  int         `json:"requests"`
-		Different int         `json:"different"`
-		Unrouted  int         `json:"unrouted,omitempty"`
-		Refused   int         `json:"refused,omitempty"`
-		Closed    int         `json:"closed,omitempty"`
-		Skipped   int         `json:"skipped,omitempty"`
-		Routes    int         `json:"routes"`
-		Reached   int         `json:"reached"`
-		Unreached []unreached `json:"unreached,omitempty"`
-		Ways      []way       `json:"ways"`
-	}{c.Requests, c.Different, c.Unrouted, c.Refused, c.Closed, c.skipped, routes, routes - len(missed), missed, ways})
 }
 
 // count returns a number and its noun.

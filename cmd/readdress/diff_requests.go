@@ -124,20 +124,16 @@ func (c *comparison) eachLine(name, expected string, f func(n int, line string, 
 	}
 }
 
-// generated compares as many requests of g as -n says.
-func (c *comparison) generated(g *diff.Generator) error {
-	progress := newProgress(c.env, int64(c.n))
-	defer progress.Clear()
-	done := 0
-	for r := range g.Requests(c.n) {
-		r.ListenerPort = c.listenPort
-		if err := c.Compare(&r); err != nil {
-			return err
+// all compares all requests, and n generated ones; with 0, enough of them.
+func (c *comparison) all(n int) error {
+	var progress *term.Progress
+	defer func() { progress.Clear() }()
+	return c.Run(diff.Sample{N: n, Seed: c.seed, Port: c.listenPort, Progress: func(done, total int) {
+		if done == 1 {
+			progress = newProgress(c.env, int64(total))
 		}
-		done++
 		progress.Show(done, "generated requests", int64(done))
-	}
-	return nil
+	}})
 }
 
 // newProgress returns a Progress on standard error.

@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -157,6 +158,9 @@ func TestConvertedIsEqual(t *testing.T) {
 					}
 				}
 				for _, way := range compared.Groups() {
+					if way.What == "reverse mapping" && way.A.Entry.Pattern.Type == route.Exact {
+						continue // only ReplaceFullPath can rewrite an Exact path, and it has no inverse
+					}
 					t.Errorf("%s differs for %v %s %v\n%s", way.What, way.Request.Method, way.Request.URL, way.Request.Headers, out)
 				}
 			})

@@ -112,7 +112,7 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 		found = append(found, lint.Rules(file)...)
 	}
 	// Review changes codes, and the user may ignore the old one or the new one.
-	found = lint.Review(config, lint.Ignore(append(found, lint.Assumptions(config)...), config.Set, all, ignored))
+	found = lint.Review(config, lint.Ignore(slices.Concat(found, lint.Assumptions(config), lint.Analyze(config)), config.Set, all, ignored))
 	return slices.DeleteFunc(found, func(d lint.Diagnostic) bool { return slices.Contains(ignored, d.Code) }), nil
 }
 

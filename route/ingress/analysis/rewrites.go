@@ -38,6 +38,9 @@ func (p *prover) compareRewritings(paths *regular.Cell, a, b rewriting, reverse 
 	if !a.readsPath() && !b.readsPath() {
 		paths = nil // the answer is the same for all cells
 	}
+	if !a.redirect && !slices.ContainsFunc(slices.Concat(slices.Concat(a.chain, b.chain)...), func(s inspect.Step) bool { return s.Op != 0 }) {
+		a.start.scheme, b.start.scheme = "", "" // and for both schemes
+	}
 	type key struct {
 		paths   *regular.Cell
 		chains  [2]string

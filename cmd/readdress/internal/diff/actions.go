@@ -4,6 +4,7 @@ package diff
 // they do something.
 
 import (
+	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
@@ -161,4 +162,23 @@ func (g *Generator) url(s *seed) engine.Request {
 	}
 	path, query, _ := strings.Cut(target, "?")
 	return g.request(s, scheme, name, path, query, true)
+}
+
+// crossOrigin makes r a request or a preflight from an origin that c allows or
+// nearly allows.
+func (g *Generator) crossOrigin(r *engine.Request, c *ingress.CORS) {
+	origin := "https://other.example"
+	switch n, i := len(c.AllowOrigins), g.rng.IntN(len(c.AllowOrigins)+len(c.AllowOriginPatterns)+1); {
+	case i < n && c.AllowOrigins[i] != "*":
+		origin = strings.Replace(c.AllowOrigins[i], "*", g.pick([]string{"a", "a.b"}), 1)
+	case i > n:
+		origin = g.text(c.AllowOriginPatterns[i-n-1])
+	}
+	r.Headers = append(r.Headers, engine.Header{Name: "Origin", Value: origin})
+	if g.rng.IntN(2) == 0 {
+		r.Method = http.MethodOptions
+		r.Headers = append(r.Headers,
+			engine.Header{Name: "Access-Control-Request-Method", Value: http.MethodPut},
+			engine.Header{Name: "Access-Control-Request-Headers", Value: "content-type"})
+	}
 }

@@ -1,19 +1,19 @@
+// Package diff compares two configurations: exactly with package analysis, and with given
+// and generated requests.
 package diff
-
-// Diff: two configurations, many requests, and the ways in which they differ.
 
 import (
 	"cmp"
 	"net/http"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
 )
 
 // A Diff compares two configurations. It keeps one request of each way in which
 // they differ, so its memory does not grow with the number of requests.
 type Diff struct {
-	SkipPolicies bool // leave guards and limits out of the comparison
-
 	A, B *engine.Config
 	// Rules says which rules of A and of B have matched. It is nil for manifests.
 	Rules [2]*engine.Coverage
@@ -24,10 +24,18 @@ type Diff struct {
 	Refused   int // not compared: both sides answer 400
 	Closed    int // not compared: both sides answer 500
 
+	// Run sets these.
+	Gaps        []Gap
+	Assumptions []string // of the proof
+	proved      bool
+
 	groups   []*Group
 	byWay    map[Way]*Group
 	reached  map[*engine.Site]bool
-	settings map[backendOf]string // see settingsOf
+	closed   map[*engine.Site]bool        // the sites of A that are closed on both sides
+	defaults map[string]bool              // see Defaults
+	dialects [2]map[ingress.Source]string // of each side's Ingresses
+	replay   func(analysis.Request) analysis.Difference
 }
 
 // A Way is one way in which two configurations differ.
@@ -41,12 +49,19 @@ type Group struct {
 	Way
 	Count   int
 	Request engine.Request // the first of them
+	values  [2]string      // of What, for that request
 }
 
 // New returns a Diff of a and b.
 func New(a, b *engine.Config) *Diff {
-	d := &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool), settings: make(map[backendOf]string)}
+	d := &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool)}
+	d.closed, d.defaults = make(map[*engine.Site]bool), make(map[string]bool)
+	d.replay = analysis.Replayer(a.Served(), b.Served(), d.options(0))
 	for i, side := range []*engine.Config{a, b} {
+		d.dialects[i] = make(map[ingress.Source]string)
+		for _, decision := range side.Decisions {
+			d.dialects[i][decision.Ingress.Object()] = decision.Rewriter
+		}
 		if side.Rules != nil {
 			d.Rules[i] = engine.NewCoverage(side)
 		}
@@ -56,20 +71,20 @@ func New(a, b *engine.Config) *Diff {
 
 // Compare compares the answers to one request. It fails if the URL does not parse.
 func (d *Diff) Compare(r *engine.Request) error {
-	way, status, err := d.run(r)
+	result, err := d.run(r)
 	if err != nil {
 		return err
 	}
-	d.reached[way.A], d.reached[way.B] = true, true
+	d.mark(result)
 	for _, v := range d.Rules {
 		if v != nil && v.Percent() < 100 {
 			_, _ = v.Explain(r) // run has parsed the URL
 		}
 	}
-	switch {
+	switch way, status := result.Way, result.status; {
 	case way.What != "":
 		if d.byWay[way] == nil {
-			d.byWay[way] = &Group{Way: way, Request: *r}
+			d.byWay[way] = &Group{Way: way, Request: *r, values: result.values}
 			d.groups = append(d.groups, d.byWay[way])
 		}
 		d.byWay[way].Count++
@@ -87,25 +102,39 @@ func (d *Diff) Compare(r *engine.Request) error {
 	return nil
 }
 
-// run returns how the two sides differ for a request, and the proxy's own answer
-// if they do not.
-func (d *Diff) run(r *engine.Request) (way Way, status int, err error) {
-	a, err := d.A.Run(r)
-	if err != nil {
-		return way, 0, err
-	}
-	b, err := d.B.Run(r)
-	if err != nil {
-		return way, 0, err
-	}
-	if d.A.RewritesOnly || d.B.RewritesOnly {
-		return Way{d.rewriteDifference(&a, &b), a.Site, b.Site}, cmp.Or(a.Status, b.Status), nil
-	}
-	oa, ob := d.outcomeOf(&a), d.outcomeOf(&b)
-	return Way{oa.difference(&ob), a.Site, b.Site}, a.Status, nil
+// A result says how the two sides differ for a request.
+type result struct {
+	Way
+	values [2]string
+	status int // of the proxy's own answer, if they do not differ
 }
 
-// rewriteDifference compares only the URLs that are forwarded.
+func (d *Diff) mark(r result) {
+	d.reached[r.A], d.reached[r.B] = true, true
+	if r.What == "" && r.status >= http.StatusInternalServerError && r.A != nil && r.A.Entry.IsClosed() && r.A.Entry.Response == nil {
+		d.closed[r.A] = true
+	}
+}
+
+func (d *Diff) run(r *engine.Request) (result, error) {
+	u, err := r.Parse()
+	if err != nil {
+		return result{}, err
+	}
+	if d.A.Rules != nil || d.B.Rules != nil {
+		a, _ := d.A.Run(r)
+		b, _ := d.B.Run(r)
+		return result{Way: Way{d.rewriteDifference(&a, &b), a.Site, b.Site}, status: cmp.Or(a.Status, b.Status)}, nil
+	}
+	request := analysis.Request{Method: r.Method, URL: u, Port: r.ListenerPort}
+	for _, h := range r.Headers {
+		request.Headers = append(request.Headers, [2]string{h.Name, h.Value})
+	}
+	found := d.replay(request)
+	return result{Way{found.What, d.A.SiteOf(found.Routes[0]), d.B.SiteOf(found.Routes[1])}, found.Values, cmp.Or(found.Status[0], found.Status[1])}, nil
+}
+
+// rewriteDifference compares the URLs that a rule file and the other side forward.
 func (d *Diff) rewriteDifference(a, b *engine.Answer) string {
 	if a.Status+b.Status == http.StatusBadRequest { // one refuses what the other forwards
 		return "status"
@@ -136,3 +165,9 @@ func (d *Diff) Groups() []*Group { return d.groups }
 
 // Reached reports whether a request was routed to a site of either side.
 func (d *Diff) Reached(s *engine.Site) bool { return d.reached[s] }
+
+// Values returns what differs for a request of a group, on each side.
+func (d *Diff) Values(r *engine.Request) [2]string {
+	result, _ := d.run(r) // it was compared, so it parses
+	return result.values
+}

@@ -17,8 +17,8 @@ func (d *Diff) Shorten(g *Group) engine.Request {
 	r, tries := g.Request, 0
 	keeps := func(candidate engine.Request) bool {
 		tries++
-		got, _, err := d.run(&candidate)
-		return err == nil && got == g.Way
+		got, err := d.run(&candidate)
+		return err == nil && got.Way == g.Way
 	}
 	for again := true; again; {
 		again = false

@@ -135,7 +135,7 @@ func (c *compiled) load() (err error) {
 	engine.CheckExportTo(set)
 	warnings, err := c.loadMesh(meshes)
 	c.found = lint.Run(c.config)
-	c.diagnostics = append(lint.Review(c.config, slices.Concat(c.found, lint.Assumptions(c.config))), warnings...)
+	c.diagnostics = append(lint.Review(c.config, slices.Concat(c.found, lint.Assumptions(c.config), lint.Analyze(c.config))), warnings...)
 	return err
 }
 

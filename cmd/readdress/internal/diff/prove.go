@@ -1,0 +1,188 @@
+package diff
+
+// This file compares two configurations exactly, and samples what that leaves open.
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// A Gap is a part of the configurations that was at most sampled.
+type Gap struct {
+	Host, Reason string
+	Sites        []*engine.Site // of both sides; none if the gap concerns all
+	Unexplored   bool           // it is not known which requests the sites get
+}
+
+// A Sample says which requests to generate. The zero value is the default.
+type Sample struct {
+	N        int // 0 for enough
+	Seed     uint64
+	Port     int                   // of the listener, or 0
+	Progress func(done, total int) // may be nil
+}
+
+// maxCrossChecked is the number of routes up to which all are sampled, as a check on the proof.
+const maxCrossChecked = 400
+
+// Run compares A and B for all requests.
+func (d *Diff) Run(s Sample) error {
+	report := d.prove(s.Port)
+	a, b, examples := d.A, d.B, d.reach
+	if s.N == 0 && len(a.Sites)+len(b.Sites) > maxCrossChecked {
+		a, b, examples = d.undecided(a), d.undecided(b), d.Compare
+	}
+	if a == d.A || len(a.Sites)+len(b.Sites) > 0 {
+		g, done := NewGenerator(a, b, s.Seed), 0
+		n := cmp.Or(s.N, g.Enough())
+		for r := range g.Requests(n) {
+			r.ListenerPort = s.Port
+			if err := d.Compare(&r); err != nil {
+				return err
+			}
+			if done++; s.Progress != nil {
+				s.Progress(done, n)
+			}
+		}
+	}
+	for _, example := range report.Examples {
+		if err := examples(new(engine.RequestOf(example))); err != nil {
+			return err
+		}
+	}
+	for _, found := range report.Found {
+		r := engine.RequestOf(found.Request)
+		result, err := d.run(&r)
+		if err == nil && d.byWay[result.Way] == nil {
+			err = d.Compare(&r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	d.proved = report.Verdict == analysis.Proved
+	d.addUncompared(s.Port)
+	return nil
+}
+
+// Proved reports whether Run has shown that no request is treated differently.
+func (d *Diff) Proved() bool { return d.proved && d.Different == 0 && len(d.Gaps) == 0 }
+
+func (d *Diff) options(port int) *analysis.Options {
+	return &analysis.Options{Port: cmp.Or(port, -1), URLsOnly: d.A.RewritesOnly || d.B.RewritesOnly, Ignore: d.ignore}
+}
+
+func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
+	switch {
+	case d.A.Rules != nil && d.B.Rules != nil:
+		report = analysis.ComparePrograms(d.A.Rules.Program, d.B.Rules.Program, d.options(port))
+	case d.A.Rules != nil || d.B.Rules != nil:
+		report.Gaps = []analysis.Gap{{Reason: "only one side has routes", Unexplored: true}}
+	default:
+		report = analysis.Compare(d.A.Served(), d.B.Served(), d.options(port))
+	}
+	if d.Assumptions = report.Assumptions; d.A.RewritesOnly || d.B.RewritesOnly {
+		d.Assumptions = append(d.Assumptions, "only the forwarded URL matters")
+	} else {
+		d.Assumptions = append(d.Assumptions, "one proxy serves all classes and Gateways as readdress reads them, with the same Secrets and without what lint reports as unsupported or ignored")
+	}
+	for _, g := range report.Gaps {
+		gap := Gap{Host: g.Host, Reason: g.Reason, Unexplored: g.Unexplored}
+		for _, r := range g.Routes {
+			gap.Sites = append(gap.Sites, cmp.Or(d.A.SiteOf(r), d.B.SiteOf(r)))
+		}
+		d.Gaps = append(d.Gaps, gap)
+	}
+	return report
+}
+
+// undecided returns a copy of c that lists only the sites of the gaps.
+func (d *Diff) undecided(c *engine.Config) *engine.Config {
+	open := make(map[*engine.Site]bool)
+	for _, g := range d.Gaps {
+		if g.Sites == nil {
+			return c
+		}
+		for _, s := range g.Sites {
+			open[s] = true
+		}
+	}
+	part := *c
+	part.Sites = slices.DeleteFunc(slices.Clone(c.Sites), func(s *engine.Site) bool { return !open[s] })
+	return &part
+}
+
+// reach marks the sites of a request as reached, without counting it.
+func (d *Diff) reach(r *engine.Request) error {
+	result, err := d.run(r)
+	d.mark(result)
+	return err
+}
+
+// addUncompared adds gaps for the routes that a cluster may serve although no request
+// passes them here: those that both sides close, and those that another kind, class or
+// Gateway hides.
+func (d *Diff) addUncompared(port int) {
+	for _, s := range d.A.Sites {
+		if d.closed[s] {
+			d.Gaps = append(d.Gaps, Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: "both sides close the route, so what it would do is not compared: run readdress lint"})
+		}
+	}
+	for _, c := range []*engine.Config{d.A, d.B} {
+		if c.Rules != nil || !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return !d.reached[s] }) {
+			continue
+		}
+		named := make(map[*engine.Site]bool)
+		for _, s := range c.Sites {
+			named[s] = !d.reached[s]
+		}
+		for _, dead := range analysis.Unreachable(c.Served(), d.options(port)).Found {
+			s := c.SiteOf(dead.Route)
+			i := slices.IndexFunc(dead.By, func(by *site.Route) bool {
+				return by.Entry.Source.Kind != s.Entry.Source.Kind || c.Apart(s.Entry.Source, by.Entry.Source)
+			})
+			if i >= 0 && named[s] {
+				named[s] = false
+				reason := "the route is hidden by " + dead.By[i].Entry.Source.Object().String() + ", so it is not compared: leave that out to compare it"
+				d.Gaps = append(d.Gaps, Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
+			}
+		}
+	}
+}
+
+// ignore excuses the settings that no manifest is to blame for.
+func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
+	ours, theirs := d.dialectOf(of), d.dialectOf(other)
+	switch {
+	case s.Default && (ours != theirs || s.Name == "verbatim"): // the mode decides the latter
+		d.defaults[s.Name+" of "+ours] = true
+		return true
+	case s.Name == "timeouts" && ours == "nginx" && theirs == ours:
+		return withNginxDefaults(of.Entry.Timeouts) == withNginxDefaults(other.Entry.Timeouts)
+	}
+	return false
+}
+
+func withNginxDefaults(t ingress.Timeouts) ingress.Timeouts {
+	t.Connect, t.Read, t.Write = cmp.Or(t.Connect, 5*time.Second), cmp.Or(t.Read, time.Minute), cmp.Or(t.Write, time.Minute)
+	return t
+}
+
+func (d *Diff) dialectOf(r *site.Route) string {
+	side := 0
+	if d.A.SiteOf(r) == nil {
+		side = 1
+	}
+	return cmp.Or(d.dialects[side][r.Entry.Source.Object()], r.Entry.Source.Kind)
+}
+
+// Defaults lists what one side's controller does unasked and the other's does not. These
+// settings do not count as differences.
+func (d *Diff) Defaults() []string { return slices.Sorted(maps.Keys(d.defaults)) }

@@ -1,0 +1,101 @@
+package lint
+
+// This file reports what only a look at all requests can find.
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+const (
+	// CodeUnreachable: no request reaches a route, because other routes together take all
+	// that it matches, or its conditions contradict each other. Fix: remove the route, or
+	// narrow those that take its requests.
+	CodeUnreachable ingress.Code = "unreachable"
+	// CodeOpenPath: a path of a backend is guarded on one route, and open through another
+	// route, host or rewrite. Fix: give both routes the guard or, if the open one is
+	// intended, ignore the finding.
+	CodeOpenPath ingress.Code = "open-path"
+	// CodeUndecided: it could not be decided whether a guarded path is open through another
+	// route. Fix: check the named routes by hand, or simplify their expressions.
+	CodeUndecided ingress.Code = "undecided"
+)
+
+// Analyze returns the unreachable routes and the open paths of c. It takes about as long
+// as loading c, so it is not part of [Run].
+func Analyze(c *engine.Config) (list []Diagnostic) {
+	opts := &analysis.Options{Port: -1}
+	for _, p := range slices.Concat(unreachable(c, opts), openPaths(c, opts)) {
+		list = append(list, FromProblem(c, p))
+	}
+	return list
+}
+
+// pathOf returns the path of a manifest, of which a dialect may have made several routes.
+func pathOf(s ingress.Source) ingress.Source {
+	s.Part = ""
+	return s
+}
+
+func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.Problem) {
+	found, live := analysis.Unreachable(c.Served(), opts).Found, make(map[ingress.Source]int)
+	for r := range c.Served().Routes() {
+		live[pathOf(r.Entry.Source)]++
+	}
+	for _, p := range c.Problems {
+		if p.Code == ingress.CodeShadowed || p.Severity == ingress.Error {
+			delete(live, pathOf(p.Source)) // it has a finding already
+		}
+	}
+	for _, dead := range found {
+		e := dead.Route.Entry
+		elsewhere := func(by *site.Route) bool {
+			return by.Entry.Source.Kind != e.Source.Kind || c.Apart(e.Source, by.Entry.Source)
+		}
+		// A default backend is meant to be covered.
+		if pathOf(e.Source) == e.Source.Object() || slices.ContainsFunc(dead.By, elsewhere) {
+			continue
+		}
+		if live[pathOf(e.Source)]--; live[pathOf(e.Source)] != 0 {
+			continue
+		}
+		p := ingress.Problem{Severity: ingress.Warning, Code: CodeUnreachable, Source: pathOf(e.Source), Detail: "no request matches the route: check its path, conditions and listeners"}
+		for _, by := range dead.By {
+			if other := pathOf(by.Entry.Source); !slices.Contains(p.Related, other) {
+				p.Related = append(p.Related, other)
+			}
+			p.Detail = fmt.Sprintf("other routes get all of its requests, such as %v: remove it, or narrow them", dead.Request)
+		}
+		problems = append(problems, p)
+	}
+	return problems
+}
+
+func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Problem) {
+	if !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return s.Entry.Policies.Guarded() || s.Entry.Response.Refuses() }) {
+		return nil
+	}
+	report, seen := analysis.Bypasses(c.Served(), opts), make(map[ingress.Source]bool)
+	add := func(p ingress.Problem, open *site.Route) {
+		if p.Source = pathOf(open.Entry.Source); !seen[p.Source] {
+			seen[p.Source], problems = true, append(problems, p)
+		}
+	}
+	for _, b := range report.Found {
+		add(ingress.Problem{
+			Severity: ingress.Warning, Code: CodeOpenPath, Related: []ingress.Source{pathOf(b.Guarded.Entry.Source)},
+			Detail: fmt.Sprintf("%v reaches %s of %s without the guard that %v has to pass: guard this route too", b.OpenRequest, b.Path, b.Backend, b.GuardedRequest),
+		}, b.Open)
+	}
+	for _, g := range report.Gaps {
+		if n := len(g.Routes); n > 0 {
+			add(ingress.Problem{Severity: ingress.Note, Code: CodeUndecided, Detail: "a way around a guard could not be ruled out: " + g.Reason}, g.Routes[n-1])
+		}
+	}
+	return problems
+}
