@@ -107,7 +107,7 @@ func TestSecureResponses(t *testing.T) {
 }
 
 func TestSkipVerify(t *testing.T) {
-	pod := httptest.NewTLSServer(http.RedirectHandler("https://site.test/v2/x", 302))
+	pod := httptest.NewTLSServer(http.RedirectHandler("https://site.test/v2/x", http.StatusFound))
 	defer pod.Close()
 	strict, lax := api(pod.Listener.Addr().String()), api(pod.Listener.Addr().String())
 	strict.Backends[0].Scheme, strict.Pattern.Host = "https", "strict.test"
