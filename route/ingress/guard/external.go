@@ -184,6 +184,7 @@ func (x *external) describe(r *http.Request, vars *authurl.Request) http.Header 
 	h.Set("X-Original-URL", sitehttp.ClientOf(r).URL.String())
 	h.Set("X-Original-URI", vars.Target)
 	h.Set("X-Original-Method", vars.Method)
+	h.Set("X-Sent-From", "nginx-ingress-controller")
 	h.Set("X-Scheme", vars.Scheme)
 	h.Set("X-Auth-Request-Redirect", x.returnTo.Expand(vars))
 	return h

@@ -26,7 +26,8 @@ func TestExternalExchange(t *testing.T) {
 	assert.Nil(t, r.asked.Body)
 	assert.Equal(t, http.Header{
 		"Cookie": {"session=ann"}, "Authorization": {"Bearer token"}, "X-Groups": {"admins"}, "Via": {"1.1 readdress-auth"},
-		"X-Original-Url": {"http://h/cart?id=1"}, "X-Original-Uri": {"/cart?id=1"}, "X-Original-Method": {"POST"}, "X-Scheme": {"http"},
+		"X-Original-Url": {"http://h/cart?id=1"}, "X-Original-Uri": {"/cart?id=1"}, "X-Original-Method": {"POST"}, "X-Sent-From": {"nginx-ingress-controller"},
+		"X-Scheme":  {"http"},
 		"X-Real-Ip": {"203.0.113.1"}, "X-Forwarded-For": {"203.0.113.1"}, "X-Auth-Request-Redirect": {"/cart?id=1"},
 	}, r.asked.Header)
 

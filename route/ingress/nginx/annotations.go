@@ -14,9 +14,11 @@ import (
 
 // onOff is a boolean that may also be spelled as nginx spells it.
 var onOff = dialect.Switch("on or off", `"on" or "off"`, func(text string) (on, ok bool) {
+	if word := strings.TrimSpace(text); word == "on" || word == "off" {
+		return word == "on", true
+	}
 	n, ok := dialect.Bool.Parse(text)
-	text = strings.TrimSpace(text)
-	return n != 0 || text == "on", ok || text == "on" || text == "off"
+	return n != 0, ok
 })
 
 const needsDropIn = "with `-drop-in`"

@@ -36,12 +36,12 @@ func BenchmarkRewrite(b *testing.B) {
 				}}},
 			}
 		}
-		for _, mode := range []nginx.Mode{nginx.Strict, nginx.Compat} {
-			b.Run(c.name+"/"+mode.String(), func(b *testing.B) {
+		for i, opts := range []*nginx.Options{nil, {Mode: nginx.Compat}, dropIn(values{"allow-snippet-annotations": "true", "annotations-risk-level": "Critical"})} {
+			b.Run(c.name+"/"+[]string{"strict", "compat", "drop-in"}[i], func(b *testing.B) {
 				b.ReportAllocs()
-				rewriter := nginx.New(&nginx.Options{Mode: mode})
+				rewriter := nginx.New(opts)
 				for b.Loop() {
-					if got := rewriter.Rewrite(list, nil); len(got.Entries) != n {
+					if got := rewriter.Rewrite(list, nil); len(got.Entries) < n {
 						b.Fatalf("%d entries", len(got.Entries))
 					}
 				}

@@ -17,6 +17,8 @@ import (
 
 var controllerSource = ingress.Source{Kind: ingress.KindController, Namespace: "ingress-nginx", Name: "default-server"}.Object()
 
+const usualHSTS = "max-age=31536000; includeSubDomains"
+
 var usualTimeouts = ingress.Timeouts{Connect: 5 * time.Second, Read: time.Minute, Write: time.Minute}
 
 // addDefaults fills in what neither an annotation nor the ConfigMap has set.
@@ -122,10 +124,13 @@ func (g *globals) finish(out *ingress.Translation) {
 			e.Compression = g.compression
 		}
 		if e.When.Scheme != "http" {
-			e.HSTS, e.Defaults = g.hsts, append(slices.Clip(e.Defaults), g.defaults...)
+			e.HSTS = g.hsts
+		}
+		if e.HSTS == usualHSTS {
+			e.Defaults = g.extend(e.Defaults, "HSTS")
 		}
 		if len(e.ResponseHeaders) == 1 && e.ResponseHeaders[0] == ownServer {
-			e.Defaults = append(e.Defaults, "response headers")
+			e.Defaults = g.extend(e.Defaults, "response headers")
 		}
 	}
 	for i := range out.Problems {

@@ -1,6 +1,7 @@
 package nginx_test
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
 	"os/exec"
@@ -177,4 +178,24 @@ func TestCiphersAgainstOpenSSL(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, slices.DeleteFunc(parse("ALL"), func(id uint16) bool { return !strings.Contains(string(out), tls.CipherSuiteName(id)+" ") }), parse(list), list)
 	}
+}
+
+// FuzzDropIn gives a value to one annotation and to the key of the same name.
+func FuzzDropIn(f *testing.F) {
+	keys := strings.Fields(`mirror-target mirror-host custom-http-errors default-backend custom-headers upstream-hash-by ssl-ciphers
+		hide-headers add-headers location-snippet gzip-disable gzip-types hsts-max-age block-referers auth-snippet auth-cache-duration auth-cache-key`)
+	for i := range keys {
+		for _, text := range []string{"http://[::1]:8$uri", "!+:-", "404,~*a", "x/headers", "proxy_set_header Host a; if ($a) { set $b c; }", "Host, Connection"} {
+			f.Add(uint(i), text)
+		}
+	}
+	f.Fuzz(func(t *testing.T, i uint, text string) {
+		v := values{"use-gzip": "true", "mirror-target": "http://copy/"}
+		key := keys[i%uint(len(keys))]
+		if v[key] = text; strings.HasPrefix(key, "auth-") {
+			v["auth-url"], v["auth-cache-key"] = "http://auth/", cmp.Or(v["auth-cache-key"], "k")
+		}
+		nginx.ListenerOf(dropIn(v).ConfigMap)
+		assert.NotContains(t, listing(dropIn(v), toService("web", v)), ": "+string(ingress.CodeBadEntry)+": ")
+	})
 }

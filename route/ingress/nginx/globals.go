@@ -19,7 +19,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// globals are what all paths get. Without DropIn, they are empty but for defaultBackend.
+// globals are what all paths of one translation share.
 type globals struct {
 	dialect.Reader[*globals]
 	cluster *ingress.Cluster
@@ -30,7 +30,9 @@ type globals struct {
 	blockedWords   []string
 	// These scripts have only headers. http holds those of the keys that are not snippets.
 	http, server, location *script
-	defaults               []string
+
+	retry *ingress.Retry // the default
+	lists map[extension][]string
 }
 
 const compressedTypes = `application/atom+xml application/javascript application/json application/rss+xml
@@ -127,7 +129,7 @@ func isGlobal(key, text string) bool {
 
 // readGlobals also returns the ConfigMap with only the other keys, or nil if there is none.
 func (r *rewriter) readGlobals(c *ingress.Cluster, out *ingress.Translation) (g *globals, rest *ingress.ConfigMap) {
-	g = &globals{cluster: c}
+	g = &globals{cluster: c, retry: &ingress.Retry{Attempts: 3, OnReset: true, OnTimeout: true}, lists: make(map[extension][]string)}
 	g.Table, g.Out, g.Source = globalKeys, out, controllerSource
 	if r.DefaultBackend.Name != "" {
 		g.defaultBackend = resolveService(&g.Report, c, r.DefaultBackend, rewrite.Origin{})
@@ -184,9 +186,6 @@ func readHSTS(g *globals, v value) {
 	}
 	if preload.Bool() {
 		g.hsts += "; preload"
-	}
-	if !age.Set && !subdomains.Set && !preload.Set {
-		g.defaults = []string{"HSTS"}
 	}
 }
 

@@ -65,6 +65,9 @@ type settings map[string]string
 func (s settings) text(key string) string { return strings.TrimSpace(s[key]) }
 
 func (s settings) on(key string, usual bool) bool {
+	if s[key] == "" {
+		return usual
+	}
 	on, err := strconv.ParseBool(s[key])
 	return on || err != nil && usual
 }

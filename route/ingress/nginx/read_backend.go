@@ -28,7 +28,7 @@ func readProtocol(o *object, v value) {
 	case "FCGI", "AJP":
 		o.Fail(class.Rewrite, CodeProtocol, v.Origin(), "%s is unsupported: put an HTTP server in front of the application", protocol)
 	default:
-		o.Warn(CodeProtocol, v.Origin(), "%.64q is unsupported, so HTTP is used: write HTTP, HTTPS, GRPC or GRPCS", protocol)
+		o.Warn(CodeProtocol, v.Origin(), "%.64q is not a protocol of ingress-nginx, so HTTP is used: write HTTP, HTTPS, GRPC or GRPCS", protocol)
 	}
 }
 

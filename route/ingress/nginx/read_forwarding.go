@@ -13,11 +13,29 @@ import (
 )
 
 // byDefault records that o has a setting only because the controller has it by default.
-func (o *object) byDefault(setting string) { o.defaults = append(o.defaults, setting) }
+func (o *object) byDefault(setting string) { o.defaults = o.globals.extend(o.defaults, setting) }
+
+// An extension is a list that extend has returned, and one more name.
+type extension struct {
+	list *string
+	name string
+}
+
+// extend is append for the few different lists of defaults, which all entries share.
+func (g *globals) extend(list []string, name string) []string {
+	key := extension{name: name}
+	if len(list) > 0 {
+		key.list = &list[0]
+	}
+	if g.lists[key] == nil {
+		g.lists[key] = slices.Clip(append(list, name))
+	}
+	return g.lists[key]
+}
 
 func readRetry(o *object, _ value) {
 	if o.Retry = o.NextUpstream(); o.Retry == nil && o.imitates() {
-		o.Retry = &ingress.Retry{Attempts: 3, OnReset: true, OnTimeout: true}
+		o.Retry = o.globals.retry
 		o.byDefault("retries")
 	}
 }
@@ -72,5 +90,5 @@ func readAffinity(o *object, v value) {
 func (o *object) forward(e *ingress.Entry) {
 	o.CopyTo(e)
 	e.ErrorPages, e.Mirrors = o.errorPages, o.mirrors
-	e.Verbatim, e.BufferRequest, e.Defaults = o.verbatim, o.buffer, slices.Clip(o.defaults)
+	e.Verbatim, e.BufferRequest, e.Defaults = o.verbatim, o.buffer, o.defaults
 }

@@ -26,7 +26,7 @@ func readProxyRedirect(o *object, from value) {
 }
 
 // readVerbatim decides which parts of a response get no mapping that is derived from the
-// rewrite. The controller derives none: even "default" maps only its internal upstream.
+// rewrite. The controller derives none, not even for "default".
 func (o *object) readVerbatim() {
 	off := func(name string) bool { v := o.Get(name); return o.imitates() || v.Set && v.Text == "off" }
 	o.verbatim = ingress.Verbatim{

@@ -74,9 +74,9 @@ func (o *object) checkSnippetsAllowed(in *ingress.Ingress) {
 	allow := o.Get("allow-snippet-annotations")
 	allowed := o.allowsSnippets()
 	critical := strings.EqualFold(o.Get("annotations-risk-level").Text, "Critical") || o.Handles("annotations-risk-level")
-	for _, name := range []string{"configuration-snippet", "server-snippet", "auth-snippet", "modsecurity-snippet", "stream-snippet"} {
-		switch at := (rewrite.Origin{Key: prefix + name}); {
-		case in.Annotations[at.Key] == "", o.Handles(name):
+	for _, key := range []string{prefix + "configuration-snippet", prefix + "server-snippet", prefix + "auth-snippet", prefix + "modsecurity-snippet", prefix + "stream-snippet"} {
+		switch at := (rewrite.Origin{Key: key}); {
+		case in.Annotations[at.Key] == "", o.Handles(key):
 		case o.gatesSnippets() && !critical:
 			o.reject(CodeSnippet, at, "the ConfigMap makes the controller reject an Ingress with a snippet: "+remedy)
 		case o.gatesSnippets() && !allowed:
