@@ -4,20 +4,22 @@
 //
 //	go -C bench run ./cmd/proxies
 //
-// It needs those programs and wrk on PATH, and takes about three minutes.
+// It needs those programs and h2load on PATH, and takes about four minutes.
 //
 // Each proxy rewrites shop.example/api/X to catalog.internal/v2/X, sets forwarding
 // headers, keeps its connections and writes no access log. The gateway has its
 // default options; the other configurations are in the config folder. The backend
-// checks every request, and one failure ends the run.
+// checks every request, and one failure ends the run. The floor is not a proxy: it is
+// net/http's server with a handler that answers from memory.
 //
-// The proxies take turns for several rounds, each time in a new process that is
-// warmed up first. Figures are medians, and a ratio is the median of the ratios in
-// each round. wrk and the backend share the machine with the proxy, over loopback,
+// For each workload, the proxies are started and warmed up, and then take turns for
+// several rounds. Figures are medians, and a ratio is the median of the ratios in
+// each round. h2load and the backend share the machine with the proxy, over loopback,
 // so CPU time per request says more than throughput does.
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -26,6 +28,7 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,13 +39,14 @@ import (
 // A plan says what to measure.
 type plan struct {
 	proxies          []string
-	connections      []int
+	workloads        []workload
+	connections      []int // 0 stands for the workload's own
 	rounds           int
 	warmup, duration time.Duration
 	gateway          string // the executable, or "" to build it
 }
 
-var allProxies = []string{"gateway", "nginx", "haproxy", "traefik", "caddy"}
+var allProxies = []string{"gateway", "floor", "nginx", "haproxy", "traefik", "caddy"}
 
 func main() {
 	log.SetFlags(0)
@@ -61,10 +65,11 @@ func main() {
 func parse(args []string) (*plan, error) {
 	p, flags := new(plan), flag.NewFlagSet("proxies", flag.ExitOnError)
 	proxies := flags.String("proxies", strings.Join(allProxies, ","), "comma-separated `names` of the proxies to measure")
-	connections := flags.String("connections", "32,1000", "comma-separated `numbers` of client connections")
+	connections := flags.String("connections", "", "comma-separated `numbers` of client connections (default 8 to 32, by workload)")
+	workloads := flags.String("workloads", "", "measure only the workloads that match this `regexp`")
 	flags.IntVar(&p.rounds, "rounds", 3, "measurements of each proxy")
-	flags.DurationVar(&p.duration, "duration", 4*time.Second, "length of a measurement, in whole seconds")
-	flags.DurationVar(&p.warmup, "warmup", time.Second, "load before each measurement, in whole seconds")
+	flags.DurationVar(&p.duration, "duration", time.Second, "approximate length of a measurement")
+	flags.DurationVar(&p.warmup, "warmup", time.Second/2, "approximate length of the load before the first round")
 	flags.StringVar(&p.gateway, "gateway", "", "`executable` to use instead of building examples/gateway")
 	flags.Parse(args)
 	switch {
@@ -72,14 +77,24 @@ func parse(args []string) (*plan, error) {
 		return nil, errors.New("proxies takes no arguments: see -help")
 	case p.rounds < 1 || p.duration <= 0:
 		return nil, errors.New("-rounds and -duration must be positive")
-	case p.duration%time.Second != 0 || p.warmup%time.Second != 0:
-		return nil, errors.New("-duration and -warmup must be whole seconds, as wrk requires")
+	}
+	pattern, err := regexp.Compile(*workloads)
+	if err != nil {
+		return nil, fmt.Errorf("-workloads: %w", err)
+	}
+	p.workloads = slices.DeleteFunc(slices.Clone(allWorkloads), func(w workload) bool { return !pattern.MatchString(w.name) })
+	if len(p.workloads) == 0 {
+		return nil, fmt.Errorf("-workloads: %q matches nothing: try http1, http2, tls, upload or download", *workloads)
 	}
 	for name := range strings.SplitSeq(*proxies, ",") {
 		if !slices.Contains(allProxies, name) || slices.Contains(p.proxies, name) {
 			return nil, fmt.Errorf("-proxies: %q is unknown or repeated: choose from %s", name, strings.Join(allProxies, ", "))
 		}
 		p.proxies = append(p.proxies, name)
+	}
+	if *connections == "" {
+		p.connections = []int{0}
+		return p, nil
 	}
 	for text := range strings.SplitSeq(*connections, ",") {
 		n, err := strconv.Atoi(text)
@@ -106,20 +121,15 @@ func (p *plan) run(ctx context.Context, w io.Writer) error {
 	fmt.Fprintln(w, strings.Join(b.versions, "\n"))
 
 	for _, connections := range p.connections {
-		samples := make(map[string][]sample)
-		for round := range p.rounds {
-			for i := range p.proxies {
-				name := p.proxies[(i+round)%len(p.proxies)] // another one starts each round
-				s, err := b.measure(ctx, name, connections)
-				if err != nil {
-					return fmt.Errorf("%s with %d connections: %w", name, connections, err)
-				}
-				log.Printf("%d connections, round %d: %s %.1f µs", connections, round+1, name, s.cpu)
-				samples[name] = append(samples[name], s)
+		for _, load := range p.workloads {
+			load.connections = cmp.Or(connections, load.connections)
+			samples, err := b.measure(ctx, load)
+			if err != nil {
+				return fmt.Errorf("%s: %w", load.name, err)
 			}
+			fmt.Fprintf(w, "\n%s, %d connections, median of %d × %v:\n\n", load.name, load.connections, p.rounds, p.duration)
+			writeTable(w, p.proxies, samples)
 		}
-		fmt.Fprintf(w, "\n%d connections, median of %d × %v:\n\n", connections, p.rounds, p.duration)
-		writeTable(w, p.proxies, samples)
 	}
 	return nil
 }

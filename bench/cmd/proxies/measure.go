@@ -5,10 +5,15 @@ package main
 // This file takes measurements and prints their medians.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"math"
+	"net/http"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -23,61 +28,83 @@ type sample struct {
 	memory float64 // MiB
 }
 
-// measure starts a proxy, checks its rewrite, and loads it.
-func (b *testbed) measure(ctx context.Context, name string, connections int) (_ sample, err error) {
-	s, err := b.start(ctx, name, b.backend.addr)
-	if err != nil {
-		return sample{}, err
-	}
-	defer func() {
-		if s.stop(); err != nil {
-			err = fmt.Errorf("%w\n%.2000s", err, &s.output)
+// measure starts the proxies, warms them up, and loads them in turns.
+func (b *testbed) measure(ctx context.Context, w workload) (map[string][]sample, error) {
+	servers, samples := make(map[string]*server), make(map[string][]sample)
+	for _, name := range b.proxies {
+		s, err := b.start(ctx, name, b.backend.addr)
+		if err != nil {
+			return nil, err
 		}
-	}()
-	if status, body, err := s.get(ctx); err != nil {
-		return sample{}, err
-	} else if body != "rewritten" {
-		return sample{}, fmt.Errorf("the rewrite is wrong: %d %s", status, body)
-	}
-	if b.warmup > 0 {
-		if _, err := b.load(ctx, s, connections, b.warmup); err != nil {
-			return sample{}, err
+		defer s.stop()
+		servers[name] = s
+		if _, err := b.load(ctx, s, w, b.warmup); err != nil {
+			return nil, s.blame(name, err)
 		}
 	}
-	return b.load(ctx, s, connections, b.duration)
+	for round := range b.rounds {
+		for i := range b.proxies {
+			name := b.proxies[(i+round)%len(b.proxies)] // another one starts each round
+			s, err := b.load(ctx, servers[name], w, b.duration)
+			if err != nil {
+				return nil, servers[name].blame(name, err)
+			}
+			samples[name] = append(samples[name], s)
+		}
+	}
+	return samples, nil
 }
 
-// load runs wrk against s.
-func (b *testbed) load(ctx context.Context, s *server, connections int, d time.Duration) (sample, error) {
+// load runs h2load against s. It sends a number of requests that should take about d,
+// since stopping at a time would break off requests and their backend connections.
+func (b *testbed) load(ctx context.Context, s *server, w workload, d time.Duration) (sample, error) {
 	before, _, err := s.usage()
 	if err != nil {
 		return sample{}, err
 	}
-	threads := min(connections, max(1, runtime.GOMAXPROCS(0)/4))
-	cmd := exec.CommandContext(ctx, b.paths["wrk"], "-t", fmt.Sprint(threads), "-c", fmt.Sprint(connections),
-		"-d", fmt.Sprint(int(d.Seconds())), "--timeout", "30", "-s", "summary.lua", "-H", "Host: "+host, s.url())
+	threads := min(w.connections, max(1, runtime.GOMAXPROCS(0)/4))
+	requests := max(w.connections, int(cmp.Or(s.rate, w.rate)*d.Seconds()))
+	args := strings.Fields(fmt.Sprintf("%s -t%d -c%d -n%d -N30 --log-file=requests.log", w.args, threads, w.connections, requests))
+	for _, h := range headers {
+		args = append(args, "-H", h)
+	}
+	cmd, logFile := exec.CommandContext(ctx, b.paths["h2load"], append(args, s.url(w.scheme, w.path))...), filepath.Join(b.dir, "requests.log")
 	cmd.Dir = b.dir
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		return sample{}, fmt.Errorf("wrk: %w\n%s", err, out)
+	defer os.Remove(logFile)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return sample{}, fmt.Errorf("h2load: %w\n%s", err, out)
 	}
 	after, kib, err := s.usage()
 	if err != nil {
 		return sample{}, err
 	}
-	return newSample(string(out), after-before, kib)
+	log, err := os.ReadFile(logFile)
+	if err != nil {
+		return sample{}, err
+	}
+	result, err := newSample(string(log), requests, after-before, kib)
+	s.rate = result.rate
+	return result, err
 }
 
-func newSample(wrk string, cpu time.Duration, kib int) (sample, error) {
-	var requests, failed, micros, p99 float64
-	_, totals, _ := strings.Cut(wrk, "totals:")
-	if _, err := fmt.Sscan(totals, &requests, &failed, &micros, &p99); err != nil {
-		return sample{}, fmt.Errorf("reading wrk's totals: %w\n%s", err, wrk)
+// newSample reads h2load's log, which has the start, status and duration of each
+// request. Its times are in microseconds.
+func newSample(log string, requests int, cpu time.Duration, kib int) (sample, error) {
+	var durations []float64
+	first, last := math.Inf(1), 0.0
+	for line := range strings.Lines(log) {
+		var start, status, duration float64
+		if _, err := fmt.Sscan(line, &start, &status, &duration); err != nil || status != http.StatusOK {
+			return sample{}, fmt.Errorf("a request failed: h2load logged %q", line)
+		}
+		first, last, durations = min(first, start), max(last, start+duration), append(durations, duration)
 	}
-	if failed > 0 || requests == 0 {
-		return sample{}, fmt.Errorf("%.0f responses and %.0f errors:\n%s", requests, failed, wrk)
+	if len(durations) != requests {
+		return sample{}, fmt.Errorf("%d of %d requests were answered", len(durations), requests)
 	}
-	return sample{cpu: float64(cpu.Microseconds()) / requests, rate: requests * 1e6 / micros, p99: p99 / 1000, memory: float64(kib) / 1024}, nil
+	slices.Sort(durations)
+	n := float64(requests)
+	return sample{cpu: float64(cpu.Microseconds()) / n, rate: n * 1e6 / (last - first), p99: durations[requests*99/100] / 1000, memory: float64(kib) / 1024}, nil
 }
 
 // writeTable writes a Markdown table. Each proxy has one sample for each round.

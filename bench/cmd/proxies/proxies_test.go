@@ -12,12 +12,12 @@ import (
 
 // TestSmoke checks that every proxy starts and rewrites without errors under load.
 func TestSmoke(t *testing.T) {
-	live.Find(t, "wrk", "wrk")
+	live.Find(t, "h2load", "nghttp2-client")
 	live.Find(t, "nginx", "nginx-light")
 	live.Find(t, "haproxy", "haproxy")
 	live.FindConda(t, "traefik", "traefik")
 	live.FindConda(t, "caddy", "caddy")
-	p, err := parse(strings.Fields("-connections 4 -rounds 1 -duration 1s -warmup 0"))
+	p, err := parse(strings.Fields("-connections 4 -rounds 1 -duration 10ms -warmup 0"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,14 +26,14 @@ func TestSmoke(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range allProxies {
-		if !strings.Contains(report.String(), "| "+name) {
-			t.Errorf("no row for %s:\n%s", name, &report)
+		if strings.Count(report.String(), "| "+name) != len(allWorkloads) {
+			t.Errorf("rows are missing for %s:\n%s", name, &report)
 		}
 	}
 }
 
 func TestBadFlags(t *testing.T) {
-	for _, args := range []string{"x", "-rounds 0", "-duration 1.5s", "-proxies wrk", "-proxies nginx,nginx", "-connections 1,", "-connections 0"} {
+	for _, args := range []string{"x", "-rounds 0", "-workloads (", "-workloads ftp", "-proxies wrk", "-proxies nginx,nginx", "-connections 1,", "-connections 0"} {
 		if _, err := parse(strings.Fields(args)); err == nil {
 			t.Errorf("%s: no error", args)
 		}
@@ -41,12 +41,12 @@ func TestBadFlags(t *testing.T) {
 }
 
 func TestNewSample(t *testing.T) {
-	got, err := newSample("Running\ntotals:\t20000\t0\t2000000\t1500\n", time.Second, 2048)
-	if want := (sample{cpu: 50, rate: 10000, p99: 1.5, memory: 2}); got != want || err != nil {
+	got, err := newSample("1000\t200\t1500\n2000\t200\t1000\n", 2, 100*time.Microsecond, 2048)
+	if want := (sample{cpu: 50, rate: 1000, p99: 1.5, memory: 2}); got != want || err != nil {
 		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}
-	for _, out := range []string{"", "totals: 0 0 1 1", "totals: 20000 1 1 1"} {
-		if _, err := newSample(out, time.Second, 1); err == nil {
+	for _, out := range []string{"", "1 200", "1 502 1", "1 -1 1"} {
+		if _, err := newSample(out, 1, time.Second, 1); err == nil {
 			t.Errorf("%q: no error", out)
 		}
 	}

@@ -7,9 +7,9 @@ package main
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/netip"
 	"os"
@@ -21,22 +21,19 @@ import (
 	"time"
 )
 
-// This is the request that clients send.
-const (
-	host   = "shop.example"
-	target = "/api/items?page=2"
-)
+type addresses struct{ HTTP, HTTPS netip.AddrPort }
 
 // A server is a process group that listens on addr.
 type server struct {
-	addr   netip.AddrPort
+	addr   addresses
 	pid    int
+	rate   float64 // requests per second under the last load
 	exited chan struct{}
 	output bytes.Buffer // may be read once exited is closed
 }
 
 // startServer starts cmd and waits until it has loaded its routes.
-func startServer(ctx context.Context, cmd *exec.Cmd, addr netip.AddrPort) (*server, error) {
+func startServer(ctx context.Context, cmd *exec.Cmd, addr addresses) (*server, error) {
 	s := &server{addr: addr, exited: make(chan struct{})}
 	cmd.Stdout, cmd.Stderr = &s.output, &s.output
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
@@ -52,8 +49,7 @@ func startServer(ctx context.Context, cmd *exec.Cmd, addr netip.AddrPort) (*serv
 		cancel()
 	}()
 	for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
-		// Traefik answers 404 until it has read its routes.
-		if status, _, err := s.get(ctx); err == nil && status != http.StatusNotFound {
+		if s.serves(ctx, "http") && s.serves(ctx, "https") {
 			return s, nil
 		}
 	}
@@ -70,21 +66,31 @@ func (s *server) stop() {
 	}
 }
 
-func (s *server) url() string { return "http://" + s.addr.String() + target }
+// blame stops the server, and adds its output to err.
+func (s *server) blame(name string, err error) error {
+	s.stop()
+	return fmt.Errorf("%s: %w\n%.2000s", name, err, &s.output)
+}
 
-func (s *server) get(ctx context.Context) (status int, body string, err error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url(), nil)
+func (s *server) url(scheme, path string) string {
+	if scheme == "https" {
+		return "https://" + s.addr.HTTPS.String() + path
+	}
+	return "http://" + s.addr.HTTP.String() + path
+}
+
+func (s *server) serves(ctx context.Context, scheme string) bool {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url(scheme, "/api/2k"), nil)
 	if err != nil {
-		return 0, "", err
+		return false
 	}
 	req.Host, req.Close = host, true
-	res, err := (&http.Transport{ResponseHeaderTimeout: time.Minute}).RoundTrip(req)
+	res, err := (&http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}).RoundTrip(req)
 	if err != nil {
-		return 0, "", err
+		return false
 	}
-	defer res.Body.Close()
-	data, err := io.ReadAll(res.Body)
-	return res.StatusCode, string(data), err
+	res.Body.Close()
+	return res.StatusCode != http.StatusNotFound // as Traefik answers until it has read its routes
 }
 
 // usage returns the user and system time so far and the peak resident memory, both

@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"context"
 	"embed"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -29,12 +30,12 @@ var configs = template.Must(template.ParseFS(configFiles, "config/*"))
 
 var programs = map[string]struct{ args, versionArg, source string }{
 	"backend": {args: "-p . -e stderr -c backend.conf"},
-	"gateway": {args: "-manifest gateway.yaml"},
+	"gateway": {args: "-manifest gateway.yaml -cert cert.pem -key key.pem"},
 	"nginx":   {"-p . -e stderr -c nginx.conf", "-v", "Debian's nginx-light"},
 	"haproxy": {"-db -f haproxy.cfg", "-v", "Debian's haproxy"},
 	"traefik": {"--configFile=traefik.yaml", "version", "conda-forge's traefik"},
 	"caddy":   {"run --config Caddyfile", "version", "conda-forge's caddy"},
-	"wrk":     {"", "-v", "Debian's wrk"},
+	"h2load":  {"", "--version", "Debian's nghttp2-client"},
 }
 
 // A testbed is a working directory and a running backend.
@@ -50,9 +51,11 @@ type testbed struct {
 func newTestbed(ctx context.Context, p *plan, dir string) (b *testbed, err error) {
 	b = &testbed{plan: p, dir: dir, maxConns: 3*slices.Max(p.connections) + 1024, paths: make(map[string]string)}
 	b.versions = []string{fmt.Sprintf("%s, %d cores", runtime.Version(), runtime.GOMAXPROCS(0))}
-	for _, name := range append([]string{"wrk", "nginx"}, p.proxies...) {
+	for _, name := range append([]string{"h2load", "nginx"}, p.proxies...) {
 		if name == "gateway" {
 			b.paths[name], err = b.buildGateway(ctx)
+		} else if name == "floor" {
+			b.paths[name], err = b.build(ctx, ".", "github.com/readdress/readdress/bench/cmd/proxies/floor")
 		} else if b.paths[name] == "" {
 			err = b.find(ctx, name)
 		}
@@ -60,11 +63,11 @@ func newTestbed(ctx context.Context, p *plan, dir string) (b *testbed, err error
 			return nil, err
 		}
 	}
-	if err := setFileLimit(uint64(b.maxConns)); err != nil {
+	if err := errors.Join(setFileLimit(uint64(b.maxConns)), writeFiles(dir)); err != nil {
 		return nil, err
 	}
 	b.paths["backend"] = b.paths["nginx"]
-	b.backend, err = b.start(ctx, "backend", netip.AddrPort{})
+	b.backend, err = b.start(ctx, "backend", addresses{})
 	return b, err
 }
 
@@ -74,7 +77,7 @@ var versionNumber = regexp.MustCompile(`\d+\.\d+\.\d+`)
 func (b *testbed) find(ctx context.Context, name string) error {
 	for _, candidate := range []string{name, "/usr/sbin/" + name} {
 		if path, err := exec.LookPath(candidate); err == nil {
-			out, _ := exec.CommandContext(ctx, path, programs[name].versionArg).CombinedOutput() // wrk -v exits with 1
+			out, _ := exec.CommandContext(ctx, path, programs[name].versionArg).CombinedOutput() // without it, only the version is missing
 			b.paths[name], b.versions = path, append(b.versions, name+" "+string(versionNumber.Find(out)))
 			return nil
 		}
@@ -91,10 +94,13 @@ func (b *testbed) buildGateway(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("cannot find examples/gateway: run this command in the repository, or pass -gateway: %w", err)
 	}
-	path := filepath.Join(b.dir, "gateway")
-	out, err := exec.CommandContext(ctx, "go", "-C", string(bytes.TrimSpace(root)), "build", "-o", path, "./examples/gateway").CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("building examples/gateway: %w\n%s", err, out)
+	return b.build(ctx, string(bytes.TrimSpace(root)), "./examples/gateway")
+}
+
+func (b *testbed) build(ctx context.Context, module, pkg string) (string, error) {
+	path := filepath.Join(b.dir, filepath.Base(pkg))
+	if out, err := exec.CommandContext(ctx, "go", "-C", module, "build", "-o", path, pkg).CombinedOutput(); err != nil {
+		return "", fmt.Errorf("building %s: %w\n%s", pkg, err, out)
 	}
 	return path, nil
 }
@@ -113,14 +119,24 @@ func setFileLimit(n uint64) error {
 	return syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: n, Max: n})
 }
 
-// start configures a program for a free port and starts it.
-func (b *testbed) start(ctx context.Context, name string, backend netip.AddrPort) (*server, error) {
-	l, err := net.Listen("tcp4", "127.0.0.1:0")
+func freeAddresses() (addr addresses, err error) {
+	for _, a := range []*netip.AddrPort{&addr.HTTP, &addr.HTTPS} {
+		l, err := net.Listen("tcp4", "127.0.0.1:0")
+		if err != nil {
+			return addr, err
+		}
+		defer l.Close()
+		*a = l.Addr().(*net.TCPAddr).AddrPort()
+	}
+	return addr, nil
+}
+
+// start configures a program for free ports and starts it.
+func (b *testbed) start(ctx context.Context, name string, backend addresses) (*server, error) {
+	addr, err := freeAddresses()
 	if err != nil {
 		return nil, err
 	}
-	addr := l.Addr().(*net.TCPAddr).AddrPort()
-	l.Close()
 	values := map[string]any{"Listen": addr, "Backend": backend, "Cores": runtime.GOMAXPROCS(0), "MaxConns": b.maxConns}
 	for _, t := range configs.Templates() {
 		var text bytes.Buffer
@@ -132,10 +148,14 @@ func (b *testbed) start(ctx context.Context, name string, backend netip.AddrPort
 		}
 	}
 	cmd := exec.Command(b.paths[name], strings.Fields(programs[name].args)...)
+	if name == "gateway" || name == "floor" {
+		cmd.Args = append(cmd.Args, "-listen", addr.HTTP.String(), "-listen-tls", addr.HTTPS.String())
+	}
 	if name == "gateway" {
-		cmd.Args = append(cmd.Args, "-listen", addr.String(), "-upstream", "catalog="+backend.String())
+		cmd.Args = append(cmd.Args, "-upstream", "catalog="+backend.HTTP.String(), "-upstream", "secure="+backend.HTTPS.String())
 	}
 	cmd.Dir = b.dir
-	cmd.Env = append(os.Environ(), "XDG_DATA_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir) // for Caddy's state
+	cmd.Env = append(os.Environ(), "SSL_CERT_FILE=cert.pem")
+	cmd.Env = append(cmd.Env, "XDG_DATA_HOME="+b.dir, "XDG_CONFIG_HOME="+b.dir) // for Caddy's state
 	return startServer(ctx, cmd, addr)
 }
