@@ -217,10 +217,3 @@ func isQuiet(fd uintptr) bool {
 }
 
 func isShort(timeout time.Duration) bool { return 0 < timeout && timeout < shortTimeout }
-
-func deadline(timeout time.Duration) time.Time {
-	if timeout <= 0 {
-		return time.Time{}
-	}
-	return time.Now().Add(timeout)
-}

@@ -1,6 +1,7 @@
 package sitehttp
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -67,6 +68,11 @@ func newDownstream(w http.ResponseWriter, r *http.Request, timeout time.Duration
 		r.Body = d
 	}
 	return d, r
+}
+
+// clientTimeout returns the limit of a write outside a request, or 0 if there is none.
+func (h *Handler) clientTimeout() time.Duration {
+	return max(cmp.Or(h.opts.ClientTimeout, defaultClientTimeout), 0)
 }
 
 // clientLimit returns the limit of one wait. The default yields to a server's own.
@@ -173,18 +179,18 @@ func (d *downstream) schedule(now time.Duration) {
 func (d *downstream) check() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	now, client, past := time.Since(d.start), http.NewResponseController(d.ResponseWriter), time.Unix(1, 0)
+	now, client := time.Since(d.start), http.NewResponseController(d.ResponseWriter)
 	switch read, write := d.expiry(); {
 	case d.finished:
 	case write <= now:
 		d.err, d.write.pending = errStalledResponse, false
-		client.SetWriteDeadline(past)
-		client.SetReadDeadline(past) // the server may be discarding the body first
+		client.SetWriteDeadline(longAgo)
+		client.SetReadDeadline(longAgo) // the server may be discarding the body first
 	case read <= now:
 		if d.err = errStalledBody; d.deadline <= now {
 			d.err = errLateBody
 		}
-		client.SetReadDeadline(past)
+		client.SetReadDeadline(longAgo)
 	}
 	d.due = never
 	d.schedule(now)

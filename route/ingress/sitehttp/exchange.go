@@ -68,6 +68,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if admitted {
 		defer h.requests.give(1)
 	}
+	if r.ProtoMajor == 2 {
+		batchWrites(r)
+	}
 	client, r := newDownstream(w, r, h.opts.ClientTimeout)
 	out := &recorder{ResponseWriter: client, draining: &h.draining, http10: !r.ProtoAtLeast(1, 1)}
 	x := h.newExchange(out, r)

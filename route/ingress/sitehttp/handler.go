@@ -31,7 +31,8 @@ type Handler struct {
 	storage   *storage
 	requests  quota // in flight, including upgraded connections
 	conns     quota
-	listeners sync.Map // the keys are the open *listeners
+	lingering atomic.Int64 // connections that were closed with bytes left to send
+	listeners sync.Map     // the keys are the open *listeners
 
 	draining atomic.Bool
 	drained  context.Context // done when the grace period is over

@@ -1,7 +1,6 @@
 package sitehttp
 
 import (
-	"errors"
 	"net"
 	"sync"
 )
@@ -11,7 +10,8 @@ import (
 //
 // It enforces Options.MaxConns, and stops accepting as soon as [Handler.Drain] begins.
 // A server that is shut down would otherwise drop the connections that it has just
-// accepted.
+// accepted. With [NewServer], it also makes HTTP/2 cheaper by writing in batches, which
+// take up to 256 KiB for a client that does not read.
 func (h *Handler) Listener(l net.Listener) net.Listener {
 	out := &listener{Listener: l, h: h, stop: sync.OnceValue(l.Close), closed: make(chan struct{})}
 	h.listeners.Store(out, nil)
@@ -35,7 +35,9 @@ func (l *listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		if l.h.conns.take(1) {
-			return &clientConn{Conn: socket, conns: &l.h.conns}, nil
+			c := &clientConn{Conn: socket, h: l.h}
+			c.changed.L = &c.mu
+			return c, nil
 		}
 		socket.Close()
 	}
@@ -46,26 +48,4 @@ func (l *listener) Close() error {
 		close(l.closed)
 	}
 	return l.stop()
-}
-
-// A clientConn is a connection that a listener has accepted.
-type clientConn struct {
-	net.Conn
-	conns   *quota
-	closing sync.Once
-}
-
-func (c *clientConn) Close() error {
-	c.closing.Do(func() { c.conns.give(1) })
-	return c.Conn.Close()
-}
-
-func (c *clientConn) CloseWrite() error { return closeWrite(c.Conn) }
-
-// closeWrite closes the sending half of a connection.
-func closeWrite(conn any) error {
-	if half, ok := conn.(interface{ CloseWrite() error }); ok {
-		return half.CloseWrite()
-	}
-	return errors.ErrUnsupported
 }

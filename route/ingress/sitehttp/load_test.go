@@ -244,9 +244,10 @@ func TestDrain(t *testing.T) {
 		}
 		t.simulate("still completes a WebSocket handshake", func(t *rig) {
 			p := t.proxyTo(t.backend(echoes).addr)
+			w := p.dial()
 			p.drain(time.Minute)
 			time.Sleep(time.Millisecond)
-			t.expect(p.do(get(webSocket)), message{"status": "101", "Connection": "Upgrade"})
+			t.expect(w.do(get(webSocket)), message{"status": "101", "Connection": "Upgrade"})
 		})
 	})
 }

@@ -169,5 +169,5 @@ func (b *plainBody) Close() error {
 // requestEnded reports whether all of the request was written. A response can overtake
 // the return of the last write, so that write is made to return now.
 func (b *plainBody) requestEnded() bool {
-	return b.pump == nil || b.pump.ending.Load() && b.conn.SetWriteDeadline(time.Unix(1, 0)) == nil && <-b.sent == nil
+	return b.pump == nil || b.pump.ending.Load() && b.conn.SetWriteDeadline(longAgo) == nil && <-b.sent == nil
 }

@@ -103,10 +103,10 @@ func (x *exchange) relay(res *http.Response) error {
 
 // copyBody sends each piece of the body as soon as it arrives.
 func (x *exchange) copyBody(body io.Reader) error {
-	buf := buffers.Get().(*buffer)
-	defer buffers.Put(buf)
+	buf := newCopyBuffer(false)
+	defer func() { buf.free() }()
 	for {
-		n, err := body.Read(buf[:])
+		n, err := body.Read(buf)
 		if n > 0 {
 			if _, err := x.w.Write(buf[:n]); err != nil {
 				return err
@@ -115,6 +115,11 @@ func (x *exchange) copyBody(body io.Reader) error {
 		switch err {
 		case nil:
 			flush(x.w)
+			// In HTTP/2, a large piece could take too long beside many other streams.
+			if n == len(buffer{}) && n == len(buf) && x.r.ProtoMajor == 1 {
+				buf.free()
+				buf = newCopyBuffer(true)
+			}
 		case io.EOF:
 			return nil
 		default:

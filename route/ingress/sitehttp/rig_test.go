@@ -332,7 +332,10 @@ func (t *rig) proxy(opts sitehttp.Options, entries ...ingress.Entry) *proxy {
 	}
 	p.Handler = sitehttp.New(t.site(entries...), &opts)
 	p.server = sitehttp.NewServer(p.Handler)
-	p.addr = t.serve(p.server)
+	l := p.Listener(t.listen())
+	go p.server.Serve(l)
+	p.addr = l.Addr().String()
+	t.Cleanup(func() { p.server.Close() })
 	t.Cleanup(func() { p.Drain(t.Context(), p.server) })
 	return p
 }

@@ -24,7 +24,7 @@ const (
 func NewServer(h http.Handler) *http.Server {
 	clientTimeout := defaultClientTimeout
 	if h, ok := h.(*Handler); ok && h != nil {
-		clientTimeout = max(cmp.Or(h.opts.ClientTimeout, clientTimeout), 0)
+		clientTimeout = h.clientTimeout()
 	}
 	s := &http.Server{
 		Handler:           h,
@@ -32,6 +32,7 @@ func NewServer(h http.Handler) *http.Server {
 		MaxHeaderBytes:    64 << 10,
 		ReadHeaderTimeout: time.Minute,
 		IdleTimeout:       2 * time.Minute,
+		ConnContext:       withClientConn,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams:          maxStreams,
 			MaxReceiveBufferPerStream:     streamWindow,
@@ -73,7 +74,7 @@ func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
 		})
 	}
 	shutdowns.Wait()
-	for h.requests.used.Load() > 0 { // a server forgets connections once they are upgraded
+	for h.requests.used.Load()+h.lingering.Load() > 0 { // a server forgets upgraded and closed connections
 		if sleep(ctx, 10*time.Millisecond) != nil {
 			return ctx.Err()
 		}

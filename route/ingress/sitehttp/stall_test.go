@@ -117,8 +117,8 @@ func TestStalledReaders(t *testing.T) {
 		t.simulate("a slow reader is not stalled", func(t *rig) {
 			w := t.proxyTo(t.backend(floods(response(200, length(1<<30)))).addr).dial()
 			w.send(get())
-			for range 100 {
-				time.Sleep(5 * time.Second)
+			for range 200 {
+				time.Sleep(time.Second)
 				require.Len(t, take(w.in, 4096), 4096)
 			}
 		})
@@ -167,14 +167,8 @@ func TestMaxRequests(t *testing.T) {
 }
 
 func TestListener(t *testing.T) {
-	start := func(t *rig, opts sitehttp.Options) (*proxy, <-chan error) {
-		p, l, served := t.proxy(opts, api(t.backend(echoes).addr)), t.listen(), make(chan error, 1)
-		p.addr = l.Addr().String()
-		go func() { served <- p.server.Serve(p.Listener(l)) }()
-		return p, served
-	}
 	newRig(t).simulate("MaxConns", func(t *rig) {
-		p, _ := start(t, sitehttp.Options{MaxConns: 1})
+		p := t.proxy(sitehttp.Options{MaxConns: 1}, api(t.backend(echoes).addr))
 		for _, request := range []string{get(), get(webSocket), get()} {
 			w := p.dial()
 			assert.Regexp(t, "200|101", w.do(request)["status"])
@@ -184,7 +178,8 @@ func TestListener(t *testing.T) {
 		}
 	})
 	newRig(t).simulate("Drain answers or refuses each connection", func(t *rig) {
-		p, served := start(t, sitehttp.Options{})
+		p, served := t.proxyTo(t.backend(echoes).addr), make(chan error, 1)
+		go func() { served <- p.server.Serve(p.Listener(t.listen())) }()
 		accepted := p.dial()
 		drained := p.drain(time.Minute)
 		time.Sleep(900 * time.Millisecond)

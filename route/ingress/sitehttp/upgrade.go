@@ -1,7 +1,6 @@
 package sitehttp
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -57,7 +56,7 @@ func (x *exchange) tunnel(res *http.Response) {
 	defer hangUp()
 	defer context.AfterFunc(x.h.drained, hangUp)()
 
-	timeout := cmp.Or(x.h.opts.ClientTimeout, defaultClientTimeout)
+	timeout := x.h.clientTimeout()
 	client.SetWriteDeadline(deadline(timeout))
 	buffered.WriteString("HTTP/1.1 101 Switching Protocols\r\n")
 	h.Write(buffered)

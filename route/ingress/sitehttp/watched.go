@@ -1,7 +1,6 @@
 package sitehttp
 
 import (
-	"crypto/tls"
 	"net"
 	"sync"
 	"syscall"
@@ -44,10 +43,7 @@ func watch(socket net.Conn) *watchedConn {
 
 // asWatched returns the watchedConn below a Transport's connection, or nil.
 func asWatched(socket net.Conn) *watchedConn {
-	if secure, ok := socket.(*tls.Conn); ok {
-		socket = secure.NetConn()
-	}
-	c, _ := socket.(*watchedConn)
+	c, _ := belowTLS(socket).(*watchedConn)
 	return c
 }
 

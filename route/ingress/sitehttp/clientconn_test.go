@@ -1,0 +1,66 @@
+package sitehttp
+
+import (
+	"bytes"
+	"io"
+	"math/rand/v2"
+	"net"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestBatches(t *testing.T) {
+	run := func(name string, test func(t *testing.T, c *clientConn, client net.Conn)) {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				near, far := net.Pipe()
+				c := &clientConn{Conn: near, h: New(nil, nil)}
+				c.changed.L = &c.mu
+				c.batching.Store(true)
+				c.h.conns.take(1)
+				test(t, c, far)
+				c.Close()
+				time.Sleep(defaultClientTimeout + 1)
+				assert.Zero(t, c.h.InUse())
+			})
+		})
+	}
+	run("arrive whole and in order", func(t *testing.T, c *clientConn, client net.Conn) {
+		data := make([]byte, 3<<20)
+		rand.NewChaCha8([32]byte{}).Read(data)
+		go func() {
+			defer c.Close()
+			for rest, n := data, 1; len(rest) > 0; rest, n = rest[n:], n*2+1 {
+				n = min(n, len(rest))
+				c.Write(rest[:n])
+			}
+		}()
+		got, _ := io.ReadAll(client)
+		assert.True(t, bytes.Equal(data, got))
+	})
+	run("a write waits for room until its deadline", func(t *testing.T, c *clientConn, _ net.Conn) {
+		due := time.Now().Add(time.Hour)
+		c.SetWriteDeadline(due)
+		n, err := c.Write(make([]byte, 1<<20))
+		assert.ErrorIs(t, err, os.ErrDeadlineExceeded)
+		assert.Equal(t, 256<<10, n)
+		assert.Zero(t, time.Until(due))
+	})
+	run("Drain waits for the last one", func(t *testing.T, c *clientConn, client net.Conn) {
+		io.WriteString(c, "abc")
+		c.SetWriteDeadline(time.Now()) // as crypto/tls does before it closes
+		c.Close()
+		start := time.Now()
+		time.AfterFunc(30*time.Second, func() {
+			got, _ := io.ReadAll(client)
+			assert.Equal(t, "abc", string(got))
+		})
+		assert.NoError(t, c.h.Drain(t.Context()))
+		assert.Equal(t, 30*time.Second, time.Since(start).Round(time.Second))
+	})
+	run("the last one is given up", func(_ *testing.T, c *clientConn, _ net.Conn) { io.WriteString(c, "abc") })
+}

@@ -1,0 +1,6 @@
+package sitehttp
+
+// InUse returns what is taken of the quotas for requests, connections, memory and disk.
+func (h *Handler) InUse() [4]int64 {
+	return [...]int64{h.requests.used.Load(), h.conns.used.Load(), h.storage.memory.used.Load(), h.storage.disk.used.Load()}
+}

@@ -1,0 +1,200 @@
+package sitehttp_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// TestSoak disturbs a proxy in every way at once. Afterwards the proxy, which is still
+// running, must hold no more than before. READDRESS_SOAK=1 makes it last a minute.
+func TestSoak(t *testing.T) {
+	duration := time.Duration(scaled(3000)) * time.Millisecond
+	if os.Getenv("READDRESS_SOAK") == "1" {
+		duration = time.Minute
+	}
+	s := newSoak(newRig(t))
+	goroutines, files, heap := runtime.NumGoroutine(), openFiles(), liveHeap()
+
+	s.run("load", func(t *rig) {
+		var actors sync.WaitGroup
+		repeat := func(act func(*rand.Rand), seed uint64) {
+			actors.Go(func() {
+				random := rand.New(rand.NewPCG(seed, 0))
+				for start := time.Now(); time.Since(start) < duration || s.echoed.Load() < 50 && time.Since(start) < t.patience; {
+					act(random)
+				}
+			})
+		}
+		repeat(s.reload, 0)
+		repeat(s.killBackend, 1)
+		for i, client := range []*http.Transport{t.newTransport(), t.http2Client()} {
+			for j := range 8 {
+				repeat(func(random *rand.Rand) { s.ask(client, random) }, uint64(2+8*i+j))
+			}
+		}
+		actors.Wait()
+	})
+	s.seen.Clear()
+	assert.GreaterOrEqual(t, int(s.echoed.Load()), 50)
+	assert.EventuallyWithT(t, func(t *assert.CollectT) {
+		assert.LessOrEqual(t, openFiles(), files, "descriptors") // before a collection can close any
+		assert.LessOrEqual(t, runtime.NumGoroutine()-1, goroutines, "goroutines besides this one")
+		assert.Zero(t, s.proxy.InUse(), "quotas")
+	}, s.patience, 100*time.Millisecond)
+	grown := liveHeap() - heap
+	assert.Less(t, grown, 1<<20, "heap")
+	t.Logf("%d requests, %d echoed, %d stalled; goroutines %d → %d, descriptors %d → %d, heap %+d KiB",
+		s.requests.Load(), s.echoed.Load(), s.stalled.Load(), goroutines, runtime.NumGoroutine(), files, openFiles(), grown>>10)
+}
+
+// openFiles returns 0 on a system without /dev/fd.
+func openFiles() int {
+	files, _ := os.ReadDir("/dev/fd")
+	return len(files)
+}
+
+type soak struct {
+	*rig
+	proxy       *proxy
+	certificate []tls.Certificate
+	pods        [4]atomic.Pointer[http.Server] // the last two have TLS
+	data        []byte
+	seen        sync.Map // the IDs of the POSTs that backends have got
+	stalling    sync.Map // by ID, a channel that is closed when the proxy is done
+
+	requests, echoed, stalled atomic.Int64
+}
+
+func newSoak(t *rig) *soak {
+	certificate, trust := t.certificate()
+	s := &soak{rig: t, certificate: certificate, data: []byte(t.readAll(noise(400 << 10)))}
+	for i := range s.pods {
+		s.startPod(i)
+		t.Cleanup(func() { s.pods[i].Load().Close() })
+	}
+	const brief = 300 * time.Millisecond
+	s.proxy = t.proxy(sitehttp.Options{
+		ClientTimeout: brief, MaxConnAge: brief, DownTime: brief, Timeouts: ingress.Timeouts{Read: time.Second},
+		Buffers:   sitehttp.Buffers{Memory: 256 << 10, Disk: 1 << 20, Dir: t.TempDir()},
+		TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil },
+		Endpoints: func(b *ingress.Backend) []string {
+			pods := s.pods[:2]
+			if b.Scheme == "https" {
+				pods = s.pods[2:]
+			}
+			return []string{pods[0].Load().Addr, pods[1].Load().Addr}
+		},
+		Done: func(r *http.Request, _ sitehttp.Record) {
+			if done, ok := s.stalling.LoadAndDelete(r.Header.Get("X-Id")); ok {
+				close(done.(chan struct{}))
+			}
+		},
+	}, api("example.com:443"))
+	return s
+}
+
+// startPod returns the server that the new one replaces.
+func (s *soak) startPod(i int) *http.Server {
+	l, pod := s.listen(), sitehttp.NewServer(s)
+	pod.Addr, pod.TLSConfig = l.Addr().String(), &tls.Config{Certificates: s.certificate}
+	if i < 2 {
+		go pod.Serve(l)
+	} else {
+		go pod.ServeTLS(l, "", "")
+	}
+	return s.pods[i].Swap(pod)
+}
+
+func (s *soak) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	id := r.Header.Get("X-Id")
+	if r.Method == "POST" {
+		_, twice := s.seen.Swap(id, nil)
+		assert.False(s, twice, "a POST was sent twice")
+	}
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		panic(http.ErrAbortHandler)
+	}
+	w.Header().Set("X-Id", id)
+	if w.Write(body); r.URL.RawQuery == "endless" {
+		io.Copy(w, new(counter))
+	}
+}
+
+// killBackend replaces a pod, with or without a moment of grace.
+func (s *soak) killBackend(random *rand.Rand) {
+	time.Sleep(100 * time.Millisecond)
+	old := s.startPod(random.IntN(len(s.pods)))
+	ctx, cancel := context.WithTimeout(s.Context(), time.Duration(random.IntN(2))*50*time.Millisecond)
+	defer cancel()
+	old.Shutdown(ctx)
+	old.Close()
+}
+
+func (s *soak) reload(random *rand.Rand) {
+	time.Sleep(10 * time.Millisecond)
+	e := api("example.com:443")
+	e.BufferRequest, e.Retry = oneOf(random, false, true), &ingress.Retry{OnReset: true}
+	e.Backends[0].Scheme, e.Backends[0].Protocol = oneOf(random, "http", "https"), oneOf(random, ingress.HTTP1, ingress.HTTP2)
+	s.proxy.Swap(s.site(e))
+}
+
+func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
+
+// ask sends one request. It may fail, but a response that looks complete must be right.
+func (s *soak) ask(client *http.Transport, random *rand.Rand) {
+	ctx, cancel := context.WithTimeout(s.Context(), s.patience)
+	defer cancel()
+	id, body := fmt.Sprint(s.requests.Add(1)), s.data[random.IntN(1000):][:oneOf(random, 0, 10, 10, 5000, 40<<10, 300<<10)]
+	r, _ := http.NewRequestWithContext(ctx, oneOf(random, "POST", "PUT"), "http://"+s.proxy.addr+"/api", bytes.NewReader(body))
+	r.Host, r.Header["X-Id"], r.GetBody = "site.test", []string{id}, nil
+	if len(body) > 0 {
+		r.ContentLength = oneOf(random, r.ContentLength, -1)
+	}
+	var done chan struct{}
+	switch fault := random.IntN(40); fault {
+	case 0, 1:
+		done = make(chan struct{})
+		s.stalling.Store(id, done)
+		if r.URL.RawQuery = "endless"; fault == 0 {
+			reader, writer := io.Pipe()
+			go writer.Write(body)
+			context.AfterFunc(ctx, func() { writer.Close() })
+			r.Body, r.ContentLength = reader, oneOf(random, int64(len(body)+1), -1)
+			defer time.AfterFunc(5*time.Second, cancel).Stop() // an HTTP/1 client that has failed still waits for its body
+		}
+	case 2, 3:
+		time.AfterFunc(time.Duration(random.IntN(5000))*time.Microsecond, cancel)
+	}
+	res, err := client.RoundTrip(r)
+	if err == nil {
+		defer res.Body.Close()
+		if done != nil {
+			select {
+			case <-done:
+				s.stalled.Add(1)
+			case <-ctx.Done():
+			}
+		} else if got, err := io.ReadAll(res.Body); err == nil && res.StatusCode == 200 {
+			assert.True(s, res.Header.Get("X-Id") == id && bytes.Equal(got, body), "a wrong response")
+			s.echoed.Add(1)
+		}
+	}
+	assert.NotErrorIs(s, ctx.Err(), context.DeadlineExceeded, "a request hung")
+}
