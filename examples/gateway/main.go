@@ -32,6 +32,7 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -40,6 +41,10 @@ import (
 
 func main() {
 	s := parseFlags()
+	// The live heap is so small that the collector would run every few hundred requests.
+	// These bytes are never touched, and allow as much more garbage between two runs.
+	defer runtime.KeepAlive(make([]byte, 16<<20))
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal kills
 	reload := make(chan os.Signal, 1)

@@ -23,6 +23,18 @@ func newCopyBuffer(large bool) copyBuffer {
 	return buffers.Get().(*buffer)[:]
 }
 
+// add appends as much of p as fits, and returns how much. A nil b becomes a largeBuffer.
+func (b *copyBuffer) add(p []byte) int {
+	if *b == nil {
+		*b = newCopyBuffer(true)[:0]
+	}
+	n := min(len(p), cap(*b)-len(*b))
+	*b = append(*b, p[:n]...)
+	return n
+}
+
+func (b copyBuffer) full() bool { return len(b) == len(largeBuffer{}) }
+
 func (b copyBuffer) free() {
 	if b = b[:cap(b)]; len(b) == len(largeBuffer{}) {
 		largeBuffers.Put((*largeBuffer)(b))

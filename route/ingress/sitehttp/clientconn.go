@@ -55,11 +55,7 @@ func (c *clientConn) Write(p []byte) (n int, err error) {
 		if err := c.awaitRoom(); err != nil {
 			return n, err
 		}
-		if c.batch == nil {
-			c.batch = newCopyBuffer(true)[:0]
-		}
-		fits := min(len(p)-n, cap(c.batch)-len(c.batch))
-		c.batch, n = append(c.batch, p[n:n+fits]...), n+fits
+		n += c.batch.add(p[n:])
 		if !c.sending {
 			c.sending = true
 			c.Conn.SetWriteDeadline(time.Time{}) // one may be left from before the batches
@@ -70,7 +66,7 @@ func (c *clientConn) Write(p []byte) (n int, err error) {
 }
 
 func (c *clientConn) awaitRoom() error {
-	for c.err == nil && len(c.batch) == len(largeBuffer{}) {
+	for c.err == nil && c.batch.full() {
 		c.Conn.SetWriteDeadline(c.deadline)
 		if c.changed.Wait(); c.err == nil {
 			c.Conn.SetWriteDeadline(time.Time{})

@@ -98,15 +98,16 @@ func (c *conn) seal(buf *[]byte) ([]byte, error) {
 	return c.unsent[len(request):], err
 }
 
-// sendHead is like send for the head of an upload, whose trip enforces the timeouts.
-func (c *conn) sendHead(t *trip, head []byte) error {
+// beginUpload is like send for the head of an upload, whose trip enforces the timeouts.
+// It returns the writer for the body.
+func (c *conn) beginUpload(t *trip, head []byte, length int64) (io.Writer, error) {
 	c.ctx, c.timeouts, c.budget = t.ctx, new(ingress.Timeouts), maxResponseHeader
 	if c.watch(); c.reused && !isIdle(c.raw) {
-		return errStale
+		return nil, errStale
 	}
-	t.await(t.timeouts.Write)
-	_, err := c.writer.Write(head)
-	return err
+	w := newGatherer(c.writer, int64(len(head))+length)
+	_, err := w.Write(head)
+	return w, err
 }
 
 // checkAndWrite is called in place of a read, which would find the socket empty

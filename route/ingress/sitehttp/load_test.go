@@ -202,7 +202,7 @@ func TestDrain(t *testing.T) {
 					}
 				}
 			})
-			t.eventually("the load has begun", func() bool { return b.requests.Load() > 256 })
+			t.eventually("all are accepted and busy", func() bool { return b.requests.Load() > 256 && p.InUse()[1] == 65 })
 			shutDown := make(chan bool, 2)
 			p.server.RegisterOnShutdown(func() { shutDown <- true })
 			drained := p.drain(t.patience)

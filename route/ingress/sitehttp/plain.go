@@ -110,12 +110,13 @@ func (x *exchange) exchangeOn(ctx context.Context, c *conn) (*http.Response, err
 }
 
 func (x *exchange) uploadOn(t *trip, c *conn) (*http.Response, error) {
-	if err := c.sendHead(t, x.wire); err != nil {
+	body, err := c.beginUpload(t, x.wire, x.upload.length)
+	if err != nil {
 		return nil, err
 	}
 	// A failed write is left for the read to report, as a response may come first.
 	pump, sent := x.newPump(t), make(chan error, 1)
-	go func() { sent <- pump.run(c.writer) }()
+	go func() { sent <- pump.run(body) }()
 	x.plainBody.pump, x.plainBody.sent = pump, sent
 	return x.receive(c)
 }

@@ -37,7 +37,7 @@ func (x *exchange) roundTrip(ctx context.Context) (o outcome) {
 		if live && o.err == errStale && x.upload.withdraw() {
 			continue
 		}
-		if live && x.needsHTTP2() && p.refused(o.err) && x.upload.withdraw() {
+		if live && (x.needsHTTP2() || p.version == 2) && p.refused(o.err) && x.upload.withdraw() {
 			// Calls that were refused together should not all come back at once.
 			if refusals++; refusals < maxRefusals && sleep(ctx, time.Millisecond<<refusals/4) == nil {
 				continue

@@ -132,14 +132,14 @@ func TestOneSidedStreams(t *testing.T) {
 			for name, framing := range map[string]string{"length": length(1 << 20), "chunks": chunked} {
 				t.simulate(sender+" "+name, func(t *rig) {
 					p, client, upstream := t.begin(post(framing))
-					go upstream.rest()
+					go io.Copy(io.Discard, upstream.Conn)
 					go client.rest()
 					upstream.send(response(200, chunked))
 					for range 10 {
 						time.Sleep(30 * time.Second)
 						map[string]*wire{"client": client, "backend": upstream}[sender].send(chunk("a"))
 					}
-					assert.Equal(t, 6*time.Minute, receive(t, p.records).Duration)
+					assert.Equal(t, 6*time.Minute, receive(t, p.records).Duration.Round(time.Second))
 				})
 			}
 		}

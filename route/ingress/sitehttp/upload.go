@@ -149,7 +149,7 @@ func (p *pump) run(dst io.Writer) error {
 		case <-t.ctx.Done():
 		}
 	}
-	buf := newCopyBuffer(p.u.complete.Load())
+	buf := newCopyBuffer(false)
 	defer buf.free()
 	for t.ctx.Err() == nil {
 		t.await(0) // a slow client is not the backend's fault
