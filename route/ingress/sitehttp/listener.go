@@ -10,8 +10,9 @@ import (
 //
 // It enforces Options.MaxConns, and stops accepting as soon as [Handler.Drain] begins.
 // A server that is shut down would otherwise drop the connections that it has just
-// accepted. With [NewServer], it also makes HTTP/2 cheaper by writing in batches, which
-// take up to 256 KiB for a client that does not read.
+// accepted. The system still resets any that are waiting to be accepted.
+//
+// With [NewServer], it also makes HTTP/2 cheaper by writing in batches.
 func (h *Handler) Listener(l net.Listener) net.Listener {
 	out := &listener{Listener: l, h: h, stop: sync.OnceValue(l.Close), closed: make(chan struct{})}
 	h.listeners.Store(out, nil)

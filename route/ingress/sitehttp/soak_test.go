@@ -113,6 +113,7 @@ func newSoak(t *rig) *soak {
 func (s *soak) startPod(i int) *http.Server {
 	l, pod := s.listen(), sitehttp.NewServer(s)
 	pod.Addr, pod.TLSConfig = l.Addr().String(), &tls.Config{Certificates: s.certificate}
+	pod.IdleTimeout = 0 // its timer would keep closed HTTP/2 connections in the heap
 	if i < 2 {
 		go pod.Serve(l)
 	} else {
