@@ -89,7 +89,7 @@ func checkRefs(r *HTTPRoute, c *ingress.Cluster) Condition {
 		if hasFilter(rule.Filters, "ExtensionRef") {
 			return unmet(resolvedRefs, "InvalidKind", "spec.rules[%d]: no kind of ExtensionRef is supported", i)
 		}
-		for _, ref := range rule.BackendRefs {
+		for _, ref := range rule.refs() {
 			if !ref.isService() {
 				return unmet(resolvedRefs, "InvalidKind", "spec.rules[%d]: the backend %.64q is not a Service", i, ref.Name)
 			}
