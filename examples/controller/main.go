@@ -22,6 +22,7 @@ func main() {
 		fmt.Fprintf(os.Stderr, "unexpected argument %q: see -help for the flags\n", flag.Arg(0))
 		os.Exit(2)
 	}
+	slog.SetLogLoggerLevel(cfg.LogLevel)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
 	if err := controller.Run(ctx, cfg); err != nil {

@@ -10,7 +10,7 @@ metadata:
   name: readdress
 rules:
   # Secrets hold certificates and passwords. RBAC cannot limit a watch to those.
-  # For -ca-configmaps, add configmaps here.
+  # For -ca-configmaps and -drop-in, add configmaps here.
   - apiGroups: [""]
     resources: [namespaces, secrets, services]
     verbs: [list, watch]
@@ -20,7 +20,7 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingressclasses, ingresses]
     verbs: [list, watch]
-  # The next three rules are needed even where their CRDs are not installed.
+  # Each of the next three rules can be removed if you do not use its CRDs.
   - apiGroups: [gateway.networking.k8s.io]
     resources: [backendtlspolicies, gatewayclasses, gateways, httproutes, referencegrants]
     verbs: [list, watch]
@@ -35,7 +35,7 @@ rules:
     resources: [ingresses/status]
     verbs: [patch]
   - apiGroups: [gateway.networking.k8s.io]
-    resources: [gatewayclasses/status, gateways/status, httproutes/status]
+    resources: [backendtlspolicies/status, gatewayclasses/status, gateways/status, httproutes/status]
     verbs: [patch]
   - apiGroups: [projectcontour.io]
     resources: [httpproxies/status]
@@ -62,7 +62,7 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [list, watch]
-  # Each Gateway gets a Service in this namespace.
+  # Each Gateway gets a Service in this namespace. Without Gateways, remove this rule.
   - apiGroups: [""]
     resources: [services]
     verbs: [create, patch, delete]
@@ -71,7 +71,7 @@ rules:
     verbs: [create]
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
-    resourceNames: [readdress]
+    resourceNames: [readdress] # with another -service, add -election-id=readdress
     verbs: [get, update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -6,7 +6,7 @@ spec:
   controller: readdress.example/controller
 ---
 # This takes the keys of ingress-nginx that concern routing and access control.
-# Others have no effect. For use-forwarded-headers, pass -trusted-proxy.
+# Others, such as use-forwarded-headers, need -drop-in.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -45,6 +45,8 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
+      volumes:
+        - {name: request-bodies, emptyDir: {}}
       containers:
         - name: controller
           # No image is published. Build the Dockerfile and put your image here.
@@ -55,6 +57,12 @@ spec:
             - -ingress-class=readdress=nginx
             - -configmap=nginx=readdress
             - -shutdown-delay=15s
+          env:
+            - name: GOMEMLIMIT
+              valueFrom:
+                resourceFieldRef: {resource: limits.memory}
+          volumeMounts:
+            - {name: request-bodies, mountPath: /tmp}
           ports:
             - {name: http, containerPort: 8080}
             - {name: https, containerPort: 8443}

@@ -6,7 +6,8 @@
 FROM golang:1.26 AS build
 WORKDIR /src
 COPY . .
-RUN CGO_ENABLED=0 go build -C examples/controller -trimpath -buildvcs=false -o /controller .
+RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
+    CGO_ENABLED=0 go build -C examples/controller -trimpath -buildvcs=false -o /controller .
 
 FROM scratch
 # These roots verify HTTPS backends and authentication services.

@@ -155,6 +155,10 @@ func TestAPIServerRestart(t *testing.T) {
 	r.awaitMetric(0, "leader")
 	r.expect("200", admin+"/readyz")
 	late.expect("503", admin+"/readyz")
+	for _, r := range []*replica{r, late} {
+		r.awaitLog("the objects are stale")
+		assert.Positive(t, r.metric("stale_watches"))
+	}
 
 	restart()
 	removeOld()
@@ -167,6 +171,7 @@ func TestAPIServerRestart(t *testing.T) {
 	r.await("200 next /", "http://new.test/")
 	r.await("404", "http://old.test/")
 	ns.awaitAddress("new", publicIP)
+	r.awaitMetric(0, "stale_watches")
 	stopIngress()
 	stopProxy()
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/readdress/readdress/examples/controller/internal/testcluster"
@@ -44,6 +45,12 @@ func start(t *testing.T, args ...string) *replica {
 
 func launch(t *testing.T, args ...string) *replica {
 	t.Helper()
+	return launchAs(t, kubeconfig, deployment(t), args...)
+}
+
+// launchAs starts a replica of a Deployment.
+func launchAs(t *testing.T, kubeconfig string, d *appsv1.Deployment, args ...string) *replica {
+	t.Helper()
 	addrs := testcluster.FreeAddrs(4)
 	r := &replica{t: t, ports: map[string]string{"80": addrs[0], "443": addrs[1], "8081": addrs[2], gatewayPort: addrs[3]}}
 	r.transport = &http.Transport{
@@ -54,7 +61,7 @@ func launch(t *testing.T, args ...string) *replica {
 		MaxIdleConnsPerHost:   loadClients,
 		ResponseHeaderTimeout: patience,
 	}
-	all := append([]string{"replica"}, deployment(t).Spec.Template.Spec.Containers[0].Args...)
+	all := append([]string{"replica"}, d.Spec.Template.Spec.Containers[0].Args...)
 	all = append(all, "-kubeconfig", kubeconfig, "-shutdown-delay=0",
 		"-http", addrs[0], "-https", addrs[1], "-admin", addrs[2], "-gateway-port", portOf(addrs[3]))
 	self, err := os.Executable()
@@ -156,4 +163,9 @@ func (r *replica) metric(series string) int {
 func (r *replica) awaitMetric(want int, series string) {
 	r.t.Helper()
 	await(r.t, want, func() int { return r.metric(series) }, series)
+}
+
+func (r *replica) awaitLog(text string) {
+	r.t.Helper()
+	await(r.t, true, func() bool { return strings.Contains(r.Log(), text) }, "the log lacks "+text)
 }

@@ -113,3 +113,41 @@ func TestMetrics(t *testing.T) {
 	r.awaitMetric(-1, requests("shop", "2xx"))
 	r.awaitMetric(2, "routes")
 }
+
+func TestEventsAreOnlyForFaults(t *testing.T) {
+	ns := newNamespace(t, "web")
+	ns.certificate("tls", "tls", "*.test")
+	ns.ingress("bare", spec{})
+	ns.ingress("secure", spec{path: "/shop/", secret: "tls"})
+	ns.ingress("rewrite", spec{path: "/api(/|$)(.*)", annotations: values{"rewrite-target": "/$2"}})
+	ns.ingress("foreign", spec{class: "other"})
+	ns.ingress("closed", spec{annotations: values{"enable-modsecurity": "true"}})
+	r := start(t)
+	r.awaitLog("add -ingress-class class=other")
+	r.awaitMetric(1, fmt.Sprintf(`object_errors{kind="Ingress",name="closed",namespace=%q}`, ns.name))
+	ns.settle()
+	events := cluster.Client.CoreV1().Events(ns.name)
+	list, err := events.List(t.Context(), metav1.ListOptions{})
+	require.NoError(t, err)
+	for _, e := range list.Items {
+		assert.Regexp(t, "^(closed|marker)", e.InvolvedObject.Name, e.Reason+": "+e.Message)
+	}
+
+	// An Event that expires comes back while its path is closed.
+	require.NoError(t, events.DeleteCollection(t.Context(), metav1.DeleteOptions{}, metav1.ListOptions{}))
+	ns.awaitWarning("closed", "500")
+}
+
+func TestTwoInstallationsOfOneClass(t *testing.T) {
+	ns := newNamespace(t, "web")
+	ns.ingress("shop", spec{})
+	r := start(t, "-service=another", "-election-id="+own, "-publish-status-address=198.51.100.3")
+	for range 3 {
+		ns.awaitAddress("shop", "198.51.100.3")
+		_, err := cluster.Client.NetworkingV1().Ingresses(ns.name).
+			Patch(t.Context(), "shop", types.MergePatchType, addressPatch("198.51.100.9"), metav1.PatchOptions{}, "status")
+		require.NoError(t, err)
+	}
+	r.awaitLog("another controller keeps replacing it")
+	ns.awaitAddress("shop", "198.51.100.9")
+}

@@ -8,13 +8,16 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"log"
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,9 +26,11 @@ import (
 	"k8s.io/client-go/dynamic"
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/readdress/readdress/examples/controller/internal/compress"
 	"github.com/readdress/readdress/examples/controller/internal/password"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -34,11 +39,15 @@ import (
 
 type controller struct {
 	Config
-	dynamic dynamic.Interface
-	core    coreclient.CoreV1Interface
-	leases  coordinationclient.LeasesGetter
-	store   *store
-	metrics *metrics
+	reader, writer dynamic.Interface
+	metadata       metadata.Interface
+	core           coreclient.CoreV1Interface
+	leases         coordinationclient.LeasesGetter
+	store          *store
+	feeds          []*feed
+	metrics        *metrics
+	accessLog      *slog.Logger
+	takeovers      takeovers
 
 	handler           *sitehttp.Handler             // for Ingresses and HTTPProxies
 	ports             map[portKey]*port             // for Gateways; owned by the goroutine that builds
@@ -46,6 +55,7 @@ type controller struct {
 	guard             *guard.Guard
 	authTransport     *http.Transport
 	defaultBackendTLS *tls.Config
+	fallback          *tls.Certificate // for hosts that have no other; nil without -drop-in
 	ready             atomic.Bool
 	lastFailure       atomic.Int64 // when a failed request was last logged, in Unix seconds
 	draining          sync.WaitGroup
@@ -65,9 +75,17 @@ func Run(ctx context.Context, cfg Config) error {
 	return newController(cfg).run(ctx)
 }
 
-func (c *controller) run(ctx context.Context) error {
+func (c *controller) run(ctx context.Context) (err error) {
 	if err := c.connect(); err != nil {
 		return fmt.Errorf("%w; outside a cluster, set -kubeconfig", err)
+	}
+	if c.DropIn {
+		if c.fallback, err = generateCertificate(); err != nil {
+			return err
+		}
+		if c.ConfigMaps["nginx"] == "" {
+			c.Logger.Warn("no ConfigMap is read, so the settings and guards in that of ingress-nginx do not apply: add -configmap nginx=NAMESPACE/NAME")
+		}
 	}
 	var listeners []net.Listener
 	for _, addr := range []string{c.HTTP, c.HTTPS, c.Admin} {
@@ -89,26 +107,41 @@ func newController(cfg Config) *controller {
 	c := &controller{
 		Config:            cfg,
 		metrics:           newMetrics(),
+		accessLog:         slog.New(slog.NewJSONHandler(cfg.Stdout, nil)),
 		ports:             make(map[portKey]*port),
 		lastConfigMaps:    make(map[string]*ingress.ConfigMap),
 		authTransport:     &http.Transport{DialContext: cfg.DialContext, MaxIdleConnsPerHost: 256, IdleConnTimeout: time.Minute},
 		defaultBackendTLS: &tls.Config{InsecureSkipVerify: cfg.InsecureBackends},
 	}
-	c.store = newStore(c.metrics.forget)
-	c.store.endpoints.ExternalNames = c.ExternalNames
-	c.guard = guard.New(&guard.Options{ParseHash: password.Parse, Transport: c.authTransport, NoLimits: !c.EnforceLimits})
+	c.store = newStore(c.fetch, c.metrics.forget)
+	c.store.endpoints.ExternalNames, c.store.endpoints.Lenient = c.ExternalNames, c.DropIn
+	c.guard = guard.New(&guard.Options{ParseHash: password.Parse, Transport: c.authTransport, NoLimits: !c.EnforceLimits && !c.DropIn, ClientCertificates: true})
 	c.handler = sitehttp.New(nil, c.proxyOptions())
 	return c
 }
 
 func (c *controller) proxyOptions() *sitehttp.Options {
 	return &sitehttp.Options{
-		Endpoints:      c.store.endpoints.Lookup,
+		Endpoints:      c.endpoints,
+		Middleware:     compress.Middleware,
 		TrustedProxies: c.TrustedProxies,
 		DialContext:    c.DialContext,
 		TLSConfig:      c.backendTLS,
+		MaxConns:       int(c.MaxConns),
+		MaxRequests:    int(c.MaxRequests),
 		Done:           c.observeRequest,
 	}
+}
+
+// endpoints returns the addresses of a backend. That of a mirror may be no Service.
+func (c *controller) endpoints(b *ingress.Backend) []string {
+	switch {
+	case b.Invalid:
+		return nil
+	case b.Service.Name == "" && b.Upstream != "":
+		return []string{b.Upstream}
+	}
+	return c.store.endpoints.Lookup(b)
 }
 
 // connect creates the API clients. Each has its own rate limit, so that a flood of
@@ -123,16 +156,18 @@ func (c *controller) connect() (err error) {
 	if err != nil {
 		return err
 	}
-	config = rest.CopyConfig(config)
-	config.QPS, config.Burst = 50, 100
-	if c.dynamic, err = dynamic.NewForConfig(config); err != nil {
-		return err
-	}
-	if c.core, err = coreclient.NewForConfig(config); err != nil {
-		return err
-	}
-	c.leases, err = coordinationclient.NewForConfig(config)
-	return err
+	reads, writes := rest.CopyConfig(config), rest.CopyConfig(config)
+	reads.QPS = -1 // the feeds and maxFetches limit how many there are at a time
+	reads.Wrap(func(next http.RoundTripper) http.RoundTripper { return watchMonitor{c, next} })
+	writes.QPS, writes.Burst, writes.Timeout = 50, 100, time.Minute
+	var errs [5]error
+	c.reader, errs[0] = dynamic.NewForConfig(reads)
+	c.metadata, errs[1] = metadata.NewForConfig(reads)
+	c.writer, errs[2] = dynamic.NewForConfig(writes)
+	c.core, errs[3] = coreclient.NewForConfig(writes)
+	writes.Timeout = c.LeaseDuration / 3 // a request that hangs leaves time for another
+	c.leases, errs[4] = coordinationclient.NewForConfig(writes)
+	return cmp.Or(errs[:]...)
 }
 
 func (c *controller) watchAndServe(ctx context.Context, plain, secure net.Listener) {
@@ -142,31 +177,27 @@ func (c *controller) watchAndServe(ctx context.Context, plain, secure net.Listen
 	// The watches outlive ctx, because the last requests need current endpoints too.
 	watching, stopWatching := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopWatching()
-	scopes := c.scopes()
-	synced := make(chan struct{}, len(scopes))
-	for _, scope := range scopes {
-		f := &feed{c.store, scope, sync.OnceFunc(func() { synced <- struct{}{} })}
-		background.Go(func() { c.watch(watching, f) })
-	}
-	for range scopes {
-		select {
-		case <-synced:
-		case <-ctx.Done():
-			return
+	c.startFeeds(ctx, func(f *feed) { background.Go(func() { c.watch(watching, f) }) })
+	defer c.draining.Wait()
+	defer func() {
+		for _, p := range c.ports {
+			c.drain(p.handler, p.server)
 		}
+	}()
+	if !c.firstBuild(ctx) {
+		return
 	}
 
-	c.rebuild()
+	tunnels := c.front(secure, true)
 	servers := []*http.Server{
-		c.serve(plain, c.handler, nil),
-		c.serve(secure, c.handler, &tls.Config{GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-			return c.ingressBuild.Load().certificates.GetCertificate(hello)
-		}}),
+		c.serve(c.handler.Listener(c.front(plain, false)), c.handler, nil),
+		c.serve(c.handler.Listener(tunnels), http.HandlerFunc(c.serveTLS), &tls.Config{GetConfigForClient: c.handshake}),
 	}
 	c.ready.Store(true)
 	c.Logger.Info("ready", "http", plain.Addr(), "https", secure.Addr())
 	background.Go(func() { c.elect(ctx) })
 	background.Go(func() { c.follow(ctx, "the log", c.builds, c.reportOnce(c.logProblem)) })
+	background.Go(func() { c.follow(ctx, "the log", c.anyChange, c.hintAtClasses()) })
 	c.rebuildUntil(ctx)
 
 	// Load balancers go on sending connections until they notice that the pod stops.
@@ -176,10 +207,22 @@ func (c *controller) watchAndServe(ctx context.Context, plain, secure net.Listen
 	defer cancel()
 	c.rebuildUntil(delay)
 	c.drain(c.handler, servers...)
-	for _, p := range c.ports {
-		c.drain(p.handler, p.server)
+	c.draining.Go(func() {
+		ctx, cancel := context.WithTimeout(watching, c.DrainTimeout)
+		defer cancel()
+		sleep(ctx, time.Second) // the last connections may yet become tunnels
+		tunnels.Drain(ctx)
+	})
+}
+
+// firstBuild builds until nothing is missing, and reports whether ctx is still live.
+func (c *controller) firstBuild(ctx context.Context) bool {
+	for pause := time.Duration(0); sleep(ctx, pause); pause = time.Second {
+		if c.rebuild(); !slices.ContainsFunc(c.views(), func(v *view) bool { return v.incomplete != nil }) {
+			return true
+		}
 	}
-	c.draining.Wait()
+	return false
 }
 
 // rebuildUntil applies changes until ctx ends. There is no delay to collect them:
@@ -199,11 +242,11 @@ func (c *controller) rebuildUntil(ctx context.Context) {
 // rebuild repeats the builds that are out of date.
 func (c *controller) rebuild() {
 	changes, before, start := c.store.takeChanges(), c.builds(), time.Now()
-	if b := c.ingressBuild.Load(); b == nil || b.affectedBy(changes) {
+	if b := c.ingressBuild.Load(); b == nil || b.outdated(changes) {
 		c.buildIngresses()
 		c.ingressBuilds.Add(1)
 	}
-	if b := c.gatewayBuild.Load(); b == nil || b.affectedBy(changes) || !b.retry.IsZero() && start.After(b.retry) {
+	if b := c.gatewayBuild.Load(); b == nil || b.outdated(changes) {
 		c.buildGateways()
 		c.gatewayBuilds.Add(1)
 	}
@@ -211,10 +254,13 @@ func (c *controller) rebuild() {
 		c.metrics.rebuilds.Inc()
 		c.metrics.rebuildDuration.Observe(time.Since(start).Seconds())
 		c.observeBuilds()
+		c.store.contents.prune(c.views())
 	}
 }
 
 func (c *controller) builds() uint64 { return c.ingressBuilds.Load() + c.gatewayBuilds.Load() }
+
+func (c *controller) anyChange() uint64 { return c.builds() + c.store.version.Load() }
 
 func (c *controller) views() []*view {
 	return []*view{c.ingressBuild.Load().view, c.gatewayBuild.Load().view}
@@ -224,7 +270,7 @@ func (c *controller) views() []*view {
 func (c *controller) serve(l net.Listener, h http.Handler, config *tls.Config) *http.Server {
 	server := sitehttp.NewServer(h)
 	server.TLSConfig = config
-	server.ErrorLog = slog.NewLogLogger(c.Logger.Handler(), slog.LevelInfo)
+	server.ErrorLog = log.New(serverLog{c.Logger}, "", 0)
 	go func() {
 		var err error
 		if config != nil {

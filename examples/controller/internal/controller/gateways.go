@@ -24,7 +24,8 @@ type gatewayBuild struct {
 	classes  []*object
 	gateways []*servedGateway
 	parents  map[key][]gateway.ParentStatus // of each HTTPRoute
-	retry    time.Time                      // when to try again, if a port could not be opened
+	policies map[key]gateway.PolicyStatus
+	blind    bool // rights are missing, so the leader must not conclude that objects are gone
 }
 
 // A servedGateway is a Gateway of one of our classes.
@@ -37,6 +38,10 @@ type servedGateway struct {
 	certificates [][]*tls.Certificate // of each listener
 	ports        map[int]bool         // of the valid listeners, and whether they use TLS
 	open         map[int]bool         // the ports that this replica serves
+
+	clients  map[int]*clientValidation // by port; nil where no certificate is asked for
+	identity *tls.Config               // with the certificate for backends, or nil
+	resolved gateway.Condition         // false if that certificate is unusable
 }
 
 // A gatewaySpec is a Gateway, with a verdict on the fields that the library leaves
@@ -60,17 +65,24 @@ func decodeGateway(data []byte) (any, error) {
 
 // buildGateways attaches the HTTPRoutes to the Gateways and starts serving them.
 func (c *controller) buildGateways() {
-	b := &gatewayBuild{view: newView(c.store), parents: make(map[key][]gateway.ParentStatus)}
+	b := &gatewayBuild{view: newView(c.store), parents: make(map[key][]gateway.ParentStatus), policies: make(map[key]gateway.PolicyStatus)}
+	denied, selected := c.denied(gatewayClasses, gateways, httpRoutes, referenceGrants, namespaces), c.selectNamespaces(b.view)
 	b.classes = b.list(gatewayClasses, func(o *object) bool { return o.class == c.ControllerName })
+	if b.blind = denied != nil; len(b.classes) > 0 {
+		b.lacks(denied)
+	}
 	objects := b.list(gateways, func(o *object) bool {
-		return slices.ContainsFunc(b.classes, func(class *object) bool { return class.name == o.class })
+		return selected(o) && slices.ContainsFunc(b.classes, func(class *object) bool { return class.name == o.class })
 	})
+	if err := c.denied(tlsPolicies); err != nil && len(objects) > 0 {
+		c.Logger.Warn("BackendTLSPolicies do not apply", "error", err) // the ClusterRole of an earlier release lacks them
+	}
 	var specs []*gateway.Gateway
 	for _, o := range objects {
 		specs = append(specs, &valueOf[gatewaySpec](o).Gateway)
 	}
 	var routes []*gateway.HTTPRoute
-	for _, o := range b.list(httpRoutes, b.hasParent) {
+	for _, o := range b.list(httpRoutes, func(o *object) bool { return selected(o) && b.hasParent(o) }) {
 		routes = append(routes, valueOf[gateway.HTTPRoute](o))
 	}
 	var policies []*gateway.BackendTLSPolicy
@@ -78,21 +90,24 @@ func (c *controller) buildGateways() {
 		policies = append(policies, valueOf[gateway.BackendTLSPolicy](o))
 	}
 
-	config := b.compile(&dialects.Objects{Gateways: specs, HTTPRoutes: routes, BackendTLSPolicies: policies}, c.loadOptions(b.view))
-	for i, p := range b.problems {
-		if p.Code == gateway.CodeBackend && p.Related != nil && !c.CAConfigMaps {
-			b.problems[i].Detail += " (a CA in a ConfigMap needs the controller's flag -ca-configmaps)"
-		}
-	}
+	opts := c.loadOptions(b.view)
+	opts.Handled = []string{"spec.tls.frontend", "spec.tls.backend"} // see gateway_tls.go
+	config := b.compile(&dialects.Objects{Gateways: specs, HTTPRoutes: routes, BackendTLSPolicies: policies}, opts)
 	for _, r := range config.Routes {
 		b.parents[keyOf(r.Source)] = r.Parents
 	}
 	// Depending on all of these Services makes the leader notice any that is out of date.
 	b.list(ownServices, func(*object) bool { return true })
+	var attached []gateway.AttachedGateway
 	for i, o := range objects {
+		attached = append(attached, config.Gateways[i].AttachedGateway)
 		g := b.addGateway(o, config.Gateways[i])
 		g.service = valueOf[corev1.Service](b.get(key{ownServices, c.Namespace, c.serviceName(o)}))
 	}
+	for _, s := range gateway.PolicyStatuses(policies, attached, b.cluster) {
+		b.policies[keyOf(s.Source)] = s
+	}
+	c.explainConfigMaps(b.view)
 	if !c.updatePorts(b.gateways) {
 		b.retry = time.Now().Add(retryInterval)
 	}
@@ -117,13 +132,16 @@ func (b *gatewayBuild) addGateway(o *object, attached dialects.CompiledGateway) 
 		accepted:        valueOf[gatewaySpec](o).accepted,
 		certificates:    make([][]*tls.Certificate, len(attached.Listeners)),
 		ports:           make(map[int]bool),
+		clients:         make(map[int]*clientValidation),
 		open:            make(map[int]bool),
 	}
+	b.readIdentity(g)
 	sites := make([]*site.Site, len(g.Listeners))
 	for i := range g.Listeners {
 		l := &g.Listeners[i]
 		if l.Protocol == "HTTPS" {
 			g.certificates[i] = b.listenerCertificates(o, l)
+			b.readClientValidation(g, l)
 		}
 		if g.valid(i) {
 			g.ports[l.Port] = l.Protocol == "HTTPS"

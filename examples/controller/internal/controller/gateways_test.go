@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"testing"
 	"time"
@@ -129,9 +130,25 @@ func TestBackendTLSPolicy(t *testing.T) {
 	}
 	assert.Equal(t, 500, status("ConfigMap", "web.test"))
 	assert.Contains(t, fmt.Sprint(r.gatewayBuild.Load().problems), "-ca-configmaps")
-	r.put(caBundles, "ca", fmt.Sprintf("data: {ca.crt: %q}", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]})))
+	r.put(otherConfigMaps, "ca", fmt.Sprintf("data: {ca.crt: %q}", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]})))
 	assert.Equal(t, 200, status("ConfigMap", "web.test"))
 	r.put(secrets, "ca", secret)
 	assert.Equal(t, 200, status("Secret", "web.test"))
 	assert.Equal(t, 502, status("Secret", "other.test"))
+}
+
+func TestChangedCAEndsConnections(t *testing.T) {
+	r := newRig(t, Config{})
+	certificate, secret := newCertificate(t, "a.example")
+	r.put(secrets, "cert", secret)
+	r.putGateway(`listeners: [{name: a, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: cert}]}}],
+		tls: {frontend: {default: {validation: {caCertificateRefs: [{kind: Secret, name: cert}]}}}}`)
+	url := "https://" + r.ports[portKey{edge, 443, 10000, true}].listener.Addr().String()
+	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{certificate}}}}
+	assert.Equal(t, 200, statusOf(client.Head(url)))
+
+	_, secret = newCertificate(t, "a.example")
+	r.put(secrets, "cert", secret)
+	assert.Equal(t, 421, statusOf(client.Head(url)), "on the same connection")
+	assert.Zero(t, statusOf(client.Head(url)), "on a new one")
 }

@@ -4,16 +4,20 @@ package controller
 
 import (
 	"cmp"
+	"crypto/tls"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/sni"
 )
 
@@ -21,56 +25,95 @@ import (
 type ingressBuild struct {
 	*view
 	serves       func(*object) bool // whether an object has one of our classes
+	defaultClass string
 	decisions    []ingress.Decision
+	listener     nginx.Listener // zero without -drop-in
+	accessLog    bool
+
 	certificates sni.Store
+	inUse        map[key]*tls.Certificate // by Secret
+	hosts        map[string]*host
+	passthrough  bool // one of the hosts has it
 }
 
 // buildIngresses translates the Ingresses and HTTPProxies and starts serving them.
 func (c *controller) buildIngresses() {
-	b := &ingressBuild{view: newView(c.store)}
-	defaultClass := c.readClasses(b.view)
-	b.serves = func(o *object) bool {
-		_, ok := c.IngressClasses[cmp.Or(o.class, defaultClass)]
-		return ok
+	b := &ingressBuild{view: newView(c.store), accessLog: c.AccessLog, inUse: make(map[key]*tls.Certificate), hosts: make(map[string]*host)}
+	objects, opts := c.selectObjects(b), c.loadOptions(b.view)
+	opts.ConfigMaps = c.readConfigMaps(b.view)
+	opts.Handled = []string{"enable-access-log", "disable-access-log"}
+	if c.DropIn {
+		settings := cmp.Or(opts.ConfigMaps["nginx"], new(ingress.ConfigMap))
+		quiet, _ := strconv.ParseBool(settings.Data["disable-access-log"]) // false if it is absent
+		b.dropIn, b.listener, b.accessLog = true, nginx.ListenerOf(settings), c.AccessLog || !quiet
+		if opts.DropIn = true; c.DefaultBackend != "" {
+			k := parseKey(services, c.Namespace, c.DefaultBackend)
+			opts.DefaultBackend = ingress.Service{Namespace: k.namespace, Name: k.name}
+		}
 	}
-	var list []*ingress.Ingress
+	var secured []nginx.Host
+	opts.OnNginxHost = func(h nginx.Host) {
+		if b.addHost(h); len(h.Secrets) > 0 {
+			secured = append(secured, h)
+		}
+	}
+	config := b.compile(objects, opts)
+	b.decisions = config.Decisions
+	c.chooseCertificates(b, objects, secured)
+	c.explainConfigMaps(b.view)
+	c.ingressBuild.Store(b)
+	c.handler.SetForwarded(b.listener.Forwarded)
+	c.handler.Swap(config.Site)
+}
+
+// selectObjects returns the objects to serve, oldest first, and sets b.serves.
+func (c *controller) selectObjects(b *ingressBuild) *dialects.Objects {
+	b.defaultClass = c.readClasses(b.view)
+	selected, classes := c.selectNamespaces(b.view), make(map[string]bool)
+	for name := range c.IngressClasses {
+		// Without Traefik's own objects, its Ingresses could lose a guard.
+		classes[name] = cmp.Or(b.cluster.Classes[strings.ToLower(name)], name) != "traefik" ||
+			!b.lacks(c.denied(slices.DeleteFunc(slices.Clone(kinds), func(k *kind) bool { return !k.isTraefik() })...))
+	}
+	b.serves = func(o *object) bool { return classes[cmp.Or(o.class, b.defaultClass)] && selected(o) }
+
+	objects := new(dialects.Objects)
 	for _, o := range b.list(ingresses, b.serves) {
 		in := valueOf[ingress.Ingress](o)
-		if o.class == "" {
+		if c.DisableCatchAll && in.Default != nil {
+			b.errorf(o.source(), codeCatchAll, "the Ingress is ignored because of -disable-catch-all: remove spec.defaultBackend")
 			in = new(*in)
-			in.ClassName = defaultClass
+			in.ClassName = unservedClass
+		} else if o.class == "" {
+			in = new(*in)
+			in.ClassName = b.defaultClass
 		}
-		list = append(list, in)
-		for _, tls := range in.TLS {
-			b.addCertificate(o, tls.Secret, tls.Hosts...)
-		}
+		objects.Ingresses = append(objects.Ingresses, in)
 	}
-	var proxies []*contour.HTTPProxy
 	for _, o := range b.list(httpProxies, b.serves) {
-		proxy := valueOf[contour.HTTPProxy](o)
-		proxies = append(proxies, proxy)
-		if host := proxy.VirtualHost; host != nil && host.TLS != nil {
-			b.addCertificate(o, host.TLS.SecretName, host.FQDN)
-		}
+		objects.HTTPProxies = append(objects.HTTPProxies, valueOf[contour.HTTPProxy](o))
 	}
-	if c.DefaultCertificate != "" {
-		k := parseKey(secrets, c.Namespace, c.DefaultCertificate)
-		if certificate, err := b.certificate(k, k); err != nil {
-			b.errorf(k.source(), codeCertificate, "-default-certificate: %v", err)
-		} else {
-			b.certificates.Add("", certificate)
-		}
-	}
-	for _, in := range list {
-		b.checkCertificates(in)
-	}
+	return objects
+}
 
-	opts := c.loadOptions(b.view)
-	opts.ConfigMaps = c.readConfigMaps(b.view)
-	config := b.compile(&dialects.Objects{Ingresses: list, HTTPProxies: proxies}, opts)
-	b.decisions = config.Decisions
-	c.ingressBuild.Store(b)
-	c.handler.Swap(config.Site)
+// unservedClass belongs to no dialect. The loader serves none of its Ingresses, but
+// keeps other routes from getting the requests for their guarded paths.
+const unservedClass = "(ignored)"
+
+// selectNamespaces returns whether -watch-namespace-selector admits an object.
+func (c *controller) selectNamespaces(v *view) func(*object) bool {
+	if c.NamespaceSelector == nil || c.NamespaceSelector.Empty() {
+		return func(*object) bool { return true }
+	}
+	v.lacks(c.denied(namespaces))
+	selected := make(map[string]bool)
+	for _, o := range v.list(namespaces, func(o *object) bool {
+		n := valueOf[namespace](o)
+		return n != nil && c.NamespaceSelector.Matches(labels.Set(n.Metadata.Labels))
+	}) {
+		selected[o.name] = true
+	}
+	return func(o *object) bool { return selected[o.namespace] }
 }
 
 // loadOptions lists how the controller's reading of objects differs from the default.
@@ -89,8 +132,12 @@ func (v *view) compile(objects *dialects.Objects, opts *dialects.Options) *diale
 		v.routes++
 	}
 	for _, p := range config.Problems {
+		if isBackground(p.Code) && p.Severity == ingress.Warning {
+			p.Severity = ingress.Note
+		}
 		// The warning about an unknown parent is wrong for another controller's Gateway.
-		if p.Code != gateway.CodeParent || p.Severity == ingress.Error {
+		// An Ingress that no dialect has read is of unservedClass, and has its own error.
+		if (p.Code != gateway.CodeParent || p.Severity == ingress.Error) && p.Code != ingress.CodeUnregistered {
 			v.problems = append(v.problems, p)
 		}
 	}
@@ -115,7 +162,7 @@ func (c *controller) readClasses(v *view) (defaultClass string) {
 			defaultClass, newest = o.name, o.created // of equally new ones the first by name, as in the API server
 		}
 	}
-	v.cluster.Classes = make(map[string]string)
+	v.cluster.Classes, v.cluster.Known = make(map[string]string), []string{unservedClass}
 	for name, dialect := range c.IngressClasses {
 		dialect = cmp.Or(dialect, declared[name])
 		if !slices.Contains(allDialects, name) {
@@ -141,40 +188,4 @@ func (c *controller) readConfigMaps(v *view) map[string]*ingress.ConfigMap {
 		}
 	}
 	return found
-}
-
-// addCertificate serves the certificate in a Secret for some hosts, or without
-// any for the names in it. The first object to ask for a host gets it.
-func (b *ingressBuild) addCertificate(o *object, secretName string, hosts ...string) {
-	if secretName == "" {
-		return
-	}
-	certificate, err := b.certificate(o.key, parseKey(secrets, o.namespace, secretName))
-	if err != nil {
-		b.errorf(o.source(), codeCertificate, "%v", err)
-		return
-	}
-	if len(hosts) == 0 {
-		hosts = certificate.Leaf.DNSNames
-	}
-	for _, host := range hosts {
-		if host != "" { // only the operator sets the default
-			b.certificates.Add(host, certificate)
-		}
-	}
-}
-
-// checkCertificates reports the TLS hosts whose handshakes will fail although no
-// Secret is missing or invalid.
-func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
-	at := key{ingresses, in.Namespace, in.Name}.source()
-	for _, tls := range in.TLS {
-		for _, host := range tls.Hosts {
-			if c := b.certificates.Lookup(host); c == nil && tls.Secret == "" {
-				b.errorf(at, codeCertificate, "there is no certificate for %s: write secretName, or start the controller with -default-certificate", host)
-			} else if c != nil && c.Leaf.VerifyHostname(host) != nil {
-				b.errorf(at, codeCertificate, "the certificate served for %s is not valid for that host: check the Secret of the oldest Ingress that lists it", host)
-			}
-		}
-	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -45,7 +46,7 @@ func TestRelist(t *testing.T) {
 	r := newRig(t, Config{})
 	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
 	r.put(ingresses, "b", ingressSpec("nginx", "b.example", ``))
-	f := feed{r.store, key{kind: ingresses}, func() {}}
+	f := newFeed(r.store, key{kind: ingresses})
 	require.NoError(t, f.Replace([]any{r.object(ingresses, "a", ingressSpec("nginx", "a.example", ``))}, ""))
 	assert.Equal(t, map[key]*object{{ingresses, "shop", "b"}: nil}, r.store.takeChanges())
 
@@ -228,11 +229,14 @@ func TestMetricLabelsAreBounded(t *testing.T) {
 
 func TestInvalidFlags(t *testing.T) {
 	for arg, want := range map[string]string{
-		"-ingress-class=a=apache": "name=dialect",
-		"-ingress-class=a,b":      "write one name",
-		"-configmap=settings":     "write dialect=name",
-		"-default-class=a":        "add -ingress-class a",
-		"-gateway-port=70000":     "1 to 65535",
+		"-ingress-class=a=apache":      "name=dialect",
+		"-ingress-class=a,b":           "write one name",
+		"-configmap=settings":          "write dialect=name",
+		"-default-class=a":             "add -ingress-class a",
+		"-watch-namespace=a,B":         "-watch-namespace B",
+		"-publish-status-address=a:80": "an IP address or a host name",
+		"-default-backend-service=a":   "add -drop-in",
+		"-gateway-port=70000":          "1 to 65535",
 	} {
 		var cfg Config
 		flags := flag.NewFlagSet("", flag.ContinueOnError)
@@ -285,7 +289,7 @@ func TestChangeDuringBuild(t *testing.T) {
 func TestProblemsAddressOperators(t *testing.T) {
 	r := newRig(t, Config{ConfigMaps: map[string]string{"nginx": "shop/settings"}})
 	r.put(configMaps, "settings", `data: {use-proxy-protocol: "true", allow-snippet-annotations: "true", annotations-risk-level: Critical}`)
-	r.put(ingresses, "a", `metadata: {annotations: {nginx.ingress.kubernetes.io/auth-tls-secret: ca,
+	r.put(ingresses, "a", `metadata: {annotations: {nginx.ingress.kubernetes.io/enable-modsecurity: "true",
 		nginx.ingress.kubernetes.io/configuration-snippet: "auth_request /check;"}}, `+ingressSpec("nginx", "a.example", ``))
 	var all string
 	require.NoError(t, r.reportOnce(func(_ context.Context, f finding) error {
@@ -330,4 +334,38 @@ func TestFailedRequestsAreLogged(t *testing.T) {
 		r.observeRequest(nil, sitehttp.Record{Status: 502, Err: errors.New("refused")})
 	}
 	assert.Equal(t, 1, strings.Count(log.String(), "refused"), "in one second")
+}
+
+func TestNamespaceSelector(t *testing.T) {
+	r := newRig(t, Config{NamespaceSelector: labels.Set{"team": "blue"}.AsSelector()})
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	for i, team := range []string{"red", "blue", "green"} {
+		r.put(namespaces, "/shop", `metadata: {labels: {team: `+team+`}}`)
+		assert.Equal(t, []int{404, 200, 404}[i], r.get("http://a.example/").Code, team)
+	}
+}
+
+func TestDisableCatchAll(t *testing.T) {
+	r := newRig(t, Config{DisableCatchAll: true})
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	spec := ingressSpec("nginx", "a.example", `defaultBackend: {service: {name: web, port: {number: 80}}}`)
+	r.put(ingresses, "b", strings.Replace(spec, "path: /", "path: /admin", 1)+annotated("allowlist-source-range: 10.0.0.0/8"))
+	assert.Equal(t, []ingress.Code{codeCatchAll}, r.errors())
+	assert.NotContains(t, fmt.Sprint(r.ingressBuild.Load().problems), unservedClass)
+	assert.Equal(t, 200, r.get("http://a.example/").Code)
+	assert.Equal(t, 500, r.get("http://a.example/admin").Code)
+}
+
+func TestDeniedKinds(t *testing.T) {
+	for class, want := range map[string]int{"nginx": 200, "traefik": 404} {
+		r := newRig(t, Config{IngressClasses: map[string]string{class: ""}})
+		r.feeds = []*feed{newFeed(r.store, keyOf(ingress.Source{Kind: "TLSOption"})), newFeed(r.store, key{kind: gateways})}
+		r.put(ingresses, "a", ingressSpec(class, "a.example", ``))
+		assert.Equal(t, want, r.get("http://a.example/").Code)
+		assert.Equal(t, want == 200, r.ingressBuild.Load().incomplete == nil)
+
+		r.put(gatewayClasses, "/ours", `spec: {controllerName: `+Name+`}`)
+		assert.ErrorContains(t, r.gatewayBuild.Load().incomplete, "cannot watch gateways")
+		assert.NoError(t, r.writeServices(t.Context()), "it must not use the API server, which the rig lacks")
+	}
 }

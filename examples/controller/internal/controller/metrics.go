@@ -19,8 +19,8 @@ type metrics struct {
 	requests                         *prometheus.CounterVec
 	rebuilds                         prometheus.Counter
 	requestDuration, rebuildDuration prometheus.Histogram
-	routes, leader                   prometheus.Gauge
-	problems                         *prometheus.GaugeVec
+	routes, leader, staleWatches     prometheus.Gauge
+	problems, objectErrors           *prometheus.GaugeVec
 }
 
 var statusClasses = [...]string{"none", "1xx", "2xx", "3xx", "4xx", "5xx"}
@@ -38,6 +38,8 @@ func newMetrics() *metrics {
 		rebuildDuration: f.NewHistogram(prometheus.HistogramOpts{Name: "rebuild_duration_seconds", Help: "Time to rebuild the routes."}),
 		routes:          f.NewGauge(prometheus.GaugeOpts{Name: "routes", Help: "Routes being served."}),
 		leader:          f.NewGauge(prometheus.GaugeOpts{Name: "leader", Help: "1 if this replica holds the Lease."}),
+		staleWatches:    f.NewGauge(prometheus.GaugeOpts{Name: "stale_watches", Help: "Watches that get no changes from the API server."}),
+		objectErrors:    f.NewGaugeVec(prometheus.GaugeOpts{Name: "object_errors", Help: "Errors, by the object that has them."}, []string{"kind", "namespace", "name"}),
 		problems:        f.NewGaugeVec(prometheus.GaugeOpts{Name: "problems", Help: "Problems in the objects being served."}, []string{"severity"}),
 	}
 }
@@ -48,7 +50,7 @@ func (m *metrics) forget(k key) {
 	}
 }
 
-func (c *controller) observeRequest(_ *http.Request, rec sitehttp.Record) {
+func (c *controller) observeRequest(r *http.Request, rec sitehttp.Record) {
 	var s ingress.Source
 	// A request that outlives its object must not bring the series back.
 	if rec.Route != nil && c.store.get(keyOf(rec.Route.Entry.Source)) != nil {
@@ -56,21 +58,26 @@ func (c *controller) observeRequest(_ *http.Request, rec sitehttp.Record) {
 	}
 	c.metrics.requests.WithLabelValues(s.Kind, s.Namespace, s.Name, statusClasses[min(rec.Status/100, 5)]).Inc()
 	c.metrics.requestDuration.Observe(rec.Duration.Seconds())
-
-	// One line a second names the cause of an outage without flooding the log.
 	if rec.Err != nil && rec.Status >= 500 {
-		if now := rec.Start.Add(rec.Duration).Unix(); c.lastFailure.Swap(now) != now {
-			c.Logger.Warn("request failed", "status", rec.Status, "route", s, "endpoint", rec.Endpoint, "error", rec.Err)
-		}
+		c.logFailure(rec.Start.Add(rec.Duration), "request failed", "status", rec.Status, "route", s, "endpoint", rec.Endpoint, "error", rec.Err)
+	}
+	if c.ingressBuild.Load().accessLog {
+		c.logAccess(r, &rec)
 	}
 }
 
 func (c *controller) observeBuilds() {
 	routes, problems := 0, map[ingress.Severity]int{ingress.Error: 0, ingress.Warning: 0, ingress.Note: 0}
+	c.metrics.objectErrors.Reset()
 	for _, v := range c.views() {
+		if v.incomplete != nil {
+			c.Logger.Warn("the routes are incomplete or stale", "error", v.incomplete)
+		}
 		routes += v.routes
 		for _, p := range v.problems {
-			problems[p.Severity]++
+			if problems[p.Severity]++; p.Severity == ingress.Error {
+				c.metrics.objectErrors.WithLabelValues(p.Source.Kind, p.Source.Namespace, p.Source.Name).Inc()
+			}
 		}
 	}
 	c.metrics.routes.Set(float64(routes))

@@ -30,7 +30,7 @@ type kind struct {
 }
 
 var (
-	namespaces      = &kind{"", "v1", "Namespace", "namespaces", keepJSON}
+	namespaces      = &kind{"", "v1", "Namespace", "namespaces", decode[namespace]}
 	configMaps      = &kind{"", "v1", "ConfigMap", "configmaps", decode[corev1.ConfigMap]}
 	secrets         = &kind{"", "v1", "Secret", "secrets", decode[secret]}
 	services        = &kind{"", "v1", "Service", "services", decode[endpoints.Service]}
@@ -46,12 +46,12 @@ var (
 
 	// ownServices are those in the controller's namespace, with all their fields.
 	ownServices = &kind{"", "v1", "Service", "services", decode[corev1.Service]}
-	// caBundles are the ConfigMaps of all namespaces, with only their CA.
-	caBundles = &kind{"", "v1", "ConfigMap", "configmaps", decode[caBundle]}
+	// otherConfigMaps are those that no flag names. They may have CAs and headers.
+	otherConfigMaps = &kind{"", "v1", "ConfigMap", "configmaps", decode[corev1.ConfigMap]}
 
 	kinds = []*kind{
 		ingresses, httpRoutes, httpProxies, gateways, ingressClasses, gatewayClasses, referenceGrants, tlsPolicies,
-		namespaces, configMaps, caBundles, secrets, services, ownServices, endpointSlices,
+		namespaces, configMaps, otherConfigMaps, secrets, services, ownServices, endpointSlices,
 		{"traefik.io", "v1alpha1", "Middleware", "middlewares", keepJSON},
 		{"traefik.io", "v1alpha1", "TraefikService", "traefikservices", keepJSON},
 		{"traefik.io", "v1alpha1", "TLSOption", "tlsoptions", keepJSON},
@@ -66,10 +66,10 @@ type ingressClass struct {
 	Spec     struct{ Controller string }
 }
 
-type caBundle struct {
-	Data struct {
-		CA string `json:"ca.crt"`
-	} `json:"data"`
+type namespace struct {
+	Metadata struct {
+		Labels map[string]string `json:"labels"`
+	} `json:"metadata"`
 }
 
 type referenceGrant struct {
@@ -86,6 +86,16 @@ func keepJSON(data []byte) (any, error) { return data, nil }
 
 func (k *kind) resource() schema.GroupVersionResource {
 	return schema.GroupVersionResource{Group: k.group, Version: k.version, Resource: k.plural}
+}
+
+// onDemand reports whether only the metadata of k is watched. See contents.go.
+func (k *kind) onDemand() bool { return k == secrets || k == otherConfigMaps }
+
+func (k *kind) isTraefik() bool { return strings.HasPrefix(k.group, "traefik.") }
+
+// optional reports whether some installations can do without the right to watch k.
+func (k *kind) optional() bool {
+	return k.isTraefik() || k.group == gatewayv1.GroupName || k == httpProxies || k == namespaces || k == otherConfigMaps
 }
 
 // A key identifies an object.
@@ -131,6 +141,7 @@ type object struct {
 	value                any               // the result of kind.decode, or nil
 	err                  error             // why value is nil
 	dropped              []ingress.Entry   // the guarded paths, if value is nil
+	stub                 bool              // it has only metadata
 	status               []byte            // as JSON
 	statusWriters        []string          // the field managers of status
 }

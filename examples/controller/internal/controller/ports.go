@@ -28,6 +28,7 @@ import (
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 	applymeta "k8s.io/client-go/applyconfigurations/meta/v1"
 
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -62,6 +63,10 @@ func targetPort(s *corev1.Service, port int) int {
 // writeServices gives each Gateway its Service, and deletes those of Gateways that
 // are gone.
 func (c *controller) writeServices(ctx context.Context) error {
+	b := c.gatewayBuild.Load()
+	if b.blind {
+		return nil
+	}
 	// The store may not have the previous pass's writes yet, and no port may be
 	// assigned twice, so this asks the API server.
 	client := c.core.Services(c.Namespace)
@@ -82,7 +87,7 @@ func (c *controller) writeServices(ctx context.Context) error {
 		}
 	}
 	var errs []error
-	for _, g := range c.gatewayBuild.Load().gateways {
+	for _, g := range b.gateways {
 		name := c.serviceName(g.object)
 		// A Gateway keeps its address while all of its listeners are invalid.
 		if len(g.ports) > 0 {
@@ -194,13 +199,21 @@ func (c *controller) openPort(k portKey, g *servedGateway) error {
 	}
 	opts := c.proxyOptions()
 	opts.Port = k.number
-	p := &port{portKey: k, listener: listener, handler: sitehttp.New(g.site, opts)}
+	p := &port{portKey: k, listener: listener}
+	opts.TLSConfig = func(b *ingress.Backend) (*tls.Config, error) {
+		// The identity verifies the backend, which -insecure-backends leaves to policies.
+		if identity := p.gateway.Load().identity; identity != nil && b.CASecret == "" && (b.Verify != nil || !c.InsecureBackends) {
+			return identity, nil
+		}
+		return c.backendTLS(b)
+	}
 	p.gateway.Store(g)
+	p.handler = sitehttp.New(g.site, opts)
 	var config *tls.Config
 	if k.secure {
-		config = &tls.Config{GetCertificate: p.certificate}
+		config = &tls.Config{GetConfigForClient: p.handshake}
 	}
-	p.server = c.serve(listener, p, config)
+	p.server = c.serve(p.handler.Listener(listener), p, config)
 	c.ports[k] = p
 	return nil
 }
@@ -211,7 +224,12 @@ func (p *port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		// belongs to the listener that made the handshake.
 		g := p.gateway.Load()
 		if i := g.Match(p.number, r.Host); i >= 0 && i != g.Match(p.number, r.TLS.ServerName) {
-			http.Error(w, "Misdirected Request", http.StatusMisdirectedRequest)
+			misdirected(w)
+			return
+		}
+		if !g.clients[p.number].admits(r.TLS) {
+			w.Header().Set("Connection", "close")
+			misdirected(w)
 			return
 		}
 	}

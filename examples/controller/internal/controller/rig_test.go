@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -9,6 +10,7 @@ import (
 	"encoding/base64"
 	"encoding/pem"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -37,6 +39,7 @@ func testConfig(cfg Config) Config {
 	}
 	cfg.Logger, cfg.DialContext = slog.New(slog.DiscardHandler), testcluster.Dial
 	cfg.Listen = func(network, _ string) (net.Listener, error) { return net.Listen(network, "127.0.0.1:0") }
+	cfg.Stdout = cmp.Or(cfg.Stdout, io.Discard)
 	cfg.setDefaults()
 	return cfg
 }

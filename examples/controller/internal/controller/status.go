@@ -7,7 +7,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"net"
 	"slices"
+	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -36,6 +40,9 @@ func updateStatus[T any](ctx context.Context, c *controller, o *object, change f
 	if change(&status); equality.Semantic.DeepEqual(old, status) {
 		return nil
 	}
+	if len(current.statusWriters) > 0 && !c.wroteStatus(current) && !c.takeovers.allow(current) {
+		return errContested
+	}
 	patch, err := json.Marshal([]map[string]any{
 		{"op": "replace", "path": "/metadata/resourceVersion", "value": current.resourceVersion}, // a precondition
 		{"op": "add", "path": "/status", "value": status},
@@ -43,7 +50,7 @@ func updateStatus[T any](ctx context.Context, c *controller, o *object, change f
 	if err != nil {
 		return err
 	}
-	_, err = c.dynamic.Resource(o.kind.resource()).Namespace(o.namespace).
+	_, err = c.writer.Resource(o.kind.resource()).Namespace(o.namespace).
 		Patch(ctx, o.name, types.JSONPatchType, patch, metav1.PatchOptions{FieldManager: c.fieldManager()}, "status")
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		return nil
@@ -78,6 +85,43 @@ func addresses(s *corev1.Service) (list []address) {
 	return list
 }
 
+// published returns the addresses of Ingresses.
+func (c *controller) published() (list []address) {
+	if c.Addresses == nil {
+		return addresses(c.ownService())
+	}
+	for _, a := range c.Addresses {
+		if net.ParseIP(a) != nil {
+			list = append(list, address{IP: a})
+		} else {
+			list = append(list, address{Hostname: a})
+		}
+	}
+	return list
+}
+
+// takeovers keeps two controllers of one class from answering each other's writes for ever.
+type takeovers struct {
+	mu       sync.Mutex
+	since    time.Time
+	versions map[key][]string // whose status has been replaced
+}
+
+var errContested = errors.New("another controller keeps replacing it: stop that one, give each its own class, or add -no-status")
+
+// allow reports whether to replace a status that another has written: twice a minute.
+func (t *takeovers) allow(o *object) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if time.Since(t.since) > time.Minute {
+		t.since, t.versions = time.Now(), make(map[key][]string)
+	}
+	if seen := t.versions[o.key]; len(seen) < 2 && !slices.Contains(seen, o.resourceVersion) {
+		t.versions[o.key] = append(seen, o.resourceVersion)
+	}
+	return slices.Contains(t.versions[o.key], o.resourceVersion)
+}
+
 type httpProxyStatus struct {
 	networkingv1.IngressStatus
 	CurrentStatus string `json:"currentStatus,omitempty"`
@@ -90,7 +134,7 @@ type httpProxyStatus struct {
 func (c *controller) writeIngressStatus(ctx context.Context) (err error) {
 	b := c.ingressBuild.Load()
 	var want networkingv1.IngressStatus
-	want.LoadBalancer.Ingress = addresses(c.ownService())
+	want.LoadBalancer.Ingress = c.published()
 	hasAddress := len(want.LoadBalancer.Ingress) > 0
 	encoded, _ := json.Marshal(want) // to skip most Ingresses without decoding their status
 	for _, o := range c.store.list(ingresses) {
@@ -139,6 +183,9 @@ func (c *controller) wroteStatus(o *object) bool {
 
 func (c *controller) writeGatewayStatus(ctx context.Context) (err error) {
 	b := c.gatewayBuild.Load()
+	if b.blind {
+		return nil
+	}
 	for _, o := range b.classes {
 		err = cmp.Or(err, updateStatus(ctx, c, o, func(s *gatewayv1.GatewayClassStatus) {
 			setConditions(&s.Conditions, o, met("Accepted"))
@@ -190,6 +237,25 @@ func (g *servedGateway) setStatus(s *gatewayv1.GatewayStatus) {
 		programmed = unmet("Programmed", "Pending", "a port is not open yet")
 	}
 	setConditions(&s.Conditions, g.object, accepted, programmed)
+	g.setTLSConditions(&s.Conditions)
+}
+
+// setTLSConditions sets the conditions that only a Gateway with spec.tls has.
+func (g *servedGateway) setTLSConditions(list *[]metav1.Condition) {
+	switch resolved := g.resolved; {
+	case holds(resolved) && g.identity == nil:
+		meta.RemoveStatusCondition(list, resolved.Type)
+	case holds(resolved) && slices.ContainsFunc(g.Listeners, func(l gateway.AttachedListener) bool { return !holds(*condition(&l, resolved.Type)) }):
+		setConditions(list, g.object, unmet(resolved.Type, "ListenersNotResolved", "see the conditions of the listeners"))
+	default:
+		setConditions(list, g.object, resolved)
+	}
+	const insecure = "InsecureFrontendValidationMode"
+	if g.hasInsecureFallback() {
+		setConditions(list, g.object, gateway.Condition{Type: insecure, Status: "True", Reason: "ConfigurationChanged"})
+	} else {
+		meta.RemoveStatusCondition(list, insecure)
+	}
 }
 
 func (g *servedGateway) listenerStatus(i int, old []gatewayv1.ListenerStatus) gatewayv1.ListenerStatus {
@@ -239,6 +305,35 @@ func (c *controller) setParents(s *gatewayv1.RouteStatus, o *object, parents []g
 			meta.RemoveStatusCondition(&s.Parents[i].Conditions, "PartiallyInvalid")
 		}
 		setConditions(&s.Parents[i].Conditions, o, p.Conditions...)
+	}
+}
+
+func (c *controller) writePolicyStatus(ctx context.Context) (err error) {
+	b := c.gatewayBuild.Load()
+	for _, o := range c.store.list(tlsPolicies) {
+		if !b.blind && (same(o, b.read[o.key]) || b.read[o.key] == nil) {
+			err = cmp.Or(err, updateStatus(ctx, c, o, func(s *gatewayv1.PolicyStatus) { c.setAncestors(s, o, b.policies[o.key]) }))
+		}
+	}
+	return err
+}
+
+// setAncestors is setParents for a policy, whose items differ only in their names.
+func (c *controller) setAncestors(s *gatewayv1.PolicyStatus, o *object, status gateway.PolicyStatus) {
+	const maxAncestors = 16 // set by the API
+	var items gatewayv1.RouteStatus
+	for _, a := range s.Ancestors {
+		items.Parents = append(items.Parents, gatewayv1.RouteParentStatus{ParentRef: a.AncestorRef, ControllerName: a.ControllerName, Conditions: a.Conditions})
+	}
+	var parents []gateway.ParentStatus
+	for _, g := range status.Ancestors {
+		ref := gateway.ParentRef{Group: gatewayv1.GroupName, Kind: g.Kind, Namespace: g.Namespace, Name: g.Name}
+		parents = append(parents, gateway.ParentStatus{Parent: ref, Conditions: status.Conditions})
+	}
+	c.setParents(&items, o, parents)
+	s.Ancestors = s.Ancestors[:0]
+	for _, p := range items.Parents[:min(len(items.Parents), maxAncestors)] {
+		s.Ancestors = append(s.Ancestors, gatewayv1.PolicyAncestorStatus{AncestorRef: p.ParentRef, ControllerName: p.ControllerName, Conditions: p.Conditions})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/endpoints"
@@ -17,6 +18,7 @@ const (
 	codeUndecodable  ingress.Code = "undecodable"
 	codeCertificate  ingress.Code = "certificate"
 	codeConfigMap    ingress.Code = "configmap"
+	codeCatchAll     ingress.Code = "catch-all"
 	codeExternalName ingress.Code = "external-name"
 )
 
@@ -32,6 +34,12 @@ type view struct {
 	problems []ingress.Problem
 	dropped  []ingress.Entry // the guarded paths of undecodable objects
 	routes   int
+
+	missesConfigMap bool
+	dropIn          bool
+	// incomplete says what the build needs and could not read. It is then repeated.
+	incomplete error
+	retry      time.Time // when to build again although nothing has changed, or zero
 }
 
 func newView(s *store) *view {
@@ -58,6 +66,26 @@ func (v *view) get(k key) *object {
 		v.read[k] = o
 	}
 	return o
+}
+
+// load is like get, but also works for the kinds that are fetched on demand.
+func (v *view) load(k key) *object {
+	o, err := v.store.contents.of(v.get(k))
+	v.lacks(err)
+	return o
+}
+
+// lacks marks the build as incomplete if err is not nil, and reports whether it did.
+func (v *view) lacks(err error) bool {
+	if err != nil {
+		v.incomplete, v.retry = err, time.Now().Add(retryInterval)
+	}
+	return err != nil
+}
+
+// outdated reports whether the build has to be repeated.
+func (v *view) outdated(changes map[key]*object) bool {
+	return v.affectedBy(changes) || !v.retry.IsZero() && time.Now().After(v.retry)
 }
 
 // list returns the objects that pass a filter, oldest first, and reports those that
@@ -113,6 +141,9 @@ func (v *view) service(namespace, name string) (ingress.ServiceInfo, bool) {
 	if s == nil || s.ExternalName != "" && !v.store.endpoints.ExternalNames {
 		return ingress.ServiceInfo{}, false
 	}
+	if v.dropIn {
+		return s.LenientInfo(), true
+	}
 	return s.Info, true
 }
 
@@ -121,9 +152,10 @@ func (v *view) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 	if i < 0 {
 		return nil, false
 	}
-	o := v.get(key{kinds[i], ref.Namespace, ref.Name})
+	o := v.load(key{kinds[i], ref.Namespace, ref.Name})
 	if o == nil && kinds[i] == configMaps {
-		o = v.get(key{caBundles, ref.Namespace, ref.Name})
+		o = v.load(key{otherConfigMaps, ref.Namespace, ref.Name})
+		v.missesConfigMap = v.missesConfigMap || o == nil
 	}
 	if ref.Kind == "TLSOption" && ref.Namespace == "" { // Traefik's default may be in any namespace
 		o = cmp.Or(v.list(kinds[i], func(o *object) bool { return o.name == "default" })...)
@@ -134,7 +166,7 @@ func (v *view) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 	if data, ok := o.value.([]byte); ok || o.value == nil {
 		return data, ok
 	}
-	data, err := json.Marshal(o.value) // a Secret, a ConfigMap or an IngressClass
+	data, err := json.Marshal(o.value) // such as a Secret or a ConfigMap
 	return data, err == nil
 }
 

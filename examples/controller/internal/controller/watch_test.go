@@ -44,11 +44,11 @@ func TestFirstSync(t *testing.T) {
 			t.Cleanup(server.Close)
 			c := newController(testConfig(Config{REST: &rest.Config{Host: server.URL}}))
 			require.NoError(t, c.connect())
-			synced := make(chan int, 1)
-			go c.watch(t.Context(), &feed{c.store, key{kind: services}, func() { synced <- len(c.store.list(services)) }})
+			f := newFeed(c.store, key{kind: services})
+			go c.watch(t.Context(), f)
 			select {
-			case n := <-synced:
-				assert.Equal(t, 2, n)
+			case <-f.settled.Done():
+				assert.Len(t, c.store.list(services), 2)
 			case <-time.After(time.Minute):
 				t.Fatal("the feed did not sync")
 			}

@@ -1,0 +1,131 @@
+package controller
+
+// The certificates of Ingresses and HTTPProxies.
+
+import (
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/sni"
+)
+
+// chooseCertificates gives each host its certificate. The oldest object that lists a host
+// decides, and after that ingress-nginx's rules, which have led to secured. With -drop-in,
+// only those apply to its Ingresses.
+func (c *controller) chooseCertificates(b *ingressBuild, objects *dialects.Objects, secured []nginx.Host) {
+	var needed []*object
+	for _, in := range objects.Ingresses {
+		for _, item := range in.TLS {
+			needed = append(needed, b.get(key{secrets, in.Namespace, item.Secret}))
+		}
+	}
+	c.store.contents.prefetch(needed)
+
+	for _, in := range objects.Ingresses {
+		for _, item := range in.TLS {
+			certificate := c.loadCertificate(b, keyOf(in.Source()), item.Secret)
+			if class, _ := b.cluster.Class(in); class != unservedClass && !(c.DropIn && class == "nginx") {
+				b.addCertificate(certificate, item.Hosts...)
+			}
+		}
+	}
+	for _, p := range objects.HTTPProxies {
+		if host := p.VirtualHost; host != nil && host.TLS != nil {
+			b.addCertificate(c.loadCertificate(b, key{httpProxies, p.Namespace, p.Name}, host.TLS.SecretName), host.FQDN)
+		}
+	}
+	reported := len(b.problems)
+	for _, h := range secured {
+		for _, name := range h.Secrets {
+			if certificate := c.loadCertificate(b, keyOf(h.Source), name); sni.Covers(certificate, h.Name) {
+				b.certificates.Add(h.Name, certificate)
+				break
+			}
+		}
+	}
+	b.problems = b.problems[:reported] // these Secrets were all loaded before
+
+	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate))
+	for _, in := range objects.Ingresses {
+		b.checkCertificates(in)
+	}
+	b.certificates.Add("", c.fallback)
+}
+
+// loadCertificate returns the certificate in a Secret that the object from names, or
+// nil. A Secret that has been damaged keeps its last good one until it is deleted.
+func (c *controller) loadCertificate(b *ingressBuild, from key, secretName string) *tls.Certificate {
+	if secretName == "" {
+		return nil
+	}
+	k := parseKey(secrets, from.namespace, secretName)
+	certificate, err := b.certificate(from, k)
+	if last := c.ingressBuild.Load(); errors.Is(err, errKeyPair) && last != nil && last.inUse[k] != nil {
+		certificate, err = last.inUse[k], fmt.Errorf("%w; its last good certificate is served until the controller restarts", err)
+	}
+	if err != nil {
+		b.errorf(from.source(), codeCertificate, "%v", err)
+	}
+	if certificate != nil {
+		b.inUse[k] = certificate
+	}
+	return certificate
+}
+
+// addCertificate serves a certificate, which may be nil, for some hosts, or without any
+// for the names in it.
+func (b *ingressBuild) addCertificate(certificate *tls.Certificate, hosts ...string) {
+	if len(hosts) == 0 && certificate != nil {
+		hosts = certificate.Leaf.DNSNames
+	}
+	for _, host := range hosts {
+		if host != "" { // only the operator sets the default
+			b.certificates.Add(host, certificate)
+		}
+	}
+}
+
+// checkCertificates reports the TLS hosts whose handshakes will fail although no
+// Secret is missing or invalid.
+func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
+	for _, item := range in.TLS {
+		own := b.inUse[parseKey(secrets, in.Namespace, item.Secret)]
+		for _, host := range item.Hosts {
+			switch served := b.certificates.Lookup(host); {
+			case sni.Covers(served, host), item.Secret != "" && own == nil:
+			case b.hosts[host] == nil && served == b.certificates.Lookup("") && sni.Covers(own, host): // no rule has it
+			case served == nil && own == nil:
+				b.errorf(in.Source(), codeCertificate, "there is no certificate for %s: write secretName, or start the controller with -default-certificate", host)
+			default:
+				b.errorf(in.Source(), codeCertificate, "the certificate served for %s is not valid for that host: check the Secret of its oldest Ingress", host)
+			}
+		}
+	}
+}
+
+// generateCertificate returns a self-signed certificate for a name that cannot exist. Its
+// key is RSA, like that of ingress-nginx, because ssl-ciphers may allow no other.
+func generateCertificate() (*tls.Certificate, error) {
+	private, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		return nil, err
+	}
+	template := &x509.Certificate{
+		Subject:     pkix.Name{CommonName: "Kubernetes Ingress Controller Fake Certificate"}, // monitoring looks for this name
+		DNSNames:    []string{"ingress.invalid"},
+		NotBefore:   time.Now().Add(-time.Hour),
+		NotAfter:    time.Now().AddDate(1, 0, 0),
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
+	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, err
+}

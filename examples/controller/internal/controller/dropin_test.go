@@ -1,0 +1,197 @@
+package controller
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// newDropIn returns a rig with -drop-in and a ConfigMap.
+func newDropIn(t *testing.T, cfg Config, settings string) rig {
+	cfg.DropIn, cfg.ConfigMaps = true, map[string]string{"nginx": "shop/settings"}
+	r := newRig(t, cfg)
+	r.put(configMaps, "settings", "data: {"+settings+"}")
+	return r
+}
+
+// annotated returns metadata with annotations of ingress-nginx, each as "name: value".
+func annotated(items ...string) string {
+	return `, metadata: {annotations: {nginx.ingress.kubernetes.io/` + strings.Join(items, ", nginx.ingress.kubernetes.io/") + `}}`
+}
+
+func (r rig) certificateOf(name string) [][]byte {
+	config, _ := r.handshake(&tls.ClientHelloInfo{ServerName: name})
+	if len(config.Certificates) == 0 {
+		return nil
+	}
+	return config.Certificates[0].Certificate
+}
+
+// getTLS sends a preamble to the HTTPS port, and then a request for a host over TLS.
+func (r rig) getTLS(preamble, host string, config *tls.Config) (*http.Response, error) {
+	l, err := r.Listen("tcp", "")
+	require.NoError(r.t, err)
+	defer r.serve(r.front(l, true), http.HandlerFunc(r.serveTLS), &tls.Config{GetConfigForClient: r.handshake}).Close()
+	config.InsecureSkipVerify = true
+	client := http.Client{Transport: &http.Transport{TLSClientConfig: config, DisableKeepAlives: true, ForceAttemptHTTP2: true,
+		DialContext: func(context.Context, string, string) (net.Conn, error) {
+			conn, err := net.Dial("tcp", l.Addr().String())
+			if err == nil {
+				_, err = io.WriteString(conn, preamble)
+			}
+			return conn, err
+		}}}
+	return client.Head("https://" + host)
+}
+
+func statusOf(res *http.Response, err error) int {
+	if err != nil {
+		return 0
+	}
+	return res.StatusCode
+}
+
+func TestChoiceOfCertificates(t *testing.T) {
+	own, ownSecret := newCertificate(t, "a.example", "*.a.example")
+	other, otherSecret := newCertificate(t, "other.example")
+	for dropIn, contested := range map[bool]tls.Certificate{false: other, true: own} {
+		r := newRig(t, Config{DropIn: dropIn})
+		r.put(secrets, "own", ownSecret)
+		r.put(secrets, "other", otherSecret)
+		const items = `tls: [{secretName: own, hosts: [a.example]}]`
+		r.put(ingresses, "b", ingressSpec("nginx", "a.example", items)+annotated(`server-alias: "alias.a.example,far.example"`, `from-to-www-redirect: "true"`))
+		r.put(ingresses, "c", ingressSpec("nginx", "covered.a.example", items))
+		for _, name := range []string{"a.example", "alias.a.example", "www.a.example", "covered.a.example"} {
+			assert.Equal(t, own.Certificate, r.certificateOf(name), name)
+		}
+		assert.Nil(t, r.certificateOf("far.example"))
+		assert.Empty(t, r.errors())
+
+		r.put(ingresses, "a", ingressSpec("nginx", "other.example", `tls: [{secretName: other, hosts: [a.example]}]`))
+		assert.Equal(t, contested.Certificate, r.certificateOf("a.example"))
+	}
+}
+
+func TestDamagedSecretKeepsItsCertificate(t *testing.T) {
+	r := newRig(t, Config{})
+	good, secret := newCertificate(t, "a.example")
+	r.put(secrets, "cert", secret)
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", `tls: [{secretName: cert}]`))
+	for _, damaged := range []string{``, `data: {tls.crt: AAAA}`} {
+		r.put(secrets, "cert", damaged)
+		assert.Equal(t, good.Certificate, r.certificateOf("a.example"))
+		assert.Equal(t, []ingress.Code{codeCertificate}, r.errors())
+	}
+	r.delete(secrets, "cert")
+	assert.Nil(t, r.certificateOf("a.example"))
+}
+
+func TestHandshakeSettings(t *testing.T) {
+	r := newDropIn(t, Config{}, `ssl-protocols: TLSv1.2, ssl-ciphers: ECDHE-RSA-AES256-GCM-SHA384, use-http2: "false", ssl-reject-handshake: "true"`)
+	var err error
+	r.fallback, err = generateCertificate()
+	require.NoError(t, err)
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	res, err := r.getTLS("", "a.example", new(tls.Config))
+	require.NoError(t, err)
+	assert.Equal(t, tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, res.TLS.CipherSuite)
+	assert.Equal(t, "HTTP/1.1", res.Proto)
+	assert.Zero(t, statusOf(r.getTLS("", "unknown.example", new(tls.Config))))
+
+	r.put(configMaps, "settings", `data: {ssl-protocols: TLSv1.3}`)
+	assert.Zero(t, statusOf(r.getTLS("", "a.example", &tls.Config{MaxVersion: tls.VersionTLS12})))
+	res, err = r.getTLS("", "unknown.example", new(tls.Config))
+	require.NoError(t, err)
+	assert.Equal(t, "HTTP/2.0", res.Proto)
+}
+
+func TestClientCertificates(t *testing.T) {
+	r := newRig(t, Config{DefaultCertificate: "shop/a"})
+	clients := make(map[string][]tls.Certificate)
+	for _, name := range []string{"a", "b"} {
+		certificate, secret := newCertificate(t, name+".example")
+		clients[name] = []tls.Certificate{certificate}
+		r.put(secrets, name, secret)
+		r.put(ingresses, name, ingressSpec("nginx", name+".example", ``)+annotated("auth-tls-secret: shop/"+name))
+	}
+	for _, c := range []struct {
+		serverName, client string
+		want               int
+	}{{"a", "a", 200}, {"a", "", 400}, {"a", "b", 400}, {"b", "b", 421}, {"b", "a", 421}, {"unknown", "a", 421}} {
+		assert.Equal(t, c.want, statusOf(r.getTLS("", "a.example", &tls.Config{ServerName: c.serverName + ".example", Certificates: clients[c.client]})), "%v", c)
+	}
+}
+
+func TestPassthroughBehindProxyProtocol(t *testing.T) {
+	const inside, outside = "PROXY TCP4 198.51.100.7 192.0.2.1 4000 443\r\n", "PROXY TCP4 203.0.113.7 192.0.2.1 4000 443\r\n"
+	r := newDropIn(t, Config{DefaultCertificate: "shop/cert"}, `use-proxy-protocol: "true"`)
+	_, secret := newCertificate(t, "*.example")
+	r.put(secrets, "cert", secret)
+	pod := httptest.NewTLSServer(protocolHandler)
+	r.setEndpoint(pod)
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``)+annotated(`ssl-passthrough: "true"`, "allowlist-source-range: 198.51.100.0/24"))
+
+	res, err := r.getTLS(inside, "a.example", new(tls.Config))
+	require.NoError(t, err)
+	assert.True(t, pod.Certificate().Equal(res.TLS.PeerCertificates[0]))
+	assert.Zero(t, statusOf(r.getTLS(outside, "a.example", new(tls.Config))))
+	assert.Zero(t, statusOf(r.getTLS("", "b.example", new(tls.Config))))
+	assert.Equal(t, 404, statusOf(r.getTLS(inside, "b.example", new(tls.Config))))
+	assert.Equal(t, 421, statusOf(r.getTLS(inside, "a.example", &tls.Config{ServerName: "b.example"})))
+}
+
+func TestAccessLog(t *testing.T) {
+	var log bytes.Buffer
+	r := newDropIn(t, Config{Stdout: &log}, ``)
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``))
+	r.put(ingresses, "b", ingressSpec("nginx", "b.example", ``)+annotated(`enable-access-log: "false"`))
+	r.get("http://a.example/")
+	r.get("http://b.example/")
+	r.put(configMaps, "settings", `data: {disable-access-log: "true"}`)
+	r.get("http://a.example/")
+
+	var line map[string]any
+	require.NoError(t, json.Unmarshal(log.Bytes(), &line), "there is one line")
+	assert.Subset(t, line, map[string]any{"client": "192.0.2.1", "host": "a.example", "status": 200.0, "route": "Ingress shop/a"})
+	assert.NotEmpty(t, line["request_id"])
+}
+
+func TestBackendSecretOfAnotherNamespace(t *testing.T) {
+	r := newDropIn(t, Config{}, ``)
+	pod := httptest.NewUnstartedServer(protocolHandler)
+	pod.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
+	pod.StartTLS()
+	r.setEndpoint(pod)
+	_, secret := newCertificate(t)
+	r.put(secrets, "pki/client", strings.Replace(secret, "ca.crt", "unused", 1))
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``)+annotated("backend-protocol: HTTPS", "proxy-ssl-secret: pki/client"))
+	assert.GreaterOrEqual(t, r.get("http://a.example/").Code, 500)
+	r.put(configMaps, "settings", `data: {allow-cross-namespace-resources: "true"}`)
+	assert.Equal(t, 200, r.get("http://a.example/").Code)
+}
+
+// Only ingress-nginx's hosts ask for a certificate in the handshake.
+func TestClientCertificatesOfOtherDialectsStayClosed(t *testing.T) {
+	r := newRig(t, Config{DefaultCertificate: "shop/ca", IngressClasses: map[string]string{"haproxy-ingress": ""}})
+	certificate, secret := newCertificate(t, "*.example")
+	r.put(secrets, "ca", secret)
+	r.put(httpProxies, "a", `spec: {ingressClassName: haproxy-ingress, routes: [{services: [{name: web, port: 80}]}],
+		virtualhost: {fqdn: a.example, tls: {secretName: ca, clientValidation: {caSecret: ca}}}}`)
+	spec := ingressSpec("haproxy-ingress", "b.example", `tls: [{secretName: ca}]`)
+	r.put(ingresses, "b", spec+`, metadata: {annotations: {haproxy-ingress.github.io/auth-tls-secret: ca}}`)
+	for _, host := range []string{"a.example", "b.example"} {
+		assert.Equal(t, 500, statusOf(r.getTLS("", host, &tls.Config{Certificates: []tls.Certificate{certificate}})), host)
+	}
+}
