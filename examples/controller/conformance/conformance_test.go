@@ -34,7 +34,12 @@ var profile = suite.GatewayHTTPConformanceProfile
 // tests connect through the suite's RoundTripper: those for TCP, UDP, TLS and
 // gRPC routes dial by themselves, and would leave loopback.
 var supported = profile.CoreFeatures.Clone().Insert(
+	features.SupportBackendTLSPolicy,
+	features.SupportBackendTLSPolicySANValidation,
 	features.SupportGatewayAddressEmpty,
+	features.SupportGatewayBackendClientCertificate,
+	features.SupportGatewayFrontendClientCertificateValidation,
+	features.SupportGatewayFrontendClientCertificateValidationInsecureFallback,
 	features.SupportGatewayHTTPListenerIsolation,
 	features.SupportGatewayHTTPSListenerDetectMisdirectedRequests,
 	features.SupportGatewayPort8080,
@@ -55,6 +60,9 @@ var supported = profile.CoreFeatures.Clone().Insert(
 	features.SupportHTTPRoutePathRewrite,
 	features.SupportHTTPRoutePortRedirect,
 	features.SupportHTTPRouteQueryParamMatching,
+	features.SupportHTTPRouteRequestMirror,
+	features.SupportHTTPRouteRequestMultipleMirrors,
+	features.SupportHTTPRouteRequestPercentageMirror,
 	features.SupportHTTPRouteRequestTimeout,
 	features.SupportHTTPRouteResponseHeaderModification,
 	features.SupportHTTPRouteRetry,
@@ -85,7 +93,7 @@ func TestConformance(t *testing.T) {
 		Client:          admin,
 		ClientOptions:   options,
 		Clientset:       cluster.Client,
-		RestConfig:      cluster.Config,
+		RestConfig:      network.logs.config(cluster.Config),
 		ManifestFS:      []fs.FS{conformance.Manifests},
 		RoundTripper:    network,
 		WebSocketDialer: network,
@@ -98,11 +106,26 @@ func TestConformance(t *testing.T) {
 	require.NoError(t, s.Run(t, tests.ConformanceTests))
 }
 
+// readConfigMaps is the right that -ca-configmaps needs.
+const readConfigMaps = `
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: configmaps}
+rules: [{apiGroups: [""], resources: [configmaps], verbs: [list, watch]}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: configmaps}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: configmaps}
+subjects: [{kind: ServiceAccount, namespace: readdress, name: readdress}]
+`
+
 // startController runs the controller with the rights that deploy/ grants, and a
 // node beside it, until the test ends.
 func startController(t *testing.T, cluster *testcluster.Cluster) *network {
 	kubeconfig, err := cluster.Deploy(t.Context())
 	require.NoError(t, err)
+	require.NoError(t, cluster.Apply(t.Context(), "", readConfigMaps))
 	network := &network{cluster: cluster}
 	node := &node{cluster: cluster, network: network, applied: map[string]bool{}}
 
@@ -110,10 +133,11 @@ func startController(t *testing.T, cluster *testcluster.Cluster) *network {
 	t.Cleanup(running.Wait)
 	running.Go(func() {
 		assert.NoError(t, controller.Run(t.Context(), controller.Config{
-			Kubeconfig:  kubeconfig,
-			Listen:      network.listen,
-			DialContext: network.dialPod,
-			Logger:      slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
+			Kubeconfig:   kubeconfig,
+			CAConfigMaps: true,
+			Listen:       network.listen,
+			DialContext:  network.dialPod,
+			Logger:       slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
 		}))
 	})
 	running.Go(func() {

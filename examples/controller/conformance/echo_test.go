@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"encoding/json"
+	"encoding/pem"
 	"io"
 	"net/http"
 	"strconv"
@@ -18,11 +19,13 @@ import (
 // image. That program cannot be used, because it listens on all interfaces.
 type echo struct {
 	pod, namespace string
+	logs           *logs
 	protoMajor     int      // the only version of HTTP that the port accepts
 	attempts       sync.Map // from a request's uuid to an *atomic.Int64
 }
 
 func (e *echo) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	e.logs.record(e.pod, r)
 	query := r.URL.Query()
 	switch {
 	case r.ProtoMajor != e.protoMajor:
@@ -59,10 +62,17 @@ func (e *echo) describe(w http.ResponseWriter, r *http.Request) {
 			w.Header()[name] = append(w.Header()[name], value) // tests depend on the name's case
 		}
 	}
+	var state roundtripper.TLS
+	if r.TLS != nil {
+		state.ServerName = r.TLS.ServerName
+		for _, c := range r.TLS.PeerCertificates {
+			state.PeerCertificates = append(state.PeerCertificates, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})))
+		}
+	}
 	w.Header().Set("Content-Type", "application/json")
 	json.NewEncoder(w).Encode(roundtripper.CapturedRequest{
 		Method: r.Method, Host: r.Host, Path: r.RequestURI, Protocol: r.Proto, Headers: r.Header,
-		Pod: e.pod, Namespace: e.namespace,
+		Pod: e.pod, Namespace: e.namespace, TLS: state,
 	})
 }
 

@@ -20,6 +20,7 @@ import (
 // of pods and Gateways to loopback, and refuses all others.
 type network struct {
 	cluster   *testcluster.Cluster
+	logs      logs
 	pods      sync.Map // from a pod's IP and port to the address of its Backend
 	listeners sync.Map // from the controller's ":port" to a loopback address
 }

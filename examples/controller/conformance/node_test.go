@@ -2,9 +2,14 @@ package conformance
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
+	"log"
 	"net"
+	"net/http/httptest"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -70,15 +75,48 @@ func (n *node) startPod(ctx context.Context, d *appsv1.Deployment) error {
 	n.pods = append(n.pods, pod)
 	ip := fmt.Sprintf("192.0.2.%d", len(n.pods))
 	for port, version := range map[string]int{"3000": 1, "3001": 2} {
-		backend := testcluster.NewBackend(pod.Name, &echo{pod: pod.Name, namespace: pod.Namespace, protoMajor: version})
+		backend := testcluster.NewBackend(pod.Name, &echo{pod: pod.Name, namespace: pod.Namespace, logs: &n.network.logs, protoMajor: version})
 		context.AfterFunc(ctx, backend.Close)
 		n.network.pods.Store(net.JoinHostPort(ip, port), backend.Addr())
 	}
+	secure := httptest.NewUnstartedServer(&echo{pod: pod.Name, namespace: pod.Namespace, logs: &n.network.logs, protoMajor: 1})
+	secure.TLS = &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return n.mountTLS(ctx, pod) }}
+	secure.Config.ErrorLog = log.New(io.Discard, "", 0) // some handshakes are meant to fail
+	secure.StartTLS()
+	context.AfterFunc(ctx, secure.Close)
+	n.network.pods.Store(ip+":8443", fmt.Sprint(ip, ":", secure.Listener.Addr().(*net.TCPAddr).Port))
+
 	pod.Status.Phase = corev1.PodRunning
 	pod.Status.PodIP = ip
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 	_, err = pods.UpdateStatus(ctx, pod, metav1.UpdateOptions{})
 	return err
+}
+
+// mountTLS reads the volumes of a pod: its certificate, and perhaps the CA of its clients.
+func (n *node) mountTLS(ctx context.Context, pod *corev1.Pod) (*tls.Config, error) {
+	config, core := new(tls.Config), n.cluster.Client.CoreV1()
+	for _, v := range pod.Spec.Volumes {
+		if v.Secret != nil {
+			s, err := core.Secrets(pod.Namespace).Get(ctx, v.Secret.SecretName, metav1.GetOptions{})
+			if err != nil {
+				return nil, err
+			}
+			certificate, err := tls.X509KeyPair(s.Data["tls.crt"], s.Data["tls.key"])
+			if err != nil {
+				return nil, err
+			}
+			config.Certificates = append(config.Certificates, certificate)
+		} else if v.ConfigMap != nil {
+			m, err := core.ConfigMaps(pod.Namespace).Get(ctx, v.ConfigMap.Name, metav1.GetOptions{})
+			if err != nil {
+				return nil, err
+			}
+			config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
+			config.ClientCAs.AppendCertsFromPEM([]byte(m.Data["ca.crt"]))
+		}
+	}
+	return config, nil
 }
 
 func (n *node) syncEndpoints(ctx context.Context) error {
