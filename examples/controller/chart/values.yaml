@@ -1,0 +1,54 @@
+# No image is published. Build ../deploy/Dockerfile and name your image here.
+image: readdress-controller:dev
+imagePullSecrets: []
+replicas: 2
+
+# Take the defaults of ingress-nginx, and apply all of its ConfigMap.
+dropIn: true
+# Turn this off while the old controller still serves the class.
+writeStatus: true
+
+ingressClass:
+  name: nginx
+  # The chart of ingress-nginx owns the IngressClass until you uninstall it.
+  create: false
+  # Also serve the Ingresses that name no class.
+  default: false
+
+# Set either the keys of the ConfigMap, which are controller.config in the chart of
+# ingress-nginx, or the NAMESPACE/NAME of one that exists.
+config: {}
+existingConfigMap: ""
+
+# A Secret for hosts without a certificate, and a Service for requests without a
+# route, each as NAMESPACE/NAME.
+defaultCertificate: ""
+defaultBackend: ""
+# Follow ExternalName Services, as ingress-nginx does. Whoever can create one can
+# then reach all that the controller can.
+externalNames: true
+# If any are listed, the controller gets rights only there, in its own namespace,
+# and for the objects that are named above.
+watchNamespaces: []
+# Also serve a GatewayClass with the release's name. This needs the Gateway API's CRDs.
+gatewayAPI: false
+
+logLevel: info
+extraArgs: []
+# Further RBAC rules for the watched namespaces, such as for the CRDs of other dialects.
+extraRules: []
+
+service:
+  type: LoadBalancer
+  annotations: {}
+  # Source ranges need the client's address, which the policy Cluster would replace.
+  externalTrafficPolicy: Local
+  # Further fields, such as loadBalancerIP or loadBalancerSourceRanges.
+  spec: {}
+
+resources:
+  requests: {cpu: 100m, memory: 128Mi}
+  limits: {memory: 1Gi}
+podAnnotations: {}
+# Further fields of the pods, such as nodeSelector, tolerations or priorityClassName.
+podSpec: {}

@@ -1,0 +1,98 @@
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// render renders the chart as a release that is named after its namespace.
+func (ns *namespace) render(values string) (string, error) {
+	if _, err := exec.LookPath("helm"); err != nil && os.Getenv("READDRESS_LIVE") == "" {
+		ns.t.Skip("helm is not installed; conda-forge has it as kubernetes-helm")
+	}
+	var stderr strings.Builder
+	helm := exec.CommandContext(ns.t.Context(), "helm", "template", ns.name, "../chart", "--namespace", ns.name, "--values", "-", "--kubeconfig", os.DevNull)
+	helm.Stdin, helm.Stderr = strings.NewReader(values), &stderr
+	out, err := helm.Output()
+	if err != nil {
+		return "", fmt.Errorf("%w: %s", err, &stderr)
+	}
+	return string(out), nil
+}
+
+// install applies the chart, and starts a replica with its arguments and its rights.
+func (ns *namespace) install(values string, args ...any) *replica {
+	t := ns.t
+	t.Helper()
+	manifests, err := ns.render(fmt.Sprintf(values, args...))
+	require.NoError(t, err)
+	ns.apply("%s", manifests)
+	d, err := cluster.Client.AppsV1().Deployments(ns.name).Get(t.Context(), ns.name, metav1.GetOptions{})
+	require.NoError(t, err)
+
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: ns.name}, Spec: d.Spec.Template.Spec}
+	_, err = cluster.Client.CoreV1().Pods(own).Create(t.Context(), pod, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+	require.NoError(t, err, "the pod must meet the restricted security standard")
+
+	_, kubeconfig, err := cluster.ServiceAccount(t.Context(), ns.name, pod.Spec.ServiceAccountName)
+	require.NoError(t, err)
+	r := launchAs(t, kubeconfig, d)
+	r.await("200", admin+"/readyz")
+	return r
+}
+
+func TestChart(t *testing.T) {
+	ns := newNamespace(t, "web")
+	ns.certificate("shop", "shop", "shop.test")
+	ns.ingress("shop", spec{class: "nginx", secret: "shop"})
+	const headers = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: headers}\ndata: {Team: %s}"
+	ns.apply(headers, "blue")
+	r := newNamespace(t).install(`{config: {hsts-max-age: 63072000, add-headers: %s/headers}, service: {spec: {externalIPs: [%s]}}}`, ns.name, publicIP)
+
+	header := r.expect("200 web /", "https://shop.test/").Header
+	assert.Contains(t, header.Get("Strict-Transport-Security"), "max-age=63072000")
+	assert.Equal(t, "blue", header.Get("Team"))
+	ns.apply(headers, "red")
+	await(t, "red", func() string { return r.expect("200 web /", "https://shop.test/").Header.Get("Team") })
+	r.expect("404", "https://unknown.test/")
+	r.awaitLog(`"host":"unknown.test"`)
+	ns.awaitAddress("shop", publicIP)
+	assert.Zero(t, r.metric("stale_watches"), "it needs no right to the CRDs")
+}
+
+func TestChartForChosenNamespaces(t *testing.T) {
+	a, b, old := newNamespace(t, "web"), newNamespace(t, "web"), newNamespace(t, "web", "fallback")
+	for name, ns := range map[string]*namespace{"a": a, "b": b, "old": old} {
+		ns.ingress(name, spec{class: "chosen"})
+	}
+	old.certificate("default", "default")
+	old.apply("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {block-user-agents: Spider}")
+	r := newNamespace(t).install(`{watchNamespaces: [%s, %s], gatewayAPI: true, writeStatus: false, ingressClass: {name: chosen, create: true},
+		existingConfigMap: %s/settings, defaultCertificate: %[3]s/default, defaultBackend: %[3]s/fallback, service: {type: ClusterIP}}`, a.name, b.name, old.name)
+
+	r.expect("200 web /", "http://a.test/")
+	r.expect("200 web /", "http://b.test/")
+	r.expect("403", "http://b.test/", "User-Agent: Spider")
+	r.expect("200 fallback /", "http://old.test/")
+	r.awaitCertificate("default", "https://a.test/")
+	r.awaitMetric(1, "leader")
+}
+
+func TestChartRejectsMistakes(t *testing.T) {
+	for values, want := range map[string]string{
+		`controller: {config: {}}`:                 "controller",
+		`defaultCertificate: name`:                 "defaultCertificate",
+		`{existingConfigMap: a/b, config: {a: b}}`: "set only one",
+	} {
+		_, err := (&namespace{t, own}).render(values)
+		assert.ErrorContains(t, err, want)
+	}
+}
