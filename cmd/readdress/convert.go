@@ -113,7 +113,7 @@ func writeRemarks(w io.Writer, result *convert.Result, form string, verify, comp
 
 // writeVerdicts writes the summary of -verify, and reports whether all is equal.
 func writeVerdicts(w io.Writer, result *convert.Result) bool {
-	var equal, different, review int
+	var equal, different, review, proved int
 	for _, v := range result.Verdicts() {
 		switch {
 		case v.Difference != "":
@@ -122,11 +122,20 @@ func writeVerdicts(w io.Writer, result *convert.Result) bool {
 		case len(v.Review) > 0:
 			review++
 			say(w, "needs a person: %s: %s", v.Object, strings.Join(v.Review, ", "))
+		case v.Unproved != "":
+			equal++
+			say(w, "only sampled: %s: %s", v.Object, v.Unproved)
 		default:
 			equal++
+			proved++
 		}
 	}
-	say(w, "this is a sample of %s", count(result.Requests(), "request", "requests"))
+	if proved > 0 {
+		say(w, "proved: %d of %s, apart from the notes and assuming that", proved, count(equal, "equal object", "equal objects"))
+		for _, text := range result.Assumptions {
+			say(w, "  %s", text)
+		}
+	}
 	say(w, "equal: %d, different: %d, needs a person: %d", equal, different, review)
 	return different+review == 0
 }

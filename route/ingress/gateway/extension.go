@@ -146,7 +146,7 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 
 // keepPrecedence gives the other rules for the path of such a redirect a copy for its
 // scheme. A table tries a condition on the scheme first, and the API does not.
-func keepPrecedence(entries []ingress.Entry) (out []ingress.Entry) {
+func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress.Entry) {
 	redirected, own := make(map[route.Pattern]string), make(map[ingress.Source]bool)
 	for i := range entries {
 		if e := &entries[i]; strings.HasSuffix(e.Source.Part, partUpgrade) && e.When.Scheme != "" {
@@ -156,9 +156,14 @@ func keepPrecedence(entries []ingress.Entry) (out []ingress.Entry) {
 	if len(redirected) == 0 {
 		return entries
 	}
+	secure := make(map[ingress.Source]bool)
+	for _, r := range routes {
+		secure[r.source()] = r.servesOnly("https")
+	}
 	for _, e := range entries {
 		out = append(out, e)
-		if scheme := redirected[e.Pattern.Canonical()]; scheme != "" && e.When.Scheme == "" && !own[dialect.Part(e.Source, partUpgrade)] {
+		scheme := redirected[e.Pattern.Canonical()]
+		if (scheme == "https" || scheme == "http" && !secure[e.Source.Object()]) && e.When.Scheme == "" && !own[dialect.Part(e.Source, partUpgrade)] {
 			e.Source, e.When.Scheme = dialect.Part(e.Source, scheme), scheme
 			out = append(out, e)
 		}

@@ -81,7 +81,7 @@ func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gate
 		t := translator{Options: o, c: c, classes: classes, tls: tls}
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
-	out.Entries = keepPrecedence(out.Entries)
+	out.Entries = keepPrecedence(out.Entries, routes)
 	if o.Mode == ingress.Compat {
 		dialect.LeaveResponses(out.Entries)
 	}
@@ -236,9 +236,9 @@ func (t *translator) action(at field, r *Rule) (ingress.Entry, *ingress.Entry) {
 	switch at := at.in(".backendRefs"); {
 	case f.redirect != nil && len(r.BackendRefs) > 0:
 		at.badFilter("a RequestRedirect excludes backendRefs: remove one of them")
-	case f.redirect != nil, at.Closed():
+	case f.redirect != nil, at.Closed(), f.byURL != nil && len(r.BackendRefs) == 0:
 	case len(r.BackendRefs) == 0:
-		if f.upgrade == nil && f.byURL == nil {
+		if f.upgrade == nil {
 			at.Warn(CodeNoBackend, at.origin(), "the rule neither forwards nor redirects: requests are answered with 500; write backendRefs")
 		}
 		e.Backends = []ingress.Backend{{Weight: 1, Invalid: true}}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
@@ -23,11 +22,12 @@ import (
 type repair struct {
 	protected *engine.Site
 	closed    bool
+	undecided bool // it is closed without a request that shows why
 }
 
 // writeSafely sets c.output, and repairs it until it has no bypass.
 func (c *conversion) writeSafely() (err error) {
-	c.repairs = make(map[*engine.Site]repair)
+	c.guards, c.repairs = guardsOf(c.sites), make(map[*engine.Site]repair)
 	for again := true; again; {
 		entries, extras := c.entries()
 		if c.output, err = write(c.form, entries, extras, c.set, &c.opts); err != nil {
@@ -35,11 +35,11 @@ func (c *conversion) writeSafely() (err error) {
 		}
 		again = false
 		for _, implementation := range c.orders() {
-			d, err := c.compare(c.source, implementation)
+			output, err := c.served(implementation)
 			if err != nil {
 				return fmt.Errorf("checking the output: %w", err)
 			}
-			if again = c.repairBypasses(d); again {
+			if again = c.repairBypasses(meetings(c.source, output)); again {
 				break
 			}
 		}
@@ -51,10 +51,8 @@ func (c *conversion) writeSafely() (err error) {
 // orders returns the implementations in whose order of rules the output has to be safe.
 func (c *conversion) orders() []string {
 	protected := make(map[string]bool)
-	for _, s := range c.sites {
-		if isProtected(s.Entry) {
-			protected[hostOf(s)] = true
-		}
+	for s := range c.guards {
+		protected[hostOf(s)] = true
 	}
 	if len(protected) == 0 || c.form == "bfe-data" {
 		return nil
@@ -72,6 +70,24 @@ func isProtected(e *ingress.Entry) bool {
 	return e.Policies.Guarded() || slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return b.Invalid })
 }
 
+// guardsOf maps each guarded or closed route to itself, and so each redirect of its path.
+// A route that took the requests of a redirect to https would serve that path over http.
+func guardsOf(sites []*engine.Site) map[*engine.Site]*engine.Site {
+	guards, byPattern := make(map[*engine.Site]*engine.Site), make(map[route.Pattern]*engine.Site)
+	key := func(s *engine.Site) route.Pattern { return route.Pattern{Host: hostOf(s), Path: s.Entry.Pattern.Path} }
+	for _, s := range sites {
+		if isProtected(s.Entry) && len(s.Entry.Backends) > 0 && !isNotFound(s) {
+			guards[s], byPattern[key(s)] = s, s
+		}
+	}
+	for _, s := range sites {
+		if guarded := byPattern[key(s)]; guarded != nil && guards[s] == nil && s.Entry.Redirect != nil {
+			guards[s] = guarded
+		}
+	}
+	return guards
+}
+
 // entries returns the entries of the source with their repairs.
 func (c *conversion) entries() ([]ingress.Entry, []gateway.Extra) {
 	entries, extras := make([]ingress.Entry, len(c.sites)), make([]gateway.Extra, len(c.sites))
@@ -80,7 +96,7 @@ func (c *conversion) entries() ([]ingress.Entry, []gateway.Extra) {
 		*e = *s.Entry
 		e.Policies = policiesToWrite(e)
 		r, repaired := c.repairs[s]
-		extras[i] = gateway.Extra{Ranked: repaired || isProtected(s.Entry) || c.opts.Target != "", AsExpression: repaired && !r.closed}
+		extras[i] = gateway.Extra{Ranked: repaired || c.guards[s] != nil || c.opts.Target != "", AsExpression: repaired && !r.closed}
 		if r.closed {
 			e.Close(CodeBypass)
 		}
@@ -98,23 +114,35 @@ func policiesToWrite(e *ingress.Entry) policy.List {
 }
 
 // repairBypasses takes the next step for each route that gets requests of a protected one
-// in the output. It reports whether it has changed anything.
-func (c *conversion) repairBypasses(d *diff.Diff) bool {
-	found, byHost := make(map[*engine.Site]repair), sitesByHost(c.source)
-	for _, g := range d.Groups() {
-		rival := c.originOf(g.B)
-		if g.A == nil || rival == nil || rival == g.A || !isProtected(g.A.Entry) || g.B.Entry.IsClosed() || len(g.B.Entry.Backends) == 0 {
+// in the output, or might. It reports whether it has changed anything.
+func (c *conversion) repairBypasses(pairs [][2]*engine.Site, unknown []*engine.Site) bool {
+	found, byHost := make(map[*engine.Site]repair), sitesByHost(c.sites)
+	for _, pair := range pairs {
+		guarded, written, rival := c.guards[pair[0]], pair[1], c.originOf(pair[1])
+		if guarded == nil || rival == nil || rival == guarded || written.Entry.IsClosed() || len(written.Entry.Backends) == 0 {
 			continue
 		}
 		switch before, tried := c.repairs[rival]; {
-		case !tried && c.form == "httproute" && !isPlain(g.A.Entry) && isPlain(g.B.Entry):
+		case !tried && c.form == "httproute" && !isPlain(guarded.Entry) && isPlain(written.Entry):
 			for _, s := range byHost[hostOf(rival)] { // a broader prefix would win over the expression
-				if c.repairs[s].protected == nil && !found[s].closed && (s == rival || covers(s.Entry, rival.Entry)) {
-					found[s] = repair{protected: g.A}
+				if c.repairs[s].protected == nil && found[s].protected == nil && (s == rival || covers(s.Entry, rival.Entry)) {
+					found[s] = repair{protected: guarded}
 				}
 			}
-		case !before.closed && exposes(rival.Entry, g.A.Entry):
-			found[rival] = repair{protected: g.A, closed: true}
+		case !before.closed && exposes(rival.Entry, guarded.Entry):
+			found[rival] = repair{protected: guarded, closed: true}
+		}
+	}
+	for _, guarded := range unknown {
+		if c.guards[guarded] != guarded {
+			continue
+		}
+		for host := range widerHosts(hostOf(guarded)) {
+			for _, s := range byHost[host] {
+				if s != guarded && !c.repairs[s].closed && !found[s].closed && exposes(s.Entry, guarded.Entry) {
+					found[s] = repair{protected: guarded, closed: true, undecided: true}
+				}
+			}
 		}
 	}
 	maps.Copy(c.repairs, found)
@@ -152,6 +180,8 @@ func (c *conversion) reportRepairs() {
 	for s, r := range c.repairs {
 		p := ingress.Problem{Code: CodeBypass, Source: s.Entry.Source, Related: []ingress.Source{r.protected.Entry.Source}}
 		switch path := r.protected.Entry.Pattern.Path; {
+		case r.undecided:
+			p.Detail = fmt.Sprintf("the path is not served, because the routes of its host are too complex to show that it gets no requests for %.64q: give it the same guard, or use fewer expressions", path)
 		case r.closed:
 			p.Detail = fmt.Sprintf("the path is not served, because it could forward requests for the guarded or closed path %.64q: give it the same guard, or make that path a prefix", path)
 		case expressions[s] && s != r.protected:

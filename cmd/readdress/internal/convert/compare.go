@@ -4,18 +4,17 @@ package convert
 
 import (
 	"bytes"
-	"cmp"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// compare compares source with the output, as the implementation with the given class
-// name would order its rules.
-func (c *conversion) compare(source *engine.Config, implementation string) (*diff.Diff, error) {
+// served reads the output as the implementation with the given class name orders its rules.
+func (c *conversion) served(implementation string) (*engine.Config, error) {
 	read := c.readBack()
 	read.Edit = func(e *ingress.Entry) {
 		// This also undoes the priority that only readdress gives to guarded rules.
@@ -23,17 +22,59 @@ func (c *conversion) compare(source *engine.Config, implementation string) (*dif
 			e.Pattern.Priority, _ = matchOf(rule).Rank(implementation)
 		}
 	}
-	output, err := load(c.form, c.data, read)
+	return load(c.form, c.data, read)
+}
+
+// compare sets c.diff.
+func (c *conversion) compare(reference *engine.Config) error {
+	output, err := c.served(c.opts.implementation())
 	if err != nil {
-		return nil, err
+		return err
 	}
-	d, g := diff.New(source, output), diff.NewGenerator(source, output, 1)
-	for request := range g.Requests(cmp.Or(c.opts.requests, g.Enough())) {
-		if err := d.Compare(&request); err != nil {
-			return nil, err
+	c.diff = diff.New(reference, output)
+	return c.diff.Run(diff.Sample{N: c.opts.requests, Seed: 1})
+}
+
+// meetings returns each pair of a route of source and one of output that share a request,
+// and the routes of source for which that is unknown.
+func meetings(source, output *engine.Config) (pairs [][2]*engine.Site, unknown []*engine.Site) {
+	opts := &analysis.Options{Port: -1}
+	report, replay := analysis.Compare(source.Served(), output.Served(), opts), analysis.Replayer(source.Served(), output.Served(), opts)
+	for _, r := range report.Examples {
+		report.Found = append(report.Found, replay(r))
+	}
+	for _, d := range report.Found {
+		pairs = append(pairs, [2]*engine.Site{source.SiteOf(d.Routes[0]), output.SiteOf(d.Routes[1])})
+		if d.What != "" && d.Routes[1] != nil && len(d.Routes[1].Entry.Rules) > 0 {
+			pairs = append(pairs, [2]*engine.Site{newlyReached(source, output, d.Request), output.SiteOf(d.Routes[1])})
 		}
 	}
-	return d, nil
+	for _, g := range report.Gaps {
+		if g.Unexplored && len(g.Routes) == 0 {
+			return pairs, source.Sites
+		}
+		for _, r := range g.Routes {
+			if s := source.SiteOf(r); s != nil && g.Unexplored {
+				unknown = append(unknown, s)
+			}
+		}
+	}
+	return pairs, unknown
+}
+
+// newlyReached returns the route that source has for the path to which only the output
+// rewrites a request, or nil.
+func newlyReached(source, output *engine.Config, r analysis.Request) *engine.Site {
+	run := func(c *engine.Config) engine.Answer {
+		a, _ := c.Run(new(engine.RequestOf(r))) // its URL is valid
+		return a
+	}
+	was, now := run(source).Targets, run(output).Targets
+	if len(now) == 0 || len(was) > 0 && was[0].Path == now[0].Path {
+		return nil
+	}
+	r.URL.Path = now[0].Path
+	return run(source).Site
 }
 
 // matchOf returns the match of a written rule, which has at most one.

@@ -39,7 +39,7 @@ func (c *conversion) nameDifferences() {
 		path ingress.Source
 		what string
 	}
-	seen, byHost := make(map[key]bool), sitesByHost(c.diff.A)
+	seen, byHost := make(map[key]bool), sitesByHost(c.diff.A.Sites)
 	for _, g := range c.diff.Groups() {
 		if isNotFound(g.A) && g.B == nil {
 			c.result.remark("a path without a route gets the new proxy's 404, without CORS or other headers")
@@ -100,9 +100,9 @@ func (c *conversion) originOf(written *engine.Site) *engine.Site {
 
 func hostOf(s *engine.Site) string { return s.Entry.Pattern.Canonical().Host }
 
-func sitesByHost(c *engine.Config) map[string][]*engine.Site {
+func sitesByHost(sites []*engine.Site) map[string][]*engine.Site {
 	byHost := make(map[string][]*engine.Site)
-	for _, s := range c.Sites {
+	for _, s := range sites {
 		byHost[hostOf(s)] = append(byHost[hostOf(s)], s)
 	}
 	return byHost

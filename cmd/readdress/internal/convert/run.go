@@ -28,6 +28,8 @@ type Result struct {
 	Remarks []string
 	// Features are those beyond the core of the Gateway API that the output needs.
 	Features []string
+	// Assumptions say which requests a proof is about.
+	Assumptions []string
 
 	parts []*conversion
 }
@@ -41,7 +43,8 @@ type conversion struct {
 	opts   Options
 
 	source  *engine.Config
-	sites   []*engine.Site // those of source that are written
+	sites   []*engine.Site                // those of source that are written
+	guards  map[*engine.Site]*engine.Site // see guardsOf
 	repairs map[*engine.Site]repair
 	notices []ingress.Problem // all but those of the writer
 	*output
@@ -85,8 +88,13 @@ func (c *conversion) run() (err error) {
 	if err != nil {
 		return err
 	}
-	if c.diff, err = c.compare(reference, c.opts.implementation()); err != nil {
+	if err := c.compare(reference); err != nil {
 		return fmt.Errorf("checking the output: %w", err)
+	}
+	for _, text := range c.diff.Assumptions {
+		if r := c.result; !slices.Contains(r.Assumptions, text) {
+			r.Assumptions = append(r.Assumptions, text)
+		}
 	}
 	c.nameDifferences()
 	c.listFeatures()
@@ -96,7 +104,7 @@ func (c *conversion) run() (err error) {
 // sitesToWrite leaves out the routes that only say that there is no route, unless a wider
 // host would then get their requests.
 func sitesToWrite(c *engine.Config) []*engine.Site {
-	byHost := sitesByHost(c)
+	byHost := sitesByHost(c.Sites)
 	return slices.DeleteFunc(slices.Clone(c.Sites), func(s *engine.Site) bool {
 		return s.Entry.Source.Kind == "Controller" ||
 			isNotFound(s) && !slices.ContainsFunc(slices.Collect(widerHosts(hostOf(s)))[1:], func(host string) bool { return byHost[host] != nil })

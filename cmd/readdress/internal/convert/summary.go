@@ -4,6 +4,7 @@ package convert
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
@@ -16,6 +17,8 @@ type Verdict struct {
 	Object     string
 	Difference string   // a request that the output handles differently
 	Review     []string // why a person has to look at it: mostly codes of findings
+	// Unproved says why an equal object was only sampled. It is empty if there is a proof.
+	Unproved string
 }
 
 // Verdicts returns a verdict on each object that has routes or faults, by name.
@@ -66,8 +69,41 @@ func (r *Result) Verdicts() []*Verdict {
 			review(v, "no request reached it")
 		}
 	}
+	for _, c := range r.parts {
+		for s, reason := range c.unproved() {
+			for _, object := range owners(s) {
+				if v := verdict(object); v.Difference == "" && v.Review == nil {
+					v.Unproved = cmp.Or(v.Unproved, reason)
+				}
+			}
+		}
+	}
 	slices.SortFunc(list, func(a, b *Verdict) int { return cmp.Compare(a.Object, b.Object) })
 	return list
+}
+
+// unproved yields the routes of the source that a gap concerns, each with its reason.
+func (c *conversion) unproved() iter.Seq2[*engine.Site, string] {
+	inSource := make(map[*engine.Site]bool)
+	for _, s := range c.diff.A.Sites {
+		inSource[s] = true
+	}
+	return func(yield func(*engine.Site, string) bool) {
+		for _, g := range c.diff.Gaps {
+			sites := g.Sites
+			if len(sites) == 0 {
+				sites = c.diff.A.Sites
+			}
+			for _, s := range sites {
+				if !inSource[s] {
+					s = c.originOf(s)
+				}
+				if s != nil && !yield(s, g.Reason) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // owners returns a function that lists the objects which a route was made of:

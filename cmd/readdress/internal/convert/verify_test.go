@@ -41,6 +41,8 @@ func verdictOf(r *Result) string {
 		return "differs in " + r.Differences[0].What
 	case v.Review != nil:
 		return strings.Join(v.Review, " ")
+	case v.Unproved != "":
+		return "sampled"
 	}
 	return "equal"
 }
@@ -106,6 +108,10 @@ func TestClassesAreKeptApart(t *testing.T) {
 
 func TestBypasses(t *testing.T) {
 	actuator := nginxIngress("guarded", "/.*/actuator", office)
+	tangle := ""
+	for c := 'a'; c < 'q'; c++ {
+		tangle += nginxIngress(string(c), "/.*/"+string(c)+"/.*x", office)
+	}
 	for name, c := range map[string]struct {
 		text         string
 		target       Target
@@ -114,8 +120,13 @@ func TestBypasses(t *testing.T) {
 		"a location":        {nginxIngress("web", "/", `@server-snippet: "location /metrics { deny all; }"`), "", "/ /metric", "/metrics /metricsx"},
 		"an expression":     {actuator + nginxIngress("api", "/api", "") + nginxIngress("web", "/", ""), "", "/ /api/a", "/api/actuator /a/actuator"},
 		"within its folder": {nginxIngress("guarded", "/api/v[0-9]/admin", office) + nginxIngress("web", "/", ""), "", "/api/v1", "/api/v1/admin"},
-		"a longer prefix":   {actuator + nginxIngress("api", "/orders/v1", ""), "", "", "/orders/v1/actuator /orders/v1"},
-		"a known order":     {actuator + nginxIngress("api", "/orders/v1", ""), "traefik", "/orders/v1", "/orders/v1/actuator"},
+		"behind a redirect": {nginxIngress("guarded", "/.*/actuator", office+`, @force-ssl-redirect: "true"`) + nginxIngress("web", "/", ""), "", "/", "/a/actuator"},
+		"undecided":         {tangle + nginxIngress("web", "/", ""), "", "", "/"},
+		"by a rewrite": {
+			nginxIngress("guarded", "/file[s]$", office) + nginxIngress("web", "/pub/(.*)", "@rewrite-target: /files/$1"), "", "", "/pub",
+		},
+		"a longer prefix": {actuator + nginxIngress("api", "/orders/v1", ""), "", "", "/orders/v1/actuator /orders/v1"},
+		"a known order":   {actuator + nginxIngress("api", "/orders/v1", ""), "traefik", "/orders/v1", "/orders/v1/actuator"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := mustRun(t, c.text, engine.Options{}, Options{Target: c.target})
@@ -123,7 +134,7 @@ func TestBypasses(t *testing.T) {
 				for path := range strings.FieldsSeq(paths) {
 					a, err := r.parts[0].diff.B.Run(&engine.Request{URL: "http://a.example" + path})
 					require.NoError(t, err)
-					assert.Equal(t, i == 1, a.Site != nil && !isProtected(a.Site.Entry), "%s in\n%s", path, r.Output)
+					assert.Equal(t, i == 1, a.Status == 0 && !isProtected(a.Site.Entry), "%s in\n%s", path, r.Output)
 				}
 			}
 		})
@@ -142,7 +153,7 @@ func TestTraefikTarget(t *testing.T) {
 		{`@limit-rps: "2", @limit-whitelist: 192.0.2.1`, "backendRefs", "differs in policy"},
 		{`@enable-cors: "true", @cors-allow-origin: "https://*.b.example"`, `^https://[a-z0-9-]+\.b\.example$`, "equal"},
 		{`@rewrite-target: /v1/$2, @upstream-vhost: b.example`, "replacement: /${2}", "equal"},
-		{`@app-root: /api`, "replacement: ${1}://${2}${3}/api", "equal"},
+		{`@app-root: /api`, "replacement: ${1}://${2}${3}/api", "sampled"},
 		{`@proxy-body-size: "0"`, "backendRefs", "equal"},
 		{`@proxy-body-size: 1k`, "maxRequestBodyBytes: 1024", "convert-target"},
 

@@ -27,6 +27,10 @@ type Migration struct {
 	Differences []Difference      `json:"differences,omitempty"`
 	Review      []string          `json:"review,omitempty"`   // objects that need a person, and why
 	Findings    []lint.Diagnostic `json:"findings,omitempty"` // besides the differences and the source's own problems
+	Sampled     []string          `json:"sampled,omitempty"`  // objects that are equal without a proof, and why
+	Remarks     []string          `json:"remarks,omitempty"`
+	Features    []string          `json:"features,omitempty"`
+	Assumptions []string          `json:"assumptions,omitempty"` // of the proof
 
 	gateway Gateway
 	config  *engine.Config // of Output
@@ -75,11 +79,18 @@ func (c *compiled) migrate(g Gateway) (*Migration, error) {
 		return nil, err
 	}
 	m := &Migration{Output: string(result.Output), Requests: result.Requests(), gateway: g, config: config}
+	m.Remarks, m.Features, m.Assumptions = result.Remarks, result.Features, result.Assumptions
+	if !c.options.Compat {
+		m.Assumptions = append(m.Assumptions, "the old controller does what Strict mode does, although Compat mode is closer to it")
+	}
 	for _, d := range result.Differences {
 		at := engine.NewPosition(c.config.Set.Locate(d.Site.Entry.Source, rewrite.Origin{}))
 		m.Differences = append(m.Differences, Difference{newRequest(&d.Request), d.What, d.Was, d.Now, at})
 	}
 	for _, v := range result.Verdicts() {
+		if v.Unproved != "" {
+			m.Sampled = append(m.Sampled, v.Object+": "+v.Unproved)
+		}
 		if len(v.Review) > 0 {
 			m.Review = append(m.Review, v.Object+": "+strings.Join(v.Review, ", "))
 		}

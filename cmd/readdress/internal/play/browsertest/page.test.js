@@ -127,7 +127,7 @@ for (const [form, serve] of Object.entries(FORMS)) {
       await choose(page, 'HAProxy Technologies');
       await click(page, 'role=tab[name="Migrate"]');
       t.after(() => click(page, 'role=tab[name="Trace"]'));
-      const { stdout, stderr } = tool(['convert', '-to', 'httproute', '-verify', 'haproxy.yaml']);
+      const { stdout, stderr } = tool(['convert', '-to', 'httproute', 'haproxy.yaml']);
       assert.equal(await page.textContent('pre'), stdout);
       await click(page, '[aria-label=Differences] button');
       assert.ok(stderr.includes(` ${await page.inputValue('[name=url]')} differs`), stderr);

@@ -22,14 +22,25 @@ export function migrateView(migration, { trace, migrated }) {
 }
 
 /** @param {Migration} migration */
-function summary({ requests, differences, review = [] }) {
-  const sample = `${count(requests, 'generated request')} ran through both configurations.`;
-  const objects = review.length > 0 && el('details',
-    el('summary', `${count(review.length, 'object')} to review`),
-    list(review, (text) => el('div.row', text)));
-  if (differences) return outcome('warning', count(differences.length, 'difference'), `${sample} Select a URL to try it.`, objects);
-  if (objects) return outcome('warning', 'Review needed', `${sample} None differed.`, objects);
-  return outcome('good', 'No differences found', `${sample} This is evidence, not proof.`);
+function summary({ requests, differences, review, sampled, remarks, features, assumptions }) {
+  const details = [
+    folded(review, 'object', 'to review'),
+    folded(sampled, 'object', 'only sampled'),
+    folded(remarks, 'note', 'on what changes for all routes'),
+    folded(features, 'feature', 'that the Gateway has to support'),
+  ];
+  if (differences) return outcome('warning', count(differences.length, 'difference'), 'Select a URL to try it.', ...details);
+  if (review) return outcome('warning', 'Review needed', 'No request was found that differs.', ...details);
+  if (sampled) {
+    return outcome('good', 'No differences found', `${count(requests, 'generated request')} got the same answers. This is evidence, not proof.`, ...details);
+  }
+  const scope = `The HTTPRoutes treat every request as the manifests do${remarks ? ', apart from the notes' : ''}.`;
+  return outcome('good', 'Proved equal', scope, ...details, folded(assumptions, 'assumption', 'of the proof'));
+}
+
+/** @param {string[] | undefined} lines @param {string} noun @param {string} rest */
+function folded(lines, noun, rest) {
+  return lines && el('details', el('summary', `${count(lines.length, noun)} ${rest}`), list(lines, (text) => el('div.row', text)));
 }
 
 /** @param {string} title @param {Trace} trace */

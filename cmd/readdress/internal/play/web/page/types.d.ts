@@ -106,6 +106,10 @@ interface Migration {
   requests: number;
   differences?: { request: TypedRequest; what: string; was: string; now: string; at?: Position }[];
   review?: string[];
+  sampled?: string[];
+  remarks?: string[];
+  features?: string[];
+  assumptions?: string[];
   findings?: Diagnostic[];
 }
 
