@@ -50,8 +50,9 @@
 // [Attach] ranks regular expressions as the implementation in the GatewayClass does,
 // longest first. Envoy Gateway, Cilium, Contour and NGINX Gateway Fabric try them
 // before prefixes, Traefik among them, and Istio after them. Without the GatewayClass,
-// the class names eg, cilium, contour, nginx, traefik and istio stand for these. In all
-// other cases, expressions come last and in the order of the rules.
+// the class names eg, cilium, contour, nginx, traefik and istio stand for these, and
+// without the Gateway, a Middleware stands for Traefik. In all other cases,
+// expressions come last and in the order of the rules.
 //
 // A [BackendTLSPolicy] sets the Scheme, SNI and Verify of the backends that it targets.
 // One for a port wins over one for the whole Service, and then the oldest wins. Its CA

@@ -176,3 +176,16 @@ func ExampleGrants() {
 	// true
 	// false
 }
+
+func ExampleMatch_Rank() {
+	prefix := gateway.Match{Path: gateway.PathMatch{Value: "/api"}}
+	expression := gateway.Match{Path: gateway.PathMatch{Type: "RegularExpression", Value: "^/.*/admin$"}}
+	for _, class := range []string{"istio", "traefik"} {
+		p, _ := prefix.Rank(class)
+		e, _ := expression.Rank(class)
+		fmt.Println(class, "tries the prefix first:", p > e)
+	}
+	// Output:
+	// istio tries the prefix first: true
+	// traefik tries the prefix first: false
+}

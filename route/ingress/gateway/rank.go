@@ -127,3 +127,15 @@ func (r *HTTPRoute) match(s ingress.Source) *Match {
 	}
 	return &r.Rules[s.Rule].Matches[s.Path]
 }
+
+// inferredRanking returns Traefik's ranking for entries without a Gateway if one of their
+// rules has a Middleware, which no other implementation serves.
+func inferredRanking(entries []ingress.Entry, routes map[ingress.Source]*HTTPRoute) ranking {
+	isTraefiks := func(f Filter) bool { return f.ExtensionRef != nil && f.ExtensionRef.Group == traefikGroup }
+	for i := range entries {
+		if s := entries[i].Source; s.Rule >= 0 && slices.ContainsFunc(routes[s.Object()].Rules[s.Rule].Filters, isTraefiks) {
+			return amongPrefixes
+		}
+	}
+	return nil
+}

@@ -70,8 +70,8 @@ func isProtected(e *ingress.Entry) bool {
 	return e.Policies.Guarded() || slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return b.Invalid })
 }
 
-// guardsOf maps each guarded or closed route to itself, and so each redirect of its path.
-// A route that took the requests of a redirect to https would serve that path over http.
+// guardsOf maps each guarded or closed route, and each redirect of its path, to that
+// route. Whatever took the requests of a redirect to https would serve the path over http.
 func guardsOf(sites []*engine.Site) map[*engine.Site]*engine.Site {
 	guards, byPattern := make(map[*engine.Site]*engine.Site), make(map[route.Pattern]*engine.Site)
 	key := func(s *engine.Site) route.Pattern { return route.Pattern{Host: hostOf(s), Path: s.Entry.Pattern.Path} }

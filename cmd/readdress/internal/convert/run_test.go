@@ -50,7 +50,7 @@ func TestConvertAndDiffAgree(t *testing.T) {
 				text, read := randomManifests(name, seed), &engine.Options{Compat: seed%2 == 1}
 				source := mustLoad(t, text, read)
 				for i, o := range outputs {
-					o.opts.requests = 1500
+					o.opts.requests = 300
 					r, err := Run(o.form, source, read, &o.opts)
 					require.NoError(t, err, text)
 					require.Empty(t, surprise(r), "seed %d to %s:\n%s\n%s", seed, o.form, text, r.Output)

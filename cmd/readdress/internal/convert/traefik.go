@@ -169,6 +169,11 @@ func asReplacement(a rewrite.Action) (expression, template string) {
 	switch args := a.Args(); a.Op() {
 	case rewrite.OpAddPathPrefix:
 		return "^/(.*)", strings.ReplaceAll(strings.TrimRight(args[0], "/"), "$", "$$") + "/${1}"
+	case rewrite.OpTrimPathText:
+		for i := range args {
+			args[i] = regexp.QuoteMeta(args[i])
+		}
+		return "^(?:" + strings.Join(args, "|") + ")/?(.*)", "/${1}"
 	case rewrite.OpTrimPathPrefix:
 		for i := range args {
 			args[i] = regexp.QuoteMeta(strings.TrimRight(args[i], "/"))
