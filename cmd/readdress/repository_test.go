@@ -113,6 +113,9 @@ func TestRepository(t *testing.T) {
 		"encrypted Ingress":   {tree{"a.yaml": edited(apiIngress, "kind: Ingress", "kind: ENC[x]") + sops}, unrendered, "sops --decrypt", true},
 		"patch":               {tree{"o/kustomization.yaml": "patches: [{path: p.yaml}]", "o/p.yaml": "kind: Ingress\nmetadata: {name: web}"}, unrendered, "kubectl kustomize o", true},
 		"inline patch":        {tree{"kustomization.yaml": "patches: [{target: {kind: Ingress}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
+		"common guard":        {tree{"kustomization.yaml": "commonAnnotations: {konghq.com/plugins: login}"}, unrendered, "", true},
+		"replacement":         {tree{"kustomization.yaml": "replacements: [{targets: [{select: {kind: Ingress}}]}]"}, unrendered, "", true},
+		"patch by name":       {tree{"kustomization.yaml": "patches: [{target: {name: web}, path: ../p.yaml}]"}, unrendered, "", true},
 		"patch of a job":      {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, "", "", false},
 		"namespace":           {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
 		"namespace and typo":  {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, "error unknown-service", "kubectl kustomize", false},
@@ -179,4 +182,70 @@ func TestAnswersNameWhatWasDropped(t *testing.T) {
 			assert.NotContains(t, out, "100.0 %")
 		})
 	}
+}
+
+func TestKeepController(t *testing.T) {
+	annotated := func(text string) string { return edited(apiIngress, "team: shop", nginxKey+text) }
+	expression := func(path string) string {
+		return edited(annotated("use-regex: 'true'"), "/api", path, "Prefix", "ImplementationSpecific")
+	}
+	for text, want := range map[string]string{
+		annotated("auth-url: https://login.example/"): "",
+		edited(apiIngress, "nginx", "traefik", "team: shop", "traefik.ingress.kubernetes.io/router.middlewares: login@file"): "",
+		annotated("auth-type: digest"):                                                                   "",
+		annotated("enable-modsecurity: 'true'"):                                                          "",
+		annotated("configuration-snippet: 'sub_filter a b;'"):                                            "",
+		expression("/api/(?!x)"):                                                                         "",
+		expression("/" + strings.Repeat("[ab]", 200)):                                                    "",
+		edited(apiIngress, "nginx", "tailscale"):                                                         "",
+		edited(apiIngress, "number: 80", "name: web"):                                                    "",
+		edited(apiRoute, "kind: HTTPRoute", "kind: GRPCRoute"):                                           "",
+		edited(apiRoute, "port: 80", "kind: Backend, group: x"):                                          "",
+		apiRoute + "    filters: [{type: ExtensionRef, extensionRef: {group: x, kind: Login, name: a}}]": "",
+
+		annotated("whitelist-source-range: it is unsupported"):        "error nginx-access",
+		apiRoute + "    filters: [{type: URLRewite}]":                 "error gateway-filter",
+		annotated("backend-protocol: HTPS"):                           "warning nginx-backend-protocol",
+		annotated("auth-type: basci"):                                 "error nginx-access",
+		annotated("auth-ur: https://login.example/"):                  "warning nginx-unknown",
+		expression("/api/("):                                          "error nginx-regex",
+		edited(apiIngress, "nginx", "ngnix"):                          "warning unmatched",
+		edited(apiIngress, "team: shop", "konghq.com/plugins: login"): "warning foreign-dialect",
+	} {
+		enterRepository(t, tree{"a.yaml": text})
+		exit, out := runInProcess("lint a.yaml")
+		assert.Equal(t, exitFound, exit, text)
+		assert.NotContains(t, out, "Options.")
+		assertFaults(t, want, "-keep-controller a.yaml")
+	}
+}
+
+func TestOrdinaryIngressesGetNoWarning(t *testing.T) {
+	texts := []string{
+		edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /$2", "/api", "/api(/|$)(.*)", "Prefix", "ImplementationSpecific"),
+		edited(apiIngress, "team: shop", `haproxy.org/path-rewrite: /api/(.*) /\1`, "nginx", "haproxy"),
+		edited(apiIngress, "team: shop", "konghq.com/strip-path: 'true'", "nginx", "kong"),
+		edited(apiIngress, "/api", "/api/"),
+	}
+	for _, class := range []string{"", "bfe", "contour", "haproxy", "haproxy-ingress", "kong", "nginx", "nginxorg", "traefik"} {
+		texts = append(texts, edited(apiIngress, "nginx", class))
+	}
+	for _, text := range texts {
+		enterRepository(t, tree{"a.yaml": text})
+		for _, flag := range []string{"-mode strict", "-mode compat", "-drop-in"} {
+			assertFaults(t, "", flag+" a.yaml")
+		}
+	}
+}
+
+func TestDropIn(t *testing.T) {
+	enterRepository(t, tree{
+		"a.yaml": edited(apiIngress, "team: shop", nginxKey+"auth-tls-secret: default/ca"),
+		"table":  "manifests: [web.yaml]\ndropIn: true\ncases: [{request: 'https://shop.example/', backend: web}, {request: shop.example, status: 308}]",
+	})
+	assertFaults(t, "", "-drop-in a.yaml")
+	_, out := runInProcess("explain -drop-in a.yaml https://shop.example/api")
+	assert.Regexp(t, `(?s)answer +forwarded.*\(enforced\).*the controller's default`, out)
+	exit, out := runInProcess("test -min-coverage 100 table")
+	assert.Equal(t, exitOK, exit, out)
 }

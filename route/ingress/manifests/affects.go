@@ -43,9 +43,13 @@ func (s *Set) Affects(p Problem, u rewrite.URL, chosen *ingress.Entry) bool {
 		if p.Source.Kind != "" && p.Source.Rule >= 0 && p.Source.Rule != i {
 			continue
 		}
-		rule := t.collect(n)
+		var rule findings
 		if path := cmp.Or(n.Get("http", "paths"), n.Get("matches")).Item(p.Source.Path); path != nil && p.Source.Kind != "" {
-			rule.paths = t.collect(path).paths
+			if rule = t.collect(path); n.Get("host") != nil {
+				rule.hosts = []string{n.Get("host").Text()}
+			}
+		} else {
+			rule = t.collect(n)
 		}
 		if t.budget <= 0 || whole.with(rule).covers(u, chosen) {
 			return true

@@ -122,6 +122,11 @@ func (f *folder) addKustomization(file string) *kustomization {
 	if k.namespace != "" || k.renames {
 		k.mover = k
 	}
+	for key := range root.Get("commonAnnotations").Members() {
+		if isControllerAnnotation(key.Text()) {
+			k.skip([]sketch{{matters: true}})
+		}
+	}
 	for key, list := range root.Members() {
 		for item := range list.Items() {
 			switch name := path.Join(dir, item.Text()); key.Text() {
@@ -129,6 +134,12 @@ func (f *folder) addKustomization(file string) *kustomization {
 				k.resources, f.resources[name] = append(k.resources, name), k
 			case "patches", "patchesStrategicMerge", "patchesJson6902":
 				k.skip(f.sketchPatch(dir, item))
+			case "replacements":
+				for target := range item.Get("targets").Items() {
+					if shapesRoutes(target.Get("select", "kind").Text()) {
+						k.skip([]sketch{{matters: true}})
+					}
+				}
 			case "helmCharts":
 				f.set.installsCharts = true
 			}
@@ -146,8 +157,15 @@ func (f *folder) sketchPatch(dir string, item *document.Node) []sketch {
 		text, _ = readText(f.fsys, file) // it may lie outside the directory
 	}
 	list := sketchAll(text)
-	if kind := item.Get("target", "kind").Text(); kind != "" {
-		list = []sketch{{kind: kind, matters: shapesRoutes(kind) || len(list) > 0 && list[0].kind == kind && list[0].matters}}
+	switch kind := item.Get("target", "kind").Text(); {
+	case kind == "Service": // the annotation may be in the path of a JSON patch
+		list = []sketch{{matters: slices.ContainsFunc(annotationDomains, func(domain string) bool { return strings.Contains(text, domain) })}}
+	case kind == "ConfigMap":
+		list = []sketch{{matters: dialectOfName(item.Get("target", "name").Text()) != ""}}
+	case kind != "": // it is a regular expression
+		list = []sketch{{matters: slices.ContainsFunc(strings.Split(strings.Trim(kind, "^()$"), "|"), shapesRoutes) || strings.Contains(kind, "*")}}
+	case list == nil:
+		list = []sketch{{matters: true}}
 	}
 	return slices.DeleteFunc(list, func(k sketch) bool { return !k.matters })
 }

@@ -182,7 +182,7 @@ func (s *Set) Attribute(p Problem) Problem {
 		return p
 	}
 	switch g := s.cause(o, p); {
-	case o.Ref.Kind == "Namespace" && o.listedBy != nil: // kustomize renames it
+	case o.Ref.Kind == "Namespace" && (o.listedBy != nil || g != nil): // its name is not final
 		p.Severity = ingress.Note
 	case g != nil:
 		p = g.Problem

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // A Coverage counts what requests exercise: a route that is chosen, and an
@@ -36,6 +37,9 @@ func NewCoverage(c *Config) *Coverage {
 	v := &Coverage{c: c, index: make(map[unitKey]int)}
 	for _, s := range c.Sites {
 		e := s.Entry
+		if e.Source.Kind == ingress.KindController { // it is not the user's
+			continue
+		}
 		if c.Rules == nil {
 			v.add(unitKey{s, "", 0}, "route "+e.Pattern.String(), s, rewrite.Origin{})
 		}

@@ -30,10 +30,14 @@ type Policy struct {
 // assumeEnforced accepts the policies that package guard supports. It assumes that their
 // Secrets exist, because manifests seldom include them.
 func (o *Options) assumeEnforced(spec policy.Spec, _ *ingress.Cluster) (any, error) {
-	if _, ok := spec.(*policy.ClientCertificate); ok && o.DropIn {
-		return true, nil
+	supported := !spec.Required()
+	switch spec.(type) {
+	case *policy.Access, *policy.HeaderBlock:
+		supported = true
+	case *policy.ClientCertificate: // it takes a server that asks for one
+		supported = supported || o.DropIn
 	}
-	if _, ok := spec.(*policy.Access); !ok && spec.Required() {
+	if !supported {
 		return nil, nil
 	}
 	return true, nil

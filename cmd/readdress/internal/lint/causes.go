@@ -96,6 +96,17 @@ func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []
 		object = chosen.Source.Object()
 	}
 	routes, named := servedBy(c), make(map[string]bool)
+	affected := make(map[ingress.Source]bool) // a large object may have many diagnostics
+	affects := func(d *Diagnostic) bool {
+		if d.source.Kind == "" || d.Code == string(manifests.CodeDuplicate) { // only the position tells these apart
+			return c.Set.Affects(d.problem(), u, chosen)
+		}
+		if _, known := affected[d.source]; !known {
+			affected[d.source] = c.Set.Affects(d.problem(), u, chosen)
+		}
+		return affected[d.source]
+	}
+	var others []Diagnostic
 	for _, d := range all {
 		code, dropped := ingress.Code(d.Code), routes.drops(&d)
 		switch {
@@ -103,18 +114,21 @@ func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []
 		case code == gateway.CodeInferred && chosen == nil:
 		case d.Level == ingress.Note:
 			continue
-		case (dropped || !routes[withoutPart(d.source)] || slices.Contains(misdirecting, d.Code)) && c.Set.Affects(d.problem(), u, chosen):
+		case (dropped || !routes[withoutPart(d.source)] || slices.Contains(misdirecting, d.Code)) && affects(&d):
 			if what := d.subject(); dropped && !named[what] {
 				why := c.Set.Attribute(d.problem())
 				x.Dropped = append(x.Dropped, engine.Dropped{What: what, Code: string(why.Code), Detail: why.Detail, At: engine.NewPosition(d.At)})
 				named[what] = true
 			}
 		case chosen != nil && d.source.Object() == object, code == manifests.CodeGuard: // which may cover any route
-		case chosen == nil && x.Status == http.StatusNotFound: // the mistake may be in the host or the path
 		case !slices.ContainsFunc(x.Visibility, func(v engine.Visibility) bool { return v.Entry != "" && v.Entry == d.Object }):
+			others = append(others, d)
 			continue
 		}
 		list = append(list, d)
+	}
+	if chosen == nil && x.Status == http.StatusNotFound && x.Dropped == nil {
+		list = append(list, others...) // the mistake may be in a host or a path
 	}
 	return Review(c, list)
 }

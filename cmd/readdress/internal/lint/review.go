@@ -40,7 +40,8 @@ func Review(c *engine.Config, list []Diagnostic) []Diagnostic {
 			if same && j >= 0 {
 				d.Related = []string{placeOf(c.Set, earlier[j])}
 				continue
-			} else if same {
+			}
+			if same {
 				losers[d.others[0]] = append(earlier, d.source)
 			}
 			d.Level, d.Detail = ingress.Note, "this holds only if one proxy serves both classes or Gateways: "+d.Detail
@@ -92,8 +93,11 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 			foreign[d.Ingress] = true
 		}
 	}
+	hasMiddlewares := c.Set.OfKind("traefik.io", "Middleware") != nil
 	for i := range list {
-		if d := &list[i]; d.Code == string(ingress.CodeUnmatched) && foreign[d.source] {
+		d := &list[i]
+		missing := missingMiddleware.FindStringSubmatch(d.Detail)
+		if d.Code == string(ingress.CodeUnmatched) && foreign[d.source] || missing != nil && (missing[1] != "kubernetescrd" || !hasMiddlewares) {
 			d.Level = ingress.Note // it is still worth knowing that nothing was checked
 		}
 	}
@@ -102,6 +106,9 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 		return d.unsupported() || d.Code == string(ingress.CodeUnresolvedPort) && !hasServices
 	})
 }
+
+// missingMiddleware matches a well-formed reference, which Traefik may resolve outside the files.
+var missingMiddleware = regexp.MustCompile(`^there is no Middleware for "[^"@]+@(kubernetescrd|file|http|internal)"`)
 
 // limitations are the codes for what is valid and not implemented here. A code that
 // also stands for mistakes has the words that tell the two apart.
@@ -121,7 +128,6 @@ var limitations = map[string]string{
 	"manifest-guard":         "is not read",
 	"manifest-kind":          "route traffic",
 	"nginx-alias-depth":      "",
-	"nginx-backend-protocol": "",
 	"nginx-cors-preflight":   "",
 	"nginx-escapes":          "",
 	"nginx-header-capture":   "",
@@ -140,6 +146,10 @@ var limitations = map[string]string{
 var (
 	quotation       = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 	saysUnsupported = regexp.MustCompile(`\b(?:is|are|an) (?:unsupported|not supported)\b|instructions: at most|write a shorter expression`)
+
+	// A value that is not among the choices is a typo, unless some controller has it.
+	badChoice    = regexp.MustCompile(`"([^"]*)" is (?:unsupported|not supported)(?:,[^:]*)?: write`)
+	otherChoices = []string{"digest", "TCP", "TLS", "UDP"}
 )
 
 // unsupported reports whether d is about a limitation of this project, and no mistake.
@@ -153,6 +163,11 @@ func (d *Diagnostic) unsupported() bool {
 		return true
 	}
 	ours := quotation.ReplaceAllString(d.Detail, "") // without the user's text
-	words, listed := limitations[d.Code]
-	return listed && strings.Contains(ours, words) || saysUnsupported.MatchString(ours)
+	if words, listed := limitations[d.Code]; listed && strings.Contains(ours, words) {
+		return true
+	}
+	if m := badChoice.FindStringSubmatch(d.Detail); m != nil {
+		return slices.Contains(otherChoices, m[1])
+	}
+	return saysUnsupported.MatchString(ours)
 }

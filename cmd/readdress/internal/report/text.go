@@ -35,8 +35,11 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	if x.Cleaned != "" {
 		t.line("clean", term.Span{Text: x.Cleaned})
 	}
-	for _, c := range x.Claims {
+	for _, c := range x.Claims[:min(len(x.Claims), maxElsewhere)] {
 		t.claim(c)
+	}
+	if more := len(x.Claims) - maxElsewhere; more > 0 {
+		t.line("manifest", term.Span{Text: fmt.Sprintf("%d more objects have no route for this request", more)})
 	}
 	t.route(x)
 	if r := x.Redirect; r != nil {
@@ -67,7 +70,7 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	return t.err
 }
 
-// maxElsewhere is how many routes are shown whose path does not match.
+// maxElsewhere is how many routes and objects are shown that do not match.
 const maxElsewhere = 8
 
 const indent = 10 // columns of the labels
