@@ -32,6 +32,7 @@ type Config struct {
 	tables      map[*site.Site]*table               // for the parts of site
 	addresses   func() map[ingress.Source][]address // nil without manifests
 	hasGateways bool
+	opts        Options // those of Load
 	rewrite     *rewrite.Options
 }
 
@@ -69,6 +70,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	}
 	loaded := objects.Compile(cluster, opts.dialects())
 	c := &Config{Set: set, Wording: opts.Wording, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
+	c.opts = *opts
 	c.addresses = sync.OnceValue(func() map[ingress.Source][]address { return addressesOf(set) })
 	c.addTable("Ingress", loaded.Ingresses, c.addSite)
 	c.addGateways(loaded.Gateways)
