@@ -3,6 +3,7 @@ package main
 // diff: whether two configurations give the same result.
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -85,7 +86,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		}
 	})
 	if f.n > 0 {
-		if err := c.all(n); err != nil {
+		if err := cmp.Or(c.all(n), c.behindGuards(n)); err != nil {
 			return 0, err
 		}
 	}

@@ -136,6 +136,24 @@ func (c *comparison) all(n int) error {
 	}})
 }
 
+// behindGuards looks for a difference in the routes that both sides close for their guards,
+// if there is no other. It then takes the place of the result.
+func (c *comparison) behindGuards(n int) error {
+	if c.Different > 0 || c.Proved() {
+		return nil
+	}
+	enforced := *c
+	if enforced.Diff = diff.New(c.A.Reopened(), c.B.Reopened()); enforced.A == c.A || enforced.B == c.B {
+		return nil
+	}
+	err := enforced.all(n)
+	if enforced.Different > 0 {
+		say(c.env.stderr, "the two differ only in a proxy that enforces their guards, so that is assumed")
+		*c = enforced
+	}
+	return err
+}
+
 // newProgress returns a Progress on standard error.
 func newProgress(env *environment, total int64) *term.Progress {
 	if out, ok := env.stderr.(*os.File); ok {

@@ -132,7 +132,7 @@ func (d *Diff) reach(r *engine.Request) error {
 func (d *Diff) addUncompared(port int) {
 	for _, s := range d.A.Sites {
 		if d.closed[s] {
-			d.Gaps = append(d.Gaps, Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: "both sides close the route, so what it would do is not compared: run readdress lint"})
+			d.Gaps = append(d.Gaps, Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: "both sides close the route: run readdress lint, and add -enforce or -handled if a guard is the cause"})
 		}
 	}
 	for _, c := range []*engine.Config{d.A, d.B} {

@@ -3,7 +3,11 @@ package engine
 // This file connects a Config to package analysis.
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -20,4 +24,26 @@ func RequestOf(example analysis.Request) Request {
 		r.Headers = append(r.Headers, Header{h[0], h[1]})
 	}
 	return r
+}
+
+// Reopened returns c as a proxy that enforces every guard would serve it, or c itself if no
+// guard closes a route. A closed route has lost its rewrites and settings.
+func (c *Config) Reopened() *Config {
+	names, closed := make(map[string]bool), false
+	for _, s := range c.Sites {
+		for _, p := range s.Entry.Policies {
+			unenforced := p.Required() && !p.Applied()
+			if opaque, ok := p.Spec.(*policy.Opaque); ok && unenforced {
+				names[opaque.Name] = true
+			}
+			closed = closed || unenforced
+		}
+	}
+	if !closed {
+		return c
+	}
+	opts := c.opts
+	opts.Enforce, opts.Handled = true, slices.Concat(opts.Handled, slices.Sorted(maps.Keys(names)))
+	reopened, _ := Load(c.Set, &opts) // it has accepted the other options before
+	return reopened
 }

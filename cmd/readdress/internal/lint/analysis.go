@@ -30,7 +30,7 @@ const (
 // as loading c, so it is not part of [Run].
 func Analyze(c *engine.Config) (list []Diagnostic) {
 	opts := &analysis.Options{Port: -1}
-	for _, p := range slices.Concat(unreachable(c, opts), openPaths(c, opts)) {
+	for _, p := range slices.Concat(unreachable(c, opts), openPaths(c.Reopened(), opts)) {
 		list = append(list, FromProblem(c, p))
 	}
 	return list
