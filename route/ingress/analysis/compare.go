@@ -158,13 +158,12 @@ func (t *trial) require(o [2]outcome, redirected bool) {
 
 // sent stands for the URLs that a backend gets.
 func (t *trial) sent(p *profile, backend int) []aspect {
-	class := func(c chain) string {
-		return t.classify(rewriting{chain: c, start: effects{scheme: t.base.URL.Scheme, name: asSent, port: asSent}}, p.reverse)
-	}
-	list := []aspect{{"path", class(chainTo(p.Route, backend))}}
-	if slices.ContainsFunc(p.backends[backend], func(a aspect) bool { return strings.Contains(a.text, "$") }) {
-		// Variables see the URL before the backend's rules.
-		list = append(list, aspect{"variables", class(chain(nil).then(p.Compiled.Program, rewrite.AfterLocation))})
+	e, start := p.Entry, effects{scheme: t.base.URL.Scheme, name: asSent, port: asSent}
+	list := []aspect{{"path", t.classify(rewriting{chain: chainTo(p.Route, backend), start: start}, p.reverse)}}
+	hasVariables := slices.ContainsFunc(p.backends[backend], func(a aspect) bool { return strings.Contains(a.text, "$") })
+	if hasVariables || e.SendPrefix || len(e.Mirrors)+len(e.ErrorPages) > 0 {
+		own := chain(nil).then(p.Compiled.Program, rewrite.AfterLocation)
+		list = append(list, aspect{"the URL before the backend's rules", t.classify(rewriting{chain: own, start: start}, e.SendPrefix)})
 	}
 	return list
 }

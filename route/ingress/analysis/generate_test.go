@@ -122,6 +122,7 @@ func (g *genome) entry() ingress.Entry {
 	oneOf(g, func() {}, func() {}, func() {}, func() {},
 		func() { e.Policies = guard("a") }, func() { e.Policies = guard("b") }, func() { e.Close("test") }, func() { e.Respond(403, "") }, func() {},
 		func() { e.Timeouts.Read = time.Second }, func() {}, func() { e.ResponseHeaders = []ingress.HeaderOp{{Name: "X", Value: "1"}} },
+		func() { e.SendPrefix, e.Verbatim = true, ingress.Verbatim{Location: true, CookiePath: true} },
 		func() { e.RequestTemplates = []ingress.HeaderTemplate{{Name: "X-Path", Value: "$uri"}} },
 	)()
 	return e

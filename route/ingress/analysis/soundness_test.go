@@ -159,7 +159,7 @@ func answered(s *site.Site, r analysis.Request) (string, bool) {
 		f := d.Forward(i, nil)
 		text := fmt.Sprint(f.Status)
 		if back, _ := f.Inverse().Location("/b/z"); f.Status == 0 {
-			text = fmt.Sprint(b.Upstream, f.URL, back, d.RequestHeaders, d.ResponseHeaders, e.Policies, e.Timeouts.Read)
+			text = fmt.Sprint(b.Upstream, f.URL, back, slices.Collect(f.RequestHeaders()), d.ResponseHeaders, e.Policies, e.Timeouts.Read)
 		}
 		if b.Weight > 0 {
 			shares[text] += 60 * b.Weight / total
