@@ -130,8 +130,11 @@ func (c *comparison) writeText() error {
 	c.writeGaps(c.env.stdout)
 	if c.Different == 0 {
 		equal := term.Span{Text: "equal", Style: term.Green}
-		if err := p.Line(0, 4, equal, term.Span{Text: " for " + count(c.Requests, "request", "requests")}); err != nil || !c.Proved() {
+		if err := p.Line(0, 4, equal, term.Span{Text: " for " + count(c.Requests, "request", "requests")}); err != nil || c.n == 0 {
 			return err
+		}
+		if !c.Proved() {
+			return p.Line(0, 4, term.Span{Text: "equal only for these", Style: term.Bold}, term.Span{Text: ": the rest is undecided, and may differ"})
 		}
 		return p.Line(0, 4, equal, term.Span{Text: " for every request: proved, assuming that " + strings.Join(c.Assumptions, "; ")})
 	}
