@@ -123,6 +123,36 @@ func TestCompare(t *testing.T) {
 	}
 }
 
+func TestBypasses(t *testing.T) {
+	admin := entry{Pattern: route.Pattern{Host: "h", Path: "/admin"}, When: route.Conditions{Methods: []string{"POST"}}, Policies: guard("a")}
+	same, public := route.Pattern{Host: "h"}, route.Pattern{Host: "h", Path: "/pub"}
+	elsewhere, canary := []ingress.Backend{backend("t", 1)}, backend("t", 1)
+	canary.Fallback = new(backend("s", 1))
+	for name, c := range map[string]struct {
+		open entry
+		want string
+	}{
+		"the rest of the host": {entry{Pattern: same}, "proved"},
+		"another Service":      {entry{Backends: elsewhere}, "proved"},
+		"another guard":        {entry{Policies: guard("b")}, "proved"},
+		"a safe rewrite":       {entry{Pattern: public, Rules: rulesOf(rewrite.ReplacePathPrefix("/pub", "/static"))}, "proved"},
+		"another host":         {entry{}, "POST http://other.example/admin"},
+		"a dropped infix":      {entry{Pattern: same, Rules: rulesOf(rewrite.ReplacePathRegex("^/v1|-old$", ""))}, "POST http://h/v1admin"},
+		"a fallback":           {entry{Backends: []ingress.Backend{canary}}, "POST http://other.example/admin"},
+		"a mirror":             {entry{Backends: elsewhere, Mirrors: []ingress.Mirror{{Backend: backend("s", 1), Percent: 1}}}, "POST http://other.example/admin"},
+		"reordered captures":   {entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub/([^/]+)/(.+)", "/$2/$1"))}, "POST http://h/pub/x/admin"},
+		"safely reordered":     {entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub/([^/]+)/(.+)", "/u/$2/$1"))}, "proved"},
+		"a capture in a loop":  {entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub(/[a-z]+)+", "$1"))}, "undecided"},
+	} {
+		report := analysis.Bypasses(siteOf(t, admin, c.open), nil)
+		got := report.Verdict.String()
+		if report.Found != nil {
+			got = report.Found[0].OpenRequest.String()
+		}
+		assert.Equal(t, c.want, got, name)
+	}
+}
+
 func TestUnusualSites(t *testing.T) {
 	s := siteOf(t, entry{})
 	require.Equal(t, "proved", summary(analysis.Compare(nil, new(site.Site), nil)))

@@ -27,8 +27,13 @@ func (c chain) then(p *rewrite.Program, hooks ...rewrite.Hook) chain {
 	return c
 }
 
+// chainTo returns the rules of r and, unless it is -1, those of a backend.
 func chainTo(r *site.Route, backend int) chain {
-	return chain(nil).then(r.Compiled.Program, rewrite.AfterLocation).then(r.Compiled.Forward[backend], rewrite.Forward)
+	c := chain(nil).then(r.Compiled.Program, rewrite.AfterLocation)
+	if backend < 0 {
+		return c
+	}
+	return c.then(r.Compiled.Forward[backend], rewrite.Forward)
 }
 
 func (c chain) String() string { return fmt.Sprintf("%#v", [][]inspect.Step(c)) }
@@ -46,6 +51,7 @@ type branch struct {
 	effects
 	doubled bool // the path began with "//" when the hook did
 	reverse inspect.Reverse
+	unknown bool   // a step that was not followed may change the path
 	applied string // the substitutions that matched
 }
 
@@ -84,8 +90,9 @@ func (r *runner) only(b branch, d domain) (branch, bool) {
 
 // stop ends a branch early. It can then only equal one with the same steps ahead of it.
 func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
-	b.rest += fmt.Sprint(b.doubled, append(chain{steps}, later...))
-	if b.reverse != inspect.Irreversible && slices.ContainsFunc(slices.Concat(steps, slices.Concat(later...)), func(s inspect.Step) bool { return s.Reverse == inspect.ByTemplate }) {
+	ahead := append(chain{steps}, later...)
+	b.rest, b.unknown = fmt.Sprint(b.doubled, ahead), ahead.readsPath()
+	if b.reverse != inspect.Irreversible && slices.ContainsFunc(slices.Concat(ahead...), func(s inspect.Step) bool { return s.Reverse == inspect.ByTemplate }) {
 		b.reverse = inspect.ByTemplate
 	}
 	r.branches = append(r.branches, b)

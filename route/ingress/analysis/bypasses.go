@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/escape"
@@ -28,7 +28,8 @@ type Bypass struct {
 
 // Bypasses decides whether the backend paths of guarded routes can be reached only through
 // their guards. It finds, for example, a route that rewrites /public/admin to a guarded
-// /admin, or a second host for the same Service. Such a finding may be intended.
+// /admin, or a second host or a mirror for the same Service. Such a finding may be intended.
+// A closed route has lost its rules, so load the Site with its guards enforced or handled.
 //
 // A route is open if it lacks one of the guards and has none of its own in return. Routes
 // for different methods are not compared. There is one Bypass for each pair of routes, and
@@ -39,14 +40,15 @@ func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 	b.assume(assumeLiteral)
 	for r := range s.Routes() {
 		if isGuarded(r) {
-			for _, name := range backendNames(r) {
-				b.flows[name] = nil
+			for _, to := range destinations(r) {
+				if to.backend >= 0 { // routes may well share a mirror or an error page
+					b.flows[to.name] = nil
+				}
 			}
 		}
 	}
-	delete(b.flows, "")
 	concerns := func(c candidate) bool {
-		return slices.ContainsFunc(backendNames(c.Route), func(name string) bool { _, ok := b.flows[name]; return ok })
+		return slices.ContainsFunc(destinations(c.Route), func(to destination) bool { _, ok := b.flows[to.name]; return ok })
 	}
 	seen := make(map[flowKey]bool)
 	for _, h := range b.hosts() {
@@ -75,28 +77,53 @@ type bypasses struct {
 type flow struct {
 	flowKey
 	route   *site.Route
-	backend int
 	request Request
-	sent    []regular.Machine // from the paths of the cell to those that the backend gets, once needed
+	sent    []regular.Machine   // from the paths of the cell to those that the backend gets, once needed
+	swaps   [][]regular.Machine // the branches that write two pieces
 }
 
 // Flows with the same key have the same bypasses.
 type flowKey struct {
-	name, method, rules, guards string
-	cell                        *regular.Cell
+	destination
+	method, rules, guards string
+	cell                  *regular.Cell
 }
 
 func isGuarded(r *site.Route) bool { return r.Entry.Policies.Guarded() || r.Entry.Response.Refuses() }
 
-// backendNames returns the names of the backends, with "" for those that get nothing.
-func backendNames(r *site.Route) []string {
-	names := r.BackendNames()
-	for i, b := range r.Entry.Backends {
-		if names[i], _, _ = strings.Cut(names[i], "#"); b.Weight == 0 || b.Invalid && !isGuarded(r) || b.Service.Name+b.Upstream == "" {
-			names[i] = ""
+// A destination is a backend that a route sends the client's path to, or would without
+// its guard.
+type destination struct {
+	name    string
+	backend int  // whose rules apply, or -1 for those of the entry alone
+	serves  bool // it does get requests
+}
+
+func destinations(r *site.Route) (list []destination) {
+	e := r.Entry
+	add := func(b *ingress.Backend, rules int) {
+		if b != nil && b.Service.Name+b.Upstream != "" && (!b.Invalid || isGuarded(r)) {
+			alone := site.Route{Entry: &ingress.Entry{Backends: []ingress.Backend{*b}}}
+			list = append(list, destination{alone.BackendNames()[0], rules, !b.Invalid && !e.IsClosed() && e.Response == nil})
 		}
 	}
-	return names
+	for i, b := range e.Backends {
+		if b.Weight > 0 {
+			add(&b, i)
+			add(b.Fallback, i)
+		}
+	}
+	for _, m := range e.Mirrors {
+		if m.Target == "" {
+			add(&m.Backend, -1)
+		}
+	}
+	for _, page := range e.ErrorPages {
+		if page.NoEndpoints {
+			add(&page.Backend, -1)
+		}
+	}
+	return list
 }
 
 func (b *bypasses) collect(c *cell, seen map[flowKey]bool) {
@@ -104,10 +131,10 @@ func (b *bypasses) collect(c *cell, seen map[flowKey]bool) {
 	if r == nil || r.Entry.Redirect != nil && r.Entry.Redirect.Pattern == "" {
 		return
 	}
-	for i, name := range backendNames(r) {
-		key := flowKey{name, c.request().Method, chainTo(r, i).String(), fmt.Sprint(r.Entry.Policies, r.Entry.IsClosed(), r.Entry.Response, r.Entry.Redirect), c.paths}
-		if _, ok := b.flows[name]; ok && !seen[key] {
-			seen[key], b.flows[name] = true, append(b.flows[name], &flow{flowKey: key, route: r, backend: i, request: c.request()})
+	for _, to := range destinations(r) {
+		key := flowKey{to, c.request().Method, chainTo(r, to.backend).String(), fmt.Sprint(r.Entry.Policies, r.Entry.Response, r.Entry.Redirect), c.paths}
+		if _, ok := b.flows[to.name]; ok && !seen[key] {
+			seen[key], b.flows[to.name] = true, append(b.flows[to.name], &flow{flowKey: key, route: r, request: c.request()})
 		}
 	}
 }
@@ -115,7 +142,7 @@ func (b *bypasses) collect(c *cell, seen map[flowKey]bool) {
 // cross compares the guarded and the open flows to one backend.
 func (b *bypasses) cross(flows []*flow) {
 	for _, guarded := range flows {
-		if !isGuarded(guarded.route) {
+		if !isGuarded(guarded.route) || guarded.backend < 0 {
 			continue
 		}
 		for _, open := range flows {
@@ -132,8 +159,7 @@ func (b *bypasses) cross(flows []*flow) {
 
 func isWeaker(open *flow, guarded *ingress.Entry) bool {
 	e := open.route.Entry
-	return !e.Backends[open.backend].Invalid && e.Response == nil &&
-		guarded.Policies.Covers(e.Policies) && (guarded.Response.Refuses() || !e.Policies.Covers(guarded.Policies))
+	return open.serves && guarded.Policies.Covers(e.Policies) && (guarded.Response.Refuses() || !e.Policies.Covers(guarded.Policies))
 }
 
 // meet looks for a path that two flows have in common, and reports whether it has found one.
@@ -147,7 +173,7 @@ func (b *bypasses) meet(guarded, open *flow) bool {
 					n = b.texts(spellings).Then(n, &b.budget)
 				}
 				paths, ok := regular.Meet(m, n, &b.budget)
-				if ok && b.confirm(guarded, open, paths) {
+				if ok && (b.confirm(guarded, open, paths) || b.confirmSwap(guarded, open, paths[0])) {
 					return true
 				}
 				suspected = suspected || ok
@@ -179,10 +205,19 @@ func (b *bypasses) sentBy(f *flow) []regular.Machine {
 	}
 	for _, branch := range b.run(rules, f.cell.Texts(), effects{}) {
 		m := branch.path[0]
-		if branch.rest != "" && len(m) > 0 {
+		switch {
+		case branch.unknown && len(m) > 0:
 			m = regular.All()
+		case branch.rest != "":
+			// The pieces are taken as independent, and the hook may still change the first slashes.
+			for _, piece := range branch.path[1:] {
+				m = m.Concat(piece)
+			}
+			f.sent = append(f.sent, b.substitute(m, dropSlashes)[0])
 		}
-		f.sent = append(f.sent, m.Then(b.texts(domain{without: dotSegment}), &b.budget))
+		if f.sent = append(f.sent, m.Then(b.texts(domain{without: dotSegment}), &b.budget)); len(branch.path) == 2 {
+			f.swaps = append(f.swaps, branch.path)
+		}
 	}
 	return f.sent
 }
@@ -203,6 +238,23 @@ func (b *bypasses) confirm(guarded, open *flow, paths [2]string) bool {
 	return true
 }
 
+// confirmSwap looks for an open request whose two pieces make up what a guarded path becomes.
+func (b *bypasses) confirmSwap(guarded, open *flow, path string) bool {
+	writing := func(m regular.Machine, text string) regular.Machine {
+		return m.Then(b.texts(domain{with: "^" + regexp.QuoteMeta(text) + "$"}), &b.budget)
+	}
+	for _, pieces := range open.swaps {
+		target := b.pathSent(guarded, guarded.request.withPath(path))
+		for cut := range len(target) + 1 {
+			source, _, ok := regular.Compare(writing(pieces[0], target[:cut]), writing(pieces[1], target[cut:]), &b.budget)
+			if ok && b.confirm(guarded, open, [2]string{path, source}) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // pathSent returns the path that the backend of a flow gets or would get for r, or "".
 func (b *bypasses) pathSent(f *flow, r Request) string {
 	var d site.Decision
@@ -212,6 +264,8 @@ func (b *bypasses) pathSent(f *flow, r Request) string {
 		return ""
 	case d.Response() != nil:
 		return d.Client.Path
+	case f.backend < 0 && d.Status == 0:
+		return d.Rewritten.Path
 	default:
 		return sent.URL.Path
 	}

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -162,8 +161,7 @@ func (t *trial) sent(p *profile, backend int) []aspect {
 	list := []aspect{{"path", t.classify(rewriting{chain: chainTo(p.Route, backend), start: start}, p.reverse)}}
 	hasVariables := slices.ContainsFunc(p.backends[backend], func(a aspect) bool { return strings.Contains(a.text, "$") })
 	if hasVariables || e.SendPrefix || len(e.Mirrors)+len(e.ErrorPages) > 0 {
-		own := chain(nil).then(p.Compiled.Program, rewrite.AfterLocation)
-		list = append(list, aspect{"the URL before the backend's rules", t.classify(rewriting{chain: own, start: start}, e.SendPrefix)})
+		list = append(list, aspect{"the URL before the backend's rules", t.classify(rewriting{chain: chainTo(p.Route, -1), start: start}, e.SendPrefix)})
 	}
 	return list
 }
