@@ -106,8 +106,7 @@ func (c *conversion) run() (err error) {
 func sitesToWrite(c *engine.Config) []*engine.Site {
 	byHost := sitesByHost(c.Sites)
 	return slices.DeleteFunc(slices.Clone(c.Sites), func(s *engine.Site) bool {
-		return s.Entry.Source.Kind == "Controller" ||
-			isNotFound(s) && !slices.ContainsFunc(slices.Collect(widerHosts(hostOf(s)))[1:], func(host string) bool { return byHost[host] != nil })
+		return isNotFound(s) && !slices.ContainsFunc(slices.Collect(widerHosts(hostOf(s)))[1:], func(host string) bool { return byHost[host] != nil })
 	})
 }
 
