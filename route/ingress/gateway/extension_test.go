@@ -79,3 +79,11 @@ func TestCaptureIsLiteral(t *testing.T) {
 		assert.Equal(t, want, len(got.Problems) > 0 && got.Problems[0].Code == gateway.CodeCapture, path)
 	}
 }
+
+func TestMiddlewareImpliesRanking(t *testing.T) {
+	set := readSet(t, `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: add}, spec: {`+middlewares["add"]+`}}`,
+		`{kind: HTTPRoute, metadata: {name: web}, spec: {rules: [{`+toWeb+`}, {matches: [{path: {type: RegularExpression, value: ^/a.*$}}],
+		 filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: add}}], `+toWeb+`}]}}`)
+	got := (&gateway.Options{Traefik: traefik.New(nil)}).Translate(set.HTTPRoutes(), set.Cluster())
+	assert.Equal(t, "/v1/a", apply(t, find(t, got.Entries, nil, "http://a.example/a", nil), "/a"))
+}

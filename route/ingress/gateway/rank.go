@@ -128,14 +128,17 @@ func (r *HTTPRoute) match(s ingress.Source) *Match {
 	return &r.Rules[s.Rule].Matches[s.Path]
 }
 
-// inferredRanking returns Traefik's ranking for entries without a Gateway if one of their
-// rules has a Middleware, which no other implementation serves.
-func inferredRanking(entries []ingress.Entry, routes map[ingress.Source]*HTTPRoute) ranking {
+// inferRanking applies Traefik's ranking to the entries of routes without a Gateway, if one
+// of them has a Middleware, which no other implementation serves.
+func inferRanking(entries []ingress.Entry, routes []*HTTPRoute) {
 	isTraefiks := func(f Filter) bool { return f.ExtensionRef != nil && f.ExtensionRef.Group == traefikGroup }
-	for i := range entries {
-		if s := entries[i].Source; s.Rule >= 0 && slices.ContainsFunc(routes[s.Object()].Rules[s.Rule].Filters, isTraefiks) {
-			return amongPrefixes
-		}
+	hasMiddleware := func(r Rule) bool { return slices.ContainsFunc(r.Filters, isTraefiks) }
+	if !slices.ContainsFunc(routes, func(r *HTTPRoute) bool { return slices.ContainsFunc(r.Rules, hasMiddleware) }) {
+		return
 	}
-	return nil
+	bySource := make(map[ingress.Source]*HTTPRoute, len(routes))
+	for _, r := range routes {
+		bySource[r.source()] = r
+	}
+	ranking(amongPrefixes).apply(entries, bySource)
 }

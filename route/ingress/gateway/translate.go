@@ -85,6 +85,9 @@ func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gate
 	if o.Mode == ingress.Compat {
 		dialect.LeaveResponses(out.Entries)
 	}
+	if len(classes) == 0 && o.Traefik != nil {
+		inferRanking(out.Entries, routes)
+	}
 	out.Validate(c)
 	return out
 }
