@@ -16,8 +16,8 @@ import (
 
 // Dropped returns a closed entry for each guarded path of the Ingresses, HTTPRoutes and
 // HTTPProxies that were rejected, are duplicates, or have a guard in the wrong place.
-// Package dialects keeps other
-// routes from serving those paths; see [ingress.Translation.Protect].
+// Package dialects keeps other routes from serving those paths; see
+// [ingress.Translation.Protect].
 func (s *Set) Dropped() []ingress.Entry { return slices.Clone(s.dropped) }
 
 // salvage adds the guarded paths of o to s.dropped. The object may be malformed in any

@@ -35,8 +35,10 @@ type kustomization struct {
 	gap
 	resources []string
 	namespace string
-	renames   bool           // it has a namePrefix or nameSuffix
-	mover     *kustomization // itself or one that includes it, if that sets names or namespaces
+	renames   bool            // it has a namePrefix or nameSuffix
+	mover     *kustomization  // itself or one that includes it, if that sets names or namespaces
+	patcher   *kustomization  // likewise, if that has targets
+	targets   map[string]bool // the names of the objects that it patches; "" stands for all
 }
 
 // readAll reads the files under root.
@@ -48,7 +50,7 @@ func (f *folder) readAll(root string) error {
 	}
 	var unread []error
 	var why error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
-	found := false
+	found, first := false, len(s.Problems)
 	for _, file := range files {
 		if f.patches[file] && f.resources[file] == nil || f.addToChart(file) {
 			continue
@@ -60,7 +62,7 @@ func (f *folder) readAll(root string) error {
 				s.reportError(ingress.Note, CodeKind, ingress.Source{}, &Error{other.err.Position, "the file is skipped: it is not a Kubernetes manifest"})
 			}
 		} else if err != nil {
-			f.skip(file, err)
+			found = f.skip(file, err) || found
 			unread = append(unread, err)
 		} else if found = true; s.Survey {
 			f.review(file, s.Problems[before:])
@@ -72,6 +74,7 @@ func (f *folder) readAll(root string) error {
 			found = found || anyMatters(g.sketches)
 		}
 	}
+	s.Problems = s.Problems[:first+len(f.withoutSourceNotes(s.Problems[first:]))]
 	if !found && unread == nil {
 		errs = append(errs, why)
 	} else if !found || !s.Survey {
@@ -80,27 +83,57 @@ func (f *folder) readAll(root string) error {
 	return errors.Join(errs...)
 }
 
+// withoutSourceNotes removes the notes that a kustomization, or a file beside Chart.yaml,
+// is no manifest. Those that matter have a problem that says how to render them.
+func (f *folder) withoutSourceNotes(problems []Problem) []Problem {
+	sources := make(map[string]bool)
+	for dir := range f.charts {
+		sources[f.show(dir)] = true
+	}
+	for _, k := range f.kustomizations {
+		sources[k.Position.File] = true
+	}
+	return slices.DeleteFunc(problems, func(p Problem) bool {
+		return p.Code == CodeKind && p.Severity == ingress.Note && (sources[p.Position.File] || sources[path.Dir(p.Position.File)])
+	})
+}
+
 func (f *folder) findSources(files []string) {
 	f.charts, f.patches = make(map[string]*gap), make(map[string]bool)
 	f.kustomizations, f.resources = make(map[string]*kustomization), make(map[string]*kustomization)
-	var movers []*kustomization
+	var all []*kustomization
 	for _, file := range files {
 		switch dir := path.Dir(file); path.Base(file) {
 		case "Chart.yaml":
 			f.charts[dir] = newGap(Position{}, "the templates of this Helm chart are not read: check the output of helm template "+shellWord(f.show(dir)))
 			f.gaps = append(f.gaps, f.charts[dir])
 		case "kustomization.yaml", "kustomization.yml":
-			if k := f.addKustomization(file); k != nil && k.mover != nil {
-				movers = append(movers, k)
+			if k := f.addKustomization(file); k != nil {
+				all = append(all, k)
 			}
 		}
 	}
-	for i := 0; i < len(movers); i++ {
-		for _, dir := range movers[i].resources {
-			if k := f.kustomizations[dir]; k != nil && k.mover == nil {
-				k.mover, movers = movers[i].mover, append(movers, k)
-			}
+	for _, k := range all {
+		f.handDown(k)
+	}
+}
+
+// handDown gives the mover and the patcher of k to the kustomizations that it includes.
+func (f *folder) handDown(k *kustomization) {
+	for _, dir := range k.resources {
+		if base := f.kustomizations[dir]; base != nil && (base.mover == nil && k.mover != nil || base.patcher == nil && k.patcher != nil) {
+			base.mover, base.patcher = cmp.Or(base.mover, k.mover), cmp.Or(base.patcher, k.patcher)
+			f.handDown(base)
 		}
+	}
+}
+
+// addPatch records changes to the object with a name, or else to those that they name.
+func (k *kustomization) addPatch(name string, changes ...sketch) {
+	k.skip(changes)
+	for _, change := range changes {
+		k.patcher = k
+		put(&k.targets, cmp.Or(name, change.name), true)
 	}
 }
 
@@ -133,13 +166,15 @@ func (f *folder) addKustomization(file string) *kustomization {
 			case "resources", "bases", "components":
 				k.resources, f.resources[name] = append(k.resources, name), k
 			case "patches", "patchesStrategicMerge", "patchesJson6902":
-				k.skip(f.sketchPatch(dir, item))
+				k.addPatch(item.Get("target", "name").Text(), f.sketchPatch(dir, item)...)
 			case "replacements":
 				for target := range item.Get("targets").Items() {
 					if shapesRoutes(target.Get("select", "kind").Text()) {
-						k.skip([]sketch{{matters: true}})
+						k.addPatch(target.Get("select", "name").Text(), sketch{matters: true})
 					}
 				}
+			case "vars":
+				k.addPatch("", sketch{})
 			case "helmCharts":
 				f.set.installsCharts = true
 			}
@@ -195,8 +230,9 @@ var templateAction = regexp.MustCompile(`(?m)(?:^|[:-] )[ \t]*\{[{%]`)
 // variableInFlow matches a variable without quotes in a list or an object on one line.
 var variableInFlow = regexp.MustCompile(`[:-] +[\[{][^"'\n]*\$\{\w`)
 
-// skip accounts for a file that cannot be read.
-func (f *folder) skip(file string, err error) {
+// skip accounts for a file that cannot be read, and reports whether it is an unrendered
+// source of routes.
+func (f *folder) skip(file string, err error) (isSource bool) {
 	text, searched := readText(f.fsys, file)
 	list, name := sketchAll(text), f.show(file)
 	if !searched {
@@ -209,7 +245,7 @@ func (f *folder) skip(file string, err error) {
 	switch g.skip(list); {
 	case !f.set.Survey:
 		f.set.salvageSketches(name, list)
-		return
+		return false
 	case templateAction.MatchString(text):
 		g.Detail = "the file is a template and is not read: check the output of helm template, or of the program that renders it"
 	case variableInFlow.MatchString(text):
@@ -221,6 +257,7 @@ func (f *folder) skip(file string, err error) {
 		f.set.salvageSketches(name, list)
 	}
 	f.set.addGap(g)
+	return g.Severity == ingress.Warning
 }
 
 // review relates the objects of a file that was read to their kustomization. If none of
@@ -240,6 +277,9 @@ func (f *folder) review(file string, problems []Problem) {
 	}
 	for _, o := range objects {
 		o.listedBy = &k.gap
+		if p := k.patcher; p != nil && (p.targets[""] || p.targets[o.Ref.Name]) {
+			o.patchedBy = &p.gap
+		}
 		if m := k.mover; m != nil && (m.renames || m.namespace != o.Ref.Namespace) {
 			if o.movedBy = &m.gap; slices.Contains(routeKinds, o.Ref.Kind) {
 				m.skip([]sketch{{}}) // to report it

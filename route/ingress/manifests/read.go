@@ -17,8 +17,9 @@ import (
 	"github.com/readdress/readdress/internal/document"
 )
 
-// Read adds the objects in r. The name appears in positions. If r cannot be
-// parsed or holds no object, the Set is unchanged and [errors.As] finds an [*Error].
+// Read adds the objects in r. The name appears in positions. If r cannot be parsed,
+// holds no object, or holds a guarded route that SOPS has encrypted, the Set is
+// unchanged and [errors.As] finds an [*Error].
 func (s *Set) Read(name string, r io.Reader) error {
 	data, err := io.ReadAll(io.LimitReader(r, document.MaxSize+1))
 	if err != nil {
@@ -39,6 +40,9 @@ func (s *Set) Read(name string, r io.Reader) error {
 			return err // only the kind is missing
 		}
 		return &notManifestError{err: err}
+	}
+	if i := slices.IndexFunc(objects, (*Object).hidesGuard); i >= 0 && !s.Survey {
+		return objects[i].errorf(nil, "the object is encrypted and restricts access: use the output of sops --decrypt")
 	}
 	s.reportBareLists(objects[0].file)
 	objects[0].file.Documents = nil

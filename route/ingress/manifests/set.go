@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -108,7 +109,11 @@ func (s *Set) reportDuplicate(o, first *Object) {
 	case kind == "Namespace" && maps.Equal(o.Labels, first.Labels), kind == "ConfigMap" && s.Survey && o.configures(nil) == "":
 		severity = ingress.Note
 	}
-	s.report(severity, CodeDuplicate, o, nil, "it is already defined at %v: remove or rename one", first.Position())
+	fix := "remove or rename one"
+	if s.Survey && path.Dir(o.Position().File) != path.Dir(first.Position().File) {
+		fix += ", or check the folders separately if they are for different clusters"
+	}
+	s.report(severity, CodeDuplicate, o, nil, "it is already defined at %v: %s", first.Position(), fix)
 }
 
 // checkStrings reports whether all annotations and labels are strings.

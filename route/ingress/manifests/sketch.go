@@ -3,6 +3,7 @@ package manifests
 // This file guesses what is in a file that cannot be parsed.
 
 import (
+	"bytes"
 	"cmp"
 	"io"
 	"io/fs"
@@ -75,6 +76,9 @@ func sketchOne(text string) (k sketch) {
 		case "host", "fqdn":
 			k.hosts = append(k.hosts, value)
 		case "path", "prefix", "exact", "regex", "value":
+			if strings.HasPrefix(value, ciphertext) {
+				value = "/"
+			}
 			if value != "" && (key != "value" || value[0] == '/' || value[0] == '{') {
 				k.paths = append(k.paths, dialect.DroppedPattern("", value, false))
 			}
@@ -106,6 +110,29 @@ func sketchOne(text string) (k sketch) {
 	return k
 }
 
+// sketchEncrypted describes o if SOPS has encrypted it, which leaves the keys readable.
+func (o *Object) sketchEncrypted() (k sketch, encrypted bool) {
+	if !bytes.Contains(o.JSON, []byte(ciphertext)) || o.root().Get("sops").Kind() != document.Object {
+		return k, false
+	}
+	return sketchOne("kind: " + o.Ref.Kind + "\n" + string(o.JSON)), true
+}
+
+// hidesGuard reports whether o is a guarded route whose kind or hosts are encrypted, so
+// that a broader route would get its requests.
+func (o *Object) hidesGuard() bool {
+	k, _ := o.sketchEncrypted()
+	return k.guards != nil && (k.kind == "" || slices.Contains(routeKinds, k.kind) && (k.hosts == nil || slices.ContainsFunc(k.hosts, isPlaceholder)))
+}
+
+// ciphertext begins each value that SOPS has encrypted.
+const ciphertext = "ENC["
+
+// isPlaceholder reports whether a value is encrypted, or has a variable or a template action.
+func isPlaceholder(value string) bool {
+	return strings.HasPrefix(value, ciphertext) || strings.Contains(value, "{")
+}
+
 // shapesRoutes reports whether every object of a kind, which may be misspelled, has a
 // say in what becomes of requests.
 func shapesRoutes(kind string) bool {
@@ -128,6 +155,9 @@ func (s *Set) salvageSketches(file string, list []sketch) {
 	for _, k := range list {
 		source := ingress.Source{Kind: cmp.Or(k.kind, "Ingress"), Namespace: cmp.Or(k.namespace, "default"), Name: k.name}
 		if k.guards != nil && slices.Contains(routeKinds, source.Kind) {
+			if slices.ContainsFunc(k.hosts, isPlaceholder) {
+				k.hosts = nil // it may be any
+			}
 			put(&s.salvaged, source.Object(), &Object{file: &document.File{Name: file}})
 			s.dropped = t.appendClosed(s.dropped, source, k.findings)
 		}

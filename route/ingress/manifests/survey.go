@@ -30,6 +30,7 @@ type survey struct {
 type gap struct {
 	Problem
 	sketches []sketch // of what was not read
+	inValues bool     // the objects were read, but some of their values are placeholders
 }
 
 func newGap(at Position, detail string) *gap {
@@ -68,11 +69,11 @@ func put[K comparable, V any](m *map[K]V, key K, value V) {
 // A surveyed is an object with what may still change it.
 type surveyed struct {
 	*Object
-	start             Position
-	hasNamespace      bool
-	listedBy, movedBy *gap         // kustomizations
-	variables         *gap         // about the first placeholder in the file so far
-	lines             map[int]bool // on which this object has placeholders
+	start                        Position
+	hasNamespace                 bool
+	listedBy, movedBy, patchedBy *gap         // kustomizations
+	variables                    *gap         // about the first placeholder in the file so far
+	lines                        map[int]bool // on which this object has placeholders
 }
 
 // matters reports whether o may be, or be a stray part of, an object that is read.
@@ -84,9 +85,8 @@ func (o *surveyed) matters() bool {
 func (s *Set) examine(object *Object) bool {
 	root := object.root()
 	o := &surveyed{Object: object, start: object.Position(), hasNamespace: root.Get("metadata", "namespace") != nil}
-	if root.Get("sops").Kind() == document.Object && bytes.Contains(o.JSON, []byte("ENC[")) {
+	if k, encrypted := o.sketchEncrypted(); encrypted {
 		g := newGap(o.start, "the object is encrypted and is not read: check the output of sops --decrypt "+shellWord(o.start.File))
-		k := sketchOne("kind: " + o.Ref.Kind + "\n" + string(o.JSON))
 		k.findings = findings{} // any host may be behind the ciphertext
 		g.skip([]sketch{k})
 		s.addGap(g)
@@ -145,6 +145,7 @@ func (s *Set) addPlaceholder(o *surveyed, at Position, text string) {
 		return
 	}
 	o.variables = newGap(at, "the file is a Helm template, so its values are not final: check the output of helm template")
+	o.variables.inValues = true
 	if text[0] == '$' {
 		o.variables.Detail = fmt.Sprintf("variables such as %.80s are not substituted: set them, and check the output of flux envsubst", text)
 		if at.File != "-" {
@@ -206,10 +207,29 @@ func (s *Set) cause(o *surveyed, p Problem) *gap {
 		}
 	case p.Code == gateway.CodeGrant, p.Code == contour.CodeOrphan:
 		return o.movedBy
+	case o.patchedBy != nil && isAboutStandIn(p):
+		return o.patchedBy
+	case p.Code == gateway.CodeParent && strings.Contains(p.Detail, "NoMatchingListenerHostname"):
+		if o.lines != nil {
+			return o.variables
+		}
+		if g := s.hides("Gateway", p.Detail, nil); g != nil && g.inValues {
+			return g
+		}
 	case refers && strings.Contains(p.Detail, referent.words):
-		return s.hides(referent.kind, p.Detail, o.movedBy)
+		return cmp.Or(s.hides(referent.kind, p.Detail, o.movedBy), o.patchedBy)
 	}
 	return nil
+}
+
+// isAboutStandIn reports whether p is about a host, a backend or a parent, which a base
+// often leaves for its overlays to fill in.
+func isAboutStandIn(p Problem) bool {
+	switch p.Code {
+	case ingress.CodeUnknownPort, ingress.CodeUnresolvedPort, ingress.CodeBadName, ingress.CodeNoRule, gateway.CodeHostname, gateway.CodeParent:
+		return true
+	}
+	return strings.HasPrefix(p.Detail, "Pattern.Host") || strings.HasPrefix(p.Detail, "Kubernetes rejects the host")
 }
 
 // hides returns the gap because of which an object that a message names is not found.

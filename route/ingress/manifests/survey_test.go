@@ -3,6 +3,7 @@ package manifests_test
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -46,7 +47,14 @@ spec:
 
 func TestBrokenFileOpensNoPath(t *testing.T) {
 	guarded := fmt.Sprintf(surveyedIngress, "admin", "nginx.ingress.kubernetes.io/auth-type: basic", "/admin")
-	for _, broken := range []string{guarded + "]", "{{ if .on }}\n" + guarded, guarded[len("kind: Ingress\n"):] + "apiVersion: v1"} {
+	for _, broken := range []string{
+		guarded + "]",
+		guarded[len("kind: Ingress\n"):] + "apiVersion: v1",
+		"{{ if .on }}\n" + guarded,
+		"{{ if .on }}\n" + strings.Replace(guarded, "h.example", "{{ .host }}", 1),
+		"sops: {}\n" + strings.Replace(guarded, "h.example", "'ENC[x]'", 1),
+		"sops: {}\n" + strings.Replace(guarded, "Ingress", "ENC[x]", 1),
+	} {
 		var set manifests.Set
 		assert.Error(t, set.ReadFS(fstest.MapFS{
 			"admin.yaml": {Data: []byte(broken)},

@@ -131,6 +131,17 @@ func (v validator) validate() {
 		for host := range spec.Get("hostnames").Items() {
 			v.checkHost(host)
 		}
+		for rule := range spec.Get("rules").Items() {
+			v.checkRouteRule(rule)
+		}
+	}
+}
+
+func (v validator) checkRouteRule(rule *document.Node) {
+	for filter := range rule.Get("filters").Items() {
+		if filter.Get("type").Text() == "ExtensionRef" && filter.Get("extensionRef").IsNull() {
+			v.warn(filter, "Kubernetes rejects this filter without extensionRef: add its group, kind and name")
+		}
 	}
 }
 
@@ -238,6 +249,8 @@ func (v validator) checkIngress(spec *document.Node) {
 	}
 	if v.apiVersion != "" && !slices.Contains(ingressVersions, v.apiVersion) {
 		v.warn(v.root().Get("apiVersion"), "Kubernetes has no Ingress in %.64q: write %s", v.apiVersion, ingressVersions[0])
+	} else if strings.HasSuffix(v.apiVersion, "/v1beta1") && v.set.Survey {
+		v.set.report(ingress.Note, CodeField, v.Object, v.root().Get("apiVersion"), "Kubernetes 1.22 and later reject this version: write %s", ingressVersions[0])
 	}
 	if v.apiVersion != "networking.k8s.io/v1" {
 		return
