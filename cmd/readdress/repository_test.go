@@ -82,10 +82,17 @@ func TestRepository(t *testing.T) {
 		sops    = "sops: {mac: 'ENC[x]'}\n"
 		release = "kind: HelmRelease\nmetadata: {name: a, labels: {b: 1}}\n"
 		service = "kind: Service\nmetadata: {name: web}\nspec: {ports: [{port: 80}]}\n"
+		gateway = "kind: Gateway\nmetadata: {name: edge}\nspec: {listeners: [{name: a, port: 80, protocol: HTTP, hostname: '*.${ZONE}'}]}"
 		policy  = "kind: ClientTrafficPolicy\nmetadata: {name: a}\nspec:\n  targetRefs: []\n  "
 	)
 	template := "{{- if .Values.on }}\n" + edited(apiIngress, "shop.example", "{{ .Values.host }}")
 	inStore := edited(apiRoute, "port: 80", "port: 80, namespace: store")
+	overlay := func(target string) tree {
+		return tree{
+			"o/kustomization.yaml": "resources: [../b]\npatches: [{target: {kind: Ingress, name: " + target + "}, patch: '[{op: replace}]'}]",
+			"b/kustomization.yaml": "resources: [i.yaml]", "b/i.yaml": edited(apiIngress, "host: shop.example", "host: CHANGEME"),
+		}
+	}
 	of := func(name, class string) string {
 		return edited(apiIngress, "name: api", "name: "+name, "nginx", class)
 	}
@@ -119,6 +126,14 @@ func TestRepository(t *testing.T) {
 		"patch of a job":      {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, "", "", false},
 		"namespace":           {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
 		"namespace and typo":  {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, "error unknown-service", "kubectl kustomize", false},
+		"host of an overlay":  {overlay("api"), unrendered, "kubectl kustomize o", true},
+		"host of no overlay":  {overlay("other"), "warning manifest-field, " + unrendered, "", true},
+		"kustomize variable":  {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", false},
+		"variable listener":   {tree{"a.yaml": apiRoute, "b.yaml": gateway}, unrendered, "flux envsubst", false},
+		"other listener":      {tree{"a.yaml": apiRoute, "b.yaml": edited(gateway, "${ZONE}", "test")}, "error gateway-parent", "", false},
+		"two clusters":        {tree{"a/i.yaml": apiIngress, "b/i.yaml": apiIngress}, "error manifest-duplicate", "separately", false},
+		"removed version":     {tree{"a.yaml": edited(apiIngress, "/v1", "/v1beta1")}, "", "1.22", false},
+		"refused robots":      {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"configuration-snippet: 'if ($http_user_agent ~ bot) { return 403; }'")}, "", "", false},
 		"two overlays":        {tree{"a/kustomization.yaml": "resources: [i.yaml]", "a/i.yaml": apiIngress, "b/kustomization.yaml": "resources: [i.yaml]", "b/i.yaml": apiIngress}, unrendered, "", false},
 		"duplicates":          {tree{"a.yaml": release, "b.yaml": release, "c.yaml": apiIngress, "d.yaml": apiIngress}, "error manifest-duplicate", "", false},
 		"Service of a chart":  {tree{"a.yaml": release, "b.yaml": service, "c.yaml": apiIngress}, "", "may provide it", false},
@@ -143,6 +158,28 @@ func TestRepository(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestOneFindingPerSource(t *testing.T) {
+	template := "{{ if .on }}\n" + apiIngress
+	enterRepository(t, tree{
+		"chart/Chart.yaml": "name: c", "chart/values.yaml": "a: b", "chart/templates/a.yaml": template,
+		"overlay/kustomization.yaml": "kind: Kustomization\npatches: [{path: p.yaml}]", "overlay/p.yaml": apiIngress,
+	})
+	for _, folder := range []string{"chart", "chart/templates", "overlay"} {
+		exit, out := runInProcess("lint " + folder)
+		assert.Equal(t, exitFound, exit)
+		assert.Regexp(t, `^\S+ manifest-unrendered: .*\n$`, out)
+	}
+}
+
+func TestTraceIsBrief(t *testing.T) {
+	enterRepository(t, nil)
+	_, out := runInProcess("explain web.yaml http://shop.example/")
+	assert.Contains(t, out, "308")
+	assert.NotContains(t, out, "lost", "a path does not lose to its own redirect")
+	_, out, _ = inProcess("explain", writeNumbered(t, numberedIngress, 20), "http://unknown.test/")
+	assert.Regexp(t, `answer .*\nmanifest  20 objects have no route`, out)
 }
 
 func TestNothingReadable(t *testing.T) {
@@ -186,6 +223,10 @@ func TestAnswersNameWhatWasDropped(t *testing.T) {
 
 func TestKeepController(t *testing.T) {
 	annotated := func(text string) string { return edited(apiIngress, "team: shop", nginxKey+text) }
+	forwardAuth := func(fields string) string {
+		return edited(apiIngress, "nginx", "traefik", "team: shop", "traefik.ingress.kubernetes.io/router.middlewares: default-a@kubernetescrd") +
+			"---\nkind: Middleware\nmetadata: {name: a}\nspec: {forwardAuth: {" + fields + "}}"
+	}
 	expression := func(path string) string {
 		return edited(annotated("use-regex: 'true'"), "/api", path, "Prefix", "ImplementationSpecific")
 	}
@@ -202,7 +243,20 @@ func TestKeepController(t *testing.T) {
 		edited(apiRoute, "kind: HTTPRoute", "kind: GRPCRoute"):                                           "",
 		edited(apiRoute, "port: 80", "kind: Backend, group: x"):                                          "",
 		apiRoute + "    filters: [{type: ExtensionRef, extensionRef: {group: x, kind: Login, name: a}}]": "",
+		edited(apiIngress, "nginx", "haproxy", "team: shop", "haproxy.org/allow-list: patterns/office"):  "",
+		edited(apiIngress, "nginx", "", "team: shop", "alb.ingress.kubernetes.io/auth-type: oidc"):       "",
+		edited(apiIngress, "nginx", "gce"):                                                               "",
+		forwardAuth("address: 'http://a/', forwardBody: true"):                                           "",
 
+		forwardAuth("adress: 'http://a/'"):                            "error traefik-access",
+		edited(apiRoute, "/api", "/api/*"):                            "warning gateway-literal",
+		annotated("limit-rps: ten"):                                   "warning nginx-refused",
+		annotated("enable-modsecurity: ture"):                         "error nginx-access",
+		annotated("auth-secret: users"):                               "warning nginx-no-effect",
+		expression("/api/(?!x)(.*"):                                   "error nginx-regex",
+		edited(apiRoute, "port: 80", "kind: service"):                 "error gateway-backend",
+		apiRoute + "    filters: [{type: ExtensionRef}]":              "warning manifest-field",
+		edited(annotated("auth-url: http://a/"), ": nginx", ": alb"):  "warning foreign-dialect",
 		annotated("whitelist-source-range: it is unsupported"):        "error nginx-access",
 		apiRoute + "    filters: [{type: URLRewite}]":                 "error gateway-filter",
 		annotated("backend-protocol: HTPS"):                           "warning nginx-backend-protocol",
@@ -235,6 +289,7 @@ func TestOrdinaryIngressesGetNoWarning(t *testing.T) {
 		for _, flag := range []string{"-mode strict", "-mode compat", "-drop-in"} {
 			assertFaults(t, "", flag+" a.yaml")
 		}
+		assert.NotContains(t, assertFaults(t, "", "-keep-controller a.yaml"), "nginx-normalises")
 	}
 }
 

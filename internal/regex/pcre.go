@@ -67,6 +67,9 @@ var constructs = []struct{ begin, next, name, remedy string }{
 // unsupported returns the first construct in text that only PCRE has, or nil.
 func unsupported(text string) *Error {
 	lacks := func(name string, at, size int, remedy string) *Error {
+		if name != "comment" && !isBalanced(text) { // PCRE rejects it too
+			return &Error{Detail: "the parentheses do not match: add the missing one"}
+		}
 		return &Error{Offset: at, Detail: fmt.Sprintf("RE2 has no %s: %s at offset %d%s", name, text[at:at+size], at, remedy)}
 	}
 	for at, token := range tokens(text) {
@@ -82,13 +85,26 @@ func unsupported(text string) *Error {
 				continue
 			}
 			err := lacks(c.name, at, len(c.begin)+min(len(c.next), 1), c.remedy)
-			if c.begin == "(?!" {
+			if c.begin == "(?!" && isBalanced(text) {
 				err.Advice = exclusion(text[:at], rest)
 			}
 			return err
 		}
 	}
 	return nil
+}
+
+func isBalanced(text string) bool {
+	depth := 0
+	for _, token := range tokens(text) {
+		switch token {
+		case "(":
+			depth++
+		case ")":
+			depth--
+		}
+	}
+	return depth == 0
 }
 
 // maxAdvice is the most routes that advice lists.

@@ -184,7 +184,7 @@ func (t *Translation) excuseUnusedBackends() {
 }
 
 func unmatched(at Source, class string, known bool) Problem {
-	p := Problem{Severity: Warning, Code: CodeUnmatched, Source: at, Detail: "no rewriter claims it, so it is not served"}
+	p := Problem{Severity: Warning, Code: CodeUnmatched, Source: at, Detail: "no dialect claims it, so it is not served"}
 	switch {
 	case known:
 		p.Code = CodeUnregistered

@@ -107,11 +107,12 @@ type loader struct {
 }
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
-	l := &loader{*o, *cmp.Or(opts, &Options{}), *cmp.Or(c, &ingress.Cluster{}), slices.Clip(o.Dropped), make(map[tableKey][]*ingress.Entry), nil}
+	c = cmp.Or(c, &ingress.Cluster{})
+	l := &loader{Objects: *o, opts: *cmp.Or(opts, &Options{}), cluster: *c, unserved: slices.Clip(o.Dropped), protected: make(map[tableKey][]*ingress.Entry)}
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
 	l.Ingresses = dialect.ShareGroupGuards(o.Ingresses) // a copy, which the loader may change
 	l.inferNginxClass()
-	l.assumed = l.assumeClass(cmp.Or(c, &ingress.Cluster{}))
+	l.assumed = l.assumeClass(c)
 	if l.opts.Enforce != nil {
 		l.cluster.Enforce = shareAccess(l.opts.Enforce)
 	}

@@ -30,6 +30,9 @@ const (
 	// it, so its rule or backend answers 500. Fix: use a filter that package gateway
 	// supports, or implement an extension in the proxy and list it in Options.Handled.
 	CodeFilter ingress.Code = "gateway-filter"
+	// CodeLiteral: an Exact or PathPrefix path has a wildcard, which is matched as text.
+	// Fix: write a PathPrefix without it, or use the type RegularExpression.
+	CodeLiteral ingress.Code = "gateway-literal"
 	// CodeCapture: the path of a rewrite or redirect has a reference such as $1, which the
 	// Gateway API does not expand. Fix: use ReplacePrefixMatch, or an extension of your
 	// Gateway implementation.

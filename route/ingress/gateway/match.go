@@ -3,6 +3,7 @@ package gateway
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
@@ -46,6 +47,9 @@ func readPath(at field, m PathMatch, host string, c *ingress.Cluster) route.Patt
 	case err != nil:
 		at.badMatch("%v", err)
 	case kind != route.Regex:
+		if strings.Contains(p.Path, "/*") || strings.Contains(p.Path, ".*") {
+			at.Warn(CodeLiteral, at.origin(), "the * in %.64q is matched as text: write a PathPrefix without it, or use the type RegularExpression", p.Path)
+		}
 	case !parses(at, p.Path):
 		at.cause(&ingress.LeftOutError{Pattern: p})
 	default:

@@ -142,7 +142,7 @@ func TestClosed(t *testing.T) {
 		{"nginx", with(byService, values{"auth-snippet": "return 200;"}), "is unsupported here"},
 		{"nginx", with(byService, values{"auth-proxy-set-headers": "headers"}), "there is no ConfigMap"},
 		{"nginx", with(byAddress, values{"enable-modsecurity": "true"}), "annotation is unsupported"},
-		{"haproxy", values{"haproxy.org/allow-list": "patterns/ips"}, "not a valid network"},
+		{"haproxy", values{"haproxy.org/allow-list": "patterns/ips"}, "pattern files are unsupported"},
 		{"haproxy", values{"haproxy.org/allow-list": office, "haproxy.org/src-ip-header": "X-Client"}, "src-ip-header is unsupported"},
 		{"haproxy-ingress", values{"ingress.kubernetes.io/allowlist-source-range": office + ",!192.0.2.9"}, "not a valid network"},
 		{"haproxy-ingress", values{"ingress.kubernetes.io/auth-url": "http://auth/"}, "annotation is unsupported"},

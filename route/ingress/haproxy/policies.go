@@ -2,6 +2,7 @@ package haproxy
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -11,6 +12,14 @@ import (
 
 type policyReader = dialect.PolicyReader
 
+// readNetworks parses a list of networks, which the controller can also keep in a file.
+func readNetworks(p *policyReader, v dialect.Value) policy.Networks {
+	if strings.HasPrefix(v.Text, "patterns/") {
+		p.Refuse(v.Origin(), "pattern files are unsupported: list the networks here")
+	}
+	return p.Networks(v)
+}
+
 // rangeReaders returns the functions for a controller's allow list and deny list. The
 // arguments name its two ways of learning the client's address from a load balancer.
 func rangeReaders(headerOption, proxyProtocolKey string) (allow, deny dialect.PolicyFunc) {
@@ -19,7 +28,7 @@ func rangeReaders(headerOption, proxyProtocolKey string) (allow, deny dialect.Po
 			p.Refuse(v.Origin(), "the option %s is unsupported: remove it, and configure trusted proxies instead", v.Name)
 		}
 		p.RefuseProxyProtocol(proxyProtocolKey)
-		return p.Networks(p.Value)
+		return readNetworks(p, p.Value)
 	}
 	return func(p *policyReader) policy.Spec { return &policy.Access{Allow: networks(p)} },
 		func(p *policyReader) policy.Spec { return &policy.Access{Deny: networks(p)} }
@@ -60,7 +69,7 @@ func readTechRate(p *policyReader) policy.Spec {
 		p.Refuse(period.Origin(), "%.64q is not a valid period: write %s", period.Text, techTimeout.Want)
 	}
 	return &policy.RateLimit{Requests: n, Seconds: float64(milliseconds) / 1000, Burst: n, Limit: policy.Limit{
-		Scope: p.Scope(), Exempt: p.Networks(p.Option("rate-limit-whitelist")), Status: p.Number(p.Option("rate-limit-status-code"), 403),
+		Scope: p.Scope(), Exempt: readNetworks(p, p.Option("rate-limit-whitelist")), Status: p.Number(p.Option("rate-limit-status-code"), 403),
 	}}
 }
 

@@ -249,7 +249,6 @@ func TestExclusions(t *testing.T) {
 		`/((?!a\.js$|b).*)`:                    {"/(.*)", "/a.js and /b"},
 		"/([a-z]+)/((?!admin).*)":              nil,
 		"/api/((?![0-9]+).*)":                  nil,
-		"/api/((?!admin":                       nil,
 		"/((?!a|b|c|d|e|f|g|h|i|j|k|l|m|n).*)": {"/j and so on"},
 	} {
 		t.Run(path, func(t *testing.T) {

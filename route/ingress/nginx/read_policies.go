@@ -162,6 +162,9 @@ func isLogin(key string) bool {
 
 // arrangePolicies works out the policies of o's paths with and without a login.
 func (o *object) arrangePolicies(annotations map[string]string) {
+	if key := prefix + "auth-secret"; annotations[key] != "" && annotations[prefix+"auth-type"] == "" {
+		o.Warn(CodeNoEffect, rewrite.Origin{Key: key}, "nobody is asked for a password without auth-type: add auth-type: basic, or remove this annotation")
+	}
 	if o.Policies == nil {
 		return
 	}

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -47,7 +49,13 @@ func decodeAll[T any](s step, config *T, unread *[]string) error {
 	if err := jsonread.Decode(s.config, config); err != nil || len(*unread) == 0 {
 		return err
 	}
-	return fmt.Errorf("the field %.64q is unsupported: remove it", (*unread)[0])
+	name := (*unread)[0]
+	for field := range reflect.TypeFor[T]().Fields() {
+		if field.Name != "Unread" && len(name) <= 64 && names.Edits(strings.ToLower(name), strings.ToLower(field.Name)) <= 2 {
+			return fmt.Errorf("there is no field %q: correct its spelling", name)
+		}
+	}
+	return fmt.Errorf("the field %.64q is unsupported: remove it", name)
 }
 
 // An ipStrategy says which address of X-Forwarded-For is the client's.

@@ -87,6 +87,9 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 		}
 	}
 	for _, b := range report.Found {
+		if pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source) && b.OpenRequest.URL.Path == b.GuardedRequest.URL.Path && b.Guarded.Entry.Response.Refuses() {
+			continue // the path refuses by a condition, such as a User-Agent, and is meant to serve the rest
+		}
 		add(ingress.Problem{
 			Severity: ingress.Warning, Code: CodeOpenPath, Related: []ingress.Source{pathOf(b.Guarded.Entry.Source)},
 			Detail: fmt.Sprintf("%v reaches %s of %s without the guard that %v has to pass: guard this route too", b.OpenRequest, b.Path, b.Backend, b.GuardedRequest),

@@ -22,7 +22,7 @@ func servedBy(c *engine.Config) served {
 	set := make(served)
 	for _, s := range c.Sites {
 		if e := s.Entry; e.Closed != ingress.CodeDropped && e.Closed != ingress.CodeUnmatched {
-			path := withoutPart(e.Source)
+			path := pathOf(e.Source)
 			rule := path
 			rule.Path = -1
 			set[path], set[rule], set[path.Object()] = true, true, true
@@ -31,17 +31,12 @@ func servedBy(c *engine.Config) served {
 	return set
 }
 
-func withoutPart(s ingress.Source) ingress.Source {
-	s.Part = ""
-	return s
-}
-
 // drops reports whether d is the reason why a file, an object or a path has no routes.
 func (s served) drops(d *Diagnostic) bool {
 	if d.Unread() {
 		return d.Code != string(manifests.CodeGuard)
 	}
-	if d.Level == ingress.Note || s[withoutPart(d.source)] || !isRoute(d.source) {
+	if d.Level == ingress.Note || s[pathOf(d.source)] || !isRoute(d.source) {
 		return false
 	}
 	return d.Level == ingress.Error || slices.Contains(droppingWarnings, ingress.Code(d.Code))
@@ -55,7 +50,7 @@ var (
 	droppingWarnings = []ingress.Code{ingress.CodeNoRule, ingress.CodeNoBackend, gateway.CodeParent, contour.CodeOrphan, nginx.CodeCanarySecond}
 	// misdirecting are the codes for a route that exists, but may miss its requests.
 	misdirecting = []string{
-		"bad-entry", "contour-include", "gateway-hostname", "gateway-limit", "gateway-match", "gateway-parent", "gateway-unknown-field",
+		"bad-entry", "contour-include", "gateway-hostname", "gateway-limit", "gateway-literal", "gateway-match", "gateway-parent", "gateway-unknown-field",
 		"kong-literal", "kong-path-type", "manifest-field", "nginx-escapes", "nginx-path-type", "traefik-never-matches",
 	}
 )
@@ -79,7 +74,7 @@ func Missing(dropped []Diagnostic) (list []engine.Unit) {
 }
 
 // subject names the path, object or file that d is about.
-func (d *Diagnostic) subject() string { return cmp.Or(withoutPart(d.source).String(), d.At.File) }
+func (d *Diagnostic) subject() string { return cmp.Or(pathOf(d.source).String(), d.At.File) }
 
 // Explain sets x.Dropped, and returns the diagnostics among all that bear on the answer:
 // those of the route's object, and of whatever else could have taken the request.
@@ -114,7 +109,7 @@ func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []
 		case code == gateway.CodeInferred && chosen == nil:
 		case d.Level == ingress.Note:
 			continue
-		case (dropped || !routes[withoutPart(d.source)] || slices.Contains(misdirecting, d.Code)) && affects(&d):
+		case (dropped || !routes[pathOf(d.source)] || slices.Contains(misdirecting, d.Code)) && affects(&d):
 			if what := d.subject(); dropped && !named[what] {
 				why := c.Set.Attribute(d.problem())
 				x.Dropped = append(x.Dropped, engine.Dropped{What: what, Code: string(why.Code), Detail: why.Detail, At: engine.NewPosition(d.At)})

@@ -35,12 +35,7 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	if x.Cleaned != "" {
 		t.line("clean", term.Span{Text: x.Cleaned})
 	}
-	for _, c := range x.Claims[:min(len(x.Claims), maxElsewhere)] {
-		t.claim(c)
-	}
-	if more := len(x.Claims) - maxElsewhere; more > 0 {
-		t.line("manifest", term.Span{Text: fmt.Sprintf("%d more objects have no route for this request", more)})
-	}
+	t.claims(x)
 	t.route(x)
 	if r := x.Redirect; r != nil {
 		said := r.How
@@ -103,6 +98,22 @@ func at(p *engine.Position) term.Span {
 		return term.Span{}
 	}
 	return term.Span{Text: "  " + p.String(), Style: term.Dim}
+}
+
+// claims names the objects behind the answer. For an unknown host that is all of them,
+// of which a few would be an arbitrary sample.
+func (t *text) claims(x *engine.Explanation) {
+	more := len(x.Claims) - maxElsewhere
+	if more > 0 && !slices.ContainsFunc(x.Lookups, func(l engine.Lookup) bool { return len(l.Candidates) > 0 }) {
+		t.line("manifest", term.Span{Text: fmt.Sprintf("%d objects have no route for this request", len(x.Claims))})
+		return
+	}
+	for _, c := range x.Claims[:min(len(x.Claims), maxElsewhere)] {
+		t.claim(c)
+	}
+	if more > 0 {
+		t.line("manifest", term.Span{Text: fmt.Sprintf("%d more objects have no route for this request", more)})
+	}
 }
 
 func (t *text) claim(c engine.Claim) {
@@ -171,6 +182,7 @@ func (t *text) lookup(l *engine.Lookup, several bool) {
 		switch {
 		case c.Code == "chosen":
 		case c.Code == "scheme" && strings.HasPrefix(c.Source, chosen+" ("): // the route's own redirect to https
+		case c.Code == "rank" && strings.HasPrefix(chosen, c.Source+" ("): // the path of which the route is a part
 		case c.Code == "path":
 			elsewhere = append(elsewhere, c)
 		default:

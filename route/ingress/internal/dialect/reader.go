@@ -2,6 +2,7 @@ package dialect
 
 import (
 	"cmp"
+	"fmt"
 	"iter"
 	"maps"
 	"slices"
@@ -222,8 +223,14 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 		if row.Type == AllowList && row.isOff(v.Text+",::/0") {
 			advice = "add ::/0 to admit IPv6 clients too, or "
 		}
-		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "this annotation is unsupported (%s): %s%v",
-			row.Class.Effect(), advice, r.EnforceOrHandle(row.Class, v.Origin(), ""))
+		fault := ""
+		if row.Type != nil && row.Policy == nil { // a policy checks its own value
+			if _, valid := row.Type.Parse(v.Text); !valid {
+				fault = fmt.Sprintf("%.64q is not a valid value (write %s), and ", v.Text, row.Type.Want)
+			}
+		}
+		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "%sthis annotation is unsupported (%s): %s%v",
+			fault, row.Class.Effect(), advice, r.EnforceOrHandle(row.Class, v.Origin(), ""))
 	}
 }
 
