@@ -76,9 +76,6 @@ func sketchOne(text string) (k sketch) {
 		case "host", "fqdn":
 			k.hosts = append(k.hosts, value)
 		case "path", "prefix", "exact", "regex", "value":
-			if strings.HasPrefix(value, ciphertext) {
-				value = "/"
-			}
 			if value != "" && (key != "value" || value[0] == '/' || value[0] == '{') {
 				k.paths = append(k.paths, dialect.DroppedPattern("", value, false))
 			}
