@@ -138,11 +138,14 @@ func (c *controller) endpoints(b *ingress.Backend) []string {
 	switch {
 	case b.Invalid:
 		return nil
-	case b.Service.Name == "" && b.Upstream != "":
+	case b.Service.Name == "" && b.Upstream != "" && c.dialsAnyAddress():
 		return []string{b.Upstream}
 	}
 	return c.store.endpoints.Lookup(b)
 }
+
+// dialsAnyAddress reports whether an object may send requests to an address of its choice.
+func (c *controller) dialsAnyAddress() bool { return c.DropIn || c.ExternalNames }
 
 // connect creates the API clients. Each has its own rate limit, so that a flood of
 // writes does not delay the renewal of the Lease.

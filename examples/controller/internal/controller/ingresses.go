@@ -59,11 +59,29 @@ func (c *controller) buildIngresses() {
 	}
 	config := b.compile(objects, opts)
 	b.decisions = config.Decisions
+	c.reportMirrors(b.view, config)
 	c.chooseCertificates(b, objects, secured)
 	c.explainConfigMaps(b.view)
 	c.ingressBuild.Store(b)
 	c.handler.SetForwarded(b.listener.Forwarded)
 	c.handler.Swap(config.Site)
+}
+
+// reportMirrors reports the mirrors that get no copies because they are no Services.
+func (c *controller) reportMirrors(v *view, config *dialects.Config) {
+	if c.dialsAnyAddress() {
+		return
+	}
+	for r := range config.Site.Routes() {
+		for _, m := range r.Entry.Mirrors {
+			if m.Backend.Service.Name == "" && !m.Backend.Invalid {
+				v.problems = append(v.problems, ingress.Problem{
+					Severity: ingress.Warning, Code: codeExternalName, Source: r.Entry.Source.Object(),
+					Detail: "the mirror gets no copies, because its address can lead into other namespaces: start the controller with -external-names or -drop-in",
+				})
+			}
+		}
+	}
 }
 
 // selectObjects returns the objects to serve, oldest first, and sets b.serves.

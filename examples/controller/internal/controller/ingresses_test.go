@@ -369,3 +369,12 @@ func TestDeniedKinds(t *testing.T) {
 		assert.NoError(t, r.writeServices(t.Context()), "it must not use the API server, which the rig lacks")
 	}
 }
+
+func TestMirrorToAnyAddressIsOptIn(t *testing.T) {
+	for cfg, allowed := range map[*Config]bool{{}: false, {ExternalNames: true}: true, {DropIn: true}: true} {
+		r := newRig(t, *cfg)
+		r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``)+annotated(`mirror-target: "http://192.0.2.2/copy"`))
+		assert.Equal(t, allowed, r.endpoints(&ingress.Backend{Upstream: "192.0.2.2:80"}) != nil)
+		assert.Equal(t, !allowed, strings.Contains(fmt.Sprint(r.ingressBuild.Load().problems), "the mirror gets no copies"))
+	}
+}
