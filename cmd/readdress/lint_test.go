@@ -66,9 +66,10 @@ func BenchmarkLint(b *testing.B) {
 			var seconds, peak float64
 			for b.Loop() {
 				cmd := exec.Command(program, "lint", file)
-				require.NoError(b, cmd.Run())
+				used, err := runForMemory(cmd)
+				require.NoError(b, err)
 				seconds += (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
-				peak = max(peak, float64(maxResident(cmd.ProcessState)))
+				peak = max(peak, float64(used))
 			}
 			b.ReportMetric(seconds/float64(b.N), "cpu-sec/op")
 			b.ReportMetric(peak/(1<<20), "peak-MiB")

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"regexp"
 	"strings"
 	"testing"
@@ -177,11 +178,15 @@ func TestMemory(t *testing.T) {
 	writeLog(t, log, 1_000_000)
 	cmd := exec.Command(binary(t), "diff", "-n", "0", "-log", log, "-host", "shop.example", "shop.yaml", "shop-gateway.yaml")
 	cmd.Dir = "testdata/manifests"
-	out, _ := cmd.Output() // the exit status says that they differ
-	if !bytes.Contains(out, []byte("different for 1000000 of 1000000 requests, in 1 way\n")) {
-		t.Fatalf("%s", out)
+	var out bytes.Buffer
+	cmd.Stdout = &out
+	used, _ := runForMemory(cmd) // the exit status says that they differ
+	if !bytes.HasSuffix(out.Bytes(), []byte("different for 1000000 of 1000000 requests, in 1 way\n")) {
+		t.Fatalf("%s", &out)
 	}
-	if used := maxResident(cmd.ProcessState); used > maxMemory && !raceDetector {
+	if used == 0 && runtime.GOOS == "linux" {
+		t.Error("the memory was not measured")
+	} else if used > maxMemory && !raceDetector {
 		t.Errorf("%d bytes of memory, want at most %d", used, maxMemory)
 	} else {
 		t.Logf("%d MiB of memory, %v", used>>20, cmd.ProcessState.UserTime())
