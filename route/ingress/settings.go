@@ -207,7 +207,7 @@ func describeBodyLimit(size int64) string {
 }
 
 func describeVerbatim(v Verbatim) string {
-	p := make(phrases, 0, 3)
+	var p phrases
 	p.addIf(v.Location, "Location")
 	p.addIf(v.CookiePath, "cookie path")
 	p.addIf(v.CookieDomain, "cookie domain")
