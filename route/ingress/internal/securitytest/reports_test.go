@@ -82,5 +82,5 @@ func TestExtensions(t *testing.T) {
 	require.Len(t, result.Entries[0].Backends, 1)
 	assert.True(t, result.Entries[0].Backends[0].Invalid)
 	require.Len(t, result.Problems, 1)
-	assert.Contains(t, result.Problems[0].Detail, "ExtensionRef")
+	assert.Contains(t, result.Problems[0].Detail, `"Middleware" is not supported`)
 }
