@@ -5,6 +5,7 @@ package nginx
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -64,12 +65,12 @@ func readErrors(o *object, v value) {
 }
 
 // mirrorURL splits a URL such that no variable can become a part of its host.
-var mirrorURL = regexp.MustCompile(`^(https?)://([^/$?]+)((?:/|\$\{?(?:request_)?uri\b)[!-~]*)?$`)
+var mirrorURL = regexp.MustCompile(`^(https?)://([^/$?]+)((?:/|\$(?:request_)?uri\b|\$\{(?:request_)?uri\})(?:\$\{\w+\}|[-\w.~!$&'()*+,;=:@/?%])*)?$`)
 
 func readMirror(o *object, v value) {
 	parts := mirrorURL.FindStringSubmatch(v.Text)
 	if parts == nil {
-		o.Fail(v.Class, CodeValue, v.Origin(), "this is not a URL with a fixed host: write one such as https://test.example$request_uri")
+		o.Fail(v.Class, CodeValue, v.Origin(), "this is not a valid URL with a fixed host: write one such as https://test.example$request_uri")
 		return
 	}
 	scheme, address, target := parts[1], parts[2], cmp.Or(parts[3], "$request_uri")
@@ -78,19 +79,25 @@ func readMirror(o *object, v value) {
 	if isClientHost(m.Host) {
 		m.Host = ""
 	}
-	_, addressErr := hostname.Parse(address)
-	_, hostErr := hostname.Parse(cmp.Or(m.Host, name))
-	if err := cmp.Or(addressErr, hostErr, ingress.HeaderTemplate{Name: v.Name, Value: target}.Validate()); err != nil {
-		o.Fail(v.Class, CodeValue, v.Origin(), "the mirror or its mirror-host is invalid: %v", err)
+	if err := cmp.Or(checkASCIIHost(address), ingress.HeaderTemplate{Name: v.Name, Value: target}.Validate()); err != nil {
+		o.Fail(v.Class, CodeValue, v.Origin(), "the mirror is invalid: %v", err)
 		return
 	}
-	if !hostname.Check(address) || !hostname.Check(cmp.Or(m.Host, name)) {
-		o.Fail(v.Class, CodeValue, v.Origin(), "the host of the mirror is not ASCII: write it in Punycode")
+	if err := checkASCIIHost(cmp.Or(m.Host, name)); err != nil {
+		o.Fail(v.Class, CodeValue, o.Get("mirror-host").Origin(), "the host of the mirror is invalid: %v", err)
 		return
 	}
 	port = cmp.Or(port, map[string]string{"http": "80", "https": "443"}[scheme])
 	m.Backend = ingress.Backend{Scheme: scheme, Upstream: name + ":" + port, SkipVerify: o.dropIn && scheme == "https"}
 	o.mirrors = []ingress.Mirror{m}
+}
+
+func checkASCIIHost(address string) error {
+	_, err := hostname.Parse(address)
+	if err == nil && !hostname.Check(address) {
+		return errors.New("the name is not ASCII: write it in Punycode")
+	}
+	return err
 }
 
 // headerMap returns the data of the ConfigMap [namespace/]name.

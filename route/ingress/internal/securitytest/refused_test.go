@@ -14,7 +14,7 @@ import (
 )
 
 // TestRefused dispatches each input that security-cases.json says is refused:
-// an error, or the warning that the annotation is unsupported, names the place.
+// an error, or the warning that the annotation is unsupported or invalid, names the place.
 func TestRefused(t *testing.T) {
 	raw, err := os.ReadFile("../../../../rewrite/testdata/security-cases.json")
 	require.NoError(t, err)
@@ -42,12 +42,13 @@ func TestRefused(t *testing.T) {
 					Rules: []ingress.Rule{{Host: "h", Paths: []ingress.Path{path}}},
 				}}, nil)
 				named := func(p ingress.Problem) bool {
-					return (p.Severity == ingress.Error || p.Code == nginx.CodeRefused) && p.Origin.Key == input.At
+					return (p.Severity == ingress.Error || p.Code == nginx.CodeRefused || p.Code == nginx.CodeValue) && p.Origin.Key == input.At
 				}
 				assert.True(t, slices.ContainsFunc(result.Problems, named), result)
 				for _, e := range result.Entries {
 					assert.Nil(t, e.Redirect)
 					assert.Empty(t, e.Rules)
+					assert.Empty(t, e.Mirrors)
 				}
 			})
 		}
