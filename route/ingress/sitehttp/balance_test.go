@@ -82,6 +82,27 @@ func TestFailingEndpoints(t *testing.T) {
 		flaky := t.backend(inTurn(hangsUp, hangsUp, replies(ok("a")), hangsUp, hangsUp, replies(ok("a"))))
 		assert.Equal(t, map[string]int{"502": 4, "a": 2, "b": 6}, t.balanced(ingress.Balance{}, flaky.addr, t.named("b")).tally(12, post()))
 	})
+	newRig(t).simulate("responses that break off", func(t *rig) {
+		cuts := closesAfter(response(200, length(9)) + "a")
+		bad := t.backend(inTurn(cuts, cuts, replies(ok("a")), cuts))
+		p := t.balanced(ingress.Balance{}, bad.addr, t.named("b"))
+		for range 30 {
+			p.do(get())
+		}
+		assert.EqualValues(t, 6, bad.requests.Load())
+	})
+	newRig(t).simulate("a client that leaves a response does not count", func(t *rig) {
+		a := t.backend(floods(response(200)))
+		p := t.balanced(ingress.Balance{}, a.addr, t.backend(floods(response(200))).addr)
+		for range 20 {
+			w := p.dial()
+			w.send(get())
+			w.readHead()
+			w.Close()
+			synctest.Wait()
+		}
+		assert.EqualValues(t, 10, a.requests.Load())
+	})
 	newRig(t).simulate("a slow client does not count", func(t *rig) {
 		e := api("api:80")
 		e.Timeouts.Attempt = time.Second

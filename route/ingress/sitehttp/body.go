@@ -48,7 +48,7 @@ func (x *exchange) readBody() error {
 	// The error is ignored because HTTP/2 is always full duplex.
 	_ = http.NewResponseController(x.w).EnableFullDuplex()
 	u.trailers = slices.Collect(maps.Keys(x.r.Trailer))
-	if x.upload, u.keep = u, x.needsHTTP2(); u.keep && n < 0 {
+	if x.upload, u.keep = u, x.needsHTTP2(); u.keep && n < 0 && (x.r.ProtoMajor > 1 || x.isGRPC()) {
 		x.client.allowPauses(x.route.timeouts.Read) // it may be a stream of messages
 	}
 	return nil

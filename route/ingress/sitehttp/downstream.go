@@ -205,6 +205,15 @@ func (d *downstream) allowPauses(timeout time.Duration) {
 	}
 }
 
+// endBy brings the deadline of the exchange forward to t. d may be nil.
+func (d *downstream) endBy(t time.Time) {
+	if d != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.deadline = min(d.deadline, t.Sub(d.start))
+	}
+}
+
 // failure returns why the client was given up, if it was. d may be nil.
 func (d *downstream) failure() error {
 	if d == nil {

@@ -37,6 +37,7 @@ type exchange struct {
 	failed   []failure
 	interim  int  // the number of 1xx responses so far
 	repeated bool // it was sent again because a reused connection was closed
+	brokeOff bool // a read of the response's body has failed
 
 	unanswered bool // a secondary route has failed, and nothing was written
 
@@ -114,6 +115,10 @@ func (x *exchange) decide(c *config) {
 	x.rec.Client.Addr = x.peer.client
 	x.received.Request = rewritehttp.Of(x.r)
 	x.identify()
+	if x.r.Method == http.MethodOptions && x.r.RequestURI == "*" { // it asks about the server, not a route
+		x.decision = site.Decision{Status: http.StatusOK}
+		return
+	}
 	u, err := rewritehttp.URL(x.r)
 	if x.r.ProtoMajor > 1 && !httpguts.ValidHeaderFieldName(x.r.Method) {
 		err = errMethod // only the HTTP/1 server validates it

@@ -18,6 +18,13 @@ type outcome struct {
 	unreachable bool // no connection could be opened
 }
 
+func (o outcome) fault() fault {
+	if o.unreachable {
+		return noConnection
+	}
+	return noResponse
+}
+
 // forward sends the request to a backend and relays the response.
 func (x *exchange) forward() {
 	ctx, cancel := withTimeout(x.r.Context(), x.route.timeouts.Request)
@@ -92,9 +99,9 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 	if o.err == nil {
 		defer o.res.Body.Close()
 		x.rec.UpstreamStatus = o.res.StatusCode
-		x.h.health.answered(c.endpoint, x.rec.Start)
+		x.h.health.answered(c.endpoint, x.rec.Start, o.res.StatusCode == http.StatusSwitchingProtocols)
 	} else if x.blames(o) {
-		x.h.health.failed(c.endpoint, o.unreachable)
+		x.h.health.failed(c.endpoint, o.fault())
 	}
 
 	if x.wantsRetry(o) && request.Err() == nil {
@@ -112,11 +119,29 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 		x.fail(fmt.Errorf("sitehttp: the upstream answered with the invalid status %03d", o.res.StatusCode))
 	case len(x.route.pages) > 0 && c.to != x.route.lastResort && x.intercept(o.res):
 	default:
-		if err := x.relay(o.res); err != nil {
-			x.abort(x.cause(ctx, err))
-		}
+		x.deliver(ctx, c.endpoint, o.res)
 	}
 	return choice{}, false
+}
+
+// deliver relays the final response within the time of its attempt.
+func (x *exchange) deliver(ctx context.Context, endpoint string, res *http.Response) {
+	if end, ok := ctx.Deadline(); ok {
+		x.client.endBy(end)
+	}
+	err := x.relay(res)
+	if err != nil {
+		err = x.cause(ctx, err)
+	}
+	// A timeout is no fault here, because that is how idle streams end.
+	if x.brokeOff && !isTimeout(err) && x.blames(outcome{err: err, sent: true}) {
+		x.h.health.failed(endpoint, cutShort)
+	} else {
+		x.h.health.answered(endpoint, x.rec.Start, true)
+	}
+	if err != nil {
+		x.abort(err)
+	}
 }
 
 // elapsed returns the age of the request. It reads the clock only for Options.Done.

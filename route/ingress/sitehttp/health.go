@@ -25,8 +25,18 @@ type health struct {
 	pruneAt  int // the size at which old suspects are deleted
 }
 
+// A fault is how an attempt failed.
+type fault int
+
+const (
+	noResponse fault = iota
+	noConnection
+	cutShort // the response broke off
+)
+
 type suspect struct {
 	strikes int
+	cut     bool // only a complete response clears them
 	rank    rank
 	until   time.Time // the end of that rank
 }
@@ -54,11 +64,11 @@ func (h *health) rank(endpoint string, now time.Time) rank {
 // recovered. Otherwise one that hangs would get its full share until that times out.
 func (h *health) trying(endpoint string, now time.Time) {
 	if s, _ := h.lookup(endpoint, now); s.rank == failing && !now.Before(s.until) {
-		h.failed(endpoint, false)
+		h.failed(endpoint, noResponse)
 	}
 }
 
-func (h *health) failed(endpoint string, unreachable bool) {
+func (h *health) failed(endpoint string, f fault) {
 	if h.downTime < 0 {
 		return
 	}
@@ -72,12 +82,12 @@ func (h *health) failed(endpoint string, unreachable bool) {
 		maps.DeleteFunc(h.suspects, func(_ string, s suspect) bool { return s.forgotten(now) })
 		h.pruneAt = 2 * len(h.suspects)
 	}
-	old, s := h.suspects[endpoint], suspect{strikes: 1, until: now.Add(h.downTime)}
+	old, s := h.suspects[endpoint], suspect{strikes: 1, cut: f == cutShort, until: now.Add(h.downTime)}
 	if !old.forgotten(now) {
-		s.strikes += old.strikes
+		s.strikes, s.cut = old.strikes+1, s.cut || old.cut
 	}
 	switch {
-	case unreachable, old.rank == down && now.Before(old.until):
+	case f == noConnection, old.rank == down && now.Before(old.until):
 		s.rank = down
 	case s.strikes >= maxStrikes:
 		s.rank = failing
@@ -86,8 +96,9 @@ func (h *health) failed(endpoint string, unreachable bool) {
 	h.expires.Store(new(s.until.Add(forgetAfter)))
 }
 
-func (h *health) answered(endpoint string, now time.Time) {
-	if _, ok := h.lookup(endpoint, now); !ok {
+// answered notes that a response has begun, or is complete.
+func (h *health) answered(endpoint string, now time.Time, complete bool) {
+	if s, ok := h.lookup(endpoint, now); !ok || s.cut && !complete {
 		return
 	}
 	h.mu.Lock()

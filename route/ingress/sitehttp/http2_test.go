@@ -68,6 +68,48 @@ func TestStuckUploadsLeaveRoom(t *testing.T) {
 	})
 }
 
+// net/http's server gives a connection the same window as one stream.
+func TestStuckUploadsToHTTP2Backend(t *testing.T) {
+	for name, stuck := range map[string]struct {
+		protocol ingress.Protocol
+		length   int64
+		requests int
+	}{
+		"a long one":      {ingress.HTTP2, 8 << 20, 1},
+		"a sent one":      {ingress.HTTP2, 1 << 20, 1},
+		"one in chunks":   {ingress.HTTP2, -1, 1},
+		"a gRPC stream":   {ingress.GRPC, -1, 1},
+		"many short ones": {ingress.HTTP2, 20 << 10, 80},
+	} {
+		newRig(t).simulate(name, func(t *rig) {
+			var conns atomic.Int32
+			e := api(t.server(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == "PUT" {
+					<-t.Context().Done()
+				}
+				io.Copy(io.Discard, r.Body)
+			}))
+			e.Backends[0].Protocol = stuck.protocol
+			p, start := t.proxy(sitehttp.Options{DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+				conns.Add(1)
+				return t.dialContext(ctx, network, addr)
+			}}, e), time.Now()
+			for range stuck.requests {
+				r := p.newRequest("PUT", new(counter))
+				if r.ContentLength = stuck.length; stuck.length > 0 {
+					r.Body = io.NopCloser(noise(int(stuck.length)))
+				}
+				go t.http2Client().RoundTrip(r)
+				synctest.Wait()
+			}
+			before := conns.Load()
+			assert.Equal(t, map[string]int{"": 5}, p.tally(5, upload("POST", kilobytes(100))))
+			assert.Zero(t, time.Since(start))
+			assert.LessOrEqual(t, conns.Load()-before, int32(1), "a connection takes bodies again once they have ended")
+		})
+	}
+}
+
 // With net/http's windows, each reader holds 4 MiB and 256 of them stop the connection.
 func TestStalledReadersOfHTTP2Backend(t *testing.T) {
 	newRig(t).simulate("hold little and stop nobody", func(t *rig) {

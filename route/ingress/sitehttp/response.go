@@ -123,6 +123,7 @@ func (x *exchange) copyBody(body io.Reader) error {
 		case io.EOF:
 			return nil
 		default:
+			x.brokeOff = true
 			return err
 		}
 	}

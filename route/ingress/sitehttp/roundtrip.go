@@ -57,7 +57,7 @@ func (x *exchange) roundTrip(ctx context.Context) (o outcome) {
 func (x *exchange) roundTripOnce(ctx context.Context) (*http.Response, progress, error) {
 	t := &tracer{trip: x.newTrip(context.WithValue(ctx, connectTimeoutKey{}, x.route.timeouts.Connect))}
 	defer t.detach() // in case the RoundTripper panics
-	res, err := x.transport().RoundTrip(x.outgoing(t))
+	res, err := x.transport(t.trip).RoundTrip(x.outgoing(t))
 	t.mu.Lock()
 	p, abandoned := t.progress, t.x == nil
 	t.x = nil

@@ -23,8 +23,9 @@ const (
 // up to 128 KiB of unread body. The caller may change any field.
 func NewServer(h http.Handler) *http.Server {
 	clientTimeout := defaultClientTimeout
-	if h, ok := h.(*Handler); ok && h != nil {
-		clientTimeout = h.clientTimeout()
+	own, _ := h.(*Handler)
+	if own != nil {
+		clientTimeout = own.clientTimeout()
 	}
 	s := &http.Server{
 		Handler:           h,
@@ -33,6 +34,8 @@ func NewServer(h http.Handler) *http.Server {
 		ReadHeaderTimeout: time.Minute,
 		IdleTimeout:       2 * time.Minute,
 		ConnContext:       withClientConn,
+		// net/http's own answer to OPTIONS * waits for a body without a limit.
+		DisableGeneralOptionsHandler: own != nil,
 		HTTP2: &http.HTTP2Config{
 			MaxConcurrentStreams:          maxStreams,
 			MaxReceiveBufferPerStream:     streamWindow,

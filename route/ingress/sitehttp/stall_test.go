@@ -62,6 +62,19 @@ func TestStalledBodies(t *testing.T) {
 			assert.Equal(t, 408, t.roundTrip(t.http2Client(), p.newRequest("POST", body)).StatusCode)
 			assert.Equal(t, time.Minute, time.Since(start))
 		})
+		t.simulate("OPTIONS *", func(t *rig) {
+			w, start := t.proxyTo(t.down()).dial(), time.Now()
+			t.expect(w.do(request("OPTIONS *", length(9))+"a"), message{"status": "200"})
+			assert.Empty(t, w.rest())
+			assert.LessOrEqual(t, time.Since(start), 6*time.Second)
+		})
+		t.simulate("chunks to an HTTP2 backend are no stream", func(t *rig) {
+			e := api(t.server(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) }))
+			e.Backends[0].Protocol, e.Timeouts.Read = ingress.HTTP2, time.Hour
+			p := t.proxy(sitehttp.Options{}, e)
+			t.expect(p.do(post(chunked)+chunk("a")), message{"status": "408"})
+			assert.Equal(t, time.Minute, receive(t, p.records).Duration)
+		})
 		t.simulate("a slow body is not stalled", func(t *rig) {
 			w := t.proxyTo(t.backend(echoes).addr).dial()
 			w.send(post(length(9)))
@@ -76,7 +89,7 @@ func TestStalledBodies(t *testing.T) {
 
 func TestStalledReaders(t *testing.T) {
 	bothPaths(t, func(t *rig) {
-		for limit, timeouts := range map[time.Duration]ingress.Timeouts{time.Minute: {}, 3 * time.Second: {Request: 3 * time.Second}} {
+		for limit, timeouts := range map[time.Duration]ingress.Timeouts{time.Minute: {}, 3 * time.Second: {Request: 3 * time.Second}, 2 * time.Second: {Attempt: 2 * time.Second}} {
 			for name, behave := range map[string]behavior{
 				"length": floods(response(200, length(1<<30))),
 				"stream": floods(response(200)),
@@ -113,6 +126,14 @@ func TestStalledReaders(t *testing.T) {
 			p := t.proxyTo(t.backend(floods(response(101, webSocket))).addr)
 			p.dial().do(get(webSocket))
 			assert.Equal(t, time.Minute, receive(t, p.records).Duration)
+		})
+		t.simulate("WebSocket whose backend does not read", func(t *rig) {
+			b := t.backend(func(w *wire, _ message) { w.send(response(101, webSocket)); <-t.Context().Done() })
+			p := t.proxy(sitehttp.Options{Timeouts: ingress.Timeouts{Write: time.Hour}}, api(b.addr))
+			w := p.dial()
+			w.do(get(webSocket))
+			w.send("a")
+			assert.Equal(t, time.Hour, receive(t, p.records).Duration)
 		})
 		t.simulate("a slow reader is not stalled", func(t *rig) {
 			w := t.proxyTo(t.backend(floods(response(200, length(1<<30)))).addr).dial()

@@ -21,6 +21,10 @@ const (
 	// maxSilence is how long an HTTP/2 endpoint may leave all calls unanswered before
 	// a canceled one counts against its connection.
 	maxSilence = time.Second
+	// laneSize is how many body bytes the unfinished requests of an HTTP/2 connection may
+	// have before it gets no further bodies. Many servers, net/http's among them, let one
+	// body that they do not read use up the window of the whole connection.
+	laneSize = 64 << 10
 )
 
 // transports holds a transport for each destination that is in use. Each is retired
@@ -40,6 +44,16 @@ type transport struct {
 	http.Transport
 	retire      func()
 	silentSince atomic.Pointer[time.Time] // the first call since the last response
+
+	load atomic.Int64              // see laneSize
+	next atomic.Pointer[transport] // takes the bodies that this one has no room for
+}
+
+// closeIdle closes the idle connections of t and of those that follow it.
+func (t *transport) closeIdle() {
+	for ; t != nil; t = t.next.Load() {
+		t.CloseIdleConnections()
+	}
 }
 
 // RoundTrip also retires HTTP/2 connections that have fallen silent, so that later calls
@@ -65,11 +79,29 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 // dialing after the request is canceled.
 type connectTimeoutKey struct{}
 
-func (x *exchange) transport() http.RoundTripper {
+func (x *exchange) transport(trip *trip) http.RoundTripper {
 	if x.h.opts.Transport != nil {
 		return x.h.opts.Transport
 	}
-	return x.h.transports.get(transportKey{x.destination(), x.needsHTTP2(), x.repeated})
+	key := transportKey{x.destination(), x.needsHTTP2(), x.repeated}
+	t := x.h.transports.get(key)
+	if !key.http2 || x.upload == nil && len(x.body) == 0 {
+		return t
+	}
+	size := int64(len(x.body))
+	if x.upload != nil {
+		// Most gRPC calls are short, so theirs is counted as it is sent.
+		if size = min(x.upload.length, laneSize); size < 0 && !x.isGRPC() {
+			size = laneSize
+		}
+	}
+	for !trip.enter(&t.load, max(size, 0)) {
+		if t.next.Load() == nil {
+			t.next.CompareAndSwap(nil, x.h.transports.newTransport(key, t.retire))
+		}
+		t = t.next.Load()
+	}
+	return t
 }
 
 func (x *exchange) needsHTTP2() bool {
@@ -91,7 +123,20 @@ func (ts *transports) get(key transportKey) *transport {
 	if t, ok := ts.byKey.Load(key); ok {
 		return t.(*transport)
 	}
-	t := &transport{Transport: http.Transport{
+	var t *transport
+	t = ts.newTransport(key, func() {
+		ts.byKey.CompareAndDelete(key, t)
+		t.closeIdle()
+	})
+	if other, ok := ts.byKey.LoadOrStore(key, t); ok {
+		return other.(*transport)
+	}
+	time.AfterFunc(ts.opts.MaxConnAge, t.retire)
+	return t
+}
+
+func (ts *transports) newTransport(key transportKey, retire func()) *transport {
+	t := &transport{retire: retire, Transport: http.Transport{
 		DialContext:            ts.dialWatched,
 		TLSClientConfig:        key.tlsConfig(),
 		TLSHandshakeTimeout:    time.Minute,
@@ -109,14 +154,6 @@ func (ts *transports) get(key transportKey) *transport {
 	t.Protocols.SetHTTP1(!key.http2)
 	t.Protocols.SetHTTP2(key.http2)
 	t.Protocols.SetUnencryptedHTTP2(key.http2)
-	t.retire = func() {
-		ts.byKey.CompareAndDelete(key, t)
-		t.CloseIdleConnections()
-	}
-	if other, ok := ts.byKey.LoadOrStore(key, t); ok {
-		return other.(*transport)
-	}
-	time.AfterFunc(ts.opts.MaxConnAge, t.retire)
 	return t
 }
 
@@ -137,7 +174,7 @@ func (ts *transports) dialWatched(ctx context.Context, network, addr string) (ne
 
 func (ts *transports) closeIdle() {
 	for _, t := range ts.byKey.Range {
-		t.(*transport).CloseIdleConnections()
+		t.(*transport).closeIdle()
 	}
 	if t, ok := ts.opts.Transport.(interface{ CloseIdleConnections() }); ok {
 		t.CloseIdleConnections()

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -23,6 +24,41 @@ type trip struct {
 	mu      sync.Mutex
 	x       *exchange // nil once the response has begun, or the trip has failed
 	reading bool      // a read of the response's body is pending
+
+	lane   *atomic.Int64 // the load of its HTTP/2 transport, while it counts towards one
+	weight int64         // its part of that
+}
+
+// enter adds n bytes to a lane, unless that is full.
+func (t *trip) enter(lane *atomic.Int64, n int64) bool {
+	for load := lane.Load(); load < laneSize; load = lane.Load() {
+		if lane.CompareAndSwap(load, load+n) {
+			t.lane, t.weight = lane, n
+			return true
+		}
+	}
+	return false
+}
+
+// weigh counts at least n bytes towards the trip's lane.
+func (t *trip) weigh(n int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.lane != nil && n > t.weight {
+		t.lane.Add(n - t.weight)
+		t.weight = n
+	}
+}
+
+// end cancels the trip, and leaves its lane.
+func (t *trip) end(cause error) {
+	t.cancel(cause)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.lane != nil {
+		t.lane.Add(-t.weight)
+		t.lane = nil
+	}
 }
 
 func (x *exchange) newTrip(ctx context.Context) *trip {
@@ -56,7 +92,7 @@ func (t *trip) detach() {
 // result makes t the body of a response, or ends t and returns the cause of err.
 func (t *trip) result(res *http.Response, err error) (*http.Response, error) {
 	if t.detach(); err != nil {
-		t.cancel(err)
+		t.end(err)
 		return nil, context.Cause(t.ctx)
 	}
 	t.body, res.Body = cmp.Or[io.ReadCloser](res.Body, http.NoBody), t
@@ -84,7 +120,7 @@ func (t *trip) Read(p []byte) (int, error) {
 }
 
 func (t *trip) Close() error {
-	defer t.cancel(nil)
+	defer t.end(nil)
 	return t.body.Close()
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -64,27 +63,29 @@ func (x *exchange) tunnel(res *http.Response) {
 	if x.rec.Err = buffered.Flush(); x.rec.Err != nil {
 		return
 	}
+	client.SetWriteDeadline(time.Time{})
 	s := &splice{idleTimeout: x.route.Timeouts.Read, idle: time.AfterFunc(time.Hour, hangUp), hangUp: hangUp}
 	defer s.idle.Stop()
 	s.touch()
 	var inbound sync.WaitGroup
-	inbound.Go(func() { x.rec.BytesIn = s.copy(backend, buffered) })
-	x.rec.BytesOut = s.copy(impatientConn{client, timeout}, backend)
+	inbound.Go(func() { x.rec.BytesIn = s.copy(impatientWriter{backend, x.route.timeouts.Write, hangUp}, buffered) })
+	x.rec.BytesOut = s.copy(impatientWriter{client, timeout, hangUp}, backend)
 	inbound.Wait()
 }
 
-// An impatientConn limits the time of each write.
-type impatientConn struct {
-	net.Conn
+// An impatientWriter gives up if one write takes too long.
+type impatientWriter struct {
+	dst     io.Writer
 	timeout time.Duration
+	giveUp  func()
 }
 
-func (c impatientConn) Write(p []byte) (int, error) {
-	c.SetWriteDeadline(deadline(c.timeout))
-	return c.Conn.Write(p)
+func (w impatientWriter) Write(p []byte) (int, error) {
+	defer time.AfterFunc(orNever(w.timeout), w.giveUp).Stop()
+	return w.dst.Write(p)
 }
 
-func (c impatientConn) CloseWrite() error { return closeWrite(c.Conn) }
+func (w impatientWriter) CloseWrite() error { return closeWrite(w.dst) }
 
 // halfClosedTimeout ends a tunnel that is silent after one side has finished.
 const halfClosedTimeout = time.Minute

@@ -159,6 +159,7 @@ func (p *pump) run(dst io.Writer) error {
 			return err
 		}
 		if p.ending.Store(err == io.EOF); n > 0 {
+			t.weigh(p.u.size.Load())
 			t.await(t.timeouts.Write)
 			if _, err := dst.Write(buf[:n]); err != nil {
 				return err

@@ -273,6 +273,7 @@ func (c *controller) views() []*view {
 func (c *controller) serve(l net.Listener, h http.Handler, config *tls.Config) *http.Server {
 	server := sitehttp.NewServer(h)
 	server.TLSConfig = config
+	server.DisableGeneralOptionsHandler = true // as NewServer does for a Handler that is not wrapped
 	server.ErrorLog = log.New(serverLog{c.Logger}, "", 0)
 	go func() {
 		var err error
