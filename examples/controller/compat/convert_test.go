@@ -33,6 +33,8 @@ var migrated = []struct{ host, path, annotations string }{
 	{"secure", "/", `@force-ssl-redirect: "true"`},
 	{"shop", "/api(/|$)(.*)", `@rewrite-target: /v1/$2, @upstream-vhost: inner.test`},
 	{"shop", "/.*/actuator/env", `@use-regex: "true", @whitelist-source-range: 192.0.2.0/24`},
+	{"admin.wide", "/", `@whitelist-source-range: 192.0.2.0/24`},
+	{"*.wide", "/api", ``},
 }
 
 // TestConvertedForTraefik has Traefik serve the output of convert -target traefik.
@@ -48,12 +50,12 @@ func TestConvertedForTraefik(t *testing.T) {
 	var source generator
 	for i, in := range migrated {
 		annotations := strings.NewReplacer("@", "nginx.ingress.kubernetes.io/", "AUTH", auth.URL).Replace(in.annotations)
-		source.object("networking.k8s.io/v1", "Ingress", fmt.Sprintf("%s%d, annotations: {%s}", in.host, i, annotations),
-			"spec: {ingressClassName: nginx, rules: [{host: %s.test, http: {paths: [{path: %q, pathType: ImplementationSpecific, backend: {service: {name: web, port: {number: 80}}}}]}}]}", in.host, in.path)
+		source.object("networking.k8s.io/v1", "Ingress", fmt.Sprintf("in%d, annotations: {%s}", i, annotations),
+			"spec: {ingressClassName: nginx, rules: [{host: '%s.test', http: {paths: [{path: %q, pathType: ImplementationSpecific, backend: {service: {name: web, port: {number: 80}}}}]}}]}", in.host, in.path)
 	}
 	addrs := testcluster.FreeAddrs(2)
 	output, summary := convert(t, source.String(), addrs)
-	require.Contains(t, summary, "equal: 10, different: 1, needs a person: 1", "satisfy: any is closed, and the sign-in URL is fixed")
+	require.Contains(t, summary, "equal: 11, different: 2, needs a person: 1", "satisfy: any and the wildcard are closed, and the sign-in URL is fixed")
 	proxy := startTraefik(t, prerequisites(t)+"---\n"+output, addrs, "http://near.test/", "https://near.test/")
 
 	for _, c := range []struct{ method, url, password, want string }{
@@ -79,6 +81,8 @@ func TestConvertedForTraefik(t *testing.T) {
 		{"GET", "http://shop.test/api", "", "200 [] [inner.test/v1/["},
 		{"GET", "http://shop.test/api/actuator/env", "", "403"},
 		{"GET", "http://shop.test/apis", "", "404"},
+		{"GET", "http://admin.wide.test/", "", "403"},
+		{"GET", "http://admin.wide.test/api", "", "50"},
 	} {
 		got, err := proxy.ask(t.Context(), c.method, c.url, c.password)
 		require.NoError(t, err)

@@ -28,6 +28,7 @@ type repair struct {
 // writeSafely sets c.output, and repairs it until it has no bypass.
 func (c *conversion) writeSafely() (err error) {
 	c.guards, c.repairs = guardsOf(c.sites), make(map[*engine.Site]repair)
+	var overtaken [][2]*engine.Site
 	for again := true; again; {
 		entries, extras := c.entries()
 		if c.output, err = write(c.form, entries, extras, c.set, &c.opts); err != nil {
@@ -39,11 +40,14 @@ func (c *conversion) writeSafely() (err error) {
 			if err != nil {
 				return fmt.Errorf("checking the output: %w", err)
 			}
-			if again = c.repairBypasses(meetings(c.source, output)); again {
+			var unknown []*engine.Site
+			overtaken, unknown = c.overtakings(output)
+			if again = len(c.guards) > 0 && (c.repairBypasses(meetings(c.source, output)) || c.repairBypasses(overtaken, unknown)); again {
 				break
 			}
 		}
 	}
+	c.reportOvertakings(overtaken)
 	c.reportRepairs()
 	return nil
 }
@@ -54,7 +58,7 @@ func (c *conversion) orders() []string {
 	for s := range c.guards {
 		protected[hostOf(s)] = true
 	}
-	if len(protected) == 0 || c.form == "bfe-data" {
+	if len(protected) == 0 && c.opts.target().priority == nil || c.form == "bfe-data" {
 		return nil
 	}
 	known := c.opts.implementation()
@@ -119,7 +123,7 @@ func (c *conversion) repairBypasses(pairs [][2]*engine.Site, unknown []*engine.S
 	found, byHost := make(map[*engine.Site]repair), sitesByHost(c.sites)
 	for _, pair := range pairs {
 		guarded, written, rival := c.guards[pair[0]], pair[1], c.originOf(pair[1])
-		if guarded == nil || rival == nil || rival == guarded || written.Entry.IsClosed() || len(written.Entry.Backends) == 0 {
+		if guarded == nil || rival == nil || standsFor(guarded, rival) || written.Entry.IsClosed() || len(written.Entry.Backends) == 0 {
 			continue
 		}
 		switch before, tried := c.repairs[rival]; {
@@ -147,6 +151,11 @@ func (c *conversion) repairBypasses(pairs [][2]*engine.Site, unknown []*engine.S
 	}
 	maps.Copy(c.repairs, found)
 	return len(found) > 0
+}
+
+// standsFor reports whether s is origin, or the closed copy that keeps its path from a wider host.
+func standsFor(s, origin *engine.Site) bool {
+	return s == origin || s.Entry.Closed == ingress.CodeBypass && origin.Entry.Policies.Guarded() && placeOf(s.Entry.Source) == placeOf(origin.Entry.Source)
 }
 
 func isPlain(e *ingress.Entry) bool {
@@ -183,7 +192,7 @@ func (c *conversion) reportRepairs() {
 		case r.undecided:
 			p.Detail = fmt.Sprintf("the path is not served, because the routes of its host are too complex to show that it gets no requests for %.64q: give it the same guard, or use fewer expressions", path)
 		case r.closed:
-			p.Detail = fmt.Sprintf("the path is not served, because it could forward requests for the guarded or closed path %.64q: give it the same guard, or make that path a prefix", path)
+			p.Detail = fmt.Sprintf("the path is not served, because it could forward requests for the guarded or closed path %.64q: give it the same guard, name its hosts, or make that path a prefix", path)
 		case expressions[s] && s != r.protected:
 			p.Severity, p.Source.Part = ingress.Note, ""
 			p.Detail = fmt.Sprintf("the path is written as a RegularExpression, because a prefix could take the requests of %.64q", path)

@@ -4,6 +4,7 @@ package convert
 
 import (
 	"bytes"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
@@ -17,9 +18,11 @@ import (
 func (c *conversion) served(implementation string) (*engine.Config, error) {
 	read := c.readBack()
 	read.Edit = func(e *ingress.Entry) {
-		// This also undoes the priority that only readdress gives to guarded rules.
-		if rule := c.rules[placeOf(e.Source)]; rule != nil {
-			e.Pattern.Priority, _ = matchOf(rule).Rank(implementation)
+		// This also undoes the priority that only readdress gives to guarded rules. A listener
+		// gives its hostname to wider routes, which still come after those that name it.
+		if at := placeOf(e.Source); c.rules[at] != nil {
+			rank, _ := matchOf(c.rules[at]).Rank(implementation)
+			e.Pattern.Priority = len(strings.TrimPrefix(hostOf(c.sites[c.origins[at]]), "*"))<<16 + rank
 		}
 	}
 	return load(c.form, c.data, read)
@@ -49,9 +52,14 @@ func meetings(source, output *engine.Config) (pairs [][2]*engine.Site, unknown [
 			pairs = append(pairs, [2]*engine.Site{newlyReached(source, output, d.Request), output.SiteOf(d.Routes[1])})
 		}
 	}
-	for _, g := range report.Gaps {
+	return pairs, unexplored(source, report.Gaps)
+}
+
+// unexplored returns the routes of source whose requests are not known.
+func unexplored(source *engine.Config, gaps []analysis.Gap) (unknown []*engine.Site) {
+	for _, g := range gaps {
 		if g.Unexplored && len(g.Routes) == 0 {
-			return pairs, source.Sites
+			return source.Sites
 		}
 		for _, r := range g.Routes {
 			if s := source.SiteOf(r); s != nil && g.Unexplored {
@@ -59,7 +67,7 @@ func meetings(source, output *engine.Config) (pairs [][2]*engine.Site, unknown [
 			}
 		}
 	}
-	return pairs, unknown
+	return unknown
 }
 
 // newlyReached returns the route that source has for the path to which only the output

@@ -65,8 +65,7 @@ func statusFeature(status int) string {
 // listFeatures adds the features of the output to the result. When verifying, it warns
 // about those that the implementation is known to lack.
 func (c *conversion) listFeatures() {
-	name := c.opts.implementation()
-	t := targets[Target(name)]
+	name, t := c.opts.implementation(), c.opts.target()
 	for at, rule := range c.rules {
 		for _, feature := range featuresOf(rule) {
 			c.result.Features = append(c.result.Features, feature)

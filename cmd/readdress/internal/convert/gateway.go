@@ -18,6 +18,7 @@ import (
 const (
 	apiGroup     = "gateway.networking.k8s.io"
 	maxListeners = 64 // of a Gateway
+	maxParents   = 32 // of an HTTPRoute
 	maxGranted   = 16 // objects in a ReferenceGrant
 )
 
@@ -28,6 +29,7 @@ type builder struct {
 	problems []ingress.Problem
 	gateways []*gateway.Gateway
 	https    map[string]listener   // by hostname
+	routed   map[string]bool       // the hostnames of the routes
 	users    map[listener][]string // the namespaces of its routes
 	grants   map[grant][]string    // the names of the objects
 	names    names
@@ -48,6 +50,10 @@ func (b *builder) build(routes []*gateway.HTTPRoute, entries []ingress.Entry, se
 		}
 	}
 	b.https, b.users, b.grants, b.names = make(map[string]listener), make(map[listener][]string), make(map[grant][]string), make(names)
+	b.routed = make(map[string]bool)
+	for _, r := range routes {
+		b.routed[routeHost(r)] = true
+	}
 	b.addGateway()
 	for _, c := range b.choose(certificatesOf(set), routes) {
 		b.addListener(c)
@@ -80,9 +86,8 @@ func (b *builder) choose(all []certificate, routes []*gateway.HTTPRoute) []certi
 	if b.Certificate.Name != "" {
 		all = slices.Insert(all, 0, certificate{secret: Ref{cmp.Or(b.Certificate.Namespace, b.Gateway.Namespace), b.Certificate.Name}})
 	}
-	routed, covering := make(map[string]bool), make(map[string]bool)
+	routed, covering := b.routed, make(map[string]bool)
 	for _, r := range routes {
-		routed[routeHost(r)] = true
 		for host := range widerHosts(routeHost(r)) {
 			covering[host] = true
 		}
@@ -154,13 +159,26 @@ func (b *builder) attach(r *gateway.HTTPRoute) {
 	host, p := routeHost(r), r.Parents[0]
 	secure, ok := b.listenerFor(host)
 	g := b.gateways[secure.gateway]
+	var sections []gateway.ParentRef
+	avoids := false
 	for i, l := range g.Listeners {
-		if i == 0 || i == secure.index || isWildcard(host) && strings.HasSuffix(l.Hostname, strings.TrimPrefix(host, "*")) {
+		switch narrower := isWildcard(host) && l.Hostname != host && strings.HasSuffix(l.Hostname, strings.TrimPrefix(host, "*")) && i > 0; {
+		case narrower && b.routed[l.Hostname] && b.target().priority != nil:
+			avoids = true // there r would get the hostname, and so the rank, of that host's own routes
+		case i == 0 || i == secure.index || narrower:
 			at := listener{secure.gateway, i}
 			b.users[at] = append(b.users[at], r.Namespace)
+			if p.SectionName == "" || strings.EqualFold(p.SectionName, l.Protocol) {
+				sections = append(sections, gateway.ParentRef{Namespace: p.Namespace, Name: g.Name, SectionName: l.Name})
+			}
 		}
 	}
 	switch p.Name = g.Name; {
+	case avoids && len(sections) > 0:
+		r.Parents = sections[:min(len(sections), maxParents)]
+		return
+	case avoids: // its listener is still missing
+		p.SectionName = cmp.Or(string(b.HTTPS), "https")
 	case p.SectionName == "":
 	case p.SectionName == "http":
 		p.SectionName = g.Listeners[0].Name

@@ -116,6 +116,12 @@ func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, s
 		w.Sections = map[string]string{"http": "http", "https": "https"}
 	}
 	routes, problems := gateway.Write(entries, w)
+	out.schemes = make(map[*gateway.HTTPRoute]string)
+	for _, r := range routes {
+		for _, p := range r.Parents {
+			out.schemes[r] = p.SectionName
+		}
+	}
 	switch {
 	case opts.Gateway.Name == "":
 		problems = append(problems, lostCertificates(set, "write a Gateway for it with -gateway and -gateway-class")...)

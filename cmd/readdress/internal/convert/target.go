@@ -30,8 +30,9 @@ type target struct {
 	// writers move settings from an entry to objects, in the order in which these run.
 	// What they leave in the entry is written or reported as for any implementation.
 	writers []func(*extender, *ingress.Entry)
-	// check reports what it does differently from the specification.
-	check func(*extender, []ingress.Entry)
+	// priority, if set, is the place of a rule in one order for all hosts and listeners of
+	// a port, the highest first.
+	priority func(r *gateway.HTTPRoute, rule int) int
 }
 
 var targets = map[Target]target{"traefik": traefikTarget}
@@ -83,7 +84,6 @@ type extender struct {
 // extend returns the objects for entries, which it modifies, and adds their filters to extras.
 func (t *target) extend(entries []ingress.Entry, extras []gateway.Extra) ([]any, []ingress.Problem) {
 	x := &extender{apiVersion: t.apiVersion, kind: t.kind, written: make(map[Ref]bool)}
-	t.check(x, entries)
 	for i := range entries {
 		x.source, x.extra = entries[i].Source, &extras[i]
 		for _, write := range t.writers {

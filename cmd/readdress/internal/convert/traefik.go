@@ -37,7 +37,10 @@ var traefikTarget = target{
 	writers: []func(*extender, *ingress.Entry){
 		closeUnguardable, writeCORS, writeRedirect, writePolicies, writeBodyLimit, moveBackendFilters, writeRewrites, dropUnsupported,
 	},
-	check: checkHostOrder,
+	priority: func(r *gateway.HTTPRoute, rule int) int {
+		rank, _ := matchOf(&r.Rules[rule]).Rank("traefik")
+		return 10*rank + len(routeHost(r)) + len(r.Rules) - rule
+	},
 }
 
 // middleware adds a Middleware of a kind, without the fields that are zero.
@@ -206,24 +209,4 @@ func dropUnsupported(x *extender, e *ingress.Entry) {
 		x.report(ingress.Warning, "Traefik has no RequestMirror filter: use a TraefikService with mirroring as the backend")
 	}
 	e.Timeouts, e.Mirrors = ingress.Timeouts{}, nil
-}
-
-// checkHostOrder warns about the routes of wildcards that can take another host's requests.
-// Traefik ranks paths before hosts, which the comparison does not know.
-func checkHostOrder(x *extender, entries []ingress.Entry) {
-	narrower := make(map[string]string)
-	for i := range entries {
-		host := entries[i].Pattern.Canonical().Host
-		for wider := range widerHosts(host) {
-			if wider != host {
-				narrower[wider] = host
-			}
-		}
-	}
-	for i := range entries {
-		if p := entries[i].Pattern.Canonical(); narrower[p.Host] != "" && (p.Path != "/" || p.Type == route.Exact) {
-			x.source = entries[i].Source
-			x.report(ingress.Warning, "Traefik ranks paths before hosts, so this path can take requests from shorter ones of %s, even guarded ones: name its hosts", narrower[p.Host])
-		}
-	}
 }

@@ -141,6 +141,53 @@ func TestBypasses(t *testing.T) {
 	}
 }
 
+// Traefik has one order for the rules of all hosts, and no rule for ties.
+func TestOrderOfTraefik(t *testing.T) {
+	on := func(host, text string) string { return strings.ReplaceAll(text, "a.example", host) }
+	secure := func(text string) string {
+		return strings.Replace(text, "rules:", "tls: [{hosts: [a.example], secretName: tls}], rules:", 1)
+	}
+	guarded, root, api := nginxIngress("guarded", "/", office), nginxIngress("open", "/", ""), nginxIngress("open", "/api", "")
+	const closed, warned = "convert-bypass", "convert-target"
+	for name, c := range map[string]struct{ text, want string }{
+		"a longer path":           {guarded + on(`""`, api), closed},
+		"a host of equal length":  {guarded + on(`"*.example"`, root), closed},
+		"another namespace":       {nginxIngress("guarded", "/z.*/env", office) + nginxIngress("open, namespace: x", "/.*/[a]b", ""), warned},
+		"no guard":                {nginxIngress("web", "/", "") + on(`""`, api), warned},
+		"a route for each scheme": {secure(guarded) + nginxIngress("web", "/api", ""), ""},
+		"a shorter host":          {on("admin.example", guarded) + on(`"*.example"`, root), ""},
+		"a longer own path":       {nginxIngress("guarded", "/api/v1", office) + nginxIngress("web", "/api", "") + on(`""`, api), ""},
+		"a listener for the host": {secure(guarded) + on(`""`, root), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := mustRun(t, c.text, engine.Options{Compat: true}, Options{Target: "traefik", Class: "traefik", Certificate: Ref{Name: "any"}, Gateway: Ref{Namespace: "infra"}})
+			got := ""
+			for _, d := range r.Findings {
+				if d.Code == closed || d.Code == warned && got == "" {
+					got = d.Code
+				}
+			}
+			assert.Equal(t, c.want, got, r.Findings)
+			for _, route := range r.parts[0].routes {
+				if route.Hostnames == nil && strings.Contains(c.text, "tls:") {
+					assert.Equal(t, "[http https]", fmt.Sprint([]string{route.Parents[0].SectionName, route.Parents[1].SectionName}))
+				}
+			}
+		})
+	}
+}
+
+func TestOwnRoutesComeFirstOnAListener(t *testing.T) {
+	own := strings.Replace(nginxIngress("web", "/", ""), "rules:", "tls: [{hosts: [a.example], secretName: tls}], rules:", 1)
+	r := mustRun(t, own+strings.NewReplacer("a.example", `""`, "web", "api").Replace(nginxIngress("any", "/api", "")), engine.Options{}, withGateway)
+	assert.Empty(t, r.Differences)
+}
+
+func TestGuardOfAWildcardStaysOpen(t *testing.T) {
+	text := strings.ReplaceAll(nginxIngress("guarded", "/admin", office), "a.example", `"*.example"`) + strings.ReplaceAll(nginxIngress("open", "/", ""), "a.example", `""`)
+	assert.Contains(t, string(mustRun(t, text, engine.Options{Compat: true}, Options{Target: "traefik"}).Output), "ipAllowList")
+}
+
 func TestTraefikTarget(t *testing.T) {
 	for _, c := range []struct{ annotations, has, verdict string }{
 		{office, "- 192.0.2.0/24", "equal"},
