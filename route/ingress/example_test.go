@@ -93,7 +93,7 @@ func ExampleEach() {
 	}
 	// Output:
 	// web.shop.svc.cluster.local:80
-	// note: Ingress shop/web rules[0]: no-host: a rule without a host serves every host that has no route of its own
+	// note: Ingress shop/web rules[0]: no-host: a rule without a host serves every host that has no Ingress path of its own
 	// warning: Ingress shop/web rules[0].paths[0]: default-port: the backend has no port, so 80 is used
 }
 

@@ -40,7 +40,7 @@ func (c *Cluster) Paths(in *Ingress) ([]PathRule, []Problem) {
 	w := walker{c: c, in: in, rules: slices.Grow([]PathRule(nil), paths)}
 	for i, rule := range in.Rules {
 		if rule.Host == "" && len(rule.Paths) > 0 {
-			w.report(Note, CodeNoHost, in.At(i, -1, ""), "a rule without a host serves every host that has no route of its own")
+			w.report(Note, CodeNoHost, in.At(i, -1, ""), "a rule without a host serves every host that has no Ingress path of its own")
 		}
 		if len(rule.Paths) == 0 && in.Default == nil {
 			w.report(Warning, CodeNoRule, in.At(i, -1, ""), "a rule without paths serves nothing: write a path and its backend")
@@ -99,7 +99,7 @@ func (w *walker) path(at Source, host string, p Path) {
 func (w *walker) defaults() {
 	in := w.in
 	// Beside rules, its author probably means only their hosts.
-	w.report(warnIf(len(in.Rules) > 0), CodeDefaultBackend, in.Source(), `the default backend serves "/" of every host that has no route of its own`)
+	w.report(warnIf(len(in.Rules) > 0), CodeDefaultBackend, in.Source(), `the default backend serves "/" of every host that has no Ingress path of its own`)
 	backend := w.resolve(in.Source(), in.Default)
 	add := func(host string, rule int) {
 		w.rules = append(w.rules, PathRule{

@@ -86,7 +86,7 @@ type Code string
 // name.
 const (
 	// CodeNoHost: a rule has no host, so it serves every host that has no matching
-	// route of its own. Fix: set the host, unless you want a catch-all.
+	// Ingress path of its own. Fix: set the host, unless you want a catch-all.
 	CodeNoHost Code = "no-host"
 	// CodeNoPath: a path is missing and defaults to "/". Fix: set the path.
 	CodeNoPath Code = "no-path"

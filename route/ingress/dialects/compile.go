@@ -40,7 +40,8 @@ type Objects struct {
 // A Config is what objects compile to. None of its Sites is nil.
 type Config struct {
 	// Site serves everything on one address. It tries Ingresses, HTTPRoutes and
-	// HTTPProxies in that order, as [site.Join] describes.
+	// HTTPProxies in that order, as [site.Join] describes. An Ingress without a host
+	// therefore also takes requests for the hosts of the other two.
 	Site *site.Site
 
 	// These are the parts of Site.

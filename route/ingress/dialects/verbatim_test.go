@@ -1,6 +1,7 @@
 package dialects_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,12 +23,13 @@ func TestDerivedMappingByMode(t *testing.T) {
   {path: "` + path + `", pathType: ImplementationSpecific, backend: {service: {name: a, port: {number: 80}}}}]}}]}}`
 	}
 	const mapped, f5 = "/app/in Path=/app", `nginx.org/rewrites: "serviceName=a rewrite=/"`
-	const nginx = "nginx.ingress.kubernetes.io/rewrite-target: /$2"
+	const nginx, snippet = "nginx.ingress.kubernetes.io/rewrite-target: /$2", ", nginx.ingress.kubernetes.io/configuration-snippet: "
 	for manifest, strict := range map[string]string{
 		annotated("/app/", f5): mapped,
 		annotated("/app/", f5+`, nginx.org/proxy-redirect-from: "off"`):                                     "/in Path=/app",
 		annotated("/app(/|$)(.*)", nginx):                                                                   mapped,
 		annotated("/app(/|$)(.*)", nginx+`, nginx.ingress.kubernetes.io/proxy-cookie-path: "off"`):          "/app/in Path=/",
+		annotated("/app(/|$)(.*)", nginx+snippet+`"proxy_redirect off;"`):                                   "/in Path=/app",
 		annotated("/app(/|$)(.*)", nginx+`, nginx.ingress.kubernetes.io/x-forwarded-prefix: /app`):          "/in Path=/",
 		annotated("/app", `haproxy.org/path-rewrite: '/app/(.*) /\1'`):                                      mapped,
 		annotated("/app", `konghq.com/strip-path: "true"`):                                                  mapped,
@@ -48,9 +50,10 @@ func TestDerivedMappingByMode(t *testing.T) {
 			location, _ := f.Inverse().Location("/in")
 			cookie, _ := f.Inverse().SetCookie("a=1; Path=/")
 			assert.Equal(t, want, location+strings.TrimPrefix(cookie, "a=1;"), "%v: %s", mode, manifest)
-			if e := d.Route.Entry; strings.Contains(manifest, "konghq") {
-				assert.Equal(t, mode == ingress.Compat, e.SendPrefix)
+			if e := d.Route.Entry; strings.Contains(manifest, "konghq") || strings.Contains(manifest, "nginx") {
+				assert.Equal(t, mode == ingress.Compat && strings.Contains(manifest, "konghq"), e.SendPrefix)
 				assert.Equal(t, mode == ingress.Compat, e.BufferRequest)
+				assert.Equal(t, mode == ingress.Compat, e.Retry != nil && e.Retry.OnTimeout && slices.Contains(e.Defaults, "retries"))
 			}
 		}
 	}

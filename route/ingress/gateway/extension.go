@@ -88,6 +88,7 @@ func (f *filters) middleware(at field, name string) {
 	f.request, f.response = append(f.request, e.RequestHeaders...), slices.Concat(e.ResponseHeaders, f.response)
 	f.byURL, f.cors, f.retry = cmp.Or(f.byURL, e.Redirect), cmp.Or(f.cors, e.CORS), cmp.Or(f.retry, e.Retry)
 	f.maxBody = min(cmp.Or(f.maxBody, e.MaxBodySize), cmp.Or(e.MaxBodySize, f.maxBody))
+	f.buffers = f.buffers || e.BufferRequest
 	f.sendPrefix, f.corsFirst = f.sendPrefix || e.SendPrefix, f.corsFirst || e.CORS != nil && !redirects
 }
 

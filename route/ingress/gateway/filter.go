@@ -29,6 +29,7 @@ type filters struct {
 	byURL      *ingress.Redirect // redirects those whose URL matches
 	retry      *ingress.Retry
 	maxBody    int64
+	buffers    bool
 	sendPrefix bool
 	corsFirst  bool // cors comes before any redirect
 }

@@ -156,7 +156,10 @@ func mergeKong(e ingress.Entry, from *ingress.Entry) ingress.Entry {
 		e.Rules, e.SendPrefix = slices.Concat(e.Rules, from.Rules), from.SendPrefix
 	}
 	e.Timeouts.Connect, e.Timeouts.Read, e.Timeouts.Write = from.Timeouts.Connect, from.Timeouts.Read, from.Timeouts.Write
-	e.Retry = cmp.Or(e.Retry, from.Retry)
 	e.BufferRequest, e.Verbatim, e.Defaults = from.BufferRequest, from.Verbatim, from.Defaults
+	if e.Retry != nil {
+		e.Defaults = slices.DeleteFunc(slices.Clone(e.Defaults), func(name string) bool { return name == "retries" })
+	}
+	e.Retry = cmp.Or(e.Retry, from.Retry)
 	return e
 }

@@ -231,7 +231,8 @@ func (t *translator) action(at field, r *Rule) (ingress.Entry, *ingress.Entry) {
 	e := ingress.Entry{Redirect: cmp.Or(f.redirect, f.byURL), Rules: f.rules, RequestHeaders: f.request, ResponseHeaders: f.response}
 	e.CORS = f.corsFor(e.Redirect)
 	e.Timeouts = r.Timeouts.read(at.in(".timeouts"))
-	e.Retry, e.MaxBodySize, e.SendPrefix = cmp.Or(r.Retry.read(at.in(".retry")), f.retry), f.maxBody, f.sendPrefix
+	e.Retry, e.SendPrefix = cmp.Or(r.Retry.read(at.in(".retry")), f.retry), f.sendPrefix
+	e.MaxBodySize, e.BufferRequest = f.maxBody, f.buffers
 	e.Affinity = r.SessionPersistence.read(at.in(".sessionPersistence"))
 	if !at.Closed() {
 		e.Mirrors = t.mirrors(at.in(".filters"), r.Filters)

@@ -59,7 +59,7 @@ var annotations = dialect.New(dialect.Table[*reader]{
 		{Name: "connect-timeout", Class: class.Harmless, On: service, Type: dialect.Milliseconds, Read: (*reader).SetConnectTimeout, Doc: "Timeout for connecting to the upstream."},
 		{Name: "read-timeout", Class: class.Harmless, On: service, Type: dialect.Milliseconds, Read: (*reader).SetReadTimeout, Doc: "Timeout between reads from the upstream."},
 		{Name: "write-timeout", Class: class.Harmless, On: service, Type: dialect.Milliseconds, Read: (*reader).SetWriteTimeout, Doc: "Timeout between writes to the upstream."},
-		{Name: "retries", Class: class.Harmless, On: service, Type: dialect.Count, Read: readRetries, Doc: "How often a failed request is retried."},
+		{Name: "retries", Class: class.Harmless, On: service, Type: dialect.Count, Read: readRetries, Doc: "How often a failed request is retried; in Compat, the default is 5."},
 		{Name: "ingress.kubernetes.io/service-upstream", Class: class.Harmless, On: service, Doc: "Connects to the Service's address instead of its pods."},
 		{Name: "request-buffering", Class: class.Harmless, Type: boolean, Read: readBuffering, Doc: "Reads a request's body before forwarding it; in Compat, the default is true."},
 		{Name: "response-buffering", Class: class.Harmless, Doc: "Buffers response bodies."},

@@ -25,7 +25,7 @@ type location struct {
 }
 
 // compatDefaults names what Kong does without being asked.
-var compatDefaults = []string{"request buffering", "forwarded prefix"}
+var compatDefaults = []string{"request buffering", "forwarded prefix", "retries"}
 
 var pathField = rewrite.Origin{Key: "path"}
 
@@ -62,7 +62,10 @@ func (l *location) write(e ingress.Entry) {
 	l.CopyTo(&e)
 	e.BufferRequest = (l.buffering.Bool() || l.compat && !l.buffering.Set) && !strings.HasPrefix(l.protocol, "grpc")
 	if l.compat {
-		e.SendPrefix, e.Defaults = l.strip.Bool() && l.target == nil, compatDefaults
+		e.SendPrefix, e.Defaults = l.strip.Bool() && l.target == nil, compatDefaults[:2:2]
+		if e.Retry == nil {
+			e.Retry, e.Defaults = retries(5), compatDefaults
+		}
 	}
 	l.Finish(&e)
 	add := func(host string, source ingress.Source) {

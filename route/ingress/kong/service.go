@@ -38,8 +38,10 @@ func readProtocol(r *reader, v dialect.Value) {
 	}
 }
 
-func readRetries(r *reader, v dialect.Value) {
-	r.Retry = &ingress.Retry{Attempts: 1 + v.Int, OnReset: true, OnTimeout: true}
+func readRetries(r *reader, v dialect.Value) { r.Retry = retries(v.Int) }
+
+func retries(n int) *ingress.Retry {
+	return &ingress.Retry{Attempts: 1 + n, OnReset: true, OnTimeout: true}
 }
 
 func readCA(r *reader, v dialect.Value) {

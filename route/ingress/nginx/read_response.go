@@ -29,12 +29,27 @@ func readProxyRedirect(o *object, from value) {
 // rewrite. The controller derives none, not even for "default".
 func (o *object) readVerbatim() {
 	off := func(name string) bool { v := o.Get(name); return o.imitates() || v.Set && v.Text == "off" }
-	o.verbatim = ingress.Verbatim{
-		Location: off("proxy-redirect-from") || off("proxy-redirect-to"), CookiePath: off("proxy-cookie-path"), CookieDomain: off("proxy-cookie-domain"),
-	}
+	v := &o.verbatim // a snippet may have set parts
+	v.Location = v.Location || off("proxy-redirect-from") || off("proxy-redirect-to")
+	v.CookiePath, v.CookieDomain = v.CookiePath || off("proxy-cookie-path"), v.CookieDomain || off("proxy-cookie-domain")
 	if o.imitates() {
 		o.byDefault("verbatim")
 	}
+}
+
+// turnOff applies a directive such as "proxy_redirect off", and reports whether it is one.
+func (o *object) turnOff(directive string) bool {
+	switch directive {
+	case "proxy_redirect":
+		o.verbatim.Location = true
+	case "proxy_cookie_path":
+		o.verbatim.CookiePath = true
+	case "proxy_cookie_domain":
+		o.verbatim.CookieDomain = true
+	default:
+		return false
+	}
+	return true
 }
 
 // readCookie returns the function for proxy-cookie-path or proxy-cookie-domain.

@@ -80,6 +80,7 @@ func (r *snippetReader) directive(d snippet.Directive) {
 	case simple && (d.Name == "allow" || d.Name == "deny") && r.inside != "if" && r.access.add(d, r.at):
 	case simple && d.Name == "default_type" && len(d.Args) == 1:
 		r.contentType = d.Args[0]
+	case simple && r.inside == "" && !r.server && slices.Equal(d.Args, []string{"off"}) && r.o.turnOff(d.Name):
 	case simple && d.Name == "break" && r.ends():
 	case !simple && d.Name == "location" && r.inside == "" && r.locationBlock(d):
 	case !simple && d.Name == "if" && r.inside != "if" && (c == class.Guard || hasReturn(d)) && r.ifBlock(d):

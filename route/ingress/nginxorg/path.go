@@ -44,14 +44,17 @@ func (o *object) entry(p *ingress.PathRule) (e ingress.Entry, ok bool) {
 		RequestHeaders: slices.Concat(o.location.request, o.request.request, o.master.server.request),
 		MaxBodySize:    o.bodySize, Timeouts: o.Timeouts, Retry: o.Retry, Affinity: s.affinity, Policies: l.Policies,
 	}
-	if o.opts.Mode == ingress.Compat && b.Protocol != ingress.GRPC {
-		made.BufferRequest, made.Defaults = true, compatDefaults
+	if o.opts.Mode == ingress.Compat {
+		made.BufferRequest, made.Defaults = b.Protocol != ingress.GRPC, compatDefaults[:1:1]
+		if made.Retry == nil {
+			made.Retry, made.Defaults = &ingress.Retry{OnReset: true, OnTimeout: true}, compatDefaults
+		}
 	}
 	return made, true
 }
 
 // compatDefaults names what nginx does without being asked.
-var compatDefaults = []string{"request buffering"}
+var compatDefaults = []string{"request buffering", "retries"}
 
 // match sets the pattern and reports whether the path gets an entry.
 func (l *location) match(p *ingress.PathRule) bool {

@@ -19,7 +19,7 @@
 //
 // The supported kinds are addPrefix, stripPrefix, stripPrefixRegex, replacePath,
 // replacePathRegex, redirectScheme, redirectRegex, chain, the custom headers of
-// headers, and maxRequestBodyBytes of buffering. A stripped prefix is sent as
+// headers, and buffering for requests. A stripped prefix is sent as
 // X-Forwarded-Prefix, though one that varies among the requests of a path can be lost if
 // another rewrite follows. X-Replaced-Path is not set. An Ingress can have one
 // redirectScheme, followed by one redirectRegex that no rewrite precedes.

@@ -95,7 +95,8 @@ func (r *router) rulesFor(p route.Pattern, rules []rewrite.Rule) []rewrite.Rule 
 func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []ingress.Backend, withRoot bool) {
 	e := ingress.Entry{
 		Source: p.Source, Pattern: pattern, Backends: backends, Rules: r.rulesFor(pattern, r.rules),
-		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), MaxBodySize: r.maxBody, Policies: r.Policies,
+		RequestHeaders: slices.Clone(r.request), ResponseHeaders: slices.Clone(r.response), Policies: r.Policies,
+		MaxBodySize: r.maxBody, BufferRequest: r.buffers,
 	}
 	r.CopyTo(&e)
 	if prefix, varies := r.stripped(pattern); varies {

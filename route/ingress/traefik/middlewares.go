@@ -51,7 +51,7 @@ func buffering(s step) {
 		// These are valid, and have no counterpart in an entry.
 		MemRequestBodyBytes, MaxResponseBodyBytes, MemResponseBodyBytes, RetryExpression jsonread.Value
 	}
-	if decode(s, &c, &c.Unread) && c.MaxRequestBodyBytes > 0 && (s.maxBody == 0 || c.MaxRequestBodyBytes < s.maxBody) {
+	if s.buffers = true; decode(s, &c, &c.Unread) && c.MaxRequestBodyBytes > 0 && (s.maxBody == 0 || c.MaxRequestBodyBytes < s.maxBody) {
 		s.maxBody = c.MaxRequestBodyBytes
 	}
 }

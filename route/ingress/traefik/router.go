@@ -38,6 +38,7 @@ type router struct {
 	rules             []rewrite.Rule
 	request, response []ingress.HeaderOp
 	maxBody           int64
+	buffers           bool
 	redirects         redirects
 	emptying          emptying
 	prefixes          []string // of a stripPrefix that sees the client's path

@@ -187,6 +187,7 @@ func TestHeaders(t *testing.T) {
 	assert.Equal(t, []ingress.HeaderOp{{Op: ingress.RemoveHeader, Name: "Server"}}, e.ResponseHeaders)
 	assert.Equal(t, `SetHost("internal:80")`, rules(got))
 	assert.EqualValues(t, 1024, e.MaxBodySize)
+	assert.True(t, e.BufferRequest)
 	require.Len(t, got.Problems, 1)
 	assert.Equal(t, traefik.CodeNotTranslated, got.Problems[0].Code)
 	assert.Contains(t, got.Problems[0].Detail, "frameDeny")

@@ -105,7 +105,7 @@ func writeBodyLimit(x *extender, e *ingress.Entry) {
 	if e.MaxBodySize > 0 && !slices.Contains(e.Defaults, "body limit") && e.Redirect == nil {
 		x.middleware("buffering", fields{"maxRequestBodyBytes": e.MaxBodySize})
 		x.report(ingress.Warning, "the Middleware that limits the body also buffers responses: remove it if the backend streams them")
-		e.MaxBodySize = 0
+		e.MaxBodySize, e.BufferRequest = 0, false
 	}
 }
 
