@@ -16,13 +16,17 @@ import (
 
 // Dropped returns a closed entry for each guarded path of the Ingresses, HTTPRoutes and
 // HTTPProxies that were rejected, are duplicates, or have a guard in the wrong place.
+// Without Survey, that includes the guarded paths that are only known after rendering.
 // Package dialects keeps other routes from serving those paths; see
 // [ingress.Translation.Protect].
 func (s *Set) Dropped() []ingress.Entry { return slices.Clone(s.dropped) }
 
 // salvage adds the guarded paths of o to s.dropped. The object may be malformed in any
 // way, so it looks for the usual keys at any depth.
-func (s *Set) salvage(o *Object) {
+func (s *Set) salvage(o *Object) { s.salvageRules(o, true) }
+
+// salvageRules is salvage for all rules, or for those with a placeholder in a host or path.
+func (s *Set) salvageRules(o *Object, all bool) {
 	source := o.Source()
 	if metadata := o.root().Get("metadata"); o.Ref.Kind == "" && metadata != nil && o.root().Get("spec", "rules") != nil {
 		source = ingress.Source{Kind: "Ingress", Namespace: cmp.Or(metadata.Get("namespace").Text(), "default"), Name: metadata.Get("name").Text()}
@@ -38,8 +42,14 @@ func (s *Set) salvage(o *Object) {
 		rules = []*document.Node{nil}
 	}
 	for i, n := range rules {
-		source.Rule = i
-		if s.dropped = t.appendClosed(s.dropped, source, whole.with(t.collect(n))); t.budget <= 0 {
+		f := whole.with(t.collect(n))
+		if !s.Survey && slices.ContainsFunc(f.hosts, isPlaceholder) {
+			f.hosts = nil // it may be any
+		}
+		if source.Rule = i; all || f.unrendered {
+			s.dropped = t.appendClosed(s.dropped, source, f)
+		}
+		if t.budget <= 0 {
 			break
 		}
 	}
@@ -104,10 +114,12 @@ type findings struct {
 	hosts  []string
 	paths  []route.Pattern
 	guards policy.List
+
+	unrendered bool // a host or a path has a placeholder
 }
 
 func (f findings) with(g findings) findings {
-	return findings{slices.Concat(f.hosts, g.hosts), slices.Concat(f.paths, g.paths), slices.Concat(f.guards, g.guards)}
+	return findings{slices.Concat(f.hosts, g.hosts), slices.Concat(f.paths, g.paths), slices.Concat(f.guards, g.guards), f.unrendered || g.unrendered}
 }
 
 // addGuard adds a field or an annotation if it is a guard.
@@ -131,6 +143,8 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 				text = n.Kind().String()
 			}
 			f.addGuard(key, text)
+		case key == "annotations" && isUnrendered(n):
+			f.guards = append(f.guards, policy.Policy{Spec: &policy.Opaque{Name: key}, Origin: key}) // they may have any
 		case n.Kind() == document.List:
 			for item := range n.Items() {
 				visit(key, item, parent)
@@ -138,10 +152,10 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 		case key == "rules", key == "routes":
 			t.rules = append(t.rules, n)
 		case key == "host", key == "hostnames", key == "fqdn":
-			f.hosts = append(f.hosts, text)
+			f.hosts, f.unrendered = append(f.hosts, text), f.unrendered || isPlaceholder(text)
 		case text != "" && (key == "path" || key == "prefix" || key == "exact" || key == "regex"):
 			exact := key == "exact" || cmp.Or(parent.Get("pathType"), n.Get("type")).Text() == "Exact"
-			f.paths = append(f.paths, dialect.DroppedPattern("", text, exact))
+			f.paths, f.unrendered = append(f.paths, dialect.DroppedPattern("", text, exact)), f.unrendered || placeholder.MatchString(text)
 		case key != "header" && key != "queryParameter" && !strings.HasSuffix(key, "Policy"):
 			for name, value := range n.Members() {
 				visit(name.Text(), value, n)
@@ -150,4 +164,13 @@ func (t *salvager) collect(root *document.Node) (f findings) {
 	}
 	visit("", root, nil)
 	return f
+}
+
+// isUnrendered reports whether n is a variable, or a template action that YAML has read
+// as an object with an invalid key.
+func isUnrendered(n *document.Node) bool {
+	for key := range n.Members() {
+		return key.Kind() == document.Invalid
+	}
+	return placeholder.MatchString(n.Text())
 }

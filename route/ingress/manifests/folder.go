@@ -35,6 +35,7 @@ type kustomization struct {
 	gap
 	resources []string
 	namespace string
+	guards    bool            // its annotations or patches mention a guard
 	renames   bool            // it has a namePrefix or nameSuffix
 	mover     *kustomization  // itself or one that includes it, if that sets names or namespaces
 	patcher   *kustomization  // likewise, if that has targets
@@ -47,6 +48,8 @@ func (f *folder) readAll(root string) error {
 	files, errs := listFiles(f.fsys, root, f.show(root))
 	if s.Survey {
 		f.findSources(files)
+	} else {
+		errs = append(errs, f.unappliedGuards(files)...)
 	}
 	var unread []error
 	var why error = &Error{Position{File: f.show(root)}, "there is no file that ends in .yaml, .yml or .json"}
@@ -83,6 +86,18 @@ func (f *folder) readAll(root string) error {
 	return errors.Join(errs...)
 }
 
+// unappliedGuards returns an error for each kustomization that may add a guard, without
+// which its resources would be served.
+func (f *folder) unappliedGuards(files []string) (errs []error) {
+	sources := folder{set: new(Set), fsys: f.fsys, show: f.show}
+	for _, k := range sources.findSources(files) {
+		if k.guards {
+			errs = append(errs, &Error{k.Position, "the kustomization restricts access but is not applied: use the output of kubectl kustomize " + shellWord(path.Dir(k.Position.File))})
+		}
+	}
+	return errs
+}
+
 // withoutSourceNotes removes the notes that a kustomization, or a file beside Chart.yaml,
 // is no manifest. Those that matter have a problem that says how to render them.
 func (f *folder) withoutSourceNotes(problems []Problem) []Problem {
@@ -98,10 +113,10 @@ func (f *folder) withoutSourceNotes(problems []Problem) []Problem {
 	})
 }
 
-func (f *folder) findSources(files []string) {
+// findSources records the charts and kustomizations, and returns the latter.
+func (f *folder) findSources(files []string) (all []*kustomization) {
 	f.charts, f.patches = make(map[string]*gap), make(map[string]bool)
 	f.kustomizations, f.resources = make(map[string]*kustomization), make(map[string]*kustomization)
-	var all []*kustomization
 	for _, file := range files {
 		switch dir := path.Dir(file); path.Base(file) {
 		case "Chart.yaml":
@@ -116,6 +131,7 @@ func (f *folder) findSources(files []string) {
 	for _, k := range all {
 		f.handDown(k)
 	}
+	return all
 }
 
 // handDown gives the mover and the patcher of k to the kustomizations that it includes.
@@ -155,9 +171,10 @@ func (f *folder) addKustomization(file string) *kustomization {
 	if k.namespace != "" || k.renames {
 		k.mover = k
 	}
-	for key := range root.Get("commonAnnotations").Members() {
+	for key, value := range root.Get("commonAnnotations").Members() {
 		if isControllerAnnotation(key.Text()) {
 			k.skip([]sketch{{matters: true}})
+			k.guards = k.guards || mentionsGuard(key.Text()+": "+value.Text())
 		}
 	}
 	for key, list := range root.Members() {
@@ -166,7 +183,10 @@ func (f *folder) addKustomization(file string) *kustomization {
 			case "resources", "bases", "components":
 				k.resources, f.resources[name] = append(k.resources, name), k
 			case "patches", "patchesStrategicMerge", "patchesJson6902":
-				k.addPatch(item.Get("target", "name").Text(), f.sketchPatch(dir, item)...)
+				text := f.patchText(dir, item)
+				changes := sketchPatch(text, item)
+				k.addPatch(item.Get("target", "name").Text(), changes...)
+				k.guards = k.guards || len(changes) > 0 && mentionsGuard(text)
 			case "replacements":
 				for target := range item.Get("targets").Items() {
 					if shapesRoutes(target.Get("select", "kind").Text()) {
@@ -184,13 +204,26 @@ func (f *folder) addKustomization(file string) *kustomization {
 	return k
 }
 
-// sketchPatch describes an item of a list of patches, and keeps its file from being read.
-func (f *folder) sketchPatch(dir string, item *document.Node) []sketch {
+// patchText returns the text of an item of a list of patches, and keeps its file from being read.
+func (f *folder) patchText(dir string, item *document.Node) string {
 	text := cmp.Or(item.Get("patch"), item.Get("path"), item).Text()
 	if file := path.Join(dir, text); !strings.Contains(text, ":") {
 		f.patches[file] = true
 		text, _ = readText(f.fsys, file) // it may lie outside the directory
 	}
+	return text
+}
+
+// pointerEnd matches the last key in the path of a JSON patch.
+var pointerEnd = regexp.MustCompile(`/(?:annotations|spec(?:/\w+)*)/([\w.~/-]+)`)
+
+// mentionsGuard reports whether a patch has a guard as a key, or in a path.
+func mentionsGuard(patch string) bool {
+	return sketchOne(strings.ReplaceAll(pointerEnd.ReplaceAllString(patch, "- , $1: , "), "~1", "/")).guards != nil
+}
+
+// sketchPatch describes an item of a list of patches, as far as it matters.
+func sketchPatch(text string, item *document.Node) []sketch {
 	list := sketchAll(text)
 	switch kind := item.Get("target", "kind").Text(); {
 	case kind == "Service": // the annotation may be in the path of a JSON patch

@@ -74,8 +74,9 @@ func (e *notManifestError) Unwrap() error { return e.err }
 // In a directory it reads the files that end in .yaml, .yml or .json, in any
 // letter case, in lexical order. It skips those that are not manifests, such as
 // the values of a Helm chart, with a note in Problems. It goes on after a file
-// that cannot be read, and joins the errors. Do not serve the Set then: the paths
-// that such a file seems to guard are in [Set.Dropped], but that is only a guess.
+// that cannot be read, and joins the errors. A kustomization that adds a guard is an
+// error too. Do not serve the Set then: the paths that an unreadable file seems to
+// guard are in [Set.Dropped], but that is only a guess.
 // A directory without any manifest is an error.
 //
 // A file that was added before, under any name, is not added again.

@@ -93,6 +93,8 @@ func (s *Set) add(o *Object) {
 		before = len(s.Problems)
 		if (validator{s, o}).validate(); len(s.Problems) > before && o.misplacesGuard() {
 			s.salvage(o)
+		} else if !s.Survey && o.mayHavePlaceholders() {
+			s.salvageRules(o, false)
 		}
 	}
 }

@@ -104,7 +104,7 @@ func (s *Set) examine(object *Object) bool {
 	if o.err != nil && strings.Contains(o.err.Detail, "helm template") {
 		s.addPlaceholder(o, o.err.Position, "{{")
 	}
-	if o.JSON != nil && (bytes.Contains(o.JSON, []byte("${")) || bytes.Contains(o.JSON, []byte("{{"))) {
+	if o.mayHavePlaceholders() {
 		s.findPlaceholders(o, "", root)
 	}
 	if o.lines != nil {
@@ -112,6 +112,10 @@ func (s *Set) examine(object *Object) bool {
 	}
 	s.addName(o.Ref.Kind, o.Ref.Name, nil)
 	return true
+}
+
+func (o *Object) mayHavePlaceholders() bool {
+	return bytes.Contains(o.JSON, []byte("${")) || bytes.Contains(o.JSON, []byte("{{"))
 }
 
 // placeholder matches an action of a Helm template, or a variable that is not escaped.

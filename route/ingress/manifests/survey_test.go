@@ -67,6 +67,58 @@ func TestBrokenFileOpensNoPath(t *testing.T) {
 	}
 }
 
+func TestPlaceholderOpensNoPath(t *testing.T) {
+	guarded := fmt.Sprintf(surveyedIngress, "admin", "nginx.ingress.kubernetes.io/auth-type: basic", "/admin/users")
+	open := fmt.Sprintf(surveyedIngress, "admin", "", "/admin/users")
+	for text, want := range map[string]string{
+		strings.Replace(guarded, "h.example", "'h.${ZONE}'", 1):          "^answered with 500",
+		strings.Replace(guarded, "h.example", "'{{ .Values.host }}'", 1): "^answered with 500",
+		strings.Replace(guarded, "/admin/users", "'/admin/${PAGE}'", 1):  "^answered with 500",
+		strings.Replace(guarded, "/admin/users", "'/admin/{{ .a }}'", 1): "^answered with 500",
+		strings.Replace(open, "{}", "{{ toYaml .Values.a }}", 1):         "^answered with 500",
+		strings.Replace(open, "{}", "${ANNOTATIONS}", 1):                 "^answered with 500",
+		strings.Replace(open, "h.example", "'h.${ZONE}'", 1):             "^forwarded",
+		strings.Replace(open, "{}", "{note: '${A}'}", 1):                 "^forwarded",
+	} {
+		var set manifests.Set
+		require.NoError(t, set.Read("a.yaml", strings.NewReader(text+"---\n"+fmt.Sprintf(surveyedIngress, "web", "", "/"))))
+		s, _ := dialects.Load(&set, nil, nil)
+		for path, want := range map[string]string{"/admin/users": want, "/cart": "^forwarded"} {
+			assert.Regexp(t, want, s.Explain(site.Request{URL: rewrite.URL{Scheme: "http", Host: "h.example", Path: path}}), text)
+		}
+	}
+}
+
+func TestKustomizationWithGuardIsNotServed(t *testing.T) {
+	const key = "nginx.ingress.kubernetes.io"
+	inline := func(kind, patch string) string {
+		return "patches: [{target: {kind: " + kind + "}, patch: '[{op: add, " + patch + "}]'}]"
+	}
+	for kustomization, guards := range map[string]bool{
+		"commonAnnotations: {" + key + "/auth-url: 'http://a/'}":                             true,
+		"patches: [{path: patch.yaml}]":                                                      true,
+		inline("Ingress", "path: /metadata/annotations/"+key+"~1auth-url, value: a"):         true,
+		inline("Ingress", "path: /metadata/annotations, value: {"+key+"/auth-url: a}"):       true,
+		inline("HTTPRoute", "path: /spec/rules/0/filters/-, value: {extensionRef: {a: b}}"):  true,
+		inline("HTTPProxy", "path: /spec/virtualhost/authorization, value: {a: b}"):          true,
+		inline("Ingress", "path: /metadata/annotations/"+key+"~1proxy-body-size, value: 1m"): false,
+		inline("Job", "path: /spec/authorization, value: a"):                                 false,
+		"namespace: shop": false,
+	} {
+		var set manifests.Set
+		err := set.ReadFS(fstest.MapFS{
+			"o/kustomization.yaml": {Data: []byte(kustomization)},
+			"o/patch.yaml":         {Data: []byte("kind: Ingress\nmetadata: {name: web, annotations: {" + key + "/auth-url: 'http://a/'}}")},
+			"web.yaml":             {Data: fmt.Appendf(nil, surveyedIngress, "web", "", "/")},
+		}, ".")
+		if guards {
+			assert.ErrorContains(t, err, "kubectl kustomize o", kustomization)
+		} else {
+			assert.NoError(t, err, kustomization)
+		}
+	}
+}
+
 func TestSurveyIsLinear(t *testing.T) {
 	cost.NewCounter(t).Linear("overlays", 40, func(n int) func() {
 		files := fstest.MapFS{"top/kustomization.yaml": {Data: []byte("namespace: a\nresources: [../0]")}}
