@@ -277,6 +277,7 @@ func TestKeepController(t *testing.T) {
 func TestOrdinaryIngressesGetNoWarning(t *testing.T) {
 	texts := []string{
 		edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /$2", "/api", "/api(/|$)(.*)", "Prefix", "ImplementationSpecific"),
+		edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /$1", "/api", "/api/(.+)", "Prefix", "ImplementationSpecific"),
 		edited(apiIngress, "team: shop", `haproxy.org/path-rewrite: /api/(.*) /\1`, "nginx", "haproxy"),
 		edited(apiIngress, "team: shop", "konghq.com/strip-path: 'true'", "nginx", "kong"),
 		edited(apiIngress, "/api", "/api/"),

@@ -66,6 +66,10 @@ func TestExpr(t *testing.T) {
 	assert.True(t, e.Anchored() && e.OpenEnded() && e.Group(2).Any)
 	group, toEnd := e.Rest()
 	assert.True(t, group == 2 && toEnd)
+	for text, want := range map[string]bool{`/a/(.+)`: true, `/(a/.*)`: true, `/a($|/.*)`: true, `/a/(.+?)`: false, `/(a|b.*)`: false, `/(\d+)`: false} {
+		_, toEnd := parse(t, text).Rest()
+		assert.Equal(t, want, toEnd, text)
+	}
 	text, _ := parse(t, `/a\.b`).Literal()
 	assert.Equal(t, "/a.b", text)
 	for _, text := range []string{``, `^`, `^/`, `(.*)$`, `/(a|)`} {

@@ -104,7 +104,20 @@ func (e *Expr) Rest() (group int, toEnd bool) {
 	if isAny(last) {
 		return last.MaxCap(), true
 	}
-	return 0, isEnd(last) || isSubpath(last)
+	return 0, reachesEnd(last)
+}
+
+// reachesEnd reports whether every match of re plainly goes on to the end of the path.
+func reachesEnd(re *syntax.Regexp) bool {
+	switch re = inside(re); {
+	case re.Op == syntax.OpConcat:
+		return reachesEnd(re.Sub[len(re.Sub)-1])
+	case re.Op == syntax.OpAlternate:
+		return !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !reachesEnd(sub) })
+	case isGreedy(re, syntax.OpPlus):
+		return re.Sub[0].Op == syntax.OpAnyCharNotNL
+	}
+	return isAny(re) || isEnd(re) || isSubpath(re)
 }
 
 // IsPlainPath reports whether p means the same to an expression and to a prefix:

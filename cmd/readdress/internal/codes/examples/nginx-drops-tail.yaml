@@ -10,6 +10,6 @@ spec:
   - host: shop.example
     http:
       paths:
-      - path: /foo/bar/(.+)
+      - path: /foo/bar/([0-9]+)
         pathType: ImplementationSpecific
         backend: {service: {name: web, port: {number: 80}}}
