@@ -28,7 +28,7 @@ func TestPlayReadsFiles(t *testing.T) {
 	inFolder(t, map[string]string{
 		"app/a/first.yaml": "\ufeffkind: Service\r\nmetadata: {name: a}\r\n",
 		"app/a.yaml":       service,
-		"app/broken.yml":   "kind: [",
+		"app/broken.yml":   "kind: Ingress\nspec: [",
 		"app/values.yaml":  "password: private\n",
 		"app/notes.txt":    service,
 		"rules.json":       "[]",
@@ -39,7 +39,7 @@ func TestPlayReadsFiles(t *testing.T) {
 		{Name: "rules.json", Text: "[]"},
 		{Name: "app/a/first.yaml", Text: service},
 		{Name: "app/a.yaml", Text: service},
-		{Name: "app/broken.yml", Text: "kind: ["},
+		{Name: "app/broken.yml", Text: "kind: Ingress\nspec: ["},
 		{Name: "-", Text: "piped"},
 	}, files)
 }

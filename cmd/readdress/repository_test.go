@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -101,51 +102,57 @@ func TestRepository(t *testing.T) {
 		faults, says string
 		incomplete   bool // so diff and convert refuse
 	}{
-		"broken bystander":    {tree{"a.yaml": "kind: Job\nspec: [\n  kind: Ingress"}, "", "seems to have no routes", false},
-		"binary":              {tree{"a.yaml": "\x00GITCRYPT\xff"}, "", "a.yaml", false},
-		"no kind":             {tree{"a.yaml": "apiVersion: v1\nmetadata: {name: a}", "b.yaml": "a: b\n---\nkind: Job"}, "", "b.yaml", false},
-		"broken Ingress":      {tree{"a.yaml": apiIngress + "]"}, unreadable, "not YAML", true},
-		"broken JSON list":    {tree{"a.json": `{"kind":"List","items":[{"kind":"Ingress"`}, unreadable, "not JSON", true},
-		"broken ConfigMap":    {tree{"a.yaml": "kind: ConfigMap\nmetadata: {name: ingress-nginx-controller"}, unreadable, "", true},
-		"chart":               {tree{"c d/Chart.yaml": "name: c", "c d/templates/a.yaml": template, "c d/templates/b/c.yaml": template}, unrendered, "helm template 'c d'", true},
-		"chart of jobs":       {tree{"c/Chart.yaml": "name: c", "c/templates/a.yaml": "kind: Job\nmetadata: {{ .a }}"}, "", "helm template c", false},
-		"lone template":       {tree{"a.yaml": template}, unrendered, "helm template", true},
-		"valid template":      {tree{"a.yaml": edited(apiIngress, "shop.example", "{{ .Values.host }}")}, unrendered, "helm template", false},
-		"variables":           {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${zone}", "name: api", "name: '${APP}'")}, unrendered, "flux envsubst", false},
-		"variable in a list":  {tree{"a.yaml": edited(apiRoute, "example", "${ZONE}")}, unrendered, "flux envsubst", true},
-		"variable port":       {tree{"a.yaml": edited(apiIngress, "80", "'${PORT:=80}'")}, unrendered, "flux envsubst", false},
-		"variable and typo":   {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${ZONE}", "team", nginxKey+"typo")}, "warning nginx-unknown, " + unrendered, "", false},
-		"variable of nginx":   {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /${arg_a}", "shop", "b")}, "error nginx-variable", "", false},
-		"encrypted Secret":    {tree{"a.yaml": "kind: ENC[x]\n" + sops}, "", "sops --decrypt a.yaml", false},
-		"encrypted Ingress":   {tree{"a.yaml": edited(apiIngress, "kind: Ingress", "kind: ENC[x]") + sops}, unrendered, "sops --decrypt", true},
-		"patch":               {tree{"o/kustomization.yaml": "patches: [{path: p.yaml}]", "o/p.yaml": "kind: Ingress\nmetadata: {name: web}"}, unrendered, "kubectl kustomize o", true},
-		"inline patch":        {tree{"kustomization.yaml": "patches: [{target: {kind: Ingress}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
-		"common guard":        {tree{"kustomization.yaml": "commonAnnotations: {konghq.com/plugins: login}"}, unrendered, "", true},
-		"replacement":         {tree{"kustomization.yaml": "replacements: [{targets: [{select: {kind: Ingress}}]}]"}, unrendered, "", true},
-		"patch by name":       {tree{"kustomization.yaml": "patches: [{target: {name: web}, path: ../p.yaml}]"}, unrendered, "", true},
-		"patch of a job":      {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, "", "", false},
-		"namespace":           {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
-		"namespace and typo":  {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, "error unknown-service", "kubectl kustomize", false},
-		"host of an overlay":  {overlay("api"), unrendered, "kubectl kustomize o", true},
-		"host of no overlay":  {overlay("other"), "warning manifest-field, " + unrendered, "", true},
-		"kustomize variable":  {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", false},
-		"variable listener":   {tree{"a.yaml": apiRoute, "b.yaml": gateway}, unrendered, "flux envsubst", false},
-		"other listener":      {tree{"a.yaml": apiRoute, "b.yaml": edited(gateway, "${ZONE}", "test")}, "error gateway-parent", "", false},
-		"two clusters":        {tree{"a/i.yaml": apiIngress, "b/i.yaml": apiIngress}, "error manifest-duplicate", "separately", false},
-		"removed version":     {tree{"a.yaml": edited(apiIngress, "/v1", "/v1beta1")}, "", "1.22", false},
-		"refused robots":      {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"configuration-snippet: 'if ($http_user_agent ~ bot) { return 403; }'")}, "", "", false},
-		"two overlays":        {tree{"a/kustomization.yaml": "resources: [i.yaml]", "a/i.yaml": apiIngress, "b/kustomization.yaml": "resources: [i.yaml]", "b/i.yaml": apiIngress}, unrendered, "", false},
-		"duplicates":          {tree{"a.yaml": release, "b.yaml": release, "c.yaml": apiIngress, "d.yaml": apiIngress}, "error manifest-duplicate", "", false},
-		"Service of a chart":  {tree{"a.yaml": release, "b.yaml": service, "c.yaml": apiIngress}, "", "may provide it", false},
-		"redirect":            {tree{"a.yaml": service, "b.yaml": edited(apiIngress, "team: shop", nginxKey+"permanent-redirect: https://b.example$request_uri")}, "", "forwards no request", false},
-		"tuning":              {tree{"a.yaml": policy + "tls: {minVersion: '1.3'}"}, "", "", false},
-		"client certificates": {tree{"a.yaml": policy + "tls: {clientValidation: {}}"}, "warning manifest-guard", "", false},
-		"two Gateways":        {tree{"a.yaml": edited(apiRoute, "shop", "b"), "b.yaml": edited(apiRoute, "shop", "b", "name: api", "name: b", "edge", "lan")}, "", "one proxy serves both", false},
-		"two classes":         {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik")}, "", "one proxy serves both", false},
-		"two of one class":    {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik"), "c.yaml": of("c", "traefik")}, "warning shadowed", "b.yaml:14", false},
-		"one controller":      {tree{"a.yaml": of("a", "")}, "", "dialect nginx is assumed", false},
-		"two controllers":     {tree{"a.yaml": of("a", ""), "b.yaml": edited(of("b", "kong"), "shop", "b")}, "", "dialect haproxy is assumed", false},
-		"guard of no class":   {tree{"a.yaml": edited(of("a", ""), "team: shop", "ingress.kubernetes.io/allow-list: 10.0.0.0/8")}, "error haproxy-access", "", false},
+		"broken bystander":        {tree{"a.yaml": "kind: Job\nspec: [\n  kind: Ingress"}, "", "seems to have no routes", false},
+		"broken kind":             {tree{"a.yaml": "apiVersion: v1\nkind: ["}, "", "seems to have no routes", false},
+		"broken kind of route":    {tree{"a.yaml": "apiVersion: networking.k8s.io/v1\nkind: ["}, unreadable, "not YAML", true},
+		"binary":                  {tree{"a.yaml": "\x00GITCRYPT\xff"}, "", "a.yaml", false},
+		"no kind":                 {tree{"a.yaml": "apiVersion: v1\nmetadata: {name: a}", "b.yaml": "a: b\n---\nkind: Job"}, "", "b.yaml", false},
+		"broken Ingress":          {tree{"a.yaml": apiIngress + "]"}, unreadable, "not YAML", true},
+		"broken JSON list":        {tree{"a.json": `{"kind":"List","items":[{"kind":"Ingress"`}, unreadable, "not JSON", true},
+		"broken ConfigMap":        {tree{"a.yaml": "kind: ConfigMap\nmetadata: {name: ingress-nginx-controller"}, unreadable, "", true},
+		"chart":                   {tree{"c d/Chart.yaml": "name: c", "c d/templates/a.yaml": template, "c d/templates/b/c.yaml": template}, unrendered, "helm template 'c d'", true},
+		"chart of jobs":           {tree{"c/Chart.yaml": "name: c", "c/templates/a.yaml": "kind: Job\nmetadata: {{ .a }}"}, "", "helm template c", false},
+		"lone template":           {tree{"a.yaml": template}, unrendered, "helm template", true},
+		"valid template":          {tree{"a.yaml": edited(apiIngress, "shop.example", "{{ .Values.host }}")}, unrendered, "helm template", false},
+		"variables":               {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${zone}", "name: api", "name: '${APP}'")}, unrendered, "flux envsubst", false},
+		"variable in a list":      {tree{"a.yaml": edited(apiRoute, "example", "${ZONE}")}, unrendered, "flux envsubst", true},
+		"variable port":           {tree{"a.yaml": edited(apiIngress, "80", "'${PORT:=80}'")}, unrendered, "flux envsubst", false},
+		"variable and typo":       {tree{"a.yaml": edited(apiIngress, "host: shop.example", "host: ${ZONE}", "team", nginxKey+"typo")}, "warning nginx-unknown, " + unrendered, "", false},
+		"variable of nginx":       {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"rewrite-target: /${arg_a}", "shop", "b")}, "error nginx-variable", "", false},
+		"encrypted Secret":        {tree{"a.yaml": "kind: ENC[x]\n" + sops}, "", "sops --decrypt a.yaml", false},
+		"encrypted Ingress":       {tree{"a.yaml": edited(apiIngress, "kind: Ingress", "kind: ENC[x]") + sops}, unrendered, "sops --decrypt", true},
+		"patch":                   {tree{"o/kustomization.yaml": "patches: [{path: p.yaml}]", "o/p.yaml": "kind: Ingress\nmetadata: {name: web}"}, unrendered, "kubectl kustomize o", true},
+		"inline patch":            {tree{"kustomization.yaml": "patches: [{target: {kind: Ingress}, patch: '[{op: remove}]'}]"}, unrendered, "", true},
+		"common guard":            {tree{"kustomization.yaml": "commonAnnotations: {konghq.com/plugins: login}"}, unrendered, "", true},
+		"replacement":             {tree{"kustomization.yaml": "replacements: [{targets: [{select: {kind: Ingress}}]}]"}, unrendered, "", true},
+		"patch by name":           {tree{"kustomization.yaml": "patches: [{target: {name: web}, path: ../p.yaml}]"}, unrendered, "", true},
+		"patch of a job":          {tree{"kustomization.yaml": "patches: [{target: {kind: Job}, patch: '[{op: remove}]'}]"}, "", "", false},
+		"namespace":               {tree{"o/kustomization.yaml": "namespace: store\nresources: [../b, .]", "b/kustomization.yaml": "resources: [r.yaml]", "b/r.yaml": inStore}, unrendered, "kubectl kustomize o", false},
+		"namespace and typo":      {tree{"kustomization.yaml": "namespace: store\nresources: [a.yaml, s.yaml]", "a.yaml": apiIngress, "s.yaml": service}, "error unknown-service", "kubectl kustomize", false},
+		"host of an overlay":      {overlay("api"), unrendered, "kubectl kustomize o", true},
+		"host of no overlay":      {overlay("other"), "warning manifest-field, " + unrendered, "", true},
+		"kustomize variable":      {tree{"kustomization.yaml": "resources: [a.yaml]\nvars: [{name: A}]", "a.yaml": edited(apiIngress, "shop.example", "$(A)")}, unrendered, "", false},
+		"variable listener":       {tree{"a.yaml": apiRoute, "b.yaml": gateway}, unrendered, "flux envsubst", false},
+		"other listener":          {tree{"a.yaml": apiRoute, "b.yaml": edited(gateway, "${ZONE}", "test")}, "error gateway-parent", "", false},
+		"two clusters":            {tree{"a/i.yaml": apiIngress, "b/i.yaml": apiIngress}, "error manifest-duplicate", "separately", false},
+		"removed version":         {tree{"a.yaml": edited(apiIngress, "/v1", "/v1beta1")}, "", "1.22", false},
+		"refused robots":          {tree{"a.yaml": edited(apiIngress, "team: shop", nginxKey+"configuration-snippet: 'if ($http_user_agent ~ bot) { return 403; }'")}, "", "", false},
+		"two overlays":            {tree{"a/kustomization.yaml": "resources: [i.yaml]", "a/i.yaml": apiIngress, "b/kustomization.yaml": "resources: [i.yaml]", "b/i.yaml": apiIngress}, unrendered, "", false},
+		"duplicates":              {tree{"a.yaml": release, "b.yaml": release, "c.yaml": apiIngress, "d.yaml": apiIngress}, "error manifest-duplicate", "", false},
+		"Service of two clusters": {tree{"a/s.yaml": service, "b/s.yaml": edited(service, "web}", "web, labels: {a: b}}")}, "", "already defined", false},
+		"Services that differ":    {tree{"a/s.yaml": service, "b/s.yaml": edited(service, "80", "81")}, "error manifest-duplicate", "", false},
+		"class of two clusters":   {tree{"a/c.yaml": "kind: IngressClass\nmetadata: {name: a}", "b/c.yaml": "kind: IngressClass\nmetadata: {name: a}"}, "", "already defined", false},
+		"passthrough":             {tree{"a.yaml": edited(apiIngress, "shop.example", "a.example", "team: shop", nginxKey+"ssl-passthrough: 'true'"), "b.yaml": edited(apiIngress, "  name: api", "  name: b")}, "error nginx-access", "", false},
+		"Service of a chart":      {tree{"a.yaml": release, "b.yaml": service, "c.yaml": apiIngress}, "", "may provide it", false},
+		"redirect":                {tree{"a.yaml": service, "b.yaml": edited(apiIngress, "team: shop", nginxKey+"permanent-redirect: https://b.example$request_uri")}, "", "forwards no request", false},
+		"tuning":                  {tree{"a.yaml": policy + "tls: {minVersion: '1.3'}"}, "", "", false},
+		"client certificates":     {tree{"a.yaml": policy + "tls: {clientValidation: {}}"}, "warning manifest-guard", "", false},
+		"two Gateways":            {tree{"a.yaml": edited(apiRoute, "shop", "b"), "b.yaml": edited(apiRoute, "shop", "b", "name: api", "name: b", "edge", "lan")}, "", "one proxy serves both", false},
+		"two classes":             {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik")}, "", "one proxy serves both", false},
+		"two of one class":        {tree{"a.yaml": of("a", "kong"), "b.yaml": of("b", "traefik"), "c.yaml": of("c", "traefik")}, "warning shadowed", "b.yaml:14", false},
+		"one controller":          {tree{"a.yaml": of("a", "")}, "", "dialect nginx is assumed", false},
+		"two controllers":         {tree{"a.yaml": of("a", ""), "b.yaml": edited(of("b", "kong"), "shop", "b")}, "", "dialect haproxy is assumed", false},
+		"guard of no class":       {tree{"a.yaml": edited(of("a", ""), "team: shop", "ingress.kubernetes.io/allow-list: 10.0.0.0/8")}, "error haproxy-access", "", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			enterRepository(t, tt.files)
@@ -188,6 +195,14 @@ func TestNothingReadable(t *testing.T) {
 		exit, out := runInProcess(line)
 		assert.Equal(t, exitUnusable, exit, out)
 	}
+}
+
+func TestLinksToNoFile(t *testing.T) {
+	enterRepository(t, nil)
+	if err := errors.Join(os.Symlink("missing", "a.yaml"), os.Symlink(t.TempDir(), "b.yaml")); err != nil {
+		t.Skip(err)
+	}
+	assert.Equal(t, 2, strings.Count(assertFaults(t, "", "."), "manifest-unreadable"))
 }
 
 func TestAnswersNameWhatWasDropped(t *testing.T) {

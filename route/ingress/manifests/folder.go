@@ -268,7 +268,7 @@ var variableInFlow = regexp.MustCompile(`[:-] +[\[{][^"'\n]*\$\{\w`)
 func (f *folder) skip(file string, err error) (isSource bool) {
 	text, searched := readText(f.fsys, file)
 	list, name := sketchAll(text), f.show(file)
-	if !searched {
+	if info, err := fs.Stat(f.fsys, file); !searched && !errors.Is(err, fs.ErrNotExist) && (err != nil || !info.IsDir()) { // a link may lead to no file
 		list = []sketch{{matters: true}}
 	}
 	g := newGap(Position{File: name}, err.Error())

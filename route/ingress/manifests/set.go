@@ -3,6 +3,7 @@ package manifests
 // The Set and the objects that it admits.
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -108,7 +109,7 @@ func (s *Set) reportDuplicate(o, first *Object) {
 	case !isKnown(o.Ref):
 		s.reportUnread(o)
 		return
-	case kind == "Namespace" && maps.Equal(o.Labels, first.Labels), kind == "ConfigMap" && s.Survey && o.configures(nil) == "":
+	case kind == "Namespace" && maps.Equal(o.Labels, first.Labels), kind == "ConfigMap" && s.Survey && o.configures(nil) == "", s.Survey && o.repeats(first):
 		severity = ingress.Note
 	}
 	fix := "remove or rename one"
@@ -116,6 +117,15 @@ func (s *Set) reportDuplicate(o, first *Object) {
 		fix += ", or check the folders separately if they are for different clusters"
 	}
 	s.report(severity, CodeDuplicate, o, nil, "it is already defined at %v: %s", first.Position(), fix)
+}
+
+// repeats reports whether o is no route, and means the same to routes as first does.
+func (o *Object) repeats(first *Object) bool {
+	if v, ok := first.value.(*service); ok {
+		var own service
+		return o.Decode(&own) == nil && slices.Equal(own.Spec.Ports, v.Spec.Ports) && maps.Equal(o.Annotations, first.Annotations)
+	}
+	return !slices.Contains(routeKinds, o.Ref.Kind) && o.JSON != nil && bytes.Equal(o.JSON, first.JSON)
 }
 
 // checkStrings reports whether all annotations and labels are strings.

@@ -32,6 +32,7 @@ var (
 	keyAndValue  = regexp.MustCompile(`([\w./-]+)["']?[ \t]*:[ \t]*["']?((?:\{\{|[^\s"',\[{])[^\s"',]*)?`)
 	hostnameList = regexp.MustCompile(`hostnames["']?:([^:]*)`)
 	dottedName   = regexp.MustCompile(`[\w*${}-]+(?:\.[\w${}-]+)+|\{\{`)
+	routingGroup = regexp.MustCompile(`networking\.k8s\.io/|^(?:extensions|projectcontour\.io|traefik\.)`)
 	routeKeys    = strings.Fields("backendRefs defaultBackend ingressClassName parentRefs pathType virtualhost")
 )
 
@@ -64,11 +65,13 @@ func sketchOne(text string) (k sketch) {
 	for _, m := range topLevelKind.FindAllStringSubmatch(text, -1) {
 		outer = append(outer, m[1])
 	}
-	var hasRoutes, annotated, attached bool
+	var hasRoutes, routing, annotated, attached bool
 	for _, m := range keyAndValue.FindAllStringSubmatch(text, -1) {
 		switch key, value := m[1], strings.TrimRight(m[2], "}]"); key {
 		case "kind":
 			all = append(all, value)
+		case "apiVersion":
+			routing = routing || routingGroup.MatchString(value)
 		case "name":
 			k.name = cmp.Or(k.name, value)
 		case "namespace":
@@ -93,7 +96,7 @@ func sketchOne(text string) (k sketch) {
 		k.name = ""
 	}
 	if outer == nil || strings.HasSuffix(outer[0], "List") { // any of the kinds may be an object's
-		outer, k.matters = all, hasRoutes || slices.Equal(all, []string{""})
+		outer, k.matters = all, hasRoutes || routing && cmp.Or(all...) == ""
 	}
 	for _, kind := range outer {
 		if shapesRoutes(kind) || kind == "Service" && annotated || kind == "ConfigMap" && dialectOfName(k.name) != "" || attached && strings.HasSuffix(kind, "Policy") {

@@ -5,10 +5,12 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -90,6 +92,9 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 		if pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source) && b.OpenRequest.URL.Path == b.GuardedRequest.URL.Path && b.Guarded.Entry.Response.Refuses() {
 			continue // the path refuses by a condition, such as a User-Agent, and is meant to serve the rest
 		}
+		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(slices.DeleteFunc(slices.Clone(b.Guarded.Entry.Policies), isPassthrough)) {
+			continue
+		}
 		add(ingress.Problem{
 			Severity: ingress.Warning, Code: CodeOpenPath, Related: []ingress.Source{pathOf(b.Guarded.Entry.Source)},
 			Detail: fmt.Sprintf("%v reaches %s of %s without the guard that %v has to pass: guard this route too", b.OpenRequest, b.Path, b.Backend, b.GuardedRequest),
@@ -102,3 +107,6 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 	}
 	return problems
 }
+
+// isPassthrough reports whether p only leaves TLS to the backend, which keeps nobody out.
+func isPassthrough(p policy.Policy) bool { return strings.HasSuffix(p.Origin, "passthrough") }
