@@ -245,7 +245,17 @@ func TestKeepController(t *testing.T) {
 	expression := func(path string) string {
 		return edited(annotated("use-regex: 'true'"), "/api", path, "Prefix", "ImplementationSpecific")
 	}
+	inStore := edited(apiRoute, "port: 80", "port: 80, namespace: store")
+	edge := edited(apiRoute, "name: edge", "name: edge, namespace: net") + "---\nkind: Gateway\nmetadata: {name: edge}\nspec: {listeners: [{name: a, port: 80, protocol: HTTP}]}"
 	for text, want := range map[string]string{
+		inStore:                                "",
+		edge:                                   "",
+		annotated("auth-tls-secret: store/ca"): "",
+		edited(forwardAuth("address: 'http://a/'"), "default-a", "my-store-a"): "",
+		edited(inStore, "{name: api}", "{name: api, namespace: default}"):      "error gateway-grant",
+		edited(edge, "{name: edge}", "{name: lan}"):                            "warning gateway-parent",
+		edited(forwardAuth("address: 'http://a/'"), "default-a", "store-b"):    "error traefik-middleware",
+
 		annotated("auth-url: https://login.example/"): "",
 		edited(apiIngress, "nginx", "traefik", "team: shop", "traefik.ingress.kubernetes.io/router.middlewares: login@file"): "",
 		annotated("auth-type: digest"):                                                                   "",

@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
@@ -24,19 +25,57 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 		// haproxy is also the last resort for an Ingress that points to no dialect.
 		foreign[d.Ingress] = d.Rewriter == "" && !misspelled || d.Rewriter == "haproxy" && isAssumed(c.Set, d)
 	}
+	unplaced := withoutNamespace(c.Set)
 	hasMiddlewares := c.Set.OfKind("traefik.io", "Middleware") != nil
 	for i := range list {
 		d := &list[i]
 		missing := missingMiddleware.FindStringSubmatch(d.Detail)
 		aboutClass := d.Code == string(ingress.CodeUnmatched) || d.Code == string(nginx.CodeForeign)
-		if aboutClass && foreign[d.source] || missing != nil && (missing[1] != "kubernetescrd" || !hasMiddlewares) {
+		if aboutClass && foreign[d.source] || missing != nil && (missing[2] != "kubernetescrd" || !hasMiddlewares) {
 			d.Level = ingress.Note // it is still worth knowing that nothing was checked
+		} else if d.Level != ingress.Note && unplaced.explains(d) {
+			d.Level, d.Detail = ingress.Note, "this holds only if objects without a namespace go to default: "+d.Detail
 		}
 	}
 	hasServices := c.Set.Cluster().Service != nil
 	return slices.DeleteFunc(append(list, strayGuards(c)...), func(d Diagnostic) bool {
 		return d.unsupported() || d.Code == string(ingress.CodeUnresolvedPort) && !hasServices
 	})
+}
+
+// An objectSet holds objects by kind and name.
+type objectSet map[[2]string]bool
+
+// withoutNamespace returns the objects that Helm, Flux or kubectl -n may put in any namespace.
+func withoutNamespace(set *manifests.Set) objectSet {
+	found := make(objectSet)
+	for _, o := range set.Objects() {
+		var v struct{ Metadata struct{ Namespace string } }
+		if o.Ref.Namespace == "default" && o.Decode(&v) == nil && v.Metadata.Namespace == "" {
+			found[[2]string{o.Ref.Kind, o.Ref.Name}] = true
+		}
+	}
+	return found
+}
+
+var (
+	crossesNamespaces = regexp.MustCompile(`HTTPRoutes of namespace default\b|is in another namespace|looked up in namespace default\b`)
+	missingGateway    = regexp.MustCompile(`^Gateway [^/ ]+/(\S+) is not among`)
+)
+
+// explains reports whether d may be gone once the objects of s have their namespace.
+func (s objectSet) explains(d *Diagnostic) bool {
+	if m := missingGateway.FindStringSubmatch(d.Detail); m != nil {
+		return s[[2]string{"Gateway", m[1]}]
+	}
+	if m := missingMiddleware.FindStringSubmatch(d.Detail); m != nil {
+		for _, name, ok := strings.Cut(m[1], "-"); ok; _, name, ok = strings.Cut(name, "-") { // Traefik writes namespace-name
+			if s[[2]string{"Middleware", name}] {
+				return true
+			}
+		}
+	}
+	return s[[2]string{d.source.Kind, d.source.Name}] && crossesNamespaces.MatchString(d.Detail)
 }
 
 // platformClasses belong to controllers that read the annotations of no dialect.
@@ -66,7 +105,7 @@ func strayGuards(c *engine.Config) (list []Diagnostic) {
 }
 
 // missingMiddleware matches a well-formed reference, which Traefik may resolve outside the files.
-var missingMiddleware = regexp.MustCompile(`^there is no Middleware for "[^"@]+@(kubernetescrd|file|http|internal)"`)
+var missingMiddleware = regexp.MustCompile(`^there is no Middleware for "([^"@]+)@(kubernetescrd|file|http|internal)"`)
 
 // limitations are the codes for what is valid and not implemented here. A code that
 // also stands for mistakes has the words that tell the two apart.
