@@ -232,7 +232,30 @@ func TestAnswersNameWhatWasDropped(t *testing.T) {
 			assert.Equal(t, code == "manifest-unreadable", exit == exitFound, out)
 			assert.Contains(t, out, ": "+code+": ")
 			assert.NotContains(t, out, "100.0 %")
+			_, out = runInProcess("test -v table")
+			assert.Contains(t, out, "not exercised: dropped by "+code)
 		})
+	}
+}
+
+func TestAssumedDialect(t *testing.T) {
+	for other, want := range map[string]string{
+		"kind: Middleware\nmetadata: {name: a}":                                                       "traefik",
+		"kind: HTTPProxy\nmetadata: {name: a}":                                                        "contour",
+		"apiVersion: configuration.konghq.com/v1\nkind: KongPlugin\nmetadata: {name: a}":              "kong",
+		"kind: ConfigMap\nmetadata: {name: ingress-nginx-controller}":                                 "nginx",
+		"kind: ConfigMap\nmetadata: {name: nginx-config}":                                             "haproxy",
+		"kind: Middleware\nmetadata: {name: a}\n---\nkind: HTTPProxy\nmetadata: {name: a}":            "haproxy",
+		"kind: Middleware\nmetadata: {name: a}\n---\n" + edited(apiIngress, "name: api", "name: web"): "nginx",
+	} {
+		inFolder(t, tree{
+			"a.yaml": edited(apiIngress, "nginx", "", "shop", "b"), "b.yaml": other,
+			"table": "manifests: [.]\ncases: [{request: c.example, status: 404}]",
+		})
+		_, out := runInProcess("explain . https://b.example/api")
+		assert.Contains(t, out, "assumed to be for "+want, other)
+		_, out = runInProcess("test table")
+		assert.Contains(t, out, "the dialect "+want+" is assumed", other)
 	}
 }
 

@@ -92,7 +92,7 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	}
 	stop := term.Busy(env.stderr, "running the cases")
 	coverage, dropped := engine.NewCoverage(config), lint.Dropped(config)
-	coverage.AddMissing(lint.Missing(dropped))
+	coverage.AddMissing(lint.Missing(config, dropped))
 	r := testResult{name: name, cases: len(t.Cases), failures: t.Run(coverage), coverage: coverage, least: least}
 	r.broken = slices.ContainsFunc(dropped, func(d lint.Diagnostic) bool { return d.Code == string(manifests.CodeUnreadable) })
 	found := sync.OnceValue(func() []lint.Diagnostic { return lint.Run(config) })
@@ -101,7 +101,7 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 			r.causes = append(r.causes, lint.Explain(config, f.Explanation, found())...)
 		}
 	}
-	r.causes = lint.Sorted(append(r.causes, lint.Review(config, dropped)...))
+	r.causes = lint.Sorted(slices.Concat(r.causes, lint.Review(config, dropped), lint.Assumptions(config)))
 	stop()
 	return r.ok(), r.write(env, verbose)
 }
@@ -111,7 +111,7 @@ type testResult struct {
 	name     string
 	cases    int
 	failures []golden.Failure
-	causes   []lint.Diagnostic // of the failures, and of all that was dropped
+	causes   []lint.Diagnostic // of the failures, of all that was dropped, and the assumed dialects
 	broken   bool              // a file that may affect routes cannot be read
 	coverage *engine.Coverage
 	least    float64

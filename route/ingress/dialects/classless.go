@@ -5,15 +5,17 @@ package dialects
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // assumeClass gives the Ingresses that have neither a class nor a controller's
 // annotations to the only controller in the manifests, and returns them. given is the
-// caller's cluster. A ConfigMap is known only by its name, so it can speak against a
-// choice but cannot make one.
+// caller's cluster. Other objects choose only if no class or Ingress does, but a
+// ConfigMap can always speak against a choice.
 func (l *loader) assumeClass(given *ingress.Cluster) map[ingress.Source]bool {
 	isClassless := func(in *ingress.Ingress) bool {
 		class, _ := l.cluster.Class(in)
@@ -30,6 +32,9 @@ func (l *loader) assumeClass(given *ingress.Cluster) map[ingress.Source]bool {
 		named = append(named, l.writtenFor(in, all))
 	}
 	named = slices.DeleteFunc(named, func(name string) bool { return name == "" })
+	if len(named) == 0 {
+		named = append(named, l.implied...)
+	}
 	if len(named) == 0 || len(slices.Compact(slices.AppendSeq(named, maps.Keys(l.opts.ConfigMaps)))) > 1 {
 		return nil
 	}
@@ -41,6 +46,26 @@ func (l *loader) assumeClass(given *ingress.Cluster) map[ingress.Source]bool {
 		}
 	}
 	return assumed
+}
+
+// impliedBy returns the dialects of the controllers that have objects of their own in
+// set. Applications also have ConfigMaps with names such as nginx-config.
+func impliedBy(set *manifests.Set, configMaps map[string]*ingress.ConfigMap) (names []string) {
+	for name, own := range map[string][]*manifests.Object{
+		"contour": set.OfKind("projectcontour.io", "HTTPProxy"),
+		"kong":    set.OfKind("configuration.konghq.com", "KongPlugin"),
+		"traefik": set.OfKind("traefik.io", "Middleware"),
+	} {
+		if own != nil {
+			names = append(names, name)
+		}
+	}
+	for name, m := range configMaps {
+		if m != nil && strings.Contains(m.Name, "ingress") {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // writtenFor returns the dialect that the class or the annotations of in point to, or "".

@@ -34,6 +34,7 @@ type Objects struct {
 	configMaps    map[string]*ingress.ConfigMap // by dialect
 	allConfigMaps []*ingress.ConfigMap
 	inManifests   []*ingress.Ingress // all of them, even if the caller removes some
+	implied       []string           // the dialects that objects other than Ingresses point to
 	problems      []ingress.Problem
 }
 

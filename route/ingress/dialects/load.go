@@ -14,7 +14,7 @@ import (
 // ObjectsOf returns the objects of set. It finds the controllers' ConfigMaps by their
 // usual names, or by opts.ConfigMapNames. opts may be nil.
 //
-// If set points to only one controller, by its classes or annotations, that
+// If set points to only one controller, by its classes, annotations or objects, that
 // one also gets the Ingresses that name none. Otherwise they go to package haproxy.
 func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 	o := &Objects{
@@ -23,6 +23,7 @@ func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 	}
 	o.inManifests = slices.Clone(o.Ingresses)
 	o.configMaps, o.problems = set.ConfigMaps(cmp.Or(opts, &Options{}).ConfigMapNames)
+	o.implied = impliedBy(set, o.configMaps)
 	return o
 }
 

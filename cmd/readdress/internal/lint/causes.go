@@ -63,11 +63,12 @@ func Dropped(c *engine.Config) []Diagnostic {
 
 // Missing returns the files, objects and paths that a result of [Dropped] is about, each
 // once. It leaves out the kinds that are never read, since no edit would bring them back.
-func Missing(dropped []Diagnostic) (list []engine.Unit) {
+func Missing(c *engine.Config, dropped []Diagnostic) (list []engine.Unit) {
 	seen := make(map[string]bool)
 	for _, d := range dropped {
 		if what := d.subject(); !seen[what] && (d.Code != string(manifests.CodeKind) || !d.unsupported()) {
-			seen[what], list = true, append(list, engine.Unit{What: "dropped by " + d.Code, Of: what, At: engine.NewPosition(d.At)})
+			why := c.Set.Attribute(d.problem())
+			seen[what], list = true, append(list, engine.Unit{What: "dropped by " + string(why.Code), Of: what, At: engine.NewPosition(d.At)})
 		}
 	}
 	return list
