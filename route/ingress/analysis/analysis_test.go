@@ -211,6 +211,20 @@ func TestExplosionStaysOnItsHost(t *testing.T) {
 	require.Len(t, report.Gaps[0].Routes, 60)
 }
 
+func TestManyExplosionsEndEarly(t *testing.T) {
+	allocations := func(hosts int) float64 {
+		entries := []entry{{Pattern: route.Pattern{Host: "plain"}, Rules: rulesOf(rewrite.TrimPathPrefix("/a"))}}
+		for i := range 16 * hosts {
+			entries = append(entries, entry{Pattern: route.Pattern{Host: "h" + strconv.Itoa(i/16), Path: fmt.Sprintf("/.*/w%d/", i), Type: route.Regex}})
+		}
+		s := siteOf(t, entries...)
+		return testing.AllocsPerRun(1, func() {
+			require.Len(t, analysis.Unreachable(s, &analysis.Options{MaxSteps: 400_000}).Gaps, hosts)
+		})
+	}
+	require.Less(t, allocations(30), 1.5*allocations(6))
+}
+
 func TestManyHeaders(t *testing.T) {
 	var entries []entry
 	for i := range 100 {

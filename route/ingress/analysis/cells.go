@@ -70,6 +70,7 @@ func newExplorer(opts *Options, sites ...*site.Site) *explorer {
 	}
 	if x.opts.Port > 0 {
 		x.listeners = x.listeners[:2]
+		x.assume("they arrive on port " + strconv.Itoa(x.opts.Port))
 	} else {
 		x.assume(assumePorts)
 	}
@@ -183,6 +184,21 @@ func (x *explorer) pathDomain() domain {
 	return domain{normalPath, strings.Join(changed, "|")}
 }
 
+// dividePaths returns the cells of a host's paths. Ordinary ones take a hundredth of its
+// budget, so once other hosts have used up the reserve, it gives up after a tenth.
+func (x *explorer) dividePaths(exprs []string) []*regular.Cell {
+	var withheld regular.Budget
+	if x.reserve == 0 {
+		withheld = x.budget / 10 * 9
+	}
+	x.budget -= withheld
+	cells := x.divide(x.pathDomain(), exprs)
+	if !x.budget.Exhausted() {
+		x.budget += withheld
+	}
+	return cells
+}
+
 // maxGlances is how many cells of a host are still visited once its budget is spent.
 const maxGlances = 500
 
@@ -198,7 +214,7 @@ func (x *explorer) explore(h host, visit func(*cell)) {
 	}
 	exprs, glances := slices.Sorted(maps.Keys(byExpr)), maxGlances
 	if !x.within(1+len(x.byHost[h.pattern]), func() {
-		for _, paths := range x.divide(x.pathDomain(), exprs) {
+		for _, paths := range x.dividePaths(exprs) {
 			c := cell{host: h, paths: paths}
 			for _, i := range paths.Matches {
 				c.matching = append(c.matching, byExpr[exprs[i]]...)
