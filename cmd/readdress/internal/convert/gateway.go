@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -55,7 +56,7 @@ func (b *builder) build(routes []*gateway.HTTPRoute, entries []ingress.Entry, se
 		b.routed[routeHost(r)] = true
 	}
 	b.addGateway()
-	for _, c := range b.choose(certificatesOf(set), routes) {
+	for _, c := range b.choose(diff.Certificates(set), routes) {
 		b.addListener(c)
 	}
 	for _, r := range routes {
@@ -81,10 +82,10 @@ func isWildcard(host string) bool { return host == "" || host[0] == '*' }
 
 // choose returns one valid certificate for each host that a route serves. Those that
 // routes of several hosts can need come first, so that they share a Gateway.
-func (b *builder) choose(all []certificate, routes []*gateway.HTTPRoute) []certificate {
-	all = slices.DeleteFunc(all, func(c certificate) bool { return b.excludes != nil && b.excludes(c.of) })
+func (b *builder) choose(all []diff.Certificate, routes []*gateway.HTTPRoute) []diff.Certificate {
+	all = slices.DeleteFunc(all, func(c diff.Certificate) bool { return b.excludes != nil && b.excludes(c.Of) })
 	if b.Certificate.Name != "" {
-		all = slices.Insert(all, 0, certificate{secret: Ref{cmp.Or(b.Certificate.Namespace, b.Gateway.Namespace), b.Certificate.Name}})
+		all = slices.Insert(all, 0, diff.Certificate{Namespace: cmp.Or(b.Certificate.Namespace, b.Gateway.Namespace), Name: b.Certificate.Name})
 	}
 	routed, covering := b.routed, make(map[string]bool)
 	for _, r := range routes {
@@ -92,20 +93,20 @@ func (b *builder) choose(all []certificate, routes []*gateway.HTTPRoute) []certi
 			covering[host] = true
 		}
 	}
-	var shared, own []certificate
-	chosen := make(map[string]Ref)
+	var shared, own []diff.Certificate
+	chosen := make(map[string]string)
 	for _, c := range all {
-		err := cmp.Or(new(Ref).Set(c.secret.String()), checkHost(c.host))
-		switch first, taken := chosen[c.host]; {
+		err := cmp.Or(new(Ref).Set(c.String()), checkHost(c.Host))
+		switch first, taken := chosen[c.Host]; {
 		case err != nil:
-			b.warn(c.of, "a certificate is left out: %v", err)
-		case taken && first != c.secret:
-			b.warn(c.of, "certificate %v is left out, because host %q already has %v", &c.secret, c.host, &first)
+			b.warn(c.Of, "a certificate is left out: %v", err)
+		case taken && first != c.String():
+			b.warn(c.Of, "certificate %v is left out, because host %q already has %v", c, c.Host, first)
 		case taken:
-		case routed[c.host] && !isWildcard(c.host):
-			own, chosen[c.host] = append(own, c), c.secret
-		case covering[c.host] || slices.ContainsFunc(slices.Collect(widerHosts(c.host)), func(host string) bool { return routed[host] }):
-			shared, chosen[c.host] = append(shared, c), c.secret
+		case routed[c.Host] && !isWildcard(c.Host):
+			own, chosen[c.Host] = append(own, c), c.String()
+		case covering[c.Host] || slices.ContainsFunc(slices.Collect(widerHosts(c.Host)), func(host string) bool { return routed[host] }):
+			shared, chosen[c.Host] = append(shared, c), c.String()
 		}
 	}
 	return append(shared, own...)
@@ -119,27 +120,27 @@ func (b *builder) addGateway() {
 	})
 }
 
-func (b *builder) addListener(c certificate) {
+func (b *builder) addListener(c diff.Certificate) {
 	if len(b.gateways[len(b.gateways)-1].Listeners) == maxListeners {
 		b.addGateway()
 	}
 	last := len(b.gateways) - 1
 	g := b.gateways[last]
 	if last > 0 {
-		b.warn(c.of, "a Gateway has at most %d listeners, so host %q is on Gateway %s: point its DNS record there", maxListeners, c.host, g.Name)
+		b.warn(c.Of, "a Gateway has at most %d listeners, so host %q is on Gateway %s: point its DNS record there", maxListeners, c.Host, g.Name)
 	}
-	ref := gateway.SecretRef{Name: c.secret.Name}
-	if c.secret.Namespace != g.Namespace {
-		ref.Namespace = c.secret.Namespace
+	ref := gateway.SecretRef{Name: c.Name}
+	if c.Namespace != g.Namespace {
+		ref.Namespace = c.Namespace
 		b.allow(grant{"Gateway", g.Namespace, "Secret", ref.Namespace}, ref.Name)
 	}
 	name := cmp.Or(string(b.HTTPS), "https")
-	if c.host != "" {
-		name += "-" + strings.Replace(c.host, "*", "any", 1)
+	if c.Host != "" {
+		name += "-" + strings.Replace(c.Host, "*", "any", 1)
 	}
-	b.https[c.host] = listener{last, len(g.Listeners)}
+	b.https[c.Host] = listener{last, len(g.Listeners)}
 	g.Listeners = append(g.Listeners, gateway.Listener{
-		Name: b.names.unique("Gateway "+g.Name, name), Hostname: c.host, Port: ports["https"], Protocol: "HTTPS",
+		Name: b.names.unique("Gateway "+g.Name, name), Hostname: c.Host, Port: ports["https"], Protocol: "HTTPS",
 		TLS: &gateway.ListenerTLS{CertificateRefs: []gateway.SecretRef{ref}},
 	})
 }
@@ -242,4 +243,14 @@ func (b *builder) referenceGrants() (objects []any) {
 		}
 	}
 	return objects
+}
+
+// lostCertificates notes each certificate for an output that has no place for it.
+func lostCertificates(set *manifests.Set, remedy string) (problems []ingress.Problem) {
+	for _, c := range diff.Certificates(set) {
+		problems = append(problems, ingress.Problem{
+			Severity: ingress.Note, Code: CodeListener, Source: c.Of, Detail: fmt.Sprintf("certificate %.128q is not in the output: %s", c, remedy),
+		})
+	}
+	return problems
 }

@@ -135,8 +135,14 @@ func (d *Diff) addUncompared(port int) {
 			d.Gaps = append(d.Gaps, Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: "both sides close the route: run readdress lint, and add -enforce or -handled if a guard is the cause"})
 		}
 	}
+	unexplored := make(map[*engine.Site]bool)
+	for _, g := range d.Gaps {
+		for _, s := range g.Sites {
+			unexplored[s] = unexplored[s] || g.Unexplored
+		}
+	}
 	for _, c := range []*engine.Config{d.A, d.B} {
-		if c.Rules != nil || !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return !d.reached[s] }) {
+		if c.Rules != nil || !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return !d.reached[s] && !unexplored[s] }) {
 			continue
 		}
 		named := make(map[*engine.Site]bool)

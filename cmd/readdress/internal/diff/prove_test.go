@@ -56,6 +56,27 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestListenerGaps(t *testing.T) {
+	const route = "---\nkind: HTTPRoute\nmetadata: {name: r}\nspec: {parentRefs: [{name: g}], hostnames: [h.example], rules: [{backendRefs: [{name: web, port: 80}]}]}\n"
+	gateway := func(port int, host, secret string) string {
+		return route + fmt.Sprintf("---\nkind: Gateway\nmetadata: {name: g}\nspec: {listeners: [{name: a, protocol: HTTPS, port: %d, hostname: %q, tls: {certificateRefs: [{name: %s}]}}]}\n", port, host, secret)
+	}
+	plain := ingressOf("h", "@ssl-redirect: 'false'", "/", "web")
+	secure := plain + "  tls: [{hosts: [h.example], secretName: a}]\n"
+	for _, c := range []struct{ a, b, want string }{
+		{gateway(443, "h.example", "a"), gateway(443, "*.example", "a"), ""},
+		{gateway(443, "h.example", "a"), gateway(8443, "h.example", "a"), "[443] and [8443]"},
+		{secure, gateway(8443, "h.example", "b"), "was default/a and is now default/b"},
+		{secure, plain, "now the proxy's default"},
+		{plain, secure, ""},
+		{secure, route, ""},
+	} {
+		gaps := compareAll(t, c.a, c.b, Sample{N: 1}).ListenerGaps(0)
+		require.Equal(t, c.want == "", gaps == nil, gaps)
+		require.Contains(t, fmt.Sprint(gaps), c.want)
+	}
+}
+
 func TestLargeConfigurationsSampleOnlyTheirGaps(t *testing.T) {
 	var a, b string
 	for i := range maxCrossChecked {

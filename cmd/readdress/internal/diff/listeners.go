@@ -1,0 +1,129 @@
+package diff
+
+// This file compares the ports and certificates of two configurations, which no Site knows.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// A Certificate is the Secret that an object names for a host, or for all hosts.
+type Certificate struct {
+	Of                    ingress.Source
+	Host, Namespace, Name string
+}
+
+func (c Certificate) String() string { return c.Namespace + "/" + c.Name }
+
+// Certificates returns the certificates in order of precedence.
+func Certificates(set *manifests.Set) (list []Certificate) {
+	add := func(of ingress.Source, host, namespace, secret string) {
+		if other, name, ok := strings.Cut(secret, "/"); ok {
+			namespace, secret = other, name
+		}
+		if secret != "" {
+			list = append(list, Certificate{of, strings.ToLower(host), cmp.Or(namespace, of.Namespace), secret})
+		}
+	}
+	for _, in := range slices.SortedStableFunc(slices.Values(set.Ingresses()), func(a, b *ingress.Ingress) int {
+		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	}) {
+		for _, tls := range in.TLS {
+			for _, host := range tlsHosts(in, tls) {
+				add(in.Source(), host, "", tls.Secret)
+			}
+		}
+	}
+	for _, o := range set.OfKind("projectcontour.io", "HTTPProxy") {
+		var proxy struct {
+			Spec struct {
+				VirtualHost struct {
+					FQDN string
+					TLS  struct{ SecretName string }
+				}
+			}
+		}
+		if o.Decode(&proxy) == nil {
+			add(o.Source(), proxy.Spec.VirtualHost.FQDN, "", proxy.Spec.VirtualHost.TLS.SecretName)
+		}
+	}
+	for _, g := range set.Gateways() {
+		of := ingress.Source{Kind: "Gateway", Namespace: cmp.Or(g.Namespace, "default"), Name: g.Name}.Object()
+		for _, l := range g.Listeners {
+			if l.Protocol == "HTTPS" && l.TLS != nil {
+				for _, ref := range l.TLS.CertificateRefs {
+					add(of, l.Hostname, ref.Namespace, ref.Name)
+				}
+			}
+		}
+	}
+	return list
+}
+
+// tlsHosts returns the hosts of an item of spec.tls, by default those of the rules.
+func tlsHosts(in *ingress.Ingress, tls ingress.TLS) (hosts []string) {
+	switch {
+	case len(tls.Hosts) > 0:
+		return tls.Hosts
+	case len(in.Rules) == 0:
+		return []string{""}
+	}
+	for _, rule := range in.Rules {
+		hosts = append(hosts, rule.Host)
+	}
+	return hosts
+}
+
+// ListenerGaps names the hosts whose certificate B changes or lacks and, unless port is that
+// of one listener, the Gateways' ports if they differ. The comparison of requests maps each
+// port to one that a side has, so it would not notice.
+func (d *Diff) ListenerGaps(port int) (gaps []Gap) {
+	if d.A.RewritesOnly || d.B.RewritesOnly {
+		return nil
+	}
+	if a, b := portsOf(d.A), portsOf(d.B); port == 0 && a != nil && b != nil && !slices.Equal(a, b) {
+		gaps = append(gaps, Gap{Reason: fmt.Sprintf("the Gateways listen on the ports %v and %v, which are taken to be mapped to each other: compare each with -listen-port", a, b)})
+	}
+	if len(d.B.Set.HTTPRoutes()) > 0 && len(d.B.Set.Gateways()) == 0 {
+		return gaps // its certificates are elsewhere
+	}
+	before, after, seen := certificateFinder(d.A), certificateFinder(d.B), make(map[string]bool)
+	for _, s := range d.A.Sites {
+		host := s.Entry.Pattern.Canonical().Host
+		if was, now := before(host), after(host); was != "" && was != now && !seen[host] {
+			seen[host] = true
+			gaps = append(gaps, Gap{Host: host, Reason: "the certificate was " + was + " and is now " + cmp.Or(now, "the proxy's default") + ": check that it covers the host"})
+		}
+	}
+	return gaps
+}
+
+func portsOf(c *engine.Config) (ports []int) {
+	for _, g := range c.Set.Gateways() {
+		for _, l := range g.Listeners {
+			if l.Protocol == "HTTP" || l.Protocol == "HTTPS" {
+				ports = append(ports, l.Port)
+			}
+		}
+	}
+	slices.Sort(ports)
+	return slices.Compact(ports)
+}
+
+// certificateFinder returns a function that names the Secret of a host, or returns "".
+func certificateFinder(c *engine.Config) func(host string) string {
+	byHost := make(map[string]string)
+	for _, cert := range slices.Backward(Certificates(c.Set)) {
+		byHost[cert.Host] = cert.String()
+	}
+	return func(host string) string {
+		_, parent, _ := strings.Cut(host, ".")
+		return cmp.Or(byHost[host], byHost["*."+parent], byHost[""])
+	}
+}
