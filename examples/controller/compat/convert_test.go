@@ -80,6 +80,7 @@ func TestConvertedForTraefik(t *testing.T) {
 		{"GET", "http://shop.test/API/a?b", "", "200 [] [inner.test/v1/a?b["},
 		{"GET", "http://shop.test/api", "", "200 [] [inner.test/v1/["},
 		{"GET", "http://shop.test/api/actuator/env", "", "403"},
+		{"GET", "http://shop.test/api/actuator/env/a%0Ab", "", "403"},
 		{"GET", "http://shop.test/apis", "", "404"},
 		{"GET", "http://admin.wide.test/", "", "403"},
 		{"GET", "http://admin.wide.test/api", "", "50"},

@@ -103,6 +103,12 @@ var ports = map[string]int{"http": 80, "https": 443}
 
 func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, set *manifests.Set, opts *Options) (objects []any, err error) {
 	var extensions []any
+	protected := make(map[string]bool) // by host
+	for i := range entries {
+		if isProtected(&entries[i]) {
+			protected[entries[i].Pattern.Canonical().Host] = true
+		}
+	}
 	if t, ok := targets[opts.Target]; ok {
 		extensions, out.problems = t.extend(entries, extras)
 	}
@@ -120,6 +126,9 @@ func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, s
 	for _, r := range routes {
 		for _, p := range r.Parents {
 			out.schemes[r] = p.SectionName
+		}
+		if protected[routeHost(r)] {
+			matchLineBreaks(r)
 		}
 	}
 	switch {
@@ -144,6 +153,17 @@ func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, s
 	}
 	out.routes, out.problems = routes, append(out.problems, problems...)
 	return objects, err
+}
+
+// matchLineBreaks lets the dots in the paths of r match any character. Traefik decodes %0A
+// before it matches, so /admin/%0A would miss a guarded ^/admin.*$ and reach a broader rule.
+// All expressions of a host get the flag, which keeps their order by length.
+func matchLineBreaks(r *gateway.HTTPRoute) {
+	for i := range r.Rules {
+		if p := &matchOf(&r.Rules[i]).Path; p.Type == "RegularExpression" && !strings.HasPrefix(p.Value, "^(?s)") {
+			p.Value = "^(?s)" + strings.TrimPrefix(p.Value, "^")
+		}
+	}
 }
 
 // widerHosts yields host, the wildcards that match it, and "" for all hosts.

@@ -177,6 +177,13 @@ func TestOrderOfTraefik(t *testing.T) {
 	}
 }
 
+func TestGuardedExpressionsMatchLineBreaks(t *testing.T) {
+	for _, target := range []Target{"", "traefik"} {
+		r := mustRun(t, nginxIngress("guarded", "/v[0-9]/admin", office), engine.Options{}, Options{Target: target})
+		assert.Regexp(t, matchOf(&r.parts[0].routes[0].Rules[0]).Path.Value, "/v1/admin/a\nb")
+	}
+}
+
 func TestOwnRoutesComeFirstOnAListener(t *testing.T) {
 	own := strings.Replace(nginxIngress("web", "/", ""), "rules:", "tls: [{hosts: [a.example], secretName: tls}], rules:", 1)
 	r := mustRun(t, own+strings.NewReplacer("a.example", `""`, "web", "api").Replace(nginxIngress("any", "/api", "")), engine.Options{}, withGateway)
