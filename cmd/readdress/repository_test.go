@@ -344,12 +344,15 @@ func TestOrdinaryIngressesGetNoWarning(t *testing.T) {
 
 func TestDropIn(t *testing.T) {
 	enterRepository(t, tree{
-		"a.yaml": edited(apiIngress, "team: shop", nginxKey+"auth-tls-secret: default/ca"),
-		"table":  "manifests: [web.yaml]\ndropIn: true\ncases: [{request: 'https://shop.example/', backend: web}, {request: shop.example, status: 308}]",
+		"a.yaml":     edited(apiIngress, "team: shop", nginxKey+"auth-tls-secret: default/ca"),
+		"route.yaml": "{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: r}, spec: {hostnames: [r.example]}}",
+		"table":      "manifests: [web.yaml]\ndropIn: true\ncases: [{request: 'https://shop.example/', backend: web}, {request: shop.example, status: 308}]",
 	})
 	assertFaults(t, "", "-drop-in a.yaml")
 	_, out := runInProcess("explain -drop-in a.yaml https://shop.example/api")
 	assert.Regexp(t, `(?s)answer +forwarded.*\(enforced\).*the controller's default`, out)
+	_, out = runInProcess("explain -drop-in route.yaml http://other.example/")
+	assert.Regexp(t, `answer +404`, out)
 	exit, out := runInProcess("test -min-coverage 100 table")
 	assert.Equal(t, exitOK, exit, out)
 }
