@@ -26,18 +26,16 @@ type access struct {
 }
 
 func (g *Guard) access(spec *policy.Access, c *ingress.Cluster) (_ middleware, err error) {
-	a := &access{Access: spec, withheld: slices.Clip(spec.Withhold)}
+	a := &access{Access: spec, withheld: spec.HeaderNames()}
 	if spec.Basic != nil {
 		if a.basic, err = g.newBasic(spec.Basic, c); err != nil {
 			return nil, err
 		}
-		a.withheld = append(a.withheld, spec.Basic.UserHeader)
 	}
 	if spec.External != nil {
 		if a.external, err = g.newExternal(spec.External); err != nil {
 			return nil, err
 		}
-		a.withheld = append(a.withheld, spec.External.ResponseHeaders...)
 	}
 	return func(route *site.Route, next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

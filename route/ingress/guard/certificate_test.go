@@ -94,6 +94,8 @@ func TestClientCertificates(t *testing.T) {
 		{"match-cn", "CN=bob", "h", ann, "403"},
 		{"match-cn", "CN=(?!bob)", "h", ann, "503"},
 		{"error-page", "https://help/", "h", stranger, "302 https://help/"},
+		{"error-page", "/help", "h", stranger, "400"},
+		{"error-page", "/help", "h", ann, "200 SUCCESS"},
 		{"secret", "shop/absent", "h", ann, "503"},
 		{"secret", "other/ca", "h", ann, "503"},
 	} {
@@ -111,6 +113,14 @@ func TestClientCertificates(t *testing.T) {
 	assert.Equal(t, string(odd.pem()), text)
 	assert.Equal(t, 400, r.get(insider, "http://h/").Code)
 	assert.Equal(t, 200, r.get(insider, acme).Code)
+}
+
+func TestChallengesNeedCertificateUnlessTheyUseHTTP(t *testing.T) {
+	r := dropIn(values{"no-tls-redirect-locations": "/other"})
+	opts := r.options()
+	opts.Secret = func(_, _ string) map[string][]byte { return map[string][]byte{"ca.crt": issue(t, "ca", nil).pem()} }
+	r.use(guard.Dispatch([]*ingress.Ingress{web(values{"auth-tls-secret": "shop/ca"}, acme)}, nil, opts))
+	assert.Equal(t, 400, r.get(insider, "https://h"+acme).Code)
 }
 
 func TestRevocationAndExpiry(t *testing.T) {
@@ -132,4 +142,20 @@ func TestRevocationAndExpiry(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		assert.Equal(t, 400, plain.connect("h", ann).Code)
 	})
+}
+
+func TestErrorPageGetsNoForgedIdentity(t *testing.T) {
+	ca := issue(t, "ca", nil)
+	r := dropIn(nil)
+	opts := r.options()
+	opts.Secret = func(_, _ string) map[string][]byte { return map[string][]byte{"ca.crt": ca.pem()} }
+	in := web(values{"auth-tls-secret": "shop/ca", "auth-url": "http://auth/", "auth-response-headers": "X-User", "custom-http-errors": "400", "default-backend": "pages"})
+	cluster := &ingress.Cluster{Service: func(_, _ string) (ingress.ServiceInfo, bool) {
+		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Number: 80}}}, true
+	}}
+	r.use(guard.Dispatch([]*ingress.Ingress{in}, cluster, opts))
+	r.get(insider, "https://h/", "Ssl-Client-Verify", "forged", "X-User", "forged", "X_user", "forged", "Accept", "text/html")
+	require.Equal(t, "pages", r.backend())
+	assert.NotContains(t, fmt.Sprint(r.forwarded.Header), "forged")
+	assert.Equal(t, "text/html", r.forwarded.Header.Get("Accept"))
 }

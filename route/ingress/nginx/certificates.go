@@ -27,15 +27,17 @@ func readClientCertificate(p *policyReader) policy.Spec {
 	c := dialect.ReadClientCertificate(p)
 	c.Depth, c.Headers = cmp.Or(p.Number(p.Option("auth-tls-verify-depth"), 1), 1), true
 	c.PassOn, _ = strconv.ParseBool(p.Option("auth-tls-pass-certificate-to-upstream").Text)
-	set := func(field *string, v value) {
-		if *field = v.Text; v.Set {
-			p.Check(v, c)
-		}
-	}
 	p.Check(p.Value, c)
-	set(&c.ErrorPage, p.Option("auth-tls-error-page"))
-	if !p.Handled() || ownerOf(p).Handles("auth-tls-match-cn") { // it is a guard of its own
-		set(&c.Subject, p.Option("auth-tls-match-cn"))
+	o, page, valid := ownerOf(p), p.Option("auth-tls-error-page"), c.Validate() == nil
+	// The page only words a refusal, so one that cannot be used must not keep valid clients out.
+	if c.ErrorPage = page.Text; valid && c.Validate() != nil {
+		o.Warn(CodeValue, page.Origin(), "%v; clients without a valid certificate get 400", c.Validate())
+		c.ErrorPage = ""
+	}
+	if !p.Handled() || o.Handles("auth-tls-match-cn") { // it is a guard of its own
+		subject := p.Option("auth-tls-match-cn")
+		c.Subject = subject.Text
+		p.Check(subject, c)
 	}
 	return c
 }
@@ -85,7 +87,7 @@ func (l *location) placeCertificates() {
 	if first == nil {
 		return
 	}
-	if l.staysBelow(acmePath) { // challenges arrive over http
+	if l.staysBelow(acmePath) && dialect.HasListedPrefix(l.p.Path, l.o.plainPaths) { // challenges arrive over http
 		first = l.o.withPolicy(nil, &policy.Access{Withhold: (&policy.ClientCertificate{Headers: true}).HeaderNames()}, first[0])
 	}
 	l.Policies = append(first, slices.DeleteFunc(slices.Clone(l.Policies), isCertificate)...)

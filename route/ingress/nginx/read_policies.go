@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
@@ -24,7 +25,9 @@ func ownerOf(p *policyReader) *object {
 	if o, ok := p.Owner.(*object); ok {
 		return o
 	}
-	return new(object)
+	o := new(object)
+	o.Out = new(ingress.Translation)
+	return o
 }
 
 func readAllowList(p *policyReader) policy.Spec {
@@ -182,8 +185,7 @@ func (o *object) arrangePolicies(annotations map[string]string) {
 		return
 	}
 	// A client must not be able to forge its identity where it need not log in.
-	identity := slices.Concat(joined.Withhold, cmp.Or(joined.External, new(policy.ExternalAuth)).ResponseHeaders)
-	if len(identity) > 0 && like.Enforcer != nil {
+	if identity := joined.HeaderNames(); len(identity) > 0 && like.Enforcer != nil {
 		o.publicPolicies = o.withPolicy(open, &policy.Access{Withhold: identity}, like)
 	}
 	allowed := cmp.Or(strings.TrimSpace(annotations[prefix+"allowlist-source-range"]), annotations[prefix+"whitelist-source-range"])

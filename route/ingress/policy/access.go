@@ -58,6 +58,19 @@ func (a *Access) Decide(addr netip.Addr) Verdict {
 	return NeedsLogin
 }
 
+// HeaderNames returns the headers that the upstream must never get from the client:
+// those of Withhold, and those in which a login names the user.
+func (a *Access) HeaderNames() []string {
+	names := slices.Clip(a.Withhold)
+	if a.Basic != nil && a.Basic.UserHeader != "" {
+		names = append(names, a.Basic.UserHeader)
+	}
+	if a.External != nil {
+		names = append(names, a.External.ResponseHeaders...)
+	}
+	return names
+}
+
 // Kind returns "access".
 func (*Access) Kind() string { return "access" }
 

@@ -1,6 +1,7 @@
 package sitehttp
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
@@ -58,12 +60,26 @@ func (x *exchange) sendErrorPage(status int, fromBackend bool) bool {
 	y := x.aside(x.r.Context(), x.w, x.route.pages[i].route, method, u)
 	defer y.release()
 	y.decision.ResponseHeaders = x.decision.ResponseHeaders
-	// These concern the resource that was asked for, and would cut the page short.
-	maps.DeleteFunc(y.header, func(name string, _ []string) bool { return name == "Range" || strings.HasPrefix(name, "If-") })
+	// The first two concern the resource that was asked for, and would cut the page short.
+	maps.DeleteFunc(y.header, func(name string, _ []string) bool {
+		return name == "Range" || strings.HasPrefix(name, "If-") || namesClient(x.route.Entry, name)
+	})
 	x.describeError(y.header, status)
 	x.closeIfUnread()
 	y.forward()
 	return !y.unanswered
+}
+
+// namesClient reports whether one of the guards of e vouches for a header. In a request
+// that has not passed them all, it may be forged.
+func namesClient(e *ingress.Entry, header string) bool {
+	same := func(name string) bool { return bytes.Equal(token.Fold(nil, name), token.Fold(nil, header)) }
+	for _, p := range e.Policies {
+		if spec, ok := p.Spec.(interface{ HeaderNames() []string }); ok && slices.ContainsFunc(spec.HeaderNames(), same) {
+			return true
+		}
+	}
+	return false
 }
 
 // describeError sets the headers that the backend of an error page expects.
