@@ -66,6 +66,9 @@ func (l *location) write(e ingress.Entry) {
 		if e.Retry == nil {
 			e.Retry, e.Defaults = retries(5), compatDefaults
 		}
+		if l.buffering.Set {
+			e.Defaults = e.Defaults[1:]
+		}
 	}
 	l.Finish(&e)
 	add := func(host string, source ingress.Source) {

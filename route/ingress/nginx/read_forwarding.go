@@ -41,7 +41,7 @@ func readRetry(o *object, _ value) {
 }
 
 func readBuffering(o *object, v value) {
-	if o.buffer = v.Bool() && (v.Set || o.imitates()) && o.protocol != ingress.GRPC; o.buffer && o.imitates() {
+	if o.buffer = v.Bool() && (v.Set || o.imitates()) && o.protocol != ingress.GRPC; o.buffer && !v.Set {
 		o.byDefault("request buffering")
 	}
 }
