@@ -10,11 +10,14 @@ import (
 	"crypto/x509/pkix"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sni"
 )
 
@@ -58,7 +61,6 @@ func (c *controller) chooseCertificates(b *ingressBuild, objects *dialects.Objec
 	for _, in := range objects.Ingresses {
 		b.checkCertificates(in)
 	}
-	b.certificates.Add("", c.fallback)
 }
 
 // loadCertificate returns the certificate in a Secret that the object from names, or
@@ -108,6 +110,27 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 			default:
 				b.errorf(in.Source(), codeCertificate, "the certificate served for %s is not valid for that host: check the Secret of its oldest Ingress", host)
 			}
+		}
+	}
+}
+
+// checkRedirects reports the hosts that spec.tls redirects to https although it does not
+// list them, if they have no certificate.
+func (b *ingressBuild) checkRedirects(s *site.Site, secured []nginx.Host) {
+	lacking := make(map[string]ingress.Source)
+	for _, h := range secured {
+		reported := func(secret string) bool { return b.inUse[parseKey(secrets, h.Source.Namespace, secret)] == nil }
+		if !sni.Covers(b.certificates.Lookup(h.Name), h.Name) && !slices.ContainsFunc(h.Secrets, reported) &&
+			!valueOf[ingress.Ingress](b.read[keyOf(h.Source)]).HasTLS(h.Name) {
+			lacking[h.Name] = h.Source
+		}
+	}
+	toHTTPS := func(r rewrite.Rule) bool { return r.Origin.Key == "nginx.ingress.kubernetes.io/ssl-redirect" }
+	for r := range s.Routes() {
+		host, redirect := r.Entry.Pattern.Host, r.Entry.Redirect
+		if at, ok := lacking[host]; ok && redirect != nil && slices.ContainsFunc(redirect.Rules, toHTTPS) {
+			b.errorf(at, codeCertificate, "spec.tls redirects every host of its Ingress to https, but no certificate is valid for %s: add one, or move that host to an Ingress without spec.tls", host)
+			delete(lacking, host)
 		}
 	}
 }

@@ -103,7 +103,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&c.NoStatus, "no-status", false, "write no status and no Events, to run beside another controller of the same classes")
 	fs.BoolVar(&c.ExternalNames, "external-names", false, "follow ExternalName Services, which lets every namespace reach all that the controller can")
 	fs.BoolVar(&c.CAConfigMaps, "ca-configmaps", c.CAConfigMaps, "read the ConfigMaps that objects name, for CAs and headers, which needs the right to watch them; -drop-in implies it")
-	fs.BoolVar(&c.InsecureBackends, "insecure-backends", false, "do not verify HTTPS backends that have no CA Secret, like ingress-nginx")
+	fs.BoolVar(&c.InsecureBackends, "insecure-backends", false, "do not verify HTTPS backends that have no CA Secret, nor with -drop-in authentication services, like ingress-nginx")
 	fs.Func("trusted-proxy", "accept forwarding headers from this `CIDR` (repeatable)", func(s string) error {
 		prefix, err := netip.ParsePrefix(s)
 		c.TrustedProxies = append(c.TrustedProxies, prefix)

@@ -113,6 +113,9 @@ func newController(cfg Config) *controller {
 		authTransport:     &http.Transport{DialContext: cfg.DialContext, MaxIdleConnsPerHost: 256, IdleConnTimeout: time.Minute},
 		defaultBackendTLS: &tls.Config{InsecureSkipVerify: cfg.InsecureBackends},
 	}
+	if c.DropIn && c.InsecureBackends {
+		c.authTransport.TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
+	}
 	c.store = newStore(c.fetch, c.metrics.forget)
 	c.store.endpoints.ExternalNames, c.store.endpoints.Lenient = c.ExternalNames, c.DropIn
 	c.guard = guard.New(&guard.Options{ParseHash: password.Parse, Transport: c.authTransport, NoLimits: !c.EnforceLimits && !c.DropIn, ClientCertificates: true})

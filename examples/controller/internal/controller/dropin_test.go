@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -39,11 +40,21 @@ func (r rig) certificateOf(name string) [][]byte {
 	return config.Certificates[0].Certificate
 }
 
-// getTLS sends a preamble to the HTTPS port, and then a request for a host over TLS.
-func (r rig) getTLS(preamble, host string, config *tls.Config) (*http.Response, error) {
+// listenTLS opens an HTTPS port until the test ends.
+func (r rig) listenTLS() net.Listener {
 	l, err := r.Listen("tcp", "")
 	require.NoError(r.t, err)
-	defer r.serve(r.front(l, true), http.HandlerFunc(r.serveTLS), &tls.Config{GetConfigForClient: r.handshake}).Close()
+	server := r.serve(r.front(l, true), http.HandlerFunc(r.serveTLS), &tls.Config{GetConfigForClient: r.handshake})
+	r.t.Cleanup(func() { server.Close() })
+	return l
+}
+
+func (r rig) getTLS(preamble, host string, config *tls.Config) (*http.Response, error) {
+	return head(r.listenTLS(), preamble, host, config)
+}
+
+// head sends a preamble to l, and then a request for a host over TLS.
+func head(l net.Listener, preamble, host string, config *tls.Config) (*http.Response, error) {
 	config.InsecureSkipVerify = true
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: config, DisableKeepAlives: true, ForceAttemptHTTP2: true,
 		DialContext: func(context.Context, string, string) (net.Conn, error) {
@@ -98,6 +109,18 @@ func TestDamagedSecretKeepsItsCertificate(t *testing.T) {
 	assert.Nil(t, r.certificateOf("a.example"))
 }
 
+func TestRedirectToHostWithoutCertificate(t *testing.T) {
+	r := newRig(t, Config{})
+	_, secret := newCertificate(t, "a.example")
+	r.put(secrets, "cert", secret)
+	spec := ingressSpec("nginx", "b.example", `tls: [{secretName: cert, hosts: [a.example]}]`)
+	r.put(ingresses, "b", spec)
+	assert.Equal(t, 308, r.get("http://b.example/").Code)
+	assert.Equal(t, []ingress.Code{codeCertificate}, r.errors())
+	r.put(ingresses, "b", spec+annotated(`ssl-redirect: "false"`))
+	assert.Empty(t, r.errors())
+}
+
 func TestHandshakeSettings(t *testing.T) {
 	r := newDropIn(t, Config{}, `ssl-protocols: TLSv1.2, ssl-ciphers: ECDHE-RSA-AES256-GCM-SHA384, use-http2: "false", ssl-reject-handshake: "true"`)
 	var err error
@@ -131,6 +154,29 @@ func TestClientCertificates(t *testing.T) {
 		want               int
 	}{{"a", "a", 200}, {"a", "", 400}, {"a", "b", 400}, {"b", "b", 421}, {"b", "a", 421}, {"unknown", "a", 421}} {
 		assert.Equal(t, c.want, statusOf(r.getTLS("", "a.example", &tls.Config{ServerName: c.serverName + ".example", Certificates: clients[c.client]})), "%v", c)
+	}
+}
+
+func TestSessionWithoutCertificateIsNotResumed(t *testing.T) {
+	r := newRig(t, Config{DefaultCertificate: "shop/a"})
+	certificate, secret := newCertificate(t, "a.example")
+	r.put(secrets, "a", secret)
+	r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``)+annotated("auth-tls-secret: shop/a"))
+	l, sessions := r.listenTLS(), tls.NewLRUClientSessionCache(1)
+	assert.Equal(t, 400, statusOf(head(l, "", "a.example", &tls.Config{ClientSessionCache: sessions})))
+	assert.Equal(t, 200, statusOf(head(l, "", "a.example", &tls.Config{ClientSessionCache: sessions, Certificates: []tls.Certificate{certificate}})))
+}
+
+func TestUnverifiedAuthenticationService(t *testing.T) {
+	service := httptest.NewTLSServer(protocolHandler)
+	defer service.Close()
+	for _, c := range []struct {
+		cfg  Config
+		want int
+	}{{Config{DropIn: true}, 500}, {Config{InsecureBackends: true}, 500}, {Config{DropIn: true, InsecureBackends: true}, 200}} {
+		r := newRig(t, c.cfg)
+		r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``)+annotated("auth-url: "+strings.Replace(service.URL, "127.0.0.1", "192.0.2.1", 1)))
+		assert.Equal(t, c.want, r.get("http://a.example/").Code)
 	}
 }
 
@@ -193,5 +239,26 @@ func TestClientCertificatesOfOtherDialectsStayClosed(t *testing.T) {
 	r.put(ingresses, "b", spec+`, metadata: {annotations: {haproxy-ingress.github.io/auth-tls-secret: ca}}`)
 	for _, host := range []string{"a.example", "b.example"} {
 		assert.Equal(t, 500, statusOf(r.getTLS("", host, &tls.Config{Certificates: []tls.Certificate{certificate}})), host)
+	}
+}
+
+func TestBuffersOnlyOnRequest(t *testing.T) {
+	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "absent"))
+	for _, c := range []struct {
+		dropIn            bool
+		class, annotation string
+		want              int
+	}{
+		{false, "nginx", ``, 200}, {false, "nginxorg", `nginx.org/client-max-body-size: 2m`, 200}, {false, "kong", ``, 200},
+		{false, "nginx", `nginx.ingress.kubernetes.io/proxy-request-buffering: "on"`, 507},
+		{false, "kong", `konghq.com/request-buffering: "true"`, 507},
+		{true, "nginx", `nginx.ingress.kubernetes.io/proxy-body-size: 2m`, 507},
+	} {
+		r := newRig(t, Config{DropIn: c.dropIn, IngressClasses: map[string]string{c.class: ""}})
+		r.setEndpoint(httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })))
+		r.put(ingresses, "a", ingressSpec(c.class, "a.example", ``)+`, metadata: {annotations: {`+c.annotation+`}}`)
+		w := httptest.NewRecorder()
+		r.handler.ServeHTTP(w, httptest.NewRequest("POST", "http://a.example/", bytes.NewReader(make([]byte, 3<<19))))
+		assert.Equal(t, c.want, w.Code, c)
 	}
 }

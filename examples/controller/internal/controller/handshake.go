@@ -73,6 +73,8 @@ func (c *controller) handshake(hello *tls.ClientHelloInfo) (*tls.Config, error) 
 	}
 	if len(h.ClientCA) > 0 {
 		config.ClientAuth, config.ClientCAs = tls.RequestClientCert, h.clientCAs // the routes' guards verify it
+		// A client that resumed a session without a certificate would never be asked for one.
+		config.SessionTicketsDisabled = true
 	}
 	return config, nil
 }

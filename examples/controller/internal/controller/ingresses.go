@@ -61,6 +61,8 @@ func (c *controller) buildIngresses() {
 	b.decisions = config.Decisions
 	c.reportMirrors(b.view, config)
 	c.chooseCertificates(b, objects, secured)
+	b.checkRedirects(config.Site, secured)
+	b.certificates.Add("", c.fallback)
 	c.explainConfigMaps(b.view)
 	c.ingressBuild.Store(b)
 	c.handler.SetForwarded(b.listener.Forwarded)
@@ -139,6 +141,10 @@ func (c *controller) loadOptions(v *view) *dialects.Options {
 	return &dialects.Options{
 		Mode: c.mode(), Enforce: c.guard.Enforce, CheckBackend: v.checkBackend,
 		RequireGrants: true, RequireGateways: true, AppProtocol: true,
+		// Buffering needs a writable folder, which the pods of earlier releases lack.
+		Edit: func(e *ingress.Entry) {
+			e.BufferRequest = e.BufferRequest && (c.DropIn || !slices.Contains(e.Defaults, "request buffering"))
+		},
 	}
 }
 

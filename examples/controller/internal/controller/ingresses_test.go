@@ -298,7 +298,7 @@ func TestProblemsAddressOperators(t *testing.T) {
 	})(t.Context()))
 	assert.Contains(t, all, "unsupported (it may restrict access); the path answers 500")
 	assert.Contains(t, all, "use an annotation; the path answers 500")
-	assert.Contains(t, all, "use-proxy-protocol: this setting is left to the proxy")
+	assert.Contains(t, all, "use-proxy-protocol: this setting is not applied: apply it with -drop-in")
 	assert.NotContains(t, all, "Options.")
 }
 

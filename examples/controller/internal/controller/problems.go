@@ -34,14 +34,18 @@ type finding struct {
 
 func (v *view) finding(p ingress.Problem) finding {
 	f := finding{severity: p.Severity, code: p.Code, source: p.Source, origin: p.Origin.Key, detail: p.Reword(optionFlags)}
-	if strings.HasPrefix(string(p.Code), "nginx-") { // in an Event, "the controller" would be this one
-		f.detail = strings.ReplaceAll(f.detail, "the controller", "ingress-nginx")
+	if strings.HasPrefix(string(p.Code), "nginx-") {
+		f.detail = asController.Replace(f.detail)
 	}
 	if o := v.read[keyOf(p.Source)]; o != nil {
 		f.uid = o.uid
 	}
 	return f
 }
+
+// asController rewords the library's messages, in which a reader of Events would take
+// "the controller" for this one, and "the proxy" for another.
+var asController = strings.NewReplacer("the controller", "ingress-nginx", "setting is left to the proxy", "setting is not applied")
 
 // isBackground reports whether a code is about an ordinary, correct Ingress. Such problems
 // help with a conversion, and here are only notes in the log.
