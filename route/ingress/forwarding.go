@@ -16,7 +16,7 @@ const NoTimeout time.Duration = -1
 
 // Timeouts limit how long a proxy waits for a backend. When one expires and the
 // request is not retried, respond with 504. Each is positive, [NoTimeout], or 0
-// for the proxy's default.
+// for the proxy's default. Request and Attempt end at an upgrade, such as to a WebSocket.
 type Timeouts struct {
 	Request time.Duration // the whole exchange, with all attempts
 	Attempt time.Duration // one attempt, to the end of its response
@@ -29,7 +29,8 @@ type Timeouts struct {
 // reason, because the backend has not seen the request.
 type Retry struct {
 	// Attempts is the maximum number of attempts, including the first, so 1 turns
-	// retries off. It is 0 for the proxy's default.
+	// retries off. It is 0 for the proxy's default. A proxy need not count a request
+	// that it repeats because an idle connection was closed.
 	Attempts int
 	// OnReset retries if the connection breaks before the response begins.
 	OnReset bool

@@ -32,8 +32,8 @@
 // OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two
 // exceptions. A PUT or DELETE is repeated once if a connection that had been idle is
 // closed as it arrives, and any request is repeated if an HTTP/2 backend says that it
-// has not processed it. A streamed body can be repeated only to an HTTP/2 backend,
-// and only while what was sent fits in memory; see [Buffers].
+// has not processed it. None of this applies once part of a streamed body is gone. Such a
+// body is kept only for an HTTP/2 backend, and only while it fits in memory; see [Buffers].
 //
 // If a backend fails in the middle of a response, the Handler aborts it with
 // [http.ErrAbortHandler], so that the client cannot take it for complete.

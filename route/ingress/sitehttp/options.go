@@ -56,7 +56,8 @@ type Options struct {
 	// where the server has a ReadTimeout or WriteTimeout, and a negative value means no
 	// limit. A stream may pause for the Read timeout if that is longer, and need not send
 	// while it receives. Any wrapper of the server's ResponseWriter needs an Unwrap
-	// method; see [http.ResponseController].
+	// method; see [http.ResponseController]. HTTP/2 also needs the WriteByteTimeout that
+	// [NewServer] sets.
 	ClientTimeout time.Duration
 	// MaxRequests limits the requests in flight, including WebSockets. Further ones get
 	// 503. The default is no limit.
@@ -87,7 +88,8 @@ type Options struct {
 	// A backend with Verify answers 500.
 	// An [http.Transport] should have DisableCompression set. It may take surplus
 	// bytes after a response for the next one, which the Handler's own connections
-	// are checked for, and it ignores the time that Keep-Alive announces.
+	// are checked for. It also ignores the time that Keep-Alive announces, cannot keep a
+	// connection for an NTLM login, and lets uploads share an HTTP/2 connection.
 	Transport http.RoundTripper
 
 	// Middleware is called by New and Swap for each route, and may wrap next, which
