@@ -96,7 +96,7 @@ func (d *Diff) ListenerGaps(port int) (gaps []Gap) {
 	before, after, seen := certificateFinder(d.A), certificateFinder(d.B), make(map[string]bool)
 	for _, s := range d.A.Sites {
 		host := s.Entry.Pattern.Canonical().Host
-		if was, now := before(host), after(host); was != "" && was != now && !seen[host] {
+		if was, now := before(host), after(host); was != "" && was != now && !seen[host] && s.Entry.Source.Kind != ingress.KindController {
 			seen[host] = true
 			gaps = append(gaps, Gap{Host: host, Reason: "the certificate was " + was + " and is now " + cmp.Or(now, "the proxy's default") + ": check that it covers the host"})
 		}
