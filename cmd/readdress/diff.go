@@ -90,7 +90,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 			return 0, err
 		}
 	}
-	c.Gaps = slices.Concat(c.Gaps, c.ListenerGaps(f.listenPort), unread)
+	c.Gaps = slices.Concat(c.Gaps, c.ListenerGaps(f.listenPort), c.ObjectGaps(), unread)
 	if err := c.write(); err != nil || c.Different == 0 {
 		return exitOK, err
 	}

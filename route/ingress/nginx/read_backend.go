@@ -44,6 +44,9 @@ func readSecret(o *object, v value) {
 		o.Error(CodeValue, v.Origin(), "%.64q is not a valid Secret name, so it is ignored", name)
 	default:
 		o.caSecret, o.verify = namespace+"/"+name, o.Get("proxy-ssl-verify").Bool()
+		if !o.verify && !o.dropIn {
+			o.Note(CodeIgnored, v.Origin(), "the upstream is verified with this Secret, which ingress-nginx does only with proxy-ssl-verify")
+		}
 	}
 }
 

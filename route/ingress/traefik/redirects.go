@@ -57,6 +57,7 @@ func redirectScheme(s step) {
 			}
 		}
 		s.answerPreflightsFirst()
+		s.overtakePolicies()
 	}
 }
 
@@ -78,6 +79,14 @@ func redirectRegex(s step) {
 	default:
 		s.redirects.byURL = to
 		s.answerPreflightsFirst()
+		s.overtakePolicies()
+	}
+}
+
+// overtakePolicies reports that a redirect is answered before the policies that precede it.
+func (s step) overtakePolicies() {
+	if len(s.Policies) > 0 {
+		s.Note(CodeIgnored, s.at, "its place behind a guard or a limit is ignored: every client gets the redirect")
 	}
 }
 

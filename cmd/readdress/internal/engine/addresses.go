@@ -36,7 +36,20 @@ func (c *Config) Apart(a, b ingress.Source) bool {
 	if c.addresses == nil {
 		return false
 	}
-	ours, theirs := c.addresses()[a.Object()], c.addresses()[b.Object()]
+	return exceeds(c.addresses()[a.Object()], c.addresses()[b.Object()])
+}
+
+// Moves reports whether an object has a class, a Gateway or a listener in only one of c and next.
+func (c *Config) Moves(object ingress.Source, next *Config) bool {
+	if c.addresses == nil || next.addresses == nil {
+		return false
+	}
+	was, now := c.addresses()[object], next.addresses()[object]
+	return exceeds(was, now) || exceeds(now, was)
+}
+
+// exceeds reports whether ours has an address that theirs lacks. No address stands for any.
+func exceeds(ours, theirs []address) bool {
 	return theirs != nil && slices.ContainsFunc(ours, func(at address) bool {
 		return !slices.ContainsFunc(theirs, func(other address) bool {
 			return at.name == other.name && (at.listener == other.listener || at.listener == "" || other.listener == "")
