@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -196,6 +197,17 @@ func TestPassthroughBehindProxyProtocol(t *testing.T) {
 	assert.Zero(t, statusOf(r.getTLS("", "b.example", new(tls.Config))))
 	assert.Equal(t, 404, statusOf(r.getTLS(inside, "b.example", new(tls.Config))))
 	assert.Equal(t, 421, statusOf(r.getTLS(inside, "a.example", &tls.Config{ServerName: "b.example"})))
+}
+
+func TestTrustedProxyReplacesTheDefaultOfTheConfigMap(t *testing.T) {
+	for trusted, want := range map[string]int{"192.0.2.1/32": 200, "192.0.2.2/32": 403} {
+		r := newDropIn(t, Config{TrustedProxies: []netip.Prefix{netip.MustParsePrefix(trusted)}}, `use-forwarded-headers: "true"`)
+		r.put(ingresses, "a", ingressSpec("nginx", "a.example", ``)+annotated("allowlist-source-range: 198.51.100.0/24"))
+		w, request := httptest.NewRecorder(), httptest.NewRequest("GET", "http://a.example/", nil) // from 192.0.2.1
+		request.Header.Set("X-Forwarded-For", "198.51.100.7")
+		r.handler.ServeHTTP(w, request)
+		assert.Equal(t, want, w.Code, trusted)
+	}
 }
 
 func TestAccessLog(t *testing.T) {

@@ -46,6 +46,9 @@ func (c *controller) buildIngresses() {
 		settings := cmp.Or(opts.ConfigMaps["nginx"], new(ingress.ConfigMap))
 		quiet, _ := strconv.ParseBool(settings.Data["disable-access-log"]) // false if it is absent
 		b.dropIn, b.listener, b.accessLog = true, nginx.ListenerOf(settings), c.AccessLog || !quiet
+		if len(c.TrustedProxies) > 0 && strings.TrimSpace(settings.Data["proxy-real-ip-cidr"]) == "" {
+			b.listener.TrustedProxies, b.listener.ProxyProtocolFrom = nil, nil // the key's default would trust everyone
+		}
 		if opts.DropIn = true; c.DefaultBackend != "" {
 			k := parseKey(services, c.Namespace, c.DefaultBackend)
 			opts.DefaultBackend = ingress.Service{Namespace: k.namespace, Name: k.name}
