@@ -11,6 +11,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -31,5 +32,21 @@ spec: {virtualhost: {fqdn: shop}, routes: [{services: [{name: web, port: 80}]}]}
 		var d site.Decision
 		s.Decide(&d, site.Request{URL: u}, nil)
 		assert.Contains(t, d.Route.Entry.Source.String(), want)
+	}
+}
+
+func TestDefaultServerHasBlockLists(t *testing.T) {
+	enforce := func(policy.Spec, *ingress.Cluster) (any, error) { return struct{}{}, nil }
+	for _, enforce := range []ingress.EnforceFunc{nil, enforce} {
+		for key, guarded := range map[string]bool{"block-cidrs": true, "whitelist-source-range": false} {
+			s, _ := dialects.Load(new(manifests.Set), nil, &dialects.Options{
+				DropIn: true, DefaultBackend: ingress.Service{Name: "pages"}, Enforce: enforce,
+				ConfigMaps: map[string]*ingress.ConfigMap{"nginx": {Data: map[string]string{key: "192.0.2.0/24"}}},
+			})
+			var d site.Decision
+			s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "other", Path: "/x"}}, nil)
+			assert.Equal(t, guarded, d.Route.Entry.Policies.Guarded(), key)
+			assert.Equal(t, guarded && enforce == nil, d.Route.Entry.IsClosed(), key)
+		}
 	}
 }

@@ -92,7 +92,7 @@ func (o *object) repairBackends(first int) {
 }
 
 // writeDefaultServer writes the routes that the controller has for unknown hosts.
-func (p *plan) writeDefaultServer(e env, out *ingress.Translation) {
+func (r *rewriter) writeDefaultServer(p *plan, e env, out *ingress.Translation) {
 	const healthPath = "/healthz"
 	s := cmp.Or(p.servers[""], new(server))
 	if e.dropIn && s.paths[pathKey{path: healthPath}] == nil && s.paths[pathKey{path: healthPath, exact: true}] == nil {
@@ -102,10 +102,22 @@ func (p *plan) writeDefaultServer(e env, out *ingress.Translation) {
 		})
 	}
 	if b := e.globals.defaultBackend; b != nil && !s.hasRoot && s.defaultBackend() == nil {
-		out.Entries = append(out.Entries, ingress.Entry{
-			Source: dialect.Part(controllerSource, "default-backend"), Pattern: route.Pattern{Path: "/"}, Backends: []ingress.Backend{*b},
-		})
+		entry := ingress.Entry{Source: dialect.Part(controllerSource, "default-backend"), Pattern: route.Pattern{Path: "/"}, Backends: []ingress.Backend{*b}}
+		r.applyBlockLists(&entry, e)
+		out.Entries = append(out.Entries, entry)
 	}
+}
+
+// applyBlockLists gives entry the only guards of the ConfigMap that the controller applies
+// outside Ingresses. Their problems have been reported with the other keys.
+func (r *rewriter) applyBlockLists(entry *ingress.Entry, e env) {
+	lists := maps.Clone(e.settings)
+	if maps.DeleteFunc(lists, func(key, _ string) bool { return !strings.HasPrefix(key, "block-") }); len(lists) == 0 {
+		return
+	}
+	discarded := new(ingress.Translation)
+	config := annotations.ReadConfig(&ingress.ConfigMap{Namespace: r.ConfigMap.Namespace, Name: r.ConfigMap.Name, Data: lists}, r.Handled, discarded)
+	r.read(&ingress.Ingress{Namespace: controllerSource.Namespace, Name: controllerSource.Name}, e, config, discarded).Finish(entry)
 }
 
 var with503 = strings.NewReplacer(" answers 500", " answers 503", " answer 500", " answer 503", " answered with 500", " answered with 503")

@@ -106,7 +106,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	}
 	p := newPlan(objects, canaries)
 	p.write(&out)
-	if p.writeDefaultServer(e, &out); r.DropIn {
+	if r.writeDefaultServer(p, e, &out); r.DropIn {
 		g.finish(&out)
 	}
 	for i := 0; i < len(p.ordered) && r.OnHost != nil; i++ {
