@@ -200,7 +200,7 @@ func TestNothingReadable(t *testing.T) {
 func TestLinksToNoFile(t *testing.T) {
 	enterRepository(t, nil)
 	if err := errors.Join(os.Symlink("missing", "a.yaml"), os.Symlink(t.TempDir(), "b.yaml")); err != nil {
-		t.Skip(err)
+		t.Skipf("this system does not allow symbolic links: %v", err)
 	}
 	assert.Equal(t, 2, strings.Count(assertFaults(t, "", "."), "manifest-unreadable"))
 }

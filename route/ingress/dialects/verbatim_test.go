@@ -58,3 +58,23 @@ func TestDerivedMappingByMode(t *testing.T) {
 		}
 	}
 }
+
+// A comparison excuses defaults, so a retry that the route asks for must not be one.
+func TestRetryOfKongRoute(t *testing.T) {
+	for retry, isDefault := range map[string]bool{"": true, ", retry: {attempts: 2}": false} {
+		var set manifests.Set
+		require.NoError(t, set.Read("a.yaml", strings.NewReader(`---
+{apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: {name: kong}, spec: {controllerName: konghq.com/kic-gateway-controller}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: g}, spec: {gatewayClassName: kong, listeners: [{name: l, protocol: HTTP, port: 80}]}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: a, annotations: {konghq.com/strip-path: "true"}},
+  spec: {parentRefs: [{name: g}], rules: [{matches: [{path: {value: /app}}], backendRefs: [{name: a, port: 80}]`+retry+`}]}}`)))
+		s, problems := dialects.Load(&set, nil, &dialects.Options{Mode: ingress.Compat})
+		var d site.Decision
+		s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "h", Path: "/app"}}, nil)
+		require.NotNil(t, d.Route, problems)
+		assert.NotNil(t, d.Route.Entry.Retry, retry)
+		assert.Equal(t, isDefault, slices.Contains(d.Route.Entry.Defaults, "retries"), retry)
+	}
+}
