@@ -4,6 +4,8 @@ package sitehttp
 // buffered, or streamed.
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -42,8 +44,10 @@ func (x *exchange) readBody() error {
 		return err
 	}
 	u := newUpload(src, x.h.storage)
-	if x.route.BufferRequest && n <= x.h.storage.largest && !x.isGRPC() {
-		return x.buffer(u)
+	if x.route.BufferRequest && !x.isGRPC() {
+		if err := x.buffer(u); x.rec.Unbuffered == nil {
+			return err
+		}
 	}
 	// The error is ignored because HTTP/2 is always full duplex.
 	_ = http.NewResponseController(x.w).EnableFullDuplex()
@@ -55,9 +59,19 @@ func (x *exchange) readBody() error {
 }
 
 // buffer reads all of u. Trailers are dropped, as they cannot follow a Content-Length.
+// If it sets x.rec.Unbuffered instead, u is to be streamed, beginning with what it has kept.
 func (x *exchange) buffer(u *upload) error {
+	if u.length > x.h.storage.largest {
+		x.rec.Unbuffered = x.h.storage.tooLarge()
+		return nil
+	}
 	delete(x.header, "Expect") // the first read answers it
 	err := u.fill()
+	if err == nil && u.kept.full != nil && x.mayStream(u.kept.full) {
+		x.rec.Unbuffered = u.kept.full
+		return nil
+	}
+	err, u.length = cmp.Or(err, u.kept.full), u.size.Load()
 	if x.rec.BytesIn = u.length; err == nil && u.length > maxShortBody {
 		x.upload = u
 		return nil
@@ -68,6 +82,12 @@ func (x *exchange) buffer(u *upload) error {
 		_, err = u.kept.readAt(x.body, 0)
 	}
 	return err
+}
+
+// mayStream reports whether a body that found no room is streamed rather than refused,
+// because nobody asked for buffering or the proxy was given no place for it.
+func (x *exchange) mayStream(cause error) bool {
+	return slices.Contains(x.route.Defaults, "request buffering") || errors.Is(cause, errNoTempDir)
 }
 
 // A source reads a request body, and holds it to its declared length.

@@ -55,6 +55,71 @@ func TestBuffering(t *testing.T) {
 	})
 }
 
+func TestStreamsWithoutRoomToBuffer(t *testing.T) {
+	missing := filepath.Join(t.TempDir(), "missing")
+	writable := t.TempDir()
+	t.Setenv("TMPDIR", missing)
+	byDefault := []string{"request buffering"}
+	for _, tt := range []struct {
+		name, reason string
+		defaults     []string
+		buffers      sitehttp.Buffers
+	}{
+		{"no temporary directory", "no writable temporary directory", byDefault, sitehttp.Buffers{}},
+		{"no temporary directory, although asked to buffer", "no writable temporary directory", nil, sitehttp.Buffers{}},
+		{"a directory that is missing", "Buffers.Dir", byDefault, sitehttp.Buffers{Dir: missing}},
+		{"more than all the space", "Buffers.Disk", byDefault, sitehttp.Buffers{Dir: writable, Memory: -1, Disk: 100 << 10}},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			bothPaths(t, func(t *rig) {
+				addr, seen := t.recorder(ok(""))
+				e := buffering(addr)
+				e.Defaults = tt.defaults
+				p := t.proxy(sitehttp.Options{Buffers: tt.buffers}, e)
+				for _, size := range []int{1<<20 + 1, 3 << 20} {
+					body := t.readAll(noise(size))
+					for _, request := range []string{inOneChunk(body), upload("POST", body)} {
+						t.expect(p.do(request), message{"status": "200"})
+						t.expect(receive(t, seen), message{"body": body})
+						record := receive(t, p.records)
+						assert.ErrorContains(t, record.Unbuffered, tt.reason)
+						assert.NoError(t, record.Err)
+						assert.EqualValues(t, size, record.BytesIn)
+					}
+				}
+				p.do(inOneChunk(kilobytes(32)))
+				t.expect(receive(t, seen), message{"Content-Length": "32768"})
+				assert.NoError(t, receive(t, p.records).Unbuffered, "what fits is still buffered")
+			})
+		})
+	}
+	newRig(t).simulate("the route's limit still holds", func(t *rig) {
+		p := t.proxy(sitehttp.Options{MaxBodySize: 1100 << 10}, buffering(t.backend(echoes).addr))
+		t.expect(p.do(inOneChunk(kilobytes(1101))), message{"status": "413"})
+	})
+	newRig(t).simulate("what was read goes to the next endpoint", func(t *rig) {
+		addr, seen := t.recorder(ok(""))
+		endpoints := []string{t.down(), addr}
+		p := t.proxy(sitehttp.Options{Endpoints: func(*ingress.Backend) []string { return endpoints }}, buffering(addr))
+		body, attempts := t.readAll(noise(2<<20)), 0
+		for range endpoints {
+			t.expect(p.do(upload("POST", body)), message{"status": "200"})
+			t.expect(receive(t, seen), message{"body": body})
+			attempts += receive(t, p.records).Attempts
+		}
+		assert.Equal(t, 3, attempts)
+	})
+	newRig(t).simulate("others have used up the space", func(t *rig) {
+		e := buffering(t.backend(echoes).addr)
+		e.Defaults = byDefault
+		p := t.proxy(sitehttp.Options{Buffers: sitehttp.Buffers{Dir: writable, Memory: -1, Disk: 100 << 10}}, e)
+		p.dial().send(post(chunked) + chunk(kilobytes(132)))
+		synctest.Wait()
+		t.expect(p.do(inOneChunk(kilobytes(33))), message{"status": "200", "body": kilobytes(33)})
+		assert.ErrorContains(t, receive(t, p.records).Unbuffered, "used up")
+	})
+}
+
 func TestBufferLimits(t *testing.T) {
 	small := sitehttp.Buffers{Memory: -1, Disk: 100 << 10}
 	for _, tt := range []struct {

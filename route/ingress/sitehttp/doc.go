@@ -41,8 +41,9 @@
 // # Bodies and connections
 //
 // A request body with a declared length of up to 32 KiB is read before it is
-// forwarded. So is any body on a route with BufferRequest, unless it is gRPC. It is
-// then sent with a Content-Length and without trailers. All other bodies are streamed.
+// forwarded. So is any body on a route with BufferRequest, unless it is gRPC or
+// [Buffers] has no room. It is then sent with a Content-Length and without trailers.
+// All other bodies are streamed.
 // A client that stalls is dropped after Options.ClientTimeout, with 408 if possible.
 // If a client leaves, its request to the backend is canceled within 200 ms.
 // An upgraded connection is closed for being idle only if its route sets a Read

@@ -42,6 +42,9 @@ type Record struct {
 	UpstreamHeader, UpstreamDuration time.Duration
 	// MirrorsSkipped counts the copies that were due but not sent, usually because of a limit.
 	MirrorsSkipped int
+	// Unbuffered says why the body was streamed although its route has BufferRequest;
+	// see [Buffers].
+	Unbuffered error
 }
 
 // A recorder sees every response, whether it comes from a backend, middleware or

@@ -11,6 +11,10 @@ import (
 // Buffers limits the request bodies that a [Handler] holds, to buffer them or to send
 // them again. Each body may have 32 KiB of memory, and up to 1 MiB while Memory
 // lasts. The rest of a buffered body goes to a temporary file.
+//
+// A route that buffers only by its controller's default, as [ingress.Entry.Defaults]
+// says, refuses no body for lack of space: it streams the body instead.
+// [Record.Unbuffered] says why.
 type Buffers struct {
 	// Memory is shared by all bodies. The default is 64 MiB, and a negative value
 	// stands for none.
@@ -19,8 +23,9 @@ type Buffers struct {
 	// value stands for none. A request gets 503 if others have used it up. A body that
 	// can never fit is streamed if it declares its length, and gets 413 otherwise.
 	Disk int64
-	// Dir is the directory of the files, by default [os.TempDir]. A request gets 507
-	// if its file cannot be written.
+	// Dir is the directory of the files. A request gets 507 if its file cannot be
+	// written. The default is [os.TempDir], which need not exist: if no file can be
+	// created there, the body is streamed.
 	Dir string
 }
 
@@ -29,7 +34,10 @@ const (
 	maxBlocks = 1 << 20 / blockSize
 )
 
-var errBuffersFull = &statusError{http.StatusServiceUnavailable, errors.New("sitehttp: other requests have used up the space for buffered bodies: raise Options.Buffers.Disk")}
+var (
+	errBuffersFull = &statusError{http.StatusServiceUnavailable, errors.New("sitehttp: other requests have used up the space for buffered bodies: raise Options.Buffers.Disk")}
+	errNoTempDir   = errors.New("sitehttp: there is no writable temporary directory for request bodies")
+)
 
 // A storage is the space of all spools.
 type storage struct {
@@ -46,6 +54,10 @@ func newStorage(b Buffers) *storage {
 	return s
 }
 
+func (s *storage) tooLarge() error {
+	return &statusError{http.StatusRequestEntityTooLarge, fmt.Errorf("sitehttp: a body of more than %d bytes cannot be buffered: raise Options.Buffers.Disk", s.largest)}
+}
+
 // A spool holds the beginning of its bytes in memory, and the rest in a file.
 type spool struct {
 	*storage
@@ -53,13 +65,16 @@ type spool struct {
 	file             *os.File
 	unlinked         bool
 	inMemory, inFile int64
+
+	full   error  // why the file takes no more
+	excess []byte // what was written since, outside the limits
 }
 
-func (s *spool) size() int64 { return s.inMemory + s.inFile }
+func (s *spool) size() int64 { return s.inMemory + s.inFile + int64(len(s.excess)) }
 
 // hold appends as much of p as memory has room for, and returns the rest.
 func (s *spool) hold(p []byte) []byte {
-	for len(p) > 0 && s.file == nil {
+	for len(p) > 0 && s.file == nil && s.full == nil {
 		i := s.inMemory / blockSize
 		if i == int64(len(s.blocks)) {
 			if i == maxBlocks || i > 0 && !s.memory.take(blockSize) {
@@ -73,24 +88,49 @@ func (s *spool) hold(p []byte) []byte {
 	return p
 }
 
-// write appends all of p.
-func (s *spool) write(p []byte) (err error) {
-	switch p = s.hold(p); {
-	case len(p) == 0:
-		return nil
-	case s.size()+int64(len(p)) > s.largest:
-		return &statusError{http.StatusRequestEntityTooLarge, fmt.Errorf("sitehttp: a body of more than %d bytes cannot be buffered: raise Options.Buffers.Disk", s.largest)}
-	case !s.disk.take(int64(len(p))):
+// write appends all of p, even if there is no room: it cannot be read from the client
+// again. Once s.full is set, the caller must stop reading ahead.
+func (s *spool) write(p []byte) {
+	if p = s.hold(p); len(p) > 0 && s.full == nil {
+		s.full = s.store(p)
+	}
+	if s.full != nil {
+		s.excess = append(s.excess, p...)
+	}
+}
+
+// store appends all of p to the file, or nothing.
+func (s *spool) store(p []byte) error {
+	n := int64(len(p))
+	if s.size()+n > s.largest {
+		return s.tooLarge()
+	}
+	if err := s.create(); err != nil {
+		return err
+	}
+	if !s.disk.take(n) {
 		return errBuffersFull
 	}
-	s.inFile += int64(len(p))
-	if s.file == nil {
-		if s.file, err = os.CreateTemp(s.dir, "readdress-body-"); err != nil {
-			return fileError(err)
-		}
-		s.unlinked = os.Remove(s.file.Name()) == nil // so that a crash leaves nothing; Windows refuses
+	if _, err := s.file.Write(p); err != nil {
+		s.disk.give(n)
+		return fileError(err)
 	}
-	_, err = s.file.Write(p)
+	s.inFile += n
+	return nil
+}
+
+// create makes the file, unless it exists.
+func (s *spool) create() (err error) {
+	if s.file != nil {
+		return nil
+	}
+	switch s.file, err = os.CreateTemp(s.dir, "readdress-body-"); {
+	case err == nil:
+		s.unlinked = os.Remove(s.file.Name()) == nil // so that a crash leaves nothing; Windows refuses
+		return nil
+	case s.dir == "":
+		return fmt.Errorf("%w: %w", errNoTempDir, err)
+	}
 	return fileError(err)
 }
 
@@ -98,13 +138,18 @@ func (s *spool) write(p []byte) (err error) {
 func (s *spool) readAt(p []byte, offset int64) (int, error) {
 	p = p[:min(int64(len(p)), s.size()-offset)]
 	for rest := p; len(rest) > 0; {
-		if offset >= s.inMemory {
-			if _, err := s.file.ReadAt(rest, offset-s.inMemory); err != nil {
+		var n int
+		switch stored := s.inMemory + s.inFile; {
+		case offset < s.inMemory:
+			n = copy(rest, s.blocks[offset/blockSize][offset%blockSize:])
+		case offset < stored:
+			n = int(min(int64(len(rest)), stored-offset))
+			if _, err := s.file.ReadAt(rest[:n], offset-s.inMemory); err != nil {
 				return 0, fileError(err)
 			}
-			break
+		default:
+			n = copy(rest, s.excess[offset-stored:])
 		}
-		n := copy(rest, s.blocks[offset/blockSize][offset%blockSize:])
 		offset, rest = offset+int64(n), rest[n:]
 	}
 	return len(p), nil
@@ -127,8 +172,5 @@ func (s *spool) reset() {
 }
 
 func fileError(err error) error {
-	if err == nil {
-		return nil
-	}
 	return &statusError{http.StatusInsufficientStorage, fmt.Errorf("sitehttp: cannot buffer the request body: %w: Options.Buffers.Dir must be writable and have free space", err)}
 }

@@ -40,15 +40,14 @@ func newUpload(src *source, s *storage) *upload {
 	}
 }
 
-// fill reads and keeps the whole body, before any attempt.
+// fill reads and keeps the body before any attempt, until it ends or u.kept is full.
 func (u *upload) fill() error {
 	buf := buffers.Get().(*buffer)
 	defer buffers.Put(buf)
-	for u.err == nil && !u.complete.Load() {
+	for u.err == nil && !u.complete.Load() && u.kept.full == nil {
 		n, err := u.src.Read(buf[:])
 		u.record(buf[:n], err, false)
 	}
-	u.length = u.size.Load()
 	return u.err
 }
 
@@ -62,7 +61,7 @@ func (u *upload) record(piece []byte, err error, sending bool) {
 		u.err = err
 	case u.closed:
 	case !sending:
-		u.err = u.kept.write(piece)
+		u.kept.write(piece)
 	case !u.keep || len(u.kept.hold(piece)) > 0:
 		u.keep = false
 		u.kept.reset()
