@@ -67,6 +67,14 @@ type Options struct {
 	// their fields point to, so replace a field instead of modifying its contents.
 	Edit func(*ingress.Entry)
 
+	// RefuseLikeController makes Compat refuse what the real controller would refuse,
+	// even where that takes a working route offline. Set it to predict a controller, as
+	// the readdress tool does; DropIn implies it. By default such routes are served.
+	// [nginx.Options] lists the cases.
+	RefuseLikeController bool
+	// HasCertificate tells which hosts can be redirected to https; see [nginx.Options].
+	HasCertificate func(nginx.Host) bool
+
 	// DropIn, DefaultBackend and OnNginxHost are for a proxy that takes the place of
 	// ingress-nginx; see [nginx.Options].
 	DropIn         bool

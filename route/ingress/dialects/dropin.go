@@ -14,6 +14,7 @@ import (
 func (o *Options) nginx() ingress.Rewriter {
 	return nginx.New(&nginx.Options{
 		Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginx"],
+		RefuseLikeController: o.RefuseLikeController, HasCertificate: o.HasCertificate,
 		DropIn: o.DropIn, DefaultBackend: o.DefaultBackend, OnHost: o.OnNginxHost,
 	})
 }

@@ -5,6 +5,7 @@ package nginx_test
 import (
 	"fmt"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,7 +20,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-var compatMode = &nginx.Options{Mode: nginx.Compat}
+var compatMode = &nginx.Options{Mode: nginx.Compat, RefuseLikeController: true}
 
 // A served is the site of some Ingresses.
 type served struct {
@@ -92,7 +93,7 @@ func withTLS(in *ingress.Ingress, hosts ...string) *ingress.Ingress {
 }
 
 func configured(data values) *nginx.Options {
-	return &nginx.Options{Mode: nginx.Compat, ConfigMap: &ingress.ConfigMap{Data: data}}
+	return &nginx.Options{Mode: nginx.Compat, RefuseLikeController: true, ConfigMap: &ingress.ConfigMap{Data: data}}
 }
 
 func TestScopeOfDefaultBackend(t *testing.T) {
@@ -119,6 +120,63 @@ func TestHostsThatTLSRedirects(t *testing.T) {
 	serve(t, compatMode, withTLS(made(values{"server-alias": "in,out"}), "h", "in")).answers(values{"http://in/x": "308 https://in/x", "http://out/x": "web /x"})
 	serve(t, compatMode, made(values{"server-alias": "out", "force-ssl-redirect": "true"})).answers(values{"http://out/x": "308 https://out/x"})
 	serve(t, compatMode, withTLS(named("a", "*.w", nil, "Prefix /"), "*.w"), named("b", "b.w", nil, "Prefix /")).answers(values{"http://b.w/": "308 https://b.w/"})
+}
+
+func TestProxyRedirectsOnlyToCertificates(t *testing.T) {
+	list := []*ingress.Ingress{
+		withTLS(named("listed", "listed", values{"server-alias": "alias.w"}, "Prefix /"), "listed"),
+		withTLS(named("unlisted", "unlisted", nil, "Prefix /"), "listed"),
+		withTLS(named("wildcard", "*.w", nil, "Prefix /"), "*.w"),
+		named("below", "below.w", nil, "Prefix /"),
+		named("plain", "plain", nil, "Prefix /"),
+	}
+	only := func(name string) func(nginx.Host) bool {
+		return func(h nginx.Host) bool { return h.Name == name && slices.Equal(h.Secrets, []string{"tls"}) }
+	}
+	all := []string{"listed", "a.w", "unlisted", "below.w", "alias.w"}
+	for _, tt := range []struct {
+		opts       nginx.Options
+		redirected []string
+	}{
+		{nginx.Options{}, []string{"listed", "a.w"}},
+		{nginx.Options{HasCertificate: only("unlisted")}, []string{"listed", "a.w", "unlisted"}},
+		{nginx.Options{HasCertificate: only("*.w")}, []string{"listed", "a.w", "below.w", "alias.w"}},
+		{nginx.Options{HasCertificate: func(nginx.Host) bool { return true }}, all},
+		{nginx.Options{HasCertificate: only("none"), RefuseLikeController: true}, all},
+		{nginx.Options{DropIn: true}, all},
+	} {
+		tt.opts.Mode = nginx.Compat
+		s := serve(t, &tt.opts, list...)
+		redirected := slices.DeleteFunc(append(slices.Clone(all), "plain"), func(host string) bool { return s.decide("http://"+host+"/").Status == 0 })
+		assert.Equal(t, tt.redirected, redirected)
+	}
+}
+
+func TestProxyRunsSnippetsUnlessForbidden(t *testing.T) {
+	const allow, risk = "allow-snippet-annotations", "annotations-risk-level"
+	in := made(values{"configuration-snippet": "rewrite ^ /y break;"})
+	for _, tt := range []struct {
+		settings          values
+		proxy, controller string
+	}{
+		{nil, "web /y", "404"},
+		{values{allow: "true"}, "web /y", "404"},
+		{values{risk: "Critical"}, "web /y", "web /x"},
+		{values{allow: "true", risk: "Critical"}, "web /y", "web /y"},
+		{values{allow: "false"}, "404", "404"},
+		{values{allow: "no"}, "404", "404"},
+		{values{allow: "false", risk: "Critical"}, "web /x", "web /x"},
+		{values{allow: "true", risk: "High"}, "404", "404"},
+	} {
+		t.Run(fmt.Sprint(tt.settings), func(t *testing.T) {
+			opts := configured(tt.settings)
+			serve(t, opts, in).answers(values{"/x": tt.controller})
+			opts.RefuseLikeController = false
+			serve(t, opts, in).answers(values{"/x": tt.proxy})
+			opts.DropIn = true
+			serve(t, opts, in).answers(values{"/x": tt.controller})
+		})
+	}
 }
 
 func TestRejectedIngress(t *testing.T) {

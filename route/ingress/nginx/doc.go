@@ -41,9 +41,11 @@
 //     applies. Only an Ingress without rules serves unknown hosts.
 //   - Of Ingresses created in the same second, the last name counts as the oldest.
 //   - spec.tls redirects all hosts of its Ingress to https, but only the aliases it lists.
+//     A host that it does not list needs [Options].HasCertificate or RefuseLikeController.
 //   - A canary applies to all paths of its main Service ([CodeCanaryService]).
-//   - If there is a ConfigMap, snippets need allow-snippet-annotations and
-//     annotations-risk-level. What an unused snippet would refuse answers 500.
+//   - allow-snippet-annotations and annotations-risk-level can forbid snippets. With
+//     RefuseLikeController, so does a ConfigMap that lacks either key. What an unused
+//     snippet would refuse answers 500.
 //   - Requests are buffered, and retried after an error or a timeout. Location and cookies
 //     are mapped only as annotations say.
 //   - White space invalidates a boolean or a number, a temporal redirect has at

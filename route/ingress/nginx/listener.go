@@ -98,13 +98,17 @@ func (h *Host) Admits(client netip.Addr) bool {
 	return !slices.ContainsFunc(h.access, func(a *policy.Access) bool { return a.Decide(client) != policy.Admitted })
 }
 
+// handshake returns the name of s and where its certificate comes from.
+func (s *server) handshake() Host {
+	if !s.isSecured() {
+		return Host{Name: s.name}
+	}
+	return Host{Name: s.name, Source: s.securedBy.Source, Secrets: s.securedBy.secretsFor(s.name)}
+}
+
 // describe calls yield for each name of h.
 func (h *host) describe(yield func(Host)) {
-	s := h.s
-	out := Host{Name: s.name}
-	if s.isSecured() {
-		out.Source, out.Secrets = s.securedBy.Source, s.securedBy.secretsFor(s.name)
-	}
+	s, out := h.s, h.s.handshake()
 	if h.www != nil {
 		yield(Host{Name: otherWWW(s.name), Source: out.Source, Secrets: out.Secrets})
 	}

@@ -43,6 +43,17 @@ type Options struct {
 	// applies to its keys too.
 	ConfigMap *ingress.ConfigMap
 
+	// RefuseLikeController makes Compat follow the controller also where that takes a
+	// working Ingress offline. Set it to predict the controller; DropIn implies it.
+	// Snippets then need the permission of the ConfigMap, if there is one, and spec.tls
+	// redirects a host that it does not list whether or not that has a certificate.
+	RefuseLikeController bool
+	// HasCertificate reports whether the proxy answers a TLS handshake for a host, if
+	// only with a default certificate. Only the Name, Source and Secrets of its argument
+	// are set. Without RefuseLikeController, Compat redirects a host that spec.tls does
+	// not list only if this is set and returns true.
+	HasCertificate func(Host) bool
+
 	// DropIn is for a proxy that takes the place of the controller. Entries get the
 	// controller's defaults and the global settings of its ConfigMap, as the package
 	// documentation lists. The caller has to apply [ListenerOf] and each [Host].
@@ -68,6 +79,7 @@ func New(opts *Options) ingress.Rewriter {
 		r.Handled = append(r.Handled, "enable-global-auth") // the guard is global-auth-url, if that is set
 	}
 	if r.DropIn {
+		r.RefuseLikeController = true
 		r.Handled = append(r.Handled, "ssl-passthrough") // see Host
 	}
 	return r
@@ -85,7 +97,10 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	var out ingress.Translation
 	var objects, canaries []*object
 	g, rest := r.readGlobals(c, &out)
-	e := env{cluster: c, globals: g, dropIn: r.DropIn, compat: r.Mode == Compat, validate: r.Mode == Compat && !r.SkipValidation}
+	e := env{
+		cluster: c, globals: g, hasCertificate: r.HasCertificate, dropIn: r.DropIn, refuses: r.RefuseLikeController,
+		compat: r.Mode == Compat, validate: r.Mode == Compat && !r.SkipValidation,
+	}
 	if rest != nil {
 		e.settings = maps.Collect(maps.All(rest.Data))
 	}

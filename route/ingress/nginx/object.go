@@ -22,6 +22,9 @@ type env struct {
 	compat   bool
 	dropIn   bool
 	validate bool // reject what the controller's validation rejects
+	refuses  bool // see Options.RefuseLikeController
+
+	hasCertificate func(Host) bool // may be nil
 }
 
 // imitates reports whether requests are forwarded as the controller does by default.

@@ -26,6 +26,8 @@ type server struct {
 	hasRoot   bool                          // a path covers "/"
 	moves     bool                          // a snippet sends requests from one path to another
 	www       bool                          // an Ingress asks for from-to-www-redirect
+	listed    bool                          // the spec.tls of an Ingress has the host
+	certified bool                          // it is secured, and a handshake is taken to succeed
 
 	placed     string            // the first server-snippet whose blocks became locations
 	allAliases []string          // of any of the Ingresses
@@ -54,7 +56,7 @@ func keyOf(p *ingress.PathRule) pathKey { return pathKey{p.Path, p.Type == "Exac
 // wantsHTTPS reports whether o asks for the redirect to https on a host.
 func (o *object) wantsHTTPS(s *server) bool {
 	if o.compat {
-		return o.forceSSL || o.sslRedirect && (s.isSecured() || s.wildcard.isSecured())
+		return o.forceSSL || o.sslRedirect && (s.listed || s.certified || s.wildcard.isCertified())
 	}
 	return o.forceSSL || o.sslRedirect && o.hasTLS(s.name)
 }
@@ -62,6 +64,16 @@ func (o *object) wantsHTTPS(s *server) bool {
 // isSecured reports whether the controller has a certificate under the name of s, if
 // only its default one. s may be nil.
 func (s *server) isSecured() bool { return s != nil && s.name != "" && s.securedBy != nil }
+
+func (s *server) isCertified() bool { return s != nil && s.certified }
+
+// certify decides whether a redirect to https would lead anywhere. The controller always
+// has a default certificate, which another proxy may lack.
+func (s *server) certify() {
+	if o := s.securedBy; s.isSecured() && o.compat {
+		s.certified = o.refuses || o.hasCertificate != nil && o.hasCertificate(s.handshake())
+	}
+}
 
 // certificate returns a function that reports whether the certificate of s has a name.
 // It is assumed to have the hosts that are listed with its Secret.
@@ -97,6 +109,7 @@ func newServers(objects []*object) servers {
 	}
 	for _, s := range all {
 		s.wildcard = all.wildcardOf(s.name)
+		s.certify()
 		// The default location counts as a path of the oldest Ingress.
 		if o := s.owner; o != nil && o.compat && s.hasDefaultLocation() && !o.Omitted() && (o.useRegex || o.target != nil && o.target.Text != "/") {
 			s.regexBy = cmp.Or(s.regexBy, o)
@@ -126,7 +139,7 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 			s.upstreamTLS = cmp.Or(s.upstreamTLS, o)
 		}
 		if len(o.tls) > 0 && !o.rejected {
-			s.securedBy = cmp.Or(s.securedBy, o)
+			s.securedBy, s.listed = cmp.Or(s.securedBy, o), s.listed || s.name != "" && o.hasTLS(s.name)
 		}
 		if o.compat && (!o.rejected || o.serverSnippet != nil && o.serverSnippet.closes) {
 			s.addSnippet(o)
@@ -245,7 +258,7 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 	})
 	if o.compat {
 		covers := s.certificate()
-		s.plainAliases = slices.DeleteFunc(slices.Clone(o.aliases), func(alias string) bool { return covers(alias) || all.wildcardOf(alias).isSecured() })
+		s.plainAliases = slices.DeleteFunc(slices.Clone(o.aliases), func(alias string) bool { return covers(alias) || all.wildcardOf(alias).isCertified() })
 	}
 }
 

@@ -61,19 +61,36 @@ func (o *object) reject(code ingress.Code, at rewrite.Origin, format string, arg
 	o.Fail(class.Route, code, at, format, args...)
 }
 
+// The keys of the ConfigMap that permit snippets.
+const (
+	allowSnippetsKey = "allow-snippet-annotations"
+	riskLevelKey     = "annotations-risk-level"
+)
+
 // gatesSnippets reports whether snippets need the permission of the ConfigMap.
-func (o *object) gatesSnippets() bool { return o.dropIn || o.validate && o.settings != nil }
+func (o *object) gatesSnippets() bool {
+	return o.dropIn || o.validate && o.settings != nil && (o.refuses || o.forbidsSnippets())
+}
+
+// forbidsSnippets reports whether the ConfigMap rules snippets out in so many words, and
+// not only by the controller's defaults.
+func (o *object) forbidsSnippets() bool {
+	return o.settings.text(allowSnippetsKey) != "" && !o.allowsSnippets() || o.settings.text(riskLevelKey) != "" && !o.allowsCritical()
+}
 
 func (o *object) allowsSnippets() bool {
-	return o.settings.on("allow-snippet-annotations", false) || o.Handles("allow-snippet-annotations")
+	return o.settings.on(allowSnippetsKey, false) || o.Handles(allowSnippetsKey)
+}
+
+// allowsCritical reports whether the ConfigMap accepts the risk level of snippets.
+func (o *object) allowsCritical() bool {
+	return strings.EqualFold(o.Get(riskLevelKey).Text, "Critical") || o.Handles(riskLevelKey)
 }
 
 // checkSnippetsAllowed applies the two keys of the ConfigMap that snippets need.
 func (o *object) checkSnippetsAllowed(in *ingress.Ingress) {
 	const remedy = `set allow-snippet-annotations: "true" and annotations-risk-level: Critical there, or remove the snippet`
-	allow := o.Get("allow-snippet-annotations")
-	allowed := o.allowsSnippets()
-	critical := strings.EqualFold(o.Get("annotations-risk-level").Text, "Critical") || o.Handles("annotations-risk-level")
+	allow, allowed, critical := o.Get(allowSnippetsKey), o.allowsSnippets(), o.allowsCritical()
 	for _, key := range []string{prefix + "configuration-snippet", prefix + "server-snippet", prefix + "auth-snippet", prefix + "modsecurity-snippet", prefix + "stream-snippet"} {
 		switch at := (rewrite.Origin{Key: key}); {
 		case in.Annotations[at.Key] == "", o.Handles(key):

@@ -13,7 +13,7 @@ import (
 )
 
 func options(c *vector.Case) *nginx.Options {
-	opts := &nginx.Options{SkipValidation: c.SkipValidation}
+	opts := &nginx.Options{SkipValidation: c.SkipValidation, RefuseLikeController: true}
 	if c.Mode == "compat" {
 		opts.Mode = nginx.Compat
 	}

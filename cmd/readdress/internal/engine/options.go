@@ -32,7 +32,10 @@ type Options struct {
 }
 
 func (o *Options) dialects() *dialects.Options {
-	out := &dialects.Options{Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, GuessListener: true, Edit: o.Edit, DropIn: o.DropIn}
+	out := &dialects.Options{
+		Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, Edit: o.Edit, DropIn: o.DropIn,
+		GuessListener: true, RefuseLikeController: true,
+	}
 	if o.Enforce {
 		out.Enforce = o.assumeEnforced
 	}
