@@ -21,10 +21,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/sni"
 )
 
-// chooseCertificates gives each host its certificate. The oldest object that lists a host
-// decides, and after that ingress-nginx's rules, which have led to secured. With -drop-in,
-// only those apply to its Ingresses.
-func (c *controller) chooseCertificates(b *ingressBuild, objects *dialects.Objects, secured []nginx.Host) {
+// loadCertificates loads all certificates, and gives each host that of the oldest object
+// that lists it. With -drop-in, only chooseCertificates applies to ingress-nginx's Ingresses.
+func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects) {
 	var needed []*object
 	for _, in := range objects.Ingresses {
 		for _, item := range in.TLS {
@@ -46,21 +45,32 @@ func (c *controller) chooseCertificates(b *ingressBuild, objects *dialects.Objec
 			b.addCertificate(c.loadCertificate(b, key{httpProxies, p.Namespace, p.Name}, host.TLS.SecretName), host.FQDN)
 		}
 	}
-	reported := len(b.problems)
-	for _, h := range secured {
-		for _, name := range h.Secrets {
-			if certificate := c.loadCertificate(b, keyOf(h.Source), name); sni.Covers(certificate, h.Name) {
-				b.certificates.Add(h.Name, certificate)
-				break
-			}
-		}
-	}
-	b.problems = b.problems[:reported] // these Secrets were all loaded before
-
 	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate))
+}
+
+// chooseCertificates applies ingress-nginx's rules to the hosts that have no certificate yet.
+func (b *ingressBuild) chooseCertificates(objects *dialects.Objects, secured []nginx.Host) {
+	for _, h := range secured {
+		b.certificates.Add(h.Name, b.firstValid(h))
+	}
 	for _, in := range objects.Ingresses {
 		b.checkCertificates(in)
 	}
+}
+
+// firstValid returns the first certificate in the Secrets of h that is valid for it, or nil.
+func (b *ingressBuild) firstValid(h nginx.Host) *tls.Certificate {
+	for _, name := range h.Secrets {
+		if certificate := b.inUse[parseKey(secrets, h.Source.Namespace, name)]; sni.Covers(certificate, h.Name) {
+			return certificate
+		}
+	}
+	return nil
+}
+
+// hasCertificate reports whether a handshake for h will get any certificate.
+func (b *ingressBuild) hasCertificate(h nginx.Host) bool {
+	return b.certificates.Lookup(h.Name) != nil || b.firstValid(h) != nil
 }
 
 // loadCertificate returns the certificate in a Secret that the object from names, or
@@ -115,7 +125,7 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 }
 
 // checkRedirects reports the hosts that spec.tls redirects to https although it does not
-// list them, if they have no certificate.
+// list them, if their certificate is not valid for them.
 func (b *ingressBuild) checkRedirects(s *site.Site, secured []nginx.Host) {
 	lacking := make(map[string]ingress.Source)
 	for _, h := range secured {

@@ -17,6 +17,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -58,6 +59,7 @@ type controller struct {
 	fallback          *tls.Certificate // for hosts that have no other; nil without -drop-in
 	ready             atomic.Bool
 	lastFailure       atomic.Int64 // when a failed request was last logged, in Unix seconds
+	lastUnbuffered    atomic.Int64 // the same for a body that was not buffered, in minutes
 	draining          sync.WaitGroup
 
 	ingressBuild                 atomic.Pointer[ingressBuild]
@@ -124,7 +126,7 @@ func newController(cfg Config) *controller {
 }
 
 func (c *controller) proxyOptions() *sitehttp.Options {
-	return &sitehttp.Options{
+	opts := &sitehttp.Options{
 		Endpoints:      c.endpoints,
 		Middleware:     compress.Middleware,
 		TrustedProxies: c.TrustedProxies,
@@ -134,6 +136,10 @@ func (c *controller) proxyOptions() *sitehttp.Options {
 		MaxRequests:    int(c.MaxRequests),
 		Done:           c.observeRequest,
 	}
+	if c.DropIn {
+		opts.Buffers.Dir = os.TempDir() // as in nginx, a body that cannot be buffered fails
+	}
+	return opts
 }
 
 // endpoints returns the addresses of a backend. That of a mirror may be no Service.

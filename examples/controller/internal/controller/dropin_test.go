@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -116,6 +117,12 @@ func TestRedirectToHostWithoutCertificate(t *testing.T) {
 	r.put(secrets, "cert", secret)
 	spec := ingressSpec("nginx", "b.example", `tls: [{secretName: cert, hosts: [a.example]}]`)
 	r.put(ingresses, "b", spec)
+	assert.Equal(t, 200, r.get("http://b.example/").Code, "no certificate would answer")
+	assert.Empty(t, r.errors())
+
+	r.put(secrets, "default", secret)
+	r.DefaultCertificate = "shop/default"
+	r.buildIngresses()
 	assert.Equal(t, 308, r.get("http://b.example/").Code)
 	assert.Equal(t, []ingress.Code{codeCertificate}, r.errors())
 	r.put(ingresses, "b", spec+annotated(`ssl-redirect: "false"`))
@@ -260,17 +267,20 @@ func TestBuffersOnlyOnRequest(t *testing.T) {
 		dropIn            bool
 		class, annotation string
 		want              int
+		logged            bool
 	}{
-		{false, "nginx", ``, 200}, {false, "nginxorg", `nginx.org/client-max-body-size: 2m`, 200}, {false, "kong", ``, 200},
-		{false, "nginx", `nginx.ingress.kubernetes.io/proxy-request-buffering: "on"`, 507},
-		{false, "kong", `konghq.com/request-buffering: "true"`, 507},
-		{true, "nginx", `nginx.ingress.kubernetes.io/proxy-body-size: 2m`, 507},
+		{false, "nginx", ``, 200, false}, {false, "nginxorg", `nginx.org/client-max-body-size: 2m`, 200, false}, {false, "kong", ``, 200, false},
+		{false, "nginx", `nginx.ingress.kubernetes.io/proxy-request-buffering: "on"`, 200, true},
+		{false, "kong", `konghq.com/request-buffering: "true"`, 200, true},
+		{true, "nginx", `nginx.ingress.kubernetes.io/proxy-body-size: 2m`, 507, false},
 	} {
 		r := newRig(t, Config{DropIn: c.dropIn, IngressClasses: map[string]string{c.class: ""}})
 		r.setEndpoint(httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })))
 		r.put(ingresses, "a", ingressSpec(c.class, "a.example", ``)+`, metadata: {annotations: {`+c.annotation+`}}`)
-		w := httptest.NewRecorder()
+		w, log := httptest.NewRecorder(), new(strings.Builder)
+		r.Logger = slog.New(slog.NewTextHandler(log, nil))
 		r.handler.ServeHTTP(w, httptest.NewRequest("POST", "http://a.example/", bytes.NewReader(make([]byte, 3<<19))))
 		assert.Equal(t, c.want, w.Code, c)
+		assert.Equal(t, c.logged, strings.Contains(log.String(), "streamed instead of buffered"), c)
 	}
 }

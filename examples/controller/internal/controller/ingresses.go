@@ -60,10 +60,12 @@ func (c *controller) buildIngresses() {
 			secured = append(secured, h)
 		}
 	}
+	c.loadCertificates(b, objects)
+	opts.HasCertificate = b.hasCertificate
 	config := b.compile(objects, opts)
 	b.decisions = config.Decisions
 	c.reportMirrors(b.view, config)
-	c.chooseCertificates(b, objects, secured)
+	b.chooseCertificates(objects, secured)
 	b.checkRedirects(config.Site, secured)
 	b.certificates.Add("", c.fallback)
 	c.explainConfigMaps(b.view)
@@ -144,9 +146,11 @@ func (c *controller) loadOptions(v *view) *dialects.Options {
 	return &dialects.Options{
 		Mode: c.mode(), Enforce: c.guard.Enforce, CheckBackend: v.checkBackend,
 		RequireGrants: true, RequireGateways: true, AppProtocol: true,
-		// Buffering needs a writable folder, which the pods of earlier releases lack.
+		// -drop-in asks for the dialect's buffering. Without it, only an object can.
 		Edit: func(e *ingress.Entry) {
-			e.BufferRequest = e.BufferRequest && (c.DropIn || !slices.Contains(e.Defaults, "request buffering"))
+			if slices.Contains(e.Defaults, "request buffering") {
+				e.BufferRequest, e.Defaults = e.BufferRequest && c.DropIn, nil
+			}
 		},
 	}
 }

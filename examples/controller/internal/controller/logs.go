@@ -54,6 +54,13 @@ func (c *controller) logFailure(now time.Time, message string, args ...any) {
 	}
 }
 
+// logUnbuffered logs one line a minute about bodies that were streamed for lack of space.
+func (c *controller) logUnbuffered(rec *sitehttp.Record, route ingress.Source) {
+	if minute := rec.Start.Add(rec.Duration).Unix() / 60; c.lastUnbuffered.Swap(minute) != minute {
+		c.Logger.Warn("a request body was streamed instead of buffered: check that /tmp is a writable volume with free space", "route", route, "error", rec.Unbuffered)
+	}
+}
+
 // A serverLog gets the messages of an http.Server.
 type serverLog struct{ *slog.Logger }
 

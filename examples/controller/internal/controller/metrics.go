@@ -61,6 +61,9 @@ func (c *controller) observeRequest(r *http.Request, rec sitehttp.Record) {
 	if rec.Err != nil && rec.Status >= 500 {
 		c.logFailure(rec.Start.Add(rec.Duration), "request failed", "status", rec.Status, "route", s, "endpoint", rec.Endpoint, "error", rec.Err)
 	}
+	if rec.Unbuffered != nil {
+		c.logUnbuffered(&rec, s)
+	}
 	if c.ingressBuild.Load().accessLog {
 		c.logAccess(r, &rec)
 	}
