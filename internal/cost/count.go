@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -44,12 +45,31 @@ func NewCounter(t *testing.T) *Counter {
 		return c
 	}
 	c.binary = filepath.Join(t.TempDir(), "counting.exe")
-	build := exec.Command("go", "test", "-c", "-vet=off", "-race=false", "-covermode=count", "-coverpkg="+counted, "-o", c.binary)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %v\n%s", build, err, out)
+	program, err := instrumented()
+	if err == nil {
+		err = os.WriteFile(c.binary, program, 0o700)
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 	return c
 }
+
+// instrumented builds the package's tests once for all Counters. It returns the contents
+// of the binary, because no test lives long enough to remove a shared file.
+var instrumented = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "counting")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	file := filepath.Join(dir, "counting.exe")
+	build := exec.Command("go", "test", "-c", "-vet=off", "-race=false", "-ldflags=-s -w", "-covermode=count", "-coverpkg="+counted, "-o", file)
+	if out, err := build.CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("%v: %w\n%s", build, err, out)
+	}
+	return os.ReadFile(file)
+})
 
 // Linear checks that ten times the input takes at most twenty times the work.
 // That admits n log n; quadratic code takes a hundred times.
@@ -121,7 +141,7 @@ func (c *Counter) statements(t *testing.T, operation string) (total int64) {
 	profile := c.binary + ".out"
 	only := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^") + "$"
 	cmd := exec.Command(c.binary, "-test.v", "-test.run="+only, "-test.timeout=10m", "-test.coverprofile="+profile)
-	cmd.Env = append(os.Environ(), operationVar+"="+operation)
+	cmd.Env = append(os.Environ(), operationVar+"="+operation, "GOGC=800") // collections are not counted
 	out, err := cmd.CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "--- SKIP: "+t.Name()+" ") {
 		t.Fatalf("the instrumented binary did not finish the operation: %v\n%s", err, out)
