@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/internal/texts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
@@ -63,10 +64,7 @@ func worldURLs(random int) []rewrite.URL {
 // URLs agree, and where it says that they do not, there is one that shows it.
 // The second half also shows that the table is not stricter than it must be.
 func TestCommuteIsExact(t *testing.T) {
-	random := 2000
-	if testing.Short() {
-		random = 100
-	}
+	random := testsize.Of(t, 400, 2000)
 	urls := worldURLs(random)
 	for _, hosts := range []*rewrite.Options{{AllowAnyHost: true}, {AllowedHosts: []string{"x.com"}}} {
 		opts := &annotation.Options{Rewrite: hosts}

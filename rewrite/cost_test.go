@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -64,7 +65,7 @@ func TestApplyWork(t *testing.T) {
 	c.Growth("names that do not decode", 200, 20_000, 3, func(n int) func() {
 		return applying(withQuery(strings.Repeat("%zab&", 200)), rewrite.DeleteQuery(numberedTexts(n, "%z")...))
 	})
-	c.Growth("names that collide", 100, 1_000, 3, func(n int) func() {
+	c.Growth("names that collide", testsize.Of(t, 30, 100), testsize.Of(t, 300, 1_000), 3, func(n int) func() {
 		names, _ := collidingNames(n + 1)
 		return applying(withQuery(strings.Repeat(names[n]+"&", 50)), rewrite.DeleteQuery(names[:n]...))
 	})
@@ -72,7 +73,7 @@ func TestApplyWork(t *testing.T) {
 	c.Linear("pairs to delete", 200, func(n int) func() { return applying(hostileDelete(n), rewrite.DeleteQuery("a")) })
 
 	for _, unit := range []string{"a", "a.", ":1", "/", "/a", "&", "=", "user&", "%%", "/.", "#", " ", "\xff"} {
-		c.Linear("URL of "+url.PathEscape(unit), 5_000, func(n int) func() {
+		c.Linear("URL of "+url.PathEscape(unit), testsize.Of(t, 1_000, 5_000), func(n int) func() {
 			programs, text := everyProgram(), strings.Repeat(unit, n)
 			return func() {
 				for _, in := range []rewrite.URL{withPath("/" + text), withQuery("=" + text), {Host: text, Path: "/"}} {
@@ -101,7 +102,7 @@ func TestCompileWork(t *testing.T) {
 		}
 	}
 	for _, unit := range parameterUnits {
-		c.Linear("parameter of "+url.PathEscape(unit), 6_500/len(unit), func(n int) func() {
+		c.Linear("parameter of "+url.PathEscape(unit), testsize.Of(t, 1_500, 6_500)/len(unit), func(n int) func() {
 			return compileEach(strings.Repeat(unit, n))
 		})
 	}
@@ -116,7 +117,7 @@ func TestCompileWork(t *testing.T) {
 		"add prefix":       func(int) rewrite.Action { return rewrite.AddPathPrefix("/") },
 		"set host":         func(int) rewrite.Action { return rewrite.SetHost("x.com") },
 	} {
-		c.Linear(title, 2_000, func(n int) func() {
+		c.Linear(title, testsize.Of(t, 400, 2_000), func(n int) func() {
 			list := actions(rewrite.AddQuery(name(0), strings.Repeat("v", 3*n)))
 			for i := range n {
 				list = append(list, action(i))

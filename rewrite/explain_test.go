@@ -216,7 +216,7 @@ func TestExplainWithoutRules(t *testing.T) {
 // step that changed something says so.
 func TestExplainIsApply(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 6))
-	for range randomRuns(t) {
+	for range randomRuns() {
 		p := rewrite.MustCompile(rewritetest.Rules(r, 1+r.IntN(6)), anyHost)
 		in := rewritetest.URL(r)
 		for _, h := range rewrite.Hooks() {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -107,7 +108,7 @@ func FuzzApply(f *testing.F) {
 
 func TestApplyOfRandomPrograms(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	for range randomRuns(t) {
+	for range randomRuns() {
 		rules := rewritetest.Rules(r, r.IntN(8))
 		p := rewrite.MustCompile(rules, &rewrite.Options{AllowAnyHost: true, MaxLength: []int{0, 0, 40}[r.IntN(3)]})
 		for _, in := range []rewrite.URL{rewritetest.CleanURL(r), rewritetest.CleanURL(r), rewritetest.CleanURL(r)} {
@@ -121,7 +122,7 @@ func TestApplyOfRandomPrograms(t *testing.T) {
 
 func TestCleanOfRandomURLs(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	for range randomRuns(t) {
+	for range randomRuns() {
 		in := rewrite.Input{
 			DotSegments: rewrite.DotSegments(r.IntN(3)), Normalize: r.IntN(2) > 0, MergeSlashes: r.IntN(2) > 0,
 			Strict: r.IntN(4) == 0, MaxLength: r.IntN(2) * r.IntN(40),
@@ -130,12 +131,16 @@ func TestCleanOfRandomURLs(t *testing.T) {
 	}
 }
 
-func randomRuns(t *testing.T) int {
-	if testing.Short() || buildSetting(t, "-race") == "true" {
-		return 2_000
+// sized is like testsize.Of, but keeps a test under the race detector, where a Scratch
+// spoils what it has handed out.
+func sized(usual, exhaustive int) int {
+	if testsize.Exhaustive() {
+		return exhaustive
 	}
-	return 20_000
+	return usual
 }
+
+func randomRuns() int { return sized(2_000, 20_000) }
 
 // applyUncleaned holds Apply and Explain to what they promise for any URL.
 func applyUncleaned(t *testing.T, p *rewrite.Program, h rewrite.Hook, in rewrite.URL) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/internal/texts"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -58,12 +59,7 @@ func TestIdioms(t *testing.T) {
 }
 
 // longestIdiomPath is how many symbols may follow the first slash.
-func longestIdiomPath(t *testing.T) int {
-	if testing.Short() || buildSetting(t, "-race") == "true" {
-		return 3
-	}
-	return 5
-}
+func longestIdiomPath(t *testing.T) int { return testsize.Of(t, 3, 5) }
 
 // idiomChains returns chains in which what goes before s decides about the
 // beginning of the path that s sees, or what follows sees the one that s made.

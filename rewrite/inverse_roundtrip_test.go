@@ -97,7 +97,7 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 func TestInverseRoundTrip(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 7))
 	spliced := 0
-	for range randomRuns(t) {
+	for range randomRuns() {
 		rules := rewritetest.Rules(r, r.IntN(5))
 		p := rewrite.MustCompile(rules, anyHost)
 		if p.Invertible() != nil {
@@ -141,7 +141,7 @@ func locations(r *rand.Rand, k knownRewrite) string {
 func TestLocationAgainstReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(8, 8))
 	changed := 0
-	for range randomRuns(t) {
+	for range randomRuns() {
 		// The reference knows prefixes only.
 		isTemplate := func(r rewrite.Rule) bool { return r.Action.Inner().Op() == rewrite.OpRewritePathTemplate }
 		p := rewrite.MustCompile(slices.DeleteFunc(rewritetest.Rules(r, r.IntN(5)), isTemplate), anyHost)

@@ -72,7 +72,7 @@ func TestNewInverseOfAnything(t *testing.T) {
 	}
 
 	r := rand.New(rand.NewPCG(9, 9))
-	for range randomRuns(t) {
+	for range randomRuns() {
 		p := rewrite.MustCompile(rewritetest.Rules(r, 2), anyHost)
 		u := rewritetest.CleanURL(r)
 		result, _ := p.Apply(rewrite.AfterLocation, &u, nil)

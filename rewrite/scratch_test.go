@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -92,7 +93,7 @@ func TestReuse(t *testing.T) {
 		if first != kept {
 			t.Errorf("%v became %v", kept, first)
 		}
-	case buildSetting(t, "-race") == "true":
+	case testsize.Race():
 		for _, c := range [][2]string{{first.Host, kept.Host}, {first.Path, kept.Path}, {first.RawQuery, kept.RawQuery}} {
 			if want := strings.Repeat("!", len(c[1])); c[0] != want {
 				t.Errorf("%q became %q, want %q", c[1], c[0], want)

@@ -73,10 +73,7 @@ var smallWorldChains = [][]rewrite.Action{
 // Whatever the path, clean or not, the guarantees hold, and the fused program
 // does what its rules do one by one.
 func TestSmallWorld(t *testing.T) {
-	longest := 6
-	if testing.Short() || buildSetting(t, "-race") == "true" {
-		longest = 4
-	}
+	longest := sized(4, 6)
 	paths := texts.UpTo("", smallWorld, longest)
 	chains := smallWorldChains
 	for _, a := range smallWorldActions {

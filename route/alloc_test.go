@@ -3,28 +3,12 @@ package route_test
 // The allocation gates: no lookup allocates.
 
 import (
-	"runtime/debug"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
-
-// underRace reports whether the race detector is on: sync.Pool, which package
-// regexp uses, then drops at random what it is given.
-func underRace(t *testing.T) bool {
-	t.Helper()
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		t.Fatal("no build information")
-	}
-	for _, s := range info.Settings {
-		if s.Key == "-race" {
-			return s.Value == "true"
-		}
-	}
-	return false
-}
 
 // tenConditional are ten routes of one pattern, each with conditions, of all
 // kinds, and one without.
@@ -55,7 +39,7 @@ func conditionalURL(query string) *rewrite.URL {
 }
 
 func TestAllocs(t *testing.T) {
-	if underRace(t) {
+	if testsize.Race() {
 		t.Skip("the pools of regular expressions lose memory under the race detector")
 	}
 	routes := tenConditional()

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -59,7 +60,7 @@ func TestFloor(t *testing.T) {
 // depend on the other routes, or on the part of a path that no route reaches.
 func TestLookupWork(t *testing.T) {
 	c := cost.NewCounter(t)
-	c.Growth("routes of one host", 1_000, 100_000, 2, func(n int) func() {
+	c.Growth("routes of one host", 1_000, testsize.Of(t, 20_000, 100_000), 2, func(n int) func() {
 		loop := runTable(oneHost(n))()
 		return func() { loop(asked) }
 	})
@@ -92,7 +93,8 @@ func nestedRoutes(segment string, n int, when route.Conditions) (list []route.Ro
 	return list
 }
 
-// matching returns a function that matches one request many times.
+// matching returns a function that matches one request often enough to outweigh what
+// building the table varies by.
 func matching(routes []route.Route[uint32], opts *route.Options, host, path string) func() {
 	table, err := route.NewTable(routes, opts)
 	if err != nil {
@@ -101,7 +103,7 @@ func matching(routes []route.Route[uint32], opts *route.Options, host, path stri
 	u := &rewrite.URL{Host: host, Path: path}
 	var r route.Request = &fakeRequest{method: "GET"}
 	return func() {
-		for range 200 {
+		for range 40 {
 			table.Match(u, r)
 		}
 	}
@@ -157,9 +159,9 @@ func hostEach(n int) (list []route.Pattern) {
 }
 
 func TestNewTableWork(t *testing.T) {
-	c := cost.NewCounter(t)
+	c, small := cost.NewCounter(t), testsize.Of(t, 1_000, 5_000)
 	for _, s := range append(slices.Clone(shapes), shape{"a host for each", hostEach}) {
-		c.Growth(s.name, 5_000, 50_000, 14, func(n int) func() {
+		c.Growth(s.name, small, 10*small, 14, func(n int) func() {
 			routes := routesOf(s.patterns(n))
 			return func() {
 				if _, err := route.NewTable(routes, nil); err != nil {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -137,8 +138,9 @@ func randomRequest(r *rand.Rand) route.Request {
 	return req
 }
 
-// checkTable holds a table against the reference, for one request.
-func checkTable(t *testing.T, routes []route.Route[int], opts route.Options, u rewrite.URL, r route.Request) {
+// checkTable holds a table against the reference, and returns a function that does so
+// for one request.
+func checkTable(t *testing.T, routes []route.Route[int], opts route.Options) func(rewrite.URL, route.Request) {
 	t.Helper()
 	table, err := route.NewTable(routes, &opts)
 	sound := slices.Clone(routes)
@@ -149,6 +151,17 @@ func checkTable(t *testing.T, routes []route.Route[int], opts route.Options, u r
 			}
 		}
 	}
+	checkConflicts(t, sound, opts, table)
+	checkValidate(t, routes, opts, err)
+	return func(u rewrite.URL, r route.Request) {
+		t.Helper()
+		checkRequest(t, routes, sound, opts, table, u, r)
+	}
+}
+
+// checkRequest compares the answers of a table with those of its sound routes.
+func checkRequest(t *testing.T, routes, sound []route.Route[int], opts route.Options, table *route.Table[int], u rewrite.URL, r route.Request) {
+	t.Helper()
 	want := func(holds func(route.Conditions) bool) int {
 		if i := refMatch(sound, opts, u, holds); i >= 0 {
 			return sound[i].Value
@@ -181,9 +194,7 @@ func checkTable(t *testing.T, routes []route.Route[int], opts route.Options, u r
 		say("Lookup", got, none)
 	}
 	checkExplain(t, sound, opts, table, u, r, match)
-	checkConflicts(t, sound, opts, table)
 	checkShadows(t, routes, table, u, r, match)
-	checkValidate(t, routes, opts, err)
 }
 
 // checkExplain: each route that the host of u meets, once, in order, and the
@@ -275,16 +286,14 @@ func checkConflicts(t *testing.T, sound []route.Route[int], opts route.Options, 
 }
 
 func TestRandomTables(t *testing.T) {
-	rounds := 400
-	if testing.Short() {
-		rounds = 50
-	}
+	rounds := testsize.Of(t, 150, 400)
 	for seed := range uint64(rounds) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		routes := randomRoutes(r)
 		opts := route.Options{AnyDepthWildcard: r.IntN(2) == 0, TryNextHost: r.IntN(2) == 0}
+		check := checkTable(t, routes, opts)
 		for range 10 {
-			checkTable(t, routes, opts, randomURL(r), randomRequest(r))
+			check(randomURL(r), randomRequest(r))
 		}
 	}
 }
@@ -349,7 +358,8 @@ func FuzzTable(f *testing.F) {
 		if err := (&rewrite.Input{DotSegments: rewrite.KeepDotSegments, MaxLength: 1000}).Clean(&u, nil); err != nil {
 			u = randomURL(r)
 		}
-		checkTable(t, routes, opts, u, randomRequest(r))
-		checkTable(t, routes, opts, randomURL(r), nil)
+		check := checkTable(t, routes, opts)
+		check(u, randomRequest(r))
+		check(randomURL(r), nil)
 	})
 }

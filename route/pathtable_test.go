@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -25,7 +26,7 @@ func nestedPath(r *rand.Rand, most int) string {
 // Random tables of nested patterns against the reference.
 func TestNested(t *testing.T) {
 	methods := []string{"GET", "POST", "PUT"}
-	for seed := range uint64(60) {
+	for seed := range testsize.Of[uint64](t, 20, 60) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		var routes []route.Route[int]
 		for i := range 150 {
@@ -43,9 +44,10 @@ func TestNested(t *testing.T) {
 			}
 			routes = append(routes, route.Route[int]{Pattern: p, When: w, Value: i})
 		}
+		check := checkTable(t, routes, route.Options{})
 		for range 20 {
 			u := rewrite.URL{Scheme: "http", Host: "a", Path: nestedPath(r, 12)}
-			checkTable(t, routes, route.Options{}, u, &fakeRequest{method: pick(r, methods)})
+			check(u, &fakeRequest{method: pick(r, methods)})
 		}
 	}
 }

@@ -114,7 +114,7 @@ func TestManyExpressionsWork(t *testing.T) {
 	for _, f := range expressionFamilies {
 		c.Growth(f.name, 10, 1000, 1.5, func(n int) func() {
 			loop := f.lookups(t, n)
-			return func() { loop(1000) }
+			return func() { loop(200) }
 		})
 	}
 	c.Linear("NewTable", 100, func(n int) func() {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -355,12 +356,11 @@ func TestConcurrentUse(t *testing.T) {
 	wg.Wait()
 }
 
-func TestMillionRoutes(t *testing.T) {
-	if testing.Short() || underRace(t) {
-		t.Skip("it takes seconds")
-	}
+// Even the usual size has more routes and nodes than 16 bits can count.
+func TestVeryManyRoutes(t *testing.T) {
+	n := testsize.Of(t, 100_000, 1_000_000)
 	for _, s := range shapes {
-		patterns := s.patterns(1_000_000)
+		patterns := s.patterns(n)
 		table, err := route.NewTable(routesOf(patterns), nil)
 		if err != nil {
 			t.Fatal(err)

@@ -40,7 +40,6 @@ func (r *run) update(list []split.Backend) {
 }
 
 func (r *run) pick() string {
-	r.t.Helper()
 	var total float64
 	for _, b := range r.list {
 		total += float64(b.Weight)

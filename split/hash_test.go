@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -40,9 +41,9 @@ func TestHash(t *testing.T) {
 }
 
 func pickHash(t testing.TB, p *split.Picker, h uint64) int {
-	t.Helper()
 	i, err := p.PickHash(h)
 	if err != nil {
+		t.Helper() // it costs far more than a pick
 		t.Fatal(err)
 	}
 	return i
@@ -59,10 +60,7 @@ func hashes(n int) []uint64 {
 
 func TestPickHashShares(t *testing.T) {
 	t.Parallel()
-	keys := 1_000_000
-	if quick() {
-		keys = 100_000
-	}
+	const keys = 1_000_000
 	users := hashes(keys)
 	for _, weights := range [][]uint32{{90, 10}, {50, 30, 20}, {0, 1, 1, 1}, {1_000_000, 999_999, 1}, {1, 2, 3, 4, 5, 6, 7, 8}, {999, 1}} {
 		p := newPicker(t, nil, weights...)
@@ -281,10 +279,7 @@ func TestPickExcept(t *testing.T) {
 // with several skips in turn.
 func TestPickExceptDeviation(t *testing.T) {
 	t.Parallel()
-	lists, picks := 60, 100_000
-	if quick() {
-		lists = 6
-	}
+	lists, picks := testsize.Of(t, 12, 60), 100_000
 	for turns, bound := range map[int]float64{1: 4, 2: 8, 3: 8, 5: 8} {
 		rng := rand.New(rand.NewPCG(31, uint64(turns)))
 		worst := 0.0

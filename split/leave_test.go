@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -108,10 +109,7 @@ func leave(rng *rand.Rand, weights []uint32) []uint32 {
 // stays within 2.
 func TestWithLeavers(t *testing.T) {
 	t.Parallel()
-	updates := 500
-	if quick() {
-		updates = 100
-	}
+	updates := testsize.Of(t, 150, 500)
 	for name, adversary := range leavers {
 		t.Run(name, func(t *testing.T) {
 			for n := 2; n <= 8; n++ {
@@ -140,10 +138,7 @@ func TestWithLeaversExhaustive(t *testing.T) {
 	for k := 1; k < 27; k++ {
 		lists = append(lists, []uint32{uint32(k % 3), uint32(k / 3 % 3), uint32(k / 9)})
 	}
-	depth := 3
-	if quick() {
-		depth = 2
-	}
+	depth := testsize.Of(t, 2, 3)
 	worst := 0.0
 	var visit func(r *run, depth int)
 	visit = func(r *run, depth int) {
@@ -171,10 +166,8 @@ func TestWithLeaversExhaustive(t *testing.T) {
 // a little more.
 func TestWithLeaversWorst(t *testing.T) {
 	t.Parallel()
-	updates, step := 800, 1
-	if quick() {
-		updates, step = 600, 3
-	}
+	const updates = 800
+	step := testsize.Of(t, 3, 1)
 	pairs := func(rng *rand.Rand, r *run) ([]uint32, int) { return apart(rng, r), 1 }
 	waiting := func(play adversary, most, catchUp int) adversary {
 		return func(rng *rand.Rand, r *run) ([]uint32, int) {

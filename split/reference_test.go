@@ -4,7 +4,6 @@ package split_test
 
 import (
 	"math/big"
-	"runtime/debug"
 	"testing"
 
 	"github.com/readdress/readdress/split"
@@ -94,9 +93,9 @@ func newPicker(t testing.TB, opts *split.Options, weights ...uint32) *split.Pick
 }
 
 func pick(t testing.TB, p interface{ Pick() (int, error) }) int {
-	t.Helper()
 	i, err := p.Pick()
 	if err != nil {
+		t.Helper() // it costs far more than a pick
 		t.Fatal(err)
 	}
 	return i
@@ -145,21 +144,4 @@ func deviation(t testing.TB, weights []uint32, pick func() int, cycle int64) int
 		}
 	}
 	return worst
-}
-
-// quick tells whether a test of arithmetic is to be content with fewer cases:
-// on request, and under the race detector, which sees nothing in it.
-func quick() bool { return testing.Short() || raced() }
-
-func raced() bool {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return false
-	}
-	for _, s := range info.Settings {
-		if s.Key == "-race" {
-			return s.Value == "true"
-		}
-	}
-	return false
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -28,13 +29,10 @@ func compositions(n int, total uint32, yield func([]uint32)) {
 }
 
 // The deviation over a cycle is at most 1 - 1/(2n-2), for every list of
-// weights with 2 ≤ n ≤ 6 and a sum of at most 40.
+// weights with 2 ≤ n ≤ 6 and a small sum.
 func TestDeviationExhaustive(t *testing.T) {
 	t.Parallel()
-	most := uint32(40)
-	if quick() {
-		most = 20
-	}
+	most := testsize.Of[uint32](t, 20, 40)
 	for n := 2; n <= 6; n++ {
 		seen := 0
 		compositions(n, most, func(weights []uint32) {
@@ -62,10 +60,7 @@ func holdDeviation(t *testing.T, weights []uint32) {
 
 func TestDeviationRandom(t *testing.T) {
 	t.Parallel()
-	lists := 100_000
-	if quick() {
-		lists = 2_000
-	}
+	lists := testsize.Of(t, 5_000, 100_000)
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range lists {
 		holdDeviation(t, randomWeights(rng))

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -20,10 +21,7 @@ const treeWorst = 1.435
 // documentation of the package.
 func TestTreeDeviation(t *testing.T) {
 	t.Parallel()
-	lists := 70
-	if quick() {
-		lists = 14
-	}
+	lists := testsize.Of(t, 14, 70)
 	shapes := map[string]func(rng *rand.Rand, n int) []uint32{
 		"random": func(rng *rand.Rand, n int) []uint32 { return someWeights(rng, n, 200_000/n) },
 		"alike":  func(rng *rand.Rand, n int) []uint32 { return someWeights(rng, n, 5) },
@@ -84,7 +82,7 @@ func TestTreeDeviation(t *testing.T) {
 // The longest cycle of sixteen backends is exact.
 func TestTreeLongest(t *testing.T) {
 	t.Parallel()
-	if quick() {
+	if testing.Short() {
 		t.Skip("takes a second")
 	}
 	weights := huge()

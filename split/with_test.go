@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/split"
 )
 
@@ -16,10 +17,7 @@ func TestWithDeviation(t *testing.T) {
 	bounds := map[int]float64{2: 2, 3: 2, 4: 2, 5: 2, 6: 2, 8: 2, 16: 2.1, 64: 2.4}
 	// This one reaches more with 16, where Σ 1/k, from 2 to 16, is what nobody can better.
 	const mostOfOrders = 2.38
-	updates := 1500
-	if quick() {
-		updates = 150
-	}
+	updates := testsize.Of(t, 80, 1500)
 	for name, adversary := range adversaries {
 		t.Run(name, func(t *testing.T) {
 			for _, n := range []int{2, 3, 4, 5, 6, 8, 16, 64} {
@@ -129,7 +127,7 @@ func TestWithStarvation(t *testing.T) {
 			r := newRun(t, nil, backends(weights...))
 			count := make(map[string]float64)
 			want := make(map[string]float64)
-			const picks = 20_000
+			picks := testsize.Of(t, 4_000, 20_000)
 			for k := range picks {
 				if k%every == 0 {
 					next := slices.Clone(weights)

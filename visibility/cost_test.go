@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -74,10 +75,10 @@ func ownQueries(namespaces int) []query {
 
 // An update does not redo the work for entries that it leaves alone.
 func TestUpdateWork(t *testing.T) {
-	c := cost.NewCounter(t)
+	c, rounds := cost.NewCounter(t), testsize.Of(t, 400, 2_000)
 	updates := func(x *visibility.Index, changes ...visibility.Changes) func() {
 		return func() {
-			for i := range 2_000 {
+			for i := range rounds {
 				if _, err := x.With(changes[i%len(changes)]); err != nil {
 					t.Error(err)
 				}

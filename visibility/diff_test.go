@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -173,7 +174,7 @@ func TestDiffWork(t *testing.T) {
 		}},
 	} {
 		for what, changed := range map[string]bool{"one entry more": true, "no change": false} {
-			c.Linear(tt.name+", "+what, 400, func(n int) func() {
+			c.Linear(tt.name+", "+what, testsize.Of(t, 100, 400), func(n int) func() {
 				var entries []visibility.Entry
 				for i := range n {
 					e := serviceEntry(nsName(i), "x", int64(i))

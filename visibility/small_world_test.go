@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/visibility"
 )
 
@@ -255,10 +256,7 @@ func describe(x *visibility.Index) []string {
 
 func TestSmallWorlds(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 5))
-	worlds := 300
-	if testing.Short() {
-		worlds = 30
-	}
+	worlds := testsize.Of(t, 75, 300)
 	for range worlds {
 		checkSmallWorld(t, randomBytes(random, 400))
 	}

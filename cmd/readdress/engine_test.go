@@ -5,6 +5,7 @@ package main
 
 import (
 	"bytes"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -30,7 +32,8 @@ func eachExample(t *testing.T, f func(t *testing.T, c *engine.Config, opts *engi
 		}
 		files = append(files, found...)
 	}
-	loaded := 0
+	// The example of contour-limit alone would take as long as all others.
+	loaded, most := 0, testsize.Of(t, 1_000, math.MaxInt)
 	for _, file := range files {
 		data, err := os.ReadFile(file)
 		if err != nil {
@@ -39,7 +42,7 @@ func eachExample(t *testing.T, f func(t *testing.T, c *engine.Config, opts *engi
 		for mode, compat := range map[string]bool{"strict": false, "compat": true} {
 			opts := &engine.Options{Compat: compat}
 			c, err := load(data, opts)
-			if err != nil || len(c.Sites) == 0 {
+			if err != nil || len(c.Sites) == 0 || len(c.Sites) > most {
 				continue
 			}
 			loaded++

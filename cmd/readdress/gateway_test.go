@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -29,9 +30,7 @@ func (p *proxied) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // TestExplainAgreesWithHandler generates requests for every sample manifest.
 func TestExplainAgreesWithHandler(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: this test explains 40,000 requests")
-	}
+	requests := testsize.Of(t, 50, 200)
 	samples, _ := filepath.Glob("testdata/manifests/*.yaml")
 	examples, _ := filepath.Glob("internal/codes/examples/*.yaml")
 	statuses := make(map[int]int)
@@ -48,7 +47,7 @@ func TestExplainAgreesWithHandler(t *testing.T) {
 		h := sitehttp.New(s, &sitehttp.Options{Transport: &got})
 
 		// An explanation lists every route of the host, and one example has thousands.
-		n := min(200, 1+4000/(1+len(c.Sites)))
+		n := min(requests, 1+4000/(1+len(c.Sites)))
 		for r := range diff.NewGenerator(c, c, 1).Requests(n) {
 			x, err := c.Explain(&r)
 			if err != nil || x.NetHTTP != "" {

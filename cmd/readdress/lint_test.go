@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 )
 
 // numberedIngress has TLS and a rewrite. Lint has notes on it, but no warnings.
@@ -80,7 +81,7 @@ func BenchmarkLint(b *testing.B) {
 func TestLintIsLinear(t *testing.T) {
 	counter := cost.NewCounter(t)
 	for _, format := range []string{"text", "sarif"} {
-		counter.Linear(format, 200, func(n int) func() {
+		counter.Linear(format, testsize.Of(t, 30, 200), func(n int) func() {
 			file := writeNumbered(t, numberedIngress, n)
 			return func() {
 				exit, _, stderr := inProcess("lint", "-format", format, file)

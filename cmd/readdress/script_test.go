@@ -21,7 +21,7 @@ var buildBinary = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	out, err := exec.Command("go", "build", "-o", filepath.Join(dir, executable), ".").CombinedOutput()
+	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", filepath.Join(dir, executable), ".").CombinedOutput()
 	if err != nil {
 		return dir, &buildError{out, err}
 	}

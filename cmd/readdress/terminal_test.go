@@ -22,6 +22,8 @@ import (
 
 	"github.com/creack/pty"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/testsize"
 )
 
 // onTerminal runs the binary on a terminal of so many columns and returns all
@@ -166,29 +168,25 @@ func writeLog(t *testing.T, name string, lines int) {
 	}
 }
 
-// maxMemory is what the tool may need, in bytes.
-const maxMemory = 200 << 20
-
-// TestMemory wants a million lines that all differ to stay under the limit.
+// TestMemory wants the memory of diff not to grow with a log whose lines all differ.
+// Keeping 100 bytes of each would fail it.
 func TestMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: it reads a million lines")
+	peak := func(lines int) int64 {
+		log := filepath.Join(t.TempDir(), "access.log")
+		writeLog(t, log, lines)
+		cmd := exec.Command(binary(t), "diff", "-n", "0", "-log", log, "-host", "shop.example", "shop.yaml", "shop-gateway.yaml")
+		cmd.Dir, cmd.Env = "testdata/manifests", append(os.Environ(), "GOGC=100")
+		var out strings.Builder
+		cmd.Stdout = &out
+		used, _ := runForMemory(cmd) // the exit status says that they differ
+		require.Contains(t, out.String(), fmt.Sprintf("different for %d of %[1]d requests, in 1 way\n", lines))
+		require.False(t, used == 0 && runtime.GOOS == "linux", "the memory was not measured")
+		t.Logf("%d lines: %d KiB", lines, used>>10)
+		return used
 	}
-	log := filepath.Join(t.TempDir(), "access.log")
-	writeLog(t, log, 1_000_000)
-	cmd := exec.Command(binary(t), "diff", "-n", "0", "-log", log, "-host", "shop.example", "shop.yaml", "shop-gateway.yaml")
-	cmd.Dir = "testdata/manifests"
-	var out bytes.Buffer
-	cmd.Stdout = &out
-	used, _ := runForMemory(cmd) // the exit status says that they differ
-	if !bytes.HasSuffix(out.Bytes(), []byte("different for 1000000 of 1000000 requests, in 1 way\n")) {
-		t.Fatalf("%s", &out)
-	}
-	if used == 0 && runtime.GOOS == "linux" {
-		t.Error("the memory was not measured")
-	} else if used > maxMemory && !raceDetector {
-		t.Errorf("%d bytes of memory, want at most %d", used, maxMemory)
-	} else {
-		t.Logf("%d MiB of memory, %v", used>>20, cmd.ProcessState.UserTime())
-	}
+	const few = 10_000
+	many := testsize.Of(t, 70_000, 1_000_000)
+	large := peak(many)
+	require.Less(t, large-peak(few), int64(100*(many-few)))
+	require.Less(t, large, int64(200<<20))
 }

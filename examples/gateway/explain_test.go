@@ -17,11 +17,12 @@ import (
 
 // TestExplain checks that readdress explain predicts the gateway byte for byte.
 func TestExplain(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("-short: this test builds the tool")
 	}
 	tool := filepath.Join(t.TempDir(), "readdress.exe")
-	out, err := exec.Command("go", "build", "-o", tool, "../../cmd/readdress").CombinedOutput()
+	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", tool, "../../cmd/readdress").CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	manifest, err := os.ReadFile("testdata/kinds.yaml")
 	require.NoError(t, err)

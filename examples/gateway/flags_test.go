@@ -70,6 +70,7 @@ func TestBrokenResponseIsLogged(t *testing.T) {
 }
 
 func TestSIGTERMLetsResponsesFinish(t *testing.T) {
+	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows cannot send SIGTERM")
 	}

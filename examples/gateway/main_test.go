@@ -76,6 +76,7 @@ func TestDemonstrationUsesEveryAnnotation(t *testing.T) {
 }
 
 func TestSignals(t *testing.T) {
+	t.Parallel()
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows has neither SIGHUP nor an interrupt for another process")
 	}

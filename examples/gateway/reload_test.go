@@ -53,6 +53,7 @@ spec:
 // 1,000 requests in flight at once, 50 reloads while they arrive: each request
 // is answered by one version alone.
 func TestReloadUnderLoad(t *testing.T) {
+	t.Parallel()
 	const requests, reloads, group = 1000, 50, 10
 	file := filepath.Join(t.TempDir(), "m.yaml")
 	write(t, file, strings.ReplaceAll(versioned, "VERSION", "a"))

@@ -98,6 +98,7 @@ func (g *running) service(target string) (string, error) {
 }
 
 func TestWeights(t *testing.T) {
+	t.Parallel()
 	const workers, requests = 5, 500
 	g := start(t, weighted(`{"svc": {"v1": 70, "v2": 30, "v3": 0}}`), "v1", "v2", "v3")
 	var mu sync.Mutex
@@ -129,6 +130,7 @@ func TestWeights(t *testing.T) {
 // come before it and its services are listed the other way round: for two
 // services, none is ever more than half a request off its share.
 func TestReloadKeepsTurns(t *testing.T) {
+	t.Parallel()
 	manifests := []string{
 		weighted(`{"svc": {"v1": 70, "v2": 30}}`),
 		strings.Replace(routes("a.example /"), "spec:", "metadata: {name: another}\nspec:", 1) + "---\n" +
@@ -157,6 +159,7 @@ func TestReloadKeepsTurns(t *testing.T) {
 // A change of weights goes on from where the old ones were: the light service
 // has its turn though it never gets one within a configuration's time.
 func TestReloadKeepsLag(t *testing.T) {
+	t.Parallel()
 	g := start(t, weighted(`{"svc": {"v1": 90, "v2": 10}}`), "v1", "v2")
 	light := 0
 	for n := range 100 {
@@ -178,6 +181,7 @@ func TestReloadKeepsLag(t *testing.T) {
 
 // Routes take turns by themselves, though the same services are behind them.
 func TestRoutesTakeOwnTurns(t *testing.T) {
+	t.Parallel()
 	manifest := strings.Replace(weighted(`{"svc": {"v1": 1, "v2": 1}}`), "        paths:\n",
 		"        paths:\n          - {path: /other, backend: {service: {name: svc, port: {number: 80}}}}\n", 1)
 	g := start(t, manifest, "v1", "v2")
@@ -192,6 +196,7 @@ func TestRoutesTakeOwnTurns(t *testing.T) {
 
 // The rules are the same on the way to every service, those of Forward too.
 func TestWeightsAndRules(t *testing.T) {
+	t.Parallel()
 	g := start(t, weighted(`{"svc": {"v1": 1, "v2": 1}}`,
 		`path-prefix-add: '[{"params": "/new"}]'`,
 		`query-add: '[{"params": {"via": "gateway"}, "when": "Forward"}]'`), "v1", "v2")
@@ -208,6 +213,7 @@ const noService = "500 Internal Server Error: this route has no service for the 
 // A service that cannot be resolved keeps its share. The others get no more
 // than theirs, and go on in the same order when it is resolved.
 func TestUnresolvedShare(t *testing.T) {
+	t.Parallel()
 	manifest := strings.Replace(weighted(`{"svc": {"v1": 70, "v2": 30}}`), "number: 80", "name: web", 1)
 	g := start(t, manifest, "v1") // only a number would do for v2
 	g.expectLog(t, `m.yaml:6:67: error: Ingress default/test rules[0].paths[0]: `+weightKey+` at offset 19: unresolved-port: port "web" of Service v2 is not known: write its number: requests are answered with 500`)
@@ -256,6 +262,7 @@ func TestUnresolvedShare(t *testing.T) {
 
 // A path without a backend has no service to name: the log names the path.
 func TestNoService(t *testing.T) {
+	t.Parallel()
 	g := start(t, strings.Replace(oneRoute(), "backend: {service: {name: svc, port: {number: 80}}}", "pathType: Prefix", 1))
 	g.expectLog(t, "m.yaml:11:13: error: Ingress default/test rules[0].paths[0]: no-backend: there is no backend: requests are answered with 500; write backend.service")
 	if got, err := g.service("/x"); err == nil || err.Error() != noService {

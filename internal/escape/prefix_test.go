@@ -30,7 +30,6 @@ func cutUnits(path, prefix []unit, fold bool) (n int, ok bool) {
 
 // cutLikeUnits fails unless CutPrefix and CutSegments cut what cutUnits cuts.
 func cutLikeUnits(t *testing.T, path, prefix string, pathUnits, prefixUnits []unit, fold bool) {
-	t.Helper()
 	want, found := cutUnits(pathUnits, prefixUnits, fold)
 	n, ok := CutPrefix(path, prefix, fold)
 	if ok != found || ok && n != want {

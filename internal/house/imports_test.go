@@ -45,6 +45,10 @@ var importRules = []importRule{
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},
 	{
+		pkg: "internal/testsize",
+		fix: "a test helper uses the standard library only: pass in what it needs",
+	},
+	{
 		pkg: "internal/golden",
 		fix: "a test helper uses the standard library only: pass in what it needs",
 	},

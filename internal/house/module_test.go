@@ -89,7 +89,7 @@ func TestConsumer(t *testing.T) {
 		cmd.Dir = dir
 		// What this machine has downloaded is the proxy, so that no network is
 		// needed; the real one stands behind it.
-		cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=-mod=mod -modcacherw -trimpath -buildvcs=false", "GOSUMDB=off",
+		cmd.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=mod -modcacherw -trimpath -buildvcs=false", "GOSUMDB=off",
 			"GOMODCACHE="+cache, "GOPROXY="+local.String()+","+env[1])
 		out, err := cmd.Output()
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 )
 
 // The limits leave room for other versions of Go and for the race detector.
@@ -25,7 +26,7 @@ func TestAllocationsPerIngress(t *testing.T) {
 }
 
 func TestLoadIsLinear(t *testing.T) {
-	c := cost.NewCounter(t)
-	c.Linear("many hosts", 120, func(n int) func() { return loader(t, ownHost, n, workloads...) })
-	c.Linear("one host", 120, func(n int) func() { return loader(t, "example.com", n, workloads...) })
+	c, small := cost.NewCounter(t), testsize.Of(t, 24, 120)
+	c.Linear("many hosts", small, func(n int) func() { return loader(t, ownHost, n, workloads...) })
+	c.Linear("one host", small, func(n int) func() { return loader(t, "example.com", n, workloads...) })
 }

@@ -4,7 +4,6 @@ package analysis_test
 // short requests to generated configurations.
 
 import (
-	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,12 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/site"
 )
-
-var scale = flag.Uint64("scale", 1, "multiply the number of generated configurations")
 
 // shortPaths returns all paths of up to n of the symbols.
 func shortPaths(n int, symbols ...string) []string {
@@ -217,6 +215,8 @@ type check struct {
 	seeds uint64
 }
 
+func (c check) tried(t *testing.T) uint64 { return testsize.Of(t, c.seeds/5, c.seeds) }
+
 var (
 	programs = check{"programs", checkPrograms, 1500}
 	sites    = check{"sites", checkSites, 600}
@@ -226,11 +226,8 @@ var (
 func TestProofsHold(t *testing.T) {
 	for _, c := range checks {
 		t.Run(c.name, func(t *testing.T) {
-			seeds, verdicts := c.seeds**scale, make(map[analysis.Verdict]int)
-			if testing.Short() {
-				seeds /= 4
-			}
-			for seed := range seeds {
+			verdicts := make(map[analysis.Verdict]int)
+			for seed := range c.tried(t) {
 				verdict, err := c.run(seed)
 				if verdicts[verdict]++; err != nil {
 					t.Error(err)
@@ -255,13 +252,10 @@ func FuzzProofs(f *testing.F) {
 
 // TestPlantedFaults misleads the analysis, and expects the checks to notice a false proof.
 func TestPlantedFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow")
-	}
 	hook, layoutOf := inspect.Hook, inspect.Site
 	expectFailure := func(name string, c check) {
 		defer func() { inspect.Hook, inspect.Site = hook, layoutOf }()
-		for seed := range c.seeds {
+		for seed := range c.tried(t) {
 			if _, err := c.run(seed); err != nil {
 				return
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
@@ -103,9 +104,9 @@ func annotate(pairs ...string) func(in *ingress.Ingress) {
 	}
 }
 
-func TestThreeAmongThousand(t *testing.T) {
-	const n = 1000
-	bad := []int{100, 500, 999}
+func TestThreeAmongMany(t *testing.T) {
+	n := testsize.Of(t, 100, 1000)
+	bad := []int{n / 10, n / 2, n - 1}
 	c := &ingress.Cluster{Service: func(_, name string) (ingress.ServiceInfo, bool) {
 		return ingress.ServiceInfo{Ports: []ingress.ServicePort{{Name: "http", Number: 80}}}, name == "web"
 	}}

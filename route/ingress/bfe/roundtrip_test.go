@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -156,8 +157,8 @@ func FuzzRoundTrip(f *testing.F) {
 func TestWriteOrderAgainstTable(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
-	found := 0
-	for range 3000 {
+	found, lists := 0, testsize.Of(t, 750, 3000)
+	for range lists {
 		var entries []ingress.Entry
 		var routes []route.Route[int]
 		for i := range 1 + rng.IntN(8) {
@@ -204,5 +205,5 @@ func TestWriteOrderAgainstTable(t *testing.T) {
 			}
 		}
 	}
-	assert.Greater(t, found, 3000)
+	assert.Greater(t, found, lists)
 }

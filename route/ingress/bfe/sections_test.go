@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -89,8 +90,8 @@ func TestSectionsAgainstEvaluation(t *testing.T) {
 		`req_header_value_in("X", "v", false)`, `req_header_value_in("Y", "v", false) && req_path_element_prefix_in("/foo", false)`,
 		`req_path_prefix_in("/foo", false)`,
 	}
-	silent, both := 0, 0
-	for range 8000 {
+	silent, both, rounds := 0, 0, testsize.Of(t, 2000, 8000)
+	for range rounds {
 		list := func(section string) (rules []sectionRule) {
 			for i := range 1 + rng.IntN(2) {
 				rule := add(conds[rng.IntN(len(conds))], section+strconv.Itoa(i))
@@ -130,8 +131,8 @@ func TestSectionsAgainstEvaluation(t *testing.T) {
 			}
 		}
 	}
-	assert.Greater(t, silent, 300)
-	assert.Greater(t, both, 500)
+	assert.Greater(t, silent, 300*rounds/8000)
+	assert.Greater(t, both, 500*rounds/8000)
 }
 
 func TestSectionsLost(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -47,7 +48,7 @@ func inOrder(t *testing.T, entries []ingress.Entry) (order []int) {
 func TestWriteOrder(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
-	for range 3000 {
+	for range testsize.Of(t, 750, 3000) {
 		var entries []ingress.Entry
 		for i := range 2 + r.IntN(5) {
 			path, kind := pick("/", "/a", "/a/", "/a/b", "/ab", "/%61", ""), []route.PathType{route.Prefix, route.Prefix, route.Exact, route.TextPrefix}[r.IntN(4)]

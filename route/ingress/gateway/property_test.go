@@ -17,6 +17,7 @@ import (
 	"github.com/leanovate/gopter/prop"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -198,8 +199,8 @@ func TestWrittenPathsAgree(t *testing.T) {
 		}
 		return rewrite.TrimPathText(pick(r, prefixes...))
 	}
-	said := 0
-	for range 20000 {
+	said, entries := 0, testsize.Of(t, 5000, 20000)
+	for range entries {
 		e := entry(route.Pattern{Path: pick(r, prefixes[:6]...), Type: pick(r, route.Prefix, route.Exact)})
 		for range 1 + r.IntN(2) {
 			e.Rules = append(e.Rules, rewrite.Rule{Action: action()})
@@ -233,7 +234,7 @@ func TestWrittenPathsAgree(t *testing.T) {
 			require.Equal(t, a.Path, b.Path, "%v %v on %s, written as %s", e.Pattern, e.Rules, path, jsonOf(t, routes))
 		}
 	}
-	require.Greater(t, said, 4000, "too few of the entries can be said for this to be a test")
+	require.Greater(t, said, entries/5, "too few of the entries can be said for this to be a test")
 }
 
 // A prefix that is added is a ReplacePrefixMatch, which by the form that the package

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -78,8 +79,8 @@ func randomEntries(r *rand.Rand) (entries []ingress.Entry) {
 
 func TestWrittenRoutesAgree(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 7))
-	said := 0
-	for range 4000 {
+	said, lists := 0, testsize.Of(t, 800, 4000)
+	for range lists {
 		entries := randomEntries(r)
 		routes, problems := gateway.Write(entries, bothListeners)
 		if len(problems) > 0 {
@@ -88,7 +89,7 @@ func TestWrittenRoutesAgree(t *testing.T) {
 		said++
 		agree(t, entries, routes)
 	}
-	require.Greater(t, said, 400, "too few of the lists can be said for this to be a test")
+	require.Greater(t, said, lists/10, "too few of the lists can be said for this to be a test")
 }
 
 func agree(t *testing.T, entries []ingress.Entry, routes []*gateway.HTTPRoute) {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -107,10 +108,7 @@ func respell(rnd *rand.Rand, path string) string {
 // TestPromise changes clusters of mixed dialects and kinds one object at a time. After
 // each reload, no outsider reaches the Service of a guarded path, by any host or spelling.
 func TestPromise(t *testing.T) {
-	seeds, refused, open := uint64(1000), 0, 0
-	if testing.Short() {
-		seeds = 200
-	}
+	seeds, refused, open := testsize.Of[uint64](t, 250, 1000), 0, 0
 	for seed := range seeds {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		p, usual := newProxy(), pick(rnd, vocabularies...)

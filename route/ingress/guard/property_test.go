@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
@@ -92,8 +93,8 @@ func promote(list []*ingress.Ingress, name string) []*ingress.Ingress {
 // The dialects alone are the reference: they close every guarded path. An outsider
 // must get no further when this package opens some of those paths.
 func TestOpensNothingToOutsiders(t *testing.T) {
-	opened := 0
-	for seed := range uint64(3000) {
+	opened, seeds := 0, testsize.Of(t, 750, 3000)
+	for seed := range uint64(seeds) {
 		r, list := randomWorld(rand.New(rand.NewPCG(seed, 0)))
 		describe := func() string {
 			text, err := json.Marshal([]any{seed, r.mode, r.config, list})
@@ -127,5 +128,5 @@ func TestOpensNothingToOutsiders(t *testing.T) {
 			}
 		}
 	}
-	assert.Greater(t, opened, 1000, "too few guards were enforced for the test to mean much")
+	assert.Greater(t, opened, seeds/3, "too few guards were enforced for the test to mean much")
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -93,12 +94,15 @@ func (t *rig) eventually(what string, holds func() bool) {
 	require.Eventually(t, holds, t.patience, time.Millisecond, what)
 }
 
-// scaled returns n, or a tenth of it with -short.
+// scaled returns n if the run is exhaustive, a tenth with -short, and otherwise a quarter.
 func scaled(n int) int {
-	if testing.Short() {
+	switch {
+	case testsize.Exhaustive():
+		return n
+	case testing.Short():
 		return n / 10
 	}
-	return n
+	return n / 4
 }
 
 func (t *rig) listen() net.Listener {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -37,10 +38,7 @@ func mustLoad(t testing.TB, text string, read *engine.Options) *engine.Config {
 // TestConvertAndDiffAgree compares source and output with other requests than Run
 // has used. Whatever differs must be named, and must not get past a guard.
 func TestConvertAndDiffAgree(t *testing.T) {
-	seeds := uint64(16)
-	if testing.Short() {
-		seeds = 2
-	}
+	seeds := testsize.Of[uint64](t, 4, 16)
 	for _, name := range append(engine.Dialects(), "HTTPRoute", "HTTPProxy") {
 		require.Contains(t, vocabularies, name)
 		t.Run(name, func(t *testing.T) {
@@ -59,7 +57,9 @@ func TestConvertAndDiffAgree(t *testing.T) {
 					}
 				}
 			}
-			if !testing.Short() {
+			// Few seeds need not have one that every output can express.
+			assert.Positive(t, slices.Max(complete), "naming everything would pass too")
+			if testsize.Exhaustive() {
 				assert.NotContains(t, complete, 0, "naming everything would pass too")
 			}
 		})

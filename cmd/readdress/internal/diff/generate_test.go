@@ -73,7 +73,7 @@ spec:
 			}
 			d := New(sides[0], sides[1])
 			g := NewGenerator(d.A, d.B, 1)
-			for range 10_000 {
+			for i := 0; i < 10_000 && d.Different == 0; i++ {
 				r := g.Next()
 				if err := d.Compare(&r); err != nil {
 					t.Fatal(err)

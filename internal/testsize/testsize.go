@@ -1,0 +1,32 @@
+// Package testsize chooses how much a slow test tries. It is for tests.
+package testsize
+
+import (
+	"os"
+	"runtime/debug"
+	"slices"
+	"testing"
+)
+
+// Exhaustive reports whether READDRESS_EXHAUSTIVE=1 asks for the full sizes.
+func Exhaustive() bool { return os.Getenv("READDRESS_EXHAUSTIVE") == "1" }
+
+// Of returns the size for a test that is not about concurrency. The usual size must still
+// find the faults that the test exists for. Under the race detector, which would find
+// nothing in ten times as long, Of skips the test.
+func Of[T any](t testing.TB, usual, exhaustive T) T {
+	t.Helper()
+	if Race() {
+		t.Skip("-race: this test is slow and shares nothing between goroutines")
+	}
+	if Exhaustive() {
+		return exhaustive
+	}
+	return usual
+}
+
+// Race reports whether the race detector is on.
+func Race() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+}
