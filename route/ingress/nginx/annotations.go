@@ -76,7 +76,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "permanent-redirect-code", Class: class.Redirect, Type: dialect.Int, Default: "301", Read: readStatus, Doc: "The status of permanent-redirect."},
 		{Name: "temporal-redirect", Class: class.Redirect, Read: readRedirect, Doc: "Redirects every request, and takes precedence over permanent-redirect."},
 		{Name: "permanent-redirect", Class: class.Redirect, Read: readRedirect, Doc: "Redirects every request."},
-		{Name: "ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Default: "true", Doc: "Redirects to https with 308 if spec.tls has the host, except for ACME paths.",
+		{Name: "ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Default: "true", Doc: "Redirects to https with 308 if spec.tls has the host, except for ACME paths. Compat can redirect the other hosts of the Ingress too.",
 			Read: func(o *object, v value) { o.sslRedirect = v.Bool() }},
 		{Name: "force-ssl-redirect", Class: class.Scheme, Type: dialect.Bool, Default: "false", Doc: "Redirects to https even without spec.tls.",
 			Read: func(o *object, v value) { o.forceSSL = v.Bool() }},

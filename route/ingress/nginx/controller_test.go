@@ -17,6 +17,7 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -199,6 +200,19 @@ func TestSnippetsThatTheControllerDoesNotRun(t *testing.T) {
 	risky["allow-snippet-annotations"] = "true"
 	serve(t, configured(risky), plain).answers(values{"/x": "web /y"})
 	serve(t, compatMode, guarded, named("a", "h", values{"server-snippet": "gzip on;"}, "Prefix /")).answers(values{"/w": "web /w", "/m": "500"})
+}
+
+func TestRejectedServerSnippetGuardsItsHost(t *testing.T) {
+	enforcing := &ingress.Cluster{Enforce: func(policy.Spec, *ingress.Cluster) (any, error) { return true, nil }}
+	for snippet, closed := range map[string]bool{"allow 10.0.0.0/8; deny all;": true, "allow all;": false} {
+		list := []*ingress.Ingress{made(values{"server-snippet": snippet}, "/w"), named("z", "h", nil, "Prefix /")}
+		for _, cluster := range []*ingress.Cluster{nil, enforcing} {
+			entries := nginx.New(configured(values{"allow-snippet-annotations": "false"})).Rewrite(list, cluster).Entries
+			i := slices.IndexFunc(entries, func(e ingress.Entry) bool { return e.Source.Name == "z" })
+			require.GreaterOrEqual(t, i, 0)
+			assert.Equal(t, closed, entries[i].IsClosed(), "%s, enforced: %t", snippet, cluster != nil)
+		}
+	}
 }
 
 func TestScopeAndHeaderOfCanary(t *testing.T) {

@@ -45,7 +45,7 @@
 //   - A canary applies to all paths of its main Service ([CodeCanaryService]).
 //   - allow-snippet-annotations and annotations-risk-level can forbid snippets. With
 //     RefuseLikeController, so does a ConfigMap that lacks either key. What an unused
-//     snippet would refuse answers 500.
+//     snippet would refuse answers 500, or is refused by its policy if that is enforced.
 //   - Requests are buffered, and retried after an error or a timeout. Location and cookies
 //     are mapped only as annotations say.
 //   - White space invalidates a boolean or a number, a temporal redirect has at

@@ -51,7 +51,8 @@ type Options struct {
 	// HasCertificate reports whether the proxy answers a TLS handshake for a host, if
 	// only with a default certificate. Only the Name, Source and Secrets of its argument
 	// are set. Without RefuseLikeController, Compat redirects a host that spec.tls does
-	// not list only if this is set and returns true.
+	// not list only if this is set and returns true. An item of spec.tls without hosts
+	// lists them all.
 	HasCertificate func(Host) bool
 
 	// DropIn is for a proxy that takes the place of the controller. Entries get the
@@ -177,6 +178,9 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 	}
 	if r.ConfigMap != nil || o.dropIn {
 		o.checkSnippetsAllowed(in)
+	}
+	if s := o.serverSnippet; o.rejected && s != nil && s.policies.Guarded() {
+		s.closes = true // the other paths of its hosts do not get the policies of a rejected Ingress
 	}
 	if o.Omitted() && (o.locationSnippet.withholds() || o.serverSnippet.withholds()) {
 		o.Fail(class.Guard, CodeSnippet, atPath, "another route could get the requests that a snippet of this Ingress keeps from the Service: correct its other errors")
