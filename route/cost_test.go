@@ -60,7 +60,7 @@ func TestFloor(t *testing.T) {
 // depend on the other routes, or on the part of a path that no route reaches.
 func TestLookupWork(t *testing.T) {
 	c := cost.NewCounter(t)
-	c.Growth("routes of one host", 1_000, testsize.Of(t, 20_000, 100_000), 2, func(n int) func() {
+	c.Growth("routes of one host", 1_000, 100_000, 2, func(n int) func() {
 		loop := runTable(oneHost(n))()
 		return func() { loop(asked) }
 	})

@@ -286,7 +286,7 @@ func checkConflicts(t *testing.T, sound []route.Route[int], opts route.Options, 
 }
 
 func TestRandomTables(t *testing.T) {
-	rounds := testsize.Of(t, 150, 400)
+	rounds := testsize.Of(t, 250, 400)
 	for seed := range uint64(rounds) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		routes := randomRoutes(r)

@@ -138,7 +138,7 @@ func TestWithLeaversExhaustive(t *testing.T) {
 	for k := 1; k < 27; k++ {
 		lists = append(lists, []uint32{uint32(k % 3), uint32(k / 3 % 3), uint32(k / 9)})
 	}
-	depth := testsize.Of(t, 2, 3)
+	const depth = 3
 	worst := 0.0
 	var visit func(r *run, depth int)
 	visit = func(r *run, depth int) {
@@ -167,7 +167,6 @@ func TestWithLeaversExhaustive(t *testing.T) {
 func TestWithLeaversWorst(t *testing.T) {
 	t.Parallel()
 	const updates = 800
-	step := testsize.Of(t, 3, 1)
 	pairs := func(rng *rand.Rand, r *run) ([]uint32, int) { return apart(rng, r), 1 }
 	waiting := func(play adversary, most, catchUp int) adversary {
 		return func(rng *rand.Rand, r *run) ([]uint32, int) {
@@ -196,7 +195,7 @@ func TestWithLeaversWorst(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			for n := 2; n <= 8; n += step {
+			for n := 2; n <= 8; n++ {
 				floor := float64(n-1) / 2
 				rng := rand.New(rand.NewPCG(7, uint64(n)))
 				r := newRun(t, nil, backends(slices.Repeat([]uint32{1}, n)...))

@@ -17,7 +17,7 @@ func TestWithDeviation(t *testing.T) {
 	bounds := map[int]float64{2: 2, 3: 2, 4: 2, 5: 2, 6: 2, 8: 2, 16: 2.1, 64: 2.4}
 	// This one reaches more with 16, where Σ 1/k, from 2 to 16, is what nobody can better.
 	const mostOfOrders = 2.38
-	updates := testsize.Of(t, 80, 1500)
+	updates := testsize.Of(t, 150, 1500)
 	for name, adversary := range adversaries {
 		t.Run(name, func(t *testing.T) {
 			for _, n := range []int{2, 3, 4, 5, 6, 8, 16, 64} {

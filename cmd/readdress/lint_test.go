@@ -81,7 +81,7 @@ func BenchmarkLint(b *testing.B) {
 func TestLintIsLinear(t *testing.T) {
 	counter := cost.NewCounter(t)
 	for _, format := range []string{"text", "sarif"} {
-		counter.Linear(format, testsize.Of(t, 30, 200), func(n int) func() {
+		counter.Linear(format, testsize.Of(t, 50, 200), func(n int) func() {
 			file := writeNumbered(t, numberedIngress, n)
 			return func() {
 				exit, _, stderr := inProcess("lint", "-format", format, file)

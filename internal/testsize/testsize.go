@@ -5,8 +5,19 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"testing"
 )
+
+// Slow tests make much garbage in a small heap, so they and the programs that they start
+// collect it less often. Benchmarks keep the default.
+func init() {
+	isBench := func(arg string) bool { return strings.HasPrefix(arg, "-test.bench") }
+	if os.Getenv("GOGC") == "" && !slices.ContainsFunc(os.Args, isBench) {
+		debug.SetGCPercent(400)
+		os.Setenv("GOGC", "400")
+	}
+}
 
 // Exhaustive reports whether READDRESS_EXHAUSTIVE=1 asks for the full sizes.
 func Exhaustive() bool { return os.Getenv("READDRESS_EXHAUSTIVE") == "1" }

@@ -79,7 +79,7 @@ func randomEntries(r *rand.Rand) (entries []ingress.Entry) {
 
 func TestWrittenRoutesAgree(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 7))
-	said, lists := 0, testsize.Of(t, 800, 4000)
+	said, lists := 0, testsize.Of(t, 4000, 8000)
 	for range lists {
 		entries := randomEntries(r)
 		routes, problems := gateway.Write(entries, bothListeners)

@@ -94,7 +94,7 @@ func (t *rig) eventually(what string, holds func() bool) {
 	require.Eventually(t, holds, t.patience, time.Millisecond, what)
 }
 
-// scaled returns n if the run is exhaustive, a tenth with -short, and otherwise a quarter.
+// scaled returns n if the run is exhaustive, a tenth with -short, and otherwise half.
 func scaled(n int) int {
 	switch {
 	case testsize.Exhaustive():
@@ -102,7 +102,7 @@ func scaled(n int) int {
 	case testing.Short():
 		return n / 10
 	}
-	return n / 4
+	return n / 2
 }
 
 func (t *rig) listen() net.Listener {

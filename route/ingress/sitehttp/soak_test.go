@@ -24,7 +24,7 @@ import (
 // TestSoak disturbs a proxy in every way at once. Afterwards the proxy, which is still
 // running, must hold no more than before. READDRESS_SOAK=1 makes it last a minute.
 func TestSoak(t *testing.T) {
-	duration := time.Duration(scaled(3000)) * time.Millisecond
+	duration := time.Duration(scaled(6000)) * time.Millisecond
 	if os.Getenv("READDRESS_SOAK") == "1" {
 		duration = time.Minute
 	}

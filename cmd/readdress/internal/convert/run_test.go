@@ -38,7 +38,7 @@ func mustLoad(t testing.TB, text string, read *engine.Options) *engine.Config {
 // TestConvertAndDiffAgree compares source and output with other requests than Run
 // has used. Whatever differs must be named, and must not get past a guard.
 func TestConvertAndDiffAgree(t *testing.T) {
-	seeds := testsize.Of[uint64](t, 4, 16)
+	seeds := testsize.Of[uint64](t, 10, 16)
 	for _, name := range append(engine.Dialects(), "HTTPRoute", "HTTPProxy") {
 		require.Contains(t, vocabularies, name)
 		t.Run(name, func(t *testing.T) {
