@@ -127,8 +127,10 @@ func TestEventsAreOnlyForFaults(t *testing.T) {
 	r.awaitMetric(1, fmt.Sprintf(`object_errors{kind="Ingress",name="closed",namespace=%q}`, ns.name))
 	ns.settle()
 	events := cluster.Client.CoreV1().Events(ns.name)
-	list, err := events.List(t.Context(), metav1.ListOptions{})
+	// The API server writes Events of its own, when it checks the address of a new Service.
+	list, err := events.List(t.Context(), metav1.ListOptions{FieldSelector: "source=readdress"})
 	require.NoError(t, err)
+	require.NotEmpty(t, list.Items)
 	for _, e := range list.Items {
 		assert.Regexp(t, "^(closed|marker)", e.InvolvedObject.Name, e.Reason+": "+e.Message)
 	}
