@@ -57,11 +57,7 @@ func TestConvertAndDiffAgree(t *testing.T) {
 					}
 				}
 			}
-			// Few seeds need not have one that every output can express.
-			assert.Positive(t, slices.Max(complete), "naming everything would pass too")
-			if testsize.Exhaustive() {
-				assert.NotContains(t, complete, 0, "naming everything would pass too")
-			}
+			assert.NotContains(t, complete, 0, "naming everything would pass too")
 		})
 	}
 }
