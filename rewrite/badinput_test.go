@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -56,6 +57,7 @@ var parameterUnits = []string{"a", "/a", ".", "%41", "(", "a?", "é", "$1", "$$"
 
 // Of 1 MiB no parameter compiles. Of the 64 KiB that are looked at some do.
 func TestLongParameters(t *testing.T) {
+	testsize.SkipRace(t)
 	for _, unit := range parameterUnits {
 		for _, n := range []int{64<<10 - len("/?"), mebibyte} {
 			text := strings.Repeat(unit, n/len(unit))
@@ -326,6 +328,7 @@ func TestLongURLs(t *testing.T) {
 
 // Apply judges the length of what it changed, and of that alone.
 func TestApplyAtMaxLength(t *testing.T) {
+	testsize.SkipRace(t)
 	const most = 2 * mebibyte
 	text := func(n int) string { return strings.Repeat("a", n) }
 	for _, tt := range []struct {

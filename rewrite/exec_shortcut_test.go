@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -52,10 +53,14 @@ func TestShortcutAgreesWithMachine(t *testing.T) {
 		hooks = append(hooks, actions(action), withQuery[i%len(withQuery)], chains[i%len(chains)])
 	}
 	var s rewrite.Scratch
+	sample := testsize.Race() // which is fifty times as slow, because it poisons the Scratch
 	for _, opts := range []*rewrite.Options{nil, {MaxLength: 8}, {Regexp: rewrite.RegexpLimits{Budget: 80}}} {
-		for _, hook := range hooks {
+		for h, hook := range hooks {
 			p := rewrite.MustCompile(rulesOf(hook...), opts)
 			for i, path := range paths {
+				if sample && (i+h)%8 != 0 {
+					continue
+				}
 				got := rewrite.URL{Path: path, RawQuery: "k=1"[:i%4]}
 				want := got
 				s.Reuse()

@@ -203,6 +203,7 @@ func TestScratchLongOutput(t *testing.T) {
 // 64 KiB are kept for reuse, with what Clean and Apply need between: one long
 // request must not make a worker large for ever.
 func TestScratchKeepsLittle(t *testing.T) {
+	testsize.SkipRace(t)
 	long := rewrite.URL{Host: "x.com", Path: "/" + strings.Repeat("%61 ", 250_000), RawQuery: strings.Repeat("user ", 100_000)}
 	regex := program(rewrite.RewritePath("^/(.)", "/?$1"), rewrite.AddQuery("debug", "1"))
 	input := rewrite.Input{Normalize: true}

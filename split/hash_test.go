@@ -59,6 +59,7 @@ func hashes(n int) []uint64 {
 }
 
 func TestPickHashShares(t *testing.T) {
+	testsize.SkipRace(t)
 	t.Parallel()
 	const keys = 1_000_000
 	users := hashes(keys)

@@ -22,6 +22,7 @@ type stays struct {
 // A backend that leaves every few picks, or whose company does, gets what it
 // has earned while it was there, to within 2, however often that happens.
 func TestWithFlaps(t *testing.T) {
+	testsize.SkipRace(t)
 	base := backends(90, 10)
 	down := split.Renormalize(base, func(i int) bool { return i != 0 })
 	tests := []struct {
@@ -133,6 +134,7 @@ func TestWithLeavers(t *testing.T) {
 
 // Every sequence of three updates of three names, by these weights.
 func TestWithLeaversExhaustive(t *testing.T) {
+	testsize.SkipRace(t)
 	t.Parallel()
 	var lists [][]uint32
 	for k := 1; k < 27; k++ {
@@ -165,6 +167,7 @@ func TestWithLeaversExhaustive(t *testing.T) {
 // that any rule can do, and With does it. Waiting until a cycle has begun makes
 // a little more.
 func TestWithLeaversWorst(t *testing.T) {
+	testsize.SkipRace(t)
 	t.Parallel()
 	const updates = 800
 	pairs := func(rng *rand.Rand, r *run) ([]uint32, int) { return apart(rng, r), 1 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 )
 
 // loop picks in the way of that name.
@@ -33,6 +34,7 @@ func BenchmarkRatio(b *testing.B) {
 
 // Every baseline spreads picks by the weights, so that like is compared.
 func TestBaselines(t *testing.T) {
+	testsize.SkipRace(t)
 	for _, w := range benchWeights {
 		total, _ := sum(w.weights)
 		for name, pick := range pickers(t, w.weights) {

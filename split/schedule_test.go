@@ -98,6 +98,7 @@ func randomWeights(rng *rand.Rand) []uint32 {
 
 // The fast construction gives the very sequence of the plain algorithm.
 func TestTijdemanReference(t *testing.T) {
+	testsize.SkipRace(t)
 	compare := func(weights []uint32) {
 		p := newPicker(t, nil, weights...)
 		cycle := int(p.Cycle())

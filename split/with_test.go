@@ -296,6 +296,7 @@ func TestWithSmoothWRR(t *testing.T) {
 
 // A table is not continued where its indexes would not fit.
 func TestWithManyOfWeightZero(t *testing.T) {
+	testsize.SkipRace(t)
 	list := backends(2, 1)
 	r := newRun(t, nil, list)
 	r.pick()

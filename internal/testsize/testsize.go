@@ -23,17 +23,23 @@ func init() {
 func Exhaustive() bool { return os.Getenv("READDRESS_EXHAUSTIVE") == "1" }
 
 // Of returns the size for a test that is not about concurrency. The usual size must still
-// find the faults that the test exists for. Under the race detector, which would find
-// nothing in ten times as long, Of skips the test.
+// find the faults that the test exists for. It calls SkipRace.
 func Of[T any](t testing.TB, usual, exhaustive T) T {
 	t.Helper()
-	if Race() {
-		t.Skip("-race: this test is slow and shares nothing between goroutines")
-	}
+	SkipRace(t)
 	if Exhaustive() {
 		return exhaustive
 	}
 	return usual
+}
+
+// SkipRace skips a slow test that is not about concurrency under the race detector, which
+// would find nothing in ten times as long.
+func SkipRace(t testing.TB) {
+	t.Helper()
+	if Race() {
+		t.Skip("-race: this test is slow and shares nothing between goroutines")
+	}
 }
 
 // Race reports whether the race detector is on.
