@@ -21,7 +21,7 @@ func (p *Picker) Cursor(phase uint64) Cursor {
 	if p.cycle > 0 {
 		phase %= p.cycle
 	}
-	return Cursor{p, uint64(len(p.catchUp)) + phase}
+	return Cursor{p, p.cycleStart() + phase}
 }
 
 // Pick is like [Picker.Pick], but advances only the cursor.

@@ -53,9 +53,11 @@
 //   - If weights drop to 0 and return, as with [Renormalize], it is (n-1)/2.
 //     With random flapping and n ≤ 8, the worst case found is 1.54.
 //
-// No online algorithm can do better. The bounds hold during the catch-up after
-// an update, which lasts 64 picks, or up to 4,096 for a tree. Starting a
-// regular cycle between updates was found to add up to 1/4.
+// No online algorithm can do better. The bounds are proved for the first 64 picks
+// after an update. Later picks are planned so that errors cannot add up over many
+// updates, however long the list is, and were found to exceed the bounds by at most
+// 1/4. With slow start and flapping health among up to 10,000 backends, the worst
+// deviation found is below 3.
 //
 // A removed name is forgotten. When names are added or removed, the other
 // backends carry over at most one request of credit or debt. If a heavy backend
@@ -85,7 +87,7 @@
 // # Performance
 //
 // Picking never locks or allocates. With a table, Pick is one atomic addition,
-// a multiplication and a load, for any number of backends; a [Cursor] avoids
+// a division and a load, for any number of backends; a [Cursor] avoids
 // the shared counter. A tree needs one division per level. PickHash computes
 // one hash per backend.
 package split

@@ -130,7 +130,7 @@ func New(backends []Backend, opts *Options) (*Picker, error) {
 func (p *Picker) enableFastPath() {
 	p.fastFrom = math.MaxUint64
 	if p.table != nil && p.invalid == nil {
-		p.fastFrom = uint64(len(p.catchUp))
+		p.fastFrom = p.cycleStart()
 	}
 }
 
@@ -179,7 +179,7 @@ func (p *Picker) Pick() (int, error) {
 	}
 	t := p.picks.Add(1) - 1
 	if t >= p.fastFrom {
-		return int(p.table[p.tableLen.mod(t-p.fastFrom)]), nil
+		return int(p.table[(t-p.fastFrom)%p.cycle]), nil
 	}
 	return p.result(p.backendAt(t))
 }

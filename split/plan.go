@@ -18,8 +18,8 @@ import (
 // number of backends, because a table holds 16-bit indexes.
 const maxTable = 1 << 16
 
-// maxSmoothSteps limits the work of building a SmoothWRR table, which is the
-// cycle length times the number of backends.
+// maxSmoothSteps limits the work of building a SmoothWRR table, which is at most
+// the cycle length times the number of backends.
 const maxSmoothSteps = 1 << 24
 
 // A kind is the representation of a plan.
@@ -38,21 +38,24 @@ func (k kind) String() string {
 }
 
 // A plan maps a pick number, counted from 0, to the index of a backend. The
-// catch-up picks come first, and then the cycle repeats forever. A plan is
-// immutable.
+// catch-up picks come first, then the stages, and then the cycle repeats forever.
+// A plan is immutable.
 type plan struct {
 	kind        kind
 	table       []uint16 // one cycle, for kindTable and for a kindEqual within maxTable
-	tableLen    divisor  // len(table)
-	order       []int32  // if table is nil: one cycle, or for kindTree the backend of each leaf
-	nodes       []node   // for kindTree; the root is last
+	order       []int32  // one cycle, for kindOne and for a longer kindEqual
+	tree        tree     // one cycle, for kindTree
 	catchUp     []int32  // picks that reduce the lags inherited through Picker.With
+	stages      []tree   // reduce them further; stage s has len(catchUp)<<s picks
 	cycle       uint64   // length of the cycle
 	initialLags []int64  // each backend's lag before pick 0; nil means all zero
 }
 
-// lagUnit is a lag of one pick. Lags are fixed-point numbers.
-const lagUnit = 1 << 30
+// Lags are fixed-point numbers, and lagUnit is a lag of one pick.
+const (
+	lagBits = 30
+	lagUnit = 1 << lagBits
+)
 
 // newPlan returns the plan for members. lag holds their initial lags, or is nil
 // for a fresh start. The lags of the active members need not sum to 0, because
@@ -60,14 +63,14 @@ const lagUnit = 1 << 30
 // equally over the active members.
 func newPlan(s Schedule, members []member, lag []int64) plan {
 	active := activeIndexes(members)
-	p := plan{order: slices.Clone(active), initialLags: lag}
+	p := plan{initialLags: lag}
 	if len(active) == 0 {
 		return p
 	}
 	weights, total := reducedWeights(members, active)
 	p.cycle = uint64(total)
 	if len(active) == 1 {
-		p.kind = kindOne
+		p.kind, p.order = kindOne, active
 		return p
 	}
 
@@ -84,6 +87,7 @@ func newPlan(s Schedule, members []member, lag []int64) plan {
 			picks = max(picks, min(catchUpPicksTree, maxCatchUpSteps/len(active)))
 		}
 		p.catchUp = planCatchUp(weights, total, lags, picks)
+		p.stages = planStages(active, weights, total, lags, uint64(picks))
 	}
 	switch {
 	case total == n:
@@ -94,10 +98,10 @@ func newPlan(s Schedule, members []member, lag []int64) plan {
 		}
 	case needsTree:
 		p.kind = kindTree
-		p.nodes = newTree(weights)
+		p.tree = tree{newTree(weights), active}
 		if lag != nil {
-			balanceLags(p.nodes, lags)
-			applyLags(p.nodes, lags)
+			balanceLags(p.tree.nodes, lags)
+			applyLags(p.tree.nodes, lags)
 		}
 	default:
 		p.kind = kindTable
@@ -128,34 +132,7 @@ func (p *plan) setTable(slots []int32) {
 	for t, i := range slots {
 		p.table[t] = uint16(i)
 	}
-	p.tableLen = newDivisor(uint64(len(slots)))
 	p.order = nil
-}
-
-// A divisor computes remainders by multiplying with a precomputed reciprocal,
-// which is faster than dividing.
-type divisor struct {
-	n, magic uint64
-	shift    uint8
-}
-
-// newDivisor returns the divisor for n ≥ 2. magic is 2^(64+shift)/n, rounded
-// up. For t < 2^63, the integer part of t·magic/2^(64+shift) is the exact
-// quotient, because rounding adds less than t/2^(64+shift) ≤ 1/2^(shift+1) <
-// 1/n.
-func newDivisor(n uint64) divisor {
-	shift := bits.Len64(n-1) - 1
-	magic, rest := bits.Div64(1<<shift, 0, n)
-	if rest > 0 {
-		magic++
-	}
-	return divisor{n, magic, uint8(shift)}
-}
-
-// mod returns t modulo n, for t below 2^63.
-func (d *divisor) mod(t uint64) uint64 {
-	q, _ := bits.Mul64(t, d.magic)
-	return t - q>>(d.shift&63)*d.n
 }
 
 // activeIndexes returns the indexes of the members of positive weight.
@@ -201,19 +178,24 @@ func reducedWeights(members []member, active []int32) (weights []int64, total in
 	return weights, total
 }
 
+// cycleStart returns the number of the first pick of the cycle.
+func (p *plan) cycleStart() uint64 { return uint64(len(p.catchUp)) << len(p.stages) }
+
 // backendAt returns the backend for pick t. p.kind must not be kindNone.
 func (p *plan) backendAt(t uint64) int {
-	if t < uint64(len(p.catchUp)) {
-		return int(p.catchUp[t])
-	}
-	t -= uint64(len(p.catchUp))
+	first, start := uint64(len(p.catchUp)), p.cycleStart()
 	switch {
+	case t < first:
+		return int(p.catchUp[t])
+	case t < start:
+		s := bits.Len64(t/first) - 1
+		return p.stages[s].backendAt(t - first<<s)
 	case p.table != nil:
-		return int(p.table[p.tableLen.mod(t)])
+		return int(p.table[(t-start)%p.cycle])
 	case p.kind == kindTree:
-		return int(p.order[leafAt(p.nodes, t)])
+		return p.tree.backendAt(t - start)
 	}
-	return int(p.order[t%uint64(len(p.order))])
+	return int(p.order[(t-start)%p.cycle])
 }
 
 // lagsAfter returns each member's lag after t picks, from which the plan for
@@ -224,38 +206,48 @@ func (p *plan) lagsAfter(members []member, t uint64) []int64 {
 	if p.kind <= kindOne {
 		return lags
 	}
-	// Subtract the picks that each backend received. Whole cycles cancel out.
-	catchUp := p.catchUp[:min(t, uint64(len(p.catchUp)))]
-	for _, i := range catchUp {
-		lags[i] -= lagUnit
+	start := p.cycleStart()
+	if t > start && p.kind != kindTree {
+		t = start + (t-start)%p.cycle // whole cycles cancel out
 	}
-	t -= uint64(len(catchUp))
-	if p.kind != kindTree {
-		t %= p.cycle
-		for s := range t {
-			lags[p.backendAt(uint64(len(p.catchUp))+s)] -= lagUnit
-		}
-	}
+	counts := p.countPicks(len(members), t)
 	active := activeIndexes(members)
-	var counts []uint64
-	if p.kind == kindTree {
-		active = p.order
-		counts = make([]uint64, len(active))
-		countPicks(p.nodes, len(p.nodes)-1, t, counts)
-	}
-	// Add the picks that each should have received.
 	weights, _ := reducedWeights(members, active)
 	for j, i := range active {
-		w := uint64(weights[j])
-		lags[i] += mulDiv(w, int64(len(catchUp))*lagUnit, p.cycle)
-		hi, lo := bits.Mul64(t, w)
-		whole, rest := bits.Div64(hi, lo, p.cycle)
-		if counts != nil {
-			whole -= counts[j]
-		}
-		lags[i] += int64(whole)*lagUnit + mulDiv(lagUnit, int64(rest), p.cycle)
+		whole, fraction := share(t, uint64(weights[j]), p.cycle)
+		lags[i] += int64(whole-counts[i])*lagUnit + fraction
 	}
 	return lags
+}
+
+// countPicks returns how many of the first t picks go to each of n backends.
+func (p *plan) countPicks(n int, t uint64) []uint64 {
+	counts := make([]uint64, n)
+	done := min(t, uint64(len(p.catchUp)))
+	for _, i := range p.catchUp[:done] {
+		counts[i]++
+	}
+	for s := 0; s < len(p.stages) && done < t; s++ {
+		picks := min(done, t-done)
+		p.stages[s].countPicks(picks, counts)
+		done += picks
+	}
+	if p.kind == kindTree {
+		p.tree.countPicks(t-done, counts)
+		return counts
+	}
+	for ; done < t; done++ {
+		counts[p.backendAt(done)]++
+	}
+	return counts
+}
+
+// share returns weight/total of a number of picks, as whole picks and a fraction
+// in units of a lag.
+func share(picks, weight, total uint64) (whole uint64, fraction int64) {
+	hi, lo := bits.Mul64(picks, weight)
+	whole, rest := bits.Div64(hi, lo, total)
+	return whole, mulDiv(lagUnit, int64(rest), total)
 }
 
 // mulDiv returns a·b/c, rounded down, using a 128-bit product. The result must

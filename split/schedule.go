@@ -1,9 +1,11 @@
 package split
 
-// This file computes one cycle of each Schedule, and the catch-up picks that
-// precede the cycle after a change of weights.
+// This file computes one cycle of each Schedule.
 
-import "math/bits"
+import (
+	"math"
+	"math/bits"
+)
 
 // A turn is the next pick of one backend in Tijdeman's schedule.
 type turn struct {
@@ -146,64 +148,48 @@ func popTurn(turns []turn, ready []int32) (int32, []int32) {
 // smoothWRR returns one cycle of nginx's smooth weighted round robin. Each slot
 // goes to the largest lag, with ties going to the lower index. Backend i gets
 // exactly weights[i] slots.
+//
+// The lags of equal weights grow alike, so each weight has a heap of its backends,
+// and a slot compares only the first of each heap.
 func smoothWRR(weights []int64, total int64, lag []int64) []int32 {
-	lags := make([]int64, len(weights))
-	remaining := make([]int64, len(weights))
+	type group struct {
+		weight int64
+		heap   []int32
+	}
+	var groups []group
+	groupOf := make(map[int64]int)
+	// The heaps put the smallest turn.due first, so due holds origin minus the backend's lag, in
+	// units of 1/total picks. It omits the lag gained since slot 0, which is the same for all
+	// backends of one weight and is applied when the heaps are compared.
+	const origin = math.MaxInt64 / 2
+	turns := make([]turn, len(weights))
 	for i, w := range weights {
-		lags[i] = mulDiv(uint64(total), lag[i], lagUnit)
-		remaining[i] = w
+		g, ok := groupOf[w]
+		if !ok {
+			g, groupOf[w] = len(groups), len(groups)
+			groups = append(groups, group{weight: w})
+		}
+		turns[i] = turn{due: uint64(origin - mulDiv(uint64(total), lag[i], lagUnit)), weight: 1}
+		groups[g].heap = pushTurn(turns, groups[g].heap, int32(i))
 	}
 	slots := make([]int32, total)
 	for t := range slots {
-		best := -1
-		for i, w := range weights {
-			lags[i] += w
-			if remaining[i] > 0 && (best < 0 || lags[i] > lags[best]) {
-				best = i
+		var best *group
+		var earliest int64
+		for g := range groups {
+			if heap := groups[g].heap; len(heap) > 0 {
+				due := int64(turns[heap[0]].due) - int64(t+1)*groups[g].weight
+				if best == nil || due < earliest || due == earliest && heap[0] < best.heap[0] {
+					best, earliest = &groups[g], due
+				}
 			}
 		}
-		lags[best] -= total
-		remaining[best]--
-		slots[t] = int32(best)
+		slots[t], best.heap = popTurn(turns, best.heap)
+		x := &turns[slots[t]]
+		x.due += uint64(total)
+		if x.done++; x.done < best.weight {
+			best.heap = pushTurn(turns, best.heap, slots[t])
+		}
 	}
 	return slots
-}
-
-// The number of catch-up picks after a change of weights. A tree is no smoother
-// than these picks, so it gets more of them, which gives light backends time to
-// catch up too.
-const (
-	catchUpPicks     = 64
-	catchUpPicksTree = 4096
-	maxCatchUpSteps  = 1 << 16 // limit on picks times backends, for a tree
-)
-
-// planCatchUp returns the given number of picks, and updates lag to the state
-// after them. Each pick goes to the largest lag. One change of weights is often
-// followed by another, and this rule has the best worst case when future
-// weights are unknown; with.go has the proof.
-func planCatchUp(weights []int64, total int64, lag []int64, picks int) []int32 {
-	catchUp := make([]int32, picks)
-	rates := make([]int64, len(weights))
-	lags := make([]int64, len(weights))
-	for i, w := range weights {
-		rates[i] = mulDiv(lagUnit, w, uint64(total))
-		lags[i] = lag[i]
-	}
-	for t := range catchUp {
-		best := 0
-		for i, rate := range rates {
-			lags[i] += rate
-			if lags[i] > lags[best] {
-				best = i
-			}
-		}
-		lags[best] -= lagUnit
-		lag[best] -= lagUnit
-		catchUp[t] = int32(best)
-	}
-	for i, w := range weights {
-		lag[i] += mulDiv(uint64(w), int64(picks)*lagUnit, uint64(total))
-	}
-	return catchUp
 }

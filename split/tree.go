@@ -9,6 +9,12 @@ import (
 	"slices"
 )
 
+// A tree spreads picks over the backends at its leaves.
+type tree struct {
+	nodes  []node  // the root is last; empty if there is only one leaf
+	leaves []int32 // the backend of each leaf
+}
+
 // A node divides the picks that reach it between its two children. Of the first
 // t picks, floor((t·left + offset)/total) go left, clamped to the range 0 to t.
 // Without initial lags offset is total/2, which rounds the left child's share
@@ -19,8 +25,8 @@ type node struct {
 	children    [2]int32 // left and right: the index of a node, or ^i for leaf i
 }
 
-// newTree returns the nodes of a Huffman tree over at least two weights, the
-// root last.
+// newTree returns the nodes of a Huffman tree over positive weights, the root
+// last.
 //
 // Each ancestor of a leaf makes a rounding error of at most 1/2, which reaches
 // the leaf in proportion to its share of the subtree on that side. In a Huffman
@@ -65,19 +71,18 @@ func newTree(weights []int64) []node {
 	return nodes
 }
 
-// balanceLags adjusts the lags left by the catch-up picks so that a cycle can
-// start from them: they sum to nearly 0, and no leaf or subtree is more than
-// 1/2 ahead, which is the rounding error of a node.
+// balanceLags replaces the lags that are left before a cycle by similar ones from which the
+// cycle can start. They sum to nearly 0, and no leaf or subtree is more than 1/2 ahead, which
+// is the rounding error of a node.
 //
-// Many light backends can still be ahead at that point. Without the limit, a
-// heavy backend in the same subtree would get no picks until their combined
-// surplus was paid off. The surplus that is cut off is deducted equally from
-// the lags of the other backends. The cycle does not repay it, but it stays in
-// the plan's accounts for the next Picker.With.
+// Without that limit, many light backends could be ahead together, and a heavy backend in the
+// same subtree would get no picks until they had all caught up. What is added to their lags is
+// taken equally from the others. The plan still counts from the true lags, so the next
+// Picker.With makes up the difference.
 func balanceLags(nodes []node, lags []int64) {
-	const rounds = 16 // the deduction can put a subtree ahead again, by less each round
+	const rounds = 16 // taking from the others can put a subtree ahead again, by less each round
 	raised := make([]bool, len(lags))
-	for range rounds {
+	for round := 0; ; round++ {
 		var sum, others int64
 		for j, lag := range lags {
 			sum += lag
@@ -85,7 +90,10 @@ func balanceLags(nodes []node, lags []int64) {
 				others++
 			}
 		}
-		if others == 0 {
+		if others == 0 || round == rounds {
+			if sum > lagUnit/2 { // the cycle would take all of that from the heaviest backends
+				clear(lags)
+			}
 			return
 		}
 		for j := range lags {
@@ -182,11 +190,14 @@ func (v *node) leftCount(t uint64) uint64 {
 	return min(q, t)
 }
 
-// leafAt returns the leaf that receives pick t.
-func leafAt(nodes []node, t uint64) int32 {
-	at := int32(len(nodes) - 1)
+// root returns the root in the form of node.children.
+func (r *tree) root() int32 { return int32(len(r.nodes) - 1) }
+
+// backendAt returns the backend that receives pick t.
+func (r *tree) backendAt(t uint64) int {
+	at := r.root()
 	for at >= 0 {
-		v := &nodes[at]
+		v := &r.nodes[at]
 		var left uint64
 		var goesLeft bool
 		if uint64(v.offset) < v.total { // 0 ≤ offset < total, so no clamping is needed
@@ -204,19 +215,20 @@ func leafAt(nodes []node, t uint64) int32 {
 			at, t = v.children[1], t-left
 		}
 	}
-	return ^at
+	return int(r.leaves[^at])
 }
 
-// countPicks adds to counts how many of the first t picks that reach nodes[at]
-// go to each leaf.
-func countPicks(nodes []node, at int, t uint64, counts []uint64) {
-	v := &nodes[at]
-	left := v.leftCount(t)
-	for side, t := range [2]uint64{left, t - left} {
-		if child := v.children[side]; child < 0 {
-			counts[^child] += t
-		} else {
-			countPicks(nodes, int(child), t, counts)
-		}
+// countPicks adds to counts how many of the first t picks go to each backend.
+func (r *tree) countPicks(t uint64, counts []uint64) { r.countBelow(r.root(), t, counts) }
+
+// countBelow is countPicks for the first t picks that reach a node or leaf.
+func (r *tree) countBelow(at int32, t uint64, counts []uint64) {
+	if at < 0 {
+		counts[r.leaves[^at]] += t
+		return
 	}
+	v := &r.nodes[at]
+	left := v.leftCount(t)
+	r.countBelow(v.children[0], left, counts)
+	r.countBelow(v.children[1], t-left, counts)
 }

@@ -41,13 +41,15 @@ func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*goldenRa
 // not grow. Take any other set of k with m ≥ 1 positive weights and sum X. Then
 // X ≤ F(k-m) + m·v and X + v ≤ F(k+1) + 1, so X ≤ F(k) - m/2 + m/(m+1) ≤ F(k).
 //
-// No online algorithm does better. Two lags d < 1 apart, given the shares (1-d)/2
-// and (1+d)/2, end up 1 apart whichever is picked. Their sum of squares grows by
-// (1-d²)/2, so an adversary can spread the lags to (n-1)/2, (n-3)/2, and so on.
+// No online algorithm does better. Take two backends whose lags differ by d < 1, and give the
+// share (1-d)/2 to the one further behind and (1+d)/2 to the other. Whichever is picked, their
+// lags then differ by 1, and the sum of their squares has grown by (1-d²)/2. By repeating this,
+// an adversary can spread the lags to (n-1)/2, (n-3)/2, and so on.
 //
-// Lags are therefore carried over whole. Clamping them is unbounded from n = 4,
-// and redistributing the lag of a zero weight starves light backends when a heavy
-// one flaps. Removed names are forgotten to keep memory bounded.
+// Lags are therefore carried over unchanged. If they were clamped, the deviation could grow
+// without bound for n ≥ 4. If the lag of a backend with weight 0 were shared among the others,
+// backends of low weight would starve when one of high weight keeps dropping to 0 and returning.
+// Removed names are forgotten to keep memory bounded.
 //
 // A regular cycle starts with no backend, and no node of a Huffman tree over
 // them, more than 1/2 ahead. Otherwise many light backends could be ahead at once,
@@ -65,8 +67,8 @@ func (m member) hash() uint64 { return mix(Hash(m.name) + uint64(m.nth)*goldenRa
 // Removed names are forgotten and new ones start at zero. When the set of names
 // changes, balances are clamped to one request to avoid bursts.
 //
-// With returns the same errors as New. It also precomputes 64 to 4,096 catch-up
-// picks, each linear in the number of backends.
+// With returns the same errors as New. For n backends it takes time in the order
+// of n log n, plus that of building the table.
 func (p *Picker) With(backends []Backend) (*Picker, error) {
 	if p == nil {
 		p = new(Picker)
@@ -172,15 +174,21 @@ func (p *Picker) reindexedPlan(from []int, lags []int64, members []member) plan 
 	for t, i := range q.table {
 		q.table[t] = uint16(to[i])
 	}
-	q.order = slices.Clone(q.order)
-	for t, i := range q.order {
-		q.order[t] = to[i]
-	}
-	q.catchUp = slices.Clone(q.catchUp)
-	for t, i := range q.catchUp {
-		q.catchUp[t] = to[i]
+	q.order, q.catchUp, q.tree.leaves = reindex(q.order, to), reindex(q.catchUp, to), reindex(q.tree.leaves, to)
+	q.stages = slices.Clone(q.stages)
+	for s := range q.stages {
+		q.stages[s].leaves = reindex(q.stages[s].leaves, to)
 	}
 	return q
+}
+
+// reindex returns a copy of indexes with each i replaced by to[i].
+func reindex(indexes, to []int32) []int32 {
+	indexes = slices.Clone(indexes)
+	for t, i := range indexes {
+		indexes[t] = to[i]
+	}
+	return indexes
 }
 
 // initialLag returns the lag of backend i before pick 0.
@@ -201,6 +209,6 @@ func (p *Picker) scaledPhase(t, cycle uint64) uint64 {
 	case p.kind <= kindOne:
 		return p.opts.Phase % cycle
 	}
-	t -= min(t, uint64(len(p.catchUp)))
+	t -= min(t, p.cycleStart())
 	return uint64(mulDiv(cycle, int64(t%p.cycle), p.cycle))
 }
