@@ -35,11 +35,11 @@ type inst struct {
 	assertion syntax.EmptyOp
 	fold      bool // literal, which is in lower case, matches in any case
 	nonEmpty  bool // the run needs at least one character
-	givesBack bool // next may match where a shorter run ends
+	givesBack bool // the run may have to backtrack, because next can match inside it
 
-	// save is the element of the offsets that gets the position before the
-	// instruction runs, or -1. It is used for groups that every match passes exactly
-	// once: what a failed attempt stored is overwritten, and needs no undoing.
+	// save is the index in search.offsets at which the current position is stored before the
+	// instruction runs, or -1. It is used for groups that every match passes exactly once. Their
+	// offsets need not be restored on backtracking, because a successful match overwrites them.
 	save   int32
 	slot   int32
 	choice int32 // numbers the instructions that can backtrack, from 1

@@ -1,8 +1,8 @@
 package automata
 
-// Building a Filter. It accepts more than its expressions do: it ignores the case
-// of literals and all assertions but $, and it takes the repetition of a group for
-// a repetition of any of the group's bytes.
+// Building a Filter. A Filter accepts more texts than its expressions do. It ignores the case of
+// literals and all assertions except $, and it treats a repeated group as a repeated character
+// class, so that (ab)* becomes [ab]*.
 
 import (
 	"cmp"
@@ -80,7 +80,8 @@ func (b *filterBuilder) link(from uint32, e edge) { b.links = append(b.links, li
 func (b *filterBuilder) add(at uint32, re *syntax.Regexp) uint32 {
 	switch re.Op {
 	case syntax.OpLiteral:
-		// The parser represents a letter that folds by its ASCII case, if it has one.
+		// In a case-insensitive literal, the parser stores the ASCII form of a letter if it has
+		// one, so a rune outside ASCII never matches an ASCII byte.
 		for _, r := range re.Rune {
 			if r < utf8.RuneSelf {
 				at = b.step(at, byteEdge, uint32(lower(byte(r))))
@@ -137,7 +138,9 @@ func (b *filterBuilder) loop(from uint32, re *syntax.Regexp) uint32 {
 	return to
 }
 
-// alternatives joins them by halves, so that leaving one activates few states.
+// alternatives returns the state that is reached by matching any expression of list in state at.
+// It joins their end states in a balanced binary tree, so that few states become active when one
+// of them has matched.
 func (b *filterBuilder) alternatives(at uint32, list []*syntax.Regexp) uint32 {
 	if len(list) == 1 {
 		return b.add(at, list[0])

@@ -5,8 +5,9 @@
 // A [Regexp] is a backtracking matcher whose instructions consume a whole literal
 // or a whole run of a character class, and which looks one byte ahead before it
 // makes a choice. Most searches therefore never backtrack. One that takes more
-// than 64 choices starts again and records the states that it visits, which
-// keeps its time linear in the text.
+// than 64 choices, or enters or leaves an optional group more than 128 times, starts
+// again. It then records the states that it visits, which keeps its time linear in
+// the text, and keeps its open choices in pooled memory, which keeps its stack small.
 //
 // Package regexp takes over, and may allocate, if that record would need more
 // than 32,768 bits (one for each choice in the expression and each position in
@@ -26,6 +27,7 @@ import (
 // The limits that the package comment explains.
 const (
 	quickChoices    = 64
+	quickCaptures   = 128
 	maxStates       = 1 << 15
 	maxInstructions = 1000
 )
@@ -89,8 +91,8 @@ func (re *Regexp) Match(text []byte) bool {
 // allocate if dst has room for [Regexp.Offsets] elements for each search,
 // including one that fails.
 func (re *Regexp) AppendStringMatches(dst []int, text string, n int) []int {
-	// Most expressions are anchored. On a short path, the three calls that lead to
-	// their instructions would take a good part of the time.
+	// Most expressions are anchored, so call match directly for them. On a short path, going
+	// through appendMatches, find and attempt would take a good part of the time.
 	if end := len(dst) + re.Offsets(); re.anchored && !re.hasOptional && re.start != nil && n != 0 && end <= cap(dst) {
 		var s search[string] // a composite literal would be copied
 		s.text, s.offsets, s.fuel = text, dst[len(dst):end], quickChoices

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
@@ -167,6 +169,29 @@ func TestNoAllocation(t *testing.T) {
 			}); n != 0 {
 				t.Errorf("%q on %q: %v allocations", c.expr, text, n)
 			}
+		}
+	}
+}
+
+// A request's goroutine must not need more stack for a longer path.
+func TestStackStaysSmall(t *testing.T) {
+	nested := strings.Repeat("(", 40) + "a" + strings.Repeat(")", 40)
+	for _, expr := range []string{`^/([a-z/])*$`, `^/(a|aa)*$`, `^/(a*?a)*$`, `/(a*a)*b`, `^/` + nested + `*$`} {
+		for _, n := range []int{60, 300, 4000} {
+			re, text := mustCompile(t, expr), "/"+strings.Repeat("a", n)
+			var before, after runtime.MemStats
+			var wg sync.WaitGroup
+			runtime.ReadMemStats(&before)
+			wg.Go(func() {
+				re.MatchString(text)
+				re.AppendStringMatches(nil, text, 1)
+				runtime.ReadMemStats(&after)
+			})
+			wg.Wait()
+			if grown := int64(after.StackInuse-before.StackInuse) >> 10; grown > 256 {
+				t.Errorf("%.30s on %d bytes: the stack grew by %d KiB", expr, n, grown)
+			}
+			compare(t, expr, text[:min(n, 300)])
 		}
 	}
 }

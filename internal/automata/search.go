@@ -3,7 +3,6 @@ package automata
 // Running a Regexp.
 
 import (
-	"math"
 	"regexp/syntax"
 	"unicode"
 	"unicode/utf8"
@@ -19,10 +18,11 @@ const (
 
 // A search looks for one match in a text.
 type search[T input] struct {
-	text    T
-	offsets []int                   // of the match and its groups; nil if they are not wanted
-	fuel    int                     // how many more choices it may take
-	visited *[maxStates / 64]uint64 // a bit for each choice and position; nil in the first attempt
+	text     T
+	offsets  []int   // of the match and its groups; nil if they are not wanted
+	fuel     int     // how many more choices it may take
+	captures int     // the number of calls of capture on the stack
+	record   *record // nil in the first attempt
 }
 
 // find looks for the leftmost match that begins at or after from.
@@ -37,19 +37,6 @@ func (s *search[T]) find(re *Regexp, from int) result {
 	return s.findRecording(re, from)
 }
 
-// findRecording is the second attempt, which visits no state twice. It is not
-// inlined, so that other searches do not have its record on their stack.
-//
-//go:noinline
-func (s *search[T]) findRecording(re *Regexp, from int) result {
-	if re.choices > maxStates/(len(s.text)+1) {
-		return gaveUp
-	}
-	var visited [maxStates / 64]uint64
-	recording := search[T]{text: s.text, offsets: s.offsets, fuel: math.MaxInt, visited: &visited}
-	return recording.attempt(re, from)
-}
-
 func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	offsets := s.offsets
 	if re.hasOptional {
@@ -60,7 +47,9 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	if !re.anchored {
 		from, r = s.scan(re.start, from)
 	} else if from == 0 {
-		r = s.match(re.start, 0)
+		if r = s.match(re.start, 0); r == failed && s.record != nil {
+			r = s.backtrack()
+		}
 	}
 	if len(offsets) > 0 {
 		offsets[0] = from
@@ -81,7 +70,11 @@ func (s *search[T]) scan(start *inst, pos int) (int, result) {
 		for pos < len(text) && !start.first.has(text[pos]) {
 			pos++
 		}
-		if r := s.try(start, pos); r != failed {
+		r := s.try(start, pos)
+		if r == failed && s.record != nil {
+			r = s.backtrack()
+		}
+		if r != failed {
 			return pos, r
 		}
 		if start.op == opRun { // beginning later in the same run would fail too
@@ -104,8 +97,10 @@ func (s *search[T]) try(in *inst, pos int) result {
 	return s.match(in, pos)
 }
 
-// match runs the instructions from in on. It calls itself only where the next byte
-// leaves more than one way to continue.
+// match runs the instructions starting with in at pos. Where the next byte allows more than one
+// way to continue, the first attempt (s.record is nil) tries each way by recursion. The second
+// attempt saves the alternatives in s.record instead, so the caller must call backtrack if match
+// fails.
 func (s *search[T]) match(in *inst, pos int) result {
 	text := s.text
 	for {
@@ -159,7 +154,7 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if in.nonEmpty {
 				shortest++
 			}
-			if s.visited != nil {
+			if s.record != nil {
 				pos = s.skipUnvisited(in, pos)
 			} else if members := in.members; members == nil {
 				pos += lineLen(text[pos:])
@@ -175,20 +170,25 @@ func (s *search[T]) match(in *inst, pos int) result {
 				return failed
 			}
 			if in.givesBack {
-				return s.longestFirst(in.next, shortest, pos)
+				return s.longestFirst(in, shortest, pos)
 			}
 		case opLazyRun:
 			return s.shortestFirst(in, pos)
 		case opSplit:
-			// Every split uses fuel, which ends a loop that consumes nothing.
+			// Every split counts against the limit on choices, so that a loop that consumes no
+			// input cannot run forever.
 			if s.fuel--; s.fuel < 0 {
 				return gaveUp
 			}
-			if !s.visit(in, pos) {
+			if s.record != nil && !s.visit(in, pos) {
 				return failed
 			}
 			if s.mayMatch(in.next, pos) {
 				if !s.mayMatch(in.alt, pos) {
+					break
+				}
+				if s.record != nil {
+					s.record.postpone(in, pos, 0)
 					break
 				}
 				if r := s.match(in.next, pos); r != failed {
@@ -201,7 +201,9 @@ func (s *search[T]) match(in *inst, pos int) result {
 			if len(s.offsets) == 0 {
 				break
 			}
-			if !in.next.succeeds(pos == len(text)) {
+			if s.record != nil {
+				s.record.postpone(in, pos, s.offsets[in.slot])
+			} else if !in.next.succeeds(pos == len(text)) {
 				return s.capture(in, pos)
 			}
 			s.offsets[in.slot] = pos
@@ -223,41 +225,13 @@ func (s *search[T]) mayMatch(in *inst, pos int) bool {
 	return uint(pos) >= uint(len(s.text)) || in.first.has(s.text[pos])
 }
 
-// visit records that the search has reached a choice at pos. It reports false if
-// it is known to have been there before.
-func (s *search[T]) visit(in *inst, pos int) bool {
-	if s.visited == nil {
-		return true
+// longestFirst tries what follows an opRun at each position from pos back to shortest.
+func (s *search[T]) longestFirst(in *inst, shortest, pos int) result {
+	if s.record != nil {
+		s.record.postpone(in, pos, shortest)
+		return failed
 	}
-	state := uint(int(in.choice-1)*(len(s.text)+1) + pos)
-	word, bit := &s.visited[state/64], uint64(1)<<(state%64)
-	isNew := *word&bit == 0
-	*word |= bit
-	return isNew
-}
-
-// skipUnvisited returns the end of the run at pos, stopping before a position at
-// which it has ended before. It returns -1 if that leaves no run.
-func (s *search[T]) skipUnvisited(in *inst, pos int) int {
-	end := -1
-	for mayEnd := !in.nonEmpty; ; mayEnd = true {
-		if mayEnd {
-			if !s.visit(in, pos) {
-				return end
-			}
-			end = pos
-		}
-		width := memberWidth(&in.class, s.text, pos)
-		if width == 0 {
-			return end
-		}
-		pos += width
-	}
-}
-
-// longestFirst tries next at each position from pos back to shortest.
-func (s *search[T]) longestFirst(next *inst, shortest, pos int) result {
-	text := s.text
+	text, next := s.text, in.next
 	for pos = min(pos, len(text)-len(next.literal)); pos >= shortest; pos-- {
 		if uint(pos) >= uint(len(text)) || next.first.has(text[pos]) {
 			if r := s.try(next, pos); r != failed {
@@ -270,10 +244,15 @@ func (s *search[T]) longestFirst(next *inst, shortest, pos int) result {
 
 // shortestFirst runs an opLazyRun and what follows it.
 func (s *search[T]) shortestFirst(in *inst, pos int) result {
-	for mayEnd := !in.nonEmpty; ; mayEnd = true {
-		if mayEnd && !s.visit(in, pos) {
-			return failed
+	if s.record != nil {
+		if in.nonEmpty {
+			s.extendLater(in, pos)
+		} else {
+			s.record.postpone(in, pos, 0)
 		}
+		return failed
+	}
+	for mayEnd := !in.nonEmpty; ; mayEnd = true {
 		if mayEnd && s.mayMatch(in.next, pos) {
 			if r := s.try(in.next, pos); r != failed {
 				return r
@@ -291,9 +270,14 @@ func (s *search[T]) shortestFirst(in *inst, pos int) result {
 
 // capture runs an opCapture and what follows it.
 func (s *search[T]) capture(in *inst, pos int) result {
+	if s.captures == quickCaptures {
+		return gaveUp
+	}
 	before := s.offsets[in.slot]
 	s.offsets[in.slot] = pos
+	s.captures++
 	r := s.match(in.next, pos)
+	s.captures--
 	if r == failed {
 		s.offsets[in.slot] = before
 	}
