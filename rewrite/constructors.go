@@ -92,7 +92,8 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 
 // RewritePath replaces the whole path with template if regex matches anywhere
 // in it. The expression has the syntax of package regexp and sees the escaped
-// path with only unreserved characters decoded. In the template, $1 to $9 and
+// path with only unreserved characters decoded. As in a prefix, a literal escape
+// such as %2F matches in either case, but a class must list both. In the template, $1 to $9 and
 // ${n} insert the captured bytes as the client wrote them, ${name} does so for
 // the group (?P<name>...), and $$ is a dollar sign. A leading slash is added to
 // the result if needed.

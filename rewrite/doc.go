@@ -76,9 +76,10 @@
 // # Performance
 //
 // Compile fuses the actions of a hook, so that a chain of any length copies the
-// path once and scans the query once. A regular expression that is equivalent
-// to a prefix rewrite, such as ^/api(/|$)(.*) with /$2, is compiled as one,
-// with or without a final $. Other expressions are subject to [RegexpLimits].
+// path once and scans the query once. A regular expression that only removes,
+// replaces or adds a prefix, such as ^/api(/|$)(.*) with /$2 or ^/old/(.*)$ with
+// /new/$1, is compiled as a prefix rewrite, and reverse-mapped like one. Other
+// expressions are subject to [RegexpLimits].
 // [Program.String] prints the compiled instructions.
 //
 // Trimming and setting do not allocate, because the results are substrings of

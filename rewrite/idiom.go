@@ -4,58 +4,113 @@ package rewrite
 // reversible.
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
 )
 
 // reduceToPrefix turns s into a prefix action if the expression and template are
-// equivalent to one, and reports whether it did. For a literal p, the forms are:
+// equivalent to one, and reports whether it did. For literal paths /p and /q, either of
+// which may be empty, the forms are:
 //
-//	^/p(/|$)(.*)  /$2   TrimPathPrefix(/p)
-//	^/p(/.*)?$    $1    TrimPathPrefix(/p)
-//	^/p/?(.*)     /$1   TrimPathText(/p)
-//	^/p(.*)$      /$1   TrimPathText(/p), with a slash put before every rest
-//	^/p/(.*)$     /$1   TrimPathPrefix(/p), only where a slash follows
+//	^/p(/|$)(.*)  /q$1$2  ReplacePathPrefix(/p, /q)
+//	^/p(/.*)?$    /q$1    the same
+//	^/p(/|$)(.*)  /q/$2   the same, but /p itself becomes /q/
+//	^/p/(.*)      /q/$1   the same, only where a slash follows /p
+//	^/p(/.*)      /q$1    the same, only where a slash follows /p
+//	^(.*)         /q$1    AddPathPrefix(/q)
+//	^/p/?(.*)     /$1     TrimPathText(/p)
+//	^/p(.*)       /$1     TrimPathText(/p), with a slash put before every rest
 //
-// A $ after (.*) is optional, and (?i) makes the prefix ignore case. Each form
-// matches the whole path at once, so RewritePath and ReplacePathRegex behave
-// alike.
+// A $ after (.*) is optional, and (?i) makes the prefix ignore case. ReplacePathRegex
+// keeps what follows the match, so it needs no (.*): ^/p/ and /q/ are a form too.
 func reduceToPrefix(s *step, expr *regex.Expr, t template) bool {
 	shape, ok := expr.Shape()
-	if !ok || t.hasQuery || !shape.Anchored || shape.Rest == 0 || shape.Prefix == "/" || !regex.IsPlainPath(shape.Prefix) {
+	if !ok {
+		if shape, ok = expr.BeforeSubpath(); !ok {
+			return false
+		}
+		shape.Tail = mandatorySubpath
+	}
+	with, groups, ok := t.textThenCaptures()
+	// Without ^, a match begins at the start of the path only if it needs no more than a slash.
+	anchored := shape.Anchored || len(shape.Prefix) <= 1 && shape.Rest > 0
+	if !ok || !anchored || !isLiteralPrefix(shape.Prefix) || with != "" && checkPath(with) != nil {
 		return false
 	}
-	if shape.Rest != shape.Slash+1 || (shape.Slash == 1) != (shape.Tail == regex.SegmentTail) || shape.Slash > 1 {
-		return false // it has other groups than the idioms
+	if s.op == OpReplacePathRegex && !shape.End && (shape.Tail == regex.NoTail || shape.Tail == regex.BoundaryTail) {
+		const unmatched = -1 // stands for a group around the text after the match
+		shape.Rest, groups = unmatched, append(groups, unmatched)
+		if shape.Tail == regex.NoTail {
+			shape.Tail = regex.AnyTail
+		} else {
+			shape.Tail = regex.SegmentTail
+		}
 	}
-	prefix, slash := strings.CutSuffix(shape.Prefix, "/")
-	switch {
-	case shape.Tail == regex.SubpathTail && shape.End && t.is("", shape.Rest):
-		s.op = OpTrimPathPrefix
-	case shape.Tail == regex.SubpathTail || !t.is("/", shape.Rest):
+	op, slash, ok := prefixForm(shape, with, groups)
+	if !ok {
 		return false
-	case shape.Tail == regex.SegmentTail:
-		s.op = OpTrimPathPrefix
-	case shape.Tail == regex.OptionalSlashTail:
-		s.op = OpTrimPathText
-	case slash:
-		s.op, s.slash = OpTrimPathPrefix, needsSlash
-	default:
-		s.op, s.slash = OpTrimPathText, putSlash
 	}
+	prefix := strings.TrimSuffix(shape.Prefix, "/")
 	if shape.Fold {
 		prefix = strings.ToLower(prefix)
 	}
-	s.match, s.args, s.fold = []string{prefix}, []string{""}, shape.Fold
+	if with == "/" || slash == needsSlash {
+		with = strings.TrimSuffix(with, "/")
+	}
+	if with != "" && with[0] != '/' {
+		with = "/" + with
+	}
+	if with == "" && op == OpReplacePathPrefix {
+		op = OpTrimPathPrefix
+	}
+	s.op, s.slash, s.match, s.args, s.fold = op, slash, []string{canonical(prefix)}, []string{with}, shape.Fold
 	return true
+}
+
+// mandatorySubpath is the tail (/.*), which only this file tells apart.
+const mandatorySubpath regex.Tail = -1
+
+// prefixForm finds a row in the table of reduceToPrefix. The template is the text with,
+// followed by the captures of groups.
+func prefixForm(shape regex.Shape, with string, groups []int) (op Op, slash slashMode, ok bool) {
+	onlyRest := slices.Equal(groups, []int{shape.Rest})
+	matchesSlash, writesSlash := strings.HasSuffix(shape.Prefix, "/"), strings.HasSuffix(with, "/")
+	switch shape.Tail {
+	case regex.SegmentTail:
+		copiesSlash := slices.Equal(groups, []int{shape.Slash, shape.Rest})
+		return OpReplacePathPrefix, mergeSlash, writesSlash && onlyRest || !writesSlash && copiesSlash
+	case regex.SubpathTail:
+		return OpReplacePathPrefix, mergeSlash, shape.End && onlyRest && !writesSlash
+	case mandatorySubpath:
+		return OpReplacePathPrefix, needsSlash, onlyRest && !writesSlash
+	case regex.OptionalSlashTail:
+		if shape.Prefix == "" { // every path has the slash
+			return OpReplacePathPrefix, needsSlash, onlyRest && writesSlash
+		}
+		return OpTrimPathText, mergeSlash, onlyRest && with == "/"
+	case regex.AnyTail:
+		if matchesSlash || shape.Prefix == "" {
+			return OpReplacePathPrefix, needsSlash, onlyRest && writesSlash == matchesSlash
+		}
+		return OpTrimPathText, putSlash, onlyRest && with == "/" && shape.Rest > 0
+	}
+	return 0, 0, false
+}
+
+// isLiteralPrefix reports whether text means the same to an expression and to a prefix
+// action: it is empty, or a valid escaped path in which no unreserved character is escaped.
+func isLiteralPrefix(text string) bool {
+	return text == "" || text[0] == '/' && checkPath(text) == nil && isNormal(text) && len(escape.AppendPath(nil, text)) == len(text)
 }
 
 // reduceTemplatesToPrefix is like reduceToPrefix for path templates of the form
 // /p/{rest...} and /q/{rest}.
 func reduceTemplatesToPrefix(s *step, from *pathPattern, to template) bool {
-	with := to.path[0].text
-	if from.rest != 1 || to.hasQuery || !to.is(with, 1) || !strings.HasSuffix(with, "/") {
+	with, groups, ok := to.textThenCaptures()
+	if from.rest != 1 || !ok || !slices.Equal(groups, []int{1}) || !strings.HasSuffix(with, "/") {
 		return false
 	}
 	s.op, s.slash = OpReplacePathPrefix, needsSlash
@@ -63,14 +118,17 @@ func reduceTemplatesToPrefix(s *step, from *pathPattern, to template) bool {
 	return true
 }
 
-// is reports whether the template is text followed by one capture.
-func (t *template) is(text string, group int) bool {
-	parts := t.path
-	if text != "" {
-		if len(parts) == 0 || parts[0].group != 0 || parts[0].text != text {
-			return false
+// textThenCaptures takes apart a template that has no query, and no text after a capture.
+func (t *template) textThenCaptures() (text string, groups []int, ok bool) {
+	for i, part := range t.path {
+		switch {
+		case part.group > 0:
+			groups = append(groups, part.group)
+		case i > 0:
+			return "", nil, false
+		default:
+			text = part.text
 		}
-		parts = parts[1:]
 	}
-	return len(parts) == 1 && parts[0].group == group
+	return text, groups, !t.hasQuery
 }

@@ -25,10 +25,15 @@ var idioms = []struct{ regex, template, instruction string }{
 	{"^/P(.*)$", "/$1", "text"},
 	{"^/P/(.*)", "/$1", "trim"},
 	{"^/P/(.*)$", "/$1", "trim"},
+	{"^/P/(.*)$", "/b/$1", "trim"},
+	{"^/P(/|$)(.*)", "/b/$2", "trim"},
+	{"^/P(/|$)(.*)", "/b$1$2", "trim"},
+	{"^/P(/.*)?$", "/b$1", "trim"},
+	{"^/P(/.*)", "/b$1", "trim"},
 }
 
 // idiomPrefixes are one and two segments, with sub-delimiters and dots.
-var idiomPrefixes = []string{"a", "Ab", "a/b", `a;`, `\.a`, `a\./;b`}
+var idiomPrefixes = []string{"a", "Ab", "a/b", `a;`, `\.a`, `a\./;b`, "a%2F"}
 
 // idiomSymbols are what the paths are made of.
 var idiomSymbols = []string{"/", "a", "b", "A", "%61", "%62", "%2F", ".", ";"}
@@ -92,6 +97,9 @@ func TestIdiomsInOtherSpellings(t *testing.T) {
 		{`^\/\x61/(.*)$`, "/$1", "trim", false},
 		{`^/(?i:a)/?(.*)`, "/$1", "text", true},
 		{`^/[aA](/.*)?$`, "$1", "trim", true},
+		{`^/a(?:/|$)(.*)`, "/$1", "trim", false},
+		{`^(/a)(/|$)(.*)`, "/$3", "trim", false},
+		{`^/a:@(.*)$`, "/$1", "text", false},
 	} {
 		t.Run(c.regex, func(t *testing.T) {
 			s := rewritePathStep(c.regex, c.template)
@@ -119,21 +127,14 @@ func TestIdiomsNearMisses(t *testing.T) {
 		"not empty":                 {`^/a/(.+)$`, "/$1"},
 		"rest of a class":           {`^/a/([^.]*)$`, "/$1"},
 		"end before the rest":       {`^/a($|/)(.*)`, "/$2"},
-		"group without capture":     {`^/a(?:/|$)(.*)`, "/$1"},
 		"rest without $":            {`^/a(/.*)?`, "$1"},
 		"slash outside the group":   {`^/a/?(/.*)?$`, "$1"},
-		"prefix in the group":       {`^(/a)(/|$)(.*)`, "/$3"},
-		"prefix / alone":            {`^/(.*)$`, "/$1"},
 		"prefix / by segment":       {`^/(/|$)(.*)`, "/$2"},
-		"empty prefix":              {`^(/.*)?$`, "$1"},
 		"relative prefix":           {`^a(.*)$`, "/$1"},
 		"final slash":               {`^/a/(/|$)(.*)`, "/$2"},
 		"two slashes":               {`^//a(.*)$`, "/$1"},
 		"dot-segment":               {`^/\./a(.*)$`, "/$1"},
 		"any byte":                  {`^/.(.*)$`, "/$1"},
-		"percent sign":              {`^/a%2F(.*)$`, "/$1"},
-		"colon":                     {`^/a:(.*)$`, "/$1"},
-		"at sign":                   {`^/@a(.*)$`, "/$1"},
 		"alternation":               {`^/(?:a|b;)/(.*)$`, "/$1"},
 		"alternation of everything": {`^/a/(.*)$|^/b(.*)$`, "/$1"},
 		"repeat":                    {`^/a{2}(.*)$`, "/$1"},
@@ -149,16 +150,51 @@ func TestIdiomsNearMisses(t *testing.T) {
 	}
 }
 
-// Each expression is an idiom with its own template alone.
+// Whatever is recognised among all combinations of usual expressions and templates does what
+// package regexp does.
 func TestIdiomsWithOtherTemplates(t *testing.T) {
-	paths := texts.UpTo("/", idiomSymbols, longestIdiomPath(t)-2)
-	for _, form := range idioms {
-		regex := strings.ReplaceAll(form.regex, "P", "a")
-		for _, template := range []string{"", "/", "$1", "/$1", "$2", "/$2", "/$1/", "/b$1", "$1$1", "/$1$2"} {
-			if template == form.template || strings.Contains(template, "$2") && strings.Count(regex, "(") < 2 {
-				continue
+	paths := texts.UpTo("/", idiomSymbols, longestIdiomPath(t)-1)
+	paths = append(paths, "/a//b", "/a/a/", "///a", "/a/./")
+	for _, start := range []string{"", "^", "/", "^/", "^/a", "/a", "^/a/"} {
+		for _, tail := range []string{"", "$", "(.*)", "(/|$)", "(/|$)(.*)", "(/.*)?$", "(/.*)?", "(/.*)", "/?(.*)", "(/?)(.*)", ".*"} {
+			regex := start + tail
+			for _, text := range []string{"", "/", "b", "b/", "/b", "/b/", "/b/."} {
+				for _, captures := range []string{"", "$1", "$2", "$1$2", "$2$1", "$1$1", "$1/"} {
+					for _, s := range []pathStep{rewritePathStep(regex, text+captures), replaceRegexStep(regex, text+captures)} {
+						if p, err := rewrite.Compile(rulesOf(s.action), nil); err == nil && !strings.Contains(p.String(), "regex") {
+							wantAllPaths(t, paths, true, s)
+							wantAllPaths(t, paths, true, s, trimStep("/b"), addStep("/c"))
+						}
+					}
+				}
 			}
-			t.Run(regex+" "+template, func(t *testing.T) { wantUnrecognised(t, paths, regex, template) })
+		}
+	}
+}
+
+func TestPrefixExpressionsAreReversed(t *testing.T) {
+	for _, c := range []struct {
+		action               rewrite.Action
+		path, location, want string
+	}{
+		{rewrite.RewritePath(`^/old/(.*)$`, "/new/$1"), "/old/cart", "/new/login", "/old/login"},
+		{rewrite.RewritePath(`^/old/(?P<rest>.*)`, "new/${rest}"), "/old/", "/new/login", "/old/login"},
+		{rewrite.RewritePath(`^/old(/|$)(.*)`, "/new/$2"), "/old", "/new/login", "/old/login"},
+		{rewrite.RewritePath(`^/old(/.*)?$`, "/new$1"), "/old", "/new/login", "/old/login"},
+		{rewrite.RewritePath(`^/old(/.*)$`, "/new$1"), "/old/cart", "/newer", "/newer"},
+		{rewrite.RewritePath(`(?i)^/caf%c3%a9/(.*)`, "/new/$1"), "/Caf%C3%a9/x", "/new/login", "/Caf%C3%a9/login"},
+		{rewrite.RewritePath(`^/(.*)$`, "/app/$1"), "/cart", "/app/login", "/login"},
+		{rewrite.RewritePath(`/(.*)`, "/app/$1"), "/", "/app/login", "/login"},
+		{rewrite.RewritePath(`(.*)`, "/app$1"), "/cart", "/app/login", "/login"},
+		{rewrite.ReplacePathRegex(`^/old/`, "/new/"), "/old/cart", "/new/login", "/old/login"},
+		{rewrite.ReplacePathRegex(`^/old(/|$)`, "/new$1"), "/old", "/new/login", "/old/login"},
+		{rewrite.ReplacePathRegex(`^`, "/app"), "/cart", "/app/login", "/login"},
+	} {
+		p, client := program(c.action), rewrite.URL{Scheme: "http", Host: "shop.example", Path: c.path}
+		u := client
+		r, err := p.Apply(rewrite.AfterLocation, &u, nil)
+		if got, _ := rewrite.NewInverse(client, u, r).Location(c.location); got != c.want || err != nil || p.Invertible() != nil {
+			t.Errorf("%v: %s is mapped to %s, want %s; %v, %v", c.action, c.location, got, c.want, err, p.Invertible())
 		}
 	}
 }
@@ -190,7 +226,9 @@ func TestIdiomsDoNotAllocate(t *testing.T) {
 			for _, action := range actions(rewrite.RewritePath(flags+regex, form.template), rewrite.ReplacePathRegex(flags+regex, form.template)) {
 				t.Run(action.String(), func(t *testing.T) {
 					for _, path := range []string{"/a", "/a/b", "/%61/b%2Fc", "/b"} {
-						wantAllocs(t, path, 0, runNil(actions(action), withPath(path)))
+						if !strings.HasPrefix(form.template, "/b") { // which is a concatenation
+							wantAllocs(t, path, 0, runNil(actions(action), withPath(path)))
+						}
 						wantAllocs(t, path, 0, runReuse(actions(action), withPath(path)))
 					}
 				})

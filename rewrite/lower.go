@@ -1,6 +1,7 @@
 package rewrite
 
-// Describing a program to package analysis, with every path action as an expression.
+// This file converts a compiled program to the form that package analysis reads, in which each
+// action that only changes the path is written as regular expressions with replacements.
 
 import (
 	"fmt"
@@ -79,6 +80,8 @@ func (s *step) lowerPrefix(prefix string) (expr, with string) {
 		return expr + "(/.*)", with
 	case s.slash == putSlash:
 		return expr + "(.*)", "/"
+	case s.bySegment() && strings.HasSuffix(with, "/"):
+		return expr + "(?:/|$)(.*)", with
 	case s.bySegment():
 		return expr + "(/.*)?$", with
 	case strings.HasSuffix(with, "/"):
@@ -89,7 +92,7 @@ func (s *step) lowerPrefix(prefix string) (expr, with string) {
 
 func (sub *substitution) expression() string {
 	if sub.from == nil {
-		return sub.pattern
+		return sub.regex.source
 	}
 	expr := "^"
 	for _, part := range sub.from.parts {

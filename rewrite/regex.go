@@ -13,9 +13,10 @@ import (
 // A pathRegex is a regular expression that is matched against escaped paths.
 type pathRegex struct {
 	re        *automata.Regexp
-	all       bool // find every match, for ReplacePathRegex
-	nested    bool // a group contains another, so captures can overlap
-	allowance int  // the budget, in searches × (bytes of the path + 1)
+	source    string // the expression, changed to match escapes in either case
+	all       bool   // find every match, for ReplacePathRegex
+	nested    bool   // a group contains another, so captures can overlap
+	allowance int    // the budget, in searches × (bytes of the path + 1)
 }
 
 // prepareRegex prepares RewritePath and ReplacePathRegex.
@@ -26,12 +27,17 @@ func (p *preparer) prepareRegex(s *step) {
 	if expr == nil || !ok || reduceToPrefix(s, expr, t) {
 		return
 	}
-	s.sub = &substitution{pattern: expr.String(), regex: pathRegex{all: all, nested: expr.HasNestedGroups(), allowance: allowance}, template: t}
+	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report
+	s.sub = &substitution{
+		pattern:  expr.String(),
+		regex:    pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups(), allowance: allowance},
+		template: t,
+	}
 	if p.validateOnly {
 		return
 	}
 	var err error
-	if s.sub.regex.re, err = automata.Compile(expr.String()); err != nil {
+	if s.sub.regex.re, err = automata.Compile(s.sub.regex.source); err != nil {
 		p.failf("regex", "%s: %w", quote(expr.String()), err)
 	}
 }

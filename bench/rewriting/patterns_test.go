@@ -29,7 +29,7 @@ func patternCases() []patternCase {
 		regex("R2-named-segment", "/users/12345", "/people/12345", rewrite.RewritePath(user, "/people/${id}")),
 		regex("R3-alternatives", "/fr/docs/getting-started", "/docs/fr/getting-started", rewrite.RewritePath(`^/(en|de|fr)/(docs|blog)/(.*)`, "/$2/$1/$3")),
 		regex("R4-suffix", "/blog/2026/hello-world.html", "/posts/2026/hello-world", rewrite.RewritePath(`^/blog/(.*)\.html$`, "/posts/$1")),
-		regex("R5-ignore-case", "/API/V1/users/12345/orders", "/v2/users/12345/orders", rewrite.RewritePath(`(?i)^/api/v1(/|$)(.*)`, "/v2/$2")),
+		regex("R5-ignore-case", "/API/V1/users/12345/orders", "/v2/users/12345/orders", rewrite.RewritePath(`(?i)^/api/v1(/|;|$)(.*)`, "/v2/$2")),
 		regex("R6-unanchored", "/static/img/logo.png", "/images/logo.png", rewrite.RewritePath(`/([^/]+)\.(png|jpe?g)$`, "/images/$1.$2")),
 		regex("R7-into-query", "/users/12345/files/report.pdf", "/files/report.pdf", rewrite.RewritePath(files, "/files/$2?user=$1")),
 		regex("R8-escaped", "/api/v1/users/12345/caf%C3%A9", "/u/12345/caf%C3%A9", classes),

@@ -15,10 +15,10 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// EitherCase returns e with its literal escapes matching
-// both cases of their hexadecimal digits. Classes stay as they are. An escape
-// that no normal form has is an error.
-func (e *Expr) EitherCase() (*Expr, error) {
+// EitherCase returns e with its literal escapes matching both cases of their
+// hexadecimal digits. Classes stay as they are. The error is about the first escape
+// that no normal form has; the expression is usable nevertheless.
+func (e *Expr) EitherCase() (either *Expr, fault error) {
 	expr := e.text
 	if strings.IndexByte(expr, '%') < 0 {
 		return e, nil
@@ -46,8 +46,8 @@ func (e *Expr) EitherCase() (*Expr, error) {
 			i += n
 			continue
 		}
-		if escape.IsUnreserved(octet) && (quoted || !mayBeNone(expr[i+3:])) {
-			return nil, fmt.Errorf("%s has %s at offset %d, which nothing matches, because expressions see it as %q: write %s",
+		if fault == nil && escape.IsUnreserved(octet) && (quoted || !mayBeNone(expr[i+3:])) {
+			fault = fmt.Errorf("%s has %s at offset %d, which nothing matches, because expressions see it as %q: write %s",
 				quote(expr), expr[i:i+3], i, octet, regexp.QuoteMeta(string(rune(octet))))
 		}
 		for _, c := range []byte(expr[i : i+3]) {
@@ -62,7 +62,11 @@ func (e *Expr) EitherCase() (*Expr, error) {
 		}
 		i += 3
 	}
-	return parse(b.String(), syntax.Perl)
+	either, err := parse(b.String(), syntax.Perl)
+	if err != nil {
+		return e, err
+	}
+	return either, fault
 }
 
 // bothCases returns a class of a letter in both cases.

@@ -16,6 +16,9 @@ import (
 // and "" otherwise. Paths are escaped, except for unreserved characters. offset
 // is the position of the cause in the expression, or -1.
 func (e *Expr) NeverMatches() (reason string, offset int) {
+	if e.plainlyMatches() {
+		return "", -1
+	}
 	prog, err := syntax.Compile(e.tree.Simplify())
 	if err != nil || matchesSomePath(prog) {
 		return "", -1
@@ -32,6 +35,34 @@ func (e *Expr) NeverMatches() (reason string, offset int) {
 		}
 	}
 	return `no path has this form: write \$ for a dollar sign, %5E for a caret and %25 for a percent sign`, -1
+}
+
+// plainlyMatches reports whether e is one of the usual expressions for which a path is
+// easy to see. The full search would take far longer than compiling them.
+func (e *Expr) plainlyMatches() bool {
+	parts := e.parts
+	if e.EndAnchored() {
+		parts = parts[:len(parts)-1]
+	}
+	return (!e.caret || strings.HasPrefix(e.FoldedPrefix(), "/")) && !slices.ContainsFunc(parts, needsCare)
+}
+
+// needsCare reports whether every match of re may depend on an assertion or an escape.
+func needsCare(re *syntax.Regexp) bool {
+	isPlain := func(r rune) bool { return r != '%' && !isEscaped(r) }
+	switch re.Op {
+	case syntax.OpEmptyMatch, syntax.OpStar, syntax.OpQuest, syntax.OpAnyChar, syntax.OpAnyCharNotNL:
+		return false
+	case syntax.OpLiteral:
+		return slices.ContainsFunc(re.Rune, func(r rune) bool { return !isPlain(r) })
+	case syntax.OpCharClass:
+		return !strings.ContainsFunc(pathRunes, func(r rune) bool { return isPlain(r) && inClass(re.Rune, r) })
+	case syntax.OpAlternate:
+		return !slices.ContainsFunc(re.Sub, func(sub *syntax.Regexp) bool { return !needsCare(sub) })
+	case syntax.OpConcat, syntax.OpCapture, syntax.OpPlus, syntax.OpRepeat:
+		return slices.ContainsFunc(re.Sub, needsCare)
+	}
+	return true
 }
 
 // explainEscape is NeverMatches for an expression that requires the character r.

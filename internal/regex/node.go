@@ -59,10 +59,12 @@ func isBoundary(re *syntax.Regexp) bool {
 
 // isSubpath reports whether re is (/.*)? or (?:/.*)?.
 func isSubpath(re *syntax.Regexp) bool {
-	if !isGreedy(re, syntax.OpQuest) {
-		return false
-	}
-	re = inside(re.Sub[0])
+	return isGreedy(re, syntax.OpQuest) && isSlashAndAny(re.Sub[0])
+}
+
+// isSlashAndAny reports whether re is (/.*) or (?:/.*).
+func isSlashAndAny(re *syntax.Regexp) bool {
+	re = inside(re)
 	return re.Op == syntax.OpConcat && len(re.Sub) == 2 && isSlash(re.Sub[0]) && isAny(re.Sub[1]) && re.MaxCap() == 0
 }
 

@@ -36,7 +36,21 @@ const (
 )
 
 // Shape returns the shape of e, if it has one.
-func (e *Expr) Shape() (Shape, bool) {
+func (e *Expr) Shape() (Shape, bool) { return e.shape((*Shape).setTail) }
+
+// BeforeSubpath is like Shape for text that is followed by (/.*). The Tail is NoTail, and
+// Rest captures the slash too.
+func (e *Expr) BeforeSubpath() (Shape, bool) {
+	return e.shape(func(s *Shape, parts []*syntax.Regexp) bool {
+		if len(parts) != 1 || !isSlashAndAny(parts[0]) {
+			return false
+		}
+		s.Rest = parts[0].MaxCap()
+		return !strings.HasSuffix(s.Prefix, "/")
+	})
+}
+
+func (e *Expr) shape(setTail func(*Shape, []*syntax.Regexp) bool) (Shape, bool) {
 	s := Shape{Anchored: e.caret}
 	parts, exact := e.parts, false
 	for ; len(parts) > 0 && inside(parts[0]).Op == syntax.OpLiteral; parts = parts[1:] {
@@ -49,7 +63,7 @@ func (e *Expr) Shape() (Shape, bool) {
 	if n := len(parts); e.EndAnchored() {
 		s.End, parts = true, parts[:n-1]
 	}
-	if s.Fold && exact || !s.setTail(parts) {
+	if s.Fold && exact || !setTail(&s, parts) {
 		return Shape{}, false
 	}
 	if s.Fold {

@@ -78,7 +78,7 @@ func TestCompare(t *testing.T) {
 	}{
 		"equal only on the route's paths": {does(rewrite.TrimPathPrefix("/api")), does(rewrite.StripPathSegments(1)), "proved"},
 		"a capture keeps its spelling":    {does(rewrite.RewritePath("^/(api)", "/$1")), does(rewrite.SetPath("/api")), "path"},
-		"no longer reversible":            {does(rewrite.TrimPathPrefix("/api")), does(rewrite.RewritePath("^/(api)(/.*)?$", "$2")), "reverse mapping"},
+		"no longer reversible":            {does(rewrite.TrimPathPrefix("/api")), does(rewrite.RewritePath("^/api(/.*|)$", "$1")), "reverse mapping"},
 		"reordered captures":              {does(rewrite.RewritePath(`/(\d+)/(\w+)$`, "/$2/$1")), does(rewrite.RewritePath(`/([0-9]+)/(\w\w*)$`, "/$2/$1")), "proved"},
 		"swapped captures":                {does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$2/$1")), does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$1/$2")), "path"},
 		"a capture in a loop":             {does(rewrite.RewritePath(`(\d)+`, "/$1")), does(rewrite.RewritePath(`\d*(\d)`, "/$1")), "undecided"},
