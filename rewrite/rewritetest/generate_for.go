@@ -12,8 +12,8 @@ import (
 )
 
 // CleanURLFor is like [CleanURL], but three URLs in four are built to match or
-// nearly match the given rules, using their prefixes, path patterns,
-// query names and host suffixes. One in five of those has an escaped letter. If
+// nearly match the given rules, using their prefixes, path patterns, host
+// suffixes and the query names that they read or write. One in five of those has an escaped letter. If
 // rules is empty or does not compile, it is the same as CleanURL.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	plain := CleanURL(r)
@@ -32,7 +32,7 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	if len(w.wholes) > 0 && oneIn(r, 2) {
 		u.Path = pick(r, w.wholes)
 	}
-	if len(w.names) > 0 && !oneIn(r, 4) {
+	for n := 0; len(w.names) > n && n < 2 && !oneIn(r, 4); n++ { // two, for rules that bring names together
 		pair := varySpelling(r, pick(r, w.names)) + pick(r, []string{"", "=", "=1", "=a%20b"})
 		if u.RawQuery != "" {
 			pair = pick(r, []string{pair + "&" + u.RawQuery, u.RawQuery + "&" + pair})
@@ -75,11 +75,13 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 			if re, err := syntax.Parse(args[0], syntax.Perl); err == nil {
 				w.wholes = append(w.wholes, rooted(sampleMatch(r, re.Simplify())))
 			}
+			w.addWrittenNames(args[1])
 		case rewrite.OpRewritePathTemplate:
 			w.wholes = append(w.wholes, varySpelling(r, fillTemplate(r, args[0])))
-		case rewrite.OpSetQuery, rewrite.OpRenameQuery, rewrite.OpAddQuery:
+			w.addWrittenNames(args[1])
+		case rewrite.OpSetQuery, rewrite.OpAddQuery:
 			w.names = append(w.names, nameEscaper.Replace(args[0]))
-		case rewrite.OpDeleteQuery, rewrite.OpKeepQuery:
+		case rewrite.OpDeleteQuery, rewrite.OpKeepQuery, rewrite.OpRenameQuery:
 			for _, name := range args {
 				w.names = append(w.names, nameEscaper.Replace(name))
 			}
@@ -88,6 +90,26 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 		}
 	}
 	return w
+}
+
+// placeholder matches a capture or a parameter in a replacement, and an escaped dollar sign.
+var placeholder = regexp.MustCompile(`\$[$0-9]|\$?\{[^}]*\}`)
+
+// addWrittenNames adds the names in the query part of a replacement. A capture in a name
+// becomes "a", which the generated paths often have.
+func (w *words) addWrittenNames(replacement string) {
+	_, query, _ := strings.Cut(replacement, "?")
+	query = placeholder.ReplaceAllStringFunc(strings.TrimSuffix(query, "?"), func(found string) string {
+		if found == "$$" {
+			return "$"
+		}
+		return "a"
+	})
+	for pair := range strings.SplitSeq(query, "&") {
+		if name, _, _ := strings.Cut(pair, "="); name != "" {
+			w.names = append(w.names, strings.ReplaceAll(name, " ", "%20"))
+		}
+	}
 }
 
 var wildcard = regexp.MustCompile(`\{[^}]*\}`)

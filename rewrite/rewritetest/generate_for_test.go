@@ -1,6 +1,7 @@
 package rewritetest
 
 import (
+	"net/url"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
@@ -74,6 +75,27 @@ func TestCleanURLForAnyRules(t *testing.T) {
 	for range 100 {
 		if CleanURLFor(a, nil) != CleanURLFor(b, nil) {
 			t.Fatal("equal sources make different URLs")
+		}
+	}
+}
+
+// A property such as "the upstream gets one owner" must meet a client that sends one too.
+func TestCleanURLForHasWrittenNames(t *testing.T) {
+	for _, action := range []rewrite.Action{
+		rewrite.RewritePathTemplate("/accounts/{id}", "/bills?v=1&owner={id}"), rewrite.RenameQuery("user", "owner"),
+		rewrite.Last(rewrite.RewritePath(`^/accounts/([0-9]+)$`, "/bills?owner=$1")),
+	} {
+		rules := []rewrite.Rule{{Action: action}}
+		p, r, twice := rewrite.MustCompile(rules, nil), source(), 0
+		for range 1000 {
+			u := CleanURLFor(r, rules)
+			_, _ = p.Apply(rewrite.AfterLocation, &u, nil)
+			if query, _ := url.ParseQuery(u.RawQuery); len(query["owner"]) > 1 {
+				twice++
+			}
+		}
+		if twice < 20 {
+			t.Errorf("%v: %d of 1,000 URLs end with two owners", action, twice)
 		}
 	}
 }
