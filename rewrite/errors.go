@@ -19,25 +19,27 @@ var ErrRefused = errors.New("rewrite: request refused")
 // Errors returned for a request. They are preallocated and match [ErrRefused].
 var (
 	// ErrTarget: the request target is not in origin-form or absolute-form.
-	ErrTarget error = &refusal{"request target is not a path or an absolute http URL"}
+	ErrTarget = refuse("request target is not a path or an absolute http URL")
 	// ErrDotSegment: the path has, or a rewrite would create, a segment "." or
 	// ".." in any spelling.
-	ErrDotSegment error = &refusal{"path has a dot-segment"}
+	ErrDotSegment = refuse("path has a dot-segment")
 	// ErrPath: the path is empty or relative, or contains an invalid byte or
 	// escape.
-	ErrPath error = &refusal{"path is malformed"}
+	ErrPath = refuse("path is malformed")
 	// ErrHost: the host is invalid or not allowed, before or after the rewrite.
-	ErrHost error = &refusal{"host is malformed or not allowed"}
+	ErrHost = refuse("host is malformed or not allowed")
 	// ErrQuery: the query contains an invalid byte.
-	ErrQuery error = &refusal{"query is malformed"}
+	ErrQuery = refuse("query is malformed")
 	// ErrTooLong: the path or the query is, or would become, longer than allowed.
-	ErrTooLong error = &refusal{"path or query is too long"}
+	ErrTooLong = refuse("path or query is too long")
 	// ErrBudget: matching a regular expression against this path could cost
 	// more than allowed.
-	ErrBudget error = &refusal{"path is too long for the regular expression of a rule"}
+	ErrBudget = refuse("path is too long for the regular expression of a rule")
 )
 
 type refusal struct{ msg string }
+
+func refuse(msg string) error { return &refusal{msg} }
 
 func (e *refusal) Error() string        { return "rewrite: " + e.msg }
 func (e *refusal) Is(target error) bool { return target == ErrRefused }

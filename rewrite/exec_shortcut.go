@@ -14,9 +14,10 @@ import (
 // A shortcut rewrites ordinary requests in one pass. It never rejects or repairs
 // anything: where that might be needed, it leaves the request to the machine.
 //
-// It need not scan the new path. A dot-segment that the request did not have must
-// include a dot at the edge of a capture, or come from literal text, or be copied
-// twice. The first is checked while copying, and the others are known in advance.
+// It usually need not scan the new path for dot-segments. A new one can arise in only three
+// ways: from a dot at the start or end of a capture, from the template's literal text, or from
+// copying part of the path twice. The first is checked while copying. The other two are detected
+// at compile time and set scanForDots.
 type shortcut struct {
 	sub         *substitution
 	via         *trail     // for the Result
@@ -57,7 +58,8 @@ type pathCopy struct {
 // reserving much more than is used would waste chunks.
 const maxShortcutOutput = chunkSize / 2
 
-// maxShortcutMatches bounds the searches that the machine may have to repeat.
+// maxShortcutMatches is the most matches that a shortcut replaces in one path. If there are more,
+// the machine searches again from the start, so the limit bounds the wasted work.
 const maxShortcutMatches = 8
 
 // findShortcut returns the first shortcut of a compiled hook, or nil if it has none.
@@ -69,8 +71,9 @@ func findShortcut(hook *hookProgram) *shortcut {
 	return shortcutChain(hook, hook.start)
 }
 
-// shortcutChain returns the shortcuts for the patterns from in on that see the
-// request's path and whose output is final, as in a list of Last rules.
+// shortcutChain returns a linked list of shortcuts for instruction in and those that run after
+// it fails to match, as in a list of Last rules. The list ends before the first instruction that
+// is not a pattern, does not see the request's path unchanged, or has its output changed later.
 func shortcutChain(hook *hookProgram, in *inst) *shortcut {
 	end := &hook.code[in.next[onMatch]]
 	if in.op != codeSubstitute || in.text != "" || end.op != codeEnd || end.text != "" {
@@ -204,9 +207,10 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	return changed, status
 }
 
-// newPath returns the rewritten path, or "" if the machine must build it. It
-// overwrites the end of each match with that of the match before it, so that the
-// text between the two is copied like a capture.
+// newPath returns the rewritten path, or "" if the machine must build it. It modifies matches:
+// the end offset of each match is replaced by that of the previous match, or by 0 for the first.
+// Offsets 1 and 0 of a match then delimit the unmatched text before it, which can be copied in
+// the same way as a capture.
 func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
 	size := c.literalLen + c.growth*len(path)
 	if len(matches) > c.offsets {

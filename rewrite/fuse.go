@@ -2,15 +2,22 @@ package rewrite
 
 // Fusion compiles a chain of path actions so that the path is copied only once.
 //
-// After any number of prefix actions, the path is a constant followed by the
-// rest of the original. The fuser runs the chain at compile time on that form.
-// An action that looks only at the constant needs no instruction. One that has
-// to look at the rest becomes a branch, and the remaining actions are compiled
-// once for each outcome.
+// Prefix actions only remove text from the front of a path and put other text there. After
+// any number of them, the path is therefore some text that is known at compile time,
+// followed by a suffix of the request's path. These files call the first part the
+// constant and the second the rest.
 //
-// For example, AddPathPrefix("/a") followed by TrimPathPrefix("/a/b") becomes
-// one test for "/b". The result is the rest if it matches, and "/a" + rest if
-// not.
+// The fuser runs the chain at compile time on such pairs. An action that looks only at the
+// constant needs no instruction. One that has to look at the rest becomes a branch, and the
+// remaining actions are compiled once for each outcome.
+//
+// For example, AddPathPrefix("/a") makes the constant "/a", with the whole path as the rest.
+// A following TrimPathPrefix("/a/b") finds "/a" in the constant, so only "/b" is tested at
+// run time. If it is there, the new path is what follows it. Otherwise it is "/a" and the
+// request's path.
+//
+// A regular expression or path template builds a new string, which then takes the place of
+// the request's path. Whichever string the rest is a suffix of is called the base.
 
 import (
 	"fmt"
@@ -20,7 +27,7 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// A restKind is what the compiler knows about the unconsumed rest of the base.
+// A restKind is what is known at compile time about how the rest begins.
 type restKind uint8
 
 const (
@@ -39,9 +46,9 @@ const (
 )
 
 // A pathForm describes the path between two actions as a constant followed by
-// the rest of the base.
+// the rest.
 type pathForm struct {
-	text   string
+	text   string // the constant
 	rest   restKind
 	source pathSource
 }
@@ -66,12 +73,13 @@ type fuser struct {
 	overflow  int // the step at which a bound was exceeded; otherwise -1
 }
 
-// A position is a state of the compilation. Equal positions share their code.
+// A position is a point in the chain, with what is known about the path there. Branches that
+// reach equal positions share the code from there on.
 type position struct {
 	step       int // the next step
 	arg        int // the next of its prefixes to try
 	form       pathForm
-	skipStages int32 // as in endOperands
+	skipStages int32 // how many groups of query actions a Last rule has cut off
 }
 
 // emit appends an instruction for a step and returns its index.
@@ -94,7 +102,7 @@ func (f *fuser) overflowAt(step int) {
 // instruction. It loops over steps that need no code, because recursion over
 // them would be unbounded.
 func (f *fuser) compileFrom(p position) int32 {
-	passed := make([]position, 0, 4) // all of these get the same code
+	passed := make([]position, 0, 4) // the steps between them need no code, so they share it
 	for {
 		pc, known := f.memo[p]
 		if !known {
@@ -222,7 +230,8 @@ func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 	return noCode, f.matched(p, pathForm{text, rest, p.form.source})
 }
 
-// stripRest emits the removal of n segments from the rest.
+// stripRest emits an instruction that removes n segments from the rest, because the constant
+// has too few.
 func (f *fuser) stripRest(n int, p position) int32 {
 	return f.branch(inst{op: codeStrip, rest: p.form.rest, segments: n}, p.step, [numOutcomes]position{
 		onMiss:       p.missed(),
@@ -260,8 +269,8 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 	return f.test(in, p, found), p
 }
 
-// substitute compiles a regular expression or a path template. After a match,
-// its output is the new base.
+// substitute compiles a regular expression or a path template. After a match, the
+// constant is empty and the rest is the whole string that it has built.
 func (f *fuser) substitute(s *step, p position) int32 {
 	sub := *s.sub
 	sub.step = p.step
@@ -290,7 +299,7 @@ func (f *fuser) takeAddedPrefixes(p position) (prefix string, next position) {
 }
 
 // end returns the final instruction for a path of the given form, with the
-// cheapest check that is sufficient.
+// cheapest check for new dot-segments that is sufficient.
 func (f *fuser) end(at pathForm) inst {
 	in := inst{op: codeEnd, text: at.text, rest: at.rest, end: endOperands{source: at.source}}
 	whole := at.text

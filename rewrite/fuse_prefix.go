@@ -4,21 +4,22 @@ package rewrite
 
 import "strings"
 
-// prefix compiles the comparison with prefix number p.arg of s. Only the part of
-// the prefix that extends beyond the constant needs an instruction.
+// prefix compiles the comparison of the path with prefix number p.arg of s. The beginning of
+// the prefix is compared with the constant now. If the prefix is longer than the constant, an
+// instruction compares the remainder with the rest.
 func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	if p.arg == len(s.match) {
 		return noCode, p.missed()
 	}
-	other := position{step: p.step, arg: p.arg + 1, form: p.form} // if this one does not match
+	other := position{step: p.step, arg: p.arg + 1, form: p.form} // the next prefix, for a miss
 	segment := s.bySegment()
 	prefix, text := s.match[p.arg], p.form.text
 
-	n, left, ok := matchConst(text, prefix, s.fold)
+	n, beyond, ok := matchConst(text, prefix, s.fold)
 	switch {
-	case !ok, left != "" && p.form.rest == noRest:
+	case !ok, beyond != "" && p.form.rest == noRest:
 		return noCode, other
-	case left == "": // the constant contains the whole prefix
+	case beyond == "": // the constant begins with the whole prefix, so the match is decided here
 		after := pathForm{text[n:], p.form.rest, p.form.source}
 		if segment && !after.onBoundary(s.slash == needsSlash) {
 			return noCode, other
@@ -29,11 +30,11 @@ func (f *fuser) prefix(s *step, p position) (pc int32, next position) {
 	outcome := func(t restKind) position {
 		return f.matched(p, s.afterMatch(pathForm{"", t, p.form.source}))
 	}
-	in := inst{op: codeTextPrefix, rest: p.form.rest, text: left, prefix: prefixOperands{fold: s.fold}}
+	in := inst{op: codeTextPrefix, rest: p.form.rest, text: beyond, prefix: prefixOperands{fold: s.fold}}
 	to := [numOutcomes]position{onMiss: other, onEmpty: outcome(noRest), onSlash: outcome(slashRest), onMidSegment: outcome(midSegmentRest)}
 	if segment {
 		in.op, to[onMidSegment] = codeSegmentPrefix, other
-		in.prefix.bits, in.prefix.mask = prefixBits(left, s.fold)
+		in.prefix.bits, in.prefix.mask = prefixBits(beyond, s.fold)
 		if s.slash == needsSlash {
 			in.prefix.needsSlash, to[onEmpty] = true, other
 		}
@@ -53,8 +54,8 @@ func prefixBits(prefix string, fold bool) (bits, mask uint64) {
 	return load64(prefix+"/\x00\x00\x00\x00\x00\x00\x00", 0), mask
 }
 
-// onBoundary reports whether f starts with a slash or, unless needsSlash is set,
-// is empty.
+// onBoundary reports whether a prefix that f follows ends with a whole segment: f starts with
+// a slash or, unless needsSlash is set, is empty.
 func (f pathForm) onBoundary(needsSlash bool) bool {
 	if f.text != "" {
 		return f.text[0] == '/'
@@ -62,15 +63,15 @@ func (f pathForm) onBoundary(needsSlash bool) bool {
 	return f.rest == slashRest || f.rest == noRest && !needsSlash
 }
 
-// afterMatch returns the path that a prefix action produces, given what is left
-// after its prefix.
-func (s *step) afterMatch(left pathForm) pathForm {
+// afterMatch returns the path that a prefix action produces. tail is the part of the
+// path that follows the matched prefix.
+func (s *step) afterMatch(tail pathForm) pathForm {
 	with := ""
 	if len(s.args) > 0 {
 		with = s.args[0]
 	}
-	empty := left.text == "" && left.rest == noRest
-	slash := left.text == "" && left.rest == slashRest || left.text != "" && left.text[0] == '/'
+	empty := tail.text == "" && tail.rest == noRest
+	slash := tail.text == "" && tail.rest == slashRest || tail.text != "" && tail.text[0] == '/'
 	switch {
 	case empty:
 		if with == "" {
@@ -83,14 +84,14 @@ func (s *step) afterMatch(left pathForm) pathForm {
 	case with == "":
 		with = "/"
 	}
-	left.text = with + left.text
-	return left
+	tail.text = with + tail.text
+	return tail
 }
 
 // matchConst compares text with a canonical prefix until one of them ends, and
 // reports whether they agree. n is the number of bytes of text that matched, and
-// left is the part of prefix that extends beyond text.
-func matchConst(text, prefix string, fold bool) (n int, left string, ok bool) {
+// beyond is the part of prefix that text is too short for.
+func matchConst(text, prefix string, fold bool) (n int, beyond string, ok bool) {
 	for n < len(text) && prefix != "" {
 		unit := text[n : n+1]
 		if text[n] == '%' {

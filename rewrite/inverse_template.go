@@ -105,8 +105,9 @@ func (t *tracer) follow(leg trailLeg) bool {
 	return true
 }
 
-// insertedBefore returns the text that earlier hooks had put before rest when a
-// leg began. A Result records only its length.
+// insertedBefore returns the prefix that earlier hooks had inserted in front of rest by the time
+// the hook of leg started. A Result records only the length of that prefix, so the text has to be
+// reconstructed. It reports false if that is not possible.
 func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 	first := &leg.hook.code[leg.pc]
 	n := int(leg.entry.put) - len(first.text)
@@ -154,7 +155,7 @@ func (v *templateInverse) mapPath(path string) (string, bool) {
 			return "", false
 		}
 	}
-	return path, hasPlainSegments(path) // /{id}.json finds ".." in /...json
+	return path, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
 }
 
 // undo returns a path that c turns into path, or "".

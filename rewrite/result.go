@@ -36,8 +36,9 @@ func (c Changes) String() string {
 // A Result describes what Apply did to a URL. The zero Result means no change.
 type Result struct {
 	changed Changes
-	// If via is nil, splice is all that happened to the path. Otherwise entry was
-	// applied first, then the templates of via, and then splice.
+	// If via is nil, the only change to the path was the prefix replacement in splice. Otherwise
+	// the prefix replacement in entry came first, then the path templates that via lists, and
+	// then splice. If via is irreversible, the change is not recorded.
 	via           *trail
 	entry, splice splice
 }
@@ -53,12 +54,13 @@ func (s splice) then(next splice) splice {
 	return splice{s.cut + next.cut - overlap, s.put + next.put - overlap}
 }
 
-// A trail lists the hooks in which path templates matched, so that NewInverse
-// can run them again. The first such template of a hook has a trail that is
-// allocated at compile time.
+// A trail lists the hooks in which path templates matched, so that NewInverse can run them
+// again. Compile allocates a one-element trail for each template that can be the first to match
+// in its hook, so that Apply need not allocate one.
 type trail []trailLeg
 
-// A trailLeg is one hook, from its first matching template on.
+// A trailLeg is one element of a trail. It identifies the part of a hook to run again, which
+// starts at the first path template that matched.
 type trailLeg struct {
 	hook  *hookProgram
 	pc    int32  // the instruction of that template

@@ -1,8 +1,8 @@
 package rewrite
 
-// Validate returns the error that Compile would return, at a fraction of the
-// cost: it compiles no regular expression, and makes a program only of rules so
-// many or so long that it might be too large.
+// Validate returns the error that Compile would return, at a fraction of the cost. It compiles
+// no regular expression, and it builds a program only if the rules are so many or so long that
+// the program might exceed the size limits.
 func Validate(rules []Rule, opts *Options) error {
 	p := newPreparer(opts)
 	p.validateOnly = true

@@ -1,8 +1,9 @@
 package route
 
-// Lookups on hosts whose patterns need several indexes, or differ in priority so
-// that the longest match need not be the best. Each index yields records in
-// ascending order, which is their order of precedence, and the lookup merges them.
+// Lookups on "mixed" hosts. A host is mixed if it has templates or many regular expressions, or
+// if it has many paths and its priorities or RegexFirst routes mean that the longest match need
+// not win. Literal paths, templates and expressions each have an index that yields records in
+// ascending order, which is their order of precedence, and the lookup merges the three.
 
 import (
 	"cmp"
@@ -12,14 +13,14 @@ import (
 
 const noRecord = math.MaxUint32
 
-// A mixedHost holds the indexes of such a host. Its literal paths are in the
-// host's hash table, where each cell refers to the list of the records with that
+// A mixedHost holds the indexes of a mixed host's templates and regular expressions. Its literal
+// paths are in the host's pathTable, where each cell refers to a list of the records with that
 // path, one for each priority.
 type mixedHost struct {
 	expressions expressionIndex
 	templates   uint32 // the root of their tree, or 0
 	hasLiterals bool
-	onePriority bool // of all literal paths, so that a longer match is a better one
+	onePriority bool // all literal paths have the same priority, so the longest match is best
 }
 
 // isMixed reports whether a host needs a mixedHost.

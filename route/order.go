@@ -55,10 +55,10 @@ const (
 	regexKey
 )
 
-// pathKey returns the sort key of a path at an offset in the text that begins with
-// n literal bytes. Exact paths come first, then the longest, and among equally long
-// ones Template, Prefix and TextPrefix. The Prefix "/" is stored as "", but counts
-// as one byte.
+// pathKey returns the sort key of the path stored at offset in index.text. n is the number of
+// literal bytes that the path begins with. Exact paths sort first, and the others by decreasing
+// n, with ties in the order Template, Prefix, TextPrefix. The Prefix "/" is stored as "", but
+// counts as one byte.
 func pathKey(offset uint32, t PathType, n int) uint64 {
 	key := uint64(offset)
 	switch t {

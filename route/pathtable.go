@@ -117,8 +117,9 @@ func (x *index) longestMatch(pt *pathTable, longest uint32, path string) uint32 
 	}
 }
 
-// A probeList holds prefixes of a request's path that are yet to be looked up, the
-// shortest first. Starting with the last usually takes a single cell to be fetched.
+// A probeList holds prefixes of a request's path that are yet to be looked up, the shortest
+// first. They are looked up in reverse order and the first hit ends the search, so usually only
+// one cell has to be read from memory.
 type probeList struct {
 	keys [8]probeKey
 	n    int

@@ -20,7 +20,7 @@ type expressionIndex struct {
 	first    uint32           // records[0], or noRecord
 	records  []uint32         // in ascending order
 	filter   *automata.Filter // yields indexes in records
-	tightest []uint32         // the records whose budget allows a shorter path than all before
+	tightest []uint32         // records with a lower lengthLimit than all earlier ones
 }
 
 // A filterCache lets hosts with the same list of expressions share a filter.

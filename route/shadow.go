@@ -45,7 +45,8 @@ func (t *Table[T]) Shadows() []Shadow {
 // maxCovers is the bound that Shadows documents.
 const maxCovers = 16
 
-// A span is a set of paths that includes all that a pattern matches.
+// A span approximates the paths that a pattern matches by one exact path or one prefix. It
+// includes every path that the pattern matches, and may include others unless precise is set.
 type span struct {
 	text    string
 	kind    PathType // Exact, Prefix or TextPrefix
@@ -124,8 +125,10 @@ func (x *index) covers(outer, inner *record) bool {
 	return ok
 }
 
-// templateCovers is covers for the outline of a template. It matches the shortest
-// path of inner, in which a paramMark stands for a segment that equals no literal.
+// templateCovers reports whether the template with the given outline (see template.go) provably
+// matches every path that inner matches. It tests the outline against the shortest such path. If
+// inner is a template too, its parameters stay in that path as paramMark, which no literal
+// segment matches.
 func (x *index) templateCovers(outline string, inner *record) bool {
 	s := x.span(inner)
 	shortest, open := s.text, s.kind != Exact
@@ -157,9 +160,9 @@ func isSubset[E any](list, sorted []E, compare func(a, b E) int) bool {
 	})
 }
 
-// A shadowSearch visits the records of a host, sorted by the texts of their spans.
-// Only a record whose text is a prefix of another's can cover it, and in this order
-// those prefixes form a stack.
+// A shadowSearch visits the records of a host in the sorted order of their span.text. A record
+// can cover another only if its text is a prefix of the other's. In this order, the earlier
+// records whose text is a prefix of the current one's can be kept on a stack.
 type shadowSearch struct {
 	x             *index
 	sorted, stack []spanStart
@@ -205,7 +208,7 @@ func (s *shadowSearch) checkRecord(h int32, at uint32) {
 	before := make([]member, 0, maxCovers) // routes that are tried first and match the same paths
 	for _, outer := range covering {
 		routes := x.routesOf(&x.records[outer])
-		last := len(routes) - 1 // it has the fewest conditions
+		last := len(routes) - 1 // it ranks lowest, so a route without conditions would be here
 		before = append(append(before, routes[:min(last, maxCovers)]...), routes[last])
 	}
 	for i, m := range x.routesOf(r) {

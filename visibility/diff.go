@@ -217,8 +217,9 @@ func (c *comparison) resolve(client string) (o outcome, exact bool) {
 	return outcome{before, after}, exactBefore || exactAfter
 }
 
-// changed returns a client's outcome, and whether it is a change to list under
-// this name. A change between two wider matches is listed under their names.
+// changed returns a client's outcome, and whether Diff should list it as a change of this host or
+// prefix. If the old and the new entry both come from a wider wildcard or prefix, the change is
+// listed under that wildcard or prefix instead.
 func (c *comparison) changed(client string) (o outcome, exact bool) {
 	o, exact = c.resolve(client)
 	return o, exact && o.before != o.after
