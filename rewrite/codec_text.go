@@ -138,13 +138,21 @@ func (a Action) checkEncodable() error {
 // checks only the syntax; [Compile] validates the arguments. An error gives the
 // byte offset and leaves a unchanged.
 func (a *Action) UnmarshalText(text []byte) error {
-	r := textReader{s: string(text)}
-	action, err := r.action(false)
+	action, err := parseAction(string(text))
 	if err != nil {
-		return fmt.Errorf("rewrite: at offset %d: %w", r.at, err)
+		return fmt.Errorf("rewrite: %w", err)
 	}
 	*a = action
 	return nil
+}
+
+func parseAction(text string) (Action, error) {
+	r := textReader{s: text}
+	action, err := r.action(false)
+	if err != nil {
+		return Action{}, fmt.Errorf("at offset %d: %w", r.at, err)
+	}
+	return action, nil
 }
 
 // A textReader parses the text form of an action.
@@ -234,6 +242,9 @@ func (r *textReader) arg(numeric bool) (string, error) {
 		return n, nil
 	}
 	literal, err := strconv.QuotedPrefix(r.s[r.at:])
+	if rest := r.s[r.at:]; err != nil && strings.HasPrefix(rest, `"`) && strings.Contains(rest, `\`) {
+		return "", errors.New("in double quotes a backslash begins an escape of Go: double it, or write the string in backquotes")
+	}
 	if err != nil || literal[0] == '\'' {
 		return "", errors.New("write a string in quotes")
 	}

@@ -5,6 +5,9 @@ package visibility
 import (
 	"encoding/json"
 	"maps"
+	"reflect"
+
+	"github.com/readdress/readdress/internal/yamlread"
 )
 
 // A Config is Istio's serviceEntryVisibility, which assigns a visibility to
@@ -124,4 +127,32 @@ func (c *Config) UnmarshalJSON(data []byte) error {
 	}
 	*c = *parsed
 	return nil
+}
+
+// configForm tells package yamlread which fields of the JSON forms are booleans or contain them.
+// It converts every other YAML scalar to a JSON string.
+type configForm struct {
+	ApplyToSidecars        bool
+	ProtoApplyToSidecars   bool        `json:"apply_to_sidecars"`
+	ProtoVisibility        *configForm `json:"service_entry_visibility"`
+	ProtoMeshConfig        *configForm `json:"mesh_config"`
+	ServiceEntryVisibility *configForm
+	Spec, MeshConfig       *configForm
+}
+
+// UnmarshalYAML reads what [ParseConfig] does, with a library such as go.yaml.in/yaml/v3.
+// Labels keep their text, so 1.10 and true need no quotes. It also reads what such a library
+// writes, which has the names of the Go fields in lower case. Like UnmarshalJSON, it leaves c
+// unchanged on error, and for a mesh configuration without visibility settings.
+func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
+	n, err := yamlread.Read(unmarshal)
+	if err != nil {
+		return err
+	}
+	type fields Config // without this method
+	if plain := fields(*c); len(n.Members) > 0 && n.HasGoNames(reflect.TypeFor[fields]()) && unmarshal(&plain) == nil {
+		*c = Config(plain)
+		return nil
+	}
+	return n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 )
 
-// ParseConfig parses a Config from JSON; convert YAML first. The top-level keys
-// determine the format:
+// ParseConfig parses a Config from JSON; for YAML, see [Config.UnmarshalYAML]. The
+// top-level keys determine the format:
 //
 //   - With spec, it is an IstioOperator, and spec.meshConfig is read.
 //   - With a field of serviceEntryVisibility, a near miss of one, or no keys,

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/yamlread"
 )
 
 // parseJSON reads a row of JSON objects or lists, which may be separated by ---.
@@ -137,7 +138,7 @@ func (e *encoder) value(n *Node, depth int) (bad *Node) {
 	case Null:
 		e.out = append(e.out, "null"...)
 	case Bool:
-		if value, _ := ParseBool(n.text); slices.Contains(e.asStrings, n) {
+		if value, _ := yamlread.ParseBool(n.text); slices.Contains(e.asStrings, n) {
 			e.string(n.text)
 		} else {
 			e.out = strconv.AppendBool(e.out, value)

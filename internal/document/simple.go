@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/yamlread"
 )
 
 // maxKey is below the 1,024 characters that YAML allows a key.
@@ -239,7 +241,7 @@ func (p *simpleParser) scalar(inFlow bool) (Node, bool) {
 	}
 	p.skipPlain(inFlow)
 	n.text = strings.TrimRight(p.text[start:p.pos], " ")
-	if _, isBool := ParseBool(n.text); !isWord || isBool || strings.EqualFold(n.text, "null") {
+	if _, isBool := yamlread.ParseBool(n.text); !isWord || isBool || strings.EqualFold(n.text, "null") {
 		n.kind, n.text = scalar(&yaml.Node{Kind: yaml.ScalarNode, Value: n.text})
 	}
 	return n, true

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/yamlread"
 )
 
 // A Single is the only document of a file.
@@ -112,4 +113,31 @@ func (f *File) Mismatch(n *Node, want reflect.Type) *Error {
 		hint = ", with a space after the colon"
 	}
 	return f.Errorf(n, "%s is %v: write %s%s", subject, n.Kind(), jsonread.Wanted(want), hint)
+}
+
+// YAML returns n for an UnmarshalYAML method, or the error of the first Invalid node in it.
+func (f *File) YAML(n *Node) (*yamlread.Node, *Error) {
+	switch n.Kind() {
+	case Null:
+		return nil, nil
+	case Invalid:
+		return nil, f.Errorf(n, "%s", n.text)
+	case Bool, Number, String:
+		return &yamlread.Node{Kind: jsonread.String, Text: n.text}, nil
+	}
+	children := make([]*yamlread.Node, len(n.children))
+	for i := range children {
+		var err *Error
+		if children[i], err = f.YAML(&n.children[i]); err != nil {
+			return nil, err
+		}
+	}
+	if n.kind == List {
+		return &yamlread.Node{Kind: jsonread.List, Items: children}, nil
+	}
+	out := &yamlread.Node{Kind: jsonread.Object}
+	for pair := range slices.Chunk(children, 2) {
+		out.Members = append(out.Members, yamlread.Member{Name: pair[0].Text, Value: pair[1]})
+	}
+	return out, nil
 }

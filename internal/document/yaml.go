@@ -12,6 +12,8 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/internal/yamlread"
 )
 
 // Aliases may repeat aliasAllowance bytes, plus aliasFactor times what the file
@@ -154,7 +156,7 @@ func (c *converter) members(n *Node, y *yaml.Node, depth int) {
 
 // scalar returns the type and text of a scalar as Kubernetes sees them.
 func scalar(y *yaml.Node) (Kind, string) {
-	_, isBool := ParseBool(y.Value)
+	_, isBool := yamlread.ParseBool(y.Value)
 	switch tag := y.ShortTag(); {
 	case isBool && (y.Style == 0 || tag == "!!bool"):
 		return Bool, y.Value
@@ -172,18 +174,6 @@ func scalar(y *yaml.Node) (Kind, string) {
 		return String, text
 	}
 	return String, y.Value
-}
-
-// ParseBool reads an unquoted word as YAML 1.1 does, the version that Kubernetes
-// uses. Package yaml knows only true and false.
-func ParseBool(word string) (value, ok bool) {
-	switch word {
-	case "true", "True", "TRUE", "y", "Y", "yes", "Yes", "YES", "on", "On", "ON":
-		return true, true
-	case "false", "False", "FALSE", "n", "N", "no", "No", "NO", "off", "Off", "OFF":
-		return false, true
-	}
-	return false, false
 }
 
 // parseNumber reads a number in any notation of YAML into *out.

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -129,16 +131,11 @@ func Example_visibility() {
 
 // Rules from a configuration file.
 func Example_rules() {
-	rules, err := rewrite.ParseRules([]byte(`[
-		{"action": {"replacePathPrefix": ["/api", "/v2"]}},
-		{"action": {"setHost": "api.internal"}, "hook": "Forward"}
-	]`), "rules.json")
-	if err != nil {
-		log.Fatal(err)
-	}
-	program := rewrite.MustCompile(rules, nil)
-	fmt.Println(program.Touches(rewrite.AfterLocation), program.Touches(rewrite.Forward))
-	// Output: path host
+	var rules []rewrite.Rule
+	err := yaml.Unmarshal([]byte(`- action: {setQuery: [version, 1.10]}`), &rules)
+	fmt.Println(rules[0].Action, err)
+	// Output:
+	// SetQuery("version", "1.10") <nil>
 }
 
 func Example_route() {

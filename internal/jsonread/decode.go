@@ -19,6 +19,9 @@ import (
 // request.
 var ErrNull = errors.New("null stands for an item of a list: leave it out")
 
+// ErrUnknownField is the cause of the error of [UnmarshalStrict] for a member without a field.
+var ErrUnknownField = errors.New("unknown field")
+
 // Unmarshal decodes data into *out by the rules of json.Unmarshal, for structs,
 // pointers, slices, maps with string keys, strings, booleans, integers and
 // unmarshalers. It replaces all of *out, or nothing on error. The error is an
@@ -85,7 +88,7 @@ func (d *decoder) check(v Value, err error) bool {
 	d.err = &Error{Offset: v.Offset, Path: d.path.String(), Err: err}
 	if inner, ok := err.(*Error); ok { // from an UnmarshalJSON that was given v alone
 		d.err.Offset += inner.Offset
-		d.err.Path, d.err.Err = join(d.err.Path, inner.Path), inner.Err
+		d.err.Path, d.err.Err = Join(d.err.Path, inner.Path), inner.Err
 	}
 	return false
 }
@@ -206,7 +209,7 @@ func (d *decoder) fields(out reflect.Value) bool {
 		if f == nil {
 			if d.strict {
 				key.Offset += d.base
-				return d.check(key, fmt.Errorf("unknown field %.64q: write one of %s", name.name, l.names()))
+				return d.check(key, fmt.Errorf("%w %.64q: write one of %s", ErrUnknownField, name.name, l.names()))
 			}
 			if d.next().Kind() != Null {
 				d.noteUnread(name)

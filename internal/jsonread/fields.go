@@ -65,6 +65,18 @@ func (l *layout) find(name string) *field {
 	return nil
 }
 
+// FieldType returns the type of the field into which Unmarshal decodes a member of t.
+func FieldType(t reflect.Type, member string) (reflect.Type, bool) {
+	if t.Kind() != reflect.Struct {
+		return nil, false
+	}
+	f := layoutOf(t).find(member)
+	if f == nil {
+		return nil, false
+	}
+	return t.FieldByIndex(f.index).Type, true
+}
+
 func (l *layout) names() string {
 	names := make([]string, len(l.fields))
 	for i, f := range l.fields {
@@ -91,7 +103,7 @@ func (p path) String() string {
 	for _, s := range p {
 		switch s.index {
 		case fieldName:
-			text = join(text, s.name)
+			text = Join(text, s.name)
 		case mapKey:
 			text += fmt.Sprintf("[%.64q]", s.name)
 		default:
@@ -107,7 +119,8 @@ func (p path) compare(q path) int {
 	})
 }
 
-func join(outer, inner string) string {
+// Join appends one path to another.
+func Join(outer, inner string) string {
 	if outer == "" || inner == "" || inner[0] == '[' {
 		return outer + inner
 	}

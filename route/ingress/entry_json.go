@@ -243,9 +243,22 @@ func (f *backendJSONFields) backend() Backend {
 // strip_prefix becomes a leading TrimPathPrefix rule, weights default to 1, and
 // unknown keys are errors. It replaces all of e, or nothing on error.
 func (e *Entry) UnmarshalJSON(data []byte) error {
+	err := e.readJSON(data)
+	if err == nil {
+		return nil
+	}
+	// A decoder of a list does not say which item has failed.
+	v, _ := jsonread.Parse(string(data))
+	if place := v.Get("host").Text() + v.Get("path").Text(); place != "" {
+		return fmt.Errorf("entry: %w (in the entry for %.128q)", err, place)
+	}
+	return fmt.Errorf("entry: %w", err)
+}
+
+func (e *Entry) readJSON(data []byte) error {
 	var in entryJSON
 	if err := jsonread.UnmarshalStrict(data, &in); err != nil {
-		return fmt.Errorf("entry: %w", err)
+		return err
 	}
 	out := Entry{
 		Source:   Source(in.Source),
@@ -276,13 +289,13 @@ func (e *Entry) UnmarshalJSON(data []byte) error {
 	lone := in.Upstream != "" || in.Service != nil
 	switch {
 	case lone && len(in.Backends) > 0:
-		return errors.New("entry: upstream and backends exclude each other: write one")
+		return errors.New("upstream and backends exclude each other: write one")
 	case !lone && (in.Scheme != "" || in.Protocol != "" || in.CASecret != "" || in.SNI != "" || len(in.backendJSONFields.Rules) > 0):
-		return errors.New("entry: protocol, scheme, server_ca_secret, server_sni and forward_rules require an upstream")
+		return errors.New("protocol, scheme, server_ca_secret, server_sni and forward_rules require an upstream")
 	case !lone && in.Verify != nil:
-		return errors.New("entry: server_verify requires an upstream")
+		return errors.New("server_verify requires an upstream")
 	case !lone && (in.SkipVerify || in.Balance != nil || in.Fallback != nil || len(in.BackendDefaults) > 0):
-		return errors.New("entry: server_skip_verify, balance, fallback and backend_defaults require an upstream")
+		return errors.New("server_skip_verify, balance, fallback and backend_defaults require an upstream")
 	case lone:
 		b := in.backend()
 		b.Weight = 1

@@ -10,7 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/yamlread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -134,7 +134,7 @@ func appendDocuments(dst, documents []byte) []byte {
 // something else keep their quotes.
 func unstyle(n *yaml.Node) {
 	n.Style &^= yaml.FlowStyle
-	if _, isBool := document.ParseBool(n.Value); n.Kind == yaml.ScalarNode && n.Tag == "!!str" && !isBool {
+	if _, isBool := yamlread.ParseBool(n.Value); n.Kind == yaml.ScalarNode && n.Tag == "!!str" && !isBool {
 		n.Style = 0
 	}
 	for _, c := range n.Content {

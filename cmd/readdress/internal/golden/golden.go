@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/yamlread"
 )
 
 // A Table is a file.
@@ -75,10 +76,10 @@ func Parse(name string, data []byte) (*Table, error) {
 	if _, err := engine.ParseMode(t.Mode); err != nil {
 		fault("mode", "%v", err)
 	}
-	if _, ok := document.ParseBool(t.Enforce); !ok && t.Enforce != "" {
+	if _, ok := yamlread.ParseBool(t.Enforce); !ok && t.Enforce != "" {
 		fault("enforce", "%.64q is not a boolean: write true or false", t.Enforce)
 	}
-	if _, ok := document.ParseBool(t.DropIn); !ok && t.DropIn != "" {
+	if _, ok := yamlread.ParseBool(t.DropIn); !ok && t.DropIn != "" {
 		fault("dropIn", "%.64q is not a boolean: write true or false", t.DropIn)
 	}
 	if bad, ok := errors.AsType[*engine.ClassError](new(engine.Options).SetClasses(t.Classes)); ok {
@@ -113,13 +114,13 @@ func Parse(name string, data []byte) (*Table, error) {
 
 // Enforces reports whether the cases assume that the proxy enforces policies.
 func (t *Table) Enforces() bool {
-	on, _ := document.ParseBool(t.Enforce)
+	on, _ := yamlread.ParseBool(t.Enforce)
 	return on
 }
 
 // IsDropIn reports whether the cases assume a replacement for ingress-nginx.
 func (t *Table) IsDropIn() bool {
-	on, _ := document.ParseBool(t.DropIn)
+	on, _ := yamlread.ParseBool(t.DropIn)
 	return on
 }
 

@@ -1,0 +1,45 @@
+package k8sdiff
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/visibility"
+)
+
+// Kubernetes' YAML library converts to JSON, and so never calls UnmarshalYAML.
+func TestConfigurationFromKubernetesYAML(t *testing.T) {
+	type config struct {
+		Entry   ingress.Entry
+		Mapping rewrite.Mapping
+		Mesh    visibility.Config
+		Pattern route.Pattern
+	}
+	var got config
+	err := yaml.UnmarshalStrict([]byte(`
+entry: {host: shop.example, path: /api, rules: [{action: {setQuery: [v, "1.10"]}}]}
+mapping: {from: /, to: /app/}
+mesh: {defaultVisibility: NAMESPACE}
+pattern: {path: /a, type: Exact}`), &got)
+	want := config{
+		ingress.Entry{Pattern: route.Pattern{Host: "shop.example", Path: "/api"}, Rules: []rewrite.Rule{{Action: rewrite.SetQuery("v", "1.10")}}},
+		rewrite.Mapping{From: "/", To: "/app/"}, *visibility.NamespaceOnly(), route.Pattern{Path: "/a", Type: route.Exact},
+	}
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	// The library has made 1.1 and 8 of these before we see them.
+	for _, text := range []string{
+		"entry: {rules: [{action: {setQuery: [v, 1.10]}}]}", "entry: {request_headers: {X: 010}}", "mapping: {from: /, to: 010}",
+	} {
+		if err := yaml.Unmarshal([]byte(text), new(config)); err == nil || !strings.Contains(err.Error(), "write a string") {
+			t.Errorf("%s: got %v", text, err)
+		}
+	}
+}

@@ -1,0 +1,135 @@
+// Package yamlread lets a type read its JSON form from YAML, without depending on a YAML
+// library. Its UnmarshalYAML method calls [Read], and [Node.Decode] with its JSON reader.
+//
+// YAML would make numbers of the texts 1.10 and 010, and write them back as 1.1 and 8. Here
+// every scalar is text, except where the JSON form has a number or a boolean.
+package yamlread
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/readdress/readdress/internal/jsonread"
+)
+
+// A Node is a YAML value. A nil *Node is null.
+type Node struct {
+	Kind    jsonread.Kind // String for every scalar, List or Object
+	Text    string
+	Items   []*Node
+	Members []Member
+
+	line   func() int // nil unless it comes from Read
+	serial uint64
+}
+
+// A Member is a key and value of a mapping.
+type Member struct {
+	Name  string
+	Value *Node
+}
+
+// serials numbers nodes as they are decoded. A YAML library puts the members of a mapping
+// into a Go map, so nothing else tells their order.
+var serials atomic.Uint64
+
+// Read returns the value that a YAML library offers to an UnmarshalYAML method.
+func Read(unmarshal func(any) error) (*Node, error) {
+	n := &Node{line: func() int { return lineOf(unmarshal) }}
+	if err := unmarshal(n); err != nil {
+		return nil, err
+	}
+	return n, nil
+}
+
+// lineOf returns the line of a value, or 0. The libraries reveal it only in their errors.
+func lineOf(unmarshal func(any) error) (line int) {
+	if err := unmarshal(new(func())); err != nil {
+		if _, rest, found := strings.Cut(err.Error(), " line "); found {
+			_, _ = fmt.Sscanf(rest, "%d:", &line) // 0 will do
+		}
+	}
+	return line
+}
+
+// UnmarshalYAML is called by the YAML library for each value.
+func (n *Node) UnmarshalYAML(unmarshal func(any) error) error {
+	n.serial = serials.Add(1)
+	if n.Kind = jsonread.String; unmarshal(&n.Text) == nil {
+		return nil
+	}
+	n.Kind = jsonread.List
+	if err := unmarshal(&n.Items); err == nil || n.Items != nil {
+		return err
+	}
+	n.Kind = jsonread.Object
+	var members map[string]*Node
+	err := unmarshal(&members)
+	for name, value := range members {
+		n.Members = append(n.Members, Member{name, value})
+	}
+	slices.SortFunc(n.Members, func(a, b Member) int {
+		return cmp.Or(cmp.Compare(a.Value.order(), b.Value.order()), strings.Compare(a.Name, b.Name))
+	})
+	return err
+}
+
+func (n *Node) order() uint64 {
+	if n == nil {
+		return math.MaxUint64
+	}
+	return n.serial
+}
+
+// Unmarshal takes the place of a YAML library: pass it to an UnmarshalYAML method that uses Read.
+func (n *Node) Unmarshal(out any) error {
+	to, ok := out.(*Node)
+	if !ok {
+		return errors.ErrUnsupported
+	}
+	if n != nil {
+		to.Kind, to.Text, to.Items, to.Members = n.Kind, n.Text, n.Items, n.Members
+	}
+	return nil
+}
+
+// Cut returns n without the member of that name, and the member's value.
+func (n *Node) Cut(name string) (rest, value *Node) {
+	i := slices.IndexFunc(n.Members, func(m Member) bool { return m.Name == name })
+	if i < 0 {
+		return n, nil
+	}
+	rest = new(*n)
+	rest.Members = slices.Delete(slices.Clone(n.Members), i, i+1)
+	return rest, n.Members[i].Value
+}
+
+// HasGoNames reports whether every key in n is the name of a field of t in lower case. That is
+// the form in which YAML libraries write a struct, and read one without an UnmarshalYAML method.
+// Values with a form of their own are not examined, unless they are of type t.
+func (n *Node) HasGoNames(t reflect.Type) bool {
+	if n == nil {
+		return true
+	}
+	fits := func(n *Node, t reflect.Type) bool {
+		return reflect.PointerTo(t).Implements(unmarshalerType) || n.HasGoNames(t)
+	}
+	switch t.Kind() {
+	case reflect.Pointer:
+		return fits(n, t.Elem())
+	case reflect.Slice:
+		return !slices.ContainsFunc(n.Items, func(item *Node) bool { return item == nil || !fits(item, t.Elem()) })
+	case reflect.Struct:
+		return !slices.ContainsFunc(n.Members, func(m Member) bool {
+			f, ok := t.FieldByNameFunc(func(name string) bool { return strings.ToLower(name) == m.Name })
+			return !ok || !f.IsExported() || !fits(m.Value, f.Type)
+		})
+	}
+	return true
+}

@@ -1,0 +1,100 @@
+package rewrite
+
+// The YAML forms of rules, actions and mappings, which are their JSON forms.
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/yamlread"
+)
+
+// These types tell package yamlread which fields of the JSON forms are numbers or booleans, or
+// contain them. It converts every other YAML scalar to a JSON string.
+type (
+	ruleForm struct {
+		Order  int
+		Action Action
+	}
+	actionForm struct {
+		StripPathSegments             int
+		HostFromPathPrefix, DropQuery bool
+		Last                          *actionForm
+	}
+)
+
+// UnmarshalYAML reads the form of [Rule.UnmarshalJSON] with a library such as
+// go.yaml.in/yaml/v3:
+//
+//	hook: Forward
+//	action: {setQuery: [version, 1.10]}
+//
+// Arguments keep their text, so 1.10 needs no quotes. A library that converts YAML to JSON,
+// such as sigs.k8s.io/yaml, loses that text, so there an unquoted number is an error.
+//
+// The key origin, which these libraries write, is read too. An error names the line and
+// the key, and leaves r unchanged.
+func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
+	n, err := yamlread.Read(unmarshal)
+	if err != nil {
+		return err
+	}
+	origin := r.Origin
+	n, stored := n.Cut("origin")
+	if stored != nil {
+		err := stored.Decode(reflect.TypeFor[Origin](), nil, func(data []byte) error { return jsonread.UnmarshalStrict(data, &origin) })
+		if err != nil {
+			return fmt.Errorf("rewrite: origin: %w", n.Fault(err))
+		}
+	}
+	if err := readYAML[ruleForm](n, readRule, r); err != nil {
+		return err
+	}
+	r.Origin = origin
+	return nil
+}
+
+// UnmarshalYAML reads the form of [Action.MarshalJSON] as [Rule.UnmarshalYAML] describes, or a
+// string with the text form. An error leaves a unchanged.
+func (a *Action) UnmarshalYAML(unmarshal func(any) error) error {
+	n, err := yamlread.Read(unmarshal)
+	if err != nil {
+		return err
+	}
+	if n.Kind != jsonread.String {
+		return readYAML[actionForm](n, readAction, a)
+	}
+	action, err := parseAction(n.Text)
+	if err != nil {
+		return fmt.Errorf("rewrite: %w", n.Fault(err))
+	}
+	*a = action
+	return nil
+}
+
+// UnmarshalYAML reads the form of [Mapping.UnmarshalJSON] as [Rule.UnmarshalYAML] describes.
+// An error leaves m unchanged.
+func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
+	n, err := yamlread.Read(unmarshal)
+	if err != nil {
+		return err
+	}
+	return readYAML[string](n, readMapping, m)
+}
+
+// readYAML sets *out to what read makes of n as JSON.
+func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *jsonread.Error), out *T) error {
+	err := n.Decode(reflect.TypeFor[Form](), nil, func(data []byte) error {
+		value, fault := read(jsonread.Value{Raw: string(data)})
+		if fault != nil {
+			return fault
+		}
+		*out = value
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("rewrite: %w", err)
+	}
+	return nil
+}

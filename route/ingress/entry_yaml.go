@@ -1,0 +1,56 @@
+package ingress
+
+// The YAML of an Entry, which is its JSON form.
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/yamlread"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+type policyJSON struct {
+	Handled           bool                     `json:"handled"`
+	Access            policy.Access            `json:"access"`
+	ClientCertificate policy.ClientCertificate `json:"client_certificate"`
+	HeaderBlock       policy.HeaderBlock       `json:"header_block"`
+	RateLimit         policy.RateLimit         `json:"rate_limit"`
+	ConnectionLimit   policy.ConnectionLimit   `json:"connection_limit"`
+	Opaque            policy.Opaque            `json:"opaque"`
+}
+
+var entryForms = yamlread.Forms{
+	reflect.TypeFor[Retry]():         reflect.TypeFor[retryJSON](),
+	reflect.TypeFor[Affinity]():      reflect.TypeFor[affinityJSON](),
+	reflect.TypeFor[policy.Policy](): reflect.TypeFor[policyJSON](),
+}
+
+// UnmarshalYAML reads the form of [Entry.UnmarshalJSON] with a library such as
+// go.yaml.in/yaml/v3, as [rewrite.Rule.UnmarshalYAML] describes:
+//
+//	host: shop.example
+//	path: /api
+//	strip_prefix: /api
+//	upstream: 127.0.0.1:9001
+//
+// It also reads what such a library writes, which has the names of the Go fields in lower
+// case. An error names the line and the key, and leaves e unchanged.
+func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
+	n, err := yamlread.Read(unmarshal)
+	if err != nil {
+		return err
+	}
+	err = n.Decode(reflect.TypeFor[entryJSON](), entryForms, e.readJSON)
+	if err == nil {
+		return nil
+	}
+	type fields Entry // without this method
+	if plain := fields(*e); errors.Is(err, jsonread.ErrUnknownField) && n.HasGoNames(reflect.TypeFor[fields]()) && unmarshal(&plain) == nil {
+		*e = Entry(plain)
+		return nil
+	}
+	return fmt.Errorf("entry: %w", err)
+}
