@@ -26,7 +26,7 @@ type Dispatcher struct {
 // NewDispatcher returns a dispatcher that tries rewriters in priority order. An
 // external rewriter replaces a built-in one of the same name, and a disabled
 // name removes both. The error lists every registration that lacks a rewriter
-// or name or is a duplicate.
+// or name, or is a duplicate and not disabled.
 func NewDispatcher(regs ...Registration) (*Dispatcher, error) {
 	d := &Dispatcher{known: slices.Clone(dialects)}
 	type slot struct {
@@ -45,6 +45,16 @@ func NewDispatcher(regs ...Registration) (*Dispatcher, error) {
 			faults = append(faults, fmt.Errorf("registration %d: %.64q is not a valid name: write one in lower case", i, name))
 			continue
 		}
+		if !slices.Contains(d.known, name) {
+			d.known = append(d.known, name)
+		}
+		if r.Disabled {
+			if !disabled[name] {
+				d.notes = append(d.notes, "Rewriter disabled: "+name)
+			}
+			disabled[name] = true
+			continue
+		}
 		if j, ok := first[slot{r.External, name}]; ok {
 			kind := "built-in"
 			if r.External {
@@ -54,13 +64,6 @@ func NewDispatcher(regs ...Registration) (*Dispatcher, error) {
 			continue
 		}
 		first[slot{r.External, name}] = i
-		if !slices.Contains(d.known, name) {
-			d.known = append(d.known, name)
-		}
-		if r.Disabled && !disabled[name] {
-			disabled[name] = true
-			d.notes = append(d.notes, "Rewriter disabled: "+name)
-		}
 	}
 	if len(faults) > 0 {
 		return nil, fmt.Errorf("ingress: %w", errors.Join(faults...))

@@ -167,6 +167,16 @@ func TestOverrideAndDisable(t *testing.T) {
 		"the built-in that takes the classless is replaced, and a disabled class stays known")
 }
 
+func TestDisableBesideItsName(t *testing.T) {
+	on, off := ingress.Registration{Rewriter: prefixed("kong")}, ingress.Registration{Rewriter: prefixed("kong"), Disabled: true}
+	for _, regs := range [][]ingress.Registration{{on, off}, {off, on, off}} {
+		d, err := ingress.NewDispatcher(regs...)
+		require.NoError(t, err)
+		assert.Equal(t, []string{"Rewriter disabled: kong"}, d.Notes())
+		assert.Equal(t, map[string]string{"a": ""}, winners(d.Dispatch([]*ingress.Ingress{simple("a", "kong")}, nil)))
+	}
+}
+
 func TestRegistrationFaults(t *testing.T) {
 	for _, test := range []struct {
 		name string
@@ -177,7 +187,7 @@ func TestRegistrationFaults(t *testing.T) {
 		{"no name", []ingress.Registration{{Rewriter: prefixed("")}}, "registration 0"},
 		{"upper case", []ingress.Registration{{Rewriter: prefixed("NGINX")}}, "lower case"},
 		{"two built-ins", []ingress.Registration{{Rewriter: prefixed("a")}, {Rewriter: prefixed("a")}}, `registration 1: "a" is the second built-in`},
-		{"two externals", []ingress.Registration{{Rewriter: prefixed("a"), External: true}, {Rewriter: prefixed("b")}, {Rewriter: prefixed("a"), External: true, Disabled: true}}, `registration 2: "a" is the second external`},
+		{"two externals", []ingress.Registration{{Rewriter: prefixed("a"), External: true}, {Rewriter: prefixed("b")}, {Rewriter: prefixed("a"), External: true}}, `registration 2: "a" is the second external`},
 	} {
 		_, err := ingress.NewDispatcher(test.regs...)
 		require.ErrorContains(t, err, test.want, test.name)
