@@ -173,7 +173,7 @@ func TestFaults(t *testing.T) {
 		{"host-from-path-prefix", `[{"params": "^\u0000"}]`, "text", "control character"},
 		{"host-from-path-prefix", `[{"params": ^1}]`, "type", "write true"},
 		{"host", `^'[{"params": "a.com"}]'`, "type", "remove the single quotes"},
-		{"host-from-path-prefix", `[{"params": ^true}]`, "param", "in Options.AllowedHosts"},
+		{"host-from-path-prefix", `[{"params": ^true}]`, "param", "in Options.Rewrite.AllowedHosts"},
 		{"path-prefix-strip", `[{"params": ^0}]`, "number", "a whole number from 1"},
 		{"path-prefix-strip", `[{"params": ^-1}]`, "number", "a whole number from 1"},
 		{"path-prefix-strip", `[{"params": 1^.0}]`, "number", "a whole number from 1"},

@@ -48,7 +48,7 @@ func (p *parser) validateActions() {
 // of package rewrite, unless an annotation calls for different advice.
 func (d *draft) errorDetail(e *rewrite.RuleError) string {
 	if e.Op == rewrite.OpHostFromPathPrefix {
-		return "lets the request choose the host: list the hosts that it may choose in Options.AllowedHosts"
+		return "lets the request choose the host: list the hosts that it may choose in Options.Rewrite.AllowedHosts"
 	}
 	text := d.param.Text()
 	if host, ok := errors.AsType[*hostname.Error](e.Err); ok {

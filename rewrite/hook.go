@@ -6,8 +6,8 @@ import "fmt"
 
 // A Hook is a phase of request handling at which rules run. The zero Hook is
 // AfterLocation. The numeric values are not ordered; use [Hooks] for that.
-// Rules run only if the caller calls Apply for their hook, and
-// [Program.Touches] reports whether a hook has any.
+// Rules run only if the caller calls Apply for their hook; [Program.LintFor]
+// reports those that a proxy would never run.
 type Hook int8
 
 const (

@@ -77,7 +77,7 @@ func TestLastOnRandomRules(t *testing.T) {
 			t.Fatalf("%v on %s: got %s, want %s", rules, in, got, want)
 		}
 		for _, e := range p.Lint() {
-			if matched(e.Index) && !strings.HasPrefix(e.Param, "prefix[") {
+			if matched(e.Index) && strings.Contains(e.Error(), "can never match") && !strings.HasPrefix(e.Param, "prefix[") {
 				t.Fatalf("%v: %v, but it matches %s", rules, e, in)
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/slip"
 )
 
 // Lint reports rules that compile but can never match, in the order of the
@@ -22,23 +22,42 @@ import (
 //     same action or by an earlier [Last] rule, such as /api/v1 after /api;
 //   - rules after a Last rule that always matches.
 //
-// It also reports {id} in the replacement for a regular expression that has a
-// capture of that name, where ${id} was probably meant.
+// It also reports replacements that insert as literal text what looks like a capture: \1,
+// :slug, {id} in place of ${id}, and $1 in an action without captures. So it does $10, which
+// is ${1}0, and a whole URL in place of a path.
 //
 // The list is empty if there are no findings, or if p is nil.
-func (p *Program) Lint() RuleErrors {
+func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }
+
+// LintFor is like [Program.Lint] for a proxy that runs only the given hooks. It also reports
+// the rules of the other hooks, such as a Forward rule behind rewritehttp.Middleware alone.
+func (p *Program) LintFor(hooks ...Hook) RuleErrors {
 	if p == nil {
 		return nil
 	}
 	var l linter
-	for h := range p.hooks {
-		steps := p.hooks[h].steps
+	for _, h := range Hooks() {
+		steps := p.hooks[h.index()].steps
 		for i := range steps {
-			l.checkArguments(&steps[i])
+			if !slices.Contains(hooks, h) {
+				l.found = append(l.found, steps[i].ruleError(unusedHook(h, hooks)))
+			}
+			// A pattern in the wrong syntax usually has a replacement in the same.
+			before := len(l.found)
+			if l.checkPatterns(&steps[i]); len(l.found) == before {
+				l.checkReplacement(&steps[i])
+			}
 		}
 		l.checkOrder(steps)
 	}
 	return l.found.sorted()
+}
+
+func unusedHook(h Hook, used []Hook) error {
+	if i := slices.IndexFunc(used, Hook.Valid); i >= 0 {
+		return fmt.Errorf("never runs, because the proxy does not run the hook %v: move the rule to %v", h, used[i])
+	}
+	return fmt.Errorf("never runs, because the proxy does not run the hook %v: remove the rule", h)
 }
 
 // A linter collects the findings of Lint.
@@ -53,16 +72,12 @@ func (l *linter) report(s *step, arg, offset int, problem string) {
 	l.found = append(l.found, e)
 }
 
-// checkArguments finds the mistakes that do not depend on other rules.
-func (l *linter) checkArguments(s *step) {
+// checkPatterns checks what s looks for in a path.
+func (l *linter) checkPatterns(s *step) {
 	switch s.action.op {
 	case OpRewritePath, OpReplacePathRegex:
-		expr := s.expression()
-		if reason, offset := expr.NeverMatches(); reason != "" {
+		if reason, offset := s.expression().NeverMatches(); reason != "" {
 			l.report(s, 0, offset, "can never match, because "+reason)
-		}
-		if offset, name := missingDollar(s.action.args[1], expr.Names()); offset >= 0 {
-			l.report(s, 1, offset, fmt.Sprintf("inserts {%s} as literal text: write ${%[1]s} for the capture, or %%7B for a brace", name))
 		}
 	case OpRewritePathTemplate:
 		if offset, remedy := foreignSyntax(s.action.args[0]); offset >= 0 {
@@ -77,31 +92,16 @@ func (l *linter) checkArguments(s *step) {
 	}
 }
 
-// missingDollar returns the offset of the first of names that template has in braces
-// without a "$" before them, or -1.
-func missingDollar(template string, names []string) (offset int, name string) {
-	names = slices.Sorted(slices.Values(names))
-	for piece := range strings.SplitSeq(template, "{") {
-		if name, _, closed := strings.Cut(piece, "}"); closed && name != "" && offset > 0 {
-			if _, known := slices.BinarySearch(names, name); known && !strings.HasSuffix(template[:offset], "${") {
-				return offset - 1, name
-			}
-		}
-		offset += len(piece) + 1
-	}
-	return -1, ""
-}
-
 // patternSyntax returns the offset of a sign that prefix was meant as a pattern,
 // or -1.
 func patternSyntax(prefix string) (offset int, remedy string) {
-	if i := regexSign(prefix); i >= 0 {
+	if i := slip.Regex(prefix); i >= 0 {
 		return i, useRegex
 	}
 	if strings.HasSuffix(prefix, "*") {
 		return len(prefix) - 1, "remove the wildcard"
 	}
-	if i := routerParameter(prefix); i >= 0 {
+	if i := slip.RouterParameter(prefix); i >= 0 {
 		return i, "use RewritePathTemplate, and write {name} for a parameter"
 	}
 	return strings.IndexByte(prefix, '{'), "use RewritePathTemplate for parameters, or write %7B for a brace"
@@ -110,33 +110,10 @@ func patternSyntax(prefix string) (offset int, remedy string) {
 // foreignSyntax returns the offset of a sign that template was written as another
 // kind of pattern, or -1.
 func foreignSyntax(template string) (offset int, remedy string) {
-	if i := regexSign(template); i >= 0 {
+	if i := slip.Regex(template); i >= 0 {
 		return i, useRegex
 	}
-	return routerParameter(template), "write {name} for one segment, or {name...} for the rest of the path"
+	return slip.RouterParameter(template), "write {name} for one segment, or {name...} for the rest of the path"
 }
 
 const useRegex = "use RewritePath for a regular expression"
-
-// regexSign returns the offset of text that is typical of a regular expression, or -1.
-func regexSign(path string) int {
-	for _, sign := range []string{"^", "(.*)", "(.+)", "|"} {
-		if i := strings.Index(path, sign); i >= 0 {
-			return i
-		}
-	}
-	return -1
-}
-
-// routerParameter returns the offset of the first segment such as :id, * or *rest,
-// which many routers read as a parameter, or -1.
-func routerParameter(path string) int {
-	offset := 0
-	for segment := range strings.SplitSeq(path, "/") {
-		if name, ok := strings.CutPrefix(segment, ":"); ok && pathtemplate.IsName(name) || strings.HasPrefix(segment, "*") {
-			return offset
-		}
-		offset += len(segment) + 1
-	}
-	return -1
-}

@@ -27,7 +27,10 @@ func (l *linter) checkOrder(steps []step) {
 	for i := range steps {
 		s := &steps[i]
 		for _, t := range s.pathTests() {
-			samples := t.samples()
+			var samples []string
+			if len(failed) > 0 {
+				samples = t.samples()
+			}
 			if j := slices.IndexFunc(failed, func(f pathTest) bool { return f.covers(samples) || f.sameRegex(t) }); j >= 0 {
 				earlier := failed[j].step
 				l.report(s, t.arg, -1, fmt.Sprintf("can never match, because %s of rule %d matches first: put the more specific one first",
@@ -86,8 +89,8 @@ func startingWith(prefix string) []string {
 	return []string{prefix, prefix + anyText, prefix + "/" + anyText}
 }
 
-// samples returns a few paths such that a prefix or template that matches them
-// all matches every path that t matches.
+// samples returns a few paths that represent all the paths that t matches. If a prefix or
+// template matches every sample, then it matches every path that t matches.
 func (t pathTest) samples() []string {
 	s := t.step
 	switch {

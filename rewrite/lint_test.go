@@ -19,6 +19,18 @@ func ExampleProgram_Lint() {
 	// rule 0: RewritePath: regex: "^/café/(.*)" can never match, because it sees the escaped path: write %C3%A9 for 'é'
 }
 
+func ExampleProgram_LintFor() {
+	program := rewrite.MustCompile([]rewrite.Rule{
+		{Action: rewrite.TrimPathPrefix("/api")},
+		{Action: rewrite.SetHost("api.internal"), Hook: rewrite.Forward},
+	}, nil)
+	fmt.Println(program.LintFor(rewrite.AfterLocation))
+	fmt.Println(len(program.LintFor(rewrite.AfterLocation, rewrite.Forward)))
+	// Output:
+	// rewrite: rule 1: SetHost: never runs, because the proxy does not run the hook Forward: move the rule to AfterLocation
+	// 0
+}
+
 func TestLintArguments(t *testing.T) {
 	expr := func(text string) rewrite.Action { return rewrite.RewritePath(text, "/x") }
 	for _, c := range []struct {
@@ -42,6 +54,18 @@ func TestLintArguments(t *testing.T) {
 		{rewrite.RewritePath(`^/users/(?P<id>\d+)`, "/u/{id}"), 3, "write ${id}"},
 		{rewrite.RewritePath(`^/(?P<b>.)(?P<a>.)`, "/${a}/{c}?q={a}"), 12, "write ${a}"},
 		{rewrite.ReplacePathRegex(`(?P<id>\d+)`, "{id}"), 0, "write ${id}"},
+		{rewrite.RewritePath(`^/v1/(.*)$`, `/v2/\1`), 4, "write $1 for the capture"},
+		{rewrite.RewritePath(`^/(?P<slug>.+)`, "/blog?p=:slug"), 8, "write ${slug}"},
+		{rewrite.RewritePath(`^/old`, "/blog/:slug"), 6, "in parentheses"},
+		{rewrite.RewritePath(`^/(.)`, "/$$10/$10"), 6, "write ${1}0 to say so"},
+		{rewrite.RewritePath(strings.Repeat("(.)", 10), "/$10"), 1, "write ${10} for capture 10"},
+		{rewrite.ReplacePathRegex(`^/api/(.*)`, "https://new.example/$1"), 0, "whole URL"},
+		{rewrite.RewritePathTemplate("/posts/{slug}", "/blog/:slug"), 6, "write {name}"},
+		{rewrite.SetPath("/x/$1"), 3, "nothing is captured"},
+		{rewrite.Last(rewrite.SetPath("/x/{id}")), 3, "nothing is captured"},
+		{rewrite.ReplacePathPrefix("/a", "/b/:splat"), 3, "appended anyway"},
+		{rewrite.AddPathPrefix(`/b/\1`), 3, "appended anyway"},
+		{rewrite.SetQuery("id", "${id}"), 0, `after a "?"`},
 		{rewrite.TrimPathPrefix("/a", "/api/*"), 5, "prefix[1]"},
 		{rewrite.TrimPathPrefix("^/api"), 0, "regular expression"},
 		{rewrite.ReplacePathPrefix("/users/{id}", "/u/{id}"), 7, "for parameters"},
@@ -61,7 +85,8 @@ func TestLintArguments(t *testing.T) {
 		expr(`^/caf%C3%A9/`), expr(`^/(café|tea)`), expr(`^/a(\?.*)?$`), expr(`\.php$`), expr(``), expr(`^/a%2fb`),
 		rewrite.RewritePath(`^/(?P<id>.)(.)`, "id}/${id}/%7Bid}/{other}/{}/{id"),
 		rewrite.TrimPathPrefix("/café", "/%7Bid%7D"), rewrite.ReplacePathPrefix("/a", "/*"),
-		rewrite.RewritePathTemplate("/:x:/{id}/books:list", "/x"),
+		rewrite.RewritePathTemplate("/:x:/{id}/books:list", "/x/{id}:list"), rewrite.ReplacePathRegex("http:/", "http://"),
+		rewrite.SetQuery("price", "from $1"), rewrite.RewritePath("^/(.)", "/${1}0/%5C1"), rewrite.SetPath("/$metadata"),
 	)} {
 		if found := p.Lint(); found != nil {
 			t.Errorf("rules that can match are reported: %v", found)

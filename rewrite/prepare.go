@@ -327,7 +327,7 @@ func checkPath(s string) error {
 	if err := checkBytes(s, 0); err != nil {
 		return err
 	}
-	if i := strings.Index(s, "://"); i > 0 && !strings.Contains(s[:i], "/") {
+	if hasScheme(s) {
 		return &textError{"a scheme", 0, "the path alone"}
 	}
 	if i := strings.Index(s, "//"); i >= 0 {
@@ -341,6 +341,12 @@ func checkPath(s string) error {
 		at += len(seg) + 1
 	}
 	return nil
+}
+
+// hasScheme reports whether s begins like an absolute URL.
+func hasScheme(s string) bool {
+	i := strings.Index(s, "://")
+	return i > 0 && !strings.Contains(s[:i], "/")
 }
 
 // checkBytes rejects the bytes that are not escaped automatically because they

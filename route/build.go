@@ -26,6 +26,7 @@ type builder struct {
 	whenIDs   map[string]uint32
 	templates map[uint32]string // becomes index.templates
 	pending   []pendingRoute
+	slips     []pathSlip
 
 	lastHost string // the host of the previous route, which the next often repeats
 	lastID   uint32
@@ -81,6 +82,9 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 	if when := b.conditions(w); len(b.errs) == errsBefore {
 		pr.when = b.whenID(when)
 		b.pending = append(b.pending, pr)
+		if !p.Type.isRegex() {
+			b.noteSlip(pr.route, p)
+		}
 	}
 }
 
@@ -178,7 +182,7 @@ func (b *builder) setExpression(pr *pendingRoute, p *Pattern) {
 
 // build fills in the index.
 func (b *builder) build(x *index) {
-	*x = index{text: string(b.text), exprs: b.exprs, when: b.when, templates: b.templates,
+	*x = index{text: string(b.text), exprs: b.exprs, when: b.when, templates: b.templates, slips: b.slips,
 		anyHost: -1, seed: rand.Uint64(), anyDepth: b.opts.AnyDepthWildcard, tryNext: b.opts.TryNextHost}
 	x.hosts = append(make([]host, 0, len(b.hosts)+1), b.hosts...)
 	x.hosts = append(x.hosts, host{})

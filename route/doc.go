@@ -40,6 +40,6 @@
 // beats {name}, which beats {name...}.
 //
 // The first route whose path and conditions match wins. [Table.Explain] shows
-// why the others lost. [Table.Conflicts] reports duplicate routes, and
-// [Table.Shadows] unreachable ones.
+// why the others lost. [Table.Conflicts] reports duplicate routes,
+// [Table.Shadows] unreachable ones, and [Table.Lint] paths that can never match.
 package route

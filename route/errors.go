@@ -28,7 +28,7 @@ func (e *RouteError) Error() string {
 // Unwrap returns e.Err.
 func (e *RouteError) Unwrap() error { return e.Err }
 
-// RouteErrors lists all errors found by [NewTable], ordered by route.
+// RouteErrors lists all errors found by [NewTable], or the findings of [Table.Lint], ordered by route.
 type RouteErrors []*RouteError
 
 // Error returns one line per error.

@@ -46,6 +46,9 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if config.Rules != nil {
 		return 0, fmt.Errorf("%s is a rule file, which has no routes to convert: name manifests", config.Rules.Name)
 	}
+	if config.Entries != nil {
+		return 0, fmt.Errorf("%s, and only Kubernetes objects can be converted: name manifests", config.Entries.Describe())
+	}
 	if len(config.Sites) == 0 && lint.Faults(lint.Run(config)) == 0 {
 		return 0, errors.New("there is nothing to convert: no Ingress, HTTPRoute or HTTPProxy has a route")
 	}

@@ -54,7 +54,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 		return 0, err
 	}
 	if len(rest) < 2 {
-		return 0, errors.New("expected two manifest files or folders, or two rule files")
+		return 0, errors.New("expected two manifest files or folders, or two files of rules or entries")
 	}
 	request, err := f.check()
 	if err != nil {

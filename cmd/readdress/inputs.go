@@ -107,25 +107,25 @@ func (in *inputs) load(env *environment) (*engine.Config, error) {
 	return config, errors.Join(errs...)
 }
 
-// loadPartly compiles the files, which are manifests or one rule file. What cannot be
-// read in a folder becomes a problem of the configuration.
+// loadPartly compiles the files, which are manifests or one file of rules or entries.
+// What cannot be read in a folder becomes a problem of the configuration.
 func (in *inputs) loadPartly(env *environment) (*engine.Config, error) {
 	if len(in.files) == 0 {
 		return nil, errors.New("there are no manifests: name them with -f FILE")
 	}
-	config, rules, err := in.loadAll(env)
+	config, lists, err := in.loadAll(env)
 	switch {
-	case err != nil || len(rules) == 0:
+	case err != nil || len(lists) == 0:
 		return config, err
 	case len(in.files) > 1:
-		return nil, fmt.Errorf("%s is a rule file, which runs alone: leave out the other files", rules[0].Name)
+		return nil, fmt.Errorf("%s, which runs alone: leave out the other files", lists[0].Describe())
 	}
-	return rules[0].Config()
+	return lists[0].Config()
 }
 
-// loadAll compiles the manifests together, and each rule file on its own. The error
-// joins what is wrong with each file.
-func (in *inputs) loadAll(env *environment) (config *engine.Config, rules []*engine.RuleFile, err error) {
+// loadAll compiles the manifests together, and reads each file of rules or entries on its own.
+// The error joins what is wrong with each file.
+func (in *inputs) loadAll(env *environment) (config *engine.Config, lists []engine.ListFile, err error) {
 	opts, err := in.options()
 	if err != nil {
 		return nil, nil, err
@@ -135,15 +135,15 @@ func (in *inputs) loadAll(env *environment) (config *engine.Config, rules []*eng
 	var errs []error
 	for _, name := range in.files {
 		file, err := readInput(env, name, set, opts)
-		if errs = append(errs, err); file != nil {
-			rules = append(rules, file)
+		if errs = append(errs, err); err == nil && file != nil {
+			lists = append(lists, file)
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, nil, err
 	}
 	config, err = engine.Load(set, opts)
-	return config, rules, err
+	return config, lists, err
 }
 
 // showLoading shows progress while files are loaded, but does not write over what
@@ -160,12 +160,12 @@ func showLoading(env *environment, files []string) (stop func()) {
 	return term.Busy(env.stderr, "loading manifests")
 }
 
-// headSize is how much of a file tells rules from manifests.
+// headSize is how much of a file tells rules and entries from manifests.
 const headSize = 16 << 10
 
-// readInput returns the rules in a rule file, or adds the manifests in a file or
+// readInput returns a file of rules or entries, or adds the manifests in a file or
 // folder to set.
-func readInput(env *environment, name string, set *manifests.Set, opts *engine.Options) (*engine.RuleFile, error) {
+func readInput(env *environment, name string, set *manifests.Set, opts *engine.Options) (engine.ListFile, error) {
 	file, _, err := open(env, name)
 	if err != nil {
 		return nil, err
@@ -176,12 +176,15 @@ func readInput(env *environment, name string, set *manifests.Set, opts *engine.O
 	if len(head) == headSize || err != nil { // a terminal reports the end only once; an error recurs
 		in = io.MultiReader(in, file)
 	}
-	if engine.IsRules(head, strings.EqualFold(filepath.Ext(name), ".json")) {
-		data, err := io.ReadAll(io.LimitReader(in, engine.MaxRuleFile+1))
+	if format := engine.FormatOf(head, strings.EqualFold(filepath.Ext(name), ".json")); format != engine.Manifests {
+		data, err := io.ReadAll(io.LimitReader(in, engine.MaxListFile+1))
 		if err != nil {
 			return nil, err
 		}
-		return engine.ReadRules(filepath.ToSlash(filepath.Clean(name)), data, opts)
+		if name = filepath.ToSlash(filepath.Clean(name)); format == engine.Entries {
+			return engine.ReadEntries(name, data, opts)
+		}
+		return engine.ReadRules(name, data, opts)
 	}
 	if info, err := os.Stat(name); name != "-" && err == nil && (info.IsDir() || info.Mode().IsRegular()) {
 		return nil, set.ReadPath(name) // which reads each file once

@@ -90,7 +90,7 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	if err != nil {
 		return nil, fmt.Errorf("-ignore: %w", err)
 	}
-	config, rules, err := f.loadAll(env)
+	config, lists, err := f.loadAll(env)
 	if err != nil {
 		return nil, err
 	}
@@ -108,8 +108,8 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	if f.keepController {
 		found = lint.ForController(config, found)
 	}
-	for _, file := range rules {
-		found = append(found, lint.Rules(file)...)
+	for _, file := range lists {
+		found = append(found, lint.File(file)...)
 	}
 	// Review changes codes, and the user may ignore the old one or the new one.
 	found = lint.Review(config, lint.Ignore(slices.Concat(found, lint.Assumptions(config), lint.Analyze(config)), config.Set, all, ignored))

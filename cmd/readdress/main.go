@@ -36,7 +36,7 @@ func commands() []command {
 			"-f shop.yaml https://shop.example/api/cart", runExplain},
 		{"play", "[-f FILE…]", "try manifests and URLs in a browser",
 			"-f shop.yaml", runPlay},
-		{"lint", "-f FILE… [FILE…]", "report problems in manifests and rule files",
+		{"lint", "-f FILE… [FILE…]", "report problems in manifests, rules and entries",
 			"-keep-controller -fail-on error shop.yaml", runLint},
 		{"test", "TABLE…", "check requests against expected results",
 			"-min-coverage 80 table.yaml", runTest},

@@ -11,7 +11,8 @@ import (
 // the rules of p for hook h, and passes a rewritten copy of the request to
 // next. The copy is made by [WithInverse], so [ModifyResponse] works. To run
 // two hooks, nest two handlers with BeforeLocation outermost; use [Transport]
-// for Forward.
+// for Forward. Rules of a hook that nothing runs have no effect, which
+// [rewrite.Program.LintFor] reports.
 //
 // A rejected URL gets 400 Bad Request with the error text, and next is not
 // called. A nil in uses safe defaults. If p is nil or has no rules for h, the

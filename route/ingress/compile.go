@@ -88,9 +88,24 @@ func (c *compiler) program(rules []rewrite.Rule, hooks ...rewrite.Hook) *rewrite
 	}
 	p, err := c.rules(rules, &c.lastRewrite)
 	if err != nil {
+		faults, _ := errors.AsType[rewrite.RuleErrors](err)
+		for _, f := range faults {
+			if errors.Is(f.Err, rewrite.ErrNoAllowedHosts) {
+				f.Err = noAllowedHosts{}
+			}
+		}
 		c.fault("Rules: %w", err)
 	}
 	return p
+}
+
+// noAllowedHosts is rewrite.ErrNoAllowedHosts for a caller whose options are in a Cluster.
+type noAllowedHosts struct{}
+
+func (noAllowedHosts) Unwrap() error { return rewrite.ErrNoAllowedHosts }
+
+func (noAllowedHosts) Error() string {
+	return "lets the request choose the host: " + Suggest(OptionAllowedHosts).String()
 }
 
 // A memo is the last rules that were compiled for one purpose. Neighbouring

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -156,7 +157,9 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 			}
 		}
 		program, err := c.rules(r.Rules, &c.lastRedirect)
-		if err != nil {
+		if err != nil && slices.ContainsFunc(r.Rules, hasFragment) {
+			fault("Rules: %w; rules cannot write a fragment: for one, set Pattern and Template in their place", err)
+		} else if err != nil {
 			fault("Rules: %w", err)
 		}
 		out.program = program
@@ -165,6 +168,12 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 		return nil, errors.Join(faults...)
 	}
 	return out, nil
+}
+
+// hasFragment reports whether the text that a rule writes has a "#".
+func hasFragment(r rewrite.Rule) bool {
+	args := r.Action.Args()
+	return len(args) > 0 && strings.Contains(args[len(args)-1], "#")
 }
 
 func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {

@@ -17,7 +17,7 @@ const (
 	OptionCompat        Option = "compat"         // the mode Compat
 	OptionClasses       Option = "classes"        // Cluster.Classes
 	OptionConfigMap     Option = "config-map"     // dialects.Options.ConfigMapNames
-	OptionAllowedHosts  Option = "allowed-hosts"  // rewrite.Options.AllowedHosts
+	OptionAllowedHosts  Option = "allowed-hosts"  // Cluster.Rewrite.AllowedHosts
 	OptionRedirectHosts Option = "redirect-hosts" // bfe.Options.RedirectHosts
 	OptionSections      Option = "sections"       // gateway.WriteOptions.Sections
 	OptionDropIn        Option = "drop-in"        // dialects.Options.DropIn
@@ -56,7 +56,7 @@ func (r *Remedy) advice(o Option) (action, inGo string) {
 	case OptionConfigMap:
 		return "select one", "by its name"
 	case OptionAllowedHosts:
-		return "list the hosts that it may choose", "in Options.AllowedHosts"
+		return "list the hosts that it may choose", "in Cluster.Rewrite.AllowedHosts"
 	case OptionRedirectHosts:
 		return "list other hosts", "in Options.RedirectHosts"
 	case OptionSections:

@@ -135,6 +135,14 @@ const (
 	// CodeNoWeight: all backends of an entry have weight 0, so it answers 500.
 	// Fix: give a backend a Weight of 1 or more.
 	CodeNoWeight Code = "no-weight"
+	// CodeRuleNeverMatches: a rule compiles but can never match, or inserts as literal text
+	// what looks like a capture. Rules see the escaped path without its query, and a prefix
+	// is literal text. Fix: change the rule as the message says, or remove it.
+	CodeRuleNeverMatches Code = "rule-never-matches"
+	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, or a
+	// regular expression matches no escaped path. Fix: change the path or its type as the
+	// message says.
+	CodeRouteNeverMatches Code = "route-never-matches"
 	// CodeShadowed: a route is unreachable because another gets all its requests.
 	// Fix: remove one, or change its host, path or conditions.
 	CodeShadowed Code = "shadowed"

@@ -59,6 +59,9 @@ func badEntry(e *Entry, err error) Problem {
 	if rule, ok := errors.AsType[*rewrite.RuleError](err); ok {
 		p.Origin = rule.Origin
 	}
+	if errors.Is(err, rewrite.ErrNoAllowedHosts) {
+		p.Remedy = Suggest(OptionAllowedHosts)
+	}
 	return p
 }
 

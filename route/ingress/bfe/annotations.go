@@ -3,6 +3,7 @@ package bfe
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -85,6 +86,7 @@ func (s *settings) readRewrites(dialect.Value) {
 	}
 	s.reportRewrites(ingress.Warning, plan.Warnings)
 	for _, r := range plan.Rules {
+		s.checkStar(r)
 		if export.Stripped(r.Action) > export.Stripped(s.strip.Action) {
 			s.strip = r
 		}
@@ -96,11 +98,26 @@ func (s *settings) readRewrites(dialect.Value) {
 	}
 }
 
+// checkStar reports a "*" in a path, for which the controller refuses the Ingress.
+func (s *settings) checkStar(r rewrite.Rule) {
+	isPath := slices.Contains([]rewrite.Op{rewrite.OpSetPath, rewrite.OpAddPathPrefix, rewrite.OpTrimPathPrefix}, r.Action.Op())
+	if !isPath || !strings.Contains(r.Action.Args()[0], "*") {
+		return
+	}
+	const detail = `%s has a "*", which is not a wildcard here, and the controller refuses it: remove it`
+	if path := quote(r.Action.Args()[0]); s.opts.Mode == ingress.Compat && s.opts.RefuseLikeController {
+		s.Fail(class.Rewrite, CodeStar, r.Origin, detail, path)
+	} else {
+		s.Warn(CodeStar, r.Origin, detail, path)
+	}
+}
+
 func (s *settings) reportRewrites(severity ingress.Severity, list annotation.ErrorList) {
 	for _, e := range list {
 		p := ingress.Problem{Severity: severity, Code: CodeRewrite, Source: s.Source, Detail: e.Detail, Err: e}
 		if errors.Is(e.Err, rewrite.ErrNoAllowedHosts) {
 			p.Remedy = ingress.Suggest(ingress.OptionAllowedHosts)
+			p.Detail = "lets the request choose the host: " + p.Remedy.String()
 		}
 		if e.Key != "" {
 			p.Origin = rewrite.Origin{Key: e.Key, Index: e.Index, Offset: e.Offset}

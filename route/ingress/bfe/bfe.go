@@ -28,6 +28,9 @@ type Options struct {
 	RedirectHosts []string
 	// Mode, if it is Compat, derives no reverse mapping from the rewrites.
 	Mode ingress.Mode
+	// RefuseLikeController makes Compat answer 500 where the controller refuses an Ingress
+	// for a "*" in the path of a rewrite. By default the "*" is literal text, with a warning.
+	RefuseLikeController bool
 }
 
 // New returns the rewriter for Ingresses of class bfe, or of no known class and
@@ -38,7 +41,7 @@ func New(opts *Options) ingress.Rewriter {
 	match := func(in *ingress.Ingress, c *ingress.Cluster) bool {
 		return c.Claims(in, []string{Name}, table.Prefixes)
 	}
-	return ingress.Each(Name, match, o.translate)
+	return rewriter{ingress.Each(Name, match, o.translate)}
 }
 
 // A translator makes the entries of one Ingress.
@@ -90,8 +93,10 @@ func (t *translator) isExpected(p ingress.Problem) bool {
 }
 
 func (t *translator) reportGroup(g *group) {
-	if r := t.For(t.Source); g.fault != nil {
+	if r := t.For(t.Source); g.fault != nil && g.used {
 		r.Fail(class.Rewrite, CodeWeight, g.origin(g.fault.at), "group %s: %s", quote(g.name), g.fault.detail)
+	} else if g.fault != nil {
+		r.Error(CodeWeight, g.origin(g.fault.at), "group %s: %s", quote(g.name), g.fault.detail)
 	}
 	if !g.used {
 		t.Warn(CodeWeight, g.origin(g.offset), "no path has Service %s as its backend: write the name of the group there", quote(g.name))

@@ -11,6 +11,9 @@ const (
 	//
 	// Problem.Err is the *annotation.Error.
 	CodeRewrite ingress.Code = "bfe-rewrite"
+	// CodeStar: the path of a rewrite contains "*", which the controller rejects. It is literal
+	// text here, or, where the controller is predicted, the paths answer 500. Fix: remove the "*".
+	CodeStar ingress.Code = "bfe-star"
 	// CodeRouter: router.header or router.cookie is malformed or can never match, so
 	// the Ingress is not served. Fix: use the form "name: value".
 	CodeRouter ingress.Code = "bfe-router"

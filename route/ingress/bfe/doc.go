@@ -17,6 +17,7 @@
 //
 // Every pathType but Exact is Prefix. A rule without a host matches every host,
 // and "*.name" matches one label. Any other "*" in a host or path is an error.
+// On one path, a cookie and a header together come first, then a cookie, then a header.
 //
 // # mod_rewrite
 //

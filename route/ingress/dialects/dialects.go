@@ -70,7 +70,7 @@ type Options struct {
 	// RefuseLikeController makes Compat refuse what the real controller would refuse,
 	// even where that takes a working route offline. Set it to predict a controller, as
 	// the readdress tool does; DropIn implies it. By default such routes are served.
-	// [nginx.Options] lists the cases.
+	// [nginx.Options] and [bfe.Options] list the cases.
 	RefuseLikeController bool
 	// HasCertificate tells which hosts can be redirected to https; see [nginx.Options].
 	HasCertificate func(nginx.Host) bool
@@ -95,7 +95,7 @@ func All(opts *Options) []ingress.Registration {
 		{Rewriter: o.traefik()},
 		{Rewriter: contour.New(Contour(o))},
 		{Rewriter: o.kong()},
-		{Rewriter: bfe.New(&bfe.Options{Mode: o.Mode, RedirectHosts: o.RedirectHosts})},
+		{Rewriter: bfe.New(&bfe.Options{Mode: o.Mode, RedirectHosts: o.RedirectHosts, RefuseLikeController: o.RefuseLikeController || o.DropIn})},
 	}
 }
 

@@ -61,7 +61,8 @@ func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
 // the caller must not modify them afterwards.
 //
 // The problems are those of [ingress.Build]: an entry that does not compile answers
-// 500, and the others are served.
+// 500, and the others are served. They are followed by notes with the findings of
+// [rewrite.Program.Lint] and [route.Table.Lint].
 func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	if opts == nil {
 		opts = &Options{}
@@ -71,12 +72,20 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 		s.input = *opts.Input
 	}
 	var problems []ingress.Problem
-	s.table, problems = ingress.Build(entries, opts.Cluster, s.add)
+	indexes, next := make([]int, 0, len(entries)), 0 // of each route's entry
+	s.table, problems = ingress.Build(entries, opts.Cluster, func(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error) {
+		r, err := s.add(e, compiled)
+		if err == nil {
+			indexes = append(indexes, next)
+		}
+		next++
+		return r, err
+	})
 	paths := make([]overlap.Path, len(s.routes))
 	for i, r := range s.routes {
 		r.path, paths[i].Of = &paths[i], &r.Entry.Pattern
 	}
-	return s, problems
+	return s, append(problems, s.lint(indexes, opts.Cluster)...)
 }
 
 func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error) {

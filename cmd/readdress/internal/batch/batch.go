@@ -203,7 +203,7 @@ func (q *Question) compile() (p program, _ *Error) {
 	}
 	for _, e := range p.Lint() {
 		p.warnings = append(p.warnings, lint.Diagnostic{
-			At: manifests.Position{File: "rules"}, Level: ingress.Warning, Code: string(lint.CodeRuleNeverMatches), Detail: e.Error(),
+			At: manifests.Position{File: "rules"}, Level: ingress.Warning, Code: string(ingress.CodeRuleNeverMatches), Detail: e.Error(),
 		})
 	}
 	return p, nil

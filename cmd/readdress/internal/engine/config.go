@@ -15,12 +15,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// A Config is what manifests or rules compile to. It does not change.
+// A Config is what manifests, rules or entries compile to. It does not change.
 type Config struct {
 	// RewritesOnly is set if the configuration says nothing about backends.
 	RewritesOnly bool
 	// Rules is set if the configuration is a rule file.
 	Rules *RuleFile
+	// Entries is set if it is a file of entries.
+	Entries *EntryFile
 
 	Set         *manifests.Set
 	Decisions   []ingress.Decision

@@ -43,7 +43,9 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 			x.Cleaned = client.String()
 		}
 		c.explainRoute(x, r, trace)
-		c.explainClaims(x, a.Site)
+		if c.Entries == nil { // no dialect reads those
+			c.explainClaims(x, a.Site)
+		}
 	} else {
 		x.Hint = hint(u)
 	}

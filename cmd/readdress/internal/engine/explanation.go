@@ -226,7 +226,15 @@ func (c *Config) locate(source ingress.Source, origin rewrite.Origin) *Position 
 	if c.Rules != nil {
 		return c.Rules.Locate(origin)
 	}
-	return NewPosition(c.Set.Locate(source, origin))
+	return NewPosition(c.Locate(source, origin))
+}
+
+// Locate returns the position of a place in the manifests, or in the file of entries.
+func (c *Config) Locate(source ingress.Source, origin rewrite.Origin) manifests.Position {
+	if c.Entries != nil {
+		return c.Entries.locate(source, origin)
+	}
+	return c.Set.Locate(source, origin)
 }
 
 func headerOps(list []ingress.HeaderOp) []HeaderOp {

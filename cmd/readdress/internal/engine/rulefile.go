@@ -1,23 +1,20 @@
 package engine
 
-// This file reads rules in the JSON form of package rewrite.
+// This file reads rules in the JSON and YAML forms of package rewrite.
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
+	"path"
 	"sort"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
-
-// MaxRuleFile is the largest size of a rule file in bytes.
-const MaxRuleFile = 4 << 20
 
 // A RuleFile is a list of rules that applies to every request.
 type RuleFile struct {
@@ -30,30 +27,11 @@ type RuleFile struct {
 	options *rewrite.Options
 }
 
-var (
-	manifestKey = regexp.MustCompile(`["'](apiVersion|kind|metadata)["']\s*:|[\s{,](apiVersion|kind|metadata):\s`)
-	actionKey   = regexp.MustCompile(`\baction["']?\s*:`)
-)
-
-// IsRules reports whether a file, or its beginning, is meant as rules: it has an
-// action and nothing of a manifest. With anyList, a JSON list needs no action. The text
-// is not parsed, so that a broken file gets the errors of its own format.
-func IsRules(data []byte, anyList bool) bool {
-	text := strings.TrimSpace(plainText(data))
-	if text == "" || !strings.Contains("[{/-", text[:1]) || manifestKey.MatchString(text) {
-		return false
-	}
-	return anyList && text[0] == '[' || actionKey.MatchString(text)
-}
-
-// plainText returns a file in UTF-8 with Unix line endings.
-func plainText(data []byte) string { return strings.Join(document.Lines(data), "\n") }
-
-// ReadRules compiles a rule file. The error says that it is not a JSON list; mistakes
+// ReadRules compiles a rule file. The error says that it is not a list; mistakes
 // in single rules are its Faults.
 func ReadRules(name string, data []byte, opts *Options) (*RuleFile, error) {
-	if len(data) > MaxRuleFile {
-		return nil, fmt.Errorf("%s: a rule file is limited to %d MiB: shorten it", name, MaxRuleFile>>20)
+	if len(data) > MaxListFile {
+		return nil, fmt.Errorf("%s: a rule file is limited to %d MiB: shorten it", name, MaxListFile>>20)
 	}
 	f := &RuleFile{Name: name, options: &rewrite.Options{AllowedHosts: opts.Hosts}}
 	text, offset := plainText(data), 0
@@ -61,26 +39,64 @@ func ReadRules(name string, data []byte, opts *Options) (*RuleFile, error) {
 		f.lines = append(f.lines, offset)
 		offset += len(line)
 	}
-	if start := strings.TrimSpace(text); !strings.HasPrefix(start, "[") {
-		return nil, f.errorAt(strings.Index(text, start), `rules must be in a list, in JSON without comments: write [{"action": ...}]`)
+	read := f.readJSON
+	if isYAML(name, text) {
+		read = f.readYAML
 	}
-	// ParseRules has the offset of a syntax error only in its message.
-	_, syntax := jsonread.Parse(text)
-	if syntax = cmp.Or(syntax, jsonread.CheckText(text)); syntax != nil {
-		return nil, f.errorAt(syntax.Offset, syntax.Err.Error()+commaAdvice(text, syntax.Offset))
-	}
-	var err error
-	if f.rules, err = rewrite.ParseRules([]byte(text), ""); err == nil {
+	err := read(text)
+	if err == nil && f.Faults == nil {
 		f.Program, err = rewrite.Compile(f.rules, f.options)
 	}
 	faults, ok := errors.AsType[rewrite.RuleErrors](err)
-	if !ok {
-		return f, err
+	if !ok && err != nil {
+		return nil, err
 	}
 	for _, fault := range faults {
 		f.Faults = append(f.Faults, f.locateError(*opts.Wording.RuleError(fault)))
 	}
 	return f, nil
+}
+
+// isYAML reports whether a rule file is meant as YAML. One that is meant as JSON is not read
+// as YAML, although that would accept some of its mistakes, because ParseRules does not.
+func isYAML(name, text string) bool {
+	start := text[len(preamble.FindString(text)):]
+	switch extension := strings.ToLower(path.Ext(name)); {
+	case extension == ".json", json.Valid([]byte(text)):
+		return false
+	case extension == ".yaml", extension == ".yml":
+		return true
+	}
+	return strings.HasPrefix(start, "-")
+}
+
+func (f *RuleFile) readJSON(text string) (err error) {
+	if start := strings.TrimSpace(text); !strings.HasPrefix(start, "[") {
+		return f.errorAt(strings.Index(text, start), `rules must be in a list, in JSON without comments: write [{"action": ...}]`)
+	}
+	// ParseRules has the offset of a syntax error only in its message.
+	_, syntax := jsonread.Parse(text)
+	if syntax = cmp.Or(syntax, jsonread.CheckText(text)); syntax != nil {
+		return f.errorAt(syntax.Offset, syntax.Err.Error()+commaAdvice(text, syntax.Offset))
+	}
+	f.rules, err = rewrite.ParseRules([]byte(text), "")
+	return err
+}
+
+func (f *RuleFile) readYAML(text string) error {
+	l, err := parseList(f.Name, []byte(text), "rules")
+	if err != nil {
+		return err
+	}
+	f.rules = make([]rewrite.Rule, len(l.items))
+	for i := range f.rules {
+		if fault := l.decode(i, "rule", f.rules[i].UnmarshalYAML); fault != nil {
+			f.Faults = append(f.Faults, fault)
+		}
+		at := l.locate(i, "")
+		f.rules[i].Origin = rewrite.Origin{Index: i, Offset: f.lines[at.Line-1] + at.Column - 1}
+	}
+	return nil
 }
 
 // commaAdvice returns the remedy for a syntax error at offset that comes from adding or
@@ -100,15 +116,12 @@ func commaAdvice(text string, offset int) string {
 }
 
 // Err joins the faults.
-func (f *RuleFile) Err() error {
-	var errs []error
-	for _, fault := range f.Faults {
-		errs = append(errs, fault)
-	}
-	return errors.Join(errs...)
-}
+func (f *RuleFile) Err() error { return joinFaults(f.Faults) }
 
-// NeverMatching describes the rules that compile but can never match.
+// Describe implements ListFile.
+func (f *RuleFile) Describe() string { return f.Name + " is a rule file" }
+
+// NeverMatching describes the findings of rewrite.Program.Lint.
 func (f *RuleFile) NeverMatching() (list []*manifests.Error) {
 	for _, e := range f.Program.Lint() {
 		list = append(list, f.locateError(*e))

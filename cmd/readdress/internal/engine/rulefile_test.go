@@ -16,7 +16,7 @@ func TestRuleFileEncodings(t *testing.T) {
 		"CR":              strings.ReplaceAll(text, "\n", "\r"),
 		"UTF-16":          "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00",
 	} {
-		assert.True(t, IsRules([]byte(data), false), name)
+		assert.Equal(t, Rules, FormatOf([]byte(data), false), name)
 		f, err := ReadRules("f", []byte(data), &Options{})
 		require.NoError(t, err, name)
 		require.Len(t, f.NeverMatching(), 1, name)
@@ -24,20 +24,25 @@ func TestRuleFileEncodings(t *testing.T) {
 	}
 }
 
-func TestIsRules(t *testing.T) {
-	for text, want := range map[string]bool{
-		`[{"action": {"deleteQuery": ["kind", "apiVersion", "metadata"]}}]`: true,
-		"// a comment\n[{\"action\": ":                                      true,
-		`[{"spec": {"action": "DENY"}, "kind": "AuthorizationPolicy"}]`:     false,
-		"---\nkind: AuthorizationPolicy\nspec: {action: DENY}":              false,
-		"[]": false,
-		"":   false,
+func TestFormatOf(t *testing.T) {
+	for text, want := range map[string]Format{
+		`[{"action": {"deleteQuery": ["kind", "apiVersion", "metadata", "path"]}}]`: Rules,
+		"// a comment\n[{\"action\": ":                                              Rules,
+		"# upstream: a\n---\n- action: {setPath: /a}":                               Rules,
+		`[{"source": {"kind": "Ingress"}, "upstream": "a:80"}]`:                     Entries,
+		"- path: /a\n  rules: [{action: {setPath: /a}}]":                            Entries,
+		"- op: add\n  path: /spec":                                                  Manifests,
+		"- apiVersion: v1\n  spec: {path: /a}":                                      Manifests,
+		`[{"spec": {"action": "DENY"}, "kind": "AuthorizationPolicy"}]`:             Manifests,
+		"---\nkind: AuthorizationPolicy\nspec: {action: DENY}":                      Manifests,
+		"[]": Manifests,
+		"":   Manifests,
 	} {
-		assert.Equal(t, want, IsRules([]byte(text), false), text)
+		assert.Equal(t, want, FormatOf([]byte(text), false), text)
 	}
 }
 
 func TestRuleFileLimit(t *testing.T) {
-	_, err := ReadRules("f", make([]byte, MaxRuleFile+1), &Options{})
+	_, err := ReadRules("f", make([]byte, MaxListFile+1), &Options{})
 	assert.ErrorContains(t, err, "limited to 4 MiB")
 }

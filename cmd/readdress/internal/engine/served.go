@@ -39,7 +39,7 @@ func (c *Config) Reopened() *Config {
 			closed = closed || unenforced
 		}
 	}
-	if !closed {
+	if !closed || c.Entries != nil {
 		return c
 	}
 	opts := c.opts

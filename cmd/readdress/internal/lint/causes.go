@@ -43,7 +43,7 @@ func (s served) drops(d *Diagnostic) bool {
 }
 
 func isRoute(s ingress.Source) bool {
-	return s.Kind == "Ingress" || s.Kind == "HTTPRoute" || s.Kind == "HTTPProxy"
+	return s.Kind == "Ingress" || s.Kind == "HTTPRoute" || s.Kind == "HTTPProxy" || s.Kind == engine.EntryKind
 }
 
 var (
@@ -94,6 +94,9 @@ func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []
 	routes, named := servedBy(c), make(map[string]bool)
 	affected := make(map[ingress.Source]bool) // a large object may have many diagnostics
 	affects := func(d *Diagnostic) bool {
+		if c.Entries != nil { // a file is small enough to show all that is left out
+			return true
+		}
 		if d.source.Kind == "" || d.Code == string(manifests.CodeDuplicate) { // only the position tells these apart
 			return c.Set.Affects(d.problem(), u, chosen)
 		}

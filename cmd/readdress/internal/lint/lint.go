@@ -74,7 +74,7 @@ func Run(c *engine.Config) []Diagnostic {
 	for i := range c.Problems {
 		list = append(list, FromProblem(c, c.Problems[i]))
 	}
-	return Sorted(list)
+	return Sorted(weighSlips(c, list))
 }
 
 func fromSet(c *engine.Config, p manifests.Problem) Diagnostic {
@@ -87,7 +87,7 @@ func fromSet(c *engine.Config, p manifests.Problem) Diagnostic {
 // FromProblem returns the diagnostic of a problem.
 func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
 	set := c.Set
-	locate := set.Locate
+	locate := c.Locate
 	if aboutKey(&p) {
 		locate = set.LocateKey
 	}
@@ -110,13 +110,13 @@ func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
 		d.Detail += "; it counts as missing because the files contain other Services: add it, or leave all Services out"
 	}
 	for _, r := range p.Related {
-		d.Related = append(d.Related, placeOf(set, r))
+		d.Related = append(d.Related, placeOf(c, r))
 	}
 	return d
 }
 
-func placeOf(set *manifests.Set, s ingress.Source) string {
-	return strings.TrimSpace(s.String() + " " + set.Locate(s, rewrite.Origin{}).String())
+func placeOf(c *engine.Config, s ingress.Source) string {
+	return strings.TrimSpace(s.String() + " " + c.Locate(s, rewrite.Origin{}).String())
 }
 
 // aboutKey reports whether a problem is with the name of an annotation or field,

@@ -36,7 +36,7 @@ func Review(c *engine.Config, list []Diagnostic) []Diagnostic {
 			j := slices.IndexFunc(earlier, func(other ingress.Source) bool { return !c.Apart(d.source, other) })
 			same := strings.Contains(d.Detail, "the same host, path and conditions")
 			if same && j >= 0 {
-				d.Related = []string{placeOf(c.Set, earlier[j])}
+				d.Related = []string{placeOf(c, earlier[j])}
 				continue
 			}
 			if same {

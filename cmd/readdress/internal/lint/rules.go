@@ -1,29 +1,71 @@
 package lint
 
+// This file has the diagnostics of files of rules and entries, and of what the Lint methods of
+// packages rewrite and route find elsewhere.
+
 import (
+	"slices"
+
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// The codes for rule files.
-const (
-	// CodeRuleInvalid: a rule does not compile, so its file cannot be used.
-	// Fix: correct the value named in the message.
-	CodeRuleInvalid ingress.Code = "rule-invalid"
-	// CodeRuleNeverMatches: a rule compiles but can never match, or has {id} in its
-	// replacement where ${id} was meant. Rules see the escaped
-	// path without its query, and a prefix is literal text.
-	// Fix: change the rule as the message says, or remove it.
-	CodeRuleNeverMatches ingress.Code = "rule-never-matches"
-)
+// CodeRuleInvalid: a rule does not compile, so its file cannot be used.
+// Fix: correct the value named in the message.
+const CodeRuleInvalid ingress.Code = "rule-invalid"
+
+// File returns all diagnostics of a file of rules or entries.
+func File(file engine.ListFile) []Diagnostic {
+	if rules, ok := file.(*engine.RuleFile); ok {
+		return Rules(rules)
+	}
+	c, err := file.Config()
+	if err != nil {
+		return located(file.(*engine.EntryFile).Faults, ingress.Error, ingress.CodeBadEntry)
+	}
+	return append(Run(c), Analyze(c)...)
+}
 
 // Rules returns the diagnostics of a rule file.
-func Rules(f *engine.RuleFile) (list []Diagnostic) {
-	for _, e := range f.Faults {
-		list = append(list, Diagnostic{At: e.Position, Level: ingress.Error, Code: string(CodeRuleInvalid), Detail: e.Detail})
-	}
-	for _, e := range f.NeverMatching() {
-		list = append(list, Diagnostic{At: e.Position, Level: ingress.Warning, Code: string(CodeRuleNeverMatches), Detail: e.Detail})
+func Rules(f *engine.RuleFile) []Diagnostic {
+	return append(located(f.Faults, ingress.Error, CodeRuleInvalid), located(f.NeverMatching(), ingress.Warning, ingress.CodeRuleNeverMatches)...)
+}
+
+func located(errs []*manifests.Error, level ingress.Severity, code ingress.Code) (list []Diagnostic) {
+	for _, e := range errs {
+		list = append(list, Diagnostic{At: e.Position, Level: level, Code: string(code), Detail: e.Detail})
 	}
 	return list
+}
+
+// weighSlips raises the library's notes about rules to warnings, and in a file of entries also
+// those about paths and weights. It removes those for which a dialect has a better diagnostic.
+func weighSlips(c *engine.Config, list []Diagnostic) []Diagnostic {
+	isSlip := func(d Diagnostic) bool {
+		return d.Code == string(ingress.CodeRuleNeverMatches) || d.Code == string(ingress.CodeRouteNeverMatches) || d.Code == string(ingress.CodeNoWeight)
+	}
+	if !slices.ContainsFunc(list, isSlip) {
+		return list
+	}
+	type place struct {
+		source ingress.Source
+		key    string
+	}
+	covered := make(map[place]bool)
+	for i := range list {
+		switch d := &list[i]; {
+		case isSlip(*d) && (c.Entries != nil || d.Code == string(ingress.CodeRuleNeverMatches)):
+			d.Level = ingress.Warning
+		case isSlip(*d), d.Level == ingress.Note, c.Entries != nil:
+		case slices.Contains(misdirecting, d.Code):
+			covered[place{source: pathOf(d.source)}] = true
+		case d.Key != "":
+			covered[place{pathOf(d.source), d.Key}] = true
+		}
+	}
+	return slices.DeleteFunc(list, func(d Diagnostic) bool {
+		path := pathOf(d.source)
+		return isSlip(d) && (covered[place{source: path}] || covered[place{path, d.Key}] || covered[place{path.Object(), d.Key}])
+	})
 }

@@ -122,6 +122,8 @@ func (c *compiled) load() (err error) {
 	for _, f := range files {
 		if f.isMesh() {
 			meshes = append(meshes, f)
+		} else if engine.FormatOf([]byte(f.Text), false) == engine.Entries {
+			errs = append(errs, fmt.Errorf("%s is a file of entries, which the playground does not read: use readdress explain", f.Name))
 		} else {
 			errs = append(errs, set.Read(f.Name, strings.NewReader(f.Text)))
 		}
@@ -190,7 +192,7 @@ func (f File) isBlank() bool {
 	return true
 }
 
-func (f File) isRules() bool { return engine.IsRules([]byte(f.Text), true) }
+func (f File) isRules() bool { return engine.FormatOf([]byte(f.Text), true) == engine.Rules }
 
 // isMesh reports whether a file is a mesh configuration with visibility settings.
 func (f File) isMesh() bool {

@@ -1,0 +1,3 @@
+# readdress lint routes.yaml
+- path: /assets/*
+  upstream: assets.internal:80

@@ -1,0 +1,103 @@
+package engine
+
+// This file reads a list of entries, which is a configuration without Kubernetes.
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// EntryKind is the Kind of the Source of an entry in an EntryFile. Its Name is the entry's index.
+const EntryKind = "Entry"
+
+// An EntryFile is a list of entries in the JSON or YAML form of package ingress.
+type EntryFile struct {
+	Name   string
+	Faults []*manifests.Error // of the entries that cannot be decoded
+
+	list    *list
+	entries []ingress.Entry
+	opts    Options
+}
+
+// ReadEntries decodes a file of entries. The error says that it is not a list; mistakes in
+// single entries are its Faults.
+func ReadEntries(name string, data []byte, opts *Options) (*EntryFile, error) {
+	if len(data) > MaxListFile {
+		return nil, fmt.Errorf("%s: a file of entries is limited to %d MiB: shorten it", name, MaxListFile>>20)
+	}
+	l, err := parseList(name, data, "entries")
+	if err != nil {
+		return nil, err
+	}
+	f := &EntryFile{Name: name, list: l, entries: make([]ingress.Entry, len(l.items)), opts: *opts}
+	for i := range f.entries {
+		e := &f.entries[i]
+		if fault := l.decode(i, "entry", e.UnmarshalYAML); fault != nil {
+			f.Faults = append(f.Faults, fault)
+		}
+		e.Source = ingress.Source{Kind: EntryKind, Name: strconv.Itoa(i), Rule: -1}
+		setOrigins(e)
+	}
+	return f, nil
+}
+
+// setOrigins gives each rule of e its key and index, by which Locate finds it.
+func setOrigins(e *ingress.Entry) {
+	set := func(key string, rules []rewrite.Rule) {
+		index := 0
+		for i := range rules {
+			if rules[i].Origin == (rewrite.Origin{}) { // strip_prefix has one, and is not in the list
+				rules[i].Origin = rewrite.Origin{Key: key, Index: index}
+				index++
+			}
+		}
+	}
+	set("rules", e.Rules)
+	if e.Redirect != nil {
+		set("redirect.rules", e.Redirect.Rules)
+	}
+	for i := range e.Backends {
+		set(fmt.Sprintf("backends[%d].forward_rules", i), e.Backends[i].Rules)
+	}
+}
+
+// Describe implements ListFile.
+func (f *EntryFile) Describe() string { return f.Name + " is a file of entries" }
+
+// Config implements ListFile.
+func (f *EntryFile) Config() (*Config, error) {
+	if err := joinFaults(f.Faults); err != nil {
+		return nil, err
+	}
+	c := &Config{Entries: f, Set: new(manifests.Set), Wording: f.opts.Wording, opts: f.opts, rewrite: &rewrite.Options{AllowedHosts: f.opts.Hosts}}
+	c.site, c.Problems = site.New(f.entries, &site.Options{Cluster: &ingress.Cluster{Rewrite: c.rewrite}})
+	for i := range f.entries {
+		if e := &f.entries[i]; e.Closed == ingress.CodeUnenforced {
+			c.Problems = append(c.Problems, ingress.Problem{
+				Code: e.Closed, Source: e.Source, Origin: rewrite.Origin{Key: "policies"},
+				Detail: "a file cannot hold what enforces a guard, so the path answers 500: apply the policy in the proxy, and give it handled: true",
+			})
+		}
+	}
+	c.addTable(EntryKind, c.site, c.addSite)
+	return c, nil
+}
+
+// locate returns the position of an entry, or of the key or rule that origin names.
+func (f *EntryFile) locate(source ingress.Source, origin rewrite.Origin) manifests.Position {
+	i, err := strconv.Atoi(source.Name)
+	if err != nil || i < 0 || i >= len(f.entries) {
+		return manifests.Position{}
+	}
+	path := fmt.Sprintf("%s[%d]", origin.Key, origin.Index)
+	if f.list.items[i].Get("forward_rules") != nil && origin.Key == "backends[0].forward_rules" {
+		path = fmt.Sprintf("forward_rules[%d]", origin.Index) // of a lone upstream
+	}
+	return f.list.locate(i, path)
+}

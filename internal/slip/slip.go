@@ -1,0 +1,61 @@
+// Package slip finds the syntax of patterns and captures in text that is taken literally.
+// Each function returns the offset of the first sign, or -1.
+package slip
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/readdress/readdress/internal/pathtemplate"
+)
+
+// Regex finds text that is typical of a regular expression.
+func Regex(path string) int {
+	for _, sign := range []string{"^", "(.*)", "(.+)", "|", "([", "/.*", "/.+"} {
+		if i := strings.Index(path, sign); i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// RouterParameter finds a segment such as :id, * or *rest, which many routers read as a parameter.
+func RouterParameter(path string) int {
+	offset := 0
+	for segment := range strings.SplitSeq(path, "/") {
+		if name, ok := strings.CutPrefix(segment, ":"); ok && pathtemplate.IsName(name) || strings.HasPrefix(segment, "*") {
+			return offset
+		}
+		offset += len(segment) + 1
+	}
+	return -1
+}
+
+// A Reference is a way to insert a capture or a parameter into a replacement.
+type Reference uint8
+
+// The references, which can be combined with |.
+const (
+	Backslash Reference = 1 << iota // \1
+	Colon                           // :slug, as a whole segment or query value, or before an extension
+	Dollar                          // $1 and ${name}
+	Braces                          // {name}
+)
+
+// references has a group for each Reference, in their order.
+var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9]|\$\{\w+\})|(\{\w+(?:\.\.\.)?\})`)
+
+// Find returns the first of the references in kinds, and its offset.
+func (kinds Reference) Find(text string) (found string, offset int) {
+	if !strings.ContainsAny(text, `\:${`) {
+		return "", -1
+	}
+	for _, match := range references.FindAllStringSubmatchIndex(text, -1) {
+		for group := 1; 2*group < len(match); group++ {
+			if from, to := match[2*group], match[2*group+1]; from >= 0 && kinds&(1<<(group-1)) != 0 {
+				return text[from:to], from
+			}
+		}
+	}
+	return "", -1
+}

@@ -1,0 +1,106 @@
+package rewrite
+
+// Finding references to captures, and URLs, that a rule writes as plain text.
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
+)
+
+// checkReplacement checks the text that s writes.
+func (l *linter) checkReplacement(s *step) {
+	const anyReference = slip.Backslash | slip.Colon | slip.Dollar | slip.Braces
+	last := len(s.action.args) - 1
+	switch s.action.op {
+	case OpRewritePath, OpReplacePathRegex:
+		l.checkRegexTemplate(s, s.expression())
+	case OpRewritePathTemplate:
+		l.checkReferences(s, last, slip.Backslash|slip.Colon, "write {name} for a parameter")
+	case OpSetPath:
+		l.checkReferences(s, last, anyReference, "nothing is captured here, so write a fixed path, or use a path template or a regular expression")
+	case OpAddPathPrefix, OpReplacePathPrefix, OpReplacePathText:
+		l.checkReferences(s, last, anyReference, "remove it, because the rest of the path is appended anyway")
+	case OpAddQuery, OpSetQuery:
+		if found, _ := (anyReference &^ slip.Colon).Find(s.action.args[last]); found == s.action.args[last] {
+			l.checkReferences(s, last, anyReference, `nothing is captured here, so put the parameter after a "?" in the replacement of a path template or a regular expression`)
+		}
+	}
+}
+
+// checkReferences reports the first of the references in argument arg.
+func (l *linter) checkReferences(s *step, arg int, kinds slip.Reference, remedy string) {
+	if found, offset := kinds.Find(s.action.args[arg]); offset >= 0 {
+		l.report(s, arg, offset, "inserts "+found+" as literal text: "+remedy)
+	}
+}
+
+// checkRegexTemplate checks the template of RewritePath or ReplacePathRegex.
+func (l *linter) checkRegexTemplate(s *step, expr *regex.Expr) {
+	text := s.action.args[1]
+	if offset, name := missingDollar(text, expr.Names()); offset >= 0 {
+		l.report(s, 1, offset, fmt.Sprintf("inserts {%s} as literal text: write ${%[1]s} for the capture, or %%7B for a brace", name))
+	}
+	if found, offset := (slip.Backslash | slip.Colon).Find(text); offset >= 0 {
+		l.report(s, 1, offset, "inserts "+found+" as literal text: "+captureAdvice(expr, found[1:]))
+	}
+	if offset, digits := longCapture(text); offset >= 0 {
+		remedy := fmt.Sprintf("write ${%s}%s to say so", digits[:1], digits[1:])
+		if n, err := strconv.Atoi(digits); err == nil && n <= expr.Groups() {
+			remedy = fmt.Sprintf("write ${%s} for capture %[1]s, or ${%s}%s", digits, digits[:1], digits[1:])
+		}
+		l.report(s, 1, offset, fmt.Sprintf("reads $%s as capture %s followed by the text %s: %s", digits, digits[:1], digits[1:], remedy))
+	}
+	// In the middle of a path, a URL can be meant.
+	if hasScheme(text) && (expr.Anchored() || expr.First().Slash) {
+		l.report(s, 1, 0, "puts a whole URL into the path: write the path alone, and set the host with a rule of its own, or redirect")
+	}
+}
+
+// captureAdvice says how to insert the group of expr with that name or number.
+func captureAdvice(expr *regex.Expr, group string) string {
+	n, err := strconv.Atoi(group)
+	switch {
+	case slices.Contains(expr.Names(), group):
+		return "write ${" + group + "} for the capture"
+	case err == nil && 0 < n && n <= expr.Groups():
+		return "write $" + group + " for the capture"
+	case expr.Groups() > 0:
+		return "write $1 for the first capture"
+	}
+	return "put a part of the expression in parentheses, and write $1 for it"
+}
+
+// missingDollar returns the offset of the first of names that template has in braces
+// without a "$" before them, or -1.
+func missingDollar(template string, names []string) (offset int, name string) {
+	names = slices.Sorted(slices.Values(names))
+	for piece := range strings.SplitSeq(template, "{") {
+		if name, _, closed := strings.Cut(piece, "}"); closed && name != "" && offset > 0 {
+			if _, known := slices.BinarySearch(names, name); known && !strings.HasSuffix(template[:offset], "${") {
+				return offset - 1, name
+			}
+		}
+		offset += len(piece) + 1
+	}
+	return -1, ""
+}
+
+// longCapture returns the offset of the first "$" in template that several digits follow, or -1.
+func longCapture(template string) (offset int, digits string) {
+	for i := 0; i < len(template); i++ {
+		if template[i] != '$' {
+			continue
+		}
+		rest := template[i+1:]
+		if digits = rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))]; len(digits) > 1 {
+			return i, digits[:min(len(digits), 8)]
+		}
+		i++ // past the second half of $$
+	}
+	return -1, ""
+}

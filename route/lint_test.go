@@ -1,0 +1,66 @@
+package route_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/route"
+)
+
+func ExampleTable_Lint() {
+	table, _ := route.NewTable([]route.Route[string]{
+		{Pattern: route.Pattern{Path: "/assets/*"}, Value: "assets"},
+		{Pattern: route.Pattern{Path: "/café/[0-9]+", Type: route.Regex}, Value: "menu"},
+	}, nil)
+	for _, warning := range table.Lint() {
+		fmt.Println(warning)
+	}
+	// Output:
+	// route 0: Pattern.Path: "/assets/*" can never match as a pattern, because this type of path is literal text: remove the wildcard, because a prefix already matches what is below it
+	// route 1: Pattern.Path: "/café/[0-9]+" can never match, because it sees the escaped path: write %C3%A9 for 'é'
+}
+
+func TestLint(t *testing.T) {
+	for _, c := range []struct {
+		path   string
+		kind   route.PathType
+		advice string // empty if there is no finding
+	}{
+		{"/users/{id}", route.Prefix, "Template"},
+		{"/users/:id", route.Exact, "Template"},
+		{"/users/*/files", route.TextPrefix, "Template"},
+		{"/assets/*", route.Exact, "make the path a prefix"},
+		{"/assets*", route.TextPrefix, "remove the wildcard"},
+		{"/api/(.*)", route.Prefix, "regular expressions"},
+		{"/api/.*", route.Prefix, "regular expressions"},
+		{"/users/:id", route.Template, "write {name}"},
+		{"/{id}/(.*)", route.Template, "regular expressions"},
+		{`/search\?q=.*`, route.RegexFirst, "without the query"},
+		{"/users/{id}", route.Regex, "(?P<name>"},
+		{"/a b", route.Regex, "%20"},
+		{"/a$/b", route.Regex, `\$`},
+
+		{"/users/%7Bid%7D", route.Prefix, ""},
+		{"/v1/books:list", route.Exact, ""},
+		{"/c++/café(2)", route.Prefix, ""},
+		{"/users/{id}/{rest...}", route.Template, ""},
+		{"/caf%c3%a9/(é|e)", route.Regex, ""},
+		{"", route.Regex, ""},
+	} {
+		pattern := route.Pattern{Path: c.path, Type: c.kind}
+		table, _ := route.NewTable([]route.Route[int]{
+			{Pattern: route.Pattern{Path: "invalid/*"}}, {Pattern: pattern}, {Pattern: pattern, When: route.Conditions{Scheme: "https"}},
+		}, nil)
+		switch found := table.Lint(); {
+		case c.advice == "" && found != nil:
+			t.Errorf("%v: %v", pattern, found)
+		case c.advice == "":
+		case len(found) != 2 || found[0].Index != 1 || found[1].Index != 2 || !strings.Contains(found[0].Error(), c.advice):
+			t.Errorf("%v: got %v, want findings for routes 1 and 2 with %q", pattern, found, c.advice)
+		}
+	}
+	if found := (*route.Table[int])(nil).Lint(); found != nil {
+		t.Error(found)
+	}
+}
