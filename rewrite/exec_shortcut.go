@@ -50,7 +50,7 @@ const (
 // A pathCopy inserts path[match[from]:match[to]] and then literal text.
 type pathCopy struct {
 	from, to int
-	literal  paddedText
+	literal  string
 	next     *pathCopy // a loop over a list keeps fewer values in registers than one over a slice
 }
 
@@ -160,8 +160,7 @@ func (p *pathCopy) then(from, to int) *pathCopy {
 }
 
 func (c *shortcut) addLiteral(p *pathCopy, text string) {
-	p.literal.text += text
-	copy(p.literal.padded[:], p.literal.text)
+	p.literal += text
 	one, two := escape.CountDots(text)
 	c.literalLen, c.scanForDots = c.literalLen+len(text), c.scanForDots || one+two > 0
 }
@@ -219,7 +218,7 @@ func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
 			return ""
 		}
 	}
-	buf, end := c.head.literal.appendTo(s.reserve(size+padding)), 0
+	buf, end := append(s.reserve(size), c.head.literal...), 0
 	for at := 0; at < len(matches); at += c.offsets {
 		matches[at+1], end = end, matches[at+1]
 		for p := c.head.next; p != nil; p = p.next {
@@ -227,13 +226,9 @@ func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
 				if !hasSafeEdges(path[from:to]) {
 					return ""
 				}
-				if to <= from+8 && from+8 <= len(path) { // a copy of constant length needs no call
-					buf = append(buf, path[from:from+8]...)[:len(buf)+to-from]
-				} else {
-					buf = append(buf, path[from:to]...)
-				}
+				buf = append(buf, path[from:to]...)
 			}
-			buf = p.literal.appendTo(buf)
+			buf = append(buf, p.literal...)
 		}
 	}
 	if c.sub.regex.all && end < len(path) {
@@ -254,28 +249,6 @@ func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
 func hasSafeEdges(s string) bool {
 	last := len(s) - 1
 	return s[0] != '.' && s[last] != '.' && s[last] != '%' && (last == 0 || s[last-1] != '%')
-}
-
-// A paddedText is literal text that, if it is short, is copied with one move
-// instead of a call.
-type paddedText struct {
-	text   string
-	padded [padding]byte
-}
-
-const padding = 16
-
-// appendTo appends the text to dst, which must have room for padding more bytes.
-func (t *paddedText) appendTo(dst []byte) []byte {
-	if t.text == "" {
-		return dst
-	}
-	if len(t.text) > padding {
-		return append(dst, t.text...)
-	}
-	n := len(dst)
-	*(*[padding]byte)(dst[n : n+padding : n+padding]) = t.padded
-	return dst[:n+len(t.text)]
 }
 
 // newQuery returns the template's query followed by that of u. It reports false
