@@ -87,7 +87,7 @@
 // # Performance
 //
 // Picking never locks or allocates. With a table, Pick is one atomic addition,
-// a division and a load, for any number of backends; a [Cursor] avoids
+// a multiplication and a load, for any number of backends; a [Cursor] avoids
 // the shared counter. A tree needs one division per level. PickHash computes
 // one hash per backend.
 package split

@@ -6,6 +6,12 @@ func Representation(p *Picker) string { return p.kind.String() }
 // Murmur2 is the hash of nginx's split_clients.
 func Murmur2(key string) uint32 { return murmur2(key) }
 
+// Mod is t modulo n as picks compute it.
+func Mod(n, t uint64) uint64 {
+	d := newDivisor(n)
+	return d.mod(t)
+}
+
 // NegLog2 is the rendezvous score of a hash, in units of 2^-36.
 func NegLog2(u uint64) uint64 { return negLog2(u) }
 

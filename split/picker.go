@@ -179,7 +179,7 @@ func (p *Picker) Pick() (int, error) {
 	}
 	t := p.picks.Add(1) - 1
 	if t >= p.fastFrom {
-		return int(p.table[(t-p.fastFrom)%p.cycle]), nil
+		return int(p.table[p.tableLen.mod(t-p.fastFrom)]), nil
 	}
 	return p.result(p.backendAt(t))
 }

@@ -43,6 +43,7 @@ func (k kind) String() string {
 type plan struct {
 	kind        kind
 	table       []uint16 // one cycle, for kindTable and for a kindEqual within maxTable
+	tableLen    divisor  // len(table)
 	order       []int32  // one cycle, for kindOne and for a longer kindEqual
 	tree        tree     // one cycle, for kindTree
 	catchUp     []int32  // picks that reduce the lags inherited through Picker.With
@@ -132,7 +133,34 @@ func (p *plan) setTable(slots []int32) {
 	for t, i := range slots {
 		p.table[t] = uint16(i)
 	}
+	p.tableLen = newDivisor(uint64(len(slots)))
 	p.order = nil
+}
+
+// A divisor computes remainders by multiplying with a precomputed reciprocal,
+// because a 64-bit division makes Pick take half as long again on some processors.
+type divisor struct {
+	n, magic uint64
+	shift    uint8
+}
+
+// newDivisor returns the divisor for n ≥ 2. magic is 2^(64+shift)/n, rounded
+// up. For t < 2^63, the integer part of t·magic/2^(64+shift) is the exact
+// quotient, because rounding adds less than t/2^(64+shift) ≤ 1/2^(shift+1) <
+// 1/n.
+func newDivisor(n uint64) divisor {
+	shift := bits.Len64(n-1) - 1
+	magic, rest := bits.Div64(1<<shift, 0, n)
+	if rest > 0 {
+		magic++
+	}
+	return divisor{n, magic, uint8(shift)}
+}
+
+// mod returns t modulo n, for t below 2^63.
+func (d *divisor) mod(t uint64) uint64 {
+	q, _ := bits.Mul64(t, d.magic)
+	return t - q>>(d.shift&63)*d.n
 }
 
 // activeIndexes returns the indexes of the members of positive weight.
@@ -191,7 +219,7 @@ func (p *plan) backendAt(t uint64) int {
 		s := bits.Len64(t/first) - 1
 		return p.stages[s].backendAt(t - first<<s)
 	case p.table != nil:
-		return int(p.table[(t-start)%p.cycle])
+		return int(p.table[p.tableLen.mod(t-start)])
 	case p.kind == kindTree:
 		return p.tree.backendAt(t - start)
 	}

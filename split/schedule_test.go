@@ -193,3 +193,23 @@ func TestRepresentation(t *testing.T) {
 		}
 	}
 }
+
+func TestDivisor(t *testing.T) {
+	rng := rand.New(rand.NewPCG(17, 18))
+	check := func(n, x uint64) {
+		if got := split.Mod(n, x); got != x%n {
+			t.Fatalf("%d mod %d is %d, got %d", x, n, x%n, got)
+		}
+	}
+	for n := uint64(2); n <= 65_536; n++ {
+		top := uint64(1<<63-1) / n * n
+		for _, x := range []uint64{0, 1, n - 1, n, n + 1, 1<<32 - 1, 1 << 32, top - 1, top, 1<<63 - 1} {
+			check(n, x)
+		}
+		for range 8 {
+			x := rng.Uint64() >> (1 + rng.IntN(63))
+			check(n, x)
+			check(n, x-x%n)
+		}
+	}
+}
