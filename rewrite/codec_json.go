@@ -163,6 +163,9 @@ func readFields(v jsonread.Value, required []string, read func(jsonread.Member) 
 }
 
 func readString(v jsonread.Value) (string, *jsonread.Error) {
+	if v.Kind() == jsonread.Number { // as YAML makes of 1.10
+		return "", v.Errorf("write a string, in quotes, not the number %.64s", v.Raw)
+	}
 	if v.Kind() != jsonread.String {
 		return "", v.Errorf("write a string")
 	}
@@ -292,7 +295,7 @@ func readArgs(op Op, v jsonread.Value) (args []string, fault *jsonread.Error) {
 		return nil, nil
 	case takes && v.Kind() == jsonread.List:
 		items = v.Items()
-	case !takes, !info.numeric && v.Kind() != jsonread.String:
+	case !takes, !info.numeric && v.Kind() != jsonread.String && (v.Kind() != jsonread.Number || len(info.params) > 1):
 		return nil, errorAt(v.Offset, op.wrongValue())
 	}
 	read := readString

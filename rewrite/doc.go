@@ -70,16 +70,17 @@
 //
 // An upstream's redirects and cookies refer to rewritten URLs. [NewInverse]
 // derives the reverse mapping for Location, Refresh, Link and Set-Cookie from a
-// request's Result. [Program.Invertible] reports rules that cannot be reversed;
-// use [CompileMappings] to map those explicitly.
+// request's Result. That includes regular expressions that remove, replace or add
+// whole leading segments, but not ^/old(.*), whose prefix can end inside a segment.
+// [Program.Invertible] reports rules that cannot be reversed; use [CompileMappings]
+// to map those explicitly.
 //
 // # Performance
 //
 // Compile fuses the actions of a hook, so that a chain of any length copies the
-// path once and scans the query once. A regular expression that only removes,
-// replaces or adds a prefix, such as ^/api(/|$)(.*) with /$2 or ^/old/(.*)$ with
-// /new/$1, is compiled as a prefix rewrite, and reverse-mapped like one. Other
-// expressions are subject to [RegexpLimits].
+// path once and scans the query once. A regular expression that is equivalent
+// to a prefix rewrite, such as ^/api(/|$)(.*) with /$2 or ^/old/(.*)$ with /new/$1,
+// is compiled as one. Other expressions are subject to [RegexpLimits].
 // [Program.String] prints the compiled instructions.
 //
 // Trimming and setting do not allocate, because the results are substrings of

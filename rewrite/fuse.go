@@ -41,7 +41,7 @@ type pathSource uint8
 
 const (
 	fromRequest      pathSource = iota // nothing else has changed it
-	fromTemplate                       // path templates that keep all their parameters
+	fromTemplate                       // path templates that keep all their parameters, or expressions like them
 	fromIrreversible                   // SetPath, a regular expression or another template
 )
 

@@ -106,6 +106,27 @@ func isLiteralPrefix(text string) bool {
 	return text == "" || text[0] == '/' && checkPath(text) == nil && isNormal(text) && len(escape.AppendPath(nil, text)) == len(text)
 }
 
+// prefixPatterns returns the path templates by which to reverse an expression that replaces a
+// prefix, although no prefix action equals it: ^/p/(.+) does not match /p/, and ^/(p/.*) keeps the
+// client's spelling of p. It returns nils for other expressions.
+func prefixPatterns(expr *regex.Expr, t template) (from, to *pathPattern) {
+	before, within, group := expr.Remainder()
+	with, groups, ok := t.textThenCaptures()
+	if !ok || !slices.Equal(groups, []int{group}) {
+		return nil, nil
+	}
+	below := func(prefix string) *pathPattern {
+		if !strings.HasSuffix(prefix, "/") || !isLiteralPrefix(prefix) {
+			return nil
+		}
+		return &pathPattern{parts: templateParts{{text: canonical(prefix)}, {group: 1}}, groups: 1, rest: 1}
+	}
+	if from, to = below(before+within), below(with+within); from == nil || to == nil {
+		return nil, nil
+	}
+	return from, to
+}
+
 // reduceTemplatesToPrefix is like reduceToPrefix for path templates of the form
 // /p/{rest...} and /q/{rest}.
 func reduceTemplatesToPrefix(s *step, from *pathPattern, to template) bool {

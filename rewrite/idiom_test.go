@@ -186,13 +186,18 @@ func TestPrefixExpressionsAreReversed(t *testing.T) {
 		{rewrite.RewritePath(`^/(.*)$`, "/app/$1"), "/cart", "/app/login", "/login"},
 		{rewrite.RewritePath(`/(.*)`, "/app/$1"), "/", "/app/login", "/login"},
 		{rewrite.RewritePath(`(.*)`, "/app$1"), "/cart", "/app/login", "/login"},
+		{rewrite.RewritePath(`^/old/(.+)$`, "/new/$1"), "/old/cart", "/new/login", "/old/login"},
+		{rewrite.RewritePath(`^/old/(.+)`, "/$1"), "/old/cart", "/login", "/old/login"},
+		{rewrite.RewritePath(`^/old/(.*?)$`, "/new/$1"), "/old/cart", "/other", "/other"},
+		{rewrite.RewritePath(`^/(old/.*)`, "/v3/$1"), "/%6Fld/cart", "/v3/old/login", "/old/login"},
+		{rewrite.ReplacePathRegex(`^(/old/.*)`, "/v3$1"), "/old/", "/v3/login", "/v3/login"},
 		{rewrite.ReplacePathRegex(`^/old/`, "/new/"), "/old/cart", "/new/login", "/old/login"},
 		{rewrite.ReplacePathRegex(`^/old(/|$)`, "/new$1"), "/old", "/new/login", "/old/login"},
 		{rewrite.ReplacePathRegex(`^`, "/app"), "/cart", "/app/login", "/login"},
 	} {
 		p, client := program(c.action), rewrite.URL{Scheme: "http", Host: "shop.example", Path: c.path}
 		u := client
-		r, err := p.Apply(rewrite.AfterLocation, &u, nil)
+		r, err := p.Apply(rewrite.AfterLocation, &u, new(rewrite.Scratch))
 		if got, _ := rewrite.NewInverse(client, u, r).Location(c.location); got != c.want || err != nil || p.Invertible() != nil {
 			t.Errorf("%v: %s is mapped to %s, want %s; %v, %v", c.action, c.location, got, c.want, err, p.Invertible())
 		}

@@ -97,7 +97,7 @@ func (t *tracer) follow(leg trailLeg) bool {
 			if in.sub.to == nil || !t.spliceTo(in.text+rest, cut) {
 				return false
 			}
-			t.changes = append(t.changes, pathChange{from: in.sub.from, to: in.sub.to, before: t.path, after: m.base})
+			t.changes = append(t.changes, pathChange{from: in.sub.back, to: in.sub.to, before: t.path, after: m.base})
 			t.path = m.base
 		}
 		in = &leg.hook.code[in.next[outcome]]
@@ -126,7 +126,7 @@ func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 		return text[len(text)-n:], true
 	}
 	// Another program inserted it, so it is known only if it matched literal text.
-	if literal := first.sub.from.parts[0].text; int(leg.entry.put) <= len(literal) {
+	if literal := first.sub.back.parts[0].text; int(leg.entry.put) <= len(literal) {
 		return literal[len(first.text):leg.entry.put], true
 	}
 	return "", false

@@ -18,6 +18,9 @@ func (p *Program) Invertible() error {
 	var errs RuleErrors
 	for i := range p.hooks {
 		for _, s := range p.hooks[i].steps {
+			if s.sub != nil && s.sub.to != nil {
+				continue
+			}
 			var why string
 			switch s.op {
 			case OpSetPath:
@@ -27,9 +30,6 @@ func (p *Program) Invertible() error {
 			case OpRewritePath, OpReplacePathRegex:
 				why = "the regular expression is not a segment prefix rewrite"
 			case OpRewritePathTemplate:
-				if s.sub.to != nil {
-					continue
-				}
 				why = "the new path does not keep every parameter"
 			default:
 				continue

@@ -67,7 +67,16 @@ type linter struct {
 
 // report adds a finding about argument arg of s.
 func (l *linter) report(s *step, arg, offset int, problem string) {
-	e := s.ruleError(fmt.Errorf("%s %s", quote(s.action.args[arg]), problem))
+	l.add(s, arg, offset, fmt.Errorf("%s %s", quote(s.action.args[arg]), problem))
+}
+
+// advise is like report, for a remedy that the author of a manifest could not follow.
+func (l *linter) advise(s *step, arg, offset int, problem, remedy, inManifest string) {
+	l.add(s, arg, offset, &slip.Finding{Problem: quote(s.action.args[arg]) + " " + problem, Remedy: remedy, InManifest: inManifest})
+}
+
+func (l *linter) add(s *step, arg, offset int, err error) {
+	e := s.ruleError(err)
 	e.Param, e.Offset = s.action.op.param(arg), offset
 	l.found = append(l.found, e)
 }
@@ -86,7 +95,7 @@ func (l *linter) checkPatterns(s *step) {
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for i, prefix := range s.action.args[:len(s.match)] {
 			if offset, remedy := patternSyntax(prefix); offset >= 0 {
-				l.report(s, i, offset, "can never match as a pattern, because a prefix is literal text: "+remedy)
+				l.advise(s, i, offset, "can never match as a pattern, because a prefix is literal text", remedy, "write only the fixed beginning of the path")
 			}
 		}
 	}

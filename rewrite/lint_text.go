@@ -12,13 +12,18 @@ import (
 	"github.com/readdress/readdress/internal/slip"
 )
 
+const useOwnSyntax = "remove it, or refer to a capture in the syntax of this controller, if it has one"
+
 // checkReplacement checks the text that s writes.
 func (l *linter) checkReplacement(s *step) {
 	const anyReference = slip.Backslash | slip.Colon | slip.Dollar | slip.Braces
 	last := len(s.action.args) - 1
 	switch s.action.op {
 	case OpRewritePath, OpReplacePathRegex:
-		l.checkRegexTemplate(s, s.expression())
+		text := s.action.args[last]
+		if offset, _ := longCapture(text); offset >= 0 || strings.ContainsAny(text, `\:{`) { // parsing costs more than all the rest
+			l.checkRegexTemplate(s, s.expression())
+		}
 	case OpRewritePathTemplate:
 		l.checkReferences(s, last, slip.Backslash|slip.Colon, "write {name} for a parameter")
 	case OpSetPath:
@@ -35,7 +40,7 @@ func (l *linter) checkReplacement(s *step) {
 // checkReferences reports the first of the references in argument arg.
 func (l *linter) checkReferences(s *step, arg int, kinds slip.Reference, remedy string) {
 	if found, offset := kinds.Find(s.action.args[arg]); offset >= 0 {
-		l.report(s, arg, offset, "inserts "+found+" as literal text: "+remedy)
+		l.advise(s, arg, offset, "inserts "+found+" as literal text", remedy, useOwnSyntax)
 	}
 }
 
@@ -43,21 +48,22 @@ func (l *linter) checkReferences(s *step, arg int, kinds slip.Reference, remedy 
 func (l *linter) checkRegexTemplate(s *step, expr *regex.Expr) {
 	text := s.action.args[1]
 	if offset, name := missingDollar(text, expr.Names()); offset >= 0 {
-		l.report(s, 1, offset, fmt.Sprintf("inserts {%s} as literal text: write ${%[1]s} for the capture, or %%7B for a brace", name))
+		l.advise(s, 1, offset, "inserts {"+name+"} as literal text", "write ${"+name+"} for the capture, or %7B for a brace", useOwnSyntax)
 	}
 	if found, offset := (slip.Backslash | slip.Colon).Find(text); offset >= 0 {
-		l.report(s, 1, offset, "inserts "+found+" as literal text: "+captureAdvice(expr, found[1:]))
+		l.advise(s, 1, offset, "inserts "+found+" as literal text", captureAdvice(expr, found[1:]), useOwnSyntax)
 	}
 	if offset, digits := longCapture(text); offset >= 0 {
 		remedy := fmt.Sprintf("write ${%s}%s to say so", digits[:1], digits[1:])
 		if n, err := strconv.Atoi(digits); err == nil && n <= expr.Groups() {
 			remedy = fmt.Sprintf("write ${%s} for capture %[1]s, or ${%s}%s", digits, digits[:1], digits[1:])
 		}
-		l.report(s, 1, offset, fmt.Sprintf("reads $%s as capture %s followed by the text %s: %s", digits, digits[:1], digits[1:], remedy))
+		problem := fmt.Sprintf("reads $%s as capture %s followed by the text %s", digits, digits[:1], digits[1:])
+		l.advise(s, 1, offset, problem, remedy, "if a later capture was meant, use no more than nine")
 	}
 	// In the middle of a path, a URL can be meant.
 	if hasScheme(text) && (expr.Anchored() || expr.First().Slash) {
-		l.report(s, 1, 0, "puts a whole URL into the path: write the path alone, and set the host with a rule of its own, or redirect")
+		l.advise(s, 1, 0, "puts a whole URL into the path", "write the path alone and use SetHost, or redirect", "write the path alone, or redirect")
 	}
 }
 

@@ -33,6 +33,7 @@ func (p *preparer) prepareRegex(s *step) {
 		regex:    pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups(), allowance: allowance},
 		template: t,
 	}
+	s.sub.back, s.sub.to = prefixPatterns(expr, t)
 	if p.validateOnly {
 		return
 	}

@@ -13,6 +13,7 @@ type substitution struct {
 	regex    pathRegex    // the pattern, if it is a regular expression
 	from     *pathPattern // the pattern, if it is a path template
 	to       *pathPattern // matches the rewritten paths; nil if they cannot be reversed
+	back     *pathPattern // what to is mapped back to
 	template template
 
 	// The fuser sets these in the copy that it makes for each instruction.

@@ -82,9 +82,7 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 	if when := b.conditions(w); len(b.errs) == errsBefore {
 		pr.when = b.whenID(when)
 		b.pending = append(b.pending, pr)
-		if !p.Type.isRegex() {
-			b.noteSlip(pr.route, p)
-		}
+		b.noteSlip(pr.route, p)
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 //     /search\?q= (the query is not part of the path);
 //   - literal paths written as patterns, such as the Prefix /assets/* or /users/{id}, which
 //     match only that very text;
-//   - templates in the syntax of other routers, such as /users/:id.
+//   - templates and expressions in the syntax of other routers, such as /users/:id.
 //
 // [Table.Shadows] finds the routes that others keep from matching.
 func (t *Table[T]) Lint() RouteErrors {
@@ -28,11 +28,8 @@ func (t *Table[T]) Lint() RouteErrors {
 	}
 	x := &t.index
 	var found RouteErrors
-	report := func(route uint32, path, problem string) {
-		found = append(found, &RouteError{int(route), "Pattern.Path", fmt.Errorf("%s %s", quote(path), problem)})
-	}
 	for _, s := range x.slips {
-		report(s.route, s.path, s.problem)
+		found = append(found, &RouteError{int(s.route), "Pattern.Path", new(s.finding)})
 	}
 	reasons := make([]string, len(x.exprs))
 	for i := range x.exprs {
@@ -43,7 +40,8 @@ func (t *Table[T]) Lint() RouteErrors {
 	for i := range x.records {
 		if r := &x.records[i]; r.pathType().isRegex() && reasons[r.path] != "" {
 			for _, m := range x.routesOf(r) {
-				report(m.route, x.exprs[r.path].text, "can never match, because "+reasons[r.path])
+				err := fmt.Errorf("%s can never match, because %s", quote(x.exprs[r.path].text), reasons[r.path])
+				found = append(found, &RouteError{int(m.route), "Pattern.Path", err})
 			}
 		}
 	}
@@ -55,47 +53,59 @@ func (t *Table[T]) Lint() RouteErrors {
 // the path as the user wrote it. The table keeps only the canonical path, in which a mistaken "{"
 // looks the same as a deliberate %7B.
 type pathSlip struct {
-	route         uint32
-	path, problem string
+	route   uint32
+	finding slip.Finding
 }
 
-// patternSigns marks the bytes without which patternProblem finds nothing.
+// patternSigns marks the bytes without which patternRemedy finds nothing.
 var patternSigns = [256]bool{'^': true, '|': true, '(': true, '*': true, '+': true, ':': true, '{': true}
 
-// noteSlip keeps the finding of Lint for a path that is not a regular expression, if there is one.
+// noteSlip keeps the finding of Lint for a path in the wrong syntax, if there is one.
 func (b *builder) noteSlip(route uint32, p *Pattern) {
-	for i := range len(p.Path) {
-		if patternSigns[p.Path[i]] {
-			if problem := patternProblem(p); problem != "" {
-				b.slips = append(b.slips, pathSlip{route, strings.Clone(p.Path), problem})
-			}
-			return
-		}
+	i := 0
+	for i < len(p.Path) && !patternSigns[p.Path[i]] {
+		i++
 	}
+	if i == len(p.Path) {
+		return
+	}
+	remedy := patternRemedy(p)
+	if remedy == "" {
+		return
+	}
+	cause := "this type of path is literal text"
+	inManifest := fmt.Sprintf("write the prefix %s", quote(p.Path[:strings.LastIndexByte(p.Path[:i], '/')+1]))
+	if p.Type == Template {
+		cause = "text outside braces is literal"
+	} else if p.Type.isRegex() {
+		cause, inManifest = "a colon is literal text", remedy
+	}
+	problem := quote(p.Path) + " can never match as a pattern, because " + cause
+	b.slips = append(b.slips, pathSlip{route, slip.Finding{Problem: problem, Remedy: remedy, InManifest: inManifest}})
 }
 
-func patternProblem(p *Pattern) string {
-	const (
-		inLiteral  = "can never match as a pattern, because this type of path is literal text: "
-		inTemplate = "can never match as a pattern, because text outside braces is literal: "
-		useRegex   = "give the route a path type for regular expressions"
-	)
-	isRegex, hasParameter := slip.Regex(p.Path) >= 0, slip.RouterParameter(p.Path) >= 0
+// patternRemedy says how to write a path that is in the syntax of another type, or returns "".
+func patternRemedy(p *Pattern) string {
+	if p.Type.isRegex() {
+		if i := strings.Index(p.Path, "/:"); i >= 0 && slip.RouterParameter(p.Path[i:]) == 1 {
+			return "write [^/]+ for a parameter"
+		}
+		return ""
+	}
+	hasParameter := slip.RouterParameter(p.Path) >= 0
 	switch {
-	case p.Type == Template && isRegex:
-		return inTemplate + useRegex
+	case slip.Regex(p.Path) >= 0 || strings.Contains(p.Path, "/*."):
+		return "give the route a path type for regular expressions" + slip.AsRegex(p.Path)
 	case p.Type == Template && hasParameter:
-		return inTemplate + "write {name} for one segment, or {name...} for the rest of the path"
+		return "write {name} for one segment, or {name...} for the rest of the path"
 	case p.Type == Template:
 		return ""
-	case isRegex:
-		return inLiteral + useRegex
 	case strings.HasSuffix(p.Path, "*") && p.Type == Exact:
-		return inLiteral + "remove the wildcard, and make the path a prefix"
+		return "remove the wildcard, and make the path a prefix"
 	case strings.HasSuffix(p.Path, "*"):
-		return inLiteral + "remove the wildcard, because a prefix already matches what is below it"
+		return "remove the wildcard, because a prefix already matches what is below it"
 	case hasParameter || strings.Contains(p.Path, "{"):
-		return inLiteral + "make it a Template with {name} for a parameter, or a regular expression with [^/]+"
+		return "give the route the type Template, and write {name} for a parameter"
 	}
 	return ""
 }

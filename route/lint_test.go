@@ -38,6 +38,8 @@ func TestLint(t *testing.T) {
 		{"/{id}/(.*)", route.Template, "regular expressions"},
 		{`/search\?q=.*`, route.RegexFirst, "without the query"},
 		{"/users/{id}", route.Regex, "(?P<name>"},
+		{"/users/:id", route.Regex, "write [^/]+"},
+		{"/img/*.png", route.Prefix, "write .* in place of *"},
 		{"/a b", route.Regex, "%20"},
 		{"/a$/b", route.Regex, `\$`},
 
@@ -46,6 +48,7 @@ func TestLint(t *testing.T) {
 		{"/c++/café(2)", route.Prefix, ""},
 		{"/users/{id}/{rest...}", route.Template, ""},
 		{"/caf%c3%a9/(é|e)", route.Regex, ""},
+		{"/(?:a|b)/*", route.Regex, ""},
 		{"", route.Regex, ""},
 	} {
 		pattern := route.Pattern{Path: c.path, Type: c.kind}

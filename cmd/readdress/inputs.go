@@ -176,7 +176,7 @@ func readInput(env *environment, name string, set *manifests.Set, opts *engine.O
 	if len(head) == headSize || err != nil { // a terminal reports the end only once; an error recurs
 		in = io.MultiReader(in, file)
 	}
-	if format := engine.FormatOf(head, strings.EqualFold(filepath.Ext(name), ".json")); format != engine.Manifests {
+	if format := engine.FormatOf(head, strings.EqualFold(filepath.Ext(name), ".json") || isEmptyList(head)); format != engine.Manifests {
 		data, err := io.ReadAll(io.LimitReader(in, engine.MaxListFile+1))
 		if err != nil {
 			return nil, err
@@ -191,6 +191,8 @@ func readInput(env *environment, name string, set *manifests.Set, opts *engine.O
 	}
 	return nil, set.Read(name, in)
 }
+
+func isEmptyList(data []byte) bool { return string(bytes.TrimSpace(data)) == "[]" }
 
 // readFile reads a file for package document, which rejects one that is too large.
 func readFile(env *environment, name string) ([]byte, error) {

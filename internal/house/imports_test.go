@@ -150,7 +150,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/site",
-		module: []string{"internal/inspect", "internal/token", "internal/variable", "rewrite", "route", "route/ingress", "route/ingress/internal/overlap", "route/ingress/internal/spelling", "route/ingress/policy", "split"},
+		module: []string{"internal/inspect", "internal/token", "internal/variable", "rewrite", "route", "route/ingress", "route/ingress/internal/advice", "route/ingress/internal/overlap", "route/ingress/internal/spelling", "route/ingress/policy", "split"},
 		deny:   effects,
 		fix:    "site only decides: put I/O in route/ingress/sitehttp, and let the caller choose the dialects",
 	},

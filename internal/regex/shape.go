@@ -149,3 +149,32 @@ func IsPlainPath(p string) bool {
 	one, two := escape.CountDots(p)
 	return one == 0 && two == 0
 }
+
+// Remainder takes apart an expression such as ^/a/(.+) or ^/(a/.*?)$, whose last group goes on
+// to the end of the path. before is the literal text before the group, and within the one at its
+// beginning. group is 0 if e has another form.
+func (e *Expr) Remainder() (before, within string, group int) {
+	cutLiteral := func(parts []*syntax.Regexp) (string, []*syntax.Regexp) {
+		if len(parts) > 0 && parts[0].Op == syntax.OpLiteral && !folds(parts[0]) {
+			return string(parts[0].Rune), parts[1:]
+		}
+		return "", parts
+	}
+	before, parts := cutLiteral(e.parts)
+	if e.EndAnchored() {
+		parts = parts[:len(parts)-1]
+	}
+	if !e.caret || len(parts) != 1 || parts[0].Op != syntax.OpCapture {
+		return "", "", 0
+	}
+	group, parts = parts[0].Cap, parts[0].Sub
+	if parts[0].Op == syntax.OpConcat {
+		within, parts = cutLiteral(parts[0].Sub)
+	}
+	run := parts[0]
+	isRun := (run.Op == syntax.OpStar || run.Op == syntax.OpPlus) && run.Sub[0].Op == syntax.OpAnyCharNotNL
+	if len(parts) != 1 || !isRun || !isGreedy(run, run.Op) && !e.EndAnchored() {
+		return "", "", 0
+	}
+	return before, within, group
+}

@@ -3,6 +3,7 @@
 package slip
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -58,4 +59,29 @@ func (kinds Reference) Find(text string) (found string, offset int) {
 		}
 	}
 	return "", -1
+}
+
+// A Finding is the cause of an error from a Lint method, with two remedies. The authors of Ingresses
+// and the like have neither the library's actions and path types, nor its syntax for captures.
+type Finding struct {
+	Problem    string
+	Remedy     string
+	InManifest string // takes the place of Remedy
+}
+
+// Error returns the problem and the remedy.
+func (f *Finding) Error() string { return f.Problem + ": " + f.Remedy }
+
+// AsRegex returns a clause that says what else to change if path is to be a regular expression,
+// or "".
+func AsRegex(path string) string {
+	switch found, _ := (Colon | Braces).Find(path); {
+	case Regex(path) >= 0:
+		return ""
+	case found != "":
+		return fmt.Sprintf(", and write [^/]+ in place of %.64s", found)
+	case strings.Contains(path, "/*"):
+		return ", and write .* in place of *"
+	}
+	return ""
 }

@@ -121,6 +121,8 @@ func (n *Node) HasGoNames(t reflect.Type) bool {
 		return reflect.PointerTo(t).Implements(unmarshalerType) || n.HasGoNames(t)
 	}
 	switch t.Kind() {
+	case reflect.Interface:
+		return t.NumMethod() == 0 // a library would panic
 	case reflect.Pointer:
 		return fits(n, t.Elem())
 	case reflect.Slice:

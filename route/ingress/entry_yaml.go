@@ -37,7 +37,7 @@ var entryForms = yamlread.Forms{
 //	upstream: 127.0.0.1:9001
 //
 // It also reads what such a library writes, which has the names of the Go fields in lower
-// case. An error names the line and the key, and leaves e unchanged.
+// case, unless the entry has policies. An error names the line and the key, and leaves e unchanged.
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

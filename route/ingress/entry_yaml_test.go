@@ -83,16 +83,17 @@ rules: [{action: 'TrimPathPrefix("/api")', origin: {key: k}}]`} {
 
 func TestEntryYAMLFaults(t *testing.T) {
 	for item, want := range map[string]string{
-		`{hots: a}`:                                  `entry: line 2: hots: unknown field "hots"`,
-		`{backends: [{}, {wieght: 1}]}`:              `backends[1].wieght: unknown field`,
-		`{backends: [{weight: 010}]}`:                `backends[0].weight: write a whole number`,
-		`{rules: [{action: {setPth: /a}}]}`:          `rules[0].action.setPth: unknown action`,
-		`{rules: [~]}`:                               `rules[0]`,
-		`{retry: {atempts: 1}}`:                      `retry.atempts: unknown field`,
-		`{policies: [{acess: {}}]}`:                  `policies[0]`,
-		`{pattern: {pth: /a}}`:                       `unknown field`,
-		`{pattern: {path: /a}, host: a}`:             `unknown field "pattern"`,
-		`{upstream: "a:1", backends: [{weight: 1}]}`: `exclude each other`,
+		`{hots: a}`:                                   `entry: line 2: hots: unknown field "hots"`,
+		`{backends: [{}, {wieght: 1}]}`:               `backends[1].wieght: unknown field`,
+		`{backends: [{weight: 010}]}`:                 `backends[0].weight: write a whole number`,
+		`{rules: [{action: {setPth: /a}}]}`:           `rules[0].action.setPth: unknown action`,
+		`{rules: [~]}`:                                `rules[0]`,
+		`{retry: {atempts: 1}}`:                       `retry.atempts: unknown field`,
+		`{policies: [{acess: {}}]}`:                   `policies[0]`,
+		`{pattern: {}, policies: [{spec: {max: 1}}]}`: `unknown field`,
+		`{pattern: {pth: /a}}`:                        `unknown field`,
+		`{pattern: {path: /a}, host: a}`:              `unknown field "pattern"`,
+		`{upstream: "a:1", backends: [{weight: 1}]}`:  `exclude each other`,
 		`[a]`: `write an object`,
 	} {
 		var list []ingress.Entry

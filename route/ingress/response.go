@@ -58,7 +58,7 @@ func (c *compiler) checkResponse(e *Entry) {
 	case !utf8.ValidString(r.Text):
 		c.fault("Response.Text is not UTF-8: serve binary data from a backend")
 	case len(e.Backends) > 0 && !e.IsClosed():
-		c.fault("Response is set, but a backend is valid: call Respond, or remove one of them")
+		c.fault("Response is set, but a backend is valid: remove one of them, as Entry.Respond does")
 	case e.Policies.Guarded():
 		c.fault("Response is set, so no guard in Policies would apply: remove one of them")
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -48,7 +49,7 @@ func readPath(at field, m PathMatch, host string, c *ingress.Cluster) route.Patt
 		at.badMatch("%v", err)
 	case kind != route.Regex:
 		if strings.Contains(p.Path, "/*") || strings.Contains(p.Path, ".*") {
-			at.Warn(CodeLiteral, at.origin(), "the * in %.64q is matched as text: write a PathPrefix without it, or use the type RegularExpression", p.Path)
+			at.Warn(CodeLiteral, at.origin(), "the * in %.64q is matched as text: write a PathPrefix without it, or use the type RegularExpression%s", p.Path, slip.AsRegex(p.Path))
 		}
 	case !parses(at, p.Path):
 		at.cause(&ingress.LeftOutError{Pattern: p})

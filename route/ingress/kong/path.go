@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -107,7 +108,7 @@ func (l *location) match(compat bool) bool {
 	case p.Path != "/":
 		l.pattern.Type = route.TextPrefix
 		if strings.ContainsAny(p.Path, `()[]{}*+?^$|\`) {
-			l.Warn(CodeLiteral, pathField, "%.64q is matched literally: put %s before it to make it a regular expression", p.Path, marker)
+			l.Warn(CodeLiteral, pathField, "%.64q is matched literally: put %s before it to make it a regular expression%s", p.Path, marker, slip.AsRegex(p.Path))
 		}
 	}
 	return true

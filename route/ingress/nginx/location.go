@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -134,7 +135,7 @@ func (l *location) setPattern() {
 }
 
 func (l *location) setLiteral() {
-	const advice = `add use-regex: "true" and use pathType ImplementationSpecific`
+	advice := `add use-regex: "true" and use pathType ImplementationSpecific` + slip.AsRegex(l.p.Path)
 	if l.p.Type == "Exact" {
 		l.pattern.Type = route.Exact
 	}
@@ -144,11 +145,11 @@ func (l *location) setLiteral() {
 	}
 	switch err := l.checkPattern(); {
 	case err != nil && looksRegex(l.text):
-		l.noPattern(CodePathType, 0, "path %.64s looks like a regular expression and is invalid as text (%v): "+advice, l.text, err.Err)
+		l.noPattern(CodePathType, 0, "path %.64s looks like a regular expression and is invalid as text (%v): %s", l.text, err.Err, advice)
 	case err != nil:
 		l.noPattern(ingress.CodeBadEntry, 0, "%v", err.Err)
 	case looksRegex(l.text):
-		l.Warn(CodePathType, atPath, "path %.64s looks like a regular expression but is matched as text: "+advice, l.text)
+		l.Warn(CodePathType, atPath, "path %.64s looks like a regular expression but is matched as text: %s", l.text, advice)
 	}
 }
 

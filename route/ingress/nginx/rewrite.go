@@ -4,11 +4,13 @@ package nginx
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -35,7 +37,11 @@ func (l *location) targetRules() []rewrite.Rule {
 	if to.captures() {
 		l.lintCaptures(to)
 	} else if exact := l.pattern.Type == route.Exact || l.shape != nil && pathType(l.shape) == route.Exact; !t.captures() && !exact {
-		l.Warn(CodeNoCapture, t.Origin(), "the target has no capture, so every path that matches %.64s becomes %.64s: use a path such as /app(/|$)(.*) and $2", l.text, t.Text)
+		remedy := "use a path such as /app(/|$)(.*) and $2"
+		if found, _ := (slip.Backslash | slip.Colon | slip.Braces).Find(t.Text); found != "" {
+			remedy = fmt.Sprintf("write $1 for the first group of the path, in place of %.64s", found)
+		}
+		l.Warn(CodeNoCapture, t.Origin(), "the target has no capture, so every path that matches %.64s becomes %.64s: %s", l.text, t.Text, remedy)
 	}
 	if actions, ok := l.prefixActions(to); ok {
 		return rules(t.Origin(), append(to.authority(), actions...)...)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/advice"
 )
 
 // A linter turns findings into notes.
@@ -34,9 +35,12 @@ func (s *Site) lint(indexes []int, c *ingress.Cluster) []ingress.Problem {
 	for i, r := range s.routes {
 		for ; len(ofRoutes) > 0 && ofRoutes[0].Index == i; ofRoutes = ofRoutes[1:] {
 			finding := ofRoutes[0]
-			l.note(r.Entry, indexes[i], ingress.Problem{Code: ingress.CodeRouteNeverMatches, Origin: rewrite.Origin{Key: "path"}, Detail: finding.Err.Error(), Err: finding})
+			l.note(r.Entry, indexes[i], ingress.Problem{Code: ingress.CodeRouteNeverMatches, Origin: rewrite.Origin{Key: "path"}, Detail: advice.For(r.Entry, finding.Err), Err: finding})
 		}
 		l.checkRules(r, indexes[i])
+		if detail := advice.OnRedirect(r.Entry); detail != "" {
+			l.note(r.Entry, indexes[i], ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: rewrite.Origin{Key: "redirect"}, Detail: detail})
+		}
 	}
 	return l.notes
 }
@@ -44,7 +48,7 @@ func (s *Site) lint(indexes []int, c *ingress.Cluster) []ingress.Problem {
 func (l *linter) checkRules(r *Route, index int) {
 	report := func(field string, findings rewrite.RuleErrors) {
 		for _, finding := range findings {
-			p := ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: finding.Origin, Detail: finding.Err.Error(), Err: finding}
+			p := ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: finding.Origin, Detail: advice.For(r.Entry, finding.Err), Err: finding}
 			if finding.Origin == (rewrite.Origin{}) {
 				p.Detail = fmt.Sprintf("%s[%d]: %v: %s", field, finding.Index, finding.Op, p.Detail)
 			}

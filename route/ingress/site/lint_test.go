@@ -39,6 +39,35 @@ func TestNewPassesOnLint(t *testing.T) {
 	assert.Zero(t, d.Status)
 }
 
+func TestSlipsInRedirects(t *testing.T) {
+	const pattern = "^http://h/(?P<page>.*)"
+	for want, to := range map[string]ingress.Redirect{
+		`location has $1`:           {Location: "https://x/$1"},
+		`template has \1`:           {Pattern: pattern, Template: `https://x/\1`},
+		`$10, which names no group`: {Pattern: pattern, Template: "https://x/$10"},
+		`$1x, which names no group`: {Pattern: pattern, Template: "https://x/$1x"},
+		``:                          {Pattern: pattern, Template: "https://x:8443/${1}0/$page/$$2/$0"},
+	} {
+		_, problems := siteOfEntries(ingress.Entry{Redirect: &to})
+		if want == "" {
+			assert.Empty(t, problems)
+		} else if assert.Len(t, problems, 1, want) {
+			assert.Contains(t, problems[0].Detail, want)
+		}
+	}
+}
+
+// An Ingress has no Template, and its controller has its own syntax for captures.
+func TestRemediesForManifests(t *testing.T) {
+	_, problems := siteOfEntries(ingress.Entry{
+		Source: ingress.Source{Kind: "Ingress", Name: "web"}, Pattern: route.Pattern{Path: "/users/{id}"},
+		Rules: []rewrite.Rule{{Action: rewrite.RewritePath("^/users/(.+)", "/u/:id")}}, Backends: []ingress.Backend{{Upstream: "a:80", Weight: 1}},
+	})
+	require.Len(t, problems, 2)
+	assert.Contains(t, problems[0].Detail, `write the prefix "/users/"`)
+	assert.Contains(t, problems[1].Detail, "the syntax of this controller")
+}
+
 func TestRemediesNameWhatExists(t *testing.T) {
 	_, problems := siteOfEntries(
 		ingress.Entry{Rules: []rewrite.Rule{{Action: rewrite.HostFromPathPrefix()}}},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -52,7 +53,7 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 		return report.Unroutable(pattern, ingress.CodeBadEntry, at, fault.Field+": "+fault.Err.Error())
 	}
 	if strings.ContainsAny(p.Path, `{[*|^\`) || strings.Contains(p.Path, ".+") || strings.HasSuffix(p.Path, "$") {
-		report.Warn(CodeNeverMatches, atPath, "Traefik 3 matches %.64q as text: for a regular expression, use router.pathmatcher PathRegexp with pathType ImplementationSpecific", p.Path)
+		report.Warn(CodeNeverMatches, atPath, "Traefik 3 matches %.64q as text: for a regular expression, use router.pathmatcher PathRegexp with pathType ImplementationSpecific%s", p.Path, slip.AsRegex(p.Path))
 	}
 	return true
 }

@@ -83,6 +83,11 @@ func (f *EntryFile) Config() (*Config, error) {
 				Code: e.Closed, Source: e.Source, Origin: rewrite.Origin{Key: "policies"},
 				Detail: "a file cannot hold what enforces a guard, so the path answers 500: apply the policy in the proxy, and give it handled: true",
 			})
+		} else if len(e.Backends) == 0 && e.Redirect == nil && e.Response == nil && e.Closed == "" {
+			c.Problems = append(c.Problems, ingress.Problem{
+				Severity: ingress.Warning, Code: ingress.CodeNoBackend, Source: e.Source,
+				Detail: "the path answers 500: give the entry an upstream, backends, a redirect or a response",
+			})
 		}
 	}
 	c.addTable(EntryKind, c.site, c.addSite)

@@ -44,8 +44,10 @@ var (
 	comment   = regexp.MustCompile(`(?m)^\s*#.*`)
 	objectKey = anyKey("apiVersion|metadata")
 	kindKey   = anyKey("kind")
-	actionKey = regexp.MustCompile(`\baction["']?\s*:`)
-	entryKey  = anyKey("upstream|backends|redirect|response|strip_prefix|path_type")
+	actionKey = regexp.MustCompile(`\baction["']?\s*:|^ -\s+(set|add|trim|strip|replace|rewrite|delete|rename|keep|drop)[A-Z]\w+:`)
+	// The first keys of a YAML file whose list is missing, or is inside a mapping.
+	withoutList = regexp.MustCompile(`^(rules|action|hook|entries|routes|host|path|upstream):`)
+	entryKey    = anyKey("upstream|backends|redirect|response|strip_prefix|path_type")
 	// A JSON patch, as for kustomize, has these keys too.
 	weakEntryKey = anyKey("host|path|service")
 	patchKey     = anyKey("op")
@@ -56,15 +58,16 @@ var (
 // the errors of its own format.
 func FormatOf(data []byte, anyList bool) Format {
 	text := plainText(data)
-	if text = text[len(preamble.FindString(text)):]; text == "" || !strings.Contains("[{/-", text[:1]) {
+	text = text[len(preamble.FindString(text)):]
+	if text == "" || !strings.Contains("[{/-", text[:1]) && !withoutList.MatchString(text) {
 		return Manifests
 	}
-	switch text = comment.ReplaceAllString(text, ""); {
+	switch text = " " + comment.ReplaceAllString(text, ""); { // the space lets a first key be found
 	case objectKey.MatchString(text):
 		return Manifests
-	case text[0] != '/' && (entryKey.MatchString(text) || text[0] != '{' && weakEntryKey.MatchString(text) && !patchKey.MatchString(text)):
+	case text[1] != '/' && (entryKey.MatchString(text) || text[1] != '{' && weakEntryKey.MatchString(text) && !patchKey.MatchString(text)):
 		return Entries
-	case !kindKey.MatchString(text) && (anyList && text[0] == '[' || actionKey.MatchString(text)):
+	case !kindKey.MatchString(text) && (anyList && text[1] == '[' || actionKey.MatchString(text)):
 		return Rules
 	}
 	return Manifests

@@ -67,7 +67,7 @@ func isYAML(name, text string) bool {
 	case extension == ".yaml", extension == ".yml":
 		return true
 	}
-	return strings.HasPrefix(start, "-")
+	return strings.HasPrefix(start, "-") || withoutList.MatchString(start)
 }
 
 func (f *RuleFile) readJSON(text string) (err error) {

@@ -35,8 +35,11 @@ func TestFormatOf(t *testing.T) {
 		"- apiVersion: v1\n  spec: {path: /a}":                                      Manifests,
 		`[{"spec": {"action": "DENY"}, "kind": "AuthorizationPolicy"}]`:             Manifests,
 		"---\nkind: AuthorizationPolicy\nspec: {action: DENY}":                      Manifests,
-		"[]": Manifests,
-		"":   Manifests,
+		"rules:\n- action: {setPath: /a}":                                           Rules,
+		"- setPath: /a":                                                             Rules,
+		"path: /a\nupstream: a:80":                                                  Entries,
+		"[]":                                                                        Manifests,
+		"":                                                                          Manifests,
 	} {
 		assert.Equal(t, want, FormatOf([]byte(text), false), text)
 	}

@@ -5,6 +5,7 @@ package lint
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
@@ -60,12 +61,15 @@ func weighSlips(c *engine.Config, list []Diagnostic) []Diagnostic {
 		case isSlip(*d), d.Level == ingress.Note, c.Entries != nil:
 		case slices.Contains(misdirecting, d.Code):
 			covered[place{source: pathOf(d.source)}] = true
-		case d.Key != "":
+		case d.Key == "path": // every path has this key
 			covered[place{pathOf(d.source), d.Key}] = true
+		case d.Key != "":
+			covered[place{d.source.Object(), d.Key}] = true
 		}
 	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
-		path := pathOf(d.source)
-		return isSlip(d) && (covered[place{source: path}] || covered[place{path, d.Key}] || covered[place{path.Object(), d.Key}])
+		path, parent := pathOf(d.source), d.Key[:max(strings.LastIndexByte(d.Key, '.'), 0)]
+		candidates := []place{{source: path}, {path, d.Key}, {path.Object(), d.Key}, {path.Object(), parent}}
+		return isSlip(d) && slices.ContainsFunc(candidates, func(p place) bool { return covered[p] })
 	})
 }
