@@ -23,8 +23,8 @@ import (
 //   - rules after a Last rule that always matches.
 //
 // It also reports replacements that insert as literal text what looks like a capture: \1,
-// :slug, {id} in place of ${id}, and $1 in an action without captures. So it does $10, which
-// is ${1}0, and a whole URL in place of a path.
+// :slug, {id} in place of ${id}, and $1 in an action without captures. Finally it reports $10,
+// which means ${1}0, and a whole URL in place of a path.
 //
 // The list is empty if there are no findings, or if p is nil.
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }

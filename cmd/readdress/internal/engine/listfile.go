@@ -45,6 +45,7 @@ var (
 	objectKey = anyKey("apiVersion|metadata")
 	kindKey   = anyKey("kind")
 	actionKey = regexp.MustCompile(`\baction["']?\s*:|^ -\s+(set|add|trim|strip|replace|rewrite|delete|rename|keep|drop)[A-Z]\w+:`)
+	firstRule = regexp.MustCompile(`^ [\[-][\s{]*["']?(action|hook|order)["']?\s*:`)
 	// The first keys of a YAML file whose list is missing, or is inside a mapping.
 	withoutList = regexp.MustCompile(`^(rules|action|hook|entries|routes|host|path|upstream):`)
 	entryKey    = anyKey("upstream|backends|redirect|response|strip_prefix|path_type")
@@ -65,6 +66,8 @@ func FormatOf(data []byte, anyList bool) Format {
 	switch text = " " + comment.ReplaceAllString(text, ""); { // the space lets a first key be found
 	case objectKey.MatchString(text):
 		return Manifests
+	case firstRule.MatchString(text) && !kindKey.MatchString(text): // whatever its arguments look like
+		return Rules
 	case text[1] != '/' && (entryKey.MatchString(text) || text[1] != '{' && weakEntryKey.MatchString(text) && !patchKey.MatchString(text)):
 		return Entries
 	case !kindKey.MatchString(text) && (anyList && text[1] == '[' || actionKey.MatchString(text)):

@@ -38,8 +38,9 @@ func TestFormatOf(t *testing.T) {
 		"rules:\n- action: {setPath: /a}":                                           Rules,
 		"- setPath: /a":                                                             Rules,
 		"path: /a\nupstream: a:80":                                                  Entries,
-		"[]":                                                                        Manifests,
-		"":                                                                          Manifests,
+		`[{"action": {"setQuery": ["q", "the path: /a"]}}]`:                         Rules,
+		"[]": Manifests,
+		"":   Manifests,
 	} {
 		assert.Equal(t, want, FormatOf([]byte(text), false), text)
 	}
