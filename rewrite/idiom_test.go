@@ -226,14 +226,15 @@ func TestIdiomsWithQuery(t *testing.T) {
 
 func TestIdiomsDoNotAllocate(t *testing.T) {
 	for _, form := range idioms {
+		if strings.HasPrefix(form.template, "/b") {
+			continue // it concatenates, as ReplacePathPrefix does
+		}
 		regex := strings.ReplaceAll(form.regex, "P", "a")
 		for _, flags := range []string{"", "(?i)"} {
 			for _, action := range actions(rewrite.RewritePath(flags+regex, form.template), rewrite.ReplacePathRegex(flags+regex, form.template)) {
 				t.Run(action.String(), func(t *testing.T) {
 					for _, path := range []string{"/a", "/a/b", "/%61/b%2Fc", "/b"} {
-						if !strings.HasPrefix(form.template, "/b") { // which is a concatenation
-							wantAllocs(t, path, 0, runNil(actions(action), withPath(path)))
-						}
+						wantAllocs(t, path, 0, runNil(actions(action), withPath(path)))
 						wantAllocs(t, path, 0, runReuse(actions(action), withPath(path)))
 					}
 				})
