@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 )
 
 // typical are expressions as people write them for paths.
@@ -156,6 +157,9 @@ func TestFallback(t *testing.T) {
 }
 
 func TestNoAllocation(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("the race detector makes sync.Pool drop what it is given")
+	}
 	for _, c := range typical {
 		re := mustCompile(t, c.expr)
 		for _, text := range []string{c.text, "/shop/é\xff" + c.text, strings.Repeat("/.", 500)} {
