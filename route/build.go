@@ -82,7 +82,9 @@ func (b *builder) add(i int, p *Pattern, w *Conditions) {
 	if when := b.conditions(w); len(b.errs) == errsBefore {
 		pr.when = b.whenID(when)
 		b.pending = append(b.pending, pr)
-		b.noteSlip(pr.route, p)
+		if b.compile { // Order builds no table to lint
+			b.noteSlip(pr.route, p)
+		}
 	}
 }
 

@@ -84,3 +84,12 @@ func matchersFor(t *testing.T, literal, expr string) map[string]func(path string
 	}
 	return matchers
 }
+
+// A class is the way to ask for one spelling.
+func TestClassMatchesOneCaseOfAnEscape(t *testing.T) {
+	p := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.ReplacePathRegex("%2[F]", "-")}}, nil)
+	u := rewrite.URL{Path: "/a%2Fb%2fc"}
+	if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil || u.Path != "/a-b%2fc" {
+		t.Errorf("got %s, %v", u.Path, err)
+	}
+}
