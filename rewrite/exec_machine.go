@@ -18,10 +18,11 @@ type machine struct {
 	base      string // the request's path, or the output of the last pattern that matched
 	off       int    // the rest is base[off:]
 	authority authority
-	asterisk  bool            // the path is "*"
-	queries   templateQueries // for runQuery
-	trail     *trail          // for Result.via
-	entry     splice          // for Result.entry
+	asterisk  bool // the path is "*"
+	query     queryState
+	stages    int    // the number of query stages that have run
+	trail     *trail // for Result.via
+	entry     splice // for Result.entry
 }
 
 // run runs the hook on u from instruction in on. It does not change u.
@@ -32,6 +33,7 @@ func (m *machine) run(in *inst, u *URL) error {
 	} else if hook.touches&PathChanged != 0 && (u.Path == "" || u.Path[0] != '/') {
 		return ErrPath
 	}
+	m.query = newQueryState(u.RawQuery)
 	if hook.needsMachine {
 		m.authority = authority{u.Scheme, u.Host}
 	} else {
@@ -88,24 +90,28 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 	return onMatch, nil
 }
 
+// path returns the whole path as instruction in finds it.
+func (m *machine) path(in *inst) string {
+	if in.rest == noRest {
+		return in.text
+	}
+	return m.s.concat(in.text, m.base[m.off:])
+}
+
 // substitute matches a pattern against the path. If it matches, the expanded
 // template becomes the base.
 func (m *machine) substitute(in *inst) (outcome int, err error) {
-	path := m.base[m.off:]
-	if in.rest == noRest {
-		path = ""
+	if in.sub.usesQuery() {
+		m.runStages(in.pattern.stages)
 	}
-	out, query, err := in.sub.apply(m.s.concat(in.text, path), intermediateLimit(m.hook.maxLength), m.s)
-	if err != nil || out == "" {
+	d := draft{m.authority.host, m.path(in), m.query}
+	if matched, err := in.sub.apply(&d, in.pattern.lead, m.hook, m.s); !matched || err != nil {
 		return onMiss, err
 	}
-	if in.sub.trail != nil {
-		m.trail, m.entry = in.sub.trail, splice{int32(m.off), int32(len(in.text))}
+	if in.pattern.trail != nil {
+		m.trail, m.entry = in.pattern.trail, splice{int32(m.off), int32(len(in.text))}
 	}
-	m.base, m.off = out, 0
-	if in.sub.template.hasQuery {
-		m.queries.add(templateQuery{in.sub.step, query}, m.s)
-	}
+	m.authority.host, m.base, m.off, m.query = d.host, d.path, 0, d.query
 	return onMatch, nil
 }
 

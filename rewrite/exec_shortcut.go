@@ -20,6 +20,8 @@ import (
 // at compile time and set scanForDots.
 type shortcut struct {
 	sub         *substitution
+	all         bool       // sub replaces each match
+	lead        int        // the length of the prefix that later rules add
 	via         *trail     // for the Result
 	pass        *queryPass // the query actions, or nil
 	head        pathCopy   // has only the literal text before the first copy
@@ -79,7 +81,7 @@ func shortcutChain(hook *hookProgram, in *inst) *shortcut {
 	if in.op != codeSubstitute || in.text != "" || end.op != codeEnd || end.text != "" {
 		return nil
 	}
-	c := newShortcut(in.sub, nil, hook.maxLength)
+	c := newShortcut(in, nil, hook.maxLength)
 	if c != nil {
 		c.onMiss = &hook.code[in.next[onMiss]]
 		c.next = shortcutChain(hook, c.onMiss)
@@ -104,7 +106,7 @@ func wholeHookShortcut(hook *hookProgram) *shortcut {
 			to.scheme = s.args[0]
 		case s.sub != nil:
 			patterns++
-		case s.touches() == QueryChanged && len(hook.query) == 1 && hook.query[0].templateStep < 0:
+		case s.touches() == QueryChanged && len(hook.query) == 1 && !hook.patternsUseQuery:
 			pass = &hook.query[0].pass
 		default:
 			return nil
@@ -115,11 +117,15 @@ func wholeHookShortcut(hook *hookProgram) *shortcut {
 	}
 	hook.authority = to
 	pc := slices.IndexFunc(hook.code, func(in inst) bool { return in.op == codeSubstitute })
-	return newShortcut(hook.code[pc].sub, pass, hook.maxLength)
+	return newShortcut(&hook.code[pc], pass, hook.maxLength)
 }
 
-func newShortcut(sub *substitution, pass *queryPass, maxLength int) *shortcut {
-	c := &shortcut{sub: sub, pass: pass, via: cmp.Or(sub.trail, irreversible), growth: 1, maxPath: maxLength, maxQuery: maxLength, searches: 1}
+func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
+	sub := in.sub
+	c := &shortcut{
+		sub: sub, all: sub.replacesAll(), lead: len(in.pattern.lead), pass: pass, via: cmp.Or(in.pattern.trail, irreversible),
+		growth: 1, maxPath: maxLength, maxQuery: maxLength, searches: 1,
+	}
 	switch {
 	case sub.from != nil:
 		c.offsets = 2 * (sub.from.groups + 1)
@@ -129,9 +135,9 @@ func newShortcut(sub *substitution, pass *queryPass, maxLength int) *shortcut {
 		return nil // Validate has not compiled the expression
 	}
 	last := &c.head
-	c.addLiteral(last, sub.lead)
-	if sub.regex.all {
-		last = last.then(1, 0) // the text before the match; see newPath
+	c.addLiteral(last, in.pattern.lead)
+	if c.all {
+		last = last.then(1, 0) // the text before the match; see expand
 	}
 	used := make([]bool, c.offsets/2)
 	for _, part := range sub.template.path {
@@ -139,7 +145,7 @@ func newShortcut(sub *substitution, pass *queryPass, maxLength int) *shortcut {
 			c.addLiteral(last, part.text)
 			continue
 		}
-		if used[part.group] || sub.regex.nested && last != &c.head {
+		if used[part.group] || sub.regex != nil && sub.regex.nested && last != &c.head {
 			c.growth, c.scanForDots = c.growth+1, true
 		}
 		used[part.group] = true
@@ -147,7 +153,7 @@ func newShortcut(sub *substitution, pass *queryPass, maxLength int) *shortcut {
 	}
 	c.maxOutput = min(maxLength, maxShortcutOutput)
 	c.maxPath = min(c.maxPath, (c.maxOutput-c.literalLen)/c.growth)
-	if sub.regex.all && c.maxPath > 0 {
+	if c.all && c.maxPath > 0 {
 		c.searches += min(sub.regex.allowance/(c.maxPath+1), maxShortcutMatches)
 	}
 	return c
@@ -165,10 +171,10 @@ func (c *shortcut) addLiteral(p *pathCopy, text string) {
 	c.literalLen, c.scanForDots = c.literalLen+len(text), c.scanForDots || one+two > 0
 }
 
-// apply rewrites the path and query of u.
+// apply rewrites the path and query of u. s must not be nil.
 func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutStatus) {
 	path := u.Path
-	if s == nil || path == "" || path[0] != '/' || len(path) > c.maxPath {
+	if path == "" || path[0] != '/' || len(path) > c.maxPath {
 		return 0, declined
 	}
 	if i := strings.IndexByte(path, '%'); i >= 0 && !isNormal(path[i:]) {
@@ -181,17 +187,17 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 		matches = c.sub.regex.re.AppendStringMatches(matches, path, c.searches)
 	}
 	s.keepOffsets(matches)
+	query := u.RawQuery
 	if status = missed; len(matches) > 0 {
-		if status, path = replaced, c.newPath(path, matches, s); path == "" {
+		if path, query = c.expand(path, query, matches, s); path == "" {
 			return 0, declined
 		}
+		status = replaced
 	}
-	if c.pass != nil || c.sub.template.hasQuery && status == replaced {
-		query, ok := u.RawQuery, false
+	if c.pass != nil || c.sub.template.hasQuery {
+		ok := true
 		if c.pass != nil {
 			query, _, ok = c.pass.run(query, query == "", c.maxQuery, s)
-		} else {
-			query, ok = c.newQuery(u, matches, s)
 		}
 		if !ok || len(query) > c.maxQuery {
 			return 0, declined
@@ -206,17 +212,26 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	return changed, status
 }
 
-// newPath returns the rewritten path, or "" if the machine must build it. It modifies matches:
-// the end offset of each match is replaced by that of the previous match, or by 0 for the first.
-// Offsets 1 and 0 of a match then delimit the unmatched text before it, which can be copied in
-// the same way as a capture.
-func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
-	size := c.literalLen + c.growth*len(path)
+// expand returns the rewritten path and query, or no path if the machine must build them. It
+// modifies matches: the end offset of each match is replaced by that of the previous match, or by
+// 0 for the first. Offsets 1 and 0 of a match then delimit the unmatched text before it, which can
+// be copied in the same way as a capture.
+func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPath, newQuery string) {
+	t, size := &c.sub.template, c.literalLen+c.growth*len(path)
 	if len(matches) > c.offsets {
 		n := len(matches) / c.offsets
 		if size += (n - 1) * c.literalLen; n == c.searches || size > c.maxOutput {
-			return ""
+			return "", ""
 		}
+	} else if t.hasQuery {
+		if t.dropsQuery {
+			query = ""
+		}
+		added := 3*int(t.query.size(matches)) + len("&") // if every byte is escaped
+		if added > maxShortcutOutput || added+len(query) > c.maxQuery {
+			return "", ""
+		}
+		size += added + len(query)
 	}
 	buf, end := append(s.reserve(size), c.head.literal...), 0
 	for at := 0; at < len(matches); at += c.offsets {
@@ -224,24 +239,34 @@ func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
 		for p := c.head.next; p != nil; p = p.next {
 			if from, to := matches[at+p.from], matches[at+p.to]; from < to {
 				if !hasSafeEdges(path[from:to]) {
-					return ""
+					return "", ""
 				}
 				buf = append(buf, path[from:to]...)
 			}
 			buf = append(buf, p.literal...)
 		}
 	}
-	if c.sub.regex.all && end < len(path) {
+	if c.all && end < len(path) {
 		if path[end] == '.' {
-			return ""
+			return "", ""
 		}
 		buf = append(buf, path[end:]...)
 	}
-	out, lead := s.commit(buf), len(c.sub.lead)
-	if len(out) <= lead || out[lead] != '/' || doubleSlash(out) || c.scanForDots && mayHaveDots(out) {
-		return ""
+	pathEnd := len(buf)
+	if t.hasQuery {
+		if buf = t.query.appendQuery(buf, path, matches, size); len(buf) > pathEnd && query != "" {
+			buf = append(buf, '&')
+		}
+		buf = append(buf, query...)
 	}
-	return out
+	all := s.commit(buf)
+	if path = all[:pathEnd]; t.hasQuery {
+		query = all[pathEnd:]
+	}
+	if len(path) <= c.lead || path[c.lead] != '/' || doubleSlash(path) || c.scanForDots && mayHaveDots(path) {
+		return "", ""
+	}
+	return path, query
 }
 
 // hasSafeEdges reports whether a non-empty capture neither has a dot at an edge
@@ -249,22 +274,4 @@ func (c *shortcut) newPath(path string, matches []int, s *Scratch) string {
 func hasSafeEdges(s string) bool {
 	last := len(s) - 1
 	return s[0] != '.' && s[last] != '.' && s[last] != '%' && (last == 0 || s[last-1] != '%')
-}
-
-// newQuery returns the template's query followed by that of u. It reports false
-// if the result might be too long.
-func (c *shortcut) newQuery(u *URL, match []int, s *Scratch) (string, bool) {
-	t, existing := &c.sub.template, u.RawQuery
-	if t.dropsQuery {
-		existing = ""
-	}
-	added := 3*int(t.query.size(match)) + len("&") // if every byte is escaped
-	if added > maxShortcutOutput || added+len(existing) > c.maxQuery {
-		return "", false
-	}
-	buf := t.query.appendQuery(s.reserve(added+len(existing)), u.Path, match, added)
-	if len(buf) > 0 && existing != "" {
-		buf = append(buf, '&')
-	}
-	return s.commit(append(buf, existing...)), true
 }

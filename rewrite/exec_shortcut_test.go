@@ -8,7 +8,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// The shortcut runs only with a Scratch, so Apply without one is its reference.
+// The reference has a host rule before the others, which leaves it without a shortcut.
 // The patterns cut the paths at every position, and the templates put the pieces
 // next to slashes, dots and each other.
 func TestShortcutAgreesWithMachine(t *testing.T) {
@@ -57,6 +57,7 @@ func TestShortcutAgreesWithMachine(t *testing.T) {
 	for _, opts := range []*rewrite.Options{nil, {MaxLength: 8}, {Regexp: rewrite.RegexpLimits{Budget: 80}}} {
 		for h, hook := range hooks {
 			p := rewrite.MustCompile(rulesOf(hook...), opts)
+			machine := rewrite.MustCompile(rulesOf(append(actions(rewrite.ReplaceHostSuffix("no.such", "x")), hook...)...), opts)
 			for i, path := range paths {
 				if sample && (i+h)%8 != 0 {
 					continue
@@ -64,11 +65,24 @@ func TestShortcutAgreesWithMachine(t *testing.T) {
 				got := rewrite.URL{Path: path, RawQuery: "k=1"[:i%4]}
 				want := got
 				s.Reuse()
-				result, err := p.Apply(rewrite.AfterLocation, &got, &s)
-				if wantResult, wantErr := p.Apply(rewrite.AfterLocation, &want, nil); got != want || result != wantResult || err != wantErr {
+				result, err := p.Apply(rewrite.AfterLocation, &got, []*rewrite.Scratch{&s, nil}[(i/4+h)%2])
+				wantResult, wantErr := machine.Apply(rewrite.AfterLocation, &want, &s)
+				if got != want || describe(result) != describe(wantResult) || err != wantErr {
 					t.Fatalf("%v on %s: got %s, %v, %v, want %s, %v, %v", hook, path, got, result, err, want, wantResult, wantErr)
 				}
 			}
 		}
 	}
+}
+
+// A resultFacts is what a Result says, apart from the program that it came from.
+type resultFacts struct {
+	changed  rewrite.Changes
+	cut, put int
+	spliced  bool
+}
+
+func describe(r rewrite.Result) resultFacts {
+	cut, put, ok := r.Splice()
+	return resultFacts{r.Changed(), cut, put, ok}
 }

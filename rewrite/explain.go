@@ -264,18 +264,14 @@ func firstOctet(s string) string {
 }
 
 func (e *explainer) substitute(s *step) (matched bool, err error) {
-	out, query, err := s.sub.apply(e.url.Path, intermediateLimit(e.limit), nil)
-	if err != nil || out == "" {
+	u := &e.url
+	d := draft{u.Host, u.Path, queryState{text: u.RawQuery, noPairs: len(e.pairs) == 0}}
+	if matched, err = s.sub.apply(&d, "", e.hook, &Scratch{lent: true}); !matched || err != nil {
 		return false, err
 	}
-	e.url.Path, e.expanded = out, true
-	if s.sub.template.hasQuery {
-		own := e.pairs
-		if s.sub.template.dropsQuery {
-			own = nil
-		}
-		e.pairs = append(splitQuery(query), own...)
-		e.url.RawQuery = strings.Join(e.pairs, "&")
+	u.Host, u.Path, u.RawQuery, e.expanded = d.host, d.path, d.query.text, true
+	if e.pairs = strings.Split(u.RawQuery, "&"); d.query.noPairs {
+		e.pairs = nil
 	}
 	return true, nil
 }

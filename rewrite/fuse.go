@@ -165,9 +165,13 @@ func (f *fuser) matched(p position, form pathForm) position {
 	if !f.steps[p.step].last {
 		return position{step: p.step + 1, form: form}
 	}
+	return position{step: len(f.steps), form: form, skipStages: int32(len(f.hook.query) - f.stagesBefore(p.step))}
+}
+
+// stagesBefore returns the number of query stages that come before a step.
+func (f *fuser) stagesBefore(step int) int {
 	stages := f.hook.query
-	reached := sort.Search(len(stages), func(i int) bool { return stages[i].firstStep > p.step })
-	return position{step: len(f.steps), form: form, skipStages: int32(len(stages) - reached)}
+	return sort.Search(len(stages), func(i int) bool { return stages[i].firstStep > step })
 }
 
 // missed returns the position after the step at p has left the path alone.
@@ -272,17 +276,17 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 // substitute compiles a regular expression or a path template. After a match, the
 // constant is empty and the rest is the whole string that it has built.
 func (f *fuser) substitute(s *step, p position) int32 {
-	sub := *s.sub
-	sub.step = p.step
+	in := inst{op: codeSubstitute, text: p.form.text, rest: p.form.rest, sub: s.sub}
+	in.pattern = patternOperands{source: s.action.args[0], stages: f.stagesBefore(p.step)}
 	matched := f.matched(p, pathForm{"", slashRest, fromTemplate})
 	switch {
-	case sub.to == nil || p.form.source == fromIrreversible:
+	case s.sub.to == nil || p.form.source == fromIrreversible:
 		matched.form.source = fromIrreversible
-		sub.lead, matched = f.takeAddedPrefixes(matched)
+		in.pattern.lead, matched = f.takeAddedPrefixes(matched)
 	case p.form.source == fromRequest:
-		sub.trail = &trail{{hook: f.hook, pc: int32(len(f.hook.code))}}
+		in.pattern.trail = &trail{{hook: f.hook, pc: int32(len(f.hook.code))}}
 	}
-	return f.test(inst{op: codeSubstitute, text: p.form.text, rest: p.form.rest, sub: &sub}, p, matched)
+	return f.test(in, p, matched)
 }
 
 // takeAddedPrefixes returns what the AddPathPrefix steps at p add together, and

@@ -16,7 +16,11 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 		return s, err
 	}
 	for i := range hook.steps {
-		hook.touches |= hook.steps[i].touches()
+		s := &hook.steps[i]
+		if hook.touches |= s.touches(); s.sub != nil {
+			hook.hasPatterns = true
+			hook.patternsUseQuery = hook.patternsUseQuery || s.sub.usesQuery()
+		}
 	}
 	if hook.touches == 0 {
 		return nil, nil

@@ -65,11 +65,20 @@ type inst struct {
 	text string             // the constant operand; see opcode
 
 	// The other operands each belong to one kind of instruction.
-	prefix    prefixOperands // codeSegmentPrefix and codeTextPrefix
-	end       endOperands    // codeEnd
-	segments  int            // codeStrip
-	newSuffix string         // codeHostSuffix
-	sub       *substitution  // codeSubstitute
+	prefix    prefixOperands  // codeSegmentPrefix and codeTextPrefix
+	end       endOperands     // codeEnd
+	segments  int             // codeStrip
+	newSuffix string          // codeHostSuffix
+	sub       *substitution   // codeSubstitute
+	pattern   patternOperands // codeSubstitute
+}
+
+// patternOperands say what surrounds a pattern at one place in the code.
+type patternOperands struct {
+	source string // as configured, for Program.String
+	lead   string // the prefix that the following rules add, which saves a second copy
+	trail  *trail // for the Result, if this is the first reversible template to match
+	stages int    // the number of query stages before it
 }
 
 // prefixOperands say how a prefix is compared.
@@ -193,12 +202,12 @@ func (in *inst) String() string {
 			arg("from-word")
 		}
 	case codeSubstitute:
-		arg("%q", in.sub.pattern)
+		arg("%q", in.pattern.source)
 		if in.text != "" {
 			arg("on %q", in.text)
 		}
-		if in.sub.lead != "" {
-			arg("lead %q", in.sub.lead)
+		if in.pattern.lead != "" {
+			arg("lead %q", in.pattern.lead)
 		}
 	case codeHostSuffix:
 		arg("%q %q", in.text, in.newSuffix)

@@ -83,7 +83,7 @@ func (t *tracer) follow(leg trailLeg) bool {
 	if !ok {
 		return false
 	}
-	m := machine{hook: leg.hook, base: inserted + t.path[cut:], authority: authority{host: t.client.Host}}
+	m := machine{hook: leg.hook, s: &Scratch{lent: true}, base: inserted + t.path[cut:], authority: authority{host: t.client.Host}}
 	for in := first; in.op != codeEnd; {
 		rest := m.base[m.off:]
 		if in != first {

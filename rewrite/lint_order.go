@@ -134,5 +134,5 @@ func (t pathTest) covers(samples []string) bool {
 
 func (t pathTest) sameRegex(other pathTest) bool {
 	a, b := t.step.sub, other.step.sub
-	return a != nil && b != nil && a.from == nil && b.from == nil && a.pattern == b.pattern
+	return a != nil && b != nil && a.from == nil && b.from == nil && t.step.action.args[0] == other.step.action.args[0]
 }

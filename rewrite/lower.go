@@ -25,8 +25,8 @@ func (h *hookProgram) lower() (steps []inspect.Step) {
 	stages := h.query
 	for i := range h.steps {
 		// Query actions are described by the passes into which they were fused.
-		for ; len(stages) > 0 && (stages[0].firstStep < i || stages[0].firstStep == i && stages[0].templateStep < 0); stages = stages[1:] {
-			steps = stages[0].pass.appendLowered(steps)
+		if len(stages) > 0 && stages[0].firstStep == i {
+			steps, stages = stages[0].pass.appendLowered(steps), stages[1:]
 		}
 		if s := &h.steps[i]; s.touches() != QueryChanged {
 			steps = append(steps, s.lower(h))
@@ -55,7 +55,7 @@ func (s *step) lower(h *hookProgram) inspect.Step {
 		}
 	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
 		t := &s.sub.template
-		out.Paths = []inspect.Substitution{{Expr: s.sub.expression(), Template: t.path.lower(), All: s.sub.regex.all}}
+		out.Paths = []inspect.Substitution{{Expr: s.sub.expression(), Template: t.path.lower(), All: s.sub.replacesAll()}}
 		out.DropsQuery, out.Prepend, out.Reverse = t.dropsQuery, t.query.lower(), inspect.Irreversible
 		if s.sub.to != nil {
 			out.Reverse = inspect.ByTemplate

@@ -36,7 +36,7 @@ func (p *preparer) prepareTemplates(s *step) {
 		t.path = append(t.path, templatePart{group: unnamed})
 	}
 	if !reduceTemplatesToPrefix(s, from, t) {
-		s.sub = &substitution{pattern: s.action.args[0], from: from, to: reversePattern(from, t.path), back: from, template: t}
+		s.sub = &substitution{from: from, to: reversePattern(from, t.path), back: from, template: t}
 	}
 }
 

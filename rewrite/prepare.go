@@ -20,18 +20,18 @@ type step struct {
 	origin Origin
 	last   bool // a match ends the hook
 
-	op       Op            // differs from action.op if a pattern was reduced to a prefix action
+	op       Op            // differs from action.op if the action was reduced to a simpler one
+	fold     bool          // prefixes ignore ASCII case
+	slash    slashMode     // for prefix actions
 	args     []string      // the text to insert, escaped
 	match    []string      // the canonical prefixes or unescaped query names to look for
 	segments int           // for StripPathSegments
-	fold     bool          // prefixes ignore ASCII case
-	slash    slashMode     // for prefix actions
 	sub      *substitution // for regular expressions and path templates
 }
 
 // touches returns the components that s can change.
 func (s *step) touches() Changes {
-	if s.sub != nil && s.sub.template.hasQuery {
+	if s.sub != nil && s.sub.usesQuery() {
 		return PathChanged | QueryChanged
 	}
 	return opInfo[s.op].touches

@@ -71,6 +71,9 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	in, target := hook.start, &hook.authority
 	var m *machine
 	if hook.needsMachine || before == "" || before[0] != '/' {
+		if s == nil && hook.hasPatterns {
+			return p.applyWithLentScratch(h, u)
+		}
 		for c := hook.shortcut; c != nil; c = c.next {
 			changed, status := c.apply(u, s)
 			if status == declined {
@@ -128,7 +131,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		if m == nil {
 			query, _, ok = hook.query[0].pass.run(query, query == "", hook.maxLength, s)
 		} else {
-			query, ok = m.runQuery(query)
+			query, ok = m.finishQuery()
 		}
 		differs := query != u.RawQuery
 		if !ok || differs && len(query) > hook.maxLength {
@@ -146,6 +149,13 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		changed |= u.setAuthority(target)
 	}
 	return newResult(changed, in.end.source, m, cut, len(text)), nil
+}
+
+func (p *Program) applyWithLentScratch(h Hook, u *URL) (Result, error) {
+	s := lentScratches.Get().(*Scratch)
+	result, err := p.Apply(h, u, s)
+	lentScratches.Put(s)
+	return result, err
 }
 
 // An authority is a scheme and a host to set. An empty field leaves the URL's
@@ -166,18 +176,20 @@ func (u *URL) setAuthority(to *authority) (changed Changes) {
 
 // A hookProgram is the compiled form of the rules of one hook.
 type hookProgram struct {
-	program      *Program // the program that it belongs to
-	touches      Changes
-	needsMachine bool      // the fast path in Apply cannot run it
-	maxLength    int       // the limit for a changed path or query
-	start        *inst     // the entry point into code
-	asterisk     *inst     // the entry point for the path "*", which skips path rules
-	authority    authority // the constant scheme and host, where no machine runs
-	shortcut     *shortcut // tried before the machine, if it is not nil
-	code         []inst
-	query        []queryStage        // at most one plain pass, unless needsMachine is set
-	allowedHosts *hostname.AllowList // for HostFromPathPrefix; nil allows any name
-	steps        []step              // before simplification, for Explain, Lint and Invertible
+	program          *Program // the program that it belongs to
+	touches          Changes
+	needsMachine     bool      // the fast path in Apply cannot run it
+	hasPatterns      bool      // it has an expression or a template, which need a Scratch
+	patternsUseQuery bool      // one of them reads or writes the query
+	maxLength        int       // the limit for a changed path or query
+	start            *inst     // the entry point into code
+	asterisk         *inst     // the entry point for the path "*", which skips path rules
+	authority        authority // the constant scheme and host, where no machine runs
+	shortcut         *shortcut // tried before the machine, if it is not nil
+	code             []inst
+	query            []queryStage        // at most one plain pass, unless needsMachine is set
+	allowedHosts     *hostname.AllowList // for HostFromPathPrefix; nil allows any name
+	steps            []step              // before simplification, for Explain, Lint and Invertible
 }
 
 // Compile validates rules and compiles them into a Program. Within a hook,

@@ -5,7 +5,7 @@ package rewrite
 // The effect of any chain is a fate (keep, drop or rename) for each name that it
 // mentions, one fate for all other names, and a list of pairs to append. A pair
 // is one name=value parameter. A template with a query part adds pairs that are
-// not known at compile time, so it starts a new pass. So does a rule that can end
+// not known at compile time, so it ends the chain. So does a rule that can end
 // the hook.
 
 import (
@@ -15,39 +15,33 @@ import (
 	"strings"
 )
 
-// A queryStage is a pass over the query. Before the pass, it can prepend the
-// query part of a template whose rule matched.
+// A queryStage is a fused chain of query actions.
 type queryStage struct {
-	pass         queryPass
-	firstStep    int  // the stage is skipped if an earlier step ends the hook
-	templateStep int  // the index of the step with the template, or -1
-	keepsQuery   bool // the existing query follows the template's instead of being dropped
+	pass      queryPass
+	firstStep int // the index of its first action
 }
 
-// compileQuery returns the stages of a hook, or nil if no rule affects the
-// query.
-func compileQuery(steps []step) []queryStage {
-	var stages []queryStage
+// compileQuery returns the stages of a hook, or nil if it has no query action.
+func compileQuery(steps []step) (stages []queryStage) {
 	var chain []*step
-	stage := queryStage{templateStep: -1}
-	flush := func(next queryStage) {
-		if len(chain) > 0 || stage.templateStep >= 0 {
-			stage.pass = fuseQuery(chain)
-			stages = append(stages, stage)
+	first := 0
+	flush := func() {
+		if chain != nil {
+			stages, chain = append(stages, queryStage{pass: fuseQuery(chain), firstStep: first}), nil
 		}
-		stage, chain = next, nil
 	}
 	for i := range steps {
-		s := &steps[i]
-		if s.sub != nil && s.sub.template.hasQuery {
-			flush(queryStage{firstStep: i, templateStep: i, keepsQuery: !s.sub.template.dropsQuery})
-		} else if s.touches() == QueryChanged {
+		switch s := &steps[i]; {
+		case s.touches() == QueryChanged:
+			if chain == nil {
+				first = i
+			}
 			chain = append(chain, s)
-		}
-		if s.last || i == len(steps)-1 {
-			flush(queryStage{firstStep: i + 1, templateStep: -1})
+		case s.last || s.touches()&QueryChanged != 0:
+			flush()
 		}
 	}
+	flush()
 	return stages
 }
 
@@ -221,13 +215,6 @@ func (f *queryFuser) finish() {
 // String returns the pass in one line.
 func (q *queryStage) String() string {
 	var b strings.Builder
-	if q.templateStep >= 0 {
-		fmt.Fprintf(&b, "after step %d", q.templateStep)
-		if !q.keepsQuery {
-			b.WriteString(" alone")
-		}
-		b.WriteString("; ")
-	}
 	p := &q.pass
 	for i, name := range p.names {
 		switch f := p.fates[i]; f {

@@ -27,87 +27,39 @@ type directName struct {
 // fewNames is where hashing a key starts to cost less than comparing it.
 const fewNames = 4
 
-// templateQueries holds the expanded query parts of the templates that matched.
-// The first is stored inline, because there is rarely a second.
-type templateQueries struct {
-	first  templateQuery
-	more   []templateQuery
-	filled bool
-}
-
-type templateQuery struct {
-	step int
-	text string
-}
-
-func (q *templateQueries) add(query templateQuery, s *Scratch) {
-	switch {
-	case !q.filled:
-		q.first, q.filled = query, true
-	case s == nil:
-		q.more = append(q.more, query)
-	default:
-		s.queries = append(s.queries[:len(q.more)], query)
-		q.more = s.queries
+// runStages runs those of the first n query stages that have not run yet.
+func (m *machine) runStages(n int) {
+	stages := m.hook.query
+	limit := max(intermediateLimit(m.hook.maxLength), len(m.query.text))
+	if len(stages) == 1 && !m.hook.patternsUseQuery {
+		limit = m.hook.maxLength // nothing can shorten the result
+	}
+	for q := &m.query; m.stages < n; m.stages++ {
+		if !q.tooLong {
+			var ok bool
+			q.text, q.noPairs, ok = stages[m.stages].pass.run(q.text, q.noPairs, limit, m.s)
+			q.tooLong = !ok
+		}
 	}
 }
 
-func (q *templateQueries) lookup(step int) (text string, ok bool) {
-	if q.filled && q.first.step == step {
-		return q.first.text, true
+// finishQuery returns the query at the end of the hook. It reports false if that would
+// be too long.
+func (m *machine) finishQuery() (string, bool) {
+	if !m.asterisk {
+		m.runStages(len(m.hook.query) - int(m.final.end.skipStages))
 	}
-	for _, m := range q.more {
-		if m.step == step {
-			return m.text, true
-		}
-	}
-	return "", false
+	return m.query.text, !m.query.tooLong
 }
 
-// runQuery runs the query stages, after run has finished. It reports false if
-// the result would be too long.
-func (m *machine) runQuery(query string) (string, bool) {
-	if m.asterisk {
-		return query, true
-	}
-	noPairs := query == ""
-	stages := m.hook.query[:len(m.hook.query)-int(m.final.end.skipStages)]
-	limit := max(intermediateLimit(m.hook.maxLength), len(query))
-	if len(stages) == 1 && stages[0].templateStep < 0 {
-		limit = m.hook.maxLength // no later stage can shorten the result
-	}
-	for i := len(stages) - 1; i > 0; i-- {
-		// Skip the stages whose result a later template discards.
-		if _, ok := m.queries.lookup(stages[i].templateStep); ok && !stages[i].keepsQuery {
-			stages = stages[i:]
-			break
-		}
-	}
-	for i := range stages {
-		stage := &stages[i]
-		if text, ok := m.queries.lookup(stage.templateStep); ok {
-			switch {
-			case !stage.keepsQuery || noPairs:
-				query, noPairs = text, text == ""
-			case text != "":
-				if len(text)+1+len(query) > limit {
-					return "", false
-				}
-				var w writer
-				w.begin(m.s, len(text)+1+len(query))
-				w.write(text)
-				w.write("&")
-				w.write(query)
-				query = w.end()
-			}
-		}
-		var ok bool
-		if query, noPairs, ok = stage.pass.run(query, noPairs, limit, m.s); !ok {
-			return "", false
-		}
-	}
-	return query, true
+// A queryState is the query between two rules.
+type queryState struct {
+	text    string
+	noPairs bool // a query with a single empty pair is also ""
+	tooLong bool // text was not built, which is an error unless a later template drops it
 }
+
+func newQueryState(query string) queryState { return queryState{text: query, noPairs: query == ""} }
 
 // A span is a run of consecutive pairs, query[from:to], that is copied to the
 // result. If its first pair is renamed, rename is that pair's fate and from is

@@ -29,8 +29,7 @@ func (p *preparer) prepareRegex(s *step) {
 	}
 	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report
 	s.sub = &substitution{
-		pattern:  expr.String(),
-		regex:    pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups(), allowance: allowance},
+		regex:    &pathRegex{source: either.String(), all: all, nested: expr.HasNestedGroups(), allowance: allowance},
 		template: t,
 	}
 	s.sub.back, s.sub.to = prefixPatterns(expr, t)

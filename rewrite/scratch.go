@@ -2,6 +2,8 @@ package rewrite
 
 // Scratch: memory for the strings of a request.
 
+import "sync"
+
 // A Scratch provides memory for the strings that Clean and Apply build. Keep
 // one per worker to avoid an allocation per rewrite.
 //
@@ -11,19 +13,34 @@ package rewrite
 //
 // A nil *Scratch is valid everywhere. Each concatenated path or query then
 // costs one allocation, as does each result of SetHostname, SetPort,
-// ReplaceHostSuffix or a template. SetHostname followed by a SetPort
-// other than 80 or 443 costs none.
+// ReplaceHostSuffix or a template, however many components the template changes.
+// SetHostname followed by a SetPort other than 80 or 443 costs none.
 //
 // A Scratch must not be copied after first use, or used concurrently.
 type Scratch struct {
 	_     noCopy
 	arena arena
+	lent  bool // it comes from lentScratches
 
 	// Working memory, which no result refers to.
-	work    []byte          // for temp
-	offsets []int           // for the matches of a pattern; always empty
-	queries []templateQuery // for templateQueries.more
+	work    []byte // for temp
+	offsets []int  // for the matches of a pattern; always empty
 }
+
+// lentScratches provides working memory for the callers that have no Scratch. The strings
+// that are made with one of these come from the heap, so nothing refers to it afterwards.
+var lentScratches = sync.Pool{New: func() any {
+	var all struct {
+		Scratch
+		bytes [chunkSize]byte
+		ints  [128]int
+	}
+	all.lent, all.work, all.offsets = true, all.bytes[:0], all.ints[:0]
+	return &all.Scratch
+}}
+
+// usesHeap reports whether each string gets an allocation of its own.
+func (s *Scratch) usesHeap() bool { return s == nil || s.lent }
 
 const (
 	chunkSize = 1 << 10  // bytes that the zero Scratch asks for at a time

@@ -25,7 +25,7 @@ type writer struct {
 
 // begin starts a string of exactly n bytes, in the memory of s.
 func (w *writer) begin(s *Scratch, n int) {
-	if s == nil {
+	if s.usesHeap() {
 		w.heap.Grow(n)
 		return
 	}

@@ -68,9 +68,9 @@ func (a *arena) resize() {
 	a.spent, a.grown, a.reused = 0, false, true
 }
 
-// alloc returns n bytes for a new string. They come from the heap if s is nil.
+// alloc returns n bytes for a new string.
 func (s *Scratch) alloc(n int) []byte {
-	if s == nil {
+	if s.usesHeap() {
 		return make([]byte, n)
 	}
 	return s.arena.alloc(n)
@@ -91,6 +91,9 @@ func (a *arena) alloc(n int) []byte {
 // s must not be nil.
 func (s *Scratch) reserve(n int) []byte {
 	if cap(s.arena.buf)-len(s.arena.buf) < n {
+		if s.lent {
+			return s.temp(n)
+		}
 		s.arena.grow(n)
 	}
 	return s.arena.buf[len(s.arena.buf):]
@@ -98,6 +101,9 @@ func (s *Scratch) reserve(n int) []byte {
 
 // commit turns the first of the reserved bytes, b, into a string.
 func (s *Scratch) commit(b []byte) string {
+	if s.lent {
+		return string(b)
+	}
 	s.arena.buf = s.arena.buf[:len(s.arena.buf)+len(b)]
 	return unsafe.String(unsafe.SliceData(b), len(b))
 }

@@ -9,41 +9,40 @@ import "github.com/readdress/readdress/internal/escape"
 // A match is a list of offsets as in package regexp: capture n is
 // path[match[2*n]:match[2*n+1]], and both are -1 if it captured nothing.
 type substitution struct {
-	pattern  string       // as configured, for Program.String
-	regex    pathRegex    // the pattern, if it is a regular expression
+	regex    *pathRegex   // the pattern, if it is a regular expression
 	from     *pathPattern // the pattern, if it is a path template
 	to       *pathPattern // matches the rewritten paths; nil if they cannot be reversed
 	back     *pathPattern // what to is mapped back to
 	template template
-
-	// The fuser sets these in the copy that it makes for each instruction.
-	step  int    // index into hookProgram.steps
-	lead  string // the prefix that the following rules add, which saves a second copy
-	trail *trail // for the Result, if this is the first reversible template to match
 }
 
-// apply returns the new path and the expanded query part of the template. out is
-// empty if the pattern does not match.
-func (sub *substitution) apply(path string, limit int, s *Scratch) (out, query string, err error) {
-	var matches []int
-	if s == nil {
-		matches, err = sub.appendMatches(make([]int, 0, 32), path, nil)
-	} else {
-		var grown []int // a variable of its own keeps the slice above on the stack
-		grown, err = sub.appendMatches(s.offsets, path, s)
-		s.keepOffsets(grown)
-		matches = grown
-	}
-	switch {
+// A draft is the URL that a substitution works on.
+type draft struct {
+	host, path string
+	query      queryState
+}
+
+// replacesAll reports whether sub replaces each match, instead of the whole path.
+func (sub *substitution) replacesAll() bool { return sub.regex != nil && sub.regex.all }
+
+// usesQuery reports whether sub reads or writes the query.
+func (sub *substitution) usesQuery() bool { return sub.template.hasQuery }
+
+// apply rewrites d if the pattern matches, and puts lead before the new path. s must not be nil.
+func (sub *substitution) apply(d *draft, lead string, hook *hookProgram, s *Scratch) (matched bool, err error) {
+	matches, err := sub.appendMatches(s.offsets, d.path, s)
+	s.keepOffsets(matches)
+	switch limit := intermediateLimit(hook.maxLength); {
 	case err != nil || len(matches) == 0:
-	case sub.regex.all:
-		out, err = sub.replaceAll(path, matches, limit, s)
+		return false, err
+	case sub.replacesAll():
+		d.path, err = sub.replaceAll(d.path, matches, lead, limit, s)
+	case sub.usesQuery():
+		err = sub.replaceURL(d, matches, lead, limit, s)
 	default:
-		if out, err = sub.replaceWhole(path, matches, limit, s); err == nil && sub.template.hasQuery {
-			query, err = sub.template.query.expandQuery(path, matches, limit, s)
-		}
+		d.path, err = sub.replaceWhole(d.path, matches, lead, limit, s)
 	}
-	return out, query, err
+	return true, err
 }
 
 func (sub *substitution) appendMatches(dst []int, path string, s *Scratch) ([]int, error) {
@@ -54,10 +53,10 @@ func (sub *substitution) appendMatches(dst []int, path string, s *Scratch) ([]in
 }
 
 // replaceWhole returns the template's path for one match.
-func (sub *substitution) replaceWhole(path string, match []int, limit int, s *Scratch) (string, error) {
+func (sub *substitution) replaceWhole(path string, match []int, lead string, limit int, s *Scratch) (string, error) {
 	parts := sub.template.path
 	var w writer
-	if !sub.begin(&w, parts.size(match), parts.firstByte(path, match), limit, s) {
+	if !beginPath(&w, lead, parts.size(match), parts.firstByte(path, match), limit, s) {
 		return "", ErrTooLong
 	}
 	parts.write(&w, path, match)
@@ -65,7 +64,7 @@ func (sub *substitution) replaceWhole(path string, match []int, limit int, s *Sc
 }
 
 // replaceAll returns path with each match replaced by the template.
-func (sub *substitution) replaceAll(path string, matches []int, limit int, s *Scratch) (string, error) {
+func (sub *substitution) replaceAll(path string, matches []int, lead string, limit int, s *Scratch) (string, error) {
 	parts, stride := sub.template.path, sub.regex.re.Offsets()
 	size, first, end := int64(len(path)), byte(0), 0
 	for m := matches; len(m) > 0; m = m[stride:] {
@@ -82,7 +81,7 @@ func (sub *substitution) replaceAll(path string, matches []int, limit int, s *Sc
 		first = path[end]
 	}
 	var w writer
-	if !sub.begin(&w, size, first, limit, s) {
+	if !beginPath(&w, lead, size, first, limit, s) {
 		return "", ErrTooLong
 	}
 	end = 0
@@ -95,10 +94,10 @@ func (sub *substitution) replaceAll(path string, matches []int, limit int, s *Sc
 	return w.end(), nil
 }
 
-// begin prepares w for a path with the given size and first byte. It writes the
+// beginPath prepares w for a path with the given size and first byte. It writes the
 // lead and any missing slash, or reports false if the total would exceed limit.
-func (sub *substitution) begin(w *writer, size int64, first byte, limit int, s *Scratch) bool {
-	size += int64(len(sub.lead))
+func beginPath(w *writer, lead string, size int64, first byte, limit int, s *Scratch) bool {
+	size += int64(len(lead))
 	if first != '/' {
 		size++
 	}
@@ -106,8 +105,8 @@ func (sub *substitution) begin(w *writer, size int64, first byte, limit int, s *
 		return false
 	}
 	w.begin(s, int(size))
-	if sub.lead != "" {
-		w.write(sub.lead)
+	if lead != "" {
+		w.write(lead)
 	}
 	if first != '/' {
 		w.write("/")
@@ -162,13 +161,40 @@ func (parts templateParts) expand(input string, match []int) string {
 	return w.end()
 }
 
-// expandQuery returns the result of appendQuery as a string.
-func (parts templateParts) expandQuery(path string, match []int, limit int, s *Scratch) (string, error) {
-	buf := parts.appendQuery(s.temp(int(min(3*parts.size(match), int64(limit)))), path, match, limit)
-	if len(buf) > limit {
-		return "", ErrTooLong
+// replaceURL is replaceWhole for a template that changes more than the path. All new
+// components are parts of one string, which costs a caller without a Scratch one allocation.
+func (sub *substitution) replaceURL(d *draft, match []int, lead string, limit int, s *Scratch) error {
+	t := &sub.template
+	if t.dropsQuery {
+		d.query = queryState{noPairs: true}
 	}
-	return s.String(buf), nil
+	if int64(len(lead))+t.path.size(match) > int64(limit) {
+		return ErrTooLong
+	}
+	buf := append(s.temp(len(lead)+1+int(min(t.path.size(match)+3*t.query.size(match), int64(limit)))+1+len(d.query.text)), lead...)
+	if t.path.firstByte(d.path, match) != '/' {
+		buf = append(buf, '/')
+	}
+	for _, p := range t.path {
+		buf = append(buf, p.value(d.path, match)...)
+	}
+	pathEnd := len(buf)
+	if buf = t.query.appendQuery(buf, d.path, match, pathEnd+limit); pathEnd > limit || len(buf) > pathEnd+limit {
+		return ErrTooLong
+	}
+	if len(buf) == pathEnd {
+		d.path = s.String(buf)
+		return nil
+	}
+	if !d.query.noPairs {
+		buf = append(append(buf, '&'), d.query.text...)
+	}
+	if len(buf)-pathEnd > max(limit, len(d.query.text)) {
+		buf, d.query.tooLong = buf[:pathEnd], true
+	}
+	all := s.String(buf)
+	d.path, d.query.text, d.query.noPairs = all[:pathEnd], all[pathEnd:], false
+	return nil
 }
 
 // appendQuery appends the expansion with each capture decoded once and escaped as
