@@ -72,6 +72,13 @@
 // minimum. Set [Options].Salt per route, or the same users will be first on
 // every canary. Use [Picker.PickExcept] for retries.
 //
+// # Picking by load
+//
+// [Picker.PickLeast] avoids slow backends by comparing the loads of two, and
+// [Picker.PickBounded] keeps a key on its backend unless that is overloaded, so
+// that one hot key cannot swamp it. The caller counts the load, usually by adding 1
+// to an atomic counter after a pick and subtracting 1 when the response ends.
+//
 // # Invalid and unhealthy backends
 //
 // As in the Gateway API, an invalid backend keeps its share, and those requests
@@ -88,6 +95,7 @@
 //
 // Picking never locks or allocates. With a table, Pick is one atomic addition,
 // a multiplication and a load, for any number of backends; a [Cursor] avoids
-// the shared counter. A tree needs one division per level. PickHash computes
-// one hash per backend.
+// the shared counter. A tree needs one division per level. PickLeast reads two
+// loads, however many backends there are. PickHash computes one hash per backend,
+// and PickBounded also reads every load.
 package split

@@ -48,8 +48,9 @@ type Options struct {
 	Phase uint64
 	// Schedule orders picks without a hash.
 	Schedule Schedule
-	// Salt is mixed into the hashes given to PickHash and PickExcept, so that
-	// the users who see one canary first are not the first to see all.
+	// Salt is mixed into the hashes given to PickHash, PickBounded and PickExcept,
+	// so that the users who see one canary first are not the first to see all. It
+	// also seeds the second draw of PickLeast.
 	Salt uint64
 }
 
@@ -83,12 +84,14 @@ func (e *WeightError) Error() string {
 // nothing.
 type Picker struct {
 	plan
-	targets   []target // the backends of positive weight
-	opts      Options
-	members   []member // all backends, in the caller's order
-	invalid   []bool   // indexed like members; nil if all backends are valid
-	fastFrom  uint64   // first pick that needs only a table lookup, or MaxUint64
-	hadChoice bool     // this picker or a predecessor had two or more positive weights
+	targets      []target // the backends of positive weight
+	opts         Options
+	members      []member // all backends, in the caller's order
+	weightsUpTo  []uint64 // indexed like members: the sum of the weights up to and including each
+	earlierPicks uint64   // of the pickers that this one continues, so that PickLeast does not repeat its draws
+	invalid      []bool   // indexed like members; nil if all backends are valid
+	fastFrom     uint64   // first pick that needs only a table lookup, or MaxUint64
+	hadChoice    bool     // this picker or a predecessor had two or more positive weights
 
 	// Picks write to the counters, so padding keeps them off the cache lines of the
 	// read-only fields above.
@@ -134,8 +137,8 @@ func (p *Picker) enableFastPath() {
 	}
 }
 
-// setBackends validates the backends and the options, and sets p.members,
-// p.targets and p.invalid.
+// setBackends validates the backends and the options, and sets the fields
+// that describe the backends.
 func (p *Picker) setBackends(backends []Backend) error {
 	if p.opts.Schedule != Tijdeman && p.opts.Schedule != SmoothWRR {
 		return fmt.Errorf("split: unknown schedule %d: use Tijdeman or SmoothWRR", p.opts.Schedule)
@@ -154,7 +157,9 @@ func (p *Picker) setBackends(backends []Backend) error {
 	}
 	p.members = newMembers(backends)
 	p.targets = newTargets(p.members)
+	p.weightsUpTo = make([]uint64, len(backends))
 	for i, b := range backends {
+		p.weightsUpTo[i] = p.weightsUpTo[max(i-1, 0)] + uint64(b.Weight)
 		if b.Invalid {
 			if p.invalid == nil {
 				p.invalid = make([]bool, len(backends))
@@ -194,7 +199,7 @@ func (p *Picker) pickTrivial() (int, error) {
 
 // result returns i, with ErrInvalidBackend if that backend is invalid.
 func (p *Picker) result(i int) (int, error) {
-	if p.invalid != nil && p.invalid[i] {
+	if !p.isValid(i) {
 		return i, ErrInvalidBackend
 	}
 	return i, nil

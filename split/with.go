@@ -79,6 +79,7 @@ func (p *Picker) With(backends []Backend) (*Picker, error) {
 	}
 	t := p.picks.Load()
 	next.retries.Store(p.retries.Load())
+	next.earlierPicks = p.earlierPicks + t
 
 	oldIndex := make(map[member]int, len(p.members))
 	for i, m := range p.members {
