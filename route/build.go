@@ -205,6 +205,7 @@ func (b *builder) build(x *index) {
 	slices.SortFunc(x.duplicates, func(a, b duplicate) int { return cmp.Compare(a.loser, b.loser) })
 	x.hashHosts()
 	x.indexPaths()
+	x.indexMembers()
 }
 
 // byHost groups the pending routes by host with a stable counting sort. ends[h] is

@@ -10,6 +10,10 @@ import "fmt"
 // Scheme and Query are read from the URL and the rest from the [Request]. If
 // the Request is nil, every method, header and cookie condition fails, even
 // Absent and the negated tests.
+//
+// Routes with the same pattern are indexed by their Equals conditions, so a lookup
+// among any number that differ in those values tests only the routes that have the
+// request's. Routes that differ in other ways are tested one after the other.
 type Conditions struct {
 	// Scheme is "http", "https", or empty for both.
 	Scheme string

@@ -38,13 +38,20 @@ func (x *index) chooseRoute(target uint32, req *request) (int32, error) {
 		return int32(target), nil
 	}
 	members := x.membersOf(target)
+	if req == nil {
+		members = members[len(members)-1:] // only the last can be without conditions
+	} else if len(members) >= manyMembers {
+		if mi := x.memberIndexes[target]; mi != nil && mi.canSkip(req) {
+			return mi.choose(x, members, req), nil
+		}
+	}
 	for i := range members {
 		m := &members[i]
 		if m.when == 0 {
 			return int32(m.route), nil
 		}
 		if req == nil {
-			continue
+			break
 		}
 		lost, _, err := x.firstFailure(&x.when[m.when], req)
 		if err != nil {

@@ -22,6 +22,8 @@ type index struct {
 	when         []conditions // the first is empty, and always holds
 	exprs        []expression
 
+	memberIndexes map[uint32]*memberIndex // by target, for long lists of members
+
 	// Hosts that are not scanned share these arrays for their indexes.
 	pathTables []pathTable
 	tags       []uint64 // by group of eight cells: one byte of the hash of each

@@ -63,8 +63,9 @@ func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 //
 // Apart from sorting each host's routes, it takes linear time. A table uses at
 // most 64 bytes per route, plus 16 with priorities, in addition to text,
-// values, each distinct regular expression and set of conditions, and an index
-// for each host that has templates or many expressions.
+// values, each distinct regular expression and set of conditions, an index
+// for each host that has templates or many expressions, and one for each pattern
+// that many routes share.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
 	b := newBuilder(len(routes), newChecker(opts, true))

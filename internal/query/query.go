@@ -13,40 +13,74 @@ import (
 // is name, plain text. The value of a pair without "=" is empty. It takes time
 // linear in query and does not allocate.
 func Find(query, name string) (value string, ok bool) {
-	for query != "" {
-		var pair string
-		pair, query, _ = strings.Cut(query, "&")
-		key, value, _ := strings.Cut(pair, "=")
-		if pair != "" && keyIs(key, name) {
-			return value, true
-		}
-	}
-	return "", false
+	start, end, ok := Locate(query, name)
+	return query[start:end], ok
 }
 
-// keyIs reports whether key is name.
-func keyIs(key, name string) bool {
-	if strings.IndexByte(key, '%') < 0 && strings.IndexByte(key, '+') < 0 {
-		return key == name
-	}
-	same, n := true, 0
-	for i := 0; i < len(key); i++ {
-		c := key[i]
-		switch c {
-		case '+':
-			c = ' '
-		case '%':
-			o, ok := escape.Octet(key, i)
-			if !ok {
-				return key == name
-			}
-			c = o
-			i += 2
+// Locate is like Find, but returns the offsets of the value.
+func Locate(query, name string) (start, end int, ok bool) {
+	for at := 0; at < len(query); at = end + 1 {
+		key, pair := First(query[at:])
+		if end = at + len(pair); pair != "" && KeyIs(key, name) {
+			return min(at+len(key)+1, end), end, true
 		}
-		same = same && n < len(name) && name[n] == c
+	}
+	return 0, 0, false
+}
+
+// First returns the first pair of query, and its key.
+func First(query string) (key, pair string) {
+	n := 0
+	for n < len(query) && query[n] != '=' && query[n] != '&' {
 		n++
 	}
-	return same && n == len(name)
+	if end := strings.IndexByte(query[n:], '&'); end >= 0 {
+		return query[:n], query[:n+end]
+	}
+	return query[:n], query
+}
+
+// KeyIs reports whether key is name.
+func KeyIs(key, name string) bool {
+	plain := true
+	for i := range len(key) {
+		if key[i] == '%' || key[i] == '+' {
+			if _, ok := escape.Octet(key, i); key[i] == '%' && !ok {
+				return key == name
+			}
+			plain = false
+		}
+	}
+	if plain {
+		return key == name
+	}
+	return Equal(key, name)
+}
+
+// Equal reports whether AppendDecoded would make text of value.
+func Equal(value, text string) bool {
+	order, rest := ComparePrefix(value, text)
+	return order == 0 && rest == ""
+}
+
+// ComparePrefix compares the beginning of value, decoded, with prefix. The order is 0 if they
+// are equal, and rest is then what follows in value.
+func ComparePrefix(value, prefix string) (order int, rest string) {
+	at := 0
+	for i := range len(prefix) {
+		if at == len(value) {
+			return -1, ""
+		}
+		c, width := value[at], 1
+		if c == '%' || c == '+' {
+			c, width = Octet(value, at)
+		}
+		if c != prefix[i] {
+			return int(c) - int(prefix[i]), ""
+		}
+		at += width
+	}
+	return 0, value[at:]
 }
 
 // IsPlain reports whether value means itself: AppendDecoded would copy it.
@@ -54,21 +88,33 @@ func IsPlain(value string) bool {
 	return strings.IndexByte(value, '%') < 0 && strings.IndexByte(value, '+') < 0
 }
 
-// AppendDecoded appends value with "+" as a space and each escape as its
-// octet. A "%" without two hexadecimal digits is data.
-func AppendDecoded(dst []byte, value string) []byte {
-	for i := 0; i < len(value); i++ {
-		c := value[i]
-		switch c {
-		case '+':
-			c = ' '
-		case '%':
-			if o, ok := escape.Octet(value, i); ok {
-				c = o
-				i += 2
-			}
+// Octet returns the octet that value[i:] begins with, and the number of bytes that spell it.
+// A "+" is a space, and a "%" without two hexadecimal digits is data.
+func Octet(value string, i int) (c byte, width int) {
+	switch c = value[i]; c {
+	case '+':
+		return ' ', 1
+	case '%':
+		if c, ok := escape.Octet(value, i); ok {
+			return c, 3
 		}
-		dst = append(dst, c)
+	}
+	return c, 1
+}
+
+// AppendDecoded appends each [Octet] of value.
+func AppendDecoded(dst []byte, value string) []byte {
+	for i := 0; i < len(value); {
+		c, width := Octet(value, i)
+		dst, i = append(dst, c), i+width
 	}
 	return dst
+}
+
+// Decode is like AppendDecoded for a string. It returns a plain value without copying it.
+func Decode(value string) string {
+	if IsPlain(value) {
+		return value
+	}
+	return string(AppendDecoded(nil, value))
 }

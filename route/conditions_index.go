@@ -1,0 +1,96 @@
+package route
+
+// Finding a route among many that share a pattern, by the values that their Equals
+// conditions ask for.
+
+import (
+	"slices"
+
+	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/sieve"
+)
+
+// manyMembers is the number of routes with one pattern from which on they are indexed.
+const manyMembers = 8
+
+// A memberIndex narrows down a list of members.
+type memberIndex struct {
+	sieve   *sieve.Sieve
+	budgets []fieldBudget // one for each field that an expression tests
+}
+
+// A fieldBudget is the expression that tolerates the shortest values of a field.
+type fieldBudget struct {
+	field sieve.Field
+	expr  *expression
+}
+
+// indexMembers indexes the long lists of members.
+func (x *index) indexMembers() {
+	for list := range uint32(max(len(x.memberStarts)-1, 0)) {
+		members := x.membersOf(list)
+		if len(members) < manyMembers {
+			continue
+		}
+		needs, tightest := make([][]sieve.Need, len(members)), map[sieve.Field]*expression{}
+		for i, m := range members {
+			when := &x.when[m.when]
+			for kind, tests := range [...][]condition{sieve.Header: when.headers, sieve.Cookie: when.cookies, sieve.Parameter: when.query} {
+				for j := range tests {
+					c, field := &tests[j], sieve.Field{Kind: sieve.Kind(kind), Name: tests[j].Name}
+					if c.Test == Equals {
+						needs[i] = append(needs[i], sieve.Need{Field: field, Value: c.Value})
+					} else if c.tooLong != nil && (tightest[field] == nil || c.expr.lengthLimit < tightest[field].lengthLimit) {
+						tightest[field] = &c.expr
+					}
+				}
+			}
+		}
+		if !slices.ContainsFunc(needs, func(n []sieve.Need) bool { return n != nil }) {
+			continue
+		}
+		mi := &memberIndex{sieve: sieve.New(needs)}
+		for field, expr := range tightest {
+			mi.budgets = append(mi.budgets, fieldBudget{field, expr})
+		}
+		if x.memberIndexes == nil {
+			x.memberIndexes = map[uint32]*memberIndex{}
+		}
+		x.memberIndexes[list|hasMembers] = mi
+	}
+}
+
+// canSkip reports whether no expression can find a value of req too long. Otherwise a route
+// that the sieve rules out might refuse the request first, as it does in a short list.
+func (mi *memberIndex) canSkip(req *request) bool {
+	for _, b := range mi.budgets {
+		if value, ok := req.value(b.field); ok && !b.expr.withinBudget(value) {
+			return false
+		}
+	}
+	return true
+}
+
+// choose is chooseRoute for a request that canSkip accepts.
+func (mi *memberIndex) choose(x *index, members []member, req *request) int32 {
+	i := mi.sieve.First(req.value, func(i int) bool {
+		lost, _, _ := x.firstFailure(&x.when[members[i].when], req)
+		return lost == ""
+	})
+	if i == sieve.None {
+		return -1
+	}
+	return int32(members[i].route)
+}
+
+// value returns a field as the request spells it.
+func (req *request) value(f sieve.Field) (string, bool) {
+	switch f.Kind {
+	case sieve.Header:
+		return header(req.r, f.Name)
+	case sieve.Cookie:
+		cookies, _ := header(req.r, "Cookie")
+		return findCookie(cookies, f.Name)
+	}
+	return query.Find(req.query, f.Name)
+}
