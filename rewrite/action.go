@@ -34,13 +34,17 @@ const (
 	OpSetScheme
 	OpRewritePathTemplate
 	OpLast
+	OpRewriteURL
+	OpDeleteQueryPrefix
+	OpDefaultQuery
+	OpLowerPath
 	numOps
 )
 
 // opInfo describes each Op.
 var opInfo = [numOps]struct {
 	name    string   // of the constructor
-	touches Changes  // the components that the action can change
+	touches Changes  // the components that it can change; a template adds those that it names
 	params  []string // the names of its parameters
 	list    bool     // its only parameter is variadic
 	numeric bool     // its only parameter is an integer
@@ -69,6 +73,10 @@ var opInfo = [numOps]struct {
 	OpSetScheme:           {name: "SetScheme", touches: SchemeChanged, params: []string{"scheme"}},
 	OpRewritePathTemplate: {name: "RewritePathTemplate", touches: PathChanged, params: []string{"from", "to"}},
 	OpLast:                {name: "Last"},
+	OpRewriteURL:          {name: "RewriteURL", touches: PathChanged, params: []string{"from", "to"}},
+	OpDeleteQueryPrefix:   {name: "DeleteQueryPrefix", touches: QueryChanged, params: []string{"prefix"}, list: true},
+	OpDefaultQuery:        {name: "DefaultQuery", touches: QueryChanged, params: []string{"name", "value"}},
+	OpLowerPath:           {name: "LowerPath", touches: PathChanged},
 }
 
 // String returns the name of the constructor, such as "TrimPathPrefix";

@@ -55,6 +55,14 @@ var allocCases = []allocCase{
 	{rewrite.RewritePathTemplate("/api/{rest...}", "/{rest}"), usual, 0, rewrite.PathChanged},
 	{rewrite.RewritePathTemplate("/api/{v}", "/{v}"), usual, 0, 0},
 
+	{rewrite.LowerPath(), withPath("/API/%41"), 1, rewrite.PathChanged},
+	{rewrite.LowerPath(), usual, 0, 0},
+	{rewrite.RewriteURL("{t}.example.com/api/?user={u}", "backend.example.com/{t}/{u}/?via={t}"), usual, 1, rewrite.HostChanged | rewrite.PathChanged | rewrite.QueryChanged},
+	{rewrite.RewriteURL("/api/?token={t}", "backend.example.com/{t}"), usual, 0, 0},
+
+	{rewrite.DefaultQuery("debug", "1"), usual, 1, rewrite.QueryChanged},
+	{rewrite.DefaultQuery("user", "eve"), usual, 0, 0},
+	{rewrite.DeleteQueryPrefix("us"), usual, 1, rewrite.QueryChanged},
 	{rewrite.AddQuery("debug", "1"), usual, 1, rewrite.QueryChanged},
 	{rewrite.AddQuery("debug", "1"), withQuery(""), 0, rewrite.QueryChanged},
 	{rewrite.SetQuery("user", "eve"), usual, 1, rewrite.QueryChanged},
@@ -92,7 +100,7 @@ func TestAllocsOfEveryAction(t *testing.T) {
 			wantAllocs(t, "nil Scratch", c.joined, runNil(list, c.in))
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
+	for _, op := range simpleOps {
 		if !covered[op] {
 			t.Errorf("no case for %v", op)
 		}

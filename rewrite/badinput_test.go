@@ -34,6 +34,9 @@ func constructed(text string) []rewrite.Action {
 		rewrite.AddQuery(text, ""), rewrite.AddQuery("a", text), rewrite.SetQuery(text, ""), rewrite.SetQuery("a", text),
 		rewrite.DeleteQuery(text), rewrite.DeleteQuery("a", text), rewrite.RenameQuery(text, "b"), rewrite.RenameQuery("a", text),
 		rewrite.KeepQuery(text), rewrite.KeepQuery("a", text), rewrite.SetScheme(text),
+		rewrite.DeleteQueryPrefix("a", text), rewrite.DefaultQuery(text, ""), rewrite.DefaultQuery("a", text),
+		rewrite.RewriteURL(text, "/"), rewrite.RewriteURL(text+"/", "/"), rewrite.RewriteURL("/?a="+text, "/"),
+		rewrite.RewriteURL("/{a}", text+"/"), rewrite.RewriteURL("/{a}", "/?"+text),
 	}
 }
 
@@ -81,7 +84,8 @@ var compileEmpty = []string{
 	`TrimPathText("/a", "/")`, `ReplacePathText("/a", "")`, `ReplacePathText("/a", "/")`,
 	`RewritePath("", "/")`, `RewritePath("a", "")`, `RewritePath("a", "/")`, `RewritePath("a", "/?")`,
 	`ReplacePathRegex("", "/")`, `ReplacePathRegex("a", "")`,
-	`AddQuery("a", "")`, `SetQuery("a", "")`,
+	`AddQuery("a", "")`, `SetQuery("a", "")`, `DefaultQuery("a", "")`,
+	`RewriteURL("/", "/")`, `RewriteURL("/?a=", "/")`, `RewriteURL("/{a}", "/")`, `RewriteURL("/{a}", "/?")`,
 }
 
 func TestEmptyParameters(t *testing.T) {
@@ -109,7 +113,8 @@ func TestBadBytes(t *testing.T) {
 		for _, a := range constructed("a" + string(rune(c))) {
 			p, err := compileOne(t, a)
 			switch a.Op() {
-			case rewrite.OpRewritePath, rewrite.OpReplacePathRegex, rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDeleteQuery, rewrite.OpRenameQuery, rewrite.OpKeepQuery:
+			case rewrite.OpRewritePath, rewrite.OpReplacePathRegex, rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDeleteQuery, rewrite.OpRenameQuery, rewrite.OpKeepQuery,
+				rewrite.OpDeleteQueryPrefix, rewrite.OpDefaultQuery:
 				// An expression that matches no path, and text that is escaped.
 				if err == nil {
 					judge(t, p, rewrite.AfterLocation, rewrite.URL{Path: "/a", RawQuery: "a=1&b"})

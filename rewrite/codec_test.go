@@ -50,13 +50,17 @@ var forms = []struct {
 	{rewrite.KeepQuery("a"), `{"keepQuery":"a"}`, `KeepQuery("a")`},
 	{rewrite.DropQuery(), `{"dropQuery":true}`, `DropQuery()`},
 	{rewrite.RewritePathTemplate("/u/{id}", "/p?id={id}"), `{"rewritePathTemplate":["/u/{id}","/p?id={id}"]}`, `RewritePathTemplate("/u/{id}", "/p?id={id}")`},
+	{rewrite.RewriteURL("/?p={id}", "x.com/{id}"), `{"rewriteURL":["/?p={id}","x.com/{id}"]}`, `RewriteURL("/?p={id}", "x.com/{id}")`},
+	{rewrite.DeleteQueryPrefix("utm_"), `{"deleteQueryPrefix":"utm_"}`, `DeleteQueryPrefix("utm_")`},
+	{rewrite.DefaultQuery("lang", "en"), `{"defaultQuery":["lang","en"]}`, `DefaultQuery("lang", "en")`},
+	{rewrite.LowerPath(), `{"lowerPath":true}`, `LowerPath()`},
 	{rewrite.Last(rewrite.StripPathSegments(2)), `{"last":{"stripPathSegments":2}}`, `Last(StripPathSegments(2))`},
 	{rewrite.SetScheme("https"), `{"setScheme":"https"}`, `SetScheme("https")`},
 }
 
 func TestForms(t *testing.T) {
 	missing := map[rewrite.Op]bool{}
-	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
+	for _, op := range simpleOps {
 		missing[op] = true
 	}
 	for _, f := range forms {
@@ -112,7 +116,7 @@ func TestFormsOfAnyAction(t *testing.T) {
 			}
 		}
 		return err == nil, err
-	}, gen.IntRange(int(rewrite.OpSetHost), int(rewrite.OpRewritePathTemplate)), gen.Int(), gen.AnyString(), gen.AnyString()))
+	}, gen.IntRange(int(rewrite.OpSetHost), int(rewrite.OpLowerPath)), gen.Int(), gen.AnyString(), gen.AnyString()))
 	properties.Property("rules", prop.ForAll(func(rules []rewrite.Rule) (bool, error) {
 		data, err := json.Marshal(rules)
 		read := []rewrite.Rule{}
@@ -374,7 +378,7 @@ func TestDeeplyNestedJSON(t *testing.T) {
 // What has no form that could be read is not written.
 func TestNoForm(t *testing.T) {
 	texts := []rewrite.Action{{}}
-	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
+	for _, op := range simpleOps {
 		for _, args := range [][]string{{"a\xff"}, {"a", "\xff"}} {
 			if a, err := makeAction(op, args...); err == nil && op != rewrite.OpStripPathSegments {
 				texts = append(texts, a)

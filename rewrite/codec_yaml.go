@@ -18,9 +18,9 @@ type (
 		Action Action
 	}
 	actionForm struct {
-		StripPathSegments             int
-		HostFromPathPrefix, DropQuery bool
-		Last                          *actionForm
+		StripPathSegments                        int
+		HostFromPathPrefix, DropQuery, LowerPath bool
+		Last                                     *actionForm
 	}
 )
 

@@ -31,7 +31,7 @@ func ExampleRule_UnmarshalYAML() {
 
 // Every kind of action is read from its JSON form, and from what the YAML library writes.
 func TestYAMLOfEveryAction(t *testing.T) {
-	all := append(constructed("1.10"), rewrite.StripPathSegments(2), rewrite.DropQuery(), rewrite.HostFromPathPrefix(),
+	all := append(constructed("1.10"), rewrite.StripPathSegments(2), rewrite.DropQuery(), rewrite.HostFromPathPrefix(), rewrite.LowerPath(),
 		rewrite.RewritePathTemplate("/{a}", "/b/{a}"), rewrite.Last(rewrite.StripPathSegments(1)), rewrite.Last(rewrite.HostFromPathPrefix()))
 	seen := make(map[rewrite.Op]bool)
 	for _, action := range all {

@@ -112,6 +112,31 @@ var compileFaults = []struct {
 	{rewrite.RewritePath("a", "/\x00"), "template", "%00"},
 	{rewrite.RewritePath("a", "/?\r"), "template", "%0D"},
 	{rewrite.RewritePathTemplate("/{id}", "/{name}"), "to", "unknown parameter"},
+	{rewrite.DeleteQueryPrefix("utm_", ""), "prefix[1]", "empty"},
+	{rewrite.DefaultQuery("", "1"), "name", "empty"},
+	{rewrite.RewriteURL("", "/"), "from", "no path at offset 0"},
+	{rewrite.RewriteURL("x.com?a=1", "/"), "from", "no path at offset 5"},
+	{rewrite.RewriteURL("https://x.com/a", "/"), "from", "a scheme"},
+	{rewrite.RewriteURL("x.com:80/a", "/"), "from", "a port at offset 5"},
+	{rewrite.RewriteURL("*.x.com/a", "/"), "from", "write {name} for one label"},
+	{rewrite.RewriteURL("x.a{t}.com/a", "/"), "from", "whole label at offset 3"},
+	{rewrite.RewriteURL("{t}..com/a", "/"), "from", "invalid host"},
+	{rewrite.RewriteURL("{t}.a\u3002com/a", "/"), "from", "not ASCII"},
+	{rewrite.RewriteURL("{t}.x.com/{t}", "/"), "from", "second parameter"},
+	{rewrite.RewriteURL("x.com/a//b", "/"), "from", "empty segment at offset 8"},
+	{rewrite.RewriteURL("/a?", "/"), "from", "without a fixed name at offset 3"},
+	{rewrite.RewriteURL("/a?{k}=1", "/"), "from", "without a fixed name"},
+	{rewrite.RewriteURL("/a?k=1&flag", "/"), "from", "without = at offset 7"},
+	{rewrite.RewriteURL("/a?k=v{n}", "/"), "from", "whole value at offset 6"},
+	{rewrite.RewriteURL("/a?k={n...}", "/"), "from", "parameter name"},
+	{rewrite.RewriteURL("/a?k=1&%6B=2", "/"), "from", "second pair"},
+	{rewrite.RewriteURL("/a?k=%", "/"), "from", "offset 5: write %25"},
+	{rewrite.RewriteURL("/a?"+strings.Join(numberedTexts(33, "k"), "=&")+"=", "/"), "from", "at most 32"},
+	{rewrite.RewriteURL("/a", "/?"+strings.Join(numberedTexts(33, "k"), "&")), "to", "at most 32"},
+	{rewrite.RewriteURL("/{a}", "x.com/{b}"), "to", "unknown parameter \"{b}\" at offset 6"},
+	{rewrite.RewriteURL("/{a}", "x.{b}.com/"), "to", "unknown parameter \"{b}\" at offset 2"},
+	{rewrite.RewriteURL("/{a}", "/?k{a}=1"), "to", "no fixed name"},
+	{rewrite.RewriteURL("/{a}", "/../{a}"), "to", "dot-segment"},
 	{rewrite.ReplacePathRegex("[", "/"), "regex", "missing closing ]"},
 	{rewrite.ReplacePathRegex("a", "/?b"), "template", "at offset 1: write %3F"},
 	{rewrite.ReplacePathRegex("a", "?%"), "template", "at offset 0: write %3F"},
@@ -132,7 +157,7 @@ var compileFaults = []struct {
 }
 
 // offsetInText finds the offset in the text of a fault of a path or a host.
-var offsetInText = regexp.MustCompile(`(?:at offset|^"[^"]*"[.]*: byte) (\d+)`)
+var offsetInText = regexp.MustCompile(`(?:at offset|invalid host: byte|^"[^"]*"[.]*: byte) (\d+)`)
 
 func TestCompileFaults(t *testing.T) {
 	faulty := map[rewrite.Op]bool{rewrite.OpDropQuery: true} // has nothing to get wrong
@@ -171,8 +196,8 @@ func TestCompileFaults(t *testing.T) {
 			}
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
-		if !faulty[op] {
+	for _, op := range simpleOps {
+		if !faulty[op] && op != rewrite.OpLowerPath {
 			t.Errorf("no case for %v", op)
 		}
 	}
@@ -374,7 +399,8 @@ func TestTouches(t *testing.T) {
 		rewrite.OpRewritePath: path, rewrite.OpReplacePathRegex: path, rewrite.OpRewritePathTemplate: path,
 		rewrite.OpAddQuery: query, rewrite.OpSetQuery: query, rewrite.OpDeleteQuery: query, rewrite.OpRenameQuery: query,
 		rewrite.OpKeepQuery: query, rewrite.OpDropQuery: query,
-		rewrite.OpSetScheme: rewrite.SchemeChanged,
+		rewrite.OpSetScheme:  rewrite.SchemeChanged,
+		rewrite.OpRewriteURL: host | path | query, rewrite.OpLowerPath: path, rewrite.OpDeleteQueryPrefix: query, rewrite.OpDefaultQuery: query,
 	}
 	for _, c := range allocCases {
 		if got := program(c.action).Touches(rewrite.AfterLocation); got != touches[c.action.Op()] {

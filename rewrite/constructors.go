@@ -72,6 +72,11 @@ func ReplacePathText(prefix, with string) Action {
 	return newAction(OpReplacePathText, prefix, with)
 }
 
+// LowerPath changes the ASCII letters of the path to lower case. An escaped letter stays
+// escaped, so %41 becomes %61, and other escapes keep their spelling. Responses are
+// reverse-mapped as if the client had written the path in lower case.
+func LowerPath() Action { return newAction(OpLowerPath) }
+
 // RewritePathTemplate replaces a path that matches the template from with the
 // template to. For example, "/users/{id}/files/{rest...}" and
 // "/files/{rest}?user={id}" turn /users/7/files/a/b into /files/a/b?user=7.
@@ -89,6 +94,37 @@ func ReplacePathText(prefix, with string) Action {
 // Responses can be reverse-mapped if the path of to keeps every parameter; see
 // [NewInverse].
 func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePathTemplate, from, to) }
+
+// RewriteURL is like [RewritePathTemplate] for templates of the form [host]/path[?query],
+// and so moves values between these components:
+//
+//	RewriteURL("/index.php?p={id}", "/posts/{id}")
+//	RewriteURL("{tenant}.shop.example/{rest...}", "/t/{tenant}/{rest}")
+//	RewriteURL("/users/{id}", "users.internal/show?user={id}")
+//
+// As there, the path "/" matches every path, so write "/{$}?p={id}" for the root alone.
+//
+// The host of from is compared without case, port or trailing dot. If from has none, any host
+// matches. The host of to replaces the request's host and port, and if to has none, they stay.
+// A parameter in either host is one whole label of 1 to 63 letters, digits and inner hyphens,
+// and is converted to lower case. The action does not match if the value is anything else.
+// A parameter in the host of to needs Options.AllowedHosts, and Apply returns [ErrHost] for
+// other hosts, as with [HostFromPathPrefix].
+//
+// Each pair in the query of from is name=value or name={parameter}, and must be present, in any
+// order. Only the first pair of a name counts, and a parameter is never empty. A match removes
+// all pairs that have a name of either template. The pairs of to come first, and the request's
+// other pairs follow unchanged, unless to ends in "?". Names cannot have parameters. Unlike the
+// arguments of query actions, these queries are URL text, so "+" is a space.
+//
+// A value keeps its meaning when it moves. "+" in a query becomes %20 in a path and ";" becomes
+// %3B, while "&" in a path becomes %26 in a query. A value of the query cannot add a segment:
+// if it would go into the path, and is a dot-segment or has a slash, a backslash, a control
+// byte or an invalid escape, in any spelling, the action does not match.
+//
+// Responses can be reverse-mapped if to keeps every parameter of the path and the query; see
+// [NewInverse].
+func RewriteURL(from, to string) Action { return newAction(OpRewriteURL, from, to) }
 
 // RewritePath replaces the whole path with template if regex matches anywhere
 // in it. The expression has the syntax of package regexp and sees the escaped
@@ -116,9 +152,17 @@ func AddQuery(name, value string) Action { return newAction(OpAddQuery, name, va
 // SetQuery deletes every parameter of that name and appends name=value.
 func SetQuery(name, value string) Action { return newAction(OpSetQuery, name, value) }
 
+// DefaultQuery appends name=value unless the query has a parameter of that name,
+// with or without a value.
+func DefaultQuery(name, value string) Action { return newAction(OpDefaultQuery, name, value) }
+
 // DeleteQuery deletes the named parameters, with or without a value, like BFE's
 // QUERY_DEL. A key that cannot be decoded is compared byte for byte.
 func DeleteQuery(names ...string) Action { return newAction(OpDeleteQuery, names...) }
+
+// DeleteQueryPrefix deletes the parameters whose decoded names begin with one of the
+// prefixes, such as "utm_". A "%" that starts no escape counts as a percent sign.
+func DeleteQueryPrefix(prefixes ...string) Action { return newAction(OpDeleteQueryPrefix, prefixes...) }
 
 // RenameQuery renames parameters in place, like BFE's QUERY_RENAME. Values keep
 // their bytes, and parameters that already have the new name are kept.
@@ -138,7 +182,8 @@ func SetScheme(scheme string) Action { return newAction(OpSetScheme, scheme) }
 
 // Last runs a and, if a matches, ends the hook. None of the hook's later rules
 // run, not even those for the host or query; other hooks are not affected. In a
-// list of such rules the first match wins.
+// list of such rules the first match wins. Long lists of prefixes and templates are
+// indexed, so their length hardly matters; [Compile] gives the limits.
 //
 // A match counts even if it changes nothing. Actions without a condition, such
 // as [SetPath], always match. Last of a query action does not compile.

@@ -45,6 +45,7 @@
 // A path can be matched by prefix, by a template such as /users/{id}
 // ([RewritePathTemplate]) or by a regular expression ([RewritePath]). Prefer them
 // in that order: the simpler ones are faster and can be reversed.
+// [RewriteURL] extends templates to the host and the query.
 //
 // # Arguments
 //
@@ -77,10 +78,12 @@
 //
 // # Performance
 //
-// Compile fuses the actions of a hook, so that a chain of any length copies the
-// path once and scans the query once. A regular expression that is equivalent
-// to a prefix rewrite, such as ^/api(/|$)(.*) with /$2 or ^/old/(.*)$ with /new/$1,
-// is compiled as one. Other expressions are subject to [RegexpLimits].
+// Compile fuses the actions of a hook, so that a chain of prefix and query actions
+// copies the path once and scans the query once. It indexes long lists of [Last]
+// rules, so that 100,000 old addresses cost a request little more than ten. A regular
+// expression that is equivalent to a prefix rewrite, such as ^/api(/|$)(.*) with /$2
+// or ^/old/(.*)$ with /new/$1, is compiled as one, and one for a single path as a
+// template. Other expressions are subject to [RegexpLimits].
 // [Program.String] prints the compiled instructions.
 //
 // Trimming and setting do not allocate, because the results are substrings of

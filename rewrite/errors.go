@@ -44,8 +44,8 @@ func refuse(msg string) error { return &refusal{msg} }
 func (e *refusal) Error() string        { return "rewrite: " + e.msg }
 func (e *refusal) Is(target error) bool { return target == ErrRefused }
 
-// ErrNoAllowedHosts is the cause of a RuleError for [HostFromPathPrefix] if the
-// Options allow no host.
+// ErrNoAllowedHosts is the cause of a RuleError if the Options allow no host to
+// [HostFromPathPrefix], or to a [RewriteURL] with a parameter in its new host.
 var ErrNoAllowedHosts = errors.New("lets the request choose the host: list what it may choose in Options.AllowedHosts, or set AllowAnyHost")
 
 // A RuleError describes an invalid rule.

@@ -3,6 +3,7 @@ package rewrite
 // The interpreter for hooks that the fast path in Apply cannot run.
 
 import (
+	"math"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -17,12 +18,17 @@ type machine struct {
 	final     *inst  // the final instruction, once run has reached it
 	base      string // the request's path, or the output of the last pattern that matched
 	off       int    // the rest is base[off:]
+	put       string // what a prefix rule of a list has put before the rest
 	authority authority
 	asterisk  bool // the path is "*"
 	query     queryState
-	stages    int    // the number of query stages that have run
-	trail     *trail // for Result.via
-	entry     splice // for Result.entry
+	stages    int        // the number of query stages that have run
+	trail     *trail     // for Result.via
+	entry     entryPoint // for Result.entry
+
+	// For retrace: whether rebase was called, and its step.
+	rebased  bool
+	listStep int32
 }
 
 // run runs the hook on u from instruction in on. It does not change u.
@@ -77,7 +83,18 @@ func (m *machine) step(in *inst) (outcome int, err error) {
 		}
 		return onMatch, nil
 	case codeSubstitute:
-		return m.substitute(in)
+		if in.sub.usesQuery() {
+			m.runStages(in.pattern.stages)
+		}
+		return m.substitute(in, in.sub, 0, &draft{m.authority.host, m.path(in), m.query})
+	case codeList:
+		return m.runList(in)
+	case codeLower:
+		lowered, changed := lowerPath(m.path(in), m.s)
+		if !changed {
+			return onMiss, nil
+		}
+		m.rebase(in, lowered, 0)
 	case codeRefuseHost:
 		return onMiss, ErrHost
 	case codeSetHost:
@@ -98,26 +115,60 @@ func (m *machine) path(in *inst) string {
 	return m.s.concat(in.text, m.base[m.off:])
 }
 
-// substitute matches a pattern against the path. If it matches, the expanded
-// template becomes the base.
-func (m *machine) substitute(in *inst) (outcome int, err error) {
-	if in.sub.usesQuery() {
-		m.runStages(in.pattern.stages)
-	}
-	d := draft{m.authority.host, m.path(in), m.query}
-	if matched, err := in.sub.apply(&d, in.pattern.lead, m.hook, m.s); !matched || err != nil {
+// substitute matches sub against d, the URL that instruction in finds. If it matches, the
+// expanded template becomes the base. step is as for rebase.
+func (m *machine) substitute(in *inst, sub *substitution, step int32, d *draft) (outcome int, err error) {
+	if matched, err := sub.apply(d, in.pattern.lead, m.hook, m.s); !matched || err != nil {
 		return onMiss, err
 	}
-	if in.pattern.trail != nil {
-		m.trail, m.entry = in.pattern.trail, splice{int32(m.off), int32(len(in.text))}
-	}
-	m.authority.host, m.base, m.off, m.query = d.host, d.path, 0, d.query
+	m.authority.host, m.query = d.host, d.query
+	m.rebase(in, d.path, step)
 	return onMatch, nil
 }
 
+// rebase makes path the base. Instruction in has built it, with the given step if that is a list.
+func (m *machine) rebase(in *inst, path string, step int32) {
+	if in.pattern.trail != nil {
+		m.trail, m.entry = in.pattern.trail, entryPoint{splice{int32(m.off), int32(len(in.text))}, step}
+	}
+	m.base, m.off, m.rebased, m.listStep = path, 0, true, step
+}
+
+// lowerPath returns path with its letters in lower case, if it has others.
+func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
+	const letters = "abcdefghijklmnopqrstuvwxyz"
+	var w writer
+	done := 0
+	for i := 0; i < len(path); {
+		c, width := path[i], 1
+		if c == '%' {
+			c, width = octetAt(path, i)
+		}
+		if 'A' <= c && c <= 'Z' {
+			if !changed {
+				w.begin(s, len(path))
+			}
+			at, with := i, letters[c-'A':][:1]
+			if width > 1 { // the first digit of %41 to %5A becomes 6 or 7
+				at, with = i+1, "67"[c>>4-4:][:1]
+			}
+			w.write(path[done:at])
+			w.write(with)
+			done, changed = at+1, true
+		}
+		i += width
+	}
+	if !changed {
+		return path, false
+	}
+	w.write(path[done:])
+	return w.end(), true
+}
+
 // intermediateLimit returns the length limit for a path or query that later
-// rules may still shorten. It exists only to bound memory.
-func intermediateLimit(limit int) int { return max(limit, defaultMaxLength) }
+// rules may still shorten. It exists only to bound memory. Sums of a few such limits
+// do not overflow.
+func intermediateLimit(limit int) int { return min(max(limit, defaultMaxLength), math.MaxInt/8) }
 
 // firstSegment returns the first segment of path, if a slash follows it. If
 // midSegment is set, path starts inside that segment and not at its slash.
@@ -132,7 +183,7 @@ func firstSegment(path string, midSegment bool) (segment string, ok bool) {
 	return path[:end], true
 }
 
-// hostAllowed reports whether HostFromPathPrefix may set name. Compile leaves
+// hostAllowed reports whether a request may choose the host name. Compile leaves
 // no IP addresses in allowed.
 func hostAllowed(name string, allowed *hostname.AllowList) bool {
 	if allowed != nil {

@@ -4,6 +4,7 @@ package rewrite
 // machine and its final scan would take longer than the match.
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -106,7 +107,7 @@ func wholeHookShortcut(hook *hookProgram) *shortcut {
 			to.scheme = s.args[0]
 		case s.sub != nil:
 			patterns++
-		case s.touches() == QueryChanged && len(hook.query) == 1 && !hook.patternsUseQuery:
+		case s.touches() == QueryChanged && hook.hasOnePass() && !hook.patternsUseQuery:
 			pass = &hook.query[0].pass
 		default:
 			return nil
@@ -127,8 +128,10 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		growth: 1, maxPath: maxLength, maxQuery: maxLength, searches: 1,
 	}
 	switch {
+	case sub.url != nil:
+		return nil
 	case sub.from != nil:
-		c.offsets = 2 * (sub.from.groups + 1)
+		c.offsets = 2 * (int(sub.from.groups) + 1)
 	case sub.regex.re != nil:
 		c.offsets, c.maxPath = sub.regex.re.Offsets(), sub.regex.allowance-1
 	default:
@@ -253,20 +256,21 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 		buf = append(buf, path[end:]...)
 	}
 	pathEnd := len(buf)
+	if pathEnd <= c.lead || buf[c.lead] != '/' || pathEnd > 1 && (buf[1] == '/' || buf[1] == '\\') ||
+		c.scanForDots && (bytes.Contains(buf, []byte("/.")) || bytes.Contains(buf, []byte("/%2"))) {
+		return "", ""
+	}
 	if t.hasQuery {
-		if buf = t.query.appendQuery(buf, path, matches, size); len(buf) > pathEnd && query != "" {
+		if buf = c.sub.appendExpansion(buf, t.query, inQuery, &draft{path: path}, matches, size); len(buf) > pathEnd && query != "" {
 			buf = append(buf, '&')
 		}
 		buf = append(buf, query...)
 	}
 	all := s.commit(buf)
-	if path = all[:pathEnd]; t.hasQuery {
+	if t.hasQuery {
 		query = all[pathEnd:]
 	}
-	if len(path) <= c.lead || path[c.lead] != '/' || doubleSlash(path) || c.scanForDots && mayHaveDots(path) {
-		return "", ""
-	}
-	return path, query
+	return all[:pathEnd], query
 }
 
 // hasSafeEdges reports whether a non-empty capture neither has a dot at an edge

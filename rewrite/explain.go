@@ -3,10 +3,13 @@ package rewrite
 // Explain: what each rule does to a URL, by running the rules one by one.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/sieve"
 )
 
 // A StepCode says what one rule did to a URL.
@@ -49,7 +52,7 @@ func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 	if hook.touches == 0 {
 		return nil, result, err
 	}
-	e := explainer{hook: hook, limit: p.MaxLength(), input: u, url: u, pairs: splitQuery(u.RawQuery)}
+	e := newExplainer(hook, u)
 	e.run()
 	if err != nil {
 		e.refuse(err)
@@ -69,6 +72,38 @@ type explainer struct {
 	trace []Step
 
 	expanded bool // a template has replaced the path
+}
+
+func newExplainer(hook *hookProgram, u URL) *explainer {
+	return &explainer{hook: hook, limit: hook.maxLength, input: u, url: u, pairs: splitQuery(u.RawQuery)}
+}
+
+// matchedRules implements inspect.Matched for a clean URL.
+func (hook *hookProgram) matchedRules(u URL) (rules []int) {
+	e := newExplainer(hook, u)
+	for i := 0; i < len(hook.steps); i++ {
+		if l := hook.lists[i]; l != nil {
+			q := listSearch{list: l, steps: hook.steps, s: new(Scratch), url: e.draft()}
+			if q.find(); q.best.rank == sieve.None {
+				i = l.end - 1
+				continue
+			}
+			i = int(q.best.step)
+		}
+		s := &hook.steps[i]
+		matched, err := e.step(s)
+		if matched || err != nil {
+			rules = append(rules, s.rule)
+		}
+		if matched && s.last || err != nil {
+			break
+		}
+	}
+	return rules
+}
+
+func (e *explainer) draft() draft {
+	return draft{e.url.Host, e.url.Path, queryState{text: e.url.RawQuery, noPairs: len(e.pairs) == 0}}
 }
 
 // refuse ends the trace with Apply's error. If a URL has two problems, the
@@ -195,15 +230,30 @@ func (e *explainer) step(s *step) (matched bool, err error) {
 		if segments[count-1] == "" {
 			count--
 		}
-		if count < s.segments {
+		if count < s.segments() {
 			return false, nil
 		}
-		u.Path = "/" + strings.Join(segments[s.segments:], "/")
+		u.Path = "/" + strings.Join(segments[s.segments():], "/")
 		return true, nil
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		return e.prefix(s), nil
-	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
+	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate, OpRewriteURL:
 		return e.substitute(s)
+	case OpLowerPath:
+		var b strings.Builder
+		for path := u.Path; path != ""; path = path[len(firstOctet(path)):] {
+			octet := firstOctet(path)
+			switch c, width := octetAt(octet, 0); {
+			case width == 1:
+				b.WriteByte(lower(c))
+			case c == lower(c):
+				b.WriteString(octet)
+			default:
+				fmt.Fprintf(&b, "%%%x%c", lower(c)>>4, octet[2])
+			}
+		}
+		u.Path = b.String()
+		return true, nil
 	default:
 		return e.query(s), nil
 	}
@@ -264,8 +314,7 @@ func firstOctet(s string) string {
 }
 
 func (e *explainer) substitute(s *step) (matched bool, err error) {
-	u := &e.url
-	d := draft{u.Host, u.Path, queryState{text: u.RawQuery, noPairs: len(e.pairs) == 0}}
+	u, d := &e.url, e.draft()
 	if matched, err = s.sub.apply(&d, "", e.hook, &Scratch{lent: true}); !matched || err != nil {
 		return false, err
 	}
@@ -293,6 +342,15 @@ func (e *explainer) query(s *step) (matched bool) {
 	switch s.op {
 	case OpDeleteQuery, OpSetQuery:
 		remove(func(_, key string, _ bool) bool { return slices.Contains(s.match, key) })
+	case OpDeleteQueryPrefix:
+		remove(func(pair, _ string, _ bool) bool {
+			raw, _, _ := strings.Cut(pair, "=")
+			return slices.ContainsFunc(s.match, func(prefix string) bool { return strings.HasPrefix(query.Decode(raw), prefix) })
+		})
+	case OpDefaultQuery:
+		if _, present := query.Find(e.url.RawQuery, s.match[0]); present {
+			return false
+		}
 	case OpKeepQuery:
 		matched = true
 		remove(func(pair, key string, ok bool) bool {
@@ -311,7 +369,7 @@ func (e *explainer) query(s *step) (matched bool) {
 			}
 		}
 	}
-	if s.op == OpAddQuery || s.op == OpSetQuery {
+	if s.op == OpAddQuery || s.op == OpSetQuery || s.op == OpDefaultQuery {
 		e.pairs = append(e.pairs, s.args[0]+"="+s.args[1])
 		matched = true
 	}

@@ -60,6 +60,14 @@ func TestExplainCodes(t *testing.T) {
 		{rewrite.RewritePathTemplate("/api/{v}/", "/{v}/"), usual, changed},
 		{rewrite.RewritePathTemplate("/{x}/", "/{x}/"), usual, unchanged},
 		{rewrite.RewritePathTemplate("/api/{v}", "/{v}"), usual, noMatch},
+		{rewrite.RewriteURL("/?user={u}", "/{u}"), usual, changed},
+		{rewrite.RewriteURL("/?token={u}", "/{u}"), usual, noMatch},
+		{rewrite.LowerPath(), withPath("/A"), changed},
+		{rewrite.LowerPath(), usual, unchanged},
+		{rewrite.DefaultQuery("token", "1"), usual, changed},
+		{rewrite.DefaultQuery("user", "1"), usual, noMatch},
+		{rewrite.DeleteQueryPrefix("us"), usual, changed},
+		{rewrite.DeleteQueryPrefix("utm_"), usual, noMatch},
 		{rewrite.ReplacePathRegex("[0-9]+", "n"), usual, changed},
 		{rewrite.ReplacePathRegex("([0-9])", "$1"), usual, unchanged},
 		{rewrite.ReplacePathRegex("[A-Z]", "n"), usual, noMatch},
@@ -91,7 +99,7 @@ func TestExplainCodes(t *testing.T) {
 			}
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
+	for _, op := range simpleOps {
 		if !covered[op] {
 			t.Errorf("no case for %v", op)
 		}

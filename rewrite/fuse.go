@@ -41,7 +41,7 @@ type pathSource uint8
 
 const (
 	fromRequest      pathSource = iota // nothing else has changed it
-	fromTemplate                       // path templates that keep all their parameters, or expressions like them
+	fromTemplate                       // path templates that keep all their parameters, expressions like them, or LowerPath
 	fromIrreversible                   // SetPath, a regular expression or another template
 )
 
@@ -59,6 +59,7 @@ const (
 	maxText      = 8 << 20 // bytes of constant paths, and separately of added query parameters
 	maxRegexps   = 64      // each can use the whole budget on one request
 	maxTemplates = 64      // each can copy the whole path of one request
+	maxDefaults  = 64      // DefaultQuery actions, each of which reads the whole query, and separately DeleteQueryPrefix
 	maxPasses    = 64      // groups of query actions that follow a Last; each can copy the whole query
 )
 
@@ -138,6 +139,9 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 		in.end.skipStages = p.skipStages
 		return f.emit(in, p.step), p
 	}
+	if f.steps[p.step].listed {
+		return f.list(f.hook.lists[p.step], p), p
+	}
 	switch s := &f.steps[p.step]; s.op {
 	case OpSetHost, OpSetHostname, OpSetPort, OpSetScheme:
 		return f.emitThen(authorityInst(s), p, f.matched(p, p.form)), p
@@ -153,8 +157,10 @@ func (f *fuser) compileStep(p position) (pc int32, next position) {
 		return f.strip(s, p)
 	case OpHostFromPathPrefix:
 		return f.hostFromPath(p)
-	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
+	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate, OpRewriteURL:
 		return f.substitute(s, p), p
+	case OpLowerPath:
+		return f.lowerPath(p), p
 	}
 	return noCode, p.missed() // a query action or a removed step
 }
@@ -207,7 +213,7 @@ func (f *fuser) test(in inst, p, matched position) int32 {
 // strip compiles StripPathSegments.
 func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 	text, rest := p.form.text, p.form.rest
-	at, n := 0, s.segments
+	at, n := 0, s.segments()
 	for ; n > 0 && at < len(text); n-- {
 		if text[at:] == "/" && rest == noRest {
 			return noCode, p.missed() // fewer segments
@@ -278,15 +284,40 @@ func (f *fuser) hostFromPath(p position) (pc int32, next position) {
 func (f *fuser) substitute(s *step, p position) int32 {
 	in := inst{op: codeSubstitute, text: p.form.text, rest: p.form.rest, sub: s.sub}
 	in.pattern = patternOperands{source: s.action.args[0], stages: f.stagesBefore(p.step)}
-	matched := f.matched(p, pathForm{"", slashRest, fromTemplate})
-	switch {
-	case s.sub.to == nil || p.form.source == fromIrreversible:
-		matched.form.source = fromIrreversible
+	matched := f.matched(p, p.form.rebased(s.sub.to != nil))
+	if matched.form.source == fromIrreversible {
 		in.pattern.lead, matched = f.takeAddedPrefixes(matched)
-	case p.form.source == fromRequest:
-		in.pattern.trail = &trail{{hook: f.hook, pc: int32(len(f.hook.code))}}
+	} else {
+		in.pattern.trail = f.trail(p)
 	}
 	return f.test(in, p, matched)
+}
+
+// rebased returns the form of a path that an action has built anew from one of form f.
+func (f pathForm) rebased(reversible bool) pathForm {
+	if !reversible {
+		return pathForm{"", slashRest, fromIrreversible}
+	}
+	return pathForm{"", slashRest, max(f.source, fromTemplate)}
+}
+
+// trail returns the trail that begins with the next instruction, or nil if an earlier one
+// has built a new path.
+func (f *fuser) trail(p position) *trail {
+	if p.form.source != fromRequest {
+		return nil
+	}
+	return &trail{{hook: f.hook, pc: int32(len(f.hook.code))}}
+}
+
+// lowerPath compiles LowerPath. The action always matches, but its instruction reports a miss
+// for a path in lower case, which then need not be copied.
+func (f *fuser) lowerPath(p position) int32 {
+	in := inst{op: codeLower, text: p.form.text, rest: p.form.rest, pattern: patternOperands{trail: f.trail(p)}}
+	same := f.matched(p, p.form)
+	to := [numOutcomes]position{same, same, same, same}
+	to[onMatch] = f.matched(p, p.form.rebased(true))
+	return f.branch(in, p.step, to)
 }
 
 // takeAddedPrefixes returns what the AddPathPrefix steps at p add together, and
@@ -326,9 +357,11 @@ func (f *fuser) end(at pathForm) inst {
 var (
 	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook: "+
 		"use prefixes, or combine expressions with |", maxRegexps)
-	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook: use routes to choose among them", maxTemplates)
-	errTooManyPasses    = fmt.Errorf("query actions and Last rules alternate more than %d times at this hook: put the query actions together", maxPasses)
-	errAddsTooMuch      = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
+	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook that one request may be compared with: "+
+		"make them consecutive Last rules that differ before their first parameter, or use routes to choose among them", maxTemplates)
+	errTooManyPasses  = fmt.Errorf("query actions and Last rules alternate more than %d times at this hook: put the query actions together", maxPasses)
+	errTooManyOfAKind = fmt.Errorf("more than %d actions of this kind at this hook: write fewer, or use routes to choose among them", maxDefaults)
+	errAddsTooMuch    = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
 )
 
 var errTooComplex = fmt.Errorf("the path actions of this hook become more than %d instructions or %d bytes: "+

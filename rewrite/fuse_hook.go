@@ -12,8 +12,11 @@ import (
 // compile compiles hook.steps. If they exceed a limit, it returns the step at
 // which that happened.
 func (hook *hookProgram) compile() (offender *step, err error) {
-	if s, err := checkLimits(hook.steps); err != nil {
-		return s, err
+	if hook.lists, offender, err = findLists(hook.steps); err == nil {
+		offender, err = checkLimits(hook.steps, hook.lists)
+	}
+	if err != nil {
+		return offender, err
 	}
 	for i := range hook.steps {
 		s := &hook.steps[i]
@@ -48,8 +51,8 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 }
 
 // checkLimits checks the limits that do not depend on fusion.
-func checkLimits(steps []step) (offender *step, err error) {
-	var regexps, templates, added, passes int
+func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err error) {
+	var regexps, templates, added, passes, defaults, prefixes int
 	afterLast := false
 	for i := range steps {
 		s := &steps[i]
@@ -58,19 +61,32 @@ func checkLimits(steps []step) (offender *step, err error) {
 				return s, errTooManyPasses
 			}
 		}
-		switch s.op {
-		case OpRewritePath, OpReplacePathRegex:
-			if regexps++; regexps > maxRegexps {
-				return s, errTooManyRegexps
+		switch {
+		case s.listed:
+			if l := lists[i]; l != nil {
+				templates, s = templates+l.mostTests, &steps[max(l.crowded, i)]
 			}
-		case OpRewritePathTemplate:
-			if templates++; templates > maxTemplates {
-				return s, errTooManyTemplates
-			}
-		case OpAddQuery, OpSetQuery:
-			if added += len(s.args[0]) + len(s.args[1]); added > maxText {
-				return s, errAddsTooMuch
-			}
+		case s.sub != nil && s.sub.from == nil:
+			regexps++
+		case s.sub != nil:
+			templates++
+		case s.op == OpDeleteQueryPrefix:
+			prefixes++
+		case s.op == OpDefaultQuery:
+			defaults++
+			fallthrough
+		case s.op == OpAddQuery || s.op == OpSetQuery:
+			added += len(s.args[0]) + len(s.args[1])
+		}
+		switch {
+		case regexps > maxRegexps:
+			return s, errTooManyRegexps
+		case templates > maxTemplates:
+			return s, errTooManyTemplates
+		case defaults > maxDefaults || prefixes > maxDefaults:
+			return s, errTooManyOfAKind
+		case added > maxText:
+			return s, errAddsTooMuch
 		}
 	}
 	return nil, nil
@@ -84,8 +100,8 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 	scheme, host, mayEnd := "", "", false
 	for i := range steps {
 		s := &steps[i]
-		if mayEnd = mayEnd || s.last; mayEnd && s.touches()&^PathChanged != 0 {
-			return false // whether it runs can depend on the request
+		if mayEnd = mayEnd || s.last; mayEnd && s.touches()&^PathChanged != 0 || s.listed {
+			return false // whether it runs can depend on the request, or it is in a list
 		}
 		switch s.op {
 		case OpSetHost:
@@ -94,7 +110,8 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 		case OpSetScheme:
 			scheme = s.args[0]
 			hoisted = append(hoisted, s)
-		case OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
+		case OpSetHostname, OpSetPort, OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex,
+			OpRewritePathTemplate, OpRewriteURL, OpLowerPath, OpDefaultQuery:
 			return false
 		}
 	}
@@ -130,7 +147,7 @@ func joinHosts(steps []step) {
 		switch s := &steps[i]; s.op {
 		case OpSetHost, OpSetHostname:
 			named = i
-		case OpReplaceHostSuffix, OpHostFromPathPrefix:
+		case OpReplaceHostSuffix, OpHostFromPathPrefix, OpRewriteURL:
 			named = -1
 		case OpSetPort:
 			port := s.args[0]
@@ -166,10 +183,12 @@ func dropDead(steps []step) {
 			host = false
 		case OpSetPath:
 			dead, path = path, true
-		case OpAddPathPrefix, OpTrimPathPrefix, OpStripPathSegments, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
+		case OpAddPathPrefix, OpTrimPathPrefix, OpStripPathSegments, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText, OpLowerPath:
 			dead = path
 		case OpHostFromPathPrefix, OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
 			path = false
+		case OpRewriteURL:
+			host, path = false, false
 		}
 		if dead {
 			s.op = 0

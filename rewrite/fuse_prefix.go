@@ -2,7 +2,10 @@ package rewrite
 
 // Fusing the actions that trim or replace a prefix.
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // prefix compiles the comparison of the path with prefix number p.arg of s. The beginning of
 // the prefix is compared with the constant now. If the prefix is longer than the constant, an
@@ -66,26 +69,28 @@ func (f pathForm) onBoundary(needsSlash bool) bool {
 // afterMatch returns the path that a prefix action produces. tail is the part of the
 // path that follows the matched prefix.
 func (s *step) afterMatch(tail pathForm) pathForm {
-	with := ""
-	if len(s.args) > 0 {
-		with = s.args[0]
-	}
-	empty := tail.text == "" && tail.rest == noRest
-	slash := tail.text == "" && tail.rest == slashRest || tail.text != "" && tail.text[0] == '/'
-	switch {
-	case empty:
-		if with == "" {
-			with = "/"
-		}
-	case s.slash == putSlash:
-		with = "/"
-	case slash:
-		with = strings.TrimSuffix(with, "/")
-	case with == "":
-		with = "/"
-	}
-	tail.text = with + tail.text
+	tail.text = s.slash.join(s.with(), tail) + tail.text
 	return tail
+}
+
+// with returns the replacement of a prefix action.
+func (s *step) with() string {
+	if len(s.args) == 0 {
+		return ""
+	}
+	return s.args[0]
+}
+
+// join returns the text that a prefix action with the given replacement puts before tail.
+func (mode slashMode) join(with string, tail pathForm) string {
+	switch {
+	case tail.text == "" && tail.rest == noRest:
+	case mode == putSlash:
+		return "/"
+	case tail.onBoundary(true):
+		return strings.TrimSuffix(with, "/")
+	}
+	return cmp.Or(with, "/")
 }
 
 // matchConst compares text with a canonical prefix until one of them ends, and

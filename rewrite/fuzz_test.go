@@ -33,7 +33,7 @@ func (s *byteSource) Uint64() uint64 {
 // arguments of any kind.
 func fuzzRules(r *rand.Rand, op byte, arg1, arg2 string) []rewrite.Rule {
 	rules := rewritetest.Rules(r, r.IntN(8))
-	last := rewrite.Op(op)%rewrite.OpRewritePathTemplate + 1
+	last := rewrite.Op(op)%rewrite.OpLowerPath + 1
 	for _, args := range [][]string{{arg1, arg2}, {arg1}, nil} {
 		if action, err := makeAction(last, args...); err == nil {
 			return append(rules, rewrite.Rule{Order: r.IntN(3) - 1, Action: action})
@@ -55,6 +55,7 @@ func FuzzApply(f *testing.F) {
 	}{
 		{"a chain that set, trim, strip and add fuse into", []byte{90, 0, 0, 0, 60, 60, 60, 120, 120, 120, 180, 180, 180}, rewrite.OpAddPathPrefix, "/v1", "", "x.com", "/a/api/v1/b", "a=1"},
 		{"a template that puts a parameter next to a dot and into the query", nil, rewrite.OpRewritePathTemplate, "/{x}/{r...}", "/.{r}/{x}?q={x}", "x.com", "/a&b/", "k"},
+		{"values that move among host, path and query", nil, rewrite.OpRewriteURL, "{t}.x.com/{a}/?p={b}&k=1", "{a}.y.org/{t}/{b}/?q={b}", "A.x.com:81", "/%61b/c", "k=%31&p=a+b%3F&q"},
 		{"a trim that leaves what begins with //", nil, rewrite.OpTrimPathPrefix, "/a", "/b", "x.com", "/a//evil.com", ""},
 		{"a text trim that makes a dot-segment", nil, rewrite.OpTrimPathText, "/api", "/a", "x.com", "/api../b", ""},
 		{"a dot-segment that was there, spelled %2e", nil, rewrite.OpStripPathSegments, "1", "", "x.com", "/a/%2e%2E/b", ""},

@@ -106,6 +106,17 @@ func isLiteralPrefix(text string) bool {
 	return text == "" || text[0] == '/' && checkPath(text) == nil && isNormal(text) && len(escape.AppendPath(nil, text)) == len(text)
 }
 
+// reduceToLiteral turns an expression for exactly one path, such as ^/old\.html$, into a path
+// template, which a long list can index. It reports whether it did.
+func reduceToLiteral(s *step, expr *regex.Expr, t template) bool {
+	shape, ok := expr.Shape()
+	if !ok || !shape.Anchored || !shape.End || shape.Tail != regex.NoTail || shape.Fold || expr.Groups() > 0 || shape.Prefix == "" || !isLiteralPrefix(shape.Prefix) {
+		return false
+	}
+	s.sub = &substitution{from: &pathPattern{parts: templateParts{{text: canonical(shape.Prefix)}}}, template: t}
+	return true
+}
+
 // prefixPatterns returns the path templates by which to reverse an expression that replaces a
 // prefix, although no prefix action equals it: ^/p/(.+) does not match /p/, and ^/(p/.*) keeps the
 // client's spelling of p. It returns nils for other expressions.

@@ -162,8 +162,9 @@ func TestIdiomsWithOtherTemplates(t *testing.T) {
 				for _, captures := range []string{"", "$1", "$2", "$1$2", "$2$1", "$1$1", "$1/"} {
 					for _, s := range []pathStep{rewritePathStep(regex, text+captures), replaceRegexStep(regex, text+captures)} {
 						if p, err := rewrite.Compile(rulesOf(s.action), nil); err == nil && !strings.Contains(p.String(), "regex") {
-							wantAllPaths(t, paths, true, s)
-							wantAllPaths(t, paths, true, s, trimStep("/b"), addStep("/c"))
+							isPrefix := !strings.Contains(p.String(), "template")
+							wantAllPaths(t, paths, isPrefix, s)
+							wantAllPaths(t, paths, isPrefix, s, trimStep("/b"), addStep("/c"))
 						}
 					}
 				}

@@ -100,17 +100,22 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 	if bits&pathBad != 0 {
 		return "", ErrPath
 	}
-	escapes := 0
-	if bits&(pathPercent|pathEscape) != 0 {
-		for i := range len(path) {
-			if path[i] == '%' {
-				if _, ok := escape.Octet(path, i); !ok {
-					return "", ErrPath
-				}
-			} else if escape.Class[path[i]]&escape.Path == 0 {
-				escapes++
-			}
+	escapes, hasDot := 0, bits&pathDot != 0
+	for i := 0; bits&pathEscape != 0 && i < len(path); i++ {
+		if pathBits[path[i]] == pathEscape {
+			escapes++
 		}
+	}
+	for rest := path; bits&pathPercent != 0; {
+		i := strings.IndexByte(rest, '%')
+		if i < 0 {
+			break
+		}
+		c, ok := escape.Octet(rest, i)
+		if !ok {
+			return "", ErrPath
+		}
+		rest, hasDot = rest[i+3:], hasDot || c == '.'
 	}
 	if len(path)+2*escapes > limit {
 		return "", ErrTooLong
@@ -121,7 +126,7 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 		}
 	}
 	dots := false
-	if in.DotSegments != KeepDotSegments && mayHaveDots(path) {
+	if hasDot && in.DotSegments != KeepDotSegments && mayHaveDots(path) {
 		one, two := escape.CountDots(path)
 		if dots = one+two > 0; dots && in.DotSegments != ResolveDotSegments {
 			return "", ErrDotSegment

@@ -24,6 +24,8 @@ const (
 	codeStrip                       // consume a number of segments
 	codeHostFromPath                // consume one segment and set the host to text + that segment
 	codeSubstitute                  // match text + rest, and make the expanded template the base
+	codeList                        // run the first rule of a list that matches text + rest
+	codeLower                       // make text + rest, in lower case, the base
 	codeSetHost                     // set the host and port to text
 	codeSetHostname                 // set the host name to text
 	codeSetPort                     // set the port to text
@@ -39,6 +41,8 @@ var codeNames = [...]string{
 	codeStrip:         "strip",
 	codeHostFromPath:  "host-from-path",
 	codeSubstitute:    "regex",
+	codeList:          "list",
+	codeLower:         "lower",
 	codeSetHost:       "host",
 	codeSetHostname:   "hostname",
 	codeSetPort:       "port",
@@ -55,6 +59,10 @@ const (
 	numOutcomes
 
 	onMatch = onSlash // for instructions that can match in only one way
+
+	// The outcomes of codeList, where onMatch stands for a reversible template.
+	onListedPrefix = onEmpty
+	onIrreversible = onMidSegment
 )
 
 // An inst is one instruction.
@@ -70,7 +78,8 @@ type inst struct {
 	segments  int             // codeStrip
 	newSuffix string          // codeHostSuffix
 	sub       *substitution   // codeSubstitute
-	pattern   patternOperands // codeSubstitute
+	list      *ruleList       // codeList
+	pattern   patternOperands // the instructions that can build a new base
 }
 
 // patternOperands say what surrounds a pattern at one place in the code.
@@ -209,6 +218,10 @@ func (in *inst) String() string {
 		if in.pattern.lead != "" {
 			arg("lead %q", in.pattern.lead)
 		}
+	case codeList:
+		arg("of %d on %q no:%d prefix:%d template:%d opaque:%d", in.list.size, in.text,
+			in.next[onMiss], in.next[onListedPrefix], in.next[onMatch], in.next[onIrreversible])
+		return b.String()
 	case codeHostSuffix:
 		arg("%q %q", in.text, in.newSuffix)
 	case codeHostFromPath:
@@ -227,7 +240,7 @@ func (in *inst) String() string {
 		if in.op == codeTextPrefix {
 			arg("word:%d", in.next[onMidSegment])
 		}
-	case codeHostFromPath, codeSubstitute:
+	case codeHostFromPath, codeSubstitute, codeLower:
 		arg("no:%d yes:%d", in.next[onMiss], in.next[onMatch])
 	default:
 		if in.next[onMiss] != in.next[onMatch] {

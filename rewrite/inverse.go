@@ -57,8 +57,15 @@ type endpoint struct {
 // Nothing is mapped if a parameter captured a prefix that a different Program
 // inserted.
 //
-// NewInverse does not consult request headers. It takes time linear in the
-// paths, and allocates only if a path template matched.
+// [RewriteURL] is reversed in the same way, together with the query: after
+// "/index.php?p={id}" and "/posts/{id}", the Location /posts/7?a=1 becomes
+// /index.php?p=7&a=1. A parameter of either host must keep the value that it had in the
+// request, so that the URL of another tenant is unchanged. A cookie's Path is mapped only
+// if it needs no query. Nothing is mapped if the rule matched a host or query that only a
+// different Program had produced.
+//
+// NewInverse does not consult request headers. It takes time linear in the URLs, and
+// allocates only if a template matched or LowerPath changed the path.
 func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	v := Inverse{
 		client:   endpoint{scheme: client.Scheme, host: client.Host},
@@ -73,7 +80,12 @@ func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	case irreversible:
 	default:
 		v.templates = retrace(client, upstream.Path, r)
-		v.derived = v.templates != nil
+		if v.derived = v.templates != nil; !v.derived {
+			break
+		}
+		if s, ok := v.templates.asSplice(); ok && int(s.cut) <= len(client.Path) && int(s.put) <= len(upstream.Path) { // after LowerPath
+			v.client.prefix, v.upstream.prefix, v.templates = client.Path[:s.cut], upstream.Path[:s.put], nil
+		}
 	}
 	return v
 }

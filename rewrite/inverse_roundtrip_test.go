@@ -94,13 +94,20 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 	}
 }
 
+// hasOwnInverseTest reports whether the way back changes the query or need not restore the
+// path's case, unlike what the tests of this file expect; see TestInverseLeadsToTheLocation.
+func hasOwnInverseTest(r rewrite.Rule) bool {
+	op := r.Action.Inner().Op()
+	return op == rewrite.OpRewriteURL || op == rewrite.OpLowerPath
+}
+
 func TestInverseRoundTrip(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 7))
 	spliced := 0
 	for range randomRuns() {
 		rules := rewritetest.Rules(r, r.IntN(5))
 		p := rewrite.MustCompile(rules, anyHost)
-		if p.Invertible() != nil {
+		if p.Invertible() != nil || slices.ContainsFunc(rules, hasOwnInverseTest) {
 			continue
 		}
 		for range 4 {
@@ -143,7 +150,9 @@ func TestLocationAgainstReference(t *testing.T) {
 	changed := 0
 	for range randomRuns() {
 		// The reference knows prefixes only.
-		isTemplate := func(r rewrite.Rule) bool { return r.Action.Inner().Op() == rewrite.OpRewritePathTemplate }
+		isTemplate := func(r rewrite.Rule) bool {
+			return r.Action.Inner().Op() == rewrite.OpRewritePathTemplate || hasOwnInverseTest(r)
+		}
 		p := rewrite.MustCompile(slices.DeleteFunc(rewritetest.Rules(r, r.IntN(5)), isTemplate), anyHost)
 		k, err := applyHooks(p, rewritetest.CleanURL(r))
 		if err != nil {
@@ -234,11 +243,13 @@ func FuzzInverse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if p.Invertible() == nil {
-			roundTrip(t, p, rules, k)
-		}
 		k.aliases = []string{arg1}
-		likeReference(t, k, value)
+		if !slices.ContainsFunc(rules, hasOwnInverseTest) {
+			likeReference(t, k, value)
+			if k.aliases = nil; p.Invertible() == nil {
+				roundTrip(t, p, rules, k)
+			}
+		}
 
 		m, err := rewrite.CompileMappings([]rewrite.Mapping{
 			{Kind: rewrite.MapLocation, From: arg1, To: arg2},

@@ -10,17 +10,30 @@ import (
 	"github.com/readdress/readdress/internal/escape"
 )
 
-// reversePattern returns the pattern of the paths that the template to produces,
-// or nil if they lack a parameter of from.
-func reversePattern(from *pathPattern, to templateParts) *pathPattern {
-	p := &pathPattern{parts: slices.Clone(to), groups: from.groups, rest: from.rest}
-	used := make([]bool, p.groups+1)
-	for i, part := range to {
-		p.parts[i].text = canonical(part.text)
-		used[part.group] = true
+// reversePattern returns the pattern of the paths that the template of sub produces,
+// or nil if the result lacks a parameter. Those of the host are never lost, because
+// a response is mapped only to the client's host. Nor is the one with the number
+// optional, which can be left empty.
+func (sub *substitution) reversePattern(optional int) *pathPattern {
+	t := &sub.template
+	p := &pathPattern{parts: t.path, groups: sub.from.groups, rest: sub.from.rest}
+	keeping := t.path
+	if u := sub.url; u != nil {
+		p.groups, keeping = u.groups, slices.Concat(u.host, u.toHost, t.path, t.query)
 	}
-	if slices.Contains(used[1:], false) {
+	kept := make([]bool, p.groups+1)
+	kept[optional] = true
+	for _, part := range keeping {
+		kept[part.group] = true
+	}
+	if slices.Contains(kept[1:], false) {
 		return nil
+	}
+	if slices.ContainsFunc(t.path, func(part templatePart) bool { return canonical(part.text) != part.text }) {
+		p.parts = slices.Clone(t.path)
+		for i, part := range t.path {
+			p.parts[i].text = canonical(part.text)
+		}
 	}
 	return p
 }
@@ -29,8 +42,9 @@ func reversePattern(from *pathPattern, to templateParts) *pathPattern {
 // the upstream's.
 type templateInverse []pathChange
 
-// A pathChange either applied a template or, if from is nil, replaced a prefix.
+// A pathChange applied RewriteURL, or a path template, or else replaced a prefix.
 type pathChange struct {
+	url               *urlChange
 	from, to          *pathPattern
 	removed, inserted string // the prefixes
 	before, after     string // the whole paths of this request
@@ -83,26 +97,71 @@ func (t *tracer) follow(leg trailLeg) bool {
 	if !ok {
 		return false
 	}
-	m := machine{hook: leg.hook, s: &Scratch{lent: true}, base: inserted + t.path[cut:], authority: authority{host: t.client.Host}}
+	m := t.machineAt(leg)
+	m.base, m.off = inserted+t.path[cut:], 0
 	for in := first; in.op != codeEnd; {
-		rest := m.base[m.off:]
 		if in != first {
 			cut = m.off
 		}
+		var before draft
+		if m.rebased = false; in.op == codeSubstitute || in.op == codeList || in.op == codeLower {
+			m.runStages(in.pattern.stages)
+			before = draft{m.authority.host, m.path(in), m.query}
+		}
 		outcome, err := m.step(in)
-		if err != nil || in == first && outcome != onMatch {
+		if err != nil || in == first && !m.rebased || m.rebased && !t.spliceTo(before.path, cut) {
 			return false
 		}
-		if in.op == codeSubstitute && outcome == onMatch {
-			if in.sub.to == nil || !t.spliceTo(in.text+rest, cut) {
-				return false
-			}
-			t.changes = append(t.changes, pathChange{from: in.sub.back, to: in.sub.to, before: t.path, after: m.base})
+		switch sub := leg.hook.substitutionOf(in, m.listStep); {
+		case !m.rebased || sub == nil: // LowerPath leaves the paths of a response as they are
+		case sub.to == nil:
+			return false
+		case sub.url != nil:
+			t.changes = append(t.changes, pathChange{url: &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}})
+		default:
+			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base})
+		}
+		if m.rebased {
 			t.path = m.base
 		}
 		in = &leg.hook.code[in.next[outcome]]
 	}
 	return true
+}
+
+// substitutionOf returns the substitution of an instruction, if it has one. For a list it is that
+// of the given step.
+func (hook *hookProgram) substitutionOf(in *inst, step int32) *substitution {
+	if in.list != nil {
+		return hook.steps[step].sub
+	}
+	return in.sub
+}
+
+// machineAt returns a machine with the host and query that the first instruction of leg found,
+// as far as the program of leg has produced them.
+func (t *tracer) machineAt(leg trailLeg) *machine {
+	u, _ := t.beforeHook(leg.hook)
+	m := &machine{hook: leg.hook, s: &Scratch{lent: true}, base: u.Path, authority: authority{u.Scheme, u.Host}, query: newQueryState(u.RawQuery)}
+	for in := leg.hook.start; in != &leg.hook.code[leg.pc] && in.op != codeEnd && !m.rebased && strings.HasPrefix(u.Path, "/"); {
+		outcome, _ := m.step(in) // follow notices if this is not the way that the request took
+		in = &leg.hook.code[in.next[outcome]]
+	}
+	return m
+}
+
+// beforeHook returns what the earlier hooks of the same program make of the client's URL, and
+// whether they insert a prefix.
+func (t *tracer) beforeHook(hook *hookProgram) (u URL, putText bool) {
+	u = t.client
+	for _, h := range Hooks() {
+		if &hook.program.hooks[h.index()] == hook {
+			break
+		}
+		r, _ := hook.program.Apply(h, &u, nil) // an error leaves u unchanged
+		putText = putText || r.splice.put > 0
+	}
+	return u, putText
 }
 
 // insertedBefore returns the prefix that earlier hooks had inserted in front of rest by the time
@@ -114,20 +173,13 @@ func (t *tracer) insertedBefore(leg trailLeg, rest string) (string, bool) {
 	if n <= 0 {
 		return "", n == 0
 	}
-	p, u, putText := leg.hook.program, t.client, false
-	for _, h := range Hooks() {
-		if &p.hooks[h.index()] == leg.hook {
-			break
-		}
-		r, _ := p.Apply(h, &u, nil) // an error leaves u unchanged
-		putText = putText || r.splice.put > 0
-	}
+	u, putText := t.beforeHook(leg.hook)
 	if text, ok := strings.CutSuffix(u.Path, rest); ok && len(text) >= n && putText {
 		return text[len(text)-n:], true
 	}
 	// Another program inserted it, so it is known only if it matched literal text.
-	if literal := first.sub.back.parts[0].text; int(leg.entry.put) <= len(literal) {
-		return literal[len(first.text):leg.entry.put], true
+	if sub := leg.hook.substitutionOf(first, leg.entry.step); sub != nil && int(leg.entry.put) <= len(sub.back.parts[0].text) {
+		return sub.back.parts[0].text[len(first.text):leg.entry.put], true
 	}
 	return "", false
 }
@@ -140,22 +192,48 @@ func (v *templateInverse) reversed() *templateInverse {
 	}
 	var out templateInverse
 	for _, c := range slices.Backward(*v) {
-		out = append(out, pathChange{c.to, c.from, c.inserted, c.removed, c.after, c.before})
+		if c.url != nil {
+			c.url = new(*c.url)
+			c.url.forward = true
+		}
+		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before})
 	}
 	return &out
 }
 
-// mapPath undoes the changes, and reports false if they cannot have produced path.
-func (v *templateInverse) mapPath(path string) (string, bool) {
+// asSplice returns the changes as one, if they all replace prefixes.
+func (v *templateInverse) asSplice() (all splice, ok bool) {
+	for _, c := range *v {
+		if c.url != nil || c.from != nil {
+			return splice{}, false
+		}
+		all = all.then(splice{int32(len(c.removed)), int32(len(c.inserted))})
+	}
+	return all, true
+}
+
+// mapTarget undoes the changes, and reports false if they cannot have produced path and query.
+func (v *templateInverse) mapTarget(path, query string) (newPath, newQuery string, ok bool) {
 	if path = cmp.Or(path, "/"); !hasPlainSegments(path) {
-		return "", false
+		return "", "", false
 	}
 	for _, c := range slices.Backward(*v) {
-		if path = c.undo(path); path == "" {
-			return "", false
+		if c.url != nil {
+			path, query = c.url.undo(path, query)
+		} else {
+			path = c.undo(path)
+		}
+		if path == "" {
+			return "", "", false
 		}
 	}
-	return path, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
+	return path, query, hasPlainSegments(path) // for /{id}.json, the path /...json gives id ".."
+}
+
+// mapPath is mapTarget for a path that has no query on either side.
+func (v *templateInverse) mapPath(path string) (string, bool) {
+	path, query, ok := v.mapTarget(path, "")
+	return path, ok && query == ""
 }
 
 // undo returns a path that c turns into path, or "".
@@ -197,7 +275,7 @@ func (v *templateInverse) mapCookiePath(path string) (string, bool) {
 // appendMatch, it allows parameters to repeat and to share a segment with other
 // text. It never backtracks.
 func (p *pathPattern) solve(path string) []int {
-	match := slices.Repeat([]int{-1}, 2*(p.groups+1))
+	match := slices.Repeat([]int{-1}, 2*(int(p.groups)+1))
 	at := 0
 	for i, part := range p.parts {
 		if part.group == 0 || match[2*part.group] >= 0 {
@@ -224,7 +302,7 @@ func (p *pathPattern) solve(path string) []int {
 // parameterEnd returns the first offset at which the parameter parts[i] can end
 // if it starts at path[start], or -1.
 func (p *pathPattern) parameterEnd(i int, path string, start int) int {
-	end, isRest := start, p.parts[i].group == p.rest
+	end, isRest := start, p.parts[i].group == int(p.rest)
 	if isRest {
 		for range p.slashesInRest(path) {
 			end = min(segmentEnd(path, end)+1, len(path))
@@ -253,7 +331,7 @@ func (p *pathPattern) slashesInRest(path string) int {
 	slashes, uses := strings.Count(path, "/"), 0
 	for _, part := range p.parts {
 		slashes -= strings.Count(part.text, "/")
-		if part.group == p.rest {
+		if part.group == int(p.rest) {
 			uses++
 		}
 	}

@@ -81,8 +81,13 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 		}
 	}
 	if v.templates != nil {
-		if to[pieceRest], ok = v.templates.mapPath(ref.path); !ok {
+		tail, _, _ := strings.Cut(ref.tail, "#")
+		query, mapped := strings.TrimPrefix(tail, "?"), ""
+		if to[pieceRest], mapped, ok = v.templates.mapTarget(ref.path, query); !ok {
 			return to, false
+		}
+		if mapped != query {
+			to[pieceTail] = "?"[:min(len(mapped), 1)] + mapped + ref.tail[len(tail):]
 		}
 	} else if v.client.prefix != "" || v.upstream.prefix != "" {
 		if to[piecePrefix], to[pieceRest], ok = movePath(ref.path, v.upstream.prefix, v.client.prefix); !ok {

@@ -7,8 +7,8 @@ import "errors"
 // Invertible returns nil if [NewInverse] can reverse-map Location and Set-Cookie
 // for every rule of p. Otherwise it returns a [RuleErrors] that lists the
 // irreversible rules: SetPath, TrimPathText, ReplacePathText, regular
-// expressions that are not segment prefix rewrites, and path templates whose new
-// path lacks a parameter. After such a rule, response paths are mapped only by
+// expressions that are not segment prefix rewrites, and templates whose
+// result lacks a parameter. After such a rule, response paths are mapped only by
 // an explicit [Mapping]. Query rules are irrelevant, and a nil or zero Program
 // is invertible.
 func (p *Program) Invertible() error {
@@ -31,6 +31,8 @@ func (p *Program) Invertible() error {
 				why = "the regular expression is not a segment prefix rewrite"
 			case OpRewritePathTemplate:
 				why = "the new path does not keep every parameter"
+			case OpRewriteURL:
+				why = "the new URL does not keep every parameter of the path and query"
 			default:
 				continue
 			}

@@ -47,6 +47,12 @@ func TestInvertible(t *testing.T) {
 		{rewrite.DropQuery(), true},
 		{rewrite.RewritePathTemplate("/u/{id}", "/p/{id}"), true},
 		{rewrite.RewritePathTemplate("/u/{id}", "/p?id={id}"), false},
+		{rewrite.RewriteURL("/u/{id}", "/p?id={id}"), true},
+		{rewrite.RewriteURL("{t}.x.com/u/{id}", "y.org/p/{id}"), true},
+		{rewrite.RewriteURL("/u?id={id}", "/p"), false},
+		{rewrite.LowerPath(), true},
+		{rewrite.DefaultQuery("a", "1"), true},
+		{rewrite.DeleteQueryPrefix("a"), true},
 		{rewrite.SetScheme("https"), true},
 	} {
 		invertible[c.action.Op()] = c.want
@@ -57,7 +63,7 @@ func TestInvertible(t *testing.T) {
 			}
 		})
 	}
-	for op := rewrite.OpSetHost; op <= rewrite.OpRewritePathTemplate; op++ {
+	for _, op := range simpleOps {
 		if _, ok := invertible[op]; !ok {
 			t.Errorf("no case for %v", op)
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
@@ -78,10 +79,11 @@ var errorNames = map[error]string{
 // not know the op 0, nor a wrong number of arguments.
 func makeAction(op rewrite.Op, args ...string) (rewrite.Action, error) {
 	lists := map[rewrite.Op]func(...string) rewrite.Action{
-		rewrite.OpTrimPathPrefix: rewrite.TrimPathPrefix,
-		rewrite.OpTrimPathText:   rewrite.TrimPathText,
-		rewrite.OpDeleteQuery:    rewrite.DeleteQuery,
-		rewrite.OpKeepQuery:      rewrite.KeepQuery,
+		rewrite.OpTrimPathPrefix:    rewrite.TrimPathPrefix,
+		rewrite.OpTrimPathText:      rewrite.TrimPathText,
+		rewrite.OpDeleteQuery:       rewrite.DeleteQuery,
+		rewrite.OpDeleteQueryPrefix: rewrite.DeleteQueryPrefix,
+		rewrite.OpKeepQuery:         rewrite.KeepQuery,
 	}
 	pairs := map[rewrite.Op]func(_, _ string) rewrite.Action{
 		rewrite.OpReplaceHostSuffix:   rewrite.ReplaceHostSuffix,
@@ -90,6 +92,8 @@ func makeAction(op rewrite.Op, args ...string) (rewrite.Action, error) {
 		rewrite.OpRewritePath:         rewrite.RewritePath,
 		rewrite.OpReplacePathRegex:    rewrite.ReplacePathRegex,
 		rewrite.OpRewritePathTemplate: rewrite.RewritePathTemplate,
+		rewrite.OpRewriteURL:          rewrite.RewriteURL,
+		rewrite.OpDefaultQuery:        rewrite.DefaultQuery,
 		rewrite.OpAddQuery:            rewrite.AddQuery,
 		rewrite.OpSetQuery:            rewrite.SetQuery,
 		rewrite.OpRenameQuery:         rewrite.RenameQuery,
@@ -108,6 +112,7 @@ func makeAction(op rewrite.Op, args ...string) (rewrite.Action, error) {
 	}
 	none := map[rewrite.Op]func() rewrite.Action{
 		rewrite.OpHostFromPathPrefix: rewrite.HostFromPathPrefix,
+		rewrite.OpLowerPath:          rewrite.LowerPath,
 		rewrite.OpDropQuery:          rewrite.DropQuery,
 	}
 	switch {
@@ -122,3 +127,13 @@ func makeAction(op rewrite.Op, args ...string) (rewrite.Action, error) {
 	}
 	return rewrite.Action{}, errors.New("no such action")
 }
+
+// simpleOps are all kinds of action except Last.
+var simpleOps = func() (ops []rewrite.Op) {
+	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
+		if op != rewrite.OpLast {
+			ops = append(ops, op)
+		}
+	}
+	return ops
+}()

@@ -15,12 +15,14 @@ import (
 //
 //   - regular expressions that match no clean path, such as ^/café/ (paths are
 //     escaped), ^/old\?id= (the query is not part of the path) and ^api/;
-//   - prefixes written as patterns, such as /api/* and /users/{id}, which match
+//   - prefixes written as patterns, such as /api/*, /users/{id} and utm_*, which match
 //     only that very text;
 //   - templates in the syntax of other routers, such as /users/:id and /files/*;
 //   - prefixes and templates whose paths are all taken by an earlier prefix of the
 //     same action or by an earlier [Last] rule, such as /api/v1 after /api;
-//   - rules after a Last rule that always matches.
+//   - rules after a Last rule that always matches;
+//   - upper-case letters in a prefix or template that follows [LowerPath];
+//   - a RewriteURL whose host looks like the first segment of a path, as in users/{id}.
 //
 // It also reports replacements that insert as literal text what looks like a capture: \1,
 // :slug, {id} in place of ${id}, and $1 in an action without captures. Finally it reports $10,
@@ -81,7 +83,7 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 	l.found = append(l.found, e)
 }
 
-// checkPatterns checks what s looks for in a path.
+// checkPatterns checks what s looks for.
 func (l *linter) checkPatterns(s *step) {
 	switch s.action.op {
 	case OpRewritePath, OpReplacePathRegex:
@@ -91,6 +93,20 @@ func (l *linter) checkPatterns(s *step) {
 	case OpRewritePathTemplate:
 		if offset, remedy := foreignSyntax(s.action.args[0]); offset >= 0 {
 			l.report(s, 0, offset, "can never match as a pattern, because text outside braces is literal: "+remedy)
+		}
+	case OpRewriteURL:
+		host, rest, _ := cutHost(s.action.args[0]) // Compile has accepted it
+		path, _, _ := strings.Cut(rest, "?")
+		if offset, remedy := foreignSyntax(path); offset >= 0 {
+			l.report(s, 0, len(host)+offset, "can never match as a pattern, because text outside braces is literal: "+remedy)
+		} else if host != "" && host != "localhost" && !strings.ContainsAny(host, ".[") {
+			l.report(s, 0, 0, "takes "+host+" for the request's host: write a slash before it if it is part of the path")
+		}
+	case OpDeleteQueryPrefix:
+		for i, prefix := range s.match {
+			if strings.HasSuffix(prefix, "*") {
+				l.report(s, i, len(prefix)-1, "can never match as a pattern, because a prefix is literal text: remove the wildcard")
+			}
 		}
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for i, prefix := range s.action.args[:len(s.match)] {

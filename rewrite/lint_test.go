@@ -75,6 +75,10 @@ func TestLintArguments(t *testing.T) {
 		{rewrite.RewritePathTemplate("/users/:id/", "/u/"), 7, "write {name}"},
 		{rewrite.RewritePathTemplate("/{id}/*rest", "/f"), 6, "{name...}"},
 		{rewrite.RewritePathTemplate("/files/(.*)", "/f"), 7, "regular expression"},
+		{rewrite.RewriteURL("x.com/users/:id?a=1", "/u"), 12, "write {name}"},
+		{rewrite.RewriteURL("/users?id={id}", "/u/:id"), 3, "write {name}"},
+		{rewrite.RewriteURL("users/{id}", "/u/{id}"), 0, "write a slash before it"},
+		{rewrite.DeleteQueryPrefix("utm_*"), 4, "remove the wildcard"},
 	} {
 		found := program(rewrite.DropQuery(), c.action).Lint()
 		if len(found) != 1 || found[0].Index != 1 || found[0].Offset != c.offset || !strings.Contains(found.Error(), c.advice) {
@@ -97,6 +101,7 @@ func TestLintArguments(t *testing.T) {
 func TestLintOrder(t *testing.T) {
 	last, trim := rewrite.Last, rewrite.TrimPathPrefix
 	template := func(from string) rewrite.Action { return last(rewrite.RewritePathTemplate(from, "/x")) }
+	url := func(from string) rewrite.Action { return last(rewrite.RewriteURL(from, "/x")) }
 	expr := func(text string) rewrite.Action { return last(rewrite.RewritePath(text, "/x")) }
 	for _, c := range []struct {
 		list     []rewrite.Action
@@ -117,6 +122,15 @@ func TestLintOrder(t *testing.T) {
 		{actions(template("/"), rewrite.DropQuery()), true},
 		{actions(expr(`^/(.*)`), rewrite.DropQuery()), true},
 		{actions(last(rewrite.SetHost("x.com")), trim("/a")), true},
+		{actions(last(rewrite.LowerPath()), trim("/a")), true},
+		{actions(rewrite.LowerPath(), template("/About")), true},
+		{actions(rewrite.LowerPath(), template("/caf%C3%A9"), expr(`(?i)^/API/(.*)`), rewrite.AddPathPrefix("/A"), trim("/A")), false},
+		{actions(url("/a?p=1"), url("/a?p=2"), url("x.com/a"), template("/a")), false},
+		{actions(url("/a?p=1"), url("/a?p=2"), url("/a?p=1")), true},
+		{actions(url("/a?p=1"), rewrite.RenameQuery("q", "p"), url("/a?p=1")), false},
+		{actions(template("/a"), url("x.com/a?p={id}")), true},
+		{append(numbered(1000, func(i string) rewrite.Action { return template("/old/" + i) }), template("/old/999")), true},
+		{append(numbered(1000, func(i string) rewrite.Action { return last(trim("/old/" + i)) }), template("/old/999/a")), true},
 	} {
 		found := program(c.list...).Lint()
 		if (len(found) > 0) != c.reported || c.reported && (len(found) != 1 || found[0].Index != len(c.list)-1) {

@@ -24,13 +24,13 @@ func (l *linter) checkReplacement(s *step) {
 		if offset, _ := longCapture(text); offset >= 0 || strings.ContainsAny(text, `\:{`) { // parsing costs more than all the rest
 			l.checkRegexTemplate(s, s.expression())
 		}
-	case OpRewritePathTemplate:
+	case OpRewritePathTemplate, OpRewriteURL:
 		l.checkReferences(s, last, slip.Backslash|slip.Colon, "write {name} for a parameter")
 	case OpSetPath:
 		l.checkReferences(s, last, anyReference, "nothing is captured here, so write a fixed path, or use a path template or a regular expression")
 	case OpAddPathPrefix, OpReplacePathPrefix, OpReplacePathText:
 		l.checkReferences(s, last, anyReference, "remove it, because the rest of the path is appended anyway")
-	case OpAddQuery, OpSetQuery:
+	case OpAddQuery, OpSetQuery, OpDefaultQuery:
 		if found, _ := (anyReference &^ slip.Colon).Find(s.action.args[last]); found == s.action.args[last] {
 			l.checkReferences(s, last, anyReference, `nothing is captured here, so put the parameter after a "?" in the replacement of a path template or a regular expression`)
 		}

@@ -19,6 +19,9 @@ func init() {
 		}
 		return nil
 	}
+	inspect.Matched = func(program any, hook int8, url any) []int {
+		return program.(*Program).hooks[Hook(hook).index()].matchedRules(url.(URL))
+	}
 }
 
 func (h *hookProgram) lower() (steps []inspect.Step) {
@@ -26,7 +29,7 @@ func (h *hookProgram) lower() (steps []inspect.Step) {
 	for i := range h.steps {
 		// Query actions are described by the passes into which they were fused.
 		if len(stages) > 0 && stages[0].firstStep == i {
-			steps, stages = stages[0].pass.appendLowered(steps), stages[1:]
+			steps, stages = stages[0].appendLowered(steps), stages[1:]
 		}
 		if s := &h.steps[i]; s.touches() != QueryChanged {
 			steps = append(steps, s.lower(h))
@@ -47,8 +50,8 @@ func (s *step) lower(h *hookProgram) inspect.Step {
 	case OpAddPathPrefix:
 		replace("^(.*)", s.args[0])
 	case OpStripPathSegments:
-		replace(fmt.Sprintf("^(?:/[^/]*){%d}(/.*)", s.segments), "")
-		replace(fmt.Sprintf("^(?:/[^/]*){%d}/[^/]+()$", s.segments-1), "")
+		replace(fmt.Sprintf("^(?:/[^/]*){%d}(/.*)", s.segments()), "")
+		replace(fmt.Sprintf("^(?:/[^/]*){%d}/[^/]+()$", s.segments()-1), "")
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for _, prefix := range s.match {
 			replace(s.lowerPrefix(prefix))
@@ -59,6 +62,14 @@ func (s *step) lower(h *hookProgram) inspect.Step {
 		out.DropsQuery, out.Prepend, out.Reverse = t.dropsQuery, t.query.lower(), inspect.Irreversible
 		if s.sub.to != nil {
 			out.Reverse = inspect.ByTemplate
+		}
+	case OpRewriteURL:
+		out.Op, out.Args, out.Sample, out.Reverse = uint8(s.op), s.action.args, s.sub.sample(), inspect.ByTemplate
+		if s.sub.url.choosesHost() {
+			out.Args = slices.Concat(out.Args, h.allowedHosts.Entries())
+		}
+		for _, pair := range s.sub.url.pairs {
+			out.Keys = append(out.Keys, pair.name)
 		}
 	case OpHostFromPathPrefix:
 		out.Op, out.Args = uint8(s.op), h.allowedHosts.Entries()
@@ -99,13 +110,33 @@ func (sub *substitution) expression() string {
 		switch part.group {
 		case 0:
 			expr += regex.QuotePath(part.text)
-		case sub.from.rest:
+		case int(sub.from.rest):
 			expr += "(.*)"
 		default:
 			expr += "([^/]+)"
 		}
 	}
 	return expr + "$"
+}
+
+// sample returns a URL that RewriteURL matches. Each parameter has a value of its own.
+func (sub *substitution) sample() inspect.Sample {
+	fill := func(parts ...templatePart) string {
+		var b strings.Builder
+		for _, p := range parts {
+			if b.WriteString(p.text); p.group > 0 {
+				fmt.Fprint(&b, "x", p.group)
+			}
+		}
+		return b.String()
+	}
+	var pairs []string
+	for _, pair := range sub.url.pairs {
+		if pair.required {
+			pairs = append(pairs, escapeQuery(pair.name)+"="+fill(templatePart{escapeQuery(pair.value), int(pair.group)}))
+		}
+	}
+	return inspect.Sample{Host: fill(sub.url.host...), Path: fill(sub.from.parts...), Query: strings.Join(pairs, "&")}
 }
 
 func (parts templateParts) lower() (out []inspect.Part) {
@@ -115,17 +146,31 @@ func (parts templateParts) lower() (out []inspect.Part) {
 	return out
 }
 
+func (q *queryStage) appendLowered(steps []inspect.Step) []inspect.Step {
+	steps = q.pass.appendLowered(steps)
+	for _, d := range q.defaults {
+		steps = append(steps, inspect.Step{Query: fmt.Sprintf(" default %q", d.pair), Keys: []string{d.name}})
+	}
+	return steps
+}
+
 func (p *queryPass) appendLowered(steps []inspect.Step) []inspect.Step {
 	var fates []string
 	for i, name := range p.names {
 		if f := p.fates[i]; f > 0 {
 			fates = append(fates, fmt.Sprintf("%q to %s", name, p.newNames[f-1]))
-		} else if f != p.others {
+		} else if dropped := p.others == drop || p.keys.hasPrefix(escapeQuery(name)); dropped != (f == drop) {
 			fates = append(fates, fmt.Sprintf("except %q", name))
 		}
 	}
+	keys := slices.Clip(p.names)
+	for _, prefix := range p.keys.prefixes {
+		if keys = append(keys, prefix, prefix+"x"); p.others == keep {
+			fates = append(fates, fmt.Sprintf("all %q", prefix))
+		}
+	}
 	slices.Sort(fates)
-	s := inspect.Step{Keys: p.names, DropsQuery: fates == nil && p.others == drop}
+	s := inspect.Step{Keys: keys, DropsQuery: fates == nil && p.others == drop}
 	switch {
 	case p.appendOnly && p.added == "":
 		return steps

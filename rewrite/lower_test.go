@@ -16,7 +16,7 @@ import (
 // runLowered applies steps with package regexp. It gives up where an analysis does.
 func runLowered(steps []inspect.Step, path string) (string, bool) {
 	for _, s := range steps {
-		if op := rewrite.Op(s.Op); op == rewrite.OpHostFromPathPrefix || op == rewrite.OpReplaceHostSuffix && s.Last || string(escape.AppendNormal(nil, path, false)) != path {
+		if op := rewrite.Op(s.Op); op == rewrite.OpHostFromPathPrefix || op == rewrite.OpRewriteURL || op == rewrite.OpLowerPath || op == rewrite.OpReplaceHostSuffix && s.Last || string(escape.AppendNormal(nil, path, false)) != path {
 			return "", false
 		}
 		matched := s.Paths == nil

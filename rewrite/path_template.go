@@ -15,42 +15,44 @@ import (
 // parameters are captures, numbered from 1 in the order of the template from.
 type pathPattern struct {
 	parts  templateParts // starts with a literal; literals are canonical
-	groups int           // the number of parameters
-	rest   int           // the parameter that can span segments, or 0
+	groups int32         // the number of parameters
+	rest   int32         // the parameter that can span segments, or 0
 }
 
 // prepareTemplates prepares RewritePathTemplate.
 func (p *preparer) prepareTemplates(s *step) {
-	from, groups := p.patternArg()
-	to := s.action.args[1]
-	path, _, _ := strings.Cut(to, "?")
-	t, ok := p.templateArg(braceSyntax(groups, strings.HasSuffix(path, "/{$}")), false)
-	if ok && !strings.HasPrefix(to, "/") {
-		p.failf("to", "%s %w", quote(to), &textError{"no slash", 0, quote("/" + to)})
-		return
-	}
-	if from == nil || !ok {
-		return
-	}
-	if unnamed := groups[""]; unnamed > 0 && strings.HasSuffix(path, "/") {
-		t.path = append(t.path, templatePart{group: unnamed})
-	}
-	if !reduceTemplatesToPrefix(s, from, t) {
-		s.sub = &substitution{from: from, to: reversePattern(from, t.path), back: from, template: t}
+	var from *pathPattern
+	var groups map[string]int
+	var t template
+	sourceOK := p.parseArg(0, func(text string) (err error) {
+		from, groups, err = parsePattern(text)
+		return err
+	})
+	targetOK := p.parseArg(1, func(text string) (err error) {
+		if t, err = parseBraceTemplate(text, groups); err == nil && !strings.HasPrefix(text, "/") {
+			return &textError{"no slash", 0, quote("/" + text)}
+		}
+		return err
+	})
+	if sourceOK && targetOK {
+		s.setTemplates(from, t, nil, 0)
 	}
 }
 
-// patternArg parses argument 0 as a path template, and returns it with the number
-// of each parameter by name. It returns nils after recording an error.
-func (p *preparer) patternArg() (*pathPattern, map[string]int) {
-	text, ok := p.arg(0)
-	if !ok {
-		return nil, nil
+// setTemplates makes s replace the paths that match from with t. u may be nil. optional
+// is as for reversePattern.
+func (s *step) setTemplates(from *pathPattern, t template, u *urlPattern, optional int) {
+	if u != nil || !reduceTemplatesToPrefix(s, from, t) {
+		s.sub = &substitution{from: from, back: from, template: t, url: u}
+		s.sub.to = s.sub.reversePattern(optional)
 	}
+}
+
+// parsePattern parses a path template, and returns it with the number of each parameter by name.
+func parsePattern(text string) (*pathPattern, map[string]int, error) {
 	segments, err := pathtemplate.Parse(text)
 	if e, ok := errors.AsType[*pathtemplate.Error](err); ok {
-		p.failf("from", "%s %w", quote(text), &textError{e.Found, e.Offset, e.Remedy})
-		return nil, nil
+		return nil, nil, &textError{e.Found, e.Offset, e.Remedy}
 	}
 	pattern, groups := new(pathPattern), map[string]int{}
 	var literal []byte
@@ -61,17 +63,28 @@ func (p *preparer) patternArg() (*pathPattern, map[string]int) {
 			continue
 		}
 		pattern.groups++
-		groups[segment.Text] = pattern.groups
+		groups[segment.Text] = int(pattern.groups)
 		if segment.Kind == pathtemplate.Rest {
 			pattern.rest = pattern.groups
 		}
-		pattern.parts = append(pattern.parts, templatePart{text: string(literal)}, templatePart{group: pattern.groups})
+		pattern.parts = append(pattern.parts, templatePart{text: sharing(text, literal)}, templatePart{group: int(pattern.groups)})
 		literal = literal[:0]
 	}
 	if len(literal) > 0 {
-		pattern.parts = append(pattern.parts, templatePart{text: string(literal)})
+		pattern.parts = append(pattern.parts, templatePart{text: sharing(text, literal)})
 	}
-	return pattern, groups
+	return pattern, groups, nil
+}
+
+// parseBraceTemplate parses the path and query that replace a path template. groups is as
+// for braceSyntax.
+func parseBraceTemplate(text string, groups map[string]int) (template, error) {
+	path, _, _ := strings.Cut(text, "?")
+	t, err := parseTemplate(text, braceSyntax(groups, strings.HasSuffix(path, "/{$}")), false)
+	if unnamed := groups[""]; unnamed > 0 && strings.HasSuffix(path, "/") {
+		t.path = append(t.path, templatePart{group: unnamed})
+	}
+	return t, err
 }
 
 // braceSyntax reads {name} and {name...}, and a final {$} if allowEnd is set. If
@@ -103,7 +116,7 @@ func braceSyntax(groups map[string]int, allowEnd bool) placeholderSyntax {
 // path matches. Each parameter of p must be a whole segment or the remainder,
 // and occur once.
 func (p *pathPattern) appendMatch(dst []int, path string) []int {
-	dst = slices.Grow(dst, 2*(p.groups+1))
+	dst = slices.Grow(dst, 2*(int(p.groups)+1))
 	match, at := append(dst, 0, len(path)), 0
 	for _, part := range p.parts {
 		start := at
@@ -115,7 +128,7 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 			}
 			at += n
 			continue
-		case p.rest:
+		case int(p.rest):
 			at = len(path)
 		default:
 			if at = segmentEnd(path, at); at == start {

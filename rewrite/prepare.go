@@ -19,22 +19,35 @@ type step struct {
 	action Action // without Last
 	origin Origin
 	last   bool // a match ends the hook
+	listed bool // it is part of a ruleList
 
-	op       Op            // differs from action.op if the action was reduced to a simpler one
-	fold     bool          // prefixes ignore ASCII case
-	slash    slashMode     // for prefix actions
-	args     []string      // the text to insert, escaped
-	match    []string      // the canonical prefixes or unescaped query names to look for
-	segments int           // for StripPathSegments
-	sub      *substitution // for regular expressions and path templates
+	op    Op            // differs from action.op if the action was reduced to a simpler one
+	fold  bool          // prefixes ignore ASCII case
+	slash slashMode     // for prefix actions
+	args  []string      // the text to insert, escaped
+	match []string      // the canonical prefixes or unescaped query names to look for
+	sub   *substitution // for regular expressions and path templates
 }
 
 // touches returns the components that s can change.
 func (s *step) touches() Changes {
+	changes := opInfo[s.op].touches
 	if s.sub != nil && s.sub.usesQuery() {
-		return PathChanged | QueryChanged
+		changes |= QueryChanged
 	}
-	return opInfo[s.op].touches
+	if s.sub != nil && s.sub.url != nil && s.sub.url.toHost != nil {
+		changes |= HostChanged
+	}
+	return changes
+}
+
+// segments returns the argument of StripPathSegments, or 0 if it is not a number.
+func (s *step) segments() int {
+	n, err := strconv.Atoi(s.action.args[0])
+	if err != nil {
+		return 0
+	}
+	return n
 }
 
 // bySegment reports whether the prefixes of s match only whole segments.
@@ -180,9 +193,7 @@ func (p *preparer) prepareArgs(s *step) {
 	case OpReplaceHostSuffix:
 		s.args = []string{p.suffixArg(0), p.suffixArg(1)}
 	case OpHostFromPathPrefix:
-		if len(p.opts.AllowedHosts) == 0 && !p.opts.AllowAnyHost {
-			p.fail("", ErrNoAllowedHosts)
-		}
+		p.requireAllowedHosts()
 	case OpSetPath:
 		s.args = []string{p.pathArg(0, 0)}
 	case OpAddPathPrefix:
@@ -192,11 +203,9 @@ func (p *preparer) prepareArgs(s *step) {
 			s.match = append(s.match, canonicalPrefix(p.pathArg(i, supplySlash)))
 		}
 	case OpStripPathSegments:
-		n, err := strconv.Atoi(args[0])
-		if err != nil || n < 1 {
+		if s.segments() < 1 {
 			p.failf("n", "%s: write a number of segments, 1 or more", quote(args[0]))
 		}
-		s.segments = n
 	case OpReplacePathPrefix:
 		s.match = []string{canonicalPrefix(p.pathArg(0, 0))}
 		s.args = []string{strings.TrimRight(p.pathArg(1, mayBeEmpty), "/")}
@@ -212,7 +221,9 @@ func (p *preparer) prepareArgs(s *step) {
 		p.prepareRegex(s)
 	case OpRewritePathTemplate:
 		p.prepareTemplates(s)
-	case OpAddQuery, OpSetQuery:
+	case OpRewriteURL:
+		p.prepareURL(s)
+	case OpAddQuery, OpSetQuery, OpDefaultQuery:
 		p.checkQueryName(0)
 		p.arg(1)
 		s.match = args[:1]
@@ -222,7 +233,7 @@ func (p *preparer) prepareArgs(s *step) {
 		p.checkQueryName(1)
 		s.match = args
 		s.args = []string{escapeQuery(args[0]), escapeQuery(args[1])}
-	case OpDeleteQuery, OpKeepQuery:
+	case OpDeleteQuery, OpDeleteQueryPrefix, OpKeepQuery:
 		for i := range args {
 			p.checkQueryName(i)
 		}
@@ -233,6 +244,26 @@ func (p *preparer) prepareArgs(s *step) {
 		}
 		s.args = args
 	}
+}
+
+func (p *preparer) requireAllowedHosts() {
+	if len(p.opts.AllowedHosts) == 0 && !p.opts.AllowAnyHost {
+		p.fail("", ErrNoAllowedHosts)
+	}
+}
+
+// parseArg calls parse with argument i, and reports whether it is valid. An error of
+// parse must read as a sentence after the quoted argument.
+func (p *preparer) parseArg(i int, parse func(text string) error) bool {
+	text, ok := p.arg(i)
+	if !ok {
+		return false
+	}
+	err := parse(text)
+	if err != nil {
+		p.failf(p.action.op.param(i), "%s %w", quote(text), err)
+	}
+	return err == nil
 }
 
 // hostArg returns argument i, validated and normalized by parse.

@@ -51,12 +51,14 @@ func (p *Program) Touches(h Hook) Changes {
 //   - Text added to the path or query is escaped, and the host is valid.
 //   - The path "*" and its query are left alone.
 //
-// The cost is linear in the bytes read and written, regardless of the number of
-// rules, and nothing is allocated if s is reused. Each pattern that is not a
-// prefix rewrite adds a pass over the path. A regular expression takes time
-// within Options.Regexp.Budget, and allocates only if it has thousands of
-// captures or must backtrack heavily in a very long path. Apply does nothing if
-// p or u is nil, or if h is unknown or has no rules.
+// The cost is linear in the bytes read and written, and nothing is allocated if s
+// is reused. It does not grow with the number of query actions in a row, and hardly with
+// the length of a list of [Last] rules that is indexed (see [Compile]). Other prefixes are
+// compared one after the other, and each DefaultQuery, LowerPath and pattern that is not a
+// prefix rewrite adds a pass over the URL. A regular expression takes time within
+// Options.Regexp.Budget, and allocates only if it has thousands of captures or must
+// backtrack heavily in a very long path. Apply does nothing if p or u is nil, or if h is
+// unknown or has no rules.
 func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if p == nil || u == nil || h.index() >= numHooks {
 		return Result{}, nil
@@ -67,7 +69,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	}
 	// All checks come before the first write, so that an error leaves u unchanged.
 	before := u.Path
-	base, off := before, 0 // the new path will be in.text + base[off:]
+	text, base, off := "", before, 0 // the new path will be text + base[off:]
 	in, target := hook.start, &hook.authority
 	var m *machine
 	if hook.needsMachine || before == "" || before[0] != '/' {
@@ -95,7 +97,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 		if err := m.run(in, u); err != nil {
 			return Result{}, err
 		}
-		in, base, off, target = m.final, m.base, m.off, &m.authority
+		in, text, base, off, target = m.final, m.put, m.base, m.off, &m.authority
 	} else if in.op != codeEnd {
 		if in.prefix.mask != 0 && len(before) >= 8 && load64(before, 0)&in.prefix.mask == in.prefix.bits {
 			in, off = &hook.code[in.next[onSlash]], len(in.text) // a short prefix, matched without a call
@@ -106,7 +108,10 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	}
 
 	var changed Changes
-	text, path, cut := in.text, "", 0
+	path, cut := "", 0
+	if text == "" {
+		text = in.text
+	}
 	if off != 0 || text != "" || in.end.source != fromRequest { // the path was touched
 		if in.rest != noRest {
 			path = base[off:]
@@ -187,8 +192,9 @@ type hookProgram struct {
 	authority        authority // the constant scheme and host, where no machine runs
 	shortcut         *shortcut // tried before the machine, if it is not nil
 	code             []inst
+	lists            map[int]*ruleList   // by their first step
 	query            []queryStage        // at most one plain pass, unless needsMachine is set
-	allowedHosts     *hostname.AllowList // for HostFromPathPrefix; nil allows any name
+	allowedHosts     *hostname.AllowList // what a request may choose; nil allows any name
 	steps            []step              // before simplification, for Explain, Lint and Invertible
 }
 
@@ -196,10 +202,19 @@ type hookProgram struct {
 // rules run by Rule.Order and then in slice order. The arguments are not
 // retained, and a nil opts uses safe defaults.
 //
-// An argument is limited to 64 KiB. Each hook is limited to 8,192 instructions,
-// 8 MiB of constants, 64 regular expressions and 64 path templates, not counting
-// those that are prefix rewrites. Query actions can alternate with [Last] rules
-// 64 times.
+// Consecutive [Last] rules with eight or more prefixes and templates form a list, which is
+// indexed by the literal text that each path begins with, and by the literal host and query
+// values of [RewriteURL]. A regular expression can be part of it if it is a case-sensitive prefix
+// rewrite or matches one literal path, as ^/old\.html$ does; any other rule ends the list. A hook
+// can have 128 lists, with 250,000 prefixes and templates and 32 MiB of arguments in all. A list
+// keeps 350 to 650 bytes for each rule, besides its text.
+//
+// An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
+// hook is limited to 8,192 instructions, 8 MiB of constants, 64 regular expressions and 64
+// templates, not counting those that are prefix rewrites. Of the templates in a list, only as many
+// count as one request may be compared with in vain, such as those that begin with the same text
+// and a parameter. A hook can have 64 DefaultQuery and 64 DeleteQueryPrefix actions, and query
+// actions can alternate with Last rules 64 times.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {

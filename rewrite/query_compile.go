@@ -5,8 +5,8 @@ package rewrite
 // The effect of any chain is a fate (keep, drop or rename) for each name that it
 // mentions, one fate for all other names, and a list of pairs to append. A pair
 // is one name=value parameter. A template with a query part adds pairs that are
-// not known at compile time, so it ends the chain. So does a rule that can end
-// the hook.
+// not known at compile time, so it ends the chain. So do DefaultQuery, whose pair
+// depends on the request, and a rule that can end the hook.
 
 import (
 	"fmt"
@@ -18,30 +18,47 @@ import (
 // A queryStage is a fused chain of query actions.
 type queryStage struct {
 	pass      queryPass
-	firstStep int // the index of its first action
+	defaults  []defaultPair // from the DefaultQuery actions at the end of the chain
+	firstStep int           // the index of its first action
+}
+
+// A defaultPair is appended if its name is absent.
+type defaultPair struct {
+	name string // unescaped
+	pair string // "&name=value"
 }
 
 // compileQuery returns the stages of a hook, or nil if it has no query action.
 func compileQuery(steps []step) (stages []queryStage) {
 	var chain []*step
-	first := 0
-	flush := func() {
-		if chain != nil {
-			stages, chain = append(stages, queryStage{pass: fuseQuery(chain), firstStep: first}), nil
+	var stage *queryStage // the one that is being filled, or nil
+	finish := func() {
+		if stage != nil {
+			stage.pass = fuseQuery(chain)
+			stages, stage, chain = append(stages, *stage), nil, nil
 		}
 	}
 	for i := range steps {
-		switch s := &steps[i]; {
-		case s.touches() == QueryChanged:
-			if chain == nil {
-				first = i
+		s := &steps[i]
+		if s.touches() != QueryChanged {
+			if s.last || s.touches()&QueryChanged != 0 {
+				finish()
 			}
+			continue
+		}
+		if stage != nil && stage.defaults != nil && s.op != OpDefaultQuery {
+			finish()
+		}
+		if stage == nil {
+			stage = &queryStage{firstStep: i}
+		}
+		if s.op != OpDefaultQuery {
 			chain = append(chain, s)
-		case s.last || s.touches()&QueryChanged != 0:
-			flush()
+		} else if !slices.ContainsFunc(stage.defaults, func(d defaultPair) bool { return d.name == s.match[0] }) {
+			stage.defaults = append(stage.defaults, defaultPair{s.match[0], "&" + s.args[0] + "=" + s.args[1]})
 		}
 	}
-	flush()
+	finish()
 	return stages
 }
 
@@ -60,7 +77,7 @@ func fuseQuery(chain []*step) queryPass {
 	f := queryFuser{pass: queryPass{rawDrops: map[string]bool{}}, groups: map[string]*nameGroup{}}
 	index := map[string]bool{}
 	for _, s := range chain {
-		if s.op == OpAddQuery {
+		if s.op == OpAddQuery || s.op == OpDeleteQueryPrefix {
 			continue
 		}
 		for _, name := range s.match {
@@ -82,9 +99,10 @@ func fuseQuery(chain []*step) queryPass {
 // A queryFuser runs a chain of query actions at compile time. It groups pairs by
 // their current name, so that renaming any number of them takes constant time.
 type queryFuser struct {
-	pass   queryPass
-	groups map[string]*nameGroup // by current name
-	added  []addedPair
+	pass     queryPass
+	groups   map[string]*nameGroup // by current name
+	added    []addedPair
+	prefixes []string // of DeleteQueryPrefix
 }
 
 // A nameGroup is the set of pairs that currently have the same name.
@@ -124,6 +142,15 @@ func (f *queryFuser) step(s *step) {
 			f.drop(name)
 			if !validEscapes(name) {
 				f.pass.rawDrops[name] = true
+			}
+		}
+	case OpDeleteQueryPrefix:
+		// A name that the chain does not mention never changes, so it can be compared at run time.
+		f.prefixes = append(f.prefixes, s.match...)
+		set := newKeySet(nil, s.match, nil)
+		for name := range f.groups {
+			if set.hasPrefix(escapeQuery(name)) {
+				f.drop(name)
 			}
 		}
 	case OpKeepQuery, OpDropQuery:
@@ -200,11 +227,11 @@ func (f *queryFuser) finish() {
 		}
 	}
 	p.added = b.String()
-	p.appendOnly = p.others == keep && len(p.rawDrops) == 0
+	p.appendOnly = p.others == keep && len(p.rawDrops)+len(f.prefixes) == 0
 	for _, f := range p.fates {
 		p.appendOnly = p.appendOnly && f == keep
 	}
-	p.keys = newKeySet(p.names, p.rawDrops)
+	p.keys = newKeySet(p.names, f.prefixes, p.rawDrops)
 	for i, name := range p.names {
 		if len(p.names) <= fewNames && !strings.ContainsAny(name, "%+&=") {
 			p.direct = append(p.direct, directName{name, p.fates[i]})
@@ -226,6 +253,9 @@ func (q *queryStage) String() string {
 			fmt.Fprintf(&b, "rename %q %q, ", name, p.newNames[f-1][1:])
 		}
 	}
+	for _, prefix := range p.keys.prefixes {
+		fmt.Fprintf(&b, "drop others that begin with %q, ", prefix)
+	}
 	if p.others == keep {
 		b.WriteString("keep others")
 	} else {
@@ -233,6 +263,9 @@ func (q *queryStage) String() string {
 	}
 	if p.added != "" {
 		fmt.Fprintf(&b, ", add %q", p.added[1:])
+	}
+	for _, d := range q.defaults {
+		fmt.Fprintf(&b, ", default %q", d.pair[1:])
 	}
 	return b.String()
 }

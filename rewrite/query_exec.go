@@ -2,7 +2,11 @@ package rewrite
 
 // Running fused query actions.
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/query"
+)
 
 // A queryPass is a fused chain of query actions.
 type queryPass struct {
@@ -31,16 +35,47 @@ const fewNames = 4
 func (m *machine) runStages(n int) {
 	stages := m.hook.query
 	limit := max(intermediateLimit(m.hook.maxLength), len(m.query.text))
-	if len(stages) == 1 && !m.hook.patternsUseQuery {
+	if m.hook.hasOnePass() && !m.hook.patternsUseQuery {
 		limit = m.hook.maxLength // nothing can shorten the result
 	}
 	for q := &m.query; m.stages < n; m.stages++ {
-		if !q.tooLong {
-			var ok bool
-			q.text, q.noPairs, ok = stages[m.stages].pass.run(q.text, q.noPairs, limit, m.s)
-			q.tooLong = !ok
+		if stage, ok := &stages[m.stages], false; !q.tooLong {
+			q.text, q.noPairs, ok = stage.pass.run(q.text, q.noPairs, limit, m.s)
+			q.tooLong = !ok || stage.defaults != nil && !stage.addDefaults(q, limit, m.s)
 		}
 	}
+}
+
+// hasOnePass reports whether the query actions of the hook are a single queryPass.
+func (hook *hookProgram) hasOnePass() bool {
+	return len(hook.query) == 1 && hook.query[0].defaults == nil
+}
+
+// addDefaults appends the defaults whose names q lacks. It reports false instead if that
+// would be longer than limit.
+func (stage *queryStage) addDefaults(q *queryState, limit int, s *Scratch) bool {
+	var absent [maxDefaults]bool
+	size := 0
+	for i, d := range stage.defaults {
+		if _, _, present := query.Locate(q.text, d.name); !present {
+			absent[i], size = true, size+len(d.pair)
+		}
+	}
+	if size == 0 || len(q.text)+size > limit {
+		return size == 0
+	}
+	var w writer
+	w.begin(s, len(q.text)+size)
+	w.write(q.text)
+	for i, d := range stage.defaults {
+		if absent[i] {
+			w.write(d.pair)
+		}
+	}
+	if q.text = w.end(); q.noPairs {
+		q.text, q.noPairs = q.text[len("&"):], false
+	}
+	return true
 }
 
 // finishQuery returns the query at the end of the hook. It reports false if that would
@@ -312,7 +347,7 @@ func (p *queryPass) fateOf(pair string) (f fate, key int) {
 	if i >= 0 {
 		return p.fates[i], key
 	}
-	if i == badKey && p.rawDrops[pair[:key]] {
+	if i == badKey && p.rawDrops[pair[:key]] || p.keys.prefixes != nil && p.keys.hasPrefix(pair[:key]) {
 		return drop, key
 	}
 	return p.others, key

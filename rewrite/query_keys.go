@@ -4,11 +4,14 @@ package rewrite
 // request spells it, which may include escapes.
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/query"
 )
 
 // A keySet looks up keys in a list of names. A filter on the first two bytes
@@ -18,6 +21,7 @@ type keySet struct {
 	// name sets one of the low seven bits in both.
 	first, second [256]uint8
 	names         []string
+	prefixes      []string // sorted, and none begins with another
 	hashes        []uint32
 	table         []int32 // hash table of indices into names, plus 1
 	sorted        []int32 // indices in the order of the names; replaces table beyond maxProbes
@@ -32,9 +36,9 @@ const maxProbes = 128
 // keySet.first admits all keys that start with that byte.
 const anySecond = 0x80
 
-// newKeySet returns the set of names. Its filter also admits the keys in raw,
-// which cannot be decoded.
-func newKeySet(names []string, raw map[string]bool) keySet {
+// newKeySet returns the set of names and prefixes. Its filter also admits the keys
+// in raw, which cannot be decoded.
+func newKeySet(names, prefixes []string, raw map[string]bool) keySet {
 	size := 1
 	for size < 2*len(names) {
 		size *= 2
@@ -60,6 +64,17 @@ func newKeySet(names []string, raw map[string]bool) keySet {
 			k.sorted = sortedIndices(names)
 		}
 	}
+	for i, prefix := range slices.Sorted(slices.Values(prefixes)) {
+		if i > 0 && strings.HasPrefix(prefix, k.prefixes[len(k.prefixes)-1]) {
+			continue
+		}
+		bit := uint8(1) << (i % 7)
+		if len(prefix) == 1 {
+			bit = anySecond
+		}
+		k.addToFilter(prefix, bit)
+		k.prefixes = append(k.prefixes, prefix)
+	}
 	for i := range k.second {
 		k.second[i] |= anySecond
 	}
@@ -67,7 +82,7 @@ func newKeySet(names []string, raw map[string]bool) keySet {
 	for key := range raw {
 		k.first[key[0]] |= anySecond
 	}
-	if len(names) > 0 {
+	if len(names)+len(prefixes) > 0 {
 		k.first['%'] |= anySecond
 	}
 	return k
@@ -194,37 +209,26 @@ func (k *keySet) find(pair string) (index, key int) {
 	mask := uint32(len(k.table) - 1)
 	for slot := h & mask; k.table[slot] != 0; slot = (slot + 1) & mask {
 		i := int(k.table[slot] - 1)
-		if k.hashes[i] == h && (plain && k.names[i] == pair[:key] || !plain && keyIs(pair[:key], k.names[i])) {
+		if k.hashes[i] == h && (plain && k.names[i] == pair[:key] || !plain && query.Equal(pair[:key], k.names[i])) {
 			return i, key
 		}
 	}
 	return noKey, key
 }
 
-// keyIs reports whether a valid key, decoded, is name.
-func keyIs(key, name string) bool { return compareKey(key, name) == 0 }
-
 // compareKey compares a valid key, decoded, with name.
 func compareKey(key, name string) int {
-	n := 0
-	for i := 0; i < len(key); i++ {
-		c := key[i]
-		switch c {
-		case '+':
-			c = ' '
-		case '%':
-			c, _ = escape.Octet(key, i)
-			i += 2
-		}
-		switch {
-		case n == len(name) || c > name[n]:
-			return 1
-		case c < name[n]:
-			return -1
-		}
-		n++
-	}
-	return n - len(name)
+	order, rest := query.ComparePrefix(key, name)
+	return cmp.Or(order, len(rest))
+}
+
+// hasPrefix reports whether a key, decoded, begins with one of k.prefixes.
+func (k *keySet) hasPrefix(key string) bool {
+	_, found := sort.Find(len(k.prefixes), func(i int) int {
+		order, _ := query.ComparePrefix(key, k.prefixes[i])
+		return order
+	})
+	return found
 }
 
 // search looks up a valid key by binary search.

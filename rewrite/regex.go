@@ -23,8 +23,12 @@ type pathRegex struct {
 func (p *preparer) prepareRegex(s *step) {
 	all := s.op == OpReplacePathRegex
 	expr, allowance := p.regexArg(false)
-	t, ok := p.templateArg(dollarSyntax(expr), all)
-	if expr == nil || !ok || reduceToPrefix(s, expr, t) {
+	var t template
+	ok := p.parseArg(1, func(text string) (err error) {
+		t, err = parseTemplate(text, dollarSyntax(expr), all)
+		return err
+	})
+	if expr == nil || !ok || reduceToPrefix(s, expr, t) || reduceToLiteral(s, expr, t) {
 		return
 	}
 	either, _ := expr.EitherCase() // an escape that never matches is for Lint to report

@@ -39,8 +39,15 @@ type Result struct {
 	// If via is nil, the only change to the path was the prefix replacement in splice. Otherwise
 	// the prefix replacement in entry came first, then the path templates that via lists, and
 	// then splice. If via is irreversible, the change is not recorded.
-	via           *trail
-	entry, splice splice
+	entry  entryPoint
+	via    *trail
+	splice splice
+}
+
+// An entryPoint says how a path came to the first template that matched.
+type entryPoint struct {
+	splice
+	step int32 // the rule with that template, if it is in a list
 }
 
 // A splice replaces the first cut bytes of a path with put other bytes. Its
@@ -63,8 +70,8 @@ type trail []trailLeg
 // starts at the first path template that matched.
 type trailLeg struct {
 	hook  *hookProgram
-	pc    int32  // the instruction of that template
-	entry splice // applied since the previous leg; the first leg uses Result.entry
+	pc    int32      // the instruction of that template
+	entry entryPoint // applied since the previous leg; the first leg uses Result.entry
 }
 
 // irreversible is the trail of a path that cannot be mapped back.
@@ -91,9 +98,9 @@ func (r Result) Changed() Changes { return r.changed }
 //
 //	after.Path == after.Path[:put] + before.Path[cut:]
 //
-// An untouched path gives 0, 0, true. A path produced by SetPath, or by a
-// regular expression or path template that is not a prefix rewrite, gives 0, 0,
-// false. A slash added to an empty result counts in put: trimming /app from /app
+// An untouched path gives 0, 0, true. A path that LowerPath changed, or that
+// was produced by SetPath, or by a regular expression or template that is not a prefix
+// rewrite, gives 0, 0, false. A slash added to an empty result counts in put: trimming /app from /app
 // gives 4 and 1.
 func (r Result) Splice() (cut, put int, ok bool) {
 	if r.via != nil {
@@ -107,7 +114,7 @@ func (r Result) Splice() (cut, put int, ok bool) {
 // allocates only if a path template matched in both.
 func (r Result) Then(next Result) Result {
 	r.changed |= next.changed
-	switch between := r.splice.then(next.entry); {
+	switch between := (entryPoint{r.splice.then(next.entry.splice), next.entry.step}); {
 	case r.via == irreversible || next.via == irreversible:
 		return Result{changed: r.changed, via: irreversible}
 	case next.via == nil:

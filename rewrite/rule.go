@@ -32,12 +32,12 @@ func (o Origin) String() string {
 // Options are the limits of a Program. A nil *Options and the zero Options
 // are the safe defaults.
 type Options struct {
-	// AllowedHosts lists the hosts that HostFromPathPrefix may set. An entry is an
-	// exact name, or "*.suffix" for subdomains of any depth but not suffix itself.
+	// AllowedHosts lists the hosts that a request may choose through HostFromPathPrefix
+	// or a parameter of RewriteURL. An entry is an exact name, or "*.suffix" for subdomains of any depth but not suffix itself.
 	// An entry with a port allows only that port, and one without allows any.
 	// Invalid entries and IP addresses do not compile.
 	AllowedHosts []string
-	// AllowAnyHost lets HostFromPathPrefix set any host name, though not an IP
+	// AllowAnyHost lets these actions set any host name, though not an IP
 	// literal. On a public listener this creates an open proxy.
 	AllowAnyHost bool
 	// Regexp bounds RewritePath and ReplacePathRegex.

@@ -91,15 +91,13 @@ func (a *arena) alloc(n int) []byte {
 // s must not be nil.
 func (s *Scratch) reserve(n int) []byte {
 	if cap(s.arena.buf)-len(s.arena.buf) < n {
-		if s.lent {
-			return s.temp(n)
-		}
 		s.arena.grow(n)
 	}
 	return s.arena.buf[len(s.arena.buf):]
 }
 
-// commit turns the first of the reserved bytes, b, into a string.
+// commit turns the first of the reserved bytes, b, into a string. A lent Scratch copies
+// them, so its chunk stays empty.
 func (s *Scratch) commit(b []byte) string {
 	if s.lent {
 		return string(b)

@@ -2,8 +2,6 @@ package rewrite
 
 // Replacing the matches of a pattern with a template.
 
-import "github.com/readdress/readdress/internal/escape"
-
 // A substitution is a pattern with the template that replaces its matches.
 //
 // A match is a list of offsets as in package regexp: capture n is
@@ -13,6 +11,7 @@ type substitution struct {
 	from     *pathPattern // the pattern, if it is a path template
 	to       *pathPattern // matches the rewritten paths; nil if they cannot be reversed
 	back     *pathPattern // what to is mapped back to
+	url      *urlPattern  // for RewriteURL, unless it concerns only the path
 	template template
 }
 
@@ -26,30 +25,41 @@ type draft struct {
 func (sub *substitution) replacesAll() bool { return sub.regex != nil && sub.regex.all }
 
 // usesQuery reports whether sub reads or writes the query.
-func (sub *substitution) usesQuery() bool { return sub.template.hasQuery }
+func (sub *substitution) usesQuery() bool {
+	return sub.template.hasQuery || sub.url != nil && sub.url.pairs != nil
+}
 
 // apply rewrites d if the pattern matches, and puts lead before the new path. s must not be nil.
 func (sub *substitution) apply(d *draft, lead string, hook *hookProgram, s *Scratch) (matched bool, err error) {
-	matches, err := sub.appendMatches(s.offsets, d.path, s)
-	s.keepOffsets(matches)
+	matches, err := sub.find(d, s)
 	switch limit := intermediateLimit(hook.maxLength); {
 	case err != nil || len(matches) == 0:
 		return false, err
 	case sub.replacesAll():
 		d.path, err = sub.replaceAll(d.path, matches, lead, limit, s)
-	case sub.usesQuery():
-		err = sub.replaceURL(d, matches, lead, limit, s)
+	case sub.url != nil || sub.template.hasQuery:
+		err = sub.replaceURL(d, matches, lead, hook, s)
 	default:
 		d.path, err = sub.replaceWhole(d.path, matches, lead, limit, s)
 	}
 	return true, err
 }
 
-func (sub *substitution) appendMatches(dst []int, path string, s *Scratch) ([]int, error) {
-	if sub.from != nil {
-		return sub.from.appendMatch(dst, path), nil
+// find returns the matches in d, which are valid until s is used for the next search.
+func (sub *substitution) find(d *draft, s *Scratch) (matches []int, err error) {
+	if sub.from == nil {
+		matches, err = sub.regex.appendMatches(s.offsets, d.path, s)
+	} else {
+		matches = sub.from.appendMatch(s.offsets, d.path)
 	}
-	return sub.regex.appendMatches(dst, path, s)
+	if sub.url != nil && len(matches) > 0 {
+		if d.query.tooLong && sub.usesQuery() {
+			return nil, ErrTooLong
+		}
+		matches = sub.appendURLMatch(matches, d)
+	}
+	s.keepOffsets(matches)
+	return matches, err
 }
 
 // replaceWhole returns the template's path for one match.
@@ -163,63 +173,38 @@ func (parts templateParts) expand(input string, match []int) string {
 
 // replaceURL is replaceWhole for a template that changes more than the path. All new
 // components are parts of one string, which costs a caller without a Scratch one allocation.
-func (sub *substitution) replaceURL(d *draft, match []int, lead string, limit int, s *Scratch) error {
-	t := &sub.template
-	if t.dropsQuery {
-		d.query = queryState{noPairs: true}
+func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *hookProgram, s *Scratch) error {
+	t, limit := &sub.template, intermediateLimit(hook.maxLength)
+	var toHost templateParts
+	if sub.url != nil {
+		toHost = sub.url.toHost
 	}
-	if int64(len(lead))+t.path.size(match) > int64(limit) {
-		return ErrTooLong
+	others := d.query
+	if t.dropsQuery || !sub.usesQuery() {
+		others = queryState{noPairs: true}
 	}
-	buf := append(s.temp(len(lead)+1+int(min(t.path.size(match)+3*t.query.size(match), int64(limit)))+1+len(d.query.text)), lead...)
-	if t.path.firstByte(d.path, match) != '/' {
+	size := toHost.size(match) + 3*(t.path.size(match)+t.query.size(match)) // if every byte is escaped
+	buf := s.temp(len(lead) + int(min(size, int64(limit))) + len("/&") + len(others.text))
+	buf = sub.appendExpansion(buf, toHost, inHost, d, match, limit)
+	pathStart := len(buf)
+	if buf = append(buf, lead...); sub.url == nil && t.path.firstByte(d.path, match) != '/' {
 		buf = append(buf, '/')
 	}
-	for _, p := range t.path {
-		buf = append(buf, p.value(d.path, match)...)
-	}
-	pathEnd := len(buf)
-	if buf = t.query.appendQuery(buf, d.path, match, pathEnd+limit); pathEnd > limit || len(buf) > pathEnd+limit {
+	buf = sub.appendExpansion(buf, t.path, inPath, d, match, pathStart+limit)
+	queryStart := len(buf)
+	buf = sub.appendExpansion(buf, t.query, inQuery, d, match, queryStart+limit)
+	if queryStart-pathStart > limit || len(buf)-queryStart > limit {
 		return ErrTooLong
 	}
-	if len(buf) == pathEnd {
-		d.path = s.String(buf)
-		return nil
-	}
-	if !d.query.noPairs {
-		buf = append(append(buf, '&'), d.query.text...)
-	}
-	if len(buf)-pathEnd > max(limit, len(d.query.text)) {
-		buf, d.query.tooLong = buf[:pathEnd], true
-	}
+	buf, noPairs := sub.appendOtherPairs(buf, queryStart, others)
 	all := s.String(buf)
-	d.path, d.query.text, d.query.noPairs = all[:pathEnd], all[pathEnd:], false
-	return nil
-}
-
-// appendQuery appends the expansion with each capture decoded once and escaped as
-// a query value. The "%" of an escape that a capture cut short is data. It stops
-// copying captures once dst is longer than limit.
-func (parts templateParts) appendQuery(dst []byte, path string, match []int, limit int) []byte {
-	for _, p := range parts {
-		if p.group == 0 {
-			dst = append(dst, p.text...)
-			continue
-		}
-		text := p.value(path, match)
-		for i := 0; i < len(text) && len(dst) <= limit; i++ {
-			c := text[i]
-			if c == '%' {
-				if decoded, ok := escape.Octet(text, i); ok {
-					c, i = decoded, i+2
-				}
-			}
-			if escape.IsUnreserved(c) {
-				dst = append(dst, c)
-			} else {
-				dst = escape.Append(dst, c)
-			}
+	if toHost != nil {
+		if d.host = all[:pathStart]; sub.url.choosesHost() && !hostAllowed(d.host, hook.allowedHosts) {
+			return ErrHost
 		}
 	}
-	return dst
+	if d.path = all[pathStart:queryStart]; sub.usesQuery() {
+		d.query = queryState{all[queryStart:], noPairs, others.tooLong || len(all)-queryStart > max(limit, len(others.text))}
+	}
+	return nil
 }

@@ -33,17 +33,9 @@ type templateParts []templatePart
 // returns width 0 if there is none. The caller sets the offset of the error.
 type placeholderSyntax func(s string) (part templatePart, width int, err *textError)
 
-// templateArg parses argument 1 as a template.
-func (p *preparer) templateArg(syntax placeholderSyntax, partial bool) (t template, ok bool) {
-	text, ok := p.arg(1)
-	if !ok {
-		return t, false
-	}
-	t, err := parseTemplate(text, syntax, partial)
-	if err != nil {
-		p.failf(p.action.op.param(1), "%s %w", quote(text), err)
-	}
-	return t, err == nil
+// has reports whether one of the parts is the given capture.
+func (parts templateParts) has(group int) bool {
+	return slices.Contains(parts, templatePart{group: group})
 }
 
 // parseTemplate parses s. A partial template replaces only a piece of a path, so
@@ -84,7 +76,7 @@ func parseParts(s string, base int, syntax placeholderSyntax, appendEscaped func
 	var literal []byte
 	flush := func() {
 		if len(literal) > 0 {
-			parts = append(parts, templatePart{text: string(appendEscaped(nil, string(literal)))})
+			parts = append(parts, templatePart{text: sharing(s, appendEscaped(nil, string(literal)))})
 			literal = literal[:0]
 		}
 	}
@@ -111,6 +103,15 @@ func parseParts(s string, base int, syntax placeholderSyntax, appendEscaped func
 	}
 	flush()
 	return parts, string(mask), nil
+}
+
+// sharing returns text as a string, which is the beginning of s if possible. That halves the
+// memory for the text of a long list of rules.
+func sharing(s string, text []byte) string {
+	if len(text) <= len(s) && s[:len(text)] == string(text) {
+		return s[:len(text)]
+	}
+	return string(text)
 }
 
 // dollarSyntax reads $1, ${1}, ${name} and $$. If the expression is invalid, expr

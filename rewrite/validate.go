@@ -20,6 +20,9 @@ func Validate(rules []Rule, opts *Options) error {
 // assumes the worst: that every parameter of a path action adds three branches,
 // that no two branches share code, and that every byte is escaped.
 func mayBeTooLarge(rules []Rule) bool {
+	if len(rules) > maxDefaults {
+		return true
+	}
 	var branches, length, text int64 = 1, 1, 1
 	for i := range rules {
 		a := rules[i].Action.Inner()

@@ -95,7 +95,7 @@ func restoreNames(action rewrite.Action) (rewrite.Action, error) {
 	op, args := action.Inner().Op(), action.Args()
 	for i := range args {
 		args[i] = expanded.ReplaceAllStringFunc(args[i], func(text string) string {
-			if op == rewrite.OpRewritePathTemplate || hasRegex(op) && strings.HasPrefix(text, "$") {
+			if hasParameters(op) || hasRegex(op) && strings.HasPrefix(text, "$") {
 				return expanded.ReplaceAllString(text, "$1{$2}")
 			}
 			return text

@@ -26,6 +26,7 @@ func TestValidateReportsLines(t *testing.T) {
 		last host_from_path_prefix
 		rewrite_path_template /{id} /{host}/{id}
 		set_path /${tenant}
+		rewrite_url /{tenant}/ {tenant}.internal/
 	}
 }`)
 	require.Error(t, err)
@@ -43,6 +44,7 @@ func TestValidateReportsLines(t *testing.T) {
 		"14: last: add allowed_hosts",
 		`15: rewrite_path_template: .*unknown parameter .*{host}`,
 		"16: set_path: placeholder {tenant} is unsupported",
+		"17: rewrite_url: add allowed_hosts",
 	} {
 		assert.Regexp(t, "Caddyfile:"+want, out)
 	}

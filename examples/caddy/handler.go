@@ -34,7 +34,7 @@ type Handler struct {
 	// choose a hook: they run at the handler's position in the route.
 	Rules json.RawMessage `json:"rules,omitempty"`
 
-	// AllowedHosts lists the hosts that hostFromPathPrefix may set.
+	// AllowedHosts lists the hosts that hostFromPathPrefix, or a parameter of rewriteURL, may set.
 	AllowedHosts []string `json:"allowed_hosts,omitempty"`
 
 	// KeepResponse turns reverse mapping off, for upstreams that already answer
@@ -73,7 +73,7 @@ var bracedName = regexp.MustCompile(`(\\[pPx]|\$\$?)?(\{[A-Za-z_][\w-]*(?:\.[^}]
 // and captures do not count, because Compile checks that the rule defines them.
 func findPlaceholder(action rewrite.Action) string {
 	op := action.Inner().Op()
-	if op == rewrite.OpRewritePathTemplate {
+	if hasParameters(op) {
 		return ""
 	}
 	for _, match := range bracedName.FindAllStringSubmatch(action.String(), -1) {
@@ -84,13 +84,22 @@ func findPlaceholder(action rewrite.Action) string {
 	return ""
 }
 
+func hasParameters(op rewrite.Op) bool {
+	return op == rewrite.OpRewritePathTemplate || op == rewrite.OpRewriteURL
+}
+
 func hasRegex(op rewrite.Op) bool {
 	return op == rewrite.OpRewritePath || op == rewrite.OpReplacePathRegex
 }
 
 // check returns the errors of rules that are invalid or cannot work in Caddy.
 func (h *Handler) check(rules []rewrite.Rule) rewrite.RuleErrors {
-	errs, _ := errors.AsType[rewrite.RuleErrors](rewrite.Validate(rules, &rewrite.Options{AllowAnyHost: true}))
+	errs, _ := errors.AsType[rewrite.RuleErrors](rewrite.Validate(rules, &rewrite.Options{AllowAnyHost: len(h.AllowedHosts) > 0}))
+	for _, e := range errs {
+		if errors.Is(e.Err, rewrite.ErrNoAllowedHosts) {
+			e.Err = errors.New("add allowed_hosts with the hosts that it may set")
+		}
+	}
 	for i, rule := range rules {
 		var err error
 		switch found := findPlaceholder(rule.Action); {
@@ -98,8 +107,6 @@ func (h *Handler) check(rules []rewrite.Rule) rewrite.RuleErrors {
 			err = fmt.Errorf("placeholder %s is unsupported: write a constant", found)
 		case rule.Hook != rewrite.AfterLocation:
 			err = fmt.Errorf("hook %v is unsupported: remove it, and place the handler where the rule should run", rule.Hook)
-		case rule.Action.Inner().Op() == rewrite.OpHostFromPathPrefix && len(h.AllowedHosts) == 0:
-			err = errors.New("add allowed_hosts with the hosts that it may set")
 		default:
 			continue
 		}

@@ -64,12 +64,16 @@ func TestEveryAction(t *testing.T) {
 		`rename_query a b`:                     rewrite.RenameQuery("a", "b"),
 		`keep_query a b`:                       rewrite.KeepQuery("a", "b"),
 		`drop_query`:                           rewrite.DropQuery(),
+		`delete_query_prefix a n`:              rewrite.DeleteQueryPrefix("a", "n"),
+		`default_query a 1`:                    rewrite.DefaultQuery("a", "1"),
+		`lower_path`:                           rewrite.LowerPath(),
 		`set_scheme https`:                     rewrite.SetScheme("https"),
 
 		// Caddy has its own meanings for {uuid}, {path}, {file} and {$NAME}.
-		`rewrite_path_template /{uuid}/{path...} /{path}?u={uuid}`: rewrite.RewritePathTemplate("/{uuid}/{path...}", "/{path}?u={uuid}"),
-		`last rewrite_path_template /a/{id}/{$} /b/{id}`:           rewrite.Last(rewrite.RewritePathTemplate("/a/{id}/{$}", "/b/{id}")),
-		`rewrite_path ^/(?P<id>.)/(?P<file>.*) /${file}/${id}`:     rewrite.RewritePath("^/(?P<id>.)/(?P<file>.*)", "/${file}/${id}"),
+		`rewrite_path_template /{uuid}/{path...} /{path}?u={uuid}`:               rewrite.RewritePathTemplate("/{uuid}/{path...}", "/{path}?u={uuid}"),
+		`rewrite_url {host}.x.com/{file}?p={query} {host}.test/{query}?f={file}`: rewrite.RewriteURL("{host}.x.com/{file}?p={query}", "{host}.test/{query}?f={file}"),
+		`last rewrite_path_template /a/{id}/{$} /b/{id}`:                         rewrite.Last(rewrite.RewritePathTemplate("/a/{id}/{$}", "/b/{id}")),
+		`rewrite_path ^/(?P<id>.)/(?P<file>.*) /${file}/${id}`:                   rewrite.RewritePath("^/(?P<id>.)/(?P<file>.*)", "/${file}/${id}"),
 	} {
 		tested[action.Op()] = true
 		t.Run(action.Op().String(), func(t *testing.T) {

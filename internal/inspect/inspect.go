@@ -1,10 +1,13 @@
-// Package inspect lets package analysis look into compiled programs and Sites, without
+// Package inspect lets package analysis and the tool look into compiled programs and Sites, without
 // adding to their API. Their packages set the variables once, while they initialize.
 package inspect
 
 var (
 	// Hook returns the steps of a rewrite.Hook of a *rewrite.Program.
 	Hook func(program any, hook int8) []Step
+	// Matched returns the rules of a hook that match a rewrite.URL, or refuse it, by their index.
+	// Unlike Explain, it does not take longer for a long list of Last rules.
+	Matched func(program any, hook int8, url any) []int
 	// Site returns the layout of a *site.Site, as an instance of Layout.
 	Site func(site any) any
 	// TriesNextHost returns Options.TryNextHost of a *route.Table.
@@ -13,9 +16,10 @@ var (
 
 // A Step is a rule in a form that is the same for all ways of writing it.
 type Step struct {
-	Op   uint8    // the rewrite.Op of a change to the scheme or host, or 0
-	Args []string // its arguments, or the allowed hosts
-	Last bool     // a match ends the hook
+	Op     uint8    // the rewrite.Op of an action that the other fields do not describe, or 0
+	Args   []string // its arguments, followed by the hosts that it may choose
+	Sample Sample   // for RewriteURL
+	Last   bool     // a match ends the hook
 
 	Paths   []Substitution // the first that matches is applied
 	Reverse Reverse
@@ -24,8 +28,11 @@ type Step struct {
 	DropsQuery bool
 	Prepend    []Part   // to the query, with the captures of Paths
 	Query      string   // describes a pass over the query
-	Keys       []string // the parameters that the pass names
+	Keys       []string // the parameters that the step names
 }
+
+// A Sample is a URL that a step matches. An empty Host stands for any.
+type Sample struct{ Host, Path, Query string }
 
 // A Substitution replaces the path, or all matches in it. A missing first slash is added.
 type Substitution struct {

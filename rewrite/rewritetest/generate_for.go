@@ -3,6 +3,7 @@ package rewritetest
 // Generating URLs that match a given list of rules.
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"regexp"
 	"regexp/syntax"
@@ -12,7 +13,7 @@ import (
 )
 
 // CleanURLFor is like [CleanURL], but three URLs in four are built to match or
-// nearly match the given rules, using their prefixes, path patterns, host
+// nearly match the given rules, using their prefixes, path patterns, hosts, host
 // suffixes and the query names that they read or write. One in five of those has an escaped letter. If
 // rules is empty or does not compile, it is the same as CleanURL.
 func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
@@ -42,6 +43,12 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 	if len(w.suffixes) > 0 && !oneIn(r, 4) {
 		u.Host = pick(r, []string{"", "w.", "a.b."}) + pick(r, w.suffixes) + pick(r, []string{"", "", ".", ":8080"})
 	}
+	if len(w.urls) > 0 && oneIn(r, 2) {
+		whole := pick(r, w.urls)
+		u.Host, u.Path = cmp.Or(whole.Host, u.Host), whole.Path
+		u.RawQuery = strings.Trim(pick(r, []string{whole.RawQuery + "&" + u.RawQuery, u.RawQuery + "&" + whole.RawQuery}), "&")
+		u.ForceQuery = u.ForceQuery && u.RawQuery == ""
+	}
 	// The words are as people write them, and need not be fit for a URL.
 	if new(rewrite.Input).Clean(&u, nil) != nil {
 		return plain
@@ -51,10 +58,11 @@ func CleanURLFor(r *rand.Rand, rules []rewrite.Rule) rewrite.URL {
 
 // words is what rules look for, in the order of the rules.
 type words struct {
-	prefixes []string // of paths
-	wholes   []string // paths
-	names    []string // of the query, escaped
-	suffixes []string // of hosts
+	prefixes []string      // of paths
+	wholes   []string      // paths
+	names    []string      // of the query, escaped
+	suffixes []string      // of hosts
+	urls     []rewrite.URL // without a scheme, and perhaps without a host
 }
 
 func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
@@ -79,7 +87,14 @@ func wordsOf(r *rand.Rand, rules []rewrite.Rule) (w words) {
 		case rewrite.OpRewritePathTemplate:
 			w.wholes = append(w.wholes, varySpelling(r, fillTemplate(r, args[0])))
 			w.addWrittenNames(args[1])
-		case rewrite.OpSetQuery, rewrite.OpAddQuery:
+		case rewrite.OpRewriteURL:
+			w.urls = append(w.urls, fillURL(r, args[0]))
+			w.addWrittenNames(args[1])
+		case rewrite.OpDeleteQueryPrefix:
+			for _, prefix := range args {
+				w.names = append(w.names, nameEscaper.Replace(prefix)+pick(r, []string{"", "x"}))
+			}
+		case rewrite.OpSetQuery, rewrite.OpAddQuery, rewrite.OpDefaultQuery:
 			w.names = append(w.names, nameEscaper.Replace(args[0]))
 		case rewrite.OpDeleteQuery, rewrite.OpKeepQuery, rewrite.OpRenameQuery:
 			for _, name := range args {
@@ -129,6 +144,22 @@ func fillTemplate(r *rand.Rand, template string) string {
 		}
 		return pick(r, []string{"a", "7", "%61pi", "a&b=c", "a+b", "a%2Fb", "%3F%23", "..."})
 	})
+}
+
+// fillURL returns a URL that matches the first template of RewriteURL, except that some values
+// do not fit into another component.
+func fillURL(r *rand.Rand, template string) (u rewrite.URL) {
+	fill := func(text string, values ...string) string {
+		return wildcard.ReplaceAllStringFunc(text, func(string) string { return pick(r, values) })
+	}
+	template, query, _ := strings.Cut(template, "?")
+	host, path, _ := strings.Cut(template, "/")
+	if host != "" {
+		u.Host = fill(host, "a", "www", "A-1", "a_b") + pick(r, []string{"", "", ".", ":8080"})
+	}
+	u.Path = varySpelling(r, fillTemplate(r, "/"+path))
+	u.RawQuery = fill(query, "a", "7", "%41b", "a", "7", "a+b", "a%26b=c;d?", "..", "%2e", "..%2Fa", "a/b", "%5C", "%00", "%zz", "")
+	return u
 }
 
 // nameEscaper escapes what would end a name, or be decoded.

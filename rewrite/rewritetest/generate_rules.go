@@ -26,7 +26,7 @@ func Rules(r *rand.Rand, n int) []rewrite.Rule {
 
 // Action returns a random valid action. Half are path actions and three in ten
 // are query actions. One in twenty is HostFromPathPrefix, which needs
-// AllowAnyHost or AllowedHosts. Arguments come from the vocabulary of
+// AllowAnyHost or AllowedHosts, as a few of the RewriteURL actions do. Arguments come from the vocabulary of
 // [CleanURL], in varied spellings. Regular expressions include both prefix
 // rewrites and general ones with captures, and so do path templates. One in
 // eight actions that allow it is wrapped in Last.
@@ -51,7 +51,7 @@ func Action(r *rand.Rand) rewrite.Action {
 }
 
 func pathAction(r *rand.Rand) rewrite.Action {
-	switch r.IntN(12) {
+	switch r.IntN(15) {
 	case 0:
 		return rewrite.SetPath(prefix(r))
 	case 1:
@@ -75,6 +75,10 @@ func pathAction(r *rand.Rand) rewrite.Action {
 		return rewrite.RewritePath(p[0], p[1])
 	case 9, 10:
 		return templateAction(r)
+	case 11, 12:
+		return urlAction(r)
+	case 13:
+		return rewrite.LowerPath()
 	default:
 		p := pick(r, replacements)
 		return rewrite.ReplacePathRegex(p[0], p[1])
@@ -109,6 +113,36 @@ func templateAction(r *rand.Rand) rewrite.Action {
 		}
 	}
 	return rewrite.RewritePathTemplate(rooted(from), rooted(to+pick(r, []string{"", "", "/", "/b"}))+query)
+}
+
+// urlAction returns a RewriteURL that takes each of two parameters from any component and
+// puts it into any other, or sometimes nowhere.
+func urlAction(r *rand.Rand) rewrite.Action {
+	type parts struct{ host, path, query string }
+	place := func(u *parts, param string, where int) {
+		switch where {
+		case 0:
+			u.host += param + "."
+		case 1, 2:
+			u.path += "/" + param
+		case 3, 4:
+			u.query += "&" + map[string]string{"{x}": "a", "{y}": "b"}[param] + "=" + param
+		}
+	}
+	finish := func(u parts, domain, end, pair string) string {
+		if u.host != "" || oneIn(r, 4) {
+			u.host += domain
+		}
+		return u.host + rooted(u.path+end) + strings.Replace(u.query+pair, "&", "?", 1)
+	}
+	from, to := parts{path: strings.TrimSuffix(prefix(r), "/")}, parts{path: strings.TrimSuffix(replacement(r), "/")}
+	for _, param := range []string{"{x}", "{y}"}[:r.IntN(3)] {
+		place(&from, param, r.IntN(5))
+		place(&to, param, r.IntN(6))
+	}
+	return rewrite.RewriteURL(
+		finish(from, "x.com", pick(r, []string{"", "/", "/"}), pick(r, []string{"", "", "&name=1", "&a+b=x%20y"})),
+		finish(to, pick(r, []string{"y.org", "x.com:8080"}), pick(r, []string{"", "/", "/", ".b"}), pick(r, []string{"", "", "&ab=1", "&name", "&a%20b=?x"})))
 }
 
 // idioms are the prefix rewrites that operators write as regular expressions,
@@ -173,7 +207,7 @@ func replacement(r *rand.Rand) string {
 func queryAction(r *rand.Rand) rewrite.Action {
 	name := func(r *rand.Rand) string { return pick(r, queryNames) }
 	text := pick(r, []string{"", "1", "x y", "a&b=c", "é", "%41", "#?"})
-	switch r.IntN(12) {
+	switch r.IntN(14) {
 	case 0, 1:
 		return rewrite.AddQuery(name(r), text)
 	case 2, 3:
@@ -184,6 +218,10 @@ func queryAction(r *rand.Rand) rewrite.Action {
 		return rewrite.RenameQuery(name(r), name(r))
 	case 10:
 		return rewrite.KeepQuery(several(r, name)...)
+	case 11:
+		return rewrite.DeleteQueryPrefix(several(r, name)...)
+	case 12:
+		return rewrite.DefaultQuery(name(r), text)
 	default:
 		return rewrite.DropQuery()
 	}

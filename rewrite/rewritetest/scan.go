@@ -143,13 +143,16 @@ func writtenByActions(p *rewrite.Program, h rewrite.Hook, in rewrite.URL) writte
 		}
 		action := step.Action.Inner()
 		switch args := action.Args(); action.Op() {
-		case rewrite.OpAddQuery, rewrite.OpSetQuery:
+		case rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDefaultQuery:
 			w.keys = append(w.keys, escapeText(args[0]))
 			w.values = append(w.values, "="+escapeText(args[1]))
 		case rewrite.OpRenameQuery:
 			w.keys = append(w.keys, escapeText(args[1]))
-		case rewrite.OpRewritePath, rewrite.OpRewritePathTemplate:
+		case rewrite.OpRewritePath, rewrite.OpRewritePathTemplate, rewrite.OpRewriteURL:
 			_, query, found := strings.Cut(args[1], "?")
+			if action.Op() == rewrite.OpRewriteURL { // each parameter can copy a value of the query
+				w.questionMarks += strings.Count(query, "{") * strings.Count(step.Before.RawQuery, "?")
+			}
 			w.template = w.template || found
 			w.questionMarks += strings.Count(query, "?")
 			query = capture.ReplaceAllString(strings.TrimSuffix(query, "?"), "")

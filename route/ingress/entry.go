@@ -171,7 +171,8 @@ func (e *Entry) StripPrefix() (prefix string, ok bool) {
 			}
 			prefix, ok = args[0], true
 		case rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort, rewrite.OpSetScheme, rewrite.OpReplaceHostSuffix,
-			rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDeleteQuery, rewrite.OpRenameQuery, rewrite.OpKeepQuery, rewrite.OpDropQuery:
+			rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDeleteQuery, rewrite.OpRenameQuery, rewrite.OpKeepQuery, rewrite.OpDropQuery,
+			rewrite.OpDeleteQueryPrefix, rewrite.OpDefaultQuery:
 		default:
 			return "", false
 		}

@@ -125,10 +125,11 @@ func without(s, separator string) []string {
 
 // lists makes an action of each op that takes a list.
 var lists = map[rewrite.Op]func(...string) rewrite.Action{
-	rewrite.OpTrimPathPrefix: rewrite.TrimPathPrefix,
-	rewrite.OpTrimPathText:   rewrite.TrimPathText,
-	rewrite.OpDeleteQuery:    rewrite.DeleteQuery,
-	rewrite.OpKeepQuery:      rewrite.KeepQuery,
+	rewrite.OpTrimPathPrefix:    rewrite.TrimPathPrefix,
+	rewrite.OpTrimPathText:      rewrite.TrimPathText,
+	rewrite.OpDeleteQuery:       rewrite.DeleteQuery,
+	rewrite.OpDeleteQueryPrefix: rewrite.DeleteQueryPrefix,
+	rewrite.OpKeepQuery:         rewrite.KeepQuery,
 }
 
 func shrinkAction(v any) gopter.Shrink {

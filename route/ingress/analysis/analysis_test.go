@@ -71,6 +71,7 @@ func TestCompare(t *testing.T) {
 		b.Service.PortName = name
 		return entry{Backends: []ingress.Backend{b}}
 	}
+	post := rewrite.RewriteURL("/api/post?p={id}&v=a+b", "/posts/{id}")
 	early := entry{Rules: []rewrite.Rule{{Hook: rewrite.BeforeLocation, Action: rewrite.SetPath("/")}}}
 	for name, c := range map[string]struct {
 		a, b entry
@@ -86,6 +87,17 @@ func TestCompare(t *testing.T) {
 		"a rare parameter":                {does(rewrite.DeleteQuery("a", "b")), does(rewrite.DeleteQuery("a")), "query"},
 		"the port of the host":            {does(rewrite.SetHost("x")), does(rewrite.SetHostname("x")), "host"},
 		"a second lookup":                 {early, early, "undecided"},
+
+		"the same URL templates":    {does(post), does(rewrite.TrimPathPrefix("/other"), post), "proved"},
+		"a URL template for a path": {does(rewrite.RewriteURL("/api/{x}", "/{x}")), does(rewrite.RewritePathTemplate("/api/{y}", "/{y}")), "proved"},
+		"a renamed parameter":       {does(post), does(rewrite.RewriteURL("/api/post?p={n}&v=a+b", "/posts/{n}")), "undecided"},
+		"a URL template is lost":    {does(post), does(), "path"},
+		"a pair that is replaced":   {does(rewrite.RewriteURL("/api/{x}", "/?u={x}")), does(rewrite.RewritePathTemplate("/api/{x}", "/?u={x}")), "query"},
+		"lower case":                {does(rewrite.LowerPath()), does(), "path"},
+		"a default or not":          {does(rewrite.DefaultQuery("a", "1")), does(rewrite.SetQuery("a", "1")), "query"},
+		"a prefix or a name":        {does(rewrite.DeleteQueryPrefix("utm")), does(rewrite.DeleteQuery("utm")), "query"},
+		"prefixes that overlap":     {does(rewrite.DeleteQueryPrefix("utm", "utm_"), rewrite.DeleteQuery("utm_id")), does(rewrite.DeleteQueryPrefix("utm")), "proved"},
+		"a name saved by renaming":  {does(rewrite.RenameQuery("utm_id", "id"), rewrite.DeleteQueryPrefix("utm")), does(rewrite.DeleteQueryPrefix("utm"), rewrite.RenameQuery("utm_id", "id")), "query"},
 
 		"a fixed target as rules": {
 			redirects(ingress.Redirect{Location: "https://n/a"}),

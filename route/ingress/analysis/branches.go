@@ -40,7 +40,7 @@ func (c chain) String() string { return fmt.Sprintf("%#v", [][]inspect.Step(c)) 
 
 func (c chain) readsPath() bool {
 	return slices.ContainsFunc(slices.Concat(c...), func(s inspect.Step) bool {
-		return s.Paths != nil || rewrite.Op(s.Op) == rewrite.OpHostFromPathPrefix
+		return s.Paths != nil || slices.Contains([]rewrite.Op{rewrite.OpHostFromPathPrefix, rewrite.OpRewriteURL, rewrite.OpLowerPath}, rewrite.Op(s.Op))
 	})
 }
 

@@ -25,7 +25,7 @@
 // The verdict is Undecided for routes with BeforeLocation rules, for conditions on text
 // that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. Unless
 // both sides are written alike, that can also hold for captures in loops, HostFromPathPrefix,
-// and rules that follow a template which reorders its captures.
+// LowerPath, DefaultQuery, a RewriteURL with a host or query, and rules that follow a template which reorders its captures.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.

@@ -58,6 +58,8 @@ var actions = []rewrite.Action{
 	rewrite.AddPathPrefix("/b"), rewrite.ReplacePathPrefix("/", "/b"), rewrite.AddPathPrefix("/%61"), rewrite.AddPathPrefix("/a"), rewrite.SetPath("/a"), rewrite.RewritePath(".", "/a"), rewrite.RewritePath(".", "/a?"),
 	rewrite.DropQuery(), rewrite.KeepQuery("q"), rewrite.DeleteQuery("r"), rewrite.DeleteQuery("q", "r"), rewrite.SetQuery("q", "1"), rewrite.AddQuery("q", "1"), rewrite.RenameQuery("q", "r"),
 	rewrite.SetHost("h.test"), rewrite.SetHostname("h.test"), rewrite.SetPort(""), rewrite.SetPort("80"), rewrite.SetScheme("https"), rewrite.ReplaceHostSuffix("w.test", "test"), rewrite.HostFromPathPrefix(),
+	rewrite.RewriteURL("/a/{x}", "/b/{x}"), rewrite.RewriteURL("/a/{x}", "/b?q={x}"), rewrite.RewriteURL("/?q={x}", "/{x}"), rewrite.RewriteURL("{x}.test/", "/{x}/"), rewrite.RewriteURL("/a/", "h.test/"),
+	rewrite.LowerPath(), rewrite.DefaultQuery("q", "1"), rewrite.DeleteQueryPrefix("q"), rewrite.DeleteQueryPrefix("qq", "r"),
 }
 
 var ruleOptions = &rewrite.Options{AllowedHosts: []string{"a"}}

@@ -125,11 +125,20 @@ func variations(r Request, steps chain) []Request {
 	withHost(strings.ToUpper(r.URL.Host))
 	for _, s := range slices.Concat(steps...) {
 		for _, key := range s.Keys {
-			list = append(list, r.withParam(key, "1"))
+			list = append(list, r.withParam(key, "1"), r.withParam(key, "2")) // one can equal what a rule sets
 		}
 		switch rewrite.Op(s.Op) {
 		case rewrite.OpReplaceHostSuffix:
 			withHost("a." + s.Args[0])
+		case rewrite.OpLowerPath:
+			list = append(list, r.withPath(r.URL.Path+"X"), r.withPath(strings.TrimSuffix(r.URL.Path, "/")+"/X"))
+		case rewrite.OpRewriteURL:
+			matching := r
+			matching.URL.Host, matching.URL.Path, matching.URL.RawQuery = cmp.Or(s.Sample.Host, r.URL.Host), s.Sample.Path, s.Sample.Query
+			list = append(list, matching)
+			for _, key := range s.Keys {
+				list = append(list, matching.withParam(key, "1"))
+			}
 		case rewrite.OpHostFromPathPrefix:
 			for _, allowed := range append(slices.Clip(s.Args), "other.example") {
 				list = append(list, r.withPath(strings.Replace("/"+allowed, "/.", "/a.", 1)+"/"))

@@ -143,6 +143,8 @@ func TestWriteProblems(t *testing.T) {
 		"no such action":        {entry("h.com", "/x", route.Prefix, rewrite.SetPath("/y"), rewrite.SetScheme("https")), nil, "error bfe-action", "no such action", none},
 		"does not compile":      {entry("h.com", "/x", route.Prefix, rewrite.SetPath("y")), nil, "error bfe-action", "do not compile", none},
 		"path template action":  {entry("h.com", "/x", route.Prefix, rewrite.Last(rewrite.RewritePathTemplate("/x/{a}", "/{a}"))), nil, "error bfe-action", "no such action", none},
+		"URL template":          {entry("h.com", "/x", route.Prefix, rewrite.RewriteURL("/x?a={a}", "/{a}")), nil, "error bfe-action", "no such action", none},
+		"lower case":            {entry("h.com", "/x", route.Prefix, rewrite.LowerPath()), nil, "error bfe-action", "no such action", none},
 		"rule that ends":        {entry("h.com", "/x", route.Prefix, rewrite.Last(rewrite.SetPath("/y")), rewrite.DropQuery()), nil, "error bfe-action", "runs all actions", none},
 		"several prefixes":      {entry("h.com", "/x", route.Prefix, rewrite.TrimPathPrefix("/x", "/y")), nil, "error bfe-action", "one prefix", none},
 		"escape":                {entry("h.com", "/x", route.Prefix, rewrite.SetPath("/a%2Fb")), nil, "error bfe-param", `"/a/b"`, none},

@@ -31,6 +31,12 @@ func TestWriteTemplatesAndLast(t *testing.T) {
 		_, problems := write(kind, actions...)
 		assert.Contains(t, codes(problems), gateway.CodeUnsayable, "%v", actions)
 	}
+	for _, kind := range []route.PathType{route.Prefix, route.Exact} {
+		reported(kind, rewrite.RewriteURL("h/a/{x}", "/{x}"))
+		reported(kind, rewrite.DefaultQuery("a", "1"))
+		reported(kind, rewrite.DeleteQueryPrefix("a"))
+	}
+	reported(route.Prefix, rewrite.LowerPath())
 	reported(route.Prefix, swap)
 	reported(route.Prefix, named)
 	reported(route.Exact, rewrite.RewritePathTemplate("/a/{x}", "/?x={x}"))

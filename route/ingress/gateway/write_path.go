@@ -87,7 +87,7 @@ func (p *path) apply(a rewrite.Action) bool {
 	case op == rewrite.OpSetPath:
 		*p = path{Path: next, notes: p.notes}
 		return true
-	case p.opaque:
+	case p.opaque, op == rewrite.OpRewriteURL: // even for one path, it can depend on the host
 		return false
 	case p.Exact:
 		p.pending = append(p.pending, rewrite.Rule{Action: a})

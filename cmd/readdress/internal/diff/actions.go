@@ -4,6 +4,7 @@ package diff
 // they do something.
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -47,6 +49,9 @@ func paths(a rewrite.Action, hosts []string) []string {
 		list = append(list, regexMark+a.Args()[0])
 	case rewrite.OpRewritePathTemplate:
 		list = append(list, templateMark+a.Args()[0])
+	case rewrite.OpRewriteURL:
+		_, path, _ := splitTemplate(a.Args()[0])
+		list = append(list, templateMark+path)
 	case rewrite.OpStripPathSegments:
 		n, err := strconv.Atoi(a.Args()[0])
 		if err == nil {
@@ -58,6 +63,21 @@ func paths(a rewrite.Action, hosts []string) []string {
 		}
 	}
 	return list
+}
+
+var parameter = regexp.MustCompile(`\{[^}]*\}`)
+
+// splitTemplate takes a template of RewriteURL apart. It returns a host that matches, or "", and
+// conditions for a query that does.
+func splitTemplate(template string) (host, path string, pairs []route.Condition) {
+	template, text, hasQuery := strings.Cut(template, "?")
+	host, path, _ = strings.Cut(template, "/")
+	for pair := range strings.SplitSeq(parameter.ReplaceAllString(text, "x"), "&") {
+		if name, value, _ := strings.Cut(pair, "="); hasQuery && name != "" {
+			pairs = append(pairs, route.Condition{Name: query.Decode(name), Value: query.Decode(value)})
+		}
+	}
+	return parameter.ReplaceAllString(host, "x"), "/" + path, pairs
 }
 
 // These marks stand before the patterns in a list of paths.
@@ -81,8 +101,13 @@ func ruleSeeds(routes []seed) (list []seed) {
 					list = append(list, seed{config: s.config, site: s.site, host: name})
 				}
 			}
-			if op := r.Action.Op(); s.config.Rules == nil && op != rewrite.OpLast && op != rewrite.OpRewritePathTemplate {
+			if op := r.Action.Op(); s.config.Rules == nil && op != rewrite.OpLast && op != rewrite.OpRewritePathTemplate && op != rewrite.OpRewriteURL {
 				continue
+			}
+			s := s
+			if a := r.Action.Inner(); a.Op() == rewrite.OpRewriteURL {
+				name, _, pairs := splitTemplate(a.Args()[0])
+				s.host, s.when.Query = s.withPort(cmp.Or(name, s.host)), slices.Concat(s.when.Query, pairs)
 			}
 			for _, path := range paths(r.Action, nil) {
 				s.pattern.Path, s.pattern.Type = path, route.Prefix
@@ -96,14 +121,25 @@ func ruleSeeds(routes []seed) (list []seed) {
 	return list
 }
 
-func queryKeys(a rewrite.Action) []string {
-	switch a.Op() {
-	case rewrite.OpAddQuery, rewrite.OpSetQuery:
+func queryKeys(a rewrite.Action) (keys []string) {
+	switch a = a.Inner(); a.Op() {
+	case rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDefaultQuery:
 		return a.Args()[:1]
 	case rewrite.OpRenameQuery, rewrite.OpDeleteQuery, rewrite.OpKeepQuery:
 		return a.Args()
+	case rewrite.OpDeleteQueryPrefix:
+		for _, prefix := range a.Args() {
+			keys = append(keys, prefix, prefix+"x")
+		}
+	case rewrite.OpRewriteURL:
+		for _, template := range a.Args() {
+			_, _, pairs := splitTemplate(template)
+			for _, pair := range pairs {
+				keys = append(keys, pair.Name)
+			}
+		}
 	}
-	return nil
+	return keys
 }
 
 // queries returns the parameters from which a redirect takes its location.

@@ -78,7 +78,7 @@ func (d *Diff) Compare(r *engine.Request) error {
 	d.mark(result)
 	for _, v := range d.Rules {
 		if v != nil && v.Percent() < 100 {
-			_, _ = v.Explain(r) // run has parsed the URL
+			v.Count(r)
 		}
 	}
 	switch way, status := result.Way, result.status; {

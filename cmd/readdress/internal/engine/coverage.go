@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"strconv"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -16,6 +17,7 @@ type Coverage struct {
 	c     *Config
 	units []Unit
 	index map[unitKey]int
+	hits  int // the units that were met
 }
 
 // A Unit is a route or an action.
@@ -85,9 +87,25 @@ func (v *Coverage) Explain(r *Request) (*Explanation, error) {
 	return x, err
 }
 
+// Count counts a request for a rule file. It is much faster than Explain for a long list.
+func (v *Coverage) Count(r *Request) {
+	p := v.c.Rules.Program
+	u, err := r.Parse()
+	err = cmp.Or(err, new(rewrite.Input).Clean(&u, nil))
+	for _, hook := range rewrite.Hooks() {
+		if err != nil {
+			return
+		}
+		for _, rule := range inspect.Matched(p, int8(hook), u) {
+			v.hit(unitKey{v.c.Sites[0], partRules, rule})
+		}
+		_, err = p.Apply(hook, &u, nil)
+	}
+}
+
 func (v *Coverage) hit(key unitKey) {
-	if i, ok := v.index[key]; ok {
-		v.units[i].Hit = true
+	if i, ok := v.index[key]; ok && !v.units[i].Hit {
+		v.units[i].Hit, v.hits = true, v.hits+1
 	}
 }
 
@@ -96,7 +114,7 @@ func (v *Coverage) Percent() float64 {
 	if len(v.units) == 0 {
 		return 100
 	}
-	return 100 * float64(len(v.units)-len(v.Missed())) / float64(len(v.units))
+	return 100 * float64(v.hits) / float64(len(v.units))
 }
 
 // Len returns the number of units.

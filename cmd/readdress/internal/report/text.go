@@ -65,7 +65,7 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	return t.err
 }
 
-// maxElsewhere is how many routes and objects are shown that do not match.
+// maxElsewhere is how many routes, objects and consecutive rules are shown that do not match.
 const maxElsewhere = 8
 
 const indent = 10 // columns of the labels
@@ -207,8 +207,20 @@ var effects = map[string]term.Span{
 	"refused":     {Text: " refuses the URL", Style: term.Red},
 }
 
+// idleSteps has the words for a run of steps that is too long to be worth listing.
+var idleSteps = map[string]string{"no-match": "do not match", "not-reached": "are not reached"}
+
 func (t *text) steps(steps []engine.Step) {
-	for _, s := range steps {
+	for i := 0; i < len(steps); i++ {
+		s, n := steps[i], 1
+		for i+n < len(steps) && steps[i+n].Code == s.Code && idleSteps[s.Code] != "" {
+			n++
+		}
+		if n > maxElsewhere {
+			t.line("rewrite", term.Span{Text: fmt.Sprint(n, " rules ", idleSteps[s.Code])})
+			i += n - 1
+			continue
+		}
 		hook, origin := "", ""
 		if s.Hook != "AfterLocation" { // the default
 			hook = " at " + s.Hook

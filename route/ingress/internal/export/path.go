@@ -99,7 +99,7 @@ func (p Path) After(a rewrite.Action) (next Path, precise bool) {
 			next, _ = p.replace("/", prefix)
 		}
 	case rewrite.OpTrimPathText, rewrite.OpReplacePathText, rewrite.OpRewritePath, rewrite.OpReplacePathRegex,
-		rewrite.OpRewritePathTemplate, rewrite.OpLast:
+		rewrite.OpRewritePathTemplate, rewrite.OpRewriteURL, rewrite.OpLowerPath, rewrite.OpLast:
 	default:
 		next = p
 	}

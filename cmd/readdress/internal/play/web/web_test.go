@@ -60,6 +60,7 @@ func TestExamples(t *testing.T) {
 	want := map[string]string{
 		"canary.yaml":          `"percent":30`,
 		"redirect.yaml":        `"location":"https://shop.example/cart"`,
+		"moved.json":           `"https://blog.example/posts/42?lang=en"`,
 		"rules.json":           `"url":"https://cart.internal/v2/cart?item=42"`,
 		"services.yaml":        `"reason":"hidden-namespace"`,
 		"nginx.yaml":           `"forwarded":"http://users.internal/profiles/42/orders"`,

@@ -1,0 +1,114 @@
+package rewrite
+
+// Reverse-mapping a path and query that went through RewriteURL.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/query"
+)
+
+// A urlChange is what RewriteURL did to one request.
+type urlChange struct {
+	sub           *substitution
+	hook          *hookProgram
+	before, after draft
+	forward       bool // undo repeats the change instead; see templateInverse.reversed
+}
+
+// undo returns a path and query that c turns into those given, for the same hosts as in this
+// request. The path is "" if there are none.
+func (c *urlChange) undo(path, rawQuery string) (string, string) {
+	d := draft{c.before.host, path, newQueryState(rawQuery)}
+	if !c.forward {
+		values, ok := c.solve(path, rawQuery)
+		if !ok {
+			return "", ""
+		}
+		d.path, d.query = c.source(values, d.query)
+	}
+	result := d
+	matched, err := c.sub.apply(&result, "", c.hook, &Scratch{lent: true})
+	switch {
+	case !matched || err != nil || result.query.tooLong || !equalFoldASCII(result.host, c.after.host):
+		return "", ""
+	case c.forward:
+		d = result
+	}
+	return d.path, d.query.text
+}
+
+// bindings are the values of parameters by number, spelled as in a path.
+type bindings map[int]string
+
+// bind sets the parameters that a match of text has. It reports false if there is no match, or
+// if a parameter has a different value already. Those in hosts ignore case.
+func (c *urlChange) bind(values bindings, p *pathPattern, text string, from component) bool {
+	match := p.solve(text)
+	for _, part := range p.parts {
+		if match == nil || part.group == 0 {
+			continue
+		}
+		found := part.value(text, match)
+		if from == inQuery && part.group == int(p.rest) {
+			found = strings.ReplaceAll(found, "%2F", "/")
+		}
+		known, ok := values[part.group]
+		if !ok {
+			values[part.group] = found
+		} else if a, b := asQuery(known), asQuery(found); a != b && !(c.inHost(part.group) && equalFoldASCII(a, b)) {
+			return false
+		}
+	}
+	return match != nil
+}
+
+// asQuery returns the one spelling of a piece of a path in which all but unreserved bytes
+// are escaped.
+func asQuery(text string) string { return string(value{text, inPath}.appendTo(nil, inQuery)) }
+
+func (c *urlChange) inHost(group int) bool {
+	return c.sub.url.host.has(group) || c.sub.url.toHost.has(group)
+}
+
+// solve returns the values with which the target has the given path and the pairs of rawQuery.
+func (c *urlChange) solve(path, rawQuery string) (bindings, bool) {
+	sub, values := c.sub, bindings{}
+	own := sub.appendURLMatch(sub.from.appendMatch(nil, c.before.path), &c.before)
+	ownPath := path == c.after.path // it could be split in several ways; see pathChange.undo
+	for group := 1; group <= int(sub.url.groups); group++ {
+		if c.inHost(group) || ownPath && sub.template.path.has(group) {
+			values[group] = string(sub.valueOf(group, &c.before, own).appendTo(nil, inPath))
+		}
+	}
+	if !ownPath && !c.bind(values, sub.to, path, inPath) {
+		return nil, false
+	}
+	for _, pair := range sub.template.query.splitPairs() {
+		text, found := query.Find(rawQuery, query.Decode(pair.key))
+		for i, part := range pair.value {
+			pair.value[i].text = escapeQuery(query.Decode(part.text))
+		}
+		pattern := &pathPattern{pair.value, sub.to.groups, sub.to.rest}
+		if !found || !c.bind(values, pattern, escapeQuery(query.Decode(text)), inQuery) {
+			return nil, false
+		}
+	}
+	return values, true
+}
+
+// source fills in the first template, and adds the pairs of q that the templates do not name.
+func (c *urlChange) source(values bindings, q queryState) (path string, _ queryState) {
+	var b strings.Builder
+	for _, part := range c.sub.from.parts {
+		b.WriteString(part.text + values[part.group])
+	}
+	var pairs []string
+	for _, pair := range c.sub.url.pairs {
+		if pair.required {
+			pairs = append(pairs, escapeQuery(pair.name)+"="+escapeQuery(pair.value)+asQuery(values[int(pair.group)]))
+		}
+	}
+	text, noPairs := c.sub.appendOtherPairs([]byte(strings.Join(pairs, "&")), 0, q)
+	return b.String(), queryState{text: string(text), noPairs: noPairs}
+}

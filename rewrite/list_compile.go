@@ -1,0 +1,267 @@
+package rewrite
+
+// Indexing long lists of Last rules by the literal text that their paths begin with.
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/bits"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/sieve"
+)
+
+// Limits on the lists of one hook.
+const (
+	minList     = 8        // a shorter one is faster without an index
+	maxLists    = 128      // each can copy the whole path of one request; further ones are not indexed
+	maxListed   = 250_000  // prefixes and templates
+	maxListText = 32 << 20 // bytes of their arguments
+)
+
+var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes and templates, or %d bytes: "+
+	"divide them among routes", maxListed, maxListText)
+
+// A ruleList is a run of consecutive Last rules with prefixes or templates. Each is filed under
+// the canonical text that a path must be equal to, or begin with.
+type ruleList struct {
+	end       int  // the step after the list
+	size      int  // its prefixes and templates
+	usesQuery bool // one of its templates does
+	mostTests int  // how many templates one request may be compared with in vain
+	crowded   int  // a step among those
+
+	exact, below map[string]bucket
+	lengths      []keyLength // of the keys of below, in ascending order
+	ends         endFilter   // of the keys of below
+	uncertain    []listEntry
+	sieves       map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain entries, by from
+}
+
+// A bucket has the entries with one key, up to the first that is certain to match. In a long list
+// each pointer leads out of the processor's cache, so it also has what that entry does.
+type bucket struct {
+	from, to int32     // the others, in ruleList.uncertain
+	certain  listEntry // its rank is sieve.None if there is none
+	text     string    // the replacement of its prefix, or the result of its template if that is a constant path
+}
+
+// A listEntry is a prefix or template of a rule.
+type listEntry struct {
+	rank      int32 // the lowest that matches wins
+	step, arg int32
+	outcome   uint8     // of the instruction, if the entry matches
+	slash     slashMode // of a prefix
+	surplus   uint8     // 1 if the key is the prefix and a slash
+}
+
+type keyLength struct {
+	n         int32
+	anyEnding bool // not all keys of that length end in a slash
+}
+
+// An endFilter is a Bloom filter on the length and the last bytes of keys. It saves most of the
+// lookups for prefixes that end inside a segment, of which a path has as many as it has bytes.
+type endFilter []uint64
+
+func (f endFilter) bit(key string) (word *uint64, mask uint64) {
+	h := (lastBytes(key, max(len(key)-8, 0)) + uint64(len(key))) * 0x9e3779b97f4a7c15
+	i, rest := bits.Mul64(h, uint64(len(f)))
+	return &f[i], 1 << (rest >> 58)
+}
+
+// canBeListed reports whether s can be part of a ruleList.
+func (s *step) canBeListed() bool {
+	if s.sub != nil {
+		return s.last && s.sub.from != nil
+	}
+	return s.last && !s.fold && s.touches() == PathChanged && s.match != nil
+}
+
+// findLists returns the lists of a hook by their first step, and marks their steps.
+func findLists(steps []step) (lists map[int]*ruleList, offender *step, err error) {
+	listed, text := 0, 0
+	for start, end := 0, 0; start < len(steps) && len(lists) < maxLists; start = max(end, start+1) {
+		size := 0
+		for end = start; end < len(steps) && steps[end].canBeListed(); end++ {
+			size += max(len(steps[end].match), 1)
+		}
+		if size < minList {
+			continue
+		}
+		for i := start; i < end; i++ {
+			s := &steps[i]
+			for _, arg := range s.action.args {
+				text += len(arg)
+			}
+			if s.listed, listed = true, listed+max(len(s.match), 1); listed > maxListed || text > maxListText {
+				return nil, s, errListsTooLong
+			}
+		}
+		if lists == nil {
+			lists = map[int]*ruleList{}
+		}
+		lists[start] = newRuleList(steps, start, end)
+	}
+	return lists, nil, nil
+}
+
+func newRuleList(steps []step, start, end int) *ruleList {
+	l := &ruleList{end: end, sieves: map[int32]*sieve.Sieve{}}
+	exact, below := map[string][]listEntry{}, map[string][]listEntry{}
+	for i := start; i < end; i++ {
+		s := &steps[i]
+		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
+		if sub := s.sub; sub != nil {
+			key, filed := sub.from.parts[0].text, below
+			if e.outcome = onMatch; sub.to == nil {
+				e.outcome = onIrreversible
+			}
+			if sub.from.groups == 0 {
+				filed = exact
+			}
+			filed[key], l.size, l.usesQuery = append(filed[key], e), l.size+1, l.usesQuery || sub.usesQuery()
+		}
+		for arg, prefix := range s.match {
+			e.rank, e.arg, e.surplus, l.size = int32(l.size), int32(arg), 0, l.size+1
+			if s.bySegment() {
+				if s.slash != needsSlash {
+					exact[prefix] = append(exact[prefix], e)
+				}
+				prefix, e.surplus = prefix+"/", 1
+			}
+			below[prefix] = append(below[prefix], e)
+		}
+	}
+	l.exact, l.below = l.newBuckets(exact, steps), l.newBuckets(below, steps)
+	l.uncertain = slices.Clone(l.uncertain) // without spare capacity
+	l.describeKeys()
+	l.countTests()
+	return l
+}
+
+func (l *ruleList) newBuckets(filed map[string][]listEntry, steps []step) map[string]bucket {
+	buckets := make(map[string]bucket, len(filed))
+	for key, entries := range filed {
+		b := bucket{from: int32(len(l.uncertain)), certain: listEntry{rank: sieve.None}}
+		if i := slices.IndexFunc(entries, func(e listEntry) bool { return steps[e.step].isCertain() }); i >= 0 {
+			b.certain, b.text, entries = entries[i], steps[entries[i].step].constant(), entries[:i]
+		}
+		if len(entries) > sieve.Few {
+			needs := make([][]sieve.Need, len(entries))
+			for i, e := range entries {
+				needs[i] = steps[e.step].sub.url.needs()
+			}
+			l.sieves[b.from] = sieve.New(needs)
+		}
+		l.uncertain = append(l.uncertain, entries...)
+		b.to = int32(len(l.uncertain))
+		buckets[key] = b
+	}
+	return buckets
+}
+
+// isCertain reports whether s matches every URL whose path has its key.
+func (s *step) isCertain() bool {
+	return s.sub == nil || (s.sub.from.groups == 0 || s.sub.from.rest == 1) && !s.sub.url.hasConditions()
+}
+
+// constant returns the text of a bucket whose certain entry is from s.
+func (s *step) constant() string {
+	switch sub := s.sub; {
+	case sub == nil:
+		return s.with()
+	case sub.url == nil && !sub.usesQuery() && len(sub.template.path) == 1 && strings.HasPrefix(sub.template.path[0].text, "/"):
+		return sub.template.path[0].text
+	}
+	return ""
+}
+
+// describeKeys sets l.lengths and l.ends.
+func (l *ruleList) describeKeys() {
+	l.ends = make(endFilter, len(l.below)/4+1)
+	anyEnding := map[int]bool{}
+	for key := range l.below {
+		word, mask := l.ends.bit(key)
+		*word |= mask
+		anyEnding[len(key)] = anyEnding[len(key)] || !strings.HasSuffix(key, "/")
+	}
+	for _, n := range slices.Sorted(maps.Keys(anyEnding)) {
+		l.lengths = append(l.lengths, keyLength{int32(n), anyEnding[n]})
+	}
+}
+
+// countTests sets l.mostTests and l.crowded. In sorted order, the keys that a key begins with
+// form a stack.
+func (l *ruleList) countTests() {
+	type tested struct {
+		key   string
+		exact int // 1 sorts it after the key for the paths below
+		tests int
+		step  int32
+	}
+	var all, stack []tested
+	for exact, buckets := range []map[string]bucket{l.below, l.exact} {
+		for key, b := range buckets {
+			if s := l.sieves[b.from]; b.to-b.from > sieve.Few {
+				all = append(all, tested{key, exact, s.MostTests(), l.uncertain[b.to-1].step})
+			} else if b.to > b.from {
+				all = append(all, tested{key, exact, int(b.to - b.from), l.uncertain[b.to-1].step})
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b tested) int { return cmp.Or(strings.Compare(a.key, b.key), a.exact-b.exact) })
+	for _, t := range all {
+		for len(stack) > 0 && !strings.HasPrefix(t.key, stack[len(stack)-1].key) {
+			stack = stack[:len(stack)-1]
+		}
+		if len(stack) > 0 {
+			t.tests += stack[len(stack)-1].tests
+		}
+		if t.tests > l.mostTests {
+			l.mostTests, l.crowded = t.tests, int(t.step)
+		}
+		if t.exact == 0 {
+			stack = append(stack, t)
+		}
+	}
+}
+
+// hasConditions reports whether u, which may be nil, can keep a matching path from matching.
+func (u *urlPattern) hasConditions() bool {
+	return u != nil && (u.host != nil || u.pairs != nil && u.pairs[0].required || u.choosesHost())
+}
+
+// needs returns the literal host and values of the source. u may be nil.
+func (u *urlPattern) needs() (needs []sieve.Need) {
+	if u == nil {
+		return nil
+	}
+	if len(u.host) == 1 && u.host[0].group == 0 && u.host[0].text[0] != '[' { // an IPv6 address has many spellings
+		needs = append(needs, sieve.Need{Field: sieve.Field{Kind: sieve.Host}, Value: u.host[0].text})
+	}
+	for _, pair := range u.pairs {
+		if pair.required && pair.group == 0 {
+			needs = append(needs, sieve.Need{Field: sieve.Field{Kind: sieve.Parameter, Name: pair.name}, Value: pair.value})
+		}
+	}
+	return needs
+}
+
+// list compiles the list that begins at p. Its rules all end the hook, so the fuser need not
+// know the path that a prefix rule produces: the machine works it out.
+func (f *fuser) list(l *ruleList, p position) int32 {
+	in := inst{op: codeList, text: p.form.text, rest: p.form.rest, list: l}
+	in.pattern = patternOperands{trail: f.trail(p), stages: f.stagesBefore(p.step)}
+	missed, reversible := position{step: l.end, form: p.form}, f.matched(p, p.form.rebased(true))
+	pc := f.branch(in, p.step, [numOutcomes]position{
+		onMiss: missed, onListedPrefix: missed, onMatch: reversible, onIrreversible: f.matched(p, p.form.rebased(false)),
+	})
+	end := endOperands{check: checkAll, dotInText: p.form.text != "", source: p.form.source, skipStages: reversible.skipStages}
+	if at := f.emit(inst{op: codeEnd, rest: slashRest, end: end}, p.step); f.overflow < 0 {
+		f.hook.code[pc].next[onListedPrefix] = at
+	}
+	return pc
+}

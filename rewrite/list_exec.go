@@ -1,0 +1,120 @@
+package rewrite
+
+// Running the first rule of a list that matches.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/query"
+	"github.com/readdress/readdress/internal/sieve"
+)
+
+// runList executes codeList.
+func (m *machine) runList(in *inst) (outcome int, err error) {
+	if in.list.usesQuery {
+		m.runStages(in.pattern.stages)
+	}
+	q := listSearch{list: in.list, steps: m.hook.steps, s: m.s, url: draft{m.authority.host, m.path(in), m.query}}
+	q.find()
+	switch e := q.best; {
+	case e.rank == sieve.None:
+		return onMiss, nil
+	case e.outcome == onListedPrefix:
+		n := q.length
+		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
+		if m.off += max(n-len(in.text), 0); in.rest == noRest {
+			m.off = len(m.base)
+		}
+	case q.text != "":
+		m.rebase(in, q.text, e.step)
+	default:
+		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url)
+	}
+	return int(q.best.outcome), err
+}
+
+// A listSearch looks for the first entry of a list that matches a URL.
+type listSearch struct {
+	list      *ruleList
+	steps     []step
+	s         *Scratch
+	url       draft
+	respelled bool // the keys are compared with another spelling of the path
+
+	best   listEntry // its rank is sieve.None if nothing matches
+	text   string    // from the bucket, if best is its certain entry
+	length int       // of the prefix in the path, if best is one
+}
+
+// find sets q.best.
+func (q *listSearch) find() {
+	l, path := q.list, q.url.path
+	if strings.IndexByte(path, '%') >= 0 {
+		if normal := escape.AppendNormal(q.s.temp(len(path)), path, true); string(normal) != path {
+			path, q.respelled = q.s.String(normal), true
+		}
+	}
+	q.best.rank = sieve.None
+	if b, ok := l.exact[path]; ok {
+		q.try(&b, len(path))
+	}
+	for _, length := range l.lengths {
+		n := int(length.n)
+		if n > len(path) {
+			break
+		}
+		if !length.anyEnding && path[n-1] != '/' {
+			continue
+		}
+		if word, mask := l.ends.bit(path[:n]); *word&mask != 0 {
+			if b, ok := l.below[path[:n]]; ok {
+				q.try(&b, n)
+			}
+		}
+	}
+}
+
+// try updates q.best with the entries of a bucket, whose key has the given length.
+func (q *listSearch) try(b *bucket, length int) {
+	entries := q.list.uncertain[b.from:b.to]
+	improves := func(i int) bool {
+		if entries[i].rank >= q.best.rank || !q.matches(entries[i]) {
+			return false
+		}
+		q.best, q.text = entries[i], ""
+		return true
+	}
+	if len(entries) > sieve.Few {
+		q.list.sieves[b.from].First(q.value, improves)
+	} else {
+		for i := range entries {
+			improves(i)
+		}
+	}
+	e, ok := b.certain, b.certain.rank < q.best.rank
+	switch length -= int(e.surplus); {
+	case !ok || !q.respelled:
+	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path
+		length, ok = escape.CutPrefix(q.url.path, q.steps[e.step].match[e.arg], false)
+	default:
+		ok = q.matches(e)
+	}
+	if ok {
+		q.best, q.text, q.length = e, b.text, length
+	}
+}
+
+// matches compares the URL with a template. An error counts as a match, so that running the
+// rule reports it.
+func (q *listSearch) matches(e listEntry) bool {
+	match, err := q.steps[e.step].sub.find(&q.url, q.s)
+	return len(match) > 0 || err != nil
+}
+
+func (q *listSearch) value(f sieve.Field) (string, bool) {
+	if f.Kind == sieve.Host {
+		return bareName(q.url.host), true
+	}
+	return query.Find(q.url.query.text, f.Name)
+}

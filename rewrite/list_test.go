@@ -1,0 +1,201 @@
+package rewrite_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/rewrite/rewritetest"
+)
+
+// listKinds are the ways to write the old address with number i. All match oldAddress(i).
+var listKinds = map[string]func(i string) rewrite.Action{
+	"template":   func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/"+i+"/a.html", "/new/"+i) },
+	"parameter":  func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/"+i+"/{a}", "/new/"+i+"/{a}") },
+	"into query": func(i string) rewrite.Action { return rewrite.RewriteURL("/old/"+i+"/a.html", "/new?id="+i) },
+	"prefix":     func(i string) rewrite.Action { return rewrite.ReplacePathPrefix("/old/"+i, "/new/"+i) },
+	"text":       func(i string) rewrite.Action { return rewrite.ReplacePathText("/old/"+i+"/a", "/new/"+i) },
+	"expression": func(i string) rewrite.Action { return rewrite.RewritePath("^/old/"+i+`/a\.html$`, "/new/"+i) },
+	"query":      func(i string) rewrite.Action { return rewrite.RewriteURL("/?view=post&p="+i, "/new/"+i) },
+	"host":       func(i string) rewrite.Action { return rewrite.RewriteURL("h"+i+".example/", "/new/"+i) },
+}
+
+func oldAddress(i int) rewrite.URL {
+	return rewrite.URL{Host: fmt.Sprint("h", i, ".example"), Path: fmt.Sprint("/old/", i, "/a.html"), RawQuery: fmt.Sprint("p=", i, "&view=post")}
+}
+
+func lastList(n int, action func(i string) rewrite.Action) []rewrite.Action {
+	return numbered(n, func(i string) rewrite.Action { return rewrite.Last(action(i)) })
+}
+
+// Explain runs the rules one by one, so judge compares the index with that. The same rules
+// without the index must also report the same splice, and map responses in the same way.
+func TestListsOfRandomRules(t *testing.T) {
+	r, listed := rand.New(rand.NewPCG(11, 11)), 0
+	breaker := rewrite.Last(rewrite.ReplaceHostSuffix("no.such", "x"))
+	for range randomRuns() / 4 {
+		var rules, plain []rewrite.Rule
+		for range r.IntN(3) {
+			rules = append(rules, rewrite.Rule{Hook: rewrite.Hook(-r.IntN(2)), Action: rewritetest.Action(r)})
+		}
+		for n := 8 + r.IntN(20); len(rules) < n; {
+			a := rewrite.Last(rewritetest.Action(r))
+			if p, err := rewrite.Compile(rulesOf(slices.Repeat(actions(a), 8)...), anyHost); err == nil && strings.Contains(p.String(), "list of") {
+				rules = append(rules, rewrite.Rule{Action: a})
+			}
+		}
+		rules = append(rules, rewrite.Rule{Action: rewritetest.Action(r)})
+		for _, rule := range rules {
+			plain = append(plain, rule, rewrite.Rule{Action: breaker})
+		}
+		p, unlisted := rewrite.MustCompile(rules, anyHost), rewrite.MustCompile(plain, anyHost)
+		if strings.Contains(p.String(), "list of") {
+			listed++
+		}
+		for range 8 {
+			in := rewritetest.CleanURLFor(r, rules)
+			judge(t, p, rewrite.AfterLocation, in)
+			checkMatched(t, p, in)
+			got, err := applyHooks(p, in)
+			want, wantErr := applyHooks(unlisted, in)
+			location := func(k knownRewrite) string { text, _ := k.inverse().Location(k.upstream.Path + "/x"); return text }
+			if got.upstream != want.upstream || err != wantErr || err == nil && location(got) != location(want) {
+				t.Fatalf("%v on %v:\n got %v, %v, %s\nwant %v, %v, %s", rules, in, got.upstream, err, location(got), want.upstream, wantErr, location(want))
+			}
+			if describe(got.result) != describe(want.result) {
+				t.Fatalf("%v on %v: got %+v, want %+v", rules, in, describe(got.result), describe(want.result))
+			}
+		}
+	}
+	if listed < randomRuns()/8 {
+		t.Errorf("only %d programs had a list", listed)
+	}
+}
+
+func checkMatched(t *testing.T, p *rewrite.Program, u rewrite.URL) {
+	t.Helper()
+	var want []int
+	steps, _, _ := p.Explain(rewrite.AfterLocation, u)
+	for _, s := range steps {
+		if s.Rule >= 0 && slices.Contains([]rewrite.StepCode{rewrite.StepChanged, rewrite.StepUnchanged, rewrite.StepRefused}, s.Code) {
+			want = append(want, s.Rule)
+		}
+	}
+	if got := inspect.Matched(p, int8(rewrite.AfterLocation), u); !slices.Equal(got, want) {
+		t.Fatalf("%v: rules %v matched, but Explain has %v\n%v", u, got, want, p)
+	}
+}
+
+func TestFirstMatchOfAListWins(t *testing.T) {
+	last := func(from, to string) rewrite.Action { return rewrite.Last(rewrite.RewriteURL(from, to)) }
+	list := slices.Concat(
+		actions(last("/a/b/c", "/exact"), rewrite.Last(rewrite.ReplacePathPrefix("/a", "/short")), rewrite.Last(rewrite.ReplacePathPrefix("/a/b", "/long"))),
+		actions(last("/q?p=70&x={x}", "/early"), last("/caf%c3%a9", "/escaped"), last("[::1]/q", "/address")),
+		lastList(100, func(i string) rewrite.Action { return rewrite.RewriteURL("/q?p="+i, "/p"+i) }),
+		actions(last("/q?p={p}", "/any"), last("/q", "/none")),
+	)
+	for in, want := range map[string]string{
+		"/a/b/c": "/exact", "/%61/b/d": "/short/b/d", "/ab": "/ab", "/caf%C3%a9": "/escaped", "[0::1]/q?p=1": "[0::1]/address?p=1",
+		"/q?x=1&p=70": "/early", "/q?p=%370&p=1": "/p70", "/q?p=100": "/any", "/q?p": "/none?p",
+	} {
+		if got := rewritten(t, in, list...); got != want {
+			t.Errorf("%s became %s, want %s", in, got, want)
+		}
+	}
+	// An expression can leave "%" before "%32", which must not be read as "%2".
+	list = slices.Concat(actions(rewrite.ReplacePathRegex("F(.)", "$1")), lastList(8, func(string) rewrite.Action { return rewrite.TrimPathText("/%2F") }))
+	rewritten(t, "/%F2%32F", list...)
+	rewritten(t, "/%2Fa%32F", list...)
+}
+
+// A list maps responses back even if another program inserted the beginning of the path.
+func TestInverseOfAList(t *testing.T) {
+	_, v := inverseAfter("/7/a", "", actions(rewrite.AddPathPrefix("/old")), lastList(10, listKinds["parameter"]))
+	if got, _ := v.Location("/new/7/b"); got != "/7/b" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestAllocsOfLists(t *testing.T) {
+	for name, action := range listKinds {
+		list, in := lastList(100, action), oldAddress(99)
+		if out := applied(t, program(list...), in); !strings.Contains(out.String(), "/new") {
+			t.Errorf("%s: got %v", name, out)
+		}
+		joined := 1
+		if name == "template" || name == "expression" {
+			joined = 0 // the result is a constant
+		}
+		wantAllocs(t, name+", reused Scratch", reuseCost(t, joined), runReuse(list, in))
+		wantAllocs(t, name+", nil Scratch", joined, runNil(list, in))
+	}
+}
+
+func TestListWork(t *testing.T) {
+	c := cost.NewCounter(t)
+	for name, action := range listKinds {
+		c.Growth("request, "+name, 10, testsize.Of(t, 2_000, 100_000), 3, func(n int) func() {
+			return applying(oldAddress(n-1), lastList(n, action)...)
+		})
+		c.Linear("compiling and linting, "+name, testsize.Of(t, 200, 10_000), func(n int) func() {
+			list := lastList(n, action)
+			return func() { program(list...).Lint() }
+		})
+	}
+}
+
+func TestMemoryOfLists(t *testing.T) {
+	heap := func() int64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int64(m.HeapAlloc)
+	}
+	n := testsize.Of(t, 100_000/16, 100_000) // Go maps are then equally full
+	for name, action := range listKinds {
+		before := heap()
+		p := program(lastList(n, action)...)
+		each := (heap() - before) / int64(n)
+		if t.Logf("%s: %d bytes a rule", name, each); each > 64*mebibyte/100_000 {
+			t.Errorf("%s: %d bytes a rule", name, each)
+		}
+		runtime.KeepAlive(p)
+	}
+}
+
+func TestLimitsOfLists(t *testing.T) {
+	prefixes := func(n int) []rewrite.Action {
+		return actions(rewrite.Last(rewrite.TrimPathText(slices.Repeat([]string{"/a"}, n)...)))
+	}
+	vague := func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/{a}/"+i, "/x") }
+	long := func(i string) rewrite.Action { return rewrite.TrimPathText("/" + i + strings.Repeat("a", 60_000)) }
+	defaults := func(i string) rewrite.Action { return rewrite.DefaultQuery("a"+i, "") }
+	deletes := func(i string) rewrite.Action { return rewrite.DeleteQueryPrefix("a" + i) }
+	for i, c := range []struct {
+		list  []rewrite.Action
+		fault string
+	}{
+		{prefixes(250_000), ""},
+		{prefixes(250_001), "more than 250000 prefixes and templates"},
+		{lastList(600, long), "or 33554432 bytes"},
+		{lastList(64, vague), ""},
+		{lastList(65, vague), "rule 64: RewritePathTemplate: more than 64 path templates"},
+		{numbered(65, listKinds["template"]), "make them consecutive Last rules"},
+		{slices.Repeat(append(lastList(8, listKinds["prefix"]), rewrite.TrimPathPrefix("/x")), 200), ""},
+		{append(numbered(64, defaults), numbered(64, deletes)...), ""},
+		{numbered(65, defaults), "rule 64: DefaultQuery: more than 64"},
+		{numbered(65, deletes), "rule 64: DeleteQueryPrefix: more than 64"},
+	} {
+		err := rewrite.Validate(rulesOf(c.list...), nil)
+		if c.fault == "" && err != nil || c.fault != "" && (err == nil || !strings.Contains(err.Error(), c.fault)) {
+			t.Errorf("case %d: got %.300v, want %q", i, err, c.fault)
+		}
+	}
+}

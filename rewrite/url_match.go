@@ -1,0 +1,190 @@
+package rewrite
+
+// Matching the host and query of RewriteURL, and moving values from one component to another.
+
+import (
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/query"
+)
+
+// A component is a part of a URL with its own rules for escaping.
+type component uint8
+
+const (
+	inPath component = iota
+	inHost
+	inQuery
+)
+
+// A value is the text of a parameter or capture, as the component that it is in spells it.
+type value struct {
+	text string
+	from component
+}
+
+// valueOf returns the value of a group in a match.
+func (sub *substitution) valueOf(group int, d *draft, match []int) value {
+	input, from := d.path, inPath
+	switch {
+	case sub.url == nil || group <= int(sub.from.groups):
+	case group <= int(sub.url.lastOfHost):
+		input, from = d.host, inHost
+	default:
+		input, from = d.query.text, inQuery
+	}
+	return value{templatePart{group: group}.value(input, match), from}
+}
+
+// appendURLMatch completes a match of the path with the parameters of the host and query.
+// It returns an empty slice if they do not match, or if a value does not fit into the target.
+func (sub *substitution) appendURLMatch(match []int, d *draft) []int {
+	u, ok := sub.url, true
+	if u.host != nil {
+		match, ok = u.appendHostMatch(match, d.host)
+	}
+	for i := 0; ok && i < len(u.pairs) && u.pairs[i].required; i++ {
+		pair := &u.pairs[i]
+		start, end, found := query.Locate(d.query.text, pair.name)
+		if text := d.query.text[start:end]; pair.group == 0 {
+			ok = found && query.Equal(text, pair.value)
+		} else {
+			match, ok = append(match, start, end), text != "" && (!pair.intoPath || fitsSegment(text))
+		}
+	}
+	for _, part := range u.toHost {
+		ok = ok && (part.group == 0 || sub.valueOf(part.group, d, match).isLabel())
+	}
+	if !ok {
+		return match[:0]
+	}
+	return match
+}
+
+// appendHostMatch appends the offsets of the parameters in host, and reports whether it matches.
+func (u *urlPattern) appendHostMatch(match []int, host string) ([]int, bool) {
+	name := bareName(host)
+	if len(u.host) == 1 && u.host[0].group == 0 {
+		return match, sameName(name, u.host[0].text)
+	}
+	at := 0
+	for _, part := range u.host {
+		if part.group == 0 {
+			if !equalLower(name[at:min(at+len(part.text), len(name))], part.text) {
+				return match, false
+			}
+			at += len(part.text)
+			continue
+		}
+		label := name[at:]
+		if end := strings.IndexByte(label, '.'); end >= 0 {
+			label = label[:end]
+		}
+		if !(value{label, inHost}).isLabel() {
+			return match, false
+		}
+		match, at = append(match, at, at+len(label)), at+len(label)
+	}
+	return match, at == len(name)
+}
+
+// bareName returns a host without its port and final dot.
+func bareName(host string) string {
+	name, _ := hostname.Split(host)
+	return strings.TrimSuffix(name, ".")
+}
+
+// fitsSegment reports whether a value of the query can become part of a path without changing
+// its structure, even for an upstream that decodes the path before it splits it.
+func fitsSegment(text string) bool {
+	for i := 0; i < len(text); {
+		c, width := octetAt(text, i)
+		if c == '/' || c == '\\' || c < ' ' || c == 0x7F || c == '%' && width == 1 {
+			return false
+		}
+		i += width
+	}
+	return escape.DotSegment(text) == escape.NoDot
+}
+
+// isLabel reports whether v, decoded and in lower case, is a label of a host name.
+func (v value) isLabel() bool {
+	n, last := 0, byte('-')
+	for i := 0; i < len(v.text) && n <= 63; n++ {
+		c, width := v.text[i], 1
+		if c == '%' {
+			c, width = octetAt(v.text, i)
+		}
+		if !isLetter(c) && (c < '0' || c > '9') && (c != '-' || n == 0) {
+			return false
+		}
+		i, last = i+width, c
+	}
+	return n <= 63 && last != '-'
+}
+
+// appendTo appends v as the component to spells it. A "%" that starts no escape is data.
+func (v value) appendTo(dst []byte, to component) []byte {
+	if v.from == inPath && to == inPath {
+		return append(dst, v.text...)
+	}
+	for i := 0; i < len(v.text); {
+		c, width := v.text[i], 1
+		if c == '%' {
+			c, width = octetAt(v.text, i)
+		}
+		switch {
+		case v.from == inHost || to == inHost:
+			dst = append(dst, lower(c))
+		case v.from == inPath && escape.IsUnreserved(c):
+			dst = append(dst, c)
+		case v.from == inPath:
+			dst = escape.Append(dst, c)
+		case width > 1, to == inQuery && c != '%':
+			dst = append(dst, v.text[i:i+width]...)
+		case c == '+':
+			dst = append(dst, "%20"...)
+		case c == '/' || c == ';' || escape.Class[c]&escape.Path == 0: // some servers cut a segment at ";"
+			dst = escape.Append(dst, c)
+		default:
+			dst = append(dst, c)
+		}
+		i += width
+	}
+	return dst
+}
+
+// appendExpansion appends parts as the component to spells them. It stops once dst is longer
+// than limit.
+func (sub *substitution) appendExpansion(dst []byte, parts templateParts, to component, d *draft, match []int, limit int) []byte {
+	for _, p := range parts {
+		if p.group == 0 {
+			dst = append(dst, p.text...)
+		} else if len(dst) <= limit {
+			dst = sub.valueOf(p.group, d, match).appendTo(dst, to)
+		}
+	}
+	return dst
+}
+
+// appendOtherPairs appends to a query, which begins at dst[start], those pairs of q whose names
+// neither template has. It returns whether that leaves a query without pairs.
+func (sub *substitution) appendOtherPairs(dst []byte, start int, q queryState) (_ []byte, noPairs bool) {
+	noPairs = len(dst) == start
+	for at := 0; at <= len(q.text) && !q.noPairs; {
+		key, pair := "", q.text
+		if sub.url != nil {
+			key, pair = query.First(q.text[at:])
+		}
+		if at += len(pair) + 1; sub.url != nil && sub.url.hasName(key) {
+			continue
+		}
+		if !noPairs {
+			dst = append(dst, '&')
+		}
+		dst, noPairs = append(dst, pair...), false
+	}
+	return dst, noPairs
+}

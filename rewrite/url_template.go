@@ -1,0 +1,291 @@
+package rewrite
+
+// Compiling the templates of RewriteURL, which are path templates with a host before them and
+// a query after them.
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/query"
+)
+
+// A urlPattern is what RewriteURL adds to a substitution. Parameters are numbered in the order
+// path, host, query, and the offsets of each refer to its own component.
+type urlPattern struct {
+	host, toHost templateParts // nil if the template has no host
+	pairs        []pairPattern // those of the source, then those that only the target has
+	lastOfHost   int32         // the highest parameter that is not in the query
+	groups       int32         // the number of parameters
+}
+
+// A pairPattern is a name in the query of either template. A match removes all pairs with it.
+type pairPattern struct {
+	name, value string // decoded
+	group       int32  // the parameter that stands in place of value, or 0
+	required    bool   // it is in the source
+	intoPath    bool   // the target has the parameter in its path
+}
+
+// maxPairs limits the pairs of one template, because each pair of a request is compared with all.
+const maxPairs = 32
+
+// parseSource parses a template of the form [host]/path[?query]. It returns the number of each
+// parameter by name too.
+func (u *urlPattern) parseSource(text string) (*pathPattern, map[string]int, error) {
+	host, rest, err := cutHost(text)
+	if err != nil {
+		return nil, nil, err
+	}
+	path, pairs, hasQuery := strings.Cut(rest, "?")
+	from, groups, err := parsePattern(path)
+	if err != nil {
+		return nil, nil, shifted(err, len(host))
+	}
+	declare := func(name string) (int, *textError) {
+		switch {
+		case !pathtemplate.IsName(name):
+			return 0, &textError{found: "the parameter name " + quote(name), remedy: "a name of letters, digits and underscores that does not start with a digit"}
+		case groups[name] > 0:
+			return 0, &textError{found: "a second parameter named " + quote(name), remedy: "a different name for each"}
+		}
+		groups[name] = len(groups) + 1
+		return groups[name], nil
+	}
+	if name, port := hostname.Split(host); port != "" {
+		return nil, nil, &textError{"a port", len(name), "the host without it, which matches every port"}
+	}
+	if u.host, err = parseHost(host, declare); err != nil {
+		return nil, nil, err
+	}
+	if u.lastOfHost = int32(len(groups)); hasQuery {
+		err = shifted(u.parsePairs(pairs, declare), len(text)-len(pairs))
+	}
+	u.groups = int32(len(groups))
+	return from, groups, err
+}
+
+// cutHost splits a template at its first slash.
+func cutHost(text string) (host, rest string, err error) {
+	switch end := strings.IndexAny(text+"?", "/?"); {
+	case hasScheme(text[:min(end+2, len(text))]):
+		return "", "", &textError{"a scheme", 0, "only what follows ://"}
+	case end == len(text) || text[end] == '?':
+		return "", "", &textError{"no path", end, `"/" for the root, or "/{rest...}" for any path`}
+	default:
+		return text[:end], text[end:], nil
+	}
+}
+
+// A parameterNamer returns the number of the parameter with a name. The caller sets the offset
+// of the error.
+type parameterNamer func(name string) (int, *textError)
+
+// wholeParameter returns the number of the parameter that s consists of, or 0 if s has no braces.
+// s is a label or a value, which is called what, at an offset in its template.
+func wholeParameter(s, what string, offset int, number parameterNamer) (int, error) {
+	brace := strings.IndexAny(s, "{}")
+	if brace < 0 {
+		return 0, nil
+	}
+	if s[0] != '{' || strings.IndexAny(s[1:], "{}") != len(s)-2 || s[len(s)-1] != '}' {
+		return 0, &textError{"a brace that is not around a whole " + what, offset + brace, "{name} as the whole " + what}
+	}
+	group, err := number(s[1 : len(s)-1])
+	if err != nil {
+		err.offset = offset
+		return 0, err
+	}
+	return group, nil
+}
+
+// parseHost parses host[:port], in which a parameter can take the place of a label.
+func parseHost(text string, number parameterNamer) (templateParts, error) {
+	if text == "" {
+		return nil, nil
+	}
+	name, _ := hostname.Split(text)
+	labels, offset := strings.Split(strings.TrimSuffix(name, "."), "."), 0
+	groups, masked := make([]int, len(labels)), []byte(text)
+	for i, label := range labels {
+		var err error
+		if groups[i], err = wholeParameter(label, "label", offset, number); err != nil {
+			return nil, err
+		}
+		if label == "*" {
+			return nil, &textError{"a wildcard", offset, "{name} for one label"}
+		}
+		if groups[i] > 0 {
+			copy(masked[offset:], strings.Repeat("x", len(label)))
+		}
+		offset += len(label) + 1
+	}
+	host, err := hostname.Parse(string(masked))
+	if err != nil {
+		return nil, fmt.Errorf("has an invalid host: %w", err)
+	}
+	if slices.Max(groups) == 0 {
+		return templateParts{{text: host}}, nil
+	}
+	if strings.Count(host, ".") != len(labels)-1 {
+		return nil, errors.New("has a dot that is not ASCII in its host: write \".\" between the labels")
+	}
+	var parts templateParts
+	start, at := 0, 0
+	for i, label := range strings.Split(host, ".") {
+		if groups[i] > 0 {
+			parts, start = append(parts, templatePart{text: host[start:at]}, templatePart{group: groups[i]}), at+len(labels[i])
+		}
+		at += len(label) + 1
+	}
+	parts = append(parts, templatePart{text: host[start:]})
+	return slices.DeleteFunc(parts, func(p templatePart) bool { return p == templatePart{} }), nil
+}
+
+// parsePairs parses the query of a source.
+func (u *urlPattern) parsePairs(text string, declare parameterNamer) error {
+	if err := checkBytes(text, 0); err != nil {
+		return err
+	}
+	offset := 0
+	for pair := range strings.SplitSeq(text, "&") {
+		name, value, hasValue := strings.Cut(pair, "=")
+		group, err := wholeParameter(value, "value", offset+len(name)+1, declare)
+		switch {
+		case name == "" || strings.ContainsAny(name, "{}"):
+			return &textError{"a pair without a fixed name", offset, "name=value or name={parameter}"}
+		case !hasValue:
+			return &textError{"a name without =", offset, name + "={parameter} for a value, or " + name + "= for none"}
+		case err != nil:
+			return err
+		case u.hasName(name):
+			return &textError{"a second pair named " + quote(name), offset, "each name once, because only the first pair of a name counts"}
+		case len(u.pairs) == maxPairs:
+			return &textError{"too many pairs", offset, fmt.Sprint("at most ", maxPairs)}
+		case group > 0:
+			value = ""
+		}
+		u.pairs = append(u.pairs, pairPattern{name: query.Decode(name), value: query.Decode(value), group: int32(group), required: true})
+		offset += len(pair) + 1
+	}
+	return nil
+}
+
+// hasName reports whether a key decodes to the name of one of u.pairs.
+func (u *urlPattern) hasName(key string) bool {
+	for i := range u.pairs {
+		if query.KeyIs(key, u.pairs[i].name) {
+			return true
+		}
+	}
+	return false
+}
+
+// parseTarget parses the second template. groups is as for braceSyntax.
+func (u *urlPattern) parseTarget(text string, groups map[string]int) (t template, err error) {
+	host, rest, err := cutHost(text)
+	if err != nil {
+		return t, err
+	}
+	u.toHost, err = parseHost(host, func(name string) (int, *textError) {
+		part, _, err := braceSyntax(groups, false)("{" + name + "}")
+		return part.group, err
+	})
+	if err != nil {
+		return t, err
+	}
+	if t, err = parseBraceTemplate(rest, groups); err != nil {
+		return t, shifted(err, len(host))
+	}
+	pairs := t.query.splitPairs()
+	if len(pairs) > maxPairs {
+		return t, &textError{"too many pairs", strings.IndexByte(text, '?'), fmt.Sprint("at most ", maxPairs)}
+	}
+	for _, pair := range pairs {
+		if pair.key == "" {
+			return t, &textError{"a query with a pair that has no fixed name", strings.IndexByte(text, '?'), "name=value, with parameters only in the value"}
+		}
+		if !u.hasName(pair.key) {
+			u.pairs = append(u.pairs, pairPattern{name: query.Decode(pair.key)})
+		}
+	}
+	for i, pair := range u.pairs {
+		u.pairs[i].intoPath = pair.group > 0 && t.path.has(int(pair.group))
+	}
+	return t, nil
+}
+
+// A pairTemplate is one pair in the query part of a template.
+type pairTemplate struct {
+	key   string // empty if it has a parameter
+	value templateParts
+}
+
+// splitPairs splits the query part of a template at each "&".
+func (parts templateParts) splitPairs() (pairs []pairTemplate) {
+	inValue := false
+	for _, part := range parts {
+		for i, text := range strings.Split(part.text, "&") {
+			if i > 0 || pairs == nil {
+				var key string
+				key, text, inValue = strings.Cut(text, "=")
+				pairs = append(pairs, pairTemplate{key: key})
+			}
+			switch last := &pairs[len(pairs)-1]; {
+			case !inValue && part.group > 0:
+				last.key = ""
+			case text != "" || part.group > 0:
+				last.value = append(last.value, templatePart{text, part.group})
+			}
+		}
+	}
+	return pairs
+}
+
+// prepareURL prepares RewriteURL.
+func (p *preparer) prepareURL(s *step) {
+	u := new(urlPattern)
+	var from *pathPattern
+	var groups map[string]int
+	var t template
+	sourceOK := p.parseArg(0, func(text string) (err error) {
+		from, groups, err = u.parseSource(text)
+		return err
+	})
+	if !sourceOK {
+		groups = nil
+	}
+	targetOK := p.parseArg(1, func(text string) (err error) {
+		t, err = u.parseTarget(text, groups)
+		return err
+	})
+	if u.choosesHost() {
+		p.requireAllowedHosts()
+	}
+	switch {
+	case !sourceOK || !targetOK:
+	case u.host == nil && u.toHost == nil && u.pairs == nil:
+		s.op = OpRewritePathTemplate
+		s.setTemplates(from, t, nil, 0)
+	default:
+		s.setTemplates(from, t, u, groups[""]) // so that /?p={id} can be reversed, although "/" matches every path
+	}
+}
+
+// choosesHost reports whether the target's host has a parameter.
+func (u *urlPattern) choosesHost() bool {
+	return slices.ContainsFunc(u.toHost, func(p templatePart) bool { return p.group > 0 })
+}
+
+// shifted returns err, whose offset refers to a text that begins n bytes into the argument,
+// with the offset in the argument.
+func shifted(err error, n int) error {
+	if at, ok := errors.AsType[*textError](err); ok {
+		at.offset += n
+	}
+	return err
+}
