@@ -2,6 +2,7 @@ package rewritehttp_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
@@ -118,5 +119,30 @@ func TestAllocationsOfRewriteAndMapHeader(t *testing.T) {
 	})
 	if got != 0 {
 		t.Errorf("%v allocations, want 0", got)
+	}
+}
+
+// The copy of the request is one allocation, and the result of any action at most one more.
+func TestAllocationsOfMiddleware(t *testing.T) {
+	next := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	r := read(t, "GET /api/v1/Users/12345/orders?lang=en&user=bob&utm_source=mail")
+	r.Host = "acme.shop.example"
+	for want, list := range map[float64][]rewrite.Action{
+		1: {rewrite.TrimPathPrefix("/api"), rewrite.SetPath("/a"), rewrite.RewritePath(`^/other/(\d+)`, "/$1")},
+		2: {
+			rewrite.AddPathPrefix("/v2"), rewrite.SetPort("81"), rewrite.LowerPath(), rewrite.SetQuery("user", "eve"), rewrite.DefaultQuery("a", "1"),
+			rewrite.RewritePath(`^/api/v(\d+)/Users/(\d+)/(.*)$`, "/u/$2/$3?v=$1"),
+			rewrite.RewritePath(strings.Repeat("(.)", 20), "$2$1"),
+			rewrite.ReplacePathRegex(`([a-z])`, "$1$1"),
+			rewrite.RewritePathTemplate("/api/{v}/Users/{id}/{rest...}", "/{rest}?user={id}"),
+			rewrite.RewriteURL("{t}.shop.example/api/?user={u}", "up.internal/{t}/{u}/?via={t}"),
+		},
+	} {
+		for _, action := range list {
+			h := rewritehttp.Middleware(rules(action), rewrite.AfterLocation, nil, next)
+			if got := testing.AllocsPerRun(100, func() { h.ServeHTTP(nil, r) }); got != want {
+				t.Errorf("%v: %v allocations, want %v", action, got, want)
+			}
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -52,24 +53,13 @@ func BenchmarkApply(b *testing.B) {
 	}
 }
 
-// BenchmarkHandler compares with the handler of net/http that does least.
+// BenchmarkHandler compares Middleware with the handler of net/http that does least.
 func BenchmarkHandler(b *testing.B) {
 	next := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
-	for _, c := range []struct {
-		name string
-		h    http.Handler
-	}{
-		{"StripPrefix", http.StripPrefix("/api", next)},
-		{"Middleware", rewritehttp.Middleware(rules(rewrite.TrimPathPrefix("/api")), rewrite.AfterLocation, nil, next)},
-	} {
-		for _, target := range benchTargets {
-			b.Run(c.name+"/"+target.name, func(b *testing.B) {
-				r := read(b, "GET "+target.target)
-				b.ReportAllocs()
-				for b.Loop() {
-					c.h.ServeHTTP(nil, r)
-				}
-			})
-		}
+	middleware := rewritehttp.Middleware(rules(rewrite.TrimPathPrefix("/api")), rewrite.AfterLocation, nil, next)
+	for _, c := range benchTargets {
+		r := read(b, "GET "+c.target)
+		serving := func(h http.Handler) cost.Setup { return cost.Repeat(func() { h.ServeHTTP(nil, r) }) }
+		cost.Ratio(b, c.name, serving(http.StripPrefix("/api", next)), serving(middleware))
 	}
 }

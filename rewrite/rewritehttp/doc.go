@@ -38,7 +38,7 @@
 //
 // # Memory and concurrency
 //
-// The package does not use a Scratch, because net/http may read a request for
+// The strings of a rewritten request are on the heap, not in a Scratch, because net/http may read a request for
 // as long as its response is open (see [http.RoundTripper]).
 //
 // All functions are safe for concurrent use on different requests. [URL],

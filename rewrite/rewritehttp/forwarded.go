@@ -46,8 +46,8 @@ func SetForwarded(pr *httputil.ProxyRequest) {
 	if prefix := Inverse(pr.Out).Prefix(); prefix != "" {
 		header.Set(forwardedPrefix, prefix)
 	}
-	if w.client.Host != "" && !strings.Contains(w.client.Host, ",") {
-		header.Set(forwardedHost, w.client.Host)
+	if w.host != "" && !strings.Contains(w.host, ",") {
+		header.Set(forwardedHost, w.host)
 	}
 }
 

@@ -12,32 +12,49 @@ import (
 // WithInverse is like [With], but also records the rewrite so that
 // [ModifyResponse] can reverse-map the response. client and u are the URLs
 // before and after the rewrite, and result is from Apply or Result.Then. It
-// allocates no more than With.
+// allocates once, for the request together with its URL and context.
 //
 // If r already came from WithInverse, the original client URL is kept. The two
 // results are combined if r's URL has not changed in between, or if the new
 // result is not a prefix replacement (see [rewrite.Result.Splice]).
 func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) *http.Request {
+	return (&Change{client, u, result}).copyOf(r, "")
+}
+
+// copyOf is WithInverse. It may modify c. oldPath is as for setURL.
+func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 	if before := inverseContextOf(r); before != nil {
-		if _, _, ok := result.Splice(); !ok || client.Path == escapedPath(&before.url, "") {
-			result = before.result.Then(result)
+		if _, _, ok := c.Result.Splice(); !ok || c.Before.Path == escapedPath(&before.url, "") {
+			c.Result = before.result.Then(c.Result)
 		} else {
-			result = before.result
+			c.Result = before.result
 		}
-		client = before.client
+		c.Before = before.client()
 	}
-	w := &inverseContext{copyContext: copyContext{Context: r.Context(), url: *r.URL}, client: client, result: result}
-	r = r.WithContext(w)
+	w := new(inverseContext)
+	w.Context = r.Context()
+	w.url = *r.URL
+	w.scheme, w.host, w.path, w.query = c.Before.Scheme, c.Before.Host, c.Before.Path, c.Before.RawQuery
+	w.result = c.Result
+	w.request = *r.WithContext(w) // inlined, so this copy stays on the stack
+	r = &w.request
 	r.URL = &w.url
-	setURL(r, u)
+	setURL(r, &c.After, oldPath)
 	return r
 }
 
-// An inverseContext is the context of a request made by WithInverse.
+// An inverseContext is the context of a request made by WithInverse. Allocating is most of
+// what Middleware costs, so it holds the request itself, and only as much of the client's URL as
+// an inverse needs, which fits into the allocator's size class of 576 bytes.
 type inverseContext struct {
 	copyContext
-	client rewrite.URL
-	result rewrite.Result
+	request                   http.Request
+	scheme, host, path, query string
+	result                    rewrite.Result
+}
+
+func (w *inverseContext) client() rewrite.URL {
+	return rewrite.URL{Scheme: w.scheme, Host: w.host, Path: w.path, RawQuery: w.query}
 }
 
 type inverseKey struct{}
@@ -79,7 +96,7 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != upstream.Host {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	return rewrite.NewInverse(w.client, upstream, w.result, aliases...)
+	return rewrite.NewInverse(w.client(), upstream, w.result, aliases...)
 }
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse

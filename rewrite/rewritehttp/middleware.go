@@ -17,14 +17,18 @@ import (
 // A rejected URL gets 400 Bad Request with the error text, and next is not
 // called. A nil in uses safe defaults. If p is nil or has no rules for h, the
 // URL is only cleaned.
+//
+// The copy costs one allocation. Any single action adds at most one for its result,
+// and a new path with escapes one more for its decoded form.
 func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var c Change
-		if err := c.compute(p, h, in, r); err != nil {
+		oldPath, err := c.compute(p, h, in, r)
+		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		next.ServeHTTP(w, WithInverse(r, c.Before, c.After, c.Result))
+		next.ServeHTTP(w, c.copyOf(r, oldPath))
 	})
 }
 
@@ -40,10 +44,11 @@ func Middleware(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, next http
 // [SetForwarded] and [Inverse] rely on. Use Middleware in front of an
 // httputil.ReverseProxy.
 func Rewrite(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (c Change, err error) {
-	if err := c.compute(p, h, in, r); err != nil {
+	oldPath, err := c.compute(p, h, in, r)
+	if err != nil {
 		return Change{}, err
 	}
-	setURL(r, c.After)
+	setURL(r, &c.After, oldPath)
 	return c, nil
 }
 
@@ -60,17 +65,18 @@ func (c Change) Inverse() rewrite.Inverse {
 	return rewrite.NewInverse(c.Before, c.After, c.Result)
 }
 
-// compute fills in c without modifying r.
-func (c *Change) compute(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (err error) {
-	if c.Before, err = URL(r); err != nil {
-		return err
+// compute fills in c without modifying r. It returns the escaped path of r, for setURL.
+func (c *Change) compute(p *rewrite.Program, h rewrite.Hook, in *rewrite.Input, r *http.Request) (oldPath string, err error) {
+	if err := readURL(r, &c.Before); err != nil {
+		return "", err
 	}
+	oldPath = c.Before.Path
 	if err := in.Clean(&c.Before, nil); err != nil {
-		return err
+		return "", err
 	}
 	c.After = c.Before
 	c.Result, err = p.Apply(h, &c.After, nil)
-	return err
+	return oldPath, err
 }
 
 // A Request adapts an *http.Request to the Request interface of package route,

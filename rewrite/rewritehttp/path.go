@@ -3,32 +3,71 @@ package rewritehttp
 import (
 	"net/url"
 	"strings"
+
+	"github.com/readdress/readdress/rewrite"
 )
 
-// escapedPath returns the escaped path of u. wire is the path from the request
-// line, which saves an allocation if u still agrees with it.
+// escapedPath returns the escaped path of u. target is that of the request line,
+// which saves an allocation if u still agrees with it.
 //
 // URL.EscapedPath alone is not enough. A single byte that it would have escaped,
 // such as "|", makes it discard RawPath and thus decode every %2F.
-func escapedPath(u *url.URL, wire string) string {
+func escapedPath(u *url.URL, target string) string {
 	switch {
 	case u.RawPath != "" && decodesTo(u.RawPath, u.Path):
 		return u.RawPath
-	case u.RawPath == "" && len(wire) > len(u.Path) && hasDefaultEscaping(wire) && decodesTo(wire, u.Path):
-		return wire
 	case u.Path == "":
 		return "/"
+	case u.RawPath != "":
+	case commonClasses(u.Path)&unescapedByte != 0:
+		return u.Path
+	default:
+		if wire, _ := rewrite.ParseTarget("", "", target); hasDefaultEscaping(wire.Path) && decodesTo(wire.Path, u.Path) {
+			return wire.Path
+		}
 	}
 	return u.EscapedPath()
+}
+
+// commonClasses returns the classes that all bytes of s have.
+func commonClasses(s string) uint8 {
+	classes := ^uint8(0)
+	for ; len(s) >= 4; s = s[4:] {
+		classes &= byteClass[s[0]] & byteClass[s[1]] & byteClass[s[2]] & byteClass[s[3]]
+	}
+	for i := range len(s) {
+		classes &= byteClass[s[i]]
+	}
+	return classes
+}
+
+// cutPath is a faster setPath for the usual case, in which a clean path is what remains of old,
+// the escaped path of u, after a prefix that needs no escapes. It reports false, and does nothing,
+// in other cases.
+func cutPath(u *url.URL, old, path string) bool {
+	prefix, ok := strings.CutSuffix(old, path)
+	if !ok || old == "" || u.Path == "" || commonClasses(prefix)&unescapedByte == 0 || u.RawPath != "" && u.RawPath != old {
+		return false
+	}
+	if u.Path = u.Path[len(prefix):]; u.RawPath != "" {
+		u.RawPath = path
+	}
+	return true
 }
 
 // setPath makes u.EscapedPath return escaped. It first escapes any illegal
 // bytes, which would make net/url ignore RawPath. A "%" that starts no escape is
 // data. RawPath is set only if it differs from the default escaping of Path.
 func setPath(u *url.URL, escaped string) {
-	raw := ""
-	if !hasDefaultEscaping(escaped) {
+	classes, raw := commonClasses(escaped), ""
+	switch {
+	case classes&unescapedByte != 0:
+		u.Path, u.RawPath = escaped, ""
+		return
+	case classes&rawPathByte == 0:
 		escaped = escapeIllegal(escaped)
+		raw = escaped
+	case !hasDefaultEscaping(escaped):
 		raw = escaped
 	}
 	decoded := escaped
@@ -48,16 +87,7 @@ func setPath(u *url.URL, escaped string) {
 
 // escapeIllegal escapes the bytes that are not allowed in a path.
 func escapeIllegal(escaped string) string {
-	bad := 0
-	for i := range len(escaped) {
-		if byteClass[escaped[i]]&rawPathByte == 0 {
-			bad++
-		}
-	}
-	if bad == 0 {
-		return escaped
-	}
-	out := make([]byte, 0, len(escaped)+2*bad)
+	out := make([]byte, 0, 3*len(escaped))
 	for i := range len(escaped) {
 		if c := escaped[i]; byteClass[c]&rawPathByte != 0 {
 			out = append(out, c)
@@ -70,22 +100,17 @@ func escapeIllegal(escaped string) string {
 
 // decodesTo reports whether escaped is well-formed and stands for path.
 func decodesTo(escaped, path string) bool {
-	n := 0
-	for i := 0; i < len(escaped); i++ {
-		c := escaped[i]
-		if c == '%' {
-			if i+2 >= len(escaped) || byteClass[escaped[i+1]]&hex == 0 || byteClass[escaped[i+2]]&hex == 0 {
+	for {
+		n := strings.IndexByte(escaped, '%')
+		if n < 0 || n > len(path) || escaped[:n] != path[:n] {
+			return n < 0 && escaped == path
+		}
+		for escaped, path = escaped[n:], path[n:]; strings.HasPrefix(escaped, "%"); escaped, path = escaped[3:], path[1:] {
+			if len(escaped) < 3 || byteClass[escaped[1]]&byteClass[escaped[2]]&hex == 0 || path == "" || path[0] != unhex(escaped[1])<<4|unhex(escaped[2]) {
 				return false
 			}
-			c = unhex(escaped[i+1])<<4 | unhex(escaped[i+2])
-			i += 2
 		}
-		if n == len(path) || path[n] != c {
-			return false
-		}
-		n++
 	}
-	return n == len(path)
 }
 
 // hasDefaultEscaping reports whether URL.EscapedPath would produce escaped

@@ -11,6 +11,8 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
 
+var stripOne = rules(rewrite.StripPathSegments(1))
+
 // checkTarget holds for every target that net/http reads: URL returns its
 // bytes, and With of what Clean makes of them is what package url would have
 // parsed, and goes out as it is.
@@ -48,6 +50,15 @@ func checkTarget(t *testing.T, target string) {
 		}
 		if back, err := rewritehttp.URL(w); err != nil || back.Path != u.Path || back.RawQuery != u.RawQuery {
 			t.Fatalf("%q: URL of With: %s, %v", target, back, err)
+		}
+	}
+	// Rewrite takes the new path from the end of the old one where it can.
+	for _, p := range []*rewrite.Program{nil, stripOne} {
+		got := *r
+		got.URL = new(*r.URL)
+		change, err := rewritehttp.Rewrite(p, rewrite.AfterLocation, &in, &got)
+		if want := rewritehttp.With(r, change.After).URL; err != nil || *got.URL != *want {
+			t.Fatalf("%q: Rewrite makes %#v, %v, want %#v", target, got.URL, err, want)
 		}
 	}
 }

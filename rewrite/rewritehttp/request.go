@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 )
@@ -22,28 +23,32 @@ import (
 //
 // The strings are shared with r. URL allocates only if a changed path needs
 // escaping.
-func URL(r *http.Request) (rewrite.URL, error) {
+func URL(r *http.Request) (u rewrite.URL, err error) {
+	err = readURL(r, &u)
+	return u, err
+}
+
+// readURL is URL without the cost of copying the result. On error u is unchanged.
+func readURL(r *http.Request, u *rewrite.URL) error {
 	if r.URL == nil || r.URL.Opaque != "" || r.URL.Path == "*" || r.Method == http.MethodConnect {
-		return rewrite.URL{}, rewrite.ErrTarget
+		return rewrite.ErrTarget
 	}
-	wire, err := rewrite.ParseTarget("", "", r.RequestURI)
-	if err != nil {
-		return rewrite.URL{}, err
-	}
-	u := rewrite.URL{
-		Scheme:     "http",
-		Host:       host(r),
-		Path:       escapedPath(r.URL, wire.Path),
-		RawQuery:   r.URL.RawQuery,
-		ForceQuery: r.URL.ForceQuery,
+	if !strings.HasPrefix(r.RequestURI, "/") {
+		if _, err := rewrite.ParseTarget("", "", r.RequestURI); err != nil {
+			return err
+		}
 	}
 	switch {
 	case r.TLS != nil:
 		u.Scheme = "https"
 	case r.RequestURI == "":
 		u.Scheme = r.URL.Scheme
+	default:
+		u.Scheme = "http"
 	}
-	return u, nil
+	u.Host, u.Path = host(r), escapedPath(r.URL, r.RequestURI)
+	u.RawQuery, u.ForceQuery = r.URL.RawQuery, r.URL.ForceQuery
+	return nil
 }
 
 // host returns the host that net/http would send for r.
@@ -65,7 +70,7 @@ func With(r *http.Request, u rewrite.URL) *http.Request {
 	d := &copyContext{Context: r.Context(), url: *r.URL}
 	r = r.WithContext(d)
 	r.URL = &d.url
-	setURL(r, u)
+	setURL(r, &u, "")
 	return r
 }
 
@@ -97,18 +102,21 @@ func Apply(p *rewrite.Program, h rewrite.Hook, r *http.Request) (rewrite.Result,
 		// now on its query is its own, and SetUpstream must be able to tell.
 		*r = *With(r, u)
 	} else if res.Changed() != 0 {
-		setURL(r, u)
+		setURL(r, &u, "")
 	}
 	return res, nil
 }
 
 // setURL sets the Host header, path and query of r. It does not change the
-// address to which r is sent.
-func setURL(r *http.Request, u rewrite.URL) {
+// address to which r is sent. oldPath is empty, or the escaped path of r if u is known
+// to be clean.
+func setURL(r *http.Request, u *rewrite.URL, oldPath string) {
 	if u.Host != host(r) {
 		r.Host = u.Host
 	}
-	setPath(r.URL, u.Path)
+	if !cutPath(r.URL, oldPath, u.Path) {
+		setPath(r.URL, u.Path)
+	}
 	if r.URL.RawQuery != u.RawQuery {
 		r.URL.RawQuery = u.RawQuery
 		r.Form = nil
