@@ -27,24 +27,24 @@ var Peer = picking.Peer{Name: "grpc-wrr", New: newPick}
 
 const config = `{"blackoutPeriod": "0s", "weightExpirationPeriod": "86400s", "weightUpdatePeriod": "86400s"}`
 
-func newPick(tb testing.TB, weights []uint32) func() int {
-	builder := balancer.Get(weightedroundrobin.Name)
-	parsed, err := builder.(balancer.ConfigParser).ParseConfig(json.RawMessage(config))
+// connect builds the named balancer with n backends that are ready. update makes it
+// publish a new picker.
+func connect(tb testing.TB, name string, config json.RawMessage, n int) (cc *clientConn, update func()) {
+	builder := balancer.Get(name)
+	parsed, err := builder.(balancer.ConfigParser).ParseConfig(config)
 	if err != nil {
 		tb.Fatal(err)
 	}
 	state := balancer.ClientConnState{BalancerConfig: parsed}
-	for i := range weights {
+	cc = &clientConn{index: make(map[string]int)}
+	for i := range n {
 		state.ResolverState.Endpoints = append(state.ResolverState.Endpoints,
 			resolver.Endpoint{Addresses: []resolver.Address{{Addr: address(i)}}})
-	}
-	cc := &clientConn{index: make(map[string]int)}
-	for i := range weights {
 		cc.index[address(i)] = i
 	}
 	b := builder.Build(cc, balancer.BuildOptions{})
 	tb.Cleanup(b.Close)
-	update := func() {
+	update = func() {
 		if err := b.UpdateClientConnState(state); err != nil {
 			tb.Fatal(err)
 		}
@@ -55,6 +55,11 @@ func newPick(tb testing.TB, weights []uint32) func() int {
 		}
 	}
 	update()
+	return cc, update
+}
+
+func newPick(tb testing.TB, weights []uint32) func() int {
+	cc, update := connect(tb, weightedroundrobin.Name, json.RawMessage(config), len(weights))
 
 	// Without weights picks take turns, so each backend soon has its report.
 	for range 4 * len(weights) {

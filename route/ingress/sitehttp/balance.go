@@ -56,7 +56,8 @@ func (b *balancer) count(endpoint string, n int) {
 func (b *backend) countsRequests() bool { return b.balance != nil && b.balance.LeastRequest }
 
 // balance returns the endpoint whose turn it is, among those of the best rank and the
-// least load. There must be at least one.
+// least load. There must be at least one. It compares them all, because LeastRequest promises
+// the fewest requests and split.Picker.PickLeast only finds the better of two.
 func (x *exchange) balance(b *backend, endpoints []string) (string, rank) {
 	if b.key != nil && len(endpoints) > 1 {
 		endpoints = x.subset(b, endpoints)

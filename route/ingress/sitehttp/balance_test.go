@@ -62,6 +62,26 @@ func TestBalance(t *testing.T) {
 	})
 }
 
+// With all endpoints but one busy, a choice between two would often miss the idle one.
+func TestLeastRequestFindsTheOnlyIdleEndpoint(t *testing.T) {
+	newRig(t).simulate("four busy", func(t *rig) {
+		var pods []string
+		for range 4 {
+			pods = append(pods, t.backend(func(w *wire, _ message) { time.Sleep(time.Second); w.send(ok("busy")) }).addr)
+		}
+		p := t.balanced(ingress.Balance{LeastRequest: true}, append(pods, t.named("idle"))...)
+		for range pods {
+			go p.do(get())
+			synctest.Wait()
+		}
+		for range 10 {
+			assert.Equal(t, "idle", p.do(get())["body"])
+			synctest.Wait()
+		}
+		time.Sleep(2 * time.Second)
+	})
+}
+
 func TestFailingEndpoints(t *testing.T) {
 	for status, fails := range map[string]behavior{"502": hangsUp, "504": staysSilent} {
 		newRig(t).simulate(status, func(t *rig) {
