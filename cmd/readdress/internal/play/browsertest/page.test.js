@@ -92,7 +92,7 @@ for (const [form, serve] of Object.entries(FORMS)) {
     for (const { title, state } of examples) {
       test(`agrees with the tool: ${title}`, async () => {
         await choose(page, title);
-        await (state.files[0].name === 'rules.json' ? assertRules : assertManifests)(page, state);
+        await (state.files[0].name.endsWith('.json') ? assertRules : assertManifests)(page, state);
       });
     }
 
