@@ -29,14 +29,13 @@ type Sample struct {
 	Progress func(done, total int) // may be nil
 }
 
-// maxCrossChecked is the number of routes up to which all are sampled, as a check on the proof.
-const maxCrossChecked = 400
-
-// Run compares A and B for all requests.
+// Run compares A and B for all requests. Unless s asks for a number of requests, it generates
+// them only for the routes that the proof leaves open. Rule files always get them, because the
+// proof does not tell which of their rules a request can match.
 func (d *Diff) Run(s Sample) error {
 	report := d.prove(s.Port)
 	a, b, examples := d.A, d.B, d.reach
-	if s.N == 0 && len(a.Sites)+len(b.Sites) > maxCrossChecked {
+	if s.N == 0 && a.Rules == nil && b.Rules == nil {
 		a, b, examples = d.undecided(a), d.undecided(b), d.Compare
 	}
 	if a == d.A || len(a.Sites)+len(b.Sites) > 0 {

@@ -111,15 +111,16 @@ func TestObjectGaps(t *testing.T) {
 	}
 }
 
-func TestLargeConfigurationsSampleOnlyTheirGaps(t *testing.T) {
+func TestOnlyGapsAreSampled(t *testing.T) {
+	const hosts = 3
 	var a, b string
-	for i := range maxCrossChecked {
+	for i := range hosts {
 		name := fmt.Sprint("h", i)
 		a, b = a+ingressOf(name, "", "/", name), b+ingressOf(name, "", "/", name+"-next")
 	}
 	d := compareAll(t, a, a, Sample{})
 	require.True(t, d.Proved())
-	require.Equal(t, maxCrossChecked, d.Requests)
+	require.Equal(t, hosts, d.Requests)
 
 	// No proof follows a capture in a loop.
 	loop := func(path string) string { return ingressOf("z", "@rewrite-target: /$1", path, "web") }
