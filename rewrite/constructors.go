@@ -73,8 +73,8 @@ func ReplacePathText(prefix, with string) Action {
 }
 
 // LowerPath changes the ASCII letters of the path to lower case. An escaped letter stays
-// escaped, so %41 becomes %61, and other escapes keep their spelling. Responses are
-// reverse-mapped as if the client had written the path in lower case.
+// escaped, so %41 becomes %61, and other escapes keep their spelling. The paths of a
+// response keep their case, and a removed prefix is restored as the client wrote it.
 func LowerPath() Action { return newAction(OpLowerPath) }
 
 // RewritePathTemplate replaces a path that matches the template from with the

@@ -59,7 +59,7 @@ const (
 	maxText      = 8 << 20 // bytes of constant paths, and separately of added query parameters
 	maxRegexps   = 64      // each can use the whole budget on one request
 	maxTemplates = 64      // each can copy the whole path of one request
-	maxDefaults  = 64      // DefaultQuery actions, each of which reads the whole query, and separately DeleteQueryPrefix
+	maxOfAKind   = 64      // of DefaultQuery, DeleteQueryPrefix and LowerPath; each reads the whole query or path
 	maxPasses    = 64      // groups of query actions that follow a Last; each can copy the whole query
 )
 
@@ -356,11 +356,11 @@ func (f *fuser) end(at pathForm) inst {
 
 var (
 	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook: "+
-		"use prefixes, or combine expressions with |", maxRegexps)
+		"use prefixes, combine expressions with |, or make each literal path a Last rule", maxRegexps)
 	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook that one request may be compared with: "+
 		"make them consecutive Last rules that differ before their first parameter, or use routes to choose among them", maxTemplates)
 	errTooManyPasses  = fmt.Errorf("query actions and Last rules alternate more than %d times at this hook: put the query actions together", maxPasses)
-	errTooManyOfAKind = fmt.Errorf("more than %d actions of this kind at this hook: write fewer, or use routes to choose among them", maxDefaults)
+	errTooManyOfAKind = fmt.Errorf("more than %d actions of this kind at this hook: write fewer, or use routes to choose among them", maxOfAKind)
 	errAddsTooMuch    = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)
 )
 

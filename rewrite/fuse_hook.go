@@ -52,8 +52,8 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 
 // checkLimits checks the limits that do not depend on fusion.
 func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err error) {
-	var regexps, templates, added, passes, defaults, prefixes int
-	afterLast := false
+	var regexps, templates, added, passes int
+	afterLast, ofKind := false, [numOps]int{}
 	for i := range steps {
 		s := &steps[i]
 		if afterLast = afterLast || s.last; afterLast && s.touches() == QueryChanged {
@@ -66,14 +66,14 @@ func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err err
 			if l := lists[i]; l != nil {
 				templates, s = templates+l.mostTests, &steps[max(l.crowded, i)]
 			}
-		case s.sub != nil && s.sub.from == nil:
+		case s.sub != nil && (s.op == OpRewritePath || s.op == OpReplacePathRegex):
 			regexps++
 		case s.sub != nil:
 			templates++
-		case s.op == OpDeleteQueryPrefix:
-			prefixes++
+		case s.op == OpDeleteQueryPrefix || s.op == OpLowerPath:
+			ofKind[s.op]++
 		case s.op == OpDefaultQuery:
-			defaults++
+			ofKind[s.op]++
 			fallthrough
 		case s.op == OpAddQuery || s.op == OpSetQuery:
 			added += len(s.args[0]) + len(s.args[1])
@@ -83,7 +83,7 @@ func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err err
 			return s, errTooManyRegexps
 		case templates > maxTemplates:
 			return s, errTooManyTemplates
-		case defaults > maxDefaults || prefixes > maxDefaults:
+		case ofKind[s.op] > maxOfAKind:
 			return s, errTooManyOfAKind
 		case added > maxText:
 			return s, errAddsTooMuch

@@ -60,8 +60,9 @@ type endpoint struct {
 // [RewriteURL] is reversed in the same way, together with the query: after
 // "/index.php?p={id}" and "/posts/{id}", the Location /posts/7?a=1 becomes
 // /index.php?p=7&a=1. A parameter of either host must keep the value that it had in the
-// request, so that the URL of another tenant is unchanged. A cookie's Path is mapped only
-// if it needs no query. Nothing is mapped if the rule matched a host or query that only a
+// request, so that the URL of another tenant is unchanged. Unless the rule has set the host, a URL
+// that matches neither template is mapped as if the rule had not run. A cookie's Path is mapped
+// only if it needs no query, and query actions are not undone. Nothing is mapped if the rule matched a host or query that only a
 // different Program had produced.
 //
 // NewInverse does not consult request headers. It takes time linear in the URLs, and

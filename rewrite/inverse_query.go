@@ -23,17 +23,28 @@ func (c *urlChange) undo(path, rawQuery string) (string, string) {
 	if !c.forward {
 		values, ok := c.solve(path, rawQuery)
 		if !ok {
-			return "", ""
+			return c.pass(d)
 		}
 		d.path, d.query = c.source(values, d.query)
 	}
 	result := d
 	matched, err := c.sub.apply(&result, "", c.hook, &Scratch{lent: true})
 	switch {
+	case !matched && c.forward:
+		return c.pass(d)
 	case !matched || err != nil || result.query.tooLong || !equalFoldASCII(result.host, c.after.host):
 		return "", ""
 	case c.forward:
 		d = result
+	}
+	return d.path, d.query.text
+}
+
+// pass returns the path and query of d if the rule would leave them alone, so that the other
+// changes of the request are still undone. That is not so if the rule has chosen the upstream.
+func (c *urlChange) pass(d draft) (path, rawQuery string) {
+	if c.sub.url.toHost != nil || c.matches(&d) {
+		return "", ""
 	}
 	return d.path, d.query.text
 }
@@ -111,4 +122,9 @@ func (c *urlChange) source(values bindings, q queryState) (path string, _ queryS
 	}
 	text, noPairs := c.sub.appendOtherPairs([]byte(strings.Join(pairs, "&")), 0, q)
 	return b.String(), queryState{text: string(text), noPairs: noPairs}
+}
+
+func (c *urlChange) matches(d *draft) bool {
+	match, err := c.sub.find(d, &Scratch{lent: true})
+	return len(match) > 0 || err != nil
 }

@@ -48,6 +48,7 @@ type pathChange struct {
 	from, to          *pathPattern
 	removed, inserted string // the prefixes
 	before, after     string // the whole paths of this request
+	lenient           bool   // a path that neither template matches passes unchanged
 }
 
 // retrace recovers the changes behind a Result by running its hooks again, which
@@ -119,7 +120,7 @@ func (t *tracer) follow(leg trailLeg) bool {
 		case sub.url != nil:
 			t.changes = append(t.changes, pathChange{url: &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}})
 		default:
-			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base})
+			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, lenient: sub.template.ofURL})
 		}
 		if m.rebased {
 			t.path = m.base
@@ -196,7 +197,7 @@ func (v *templateInverse) reversed() *templateInverse {
 			c.url = new(*c.url)
 			c.url.forward = true
 		}
-		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before})
+		out = append(out, pathChange{c.url, c.to, c.from, c.inserted, c.removed, c.after, c.before, c.lenient})
 	}
 	return &out
 }
@@ -246,6 +247,9 @@ func (c *pathChange) undo(path string) string {
 	case c.from != nil:
 		if match := c.to.solve(path); match != nil && c.from.parts.size(match) <= defaultMaxLength {
 			return c.from.parts.expand(path, match)
+		}
+		if c.lenient && c.to.solve(path) == nil && c.from.solve(path) == nil {
+			return path
 		}
 		return ""
 	}

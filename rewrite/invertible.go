@@ -2,22 +2,27 @@ package rewrite
 
 // Finding the rules that cannot be reverse-mapped.
 
-import "errors"
+import (
+	"errors"
+	"slices"
+)
 
 // Invertible returns nil if [NewInverse] can reverse-map Location and Set-Cookie
 // for every rule of p. Otherwise it returns a [RuleErrors] that lists the
 // irreversible rules: SetPath, TrimPathText, ReplacePathText, regular
-// expressions that are not segment prefix rewrites, and templates whose
-// result lacks a parameter. After such a rule, response paths are mapped only by
-// an explicit [Mapping]. Query rules are irrelevant, and a nil or zero Program
-// is invertible.
+// expressions that are not segment prefix rewrites, templates whose result lacks a
+// parameter, a RewriteURL that reads a name whose value earlier query actions replace, and
+// LowerPath after a rule that inserts upper-case letters. After such a rule, response
+// paths are mapped only by an explicit [Mapping]. A nil or zero Program is invertible.
 func (p *Program) Invertible() error {
 	if p == nil {
 		return nil
 	}
 	var errs RuleErrors
+	insertedUpper := false
 	for i := range p.hooks {
 		for _, s := range p.hooks[i].steps {
+			insertedUpper = insertedUpper || s.insertsUpperCase()
 			if s.sub != nil && s.sub.to != nil {
 				continue
 			}
@@ -32,7 +37,12 @@ func (p *Program) Invertible() error {
 			case OpRewritePathTemplate:
 				why = "the new path does not keep every parameter"
 			case OpRewriteURL:
-				why = "the new URL does not keep every parameter of the path and query"
+				why = "the new URL does not keep every parameter of the path and query, or earlier query actions replace one"
+			case OpLowerPath:
+				if !insertedUpper {
+					continue
+				}
+				why = "an earlier rule inserts upper-case letters; write them in lower case"
 			default:
 				continue
 			}
@@ -40,4 +50,47 @@ func (p *Program) Invertible() error {
 		}
 	}
 	return errs.err()
+}
+
+// insertsUpperCase reports whether s puts an upper-case letter of its own into the path.
+func (s *step) insertsUpperCase() bool {
+	hasUpper := func(part templatePart) bool {
+		_, changed := lowerPath(part.text, nil)
+		return changed
+	}
+	if s.sub != nil {
+		return slices.ContainsFunc(s.sub.template.path, hasUpper)
+	}
+	return s.touches() == PathChanged && len(s.args) > 0 && hasUpper(templatePart{text: s.args[0]})
+}
+
+// markWrittenNames makes a RewriteURL irreversible if its source has a name that earlier
+// actions may remove and then write, because a client could not choose that value.
+func (p *Program) markWrittenNames() {
+	removed, written, removesOthers := map[string]bool{}, map[string]bool{}, false
+	isReplaced := func(pair pairPattern) bool {
+		return pair.required && written[pair.name] && (removed[pair.name] || removesOthers)
+	}
+	for i := range p.hooks {
+		for _, s := range p.hooks[i].steps {
+			switch args := s.action.args; s.op {
+			case OpAddQuery, OpDefaultQuery:
+				written[args[0]] = true
+			case OpSetQuery:
+				removed[args[0]], written[args[0]] = true, true
+			case OpRenameQuery:
+				removed[args[0]], written[args[1]] = true, true
+			case OpDeleteQuery:
+				for _, name := range args {
+					removed[name] = true
+				}
+			case OpKeepQuery, OpDropQuery, OpDeleteQueryPrefix:
+				removesOthers = true
+			case OpRewriteURL:
+				if slices.ContainsFunc(s.sub.url.pairs, isReplaced) {
+					s.sub.to = nil
+				}
+			}
+		}
+	}
 }

@@ -4,6 +4,7 @@ package rewrite_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/readdress/readdress/rewrite"
@@ -108,6 +109,18 @@ func TestInvertibleWithoutRules(t *testing.T) {
 	for name, p := range map[string]*rewrite.Program{"nil": none, "zero": {}, "no rules": rewrite.MustCompile(nil, nil)} {
 		if err := p.Invertible(); err != nil {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestInvertibleOfChains(t *testing.T) {
+	for _, list := range [][]rewrite.Action{
+		{rewrite.SetQuery("p", "1"), rewrite.RewriteURL("/i?p={id}", "/posts/{id}")},
+		{rewrite.RewritePathTemplate("/u/{id}", "/Users/{id}/p"), rewrite.LowerPath()},
+		{rewrite.AddPathPrefix("/A"), rewrite.LowerPath()},
+	} {
+		if err := rewrite.MustCompile(rulesOf(list...), nil).Invertible(); err == nil || !strings.Contains(err.Error(), "rule 1") {
+			t.Errorf("%v: got %v, want a fault of rule 1", list, err)
 		}
 	}
 }

@@ -4,6 +4,7 @@ package rewrite
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,7 +23,7 @@ import (
 //     same action or by an earlier [Last] rule, such as /api/v1 after /api;
 //   - rules after a Last rule that always matches;
 //   - upper-case letters in a prefix or template that follows [LowerPath];
-//   - a RewriteURL whose host looks like the first segment of a path, as in users/{id}.
+//   - a host in RewriteURL that looks like the first segment of a path, as in users/{id}.
 //
 // It also reports replacements that insert as literal text what looks like a capture: \1,
 // :slug, {id} in place of ${id}, and $1 in an action without captures. Finally it reports $10,
@@ -95,17 +96,13 @@ func (l *linter) checkPatterns(s *step) {
 			l.report(s, 0, offset, "can never match as a pattern, because text outside braces is literal: "+remedy)
 		}
 	case OpRewriteURL:
-		host, rest, _ := cutHost(s.action.args[0]) // Compile has accepted it
-		path, _, _ := strings.Cut(rest, "?")
-		if offset, remedy := foreignSyntax(path); offset >= 0 {
-			l.report(s, 0, len(host)+offset, "can never match as a pattern, because text outside braces is literal: "+remedy)
-		} else if host != "" && host != "localhost" && !strings.ContainsAny(host, ".[") {
-			l.report(s, 0, 0, "takes "+host+" for the request's host: write a slash before it if it is part of the path")
-		}
+		l.checkURLs(s)
 	case OpDeleteQueryPrefix:
 		for i, prefix := range s.match {
 			if strings.HasSuffix(prefix, "*") {
 				l.report(s, i, len(prefix)-1, "can never match as a pattern, because a prefix is literal text: remove the wildcard")
+			} else if strings.HasPrefix(prefix, "^") {
+				l.report(s, i, 0, "can never match as a pattern, because a prefix is literal text: remove the ^")
 			}
 		}
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
@@ -115,6 +112,34 @@ func (l *linter) checkPatterns(s *step) {
 			}
 		}
 	}
+}
+
+// checkURLs checks the templates of RewriteURL.
+func (l *linter) checkURLs(s *step) {
+	const literal = "can never match as a pattern, because text outside braces is literal: "
+	host, rest, _ := cutHost(s.action.args[0]) // Compile has accepted both
+	toHost, _, _ := cutHost(s.action.args[1])
+	path, query, _ := strings.Cut(rest, "?")
+	if offset, remedy := foreignSyntax(path); offset >= 0 {
+		l.report(s, 0, len(host)+offset, literal+remedy)
+	} else if m := patternValue.FindStringIndex(query); m != nil {
+		l.report(s, 0, len(host)+len(path)+len("?=")+m[0], literal+"write {name} for a value")
+	} else if looksLikeSegment(host) {
+		l.report(s, 0, 0, "takes "+host+" for the request's host: write a slash before it if it is part of the path")
+	} else if looksLikeSegment(toHost) {
+		l.report(s, 1, 0, "sets the host to "+toHost+": write a slash before it if it is part of the path, or add a port if it is a host")
+	}
+}
+
+var (
+	patternValue = regexp.MustCompile(`=(?:\*|\(?\.[*+]\)?|:[A-Za-z]\w*)(?:&|$)`)
+	scriptName   = regexp.MustCompile(`\.(?:php|html?|aspx?|jsp|cgi)$`)
+)
+
+// looksLikeSegment reports whether the host of a template is more likely the start of a relative
+// path, as Apache's substitutions often are.
+func looksLikeSegment(host string) bool {
+	return host != "" && host != "localhost" && !strings.ContainsAny(host, ".[:{") || scriptName.MatchString(host)
 }
 
 // patternSyntax returns the offset of a sign that prefix was meant as a pattern,

@@ -62,10 +62,12 @@ func (l *linter) checkOrder(steps []step) {
 		if s.last {
 			continue
 		}
-		if sources = (map[string]*step{}); s.touches()&PathChanged != 0 { // the URL may be different now
-			if failed, lowered = (failedTests{}), -1; s.op == OpLowerPath {
-				lowered = s.rule
-			}
+		sources = map[string]*step{} // the URL may be different now
+		if s.touches()&PathChanged != 0 {
+			failed, lowered = failedTests{}, -1
+		}
+		if s.op == OpLowerPath {
+			lowered = s.rule
 		}
 	}
 }

@@ -127,6 +127,9 @@ func TestLintOrder(t *testing.T) {
 		{actions(rewrite.LowerPath(), template("/caf%C3%A9"), expr(`(?i)^/API/(.*)`), rewrite.AddPathPrefix("/A"), trim("/A")), false},
 		{actions(url("/a?p=1"), url("/a?p=2"), url("x.com/a"), template("/a")), false},
 		{actions(url("/a?p=1"), url("/a?p=2"), url("/a?p=1")), true},
+		{actions(url("/a?p=(.*)")), true},
+		{actions(url("/a?p=:id&q=1")), true},
+		{actions(rewrite.DeleteQueryPrefix("^utm_")), true},
 		{actions(url("/a?p=1"), rewrite.RenameQuery("q", "p"), url("/a?p=1")), false},
 		{actions(template("/a"), url("x.com/a?p={id}")), true},
 		{append(numbered(1000, func(i string) rewrite.Action { return template("/old/" + i) }), template("/old/999")), true},
@@ -135,6 +138,14 @@ func TestLintOrder(t *testing.T) {
 		found := program(c.list...).Lint()
 		if (len(found) > 0) != c.reported || c.reported && (len(found) != 1 || found[0].Index != len(c.list)-1) {
 			t.Errorf("%v: got %v", c.list, found)
+		}
+	}
+}
+
+func TestLintOfARelativeTarget(t *testing.T) {
+	for to, want := range map[string]int{"posts/{id}": 1, "index.php/{id}": 1, "posts:80/{id}": 0, "posts.internal/{id}": 0} {
+		if found := rewrite.MustCompile(rulesOf(rewrite.RewriteURL("/b/{id}", to)), nil).Lint(); len(found) != want {
+			t.Errorf("%s: got %v, want %d findings", to, found, want)
 		}
 	}
 }

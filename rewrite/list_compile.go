@@ -19,6 +19,7 @@ const (
 	maxLists    = 128      // each can copy the whole path of one request; further ones are not indexed
 	maxListed   = 250_000  // prefixes and templates
 	maxListText = 32 << 20 // bytes of their arguments
+	partCost    = 8        // what each parameter or piece of text in a template adds to those bytes
 )
 
 var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes and templates, or %d bytes: "+
@@ -96,7 +97,12 @@ func findLists(steps []step) (lists map[int]*ruleList, offender *step, err error
 			for _, arg := range s.action.args {
 				text += len(arg)
 			}
-			if s.listed, listed = true, listed+max(len(s.match), 1); listed > maxListed || text > maxListText {
+			if s.sub != nil {
+				text += partCost * (len(s.sub.from.parts) + len(s.sub.template.path) + len(s.sub.template.query))
+			}
+			s.listed = true
+			listed += max(len(s.match), 1)
+			if listed > maxListed || text > maxListText {
 				return nil, s, errListsTooLong
 			}
 		}
@@ -116,7 +122,8 @@ func newRuleList(steps []step, start, end int) *ruleList {
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
 		if sub := s.sub; sub != nil {
 			key, filed := sub.from.parts[0].text, below
-			if e.outcome = onMatch; sub.to == nil {
+			e.outcome = onMatch
+			if sub.to == nil {
 				e.outcome = onIrreversible
 			}
 			if sub.from.groups == 0 {

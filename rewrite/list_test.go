@@ -176,6 +176,10 @@ func TestLimitsOfLists(t *testing.T) {
 	}
 	vague := func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/{a}/"+i, "/x") }
 	long := func(i string) rewrite.Action { return rewrite.TrimPathText("/" + i + strings.Repeat("a", 60_000)) }
+	literal := func(i string) rewrite.Action { return rewrite.RewritePath("^/old"+i+"$", "/x") }
+	manyParts := func(i string) rewrite.Action {
+		return rewrite.RewritePathTemplate("/"+i+"/{a}", "/"+strings.Repeat("{a}x", 16_000))
+	}
 	defaults := func(i string) rewrite.Action { return rewrite.DefaultQuery("a"+i, "") }
 	deletes := func(i string) rewrite.Action { return rewrite.DeleteQueryPrefix("a" + i) }
 	for i, c := range []struct {
@@ -190,6 +194,9 @@ func TestLimitsOfLists(t *testing.T) {
 		{numbered(65, listKinds["template"]), "make them consecutive Last rules"},
 		{slices.Repeat(append(lastList(8, listKinds["prefix"]), rewrite.TrimPathPrefix("/x")), 200), ""},
 		{append(numbered(64, defaults), numbered(64, deletes)...), ""},
+		{append(numbered(64, literal), numbered(64, vague)...), ""},
+		{lastList(150, manyParts), "or 33554432 bytes"},
+		{slices.Repeat(actions(rewrite.LowerPath()), 65), "rule 64: LowerPath: more than 64"},
 		{numbered(65, defaults), "rule 64: DefaultQuery: more than 64"},
 		{numbered(65, deletes), "rule 64: DeleteQueryPrefix: more than 64"},
 	} {
@@ -198,4 +205,9 @@ func TestLimitsOfLists(t *testing.T) {
 			t.Errorf("case %d: got %.300v, want %q", i, err, c.fault)
 		}
 	}
+}
+
+func TestAllocsOfALongPathWithAQuery(t *testing.T) {
+	list, in := actions(rewrite.RewritePathTemplate("/a/{r...}", "/b/{r}?x=1")), withPath("/a/"+strings.Repeat("x", 30_000))
+	wantAllocs(t, "reused Scratch", reuseCost(t, 1), runReuse(list, in))
 }

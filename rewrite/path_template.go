@@ -44,6 +44,7 @@ func (p *preparer) prepareTemplates(s *step) {
 func (s *step) setTemplates(from *pathPattern, t template, u *urlPattern, optional int) {
 	if u != nil || !reduceTemplatesToPrefix(s, from, t) {
 		s.sub = &substitution{from: from, back: from, template: t, url: u}
+		s.sub.template.ofURL = s.action.op == OpRewriteURL
 		s.sub.to = s.sub.reversePattern(optional)
 	}
 }

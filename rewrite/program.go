@@ -206,15 +206,16 @@ type hookProgram struct {
 // indexed by the literal text that each path begins with, and by the literal host and query
 // values of [RewriteURL]. A regular expression can be part of it if it is a case-sensitive prefix
 // rewrite or matches one literal path, as ^/old\.html$ does; any other rule ends the list. A hook
-// can have 128 lists, with 250,000 prefixes and templates and 32 MiB of arguments in all. A list
-// keeps 350 to 650 bytes for each rule, besides its text.
+// can have 128 lists, with 250,000 prefixes and templates and 32 MiB of arguments in all, where
+// each piece of a template counts 8 bytes more. A list keeps 330 to 750 bytes for an ordinary rule,
+// the most for a RewriteURL with a host and a query.
 //
 // An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
 // hook is limited to 8,192 instructions, 8 MiB of constants, 64 regular expressions and 64
 // templates, not counting those that are prefix rewrites. Of the templates in a list, only as many
 // count as one request may be compared with in vain, such as those that begin with the same text
-// and a parameter. A hook can have 64 DefaultQuery and 64 DeleteQueryPrefix actions, and query
-// actions can alternate with Last rules 64 times.
+// and a parameter. A hook can have 64 actions each of DefaultQuery, DeleteQueryPrefix and
+// LowerPath, and query actions can alternate with Last rules 64 times.
 //
 // The error is a [RuleErrors] that lists every problem.
 func Compile(rules []Rule, opts *Options) (*Program, error) {
@@ -244,6 +245,10 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 			n++
 		}
 		hook.steps, steps = steps[:n:n], steps[n:]
+	}
+	prog.markWrittenNames()
+	for i := range prog.hooks {
+		hook := &prog.hooks[i]
 		if offender, err := hook.compile(); err != nil {
 			p.errs = append(p.errs, offender.ruleError(err))
 		}

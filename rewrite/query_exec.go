@@ -54,7 +54,7 @@ func (hook *hookProgram) hasOnePass() bool {
 // addDefaults appends the defaults whose names q lacks. It reports false instead if that
 // would be longer than limit.
 func (stage *queryStage) addDefaults(q *queryState, limit int, s *Scratch) bool {
-	var absent [maxDefaults]bool
+	var absent [maxOfAKind]bool
 	size := 0
 	for i, d := range stage.defaults {
 		if _, _, present := query.Locate(q.text, d.name); !present {

@@ -184,7 +184,8 @@ func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *ho
 		others = queryState{noPairs: true}
 	}
 	size := toHost.size(match) + 3*(t.path.size(match)+t.query.size(match)) // if every byte is escaped
-	buf := s.temp(len(lead) + int(min(size, int64(limit))) + len("/&") + len(others.text))
+	size += int64(len(lead) + len("/&") + len(others.text))
+	buf := s.temp(int(min(size, maxKept))) // a Scratch would not keep more, and append can grow it
 	buf = sub.appendExpansion(buf, toHost, inHost, d, match, limit)
 	pathStart := len(buf)
 	if buf = append(buf, lead...); sub.url == nil && t.path.firstByte(d.path, match) != '/' {

@@ -17,6 +17,7 @@ type template struct {
 	path, query templateParts
 	hasQuery    bool // it contains a "?"
 	dropsQuery  bool // it ends in "?", which drops the request's query
+	ofURL       bool // it is the target of RewriteURL
 }
 
 // A templatePart is escaped literal text or a reference to a capture.

@@ -75,7 +75,7 @@ func cutHost(text string) (host, rest string, err error) {
 	case hasScheme(text[:min(end+2, len(text))]):
 		return "", "", &textError{"a scheme", 0, "only what follows ://"}
 	case end == len(text) || text[end] == '?':
-		return "", "", &textError{"no path", end, `"/" for the root, or "/{rest...}" for any path`}
+		return "", "", &textError{"no path", end, `a slash before the path, "/" for the root, or "/{rest...}" for any path`}
 	default:
 		return text[:end], text[end:], nil
 	}

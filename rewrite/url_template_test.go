@@ -298,6 +298,7 @@ func TestInverseOfRewriteURL(t *testing.T) {
 			"Location http://up.internal/posts/2": "http://x.com/index.php?p=2",
 			"Refresh 0; url=/posts/2":             "0; url=/index.php?p=2",
 			"Destination /index.php?p=2":          "/posts/2",
+			"Location http://up.internal/login":   "http://x.com/login",
 			"Location /posts/a%2Fb":               "", "Location /login": "", "Set-Cookie a=1; Path=/posts/1": "",
 		}},
 		{actions(rewrite.RewriteURL("/u/{id}/{rest...}", "/show?view=user&id=n{id}&file={rest}")), "x.com/u/1/a", map[string]string{
@@ -320,6 +321,12 @@ func TestInverseOfRewriteURL(t *testing.T) {
 		}},
 		{actions(rewrite.TrimPathPrefix("/blog"), rewrite.RenameQuery("id", "p"), rewrite.SetHost("y.org"), rewrite.RewriteURL("y.org/?p={id}", "/posts/{id}"), rewrite.AddPathPrefix("/v2")),
 			"x.com/blog/?id=1", map[string]string{"Location /v2/posts/2": "/blog/?p=2"}},
+		{actions(rewrite.TrimPathPrefix("/app"), rewrite.RewriteURL("/p/{id}", "/posts/{id}.html")), "x.com/app/p/1", map[string]string{
+			"Location /login": "/app/login", "Location /posts/2.html": "/app/p/2", "Location /p/2": "",
+		}},
+		{actions(rewrite.KeepQuery("id"), rewrite.RenameQuery("id", "p"), rewrite.RewriteURL("/i?p={id}", "/posts/{id}")), "x.com/i?id=7", map[string]string{"Location /posts/8": ""}},
+		{actions(rewrite.SetQuery("p", "1"), rewrite.RewriteURL("/i?p={id}", "/posts/{id}")), "x.com/i", map[string]string{"Location /posts/8": ""}},
+		{actions(rewrite.DefaultQuery("p", "1"), rewrite.RewriteURL("/i?p={id}", "/posts/{id}")), "x.com/i", map[string]string{"Location /posts/8": "/i?p=8"}},
 		{actions(rewrite.LowerPath(), rewrite.TrimPathPrefix("/app")), "x.com/App/Cart", map[string]string{
 			"Location /Pay": "/App/Pay", "Set-Cookie a=1; Path=/": "a=1; Path=/App",
 		}},

@@ -20,7 +20,7 @@ func Validate(rules []Rule, opts *Options) error {
 // assumes the worst: that every parameter of a path action adds three branches,
 // that no two branches share code, and that every byte is escaped.
 func mayBeTooLarge(rules []Rule) bool {
-	if len(rules) > maxDefaults {
+	if len(rules) > min(maxOfAKind, maxRegexps, maxTemplates, maxPasses) {
 		return true
 	}
 	var branches, length, text int64 = 1, 1, 1

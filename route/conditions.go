@@ -13,7 +13,8 @@ import "fmt"
 //
 // Routes with the same pattern are indexed by their Equals conditions, so a lookup
 // among any number that differ in those values tests only the routes that have the
-// request's. Routes that differ in other ways are tested one after the other.
+// request's. Routes that differ in other ways, or by the names that they test, are tested
+// one after the other.
 type Conditions struct {
 	// Scheme is "http", "https", or empty for both.
 	Scheme string

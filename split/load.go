@@ -61,7 +61,7 @@ func (p *Picker) drawOther(i int, random uint64) int {
 // This is consistent hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, 2018).
 //
 // A percent below 100 counts as 100, and one above 1,000,000 as that. load is as for
-// [Picker.PickLeast], which a hash of 0 falls back to, but is called up to three times for each
+// [Picker.PickLeast], which a hash of 0 falls back to, but is called up to four times for each
 // backend. Its answers may change in between.
 //
 // The errors are those of Pick. An invalid backend keeps its keys, and gets no others.

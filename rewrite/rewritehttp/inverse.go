@@ -12,7 +12,8 @@ import (
 // WithInverse is like [With], but also records the rewrite so that
 // [ModifyResponse] can reverse-map the response. client and u are the URLs
 // before and after the rewrite, and result is from Apply or Result.Then. It
-// allocates once, for the request together with its URL and context.
+// allocates once, for the request together with its URL and context, so
+// work that keeps the context also keeps the request from being collected.
 //
 // If r already came from WithInverse, the original client URL is kept. The two
 // results are combined if r's URL has not changed in between, or if the new

@@ -337,3 +337,12 @@ func TestWithInverseIsWith(t *testing.T) {
 		t.Errorf("%v allocations, With makes %v", n, with)
 	}
 }
+
+func TestPrintingTheContextShowsNoHeaders(t *testing.T) {
+	r := httptest.NewRequest("GET", "/a", nil)
+	r.Header.Set("Authorization", "secret")
+	u := rewrite.URL{Scheme: "http", Host: "x.com", Path: "/a"}
+	if text := fmt.Sprint(rewritehttp.WithInverse(r, u, u, rewrite.Result{}).Context()); strings.Contains(text, "secret") {
+		t.Errorf("the context prints as %s", text)
+	}
+}

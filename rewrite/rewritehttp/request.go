@@ -2,6 +2,7 @@ package rewritehttp
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -131,6 +132,9 @@ type copyContext struct {
 	context.Context
 	url url.URL
 }
+
+// String keeps a handler that logs its context from logging the request and its headers.
+func (d *copyContext) String() string { return fmt.Sprint(d.Context) + ".WithValue(rewritehttp)" }
 
 type copyKey struct{}
 

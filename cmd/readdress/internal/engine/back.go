@@ -107,6 +107,9 @@ func (r *Rewritten) describeReversal() string {
 	if cut, put, ok := r.Result.Splice(); ok {
 		return "the rewrite replaced " + quote(r.Client.Path[:cut]) + " with " + quote(r.Upstream.Path[:put])
 	}
+	if prefix := rewrite.NewInverse(r.Client, r.Upstream, r.Result).Prefix(); prefix != "" {
+		return "the rewrite removed " + prefix + " and changed the case of the rest"
+	}
 	if _, mapped := rewrite.NewInverse(r.Client, r.Upstream, r.Result).Location(r.Upstream.Path); mapped {
 		return "a template rewrote the path, so paths that match its target are mapped back"
 	}
