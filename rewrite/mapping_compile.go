@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata"
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/errlist"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
@@ -107,7 +108,7 @@ func (c *mappingCompiler) compile(m Mapping) compiledMapping {
 	}{{"from", m.From, &out.from}, {"to", m.To, &out.to}} {
 		var err error
 		if i := strings.IndexByte(p.text, '$'); i >= 0 {
-			err = &textError{"a $ (variables are not supported)", i, "the text itself, or %24 for a dollar sign"}
+			err = cause.Unsupportedf("%w", &textError{"a $ (variables are not supported)", i, "the text itself, or %24 for a dollar sign"})
 		} else if *p.url, err = c.parseLiteral(p.text); err == nil {
 			continue
 		}

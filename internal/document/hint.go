@@ -66,3 +66,12 @@ func (f *File) likelyCause(problem string, line int) *Error {
 	}
 	return nil
 }
+
+// IsTemplate reports whether the line of a position has an action of a template.
+func (f *File) IsTemplate(at Position) bool {
+	if at.Line < 1 || at.Line > len(f.lines) {
+		return false
+	}
+	text, _, _ := strings.Cut(f.text[f.lines[at.Line-1]:], "\n")
+	return strings.Contains(text, "{{")
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp/syntax"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/quoted"
 )
 
@@ -38,7 +39,7 @@ func (l Limits) OrDefaults() Limits {
 // fold is set. A syntax error wraps a *syntax.Error.
 func (l Limits) Parse(text string, fold bool) (*Expr, error) {
 	if most := l.OrDefaults().PatternBytes; len(text) > most {
-		return nil, fmt.Errorf("%s is %d bytes long: at most %d; write a shorter expression%s",
+		return nil, cause.Unsupportedf("%s is %d bytes long: at most %d; write a shorter expression%s",
 			quote(text), len(text), most, setBy("PatternBytes", most != defaults.PatternBytes))
 	}
 	flags := syntax.Perl
@@ -62,7 +63,7 @@ func (l Limits) Allowance(e *Expr, anchors int) (int, error) {
 	n, _ := instructions(e.tree.Simplify())
 	n += anchors + 2 // every program has one instruction to fail and one to match
 	if n > l.Instructions {
-		return 0, fmt.Errorf("%s compiles to %d instructions: at most %d, because each costs time for every byte; "+
+		return 0, cause.Unsupportedf("%s compiles to %d instructions: at most %d, because each costs time for every byte; "+
 			"write a simpler expression or smaller repeats%s", quote(e.text), n, l.Instructions, setBy("Instructions", l.Instructions != defaults.Instructions))
 	}
 	return l.Budget / n, nil

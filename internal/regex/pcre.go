@@ -11,9 +11,10 @@ import (
 
 // An Error says why an expression cannot be parsed.
 type Error struct {
-	Offset int    // in the expression; 0 if it is not known
-	Detail string // what is wrong
-	Advice string // the routes to write instead if the expression is a path; often empty
+	Offset   int    // in the expression; 0 if it is not known
+	Detail   string // what is wrong
+	Advice   string // the routes to write instead if the expression is a path; often empty
+	OnlyPCRE bool   // PCRE would accept the expression
 }
 
 // Error returns the detail and the advice.
@@ -22,6 +23,11 @@ func (e *Error) Error() string {
 		return e.Detail
 	}
 	return e.Detail + "; " + e.Advice
+}
+
+// WithoutAdvice returns e for an expression that is not a path.
+func (e *Error) WithoutAdvice() error {
+	return &Error{Offset: e.Offset, Detail: e.Detail, OnlyPCRE: e.OnlyPCRE}
 }
 
 // explain returns the Error for a text on which package syntax failed with err.
@@ -70,7 +76,7 @@ func unsupported(text string) *Error {
 		if name != "comment" && !isBalanced(text) { // PCRE rejects it too
 			return &Error{Detail: "the parentheses do not match: add the missing one"}
 		}
-		return &Error{Offset: at, Detail: fmt.Sprintf("RE2 has no %s: %s at offset %d%s", name, text[at:at+size], at, remedy)}
+		return &Error{Offset: at, OnlyPCRE: true, Detail: fmt.Sprintf("RE2 has no %s: %s at offset %d%s", name, text[at:at+size], at, remedy)}
 	}
 	for at, token := range tokens(text) {
 		if end := at + len(token); isQuantifier(token) && strings.HasPrefix(text[end:], "+") {

@@ -4,12 +4,12 @@ package variable
 
 import (
 	"cmp"
-	"fmt"
 	"net/textproto"
 	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/hostname"
 )
 
@@ -127,7 +127,7 @@ func Parse(text string, lookup func(name string) Func) (pieces []Piece, err erro
 	for _, match := range reference.FindAllStringIndex(text, -1) {
 		p := Piece{Text: text[from:match[0]], Name: strings.Trim(text[match[0]:match[1]], "${}")}
 		if p.Value = lookup(p.Name); p.Value == nil {
-			return nil, fmt.Errorf("the variable $%.64s is unsupported: use one such as $scheme, $host or $request_uri", p.Name)
+			return nil, cause.Unsupportedf("the variable $%.64s is unsupported: use one such as $scheme, $host or $request_uri", p.Name)
 		}
 		pieces, from = append(pieces, p), match[1]
 	}

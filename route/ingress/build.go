@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -56,7 +57,7 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 			})
 		}
 		if e.lacksWeight() {
-			report(i, Problem{Severity: Note, Code: CodeNoWeight, Source: e.Source, Detail: "every backend has weight 0, so the path answers 500: set Weight to 1 or more"})
+			report(i, Problem{Severity: Note, Code: CodeNoWeight, Status: 500, Source: e.Source, Detail: "every backend has weight 0, so the path answers 500: set Weight to 1 or more"})
 		}
 		value, err := mk(e, &compiled)
 		if err != nil {
@@ -109,7 +110,7 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 	}
 	for _, s := range shadows {
 		winner, loser := entries[s.By], entries[s.Route]
-		p := Problem{Severity: Warning, Code: CodeShadowed, Source: loser.Source, Related: []Source{winner.Source}}
+		p := Problem{Severity: Warning, Code: CodeShadowed, Nature: NoEffect, Source: loser.Source, Related: []Source{winner.Source}}
 		which := ""
 		if winner.Source == (Source{}) {
 			which = fmt.Sprintf(" (entry %d)", indexes[s.By])
@@ -117,6 +118,7 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 		switch reachable[pathOf(loser)]--; {
 		case s.Equal && winner.Pattern.Priority == loser.Pattern.Priority:
 			p.Detail = "an earlier entry" + which + " has the same host, path and conditions and gets all requests"
+			p.Err = cause.ErrDuplicate
 		case loser.Source == Source{} || reachable[pathOf(loser)] == 0 && !loser.Source.isDefault():
 			p.Detail = fmt.Sprintf("the route %.128q%s is tried first and gets all requests", winner.Pattern, which)
 		default:

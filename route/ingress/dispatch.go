@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/internal/cause"
 )
 
 // dialects are the class names of the controllers whose annotations packages
@@ -167,7 +169,8 @@ func (t *Translation) excuseUnusedBackends() {
 	var forwards map[Source]bool // by path
 	for i := range t.Problems {
 		p := &t.Problems[i]
-		if p.Severity != Error || p.Code != CodeUnknownService && p.Code != CodeUnknownPort && p.Code != CodeUnresolvedPort {
+		why, ok := p.Err.(*cause.Backend)
+		if !ok || p.Code != CodeUnknownService && p.Code != CodeUnknownPort && p.Code != CodeUnresolvedPort {
 			continue
 		}
 		if forwards == nil {
@@ -180,8 +183,7 @@ func (t *Translation) excuseUnusedBackends() {
 			}
 		}
 		if used, served := forwards[p.Source]; served && !used {
-			fault, _, _ := strings.Cut(p.Detail, ": ")
-			p.Severity, p.Detail = Note, fault+", but the path forwards no request"
+			p.Severity, p.Status, p.Detail = Note, 0, why.Fault+", but the path forwards no request"
 		}
 	}
 }

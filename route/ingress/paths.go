@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/hostname"
 )
 
@@ -66,7 +67,7 @@ type walker struct {
 }
 
 func (w *walker) report(s Severity, code Code, at Source, format string, args ...any) {
-	w.problems = append(w.problems, Problem{Severity: s, Code: code, Source: at, Detail: fmt.Sprintf(format, args...)})
+	w.problems = append(w.problems, Problem{Severity: s, Code: code, Nature: code.Nature(), Source: at, Detail: fmt.Sprintf(format, args...)})
 }
 
 func warnIf(needsAction bool) Severity {
@@ -125,7 +126,7 @@ func (w *walker) defaults() {
 
 func (w *walker) resolve(at Source, ref *BackendRef) Backend {
 	if ref == nil {
-		w.report(Error, CodeNoBackend, at, "there is no backend: requests are answered with 500; write backend.service")
+		w.problems = append(w.problems, unresolved(CodeNoBackend, at, cause.Backend{Fault: "there is no backend", Advice: "write backend.service"}))
 		return Backend{Weight: 1, Invalid: true}
 	}
 	backend, problems := w.c.Resolve(w.in.Namespace, *ref)
@@ -134,6 +135,11 @@ func (w *walker) resolve(at Source, ref *BackendRef) Backend {
 		w.problems = append(w.problems, p)
 	}
 	return backend
+}
+
+// unresolved returns the problem of a backend that is invalid.
+func unresolved(code Code, at Source, why cause.Backend) Problem {
+	return Problem{Code: code, Nature: code.Nature(), Source: at, Detail: why.Answered(500), Err: &why, Status: 500}
 }
 
 // Resolve is a helper for rewriters, like dekube's resolve_backend. It returns
@@ -146,24 +152,32 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 		Service: Service{Namespace: namespace, Name: ref.Service, Port: ref.Port, PortName: ref.PortName},
 		Scheme:  "http", Weight: 1,
 	}
-	invalid := func(code Code, format string, args ...any) (Backend, []Problem) {
+	invalid := func(code Code, why cause.Backend) (Backend, []Problem) {
 		b.Invalid = true
-		return b, []Problem{{Code: code, Detail: fmt.Sprintf(format, args...) + ": requests are answered with 500"}}
+		p := unresolved(code, Source{}, why)
+		if code == CodeUnknownService {
+			p.Missing = ObjectRef{Kind: "Service", Namespace: namespace, Name: ref.Service}
+		}
+		return b, []Problem{p}
+	}
+	fault := func(format string, args ...any) cause.Backend {
+		return cause.Backend{Fault: fmt.Sprintf(format, args...)}
 	}
 	switch {
 	case ref.IsResource:
 		b.Service = Service{}
-		return invalid(CodeResourceBackend, "the backend is a resource, %s %.64q, not a Service", ref.Resource.Kind, ref.Resource.Name)
+		return invalid(CodeResourceBackend, fault("the backend is a resource, %s %.64q, not a Service", ref.Resource.Kind, ref.Resource.Name))
 	case !hostname.IsLabel(ref.Service):
-		return invalid(CodeBadName, "%.64q is not a valid Service name", ref.Service)
+		return invalid(CodeBadName, cause.Backend{Fault: fmt.Sprintf("%.64q is not a valid Service name", ref.Service), Quoted: ref.Service})
 	case !hostname.IsLabel(namespace):
-		return invalid(CodeBadName, "%.64q is not a valid namespace name", namespace)
+		return invalid(CodeBadName, cause.Backend{Fault: fmt.Sprintf("%.64q is not a valid namespace name", namespace), Quoted: namespace})
 	}
+
 	var info ServiceInfo
 	known := false
 	if c != nil && c.Service != nil {
 		if info, known = c.Service(namespace, ref.Service); !known && c.AssumePort == nil {
-			return invalid(CodeUnknownService, "there is no Service %s in namespace %s", ref.Service, namespace)
+			return invalid(CodeUnknownService, fault("there is no Service %s in namespace %s", ref.Service, namespace))
 		}
 	}
 	if c != nil && c.AssumePort != nil && len(info.Ports) == 0 {
@@ -176,7 +190,9 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 	case ref.PortName != "":
 		b.Service.Port = namedPort(info, known, ref.PortName)
 		if b.Service.Port == 0 {
-			return invalid(CodeUnresolvedPort, "port %.64q of Service %s is not known: write its number", ref.PortName, ref.Service)
+			why := fault("port %.64q of Service %s is not known", ref.PortName, ref.Service)
+			why.Advice, why.Quoted = "write its number", ref.PortName
+			return invalid(CodeUnresolvedPort, why)
 		}
 		if !known {
 			problems = append(problems, Problem{Severity: Warning, Code: CodeUnresolvedPort, Detail: fmt.Sprintf(
@@ -186,9 +202,9 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 		b.Service.Port = 80
 		problems = append(problems, Problem{Severity: Warning, Code: CodeDefaultPort, Detail: "the backend has no port, so 80 is used"})
 	case ref.Port < 0 || ref.Port > 65535:
-		return invalid(CodeUnknownPort, "%d is not a valid port: write 1 to 65535", ref.Port)
+		return invalid(CodeUnknownPort, cause.Backend{Fault: fmt.Sprintf("%d is not a valid port", ref.Port), Advice: "write 1 to 65535"})
 	case known && !slices.ContainsFunc(info.Ports, func(p ServicePort) bool { return p.Number == ref.Port }):
-		return invalid(CodeUnknownPort, "Service %s has no port %d", ref.Service, ref.Port)
+		return invalid(CodeUnknownPort, fault("Service %s has no port %d", ref.Service, ref.Port))
 	}
 	b.Upstream = ref.Service + "." + namespace + ".svc." + c.domain() + ":" + strconv.Itoa(b.Service.Port)
 	return b, problems

@@ -139,7 +139,7 @@ func (p *protector) report(g, detour *candidate) {
 		code, remedy = CodeDropped, "correct what keeps the path from being served"
 	}
 	p.problems = append(p.problems, Problem{
-		Severity: Warning, Code: code, Source: g.Source, Related: []Source{detour.Source},
+		Severity: Warning, Code: code, Nature: code.Nature(), Status: 500, Source: g.Source, Related: []Source{detour.Source},
 		Detail: fmt.Sprintf("%s would forward its requests without its protection, so %.64q answers 500 under %s: %s",
 			broader, g.Pattern.Path, cmp.Or(detour.Pattern.Host, "unknown hosts"), remedy),
 	})

@@ -174,7 +174,7 @@ func (p *protector) closeHost(h *hostRoutes) {
 	for _, r := range h.list {
 		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.targets(), isGuarded) }) {
 			r.Close(CodeBypass)
-			p.problems = append(p.problems, Problem{Code: CodeBypass, Source: r.Source,
+			p.problems = append(p.problems, Problem{Code: CodeBypass, Status: 500, Source: r.Source,
 				Detail: "too many protected paths overlap the routes of this host to check them, so the path answers 500: use fewer paths, or more hosts"})
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/route"
 )
 
@@ -31,7 +32,7 @@ func (t *Translation) dropCompanions() {
 		winner := winners[key]
 		if e.When.Scheme != "" && winner != nil && winner.Source.Object() != e.Source.Object() && !e.isProtected() {
 			t.Problems = append(t.Problems, Problem{
-				Severity: Warning, Code: CodeShadowed, Source: e.Source, Related: []Source{winner.Source},
+				Severity: Warning, Code: CodeShadowed, Nature: NoEffect, Source: e.Source, Related: []Source{winner.Source}, Err: cause.ErrDuplicate,
 				Detail: "an earlier object has the same host, path and conditions: it gets all requests, of either scheme",
 			})
 			continue

@@ -87,51 +87,51 @@ type Code string
 const (
 	// CodeNoHost: a rule has no host, so it serves every host that has no matching
 	// Ingress path of its own. Fix: set the host, unless you want a catch-all.
-	CodeNoHost Code = "no-host"
+	CodeNoHost Code = "no-host" // traits: Quirk, Universal
 	// CodeNoPath: a path is missing and defaults to "/". Fix: set the path.
-	CodeNoPath Code = "no-path"
+	CodeNoPath Code = "no-path" // traits: Universal
 	// CodeNoRule: an Ingress or rule has nothing to serve. Fix: add a path with a
 	// backend.
-	CodeNoRule Code = "no-rule"
+	CodeNoRule Code = "no-rule" // traits: Drops, Overlaid
 	// CodePathType: an unknown pathType is treated as Prefix. Fix: use Exact, Prefix or
 	// ImplementationSpecific.
 	CodePathType Code = "path-type"
 	// CodeNoBackend: a path has no backend and answers 500; a null path is skipped.
 	// Fix: set backend.service with a name and a port.
-	CodeNoBackend Code = "no-backend"
+	CodeNoBackend Code = "no-backend" // traits: Drops
 	// CodeDefaultBackend: a default backend gets the requests that no other route
 	// matches. Fix: none is needed if that is intended.
-	CodeDefaultBackend Code = "default-backend"
+	CodeDefaultBackend Code = "default-backend" // traits: Quirk, Universal
 	// CodeDefaultPort: a backend has no port, so 80 is used. Fix: set the port.
 	CodeDefaultPort Code = "default-port"
 	// CodeUnresolvedPort: a named port cannot be resolved, so requests answer 500. If
 	// the Service is unknown, http and https are taken for 80 and 443 with a warning.
 	// Fix: use the port number, or provide the Service.
-	CodeUnresolvedPort Code = "unresolved-port"
+	CodeUnresolvedPort Code = "unresolved-port" // traits: Overlaid
 	// CodeUnknownPort: the Service has no such port, so requests answer 500. Fix: use a
 	// port from its spec.ports.
-	CodeUnknownPort Code = "unknown-port"
+	CodeUnknownPort Code = "unknown-port" // traits: Overlaid
 	// CodeUnknownService: a Service does not exist, so requests answer 500.
 	// Fix: correct the name or provide the Service; given one, the tool expects all.
 	CodeUnknownService Code = "unknown-service"
 	// CodeResourceBackend: a backend is not a Service, so requests answer 500. Fix: use
 	// backend.service.
-	CodeResourceBackend Code = "resource-backend"
+	CodeResourceBackend Code = "resource-backend" // traits: Unsupported
 	// CodeBadName: a Service name or namespace is invalid, so requests answer 500.
 	// Fix: use at most 63 lower-case letters, digits and hyphens.
-	CodeBadName Code = "bad-name"
+	CodeBadName Code = "bad-name" // traits: Overlaid
 	// CodeDuplicateIngress: an Ingress repeats the namespace and name of another and is
 	// not served. Fix: pass each object once.
 	CodeDuplicateIngress Code = "duplicate-ingress"
 	// CodeUnmatched: no dialect claims an Ingress, so it is not served. Fix: set a
 	// known class, or map the class in Cluster.Classes.
-	CodeUnmatched Code = "unmatched"
+	CodeUnmatched Code = "unmatched" // traits: Unread
 	// CodeUnregistered: the dialect of an Ingress's class is not registered, so it is
 	// not served. Fix: register its Rewriter, or change the class.
-	CodeUnregistered Code = "unregistered-class"
+	CodeUnregistered Code = "unregistered-class" // traits: Unread
 	// CodeBadEntry: a path, condition or rule does not compile. Fix: correct the value
 	// named in the message.
-	CodeBadEntry Code = "bad-entry"
+	CodeBadEntry Code = "bad-entry" // traits: Misdirects
 	// CodeNoWeight: all backends of an entry have weight 0, so it answers 500.
 	// Fix: give a backend a Weight of 1 or more.
 	CodeNoWeight Code = "no-weight"
@@ -145,7 +145,7 @@ const (
 	CodeRouteNeverMatches Code = "route-never-matches"
 	// CodeShadowed: a route is unreachable because another gets all its requests.
 	// Fix: remove one, or change its host, path or conditions.
-	CodeShadowed Code = "shadowed"
+	CodeShadowed Code = "shadowed" // traits: NoEffect, Rivalry
 	// CodeBypass: a broader route, such as a default backend or one under an alias,
 	// leads to the Service of a guarded or closed path, so that path answers 500 there.
 	// Fix: serve the path under that host too, or narrow the other route.
@@ -153,7 +153,7 @@ const (
 	// CodeDropped: a guarded path is not served, for example because its object could not
 	// be read, so it answers 500 where a broader route would get its requests.
 	// Fix: correct the other problems of the object.
-	CodeDropped Code = "guard-dropped"
+	CodeDropped Code = "guard-dropped" // traits: Unsupported
 	// CodeUnenforced: a guarded entry was stored or converted without what enforces
 	// it, so it answers 500. Fix: load the manifests again, or configure the guard in
 	// the new proxy and restore the backends.
@@ -169,7 +169,8 @@ const (
 	CodeCaller Code = "caller"
 )
 
-// A Problem is a diagnostic for the owner of an object. It implements error.
+// A Problem is a diagnostic for the owner of an object. It implements error. Its Detail is for
+// people and may change in any release, so code should use the other fields.
 type Problem struct {
 	Severity Severity
 	Code     Code
@@ -179,6 +180,13 @@ type Problem struct {
 	Related  []Source       // other locations involved
 	Err      error          // the underlying error, or nil
 	Remedy   *Remedy        // the advice in Detail that names options, or nil; see [Problem.Reword]
+
+	Nature Nature `json:",omitzero"`
+	// Missing, unless it is zero, is the object that was looked for and not found. The Name of a
+	// Traefik Middleware can be a reference such as namespace-name@provider, without a Namespace.
+	Missing ObjectRef `json:",omitzero"`
+	// Status, unless it is 0, is what requests are answered with because of the problem.
+	Status int `json:",omitzero"`
 }
 
 // Error returns the problem in one line: severity, place, code and detail.

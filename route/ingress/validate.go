@@ -55,18 +55,19 @@ func (t *Translation) Validate(c *Cluster) {
 }
 
 func badEntry(e *Entry, err error) Problem {
-	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: err.Error() + "; the path answers 500", Err: err}
+	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: err.Error() + "; the path answers 500", Err: err, Status: 500, Nature: natureOf(err)}
 	if rule, ok := errors.AsType[*rewrite.RuleError](err); ok {
 		p.Origin = rule.Origin
 	}
 	if errors.Is(err, rewrite.ErrNoAllowedHosts) {
-		p.Remedy = Suggest(OptionAllowedHosts)
+		p.Remedy, p.Nature = Suggest(OptionAllowedHosts), Unsupported
 	}
 	return p
 }
 
 func badRoute(e *Entry, fault *route.RouteError) Problem {
 	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: fault.Field + ": " + fault.Err.Error(), Err: &LeftOutError{e.Pattern, fault}}
+	p.Nature = natureOf(fault.Err)
 	switch fault.Field {
 	case "Pattern.Host": // no request has such a host
 		p.Origin.Key, p.Err = "host", fault

@@ -116,7 +116,7 @@ func (s *settings) reportRewrites(severity ingress.Severity, list annotation.Err
 	for _, e := range list {
 		p := ingress.Problem{Severity: severity, Code: CodeRewrite, Source: s.Source, Detail: e.Detail, Err: e}
 		if errors.Is(e.Err, rewrite.ErrNoAllowedHosts) {
-			p.Remedy = ingress.Suggest(ingress.OptionAllowedHosts)
+			dialect.Advise(&p, ingress.Suggest(ingress.OptionAllowedHosts))
 			p.Detail = "lets the request choose the host: " + p.Remedy.String()
 		}
 		if e.Key != "" {

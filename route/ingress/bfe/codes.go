@@ -26,7 +26,7 @@ const (
 	CodeRedirect ingress.Code = "bfe-redirect"
 	// CodeRedirectHosts: redirect.url-from-query only redirects within the same host,
 	// to prevent open redirects. Fix: list other hosts in Options.RedirectHosts.
-	CodeRedirectHosts ingress.Code = "bfe-redirect-hosts"
+	CodeRedirectHosts ingress.Code = "bfe-redirect-hosts" // traits: Unsupported
 	// CodePath: a path contains "*", which the controller rejects, and is not served.
 	// Fix: remove the "*"; the path is already a prefix.
 	CodePath ingress.Code = "bfe-path"
@@ -38,7 +38,7 @@ const (
 	CodeStripShort ingress.Code = "bfe-strip-short"
 	// CodeUnknown: BFE's controller has no annotation of this name. Fix: correct the
 	// name or remove the annotation.
-	CodeUnknown ingress.Code = "bfe-unknown"
+	CodeUnknown ingress.Code = "bfe-unknown" // traits: NoEffect, Naming
 )
 
 // Codes of problems with the data of mod_rewrite, which Write and Read report.

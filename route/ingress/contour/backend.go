@@ -73,7 +73,7 @@ func (f field) backends(e *ingress.Entry, services []Service) {
 func (f field) backend(s *Service) ingress.Backend {
 	b, problems := f.cluster.Resolve(f.Source.Namespace, ingress.BackendRef{Service: s.Name, Port: s.Port})
 	for _, p := range problems {
-		f.Add(p.Severity, p.Code, f.at, "%s", p.Detail)
+		f.Adopt(p, f.at)
 	}
 	if s.Protocol != "" && schemes[s.Protocol] == "" {
 		f.child("protocol").warn(CodeUnknown, "%.64q is not a valid protocol: write tls, h2 or h2c", s.Protocol)

@@ -14,10 +14,10 @@ const (
 	// CodeInclude: an include is missing, cyclic, a root, or has an exact or regex
 	// condition. Requests for a missing or root include answer 500. Fix: include an
 	// HTTPProxy that has no virtualhost, under a prefix condition.
-	CodeInclude ingress.Code = "contour-include"
+	CodeInclude ingress.Code = "contour-include" // traits: Misdirects
 	// CodeOrphan: an HTTPProxy has no virtualhost and no root includes it, so it is not
 	// served. Fix: include it, or add a virtualhost.
-	CodeOrphan ingress.Code = "contour-orphan"
+	CodeOrphan ingress.Code = "contour-orphan" // traits: Drops
 	// CodeLimit: the includes of a root expand to too many routes, and the excess is
 	// not served. Fix: include each object once.
 	CodeLimit ingress.Code = "contour-limit"
@@ -45,28 +45,28 @@ const (
 	// CodeRegexFirst: Contour and Compat mode try regular expressions before prefixes,
 	// longest first. Strict tries them after prefixes, in written order. Fix: use
 	// expressions that overlap no other route.
-	CodeRegexFirst ingress.Code = "contour-regex-first"
+	CodeRegexFirst ingress.Code = "contour-regex-first" // traits: Quirk, Comparison
 	// CodeGlues: a replacement is joined without a slash: replacing "/" with /app turns
 	// /x into /appx. Fix: end the replacement with a slash.
 	CodeGlues ingress.Code = "contour-glues"
 	// CodeDynamic: a header value uses an Envoy variable, such as %REQ(name)%, and is
 	// not set. If the header is Host, the route answers 500. Fix: use a literal value.
-	CodeDynamic ingress.Code = "contour-dynamic"
+	CodeDynamic ingress.Code = "contour-dynamic" // traits: Unsupported
 	// CodeCookie: only the first of the cookieRewritePolicies is used, and it applies
 	// to every cookie. Fix: use one policy that rewrites the path or domain.
-	CodeCookie ingress.Code = "contour-cookie"
+	CodeCookie ingress.Code = "contour-cookie" // traits: Unsupported
 	// CodeGuard: a policy restricts access. readdress cannot enforce it, so the
 	// affected routes answer 500. Fix: implement it in the proxy and list it in
 	// Options.Handled.
 	CodeGuard ingress.Code = "contour-guard"
 	// CodeMirror: a mirror service gets no requests. Fix: mirror in the proxy.
-	CodeMirror ingress.Code = "contour-mirror"
+	CodeMirror ingress.Code = "contour-mirror" // traits: Unsupported
 	// CodeWeight: a weight is out of range and is clamped. Fix: use 0 to 1,000,000.
 	CodeWeight ingress.Code = "contour-weight"
 	// CodeUnsupported: an unsupported field is not applied. If it answers in place of
 	// the Service, the route answers 500. Fix: implement it in the
 	// proxy and list it in Options.Handled.
-	CodeUnsupported ingress.Code = "contour-unsupported"
+	CodeUnsupported ingress.Code = "contour-unsupported" // traits: Unsupported, Unapplied
 )
 
 // The codes of Ingresses, and those of both.
@@ -85,5 +85,5 @@ const (
 	CodeUnknown ingress.Code = "contour-unknown"
 	// CodeIgnored: a setting that does not affect URLs, such as a health check, is ignored.
 	// Fix: none is needed.
-	CodeIgnored ingress.Code = "contour-ignored"
+	CodeIgnored ingress.Code = "contour-ignored" // traits: Unsupported, Unapplied
 )

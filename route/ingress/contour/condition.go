@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -68,12 +69,12 @@ func (m *match) entry() ingress.Entry {
 
 // A fault is an invalid condition.
 type fault struct {
-	at     rewrite.Origin
-	detail string
+	at  rewrite.Origin
+	err error
 }
 
 func (f field) fault(format string, args ...any) *fault {
-	return &fault{f.at, fmt.Sprintf(format, args...)}
+	return &fault{f.at, fmt.Errorf(format, args...)}
 }
 
 const unknownCondition = "this condition is unknown: check the spelling"
@@ -159,7 +160,7 @@ func (m *match) joinPath(f field, k kind, value string) *fault {
 	switch x, err := regex.Parse(value); {
 	case err != nil:
 		m.path, f.at.Offset = before+regex.Beginning(value), err.Offset
-		return f.fault("%v", err)
+		return &fault{f.at, err}
 	case before != "":
 		value = regexp.QuoteMeta(before) + "(?:" + strings.TrimPrefix(value, "^") + ")"
 	case x.Prefix() != "" && x.Prefix()[0] != '/':
@@ -189,11 +190,11 @@ func (v *ValueCondition) addTo(list *[]route.Condition, f field, name string) *f
 	case v.Name == "":
 		return f.fault("the name is missing")
 	case v.NotExact != "" || v.NotContains != "":
-		return f.fault("notexact and notcontains are unsupported: remove the condition, and add a route for the excluded value")
+		return &fault{f.at, cause.Unsupportedf("notexact and notcontains are unsupported: remove the condition, and add a route for the excluded value")}
 	case len(tests) != 1:
 		return f.fault("there are %d tests: write exactly one", len(tests))
 	case v.TreatMissingAsEmpty && v.Regex != "":
-		return f.fault("treatMissingAsEmpty is unsupported with regex: remove it")
+		return &fault{f.at, cause.Unsupportedf("treatMissingAsEmpty is unsupported with regex: remove it")}
 	case name == "header" && (v.Prefix != "" || v.Suffix != ""):
 		return f.fault("a header condition has no prefix or suffix: use regex")
 	case v.Regex != "":

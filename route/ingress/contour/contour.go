@@ -63,7 +63,7 @@ func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster) {
 		e.Pattern.Type = route.Regex
 		if _, err := regex.Parse(p.Path); err != nil {
 			report := s.For(p.Source)
-			if report.Unroutable(&e.Pattern, CodePath, rewrite.Origin{Key: "path", Offset: err.Offset}, err.Error()) {
+			if report.Unroutable(&e.Pattern, CodePath, rewrite.Origin{Key: "path", Offset: err.Offset}, err) {
 				s.Out.Entries = append(s.Out.Entries, report.ClosedEntry(p, e.Pattern))
 			}
 			return

@@ -96,8 +96,8 @@ func (f field) error(code ingress.Code, format string, args ...any) {
 	f.Error(code, f.at, format, args...)
 }
 
-func (f field) fail(c class.Class, code ingress.Code, format string, args ...any) {
-	f.Fail(c, code, f.at, format, args...)
+func (f field) fail(c class.Class, code ingress.Code, format string, args ...any) *ingress.Problem {
+	return f.Fail(c, code, f.at, format, args...)
 }
 
 // unread gives each child of f that was not decoded the outcome of its class.

@@ -47,7 +47,7 @@ func (f field) headers(policy string, p *HeadersPolicy, s *Service) (ops []ingre
 		case name == "host":
 			item.fail(c, CodeUnsupported, "a response has no Host header: remove it")
 		case err != nil:
-			item.fail(c, CodeUnsupported, "%v", err)
+			item.fail(c, CodeUnsupported, "%v", err).Nature = ingress.Mistake
 		default:
 			ops = append(ops, ingress.HeaderOp{Name: h.Name, Value: value})
 		}
@@ -56,7 +56,7 @@ func (f field) headers(policy string, p *HeadersPolicy, s *Service) (ops []ingre
 	for i, name := range p.Remove {
 		switch err := token.CheckField(name, ""); {
 		case err != nil:
-			f.item("remove", i).fail(class.Header, CodeUnsupported, "%v", err)
+			f.item("remove", i).fail(class.Header, CodeUnsupported, "%v", err).Nature = ingress.Mistake
 		case policy == requestHeaders && strings.EqualFold(name, "Host"):
 			f.item("remove", i).fail(class.Header, CodeUnsupported, "the Host of a request cannot be removed: set another one")
 		default:

@@ -94,7 +94,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 				w.emitSlashed(f, e, r.PermitInsecure)
 			}
 		case f.Protected(): // no broader route may get its requests
-			f.Fail(class.Guard, CodeCondition, fault.at, "%s", fault.detail)
+			f.Fail(class.Guard, CodeCondition, fault.at, "%v", fault.err)
 			w.emit(f, m.entry(), r.PermitInsecure)
 		default:
 			w.leaveOut(f, m, fault)
@@ -119,7 +119,7 @@ func (w *walk) isRedundant(e ingress.Entry) bool {
 }
 
 func (w *walk) leaveOut(f field, m match, fault *fault) {
-	f.Fail(class.Route, CodeCondition, fault.at, "%s", fault.detail)
+	f.Fail(class.Route, CodeCondition, fault.at, "%v", fault.err)
 	pattern := m.pattern()
 	pattern.Host = w.host
 	f.Out.Problems[len(f.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: pattern}
@@ -158,11 +158,15 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		return child, m
 	}
 	const format = "HTTPProxy %.64s/%.64s is not included, because %s"
+	missing := ingress.ObjectRef{Group: "projectcontour.io", Kind: "HTTPProxy", Namespace: name.namespace, Name: name.name}
+	if child != nil {
+		missing = ingress.ObjectRef{}
+	}
 	if closes {
-		f.fail(class.Answer, CodeInclude, format, name.namespace, name.name, cause)
+		f.Fail(class.Answer, CodeInclude, f.at, format, name.namespace, name.name, cause).Missing = missing
 		w.emit(f, m.entry(), true)
 	} else {
-		f.error(CodeInclude, format, name.namespace, name.name, cause)
+		f.Error(CodeInclude, f.at, format, name.namespace, name.name, cause).Missing = missing
 	}
 	return nil, m
 }

@@ -162,7 +162,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 		case known:
 			s := ParentStatus{p, slices.Clone(conditions)}
 			if c := a.bind(listeners, &a.gateways[g], p, r.namespace(), hosts); !c.holds() {
-				at.Error(CodeParent, at.origin(), "%v does not accept the route (%s): %s", parent, c.Reason, c.Message)
+				at.Error(CodeParent, at.origin(), "%v does not accept the route (%s): %s", parent, c.Reason, c.Message).Err = &ParentError{c}
 				at.Relate(parent)
 				a.refused[g] = append(a.refused[g], dialect.Dropped(t.Entries...)...)
 				s.Conditions = []Condition{c, conditions[1]}
@@ -171,7 +171,8 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 		case inferAll, a.opts.InferListeners && parent.Kind != gatewayKind:
 			a.infer(listeners, at, r, p)
 		default:
-			at.Warn(CodeParent, at.origin(), "%.256v is not among the Gateways, so the route is not served there: correct the name and namespace, or provide the Gateway", parent)
+			missing := ingress.ObjectRef{Group: cmp.Or(p.Group, apiGroup), Kind: cmp.Or(p.Kind, gatewayKind), Namespace: parent.Namespace, Name: parent.Name}
+			at.Warn(CodeParent, at.origin(), "%.256v is not among the Gateways, so the route is not served there: correct the name and namespace, or provide the Gateway", parent).Missing = missing
 		}
 	}
 	for l := range listeners {
@@ -211,7 +212,7 @@ func (a *attacher) bind(set map[*AttachedListener]bool, g *AttachedGateway, p Pa
 	case !named:
 		return unmet(accepted, "NoMatchingParent", "no listener matches the sectionName and port: correct or remove them")
 	case !allowed:
-		return unmet(accepted, "NotAllowedByListeners", "no listener allows HTTPRoutes of namespace %.64s: change allowedRoutes, or provide the Namespace with the labels that it selects", namespace)
+		return unmet(accepted, notAllowed, "no listener allows HTTPRoutes of namespace %.64s: change allowedRoutes, or provide the Namespace with the labels that it selects", namespace)
 	case !bound:
 		return unmet(accepted, "NoMatchingListenerHostname", "no listener matches a hostname of the route: change the hostnames, or add a listener")
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -17,13 +18,17 @@ func readBackend(at field, ref *BackendRef, c *ingress.Cluster) ingress.Backend 
 		at.Error(CodeWeight, at.in(".weight").origin(), "weight %d is out of range, so the backend gets no requests: write 0 to %d", weight, ingress.MaxWeight)
 		weight = 0
 	case !ref.isService():
-		at.Error(CodeBackend, at.in(".kind").origin(), "%.64q of group %.64q is not a Service: its share is answered with 500", ref.Kind, ref.Group)
+		p := at.Error(CodeBackend, at.in(".kind").origin(), "%.64q of group %.64q is not a Service: its share is answered with 500", ref.Kind, ref.Group)
+		if p.Status = 500; ref.Group != "" { // the core group has no other kind of backend
+			p.Nature = ingress.Unsupported
+		}
 		b.Service = ingress.Service{}
 	case ref.Port == 0:
-		at.Error(CodeBackend, at.in(".port").origin(), "the port is absent: its share is answered with 500; write the number of a port of the Service")
+		at.Error(CodeBackend, at.in(".port").origin(), "the port is absent: its share is answered with 500; write the number of a port of the Service").Status = 500
 	case !mayRefer(at.Source.Namespace, b.Service, c):
-		at.Error(CodeGrant, at.in(".namespace").origin(), "no ReferenceGrant in namespace %.64s allows HTTPRoutes of namespace %s to name Service %.64s: its share is answered with 500",
+		p := at.Error(CodeGrant, at.in(".namespace").origin(), "no ReferenceGrant in namespace %.64s allows HTTPRoutes of namespace %s to name Service %.64s: its share is answered with 500",
 			ref.Namespace, at.Source.Namespace, ref.Name)
+		p.Status, p.Err, p.Missing = 500, cause.ErrNamespace, grantIn(ref.Namespace)
 	default:
 		var problems []ingress.Problem
 		b, problems = c.Resolve(b.Service.Namespace, ingress.BackendRef{Service: ref.Name, Port: ref.Port})
@@ -84,4 +89,9 @@ func mayRefer(namespace string, s ingress.Service, c *ingress.Cluster) bool {
 // granted reports whether objects of a kind in a namespace may refer to another.
 func granted(kind, namespace string, to ingress.ObjectRef, c *ingress.Cluster) bool {
 	return to.Namespace == namespace || c != nil && c.Grant != nil && c.Grant(ingress.ObjectRef{Group: apiGroup, Kind: kind, Namespace: namespace}, to)
+}
+
+// grantIn stands for any ReferenceGrant in a namespace.
+func grantIn(namespace string) ingress.ObjectRef {
+	return ingress.ObjectRef{Group: apiGroup, Kind: "ReferenceGrant", Namespace: namespace}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -134,7 +135,7 @@ func (index tlsPolicies) apply(at field, b *ingress.Backend, c *ingress.Cluster)
 	}
 	settings, err := p.read()
 	if b.Scheme, b.SNI, b.Verify, b.Invalid = "https", settings.serverName, settings.verify, err != nil; err != nil {
-		at.Error(CodeBackend, at.origin(), "%.256v: %v; the backend's share is answered with 500", p.source, err)
+		at.Error(CodeBackend, at.origin(), "%.256v: %v; the backend's share is answered with 500", p.source, err).Status = 500
 		at.Relate(p.source)
 	}
 }
@@ -170,7 +171,7 @@ func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster) (tlsSett
 		ref.Namespace = namespace
 		ca, found := resolveCA(ref, c, "InvalidKind")
 		if !found.holds() {
-			return tlsSettings{}, refError{found}
+			return tlsSettings{}, &cause.Missing{Ref: cause.Ref(ref), Err: refError{found}}
 		}
 		v.CA += ca
 	}

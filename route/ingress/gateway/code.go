@@ -9,30 +9,30 @@ const (
 	CodeDuplicate ingress.Code = "gateway-duplicate"
 	// CodeLimit: a list is longer than the Gateway API allows, and the excess is not
 	// served. Fix: split the HTTPRoute.
-	CodeLimit ingress.Code = "gateway-limit"
+	CodeLimit ingress.Code = "gateway-limit" // traits: Misdirects
 	// CodeListener: a listener is invalid, conflicts with another or may not use its
 	// certificate, and serves nothing. Fix: follow the message.
 	CodeListener ingress.Code = "gateway-listener"
 	// CodeParent: a parentRef is missing or repeated, names an unknown Gateway, or is
 	// accepted by no listener. Fix: correct the parentRef, the hostnames or the listener;
 	// given one Gateway, the tool expects all.
-	CodeParent ingress.Code = "gateway-parent"
+	CodeParent ingress.Code = "gateway-parent" // traits: Drops, Misdirects, Overlaid
 	// CodeInferred: a route's listeners are unknown, so its scheme is guessed from
 	// sectionName, port and redirects. Fix: provide the Gateway.
 	CodeInferred ingress.Code = "gateway-inferred"
 	// CodeHostname: a hostname is invalid and is not served. Fix: use a DNS name,
 	// optionally starting with "*.".
-	CodeHostname ingress.Code = "gateway-hostname"
+	CodeHostname ingress.Code = "gateway-hostname" // traits: Misdirects, Overlaid
 	// CodeMatch: a match is invalid or cannot be compiled, and is omitted. As a note,
 	// the Gateway's implementation reads it differently. Fix: follow the message.
-	CodeMatch ingress.Code = "gateway-match"
+	CodeMatch ingress.Code = "gateway-match" // traits: Misdirects
 	// CodeFilter: a filter is invalid or unsupported. The Gateway API forbids skipping
 	// it, so its rule or backend answers 500. Fix: use a filter that package gateway
 	// supports, or implement an extension in the proxy and list it in Options.Handled.
 	CodeFilter ingress.Code = "gateway-filter"
 	// CodeLiteral: an Exact or PathPrefix path has a wildcard, which is matched as text.
 	// Fix: write a PathPrefix without it, or use the type RegularExpression.
-	CodeLiteral ingress.Code = "gateway-literal"
+	CodeLiteral ingress.Code = "gateway-literal" // traits: Misdirects
 	// CodeCapture: the path of a rewrite or redirect has a reference such as $1, which the
 	// Gateway API does not expand. Fix: use ReplacePrefixMatch, or an extension of your
 	// Gateway implementation.
@@ -63,13 +63,13 @@ const (
 	CodeValue ingress.Code = "gateway-value"
 	// CodeUnsupported: a setting, such as a mirror for one backend, is not applied, and the
 	// rule is served without it. Fix: follow the message, or implement it in the proxy.
-	CodeUnsupported ingress.Code = "gateway-unsupported"
+	CodeUnsupported ingress.Code = "gateway-unsupported" // traits: Unsupported, Unapplied
 	// CodeIgnored: a field that does not affect URLs, such as idleTimeout, is ignored.
 	// Fix: none is needed.
-	CodeIgnored ingress.Code = "gateway-ignored"
+	CodeIgnored ingress.Code = "gateway-ignored" // traits: Unsupported, Unapplied
 	// CodeUnknownField: a field is unknown, or is empty where the Gateway API forbids
 	// it. Fix: correct or remove it.
-	CodeUnknownField ingress.Code = "gateway-unknown-field"
+	CodeUnknownField ingress.Code = "gateway-unknown-field" // traits: Misdirects, Naming
 )
 
 // The codes of writing HTTPRoutes.

@@ -51,8 +51,8 @@ func (f field) badValue(format string, args ...any) {
 }
 
 // unsupported reports a valid setting that a rule can do without.
-func (f field) unsupported(detail string) {
-	f.Fail(class.Extra, CodeUnsupported, f.origin(), "%s", detail)
+func (f field) unsupported(detail string) *ingress.Problem {
+	return f.Fail(class.Extra, CodeUnsupported, f.origin(), "%s", detail)
 }
 
 func (f field) sameName() {

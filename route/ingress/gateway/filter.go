@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
@@ -110,7 +111,7 @@ func (f *filters) add(at field, from *Filter, earlier []Filter) {
 	case !filterTypes[own].isSet(from):
 		at.badFilter("the field %s is absent: add it", filterTypes[own].field[1:])
 	case from.Type == filterRedirect && f.hook == rewrite.Forward:
-		at.badFilter("a RequestRedirect for one backend is not supported: move it to a rule of its own")
+		at.Decline(class.Rewrite, CodeFilter, at.origin(), "a RequestRedirect for one backend is not supported: move it to a rule of its own")
 	default:
 		filterTypes[own].read(f, at.in(filterTypes[own].field), from)
 	}

@@ -91,7 +91,7 @@ func standIn(at field, p route.Pattern, c *ingress.Cluster) (wider route.Pattern
 		p.Path, p.Type = cmp.Or(regex.Beginning(p.Path), "/"), route.TextPrefix
 	}
 	if ok = judge.Pattern(p, c) == nil; ok {
-		at.Error(CodeGuard, at.origin(), "the match is invalid and its rule is guarded, so all requests for %.64q (%v) answer 500: correct the match", p.Path, p.Type)
+		at.Error(CodeGuard, at.origin(), "the match is invalid and its rule is guarded, so all requests for %.64q (%v) answer 500: correct the match", p.Path, p.Type).Status = 500
 	}
 	return p, ok
 }

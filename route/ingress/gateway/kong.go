@@ -53,9 +53,9 @@ func (t *translator) readKong(at field, r *HTTPRoute) *kongRoute {
 		switch at, name := (field{at.Report, key}), key[len(kongPrefix):]; {
 		case slices.Contains(t.Handled, key), slices.Contains(t.Handled, name):
 		case !served:
-			at.unsupported("only Kong reads this annotation, and the Gateway has another controller: use a match or a filter")
+			at.unsupported("only Kong reads this annotation, and the Gateway has another controller: use a match or a filter").Nature = ingress.Mistake
 		case name == "rewrite", name == "regex-prefix":
-			at.unsupported("Kong reads this annotation only on an Ingress: use a RegularExpression match or a URLRewrite filter")
+			at.unsupported("Kong reads this annotation only on an Ingress: use a RegularExpression match or a URLRewrite filter").Nature = ingress.Mistake
 		case name == "regex-priority":
 			at.unsupported("this annotation is unsupported on an HTTPRoute: put the rules in the order in which they should be tried")
 		case t.Kong == nil:

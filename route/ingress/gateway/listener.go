@@ -78,7 +78,7 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 		case clientTLS:
 			isHandled := slices.Contains(handled, at.key)
 			if guards.Record(at.origin(), clientTLS, g.clientTLS, isHandled); !isHandled {
-				at.Error(CodeGuard, at.origin(), "validation of client certificates is unsupported, so HTTPS listeners answer 500: %v", dialect.Handle(at.key))
+				at.Error(CodeGuard, at.origin(), "validation of client certificates is unsupported, so HTTPS listeners answer 500: %v", dialect.Handle(at.key)).Status = 500
 			}
 		default:
 			if name != "tls.backend" || !slices.Contains(handled, at.key) {
@@ -115,7 +115,10 @@ func (l *AttachedListener) check(at field, all []AttachedListener, c *ingress.Cl
 	l.down = !valid.holds() || !refs.holds()
 	// Listeners for other kinds of routes are no mistake.
 	if l.down && !slices.Contains([]string{"TLS", "TCP", "UDP"}, l.Protocol) {
-		at.Error(CodeListener, at.origin(), "%s; the listener serves nothing", cmp.Or(valid.Message, refs.Message))
+		p := at.Error(CodeListener, at.origin(), "%s; the listener serves nothing", cmp.Or(valid.Message, refs.Message))
+		if valid.holds() && refs.Reason == "InvalidCertificateRef" { // another implementation may know its kind
+			p.Nature = ingress.Unsupported
+		}
 	}
 	for _, k := range l.AllowedRoutes.Kinds {
 		if refs.holds() && !k.isHTTPRoute() {

@@ -68,7 +68,8 @@ func (t *translator) mirrorBackend(at field, ref *BackendRef) (ingress.Backend, 
 		return b, true
 	}
 	for _, p := range apart.Out.Problems {
-		at.Warn(p.Code, p.Origin, "%.64q gets no copies: name an existing Service and port, with a ReferenceGrant if it is in another namespace, and check its BackendTLSPolicy", ref.Name)
+		w := at.Warn(p.Code, p.Origin, "%.64q gets no copies: name an existing Service and port, with a ReferenceGrant if it is in another namespace, and check its BackendTLSPolicy", ref.Name)
+		w.Missing, w.Err = p.Missing, p.Err
 	}
 	return b, false
 }

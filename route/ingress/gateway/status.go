@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -33,7 +34,24 @@ type ParentStatus struct {
 	Conditions []Condition `json:"conditions"`
 }
 
+// A ParentError is the Err of a problem about a Gateway that does not accept a route.
+type ParentError struct {
+	Accepted Condition
+}
+
+// Error returns the message of the condition.
+func (e *ParentError) Error() string { return e.Accepted.Message }
+
+// Unwrap tells a refusal that depends on the route's namespace from the others.
+func (e *ParentError) Unwrap() error {
+	if e.Accepted.Reason == notAllowed {
+		return cause.ErrNamespace
+	}
+	return nil
+}
+
 const (
+	notAllowed   = "NotAllowedByListeners"
 	accepted     = "Accepted"
 	resolvedRefs = "ResolvedRefs"
 )

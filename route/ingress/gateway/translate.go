@@ -243,7 +243,7 @@ func (t *translator) action(at field, r *Rule) (ingress.Entry, *ingress.Entry) {
 	case f.redirect != nil, at.Closed(), f.byURL != nil && len(r.BackendRefs) == 0:
 	case len(r.BackendRefs) == 0:
 		if f.upgrade == nil {
-			at.Warn(CodeNoBackend, at.origin(), "the rule neither forwards nor redirects: requests are answered with 500; write backendRefs")
+			at.Warn(CodeNoBackend, at.origin(), "the rule neither forwards nor redirects: requests are answered with 500; write backendRefs").Status = 500
 		}
 		e.Backends = []ingress.Backend{{Weight: 1, Invalid: true}}
 	default:

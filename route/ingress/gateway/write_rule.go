@@ -76,6 +76,7 @@ func (d *draft) backendRef(b *ingress.Backend, rewritten bool) BackendRef {
 	if ns := b.Service.Namespace; ns != "" && ns != d.namespace() {
 		ref.Namespace = ns
 		d.warn(CodeElsewhere, "Service %.64s is in namespace %.64s: write a ReferenceGrant there for HTTPRoutes of namespace %s", ref.Name, ns, d.namespace())
+		d.warnings[len(d.warnings)-1].Missing = grantIn(ns)
 	}
 	d.reportBackendSettings(b)
 	if b.Invalid { // the Service may exist, and be guarded

@@ -7,10 +7,11 @@ import (
 	"crypto/sha1"
 	"crypto/subtle"
 	"encoding/base64"
-	"errors"
 	"regexp"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/readdress/readdress/internal/cause"
 )
 
 var (
@@ -33,7 +34,7 @@ func parseHash(hash string) (matches func(password string) bool, err error) {
 	case sha1Format.MatchString(hash):
 		return func(password string) bool { return equal(sha1Hash(password), hash) }, nil
 	}
-	return nil, errors.New("the hash is malformed, too costly or of an unsupported kind: generate it with htpasswd -B and a cost of at most 14")
+	return nil, cause.Unsupportedf("the hash is malformed, too costly or of an unsupported kind: generate it with htpasswd -B and a cost of at most 14")
 }
 
 func sha1Hash(password string) string {

@@ -6,13 +6,13 @@ import "github.com/readdress/readdress/route/ingress"
 const (
 	// CodeExpression: a value contains a log-format expression, such as %[src], that
 	// only HAProxy can evaluate. Fix: use literal text, with %% for "%".
-	CodeExpression ingress.Code = "haproxy-expression"
+	CodeExpression ingress.Code = "haproxy-expression" // traits: Unsupported
 	// CodeValue: an annotation has an invalid value, such as a path-rewrite line with
 	// three fields. Fix: follow the message.
 	CodeValue ingress.Code = "haproxy-value"
 	// CodeRegexp: a regular expression is not supported by RE2. Fix: avoid the
 	// construct named in the message.
-	CodeRegexp ingress.Code = "haproxy-regexp"
+	CodeRegexp ingress.Code = "haproxy-regexp" // traits: PCRE
 	// CodeNoGroup: a replacement refers to a capture group that does not exist. The
 	// reference is empty, as in HAProxy. Fix: correct the group number.
 	CodeNoGroup ingress.Code = "haproxy-no-group"
@@ -28,14 +28,14 @@ const (
 	// Compat, /p/(.*) does not rewrite /p, and the ImplementationSpecific path /p/ also
 	// matches /p and /px. Fix: use /p(/.*)? in the rewrite, or remove the slash from
 	// the path.
-	CodeSlash ingress.Code = "haproxy-slash"
+	CodeSlash ingress.Code = "haproxy-slash" // traits: Comparison
 	// CodeDoubleSlash: rewrite-target ends in a slash but the path does not. HAProxy
 	// would send two slashes, while readdress sends one. Fix: end both with a slash, or
 	// neither.
 	CodeDoubleSlash ingress.Code = "haproxy-double-slash"
 	// CodeDead: an annotation or line has no effect, such as a rewrite on a path that
 	// always redirects. Fix: remove it.
-	CodeDead ingress.Code = "haproxy-dead"
+	CodeDead ingress.Code = "haproxy-dead" // traits: NoEffect
 	// CodeStatus: a redirect status is invalid, so 302 is used. Fix: use a status
 	// listed in the message.
 	CodeStatus ingress.Code = "haproxy-status"
@@ -48,7 +48,7 @@ const (
 	CodeTLS ingress.Code = "haproxy-tls"
 	// CodeACL: a Service has a route-acl, which only HAProxy can evaluate, so its paths
 	// are not served. Fix: route to it with an Ingress path.
-	CodeACL ingress.Code = "haproxy-acl"
+	CodeACL ingress.Code = "haproxy-acl" // traits: Unsupported
 	// CodeSnippet: a snippet directive is not applied. If it is unknown, or can reject,
 	// answer or rewrite requests, the path answers 500. Fix: use annotations, or
 	// implement it in the proxy and list it in Options.Handled.
@@ -56,23 +56,23 @@ const (
 	// CodeRefused: an annotation that changes routing, such as redirect-from-regex, is
 	// not supported. Fix: use explicit hosts, paths or redirects, or implement it in
 	// the proxy.
-	CodeRefused ingress.Code = "haproxy-refused"
+	CodeRefused ingress.Code = "haproxy-refused" // traits: Unsupported, Unapplied
 	// CodeAccess: an annotation restricts access or bypasses the proxy. readdress
 	// cannot enforce it, so the affected paths answer 500. Fix: implement it in the
 	// proxy and list it in Options.Handled.
 	CodeAccess ingress.Code = "haproxy-access"
 	// CodeNotTranslated: an unsupported annotation, such as server-crt, is not
 	// applied. Fix: implement it in the proxy and list it in Options.Handled.
-	CodeNotTranslated ingress.Code = "haproxy-not-translated"
+	CodeNotTranslated ingress.Code = "haproxy-not-translated" // traits: Unsupported, Unapplied
 	// CodeIgnored: an annotation that does not affect URLs, such as a health check, is
 	// ignored. Fix: none is needed.
-	CodeIgnored ingress.Code = "haproxy-ignored"
+	CodeIgnored ingress.Code = "haproxy-ignored" // traits: Unsupported, Unapplied
 	// CodeUnknown: the controller has no annotation or ConfigMap key of this name, or no
 	// longer has it. Fix: correct, move or remove it, as the message says.
-	CodeUnknown ingress.Code = "haproxy-unknown"
+	CodeUnknown ingress.Code = "haproxy-unknown" // traits: NoEffect, Naming
 	// CodeDuplicate: an annotation is set under two prefixes, and only one is used.
 	// Fix: remove the other.
-	CodeDuplicate ingress.Code = "haproxy-duplicate"
+	CodeDuplicate ingress.Code = "haproxy-duplicate" // traits: NoEffect
 	// CodeForeign: an annotation belongs to another controller and has no effect.
 	CodeForeign ingress.Code = "foreign-dialect"
 )

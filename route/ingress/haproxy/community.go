@@ -186,7 +186,7 @@ func (r *reader) communityHTTPS(eligible bool) *dialect.HTTPS {
 func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (pattern route.Pattern, ok bool) {
 	if pattern = r.pattern(p); pattern.Type == route.Regex {
 		if _, err := regex.Parse(p.Path); err != nil {
-			ok = report.Unroutable(&pattern, CodeRegexp, dialect.Advance(pathField, err.Offset), err.Error())
+			ok = report.Unroutable(&pattern, CodeRegexp, dialect.Advance(pathField, err.Offset), err)
 			return pattern, ok
 		}
 		pattern.Path = regex.Begin(p.Path)

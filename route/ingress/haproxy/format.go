@@ -1,6 +1,7 @@
 package haproxy
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -14,15 +15,15 @@ import (
 
 // A fault is a mistake in a value. The caller knows what it means for the path.
 type fault struct {
-	code   ingress.Code
-	at     rewrite.Origin
-	detail string
+	code ingress.Code
+	at   rewrite.Origin
+	err  error
 }
 
 // failed reports f, if it is not nil, with the outcome of class c.
 func (f *fault) failed(r *dialect.Report, c class.Class) bool {
 	if f != nil {
-		r.Fail(c, f.code, f.at, "%s", f.detail)
+		r.Fail(c, f.code, f.at, "%v", f.err)
 	}
 	return f != nil
 }
@@ -30,7 +31,7 @@ func (f *fault) failed(r *dialect.Report, c class.Class) bool {
 // validate returns what keeps an action from compiling, or nil.
 func validate(a rewrite.Action, at rewrite.Origin, c *ingress.Cluster) *fault {
 	if err := judge.Action(a, c); err != nil {
-		return &fault{CodeValue, at, err.Err.Error()}
+		return &fault{CodeValue, at, err.Err}
 	}
 	return nil
 }
@@ -52,12 +53,12 @@ func (f field) format() (t dialect.Template, bad *fault) {
 			text = append(text, '%')
 			i++
 		case c == '%':
-			return nil, &fault{CodeExpression, dialect.Advance(f.at, i), "only HAProxy can evaluate a log-format expression: write literal text, with %% for a percent sign"}
+			return nil, &fault{CodeExpression, dialect.Advance(f.at, i), errors.New("only HAProxy can evaluate a log-format expression: write literal text, with %% for a percent sign")}
 		case c == '\\' && rest != "" && '0' <= rest[0] && rest[0] <= '9':
 			t, text = append(t, dialect.Piece{Text: string(text), Group: int(rest[0] - '0'), Offset: i}), text[:0]
 			i++
 		case c == '\\':
-			return nil, &fault{CodeValue, dialect.Advance(f.at, i), `a backslash is valid only in \0 to \9, the groups of a regular expression`}
+			return nil, &fault{CodeValue, dialect.Advance(f.at, i), errors.New(`a backslash is valid only in \0 to \9, the groups of a regular expression`)}
 		default:
 			text = append(text, c)
 		}
@@ -72,7 +73,7 @@ func (f field) literal() (string, *fault) {
 		return "", bad
 	}
 	if len(t.References()) > 0 {
-		return "", &fault{CodeValue, dialect.Advance(f.at, t[0].Offset), "there is no regular expression for this group to refer to: remove it"}
+		return "", &fault{CodeValue, dialect.Advance(f.at, t[0].Offset), errors.New("there is no regular expression for this group to refer to: remove it")}
 	}
 	return t[0].Text, nil
 }
@@ -95,7 +96,7 @@ func newReplacement(r *dialect.Report, c *ingress.Cluster, from, to field) (*rep
 	}
 	expr, err := regex.Parse(from.text)
 	if err != nil {
-		return nil, &fault{CodeRegexp, dialect.Advance(from.at, err.Offset), err.Error()}
+		return nil, &fault{CodeRegexp, dialect.Advance(from.at, err.Offset), err}
 	}
 	target, missing := target.Within(0, expr.Groups())
 	p := &replacement{expr, target, from.text, target.String(), from.at}
@@ -108,9 +109,9 @@ func newReplacement(r *dialect.Report, c *ingress.Cluster, from, to field) (*rep
 		p.regex, p.template = "("+from.text+")", shifted.String()
 	}
 	if err := judge.Action(p.action(), c); err != nil && err.Param == "regex" {
-		return nil, &fault{CodeRegexp, dialect.Advance(from.at, max(0, err.Offset)), err.Err.Error()}
+		return nil, &fault{CodeRegexp, dialect.Advance(from.at, max(0, err.Offset)), err.Err}
 	} else if err != nil {
-		return nil, &fault{CodeValue, to.at, err.Err.Error()}
+		return nil, &fault{CodeValue, to.at, err.Err}
 	}
 	if len(missing) > 0 {
 		r.Warn(CodeNoGroup, dialect.Advance(to.at, missing[0].Offset), `the expression has no group %d, so \%[1]d is empty`, missing[0].Group)

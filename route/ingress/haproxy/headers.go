@@ -44,7 +44,7 @@ func (r *reader) addRequestHeaders(h *headerRules, at rewrite.Origin, ops ...ing
 func headerOp(action ingress.HeaderAction, name, format field) (ingress.HeaderOp, *fault) {
 	value, bad := format.literal()
 	if err := token.CheckField(name.text, value); err != nil {
-		bad = &fault{CodeValue, name.at, err.Error()}
+		bad = &fault{CodeValue, name.at, err}
 	}
 	return ingress.HeaderOp{Op: action, Name: name.text, Value: value}, bad
 }
@@ -74,7 +74,7 @@ func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
 			value = field{text[1 : n-1], dialect.Advance(value.at, 1)}
 		}
 		if op, bad := headerOp(ingress.SetHeader, field{line[:end], at}, value); bad != nil {
-			r.Error(bad.code, bad.at, "%s; the header is not set", bad.detail)
+			r.Error(bad.code, bad.at, "%v; the header is not set", bad.err)
 		} else {
 			ops = append(ops, op)
 		}

@@ -13,7 +13,13 @@ import (
 
 type sharedHost struct {
 	tls   bool
-	guard *ingress.Problem // about an unsupported annotation that covers the host
+	guard *hostGuard
+}
+
+// A hostGuard is an unsupported annotation that covers a whole host.
+type hostGuard struct {
+	Source ingress.Source
+	Key    string
 }
 
 // sharedHosts holds them by dialect.HostKey.
@@ -23,10 +29,10 @@ type sharedHosts map[string]sharedHost
 func (all sharedHosts) add(in *ingress.Ingress, r dialect.Reader[*reader]) {
 	r.Out, r.Source = new(ingress.Translation), in.Source()
 	r.Find(dialect.Ingress, in.Annotations)
-	var guard *ingress.Problem
-	for i, p := range r.Out.Problems {
-		if name := path.Base(p.Origin.Key); p.Code == CodeAccess && (name == "auth-tls-secret" || name == "ssl-passthrough") {
-			guard = &r.Out.Problems[i]
+	var guard *hostGuard
+	for _, f := range r.Failures {
+		if name := path.Base(f.Key); f.Code == CodeAccess && (name == "auth-tls-secret" || name == "ssl-passthrough") {
+			guard = &hostGuard{r.Source, f.Key}
 		}
 	}
 	add := func(host string, tls bool) {
@@ -52,11 +58,11 @@ func (h sharedHost) closes(report *dialect.Report, compat bool) bool {
 	case h.guard == nil || h.guard.Source == report.Source.Object():
 		return false
 	case compat:
-		report.Fail(class.Guard, CodeAccess, pathField, "another Ingress sets %s for this whole host, which is unsupported", h.guard.Origin.Key)
+		report.Decline(class.Guard, CodeAccess, pathField, "another Ingress sets %s for this whole host, which is unsupported", h.guard.Key)
 	case report.Closed():
 		return false
 	default:
-		report.Warn(CodeAccess, pathField, "the controller and Compat mode apply another Ingress's %s to this whole host, but here the path is open: add the annotation to this Ingress", h.guard.Origin.Key)
+		report.Warn(CodeAccess, pathField, "the controller and Compat mode apply another Ingress's %s to this whole host, but here the path is open: add the annotation to this Ingress", h.guard.Key)
 	}
 	report.Relate(h.guard.Source)
 	return compat

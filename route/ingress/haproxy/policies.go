@@ -15,7 +15,7 @@ type policyReader = dialect.PolicyReader
 // readNetworks parses a list of networks, which the controller can also keep in a file.
 func readNetworks(p *policyReader, v dialect.Value) policy.Networks {
 	if strings.HasPrefix(v.Text, "patterns/") {
-		p.Refuse(v.Origin(), "pattern files are unsupported: list the networks here")
+		p.Decline(v.Origin(), "pattern files are unsupported: list the networks here")
 	}
 	return p.Networks(v)
 }
@@ -25,7 +25,7 @@ func readNetworks(p *policyReader, v dialect.Value) policy.Networks {
 func rangeReaders(headerOption, proxyProtocolKey string) (allow, deny dialect.PolicyFunc) {
 	networks := func(p *policyReader) policy.Networks {
 		if v := p.Option(headerOption); v.Set {
-			p.Refuse(v.Origin(), "the option %s is unsupported: remove it, and configure trusted proxies instead", v.Name)
+			p.Decline(v.Origin(), "the option %s is unsupported: remove it, and configure trusted proxies instead", v.Name)
 		}
 		p.RefuseProxyProtocol(proxyProtocolKey)
 		return readNetworks(p, p.Value)
@@ -40,16 +40,14 @@ var (
 )
 
 func readTechAuth(p *policyReader) policy.Spec {
-	if p.Text != "basic-auth" {
-		p.Refuse(p.Origin(), "%.64q is unsupported: write basic-auth", p.Text)
-	}
+	p.RequireBasic(p.Value, "basic-auth")
 	realm := cmp.Or(p.Option("auth-realm").Text, "Protected-Content")
 	return &policy.Access{Basic: &policy.BasicAuth{Secret: p.Secret(p.Option("auth-secret")), Realm: realm}}
 }
 
 func readCommunityAuth(p *policyReader) policy.Spec {
-	if kind := p.Option("auth-type"); kind.Set && kind.Text != "basic" {
-		p.Refuse(kind.Origin(), "%.64q is unsupported: write basic", kind.Text)
+	if kind := p.Option("auth-type"); kind.Set {
+		p.RequireBasic(kind, "basic")
 	}
 	realm := cmp.Or(p.Option("auth-realm").Text, "localhost")
 	return &policy.Access{Basic: &policy.BasicAuth{Secret: p.Secret(p.Value), Key: "auth", Realm: realm}}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -144,7 +145,7 @@ func readCA(r *reader, v dialect.Value) {
 		r.Error(CodeValue, v.At(0), "%.64q is not a valid Secret name and is ignored", secret)
 		secret = ""
 	} else if qualified && namespace != r.Source.Namespace {
-		r.Warn(CodeTLS, v.Origin(), "the Secret is looked up in namespace %s, not in %.64q: copy it there", r.Source.Namespace, namespace)
+		r.Warn(CodeTLS, v.Origin(), "the Secret is looked up in namespace %s, not in %.64q: copy it there", r.Source.Namespace, namespace).Err = cause.ErrNamespace
 	}
 	r.caSecret = secret
 }

@@ -18,7 +18,7 @@ var pathField = rewrite.Origin{Key: "path"}
 // Warnings go to r.
 func targetActions(r *dialect.Report, c *ingress.Cluster, to field, path string, kind route.PathType) ([]rewrite.Action, *fault) {
 	if i := strings.IndexAny(to.text, `"' `); i >= 0 {
-		return nil, &fault{CodeValue, dialect.Advance(to.at, i), fmt.Sprintf("the controller rejects spaces and quotes: write %%%%%02X", to.text[i])}
+		return nil, &fault{CodeValue, dialect.Advance(to.at, i), fmt.Errorf("the controller rejects spaces and quotes: write %%%%%02X", to.text[i])}
 	}
 	if kind == route.Regex {
 		p, bad := newReplacement(r, c, field{regex.Anchor(path), pathField}, to)

@@ -85,7 +85,7 @@ func readRequestRedirect(r *reader, v dialect.Value) {
 	}
 	host, path, _ := strings.Cut(strings.TrimPrefix(text, scheme+"://"), "/")
 	if _, err := hostname.Parse(host); err != nil && bad == nil {
-		bad = &fault{CodeValue, v.At(max(0, strings.Index(v.Text, host))), fmt.Sprintf("%.64q is not a valid host: %v; write [scheme://]host[:port]", host, err)}
+		bad = &fault{CodeValue, v.At(max(0, strings.Index(v.Text, host))), fmt.Errorf("%.64q is not a valid host: %v; write [scheme://]host[:port]", host, err)}
 	}
 	rules := []rewrite.Rule{{Action: rewrite.SetScheme(scheme), Origin: v.Origin()}, {Action: rewrite.SetHost(host), Origin: v.Origin()}}
 	if path != "" {

@@ -13,13 +13,13 @@ const (
 	// the kind named in the message.
 	CodeKind ingress.Code = "kong-kind"
 	// CodeUnknown: Kong has no annotation of this name. Fix: correct or remove it.
-	CodeUnknown ingress.Code = "kong-unknown"
+	CodeUnknown ingress.Code = "kong-unknown" // traits: NoEffect, Naming
 	// CodeIgnored: an annotation that does not affect URLs, such as a tag, is
 	// ignored. Fix: none is needed.
-	CodeIgnored ingress.Code = "kong-ignored"
+	CodeIgnored ingress.Code = "kong-ignored" // traits: Unsupported, Unapplied
 	// CodeUnsupported: an unsupported annotation is not applied, or a Service does not
 	// speak HTTP. Fix: implement it in the proxy and list it in Options.Handled.
-	CodeUnsupported ingress.Code = "kong-unsupported"
+	CodeUnsupported ingress.Code = "kong-unsupported" // traits: Unsupported, Unapplied
 	// CodeCondition: a match condition is invalid or unsupported, so the paths are not
 	// served. Fix: follow the message.
 	CodeCondition ingress.Code = "kong-condition"
@@ -36,16 +36,16 @@ const (
 	CodeRegex ingress.Code = "kong-regex"
 	// CodePathType: a path has the regular expression prefix, but its pathType makes it
 	// literal. Fix: use pathType: ImplementationSpecific.
-	CodePathType ingress.Code = "kong-path-type"
+	CodePathType ingress.Code = "kong-path-type" // traits: Misdirects
 	// CodeLiteral: a path looks like a regular expression but is matched literally.
 	// Fix: start it with /~.
-	CodeLiteral ingress.Code = "kong-literal"
+	CodeLiteral ingress.Code = "kong-literal" // traits: Misdirects
 	// CodeExactRegex: in Kong, "." in an Exact path matches any character; in Strict
 	// mode it is literal. Fix: use /~ if you mean a regular expression.
 	CodeExactRegex ingress.Code = "kong-exact-regex"
 	// CodeRegexFirst: Kong and Compat mode try regular expressions first, and Strict
 	// tries them last. Fix: avoid overlapping paths, or use Compat.
-	CodeRegexFirst ingress.Code = "kong-regex-first"
+	CodeRegexFirst ingress.Code = "kong-regex-first" // traits: Quirk, Comparison
 )
 
 // Codes of path and host rewrites.
@@ -67,7 +67,7 @@ const (
 	CodeOptionalSlash ingress.Code = "kong-optional-slash"
 	// CodeOverridden: one annotation overrides another, as rewrite does strip-path.
 	// Fix: remove one.
-	CodeOverridden ingress.Code = "kong-overridden"
+	CodeOverridden ingress.Code = "kong-overridden" // traits: NoEffect
 	// CodePathHandling: path-handling v1 is not supported, so v0 is used. Fix: switch
 	// to v0 and check how the paths are joined.
 	CodePathHandling ingress.Code = "kong-path-handling"

@@ -118,7 +118,7 @@ func (l *location) matchRegex(text string, at rewrite.Origin) bool {
 	l.pattern.Type, l.pattern.Path = route.Regex, text
 	expr, err := regex.Parse(text)
 	if err != nil {
-		return l.Unroutable(&l.pattern, CodeRegex, dialect.Advance(at, err.Offset), err.Error())
+		return l.Unroutable(&l.pattern, CodeRegex, dialect.Advance(at, err.Offset), err)
 	}
 	if first := expr.First(); !first.Slash && !first.Empty {
 		l.Fail(class.Route, CodeRegex, at, "the expression in %.64q matches no path: begin it with a slash", l.rule.Path)
@@ -134,7 +134,7 @@ func (l *location) matchUnescaped() bool {
 	expr, err := regex.Parse(l.rule.Path)
 	if err != nil {
 		l.pattern.Type = route.Regex
-		return l.Unroutable(&l.pattern, CodeRegex, dialect.Advance(pathField, err.Offset), err.Error())
+		return l.Unroutable(&l.pattern, CodeRegex, dialect.Advance(pathField, err.Offset), err)
 	}
 	if _, literal := expr.Literal(); !literal {
 		l.Note(CodeExactRegex, pathField, "Kong reads %.64q as a regular expression; Strict mode matches it literally", l.rule.Path)

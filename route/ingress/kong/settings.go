@@ -67,7 +67,7 @@ func readStripPath(r *reader, v dialect.Value) {
 
 func readPathHandling(r *reader, v dialect.Value) {
 	if v.Raw != "v0" {
-		r.Warn(CodePathHandling, v.Origin(), "%.64q is unsupported: paths are joined as in v0", v.Raw)
+		r.Warn(CodePathHandling, v.Origin(), "%.64q is unsupported: paths are joined as in v0", v.Raw).Nature = ingress.Unsupported
 	}
 }
 

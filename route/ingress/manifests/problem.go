@@ -52,39 +52,40 @@ func (p Problem) Error() string { return p.Position.String() + ": " + p.Problem.
 const (
 	// CodeValue: a value has a type that Kubernetes rejects, such as a number as an
 	// annotation, so the object is not used. Fix: quote the value.
-	CodeValue ingress.Code = "manifest-value"
+	CodeValue ingress.Code = "manifest-value" // traits: Unread
 	// CodeObject: an object does not fit the schema of its kind and is not used.
 	// Fix: correct the field named in the message.
-	CodeObject ingress.Code = "manifest-object"
+	CodeObject ingress.Code = "manifest-object" // traits: Unread
 	// CodeDuplicate: two objects have the same kind, namespace and name, and only the
 	// first is used. Fix: remove or rename one.
-	CodeDuplicate ingress.Code = "manifest-duplicate"
+	CodeDuplicate ingress.Code = "manifest-duplicate" // traits: Unread
 	// CodeKind: an object of this kind, or a file that is not a manifest, is not
 	// read. Fix: none is needed unless the object routes traffic or its kind is
 	// misspelled.
-	CodeKind ingress.Code = "manifest-kind"
+	CodeKind ingress.Code = "manifest-kind" // traits: Comparison, Unread
 	// CodeGuard: a policy, a global plugin or a ConfigMap's setting may restrict
 	// access but is not applied, so the paths are open. Fix: enforce it in the proxy,
 	// or follow the message.
-	CodeGuard ingress.Code = "manifest-guard"
+	CodeGuard ingress.Code = "manifest-guard" // traits: Unread
 	// CodeField: Kubernetes would reject the object or drop a field of it, because
 	// the field is unknown, missing or invalid. The object is still used here.
 	// Fix: correct the field named in the message.
-	CodeField ingress.Code = "manifest-field"
+	CodeField ingress.Code = "manifest-field" // traits: Misdirects
 	// CodeUnreadable: a file in a folder cannot be read and is skipped. That is an error
 	// if it looks like a routing object, and otherwise a note. Fix: correct the syntax.
-	CodeUnreadable ingress.Code = "manifest-unreadable"
+	CodeUnreadable ingress.Code = "manifest-unreadable" // traits: Unread
 	// CodeUnrendered: Helm, kustomize, Flux or SOPS changes a source before the cluster
 	// gets it. That is a warning if routes cannot be checked because of it. Fix: check
 	// the output of the command in the message.
-	CodeUnrendered ingress.Code = "manifest-unrendered"
+	CodeUnrendered ingress.Code = "manifest-unrendered" // traits: Unread
 )
 
-// report adds a problem at a node of an object.
-func (s *Set) report(severity ingress.Severity, code ingress.Code, o *Object, n *document.Node, format string, args ...any) {
-	s.reportError(severity, code, o.Source(), o.errorf(n, format, args...))
+// report adds a problem at a node of an object, and returns it for further facts.
+func (s *Set) report(severity ingress.Severity, code ingress.Code, o *Object, n *document.Node, format string, args ...any) *Problem {
+	return s.reportError(severity, code, o.Source(), o.errorf(n, format, args...))
 }
 
-func (s *Set) reportError(severity ingress.Severity, code ingress.Code, source ingress.Source, err *Error) {
+func (s *Set) reportError(severity ingress.Severity, code ingress.Code, source ingress.Source, err *Error) *Problem {
 	s.Problems = append(s.Problems, Problem{err.Position, ingress.Problem{Severity: severity, Code: code, Source: source, Detail: err.Detail}})
+	return &s.Problems[len(s.Problems)-1]
 }

@@ -6,13 +6,16 @@ package manifests
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"sort"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -101,7 +104,7 @@ func (s *Set) examine(object *Object) bool {
 	if !isKnown(o.Ref) || o.Ref.Kind == "ConfigMap" && o.configures(nil) == "" {
 		return true
 	}
-	if o.err != nil && strings.Contains(o.err.Detail, "helm template") {
+	if o.err != nil && o.file.IsTemplate(document.Position(o.err.Position)) {
 		s.addPlaceholder(o, o.err.Position, "{{")
 	}
 	if o.mayHavePlaceholders() {
@@ -168,15 +171,6 @@ func (s *survey) objectAt(at Position) *surveyed {
 	return nil
 }
 
-// referents are the kinds of the objects that problems fail to find, with the words
-// that tell such a problem from the others of its code.
-var referents = map[ingress.Code]struct{ kind, words string }{
-	ingress.CodeUnknownService: {"Service", ""},
-	gateway.CodeParent:         {"Gateway", "namespace"},
-	contour.CodeInclude:        {"HTTPProxy", ""},
-	"traefik-middleware":       {"Middleware", "there is no"},
-}
-
 // Attribute returns what to tell a person in place of p, which is a problem of the Set
 // or of its translation. If p may be gone once the sources are rendered, that is the
 // problem that says how to render them, as a warning at least. A Service that a chart
@@ -186,24 +180,24 @@ func (s *Set) Attribute(p Problem) Problem {
 	if o == nil || p.Severity == ingress.Note || p.Code == CodeUnrendered {
 		return p
 	}
-	switch g := s.cause(o, p); {
+	switch g := s.gapBehind(o, p); {
 	case o.Ref.Kind == "Namespace" && (o.listedBy != nil || g != nil): // its name is not final
 		p.Severity = ingress.Note
 	case g != nil:
 		p = g.Problem
 		p.Severity = min(p.Severity, ingress.Warning)
 	case p.Code == ingress.CodeUnknownService && (s.installsCharts || s.names[[2]string{"Service"}] != nil):
-		p.Severity = ingress.Note
-		p.Detail, _, _ = strings.Cut(p.Detail, ": ")
-		p.Detail += " among these files, but one of their charts may provide it"
+		p.Severity, p.Status = ingress.Note, 0
+		p.Detail = fmt.Sprintf("there is no Service %s in namespace %s among these files, but one of their charts may provide it", p.Missing.Name, p.Missing.Namespace)
 	}
 	return p
 }
 
-// cause returns the gap from which a problem of o may follow, or nil.
-func (s *Set) cause(o *surveyed, p Problem) *gap {
-	switch referent, refers := referents[p.Code]; {
-	case o.lines[p.Position.Line] && p.Remedy == nil, o.lines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || placeholder.MatchString(p.Detail)):
+// gapBehind returns the gap from which a problem of o may follow, or nil.
+func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
+	refusal, _ := errors.AsType[*gateway.ParentError](p.Err)
+	switch {
+	case o.lines[p.Position.Line] && p.Remedy == nil, o.lines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)):
 		return o.variables
 	case p.Code == CodeDuplicate:
 		if first := s.objectAt(s.byRef[identity(o.Ref)].Position()); first != nil && first.listedBy != o.listedBy {
@@ -213,41 +207,39 @@ func (s *Set) cause(o *surveyed, p Problem) *gap {
 		return o.movedBy
 	case o.patchedBy != nil && isAboutStandIn(p):
 		return o.patchedBy
-	case p.Code == gateway.CodeParent && strings.Contains(p.Detail, "NoMatchingListenerHostname"):
+	case refusal != nil && refusal.Accepted.Reason == "NoMatchingListenerHostname":
 		if o.lines != nil {
 			return o.variables
 		}
-		if g := s.hides("Gateway", p.Detail, nil); g != nil && g.inValues {
+		if g := s.hides("Gateway", p.Related[0].Name, nil); g != nil && g.inValues {
 			return g
 		}
-	case refers && strings.Contains(p.Detail, referent.words):
-		return cmp.Or(s.hides(referent.kind, p.Detail, o.movedBy), o.patchedBy)
+	case refusal != nil && errors.Is(refusal, cause.ErrNamespace):
+		return cmp.Or(s.hides("Gateway", p.Related[0].Name, o.movedBy), o.patchedBy)
+	case p.Missing.Name != "" && p.Missing.Kind != "ConfigMap" && p.Missing.Kind != "Secret":
+		return cmp.Or(s.hides(p.Missing.Kind, p.Missing.Name, o.movedBy), o.patchedBy)
 	}
 	return nil
+}
+
+// quotesPlaceholder reports whether p is about a reference that has a placeholder.
+func quotesPlaceholder(p Problem) bool {
+	backend, ok := errors.AsType[*cause.Backend](p.Err)
+	return ok && placeholder.MatchString(backend.Quoted) || placeholder.MatchString(p.Missing.Namespace+" "+p.Missing.Name)
 }
 
 // isAboutStandIn reports whether p is about a host, a backend or a parent, which a base
 // often leaves for its overlays to fill in.
 func isAboutStandIn(p Problem) bool {
-	switch p.Code {
-	case ingress.CodeUnknownPort, ingress.CodeUnresolvedPort, ingress.CodeBadName, ingress.CodeNoRule, gateway.CodeHostname, gateway.CodeParent:
-		return true
-	}
-	return strings.HasPrefix(p.Detail, "Pattern.Host") || strings.HasPrefix(p.Detail, "Kubernetes rejects the host")
+	return traits.Has(p.Code, traits.Overlaid) || p.Code == ingress.CodeBadEntry && p.Origin.Key == "host" || errors.Is(p.Err, cause.ErrHost)
 }
 
-// hides returns the gap because of which an object that a message names is not found.
-// movedBy is that of the object which refers to it.
-func (s *survey) hides(kind, message string, movedBy *gap) *gap {
-	for word := range strings.FieldsFuncSeq(message, func(r rune) bool { return !strings.ContainsRune(alnum+"-.", r) }) {
-		if word == "namespace" { // what follows is no object's name
-			break
-		}
-		for more := true; more; more = more && kind == "Middleware" { // Traefik writes namespace-name
-			if g, exists := s.names[[2]string{kind, word}]; exists {
-				return cmp.Or(movedBy, g)
-			}
-			_, word, more = strings.Cut(word, "-")
+// hides returns the gap because of which an object is not found. movedBy is that of the
+// object which refers to it.
+func (s *survey) hides(kind, name string, movedBy *gap) *gap {
+	for candidate := range cause.Names(kind, name) {
+		if g, exists := s.names[[2]string{kind, candidate}]; exists {
+			return cmp.Or(movedBy, g)
 		}
 	}
 	if kind == "Service" {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/route/ingress"
@@ -30,9 +31,9 @@ func (s *Set) reportUnread(o *Object) {
 	case slices.Contains(routeKinds, o.Ref.Kind):
 		s.report(ingress.Warning, CodeKind, o, o.root().Get("apiVersion"), "objects of kind %.128s are not read: check that the group should not be %s", name, kinds[o.Ref.Kind].groups[0])
 	case slices.Contains(trafficKinds, o.Ref.Kind):
-		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name)
+		s.report(ingress.Warning, CodeKind, o, nil, "objects of kind %.128s route traffic but are not read: check their requests by hand, or write them as an Ingress or HTTPRoute", name).Nature = ingress.Unsupported
 	case o.mayGuard():
-		s.report(ingress.Warning, CodeGuard, o, nil, "this %.128s may restrict access but is not read, so the paths that it covers are open: enforce it in the proxy", name)
+		s.report(ingress.Warning, CodeGuard, o, nil, "this %.128s may restrict access but is not read, so the paths that it covers are open: enforce it in the proxy", name).Nature = ingress.Unsupported
 	default:
 		s.report(ingress.Note, CodeKind, o, nil, "objects of kind %.128s are not read", name)
 	}
@@ -106,8 +107,8 @@ type validator struct {
 	*Object
 }
 
-func (v validator) warn(n *document.Node, format string, args ...any) {
-	v.set.report(ingress.Warning, CodeField, v.Object, n, format+"%s", append(args, document.Hint(n.Text()))...)
+func (v validator) warn(n *document.Node, format string, args ...any) *Problem {
+	return v.set.report(ingress.Warning, CodeField, v.Object, n, format+"%s", append(args, document.Hint(n.Text()))...)
 }
 
 func (v validator) validate() {
@@ -290,6 +291,6 @@ func (v validator) checkHost(n *document.Node) {
 	case withPort.MatchString(host):
 		v.warn(n, "host %.64q has a port, which Kubernetes rejects: remove the port", host)
 	default:
-		v.warn(n, `Kubernetes rejects the host %.64q: write a DNS name in lower-case ASCII, which may begin with "*."`, host)
+		v.warn(n, `Kubernetes rejects the host %.64q: write a DNS name in lower-case ASCII, which may begin with "*."`, host).Err = cause.ErrHost
 	}
 }

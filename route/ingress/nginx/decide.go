@@ -65,12 +65,12 @@ func (l *location) addRedirect(line *redirectLine) {
 	case !l.s.moves && !strings.Contains(l.literal, "%") && !nested(line.literal, l.literal):
 		// No request of l matches.
 	case l.redirect != nil:
-		l.Fail(class.Answer, CodeSnippet, rewrite.Origin{Key: line.at.Key}, "a second redirect is unsupported on this path: anchor the first below the path, or move both to the path /")
+		l.Decline(class.Answer, CodeSnippet, rewrite.Origin{Key: line.at.Key}, "a second redirect is unsupported on this path: anchor the first below the path, or move both to the path /")
 	case line.expr == nil:
 		l.redirect, l.always = line.to, true
 	case l.o.compat && l.toHTTPS() && l.addNarrowed(line):
 	case line.onURL == nil:
-		l.Fail(class.Answer, CodeSnippet, line.at, "a redirect with a query, $scheme, inner anchors or a leading capture is unsupported on this path: anchor it below the path, or move it to the path /")
+		l.Decline(class.Answer, CodeSnippet, line.at, "a redirect with a query, $scheme, inner anchors or a leading capture is unsupported on this path: anchor it below the path, or move it to the path /")
 	default:
 		l.redirect, l.redirectKey = line.onURL, line.at.Key
 	}
@@ -103,7 +103,7 @@ func (l *location) annotatedRedirect() *ingress.Redirect {
 func (l *location) redirectAll(to *ingress.Redirect) {
 	switch own := l.o.locationSnippet; {
 	case l.redirect != nil:
-		l.Fail(class.Answer, CodeSnippet, rewrite.Origin{Key: l.redirectKey}, "a directive redirects some requests and an annotation all, which is unsupported on this path: remove one of the two")
+		l.Decline(class.Answer, CodeSnippet, rewrite.Origin{Key: l.redirectKey}, "a directive redirects some requests and an annotation all, which is unsupported on this path: remove one of the two")
 	case own != nil && (own.leaves || own.breaks || l.variants != nil):
 		l.Fail(class.Answer, CodeSnippetChain, own.origin, "a rewrite exempts some requests from an annotation's redirect, which is unsupported: give them a path of their own")
 	default:

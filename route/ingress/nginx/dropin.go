@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -49,10 +50,17 @@ func (o *object) checkWords(annotations map[string]string) {
 	}
 }
 
+// A repair says what happens to the requests for a backend that did not resolve. With the zero
+// repair they reach it after all.
+type repair struct {
+	status int
+	to     string
+}
+
 // repairBackends changes what happens to the backends that did not resolve, and their
 // problems from index first on.
 func (o *object) repairBackends(first int) {
-	c, outcomes := cmp.Or(o.cluster, new(ingress.Cluster)), make(map[ingress.Source]string)
+	c, outcomes := cmp.Or(o.cluster, new(ingress.Cluster)), make(map[ingress.Source]repair)
 	for i := range o.paths {
 		b, at := &o.paths[i].Backend, o.paths[i].Source
 		if !b.Invalid {
@@ -68,23 +76,28 @@ func (o *object) repairBackends(first int) {
 		unchecked, _ := (&ingress.Cluster{Domain: c.Domain}).Resolve(b.Service.Namespace, ingress.BackendRef{Service: b.Service.Name, Port: b.Service.Port})
 		switch {
 		case b.Service.Name == "" && o.dropIn:
-			b.InvalidStatus, outcomes[at] = 404, "are answered with 404"
+			b.InvalidStatus, outcomes[at] = 404, repair{status: 404}
 		case unchecked.Invalid:
 		case info.External && b.Service.Port != 0 && o.dropIn:
-			*b, outcomes[at] = unchecked, ""
+			*b, outcomes[at] = unchecked, repair{}
 		case !exists && o.canary != nil && o.imitates():
-			*b, outcomes[at] = unchecked, "go to the main Ingress"
+			*b, outcomes[at] = unchecked, repair{to: "the main Ingress"}
 		case !exists && o.fallback != nil:
-			*b, outcomes[at] = unchecked, "go to the default-backend"
+			*b, outcomes[at] = unchecked, repair{to: "the default-backend"}
 		}
 	}
 	kept := o.Out.Problems[:first]
 	for _, p := range o.Out.Problems[first:] {
-		outcome, changed := outcomes[p.Source]
-		if cause, ok := strings.CutSuffix(p.Detail, "are answered with 500"); ok && changed {
-			if p.Detail = cause + outcome; outcome == "" {
-				continue
-			}
+		why, unresolved := p.Err.(*cause.Backend)
+		switch outcome, changed := outcomes[p.Source]; {
+		case !unresolved:
+		case changed && outcome == repair{}:
+			continue
+		case outcome.to != "":
+			p.Status, p.Detail = 0, why.Detail("go to "+outcome.to)
+		default:
+			p.Status = cmp.Or(outcome.status, o.Status())
+			p.Detail = why.Answered(p.Status)
 		}
 		kept = append(kept, p)
 	}
@@ -120,8 +133,6 @@ func (r *rewriter) applyBlockLists(entry *ingress.Entry, e env) {
 	r.read(&ingress.Ingress{Namespace: controllerSource.Namespace, Name: controllerSource.Name}, e, config, discarded).Finish(entry)
 }
 
-var with503 = strings.NewReplacer(" answers 500", " answers 503", " answer 500", " answer 503", " answered with 500", " answered with 503")
-
 // finish gives all entries the global settings, and the controller's status for a path
 // that it cannot serve.
 func (g *globals) finish(out *ingress.Translation) {
@@ -129,7 +140,7 @@ func (g *globals) finish(out *ingress.Translation) {
 		e := &out.Entries[i]
 		for j := range e.Backends {
 			if b := &e.Backends[j]; b.Invalid {
-				b.InvalidStatus = cmp.Or(b.InvalidStatus, 503)
+				b.InvalidStatus = cmp.Or(b.InvalidStatus, g.ClosedStatus)
 			}
 		}
 		if len(e.Backends) > 0 && !e.IsClosed() {
@@ -143,11 +154,6 @@ func (g *globals) finish(out *ingress.Translation) {
 		}
 		if len(e.ResponseHeaders) == 1 && e.ResponseHeaders[0] == ownServer {
 			e.Defaults = g.extend(e.Defaults, "response headers")
-		}
-	}
-	for i := range out.Problems {
-		if p := &out.Problems[i]; p.Severity != ingress.Note {
-			p.Detail = with503.Replace(p.Detail)
 		}
 	}
 }

@@ -137,6 +137,7 @@ func (r *rewriter) readGlobals(c *ingress.Cluster, out *ingress.Translation) (g 
 	if !r.DropIn {
 		return g, r.ConfigMap
 	}
+	g.ClosedStatus = 503
 	if own := dialect.CloneConfig(r.ConfigMap); own != nil {
 		rest = dialect.CloneConfig(own)
 		maps.DeleteFunc(rest.Data, isGlobal)
@@ -154,7 +155,7 @@ func adviseDropIn(problems []ingress.Problem, s settings) {
 	for i := range problems {
 		p := &problems[i]
 		if key := strings.TrimPrefix(p.Origin.Key, dialect.ConfigPrefix); isGlobal(key, s[key]) && p.Code != CodeValue {
-			p.Remedy = ingress.Suggest(ingress.OptionDropIn, ingress.OptionHandled)
+			dialect.Advise(p, ingress.Suggest(ingress.OptionDropIn, ingress.OptionHandled))
 			p.Detail = "this setting is left to the proxy: " + p.Remedy.String()
 		}
 	}

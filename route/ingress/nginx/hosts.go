@@ -308,7 +308,7 @@ func (h *host) lintNeighbours() {
 		}
 		if s.guardedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin && (l.guarded || s.guardedBy != o && !l.staysBelow(acmePath)) {
 			if toldClosed = o; l.guarded {
-				l.Fail(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
+				l.Decline(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
 			} else {
 				l.Warn(CodeAccess, atPath, "the controller applies another Ingress's guard to this whole host, but in Strict mode the path is open: repeat the guard here, or %v", ingress.Suggest(ingress.OptionCompat))
 			}

@@ -252,11 +252,10 @@ func (l *location) noPattern(code ingress.Code, offset int, format string, args 
 	}
 	if l.protects() {
 		l.closeBelow(code, beginning)
-		l.Error(code, at, format+"; every path that begins with %s answers 500", append(args, l.literal)...)
+		l.Error(code, at, format+"; every path that begins with %s answers %d", append(args, l.literal, l.Status())...).Status = l.Status()
 		return
 	}
-	l.Fail(class.Route, code, at, format, args...)
-	l.Out.Problems[len(l.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
+	l.Fail(class.Route, code, at, format, args...).Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
 }
 
 // maxBeginning keeps the beginning of a closed path within the limits of an expression.

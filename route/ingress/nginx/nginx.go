@@ -115,7 +115,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		case o.canary == nil:
 			objects = append(objects, o)
 		case o.Closed() || o.needsLogin:
-			o.Error(CodeAccess, atCanary, "the canary has an unsupported guard, so it gets no requests and the main Ingress serves its paths")
+			o.Error(CodeAccess, atCanary, "the canary has an unsupported guard, so it gets no requests and the main Ingress serves its paths").Nature = ingress.Unsupported
 		case !o.Omitted():
 			canaries = append(canaries, o)
 		}
@@ -153,6 +153,7 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: e}
 	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, e.compat
 	o.Owner, o.AnyNamespace = o, e.globals.Get("allow-cross-namespace-resources").Bool()
+	o.ClosedStatus = e.globals.ClosedStatus
 	first := len(out.Problems)
 	o.Use(config)
 	if o.paths = o.Open(in, e.cluster); o.dropIn {
@@ -162,7 +163,7 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 	if !canary.Bool() {
 		o.Inherit()
 	}
-	o.scopeGuards(out.Problems[first:])
+	o.scopeGuards()
 	o.arrangePolicies(in.Annotations)
 	if canary.Bool() {
 		readCanary(o, canary) // it inherits everything else
@@ -212,26 +213,27 @@ func (o *object) scopeDefaultBackend(in *ingress.Ingress, problems []ingress.Pro
 func (o *object) addBareHosts(in *ingress.Ingress, first int) {
 	_, redirects := o.redirectCause(new(server))
 	redirects = redirects || o.appRoot != nil || o.www
-	own := slices.DeleteFunc(o.Out.Problems[first:], func(p ingress.Problem) bool {
-		bare := p.Code == ingress.CodeNoRule && p.Source.Rule >= 0 && in.Rules[p.Source.Rule].Host != ""
-		if bare && (redirects || o.compat || o.Closed()) {
-			o.paths = append(o.paths, ingress.PathRule{Source: p.Source, Host: in.Rules[p.Source.Rule].Host, Default: true})
+	for i, rule := range in.Rules {
+		if isBare := rule.Host != "" && len(rule.Paths) == 0 && in.Default == nil; isBare && (redirects || o.compat || o.Closed()) {
+			o.paths = append(o.paths, ingress.PathRule{Source: in.At(i, -1, ""), Host: rule.Host, Default: true})
 		}
-		return bare && redirects
+	}
+	own := slices.DeleteFunc(o.Out.Problems[first:], func(p ingress.Problem) bool {
+		return redirects && p.Code == ingress.CodeNoRule && p.Source.Rule >= 0 && in.Rules[p.Source.Rule].Host != ""
 	})
 	o.Out.Problems = o.Out.Problems[:first+len(own)]
 }
 
-// scopeGuards works out which paths the reported guards of o cover.
-func (o *object) scopeGuards(problems []ingress.Problem) {
+// scopeGuards works out which paths the unsupported guards of o cover.
+func (o *object) scopeGuards() {
 	o.Outcome = class.Served
-	for _, p := range problems {
-		switch name := strings.TrimPrefix(p.Origin.Key, prefix); {
-		case p.Severity != ingress.Error, p.Code != CodeAccess && p.Code != CodeForeign:
-		case isLogin(p.Origin.Key):
+	for _, f := range o.Failures {
+		switch name := strings.TrimPrefix(f.Key, prefix); {
+		case f.Code != CodeAccess && f.Code != CodeForeign:
+		case isLogin(f.Key):
 			o.needsLogin = true
 		default:
-			o.Close(p.Code)
+			o.Close(f.Code)
 			o.guardsHost = o.guardsHost || strings.HasPrefix(name, "auth-tls-") || name == "ssl-passthrough"
 		}
 	}

@@ -26,7 +26,7 @@ func readProtocol(o *object, v value) {
 			o.Warn(CodeProtocol, v.Origin(), "AUTO_HTTP is not applied, so HTTP is used: write HTTP or HTTPS, or %v", ingress.Suggest(ingress.OptionDropIn))
 		}
 	case "FCGI", "AJP":
-		o.Fail(class.Rewrite, CodeProtocol, v.Origin(), "%s is unsupported: put an HTTP server in front of the application", protocol)
+		o.Decline(class.Rewrite, CodeProtocol, v.Origin(), "%s is unsupported: put an HTTP server in front of the application", protocol)
 	default:
 		o.Warn(CodeProtocol, v.Origin(), "%.64q is not a protocol of ingress-nginx, so HTTP is used: write HTTP, HTTPS, GRPC or GRPCS", protocol)
 	}
@@ -95,7 +95,7 @@ func readCiphers(o *object, v value) {
 	if !o.dropIn {
 		o.Note(CodeIgnored, v.Origin(), "this setting is left to the proxy: %v", ingress.Suggest(ingress.OptionDropIn))
 	} else if o.ciphers = parseCiphers(v.Text); o.ciphers == nil {
-		o.Warn(CodeValue, v.Origin(), "all ciphers of this list are unsupported, so it is ignored: write %s", cipherList.Want)
+		o.Warn(CodeValue, v.Origin(), "all ciphers of this list are unsupported, so it is ignored: write %s", cipherList.Want).Nature = ingress.Unsupported
 	}
 }
 

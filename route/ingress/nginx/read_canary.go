@@ -39,7 +39,7 @@ func readCanary(o *object, enable value) {
 	} else if c.pattern != "" && c.header != "" {
 		c.pattern = `(?s:.*?)(?:` + c.pattern + `)(?s:.*)`
 		if _, err := regex.ParsePCRE(pattern.Text); err != nil {
-			o.Fail(class.Route, CodeRegex, pattern.At(err.Offset), "%s", err.Detail)
+			o.Fail(class.Route, CodeRegex, pattern.At(err.Offset), "%v", err.WithoutAdvice())
 		} else if faults := judge.Route(route.Pattern{}, c.byHeader(route.Matches, c.pattern), o.cluster); faults != nil {
 			o.Fail(class.Route, CodeRegex, pattern.Origin(), "%v", faults[0].Err)
 		}

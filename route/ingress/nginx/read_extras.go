@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
@@ -30,7 +31,7 @@ func resolveService(r *dialect.Report, c *ingress.Cluster, s ingress.Service, at
 	}
 	b, problems := c.Resolve(s.Namespace, ingress.BackendRef{Service: s.Name, Port: s.Port, PortName: s.PortName})
 	if b.Invalid {
-		r.Warn(problems[0].Code, at, "there is no Service %.128q with a usable port, so it is not the default backend: create it, or correct the name", s.Namespace+"/"+s.Name)
+		r.Warn(problems[0].Code, at, "there is no Service %.128q with a usable port, so it is not the default backend: create it, or correct the name", s.Namespace+"/"+s.Name).Missing = problems[0].Missing
 		return nil
 	}
 	return &b
@@ -107,7 +108,7 @@ func (o *object) headerMap(text string, anyNamespace bool) (map[string]string, e
 		ref.Namespace, ref.Name = namespace, name
 	}
 	if ref.Namespace != o.Source.Namespace && !anyNamespace {
-		return nil, fmt.Errorf("%.128q is in another namespace: copy the ConfigMap to %s", text, o.Source.Namespace)
+		return nil, fmt.Errorf("%.128q %w: copy the ConfigMap to %s", text, cause.ErrNamespace, o.Source.Namespace)
 	}
 	var data []byte
 	if o.cluster != nil && o.cluster.Object != nil {
@@ -116,7 +117,7 @@ func (o *object) headerMap(text string, anyNamespace bool) (map[string]string, e
 	var m struct{ Data map[string]string }
 	switch {
 	case data == nil:
-		return nil, fmt.Errorf("there is no ConfigMap %.128q: provide it, or correct the name", text)
+		return nil, &cause.Missing{Ref: cause.Ref(ref), Err: fmt.Errorf("there is no ConfigMap %.128q: provide it, or correct the name", text)}
 	case json.Unmarshal(data, &m) != nil:
 		return nil, fmt.Errorf("the ConfigMap %.128q has a value that is not text: put it in quotes", text)
 	case len(m.Data) > maxDirectives:

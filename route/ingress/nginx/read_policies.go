@@ -55,9 +55,7 @@ func forwardedForHeader(setting func(key string) string) string {
 
 func readBasicAuth(p *policyReader) policy.Spec {
 	p.Option("satisfy") // arrangePolicies applies it
-	if p.Text != "basic" {
-		p.Refuse(p.Origin(), "%.64q is unsupported: write basic", p.Text)
-	}
+	p.RequireBasic(p.Value, "basic")
 	basic := &policy.BasicAuth{Secret: p.Secret(p.Option("auth-secret")), Realm: p.Option("auth-realm").Text, Lenient: ownerOf(p).dropIn}
 	switch format := p.Option("auth-secret-type"); format.Text {
 	case "", "auth-file":
@@ -151,7 +149,7 @@ func readConnections(p *policyReader) policy.Spec {
 
 func limit(p *policyReader, statusKey string) policy.Limit {
 	if by := p.Global("limit-conn-zone-variable"); by.Set && !strings.HasSuffix(by.Text, "remote_addr") {
-		p.Refuse(by.Origin(), "limits can be counted only by the client's address: remove this key")
+		p.Decline(by.Origin(), "limits can be counted only by the client's address: remove this key")
 	}
 	return policy.Limit{Scope: p.Scope(), Exempt: p.Networks(p.Option("limit-allowlist")), Status: p.Number(p.Global(statusKey), 503)}
 }

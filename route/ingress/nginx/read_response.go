@@ -67,14 +67,14 @@ func readCookie(kind rewrite.MappingKind, set charset) func(*object, value) {
 
 // addMapping adds m if it is valid. Its two texts were written at from and to.
 func (o *object) addMapping(m rewrite.Mapping, from, to rewrite.Origin) {
-	reject := func(code ingress.Code, at rewrite.Origin, offset int, text string) {
-		o.Error(code, dialect.Advance(at, max(offset, 0)), "%s; the mapping is ignored", text)
+	reject := func(code ingress.Code, at rewrite.Origin, offset int, why error) {
+		o.Error(code, dialect.Advance(at, max(offset, 0)), "%v; the mapping is ignored", why)
 	}
 	unsupported := strings.IndexByte(m.To, '$')
 	if expr, ok := strings.CutPrefix(m.From, "~"); ok {
 		expr = strings.TrimPrefix(expr, "*")
 		if _, err := regex.ParsePCRE(expr); err != nil {
-			reject(CodeRegex, from, len(m.From)-len(expr)+err.Offset, err.Detail)
+			reject(CodeRegex, from, len(m.From)-len(expr)+err.Offset, err.WithoutAdvice())
 			return
 		}
 		unsupported = -1
@@ -83,16 +83,16 @@ func (o *object) addMapping(m rewrite.Mapping, from, to rewrite.Origin) {
 		unsupported = f.offset
 	}
 	if unsupported >= 0 {
-		reject(CodeVariable, to, unsupported, "the only variables supported here are the captures of a regular expression")
+		reject(CodeVariable, to, unsupported, errors.New("the only variables supported here are the captures of a regular expression"))
 		return
 	}
 	err := rewrite.ValidateMappings([]rewrite.Mapping{m}, judge.Options(o.cluster))
 	faults, _ := errors.AsType[rewrite.MappingErrors](err)
 	for _, f := range faults {
 		if f.Param == "to" {
-			reject(CodeValue, to, f.Offset, f.Err.Error())
+			reject(CodeValue, to, f.Offset, f.Err)
 		} else {
-			reject(CodeValue, from, f.Offset, f.Err.Error())
+			reject(CodeValue, from, f.Offset, f.Err)
 		}
 	}
 	if err == nil {
@@ -122,6 +122,6 @@ func readCORS(o *object, enable value) {
 		skipped[0].Detail += "; the controller discards the whole list and admits every origin"
 	}
 	if o.redirect != nil && !o.compat {
-		o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers preflights before it redirects, but Strict mode redirects them: have clients call the new URL, or %v", ingress.Suggest(ingress.OptionCompat))
+		o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers preflights before it redirects, but Strict mode redirects them: have clients call the new URL, or %v", ingress.Suggest(ingress.OptionCompat)).Nature = ingress.Unsupported
 	}
 }

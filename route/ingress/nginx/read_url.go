@@ -173,7 +173,7 @@ func readAliases(o *object, v value) {
 			o.reject(CodeValue, at, "the controller rejects an Ingress with the alias %.64q: correct it, or %v", alias, ingress.Suggest(ingress.OptionStrict))
 			return
 		case alias[0] == '~':
-			o.Error(CodeValue, at, "a regular expression is unsupported as an alias, so %.64q is ignored: list the names", alias)
+			o.Error(CodeValue, at, "a regular expression is unsupported as an alias, so %.64q is ignored: list the names", alias).Nature = ingress.Unsupported
 		case err != nil:
 			o.Error(CodeValue, at, "%.64q is not a valid host, so it is ignored: %v", alias, err)
 		case wildcard:

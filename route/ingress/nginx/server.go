@@ -168,7 +168,7 @@ func (s *server) addSnippet(o *object) {
 	if s.snippet != nil && o.serverSnippet != nil {
 		o.Warn(CodeNoEffect, o.serverSnippet.origin, "only the oldest server-snippet of %.64s applies: move these directives there", s.name)
 		if o.serverSnippet.withholds() && o.serverSnippet.text != s.snippet.text {
-			o.Error(CodeSnippet, o.serverSnippet.origin, "the controller forwards the requests that this snippet would keep from the Service, but here they answer 500")
+			o.Error(CodeSnippet, o.serverSnippet.origin, "the controller forwards the requests that this snippet would keep from the Service, but here they answer %d", o.Status()).Status = o.Status()
 		}
 	}
 	s.snippet = cmp.Or(s.snippet, o.serverSnippet)

@@ -106,7 +106,7 @@ func (r *snippetReader) rewrite(d snippet.Directive) {
 	}
 	expr, err := regex.ParsePCRE(d.Args[0])
 	if err != nil {
-		r.fail(class.Rewrite, CodeRegex, "%s: %s", d, err.Detail)
+		r.fail(class.Rewrite, CodeRegex, "%s: %v", d, err.WithoutAdvice())
 		return
 	}
 	to, f := parseTarget(d.Args[1])
@@ -128,7 +128,7 @@ func (r *snippetReader) rewrite(d snippet.Directive) {
 	case to.whole:
 		r.fail(class.Rewrite, CodeVariable, "%s: the request URI is supported only in a redirect: use a capture", d)
 	case r.inside == "location" && flag == "break", r.inside == "if" && r.outer.inside != "":
-		r.fail(class.Rewrite, CodeSnippet, "%s is unsupported here: in a location block, write it outside any if and with the flag last", d)
+		r.decline(class.Rewrite, CodeSnippet, "%s is unsupported here: in a location block, write it outside any if and with the flag last", d)
 	default:
 		r.chained = r.chained || flag == ""
 		r.lines = append(r.lines, &rewriteLine{matcher: m, at: r.at, to: to, flag: flag})

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -42,7 +43,7 @@ func (a *accessList) add(d snippet.Directive, at rewrite.Origin) bool {
 		a.Allow = append(a.Allow, network...)
 	default:
 		if a.Deny = append(a.Deny, network...); slices.ContainsFunc(a.Allow, network[0].Overlaps) {
-			a.err = errors.New("a deny that overlaps an earlier allow is unsupported: write each deny first, and end with deny all")
+			a.err = cause.Unsupportedf("a deny that overlaps an earlier allow is unsupported: write each deny first, and end with deny all")
 		}
 	}
 	return true

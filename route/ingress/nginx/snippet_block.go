@@ -99,14 +99,14 @@ func (r *snippetReader) ifBlock(d snippet.Directive) bool {
 	}
 	switch {
 	case !ok && r.chained && c.variable == "$uri":
-		r.fail(class.Guard, CodeSnippet, "%s is unsupported after a rewrite without a flag: move it before the rewrite, or add the flag last", d)
+		r.decline(class.Guard, CodeSnippet, "%s is unsupported after a rewrite without a flag: move it before the rewrite, or add the flag last", d)
 		return true
 	case !ok && paths == everywhere, r.o.assigned[strings.ToLower(c.variable)]:
 		return false
 	case r.unreachable(d):
 		return true
 	case !ok:
-		inner.fail(class.Guard, CodeSnippet, "the condition is unsupported, so it is taken to hold for all paths like it: test only the path, in RE2 syntax")
+		inner.decline(class.Guard, CodeSnippet, "the condition is unsupported, so it is taken to hold for all paths like it: test only the path, in RE2 syntax")
 	}
 	if inner.readBody(d); inner.rules != nil {
 		inner.clauses = append(inner.clauses, clause{at: r.at, rules: inner.rules, body: inner.script})
@@ -133,7 +133,7 @@ func (r *snippetReader) limitExcept(d snippet.Directive) bool {
 	if !ok || !isNameList(spared) || len(conditions) != 1 || r.ends() {
 		return false
 	}
-	r.enter(d).fail(class.Guard, CodeSnippet, "the block is unsupported: write an if on $request_method")
+	r.enter(d).decline(class.Guard, CodeSnippet, "the block is unsupported: write an if on $request_method")
 	r.clauses, r.structured = append(r.clauses, clause{at: r.at, condition: conditions[0], closed: true}), true
 	return true
 }
@@ -153,7 +153,7 @@ func (r *snippetReader) locationBlock(d snippet.Directive) bool {
 	case b.modifier == "~":
 		var ok bool
 		if b.area, ok = inner.parseArea(path, modifier == "~*"); !ok {
-			inner.fail(class.Guard, CodeRegex, "the expression is unsupported, so it is taken to match all paths like it: use RE2 syntax, and escapes such as %%20")
+			inner.decline(class.Guard, CodeRegex, "the expression is unsupported, so it is taken to match all paths like it: use RE2 syntax, and escapes such as %%20")
 		}
 	case modifier == "" && strings.HasPrefix(path, "@"):
 		r.fail(class.Extra, CodeRefused, "%s is unsupported, and matches no request by itself: implement it in the proxy", d)

@@ -41,7 +41,7 @@ func (r *snippetReader) proxySetHeader(d snippet.Directive, name, text string) {
 	switch isHost := strings.EqualFold(name, "Host"); {
 	case isHost && isClientHost(text):
 	case isHost && unknown >= 0:
-		r.fail(class.Rewrite, CodeSnippet, "%s is unsupported: write a host, which may have the variables of upstream-vhost", d)
+		r.decline(class.Rewrite, CodeSnippet, "%s is unsupported: write a host, which may have the variables of upstream-vhost", d)
 	case r.server:
 		r.o.Warn(CodeNoEffect, r.at, "%s has no effect, because nginx does not inherit it into the controller's locations: move it to configuration-snippet", d)
 	case isHost:

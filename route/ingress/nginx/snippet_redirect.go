@@ -33,7 +33,7 @@ func (r *snippetReader) returns(d snippet.Directive) {
 	}
 	switch redirects := slices.Contains(redirectStatuses, status); {
 	case status < 200 || status > 599 || redirects && text == "":
-		r.fail(class.Answer, CodeSnippet, "%s is unsupported: write a redirect status and a URL, or another status from 200 to 599", d)
+		r.decline(class.Answer, CodeSnippet, "%s is unsupported: write a redirect status and a URL, or another status from 200 to 599", d)
 	case !redirects:
 		r.respond(d, status, text)
 	case f != nil:

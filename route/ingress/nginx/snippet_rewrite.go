@@ -39,9 +39,14 @@ type snippetReader struct {
 }
 
 // fail reports that the current directive, of class c, cannot be applied.
-func (r *snippetReader) fail(c class.Class, code ingress.Code, format string, args ...any) {
-	r.report.Fail(c, code, r.at, format, args...)
+func (r *snippetReader) fail(c class.Class, code ingress.Code, format string, args ...any) *ingress.Problem {
 	r.closes = r.closes || c.Outcome() == class.Closed
+	return r.report.Fail(c, code, r.at, format, args...)
+}
+
+// decline is like fail for a directive that nginx accepts.
+func (r *snippetReader) decline(c class.Class, code ingress.Code, format string, args ...any) {
+	r.fail(c, code, format, args...).Nature = ingress.Unsupported
 }
 
 // A rewriteLine is a rewrite directive.

@@ -97,7 +97,7 @@ func (o *object) checkSnippetsAllowed(in *ingress.Ingress) {
 		case o.gatesSnippets() && !critical:
 			o.reject(CodeSnippet, at, "the ConfigMap makes the controller reject an Ingress with a snippet: "+remedy)
 		case o.gatesSnippets() && !allowed:
-			o.Warn(CodeNoEffect, at, "the ConfigMap makes the controller ignore this snippet, so the requests that it would keep from the Service answer 500: "+remedy)
+			o.Warn(CodeNoEffect, at, "the ConfigMap makes the controller ignore this snippet, so the requests that it would keep from the Service answer %d: "+remedy, o.Status()).Status = o.Status()
 			o.locationSnippet.ignore()
 			o.serverSnippet.ignore()
 		case allow.Set && !allowed:

@@ -35,7 +35,7 @@ func (o *object) directive(b *block, at rewrite.Origin, d snippet.Directive) {
 	case len(b.request)+len(b.added)+len(b.hidden) >= maxHeaders:
 		report.Fail(c, CodeValue, at, "%s exceeds the limit of %d headers: remove some", d, maxHeaders)
 	case sets && b == &o.server:
-		report.Warn(CodeIgnored, at, "%s has no effect, because the locations do not inherit it: move it to location-snippets", d)
+		report.Warn(CodeIgnored, at, "%s has no effect, because the locations do not inherit it: move it to location-snippets", d).Nature = ingress.NoEffect
 	case sets && text == "":
 		b.request = append(b.request, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
 	case sets:
@@ -115,7 +115,7 @@ func readProxyRedirect(o *object, from value) {
 	if from.Text == "off" || from.Text == "default" {
 		o.back = nil
 	} else if from.Text[0] != '~' && strings.Contains(from.Text+back[0].To, "$") {
-		o.Fail(from.Class, CodeUnsupported, from.Origin(), "variables are unsupported in this mapping: write a URL or a path")
+		o.Decline(from.Class, CodeUnsupported, from.Origin(), "variables are unsupported in this mapping: write a URL or a path")
 	} else if err := rewrite.ValidateMappings(back, judge.Options(o.cluster)); err != nil {
 		o.Fail(from.Class, CodeValue, from.Origin(), "this and proxy-redirect-to are not a valid mapping: %v", err)
 	} else {

@@ -97,12 +97,12 @@ func (o *object) open(in ingress.Ingress) {
 			o.Fail(class.Route, CodeHost, atRole, "the controller rejects this %s: write one rule, with paths only in minions and TLS only in the master", o.role)
 		}
 		if in.Default != nil {
-			o.Warn(CodeIgnored, atRole, `the default backend of a %s has no effect: give a minion the path "/"`, o.role)
+			o.Warn(CodeIgnored, atRole, `the default backend of a %s has no effect: give a minion the path "/"`, o.role).Nature = ingress.NoEffect
 		}
 		in.Annotations, in.Default = maps.Clone(in.Annotations), nil
 		for _, key := range slices.Sorted(maps.Keys(in.Annotations)) {
 			if slices.Contains(ignored, strings.TrimPrefix(key, prefixes[0])) {
-				o.Warn(CodeIgnored, rewrite.Origin{Key: key}, "this has no effect on a %s: configure the host in the master and Services in the minions", o.role)
+				o.Warn(CodeIgnored, rewrite.Origin{Key: key}, "this has no effect on a %s: configure the host in the master and Services in the minions", o.role).Nature = ingress.NoEffect
 				delete(in.Annotations, key)
 			}
 		}

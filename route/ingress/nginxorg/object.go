@@ -120,7 +120,7 @@ func eachService(set func(*service)) func(*object, value) {
 
 func readGRPC(o *object, v value) {
 	if o.opts.ConfigMap != nil && !o.master.Get("http2").Bool() {
-		o.Warn(CodeIgnored, v.Origin(), `this has no effect without HTTP/2: set http2 to "true" in the ConfigMap`)
+		o.Warn(CodeIgnored, v.Origin(), `this has no effect without HTTP/2: set http2 to "true" in the ConfigMap`).Nature = ingress.NoEffect
 		return
 	}
 	eachService(func(s *service) { s.protocol = ingress.GRPC })(o, v)
@@ -138,7 +138,7 @@ func readRewrites(o *object, v value) {
 
 func readTarget(o *object, v value) {
 	if o.Get("rewrites").Set {
-		o.Warn(CodeIgnored, v.Origin(), "this has no effect next to nginx.org/rewrites: remove one of them")
+		o.Warn(CodeIgnored, v.Origin(), "this has no effect next to nginx.org/rewrites: remove one of them").Nature = ingress.NoEffect
 	} else if o.valid(v, targetSyntax, "a path whose only variables are $1 to $9") {
 		o.target = v
 	}

@@ -85,7 +85,7 @@ func (l *location) matchRegex() bool {
 	p.Type, l.expr = route.Regex, "^"+p.Path
 	if expr, err := regex.ParsePCRE(p.Path); err == nil {
 		l.groups = expr.Groups()
-	} else if !l.Unroutable(p, CodePath, dialect.Advance(atPath, err.Offset), err.Error()) {
+	} else if !l.Unroutable(p, CodePath, dialect.Advance(atPath, err.Offset), err) {
 		return false
 	}
 	if regex.HasAlternatives(p.Path) {

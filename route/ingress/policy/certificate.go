@@ -3,10 +3,11 @@ package policy
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/internal/cause"
 )
 
 // ClientCertificate admits clients whose TLS certificate one of some authorities
@@ -58,7 +59,7 @@ func (c *ClientCertificate) Validate() (err error) {
 		err = cmp.Or(err, s.validate())
 	}
 	if c.ErrorPage != "" && !fixedURL.MatchString(c.ErrorPage) {
-		return fmt.Errorf("%.64q is unsupported as an error page: write an http or https URL without variables", c.ErrorPage)
+		return cause.Unsupportedf("%.64q is unsupported as an error page: write an http or https URL without variables", c.ErrorPage)
 	}
 	return cmp.Or(err, checkPattern(c.Subject))
 }

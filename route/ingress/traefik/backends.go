@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -124,7 +125,7 @@ func (r *backendReader) weighted(report dialect.Report, name string) (list []ing
 		return nil
 	}
 	for _, field := range c.Spec.Unread {
-		report.Warn(CodeService, atResource, "spec.%.64s is unsupported: use spec.weighted", field)
+		report.Warn(CodeService, atResource, "spec.%.64s is unsupported: use spec.weighted", field).Nature = ingress.Unsupported
 	}
 	if w := c.Spec.Weighted; w != nil {
 		report.Where = where + "spec.weighted: "
@@ -164,7 +165,7 @@ func (r *backendReader) weightedBackend(report *dialect.Report, item jsonread.Va
 	}
 	weight := uint32(1)
 	invalid := func(format string, args ...any) ingress.Backend {
-		report.Error(CodeService, atResource, format, args...)
+		report.Error(CodeService, atResource, format, args...).Status = 500
 		return ingress.Backend{Weight: weight, Invalid: true}
 	}
 	if err := jsonread.Decode(item, &s); err != nil {
@@ -183,7 +184,7 @@ func (r *backendReader) weightedBackend(report *dialect.Report, item jsonread.Va
 	case len(s.Middlewares) > 0 && !slices.Contains(r.Handled, "service.middlewares"):
 		return invalid("a middleware of a Service is unsupported and may restrict access: use router.middlewares, or %v", dialect.Handle("service.middlewares"))
 	case to.Kind != "Service":
-		return invalid("kind %.64q is unsupported: list Services", s.Kind)
+		return invalid("%v", cause.Unsupportedf("kind %.64q is unsupported: list Services", s.Kind))
 	case to.Namespace != from.Namespace && (r.cluster.Grant == nil || !r.cluster.Grant(from, to)):
 		return invalid("Service %.64s is in namespace %.64s: add a ReferenceGrant there", s.Name, to.Namespace)
 	case err == nil:
@@ -193,7 +194,7 @@ func (r *backendReader) weightedBackend(report *dialect.Report, item jsonread.Va
 	}
 	b, problems := r.cluster.Resolve(to.Namespace, ref)
 	for _, p := range problems {
-		report.Add(p.Severity, p.Code, p.Origin, "%s", p.Detail)
+		report.Adopt(p, p.Origin)
 	}
 	b.Weight = weight
 	if _, ok := schemeType.Parse(s.Scheme); !ok && s.Scheme != "" {

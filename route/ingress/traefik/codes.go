@@ -16,7 +16,7 @@ const (
 	// CodeOrder: the order of middlewares is not supported, because readdress runs
 	// redirects first, so the paths answer 500. Fix: put redirectScheme first, then
 	// redirectRegex, then rewrites.
-	CodeOrder ingress.Code = "traefik-order"
+	CodeOrder ingress.Code = "traefik-order" // traits: Unsupported
 	// CodeValue: a value is invalid. Fix: follow the message.
 	CodeValue ingress.Code = "traefik-value"
 	// CodeRegexp: a regular expression is invalid or too expensive. Fix: avoid the
@@ -25,27 +25,27 @@ const (
 	// CodeNoGroup: a replacement refers to a capture group that does not exist. The
 	// reference is empty, as in Traefik. Fix: correct the number, and use ${1}x rather
 	// than $1x.
-	CodeNoGroup ingress.Code = "traefik-no-group"
+	CodeNoGroup ingress.Code = "traefik-no-group" // traits: Portable
 	// CodeNeverMatches: a prefix or regular expression can never match, because it
 	// begins or is escaped differently from the path or URL. Fix: use the
 	// spelling that the message suggests.
-	CodeNeverMatches ingress.Code = "traefik-never-matches"
+	CodeNeverMatches ingress.Code = "traefik-never-matches" // traits: Misdirects
 	// CodeTextPrefix: in Compat mode the Prefix path /foo also matches /foobar.
 	// Fix: add a trailing slash, or use Strict mode.
-	CodeTextPrefix ingress.Code = "traefik-text-prefix"
+	CodeTextPrefix ingress.Code = "traefik-text-prefix" // traits: Quirk, Comparison
 	// CodePriority: a priority only orders the paths of one host, while in Traefik
 	// it can put a rule for any host or a wildcard first. Fix: name the host.
-	CodePriority ingress.Code = "traefik-priority"
+	CodePriority ingress.Code = "traefik-priority" // traits: Unsupported
 	// CodeDead: an annotation or field is overridden or misplaced and has no effect.
 	// Fix: remove it.
-	CodeDead ingress.Code = "traefik-dead"
+	CodeDead ingress.Code = "traefik-dead" // traits: NoEffect
 	// CodeService: a backend of a TraefikService is unusable or has its own
 	// middlewares, so its share of requests answers 500. Fix: use a weighted
 	// TraefikService that lists Services and ports.
 	CodeService ingress.Code = "traefik-service"
 	// CodeOnService: a Service annotation is set on an Ingress and has no effect.
 	// Fix: move it to the Service.
-	CodeOnService ingress.Code = "traefik-on-service"
+	CodeOnService ingress.Code = "traefik-on-service" // traits: NoEffect
 	// CodeAccess: a middleware or annotation restricts access. readdress cannot enforce
 	// it, so the affected paths answer 500. Fix: implement it in the proxy and list it
 	// in Options.Handled.
@@ -53,13 +53,13 @@ const (
 	// CodeRefused: a middleware or annotation that changes requests or routing, such as
 	// a plugin, is not supported, and the message says what the paths do instead.
 	// Fix: implement it in the proxy and list it in Options.Handled.
-	CodeRefused ingress.Code = "traefik-refused"
+	CodeRefused ingress.Code = "traefik-refused" // traits: Unsupported, Unapplied
 	// CodeNotTranslated: an unsupported feature, such as error pages, is not applied.
 	// Fix: implement it in the proxy and list it in Options.Handled.
-	CodeNotTranslated ingress.Code = "traefik-not-translated"
+	CodeNotTranslated ingress.Code = "traefik-not-translated" // traits: Unsupported, Unapplied
 	// CodeIgnored: a setting that does not affect URLs, such as compression, is
 	// ignored. Fix: none is needed.
-	CodeIgnored ingress.Code = "traefik-ignored"
+	CodeIgnored ingress.Code = "traefik-ignored" // traits: Unsupported, Unapplied
 	// CodeUnknown: Traefik has no annotation, middleware or field of this name. It
 	// rejects an object with an unknown router.* or service.* annotation, so those
 	// paths answer 500. Fix: correct the name or remove it.

@@ -2,6 +2,7 @@ package traefik
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,7 +35,7 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 	switch before, _, hasBrace := strings.Cut(p.Path, "{"); {
 	case r.braces.Set && hasBrace && matcher != matchRegexp:
 		pattern.Path = before
-		return report.Unroutable(pattern, CodeRefused, r.braces.Origin(), "expressions in braces are unsupported: use router.pathmatcher PathRegexp")
+		return report.Unroutable(pattern, CodeRefused, r.braces.Origin(), errors.New("expressions in braces are unsupported: use router.pathmatcher PathRegexp"))
 	case matcher == matchRegexp:
 		ok := r.matchExpression(pattern, report)
 		pattern.Type = route.RegexFirst
@@ -42,7 +43,7 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 	case matcher == matchPath:
 		pattern.Type = route.Exact
 	case matcher != matchPrefix && !report.Closed():
-		return report.Unroutable(pattern, CodeValue, r.matcher.Origin(), fmt.Sprintf("%.64q is not a path matcher: write Path, PathPrefix or PathRegexp", matcher))
+		return report.Unroutable(pattern, CodeValue, r.matcher.Origin(), fmt.Errorf("%.64q is not a path matcher: write Path, PathPrefix or PathRegexp", matcher))
 	case p.Type == "Prefix" && !r.compat:
 		pattern.Type = route.Prefix
 	case p.Type == "Prefix" && strings.Trim(p.Path, "/") != "":
@@ -50,7 +51,7 @@ func (r *router) match(pattern *route.Pattern, report *dialect.Report, p *ingres
 	}
 	if fault := judge.Pattern(*pattern, r.cluster); fault != nil {
 		at := rewrite.Origin{Key: strings.ToLower(strings.TrimPrefix(fault.Field, "Pattern."))}
-		return report.Unroutable(pattern, ingress.CodeBadEntry, at, fault.Field+": "+fault.Err.Error())
+		return report.Unroutable(pattern, ingress.CodeBadEntry, at, fmt.Errorf("%s: %w", fault.Field, fault.Err))
 	}
 	if strings.ContainsAny(p.Path, `{[*|^\`) || strings.Contains(p.Path, ".+") || strings.HasSuffix(p.Path, "$") {
 		report.Warn(CodeNeverMatches, atPath, "Traefik 3 matches %.64q as text: for a regular expression, use router.pathmatcher PathRegexp with pathType ImplementationSpecific%s", p.Path, slip.AsRegex(p.Path))
@@ -63,7 +64,7 @@ func (r *router) matchExpression(p *route.Pattern, report *dialect.Report) bool 
 	p.Type = route.Regex
 	x, err := regex.Parse(p.Path)
 	if err != nil {
-		return report.Unroutable(p, CodeRegexp, dialect.Advance(atPath, err.Offset), err.Error())
+		return report.Unroutable(p, CodeRegexp, dialect.Advance(atPath, err.Offset), err)
 	}
 	checkMatches(report, atPath, x, x.Anchored())
 	path := "/?.*(?:" + p.Path + ")"
@@ -71,7 +72,7 @@ func (r *router) matchExpression(p *route.Pattern, report *dialect.Report) bool 
 		path = regex.Begin(p.Path)
 	}
 	if fault := judge.Pattern(route.Pattern{Path: path, Type: p.Type}, r.cluster); fault != nil {
-		return report.Unroutable(p, CodeRegexp, atPath, fault.Err.Error())
+		return report.Unroutable(p, CodeRegexp, atPath, fault.Err)
 	}
 	if r.target.Set && !report.Closed() {
 		report.Fail(class.Rewrite, CodeRefused, r.target.Origin(), "an expression has no prefix to replace: use a replacePathRegex middleware")

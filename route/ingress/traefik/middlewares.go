@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -88,7 +89,8 @@ func (r *router) readMiddlewares(v dialect.Value) {
 			m.apply(o)
 		} else {
 			m.Record(at, "Middleware", name, false)
-			m.fail(CodeMiddleware, "there is no Middleware for %.64q: provide the object, and refer to it as namespace-name@kubernetescrd", name)
+			missing := ingress.ObjectRef{Group: groups[0], Kind: "Middleware", Name: name}
+			m.fail(CodeMiddleware, "there is no Middleware for %.64q: provide the object, and refer to it as namespace-name@kubernetescrd", name).Missing = missing
 		}
 	}
 }
@@ -152,7 +154,8 @@ func (m *resolver) expand(chain object) {
 		if o, ok := m.object("Middleware", namespace, ref.Name); ok {
 			m.apply(o)
 		} else {
-			m.fail(CodeMiddleware, "there is no Middleware %.64s/%.64s: provide the object; in a chain, leave out @provider and give the namespace separately", namespace, ref.Name)
+			missing := ingress.ObjectRef{Group: groups[0], Kind: "Middleware", Namespace: namespace, Name: ref.Name}
+			m.fail(CodeMiddleware, "there is no Middleware %.64s/%.64s: provide the object; in a chain, leave out @provider and give the namespace separately", namespace, ref.Name).Missing = missing
 		}
 	}
 	m.chains = m.chains[:len(m.chains)-1]

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/names"
 	"github.com/readdress/readdress/rewrite"
@@ -55,7 +56,7 @@ func decodeAll[T any](s step, config *T, unread *[]string) error {
 			return fmt.Errorf("there is no field %q: correct its spelling", name)
 		}
 	}
-	return fmt.Errorf("the field %.64q is unsupported: remove it", name)
+	return cause.Unsupportedf("the field %.64q is unsupported: remove it", name)
 }
 
 // An ipStrategy says which address of X-Forwarded-For is the client's.
@@ -70,7 +71,7 @@ func (s *ipStrategy) header() (string, error) {
 	case s == nil, s.Depth <= 0 && s.Unread == nil:
 		return "", nil
 	case s.Depth > 1, s.Unread != nil:
-		return "", errors.New("of ipStrategy only a depth of 1 is supported: remove it, and configure trusted proxies instead")
+		return "", cause.Unsupportedf("of ipStrategy only a depth of 1 is supported: remove it, and configure trusted proxies instead")
 	}
 	return "X-Forwarded-For", nil
 }
@@ -93,7 +94,7 @@ func ipAllowList(s step, _ object) (policy.Spec, error) {
 // readSourceRange reads the allow list of Traefik 1.
 func readSourceRange(p *dialect.PolicyReader) policy.Spec {
 	if v := p.Option("whitelist-x-forwarded-for"); v.Set && v.Text != "false" {
-		p.Refuse(v.Origin(), "this option is unsupported: remove it, and configure trusted proxies instead")
+		p.Decline(v.Origin(), "this option is unsupported: remove it, and configure trusted proxies instead")
 	}
 	return &policy.Access{Allow: p.Networks(p.Value)}
 }
@@ -142,7 +143,7 @@ type sourceCriterion struct {
 func (c *sourceCriterion) limit(o object) (policy.Limit, error) {
 	_, err := c.IPStrategy.header()
 	if c.Unread != nil {
-		err = fmt.Errorf("sourceCriterion.%.64s is unsupported: count by address or by requestHost", c.Unread[0])
+		err = cause.Unsupportedf("sourceCriterion.%.64s is unsupported: count by address or by requestHost", c.Unread[0])
 	}
 	return policy.Limit{Scope: "Middleware " + o.namespace + "/" + o.name, PerRoute: true, Shared: c.RequestHost}, err
 }

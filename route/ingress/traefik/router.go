@@ -86,8 +86,8 @@ func (s step) warn(code ingress.Code, format string, args ...any) {
 	s.Warn(code, s.at, format, args...)
 }
 
-func (s step) fail(code ingress.Code, format string, args ...any) {
-	s.Fail(s.failure, code, s.at, format, args...)
+func (s step) fail(code ingress.Code, format string, args ...any) *ingress.Problem {
+	return s.Fail(s.failure, code, s.at, format, args...)
 }
 
 // unsupported gives what is not translated the outcome of its class.

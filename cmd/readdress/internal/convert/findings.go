@@ -9,48 +9,24 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/bfe"
-	"github.com/readdress/readdress/route/ingress/contour"
-	"github.com/readdress/readdress/route/ingress/haproxy"
-	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/nginx"
-	"github.com/readdress/readdress/route/ingress/nginxorg"
-	"github.com/readdress/readdress/route/ingress/traefik"
 )
 
-// quirks are what a controller does to every Ingress alike, and no mode reproduces.
+// quirks has the remarks on what a controller does to every Ingress alike, and no mode reproduces.
 var quirks = map[ingress.Code]string{
 	nginx.CodeDropsSlash: "redirects to https and www keep a trailing slash, which ingress-nginx drops",
 	nginx.CodeNormalises: "ingress-nginx merges slashes and decodes a path before matching it, which is now up to the new proxy",
 	nginx.CodeDecodes:    "a rewritten path keeps escapes such as %2F, which ingress-nginx decodes",
 }
 
-// reproduced are the warnings about what Compat mode does as the controller does. A
-// comparison in that mode shows whether the output does it too.
-var reproduced = []ingress.Code{
-	nginx.CodeRegexPrefix, nginx.CodeHostWide, nginx.CodeImpliedRegex, nginx.CodeSlashRedirect, nginx.CodeCorsPreflight,
-	nginx.CodeRedirectOrder, nginx.CodeDefaultLocation, nginx.CodeCanaryService, nginx.CodeCanaryTotal,
-	contour.CodeRegexFirst, kong.CodeRegexFirst,
-}
-
-// unchanged are the warnings about mistakes that the conversion neither causes nor makes
-// worse, mostly annotations without effect. They are listed, but need no decision.
-var unchanged = []ingress.Code{
-	ingress.CodeShadowed, nginx.CodeForeign,
-	nginx.CodeUnknown, nginx.CodeNoEffect, nginx.CodeRedirectWins, nginx.CodeCanaryIgnored, nginx.CodeHostTaken,
-	nginx.CodeNoCapture, nginx.CodeNoGroup, nginx.CodeDropsTail, nginx.CodeShiftedGroup, nginx.CodeOptionalSlash, nginx.CodeOneTarget,
-	traefik.CodeDead, traefik.CodeOnService, traefik.CodeNoGroup, haproxy.CodeDead, haproxy.CodeUnknown, haproxy.CodeDuplicate,
-	kong.CodeUnknown, kong.CodeOverridden, nginxorg.CodeUnknown, bfe.CodeUnknown,
-}
-
-// needsPerson reports whether a finding leaves something to decide.
+// needsPerson reports whether a finding leaves something to decide. The others are only listed.
 func needsPerson(d *lint.Diagnostic) bool {
-	code := ingress.Code(d.Code)
-	misspelled := strings.Contains(d.Detail, "did you mean") // its author expects an effect
-	return d.Level == ingress.Error || d.Level == ingress.Warning && code != CodeDiffers && (misspelled || !slices.Contains(unchanged, code))
+	unchanged := d.Nature == ingress.NoEffect && !traits.Has(d.Code, traits.Unapplied) || traits.Has(d.Code, traits.Portable)
+	return d.Level == ingress.Error || d.Level == ingress.Warning && d.Code != string(CodeDiffers) && !unchanged
 }
 
 // addFindings adds what the source asks for and the output may lack.
@@ -67,9 +43,9 @@ func (c *conversion) addFindings() error {
 			if c.opts.Verify || d.Level == ingress.Warning {
 				r.remark(quirks[code])
 			}
-		case code == ingress.CodeNoHost, code == ingress.CodeNoPath, code == ingress.CodeDefaultBackend:
-		case (c.opts.Verify || c.read.Compat) && slices.Contains(reproduced, code):
-		case d.Level == ingress.Warning, strings.HasSuffix(d.Code, "-ignored"):
+		case traits.Has(code, traits.Universal):
+		case (c.opts.Verify || c.read.Compat) && code.Nature() == ingress.Quirk: // a comparison in Compat mode shows whether the output has it
+		case d.Level == ingress.Warning, traits.Has(code, traits.Unapplied), code == nginx.CodeCanaryIgnored:
 			r.Findings = append(r.Findings, d)
 		}
 	}

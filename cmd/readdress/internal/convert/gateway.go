@@ -207,7 +207,7 @@ func (b *builder) checkEntries(entries []ingress.Entry) {
 		}
 	}
 	b.problems = slices.DeleteFunc(b.problems, func(p ingress.Problem) bool {
-		return p.Code == gateway.CodeElsewhere && strings.Contains(p.Detail, ": write a ReferenceGrant there")
+		return p.Code == gateway.CodeElsewhere && p.Missing.Kind == "ReferenceGrant"
 	})
 }
 

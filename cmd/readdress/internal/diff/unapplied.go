@@ -4,15 +4,12 @@ package diff
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 )
-
-// unappliedCode matches the codes of settings that readdress reads and does not apply.
-var unappliedCode = regexp.MustCompile(`^[a-z]+-(ignored|refused|unsupported|not-translated)$`)
 
 const entryPoints = "traefik.ingress.kubernetes.io/router.entrypoints"
 
@@ -57,7 +54,7 @@ func unapplied(c *engine.Config) map[ingress.Source][]unappliedSetting {
 		lists[object] = []unappliedSetting{{key: entryPoints, value: annotations[object][entryPoints]}}
 	}
 	for _, p := range c.Problems {
-		if object := p.Source.Object(); lists[object] != nil && unappliedCode.MatchString(string(p.Code)) {
+		if object := p.Source.Object(); lists[object] != nil && traits.Has(p.Code, traits.Unapplied) {
 			lists[object] = append(lists[object], unappliedSetting{p.Origin.Key, annotations[object][p.Origin.Key], p.Detail})
 		}
 	}

@@ -8,11 +8,10 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
-	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
 // served is the set of the objects, rules and paths that have a route.
@@ -36,24 +35,15 @@ func (s served) drops(d *Diagnostic) bool {
 	if d.Unread() {
 		return d.Code != string(manifests.CodeGuard)
 	}
-	if d.Level == ingress.Note || s[pathOf(d.source)] || !isRoute(d.source) {
+	if d.Level == ingress.Note || s[pathOf(d.from.Source)] || !isRoute(d.from.Source) {
 		return false
 	}
-	return d.Level == ingress.Error || slices.Contains(droppingWarnings, ingress.Code(d.Code))
+	return d.Level == ingress.Error || traits.Has(d.Code, traits.Drops)
 }
 
 func isRoute(s ingress.Source) bool {
 	return s.Kind == "Ingress" || s.Kind == "HTTPRoute" || s.Kind == "HTTPProxy" || s.Kind == engine.EntryKind
 }
-
-var (
-	droppingWarnings = []ingress.Code{ingress.CodeNoRule, ingress.CodeNoBackend, gateway.CodeParent, contour.CodeOrphan, nginx.CodeCanarySecond}
-	// misdirecting are the codes for a route that exists, but may miss its requests.
-	misdirecting = []string{
-		"bad-entry", "contour-include", "gateway-hostname", "gateway-limit", "gateway-literal", "gateway-match", "gateway-parent", "gateway-unknown-field",
-		"kong-literal", "kong-path-type", "manifest-field", "nginx-escapes", "nginx-path-type", "traefik-never-matches",
-	}
-)
 
 // Dropped returns the reasons why files, objects or paths of c have no routes.
 func Dropped(c *engine.Config) []Diagnostic {
@@ -75,7 +65,7 @@ func Missing(c *engine.Config, dropped []Diagnostic) (list []engine.Unit) {
 }
 
 // subject names the path, object or file that d is about.
-func (d *Diagnostic) subject() string { return cmp.Or(pathOf(d.source).String(), d.At.File) }
+func (d *Diagnostic) subject() string { return cmp.Or(pathOf(d.from.Source).String(), d.At.File) }
 
 // Explain sets x.Dropped, and returns the diagnostics among all that bear on the answer:
 // those of the route's object, and of whatever else could have taken the request.
@@ -97,29 +87,29 @@ func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []
 		if c.Entries != nil { // a file is small enough to show all that is left out
 			return true
 		}
-		if d.source.Kind == "" || d.Code == string(manifests.CodeDuplicate) { // only the position tells these apart
+		if d.from.Source.Kind == "" || d.Code == string(manifests.CodeDuplicate) { // only the position tells these apart
 			return c.Set.Affects(d.problem(), u, chosen)
 		}
-		if _, known := affected[d.source]; !known {
-			affected[d.source] = c.Set.Affects(d.problem(), u, chosen)
+		if _, known := affected[d.from.Source]; !known {
+			affected[d.from.Source] = c.Set.Affects(d.problem(), u, chosen)
 		}
-		return affected[d.source]
+		return affected[d.from.Source]
 	}
 	var others []Diagnostic
 	for _, d := range all {
 		code, dropped := ingress.Code(d.Code), routes.drops(&d)
 		switch {
-		case d.source.Kind == "ConfigMap" && slices.ContainsFunc(d.others, func(s ingress.Source) bool { return s.Object() == object }):
+		case d.from.Source.Kind == "ConfigMap" && slices.ContainsFunc(d.from.Related, func(s ingress.Source) bool { return s.Object() == object }):
 		case code == gateway.CodeInferred && chosen == nil:
 		case d.Level == ingress.Note:
 			continue
-		case (dropped || !routes[pathOf(d.source)] || slices.Contains(misdirecting, d.Code)) && affects(&d):
+		case (dropped || !routes[pathOf(d.from.Source)] || traits.Has(d.Code, traits.Misdirects)) && affects(&d):
 			if what := d.subject(); dropped && !named[what] {
 				why := c.Set.Attribute(d.problem())
 				x.Dropped = append(x.Dropped, engine.Dropped{What: what, Code: string(why.Code), Detail: why.Detail, At: engine.NewPosition(d.At)})
 				named[what] = true
 			}
-		case chosen != nil && d.source.Object() == object, code == manifests.CodeGuard: // which may cover any route
+		case chosen != nil && d.from.Source.Object() == object, code == manifests.CodeGuard: // which may cover any route
 		case !slices.ContainsFunc(x.Visibility, func(v engine.Visibility) bool { return v.Entry != "" && v.Entry == d.Object }):
 			others = append(others, d)
 			continue

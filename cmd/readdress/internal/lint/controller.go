@@ -3,12 +3,14 @@ package lint
 // This file tells mistakes from the limitations of this project.
 
 import (
-	"regexp"
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/names"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -29,9 +31,9 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 	hasMiddlewares := c.Set.OfKind("traefik.io", "Middleware") != nil
 	for i := range list {
 		d := &list[i]
-		missing := missingMiddleware.FindStringSubmatch(d.Detail)
+		provider := providerOf(d.from.Missing)
 		aboutClass := d.Code == string(ingress.CodeUnmatched) || d.Code == string(nginx.CodeForeign)
-		if aboutClass && foreign[d.source] || missing != nil && (missing[2] != "kubernetescrd" || !hasMiddlewares) {
+		if aboutClass && foreign[d.from.Source] || provider != "" && (provider != "kubernetescrd" || !hasMiddlewares) {
 			d.Level = ingress.Note // it is still worth knowing that nothing was checked
 		} else if d.Level != ingress.Note && unplaced.explains(d) {
 			d.Level, d.Detail = ingress.Note, "this holds only if objects without a namespace go to default: "+d.Detail
@@ -58,24 +60,16 @@ func withoutNamespace(set *manifests.Set) objectSet {
 	return found
 }
 
-var (
-	crossesNamespaces = regexp.MustCompile(`HTTPRoutes of namespace default\b|is in another namespace|looked up in namespace default\b`)
-	missingGateway    = regexp.MustCompile(`^Gateway [^/ ]+/(\S+) is not among`)
-)
-
 // explains reports whether d may be gone once the objects of s have their namespace.
 func (s objectSet) explains(d *Diagnostic) bool {
-	if m := missingGateway.FindStringSubmatch(d.Detail); m != nil {
-		return s[[2]string{"Gateway", m[1]}]
-	}
-	if m := missingMiddleware.FindStringSubmatch(d.Detail); m != nil {
-		for _, name, ok := strings.Cut(m[1], "-"); ok; _, name, ok = strings.Cut(name, "-") { // Traefik writes namespace-name
-			if s[[2]string{"Middleware", name}] {
+	if missing := d.from.Missing; missing.Kind == "Gateway" || providerOf(missing) != "" {
+		for name := range cause.Names(missing.Kind, missing.Name) {
+			if s[[2]string{missing.Kind, name}] {
 				return true
 			}
 		}
 	}
-	return s[[2]string{d.source.Kind, d.source.Name}] && crossesNamespaces.MatchString(d.Detail)
+	return s[[2]string{d.from.Source.Kind, d.from.Source.Name}] && errors.Is(d.from.Err, cause.ErrNamespace)
 }
 
 // platformClasses belong to controllers that read the annotations of no dialect.
@@ -104,77 +98,17 @@ func strayGuards(c *engine.Config) (list []Diagnostic) {
 	return list
 }
 
-// missingMiddleware matches a well-formed reference, which Traefik may resolve outside the files.
-var missingMiddleware = regexp.MustCompile(`^there is no Middleware for "([^"@]+)@(kubernetescrd|file|http|internal)"`)
-
-// limitations are the codes for what is valid and not implemented here. A code that
-// also stands for mistakes has the words that tell the two apart.
-var limitations = map[string]string{
-	"bfe-redirect-hosts":     "",
-	"contour-cookie":         "",
-	"contour-dynamic":        "",
-	"contour-unsupported":    "",
-	"gateway-backend":        "is not a Service",
-	"guard-dropped":          "",
-	"haproxy-acl":            "",
-	"haproxy-expression":     "",
-	"haproxy-not-translated": "",
-	"haproxy-refused":        "",
-	"haproxy-regexp":         "RE2 has no",
-	"kong-unsupported":       "",
-	"manifest-guard":         "is not read",
-	"manifest-kind":          "route traffic",
-	"nginx-alias-depth":      "",
-	"nginx-cors-preflight":   "",
-	"nginx-escapes":          "",
-	"nginx-header-capture":   "",
-	"nginx-refused":          "",
-	"nginx-regex":            "RE2 has no",
-	"nginx-snippet-chain":    "",
-	"nginx-variable":         "",
-	"nginxorg-path":          "RE2 has no",
-	"resource-backend":       "",
-	"traefik-not-translated": "",
-	"traefik-order":          "",
-	"traefik-priority":       "",
-	"traefik-refused":        "",
+// providerOf returns the provider in a well-formed reference to a Middleware, which Traefik may
+// resolve outside the files. It returns "" for any other reference.
+func providerOf(ref ingress.ObjectRef) string {
+	name, provider, _ := strings.Cut(ref.Name, "@")
+	if ref.Kind != "Middleware" || ref.Namespace != "" || name == "" || !slices.Contains([]string{"kubernetescrd", "file", "http", "internal"}, provider) {
+		return ""
+	}
+	return provider
 }
-
-// comparisons are the codes of the notes that compare a controller with this project.
-var comparisons = strings.Fields(`contour-regex-first haproxy-slash kong-regex-first manifest-kind nginx-decodes nginx-drops-slash
-	nginx-implied-regex nginx-normalises nginx-redirect-order traefik-text-prefix`)
-
-var (
-	// saysInvalid matches a mistake in something that is unsupported as well.
-	saysInvalid = regexp.MustCompile(`" is not a valid |of group "" is not a Service`)
-
-	quotation       = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
-	saysUnsupported = regexp.MustCompile(`\b(?:is|are|an) (?:unsupported|not supported)\b|instructions: at most|write a shorter expression`)
-
-	// A value that is not among the choices is a typo, unless some controller has it.
-	badChoice    = regexp.MustCompile(`"([^"]*)" is (?:unsupported|not supported)(?:,[^:]*)?: write`)
-	otherChoices = []string{"digest", "TCP", "TLS", "UDP"}
-)
 
 // unsupported reports whether d is about a limitation of this project, and no mistake.
 func (d *Diagnostic) unsupported() bool {
-	if d.Level == ingress.Note && (slices.Contains(comparisons, d.Code) || strings.HasSuffix(d.Code, "-ignored")) {
-		return true
-	}
-	if saysInvalid.MatchString(d.Detail) {
-		return false
-	}
-	if d.remedy != nil && slices.ContainsFunc(d.remedy.Options, func(o ingress.Option) bool {
-		return o == ingress.OptionHandled || o == ingress.OptionEnforce || o == ingress.OptionDropIn || o == ingress.OptionAllowedHosts
-	}) {
-		return true
-	}
-	ours := quotation.ReplaceAllString(d.Detail, "") // without the user's text
-	if words, listed := limitations[d.Code]; listed && strings.Contains(ours, words) {
-		return true
-	}
-	if m := badChoice.FindStringSubmatch(d.Detail); m != nil {
-		return slices.Contains(otherChoices, m[1])
-	}
-	return saysUnsupported.MatchString(ours)
+	return d.Nature == ingress.Unsupported || d.Level == ingress.Note && traits.Has(d.Code, traits.Comparison)
 }

@@ -14,16 +14,11 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/bfe"
 	"github.com/readdress/readdress/route/ingress/contour"
-	"github.com/readdress/readdress/route/ingress/gateway"
-	"github.com/readdress/readdress/route/ingress/haproxy"
-	"github.com/readdress/readdress/route/ingress/kong"
 	"github.com/readdress/readdress/route/ingress/manifests"
-	"github.com/readdress/readdress/route/ingress/nginx"
-	"github.com/readdress/readdress/route/ingress/nginxorg"
 	"github.com/readdress/readdress/route/ingress/traefik"
 	"github.com/readdress/readdress/visibility"
 )
@@ -41,15 +36,15 @@ type Diagnostic struct {
 
 	Owner string // Object without the rule and path
 
-	source ingress.Source
-	others []ingress.Source // behind Related
-	remedy *ingress.Remedy
+	Nature ingress.Nature
+
+	from ingress.Problem // in the library's words; zero if there is none
 }
 
 func (d *Diagnostic) problem() manifests.Problem {
-	return manifests.Problem{Position: d.At, Problem: ingress.Problem{
-		Severity: d.Level, Code: ingress.Code(d.Code), Source: d.source, Detail: d.Detail, Remedy: d.remedy,
-	}}
+	p := manifests.Problem{Position: d.At, Problem: d.from}
+	p.Severity, p.Code, p.Detail = d.Level, ingress.Code(d.Code), d.Detail
+	return p
 }
 
 // The prefixes of codes that packages have without one.
@@ -79,7 +74,7 @@ func Run(c *engine.Config) []Diagnostic {
 
 func fromSet(c *engine.Config, p manifests.Problem) Diagnostic {
 	return Diagnostic{
-		At: p.Position, Level: p.Severity, Code: string(p.Code), source: p.Source,
+		At: p.Position, Level: p.Severity, Code: string(p.Code), Nature: p.Nature, from: p.Problem,
 		Object: p.Source.String(), Owner: p.Source.Object().String(), Detail: p.Reword(c.Wording),
 	}
 }
@@ -94,11 +89,11 @@ func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
 	d := Diagnostic{
 		At: locate(p.Source, p.Origin), Level: p.Severity, Code: string(p.Code),
 		Object: p.Source.String(), Owner: p.Source.Object().String(), Key: p.Origin.Key,
-		source: p.Source, others: p.Related, remedy: p.Remedy,
+		Nature: p.Nature, from: p,
 	}
 	if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
 		d.Cause = annotationPrefix + string(fault.Code)
-		if strings.HasPrefix(p.Detail, fault.Detail) {
+		if p.Remedy == nil {
 			p.Detail = fault.Detail // behind it are offsets, which the positions of the other places say better
 		}
 		for _, o := range fault.Related {
@@ -126,14 +121,12 @@ func aboutKey(p *ingress.Problem) bool {
 		return fault.Code == annotation.CodeUnknownKey
 	}
 	switch p.Code {
-	case bfe.CodeUnknown, gateway.CodeUnknownField, haproxy.CodeUnknown, kong.CodeUnknown, nginxorg.CodeUnknown, nginx.CodeUnknown:
-		return true
 	case contour.CodeUnknown:
 		return !strings.HasSuffix(p.Origin.Key, ".protocol") // that is a value
 	case traefik.CodeUnknown: // also of what a middleware has, which is in another object
 		return strings.Contains(p.Origin.Key, "/") && !strings.HasSuffix(p.Origin.Key, ".middlewares")
 	}
-	return false
+	return traits.Has(p.Code, traits.Naming)
 }
 
 // Visibility returns the warnings of a visibility configuration. fields are where
@@ -176,12 +169,7 @@ func Faults(list []Diagnostic) int {
 
 // Unread reports whether d is about an object whose routes or guards are missing altogether.
 func (d *Diagnostic) Unread() bool {
-	switch ingress.Code(d.Code) {
-	case ingress.CodeUnmatched, ingress.CodeUnregistered, manifests.CodeKind, manifests.CodeGuard, manifests.CodeObject, manifests.CodeValue, manifests.CodeDuplicate,
-		manifests.CodeUnreadable, manifests.CodeUnrendered:
-		return d.Level != ingress.Note
-	}
-	return false
+	return d.Level != ingress.Note && traits.Has(d.Code, traits.Unread)
 }
 
 // Message returns what stands behind the code.

@@ -3,15 +3,16 @@ package lint
 // This file reduces the diagnostics to those on which somebody should act.
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
-	"github.com/readdress/readdress/route/ingress/nginx"
-	"github.com/readdress/readdress/route/ingress/nginxorg"
 )
 
 // CodeNoClass: an Ingress has no class, so its dialect is assumed. Fix: none is needed
@@ -31,25 +32,22 @@ func Review(c *engine.Config, list []Diagnostic) []Diagnostic {
 			*d = fromSet(c, p)
 		case p.Severity != d.Level:
 			d.Level, d.Detail = p.Severity, p.Detail
-		case slices.Contains(rivalries, p.Code) && len(d.others) == 1 && c.Apart(d.source, d.others[0]):
-			earlier := losers[d.others[0]]
-			j := slices.IndexFunc(earlier, func(other ingress.Source) bool { return !c.Apart(d.source, other) })
-			same := strings.Contains(d.Detail, "the same host, path and conditions")
+		case traits.Has(p.Code, traits.Rivalry) && len(d.from.Related) == 1 && c.Apart(d.from.Source, d.from.Related[0]):
+			earlier := losers[d.from.Related[0]]
+			j := slices.IndexFunc(earlier, func(other ingress.Source) bool { return !c.Apart(d.from.Source, other) })
+			same := errors.Is(p.Err, cause.ErrDuplicate)
 			if same && j >= 0 {
 				d.Related = []string{placeOf(c, earlier[j])}
 				continue
 			}
 			if same {
-				losers[d.others[0]] = append(earlier, d.source)
+				losers[d.from.Related[0]] = append(earlier, d.from.Source)
 			}
 			d.Level, d.Detail = ingress.Note, "this holds only if one proxy serves both classes or Gateways: "+d.Detail
 		}
 	}
 	return Sorted(list)
 }
-
-// rivalries are the codes for one object that gets in the way of another.
-var rivalries = []ingress.Code{ingress.CodeShadowed, nginx.CodeHostWide, nginx.CodeHostTaken, nginxorg.CodeHost}
 
 // Assumptions returns a note for each dialect that has read Ingresses which have
 // neither a class nor annotations that name it.

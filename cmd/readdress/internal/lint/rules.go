@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -59,16 +60,16 @@ func weighSlips(c *engine.Config, list []Diagnostic) []Diagnostic {
 		case isSlip(*d) && (c.Entries != nil || d.Code == string(ingress.CodeRuleNeverMatches)):
 			d.Level = ingress.Warning
 		case isSlip(*d), d.Level == ingress.Note, c.Entries != nil:
-		case slices.Contains(misdirecting, d.Code):
-			covered[place{source: pathOf(d.source)}] = true
+		case traits.Has(d.Code, traits.Misdirects):
+			covered[place{source: pathOf(d.from.Source)}] = true
 		case d.Key == "path": // every path has this key
-			covered[place{pathOf(d.source), d.Key}] = true
+			covered[place{pathOf(d.from.Source), d.Key}] = true
 		case d.Key != "":
-			covered[place{d.source.Object(), d.Key}] = true
+			covered[place{d.from.Source.Object(), d.Key}] = true
 		}
 	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
-		path, parent := pathOf(d.source), d.Key[:max(strings.LastIndexByte(d.Key, '.'), 0)]
+		path, parent := pathOf(d.from.Source), d.Key[:max(strings.LastIndexByte(d.Key, '.'), 0)]
 		candidates := []place{{source: path}, {path, d.Key}, {path.Object(), d.Key}, {path.Object(), parent}}
 		return isSlip(d) && slices.ContainsFunc(candidates, func(p place) bool { return covered[p] })
 	})

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -48,15 +47,10 @@ func (v *view) finding(p ingress.Problem) finding {
 var asController = strings.NewReplacer("the controller", "ingress-nginx", "setting is left to the proxy", "setting is not applied")
 
 // isBackground reports whether a code is about an ordinary, correct Ingress. Such problems
-// help with a conversion, and here are only notes in the log.
+// help with a conversion, and here are only notes in the log. Two quirks need the owner's
+// attention nevertheless.
 func isBackground(code ingress.Code) bool {
-	switch code {
-	case ingress.CodeNoHost, ingress.CodeDefaultBackend, nginx.CodeNormalises, nginx.CodeDecodes, nginx.CodeDropsSlash,
-		nginx.CodeRegexPrefix, nginx.CodeImpliedRegex, nginx.CodeSlashRedirect, nginx.CodeDefaultLocation,
-		nginx.CodeCorsPreflight, nginx.CodeRedirectOrder, nginx.CodeCanaryService:
-		return true
-	}
-	return false
+	return code.Nature() == ingress.Quirk && code != nginx.CodeHostWide && code != nginx.CodeCanaryTotal
 }
 
 func (f finding) String() string {
@@ -209,10 +203,8 @@ func (c *controller) explainConfigMaps(v *view) {
 		err = errors.New("reading it needs the flag -ca-configmaps")
 	}
 	for i := 0; i < len(v.problems) && err != nil && v.missesConfigMap; i++ {
-		if p := &v.problems[i]; p.Code != codeConfigMap && missingConfigMap.MatchString(p.Detail) {
+		if p := &v.problems[i]; p.Code != codeConfigMap && p.Missing.Kind == configMaps.name {
 			p.Detail += fmt.Sprintf(" (%v)", err)
 		}
 	}
 }
-
-var missingConfigMap = regexp.MustCompile(`ConfigMap \S+/`)

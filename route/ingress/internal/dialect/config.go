@@ -84,7 +84,8 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		delete(c.data, key)
 		c.handled = append(c.handled, t.restrictions(&ingress.ConfigMap{Data: map[string]string{key: text}}, nil)...)
 	case global == "" && row.On&ConfigMap == 0:
-		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, r.adviseKey(key, hasRow))
+		advice, nature := r.adviseKey(key, hasRow)
+		r.Warn(t.Codes.Unknown, v.Origin(), "%s does not read this key from its ConfigMap: %s", t.Name, advice).Nature = nature
 	case v.Text == "" && row.On != ConfigMap:
 	case snippetClasses[global] != nil:
 		v.Class = snippetClasses[global](text)
@@ -108,10 +109,10 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 	}
 }
 
-// adviseKey returns the remedy for a key that the controller does not read.
-func (r *Reader[S]) adviseKey(key string, isAnnotation bool) string {
+// adviseKey returns the remedy and the nature of a key that the controller does not read.
+func (r *Reader[S]) adviseKey(key string, isAnnotation bool) (string, ingress.Nature) {
 	if isAnnotation {
-		return "make it an annotation of each Ingress"
+		return "make it an annotation of each Ingress", ingress.NoEffect
 	}
 	if r.unknown++; r.unknown <= maxSuggestions {
 		known := slices.Sorted(maps.Keys(r.Table.globals))
@@ -121,10 +122,10 @@ func (r *Reader[S]) adviseKey(key string, isAnnotation bool) string {
 			}
 		}
 		if near := names.Nearest(key, known); near != "" {
-			return "did you mean " + near + "?"
+			return "did you mean " + near + "?", ingress.Mistake
 		}
 	}
-	return "remove it"
+	return "remove it", ingress.NoEffect
 }
 
 const unsupportedSetting = "this setting is unsupported (%s): %v"

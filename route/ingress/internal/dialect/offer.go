@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path"
 	"regexp"
@@ -52,8 +53,11 @@ func (r *Report) Offer(c *ingress.Cluster, code ingress.Code, d Demand) (settled
 		if d.Written.Limit {
 			kind = class.Limit
 		}
-		r.Fail(kind, code, cmp.Or(d.ErrAt, d.At), "%v", d.Err)
-		r.Out.Problems[len(r.Out.Problems)-1].Remedy = d.Remedy
+		problem := r.Fail(kind, code, cmp.Or(d.ErrAt, d.At), "%v", d.Err)
+		if !errors.Is(d.Err, errors.ErrUnsupported) { // whatever the code is, the policy as such is supported
+			problem.Nature = ingress.Mistake
+		}
+		Advise(problem, d.Remedy)
 		p.Enforcer, settled = nil, true
 	}
 	r.Policies = append(slices.Clip(r.Policies), p)

@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ func (r *Report) Routable(p *route.Pattern, c *ingress.Cluster, regexCode ingres
 	} else if p.Type == route.Regex {
 		code = regexCode
 	}
-	return r.Unroutable(p, code, rewrite.Origin{Key: key}, fault.Field+": "+fault.Err.Error())
+	return r.Unroutable(p, code, rewrite.Origin{Key: key}, fmt.Errorf("%s: %w", fault.Field, fault.Err))
 }
 
 // maxBeginning keeps the stand-in for a pattern within the limits on expressions.
@@ -36,7 +37,7 @@ const maxBeginning = 64
 // Unroutable reports a pattern that no table accepts. If the path is protected, it is closed
 // and p becomes a pattern for all paths that begin as it does, so that no broader route
 // gets its requests. Otherwise the path is left out and kept is false.
-func (r *Report) Unroutable(p *route.Pattern, code ingress.Code, at rewrite.Origin, detail string) (kept bool) {
+func (r *Report) Unroutable(p *route.Pattern, code ingress.Code, at rewrite.Origin, why error) (kept bool) {
 	text, kind := p.Path, route.RegexFirst
 	if p.Type == route.Regex {
 		text, kind = regex.Beginning(p.Path), route.Regex
@@ -45,12 +46,11 @@ func (r *Report) Unroutable(p *route.Pattern, code ingress.Code, at rewrite.Orig
 	text = text[:min(len(text), maxBeginning)]
 	if wider := (route.Pattern{Host: p.Host, Path: regexp.QuoteMeta(text), Type: kind}); r.Protected() && judge.Pattern(wider, nil) == nil {
 		r.Close(code)
-		r.Error(code, at, "%s; paths that begin with %q answer 500", detail, text)
+		r.Error(code, at, "%v; paths that begin with %q answer %d", why, text, r.Status()).Status = r.Status()
 		*p = wider
 		return true
 	}
-	r.Fail(class.Route, code, at, "%s", detail)
-	r.Out.Problems[len(r.Out.Problems)-1].Err = &ingress.LeftOutError{Pattern: *p}
+	r.Fail(class.Route, code, at, "%v", why).Err = &ingress.LeftOutError{Pattern: *p}
 	return false
 }
 

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -68,6 +69,21 @@ func (p *PolicyReader) Refuse(at rewrite.Origin, format string, args ...any) {
 	}
 }
 
+// Decline is like Refuse for a value that is valid, and that this module does not support.
+func (p *PolicyReader) Decline(at rewrite.Origin, format string, args ...any) {
+	p.Refuse(at, "%w", cause.Unsupportedf(format, args...))
+}
+
+// RequireBasic refuses a type of authentication other than basic. Controllers also have digest.
+func (p *PolicyReader) RequireBasic(v Value, basic string) {
+	const format = "%.64q is unsupported: write %s"
+	if v.Text == "digest" {
+		p.Decline(v.Origin(), format, v.Text, basic)
+	} else if v.Text != basic {
+		p.Refuse(v.Origin(), format, v.Text, basic)
+	}
+}
+
 // Check validates spec after the option v has been applied, so that an error gets
 // the position of v.
 func (p *PolicyReader) Check(v Value, spec policy.Spec) {
@@ -109,7 +125,7 @@ func (p *PolicyReader) Secret(v Value) policy.Secret {
 	case !qualified:
 		namespace, name = p.Source.Namespace, v.Text
 	case namespace != p.Source.Namespace && !p.anyNamespace && !strings.HasPrefix(v.Key, ConfigPrefix):
-		p.Refuse(v.Origin(), "%.128q is in another namespace: copy the Secret to %s", v.Text, p.Source.Namespace)
+		p.Refuse(v.Origin(), "%.128q %w: copy the Secret to %s", v.Text, cause.ErrNamespace, p.Source.Namespace)
 	}
 	return policy.Secret{Namespace: namespace, Name: name}
 }
@@ -247,7 +263,7 @@ func (r *Reader[S]) options(p *PolicyReader, name string, annotations map[string
 		}
 		for _, service := range r.ofServices {
 			if !r.overriding && row.With != "" && row.On&Service != 0 && t.has(name, service) {
-				p.Refuse(p.Origin(), "a Service changes its option %s, which is unsupported: put both annotations on the same object", name)
+				p.Decline(p.Origin(), "a Service changes its option %s, which is unsupported: put both annotations on the same object", name)
 			}
 		}
 	}

@@ -160,7 +160,7 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 	case isShared && hasRow && !t.has(short, annotations): // charts for several controllers set both
 		r.Warn(codeForeign, at, "%s does not read this prefix: write %s", t.Name, t.keys(short, nil)[0])
 	case !isShared && t.intendedKey(key) != "":
-		r.Warn(t.Codes.Unknown, at, "%s does not read this prefix: did you mean %s?", t.Name, t.intendedKey(key))
+		r.Warn(t.Codes.Unknown, at, "%s does not read this prefix: did you mean %s?", t.Name, t.intendedKey(key)).Nature = ingress.Mistake
 	case gceForcesHTTPS(key, annotations[key]):
 		r.Warn(codeForeign, at, "this can keep http out in %s, but %s does not read it: use its own redirect to https, and remove this annotation", gce.Name, t.Name)
 	}
@@ -183,21 +183,21 @@ func (t *Table[S]) intendedKey(key string) string {
 
 // unknownName reports a name without a row under one of the controller's prefixes.
 func (r *Reader[S]) unknownName(at rewrite.Origin, name string) {
-	t, advice := r.Table, "remove it"
+	t, advice, nature := r.Table, "remove it", r.Table.Codes.Unknown.Nature()
 	if why := t.whyUnread(name); why != "" {
 		r.Warn(t.Codes.Unknown, at, "%s", why)
 		return
 	}
 	if r.unknown++; r.unknown <= maxSuggestions {
 		if near := cmp.Or(t.Misnomers[name], names.Nearest(name, t.names)); near != "" {
-			advice = "did you mean " + t.keys(near, nil)[0] + "?"
+			advice, nature = "did you mean "+t.keys(near, nil)[0]+"?", ingress.Mistake
 		}
 	}
 	if hasPrefix(strings.ToLower(at.Key), t.Rejected) {
 		r.Fail(class.Guard, t.Codes.Unknown, at, "%s has no such annotation and rejects the object (%s)", t.Name, advice)
 		return
 	}
-	r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice)
+	r.Warn(t.Codes.Unknown, at, "%s has no such annotation: %s", t.Name, advice).Nature = nature
 }
 
 // isCoveredGuard reports whether key is a guard and nothing else, so that there
@@ -223,14 +223,14 @@ func (r *Reader[S]) unsupported(row *Row[S], v Value, annotations map[string]str
 		if row.Type == AllowList && row.isOff(v.Text+",::/0") {
 			advice = "add ::/0 to admit IPv6 clients too, or "
 		}
-		fault := ""
+		fault, nature := "", ingress.Unsupported
 		if row.Type != nil && row.Policy == nil { // a policy checks its own value
 			if _, valid := row.Type.Parse(v.Text); !valid {
-				fault = fmt.Sprintf("%.64q is not a valid value (write %s), and ", v.Text, row.Type.Want)
+				fault, nature = fmt.Sprintf("%.64q is not a valid value (write %s), and ", v.Text, row.Type.Want), ingress.Mistake
 			}
 		}
 		r.Fail(row.Class, cmp.Or(row.Code, code), v.Origin(), "%sthis annotation is unsupported (%s): %s%v",
-			fault, row.Class.Effect(), advice, r.EnforceOrHandle(row.Class, v.Origin(), ""))
+			fault, row.Class.Effect(), advice, r.EnforceOrHandle(row.Class, v.Origin(), "")).Nature = nature
 	}
 }
 
@@ -242,7 +242,7 @@ func (r *Reader[S]) dropDuplicates() {
 	kept := r.found[:0]
 	for _, f := range r.found {
 		if n := len(kept); n > 0 && kept[n-1].Name == f.Name {
-			r.Warn(r.Table.Codes.Duplicate, f.Origin(), "%s is set twice and %s wins: remove this one", f.Name, kept[n-1].Key)
+			r.Warn(r.Table.Codes.Duplicate, f.Origin(), "%s is set twice and %s wins: remove this one", f.Name, kept[n-1].Key).Nature = ingress.NoEffect
 			continue
 		}
 		kept = append(kept, f)
@@ -318,7 +318,7 @@ func (r *Reader[S]) convert(f *found) Value {
 		if row.Class == class.Harmless {
 			severity = ingress.Warning
 		}
-		r.Add(severity, cmp.Or(row.Code, r.Table.Codes.Value), f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want)
+		r.Add(severity, cmp.Or(row.Code, r.Table.Codes.Value), f.Origin(), "%.64q is not a valid %s, so %s: write %s", text, row.Type.Name, then, row.Type.Want).Nature = ingress.Mistake
 	} else if r.Table.Untrimmed && text != f.Raw {
 		r.Warn(r.Table.Codes.Value, f.Origin(), "%s rejects %.64q because of the white space, which Strict mode ignores: remove it", r.Table.Name, f.Raw)
 	}

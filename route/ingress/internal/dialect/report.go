@@ -2,12 +2,16 @@ package dialect
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -23,17 +27,27 @@ type Report struct {
 	Where   string // begins every detail, such as "on Service web: "
 	Outcome class.Outcome
 	Reason  ingress.Code // of the first problem that closes the paths or leaves them out
+	// Failures are all the problems that do so, without those of the report that For has copied.
+	Failures []Failure
+	// ClosedStatus, unless it is 0, is what messages say in place of 500.
+	ClosedStatus int
 
 	// Policies are those of the paths. Reports share the slice, so clip it to append.
 	Policies policy.List
 	snippets policy.List // that may be guards; only a closed entry gets them
 }
 
+// A Failure is something that could not be applied to a path.
+type Failure struct {
+	Code ingress.Code
+	Key  string // of the annotation or field
+}
+
 // For returns a report for one path of r's object. It begins with r's outcome
 // and policies.
 func (r *Report) For(path ingress.Source) Report {
 	part := *r
-	part.Source = path
+	part.Source, part.Failures = path, nil
 	return part
 }
 
@@ -46,15 +60,56 @@ func (r *Report) Include(other *Report) {
 // Close closes the path for a problem that is reported elsewhere.
 func (r *Report) Close(code ingress.Code) { r.Outcome, r.Reason = class.Closed, cmp.Or(r.Reason, code) }
 
-// Add records a problem. Control characters in its detail are escaped. If the last
-// argument is an *ingress.Remedy, it also becomes the problem's Remedy.
-func (r *Report) Add(s ingress.Severity, code ingress.Code, at rewrite.Origin, format string, args ...any) {
+// Status returns what a closed path answers.
+func (r *Report) Status() int { return cmp.Or(r.ClosedStatus, 500) }
+
+// Add records a problem, and returns it so that the caller can add facts before it records the
+// next. Control characters in its detail are escaped. If the last argument is an
+// *ingress.Remedy, it also becomes the problem's Remedy. Arguments that are errors contribute
+// what package cause defines.
+func (r *Report) Add(s ingress.Severity, code ingress.Code, at rewrite.Origin, format string, args ...any) *ingress.Problem {
 	if len(args) > 0 || strings.Contains(format, "%") {
 		format = fmt.Sprintf(format, args...)
 	}
-	r.Out.Problems = append(r.Out.Problems, ingress.Problem{
-		Severity: s, Code: code, Source: r.Source, Origin: at, Detail: oneLine(r.Where + format), Remedy: RemedyIn(args),
-	})
+	p := r.Adopt(ingress.Problem{Severity: s, Code: code, Nature: code.Nature(), Detail: format}, at)
+	Advise(p, RemedyIn(args))
+	for _, arg := range args {
+		if err, ok := arg.(error); ok {
+			addFacts(p, err)
+		}
+	}
+	return p
+}
+
+// Adopt records a problem that has no place yet, such as one of Cluster.Resolve.
+func (r *Report) Adopt(p ingress.Problem, at rewrite.Origin) *ingress.Problem {
+	p.Source, p.Origin, p.Detail = r.Source, at, oneLine(r.Where+p.Detail)
+	r.Out.Problems = append(r.Out.Problems, p)
+	return &r.Out.Problems[len(r.Out.Problems)-1]
+}
+
+func addFacts(p *ingress.Problem, err error) {
+	syntax, _ := errors.AsType[*regex.Error](err)
+	if errors.Is(err, errors.ErrUnsupported) || syntax != nil && syntax.OnlyPCRE && traits.Has(p.Code, traits.PCRE) {
+		p.Nature = ingress.Unsupported
+	}
+	if missing, ok := errors.AsType[*cause.Missing](err); ok {
+		p.Missing = ingress.ObjectRef(missing.Ref)
+	}
+	if errors.Is(err, cause.ErrNamespace) {
+		p.Err = err
+	}
+}
+
+// Advise gives p a remedy, which may be nil. What an option of the proxy can apply is no
+// mistake in the object.
+func Advise(p *ingress.Problem, remedy *ingress.Remedy) {
+	applies := func(o ingress.Option) bool {
+		return o == ingress.OptionHandled || o == ingress.OptionEnforce || o == ingress.OptionDropIn || o == ingress.OptionAllowedHosts
+	}
+	if p.Remedy = remedy; remedy != nil && slices.ContainsFunc(remedy.Options, applies) {
+		p.Nature = ingress.Unsupported
+	}
 }
 
 // RemedyIn returns the last argument of a message if it is a remedy, and otherwise nil.
@@ -72,18 +127,18 @@ func Handle(name string) *ingress.Remedy {
 }
 
 // Note records a note.
-func (r *Report) Note(code ingress.Code, at rewrite.Origin, format string, args ...any) {
-	r.Add(ingress.Note, code, at, format, args...)
+func (r *Report) Note(code ingress.Code, at rewrite.Origin, format string, args ...any) *ingress.Problem {
+	return r.Add(ingress.Note, code, at, format, args...)
 }
 
 // Warn records a warning.
-func (r *Report) Warn(code ingress.Code, at rewrite.Origin, format string, args ...any) {
-	r.Add(ingress.Warning, code, at, format, args...)
+func (r *Report) Warn(code ingress.Code, at rewrite.Origin, format string, args ...any) *ingress.Problem {
+	return r.Add(ingress.Warning, code, at, format, args...)
 }
 
 // Error records a mistake after which the path is still served.
-func (r *Report) Error(code ingress.Code, at rewrite.Origin, format string, args ...any) {
-	r.Add(ingress.Error, code, at, format, args...)
+func (r *Report) Error(code ingress.Code, at rewrite.Origin, format string, args ...any) *ingress.Problem {
+	return r.Add(ingress.Error, code, at, format, args...)
 }
 
 // Relate adds other places to the last problem.
@@ -94,7 +149,7 @@ func (r *Report) Relate(to ...ingress.Source) {
 
 // Fail records that something of class c cannot be applied. The class decides
 // the outcome and the severity, and the consequence is appended to the detail.
-func (r *Report) Fail(c class.Class, code ingress.Code, at rewrite.Origin, format string, args ...any) {
+func (r *Report) Fail(c class.Class, code ingress.Code, at rewrite.Origin, format string, args ...any) *ingress.Problem {
 	outcome := c.Outcome()
 	if outcome == class.Omitted && r.Policies.Guarded() {
 		outcome = class.Closed
@@ -105,14 +160,29 @@ func (r *Report) Fail(c class.Class, code ingress.Code, at rewrite.Origin, forma
 	r.Outcome = max(r.Outcome, outcome)
 	switch outcome {
 	case class.Served:
-		r.Note(code, at, format, args...)
+		return r.Note(code, at, format, args...)
 	case class.Warned:
-		r.Warn(code, at, format+"; the path is served without it", args...)
-	case class.Omitted:
-		r.Error(code, at, format+"; the path is not served", args...)
-	case class.Closed:
-		r.Error(code, at, format+"; the path answers 500", args...)
+		return r.Warn(code, at, format+"; the path is served without it", args...)
 	}
+	if failure := (Failure{code, at.Key}); len(r.Failures) == 0 || r.Failures[len(r.Failures)-1] != failure {
+		r.Failures = append(r.Failures, failure)
+	}
+	var p *ingress.Problem
+	if outcome == class.Omitted {
+		p = r.Error(code, at, format+"; the path is not served", args...)
+	} else {
+		p = r.Error(code, at, format+"; the path answers "+strconv.Itoa(r.Status()), args...)
+		p.Status = r.Status()
+	}
+	if p.Nature == ingress.NoEffect {
+		p.Nature = ingress.Mistake
+	}
+	return p
+}
+
+// Decline is like Fail for something that is valid, and that this module does not support.
+func (r *Report) Decline(c class.Class, code ingress.Code, at rewrite.Origin, format string, args ...any) {
+	r.Fail(c, code, at, format, args...).Nature = ingress.Unsupported
 }
 
 // Closed reports whether the path answers 500. A guarded path is closed where another

@@ -1,0 +1,75 @@
+// Package cause has the errors by which a problem says what is wrong to code as well as
+// to people. They travel as the arguments of a message and as the Err of a problem.
+package cause
+
+import (
+	"errors"
+	"fmt"
+	"iter"
+	"strings"
+)
+
+var (
+	// ErrNamespace is the cause of a reference that may not leave the namespace of its
+	// object. Its text follows the name of what is referred to.
+	ErrNamespace = errors.New("is in another namespace")
+	// ErrHost is the cause of a host that Kubernetes rejects.
+	ErrHost = errors.New("the host is invalid")
+	// ErrDuplicate is the cause of a route that has the host, path and conditions of another.
+	ErrDuplicate = errors.New("the route is a duplicate")
+)
+
+// Unsupportedf is like [fmt.Errorf] for something that is valid and not implemented. The
+// error matches [errors.ErrUnsupported].
+func Unsupportedf(format string, args ...any) error {
+	return unsupported{fmt.Errorf(format, args...)}
+}
+
+type unsupported struct{ error }
+
+func (e unsupported) Unwrap() []error { return []error{e.error, errors.ErrUnsupported} }
+
+// A Ref can be converted to an ingress.ObjectRef.
+type Ref struct{ Group, Kind, Namespace, Name string }
+
+// Names iterates over the names that a missing object can have. Traefik refers to a Middleware as
+// namespace-name@provider, which does not say where the namespace ends.
+func Names(kind, name string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		name, _, _ := strings.Cut(name, "@")
+		for more := true; more && yield(name) && kind == "Middleware"; {
+			_, name, more = strings.Cut(name, "-")
+		}
+	}
+}
+
+// Missing is an error about an object that was not found.
+type Missing struct {
+	Ref Ref
+	Err error
+}
+
+func (e *Missing) Error() string { return e.Err.Error() }
+func (e *Missing) Unwrap() error { return e.Err }
+
+// Backend says why a backend does not resolve, apart from what then happens to its requests.
+type Backend struct {
+	Fault  string
+	Advice string // may be empty
+	Quoted string // the name or port that is at fault, as the manifest has it
+}
+
+func (e *Backend) Error() string { return e.Fault }
+
+// Detail returns the message for an outcome such as "go to the main Ingress".
+func (e *Backend) Detail(outcome string) string {
+	if e.Advice == "" {
+		return e.Fault + ": requests " + outcome
+	}
+	return e.Fault + ": requests " + outcome + "; " + e.Advice
+}
+
+// Answered returns the message for requests that get a status.
+func (e *Backend) Answered(status int) string {
+	return e.Detail(fmt.Sprint("are answered with ", status))
+}
