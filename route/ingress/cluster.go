@@ -46,6 +46,11 @@ type Cluster struct {
 	// Enforce is offered the policies that the dialects find. If it is nil, a path with
 	// a guard is closed, and a path with a limit is served without it.
 	Enforce EnforceFunc
+
+	// DeferProtection is for a loader that joins several tables, and knows more about each than
+	// its translator does. The caller then has to call [Translation.Protect] once for each table,
+	// with its Outside entries, or broader routes may serve guarded paths.
+	DeferProtection bool
 }
 
 // An EnforceFunc takes responsibility for a valid policy by returning a value for its

@@ -149,16 +149,18 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		}
 		t := r.Rewrite(won[i], c)
 		lists = append(lists, t.Entries)
-		result.Problems = append(result.Problems, t.Problems...)
+		result.Problems, result.Outside = append(result.Problems, t.Problems...), append(result.Outside, t.Outside...)
 	}
-	all := Translation{merge(lists, rank), result.Problems}
+	all := Translation{merge(lists, rank), result.Problems, result.Outside}
 	if len(lists) > 1 {
 		keepExactFirst(all.Entries, func(e *Entry) string { return result.Decisions[rank[e.Source.Object()]].Rewriter })
 	}
 	all.Validate(c)
 	all.dropCompanions() // after Validate, because an entry that is left out shadows nothing
 	all.excuseUnusedBackends()
-	all.Protect(nil, c)
+	if !c.DeferProtection {
+		all.Protect(nil, c)
+	}
 	result.Entries, result.Problems = all.Entries, all.Problems
 	return result
 }
@@ -268,6 +270,7 @@ type Result struct {
 	Entries   []Entry    // validated, in order of precedence
 	Problems  []Problem  // of the objects and of the entries
 	Decisions []Decision // one for each Ingress, in order of precedence
+	Outside   []Entry    `json:",omitzero"` // as in a Translation
 }
 
 // String returns a line for each unclaimed Ingress, in dekube's format:

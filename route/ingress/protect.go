@@ -1,7 +1,6 @@
 package ingress
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/readdress/readdress/route"
@@ -20,18 +19,18 @@ import (
 // where a broader route leads to its Service: an alias of its host, a host that its
 // wildcard covers, and the unknown hosts of a default backend.
 //
-// others are entries outside the table whose paths are to be protected too: those of
-// other tables, and those that are not served, which are closed with [CodeDropped] or
-// [CodeUnmatched]. site.Join prefers another table's entry to its closed copy.
+// others are entries outside the table whose paths are to be protected too, as those of
+// t.Outside are. site.Join prefers another table's entry to its closed copy.
 //
-// A Dispatcher and the translators of this module do this already. c may be nil.
+// A Dispatcher and the translators of this module do this already, unless
+// Cluster.DeferProtection is set. c may be nil.
 func (t *Translation) Protect(others []Entry, c *Cluster) {
-	if !hasProtected(t.Entries) && !hasProtected(others) {
+	if !hasProtected(t.Entries) && !hasProtected(t.Outside) && !hasProtected(others) {
 		return
 	}
 	p := protector{options: c.table(), guards: make(map[guardKey][]*candidate)}
 	own, byName := groupByHost(t.Entries)
-	foreign, _ := groupByHost(others)
+	foreign, _ := groupByHost(slices.Concat(others, t.Outside))
 	p.indexGuards(slices.Concat(own, foreign))
 	findAliases(t.Entries, byName)
 	var added []Entry
@@ -42,11 +41,8 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 			added = append(added, *d.Entry)
 		}
 	}
-	t.Add(Translation{added, p.problems})
+	t.Add(Translation{Entries: added, Problems: p.problems})
 }
-
-// isProtected reports whether the requests of e must not go to a broader route.
-func (e *Entry) isProtected() bool { return e.Closed != "" || e.Policies.Guarded() }
 
 // KindController is the Source.Kind of the routes that a controller has without any
 // object, such as its default backend.
@@ -64,42 +60,6 @@ func hasProtected(entries []Entry) bool {
 		}
 	}
 	return false
-}
-
-// Exposes reports whether e forwards to a Service of protected without all of its
-// guards. A closed entry that does not name its Service stands for all Services of
-// its namespace.
-func (e *Entry) Exposes(protected *Entry) bool {
-	return e.weakerThan(protected) && slices.ContainsFunc(e.Backends, func(b Backend) bool {
-		return !b.Invalid && slices.ContainsFunc(protected.Backends, func(other Backend) bool {
-			return slices.Contains(b.targets(), other.target(protected))
-		})
-	})
-}
-
-// weakerThan reports whether e forwards requests that protected would refuse.
-func (e *Entry) weakerThan(protected *Entry) bool {
-	if len(e.Backends) == 0 || e.IsClosed() {
-		return false
-	}
-	standsIn := (protected.Closed == CodeBypass || protected.isUnserved()) && protected.Policies.Guarded()
-	return protected.IsClosed() && !standsIn || !e.Policies.Covers(protected.Policies)
-}
-
-// A target is a Service, or without a name all Services of a namespace. It has no
-// port, because two ports often lead to one application.
-type target struct{ namespace, name string }
-
-func (b *Backend) target(of *Entry) target {
-	if b.Service.Name == "" && b.Upstream == "" {
-		return target{namespace: cmp.Or(b.Service.Namespace, of.Source.Namespace)}
-	}
-	return b.targets()[0]
-}
-
-// targets returns the targets that b is part of.
-func (b *Backend) targets() []target {
-	return []target{{b.Service.Namespace, cmp.Or(b.Service.Name, b.Upstream)}, {namespace: b.Service.Namespace}}
 }
 
 // A candidate is an entry with what Protect has learned about it.
@@ -168,7 +128,7 @@ type protector struct {
 
 type guardKey struct {
 	host string // or everyHost
-	target
+	Target
 }
 
 const everyHost = "*"
@@ -193,7 +153,7 @@ func (p *protector) addGuard(g *candidate) {
 	}
 	for i := range g.Backends {
 		for _, host := range []string{g.home.name, everyHost} {
-			key := guardKey{host, g.Backends[i].target(g.Entry)}
+			key := guardKey{host, g.Backends[i].Target(g.Source)}
 			p.guards[key] = append(p.guards[key], list...)
 		}
 	}

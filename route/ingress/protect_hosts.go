@@ -69,8 +69,8 @@ func (h *hostRoutes) sharesWith(g *candidate) bool {
 }
 
 // targets iterates over the distinct targets of the host's valid backends.
-func (h *hostRoutes) targets(yield func(target) bool) {
-	seen := make(map[target]bool)
+func (h *hostRoutes) targets(yield func(Target) bool) {
+	seen := make(map[Target]bool)
 	for _, r := range h.list {
 		for i := range r.Backends {
 			for _, to := range r.Backends[i].targets() {
@@ -110,7 +110,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		}
 		standIns[key].standIn(g, detour)
 		for inner := range g.home.index().Near(g.Beginning()) {
-			if h.work++; g.home != h && inner.Exposes(g.Entry) && !detour.weakerThan(inner.Entry) && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
+			if h.work++; g.home != h && inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry) && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
 				open, opened[h.matchOf(inner)] = append(open, h.repeat(inner, *detour.Entry)), true
 			}
 		}
@@ -121,10 +121,10 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 // standIn makes the closed entry c protect the Services of g from detour.
 func (c *candidate) standIn(g, detour *candidate) {
 	for _, b := range g.Backends {
-		b.Service.Namespace = b.target(g.Entry).namespace
+		b.Service.Namespace = b.Target(g.Source).Namespace
 		c.Backends = append(c.Backends, Backend{Service: b.Service, Upstream: b.Upstream, Weight: 1, Invalid: true})
 	}
-	if !detour.weakerThan(c.Entry) {
+	if !detour.WeakerThan(c.Entry) {
 		c.Policies = nil // they are not what the detour lacks
 	}
 }
@@ -152,9 +152,6 @@ func (e *Entry) repeats(guards policy.List) bool {
 		return !slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return strings.HasSuffix(p.Origin, g.Origin) })
 	})
 }
-
-// isUnserved reports whether e is in no table.
-func (e *Entry) isUnserved() bool { return e.Closed == CodeDropped || e.Closed == CodeUnmatched }
 
 // A match is a pattern with conditions other than the scheme.
 type match struct {
@@ -226,7 +223,7 @@ func (c *candidate) isCopyOf(g *candidate) bool {
 	if len(c.Backends) == 0 {
 		return c.When.Scheme != "" && c.Source.Object() == g.Source.Object()
 	}
-	return c.isProtected() && !c.weakerThan(g.Entry) && !slices.ContainsFunc(g.Backends, func(b Backend) bool {
-		return !slices.ContainsFunc(c.Backends, func(own Backend) bool { return own.target(c.Entry) == b.target(g.Entry) })
+	return c.isProtected() && !c.WeakerThan(g.Entry) && !slices.ContainsFunc(g.Backends, func(b Backend) bool {
+		return !slices.ContainsFunc(c.Backends, func(own Backend) bool { return own.Target(c.Source) == b.Target(g.Source) })
 	})
 }

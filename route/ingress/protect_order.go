@@ -44,13 +44,13 @@ func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 // isExceptionTo reports whether r was written to be more specific than g.
 func (r *candidate) isExceptionTo(g *candidate) bool {
 	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
-		return s.weakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
+		return s.WeakerThan(g.Entry) && g.Compare(&s.Path) >= overlap.Same && !s.within(g)
 	})
 }
 
 // outranks reports whether g, which is protected, has to be tried before r.
 func (g *candidate) outranks(r *candidate) bool {
-	if !r.weakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
+	if !r.WeakerThan(g.Entry) || g.isDefaultBackend() && !r.isDefaultBackend() {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
@@ -60,7 +60,7 @@ func (g *candidate) outranks(r *candidate) bool {
 		// A positive priority can be meant to divert a whole host, as for maintenance.
 		return relation == overlap.Narrower && g.home != nil && r.Pattern.Priority <= 0 && len(g.Beginning()) > len(r.Beginning())
 	case relation == overlap.Same:
-		addsTo := func(s *candidate) bool { return s.weakerThan(g.Entry) && g.Policies.Covers(s.Policies) }
+		addsTo := func(s *candidate) bool { return s.WeakerThan(g.Entry) && g.Policies.Covers(s.Policies) }
 		return g.home == nil || g.Policies.Guarded() && (addsTo(r) || r.hasSibling(addsTo))
 	}
 	return true
@@ -170,7 +170,7 @@ func setPriorities(order []*candidate) {
 // closeHost closes the routes of a host that is past a limit, if they lead to a
 // Service with a protected path.
 func (p *protector) closeHost(h *hostRoutes) {
-	isGuarded := func(to target) bool { return p.guards[guardKey{everyHost, to}] != nil }
+	isGuarded := func(to Target) bool { return p.guards[guardKey{everyHost, to}] != nil }
 	for _, r := range h.list {
 		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.targets(), isGuarded) }) {
 			r.Close(CodeBypass)

@@ -32,12 +32,16 @@ type Rewriter interface {
 type Translation struct {
 	Entries  []Entry
 	Problems []Problem
+	// Outside are guarded paths that are in no table, closed with [CodeDropped] or [CodeUnmatched].
+	// [Translation.Protect] keeps the Entries from serving them.
+	Outside []Entry `json:",omitzero"`
 }
 
-// Add appends the entries and problems of other.
+// Add appends all of other.
 func (t *Translation) Add(other Translation) {
 	t.Entries = append(t.Entries, other.Entries...)
 	t.Problems = append(t.Problems, other.Problems...)
+	t.Outside = append(t.Outside, other.Outside...)
 }
 
 // Each returns a Rewriter that translates Ingresses independently. It calls
@@ -59,13 +63,14 @@ func (e each) Match(in *Ingress, c *Cluster) bool { return e.match(in, c) }
 func (e each) Rewrite(list []*Ingress, c *Cluster) Translation {
 	// Entries and problems are large, so they are joined once.
 	entries, problems := make([][]Entry, len(list)), make([][]Problem, len(list))
+	var outside []Entry
 	for i, in := range list {
 		if in != nil {
 			t := e.rewrite(in, c)
-			entries[i], problems[i] = t.Entries, t.Problems
+			entries[i], problems[i], outside = t.Entries, t.Problems, append(outside, t.Outside...)
 		}
 	}
-	return Translation{DefaultsLast(slices.Concat(entries...)), slices.Concat(problems...)}
+	return Translation{DefaultsLast(slices.Concat(entries...)), slices.Concat(problems...), outside}
 }
 
 // DefaultsLast makes a table try default backends (Source.Path -1) last. It

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/escape"
@@ -20,35 +21,36 @@ import (
 // A Bypass is a pair of requests that lead to the same path of the same backend, of which
 // only one has to pass a guard.
 type Bypass struct {
-	Backend                     string // as [site.Route.BackendNames] names it
+	Backend                     string // of the open route, as [site.Route.BackendNames] names it
 	Path                        string // that the backend gets
 	Guarded, Open               *site.Route
 	GuardedRequest, OpenRequest Request
+	SamePods                    bool // the routes have different Services; see [Options]
 }
 
 // Bypasses decides whether the backend paths of guarded routes can be reached only through
 // their guards. It finds, for example, a route that rewrites /public/admin to a guarded
-// /admin, or a second host or a mirror for the same Service. Such a finding may be intended.
+// /admin, or a second host or a mirror for any port of the same Service. Such a finding may be intended.
 // A closed route has lost its rules, so load the Site with its guards enforced or handled.
 //
 // A route is open if it lacks one of the guards and has none of its own in return. Routes
 // for different methods are not compared. There is one Bypass for each pair of routes, and
 // one for all hosts that repeat the same paths.
 func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
-	b := &bypasses{explorer: newExplorer(opts, s), site: s, flows: make(map[string][]*flow)}
+	b := &bypasses{explorer: newExplorer(opts, s), site: s, flows: make(map[ingress.Target][]*flow)}
 	b.settled, b.doubted = make(map[[2]*site.Route]bool), make(map[[2]*site.Route]bool)
 	b.assume(assumeLiteral)
 	for r := range s.Routes() {
 		if isGuarded(r) {
-			for _, to := range destinations(r) {
+			for _, to := range b.destinations(r) {
 				if to.backend >= 0 { // routes may well share a mirror or an error page
-					b.flows[to.name] = nil
+					b.flows[to.target] = nil
 				}
 			}
 		}
 	}
 	concerns := func(c candidate) bool {
-		return slices.ContainsFunc(destinations(c.Route), func(to destination) bool { _, ok := b.flows[to.name]; return ok })
+		return slices.ContainsFunc(b.destinations(c.Route), func(to destination) bool { _, ok := b.flows[to.target]; return ok })
 	}
 	seen := make(map[flowKey]bool)
 	for _, h := range b.hosts() {
@@ -56,11 +58,12 @@ func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 			b.explore(h, func(c *cell) { b.collect(c, seen) })
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(b.flows)) {
-		if flows := b.flows[name]; !b.within(len(flows), func() { b.cross(flows) }) {
-			b.giveUp("", "too many routes lead to "+name, routesOf(flows))
+	byName := func(x, y ingress.Target) int { return cmp.Compare(x.Namespace+"/"+x.Name, y.Namespace+"/"+y.Name) }
+	for _, target := range slices.SortedFunc(maps.Keys(b.flows), byName) {
+		if flows := b.flows[target]; !b.within(len(flows), func() { b.cross(flows) }) {
+			b.giveUp("", "too many routes lead to "+strings.TrimPrefix(target.Namespace+"/"+target.Name, "/"), routesOf(flows))
 		}
-		delete(b.flows, name)
+		delete(b.flows, target)
 	}
 	return newReport(b.prover, b.found)
 }
@@ -68,8 +71,8 @@ func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 type bypasses struct {
 	*explorer
 	site             *site.Site
-	flows            map[string][]*flow      // to each backend that has a guarded route
-	settled, doubted map[[2]*site.Route]bool // the pairs that are in found, and in gaps
+	flows            map[ingress.Target][]*flow // to each backend that has a guarded route
+	settled, doubted map[[2]*site.Route]bool    // the pairs that are in found, and in gaps
 	found            []Bypass
 }
 
@@ -89,23 +92,25 @@ type flowKey struct {
 	cell                  *regular.Cell
 }
 
-func isGuarded(r *site.Route) bool { return r.Entry.Policies.Guarded() || r.Entry.Response.Refuses() }
+func isGuarded(r *site.Route) bool { return r.Entry.Protection() == ingress.Restricted }
 
 // A destination is a backend that a route sends the client's path to, or would without
 // its guard.
 type destination struct {
-	name    string
-	backend int  // whose rules apply, or -1 for those of the entry alone
-	serves  bool // it does get requests
+	name        string
+	target, own ingress.Target // with and without Options.SamePods
+	backend     int            // whose rules apply, or -1 for those of the entry alone
+	serves      bool           // it does get requests
 }
 
-func destinations(r *site.Route) (list []destination) {
+func (p *prover) destinations(r *site.Route) (list []destination) {
 	e := r.Entry
 	add := func(b *ingress.Backend, rules int) {
-		if b != nil && b.Service.Name+b.Upstream != "" && (!b.Invalid || isGuarded(r)) {
-			alone := site.Route{Entry: &ingress.Entry{Backends: []ingress.Backend{*b}}}
-			list = append(list, destination{alone.BackendNames()[0], rules, !b.Invalid && !e.IsClosed() && e.Response == nil})
+		if b == nil || b.Service.Name+b.Upstream == "" || b.Invalid && !isGuarded(r) {
+			return
 		}
+		alone, target := site.Route{Entry: &ingress.Entry{Backends: []ingress.Backend{*b}}}, b.Target(e.Source)
+		list = append(list, destination{alone.BackendNames()[0], cmp.Or(p.opts.SamePods[target], target), target, rules, !b.Invalid && !e.IsClosed() && e.Response == nil})
 	}
 	for i, b := range e.Backends {
 		if b.Weight > 0 {
@@ -131,10 +136,10 @@ func (b *bypasses) collect(c *cell, seen map[flowKey]bool) {
 	if r == nil || r.Entry.Redirect != nil && r.Entry.Redirect.Pattern == "" {
 		return
 	}
-	for _, to := range destinations(r) {
+	for _, to := range b.destinations(r) {
 		key := flowKey{to, c.request().Method, chainTo(r, to.backend).String(), fmt.Sprint(r.Entry.Policies, r.Entry.Response, r.Entry.Redirect), c.paths}
-		if _, ok := b.flows[to.name]; ok && !seen[key] {
-			seen[key], b.flows[to.name] = true, append(b.flows[to.name], &flow{flowKey: key, route: r, request: c.request()})
+		if _, ok := b.flows[to.target]; ok && !seen[key] {
+			seen[key], b.flows[to.target] = true, append(b.flows[to.target], &flow{flowKey: key, route: r, request: c.request()})
 		}
 	}
 }
@@ -228,6 +233,7 @@ func normal(path string) string { return string(escape.AppendNormal(nil, path, f
 // confirm replays a path of each flow, and records a bypass if the backend gets the same.
 func (b *bypasses) confirm(guarded, open *flow, paths [2]string) bool {
 	found := Bypass{Backend: open.name, Guarded: guarded.route, Open: open.route, GuardedRequest: guarded.request.withPath(paths[0]), OpenRequest: open.request.withPath(paths[1])}
+	found.SamePods = guarded.own != open.own
 	found.GuardedRequest.Method = cmp.Or(guarded.method, open.method)
 	found.OpenRequest.Method = found.GuardedRequest.Method
 	found.Path = b.pathSent(guarded, found.GuardedRequest)

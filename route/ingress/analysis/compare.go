@@ -97,7 +97,7 @@ func (c *comparison) visit(at *cell) {
 
 // trySpellings replays a few of the unusual spellings that no proof covers.
 func (c *comparison) trySpellings(r Request, routes [2]*site.Route) {
-	if c.inputsDiffer || slices.ContainsFunc(routes[:], func(r *site.Route) bool { return r != nil && (isGuarded(r) || r.Entry.IsClosed()) }) {
+	if c.inputsDiffer || slices.ContainsFunc(routes[:], func(r *site.Route) bool { return r != nil && r.Entry.Protection() >= ingress.AllInvalid }) {
 		path := r.URL.Path
 		for _, spelling := range []string{"/" + path, path + "%2fx", path + ";x", path + "/./%61"} {
 			c.try(r.withPath(spelling), routes)

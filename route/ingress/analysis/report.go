@@ -29,6 +29,9 @@ type Options struct {
 	// Ignore, if set, is asked about each setting of a route that the route on the other
 	// side lacks. It can excuse, for example, a controller's [ingress.Setting.Default].
 	Ignore func(s ingress.Setting, of, other *site.Route) bool
+	// SamePods maps a Service to another that selects the same pods. [Bypasses] takes the two
+	// for one backend.
+	SamePods map[ingress.Target]ingress.Target
 }
 
 // A Verdict is the answer to a question about all requests.

@@ -64,7 +64,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	ingresses := l.dispatch()
 	attached := gateway.Attach(o.Gateways, o.HTTPRoutes, l.gatewayCluster(), l.gatewayOptions())
 	proxies := Contour(&l.opts).Translate(o.HTTPProxies, &l.cluster)
-	l.unserved = append(l.unserved, dialect.DroppedAmong(proxies.Problems)...)
+	l.unserved = append(l.unserved, proxies.Outside...)
 
 	l.addProtected(ingresses.Entries)
 	l.addProtected(proxies.Entries)
@@ -77,10 +77,15 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
 	entries, last := l.cutDefaultServer(ingresses.Entries)
-	config.Ingresses, ingressProblems = l.compile(entries, &l.cluster)
+	config.Ingresses, ingressProblems = l.compile(entries)
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
-	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, &l.cluster)
-	config.Site = site.Join(append([]*site.Site{config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies}, last...)...)
+	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries)
+	parts := []*site.Site{config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies}
+	if last != nil {
+		s, problems := l.compile(last)
+		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
+	}
+	config.Site = site.Join(parts...)
 	config.Problems = slices.Concat(ingresses.Problems, ingressProblems, attached.Problems, routeProblems, proxies.Problems, proxyProblems)
 	return config
 }
@@ -93,7 +98,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
 	l := o.newLoader(c, opts)
 	result := l.dispatch()
-	t := l.finish(result.Entries, &l.cluster)
+	t := l.finish(result.Entries, nil, &l.cluster)
 	result.Entries, result.Problems = t.Entries, append(result.Problems, t.Problems...)
 	return result
 }
@@ -113,6 +118,7 @@ func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	l := &loader{Objects: *o, opts: *cmp.Or(opts, &Options{}), cluster: *c, unserved: slices.Clip(o.Dropped), protected: make(map[tableKey][]*ingress.Entry)}
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
 	l.Ingresses = dialect.ShareGroupGuards(o.Ingresses) // a copy, which the loader may change
+	l.cluster.DeferProtection = true                    // see finish
 	l.inferNginxClass()
 	l.assumed = l.assumeClass(c)
 	if l.opts.Enforce != nil {
@@ -149,17 +155,15 @@ func (l *loader) dispatch() *ingress.Result {
 		}
 	}
 	l.addUnclaimed(result.Decisions)
-	l.unserved = append(l.unserved, dialect.DroppedAmong(result.Problems)...)
+	l.unserved = append(l.unserved, result.Outside...)
 	return result
 }
 
-// finish applies to the entries of one table what no dialect knows: the protected paths
-// around the table, and the options about backends.
-func (l *loader) finish(entries []ingress.Entry, c *ingress.Cluster) ingress.Translation {
-	t := ingress.Translation{Entries: entries}
-	if others := l.around(entries); len(others) > 0 {
-		t.Protect(others, c)
-	}
+// finish protects the entries of one table, which no dialect has done because none knows all
+// the paths around it. It also applies the options about backends.
+func (l *loader) finish(entries, outside []ingress.Entry, c *ingress.Cluster) ingress.Translation {
+	t := ingress.Translation{Entries: entries, Outside: outside}
+	t.Protect(l.around(entries), c)
 	for i := range t.Entries {
 		e := &t.Entries[i]
 		if l.opts.Edit != nil {
@@ -185,9 +189,9 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 	return slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port && p.AppProtocol == "kubernetes.io/h2c" })
 }
 
-func (l *loader) compile(entries []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
-	t := l.finish(entries, c)
-	s, problems := site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
+func (l *loader) compile(entries []ingress.Entry) (*site.Site, []ingress.Problem) {
+	t := l.finish(entries, nil, &l.cluster)
+	s, problems := site.New(t.Entries, &site.Options{Cluster: &l.cluster, Input: l.opts.input()})
 	return s, append(t.Problems, problems...)
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
-	"github.com/readdress/readdress/route/ingress/site"
 )
 
 func (o *Options) nginx() ingress.Rewriter {
@@ -25,24 +24,19 @@ func (l *loader) addDefaultServer(result *ingress.Result) {
 	if !l.opts.DropIn && l.opts.DefaultBackend.Name == "" || slices.ContainsFunc(result.Decisions, func(d ingress.Decision) bool { return d.Rewriter == "nginx" }) {
 		return
 	}
-	t := ingress.Translation{Entries: result.Entries, Problems: result.Problems}
-	t.Add(l.opts.nginx().Rewrite(nil, &l.cluster))
-	if l.opts.DefaultBackend.Name != "" {
-		t.Protect(nil, &l.cluster)
-	}
-	result.Entries, result.Problems = t.Entries, t.Problems
+	t := l.opts.nginx().Rewrite(nil, &l.cluster)
+	result.Entries, result.Problems = append(result.Entries, t.Entries...), append(result.Problems, t.Problems...)
 }
 
 // cutDefaultServer separates the controller's own routes if there are HTTPRoutes or
 // HTTPProxies. Their hosts are unknown to the table of Ingresses, so those have to come first.
-func (l *loader) cutDefaultServer(entries []ingress.Entry) (others []ingress.Entry, last []*site.Site) {
+func (l *loader) cutDefaultServer(entries []ingress.Entry) (others, own []ingress.Entry) {
 	isOwn := func(e ingress.Entry) bool { return e.Source.Kind == ingress.KindController }
 	if len(l.HTTPRoutes)+len(l.HTTPProxies) == 0 || !slices.ContainsFunc(entries, isOwn) {
 		return entries, nil
 	}
-	own := slices.DeleteFunc(slices.Clone(entries), func(e ingress.Entry) bool { return !isOwn(e) })
-	s, _ := l.compile(slices.Clone(own), &l.cluster) // the dialect has validated them
-	return slices.DeleteFunc(slices.Clone(entries), isOwn), []*site.Site{s}
+	own = slices.DeleteFunc(slices.Clone(entries), func(e ingress.Entry) bool { return !isOwn(e) })
+	return slices.DeleteFunc(slices.Clone(entries), isOwn), own
 }
 
 // input returns the URL policy of the Sites. nginx merges slashes.

@@ -56,8 +56,11 @@ func (l *loader) compileGateways(attached []gateway.AttachedGateway) (gateways [
 	for _, g := range attached {
 		sites := make([]*site.Site, len(g.Listeners))
 		for i := range g.Listeners {
+			listener := &g.Listeners[i]
+			t := l.finish(listener.Entries, listener.Outside, c)
 			var found []ingress.Problem
-			sites[i], found = l.compile(g.Listeners[i].Entries, c)
+			sites[i], found = site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
+			listener.Entries, problems = t.Entries, append(problems, t.Problems...)
 			for _, p := range found {
 				if !reported[p.Source] { // a route can have several listeners
 					problems, reported[p.Source] = append(problems, p), true

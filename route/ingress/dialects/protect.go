@@ -42,7 +42,7 @@ type tableKey struct{ kind, namespace string }
 func (l *loader) addProtected(entries []ingress.Entry) {
 	hosts := make(map[string]bool)
 	for i := range entries {
-		if e := &entries[i]; e.Closed != "" || e.Policies.Guarded() {
+		if e := &entries[i]; e.Protection() >= ingress.ClosedForCause {
 			hosts[e.Pattern.Host] = true
 		}
 	}

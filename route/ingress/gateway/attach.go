@@ -121,12 +121,15 @@ func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry
 		}
 	}
 	for i := range listeners {
-		l, others := &listeners[i], guarded
-		if !isUsual(l) {
-			others = refused
+		l := &listeners[i]
+		if l.Outside = refused; isUsual(l) {
+			l.Outside = guarded
+		}
+		if dialect.Defers(a.c) {
+			continue
 		}
 		t := ingress.Translation{Entries: l.Entries, Problems: a.log.Problems}
-		t.Protect(others, &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}})
+		t.Protect(l.Outside, &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}})
 		l.Entries, a.log.Problems = t.Entries, t.Problems
 	}
 }

@@ -26,6 +26,9 @@ type AttachedListener struct {
 	// the route's hostnames and the listener's. It is empty if the listener is not
 	// accepted or cannot use its certificates.
 	Entries []ingress.Entry
+	// Outside are the guarded paths that Entries must not serve, for ingress.Translation.Protect:
+	// those that the Gateway has refused, and those of its other listeners at the same address.
+	Outside []ingress.Entry `json:"-"`
 	// AttachedRoutes counts the accepted HTTPRoutes.
 	AttachedRoutes int
 	// Conditions are Accepted, ResolvedRefs and Conflicted. The caller has to check

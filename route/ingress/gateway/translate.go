@@ -53,7 +53,7 @@ func Translate(routes []*HTTPRoute, c *ingress.Cluster) ingress.Translation {
 // Translate is like the function [Translate], with options.
 func (o *Options) Translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
 	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), nil, c)
-	t.Protect(nil, c)
+	dialect.Protect(&t, nil, c)
 	return ingress.Translation{Entries: t.Entries, Problems: append(t.Problems, out.Problems...)}
 }
 

@@ -258,17 +258,13 @@ func (l *location) noPattern(code ingress.Code, offset int, format string, args 
 	l.Fail(class.Route, code, at, format, args...).Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
 }
 
-// maxBeginning keeps the beginning of a closed path within the limits of an expression.
-const maxBeginning = 64
-
 // closeBelow closes l and makes it match the paths that begin with text. The pattern is an
 // expression, since text need not be a valid prefix.
 func (l *location) closeBelow(code ingress.Code, text string) {
 	if !l.Closed() {
 		l.Fail(class.Guard, code, atPath, "%.64q cannot be matched, and its requests could reach a route without guards: correct the path", l.text)
 	}
-	text = normalize(text)
-	l.literal = text[:min(len(text), maxBeginning)]
+	l.literal = dialect.Beginning(text)
 	l.pattern.Path, l.pattern.Type = regexp.QuoteMeta(l.literal), route.Regex
 	if l.o.compat {
 		l.pattern.Path = regex.Fold(l.pattern.Path)

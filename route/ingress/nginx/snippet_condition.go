@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
@@ -245,7 +246,7 @@ func (r *snippetReader) parseArea(text string, fold bool) (area, bool) {
 // beginningOf returns the paths that begin as all matches of an expression do.
 func beginningOf(expr string, fold bool) area {
 	expr, anchored := strings.CutPrefix(expr, "^")
-	if text := regex.Beginning(expr); anchored && regex.IsPlainPath(text) && len(text) <= maxBeginning {
+	if text := regex.Beginning(expr); anchored && regex.IsPlainPath(text) && len(text) <= dialect.MaxBeginning {
 		return literalArea(route.TextPrefix, text, fold)
 	}
 	return everywhere

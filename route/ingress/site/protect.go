@@ -1,7 +1,6 @@
 package site
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,11 +19,11 @@ var errDisguised = fmt.Errorf("site: a backend may take this for another spellin
 
 // protection summarizes the guarded and closed routes of a Site and its parts.
 type protection struct {
-	tables   int              // how many tables have any
-	reserved string           // the characters in their paths that a client could escape
-	params   []string         // the query parameters that they test
-	counts   bool             // one of them has Route.counts
-	services map[service]bool // of the Site's own table; without a name, all of a namespace
+	tables   int                     // how many tables have any
+	reserved string                  // the characters in their paths that a client could escape
+	params   []string                // the query parameters that they test
+	counts   bool                    // one of them has Route.counts
+	services map[ingress.Target]bool // of the Site's own table
 }
 
 func (p *protection) addReserved(text string) {
@@ -79,7 +78,7 @@ func (g *Route) overrules(r *Route) bool {
 		return false
 	case r.Entry.Closed == ingress.CodeBypass: // r only stands in for a route such as g
 		return g.path.Compare(r.path) >= overlap.Same
-	case !r.forwards || !g.restricts(r):
+	case !r.Entry.WeakerThan(g.Entry):
 		return false
 	}
 	relation, guards := g.path.Compare(r.path), g.Entry.Policies
@@ -87,12 +86,6 @@ func (g *Route) overrules(r *Route) bool {
 		return relation > overlap.Same || relation == overlap.Same && guards.Guarded() && guards.Covers(r.Entry.Policies)
 	}
 	return relation == overlap.Narrower && (guards.Guarded() || g.Entry.Closed != "") && strings.EqualFold(g.Entry.Pattern.Host, r.Entry.Pattern.Host)
-}
-
-// restricts reports whether g, which is protected, refuses requests that r forwards.
-func (g *Route) restricts(r *Route) bool {
-	standsIn := g.Entry.Closed == ingress.CodeBypass && g.Entry.Policies.Guarded()
-	return !g.forwards && !standsIn || !r.Entry.Policies.Covers(g.Entry.Policies)
 }
 
 // disguises reports whether a backend may take u for the URL of a route that is more
@@ -106,7 +99,7 @@ func (s *Site) disguises(u rewrite.URL, r *Request, chosen *Route) bool {
 		counted := Request{u, r.Header, r.Port}
 		for _, path := range append(paths, u.Path) {
 			counted.URL.Path = spelling.Counted(path)
-			if g := s.match(&counted); g != nil && g.counts && g.restricts(chosen) {
+			if g := s.match(&counted); g != nil && g.counts && chosen.Entry.WeakerThan(g.Entry) {
 				return true
 			}
 		}
@@ -124,7 +117,7 @@ func (s *Site) restrictsAny(paths []string, u rewrite.URL, r *Request, chosen *R
 	for _, u.Path = range paths {
 		switch g := s.match(&Request{u, r.Header, r.Port}); {
 		case g == nil, g == chosen:
-		case g.protected && g.restricts(chosen):
+		case g.protected && chosen.Entry.WeakerThan(g.Entry):
 			return true
 		case !g.protected && g.Entry.Response == nil && !g.reaches(chosen) && s.protectsServiceOf(chosen, r):
 			return true // g, such as a redirect to https, may stand in front of a protected route
@@ -133,35 +126,24 @@ func (s *Site) restrictsAny(paths []string, u rewrite.URL, r *Request, chosen *R
 	return false
 }
 
-// A service is the Service of a backend without its port.
-type service struct{ namespace, name string }
-
-func serviceOf(b *ingress.Backend) service {
-	return service{b.Service.Namespace, cmp.Or(b.Service.Name, b.Upstream)}
-}
-
 // reaches reports whether g forwards to every Service of r.
 func (g *Route) reaches(r *Route) bool {
 	return g.forwards && !slices.ContainsFunc(r.Entry.Backends, func(a ingress.Backend) bool {
-		return !slices.ContainsFunc(g.Entry.Backends, func(b ingress.Backend) bool { return serviceOf(&a) == serviceOf(&b) })
+		return !slices.ContainsFunc(g.Entry.Backends, func(b ingress.Backend) bool { return a.Target(r.Entry.Source) == b.Target(g.Entry.Source) })
 	})
 }
 
 // addProtected records a protected route of the table of s.
 func (s *Site) addProtected(e *ingress.Entry) {
 	if s.protected.tables == 0 {
-		s.protected.tables, s.protected.services = 1, make(map[service]bool)
+		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]bool)
 	}
 	s.protected.addReserved(e.Pattern.Path)
 	for _, c := range e.When.Query {
 		s.protected.addParam(c.Name)
 	}
 	for i := range e.Backends {
-		to := serviceOf(&e.Backends[i])
-		if to.name == "" {
-			to.namespace = e.Source.Namespace
-		}
-		s.protected.services[to] = true
+		s.protected.services[e.Backends[i].Target(e.Source)] = true
 	}
 }
 
@@ -169,7 +151,7 @@ func (s *Site) addProtected(e *ingress.Entry) {
 func (s *Site) protectsServiceOf(chosen *Route, r *Request) bool {
 	return !s.eachTable(r, func(part *Site) bool {
 		return !slices.ContainsFunc(chosen.Entry.Backends, func(b ingress.Backend) bool {
-			return part.protected.services[serviceOf(&b)] || part.protected.services[service{namespace: b.Service.Namespace}]
+			return part.protected.services[b.Target(chosen.Entry.Source)] || part.protected.services[ingress.Target{Namespace: b.Service.Namespace}]
 		})
 	})
 }

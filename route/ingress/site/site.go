@@ -103,7 +103,7 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 	if len(e.RequestTemplates)+len(e.ResponseTemplates) > 0 {
 		r.templates = &templates{parseTemplates(e.RequestTemplates, claims(e.Policies)), parseTemplates(e.ResponseTemplates, nil)}
 	}
-	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.IsClosed() || e.Policies.Guarded() || e.Response.Refuses()
+	r.forwards, r.protected = len(e.Backends) > 0 && !e.IsClosed(), e.Protection() >= ingress.AllInvalid
 	if r.protected {
 		r.counts = !overlap.IsLiteral(&e.Pattern) && spelling.Counts(e.Pattern.Path)
 		s.protected.counts = s.protected.counts || r.counts

@@ -85,7 +85,7 @@ func (t *translation) unmaskGuards() {
 	t.Entries = slices.DeleteFunc(t.Entries, func(e ingress.Entry) bool { return e.When.Headers != nil && isOpen(&e) && protected[key(&e)] })
 }
 
-func isOpen(e *ingress.Entry) bool { return e.Closed == "" && !e.Policies.Guarded() }
+func isOpen(e *ingress.Entry) bool { return e.Protection() < ingress.ClosedForCause }
 
 // otherPort returns a condition that the Host header does not name a port.
 func otherPort(port string) route.Condition {

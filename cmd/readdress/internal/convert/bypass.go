@@ -70,9 +70,7 @@ func (c *conversion) orders() []string {
 	return []string{known}
 }
 
-func isProtected(e *ingress.Entry) bool {
-	return e.Policies.Guarded() || slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return b.Invalid })
-}
+func isProtected(e *ingress.Entry) bool { return e.Protection() > ingress.Unprotected }
 
 // guardsOf maps each guarded or closed route, and each redirect of its path, to that
 // route. Whatever took the requests of a redirect to https would serve the path over http.

@@ -3,6 +3,7 @@ package lint
 // This file reports what only a look at all requests can find.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -20,8 +22,8 @@ const (
 	// narrow those that take its requests.
 	CodeUnreachable ingress.Code = "unreachable"
 	// CodeOpenPath: a path of a backend is guarded on one route, and open through another
-	// route, host or rewrite. Fix: give both routes the guard or, if the open one is
-	// intended, ignore the finding.
+	// route, host or rewrite, or through another Service with the same selector. Fix: give
+	// both routes the guard or, if the open one is intended, ignore the finding.
 	CodeOpenPath ingress.Code = "open-path"
 	// CodeUndecided: it could not be decided whether a guarded path is open through another
 	// route. Fix: check the named routes by hand, or simplify their expressions.
@@ -31,7 +33,7 @@ const (
 // Analyze returns the unreachable routes and the open paths of c. It takes about as long
 // as loading c, so it is not part of [Run].
 func Analyze(c *engine.Config) (list []Diagnostic) {
-	opts := &analysis.Options{Port: -1}
+	opts := &analysis.Options{Port: -1, SamePods: samePods(c.Set)}
 	for _, p := range slices.Concat(unreachable(c, opts), openPaths(c.Reopened(), opts)) {
 		list = append(list, FromProblem(c, p))
 	}
@@ -79,7 +81,7 @@ func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.P
 }
 
 func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Problem) {
-	if !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return s.Entry.Policies.Guarded() || s.Entry.Response.Refuses() }) {
+	if !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return s.Entry.Protection() == ingress.Restricted }) {
 		return nil
 	}
 	report, seen := analysis.Bypasses(c.Served(), opts), make(map[ingress.Source]bool)
@@ -95,9 +97,13 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(slices.DeleteFunc(slices.Clone(b.Guarded.Entry.Policies), isPassthrough)) {
 			continue
 		}
+		backend := b.Backend
+		if b.SamePods {
+			backend += ", which has the same pods as the guarded Service,"
+		}
 		add(ingress.Problem{
 			Severity: ingress.Warning, Code: CodeOpenPath, Related: []ingress.Source{pathOf(b.Guarded.Entry.Source)},
-			Detail: fmt.Sprintf("%v reaches %s of %s without the guard that %v has to pass: guard this route too", b.OpenRequest, b.Path, b.Backend, b.GuardedRequest),
+			Detail: fmt.Sprintf("%v reaches %s of %s without the guard that %v has to pass: guard this route too", b.OpenRequest, b.Path, backend, b.GuardedRequest),
 		}, b.Open)
 	}
 	for _, g := range report.Gaps {
@@ -110,3 +116,20 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 
 // isPassthrough reports whether p only leaves TLS to the backend, which keeps nobody out.
 func isPassthrough(p policy.Policy) bool { return strings.HasSuffix(p.Origin, "passthrough") }
+
+// samePods maps each Service to the first in its namespace that has its selector.
+func samePods(set *manifests.Set) map[ingress.Target]ingress.Target {
+	same, first := make(map[ingress.Target]ingress.Target), make(map[string]ingress.Target)
+	for _, o := range set.OfKind("", "Service") {
+		var service struct {
+			Spec struct{ Selector map[string]string }
+		}
+		if o.Decode(&service) != nil || len(service.Spec.Selector) == 0 {
+			continue
+		}
+		target, key := ingress.Target{Namespace: o.Ref.Namespace, Name: o.Ref.Name}, fmt.Sprintf("%q %q", o.Ref.Namespace, service.Spec.Selector)
+		first[key] = cmp.Or(first[key], target)
+		same[target] = first[key]
+	}
+	return same
+}

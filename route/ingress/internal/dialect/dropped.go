@@ -26,29 +26,20 @@ func Dropped(entries ...ingress.Entry) (list []ingress.Entry) {
 	return list
 }
 
-// Protect is t.Protect for a result of [Dropped]. It also adds a note, from which
-// [DroppedAmong] recovers the paths for the routes of other dialects.
+// Protect adds a result of [Dropped] to t, with a note for each path, and protects t unless
+// the caller will.
 func Protect(t *ingress.Translation, dropped []ingress.Entry, c *ingress.Cluster) {
-	t.Protect(dropped, c)
-	for i := range dropped {
-		err := droppedError{&dropped[i]}
-		t.Problems = append(t.Problems, ingress.Problem{Severity: ingress.Note, Code: ingress.CodeDropped, Source: dropped[i].Source, Detail: err.Error(), Err: err})
+	if t.Outside = append(t.Outside, dropped...); !Defers(c) {
+		t.Protect(nil, c)
+	}
+	for _, e := range dropped {
+		report := Report{Out: t, Source: e.Source}
+		report.Note(ingress.CodeDropped, rewrite.Origin{}, "the path is guarded, so no broader route may serve it")
 	}
 }
 
-type droppedError struct{ entry *ingress.Entry }
-
-func (droppedError) Error() string { return "the path is guarded, so no broader route may serve it" }
-
-// DroppedAmong returns the entries that were given to [Protect].
-func DroppedAmong(problems []ingress.Problem) (list []ingress.Entry) {
-	for i := range problems {
-		if err, ok := problems[i].Err.(droppedError); ok {
-			list = append(list, *err.entry)
-		}
-	}
-	return list
-}
+// Defers reports whether the caller protects the tables. c may be nil.
+func Defers(c *ingress.Cluster) bool { return c != nil && c.DeferProtection }
 
 // GuardsAmong returns the annotations of an Ingress that restrict access in any
 // controller, for an object that no dialect reads.

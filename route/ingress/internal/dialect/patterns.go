@@ -31,8 +31,14 @@ func (r *Report) Routable(p *route.Pattern, c *ingress.Cluster, regexCode ingres
 	return r.Unroutable(p, code, rewrite.Origin{Key: key}, fmt.Errorf("%s: %w", fault.Field, fault.Err))
 }
 
-// maxBeginning keeps the stand-in for a pattern within the limits on expressions.
-const maxBeginning = 64
+// MaxBeginning keeps the stand-in for a pattern within the limits on expressions.
+const MaxBeginning = 64
+
+// Beginning returns the text with which the stand-in for a path begins, as a table compares it.
+func Beginning(path string) string {
+	normal := escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true)
+	return string(normal[:min(len(normal), MaxBeginning)])
+}
 
 // Unroutable reports a pattern that no table accepts. If the path is protected, it is closed
 // and p becomes a pattern for all paths that begin as it does, so that no broader route
@@ -42,8 +48,7 @@ func (r *Report) Unroutable(p *route.Pattern, code ingress.Code, at rewrite.Orig
 	if p.Type == route.Regex {
 		text, kind = regex.Beginning(p.Path), route.Regex
 	}
-	text = string(escape.AppendNormal(nil, string(escape.AppendPath(nil, "/"+strings.TrimPrefix(text, "/"))), true))
-	text = text[:min(len(text), maxBeginning)]
+	text = Beginning("/" + strings.TrimPrefix(text, "/"))
 	if wider := (route.Pattern{Host: p.Host, Path: regexp.QuoteMeta(text), Type: kind}); r.Protected() && judge.Pattern(wider, nil) == nil {
 		r.Close(code)
 		r.Error(code, at, "%v; paths that begin with %q answer %d", why, text, r.Status()).Status = r.Status()

@@ -1,0 +1,88 @@
+package ingress
+
+import (
+	"cmp"
+	"slices"
+)
+
+// This file is the model of protection that Protect, package site, package analysis and the
+// conversions share.
+
+// A Protection says how firmly an entry keeps its requests from its Service. The levels are
+// ordered, and each gets all the safeguards of those below it. They differ because a broken
+// backend is nobody's wish to keep clients out, and so must take no other route's requests.
+type Protection int8
+
+const (
+	// Unprotected entries forward or answer all their requests.
+	Unprotected Protection = iota
+	// PartlyInvalid entries have an invalid backend among valid ones. A conversion gives their
+	// requests to no other route.
+	PartlyInvalid
+	// AllInvalid entries have only invalid backends. A Site refuses other spellings of their path.
+	AllInvalid
+	// ClosedForCause entries have [Entry.Closed] set. [Translation.Protect] keeps broader routes,
+	// under any host, from taking their requests to the same Service.
+	ClosedForCause
+	// Restricted entries have a guard or a response that refuses. Package analysis looks for
+	// other ways to the paths that they forward.
+	Restricted
+)
+
+// Protection returns the level of e.
+func (e *Entry) Protection() Protection {
+	switch {
+	case e.Policies.Guarded() || e.Response.Refuses():
+		return Restricted
+	case e.Closed != "":
+		return ClosedForCause
+	case e.IsClosed():
+		return AllInvalid
+	case slices.ContainsFunc(e.Backends, func(b Backend) bool { return b.Invalid }):
+		return PartlyInvalid
+	}
+	return Unprotected
+}
+
+// isProtected reports whether the requests of e must not go to a broader route.
+func (e *Entry) isProtected() bool { return e.Protection() >= ClosedForCause }
+
+// isUnserved reports whether e is in no table.
+func (e *Entry) isUnserved() bool { return e.Closed == CodeDropped || e.Closed == CodeUnmatched }
+
+func (e *Entry) forwards() bool { return len(e.Backends) > 0 && !e.IsClosed() }
+
+// WeakerThan reports whether e forwards requests that protected would not. An entry that is
+// closed only because it stands in for a guarded one counts as having just those guards.
+func (e *Entry) WeakerThan(protected *Entry) bool {
+	standsIn := (protected.Closed == CodeBypass || protected.isUnserved()) && protected.Policies.Guarded()
+	return e.forwards() && (!protected.forwards() && !standsIn || !e.Policies.Covers(protected.Policies))
+}
+
+// Exposes reports whether e forwards to a Service of protected without all of its
+// guards. A closed entry that does not name its Service stands for all Services of
+// its namespace.
+func (e *Entry) Exposes(protected *Entry) bool {
+	return e.WeakerThan(protected) && slices.ContainsFunc(e.Backends, func(b Backend) bool {
+		return !b.Invalid && slices.ContainsFunc(protected.Backends, func(other Backend) bool {
+			return slices.Contains(b.targets(), other.Target(protected.Source))
+		})
+	})
+}
+
+// A Target is what a backend leads to: a Service, an Upstream, or without a Name any Service
+// of a namespace. All ports of a Service are one Target, because two often lead to one application.
+type Target struct{ Namespace, Name string }
+
+// Target returns the target of b, which is a backend of an entry from source.
+func (b *Backend) Target(source Source) Target {
+	if b.Service.Name == "" && b.Upstream == "" {
+		return Target{Namespace: cmp.Or(b.Service.Namespace, source.Namespace)}
+	}
+	return b.targets()[0]
+}
+
+// targets returns the targets that b is part of.
+func (b *Backend) targets() []Target {
+	return []Target{{b.Service.Namespace, cmp.Or(b.Service.Name, b.Upstream)}, {Namespace: b.Service.Namespace}}
+}
