@@ -27,7 +27,7 @@ func (c *comparison) write() error {
 	case c.Requests > c.Unrouted:
 		return c.writeText()
 	case c.Closed > 0:
-		return errors.New("nothing was compared: both sides answer 500 on every route that was reached: run readdress lint, and name the guards that the proxy enforces with -handled")
+		return fmt.Errorf("nothing was compared: both sides answer %d on every route that was reached: run readdress lint, and name the guards that the proxy enforces with -handled", c.ClosedWith)
 	case c.Unrouted > 0:
 		return errors.New("nothing was compared: no request reached a route on either side: check the hosts and paths, and run readdress lint")
 	case c.Refused > 0:
@@ -159,7 +159,7 @@ func (c *comparison) writeSample(w io.Writer) {
 		say(w, "not compared: %s refused by both sides with 400", count(c.Refused, "request", "requests"))
 	}
 	if c.Closed > 0 {
-		say(w, "not compared: %s refused by both sides with 500", count(c.Closed, "request", "requests"))
+		say(w, "not compared: %s refused by both sides with %d", count(c.Closed, "request", "requests"), c.ClosedWith)
 	}
 	total := count(routes, "route", "routes")
 	if c.A.Rules != nil && c.B.Rules != nil {

@@ -8,21 +8,12 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // This file compares CORS by what a browser permits, because controllers spell the same
 // permissions in different ways.
-
-func corsRequestOf(h route.Request) ingress.CORSRequest {
-	c := ingress.CORSRequest{Method: h.Method()}
-	c.Origin, _ = h.Header("Origin")
-	c.RequestMethod, _ = h.Header("Access-Control-Request-Method")
-	c.RequestHeaders, _ = h.Header("Access-Control-Request-Headers")
-	return c
-}
 
 // crossOrigin reports whether a route settles a preflight, and what it lets a script of the
 // request's origin do. A denied preflight counts as settled even if it is forwarded.
@@ -95,7 +86,7 @@ func (p *prover) compareCORS(routes [2]*site.Route, base Request, redirected boo
 	try := func(method string, headers ...[2]string) {
 		r := base
 		r.Method, r.Headers = method, slices.Concat(base.Headers, headers)
-		request := corsRequestOf(Request{Method: method, Headers: headers}.ForSite().Header)
+		request := Request{Method: method, Headers: headers}.ForSite().CORS()
 		preflightA, a := crossOrigin(routes[0], request, redirected)
 		if preflightB, b := crossOrigin(routes[1], request, redirected); a != b || preflightA != preflightB {
 			suspects = append(suspects, r)

@@ -177,29 +177,23 @@ func (p *profile) serve(scheme string, sent func(backend int) []aspect) outcome 
 		return p.answer(r.Status, scheme, aspect{"fixed response", r.String()})
 	}
 	var o outcome
-	var statuses []int
+	refused := make([]bool, len(p.Entry.Backends))
 	for i, b := range p.Entry.Backends {
 		if b.Weight == 0 {
 			continue
 		}
-		s, status := share{weight: uint64(b.Weight)}, 0
-		if b.Invalid {
-			status = cmp.Or(b.InvalidStatus, 500)
-		}
+		s := share{weight: uint64(b.Weight)}
 		if !b.Invalid || p.reopened {
-			if url := sent(i); url == nil {
-				status = cmp.Or(status, 400)
-			} else {
+			url := sent(i)
+			if refused[i] = url == nil; url != nil {
 				s.backend, s.aspects = p.names[i], over(scheme, slices.Concat([]aspect{{"scheme", cmp.Or(b.Scheme, "http")}}, url, p.backends[i]))
 			}
 		}
-		s.backend = cmp.Or(s.backend, "status "+strconv.Itoa(status))
-		o.shares, statuses = append(o.shares, s), append(statuses, status)
+		s.backend = cmp.Or(s.backend, "status "+strconv.Itoa(p.BackendStatus(i, refused[i])))
+		o.shares = append(o.shares, s)
 	}
-	if statuses = slices.Compact(statuses); len(statuses) <= 1 {
-		if o.status = append(statuses, 500)[0]; o.status != 0 && !p.reopened {
-			o.shares = nil
-		}
+	if o.status = p.SharedStatus(func(i int) bool { return refused[i] }); o.status != 0 && !p.reopened {
+		o.shares = nil
 	}
 	o.mergeShares()
 	return o

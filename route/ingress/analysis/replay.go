@@ -72,7 +72,7 @@ func (p *profile) observe(d *site.Decision, r site.Request) (o outcome) {
 	if refused && d.Rewritten.Path == "" {
 		return outcome{status: d.Status}
 	}
-	preflight, permitted := crossOrigin(d.Route, corsRequestOf(r.Header), d.Location != "")
+	preflight, permitted := crossOrigin(d.Route, r.CORS(), d.Location != "")
 	switch {
 	case preflight:
 		o.status = 204

@@ -47,7 +47,8 @@ func (r *Request) port() int {
 	return 80
 }
 
-func (r *Request) cors() ingress.CORSRequest {
+// CORS returns what a CORS policy looks at.
+func (r Request) CORS() ingress.CORSRequest {
 	c := ingress.CORSRequest{Method: r.method()}
 	if r.Header != nil {
 		c.Origin, _ = r.Header.Header("Origin")
@@ -89,6 +90,9 @@ type Decision struct {
 	picker  *split.Picker      // nil unless the route has several backends
 	buffer  []ingress.HeaderOp // reused for CORS; never aliases an entry's headers
 }
+
+// Located returns the URL by which the route was found, after the BeforeLocation rules.
+func (d *Decision) Located() rewrite.URL { return d.located }
 
 // Response returns the fixed response to answer with, or nil. It must not be modified.
 func (d *Decision) Response() *ingress.Response {
@@ -214,7 +218,7 @@ func (d *Decision) apply(r *Request, scratch *rewrite.Scratch) error {
 	e, c := d.Route.Entry, d.Route.Compiled
 	d.RequestHeaders, d.ResponseHeaders = e.RequestHeaders, e.ResponseHeaders
 	if c.CORS != nil {
-		d.buffer, d.Status = c.CORS.Respond(d.buffer[:0], r.cors())
+		d.buffer, d.Status = c.CORS.Respond(d.buffer[:0], r.CORS())
 		d.ResponseHeaders = d.buffer
 	}
 	if c.Redirect != nil && (d.Status == 0 || !e.CORS.BeforeRedirect) {

@@ -4,6 +4,8 @@ package site
 
 import (
 	"fmt"
+	"net/netip"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -48,10 +50,13 @@ const LostGuard = "guard"
 // Explain decides on r as [Site.Decide] does, and says why. It takes no turn of a
 // split, so it is safe to call on a Site that is serving. It allocates, and takes time
 // linear in the routes of the request's host.
-func (s *Site) Explain(r Request) *Explanation {
+func (s *Site) Explain(r Request) *Explanation { return s.ExplainFor(netip.Addr{}, r) }
+
+// ExplainFor is like [Site.Explain], with the client's address of [Site.DecideFor].
+func (s *Site) ExplainFor(client netip.Addr, r Request) *Explanation {
 	x := new(Explanation)
 	d := &x.Decision
-	s.Decide(d, r, nil)
+	s.DecideFor(client, d, r, nil)
 	for part := range s.Parts(r) {
 		if x.search(part, &r) {
 			break
@@ -196,7 +201,7 @@ func (x *Explanation) String() string {
 }
 
 func (x *Explanation) outcome() string {
-	d := &x.Decision
+	d, o := &x.Decision, x.Decision.Outcome(0)
 	switch {
 	case d.Location != "":
 		return fmt.Sprintf("redirected with %d to %s", d.Status, d.Location)
@@ -207,18 +212,12 @@ func (x *Explanation) outcome() string {
 	case d.Status != 0:
 		return fmt.Sprintf("answered with %d: the request is a CORS preflight", d.Status)
 	case d.Route.Entry.Closed != "":
-		return fmt.Sprintf("answered with 500: the route is closed because of %s", d.Route.Entry.Closed)
+		return fmt.Sprintf("answered with %d: the route is closed because of %s", o.Status, d.Route.Entry.Closed)
+	case o.Picked < 0 && o.Forwards != nil:
+		weighted := slices.DeleteFunc(o.Forwards, func(f Forward) bool { return f.Backend.Weight == 0 })
+		return fmt.Sprintf("split between %d backends", len(weighted))
 	}
-	used, last := 0, -1
-	for i, b := range d.backends() {
-		if b.Weight > 0 {
-			used, last = used+1, i
-		}
-	}
-	if used > 1 {
-		return fmt.Sprintf("split between %d backends", used)
-	}
-	return d.describeForward(last)
+	return d.describeForward(o.Picked)
 }
 
 func (d *Decision) describeForward(i int) string {

@@ -43,13 +43,12 @@ func (d *Decision) Forward(i int, scratch *rewrite.Scratch) Forward {
 	}
 	u := d.Rewritten
 	result, err := d.Route.Compiled.Forward[i].Apply(rewrite.Forward, &u, scratch)
-	u.Scheme = cmp.Or(backends[i].Scheme, "http")
+	if !d.Route.bare {
+		u.Scheme = cmp.Or(backends[i].Scheme, "http")
+	}
 	f := Forward{Backend: &backends[i], URL: u, Result: d.result.Then(result), decision: d, index: i}
-	switch {
-	case f.Backend.Invalid:
-		f.Status, f.Err = cmp.Or(f.Backend.InvalidStatus, statusInternalError), split.ErrInvalidBackend
-	case err != nil:
-		f.Status, f.Err = statusBadRequest, err
+	if f.Status, f.Err = d.Route.BackendStatus(i, err != nil), err; f.Backend.Invalid {
+		f.Err = split.ErrInvalidBackend
 	}
 	return f
 }

@@ -53,6 +53,7 @@ type Route struct {
 	forwards  bool       // it has a valid backend
 	protected bool       // it is guarded or closed
 	counts    bool       // it is protected, and its expression counts characters
+	bare      bool       // it comes from OfProgram
 }
 
 func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
@@ -86,6 +87,20 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 		r.path, paths[i].Of = &paths[i], &r.Entry.Pattern
 	}
 	return s, append(problems, s.lint(indexes, opts.Cluster)...)
+}
+
+// OfProgram returns a Site with one route, which runs all hooks of p on every request. Its one
+// backend has no address, and gets the scheme that the rules leave. Such a Site shows what rules
+// do without routes; it cannot be served.
+func OfProgram(p *rewrite.Program) *Site {
+	r := &Route{
+		Entry:     &ingress.Entry{Backends: []ingress.Backend{{Weight: 1}}},
+		Compiled:  &ingress.Compiled{Program: p, Forward: []*rewrite.Program{p}},
+		upstreams: []string{""}, forwards: true, bare: true,
+	}
+	r.path = &overlap.Path{Of: &r.Entry.Pattern}
+	table, _ := route.NewTable([]route.Route[*Route]{{Value: r}}, nil) // the zero Pattern is valid
+	return &Site{table: table, routes: []*Route{r}}
 }
 
 func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // A Question is one input line: a URL to run through rules or manifests.
@@ -217,19 +218,22 @@ func (q *Question) Rewrite(p *rewrite.Program, locate func(rewrite.Origin) *engi
 		return nil, &Error{Kind: "url", Message: err.Error()}
 	}
 	out := &Rewrite{URL: u.String()}
-	r, err := engine.Rewrite(p, u, func(hook rewrite.Hook, steps []rewrite.Step) {
+	trace := site.OfProgram(p).Explain(site.Request{URL: u})
+	for hook, steps := range engine.HookSteps(trace) {
 		for i, step := range engine.Steps(hook, steps) {
 			if locate != nil && steps[i].Rule >= 0 {
 				step.At = locate(steps[i].Origin)
 			}
 			out.Steps = append(out.Steps, step)
 		}
-	})
-	if err != nil {
-		out.Refused = err.Error()
+	}
+	o := trace.Decision.Outcome(0)
+	if o.Err != nil {
+		out.Refused = o.Err.Error()
 		return out, nil
 	}
-	out.URL = r.Upstream.String()
+	r := o.Forwards[0]
+	out.URL = r.URL.String()
 	if c := r.Result.Changed(); c != 0 {
 		out.Changed = strings.Split(c.String(), "|")
 	}

@@ -18,11 +18,12 @@ type Diff struct {
 	// Rules says which rules of A and of B have matched. It is nil for manifests.
 	Rules [2]*engine.Coverage
 
-	Requests  int // that were compared
-	Different int // of Requests
-	Unrouted  int // of Requests: neither side has a route
-	Refused   int // not compared: both sides answer 400
-	Closed    int // not compared: both sides answer 500
+	Requests   int // that were compared
+	Different  int // of Requests
+	Unrouted   int // of Requests: neither side has a route
+	Refused    int // not compared: both sides answer 400
+	Closed     int // not compared: both sides have no valid backend
+	ClosedWith int // the status of the last of those
 
 	// Run sets these.
 	Gaps        []Gap
@@ -92,8 +93,8 @@ func (d *Diff) Compare(r *engine.Request) error {
 	case status == http.StatusBadRequest:
 		d.Refused++
 		return nil
-	case status == http.StatusInternalServerError:
-		d.Closed++
+	case status == http.StatusInternalServerError || result.isClosed():
+		d.Closed, d.ClosedWith = d.Closed+1, status
 		return nil
 	case status == http.StatusNotFound:
 		d.Unrouted++
@@ -109,9 +110,14 @@ type result struct {
 	status int // of the proxy's own answer, if they do not differ
 }
 
+// isClosed reports whether both sides answer for a route that cannot forward, with any status.
+func (r *result) isClosed() bool {
+	return r.What == "" && r.status >= http.StatusInternalServerError && r.A != nil && r.A.Entry.IsClosed() && r.A.Entry.Response == nil
+}
+
 func (d *Diff) mark(r result) {
 	d.reached[r.A], d.reached[r.B] = true, true
-	if r.What == "" && r.status >= http.StatusInternalServerError && r.A != nil && r.A.Entry.IsClosed() && r.A.Entry.Response == nil {
+	if r.isClosed() {
 		d.closed[r.A] = true
 	}
 }
@@ -124,14 +130,18 @@ func (d *Diff) run(r *engine.Request) (result, error) {
 	if d.A.Rules != nil || d.B.Rules != nil {
 		a, _ := d.A.Run(r)
 		b, _ := d.B.Run(r)
-		return result{Way: Way{d.rewriteDifference(&a, &b), a.Site, b.Site}, status: cmp.Or(a.Status, b.Status)}, nil
+		return result{Way: Way{d.rewriteDifference(&a, &b), siteOf(d.A, &a), siteOf(d.B, &b)}, status: cmp.Or(a.Status, b.Status)}, nil
 	}
-	request := analysis.Request{Method: r.Method, URL: u, Port: r.ListenerPort}
-	for _, h := range r.Headers {
-		request.Headers = append(request.Headers, [2]string{h.Name, h.Value})
-	}
-	found := d.replay(request)
+	found := d.replay(r.Example(u))
 	return result{Way{found.What, d.A.SiteOf(found.Routes[0]), d.B.SiteOf(found.Routes[1])}, found.Values, cmp.Or(found.Status[0], found.Status[1])}, nil
+}
+
+// siteOf returns the site of an answer. A rule file has one even for the requests that it refuses.
+func siteOf(c *engine.Config, a *engine.Answer) *engine.Site {
+	if c.Rules != nil {
+		return c.Sites[0]
+	}
+	return a.Site
 }
 
 // rewriteDifference compares the URLs that a rule file and the other side forward.
@@ -142,7 +152,7 @@ func (d *Diff) rewriteDifference(a, b *engine.Answer) string {
 	for _, x := range a.Targets {
 		for _, y := range b.Targets {
 			switch {
-			case x.Weight == 0, y.Weight == 0, x.Invalid, y.Invalid:
+			case x.Weight == 0, y.Weight == 0, x.Status != 0, y.Status != 0:
 			case x.Scheme != y.Scheme && d.A.Rules != nil && d.B.Rules != nil: // elsewhere the backend decides it
 				return "scheme"
 			case x.Host != y.Host:
@@ -154,7 +164,7 @@ func (d *Diff) rewriteDifference(a, b *engine.Answer) string {
 			}
 		}
 	}
-	if engine.RoutedApart(a, b) {
+	if d.A.Rules != nil && d.B.Rules != nil && engine.RoutedApart(a, b) {
 		return "the URL for routing"
 	}
 	return ""

@@ -6,6 +6,7 @@ import (
 	"net/textproto"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // A Back traces the reverse mapping of one response header.
@@ -28,7 +29,7 @@ func (c *Config) ExplainBack(x *Explanation, r *Request, fields []Header) error 
 	before := len(x.Back)
 	for i := range a.Targets {
 		target := &a.Targets[i]
-		if target.Weight == 0 || a.Picked >= 0 && a.Picked != i || target.Status() != 0 {
+		if target.Weight == 0 || a.Picked >= 0 && a.Picked != i || target.Status != 0 {
 			continue
 		}
 		for _, f := range fields {
@@ -49,7 +50,8 @@ func (c *Config) ExplainBack(x *Explanation, r *Request, fields []Header) error 
 // back traces a header of the response of target i.
 func (a *Answer) back(i int, f Header) Back {
 	target := &a.Targets[i]
-	r, inverse := a.inverse(i)
+	forward, client := target.forward, a.decision.Client
+	inverse := forward.Inverse()
 	b := Back{Backend: target.Backend, Name: f.Name, Value: f.Value}
 
 	name := textproto.CanonicalMIMEHeaderKey(f.Name)
@@ -75,42 +77,31 @@ func (a *Answer) back(i int, f Header) Back {
 		}
 		b.Steps = append(b.Steps, text+": no match")
 	}
-	if a.rewritten == nil {
-		forward := a.decision.Forward(i, nil)
-		if v := forward.Verbatim(); !cookie && v.Location || cookie && v.CookiePath {
-			b.Steps = append(b.Steps, "the path is not mapped back, because of Compat mode, an annotation that is off, or X-Forwarded-Prefix")
-			return b
-		}
+	if v := forward.Verbatim(); !cookie && v.Location || cookie && v.CookiePath {
+		b.Steps = append(b.Steps, "the path is not mapped back, because of Compat mode, an annotation that is off, or X-Forwarded-Prefix")
+		return b
 	}
-	names := "name " + r.Upstream.Scheme + "://" + r.Upstream.Host
+	names := "name " + target.Scheme + "://" + target.Host
 	if target.Address != "" {
-		names = "names " + r.Upstream.Scheme + "://" + r.Upstream.Host + " and " + target.Address
+		names = "names " + target.Scheme + "://" + target.Host + " and " + target.Address
 	}
-	b.Steps = append(b.Steps, r.describeReversal(), "mapping the upstream's "+names+" to the client's "+r.Client.Scheme+"://"+r.Client.Host)
+	b.Steps = append(b.Steps, describeReversal(client, forward), "mapping the upstream's "+names+" to the client's "+client.Scheme+"://"+client.Host)
 	if !b.Changed {
 		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
 	}
 	return b
 }
 
-// inverse returns what target i is sent, and the reverse mapping of its response.
-func (a *Answer) inverse(i int) (*Rewritten, rewrite.Inverse) {
-	if r := a.rewritten; r != nil {
-		return r, rewrite.NewInverse(r.Client, r.Upstream, r.Result)
-	}
-	f := a.decision.Forward(i, nil)
-	return &Rewritten{Client: a.decision.Client, Upstream: f.URL, Result: f.Result}, f.Inverse()
-}
-
 // describeReversal says how the paths of a response are mapped back.
-func (r *Rewritten) describeReversal() string {
-	if cut, put, ok := r.Result.Splice(); ok {
-		return "the rewrite replaced " + quote(r.Client.Path[:cut]) + " with " + quote(r.Upstream.Path[:put])
+func describeReversal(client rewrite.URL, f *site.Forward) string {
+	if cut, put, ok := f.Result.Splice(); ok {
+		return "the rewrite replaced " + quote(client.Path[:cut]) + " with " + quote(f.URL.Path[:put])
 	}
-	if prefix := rewrite.NewInverse(r.Client, r.Upstream, r.Result).Prefix(); prefix != "" {
+	inverse := rewrite.NewInverse(client, f.URL, f.Result)
+	if prefix := inverse.Prefix(); prefix != "" {
 		return "the rewrite removed " + prefix + " and changed the case of the rest"
 	}
-	if _, mapped := rewrite.NewInverse(r.Client, r.Upstream, r.Result).Location(r.Upstream.Path); mapped {
+	if _, mapped := inverse.Location(f.URL.Path); mapped {
 		return "a template rewrote the path, so paths that match its target are mapped back"
 	}
 	return "the path rewrite is not reversible, so paths are unchanged"

@@ -71,8 +71,19 @@ func (v *Coverage) add(key unitKey, what string, s *Site, origin rewrite.Origin)
 // AddMissing adds units that no request can meet.
 func (v *Coverage) AddMissing(units []Unit) { v.units = append(v.units, units...) }
 
-// Explain is Config.Explain, counted.
+// Config returns what v is about.
+func (v *Coverage) Config() *Config { return v.c }
+
+// Explain is Config.Explain, counted. It leaves out the steps of a rule file, which has one for
+// each rule of a long list.
 func (v *Coverage) Explain(r *Request) (*Explanation, error) {
+	if u, err := r.Parse(); err == nil && v.c.Rules != nil {
+		a, _ := v.c.Run(r)
+		x := new(Explanation)
+		x.show(&a, u)
+		v.Count(r)
+		return x, nil
+	}
 	x, err := v.c.explain(r, func(s *Site, part string, steps []rewrite.Step) {
 		if part == "" {
 			return

@@ -3,9 +3,9 @@ package engine
 // Explain: Run, with what every part of the engine says about itself.
 
 import (
+	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -31,23 +31,19 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		return nil, err
 	}
 	x := &Explanation{Method: r.method(), URL: u.String(), NetHTTP: r.netHTTP(u), visit: visit}
+	request := r.forSite(u)
+	trace := c.site.ExplainFor(r.Client, request)
+	a := c.answer(&trace.Decision, request, r.Key)
+	client := x.show(&a, u)
 	if c.Rules != nil {
-		c.explainRules(x, u)
+		c.explainRules(x, trace)
 		return x, nil
 	}
-	a := c.run(r, u)
-	trace := c.site.Explain(site.Request{URL: u, Header: r.header(), Port: r.ListenerPort})
-	client := a.decision.Client
-	if x.routed = client; client != (rewrite.URL{}) {
-		if client != u {
-			x.Cleaned = client.String()
-		}
+	if client != (rewrite.URL{}) {
 		c.explainRoute(x, r, trace)
 		if c.Entries == nil { // no dialect reads those
 			c.explainClaims(x, a.Site)
 		}
-	} else {
-		x.Hint = hint(u)
 	}
 	if a.Site != nil {
 		e := a.Site.Entry
@@ -57,17 +53,30 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 		x.explainForwarding(&a)
 	}
 	c.explainBackends(x, a, trace)
-	x.Status, x.Location = a.Status, a.Location
-	if a.Err != nil {
-		x.Error = a.Err.Error()
-	}
-	if a.Status == http.StatusNotFound && a.Response == nil {
-		x.Error = route.ErrNoRoute.Error()
-	}
 	if a.Site != nil {
 		c.explainPolicies(x, a.Site.Entry, r.Client)
 	}
 	return x, nil
+}
+
+// show adds the answer to a request for u, and returns the URL after cleaning.
+func (x *Explanation) show(a *Answer, u rewrite.URL) rewrite.URL {
+	if x.routed = a.decision.Client; x.routed == (rewrite.URL{}) {
+		x.Hint = hint(u)
+	} else if x.routed != u {
+		x.Cleaned = x.routed.String()
+	}
+	x.Status, x.Location = a.Status, a.Location
+	if a.Err != nil {
+		x.Error = a.Err.Error()
+	}
+	if errors.Is(a.decision.Err, route.ErrNoRoute) {
+		x.Error = route.ErrNoRoute.Error()
+	}
+	if a.Picked >= 0 && a.Status == 0 {
+		x.Forwarded = a.Targets[a.Picked].URL()
+	}
+	return x.routed
 }
 
 // explainRoute adds names and positions to the lookups and steps of a trace.
@@ -226,7 +235,7 @@ func (c *Config) explainBackends(x *Explanation, a Answer, trace *site.Explanati
 		from := &a.Targets[i]
 		b := &a.Site.Entry.Backends[i]
 		to := Backend{
-			Name: from.Backend, Percent: float64(from.Percent) / 100, Weight: from.Weight, Status: from.Status(),
+			Name: from.Backend, Percent: float64(from.Percent) / 100, Weight: from.Weight, Status: from.Status,
 			RequestHeaders: headerOps(b.RequestHeaders), ResponseHeaders: headerOps(b.ResponseHeaders),
 		}
 		if to.Status == 0 {
@@ -243,7 +252,7 @@ func (c *Config) explainBackends(x *Explanation, a Answer, trace *site.Explanati
 		to.Steps = c.steps(x, a.Site, part, rewrite.Forward, trace.ForwardSteps[i])
 		x.Backends = append(x.Backends, to)
 		if i == a.Picked {
-			x.Picked, x.Upstream, x.Forwarded = to.Name, to.Upstream, to.Forwarded
+			x.Picked, x.Upstream = to.Name, to.Upstream
 		}
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"github.com/readdress/readdress/route/ingress"
 )
 
 // CORS says what a route's CORS policy makes of the request.
@@ -17,22 +15,6 @@ type CORS struct {
 	Preflight bool   `json:"preflight,omitempty"` // the proxy answers the request itself
 	// AllowOrigins has the policy's origins, and its patterns with "~" in front.
 	AllowOrigins []string `json:"allow_origins,omitempty"`
-}
-
-func (r *Request) cors() ingress.CORSRequest {
-	get := func(name string) string {
-		var values []string
-		for _, h := range r.Headers {
-			if strings.EqualFold(h.Name, name) {
-				values = append(values, h.Value)
-			}
-		}
-		return strings.Join(values, ", ")
-	}
-	return ingress.CORSRequest{
-		Method: r.method(), Origin: get("Origin"),
-		RequestMethod: get("Access-Control-Request-Method"), RequestHeaders: get("Access-Control-Request-Headers"),
-	}
 }
 
 // ResponseHeader returns the value that the route gives a header of the response.

@@ -73,7 +73,7 @@ func addressOf(g *dialects.CompiledGateway, l *gateway.Listener) (scheme string,
 // tablesFor returns the tables that can be asked about a request, in order.
 func (c *Config) tablesFor(u rewrite.URL, r *Request) (tables []*table) {
 	hasListener := false
-	for part := range c.site.Parts(site.Request{URL: u, Header: r.header(), Port: r.ListenerPort}) {
+	for part := range c.site.Parts(r.forSite(u)) {
 		t := c.tables[part]
 		if hasListener = hasListener || t.name == "HTTPRoute"; t.name == "HTTPProxy" && c.hasGateways && !hasListener {
 			tables = append(tables, &table{name: "HTTPRoute", listener: "none for this scheme, port and host"})

@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
-	"net/textproto"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // A Request is what a client sends.
@@ -170,35 +171,16 @@ func hint(u rewrite.URL) string {
 	return "a client " + strings.Join(why, ", ") + ": it asks for " + strings.Replace(text, u.Host, host, 1)
 }
 
-// A header answers what conditions ask: it is a route.Request.
-type header struct {
-	of     *Request
-	method string
-	fields map[string][]string
-}
+// forSite returns r, whose URL is u, as a Site takes it.
+func (r *Request) forSite(u rewrite.URL) site.Request { return r.Example(u).ForSite() }
 
-func (r *Request) header() header {
-	h := header{r, r.method(), make(map[string][]string, len(r.Headers))}
-	h.fields["Host"] = []string{r.Host()}
-	for _, f := range r.Headers {
-		name := textproto.CanonicalMIMEHeaderKey(f.Name)
-		h.fields[name] = append(h.fields[name], f.Value)
+// Example returns r, whose URL is u, as package analysis takes it.
+func (r *Request) Example(u rewrite.URL) analysis.Request {
+	example := analysis.Request{Method: r.Method, URL: u, Port: r.ListenerPort}
+	for _, h := range r.Headers {
+		example.Headers = append(example.Headers, [2]string{h.Name, h.Value})
 	}
-	return h
-}
-
-func (h header) Method() string { return h.method }
-
-func (h header) Header(name string) (string, bool) {
-	values := h.fields[name]
-	if name == "Host" && values == nil {
-		return h.of.Host(), true
-	}
-	separator := ", "
-	if name == "Cookie" {
-		separator = "; "
-	}
-	return strings.Join(values, separator), len(values) > 0
+	return example
 }
 
 // Host returns the host that the request is for, "" if its URL is none.

@@ -11,7 +11,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// Served returns the Site that decides on requests. It is nil for a rule file.
+// Served returns the Site that decides on requests.
 func (c *Config) Served() *site.Site { return c.site }
 
 // SiteOf returns the Site for a route of c.Served, and nil for any other.

@@ -175,6 +175,9 @@ func (t *Table) Run(v *engine.Coverage) []Failure {
 			f.Differences = c.compare(x)
 		}
 		if len(f.Differences) > 0 {
+			if x != nil {
+				f.Explanation, _ = v.Config().Explain(r) // with all steps; it has just succeeded
+			}
 			failures = append(failures, f)
 		}
 	}
