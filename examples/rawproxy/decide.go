@@ -48,7 +48,7 @@ func decide(s *site.Site, d *site.Decision, h *head, scratch *rewrite.Scratch) s
 // annotations ask for nothing more, but those of other dialects can.
 func supported(e *ingress.Entry, b *ingress.Backend) bool {
 	return !slices.ContainsFunc(append(e.Settings(), b.Settings()...), func(s ingress.Setting) bool {
-		return !slices.Contains([]string{"request headers", "response headers", "CORS", "reverse mapping"}, s.Name) && s.Text != "unlimited"
+		return !slices.Contains([]string{ingress.SettingRequestHeaders, ingress.SettingResponseHeaders, ingress.SettingCORS, ingress.SettingReverseMapping}, s.Name) && s.Text != "unlimited"
 	})
 }
 

@@ -17,43 +17,22 @@ import (
 // its conditions, which package route judges.
 func (c *compiler) entry(e *Entry) (Compiled, error) {
 	c.backend, c.faults = -1, nil
-	out := Compiled{Program: c.program(e.Rules, rewrite.BeforeLocation, rewrite.AfterLocation)}
+	c.out = Compiled{Program: c.program(e.Rules, rewrite.BeforeLocation, rewrite.AfterLocation)}
 	for i := range e.Backends {
 		c.backend = i
 		if program := c.judge(&e.Backends[i]); !c.dry {
-			out.Forward = append(out.Forward, program)
+			c.out.Forward = append(c.out.Forward, program)
 		}
 	}
 	c.backend = -1
-	var err error
 	if e.Redirect != nil {
-		if out.Redirect, err = c.redirect(e.Redirect); err != nil {
-			c.fault("Redirect: %w", err)
-		}
+		var err error
+		c.out.Redirect, err = c.redirect(e.Redirect)
+		c.check("Redirect", err)
 	}
-	if out.Back, err = c.mappings(e.Back); err != nil {
-		c.fault("Back: %w", err)
-	}
-	c.headers(requestHeaders, e.RequestHeaders)
-	c.headers("ResponseHeaders", e.ResponseHeaders)
-	if e.MaxBodySize < -1 {
-		c.fault("MaxBodySize is %d: write a number of bytes, 0 for no limit of its own or -1 for unlimited", e.MaxBodySize)
-	}
-	c.forwarding(e)
 	c.checkPolicies(e)
-	c.checkResponse(e)
-	c.checkTemplates("RequestTemplates", e.RequestTemplates)
-	c.checkTemplates("ResponseTemplates", e.ResponseTemplates)
-	c.checkErrorPages(e.ErrorPages)
-	c.checkMirrors(e.Mirrors)
-	c.checkCompression(e.Compression)
-	if e.HSTS != "" {
-		if err := token.CheckField("Strict-Transport-Security", e.HSTS); err != nil {
-			c.fault("HSTS: %w", err)
-		}
-	}
-	out.CORS = c.cors(e)
-	return out, errors.Join(c.faults...)
+	checkSettings(c, entrySettings, e)
+	return c.out, errors.Join(c.faults...)
 }
 
 // A compiler compiles entries, one at a time.
@@ -62,6 +41,7 @@ type compiler struct {
 	dry     bool // only validate: what is returned beside the error is of no use
 	backend int  // the one whose fields are judged; -1: those of the entry
 	faults  []error
+	out     Compiled
 
 	lastRewrite, lastRedirect memo
 	policies                  map[*CORS]*corsPolicy // those that are valid
@@ -74,6 +54,13 @@ func (c *compiler) fault(format string, args ...any) {
 		err = fmt.Errorf("Backends[%d].%w", c.backend, err)
 	}
 	c.faults = append(c.faults, err)
+}
+
+// check adds a fault of a field, unless err is nil.
+func (c *compiler) check(field string, err error) {
+	if err != nil {
+		c.fault("%s: %w", field, err)
+	}
 }
 
 // program compiles Rules, which may be those of hooks; nil if there are none.
@@ -135,14 +122,28 @@ func equalRules(a, b rewrite.Rule) bool {
 	return a.Hook == b.Hook && a.Order == b.Order && a.Origin == b.Origin && a.Action.Equal(b.Action)
 }
 
-func (c *compiler) mappings(list []rewrite.Mapping) (*rewrite.Mappings, error) {
+func (c *compiler) mappings(e *Entry) {
+	var err error
 	switch {
-	case len(list) == 0:
-		return nil, nil
+	case len(e.Back) == 0:
 	case c.dry:
-		return nil, rewrite.ValidateMappings(list, c.opts)
+		err = rewrite.ValidateMappings(e.Back, c.opts)
+	default:
+		c.out.Back, err = rewrite.CompileMappings(e.Back, c.opts)
 	}
-	return rewrite.CompileMappings(list, c.opts)
+	c.check("Back", err)
+}
+
+func (c *compiler) checkBodyLimit(e *Entry) {
+	if e.MaxBodySize < -1 {
+		c.fault("MaxBodySize is %d: write a number of bytes, 0 for no limit of its own or -1 for unlimited", e.MaxBodySize)
+	}
+}
+
+func (c *compiler) checkHSTS(e *Entry) {
+	if e.HSTS != "" {
+		c.check("HSTS", token.CheckField("Strict-Transport-Security", e.HSTS))
+	}
 }
 
 // judge judges a backend and returns the program of its rules.
@@ -154,6 +155,18 @@ func (c *compiler) judge(b *Backend) *rewrite.Program {
 	case b.Upstream != "" && (port == "" || !hostname.Check(b.Upstream)):
 		c.fault("Upstream is %.64q: write host:port", b.Upstream)
 	}
+	if s := b.InvalidStatus; s != 0 && (s < 400 || s > 599) {
+		c.fault("InvalidStatus is %d: write 400 to 599", s)
+	}
+	table := backendSettings()
+	checkSettings(c, table[:], b)
+	if b.Weight > MaxWeight {
+		c.fault("Weight is %d: the maximum is %d", b.Weight, MaxWeight)
+	}
+	return program
+}
+
+func (c *compiler) checkTLS(b *Backend) {
 	if name, port := hostname.Split(b.SNI); b.SNI != "" && (port != "" || !hostname.Check(name)) {
 		c.fault("SNI is %.64q: write the name of a host", b.SNI)
 	}
@@ -169,24 +182,18 @@ func (c *compiler) judge(b *Backend) *rewrite.Program {
 	if b.Verify != nil && b.SkipVerify {
 		c.fault("Verify and SkipVerify exclude each other: set one")
 	}
-	if err := b.Balance.Validate(); err != nil {
-		c.fault("Balance: %w", err)
-	}
-	if s := b.InvalidStatus; s != 0 && (s < 400 || s > 599) {
-		c.fault("InvalidStatus is %d: write 400 to 599", s)
-	}
-	if b.Fallback != nil {
-		c.checkSecondary("Fallback", b.Fallback)
-	}
+}
+
+func (c *compiler) checkProtocol(b *Backend) {
 	if !slices.Contains([]Protocol{"", HTTP1, HTTP2, GRPC}, b.Protocol) {
 		c.fault("Protocol is %.64q: write http1, http2 or grpc", b.Protocol)
 	}
-	c.headers(requestHeaders, b.RequestHeaders)
-	c.headers("ResponseHeaders", b.ResponseHeaders)
-	if b.Weight > MaxWeight {
-		c.fault("Weight is %d: the maximum is %d", b.Weight, MaxWeight)
+}
+
+func (c *compiler) checkFallback(b *Backend) {
+	if b.Fallback != nil {
+		c.checkSecondary("Fallback", b.Fallback)
 	}
-	return program
 }
 
 const requestHeaders = "RequestHeaders"

@@ -116,12 +116,14 @@ const (
 	GRPC  Protocol = "grpc"  // HTTP2 that is known to carry gRPC
 )
 
-// forwarding validates the timeouts, retries and affinity of e.
-func (c *compiler) forwarding(e *Entry) {
+func (c *compiler) checkTimeouts(e *Entry) {
 	t := &e.Timeouts
 	if least := min(t.Request, t.Attempt, t.Connect, t.Read, t.Write); least < NoTimeout {
 		c.fault("Timeouts has %v: write a positive duration, 0 for the default, or NoTimeout", least)
 	}
+}
+
+func (c *compiler) checkRetry(e *Entry) {
 	if r := e.Retry; r != nil {
 		if r.Attempts < 0 || r.Backoff < 0 || r.Within < 0 {
 			c.fault("Retry has Attempts %d, Backoff %v and Within %v: none may be negative", r.Attempts, r.Backoff, r.Within)
@@ -129,8 +131,5 @@ func (c *compiler) forwarding(e *Entry) {
 		if i := slices.IndexFunc(r.OnStatus, func(status int) bool { return status < 400 || status > 599 }); i >= 0 {
 			c.fault("Retry.OnStatus[%d] is %d: write 400 to 599", i, r.OnStatus[i])
 		}
-	}
-	if err := e.Affinity.Validate(); err != nil {
-		c.fault("Affinity: %w", err)
 	}
 }

@@ -1,15 +1,8 @@
 package ingress
 
 import (
-	"cmp"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
-	"strings"
-	"time"
-
-	"github.com/readdress/readdress/rewrite"
 )
 
 // This file lists what an entry does besides matching, redirecting and rewriting.
@@ -20,7 +13,7 @@ import (
 // settings, and treat a name that it does not know as unsupported. It then stays
 // correct when entries gain a field.
 type Setting struct {
-	Name string
+	Name string // one of the constants such as SettingTimeouts
 	// Text describes the value. Two values with the same text have the same effect.
 	Text string
 	// Required marks a guard that the caller does not handle itself. A proxy or a
@@ -31,196 +24,160 @@ type Setting struct {
 	Default bool `json:",omitzero"`
 }
 
-// Settings returns the settings of e that are not zero, without those of its
-// backends. Their names are "request headers", "response headers", "timeouts",
-// "retries", "affinity", "body limit", "CORS", "reverse mapping", "directives",
-// "request templates", "response templates", "fixed response", "verbatim", "forwarded
-// prefix", "request buffering", "HSTS", "error pages", "compression" and "mirrors", and
-// "policy" for each policy.
-func (e *Entry) Settings() []Setting {
-	var s settings
+// The names of settings, which [Entry.Defaults] and [Backend.Defaults] list too.
+const (
+	SettingPolicy            = "policy"
+	SettingRequestHeaders    = "request headers"
+	SettingResponseHeaders   = "response headers"
+	SettingTimeouts          = "timeouts"
+	SettingRetries           = "retries"
+	SettingAffinity          = "affinity"
+	SettingBodyLimit         = "body limit"
+	SettingCORS              = "CORS"
+	SettingReverseMapping    = "reverse mapping"
+	SettingDirectives        = "directives"
+	SettingRequestTemplates  = "request templates"
+	SettingResponseTemplates = "response templates"
+	SettingFixedResponse     = "fixed response"
+	SettingVerbatim          = "verbatim"
+	SettingForwardedPrefix   = "forwarded prefix"
+	SettingRequestBuffering  = "request buffering"
+	SettingHSTS              = "HSTS"
+	SettingErrorPages        = "error pages"
+	SettingCompression       = "compression"
+	SettingMirrors           = "mirrors"
+	SettingUpstreamTLS       = "upstream TLS"
+	SettingProtocol          = "protocol"
+	SettingBalancing         = "balancing"
+	SettingFallback          = "fallback"
+)
+
+// A setting is a row in the table for an Entry or a Backend.
+type setting[T any] struct {
+	name     string
+	fields   string // those of T that it consists of, for the test that none is missing
+	scope    scope
+	describe func(*T) string     // returns "" if the fields are zero
+	check    func(*compiler, *T) // nil if every value is valid
+}
+
+// A scope says which requests a setting affects, beyond those that are forwarded.
+type scope uint8
+
+const (
+	answered scope = 1 << iota // redirects and fixed responses too
+	onlyTLS                    // but none over http
+)
+
+// entrySettings are in the order in which they are listed. Policies come before them.
+var entrySettings = []setting[Entry]{
+	{name: SettingRequestHeaders, fields: "RequestHeaders",
+		describe: func(e *Entry) string { return describeHeaders(e.RequestHeaders) },
+		check:    func(c *compiler, e *Entry) { c.headers(requestHeaders, e.RequestHeaders) }},
+	{name: SettingResponseHeaders, fields: "ResponseHeaders", scope: answered,
+		describe: func(e *Entry) string { return describeHeaders(e.ResponseHeaders) },
+		check:    func(c *compiler, e *Entry) { c.headers("ResponseHeaders", e.ResponseHeaders) }},
+	{name: SettingTimeouts, fields: "Timeouts", check: (*compiler).checkTimeouts,
+		describe: func(e *Entry) string { return describeTimeouts(e.Timeouts) }},
+	{name: SettingRetries, fields: "Retry", check: (*compiler).checkRetry,
+		describe: func(e *Entry) string { return describeRetry(e.Retry) }},
+	{name: SettingAffinity, fields: "Affinity",
+		describe: func(e *Entry) string { return describeAffinity(e.Affinity) },
+		check:    func(c *compiler, e *Entry) { c.check("Affinity", e.Affinity.Validate()) }},
+	{name: SettingBodyLimit, fields: "MaxBodySize", check: (*compiler).checkBodyLimit,
+		describe: func(e *Entry) string { return describeBodyLimit(e.MaxBodySize) }},
+	{name: SettingCORS, fields: "CORS", scope: answered,
+		describe: func(e *Entry) string { return describeCORS(e.CORS) },
+		check:    func(c *compiler, e *Entry) { c.out.CORS = c.cors(e) }},
+	{name: SettingReverseMapping, fields: "Back", check: (*compiler).mappings,
+		describe: func(e *Entry) string { return describeEach(e.Back, describeMapping) }},
+	{name: SettingDirectives, fields: "ExtraDirectives",
+		describe: func(e *Entry) string { return describeEach(e.ExtraDirectives, strconv.Quote) }},
+	{name: SettingRequestTemplates, fields: "RequestTemplates",
+		describe: func(e *Entry) string { return describeEach(e.RequestTemplates, HeaderTemplate.String) },
+		check:    func(c *compiler, e *Entry) { c.checkTemplates("RequestTemplates", e.RequestTemplates) }},
+	{name: SettingResponseTemplates, fields: "ResponseTemplates", scope: answered,
+		describe: func(e *Entry) string { return describeEach(e.ResponseTemplates, HeaderTemplate.String) },
+		check:    func(c *compiler, e *Entry) { c.checkTemplates("ResponseTemplates", e.ResponseTemplates) }},
+	{name: SettingFixedResponse, fields: "Response", check: (*compiler).checkResponse,
+		describe: func(e *Entry) string { return e.Response.String() }},
+	{name: SettingVerbatim, fields: "Verbatim",
+		describe: func(e *Entry) string { return describeVerbatim(e.Verbatim) }},
+	{name: SettingForwardedPrefix, fields: "SendPrefix",
+		describe: func(e *Entry) string { return textIf(e.SendPrefix, "sent in X-Forwarded-Prefix") }},
+	{name: SettingRequestBuffering, fields: "BufferRequest",
+		describe: func(e *Entry) string { return textIf(e.BufferRequest, "on") }},
+	{name: SettingHSTS, fields: "HSTS", scope: answered | onlyTLS, check: (*compiler).checkHSTS,
+		describe: func(e *Entry) string { return e.HSTS }},
+	{name: SettingErrorPages, fields: "ErrorPages",
+		describe: func(e *Entry) string { return describeEach(e.ErrorPages, ErrorPage.describe) },
+		check:    func(c *compiler, e *Entry) { c.checkErrorPages(e.ErrorPages) }},
+	{name: SettingCompression, fields: "Compression",
+		describe: func(e *Entry) string { return describeEach(e.Compression, Compression.describe) },
+		check:    func(c *compiler, e *Entry) { c.checkCompression(e.Compression) }},
+	{name: SettingMirrors, fields: "Mirrors",
+		describe: func(e *Entry) string { return describeEach(e.Mirrors, Mirror.describe) },
+		check:    func(c *compiler, e *Entry) { c.checkMirrors(e.Mirrors) }},
+}
+
+// backendSettings is a function because a fallback is a backend too, so the table refers to itself.
+func backendSettings() [6]setting[Backend] {
+	return [...]setting[Backend]{
+		{name: SettingRequestHeaders, fields: "RequestHeaders",
+			describe: func(b *Backend) string { return describeHeaders(b.RequestHeaders) },
+			check:    func(c *compiler, b *Backend) { c.headers(requestHeaders, b.RequestHeaders) }},
+		{name: SettingResponseHeaders, fields: "ResponseHeaders",
+			describe: func(b *Backend) string { return describeHeaders(b.ResponseHeaders) },
+			check:    func(c *compiler, b *Backend) { c.headers("ResponseHeaders", b.ResponseHeaders) }},
+		{name: SettingUpstreamTLS, fields: "Scheme CASecret SNI Verify SkipVerify", describe: describeTLS, check: (*compiler).checkTLS},
+		{name: SettingProtocol, fields: "Protocol", check: (*compiler).checkProtocol,
+			describe: func(b *Backend) string { return textIf(b.Protocol == HTTP2 || b.Protocol == GRPC, "HTTP/2") }},
+		{name: SettingBalancing, fields: "Balance",
+			describe: func(b *Backend) string { return describeBalance(b.Balance) },
+			check:    func(c *compiler, b *Backend) { c.check("Balance", b.Balance.Validate()) }},
+		{name: SettingFallback, fields: "Fallback", describe: describeFallback, check: (*compiler).checkFallback},
+	}
+}
+
+// Settings returns the policies of e and then its settings that are not zero, without those of
+// its backends.
+func (e *Entry) Settings() (list []Setting) {
 	for _, p := range e.Policies {
-		s = append(s, Setting{Name: "policy", Text: p.String(), Required: p.Required() && !p.Handled})
+		required := p.Required() && !p.Handled
+		list = append(list, Setting{SettingPolicy, p.String(), required, !required && slices.Contains(e.Defaults, SettingPolicy)})
 	}
-	s.addHeaders(e.RequestHeaders, e.ResponseHeaders)
-	s.add("timeouts", describeTimeouts(e.Timeouts))
-	s.add("retries", describeRetry(e.Retry))
-	s.add("affinity", describeAffinity(e.Affinity))
-	s.add("body limit", describeBodyLimit(e.MaxBodySize))
-	if e.CORS != nil {
-		text, _ := json.Marshal(e.CORS) // it has only strings and numbers
-		s.add("CORS", string(text))
-	}
-	s.add("reverse mapping", describeEach(e.Back, func(m rewrite.Mapping) string { return fmt.Sprintf("%v %q to %q", m.Kind, m.From, m.To) }))
-	s.add("directives", describeEach(e.ExtraDirectives, strconv.Quote))
-	s.add("request templates", describeEach(e.RequestTemplates, HeaderTemplate.String))
-	s.add("response templates", describeEach(e.ResponseTemplates, HeaderTemplate.String))
-	s.add("fixed response", e.Response.String())
-	s.add("verbatim", describeVerbatim(e.Verbatim))
-	if e.SendPrefix {
-		s.add("forwarded prefix", "sent in X-Forwarded-Prefix")
-	}
-	if e.BufferRequest {
-		s.add("request buffering", "on")
-	}
-	s.add("HSTS", e.HSTS)
-	s.add("error pages", describeEach(e.ErrorPages, ErrorPage.describe))
-	s.add("compression", describeEach(e.Compression, Compression.describe))
-	s.add("mirrors", describeEach(e.Mirrors, Mirror.describe))
-	return s.mark(e.Defaults)
+	return appendSettings(list, entrySettings, e, e.Defaults)
 }
 
-// Settings returns the settings of b that differ from plain HTTP/1.1. Their names are
-// "request headers", "response headers", "upstream TLS", "protocol", "balancing" and
-// "fallback".
+// Settings returns the settings of b that differ from plain HTTP/1.1.
 func (b *Backend) Settings() []Setting {
-	var s settings
-	s.addHeaders(b.RequestHeaders, b.ResponseHeaders)
-	var tls phrases
-	tls.addIf(b.Scheme == "https", "on")
-	tls.addIf(b.CASecret != "", "CA in Secret "+b.CASecret)
-	tls.addIf(b.SNI != "", "server name "+b.SNI)
-	tls.addIf(b.Verify != nil, b.Verify.String())
-	tls.addIf(b.SkipVerify, "not verified")
-	s.add("upstream TLS", strings.Join(tls, ", "))
-	if b.Protocol == HTTP2 || b.Protocol == GRPC {
-		s.add("protocol", "HTTP/2")
-	}
-	s.add("balancing", describeBalance(b.Balance))
-	if b.Fallback != nil {
-		s.add("fallback", "without endpoints, to "+b.Fallback.describe())
-	}
-	return s.mark(b.Defaults)
+	table := backendSettings()
+	return appendSettings(nil, table[:], b, b.Defaults)
 }
 
-type settings []Setting
-
-func (s settings) mark(defaults []string) []Setting {
-	for i := range s {
-		s[i].Default = !s[i].Required && slices.Contains(defaults, s[i].Name)
-	}
-	return s
-}
-
-func (s *settings) add(name, text string) {
-	if text != "" {
-		*s = append(*s, Setting{Name: name, Text: text})
-	}
-}
-
-func (s *settings) addHeaders(request, response []HeaderOp) {
-	describe := func(h HeaderOp) string { return h.Op.String() + " " + h.Name + " " + strconv.Quote(h.Value) }
-	s.add("request headers", describeEach(request, describe))
-	s.add("response headers", describeEach(response, describe))
-}
-
-func describeEach[T any](list []T, describe func(T) string) string {
-	texts := make([]string, len(list))
-	for i, item := range list {
-		texts[i] = describe(item)
-	}
-	return strings.Join(texts, ", ")
-}
-
-// phrases collects the parts of a description.
-type phrases []string
-
-func (p *phrases) addIf(ok bool, text string) {
-	if ok {
-		*p = append(*p, text)
-	}
-}
-
-func (p *phrases) addDuration(name string, d time.Duration) {
-	p.addIf(d > 0, name+" "+d.String())
-	p.addIf(d == NoTimeout, name+" unlimited")
-}
-
-// describeTimeouts lists the timeouts that are set.
-func describeTimeouts(t Timeouts) string {
-	if t == (Timeouts{}) {
-		return ""
-	}
-	var p phrases
-	p.addDuration("request", t.Request)
-	p.addDuration("attempt", t.Attempt)
-	p.addDuration("connect", t.Connect)
-	p.addDuration("read", t.Read)
-	p.addDuration("write", t.Write)
-	return strings.Join(p, ", ")
-}
-
-// describeRetry returns the same text for policies that mean the same, and "" for nil.
-func describeRetry(r *Retry) string {
-	if r == nil {
-		return ""
-	}
-	if r.Attempts == 1 {
-		return "never"
-	}
-	on := phrases{"connect failure"}
-	on.addIf(r.OnReset, "reset")
-	on.addIf(r.OnTimeout, "timeout")
-	for rest := slices.Compact(slices.Sorted(slices.Values(r.OnStatus))); len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n] == rest[0]+n {
-			n++
+func appendSettings[T any](list []Setting, table []setting[T], of *T, defaults []string) []Setting {
+	for _, s := range table {
+		if text := s.describe(of); text != "" {
+			list = append(list, Setting{Name: s.name, Text: text, Default: slices.Contains(defaults, s.name)})
 		}
-		on.addIf(n == 1, strconv.Itoa(rest[0]))
-		on.addIf(n > 1, fmt.Sprintf("%d-%d", rest[0], rest[n-1]))
-		rest = rest[n:]
 	}
-	p := phrases{"on " + strings.Join(on, ", ")}
-	p.addIf(r.Attempts > 0, fmt.Sprintf("up to %d attempts", r.Attempts))
-	p.addIf(r.NonIdempotent, "any method")
-	p.addDuration("backoff", r.Backoff)
-	p.addDuration("within", r.Within)
-	return strings.Join(p, "; ")
+	return list
 }
 
-// describeAffinity returns the cookie with its attributes, and "" for nil.
-func describeAffinity(a *Affinity) string {
-	if a == nil {
-		return ""
+func checkSettings[T any](c *compiler, table []setting[T], of *T) {
+	for i := range table {
+		if check := table[i].check; check != nil {
+			check(c, of)
+		}
 	}
-	p := phrases{"cookie " + cmp.Or(a.Cookie, "named by the proxy")}
-	p.addIf(a.Path != "", "Path="+a.Path)
-	p.addIf(a.Domain != "", "Domain="+a.Domain)
-	p.addIf(a.MaxAge > 0, fmt.Sprintf("Max-Age=%.0f", a.MaxAge.Seconds()))
-	p.addDuration("Expires in", a.Expires)
-	p.addIf(a.Secure, "Secure")
-	p.addIf(a.SecureOverTLS && !a.Secure, "Secure over https")
-	p.addIf(a.HTTPOnly, "HttpOnly")
-	p.addIf(a.SameSite != "", "SameSite="+a.SameSite)
-	return strings.Join(p, "; ")
 }
 
-// describeBodyLimit describes an entry's MaxBodySize, and returns "" if it is unset.
-func describeBodyLimit(size int64) string {
-	switch {
-	case size == 0:
-		return ""
-	case size < 0:
-		return "unlimited"
+// Affects reports whether a setting of an entry has an effect on a request with the given scheme,
+// which is forwarded or else gets a redirect or a fixed response.
+func (s Setting) Affects(scheme string, forwarded bool) bool {
+	var of scope
+	if i := slices.IndexFunc(entrySettings, func(row setting[Entry]) bool { return row.name == s.Name }); i >= 0 {
+		of = entrySettings[i].scope
 	}
-	return fmt.Sprintf("at most %d bytes", size)
-}
-
-func describeVerbatim(v Verbatim) string {
-	var p phrases
-	p.addIf(v.Location, "Location")
-	p.addIf(v.CookiePath, "cookie path")
-	p.addIf(v.CookieDomain, "cookie domain")
-	return strings.Join(p, ", ")
-}
-
-func describeBalance(b *Balance) string {
-	if b == nil {
-		return ""
-	}
-	var p phrases
-	p.addIf(b.Key != "", "hash of "+strconv.Quote(b.Key))
-	p.addIf(b.Key != "" && b.Subset > 1, fmt.Sprint("subsets of ", b.Subset))
-	p.addIf(b.LeastRequest, "fewest requests")
-	return strings.Join(p, ", ")
+	return (forwarded || of&answered != 0) && (scheme == "https" || of&onlyTLS == 0)
 }

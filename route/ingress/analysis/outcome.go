@@ -59,8 +59,8 @@ func (o *Options) profiles(routes [2]*site.Route) (both [2]profile) {
 			own[side][i] = slices.DeleteFunc(own[side][i], func(s ingress.Setting) bool {
 				shared := slices.ContainsFunc(all[1-side], func(t ingress.Setting) bool { return s.Name == t.Name && s.Text == t.Text })
 				ignored := !shared && other != nil && o.Ignore != nil && o.Ignore(s, r, other)
-				guarded = guarded || s.Name == "policy" && !ignored
-				reverse = reverse && !(s.Name == "verbatim" && (ignored || r.Entry.Verbatim.Location && r.Entry.Verbatim.CookiePath))
+				guarded = guarded || s.Name == ingress.SettingPolicy && !ignored
+				reverse = reverse && !(s.Name == ingress.SettingVerbatim && (ignored || r.Entry.Verbatim.Location && r.Entry.Verbatim.CookiePath))
 				return ignored
 			})
 		}
@@ -88,9 +88,13 @@ func settingsOf(e *ingress.Entry) [][]ingress.Setting {
 	return lists
 }
 
+// byEffect reports whether a setting is compared by its effect, and not by its text.
+func byEffect(s ingress.Setting) bool {
+	return s.Name == ingress.SettingRequestHeaders || s.Name == ingress.SettingResponseHeaders || s.Name == ingress.SettingCORS
+}
+
 func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 	p, e := profile{Route: r, names: r.BackendNames()}, r.Entry
-	// Headers and CORS are compared by their effect.
 	kept := func(from []ingress.Setting, name string, ops ...[]ingress.HeaderOp) []ingress.HeaderOp {
 		if !slices.ContainsFunc(from, func(s ingress.Setting) bool { return s.Name == name }) {
 			return nil
@@ -98,10 +102,10 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 		return slices.Concat(ops...)
 	}
 	before, after := e.CORS.Cut(e.ResponseHeaders)
-	request, response := kept(settings[0], "request headers", e.RequestHeaders), kept(settings[0], "response headers", before, after)
-	p.answers = []aspect{{"response headers", headerEffect(response)}}
+	request, response := kept(settings[0], ingress.SettingRequestHeaders, e.RequestHeaders), kept(settings[0], ingress.SettingResponseHeaders, before, after)
+	p.answers = []aspect{{ingress.SettingResponseHeaders, headerEffect(response)}}
 	for _, s := range settings[0] {
-		if s.Name == "response templates" || s.Name == "HSTS" {
+		if !byEffect(s) && s.Affects("https", false) {
 			p.answers = append(p.answers, aspect{s.Name, s.Text})
 		}
 	}
@@ -109,14 +113,14 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 		b := &e.Backends[i]
 		var list []aspect
 		for _, s := range slices.Concat(settings[0], settings[i+1]) {
-			if s.Name != "request headers" && s.Name != "response headers" && s.Name != "CORS" {
+			if !byEffect(s) {
 				list = append(list, aspect{s.Name, s.Text})
 			}
 		}
 		slices.SortFunc(list, compareAspects)
 		p.backends = append(p.backends, append([]aspect{
-			{"response headers", headerEffect(slices.Concat(response, kept(settings[i+1], "response headers", b.ResponseHeaders)))},
-			{"request headers", headerEffect(slices.Concat(request, kept(settings[i+1], "request headers", b.RequestHeaders)))},
+			{ingress.SettingResponseHeaders, headerEffect(slices.Concat(response, kept(settings[i+1], ingress.SettingResponseHeaders, b.ResponseHeaders)))},
+			{ingress.SettingRequestHeaders, headerEffect(slices.Concat(request, kept(settings[i+1], ingress.SettingRequestHeaders, b.RequestHeaders)))},
 			{"upstream address", b.Upstream},
 		}, slices.Compact(list)...))
 		if p.names[i], _, _ = strings.Cut(p.names[i], "#"); other != nil && renamesPort(b.Service, other.Entry) {
@@ -164,7 +168,7 @@ func (p *profile) answer(status int, scheme string, with aspect) outcome {
 
 // over drops what has no effect on requests with a scheme.
 func over(scheme string, list []aspect) []aspect {
-	return slices.DeleteFunc(list, func(a aspect) bool { return a.name == "HSTS" && scheme != "https" })
+	return slices.DeleteFunc(list, func(a aspect) bool { return !ingress.Setting{Name: a.name}.Affects(scheme, true) })
 }
 
 // serve returns the outcome of requests that are not redirected. sent describes the URL that
@@ -174,7 +178,7 @@ func (p *profile) serve(scheme string, sent func(backend int) []aspect) outcome 
 		return outcome{status: 404}
 	}
 	if r := p.Entry.Response; r != nil {
-		return p.answer(r.Status, scheme, aspect{"fixed response", r.String()})
+		return p.answer(r.Status, scheme, aspect{ingress.SettingFixedResponse, r.String()})
 	}
 	var o outcome
 	refused := make([]bool, len(p.Entry.Backends))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -88,7 +89,7 @@ func (p *profile) observe(d *site.Decision, r site.Request) (o outcome) {
 		})
 	}
 	if preflight || !o.isError() {
-		o.aspects = append(o.aspects, aspect{"CORS", permitted})
+		o.aspects = append(o.aspects, aspect{ingress.SettingCORS, permitted})
 	}
 	return o
 }
@@ -110,7 +111,7 @@ func describeSent(client, sent rewrite.URL, inverse rewrite.Inverse, reverse boo
 	if to, changed := inverse.SetCookie("a=b; Path=" + sent.Path); changed && mapped == nil {
 		mapped = append(mapped, "cookie to "+to)
 	}
-	return append(list, aspect{"reverse mapping", strings.Join(mapped, ", ")})
+	return append(list, aspect{ingress.SettingReverseMapping, strings.Join(mapped, ", ")})
 }
 
 // canonicalURL drops a default port and an empty query, which do not change where a URL leads.

@@ -158,7 +158,7 @@ func mergeKong(e ingress.Entry, from *ingress.Entry) ingress.Entry {
 	e.Timeouts.Connect, e.Timeouts.Read, e.Timeouts.Write = from.Timeouts.Connect, from.Timeouts.Read, from.Timeouts.Write
 	e.BufferRequest, e.Verbatim, e.Defaults = from.BufferRequest, from.Verbatim, from.Defaults
 	if e.Retry != nil {
-		e.Defaults = slices.DeleteFunc(slices.Clone(e.Defaults), func(name string) bool { return name == "retries" })
+		e.Defaults = slices.DeleteFunc(slices.Clone(e.Defaults), func(name string) bool { return name == ingress.SettingRetries })
 	}
 	e.Retry = cmp.Or(e.Retry, from.Retry)
 	return e

@@ -16,7 +16,7 @@ import (
 
 // timeouts returns nil if the entry has none that the API can express.
 func (d *draft) timeouts() *Timeouts {
-	if slices.Contains(d.Defaults, "timeouts") {
+	if slices.Contains(d.Defaults, ingress.SettingTimeouts) {
 		return nil
 	}
 	t := d.Timeouts
@@ -134,7 +134,7 @@ func (d *draft) mirrorFilters() (list []Filter) {
 }
 
 // needsNothing reports whether nobody has asked for s, or a Gateway does it anyway.
-func needsNothing(s ingress.Setting) bool { return s.Default || s.Name == "verbatim" }
+func needsNothing(s ingress.Setting) bool { return s.Default || s.Name == ingress.SettingVerbatim }
 
 // reportSettings warns about the settings that the rule does not have, because the
 // standard channel of the API has no field for them.
@@ -142,29 +142,29 @@ func (d *draft) reportSettings() {
 	for _, s := range slices.DeleteFunc(d.Settings(), needsNothing) {
 		what, where := "express the "+s.Name+" "+strconv.Quote(s.Text), "a policy of the implementation"
 		switch s.Name {
-		case "request headers", "response headers", "CORS", "mirrors":
+		case ingress.SettingRequestHeaders, ingress.SettingResponseHeaders, ingress.SettingCORS, ingress.SettingMirrors:
 			continue
-		case "policy":
+		case ingress.SettingPolicy:
 			if d.isClosed() {
 				continue
 			}
-		case "timeouts":
+		case ingress.SettingTimeouts:
 			if what = "set a connect timeout"; d.Timeouts.Connect == 0 {
 				continue
 			}
-		case "body limit":
+		case ingress.SettingBodyLimit:
 			if what = "limit the body size"; d.MaxBodySize < 0 {
 				what = "lift the limit on the body size"
 			}
-		case "reverse mapping":
+		case ingress.SettingReverseMapping:
 			what = "reverse-map Location and Set-Cookie"
-		case "fixed response":
+		case ingress.SettingFixedResponse:
 			what, where = "send the fixed response "+strconv.Itoa(d.Response.Status)+", so the rule answers 500", "a filter of the implementation"
-		case "HSTS":
+		case ingress.SettingHSTS:
 			what, where = "send HSTS over https alone", "a ResponseHeaderModifier on the routes of the https listener"
-		case "retries":
+		case ingress.SettingRetries:
 			what, where = "configure retries", "the experimental field retry"
-		case "affinity":
+		case ingress.SettingAffinity:
 			what, where = "keep a client on one endpoint", "the experimental field sessionPersistence"
 		}
 		d.warn(CodeElsewhere, "an HTTPRoute cannot %s: use %s", what, where)
@@ -175,10 +175,10 @@ func (d *draft) reportSettings() {
 func (d *draft) reportBackendSettings(b *ingress.Backend) {
 	for _, s := range slices.DeleteFunc(b.Settings(), needsNothing) {
 		switch s.Name {
-		case "request headers", "response headers":
-		case "upstream TLS":
+		case ingress.SettingRequestHeaders, ingress.SettingResponseHeaders:
+		case ingress.SettingUpstreamTLS:
 			d.warn(CodeElsewhere, "Service %.64s is reached over TLS: write a BackendTLSPolicy", b.Service.Name)
-		case "protocol":
+		case ingress.SettingProtocol:
 			d.warn(CodeElsewhere, "Service %.64s expects HTTP/2: set appProtocol on its port, such as kubernetes.io/h2c", b.Service.Name)
 		default:
 			d.warn(CodeElsewhere, "an HTTPRoute cannot express the %s of Service %.64s: use a policy of the implementation", s.Name, b.Service.Name)

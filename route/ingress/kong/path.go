@@ -26,7 +26,7 @@ type location struct {
 }
 
 // compatDefaults names what Kong does without being asked.
-var compatDefaults = []string{"request buffering", "forwarded prefix", "retries"}
+var compatDefaults = []string{ingress.SettingRequestBuffering, ingress.SettingForwardedPrefix, ingress.SettingRetries}
 
 var pathField = rewrite.Origin{Key: "path"}
 

@@ -27,11 +27,11 @@ func (o *object) addDefaults() {
 	t := &o.Timeouts
 	t.Connect, t.Read, t.Write = cmp.Or(t.Connect, usualTimeouts.Connect), cmp.Or(t.Read, usualTimeouts.Read), cmp.Or(t.Write, usualTimeouts.Write)
 	if *t == usualTimeouts {
-		o.byDefault("timeouts")
+		o.byDefault(ingress.SettingTimeouts)
 	}
 	if o.maxBodySize == 0 {
 		o.maxBodySize = 1 << 20
-		o.byDefault("body limit")
+		o.byDefault(ingress.SettingBodyLimit)
 	}
 }
 
@@ -150,10 +150,10 @@ func (g *globals) finish(out *ingress.Translation) {
 			e.HSTS = g.hsts
 		}
 		if e.HSTS == usualHSTS {
-			e.Defaults = g.extend(e.Defaults, "HSTS")
+			e.Defaults = g.extend(e.Defaults, ingress.SettingHSTS)
 		}
 		if len(e.ResponseHeaders) == 1 && e.ResponseHeaders[0] == ownServer {
-			e.Defaults = g.extend(e.Defaults, "response headers")
+			e.Defaults = g.extend(e.Defaults, ingress.SettingResponseHeaders)
 		}
 	}
 }

@@ -326,7 +326,7 @@ func (l *location) expand(list []ingress.HeaderOp, templates *[]ingress.HeaderTe
 func (l *location) writeCanary(e ingress.Entry, of string) []ingress.Backend {
 	c, stable, next := l.canary.canary, e.Backends[0], l.backend(*l.canaryBackend, e.When.Scheme)
 	if next.Balance = l.canary.balance; !stable.Invalid && !next.Invalid {
-		next.Fallback, next.Defaults = new(stable), []string{"fallback"}
+		next.Fallback, next.Defaults = new(stable), []string{ingress.SettingFallback}
 	}
 	headers, affinity := e.When.Headers, e.Affinity
 	write := func(part string, when route.Conditions, to ingress.Backend) {

@@ -36,13 +36,13 @@ func (g *globals) extend(list []string, name string) []string {
 func readRetry(o *object, _ value) {
 	if o.Retry = o.NextUpstream(); o.Retry == nil && o.imitates() {
 		o.Retry = o.globals.retry
-		o.byDefault("retries")
+		o.byDefault(ingress.SettingRetries)
 	}
 }
 
 func readBuffering(o *object, v value) {
 	if o.buffer = v.Bool() && (v.Set || o.imitates()) && o.protocol != ingress.GRPC; o.buffer && !v.Set {
-		o.byDefault("request buffering")
+		o.byDefault(ingress.SettingRequestBuffering)
 	}
 }
 

@@ -33,7 +33,7 @@ func (o *object) readVerbatim() {
 	v.Location = v.Location || off("proxy-redirect-from") || off("proxy-redirect-to")
 	v.CookiePath, v.CookieDomain = v.CookiePath || off("proxy-cookie-path"), v.CookieDomain || off("proxy-cookie-domain")
 	if o.imitates() {
-		o.byDefault("verbatim")
+		o.byDefault(ingress.SettingVerbatim)
 	}
 }
 

@@ -54,7 +54,7 @@ func (o *object) entry(p *ingress.PathRule) (e ingress.Entry, ok bool) {
 }
 
 // compatDefaults names what nginx does without being asked.
-var compatDefaults = []string{"request buffering", "retries"}
+var compatDefaults = []string{ingress.SettingRequestBuffering, ingress.SettingRetries}
 
 // match sets the pattern and reports whether the path gets an entry.
 func (l *location) match(p *ingress.PathRule) bool {

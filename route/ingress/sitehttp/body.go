@@ -16,6 +16,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/readdress/readdress/internal/token"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // maxShortBody is the largest body that is always read before it is forwarded. It
@@ -87,7 +88,7 @@ func (x *exchange) buffer(u *upload) error {
 // mayStream reports whether a body that found no room is streamed rather than refused,
 // because nobody asked for buffering or the proxy was given no place for it.
 func (x *exchange) mayStream(cause error) bool {
-	return slices.Contains(x.route.Defaults, "request buffering") || errors.Is(cause, errNoTempDir)
+	return slices.Contains(x.route.Defaults, ingress.SettingRequestBuffering) || errors.Is(cause, errNoTempDir)
 }
 
 // A source reads a request body, and holds it to its declared length.

@@ -68,7 +68,7 @@ func (c *conversion) remarkDefaults() {
 			settings = append(settings, site.Entry.Backends[i].Settings()...)
 		}
 		for _, s := range settings {
-			if s.Default && s.Name != "verbatim" && c.form != "bfe-data" { // no other proxy derives a reverse mapping
+			if s.Default && s.Name != ingress.SettingVerbatim && c.form != "bfe-data" { // no other proxy derives a reverse mapping
 				defaults[s.Name] = true
 			}
 		}

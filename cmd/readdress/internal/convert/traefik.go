@@ -102,7 +102,7 @@ func liftBodyLimit(e *ingress.Entry) bool {
 }
 
 func writeBodyLimit(x *extender, e *ingress.Entry) {
-	if e.MaxBodySize > 0 && !slices.Contains(e.Defaults, "body limit") && e.Redirect == nil {
+	if e.MaxBodySize > 0 && !slices.Contains(e.Defaults, ingress.SettingBodyLimit) && e.Redirect == nil {
 		x.middleware("buffering", fields{"maxRequestBodyBytes": e.MaxBodySize})
 		x.report(ingress.Warning, "the Middleware that limits the body also buffers responses: remove it if the backend streams them")
 		e.MaxBodySize, e.BufferRequest = 0, false
@@ -202,7 +202,7 @@ func asReplacement(a rewrite.Action) (expression, template string) {
 }
 
 func dropUnsupported(x *extender, e *ingress.Entry) {
-	if e.Timeouts != (ingress.Timeouts{}) && !slices.Contains(e.Defaults, "timeouts") && e.Redirect == nil {
+	if e.Timeouts != (ingress.Timeouts{}) && !slices.Contains(e.Defaults, ingress.SettingTimeouts) && e.Redirect == nil {
 		x.report(ingress.Warning, "Traefik has no timeouts for a route, and by default waits for a response without limit: set serversTransport.forwardingTimeouts if you need one")
 	}
 	if len(e.Mirrors) > 0 {

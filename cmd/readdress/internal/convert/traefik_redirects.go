@@ -73,7 +73,7 @@ func writeRedirect(x *extender, e *ingress.Entry) {
 		return
 	}
 	// Filters run in order, so those after a redirect would not see it.
-	if ops := e.ResponseHeaders; len(ops) > 0 && !slices.Contains(e.Defaults, "response headers") {
+	if ops := e.ResponseHeaders; len(ops) > 0 && !slices.Contains(e.Defaults, ingress.SettingResponseHeaders) {
 		headers := make(fields)
 		for _, op := range ops {
 			headers[op.Name] = op.Value

@@ -166,10 +166,10 @@ func (d *Diff) addUncompared(port int) {
 func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 	ours, theirs := d.dialectOf(of), d.dialectOf(other)
 	switch {
-	case s.Default && (ours != theirs || s.Name == "verbatim"): // the mode decides the latter
+	case s.Default && (ours != theirs || s.Name == ingress.SettingVerbatim): // the mode decides the latter
 		d.defaults[s.Name+" of "+ours] = true
 		return true
-	case s.Name == "timeouts" && ours == "nginx" && theirs == ours:
+	case s.Name == ingress.SettingTimeouts && ours == "nginx" && theirs == ours:
 		return withNginxDefaults(of.Entry.Timeouts) == withNginxDefaults(other.Entry.Timeouts)
 	}
 	return false

@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/route/ingress"
 )
 
 // CORS says what a route's CORS policy makes of the request.
@@ -56,9 +58,18 @@ type Setting struct{ Name, Text string }
 
 // labels shortens the names of settings. Those without a label are shown in another form.
 var labels = map[string]string{
-	"retries": "retry", "body limit": "body", "reverse mapping": "mapping", "upstream TLS": "tls",
-	"fixed response": "fixed", "request templates": "template", "response templates": "template",
-	"request headers": "", "response headers": "", "protocol": "", "policy": "", "CORS": "",
+	ingress.SettingRetries:           "retry",
+	ingress.SettingBodyLimit:         "body",
+	ingress.SettingReverseMapping:    "mapping",
+	ingress.SettingUpstreamTLS:       "tls",
+	ingress.SettingFixedResponse:     "fixed",
+	ingress.SettingRequestTemplates:  "template",
+	ingress.SettingResponseTemplates: "template",
+	ingress.SettingRequestHeaders:    "",
+	ingress.SettingResponseHeaders:   "",
+	ingress.SettingProtocol:          "",
+	ingress.SettingPolicy:            "",
+	ingress.SettingCORS:              "",
 }
 
 // Settings describes the policies and the other settings that apply to the request.

@@ -148,7 +148,7 @@ func (c *controller) loadOptions(v *view) *dialects.Options {
 		RequireGrants: true, RequireGateways: true, AppProtocol: true,
 		// -drop-in asks for the dialect's buffering. Without it, only an object can.
 		Edit: func(e *ingress.Entry) {
-			if slices.Contains(e.Defaults, "request buffering") {
+			if slices.Contains(e.Defaults, ingress.SettingRequestBuffering) {
 				e.BufferRequest, e.Defaults = e.BufferRequest && c.DropIn, nil
 			}
 		},

@@ -10,14 +10,14 @@ import (
 // It is for Compat mode, because no controller derives one.
 func LeaveResponses(entries []ingress.Entry) {
 	var before []string
-	after := []string{"verbatim"}
+	after := []string{ingress.SettingVerbatim}
 	for i := range entries {
 		e := &entries[i]
-		if len(e.Backends) == 0 || e.IsClosed() || slices.Contains(e.Defaults, "verbatim") {
+		if len(e.Backends) == 0 || e.IsClosed() || slices.Contains(e.Defaults, ingress.SettingVerbatim) {
 			continue
 		}
 		if !slices.Equal(e.Defaults, before) {
-			before, after = e.Defaults, append(slices.Clip(e.Defaults), "verbatim")
+			before, after = e.Defaults, append(slices.Clip(e.Defaults), ingress.SettingVerbatim)
 		}
 		e.Verbatim, e.Defaults = ingress.Verbatim{Location: true, CookiePath: true, CookieDomain: true}, slices.Clip(after)
 	}
