@@ -142,7 +142,7 @@ var importRules = []importRule{
 		pkg: "route/ingress/manifests/...",
 		module: []string{
 			"internal/...", "rewrite", "route/ingress", "route/ingress/internal/...",
-			"route", "route/ingress/policy", "route/ingress/manifests/...", "route/ingress/contour", "route/ingress/gateway",
+			"route", "route/ingress/policy", "route/ingress/manifests/...", "route/ingress/contour", "route/ingress/endpoints", "route/ingress/gateway",
 		},
 		external: []string{"go.yaml.in/yaml/v3"},
 		deny:     []string{"log/...", "net", "net/http/..."},
@@ -163,7 +163,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/dialects",
-		module: []string{"internal/hostname", "rewrite", "route", "route/ingress/..."},
+		module: []string{"internal/controllers", "internal/hostname", "rewrite", "route", "route/ingress/..."},
 		deny:   append([]string{"route/ingress/sitehttp"}, effects...),
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},

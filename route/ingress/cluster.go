@@ -4,9 +4,12 @@ package ingress
 // questions that every rewriter asks of it.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -91,18 +94,6 @@ type ServicePort struct {
 	AppProtocol string // such as kubernetes.io/h2c
 }
 
-// controllers maps prefixes of an IngressClass's spec.controller to dialects.
-var controllers = []struct{ controller, dialect string }{
-	{"k8s.io/ingress-nginx", "nginx"},
-	{"nginx.org/", "nginxorg"},
-	{"haproxy.org/", "haproxy"},
-	{"haproxy-ingress.github.io/", "haproxy-ingress"},
-	{"traefik.io/", "traefik"},
-	{"projectcontour.io/", "contour"},
-	{"ingress-controllers.konghq.com/", "kong"},
-	{"bfe-networks.com/", "bfe"},
-}
-
 // DialectOf returns the dialect for the spec.controller of an IngressClass, as a
 // value for Cluster.Classes, or "" if the controller is unknown.
 //
@@ -110,12 +101,32 @@ var controllers = []struct{ controller, dialect string }{
 // entry in Classes says which one is meant. Without it, the annotations of each
 // Ingress decide.
 func DialectOf(controller string) string {
-	for _, known := range controllers {
-		if strings.HasPrefix(controller, known.controller) {
-			return known.dialect
+	for _, known := range controllers.All {
+		if strings.HasPrefix(controller, known.ID) {
+			return known.Dialect
 		}
 	}
 	return ""
+}
+
+// An IngressClass holds what decides whether a class is the default.
+type IngressClass struct {
+	Name        string
+	Created     time.Time
+	Annotations map[string]string
+}
+
+// DefaultClass returns the class of the Ingresses that name none, or "". Like the API server, it
+// takes the newest that is marked as the default, and of equally new ones the first by name.
+func DefaultClass(classes []IngressClass) string {
+	var best IngressClass
+	for _, c := range classes {
+		isDefault := c.Annotations["ingressclass.kubernetes.io/is-default-class"] == "true"
+		if isDefault && (best.Name == "" || cmp.Or(best.Created.Compare(c.Created), cmp.Compare(c.Name, best.Name)) < 0) {
+			best = c
+		}
+	}
+	return best.Name
 }
 
 // classAnnotation is how the class was named before spec.ingressClassName.

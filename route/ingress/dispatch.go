@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/controllers"
 )
 
-// dialects are the class names of the controllers whose annotations packages
-// below this one read.
-var dialects = []string{"nginx", "haproxy", "haproxy-ingress", "traefik", "contour", "kong", "bfe"}
+// dialects are the classes that are known even if their rewriter is not registered.
+var dialects, _ = controllers.Dialects()
 
 // A Dispatcher gives each Ingress to the first rewriter that claims it. It is
 // immutable and safe for concurrent use. A nil Dispatcher and the zero one have

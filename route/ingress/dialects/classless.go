@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -77,7 +78,7 @@ func (l *loader) writtenFor(in *ingress.Ingress, all []ingress.Registration) (na
 	for _, r := range all {
 		switch own := r.Rewriter.Name(); {
 		case own == "haproxy" && class == "", !r.Rewriter.Match(in, &l.cluster): // haproxy matches all without a class
-		case name == "", own == class, own == namesake[class]:
+		case name == "", own == class, own == controllers.Of(class).Namesake:
 			name = own
 		}
 	}
@@ -91,7 +92,7 @@ func (l *loader) writtenFor(in *ingress.Ingress, all []ingress.Registration) (na
 // controller, or a guard that another dialect would ignore.
 func (l *loader) needsHAProxy(in *ingress.Ingress) bool {
 	has := func(annotations map[string]string) bool {
-		return ingress.HasAnnotation(&ingress.Ingress{Annotations: annotations}, "haproxy.org/", "haproxy.com/") || dialect.HAProxyTech.HasGuard(annotations)
+		return ingress.HasAnnotation(&ingress.Ingress{Annotations: annotations}, controllers.Of("haproxy").OwnPrefixes()...) || dialect.HAProxyTech.HasGuard(annotations)
 	}
 	paths, _ := l.cluster.Paths(in) // the dialect reports the problems
 	return has(in.Annotations) || slices.ContainsFunc(paths, func(p ingress.PathRule) bool {

@@ -94,7 +94,8 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 // the Ingresses without a Site.
 //
 // Two controllers use the class nginx. If c does not say which, and only one has a
-// ConfigMap, that one gets the class. The problems include the [UnappliedGuards].
+// ConfigMap, that one gets the class. The problems include the guards in ConfigMaps that
+// have no effect.
 func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
 	l := o.newLoader(c, opts)
 	result := l.dispatch()

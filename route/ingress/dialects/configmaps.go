@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/haproxy"
@@ -17,10 +18,11 @@ import (
 )
 
 // configurable are the dialects whose controllers have a ConfigMap.
-var configurable = []string{"haproxy", "haproxy-ingress", "nginx", "nginxorg"}
+var _, configurable = Names()
 
-// namesake pairs the dialects whose controllers have the same default class.
-var namesake = map[string]string{"nginx": "nginxorg", "nginxorg": "nginx", "haproxy": "haproxy-ingress", "haproxy-ingress": "haproxy"}
+// Names returns the names of all dialects of Ingress annotations in alphabetical order, and of
+// those that [Options].ConfigMaps can have.
+func Names() (all, withConfigMap []string) { return controllers.Dialects() }
 
 // inferNginxClass gives the class nginx to the only one of its two controllers
 // that has a ConfigMap. Applications use the names of F5's too, so an annotation
@@ -63,6 +65,8 @@ type setting struct {
 // UnappliedGuards warns about access restrictions in opts.ConfigMaps that neither
 // took effect nor closed a path, for example because the Ingresses have another
 // dialect. result is the outcome of dispatching ingresses with the same options.
+//
+// Deprecated: [Objects.Compile] and [Objects.Dispatch] report these problems themselves.
 func UnappliedGuards(ingresses []*ingress.Ingress, result *ingress.Result, opts *Options) []ingress.Problem {
 	return cmp.Or(opts, &Options{}).unappliedGuards(nil, ingresses, result)
 }
@@ -89,7 +93,7 @@ func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingres
 		owner := o.ownerOf(m)
 		source := ingress.Source{Kind: "ConfigMap", Namespace: m.Namespace, Name: m.Name}.Object()
 		for _, dialect := range configurable {
-			if _, selected := o.ConfigMapNames[dialect]; dialect != owner && (selected || !used[dialect] && !used[namesake[dialect]]) {
+			if _, selected := o.ConfigMapNames[dialect]; dialect != owner && (selected || !used[dialect] && !used[controllers.Of(dialect).Namesake]) {
 				continue
 			}
 			for _, key := range o.guardKeys(m, dialect) {
@@ -129,7 +133,7 @@ func (o *Options) ownerOf(m *ingress.ConfigMap) string {
 func usedDialects(ingresses []*ingress.Ingress, decisions []ingress.Decision) map[string]bool {
 	used, community := make(map[string]bool), make(map[ingress.Source]bool)
 	for _, in := range ingresses {
-		if in != nil && ingress.HasAnnotation(in, "haproxy-ingress.github.io/") {
+		if in != nil && ingress.HasAnnotation(in, dialect.HAProxyIngress.Prefixes[0]) {
 			community[in.Source()] = true
 		}
 	}

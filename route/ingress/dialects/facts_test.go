@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -12,6 +13,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
 const annotatedIngress = `
@@ -64,4 +66,44 @@ func TestProblemsCarryTheirFacts(t *testing.T) {
 			assert.Contains(t, p.Detail, fmt.Sprint(" ", p.Status))
 		}
 	}
+}
+
+func TestOneTableOfControllers(t *testing.T) {
+	all, _ := dialects.Names()
+	for _, r := range dialects.All(nil) {
+		assert.Contains(t, all, r.Rewriter.Name())
+	}
+	// A leftover annotation gives no other dialect the Ingresses of an unregistered one.
+	d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: nginx.New(nil)})
+	require.NoError(t, err)
+	for _, class := range slices.DeleteFunc(all, func(name string) bool { return name == "nginx" }) {
+		in := &ingress.Ingress{Name: "shop", ClassName: class, Annotations: map[string]string{"nginx.ingress.kubernetes.io/ssl-redirect": "false"}}
+		assert.Equal(t, ingress.CodeUnregistered, d.Dispatch([]*ingress.Ingress{in}, nil).Problems[0].Code, class)
+	}
+}
+
+func TestDropInReadsServicesAsTheController(t *testing.T) {
+	for _, spec := range []string{"{type: ExternalName, externalName: a.example}", "{ports: [{port: 81, targetPort: 80}]}"} {
+		set := new(manifests.Set)
+		text := strings.Replace(fmt.Sprintf(annotatedIngress, "", "nginx", "/", "web"), "{ports: [{port: 80}]}", spec, 1)
+		require.NoError(t, set.Read("shop.yaml", strings.NewReader(text)))
+		for _, dropIn := range []bool{false, true} {
+			_, problems := dialects.Load(set, nil, &dialects.Options{DropIn: dropIn})
+			assert.Equal(t, dropIn, !slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeUnknownPort }), spec)
+		}
+	}
+}
+
+func ExampleObjects_Certificates() {
+	offering := func(name string, year int) *ingress.Ingress {
+		tls := []ingress.TLS{{Hosts: []string{"shop.example"}, Secret: name + "-tls"}}
+		return &ingress.Ingress{Name: name, Created: time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC), TLS: tls}
+	}
+	objects := dialects.Objects{Ingresses: []*ingress.Ingress{offering("cart", 2025), offering("shop", 2020)}}
+	for _, c := range objects.Certificates() {
+		fmt.Println(c.Of, c.Hosts, c.Secret)
+	}
+	// Output:
+	// Ingress default/shop [shop.example] shop-tls
+	// Ingress default/cart [shop.example] cart-tls
 }

@@ -28,21 +28,33 @@ func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 }
 
 // Load returns the Site and the problems that [Objects.Compile] finds for the objects
-// of set. If c is nil, it uses set.Cluster(). Objects that could not be read at all are
+// of set. If c is nil, it uses [ClusterOf]. Objects that could not be read at all are
 // listed in set.Problems, and not repeated here.
 func Load(set *manifests.Set, c *ingress.Cluster, opts *Options) (*site.Site, []ingress.Problem) {
-	config := ObjectsOf(set, opts).Compile(clusterOf(set, c), opts)
+	config := ObjectsOf(set, opts).Compile(clusterOf(set, c, opts), opts)
 	return config.Site, config.Problems
 }
 
-// Dispatch is [Objects.Dispatch] for the objects of set. If c is nil, it uses set.Cluster().
+// Dispatch is [Objects.Dispatch] for the objects of set. If c is nil, it uses [ClusterOf].
+//
+// Deprecated: use [Load], or [ObjectsOf] and [Objects.Dispatch].
 func Dispatch(set *manifests.Set, c *ingress.Cluster, opts *Options) *ingress.Result {
-	return ObjectsOf(set, opts).Dispatch(clusterOf(set, c), opts)
+	return ObjectsOf(set, opts).Dispatch(clusterOf(set, c, opts), opts)
 }
 
-func clusterOf(set *manifests.Set, c *ingress.Cluster) *ingress.Cluster {
+func clusterOf(set *manifests.Set, c *ingress.Cluster, opts *Options) *ingress.Cluster {
 	if c == nil {
-		return set.Cluster()
+		return ClusterOf(set, opts)
+	}
+	return c
+}
+
+// ClusterOf returns set.Cluster(), whose Services have the further ports that ingress-nginx
+// accepts if opts, which may be nil, sets DropIn.
+func ClusterOf(set *manifests.Set, opts *Options) *ingress.Cluster {
+	c := set.Cluster()
+	if c.Service != nil && opts != nil && opts.DropIn {
+		c.Service = set.LenientService
 	}
 	return c
 }

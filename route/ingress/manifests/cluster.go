@@ -3,9 +3,11 @@ package manifests
 // The cluster that a Set describes.
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
@@ -54,18 +56,28 @@ func (s *Set) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 	return nil, false
 }
 
-// serviceInfo also answers for a rejected Service, whose problem is reported
-// once and not again for every route to it.
 func (s *Set) serviceInfo(namespace, name string) (ingress.ServiceInfo, bool) {
+	service, ok := s.service(namespace, name)
+	return service.Info, ok
+}
+
+// LenientService is like the function Service of [Set.Cluster], but also has the ports that
+// [endpoints.Service.LenientInfo] adds.
+func (s *Set) LenientService(namespace, name string) (ingress.ServiceInfo, bool) {
+	service, ok := s.service(namespace, name)
+	return service.LenientInfo(), ok
+}
+
+// service also answers for a rejected Service, whose problem is reported
+// once and not again for every route to it.
+func (s *Set) service(namespace, name string) (service endpoints.Service, ok bool) {
 	o := s.byRef[ingress.ObjectRef{Kind: "Service", Namespace: namespace, Name: name}]
 	if o == nil {
-		return ingress.ServiceInfo{}, false
+		return service, false
 	}
-	info := ingress.ServiceInfo{Annotations: o.Annotations}
-	if v, ok := o.value.(*service); ok {
-		for _, p := range v.Spec.Ports {
-			info.Ports = append(info.Ports, ingress.ServicePort{Name: p.Name, Number: p.Port, AppProtocol: p.AppProtocol})
-		}
+	if decoded, ok := o.value.(*endpoints.Service); ok {
+		service = *decoded
 	}
-	return info, true
+	service.Info.Ports, service.Info.Annotations = slices.Clone(service.Info.Ports), o.Annotations
+	return service, true
 }

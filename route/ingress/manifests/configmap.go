@@ -10,19 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
-
-// usualNames are patterns for the names that the controllers' Helm charts and
-// installation manifests give their ConfigMaps.
-var usualNames = []struct{ dialect, patterns string }{
-	{"nginx", "*ingress-nginx*-controller *nginx-ingress-controller nginx-configuration nginx-load-balancer*-conf"},
-	{"nginxorg", "*nginx-ingress nginx-config"},
-	{"haproxy", "*kubernetes-ingress"},
-	{"haproxy-ingress", "*haproxy-ingress"},
-}
 
 // ConfigMaps returns the ConfigMap of each controller that has one in the Set, by
 // the name of its dialect: "nginx", "nginxorg", "haproxy" or "haproxy-ingress".
@@ -89,10 +81,10 @@ func (o *Object) configures(names map[string]string) string {
 }
 
 func dialectOfName(name string) string {
-	for _, usual := range usualNames {
-		for pattern := range strings.FieldsSeq(usual.patterns) {
+	for _, c := range controllers.All {
+		for _, pattern := range c.ConfigMaps {
 			if ok, _ := path.Match(pattern, name); ok {
-				return usual.dialect
+				return c.Dialect
 			}
 		}
 	}

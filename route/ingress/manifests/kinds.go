@@ -7,6 +7,7 @@ import (
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
@@ -31,7 +32,7 @@ var kinds = map[string]kind{
 	"Middleware":     {groups: traefikGroups},
 	"TraefikService": {groups: traefikGroups},
 	"TLSOption":      {groups: traefikGroups},
-	"Service":        {newValue: newValue[service]},
+	"Service":        {newValue: newValue[endpoints.Service]},
 	"ConfigMap":      {},
 	"Namespace":      {},
 	"ServiceEntry":   {groups: []string{"networking.istio.io"}},
@@ -59,16 +60,6 @@ func identity(ref ingress.ObjectRef) ingress.ObjectRef {
 type ingressClass struct {
 	Metadata struct{ CreationTimestamp string }
 	Spec     struct{ Controller string }
-}
-
-type service struct {
-	Spec struct {
-		Ports []struct {
-			Name        string
-			Port        int
-			AppProtocol string
-		}
-	}
 }
 
 type referenceGrant struct {

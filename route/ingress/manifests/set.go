@@ -10,10 +10,12 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
@@ -80,7 +82,7 @@ func (s *Set) add(o *Object) {
 	}
 	before := len(s.Problems)
 	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
-		if v := new(service); o.Ref.Kind == "Service" && o.Decode(v) == nil {
+		if v := new(endpoints.Service); o.Ref.Kind == "Service" && o.Decode(v) == nil {
 			o.value = v // its ports spare each route to it a second error
 		}
 		for i := before; i < len(s.Problems) && s.Survey && !isKnown(o.Ref); i++ {
@@ -121,9 +123,9 @@ func (s *Set) reportDuplicate(o, first *Object) {
 
 // repeats reports whether o is no route, and means the same to routes as first does.
 func (o *Object) repeats(first *Object) bool {
-	if v, ok := first.value.(*service); ok {
-		var own service
-		return o.Decode(&own) == nil && slices.Equal(own.Spec.Ports, v.Spec.Ports) && maps.Equal(o.Annotations, first.Annotations)
+	if v, ok := first.value.(*endpoints.Service); ok {
+		var own endpoints.Service
+		return o.Decode(&own) == nil && slices.Equal(own.Info.Ports, v.Info.Ports) && maps.Equal(o.Annotations, first.Annotations)
 	}
 	return !slices.Contains(routeKinds, o.Ref.Kind) && o.JSON != nil && bytes.Equal(o.JSON, first.JSON)
 }
@@ -229,20 +231,15 @@ func (s *Set) Ingresses() []*ingress.Ingress {
 	return ingresses
 }
 
-// defaultClass returns the newest IngressClass that is marked as the default, and
-// of equally new ones the first by name.
-func (s *Set) defaultClass() (name string) {
-	var newest string
+func (s *Set) defaultClass() string {
+	var classes []ingress.IngressClass
 	for _, o := range s.objects {
-		class, ok := o.value.(*ingressClass)
-		if !ok || o.Annotations["ingressclass.kubernetes.io/is-default-class"] != "true" {
-			continue
-		}
-		if at := class.Metadata.CreationTimestamp; name == "" || at > newest || at == newest && o.Ref.Name < name {
-			name, newest = o.Ref.Name, at
+		if class, ok := o.value.(*ingressClass); ok {
+			created, _ := time.Parse(time.RFC3339, class.Metadata.CreationTimestamp) // files seldom have one
+			classes = append(classes, ingress.IngressClass{Name: o.Ref.Name, Created: created, Annotations: o.Annotations})
 		}
 	}
-	return name
+	return ingress.DefaultClass(classes)
 }
 
 // Gateways returns the Gateways of the Gateway API in the order they were read.

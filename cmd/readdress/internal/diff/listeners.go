@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -31,26 +32,16 @@ func Certificates(set *manifests.Set) (list []Certificate) {
 			list = append(list, Certificate{of, strings.ToLower(host), cmp.Or(namespace, of.Namespace), secret})
 		}
 	}
-	for _, in := range slices.SortedStableFunc(slices.Values(set.Ingresses()), func(a, b *ingress.Ingress) int {
-		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	}) {
-		for _, tls := range in.TLS {
-			for _, host := range tlsHosts(in, tls) {
-				add(in.Source(), host, "", tls.Secret)
-			}
-		}
+	objects, ingresses := dialects.Objects{Ingresses: set.Ingresses(), HTTPProxies: set.HTTPProxies()}, make(map[ingress.Source]*ingress.Ingress)
+	for _, in := range objects.Ingresses {
+		ingresses[in.Source()] = in
 	}
-	for _, o := range set.OfKind("projectcontour.io", "HTTPProxy") {
-		var proxy struct {
-			Spec struct {
-				VirtualHost struct {
-					FQDN string
-					TLS  struct{ SecretName string }
-				}
-			}
+	for _, c := range objects.Certificates() {
+		if len(c.Hosts) == 0 {
+			c.Hosts = hostsOf(ingresses[c.Of])
 		}
-		if o.Decode(&proxy) == nil {
-			add(o.Source(), proxy.Spec.VirtualHost.FQDN, "", proxy.Spec.VirtualHost.TLS.SecretName)
+		for _, host := range c.Hosts {
+			add(c.Of, host, "", c.Secret)
 		}
 	}
 	for _, g := range set.Gateways() {
@@ -66,12 +57,9 @@ func Certificates(set *manifests.Set) (list []Certificate) {
 	return list
 }
 
-// tlsHosts returns the hosts of an item of spec.tls, by default those of the rules.
-func tlsHosts(in *ingress.Ingress, tls ingress.TLS) (hosts []string) {
-	switch {
-	case len(tls.Hosts) > 0:
-		return tls.Hosts
-	case len(in.Rules) == 0:
+// hostsOf returns the hosts that the certificate of in is taken to have, since files do not show it.
+func hostsOf(in *ingress.Ingress) (hosts []string) {
+	if len(in.Rules) == 0 {
 		return []string{""}
 	}
 	for _, rule := range in.Rules {

@@ -61,7 +61,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	if err := opts.checkConfigMaps(set); err != nil {
 		return nil, err
 	}
-	cluster := set.Cluster()
+	cluster := dialects.ClusterOf(set, opts.dialects())
 	maps.Copy(cluster.Classes, opts.Classes)
 	if len(opts.Hosts) > 0 {
 		cluster.Rewrite = &rewrite.Options{AllowedHosts: opts.Hosts}
@@ -86,15 +86,10 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	return c, nil
 }
 
-// Dialects are the names of the dialects of Ingress annotations: those of the
-// rewriters, and the second that one of them reads.
+// Dialects are the names of the dialects of Ingress annotations.
 func Dialects() []string {
-	names := []string{"haproxy-ingress"}
-	for _, r := range dialects.All(nil) {
-		names = append(names, r.Rewriter.Name())
-	}
-	slices.Sort(names)
-	return names
+	all, _ := dialects.Names()
+	return all
 }
 
 // addTable adds a part of c.site, and calls siteFor for each of its routes.

@@ -45,13 +45,11 @@ func (o *Options) dialects() *dialects.Options {
 	return out
 }
 
-// configurable are the dialects whose controllers have a ConfigMap.
-var configurable = []string{"haproxy", "haproxy-ingress", "nginx", "nginxorg"}
-
 // checkConfigMaps reports a ConfigMap that is selected and was not found. Manifests
 // without Ingresses need none, as on the second side of a diff after a migration.
 func (o *Options) checkConfigMaps(set *manifests.Set) error {
-	found, _ := set.ConfigMaps(o.ConfigMaps) // dialects.Dispatch reports the warnings
+	found, _ := set.ConfigMaps(o.ConfigMaps) // the loader reports the warnings
+	_, configurable := dialects.Names()
 	for _, dialect := range slices.Sorted(maps.Keys(o.ConfigMaps)) {
 		switch name := o.ConfigMaps[dialect]; {
 		case !slices.Contains(configurable, dialect):

@@ -24,25 +24,20 @@ import (
 // loadCertificates loads all certificates, and gives each host that of the oldest object
 // that lists it. With -drop-in, only chooseCertificates applies to ingress-nginx's Ingresses.
 func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects) {
-	var needed []*object
+	offers, skipped := objects.Certificates(), make(map[ingress.Source]bool)
 	for _, in := range objects.Ingresses {
-		for _, item := range in.TLS {
-			needed = append(needed, b.get(key{secrets, in.Namespace, item.Secret}))
+		if class, _ := b.cluster.Class(in); class == unservedClass || c.DropIn && class == "nginx" {
+			skipped[in.Source()] = true
 		}
+	}
+	var needed []*object
+	for _, offer := range offers {
+		needed = append(needed, b.get(key{secrets, offer.Of.Namespace, offer.Secret}))
 	}
 	c.store.contents.prefetch(needed)
-
-	for _, in := range objects.Ingresses {
-		for _, item := range in.TLS {
-			certificate := c.loadCertificate(b, keyOf(in.Source()), item.Secret)
-			if class, _ := b.cluster.Class(in); class != unservedClass && !(c.DropIn && class == "nginx") {
-				b.addCertificate(certificate, item.Hosts...)
-			}
-		}
-	}
-	for _, p := range objects.HTTPProxies {
-		if host := p.VirtualHost; host != nil && host.TLS != nil {
-			b.addCertificate(c.loadCertificate(b, key{httpProxies, p.Namespace, p.Name}, host.TLS.SecretName), host.FQDN)
+	for _, offer := range offers {
+		if certificate := c.loadCertificate(b, keyOf(offer.Of), offer.Secret); !skipped[offer.Of] {
+			b.addCertificate(certificate, offer.Hosts...)
 		}
 	}
 	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate))

@@ -19,15 +19,14 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/rest"
+
+	"github.com/readdress/readdress/route/ingress/dialects"
 )
 
 // Name is the default controllerName of GatewayClasses.
 const Name = "readdress.example/controller"
 
-var (
-	configMapDialects = []string{"nginx", "nginxorg", "haproxy", "haproxy-ingress"}
-	allDialects       = slices.Concat(configMapDialects, []string{"traefik", "contour", "kong", "bfe"})
-)
+var allDialects, configMapDialects = dialects.Names()
 
 // A Config configures [Run]. [Config.RegisterFlags] describes the fields that have
 // flags. Zero fields get their defaults, except for ShutdownDelay.

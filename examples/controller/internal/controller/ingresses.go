@@ -5,10 +5,10 @@ package controller
 import (
 	"cmp"
 	"crypto/tls"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -184,14 +184,12 @@ func (c *controller) mode() ingress.Mode {
 
 // readClasses tells v the dialect of each class that is served, and returns the
 // class of objects that name none.
-func (c *controller) readClasses(v *view) (defaultClass string) {
-	declared, newest := make(map[string]string), int64(math.MinInt64)
+func (c *controller) readClasses(v *view) string {
+	declared, classes := make(map[string]string), []ingress.IngressClass(nil)
 	for _, o := range v.list(ingressClasses, func(*object) bool { return true }) {
 		class := valueOf[ingressClass](o)
 		declared[o.name] = ingress.DialectOf(class.Spec.Controller)
-		if class.Metadata.Annotations["ingressclass.kubernetes.io/is-default-class"] == "true" && o.created > newest {
-			defaultClass, newest = o.name, o.created // of equally new ones the first by name, as in the API server
-		}
+		classes = append(classes, ingress.IngressClass{Name: o.name, Created: time.Unix(o.created, 0), Annotations: class.Metadata.Annotations})
 	}
 	v.cluster.Classes, v.cluster.Known = make(map[string]string), []string{unservedClass}
 	for name, dialect := range c.IngressClasses {
@@ -201,7 +199,7 @@ func (c *controller) readClasses(v *view) (defaultClass string) {
 		}
 		v.cluster.Classes[strings.ToLower(name)] = dialect
 	}
-	return cmp.Or(c.DefaultClass, defaultClass)
+	return cmp.Or(c.DefaultClass, ingress.DefaultClass(classes))
 }
 
 // readConfigMaps returns the ConfigMap of each dialect. One that is deleted keeps its

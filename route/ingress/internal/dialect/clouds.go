@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -49,7 +50,7 @@ type ingressClass struct {
 // mayBeCloud reports whether the name of a class says nothing of a dialect, and so may have
 // been mapped from a cloud.
 func mayBeCloud(name string) bool {
-	return name != "" && !slices.ContainsFunc([]string{"nginx", "haproxy", "traefik", "contour", "kong", "bfe"}, func(s string) bool { return strings.Contains(name, s) })
+	return name != "" && !slices.ContainsFunc(controllers.All, func(c controllers.Controller) bool { return strings.Contains(name, c.Dialect) })
 }
 
 // A cloudClass is the class of an Ingress that may have been written for a cloud. The

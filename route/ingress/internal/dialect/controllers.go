@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
@@ -20,8 +21,7 @@ type Controller struct {
 	Guards []Row[any]
 }
 
-// sharedPrefix is read by several controllers.
-const sharedPrefix = "ingress.kubernetes.io/"
+const sharedPrefix = controllers.SharedPrefix
 
 const both = Ingress | Service
 
@@ -32,7 +32,7 @@ var (
 
 // The controllers.
 var (
-	IngressNginx = &Controller{"ingress-nginx", []string{"nginx.ingress.kubernetes.io/"}, []Row[any]{
+	IngressNginx = &Controller{"ingress-nginx", controllers.Of("nginx").Prefixes, []Row[any]{
 		{Name: "allowlist-source-range", Type: AllowList, Doc: "Admits only these client networks."},
 		{Name: "whitelist-source-range", Type: AllowList, Doc: "The older name of allowlist-source-range."},
 		{Name: "denylist-source-range", Doc: "Rejects these client networks."},
@@ -46,7 +46,7 @@ var (
 		{Name: "configuration-snippet", Class: class.Snippet, Type: nginxSnippet},
 		{Name: "server-snippet", Class: class.Snippet, Type: nginxSnippet},
 	}}
-	HAProxyTech = &Controller{"the HAProxy Technologies controller", []string{"haproxy.org/", "haproxy.com/", sharedPrefix}, []Row[any]{
+	HAProxyTech = &Controller{"the HAProxy Technologies controller", controllers.Of("haproxy").Prefixes, []Row[any]{
 		{Name: "allow-list", Type: AllowList, On: both, Doc: "Admits only these client networks."},
 		{Name: "whitelist", Type: AllowList, On: both, Doc: "The older name of allow-list."},
 		{Name: "deny-list", Aliases: []string{"blacklist"}, On: both, Doc: "Rejects these client networks."},
@@ -55,7 +55,7 @@ var (
 		{Name: "cr-backend", On: both, Doc: "Applies a Backend resource, whose rules may reject requests."},
 		{Name: "backend-config-snippet", Class: class.Snippet, Type: haproxySnippet, On: both},
 	}}
-	HAProxyIngress = &Controller{"haproxy-ingress", []string{"haproxy-ingress.github.io/", sharedPrefix}, []Row[any]{
+	HAProxyIngress = &Controller{"haproxy-ingress", controllers.Of("haproxy-ingress").Prefixes, []Row[any]{
 		{Name: "allowlist-source-range", Type: AllowList, On: both, Doc: "Admits only these client networks."},
 		{Name: "whitelist-source-range", Type: AllowList, On: both, Doc: "The older name of allowlist-source-range."},
 		{Name: "denylist-source-range", On: both, Doc: "Rejects these client networks."},
@@ -70,7 +70,7 @@ var (
 		{Name: "config-backend", Class: class.Snippet, Type: haproxySnippet, On: both},
 		{Name: "config-backend-late", Class: class.Snippet, Type: haproxySnippet, On: both},
 	}}
-	Traefik = &Controller{"Traefik", []string{"traefik.ingress.kubernetes.io/", sharedPrefix}, []Row[any]{
+	Traefik = &Controller{"Traefik", controllers.Of("traefik").Prefixes, []Row[any]{
 		{Name: "router.middlewares", Type: List},
 		{Name: "service.middlewares", Type: List, On: Service},
 		{Name: "router.tls.options"},
@@ -79,13 +79,13 @@ var (
 		{Name: "is-development", With: "allowed-hosts", Off: []string{"true"}, Doc: "If true, switches allowed-hosts off."},
 		{Name: "whitelist-source-range", Aliases: []string{"traefik.frontend.whitelistSourceRange", "ip-white-list"}, Type: AllowList, Doc: "Traefik 1: admits only these client networks."},
 	}}
-	Kong = &Controller{"Kong", []string{"konghq.com/"}, []Row[any]{
+	Kong = &Controller{"Kong", controllers.Of("kong").Prefixes, []Row[any]{
 		{Name: "plugins", Type: List, On: both, Doc: "Runs plugins, any of which may reject a request."},
 	}}
-	Contour = &Controller{"Contour", []string{"projectcontour.io/"}, nil}
-	BFE     = &Controller{"BFE", []string{"bfe.ingress.kubernetes.io/"}, nil}
+	Contour = &Controller{"Contour", controllers.Of("contour").Prefixes, nil}
+	BFE     = &Controller{"BFE", controllers.Of("bfe").Prefixes, nil}
 
-	NginxOrg = &Controller{"F5's NGINX Ingress Controller", []string{"nginx.org/"}, []Row[any]{
+	NginxOrg = &Controller{"F5's NGINX Ingress Controller", controllers.Of("nginxorg").Prefixes, []Row[any]{
 		{Name: "basic-auth-secret", Doc: "Requires basic authentication."},
 		{Name: "nginx.com/jwt-key", Doc: "Requires a JSON Web Token."},
 		{Name: "policies", Type: List, Doc: "Applies Policy objects, any of which may reject a request."},

@@ -1,0 +1,68 @@
+// Package controllers is the table of the ingress controllers that have a dialect.
+package controllers
+
+import "slices"
+
+// A Controller says how the objects of an ingress controller are recognised.
+type Controller struct {
+	Dialect  string   // the name of its dialect, which is also a known class
+	ID       string   // what the spec.controller of its IngressClasses begins with
+	Prefixes []string // of its annotations; if a name is set under several, the first wins
+	// ConfigMaps are patterns for the names that its Helm chart and installation manifests give
+	// its ConfigMap. It is nil if the controller has none.
+	ConfigMaps []string
+	// Namesake is the dialect of the controller that has the same default class, or "".
+	Namesake string
+}
+
+// SharedPrefix is read by several controllers.
+const SharedPrefix = "ingress.kubernetes.io/"
+
+// All must not be modified.
+var All = []Controller{
+	{
+		Dialect: "nginx", ID: "k8s.io/ingress-nginx", Prefixes: []string{"nginx.ingress.kubernetes.io/"}, Namesake: "nginxorg",
+		ConfigMaps: []string{"*ingress-nginx*-controller", "*nginx-ingress-controller", "nginx-configuration", "nginx-load-balancer*-conf"},
+	},
+	{
+		Dialect: "nginxorg", ID: "nginx.org/", Prefixes: []string{"nginx.org/"}, Namesake: "nginx",
+		ConfigMaps: []string{"*nginx-ingress", "nginx-config"},
+	},
+	{
+		Dialect: "haproxy", ID: "haproxy.org/", Prefixes: []string{"haproxy.org/", "haproxy.com/", SharedPrefix}, Namesake: "haproxy-ingress",
+		ConfigMaps: []string{"*kubernetes-ingress"},
+	},
+	{
+		Dialect: "haproxy-ingress", ID: "haproxy-ingress.github.io/", Prefixes: []string{"haproxy-ingress.github.io/", SharedPrefix}, Namesake: "haproxy",
+		ConfigMaps: []string{"*haproxy-ingress"},
+	},
+	{Dialect: "traefik", ID: "traefik.io/", Prefixes: []string{"traefik.ingress.kubernetes.io/", SharedPrefix}},
+	{Dialect: "contour", ID: "projectcontour.io/", Prefixes: []string{"projectcontour.io/"}},
+	{Dialect: "kong", ID: "ingress-controllers.konghq.com/", Prefixes: []string{"konghq.com/"}},
+	{Dialect: "bfe", ID: "bfe-networks.com/", Prefixes: []string{"bfe.ingress.kubernetes.io/"}},
+}
+
+// Of returns the controller of a dialect, or the zero Controller.
+func Of(dialect string) Controller {
+	if i := slices.IndexFunc(All, func(c Controller) bool { return c.Dialect == dialect }); i >= 0 {
+		return All[i]
+	}
+	return Controller{}
+}
+
+// OwnPrefixes returns the prefixes that no other controller reads.
+func (c Controller) OwnPrefixes() []string {
+	return slices.DeleteFunc(slices.Clone(c.Prefixes), func(prefix string) bool { return prefix == SharedPrefix })
+}
+
+// Dialects returns the names of all dialects in alphabetical order, and of those with a ConfigMap.
+func Dialects() (all, configurable []string) {
+	for _, c := range All {
+		if all = append(all, c.Dialect); c.ConfigMaps != nil {
+			configurable = append(configurable, c.Dialect)
+		}
+	}
+	slices.Sort(all)
+	slices.Sort(configurable)
+	return all, configurable
+}
