@@ -50,7 +50,7 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "no-auth-locations", On: dialect.ConfigMap, Class: class.Route, Default: acmePath, Doc: "Ingress paths with these prefixes need no authentication.",
 			Read: func(o *object, v value) { o.publicPaths = v.Text }},
 		{Name: "strict-validate-path-type", On: dialect.ConfigMap, Class: class.Route, Type: dialect.Bool, Default: "true", Doc: "In Compat without -drop-in, rejects expressions in Exact and Prefix paths.",
-			Read: func(o *object, v value) { o.validatePaths = o.validate && !o.dropIn && v.Bool() }},
+			Read: func(o *object, v value) { o.validatePaths = o.validatesPathTypes && v.Bool() }},
 		{Name: "allow-snippet-annotations", On: dialect.ConfigMap, With: "configuration-snippet", Type: dialect.Bool, Doc: "If it is false, Compat rejects an Ingress with a snippet, or at the risk level Critical ignores the snippet. Strict warns. The tool and `-drop-in` take it for false if it is absent."},
 		{Name: "annotations-risk-level", On: dialect.ConfigMap, With: "configuration-snippet", Doc: "If it is below Critical, Compat rejects an Ingress with a snippet. The tool and `-drop-in` take it for High if it is absent."},
 		{Name: "enable-underscores-in-headers", On: dialect.ConfigMap, With: "canary", Type: dialect.Bool, Doc: "In Compat, lets clients write the canary's header with underscores."},

@@ -66,7 +66,7 @@ func (o *object) readUnverified(annotations settings) {
 // addCertificate makes the oldest client certificate that is enforced the host's.
 func (s *server) addCertificate(o *object) {
 	switch i := slices.IndexFunc(o.Policies, isCertificate); {
-	case i < 0 || !o.imitates():
+	case i < 0 || !o.hostWideCertificate:
 	case s.clientCertificate == nil:
 		s.clientCertificate = new(o.Policies[i])
 	case s.clientCertificate.String() != o.Policies[i].String():
@@ -98,7 +98,7 @@ func (l *location) placeCertificates() {
 // connection keeps it from being passed on.
 func (h *host) choosePassthrough() {
 	i := slices.IndexFunc(h.leads, func(l *location) bool { return !l.o.rejected && slices.ContainsFunc(l.o.Policies, isPassthrough) })
-	if i < 0 || !h.leads[i].o.dropIn {
+	if i < 0 || !h.leads[i].o.passesTLSThrough {
 		return
 	}
 	by, at := h.leads[i], rewrite.Origin{Key: passthroughKey}

@@ -28,13 +28,13 @@ func (l *location) area() area {
 	case l.block != nil:
 		return l.block.area
 	case l.shape != nil:
-		return literalArea(pathType(l.shape), l.shape.Prefix, l.o.compat)
+		return literalArea(pathType(l.shape), l.shape.Prefix, l.o.foldsCase)
 	case l.expr == nil:
 		return literalArea(l.pattern.Type, l.literal, false)
 	case l.expr.MatchesAll():
 		return everywhere
 	}
-	return area{route.Regex, regex.Beginning(l.text), l.o.compat, l.pattern.Path}
+	return area{route.Regex, regex.Beginning(l.text), l.o.foldsCase, l.pattern.Path}
 }
 
 // narrow returns the paths of l that are in all areas, or more of its paths and false.
@@ -84,7 +84,7 @@ func (l *location) addClauses(clauses []clause) {
 func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	own := o.serverSnippet
 	blocks, answers := own.blocks, slices.DeleteFunc(slices.Clone(own.clauses), clause.forwards)
-	ignored := o.rejected || o.compat && s.snippet != own
+	ignored := o.rejected || o.hostWideSnippet && s.snippet != own
 	if ignored {
 		answers = closeClauses(own.clauses)
 	}

@@ -68,7 +68,7 @@ func (l *location) addRedirect(line *redirectLine) {
 		l.Decline(class.Answer, CodeSnippet, rewrite.Origin{Key: line.at.Key}, "a second redirect is unsupported on this path: anchor the first below the path, or move both to the path /")
 	case line.expr == nil:
 		l.redirect, l.always = line.to, true
-	case l.o.compat && l.toHTTPS() && l.addNarrowed(line):
+	case l.o.httpsRedirectLast && l.toHTTPS() && l.addNarrowed(line):
 	case line.onURL == nil:
 		l.Decline(class.Answer, CodeSnippet, line.at, "a redirect with a query, $scheme, inner anchors or a leading capture is unsupported on this path: anchor it below the path, or move it to the path /")
 	default:
@@ -92,7 +92,7 @@ func (l *location) addNarrowed(line *redirectLine) bool {
 func (l *location) annotatedRedirect() *ingress.Redirect {
 	o := l.o
 	to := l.resolve(o.redirect)
-	if o.compat && o.locationSnippet != nil && o.locationSnippet.tests && to.captures() {
+	if o.snippetResetsCaptures && o.locationSnippet != nil && o.locationSnippet.tests && to.captures() {
 		l.Warn(CodeNoGroup, o.redirect.Origin(), "the captures are empty, because a rewrite in configuration-snippet resets them")
 		to = to.upTo(0)
 	}
@@ -135,7 +135,7 @@ func (l *location) lintRedirects() {
 	if l.s.moves && (partial || usesPath) {
 		l.Warn(CodeSnippetChain, atPath, "a snippet of this host rewrites requests between paths, but this redirect sees the client's path: make the expressions exclude each other")
 	}
-	if partial && l.toHTTPS() && (!l.o.compat || l.redirect != nil && !l.always) {
+	if partial && l.toHTTPS() && (!l.o.httpsRedirectLast || l.redirect != nil && !l.always) {
 		l.Warn(CodeRedirectOrder, atPath, "requests over http are redirected to https before the snippet's redirect applies")
 	}
 }

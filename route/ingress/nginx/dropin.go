@@ -75,12 +75,12 @@ func (o *object) repairBackends(first int) {
 		}
 		unchecked, _ := (&ingress.Cluster{Domain: c.Domain}).Resolve(b.Service.Namespace, ingress.BackendRef{Service: b.Service.Name, Port: b.Service.Port})
 		switch {
-		case b.Service.Name == "" && o.dropIn:
+		case b.Service.Name == "" && o.lenientBackends:
 			b.InvalidStatus, outcomes[at] = 404, repair{status: 404}
 		case unchecked.Invalid:
-		case info.External && b.Service.Port != 0 && o.dropIn:
+		case info.External && b.Service.Port != 0 && o.lenientBackends:
 			*b, outcomes[at] = unchecked, repair{}
-		case !exists && o.canary != nil && o.imitates():
+		case !exists && o.canary != nil && o.skipsMissingCanary:
 			*b, outcomes[at] = unchecked, repair{to: "the main Ingress"}
 		case !exists && o.fallback != nil:
 			*b, outcomes[at] = unchecked, repair{to: "the default-backend"}
@@ -108,7 +108,7 @@ func (o *object) repairBackends(first int) {
 func (r *rewriter) writeDefaultServer(p *plan, e env, out *ingress.Translation) {
 	const healthPath = "/healthz"
 	s := cmp.Or(p.servers[""], new(server))
-	if e.dropIn && s.paths[pathKey{path: healthPath}] == nil && s.paths[pathKey{path: healthPath, exact: true}] == nil {
+	if e.servesHealth && s.paths[pathKey{path: healthPath}] == nil && s.paths[pathKey{path: healthPath, exact: true}] == nil {
 		out.Entries = append(out.Entries, ingress.Entry{
 			Source: dialect.Part(controllerSource, "health"), Pattern: route.Pattern{Path: healthPath, Type: route.Exact, Priority: s.top},
 			Response: &ingress.Response{Status: 200},

@@ -37,7 +37,7 @@ func (p *plan) write(out *ingress.Translation) {
 // writeWith writes the entries of the host that are as old as l. In Compat,
 // app-root precedes all paths, whichever Ingress has it.
 func (h *host) writeWith(l *location) {
-	if root := h.appRoot; root != nil && (l.o.compat && l == h.leads[0] || !l.o.compat && l == root) {
+	if root := h.appRoot; root != nil && (l.o.hostWideAppRoot && l == h.leads[0] || !l.o.hostWideAppRoot && l == root) {
 		root.withAliases(root.writeAppRoot)
 	}
 	if l == h.www {
@@ -120,7 +120,7 @@ func (l *location) httpsEntry(pattern route.Pattern, first []rewrite.Rule) ingre
 func (l *location) writeAppRoot() {
 	if l.o.wantsHTTPS(l.s) {
 		l.o.quirk(&l.Report, ingress.Note, CodeRedirectOrder, atAppRoot, "the redirect to app-root comes before the redirect to https", "https comes first")
-		if !l.o.compat {
+		if !l.o.httpsRedirectLast {
 			l.emit(l.httpsEntry(l.exactly("/"), nil), "app-root", "https")
 		}
 	}
@@ -135,7 +135,7 @@ func (l *location) writeWWW() {
 			Redirect: &ingress.Redirect{Status: l.o.hostStatus, Rules: rules(atWWW, to)},
 		}, part)
 	}
-	if !l.o.compat {
+	if !l.o.wwwNamesPort {
 		write("", "www", rewrite.SetHostname(l.s.name))
 		return
 	}
@@ -196,7 +196,7 @@ func (l *location) writeBackends(e ingress.Entry, part string) {
 		}
 	case l.o.globals.defaultBackend != nil:
 		e.Backends = []ingress.Backend{l.p.Backend}
-	case l.o.dropIn && e.Policies.Guarded(): // a fixed response would skip them
+	case l.o.guardsUnrouted && e.Policies.Guarded(): // a fixed response would skip them
 		e.Backends = []ingress.Backend{{Weight: 1, Invalid: true, InvalidStatus: 404}}
 	default:
 		e.Response, e.Policies = &ingress.Response{Status: 404}, nil
@@ -210,7 +210,7 @@ func (l *location) writeHTTPS() {
 	if l.variants != nil {
 		pattern, _ = l.route(branch{paths: l.area()}, len(l.variants)+1)
 	}
-	if !l.o.compat {
+	if !l.o.httpsRedirectLast {
 		l.emit(l.httpsEntry(pattern, nil), l.part, "https")
 		return
 	}
@@ -239,7 +239,7 @@ func (l *location) writeSnippetRedirects() {
 		}
 		previous = line.at.Key
 		e.Pattern = route.Pattern{Host: l.p.Host, Path: line.branch, Type: route.Regex, Priority: l.pattern.Priority + l.room() + 1}
-		if l.toHTTPS() && !l.o.compat {
+		if l.toHTTPS() && !l.o.httpsRedirectLast {
 			l.emit(l.httpsEntry(e.Pattern, e.Rules), l.part, part, "https")
 		}
 		l.emit(e, l.part, part)
@@ -254,7 +254,7 @@ func (l *location) writeSlashRedirect() {
 		return
 	}
 	l.o.quirk(&l.Report, ingress.Note, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")
-	if l.o.compat {
+	if l.o.addsSlash {
 		s.paths[exact] = l.p // an Exact and a Prefix /p/ share one redirect
 		to := &ingress.Redirect{Status: 301, Rules: rules(atPath, rewrite.SetPath(l.text), rewrite.SetPort(""))}
 		l.emit(ingress.Entry{Pattern: l.exactly(path), Rules: s.rules(), Redirect: to}, "slash-redirect")

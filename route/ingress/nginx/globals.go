@@ -128,16 +128,16 @@ func isGlobal(key, text string) bool {
 }
 
 // readGlobals also returns the ConfigMap with only the other keys, or nil if there is none.
-func (r *rewriter) readGlobals(c *ingress.Cluster, out *ingress.Translation) (g *globals, rest *ingress.ConfigMap) {
+func (r *rewriter) readGlobals(p profile, c *ingress.Cluster, out *ingress.Translation) (g *globals, rest *ingress.ConfigMap) {
 	g = &globals{cluster: c, retry: &ingress.Retry{Attempts: 3, OnReset: true, OnTimeout: true}, lists: make(map[extension][]string)}
 	g.Table, g.Out, g.Source = globalKeys, out, controllerSource
 	if r.DefaultBackend.Name != "" {
 		g.defaultBackend = resolveService(&g.Report, c, r.DefaultBackend, rewrite.Origin{})
 	}
-	if !r.DropIn {
+	if !p.appliesGlobals {
 		return g, r.ConfigMap
 	}
-	g.ClosedStatus = 503
+	g.ClosedStatus = p.closedStatus
 	if own := dialect.CloneConfig(r.ConfigMap); own != nil {
 		rest = dialect.CloneConfig(own)
 		maps.DeleteFunc(rest.Data, isGlobal)
@@ -163,7 +163,7 @@ func adviseDropIn(problems []ingress.Problem, s settings) {
 
 // standIn returns an Ingress without annotations, whose problems are the ConfigMap's.
 func (g *globals) standIn() *object {
-	o := &object{env: env{cluster: g.cluster, dropIn: true}}
+	o := &object{env: env{cluster: g.cluster}}
 	o.Report = g.Report
 	o.Table = dialect.New(dialect.Table[*object]{Controller: g.Table.Controller})
 	return o

@@ -75,7 +75,7 @@ func (p *plan) locate(o *object) (list []*location) {
 		if path.Path != "" {
 			list = appendLocations(list, o, s, path)
 		}
-		if s.hasDefaultLocation() && (path == s.firstPath || path.Path == "" && !o.compat) {
+		if s.hasDefaultLocation() && (path == s.firstPath || path.Path == "" && !o.addsDefaultLocation) {
 			fallbacks = appendDefaultLocation(fallbacks, o, s, path)
 		}
 		if o.serverSnippet != nil && !hasBlocks[s] {
@@ -87,7 +87,7 @@ func (p *plan) locate(o *object) (list []*location) {
 			l.Warn(CodeOneTarget, o.target.Origin(), "this path and the one before it share a target but have %d and %d groups: write an Ingress for each", l.groups, list[i-1].groups)
 		}
 	}
-	if o.compat && !o.dropIn && len(o.paths) > 0 {
+	if o.notesNormalisation && len(o.paths) > 0 {
 		o.Note(CodeNormalises, atPath, "nginx merges slashes, resolves dot-segments and decodes the path before it routes; here that is left to the proxy's input policy")
 	}
 	return append(list, fallbacks...)
@@ -96,12 +96,12 @@ func (p *plan) locate(o *object) (list []*location) {
 func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule) []*location {
 	for _, l := range split(o, s, p) {
 		// The controller discards a duplicate, with all that it would add to the host.
-		if first := s.paths[keyOf(p)]; o.compat && first != p && !p.Default && !l.Protected() && !l.guardsAgainst(first) {
+		if first := s.paths[keyOf(p)]; o.dropsDuplicates && first != p && !p.Default && !l.Protected() && !l.guardsAgainst(first) {
 			l.Warn(ingress.CodeShadowed, atPath, "an older Ingress has the same host, path and pathType and gets all requests: remove one of the two")
 			l.Relate(first.Source)
 			break
 		}
-		if first := s.defaultBackend(); o.compat && p.Default && first != p && (first == nil || !l.guardsAgainst(first)) {
+		if first := s.defaultBackend(); o.oldestDefaultBackend && p.Default && first != p && (first == nil || !l.guardsAgainst(first)) {
 			l.Warn(ingress.CodeShadowed, atPath, "only the oldest Ingress of a host gives it a default backend: move this one there, or add the path /")
 			break
 		}
@@ -128,14 +128,14 @@ func (l *location) guardsAgainst(older *ingress.PathRule) bool {
 func appendDefaultLocation(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	cause, redirects := o.redirectCause(s)
 	bare := first.Path == ""
-	if !redirects && !bare && !o.answersUnrouted(s) || o.compat && s.defaultBackend() != nil {
+	if !redirects && !bare && !o.answersUnrouted(s) || o.oldestDefaultBackend && s.defaultBackend() != nil {
 		return list
 	}
 	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
 	if redirects && !bare && !l.Closed() {
 		o.quirk(&l.Report, warnIf(!strings.HasSuffix(cause.Key, "ssl-redirect")), CodeDefaultLocation, cause, "this redirect also applies to requests that match no path of the host", "they get 404")
 	}
-	if l.Closed() || !bare && !o.compat && o.globals.defaultBackend == nil {
+	if l.Closed() || !bare && !o.addsDefaultLocation && o.globals.defaultBackend == nil {
 		return list
 	}
 	if b := o.globals.defaultBackend; b != nil {
@@ -151,7 +151,7 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 // answersUnrouted reports whether the default location needs a route because it has
 // a backend, guards, CORS headers, clauses, or rewrites that lead to a path.
 func (o *object) answersUnrouted(s *server) bool {
-	return o.globals.defaultBackend != nil || o.compat && (o.dropIn && o.Policies.Guarded() || o.CORS != nil || o.locationSnippet.withholds() || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves }))
+	return o.globals.defaultBackend != nil || o.addsDefaultLocation && (o.guardsUnrouted && o.Policies.Guarded() || o.CORS != nil || o.locationSnippet.withholds() || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves }))
 }
 
 // redirectCause returns the first annotation that redirects o's requests on a host.
@@ -200,7 +200,7 @@ func (p *plan) attach(canaries []*object) {
 		for _, path := range o.paths {
 			main := oldest[place{dialect.HostKey(path.Host), keyOf(&path)}]
 			var rival *location // has an older canary for the same Service
-			if main != nil && o.compat {
+			if main != nil && o.canaryPerService {
 				if l := byService[main[0].p.Backend.Service]; l != nil && l.canary != o {
 					rival = l
 				}
@@ -227,7 +227,7 @@ func (p *plan) attach(canaries []*object) {
 			}
 		}
 	}
-	if canaries[0].compat {
+	if canaries[0].canaryPerService {
 		p.spread(byService)
 	}
 }
@@ -316,7 +316,7 @@ func (h *host) lintNeighbours() {
 		}
 	}
 	for _, l := range h.leads {
-		if l.o.compat && !l.guarded && l.toHTTPS() && !l.o.keepSlash {
+		if l.o.notesQuirks && !l.guarded && l.toHTTPS() && !l.o.keepSlash {
 			l.Note(CodeDropsSlash, atSSLRedirect, `the controller's redirect to https drops a trailing slash, which is kept here: add preserve-trailing-slash: "true"`)
 		}
 	}
@@ -328,7 +328,7 @@ func (h *host) chooseAppRoot() {
 		if l.o.appRoot == nil || !l.addsToHost() || l.s.snippet.redirectOf("/") != nil {
 			continue
 		}
-		if h.appRoot == nil || l.o.compat && longerFirst(l.p.Path, h.appRoot.p.Path) < 0 {
+		if h.appRoot == nil || l.o.hostWideAppRoot && longerFirst(l.p.Path, h.appRoot.p.Path) < 0 {
 			h.appRoot = l
 		}
 	}
@@ -359,7 +359,7 @@ func (h *host) chooseWWW(all servers) {
 // adds to the host, and reports whether it did.
 func (h *host) hides(l *location) bool {
 	switch {
-	case !l.o.compat || l.guarded || l.Policies.Guarded() || l.answers != nil || keyOf(l.p) != pathKey{path: "/", exact: true}:
+	case !l.o.hostWideAppRoot || l.guarded || l.Policies.Guarded() || l.answers != nil || keyOf(l.p) != pathKey{path: "/", exact: true}:
 		return false
 	case l.allRegex():
 		l.Warn(ingress.CodeShadowed, atPath, "on a host with regular expressions, the controller's own location / comes first and gets all requests: use pathType Prefix")

@@ -71,7 +71,7 @@ func newLocation(o *object, s *server, p *ingress.PathRule, text string) *locati
 	}
 	l.placeCertificates()
 	// Challenges arrive over http, where the host's client certificates do not apply.
-	byHost := s.guardedBy != nil && (o.compat || o.dropIn && s.guardedBy.guardsHost) && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
+	byHost := s.guardedBy != nil && (o.hostWideGuards || o.hostWideCertificate && s.guardedBy.guardsHost) && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
 	if byHost || o.needsLogin && !l.staysBelow(o.publicPaths) {
 		l.Close(CodeAccess)
 	} else if s.guards(o) && !l.Closed() {
@@ -83,11 +83,11 @@ func newLocation(o *object, s *server, p *ingress.PathRule, text string) *locati
 
 // addsToHost reports whether l's app-root and from-to-www-redirect apply. The controller
 // answers with them before it checks any guard.
-func (l *location) addsToHost() bool { return !l.guarded || l.o.compat && !l.o.rejected }
+func (l *location) addsToHost() bool { return !l.guarded || l.o.redirectsBeforeGuards && !l.o.rejected }
 
 // protects reports whether l keeps any requests from its Service.
 func (l *location) protects() bool {
-	return l.Protected() || l.o.locationSnippet.withholds() || !l.o.compat && l.o.serverSnippet.withholds()
+	return l.Protected() || l.o.locationSnippet.withholds() || !l.o.hostWideSnippet && l.o.serverSnippet.withholds()
 }
 
 // staysBelow reports whether l is a plain path, not rewritten, with a listed prefix.
@@ -96,7 +96,7 @@ func (l *location) staysBelow(prefixes string) bool {
 }
 
 // allRegex reports whether all paths of the host are expressions.
-func (l *location) allRegex() bool { return l.o.compat && l.s.regexBy != nil }
+func (l *location) allRegex() bool { return l.o.hostWideRegex && l.s.regexBy != nil }
 
 // split returns the locations of a path. Among expressions, the controller makes
 // two of a Prefix that is not rewritten: one with a trailing slash and one without.
@@ -125,9 +125,9 @@ func (l *location) setPattern() {
 		l.literal = "/"
 	case typed && o.validatePaths && !isPlainPath(p.Path):
 		l.noPattern(CodePathType, 0, `the admission webhook rejects path %.64s with pathType %s: use ImplementationSpecific, or set strict-validate-path-type: "false" in the ConfigMap`, p.Path, cmp.Or(p.Type, "Prefix"))
-	case typed && !o.compat && meantRegex:
+	case typed && !o.hostWideRegex && meantRegex:
 		l.noPattern(CodePathType, 0, "path %.64s cannot be used with pathType %s: use ImplementationSpecific", p.Path, cmp.Or(p.Type, "Prefix"))
-	case l.allRegex() || !o.compat && meantRegex:
+	case l.allRegex() || !o.hostWideRegex && meantRegex:
 		l.setRegex(meantRegex)
 	default:
 		l.setLiteral()
@@ -172,7 +172,7 @@ func (l *location) setRegex(meant bool) {
 		l.noPattern(CodeRegex, err.Offset, "path %.128s: %v", l.text, err)
 		return
 	}
-	if l.o.compat && strings.HasPrefix(l.text[1:], "{") {
+	if l.o.foldsCase && strings.HasPrefix(l.text[1:], "{") {
 		l.noPattern(CodeRegex, 1, "path %.128s repeats its first slash: write that slash once", l.text)
 		return
 	}
@@ -184,7 +184,7 @@ func (l *location) setRegex(meant bool) {
 	}
 	l.match, l.pattern.Type = regex.Anchor(text), route.Regex
 	switch {
-	case l.o.compat:
+	case l.o.foldsCase:
 		l.match, l.pattern.Path = "(?i)"+l.match, regex.Fold(text)
 	case l.shape != nil:
 		l.literal, l.pattern.Path, l.pattern.Type = l.shape.Prefix, l.shape.Prefix, pathType(l.shape)
@@ -266,7 +266,7 @@ func (l *location) closeBelow(code ingress.Code, text string) {
 	}
 	l.literal = dialect.Beginning(text)
 	l.pattern.Path, l.pattern.Type = regexp.QuoteMeta(l.literal), route.Regex
-	if l.o.compat {
+	if l.o.foldsCase {
 		l.pattern.Path = regex.Fold(l.pattern.Path)
 	}
 }

@@ -97,19 +97,17 @@ func (r *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
 	var objects, canaries []*object
-	g, rest := r.readGlobals(c, &out)
-	e := env{
-		cluster: c, globals: g, hasCertificate: r.HasCertificate, dropIn: r.DropIn, refuses: r.RefuseLikeController,
-		compat: r.Mode == Compat, validate: r.Mode == Compat && !r.SkipValidation,
-	}
+	e := env{profile: r.profile(), cluster: c, hasCertificate: r.HasCertificate}
+	g, rest := r.readGlobals(e.profile, c, &out)
+	e.globals = g
 	if rest != nil {
 		e.settings = maps.Collect(maps.All(rest.Data))
 	}
 	config := annotations.ReadConfig(rest, r.Handled, &out)
-	if !r.DropIn {
+	if !e.appliesGlobals {
 		adviseDropIn(out.Problems, e.settings)
 	}
-	for _, in := range r.oldestFirst(list) {
+	for _, in := range e.oldestFirst(list) {
 		switch o := r.read(in, e, config, &out); {
 		case o.rejected && o.Omitted():
 		case o.canary == nil:
@@ -122,7 +120,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	}
 	p := newPlan(objects, canaries)
 	p.write(&out)
-	if r.writeDefaultServer(p, e, &out); r.DropIn {
+	if r.writeDefaultServer(p, e, &out); e.appliesGlobals {
 		g.finish(&out)
 	}
 	for i := 0; i < len(p.ordered) && r.OnHost != nil; i++ {
@@ -135,10 +133,10 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 
 // oldestFirst returns the Ingresses that are not nil. Of those created in the same
 // second, the controller takes the last name for the oldest.
-func (r *rewriter) oldestFirst(list []*ingress.Ingress) []*ingress.Ingress {
+func (p *profile) oldestFirst(list []*ingress.Ingress) []*ingress.Ingress {
 	list = slices.DeleteFunc(slices.Clone(list), func(in *ingress.Ingress) bool { return in == nil })
 	key := func(in *ingress.Ingress) string { return in.Source().Namespace + "/" + in.Name }
-	if r.Mode == Compat {
+	if p.lastNameIsOldest {
 		slices.SortStableFunc(list, func(a, b *ingress.Ingress) int {
 			if order := a.Created.Compare(b.Created); order != 0 || a.Created.IsZero() {
 				return order
@@ -151,12 +149,12 @@ func (r *rewriter) oldestFirst(list []*ingress.Ingress) []*ingress.Ingress {
 
 func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out *ingress.Translation) *object {
 	o := &object{tls: in.TLS, hasTLS: dialect.TLSHosts(in), env: e}
-	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, e.compat
+	o.Table, o.Out, o.Handled, o.Verbatim = annotations, out, r.Handled, e.keepsWhiteSpace
 	o.Owner, o.AnyNamespace = o, e.globals.Get("allow-cross-namespace-resources").Bool()
-	o.ClosedStatus = e.globals.ClosedStatus
+	o.ClosedStatus = e.closedStatus
 	first := len(out.Problems)
 	o.Use(config)
-	if o.paths = o.Open(in, e.cluster); o.dropIn {
+	if o.paths = o.Open(in, e.cluster); o.unverifiedClients {
 		o.readUnverified(in.Annotations)
 	}
 	canary := o.Get("canary")
@@ -173,11 +171,11 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 		o.addBareHosts(in, first)
 		o.scopeDefaultBackend(in, out.Problems[first:])
 	}
-	if o.repairBackends(first); o.dropIn {
+	if o.repairBackends(first); o.appliesGlobals {
 		o.addDefaults()
 		o.checkWords(in.Annotations)
 	}
-	if r.ConfigMap != nil || o.dropIn {
+	if r.ConfigMap != nil || o.snippets == alwaysGated {
 		o.checkSnippetsAllowed(in)
 	}
 	if s := o.serverSnippet; o.rejected && s != nil && s.policies.Guarded() {
@@ -193,7 +191,7 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 // serves unknown hosts, and then without its redirects and rewrites.
 func (o *object) scopeDefaultBackend(in *ingress.Ingress, problems []ingress.Problem) {
 	switch {
-	case !o.compat || in.Default == nil:
+	case !o.oldestDefaultBackend || in.Default == nil:
 	case len(in.Rules) == 0:
 		o.redirect, o.target, o.appRoot, o.forceSSL = nil, nil, nil, false
 	default:
@@ -214,7 +212,7 @@ func (o *object) addBareHosts(in *ingress.Ingress, first int) {
 	_, redirects := o.redirectCause(new(server))
 	redirects = redirects || o.appRoot != nil || o.www
 	for i, rule := range in.Rules {
-		if isBare := rule.Host != "" && len(rule.Paths) == 0 && in.Default == nil; isBare && (redirects || o.compat || o.Closed()) {
+		if isBare := rule.Host != "" && len(rule.Paths) == 0 && in.Default == nil; isBare && (redirects || o.addsDefaultLocation || o.Closed()) {
 			o.paths = append(o.paths, ingress.PathRule{Source: in.At(i, -1, ""), Host: rule.Host, Default: true})
 		}
 	}
@@ -238,7 +236,7 @@ func (o *object) scopeGuards() {
 		}
 	}
 	// In Strict, a client certificate applies only to the paths of this Ingress.
-	o.guardsHost = o.guardsHost || !o.imitates() && slices.ContainsFunc(o.Policies, isCertificate)
+	o.guardsHost = o.guardsHost || !o.hostWideCertificate && slices.ContainsFunc(o.Policies, isCertificate)
 }
 
 // GuardKeys implements dialect.ConfigChecker.

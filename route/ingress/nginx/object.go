@@ -19,21 +19,15 @@ type env struct {
 	cluster  *ingress.Cluster
 	settings settings // without the keys that globals has read; nil if there is no ConfigMap
 	globals  *globals
-	compat   bool
-	dropIn   bool
-	validate bool // reject what the controller's validation rejects
-	refuses  bool // see Options.RefuseLikeController
+	profile
 
 	hasCertificate func(Host) bool // may be nil
 }
 
-// imitates reports whether requests are forwarded as the controller does by default.
-func (e env) imitates() bool { return e.compat || e.dropIn }
-
 // quirk reports a behaviour of the controller that Strict does not have: with the given
 // severity in Compat, where it applies, and as a note in Strict.
 func (e env) quirk(r *dialect.Report, s ingress.Severity, code ingress.Code, at rewrite.Origin, compat, strict string) {
-	if e.compat {
+	if e.notesQuirks {
 		r.Add(s, code, at, "%s; in Strict mode %s", compat, strict)
 	} else {
 		r.Note(code, at, "in Compat mode %s; here %s", compat, strict)

@@ -90,7 +90,7 @@ func prioritize(sorted []*location) {
 	for i, l := range sorted {
 		if len(l.branches) > 0 {
 			next-- // its branches get the number above its own
-		} else if i > 0 && !l.o.compat && compare(sorted[i-1], l) == 0 {
+		} else if i > 0 && !l.o.dropsDuplicates && compare(sorted[i-1], l) == 0 {
 			l.pattern.Priority = sorted[i-1].pattern.Priority // the table ranks duplicates
 			continue
 		}
@@ -129,7 +129,7 @@ func keepReachable(sorted []*location) {
 // firstRedirect returns the directive that redirects a path of l, if any.
 func (l *location) firstRedirect(path string) *redirectLine {
 	for _, s := range l.s.snippetsOf(l.o) {
-		if s == l.o.locationSnippet && l.o.compat && !l.allRegex() && path+"/" == l.text {
+		if s == l.o.locationSnippet && l.o.addsSlash && !l.allRegex() && path+"/" == l.text {
 			break // nginx adds the slash before it enters the location
 		}
 		if line := s.redirectOf(path); line != nil {

@@ -22,7 +22,7 @@ func readProtocol(o *object, v value) {
 	case "GRPC", "GRPCS":
 		o.protocol = ingress.GRPC
 	case "AUTO_HTTP":
-		if o.autoScheme = o.dropIn; !o.dropIn {
+		if o.autoScheme = o.autoHTTP; !o.autoHTTP {
 			o.Warn(CodeProtocol, v.Origin(), "AUTO_HTTP is not applied, so HTTP is used: write HTTP or HTTPS, or %v", ingress.Suggest(ingress.OptionDropIn))
 		}
 	case "FCGI", "AJP":
@@ -34,7 +34,7 @@ func readProtocol(o *object, v value) {
 
 func readSecret(o *object, v value) {
 	namespace, name, ok := strings.Cut(v.Text, "/")
-	if !ok && !o.compat {
+	if !ok && !o.qualifiedSecrets {
 		namespace, name = o.Source.Namespace, v.Text
 	}
 	switch {
@@ -44,7 +44,7 @@ func readSecret(o *object, v value) {
 		o.Error(CodeValue, v.Origin(), "%.64q is not a valid Secret name, so it is ignored", name)
 	default:
 		o.caSecret, o.verify = namespace+"/"+name, o.Get("proxy-ssl-verify").Bool()
-		if !o.verify && !o.dropIn {
+		if !o.verify && !o.unverifiedUpstreams {
 			o.Note(CodeIgnored, v.Origin(), "the upstream is verified with this Secret, which ingress-nginx does only with proxy-ssl-verify")
 		}
 	}
@@ -56,7 +56,7 @@ func readSNI(o *object, v value) {
 	}
 	if o.caSecret == "" {
 		o.quirk(&o.Report, ingress.Warning, CodeNoEffect, v.Origin(), "the name is ignored without proxy-ssl-secret", "it is sent")
-		if o.compat {
+		if o.sniNeedsSecret {
 			return
 		}
 	}
@@ -92,7 +92,7 @@ func readHTTPVersion(o *object, v value) {
 }
 
 func readCiphers(o *object, v value) {
-	if !o.dropIn {
+	if !o.setsCiphers {
 		o.Note(CodeIgnored, v.Origin(), "this setting is left to the proxy: %v", ingress.Suggest(ingress.OptionDropIn))
 	} else if o.ciphers = parseCiphers(v.Text); o.ciphers == nil {
 		o.Warn(CodeValue, v.Origin(), "all ciphers of this list are unsupported, so it is ignored: write %s", cipherList.Want).Nature = ingress.Unsupported
@@ -105,7 +105,7 @@ func (l *location) backend(b ingress.Backend, scheme string) ingress.Backend {
 	if b.Scheme, b.Protocol, b.Balance = o.scheme, o.protocol, o.balance; o.autoScheme && scheme == "https" {
 		b.Scheme = scheme
 	}
-	if o.dropIn && b.Scheme == "https" {
+	if o.unverifiedUpstreams && b.Scheme == "https" {
 		if o.caSecret == "" && !o.globals.Get("proxy-ssl-location-only").Bool() {
 			tls = cmp.Or(l.s.upstreamTLS, o)
 		}

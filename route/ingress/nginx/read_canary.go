@@ -25,7 +25,7 @@ func readCanary(o *object, enable value) {
 		pattern: o.canaryText("canary-by-header-pattern", regexText),
 		cookie:  o.canaryName("canary-by-cookie"),
 	}
-	if o.canary = c; o.compat && strings.ContainsAny(c.header, "_-") {
+	if o.canary = c; o.canaryHeaderSpellings && strings.ContainsAny(c.header, "_-") {
 		// nginx has one variable for both spellings, and by default drops the second.
 		if c.header = strings.ReplaceAll(c.header, "_", "-"); o.Get("enable-underscores-in-headers").Bool() {
 			c.underscored = strings.ReplaceAll(c.header, "-", "_")
@@ -64,7 +64,7 @@ func (o *object) checkNoCanary() {
 		switch {
 		case !strings.HasPrefix(v.Name, "canary-"):
 			continue
-		case o.compat:
+		case o.servesUnmarkedCanary:
 			o.Error(CodeCanaryOff, v.Origin(), `the canary is configured but not enabled, so this is an ordinary Ingress: add canary: "true"`)
 		default:
 			o.Fail(class.Route, CodeCanaryOff, v.Origin(), `the canary is configured but not enabled: add canary: "true"`)
@@ -96,7 +96,7 @@ func (o *object) canaryWeight() (weight, total int) {
 	switch total = 100; {
 	case t.Int <= 0:
 		o.Warn(CodeCanaryTotal, t.Origin(), "%d is not positive, so the total is 100", t.Int)
-	case t.Int < 100 && o.compat:
+	case t.Int < o.minCanaryTotal:
 		o.Warn(CodeCanaryTotal, t.Origin(), "the controller raises the total to 100; in Strict mode it is %d", t.Int)
 	default:
 		total = t.Int

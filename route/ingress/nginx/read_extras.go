@@ -89,7 +89,7 @@ func readMirror(o *object, v value) {
 		return
 	}
 	port = cmp.Or(port, map[string]string{"http": "80", "https": "443"}[scheme])
-	m.Backend = ingress.Backend{Scheme: scheme, Upstream: name + ":" + port, SkipVerify: o.dropIn && scheme == "https"}
+	m.Backend = ingress.Backend{Scheme: scheme, Upstream: name + ":" + port, SkipVerify: o.unverifiedUpstreams && scheme == "https"}
 	o.mirrors = []ingress.Mirror{m}
 }
 
@@ -129,7 +129,7 @@ func (o *object) headerMap(text string, anyNamespace bool) (map[string]string, e
 // readCustomHeaders may read another namespace only where the operator lists the names,
 // since the response reveals the values.
 func readCustomHeaders(o *object, v value) {
-	listed := o.dropIn || o.settings != nil
+	listed := o.requiresCustomHeaders || o.settings != nil
 	allowed := strings.Fields(strings.ReplaceAll(o.Get("global-allowed-response-headers").Text, ",", " "))
 	data, err := o.headerMap(v.Text, listed)
 	var ops []ingress.HeaderOp
@@ -148,7 +148,7 @@ func readCustomHeaders(o *object, v value) {
 	switch {
 	case err == nil:
 		o.customHeaders = ops
-	case o.dropIn:
+	case o.requiresCustomHeaders:
 		o.Fail(class.Answer, CodeValue, v.Origin(), "%v", err)
 	default:
 		o.Fail(v.Class, CodeRefused, v.Origin(), "%v", err)

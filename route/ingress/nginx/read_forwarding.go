@@ -34,14 +34,14 @@ func (g *globals) extend(list []string, name string) []string {
 }
 
 func readRetry(o *object, _ value) {
-	if o.Retry = o.NextUpstream(); o.Retry == nil && o.imitates() {
+	if o.Retry = o.NextUpstream(); o.Retry == nil && o.forwardingDefaults {
 		o.Retry = o.globals.retry
 		o.byDefault(ingress.SettingRetries)
 	}
 }
 
 func readBuffering(o *object, v value) {
-	if o.buffer = v.Bool() && (v.Set || o.imitates()) && o.protocol != ingress.GRPC; o.buffer && !v.Set {
+	if o.buffer = v.Bool() && (v.Set || o.forwardingDefaults) && o.protocol != ingress.GRPC; o.buffer && !v.Set {
 		o.byDefault(ingress.SettingRequestBuffering)
 	}
 }
@@ -80,7 +80,7 @@ func readAffinity(o *object, v value) {
 		MaxAge: time.Duration(cmp.Or(get("max-age").Int, get("expires").Int)) * time.Second,
 		Secure: get("secure").Bool(), HTTPOnly: true, SameSite: get("samesite").Text,
 	}
-	if o.imitates() {
+	if o.forwardingDefaults {
 		a.Expires, a.SecureOverTLS = time.Duration(get("expires").Int)*time.Second, true
 	}
 	o.Affinity = o.Sticky(v.Origin(), a)

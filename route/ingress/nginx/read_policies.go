@@ -56,7 +56,7 @@ func forwardedForHeader(setting func(key string) string) string {
 func readBasicAuth(p *policyReader) policy.Spec {
 	p.Option("satisfy") // arrangePolicies applies it
 	p.RequireBasic(p.Value, "basic")
-	basic := &policy.BasicAuth{Secret: p.Secret(p.Option("auth-secret")), Realm: p.Option("auth-realm").Text, Lenient: ownerOf(p).dropIn}
+	basic := &policy.BasicAuth{Secret: p.Secret(p.Option("auth-secret")), Realm: p.Option("auth-realm").Text, Lenient: ownerOf(p).lenientPasswords}
 	switch format := p.Option("auth-secret-type"); format.Text {
 	case "", "auth-file":
 		basic.Key = "auth"
@@ -87,7 +87,7 @@ func readAuthURL(p *policyReader) policy.Spec {
 	p.Check(headers, access)
 	o := ownerOf(p)
 	o.readAuthHeaders(p, access)
-	if always, _ := strconv.ParseBool(p.Option("auth-always-set-cookie").Text); o.dropIn {
+	if always, _ := strconv.ParseBool(p.Option("auth-always-set-cookie").Text); o.cachesAuth {
 		x.CookiesOnSuccess = !always
 		o.readAuthCache(p, x)
 	}

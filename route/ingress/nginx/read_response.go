@@ -28,11 +28,11 @@ func readProxyRedirect(o *object, from value) {
 // readVerbatim decides which parts of a response get no mapping that is derived from the
 // rewrite. The controller derives none, not even for "default".
 func (o *object) readVerbatim() {
-	off := func(name string) bool { v := o.Get(name); return o.imitates() || v.Set && v.Text == "off" }
+	off := func(name string) bool { v := o.Get(name); return o.forwardingDefaults || v.Set && v.Text == "off" }
 	v := &o.verbatim // a snippet may have set parts
 	v.Location = v.Location || off("proxy-redirect-from") || off("proxy-redirect-to")
 	v.CookiePath, v.CookieDomain = v.CookiePath || off("proxy-cookie-path"), v.CookieDomain || off("proxy-cookie-domain")
-	if o.imitates() {
+	if o.forwardingDefaults {
 		o.byDefault(ingress.SettingVerbatim)
 	}
 }
@@ -56,7 +56,7 @@ func (o *object) turnOff(directive string) bool {
 func readCookie(kind rewrite.MappingKind, set charset) func(*object, value) {
 	return func(o *object, v value) {
 		switch words := strings.Fields(v.Text); {
-		case v.Text == "off", o.validate && !o.accepts(v, set+" "):
+		case v.Text == "off", o.validatesValues && !o.accepts(v, set+" "):
 		case len(words) != 2:
 			o.Error(CodeValue, v.Origin(), "%.64q is not two words, so cookies are not mapped: write the old text and its replacement", v.Text)
 		default:
@@ -113,7 +113,7 @@ func readCORS(o *object, enable value) {
 		return
 	}
 	c := o.NewCORS(o.Get)
-	c.SingleLabel, c.ForwardDenied, c.BeforeRedirect = true, true, o.compat
+	c.SingleLabel, c.ForwardDenied, c.BeforeRedirect = true, true, o.preflightFirst
 	origins, first := o.Get("cors-allow-origin"), len(o.Out.Problems)
 	if o.Allow(c, dialect.AllowOrigin, origins, ","); len(c.AllowOrigins) > 0 {
 		o.CORS, o.cors = c, c.Fallback()
@@ -121,7 +121,7 @@ func readCORS(o *object, enable value) {
 	if skipped := o.Out.Problems[first:]; len(skipped) > 0 && !isOriginList(strings.ReplaceAll(origins.Text, " ", "")) {
 		skipped[0].Detail += "; the controller discards the whole list and admits every origin"
 	}
-	if o.redirect != nil && !o.compat {
+	if o.redirect != nil && !o.preflightFirst {
 		o.Warn(CodeCorsPreflight, enable.Origin(), "the controller answers preflights before it redirects, but Strict mode redirects them: have clients call the new URL, or %v", ingress.Suggest(ingress.OptionCompat)).Nature = ingress.Unsupported
 	}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 func readTarget(o *object, v value) {
-	if o.validate && !o.accepts(v, pathWithCapture) {
+	if o.validatesValues && !o.accepts(v, pathWithCapture) {
 		return
 	}
 	to, f := parseTarget(v.Text)
@@ -60,7 +60,7 @@ func readWWW(o *object, v value) { o.www = o.isWellTyped(v) && v.Bool() }
 // isWellTyped is for the options of redirects. If one of those is not of its
 // type, the controller drops the Ingress.
 func (o *object) isWellTyped(v value) bool {
-	if o.validate && v.Raw != "" && !v.Set {
+	if o.validatesValues && v.Raw != "" && !v.Set {
 		o.reject(CodeValue, v.Origin(), "the controller rejects an Ingress with this value: correct it, or %v", ingress.Suggest(ingress.OptionStrict))
 		return false
 	}
@@ -77,7 +77,7 @@ func readRedirect(o *object, v value) {
 	if o.dropsIngress(v, v.Raw, urlText) {
 		return
 	}
-	if u, err := url.Parse(v.Text); temporal && o.validate && (err != nil || !strings.HasPrefix(u.Scheme, "http")) {
+	if u, err := url.Parse(v.Text); temporal && o.validatesValues && (err != nil || !strings.HasPrefix(u.Scheme, "http")) {
 		o.Error(CodeValue, v.Origin(), "the controller accepts only an http or https URL, so this and from-to-www-redirect are ignored: write a URL, or use permanent-redirect")
 		o.www = false
 		return
@@ -108,10 +108,7 @@ func readStatus(o *object, v value) {
 	}
 	usual, last := 301, 308
 	if temporal {
-		usual = 302
-	}
-	if temporal && o.compat {
-		last = 307
+		usual, last = 302, o.lastTemporalStatus
 	}
 	if o.status = v.Int; o.isWellTyped(v) && (v.Int < 300 || v.Int > last) {
 		o.Warn(CodeStatus, v.Origin(), "%d is not between 300 and %d, so %d is used", v.Int, last, usual)
@@ -169,7 +166,7 @@ func readAliases(o *object, v value) {
 		}
 		name, wildcard := strings.CutPrefix(alias, "*.")
 		switch host, err := hostname.ParseName(name); {
-		case o.validate && regexText.outside(alias) >= 0:
+		case o.validatesValues && regexText.outside(alias) >= 0:
 			o.reject(CodeValue, at, "the controller rejects an Ingress with the alias %.64q: correct it, or %v", alias, ingress.Suggest(ingress.OptionStrict))
 			return
 		case alias[0] == '~':

@@ -23,7 +23,7 @@ func (l *location) targetRules() []rewrite.Rule {
 	switch {
 	case t == nil:
 		return nil
-	case l.fallback && t.absolute, l.p.Default && !l.fallback && l.o.compat && t.Text != "/":
+	case l.fallback && t.absolute, l.p.Default && !l.fallback && l.o.oldestDefaultBackend && t.Text != "/":
 		l.setForwardedPrefix()
 		return rules(t.Origin(), t.upTo(0).actions("")...)
 	case l.p.Default:
@@ -85,7 +85,7 @@ func (l *location) inline(template string) (text string, variable int) {
 // prefixActions returns actions that do the rewrite without running a regular
 // expression, if the path is a prefix and the target is text followed by the rest.
 func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) {
-	s, fold := l.shape, l.o.compat
+	s, fold := l.shape, l.o.foldsCase
 	if s == nil || to.query != "" || to.dropArgs {
 		return nil, false
 	}
@@ -139,7 +139,7 @@ func (l *location) prefixActions(to target) (actions []rewrite.Action, ok bool) 
 // lintCaptures warns about captures that lose or distort a part of the path.
 func (l *location) lintCaptures(to target) {
 	at := l.o.target.Origin()
-	if l.o.compat {
+	if l.o.notesQuirks {
 		l.Note(CodeDecodes, at, "the controller decodes captures, so %%2F becomes a slash; here they keep their escapes")
 	}
 	if rest, toEnd := l.expr.Rest(); rest > 0 && !strings.Contains(to.path+to.query, capture(rest)) {

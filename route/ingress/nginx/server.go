@@ -55,7 +55,7 @@ func keyOf(p *ingress.PathRule) pathKey { return pathKey{p.Path, p.Type == "Exac
 
 // wantsHTTPS reports whether o asks for the redirect to https on a host.
 func (o *object) wantsHTTPS(s *server) bool {
-	if o.compat {
+	if o.hostWideTLS {
 		return o.forceSSL || o.sslRedirect && (s.listed || s.certified || s.wildcard.isCertified())
 	}
 	return o.forceSSL || o.sslRedirect && o.hasTLS(s.name)
@@ -70,8 +70,8 @@ func (s *server) isCertified() bool { return s != nil && s.certified }
 // certify decides whether a redirect to https would lead anywhere. The controller always
 // has a default certificate, which another proxy may lack.
 func (s *server) certify() {
-	if o := s.securedBy; s.isSecured() && o.compat {
-		s.certified = o.refuses || o.hasCertificate != nil && o.hasCertificate(s.handshake())
+	if o := s.securedBy; s.isSecured() && o.hostWideTLS {
+		s.certified = o.assumesCertificate || o.hasCertificate != nil && o.hasCertificate(s.handshake())
 	}
 }
 
@@ -111,7 +111,7 @@ func newServers(objects []*object) servers {
 		s.wildcard = all.wildcardOf(s.name)
 		s.certify()
 		// The default location counts as a path of the oldest Ingress.
-		if o := s.owner; o != nil && o.compat && s.hasDefaultLocation() && !o.Omitted() && (o.useRegex || o.target != nil && o.target.Text != "/") {
+		if o := s.owner; o != nil && o.hostWideRegex && s.hasDefaultLocation() && !o.Omitted() && (o.useRegex || o.target != nil && o.target.Text != "/") {
 			s.regexBy = cmp.Or(s.regexBy, o)
 		}
 	}
@@ -141,19 +141,19 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 		if len(o.tls) > 0 && !o.rejected {
 			s.securedBy, s.listed = cmp.Or(s.securedBy, o), s.listed || s.name != "" && o.hasTLS(s.name)
 		}
-		if o.compat && (!o.rejected || o.serverSnippet != nil && o.serverSnippet.closes) {
+		if o.hostWideSnippet && (!o.rejected || o.serverSnippet != nil && o.serverSnippet.closes) {
 			s.addSnippet(o)
 		}
 		snippet := cmp.Or(s.snippet, o.serverSnippet)
-		if o.guardsHost || snippet != nil && (snippet.closes || !o.compat && (snippet.policies != nil || closeClauses(snippet.clauses) != nil)) {
+		if o.guardsHost || snippet != nil && (snippet.closes || !o.hostWideSnippet && (snippet.policies != nil || closeClauses(snippet.clauses) != nil)) {
 			s.guardedBy = cmp.Or(s.guardedBy, o)
 		}
 	}
 	if o.Omitted() {
 		return
 	}
-	s.www = s.www || o.www && !o.rejected && (o.compat || !o.Closed() && !s.guards(o))
-	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact" && !(o.compat && p.Default)
+	s.www = s.www || o.www && !o.rejected && (o.redirectsBeforeGuards || !o.Closed() && !s.guards(o))
+	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact" && !(o.oldestDefaultBackend && p.Default)
 	s.moves = s.moves || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves })
 	if s.paths[keyOf(p)] == nil {
 		s.paths[keyOf(p)] = p
@@ -176,10 +176,12 @@ func (s *server) addSnippet(o *object) {
 
 // hoists reports whether the clauses of o's server-snippet apply to the whole host. In
 // Strict they leave the paths of other Ingresses alone.
-func (s *server) hoists(o *object) bool { return o.compat || len(s.objects) == 1 }
+func (s *server) hoists(o *object) bool { return o.hostWideSnippet || len(s.objects) == 1 }
 
 // guards reports whether a login, or in Compat a guard of the host, covers o's paths.
-func (s *server) guards(o *object) bool { return o.needsLogin || o.compat && s.guardedBy != nil }
+func (s *server) guards(o *object) bool {
+	return o.needsLogin || o.hostWideGuards && s.guardedBy != nil
+}
 
 // snippetsOf returns the snippets that apply to o's paths, in the order they run.
 func (s *server) snippetsOf(o *object) (list []*script) {
@@ -225,7 +227,7 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 		return
 	}
 	s := all[dialect.HostKey(o.paths[first].Host)]
-	if o.compat {
+	if o.hostWideAliases {
 		// Every host gets the aliases, and nginx finds them first in alphabetical order.
 		for _, p := range o.paths {
 			if other := all[dialect.HostKey(p.Host)]; p.Host != "" && other.aliasedBy == nil && (other.name < s.name || s.aliasedBy != nil) {
@@ -256,7 +258,7 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 		}
 		return taken[alias] != s
 	})
-	if o.compat {
+	if o.hostWideTLS {
 		covers := s.certificate()
 		s.plainAliases = slices.DeleteFunc(slices.Clone(o.aliases), func(alias string) bool { return covers(alias) || all.wildcardOf(alias).isCertified() })
 	}

@@ -36,7 +36,7 @@ func (o *object) accepts(v value, set charset) bool {
 		o.Error(CodeValue, v.At(i), "the value has a line break or another control character, so it is ignored: remove the character")
 		return false
 	}
-	if i := set.outside(v.Raw); o.validate && i >= 0 {
+	if i := set.outside(v.Raw); o.validatesValues && i >= 0 {
 		o.Error(CodeValue, dialect.Advance(v.Origin(), i), "the controller rejects %q here, so the value is ignored: remove the character, or %v", v.Raw[i], ingress.Suggest(ingress.OptionStrict))
 		return false
 	}
@@ -47,7 +47,7 @@ func (o *object) accepts(v value, set charset) bool {
 // text, which is the part of v that it validates.
 func (o *object) dropsIngress(v value, text string, set charset) bool {
 	i := set.outside(text)
-	if !o.validate || i < 0 {
+	if !o.validatesValues || i < 0 {
 		return false
 	}
 	v.Text = text
@@ -69,7 +69,7 @@ const (
 
 // gatesSnippets reports whether snippets need the permission of the ConfigMap.
 func (o *object) gatesSnippets() bool {
-	return o.dropIn || o.validate && o.settings != nil && (o.refuses || o.forbidsSnippets())
+	return o.snippets == alwaysGated || o.snippets == gatedIfForbidden && o.forbidsSnippets()
 }
 
 // forbidsSnippets reports whether the ConfigMap rules snippets out in so many words, and
