@@ -6,7 +6,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
@@ -150,3 +152,43 @@ func (a area) not(source string) (area, bool) {
 	}
 	return area{route.Regex, "/", a.fold, expr}, ok && anchored && !regex.HasAlternatives(source)
 }
+
+// acmePath is the default of the controller's no-tls-redirect-locations and
+// no-auth-locations, which apply to the paths of an Ingress that begin with it.
+const acmePath = "/.well-known/acme-challenge"
+
+// normalize returns a path in the form in which paths are compared.
+func normalize(path string) string {
+	if regex.IsPlainPath(path) {
+		return path
+	}
+	return string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
+}
+
+func isPrefixShape(s *regex.Shape) bool {
+	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
+	return !s.Fold && regex.IsPlainPath(s.Prefix) && !twoSlashes && (s.Tail != regex.BoundaryTail || !s.End)
+}
+
+func pathType(s *regex.Shape) route.PathType {
+	switch {
+	case s.Tail == regex.NoTail && s.End:
+		return route.Exact
+	case s.Prefix == "/", s.Tail == regex.BoundaryTail, s.Tail == regex.SegmentTail, s.Tail == regex.SubpathTail:
+		return route.Prefix
+	}
+	return route.TextPrefix
+}
+
+// lazyMatch returns a function that matches expr. Most are never called, so it
+// compiles expr on first use.
+func lazyMatch(expr string) func(string) bool {
+	compile := sync.OnceValues(func() (*regexp.Regexp, error) { return regexp.Compile(expr) })
+	return func(path string) bool {
+		re, err := compile()
+		return err == nil && re.MatchString(path)
+	}
+}
+
+// nested reports whether one of two texts begins with the other.
+func nested(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }

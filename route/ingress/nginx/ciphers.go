@@ -5,6 +5,8 @@ package nginx
 import (
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // parseVersions returns the range of ssl-protocols, or TLS 1.2 to 1.3 if text names no version.
@@ -76,3 +78,10 @@ func parseCiphers(text string) (ids []uint16) {
 	}
 	return ids
 }
+
+// validIf returns a type of text.
+func validIf(name, want string, valid func(string) bool) *dialect.Type {
+	return dialect.Switch(name, want, func(text string) (on, ok bool) { return true, valid(text) })
+}
+
+var cipherList = validIf("list of ciphers", "one that includes AES-GCM, AES-CBC or ChaCha20 without DHE", func(s string) bool { return parseCiphers(s) != nil })

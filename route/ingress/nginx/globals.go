@@ -19,33 +19,11 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// globals are what all paths of one translation share.
-type globals struct {
-	dialect.Reader[*globals]
-	cluster *ingress.Cluster
-
-	defaultBackend *ingress.Backend
-	hsts           string
-	compression    []ingress.Compression
-	blockedWords   []string
-	// These scripts have only headers. http holds those of the keys that are not snippets.
-	http, server, location *script
-
-	retry *ingress.Retry // the default
-	lists map[extension][]string
-}
-
 const compressedTypes = `application/atom+xml application/javascript application/json application/rss+xml
 		application/vnd.ms-fontobject application/x-font-ttf application/x-javascript application/x-web-app-manifest+json
 		application/xhtml+xml application/xml font/opentype image/svg+xml image/x-icon text/css text/javascript text/plain text/x-component`
 
-// validIf returns a type of text.
-func validIf(name, want string, valid func(string) bool) *dialect.Type {
-	return dialect.Switch(name, want, func(text string) (on, ok bool) { return true, valid(text) })
-}
-
 var (
-	cipherList  = validIf("list of ciphers", "one that includes AES-GCM, AES-CBC or ChaCha20 without DHE", func(s string) bool { return parseCiphers(s) != nil })
 	versionList = validIf("list of TLS versions", "names such as TLSv1.2 TLSv1.3", func(s string) bool { _, _, ok := parseVersions(s); return ok })
 	expression  = validIf("regular expression", "one in RE2 syntax", func(s string) bool { _, err := regexp.Compile(s); return err == nil })
 	duration    = validIf("duration", "one such as 5s", func(s string) bool { _, err := time.ParseDuration(s); return err == nil })

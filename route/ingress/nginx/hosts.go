@@ -13,6 +13,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 // A plan is everything that was decided, ready to be written as entries.
@@ -371,4 +372,65 @@ func (h *host) hides(l *location) bool {
 	}
 	l.Outcome = class.Omitted
 	return true
+}
+
+// describe calls yield for each name of h.
+func (h *host) describe(yield func(Host)) {
+	s, out := h.s, h.s.handshake()
+	if h.www != nil {
+		yield(Host{Name: otherWWW(s.name), Source: out.Source, Secrets: out.Secrets})
+	}
+	for _, o := range s.objects {
+		if out.Ciphers == nil && !o.rejected {
+			out.Ciphers = o.ciphers
+		}
+		for _, p := range o.Policies {
+			if c, ok := p.Spec.(*policy.ClientCertificate); ok && p.Enforcer != nil && !slices.Contains(out.ClientCA, c.CA[0]) {
+				out.ClientCA = append(out.ClientCA, c.CA...)
+			}
+		}
+	}
+	for _, out.Name = range s.allAliases {
+		yield(out)
+	}
+	if out.Name = s.name; h.passthrough != nil {
+		out.Passthrough = new(h.passthrough.p.Backend)
+		for _, p := range h.passthrough.Policies {
+			if a, ok := p.Spec.(*policy.Access); ok {
+				out.access = append(out.access, a)
+			}
+		}
+	}
+	yield(out)
+}
+
+// choosePassthrough finds the location that gets the host's TLS connections. The
+// controller skips all guards for them, but here a guard that cannot be applied to a
+// connection keeps it from being passed on.
+func (h *host) choosePassthrough() {
+	i := slices.IndexFunc(h.leads, func(l *location) bool { return !l.o.rejected && slices.ContainsFunc(l.o.Policies, isPassthrough) })
+	if i < 0 || !h.leads[i].o.passesTLSThrough {
+		return
+	}
+	by, at := h.leads[i], rewrite.Origin{Key: passthroughKey}
+	i = slices.IndexFunc(h.locations, func(l *location) bool { return l.p.Path == "/" && !l.fallback })
+	if i < 0 || h.s.name == "" {
+		by.Warn(CodeNoEffect, at, "connections are passed only to the path / of a named host, so TLS ends at the proxy: add the host and that path")
+		return
+	}
+	root := h.locations[i]
+	needsRequest := func(p policy.Policy) bool {
+		a, ok := p.Spec.(*policy.Access)
+		return p.Required() && !isPassthrough(p) && !(ok && a.Basic == nil && a.External == nil && root.Policies.Covers(policy.List{p}))
+	}
+	for _, l := range h.locations {
+		if l.Closed() || slices.ContainsFunc(l.Policies, needsRequest) || slices.ContainsFunc(l.s.snippetsOf(l.o), (*script).withholds) {
+			by.Error(CodeAccess, at, "passthrough would skip a guard of this host, so TLS ends at the proxy: keep only source ranges, and the same on all paths")
+			by.Relate(l.Source)
+			return
+		}
+	}
+	if !root.p.Backend.Invalid {
+		h.passthrough = root
+	}
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
@@ -17,11 +16,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
-
-// acmePath is the default of the controller's no-tls-redirect-locations and
-// no-auth-locations, which apply to the paths of an Ingress that begin with it.
-const acmePath = "/.well-known/acme-challenge"
 
 var atPath = rewrite.Origin{Key: "path"}
 
@@ -153,14 +149,6 @@ func (l *location) setLiteral() {
 	}
 }
 
-// normalize returns a path in the form in which paths are compared.
-func normalize(path string) string {
-	if regex.IsPlainPath(path) {
-		return path
-	}
-	return string(escape.AppendNormal(nil, string(escape.AppendPath(nil, path)), true))
-}
-
 // checkPattern validates the path of l. Dispatch validates the host.
 func (l *location) checkPattern() *route.RouteError {
 	return judge.Pattern(route.Pattern{Path: l.pattern.Path, Type: l.pattern.Type}, l.o.cluster)
@@ -205,21 +193,6 @@ func prefixShape(expr *regex.Expr) *regex.Shape {
 		return nil
 	}
 	return &s
-}
-
-func isPrefixShape(s *regex.Shape) bool {
-	twoSlashes := strings.HasSuffix(s.Prefix, "/") && s.Tail != regex.NoTail && s.Tail != regex.AnyTail
-	return !s.Fold && regex.IsPlainPath(s.Prefix) && !twoSlashes && (s.Tail != regex.BoundaryTail || !s.End)
-}
-
-func pathType(s *regex.Shape) route.PathType {
-	switch {
-	case s.Tail == regex.NoTail && s.End:
-		return route.Exact
-	case s.Prefix == "/", s.Tail == regex.BoundaryTail, s.Tail == regex.SegmentTail, s.Tail == regex.SubpathTail:
-		return route.Prefix
-	}
-	return route.TextPrefix
 }
 
 // lintRegex warns if the expression matches other paths than it seems to.
@@ -285,4 +258,29 @@ func (l *location) covers(text string) bool {
 // toHTTPS reports whether requests over http are redirected to https.
 func (l *location) toHTTPS() bool {
 	return l.o.wantsHTTPS(l.s) && !dialect.HasListedPrefix(l.p.Path, l.o.plainPaths)
+}
+
+// placeCertificates puts the client certificates of l and of its host before its other
+// policies, so that an authentication service gets their headers.
+func (l *location) placeCertificates() {
+	var first policy.List
+	if i := slices.IndexFunc(l.Policies, isCertificate); i >= 0 {
+		first = policy.List{l.Policies[i]}
+	}
+	if p := l.s.clientCertificate; p != nil && (first == nil || p.Required() && first[0].String() != p.String()) {
+		first = append(first, *p)
+	}
+	if first == nil {
+		return
+	}
+	if l.staysBelow(acmePath) && dialect.HasListedPrefix(l.p.Path, l.o.plainPaths) { // challenges arrive over http
+		first = l.o.withPolicy(nil, &policy.Access{Withhold: (&policy.ClientCertificate{Headers: true}).HeaderNames()}, first[0])
+	}
+	l.Policies = append(first, slices.DeleteFunc(slices.Clone(l.Policies), isCertificate)...)
+}
+
+// A branch is a clause together with the paths of one location to which it applies.
+type branch struct {
+	clause
+	paths area
 }

@@ -3,7 +3,8 @@ package nginx
 // This file defines what the annotations of one Ingress are read into.
 
 import (
-	"github.com/readdress/readdress/internal/regex"
+	"strings"
+
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -13,26 +14,6 @@ import (
 const prefix = "nginx.ingress.kubernetes.io/"
 
 type value = dialect.Value
-
-// An env is what one translation depends on besides its Ingresses.
-type env struct {
-	cluster  *ingress.Cluster
-	settings settings // without the keys that globals has read; nil if there is no ConfigMap
-	globals  *globals
-	profile
-
-	hasCertificate func(Host) bool // may be nil
-}
-
-// quirk reports a behaviour of the controller that Strict does not have: with the given
-// severity in Compat, where it applies, and as a note in Strict.
-func (e env) quirk(r *dialect.Report, s ingress.Severity, code ingress.Code, at rewrite.Origin, compat, strict string) {
-	if e.notesQuirks {
-		r.Add(s, code, at, "%s; in Strict mode %s", compat, strict)
-	} else {
-		r.Note(code, at, "in Compat mode %s; here %s", compat, strict)
-	}
-}
 
 // warnIf returns the severity of a finding that needs action only in some cases.
 func warnIf(needsAction bool) ingress.Severity {
@@ -110,13 +91,6 @@ type setting struct {
 	target
 }
 
-// A hostSetting is a Host for the upstream, with the variables of a path.
-type hostSetting struct {
-	text string
-	at   rewrite.Origin
-	code ingress.Code // for an invalid host
-}
-
 // A canary says which requests go to a second backend.
 type canary struct {
 	header, value, pattern string
@@ -126,91 +100,24 @@ type canary struct {
 	weight, total          int
 }
 
-// A script is a snippet after translation.
-type script struct {
-	origin    rewrite.Origin
-	redirects []*redirectLine // in order; all precede the rules
-	rules     []rewrite.Rule
-	host      *hostSetting // of proxy_set_header Host
+type policyReader = dialect.PolicyReader
 
-	text        string      // as written
-	clauses     []clause    // in order; a snippet has either these or redirects
-	blocks      []*block    // of a server-snippet
-	policies    policy.List // of allow and deny
-	contentType string      // of default_type
-
-	request  []ingress.HeaderOp
-	hidden   []ingress.HeaderOp // of proxy_hide_header
-	response []ingress.HeaderOp
-
-	closes bool // a directive cannot be applied, and closes the paths
-	tests  bool // it has a rewrite directive, whose captures replace the path's
-	moves  bool // some rules run before the route is chosen
-	leaves bool // a rewrite sends some requests to another location
-	breaks bool // a rewrite skips the rest of the location for some requests
-	adds   bool // it has an add_header, so the server's are not inherited
-}
-
-// A matcher is the expression of a directive. The zero matcher matches all paths.
-type matcher struct {
-	expr    *regex.Expr
-	matches func(path string) bool
-	literal string // what every matching path begins with
-	exact   bool   // literal is the only matching path
-}
-
-// A redirectLine is a directive that redirects. If it applies to several paths
-// but not to all, a location takes the first of two forms that fits it.
-type redirectLine struct {
-	matcher
-	at     rewrite.Origin
-	to     *ingress.Redirect
-	branch string            // the expression of a route that gets those paths
-	onURL  *ingress.Redirect // a redirect that tests the URL itself
-}
-
-// redirectsAll reports whether s redirects every request.
-func (s *script) redirectsAll() bool {
-	return len(s.redirects) > 0 && s.redirects[len(s.redirects)-1].expr == nil
-}
-
-// redirectOf returns the first line of s that redirects path. s may be nil.
-func (s *script) redirectOf(path string) *redirectLine {
-	if s == nil {
-		return nil
-	}
-	for _, line := range s.redirects {
-		if line.expr == nil || line.matches(path) {
-			return line
+// secretsFor returns the Secret that spec.tls names for a host, or else all of them.
+func (o *object) secretsFor(host string) []string {
+	if o.secrets == nil {
+		o.secrets = make(map[string][]string)
+		for _, t := range o.tls {
+			own := strings.Fields(t.Secret) // empty for the default certificate
+			o.secrets[""] = append(o.secrets[""], own...)
+			for _, name := range t.Hosts {
+				if name = strings.ToLower(name); o.secrets[name] == nil {
+					o.secrets[name] = own
+				}
+			}
 		}
 	}
-	return nil
-}
-
-// area returns the paths that m matches.
-func (m matcher) area() area {
-	if m.expr == nil {
-		return everywhere
+	if list, ok := o.secrets[host]; ok {
+		return list
 	}
-	return searchArea(m.expr, false)
-}
-
-// ends reports whether the clauses of s answer every request.
-func (s *script) ends() bool { return len(s.clauses) > 0 && s.clauses[len(s.clauses)-1].isFinal() }
-
-// withholds reports whether a block or a fixed response keeps some requests from the
-// Service. s may be nil.
-func (s *script) withholds() bool {
-	return s != nil && (s.blocks != nil || closeClauses(s.clauses) != nil)
-}
-
-// ignore keeps only what s closes or withholds. s may be nil.
-func (s *script) ignore() {
-	if s == nil {
-		return
-	}
-	*s = script{origin: s.origin, text: s.text, closes: s.closes, policies: s.policies, clauses: closeClauses(s.clauses), blocks: s.blocks}
-	for _, b := range s.blocks {
-		b.clauses = closeClauses(b.clauses)
-	}
+	return o.secrets[""]
 }

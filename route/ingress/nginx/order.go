@@ -14,16 +14,6 @@ import (
 // longerFirst is the order in which the controller writes the paths of a host.
 func longerFirst(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(b, a)) }
 
-// The kinds of locations, in the order in which they are tried.
-const (
-	serverGroup = iota
-	exactGroup
-	preferredGroup // blocks with ^~
-	searchedGroup  // blocks with an expression
-	prefixGroup    // and the expressions of Ingresses
-	defaultGroup
-)
-
 // compare orders exact paths first, default backends last, and the others by
 // length. A prefix in disguise counts as the prefix that it is.
 func compare(a, b *location) int {

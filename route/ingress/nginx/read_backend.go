@@ -3,7 +3,6 @@ package nginx
 // This file reads the annotations about the connection to the upstream.
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -97,20 +96,4 @@ func readCiphers(o *object, v value) {
 	} else if o.ciphers = parseCiphers(v.Text); o.ciphers == nil {
 		o.Warn(CodeValue, v.Origin(), "all ciphers of this list are unsupported, so it is ignored: write %s", cipherList.Want).Nature = ingress.Unsupported
 	}
-}
-
-// backend returns b with the settings of l, for requests with the given condition on their scheme.
-func (l *location) backend(b ingress.Backend, scheme string) ingress.Backend {
-	o, tls := l.o, l.o
-	if b.Scheme, b.Protocol, b.Balance = o.scheme, o.protocol, o.balance; o.autoScheme && scheme == "https" {
-		b.Scheme = scheme
-	}
-	if o.unverifiedUpstreams && b.Scheme == "https" {
-		if o.caSecret == "" && !o.globals.Get("proxy-ssl-location-only").Bool() {
-			tls = cmp.Or(l.s.upstreamTLS, o)
-		}
-		b.SkipVerify = !tls.verify
-	}
-	b.CASecret, b.SNI = strings.TrimPrefix(tls.caSecret, o.Source.Namespace+"/"), tls.sni
-	return b
 }

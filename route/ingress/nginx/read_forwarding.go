@@ -4,7 +4,6 @@ package nginx
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,24 +13,6 @@ import (
 
 // byDefault records that o has a setting only because the controller has it by default.
 func (o *object) byDefault(setting string) { o.defaults = o.globals.extend(o.defaults, setting) }
-
-// An extension is a list that extend has returned, and one more name.
-type extension struct {
-	list *string
-	name string
-}
-
-// extend is append for the few different lists of defaults, which all entries share.
-func (g *globals) extend(list []string, name string) []string {
-	key := extension{name: name}
-	if len(list) > 0 {
-		key.list = &list[0]
-	}
-	if g.lists[key] == nil {
-		g.lists[key] = slices.Clip(append(list, name))
-	}
-	return g.lists[key]
-}
 
 func readRetry(o *object, _ value) {
 	if o.Retry = o.NextUpstream(); o.Retry == nil && o.forwardingDefaults {

@@ -18,8 +18,6 @@ import (
 
 // This file reads guards and limits.
 
-type policyReader = dialect.PolicyReader
-
 // ownerOf returns the Ingress that p reads, or an empty one if the table is used alone.
 func ownerOf(p *policyReader) *object {
 	if o, ok := p.Owner.(*object); ok {

@@ -279,3 +279,22 @@ func (s *server) defaultBackend() *ingress.PathRule {
 	}
 	return nil
 }
+
+// handshake returns the name of s and where its certificate comes from.
+func (s *server) handshake() Host {
+	if !s.isSecured() {
+		return Host{Name: s.name}
+	}
+	return Host{Name: s.name, Source: s.securedBy.Source, Secrets: s.securedBy.secretsFor(s.name)}
+}
+
+// addCertificate makes the oldest client certificate that is enforced the host's.
+func (s *server) addCertificate(o *object) {
+	switch i := slices.IndexFunc(o.Policies, isCertificate); {
+	case i < 0 || !o.hostWideCertificate:
+	case s.clientCertificate == nil:
+		s.clientCertificate = new(o.Policies[i])
+	case s.clientCertificate.String() != o.Policies[i].String():
+		o.Warn(CodeAccess, rewrite.Origin{Key: certificateKey}, "the controller uses only the oldest auth-tls settings of %.64s, but here clients of this Ingress have to satisfy both: make them the same", s.name)
+	}
+}

@@ -15,21 +15,6 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
-// A condition selects requests by anything but their path. The zero condition selects all.
-type condition struct {
-	when route.Conditions
-	host func(name string) bool // selects among the names of the host
-	// spared, if set, has the only methods that are not selected. A route cannot say
-	// that, so when lists the other usual methods.
-	spared []string
-	unsure bool // the test is approximate, so only a refusal applies to them
-}
-
-func (c *condition) always() bool { return c.host == nil && c.when.Key() == route.Conditions{}.Key() }
-
-// screens reports whether c may test a credential, so that even a redirect is a guard.
-func (c *condition) screens() bool { return c.host == nil && len(c.when.Headers)+len(c.when.Query) > 0 }
-
 // A comparison is what stands between the parentheses of an if.
 type comparison struct {
 	variable, operand    string

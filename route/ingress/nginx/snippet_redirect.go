@@ -106,14 +106,6 @@ func (r *snippetReader) addRedirect(d snippet.Directive, line *redirectLine) {
 	}
 }
 
-// unreachable reports d if an earlier directive answers every request.
-func (r *snippetReader) unreachable(d snippet.Directive) bool {
-	if r.ends() {
-		r.o.Warn(CodeRedirectWins, r.at, "%s is never reached, because an earlier directive answers every request: remove one of the two", d)
-	}
-	return r.ends()
-}
-
 // urlPattern returns an expression and a template that do to a whole URL what
 // e and to do to its path. The groups are the authority without the port, the
 // path, those of e, and the query.

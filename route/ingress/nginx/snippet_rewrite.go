@@ -5,61 +5,14 @@ package nginx
 // of the one before. The directives are reordered so that this makes no difference.
 
 import (
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
-
-// A snippetReader translates one snippet, or one of its blocks.
-type snippetReader struct {
-	*script
-	o        *object
-	server   bool           // it is a server-snippet
-	at       rewrite.Origin // of the current directive
-	lines    []*rewriteLine // that do not redirect
-	expanded int            // bytes of header values that each path expands
-
-	report     *dialect.Report // of the Ingress, or of the block
-	outer      *snippetReader  // nil outside a block
-	inside     string          // "if", "location" or ""
-	captures   *regex.Expr     // the block's test of the path, or nil
-	withQuery  bool            // it is a test of $request_uri
-	access     accessList
-	structured bool // there is a block or a fixed response
-	chained    bool // a rewrite has changed the path that later directives see
-	varies     bool // an if has rewrites
-}
-
-// fail reports that the current directive, of class c, cannot be applied.
-func (r *snippetReader) fail(c class.Class, code ingress.Code, format string, args ...any) *ingress.Problem {
-	r.closes = r.closes || c.Outcome() == class.Closed
-	return r.report.Fail(c, code, r.at, format, args...)
-}
-
-// decline is like fail for a directive that nginx accepts.
-func (r *snippetReader) decline(c class.Class, code ingress.Code, format string, args ...any) {
-	r.fail(c, code, format, args...).Nature = ingress.Unsupported
-}
-
-// A rewriteLine is a rewrite directive.
-type rewriteLine struct {
-	matcher
-	at   rewrite.Origin
-	to   target
-	flag string
-	hook rewrite.Hook
-	ends bool // if it matches, nginx skips the lines after it
-	// leaks is set if a line that nginx would skip can match its result.
-	leaks bool
-}
 
 func newMatcher(expr *regex.Expr) matcher {
 	m := matcher{expr: expr, matches: lazyMatch(expr.String())}
@@ -73,19 +26,6 @@ func newMatcher(expr *regex.Expr) matcher {
 	}
 	return m
 }
-
-// lazyMatch returns a function that matches expr. Most are never called, so it
-// compiles expr on first use.
-func lazyMatch(expr string) func(string) bool {
-	compile := sync.OnceValues(func() (*regexp.Regexp, error) { return regexp.Compile(expr) })
-	return func(path string) bool {
-		re, err := compile()
-		return err == nil && re.MatchString(path)
-	}
-}
-
-// nested reports whether one of two texts begins with the other.
-func nested(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }
 
 // overlaps reports whether both lines may match one path.
 func (l *rewriteLine) overlaps(m *rewriteLine) bool {
