@@ -19,18 +19,26 @@ import (
 // where a broader route leads to its Service: an alias of its host, a host that its
 // wildcard covers, and the unknown hosts of a default backend.
 //
-// others are entries outside the table whose paths are to be protected too, as those of
-// t.Outside are. site.Join prefers another table's entry to its closed copy.
+// others are the entries of other tables, whose paths are protected after those of t and of
+// t.Outside. site.Join prefers another table's entry to its closed copy.
 //
 // A Dispatcher and the translators of this module do this already, unless
 // Cluster.DeferProtection is set. c may be nil.
 func (t *Translation) Protect(others []Entry, c *Cluster) {
-	if !hasProtected(t.Entries) && !hasProtected(t.Outside) && !hasProtected(others) {
+	// The order matters: an open path of another table must not undo what protects this one.
+	t.protect(t.Outside, c)
+	if len(others) > 0 {
+		t.protect(others, c)
+	}
+}
+
+func (t *Translation) protect(others []Entry, c *Cluster) {
+	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
 	}
 	p := protector{options: c.table(), guards: make(map[guardKey][]*candidate)}
 	own, byName := groupByHost(t.Entries)
-	foreign, _ := groupByHost(slices.Concat(others, t.Outside))
+	foreign, _ := groupByHost(others)
 	p.indexGuards(slices.Concat(own, foreign))
 	findAliases(t.Entries, byName)
 	var added []Entry

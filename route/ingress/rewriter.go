@@ -32,8 +32,8 @@ type Rewriter interface {
 type Translation struct {
 	Entries  []Entry
 	Problems []Problem
-	// Outside are guarded paths that are in no table, closed with [CodeDropped] or [CodeUnmatched].
-	// [Translation.Protect] keeps the Entries from serving them.
+	// Outside are guarded paths that [Translation.Protect] keeps the Entries from serving. Those
+	// that are in no table at all are closed with [CodeDropped] or [CodeUnmatched].
 	Outside []Entry `json:",omitzero"`
 }
 

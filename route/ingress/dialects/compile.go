@@ -77,12 +77,12 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
 	entries, last := l.cutDefaultServer(ingresses.Entries)
-	config.Ingresses, ingressProblems = l.compile(entries)
+	config.Ingresses, ingressProblems = l.compile(entries, nil)
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
-	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries)
+	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside)
 	parts := []*site.Site{config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies}
 	if last != nil {
-		s, problems := l.compile(last)
+		s, problems := l.compile(last, entries) // they come from one controller
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
 	config.Site = site.Join(parts...)
@@ -190,8 +190,8 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 	return slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port && p.AppProtocol == "kubernetes.io/h2c" })
 }
 
-func (l *loader) compile(entries []ingress.Entry) (*site.Site, []ingress.Problem) {
-	t := l.finish(entries, nil, &l.cluster)
+func (l *loader) compile(entries, outside []ingress.Entry) (*site.Site, []ingress.Problem) {
+	t := l.finish(entries, outside, &l.cluster)
 	s, problems := site.New(t.Entries, &site.Options{Cluster: &l.cluster, Input: l.opts.input()})
 	return s, append(t.Problems, problems...)
 }

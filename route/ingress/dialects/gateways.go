@@ -52,7 +52,11 @@ func (l *loader) gatewayOptions() *gateway.Options {
 }
 
 func (l *loader) compileGateways(attached []gateway.AttachedGateway) (gateways []CompiledGateway, problems []ingress.Problem) {
-	c, reported := l.gatewayCluster(), make(map[ingress.Source]bool)
+	type finding struct {
+		code            ingress.Code
+		source, related ingress.Source
+	}
+	c, reported := l.gatewayCluster(), make(map[finding]bool)
 	for _, g := range attached {
 		sites := make([]*site.Site, len(g.Listeners))
 		for i := range g.Listeners {
@@ -60,10 +64,10 @@ func (l *loader) compileGateways(attached []gateway.AttachedGateway) (gateways [
 			t := l.finish(listener.Entries, listener.Outside, c)
 			var found []ingress.Problem
 			sites[i], found = site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
-			listener.Entries, problems = t.Entries, append(problems, t.Problems...)
-			for _, p := range found {
-				if !reported[p.Source] { // a route can have several listeners
-					problems, reported[p.Source] = append(problems, p), true
+			listener.Entries = t.Entries
+			for _, p := range append(t.Problems, found...) {
+				if key := (finding{p.Code, p.Source, cmp.Or(p.Related...)}); !reported[key] { // a route can have several listeners
+					problems, reported[key] = append(problems, p), true
 				}
 			}
 		}

@@ -1,0 +1,79 @@
+package dialects_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/policy"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+const (
+	threeListeners = `{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: g}, spec: {gatewayClassName: c, listeners: [
+  {name: http, port: 80, protocol: HTTP}, {name: other, port: 8080, protocol: HTTP},
+  {name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: c}]}}]}}`
+	allowList  = `{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: ip}, spec: {ipAllowList: {sourceRange: [192.0.2.1/32]}}}`
+	useFilter  = `{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: ip}}`
+	adminProxy = `{apiVersion: projectcontour.io/v1, kind: HTTPProxy, metadata: {name: admin}, spec: {virtualhost: {fqdn: a.example}, routes: [
+  {conditions: [{prefix: /admin}], services: [{name: app, port: 80}], ipAllowPolicy: [{cidr: 10.0.0.0/8, source: Peer}]}]}}`
+)
+
+func routeToApp(name, listener, hosts, path, filters string) string {
+	return fmt.Sprintf(`{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: %s}, spec: {
+  parentRefs: [{name: g, sectionName: %q}], hostnames: [%s],
+  rules: [{matches: [{path: {value: %s}}], filters: [%s], backendRefs: [{name: app, port: 80}]}]}}`, name, listener, hosts, path, filters)
+}
+
+func ingressToApp(annotation, path, pathType string) string {
+	return fmt.Sprintf(`{kind: Ingress, metadata: {name: web, annotations: {nginx.ingress.kubernetes.io/%s}}, spec: {ingressClassName: nginx, rules: [
+  {host: a.example, http: {paths: [{path: %s, pathType: %s, backend: {service: {name: app, port: {number: 80}}}}]}}]}}`, annotation, path, pathType)
+}
+
+func admitAll(policy.Spec, *ingress.Cluster) (any, error) { return struct{}{}, nil }
+
+func TestAnotherTableUndoesNoProtection(t *testing.T) {
+	everything := routeToApp("all", "http", "", "/", "")
+	for _, c := range []struct {
+		name, host, path string
+		dropIn           bool
+		objects          []string
+	}{
+		{"an open path within its own guard", "b.example", "/admin/pub", false, []string{
+			everything, routeToApp("secret", "https", `"*.example"`, "/admin/pub", useFilter),
+			ingressToApp(`server-snippet: "location /admin { deny all; }"`, "/admin/pub", "Exact"),
+		}},
+		{"a broader guard", "a.example", "/admin/secret", false, []string{
+			everything, routeToApp("secret", "typo", "a.example", "/admin/secret", useFilter), adminProxy,
+		}},
+		{"an open path behind the default backend", "unknown.test", "/admin/pub", true, []string{
+			routeToApp("admin", "http", "a.example", "/admin", useFilter), routeToApp("pub", "http", "a.example", "/admin/pub", ""),
+			ingressToApp(`allowlist-source-range: 10.0.0.0/8`, "/", "Prefix"),
+		}},
+	} {
+		opts := &dialects.Options{Enforce: admitAll}
+		if c.dropIn {
+			opts.DropIn, opts.DefaultBackend = true, ingress.Service{Namespace: "default", Name: "app", Port: 80}
+		}
+		s, _ := dialects.Load(read(t, append(c.objects, threeListeners, allowList)...), nil, opts)
+		var d site.Decision
+		s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: c.host, Path: c.path}}, nil)
+		assert.Equal(t, ingress.CodeBypass, d.Route.Entry.Closed, c.name)
+	}
+}
+
+func TestDetourIsReportedOnceForAllListeners(t *testing.T) {
+	set := read(t, threeListeners, routeToApp("all", "", "", "/", ""), adminProxy)
+	_, problems := dialects.Load(set, nil, &dialects.Options{Enforce: admitAll})
+	reported := 0
+	for _, p := range problems {
+		if p.Code == ingress.CodeBypass {
+			reported++
+		}
+	}
+	assert.Equal(t, 1, reported, problems)
+}
