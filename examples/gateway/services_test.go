@@ -216,7 +216,7 @@ func TestUnresolvedShare(t *testing.T) {
 	t.Parallel()
 	manifest := strings.Replace(weighted(`{"svc": {"v1": 70, "v2": 30}}`), "number: 80", "name: web", 1)
 	g := start(t, manifest, "v1") // only a number would do for v2
-	g.expectLog(t, `m.yaml:6:67: error: Ingress default/test rules[0].paths[0]: `+weightKey+` at offset 19: unresolved-port: port "web" of Service v2 is not known: write its number: requests are answered with 500`)
+	g.expectLog(t, `m.yaml:6:67: error: Ingress default/test rules[0].paths[0]: `+weightKey+` at offset 19: unresolved-port: port "web" of Service v2 is not known: requests are answered with 500; write its number`)
 	var order []string
 	failures := 0
 	for range 10 {

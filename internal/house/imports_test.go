@@ -164,7 +164,7 @@ var importRules = []importRule{
 	{
 		pkg:    "route/ingress/dialects",
 		module: []string{"internal/controllers", "internal/hostname", "rewrite", "route", "route/ingress/..."},
-		deny:   append([]string{"route/ingress/sitehttp"}, effects...),
+		deny:   append([]string{"route/ingress/sitehttp"}, effectsButTime...),
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},
 	{

@@ -37,6 +37,8 @@ const (
 	Overlaid
 	// PCRE marks expressions that the controller reads as PCRE.
 	PCRE
+	// Directive marks problems with one directive of a snippet, and not with having a snippet.
+	Directive
 )
 
 // Has reports whether a code has a trait.

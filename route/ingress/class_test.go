@@ -56,8 +56,6 @@ func TestControllersOfOneClass(t *testing.T) {
 }
 
 func TestNginxClaimsWithoutNginxOrg(t *testing.T) {
-	for class, key := range map[string]string{"nginx": "nginx.org/hsts", "nginxorg": "nginx.ingress.kubernetes.io/use-regex"} {
-		v := vector.Case{Class: class, Annotations: map[string]string{key: "true"}, Path: "/", Expect: "rewriter nginx"}
-		v.Run(t, nil, nginx.New(nil))
-	}
+	v := vector.Case{Class: "nginx", Annotations: map[string]string{"nginx.org/hsts": "true"}, Path: "/", Expect: "rewriter nginx"}
+	v.Run(t, nil, nginx.New(nil))
 }

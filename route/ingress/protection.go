@@ -29,6 +29,11 @@ const (
 	Restricted
 )
 
+// String returns the name of the constant.
+func (p Protection) String() string {
+	return nameOf(p, "Protection", "Unprotected", "PartlyInvalid", "AllInvalid", "ClosedForCause", "Restricted")
+}
+
 // Protection returns the level of e.
 func (e *Entry) Protection() Protection {
 	switch {

@@ -99,7 +99,7 @@ var entrySettings = []setting[Entry]{
 	{name: SettingResponseTemplates, fields: "ResponseTemplates", scope: answered,
 		describe: func(e *Entry) string { return describeEach(e.ResponseTemplates, HeaderTemplate.String) },
 		check:    func(c *compiler, e *Entry) { c.checkTemplates("ResponseTemplates", e.ResponseTemplates) }},
-	{name: SettingFixedResponse, fields: "Response", check: (*compiler).checkResponse,
+	{name: SettingFixedResponse, fields: "Response", scope: answered, check: (*compiler).checkResponse,
 		describe: func(e *Entry) string { return e.Response.String() }},
 	{name: SettingVerbatim, fields: "Verbatim",
 		describe: func(e *Entry) string { return describeVerbatim(e.Verbatim) }},

@@ -185,7 +185,8 @@ type Problem struct {
 	// Missing, unless it is zero, is the object that was looked for and not found. The Name of a
 	// Traefik Middleware can be a reference such as namespace-name@provider, without a Namespace.
 	Missing ObjectRef `json:",omitzero"`
-	// Status, unless it is 0, is what requests are answered with because of the problem.
+	// Status, unless it is 0, is what the requests that meet the problem are answered with. For
+	// one of several backends, those are its share.
 	Status int `json:",omitzero"`
 }
 

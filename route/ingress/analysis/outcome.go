@@ -90,7 +90,8 @@ func settingsOf(e *ingress.Entry) [][]ingress.Setting {
 
 // byEffect reports whether a setting is compared by its effect, and not by its text.
 func byEffect(s ingress.Setting) bool {
-	return s.Name == ingress.SettingRequestHeaders || s.Name == ingress.SettingResponseHeaders || s.Name == ingress.SettingCORS
+	return s.Name == ingress.SettingRequestHeaders || s.Name == ingress.SettingResponseHeaders || s.Name == ingress.SettingCORS ||
+		s.Name == ingress.SettingFixedResponse
 }
 
 func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {

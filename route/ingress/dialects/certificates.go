@@ -16,7 +16,8 @@ type Certificate struct {
 }
 
 // Certificates returns the certificates in order of precedence. A host gets the first that is
-// offered for it: that of its oldest Ingress, or else that of its oldest HTTPProxy.
+// offered for it: that of its oldest Ingress, or else that of its oldest HTTPProxy. An object
+// without a creation time counts as the oldest.
 func (o *Objects) Certificates() []Certificate {
 	type offer struct {
 		Certificate
@@ -29,7 +30,7 @@ func (o *Objects) Certificates() []Certificate {
 		}
 	}
 	for _, p := range o.HTTPProxies {
-		if p != nil && p.VirtualHost != nil && p.VirtualHost.TLS != nil {
+		if p != nil && p.VirtualHost != nil && p.VirtualHost.TLS != nil && p.VirtualHost.TLS.SecretName != "" {
 			of := ingress.Source{Kind: "HTTPProxy", Namespace: cmp.Or(p.Namespace, "default"), Name: p.Name}.Object()
 			proxies = append(proxies, offer{Certificate{of, []string{p.VirtualHost.FQDN}, p.VirtualHost.TLS.SecretName}, p.Created})
 		}

@@ -50,8 +50,9 @@ type portJSON struct {
 	TargetPort                  jsonread.Value
 }
 
+// isTCP also accepts a protocol that Kubernetes does not have, which is a placeholder in a source.
 func (p portJSON) isTCP() bool {
-	return cmp.Or(p.Protocol, "TCP") == "TCP" && 0 < p.Port && p.Port <= 65535
+	return p.Protocol != "UDP" && p.Protocol != "SCTP" && 0 < p.Port && p.Port <= 65535
 }
 
 func targetPorts(all []portJSON) (targets []ingress.ServicePort) {
@@ -82,18 +83,19 @@ func (s *Service) UnmarshalJSON(data []byte) error {
 		Metadata metadataJSON
 		Spec     struct {
 			Type, ExternalName string
-			IPFamilies         []string
+			IPFamilies         jsonread.Value // text in a source that is not rendered
 			Ports              []portJSON
 		}
 	}
 	if err := jsonread.Unmarshal(data, &m); err != nil {
 		return fmt.Errorf("endpoints: %w", err)
 	}
+	families := m.Spec.IPFamilies.Items()
 	*s = Service{
 		Namespace: cmp.Or(m.Metadata.Namespace, "default"),
 		Name:      m.Metadata.Name,
 		Info:      ingress.ServiceInfo{Ports: tcpPorts(m.Spec.Ports), Annotations: m.Metadata.Annotations},
-		IPv6:      cmp.Or(m.Spec.IPFamilies...) == "IPv6",
+		IPv6:      len(families) > 0 && families[0].Text() == "IPv6",
 		Targets:   targetPorts(m.Spec.Ports),
 	}
 	if m.Spec.Type == "ExternalName" {

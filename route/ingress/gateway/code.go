@@ -76,11 +76,11 @@ const (
 const (
 	// CodeUnsayable: an entry cannot be expressed as an HTTPRoute and is omitted.
 	// Fix: use an extension of your Gateway implementation.
-	CodeUnsayable ingress.Code = "gateway-unsayable"
+	CodeUnsayable ingress.Code = "gateway-unsayable" // traits: Unsupported
 	// CodeApproximate: the HTTPRoute behaves slightly differently from the entry.
 	// Fix: edit it by hand if the difference in the message matters.
-	CodeApproximate ingress.Code = "gateway-approximate"
+	CodeApproximate ingress.Code = "gateway-approximate" // traits: Unsupported
 	// CodeElsewhere: a setting, such as a backend's CA, does not belong in an
 	// HTTPRoute. Fix: configure it in the object named in the message.
-	CodeElsewhere ingress.Code = "gateway-elsewhere"
+	CodeElsewhere ingress.Code = "gateway-elsewhere" // traits: Unsupported
 )

@@ -55,9 +55,9 @@ func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
 
 // middleware adds the effect of a Middleware to that of the filters before it.
 func (f *filters) middleware(at field, name string) {
-	if dialect.Digest(f.t.c, ingress.ObjectRef{Group: traefikGroup, Kind: "Middleware", Namespace: at.Source.Namespace, Name: name}) == "" {
+	if ref := (ingress.ObjectRef{Group: traefikGroup, Kind: "Middleware", Namespace: at.Source.Namespace, Name: name}); dialect.Digest(f.t.c, ref) == "" {
 		at.Record(at.origin(), "Middleware", name, false)
-		at.badFilter("Middleware %s was not found in the route's namespace: provide it, or %v", name, dialect.Handle("Middleware"))
+		at.badFilter("Middleware %s was not found in the route's namespace: provide it, or %v", name, dialect.Handle("Middleware")).Missing = ref
 		return
 	}
 	entries := f.translateMiddleware(at, name)

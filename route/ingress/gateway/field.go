@@ -41,8 +41,8 @@ func (f field) badMatch(format string, args ...any) {
 }
 
 // badFilter closes the rule or backend, because the API forbids skipping a filter.
-func (f field) badFilter(format string, args ...any) {
-	f.Fail(class.Rewrite, CodeFilter, f.origin(), format, args...)
+func (f field) badFilter(format string, args ...any) *ingress.Problem {
+	return f.Fail(class.Rewrite, CodeFilter, f.origin(), format, args...)
 }
 
 // badValue reports a setting that the API server rejects and that a rule can do without.

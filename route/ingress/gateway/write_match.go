@@ -39,7 +39,7 @@ func (d *draft) namespace() string { return cmp.Or(d.Source.Namespace, "default"
 // failAt records why the entry is left out.
 func (d *draft) failAt(at rewrite.Origin, format string, args ...any) {
 	detail := "the entry cannot be expressed as an HTTPRoute and is left out: " + fmt.Sprintf(format, args...)
-	d.failure = cmp.Or(d.failure, &ingress.Problem{Code: CodeUnsayable, Source: d.Source, Origin: at, Detail: detail, Remedy: dialect.RemedyIn(args)})
+	d.failure = cmp.Or(d.failure, &ingress.Problem{Code: CodeUnsayable, Nature: ingress.Unsupported, Source: d.Source, Origin: at, Detail: detail, Remedy: dialect.RemedyIn(args)})
 }
 
 func (d *draft) fail(format string, args ...any) { d.failAt(rewrite.Origin{}, format, args...) }
@@ -53,7 +53,7 @@ func (d *draft) check(err error) bool {
 }
 
 func (d *draft) warn(code ingress.Code, format string, args ...any) {
-	d.warnings = append(d.warnings, ingress.Problem{Severity: ingress.Warning, Code: code, Source: d.Source, Detail: fmt.Sprintf(format, args...)})
+	d.warnings = append(d.warnings, ingress.Problem{Severity: ingress.Warning, Code: code, Nature: code.Nature(), Source: d.Source, Detail: fmt.Sprintf(format, args...)})
 }
 
 // match returns the entry's match, without a method.

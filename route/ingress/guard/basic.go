@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
@@ -53,14 +54,24 @@ func (b *basic) check(r *http.Request) verdict {
 
 func (g *Guard) newBasic(spec *policy.BasicAuth, c *ingress.Cluster) (*basic, error) {
 	b := &basic{BasicAuth: spec, verifier: g.passwords, users: make(map[string]*account)}
-	data, err := g.secret(spec.Secret, c)
-	if err == nil {
-		err = b.readUsers(data, g.opts.ParseHash)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("the Secret %.128q: %w", spec.Secret, err)
+	if err := g.readSecret(spec.Secret, c, func(data map[string][]byte) error { return b.readUsers(data, g.opts.ParseHash) }); err != nil {
+		return nil, err
 	}
 	return b, nil
+}
+
+// readSecret passes the data of a Secret to read, and adds its name to an error.
+func (g *Guard) readSecret(s policy.Secret, c *ingress.Cluster, read func(data map[string][]byte) error) error {
+	data, err := g.secret(s, c)
+	if err == nil {
+		if err = read(data); err != nil && len(data) == 0 {
+			err = &cause.Missing{Ref: cause.Ref{Kind: "Secret", Namespace: s.Namespace, Name: s.Name}, Err: err}
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("the Secret %.128q: %w", s, err)
+	}
+	return nil
 }
 
 // secret returns the data of a Secret. Neither its errors nor those of readUsers quote

@@ -52,12 +52,8 @@ func (g *Guard) certificate(spec *policy.ClientCertificate, cluster *ingress.Clu
 	}
 	c := &certificate{ClientCertificate: spec, roots: x509.NewCertPool(), subject: regexp.MustCompile(spec.Subject), checked: g.chains}
 	for _, name := range spec.CA {
-		data, err := g.secret(name, cluster)
-		if err == nil {
-			err = c.trust(data["ca.crt"], data["ca.crl"])
-		}
-		if err != nil {
-			return nil, fmt.Errorf("the Secret %.128q: %w", name, err)
+		if err := g.readSecret(name, cluster, func(data map[string][]byte) error { return c.trust(data["ca.crt"], data["ca.crl"]) }); err != nil {
+			return nil, err
 		}
 	}
 	return func(route *site.Route, next http.Handler) http.Handler {

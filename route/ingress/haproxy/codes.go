@@ -52,7 +52,7 @@ const (
 	// CodeSnippet: a snippet directive is not applied. If it is unknown, or can reject,
 	// answer or rewrite requests, the path answers 500. Fix: use annotations, or
 	// implement it in the proxy and list it in Options.Handled.
-	CodeSnippet ingress.Code = "haproxy-snippet"
+	CodeSnippet ingress.Code = "haproxy-snippet" // traits: Directive
 	// CodeRefused: an annotation that changes routing, such as redirect-from-regex, is
 	// not supported. Fix: use explicit hosts, paths or redirects, or implement it in
 	// the proxy.

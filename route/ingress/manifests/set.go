@@ -5,6 +5,7 @@ package manifests
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"path"
@@ -82,8 +83,8 @@ func (s *Set) add(o *Object) {
 	}
 	before := len(s.Problems)
 	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
-		if v := new(endpoints.Service); o.Ref.Kind == "Service" && o.Decode(v) == nil {
-			o.value = v // its ports spare each route to it a second error
+		if o.Ref.Kind == "Service" {
+			o.keepPorts()
 		}
 		for i := before; i < len(s.Problems) && s.Survey && !isKnown(o.Ref); i++ {
 			s.Problems[i].Severity = ingress.Note // it would not have been read anyway
@@ -119,6 +120,14 @@ func (s *Set) reportDuplicate(o, first *Object) {
 		fix += ", or check the folders separately if they are for different clusters"
 	}
 	s.report(severity, CodeDuplicate, o, nil, "it is already defined at %v: %s", first.Position(), fix)
+}
+
+// keepPorts decodes the spec of a rejected Service, which spares each route to it a second error.
+func (o *Object) keepPorts() {
+	var whole struct{ Spec json.RawMessage }
+	if v := new(endpoints.Service); o.Decode(&whole) == nil && v.UnmarshalJSON(fmt.Appendf(nil, `{"spec": %s}`, whole.Spec)) == nil {
+		o.value = v
+	}
 }
 
 // repeats reports whether o is no route, and means the same to routes as first does.

@@ -197,7 +197,9 @@ func (s *Set) Attribute(p Problem) Problem {
 func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 	refusal, _ := errors.AsType[*gateway.ParentError](p.Err)
 	switch {
-	case o.lines[p.Position.Line] && p.Remedy == nil, o.lines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)):
+	case o.lines[p.Position.Line] && isAboutValue(p),
+		o.lines != nil && (o.JSON == nil || p.Code == ingress.CodeDropped || quotesPlaceholder(p)),
+		p.Code == ingress.CodeUnmatched && o.lines[o.Locate("spec.ingressClassName").Line]:
 		return o.variables
 	case p.Code == CodeDuplicate:
 		if first := s.objectAt(s.byRef[identity(o.Ref)].Position()); first != nil && first.listedBy != o.listedBy {
@@ -220,6 +222,12 @@ func (s *Set) gapBehind(o *surveyed, p Problem) *gap {
 		return cmp.Or(s.hides(p.Missing.Kind, p.Missing.Name, o.movedBy), o.patchedBy)
 	}
 	return nil
+}
+
+// isAboutValue reports whether another value could end p. A setting that needs an option of
+// the program needs it with any value.
+func isAboutValue(p Problem) bool {
+	return p.Remedy == nil || p.Nature == ingress.Mistake || traits.Has(p.Code, traits.Directive)
 }
 
 // quotesPlaceholder reports whether p is about a reference that has a placeholder.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cost"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -152,4 +153,28 @@ func FuzzSurvey(f *testing.F) {
 			set.Affects(p, rewrite.URL{Host: "h.example", Path: "/"}, nil)
 		}
 	})
+}
+
+func TestProblemsOfPlaceholdersAreAttributed(t *testing.T) {
+	annotated := func(annotation string) string { return fmt.Sprintf(surveyedIngress, "web", annotation, "/") }
+	const service = "---\n{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {%s}}"
+	for text, want := range map[string]ingress.Code{
+		annotated("nginx.ingress.kubernetes.io/enable-modsecurity: '${WAF}'"):                      manifests.CodeUnrendered,
+		annotated("nginx.ingress.kubernetes.io/configuration-snippet: '${LINES};'"):                manifests.CodeUnrendered,
+		annotated("nginx.ingress.kubernetes.io/auth-url: 'http://login/${PATH}'"):                  "nginx-access",
+		strings.Replace(annotated(""), "ingressClassName: nginx", "ingressClassName: ${CLASS}", 1): manifests.CodeUnrendered,
+		annotated("") + fmt.Sprintf(service, "ports: [{port: 80, protocol: '${PROTOCOL}'}]"):       "",
+		annotated("") + fmt.Sprintf(service, "ports: [{port: 80}], ipFamilies: '${FAMILIES}'"):     "",
+	} {
+		set := manifests.Set{Survey: true}
+		require.NoError(t, set.Read("a.yaml", strings.NewReader(text)))
+		_, problems := dialects.Load(&set, nil, nil)
+		var got ingress.Code
+		for _, p := range problems {
+			if p := set.Attribute(manifests.Problem{Position: set.Locate(p.Source, p.Origin), Problem: p}); p.Severity != ingress.Note {
+				got = p.Code
+			}
+		}
+		assert.Equal(t, want, got, text)
+	}
 }

@@ -183,7 +183,7 @@ const (
 	// CodeSnippet: a snippet directive is invalid or unsupported. If it could reject,
 	// answer or rewrite requests, the paths answer 500, or only the requests of its block.
 	// Fix: use an annotation, or implement it in the proxy.
-	CodeSnippet ingress.Code = "nginx-snippet"
+	CodeSnippet ingress.Code = "nginx-snippet" // traits: Directive
 	// CodeSnippetChain: a snippet relies on nginx's control flow between rewrites,
 	// redirects or locations. In readdress each rewrite sees the previous one's result,
 	// and redirects see the client's path. Fix: make the directives mutually exclusive,
