@@ -43,7 +43,7 @@ func (x *exchange) pinned() (choice, bool) {
 		to, endpoints := x.endpoints(i)
 		for _, endpoint := range endpoints {
 			if split.Hash(endpoint) == pin {
-				return choice{i, to, endpoint}, x.rank(endpoint) == up
+				return choice{i, to, endpoint}, x.rank(to, endpoint) == up
 			}
 		}
 	}

@@ -64,7 +64,7 @@ func (x *exchange) balance(b *backend, endpoints []string) (string, rank) {
 	}
 	n := uint64(len(endpoints))
 	if n == 1 {
-		return endpoints[0], x.rank(endpoints[0])
+		return endpoints[0], x.rank(b, endpoints[0])
 	}
 	var active map[string]int
 	if b.countsRequests() {
@@ -79,7 +79,7 @@ func (x *exchange) balance(b *backend, endpoints []string) (string, rank) {
 	skipped, best, least := uint64(0), missing, 0
 	for k := uint64(0); k < n && (best != up || least > 0); k++ {
 		endpoint := endpoints[(start+k)%n]
-		if r, load := x.rank(endpoint), active[endpoint]; r < best || r == best && load < least {
+		if r, load := x.rank(b, endpoint), active[endpoint]; r < best || r == best && load < least {
 			skipped, best, least = k, r, load
 		}
 	}
@@ -97,7 +97,7 @@ func (x *exchange) subset(b *backend, endpoints []string) (chosen []string) {
 	h := b.balancer.hasherFor(endpoints)
 	taken := make([]bool, len(h.distinct))
 	for range max(b.balance.Subset, 1) {
-		i, _ := h.picker.PickExcept(hash, func(i int) bool { return taken[i] || x.rank(h.distinct[i]) != up })
+		i, _ := h.picker.PickExcept(hash, func(i int) bool { return taken[i] || x.rank(b, h.distinct[i]) != up })
 		if i < 0 {
 			break
 		}

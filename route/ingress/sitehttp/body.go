@@ -45,7 +45,7 @@ func (x *exchange) readBody() error {
 		return err
 	}
 	u := newUpload(src, x.h.storage)
-	if x.route.BufferRequest && !x.isGRPC() {
+	if x.route.BufferRequest && !x.isGRPC(x.backend) {
 		if err := x.buffer(u); x.rec.Unbuffered == nil {
 			return err
 		}
@@ -53,7 +53,7 @@ func (x *exchange) readBody() error {
 	// The error is ignored because HTTP/2 is always full duplex.
 	_ = http.NewResponseController(x.w).EnableFullDuplex()
 	u.trailers = slices.Collect(maps.Keys(x.r.Trailer))
-	if x.upload, u.keep = u, x.needsHTTP2(); u.keep && n < 0 && (x.r.ProtoMajor > 1 || x.isGRPC()) {
+	if x.upload, u.keep = u, x.needsHTTP2(x.backend); u.keep && n < 0 && (x.r.ProtoMajor > 1 || x.isGRPC(x.backend)) {
 		x.client.allowPauses(x.route.timeouts.Read) // it may be a stream of messages
 	}
 	return nil
@@ -132,22 +132,32 @@ func (x *exchange) declaresLength() bool {
 	return x.body != nil || x.client != nil && len(x.client.r.Header["Content-Length"]) > 0
 }
 
-// trailerFor returns the announced trailers that may follow header, without values.
-// Some backends merge the two, so a trailer must not pass for a header.
-func trailerFor(header http.Header, announced []string) http.Header {
-	if len(announced) == 0 {
+// needsChunks reports whether the upload cannot be sent with a Content-Length.
+func (x *exchange) needsChunks() bool { return x.upload.length < 0 || len(x.trailer()) > 0 }
+
+// trailer returns the announced trailers that may follow the upload, without values.
+// Some backends merge them into the headers, so a trailer must not pass for one.
+func (x *exchange) trailer() http.Header {
+	if len(x.upload.trailers) == 0 {
 		return nil
 	}
 	trailer, taken := make(http.Header), make(map[string]bool)
-	for name := range header {
+	for name := range x.requestHeader() {
 		taken[string(token.Fold(nil, name))] = true
 	}
-	for _, name := range announced {
+	for _, name := range x.upload.trailers {
 		if !taken[string(token.Fold(nil, name))] && passes(name, false) && httpguts.ValidTrailerHeader(name) {
 			trailer[name] = nil
 		}
 	}
 	return trailer
+}
+
+// fillTrailer gives the announced trailers their values, once the body of r has ended.
+func fillTrailer(trailer http.Header, r *http.Request) {
+	for name := range trailer {
+		trailer[name] = r.Trailer[name]
+	}
 }
 
 // closeIfUnread ends an HTTP/1 connection after a response that begins before the

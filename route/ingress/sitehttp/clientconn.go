@@ -2,6 +2,7 @@ package sitehttp
 
 import (
 	"context"
+	"io"
 	"net"
 	"net/http"
 	"runtime"
@@ -19,19 +20,23 @@ type clientConn struct {
 	net.Conn
 	h        *Handler
 	batching atomic.Bool
+	unread   atomic.Bool  // the latest HTTP/1 request has left part of its body
+	heard    atomic.Int64 // when the client last sent, as Handler.age; 0 if it was answered since
+	closed   atomic.Bool
+	reading  sync.Mutex
 
 	mu       sync.Mutex
 	changed  sync.Cond
 	batch    copyBuffer // nil if it is empty
 	sending  bool       // the goroutine is running
 	deadline time.Time  // applies to a write that has to wait for room
-	closed   bool
+	readBy   time.Time  // see noteSent
 	err      error
 }
 
 type clientConnKey struct{}
 
-// withClientConn is a server's ConnContext, which lets batchWrites find the connection.
+// withClientConn is a server's ConnContext, which lets a request find the connection.
 func withClientConn(ctx context.Context, c net.Conn) context.Context {
 	if c, ok := belowTLS(c).(*clientConn); ok {
 		return context.WithValue(ctx, clientConnKey{}, c)
@@ -39,14 +44,34 @@ func withClientConn(ctx context.Context, c net.Conn) context.Context {
 	return ctx
 }
 
-func batchWrites(r *http.Request) {
-	if c, ok := r.Context().Value(clientConnKey{}).(*clientConn); ok && !c.batching.Load() {
-		c.batching.Store(true)
+// clientConnOf returns nil unless r has come through Handler.Listener and NewServer.
+func clientConnOf(r *http.Request) *clientConn {
+	c, _ := r.Context().Value(clientConnKey{}).(*clientConn)
+	return c
+}
+
+func (c *clientConn) Read(p []byte) (int, error) {
+	c.reading.Lock()
+	defer c.reading.Unlock()
+	if c.closed.Load() {
+		return 0, net.ErrClosed
 	}
+	n, err := c.Conn.Read(p)
+	if n > 0 && !c.batching.Load() {
+		c.heard.Store(int64(c.h.age()) + 1)
+	}
+	return n, err
+}
+
+// isAsking reports whether an HTTP/1 client may be in the middle of a request.
+func (c *clientConn) isAsking() bool {
+	heard := time.Duration(c.heard.Load())
+	return heard > 0 && c.h.age()-heard < lingerTimeout && !c.batching.Load() && !c.closed.Load()
 }
 
 func (c *clientConn) Write(p []byte) (n int, err error) {
 	if !c.batching.Load() {
+		c.heard.Store(0)
 		return c.Conn.Write(p)
 	}
 	c.mu.Lock()
@@ -85,8 +110,9 @@ func (c *clientConn) send() {
 		c.changed.Broadcast()
 		c.mu.Unlock()
 		_, err := c.Conn.Write(batch)
-		batch.free()
 		c.mu.Lock()
+		c.noteSent(len(batch))
+		batch.free()
 		if err != nil {
 			c.batch, c.err = nil, err
 			c.Conn.Close() // the server may never write again, but it is reading
@@ -105,39 +131,14 @@ func (c *clientConn) SetWriteDeadline(t time.Time) error {
 	return c.Conn.SetWriteDeadline(t)
 }
 
-// Close does not wait for the last batches, which are still sent.
-func (c *clientConn) Close() error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.closed {
-		return net.ErrClosed
-	}
-	if c.closed, c.err = true, net.ErrClosed; !c.sending {
-		return c.release()
-	}
-	c.changed.Broadcast()
-	c.Conn.SetReadDeadline(longAgo)
-	c.Conn.SetWriteDeadline(deadline(c.h.clientTimeout()))
-	c.h.lingering.Add(1)
-	go c.linger()
-	return nil
+// ReadFrom is used only with HTTP/1, and so without batches. So is CloseWrite.
+func (c *clientConn) ReadFrom(r io.Reader) (int64, error) {
+	buf := newCopyBuffer(true)
+	defer buf.free()
+	return io.CopyBuffer(c.Conn, r, buf)
 }
 
-func (c *clientConn) linger() {
-	defer c.h.lingering.Add(-1)
-	defer context.AfterFunc(c.h.drained, func() { c.Conn.Close() })()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for c.sending {
-		c.changed.Wait()
-	}
-	c.release()
-}
+// NetConn returns the connection that was accepted.
+func (c *clientConn) NetConn() net.Conn { return c.Conn }
 
-func (c *clientConn) release() error {
-	c.h.conns.give(1)
-	return c.Conn.Close()
-}
-
-// CloseWrite is used only with HTTP/1, and so without batches.
 func (c *clientConn) CloseWrite() error { return closeWrite(c.Conn) }

@@ -32,7 +32,7 @@ var (
 	errLongHeader = errors.New("sitehttp: the upstream's response headers exceed 1 MiB")
 )
 
-// A conn is a connection for plain requests. It belongs to the pool or to one
+// A conn is an HTTP/1 connection. It belongs to the pool or to one
 // request at a time. Its Read and Write are below TLS, which could not go on after
 // the alarm had interrupted a write.
 type conn struct {
@@ -42,7 +42,8 @@ type conn struct {
 	retires    time.Time       // by its age
 	expires    time.Time       // by its age, or for being idle
 	used       time.Time       // when the last response began
-	raw        syscall.RawConn // nil if the socket is hidden
+	raw        syscall.RawConn // nil if the socket is hidden, or cannot be probed
+	ahead      *readAhead      // takes the place of raw while the connection is idle
 	tls        *tls.Conn       // nil for cleartext
 	reader     *bufio.Reader   // above TLS
 	writer     io.Writer       // above TLS
@@ -98,17 +99,17 @@ func (c *conn) seal(buf *[]byte) ([]byte, error) {
 	return c.unsent[len(request):], err
 }
 
-// beginUpload is like send for the head of an upload, whose trip enforces the timeouts.
-// It returns the writer for the body.
-func (c *conn) beginUpload(t *trip, head []byte, length int64) (io.Writer, error) {
-	c.ctx, c.timeouts, c.budget = t.ctx, new(ingress.Timeouts), maxResponseHeader
-	if c.watch(); c.reused && !isIdle(c.raw) {
-		return nil, errStale
+// begin prepares for a request whose trip enforces the timeouts. Like send, it can
+// return errStale.
+func (c *conn) begin(ctx context.Context) error {
+	c.ctx, c.timeouts, c.budget = ctx, &noTimeouts, maxResponseHeader
+	if c.watch(); c.reused && !c.isIdle() {
+		return errStale
 	}
-	w := newGatherer(c.writer, int64(len(head))+length)
-	_, err := w.Write(head)
-	return w, err
+	return nil
 }
+
+var noTimeouts ingress.Timeouts
 
 // checkAndWrite is called in place of a read, which would find the socket empty
 // and then wait. Writing the request between those two steps checks the connection
@@ -154,7 +155,11 @@ func (c *conn) Read(p []byte) (int, error) {
 	if c.unwatch != nil {
 		c.SetReadDeadline(deadline(c.timeouts.Read))
 	}
-	n, err := c.Conn.Read(p)
+	var src io.Reader = c.Conn
+	if c.ahead != nil {
+		src, c.ahead = c.ahead, nil
+	}
+	n, err := src.Read(p)
 	if n == 0 && c.rang(err) {
 		return c.Read(p)
 	}
@@ -182,8 +187,11 @@ func (c *conn) watch() {
 // next client, so a connection that has any is closed.
 func (c *conn) release(keep bool) {
 	open := c.unwatch == nil || c.unwatch()
-	if open && keep && c.err == nil && c.raw != nil && c.isDrained() {
+	if open && keep && c.err == nil && c.isDrained() {
 		c.reused, c.answered, c.ctx, c.timeouts, c.unsent, c.unwatch = true, false, nil, nil, nil, nil
+		if c.raw == nil {
+			c.ahead = newReadAhead(c.Conn)
+		}
 		c.pool.put(c)
 	} else {
 		c.Close()
@@ -206,15 +214,38 @@ func (c *conn) retire() {
 	c.Close()
 }
 
-// isIdle reports whether a socket is open and has nothing to read.
-func isIdle(raw syscall.RawConn) (idle bool) {
-	_ = raw.Control(func(fd uintptr) { idle = isQuiet(fd) }) // fails only after Close
+// isIdle reports whether the socket is open and has nothing to read.
+func (c *conn) isIdle() (idle bool) {
+	if c.raw == nil {
+		return c.ahead.isPending()
+	}
+	_ = c.raw.Control(func(fd uintptr) { idle = isQuiet(fd) }) // fails only after Close
 	return idle
 }
 
-func isQuiet(fd uintptr) bool {
-	quiet, _ := probe(fd)
-	return quiet
+// upgrade frees c from its request, and returns it as the body of a 101 response.
+func (c *conn) upgrade() io.ReadWriteCloser {
+	if c.unwatch != nil {
+		c.unwatch()
+	}
+	c.ctx, c.unwatch = nil, nil
+	c.SetDeadline(time.Time{})
+	return upgraded{c.reader, c.writer, c}
+}
+
+type upgraded struct {
+	io.Reader
+	io.Writer
+	conn *conn
+}
+
+func (u upgraded) Close() error { return u.conn.Close() }
+
+func (u upgraded) CloseWrite() error {
+	if u.conn.tls != nil {
+		return u.conn.tls.CloseWrite()
+	}
+	return closeWrite(u.conn.Conn)
 }
 
 func isShort(timeout time.Duration) bool { return 0 < timeout && timeout < shortTimeout }

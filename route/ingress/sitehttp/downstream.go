@@ -13,9 +13,8 @@ import (
 
 const (
 	defaultClientTimeout = time.Minute
-	// lingerTimeout is how long the server may discard the rest of an unwanted body,
-	// so that closing the connection does not destroy the response.
-	lingerTimeout = 5 * time.Second
+	// minSlowness is more than the network alone makes most requests wait for their client.
+	minSlowness = 50 * time.Millisecond
 	// lastWriteTimeout lets an error page out after the Request timeout.
 	lastWriteTimeout = time.Second
 	// never is longer than any timeout, and can still be added to one.
@@ -37,6 +36,7 @@ type downstream struct {
 	http.ResponseWriter
 	r        *http.Request // as the server made it
 	server   *http.Server  // nil if there is none
+	conn     *clientConn   // nil if it is not known
 	start    time.Time     // points in time are measured from here
 	deadline time.Duration // of the whole exchange
 
@@ -45,6 +45,8 @@ type downstream struct {
 	timer       *time.Timer
 	due         time.Duration // when the timer fires
 	remaining   int64         // of the body; negative if unknown
+	waited      time.Duration // for the client, in the reads and writes that have ended
+	cut         bool          // the response has broken off
 	finished    bool
 	err         error // why the client was given up
 }
@@ -58,6 +60,9 @@ type wait struct {
 // newDownstream also returns a request whose body is read through d.
 func newDownstream(w http.ResponseWriter, r *http.Request, timeout time.Duration) (d *downstream, limited *http.Request) {
 	d = &downstream{ResponseWriter: w, r: r, start: time.Now(), deadline: never, due: never, remaining: r.ContentLength}
+	if d.conn = clientConnOf(r); d.conn != nil && r.ProtoMajor == 2 {
+		d.conn.batching.Store(true)
+	}
 	var readTotal, writeTotal time.Duration
 	if d.server, _ = r.Context().Value(http.ServerContextKey).(*http.Server); d.server != nil {
 		readTotal, writeTotal = d.server.ReadTimeout, d.server.WriteTimeout
@@ -93,9 +98,9 @@ func orNever(timeout time.Duration) time.Duration {
 func (d *downstream) Read(p []byte) (int, error) {
 	d.begin(&d.read)
 	n, err := d.r.Body.Read(p)
+	d.end(&d.read)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.read.pending = false
 	switch {
 	case d.err != nil: // even if the read just made it, the connection is spoiled
 		return 0, d.err
@@ -147,7 +152,31 @@ func (d *downstream) begin(w *wait) *wait {
 func (d *downstream) end(w *wait) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	w.pending = false
+	w.pending, d.waited = false, d.waited+time.Since(d.start)-w.since
+}
+
+// isSlow reports whether the client has taken a good part of the time so far. It may then
+// have used up a timeout, of the proxy or of the backend. d may be nil.
+func (d *downstream) isSlow() bool {
+	if d == nil {
+		return false
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	now, waited := time.Since(d.start), d.waited
+	if d.read.pending {
+		waited += now - d.read.since
+	}
+	return waited >= max(minSlowness, now/4)
+}
+
+// breakOff notes that the response is incomplete. d may be nil.
+func (d *downstream) breakOff() {
+	if d != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.cut = true
+	}
 }
 
 // expiry returns when the pending read and write must have ended.
@@ -247,6 +276,15 @@ func (d *downstream) finish(hijacked bool) {
 		return
 	}
 	now, client := time.Since(d.start), http.NewResponseController(d.ResponseWriter)
+	if d.cut && !d.r.ProtoAtLeast(1, 1) { // it has no chunks, and takes a close for the end
+		if conn, _, err := client.Hijack(); err == nil {
+			reset(conn)
+			return
+		}
+	}
+	if d.conn != nil {
+		d.conn.unread.Store(unread)
+	}
 	if unread && d.err == nil {
 		now += lingerTimeout
 		client.SetReadDeadline(d.start.Add(min(now, orNever(d.server.ReadTimeout))))

@@ -30,14 +30,14 @@ const (
 	missing          // there is no endpoint
 )
 
-func (x *exchange) rank(endpoint string) rank {
+func (x *exchange) rank(b *backend, endpoint string) rank {
 	switch {
 	case slices.Contains(x.failed, failure{endpoint, true}):
 		return unreachable
 	case slices.Contains(x.failed, failure{endpoint, false}):
 		return tried
 	}
-	return x.h.health.rank(endpoint, x.rec.Start)
+	return x.h.health.rank(x.view(b, endpoint), x.rec.Start)
 }
 
 func (x *exchange) firstChoice() choice {

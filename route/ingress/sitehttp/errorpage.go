@@ -57,7 +57,11 @@ func (x *exchange) sendErrorPage(status int, fromBackend bool) bool {
 	}
 	u := x.decision.Client
 	u.Path = "/"
-	y := x.aside(x.r.Context(), x.w, x.route.pages[i].route, method, u)
+	ctx := x.r.Context()
+	if x.client.failure() != nil { // giving up on a client's body has canceled its request
+		ctx = context.WithoutCancel(ctx)
+	}
+	y := x.aside(ctx, x.w, x.route.pages[i].route, method, u)
 	defer y.release()
 	y.decision.ResponseHeaders = x.decision.ResponseHeaders
 	// The first two concern the resource that was asked for, and would cut the page short.

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
 )
 
 const statusClientLeft = 499
@@ -21,7 +22,7 @@ var (
 	errBody       = errors.New("sitehttp: the request body is malformed or incomplete")
 	errLongBody   = errors.New("sitehttp: middleware made the request body longer than r.ContentLength: set that to the new length, or to -1")
 	errMethod     = errors.New("sitehttp: the request method is not a token")
-	errClientLeft = errors.New("sitehttp: the client closed the connection")
+	errClientLeft = fmt.Errorf("sitehttp: the client closed the connection: %w", context.Canceled)
 	errBusy       = &statusError{http.StatusServiceUnavailable, errors.New("sitehttp: too many requests are in flight: raise Options.MaxRequests")}
 )
 
@@ -32,6 +33,18 @@ type statusError struct {
 }
 
 func (e *statusError) Unwrap() error { return e.error }
+
+// A closedError names the problem for which all backends of a route are invalid.
+type closedError struct {
+	code ingress.Code
+	err  error
+}
+
+func (e closedError) Unwrap() error { return e.err }
+
+func (e closedError) Error() string {
+	return fmt.Sprintf("sitehttp: the path is closed: resolve the problem %s of its route", e.code)
+}
 
 func isTimeout(err error) bool {
 	e, ok := errors.AsType[net.Error](err)
@@ -52,7 +65,7 @@ func (x *exchange) fail(err error) {
 	case err == errLongBody:
 		x.refuse(http.StatusInternalServerError, err)
 	case x.clientLeft():
-		x.rec.Err = fmt.Errorf("%w: %w", errClientLeft, context.Canceled)
+		x.rec.Err = errClientLeft
 		x.closeIfUnread()
 		x.w.WriteHeader(statusClientLeft)
 	case isTimeout(err):
@@ -81,10 +94,11 @@ func (x *exchange) refuse(status int, err error) {
 func (x *exchange) abort(err error) {
 	x.rec.Err = fmt.Errorf("sitehttp: the response broke off: %w", err)
 	if x.clientLeft() {
-		x.rec.Err = fmt.Errorf("%w: %w", errClientLeft, context.Canceled)
+		x.rec.Err = errClientLeft
 	}
 	// A client that has received nothing at all might send the request again.
 	flush(x.w)
+	x.client.breakOff()
 	if x.r.Context().Value(http.ServerContextKey) != nil {
 		panic(http.ErrAbortHandler) // only a server recovers from it
 	}

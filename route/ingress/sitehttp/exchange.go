@@ -41,11 +41,15 @@ type exchange struct {
 
 	unanswered bool // a secondary route has failed, and nothing was written
 
-	wire      []byte // the encoded request, if it is plain
-	plainBody plainBody
+	// These serve HTTP/1 backends.
+	wire      []byte // the encoded request, and then the head of the response
+	reply     http.Response
+	replyBody replyBody
 }
 
-var exchanges = sync.Pool{New: func() any { return &exchange{header: make(http.Header)} }}
+var exchanges = sync.Pool{New: func() any {
+	return &exchange{header: make(http.Header), reply: http.Response{Header: make(http.Header)}}
+}}
 
 func (h *Handler) newExchange(w http.ResponseWriter, r *http.Request) *exchange {
 	x := exchanges.Get().(*exchange)
@@ -54,11 +58,12 @@ func (h *Handler) newExchange(w http.ResponseWriter, r *http.Request) *exchange 
 }
 
 func (x *exchange) release() {
-	if len(x.header) > 64 {
+	if len(x.header) > 64 || len(x.reply.Header) > 64 {
 		return // a map never shrinks, and a large one would slow down later requests
 	}
 	clear(x.header)
-	*x = exchange{header: x.header, wire: x.wire}
+	clear(x.reply.Header)
+	*x = exchange{header: x.header, wire: x.wire, reply: http.Response{Header: x.reply.Header}}
 	exchanges.Put(x)
 }
 
@@ -69,12 +74,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if admitted {
 		defer h.requests.give(1)
 	}
-	if r.ProtoMajor == 2 {
-		growStack(0)
-		batchWrites(r)
-	}
 	client, r := newDownstream(w, r, h.opts.ClientTimeout)
-	out := &recorder{ResponseWriter: client, draining: &h.draining, http10: !r.ProtoAtLeast(1, 1)}
+	out := &recorder{ResponseWriter: client, client: client, draining: &h.draining, http10: !r.ProtoAtLeast(1, 1)}
 	x := h.newExchange(out, r)
 	defer x.finish(out)
 	x.client, x.rec.Start = client, client.start
@@ -109,18 +110,6 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		x.prepareHeader()
 		x.forward()
 	}
-}
-
-// growStack makes room on the new goroutine of an HTTP/2 request in one step, while there
-// are few frames to copy. Growing in steps costs a twelfth of such a request's time.
-//
-//go:noinline
-func growStack(i int) byte {
-	if i > 0 { // never, but the compiler does not know
-		var frame [5 << 10]byte
-		return frame[i]
-	}
-	return 0
 }
 
 func (x *exchange) decide(c *config) {

@@ -10,19 +10,20 @@ import (
 	"time"
 )
 
+// maxRefusals is how often an HTTP/2 endpoint may turn a request away unprocessed
+// before it counts as unreachable.
+const maxRefusals = 8
+
 // An outcome is the result of sending a request once.
 type outcome struct {
 	res         *http.Response // nil if err is set
 	err         error
 	sent        bool // the backend may have seen the request
 	unreachable bool // no connection could be opened
-}
+	refused     bool // an HTTP/2 backend is known not to have processed it
 
-func (o outcome) fault() fault {
-	if o.unreachable {
-		return noConnection
-	}
-	return noResponse
+	hungUp bool          // a reused HTTP/1 connection was closed without an answer
+	idle   time.Duration // how long that had been unused
 }
 
 // forward sends the request to a backend and relays the response.
@@ -63,6 +64,8 @@ func (x *exchange) prepare(c choice) bool {
 	}
 	x.rec.Backend = x.target.Backend
 	switch {
+	case x.target.Status != 0 && x.route.Closed != "":
+		x.refuse(x.target.Status, closedError{x.route.Closed, x.target.Err})
 	case x.target.Status != 0:
 		x.refuse(x.target.Status, x.target.Err)
 	case x.route.backends[c.backend].err != nil:
@@ -90,7 +93,8 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 		c.to.balancer.count(c.endpoint, 1)
 		defer c.to.balancer.count(c.endpoint, -1)
 	}
-	x.h.health.trying(c.endpoint, x.rec.Start)
+	seen := x.view(c.to, c.endpoint)
+	x.h.health.trying(seen, x.rec.Start)
 	began := x.elapsed()
 	defer func() { x.rec.UpstreamDuration = x.elapsed() - began }()
 
@@ -99,9 +103,9 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 	if o.err == nil {
 		defer o.res.Body.Close()
 		x.rec.UpstreamStatus = o.res.StatusCode
-		x.h.health.answered(c.endpoint, x.rec.Start, o.res.StatusCode == http.StatusSwitchingProtocols)
-	} else if x.blames(o) {
-		x.h.health.failed(c.endpoint, o.fault())
+		x.h.health.answered(seen, x.rec.Start, o.res.StatusCode == http.StatusSwitchingProtocols)
+	} else {
+		x.blame(seen, o)
 	}
 
 	if x.wantsRetry(o) && request.Err() == nil {
@@ -119,13 +123,13 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 		x.fail(fmt.Errorf("sitehttp: the upstream answered with the invalid status %03d", o.res.StatusCode))
 	case len(x.route.pages) > 0 && c.to != x.route.lastResort && x.intercept(o.res):
 	default:
-		x.deliver(ctx, c.endpoint, o.res)
+		x.deliver(ctx, seen, o.res)
 	}
 	return choice{}, false
 }
 
 // deliver relays the final response within the time of its attempt.
-func (x *exchange) deliver(ctx context.Context, endpoint string, res *http.Response) {
+func (x *exchange) deliver(ctx context.Context, seen view, res *http.Response) {
 	if end, ok := ctx.Deadline(); ok {
 		x.client.endBy(end)
 	}
@@ -134,10 +138,10 @@ func (x *exchange) deliver(ctx context.Context, endpoint string, res *http.Respo
 		err = x.cause(ctx, err)
 	}
 	// A timeout is no fault here, because that is how idle streams end.
-	if x.brokeOff && !isTimeout(err) && x.blames(outcome{err: err, sent: true}) {
-		x.h.health.failed(endpoint, cutShort)
+	if x.brokeOff && !isTimeout(err) {
+		x.blame(seen, outcome{err: err, sent: true})
 	} else {
-		x.h.health.answered(endpoint, x.rec.Start, true)
+		x.h.health.answered(seen, x.rec.Start, true)
 	}
 	if err != nil {
 		x.abort(err)
@@ -152,24 +156,43 @@ func (x *exchange) elapsed() time.Duration {
 	return time.Since(x.rec.Start)
 }
 
-// blames reports whether a failed attempt counts against its endpoint.
-func (x *exchange) blames(o outcome) bool {
-	slowClient := isTimeout(o.err) && x.upload.awaitsClient()
-	return !x.clientLeft() && (o.unreachable || o.sent && !slowClient && !errors.Is(o.err, errBody) && x.upload.failure() == nil)
-}
-
+// send is one attempt. It sends the request to the same endpoint again only if the
+// failure was that of a connection on its way out.
 func (x *exchange) send(ctx context.Context) outcome {
 	x.interim = 0
-	var o outcome
-	if x.isPlain() {
-		o = x.sendPlain(ctx)
-	} else {
-		o = x.roundTrip(ctx)
+	for refusals, sent := 0, false; ; {
+		o := x.sendOnce(ctx, refusals > 0)
+		if o.err == nil {
+			return o
+		}
+		live := ctx.Err() == nil && !isTimeout(o.err)
+		refused := live && o.refused && x.upload.withdraw()
+		sent = sent || o.sent && !refused
+		if refused {
+			refusals++
+			o.unreachable = refusals == maxRefusals
+		}
+		switch {
+		// Calls that were refused together should not all come back at once.
+		case refused && !o.unreachable && sleep(ctx, time.Millisecond<<refusals/4) == nil:
+		case live && o.hungUp && x.repeat(o.idle):
+		default:
+			o.sent, o.err = sent, x.cause(ctx, o.err)
+			return o
+		}
 	}
-	if o.err != nil {
-		o.err = x.cause(ctx, o.err)
+}
+
+func (x *exchange) sendOnce(ctx context.Context, wasRefused bool) outcome {
+	switch {
+	case ctx.Err() != nil:
+		return outcome{err: ctx.Err()}
+	case x.h.opts.Transport != nil:
+		return x.sendThroughTransport(ctx)
+	case x.needsHTTP2(x.backend):
+		return x.sendHTTP2(ctx, wasRefused)
 	}
-	return o
+	return x.sendHTTP1(ctx)
 }
 
 // cause returns the reason behind an error on the backend's connection, which is

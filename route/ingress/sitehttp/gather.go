@@ -46,6 +46,8 @@ func (g *gatherer) Write(p []byte) (n int, err error) {
 	return n, g.err
 }
 
+func (g *gatherer) Close() error { return nil }
+
 func (g *gatherer) flush() {
 	if g.timer.Stop(); g.pending != nil {
 		_, g.err = g.dst.Write(g.pending)

@@ -5,9 +5,11 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"hash/maphash"
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/route/ingress"
@@ -24,15 +26,17 @@ type Handler struct {
 	forwarded  atomic.Pointer[ingress.Forwarded]
 	copyMemory quota // for mirrors
 
-	health     health
-	pool       pool
-	transports transports
+	health health
+	pool   pool
+	lanes  lanes
 
 	storage   *storage
 	requests  quota // in flight, including upgraded connections
 	conns     quota
-	lingering atomic.Int64 // connections that were closed with bytes left to send
-	listeners sync.Map     // the keys are the open *listeners
+	lingering atomic.Int64 // connections that were closed, but wait for their clients
+	clients   sync.Map     // the keys are the open *clientConns
+	created   time.Time
+	listeners sync.Map // the keys are the open *listeners
 
 	draining atomic.Bool
 	drained  context.Context // done when the grace period is over
@@ -51,6 +55,7 @@ type config struct {
 // A route is a route of the Site, with the Handler's defaults applied.
 type route struct {
 	*ingress.Entry
+	id          uint64 // is the same after a Swap
 	timeouts    ingress.Timeouts
 	maxBodySize int64
 	backends    []backend
@@ -76,17 +81,19 @@ type backend struct {
 // New returns a Handler that serves s. A nil s answers 404, and a nil opts
 // selects the defaults.
 func New(s *site.Site, opts *Options) *Handler {
-	h := &Handler{opts: opts.withDefaults()}
-	h.pool.opts, h.transports.opts = &h.opts, &h.opts
+	h := &Handler{opts: opts.withDefaults(), created: time.Now()}
+	h.pool.opts, h.lanes.opts, h.lanes.byKey = &h.opts, &h.opts, make(map[laneKey][]*lane)
 	h.storage = newStorage(h.opts.Buffers)
 	h.requests.limit, h.conns.limit = orUnlimited(h.opts.MaxRequests), orUnlimited(h.opts.MaxConns)
 	h.drained, h.endGrace = context.WithCancel(context.Background())
 	h.config.Store(new(config))
-	h.health.downTime, h.copyMemory.limit = h.opts.DownTime, maxCopyMemory
+	h.health.downTime, h.health.seed, h.copyMemory.limit = h.opts.DownTime, maphash.MakeSeed(), maxCopyMemory
 	h.SetForwarded(h.opts.Forwarded)
 	h.Swap(s)
 	return h
 }
+
+func (h *Handler) age() time.Duration { return time.Since(h.created) }
 
 // Swap atomically replaces the Site, together with its policies. Requests in
 // progress finish with the old one.
@@ -113,6 +120,7 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 	e := from.Entry
 	r := &route{
 		Entry:       e,
+		id:          h.health.routeID(e, false),
 		timeouts:    mergeTimeouts(e.Timeouts, h.opts.Timeouts),
 		maxBodySize: cmp.Or(e.MaxBodySize, h.opts.MaxBodySize),
 		backends:    make([]backend, len(e.Backends)),
@@ -122,7 +130,10 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		r.backends[i] = h.newBackend(&e.Backends[i], c, old)
 	}
 	secondary := func(b *ingress.Backend) *route {
-		return &route{Entry: &noSettings, timeouts: h.opts.Timeouts, backends: []backend{h.newBackend(b, c, old)}, secondary: true}
+		return &route{
+			Entry: &noSettings, id: h.health.routeID(e, true), timeouts: h.opts.Timeouts,
+			backends: []backend{h.newBackend(b, c, old)}, secondary: true,
+		}
 	}
 	for i := range e.ErrorPages {
 		p := errorPage{&e.ErrorPages[i], secondary(&e.ErrorPages[i].Backend)}

@@ -1,10 +1,14 @@
 package sitehttp
 
 import (
+	"errors"
+	"hash/maphash"
 	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/readdress/readdress/route/ingress"
 )
 
 const (
@@ -18,11 +22,36 @@ const (
 // health remembers the endpoints that have not answered since they last failed.
 type health struct {
 	downTime time.Duration
+	seed     maphash.Seed
 	expires  atomic.Pointer[time.Time] // of all suspects; saves the lock while all is well
 
 	mu       sync.RWMutex
-	suspects map[string]suspect
+	suspects map[view]suspect
 	pruneAt  int // the size at which old suspects are deleted
+}
+
+// A view is an endpoint as one route sees it with one protocol. A failure can be due to
+// the route's settings, or to a protocol that the client has chosen, and then says nothing
+// about other requests. Only a socket that cannot be opened counts for all.
+type view struct {
+	endpoint      string
+	route         uint64
+	secure, http2 bool
+}
+
+func (v view) ofAll() view { return view{endpoint: v.endpoint} }
+
+func (x *exchange) view(b *backend, endpoint string) view {
+	return view{endpoint, x.route.id, b.Scheme == "https", x.needsHTTP2(b)}
+}
+
+func (h *health) routeID(e *ingress.Entry, secondary bool) uint64 {
+	type name struct {
+		source     ingress.Source
+		host, path string
+		secondary  bool
+	}
+	return maphash.Comparable(h.seed, name{e.Source, e.Pattern.Host, e.Pattern.Path, secondary})
 }
 
 // A fault is how an attempt failed.
@@ -43,32 +72,34 @@ type suspect struct {
 
 func (s suspect) forgotten(now time.Time) bool { return now.After(s.until.Add(forgetAfter)) }
 
-func (h *health) lookup(endpoint string, now time.Time) (suspect, bool) {
+func (h *health) lookup(v view, now time.Time) (suspect, bool) {
 	if expires := h.expires.Load(); expires == nil || now.After(*expires) {
 		return suspect{}, false
 	}
 	h.mu.RLock()
 	defer h.mu.RUnlock()
-	s, ok := h.suspects[endpoint]
+	s, ok := h.suspects[v]
 	return s, ok
 }
 
-func (h *health) rank(endpoint string, now time.Time) rank {
-	if s, ok := h.lookup(endpoint, now); ok && now.Before(s.until) {
-		return s.rank
+func (h *health) rank(v view, now time.Time) rank {
+	for _, v := range [...]view{v.ofAll(), v} {
+		if s, ok := h.lookup(v, now); ok && now.Before(s.until) {
+			return s.rank
+		}
 	}
 	return up
 }
 
 // trying leaves a failing endpoint out while one request finds out whether it has
 // recovered. Otherwise one that hangs would get its full share until that times out.
-func (h *health) trying(endpoint string, now time.Time) {
-	if s, _ := h.lookup(endpoint, now); s.rank == failing && !now.Before(s.until) {
-		h.failed(endpoint, noResponse)
+func (h *health) trying(v view, now time.Time) {
+	if s, _ := h.lookup(v, now); s.rank == failing && !now.Before(s.until) {
+		h.failed(v, noResponse)
 	}
 }
 
-func (h *health) failed(endpoint string, f fault) {
+func (h *health) failed(v view, f fault) {
 	if h.downTime < 0 {
 		return
 	}
@@ -76,13 +107,13 @@ func (h *health) failed(endpoint string, f fault) {
 	defer h.mu.Unlock()
 	now := time.Now()
 	if h.suspects == nil {
-		h.suspects = make(map[string]suspect)
+		h.suspects = make(map[view]suspect)
 	}
 	if len(h.suspects) > h.pruneAt {
-		maps.DeleteFunc(h.suspects, func(_ string, s suspect) bool { return s.forgotten(now) })
+		maps.DeleteFunc(h.suspects, func(_ view, s suspect) bool { return s.forgotten(now) })
 		h.pruneAt = 2 * len(h.suspects)
 	}
-	old, s := h.suspects[endpoint], suspect{strikes: 1, cut: f == cutShort, until: now.Add(h.downTime)}
+	old, s := h.suspects[v], suspect{strikes: 1, cut: f == cutShort, until: now.Add(h.downTime)}
 	if !old.forgotten(now) {
 		s.strikes, s.cut = old.strikes+1, s.cut || old.cut
 	}
@@ -92,18 +123,39 @@ func (h *health) failed(endpoint string, f fault) {
 	case s.strikes >= maxStrikes:
 		s.rank = failing
 	}
-	h.suspects[endpoint] = s
+	h.suspects[v] = s
 	h.expires.Store(new(s.until.Add(forgetAfter)))
 }
 
 // answered notes that a response has begun, or is complete.
-func (h *health) answered(endpoint string, now time.Time, complete bool) {
-	if s, ok := h.lookup(endpoint, now); !ok || s.cut && !complete {
-		return
+func (h *health) answered(v view, now time.Time, complete bool) {
+	for _, v := range [...]view{v.ofAll(), v} {
+		if s, ok := h.lookup(v, now); ok && (complete || !s.cut) {
+			h.forget(v)
+		}
 	}
+}
+
+func (h *health) forget(v view) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if delete(h.suspects, endpoint); len(h.suspects) == 0 {
+	if delete(h.suspects, v); len(h.suspects) == 0 {
 		h.expires.Store(nil)
+	}
+}
+
+// blame counts a failed attempt against its endpoint, unless the client may have caused it.
+func (x *exchange) blame(v view, o outcome) {
+	switch {
+	case x.clientLeft():
+	case isDialError(o.err) && (!isTimeout(o.err) || orNever(x.route.timeouts.Connect) >= x.h.opts.Timeouts.Connect):
+		x.h.health.failed(v.ofAll(), noConnection)
+	case x.client.isSlow() && (!o.unreachable || o.err == errTimeout), errors.Is(o.err, errBody), x.upload.failure() != nil:
+	case o.unreachable:
+		x.h.health.failed(v, noConnection)
+	case x.brokeOff:
+		x.h.health.failed(v, cutShort)
+	case o.sent:
+		x.h.health.failed(v, noResponse)
 	}
 }

@@ -12,7 +12,10 @@ import (
 // A server that is shut down would otherwise drop the connections that it has just
 // accepted. The system still resets any that are waiting to be accepted.
 //
-// With [NewServer], it also makes HTTP/2 cheaper by writing in batches.
+// With [NewServer], it also makes HTTP/2 cheaper by writing in batches, and lingers: a
+// connection whose client may still be sending is closed only after the client has had time
+// to read. Without that, a reset can destroy the refusal of a large upload, or the end of an
+// HTTP/2 response during Drain.
 func (h *Handler) Listener(l net.Listener) net.Listener {
 	out := &listener{Listener: l, h: h, stop: sync.OnceValue(l.Close), closed: make(chan struct{})}
 	h.listeners.Store(out, nil)
@@ -38,6 +41,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		if l.h.conns.take(1) {
 			c := &clientConn{Conn: socket, h: l.h}
 			c.changed.L = &c.mu
+			l.h.clients.Store(c, nil)
 			return c, nil
 		}
 		socket.Close()

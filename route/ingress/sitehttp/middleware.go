@@ -62,19 +62,26 @@ func ClaimedAddrs(r *http.Request, header string) iter.Seq[netip.Addr] {
 // Error answers a request within Options.Middleware with the route's error page or
 // Options.ErrorPage, and reports err to Options.Done. Any other request gets the
 // default page, whose text is the result of err's ClientText method if it has one.
+//
+// If err is [context.Canceled] because the client has left, the status is 499 instead.
 func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 	c, ok := r.Context().Value(callKey{}).(*call)
 	if !ok {
 		plainErrorPage(w, r, status, err)
 		return
 	}
-	rec := *c.after.Load()
-	rec.Err = err
-	c.after.Store(&rec)
 	x := c.resume(w, r)
 	defer x.release()
+	left := errors.Is(err, context.Canceled) && x.clientLeft()
+	rec := *c.after.Load()
+	if rec.Err = err; left {
+		rec.Err = errClientLeft
+	}
+	c.after.Store(&rec)
 	x.decision.ResponseHeaders = nil // the recorder applies them
-	if !x.sendErrorPage(status, false) {
+	if left {
+		w.WriteHeader(statusClientLeft)
+	} else if !x.sendErrorPage(status, false) {
 		c.h.opts.ErrorPage(w, r, status, err)
 	}
 }

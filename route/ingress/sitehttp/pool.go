@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -20,10 +19,9 @@ const maxIdle = 4096
 // sweepDelay lets one sweep close the connections that expire at about the same time.
 const sweepDelay = 250 * time.Millisecond
 
-// A pool keeps idle connections for plain requests.
+// A pool keeps idle HTTP/1 connections.
 type pool struct {
-	opts     *Options
-	unusable atomic.Bool // the dialer hides its sockets, so they cannot be checked
+	opts *Options
 
 	mu      sync.Mutex
 	idle    map[destination][]*conn
@@ -51,11 +49,8 @@ func (p *pool) dial(ctx context.Context, to destination, timeout time.Duration) 
 		stream = c.tls
 	}
 	c.reader, c.writer, c.onReadable = bufio.NewReader(stream), stream, c.checkAndWrite
-	if s, ok := socket.(syscall.Conn); ok {
+	if s, ok := socket.(syscall.Conn); ok && canProbe {
 		c.raw, _ = s.SyscallConn()
-	}
-	if c.raw == nil {
-		p.unusable.Store(true)
 	}
 	return c, nil
 }

@@ -2,6 +2,7 @@ package sitehttp
 
 import (
 	"bufio"
+	"io"
 	"net"
 	"net/http"
 	"slices"
@@ -51,6 +52,7 @@ type Record struct {
 // an error page.
 type recorder struct {
 	http.ResponseWriter
+	client   *downstream // the same
 	draining *atomic.Bool
 	// net/http hides the Transfer-Encoding of an HTTP/1.0 request, and would read
 	// its body as the next request. Such connections are therefore never kept.
@@ -90,6 +92,15 @@ func (w *recorder) Write(p []byte) (int, error) {
 	w.begin()
 	n, err := w.ResponseWriter.Write(p)
 	w.written += int64(n)
+	return n, err
+}
+
+// readFrom follows the head of a response to a client that takesSplices.
+func (w *recorder) readFrom(r io.Reader) (int64, error) {
+	d := w.client
+	defer d.end(d.begin(&d.write))
+	n, err := d.ResponseWriter.(io.ReaderFrom).ReadFrom(r)
+	w.written += n
 	return n, err
 }
 

@@ -34,13 +34,11 @@ func (x *exchange) respond(r *ingress.Response) {
 }
 
 // inform passes on a 1xx response.
-func (x *exchange) inform(status int, header http.Header) error {
+func (x *exchange) inform(status int, header http.Header) {
 	switch x.interim++; {
-	case x.interim > maxInterim:
-		return errInterim
 	case status == http.StatusContinue:
 		if x.upload != nil {
-			x.upload.proceed()
+			notify(x.upload.continued)
 		}
 	case !x.r.ProtoAtLeast(1, 1): // HTTP/1.0 has no such responses
 	case x.upload != nil && x.upload.size.Load() == 0 && len(x.header["Expect"]) > 0:
@@ -54,7 +52,6 @@ func (x *exchange) inform(status int, header http.Header) error {
 		clear(h)
 		maps.Copy(h, final)
 	}
-	return nil
 }
 
 // responseHeader adds the backend's headers to h, in the client's terms.
@@ -89,7 +86,7 @@ func (x *exchange) relay(res *http.Response) error {
 	if res.ContentLength < 0 || announced != nil {
 		flush(x.w) // the first piece of a stream may be far off
 	}
-	if err := x.copyBody(res.Body); err != nil {
+	if err := x.copyBody(res); err != nil {
 		return err
 	}
 	for name, values := range res.Trailer {
@@ -102,11 +99,11 @@ func (x *exchange) relay(res *http.Response) error {
 }
 
 // copyBody sends each piece of the body as soon as it arrives.
-func (x *exchange) copyBody(body io.Reader) error {
-	buf := newCopyBuffer(false)
+func (x *exchange) copyBody(res *http.Response) error {
+	buf, direct := newCopyBuffer(false), x.spliceable(res)
 	defer func() { buf.free() }()
 	for {
-		n, err := body.Read(buf)
+		n, err := res.Body.Read(buf)
 		if n > 0 {
 			if _, err := x.w.Write(buf[:n]); err != nil {
 				return err
@@ -115,8 +112,12 @@ func (x *exchange) copyBody(body io.Reader) error {
 		switch err {
 		case nil:
 			flush(x.w)
-			// In HTTP/2, a large piece could take too long beside many other streams.
-			if n == len(buffer{}) && n == len(buf) && x.r.ProtoMajor == 1 {
+			if direct != nil {
+				if err := direct.splice(x.w.(*recorder)); err != nil {
+					return err
+				}
+			} else if n == len(buffer{}) && n == len(buf) && x.r.ProtoMajor == 1 {
+				// In HTTP/2, a large piece could take too long beside many other streams.
 				buf.free()
 				buf = newCopyBuffer(true)
 			}

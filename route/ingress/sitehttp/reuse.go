@@ -1,6 +1,6 @@
 package sitehttp
 
-// This file has the rules for reusing connections, which both paths to a backend follow.
+// This file has the rules for reusing connections, whatever their protocol.
 
 import (
 	"cmp"
@@ -54,14 +54,11 @@ func (b *backend) serverName(endpoint string) string {
 	return host
 }
 
-// tlsConfig returns a new configuration for d, or nil for cleartext.
-func (d destination) tlsConfig() *tls.Config {
+// tlsConfig returns a new configuration for d, which is not cleartext.
+func (d destination) tlsConfig(protocols ...string) *tls.Config {
 	config := d.tls.Clone()
-	if config != nil {
-		config.NextProtos = nil
-		host, _, _ := net.SplitHostPort(d.endpoint)
-		config.ServerName = cmp.Or(d.serverName, host)
-	}
+	host, _, _ := net.SplitHostPort(d.endpoint)
+	config.ServerName, config.NextProtos = cmp.Or(d.serverName, host), protocols
 	return config
 }
 

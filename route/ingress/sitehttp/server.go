@@ -51,14 +51,15 @@ func NewServer(h http.Handler) *http.Server {
 
 // Drain stops the servers of h gracefully. For one second, responses ask clients
 // to close their connections, because Server.Shutdown alone would close those on
-// which a request is just arriving. Drain then shuts the servers down and waits
-// for all requests, including WebSockets.
+// which a request is just arriving. On a [Handler.Listener], Drain also waits for
+// requests that have begun to arrive, unless they pause for five seconds. It then shuts
+// the servers down and waits for all requests, including WebSockets, and for the
+// connections that linger.
 //
 // If ctx ends first, Drain closes the remaining connections and returns the
 // context's error. The Handler should not be used afterwards.
 func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
-	defer h.transports.closeIdle()
-	defer h.pool.closeIf(func(*conn) bool { return true })
+	defer h.closeIdle()
 	defer h.endGrace()
 
 	h.draining.Store(true)
@@ -67,7 +68,7 @@ func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
 	}
 	_ = sleep(ctx, time.Second) // it is an error only if work is left, as found below
 
-	errs := make([]error, len(servers))
+	errs := append(make([]error, len(servers)), waitWhile(ctx, h.isBeingAsked))
 	var shutdowns sync.WaitGroup
 	for i, s := range servers {
 		shutdowns.Go(func() {
@@ -77,10 +78,33 @@ func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
 		})
 	}
 	shutdowns.Wait()
-	for h.requests.used.Load()+h.lingering.Load() > 0 { // a server forgets upgraded and closed connections
+	// A server forgets upgraded and closed connections.
+	return cmp.Or(waitWhile(ctx, func() bool { return h.requests.used.Load()+h.lingering.Load() > 0 }), cmp.Or(errs...))
+}
+
+func (h *Handler) isBeingAsked() bool {
+	for c := range h.clients.Range {
+		if c.(*clientConn).isAsking() {
+			return true
+		}
+	}
+	return false
+}
+
+func waitWhile(ctx context.Context, busy func() bool) error {
+	for busy() {
 		if sleep(ctx, 10*time.Millisecond) != nil {
 			return ctx.Err()
 		}
 	}
-	return cmp.Or(errs...)
+	return nil
+}
+
+// closeIdle closes the connections to backends that serve no request.
+func (h *Handler) closeIdle() {
+	h.pool.closeIf(func(*conn) bool { return true })
+	h.lanes.retireAll()
+	if t, ok := h.opts.Transport.(interface{ CloseIdleConnections() }); ok {
+		t.CloseIdleConnections()
+	}
 }

@@ -31,3 +31,41 @@ func closeWrite(c any) error {
 	}
 	return errors.ErrUnsupported
 }
+
+// A readAhead waits for the next byte of an idle connection that cannot be probed.
+type readAhead struct {
+	done chan struct{}
+	b    [1]byte
+	n    int
+	err  error
+}
+
+func newReadAhead(socket net.Conn) *readAhead {
+	a, began := &readAhead{done: make(chan struct{})}, make(chan struct{})
+	go func() {
+		defer close(a.done)
+		close(began)
+		a.n, a.err = socket.Read(a.b[:])
+	}()
+	<-began
+	return a
+}
+
+func (a *readAhead) isPending() bool {
+	select {
+	case <-a.done:
+		return false
+	default:
+		return true
+	}
+}
+
+func (a *readAhead) Read(p []byte) (int, error) {
+	<-a.done
+	return copy(p, a.b[:a.n]), a.err
+}
+
+func isDialError(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial"
+}

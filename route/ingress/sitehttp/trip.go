@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -21,23 +20,12 @@ type trip struct {
 	watchdog *time.Timer
 	body     io.ReadCloser
 
-	mu      sync.Mutex
-	x       *exchange // nil once the response has begun, or the trip has failed
-	reading bool      // a read of the response's body is pending
-
-	lane   *atomic.Int64 // the load of its HTTP/2 transport, while it counts towards one
-	weight int64         // its part of that
-}
-
-// enter adds n bytes to a lane, unless that is full.
-func (t *trip) enter(lane *atomic.Int64, n int64) bool {
-	for load := lane.Load(); load < laneSize; load = lane.Load() {
-		if lane.CompareAndSwap(load, load+n) {
-			t.lane, t.weight = lane, n
-			return true
-		}
-	}
-	return false
+	mu       sync.Mutex
+	patience time.Duration // for the backend's current step
+	detached bool          // the response has begun, or the trip has failed
+	reading  bool          // a read of the response's body is pending
+	lane     *lane         // nil unless the trip counts towards one
+	weight   int64         // its part of the lane's load
 }
 
 // weigh counts at least n bytes towards the trip's lane.
@@ -45,24 +33,22 @@ func (t *trip) weigh(n int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.lane != nil && n > t.weight {
-		t.lane.Add(n - t.weight)
+		t.lane.load.Add(n - t.weight)
 		t.weight = n
 	}
 }
 
-// end cancels the trip, and leaves its lane.
-func (t *trip) end(cause error) {
-	t.cancel(cause)
+func (t *trip) leaveLane() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.lane != nil {
-		t.lane.Add(-t.weight)
+		t.lane.leave(t.weight)
 		t.lane = nil
 	}
 }
 
 func (x *exchange) newTrip(ctx context.Context) *trip {
-	t := &trip{x: x, timeouts: &x.route.timeouts}
+	t := &trip{timeouts: &x.route.timeouts, patience: x.route.timeouts.Read}
 	t.ctx, t.cancel = context.WithCancelCause(ctx)
 	t.watchdog = time.AfterFunc(orNever(t.timeouts.Read), func() { t.cancel(errTimeout) })
 	return t
@@ -74,10 +60,22 @@ func (x *exchange) newTrip(ctx context.Context) *trip {
 func (t *trip) await(d time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.x != nil {
+	if t.patience = d; !t.detached {
 		resetTimer(t.watchdog, d)
 	} else if t.reading {
 		resetTimer(t.watchdog, t.timeouts.Read)
+	}
+}
+
+// progressed gives the backend the time for its current step anew. t may be nil.
+func (t *trip) progressed() {
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.detached {
+		resetTimer(t.watchdog, t.patience)
 	}
 }
 
@@ -85,18 +83,27 @@ func (t *trip) await(d time.Duration) {
 func (t *trip) detach() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.x = nil
+	t.detached = true
 	t.watchdog.Stop()
 }
 
 // result makes t the body of a response, or ends t and returns the cause of err.
 func (t *trip) result(res *http.Response, err error) (*http.Response, error) {
 	if t.detach(); err != nil {
-		t.end(err)
+		t.cancel(err)
+		t.leaveLane()
 		return nil, context.Cause(t.ctx)
 	}
 	t.body, res.Body = cmp.Or[io.ReadCloser](res.Body, http.NoBody), t
 	return res, nil
+}
+
+// bareBody returns the body of res without the trip that watches it.
+func bareBody(res *http.Response) io.ReadCloser {
+	if t, ok := res.Body.(*trip); ok {
+		return t.body
+	}
+	return res.Body
 }
 
 func (t *trip) setReading(reading bool) {
@@ -120,7 +127,8 @@ func (t *trip) Read(p []byte) (int, error) {
 }
 
 func (t *trip) Close() error {
-	defer t.end(nil)
+	defer t.cancel(nil)
+	t.leaveLane() // first, because only closing a stuck connection lets the body close
 	return t.body.Close()
 }
 

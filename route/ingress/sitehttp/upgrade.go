@@ -29,10 +29,7 @@ func upgradeOf(r *http.Request) string {
 
 // tunnel passes on a 101 response, and then copies bytes in both directions.
 func (x *exchange) tunnel(res *http.Response) {
-	var backend io.ReadWriteCloser
-	if t, ok := res.Body.(*trip); ok {
-		backend, _ = t.body.(io.ReadWriteCloser)
-	}
+	backend, _ := bareBody(res).(io.ReadWriteCloser)
 	protocol := res.Header.Get("Upgrade")
 	if backend == nil || protocol == "" || !httpguts.HeaderValuesContainsToken([]string{x.upgrade}, protocol) {
 		x.fail(fmt.Errorf("sitehttp: the upstream switched to protocol %q, which the client did not offer", protocol))
@@ -64,12 +61,12 @@ func (x *exchange) tunnel(res *http.Response) {
 		return
 	}
 	client.SetWriteDeadline(time.Time{})
-	s := &splice{idleTimeout: x.route.Timeouts.Read, idle: time.AfterFunc(time.Hour, hangUp), hangUp: hangUp}
-	defer s.idle.Stop()
-	s.touch()
+	b := &bridge{idleTimeout: x.route.Timeouts.Read, idle: time.AfterFunc(time.Hour, hangUp), hangUp: hangUp}
+	defer b.idle.Stop()
+	b.touch()
 	var inbound sync.WaitGroup
-	inbound.Go(func() { x.rec.BytesIn = s.copy(impatientWriter{backend, x.route.timeouts.Write, hangUp}, buffered) })
-	x.rec.BytesOut = s.copy(impatientWriter{client, timeout, hangUp}, backend)
+	inbound.Go(func() { x.rec.BytesIn = b.copy(impatientWriter{backend, x.route.timeouts.Write, hangUp}, buffered) })
+	x.rec.BytesOut = b.copy(impatientWriter{client, timeout, hangUp}, backend)
 	inbound.Wait()
 }
 
@@ -90,8 +87,8 @@ func (w impatientWriter) CloseWrite() error { return closeWrite(w.dst) }
 // halfClosedTimeout ends a tunnel that is silent after one side has finished.
 const halfClosedTimeout = time.Minute
 
-// A splice joins two connections until they end or fall idle.
-type splice struct {
+// A bridge joins two connections until they end or fall idle.
+type bridge struct {
 	hangUp func()
 	idle   *time.Timer
 
@@ -99,29 +96,29 @@ type splice struct {
 	idleTimeout time.Duration
 }
 
-func (s *splice) touch() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	resetTimer(s.idle, s.idleTimeout)
+func (b *bridge) touch() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	resetTimer(b.idle, b.idleTimeout)
 }
 
 // Write notes that there is traffic.
-func (s *splice) Write(p []byte) (int, error) {
-	s.touch()
+func (b *bridge) Write(p []byte) (int, error) {
+	b.touch()
 	return len(p), nil
 }
 
 // copy copies one direction, and passes on its end.
-func (s *splice) copy(dst io.Writer, src io.Reader) int64 {
-	n, err := io.Copy(dst, io.TeeReader(src, s))
+func (b *bridge) copy(dst io.Writer, src io.Reader) int64 {
+	n, err := io.Copy(dst, io.TeeReader(src, b))
 	if err != nil || closeWrite(dst) != nil {
-		s.hangUp()
+		b.hangUp()
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.idleTimeout <= 0 {
-		s.idleTimeout = halfClosedTimeout
-		s.idle.Reset(s.idleTimeout)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.idleTimeout <= 0 {
+		b.idleTimeout = halfClosedTimeout
+		b.idle.Reset(b.idleTimeout)
 	}
 	return n
 }

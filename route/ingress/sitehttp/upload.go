@@ -112,9 +112,10 @@ func (u *upload) failure() error {
 // awaitsClient reports whether a read of the body is pending. u may be nil.
 func (u *upload) awaitsClient() bool { return u != nil && len(u.reading) > 0 }
 
-func (u *upload) proceed() {
+// notify wakes the receiver of c, which has room for one signal.
+func notify(c chan<- struct{}) {
 	select {
-	case u.continued <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }
@@ -136,8 +137,9 @@ func (x *exchange) newPump(t *trip) *pump {
 	return p
 }
 
-// run writes the body to dst. If the body fails, it cancels the trip.
-func (p *pump) run(dst io.Writer) error {
+// run writes the body to dst, and closes dst if that is complete. If the body fails, it
+// cancels the trip.
+func (p *pump) run(dst io.WriteCloser) error {
 	t := p.t
 	defer t.await(t.timeouts.Read)
 	if p.expects { // the first read makes the server send 100 Continue
@@ -157,15 +159,18 @@ func (p *pump) run(dst io.Writer) error {
 			t.cancel(err)
 			return err
 		}
-		if p.ending.Store(err == io.EOF); n > 0 {
+		p.ending.Store(err == io.EOF)
+		if t.await(t.timeouts.Write); n > 0 {
 			t.weigh(p.u.size.Load())
-			t.await(t.timeouts.Write)
 			if _, err := dst.Write(buf[:n]); err != nil {
 				return err
 			}
 		}
 		if err == io.EOF {
-			return nil
+			if err = dst.Close(); errors.Is(err, errBody) {
+				t.cancel(err)
+			}
+			return err
 		}
 	}
 	return t.ctx.Err()

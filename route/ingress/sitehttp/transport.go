@@ -1,0 +1,130 @@
+package sitehttp
+
+// This file sends a request through Options.Transport, and keeps that from repeating it.
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"strings"
+	"sync"
+	"time"
+)
+
+var errHungUp = errors.New("sitehttp: the upstream closed the connection or stream without a response")
+
+func (x *exchange) sendThroughTransport(ctx context.Context) (o outcome) {
+	t := x.newTrip(ctx)
+	tr := &tracer{trip: t, via: x.h.opts.Transport, uploads: x.upload != nil, mayRepeat: x.isSafe() && !x.repeated}
+	// A Transport has no private connections. NTLM's opening message proves nothing
+	// yet, and needs its connection for the next one.
+	const ntlmOpening = " TlRMTVNTUAAB"
+	tr.closes = x.logsIn() && !strings.Contains(x.header.Get("Authorization"), ntlmOpening)
+	tr.addsBody = x.needsHTTP2(x.backend) && !x.isSafe()
+	o.res, o.err = t.result(x.roundTrip(t, tr, tr.hooks()))
+
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	x.repeated = x.repeated || tr.repeated
+	if o.err != nil {
+		o.unreachable = tr.connecting || isDialError(o.err)
+		o.refused = o.err == errUnusable || isRefusal(o.err)
+		o.hungUp, o.idle = tr.reused && tr.version < 2 && !tr.answered && !o.unreachable, tr.idle
+	}
+	o.sent = tr.connected || !o.unreachable
+	return o
+}
+
+// A tracer follows a request through a RoundTripper, as far as that reports its progress.
+type tracer struct {
+	trip      *trip
+	via       http.RoundTripper
+	uploads   bool
+	mayRepeat bool // once, if a connection that had been idle is closed
+	closes    bool // the connection must serve no other request
+	addsBody  bool // an empty one, with which a Transport reports a reset instead of retrying
+
+	mu                    sync.Mutex
+	connecting, connected bool
+	repeated              bool
+	// These concern the latest connection.
+	reused, answered bool
+	idle             time.Duration
+	version          int // of HTTP, once the request is being written
+}
+
+func (tr *tracer) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Close = tr.closes; tr.addsBody && (r.Body == nil || r.Body == http.NoBody) {
+		r.Body, r.TransferEncoding = io.NopCloser(http.NoBody), nil
+	}
+	res, err := tr.via.RoundTrip(r)
+	if err == nil {
+		if err = trimNames(res.Header); err != nil {
+			res.Body.Close()
+		}
+	}
+	return res, err
+}
+
+// trimNames removes space before a colon, unless it has made a Transport miss the framing.
+func trimNames(h http.Header) error {
+	for name, values := range h {
+		if !strings.HasSuffix(name, " ") {
+			continue
+		}
+		trimmed := http.CanonicalHeaderKey(strings.TrimRight(name, " "))
+		if trimmed == "Content-Length" || trimmed == "Transfer-Encoding" {
+			return malformed("field", name)
+		}
+		h[trimmed] = append(h[trimmed], values...)
+		delete(h, name)
+	}
+	return nil
+}
+
+func (tr *tracer) hooks() *httptrace.ClientTrace {
+	t := tr.trip
+	update := func(f func()) {
+		tr.mu.Lock()
+		defer tr.mu.Unlock()
+		f()
+	}
+	return &httptrace.ClientTrace{
+		GetConn: func(string) {
+			update(func() { tr.connecting = true })
+			t.await(t.timeouts.Connect)
+		},
+		GotConn: func(info httptrace.GotConnInfo) {
+			update(func() { tr.gotConn(info) })
+			t.await(t.timeouts.Read)
+		},
+		WroteHeaderField: func(name string, _ []string) {
+			switch name {
+			case "Host":
+				update(func() { tr.version = 1 })
+			case ":authority":
+				update(func() { tr.version = 2 })
+			}
+		},
+		GotFirstResponseByte: func() { update(func() { tr.answered = true }) },
+	}
+}
+
+// gotConn ends the trip if the Transport is about to try again by itself, and must not.
+func (tr *tracer) gotConn(info httptrace.GotConnInfo) {
+	switch tr.connecting = false; {
+	case tr.version > 0 && tr.mayRepeat && !tr.repeated:
+		tr.repeated = true
+	case tr.version > 0:
+		if tr.trip.cancel(errHungUp); tr.version == 1 {
+			info.Conn.Close() // in HTTP/1, a canceled request is still written
+		}
+		return
+	case tr.connected && tr.uploads: // it has closed the body
+		tr.trip.cancel(errUnusable)
+		return
+	}
+	tr.connected, tr.reused, tr.idle, tr.version, tr.answered = true, info.Reused, info.IdleTime, 0, false
+}
