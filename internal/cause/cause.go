@@ -52,6 +52,18 @@ type Missing struct {
 func (e *Missing) Error() string { return e.Err.Error() }
 func (e *Missing) Unwrap() error { return e.Err }
 
+// Partial is an error after which the rest still works, and so only worth a warning.
+type Partial struct{ Err error }
+
+func (e *Partial) Error() string { return e.Err.Error() }
+func (e *Partial) Unwrap() error { return e.Err }
+
+// IsPartial reports whether err has a Partial.
+func IsPartial(err error) bool {
+	_, ok := errors.AsType[*Partial](err)
+	return ok
+}
+
 // Backend says why a backend does not resolve, apart from what then happens to its requests.
 type Backend struct {
 	Fault  string

@@ -1,6 +1,7 @@
 package ingress
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/readdress/readdress/route"
@@ -30,6 +31,7 @@ func (t *Translation) Protect(others []Entry, c *Cluster) {
 	if len(others) > 0 {
 		t.protect(others, c)
 	}
+	t.reportErrorPages(others)
 }
 
 func (t *Translation) protect(others []Entry, c *Cluster) {
@@ -50,6 +52,39 @@ func (t *Translation) protect(others []Entry, c *Cluster) {
 		}
 	}
 	t.Add(Translation{Entries: added, Problems: p.problems})
+}
+
+// reportErrorPages warns of the error pages that a guarded Service serves. They are its
+// path /, and are sent to clients that its guard has not admitted.
+func (t *Translation) reportErrorPages(others []Entry) {
+	if !slices.ContainsFunc(t.Entries, func(e Entry) bool { return len(e.ErrorPages) > 0 }) {
+		return
+	}
+	atRoot := make(map[Target]*Entry)
+	for _, list := range [][]Entry{others, t.Outside, t.Entries} {
+		for i := range list {
+			e := &list[i]
+			for j := 0; j < len(e.Backends) && e.Policies.Guarded() && e.Closed != CodeBypass && len(newCandidate(e, nil).Beginning()) <= 1; j++ {
+				atRoot[e.Backends[j].Target(e.Source)] = e
+			}
+		}
+	}
+	reported := make(map[Source]bool)
+	for i := range t.Entries {
+		e := &t.Entries[i]
+		for _, page := range e.ErrorPages {
+			to := page.Backend.Target(e.Source)
+			guarded := atRoot[to]
+			if e.Policies.Guarded() && slices.ContainsFunc(e.Backends, func(b Backend) bool { return b.Target(e.Source) == to }) {
+				guarded = e
+			}
+			if guarded != nil && len(page.Status) > 0 && !reported[e.Source.Object()] {
+				reported[e.Source.Object()] = true
+				t.Problems = append(t.Problems, Problem{Severity: Warning, Code: CodeBypass, Source: e.Source.Object(), Related: []Source{guarded.Source},
+					Detail: fmt.Sprintf("its error pages come from %s, which is guarded, so a client that is not admitted can get its path /: serve them from another Service", to.Name)})
+			}
+		}
+	}
 }
 
 // KindController is the Source.Kind of the routes that a controller has without any

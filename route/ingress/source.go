@@ -148,6 +148,7 @@ const (
 	CodeShadowed Code = "shadowed" // traits: NoEffect, Rivalry
 	// CodeBypass: a broader route, such as a default backend or one under an alias,
 	// leads to the Service of a guarded or closed path, so that path answers 500 there.
+	// It is also reported for error pages that such a Service serves without its guard.
 	// Fix: serve the path under that host too, or narrow the other route.
 	CodeBypass Code = "guard-bypass"
 	// CodeDropped: a guarded path is not served, for example because its object could not

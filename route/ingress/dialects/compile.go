@@ -125,11 +125,13 @@ func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	if l.opts.Enforce != nil {
 		l.cluster.Enforce = shareAccess(l.opts.Enforce)
 	}
+	if c.Object != nil {
+		l.cluster.Object = shareSecrets(c.Object)
+	}
 	return l
 }
 
-// shareAccess asks enforce once for equal guards, so that a Secret is not
-// parsed for each Ingress that names it.
+// shareAccess asks enforce once for equal guards.
 func shareAccess(enforce ingress.EnforceFunc) ingress.EnforceFunc {
 	answers := make(map[string]func() (any, error))
 	return func(spec policy.Spec, c *ingress.Cluster) (any, error) {
@@ -141,6 +143,20 @@ func shareAccess(enforce ingress.EnforceFunc) ingress.EnforceFunc {
 			answers[key] = sync.OnceValues(func() (any, error) { return enforce(spec, c) })
 		}
 		return answers[key]()
+	}
+}
+
+// shareSecrets looks each Secret up once, because that may mean encoding it.
+func shareSecrets(object func(ingress.ObjectRef) ([]byte, bool)) func(ingress.ObjectRef) ([]byte, bool) {
+	found := make(map[ingress.ObjectRef][]byte)
+	return func(ref ingress.ObjectRef) ([]byte, bool) {
+		text, ok := found[ref]
+		if !ok {
+			if text, ok = object(ref); ok && ref.Kind == "Secret" {
+				found[ref] = text
+			}
+		}
+		return text, ok
 	}
 }
 

@@ -84,10 +84,10 @@ func indexTLS(list []*BackendTLSPolicy, c *ingress.Cluster) tlsPolicies {
 	slices.SortFunc(list, func(a, b *BackendTLSPolicy) int {
 		return cmp.Or(cmp.Compare(a.created, b.created), cmp.Compare(a.Name, b.Name))
 	})
-	index := make(tlsPolicies)
+	index, bundles := make(tlsPolicies), make(map[string]string)
 	for _, from := range list {
 		source := from.source()
-		p := &tlsPolicy{source, sync.OnceValues(func() (tlsSettings, error) { return readTLS(from.spec, source.Namespace, c) })}
+		p := &tlsPolicy{source, sync.OnceValues(func() (tlsSettings, error) { return readTLS(from.spec, source.Namespace, c, bundles) })}
 		for _, s := range from.targets() {
 			if index[s] = cmp.Or(index[s], p); s.PortName != "" {
 				if lacksPort(s, c) {
@@ -140,7 +140,8 @@ func (index tlsPolicies) apply(at field, b *ingress.Backend, c *ingress.Cluster)
 	}
 }
 
-func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster) (tlsSettings, error) {
+// readTLS shares the certificates in bundles with the other policies that have the same references.
+func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster, bundles map[string]string) (tlsSettings, error) {
 	var in struct {
 		Hostname, WellKnownCACertificates string
 		CACertificateRefs                 []ingress.ObjectRef
@@ -166,8 +167,10 @@ func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster) (tlsSett
 	if err != nil {
 		return tlsSettings{}, fmt.Errorf("validation: %w", err)
 	}
-	v := new(ingress.Verification)
-	for _, ref := range in.CACertificateRefs {
+	key := fmt.Sprintf("%q %#v", namespace, in.CACertificateRefs)
+	v := &ingress.Verification{CA: bundles[key]}
+	for i := 0; i < len(in.CACertificateRefs) && bundles[key] == ""; i++ {
+		ref := in.CACertificateRefs[i]
 		ref.Namespace = namespace
 		ca, found := resolveCA(ref, c, "InvalidKind")
 		if !found.holds() {
@@ -175,6 +178,7 @@ func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster) (tlsSett
 		}
 		v.CA += ca
 	}
+	bundles[key] = v.CA
 	for i, n := range in.SubjectAltNames {
 		switch {
 		case n.Type == "Hostname" && n.Hostname != "":

@@ -63,7 +63,7 @@ func gatewaysByService(gateways []AttachedGateway) map[ingress.Service][]int {
 
 func (index tlsPolicies) conditions(p *BackendTLSPolicy, c *ingress.Cluster) []Condition {
 	valid, refs := met(accepted), met(resolvedRefs)
-	_, err := readTLS(p.spec, p.source().Namespace, c)
+	_, err := readTLS(p.spec, p.source().Namespace, c, map[string]string{})
 	if e, ok := errors.AsType[refError](err); ok {
 		valid, refs = unmet(accepted, "NoValidCACertificate", "%v", err), e.Condition
 	} else if err != nil {

@@ -48,7 +48,7 @@ func (g *Guard) access(spec *policy.Access, c *ingress.Cluster) (_ middleware, e
 				next.ServeHTTP(w, r)
 			}
 		})
-	}, nil
+	}, a.basic.warning()
 }
 
 // A verdict is the answer of one or more guards.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -26,8 +25,20 @@ const maxPassword = 256
 type basic struct {
 	*policy.BasicAuth
 	verifier *verifier
-	users    map[string]*account
-	decoy    *account // makes an unknown name take as long as a known one
+	*users
+}
+
+// users are the accounts in a Secret.
+type users struct {
+	byName   map[string]*account // nil for one who is locked out
+	decoy    *account            // makes an unknown name take as long as a known one
+	unusable error               // about the first line that was left out, or nil
+}
+
+// A userFormat says how to read a Secret; see policy.BasicAuth.
+type userFormat struct {
+	key     string
+	lenient bool
 }
 
 // An account is the password hash of a user.
@@ -40,7 +51,7 @@ var quoter = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 
 func (b *basic) check(r *http.Request) verdict {
 	if name, password, ok := r.BasicAuth(); ok && len(password) <= maxPassword {
-		switch ok, err := b.verifier.verify(r.Context(), cmp.Or(b.users[name], b.decoy), password); {
+		switch ok, err := b.verifier.verify(r.Context(), cmp.Or(b.byName[name], b.decoy), password); {
 		case err != nil:
 			return verdict{status: http.StatusServiceUnavailable, err: err}
 		case ok && b.UserHeader != "":
@@ -53,98 +64,79 @@ func (b *basic) check(r *http.Request) verdict {
 }
 
 func (g *Guard) newBasic(spec *policy.BasicAuth, c *ingress.Cluster) (*basic, error) {
-	b := &basic{BasicAuth: spec, verifier: g.passwords, users: make(map[string]*account)}
-	if err := g.readSecret(spec.Secret, c, func(data map[string][]byte) error { return b.readUsers(data, g.opts.ParseHash) }); err != nil {
-		return nil, err
-	}
-	return b, nil
+	format := userFormat{spec.Key, spec.Lenient}
+	u, err := readSecret(g, spec.Secret, c, format, func(data map[string][]byte) (users, error) { return format.read(data, g.opts.ParseHash) })
+	return &basic{spec, g.passwords, u}, err
 }
 
-// readSecret passes the data of a Secret to read, and adds its name to an error.
-func (g *Guard) readSecret(s policy.Secret, c *ingress.Cluster, read func(data map[string][]byte) error) error {
-	data, err := g.secret(s, c)
-	if err == nil {
-		if err = read(data); err != nil && len(data) == 0 {
-			err = &cause.Missing{Ref: cause.Ref{Kind: "Secret", Namespace: s.Namespace, Name: s.Name}, Err: err}
-		}
+// warning returns an error if some users cannot log in. b may be nil.
+func (b *basic) warning() error {
+	if b == nil || b.unusable == nil {
+		return nil
 	}
-	if err != nil {
-		return fmt.Errorf("the Secret %.128q: %w", s, err)
-	}
-	return nil
+	return &cause.Partial{Err: fmt.Errorf("the Secret %.128q: %w; the users of the other lines can log in", b.Secret, b.unusable)}
 }
 
-// secret returns the data of a Secret. Neither its errors nor those of readUsers quote
-// the data, because more people can read a problem than a Secret.
-func (g *Guard) secret(s policy.Secret, c *ingress.Cluster) (map[string][]byte, error) {
-	if g.opts.Secret != nil {
-		return g.opts.Secret(s.Namespace, s.Name), nil
-	}
-	if c == nil || c.Object == nil {
-		return nil, nil
-	}
-	var object struct {
-		Data       map[string][]byte
-		StringData map[string]string
-	}
-	if text, ok := c.Object(ingress.ObjectRef{Kind: "Secret", Namespace: s.Namespace, Name: s.Name}); ok && json.Unmarshal(text, &object) != nil {
-		return nil, errors.New("it is malformed: write base64 in data, or text in stringData")
-	}
-	data := maps.Collect(maps.All(object.Data))
-	for key, text := range object.StringData {
-		data[key] = []byte(text)
-	}
-	return data, nil
-}
+type hashParser = func(hash string) (matches func(password string) bool, err error)
 
-func (b *basic) readUsers(data map[string][]byte, parse func(string) (func(string) bool, error)) error {
-	keys, key := slices.Sorted(maps.Keys(data)), b.Key
+func (f userFormat) read(data map[string][]byte, parse hashParser) (u users, err error) {
+	keys, key := slices.Sorted(maps.Keys(data)), f.key
 	if key == "*" && len(keys) == 1 {
 		key = keys[0]
 	}
 	lines, unit := strings.Split(string(data[key]), "\n"), "line"
 	switch {
 	case len(keys) == 0:
-		return errors.New("it does not exist or is empty: create it")
+		return u, errors.New("it does not exist or is empty: create it")
 	case key == "*" && len(data["username"]) > 0 && len(data["password"]) > 0: // the type kubernetes.io/basic-auth
 		lines, parse = []string{string(data["username"]) + ":" + sha1Hash(string(data["password"]))}, parseHash
 	case key == "*":
-		return errors.New("it has several keys: keep only the one with the output of htpasswd")
+		return u, errors.New("it has several keys: keep only the one with the output of htpasswd")
 	case key == "":
 		lines, unit = nil, "key"
 		for _, name := range keys {
 			lines = append(lines, name+":"+string(data[name]))
 		}
 	case !slices.Contains(keys, key):
-		return fmt.Errorf("it has no key %q: put the output of htpasswd there", key)
+		return u, fmt.Errorf("it has no key %q: put the output of htpasswd there", key)
 	}
+	u.byName = make(map[string]*account)
 	for i, line := range lines {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}
-		name, rest, _ := strings.Cut(line, ":")
-		hash, _, _ := strings.Cut(rest, ":") // a comment may follow
-		parse := parse
-		switch password, plain := strings.CutPrefix(hash, "{PLAIN}"); {
-		case b.Lenient && plain:
-			hash, parse = sha1Hash(password), parseHash
-		case b.Lenient && hash == "":
-			hash, parse = sha1Hash(rand.Text()), parseHash // nobody knows this password
+		name, a, err := f.readLine(line, parse)
+		if err != nil && u.unusable == nil {
+			u.unusable = fmt.Errorf("%s %d: %w", unit, i+1, err)
 		}
-		if name == "" || hash == "" {
-			return fmt.Errorf("%s %d is not a user with a hashed password: generate it with htpasswd", unit, i+1)
+		if _, repeated := u.byName[name]; repeated { // the first line counts, even if it locks the user out
+			continue
 		}
-		matches, err := parse(hash)
-		if err != nil {
-			return fmt.Errorf("%s %d: %w", unit, i+1, err)
-		}
-		if b.users[name] == nil {
-			b.users[name] = &account{sha256.Sum256([]byte(hash)), matches}
-			b.decoy = &account{matches: func(password string) bool { matches(password); return false }}
+		if u.byName[name] = a; a != nil {
+			u.decoy = &account{matches: func(password string) bool { a.matches(password); return false }}
 		}
 	}
-	if len(b.users) == 0 {
-		return errors.New("it has no users: add one with htpasswd")
+	if u.decoy == nil {
+		return u, cmp.Or(u.unusable, errors.New("it has no users: add one with htpasswd"))
 	}
-	return nil
+	return u, nil
+}
+
+func (f userFormat) readLine(line string, parse hashParser) (name string, a *account, err error) {
+	name, rest, _ := strings.Cut(line, ":")
+	hash, _, _ := strings.Cut(rest, ":") // a comment may follow
+	switch password, plain := strings.CutPrefix(hash, "{PLAIN}"); {
+	case f.lenient && plain:
+		hash, parse = sha1Hash(password), parseHash
+	case f.lenient && hash == "":
+		hash, parse = sha1Hash(rand.Text()), parseHash // nobody knows this password
+	}
+	if name == "" || hash == "" {
+		return name, nil, errors.New("it is not a user with a hashed password: generate it with htpasswd")
+	}
+	matches, err := parse(hash)
+	if err != nil {
+		return name, nil, err
+	}
+	return name, &account{sha256.Sum256([]byte(hash)), matches}, nil
 }

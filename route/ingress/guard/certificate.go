@@ -39,22 +39,32 @@ var (
 
 type certificate struct {
 	*policy.ClientCertificate
-	id      digest // of all that decides whether a chain is valid
-	roots   *x509.CertPool
-	lists   []*x509.RevocationList
-	subject *regexp.Regexp
-	checked *cache[struct{}] // the valid chains
+	id          digest // of all that decides whether a chain is valid
+	authorities []*authority
+	lists       []*x509.RevocationList // of all of them
+	subject     *regexp.Regexp
+	checked     *cache[struct{}] // the valid chains
+}
+
+// An authority is the certificates and revocation lists in a Secret.
+type authority struct {
+	id    digest
+	roots *x509.CertPool
+	lists []*x509.RevocationList
 }
 
 func (g *Guard) certificate(spec *policy.ClientCertificate, cluster *ingress.Cluster) (middleware, error) {
 	if !g.opts.ClientCertificates || !spec.Headers {
 		return nil, nil // other controllers describe the client in headers that it could then forge
 	}
-	c := &certificate{ClientCertificate: spec, roots: x509.NewCertPool(), subject: regexp.MustCompile(spec.Subject), checked: g.chains}
+	c := &certificate{ClientCertificate: spec, subject: regexp.MustCompile(spec.Subject), checked: g.chains}
 	for _, name := range spec.CA {
-		if err := g.readSecret(name, cluster, func(data map[string][]byte) error { return c.trust(data["ca.crt"], data["ca.crl"]) }); err != nil {
+		a, err := readSecret(g, name, cluster, "authority", readAuthority)
+		if err != nil {
 			return nil, err
 		}
+		c.authorities, c.lists = append(c.authorities, a), append(c.lists, a.lists...)
+		c.id = sha256.Sum256(fmt.Appendf(nil, "%x %d %x", c.id, c.Depth, a.id))
 	}
 	return func(route *site.Route, next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -71,21 +81,21 @@ func (g *Guard) certificate(spec *policy.ClientCertificate, cluster *ingress.Clu
 	}, nil
 }
 
-// trust adds authorities and their revocation lists, both as PEM.
-func (c *certificate) trust(authorities, lists []byte) error {
-	if !c.roots.AppendCertsFromPEM(authorities) {
-		return errors.New("it does not exist or has no valid ca.crt: put the authority's certificate there, as PEM")
+func readAuthority(data map[string][]byte) (authority, error) {
+	certificates, lists := data["ca.crt"], data["ca.crl"]
+	a := authority{id: sha256.Sum256(fmt.Appendf(nil, "%x %x", certificates, lists)), roots: x509.NewCertPool()}
+	if !a.roots.AppendCertsFromPEM(certificates) {
+		return a, errors.New("it does not exist or has no valid ca.crt: put the authority's certificate there, as PEM")
 	}
-	c.id = sha256.Sum256(fmt.Appendf(nil, "%x %d %x %x", c.id, c.Depth, authorities, lists))
 	for len(bytes.TrimSpace(lists)) > 0 {
 		block, rest := pem.Decode(lists)
 		list, err := x509.ParseRevocationList(cmp.Or(block, new(pem.Block)).Bytes)
 		if err != nil {
-			return errors.New("its ca.crl is malformed: write revocation lists of version 2, as PEM")
+			return a, errors.New("its ca.crl is malformed: write revocation lists of version 2, as PEM")
 		}
-		c.lists, lists = append(c.lists, list), rest
+		a.lists, lists = append(a.lists, list), rest
 	}
-	return nil
+	return a, nil
 }
 
 // check returns the status that refuses r, or 0 after describing the client in its headers.
@@ -104,7 +114,7 @@ func (c *certificate) check(r *http.Request, routeHost string) (status int, err 
 	} else if !c.Optional {
 		err = errNoCertificate
 	}
-	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown && c.AnyCA {
+	if isUnknownAuthority(err) && c.AnyCA {
 		result = "FAILED:unable to verify the first certificate"
 	} else if err != nil {
 		return http.StatusBadRequest, err
@@ -136,19 +146,34 @@ func (c *certificate) verify(chain []*x509.Certificate) error {
 	if _, ok := c.checked.get(key); ok {
 		return nil
 	}
-	opts := x509.VerifyOptions{Roots: c.roots, Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
+	opts := x509.VerifyOptions{Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
 	for _, link := range chain[1:] {
 		opts.Intermediates.AddCert(link)
 	}
-	paths, err := chain[0].Verify(opts)
-	if err == nil && !slices.ContainsFunc(paths, c.accepts) {
-		err = errChain
+	var err error = x509.UnknownAuthorityError{Cert: chain[0]}
+	for _, a := range c.authorities {
+		opts.Roots = a.roots
+		paths, found := chain[0].Verify(opts)
+		if found == nil && !slices.ContainsFunc(paths, c.accepts) {
+			found = errChain
+		}
+		if found == nil || isUnknownAuthority(err) { // any other failure says more
+			err = found
+		}
+		if err == nil {
+			break
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoCertificate, err)
 	}
 	c.checked.put(key, struct{}{}, min(recheck, time.Until(chain[0].NotAfter)))
 	return nil
+}
+
+func isUnknownAuthority(err error) bool {
+	_, ok := errors.AsType[x509.UnknownAuthorityError](err)
+	return ok
 }
 
 // accepts checks the length of a verified path and, if there are revocation lists, that

@@ -24,6 +24,9 @@ import (
 const (
 	authTimeout = time.Minute // as in nginx
 	maxAnswer   = 1 << 20     // bytes of a response that are read
+	// bodyTimeout is how long a verdict waits for a body that it does not need, so that the
+	// connection can be reused.
+	bodyTimeout = 10 * time.Millisecond
 
 	// The service's URL often leads back to this proxy. If its own path is guarded,
 	// the requests would never end, so they are counted in Via.
@@ -37,6 +40,7 @@ type external struct {
 	url              authurl.URL
 	signIn, returnTo authurl.Template
 	headers          map[string]authurl.Template
+	vouched          []string // the other headers that the proxy or the service sets
 
 	answers *cache[verdict] // nil if none are cached
 	key     authurl.Template
@@ -49,6 +53,8 @@ func (g *Guard) newExternal(spec *policy.ExternalAuth) (*external, error) {
 		return nil, errors.New("external authentication is not enabled in this proxy: set Options.Transport")
 	}
 	x := &external{ExternalAuth: spec, transport: g.opts.Transport, headers: make(map[string]authurl.Template)}
+	x.vouched = slices.Concat([]string{"X-Real-IP", "X-Scheme", "X-Sent-From", "X-Auth-Request-Redirect"},
+		spec.ResponseHeaders, slices.Collect(maps.Keys(spec.SetHeaders)))
 	x.url, _ = authurl.Parse(spec.URL)
 	x.signIn, _ = authurl.ParseTemplate(spec.SignIn)
 	x.returnTo, _ = authurl.ParseTemplate(cmp.Or(spec.ReturnTo, "$request_uri"))
@@ -130,7 +136,8 @@ func (x *external) ask(r *http.Request, vars *authurl.Request, routeHost string)
 	if x.Forward && answer.StatusCode >= 300 {
 		return relay(answer)
 	}
-	_, _ = io.CopyN(io.Discard, answer.Body, maxAnswer) // so that the connection can be reused
+	defer time.AfterFunc(bodyTimeout, cancel).Stop()
+	_, _ = io.CopyN(io.Discard, answer.Body, maxAnswer)
 	switch status := answer.StatusCode; {
 	case status/100 == 2 && x.Forward:
 		return verdict{identity: only(answer.Header, x.ResponseHeaders...)}, nil
@@ -167,11 +174,7 @@ func (x *external) describe(r *http.Request, vars *authurl.Request) http.Header 
 	if len(x.RequestHeaders) > 0 {
 		h = only(h, x.RequestHeaders...)
 	}
-	// Services trust headers such as X-Forwarded-Uri to say what was requested, and
-	// some read an underscore as a hyphen.
-	maps.DeleteFunc(h, func(name string, _ []string) bool {
-		return token.IsFraming(name) || strings.Contains(name, "_") || strings.HasPrefix(name, "X-Forwarded-") || strings.HasPrefix(name, "X-Original-")
-	})
+	maps.DeleteFunc(h, func(name string, _ []string) bool { return x.isReserved(name) })
 	h.Set("X-Real-IP", vars.Address)
 	h.Set("X-Forwarded-For", vars.Address)
 	if x.Forward {
@@ -188,4 +191,16 @@ func (x *external) describe(r *http.Request, vars *authurl.Request) http.Header 
 	h.Set("X-Scheme", vars.Scheme)
 	h.Set("X-Auth-Request-Redirect", x.returnTo.Expand(vars))
 	return h
+}
+
+// isReserved reports whether a client's header could pass for a statement of the proxy.
+// Services trust headers such as X-Forwarded-Uri to say what was requested, and some read
+// an underscore as a hyphen.
+func (x *external) isReserved(name string) bool {
+	folded := string(token.Fold(nil, name))
+	if token.IsFraming(folded) || strings.HasPrefix(folded, "x-forwarded-") || strings.HasPrefix(folded, "x-original-") {
+		return true
+	}
+	isAlias := func(own string) bool { return !strings.EqualFold(name, own) && sameHeader(name, own) }
+	return slices.ContainsFunc(x.vouched, isAlias)
 }

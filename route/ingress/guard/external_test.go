@@ -1,13 +1,20 @@
 package guard_test
 
 import (
+	"context"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/guard"
 )
 
 func TestExternalExchange(t *testing.T) {
@@ -146,5 +153,46 @@ func FuzzAuthURL(f *testing.F) {
 		if first != nil && r.asked != nil {
 			assert.Equal(t, first.URL.Host, r.asked.URL.Host)
 		}
+	})
+}
+
+func TestServiceGetsUnderscoresExceptInAliases(t *testing.T) {
+	r := serve(byService)
+	r.get(outsider, "/", "Api_key", "1", "X_scheme", "https", "X.Sent.From", "me", "X_Original_Method", "PUT", "X_Auth_Request_Redirect", "/")
+	for name := range r.asked.Header {
+		assert.Equal(t, name == "Api_key", strings.ContainsAny(name, "_."), name)
+	}
+	assert.Equal(t, "1", r.asked.Header.Get("Api_key"))
+}
+
+// A waiting body ends only with its request.
+type waiting struct{ ctx context.Context }
+
+func (w waiting) Read([]byte) (int, error) { <-w.ctx.Done(); return 0, w.ctx.Err() }
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+func TestSlowService(t *testing.T) {
+	using := func(service roundTripper) *rig {
+		r := new(rig)
+		opts := r.options()
+		opts.Transport = service
+		return r.use(guard.Dispatch([]*ingress.Ingress{newIngress("web", "nginx", byService)}, nil, opts))
+	}
+	synctest.Test(t, func(t *testing.T) {
+		r, start := using(func(r *http.Request) (*http.Response, error) {
+			return &http.Response{StatusCode: 200, Body: io.NopCloser(waiting{r.Context()})}, nil
+		}), time.Now()
+		assert.Equal(t, 200, r.get(outsider, "/").Code)
+		assert.Equal(t, 10*time.Millisecond, time.Since(start), "the body is not awaited")
+
+		r = using(func(r *http.Request) (*http.Response, error) { <-r.Context().Done(); return nil, r.Context().Err() })
+		ctx, leave := context.WithCancel(t.Context())
+		time.AfterFunc(time.Second, leave)
+		r.do(httptest.NewRequestWithContext(ctx, "GET", "http://h/", nil))
+		assert.Equal(t, 499, r.record.Status)
+		assert.Equal(t, 500, r.get(outsider, "/").Code, "the service's own timeout")
 	})
 }

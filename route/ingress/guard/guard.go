@@ -2,6 +2,7 @@ package guard
 
 import (
 	"cmp"
+	"hash/maphash"
 	"net/http"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -40,19 +41,20 @@ type Options struct {
 }
 
 // A Guard enforces policies. Use the same one for each reload, because it holds the
-// counters of limits and the verified passwords. It is safe for concurrent use, and
-// starts no goroutines.
+// counters of limits, the parsed Secrets and the verified passwords. It is safe for
+// concurrent use, and needs no cleanup.
 type Guard struct {
 	opts      Options
 	passwords *verifier
 	counters  *counters
 	answers   *cache[verdict]
 	chains    *cache[struct{}]
+	secrets   *secrets
 }
 
 // New returns a Guard.
 func New(opts *Options) *Guard {
-	g := &Guard{*cmp.Or(opts, &Options{}), newVerifier(), newCounters(), newCache[verdict](), newCache[struct{}]()}
+	g := &Guard{*cmp.Or(opts, &Options{}), newVerifier(), newCounters(), newCache[verdict](), newCache[struct{}](), &secrets{seed: maphash.MakeSeed()}}
 	if g.opts.ParseHash == nil {
 		g.opts.ParseHash = parseHash
 	}
@@ -61,6 +63,9 @@ func New(opts *Options) *Guard {
 
 // Enforce is an [ingress.EnforceFunc], for dialects.Options.Enforce. It returns a
 // *sitehttp.Enforcer, or nil for a policy that g does not support. c may be nil.
+//
+// If a Secret has lines that cannot be used besides ones that can, Enforce returns both an
+// enforcer that admits the remaining users, and an error that the loader makes a warning.
 func (g *Guard) Enforce(spec policy.Spec, c *ingress.Cluster) (enforcer any, err error) {
 	if err := (policy.Policy{Spec: spec}).Validate(); err != nil || g.opts.NoLimits && spec.Kind() != "access" && !spec.Required() {
 		return nil, err
@@ -81,7 +86,7 @@ func (g *Guard) Enforce(spec policy.Spec, c *ingress.Cluster) (enforcer any, err
 	if wrap == nil {
 		return nil, err
 	}
-	return &sitehttp.Enforcer{Wrap: wrap}, nil
+	return &sitehttp.Enforcer{Wrap: wrap}, err
 }
 
 type middleware = func(route *site.Route, next http.Handler) http.Handler

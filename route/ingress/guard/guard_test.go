@@ -126,7 +126,7 @@ func TestClosed(t *testing.T) {
 		{"nginx", with(byPassword, values{"auth-secret": "map"}), `no key "auth"`},
 		{"nginx", with(byPassword, values{"auth-secret": "empty"}), "no users"},
 		{"nginx", with(byPassword, values{"auth-secret": "plain"}), "line 2: unknown hash"},
-		{"nginx", with(byPassword, values{"auth-secret": "torn"}), "line 1 is not a user"},
+		{"nginx", with(byPassword, values{"auth-secret": "torn"}), "line 1: it is not a user"},
 		{"nginx", with(byPassword, values{"auth-secret-type": "ldap"}), "not a valid format"},
 		{"nginx", with(byPassword, values{"auth-realm": "a\nb"}), "control character"},
 		{"nginx", values{"auth-url": "auth/check"}, "begin it with http://"},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"hash/maphash"
 	"net/http"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -47,67 +48,119 @@ func newCounters() *counters {
 	return c
 }
 
+// A counter finds the state of one limit of a route.
+type counter struct {
+	*counters
+	limit *policy.Limit
+	id    uint64
+}
+
+func (c *counters) of(spec policy.Spec, l *policy.Limit, route *site.Route) counter {
+	name := [4]string{spec.String(), l.Scope}
+	if l.PerRoute {
+		name[2], name[3] = route.Entry.Pattern.Host, route.Entry.Pattern.Path
+	}
+	return counter{c, l, maphash.Comparable(c.seed, name)}
+}
+
+// update calls f with the client's shard locked. It returns true if the client is exempt.
+func (c counter) update(client netip.Addr, f func(s *shard, key uint64) bool) bool {
+	type name struct {
+		limit  uint64
+		client [16]byte
+	}
+	if c.limit.Exempt.Contains(client) {
+		return true
+	}
+	key := c.id
+	if !c.limit.Shared {
+		key = maphash.Comparable(c.seed, name{c.id, client.As16()})
+	}
+	s := &c.shards[key%shardCount]
+	s.Lock()
+	defer s.Unlock()
+	return f(s, key)
+}
+
+func (c counter) status() int { return cmp.Or(c.limit.Status, http.StatusTooManyRequests) }
+
+type rateLimiter struct {
+	counter
+	rate *policy.RateLimit
+	with *rateLimiter // has to admit a request too before that counts, or is nil
+	next http.Handler
+}
+
 func (c *counters) limitRate(l *policy.RateLimit) middleware {
-	return c.limit(l, &l.Limit, func(s *shard, key uint64) bool {
-		b, now := s.buckets.get(key), time.Since(c.start)
-		level := max(0, b.level-(now-b.at).Seconds()*float64(l.Requests)/l.Seconds) + 1
-		if level > float64(l.Burst) {
+	return func(route *site.Route, next http.Handler) http.Handler {
+		limiter := &rateLimiter{counter: c.of(l, &l.Limit, route), rate: l, next: next}
+		// nginx counts a request only if all of its limits admit it. Traefik's, which
+		// are PerRoute, each count on their own.
+		if inner, ok := next.(*rateLimiter); ok && !l.PerRoute && !inner.rate.PerRoute {
+			limiter.with, limiter.next = inner, inner.next
+		}
+		return limiter
+	}
+}
+
+func (l *rateLimiter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if status := l.admit(sitehttp.ClientOf(r).Addr); status != 0 {
+		refuse(w, r, status)
+	} else {
+		l.next.ServeHTTP(w, r)
+	}
+}
+
+// admit counts a request, or returns the status that refuses it. l may be nil.
+func (l *rateLimiter) admit(client netip.Addr) (status int) {
+	if l == nil {
+		return 0
+	}
+	if !l.add(client, 1) {
+		return l.status()
+	}
+	if status = l.with.admit(client); status != 0 {
+		l.add(client, -1)
+	}
+	return status
+}
+
+// add changes the client's bucket, unless that would overflow.
+func (l *rateLimiter) add(client netip.Addr, n float64) bool {
+	return l.update(client, func(s *shard, key uint64) bool {
+		b, now := s.buckets.get(key), time.Since(l.start)
+		level := max(0, b.level-(now-b.at).Seconds()*float64(l.rate.Requests)/l.rate.Seconds) + n
+		if level > float64(l.rate.Burst) {
 			return false
 		}
 		s.buckets.put(key, bucket{level, now})
 		return true
-	}, nil)
+	})
 }
 
 func (c *counters) limitConnections(l *policy.ConnectionLimit) middleware {
-	return c.limit(l, &l.Limit, func(s *shard, key uint64) bool {
+	enter := func(s *shard, key uint64) bool {
 		if s.active[key] >= l.Max {
 			return false
 		}
 		s.active[key]++
 		return true
-	}, func(s *shard, key uint64) {
-		s.Lock()
-		defer s.Unlock()
+	}
+	leave := func(s *shard, key uint64) bool {
 		if s.active[key]--; s.active[key] == 0 {
 			delete(s.active, key)
 		}
-	})
-}
-
-// limit returns middleware that calls enter, with the shard locked, for each request
-// that counts. If enter admits the request, leave is called after it, unless it is nil.
-func (c *counters) limit(spec policy.Spec, l *policy.Limit, enter func(*shard, uint64) bool, leave func(*shard, uint64)) middleware {
-	type counter struct {
-		limit  uint64
-		client [16]byte
+		return true
 	}
 	return func(route *site.Route, next http.Handler) http.Handler {
-		name := [4]string{spec.String(), l.Scope}
-		if l.PerRoute {
-			name[2], name[3] = route.Entry.Pattern.Host, route.Entry.Pattern.Path
-		}
-		id := maphash.Comparable(c.seed, name)
+		c := c.of(l, &l.Limit, route)
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			addr, key := sitehttp.ClientOf(r).Addr, id
-			if l.Exempt.Contains(addr) {
-				next.ServeHTTP(w, r)
+			client := sitehttp.ClientOf(r).Addr
+			if !c.update(client, enter) {
+				refuse(w, r, c.status())
 				return
 			}
-			if !l.Shared {
-				key = maphash.Comparable(c.seed, counter{id, addr.As16()})
-			}
-			s := &c.shards[key%shardCount]
-			s.Lock()
-			admitted := enter(s, key)
-			s.Unlock()
-			if !admitted {
-				refuse(w, r, cmp.Or(l.Status, http.StatusTooManyRequests))
-				return
-			}
-			if leave != nil {
-				defer leave(s, key)
-			}
+			defer c.update(client, leave)
 			next.ServeHTTP(w, r)
 		})
 	}

@@ -178,3 +178,43 @@ func TestEveryGuardIsRecorded(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusedRequestsUseUpNoOtherLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newProxy().apply(t, annotated("nginx", prefix+"limit-rps: '1'", prefix+"limit-rpm: '10'", prefix+"limit-burst-multiplier: '1'"))
+		admitted := 0
+		for range 5 {
+			for range 50 {
+				if p.get(outsider, "/").Code == 200 {
+					admitted++
+				}
+			}
+			time.Sleep(2 * time.Second)
+		}
+		assert.Equal(t, 10, admitted)
+	})
+}
+
+func TestErrorPagesOfAGuardedServiceAreReported(t *testing.T) {
+	const service = "kind: Service\nmetadata: {name: %s}\nspec: {ports: [{port: 80}]}"
+	pages := func(from string) []string {
+		return []string{prefix + "custom-http-errors: '403'", prefix + "default-backend: " + from}
+	}
+	for _, c := range []struct {
+		objects  []object
+		reported bool
+	}{
+		{[]object{{path: "/admin", annotations: append(pages("web"), officeOnly)}}, true},
+		{[]object{{annotations: []string{officeOnly}}, {name: "b", host: "b", service: "pages", annotations: pages("web")}}, true},
+		{[]object{{annotations: append(pages("pages"), officeOnly)}}, false},
+		{[]object{{annotations: []string{prefix + "default-backend: web", officeOnly}}}, false},
+		{[]object{{path: "/admin", annotations: []string{officeOnly}}, {name: "b", host: "b", annotations: pages("web")}}, false},
+	} {
+		objects := []string{fmt.Sprintf(service, "web"), fmt.Sprintf(service, "pages")}
+		for _, o := range c.objects {
+			objects = append(objects, o.String())
+		}
+		problems := newProxy().apply(t, objects...).problems
+		assert.Equal(t, c.reported, slices.ContainsFunc(problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeBypass }), objects)
+	}
+}

@@ -49,7 +49,7 @@ var secrets = map[string]map[string][]byte{
 	"shop/f5":      {"htpasswd": []byte("ann:=sesame")},
 	"shop/map":     {"ann": []byte("=sesame\n")},
 	"shop/empty":   {"auth": nil},
-	"shop/plain":   {"auth": []byte("ann:=sesame\nbob:classified")},
+	"shop/plain":   {"auth": []byte("# staff\nbob:classified")},
 	"shop/torn":    {"auth": []byte("classified")},
 	"shop/lenient": {"auth": []byte("ann:{PLAIN}sesame\nbob:")},
 	"other/file":   {"auth": []byte("ann:=sesame")},

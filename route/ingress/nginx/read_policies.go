@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -214,7 +215,7 @@ func joinAccess(list policy.List, like policy.Policy) (all *policy.Access, rest 
 func (o *object) withPolicy(list policy.List, spec policy.Spec, like policy.Policy) policy.List {
 	if like.Spec = spec; like.Enforcer != nil {
 		var err error
-		if like.Enforcer, err = o.cluster.Enforce(spec, o.cluster); err != nil || like.Enforcer == nil {
+		if like.Enforcer, err = o.cluster.Enforce(spec, o.cluster); err != nil && !cause.IsPartial(err) || like.Enforcer == nil {
 			o.Fail(class.Guard, CodeAccess, rewrite.Origin{Key: like.Origin}, "the proxy cannot enforce these guards together: remove one")
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -46,7 +47,10 @@ func (r *Report) Offer(c *ingress.Cluster, code ingress.Code, d Demand) (settled
 		d.Written.Value = redact(d.Written.Value)
 		p.Spec = &d.Written
 	} else if offered {
-		p.Enforcer, d.Err = c.Enforce(d.Spec, c)
+		if p.Enforcer, d.Err = c.Enforce(d.Spec, c); p.Enforcer != nil && cause.IsPartial(d.Err) {
+			r.Warn(code, d.At, "%v", d.Err).Nature = ingress.Mistake
+			d.Err = nil
+		}
 	}
 	if failed := offered && d.Err != nil; failed {
 		kind := class.Guard

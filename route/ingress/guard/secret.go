@@ -1,0 +1,99 @@
+package guard
+
+// This file reads Secrets. Each is parsed and held once, however many policies name it.
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"maps"
+	"runtime"
+	"sync"
+	"weak"
+
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
+)
+
+// secrets remembers the Secrets that some route still uses, so a reload finds them too.
+type secrets struct {
+	seed   maphash.Seed
+	parsed sync.Map // from secretKey to a weak pointer to a parsed
+}
+
+type secretKey struct {
+	content uint64 // a hash, which keeps no password
+	format  any    // comparable, and with the content all that the result depends on
+}
+
+// A parsed is what a Secret holds. It is remembered as long as a pointer into it exists.
+type parsed[T any] struct {
+	value   T
+	err     error
+	missing bool
+}
+
+// readSecret returns what parse makes of the data of a Secret, and adds its name to an error.
+// No error may quote the data, because more people can read a problem than a Secret.
+func readSecret[T any](g *Guard, s policy.Secret, c *ingress.Cluster, format any, parse func(data map[string][]byte) (T, error)) (*T, error) {
+	content, read := g.findSecret(s, c)
+	key := secretKey{content, format}
+	var p *parsed[T]
+	if known, ok := g.secrets.parsed.Load(key); ok {
+		p = known.(weak.Pointer[parsed[T]]).Value()
+	}
+	if p == nil {
+		p = new(parsed[T])
+		data, err := read()
+		if p.err = err; err == nil {
+			p.value, p.err = parse(data)
+			p.missing = len(data) == 0
+		}
+		all, pointer := &g.secrets.parsed, weak.Make(p)
+		all.Store(key, pointer)
+		runtime.AddCleanup(p, func(key secretKey) { all.CompareAndDelete(key, pointer) }, key)
+	}
+	err := p.err
+	if err == nil {
+		return &p.value, nil
+	}
+	if p.missing {
+		err = &cause.Missing{Ref: cause.Ref{Kind: "Secret", Namespace: s.Namespace, Name: s.Name}, Err: err}
+	}
+	return nil, fmt.Errorf("the Secret %.128q: %w", s, err)
+}
+
+// findSecret returns a hash of a Secret, and a function that decodes it.
+func (g *Guard) findSecret(s policy.Secret, c *ingress.Cluster) (content uint64, read func() (map[string][]byte, error)) {
+	seed := g.secrets.seed
+	if g.opts.Secret != nil {
+		data := g.opts.Secret(s.Namespace, s.Name)
+		for key, value := range data {
+			content += maphash.Comparable(seed, [2]uint64{maphash.String(seed, key), maphash.Bytes(seed, value)})
+		}
+		return content, func() (map[string][]byte, error) { return data, nil }
+	}
+	if c != nil && c.Object != nil {
+		if text, ok := c.Object(ingress.ObjectRef{Kind: "Secret", Namespace: s.Namespace, Name: s.Name}); ok {
+			return maphash.Bytes(seed, text), func() (map[string][]byte, error) { return decodeSecret(text) }
+		}
+	}
+	return 0, func() (map[string][]byte, error) { return nil, nil }
+}
+
+func decodeSecret(text []byte) (map[string][]byte, error) {
+	var object struct {
+		Data       map[string][]byte
+		StringData map[string]string
+	}
+	if json.Unmarshal(text, &object) != nil {
+		return nil, errors.New("it is malformed: write base64 in data, or text in stringData")
+	}
+	data := maps.Collect(maps.All(object.Data))
+	for key, text := range object.StringData {
+		data[key] = []byte(text)
+	}
+	return data, nil
+}
