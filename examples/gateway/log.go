@@ -5,9 +5,12 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
 	"log/slog"
 	"net/http"
+	"strings"
+	"unicode"
 
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -23,7 +26,20 @@ func logFailure(l *log.Logger, r *http.Request, rec sitehttp.Record) {
 	if b := rec.Backend; b != nil && b.Service.Name != "" {
 		culprit = "service " + b.Service.Namespace + "/" + b.Service.Name
 	}
-	l.Printf("%s %s: %s: %v", r.Host, r.URL.RequestURI(), culprit, rec.Err)
+	l.Print(printable(fmt.Sprintf("%s %s: %s: %v", r.Host, r.URL.RequestURI(), culprit, rec.Err)))
+}
+
+// printable escapes what a terminal could take for a command.
+func printable(text string) string {
+	var out strings.Builder
+	for _, r := range text { // a byte that is not UTF-8 becomes U+FFFD
+		if unicode.IsPrint(r) {
+			out.WriteRune(r)
+		} else {
+			fmt.Fprintf(&out, `\u%04x`, r)
+		}
+	}
+	return out.String()
 }
 
 // logAccess writes one line of the access log.

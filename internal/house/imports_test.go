@@ -157,7 +157,7 @@ var importRules = []importRule{
 	{
 		pkg:      "route/ingress/sitehttp",
 		module:   []string{"internal/...", "rewrite", "rewrite/rewritehttp", "route/ingress", "route/ingress/site", "split"},
-		external: []string{"golang.org/x/net/http/httpguts"},
+		external: []string{"golang.org/x/net/http/httpguts", "golang.org/x/net/http2"},
 		deny:     []string{"log/..."},
 		fix:      "sitehttp serves any Site and logs nothing: let the caller choose the dialects, and report through Options.Done",
 	},

@@ -64,3 +64,41 @@ func TestBatches(t *testing.T) {
 	})
 	run("the last one is given up", func(_ *testing.T, c *clientConn, _ net.Conn) { io.WriteString(c, "abc") })
 }
+
+type halfClosable struct{ net.Conn }
+
+func (halfClosable) CloseWrite() error { return nil }
+
+func TestLingeringIsBounded(t *testing.T) {
+	for name, tt := range map[string]struct {
+		sent        int // in HTTP/2
+		pause, want time.Duration
+	}{
+		"a silent client":           {0, time.Hour, 5 * time.Second},
+		"one that keeps sending":    {0, 4 * time.Second, 30 * time.Second},
+		"one with much to read":     {1 << 20, time.Hour, 64 * time.Second},
+		"one with too much to read": {16 << 20, 4 * time.Second, 5 * time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				near, far := net.Pipe()
+				c, start := &clientConn{Conn: halfClosable{near}, h: New(nil, nil)}, time.Now()
+				c.changed.L = &c.mu
+				c.unread.Store(true)
+				c.batching.Store(tt.sent > 0)
+				go func() {
+					if tt.sent > 0 {
+						c.Write(make([]byte, tt.sent))
+					}
+					c.Close()
+					for err := error(nil); err == nil; time.Sleep(tt.pause) {
+						_, err = far.Write([]byte("a"))
+					}
+				}()
+				io.Copy(io.Discard, far)
+				assert.Equal(t, tt.want, time.Since(start))
+				time.Sleep(2 * time.Hour)
+			})
+		})
+	}
+}

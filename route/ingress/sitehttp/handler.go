@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"hash/maphash"
 	"net/http"
@@ -49,7 +50,8 @@ type config struct {
 	routes    map[*site.Route]*route
 	balancers map[string]*balancer // by Backend.Upstream
 
-	verifiers map[verifierKey]*tls.Config
+	verifiers   map[verifierKey]*tls.Config
+	authorities map[string]*x509.CertPool // by their PEM
 }
 
 // A route is a route of the Site, with the Handler's defaults applied.
@@ -107,7 +109,8 @@ func (h *Handler) Swap(s *site.Site) {
 		routes:    make(map[*site.Route]*route, len(old.routes)),
 		balancers: make(map[string]*balancer, len(old.balancers)),
 
-		verifiers: make(map[verifierKey]*tls.Config),
+		verifiers:   make(map[verifierKey]*tls.Config),
+		authorities: make(map[string]*x509.CertPool),
 	}
 	for r := range s.Routes() {
 		c.routes[r] = h.newRoute(r, c, old)

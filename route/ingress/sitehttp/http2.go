@@ -77,7 +77,7 @@ func (x *exchange) sendHTTP2(ctx context.Context, wary bool) outcome {
 	l.observe(err == nil, interrupted)
 	o := outcome{sent: err == nil || interrupted != nil || written.Load()}
 	// A connection with room has left out the request for a fault of the request.
-	o.refused = err != nil && isRefusal(err) || !o.sent && l.conn.Available() == 0
+	o.refused = err != nil && isRefusal(err) || !o.sent && (l.conn.Err() != nil || l.conn.Available() == 0)
 	o.res, o.err = t.result(res, err)
 	return o
 }
@@ -131,8 +131,10 @@ type lane struct {
 // reserve returns a lane on which t can begin without waiting.
 func (p *lanes) reserve(t *trip, key laneKey, weight int64, wary bool) (*lane, error) {
 	for {
-		l, isNew := p.enter(t.ctx, key, weight, wary)
-		t.lane, t.weight = l, max(weight, 0)
+		l, reserved, isNew := p.enter(t.ctx, key, weight, wary)
+		if t.lane, t.weight = l, max(weight, 0); reserved {
+			return l, nil
+		}
 		select {
 		case <-l.ready:
 		case <-t.ctx.Done():
@@ -147,13 +149,20 @@ func (p *lanes) reserve(t *trip, key laneKey, weight int64, wary bool) (*lane, e
 	}
 }
 
-// enter counts a trip towards the first lane that has room, or a new one. A wary trip
-// avoids those that others may be about to overfill.
-func (p *lanes) enter(ctx context.Context, key laneKey, weight int64, wary bool) (l *lane, isNew bool) {
+// enter counts a trip towards the first lane that has room or is being dialed, or a new one.
+// A wary trip avoids those that others may be about to overfill.
+func (p *lanes) enter(ctx context.Context, key laneKey, weight int64, wary bool) (l *lane, reserved, isNew bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	i := slices.IndexFunc(p.byKey[key], func(l *lane) bool {
-		return (weight < 0 || l.load.Load() < laneSize) && (l.answered || !wary) && (!l.connected() || l.conn.Available() > 0)
+		if weight >= 0 && l.load.Load() >= laneSize || wary && !l.answered {
+			return false
+		}
+		if !l.connected() {
+			return true
+		}
+		reserved = l.conn.Reserve() == nil
+		return reserved
 	})
 	if isNew = i < 0; isNew {
 		l = p.open(ctx, key)
@@ -165,7 +174,7 @@ func (p *lanes) enter(ctx context.Context, key laneKey, weight int64, wary bool)
 	if l.silentSince.IsZero() {
 		l.silentSince = time.Now()
 	}
-	return l, isNew
+	return l, reserved, isNew
 }
 
 func (l *lane) connected() bool {

@@ -2,11 +2,13 @@ package sitehttp_test
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/iotest"
@@ -16,6 +18,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -166,6 +169,7 @@ func (t *rig) refuser(n int32, size int, refuse func(*http2.Framer, uint32)) (ad
 	return l.Addr().String(), requests
 }
 
+// This also pins the texts by which isRefusal knows the errors of net/http.
 func TestRefusedStreams(t *testing.T) {
 	type refusal = func(*http2.Framer, uint32)
 	resets := func(code http2.ErrCode) refusal {
@@ -237,4 +241,109 @@ func TestSilentHTTP2Connection(t *testing.T) {
 			t.expect(p.do(post()), message{"status": "200"})
 		})
 	}
+}
+
+// scripted starts an HTTP/2 backend that calls answer for the head of each request.
+func (t *rig) scripted(answer func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame)) (addr string, requests *atomic.Int32) {
+	l, requests := t.listen(), new(atomic.Int32)
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			go func() {
+				defer c.Close()
+				w := newWire(c)
+				take(w.in, len(http2.ClientPreface))
+				frames := http2.NewFramer(w, w.in)
+				frames.ReadMetaHeaders = hpack.NewDecoder(4096, nil)
+				frames.WriteSettings()
+				frames.WriteWindowUpdate(0, 1<<30)
+				for frame, err := frames.ReadFrame(); err == nil; frame, err = frames.ReadFrame() {
+					if f, ok := frame.(*http2.MetaHeadersFrame); ok {
+						requests.Add(1)
+						answer(frames, f.StreamID, f)
+					}
+				}
+			}()
+		}
+	}()
+	return l.Addr().String(), requests
+}
+
+// net/http would repeat these until the client leaves.
+func TestResetsOfRequestsWithoutBody(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		for _, protocol := range []ingress.Protocol{ingress.HTTP2, ""} {
+			for _, tt := range []struct {
+				code    http2.ErrCode
+				request string
+				sent    int
+			}{
+				{http2.ErrCodeProtocol, post(), 1},
+				{http2.ErrCodeProtocol, request("DELETE /api"), 1},
+				{http2.ErrCodeProtocol, get(), 2},
+				{http2.ErrCodeRefusedStream, post(), 8},
+			} {
+				if protocol == "" && (!t.transport || tt.code != http2.ErrCodeProtocol) {
+					continue // only a Transport can speak HTTP/2 to it
+				}
+				addr, requests := t.scripted(func(f *http2.Framer, id uint32, _ *http2.MetaHeadersFrame) { f.WriteRSTStream(id, tt.code) })
+				e, opts := api(addr), sitehttp.Options{Retry: ingress.Retry{Attempts: 1}}
+				if e.Backends[0].Protocol = protocol; t.transport {
+					opts.Transport = t.http2Client()
+				}
+				t.expect(t.proxy(opts, e).do(tt.request), message{"status": "502"})
+				assert.LessOrEqual(t, int(requests.Load()), tt.sent, "%s %v %q", protocol, tt.code, tt.request)
+				assert.GreaterOrEqual(t, int(requests.Load()), (tt.sent+1)/2)
+			}
+		}
+	})
+}
+
+func TestInterimResponsesHoldUpOnlyTheirClient(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		t.simulate("stalled", func(t *rig) {
+			p, start := t.grpcProxy(sitehttp.Options{}, t.server(func(w http.ResponseWriter, _ *http.Request) {
+				w.WriteHeader(http.StatusEarlyHints)
+				w.WriteHeader(http.StatusEarlyHints)
+				io.WriteString(w, "abc")
+			})), time.Now()
+			stalled, want := p.dial(), message{"interim": "103 | 103", "body": "abc"}
+			stalled.send(get())
+			synctest.Wait()
+			t.expect(p.do(get()), want)
+			assert.Zero(t, time.Since(start))
+			t.expect(stalled.read(), want)
+		})
+	})
+}
+
+func TestBackendWithFewStreams(t *testing.T) {
+	rig := newRig(t)
+	const clients = 24
+	var together sync.WaitGroup
+	together.Add(clients)
+	backend := sitehttp.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		together.Done()
+		together.Wait()
+		io.Copy(w, r.Body)
+	}))
+	backend.HTTP2.MaxConcurrentStreams = 2
+	rig.grpcProxy(sitehttp.Options{}, rig.serve(backend)).clients(clients, func(_ int, w *wire) {
+		if !rig.expect(w.do(upload("POST", "abc")), message{"body": "abc"}) {
+			together.Done()
+		}
+	})()
+}
+
+func TestTLSBackendWithoutHTTP2(t *testing.T) {
+	rig := newRig(t)
+	certificate, trust := rig.certificate()
+	b := rig.backendOn(tls.NewListener(rig.listen(), &tls.Config{Certificates: certificate}), echoes)
+	e := api(b.addr)
+	e.Backends[0].Scheme, e.Backends[0].Protocol = "https", ingress.HTTP2
+	p := rig.proxy(sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}, e)
+	for range 5 {
+		rig.expect(p.do(inOneChunk("abc")), message{"body": "abc"})
+		receive(rig, p.records)
+	}
+	assert.EqualValues(t, 2, b.conns.Load(), "it is asked once")
 }

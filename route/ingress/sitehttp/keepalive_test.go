@@ -20,7 +20,7 @@ import (
 // everyPool runs a test for each kind of pool, with and without TLS. The function
 // start returns a proxy to a new backend.
 func everyPool(t *testing.T, test func(t *rig, start func(behavior, ingress.Retry) (*proxy, *backend))) {
-	for _, pool := range []string{"plain", "built-in transport", "caller's transport"} {
+	for _, pool := range []string{"sockets", "hidden sockets", "caller's transport"} {
 		for _, scheme := range []string{"http", "https"} {
 			newRig(t).run(pool+" "+scheme, func(t *rig) {
 				t.Parallel()
@@ -35,19 +35,16 @@ func everyPool(t *testing.T, test func(t *rig, start func(behavior, ingress.Retr
 					if t.transport {
 						transport := t.newTransport()
 						transport.TLSClientConfig, opts.Transport = trust, transport
-					} else if pool != "plain" {
+					} else if pool == "hidden sockets" {
 						opts.DialContext = func(ctx context.Context, network, addr string) (net.Conn, error) {
 							c, err := t.dialContext(ctx, network, addr)
 							return struct{ net.Conn }{c}, err
 						}
 					}
-					p := t.proxy(opts, api(t.named("")))
-					p.do(get()) // shows whether the dialer hides its sockets
 					b := t.backendOn(l, behave)
 					e := api(b.addr)
 					e.Backends[0].Scheme, e.Timeouts.Connect = scheme, t.patience
-					p.Swap(t.site(e))
-					return p, b
+					return t.proxy(opts, e), b
 				})
 			})
 		}

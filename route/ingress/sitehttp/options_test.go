@@ -21,6 +21,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
+	"github.com/readdress/readdress/split"
 )
 
 // A Handler needs neither a site nor options, nor the ResponseWriter of a server.
@@ -335,4 +336,20 @@ func TestStalledClients(t *testing.T) {
 			assert.Equal(t, tt.after, time.Since(start))
 		})
 	}
+}
+
+func TestClosedPathNamesItsProblem(t *testing.T) {
+	rig, e := newRig(t), api("api:80")
+	e.Close("nginx-access")
+	p := rig.proxy(sitehttp.Options{}, e)
+	rig.expect(p.do(get()), message{"status": "500"})
+	err := receive(rig, p.records).Err
+	assert.ErrorContains(t, err, "nginx-access")
+	assert.ErrorIs(t, err, split.ErrInvalidBackend)
+}
+
+func TestPanicOfTransportReachesTheServer(t *testing.T) {
+	rig := newRig(t)
+	p := rig.proxy(sitehttp.Options{Transport: roundTripper(func(*http.Request) (*http.Response, error) { panic("broken") })}, api("api:80"))
+	assert.PanicsWithValue(t, "broken", func() { p.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "http://site.test/api", nil)) })
 }

@@ -3,6 +3,7 @@ package sitehttp_test
 // This file tests what a client gets for each form of response.
 
 import (
+	"io"
 	"net"
 	"net/http"
 	"strings"
@@ -10,6 +11,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 func TestResponses(t *testing.T) {
@@ -51,6 +55,11 @@ func TestResponses(t *testing.T) {
 		},
 		{"redirect", get(), response(302, length(0), "Location: /v2/a%2Fb"), message{"status": "302", "Location": "/api/a%2Fb"}},
 		{"redirect to another site", get(), response(302, length(0), "Location: http://other.test/v2"), message{"Location": "http://other.test/v2"}},
+		{"space before a colon", get(), ok("", "Cache-Control : no-store"), message{"Cache-Control": "no-store"}},
+		{"folded header", get(), ok("", "A: 1 ", "\t2", " 3"), message{"A": "1 2 3"}},
+		{"name of two words", get(), ok("abc", "A B: 1"), message{"A B": "", "body": "abc"}},
+		{"lines without CR", get(), "HTTP/1.1 200\nContent-Length: 3\n\nabc", message{"body": "abc"}},
+		{"equal lengths", get(), ok("abc", length(3)), message{"Content-Length": "3", "body": "abc"}},
 
 		{"not HTTP", get(), "SSH-2.0-server\r\n", badGateway},
 		{"half a head", get(), "HTTP/1.1 200 OK\r\nA: 1\r\n", message{"status": "502", "A": ""}},
@@ -67,6 +76,59 @@ func TestResponses(t *testing.T) {
 				if got := w.do(tt.request); t.expect(got, tt.want) && got["proto"] == "HTTP/1.1" {
 					// No byte may follow the response.
 					t.expect(w.do(request("GET /other")), message{"status": "404"})
+				}
+			})
+		}
+	})
+}
+
+// net/http misreads or refuses these.
+func TestUnusualFraming(t *testing.T) {
+	old := head("HTTP/1.0 200 OK", chunked)
+	for name, tt := range map[string]struct {
+		response string
+		want     message
+	}{
+		"chunks in HTTP 1.0":        {old + chunk("abc") + lastChunk, message{"body": "abc"}},
+		"cut chunks in HTTP 1.0":    {old + chunk("abc"), message{"end": "broken"}},
+		"space after the length":    {response(200, "Content-Length : 3") + "abcdef", message{"body": "abc"}},
+		"cut, and space after it":   {response(200, "Content-Length : 9") + "abc", message{"end": "broken"}},
+		"space after the coding":    {response(200, "Transfer-Encoding\t: chunked") + chunk("abc") + lastChunk, message{"body": "abc"}},
+		"space before an extension": {response(200, chunked) + "3 ;a=b\r\nabc\r\n" + lastChunk, message{"body": "abc"}},
+		"long trailer":              {response(200, chunked) + head("0", "A: "+kilobytes(5)), message{"trailer A": kilobytes(5)}},
+		"endless trailer":           {response(200, chunked) + head("0", "A: "+kilobytes(1100)), message{"end": "broken"}},
+	} {
+		newRig(t).run(name, func(t *rig) { t.expect(t.proxyTo(t.backend(closesAfter(tt.response)).addr).do(get()), tt.want) })
+	}
+	rig := newRig(t)
+	rig.transport = true
+	rig.expect(rig.proxyTo(rig.backend(closesAfter(response(200, "Content-Length : 9")+"abc")).addr).do(get()), message{"status": "502"})
+}
+
+func TestCutResponseInHTTP10(t *testing.T) {
+	bothPaths(t, func(t *rig) {
+		p := t.proxyTo(t.backend(inTurn(closesAfter(response(200, chunked)+chunk("abc")), closesAfter(response(200)+"abc"))).addr)
+		request := head("GET /api HTTP/1.0", "Host: site.test")
+		t.expect(p.do(request), message{"end": "broken"})
+		t.expect(p.do(request), message{"body": "abc"})
+	})
+}
+
+func TestInterimResponsesRestartTheReadTimeout(t *testing.T) {
+	processing := func(w http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		for range 5 {
+			time.Sleep(2 * time.Second)
+			w.WriteHeader(http.StatusProcessing)
+		}
+	}
+	bothPaths(t, func(t *rig) {
+		for _, protocol := range []ingress.Protocol{ingress.HTTP1, ingress.HTTP2} {
+			t.simulate(string(protocol), func(t *rig) {
+				e := api(t.server(processing))
+				e.Backends[0].Protocol, e.Timeouts.Read = protocol, 3*time.Second
+				for _, request := range []string{upload("POST", "abc"), inOneChunk("abc")} {
+					t.expect(t.proxy(sitehttp.Options{}, e).do(request), message{"status": "200", "interim": "102 | 102 | 102 | 102 | 102"})
 				}
 			})
 		}

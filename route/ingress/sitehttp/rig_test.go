@@ -54,8 +54,7 @@ func (t *rig) run(name string, test func(t *rig)) {
 }
 
 // simulate runs a subtest with a fake clock and an in-memory network, in which
-// durations are exact and take no time. Without sockets, only a proxy's first plain
-// request bypasses http.Transport.
+// durations are exact and take no time. Its connections count as hidden sockets.
 func (t *rig) simulate(name string, test func(t *rig)) {
 	t.Run(name, func(sub *testing.T) {
 		synctest.Test(sub, func(sub *testing.T) {

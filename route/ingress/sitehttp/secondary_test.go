@@ -151,3 +151,12 @@ func TestMirrors(t *testing.T) {
 		}
 	})
 }
+
+func TestErrorPageForAStalledBody(t *testing.T) {
+	newRig(t).simulate("408", func(t *rig) {
+		e := api(t.backend(echoes).addr)
+		pages := t.backend(replies(response(408, length(4)) + "page"))
+		e.ErrorPages = []ingress.ErrorPage{{Status: []int{408}, Backend: ingress.Backend{Upstream: pages.addr}}}
+		t.expect(t.proxy(sitehttp.Options{}, e).do(post(length(9))+"a"), message{"status": "408", "body": "page", "Connection": "close"})
+	})
+}

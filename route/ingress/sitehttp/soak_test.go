@@ -16,13 +16,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"golang.org/x/net/http2"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
 // TestSoak disturbs a proxy in every way at once. Afterwards the proxy, which is still
-// running, must hold no more than before. READDRESS_SOAK=1 makes it last a minute.
+// running, must hold no more than before, and then drain without cutting off a slow client.
+// READDRESS_SOAK=1 makes it last a minute.
 func TestSoak(t *testing.T) {
 	duration := time.Duration(scaled(6000)) * time.Millisecond
 	if os.Getenv("READDRESS_SOAK") == "1" {
@@ -59,8 +61,34 @@ func TestSoak(t *testing.T) {
 	}, s.patience, 100*time.Millisecond)
 	grown := liveHeap() - heap
 	assert.Less(t, grown, 1<<20, "heap")
-	t.Logf("%d requests, %d echoed, %d stalled; goroutines %d → %d, descriptors %d → %d, heap %+d KiB",
-		s.requests.Load(), s.echoed.Load(), s.stalled.Load(), goroutines, runtime.NumGoroutine(), files, openFiles(), grown>>10)
+	t.Logf("%d requests, %d echoed, %d stalled, %d reset; goroutines %d → %d, descriptors %d → %d, heap %+d KiB",
+		s.requests.Load(), s.echoed.Load(), s.stalled.Load(), s.resets.Load(), goroutines, runtime.NumGoroutine(), files, openFiles(), grown>>10)
+	s.drain()
+}
+
+// drain ends the proxy while clients of both protocols have yet to read their responses.
+func (s *soak) drain() {
+	e := api("example.com:443")
+	e.Timeouts.Read = s.patience
+	s.proxy.Swap(s.site(e))
+	var held sync.RWMutex
+	var responses []*http.Response
+	body := s.data[:48<<10] // the sockets take it, so the brief ClientTimeout does not matter
+	for range 4 {
+		for _, client := range []*http.Transport{s.newTransport(), s.http2Client()} {
+			client.DialContext = s.dialSlowly(&held)
+			responses = append(responses, s.roundTrip(client, s.proxy.newRequest("PUT", bytes.NewReader(body))))
+		}
+	}
+	held.Lock()
+	drained := s.proxy.drain(s.patience)
+	time.Sleep(closeAfterDrain)
+	held.Unlock()
+	for _, res := range responses {
+		assert.True(s, s.readAll(res.Body) == string(body), "a wrong response in %s", res.Proto)
+	}
+	assert.NoError(s, receive(s.rig, drained))
+	assert.Zero(s, s.proxy.InUse())
 }
 
 // openFiles returns 0 on a system without /dev/fd.
@@ -78,7 +106,7 @@ type soak struct {
 	seen        sync.Map // the IDs of the POSTs that backends have got
 	stalling    sync.Map // by ID, a channel that is closed when the proxy is done
 
-	requests, echoed, stalled atomic.Int64
+	requests, echoed, stalled, resets atomic.Int64
 }
 
 func newSoak(t *rig) *soak {
@@ -88,6 +116,15 @@ func newSoak(t *rig) *soak {
 		s.startPod(i)
 		t.Cleanup(func() { s.pods[i].Load().Close() })
 	}
+	codes := []http2.ErrCode{http2.ErrCodeProtocol, http2.ErrCodeInternal, http2.ErrCodeCancel}
+	resets, _ := t.scripted(func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame) {
+		for _, field := range head.Fields {
+			if field.Name == "x-id" && head.PseudoValue("method") == "POST" {
+				s.notePOST(field.Value)
+			}
+		}
+		f.WriteRSTStream(stream, codes[int(s.resets.Add(1))%len(codes)])
+	})
 	const brief = 300 * time.Millisecond
 	s.proxy = t.proxy(sitehttp.Options{
 		ClientTimeout: brief, MaxConnAge: brief, DownTime: brief, Timeouts: ingress.Timeouts{Read: time.Second},
@@ -95,6 +132,9 @@ func newSoak(t *rig) *soak {
 		TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil },
 		Endpoints: func(b *ingress.Backend) []string {
 			pods := s.pods[:2]
+			if b.Upstream == "resets:80" {
+				return []string{resets}
+			}
 			if b.Scheme == "https" {
 				pods = s.pods[2:]
 			}
@@ -122,17 +162,28 @@ func (s *soak) startPod(i int) *http.Server {
 	return s.pods[i].Swap(pod)
 }
 
+func (s *soak) notePOST(id string) {
+	_, twice := s.seen.Swap(id, nil)
+	assert.False(s, twice, "a POST was sent twice")
+}
+
 func (s *soak) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	id := r.Header.Get("X-Id")
 	if r.Method == "POST" {
-		_, twice := s.seen.Swap(id, nil)
-		assert.False(s, twice, "a POST was sent twice")
+		s.notePOST(id)
 	}
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		panic(http.ErrAbortHandler)
 	}
 	w.Header().Set("X-Id", id)
+	switch r.URL.RawQuery {
+	case "reset":
+		panic(http.ErrAbortHandler)
+	case "hints", "endless":
+		w.WriteHeader(http.StatusEarlyHints)
+		w.WriteHeader(http.StatusProcessing)
+	}
 	if w.Write(body); r.URL.RawQuery == "endless" {
 		io.Copy(w, new(counter))
 	}
@@ -153,6 +204,9 @@ func (s *soak) reload(random *rand.Rand) {
 	e := api("example.com:443")
 	e.BufferRequest, e.Retry = oneOf(random, false, true), &ingress.Retry{OnReset: true}
 	e.Backends[0].Scheme, e.Backends[0].Protocol = oneOf(random, "http", "https"), oneOf(random, ingress.HTTP1, ingress.HTTP2)
+	if random.IntN(10) == 0 {
+		e.Backends[0] = ingress.Backend{Upstream: "resets:80", Protocol: ingress.HTTP2, Weight: 1}
+	}
 	s.proxy.Swap(s.site(e))
 }
 
@@ -182,6 +236,8 @@ func (s *soak) ask(client *http.Transport, random *rand.Rand) {
 		}
 	case 2, 3:
 		time.AfterFunc(time.Duration(random.IntN(5000))*time.Microsecond, cancel)
+	case 4, 5, 6, 7:
+		r.URL.RawQuery = oneOf(random, "reset", "hints", "hints")
 	}
 	res, err := client.RoundTrip(r)
 	if err == nil {

@@ -15,23 +15,24 @@ import (
 // A verifierKey identifies a TLS configuration, so that its connections outlive a Swap.
 type verifierKey struct {
 	base         *tls.Config
-	verification string
+	verification string // apart from the CA
+	roots        *x509.CertPool
 }
 
 // verifier returns a copy of base, which may be nil, that checks certificates as v says.
 func (c *config) verifier(base *tls.Config, v *ingress.Verification, old *config) (*tls.Config, error) {
-	key := verifierKey{base, v.String()}
+	roots, err := c.authority(v.CA, old)
+	if err != nil {
+		return nil, err
+	}
+	key := verifierKey{base, fmt.Sprintf("%q %q", v.Hosts, v.URIs), roots}
 	if known := cmp.Or(c.verifiers[key], old.verifiers[key]); known != nil {
 		c.verifiers[key] = known
 		return known, nil
 	}
 	out := cmp.Or(base.Clone(), new(tls.Config))
 	out.InsecureSkipVerify, out.ClientSessionCache = false, nil // a session may have been verified otherwise
-	if v.CA != "" {
-		if out.RootCAs = x509.NewCertPool(); !out.RootCAs.AppendCertsFromPEM([]byte(v.CA)) {
-			return nil, errors.New("sitehttp: the backend's CA has no valid certificate: provide one as PEM")
-		}
-	}
+	out.RootCAs = cmp.Or(roots, out.RootCAs)
 	if next := out.VerifyConnection; len(v.Hosts)+len(v.URIs) > 0 {
 		out.InsecureSkipVerify = true // crypto/tls would insist on the server name
 		out.VerifyConnection = func(s tls.ConnectionState) (err error) {
@@ -43,6 +44,18 @@ func (c *config) verifier(base *tls.Config, v *ingress.Verification, old *config
 	}
 	c.verifiers[key] = out
 	return out, nil
+}
+
+// authority parses each CA once. It returns nil for none.
+func (c *config) authority(ca string, old *config) (*x509.CertPool, error) {
+	roots := cmp.Or(c.authorities[ca], old.authorities[ca])
+	if roots == nil && ca != "" {
+		if roots = x509.NewCertPool(); !roots.AppendCertsFromPEM([]byte(ca)) {
+			return nil, errors.New("sitehttp: the backend's CA has no valid certificate: provide one as PEM")
+		}
+	}
+	c.authorities[ca] = roots
+	return roots, nil
 }
 
 // verifyNames verifies a server's chain, which is never empty, for the names in v.

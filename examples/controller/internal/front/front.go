@@ -127,6 +127,10 @@ func (c *conn) Close() error {
 
 func (c *conn) CloseWrite() error { return closeWrite(c.raw) }
 
+// NetConn and ReadFrom let the proxy reset the socket, and splice into it.
+func (c *conn) NetConn() net.Conn                   { return c.raw }
+func (c *conn) ReadFrom(r io.Reader) (int64, error) { return io.Copy(c.raw, r) }
+
 func closeWrite(c net.Conn) error {
 	if half, ok := c.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()

@@ -1,0 +1,134 @@
+package sitehttp_test
+
+// This file tests whose failures count against an endpoint.
+
+import (
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+// twoPods starts a proxy whose route /api has the pods a and b, while /other has only a.
+func (t *rig) twoPods(a string, edit func(api, other *ingress.Entry)) *proxy {
+	b, e, other := t.server(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "b") }), api("both:80"), api("one:80")
+	other.Pattern.Path, other.Source.Name = "/other", "other"
+	edit(&e, &other)
+	return t.proxy(sitehttp.Options{
+		DownTime: time.Hour,
+		Endpoints: func(to *ingress.Backend) []string {
+			if to.Upstream == "one:80" {
+				return []string{a}
+			}
+			return []string{a, b}
+		},
+		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			select {
+			case <-time.After(10 * time.Millisecond):
+				return t.dialContext(ctx, network, addr)
+			case <-ctx.Done():
+				return nil, &net.OpError{Op: "dial", Err: ctx.Err()}
+			}
+		},
+	}, e, other)
+}
+
+// healthy answers in HTTP/1.1 after a moment, and hangs up on all else.
+func healthy(w *wire, r message) {
+	if r["proto"] != "HTTP/1.1" || r["X-Id"] == "fatal" {
+		w.Close()
+		return
+	}
+	w.readBody(r)
+	time.Sleep(100 * time.Millisecond)
+	w.send(ok("a"))
+}
+
+var evenly = map[string]int{"a": 3, "b": 3}
+
+func TestAnotherRouteEjectsNoPod(t *testing.T) {
+	for name, edit := range map[string]func(_, other *ingress.Entry){
+		"TLS":             func(_, e *ingress.Entry) { e.Backends[0].Scheme = "https" },
+		"HTTP2":           func(_, e *ingress.Entry) { e.Backends[0].Protocol = ingress.HTTP2 },
+		"read timeout":    func(_, e *ingress.Entry) { e.Timeouts.Read = time.Millisecond },
+		"connect timeout": func(_, e *ingress.Entry) { e.Timeouts.Connect = time.Millisecond },
+		"request timeout": func(_, e *ingress.Entry) { e.Timeouts.Request = time.Millisecond },
+		"fatal header": func(_, e *ingress.Entry) {
+			e.RequestHeaders = []ingress.HeaderOp{{Op: ingress.SetHeader, Name: "X-Id", Value: "fatal"}}
+		},
+	} {
+		newRig(t).simulate(name, func(t *rig) {
+			p := t.twoPods(t.backend(healthy).addr, edit)
+			assert.Zero(t, p.tally(5, request("GET /other"))["a"])
+			assert.Equal(t, evenly, p.tally(6, post()))
+		})
+	}
+	newRig(t).simulate("but all learn of a refused connection", func(t *rig) {
+		p := t.twoPods(t.down(), func(e, _ *ingress.Entry) { e.Retry = &ingress.Retry{Attempts: 1} })
+		p.do(request("GET /other"))
+		assert.Equal(t, map[string]int{"b": 6}, p.tally(6, post()))
+	})
+}
+
+func TestAClientEjectsNoPod(t *testing.T) {
+	asItIs := func(_, _ *ingress.Entry) {}
+	newRig(t).simulate("by claiming gRPC", func(t *rig) {
+		p, client := t.twoPods(t.backend(healthy).addr, asItIs), t.http2Client()
+		for range 10 {
+			r := p.newRequest("POST", nil)
+			r.Header.Set("Content-Type", "application/grpc")
+			t.readAll(t.roundTrip(client, r).Body)
+		}
+		assert.Equal(t, evenly, p.tally(6, post()))
+	})
+	newRig(t).simulate("by asking for an upgrade", func(t *rig) {
+		onlyHTTP2 := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "a") })}
+		onlyHTTP2.Protocols = t.http2Client().Protocols
+		p := t.twoPods(t.serve(onlyHTTP2), func(e, _ *ingress.Entry) {
+			e.Backends[0].Protocol, e.Retry = ingress.HTTP2, &ingress.Retry{Attempts: 1}
+		})
+		assert.Equal(t, 3, p.tally(10, get(webSocket))["502"])
+		assert.Equal(t, evenly, p.tally(6, post()))
+	})
+	newRig(t).simulate("by using up the time", func(t *rig) {
+		p := t.twoPods(t.backend(healthy).addr, func(e, _ *ingress.Entry) { e.Timeouts.Request = time.Second })
+		for range 10 {
+			w := p.dial()
+			w.send(post(length(1)))
+			time.Sleep(995 * time.Millisecond)
+			w.do("a")
+		}
+		assert.Equal(t, evenly, p.tally(6, post()))
+	})
+	for name, request := range map[string]string{"by sending slowly": post(chunked, "X-Id: slow"), "by reading slowly": get("X-Id: slow")} {
+		newRig(t).simulate(name, func(t *rig) {
+			p := t.twoPods(t.backend(func(w *wire, r message) {
+				if r["X-Id"] == "" {
+					healthy(w, r)
+					return
+				}
+				w.SetDeadline(time.Now().Add(time.Second))
+				w.readBody(r)
+				floods(response(200, length(1<<30)))(w, r)
+				w.Close()
+			}).addr, asItIs)
+			for range 10 {
+				w := p.dial()
+				w.send(request)
+				time.Sleep(2 * time.Second)
+				w.read()
+				w.Close()
+				synctest.Wait()
+			}
+			assert.Equal(t, evenly, p.tally(6, post()))
+		})
+	}
+}
