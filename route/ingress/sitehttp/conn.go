@@ -217,7 +217,7 @@ func (c *conn) retire() {
 // isIdle reports whether the socket is open and has nothing to read.
 func (c *conn) isIdle() (idle bool) {
 	if c.raw == nil {
-		return c.ahead.isPending()
+		return !isClosed(c.ahead.done)
 	}
 	_ = c.raw.Control(func(fd uintptr) { idle = isQuiet(fd) }) // fails only after Close
 	return idle

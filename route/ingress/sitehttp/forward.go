@@ -21,6 +21,7 @@ type outcome struct {
 	sent        bool // the backend may have seen the request
 	unreachable bool // no connection could be opened
 	refused     bool // an HTTP/2 backend is known not to have processed it
+	unwritten   bool // Options.Transport wrote nothing, for a fault of its connection or of the request
 
 	hungUp bool          // a reused HTTP/1 connection was closed without an answer
 	idle   time.Duration // how long that had been unused
@@ -161,20 +162,20 @@ func (x *exchange) elapsed() time.Duration {
 func (x *exchange) send(ctx context.Context) outcome {
 	x.interim = 0
 	for refusals, sent := 0, false; ; {
-		o := x.sendOnce(ctx, refusals > 0)
+		o := x.sendOnce(ctx)
 		if o.err == nil {
 			return o
 		}
 		live := ctx.Err() == nil && !isTimeout(o.err)
-		refused := live && o.refused && x.upload.withdraw()
+		refused := live && (o.refused || o.unwritten) && x.upload.withdraw()
 		sent = sent || o.sent && !refused
 		if refused {
 			refusals++
-			o.unreachable = refusals == maxRefusals
+			o.unreachable = refusals == maxRefusals && o.refused
 		}
 		switch {
 		// Calls that were refused together should not all come back at once.
-		case refused && !o.unreachable && sleep(ctx, time.Millisecond<<refusals/4) == nil:
+		case refused && refusals < maxRefusals && sleep(ctx, time.Millisecond<<refusals/4) == nil:
 		case live && o.hungUp && x.repeat(o.idle):
 		default:
 			o.sent, o.err = sent, x.cause(ctx, o.err)
@@ -183,14 +184,14 @@ func (x *exchange) send(ctx context.Context) outcome {
 	}
 }
 
-func (x *exchange) sendOnce(ctx context.Context, wasRefused bool) outcome {
+func (x *exchange) sendOnce(ctx context.Context) outcome {
 	switch {
 	case ctx.Err() != nil:
 		return outcome{err: ctx.Err()}
 	case x.h.opts.Transport != nil:
 		return x.sendThroughTransport(ctx)
 	case x.needsHTTP2(x.backend):
-		return x.sendHTTP2(ctx, wasRefused)
+		return x.sendHTTP2(ctx)
 	}
 	return x.sendHTTP1(ctx)
 }

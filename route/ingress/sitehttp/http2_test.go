@@ -3,10 +3,12 @@ package sitehttp_test
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -221,6 +223,34 @@ func TestRefusedStreams(t *testing.T) {
 	})
 }
 
+// A spoiler is a Transport that gets a connection for some requests, but writes nothing. So does
+// net/http's if the backend has just sent GOAWAY, or if the request exceeds its limit for headers.
+type spoiler struct {
+	http.RoundTripper
+	left atomic.Int32
+}
+
+func (s *spoiler) RoundTrip(r *http.Request) (*http.Response, error) {
+	if s.left.Add(-1) < 0 {
+		return s.RoundTripper.RoundTrip(r)
+	}
+	httptrace.ContextClientTrace(r.Context()).GotConn(httptrace.GotConnInfo{})
+	r.Body.Close()
+	return nil, errors.New("no reason given")
+}
+
+func TestRequestsThatATransportHasNotWritten(t *testing.T) {
+	newRig(t).run("are sent again, and are not the endpoint's fault", func(t *rig) {
+		via := &spoiler{RoundTripper: t.newTransport()}
+		p := t.proxy(sitehttp.Options{Transport: via, Endpoints: endpoints(t.backend(replies(ok("a"))).addr, t.backend(replies(ok("b"))).addr)}, api("both:80"))
+		via.left.Store(7)
+		t.expect(p.do(upload("POST", "text")), message{"status": "200"})
+		via.left.Store(8)
+		t.expect(p.do(upload("POST", "text")), message{"status": "502"})
+		assert.Equal(t, evenly, p.tally(6, post()))
+	})
+}
+
 func TestSilentHTTP2Connection(t *testing.T) {
 	for name, read := range map[string]time.Duration{"the route's timeout": time.Second / 2, "the client's deadline": time.Hour} {
 		newRig(t).simulate("is left after "+name, func(t *rig) {
@@ -316,6 +346,19 @@ func TestInterimResponsesHoldUpOnlyTheirClient(t *testing.T) {
 	})
 }
 
+// A sluggishConn lets the backend's SETTINGS arrive while requests queue up to be written.
+type sluggishConn struct{ net.Conn }
+
+func (c sluggishConn) Write(p []byte) (int, error) {
+	defer time.Sleep(2 * time.Millisecond)
+	return c.Conn.Write(p)
+}
+
+func (c sluggishConn) Read(p []byte) (int, error) {
+	time.Sleep(5 * time.Millisecond)
+	return c.Conn.Read(p)
+}
+
 func TestBackendWithFewStreams(t *testing.T) {
 	rig := newRig(t)
 	const clients = 24
@@ -327,7 +370,11 @@ func TestBackendWithFewStreams(t *testing.T) {
 		io.Copy(w, r.Body)
 	}))
 	backend.HTTP2.MaxConcurrentStreams = 2
-	rig.grpcProxy(sitehttp.Options{}, rig.serve(backend)).clients(clients, func(_ int, w *wire) {
+	dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
+		c, err := rig.dialContext(ctx, network, addr)
+		return sluggishConn{c}, err
+	}
+	rig.grpcProxy(sitehttp.Options{DialContext: dial}, rig.serve(backend)).clients(clients, func(_ int, w *wire) {
 		if !rig.expect(w.do(upload("POST", "abc")), message{"body": "abc"}) {
 			together.Done()
 		}

@@ -33,7 +33,11 @@ func TestRefusalsReachClientsThatSendFirst(t *testing.T) {
 	} {
 		newRig(t).run(status, func(t *rig) {
 			t.Parallel()
-			opts, e := sitehttp.Options{}, api(t.backend(func(w *wire, _ message) { w.send(response(403, length(0))); w.rest() }).addr)
+			backend := staysSilent
+			if status == "403" {
+				backend = func(w *wire, _ message) { w.send(response(403, length(0))); w.rest() }
+			}
+			opts, e := sitehttp.Options{}, api(t.backend(backend).addr)
 			change(&opts, &e)
 			p := t.proxy(opts, e)
 			for _, request := range []string{upload("POST", body), upload("POST", body, "Connection: close"), inOneChunk(body)} {

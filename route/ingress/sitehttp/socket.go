@@ -51,12 +51,12 @@ func newReadAhead(socket net.Conn) *readAhead {
 	return a
 }
 
-func (a *readAhead) isPending() bool {
+func isClosed(c <-chan struct{}) bool {
 	select {
-	case <-a.done:
-		return false
-	default:
+	case <-c:
 		return true
+	default:
+		return false
 	}
 }
 

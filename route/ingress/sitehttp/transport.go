@@ -31,6 +31,7 @@ func (x *exchange) sendThroughTransport(ctx context.Context) (o outcome) {
 	if o.err != nil {
 		o.unreachable = tr.connecting || isDialError(o.err)
 		o.refused = o.err == errUnusable || isRefusal(o.err)
+		o.unwritten = tr.connected && tr.version == 0 && !o.unreachable
 		o.hungUp, o.idle = tr.reused && tr.version < 2 && !tr.answered && !o.unreachable, tr.idle
 	}
 	o.sent = tr.connected || !o.unreachable

@@ -67,6 +67,16 @@ func (t *trip) await(d time.Duration) {
 	}
 }
 
+// waitFor reports whether c was closed before the trip ended.
+func (t *trip) waitFor(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	case <-t.ctx.Done():
+		return false
+	}
+}
+
 // progressed gives the backend the time for its current step anew. t may be nil.
 func (t *trip) progressed() {
 	if t == nil {
