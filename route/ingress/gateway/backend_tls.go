@@ -84,10 +84,10 @@ func indexTLS(list []*BackendTLSPolicy, c *ingress.Cluster) tlsPolicies {
 	slices.SortFunc(list, func(a, b *BackendTLSPolicy) int {
 		return cmp.Or(cmp.Compare(a.created, b.created), cmp.Compare(a.Name, b.Name))
 	})
-	index, bundles := make(tlsPolicies), make(map[string]string)
+	index, known := make(tlsPolicies), make(bundles)
 	for _, from := range list {
 		source := from.source()
-		p := &tlsPolicy{source, sync.OnceValues(func() (tlsSettings, error) { return readTLS(from.spec, source.Namespace, c, bundles) })}
+		p := &tlsPolicy{source, sync.OnceValues(func() (tlsSettings, error) { return readTLS(from.spec, source.Namespace, c, known) })}
 		for _, s := range from.targets() {
 			if index[s] = cmp.Or(index[s], p); s.PortName != "" {
 				if lacksPort(s, c) {
@@ -140,8 +140,7 @@ func (index tlsPolicies) apply(at field, b *ingress.Backend, c *ingress.Cluster)
 	}
 }
 
-// readTLS shares the certificates in bundles with the other policies that have the same references.
-func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster, bundles map[string]string) (tlsSettings, error) {
+func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster, known bundles) (tlsSettings, error) {
 	var in struct {
 		Hostname, WellKnownCACertificates string
 		CACertificateRefs                 []ingress.ObjectRef
@@ -167,18 +166,10 @@ func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster, bundles 
 	if err != nil {
 		return tlsSettings{}, fmt.Errorf("validation: %w", err)
 	}
-	key := fmt.Sprintf("%q %#v", namespace, in.CACertificateRefs)
-	v := &ingress.Verification{CA: bundles[key]}
-	for i := 0; i < len(in.CACertificateRefs) && bundles[key] == ""; i++ {
-		ref := in.CACertificateRefs[i]
-		ref.Namespace = namespace
-		ca, found := resolveCA(ref, c, "InvalidKind")
-		if !found.holds() {
-			return tlsSettings{}, &cause.Missing{Ref: cause.Ref(ref), Err: refError{found}}
-		}
-		v.CA += ca
+	v := new(ingress.Verification)
+	if v.CA, err = known.read(in.CACertificateRefs, namespace, c); err != nil {
+		return tlsSettings{}, err
 	}
-	bundles[key] = v.CA
 	for i, n := range in.SubjectAltNames {
 		switch {
 		case n.Type == "Hostname" && n.Hostname != "":
@@ -190,6 +181,27 @@ func readTLS(spec jsonread.Value, namespace string, c *ingress.Cluster, bundles 
 		}
 	}
 	return tlsSettings{name, v}, nil
+}
+
+// bundles holds the certificates of each list of references once, however many policies have it.
+type bundles map[string]string
+
+func (known bundles) read(refs []ingress.ObjectRef, namespace string, c *ingress.Cluster) (string, error) {
+	key := fmt.Sprintf("%q %#v", namespace, refs)
+	all, ok := known[key]
+	if ok {
+		return all, nil
+	}
+	for _, ref := range refs {
+		ref.Namespace = namespace
+		ca, found := resolveCA(ref, c, "InvalidKind")
+		if !found.holds() {
+			return "", &cause.Missing{Ref: cause.Ref(ref), Err: refError{found}}
+		}
+		all += ca
+	}
+	known[key] = all
+	return all, nil
 }
 
 // resolveCA returns the certificates in an object, and the condition ResolvedRefs.

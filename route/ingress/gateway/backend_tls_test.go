@@ -30,3 +30,29 @@ func TestBackendTLSPolicyForMissingPort(t *testing.T) {
 		}
 	}
 }
+
+func TestPoliciesShareTheirCA(t *testing.T) {
+	const ca = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
+	reads := 0
+	c := &ingress.Cluster{Object: func(ref ingress.ObjectRef) ([]byte, bool) {
+		if ref.Name != "ca" {
+			return nil, false
+		}
+		reads++
+		return fmt.Appendf(nil, `{"data": {"ca.crt": %q}}`, ca), true
+	}}
+	var routes []*gateway.HTTPRoute
+	var o gateway.Options
+	for _, name := range []string{"a", "b", "c"} {
+		r, p := decode(t, name, fmt.Sprintf(`{"hostnames": [%q], "rules": [{"backendRefs": [{"name": %[1]q, "port": 443}]}]}`, name)), new(gateway.BackendTLSPolicy)
+		require.NoError(t, json.Unmarshal(fmt.Appendf(nil, `{"metadata": {"name": %q, "namespace": %q}, "spec": {"targetRefs": [{"name": %[1]q}],
+			"validation": {"hostname": %[1]q, "caCertificateRefs": [{"kind": "ConfigMap", "name": "ca"}]}}}`, name, r.Namespace), p))
+		routes, o.BackendTLSPolicies = append(routes, r), append(o.BackendTLSPolicies, p)
+	}
+	entries := o.Translate(routes, c).Entries
+	require.Len(t, entries, 3)
+	for _, e := range entries {
+		assert.Equal(t, ca, e.Backends[0].Verify.CA)
+	}
+	assert.Equal(t, 1, reads)
+}

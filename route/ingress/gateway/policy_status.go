@@ -23,7 +23,7 @@ func PolicyStatuses(policies []*BackendTLSPolicy, gateways []AttachedGateway, c 
 	if index == nil {
 		return nil
 	}
-	users := gatewaysByService(gateways)
+	users, known := gatewaysByService(gateways), make(bundles)
 	for _, p := range policies {
 		if p == nil {
 			continue
@@ -33,7 +33,7 @@ func PolicyStatuses(policies []*BackendTLSPolicy, gateways []AttachedGateway, c 
 			found = append(found, users[ingress.Service{Namespace: s.Namespace, Name: s.Name}]...)
 		}
 		if slices.Sort(found); found != nil {
-			status := PolicyStatus{Source: p.source(), Conditions: index.conditions(p, c)}
+			status := PolicyStatus{Source: p.source(), Conditions: index.conditions(p, c, known)}
 			for _, i := range slices.Compact(found) {
 				status.Ancestors = append(status.Ancestors, gateways[i].Source)
 			}
@@ -61,9 +61,9 @@ func gatewaysByService(gateways []AttachedGateway) map[ingress.Service][]int {
 	return users
 }
 
-func (index tlsPolicies) conditions(p *BackendTLSPolicy, c *ingress.Cluster) []Condition {
+func (index tlsPolicies) conditions(p *BackendTLSPolicy, c *ingress.Cluster, known bundles) []Condition {
 	valid, refs := met(accepted), met(resolvedRefs)
-	_, err := readTLS(p.spec, p.source().Namespace, c, map[string]string{})
+	_, err := readTLS(p.spec, p.source().Namespace, c, known)
 	if e, ok := errors.AsType[refError](err); ok {
 		valid, refs = unmet(accepted, "NoValidCACertificate", "%v", err), e.Condition
 	} else if err != nil {

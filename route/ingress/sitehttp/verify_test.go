@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -64,6 +66,18 @@ func TestVerification(t *testing.T) {
 		assert.Equal(t, c.want, get(c.sni, c.v).Code, "case %d", i)
 	}
 	assert.Equal(t, get("web.test", check{CA: ca}).Body, get("web.test", check{CA: ca}).Body, "the connection outlives a Swap")
+
+	allocations := func(backends int) float64 {
+		var e ingress.Entry
+		for i := range backends {
+			v := check{CA: strings.Repeat(ca, 100), Hosts: []string{"web" + strconv.Itoa(i)}}
+			e.Backends = append(e.Backends, ingress.Backend{Upstream: "web:443", Scheme: "https", Verify: &v, Weight: 1})
+		}
+		s, problems := site.New([]ingress.Entry{e}, nil)
+		require.Empty(t, problems)
+		return testing.AllocsPerRun(1, func() { sitehttp.New(s, nil) })
+	}
+	assert.Less(t, allocations(20), 2*allocations(1), "backends share a CA")
 
 	h = sitehttp.New(nil, &sitehttp.Options{Transport: &http.Transport{TLSClientConfig: insecure}})
 	assert.Equal(t, 500, get("web.test", check{CA: ca}).Code)
