@@ -17,11 +17,16 @@
 // half of the processors hash at a time. If 1,024 requests are waiting for their turn,
 // further ones get 503.
 //
+// A line of an htpasswd file that cannot be used, such as one with an unsupported hash,
+// locks out only its user, and a warning names the line. A Secret is parsed and held
+// once, however many policies name it.
+//
 // # Limits
 //
 // A Guard keeps the counters of limits across reloads. It remembers up to 131,072
 // rate counters, in less than 16 MB, and forgets first those that were not used
-// recently. Each replica of a proxy counts on its own.
+// recently. Each replica of a proxy counts on its own. A request that one of a route's
+// rate limits refuses uses up none of the others, unless they are PerRoute.
 //
 // # External authentication
 //

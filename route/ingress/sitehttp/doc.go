@@ -26,7 +26,9 @@
 //
 // An endpoint is also left out after three attempts in a row broke or timed out, as
 // long as its backend has another. It then gets one request per DownTime until it
-// answers.
+// answers. Each route counts these failures on its own and for each protocol, and leaves
+// out those that a slow or faulty client may have caused. Only a socket that cannot be
+// opened counts for all routes.
 //
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
 // OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two
@@ -36,7 +38,8 @@
 // body is kept only for an HTTP/2 backend, and only while it fits in memory; see [Buffers].
 //
 // If a backend fails in the middle of a response, the Handler aborts it with
-// [http.ErrAbortHandler], so that the client cannot take it for complete.
+// [http.ErrAbortHandler], so that the client cannot take it for complete. An HTTP/1.0
+// client, which has no other way to tell, gets a reset.
 //
 // # Bodies and connections
 //
@@ -49,10 +52,13 @@
 // An upgraded connection is closed for being idle only if its route sets a Read
 // timeout.
 //
-// Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or
-// they have none and the request is gRPC. On Unix, the request's own goroutine
-// writes and reads HTTP/1.1 exchanges. HTTP/2, upgrades and chunked uploads go through
-// an [http.Transport]. Either way, a connection is reused only if its last response
+// Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have
+// none and the request is gRPC. The Handler holds all connections itself, so nothing is
+// repeated without its knowledge. An HTTP/1.1 connection is reused only if its last response
 // was read to the end, nothing has arrived since, and the backend's Keep-Alive timeout
 // is not near. One that has carried NTLM or Negotiate credentials serves no other client.
+//
+// On Linux, the kernel moves a response of more than 128 KiB from socket to socket if it has
+// a Content-Length, both sides use HTTP/1 without TLS, no middleware wraps the
+// ResponseWriter, the server has no WriteTimeout, and ClientTimeout is at least ten seconds.
 package sitehttp

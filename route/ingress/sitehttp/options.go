@@ -71,8 +71,8 @@ type Options struct {
 	// MaxConnAge is how long a connection to a backend takes new requests, which
 	// bounds how long a change in DNS goes unnoticed. The default is 30 seconds.
 	MaxConnAge time.Duration
-	// DialContext connects to an endpoint. The default is a [net.Dialer]. Requests
-	// use an http.Transport if its connections do not implement [syscall.Conn].
+	// DialContext connects to an endpoint. The default is a [net.Dialer]. A connection
+	// that does not implement [syscall.Conn] is slower, and has a goroutine while it is idle.
 	DialContext func(ctx context.Context, network, addr string) (net.Conn, error)
 	// TLSConfig is called by New and Swap for each https backend, typically to load
 	// its CASecret. After an error, the backend answers 500. Return the same
@@ -89,7 +89,8 @@ type Options struct {
 	// An [http.Transport] should have DisableCompression set. It may take surplus
 	// bytes after a response for the next one, which the Handler's own connections
 	// are checked for. It also ignores the time that Keep-Alive announces, cannot keep a
-	// connection for an NTLM login, and lets uploads share an HTTP/2 connection.
+	// connection for an NTLM login, lets uploads share an HTTP/2 connection, and takes
+	// the chunks of an HTTP/1.0 response for its content.
 	Transport http.RoundTripper
 
 	// Middleware is called by New and Swap for each route, and may wrap next, which
