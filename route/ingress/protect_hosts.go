@@ -27,10 +27,15 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) {
 		path.Part = ""
 		if main, ok := first[path]; !ok {
 			first[path] = h.name
-		} else if main != h.name && !slices.Contains(h.aliasOf, main) {
+		} else if !covers(main, h.name) && !slices.Contains(h.aliasOf, main) {
 			h.aliasOf = append(h.aliasOf, main)
 		}
 	}
+}
+
+// covers reports whether host has the requests of other too, which is then no alias of it.
+func covers(host, other string) bool {
+	return host == "" || host == other || host[0] == '*' && strings.HasSuffix(other, host[1:])
 }
 
 // guardsNear iterates over the protected entries that the table does not try for h,
@@ -178,7 +183,6 @@ func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 // that standIn, which may be nil, does not protect it from yet.
 func (h *hostRoutes) detour(g, standIn *candidate) *candidate {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
-	var broader, equal, accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
 		h.work++
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
@@ -186,7 +190,10 @@ func (h *hostRoutes) detour(g, standIn *candidate) *candidate {
 				return nil
 			}
 		}
-		if !r.Exposes(g.Entry) || standIn != nil && r.Exposes(standIn.Entry) {
+	}
+	var broader, equal, accident *candidate
+	for r := range h.index().Near(g.Beginning()) {
+		if covered[r.When.Scheme] || !r.Exposes(g.Entry) || standIn != nil && r.Exposes(standIn.Entry) {
 			continue
 		}
 		switch relation := g.Compare(&r.Path); {

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -77,12 +79,12 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
 	entries, last := l.cutDefaultServer(ingresses.Entries)
-	config.Ingresses, ingressProblems = l.compile(entries, nil)
+	config.Ingresses, ingressProblems = l.compile(entries, nil, l.ingressCluster(ingresses))
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
-	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside)
+	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside, &l.cluster)
 	parts := []*site.Site{config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies}
 	if last != nil {
-		s, problems := l.compile(last, entries) // they come from one controller
+		s, problems := l.compile(last, entries, &l.cluster) // they come from one controller
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
 	config.Site = site.Join(parts...)
@@ -206,9 +208,34 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 	return slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port && p.AppProtocol == "kubernetes.io/h2c" })
 }
 
-func (l *loader) compile(entries, outside []ingress.Entry) (*site.Site, []ingress.Problem) {
-	t := l.finish(entries, outside, &l.cluster)
-	s, problems := site.New(t.Entries, &site.Options{Cluster: &l.cluster, Input: l.opts.input()})
+// ingressCluster returns the cluster for the table of Ingresses. A wildcard of F5's controller
+// matches names of any depth. A table has one rule for all, so that applies if it has no other
+// wildcards, or if a guard would otherwise miss requests.
+func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
+	ofF5 := make(map[ingress.Source]bool)
+	for _, d := range r.Decisions {
+		if d.Rewriter == "nginxorg" {
+			ofF5[d.Ingress] = true
+		}
+	}
+	var own, others, guarded bool
+	for i := 0; i < len(r.Entries) && len(ofF5) > 0; i++ {
+		if e := &r.Entries[i]; strings.HasPrefix(e.Pattern.Host, "*") {
+			isOwn := ofF5[e.Source.Object()]
+			own, others, guarded = own || isOwn, others || !isOwn, guarded || isOwn && e.Protection() >= ingress.ClosedForCause
+		}
+	}
+	c := l.cluster
+	if guarded || own && !others && l.opts.Mode == ingress.Compat && l.opts.refuses() {
+		c.Table = new(*cmp.Or(c.Table, &route.Options{}))
+		c.Table.AnyDepthWildcard = true
+	}
+	return &c
+}
+
+func (l *loader) compile(entries, outside []ingress.Entry, c *ingress.Cluster) (*site.Site, []ingress.Problem) {
+	t := l.finish(entries, outside, c)
+	s, problems := site.New(t.Entries, &site.Options{Cluster: c, Input: l.opts.input()})
 	return s, append(t.Problems, problems...)
 }
 

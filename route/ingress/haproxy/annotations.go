@@ -89,7 +89,7 @@ var techAnnotations = newTable(dialect.HAProxyTech, dialect.HAProxyIngress, tech
 	{Name: "request-redirect", Class: class.Answer, On: dialect.Ingress, Read: readRequestRedirect, Doc: "Redirects to [scheme://]host[:port], keeping path and query."},
 	{Name: "request-redirect-code", With: "request-redirect", Type: status, Default: "302", Code: CodeStatus, Doc: "The status of request-redirect."},
 	{Name: "ssl-redirect", Class: class.Scheme, Type: boolean, On: dialect.Ingress, Read: readSSLRedirect, Doc: "Redirects http to https; on by default with spec.tls."},
-	{Name: "ssl-redirect-code", With: "ssl-redirect", Type: dialect.OneOf("status", "301", "302", "303"), Default: "302", Code: CodeStatus, Doc: "The status of ssl-redirect."},
+	{Name: "ssl-redirect-code", With: "ssl-redirect", Type: status, Default: "302", Code: CodeStatus, Doc: "The status of ssl-redirect."},
 	{Name: "ssl-redirect-port", With: "ssl-redirect", Type: port, Doc: "The https port, in place of 443 (Compat: 8443)."},
 	{Name: "server-ssl", Class: class.Backend, Type: boolean, Read: readSecure, Doc: "Connects to the Service with TLS."},
 	{Name: "server-ca", Class: class.Backend, Read: readServerCA, Doc: "Connects with TLS and verifies the Service with the CA in this Secret."},

@@ -73,6 +73,10 @@ const (
 	// CodeDuplicate: an annotation is set under two prefixes, and only one is used.
 	// Fix: remove the other.
 	CodeDuplicate ingress.Code = "haproxy-duplicate" // traits: NoEffect
+	// CodeDefect: the controller does something that is unsafe or not what the Ingress
+	// asks for, and readdress does not reproduce it. Fix: follow the message, as long as
+	// that controller serves the Ingress.
+	CodeDefect ingress.Code = "haproxy-defect"
 	// CodeForeign: an annotation belongs to another controller and has no effect.
 	CodeForeign ingress.Code = "foreign-dialect"
 )

@@ -1,6 +1,7 @@
 package haproxy
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 
 func readTarget(r *reader, v dialect.Value)       { r.target = fieldOf(v) }
 func readAliases(r *reader, v dialect.Value)      { r.aliases = r.Hosts(v, maxItems, CodeValue) }
-func readAppRoot(r *reader, v dialect.Value)      { r.appRoot = r.location(v) }
+func readAppRoot(r *reader, v dialect.Value)      { r.appRoot = r.redirectTo(v) }
 func readEarlySnippet(r *reader, v dialect.Value) { r.early = r.snippet(headerRules{}, v) }
 func readLateSnippet(r *reader, v dialect.Value)  { r.late = r.snippet(headerRules{}, v) }
 
@@ -55,8 +56,8 @@ func readPathType(r *reader, v dialect.Value) {
 	}
 }
 
-// location returns a redirect to the value of v, or nil if that is invalid.
-func (r *reader) location(v dialect.Value) *ingress.Redirect {
+// redirectTo returns a redirect to the value of v, or nil if that is invalid.
+func (r *reader) redirectTo(v dialect.Value) *ingress.Redirect {
 	redirect := &ingress.Redirect{Location: v.Text}
 	if err := judge.Redirect(redirect, r.cluster); err != nil {
 		r.Fail(v.Class, CodeValue, v.At(0), "%v", err)
@@ -66,7 +67,7 @@ func (r *reader) location(v dialect.Value) *ingress.Redirect {
 }
 
 func readRedirectTo(r *reader, v dialect.Value) {
-	if r.redirect = r.location(v); r.redirect != nil {
+	if r.redirect = r.redirectTo(v); r.redirect != nil {
 		r.dead("redirect-to redirects every request", "rewrite-target", "headers", "ssl-redirect")
 	}
 }
@@ -121,7 +122,6 @@ const acmePath = "/.well-known/acme-challenge"
 func (r *reader) writeCommunity() {
 	r.writeRedirectFrom()
 	hasTLS, rooted := dialect.TLSHosts(r.in), make(map[string]bool)
-	alwaysTLS := r.Get("ssl-always-add-https").Bool() && r.Get("ssl-always-follow-redirect").Bool()
 	for i := range r.paths {
 		p := &r.paths[i]
 		s, report := r.service(p), &dialect.Report{Out: r.Out, Source: p.Source}
@@ -129,21 +129,28 @@ func (r *reader) writeCommunity() {
 		if s != r {
 			s.affect(report)
 		}
-		host := r.hosts[dialect.HostKey(p.Host)]
-		secure := alwaysTLS || hasTLS(p.Host) || r.compat && host.tls
+		host := r.shared.hosts[dialect.HostKey(p.Host)]
+		always := r.Get("ssl-always-add-https").Bool() || r.compat && host.always
+		secure := always && r.Get("ssl-always-follow-redirect").Bool() || !r.refuses && hasTLS(p.Host) || r.compat && host.tls
 		root := route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}
-		if !host.closes(report, r.compat) && !p.Default {
+		if !host.closes(report) && !p.Default {
 			r.writeAppRoot(p.Source, p.Host, secure, rooted)
 		}
+		s = s.withBackend(report, p)
 		pattern, ok := r.communityPattern(report, p)
 		if !ok || report.Omitted() {
 			continue
 		}
 		e := s.communityEntry(report, p, pattern)
+		if r.refuses && p.Host != "" && !host.tls && !always && e.Redirect == nil {
+			e.When.Scheme = "http" // the controller's map for https lacks the host
+		}
+		l, https := r.location(p, report), s.communityHTTPS(secure && !dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text))
 		// redirect-to comes before the redirect to https, and app-root has taken "/".
-		exempt := report.Closed() || e.Redirect != nil || r.appRoot != nil && pattern == root ||
-			dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text)
-		r.write(e, s.communityHTTPS(secure && !exempt))
+		if l.redirects = https != nil; report.Closed() || e.Redirect != nil || e.Response != nil || r.appRoot != nil && pattern == root {
+			https = nil
+		}
+		r.write(l, e, https)
 	}
 	// The controller skips a rule without paths, but not a host in spec.tls. The
 	// warning about such a rule is withdrawn if its host redirects.
@@ -152,7 +159,7 @@ func (r *reader) writeCommunity() {
 			return false
 		}
 		host := r.in.Rules[p.Source.Rule].Host
-		return hasTLS(host) && r.hosts[dialect.HostKey(host)].tls && r.writeAppRoot(r.in.At(p.Source.Rule, 0, ""), host, true, rooted)
+		return hasTLS(host) && r.shared.hosts[dialect.HostKey(host)].tls && r.writeAppRoot(r.in.At(p.Source.Rule, 0, ""), host, true, rooted)
 	})
 	r.Out.Problems = r.Out.Problems[:r.first+len(own)]
 	if len(r.paths) == 0 {
@@ -163,14 +170,27 @@ func (r *reader) writeCommunity() {
 	}
 }
 
+// redirects reports whether the redirects of whole hosts apply. In the controller, they come before guards.
+func (r *reader) redirects() bool { return !r.Omitted() && (r.compat || !r.Closed()) }
+
 // writeAppRoot redirects / of a host that is not yet in done, and reports whether it did.
 func (r *reader) writeAppRoot(at ingress.Source, host string, secure bool, done map[string]bool) bool {
-	if r.appRoot == nil || done[strings.ToLower(host)] || r.Outcome >= class.Omitted {
+	if r.appRoot == nil || done[strings.ToLower(host)] || !r.redirects() {
 		return false
 	}
 	done[strings.ToLower(host)] = true
+	if host == "" {
+		r.Warn(CodeDefect, r.Get("app-root").Origin(), "the controller does not apply this to a rule without a host: give the rule a host")
+		if r.refuses {
+			return false
+		}
+	}
+	https := r.communityHTTPS(secure)
+	if r.refuses { // see spreadAppRoots
+		https = &dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Origin: r.Get("app-root").Origin()}
+	}
 	root := route.Pattern{Host: host, Path: "/", Type: route.Exact}
-	r.write(ingress.Entry{Source: dialect.Part(at, "app-root"), Pattern: root, Redirect: r.appRoot}, r.communityHTTPS(secure))
+	r.write(location{role: asAppRoot, community: true}, ingress.Entry{Source: dialect.Part(at, "app-root"), Pattern: root, Redirect: r.appRoot}, https)
 	return true
 }
 
@@ -191,6 +211,12 @@ func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (
 		}
 		pattern.Path = regex.Begin(p.Path)
 	}
+	if pattern.Type == route.Prefix && isWildcard(p.Host) && p.Path != "/" {
+		report.Note(CodeDefect, pathField, "under a wildcard host, the controller matches this prefix as text")
+		if r.refuses && !report.Protected() || r.compat && !strings.HasSuffix(p.Path, "/") {
+			pattern.Type = route.TextPrefix
+		}
+	}
 	ok = report.Routable(&pattern, r.cluster, CodeRegexp)
 	return pattern, ok
 }
@@ -198,15 +224,14 @@ func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (
 // communityEntry returns the entry that redirects, forwards or closes p.
 func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
 	headers := r.headersFor(report, p.Backend.Service)
+	if r.redirect != nil && !(p.Default && r.refuses) && (r.compat || !report.Closed()) && !dialect.HasListedPrefix(p.Path, r.Get("no-redirect-locations").Text) {
+		return r.redirectEntry(report, p, pattern)
+	}
 	if report.Closed() {
 		return report.ClosedEntry(p, pattern)
 	}
 	e := r.entry(p, pattern)
 	report.Finish(&e)
-	if r.redirect != nil && !dialect.HasListedPrefix(p.Path, r.Get("no-redirect-locations").Text) {
-		e.Redirect = &ingress.Redirect{Status: r.Get("redirect-to-code").Int, Location: r.redirect.Location}
-		return e
-	}
 	r.setHeaders(&e, headers)
 	if r.target.text == "" {
 		return e
@@ -224,20 +249,45 @@ func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pat
 	return e
 }
 
+// redirectEntry returns the entry of a path with redirect-to. The controller answers
+// that in its frontend, before guards and CORS.
+func (r *reader) redirectEntry(report *dialect.Report, p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
+	e := ingress.Entry{Source: p.Source, Pattern: pattern}
+	if !r.compat {
+		e = r.entry(p, pattern)
+		report.Finish(&e)
+	}
+	if p.Host == "" && !p.Default {
+		report.Warn(CodeDefect, pathField, "the controller answers 404 instead of applying redirect-to to a rule without a host: give the rule a host")
+		if r.refuses {
+			e.Response = &ingress.Response{Status: http.StatusNotFound}
+			return e
+		}
+	}
+	e.Redirect = &ingress.Redirect{Status: r.Get("redirect-to-code").Int, Location: r.redirect.Location}
+	return e
+}
+
 // write adds e under its host and each alias, after its redirect to https, if any.
-func (r *reader) write(e ingress.Entry, https *dialect.HTTPS) {
+func (r *reader) write(l location, e ingress.Entry, https *dialect.HTTPS) {
 	add := func() {
 		if https != nil {
-			r.Out.Entries = append(r.Out.Entries, https.Entry(&e, "ssl-redirect"))
+			r.shared.add(l, https.Entry(&e, "ssl-redirect"), e)
+		} else {
+			r.shared.add(l, e)
 		}
-		r.Out.Entries = append(r.Out.Entries, e)
 	}
 	add()
-	if source := e.Source; e.Pattern.Host != "" {
-		for _, alias := range r.aliases {
-			e.Source, e.Pattern.Host = dialect.Part(source, "server-alias "+alias), alias
-			add()
-		}
+	source, aliases := e.Source, r.aliases
+	switch ofHost := r.shared.hosts[dialect.HostKey(e.Pattern.Host)].aliases; {
+	case e.Pattern.Host == "", r.refuses && l.role == asAppRoot:
+		return
+	case r.refuses, r.compat && aliases == nil:
+		aliases = ofHost
+	}
+	for _, alias := range aliases {
+		e.Source, e.Pattern.Host, l.isAlias = dialect.Part(source, "server-alias "+alias), alias, true
+		add()
 	}
 }
 
@@ -249,7 +299,7 @@ func (r *reader) writeRedirectFrom() {
 	if first < 0 {
 		r.dead("no rule has a host", "server-alias", "redirect-from")
 	}
-	if first < 0 || from.text == "" || r.Outcome >= class.Omitted {
+	if first < 0 || from.text == "" || !r.redirects() {
 		return
 	}
 	host, report := r.paths[first].Host, r.For(r.paths[first].Source)
@@ -257,7 +307,7 @@ func (r *reader) writeRedirectFrom() {
 		report.Error(CodeValue, from.at, "%s cannot be redirected to the wildcard %.64q: put a rule for a single host first", from.text, host)
 		return
 	}
-	r.Out.Entries = append(r.Out.Entries, ingress.Entry{
+	r.shared.add(location{role: asRedirectFrom, community: true}, ingress.Entry{
 		Source:   r.in.At(report.Source.Rule, -1, "redirect-from"),
 		Pattern:  route.Pattern{Host: from.text, Path: "/"},
 		Redirect: &ingress.Redirect{Status: r.Get("redirect-from-code").Int, Rules: []rewrite.Rule{{Action: rewrite.SetHost(host), Origin: from.at}}},

@@ -202,7 +202,7 @@ func TestOffsets(t *testing.T) {
 func TestBadPathIsReportedOnce(t *testing.T) {
 	for _, class := range []string{"haproxy", "haproxy-ingress"} {
 		for _, bad := range []struct{ host, path, field string }{{"h", "/a/../b", "Pattern.Path"}, {"h", "a", "Pattern.Path"}, {"h h", "/", "Pattern.Host"}} {
-			in := &ingress.Ingress{Name: "web", ClassName: class, TLS: []ingress.TLS{{}}, Rules: []ingress.Rule{{Host: bad.host, Paths: []ingress.Path{
+			in := &ingress.Ingress{Name: "web", ClassName: class, TLS: []ingress.TLS{{Hosts: []string{bad.host}}}, Rules: []ingress.Rule{{Host: bad.host, Paths: []ingress.Path{
 				{Path: bad.path, Type: "Prefix", Backend: backend("web")}, {Path: bad.path, Type: "", Backend: backend("web")},
 			}}}}
 			d, err := ingress.NewDispatcher(ingress.Registration{Rewriter: haproxy.New(nil)})

@@ -72,6 +72,9 @@ func readCommunityCORS(r *reader, enable dialect.Value) {
 	c, origins, patterns := r.NewCORS(r.inherited), r.inherited("cors-allow-origin"), r.inherited("cors-allow-origin-regex")
 	r.Allow(c, dialect.AllowOrigin, origins, ",")
 	r.Allow(c, dialect.AllowPattern, patterns, " ")
+	if patterns.Set && !origins.Set {
+		r.Warn(CodeDefect, patterns.Origin(), "the controller admits every origin unless cors-allow-origin is set too, while only these are admitted here: set it")
+	}
 	if patterns.Set || origins.Text != "*" { // a "*" counts only on its own
 		c.AllowOrigins = slices.DeleteFunc(c.AllowOrigins, func(origin string) bool { return origin == "*" })
 	}

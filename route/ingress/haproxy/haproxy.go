@@ -2,6 +2,7 @@ package haproxy
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/route"
@@ -32,6 +33,9 @@ type Options struct {
 	// their keys too. If only the second is set, haproxy-ingress also gets the
 	// Ingresses that have annotations of neither.
 	TechConfigMap, CommunityConfigMap *ingress.ConfigMap
+	// RefuseLikeController makes Compat follow the controllers also where that takes a
+	// route or a redirect to https away. The package's documentation lists the cases.
+	RefuseLikeController bool
 }
 
 const (
@@ -48,7 +52,7 @@ const (
 func New(opts *Options) ingress.Rewriter {
 	opts = cmp.Or(opts, &Options{})
 	return &rewriter{
-		compat:           opts.Mode == Compat,
+		profile:          profile{opts.Mode == Compat, opts.Mode == Compat && opts.RefuseLikeController},
 		techHandled:      handledKeys(opts.Handled, "auth-type", "auth-secret"),
 		communityHandled: handledKeys(opts.Handled, "auth-secret", "auth-type"),
 		techMap:          dialect.CloneConfig(opts.TechConfigMap),
@@ -73,7 +77,7 @@ func handledKeys(names []string, authGuard, authOption string) (keys []string) {
 }
 
 type rewriter struct {
-	compat                        bool
+	profile
 	techHandled, communityHandled []string
 	techMap, communityMap         *ingress.ConfigMap
 }
@@ -88,49 +92,99 @@ func (w *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 
 func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	t := dialect.NewTranslation(list)
-	written := make(map[int]string) // expressions as the Ingress has them, by entry
-	techConfig := techAnnotations.ReadConfig(w.techMap, w.techHandled, &t)
-	communityConfig := communityAnnotations.ReadConfig(w.communityMap, w.communityHandled, &t)
-	hosts := make(sharedHosts)
-	for _, in := range list {
-		if in != nil && w.isCommunity(in, c) {
-			hosts.add(in, dialect.Reader[*reader]{Table: communityAnnotations, Handled: w.communityHandled})
-		}
+	techMap, denied := w.techMap, []route.Pattern(nil)
+	if w.compat && !slices.Contains(w.techHandled, frontendSnippet) {
+		techMap, denied = cutDenials(techMap, list)
 	}
-	var r reader
+	techConfig := techAnnotations.ReadConfig(techMap, w.techHandled, &t)
+	communityConfig := communityAnnotations.ReadConfig(w.communityMap, w.communityHandled, &t)
+	all := w.share(list, c, &t)
 	for _, in := range list {
 		if in == nil {
 			continue
 		}
-		r = reader{cluster: c, compat: w.compat, in: in, hosts: hosts, services: make(map[string]*reader), settings: settings{pathType: route.TextPrefix}}
-		r.Out, r.Table, r.Handled = &t, techAnnotations, w.techHandled
+		r := w.newReader(in, w.isCommunity(in, c), c, all, &t)
 		config, write := techConfig, r.writeTech
-		if w.isCommunity(in, c) {
-			r.Table, r.Handled, config, write = communityAnnotations, w.communityHandled, communityConfig, r.writeCommunity
+		if r.community {
+			config, write = communityConfig, r.writeCommunity
 		}
-		firstEntry, firstProblem := len(t.Entries), len(t.Problems)
+		firstProblem := len(t.Problems)
 		r.Use(config)
 		r.paths = r.Open(in, c)
 		r.Inherit()
 		r.read(firstProblem)
+		r.addHiddenDefault()
 		write()
 		config.Claim(firstProblem)
-		for i, e := range t.Entries[firstEntry:] {
-			if e.Pattern.Type == route.Regex {
-				written[firstEntry+i] = in.Rules[e.Source.Rule].Paths[e.Source.Path].Path
-			}
-		}
 	}
-	for _, indexes := range dialect.Expressions(t.Entries) {
-		dialect.Prioritize(t.Entries, indexes, func(i, j int) int {
-			return cmp.Or(len(written[j])-len(written[i]), strings.Compare(written[i], written[j]))
-		})
-	}
+	redirects, valid := boolean.Parse(configured(w.communityMap, "ssl-redirect"))
+	all.deny(denied, techMap)
+	all.arrange(redirects != 0 || !valid)
 	if w.compat {
 		dialect.LeaveResponses(t.Entries)
 	}
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	return t
+}
+
+func (w *rewriter) newReader(in *ingress.Ingress, community bool, c *ingress.Cluster, all *shared, out *ingress.Translation) *reader {
+	r := &reader{cluster: c, profile: w.profile, community: community, in: in, shared: all, services: make(map[string]*reader)}
+	r.Out, r.Table, r.Handled, r.pathType = out, techAnnotations, w.techHandled, route.TextPrefix
+	if community {
+		r.Table, r.Handled = communityAnnotations, w.communityHandled
+	}
+	return r
+}
+
+// share finds what the Ingresses set for each other. It leaves the problems of an
+// Ingress for later, when that is read in full.
+func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingress.Translation) *shared {
+	all := &shared{
+		locations: locations{profile: w.profile, out: out, list: make([]location, 0, cap(out.Entries))},
+		hosts:     make(sharedHosts), backends: make(map[backendKey]*sharedBackend), techMap: w.techMap,
+	}
+	var tech []*ingress.Ingress
+	for _, in := range list {
+		if in == nil {
+			continue
+		}
+		community := w.isCommunity(in, c)
+		if !community {
+			if tech = append(tech, in); !hasSnippet(in) {
+				continue
+			}
+		}
+		r := w.newReader(in, community, c, all, new(ingress.Translation))
+		r.Source = in.Source()
+		r.Find(dialect.Ingress, in.Annotations)
+		r.Apply(r)
+		if r.shareBackends(all.backends); community {
+			all.hosts.add(r)
+		}
+	}
+	if m := unconditional(w.techMap, tech); m != nil {
+		r := w.newReader(&ingress.Ingress{Namespace: m.Namespace, Name: m.Name}, false, c, all, new(ingress.Translation))
+		config := techAnnotations.ReadConfig(m, w.techHandled, r.Out)
+		r.Use(config)
+		r.Open(r.in, c)
+		first := len(r.Out.Problems)
+		r.Inherit()
+		guards := r.Report // an invalid rewrite closes only the paths that inherit it
+		config.Claim(first)
+		out.Problems = append(out.Problems, r.Out.Problems[first:]...)
+		r.Apply(r)
+		r.Report, all.unconditional = guards, r
+	}
+	return all
+}
+
+func hasSnippet(in *ingress.Ingress) bool {
+	for key := range in.Annotations {
+		if strings.Contains(key, "config-") {
+			return true
+		}
+	}
+	return false
 }
 
 // isCommunity reports whether an Ingress is haproxy-ingress's. The name haproxy

@@ -89,6 +89,7 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 		r.Fail(c, CodeSnippet, dialect.Advance(v.Origin(), offset), "%s: %v", what, dialect.Handle(v.Name))
 		r.guarded = r.guarded || c.Outcome() == class.Closed
 	}
+	r.snippetGuards = r.snippetGuards || snippet.HAProxyGuards(v.Raw)
 	list, bad := snippet.HAProxy(v.Raw)
 	if bad >= 0 {
 		fail(v.Class, bad, "this quote is not closed")

@@ -12,8 +12,10 @@ import (
 )
 
 type sharedHost struct {
-	tls   bool
-	guard *hostGuard
+	tls     bool // spec.tls lists it literally
+	always  bool // an Ingress has ssl-always-add-https for it
+	aliases []string
+	guard   *hostGuard
 }
 
 // A hostGuard is an unsupported annotation that covers a whole host.
@@ -25,10 +27,8 @@ type hostGuard struct {
 // sharedHosts holds them by dialect.HostKey.
 type sharedHosts map[string]sharedHost
 
-// add records an Ingress. r is only used to find its guards.
-func (all sharedHosts) add(in *ingress.Ingress, r dialect.Reader[*reader]) {
-	r.Out, r.Source = new(ingress.Translation), in.Source()
-	r.Find(dialect.Ingress, in.Annotations)
+// add records the Ingress that r has read in silence.
+func (all sharedHosts) add(r *reader) {
 	var guard *hostGuard
 	for _, f := range r.Failures {
 		if name := path.Base(f.Key); f.Code == CodeAccess && (name == "auth-tls-secret" || name == "ssl-passthrough") {
@@ -37,14 +37,17 @@ func (all sharedHosts) add(in *ingress.Ingress, r dialect.Reader[*reader]) {
 	}
 	add := func(host string, tls bool) {
 		h := all[dialect.HostKey(host)]
-		all[dialect.HostKey(host)] = sharedHost{h.tls || tls, cmp.Or(h.guard, guard)}
+		if h.aliases == nil {
+			h.aliases = r.aliases
+		}
+		all[dialect.HostKey(host)] = sharedHost{h.tls || tls, h.always || r.Get("ssl-always-add-https").Bool(), h.aliases, cmp.Or(h.guard, guard)}
 	}
-	for _, rule := range in.Rules {
-		if guard != nil && len(rule.Paths) > 0 {
+	for _, rule := range r.in.Rules {
+		if len(rule.Paths) > 0 {
 			add(rule.Host, false)
 		}
 	}
-	for _, tls := range in.TLS {
+	for _, tls := range r.in.TLS {
 		for _, host := range tls.Hosts {
 			add(host, true)
 		}
@@ -53,17 +56,11 @@ func (all sharedHosts) add(in *ingress.Ingress, r dialect.Reader[*reader]) {
 
 // closes applies the guard of another Ingress to a path, and reports whether that
 // closes it.
-func (h sharedHost) closes(report *dialect.Report, compat bool) bool {
-	switch {
-	case h.guard == nil || h.guard.Source == report.Source.Object():
+func (h sharedHost) closes(report *dialect.Report) bool {
+	if h.guard == nil || h.guard.Source == report.Source.Object() {
 		return false
-	case compat:
-		report.Decline(class.Guard, CodeAccess, pathField, "another Ingress sets %s for this whole host, which is unsupported", h.guard.Key)
-	case report.Closed():
-		return false
-	default:
-		report.Warn(CodeAccess, pathField, "the controller and Compat mode apply another Ingress's %s to this whole host, but here the path is open: add the annotation to this Ingress", h.guard.Key)
 	}
+	report.Decline(class.Guard, CodeAccess, pathField, "another Ingress sets %s for this whole host, which is unsupported", h.guard.Key)
 	report.Relate(h.guard.Source)
-	return compat
+	return true
 }

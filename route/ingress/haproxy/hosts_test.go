@@ -19,7 +19,7 @@ func TestGuardOfAHost(t *testing.T) {
 	}{
 		{annotations{"auth-tls-secret": "ca"}, compat, "H", "closed, error haproxy-access"},
 		{annotations{"ssl-passthrough": "true"}, compat, "h", "closed, error haproxy-access"},
-		{annotations{"auth-tls-secret": "ca"}, haproxy.Options{}, "h", "served, warning haproxy-access"},
+		{annotations{"auth-tls-secret": "ca"}, haproxy.Options{}, "h", "closed, error haproxy-access"},
 		{annotations{"auth-tls-secret": "ca"}, compat, "other", "served"},
 		{annotations{"auth-tls-secret": "ca", "auth-tls-verify-client": "off"}, compat, "h", "served"},
 		{annotations{"auth-tls-secret": "ca"}, haproxy.Options{Mode: haproxy.Compat, Handled: []string{"auth-tls-secret"}}, "h", "served"},

@@ -43,7 +43,7 @@ func rewriteRules(r *dialect.Report, lines []*replacement, p route.Pattern, comp
 	}
 	for _, l := range lines {
 		if len(rules) > 0 {
-			rules = append(rules, rewrite.Rule{Action: l.action(), Origin: l.origin})
+			rules = append(rules, l.rule())
 			continue
 		}
 		shape, _ := l.expr.Shape()
@@ -60,6 +60,8 @@ func rewriteRules(r *dialect.Report, lines []*replacement, p route.Pattern, comp
 	}
 	return rules
 }
+
+func (p *replacement) rule() rewrite.Rule { return rewrite.Rule{Action: p.action(), Origin: p.origin} }
 
 // simplest returns the simplest action that does to the paths of s what p does.
 func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, compat bool) rewrite.Action {

@@ -4,6 +4,7 @@
 package haproxy_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -49,7 +50,7 @@ func TestServiceProblems(t *testing.T) {
 				assert.Equal(t, c.closed, e.Backends[0].Invalid)
 				assert.Empty(t, e.Rules)
 			}
-			require.Len(t, got.Problems, 1)
+			require.Len(t, slices.DeleteFunc(got.Problems, func(p ingress.Problem) bool { return p.Code == haproxy.CodeDefect }), 1)
 			p := got.Problems[0]
 			assert.Equal(t, c.code, p.Code)
 			assert.Equal(t, c.severity, p.Severity)

@@ -18,17 +18,29 @@ import (
 type reader struct {
 	dialect.Reader[*reader]
 	settings
-	cluster *ingress.Cluster
-	compat  bool
-	in      *ingress.Ingress
-	paths   []ingress.PathRule
-	hosts   sharedHosts
-	first   int // the index of its first problem
+	profile
+	cluster   *ingress.Cluster
+	community bool
+	in        *ingress.Ingress
+	paths     []ingress.PathRule
+	shared    *shared
+	first     int // the index of its first problem
 
 	parent   *reader // of the Ingress, if this reads a Service
 	services map[string]*reader
 	guarded  bool  // what closes or guards the paths applies to the default backend too
 	failures []int // the indexes of the errors that list the paths they affect
+
+	snippetGuards bool // a snippet can keep clients out
+}
+
+// shared is what the Ingresses of one translation have in common.
+type shared struct {
+	locations
+	hosts         sharedHosts
+	backends      map[backendKey]*sharedBackend
+	techMap       *ingress.ConfigMap
+	unconditional *reader // of the rules in techMap that apply to every request, or nil
 }
 
 // settings are what annotations say about a path. Those of a Service begin as a
@@ -42,6 +54,7 @@ type settings struct {
 	lines    []*replacement // of path-rewrite
 	target   field          // of rewrite-target
 	bodySize int64
+	routeACL *route.Conditions // nil unless it can be evaluated
 
 	redirect, appRoot *ingress.Redirect
 	redirectFrom      field
@@ -75,6 +88,27 @@ func (r *reader) read(first int) {
 	}
 }
 
+// addHiddenDefault adds the default backend for all hosts where a path "/" without a host has
+// taken its place. In the controllers it does not.
+func (r *reader) addHiddenDefault() {
+	isHostless := func(p ingress.PathRule) bool { return p.Default && p.Host == "" }
+	if r.compat && r.in.Default != nil && !slices.ContainsFunc(r.paths, isHostless) {
+		alone := *r.in
+		alone.Rules = nil
+		paths, _ := r.cluster.Paths(&alone) // Open has reported the problems
+		r.paths = append(r.paths, paths...)
+	}
+}
+
+// location describes p for [locations.add].
+func (r *reader) location(p *ingress.PathRule, report *dialect.Report) location {
+	l := location{community: r.community, path: p.Path, kind: r.pattern(p).Type, protected: report.Protected()}
+	if p.Default {
+		l.role = asDefault
+	}
+	return l
+}
+
 // service returns the reader of p's Service, or r if that has no annotations.
 func (r *reader) service(p *ingress.PathRule) *reader {
 	name := p.Backend.Service.Name
@@ -82,8 +116,13 @@ func (r *reader) service(p *ingress.PathRule) *reader {
 		s, first := *r, len(r.Out.Problems)
 		s.Report, s.failures = dialect.Report{Out: r.Out}, nil
 		s.parent = r
+		if r.compat && !r.community && !r.Handles("route-acl") {
+			found, s.routeACL = cutRouteACL(found)
+		}
 		s.OpenService(p, found)
-		s.read(first)
+		if s.read(first); !r.community {
+			s.warnOfServiceGuards(found)
+		}
 		s.reread("cors-enable", "cors-", readCommunityCORS)
 		s.reread("affinity", "session-cookie-", readAffinity)
 		r.services[name] = &s

@@ -3,13 +3,16 @@ package haproxy
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
@@ -101,6 +104,10 @@ func readRequestRedirect(r *reader, v dialect.Value) {
 // techHTTPS returns the redirect to https, which spec.tls turns on by default.
 func (r *reader) techHTTPS() (h dialect.HTTPS, on bool) {
 	on = len(r.in.TLS) > 0
+	if on && !r.sslRedirect.Set && !slices.ContainsFunc(r.in.TLS, func(tls ingress.TLS) bool { return len(tls.Hosts) > 0 }) {
+		r.Warn(CodeTLS, rewrite.Origin{Key: "tls"}, "the controller ignores an item without hosts, and so does not redirect to https: list the hosts")
+		on = !r.refuses
+	}
 	// The controller takes an invalid value for false, and so does Compat.
 	if v := r.Get("ssl-redirect"); v.Set || v.Raw != "" && r.compat {
 		on = v.Bool()
@@ -111,6 +118,10 @@ func (r *reader) techHTTPS() (h dialect.HTTPS, on bool) {
 	}
 	port := r.Get("ssl-redirect-port")
 	h = dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Port: cmp.Or(port.Text, "443"), Origin: r.sslRedirect.Origin()}
+	if code := r.Get("ssl-redirect-code"); h.Status > http.StatusSeeOther && !r.compat {
+		r.Warn(CodeStatus, code.Origin(), "the controller and Compat mode send %d, which is not documented, and Strict mode sends 302: write 301, 302 or 303", h.Status)
+		h.Status = http.StatusFound
+	}
 	if r.compat && !port.Set {
 		h.Port = "8443"
 		r.Note(CodePort, h.Origin, "http is redirected to port 8443, the controller's default; Strict mode uses 443: set ssl-redirect-port")
@@ -127,6 +138,16 @@ func (r *reader) writeTech() {
 	if len(r.paths) == 0 || r.paths[0].Default {
 		r.dead("no rule has a path", "path-rewrite", "set-host", "request-redirect", "ssl-redirect", "request-set-header", "response-set-header")
 	}
+	r.warnOfTechDefects()
+	if at := (rewrite.Origin{Key: "kubernetes.io/ingress.class"}); r.lacksClassName() {
+		const text = "the controller does not read this annotation, and so ignores the Ingress: set spec.ingressClassName"
+		if r.refuses {
+			r.Fail(class.Route, CodeDefect, at, text)
+		} else {
+			r.Warn(CodeDefect, at, text)
+		}
+	}
+	mainPaths := sync.OnceValue(r.mainPaths)
 	for i := range r.paths {
 		p := &r.paths[i]
 		s, report := r.service(p), &dialect.Report{Out: r.Out, Source: p.Source}
@@ -136,11 +157,21 @@ func (r *reader) writeTech() {
 		if s != r {
 			s.affect(report)
 		}
+		if all := r.shared.unconditional; all != nil && len(r.in.Rules) > 0 {
+			report.Include(&all.Report)
+		}
+		if s.routeACL != nil && (p.Default || !mainPaths()[r.pattern(p)]) {
+			report.Decline(class.Route, CodeACL, pathField, "its Service has a route-acl, which is supported only beside the same path to another Service: add one")
+		}
+		s = s.withBackend(report, p)
 		pattern := r.techPattern(report, p)
 		if !report.Routable(&pattern, r.cluster, CodeRegexp) || report.Omitted() {
 			continue
 		}
-		e := s.entry(p, pattern)
+		e, l := s.entry(p, pattern), r.location(p, report)
+		if s.routeACL != nil {
+			e.When, l.role = *s.routeACL, asVariant
+		}
 		switch {
 		case report.Closed():
 		case p.Default:
@@ -152,21 +183,29 @@ func (r *reader) writeTech() {
 			s.setHeaders(&e, r.headers)
 			e.Rules = append(e.Rules, rewriteRules(report, r.lines, pattern, r.compat)...)
 		}
-		report.Finish(&e)
-		if toHTTPS && !p.Default && !report.Closed() {
-			r.Out.Entries = append(r.Out.Entries, https.Entry(&e, "ssl-redirect"))
+		r.applyUnconditional(&e)
+		if report.Finish(&e); !toHTTPS || p.Default || report.Closed() {
+			r.shared.add(l, e)
+			continue
 		}
-		r.Out.Entries = append(r.Out.Entries, e)
+		redirect := https.Entry(&e, "ssl-redirect")
+		if r.compat {
+			redirect.CORS = e.CORS
+		}
+		r.shared.add(l, redirect, e)
 	}
 }
 
-// techPattern returns the pattern of p. In Compat a text prefix loses its final slash.
+// techPattern returns the pattern of p. In Compat or if it is protected, a text prefix loses its final slash.
 func (r *reader) techPattern(report *dialect.Report, p *ingress.PathRule) route.Pattern {
 	pattern := r.pattern(p)
 	if short, cut := strings.CutSuffix(p.Path, "/"); cut && short != "" && pattern.Type == route.TextPrefix {
-		report.Warn(CodeSlash, pathField, "the controller and Compat mode drop the final slash, so %.64q and %.64q match too; in Strict mode they do not: "+
-			"remove the slash or use pathType Prefix", short, short+"x")
-		if r.compat {
+		modes := "the controller and Compat mode drop the final slash, so %.64q and %.64q match too; in Strict mode they do not"
+		if report.Protected() {
+			modes = "the controller drops the final slash, so %.64q and %.64q are protected too"
+		}
+		report.Warn(CodeSlash, pathField, modes+": remove the slash or use pathType Prefix", short, short+"x")
+		if r.compat || report.Protected() {
 			pattern.Path = short
 		}
 	}

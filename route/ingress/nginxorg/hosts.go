@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/export"
 )
 
 // hosts is what the Ingresses of one translation share.
@@ -19,10 +20,11 @@ type hosts struct {
 	written map[route.Pattern]bool
 	dropped []ingress.Entry         // the guarded paths of hosts that another Ingress has
 	inUse   map[ingress.Source]bool // the rules that have an effect even without paths
+	plain   map[string]bool         // the hosts that do not listen for https
 }
 
 func newHosts() *hosts {
-	return &hosts{map[[2]string]*object{}, map[string]*object{}, map[route.Pattern]bool{}, nil, map[ingress.Source]bool{}}
+	return &hosts{map[[2]string]*object{}, map[string]*object{}, map[route.Pattern]bool{}, nil, map[ingress.Source]bool{}, map[string]bool{}}
 }
 
 // owner returns the first object that asked for a host and path.
@@ -48,10 +50,6 @@ func (h *hosts) claim(o *object) {
 		}
 		if owner := h.owner(o, host, ""); owner != o {
 			report.Fail(c, CodeHost, rewrite.Origin{}, "%v has this host, so the controller ignores the rule, unlike Strict mode: use a master and minions", owner.Source)
-			if c == class.Harmless && owner.server.outcome == class.Closed && max(o.Outcome, o.blockOutcome()) != class.Closed {
-				report.Warn(CodeHost, rewrite.Origin{}, "the controller applies another Ingress's server-snippets to this whole host, but here the paths are open: use a master and minions")
-				report.Relate(owner.Source)
-			}
 		}
 	}
 }
@@ -73,7 +71,7 @@ func (h *hosts) adopt(o *object) {
 		o.Fail(class.Guard, CodeUnsupported, atRole, "the minion inherits a setting that cannot be applied: fix the errors of its master or of the ConfigMap")
 		o.Relate(o.master.Source)
 	}
-	o.Apply(o)
+	o.read()
 	o.paths = slices.DeleteFunc(o.paths, func(p ingress.PathRule) bool {
 		taken := !o.Omitted() && h.owner(o, p.Host, p.Path) != o
 		if report := o.For(p.Source); taken {
@@ -96,7 +94,7 @@ func (h *hosts) writeAll(objects []*object) {
 	slices.SortStableFunc(objects, func(a, b *object) int { return strings.Compare(a.sortKey(), b.sortKey()) })
 	for _, o := range objects {
 		for i := range o.paths {
-			switch e, ok := o.entry(&o.paths[i]); {
+			switch e, ok := o.entry(&o.paths[i], cmp.Or(h.owners[[2]string{dialect.HostKey(o.paths[i].Host)}], o.master)); {
 			case !ok:
 			case h.serves(o, e.Pattern.Host):
 				o.addRedirects(&e)
@@ -139,7 +137,14 @@ func (h *hosts) fill(o *object, e ingress.Entry, types ...route.PathType) {
 // duplicate gets no variants, since their conditions would make them win.
 func (h *hosts) write(o *object, e ingress.Entry) {
 	m, out, first := o.master, &o.Out.Entries, !h.written[e.Pattern.Canonical()]
+	plain := o.opts.RefuseLikeController && !m.hasTLS(e.Pattern.Host)
+	h.plain[dialect.HostKey(e.Pattern.Host)] = plain
 	add := func(e ingress.Entry, scheme, forwarded string) {
+		if plain && scheme == "https" {
+			return
+		} else if plain {
+			scheme = "http"
+		}
 		if e.When.Scheme = scheme; forwarded != "" {
 			e.When.Headers = []route.Condition{{Name: "X-Forwarded-Proto", Value: forwarded}}
 		}
@@ -166,6 +171,26 @@ func (h *hosts) write(o *object, e ingress.Entry) {
 			add(e, "", "https")
 		} else {
 			add(e, "https", "")
+		}
+	}
+}
+
+// lendHTTPS gives the https requests of each host without TLS to the server that nginx
+// finds for them: the closest wildcard with TLS, or else that of the rules without a host.
+func (h *hosts) lendHTTPS(t *ingress.Translation) {
+	indexes := func(yield func(int) bool) {
+		for i := 0; i < len(t.Entries) && yield(i); i++ {
+		}
+	}
+	all := dialect.HostsOf(t, indexes, CodeHost)
+	for _, host := range all.Names() {
+		wider := export.WiderHosts(host, true)
+		if i := slices.IndexFunc(wider, func(name string) bool { return all.Has(name) && !h.plain[name] }); i >= 0 && h.plain[host] {
+			all.Inherit(host, wider[i], func(e *ingress.Entry) bool {
+				takes := e.When.Scheme != "http"
+				e.When.Scheme = "https"
+				return takes
+			})
 		}
 	}
 }

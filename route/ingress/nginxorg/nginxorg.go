@@ -3,9 +3,11 @@ package nginxorg
 import (
 	"cmp"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -23,6 +25,9 @@ type Options struct {
 	Handled []string
 	// ConfigMap is the controller's ConfigMap, or nil for its defaults.
 	ConfigMap *ingress.ConfigMap
+	// RefuseLikeController makes Compat follow the controller also where that takes a
+	// route offline. The package's documentation lists the cases.
+	RefuseLikeController bool
 }
 
 // New returns the rewriter. It claims Ingresses of class nginxorg, and those without
@@ -32,7 +37,7 @@ type Options struct {
 // for concurrent use, and takes O(n log n) time for n paths.
 func New(opts *Options) ingress.Rewriter {
 	opts = cmp.Or(opts, &Options{})
-	return &rewriter{opts.Mode, slices.Clone(opts.Handled), dialect.CloneConfig(opts.ConfigMap)}
+	return &rewriter{opts.Mode, slices.Clone(opts.Handled), dialect.CloneConfig(opts.ConfigMap), opts.RefuseLikeController && opts.Mode == ingress.Compat}
 }
 
 type rewriter Options
@@ -64,7 +69,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		if o.open(*in); o.role != "minion" {
 			o.Use(config)
 			o.Inherit()
-			o.Apply(o)
+			o.read()
 			h.claim(o)
 		}
 		objects = append(objects, o)
@@ -74,8 +79,11 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 			h.adopt(o)
 		}
 	}
-	h.writeAll(objects)
+	if h.writeAll(objects); r.RefuseLikeController {
+		h.lendHTTPS(&out)
+	}
 	if r.Mode == ingress.Compat {
+		answerBadGateway(&out)
 		// nginx's default proxy_redirect only matches the internal name of the upstream block.
 		dialect.LeaveResponses(out.Entries)
 	}
@@ -107,7 +115,9 @@ func (o *object) open(in ingress.Ingress) {
 			}
 		}
 	}
+	first := len(o.Out.Problems)
 	o.paths, o.hasTLS = o.Open(&in, o.cluster), o.tlsHosts()
+	o.limitDefault(first)
 	for i := range o.paths {
 		o.services[o.paths[i].Backend.Service.Name] = new(service)
 	}
@@ -117,13 +127,43 @@ func (o *object) tlsHosts() func(host string) bool {
 	if o.opts.Mode != ingress.Compat {
 		return dialect.TLSHosts(o.in)
 	}
-	named := make(map[string]bool)
+	named := map[string]bool{"": o.opts.RefuseLikeController} // the default server always has TLS
 	for _, tls := range o.in.TLS {
 		for _, host := range tls.Hosts {
 			named[host] = true
 		}
 	}
 	return func(host string) bool { return named[host] }
+}
+
+// limitDefault keeps the default backend to the hosts of the rules, as the controller does.
+// first is the index of the first problem of o's paths.
+func (o *object) limitDefault(first int) {
+	if !o.opts.RefuseLikeController || slices.ContainsFunc(o.in.Rules, func(r ingress.Rule) bool { return r.Host == "" }) {
+		return
+	}
+	o.paths = slices.DeleteFunc(o.paths, func(p ingress.PathRule) bool { return p.Host == "" })
+	own := slices.DeleteFunc(o.Out.Problems[first:], func(p ingress.Problem) bool { return p.Code == ingress.CodeDefaultBackend })
+	o.Out.Problems = o.Out.Problems[:first+len(own)]
+}
+
+// answerBadGateway gives the paths of missing Services the status of an upstream without servers.
+func answerBadGateway(t *ingress.Translation) {
+	missing := make(map[ingress.Service]bool)
+	for i := range t.Problems {
+		p := &t.Problems[i]
+		if why, ok := p.Err.(*cause.Backend); ok && p.Code == ingress.CodeUnknownService {
+			missing[ingress.Service{Namespace: p.Missing.Namespace, Name: p.Missing.Name}] = true
+			p.Status, p.Detail = http.StatusBadGateway, why.Answered(http.StatusBadGateway)
+		}
+	}
+	for i := range t.Entries {
+		for j := range t.Entries[i].Backends {
+			if b := &t.Entries[i].Backends[j]; t.Entries[i].Closed == "" && missing[ingress.Service{Namespace: b.Service.Namespace, Name: b.Service.Name}] {
+				b.InvalidStatus = http.StatusBadGateway
+			}
+		}
+	}
 }
 
 // GuardKeys implements dialect.ConfigChecker.

@@ -75,9 +75,17 @@ type service struct {
 func (o *object) valid(v value, syntax *regexp.Regexp, want string) bool {
 	ok := syntax.MatchString(v.Text)
 	if !ok {
-		o.Fail(v.Class, CodeValue, v.Origin(), "%.64q is invalid: write %s", v.Text, want)
+		o.Fail(o.classOfInvalid(v), CodeValue, v.Origin(), "%.64q is invalid: write %s", v.Text, want)
 	}
 	return ok
+}
+
+// classOfInvalid returns the class that decides what an invalid value does to the paths.
+func (o *object) classOfInvalid(v value) class.Class {
+	if o.opts.RefuseLikeController && !strings.HasPrefix(v.Key, dialect.ConfigPrefix) {
+		return class.Route
+	}
+	return v.Class
 }
 
 var (
@@ -103,7 +111,7 @@ func (o *object) hasRegex() bool { return o.pathRegex != "" && o.pathRegex != "e
 func (o *object) service(v value, at rewrite.Origin, name string) *service {
 	name = strings.TrimPrefix(name, "serviceName=")
 	if o.services[name] == nil {
-		o.Fail(v.Class, CodeValue, at, "this Ingress has no Service %.64q, so the controller rejects it: correct the name", name)
+		o.Fail(o.classOfInvalid(v), CodeValue, at, "this Ingress has no Service %.64q, so the controller rejects it: correct the name", name)
 		return new(service)
 	}
 	return o.services[name]
@@ -138,7 +146,7 @@ func readRewrites(o *object, v value) {
 
 func readTarget(o *object, v value) {
 	if o.Get("rewrites").Set {
-		o.Warn(CodeIgnored, v.Origin(), "this has no effect next to nginx.org/rewrites: remove one of them").Nature = ingress.NoEffect
+		o.Warn(CodeIgnored, v.Origin(), "this has no effect next to nginx.org/rewrites: remove this annotation").Nature = ingress.NoEffect
 	} else if o.valid(v, targetSyntax, "a path whose only variables are $1 to $9") {
 		o.target = v
 	}

@@ -24,10 +24,15 @@ type location struct {
 	groups  int
 }
 
-// entry returns the entry that forwards the requests of p, unless p is left out.
-func (o *object) entry(p *ingress.PathRule) (e ingress.Entry, ok bool) {
+// entry returns the entry that forwards the requests of p, unless p is left out. owner is the
+// object to which the controller gives the host.
+func (o *object) entry(p *ingress.PathRule, owner *object) (e ingress.Entry, ok bool) {
 	l := location{Report: o.For(p.Source), o: o, pattern: route.Pattern{Host: p.Host, Path: p.Path}, expr: "^/"}
 	l.Include(&dialect.Report{Outcome: o.blockOutcome(), Reason: CodeUnsupported})
+	if owner != o.master && o.opts.Mode != ingress.Compat && !l.Omitted() && !l.Protected() && (owner.Policies.Guarded() || owner.server.outcome == class.Closed) {
+		l.Fail(class.Guard, CodeHost, atPath, "the controller applies another Ingress's guard or server-snippets to this whole host: use a master and minions")
+		l.Relate(owner.Source)
+	}
 	if l.Omitted() || !l.match(p) {
 		return e, false
 	}
@@ -69,13 +74,13 @@ func (l *location) match(p *ingress.PathRule) bool {
 		l.pattern.Type = route.Exact
 	case o.hasRegex():
 		return l.matchRegex()
-	case p.Path != "/" && (p.Type != "Prefix" || o.opts.Mode == ingress.Compat):
+	case p.Path != "/" && (p.Type != "Prefix" || o.opts.Mode == ingress.Compat || l.Protected() && !strings.HasSuffix(p.Path, "/")):
 		l.pattern.Type = route.TextPrefix
 	}
 	if strings.ContainsAny(p.Path, `(*$`) {
 		l.Warn(CodePath, atPath, "%.64q is matched literally: set nginx.org/path-regex to make it a regular expression", p.Path)
 	} else if p.Type == "Prefix" && l.pattern.Type == route.TextPrefix {
-		l.Note(CodePath, atPath, "the controller matches this prefix as text; Strict mode matches whole segments")
+		l.Note(CodePath, atPath, "the controller matches this prefix as text; Strict mode matches whole segments, unless the path is protected")
 	}
 	return l.Routable(&l.pattern, o.cluster, CodePath)
 }

@@ -13,9 +13,6 @@ import (
 
 func readBasicAuth(p *dialect.PolicyReader) policy.Spec {
 	basic := &policy.BasicAuth{Secret: p.Secret(p.Value), Key: "htpasswd", Realm: p.Option("basic-auth-realm").Text}
-	if p.Peek("mergeable-ingress-type").Text == "master" {
-		p.Decline(p.Origin(), "basic authentication is unsupported on a master: move it to each minion")
-	}
 	return &policy.Access{Basic: basic}
 }
 

@@ -1,0 +1,107 @@
+package haproxy
+
+// Both controllers make one backend of a Service's port, whichever Ingresses lead to it. Its
+// snippets, and the headers of haproxy-ingress, therefore apply to the paths of all.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+type backendKey struct {
+	community       bool
+	namespace, name string
+	port            int
+}
+
+func (r *reader) backendKey(p *ingress.PathRule) backendKey {
+	s := p.Backend.Service
+	return backendKey{r.community, s.Namespace, s.Name, s.Port}
+}
+
+// A sharedBackend has the Ingresses that configure a backend.
+type sharedBackend struct {
+	early, late, headers *reader   // the oldest with each, for haproxy-ingress
+	snippets             []*reader // all, for haproxytech
+	guard                *reader   // one whose snippet can keep clients out
+}
+
+// isStandalone reports whether the Ingress has backends of its own.
+func (r *reader) isStandalone() bool {
+	return !r.community && cmp.Or(r.written("standalone-backend"), r.configured("standalone-backend")) == "true"
+}
+
+// shareBackends records what r, which has read its Ingress in silence, sets for its backends.
+func (r *reader) shareBackends(all map[backendKey]*sharedBackend) {
+	early, late := r.Get("config-backend-early").Set, r.Get("config-backend").Set || r.Get("config-backend-late").Set
+	headers, snippet := r.Get("headers").Set, r.Get("backend-config-snippet").Set
+	if !early && !late && !headers && !snippet && !r.snippetGuards || r.isStandalone() {
+		return
+	}
+	paths, _ := r.cluster.Paths(r.in)
+	for i := range paths {
+		key := r.backendKey(&paths[i])
+		b := cmp.Or(all[key], new(sharedBackend))
+		all[key] = b
+		for field, set := range map[**reader]bool{&b.early: early, &b.late: late, &b.headers: headers, &b.guard: r.snippetGuards} {
+			if set && *field == nil {
+				*field = r
+			}
+		}
+		if n := len(b.snippets); snippet && n <= maxItems && (n == 0 || b.snippets[n-1] != r) {
+			b.snippets = append(b.snippets, r)
+		}
+	}
+}
+
+// withBackend returns r, which is the reader of p's Service, with what other Ingresses set for
+// the backend. It closes the path if one of them guards it.
+func (r *reader) withBackend(report *dialect.Report, p *ingress.PathRule) *reader {
+	b := r.shared.backends[r.backendKey(p)]
+	if b == nil || p.Backend.Service.Name == "" || r.isStandalone() {
+		return r
+	}
+	if b.guard != nil && b.guard.in != r.in && !report.Closed() {
+		report.Decline(class.Guard, CodeSnippet, pathField, "another Ingress has a snippet that can reject requests, and the controller applies it to "+
+			"all paths of Service %s: use another Service, or %v", p.Backend.Service.Name, dialect.Handle(""))
+		report.Relate(b.guard.in.Source())
+	}
+	if !r.compat {
+		return r
+	}
+	s := *r
+	onService := func(names ...string) bool {
+		return r.parent != nil && r.has(func(own string) bool { return slices.Contains(names, own) })
+	}
+	if b.early != nil && !onService("config-backend-early") {
+		s.early = b.early.early
+	}
+	if b.late != nil && !onService("config-backend", "config-backend-late") {
+		s.late = b.late.late
+	}
+	if b.headers != nil && !onService("headers") {
+		s.headers, s.serviceHeaders = b.headers.headers, b.headers.serviceHeaders
+	}
+	for _, other := range b.snippets {
+		if other.in != r.in {
+			s.late = s.late.with(other.late, other.in.Name < r.in.Name)
+		}
+	}
+	if len(b.snippets) > maxItems || len(b.snippets) > 0 && len(s.late.request)+len(s.late.response) > maxItems {
+		report.Warn(CodeSnippet, pathField, "the snippets of Service %s have more than %d header rules in all, so only those of this Ingress apply: remove some", p.Backend.Service.Name, maxItems)
+		return r
+	}
+	return &s
+}
+
+// with returns the rules of h and other, which run first if before is set.
+func (h headerRules) with(other headerRules, before bool) headerRules {
+	if before {
+		h, other = other, h
+	}
+	return headerRules{slices.Concat(h.request, other.request), slices.Concat(h.response, other.response), slices.Concat(h.host, other.host)}
+}

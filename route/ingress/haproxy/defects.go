@@ -1,0 +1,84 @@
+package haproxy
+
+// Where a controller does not do what an Ingress asks for.
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// warnOfTechDefects reports where the controller does not do what the Ingress asks for.
+func (r *reader) warnOfTechDefects() {
+	limit := rewrite.Origin{Key: techPrefix + "rate-limit-requests"}
+	if r.written("rate-limit-requests") == "" && r.configured("rate-limit-requests") != "" {
+		limit.Key = dialect.ConfigPrefix + "rate-limit-requests"
+	}
+	value := func(name string) string { return cmp.Or(r.written(name), r.configured(name)) }
+	if value("rate-limit-requests") != "" && value("rate-limit-period") == "" {
+		r.Warn(CodeValue, limit, "without rate-limit-period, the controller writes a configuration that HAProxy rejects as a whole: set the period, such as 1s")
+	}
+	if r.in.Default != nil && r.guarded && !r.snippetGuards {
+		r.Warn(CodeDefect, rewrite.Origin{Key: "defaultBackend"}, `the controller serves the default backend without the guards of this Ingress, which apply here: use a path "/" instead`)
+	}
+}
+
+// lacksClassName reports whether the Ingress names its class only in the annotation, and the
+// IngressClass shows that the controller takes no Ingress without one.
+func (r *reader) lacksClassName() bool {
+	name, _ := new(ingress.Cluster).Class(r.in)
+	if r.in.ClassName != "" || name == "" || r.cluster == nil || r.cluster.Object == nil {
+		return false
+	}
+	text, _ := r.cluster.Object(ingress.ObjectRef{Group: "networking.k8s.io", Kind: "IngressClass", Name: name})
+	object := jsonread.Value{Raw: string(text)}
+	return strings.HasPrefix(object.Get("spec", "controller").Text(), "haproxy.org/ingress-controller/") &&
+		object.Get("metadata", "annotations", "ingressclass.kubernetes.io/is-default-class").Text() != "true"
+}
+
+// warnOfServiceGuards reports the guards among the annotations of a Service, which r reads.
+func (r *reader) warnOfServiceGuards(annotations map[string]string) {
+	for _, name := range frontendGuards {
+		if text, _ := lookup(annotations, name); text != "" && r.Protected() && !r.Handles(name) {
+			r.Warn(CodeDefect, rewrite.Origin{Key: techPrefix + name}, "the controller reads this only on an Ingress and serves the path to everybody, while it applies here: move it")
+		}
+	}
+}
+
+// warnOfLookups reports the paths that haproxy-ingress does not reach, or reaches without their guards.
+func (all *locations) warnOfLookups() {
+	redirects, prefixes, open := make(beginnings), make(beginnings), make(map[ingress.Service]bool)
+	for l := range all.of(true) {
+		switch e := all.main(l); {
+		case l.role != asPath:
+		case e.Redirect != nil && l.host != "" && l.kind != route.Exact:
+			redirects.add(l)
+		case !l.protected && len(e.Backends) > 0:
+			if open[e.Backends[0].Service] = true; l.kind != route.Regex && l.kind != route.Exact && !isWildcard(l.host) {
+				prefixes.add(l)
+			}
+		}
+	}
+	for l := range all.of(true) {
+		e, report := all.main(l), all.report(l)
+		if l.role != asPath || e.Redirect != nil || len(e.Backends) == 0 {
+			continue
+		}
+		if first := redirects.around(l, true); first != nil && !l.isAlias {
+			report.Warn(CodeDefect, pathField, "the controller applies another path's redirect-to first, even to longer paths and named hosts, but here this path is served: narrow the redirect")
+			report.Relate(all.main(first).Source)
+		}
+		if first := prefixes.around(l, false); l.protected && l.kind == route.Regex && first != nil && !l.isAlias {
+			report.Warn(CodeDefect, pathField, "the controller tries an open prefix before this expression, and so never applies its guard: use a prefix")
+			report.Relate(all.main(first).Source)
+		}
+		if l.protected && l.isAlias && open[e.Backends[0].Service] {
+			report.Warn(CodeDefect, pathField, "under an alias, the controller skips the guard of a path whose Service also has open ones, while it applies here: give the name a rule of its own")
+		}
+	}
+}

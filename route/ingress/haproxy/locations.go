@@ -1,0 +1,220 @@
+package haproxy
+
+// What depends on the paths of all Ingresses: their order, and the default backend.
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// A profile says how closely the controllers are followed.
+type profile struct {
+	compat bool
+	// refuses is Compat with Options.RefuseLikeController. Without it, no rule takes a
+	// route or a redirect to https away, unless that is needed for a guard.
+	refuses bool
+}
+
+// A role is what a location stands for.
+type role int8
+
+const (
+	asPath role = iota
+	asDefault
+	asAppRoot
+	asRedirectFrom
+	asVariant // further requests that the controller gives to a path
+)
+
+// A location is the entries of one path under one host. The last one answers, and
+// any other redirects to https.
+type location struct {
+	first, end int // indexes of entries
+	role       role
+	community  bool
+	host       string         // as dialect.HostKey
+	path       string         // as it is written
+	kind       route.PathType // as it is written
+	isAlias    bool
+	protected  bool
+	redirects  bool // the controller redirects it to https
+}
+
+// locations are those of one translation, in the order of their entries.
+type locations struct {
+	profile
+	out  *ingress.Translation
+	list []location
+}
+
+func (all *locations) add(l location, entries ...ingress.Entry) {
+	l.first, all.out.Entries = len(all.out.Entries), append(all.out.Entries, entries...)
+	l.end, l.host = len(all.out.Entries), dialect.HostKey(entries[0].Pattern.Host)
+	all.list = append(all.list, l)
+}
+
+// repeat adds l again with another pattern.
+func (all *locations) repeat(l location, as role, pattern route.Pattern, part string) {
+	entries := slices.Clone(all.entries(&l))
+	for i := range entries {
+		entries[i].Source, entries[i].Pattern = dialect.Part(entries[i].Source, part), pattern
+	}
+	l.role = as
+	all.add(l, entries...)
+}
+
+func (all *locations) entries(l *location) []ingress.Entry { return all.out.Entries[l.first:l.end] }
+func (all *locations) main(l *location) *ingress.Entry     { return &all.out.Entries[l.end-1] }
+
+func (all *locations) report(l *location) *dialect.Report {
+	return &dialect.Report{Out: all.out, Source: all.main(l).Source}
+}
+
+// yields reports whether l has to make way for winner, as it does in the controller.
+func (all *locations) yields(l, winner *location) bool {
+	return !l.protected && (all.refuses || winner.protected)
+}
+
+func (l *location) drop() { l.first = l.end }
+
+// of iterates over the locations of one controller that have entries. Any that are added meanwhile are left out.
+func (all *locations) of(community bool) iter.Seq[*location] {
+	return func(yield func(*location) bool) {
+		for i := range len(all.list) {
+			if l := &all.list[i]; l.community == community && l.first < l.end && !yield(l) {
+				return
+			}
+		}
+	}
+}
+
+// compact removes the entries that no location has any more.
+func (all *locations) compact() {
+	kept := all.out.Entries[:0]
+	for i := range all.list {
+		l, first := &all.list[i], len(kept)
+		kept = append(kept, all.entries(l)...)
+		l.first, l.end = first, len(kept)
+	}
+	all.out.Entries = kept
+}
+
+func (all *locations) byHost(community bool) *dialect.Hosts {
+	return dialect.HostsOf(all.out, func(yield func(int) bool) {
+		for l := range all.of(community) {
+			for i := l.first; i < l.end; i++ {
+				if !yield(i) {
+					return
+				}
+			}
+		}
+	}, CodeRefused)
+}
+
+// fallback returns the oldest default backend without a host, or nil.
+func (all *locations) fallback(community bool) *location {
+	for l := range all.of(community) {
+		if l.role == asDefault && l.host == "" {
+			return new(*l)
+		}
+	}
+	return nil
+}
+
+// arrange applies the rules of both controllers.
+func (all *locations) arrange(rootRedirects bool) {
+	all.chooseAmongEquals()
+	hadDefault := all.dropBehindFallback()
+	if all.refuses {
+		all.spreadAppRoots(rootRedirects)
+	}
+	all.warnOfLookups()
+	all.widenGuards()
+	all.compact()
+	all.orderExpressions()
+	all.orderWildcards()
+	all.fallThrough(hadDefault)
+	all.spreadTechDefault()
+}
+
+// chooseAmongEquals gives a path that haproxytech has twice to the backend that is first by
+// name, because the controller sorts the rows of its maps.
+func (all *locations) chooseAmongEquals() {
+	pattern := func(l *location) route.Pattern {
+		p := all.main(l).Pattern.Canonical()
+		if p.Path == "/" && p.Type == route.TextPrefix {
+			p.Type = route.Prefix
+		}
+		return p
+	}
+	precedes := func(a, b *location) bool { return backendName(all.main(a)) < backendName(all.main(b)) }
+	winners := make(map[route.Pattern]*location)
+	for l := range all.of(false) {
+		if p := pattern(l); l.role == asPath && (winners[p] == nil || precedes(l, winners[p])) {
+			winners[p] = l
+		}
+	}
+	var bare []location
+	for l := range all.of(false) {
+		p := pattern(l)
+		winner := winners[p]
+		prefix, exact := winners[route.Pattern{Host: p.Host, Path: p.Path}], route.Pattern{Host: p.Host, Path: p.Path, Type: route.Exact}
+		switch {
+		case l.role != asPath:
+		case winner == l && p.Type == route.TextPrefix && prefix != nil && winners[exact] == nil && precedes(l, prefix):
+			// The two tie only for the path itself.
+			if all.yields(prefix, l) {
+				bare = append(bare, *l)
+			}
+		case winner.first > l.first || winner != l && l.kind != winner.kind:
+			report := all.report(l)
+			report.Warn(ingress.CodeShadowed, pathField, "the controller gives this path to Service %s, which has it too and is first by name: remove one of the two",
+				all.main(winner).Backends[0].Service.Name)
+			if report.Relate(all.main(winner).Source); all.yields(l, winner) {
+				l.drop()
+			}
+		}
+	}
+	for _, l := range bare {
+		p := all.main(&l).Pattern
+		p.Type = route.Exact
+		all.repeat(l, asVariant, p, "exact")
+	}
+}
+
+func backendName(e *ingress.Entry) string {
+	s := e.Backends[0].Service
+	return s.Namespace + "_svc_" + s.Name + "_" + s.PortName
+}
+
+// spreadTechDefault gives haproxytech's default backend, which is its frontend's, to all hosts.
+func (all *locations) spreadTechDefault() {
+	fallback := all.fallback(false)
+	if fallback == nil || !all.compat {
+		return
+	}
+	source, hosts := all.main(fallback).Source, all.byHost(false)
+	for _, host := range hosts.Names() {
+		hosts.Inherit(host, "", func(e *ingress.Entry) bool { return e.Source == source })
+	}
+}
+
+// orderExpressions makes a table try the expressions of a host from the longest to the shortest.
+func (all *locations) orderExpressions() {
+	written := make(map[int]string)
+	for l := range all.of(true) {
+		for i := l.first; i < l.end && all.main(l).Pattern.Type == route.Regex; i++ {
+			written[i] = l.path
+		}
+	}
+	for _, indexes := range dialect.Expressions(all.out.Entries) {
+		dialect.Prioritize(all.out.Entries, indexes, func(i, j int) int { return longestFirst(written[i], written[j]) })
+	}
+}
+
+func longestFirst(a, b string) int { return cmp.Or(len(b)-len(a), cmp.Compare(a, b)) }

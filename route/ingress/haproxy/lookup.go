@@ -1,0 +1,225 @@
+package haproxy
+
+// How haproxy-ingress finds a path: under the host, then under its wildcard, whose paths
+// are all expressions, and then among the rules without a host.
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/export"
+)
+
+func isWildcard(host string) bool { return strings.HasPrefix(host, "*.") }
+
+// dropBehindFallback removes what the oldest default backend replaces. To the controller that
+// is the path "/" without a host, of type begin. It returns the hosts that had a default backend.
+func (all *locations) dropBehindFallback() (hadDefault map[string]bool) {
+	fallback := all.fallback(true)
+	if fallback == nil {
+		return nil
+	}
+	hadDefault = make(map[string]bool)
+	source := all.main(fallback).Source
+	for l := range all.of(true) {
+		isOwn := all.main(l).Source.Object() == source.Object()
+		switch {
+		case l.role == asDefault && l.host != "":
+			if hadDefault[l.host] = true; isOwn && all.refuses || !isOwn && all.yields(l, fallback) {
+				l.drop()
+			}
+		case l.role != asPath || l.host != "":
+		case l.kind == route.Regex, l.kind == route.TextPrefix && l.path == "/" && (isOwn || l.first > fallback.first):
+			report := all.report(l)
+			report.Warn(ingress.CodeShadowed, pathField, "the controller tries a default backend before this path, which gets no requests there: give the rule a host")
+			if report.Relate(source); all.yields(l, fallback) {
+				l.drop()
+			}
+		}
+	}
+	return hadDefault
+}
+
+// spreadAppRoots puts app-root before all paths of its host, and of the hosts that its wildcard
+// covers. It first redirects to https as the path "/" does, or else as byDefault says.
+func (all *locations) spreadAppRoots(byDefault bool) {
+	roots, redirects := make(map[string]location), make(map[string]bool)
+	for l := range all.of(true) {
+		if _, seen := redirects[l.host]; !seen && l.role == asPath && l.path == "/" && all.main(l).Redirect == nil {
+			redirects[l.host] = l.redirects
+		}
+	}
+	for l := range all.of(true) {
+		if l.role != asAppRoot {
+			continue
+		}
+		if first, ok := redirects[l.host]; ok && !first || !ok && !byDefault {
+			l.first = l.end - 1
+		}
+		for i := range all.entries(l) {
+			all.entries(l)[i].Pattern.Priority = 1
+		}
+		if _, seen := roots[l.host]; !seen {
+			roots[l.host] = *l
+		}
+	}
+	for l := range all.of(true) {
+		_, hasOwn := roots[l.host]
+		_, parent, _ := strings.Cut(l.host, ".")
+		if root, ok := roots["*."+parent]; ok && !hasOwn {
+			roots[l.host] = root
+			all.repeat(root, asAppRoot, route.Pattern{Host: l.host, Path: "/", Type: route.Exact, Priority: 1}, "under "+l.host)
+		}
+	}
+}
+
+// widenGuards gives a protected path the further requests that the controller matches with
+// it, if an open route would get them.
+func (all *locations) widenGuards() {
+	open := make(beginnings)
+	for l := range all.of(true) {
+		if !l.protected && all.main(l).Redirect == nil {
+			open.add(l)
+		}
+	}
+	for l := range all.of(true) {
+		p := all.main(l).Pattern
+		switch {
+		case !l.protected || l.role != asPath || open.around(l, true) == nil:
+		case isWildcard(l.host) && p.Type == route.Prefix && !strings.HasSuffix(l.path, "/"):
+			p.Type = route.TextPrefix
+			all.repeat(*l, asVariant, p, "text")
+		case !isWildcard(l.host) && p.Type == route.TextPrefix && strings.ToLower(l.path) != strings.ToUpper(l.path):
+			p.Path, p.Type = regex.Fold(regexp.QuoteMeta(dialect.Beginning(l.path))), route.Regex
+			all.repeat(*l, asVariant, p, "any-case")
+		}
+	}
+}
+
+// beginnings holds locations by host and beginning.
+type beginnings map[[2]string]*location
+
+func (all beginnings) add(l *location) { all[[2]string{l.host, l.beginning()}] = l }
+
+// around returns a location that may match requests of l, under its host or also under wider ones.
+func (all beginnings) around(l *location, wider bool) *location {
+	if len(all) == 0 {
+		return nil
+	}
+	hosts, text := []string{l.host}, l.beginning()
+	if wider {
+		hosts = append(hosts, export.WiderHosts(l.host, false)...)
+	}
+	for _, host := range hosts {
+		for n := range len(text) + 1 {
+			if found := all[[2]string{host, text[:n]}]; found != nil {
+				return found
+			}
+		}
+	}
+	return nil
+}
+
+// beginning returns the text with which all paths of l begin, in lower case and without a final slash.
+func (l *location) beginning() string {
+	text := l.path
+	if l.kind == route.Regex {
+		text = regex.Beginning(text)
+	}
+	return strings.ToLower(strings.TrimSuffix(dialect.Beginning(text), "/"))
+}
+
+// prefixEnd follows a Prefix in its expression, where nothing anchors it.
+const prefixEnd = "(/.*)?"
+
+// expression returns what the controller makes of the path of a wildcard host.
+func (l *location) expression() string {
+	switch text := regexp.QuoteMeta(l.path); {
+	case l.kind == route.Regex:
+		return l.path
+	case l.kind == route.Exact:
+		return text + "$"
+	case l.kind == route.Prefix && !strings.HasSuffix(text, "/"):
+		return text + prefixEnd
+	default:
+		return text
+	}
+}
+
+// orderWildcards tries the paths of a wildcard host from the longest expression to the shortest,
+// where a table would not.
+func (all *locations) orderWildcards() {
+	byHost := make(map[string][]*location)
+	for l := range all.of(true) {
+		if isWildcard(l.host) && (l.role == asPath || l.role == asVariant) {
+			byHost[l.host] = append(byHost[l.host], l)
+		}
+	}
+	for list := range maps.Values(byHost) {
+		slices.SortStableFunc(list, func(a, b *location) int { return longestFirst(a.expression(), b.expression()) })
+		if !all.isOvertaken(list) {
+			continue
+		}
+		priority := 0
+		for n, l := range list {
+			if n == 0 || l.path != list[n-1].path || l.kind != list[n-1].kind {
+				priority--
+			}
+			for i := range all.entries(l) {
+				all.entries(l)[i].Pattern.Priority = priority
+			}
+		}
+	}
+}
+
+// isOvertaken reports whether a table may try a location of list before one to which it yields.
+func (all *locations) isOvertaken(list []*location) bool {
+	var expression *location
+	prefixes := make(map[string]*location)
+	for _, l := range list {
+		if expression != nil && l.kind != route.Regex && all.yields(l, expression) {
+			return true
+		}
+		for n := max(len(l.path)-len(prefixEnd), 0); n <= len(l.path); n++ {
+			if earlier := prefixes[l.path[:n]]; earlier != nil && all.yields(l, earlier) && (n < len(l.path) || l.kind != earlier.kind) {
+				return true
+			}
+		}
+		if l.kind == route.Regex && (expression == nil || l.protected) {
+			expression = l
+		} else if l.kind != route.Exact {
+			prefixes[l.path] = l
+		}
+	}
+	return false
+}
+
+// fallThrough gives each host the paths of its wildcard and of the rules without a host. Protected
+// ones come before a host's own default backend in any mode.
+func (all *locations) fallThrough(hadDefault map[string]bool) {
+	protected, redirectsAll := make(map[ingress.Source]bool), make(map[string]bool)
+	for l := range all.of(true) {
+		for _, e := range all.entries(l) {
+			protected[e.Source] = l.protected
+		}
+		redirectsAll[l.host] = redirectsAll[l.host] || l.role == asRedirectFrom
+	}
+	hosts := all.byHost(true)
+	for _, host := range hosts.Names() {
+		takes := func(e *ingress.Entry) bool {
+			isProtected, isOwn := protected[e.Source]
+			return isOwn && (isProtected || all.refuses || all.compat && !hadDefault[host])
+		}
+		for _, from := range export.WiderHosts(host, false) {
+			if (all.compat || hadDefault[host]) && (from != "" || !redirectsAll[host]) {
+				hosts.Inherit(host, from, takes)
+			}
+		}
+	}
+}
