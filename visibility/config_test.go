@@ -39,6 +39,7 @@ func TestParseConfigShapes(t *testing.T) {
 		message: want,
 		`{"serviceEntryVisibility":` + message + `,"accessLogFile":"/dev/stdout"}`:                                want,
 		`{"service_entry_visibility":` + message + `}`:                                                            want,
+		`{"profile":"ambient","meshConfig":{"serviceEntryVisibility":` + message + `}}`:                           want,
 		`{"spec":{"profile":"x","meshConfig":{"serviceEntryVisibility":` + message + `}},"kind":"IstioOperator"}`: want,
 		`{"serviceEntryVisibility":` + message + `,"defaultServiceExportTo":[".","shared"]}`:                      &withDefault,
 		`{"serviceEntryVisibility":` + message + `,"default_service_export_to":[]}`:                               &nobody,
@@ -165,7 +166,11 @@ func TestParseConfigErrors(t *testing.T) {
 			`visibility: policies: the field is unknown: write serviceEntryVisibility.policies`},
 		`{"spec":{"meshConfig":{"serviceEntryVisibility":{},"apply_to_sidecars":true}}}`: {
 			`visibility: spec.meshConfig.apply_to_sidecars: the field is unknown: write spec.meshConfig.serviceEntryVisibility.applyToSidecars`},
-		`{"meshConfig":{"serviceEntryVisibility":{"defaultVisibility":"NONE"}}}`: {
+		`{"meshconfig":{"serviceEntryVisibility":{}}}`: {
+			`visibility: meshconfig: the field is unknown: write meshConfig`},
+		`{"meshConfig":null,"serviceEntryVisibility":{}}`: {
+			`visibility: serviceEntryVisibility: the field is unknown: write meshConfig.serviceEntryVisibility`},
+		`{"kind":"IstioOperator","meshConfig":{"serviceEntryVisibility":{"defaultVisibility":"NONE"}}}`: {
 			`visibility: meshConfig: the field is unknown: write spec.meshConfig`},
 		`{"spec":{"profile":"ambient"},"meshConfig":{}}`: {
 			`visibility: meshConfig: the field is unknown: write spec.meshConfig`},
@@ -236,7 +241,7 @@ func TestParseConfigLenient(t *testing.T) {
 
 	for _, text := range []string{
 		`{"spec":{"meshConfig":{"serviceEntryVisiblity":{}}}}`, `{"spec":{"mesh-config":{}}}`, `{"spec":{"serviceEntryVisibility":{}}}`,
-		`{"meshConfig":{"serviceEntryVisibility":{}}}`, `{"serviceEntryVisibility":null,"defaultVisibility":"NONE"}`,
+		`{"meshConfig":{"serviceEntryVisiblity":{}}}`, `{"serviceEntryVisibility":null,"defaultVisibility":"NONE"}`,
 	} {
 		c, warnings, err = visibility.ParseConfigLenient([]byte(text))
 		require.NoError(t, err)

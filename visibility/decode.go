@@ -18,6 +18,8 @@ import (
 // top-level keys determine the format:
 //
 //   - With spec, it is an IstioOperator, and spec.meshConfig is read.
+//   - With meshConfig and no kind, it is the values of Istio's Helm chart, and
+//     meshConfig is read.
 //   - With a field of serviceEntryVisibility, a near miss of one, or no keys,
 //     it is serviceEntryVisibility itself.
 //   - Otherwise it is a mesh configuration, and serviceEntryVisibility and
@@ -132,16 +134,23 @@ func (d *decoder) document(data []byte) *Config {
 	if len(d.errs) > 0 {
 		return nil
 	}
-	if kind, ok := d.find("", top, "kind"); ok && !isNull(kind) && kind.Raw != `"IstioOperator"` {
+	kind, hasKind := d.find("", top, "kind")
+	if hasKind && !isNull(kind) && kind.Raw != `"IstioOperator"` {
 		d.errs.addf("kind", "the object has no mesh configuration: write an IstioOperator, or the content of the ConfigMap's data.mesh")
 		return nil
 	}
 	if spec, ok := d.find("", top, "spec"); ok {
 		return d.istioOperator(top, d.members("spec", spec))
 	}
+	if mesh, ok := d.find("", top, fieldMesh); ok && !hasKind {
+		d.checkMisplaced("", top, fieldMesh, fieldVisibility, fieldExportTo)
+		d.checkMisplaced("", top, joinPath(fieldMesh, fieldVisibility), "defaultVisibility", "applyToSidecars", "policies")
+		return d.mesh(fieldMesh, d.members(fieldMesh, mesh))
+	}
 	if isMessage(top) {
 		return d.message("", v)
 	}
+	d.checkMisspelled("", top, withProtoNames(fieldMesh))
 	d.checkMisplaced("", top, "spec", fieldMesh)
 	return d.mesh("", top)
 }

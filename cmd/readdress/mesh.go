@@ -51,5 +51,5 @@ func readMesh(env *environment, file string) (*document.Single, error) {
 	if err != nil {
 		return nil, err
 	}
-	return document.ParseSingle(file, data)
+	return mesh.Parse(file, data)
 }

@@ -19,6 +19,8 @@ type Single struct {
 	JSON []byte
 	file *File
 	root *Node
+	// place, if set, turns a position in file into one in the file that holds it as a string.
+	place func(Position) Position
 }
 
 // ParseSingle parses a file with one document. An empty file is null.
@@ -37,6 +39,33 @@ func ParseSingle(name string, data []byte) (*Single, error) {
 	return d, nil
 }
 
+// Text returns the scalar at a path, or "".
+func (d *Single) Text(path ...string) string { return d.root.Get(path...).Text() }
+
+// Inner returns the document at a path, or nil if there is none. It may be written as
+// a string, as in a ConfigMap. Its positions are those in the file of d.
+func (d *Single) Inner(path ...string) (*Single, error) {
+	n := d.root.Get(path...)
+	if n == nil {
+		return nil, nil
+	}
+	if n.Kind() != String {
+		text, _ := d.file.JSON(n) // it is part of d.JSON
+		return &Single{JSON: text, file: d.file, root: n}, nil
+	}
+	place := func(p Position) Position {
+		lines := strings.SplitAfter(n.text, "\n")
+		before := strings.Join(lines[:min(max(p.Line-1, 0), len(lines))], "")
+		return d.file.PositionIn(n, len(before)+max(p.Column-1, 0))
+	}
+	inner, err := ParseSingle(d.file.Name, []byte(n.text))
+	if fault, ok := errors.AsType[*Error](err); ok {
+		return nil, &Error{place(fault.Position), fault.Detail}
+	}
+	inner.place = place
+	return inner, nil
+}
+
 // Locate returns the position of a path, or of as much of it as exists. The path
 // starts at the top of the document or at one of the paths in below.
 func (d *Single) Locate(path string, below ...string) Position {
@@ -47,7 +76,11 @@ func (d *Single) Locate(path string, below ...string) Position {
 		}
 	}
 	_, n, _ := Follow(path, bases...)
-	return d.file.Position(cmp.Or(n, bases[len(bases)-1]))
+	at := d.file.Position(cmp.Or(n, bases[len(bases)-1]))
+	if d.place != nil {
+		return d.place(at)
+	}
+	return at
 }
 
 // Decode decodes the document into the struct at v, which is made of structs with

@@ -2,6 +2,7 @@
 package mesh
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
@@ -10,7 +11,24 @@ import (
 )
 
 // Fields are the places in a document where the paths of package visibility can start.
-var Fields = []string{"serviceEntryVisibility", "spec.meshConfig.serviceEntryVisibility", "spec.meshConfig"}
+var Fields = []string{"serviceEntryVisibility", "spec.meshConfig.serviceEntryVisibility", "spec.meshConfig", "meshConfig.serviceEntryVisibility", "meshConfig"}
+
+// Parse returns the mesh configuration in a file. Istio's ConfigMap and a HelmRelease give way to
+// the document that they hold; package visibility reads the other forms.
+func Parse(name string, data []byte) (*document.Single, error) {
+	d, err := document.ParseSingle(name, data)
+	if err != nil {
+		return nil, err
+	}
+	var inner *document.Single
+	switch d.Text("kind") {
+	case "ConfigMap":
+		inner, err = d.Inner("data", "mesh")
+	case "HelmRelease":
+		inner, err = d.Inner("spec", "values", "meshConfig")
+	}
+	return cmp.Or(inner, d), err
+}
 
 // Locate turns the errors of the configuration in d into joined [document.Error]
 // values. It returns any other error unchanged.

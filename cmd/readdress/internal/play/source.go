@@ -151,7 +151,7 @@ func (c *compiled) loadMesh(files []File) (warnings []lint.Diagnostic, err error
 	case plane < 0:
 		return nil, fmt.Errorf("data plane %.64q is unknown: write one of %s", c.DataPlane, strings.Join(engine.DataPlanes(), ", "))
 	}
-	d, err := document.ParseSingle(files[0].Name, []byte(files[0].Text))
+	d, err := mesh.Parse(files[0].Name, []byte(files[0].Text))
 	if err != nil {
 		return nil, err
 	}
@@ -205,7 +205,7 @@ func (f File) isMesh() bool {
 		return false
 	}
 	root := file.Documents[0]
-	return root.Get("kind") == nil || root.Get("spec", "meshConfig") != nil
+	return root.Get("kind") == nil || root.Get("spec", "meshConfig") != nil || root.Get("data", "mesh") != nil || root.Get("spec", "values", "meshConfig") != nil
 }
 
 const maxSuggestions = 5
