@@ -163,7 +163,11 @@ func (f *filters) requestRedirect(at field, from *Filter) {
 	} else if r.Scheme != "" {
 		to.rule(at.in(".port"), rewrite.SetPort(""))
 	}
-	to.path(at.in(".path"), r.Path)
+	if at := at.in(".path"); strings.ContainsAny(r.Path.Value, "?#") {
+		at.Decline(class.Rewrite, CodeFilter, at.origin(), "a query or a fragment in the path of a redirect works in Envoy, but is unsupported here: write only the path")
+	} else {
+		to.path(at, r.Path)
+	}
 	f.redirect = &ingress.Redirect{Status: status, Rules: to.rules, ListenerPort: r.Port == 0 && r.Scheme == ""}
 }
 
@@ -180,6 +184,8 @@ func (f *filters) path(at field, p PathModifier) {
 	case p == PathModifier{}:
 	case err != nil:
 		at.badFilter("%v", err)
+	case p.Type == replaceFullPath && strings.Contains(p.Value, "?"):
+		at.in(".replaceFullPath").badFilter("%.64q has a query, which the Gateway API cannot set: write only the path, with %%3F for a question mark in it", p.Value)
 	case p.Type == replaceFullPath:
 		f.rule(at.in(".replaceFullPath"), rewrite.SetPath(cmp.Or(p.Value, "/")))
 	case p.Type != replacePrefixMatch:
