@@ -100,7 +100,7 @@ func readProtocols(r *reader, v dialect.Value) {
 	case forced && !plain:
 		r.https = dialect.HTTPS{Status: cmp.Or(status.Int, fallback), Origin: force.Origin()}
 	case forced:
-		r.Warn(CodeOverridden, force.Origin(), "%s includes http, so http is served: remove one of the two", v.Key)
+		r.Warn(CodeOverridden, force.Origin(), "%s includes http, so http is served: remove this annotation, or list only https there", v.Key)
 	}
 	if plain && !secure {
 		r.when.Scheme = "http"

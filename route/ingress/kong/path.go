@@ -38,7 +38,7 @@ func (r *reader) path(p *ingress.PathRule) {
 		return
 	}
 	if l.base != "" && (l.target != nil || strings.HasPrefix(l.protocol, "grpc")) {
-		l.Warn(CodeOverridden, origin("path"), "the Service's path is not used with %srewrite or with gRPC: remove one of the two", prefix)
+		l.Warn(CodeOverridden, origin("path"), "the Service's path is not used on a route with %srewrite or with gRPC: if this one needs it, put it in the rewrite", prefix)
 		l.base = ""
 	}
 	e := ingress.Entry{Source: p.Source, Pattern: l.pattern, Backends: []ingress.Backend{l.backend(p.Backend)}}

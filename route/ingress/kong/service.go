@@ -66,7 +66,7 @@ func readHostHeader(r *reader, v dialect.Value) {
 	case err != nil:
 		r.Error(CodeValue, v.Origin(), "%.64q is not a valid host and is ignored: %v", v.Raw, err)
 	case r.preserveHost.Bool():
-		r.Warn(CodeOverridden, v.Origin(), "preserve-host is true, so the client's host is kept: remove one of the two")
+		r.Warn(CodeOverridden, v.Origin(), "preserve-host is true, so the client's host is kept: to send this one, set preserve-host to false on the Ingress")
 	case r.compat && !r.preserveHost.Set:
 		r.Warn(CodeHostHeader, v.Origin(), `Kong keeps the client's host unless preserve-host is "false"; Strict mode sets it`)
 	default:

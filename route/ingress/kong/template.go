@@ -15,7 +15,7 @@ func readRewrite(r *reader, v dialect.Value) {
 	if err != nil {
 		r.Fail(v.Class, CodeRewrite, dialect.Advance(v.Origin(), offset), "%v", err)
 	} else if r.strip.Bool() {
-		r.Warn(CodeOverridden, r.strip.Origin(), "%s replaces the whole path, so nothing is stripped: remove one of the two", v.Key)
+		r.Warn(CodeOverridden, r.strip.Origin(), "%s replaces the whole path, so nothing is stripped: remove this annotation", v.Key)
 	}
 	r.target = target
 }

@@ -114,7 +114,7 @@ func (l *location) redirectAll(to *ingress.Redirect) {
 
 func (l *location) warnUnused(rules []rewrite.Rule) {
 	if len(rules) > 0 {
-		l.Warn(CodeRedirectWins, rules[0].Origin, "every request is redirected, so nothing is rewritten: remove the redirect or the rewrite")
+		l.Warn(CodeRedirectWins, rules[0].Origin, "every request is redirected, so nothing is rewritten: to rewrite them, give the redirect a path of its own")
 	}
 }
 

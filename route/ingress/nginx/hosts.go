@@ -335,7 +335,11 @@ func (h *host) chooseAppRoot() {
 	}
 	for _, l := range h.leads {
 		if l.o.appRoot != nil && (h.appRoot == nil || h.appRoot.o != l.o) {
-			l.Warn(CodeNoEffect, atAppRoot, "the host's server-snippet or another app-root redirects / first: remove one of the two")
+			advice := "remove this annotation"
+			if slices.ContainsFunc(l.o.paths, func(p ingress.PathRule) bool { return p.Host != l.p.Host }) {
+				advice = "give this host an Ingress without the annotation"
+			}
+			l.Warn(CodeNoEffect, atAppRoot, "the host's server-snippet or another app-root redirects / first: %s", advice)
 		}
 	}
 }

@@ -35,7 +35,7 @@ func readCanary(o *object, enable value) {
 		o.Warn(CodeNoEffect, header.Origin(), "canary-by-header-value and canary-by-header-pattern need a header: set canary-by-header")
 	}
 	if pattern := o.Get("canary-by-header-pattern"); c.pattern != "" && c.value != "" {
-		o.Warn(CodeNoEffect, pattern.Origin(), "canary-by-header-value takes precedence: remove one of the two")
+		o.Warn(CodeNoEffect, pattern.Origin(), "canary-by-header-value takes precedence: remove this annotation")
 	} else if c.pattern != "" && c.header != "" {
 		c.pattern = `(?s:.*?)(?:` + c.pattern + `)(?s:.*)`
 		if _, err := regex.ParsePCRE(pattern.Text); err != nil {

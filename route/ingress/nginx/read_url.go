@@ -71,7 +71,7 @@ func (o *object) isWellTyped(v value) bool {
 func readRedirect(o *object, v value) {
 	temporal := v.Name == "temporal-redirect"
 	if !temporal && o.Get("temporal-redirect").Set {
-		o.Warn(CodeRedirectWins, v.Origin(), "temporal-redirect takes precedence: remove one of the two")
+		o.Warn(CodeRedirectWins, v.Origin(), "temporal-redirect takes precedence: remove this annotation")
 		return
 	}
 	if o.dropsIngress(v, v.Raw, urlText) {

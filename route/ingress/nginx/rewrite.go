@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
@@ -13,6 +14,7 @@ import (
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -29,7 +31,7 @@ func (l *location) targetRules() []rewrite.Rule {
 	case l.p.Default:
 		return nil
 	case l.text == t.Text:
-		l.Warn(CodeNoEffect, t.Origin(), "the target equals the path %.64s, so nothing is rewritten: remove it, or use a path with captures", l.text)
+		l.lintEqualTarget(t)
 		return nil
 	}
 	to := l.resolve(t)
@@ -47,6 +49,18 @@ func (l *location) targetRules() []rewrite.Rule {
 		return rules(t.Origin(), append(to.authority(), actions...)...)
 	}
 	return rules(t.Origin(), to.actions(l.match)...)
+}
+
+// lintEqualTarget reports a target that equals the path of l. It can still rewrite what is below
+// a prefix and the other paths of the Ingress, or make expressions of the paths of the host.
+func (l *location) lintEqualTarget(t *setting) {
+	isOther := func(p ingress.PathRule) bool { return p.Path != t.Text }
+	switch impliesRegex := !l.o.useRegex && t.Text != "/"; {
+	case !impliesRegex && !slices.ContainsFunc(l.o.paths, isOther):
+		l.Note(CodeNoEffect, t.Origin(), "the target equals the path %.64s, so nothing is rewritten: remove it, or use a path with captures", l.text)
+	case impliesRegex && l.p.Type != "Exact" && !strings.HasSuffix(l.text, "/") && !l.allRegex(): // in Compat, the location below reports it
+		l.Warn(CodeNoCapture, t.Origin(), "the controller and Compat mode rewrite every path below %.64s to the target, but Strict mode does not: use a path such as /app(/|$)(.*) and $2", l.text)
+	}
 }
 
 // resolve returns the target of s without the captures that l's path lacks.

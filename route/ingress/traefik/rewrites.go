@@ -68,7 +68,7 @@ func stripPrefix(s step) {
 	prefixes := c.Prefixes[:0]
 	for i, p := range c.Prefixes {
 		if p = strings.TrimSpace(p); p == "" {
-			s.warn(CodeDead, "prefixes[%d] is empty, so it strips nothing and hides the prefixes after it: remove it", i)
+			s.warn(CodeDead, "prefixes[%d] is empty, so it strips nothing and hides the prefixes after it: write a prefix, or end the list before it", i)
 			break
 		}
 		if strings.Contains(p, "%") {

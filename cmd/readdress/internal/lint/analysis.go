@@ -73,7 +73,7 @@ func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.P
 			if other := pathOf(by.Entry.Source); !slices.Contains(p.Related, other) {
 				p.Related = append(p.Related, other)
 			}
-			p.Detail = fmt.Sprintf("other routes get all of its requests, such as %v: remove it, or narrow them", dead.Request)
+			p.Detail = fmt.Sprintf("other routes get all of its requests, such as %v: narrow them, or remove it and check with readdress diff that its host can do without its settings", dead.Request)
 		}
 		problems = append(problems, p)
 	}

@@ -162,7 +162,7 @@ func (r *Reader[S]) stranger(on Scope, key string, annotations map[string]string
 	case !isShared && t.intendedKey(key) != "":
 		r.Warn(t.Codes.Unknown, at, "%s does not read this prefix: did you mean %s?", t.Name, t.intendedKey(key)).Nature = ingress.Mistake
 	case gceForcesHTTPS(key, annotations[key]):
-		r.Warn(codeForeign, at, "this can keep http out in %s, but %s does not read it: use its own redirect to https, and remove this annotation", gce.Name, t.Name)
+		r.Warn(codeForeign, at, "this can keep http out in %s, but %s does not read it: if that is to serve the Ingress, use its own redirect to https", gce.Name, t.Name)
 	}
 }
 
