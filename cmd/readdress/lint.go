@@ -102,7 +102,7 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 		}
 		aboutMesh = lint.Visibility(document, warnings, mesh.Fields)
 	}
-	defer term.Busy(env.stderr, "locating the findings")()
+	stop := term.Busy(env.stderr, "locating the findings")
 	engine.CheckExportTo(config.Set)
 	found := append(lint.Run(config), aboutMesh...) // Run knows what the mesh has found in the objects
 	if f.keepController {
@@ -113,7 +113,13 @@ func (f *lintFlags) find(env *environment, all []codes.Code) ([]lint.Diagnostic,
 	}
 	// Review changes codes, and the user may ignore the old one or the new one.
 	found = lint.Review(config, lint.Ignore(slices.Concat(found, lint.Assumptions(config), lint.Analyze(config)), config.Set, all, ignored))
-	return slices.DeleteFunc(found, func(d lint.Diagnostic) bool { return slices.Contains(ignored, d.Code) }), nil
+	found = slices.DeleteFunc(found, func(d lint.Diagnostic) bool { return slices.Contains(ignored, d.Code) })
+	stop()
+	routes := len(config.Set.Ingresses()) + len(config.Set.HTTPRoutes()) + len(config.Set.HTTPProxies())
+	if routes == 0 && lists == nil && f.mesh == "" && lint.Faults(found) == 0 {
+		say(env.stderr, "no route was checked, because no Ingress, HTTPRoute or HTTPProxy was read: if a chart makes them, check the output of helm template")
+	}
+	return found, nil
 }
 
 func (f *lintFlags) write(env *environment, found []lint.Diagnostic, all []codes.Code) error {

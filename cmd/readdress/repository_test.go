@@ -63,9 +63,11 @@ func runInProcess(line string) (exit int, output string) {
 // assertFaults checks the levels and codes of the errors and warnings of lint.
 func assertFaults(t *testing.T, want, args string) (output string) {
 	t.Helper()
-	_, output = runInProcess("lint -json " + args)
+	var stdout, stderr bytes.Buffer
+	run(&environment{nil, &stdout, &stderr}, strings.Fields("lint -json "+args))
+	output = stdout.String() + stderr.String()
 	var found []struct{ Level, Code string }
-	require.NoError(t, json.Unmarshal([]byte(output), &found), output)
+	require.NoError(t, json.Unmarshal(stdout.Bytes(), &found), output)
 	var got []string
 	for _, d := range found {
 		if d.Level != "note" {

@@ -141,7 +141,7 @@ func TestTerminalLoading(t *testing.T) {
 	stdin, err := cmd.StdinPipe()
 	require.NoError(t, err)
 	require.NoError(t, errors.Join(cmd.Start(), tty.Close()))
-	fmt.Fprintln(stdin, "{kind: Service, metadata: {name: a}}")
+	fmt.Fprint(stdin, apiIngress)
 
 	screen := bufio.NewReader(terminal)
 	shown, err := screen.ReadString(',')
