@@ -1,7 +1,11 @@
 // Package controllers is the table of the ingress controllers that have a dialect.
 package controllers
 
-import "slices"
+import (
+	"slices"
+	"strings"
+	"unicode"
+)
 
 // A Controller says how the objects of an ingress controller are recognised.
 type Controller struct {
@@ -17,6 +21,10 @@ type Controller struct {
 
 // SharedPrefix is read by several controllers.
 const SharedPrefix = "ingress.kubernetes.io/"
+
+// OtherPort ends the Source.Part of an entry that only redirects the requests whose Host header
+// names a port to the default port. Comparisons and conversions leave those requests out.
+const OtherPort = "other-port"
 
 // All must not be modified.
 var All = []Controller{
@@ -65,4 +73,11 @@ func Dialects() (all, configurable []string) {
 	slices.Sort(all)
 	slices.Sort(configurable)
 	return all, configurable
+}
+
+// TraefikID returns how Traefik spells the name of a Middleware, or its namespace and name:
+// one hyphen stands for each run of characters that are neither letters nor digits.
+func TraefikID(parts ...string) string {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) }
+	return strings.Join(strings.FieldsFunc(strings.Join(parts, "-"), isSeparator), "-")
 }

@@ -35,7 +35,9 @@ type Cluster struct {
 	Service func(namespace, name string) (ServiceInfo, bool)
 	// Object returns the JSON of a referenced object, such as a Middleware. If it
 	// is nil, no such objects exist. Traefik's TLSOption named default applies from
-	// any namespace, so it is also asked for without one.
+	// any namespace, so it is also asked for without one. So is a Middleware that was not
+	// found otherwise; its Name is then the namespace and name as Traefik joins them, with
+	// one hyphen for each run of dots and hyphens.
 	Object func(ref ObjectRef) (json []byte, ok bool)
 	// Grant reports whether a ReferenceGrant allows the kind and namespace in from
 	// to refer to the object to. If it is nil, nothing is granted.

@@ -35,6 +35,8 @@ type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener,
 // An explorer visits the cells of one or two Sites.
 type explorer struct {
 	*prover
+	otherPorts bool // also try the requests of routes that are marked with controllers.OtherPort
+
 	layouts      []layout
 	input        rewrite.Input
 	inputsDiffer bool

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
@@ -147,6 +148,10 @@ func (x *explorer) newProbe(c *cell, base Request) *probe {
 	p := &probe{base: base, variables: []*variable{&x.method}}
 	var headers, cookies, params []route.Condition
 	for _, r := range c.matching {
+		if !x.otherPorts && strings.HasSuffix(r.Entry.Source.Part, controllers.OtherPort) {
+			x.assume(assumeHostPort)
+			continue
+		}
 		when := &r.Entry.When
 		for _, h := range when.Headers {
 			h.Name = textproto.CanonicalMIMEHeaderKey(h.Name)

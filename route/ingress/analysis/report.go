@@ -124,6 +124,7 @@ func (h headers) Header(name string) (string, bool) {
 const (
 	assumeOrdinary = "requests have a host and a path, and are within the length limits"
 	assumePorts    = "they arrive on port 80, 443 or that of a listener"
+	assumeHostPort = "their Host header names no port but the one on which they arrive"
 	assumeSpelling = "they do not disguise a guarded or closed path, as //admin does, which each side refuses by its own rules"
 	assumeCookies  = "cookies are sent as browsers write them, and no name twice"
 	assumeBrowser  = "cross-origin requests come from browsers"

@@ -27,6 +27,7 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 	if x.gaps != nil {
 		return newReport[DeadRoute](x.prover, nil)
 	}
+	x.otherPorts = true
 	for _, h := range x.hosts() {
 		x.explore(h, func(c *cell) { reached[c.winners[0]] = true })
 	}

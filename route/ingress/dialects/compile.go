@@ -166,8 +166,7 @@ func (l *loader) dispatch() *ingress.Result {
 	dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
 	result := dispatcher.Dispatch(l.Ingresses, &l.cluster)
 	l.addDefaultServer(result)
-	result.Problems = append(result.Problems, l.problems...)
-	result.Problems = append(result.Problems, l.opts.unappliedGuards(slices.Clip(l.allConfigMaps), l.Ingresses, result)...)
+	l.checkConfigMaps(result)
 	for i := range result.Decisions {
 		if d := &result.Decisions[i]; l.assumed[d.Ingress] {
 			d.Class, d.Known = "", false

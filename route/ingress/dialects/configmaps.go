@@ -4,8 +4,10 @@ package dialects
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
@@ -56,6 +58,49 @@ func (l *loader) keepF5Guards() {
 	}
 }
 
+// checkConfigMaps adds the problems of the ConfigMaps. If a dialect has a second one, which may be
+// the real one, with a guard that the first lacks, it closes the paths of that dialect.
+func (l *loader) checkConfigMaps(result *ingress.Result) {
+	others := slices.Clone(l.allConfigMaps)
+	for _, p := range l.problems {
+		if rival, ok := errors.AsType[*dialect.Rival](p.Err); ok {
+			isRival := func(m *ingress.ConfigMap) bool { return m.Namespace == p.Source.Namespace && m.Name == p.Source.Name }
+			if others = slices.DeleteFunc(others, isRival); l.losesGuard(rival) {
+				p.Detail += fmt.Sprintf("; the two restrict access differently, so the paths of %s answer 500", rival.Dialect)
+				p.Related, p.Status = l.closeDialect(result, rival.Dialect), 500
+			} else if isRival(l.configMaps[rival.Dialect]) {
+				continue // the Set reports it as a duplicate
+			}
+		}
+		result.Problems = append(result.Problems, p)
+	}
+	result.Problems = append(result.Problems, l.opts.unappliedGuards(others, l.Ingresses, result)...)
+}
+
+func (l *loader) losesGuard(rival *dialect.Rival) bool {
+	used := cmp.Or(l.opts.ConfigMaps[rival.Dialect], &ingress.ConfigMap{})
+	return slices.ContainsFunc(l.opts.guardKeys(&ingress.ConfigMap{Data: rival.Data}, rival.Dialect), func(key string) bool {
+		key = strings.TrimPrefix(key, dialect.ConfigPrefix)
+		return used.Data[key] != rival.Data[key]
+	})
+}
+
+// closeDialect closes the entries of a dialect, and returns their Ingresses.
+func (l *loader) closeDialect(result *ingress.Result, name string) (ingresses []ingress.Source) {
+	dialects := dialectsOf(l.Ingresses, result.Decisions)
+	for _, d := range result.Decisions {
+		if dialects[d.Ingress] == name {
+			ingresses = append(ingresses, d.Ingress)
+		}
+	}
+	for i := range result.Entries {
+		if e := &result.Entries[i]; dialects[e.Source.Object()] == name || e.Source.Kind == ingress.KindController && name == "nginx" {
+			e.Close(manifests.CodeKind)
+		}
+	}
+	return ingresses
+}
+
 // A setting is a key of a ConfigMap.
 type setting struct {
 	source ingress.Source
@@ -81,7 +126,10 @@ func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingres
 	if len(list) == 0 || result == nil || len(result.Decisions) == 0 {
 		return nil
 	}
-	used, reported, unknown := usedDialects(ingresses, result.Decisions), make(map[setting]bool), make(map[setting]bool)
+	used, reported, unknown := make(map[string]bool), make(map[setting]bool), make(map[setting]bool)
+	for _, name := range dialectsOf(ingresses, result.Decisions) {
+		used[name] = true
+	}
 	for _, p := range result.Problems {
 		if at := (setting{p.Source, p.Origin.Key}); p.Severity == ingress.Error {
 			reported[at] = true
@@ -129,9 +177,9 @@ func (o *Options) ownerOf(m *ingress.ConfigMap) string {
 	return ""
 }
 
-// usedDialects returns the dialects that have an Ingress.
-func usedDialects(ingresses []*ingress.Ingress, decisions []ingress.Decision) map[string]bool {
-	used, community := make(map[string]bool), make(map[ingress.Source]bool)
+// dialectsOf returns the dialect of each Ingress that has one.
+func dialectsOf(ingresses []*ingress.Ingress, decisions []ingress.Decision) map[ingress.Source]string {
+	used, community := make(map[ingress.Source]string), make(map[ingress.Source]bool)
 	for _, in := range ingresses {
 		if in != nil && ingress.HasAnnotation(in, dialect.HAProxyIngress.Prefixes[0]) {
 			community[in.Source()] = true
@@ -139,9 +187,9 @@ func usedDialects(ingresses []*ingress.Ingress, decisions []ingress.Decision) ma
 	}
 	for _, d := range decisions {
 		if d.Rewriter == "haproxy" && (d.Class == "haproxy-ingress" || community[d.Ingress]) {
-			used["haproxy-ingress"] = true // one rewriter reads both dialects
+			used[d.Ingress] = "haproxy-ingress" // one rewriter reads both dialects
 		} else if d.Rewriter != "" {
-			used[d.Rewriter] = true
+			used[d.Ingress] = d.Rewriter
 		}
 	}
 	return used

@@ -70,7 +70,7 @@ type Options struct {
 	// RefuseLikeController makes Compat refuse what the real controller would refuse,
 	// even where that takes a working route offline. Set it to predict a controller, as
 	// the readdress tool does; DropIn implies it. By default such routes are served.
-	// [nginx.Options], [bfe.Options] and the packages [nginxorg] and [haproxy] list the cases.
+	// [nginx.Options], [bfe.Options] and the packages [traefik], [nginxorg] and [haproxy] list the cases.
 	RefuseLikeController bool
 	// HasCertificate tells which hosts can be redirected to https; see [nginx.Options].
 	HasCertificate func(nginx.Host) bool
@@ -85,18 +85,17 @@ type Options struct {
 // All returns the rewriters of all Ingress dialects, for [ingress.NewDispatcher].
 func All(opts *Options) []ingress.Registration {
 	o := cmp.Or(opts, &Options{})
-	refuses := o.refuses()
 	return []ingress.Registration{
 		{Rewriter: o.nginx()},
-		{Rewriter: nginxorg.New(&nginxorg.Options{Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginxorg"], RefuseLikeController: refuses})},
+		{Rewriter: nginxorg.New(&nginxorg.Options{Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginxorg"], RefuseLikeController: o.refuses()})},
 		{Rewriter: haproxy.New(&haproxy.Options{
-			Mode: o.Mode, Handled: o.Handled, RefuseLikeController: refuses,
+			Mode: o.Mode, Handled: o.Handled, RefuseLikeController: o.refuses(),
 			TechConfigMap: o.ConfigMaps["haproxy"], CommunityConfigMap: o.ConfigMaps["haproxy-ingress"],
 		})},
 		{Rewriter: o.traefik()},
 		{Rewriter: contour.New(Contour(o))},
 		{Rewriter: o.kong()},
-		{Rewriter: bfe.New(&bfe.Options{Mode: o.Mode, RedirectHosts: o.RedirectHosts, RefuseLikeController: refuses})},
+		{Rewriter: bfe.New(&bfe.Options{Mode: o.Mode, RedirectHosts: o.RedirectHosts, RefuseLikeController: o.refuses()})},
 	}
 }
 
@@ -120,5 +119,5 @@ func (o *Options) kong() ingress.Rewriter {
 }
 
 func (o *Options) traefik() ingress.Rewriter {
-	return traefik.New(&traefik.Options{Mode: o.Mode, Handled: o.Handled})
+	return traefik.New(&traefik.Options{Mode: o.Mode, Handled: o.Handled, RefuseLikeController: o.refuses()})
 }

@@ -102,3 +102,53 @@ func TestConfigMapGuard(t *testing.T) {
 		assert.Empty(t, cluster.Classes, "the caller's Cluster was modified")
 	}
 }
+
+func TestSecondConfigMapOpensNoPath(t *testing.T) {
+	const guard, other = "whitelist-source-range: 10.0.0.0/8", "whitelist-source-range: 192.0.2.0/24"
+	configMap := func(namespace, data string) string {
+		return fmt.Sprintf("{kind: ConfigMap, metadata: {name: ingress-nginx-controller, namespace: %s}, data: {%s}}", namespace, data)
+	}
+	for _, c := range []struct{ first, namespace, second, class, want string }{
+		{"", "b", "proxy-body-size: 1m", "nginx", "ingress"},
+		{"", "b", guard, "nginx", "500"},
+		{"", "a", guard, "nginx", "500"},
+		{"", "b", guard, "kong", "ingress"},
+		{guard, "b", "", "nginx", "ingress"},
+		{guard, "b", guard, "nginx", "ingress"},
+		{guard, "b", other, "nginx", "500"},
+	} {
+		set := read(t, configMap("a", c.first), configMap(c.namespace, c.second), anIngress(c.class, ""))
+		s, problems := dialects.Load(set, nil, &dialects.Options{Enforce: admitAll})
+		assert.Equal(t, c.want, answer(t, s, "http://shop.example/a"), c)
+		require.Len(t, problems, 1, c)
+		assert.Equal(t, ingress.Error, problems[0].Severity, c)
+		assert.Regexp(t, "ConfigMap "+c.namespace+`/ingress-nginx-controller.*"a/ingress-nginx-controller"`, problems[0].Error())
+	}
+}
+
+func TestNamesOfMiddlewares(t *testing.T) {
+	middleware := func(namespace, name, spec string) string {
+		return fmt.Sprintf("{kind: Middleware, metadata: {namespace: %s, name: %s}, spec: {%s}}", namespace, name, spec)
+	}
+	for _, c := range []struct {
+		reference, served, refused string
+		problems                   int
+	}{
+		{"shop-prod-moved-v2", "302", "302", 0},
+		{"shop-prod-chain", "302", "302", 0},
+		{"shop--prod_moved.v2", "302", "302", 0},
+		{"shop--prod-moved.v2", "302", "500", 1},
+		{"shop-prod-moved.v2", "500", "500", 1},
+		{"shop-prod-moved", "500", "500", 1},
+	} {
+		set := read(t, anIngress("traefik", "traefik.ingress.kubernetes.io/router.middlewares: "+c.reference+"@kubernetescrd"),
+			middleware("shop--prod", "moved.v2", "redirectScheme: {scheme: https}"), middleware("shop--prod", "chain", "chain: {middlewares: [{name: moved-v2}]}"))
+		s, problems := dialects.Load(set, nil, &dialects.Options{RefuseLikeController: true})
+		assert.Equal(t, c.served, answer(t, s, "http://shop.example/a"), c)
+		assert.Len(t, problems, c.problems, c)
+		s, _ = dialects.Load(set, nil, &dialects.Options{Mode: ingress.Compat})
+		assert.Equal(t, c.served, answer(t, s, "http://shop.example/a"), c)
+		s, _ = dialects.Load(set, nil, &dialects.Options{Mode: ingress.Compat, RefuseLikeController: true})
+		assert.Equal(t, c.refused, answer(t, s, "http://shop.example/a"), c)
+	}
+}

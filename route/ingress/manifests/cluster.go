@@ -48,6 +48,8 @@ func isDefaultTLSOption(ref ingress.ObjectRef) bool {
 func (s *Set) objectJSON(ref ingress.ObjectRef) ([]byte, bool) {
 	if ref.Namespace == "" && isDefaultTLSOption(ref) {
 		ref = s.defaultTLS
+	} else if ref.Namespace == "" && ref.Kind == "Middleware" && isKnown(ref) {
+		ref = s.traefikIDs[ref.Name]
 	}
 	// Without the default TLSOption, the routes that it guards would be open.
 	if o := s.byRef[identity(ref)]; o != nil && (!o.rejected || isDefaultTLSOption(ref)) {

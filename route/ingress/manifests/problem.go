@@ -60,8 +60,9 @@ const (
 	// first is used. Fix: remove or rename one.
 	CodeDuplicate ingress.Code = "manifest-duplicate" // traits: Unread
 	// CodeKind: an object of this kind, or a file that is not a manifest, is not
-	// read. Fix: none is needed unless the object routes traffic or its kind is
-	// misspelled.
+	// read. Nor is a second ConfigMap of one controller, which is an error. Fix: select
+	// one of the ConfigMaps. Otherwise none is needed, unless the object routes traffic
+	// or its kind is misspelled.
 	CodeKind ingress.Code = "manifest-kind" // traits: Comparison, Unread
 	// CodeGuard: a policy, a global plugin or a ConfigMap's setting may restrict
 	// access but is not applied, so the paths are open. Fix: enforce it in the proxy,

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
@@ -44,7 +45,8 @@ type Set struct {
 	byRef      map[ingress.ObjectRef]*Object // by identity, including rejected ones
 	paths      map[string]bool               // real paths of the files that ReadPath has added
 	defaultTLS ingress.ObjectRef             // the first TLSOption named default
-	configMaps []*Object                     // including rejected ones, whose guards still count
+	traefikIDs map[string]ingress.ObjectRef  // the first Middleware of each ID
+	configMaps []*Object                     // including rejected ones and duplicates, whose guards still count
 	salvaged   map[ingress.Source]*Object    // which Locate may not find by identity
 	dropped    []ingress.Entry
 	generated  int // number of names generated
@@ -62,6 +64,9 @@ func (s *Set) add(o *Object) {
 		s.generated++
 		o.Ref.Name = fmt.Sprintf("%s%05d", prefix, s.generated)
 	}
+	if strings.EqualFold(o.Ref.Kind, "ConfigMap") && o.Ref.Group == "" {
+		s.configMaps = append(s.configMaps, o)
+	}
 	if s.byRef == nil {
 		s.byRef = make(map[ingress.ObjectRef]*Object)
 	}
@@ -77,9 +82,9 @@ func (s *Set) add(o *Object) {
 		s.salvage(o)
 	} else if isDefaultTLSOption(o.Ref) {
 		s.defaultTLS = cmp.Or(s.defaultTLS, o.Ref)
-	}
-	if strings.EqualFold(o.Ref.Kind, "ConfigMap") && o.Ref.Group == "" {
-		s.configMaps = append(s.configMaps, o)
+	} else if o.Ref.Kind == "Middleware" {
+		id := controllers.TraefikID(o.Ref.Namespace, o.Ref.Name)
+		put(&s.traefikIDs, id, cmp.Or(s.traefikIDs[id], o.Ref))
 	}
 	before := len(s.Problems)
 	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {

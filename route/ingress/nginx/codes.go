@@ -116,7 +116,7 @@ const (
 	// 500. Fix: use HTTP, HTTPS, GRPC or GRPCS, or implement it in the proxy.
 	CodeProtocol ingress.Code = "nginx-backend-protocol"
 	// CodeNoEffect: an annotation has no effect, such as x-forwarded-prefix without
-	// rewrite-target. Fix: remove it, or whatever overrides it.
+	// rewrite-target. Fix: follow the message, since other paths or hosts may need it.
 	CodeNoEffect ingress.Code = "nginx-no-effect" // traits: NoEffect
 	// CodeHeaderCapture: a header is not set because its value depends on the request
 	// path. Fix: use a literal value.
@@ -134,7 +134,8 @@ const (
 // Redirects and hosts.
 const (
 	// CodeRedirectWins: a redirect makes a rewrite or a second redirect unreachable.
-	// Fix: remove one of them.
+	// Fix: give each a path of its own. Even an unused rewrite-target makes regular
+	// expressions of the paths, so put use-regex in its place if you remove it.
 	CodeRedirectWins ingress.Code = "nginx-redirect-wins" // traits: NoEffect
 	// CodeRedirectOrder: ingress-nginx applies app-root and snippet redirects before
 	// the https redirect. Strict mode redirects to https first, except in a snippet

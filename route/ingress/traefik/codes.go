@@ -6,7 +6,7 @@ import "github.com/readdress/readdress/route/ingress"
 const (
 	// CodeMiddleware: a Middleware is missing or invalid, so the paths that use it answer
 	// 500. Fix: refer to it as namespace-name@kubernetescrd, and provide it in the
-	// manifests.
+	// manifests. Write one hyphen for each run of dots and hyphens, as Traefik does.
 	//
 	// Objects are looked up through Cluster.Object.
 	CodeMiddleware ingress.Code = "traefik-middleware"

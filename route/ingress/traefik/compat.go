@@ -87,6 +87,9 @@ func (t *translation) unmaskGuards() {
 
 func isOpen(e *ingress.Entry) bool { return e.Protection() < ingress.ClosedForCause }
 
+// somePort is the condition that the Host header names any port.
+var somePort = route.Condition{Name: "Host", Test: route.Matches, Value: `^.*:\d+$`}
+
 // otherPort returns a condition that the Host header does not name a port.
 func otherPort(port string) route.Condition {
 	rest := "[^:]"

@@ -53,6 +53,13 @@
 // The first three do not apply to a guarded or closed path, because a broader route
 // would get its requests. A guarded path for https redirects http instead.
 //
+// Two more ways need [Options].RefuseLikeController:
+//
+//   - A redirectScheme to the default port also redirects requests that have the scheme
+//     and name another port.
+//   - A reference to a Middleware fails if it has a dot or two hyphens in a row. Traefik
+//     knows login.v2 in shop--prod only as shop-prod-login-v2, which works in all modes.
+//
 // # TraefikServices
 //
 // A resource backend may name a TraefikService with spec.weighted.services, which

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/rewrite"
@@ -136,6 +137,9 @@ func (r *router) emit(e ingress.Entry, to redirects) {
 			port := e // with its guards, so that other spellings of the path stay protected
 			port.Source, port.Redirect, port.CORS, port.ResponseHeaders = dialect.Part(e.Source, "redirect-port"), &redirect, to.cors, to.headers
 			port.When = route.Conditions{Scheme: otherScheme[to.from], Headers: []route.Condition{otherPort(to.port)}}
+			if to.port == defaultPort[port.When.Scheme] {
+				port.Source, port.When.Headers = dialect.Part(e.Source, controllers.OtherPort), append(port.When.Headers, somePort)
+			}
 			r.Out.Entries = append(r.Out.Entries, port)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -85,9 +86,17 @@ func (r *router) readMiddlewares(v dialect.Value) {
 		if m.at = at; !m.withinLimit() {
 			break
 		}
-		if o, ok := r.resolve("Middleware", name); ok {
+		const misspelled = "Traefik finds no Middleware for %.64q, because it makes one hyphen of each run of dots and hyphens in a name: write %.128s"
+		switch o, found := r.resolve("Middleware", name); {
+		case respell(name) != name && (r.refuses || !found):
+			m.Record(at, "Middleware", name, false)
+			m.fail(CodeMiddleware, misspelled, name, respell(name))
+		case found:
+			if respell(name) != name {
+				m.warn(CodeMiddleware, misspelled, name, respell(name))
+			}
 			m.apply(o)
-		} else {
+		default:
 			m.Record(at, "Middleware", name, false)
 			missing := ingress.ObjectRef{Group: groups[0], Kind: "Middleware", Name: name}
 			m.fail(CodeMiddleware, "there is no Middleware for %.64q: provide the object, and refer to it as namespace-name@kubernetescrd", name).Missing = missing
@@ -152,6 +161,8 @@ func (m *resolver) expand(chain object) {
 		}
 		namespace := cmp.Or(ref.Namespace, chain.namespace)
 		if o, ok := m.object("Middleware", namespace, ref.Name); ok {
+			m.apply(o)
+		} else if o, ok := m.middlewareByID(controllers.TraefikID(namespace, ref.Name)); ok {
 			m.apply(o)
 		} else {
 			missing := ingress.ObjectRef{Group: groups[0], Kind: "Middleware", Namespace: namespace, Name: ref.Name}

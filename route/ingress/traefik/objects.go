@@ -1,8 +1,10 @@
 package traefik
 
 import (
+	"cmp"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -11,6 +13,9 @@ import (
 
 // groups are the API groups of Traefik's objects, the current one first.
 var groups = []string{"traefik.io", "traefik.containo.us"}
+
+// crdProvider ends a reference to one of those objects.
+const crdProvider = "@kubernetescrd"
 
 // An object is one of Traefik's custom resources.
 type object struct {
@@ -41,7 +46,7 @@ func (r *router) lookup(kind, namespace, name string) (object, bool) {
 // hyphens, so the Ingress's namespace is tried first, then shorter ones before
 // longer. With safeNaming, Traefik joins the parts with an underscore.
 func (r *router) resolve(kind, reference string) (object, bool) {
-	joined, ok := strings.CutSuffix(reference, "@kubernetescrd")
+	joined, ok := strings.CutSuffix(reference, crdProvider)
 	if !ok {
 		return object{}, false
 	}
@@ -61,7 +66,38 @@ func (r *router) resolve(kind, reference string) (object, bool) {
 			}
 		}
 	}
-	return object{}, false
+	if kind != "Middleware" {
+		return object{}, false
+	}
+	if name, ok := strings.CutPrefix(joined, controllers.TraefikID(r.Source.Namespace)+"-"); ok { // this needs no index of the Cluster
+		if o, ok := r.object(kind, r.Source.Namespace, name); ok {
+			return o, true
+		}
+	}
+	return r.middlewareByID(joined)
+}
+
+// middlewareByID finds a Middleware whose namespace or name Traefik spells differently.
+func (r *router) middlewareByID(id string) (object, bool) {
+	o, found := r.lookup("Middleware", "", id)
+	var whole struct {
+		Metadata struct{ Namespace, Name string }
+	}
+	if !found || jsonread.Unmarshal(o.json, &whole) != nil {
+		return object{}, false
+	}
+	o.namespace, o.name = cmp.Or(whole.Metadata.Namespace, "default"), whole.Metadata.Name
+	return o, controllers.TraefikID(o.namespace, o.name) == id
+}
+
+// respell returns a reference to a Middleware in the only spelling that Traefik resolves. It
+// leaves the form of safeNaming and unrendered templates alone.
+func respell(reference string) string {
+	joined, ok := strings.CutSuffix(reference, crdProvider)
+	if !ok || strings.ContainsAny(joined, "_{") || !strings.Contains(joined, ".") && !strings.Contains(joined, "--") {
+		return reference
+	}
+	return controllers.TraefikID(joined) + crdProvider
 }
 
 // readTLSOptions closes the paths unless the TLSOption is known to admit clients

@@ -1,6 +1,7 @@
 package traefik
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -52,8 +53,8 @@ func redirectScheme(s step) {
 		s.redirects.byScheme, s.redirects.from = to, otherScheme[c.Scheme]
 		if s.compat {
 			s.redirects.cors, s.redirects.headers = s.CORS, s.response
-			if c.Port != defaultPort[c.Scheme] {
-				s.redirects.port = c.Port
+			if port := cmp.Or(c.Port, defaultPort[c.Scheme]); port != defaultPort[c.Scheme] || s.refuses {
+				s.redirects.port = port
 			}
 		}
 		s.answerPreflightsFirst()

@@ -25,6 +25,7 @@ type router struct {
 	dialect.Reader[*router]
 	cluster *ingress.Cluster
 	compat  bool
+	refuses bool // Compat mode with Options.RefuseLikeController
 
 	matcher  dialect.Value // of ImplementationSpecific paths
 	priority dialect.Value

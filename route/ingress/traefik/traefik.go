@@ -31,6 +31,9 @@ type Options struct {
 	// middleware, such as "basicAuth", that the caller implements itself. They are
 	// not read or reported, and they close no path.
 	Handled []string
+	// RefuseLikeController makes Compat follow Traefik also where that stops serving a
+	// request. The package documentation lists the cases.
+	RefuseLikeController bool
 }
 
 // New returns the Rewriter. It claims Ingresses of class traefik, and those with
@@ -40,7 +43,7 @@ type Options struct {
 func New(opts *Options) ingress.Rewriter {
 	rw := &rewriter{}
 	if opts != nil {
-		rw.Mode = opts.Mode
+		rw.Mode, rw.RefuseLikeController = opts.Mode, opts.RefuseLikeController
 		for _, name := range opts.Handled {
 			key := canonical(prefix + strings.TrimPrefix(name, prefix))
 			rw.Handled = append(rw.Handled, name, key[len(prefix):])
@@ -60,7 +63,7 @@ func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	t := translation{exact: make(map[int]bool), ranks: make(map[int]rank), weighted: make(map[ingress.Source]bool)}
 	t.Entries = slices.Grow(t.Entries, len(list))
-	blank := router{cluster: cmp.Or(c, &ingress.Cluster{}), compat: rw.Mode == Compat}
+	blank := router{cluster: cmp.Or(c, &ingress.Cluster{}), compat: rw.Mode == Compat, refuses: rw.Mode == Compat && rw.RefuseLikeController}
 	blank.Out, blank.Table, blank.Handled = &t.Translation, ingressTable, rw.Handled
 	r := backendReader{new(router), make(map[string]connection)}
 	for _, in := range list {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
@@ -83,6 +84,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 		}
 	}
 	c.hideCopies()
+	c.Sites = slices.DeleteFunc(c.Sites, func(s *Site) bool { return strings.HasSuffix(s.Entry.Source.Part, controllers.OtherPort) })
 	return c, nil
 }
 

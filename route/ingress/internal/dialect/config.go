@@ -38,6 +38,14 @@ type claim struct {
 	rewrite.Origin
 }
 
+// A Rival is the cause of a ConfigMap that is not read because its dialect has another.
+type Rival struct {
+	Dialect string
+	Data    map[string]string
+}
+
+func (e *Rival) Error() string { return "another ConfigMap configures " + e.Dialect }
+
 // CloneConfig returns a deep copy of m, which may be nil.
 func CloneConfig(m *ingress.ConfigMap) *ingress.ConfigMap {
 	if m == nil {
