@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"iter"
 	"strings"
+
+	"github.com/readdress/readdress/internal/controllers"
 )
 
 var (
@@ -41,6 +43,14 @@ func Names(kind, name string) iter.Seq[string] {
 			_, name, more = strings.Cut(name, "-")
 		}
 	}
+}
+
+// Spellings returns the names under which [Names] can yield an object.
+func Spellings(kind, name string) []string {
+	if kind == "Middleware" {
+		return []string{name, controllers.TraefikID(name)}
+	}
+	return []string{name}
 }
 
 // Missing is an error about an object that was not found.

@@ -36,11 +36,16 @@ type kustomization struct {
 	resources []string
 	namespace string
 	guards    bool            // its annotations or patches mention a guard
-	renames   bool            // it has a namePrefix or nameSuffix
 	mover     *kustomization  // itself or one that includes it, if that sets names or namespaces
 	patcher   *kustomization  // likewise, if that has targets
 	targets   map[string]bool // the names of the objects that it patches; "" stands for all
+
+	prefix, suffix string               // that it adds to names
+	newNames       map[[2]string]string // by kind and name, those that its patches set
+	overlays       []*kustomization     // that include it directly
 }
+
+func (k *kustomization) renames() bool { return k.prefix+k.suffix != "" }
 
 // readAll reads the files under root.
 func (f *folder) readAll(root string) error {
@@ -130,6 +135,11 @@ func (f *folder) findSources(files []string) (all []*kustomization) {
 	}
 	for _, k := range all {
 		f.handDown(k)
+		for _, dir := range k.resources {
+			if base := f.kustomizations[dir]; base != nil {
+				base.overlays = append(base.overlays, k)
+			}
+		}
 	}
 	return all
 }
@@ -153,6 +163,19 @@ func (k *kustomization) addPatch(name string, changes ...sketch) {
 	}
 }
 
+// addNewName records the name that a JSON patch gives to its target.
+func (k *kustomization) addNewName(target *document.Node, patch string) {
+	parsed, err := document.Parse("", []byte(patch))
+	if err != nil {
+		return
+	}
+	for op := range cmp.Or(parsed.Documents...).Items() {
+		if op.Get("path").Text() == "/metadata/name" {
+			put(&k.newNames, [2]string{target.Get("kind").Text(), target.Get("name").Text()}, op.Get("value").Text())
+		}
+	}
+}
+
 // addKustomization returns nil for a broken file, which is reported when it is read.
 func (f *folder) addKustomization(file string) *kustomization {
 	text, _ := readText(f.fsys, file)
@@ -166,9 +189,10 @@ func (f *folder) addKustomization(file string) *kustomization {
 			"the namespaces, names and patches of a kustomization are not applied: check the output of kubectl kustomize "+shellWord(f.show(dir))+
 				", or of the overlay or Flux Kustomization that includes it"),
 		namespace: root.Get("namespace").Text(),
-		renames:   root.Get("namePrefix").Text()+root.Get("nameSuffix").Text() != "",
+		prefix:    root.Get("namePrefix").Text(),
+		suffix:    root.Get("nameSuffix").Text(),
 	}
-	if k.namespace != "" || k.renames {
+	if k.namespace != "" || k.renames() {
 		k.mover = k
 	}
 	for key, value := range root.Get("commonAnnotations").Members() {
@@ -186,6 +210,7 @@ func (f *folder) addKustomization(file string) *kustomization {
 				text := f.patchText(dir, item)
 				changes := sketchPatch(text, item)
 				k.addPatch(item.Get("target", "name").Text(), changes...)
+				k.addNewName(item.Get("target"), text)
 				k.guards = k.guards || len(changes) > 0 && mentionsGuard(text)
 			case "replacements":
 				for target := range item.Get("targets").Items() {
@@ -298,8 +323,9 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 func (f *folder) review(file string, problems []Problem) {
 	objects := f.set.byFile[f.show(file)]
 	if !slices.ContainsFunc(objects, (*surveyed).matters) {
+		isData := !slices.ContainsFunc(objects, func(o *surveyed) bool { return !o.isData() })
 		for i := range problems {
-			if problems[i].Source.Kind == "" && problems[i].Code != CodeUnrendered {
+			if (isData || problems[i].Source.Kind == "") && problems[i].Code != CodeUnrendered {
 				problems[i].Severity = ingress.Note
 			}
 		}
@@ -313,7 +339,7 @@ func (f *folder) review(file string, problems []Problem) {
 		if p := k.patcher; p != nil && (p.targets[""] || p.targets[o.Ref.Name]) {
 			o.patchedBy = &p.gap
 		}
-		if m := k.mover; m != nil && (m.renames || m.namespace != o.Ref.Namespace) {
+		if m := k.mover; m != nil && (m.renames() || m.namespace != o.Ref.Namespace) {
 			if o.movedBy = &m.gap; slices.Contains(routeKinds, o.Ref.Kind) {
 				m.skip([]sketch{{}}) // to report it
 			}
@@ -321,6 +347,31 @@ func (f *folder) review(file string, problems []Problem) {
 			o.movedBy = &k.gap
 		}
 		f.set.addName(o.Ref.Kind, o.Ref.Name, o.movedBy)
+		f.addNewNames(k, o.Ref.Kind, o.Ref.Name, make(map[renaming]bool))
+	}
+}
+
+// A renaming is a name of an object as a kustomization gets it.
+type renaming struct {
+	by   *kustomization
+	name string
+}
+
+// maxRenamings ends a cycle of kustomizations, in which a name would grow for ever.
+const maxRenamings = 256
+
+// addNewNames records the names that k and the overlays above it give to an object.
+func (f *folder) addNewNames(k *kustomization, kind, name string, seen map[renaming]bool) {
+	if seen[renaming{k, name}] || len(seen) == maxRenamings {
+		return
+	}
+	seen[renaming{k, name}] = true
+	if renamed := k.prefix + cmp.Or(k.newNames[[2]string{kind, name}], name) + k.suffix; renamed != name {
+		name = renamed
+		f.set.addName(kind, name, &k.gap)
+	}
+	for _, overlay := range k.overlays {
+		f.addNewNames(overlay, kind, name, seen)
 	}
 }
 

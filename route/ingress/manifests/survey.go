@@ -56,8 +56,10 @@ func (s *Set) addGap(g *gap) {
 }
 
 func (s *survey) addName(kind, name string, g *gap) {
-	if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
-		put(&s.names, key, g)
+	for _, name := range cause.Spellings(kind, name) {
+		if key := [2]string{kind, name}; s.names[key] == nil && kind != "Ingress" {
+			put(&s.names, key, g)
+		}
 	}
 }
 
@@ -82,6 +84,12 @@ type surveyed struct {
 // matters reports whether o may be, or be a stray part of, an object that is read.
 func (o *surveyed) matters() bool {
 	return isKnown(o.Ref) || o.Ref.Kind == "" && (o.JSON == nil || sketchOne(string(o.JSON)).matters)
+}
+
+// isData reports whether o only happens to have a field named kind, or is no object at all.
+func (o *surveyed) isData() bool {
+	lacksAPI := o.apiVersion == "" || !kindName.MatchString(o.Ref.Kind)
+	return lacksAPI && o.Ref.Name == "" && !o.matters() && o.root().Get("spec") == nil
 }
 
 // examine records o, and reports whether it can be read.

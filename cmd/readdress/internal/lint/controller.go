@@ -4,6 +4,7 @@ package lint
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 
@@ -27,7 +28,7 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 		// haproxy is also the last resort for an Ingress that points to no dialect.
 		foreign[d.Ingress] = d.Rewriter == "" && !misspelled || d.Rewriter == "haproxy" && isAssumed(c.Set, d)
 	}
-	unplaced := withoutNamespace(c.Set)
+	unplaced, onGKE := withoutNamespace(c.Set), servedByGKE(c)
 	hasMiddlewares := c.Set.OfKind("traefik.io", "Middleware") != nil
 	for i := range list {
 		d := &list[i]
@@ -35,6 +36,8 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 		aboutClass := d.Code == string(ingress.CodeUnmatched) || d.Code == string(nginx.CodeForeign)
 		if aboutClass && foreign[d.from.Source] || provider != "" && (provider != "kubernetescrd" || !hasMiddlewares) {
 			d.Level = ingress.Note // it is still worth knowing that nothing was checked
+		} else if d.Level != ingress.Note && onGKE.explains(d) {
+			d.Level, d.Detail = ingress.Note, "this holds only if GKE's own controller does not serve the Ingress: "+d.Detail
 		} else if d.Level != ingress.Note && unplaced.explains(d) {
 			d.Level, d.Detail = ingress.Note, "this holds only if objects without a namespace go to default: "+d.Detail
 		}
@@ -45,31 +48,72 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 	})
 }
 
-// An objectSet holds objects by kind and name.
-type objectSet map[[2]string]bool
+// gkeAnnotations begin the annotations that only GKE's own controller reads.
+var gkeAnnotations = []string{
+	"networking.gke.io/", "ingress.gcp.kubernetes.io/", "cloud.google.com/", "beta.cloud.google.com/", "kubernetes.io/ingress.allow-http",
+	"kubernetes.io/ingress.global-static-ip-name", "kubernetes.io/ingress.regional-static-ip-name",
+}
 
-// withoutNamespace returns the objects that Helm, Flux or kubectl -n may put in any namespace.
-func withoutNamespace(set *manifests.Set) objectSet {
-	found := make(objectSet)
-	for _, o := range set.Objects() {
-		var v struct{ Metadata struct{ Namespace string } }
-		if o.Ref.Namespace == "default" && o.Decode(&v) == nil && v.Metadata.Namespace == "" {
-			found[[2]string{o.Ref.Kind, o.Ref.Name}] = true
+func isGKEAnnotation(key string) bool {
+	return slices.ContainsFunc(gkeAnnotations, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+}
+
+// gkeIngresses are those that a dialect has read here, although GKE may serve them.
+type gkeIngresses map[ingress.Source]bool
+
+// servedByGKE goes by the class. GKE also serves an Ingress without one, which counts if it has
+// an annotation of GKE's.
+func servedByGKE(c *engine.Config) gkeIngresses {
+	found := make(gkeIngresses)
+	for _, d := range c.Decisions {
+		found[d.Ingress] = !d.Known && strings.HasPrefix(d.Class, "gce")
+		if o := c.Set.Find(ingress.ObjectRef{Kind: d.Ingress.Kind, Namespace: d.Ingress.Namespace, Name: d.Ingress.Name}); o != nil && d.Class == "" {
+			found[d.Ingress] = slices.ContainsFunc(slices.Collect(maps.Keys(o.Annotations)), isGKEAnnotation)
 		}
 	}
 	return found
 }
 
-// explains reports whether d may be gone once the objects of s have their namespace.
-func (s objectSet) explains(d *Diagnostic) bool {
-	if missing := d.from.Missing; missing.Kind == "Gateway" || providerOf(missing) != "" {
-		for name := range cause.Names(missing.Kind, missing.Name) {
-			if s[[2]string{missing.Kind, name}] {
-				return true
-			}
+// explains reports whether d is about an annotation that GKE reads, or about two Ingresses
+// of which GKE serves only one.
+func (s gkeIngresses) explains(d *Diagnostic) bool {
+	onGKE := s[d.from.Source.Object()]
+	if traits.Has(d.Code, traits.Rivalry) && len(d.from.Related) == 1 {
+		return onGKE != s[d.from.Related[0].Object()]
+	}
+	return onGKE && isGKEAnnotation(d.Key)
+}
+
+// A placement tells by kind and name whether an object may go to any namespace, as Helm, Flux
+// or kubectl -n choose. Those that name their namespace are false.
+type placement map[[2]string]bool
+
+func withoutNamespace(set *manifests.Set) placement {
+	found := make(placement)
+	for _, o := range set.Objects() {
+		var v struct{ Metadata struct{ Namespace string } }
+		unplaced := o.Ref.Namespace == "default" && o.Decode(&v) == nil && v.Metadata.Namespace == ""
+		for _, name := range cause.Spellings(o.Ref.Kind, o.Ref.Name) {
+			key := [2]string{o.Ref.Kind, name}
+			found[key] = found[key] || unplaced
 		}
 	}
-	return s[[2]string{d.from.Source.Kind, d.from.Source.Name}] && errors.Is(d.from.Err, cause.ErrNamespace)
+	return found
+}
+
+// explains reports whether d may be gone once all objects have their namespace.
+func (s placement) explains(d *Diagnostic) bool {
+	missing, source := d.from.Missing, d.from.Source
+	mayMove := source.Namespace == "default" && s[[2]string{source.Kind, source.Name}]
+	for name := range cause.Names(missing.Kind, missing.Name) {
+		if unplaced, exists := s[[2]string{missing.Kind, name}]; unplaced || exists && mayMove && missing.Namespace == source.Namespace {
+			return true
+		}
+		if missing.Namespace != "" {
+			break // the name is whole
+		}
+	}
+	return mayMove && errors.Is(d.from.Err, cause.ErrNamespace)
 }
 
 // platformClasses belong to controllers that read the annotations of no dialect.
