@@ -84,7 +84,7 @@ func (f userFormat) read(data map[string][]byte, parse hashParser) (u users, err
 	if key == "*" && len(keys) == 1 {
 		key = keys[0]
 	}
-	lines, unit := strings.Split(string(data[key]), "\n"), "line"
+	lines, unit := strings.Split(strings.TrimPrefix(string(data[key]), "\uFEFF"), "\n"), "line"
 	switch {
 	case len(keys) == 0:
 		return u, errors.New("it does not exist or is empty: create it")

@@ -30,7 +30,6 @@ type clientConn struct {
 	batch    copyBuffer // nil if it is empty
 	sending  bool       // the goroutine is running
 	deadline time.Time  // applies to a write that has to wait for room
-	readBy   time.Time  // see noteSent
 	err      error
 }
 
@@ -111,7 +110,6 @@ func (c *clientConn) send() {
 		c.mu.Unlock()
 		_, err := c.Conn.Write(batch)
 		c.mu.Lock()
-		c.noteSent(len(batch))
 		batch.free()
 		if err != nil {
 			c.batch, c.err = nil, err

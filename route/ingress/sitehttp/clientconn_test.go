@@ -74,10 +74,10 @@ func TestLingeringIsBounded(t *testing.T) {
 		sent        int // in HTTP/2
 		pause, want time.Duration
 	}{
-		"a silent client":           {0, time.Hour, 5 * time.Second},
-		"one that keeps sending":    {0, 4 * time.Second, 30 * time.Second},
-		"one with much to read":     {1 << 20, time.Hour, 64 * time.Second},
-		"one with too much to read": {16 << 20, 4 * time.Second, 5 * time.Minute},
+		"a silent client":              {0, time.Hour, 5 * time.Second},
+		"one that keeps sending":       {0, 4 * time.Second, 30 * time.Second},
+		"a silent one in HTTP/2":       {1 << 20, time.Hour, 5 * time.Second},
+		"one that keeps acknowledging": {1 << 20, 4 * time.Second, 5 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -27,15 +27,18 @@
 // An endpoint is also left out after three attempts in a row broke or timed out, as
 // long as its backend has another. It then gets one request per DownTime until it
 // answers. Each route counts these failures on its own and for each protocol, and leaves
-// out those that a slow or faulty client may have caused. Only a socket that cannot be
-// opened counts for all routes.
+// out those that a slow or faulty client may have caused, such as a canceled stream or a
+// broken large upload. Only a socket that cannot be opened counts for all routes, unless
+// the route's own short Connect timeout is the cause.
 //
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
 // OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two
 // exceptions. A PUT or DELETE is repeated once if a connection that had been idle is
-// closed as it arrives, and any request is repeated if an HTTP/2 backend says that it
-// has not processed it. None of this applies once part of a streamed body is gone. Such a
-// body is kept only for an HTTP/2 backend, and only while it fits in memory; see [Buffers].
+// closed as it arrives. And if an HTTP/2 backend says that it has not processed a request,
+// one attempt sends it up to eight times, in the end on connections of its own.
+//
+// A request can be repeated only while the Handler has all of its body. Of a streamed body it
+// keeps up to 1 MiB for an HTTP/2 backend, and nothing for others; see [Buffers].
 //
 // If a backend fails in the middle of a response, the Handler aborts it with
 // [http.ErrAbortHandler], so that the client cannot take it for complete. An HTTP/1.0

@@ -5,14 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"time"
 )
 
-// maxRefusals is how often an HTTP/2 endpoint may turn a request away unprocessed
-// before it counts as unreachable.
-const maxRefusals = 8
+const (
+	// maxRefusals is how often an HTTP/2 endpoint may turn a request away unprocessed
+	// before it counts as unreachable.
+	maxRefusals = 8
+	// After sharedRefusals, the request opens a connection. In a burst, it could otherwise lose
+	// each time to others, but a working backend takes the first request of a connection.
+	sharedRefusals = 3
+)
 
 // An outcome is the result of sending a request once.
 type outcome struct {
@@ -162,7 +168,7 @@ func (x *exchange) elapsed() time.Duration {
 func (x *exchange) send(ctx context.Context) outcome {
 	x.interim = 0
 	for refusals, sent := 0, false; ; {
-		o := x.sendOnce(ctx)
+		o := x.sendOnce(ctx, refusals >= sharedRefusals)
 		if o.err == nil {
 			return o
 		}
@@ -175,7 +181,7 @@ func (x *exchange) send(ctx context.Context) outcome {
 		}
 		switch {
 		// Calls that were refused together should not all come back at once.
-		case refused && refusals < maxRefusals && sleep(ctx, time.Millisecond<<refusals/4) == nil:
+		case refused && refusals < maxRefusals && sleep(ctx, rand.N(time.Millisecond<<refusals)) == nil:
 		case live && o.hungUp && x.repeat(o.idle):
 		default:
 			o.sent, o.err = sent, x.cause(ctx, o.err)
@@ -184,14 +190,14 @@ func (x *exchange) send(ctx context.Context) outcome {
 	}
 }
 
-func (x *exchange) sendOnce(ctx context.Context) outcome {
+func (x *exchange) sendOnce(ctx context.Context, first bool) outcome {
 	switch {
 	case ctx.Err() != nil:
 		return outcome{err: ctx.Err()}
 	case x.h.opts.Transport != nil:
 		return x.sendThroughTransport(ctx)
 	case x.needsHTTP2(x.backend):
-		return x.sendHTTP2(ctx)
+		return x.sendHTTP2(ctx, first)
 	}
 	return x.sendHTTP1(ctx)
 }

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/net/http2"
+
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -153,9 +155,17 @@ func (x *exchange) blame(v view, o outcome) {
 	case x.client.isSlow() && (!o.unreachable || o.err == errTimeout), errors.Is(o.err, errBody), x.upload.failure() != nil:
 	case o.unreachable:
 		x.h.health.failed(v, noConnection)
+	case x.isDeclined(o.err):
 	case x.brokeOff:
 		x.h.health.failed(v, cutShort)
 	case o.sent:
 		x.h.health.failed(v, noResponse)
 	}
+}
+
+// isDeclined reports whether a backend may have broken off because of the request: it has
+// canceled the stream, as gRPC does when the client's deadline expires, or hung up on a large body.
+func (x *exchange) isDeclined(err error) bool {
+	reset, ok := errors.AsType[http2.StreamError](err)
+	return ok && reset.Code == http2.ErrCodeCancel || x.upload != nil && x.upload.size.Load() > int64(len(buffer{})) && !isTimeout(err)
 }

@@ -7,11 +7,13 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"golang.org/x/net/http2"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -105,6 +107,40 @@ func TestAClientEjectsNoPod(t *testing.T) {
 			w.send(post(length(1)))
 			time.Sleep(995 * time.Millisecond)
 			w.do("a")
+		}
+		assert.Equal(t, evenly, p.tally(6, post()))
+	})
+	newRig(t).run("by a short gRPC deadline", func(t *rig) {
+		var cancels atomic.Bool
+		pod, _ := t.scripted(func(f *http2.Framer, stream uint32, _ *http2.MetaHeadersFrame) {
+			if cancels.Load() {
+				f.WriteRSTStream(stream, http2.ErrCodeCancel)
+			} else {
+				f.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: []byte{0x80 | 8}, EndHeaders: true}) // 200
+				f.WriteData(stream, true, []byte("a"))
+			}
+		})
+		p := t.twoPods(pod, func(e, _ *ingress.Entry) { e.Backends[0].Protocol = ingress.GRPC })
+		cancels.Store(true)
+		assert.Equal(t, 5, p.tally(10, post())["502"])
+		cancels.Store(false)
+		assert.Equal(t, evenly, p.tally(6, post()))
+	})
+	newRig(t).simulate("by an upload that is too large", func(t *rig) {
+		p := t.twoPods(t.backend(func(w *wire, r message) {
+			if r["method"] != "PUT" {
+				healthy(w, r)
+				return
+			}
+			take(w.in, 100<<10)
+			w.Close()
+		}).addr, asItIs)
+		for range 10 {
+			w := p.dial()
+			go io.WriteString(w, upload("PUT", kilobytes(200)))
+			w.read()
+			w.Close()
+			synctest.Wait()
 		}
 		assert.Equal(t, evenly, p.tally(6, post()))
 	})

@@ -31,10 +31,11 @@ func (x *exchange) isGRPC(b *backend) bool {
 	return mediaType == "application/grpc"
 }
 
-// sendHTTP2 falls back on HTTP/1.1 if TLS has not negotiated HTTP/2.
-func (x *exchange) sendHTTP2(ctx context.Context) outcome {
+// sendHTTP2 falls back on HTTP/1.1 if TLS has not negotiated HTTP/2. If first is set, the
+// request is the first of a new connection.
+func (x *exchange) sendHTTP2(ctx context.Context, first bool) outcome {
 	t := x.newTrip(ctx)
-	l, err := x.h.lanes.reserve(t, laneKey{x.destination(), t.timeouts.Connect}, x.weight())
+	l, err := x.h.lanes.reserve(t, laneKey{x.destination(), t.timeouts.Connect}, x.weight(), first)
 	if err != nil {
 		if _, err = t.result(nil, err); err == errNoHTTP2 {
 			return x.sendHTTP1(ctx)

@@ -346,6 +346,17 @@ func TestInterimResponsesHoldUpOnlyTheirClient(t *testing.T) {
 	})
 }
 
+func TestBurstToBackendThatRotatesConnections(t *testing.T) {
+	rig := newRig(t)
+	addr, _ := rig.scripted(func(f *http2.Framer, stream uint32, _ *http2.MetaHeadersFrame) {
+		if stream == 1 {
+			f.WriteGoAway(stream, http2.ErrCodeNo, nil)
+			f.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: []byte{0x80 | 8}, EndHeaders: true, EndStream: true}) // 200
+		}
+	})
+	rig.grpcProxy(sitehttp.Options{}, addr).clients(100, func(_ int, w *wire) { rig.expect(w.do(post()), message{"status": "200"}) })()
+}
+
 // A sluggishConn lets the backend's SETTINGS arrive while requests queue up to be written.
 type sluggishConn struct{ net.Conn }
 

@@ -70,9 +70,9 @@ type lane struct {
 //
 // Only the trip that opens a lane goes ahead of the backend's SETTINGS. Reservations beyond
 // the backend's limit would be refused, or would wait for each other for ever.
-func (p *lanes) reserve(t *trip, key laneKey, weight int64) (*lane, error) {
+func (p *lanes) reserve(t *trip, key laneKey, weight int64, first bool) (*lane, error) {
 	for {
-		l, reserved, isNew := p.enter(t.ctx, key, weight)
+		l, reserved, isNew := p.enter(t.ctx, key, weight, first)
 		if t.lane, t.weight = l, max(weight, 0); reserved {
 			return l, nil
 		}
@@ -94,11 +94,11 @@ func (p *lanes) reserve(t *trip, key laneKey, weight int64) (*lane, error) {
 }
 
 // enter counts a trip towards the first lane that has room or may have some, or a new one.
-func (p *lanes) enter(ctx context.Context, key laneKey, weight int64) (l *lane, reserved, isNew bool) {
+func (p *lanes) enter(ctx context.Context, key laneKey, weight int64, first bool) (l *lane, reserved, isNew bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	i := slices.IndexFunc(p.byKey[key], func(l *lane) bool {
-		if weight >= 0 && l.load.Load() >= laneSize {
+		if first || weight >= 0 && l.load.Load() >= laneSize {
 			return false
 		}
 		if !l.isSettled() {

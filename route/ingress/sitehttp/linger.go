@@ -13,10 +13,8 @@ const (
 	// A client may go on sending for lingerTime, with pauses of lingerTimeout, as in nginx.
 	lingerTime    = 30 * time.Second
 	lingerTimeout = 5 * time.Second
-	// An HTTP/2 client acknowledges what it reads. It gets the time to read all at
-	// slowestRate, in bytes per second, but at most maxBacklog.
-	slowestRate = 16 << 10
-	maxBacklog  = 5 * time.Minute
+	// An HTTP/2 client acknowledges what it reads, so it is sending for as long as it downloads.
+	http2LingerTime = 5 * time.Minute
 )
 
 // Close does not wait for the client. The last batches are still sent.
@@ -53,45 +51,37 @@ func (c *clientConn) linger() {
 	for c.sending {
 		c.changed.Wait()
 	}
-	readBy := c.readBy
 	c.mu.Unlock()
 	if closeWrite(c.Conn) != nil {
 		return
 	}
 
-	end := time.Now().Add(lingerTime)
-	patience := func() time.Duration { return max(min(lingerTimeout, time.Until(end)), time.Until(readBy)) }
-	timer := time.AfterFunc(patience(), hangUp)
-	defer timer.Stop()
+	limit := lingerTime
+	if c.batching.Load() {
+		limit = http2LingerTime
+	}
+	defer time.AfterFunc(limit, hangUp).Stop()
 	c.reading.Lock() // the server's last read has returned
-	c.Conn.SetReadDeadline(time.Time{})
+	c.Conn.SetReadDeadline(deadline(lingerTimeout))
 	c.reading.Unlock()
 	buf := newCopyBuffer(false)
 	defer buf.free()
-	for err := error(nil); err == nil && patience() > 0; _, err = c.Conn.Read(buf) {
-		timer.Reset(patience())
+	for {
+		if _, err := c.Conn.Read(buf); err != nil && !(isTimeout(err) && hasUnsent(c.Conn)) {
+			return
+		}
+		c.Conn.SetReadDeadline(deadline(lingerTimeout))
 	}
-}
-
-// noteSent moves the time by which a slow client has read everything. The caller holds c.mu.
-func (c *clientConn) noteSent(n int) {
-	now := time.Now()
-	backlog := max(c.readBy.Sub(now), 0) + time.Duration(n)*time.Second/slowestRate
-	c.readBy = now.Add(min(backlog, maxBacklog))
 }
 
 // reset closes a client's connection so that its last response cannot pass for complete.
 func reset(client net.Conn) {
-	for socket := client; socket != nil; {
-		if tcp, ok := socket.(interface{ SetLinger(int) error }); ok && tcp.SetLinger(0) == nil {
-			socket.Close()
-			break
-		}
-		wrapper, ok := socket.(interface{ NetConn() net.Conn })
-		if !ok {
-			break
-		}
-		socket = wrapper.NetConn()
+	type lingerer interface {
+		net.Conn
+		SetLinger(seconds int) error
+	}
+	if socket, ok := unwrap[lingerer](client); ok && socket.SetLinger(0) == nil {
+		socket.Close()
 	}
 	belowTLS(client).Close() // an orderly end of TLS would vouch for the response too
 }

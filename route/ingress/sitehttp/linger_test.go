@@ -3,16 +3,20 @@ package sitehttp_test
 // This file tests how the connections of clients end.
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -91,6 +95,31 @@ func TestDrainWaitsForSlowHTTP2Client(t *testing.T) {
 	held.Unlock()
 	assert.Len(t, rig.readAll(res.Body), len(body))
 	assert.NoError(t, receive(rig, drained))
+}
+
+func TestDrainWithIdleHTTP2Client(t *testing.T) {
+	newRig(t).simulate("that ignores GOAWAY", func(t *rig) {
+		p := t.proxyTo(t.backend(replies(ok(kilobytes(3000)))).addr)
+		w := p.dial()
+		w.send(http2.ClientPreface)
+		frames, ended := http2.NewFramer(w, w.in), make(chan struct{})
+		go func() {
+			for f, err := frames.ReadFrame(); err == nil; f, err = frames.ReadFrame() {
+				if data, ok := f.(*http2.DataFrame); ok && data.StreamEnded() {
+					close(ended)
+				}
+			}
+		}()
+		var head bytes.Buffer
+		for encoder, fields := hpack.NewEncoder(&head), strings.Fields(":method GET :scheme http :authority h :path /api/x"); len(fields) > 0; fields = fields[2:] {
+			encoder.WriteField(hpack.HeaderField{Name: fields[0], Value: fields[1]})
+		}
+		frames.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: 1 << 30})
+		frames.WriteWindowUpdate(0, 1<<30)
+		frames.WriteHeaders(http2.HeadersFrameParam{StreamID: 1, BlockFragment: head.Bytes(), EndHeaders: true, EndStream: true})
+		receive(t, ended)
+		assert.NoError(t, receive(t, p.drain(8*time.Second)))
+	})
 }
 
 func TestDrainWaitsForBegunRequests(t *testing.T) {

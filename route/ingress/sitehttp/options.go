@@ -90,7 +90,8 @@ type Options struct {
 	// bytes after a response for the next one, which the Handler's own connections
 	// are checked for. It also ignores the time that Keep-Alive announces, cannot keep a
 	// connection for an NTLM login, lets uploads share an HTTP/2 connection, and takes
-	// the chunks of an HTTP/1.0 response for its content.
+	// the chunks of an HTTP/1.0 response for its content. It can lose requests of a burst to
+	// an HTTP/2 backend that allows only a few streams or requests on a connection.
 	Transport http.RoundTripper
 
 	// Middleware is called by New and Swap for each route, and may wrap next, which

@@ -71,6 +71,9 @@ func (x *exchange) relay(res *http.Response) error {
 	if _, ok := h["Content-Type"]; !ok {
 		h["Content-Type"] = nil // keeps net/http from guessing one
 	}
+	if res.StatusCode == http.StatusNoContent {
+		h.Del("Content-Length") // an HTTP/2 client would miss the bytes
+	}
 	var announced []string
 	if len(res.Trailer) > 0 {
 		announced = slices.Sorted(maps.Keys(res.Trailer))

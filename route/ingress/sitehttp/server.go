@@ -54,7 +54,8 @@ func NewServer(h http.Handler) *http.Server {
 // which a request is just arriving. On a [Handler.Listener], Drain also waits for
 // requests that have begun to arrive, unless they pause for five seconds. It then shuts
 // the servers down and waits for all requests, including WebSockets, and for the
-// connections that linger.
+// connections that linger. One whose HTTP/2 client ignores GOAWAY does so for five seconds.
+// A client has to send again what it had pipelined.
 //
 // If ctx ends first, Drain closes the remaining connections and returns the
 // context's error. The Handler should not be used afterwards.

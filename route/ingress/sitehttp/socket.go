@@ -24,6 +24,15 @@ func belowTLS(c net.Conn) net.Conn {
 	return c
 }
 
+// unwrap returns c or the first connection below it that is a T.
+func unwrap[T any](c net.Conn) (T, bool) {
+	found, ok := c.(T)
+	if wrapper, wraps := c.(interface{ NetConn() net.Conn }); !ok && wraps {
+		return unwrap[T](wrapper.NetConn())
+	}
+	return found, ok
+}
+
 // closeWrite closes the sending half of a connection.
 func closeWrite(c any) error {
 	if half, ok := c.(interface{ CloseWrite() error }); ok {

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package sitehttp
+
+import "net"
+
+func hasUnsent(net.Conn) bool { return false }
