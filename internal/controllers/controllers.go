@@ -24,7 +24,7 @@ const SharedPrefix = "ingress.kubernetes.io/"
 
 // OtherPort ends the Source.Part of an entry that only redirects the requests whose Host header
 // names a port to the default port. Comparisons and conversions leave those requests out.
-const OtherPort = "other-port"
+const OtherPort = "redirect other ports"
 
 // All must not be modified.
 var All = []Controller{

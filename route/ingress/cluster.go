@@ -52,6 +52,10 @@ type Cluster struct {
 	// a guard is closed, and a path with a limit is served without it.
 	Enforce EnforceFunc
 
+	// AlwaysHTTPS keeps https for the hosts that haproxy-ingress and F5's controller serve
+	// only over http, because spec.tls lacks them. It matters only with RefuseLikeController.
+	AlwaysHTTPS bool
+
 	// DeferProtection is for a loader that joins several tables, and knows more about each than
 	// its translator does. The caller then has to call [Translation.Protect] once for each table,
 	// with its Outside entries, or broader routes may serve guarded paths.

@@ -269,10 +269,10 @@ func TestOtherHostsGetNoMiddleware(t *testing.T) {
 	}
 }
 
-func TestMasterIsClosed(t *testing.T) {
+func TestMinionsHaveTheLoginOfTheirMaster(t *testing.T) {
 	master := newIngress("master", "nginxorg", values{"nginx.org/mergeable-ingress-type": "master", "nginx.org/basic-auth-secret": "f5"})
 	master.Rules[0].Paths = nil
 	r := new(rig).load(master, newIngress("minion", "nginxorg", values{"nginx.org/mergeable-ingress-type": "minion"}))
-	assert.Equal(t, 500, r.get(outsider, "/").Code)
-	assert.Contains(t, r.errors(), "move it to each minion")
+	assert.Equal(t, 401, r.get(outsider, "/").Code)
+	assert.Equal(t, "none", r.errors())
 }

@@ -6,7 +6,6 @@ package haproxy
 import (
 	"cmp"
 	"maps"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -93,7 +92,7 @@ func (all *locations) deny(paths []route.Pattern, m *ingress.ConfigMap) {
 	done := make(map[string]bool)
 	for l := range all.of(false) {
 		for i := 0; i < len(paths) && !done[l.host]; i++ {
-			e := ingress.Entry{Pattern: paths[i], Response: &ingress.Response{Status: http.StatusForbidden}}
+			e := ingress.Entry{Pattern: paths[i], Response: &ingress.Response{Status: 403}}
 			e.Pattern.Host = l.host
 			e.Source = ingress.Source{Kind: "ConfigMap", Namespace: m.Namespace, Name: m.Name, Rule: -1, Path: i, Part: "under " + cmp.Or(l.host, "*")}
 			all.add(location{role: asVariant, protected: true}, e)

@@ -44,6 +44,9 @@ func (r *reader) shareBackends(all map[backendKey]*sharedBackend) {
 	}
 	paths, _ := r.cluster.Paths(r.in)
 	for i := range paths {
+		if r.redirect != nil && r.community && !paths[i].Default {
+			continue // the controller makes no backend for it
+		}
 		key := r.backendKey(&paths[i])
 		b := cmp.Or(all[key], new(sharedBackend))
 		all[key] = b

@@ -36,18 +36,18 @@ const (
 	// CodeDead: an annotation or line has no effect, such as a rewrite on a path that
 	// always redirects. Fix: remove it.
 	CodeDead ingress.Code = "haproxy-dead" // traits: NoEffect
-	// CodeStatus: a redirect status is invalid, so 302 is used. Fix: use a status
+	// CodeStatus: a redirect status is invalid or not documented, so 302 is used. Fix: use a status
 	// listed in the message.
 	CodeStatus ingress.Code = "haproxy-status"
 	// CodePort: an https redirect defaults to port 8443 in the controller and in Compat
 	// mode, but to 443 in Strict. Fix: set ssl-redirect-port.
 	CodePort ingress.Code = "haproxy-port"
 	// CodeTLS: server-sni is set without server-ssl or server-ca, so the connection is
-	// unencrypted, or a Secret is in another namespace. Fix: set server-ssl: "true" and
-	// keep the Secret in the Ingress's namespace.
+	// unencrypted, a Secret is in another namespace, or spec.tls lists no hosts. Fix: follow
+	// the message.
 	CodeTLS ingress.Code = "haproxy-tls"
-	// CodeACL: a Service has a route-acl, which only HAProxy can evaluate, so its paths
-	// are not served. Fix: route to it with an Ingress path.
+	// CodeACL: a Service has a route-acl that only HAProxy can evaluate, so its paths
+	// are not served. Compat mode evaluates one on a header or a cookie. Fix: route to it with an Ingress path.
 	CodeACL ingress.Code = "haproxy-acl" // traits: Unsupported
 	// CodeSnippet: a snippet directive is not applied. If it is unknown, or can reject,
 	// answer or rewrite requests, the path answers 500. Fix: use annotations, or

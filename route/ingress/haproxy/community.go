@@ -1,7 +1,6 @@
 package haproxy
 
 import (
-	"net/http"
 	"slices"
 	"strings"
 
@@ -67,7 +66,7 @@ func (r *reader) redirectTo(v dialect.Value) *ingress.Redirect {
 }
 
 func readRedirectTo(r *reader, v dialect.Value) {
-	if r.redirect = r.redirectTo(v); r.redirect != nil {
+	if r.redirect = r.redirectTo(v); r.redirect != nil && r.in.Default == nil {
 		r.dead("redirect-to redirects every request", "rewrite-target", "headers", "ssl-redirect")
 	}
 }
@@ -142,7 +141,7 @@ func (r *reader) writeCommunity() {
 			continue
 		}
 		e := s.communityEntry(report, p, pattern)
-		if r.refuses && p.Host != "" && !host.tls && !always && e.Redirect == nil {
+		if r.refuses && p.Host != "" && !host.tls && !always && e.Redirect == nil && !dialect.KeepsHTTPS(r.cluster) {
 			e.When.Scheme = "http" // the controller's map for https lacks the host
 		}
 		l, https := r.location(p, report), s.communityHTTPS(secure && !dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text))
@@ -260,7 +259,7 @@ func (r *reader) redirectEntry(report *dialect.Report, p *ingress.PathRule, patt
 	if p.Host == "" && !p.Default {
 		report.Warn(CodeDefect, pathField, "the controller answers 404 instead of applying redirect-to to a rule without a host: give the rule a host")
 		if r.refuses {
-			e.Response = &ingress.Response{Status: http.StatusNotFound}
+			e.Response = &ingress.Response{Status: 404}
 			return e
 		}
 	}

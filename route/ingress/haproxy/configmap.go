@@ -66,6 +66,40 @@ func unconditional(m *ingress.ConfigMap, list []*ingress.Ingress) *ingress.Confi
 	return rest
 }
 
+// readUnconditional returns the reader of the unconditional rules, or nil. Its problems are
+// those of their guards.
+func (w *rewriter) readUnconditional(list []*ingress.Ingress, c *ingress.Cluster, all *shared) *reader {
+	m := unconditional(w.techMap, list)
+	if m == nil {
+		return nil
+	}
+	r := w.newReader(&ingress.Ingress{Namespace: m.Namespace, Name: m.Name}, false, c, all, new(ingress.Translation))
+	config := techAnnotations.ReadConfig(m, w.techHandled, r.Out)
+	r.Use(config)
+	r.Open(r.in, c)
+	r.Out.Problems = nil
+	r.Inherit()
+	config.Claim(0)
+	guards := r.Report // an invalid rewrite closes only the paths that inherit it
+	r.Out = new(ingress.Translation)
+	r.Apply(r)
+	r.Report = guards
+	return r
+}
+
+// reportUnconditional adds those problems of the unconditional guards that no Ingress has led to.
+func (all *shared) reportUnconditional() {
+	if all.unconditional == nil {
+		return
+	}
+	for _, p := range all.unconditional.Out.Problems {
+		if !slices.ContainsFunc(all.out.Problems, func(known ingress.Problem) bool { return known.Source == p.Source && known.Origin == p.Origin }) {
+			p.Related = nil
+			all.out.Problems = append(all.out.Problems, p)
+		}
+	}
+}
+
 // applyUnconditional puts the unconditional rules of the ConfigMap before those of e, in Compat.
 func (r *reader) applyUnconditional(e *ingress.Entry) {
 	all := r.shared.unconditional

@@ -15,26 +15,61 @@
 // unconditional set-header, add-header and del-header rules are applied, and a
 // directive that is unknown or can reject requests closes the path.
 //
+// Both controllers make one backend of a Service's port. A snippet that can reject requests
+// therefore closes the paths of all Ingresses that lead there. In Compat they also get the
+// header rules of its snippets, and haproxy-ingress's headers.
+//
+// In either mode, a guard covers all that the controller matches with its path. Where the
+// controller drops a guard or has another defect, [CodeDefect] reports it.
+//
 // # haproxytech
 //
 // An ImplementationSpecific path is a text prefix. The expression of a path-rewrite
 // line is searched for anywhere in the path, and its replacement, with \0 to \9,
 // becomes the whole path. A default backend is not rewritten or redirected.
 //
-// [Strict] differs from the controller as [CodeScope], [CodeSlash] and [CodePort]
-// describe, and an invalid ssl-redirect does not turn the redirect off.
+// [Strict] differs from the controller as [CodeScope], [CodeSlash], [CodeStatus] and [CodePort]
+// describe, and an invalid ssl-redirect does not turn the redirect off. Compat adds:
+//
+//   - The oldest default backend serves all hosts, and redirects to https have CORS headers.
+//   - A rule of the ConfigMap that no Ingress inherits applies to all requests. A guard does so
+//     in Strict too.
+//   - A route-acl on one header or cookie is a condition, if the Ingress has the same path for
+//     another Service. Unlike in the controller, it does not take the requests of longer paths.
+//   - "http-request deny if { path_beg /a }", or path, in frontend-config-snippet answers 403
+//     for those paths alone, unless a path-rewrite could lead to them.
+//
+// With [Options].RefuseLikeController:
+//
+//   - Of equal paths, the one whose Service is first by name wins.
+//   - An item of spec.tls without hosts does not turn the redirect on.
+//   - An Ingress that names its class only in the annotation is not served, if the IngressClass
+//     shows that the controller runs with --ingress.class and is not the default.
 //
 // # haproxy-ingress
 //
 // A default backend is a path "/" like any other. The regular expressions of a host
 // are tried from the longest to the shortest. An Ingress path that begins with
 // /.well-known/acme-challenge is not redirected, unless the ConfigMap says so.
-// In Compat, spec.tls, auth-tls-secret and ssl-passthrough cover the paths that
-// other Ingresses have on the host.
+// auth-tls-secret and ssl-passthrough cover the paths that other Ingresses have on the host.
+// A path of type begin ignores letter case only if it is guarded or closed. Compat adds:
+//
+//   - spec.tls and server-alias cover the paths that other Ingresses have on the host.
+//   - A request that no path of its host matches goes on to the wildcard, and then to the rules
+//     without a host. Those routes are repeated for each host, up to 16 times the other entries
+//     and 4,096 more.
+//   - A Prefix of a wildcard host matches as text.
+//   - Redirects come before guards and CORS.
+//
+// With RefuseLikeController:
+//
+//   - A host has https only if spec.tls lists it literally, or with ssl-always-add-https.
+//   - The oldest default backend replaces the others, and the expressions without a host. It is
+//     not subject to redirect-to.
+//   - The paths of a wildcard host are tried as expressions, from the longest to the shortest.
+//   - app-root and redirect-to need a host. app-root covers the hosts of a wildcard but no
+//     aliases, and first redirects to https unless the path "/" does not.
 //
 // [haproxytech]: https://github.com/readdress/readdress/blob/main/docs/annotations/haproxytech.md
 // [haproxy-ingress]: https://github.com/readdress/readdress/blob/main/docs/annotations/haproxy-ingress.md
 package haproxy
-
-// Each file needs only those before it: codes, format, pathrewrite, target,
-// hosts, settings, headers, tech, community, annotations, haproxy.

@@ -118,6 +118,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		config.Claim(firstProblem)
 	}
 	redirects, valid := boolean.Parse(configured(w.communityMap, "ssl-redirect"))
+	all.reportUnconditional()
 	all.deny(denied, techMap)
 	all.arrange(redirects != 0 || !valid)
 	if w.compat {
@@ -162,19 +163,7 @@ func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingre
 			all.hosts.add(r)
 		}
 	}
-	if m := unconditional(w.techMap, tech); m != nil {
-		r := w.newReader(&ingress.Ingress{Namespace: m.Namespace, Name: m.Name}, false, c, all, new(ingress.Translation))
-		config := techAnnotations.ReadConfig(m, w.techHandled, r.Out)
-		r.Use(config)
-		r.Open(r.in, c)
-		first := len(r.Out.Problems)
-		r.Inherit()
-		guards := r.Report // an invalid rewrite closes only the paths that inherit it
-		config.Claim(first)
-		out.Problems = append(out.Problems, r.Out.Problems[first:]...)
-		r.Apply(r)
-		r.Report, all.unconditional = guards, r
-	}
+	all.unconditional = w.readUnconditional(tech, c, all)
 	return all
 }
 

@@ -3,7 +3,6 @@ package haproxy
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -118,9 +117,9 @@ func (r *reader) techHTTPS() (h dialect.HTTPS, on bool) {
 	}
 	port := r.Get("ssl-redirect-port")
 	h = dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Port: cmp.Or(port.Text, "443"), Origin: r.sslRedirect.Origin()}
-	if code := r.Get("ssl-redirect-code"); h.Status > http.StatusSeeOther && !r.compat {
+	if code := r.Get("ssl-redirect-code"); h.Status > 303 && !r.compat {
 		r.Warn(CodeStatus, code.Origin(), "the controller and Compat mode send %d, which is not documented, and Strict mode sends 302: write 301, 302 or 303", h.Status)
-		h.Status = http.StatusFound
+		h.Status = 302
 	}
 	if r.compat && !port.Set {
 		h.Port = "8443"

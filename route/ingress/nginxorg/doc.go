@@ -11,8 +11,22 @@
 // nginx, a minion or a location snippet that adds a response header replaces all
 // those that the host adds, including Strict-Transport-Security.
 //
+// In either mode, a guarded Prefix matches as text, and the guard or server-snippets of the
+// Ingress that has a host close the open paths of other Ingresses there. In Compat, a missing
+// Service answers 502. With [Options].RefuseLikeController:
+//
+//   - A host has https only if spec.tls lists it literally. Its https requests otherwise go to a
+//     wildcard that has TLS, or to the rules without a host, which always have it.
+//   - A default backend serves only the hosts of its Ingress.
+//   - An Ingress with an invalid value, a repeated host or no rules is not served, and the next
+//     one gets its hosts. Its guarded paths answer 500.
+//
+// The controller's wildcards match names of any depth, so build the table with
+// route.Options.AnyDepthWildcard. Package dialects does that if such a host is guarded, and with
+// RefuseLikeController if no other dialect has a wildcard.
+//
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/nginxorg.md
 package nginxorg
 
-// Each file needs only those before it: codes, object, headers, annotations, path,
-// hosts, nginxorg.
+// Each file needs only those before it: codes, object, headers, annotations, validate,
+// path, hosts, nginxorg.

@@ -137,7 +137,7 @@ func (h *hosts) fill(o *object, e ingress.Entry, types ...route.PathType) {
 // duplicate gets no variants, since their conditions would make them win.
 func (h *hosts) write(o *object, e ingress.Entry) {
 	m, out, first := o.master, &o.Out.Entries, !h.written[e.Pattern.Canonical()]
-	plain := o.opts.RefuseLikeController && !m.hasTLS(e.Pattern.Host)
+	plain := o.opts.RefuseLikeController && !m.hasTLS(e.Pattern.Host) && !dialect.KeepsHTTPS(o.cluster)
 	h.plain[dialect.HostKey(e.Pattern.Host)] = plain
 	add := func(e ingress.Entry, scheme, forwarded string) {
 		if plain && scheme == "https" {

@@ -3,7 +3,6 @@ package nginxorg
 import (
 	"cmp"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -147,6 +146,8 @@ func (o *object) limitDefault(first int) {
 	o.Out.Problems = o.Out.Problems[:first+len(own)]
 }
 
+const badGateway = 502
+
 // answerBadGateway gives the paths of missing Services the status of an upstream without servers.
 func answerBadGateway(t *ingress.Translation) {
 	missing := make(map[ingress.Service]bool)
@@ -154,13 +155,13 @@ func answerBadGateway(t *ingress.Translation) {
 		p := &t.Problems[i]
 		if why, ok := p.Err.(*cause.Backend); ok && p.Code == ingress.CodeUnknownService {
 			missing[ingress.Service{Namespace: p.Missing.Namespace, Name: p.Missing.Name}] = true
-			p.Status, p.Detail = http.StatusBadGateway, why.Answered(http.StatusBadGateway)
+			p.Status, p.Detail = badGateway, why.Answered(badGateway)
 		}
 	}
 	for i := range t.Entries {
 		for j := range t.Entries[i].Backends {
 			if b := &t.Entries[i].Backends[j]; t.Entries[i].Closed == "" && missing[ingress.Service{Namespace: b.Service.Namespace, Name: b.Service.Name}] {
-				b.InvalidStatus = http.StatusBadGateway
+				b.InvalidStatus = badGateway
 			}
 		}
 	}

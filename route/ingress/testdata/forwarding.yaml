@@ -67,6 +67,7 @@ cases:
   name: the Service sets only options
   ingress: {affinity: cookie, session-cookie-same-site: true, cors-enable: true, cors-allow-methods: PUT, cors-allow-headers: X}
   service: {session-cookie-name: c, cors-allow-origin-regex: a b}
+  problems: [haproxy-defect]
   want:
     affinity: {cookie: c, path: /, secure: true, http_only: true, same_site: None}
     cors: {allow_origin_patterns: [a, b], allow_methods: PUT, allow_headers: X, max_age: 86400, reflect: true, preflight_status: 204, any_options: true}

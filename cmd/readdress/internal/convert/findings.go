@@ -59,6 +59,23 @@ func (c *conversion) addFindings() error {
 	return err
 }
 
+// remarkHTTPS says if the reference, which was loaded with read, has https where the old controller has none.
+func (c *conversion) remarkHTTPS(reference *engine.Config, read engine.Options) error {
+	mayLack := func(d ingress.Decision) bool { return d.Rewriter == "haproxy" || d.Rewriter == "nginxorg" }
+	if !read.Compat || !slices.ContainsFunc(reference.Decisions, mayLack) {
+		return nil
+	}
+	read.AlwaysHTTPS = false
+	exact, err := engine.Load(c.set, &read)
+	if err != nil {
+		return err
+	}
+	if !slices.EqualFunc(exact.Sites, reference.Sites, func(a, b *engine.Site) bool { return a.Entry.When.Scheme == b.Entry.When.Scheme }) {
+		c.result.remark("the old controller has no https for hosts outside spec.tls, but the new routes are not limited to http")
+	}
+	return nil
+}
+
 // remarkDefaults names what the old controller does for all routes without being asked.
 func (c *conversion) remarkDefaults() {
 	defaults := make(map[string]bool)

@@ -58,6 +58,7 @@ func Run(form string, source *engine.Config, read *engine.Options, opts *Options
 	r := new(Result)
 	whole := conversion{result: r, form: form, set: source.Set, read: *read, opts: *opts}
 	whole.read.Enforce = read.Enforce || opts.Target != ""
+	whole.read.AlwaysHTTPS = true // no manifest has asked for routes that are limited to http
 	r.parts = whole.byClass(source)
 	for _, c := range r.parts {
 		if err := c.run(); err != nil {
@@ -86,6 +87,9 @@ func (c *conversion) run() (err error) {
 	}
 	reference, err := engine.Load(c.set, &read)
 	if err != nil {
+		return err
+	}
+	if err := c.remarkHTTPS(reference, read); err != nil {
 		return err
 	}
 	if err := c.compare(reference); err != nil {

@@ -57,7 +57,11 @@ func TestConvertAndDiffAgree(t *testing.T) {
 					}
 				}
 			}
-			assert.NotContains(t, complete, 0, "naming everything would pass too")
+			for i, o := range outputs {
+				if name != "nginxorg" || o.form != "annotations" { // BFE has neither text prefixes nor wildcards of any depth
+					assert.NotZero(t, complete[i], "naming everything would pass too")
+				}
+			}
 		})
 	}
 }
@@ -133,5 +137,17 @@ func BenchmarkRun(b *testing.B) {
 				require.NoError(b, err)
 			}
 		})
+	}
+}
+
+func TestHostWithoutTLSIsConvertedForBothSchemes(t *testing.T) {
+	for _, class := range []string{"nginxorg", "haproxy-ingress"} {
+		read := &engine.Options{Compat: true}
+		source := mustLoad(t, `{kind: Ingress, metadata: {name: web}, spec: {ingressClassName: `+class+`, rules: [
+  {host: h, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}`, read)
+		r, err := Run("httproute", source, read, &Options{Verify: true})
+		require.NoError(t, err)
+		assert.False(t, r.Incomplete, class)
+		assert.Contains(t, r.Remarks, "the old controller has no https for hosts outside spec.tls, but the new routes are not limited to http")
 	}
 }

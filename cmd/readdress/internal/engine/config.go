@@ -64,6 +64,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	}
 	cluster := dialects.ClusterOf(set, opts.dialects())
 	maps.Copy(cluster.Classes, opts.Classes)
+	cluster.AlwaysHTTPS = opts.AlwaysHTTPS
 	if len(opts.Hosts) > 0 {
 		cluster.Rewrite = &rewrite.Options{AllowedHosts: opts.Hosts}
 	}

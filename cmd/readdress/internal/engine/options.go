@@ -27,6 +27,8 @@ type Options struct {
 	ConfigMaps map[string]string // by dialect, the names of those that do not have the usual one
 	Wording    Wording           // how the user sets these options; nil leaves such advice out
 
+	AlwaysHTTPS bool // as in ingress.Cluster
+
 	Select func(*dialects.Objects) // if set, removes the objects that are not to be loaded
 	Edit   func(*ingress.Entry)    // as in dialects.Options
 }

@@ -49,6 +49,7 @@ var idleSettings = []idleSetting{
 	{class: "nginx", annotations: "configuration-snippet: |\n      return 302 /a;\n      rewrite ^/app/b /c break;"},
 	{class: "nginx", annotations: "no-such-thing: a & secure-backends: 'true' & grpc-backend: 'true'"},
 	{class: "nginxorg", annotations: "no-such-thing: a"},
+	{class: "nginxorg", annotations: "rewrites: serviceName=web rewrite=/x & rewrite-target: /y"},
 	{class: "haproxy", annotations: "request-redirect: b.example & path-rewrite: /x & set-host: c & request-set-header: A b"},
 	{class: "haproxy", annotations: "ssl-redirect: 'false' & ssl-redirect-code: '301' & ssl-redirect-port: '444' & request-redirect-code: '301'"},
 	{class: "haproxy", annotations: "path-rewrite: /x & haproxy.com/path-rewrite: /y"},

@@ -86,6 +86,9 @@ func ServiceAnnotations(c *ingress.Cluster, s ingress.Service) map[string]string
 	return info.Annotations
 }
 
+// KeepsHTTPS reports whether hosts have https without spec.tls. c may be nil.
+func KeepsHTTPS(c *ingress.Cluster) bool { return c != nil && c.AlwaysHTTPS }
+
 // IsMapped reports whether c names the dialect of in's class, as an IngressClass
 // does. Annotations then have no say in which controller is meant.
 func IsMapped(in *ingress.Ingress, c *ingress.Cluster) bool {
