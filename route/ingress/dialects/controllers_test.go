@@ -152,6 +152,12 @@ func TestWhatAControllerGuardsIsNeverOpen(t *testing.T) {
 	}
 	checkRules(t, []rule{
 		{"the first Service by name", tech, beside("h/admin p web", "h/admin p admin", techGuard), answers{"http://h/admin/x": "500"}, "is first by name"},
+		{"a canary of the loser", tech, func(c *cluster) {
+			beside("h/ p web, h/ p next", "h/ p admin", techGuard)(c)
+			c.service("admin")
+			c.service("web")
+			c.service("next", "route-acl=cookie(beta) -m found")
+		}, answers{"http://h/ Cookie=beta=1": "500"}, ""},
 		{"a tie of two types", tech, beside("h/admin p web", "h/admin i admin", techGuard), answers{"http://h/admin": "500", "http://h/admin/x": "web"}, ""},
 		{"a final slash", tech, beside("h/ p web", "h/admin/ i admin", techGuard), answers{"http://h/adminx": "500"}, "are protected too"},
 		{"a snippet of the Service", tech, beside("a/ p web, b/ p api", "h/admin p web", "backend-config-snippet=http-request deny"),

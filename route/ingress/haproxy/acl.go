@@ -55,7 +55,10 @@ const frontendSnippet = "frontend-config-snippet"
 // cutDenials returns the ConfigMap without those rules of its frontend snippet that deny paths,
 // and the paths. A rewrite could lead to them, so the Ingresses must have none.
 func cutDenials(m *ingress.ConfigMap, list []*ingress.Ingress) (rest *ingress.ConfigMap, denied []route.Pattern) {
-	rewrites := func(in *ingress.Ingress) bool { _, found := lookup(in.Annotations, "path-rewrite"); return found }
+	rewrites := func(in *ingress.Ingress) bool {
+		text, _ := lookup(cmp.Or(in, &ingress.Ingress{}).Annotations, "path-rewrite")
+		return text != ""
+	}
 	if configured(m, frontendSnippet) == "" || configured(m, "path-rewrite") != "" || slices.ContainsFunc(list, rewrites) {
 		return m, nil
 	}

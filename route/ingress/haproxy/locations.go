@@ -165,6 +165,8 @@ func (all *locations) chooseAmongEquals() {
 		winner := winners[p]
 		prefix, exact := winners[route.Pattern{Host: p.Host, Path: p.Path}], route.Pattern{Host: p.Host, Path: p.Path, Type: route.Exact}
 		switch {
+		case l.role == asVariant && winner != nil && winner.protected && !l.protected:
+			l.drop() // a route-acl does not escape the guard of the path
 		case l.role != asPath:
 		case winner == l && p.Type == route.TextPrefix && prefix != nil && winners[exact] == nil && precedes(l, prefix):
 			// The two tie only for the path itself.
