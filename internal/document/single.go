@@ -39,6 +39,31 @@ func ParseSingle(name string, data []byte) (*Single, error) {
 	return d, nil
 }
 
+// FindSingle returns the only document or item of a List that has a value at a path. It returns
+// nil if there is none or more than one, or if the file is malformed.
+func FindSingle(name string, data []byte, path ...string) *Single {
+	f, err := Parse(name, data)
+	if err != nil {
+		return nil
+	}
+	var found []*Node
+	for _, root := range f.Documents {
+		for _, n := range append(slices.Collect(root.Get("items").Items()), root) {
+			if n.Get(path...) != nil {
+				found = append(found, n)
+			}
+		}
+	}
+	if len(found) != 1 {
+		return nil
+	}
+	text, err := f.JSON(found[0])
+	if err != nil {
+		return nil
+	}
+	return &Single{JSON: text, file: f, root: found[0]}
+}
+
 // Text returns the scalar at a path, or "".
 func (d *Single) Text(path ...string) string { return d.root.Get(path...).Text() }
 

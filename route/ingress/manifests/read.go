@@ -34,7 +34,7 @@ func (s *Set) Read(name string, r io.Reader) error {
 	case len(objects) == 0:
 		err := &Error{Position{File: name, Line: 1, Column: 1}, "there is no object in this file: write one with kind and metadata.name"}
 		return &notManifestError{err: err, empty: true}
-	case !slices.ContainsFunc(objects, func(o *Object) bool { return o.Ref.Kind != "" }):
+	case !slices.ContainsFunc(objects, func(o *Object) bool { return o.Ref.Kind != "" && !o.isBareJSON(name) }):
 		err := cmp.Or(objects[0].err, objects[0].errorf(nil, notAnObject))
 		if objects[0].root().Get("metadata") != nil && objects[0].apiVersion != "" {
 			return err // only the kind is missing
@@ -146,4 +146,9 @@ func listFiles(fsys fs.FS, root, label string) (files []string, errs []error) {
 		return nil
 	})
 	return files, append(errs, err)
+}
+
+// isBareJSON reports whether o is in a JSON file and has nothing of an object but a kind.
+func (o *Object) isBareJSON(file string) bool {
+	return strings.HasSuffix(file, ".json") && o.apiVersion == "" && o.root().Get("metadata") == nil && o.root().Get("spec") == nil
 }
