@@ -309,3 +309,9 @@ func checkLabel(label string) *Error {
 	}
 	return nil
 }
+
+// IsWider reports whether the host of a route, which is empty or a wildcard, also stands
+// for another one. Both must be in lower case.
+func IsWider(host, other string) bool {
+	return host != other && (host == "" || host[0] == '*' && strings.HasSuffix(other, host[1:]))
+}

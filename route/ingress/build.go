@@ -116,6 +116,8 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 			which = fmt.Sprintf(" (entry %d)", indexes[s.By])
 		}
 		switch reachable[pathOf(loser)]--; {
+		case loser.Closed == CodeBypass && winner.Closed == CodeBypass: // the user has written neither
+			continue
 		case s.Equal && winner.Pattern.Priority == loser.Pattern.Priority:
 			p.Detail = "an earlier entry" + which + " has the same host, path and conditions and gets all requests"
 			p.Err = cause.ErrDuplicate

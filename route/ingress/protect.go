@@ -41,8 +41,8 @@ func (t *Translation) protect(others []Entry, c *Cluster) {
 	p := protector{options: c.table(), guards: make(map[guardKey][]*candidate)}
 	own, byName := groupByHost(t.Entries)
 	foreign, _ := groupByHost(others)
+	p.inherited = findAliases(t.Entries, byName)
 	p.indexGuards(slices.Concat(own, foreign))
-	findAliases(t.Entries, byName)
 	var added []Entry
 	for _, h := range own {
 		detours := p.closeDetours(h)
@@ -164,9 +164,10 @@ func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostR
 
 // A protector is the state of one call of Protect.
 type protector struct {
-	options  *route.Options
-	guards   map[guardKey][]*candidate // the protected entries
-	problems []Problem
+	options   *route.Options
+	guards    map[guardKey][]*candidate // the protected entries
+	inherited map[*Entry]bool           // see findAliases
+	problems  []Problem
 }
 
 type guardKey struct {
@@ -179,7 +180,7 @@ const everyHost = "*"
 func (p *protector) indexGuards(hosts []*hostRoutes) {
 	for _, h := range hosts {
 		for _, g := range h.list {
-			if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() {
+			if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() && !p.inherited[g.Entry] {
 				p.addGuard(g)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -15,9 +16,10 @@ import (
 // This file closes the detours by which a request for a protected path would reach its
 // Service although the table does not try the protected route.
 
-// findAliases records the further hosts under which a dialect repeats a path.
-func findAliases(entries []Entry, hosts map[string]*hostRoutes) {
-	first := make(map[Source]string, len(entries))
+// findAliases records the further hosts under which a dialect repeats a path. It returns the
+// entries that a host has only inherited from a wider one, and that say nothing new.
+func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*Entry]bool) {
+	first, inherited := make(map[Source]string, len(entries)), make(map[*Entry]bool)
 	for i := range entries {
 		e := &entries[i]
 		if e.Source.Kind != "Ingress" || len(e.Backends) == 0 || e.Closed == CodeBypass {
@@ -25,17 +27,16 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) {
 		}
 		path, h := e.Source, hosts[e.host()]
 		path.Part = ""
-		if main, ok := first[path]; !ok {
+		switch main, ok := first[path]; {
+		case !ok:
 			first[path] = h.name
-		} else if !covers(main, h.name) && !slices.Contains(h.aliasOf, main) {
+		case hostname.IsWider(main, h.name):
+			inherited[e] = true
+		case main != h.name && !slices.Contains(h.aliasOf, main):
 			h.aliasOf = append(h.aliasOf, main)
 		}
 	}
-}
-
-// covers reports whether host has the requests of other too, which is then no alias of it.
-func covers(host, other string) bool {
-	return host == "" || host == other || host[0] == '*' && strings.HasSuffix(other, host[1:])
+	return inherited
 }
 
 // guardsNear iterates over the protected entries that the table does not try for h,
@@ -102,18 +103,20 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 			return nil
 		}
 		key := h.matchOf(g)
-		detour := h.detour(g, standIns[key])
+		detour, scheme := p.detour(h, g, standIns[key])
 		if detour == nil {
 			continue
 		}
 		if standIns[key] == nil {
-			standIns[key] = h.repeat(g, Entry{Policies: g.Policies, Closed: CodeBypass})
+			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
 			closed = append(closed, standIns[key])
-			if g.isUnserved() || !h.sharesWith(g) {
+			if (g.isUnserved() || !h.sharesWith(g)) && (g.home == h || !p.inherited[detour.Entry]) { // or its own host reports it
 				p.report(g, detour)
 			}
 		}
-		standIns[key].standIn(g, detour)
+		if standIns[key].standIn(g, detour); standIns[key].When.Scheme != scheme {
+			standIns[key].When.Scheme = ""
+		}
 		for inner := range g.home.index().Near(g.Beginning()) {
 			if h.work++; g.home != h && inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry) && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
 				open, opened[h.matchOf(inner)] = append(open, h.repeat(inner, *detour.Entry)), true
@@ -180,16 +183,23 @@ func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 }
 
 // detour returns a route of h that takes requests for the path of g to its Service, and
-// that standIn, which may be nil, does not protect it from yet.
-func (h *hostRoutes) detour(g, standIn *candidate) *candidate {
+// that standIn, which may be nil, does not protect it from yet. If h has inherited g for one scheme,
+// it also returns the other.
+func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
 	for r := range h.index().Near(g.Beginning()) {
 		h.work++
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
 			if covered[r.When.Scheme] = true; covered[""] || len(covered) > 1 {
-				return nil
+				return nil, ""
+			}
+			if p.inherited[r.Entry] {
+				scheme = map[string]string{"http": "https", "https": "http"}[r.When.Scheme]
 			}
 		}
+	}
+	if standIn != nil && standIn.When.Scheme != "" {
+		standIn = nil // it may be for the wrong one
 	}
 	var broader, equal, accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
@@ -207,9 +217,9 @@ func (h *hostRoutes) detour(g, standIn *candidate) *candidate {
 		}
 	}
 	if equal != nil {
-		return accident
+		return accident, scheme
 	}
-	return cmp.Or(accident, broader)
+	return cmp.Or(accident, broader), scheme
 }
 
 // isAccident reports whether r has the path of g although nobody meant to open that.

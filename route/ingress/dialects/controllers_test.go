@@ -176,6 +176,20 @@ func TestWhatAControllerGuardsIsNeverOpen(t *testing.T) {
 			c.ingress("h/x p web, default web, /y.* i web", "path-type=regex")
 		},
 			answers{"http://h/": "500", "http://other/y": "500", "http://h/x": "web"}, ""},
+		{"a path in capitals", community, beside("h/Admin p web", "h/admin/s i admin", communityGuard), answers{"http://h/Admin/s": "500", "http://h/Admin/x": "web"}, ""},
+		{"an alias of another Ingress", community, func(c *cluster) {
+			c.ingress("h/ p web", "server-alias=alias")
+			c.ingress("h/admin p admin", communityGuard)
+		},
+			answers{"http://alias/admin": "500"}, ""},
+		{"a whole host", community, beside("default web, *.h/y p web", "a.h/x p web, tls a.h", "auth-tls-secret=ca"), answers{"https://a.h/": "404", "https://a.h/y": "404"}, ""},
+		{"the hosts of a wildcard", community, beside("a.h/ p web, tls a.h", "*.h/x p web, tls *.h", "auth-tls-secret=ca"), answers{"https://a.h/": "500"}, ""},
+		{"beside another dialect's wildcard", f5, func(c *cluster) {
+			c.ingress("*.h/ p web", f5Guard)
+			c.class, c.prefix = tech.class, tech.prefix
+			beside("*.o/ p web", "/ p admin", techGuard)(c)
+		}, answers{"http://b.a.o/": "500"}, ""},
+		{"but not its own path under another host", f5, beside("h/ p web", "/ p web", f5Guard), answers{"http://h/": "web", "https://h/": "web | web | 500"}, ""},
 		{"a wildcard of any depth", f5, beside("/ p web", "*.h/ p web", f5Guard), answers{"http://b.a.h/": "500"}, ""},
 		{"a prefix as text", f5, func(c *cluster) { c.ingress("h/admin p admin", f5Guard); c.ingress("h/ p web") }, answers{"http://h/adminx": "500", "http://h/": "500 | 404 | 404"}, ""},
 	})
@@ -292,6 +306,18 @@ func TestRulesOfF5(t *testing.T) {
 		{"a rejected guard", f5, func(c *cluster) { c.ingress("h/ p web", f5Guard, "proxy-buffers=many"); c.ingress("h/ p web") }, answers{"http://h/": "500"}, ""},
 		{"a missing Service", f5, func(c *cluster) { c.ingress("h/ p web"); c.service("api") }, answers{"http://h/": "500 | 502 | 502"}, "answered with 502"},
 	})
+}
+
+func TestInheritedGuardIsReportedOnce(t *testing.T) {
+	c := community
+	c.ingress("a.h/x p web, b.h/x p web, default web")
+	c.ingress("*.h/admin p web", communityGuard)
+	opts := profiles[2]
+	opts.Enforce = admitAll
+	s, problems := dialects.Load(read(t, c.objects...), nil, &opts)
+	assert.Equal(t, "web", decide(s, "http://a.h/admin"))
+	assert.Equal(t, "500", decide(s, "https://a.h/admin"), "the controller would give it to the default backend")
+	assert.NotContains(t, fmt.Sprint(problems), "under a.h")
 }
 
 // Hosts fall back on the rules without a host, so their product is bounded.

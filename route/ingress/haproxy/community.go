@@ -132,7 +132,7 @@ func (r *reader) writeCommunity() {
 		always := r.Get("ssl-always-add-https").Bool() || r.compat && host.always
 		secure := always && r.Get("ssl-always-follow-redirect").Bool() || !r.refuses && hasTLS(p.Host) || r.compat && host.tls
 		root := route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}
-		if !host.closes(report) && !p.Default {
+		if !r.shared.hosts.guardOf(p.Host).closes(report) && !p.Default {
 			r.writeAppRoot(p.Source, p.Host, secure, rooted)
 		}
 		s = s.withBackend(report, p)
@@ -281,7 +281,7 @@ func (r *reader) write(l location, e ingress.Entry, https *dialect.HTTPS) {
 	switch ofHost := r.shared.hosts[dialect.HostKey(e.Pattern.Host)].aliases; {
 	case e.Pattern.Host == "", r.refuses && l.role == asAppRoot:
 		return
-	case r.refuses, r.compat && aliases == nil:
+	case r.refuses, aliases == nil && (r.compat || l.protected):
 		aliases = ofHost
 	}
 	for _, alias := range aliases {

@@ -19,8 +19,8 @@
 // therefore closes the paths of all Ingresses that lead there. In Compat they also get the
 // header rules of its snippets, and haproxy-ingress's headers.
 //
-// In either mode, a guard covers all that the controller matches with its path. Where the
-// controller drops a guard or has another defect, [CodeDefect] reports it.
+// In either mode, a guard also covers the further paths that the controller matches with it.
+// Where the controller drops a guard or has another defect, [CodeDefect] reports it.
 //
 // # haproxytech
 //
@@ -52,6 +52,7 @@
 // are tried from the longest to the shortest. An Ingress path that begins with
 // /.well-known/acme-challenge is not redirected, unless the ConfigMap says so.
 // auth-tls-secret and ssl-passthrough cover the paths that other Ingresses have on the host.
+// Such a host falls back on no open route.
 // A path of type begin ignores letter case only if it is guarded or closed. Compat adds:
 //
 //   - spec.tls and server-alias cover the paths that other Ingresses have on the host.

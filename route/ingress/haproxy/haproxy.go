@@ -120,7 +120,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	redirects, valid := boolean.Parse(configured(w.communityMap, "ssl-redirect"))
 	all.reportUnconditional()
 	all.deny(denied, techMap)
-	all.arrange(redirects != 0 || !valid)
+	all.arrange(all.hosts, redirects != 0 || !valid)
 	if w.compat {
 		dialect.LeaveResponses(t.Entries)
 	}

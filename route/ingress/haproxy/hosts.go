@@ -5,6 +5,7 @@ package haproxy
 import (
 	"cmp"
 	"path"
+	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -54,13 +55,20 @@ func (all sharedHosts) add(r *reader) {
 	}
 }
 
+// guardOf returns the guard of a host or of its wildcard, or nil.
+func (all sharedHosts) guardOf(host string) *hostGuard {
+	host = dialect.HostKey(host)
+	_, parent, _ := strings.Cut(host, ".")
+	return cmp.Or(all[host].guard, all["*."+parent].guard)
+}
+
 // closes applies the guard of another Ingress to a path, and reports whether that
-// closes it.
-func (h sharedHost) closes(report *dialect.Report) bool {
-	if h.guard == nil || h.guard.Source == report.Source.Object() {
+// closes it. g may be nil.
+func (g *hostGuard) closes(report *dialect.Report) bool {
+	if g == nil || g.Source == report.Source.Object() {
 		return false
 	}
-	report.Decline(class.Guard, CodeAccess, pathField, "another Ingress sets %s for this whole host, which is unsupported", h.guard.Key)
-	report.Relate(h.guard.Source)
+	report.Decline(class.Guard, CodeAccess, pathField, "another Ingress sets %s for this whole host, which is unsupported", g.Key)
+	report.Relate(g.Source)
 	return true
 }

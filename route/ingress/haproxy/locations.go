@@ -127,7 +127,7 @@ func (all *locations) fallback(community bool) *location {
 }
 
 // arrange applies the rules of both controllers.
-func (all *locations) arrange(rootRedirects bool) {
+func (all *locations) arrange(hosts sharedHosts, rootRedirects bool) {
 	all.chooseAmongEquals()
 	hadDefault := all.dropBehindFallback()
 	if all.refuses {
@@ -138,7 +138,7 @@ func (all *locations) arrange(rootRedirects bool) {
 	all.compact()
 	all.orderExpressions()
 	all.orderWildcards()
-	all.fallThrough(hadDefault)
+	all.fallThrough(hosts, hadDefault)
 	all.spreadTechDefault()
 }
 

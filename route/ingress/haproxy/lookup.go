@@ -82,10 +82,12 @@ func (all *locations) spreadAppRoots(byDefault bool) {
 // widenGuards gives a protected path the further requests that the controller matches with
 // it, if an open route would get them.
 func (all *locations) widenGuards() {
-	open := make(beginnings)
+	open, capitals := make(beginnings), make(beginnings)
 	for l := range all.of(true) {
 		if !l.protected && all.main(l).Redirect == nil {
-			open.add(l)
+			if open.add(l); l.path != strings.ToLower(l.path) {
+				capitals.add(l)
+			}
 		}
 	}
 	for l := range all.of(true) {
@@ -97,6 +99,9 @@ func (all *locations) widenGuards() {
 			all.repeat(*l, asVariant, p, "text")
 		case !isWildcard(l.host) && p.Type == route.TextPrefix && strings.ToLower(l.path) != strings.ToUpper(l.path):
 			p.Path, p.Type = regex.Fold(regexp.QuoteMeta(dialect.Beginning(l.path))), route.Regex
+			if capitals.around(l, false) != nil { // it would not count as a broader route
+				p.Type = route.RegexFirst
+			}
 			all.repeat(*l, asVariant, p, "any-case")
 		}
 	}
@@ -201,8 +206,9 @@ func (all *locations) isOvertaken(list []*location) bool {
 }
 
 // fallThrough gives each host the paths of its wildcard and of the rules without a host. Protected
-// ones come before a host's own default backend in any mode.
-func (all *locations) fallThrough(hadDefault map[string]bool) {
+// ones come before a host's own default backend in any mode. A host that is guarded as a whole
+// gets no open ones.
+func (all *locations) fallThrough(shared sharedHosts, hadDefault map[string]bool) {
 	protected, redirectsAll := make(map[ingress.Source]bool), make(map[string]bool)
 	for l := range all.of(true) {
 		for _, e := range all.entries(l) {
@@ -214,7 +220,7 @@ func (all *locations) fallThrough(hadDefault map[string]bool) {
 	for _, host := range hosts.Names() {
 		takes := func(e *ingress.Entry) bool {
 			isProtected, isOwn := protected[e.Source]
-			return isOwn && (isProtected || all.refuses || all.compat && !hadDefault[host])
+			return isOwn && (isProtected || shared.guardOf(host) == nil && (all.refuses || all.compat && !hadDefault[host]))
 		}
 		for _, from := range export.WiderHosts(host, false) {
 			if (all.compat || hadDefault[host]) && (from != "" || !redirectsAll[host]) {

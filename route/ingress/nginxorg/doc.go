@@ -22,8 +22,8 @@
 //     one gets its hosts. Its guarded paths answer 500.
 //
 // The controller's wildcards match names of any depth, so build the table with
-// route.Options.AnyDepthWildcard. Package dialects does that if such a host is guarded, and with
-// RefuseLikeController if no other dialect has a wildcard.
+// route.Options.AnyDepthWildcard. Package dialects does that if no other dialect has a wildcard,
+// and either such a host is guarded or RefuseLikeController is set.
 //
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/nginxorg.md
 package nginxorg

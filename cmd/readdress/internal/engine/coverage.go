@@ -5,7 +5,9 @@ package engine
 import (
 	"cmp"
 	"strconv"
+	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -37,9 +39,17 @@ type unitKey struct {
 // NewCoverage returns a Coverage of c that has met nothing.
 func NewCoverage(c *Config) *Coverage {
 	v := &Coverage{c: c, index: make(map[unitKey]int)}
+	hosts := make(map[ingress.Source]string) // the first of each path
 	for _, s := range c.Sites {
 		e := s.Entry
-		if e.Source.Kind == ingress.KindController { // it is not the user's
+		path, host := e.Source, strings.ToLower(e.Pattern.Host)
+		path.Part = ""
+		first, repeated := hosts[path]
+		if !repeated {
+			hosts[path] = host
+		}
+		inherited := repeated && path.Kind == "Ingress" && hostname.IsWider(first, host)
+		if inherited || e.Source.Kind == ingress.KindController { // it is not the user's
 			continue
 		}
 		if c.Rules == nil {
