@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 )
@@ -124,6 +125,9 @@ func TestAllocationsOfRewriteAndMapHeader(t *testing.T) {
 
 // The copy of the request is one allocation, and the result of any action at most one more.
 func TestAllocationsOfMiddleware(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("the race detector makes sync.Pool drop what it is given")
+	}
 	next := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
 	r := read(t, "GET /api/v1/Users/12345/orders?lang=en&user=bob&utm_source=mail")
 	r.Host = "acme.shop.example"
