@@ -53,6 +53,10 @@ func isTimeout(err error) bool {
 
 // fail answers a request that could not be forwarded.
 func (x *exchange) fail(err error) {
+	left := x.clientLeft()
+	if left { // the server also says so when the Handler has just given the client up
+		err = cmp.Or(x.client.failure(), err)
+	}
 	limit, tooLarge := errors.AsType[*http.MaxBytesError](err)
 	own, isOwn := errors.AsType[*statusError](err)
 	switch {
@@ -64,7 +68,7 @@ func (x *exchange) fail(err error) {
 		x.refuse(http.StatusBadRequest, err)
 	case err == errLongBody:
 		x.refuse(http.StatusInternalServerError, err)
-	case x.clientLeft():
+	case left:
 		x.rec.Err = errClientLeft
 		x.closeIfUnread()
 		x.w.WriteHeader(statusClientLeft)

@@ -280,7 +280,7 @@ func (t *rig) scripted(answer func(f *http2.Framer, stream uint32, head *http2.M
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
 			go func() {
 				defer c.Close()
-				w := newWire(c)
+				w := t.adopt(c)
 				take(w.in, len(http2.ClientPreface))
 				frames := http2.NewFramer(w, w.in)
 				frames.ReadMetaHeaders = hpack.NewDecoder(4096, nil)
