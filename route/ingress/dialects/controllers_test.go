@@ -225,6 +225,15 @@ func TestRulesOfHAProxyTechnologies(t *testing.T) {
 			c.ingress("h/ p web", "path-rewrite=/admin")
 			c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin }")
 		}, answers{"http://h/": "500"}, ""},
+		{"denied paths behind a rewrite with the older prefix", tech, func(c *cluster) {
+			c.prefix = "haproxy."
+			c.ingress("h/ p web", "org/path-rewrite=", "com/path-rewrite=/admin")
+			c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin }")
+		}, answers{"http://h/": "500"}, ""},
+		{"origins that no Ingress inherits", tech, func(c *cluster) {
+			c.ingress("h/ p web", "cors-allow-origin=own")
+			c.configMap("cors-enable=true")
+		}, answers{"http://h/ Origin=https://o": "web | web +cors | web +cors"}, ""},
 		{"denied paths with a further condition", tech, func(c *cluster) {
 			c.ingress("h/ p web")
 			c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin } || { src 10.0.0.1 }")
@@ -252,6 +261,9 @@ func TestRulesOfHAProxyIngress(t *testing.T) {
 	checkRules(t, []rule{
 		{"https", community, func(c *cluster) { c.ingress("a.h/ p web, b/ p web, *.h/ p api, tls *.h", "ssl-redirect=false") },
 			answers{"https://a.h/": "web | web | api", "https://b/": "web | web | 404", "http://b/": "web"}, ""},
+		{"https for all hosts", community, func(c *cluster) { c.ingress("h/ p web"); c.configMap("ssl-always-add-https=true") }, answers{"https://h/": "web"}, ""},
+		{"app-root and aliases", community, func(c *cluster) { c.ingress("h/ p web", "app-root=/a", "server-alias=alias") },
+			answers{"http://h/": "302 /a", "http://alias/": "302 /a | 302 /a | web"}, ""},
 		{"falling through", community, func(c *cluster) { c.ingress("a.h/a p a, *.h/b p b, /c p c") },
 			answers{"http://a.h/b": "404 | b | b", "http://a.h/c": "404 | c | c", "http://x.h/c": "404 | c | c"}, ""},
 		{"default backends", community, func(c *cluster) {

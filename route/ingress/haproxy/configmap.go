@@ -4,6 +4,7 @@ package haproxy
 // does, the rule has no condition, and so applies to every request.
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -18,14 +19,14 @@ var (
 	frontendKeys   = append([]string{"set-host", "path-rewrite", "request-set-header", "response-set-header"}, frontendGuards...)
 )
 
-// lookup returns an annotation of haproxytech, even one that is blank or not supported.
+// lookup returns an annotation of haproxytech, even one that is not supported. As for the
+// reader, a blank one does not hide another prefix.
 func lookup(annotations map[string]string, name string) (text string, found bool) {
 	for _, prefix := range dialect.HAProxyTech.Prefixes {
-		if text, found = annotations[prefix+name]; found {
-			break
-		}
+		value, ok := annotations[prefix+name]
+		text, found = cmp.Or(text, strings.TrimSpace(value)), found || ok
 	}
-	return strings.TrimSpace(text), found
+	return text, found
 }
 
 func (r *reader) written(name string) string {
