@@ -21,7 +21,7 @@ var (
 	ErrDuplicate = errors.New("the route is a duplicate")
 )
 
-// Unsupportedf is like [fmt.Errorf] for something that is valid and not implemented. The
+// Unsupportedf is like [fmt.Errorf] for something that is valid but unsupported. The
 // error matches [errors.ErrUnsupported].
 func Unsupportedf(format string, args ...any) error {
 	return unsupported{fmt.Errorf(format, args...)}

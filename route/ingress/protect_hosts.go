@@ -182,6 +182,8 @@ func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 	return newCandidate(&e, nil)
 }
 
+var otherScheme = map[string]string{"http": "https", "https": "http"}
+
 // detour returns a route of h that takes requests for the path of g to its Service, and
 // that standIn, which may be nil, does not protect it from yet. If h has inherited g for one scheme,
 // it also returns the other.
@@ -194,7 +196,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 				return nil, ""
 			}
 			if p.inherited[r.Entry] {
-				scheme = map[string]string{"http": "https", "https": "http"}[r.When.Scheme]
+				scheme = otherScheme[r.When.Scheme]
 			}
 		}
 	}

@@ -37,9 +37,15 @@ func (r *reader) isStandalone() bool {
 
 // shareBackends records what r, which has read its Ingress in silence, sets for its backends.
 func (r *reader) shareBackends(all map[backendKey]*sharedBackend) {
-	early, late := r.Get("config-backend-early").Set, r.Get("config-backend").Set || r.Get("config-backend-late").Set
-	headers, snippet := r.Get("headers").Set, r.Get("backend-config-snippet").Set
-	if !early && !late && !headers && !snippet && !r.snippetGuards || r.isStandalone() {
+	ifSet := func(set bool) *reader {
+		if set {
+			return r
+		}
+		return nil
+	}
+	early, late := ifSet(r.Get("config-backend-early").Set), ifSet(r.Get("config-backend").Set || r.Get("config-backend-late").Set)
+	headers, guard, snippet := ifSet(r.Get("headers").Set), ifSet(r.snippetGuards), r.Get("backend-config-snippet").Set
+	if cmp.Or(early, late, headers, guard) == nil && !snippet || r.isStandalone() {
 		return
 	}
 	paths, _ := r.cluster.Paths(r.in)
@@ -50,11 +56,8 @@ func (r *reader) shareBackends(all map[backendKey]*sharedBackend) {
 		key := r.backendKey(&paths[i])
 		b := cmp.Or(all[key], new(sharedBackend))
 		all[key] = b
-		for field, set := range map[**reader]bool{&b.early: early, &b.late: late, &b.headers: headers, &b.guard: r.snippetGuards} {
-			if set && *field == nil {
-				*field = r
-			}
-		}
+		b.early, b.late, b.headers = cmp.Or(b.early, early), cmp.Or(b.late, late), cmp.Or(b.headers, headers)
+		b.guard = cmp.Or(b.guard, guard)
 		if n := len(b.snippets); snippet && n <= maxItems && (n == 0 || b.snippets[n-1] != r) {
 			b.snippets = append(b.snippets, r)
 		}

@@ -17,8 +17,10 @@ var Fields = []string{"serviceEntryVisibility", "spec.meshConfig.serviceEntryVis
 // the document that they hold; package visibility reads the other forms.
 func Parse(name string, data []byte) (*document.Single, error) {
 	d, err := document.ParseSingle(name, data)
-	if configMap := document.FindSingle(name, data, "data", "mesh"); configMap != nil { // as among the output of helm template
-		d, err = configMap, nil
+	if err != nil || d.Text("kind") == "List" { // several objects, as helm template and kubectl write them
+		if configMap := document.FindSingle(name, data, "data", "mesh"); configMap != nil {
+			d, err = configMap, nil
+		}
 	}
 	if err != nil {
 		return nil, err
