@@ -16,7 +16,7 @@ import (
 
 func TestUnusableLineLocksOutOnlyItsUser(t *testing.T) {
 	const sesame = "{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw="
-	secret := "kind: Secret\nmetadata: {name: users}\nstringData: {auth: \"ann:" + sesame + `\nbob:classified\ntorn\n:` + sesame + `\nbob:` + sesame + `"}`
+	secret := "kind: Secret\nmetadata: {name: users}\nstringData: {auth: \"\\uFEFFann:" + sesame + `\nbob:classified\ntorn\n:` + sesame + `\nbob:` + sesame + `"}`
 	for _, more := range []string{prefix + "auth-realm: a", officeOnly} {
 		p := newProxy().apply(t, annotated("nginx", prefix+"auth-type: basic", prefix+"auth-secret: users", more), secret)
 		for login, want := range map[string]int{"ann:sesame": 200, "bob:sesame": 401, "bob:classified": 401, "torn:": 401, ":sesame": 401} {

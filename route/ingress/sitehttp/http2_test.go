@@ -357,6 +357,14 @@ func TestBurstToBackendThatRotatesConnections(t *testing.T) {
 	rig.grpcProxy(sitehttp.Options{}, addr).clients(100, func(_ int, w *wire) { rig.expect(w.do(post()), message{"status": "200"}) })()
 }
 
+func TestNoContentHasNoLength(t *testing.T) {
+	rig := newRig(t)
+	p := rig.proxyTo(rig.backend(replies(response(204, length(5)))).addr)
+	res := rig.roundTrip(rig.http2Client(), p.newRequest("GET", nil))
+	assert.Empty(t, rig.readAll(res.Body))
+	assert.NotContains(t, res.Header, "Content-Length")
+}
+
 // A sluggishConn lets the backend's SETTINGS arrive while requests queue up to be written.
 type sluggishConn struct{ net.Conn }
 
