@@ -33,14 +33,25 @@ func (n Networks) Contains(addr netip.Addr) bool {
 	return slices.ContainsFunc(n, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
-// String lists the networks in ascending order, without those that another covers.
+// String lists the fewest networks that have the same addresses, in ascending order.
 func (n Networks) String() string {
-	var texts []string
-	var last netip.Prefix
+	var merged Networks
 	for _, p := range slices.SortedFunc(slices.Values(n), netip.Prefix.Compare) {
-		if !last.Contains(p.Addr()) {
-			texts, last = append(texts, p.Masked().String()), p
+		if last := len(merged) - 1; last >= 0 && merged[last].Contains(p.Addr()) {
+			continue
 		}
+		for p = p.Masked(); len(merged) > 0 && p.Bits() > 0; merged = merged[:len(merged)-1] {
+			both := netip.PrefixFrom(p.Addr(), p.Bits()-1).Masked()
+			if merged[len(merged)-1] != netip.PrefixFrom(both.Addr(), p.Bits()) {
+				break
+			}
+			p = both
+		}
+		merged = append(merged, p)
+	}
+	texts := make([]string, len(merged))
+	for i, p := range merged {
+		texts[i] = p.String()
 	}
 	return strings.Join(texts, ", ")
 }

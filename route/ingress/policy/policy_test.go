@@ -1,8 +1,10 @@
 package policy
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"net/netip"
 	"reflect"
 	"strings"
@@ -72,4 +74,27 @@ func TestEveryFieldIsDescribed(t *testing.T) {
 	}
 	long := strings.Repeat("x", 300)
 	assert.NotEqual(t, (&Opaque{Value: long + "a"}).String(), (&Opaque{Value: long + "b"}).String())
+}
+
+func TestNetworksHaveOneText(t *testing.T) {
+	r, texts := rand.New(rand.NewPCG(1, 0)), make(map[uint16]string)
+	for range 5000 {
+		var n Networks
+		for range 1 + r.IntN(6) {
+			n = append(n, netip.PrefixFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(r.IntN(16))}), 29+r.IntN(4)).Masked())
+		}
+		var again Networks
+		for text := range strings.SplitSeq(n.String(), ", ") {
+			require.NoError(t, again.Add(text))
+		}
+		var members uint16
+		for i := range 17 {
+			addr := netip.AddrFrom4([4]byte{192, 0, 2, byte(i)})
+			if require.Equal(t, n.Contains(addr), again.Contains(addr), n); n.Contains(addr) {
+				members |= 1 << i
+			}
+		}
+		texts[members] = cmp.Or(texts[members], n.String())
+		require.Equal(t, texts[members], n.String())
+	}
 }
