@@ -17,6 +17,11 @@ type Controller struct {
 	ConfigMaps []string
 	// Namesake is the dialect of the controller that has the same default class, or "".
 	Namesake string
+	// Loose are patterns for the names of annotations that its dialect applies without a
+	// problem, although entries do not show all that their values mean.
+	Loose []string
+	// Defaults are patterns for the keys of its ConfigMap whose whole effect entries show.
+	Defaults []string
 }
 
 // SharedPrefix is read by several controllers.
@@ -31,21 +36,27 @@ var All = []Controller{
 	{
 		Dialect: "nginx", ID: "k8s.io/ingress-nginx", Prefixes: []string{"nginx.ingress.kubernetes.io/"}, Namesake: "nginxorg",
 		ConfigMaps: []string{"*ingress-nginx*-controller", "*nginx-ingress-controller", "nginx-configuration", "nginx-load-balancer*-conf"},
+		Loose: []string{
+			"*-snippet", "preserve-trailing-slash", "auth-always-set-cookie", "auth-cache-*", "auth-keepalive*", "proxy-ssl-*", "proxy-http-version",
+			"ssl-ciphers", "enable-access-log", "enable-global-auth", "proxy-redirect-from",
+		},
+		Defaults: []string{"*list-source-range", "*ssl-redirect", "http-redirect-code", "proxy-body-size", "proxy-*-timeout", "hsts*"},
 	},
 	{
 		Dialect: "nginxorg", ID: "nginx.org/", Prefixes: []string{"nginx.org/"}, Namesake: "nginx",
 		ConfigMaps: []string{"*nginx-ingress", "nginx-config"},
+		Loose:      []string{"*-snippets", "add-header*", "proxy-*-headers", "server-tokens"},
 	},
 	{
 		Dialect: "haproxy", ID: "haproxy.org/", Prefixes: []string{"haproxy.org/", "haproxy.com/", SharedPrefix}, Namesake: "haproxy-ingress",
-		ConfigMaps: []string{"*kubernetes-ingress"},
+		ConfigMaps: []string{"*kubernetes-ingress"}, Loose: []string{"*-snippet", "config-*"},
 	},
 	{
 		Dialect: "haproxy-ingress", ID: "haproxy-ingress.github.io/", Prefixes: []string{"haproxy-ingress.github.io/", SharedPrefix}, Namesake: "haproxy",
-		ConfigMaps: []string{"*haproxy-ingress"},
+		ConfigMaps: []string{"*haproxy-ingress"}, Loose: []string{"config-*", "hsts*"},
 	},
-	{Dialect: "traefik", ID: "traefik.io/", Prefixes: []string{"traefik.ingress.kubernetes.io/", SharedPrefix}},
-	{Dialect: "contour", ID: "projectcontour.io/", Prefixes: []string{"projectcontour.io/"}},
+	{Dialect: "traefik", ID: "traefik.io/", Prefixes: []string{"traefik.ingress.kubernetes.io/", SharedPrefix}, Loose: []string{"router.entrypoints"}},
+	{Dialect: "contour", ID: "projectcontour.io/", Prefixes: []string{"projectcontour.io/"}, Loose: []string{"ingress.class"}},
 	{Dialect: "kong", ID: "ingress-controllers.konghq.com/", Prefixes: []string{"konghq.com/"}},
 	{Dialect: "bfe", ID: "bfe-networks.com/", Prefixes: []string{"bfe.ingress.kubernetes.io/"}},
 }
@@ -80,4 +91,10 @@ func Dialects() (all, configurable []string) {
 func TraefikID(parts ...string) string {
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) }
 	return strings.Join(strings.FieldsFunc(strings.Join(parts, "-"), isSeparator), "-")
+}
+
+// TraefikFinds reports whether Traefik resolves an ExtensionRef to a Middleware. It registers
+// the Middleware under its [TraefikID], but looks it up as it is written.
+func TraefikFinds(namespace, name string) bool {
+	return TraefikID(namespace, name) == namespace+"-"+name
 }

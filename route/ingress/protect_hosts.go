@@ -189,8 +189,11 @@ var otherScheme = map[string]string{"http": "https", "https": "http"}
 // it also returns the other.
 func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, scheme string) {
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
+	var redirect *candidate          // of all requests for the path, as a listener for http has
 	for r := range h.index().Near(g.Beginning()) {
-		h.work++
+		if h.work++; r.Pattern.Path == g.Pattern.Path && r.redirectsAll() && h.matchOf(r) == h.matchOf(g) {
+			redirect = r
+		}
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
 			if covered[r.When.Scheme] = true; covered[""] || len(covered) > 1 {
 				return nil, ""
@@ -205,7 +208,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	}
 	var broader, equal, accident *candidate
 	for r := range h.index().Near(g.Beginning()) {
-		if covered[r.When.Scheme] || !r.Exposes(g.Entry) || standIn != nil && r.Exposes(standIn.Entry) {
+		if covered[r.When.Scheme] || !r.Exposes(g.Entry) || standIn != nil && r.Exposes(standIn.Entry) || redirect != nil && redirect.surelyPrecedes(r) {
 			continue
 		}
 		switch relation := g.Compare(&r.Path); {
@@ -222,6 +225,10 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		return accident, scheme
 	}
 	return cmp.Or(accident, broader), scheme
+}
+
+func (e *Entry) redirectsAll() bool {
+	return len(e.Backends) == 0 && e.Redirect != nil && e.When.Scheme == ""
 }
 
 // isAccident reports whether r has the path of g although nobody meant to open that.

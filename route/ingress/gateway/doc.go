@@ -29,6 +29,7 @@
 //	CORS                            Entry.CORS
 //	RequestMirror                   Entry.Mirrors; the rule is served without an invalid one
 //	ExtensionRef                    a Middleware of Traefik, see Options.Traefik; or Options.Handled
+//	the twin of a rule              no entry, see HTTPRoute.HasTwin
 //	other filters                   unsupported: the rule answers 500, as the API requires
 //	backendRefs.weight              0 to 1,000,000, by default 1
 //	backendRefs.filters             header modifiers, and URLRewrite (at Forward) if the rule has none

@@ -5,9 +5,11 @@ package gateway
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -25,6 +27,18 @@ const (
 	filterExtension = "ExtensionRef"
 	traefikGroup    = "traefik.io"
 )
+
+// HasTwin reports whether a rule has an ExtensionRef filter, and is followed by one with the
+// same matches and nothing else. Traefik drops a rule while its Middleware is missing, and the
+// twin then answers with an error in place of a broader rule. Here such a rule is closed and
+// not dropped, so a twin gets no entry.
+func (r *HTTPRoute) HasTwin(rule int) bool {
+	if rule < 0 || rule+1 >= len(r.Rules) || !hasFilter(r.Rules[rule].Filters, filterExtension) {
+		return false
+	}
+	next := &r.Rules[rule+1]
+	return len(next.Filters)+len(next.BackendRefs)+len(next.Unread) == 0 && reflect.DeepEqual(next.Matches, r.Rules[rule].Matches)
+}
 
 // handles reports whether the caller implements f, which it lists by type or by kind.
 func (t *translator) handles(f *Filter) bool {
@@ -59,6 +73,9 @@ func (f *filters) middleware(at field, name string) {
 		at.Record(at.origin(), "Middleware", name, false)
 		at.badFilter("Middleware %s was not found in the route's namespace: provide it, or %v", name, dialect.Handle("Middleware")).Missing = ref
 		return
+	}
+	if !controllers.TraefikFinds(at.Source.Namespace, name) {
+		at.Warn(CodeFilter, at.origin(), "Traefik does not find a Middleware with a dot or two hyphens in a row in its name or namespace, and drops the rule: use other names")
 	}
 	entries := f.translateMiddleware(at, name)
 	if len(entries) == 0 {
@@ -140,6 +157,9 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 	scheme := upgrade.When.Scheme
 	upgrade.Source, upgrade.Pattern, upgrade.When = dialect.Part(e.Source, partUpgrade), e.Pattern, e.When
 	if upgrade.When.Scheme = scheme; len(r.BackendRefs) == 0 && t.object.servesOnly(scheme) {
+		if t.object.HasTwin(e.Source.Rule) { // it leaves no request to a broader rule
+			upgrade.When.Scheme = ""
+		}
 		return []ingress.Entry{upgrade}
 	}
 	return []ingress.Entry{upgrade, e}

@@ -136,7 +136,9 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 		if rule.Name != "" && (!isSectionName(rule.Name) || slices.ContainsFunc(r.Rules[:i], func(o Rule) bool { return o.Name == rule.Name })) {
 			at.in(".name").badValue("the name %.64q is invalid or repeated: write a unique one of lower-case letters, digits and hyphens", rule.Name)
 		}
-		t.rule(at, rule)
+		if !r.HasTwin(i - 1) {
+			t.rule(at, rule)
+		}
 	}
 }
 

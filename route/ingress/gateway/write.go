@@ -41,6 +41,8 @@ type Extra struct {
 	// AsExpression writes the path as a regular expression, unless a rewrite needs a
 	// prefix, so that it can come after other expressions.
 	AsExpression bool
+	// Twin follows each rule that has Filters with its twin; see [HTTPRoute.HasTwin].
+	Twin bool
 }
 
 // Write converts entries to HTTPRoutes: one for each namespace and host, or more
@@ -201,13 +203,22 @@ func (w *writer) writeGroup(g *group) {
 }
 
 func (w *writer) writeRoutes(g *group, name string, parents []ParentRef, drafts []*draft) {
-	var rules []Rule
+	var parts [][]Rule
 	var origins []int
 	for _, d := range drafts {
-		rules, origins = append(rules, d.rules...), append(origins, slices.Repeat([]int{d.index}, len(d.rules))...)
+		for _, rule := range d.rules {
+			together := []Rule{rule}
+			if d.Twin && len(d.Filters) > 0 {
+				together = append(together, Rule{Matches: rule.Matches})
+			}
+			if len(parts) == 0 || len(parts[len(parts)-1])+len(together) > maxItems {
+				parts = append(parts, nil)
+			}
+			parts[len(parts)-1] = append(parts[len(parts)-1], together...)
+			origins = append(origins, slices.Repeat([]int{d.index}, len(together))...)
+		}
 	}
 	name = w.unique(g.namespace, name)
-	parts := slices.Collect(slices.Chunk(rules, maxItems))
 	digits := max(4, len(strconv.Itoa(len(parts))))
 	for i, part := range parts {
 		r := &HTTPRoute{Namespace: g.namespace, Name: name, Parents: parents, Rules: part}
@@ -219,8 +230,9 @@ func (w *writer) writeRoutes(g *group, name string, parents []ParentRef, drafts 
 		}
 		w.routes = append(w.routes, r)
 		for j := 0; j < len(part) && w.opts.Wrote != nil; j++ {
-			w.opts.Wrote(origins[i*maxItems+j], r, j)
+			w.opts.Wrote(origins[j], r, j)
 		}
+		origins = origins[len(part):]
 	}
 }
 
