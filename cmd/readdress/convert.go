@@ -27,11 +27,13 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	fs.Var(&opts.Certificate, "default-certificate", "give that Gateway the Secret `[NAMESPACE/]NAME` for hosts without a certificate")
 	fs.Var(&opts.Target, "target", "write guards and limits for this `IMPLEMENTATION`, and use only its features: "+strings.Join(convert.Targets(), ", "))
 	fs.BoolVar(&opts.MergeClasses, "merge-classes", false, "attach all ingress classes to one Gateway, instead of each to NAME-CLASS")
+	requireProof := fs.Bool("require-proof", false, "like -verify, but also exit with 1 if an object is only sampled")
+	asJSON := fs.Bool("json", false, "write JSON, with the output as one of its fields")
 	rest, err := parse(fs, args)
 	if err != nil {
 		return 0, err
 	}
-	in.files = append(in.files, rest...)
+	in.files, opts.Verify = append(in.files, rest...), opts.Verify || *requireProof
 	if err := checkConvert(*to, &opts); err != nil {
 		return 0, err
 	}
@@ -58,17 +60,22 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if err != nil {
 		return 0, err
 	}
-	if _, err := env.stdout.Write(result.Output); err != nil {
-		return 0, err
+	var verdicts []*convert.Verdict
+	if opts.Verify {
+		verdicts = result.Verdicts()
 	}
-	if err := lint.WriteText(env.stderr, result.Findings); err != nil {
-		return 0, err
+	if *asJSON {
+		err = writeConversion(env, result, verdicts)
+	} else if _, err = env.stdout.Write(result.Output); err == nil {
+		err = lint.WriteText(env.stderr, result.Findings)
+		if writeRemarks(env.stderr, result, *to, opts.Verify, read.Compat); opts.Verify {
+			writeVerdicts(env.stderr, result, verdicts, *requireProof)
+		}
 	}
-	writeRemarks(env.stderr, result, *to, opts.Verify, read.Compat)
-	if opts.Verify && !writeVerdicts(env.stderr, result) || result.Incomplete {
-		return exitFound, nil
+	if worst := result.Worst(verdicts); worst > convert.Sampled || worst == convert.Sampled && *requireProof {
+		return exitFound, err
 	}
-	return exitOK, nil
+	return exitOK, err
 }
 
 // checkConvert reports flags that do not go together.
@@ -114,31 +121,48 @@ func writeRemarks(w io.Writer, result *convert.Result, form string, verify, comp
 	}
 }
 
-// writeVerdicts writes the summary of -verify, and reports whether all is equal.
-func writeVerdicts(w io.Writer, result *convert.Result) bool {
-	var equal, different, review, proved int
-	for _, v := range result.Verdicts() {
-		switch {
-		case v.Difference != "":
-			different++
-			say(w, "different: %s: %s", v.Object, v.Difference)
-		case len(v.Review) > 0:
-			review++
-			say(w, "needs a person: %s: %s", v.Object, strings.Join(v.Review, ", "))
-		case v.Unproved != "":
-			equal++
-			say(w, "only sampled: %s: %s", v.Object, v.Unproved)
-		default:
-			equal++
-			proved++
+// writeVerdicts writes the summary of -verify.
+func writeVerdicts(w io.Writer, result *convert.Result, verdicts []*convert.Verdict, requireProof bool) {
+	n := make(map[convert.Grade]int)
+	for _, v := range verdicts {
+		if n[v.Grade()]++; v.Grade() != convert.Proved {
+			say(w, "%v: %s: %s", v.Grade(), v.Object, v.Reason())
 		}
 	}
-	if proved > 0 {
-		say(w, "proved: %d of %s, apart from the notes and assuming that", proved, count(equal, "equal object", "equal objects"))
-		for _, text := range result.Assumptions {
+	equal := n[convert.Proved] + n[convert.Sampled]
+	if n[convert.Sampled] > 0 && !requireProof {
+		say(w, "an object without a proof counts as equal: -require-proof exits with 1 instead")
+	}
+	if n[convert.Proved] > 0 {
+		say(w, "proved: %d of %s, apart from the notes and assuming that", n[convert.Proved], count(equal, "equal object", "equal objects"))
+		for _, text := range result.Assumptions() {
 			say(w, "  %s", text)
 		}
 	}
-	say(w, "equal: %d, different: %d, needs a person: %d", equal, different, review)
-	return different+review == 0
+	say(w, "equal: %d, different: %d, needs a person: %d", equal, n[convert.Different], n[convert.NeedsPerson])
+}
+
+// writeConversion writes the JSON of a conversion. Without verdicts, it has no such fields.
+func writeConversion(env *environment, result *convert.Result, verdicts []*convert.Verdict) error {
+	type object struct {
+		Object  string `json:"object"`
+		Verdict string `json:"verdict"`
+		Reason  string `json:"reason,omitempty"`
+	}
+	out := struct {
+		Output      string            `json:"output"`
+		Diagnostics []lint.Diagnostic `json:"diagnostics,omitempty"`
+		Notes       []string          `json:"notes,omitempty"`
+		Features    []string          `json:"features,omitempty"`
+		Verdict     string            `json:"verdict,omitempty"`
+		Objects     []object          `json:"objects,omitempty"`
+		Assumptions []string          `json:"assumptions,omitempty"`
+	}{Output: string(result.Output), Diagnostics: result.Findings, Notes: result.Remarks, Features: result.Features}
+	for _, v := range verdicts {
+		out.Objects = append(out.Objects, object{v.Object, v.Grade().String(), v.Reason()})
+	}
+	if verdicts != nil {
+		out.Verdict, out.Assumptions = result.Worst(verdicts).String(), result.Assumptions()
+	}
+	return writeJSON(env, out)
 }

@@ -11,7 +11,9 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
@@ -31,6 +33,9 @@ type diffFlags struct {
 	headers    list
 	listenPort int
 	asJSON     bool
+
+	requireProof, converted bool
+	target                  convert.Target
 }
 
 func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -48,6 +53,9 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	fs.StringVar(&f.method, "X", "GET", "HTTP `METHOD` for the given URLs")
 	fs.Var(&f.headers, "H", "add the header `'NAME: VALUE'` to the given requests (repeatable)")
 	fs.IntVar(&f.listenPort, "listen-port", 0, "listener `PORT` that receives the requests")
+	fs.BoolVar(&f.requireProof, "require-proof", false, "also exit with 1 if the verdict is undecided")
+	fs.BoolVar(&f.converted, "converted", false, "the second side has HTTPRoutes that were converted from the first: allow what convert -verify allows")
+	fs.Var(&f.target, "target", "like -converted, for routes that were converted for this `IMPLEMENTATION`: "+strings.Join(convert.Targets(), ", "))
 	fs.BoolVar(&f.asJSON, "json", false, "write JSON")
 	rest, err := parse(fs, args)
 	if err != nil {
@@ -59,6 +67,9 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	request, err := f.check()
 	if err != nil {
 		return 0, err
+	}
+	if f.converted = f.converted || f.target != ""; f.converted {
+		in.mode, in.enforce = "compat", in.enforce || f.target != ""
 	}
 	var sides [2]*engine.Config
 	var unread []diff.Gap
@@ -75,7 +86,10 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 			say(env.stderr, "%s has only rewrites, so backends, redirects and headers are not compared", rest[i])
 		}
 	}
-	c := comparison{Diff: diff.New(sides[0], sides[1]), diffFlags: &f, env: env, names: [2]string(rest), request: request}
+	c := comparison{diffFlags: &f, env: env, sides: sides, names: [2]string(rest), request: request}
+	if err := c.divide(&in); err != nil {
+		return 0, err
+	}
 	if err := c.given(rest[2:]); err != nil {
 		return 0, err
 	}
@@ -90,11 +104,36 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 			return 0, err
 		}
 	}
-	c.Gaps = slices.Concat(c.Gaps, c.ListenerGaps(f.listenPort), c.ObjectGaps(), unread)
-	if err := c.write(); err != nil || c.Different == 0 {
+	for _, d := range c.parts {
+		d.CompareListeners(f.listenPort)
+		d.CompareInput(f.listenPort)
+	}
+	if c.conversion != nil {
+		c.conversion.Remark()
+	}
+	c.Result = c.parts.Total()
+	c.Gaps = append(c.Gaps, unread...)
+	if err := c.write(); err != nil || c.Different == 0 && (c.Proved() || !f.requireProof) {
 		return exitOK, err
 	}
 	return exitFound, nil
+}
+
+// divide sets the parts of c.
+func (c *comparison) divide(in *inputs) error {
+	a, b := c.sides[0], c.sides[1]
+	if !c.converted {
+		c.parts = diff.ByAddress(a, b, c.listenPort)
+		return nil
+	}
+	if a.Objects == nil || b.Objects == nil || len(b.Objects.HTTPRoutes) == 0 {
+		return errors.New("-converted and -target compare manifests with the HTTPRoutes that they became: name the source first, and then the output of convert -to httproute")
+	}
+	read, err := in.options()
+	if err == nil {
+		c.conversion, c.parts, err = convert.Against(a, b, read, c.target)
+	}
+	return err
 }
 
 // loadSide loads manifests, a rule file, or what convert -to bfe-data writes.
@@ -185,6 +224,8 @@ func (f *diffFlags) check() (engine.Request, error) {
 		return request, err
 	case f.n < 0:
 		return request, fmt.Errorf("-n %d: write 0 or more", f.n)
+	case f.n == 0 && f.requireProof:
+		return request, errors.New("-n 0 compares only the given requests, which proves nothing: leave out -n or -require-proof")
 	case f.most < 0:
 		return request, fmt.Errorf("-max %d: write 0 for all, or more", f.most)
 	case f.scheme != "http" && f.scheme != "https":

@@ -60,13 +60,13 @@ func (c *comparison) ways(fold bool) ([]way, error) {
 	ways := []way{}
 	for _, change := range first(changes, c.most) {
 		g := change[0]
-		r := c.Shorten(g)
-		a, errA := c.A.Explain(&r)
-		b, errB := c.B.Explain(&r)
+		r := g.Of.Shorten(g)
+		a, errA := g.Of.A.Explain(&r)
+		b, errB := g.Of.B.Explain(&r)
 		if err := errors.Join(errA, errB); err != nil {
 			return nil, err
 		}
-		ways = append(ways, way{g.What, g.Count, r.Headers, a, b, c.Values(&r), r, change[1:]})
+		ways = append(ways, way{g.What, g.Count, r.Headers, a, b, g.Of.Values(&r), r, change[1:]})
 	}
 	return ways, nil
 }
@@ -81,18 +81,20 @@ type unreached struct {
 // reach returns the number of routes on both sides, and those that were not reached.
 // Each rule of a rule file counts as a route.
 func (c *comparison) reach() (routes int, missed []unreached) {
-	for i, side := range []*engine.Config{c.A, c.B} {
-		if v := c.Rules[i]; v != nil {
-			routes += v.Len()
-			for _, rule := range v.Missed() {
-				missed = append(missed, unreached{c.names[i], rule.Of, rule.What})
+	for _, d := range c.parts {
+		for i, side := range []*engine.Config{d.A, d.B} {
+			if v := d.Rules[i]; v != nil {
+				routes += v.Len()
+				for _, rule := range v.Missed() {
+					missed = append(missed, unreached{c.names[i], rule.Of, rule.What})
+				}
+				continue
 			}
-			continue
-		}
-		routes += len(side.Sites)
-		for _, s := range side.Sites {
-			if !c.Reached(s) {
-				missed = append(missed, unreached{c.names[i], s.Entry.Source.String(), s.Entry.Pattern.String()})
+			routes += len(side.Sites)
+			for _, s := range side.Sites {
+				if !d.Reached(s) {
+					missed = append(missed, unreached{c.names[i], s.Entry.Source.String(), s.Entry.Pattern.String()})
+				}
 			}
 		}
 	}
@@ -117,7 +119,7 @@ func (c *comparison) writeText() error {
 			say(c.env.stdout, "%s: was %s, now %s", w.What, cmp.Or(w.Values[0], "none"), cmp.Or(w.Values[1], "none"))
 		}
 		if more -= 1 + len(w.repeats); len(w.repeats) > 0 {
-			say(c.env.stdout, "the same change on %s, such as %v", count(len(w.repeats), "more route", "more routes"), new(c.Shorten(w.repeats[0])))
+			say(c.env.stdout, "the same change on %s, such as %v", count(len(w.repeats), "more route", "more routes"), new(w.repeats[0].Of.Shorten(w.repeats[0])))
 		}
 		if err := cmp.Or(err, p.Line(0, 0)); err != nil {
 			return err
@@ -129,20 +131,47 @@ func (c *comparison) writeText() error {
 	c.writeSample(c.env.stdout)
 	c.writeGaps(c.env.stdout)
 	if c.Different == 0 {
-		equal := term.Span{Text: "equal", Style: term.Green}
-		if err := p.Line(0, 4, equal, term.Span{Text: " for " + count(c.Requests, "request", "requests")}); err != nil || c.n == 0 {
-			return err
-		}
-		if !c.Proved() {
-			return p.Line(0, 4, term.Span{Text: "equal only for these", Style: term.Bold}, term.Span{Text: ": the rest is undecided, and may differ"})
-		}
-		return p.Line(0, 4, equal, term.Span{Text: " for every request: proved, assuming that " + strings.Join(c.Assumptions, "; ")})
+		return c.writeEqual(p)
 	}
 	text := fmt.Sprintf(" for %d of %d requests, in %s", c.Different, c.Requests, count(len(c.Groups()), "way", "ways"))
 	if more > 0 {
 		text += fmt.Sprintf(", %d of which are not shown: use -max 0 to see all", more)
 	}
 	return p.Line(0, 4, term.Span{Text: "different", Style: term.Red}, term.Span{Text: text})
+}
+
+// writeEqual writes the verdict if no request differs.
+func (c *comparison) writeEqual(p *term.Printer) error {
+	requests := count(c.Requests, "request", "requests")
+	if c.n == 0 || c.Proved() {
+		if err := p.Line(0, 4, term.Span{Text: "equal for " + requests}); err != nil || c.n == 0 {
+			return err
+		}
+	}
+	if !c.Proved() {
+		text := ": equal for " + requests + ", but others may differ"
+		if !c.requireProof {
+			text += "; -require-proof makes this exit with 1"
+		}
+		return p.Line(0, 4, term.Span{Text: "undecided", Style: term.Bold}, term.Span{Text: text})
+	}
+	text := " for every request: proved, assuming that"
+	if len(c.notes()) > 0 {
+		text = " for every request: proved, apart from the notes and assuming that"
+	}
+	err := p.Line(0, 4, term.Span{Text: "equal", Style: term.Green}, term.Span{Text: text})
+	for _, text := range c.Assumptions {
+		say(c.env.stdout, "  %s", text)
+	}
+	return err
+}
+
+// notes returns the differences that -converted allows.
+func (c *comparison) notes() []string {
+	if c.conversion == nil {
+		return nil
+	}
+	return c.conversion.Remarks
 }
 
 // writeSample says what the verdict does not cover.
@@ -162,7 +191,7 @@ func (c *comparison) writeSample(w io.Writer) {
 		say(w, "not compared: %s refused by both sides with %d", count(c.Closed, "request", "requests"), c.ClosedWith)
 	}
 	total := count(routes, "route", "routes")
-	if c.A.Rules != nil && c.B.Rules != nil {
+	if c.sides[0].Rules != nil && c.sides[1].Rules != nil {
 		total = count(routes, "rule", "rules")
 	}
 	text := fmt.Sprintf("this sample of requests reached %d of %s", routes-len(missed), total)
@@ -194,7 +223,10 @@ func (c *comparison) gaps() (list []gap) {
 }
 
 func (c *comparison) writeGaps(w io.Writer) {
-	if defaults := c.Defaults(); len(defaults) > 0 {
+	for _, text := range c.notes() {
+		say(w, "note: %s", text)
+	}
+	if defaults := c.Defaults(); len(defaults) > 0 && !c.converted { // a note has those
 		say(w, "not compared: defaults that only one side's controller has: %s", strings.Join(defaults, ", "))
 	}
 	gaps := c.gaps()
@@ -243,5 +275,6 @@ func (c *comparison) writeJSON() error {
 		Undecided   []gap    `json:"undecided,omitempty"`
 		Assumptions []string `json:"assumptions,omitempty"`
 		Defaults    []string `json:"defaults,omitempty"`
-	}{c.Requests, c.Different, c.Unrouted, c.Refused, c.Closed, c.skipped, routes, routes - len(missed), missed, ways, verdict, c.gaps(), c.Assumptions, c.Defaults()})
+		Notes       []string `json:"notes,omitempty"`
+	}{c.Requests, c.Different, c.Unrouted, c.Refused, c.Closed, c.skipped, routes, routes - len(missed), missed, ways, verdict, c.gaps(), c.Assumptions, c.Defaults(), c.notes()})
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/convert"
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
@@ -16,13 +17,16 @@ import (
 
 // A comparison is one run of diff.
 type comparison struct {
-	*diff.Diff
 	*diffFlags
-	env     *environment
-	names   [2]string      // of the two sides
-	request engine.Request // what the given requests have in common
-	skipped int            // lines of the access log without a request
-	remarks []string       // about the first requests and lines that were not compared
+	*diff.Result // of all parts, once they have run
+	parts        diff.Parts
+	conversion   *convert.Result // with -converted
+	env          *environment
+	sides        [2]*engine.Config
+	names        [2]string      // of the two sides
+	request      engine.Request // what the given requests have in common
+	skipped      int            // lines of the access log without a request
+	remarks      []string       // about the first requests and lines that were not compared
 }
 
 // remark records why something was not compared, up to the limit of -max.
@@ -35,7 +39,7 @@ func (c *comparison) remark(format string, args ...any) {
 // given compares the requests that the arguments and flags name.
 func (c *comparison) given(urls []string) error {
 	for i, url := range urls {
-		if err := c.target("argument ", i+3, c.method, url); err != nil {
+		if err := c.compareTarget("argument ", i+3, c.method, url); err != nil {
 			return err
 		}
 	}
@@ -50,8 +54,8 @@ func (c *comparison) given(urls []string) error {
 	return nil
 }
 
-// target compares a URL, or a path on each -host. It was found at number n of place.
-func (c *comparison) target(place string, n int, method, target string) error {
+// compareTarget compares a URL, or a path on each -host. It was found at number n of place.
+func (c *comparison) compareTarget(place string, n int, method, target string) error {
 	target = diff.CutFragment(target)
 	urls := []string{engine.Absolute(target)}
 	if strings.HasPrefix(target, "/") {
@@ -64,13 +68,15 @@ func (c *comparison) target(place string, n int, method, target string) error {
 		}
 	}
 	for _, url := range urls {
-		r, refused := c.request, c.Refused
+		r := c.request
 		r.Method, r.URL = method, url
-		if err := c.Compare(&r); err != nil {
+		d := c.parts.For(&r)
+		refused := d.Refused
+		if err := d.Compare(&r); err != nil {
 			return err
 		}
-		if c.Refused > refused {
-			a, _ := c.A.Run(&r) // Compare has parsed it
+		if d.Refused > refused {
+			a, _ := d.A.Run(&r) // Compare has parsed it
 			c.remark("%s%d: both sides refuse %.100q: %v", place, n, url, a.Err)
 		}
 	}
@@ -84,12 +90,12 @@ func (c *comparison) listLine(n int, line string, err error) error {
 	if err != nil {
 		return err
 	}
-	return c.target(c.urls+":", n, c.method, line)
+	return c.compareTarget(c.urls+":", n, c.method, line)
 }
 
 // logLine skips what it cannot read, because clients send anything.
 func (c *comparison) logLine(n int, line string, _ error) error {
-	if method, target, ok := diff.ParseLogLine(line); !ok || c.target(c.log+":", n, method, target) != nil {
+	if method, target, ok := diff.ParseLogLine(line); !ok || c.compareTarget(c.log+":", n, method, target) != nil {
 		c.skipped++
 		c.remark("%s:%d: no request in common or combined log format", c.log, n)
 	}
@@ -128,26 +134,35 @@ func (c *comparison) eachLine(name, expected string, f func(n int, line string, 
 func (c *comparison) all(n int) error {
 	var progress *term.Progress
 	defer func() { progress.Clear() }()
-	return c.Run(diff.Sample{N: n, Seed: c.seed, Port: c.listenPort, Progress: func(done, total int) {
+	sample := diff.Sample{N: (n + len(c.parts) - 1) / len(c.parts), Seed: c.seed, Port: c.listenPort, Progress: func(done, total int) {
 		if done == 1 {
+			progress.Clear()
 			progress = newProgress(c.env, int64(total))
 		}
 		progress.Show(done, "generated requests", int64(done))
-	}})
+	}}
+	for _, d := range c.parts {
+		if err := d.Run(sample); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // behindGuards looks for a difference in the routes that both sides close for their guards,
 // if there is no other. It then takes the place of the result.
 func (c *comparison) behindGuards(n int) error {
-	if c.Different > 0 || c.Proved() {
+	if total := c.parts.Total(); total.Different > 0 || total.Proved() || c.converted {
+		return nil
+	}
+	a, b := c.sides[0].Reopened(), c.sides[1].Reopened()
+	if a == c.sides[0] || b == c.sides[1] {
 		return nil
 	}
 	enforced := *c
-	if enforced.Diff = diff.New(c.A.Reopened(), c.B.Reopened()); enforced.A == c.A || enforced.B == c.B {
-		return nil
-	}
+	enforced.parts = diff.ByAddress(a, b, c.listenPort)
 	err := enforced.all(n)
-	if enforced.Different > 0 {
+	if enforced.parts.Total().Different > 0 {
 		say(c.env.stderr, "the two differ only in a proxy that enforces their guards, so that is assumed")
 		*c = enforced
 	}

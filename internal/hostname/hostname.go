@@ -8,6 +8,7 @@ package hostname
 
 import (
 	"fmt"
+	"iter"
 	"net/netip"
 	"strconv"
 	"strings"
@@ -314,4 +315,15 @@ func checkLabel(label string) *Error {
 // for another one. Both must be in lower case.
 func IsWider(host, other string) bool {
 	return host != other && (host == "" || host[0] == '*' && strings.HasSuffix(other, host[1:]))
+}
+
+// Wider yields host, the wildcards that match it, and "" for all hosts.
+func Wider(host string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for h := host; yield(h) && h != ""; {
+			if _, h, _ = strings.Cut(strings.TrimPrefix(h, "*."), "."); h != "" {
+				h = "*." + h
+			}
+		}
+	}
 }

@@ -107,7 +107,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/analysis",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/site"},
+		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/site"},
 		deny:   effects,
 		fix:    "the analysis is pure and knows no dialect: let the caller pass it in through Options",
 	},
@@ -163,7 +163,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/ingress/dialects",
-		module: []string{"internal/controllers", "internal/hostname", "rewrite", "route", "route/ingress/..."},
+		module: []string{"internal/controllers", "internal/inspect", "internal/hostname", "rewrite", "route", "route/ingress/..."},
 		deny:   append([]string{"route/ingress/sitehttp"}, effectsButTime...),
 		fix:    "dialects only translates objects: leave reading and serving them to the caller",
 	},

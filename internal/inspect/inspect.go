@@ -12,6 +12,9 @@ var (
 	Site func(site any) any
 	// TriesNextHost returns Options.TryNextHost of a *route.Table.
 	TriesNextHost func(table any) bool
+	// Unprotect makes *dialects.Options leave the routes in their controller's order, although
+	// a broader one may then take the requests of a guard. No such Site may be served.
+	Unprotect func(options any)
 )
 
 // A Step is a rule in a form that is the same for all ways of writing it.

@@ -1,17 +1,21 @@
 package compat
 
 import (
+	"context"
 	"crypto/sha1"
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -35,6 +39,12 @@ var migrated = []struct{ host, path, annotations string }{
 	{"shop", "/.*/actuator/env", `@use-regex: "true", @whitelist-source-range: 192.0.2.0/24`},
 	{"admin.wide", "/", `@whitelist-source-range: 192.0.2.0/24`},
 	{"*.wide", "/api", ``},
+	{"port", "/", `@upstream-vhost: "inner.test:8080"`},
+	{"moved", "/", `@permanent-redirect: "https://new.test/a"`},
+	{"site", "/", ``},
+	{"site", "/admin", `@auth-type: basic, @auth-secret: users`},
+	{"site", "/office", `@whitelist-source-range: 192.0.2.0/24, @force-ssl-redirect: "true"`},
+	{"site", "/login", `@auth-url: "AUTH/check"`},
 }
 
 // TestConvertedForTraefik has Traefik serve the output of convert -target traefik.
@@ -55,8 +65,9 @@ func TestConvertedForTraefik(t *testing.T) {
 	}
 	addrs := testcluster.FreeAddrs(2)
 	output, summary := convert(t, source.String(), addrs)
-	require.Contains(t, summary, "equal: 11, different: 2, needs a person: 1", "satisfy: any and the wildcard are closed, and the sign-in URL is fixed")
-	proxy := startTraefik(t, prerequisites(t)+"---\n"+output, addrs, "http://near.test/", "https://near.test/")
+	require.Contains(t, summary, "equal: 16, different: 3, needs a person: 1", "satisfy: any and the wildcard are closed, which also takes /api from admin.wide, and the sign-in URL is fixed")
+	cluster, others := testcluster.New(t), prerequisites(t)
+	proxy := startTraefik(t, cluster, others+withoutTwin+"---\n"+output, addrs, false, "http://near.test/", "https://near.test/")
 
 	for _, c := range []struct{ method, url, password, want string }{
 		{"GET", "http://near.test/a", "", "200 [] [near.test/a[claimed] []]"},
@@ -84,10 +95,81 @@ func TestConvertedForTraefik(t *testing.T) {
 		{"GET", "http://shop.test/apis", "", "404"},
 		{"GET", "http://admin.wide.test/", "", "403"},
 		{"GET", "http://admin.wide.test/api", "", "50"},
+		{"GET", "http://port.test/a", "", "200 [] [inner.test:8080/a["},
+		{"GET", "http://moved.test/b?c", "", "301 [https://new.test/a]"},
+		{"GET", "http://site.test/admin", "sesame", "200"},
+		{"GET", "http://site.test/admin%2Fx", "", "400"},
 	} {
 		got, err := proxy.ask(t.Context(), c.method, c.url, c.password)
 		require.NoError(t, err)
 		assert.True(t, strings.HasPrefix(got, c.want), "%s %s %s\ngot  %s\nwant %s", c.method, c.url, c.password, got, c.want)
+	}
+	t.Run("guards fail closed", func(t *testing.T) { damageGuards(t, cluster, proxy, others, output) })
+}
+
+// withoutTwin is a guarded rule as a person might write it. It shows that the damage can open a path.
+const withoutTwin = `---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: bare, namespace: default}
+spec:
+  parentRefs: [{name: edge}]
+  hostnames: [bare.test]
+  rules:
+  - backendRefs: [{name: web, port: 80}]
+  - matches: [{path: {value: /admin}}]
+    filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: bare}}]
+    backendRefs: [{name: web, port: 80}]
+---
+{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: bare, namespace: default}, spec: {basicAuth: {secret: users}}}
+`
+
+// damageGuards removes and damages what the guards of site.test need, and asks for their paths
+// all the while.
+func damageGuards(t *testing.T, cluster *testcluster.Cluster, proxy client, others, output string) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	ofKind := func(text, pattern string) (list string) {
+		for document := range strings.SplitSeq(text, "---\n") {
+			if regexp.MustCompile(pattern).MatchString(document) {
+				list += "---\n" + document
+			}
+		}
+		return list
+	}
+	middlewares := ofKind(output+withoutTwin, `(?m)^kind: Middleware|^{.*kind: Middleware`)
+	users, certificate := ofKind(others, "Secret.*name: users"), ofKind(others, "Secret.*name: tls")
+	// await asks for the guarded paths until a URL has a status.
+	await := func(url, status string) {
+		require.NoError(t, testcluster.Await(ctx, func(ctx context.Context) error {
+			defer proxy.CloseIdleConnections()
+			got, err := proxy.ask(ctx, "GET", url, "")
+			for _, path := range []string{"/admin", "/admin/x", "/office", "/login"} {
+				for _, origin := range []string{"http://site.test", "https://site.test"} {
+					answer, _ := proxy.ask(ctx, "GET", origin+path, "") // a failed handshake serves nothing either
+					require.NotContains(t, answer, "[site.test/", "%s%s is served", origin, path)
+				}
+			}
+			if err == nil && !strings.HasPrefix(got, status) {
+				err = fmt.Errorf("%s answers %s", url, got)
+			}
+			return err
+		}))
+	}
+	const control = "http://bare.test/admin"
+	for _, damage := range []struct{ apply, remove, url, status string }{
+		{remove: middlewares, url: control, status: "200"},
+		{apply: strings.NewReplacer("secret: users", "secret: nobody", "192.0.2.0/24", "nowhere", "forwardAuth:", "other:").Replace(middlewares), url: control, status: "200"},
+		{remove: users, url: control, status: "200"},
+		{apply: strings.Replace(users, "{auth:", "{second: key, auth:", 1), url: control, status: "200"},
+		{apply: strings.Replace(users, "='", "=:a comment'", 1), url: control, status: "200"},
+		{remove: certificate, url: "https://site.test/", status: "404"},
+	} {
+		require.NoError(t, errors.Join(cluster.Delete(ctx, "", damage.remove), cluster.Apply(ctx, "", damage.apply)))
+		await(damage.url, damage.status)
+		require.NoError(t, errors.Join(cluster.Delete(ctx, "", damage.apply), cluster.Apply(ctx, "", middlewares+users+certificate)))
+		await(control, "401")
+		await("https://site.test/admin", "401")
 	}
 }
 

@@ -42,7 +42,7 @@ func TestTraefik(t *testing.T) {
 	addrs := testcluster.FreeAddrs(2)
 	port := int(netip.MustParseAddrPort(addrs[0]).Port())
 	objects := generate(t, port)
-	ours, theirs := startOurs(t, objects, port), startTraefik(t, objects, addrs, "http://near.test/", "https://near.test/", "http://g0.test/shop/7")
+	ours, theirs := startOurs(t, objects, port), startTraefik(t, testcluster.New(t), objects, addrs, true, "http://near.test/", "https://near.test/", "http://g0.test/shop/7")
 
 	statuses, failures := make(map[string]int), 0
 	compare := func(method, url, password string) {
@@ -147,8 +147,8 @@ func startOurs(t *testing.T, objects string, port int) client {
 const traefikConfig = `
 global: {checkNewVersion: false, sendAnonymousUsage: false}
 entryPoints:
-  web: {address: %q}
-  websecure: {address: %q, http: {tls: {}}}
+  web: {address: %[1]q, http: {encodedCharacters: {allowEncodedSlash: %[4]t}}}
+  websecure: {address: %[2]q, http: {tls: {}, encodedCharacters: {allowEncodedSlash: %[4]t}}}
 providers:
   providersThrottleDuration: 0s
   kubernetesIngress: {%[3]s, allowExternalNameServices: true}
@@ -158,14 +158,13 @@ providers:
 
 // startTraefik creates the objects first, so that the first configuration of each of
 // Traefik's providers is complete. It waits until the URLs in ready are served.
-func startTraefik(t *testing.T, objects string, addrs []string, ready ...string) client {
-	cluster := testcluster.New(t)
+func startTraefik(t *testing.T, cluster *testcluster.Cluster, objects string, addrs []string, encodedSlashes bool, ready ...string) client {
 	require.NoError(t, cluster.InstallGatewayAPI(t.Context(), "standard", "grpcroutes", "tlsroutes"))
 	require.NoError(t, cluster.Apply(t.Context(), "", definitions()+objects))
 
 	api, file := cluster.Config, filepath.Join(cluster.Dir, "traefik.yaml")
 	access := fmt.Sprintf("endpoint: %q, token: %q, certAuthFilePath: %q", api.Host, api.BearerToken, api.CAFile)
-	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, traefikConfig, addrs[0], addrs[1], access), 0o600))
+	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, traefikConfig, addrs[0], addrs[1], access, encodedSlashes), 0o600))
 	process, err := testcluster.StartProcess(filepath.Join(cluster.Dir, "traefik.log"), "traefik", "--configFile="+file)
 	require.NoError(t, err)
 	t.Cleanup(process.Stop)

@@ -26,6 +26,9 @@ type Bypass struct {
 	Guarded, Open               *site.Route
 	GuardedRequest, OpenRequest Request
 	SamePods                    bool // the routes have different Services; see [Options]
+	// Outranked is set if the guarded route matches the open request too, and Below if its path is
+	// exact and the open request only adds a slash. GuardedRequest then does not lead to Path.
+	Outranked, Below bool
 }
 
 // Bypasses decides whether the backend paths of guarded routes can be reached only through
@@ -33,31 +36,39 @@ type Bypass struct {
 // /admin, or a second host or a mirror for any port of the same Service. Such a finding may be intended.
 // A closed route has lost its rules, so load the Site with its guards enforced or handled.
 //
-// A route is open if it lacks one of the guards and has none of its own in return. Routes
-// for different methods are not compared. There is one Bypass for each pair of routes, and
-// one for all hosts that repeat the same paths.
+// It also finds a broader or equal route that is tried before the guarded one, and an open
+// /admin/ beside a guard for exactly /admin.
+//
+// A route is open if it lacks one of the guards and has none of its own in return. A wider allow
+// list is none, and a deny list makes up for no login. Routes for different methods are not
+// compared. There is one Bypass for each pair of routes, and one for all hosts that repeat the
+// same paths.
 func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
-	b := &bypasses{explorer: newExplorer(opts, s), site: s, flows: make(map[ingress.Target][]*flow)}
+	b := &bypasses{prover: newProver(opts), flows: make(map[ingress.Target][]*flow), guarded: make(map[hostOf][]*site.Route)}
 	b.settled, b.doubted = make(map[[2]*site.Route]bool), make(map[[2]*site.Route]bool)
-	b.assume(assumeLiteral)
-	for r := range s.Routes() {
-		if isGuarded(r) {
-			for _, to := range b.destinations(r) {
-				if to.backend >= 0 { // routes may well share a mirror or an error page
-					b.flows[to.target] = nil
-				}
+	sites := append([]*site.Site{s}, b.opts.Beside...)
+	for _, s := range sites {
+		for r := range s.Routes() {
+			if isGuarded(r) {
+				b.addGuarded(s, r)
 			}
 		}
 	}
 	concerns := func(c candidate) bool {
 		return slices.ContainsFunc(b.destinations(c.Route), func(to destination) bool { _, ok := b.flows[to.target]; return ok })
 	}
-	seen := make(map[flowKey]bool)
-	for _, h := range b.hosts() {
-		if len(b.flows) > 0 && slices.ContainsFunc(b.candidates(h), concerns) {
-			b.explore(h, func(c *cell) { b.collect(c, seen) })
+	for _, s := range sites {
+		x, seen := b.explorer(s), make(map[flowKey]bool)
+		for _, h := range x.hosts() {
+			if len(b.flows) > 0 && slices.ContainsFunc(x.candidates(h), concerns) {
+				x.explore(h, func(c *cell) {
+					b.collect(s, c, seen)
+					b.findOutranked(s, c)
+				})
+			}
 		}
 	}
+	b.assume(assumeLiteral)
 	byName := func(x, y ingress.Target) int { return cmp.Compare(x.Namespace+"/"+x.Name, y.Namespace+"/"+y.Name) }
 	for _, target := range slices.SortedFunc(maps.Keys(b.flows), byName) {
 		if flows := b.flows[target]; !b.within(len(flows), func() { b.cross(flows) }) {
@@ -69,16 +80,38 @@ func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 }
 
 type bypasses struct {
-	*explorer
-	site             *site.Site
+	*prover
+	guarded          map[hostOf][]*site.Route
 	flows            map[ingress.Target][]*flow // to each backend that has a guarded route
 	settled, doubted map[[2]*site.Route]bool    // the pairs that are in found, and in gaps
 	found            []Bypass
 }
 
+// A hostOf is the host of a pattern in one Site.
+type hostOf struct {
+	site *site.Site
+	name string
+}
+
+func (b *bypasses) addGuarded(s *site.Site, r *site.Route) {
+	for _, to := range b.destinations(r) {
+		if to.backend >= 0 { // routes may well share a mirror or an error page
+			b.flows[to.target] = nil
+		}
+	}
+	if host := (hostOf{s, r.Entry.Pattern.Canonical().Host}); !isConditional(r.Entry) && r.Entry.When.Scheme == "" && r.Entry.Response == nil {
+		b.guarded[host] = append(b.guarded[host], r)
+	}
+}
+
+func isConditional(e *ingress.Entry) bool {
+	return len(e.When.Methods)+len(e.When.Headers)+len(e.When.Cookies)+len(e.When.Query) > 0
+}
+
 // A flow is the requests of a cell on their way to one backend.
 type flow struct {
 	flowKey
+	site    *site.Site
 	route   *site.Route
 	request Request
 	sent    []regular.Machine   // from the paths of the cell to those that the backend gets, once needed
@@ -131,7 +164,7 @@ func (p *prover) destinations(r *site.Route) (list []destination) {
 	return list
 }
 
-func (b *bypasses) collect(c *cell, seen map[flowKey]bool) {
+func (b *bypasses) collect(s *site.Site, c *cell, seen map[flowKey]bool) {
 	r := c.winners[0]
 	if r == nil || r.Entry.Redirect != nil && r.Entry.Redirect.Pattern == "" {
 		return
@@ -139,7 +172,7 @@ func (b *bypasses) collect(c *cell, seen map[flowKey]bool) {
 	for _, to := range b.destinations(r) {
 		key := flowKey{to, c.request().Method, chainTo(r, to.backend).String(), fmt.Sprint(r.Entry.Policies, r.Entry.Response, r.Entry.Redirect), c.paths}
 		if _, ok := b.flows[to.target]; ok && !seen[key] {
-			seen[key], b.flows[to.target] = true, append(b.flows[to.target], &flow{flowKey: key, route: r, request: c.request()})
+			seen[key], b.flows[to.target] = true, append(b.flows[to.target], &flow{flowKey: key, site: s, route: r, request: c.request()})
 		}
 	}
 }
@@ -155,16 +188,11 @@ func (b *bypasses) cross(flows []*flow) {
 				return
 			}
 			routes, sameMethod := [2]*site.Route{guarded.route, open.route}, guarded.method == open.method || guarded.method == "" || open.method == ""
-			if sameMethod && !b.settled[routes] && isWeaker(open, guarded.route.Entry) {
-				b.settled[routes] = b.meet(guarded, open)
+			if sameMethod && !b.settled[routes] && open.serves && isWeaker(open.route.Entry, guarded.route.Entry) {
+				b.settled[routes] = b.meet(guarded, open) || b.meetBelow(guarded, open)
 			}
 		}
 	}
-}
-
-func isWeaker(open *flow, guarded *ingress.Entry) bool {
-	e := open.route.Entry
-	return open.serves && guarded.Policies.Covers(e.Policies) && (guarded.Response.Refuses() || !e.Policies.Covers(guarded.Policies))
 }
 
 // meet looks for a path that two flows have in common, and reports whether it has found one.
@@ -264,7 +292,7 @@ func (b *bypasses) confirmSwap(guarded, open *flow, path string) bool {
 // pathSent returns the path that the backend of a flow gets or would get for r, or "".
 func (b *bypasses) pathSent(f *flow, r Request) string {
 	var d site.Decision
-	b.site.Decide(&d, r.ForSite(), nil)
+	f.site.Decide(&d, r.ForSite(), nil)
 	switch sent := d.Forward(f.backend, nil); {
 	case d.Route != f.route, errors.Is(sent.Err, rewrite.ErrRefused):
 		return ""

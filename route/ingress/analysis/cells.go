@@ -52,8 +52,8 @@ type candidate struct {
 	expr  string
 }
 
-func newExplorer(opts *Options, sites ...*site.Site) *explorer {
-	x := &explorer{prover: newProver(opts), method: methods(sites), byHost: map[string][]candidate{"": nil}}
+func (p *prover) explorer(sites ...*site.Site) *explorer {
+	x := &explorer{prover: p, method: methods(sites), byHost: map[string][]candidate{"": nil}}
 	x.listeners = []site.Listener{{Scheme: "http", Port: 80}, {Scheme: "https", Port: 443}}
 	var inputs []rewrite.Input
 	for _, s := range sites {

@@ -19,7 +19,7 @@ import (
 // It finds one Difference for each pair of routes and each What. For ordinary
 // configurations, the time is proportional to the number of routes.
 func Compare(a, b *site.Site, opts *Options) Report[Difference] {
-	c := &comparison{explorer: newExplorer(opts, a, b), replayer: newReplayer(a, b, opts), pairs: make(map[[2]*site.Route]*pair)}
+	c := &comparison{explorer: newProver(opts).explorer(a, b), replayer: newReplayer(a, b, opts), pairs: make(map[[2]*site.Route]*pair)}
 	if c.layouts[0].Protected || c.layouts[1].Protected {
 		c.assume(assumeSpelling)
 	}
@@ -67,9 +67,9 @@ func (c *comparison) visit(at *cell) {
 	if at.winners == [2]*site.Route{} {
 		return
 	}
-	t := trial{prover: c.prover, cell: at}
+	t := trial{explorer: c.explorer, cell: at}
 	if t.run(c.profiles(at.winners)); t.unproved != "" && t.hasPatterns {
-		t = trial{prover: c.prover, cell: at, thorough: true}
+		t = trial{explorer: c.explorer, cell: at, thorough: true}
 		t.run(c.profiles(at.winners))
 	}
 	p, r := c.pair(at.winners), at.request()
@@ -108,7 +108,7 @@ func (c *comparison) trySpellings(r Request, routes [2]*site.Route) {
 // A trial tries to prove that the winners of a cell treat all its requests alike. It makes
 // their outcomes as a replay does, but with the class of each rewrite in place of a URL.
 type trial struct {
-	*prover
+	*explorer
 	*cell
 	hasPatterns bool
 	thorough    bool        // look into the patterns of redirects even if they are the same
@@ -126,7 +126,7 @@ func (t *trial) run(profiles *[2]profile) {
 	for side := range profiles {
 		p := &profiles[side]
 		if redirects[side] = new(ingress.Redirect); p.Route != nil && p.Entry.Redirect != nil {
-			r := p.Entry.Redirect
+			r := t.withoutPattern(p.Entry.Redirect)
 			redirects[side], redirected[side] = r, p.answer(redirectStatus(r, t.cell), scheme, aspect{"location", t.location(r)})
 			if r.Pattern == "" {
 				served[side] = redirected[side]

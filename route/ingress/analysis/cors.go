@@ -54,7 +54,10 @@ func permissions(ops []ingress.HeaderOp, r ingress.CORSRequest) string {
 		if value == "*" && !credentials {
 			value = requested
 		}
-		return slices.Compact(slices.Sorted(strings.FieldsSeq(strings.ReplaceAll(strings.ToLower(value), ",", " "))))
+		if name != "Allow-Methods" { // browsers compare methods in their letter case
+			value = strings.ToLower(value)
+		}
+		return slices.Compact(slices.Sorted(strings.FieldsSeq(strings.ReplaceAll(value, ",", " "))))
 	}
 	if !r.IsPreflight() {
 		return fmt.Sprint("credentials ", credentials, ", exposed headers ", list("Expose-Headers", "*"))

@@ -20,7 +20,8 @@
 // A proof is about the Sites, and not about another controller's reading of the same
 // manifests. [Report.Assumptions] lists the requests that it leaves out. Errors are compared
 // by their status, and Secrets by their names. The certificates of hosts are not part of a
-// Site, so they are not compared.
+// Site, so they are not compared. The command "readdress diff" also compares the input that
+// no Site shows.
 //
 // The verdict is Undecided for routes with BeforeLocation rules, for conditions on text
 // that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. Unless

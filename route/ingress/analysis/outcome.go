@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -110,6 +111,7 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 			p.answers = append(p.answers, aspect{s.Name, s.Text})
 		}
 	}
+	order := policyOrder(e.Policies, settings[0])
 	for i := range e.Backends {
 		b := &e.Backends[i]
 		var list []aspect
@@ -119,6 +121,7 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 			}
 		}
 		slices.SortFunc(list, compareAspects)
+		list = append(list, aspect{ingress.SettingPolicy, order})
 		p.backends = append(p.backends, append([]aspect{
 			{ingress.SettingResponseHeaders, headerEffect(slices.Concat(response, kept(settings[i+1], ingress.SettingResponseHeaders, b.ResponseHeaders)))},
 			{ingress.SettingRequestHeaders, headerEffect(slices.Concat(request, kept(settings[i+1], ingress.SettingRequestHeaders, b.RequestHeaders)))},
@@ -129,6 +132,35 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 		}
 	}
 	return p
+}
+
+// policyOrder describes the order of the policies that are among settings and have an effect.
+// It decides which refusal a client gets, and which requests a limit counts. Neighbours that only
+// look at the request, and refuse with the same status, can change places.
+func policyOrder(policies policy.List, settings []ingress.Setting) string {
+	var steps [][]string
+	last := 0
+	for _, p := range policies {
+		text, status := p.String(), 0
+		if !slices.ContainsFunc(settings, func(s ingress.Setting) bool { return s.Name == ingress.SettingPolicy && s.Text == text }) {
+			continue
+		}
+		if a, ok := p.Spec.(*policy.Access); ok && a.Basic == nil && a.External == nil {
+			status = cmp.Or(a.Status, 403)
+		}
+		if status == 0 || status != last {
+			steps = append(steps, nil)
+		}
+		steps[len(steps)-1], last = append(steps[len(steps)-1], text), status
+	}
+	texts := make([]string, len(steps))
+	for i, step := range steps {
+		texts[i] = strings.Join(slices.Compact(slices.Sorted(slices.Values(step))), " and ")
+	}
+	if texts = slices.Compact(texts); len(texts) < 2 {
+		return ""
+	}
+	return strings.Join(texts, ", then ")
 }
 
 // renamesPort reports whether e has another name for the port of s. The numbers were then

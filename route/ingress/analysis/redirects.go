@@ -9,7 +9,10 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/urlparts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -23,6 +26,72 @@ func redirectStatus(r *ingress.Redirect, c *cell) int {
 		return other
 	}
 	return status
+}
+
+// withoutPattern returns a redirect by Rules or to a Location that does what r does in the cell.
+// That exists if r only replaces whole parts of the URL, as the output of a conversion does, and
+// changes every URL. Otherwise it returns r.
+func (t *trial) withoutPattern(r *ingress.Redirect) *ingress.Redirect {
+	if r.Pattern != urlparts.Pattern {
+		return r
+	}
+	plain := remember(t.prover, plainKey{r}, func() *ingress.Redirect {
+		plain := &ingress.Redirect{Status: r.Status, StatusOther: r.StatusOther, OnlyGET: r.OnlyGET}
+		target, _, _ := strings.Cut(r.Template, "#")
+		if to, err := rewrite.Parse(target); err == nil && to.Scheme != "" && !strings.Contains(r.Template, "$") {
+			plain.Location = r.Template
+		} else if parts, ok := urlparts.Parse(r.Template); ok {
+			plain.Rules = replacing(parts)
+		} else {
+			return nil
+		}
+		return plain
+	})
+	if plain == nil || t.mayKeep(r.Template) {
+		return r
+	}
+	return plain
+}
+
+type plainKey struct{ *ingress.Redirect }
+
+// replacing returns rules that make the same URLs as p, apart from a default port and an empty query.
+func replacing(p urlparts.Parts) (rules []rewrite.Rule) {
+	add := func(part, own string, a rewrite.Action) {
+		if part != own {
+			rules = append(rules, rewrite.Rule{Action: a})
+		}
+	}
+	add(p.Scheme, urlparts.Own.Scheme, rewrite.SetScheme(p.Scheme))
+	add(p.Host, urlparts.Own.Host, rewrite.SetHostname(p.Host))
+	add(p.Port, urlparts.Own.Port, rewrite.SetPort(strings.TrimPrefix(p.Port, ":")))
+	add(p.Path, urlparts.Own.Path, rewrite.SetPath(p.Path))
+	add(p.Query, urlparts.Own.Query, rewrite.DropQuery())
+	return rules
+}
+
+// mayKeep reports whether a template for [urlparts.Pattern] may leave a URL of the cell as it is,
+// and adds that URL to the suspects.
+func (t *trial) mayKeep(template string) bool {
+	r := t.request()
+	own := urlparts.Own
+	to, err := rewrite.Parse(strings.NewReplacer(own.Scheme, r.URL.Scheme, own.Host, t.host.example, own.Port, "", own.Path, r.URL.Path, own.Query, "").Replace(template))
+	if err != nil {
+		return !strings.Contains(template, "#")
+	}
+	name, _ := hostname.Split(strings.ToLower(to.Host))
+	name = strings.TrimSuffix(name, ".")
+	_, isNamed := t.byHost[name]
+	inCell := name == t.host.example || t.host.pattern != t.host.example && !isNamed && strings.HasSuffix(name, strings.TrimPrefix(t.host.pattern, "*"))
+	if to.Scheme != r.URL.Scheme || !inCell || to.Path == "" {
+		return false
+	}
+	if len(t.paths.Texts().Then(t.texts(domain{with: "^" + regex.QuotePath(normal(to.Path)) + "$"}), &t.budget)) == 0 {
+		return false
+	}
+	r.URL = to
+	t.suspects = append(t.suspects, r)
+	return true
 }
 
 // location returns the same text for redirects that lead to the same places.

@@ -32,6 +32,9 @@ type Options struct {
 	// SamePods maps a Service to another that selects the same pods. [Bypasses] takes the two
 	// for one backend.
 	SamePods map[ingress.Target]ingress.Target
+	// Beside are the Sites of other addresses, such as another ingress class. [Bypasses] looks at
+	// their routes too, because they can lead to the same backends.
+	Beside []*site.Site
 }
 
 // A Verdict is the answer to a question about all requests.
@@ -125,7 +128,7 @@ const (
 	assumeOrdinary = "requests have a host and a path, and are within the length limits"
 	assumePorts    = "they arrive on port 80, 443 or that of a listener"
 	assumeHostPort = "their Host header names no port but the one on which they arrive"
-	assumeSpelling = "they do not disguise a guarded or closed path, as //admin does, which each side refuses by its own rules"
+	assumeSpelling = "they do not disguise a guarded or closed path, as //admin and /admin%2Fx do, which the proxy has to refuse"
 	assumeCookies  = "cookies are sent as browsers write them, and no name twice"
 	assumeBrowser  = "cross-origin requests come from browsers"
 	assumeOptions  = "OPTIONS requests to routes with CORS are preflights, since only one side answers the others"

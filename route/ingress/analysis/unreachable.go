@@ -23,7 +23,7 @@ type DeadRoute struct {
 // it also finds a route that only several others cover together, whose conditions contradict
 // each other, or that another part of s hides. Routes with invalid patterns are left out.
 func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
-	x, reached := newExplorer(opts, s), make(map[*site.Route]bool)
+	x, reached := newProver(opts).explorer(s), make(map[*site.Route]bool)
 	if x.gaps != nil {
 		return newReport[DeadRoute](x.prover, nil)
 	}

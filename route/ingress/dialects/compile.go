@@ -181,7 +181,9 @@ func (l *loader) dispatch() *ingress.Result {
 // the paths around it. It also applies the options about backends.
 func (l *loader) finish(entries, outside []ingress.Entry, c *ingress.Cluster) ingress.Translation {
 	t := ingress.Translation{Entries: entries, Outside: outside}
-	t.Protect(l.around(entries), c)
+	if !l.opts.unprotected {
+		t.Protect(l.around(entries), c)
+	}
 	for i := range t.Entries {
 		e := &t.Entries[i]
 		if l.opts.Edit != nil {

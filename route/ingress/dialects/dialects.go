@@ -9,6 +9,7 @@ package dialects
 import (
 	"cmp"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/bfe"
@@ -80,7 +81,11 @@ type Options struct {
 	DropIn         bool
 	DefaultBackend ingress.Service
 	OnNginxHost    func(nginx.Host)
+
+	unprotected bool
 }
+
+func init() { inspect.Unprotect = func(o any) { o.(*Options).unprotected = true } }
 
 // All returns the rewriters of all Ingress dialects, for [ingress.NewDispatcher].
 func All(opts *Options) []ingress.Registration {

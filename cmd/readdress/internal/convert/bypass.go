@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -28,7 +29,6 @@ type repair struct {
 // writeSafely sets c.output, and repairs it until it has no bypass.
 func (c *conversion) writeSafely() (err error) {
 	c.guards, c.repairs = guardsOf(c.sites), make(map[*engine.Site]repair)
-	var overtaken [][2]*engine.Site
 	for again := true; again; {
 		entries, extras := c.entries()
 		if c.output, err = write(c.form, entries, extras, c.set, &c.opts); err != nil {
@@ -36,18 +36,15 @@ func (c *conversion) writeSafely() (err error) {
 		}
 		again = false
 		for _, implementation := range c.orders() {
-			output, err := c.served(implementation)
+			output, _, err := c.readOutput(implementation)
 			if err != nil {
 				return fmt.Errorf("checking the output: %w", err)
 			}
-			var unknown []*engine.Site
-			overtaken, unknown = c.overtakings(output)
-			if again = len(c.guards) > 0 && (c.repairBypasses(meetings(c.source, output)) || c.repairBypasses(overtaken, unknown)); again {
+			if again = c.repairBypasses(meetings(c.source, output)); again {
 				break
 			}
 		}
 	}
-	c.reportOvertakings(overtaken)
 	c.reportRepairs()
 	return nil
 }
@@ -58,7 +55,7 @@ func (c *conversion) orders() []string {
 	for s := range c.guards {
 		protected[hostOf(s)] = true
 	}
-	if len(protected) == 0 && c.opts.target().priority == nil || c.form == "bfe-data" {
+	if len(protected) == 0 || c.form == "bfe-data" {
 		return nil
 	}
 	known := c.opts.implementation()
@@ -98,7 +95,7 @@ func (c *conversion) entries() ([]ingress.Entry, []gateway.Extra) {
 		*e = *s.Entry
 		e.Policies = policiesToWrite(e)
 		r, repaired := c.repairs[s]
-		extras[i] = gateway.Extra{Ranked: repaired || c.guards[s] != nil || c.opts.Target != "", AsExpression: repaired && !r.closed}
+		extras[i] = gateway.Extra{Ranked: repaired || c.guards[s] != nil || c.opts.Target != "", AsExpression: repaired && !r.closed, Twin: r.closed || c.guards[s] != nil}
 		if r.closed {
 			e.Close(CodeBypass)
 		}
@@ -131,7 +128,7 @@ func (c *conversion) repairBypasses(pairs [][2]*engine.Site, unknown []*engine.S
 					found[s] = repair{protected: guarded}
 				}
 			}
-		case !before.closed && exposes(rival.Entry, guarded.Entry):
+		case !before.closed && (exposes(rival.Entry, guarded.Entry) || overtakesGuard(rival, guarded)):
 			found[rival] = repair{protected: guarded, closed: true}
 		}
 	}
@@ -139,7 +136,7 @@ func (c *conversion) repairBypasses(pairs [][2]*engine.Site, unknown []*engine.S
 		if c.guards[guarded] != guarded {
 			continue
 		}
-		for host := range widerHosts(hostOf(guarded)) {
+		for host := range hostname.Wider(hostOf(guarded)) {
 			for _, s := range byHost[host] {
 				if s != guarded && !c.repairs[s].closed && !found[s].closed && exposes(s.Entry, guarded.Entry) {
 					found[s] = repair{protected: guarded, closed: true, undecided: true}
@@ -149,6 +146,12 @@ func (c *conversion) repairBypasses(pairs [][2]*engine.Site, unknown []*engine.S
 	}
 	maps.Copy(c.repairs, found)
 	return len(found) > 0
+}
+
+// overtakesGuard reports whether a route of a wider host lacks a guard of a narrower one. Even
+// with another Service, it would serve clients that the guard refuses, and get their credentials.
+func overtakesGuard(rival, guarded *engine.Site) bool {
+	return hostname.IsWider(hostOf(rival), hostOf(guarded)) && guarded.Entry.Policies.Guarded() && rival.Entry.WeakerThan(guarded.Entry)
 }
 
 // standsFor reports whether s is origin, or the closed copy that keeps its path from a wider host.

@@ -63,6 +63,7 @@ func (c conversion) byClass(source *engine.Config) (parts []*conversion) {
 // only returns a copy of c for one class, or with "" for the objects that are not Ingresses.
 // An Ingress that no dialect reads stays, because it may guard a path.
 func (c conversion) only(classes map[ingress.Source]string, class string) *conversion {
+	c.class = class
 	c.opts.excludes = func(object ingress.Source) bool { return classes[object] != class }
 	c.read.Select = func(o *dialects.Objects) {
 		o.Ingresses = slices.DeleteFunc(slices.Clone(o.Ingresses), func(in *ingress.Ingress) bool { return cmp.Or(classes[in.Source()], class) != class })

@@ -4,38 +4,71 @@ package convert
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// served reads the output as the implementation with the given class name orders its rules.
-func (c *conversion) served(implementation string) (*engine.Config, error) {
-	read := c.readBack()
-	read.Edit = func(e *ingress.Entry) {
-		// This also undoes the priority that only readdress gives to guarded rules. A listener
-		// gives its hostname to wider routes, which still come after those that name it.
-		if at := placeOf(e.Source); c.rules[at] != nil {
-			rank, _ := matchOf(c.rules[at]).Rank(implementation)
-			e.Pattern.Priority = len(strings.TrimPrefix(hostOf(c.sites[c.origins[at]]), "*"))<<16 + rank
-		}
+// served reads HTTPRoutes as the implementation with the given class name orders their rules.
+// It also returns them with the API's order of hosts.
+func served(set *manifests.Set, read *engine.Options, implementation string) (own, usual *engine.Config, err error) {
+	read.Edit = hostsFirst(set, implementation)
+	if usual, err = engine.Load(set, read); err != nil {
+		return nil, nil, err
 	}
-	return load(c.form, c.data, read)
+	t := targets[Target(implementation)]
+	return t.inOneOrder(usual), usual, nil
+}
+
+// readOutput is like [served] for the output.
+func (c *conversion) readOutput(implementation string) (own, usual *engine.Config, err error) {
+	if c.form != "httproute" {
+		own, err = load(c.form, c.data, c.readBack())
+		return own, own, err
+	}
+	set, err := parse(c.data)
+	if err != nil {
+		return nil, nil, err
+	}
+	return served(set, c.readBack(), implementation)
 }
 
 // compare sets c.diff.
 func (c *conversion) compare(reference *engine.Config) error {
-	output, err := c.served(c.opts.implementation())
+	output, usual, err := c.readOutput(c.opts.implementation())
 	if err != nil {
 		return err
 	}
-	c.diff = diff.New(reference, output)
-	return c.diff.Run(diff.Sample{N: c.opts.requests, Seed: 1})
+	c.diff, c.usual = c.newDiff(reference, output), usual
+	if err := c.diff.Run(diff.Sample{N: c.opts.requests, Seed: 1}); err != nil {
+		return err
+	}
+	c.diff.CompareInput(0)
+	return nil
+}
+
+// newDiff returns a Diff that makes the allowances for a conversion.
+func (c *conversion) newDiff(reference, output *engine.Config) *diff.Diff {
+	d := diff.New(reference, output)
+	d.Converted = &diff.Conversion{
+		Writes: func(f unread.Field) bool {
+			return slices.Contains(targets[c.opts.Target].loose, f.Name) || strings.HasPrefix(f.Name, unread.Parents)
+		},
+		Excuses: func(was, now *engine.Site) bool {
+			if !isNotFound(was) || now != nil {
+				return false
+			}
+			c.result.remark("a path without a route gets the new proxy's 404, without CORS or other headers")
+			return true
+		},
+	}
+	return d
 }
 
 // meetings returns each pair of a route of source and one of output that share a request,
@@ -107,13 +140,28 @@ func load(form string, data []byte, read *engine.Options) (*engine.Config, error
 	if form == "bfe-data" {
 		return engine.LoadRewrites(data), nil
 	}
-	set := new(manifests.Set)
-	if len(data) > 0 {
-		if err := set.Read("output", bytes.NewReader(data)); err != nil {
-			return nil, err
-		}
+	set, err := parse(data)
+	if err != nil {
+		return nil, err
 	}
 	return engine.Load(set, read)
+}
+
+func parse(data []byte) (*manifests.Set, error) {
+	set := new(manifests.Set)
+	if len(data) == 0 {
+		return set, nil
+	}
+	return set, set.Read("output", bytes.NewReader(data))
+}
+
+// Assumptions say which requests a proof is about.
+func (r *Result) Assumptions() []string {
+	var parts diff.Parts
+	for _, c := range r.parts {
+		parts = append(parts, c.diff)
+	}
+	return parts.Total().Assumptions
 }
 
 // Requests returns how many requests were compared.

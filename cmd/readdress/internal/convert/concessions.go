@@ -39,7 +39,7 @@ func (c *conversion) concede(e *ingress.Entry) {
 	if t, ok := targets[c.opts.Target]; ok {
 		own = t.concessions
 	}
-	for _, x := range slices.Concat(gatewayConcessions, own) {
+	for _, x := range slices.Concat(own, gatewayConcessions) {
 		switch {
 		case !x.apply(e):
 		case x.remark != "":
@@ -68,9 +68,10 @@ func redirectPreflights(e *ingress.Entry) bool {
 	return e.Redirect != nil
 }
 
-// useListenerPort applies the Gateway API's rule to a redirect that names no port.
+// useListenerPort applies the Gateway API's rule to a redirect that names no port,
+// unless a target has taken it for a Middleware.
 func useListenerPort(e *ingress.Entry) bool {
-	if e.Redirect == nil || len(e.Redirect.Rules) == 0 || e.Redirect.ListenerPort {
+	if e.Redirect == nil || len(e.Redirect.Rules) == 0 || e.Redirect.ListenerPort || e.Redirect.OnlyGET {
 		return false
 	}
 	var rules []rewrite.Rule

@@ -58,7 +58,6 @@ type output struct {
 	data     []byte
 	problems []ingress.Problem // what could not be said in it
 	routes   []*gateway.HTTPRoute
-	schemes  map[*gateway.HTTPRoute]string // of the routes that do not get both
 
 	// The keys of these are the results of placeOf.
 	origins map[ingress.Source]int // the index of the entry

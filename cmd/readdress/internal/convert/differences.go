@@ -41,10 +41,6 @@ func (c *conversion) nameDifferences() {
 	}
 	seen, byHost := make(map[key]bool), sitesByHost(c.diff.A.Sites)
 	for _, g := range c.diff.Groups() {
-		if isNotFound(g.A) && g.B == nil {
-			c.result.remark("a path without a route gets the new proxy's 404, without CORS or other headers")
-			continue
-		}
 		site := cmp.Or(g.A, c.originOf(g.B))
 		if site == nil { // one side refuses the request while routing it
 			u, _ := g.Request.Parse() // it was compared, so it parses
@@ -56,7 +52,9 @@ func (c *conversion) nameDifferences() {
 		}
 		seen[k] = true
 		d := example(c.diff, g)
-		d.Site = site
+		if d.Site = site; g.A != nil && c.isOvertaken(&g.Request, g.B) {
+			c.reportOvertaking(g.A, g.B)
+		}
 		c.result.Differences = append(c.result.Differences, d)
 		if !failed[site.Entry.Source] { // an error has said that it is left out
 			c.warn(CodeDiffers, k.path, "%v", d)

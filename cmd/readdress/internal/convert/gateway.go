@@ -11,7 +11,9 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -56,8 +58,12 @@ func (b *builder) build(routes []*gateway.HTTPRoute, entries []ingress.Entry, se
 		b.routed[routeHost(r)] = true
 	}
 	b.addGateway()
-	for _, c := range b.choose(diff.Certificates(set), routes) {
+	hasSecrets := slices.ContainsFunc(set.OfKind("", "Secret"), isCertificate)
+	for _, c := range b.choose(diff.Certificates(dialects.ObjectsOf(set, nil)), routes) {
 		b.addListener(c)
+		if secret := (ingress.ObjectRef{Kind: "Secret", Namespace: c.Namespace, Name: c.Name}); hasSecrets && c.Of.Kind != "" && set.Find(secret) == nil {
+			b.warn(c.Of, "Secret %v is not among the certificates of the source, and a listener without one serves nothing: have it issued before you switch", c)
+		}
 	}
 	for _, r := range routes {
 		b.attach(r)
@@ -70,6 +76,11 @@ func (b *builder) build(routes []*gateway.HTTPRoute, entries []ingress.Entry, se
 		objects = append(objects, g)
 	}
 	return append(objects, b.referenceGrants()...), nil
+}
+
+func isCertificate(o *manifests.Object) bool {
+	var secret struct{ Type string }
+	return o.Decode(&secret) == nil && secret.Type == "kubernetes.io/tls"
 }
 
 func (b *builder) warn(at ingress.Source, format string, args ...any) {
@@ -89,7 +100,7 @@ func (b *builder) choose(all []diff.Certificate, routes []*gateway.HTTPRoute) []
 	}
 	routed, covering := b.routed, make(map[string]bool)
 	for _, r := range routes {
-		for host := range widerHosts(routeHost(r)) {
+		for host := range hostname.Wider(routeHost(r)) {
 			covering[host] = true
 		}
 	}
@@ -105,7 +116,7 @@ func (b *builder) choose(all []diff.Certificate, routes []*gateway.HTTPRoute) []
 		case taken:
 		case routed[c.Host] && !isWildcard(c.Host):
 			own, chosen[c.Host] = append(own, c), c.String()
-		case covering[c.Host] || slices.ContainsFunc(slices.Collect(widerHosts(c.Host)), func(host string) bool { return routed[host] }):
+		case covering[c.Host] || slices.ContainsFunc(slices.Collect(hostname.Wider(c.Host)), func(host string) bool { return routed[host] }):
 			shared, chosen[c.Host] = append(shared, c), c.String()
 		}
 	}
@@ -123,12 +134,11 @@ func (b *builder) addGateway() {
 func (b *builder) addListener(c diff.Certificate) {
 	if len(b.gateways[len(b.gateways)-1].Listeners) == maxListeners {
 		b.addGateway()
+		b.warn(c.Of, "a Gateway has at most %d listeners, so host %q and those after it are on Gateway %s: point the DNS records of its listeners there",
+			maxListeners, c.Host, b.gateways[len(b.gateways)-1].Name)
 	}
 	last := len(b.gateways) - 1
 	g := b.gateways[last]
-	if last > 0 {
-		b.warn(c.Of, "a Gateway has at most %d listeners, so host %q is on Gateway %s: point its DNS record there", maxListeners, c.Host, g.Name)
-	}
 	ref := gateway.SecretRef{Name: c.Name}
 	if c.Namespace != g.Namespace {
 		ref.Namespace = c.Namespace
@@ -147,7 +157,7 @@ func (b *builder) addListener(c diff.Certificate) {
 
 // listenerFor returns the https listener that gets the requests for a host.
 func (b *builder) listenerFor(host string) (l listener, ok bool) {
-	for wider := range widerHosts(host) {
+	for wider := range hostname.Wider(host) {
 		if l, ok = b.https[wider]; ok {
 			break
 		}
@@ -247,7 +257,7 @@ func (b *builder) referenceGrants() (objects []any) {
 
 // lostCertificates notes each certificate for an output that has no place for it.
 func lostCertificates(set *manifests.Set, remedy string) (problems []ingress.Problem) {
-	for _, c := range diff.Certificates(set) {
+	for _, c := range diff.Certificates(dialects.ObjectsOf(set, nil)) {
 		problems = append(problems, ingress.Problem{
 			Severity: ingress.Note, Code: CodeListener, Source: c.Of, Detail: fmt.Sprintf("certificate %.128q is not in the output: %s", c, remedy),
 		})

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"iter"
 	"regexp"
 	"strings"
 
@@ -122,11 +121,7 @@ func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, s
 		w.Sections = map[string]string{"http": "http", "https": "https"}
 	}
 	routes, problems := gateway.Write(entries, w)
-	out.schemes = make(map[*gateway.HTTPRoute]string)
 	for _, r := range routes {
-		for _, p := range r.Parents {
-			out.schemes[r] = p.SectionName
-		}
 		if protected[routeHost(r)] {
 			matchLineBreaks(r)
 		}
@@ -162,17 +157,6 @@ func matchLineBreaks(r *gateway.HTTPRoute) {
 	for i := range r.Rules {
 		if p := &matchOf(&r.Rules[i]).Path; p.Type == "RegularExpression" && !strings.HasPrefix(p.Value, "^(?s)") {
 			p.Value = "^(?s)" + strings.TrimPrefix(p.Value, "^")
-		}
-	}
-}
-
-// widerHosts yields host, the wildcards that match it, and "" for all hosts.
-func widerHosts(host string) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		for h := host; yield(h) && h != ""; {
-			if _, h, _ = strings.Cut(strings.TrimPrefix(h, "*."), "."); h != "" {
-				h = "*." + h
-			}
 		}
 	}
 }

@@ -1,103 +1,106 @@
 package convert
 
-// Implementations that put the rules of all hosts in one order, although the API ranks
-// hosts first.
+// Reading HTTPRoutes in the order in which an implementation tries their rules.
 
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/analysis"
-	"github.com/readdress/readdress/route/ingress/site"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // target returns the row of the implementation that will serve the output, or the zero row.
 func (o *Options) target() target { return targets[Target(o.implementation())] }
 
-// overtakings is like meetings for the order of the target, if it has one of its own. It
-// leaves out the pairs that output has too.
-func (c *conversion) overtakings(output *engine.Config) (pairs [][2]*engine.Site, unknown []*engine.Site) {
-	if c.form != "httproute" || c.opts.target().priority == nil {
-		return nil, nil
+// routesOf indexes the HTTPRoutes of a set.
+func routesOf(set *manifests.Set) map[ingress.Source]*gateway.HTTPRoute {
+	routes := make(map[ingress.Source]*gateway.HTTPRoute)
+	for _, r := range set.HTTPRoutes() {
+		routes[engine.RouteSource(r)] = r
 	}
-	written := make(map[ingress.Source]*engine.Site)
-	for _, s := range output.Sites {
-		if at := placeOf(s.Entry.Source); written[at] == nil || s.Entry.Closed != ingress.CodeBypass { // a copy of a rule
-			written[at] = s
-		}
-	}
-	ordered, opts := c.inOneOrder(written), &analysis.Options{Port: -1, URLsOnly: true}
-	if ordered == nil {
-		return nil, nil
-	}
-	report, replay := analysis.Compare(c.source.Served(), ordered, opts), analysis.Replayer(c.source.Served(), ordered, opts)
-	for _, r := range report.Examples {
-		routes := replay(r).Routes
-		if routes[0] == nil || routes[1] == nil {
-			continue
-		}
-		was, now := c.source.SiteOf(routes[0]), written[placeOf(routes[1].Entry.Source)]
-		usual, _ := output.Run(new(engine.RequestOf(r))) // its URL is valid
-		if origin := c.originOf(now); origin != was && origin != c.originOf(usual.Site) && !isNotFound(was) {
-			pairs = append(pairs, [2]*engine.Site{was, now})
-		}
-	}
-	return pairs, unexplored(c.source, report.Gaps)
+	return routes
 }
 
-// inOneOrder returns a Site that matches as the target does, or nil if no two HTTPRoutes
-// compete. Each host also gets the rules of the wider ones. The target breaks ties at
-// random, so here they go to the wider host, and then to the open rule.
-func (c *conversion) inOneOrder(written map[ingress.Source]*engine.Site) *site.Site {
-	byHost, priority := make(map[string][]ingress.Entry), c.opts.target().priority
-	for _, r := range c.routes {
-		for i := range r.Rules {
-			s := written[ingress.Source{Kind: "HTTPRoute", Namespace: r.Namespace, Name: r.Name, Rule: i}]
-			if s == nil {
-				continue
-			}
-			e := ingress.Entry{Source: s.Entry.Source, Pattern: s.Entry.Pattern, When: s.Entry.When}
-			e.When.Scheme, e.Pattern.Priority = c.schemes[r], 4*priority(r, i)
-			if !isProtected(s.Entry) {
-				e.Pattern.Priority++
-			}
-			byHost[routeHost(r)] = append(byHost[routeHost(r)], e)
+// rankOf returns the score that an implementation gives to the match of an entry of r.
+func rankOf(r *gateway.HTTPRoute, s ingress.Source, implementation string) int {
+	m := new(gateway.Match)
+	if s.Rule >= 0 && len(r.Rules[s.Rule].Matches) > 0 {
+		m = &r.Rules[s.Rule].Matches[s.Path]
+	}
+	rank, _ := m.Rank(implementation)
+	return rank
+}
+
+// hostsFirst returns an edit that ranks the entries of HTTPRoutes by their hosts, as the API
+// does, and then as an implementation does. That also undoes the priority that only readdress
+// gives to guarded rules.
+func hostsFirst(set *manifests.Set, implementation string) func(*ingress.Entry) {
+	routes := routesOf(set)
+	return func(e *ingress.Entry) {
+		r := routes[e.Source.Object()]
+		if r == nil {
+			return
 		}
+		// A listener gives its hostname to wider routes, which still come after those that name it.
+		named := 0
+		for _, host := range r.Hostnames {
+			if host == e.Pattern.Host || hostname.IsWider(host, e.Pattern.Host) || hostname.IsWider(e.Pattern.Host, host) {
+				named = max(named, len(strings.TrimPrefix(host, "*")))
+			}
+		}
+		e.Pattern.Priority = named<<16 + rankOf(r, e.Source, implementation)
+	}
+}
+
+// inOneOrder returns c as it is served by a target that puts the rules of all hosts in one order,
+// or c itself for any other. Each host also gets the rules of the wider ones. The target breaks
+// ties at random, so here they go to the wider host, and then to the open rule.
+func (t *target) inOneOrder(c *engine.Config) *engine.Config {
+	if t.priority == nil {
+		return c
+	}
+	routes, byHost := routesOf(c.Set), make(map[string][]ingress.Entry)
+	for _, s := range c.Sites {
+		e, r := *s.Entry, routes[s.Entry.Source.Object()]
+		if r == nil || e.Closed == ingress.CodeBypass { // only readdress adds such a copy
+			continue
+		}
+		if e.Pattern.Priority = 4 * t.priority(r, &e); !isProtected(&e) {
+			e.Pattern.Priority++
+		}
+		byHost[hostOf(s)] = append(byHost[hostOf(s)], e)
 	}
 	var entries []ingress.Entry
 	for _, host := range slices.Sorted(maps.Keys(byHost)) {
-		var own []ingress.Entry
-		for wider := range widerHosts(host) {
+		for wider := range hostname.Wider(host) {
 			for _, e := range byHost[wider] {
 				if e.Pattern.Host = host; wider != host {
 					e.Pattern.Priority += 2
 				}
-				own = append(own, e)
+				entries = append(entries, e)
 			}
 		}
-		if slices.ContainsFunc(own, func(e ingress.Entry) bool { return e.Source.Object() != own[0].Source.Object() }) {
-			entries = append(entries, own...)
-		}
-	}
-	if entries == nil {
-		return nil
 	}
 	slices.SortStableFunc(entries, func(a, b ingress.Entry) int { return b.Pattern.Priority - a.Pattern.Priority })
-	s, _ := site.New(entries, &site.Options{Cluster: &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: true}}}) // the output was read without errors
-	return s
+	return c.InOneTable("HTTPRoute", entries)
 }
 
-// reportOvertakings warns about the rules that get requests of another only in the target's order.
-func (c *conversion) reportOvertakings(pairs [][2]*engine.Site) {
-	seen := make(map[ingress.Source]bool)
-	for _, pair := range pairs {
-		if at := placeOf(c.originOf(pair[1]).Entry.Source); !seen[at] {
-			seen[at] = true
-			c.warn(CodeTarget, at, "%s ranks paths before hosts and breaks ties in its own way, so this path can take requests for %.128v: name the hosts of this path, or change one of the two",
-				c.opts.target().version, route.Pattern{Host: hostOf(pair[0]), Path: pair[0].Entry.Pattern.Path, Type: pair[0].Entry.Pattern.Type})
-		}
+// isOvertaken reports whether only the target's own order gives a request to a written route.
+func (c *conversion) isOvertaken(r *engine.Request, by *engine.Site) bool {
+	if by == nil || c.opts.target().priority == nil {
+		return false
 	}
+	usual, _ := c.usual.Run(r) // it was compared, so it parses
+	return c.originOf(usual.Site) != c.originOf(by)
+}
+
+func (c *conversion) reportOvertaking(was, by *engine.Site) {
+	c.warn(CodeTarget, placeOf(c.originOf(by).Entry.Source), "%s ranks paths before hosts and breaks ties in its own way, so this path can take requests for %.128v: name the hosts of this path, or change one of the two",
+		c.opts.target().version, route.Pattern{Host: hostOf(was), Path: was.Entry.Pattern.Path, Type: was.Entry.Pattern.Type})
 }

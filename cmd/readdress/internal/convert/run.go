@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -28,16 +29,16 @@ type Result struct {
 	Remarks []string
 	// Features are those beyond the core of the Gateway API that the output needs.
 	Features []string
-	// Assumptions say which requests a proof is about.
-	Assumptions []string
 
-	parts []*conversion
+	source *engine.Config
+	parts  []*conversion
 }
 
 // A conversion writes and checks the routes of one Gateway, or all routes.
 type conversion struct {
 	result *Result
 	form   string
+	class  string // of its Ingresses, if each class has a part
 	set    *manifests.Set
 	read   engine.Options
 	opts   Options
@@ -48,26 +49,34 @@ type conversion struct {
 	repairs map[*engine.Site]repair
 	notices []ingress.Problem // all but those of the writer
 	*output
-	diff *diff.Diff // of the source, as it is verified, and the output
+	diff  *diff.Diff     // of the source, as it is verified, and the output
+	usual *engine.Config // the output with the API's order of hosts
 }
 
 // Run converts source, which was loaded with read, to a form. The writers report
 // the differences that they foresee. To find the rest, Run reads the output back
 // and compares it with the source.
 func Run(form string, source *engine.Config, read *engine.Options, opts *Options) (*Result, error) {
-	r := new(Result)
-	whole := conversion{result: r, form: form, set: source.Set, read: *read, opts: *opts}
-	whole.read.Enforce = read.Enforce || opts.Target != ""
-	whole.read.AlwaysHTTPS = true // no manifest has asked for routes that are limited to http
-	r.parts = whole.byClass(source)
+	r := newResult(form, source, read, opts)
 	for _, c := range r.parts {
 		if err := c.run(); err != nil {
 			return nil, err
 		}
 		r.Output = appendDocuments(r.Output, c.data)
 	}
-	r.Findings, r.Remarks, r.Features = lint.Sorted(r.Findings), distinct(r.Remarks), distinct(r.Features)
+	r.Findings, r.Features = lint.Sorted(r.Findings), distinct(r.Features)
+	r.Remark()
 	return r, nil
+}
+
+// newResult divides source into its parts.
+func newResult(form string, source *engine.Config, read *engine.Options, opts *Options) *Result {
+	r := &Result{source: source}
+	whole := conversion{result: r, form: form, set: source.Set, read: *read, opts: *opts}
+	whole.read.Enforce = read.Enforce || opts.Target != ""
+	whole.read.AlwaysHTTPS = true // no manifest has asked for routes that are limited to http
+	r.parts = whole.byClass(source)
+	return r
 }
 
 func (c *conversion) run() (err error) {
@@ -80,6 +89,21 @@ func (c *conversion) run() (err error) {
 	if err := c.writeSafely(); err != nil {
 		return err
 	}
+	reference, err := c.reference()
+	if err != nil {
+		return err
+	}
+	if err := c.compare(reference); err != nil {
+		return fmt.Errorf("checking the output: %w", err)
+	}
+	c.nameDifferences()
+	c.listFeatures()
+	return c.addFindings()
+}
+
+// reference returns the source as the output is compared with it.
+func (c *conversion) reference() (*engine.Config, error) {
+	read := c.read
 	read.Compat = read.Compat || c.opts.Verify
 	read.Edit = func(e *ingress.Entry) {
 		c.concede(e)
@@ -87,22 +111,9 @@ func (c *conversion) run() (err error) {
 	}
 	reference, err := engine.Load(c.set, &read)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := c.remarkHTTPS(reference, read); err != nil {
-		return err
-	}
-	if err := c.compare(reference); err != nil {
-		return fmt.Errorf("checking the output: %w", err)
-	}
-	for _, text := range c.diff.Assumptions {
-		if r := c.result; !slices.Contains(r.Assumptions, text) {
-			r.Assumptions = append(r.Assumptions, text)
-		}
-	}
-	c.nameDifferences()
-	c.listFeatures()
-	return c.addFindings()
+	return reference, c.remarkHTTPS(reference, read)
 }
 
 // sitesToWrite leaves out the routes that only say that there is no route, unless a wider
@@ -110,7 +121,7 @@ func (c *conversion) run() (err error) {
 func sitesToWrite(c *engine.Config) []*engine.Site {
 	byHost := sitesByHost(c.Sites)
 	return slices.DeleteFunc(slices.Clone(c.Sites), func(s *engine.Site) bool {
-		return isNotFound(s) && !slices.ContainsFunc(slices.Collect(widerHosts(hostOf(s)))[1:], func(host string) bool { return byHost[host] != nil })
+		return isNotFound(s) && !slices.ContainsFunc(slices.Collect(hostname.Wider(hostOf(s)))[1:], func(host string) bool { return byHost[host] != nil })
 	})
 }
 
@@ -122,10 +133,4 @@ func isNotFound(s *engine.Site) bool {
 func (c *conversion) warn(code ingress.Code, at ingress.Source, format string, args ...any) {
 	at.Part = ""
 	c.notices = append(c.notices, ingress.Problem{Severity: ingress.Warning, Code: code, Source: at, Detail: fmt.Sprintf(format, args...)})
-}
-
-func (r *Result) remark(text string) {
-	if !slices.Contains(r.Remarks, text) {
-		r.Remarks = append(r.Remarks, text)
-	}
 }

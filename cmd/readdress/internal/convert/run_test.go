@@ -113,8 +113,8 @@ func TestMoreHostsThanListeners(t *testing.T) {
 	require.NoError(t, err)
 	assert.Empty(t, output.Problems, "all routes attach and all Secrets are granted")
 	assert.Len(t, output.Set.Gateways(), 2)
-	require.Len(t, r.Findings, 70-62)
-	assert.Contains(t, r.Findings[0].Detail, "is on Gateway edge-2")
+	require.Len(t, r.Findings, 1, "what holds for a Gateway is said once")
+	assert.Contains(t, r.Findings[0].Detail, "are on Gateway edge-2")
 }
 
 func TestNames(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
@@ -19,6 +20,50 @@ type Verdict struct {
 	Review     []string // why a person has to look at it: mostly codes of findings
 	// Unproved says why an equal object was only sampled. It is empty if there is a proof.
 	Unproved string
+}
+
+// A Grade sums up a Verdict. A higher one is worse.
+type Grade int
+
+// The grades.
+const (
+	Proved Grade = iota
+	Sampled
+	NeedsPerson
+	Different
+)
+
+func (g Grade) String() string {
+	return [...]string{"proved", "only sampled", "needs a person", "different"}[g]
+}
+
+// Grade returns the grade of v.
+func (v *Verdict) Grade() Grade {
+	switch {
+	case v.Difference != "":
+		return Different
+	case len(v.Review) > 0:
+		return NeedsPerson
+	case v.Unproved != "":
+		return Sampled
+	}
+	return Proved
+}
+
+// Reason says why v has its grade. It is empty if there is a proof.
+func (v *Verdict) Reason() string {
+	return cmp.Or(v.Difference, strings.Join(v.Review, ", "), v.Unproved)
+}
+
+// Worst returns the worst grade of the verdicts. An incomplete result needs a person at least.
+func (r *Result) Worst(verdicts []*Verdict) (worst Grade) {
+	if r.Incomplete {
+		worst = NeedsPerson
+	}
+	for _, v := range verdicts {
+		worst = max(worst, v.Grade())
+	}
+	return worst
 }
 
 // Verdicts returns a verdict on each object that has routes or faults, by name.

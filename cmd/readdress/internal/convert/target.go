@@ -26,13 +26,19 @@ type target struct {
 	version          string   // that the row was tested with
 	apiVersion, kind string   // of the objects that its ExtensionRef filters name
 	lacks            []string // names of features
-	concessions      []concession
+	// resolves reports whether it finds the object of such a filter.
+	resolves    func(namespace, name string) bool
+	concessions []concession
+	// ifGuarded and ifSecure are the remarks on an output with guards, and with certificates.
+	ifGuarded, ifSecure string
 	// writers move settings from an entry to objects, in the order in which these run.
 	// What they leave in the entry is written or reported as for any implementation.
 	writers []func(*extender, *ingress.Entry)
-	// priority, if set, is the place of a rule in one order for all hosts and listeners of
-	// a port, the highest first.
-	priority func(r *gateway.HTTPRoute, rule int) int
+	// priority, if set, is the place of an entry of r in one order for all hosts and listeners
+	// of a port, the highest first.
+	priority func(r *gateway.HTTPRoute, e *ingress.Entry) int
+	// loose are the fields that the writers set, and that are not read exactly.
+	loose []string
 }
 
 var targets = map[Target]target{"traefik": traefikTarget}
@@ -71,10 +77,10 @@ type fields = map[string]any
 
 // An extender collects the objects that a target needs besides the HTTPRoutes.
 type extender struct {
-	apiVersion, kind string
-	objects          []any
-	problems         []ingress.Problem
-	written          map[Ref]bool
+	*target
+	objects  []any
+	problems []ingress.Problem
+	written  map[Ref]bool
 
 	// These belong to the entry that is being written.
 	source ingress.Source
@@ -83,7 +89,7 @@ type extender struct {
 
 // extend returns the objects for entries, which it modifies, and adds their filters to extras.
 func (t *target) extend(entries []ingress.Entry, extras []gateway.Extra) ([]any, []ingress.Problem) {
-	x := &extender{apiVersion: t.apiVersion, kind: t.kind, written: make(map[Ref]bool)}
+	x := &extender{target: t, written: make(map[Ref]bool)}
 	for i := range entries {
 		x.source, x.extra = entries[i].Source, &extras[i]
 		for _, write := range t.writers {
@@ -99,7 +105,7 @@ func (x *extender) add(purpose string, spec fields) {
 	text, _ := json.Marshal([]any{x.source.Object(), spec}) // it has only strings and numbers
 	name := fmt.Sprintf("%.40s-%s-%.4x", x.source.Name, purpose, sha256.Sum256(text))
 	ref := Ref{x.source.Namespace, strings.TrimLeft(notInName.ReplaceAllString(strings.ToLower(name), "-"), "-")}
-	if !x.written[ref] {
+	if !x.written[ref] && x.resolves(ref.Namespace, ref.Name) {
 		x.written[ref] = true
 		x.objects = append(x.objects, fields{"apiVersion": x.apiVersion, "kind": x.kind, "metadata": ref, "spec": spec})
 	}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
@@ -22,10 +24,14 @@ var traefikTarget = target{
 	lacks: []string{
 		"HTTPRouteCORS", "HTTPRouteRequestMirror", "HTTPRouteRequestTimeout", "HTTPRouteBackendTimeout", statusFeature(303), statusFeature(307), statusFeature(308),
 	},
+	resolves:  controllers.TraefikFinds,
+	ifGuarded: "set http.encodedCharacters.allowEncodedSlash: false on Traefik's entry points, or a request such as /admin%2Fx passes a guarded /admin",
+	ifSecure:  "while the Secret of a certificate is missing, Traefik drops its listener, and https requests get 404 instead of a default certificate",
 	concessions: []concession{
 		{apply: redirectLikeTraefik, remark: "a redirect by a Middleware answers GET with 301 or 302, and other methods with 308 or 307"},
 		{apply: corsLikeTraefik, remark: "Traefik answers every CORS preflight with 200, and grants nothing to other origins"},
 		{apply: liftBodyLimit},
+		{apply: bufferLimited, remark: "the Middleware that limits a request's body also buffers responses: remove it if the backend streams them"},
 		{apply: splitAccess},
 		{apply: eachPolicy(allowTheRest)},
 		{apply: eachPolicy(readsForwardedFor), remark: "allow lists take the last address of X-Forwarded-For: list the load balancer in the entry point's forwardedHeaders.trustedIPs"},
@@ -35,12 +41,17 @@ var traefikTarget = target{
 		{apply: eachPolicy(limitLikeTraefik), remark: "a limit counts the requests of each rule and listener separately, by the address of the connection, and refuses with 429"},
 	},
 	writers: []func(*extender, *ingress.Entry){
-		closeUnguardable, writeCORS, writeRedirect, writePolicies, writeBodyLimit, moveBackendFilters, writeRewrites, dropUnsupported,
+		closeUnguardable, writeCORS, writeRedirect, writePolicies, writeBodyLimit, moveBackendFilters, writeHost, writeRewrites,
+		dropUnsupported, closeUnresolved,
 	},
-	priority: func(r *gateway.HTTPRoute, rule int) int {
-		rank, _ := matchOf(&r.Rules[rule]).Rank("traefik")
-		return 10*rank + len(routeHost(r)) + len(r.Rules) - rule
+	priority: func(r *gateway.HTTPRoute, e *ingress.Entry) int {
+		rule := e.Source.Rule
+		if r.HasTwin(rule) { // it has to win while the Middlewares are missing too
+			rule++
+		}
+		return 10*rankOf(r, e.Source, "traefik") + len(e.Pattern.Host) + len(r.Rules) - rule
 	},
+	loose: []string{"spec.headers.addVaryHeader", unread.Twin},
 }
 
 // middleware adds a Middleware of a kind, without the fields that are zero.
@@ -101,10 +112,18 @@ func liftBodyLimit(e *ingress.Entry) bool {
 	return unlimited
 }
 
+func limitsBody(e *ingress.Entry) bool {
+	return e.MaxBodySize > 0 && !slices.Contains(e.Defaults, ingress.SettingBodyLimit) && e.Redirect == nil
+}
+
+func bufferLimited(e *ingress.Entry) bool {
+	e.BufferRequest = e.BufferRequest || limitsBody(e)
+	return limitsBody(e)
+}
+
 func writeBodyLimit(x *extender, e *ingress.Entry) {
-	if e.MaxBodySize > 0 && !slices.Contains(e.Defaults, ingress.SettingBodyLimit) && e.Redirect == nil {
+	if limitsBody(e) {
 		x.middleware("buffering", fields{"maxRequestBodyBytes": e.MaxBodySize})
-		x.report(ingress.Warning, "the Middleware that limits the body also buffers responses: remove it if the backend streams them")
 		e.MaxBodySize, e.BufferRequest = 0, false
 	}
 }
@@ -127,6 +146,21 @@ func moveBackendFilters(x *extender, e *ingress.Entry) {
 	e.RequestHeaders, e.ResponseHeaders = slices.Concat(e.RequestHeaders, b.RequestHeaders), slices.Concat(e.ResponseHeaders, b.ResponseHeaders)
 	b.Rules, b.RequestHeaders, b.ResponseHeaders = nil, nil, nil
 	e.Backends = []ingress.Backend{b}
+}
+
+// writeHost uses a Middleware for a Host with a port, which a URLRewrite cannot have.
+func writeHost(x *extender, e *ingress.Entry) {
+	setsHost := func(r rewrite.Rule) bool {
+		return r.Action.Op() == rewrite.OpSetHost && r.Hook == rewrite.AfterLocation
+	}
+	i := slices.IndexFunc(e.Rules, setsHost)
+	if i < 0 || e.Redirect != nil || slices.ContainsFunc(e.Rules[i+1:], setsHost) {
+		return
+	}
+	if host := e.Rules[i].Action.Args()[0]; strings.Contains(host, ":") {
+		x.middleware("headers", fields{"customRequestHeaders": fields{"Host": host}})
+		e.Rules = slices.Delete(slices.Clone(e.Rules), i, i+1)
+	}
 }
 
 // writeRewrites uses Middlewares where a URLRewrite would not do the same.
@@ -209,4 +243,14 @@ func dropUnsupported(x *extender, e *ingress.Entry) {
 		x.report(ingress.Warning, "Traefik has no RequestMirror filter: use a TraefikService with mirroring as the backend")
 	}
 	e.Timeouts, e.Mirrors = ingress.Timeouts{}, nil
+}
+
+// closeUnresolved closes an entry whose Middlewares Traefik would not find. It would drop the
+// rule, and give its requests to a broader one.
+func closeUnresolved(x *extender, e *ingress.Entry) {
+	if slices.ContainsFunc(x.extra.Filters, func(f gateway.Filter) bool { return !x.resolves(e.Source.Namespace, f.ExtensionRef.Name) }) {
+		x.report(ingress.Error, "the path needs a Middleware, which Traefik cannot find in a namespace with two hyphens in a row, so the rule has no backends: use another namespace")
+		x.extra.Filters, *e = nil, ingress.Entry{Source: e.Source, Pattern: e.Pattern, When: e.When}
+		e.Close(CodeTarget)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/urlparts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -14,36 +15,33 @@ import (
 // coreStatus has the nearest status of the API's core for each of the others.
 var coreStatus = map[int]int{303: 302, 307: 302, 308: 301}
 
-// urlParts captures the scheme, host, port, path and query of a URL.
-const urlParts = `^(https?)://([^/]+?)(:[0-9]*)?(/[^?]*)(.*)$`
-
-// redirectTemplate returns what a redirect makes of urlParts, or "" if it does more than
-// replace them.
+// redirectTemplate returns what a redirect makes of [urlparts.Pattern], or "" if it does more
+// than replace its parts.
 func redirectTemplate(r *ingress.Redirect) string {
 	literal := strings.NewReplacer("$", "$$").Replace
 	if len(r.Rules) == 0 {
 		return literal(r.Location)
 	}
-	scheme, host, port, path, query := "${1}", "${2}", "${3}", "${4}", "${5}"
+	to := urlparts.Own
 	for _, rule := range r.Rules {
 		switch args := rule.Action.Args(); rule.Action.Op() {
 		case rewrite.OpSetScheme:
-			scheme = args[0]
+			to.Scheme = args[0]
 		case rewrite.OpSetHost:
-			host, port = args[0], ""
+			to.Host, to.Port = args[0], ""
 		case rewrite.OpSetHostname:
-			host = args[0]
+			to.Host = args[0]
 		case rewrite.OpSetPort:
-			port = strings.TrimSuffix(":"+args[0], ":")
+			to.Port = strings.TrimSuffix(":"+args[0], ":")
 		case rewrite.OpSetPath:
-			path = literal(args[0])
+			to.Path = literal(args[0])
 		case rewrite.OpDropQuery:
-			query = ""
+			to.Query = ""
 		default:
 			return ""
 		}
 	}
-	return scheme + "://" + host + port + path + query
+	return to.String()
 }
 
 // redirectLikeTraefik gives a redirect that needs a Middleware the statuses that these have.
@@ -54,7 +52,7 @@ func redirectLikeTraefik(e *ingress.Entry) bool {
 	r, template := *e.Redirect, redirectTemplate(e.Redirect)
 	status := cmp.Or(r.StatusOther, r.Status, 302)
 	switch {
-	case template == "" && r.Pattern == "", status <= 302 && strings.HasSuffix(template, "${5}"):
+	case template == "" && r.Pattern == "", status <= 302 && strings.HasSuffix(template, urlparts.Own.Query):
 		return false
 	case status == 301, status == 308:
 		r.Status, r.StatusOther = 301, 308
@@ -90,7 +88,7 @@ func writeRedirect(x *extender, e *ingress.Entry) {
 		x.middleware("redirectScheme", fields{"scheme": "https", "permanent": permanent})
 		*e = match
 	case r.OnlyGET && template != "":
-		x.middleware("redirectRegex", fields{"regex": urlParts, "replacement": template, "permanent": permanent})
+		x.middleware("redirectRegex", fields{"regex": urlparts.Pattern, "replacement": template, "permanent": permanent})
 		*e = match
 	case coreStatus[r.Status] != 0:
 		e.Redirect = new(*r)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -148,12 +149,15 @@ func TestOrderOfTraefik(t *testing.T) {
 		return strings.Replace(text, "rules:", "tls: [{hosts: [a.example], secretName: tls}], rules:", 1)
 	}
 	guarded, root, api := nginxIngress("guarded", "/", office), nginxIngress("open", "/", ""), nginxIngress("open", "/api", "")
+	elsewhere := strings.Replace(api, "name: web", "name: docs", 1)
 	const closed, warned = "convert-bypass", "convert-target"
 	for name, c := range map[string]struct{ text, want string }{
 		"a longer path":           {guarded + on(`""`, api), closed},
 		"a host of equal length":  {guarded + on(`"*.example"`, root), closed},
 		"another namespace":       {nginxIngress("guarded", "/z.*/env", office) + nginxIngress("open, namespace: x", "/.*/[a]b", ""), warned},
-		"no guard":                {nginxIngress("web", "/", "") + on(`""`, api), warned},
+		"no guard":                {nginxIngress("web", "/", "") + on(`""`, elsewhere), warned},
+		"the same answer":         {nginxIngress("web", "/", "") + on(`""`, api), ""},
+		"another Service":         {guarded + on(`"*.example"`, elsewhere), closed},
 		"a route for each scheme": {secure(guarded) + nginxIngress("web", "/api", ""), ""},
 		"a shorter host":          {on("admin.example", guarded) + on(`"*.example"`, root), ""},
 		"a longer own path":       {nginxIngress("guarded", "/api/v1", office) + nginxIngress("web", "/api", "") + on(`""`, api), ""},
@@ -168,6 +172,9 @@ func TestOrderOfTraefik(t *testing.T) {
 				}
 			}
 			assert.Equal(t, c.want, got, r.Findings)
+			if len(r.Differences) > 0 {
+				assert.Equal(t, c.want == "", r.Verdicts()[0].Grade() == Proved, "the object that loses requests")
+			}
 			for _, route := range r.parts[0].routes {
 				if route.Hostnames == nil && strings.Contains(c.text, "tls:") {
 					assert.Equal(t, "[http https]", fmt.Sprint([]string{route.Parents[0].SectionName, route.Parents[1].SectionName}))
@@ -207,9 +214,10 @@ func TestTraefikTarget(t *testing.T) {
 		{`@limit-rps: "2", @limit-whitelist: 192.0.2.1`, "backendRefs", "differs in policy"},
 		{`@enable-cors: "true", @cors-allow-origin: "https://*.b.example"`, `^https://[a-z0-9-]+\.b\.example$`, "equal"},
 		{`@rewrite-target: /v1/$2, @upstream-vhost: b.example`, "replacement: /${2}", "equal"},
-		{`@app-root: /api`, "replacement: ${1}://${2}${3}/api", "sampled"},
+		{`@app-root: /api`, "replacement: ${1}://${2}${3}/api", "equal"},
+		{`@upstream-vhost: "b.example:8080", @rewrite-target: /v1/$2`, "Host: b.example:8080", "equal"},
 		{`@proxy-body-size: "0"`, "backendRefs", "equal"},
-		{`@proxy-body-size: 1k`, "maxRequestBodyBytes: 1024", "convert-target"},
+		{`@proxy-body-size: 1k`, "maxRequestBodyBytes: 1024", "equal"},
 
 		{office + "," + basic + ", @satisfy: any", "", "differs in status"},
 		{`@denylist-source-range: "0.0.0.0/0,::/0"`, "", "differs in status"},
@@ -242,4 +250,67 @@ func TestAllowTheRest(t *testing.T) {
 			require.Equal(t, before.Decide(address(last)) == policy.Admitted, ok && after.Allow.Contains(address(last)), "%v became %v", before, after)
 		}
 	}
+}
+
+func TestRedirectsAreProved(t *testing.T) {
+	for annotations, want := range map[string]string{
+		`@permanent-redirect: "https://b.example"`:         "equal",
+		`@temporal-redirect: "https://b.example/x?y=1"`:    "equal",
+		`@from-to-www-redirect: "true"`:                    "equal",
+		`@permanent-redirect: "https://a.example/old/new"`: "differs in status", // only ingress-nginx redirects it to itself
+	} {
+		r := mustRun(t, nginxIngress("web", "/old", annotations), engine.Options{Compat: true}, Options{Target: "traefik", Verify: true})
+		assert.Equal(t, want, verdictOf(r), "%s: %v", annotations, r.Findings)
+	}
+}
+
+func TestTwins(t *testing.T) {
+	text := nginxIngress("web", "/", "")
+	for i := range 20 {
+		text += nginxIngress(fmt.Sprint("guarded", i), fmt.Sprint("/admin", i), office+`, @force-ssl-redirect: "true"`)
+	}
+	r := mustRun(t, text, engine.Options{Compat: true}, Options{Target: "traefik", Class: "traefik", Certificate: Ref{Name: "tls"}, Verify: true})
+	assert.Equal(t, Proved, r.Worst(r.Verdicts()), r.Verdicts()[0])
+	output, err := r.Load()
+	require.NoError(t, err)
+	assert.Empty(t, append(lint.Run(output), lint.Analyze(output)...))
+	twins := 0
+	for _, route := range output.Set.HTTPRoutes() {
+		assert.LessOrEqual(t, len(route.Rules), 16)
+		for i, rule := range route.Rules {
+			if assert.Equal(t, len(rule.Filters) > 0, route.HasTwin(i)); route.HasTwin(i) {
+				twins++
+			}
+		}
+	}
+	assert.Equal(t, 2*20, twins, "one for each guard, and one for its redirect to https")
+}
+
+func TestNamespaceWithTwoHyphens(t *testing.T) {
+	for _, annotations := range []string{office, `@enable-cors: "true"`} {
+		r := mustRun(t, nginxIngress("web, namespace: a--b", "/admin", annotations), engine.Options{Compat: true}, Options{Target: "traefik"})
+		assert.True(t, r.Incomplete)
+		assert.Contains(t, fmt.Sprint(r.Findings), "two hyphens")
+		assert.Contains(t, string(r.Output), "/admin")
+		assert.NotRegexp(t, "Middleware|backendRefs", string(r.Output))
+	}
+}
+
+func TestRemarks(t *testing.T) {
+	secure := strings.Replace(nginxIngress("web", "/", office+`, cert-manager.io/issuer: acme`), "rules:", "tls: [{hosts: [a.example], secretName: tls}], rules:", 1)
+	opts := Options{Target: "traefik", Class: "traefik", Verify: true}
+	r := mustRun(t, secure, engine.Options{Compat: true}, opts)
+	assert.Equal(t, "equal", verdictOf(r))
+	for _, text := range []string{"allowEncodedSlash", "Traefik drops its listener", "HSTS", "1 MiB", "cert-manager.io/issuer"} {
+		assert.Contains(t, fmt.Sprint(r.Remarks), text)
+	}
+
+	const others = `---
+{kind: Secret, metadata: {name: other}, type: kubernetes.io/tls}
+---
+{kind: ConfigMap, metadata: {name: ingress-nginx-controller}, data: {hsts: "false", proxy-body-size: "0"}}
+`
+	r = mustRun(t, secure+others, engine.Options{Compat: true}, opts)
+	assert.Contains(t, fmt.Sprint(r.Findings), "Secret default/tls is not among")
+	assert.NotRegexp(t, "HSTS|1 MiB", fmt.Sprint(r.Remarks))
 }

@@ -10,9 +10,9 @@ import (
 )
 
 // Changes returns the groups by the change that they show, the rarest first.
-func (d *Diff) Changes() (changes [][]*Group) {
+func (r *Result) Changes() (changes [][]*Group) {
 	index, ofWhat := make(map[[3]string]int), make(map[string]int)
-	for _, g := range d.groups {
+	for _, g := range r.groups {
 		key := [3]string{g.What, onlyIn(g.values[0], g.values[1]), onlyIn(g.values[1], g.values[0])}
 		i, ok := index[key]
 		if !ok {

@@ -7,7 +7,6 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
-	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
 )
 
@@ -18,6 +17,20 @@ type Diff struct {
 	// Rules says which rules of A and of B have matched. It is nil for manifests.
 	Rules [2]*engine.Coverage
 
+	// Converted, if set, makes the allowances for a conversion.
+	Converted *Conversion
+	Result
+
+	byWay   map[Way]*Group
+	reached map[*engine.Site]bool
+	closed  map[*engine.Site]bool // the sites of A that are closed on both sides
+	pairs   [][2]*engine.Site     // that have shared a request
+	paired  map[[2]*engine.Site]bool
+	replay  func(analysis.Request) analysis.Difference
+}
+
+// A Result is what a comparison has found so far.
+type Result struct {
 	Requests   int // that were compared
 	Different  int // of Requests
 	Unrouted   int // of Requests: neither side has a route
@@ -25,18 +38,12 @@ type Diff struct {
 	Closed     int // not compared: both sides have no valid backend
 	ClosedWith int // the status of the last of those
 
-	// Run sets these.
 	Gaps        []Gap
 	Assumptions []string // of the proof
 	proved      bool
 
 	groups   []*Group
-	byWay    map[Way]*Group
-	reached  map[*engine.Site]bool
-	closed   map[*engine.Site]bool        // the sites of A that are closed on both sides
-	defaults map[string]bool              // see Defaults
-	dialects [2]map[ingress.Source]string // of each side's Ingresses
-	replay   func(analysis.Request) analysis.Difference
+	defaults map[string]bool // see Defaults
 }
 
 // A Way is one way in which two configurations differ.
@@ -48,6 +55,7 @@ type Way struct {
 // A Group is the requests that differ in one way.
 type Group struct {
 	Way
+	Of      *Diff
 	Count   int
 	Request engine.Request // the first of them
 	values  [2]string      // of What, for that request
@@ -56,13 +64,9 @@ type Group struct {
 // New returns a Diff of a and b.
 func New(a, b *engine.Config) *Diff {
 	d := &Diff{A: a, B: b, byWay: make(map[Way]*Group), reached: make(map[*engine.Site]bool)}
-	d.closed, d.defaults = make(map[*engine.Site]bool), make(map[string]bool)
+	d.closed, d.paired, d.defaults = make(map[*engine.Site]bool), make(map[[2]*engine.Site]bool), make(map[string]bool)
 	d.replay = analysis.Replayer(a.Served(), b.Served(), d.options(0))
 	for i, side := range []*engine.Config{a, b} {
-		d.dialects[i] = make(map[ingress.Source]string)
-		for _, decision := range side.Decisions {
-			d.dialects[i][decision.Ingress.Object()] = decision.Rewriter
-		}
 		if side.Rules != nil {
 			d.Rules[i] = engine.NewCoverage(side)
 		}
@@ -85,7 +89,7 @@ func (d *Diff) Compare(r *engine.Request) error {
 	switch way, status := result.Way, result.status; {
 	case way.What != "":
 		if d.byWay[way] == nil {
-			d.byWay[way] = &Group{Way: way, Request: *r, values: result.values}
+			d.byWay[way] = &Group{Way: way, Of: d, Request: *r, values: result.values}
 			d.groups = append(d.groups, d.byWay[way])
 		}
 		d.byWay[way].Count++
@@ -120,6 +124,9 @@ func (d *Diff) mark(r result) {
 	if r.isClosed() {
 		d.closed[r.A] = true
 	}
+	if pair := [2]*engine.Site{r.A, r.B}; r.A != nil && r.B != nil && !d.paired[pair] {
+		d.pairs, d.paired[pair] = append(d.pairs, pair), true
+	}
 }
 
 func (d *Diff) run(r *engine.Request) (result, error) {
@@ -133,7 +140,11 @@ func (d *Diff) run(r *engine.Request) (result, error) {
 		return result{Way: Way{d.rewriteDifference(&a, &b), siteOf(d.A, &a), siteOf(d.B, &b)}, status: cmp.Or(a.Status, b.Status)}, nil
 	}
 	found := d.replay(r.Example(u))
-	return result{Way{found.What, d.A.SiteOf(found.Routes[0]), d.B.SiteOf(found.Routes[1])}, found.Values, cmp.Or(found.Status[0], found.Status[1])}, nil
+	way := Way{found.What, d.A.SiteOf(found.Routes[0]), d.B.SiteOf(found.Routes[1])}
+	if way.What != "" && d.Converted != nil && d.Converted.Excuses(way.A, way.B) {
+		way.What = ""
+	}
+	return result{way, found.Values, cmp.Or(found.Status[0], found.Status[1])}, nil
 }
 
 // siteOf returns the site of an answer. A rule file has one even for the requests that it refuses.
@@ -171,7 +182,7 @@ func (d *Diff) rewriteDifference(a, b *engine.Answer) string {
 }
 
 // Groups returns the ways in which the two differ, in the order they were found.
-func (d *Diff) Groups() []*Group { return d.groups }
+func (r *Result) Groups() []*Group { return r.groups }
 
 // Reached reports whether a request was routed to a site of either side.
 func (d *Diff) Reached(s *engine.Site) bool { return d.reached[s] }

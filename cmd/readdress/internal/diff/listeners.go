@@ -11,7 +11,6 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
-	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // A Certificate is the Secret that an object names for a host, or for all hosts.
@@ -23,7 +22,7 @@ type Certificate struct {
 func (c Certificate) String() string { return c.Namespace + "/" + c.Name }
 
 // Certificates returns the certificates in order of precedence.
-func Certificates(set *manifests.Set) (list []Certificate) {
+func Certificates(objects *dialects.Objects) (list []Certificate) {
 	add := func(of ingress.Source, host, namespace, secret string) {
 		if other, name, ok := strings.Cut(secret, "/"); ok {
 			namespace, secret = other, name
@@ -32,7 +31,7 @@ func Certificates(set *manifests.Set) (list []Certificate) {
 			list = append(list, Certificate{of, strings.ToLower(host), cmp.Or(namespace, of.Namespace), secret})
 		}
 	}
-	objects, ingresses := dialects.Objects{Ingresses: set.Ingresses(), HTTPProxies: set.HTTPProxies()}, make(map[ingress.Source]*ingress.Ingress)
+	ingresses := make(map[ingress.Source]*ingress.Ingress)
 	for _, in := range objects.Ingresses {
 		ingresses[in.Source()] = in
 	}
@@ -44,7 +43,7 @@ func Certificates(set *manifests.Set) (list []Certificate) {
 			add(c.Of, host, "", c.Secret)
 		}
 	}
-	for _, g := range set.Gateways() {
+	for _, g := range objects.Gateways {
 		of := ingress.Source{Kind: "Gateway", Namespace: cmp.Or(g.Namespace, "default"), Name: g.Name}.Object()
 		for _, l := range g.Listeners {
 			if l.Protocol == "HTTPS" && l.TLS != nil {
@@ -68,32 +67,32 @@ func hostsOf(in *ingress.Ingress) (hosts []string) {
 	return hosts
 }
 
-// ListenerGaps names the hosts whose certificate B changes or lacks and, unless port is that
-// of one listener, the Gateways' ports if they differ. The comparison of requests maps each
-// port to one that a side has, so it would not notice.
-func (d *Diff) ListenerGaps(port int) (gaps []Gap) {
-	if d.A.RewritesOnly || d.B.RewritesOnly {
-		return nil
+// CompareListeners adds gaps for the hosts whose certificate changes and, unless port is that of
+// one listener, for the Gateways' ports if they differ. The comparison of requests maps each port
+// to one that a side has, so it would not notice.
+func (d *Diff) CompareListeners(port int) {
+	if d.A.Objects == nil || d.B.Objects == nil {
+		return
 	}
 	if a, b := portsOf(d.A), portsOf(d.B); port == 0 && a != nil && b != nil && !slices.Equal(a, b) {
-		gaps = append(gaps, Gap{Reason: fmt.Sprintf("the Gateways listen on the ports %v and %v, which are taken to be mapped to each other: compare each with -listen-port", a, b)})
+		d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf("the Gateways listen on the ports %v and %v, which are taken to be mapped to each other: compare each with -listen-port", a, b)})
 	}
-	if len(d.B.Set.HTTPRoutes()) > 0 && len(d.B.Set.Gateways()) == 0 {
-		return gaps // its certificates are elsewhere
+	if len(d.B.Objects.HTTPRoutes) > 0 && len(d.B.Objects.Gateways) == 0 {
+		return // its certificates are elsewhere
 	}
+	const none = "the proxy's default"
 	before, after, seen := certificateFinder(d.A), certificateFinder(d.B), make(map[string]bool)
 	for _, s := range d.A.Sites {
 		host := s.Entry.Pattern.Canonical().Host
-		if was, now := before(host), after(host); was != "" && was != now && !seen[host] && s.Entry.Source.Kind != ingress.KindController {
+		if was, now := before(host), after(host); was != now && (was != "" || d.Converted == nil) && !seen[host] && s.Entry.Source.Kind != ingress.KindController {
 			seen[host] = true
-			gaps = append(gaps, Gap{Host: host, Reason: "the certificate was " + was + " and is now " + cmp.Or(now, "the proxy's default") + ": check that it covers the host"})
+			d.Gaps = append(d.Gaps, Gap{Host: host, Reason: "the certificate was " + cmp.Or(was, none) + " and is now " + cmp.Or(now, none) + ": check that it covers the host"})
 		}
 	}
-	return gaps
 }
 
 func portsOf(c *engine.Config) (ports []int) {
-	for _, g := range c.Set.Gateways() {
+	for _, g := range c.Objects.Gateways {
 		for _, l := range g.Listeners {
 			if l.Protocol == "HTTP" || l.Protocol == "HTTPS" {
 				ports = append(ports, l.Port)
@@ -107,7 +106,7 @@ func portsOf(c *engine.Config) (ports []int) {
 // certificateFinder returns a function that names the Secret of a host, or returns "".
 func certificateFinder(c *engine.Config) func(host string) string {
 	byHost := make(map[string]string)
-	for _, cert := range slices.Backward(Certificates(c.Set)) {
+	for _, cert := range slices.Backward(Certificates(c.Objects)) {
 		byHost[cert.Host] = cert.String()
 	}
 	return func(host string) string {

@@ -33,10 +33,11 @@ type Sample struct {
 // them only for the routes that the proof leaves open. Rule files always get them, because the
 // proof does not tell which of their rules a request can match.
 func (d *Diff) Run(s Sample) error {
+	known := len(d.Gaps) // requests cannot settle those
 	report := d.prove(s.Port)
 	a, b, examples := d.A, d.B, d.reach
 	if s.N == 0 && a.Rules == nil && b.Rules == nil {
-		a, b, examples = d.undecided(a), d.undecided(b), d.Compare
+		a, b, examples = undecided(a, d.Gaps[known:]), undecided(b, d.Gaps[known:]), d.Compare
 	}
 	if a == d.A || len(a.Sites)+len(b.Sites) > 0 {
 		g, done := NewGenerator(a, b, s.Seed), 0
@@ -59,6 +60,9 @@ func (d *Diff) Run(s Sample) error {
 	for _, found := range report.Found {
 		r := engine.RequestOf(found.Request)
 		result, err := d.run(&r)
+		if err == nil && result.What == "" && (d.Converted == nil || !d.Converted.Excuses(result.A, result.B)) {
+			d.Gaps = append(d.Gaps, Gap{Reason: "the two may differ for " + r.String()})
+		}
 		if err == nil && d.byWay[result.Way] == nil {
 			err = d.Compare(&r)
 		}
@@ -66,13 +70,13 @@ func (d *Diff) Run(s Sample) error {
 			return err
 		}
 	}
-	d.proved = report.Verdict == analysis.Proved
+	d.proved = true // unless the report had gaps or differences
 	d.addUncompared(s.Port)
 	return nil
 }
 
 // Proved reports whether Run has shown that no request is treated differently.
-func (d *Diff) Proved() bool { return d.proved && d.Different == 0 && len(d.Gaps) == 0 }
+func (r *Result) Proved() bool { return r.proved && r.Different == 0 && len(r.Gaps) == 0 }
 
 func (d *Diff) options(port int) *analysis.Options {
 	return &analysis.Options{Port: cmp.Or(port, -1), URLsOnly: d.A.RewritesOnly || d.B.RewritesOnly, Ignore: d.ignore}
@@ -90,7 +94,7 @@ func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
 	if d.Assumptions = report.Assumptions; d.A.RewritesOnly || d.B.RewritesOnly {
 		d.Assumptions = append(d.Assumptions, "only the forwarded URL matters")
 	} else {
-		d.Assumptions = append(d.Assumptions, "one proxy serves all classes and Gateways as readdress reads them, with the same Secrets and without what lint reports as unsupported or ignored")
+		d.Assumptions = append(d.Assumptions, "each class and Gateway serves its routes as readdress reads them, and the objects that are not in the files stay as they are")
 	}
 	for _, g := range report.Gaps {
 		gap := Gap{Host: g.Host, Reason: g.Reason, Unexplored: g.Unexplored}
@@ -103,9 +107,9 @@ func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
 }
 
 // undecided returns a copy of c that lists only the sites of the gaps.
-func (d *Diff) undecided(c *engine.Config) *engine.Config {
+func undecided(c *engine.Config, gaps []Gap) *engine.Config {
 	open := make(map[*engine.Site]bool)
-	for _, g := range d.Gaps {
+	for _, g := range gaps {
 		if g.Sites == nil {
 			return c
 		}
@@ -151,7 +155,7 @@ func (d *Diff) addUncompared(port int) {
 		for _, dead := range analysis.Unreachable(c.Served(), d.options(port)).Found {
 			s := c.SiteOf(dead.Route)
 			i := slices.IndexFunc(dead.By, func(by *site.Route) bool {
-				return by.Entry.Source.Kind != s.Entry.Source.Kind || c.Apart(s.Entry.Source, by.Entry.Source)
+				return !slices.Equal(c.Addresses(s.Entry.Source.Object()), c.Addresses(by.Entry.Source.Object()))
 			})
 			if i >= 0 && named[s] {
 				named[s] = false
@@ -171,9 +175,13 @@ func (d *Diff) ignore(s ingress.Setting, of, other *site.Route) bool {
 		return true
 	case s.Name == ingress.SettingTimeouts && ours == "nginx" && theirs == ours:
 		return withNginxDefaults(of.Entry.Timeouts) == withNginxDefaults(other.Entry.Timeouts)
+	case s.Name == ingress.SettingBodyLimit && ours == "nginx" && theirs == ours:
+		return cmp.Or(of.Entry.MaxBodySize, nginxBodyLimit) == cmp.Or(other.Entry.MaxBodySize, nginxBodyLimit)
 	}
 	return false
 }
+
+const nginxBodyLimit = 1 << 20
 
 func withNginxDefaults(t ingress.Timeouts) ingress.Timeouts {
 	t.Connect, t.Read, t.Write = cmp.Or(t.Connect, 5*time.Second), cmp.Or(t.Read, time.Minute), cmp.Or(t.Write, time.Minute)
@@ -181,13 +189,13 @@ func withNginxDefaults(t ingress.Timeouts) ingress.Timeouts {
 }
 
 func (d *Diff) dialectOf(r *site.Route) string {
-	side := 0
+	side := d.A
 	if d.A.SiteOf(r) == nil {
-		side = 1
+		side = d.B
 	}
-	return cmp.Or(d.dialects[side][r.Entry.Source.Object()], r.Entry.Source.Kind)
+	return cmp.Or(side.DialectOf(r.Entry.Source.Object()), r.Entry.Source.Kind)
 }
 
 // Defaults lists what one side's controller does unasked and the other's does not. These
 // settings do not count as differences.
-func (d *Diff) Defaults() []string { return slices.Sorted(maps.Keys(d.defaults)) }
+func (r *Result) Defaults() []string { return slices.Sorted(maps.Keys(r.defaults)) }

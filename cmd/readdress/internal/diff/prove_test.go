@@ -68,46 +68,13 @@ func TestListenerGaps(t *testing.T) {
 		{gateway(443, "h.example", "a"), gateway(8443, "h.example", "a"), "[443] and [8443]"},
 		{secure, gateway(8443, "h.example", "b"), "was default/a and is now default/b"},
 		{secure, plain, "now the proxy's default"},
-		{plain, secure, ""},
+		{plain, secure, "is now default/a"},
 		{secure, route, ""},
 	} {
-		gaps := compareAll(t, c.a, c.b, Sample{N: 1}).ListenerGaps(0)
-		require.Equal(t, c.want == "", gaps == nil, gaps)
-		require.Contains(t, fmt.Sprint(gaps), c.want)
-	}
-}
-
-func TestObjectGaps(t *testing.T) {
-	const middlewares = `---
-{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: office}, spec: {ipAllowList: {sourceRange: [10.0.0.0/8]}}}
----
-{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: https}, spec: {redirectScheme: {scheme: https}}}
-`
-	object := func(class, annotations string) string {
-		return "---\n{kind: Ingress, metadata: {name: a, annotations: {" + annotations + "}}, spec: {ingressClassName: " + class +
-			", rules: [{host: h, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}\n"
-	}
-	nginx := func(annotation string) string { return object("nginx", "nginx.ingress.kubernetes.io/"+annotation) }
-	traefik := func(annotation string) string {
-		return object("traefik", "traefik.ingress.kubernetes.io/router."+annotation) + middlewares
-	}
-	route := func(gateway string) string {
-		return "kind: HTTPRoute\nmetadata: {name: r}\nspec: {parentRefs: [{name: " + gateway + "}], rules: [{backendRefs: [{name: web, port: 80}]}]}\n"
-	}
-	const office, https = "default-office@kubernetescrd", "default-https@kubernetescrd"
-	for _, c := range []struct{ a, b, want string }{
-		{nginx("proxy-buffer-size: 8k"), nginx("proxy-buffer-size: 8k"), ""},
-		{nginx("proxy-buffer-size: 8k"), nginx("proxy-buffer-size: 16k"), "proxy-buffer-size changes"},
-		{nginx("proxy-ssl-secret: default/ca, nginx.ingress.kubernetes.io/proxy-ssl-verify: 'on'"), nginx("proxy-ssl-secret: default/ca"), "proxy-ssl-secret changes"},
-		{nginx("proxy-buffer-size: 8k"), object("traefik", ""), ""},
-		{traefik("entrypoints: internal"), traefik("entrypoints: public"), "router.entrypoints changes"},
-		{traefik("middlewares: '" + office + "," + https + "'"), traefik("middlewares: '" + https + "," + office + "'"), "router.middlewares changes"},
-		{route("private"), route("private"), ""},
-		{route("private"), route("public"), "it moves"},
-	} {
-		gaps := compareAll(t, c.a, c.b, Sample{N: 1}).ObjectGaps()
-		require.Equal(t, c.want == "", gaps == nil, "%s%s%v", c.a, c.b, gaps)
-		require.Contains(t, fmt.Sprint(gaps), c.want)
+		d := compareAll(t, c.a, c.b, Sample{N: 1})
+		d.CompareListeners(0)
+		require.Equal(t, c.want == "", d.Gaps == nil, d.Gaps)
+		require.Contains(t, fmt.Sprint(d.Gaps), c.want)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -26,6 +27,7 @@ type Config struct {
 	Entries *EntryFile
 
 	Set         *manifests.Set
+	Objects     *dialects.Objects // those of Set that were loaded; nil without manifests
 	Decisions   []ingress.Decision
 	Problems    []ingress.Problem
 	Wording     Wording // for the remedies of Problems
@@ -34,6 +36,7 @@ type Config struct {
 	site        *site.Site
 	tables      map[*site.Site]*table               // for the parts of site
 	addresses   func() map[ingress.Source][]address // nil without manifests
+	dialects    map[ingress.Source]string           // of the Ingresses
 	hasGateways bool
 	opts        Options // those of Load
 	rewrite     *rewrite.Options
@@ -74,8 +77,11 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	}
 	loaded := objects.Compile(cluster, opts.dialects())
 	c := &Config{Set: set, Wording: opts.Wording, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
-	c.opts = *opts
-	c.addresses = sync.OnceValue(func() map[ingress.Source][]address { return addressesOf(set) })
+	c.opts, c.Objects, c.addresses = *opts, objects, sync.OnceValue(c.addressesOf)
+	c.dialects = make(map[ingress.Source]string)
+	for _, d := range c.Decisions {
+		c.dialects[d.Ingress.Object()] = d.Rewriter
+	}
 	c.addTable("Ingress", loaded.Ingresses, c.addSite)
 	c.addGateways(loaded.Gateways)
 	c.addTable("HTTPProxy", loaded.HTTPProxies, c.addSite)
@@ -87,6 +93,28 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	c.hideCopies()
 	c.Sites = slices.DeleteFunc(c.Sites, func(s *Site) bool { return strings.HasSuffix(s.Entry.Source.Part, controllers.OtherPort) })
 	return c, nil
+}
+
+// DialectOf returns the dialect that has read an Ingress, or "".
+func (c *Config) DialectOf(object ingress.Source) string { return c.dialects[object] }
+
+// Handled returns [Options.Handled].
+func (c *Config) Handled() []string { return c.opts.Handled }
+
+// ConfigMaps returns the ConfigMaps of the controllers, by dialect.
+func (c *Config) ConfigMaps() map[string]*ingress.ConfigMap {
+	found, _ := c.Set.ConfigMaps(c.opts.ConfigMaps) // the loader has reported the problems
+	return found
+}
+
+// InOneTable returns c with other routes, which are in a single table whose wildcards match
+// names of any depth. They must have been compiled before.
+func (c *Config) InOneTable(name string, entries []ingress.Entry) *Config {
+	one := *c
+	one.Sites, one.tables, one.hasGateways = nil, nil, false
+	one.site, _ = site.New(entries, &site.Options{Cluster: &ingress.Cluster{Rewrite: c.rewrite, Table: &route.Options{AnyDepthWildcard: true}}})
+	one.addTable(name, one.site, one.addSite)
+	return &one
 }
 
 // Dialects are the names of the dialects of Ingress annotations.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
@@ -31,6 +32,8 @@ type Options struct {
 
 	Select func(*dialects.Objects) // if set, removes the objects that are not to be loaded
 	Edit   func(*ingress.Entry)    // as in dialects.Options
+
+	unprotected bool // see Config.Unprotected
 }
 
 func (o *Options) dialects() *dialects.Options {
@@ -43,6 +46,9 @@ func (o *Options) dialects() *dialects.Options {
 	}
 	if o.Compat {
 		out.Mode = ingress.Compat
+	}
+	if o.unprotected {
+		inspect.Unprotect(out)
 	}
 	return out
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -46,4 +47,21 @@ func (c *Config) Reopened() *Config {
 	opts.Enforce, opts.Handled = true, slices.Concat(opts.Handled, slices.Sorted(maps.Keys(names)))
 	reopened, _ := Load(c.Set, &opts) // it has accepted the other options before
 	return reopened
+}
+
+// Unprotected returns c as its own controllers would serve it, which do not keep broader routes
+// from the requests of a guard as readdress does. It returns c itself if that changes nothing, or
+// if readdress is the controller.
+func (c *Config) Unprotected() *Config {
+	isProtected := func(s *Site) bool { return s.Entry.Protection() >= ingress.ClosedForCause }
+	if c.Objects == nil || c.opts.DropIn || !slices.ContainsFunc(c.Sites, isProtected) {
+		return c
+	}
+	opts := c.opts
+	opts.unprotected = true
+	own, _ := Load(c.Set, &opts) // it has accepted the other options before
+	if slices.EqualFunc(c.Sites, own.Sites, func(a, b *Site) bool { return a.Entry.Pattern == b.Entry.Pattern && a.Entry.Closed == b.Entry.Closed }) {
+		return c
+	}
+	return own
 }

@@ -5,6 +5,7 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,7 +23,7 @@ const (
 	// narrow those that take its requests.
 	CodeUnreachable ingress.Code = "unreachable"
 	// CodeOpenPath: a path of a backend is guarded on one route, and open through another
-	// route, host or rewrite, or through another Service with the same selector. Fix: give
+	// route, host, class or rewrite, or through another Service with the same pods. Fix: give
 	// both routes the guard or, if the open one is intended, ignore the finding.
 	CodeOpenPath ingress.Code = "open-path"
 	// CodeUndecided: it could not be decided whether a guarded path is open through another
@@ -84,27 +85,34 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 	if !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return s.Entry.Protection() == ingress.Restricted }) {
 		return nil
 	}
-	report, seen := analysis.Bypasses(c.Served(), opts), make(map[ingress.Source]bool)
+	var sites []*site.Site // in one Site, a class could hide the routes of another
+	for _, layer := range engine.Layers(c) {
+		sites = append(sites, layer[0].Unprotected().Served())
+	}
+	opts.Beside = sites[1:]
+	report, seen := analysis.Bypasses(sites[0], opts), make(map[ingress.Source]bool)
 	add := func(p ingress.Problem, open *site.Route) {
 		if p.Source = pathOf(open.Entry.Source); !seen[p.Source] {
 			seen[p.Source], problems = true, append(problems, p)
 		}
 	}
+	reported := make(map[[2]ingress.Source]bool) // by the loader, which closes the path there
+	for _, p := range c.Problems {
+		if p.Code == ingress.CodeBypass && len(p.Related) > 0 {
+			reported[[2]ingress.Source{pathOf(p.Source), pathOf(p.Related[0])}] = true
+		}
+	}
 	for _, b := range report.Found {
+		if reported[[2]ingress.Source{pathOf(b.Guarded.Entry.Source), pathOf(b.Open.Entry.Source)}] {
+			continue
+		}
 		if pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source) && b.OpenRequest.URL.Path == b.GuardedRequest.URL.Path && b.Guarded.Entry.Response.Refuses() {
 			continue // the path refuses by a condition, such as a User-Agent, and is meant to serve the rest
 		}
 		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(slices.DeleteFunc(slices.Clone(b.Guarded.Entry.Policies), isPassthrough)) {
 			continue
 		}
-		backend := b.Backend
-		if b.SamePods {
-			backend += ", which has the same pods as the guarded Service,"
-		}
-		add(ingress.Problem{
-			Severity: ingress.Warning, Code: CodeOpenPath, Related: []ingress.Source{pathOf(b.Guarded.Entry.Source)},
-			Detail: fmt.Sprintf("%v reaches %s of %s without the guard that %v has to pass: guard this route too", b.OpenRequest, b.Path, backend, b.GuardedRequest),
-		}, b.Open)
+		add(ingress.Problem{Severity: ingress.Warning, Code: CodeOpenPath, Related: []ingress.Source{pathOf(b.Guarded.Entry.Source)}, Detail: describeBypass(&b)}, b.Open)
 	}
 	for _, g := range report.Gaps {
 		if n := len(g.Routes); n > 0 {
@@ -114,22 +122,62 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 	return problems
 }
 
+func describeBypass(b *analysis.Bypass) string {
+	reaches := fmt.Sprintf("%v reaches %s of %s", b.OpenRequest, b.Path, b.Backend)
+	if b.SamePods {
+		reaches += ", which has the same pods as the guarded Service,"
+	}
+	switch {
+	case b.Outranked:
+		return reaches + " without the guard of a path that matches it, because its controller tries this route first: guard it too, or narrow it"
+	case b.Below:
+		return fmt.Sprintf("%s without the guard that %v has to pass: make the guarded path a prefix", reaches, b.GuardedRequest)
+	}
+	return fmt.Sprintf("%s without the guard that %v has to pass: guard this route too", reaches, b.GuardedRequest)
+}
+
 // isPassthrough reports whether p only leaves TLS to the backend, which keeps nobody out.
 func isPassthrough(p policy.Policy) bool { return strings.HasSuffix(p.Origin, "passthrough") }
 
-// samePods maps each Service to the first in its namespace that has its selector.
+// clusterName matches the name of a Service in the cluster's DNS.
+var clusterName = regexp.MustCompile(`^([^.]+)\.([^.]+)(\.svc(\..*)?)?$`)
+
+// samePods maps each Service to the first in its namespace that has its selector. An ExternalName
+// stands for the Service or the host that it names.
 func samePods(set *manifests.Set) map[ingress.Target]ingress.Target {
 	same, first := make(map[ingress.Target]ingress.Target), make(map[string]ingress.Target)
+	aliases := make(map[ingress.Target]ingress.Target)
 	for _, o := range set.OfKind("", "Service") {
 		var service struct {
-			Spec struct{ Selector map[string]string }
+			Spec struct {
+				Selector     map[string]string
+				ExternalName string
+			}
 		}
-		if o.Decode(&service) != nil || len(service.Spec.Selector) == 0 {
+		if o.Decode(&service) != nil {
+			continue
+		}
+		if name := strings.ToLower(strings.TrimSuffix(service.Spec.ExternalName, ".")); name != "" {
+			to := ingress.Target{Name: name}
+			if m := clusterName.FindStringSubmatch(name); m != nil {
+				to = ingress.Target{Namespace: m[2], Name: m[1]}
+			}
+			aliases[ingress.Target{Namespace: o.Ref.Namespace, Name: o.Ref.Name}] = to
+		}
+		if len(service.Spec.Selector) == 0 {
 			continue
 		}
 		target, key := ingress.Target{Namespace: o.Ref.Namespace, Name: o.Ref.Name}, fmt.Sprintf("%q %q", o.Ref.Namespace, service.Spec.Selector)
 		first[key] = cmp.Or(first[key], target)
 		same[target] = first[key]
+	}
+	for alias, to := range aliases {
+		for range 4 { // a name may lead to another, or in a circle
+			to = cmp.Or(aliases[to], to)
+		}
+		if _, loops := aliases[to]; !loops {
+			same[alias] = cmp.Or(same[to], to)
+		}
 	}
 	return same
 }

@@ -79,7 +79,7 @@ func (c *compiled) migrate(g Gateway) (*Migration, error) {
 		return nil, err
 	}
 	m := &Migration{Output: string(result.Output), Requests: result.Requests(), gateway: g, config: config}
-	m.Remarks, m.Features, m.Assumptions = result.Remarks, result.Features, result.Assumptions
+	m.Remarks, m.Features, m.Assumptions = result.Remarks, result.Features, result.Assumptions()
 	if !c.options.Compat {
 		m.Assumptions = append(m.Assumptions, "the old controller does what Strict mode does, although Compat mode is closer to it")
 	}

@@ -1,0 +1,47 @@
+package convert
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/diff"
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+)
+
+func TestAgainstNoticesEdits(t *testing.T) {
+	const service = "---\n{kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}\n"
+	private := strings.NewReplacer("ClassName: nginx", "ClassName: office", "a.example", "b.example").Replace(nginxIngress("private", "/", ""))
+	text := nginxIngress("web", "/", "") + nginxIngress("admin", "/admin", basic+`, @enable-cors: "true"`) + private + service
+	read := engine.Options{Compat: true, Enforce: true, Classes: map[string]string{"office": "nginx"}}
+	output := string(mustRun(t, text, read, Options{Target: "traefik", Class: "traefik", Certificate: Ref{Name: "tls"}}).Output)
+	for _, c := range []struct{ pattern, replacement, want string }{
+		{`$`, "", "proved"},
+		{`$`, text, "proved"}, // the Ingresses stay until the switch
+		{`$`, strings.Replace(service, "app: web", "app: next", 1), "Service default/web differs in spec.selector.app"},
+		{`secret: users`, "secret: others", "different"},
+		{`addVaryHeader: true`, "frameDeny: true", "spec.headers.frameDeny"},
+		{`(?s)(name: admin-headers-\w+)(\n    +- type.*?)(name: admin-basicauth-\w+)`, "$3$2$1", "the place of CORS after basicAuth"},
+		{`(?m)^    - matches:\n.*\n.*\n.*/admin\n(    - )`, "$1", "while a Middleware is missing"},
+		{`- name: edge-office`, "- name: edge-nginx", "several classes"},
+	} {
+		edited := regexp.MustCompile(c.pattern).ReplaceAllString(output, c.replacement)
+		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, edited, &read), &read, "traefik")
+		require.NoError(t, err)
+		for _, d := range parts {
+			require.NoError(t, d.Run(diff.Sample{N: 1}))
+			d.CompareInput(0)
+		}
+		got := fmt.Sprint(parts.Total().Gaps)
+		if total := parts.Total(); total.Proved() {
+			got = "proved"
+		} else if total.Different > 0 {
+			got = "different"
+		}
+		assert.Contains(t, got, c.want, c.pattern)
+	}
+}

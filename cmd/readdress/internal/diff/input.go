@@ -1,0 +1,154 @@
+package diff
+
+// This file compares the input that no Site shows, and the addresses of routes.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
+)
+
+// maxFields is how many fields of one object a gap names.
+const maxFields = 3
+
+// CompareInput adds a gap for each object whose unread input differs, and for the routes that
+// move to another class or Gateway. It looks at the routes that requests have reached.
+func (d *Diff) CompareInput(port int) {
+	if d.A.RewritesOnly || d.B.RewritesOnly {
+		return
+	}
+	a, b := unread.New(d.A), unread.New(d.B)
+	changes := changes{byObject: make(map[ingress.Source]*change)}
+	compare := func(was, now []unread.Field, sites ...*engine.Site) {
+		lost, gained := unread.Missing(was, now), unread.Missing(now, was)
+		if d.Converted != nil {
+			lost, gained = d.Converted.excuse(a, b, lost, gained, sites == nil)
+		}
+		changes.add(slices.Concat(lost, gained), sites)
+	}
+	for _, pair := range d.pairs {
+		compare(a.Route(pair[0]), b.Route(pair[1]), pair[:]...)
+	}
+	unreached := func(s *engine.Site) bool { return !d.reached[s] }
+	compare(a.Shared(slices.DeleteFunc(slices.Clone(d.A.Sites), unreached)), b.Shared(slices.DeleteFunc(slices.Clone(d.B.Sites), unreached)))
+	d.addMoves()
+	d.compareUnprotected(port)
+	for _, c := range changes.list {
+		reason := fmt.Sprintf("%v is only on one side", c.object)
+		if c.sites != nil || a.Has(c.object) && b.Has(c.object) {
+			names := strings.Join(c.fields[:min(len(c.fields), maxFields)], ", ")
+			if len(c.fields) > maxFields {
+				names += fmt.Sprintf(" and %d more", len(c.fields)-maxFields)
+			}
+			reason = fmt.Sprintf("%v differs in %.512s", c.object, names)
+		}
+		d.Gaps = append(d.Gaps, Gap{Sites: c.sites, Reason: reason + ", which readdress does not read exactly: check the effect on your controller"})
+	}
+}
+
+// A change is the fields of an object that only one side has.
+type change struct {
+	object ingress.Source
+	fields []string
+	sites  []*engine.Site // that depend on them; none if that is not known
+	named  map[string]bool
+}
+
+type changes struct {
+	list     []*change
+	byObject map[ingress.Source]*change
+}
+
+func (all *changes) add(fields []unread.Field, sites []*engine.Site) {
+	var last *change
+	for _, f := range fields {
+		c := all.byObject[f.Of]
+		if c == nil {
+			c = &change{object: f.Of, named: make(map[string]bool)}
+			all.list, all.byObject[f.Of] = append(all.list, c), c
+		}
+		if !c.named[f.Name] {
+			c.fields, c.named[f.Name] = append(c.fields, f.Name), true
+		}
+		if c != last {
+			c.sites, last = append(c.sites, sites...), c
+		}
+	}
+}
+
+// addMoves adds a gap for each two addresses between which routes move.
+func (d *Diff) addMoves() {
+	if d.Converted != nil || d.A.Objects == nil || d.B.Objects == nil {
+		return
+	}
+	gaps := make(map[[2]string]int)
+	for _, pair := range d.pairs {
+		at := func(c *engine.Config, s *engine.Site) string {
+			return cmp.Or(strings.Join(c.Addresses(s.Entry.Source.Object()), " and "), "no class or Gateway")
+		}
+		move := [2]string{at(d.A, pair[0]), at(d.B, pair[1])}
+		if move[0] == move[1] {
+			continue
+		}
+		if _, ok := gaps[move]; !ok {
+			reason := fmt.Sprintf("the routes move from %.256s to %.256s: check who can reach that", move[0], move[1])
+			if pair[0].Entry.Source.Kind == "Ingress" && pair[1].Entry.Source.Kind == "HTTPRoute" {
+				reason += ", and then add -converted"
+			}
+			gaps[move], d.Gaps = len(d.Gaps), append(d.Gaps, Gap{Reason: reason})
+		}
+		d.Gaps[gaps[move]].Sites = append(d.Gaps[gaps[move]].Sites, pair[0])
+	}
+}
+
+// compareUnprotected adds a gap if the two are equal only because readdress keeps broader routes
+// from the requests of a guard.
+func (d *Diff) compareUnprotected(port int) {
+	if !d.Proved() || d.Converted != nil {
+		return
+	}
+	own := New(d.A.Unprotected(), d.B.Unprotected())
+	if own.A == d.A && own.B == d.B {
+		return
+	}
+	const reason = "readdress keeps broader routes from a guarded path, but your controller may not"
+	report := analysis.Compare(own.A.Served(), own.B.Served(), own.options(port))
+	if len(report.Found) > 0 {
+		d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf("%s, and then %.512v", reason, report.Found[0])})
+	} else if len(report.Gaps) > 0 {
+		d.Gaps = append(d.Gaps, Gap{Host: report.Gaps[0].Host, Reason: reason + ", and then " + report.Gaps[0].Reason})
+	}
+}
+
+// A Conversion says that B is a conversion of A, which is allowed what every conversion does:
+// it has Gateways of its own, it leaves Services and Secrets where they are, and it has no place
+// for the unread input of A.
+type Conversion struct {
+	// Writes reports whether a field is one that the conversion writes by itself.
+	Writes func(unread.Field) bool
+	// Excuses reports whether two routes may differ. Either can be nil.
+	Excuses func(was, now *engine.Site) bool
+	// Lost has the unread fields of A that B lacks, once [Diff.CompareInput] has run.
+	Lost []unread.Field
+}
+
+// excuse returns the fields that only one side has, without those that a conversion explains.
+func (c *Conversion) excuse(a, b *unread.Index, lost, gained []unread.Field, shared bool) (_, _ []unread.Field) {
+	inBoth := func(f unread.Field) bool { return shared && a.Has(f.Of) && b.Has(f.Of) }
+	lost = slices.DeleteFunc(lost, func(f unread.Field) bool {
+		if !inBoth(f) && (!shared || f.Of.Kind == "ConfigMap" || f.Of.Kind == "Ingress") {
+			c.Lost = append(c.Lost, f)
+		}
+		return !inBoth(f) || f.Of.Kind != "Service" && f.Of.Kind != "Secret"
+	})
+	return lost, slices.DeleteFunc(gained, func(f unread.Field) bool {
+		stays := f.Of.Kind == "Service" || f.Of.Kind == "Secret"
+		return c.Writes(f) || stays && !inBoth(f) || f.Of.Kind == "Gateway" || f.Of.Kind == "GatewayClass"
+	})
+}

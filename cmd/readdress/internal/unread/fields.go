@@ -1,0 +1,157 @@
+package unread
+
+// This file says which fields are read exactly, and which are harmless. In the tables, a path
+// has no indexes and also stands for all that is below it.
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/traits"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// exactFields has, by kind, the fields whose whole effect shows in routes or certificates, unless
+// a problem says otherwise. The dialects report all that they skip in the rules of a route.
+var exactFields = map[string][]string{
+	"Ingress": {
+		"spec.tls.hosts", "spec.tls.secretName", "spec.defaultBackend", "spec.backend", "spec.rules.host",
+		"spec.rules.http.paths.path", "spec.rules.http.paths.pathType", "spec.rules.http.paths.backend",
+	},
+	"HTTPRoute":      {"spec.hostnames", "spec.rules", "spec.parentRefs"},
+	"HTTPProxy":      {"spec.routes", "spec.includes", "spec.virtualhost.fqdn", "spec.virtualhost.corsPolicy", "spec.virtualhost.tls.secretName"},
+	"Gateway":        {"spec.listeners.name", "spec.listeners.hostname", "spec.listeners.port"},
+	"TraefikService": {"spec.weighted"},
+	"Middleware": {
+		"spec.chain.middlewares", "spec.addPrefix.prefix", "spec.replacePath.path", "spec.stripPrefix.prefixes", "spec.stripPrefixRegex.regex",
+		"spec.replacePathRegex.regex", "spec.replacePathRegex.replacement",
+		"spec.redirectRegex.regex", "spec.redirectRegex.replacement", "spec.redirectRegex.permanent",
+		"spec.redirectScheme.scheme", "spec.redirectScheme.port", "spec.redirectScheme.permanent",
+		"spec.headers.customRequestHeaders", "spec.headers.customResponseHeaders", "spec.headers.accessControlAllowCredentials",
+		"spec.headers.accessControlAllowHeaders", "spec.headers.accessControlAllowMethods", "spec.headers.accessControlAllowOriginList",
+		"spec.headers.accessControlAllowOriginListRegex", "spec.headers.accessControlExposeHeaders", "spec.headers.accessControlMaxAge",
+		"spec.buffering.maxRequestBodyBytes", "spec.retry.attempts", "spec.retry.initialInterval",
+		"spec.basicAuth.secret", "spec.basicAuth.realm", "spec.basicAuth.headerField", "spec.basicAuth.removeHeader",
+		"spec.forwardAuth.address", "spec.forwardAuth.authSigninURL", "spec.forwardAuth.authRequestHeaders", "spec.forwardAuth.authResponseHeaders",
+		"spec.ipAllowList", "spec.ipWhiteList", "spec.rateLimit", "spec.inFlightReq",
+	},
+}
+
+// harmlessFields has, by kind or under "" for all, the fields that change no request. The
+// annotations have a list of their own, and labels act only through the routes that they select.
+var harmlessFields = map[string][]string{
+	"":             {"apiVersion", "kind", "metadata", "status", "immutable", "spec.replicas"},
+	"Service":      {"spec.clusterIP", "spec.clusterIPs", "spec.ipFamilies", "spec.ipFamilyPolicy", "spec.healthCheckNodePort", "spec.ports.nodePort"},
+	"GatewayClass": {"spec.description"},
+	"HTTPRoute":    {"spec.rules.name"},
+}
+
+// harmlessAnnotations are those of the tools that apply or watch objects, and notes for people.
+var harmlessAnnotations = []string{
+	"kubectl.kubernetes.io/*", "deployment.kubernetes.io/*", "*helm.sh/*", "argocd.argoproj.io/*", "*.fluxcd.io/*", "*.cattle.io/*",
+	"prometheus.io/*", "checksum/*", "ingressclass.kubernetes.io/is-default-class",
+	"*/description", "*/owner", "*/team", "*/contact", "*/change-cause",
+}
+
+// usualValues are those that an absent field has.
+var usualValues = map[string]string{
+	"Service spec.type": "ClusterIP", "Service spec.sessionAffinity": "None", "Service spec.internalTrafficPolicy": "Cluster",
+	"Service spec.ports.protocol": "TCP", "Secret type": "Opaque",
+	"Gateway spec.listeners.allowedRoutes.namespaces.from": "Same", "Gateway spec.listeners.tls.mode": "Terminate",
+	"Gateway spec.listeners.tls.certificateRefs.kind": "Secret", "Gateway spec.listeners.tls.certificateRefs.group": "",
+}
+
+// within reports whether a path is one of the list, or below one.
+func within(list []string, field string) bool {
+	return slices.ContainsFunc(list, func(p string) bool { return field == p || strings.HasPrefix(field, p+".") })
+}
+
+func matches(patterns []string, name string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		ok, _ := path.Match(pattern, name) // the patterns are valid
+		return ok
+	})
+}
+
+// isHarmless reports whether an annotation changes no request. By the convention of Kubernetes,
+// one without a prefix is private to the user. The labels of Traefik 1 have dots instead.
+func isHarmless(key string) bool {
+	return !strings.ContainsAny(key, "./") || matches(harmlessAnnotations, key)
+}
+
+// readsAnnotation reports whether routes show the whole effect of an annotation of o.
+func (x *Index) readsAnnotation(o *object, key string) bool {
+	dialect := x.config.DialectOf(o.source())
+	if dialect == "" || o.inexact[key] {
+		return false
+	}
+	readers := []controllers.Controller{controllers.Of(dialect)}
+	if dialect == "haproxy" { // one rewriter reads both dialects
+		readers = append(readers, controllers.Of("haproxy-ingress"))
+	}
+	for _, c := range readers {
+		for _, prefix := range c.Prefixes {
+			if name, ok := strings.CutPrefix(key, prefix); ok {
+				return !matches(c.Loose, name) && !x.isHandled(key, name)
+			}
+		}
+	}
+	return o.idle[key]
+}
+
+func (x *Index) isHandled(names ...string) bool {
+	return slices.ContainsFunc(x.config.Handled(), func(handled string) bool { return slices.Contains(names, handled) })
+}
+
+// readsField reports whether routes show the whole effect of a field of o. Its path is given
+// with and without indexes.
+func (x *Index) readsField(o *object, field, plain string) bool {
+	for i := range len(field) + 1 {
+		if (i == len(field) || field[i] == '.' || field[i] == '[') && o.inexact[field[:i]] {
+			return false
+		}
+	}
+	if key, ok := strings.CutPrefix(field, "data."); ok && o.configures != "" {
+		return matches(controllers.Of(o.configures).Defaults, key) && !x.isHandled(key)
+	}
+	return within(exactFields[o.Ref.Kind], plain) && !x.isHandled(strings.Split(plain, ".")...)
+}
+
+// markProblems records what the problems of the loader say about annotations and fields.
+func (x *Index) markProblems() {
+	for _, p := range x.config.Problems {
+		o, key := x.objects[p.Source.Object()], p.Origin.Key
+		if o == nil || p.Code == ingress.CodeBypass { // the caller compares the routes without that protection too
+			continue
+		}
+		switch _, isAnnotation := o.Annotations[key]; {
+		case p.Nature == ingress.NoEffect && p.Status == 0 && !traits.Has(p.Code, traits.Naming|traits.Unapplied):
+			put(&o.idle, key)
+		case !leavesOut(&p):
+		case isAnnotation, strings.HasPrefix(key, "spec."), strings.HasPrefix(key, "data."):
+			put(&o.inexact, key)
+		case strings.Contains(key, "/"): // an annotation of a Service, and those are all unread
+		case p.Source.Kind == "Ingress" && p.Source.Rule >= 0 && p.Source.Path >= 0:
+			put(&o.inexact, fmt.Sprintf("%s%d].http.paths[%d]", ruleList, p.Source.Rule, p.Source.Path))
+		default:
+			put(&o.inexact, "spec")
+		}
+	}
+}
+
+// leavesOut reports whether a problem is about input that is skipped, or applied in another way
+// than by its controller.
+func leavesOut(p *ingress.Problem) bool {
+	return p.Nature == ingress.Unsupported || p.Nature == ingress.NoEffect || traits.Has(p.Code, traits.Unapplied) ||
+		p.Nature == ingress.Mistake && p.Severity != ingress.Note && !traits.Has(p.Code, traits.Portable)
+}
+
+func put[K comparable](set *map[K]bool, key K) {
+	if *set == nil {
+		*set = make(map[K]bool)
+	}
+	(*set)[key] = true
+}

@@ -1,0 +1,200 @@
+package unread
+
+// This file takes an object apart into its values.
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/route/ingress/gateway"
+)
+
+// A leaf is an annotation, or a field that has no parts.
+type leaf struct {
+	path  string
+	plain string // path without indexes
+	key   string // path without the indexes that only depend on how the object is written
+	value string
+	exact bool
+	port  int       // of a Service, if it belongs to one
+	names []*object // that it refers to
+}
+
+// leavesOf returns the leaves of o that are not harmless, without those of other rules than the
+// given one, unless that is empty.
+func (x *Index) leavesOf(o *object, rule string) []leaf {
+	if o.leaves == nil {
+		s := splitter{Index: x, object: o}
+		s.split()
+	}
+	if rule != "" {
+		return slices.Concat(o.leaves[""], o.leaves[rule])
+	}
+	var all []leaf
+	for _, rule := range slices.Sorted(maps.Keys(o.leaves)) {
+		all = append(all, o.leaves[rule]...)
+	}
+	return all
+}
+
+// A splitter fills in the leaves of an object.
+type splitter struct {
+	*Index
+	*object
+}
+
+func (s *splitter) split() {
+	s.leaves = make(map[string][]leaf)
+	for _, key := range slices.Sorted(maps.Keys(s.Annotations)) {
+		if value := s.Annotations[key]; !isHarmless(key) && (key != classAnnotation || s.Ref.Kind != "Ingress") {
+			s.keep(leaf{path: key, key: key, value: normal(value), exact: s.readsAnnotation(s.object, key), names: s.mentioned(s.Ref.Namespace, value, "")})
+		}
+	}
+	var root map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(s.JSON))
+	decoder.UseNumber()
+	_ = decoder.Decode(&root) // the Set has only valid objects
+	spec, _ := root["spec"].(map[string]any)
+	switch s.Ref.Kind {
+	case "Ingress":
+		s.addClass(spec)
+	case "HTTPRoute":
+		s.addRoute()
+	case "Service":
+		s.prepareService(spec)
+	}
+	s.value(leaf{}, root)
+}
+
+// normal drops the white space around each line, and empty lines.
+func normal(text string) string {
+	lines := strings.Split(text, "\n")
+	for i := range lines {
+		lines[i] = strings.TrimSpace(lines[i])
+	}
+	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
+}
+
+func (s *splitter) keep(l leaf) {
+	rule := ""
+	if strings.HasPrefix(l.path, ruleList) {
+		rule = l.path[:strings.IndexByte(l.path, ']')+1]
+	}
+	s.leaves[rule] = append(s.leaves[rule], l)
+}
+
+const classAnnotation = "kubernetes.io/ingress.class"
+
+// addClass records the lack of a class, which some controllers take as their own and others do
+// not. The class itself is an address, and so is compared by the caller.
+func (s *splitter) addClass(spec map[string]any) {
+	name, _ := spec["ingressClassName"].(string)
+	if annotated := s.Annotations[classAnnotation]; annotated != "" && name != "" && annotated != name {
+		s.keep(leaf{path: classAnnotation, key: classAnnotation, value: annotated + " " + name})
+	} else if s.classless[s.source()] {
+		s.keep(leaf{path: "spec.ingressClassName", key: "no class"})
+	}
+	delete(spec, "ingressClassName")
+}
+
+// Twin is the name of the field that says that a rule of an HTTPRoute has a twin.
+const Twin = "the twin of a rule"
+
+// addRoute records the twins of an HTTPRoute, and the listeners that it names if their Gateway
+// is not known.
+func (s *splitter) addRoute() {
+	var r gateway.HTTPRoute
+	_ = s.Decode(&r) // the Set has decoded it before
+	for i := range r.Rules {
+		if rule := ruleList + strconv.Itoa(i) + "]"; r.HasTwin(i) {
+			s.leaves[rule] = append(s.leaves[rule], leaf{path: Twin, key: Twin})
+		}
+	}
+	for i, p := range r.Parents {
+		parent := sourceOf(cmp.Or(p.Kind, "Gateway"), cmp.Or(p.Namespace, s.Ref.Namespace), p.Name)
+		if !s.Has(parent) && (p.SectionName != "" || p.Port != 0) {
+			s.keep(leaf{path: fmt.Sprintf("%s[%d]", Parents, i), key: Parents, value: fmt.Sprint(parent, p.SectionName, p.Port)})
+		}
+	}
+}
+
+// Parents begins the names of the fields that attach an HTTPRoute to a listener.
+const Parents = "spec.parentRefs"
+
+// prepareService gives each port its target. The name of a port counts only if endpoints that
+// were written by hand can refer to it.
+func (s *splitter) prepareService(spec map[string]any) {
+	if spec["clusterIP"] == "None" {
+		s.keep(leaf{path: "spec.clusterIP", key: "headless"})
+	}
+	ports, _ := spec["ports"].([]any)
+	for _, item := range ports {
+		if port, ok := item.(map[string]any); ok {
+			if port["targetPort"] = cmp.Or(port["targetPort"], port["port"]); spec["selector"] != nil {
+				delete(port, "name")
+			}
+		}
+	}
+}
+
+// value adds the leaves of v, which is at the place that at describes.
+func (s *splitter) value(at leaf, v any) {
+	if within(harmlessFields[""], at.plain) || within(harmlessFields[s.Ref.Kind], at.plain) {
+		return
+	}
+	switch v := v.(type) {
+	case nil:
+	case []any:
+		for i, item := range v {
+			s.value(at.item(i, item), item)
+		}
+	case map[string]any:
+		if len(v) == 0 && s.Ref.Kind != "ConfigMap" {
+			s.value(at, "{}")
+		}
+		for _, name := range slices.Sorted(maps.Keys(v)) {
+			next := at.member(name)
+			if name == "name" {
+				next.names = s.referred(s.Ref.Namespace, at.plain, v)
+			}
+			s.value(next, v[name])
+		}
+	default:
+		at.value = fmt.Sprint(v)
+		if usual, ok := usualValues[s.Ref.Kind+" "+at.plain]; ok && usual == at.value {
+			return
+		}
+		at.exact, at.names = s.readsField(s.object, at.path, at.plain), append(at.names, s.namedBy(s.object, at.plain, at.value)...)
+		s.keep(at)
+	}
+}
+
+func (l leaf) member(name string) leaf {
+	join := func(path string) string { return strings.TrimPrefix(path+"."+name, ".") }
+	return leaf{path: join(l.path), plain: join(l.plain), key: join(l.key), port: l.port}
+}
+
+// unordered matches the lists whose order the routes show, if it matters at all.
+var unordered = regexp.MustCompile(`^spec\.(rules|routes|includes|tls|rules\.http\.paths)$`)
+
+func (l leaf) item(i int, v any) leaf {
+	index := "[" + strconv.Itoa(i) + "]"
+	l.path, l.names = l.path+index, nil
+	switch fields, _ := v.(map[string]any); {
+	case l.plain == "spec.ports":
+		l.port, _ = strconv.Atoi(fmt.Sprint(fields["port"])) // 0 counts for all ports
+		l.key += fmt.Sprint(" ", l.port, " ", cmp.Or(fields["protocol"], any("TCP")) == "TCP")
+	case l.plain == "spec.listeners":
+		l.key += fmt.Sprint(" ", fields["port"], " ", fields["hostname"])
+	case !unordered.MatchString(l.plain):
+		l.key += index
+	}
+	return l
+}

@@ -1,0 +1,154 @@
+package unread
+
+// This file finds the objects that a route depends on. Where it has to guess, it takes too many.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// proxyGroups are patterns for the API groups of proxies and their controllers.
+var proxyGroups = []string{
+	"*gateway.*", "traefik.*", "projectcontour.io", "*.konghq.com", "*.nginx.org", "*.haproxy.org", "*.istio.io", "*.k8s.aws", "*.gke.io", "cloud.google.com",
+}
+
+// namedKinds are the kinds of those groups that have no effect unless something names them,
+// or their name is default.
+var namedKinds = []string{"Middleware", "TraefikService", "ServersTransport", "TLSOption", "KongPlugin", "KongUpstreamPolicy", "Policy", "GatewayClass"}
+
+// ownKinds are those that the loader reads as routes, or whose whole effect the routes show.
+var ownKinds = []string{"Ingress", "HTTPRoute", "HTTPProxy", "ReferenceGrant"}
+
+// add indexes an object by the ways in which a route can depend on it.
+func (x *Index) add(o *object) {
+	ref, ofProxy := o.Ref, matches(proxyGroups, o.Ref.Group) || o.Ref.Group == "" && slices.Contains(namedKinds, o.Ref.Kind)
+	if x.objects[o.source()] == nil || ref.Group == "" { // a namesake, such as the Service of Knative, comes second
+		x.objects[o.source()] = o
+	}
+	name := func(spellings ...string) {
+		for _, s := range spellings {
+			x.named[s] = append(x.named[s], o)
+		}
+	}
+	switch targets := x.targetsOf(o, ofProxy); {
+	case slices.Contains(ownKinds, ref.Kind):
+	case ref.Kind == "Gateway" && !strings.HasSuffix(ref.Group, "istio.io"):
+		name(o.source().String())
+	case ref.Kind == "IngressClass":
+		name("class " + strings.ToLower(ref.Name))
+	case targets != nil:
+		for _, target := range targets {
+			x.attached[target] = append(x.attached[target], o)
+		}
+	case o.configures != "", isControllers(o), ofProxy && (ref.Name == "default" || !slices.Contains(namedKinds, ref.Kind)):
+		x.global = append(x.global, o)
+		fallthrough
+	case ofProxy, ref.Kind == "Secret", ref.Kind == "ConfigMap":
+		name(ref.Namespace+"/"+ref.Name, controllers.TraefikID(ref.Namespace, ref.Name)+"@")
+		if ref.Namespace == "" || strings.Contains(ref.Kind, "Cluster") { // package manifests cannot know all such kinds
+			name(ref.Name)
+		}
+	}
+}
+
+// targetsOf returns the objects to which a policy attaches, or the Service of some endpoints.
+// Those of a Service with a selector only follow its pods.
+func (x *Index) targetsOf(o *object, ofProxy bool) (targets []ingress.Source) {
+	if service := o.Labels["kubernetes.io/service-name"]; o.Ref.Kind == "Endpoints" || o.Ref.Kind == "EndpointSlice" && service != "" {
+		var v struct {
+			Spec struct{ Selector map[string]any }
+		}
+		ref := ingress.ObjectRef{Kind: "Service", Namespace: o.Ref.Namespace, Name: cmp.Or(service, o.Ref.Name)}
+		if found := x.config.Set.Find(ref); found != nil && found.Decode(&v) == nil && v.Spec.Selector != nil {
+			return []ingress.Source{}
+		}
+		return []ingress.Source{sourceOf(ref.Kind, ref.Namespace, ref.Name)}
+	}
+	var v struct {
+		Spec struct {
+			TargetRef       ingress.ObjectRef
+			TargetRefs      []ingress.ObjectRef
+			TargetSelectors []any
+		}
+	}
+	if !ofProxy || o.Decode(&v) != nil || v.Spec.TargetSelectors != nil {
+		return nil
+	}
+	for _, ref := range append(v.Spec.TargetRefs, v.Spec.TargetRef) {
+		target := sourceOf(ref.Kind, cmp.Or(ref.Namespace, o.Ref.Namespace), ref.Name)
+		if ref.Name != "" && x.config.Set.Find(ingress.ObjectRef{Kind: ref.Kind, Namespace: target.Namespace, Name: ref.Name}) == nil {
+			return nil // routes may depend on a target that is not in the files
+		} else if ref.Name != "" {
+			targets = append(targets, target)
+		}
+	}
+	return targets
+}
+
+// isControllers reports whether o seems to belong to the installation of a controller, as its
+// Deployment with the flags, its Service and its TCP services do.
+func isControllers(o *object) bool {
+	if !slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, o.Ref.Kind) {
+		return false
+	}
+	name := strings.TrimSuffix(o.Ref.Name, "-internal")
+	if o.Ref.Kind == "ConfigMap" && matches([]string{"*tcp-services", "*udp-services", "*ingress*-tcp", "*ingress*-udp"}, name) {
+		return true
+	}
+	return slices.ContainsFunc(controllers.All, func(c controllers.Controller) bool {
+		return o.Ref.Kind != "ConfigMap" && (matches(c.ConfigMaps, name) || c.ConfigMaps == nil && name == c.Dialect)
+	})
+}
+
+// mentioned returns the objects whose names are among the words of a text, in their order. Unless
+// kind is empty, it returns only those of that kind.
+func (x *Index) mentioned(namespace, text, kind string) (list []*object) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`,;:="'`, r) }) {
+		spellings := []string{namespace + "/" + word, word}
+		if id, _, ok := strings.Cut(word, "@"); ok {
+			spellings = []string{controllers.TraefikID(id) + "@"}
+		}
+		for _, s := range spellings {
+			list = append(list, x.named[s]...)
+		}
+	}
+	return slices.DeleteFunc(list, func(o *object) bool { return kind != "" && o.Ref.Kind != kind })
+}
+
+// namedBy returns the objects that the text of a field of o names.
+func (x *Index) namedBy(o *object, field, text string) []*object {
+	switch lower := strings.ToLower(field); {
+	case o.configures != "":
+		return x.mentioned(o.Ref.Namespace, text, "")
+	case strings.Contains(lower, "secret") && o.Ref.Kind != "Secret":
+		return x.mentioned(o.Ref.Namespace, text, "Secret")
+	case strings.HasSuffix(lower, "serverstransport"):
+		return x.mentioned(o.Ref.Namespace, text, "ServersTransport")
+	case field == "spec.gatewayClassName":
+		return x.mentioned("", text, "GatewayClass")
+	}
+	return nil
+}
+
+// referred returns the objects that a reference with a name and perhaps a kind points to.
+func (x *Index) referred(namespace, field string, ref map[string]any) []*object {
+	text := func(key string) string {
+		s, _ := ref[key].(string)
+		return s
+	}
+	kind := text("kind")
+	switch {
+	case strings.HasSuffix(field, "middlewares"):
+		kind = "Middleware"
+	case strings.HasSuffix(field, "certificateRefs"):
+		kind = cmp.Or(kind, "Secret")
+	case kind == "", kind == "Service":
+		return nil
+	}
+	return x.mentioned(cmp.Or(text("namespace"), namespace), text("name"), kind)
+}

@@ -1,0 +1,238 @@
+// Package unread lists the input whose effect the routes of a configuration do not show
+// exactly. Two configurations with equal routes are equal only if that input is equal too.
+//
+// A field is unread unless it is known to be read exactly or to be harmless, so a field that
+// nobody has thought of stands in the way of a proof. Objects count only if a route depends
+// on them.
+package unread
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// A Field is one value of an object.
+type Field struct {
+	Of   ingress.Source
+	Name string // the path in the object, an annotation, or a description of an order
+
+	// key identifies the field in another configuration. It names the object only if routes do.
+	key, value string
+	// exact is set if the field is unread only because of a problem with what names its object.
+	exact bool
+}
+
+// Missing returns the fields of a that b lacks, or has with another value. The likely
+// causes come first.
+func Missing(a, b []Field) []Field {
+	has := make(map[[2]string]bool, len(b))
+	for _, f := range b {
+		has[[2]string{f.key, f.value}] = true
+	}
+	var likely, others []Field
+	for _, f := range a {
+		switch {
+		case has[[2]string{f.key, f.value}]:
+		case f.exact:
+			others = append(others, f)
+		default:
+			likely = append(likely, f)
+		}
+	}
+	return append(likely, others...)
+}
+
+// An Index finds the unread input of a configuration.
+type Index struct {
+	config  *engine.Config
+	objects map[ingress.Source]*object
+	named   map[string][]*object // those that others can name, by each of their spellings
+	// attached are the policies that name an object, and the endpoints of a Service.
+	attached  map[ingress.Source][]*object
+	global    []*object // those that concern every route
+	classless map[ingress.Source]bool
+}
+
+// New returns the Index of c.
+func New(c *engine.Config) *Index {
+	x := &Index{config: c, objects: make(map[ingress.Source]*object), named: make(map[string][]*object), attached: make(map[ingress.Source][]*object)}
+	for _, in := range c.Set.Ingresses() {
+		if class, _ := new(ingress.Cluster).Class(in); class == "" {
+			put(&x.classless, in.Source())
+		}
+	}
+	configures := make(map[ingress.Source]string)
+	for dialect, m := range c.ConfigMaps() {
+		configures[sourceOf("ConfigMap", m.Namespace, m.Name)] = dialect
+	}
+	for _, o := range c.Set.Objects() {
+		x.add(&object{Object: o, configures: configures[sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)]})
+	}
+	x.markProblems()
+	return x
+}
+
+// Has reports whether the configuration has an object.
+func (x *Index) Has(object ingress.Source) bool { return x.objects[object] != nil }
+
+// Route returns the unread input of one route: that of its object, and of the objects that it
+// names and that are not [Index.Shared].
+func (x *Index) Route(s *engine.Site) []Field {
+	w := x.walk(s.Entry.Source)
+	return append(w.fields, w.order()...)
+}
+
+// Shared returns the unread input that several routes can depend on: Services, Secrets, Gateways,
+// classes, and the settings of controllers. That includes the Ingresses and HTTPProxies which
+// have none of the given routes, because they can add a canary or set something for a host.
+func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
+	served, shared := make(map[ingress.Source]bool), slices.Clone(x.global)
+	ports := make(map[*object][]int)
+	for _, s := range routes {
+		source := s.Entry.Source
+		served[source.Object()], shared = true, append(shared, x.walk(source).shared...)
+		for _, service := range servicesOf(s.Entry) {
+			if o := x.objects[sourceOf("Service", cmp.Or(service.Namespace, source.Namespace), service.Name)]; o != nil && !slices.Contains(ports[o], service.Port) {
+				ports[o], shared = append(ports[o], service.Port), append(shared, o)
+			}
+		}
+	}
+	for _, o := range x.config.Set.Objects() {
+		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
+		if !served[source] && (x.config.DialectOf(source) != "" || o.Ref.Kind == "HTTPProxy") {
+			w := x.walk(source)
+			fields, shared = append(fields, prefixed(x.objects[source].hosts(), w.fields)...), append(shared, w.shared...)
+		}
+	}
+	seen := make(map[*object]bool)
+	for i := 0; i < len(shared); i++ {
+		if o := shared[i]; !seen[o] {
+			w := walker{Index: x, seen: seen, ports: ports[o]}
+			w.visit(o, "", false)
+			fields, shared = append(fields, prefixed(cmp.Or(o.configures, o.source().String()), w.fields)...), append(shared, w.shared...)
+		}
+	}
+	return fields
+}
+
+func prefixed(prefix string, fields []Field) []Field {
+	for i := range fields {
+		fields[i].key = prefix + " " + fields[i].key
+	}
+	return fields
+}
+
+func servicesOf(e *ingress.Entry) (list []ingress.Service) {
+	backends := slices.Clip(e.Backends)
+	for _, m := range e.Mirrors {
+		backends = append(backends, m.Backend)
+	}
+	for _, page := range e.ErrorPages {
+		backends = append(backends, page.Backend)
+	}
+	for _, b := range backends {
+		if list = append(list, b.Service); b.Fallback != nil {
+			list = append(list, b.Fallback.Service)
+		}
+	}
+	return list
+}
+
+// A walker collects the fields of an object and of those that it depends on.
+type walker struct {
+	*Index
+	seen   map[*object]bool
+	ports  []int // that routes use, if the object is a Service
+	fields []Field
+	shared []*object // that were named, and not visited
+	steps  []step
+}
+
+func (x *Index) walk(route ingress.Source) *walker {
+	w, o := &walker{Index: x, seen: make(map[*object]bool)}, x.objects[route.Object()]
+	if o == nil { // the controller's own route
+		return w
+	}
+	rule := ""
+	if route.Rule >= 0 && route.Kind != "HTTPProxy" {
+		rule = ruleList + strconv.Itoa(route.Rule) + "]"
+	}
+	w.visit(o, rule, false)
+	for _, at := range x.config.Addresses(o.source()) {
+		w.shared = append(w.shared, x.named[at]...)
+	}
+	return w
+}
+
+const ruleList = "spec.rules["
+
+// visit adds the fields of o, without those of other rules than the given one. With whole set,
+// it also adds those that are usually read exactly.
+func (w *walker) visit(o *object, rule string, whole bool) {
+	if w.seen[o] {
+		return
+	}
+	w.seen[o] = true
+	for _, l := range w.leavesOf(o, rule) {
+		if l.port != 0 && w.ports != nil && !slices.Contains(w.ports, l.port) {
+			continue
+		}
+		if !l.exact || whole {
+			w.fields = append(w.fields, Field{o.source(), l.path, o.Ref.Kind + " " + l.key, l.value, l.exact})
+		}
+		w.addStep(o, &l)
+		for _, named := range l.names {
+			w.follow(named, whole || !l.exact && named.Ref.Kind == "Middleware")
+		}
+	}
+	for _, other := range w.attached[o.source()] {
+		w.follow(other, false)
+	}
+}
+
+func (w *walker) follow(o *object, whole bool) {
+	if o.Ref.Kind == "Secret" || o.Ref.Kind == "GatewayClass" {
+		w.shared = append(w.shared, o)
+	} else {
+		w.visit(o, "", whole)
+	}
+}
+
+// An object is one of the manifests, with what is known about it.
+type object struct {
+	*manifests.Object
+	// inexact has the annotations and the paths of fields that a problem shows to be read only in
+	// part, and idle has the annotations that a problem shows to have no effect.
+	inexact, idle map[string]bool
+	configures    string            // the dialect whose ConfigMap it is, or ""
+	leaves        map[string][]leaf // by rule, and under "" all others; nil until they are needed
+}
+
+func sourceOf(kind, namespace, name string) ingress.Source {
+	return ingress.Source{Kind: kind, Namespace: namespace, Name: name}.Object()
+}
+
+func (o *object) source() ingress.Source { return sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name) }
+
+// hosts identifies an Ingress or an HTTPProxy without its name.
+func (o *object) hosts() string {
+	var v struct {
+		Spec struct {
+			Rules       []struct{ Host string }
+			VirtualHost struct{ FQDN string }
+		}
+	}
+	_ = o.Decode(&v) // the Set has decoded it before
+	hosts := []string{v.Spec.VirtualHost.FQDN}
+	for _, rule := range v.Spec.Rules {
+		hosts = append(hosts, rule.Host)
+	}
+	slices.Sort(hosts)
+	return strings.Join(slices.Compact(hosts), " ")
+}

@@ -1,0 +1,51 @@
+package analysis_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/urlparts"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
+)
+
+// A template that replaces parts of the URL is proved equal to the same rules and to no others,
+// unless it leaves a URL as it is. Requests check each proof.
+func TestTemplatesEqualRules(t *testing.T) {
+	type form struct {
+		parts urlparts.Parts
+		rules []rewrite.Rule
+	}
+	forms := []form{{parts: urlparts.Own}}
+	replace := func(edit func(*urlparts.Parts), a rewrite.Action) {
+		for _, f := range forms {
+			edit(&f.parts)
+			forms = append(forms, form{f.parts, slices.Concat(f.rules, rulesOf(a))})
+		}
+	}
+	replace(func(p *urlparts.Parts) { p.Scheme = "https" }, rewrite.SetScheme("https"))
+	replace(func(p *urlparts.Parts) { p.Host = "b.example" }, rewrite.SetHostname("b.example"))
+	replace(func(p *urlparts.Parts) { p.Port = "" }, rewrite.SetPort(""))
+	replace(func(p *urlparts.Parts) { p.Path = "/new" }, rewrite.SetPath("/new"))
+	replace(func(p *urlparts.Parts) { p.Query = "" }, rewrite.DropQuery())
+	old := route.Pattern{Host: "h", Path: "/old"}
+	for i, f := range forms[1:] {
+		written := siteOf(t, entry{Pattern: old, Redirect: &ingress.Redirect{Pattern: urlparts.Pattern, Template: f.parts.String()}})
+		for j, g := range forms[1:] {
+			ruled := siteOf(t, entry{Pattern: old, Redirect: &ingress.Redirect{Rules: g.rules}})
+			changesAll := f.parts.Host != urlparts.Own.Host || f.parts.Path != urlparts.Own.Path
+			proved := analysis.Compare(written, ruled, nil).Verdict == analysis.Proved
+			require.Equal(t, i == j && changesAll, proved, "%v and %v", f.parts, g.parts)
+			for _, url := range []string{"http://h/old", "https://H.:81/old/%2F:1?a=/?b", "http://h:80/old/x?"} {
+				u, err := rewrite.Parse(url)
+				require.NoError(t, err)
+				assert.False(t, proved && analysis.Replayer(written, ruled, nil)(analysis.Request{URL: u}).What != "", "%v: %s", f.parts, url)
+			}
+		}
+	}
+}
