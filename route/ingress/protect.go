@@ -38,7 +38,7 @@ func (t *Translation) protect(others []Entry, c *Cluster) {
 	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
 	}
-	p := protector{options: c.table(), guards: make(map[guardKey][]*candidate)}
+	p := protector{options: c.table(), guards: make(map[guardKey][]*candidate), spent: make(map[string]int), detours: make(map[[2]string]int)}
 	own, byName := groupByHost(t.Entries)
 	foreign, _ := groupByHost(others)
 	p.inherited = findAliases(t.Entries, byName)
@@ -46,7 +46,9 @@ func (t *Translation) protect(others []Entry, c *Cluster) {
 	var added []Entry
 	for _, h := range own {
 		detours := p.closeDetours(h)
-		p.reorder(h, detours)
+		if p.reorder(h, detours); h.work > maxWork || h.unchecked != nil {
+			p.closeHost(h)
+		}
 		for _, d := range detours {
 			added = append(added, *d.Entry)
 		}
@@ -121,12 +123,14 @@ func newCandidate(e *Entry, home *hostRoutes) *candidate {
 
 // hostRoutes are the entries of one host.
 type hostRoutes struct {
-	name    string
-	list    []*candidate
-	indexed *overlap.Index[*candidate]
-	byPath  map[Source][]*candidate
-	aliasOf []string
-	work    int // pairs of routes that were compared
+	name      string
+	list      []*candidate
+	indexed   *overlap.Index[*candidate]
+	byPath    map[Source][]*candidate
+	aliasOf   []string
+	work      int             // pairs of routes that were compared
+	copies    int             // routes that were added
+	unchecked map[Target]bool // those with guards whose namespace is past its limit
 }
 
 func (h *hostRoutes) index() *overlap.Index[*candidate] {
@@ -167,6 +171,8 @@ type protector struct {
 	options   *route.Options
 	guards    map[guardKey][]*candidate // the protected entries
 	inherited map[*Entry]bool           // see findAliases
+	spent     map[string]int            // by namespace, less what its entries allow
+	detours   map[[2]string]int         // those that were closed, by host and namespace
 	problems  []Problem
 }
 
@@ -180,6 +186,7 @@ const everyHost = "*"
 func (p *protector) indexGuards(hosts []*hostRoutes) {
 	for _, h := range hosts {
 		for _, g := range h.list {
+			p.spent[g.Source.Namespace] -= workPerEntry
 			if g.isProtected() && g.Closed != CodeBypass && !g.isDefaultBackend() && !p.inherited[g.Entry] {
 				p.addGuard(g)
 			}

@@ -60,13 +60,37 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 			for _, host := range hosts {
 				for _, g := range p.guards[guardKey{host, to}] {
 					tried := g.home == h || h.sharesWith(g) && g.Source.Kind == "Ingress" // those come first
-					if (!tried || g.isUnserved() || g.When.Scheme != "" && g.Policies.Guarded()) && !yield(g) {
+					if tried && !g.isUnserved() && (g.When.Scheme == "" || !g.Policies.Guarded()) {
+						continue
+					}
+					if g.home != h && p.isPastLimit(h, g.Source.Namespace) {
+						h.skip(to)
+						break
+					}
+					before := h.cost()
+					more := yield(g)
+					if p.spent[g.Source.Namespace] += h.cost() - before; !more {
 						return
 					}
 				}
 			}
 		}
 	}
+}
+
+// isPastLimit reports whether no more guards of a namespace are to be checked against h.
+func (p *protector) isPastLimit(h *hostRoutes, namespace string) bool {
+	return p.spent[namespace] > maxWork || h.name != "" && p.detours[[2]string{h.name, namespace}] > maxDetours
+}
+
+func (h *hostRoutes) cost() int { return h.work + workPerCopy*h.copies }
+
+// skip has closeHost close the routes to a target.
+func (h *hostRoutes) skip(to Target) {
+	if h.unchecked == nil {
+		h.unchecked = make(map[Target]bool)
+	}
+	h.unchecked[to] = true
 }
 
 // sharesWith reports whether g has the same host in the table of another kind of object.
@@ -96,10 +120,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var open, closed []*candidate
 	opened, standIns := make(map[match]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
-		if h.work++; h.name != "" && len(closed) > maxDetours {
-			h.work = maxWork + 1
-		}
-		if h.work > maxWork {
+		if h.work++; h.work > maxWork {
 			return nil
 		}
 		key := h.matchOf(g)
@@ -110,6 +131,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 		if standIns[key] == nil {
 			standIns[key] = h.repeat(g, Entry{When: route.Conditions{Scheme: scheme}, Policies: g.Policies, Closed: CodeBypass})
 			closed = append(closed, standIns[key])
+			p.detours[[2]string{h.name, g.Source.Namespace}]++
 			if (g.isUnserved() || !h.sharesWith(g)) && (g.home == h || !p.inherited[detour.Entry]) { // or its own host reports it
 				p.report(g, detour)
 			}
@@ -176,6 +198,7 @@ func (h *hostRoutes) matchOf(c *candidate) match {
 
 // repeat returns a route of h that matches as c does, and does what e does.
 func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
+	h.copies++
 	m, scheme := h.matchOf(c), e.When.Scheme
 	e.Source, e.Pattern, e.When = c.Source, m.pattern, c.When
 	e.When.Scheme, e.Source.Part = scheme, strings.TrimSpace(e.Source.Part+" under "+cmp.Or(h.name, "*")+m.pattern.Path)

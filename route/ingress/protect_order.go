@@ -16,7 +16,14 @@ import (
 // These limits for one host keep a tenant from stalling every reload.
 const (
 	maxWork    = 1 << 20
-	maxDetours = 256
+	maxDetours = 256 // for each namespace
+)
+
+// Under all other hosts together, the guards of one namespace may cause maxWork, and
+// workPerEntry more for each of its entries. A route that is added counts as workPerCopy.
+const (
+	workPerCopy  = 100
+	workPerEntry = 4 * workPerCopy
 )
 
 // isConditional reports whether e has a condition on more than the scheme.
@@ -100,9 +107,6 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 		rank()
 		setPriorities(h.sorted(all, index()))
 	}
-	if h.work > maxWork {
-		p.closeHost(h)
-	}
 }
 
 // rank numbers the entries of a host in the table's order, and then those added.
@@ -168,9 +172,11 @@ func setPriorities(order []*candidate) {
 }
 
 // closeHost closes the routes of a host that is past a limit, if they lead to a
-// Service with a protected path.
+// Service with a protected path that has not been checked.
 func (p *protector) closeHost(h *hostRoutes) {
-	isGuarded := func(to Target) bool { return p.guards[guardKey{everyHost, to}] != nil }
+	isGuarded := func(to Target) bool {
+		return h.unchecked[to] || h.work > maxWork && p.guards[guardKey{everyHost, to}] != nil
+	}
 	for _, r := range h.list {
 		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.targets(), isGuarded) }) {
 			r.Close(CodeBypass)
