@@ -16,6 +16,7 @@ var table = map[string]Trait{
 	"contour-regex-first":    Quirk | Comparison,
 	"contour-unsupported":    Unsupported | Unapplied,
 	"default-backend":        Quirk | Universal,
+	"expansion-limit":        Unsupported,
 	"foreign-dialect":        NoEffect,
 	"gateway-approximate":    Unsupported,
 	"gateway-elsewhere":      Unsupported,

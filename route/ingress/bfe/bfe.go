@@ -114,6 +114,9 @@ func (t *translator) path(p *ingress.PathRule) {
 	if p.Type == "Exact" {
 		pattern.Type = route.Exact
 	}
+	if !t.Budget.Admit(&r) {
+		t.when = route.Conditions{} // they may be the excess
+	}
 	switch backends := t.backends(&r, p); {
 	case strings.Contains(strings.TrimPrefix(p.Host, "*."), "*"):
 		r.Fail(class.Route, CodeHost, rewrite.Origin{}, `host %.64q has a misplaced "*": write "*." and a name, which matches one label`, p.Host)

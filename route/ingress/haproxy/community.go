@@ -34,7 +34,7 @@ func readHeaders(r *reader, v dialect.Value) {
 // headersFor returns the headers of a path, with the controller's variables replaced.
 func (r *reader) headersFor(report *dialect.Report, s ingress.Service) headerRules {
 	v := r.serviceHeaders
-	if !v.Set {
+	if !v.Set || !r.Budget.Spend(report, len(v.Raw)) {
 		return r.headers
 	}
 	v.Raw = strings.ReplaceAll(strings.ReplaceAll(v.Raw, "%[service]", s.Name), "%[namespace]", s.Namespace)
@@ -128,6 +128,7 @@ func (r *reader) writeCommunity() {
 		if s != r {
 			s.affect(report)
 		}
+		r.Budget.Admit(report)
 		host := r.shared.hosts[dialect.HostKey(p.Host)]
 		always := r.Get("ssl-always-add-https").Bool() || r.compat && host.always
 		secure := always && r.Get("ssl-always-follow-redirect").Bool() || !r.refuses && hasTLS(p.Host) || r.compat && host.tls
@@ -276,18 +277,22 @@ func (r *reader) write(l location, e ingress.Entry, https *dialect.HTTPS) {
 			r.shared.add(l, e)
 		}
 	}
+	first := len(r.Out.Entries)
 	add()
-	source, aliases := e.Source, r.aliases
-	switch ofHost := r.shared.hosts[dialect.HostKey(e.Pattern.Host)].aliases; {
+	source, aliases, paths := e.Source, r.aliases, len(r.paths)
+	var lender *dialect.Allowance
+	switch host := r.shared.hosts[dialect.HostKey(e.Pattern.Host)]; {
 	case e.Pattern.Host == "", r.refuses && l.role == asAppRoot:
 		return
 	case r.refuses, aliases == nil && (r.compat || l.protected):
-		aliases = ofHost
+		if aliases = host.aliases; !slices.Equal(aliases, r.aliases) {
+			lender, paths = host.lender, 1 // the other paths may have other hosts
+		}
 	}
-	for _, alias := range aliases {
+	r.Budget.Repeat(r.Out.Entries[first:], aliases, paths, lender, func(alias string) {
 		e.Source, e.Pattern.Host, l.isAlias = dialect.Part(source, "server-alias "+alias), alias, true
 		add()
-	}
+	})
 }
 
 // writeRedirectFrom redirects another host to the first host of the Ingress. Like a

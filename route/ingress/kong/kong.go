@@ -96,6 +96,6 @@ func (r *reader) translate(in *ingress.Ingress) {
 			s.Apply(&s)
 			services[name] = &s
 		}
-		cmp.Or(services[name], r).path(p)
+		cmp.Or(services[name], r).path(p, len(paths))
 	}
 }

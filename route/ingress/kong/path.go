@@ -20,6 +20,8 @@ type location struct {
 	dialect.Report
 	settings
 	compat  bool
+	budget  *dialect.Budget
+	paths   int // of the Ingress
 	rule    *ingress.PathRule
 	pattern route.Pattern
 	expr    *regex.Expr // nil unless the path is written as an expression
@@ -30,10 +32,13 @@ var compatDefaults = []string{ingress.SettingRequestBuffering, ingress.SettingFo
 
 var pathField = rewrite.Origin{Key: "path"}
 
-// path writes the entries of one path.
-func (r *reader) path(p *ingress.PathRule) {
-	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat, rule: p}
+// path writes the entries of one of so many paths.
+func (r *reader) path(p *ingress.PathRule, paths int) {
+	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat, budget: r.Budget, paths: paths, rule: p}
 	l.Include(&r.Report)
+	if !r.Budget.Admit(&l.Report) {
+		l.when = route.Conditions{} // they may be the excess
+	}
 	if l.Omitted() || !l.match(r.compat) || l.Protected() && !l.Routable(&l.pattern, r.cluster, CodeRegex) {
 		return
 	}
@@ -72,8 +77,9 @@ func (l *location) write(e ingress.Entry) {
 		}
 	}
 	l.Finish(&e)
+	e.When = l.when
 	add := func(host string, source ingress.Source) {
-		e.Pattern.Host, e.Source, e.When = host, source, l.when
+		e.Pattern.Host, e.Source = host, source
 		if l.https.Status != 0 {
 			l.Out.Entries = append(l.Out.Entries, l.https.Entry(&e, "https"))
 		}
@@ -83,11 +89,11 @@ func (l *location) write(e ingress.Entry) {
 	if l.rule.Host != "" || !l.aliased {
 		add(l.rule.Host, source)
 	}
-	for _, alias := range l.aliases {
+	l.budget.Repeat([]ingress.Entry{e}, l.aliases, l.paths, nil, func(alias string) {
 		if !strings.EqualFold(alias, l.rule.Host) {
 			add(alias, dialect.Part(source, alias))
 		}
-	}
+	})
 }
 
 // match sets the pattern and reports whether there is one.

@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
@@ -40,6 +41,20 @@ func (l *location) narrow(wide bool, areas ...area) (paths area, exact bool) {
 		}
 	}
 	return paths, exact || paths == area{}
+}
+
+// repeatClauses pays for some clauses of s and adds them, or else closes l. It pays first because
+// combining their paths with l's is most of the cost.
+func (l *location) repeatClauses(s *script, clauses []clause) {
+	payer := &l.o.forClauses
+	if s != l.o.locationSnippet && s != l.o.serverSnippet {
+		payer = &l.s.forClauses
+	}
+	if len(clauses) > 0 && !payer.Pay(len(clauses)*dialect.RouteCost) {
+		l.o.Budget.Refuse(&l.Report)
+		return
+	}
+	l.addClauses(clauses)
 }
 
 // addClauses gives l those of the clauses that some of its requests reach.
@@ -86,6 +101,11 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 		return list // the host is closed, or a chart repeats the snippet on each Ingress
 	}
 	s.placed = cmp.Or(s.placed, own.text)
+	if !o.forBlocks.Pay(countClauses(blocks) * dialect.RouteCost) {
+		o.Budget.Refuse(new(o.For(first.Source)))
+		// The blocks may guard any path of the host.
+		blocks = []*block{{area: everywhere, modifier: serverModifier, clauses: []clause{{at: own.origin, closed: true}}}}
+	}
 	for _, b := range blocks {
 		l := &location{Report: o.For(first.Source), o: o, s: s, p: first, text: b.expr, literal: b.text, block: new(*b), pattern: b.pattern(first.Host, 0)}
 		if l.Outcome, l.Policies = class.Served, nil; ignored {

@@ -28,8 +28,9 @@ func join(a, b string) string {
 	return a + "," + b
 }
 
-// withAliases calls write and repeats its entries for each alias of the host.
-func (l *location) withAliases(write func()) {
+// withAliases calls write and repeats its entries for each alias of the host. paths is as in
+// [dialect.Budget.Repeat].
+func (l *location) withAliases(write func(), paths int) {
 	first := len(l.Out.Entries)
 	write()
 	aliases := l.s.aliases(l.o)
@@ -41,7 +42,7 @@ func (l *location) withAliases(write func()) {
 	}
 	written := slices.Clone(l.Out.Entries[first:])
 	l.Out.Entries = l.Out.Entries[:first]
-	for _, name := range append([]string{l.s.name}, aliases...) {
+	add := func(name string) {
 		for i, e := range written {
 			if name != l.s.name {
 				e.Pattern.Host, e.Source.Part = name, join(e.Source.Part, "alias="+name)
@@ -51,6 +52,12 @@ func (l *location) withAliases(write func()) {
 			}
 		}
 	}
+	var lender *dialect.Allowance
+	if l.block != nil || cmp.Or(l.s.aliasedBy, l.o) != l.o {
+		lender = &l.s.forAliases
+	}
+	add(l.s.name)
+	l.o.Budget.Repeat(written, aliases, paths, lender, add)
 	l.only = nil
 }
 

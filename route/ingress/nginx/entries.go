@@ -25,11 +25,19 @@ func (p *plan) write(out *ingress.Translation) {
 	}
 	out.Entries = slices.Grow(out.Entries, n)
 	for _, list := range p.locations {
+		onServer := make(map[*server]int)
 		for _, l := range list {
-			p.hosts[l.s].writeWith(l)
+			if p.hosts[l.s].writeWith(l); l.block == nil {
+				onServer[l.s]++
+			}
 		}
 		for _, l := range list {
-			l.withAliases(l.write)
+			if l.block != nil { // appendBlocks has paid for it
+				l.withAliases(l.write, 1)
+				continue
+			}
+			l.o.Budget.Admit(&l.Report)
+			l.withAliases(l.write, onServer[l.s])
 		}
 	}
 }
@@ -38,7 +46,7 @@ func (p *plan) write(out *ingress.Translation) {
 // app-root precedes all paths, whichever Ingress has it.
 func (h *host) writeWith(l *location) {
 	if root := h.appRoot; root != nil && (l.o.hostWideAppRoot && l == h.leads[0] || !l.o.hostWideAppRoot && l == root) {
-		root.withAliases(root.writeAppRoot)
+		root.withAliases(root.writeAppRoot, 1)
 	}
 	if l == h.www {
 		l.writeWWW()

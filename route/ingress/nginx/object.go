@@ -82,7 +82,8 @@ type object struct {
 
 	canary                         *canary
 	locationSnippet, serverSnippet *script
-	assigned                       map[string]bool // the variables that they set
+	assigned                       map[string]bool   // the variables that they set
+	forClauses, forBlocks          dialect.Allowance // pay for repeating them for each path, and for each host
 }
 
 // A setting is an annotation whose value is a target.

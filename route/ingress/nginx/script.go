@@ -83,6 +83,13 @@ type block struct {
 	clauses  []clause
 }
 
+func countClauses(blocks []*block) (n int) {
+	for _, b := range blocks {
+		n += len(b.clauses)
+	}
+	return n
+}
+
 // serverModifier marks the block that stands for a server's own clauses, which need not
 // have a final one.
 const serverModifier = "server"

@@ -34,6 +34,9 @@ type server struct {
 	services   []ingress.Backend // those of all paths, made invalid; set if there are blocks
 	top        int               // the priority of the exact paths that precede all locations
 
+	// These pay for what one Ingress has the paths of others repeat.
+	forAliases, forClauses dialect.Allowance
+
 	// In Compat, one Ingress decides each of these for the whole host.
 	owner        *object // of the default location
 	securedBy    *object // the first with spec.tls, whichever hosts that lists

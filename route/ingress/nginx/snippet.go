@@ -28,12 +28,8 @@ func readSnippet(o *object, v value) *script {
 	o.findAssigned()
 	r.read(v.Raw, 0)
 	r.offerAccess()
-	size := len(r.clauses)
-	for _, b := range r.blocks {
-		size += len(b.clauses)
-	}
 	switch r.at = r.origin; {
-	case size > maxClauses:
+	case len(r.clauses)+countClauses(r.blocks) > maxClauses:
 		r.fail(v.Class, CodeSnippet, "the blocks of a snippet may make %d routes: shorten it", maxClauses)
 		r.clauses, r.blocks = nil, nil
 	case r.structured:

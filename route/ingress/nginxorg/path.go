@@ -29,6 +29,7 @@ type location struct {
 func (o *object) entry(p *ingress.PathRule, owner *object) (e ingress.Entry, ok bool) {
 	l := location{Report: o.For(p.Source), o: o, pattern: route.Pattern{Host: p.Host, Path: p.Path}, expr: "^/"}
 	l.Include(&dialect.Report{Outcome: o.blockOutcome(), Reason: CodeUnsupported})
+	o.Budget.Admit(&l.Report)
 	if owner != o.master && o.opts.Mode != ingress.Compat && !l.Omitted() && !l.Protected() && (owner.Policies.Guarded() || owner.server.outcome == class.Closed) {
 		l.Fail(class.Guard, CodeHost, atPath, "the controller applies another Ingress's guard or server-snippets to this whole host: use a master and minions")
 		l.Relate(owner.Source)

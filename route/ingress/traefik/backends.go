@@ -111,6 +111,13 @@ func (r *backendReader) weighted(report dialect.Report, name string) (list []ing
 		report.Error(CodeService, atResource, "the object was not found: provide it, or refer to a Service")
 		return nil
 	}
+	switch none := []ingress.Backend{{Weight: 1, Invalid: true}}; {
+	case !r.Budget.Spend(&report, 0):
+		return none
+	case !r.reading.Add(r.Source.Namespace, len(o.json)):
+		report.Error(ingress.CodeExpansion, atResource, dialect.TooMuchReading, name).Status = 500
+		return none
+	}
 	var c struct {
 		Spec struct {
 			Weighted *struct {

@@ -113,6 +113,11 @@ func (m *resolver) withinLimit() bool {
 }
 
 func (m *resolver) apply(o object) {
+	if !m.reading.Add(m.Source.Namespace, len(o.json)) {
+		m.Record(m.at, "Middleware", o.name, false)
+		m.fail(ingress.CodeExpansion, dialect.TooMuchReading, o.name)
+		return
+	}
 	name, config, err := decodeMiddleware(o.json)
 	if err != nil {
 		m.fail(CodeMiddleware, "Middleware %s/%s: %v", o.namespace, o.name, err)

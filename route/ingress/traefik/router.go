@@ -24,6 +24,7 @@ const (
 type router struct {
 	dialect.Reader[*router]
 	cluster *ingress.Cluster
+	reading dialect.Reading
 	compat  bool
 	refuses bool // Compat mode with Options.RefuseLikeController
 

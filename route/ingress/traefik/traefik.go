@@ -63,7 +63,7 @@ func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	t := translation{exact: make(map[int]bool), ranks: make(map[int]rank), weighted: make(map[ingress.Source]bool)}
 	t.Entries = slices.Grow(t.Entries, len(list))
-	blank := router{cluster: cmp.Or(c, &ingress.Cluster{}), compat: rw.Mode == Compat, refuses: rw.Mode == Compat && rw.RefuseLikeController}
+	blank := router{cluster: cmp.Or(c, &ingress.Cluster{}), reading: make(dialect.Reading), compat: rw.Mode == Compat, refuses: rw.Mode == Compat && rw.RefuseLikeController}
 	blank.Out, blank.Table, blank.Handled = &t.Translation, ingressTable, rw.Handled
 	r := backendReader{new(router), make(map[string]connection)}
 	for _, in := range list {
@@ -163,6 +163,7 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 			t.weighted[p.Source] = true
 		}
 		report, pattern := r.For(p.Source), route.Pattern{Host: p.Host, Path: p.Path}
+		r.Budget.Admit(&report)
 		switch {
 		case !p.Default && !r.match(&pattern, &report, p):
 		case report.Closed():

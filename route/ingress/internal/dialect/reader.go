@@ -28,6 +28,8 @@ type Reader[S any] struct {
 	AnyNamespace bool
 	// Owner is passed on to the Policy functions of rows.
 	Owner any
+	// Budget is shared with the readers of the Services.
+	Budget *Budget
 
 	found   []found // sorted by row and name
 	unknown int
@@ -51,6 +53,7 @@ type found struct {
 // about other controllers' guards on the Services of those paths.
 func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
 	r.Source, r.ofIngress, r.cluster = in.Source(), in.Annotations, c
+	r.Budget = &Budget{object: r.Report}
 	paths, problems := c.Paths(in)
 	r.Out.Problems = append(r.Out.Problems, problems...)
 	var annotated []*ingress.PathRule // the first path of each Service in r.ofServices
