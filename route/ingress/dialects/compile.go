@@ -70,6 +70,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 
 	l.addProtected(ingresses.Entries)
 	l.addProtected(proxies.Entries)
+	l.addProtected(attached.Outside)
 	for _, g := range attached.Gateways {
 		for i := range g.Listeners {
 			l.addProtected(g.Listeners[i].Entries)

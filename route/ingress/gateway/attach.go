@@ -17,6 +17,9 @@ type Attachment struct {
 	Gateways []AttachedGateway // in the order given, then an inferred one
 	Routes   []RouteStatus     // in order of precedence
 	Problems []ingress.Problem
+	// Outside are the guarded paths of the routes that expand to too many entries, and so are on
+	// no listener. Pass them to [ingress.Translation.Protect] for tables of other kinds of objects.
+	Outside []ingress.Entry `json:",omitzero"`
 }
 
 // Attach translates routes as [Translate] does, and gives each listener the
@@ -29,12 +32,13 @@ type Attachment struct {
 // skipped, and c and opts may be nil. The result shares memory with gateways.
 func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *Options) Attachment {
 	a := attacher{
-		c:       c,
-		opts:    cmp.Or(opts, new(Options)),
-		index:   make(map[ingress.Source]int),
-		classes: make(map[ingress.Source]gatewayClass),
-		refused: make(map[int][]ingress.Entry),
-		labels:  make(map[string]map[string]string),
+		c:        c,
+		opts:     cmp.Or(opts, new(Options)),
+		index:    make(map[ingress.Source]int),
+		classes:  make(map[ingress.Source]gatewayClass),
+		refused:  make(map[int][]ingress.Entry),
+		withheld: make(map[withheld]ingress.Source),
+		labels:   make(map[string]map[string]string),
 	}
 	for _, g := range gateways {
 		if g != nil {
@@ -68,9 +72,10 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 		a.gateways = append(a.gateways, AttachedGateway{Listeners: a.inferred})
 	}
 	for i, g := range a.gateways {
+		a.closeWithheld(i, g.Listeners)
 		a.protect(g.Listeners, a.refused[i])
 	}
-	return Attachment{a.gateways, a.routes, a.log.Problems}
+	return Attachment{a.gateways, a.routes, a.log.Problems, a.log.Outside}
 }
 
 type attacher struct {
@@ -82,8 +87,9 @@ type attacher struct {
 	inferred []AttachedListener
 	routes   []RouteStatus
 	refused  map[int][]ingress.Entry      // the guarded paths that each Gateway does not accept
+	withheld map[withheld]ingress.Source  // and for the sake of which route
 	labels   map[string]map[string]string // by namespace
-	log      ingress.Translation          // only has problems
+	log      ingress.Translation          // has no entries
 }
 
 // A gatewayClass has no controller if the cluster lacks the object.
@@ -150,6 +156,7 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 	conditions := routeConditions(r, t, a.c)
 	status := RouteStatus{Source: r.source()}
 	listeners := make(map[*AttachedListener]bool)
+	named, refusing := make(map[int]bool), make(map[int]bool) // by index of the Gateway
 	parents, inferAll := bounded(at, r.Parents, maxParents), a.opts.InferListeners && len(a.gateways) == 0
 	if len(parents) == 0 && inferAll {
 		parents = []ParentRef{{}}
@@ -163,20 +170,32 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 		}
 		switch g, known := a.index[parent]; {
 		case known:
+			named[g] = true
 			s := ParentStatus{p, slices.Clone(conditions)}
 			if c := a.bind(listeners, &a.gateways[g], p, r.namespace(), hosts); !c.holds() {
 				at.Error(CodeParent, at.origin(), "%v does not accept the route (%s): %s", parent, c.Reason, c.Message).Err = &ParentError{c}
 				at.Relate(parent)
-				a.refused[g] = append(a.refused[g], dialect.Dropped(t.Entries...)...)
+				refusing[g] = true
 				s.Conditions = []Condition{c, conditions[1]}
 			}
 			status.Parents = append(status.Parents, s)
 		case inferAll, a.opts.InferListeners && parent.Kind != gatewayKind:
+			named[len(a.gateways)] = true
 			a.infer(listeners, at, r, p)
 		default:
 			missing := ingress.ObjectRef{Group: cmp.Or(p.Group, apiGroup), Kind: cmp.Or(p.Kind, gatewayKind), Namespace: parent.Namespace, Name: parent.Name}
 			at.Warn(CodeParent, at.origin(), "%.256v is not among the Gateways, so the route is not served there: correct the name and namespace, or provide the Gateway", parent).Missing = missing
 		}
+	}
+	if !fits(t.Entries, listeners) {
+		p := at.Error(CodeLimit, at.origin(), "the matches, repeated for each hostname and listener, cost more than %d routes, so the route is not served: name listeners with sectionName, or split it", dialect.MaxRoutes)
+		for i := range status.Parents {
+			status.Parents[i].Conditions = []Condition{unmet(accepted, "UnsupportedValue", "%s", p.Reword(nil)), conditions[1]}
+		}
+		listeners, refusing, a.log.Outside = nil, named, append(a.log.Outside, dialect.Dropped(t.Entries...)...)
+	}
+	if len(refusing) > 0 {
+		a.refuse(refusing, dialect.Dropped(t.Entries...))
 	}
 	for l := range listeners {
 		l.add(t.Entries, hosts)

@@ -69,6 +69,11 @@ func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
 
 // middleware adds the effect of a Middleware to that of the filters before it.
 func (f *filters) middleware(at field, name string) {
+	if !f.t.reading.Add(at.Source.Namespace, 0) { // translateMiddleware counts the bytes
+		at.Record(at.origin(), "Middleware", name, false)
+		at.badFilter(dialect.TooMuchReading, name)
+		return
+	}
 	if ref := (ingress.ObjectRef{Group: traefikGroup, Kind: "Middleware", Namespace: at.Source.Namespace, Name: name}); dialect.Digest(f.t.c, ref) == "" {
 		at.Record(at.origin(), "Middleware", name, false)
 		at.badFilter("Middleware %s was not found in the route's namespace: provide it, or %v", name, dialect.Handle("Middleware")).Missing = ref
@@ -135,7 +140,11 @@ func (f *filters) translateMiddleware(at field, name string) []ingress.Entry {
 		path.Path = cmp.Or(strings.TrimRight(m.Value, "/"), "/")
 	}
 	c := *cmp.Or(f.t.c, new(ingress.Cluster))
-	c.Service = nil
+	c.Service, c.Object = nil, func(ref ingress.ObjectRef) ([]byte, bool) {
+		text, ok := f.t.c.Object(ref)
+		f.t.reading.Add(at.Source.Namespace, len(text))
+		return text, ok
+	}
 	out := f.t.Traefik.Rewrite([]*ingress.Ingress{{
 		Namespace: at.Source.Namespace, Name: at.Source.Name,
 		Annotations: map[string]string{key: at.Source.Namespace + "_" + name + "@kubernetescrd"},

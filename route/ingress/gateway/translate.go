@@ -76,9 +76,9 @@ func ordered(routes []*HTTPRoute, out *ingress.Translation) []*HTTPRoute {
 }
 
 func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, c *ingress.Cluster) (out ingress.Translation) {
-	tls := indexTLS(o.BackendTLSPolicies, c)
+	tls, reading := indexTLS(o.BackendTLSPolicies, c), make(dialect.Reading)
 	for _, r := range routes {
-		t := translator{Options: o, c: c, classes: classes, tls: tls}
+		t := translator{Options: o, c: c, classes: classes, tls: tls, reading: reading}
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
 	out.Entries = keepPrecedence(out.Entries, routes)
@@ -104,6 +104,7 @@ type translator struct {
 	c           *ingress.Cluster
 	classes     map[ingress.Source]gatewayClass // by Gateway
 	tls         tlsPolicies
+	reading     dialect.Reading // of Middlewares
 	kong        *kongRoute
 	traefik     bool // a parent belongs to Traefik
 	middlewares bool // those of Traefik are read
