@@ -8,10 +8,12 @@ import (
 // many times. These limits keep the work linear. They count parts: the items of
 // all lists, and long strings by their length.
 const (
-	maxDepth    = 32
-	ownParts    = 1000    // that each root may include, whatever others do
-	sharedParts = 100_000 // that all roots may include beyond that, or 4 times what exists if that is more
-	partBytes   = 256
+	maxDepth     = 32
+	ownParts     = 1000    // that each root may include, whatever others do
+	sharedParts  = 100_000 // that all roots may include beyond that, or 4 times what exists if that is more
+	partBytes    = 256
+	freeTests    = 2 // of headers and parameters, that a route may inherit
+	partsPerTest = 8 // for each further one, which may be an expression to compile
 )
 
 // parts returns the number of parts in a value of an HTTPProxy.

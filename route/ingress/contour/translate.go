@@ -30,7 +30,7 @@ func Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
 	spec := field{&dialect.Report{Out: &out}, cmp.Or(o, &Options{}), c, rewrite.Origin{Key: "spec"}}
-	w := walk{objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies))}
+	w := walk{objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies)), free: make(map[freeInclude]bool)}
 	var dropped []ingress.Entry
 	objects, roots := w.index(spec, proxies), make(map[string]ingress.Source)
 	for _, p := range objects {
@@ -108,7 +108,7 @@ func parseFQDN(s string) (string, error) {
 
 // serve writes the entries of a root. What closes spec closes all its routes.
 func (w *walk) serve(spec field, root *object, host string) {
-	w.site, w.budget.own = site{root: root.source, host: host}, ownParts
+	w.site, w.budget.own = site{root: root.source, host: host, refused: make(map[[2]string]bool)}, ownParts
 	vh, all := root.VirtualHost, match{path: "/"}
 	spec.child("virtualhost").unread(vh.Unread, vh.values)
 	w.cors = spec.child("virtualhost").cors(vh.values)

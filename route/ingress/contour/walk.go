@@ -21,8 +21,8 @@ type object struct {
 	source   ingress.Source
 	size     int  // in parts
 	included bool // by any root
-	atHome   bool // a root of its own namespace has included it
 	visiting bool
+	exposed  bool // it has an include without conditions that the budget did not cover
 }
 
 // A walk follows the includes of one root after another.
@@ -30,7 +30,14 @@ type walk struct {
 	objects map[objectName]*object
 	sources map[ingress.Source]int // how many entries each has given
 	budget  budget
+	free    map[freeInclude]bool // those that have been used
 	site
+}
+
+// A freeInclude is the first of an object by the roots of one namespace.
+type freeInclude struct {
+	namespace string
+	of        *object
 }
 
 // A site is the state of a walk for its current root.
@@ -39,8 +46,8 @@ type site struct {
 	host    string
 	toHTTPS bool
 	cors    *ingress.CORS
-	scheme  string // the only one that routes serve, or ""
-	cut     bool   // the budget ran out
+	scheme  string             // the only one that routes serve, or ""
+	refused map[[2]string]bool // the paths and conditions of the includes that cost too much
 
 	prefixes spellings               // of all its routes
 	slashed  map[ingress.Source]bool // the entries that emitSlashed added
@@ -52,14 +59,17 @@ func (w *walk) visit(spec field, o *object, inherited match, depth int) {
 	spec.Source = o.source
 	spec.unread(o.Unread, nil)
 	first := len(spec.Out.Entries)
-	o.visiting = true
-	for i := 0; i < len(o.Includes) && !w.cut; i++ {
+	o.visiting, o.exposed = true, false
+	for i := range o.Includes {
 		below := spec.apart()
 		if child, m := w.include(below.item("includes", i), &o.Includes[i], inherited, depth); child != nil {
 			w.visit(below, child, m, depth+1)
 		}
 	}
-	o.visiting = false
+	if o.visiting = false; o.exposed { // its own routes would get the requests of the included guards
+		spec = spec.apart()
+		spec.Close(CodeLimit)
+	}
 	included := slices.Clone(spec.Out.Entries[first:])
 	spec.Out.Entries = spec.Out.Entries[:first]
 	w.routes(spec, o.Routes, inherited, included)
@@ -152,7 +162,11 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		cause, child.included = "an include cannot have the condition "+m.kind.String(), true
 	default:
 		child.included = true
-		if f.unread(in.Unread, nil); fault != nil || !w.pay(f, child) {
+		if f.unread(in.Unread, nil); fault != nil {
+			return nil, m
+		}
+		if !w.pay(child, m) {
+			w.refuse(f, m, closes)
 			return nil, m
 		}
 		return child, m
@@ -177,16 +191,30 @@ func (f field) mayInclude(name objectName) bool {
 	return !f.RequireGrants || from.Namespace == to.Namespace || f.cluster != nil && f.cluster.Grant != nil && f.cluster.Grant(from, to)
 }
 
-// pay charges the root for including o, which is free the first time that its
-// own namespace does so.
-func (w *walk) pay(f field, o *object) bool {
-	if o.source.Namespace == w.root.Namespace && !o.atHome {
-		o.atHome = true
-	} else if w.cut = !w.budget.pay(o.size); w.cut {
-		f.Source, f.at.Key = w.root, "spec.includes"
-		f.error(CodeLimit, "the includes of this root expand to too many routes, and the rest are not served: include each object once")
+// pay charges the root for including o, which is free the first time that its namespace
+// does so. Each route of o repeats the conditions of m, of which only the usual few are free.
+func (w *walk) pay(o *object, m match) bool {
+	cost, first := (len(o.Routes)+len(o.Includes))*max(m.tests()-freeTests, 0)*partsPerTest, freeInclude{w.root.Namespace, o}
+	if w.free[first] {
+		cost += o.size
 	}
-	return !w.cut
+	w.free[first] = true
+	return w.budget.pay(cost)
+}
+
+// refuse closes the requests of an include that costs too much, because its routes may have guards.
+func (w *walk) refuse(f field, m match, hasConditions bool) {
+	if !hasConditions {
+		w.objects[objectName{f.Source.Namespace, f.Source.Name}].exposed = true
+	}
+	e := m.entry()
+	if key := [2]string{e.Pattern.Path, e.When.Key()}; !w.refused[key] {
+		f.Close(CodeLimit)
+		w.emit(f, e, true)
+		w.refused[key] = true
+		f.Source, f.at.Key = w.root, "spec.includes"
+		f.error(CodeLimit, "the includes of this root expand to too many routes, and the rest answer 500: include each object once, with few conditions")
+	}
 }
 
 // emit appends e, closed if f is, after its redirect to https.
