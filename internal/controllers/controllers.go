@@ -31,6 +31,14 @@ const SharedPrefix = "ingress.kubernetes.io/"
 // names a port to the default port. Comparisons and conversions leave those requests out.
 const OtherPort = "redirect other ports"
 
+// The Helm chart of this project's own controller is recognised by the label
+// app.kubernetes.io/name of its objects, and by a pattern for its spec.controller.
+const (
+	Chart        = "readdress"
+	ChartID      = "readdress.example/*/*"
+	ChartDialect = "nginx"
+)
+
 // All must not be modified.
 var All = []Controller{
 	{

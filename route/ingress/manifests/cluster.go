@@ -3,9 +3,11 @@ package manifests
 // The cluster that a Set describes.
 
 import (
+	"path"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/endpoints"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -30,6 +32,8 @@ func (s *Set) Cluster() *ingress.Cluster {
 		case *ingressClass:
 			if dialect := ingress.DialectOf(v.Spec.Controller); dialect != "" {
 				c.Classes[strings.ToLower(o.Ref.Name)] = dialect
+			} else if ofChart, _ := path.Match(controllers.ChartID, v.Spec.Controller); ofChart {
+				c.Classes[strings.ToLower(o.Ref.Name)] = controllers.ChartDialect
 			}
 		}
 	}

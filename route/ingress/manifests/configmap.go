@@ -24,7 +24,8 @@ import (
 //
 // names, which may be nil, selects a dialect's ConfigMap as "name" or
 // "namespace/name", or none as "". The others are found by their usual names, such
-// as ingress-nginx-controller, if they are empty or hold settings rather than files.
+// as ingress-nginx-controller, or by the labels of this project's chart, if they are empty
+// or hold settings rather than files.
 // Of several that match, the first is returned and the rest get an error; package dialects
 // closes the paths that they would guard. A value that is not a string gets a warning.
 // A ConfigMap that the Set has rejected is read too, or its guards would be lost.
@@ -79,6 +80,9 @@ func (o *Object) configures(names map[string]string) string {
 		}
 	}
 	dialect := dialectOfName(o.Ref.Name)
+	if o.Labels["app.kubernetes.io/name"] == controllers.Chart && o.Labels["app.kubernetes.io/instance"] == o.Ref.Name {
+		dialect = controllers.ChartDialect // the chart names it after the release
+	}
 	if dialect == "" || !o.holdsSettings() {
 		return ""
 	}

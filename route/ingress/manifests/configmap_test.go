@@ -33,12 +33,21 @@ func TestUsualConfigMaps(t *testing.T) {
 		{"haproxy-kubernetes-ingress", "", "haproxy"},
 		{"haproxy-ingress", "", "haproxy-ingress"},
 		{"haproxy-ingress, labels: {app.kubernetes.io/name: kubernetes-ingress}", "", "haproxy"},
+		{"edge, labels: {app.kubernetes.io/name: readdress, app.kubernetes.io/instance: edge}", "", "nginx"},
+		{"haproxy-ingress, labels: {app.kubernetes.io/name: readdress, app.kubernetes.io/instance: haproxy-ingress}", "", "nginx"},
+		{"headers, labels: {app.kubernetes.io/name: readdress, app.kubernetes.io/instance: edge}", "", ""},
 	} {
 		s := read(t, configMap(c.metadata, c.data))
 		found, _ := s.ConfigMaps(nil)
 		assert.Equal(t, c.want, strings.Join(slices.Collect(maps.Keys(found)), " "), c.metadata)
 		assert.Equal(t, c.want == "", len(s.Problems) == 1, "only an unread ConfigMap gets a note")
 	}
+}
+
+func TestClassOfTheChart(t *testing.T) {
+	const class = "kind: IngressClass\nmetadata: {name: public}\nspec: {controller: readdress.example/"
+	assert.Equal(t, "nginx", read(t, class+"infra/edge}").Cluster().Classes["public"])
+	assert.Empty(t, read(t, class+"controller}").Cluster().Classes, "without the chart, a flag chooses the dialect")
 }
 
 func TestConfigMapWithCAGetsNoNote(t *testing.T) {
