@@ -15,6 +15,7 @@ var table = map[string]Trait{
 	"contour-orphan":         Drops,
 	"contour-regex-first":    Quirk | Comparison,
 	"contour-unsupported":    Unsupported | Unapplied,
+	"cross-namespace":        Portable | Rivalry,
 	"default-backend":        Quirk | Universal,
 	"expansion-limit":        Unsupported,
 	"foreign-dialect":        NoEffect,

@@ -167,6 +167,7 @@ func (l *loader) dispatch() *ingress.Result {
 	dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
 	result := dispatcher.Dispatch(l.Ingresses, &l.cluster)
 	l.addDefaultServer(result)
+	result.Problems = append(result.Problems, l.crossings(result.Decisions)...)
 	l.checkConfigMaps(result)
 	for i := range result.Decisions {
 		if d := &result.Decisions[i]; l.assumed[d.Ingress] {
