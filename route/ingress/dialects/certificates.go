@@ -31,8 +31,7 @@ func (o *Objects) Certificates() []Certificate {
 	}
 	for _, p := range o.HTTPProxies {
 		if p != nil && p.VirtualHost != nil && p.VirtualHost.TLS != nil && p.VirtualHost.TLS.SecretName != "" {
-			of := ingress.Source{Kind: "HTTPProxy", Namespace: cmp.Or(p.Namespace, "default"), Name: p.Name}.Object()
-			proxies = append(proxies, offer{Certificate{of, []string{p.VirtualHost.FQDN}, p.VirtualHost.TLS.SecretName}, p.Created})
+			proxies = append(proxies, offer{Certificate{proxySource(p), []string{p.VirtualHost.FQDN}, p.VirtualHost.TLS.SecretName}, p.Created})
 		}
 	}
 	var list []Certificate

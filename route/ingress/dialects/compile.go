@@ -54,6 +54,8 @@ type Config struct {
 	Decisions []ingress.Decision    // which dialect has read each Ingress
 	Routes    []gateway.RouteStatus // the status of each HTTPRoute
 	Problems  []ingress.Problem
+
+	owners owners
 }
 
 // Compile translates and compiles the objects, which it does not modify. An object with
@@ -65,7 +67,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	l := o.newLoader(c, opts)
 	ingresses := l.dispatch()
 	attached := gateway.Attach(o.Gateways, o.HTTPRoutes, l.gatewayCluster(), l.gatewayOptions())
-	proxies := Contour(&l.opts).Translate(o.HTTPProxies, &l.cluster)
+	proxies := l.translateProxies()
 	l.unserved = append(l.unserved, proxies.Outside...)
 
 	l.addProtected(ingresses.Entries)
@@ -77,7 +79,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		}
 	}
 
-	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes}
+	config := &Config{Decisions: ingresses.Decisions, Routes: attached.Routes, owners: l.owners}
 	var ingressProblems, routeProblems, proxyProblems []ingress.Problem
 	entries, last := l.cutDefaultServer(ingresses.Entries)
 	config.Ingresses, ingressProblems = l.compile(entries, nil, l.ingressCluster(ingresses))
@@ -115,6 +117,7 @@ type loader struct {
 	unserved  []ingress.Entry // guarded paths that are in no table
 	protected map[tableKey][]*ingress.Entry
 	assumed   map[ingress.Source]bool // the Ingresses that were given a class
+	owners    owners                  // empty without Options.HostOwners
 }
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
@@ -164,10 +167,15 @@ func shareSecrets(object func(ingress.ObjectRef) ([]byte, bool)) func(ingress.Ob
 }
 
 func (l *loader) dispatch() *ingress.Result {
-	dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
-	result := dispatcher.Dispatch(l.Ingresses, &l.cluster)
-	l.addDefaultServer(result)
-	result.Problems = append(result.Problems, l.crossings(result.Decisions)...)
+	var result *ingress.Result
+	if l.opts.HostOwners {
+		result = l.dispatchApart()
+	} else {
+		dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
+		result = dispatcher.Dispatch(l.Ingresses, &l.cluster)
+		l.addDefaultServer(result)
+		result.Problems = append(result.Problems, l.crossings(result.Decisions)...)
+	}
 	l.checkConfigMaps(result)
 	for i := range result.Decisions {
 		if d := &result.Decisions[i]; l.assumed[d.Ingress] {

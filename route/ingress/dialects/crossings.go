@@ -12,7 +12,6 @@ import (
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // CodeCrossNamespace: a canary, an alias or a setting for a whole host reaches an Ingress of
@@ -93,25 +92,25 @@ func (l *loader) crossings(decisions []ingress.Decision) []ingress.Problem {
 	return report.problems
 }
 
-func newTenant(in *ingress.Ingress, dialectName string) *tenant {
+func newTenant(in *ingress.Ingress, dialect string) *tenant {
 	t, own := &tenant{Ingress: in}, ruleHosts(in)
 	add := func(key string, hosts ...string) {
 		for _, host := range hosts {
-			t.reaches = append(t.reaches, &reach{in.Source(), key, dialect.HostKey(host)})
+			t.reaches = append(t.reaches, &reach{in.Source(), key, hostKey(host)})
 		}
 	}
 	t.hosts = slices.Clone(own)
 	for _, host := range own {
 		// In haproxy-ingress the settings of a wildcard reach the hosts below it. The two meet
 		// under the name of their domain, with a leading dot.
-		if domain, ok := strings.CutPrefix(wildcardOf(host), "*"); ok && dialectName == "haproxy-ingress" {
+		if domain, ok := strings.CutPrefix(wildcardOf(host), "*"); ok && dialect == "haproxy-ingress" {
 			if t.hosts = append(t.hosts, domain); host[0] == '*' {
 				own = append(own, domain)
 			}
 		}
 	}
-	for _, name := range hostWide[dialectName] {
-		for _, prefix := range controllers.Of(dialectName).Prefixes {
+	for _, name := range hostWide[dialect] {
+		for _, prefix := range controllers.Of(dialect).Prefixes {
 			value := strings.TrimSpace(in.Annotations[prefix+name])
 			if on, err := strconv.ParseBool(value); value == "" || err == nil && !on {
 				continue
@@ -128,7 +127,7 @@ func newTenant(in *ingress.Ingress, dialectName string) *tenant {
 	for _, item := range in.TLS {
 		add(tlsField, item.Hosts...)
 	}
-	if len(in.TLS) > 0 && dialectName == "nginx" { // it also redirects the hosts that it does not list
+	if len(in.TLS) > 0 && dialect == "nginx" { // it also redirects the hosts that it does not list
 		add(tlsField, slices.DeleteFunc(slices.Clone(own), func(host string) bool { return host == "" })...)
 	}
 	return t
@@ -139,7 +138,7 @@ func furtherHosts(name, value string, own []string) (hosts []string) {
 	switch name {
 	case "server-alias", "host-aliases", "redirect-from":
 		for _, alias := range strings.Fields(strings.ReplaceAll(value, ",", " ")) {
-			hosts = append(hosts, dialect.HostKey(alias))
+			hosts = append(hosts, hostKey(alias))
 		}
 	case wwwRedirect:
 		for _, host := range own {
@@ -226,7 +225,7 @@ func (o oldestTwo[T]) outside(namespace string) T {
 func ruleHosts(in *ingress.Ingress) (hosts []string) {
 	for _, rule := range in.Rules {
 		if rule.Host != "" || len(rule.Paths) > 0 {
-			hosts = append(hosts, dialect.HostKey(rule.Host))
+			hosts = append(hosts, hostKey(rule.Host))
 		}
 	}
 	return hosts

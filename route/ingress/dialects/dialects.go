@@ -49,6 +49,12 @@ type Options struct {
 	// RequireGrants lets an HTTPProxy include one in another namespace only if a
 	// ReferenceGrant allows it.
 	RequireGrants bool
+	// HostOwners gives each host to the namespace of its oldest Ingress or root HTTPProxy.
+	// Other namespaces get an error, and no route or setting there. An alias counts as a
+	// host, and so do the unknown hosts. A wildcard conflicts with the hosts one label below
+	// it. The caller has to take a host's certificate from [Config.Owner]. HTTPRoutes are
+	// left to the allowedRoutes of their Gateways.
+	HostOwners bool
 	// RequireGateways serves an HTTPRoute only on the Gateways that are given. By
 	// default, listeners are inferred as gateway.Options.InferListeners describes.
 	RequireGateways bool
