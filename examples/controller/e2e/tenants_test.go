@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -32,6 +33,27 @@ func TestIngressStaysInItsNamespace(t *testing.T) {
 	ns.awaitWarning("alias", "ExternalName")
 	ns.awaitWarning("users", "another namespace")
 	ns.awaitWarning("proxy", "another namespace")
+}
+
+func TestHostOwners(t *testing.T) {
+	shop, other := newNamespace(t, "web", "next"), newNamespace(t, "web", "next")
+	// Of two Ingresses of one second, that of the first namespace by name is the older.
+	if other.name < shop.name {
+		shop, other = other, shop
+	}
+	shop.ingress("shop", spec{})
+	other.ingress("canary", spec{host: "shop.test", service: "next", annotations: values{"canary": "true", "canary-weight": "100"}})
+	r := start(t)
+	r.expect("200 next /", "http://shop.test/")
+	shop.awaitWarning("shop", other.name+"/canary of another namespace affects")
+	other.awaitWarning("canary", "also affects Ingress "+shop.name+"/shop")
+	require.NoError(t, r.Signal(syscall.SIGTERM)) // it releases the Lease
+	require.NoError(t, r.Wait())
+
+	r = start(t, "-host-owners")
+	r.expect("200 web /", "http://shop.test/")
+	shop.awaitWarning("shop", other.name+"/canary of another namespace is refused")
+	other.awaitWarning("canary", "nothing of it is served")
 }
 
 func TestGatewayNeedsGrants(t *testing.T) {

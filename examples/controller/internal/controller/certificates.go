@@ -3,6 +3,7 @@ package controller
 // The certificates of Ingresses and HTTPProxies.
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/tls"
@@ -37,7 +38,7 @@ func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects
 	c.store.contents.prefetch(needed)
 	for _, offer := range offers {
 		if certificate := c.loadCertificate(b, keyOf(offer.Of), offer.Secret); !skipped[offer.Of] {
-			b.addCertificate(certificate, offer.Hosts...)
+			b.addCertificate(offer.Of.Namespace, certificate, offer.Hosts...)
 		}
 	}
 	b.certificates.Add("", c.loadCertificate(b, parseKey(secrets, c.Namespace, c.DefaultCertificate), c.DefaultCertificate))
@@ -65,7 +66,15 @@ func (b *ingressBuild) firstValid(h nginx.Host) *tls.Certificate {
 
 // hasCertificate reports whether a handshake for h will get any certificate.
 func (b *ingressBuild) hasCertificate(h nginx.Host) bool {
-	return b.certificates.Lookup(h.Name) != nil || b.firstValid(h) != nil
+	return cmp.Or(b.offered[h.Source.Namespace].Lookup(h.Name), b.certificates.Lookup(h.Name), b.firstValid(h)) != nil
+}
+
+// certificateFor returns the certificate that is served for a name, or nil.
+func (b *ingressBuild) certificateFor(name string) *tls.Certificate {
+	if b.owner == nil {
+		return b.certificates.Lookup(name)
+	}
+	return cmp.Or(b.offered[b.owner(name)].Lookup(name), b.certificates.Lookup(name))
 }
 
 // loadCertificate returns the certificate in a Secret that the object from names, or
@@ -90,13 +99,18 @@ func (c *controller) loadCertificate(b *ingressBuild, from key, secretName strin
 
 // addCertificate serves a certificate, which may be nil, for some hosts, or without any
 // for the names in it.
-func (b *ingressBuild) addCertificate(certificate *tls.Certificate, hosts ...string) {
+func (b *ingressBuild) addCertificate(namespace string, certificate *tls.Certificate, hosts ...string) {
+	store := &b.certificates
+	if b.offered != nil {
+		store = cmp.Or(b.offered[namespace], new(sni.Store))
+		b.offered[namespace] = store
+	}
 	if len(hosts) == 0 && certificate != nil {
 		hosts = certificate.Leaf.DNSNames
 	}
 	for _, host := range hosts {
 		if host != "" { // only the operator sets the default
-			b.certificates.Add(host, certificate)
+			store.Add(host, certificate)
 		}
 	}
 }
@@ -107,7 +121,7 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 	for _, item := range in.TLS {
 		own := b.inUse[parseKey(secrets, in.Namespace, item.Secret)]
 		for _, host := range item.Hosts {
-			switch served := b.certificates.Lookup(host); {
+			switch served := b.certificateFor(host); {
 			case sni.Covers(served, host), item.Secret != "" && own == nil:
 			case b.hosts[host] == nil && served == b.certificates.Lookup("") && sni.Covers(own, host): // no rule has it
 			case served == nil && own == nil:
@@ -125,7 +139,7 @@ func (b *ingressBuild) checkRedirects(s *site.Site, secured []nginx.Host) {
 	lacking := make(map[string]ingress.Source)
 	for _, h := range secured {
 		reported := func(secret string) bool { return b.inUse[parseKey(secrets, h.Source.Namespace, secret)] == nil }
-		if !sni.Covers(b.certificates.Lookup(h.Name), h.Name) && !slices.ContainsFunc(h.Secrets, reported) &&
+		if !sni.Covers(b.certificateFor(h.Name), h.Name) && !slices.ContainsFunc(h.Secrets, reported) &&
 			!valueOf[ingress.Ingress](b.read[keyOf(h.Source)]).HasTLS(h.Name) {
 			lacking[h.Name] = h.Source
 		}

@@ -46,6 +46,7 @@ type Config struct {
 	DefaultCertificate string
 	DefaultBackend     string
 	DisableCatchAll    bool
+	HostOwners         bool
 	DropIn             bool
 	Strict             bool
 	EnforceLimits      bool
@@ -90,6 +91,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	})
 	fs.StringVar(&c.DefaultBackend, "default-backend-service", "", "with -drop-in, the Service `[namespace/]name` for requests without a route, and for error pages")
 	fs.BoolVar(&c.DisableCatchAll, "disable-catch-all", false, "ignore the Ingresses that have spec.defaultBackend")
+	fs.BoolVar(&c.HostOwners, "host-owners", false, "give each host to the namespace of its oldest Ingress, and serve nothing of other namespaces there")
 	fs.BoolVar(&c.AccessLog, "access-log", false, "write a line of JSON for each request to standard output; -drop-in does unless the ConfigMap has disable-access-log")
 	fs.TextVar(&c.LogLevel, "log-level", c.LogLevel, "the lowest `level` to log: debug, info, warn or error")
 	fs.Func("ingress-class", "serve the class `name[=dialect]`; by default its IngressClass decides the dialect (repeatable)", pairFlag(&c.IngressClasses))

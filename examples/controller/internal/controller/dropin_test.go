@@ -97,6 +97,25 @@ func TestChoiceOfCertificates(t *testing.T) {
 	}
 }
 
+func TestCertificatesComeFromTheOwner(t *testing.T) {
+	const wildcard = `tls: [{hosts: ["*.example", b.example], secretName: tls}]`
+	for class, dropIn := range map[string]bool{"nginx": true, "kong": false} {
+		r := newRig(t, Config{HostOwners: true, DropIn: dropIn, IngressClasses: map[string]string{class: ""}})
+		// Each namespace offers a certificate for both hosts.
+		for namespace, host := range map[string]string{"first": "a.example", "second": "b.example"} {
+			certificate, secret := newCertificate(t, "*.example")
+			r.put(secrets, namespace+"/tls", secret)
+			r.put(ingresses, namespace+"/web", ingressSpec(class, host, wildcard))
+			assert.Equal(t, certificate.Certificate, r.certificateOf(host), class)
+		}
+		assert.NotEqual(t, r.certificateOf("a.example"), r.certificateOf("b.example"), class)
+		assert.NotContains(t, r.errors(), codeCertificate, class)
+
+		r.put(ingresses, "second/web", ingressSpec(class, "b.example", ``))
+		assert.Nil(t, r.certificateOf("b.example"), class)
+	}
+}
+
 func TestDamagedSecretKeepsItsCertificate(t *testing.T) {
 	r := newRig(t, Config{})
 	good, secret := newCertificate(t, "a.example")

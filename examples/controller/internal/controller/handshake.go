@@ -60,7 +60,7 @@ func (b *ingressBuild) host(name string) (h *host, known bool) {
 func (c *controller) handshake(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	b := c.ingressBuild.Load()
 	h, known := b.host(hello.ServerName)
-	l, certificate := &b.listener, b.certificates.Lookup(hello.ServerName)
+	l, certificate := &b.listener, b.certificateFor(hello.ServerName)
 	config := &tls.Config{MinVersion: l.MinTLS, MaxVersion: l.MaxTLS, CipherSuites: l.Ciphers, NextProtos: applicationProtocols}
 	if rejected := l.RejectUnknown && !known && certificate == b.certificates.Lookup(""); certificate != nil && !rejected {
 		config.Certificates = []tls.Certificate{*certificate}

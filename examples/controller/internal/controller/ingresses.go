@@ -31,6 +31,8 @@ type ingressBuild struct {
 	accessLog    bool
 
 	certificates sni.Store
+	offered      map[string]*sni.Store    // by namespace, for the hosts that it owns; nil without -host-owners
+	owner        func(host string) string // nil without that flag, and until the routes are compiled
 	inUse        map[key]*tls.Certificate // by Secret
 	hosts        map[string]*host
 	passthrough  bool // one of the hosts has it
@@ -54,6 +56,9 @@ func (c *controller) buildIngresses() {
 			opts.DefaultBackend = ingress.Service{Namespace: k.namespace, Name: k.name}
 		}
 	}
+	if opts.HostOwners = c.HostOwners; c.HostOwners {
+		b.offered = make(map[string]*sni.Store)
+	}
 	var secured []nginx.Host
 	opts.OnNginxHost = func(h nginx.Host) {
 		if b.addHost(h); len(h.Secrets) > 0 {
@@ -63,7 +68,9 @@ func (c *controller) buildIngresses() {
 	c.loadCertificates(b, objects)
 	opts.HasCertificate = b.hasCertificate
 	config := b.compile(objects, opts)
-	b.decisions = config.Decisions
+	if b.decisions = config.Decisions; c.HostOwners {
+		b.owner = config.Owner
+	}
 	c.reportMirrors(b.view, config)
 	b.chooseCertificates(objects, secured)
 	b.checkRedirects(config.Site, secured)
