@@ -28,7 +28,8 @@ defaultBackend: ""
 # then reach all that the controller can.
 externalNames: true
 # If any are listed, the controller gets rights only there, in its own namespace,
-# and for the objects that are named above.
+# and for the objects that are named above. One that does not exist is skipped
+# until the next upgrade.
 watchNamespaces: []
 # Also serve a GatewayClass with the release's name. This needs the Gateway API's CRDs.
 gatewayAPI: false

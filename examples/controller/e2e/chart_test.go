@@ -13,13 +13,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// render renders the chart as a release that is named after its namespace.
-func (ns *namespace) render(values string) (string, error) {
+// render renders the chart as a release that is named after its namespace. args are for helm.
+func (ns *namespace) render(values string, args ...string) (string, error) {
 	if _, err := exec.LookPath("helm"); err != nil && os.Getenv("READDRESS_LIVE") == "" {
 		ns.t.Skip("helm is not installed; conda-forge has it as kubernetes-helm")
 	}
 	var stderr strings.Builder
 	helm := exec.CommandContext(ns.t.Context(), "helm", "template", ns.name, "../chart", "--namespace", ns.name, "--values", "-", "--kubeconfig", os.DevNull)
+	helm.Args = append(helm.Args, args...)
 	helm.Stdin, helm.Stderr = strings.NewReader(values), &stderr
 	out, err := helm.Output()
 	if err != nil {
@@ -30,9 +31,17 @@ func (ns *namespace) render(values string) (string, error) {
 
 // install applies the chart, and starts a replica with its arguments and its rights.
 func (ns *namespace) install(values string, args ...any) *replica {
+	ns.t.Helper()
+	r := ns.launch(values, args...)
+	r.await("200", admin+"/readyz")
+	return r
+}
+
+// launch is install without waiting for the replica.
+func (ns *namespace) launch(values string, args ...any) *replica {
 	t := ns.t
 	t.Helper()
-	manifests, err := ns.render(fmt.Sprintf(values, args...))
+	manifests, err := ns.render(fmt.Sprintf(values, args...), "--dry-run=server", "--kubeconfig", cluster.Kubeconfig)
 	require.NoError(t, err)
 	ns.apply("%s", manifests)
 	d, err := cluster.Client.AppsV1().Deployments(ns.name).Get(t.Context(), ns.name, metav1.GetOptions{})
@@ -44,9 +53,7 @@ func (ns *namespace) install(values string, args ...any) *replica {
 
 	_, kubeconfig, err := cluster.ServiceAccount(t.Context(), ns.name, pod.Spec.ServiceAccountName)
 	require.NoError(t, err)
-	r := launchAs(t, kubeconfig, d)
-	r.await("200", admin+"/readyz")
-	return r
+	return launchAs(t, kubeconfig, d)
 }
 
 func TestChart(t *testing.T) {
@@ -84,6 +91,35 @@ func TestChartForChosenNamespaces(t *testing.T) {
 	r.expect("200 fallback /", "http://old.test/")
 	r.awaitCertificate("default", "https://a.test/")
 	r.awaitMetric(1, "leader")
+}
+
+func TestChartWaitsForItsConfigMap(t *testing.T) {
+	ns := newNamespace(t, "web")
+	ns.ingress("shop", spec{class: "nginx"})
+	r := newNamespace(t).launch(`existingConfigMap: %s/settings`, ns.name)
+	why := "the ConfigMap " + ns.name + "/settings does not exist"
+	r.awaitLog(why)
+	assert.Contains(t, r.expect("503", admin+"/readyz").body, why)
+
+	ns.apply("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {whitelist-source-range: 10.0.0.0/8}")
+	r.await("200", admin+"/readyz")
+	r.expect("403", "http://shop.test/")
+}
+
+func TestChartWithDeletedNamespaces(t *testing.T) {
+	shop, leaving := newNamespace(t, "web"), newNamespace(t, "web")
+	shop.ingress("shop", spec{class: "nginx"})
+	// Nothing finishes a deletion here, so this namespace stays as one with a stuck finalizer does.
+	require.NoError(t, cluster.Client.CoreV1().Namespaces().Delete(t.Context(), leaving.name, metav1.DeleteOptions{}))
+	r := newNamespace(t).install(`{watchNamespaces: [%s, %s, gone], gatewayAPI: true, writeStatus: false}`, shop.name, leaving.name)
+	r.expect("200 web /", "http://shop.test/")
+	r.awaitLog("counts as empty: check -watch-namespace namespace=gone")
+	assert.Zero(t, r.metric("stale_watches"))
+
+	r = launchAs(t, r.kubeconfig, deployment(t), "-watch-namespace=default")
+	r.awaitLog(`cannot list resource \"ingresses\"`)
+	assert.NotContains(t, r.Log(), "counts as empty", "this namespace exists, and only the right is missing")
+	r.expect("503", admin+"/readyz")
 }
 
 func TestChartRejectsMistakes(t *testing.T) {

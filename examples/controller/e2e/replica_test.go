@@ -25,9 +25,10 @@ import (
 // A replica is a running controller, with a client that sends all requests to it.
 type replica struct {
 	*testcluster.Process
-	t         *testing.T
-	ports     map[string]string // the listening address for each port of a URL
-	transport *http.Transport
+	t          *testing.T
+	kubeconfig string
+	ports      map[string]string // the listening address for each port of a URL
+	transport  *http.Transport
 }
 
 const (
@@ -52,7 +53,7 @@ func launch(t *testing.T, args ...string) *replica {
 func launchAs(t *testing.T, kubeconfig string, d *appsv1.Deployment, args ...string) *replica {
 	t.Helper()
 	addrs := testcluster.FreeAddrs(4)
-	r := &replica{t: t, ports: map[string]string{"80": addrs[0], "443": addrs[1], "8081": addrs[2], gatewayPort: addrs[3]}}
+	r := &replica{t: t, kubeconfig: kubeconfig, ports: map[string]string{"80": addrs[0], "443": addrs[1], "8081": addrs[2], gatewayPort: addrs[3]}}
 	r.transport = &http.Transport{
 		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
 			return new(net.Dialer).DialContext(ctx, network, r.ports[portOf(addr)])

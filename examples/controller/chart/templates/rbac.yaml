@@ -18,7 +18,18 @@ kind: ServiceAccount
   - {apiGroups: [""], resources: [services], verbs: [create, patch, delete]}
   {{- end }}
 
-{{- range uniq .Values.watchNamespaces | default (list "") }}
+{{- /* A Role in a deleted namespace would fail the upgrade. helm template sees no namespaces. */}}
+{{- $watched := uniq .Values.watchNamespaces }}
+{{- if $watched }}
+{{- with (lookup "v1" "Namespace" "" "").items }}
+{{- $live := list $.Release.Namespace }}
+{{- range . }}{{ if not .metadata.deletionTimestamp }}{{ $live = append $live .metadata.name }}{{ end }}{{ end }}
+{{- range $watched }}{{ if not (has . $live) }}{{ $watched = without $watched . }}{{ end }}{{ end }}
+{{- end }}
+{{- else }}
+{{- $watched = list "" }}
+{{- end }}
+{{- range $watched }}
 {{ include "readdress.role" (list $ "routes" .) }}
   - {apiGroups: [""], resources: [configmaps, secrets, services], verbs: [list, watch]}
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}

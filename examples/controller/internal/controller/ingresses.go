@@ -5,6 +5,7 @@ package controller
 import (
 	"cmp"
 	"crypto/tls"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -210,7 +211,8 @@ func (c *controller) readClasses(v *view) string {
 }
 
 // readConfigMaps returns the ConfigMap of each dialect. One that is deleted keeps its
-// last settings, as in ingress-nginx, because they may include guards.
+// last settings, as in ingress-nginx, because they may include guards. For the same reason
+// -drop-in does not start without one.
 func (c *controller) readConfigMaps(v *view) map[string]*ingress.ConfigMap {
 	found := c.lastConfigMaps
 	for dialect, name := range c.ConfigMaps {
@@ -219,6 +221,8 @@ func (c *controller) readConfigMaps(v *view) map[string]*ingress.ConfigMap {
 			found[dialect] = &ingress.ConfigMap{Namespace: m.Namespace, Name: m.Name, Data: m.Data}
 		} else if found[dialect] != nil {
 			v.errorf(k.source(), codeConfigMap, "it was deleted, so its last settings stay until the controller restarts: create it again, empty for the defaults")
+		} else if c.DropIn {
+			v.lacks(fmt.Errorf("the ConfigMap %v does not exist, and without its guards paths could be open: create it, or correct -configmap", k))
 		} else {
 			v.errorf(k.source(), codeConfigMap, "it does not exist, so the defaults of %s apply: create it, or correct -configmap", dialect)
 		}

@@ -96,9 +96,14 @@ func (c *controller) adminHandler() http.Handler {
 	mux.Handle("GET /metrics", promhttp.HandlerFor(c.metrics.registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		if !c.ready.Load() {
-			http.Error(w, "starting or shutting down", http.StatusServiceUnavailable)
+		if c.ready.Load() {
+			return
 		}
+		why := "starting or shutting down"
+		if b := c.ingressBuild.Load(); b != nil && b.incomplete != nil {
+			why += ": " + b.incomplete.Error()
+		}
+		http.Error(w, why, http.StatusServiceUnavailable)
 	})
 	return mux
 }

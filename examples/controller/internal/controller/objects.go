@@ -68,7 +68,8 @@ type ingressClass struct {
 
 type namespace struct {
 	Metadata struct {
-		Labels map[string]string `json:"labels"`
+		Labels            map[string]string `json:"labels"`
+		DeletionTimestamp string            `json:"deletionTimestamp,omitempty"`
 	} `json:"metadata"`
 }
 

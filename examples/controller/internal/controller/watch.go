@@ -30,6 +30,7 @@ type feed struct {
 	settled context.Context // done after the first list, or once an optional kind is denied
 	settle  context.CancelFunc
 	listed  atomic.Bool
+	gone    atomic.Bool // its namespace has been deleted, and the right to list with it
 	stale   atomic.Bool // changes do not arrive
 }
 
@@ -108,7 +109,7 @@ func (c *controller) startFeeds(ctx context.Context, start func(*feed)) {
 // denied returns an error if the controller has never been allowed to list one of the kinds.
 func (c *controller) denied(kinds ...*kind) error {
 	for _, f := range c.feeds {
-		if slices.Contains(kinds, f.scope.kind) && !f.listed.Load() {
+		if slices.Contains(kinds, f.scope.kind) && !f.listed.Load() && !f.gone.Load() {
 			return fmt.Errorf("cannot watch %v: grant the controller list and watch", f.scope.kind.resource().GroupResource())
 		}
 	}
@@ -133,11 +134,18 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 		// A kind without its CRD has no objects until the CRD is installed. An API server
 		// that is starting may not know it yet, so a single 404 deletes nothing.
 		trusted := absent || reflector.LastSyncResourceVersion() == ""
+		wasGone := f.gone.Swap(apierrors.IsForbidden(err) && c.isGone(f.scope))
 		switch absent = apierrors.IsNotFound(err); {
 		case err == nil || ctx.Err() != nil:
 			pause = time.Second
 		case absent && trusted:
 			c.setStale(f, f.Replace(nil, ""))
+		case f.gone.Load():
+			if !wasGone && k == ingresses {
+				c.Logger.Warn("a watched namespace does not exist, so it counts as empty: check -watch-namespace", "namespace", f.scope.namespace)
+			}
+			f.replace(nil)
+			fallthrough
 		case apierrors.IsForbidden(err) && k.optional() && !f.listed.Load():
 			c.setStale(f, nil)
 			f.settle()
@@ -148,6 +156,17 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 			}
 		}
 	}
+}
+
+// isGone reports whether scope is in a namespace of -watch-namespace that does not exist or
+// is being deleted. What -configmap names never counts as empty, because it may have guards.
+func (c *controller) isGone(scope key) bool {
+	if scope.kind == configMaps || !slices.Contains(c.WatchNamespaces, scope.namespace) {
+		return false
+	}
+	o, err := c.fetch(key{kind: namespaces, name: scope.namespace})
+	n := valueOf[namespace](o)
+	return err == nil && o == nil || n != nil && n.Metadata.DeletionTimestamp != ""
 }
 
 // setStale records why f is stale, or that it is not, and returns whether it was before.
@@ -268,6 +287,14 @@ func (f *feed) Delete(item any) error {
 }
 
 func (f *feed) Replace(items []any, _ string) error {
+	f.replace(items)
+	f.listed.Store(true)
+	f.settle()
+	return nil
+}
+
+// replace makes items the only objects in the scope of f.
+func (f *feed) replace(items []any) {
 	objects := make(map[key]*object, len(items))
 	for _, o := range f.store.list(f.scope.kind) {
 		if cmp.Or(f.scope.namespace, o.namespace) == o.namespace && cmp.Or(f.scope.name, o.name) == o.name {
@@ -279,7 +306,4 @@ func (f *feed) Replace(items []any, _ string) error {
 		objects[o.key] = o
 	}
 	f.store.update(objects)
-	f.listed.Store(true)
-	f.settle()
-	return nil
 }
