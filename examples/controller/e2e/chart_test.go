@@ -69,6 +69,10 @@ func TestChart(t *testing.T) {
 	assert.Equal(t, "blue", header.Get("Team"))
 	ns.apply(headers, "red")
 	await(t, "red", func() string { return r.expect("200 web /", "https://shop.test/").Header.Get("Team") })
+	const class = "apiVersion: networking.k8s.io/v1\nkind: IngressClass\nmetadata: {name: public}\nspec: {controller: k8s.io/ingress-nginx}"
+	ns.apply(class)
+	ns.ingress("public", spec{class: "public"})
+	r.await("200 web /", "http://public.test/")
 	r.expect("404", "https://unknown.test/")
 	r.awaitLog(`"host":"unknown.test"`)
 	ns.awaitAddress("shop", publicIP)

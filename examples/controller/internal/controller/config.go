@@ -83,7 +83,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	fs.StringVar(&c.Service, "service", c.Service, "the `name` of the Service in front of the controller")
 	fs.StringVar(&c.Lease, "election-id", "", "the `name` of the Lease; by default that of the Service")
 	fs.Func("publish-status-address", "write these comma-separated `addresses` into Ingresses, in place of the Service's", listFlag(&c.Addresses))
-	fs.BoolVar(&c.DropIn, "drop-in", false, "replace ingress-nginx: take its defaults, apply all of its ConfigMap, enforce limits, and by default serve the class nginx")
+	fs.BoolVar(&c.DropIn, "drop-in", false, "replace ingress-nginx: take its defaults, apply all of its ConfigMap, enforce limits, and serve by default the class nginx, with all classes that have the same spec.controller")
 	fs.Func("watch-namespace", "watch only these comma-separated `namespaces`", listFlag(&c.WatchNamespaces))
 	fs.Func("watch-namespace-selector", "serve only the namespaces whose labels match this `selector`", func(s string) (err error) {
 		c.NamespaceSelector, err = labels.Parse(s)

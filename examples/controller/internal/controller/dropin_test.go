@@ -76,6 +76,30 @@ func statusOf(res *http.Response, err error) int {
 	return res.StatusCode
 }
 
+func TestClassesOfTheSameController(t *testing.T) {
+	served := func(cfg Config, nginx string) (classes []string) {
+		r := newRig(t, cfg)
+		for name, controller := range map[string]string{"nginx": nginx, "alias": "k8s.io/ingress-nginx", "internal": "k8s.io/internal", "private": "k8s.io/internal", "f5": "nginx.org/ingress-controller"} {
+			if controller != "" {
+				r.put(ingressClasses, "/"+name, `spec: {controller: `+controller+`}`)
+			}
+			r.put(ingresses, name, ingressSpec(name, name+".example", ``))
+		}
+		r.put(ingresses, "annotated", ingressSpec("", "annotated.example", ``)+`, metadata: {annotations: {kubernetes.io/ingress.class: alias}}`)
+		for _, name := range []string{"nginx", "alias", "annotated", "internal", "private", "f5"} {
+			if r.get("http://"+name+".example/").Code == 200 {
+				classes = append(classes, name)
+			}
+		}
+		return classes
+	}
+	assert.Equal(t, []string{"nginx"}, served(Config{}, "k8s.io/ingress-nginx"))
+	assert.Equal(t, []string{"nginx", "alias"}, served(Config{DropIn: true}, "k8s.io/ingress-nginx"))
+	assert.Equal(t, []string{"nginx", "alias"}, served(Config{DropIn: true}, ""))
+	assert.Equal(t, []string{"nginx"}, served(Config{DropIn: true, IngressClasses: map[string]string{"nginx": "nginx"}}, "nginx.org/ingress-controller"))
+	assert.Equal(t, []string{"internal", "private"}, served(Config{DropIn: true, IngressClasses: map[string]string{"internal": ""}}, "k8s.io/ingress-nginx"))
+}
+
 func TestChoiceOfCertificates(t *testing.T) {
 	own, ownSecret := newCertificate(t, "a.example", "*.a.example")
 	other, otherSecret := newCertificate(t, "other.example")

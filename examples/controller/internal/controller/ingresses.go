@@ -25,7 +25,8 @@ import (
 // An ingressBuild is what is being served of Ingresses and HTTPProxies.
 type ingressBuild struct {
 	*view
-	serves       func(*object) bool // whether an object has one of our classes
+	hasClass     func(*object) bool // whether an object has one of our classes
+	serves       func(*object) bool // whether it is also in one of our namespaces
 	defaultClass string
 	decisions    []ingress.Decision
 	listener     nginx.Listener // zero without -drop-in
@@ -108,7 +109,12 @@ func (c *controller) selectObjects(b *ingressBuild) *dialects.Objects {
 		classes[name] = cmp.Or(b.cluster.Classes[strings.ToLower(name)], name) != "traefik" ||
 			!b.lacks(c.denied(slices.DeleteFunc(slices.Clone(kinds), func(k *kind) bool { return !k.isTraefik() })...))
 	}
-	b.serves = func(o *object) bool { return classes[cmp.Or(o.class, b.defaultClass)] && selected(o) }
+	siblings := c.siblingClasses(b.view)
+	b.hasClass = func(o *object) bool {
+		in := valueOf[ingress.Ingress](o)
+		return classes[cmp.Or(o.class, b.defaultClass)] || in != nil && siblings[in.ClassName]
+	}
+	b.serves = func(o *object) bool { return b.hasClass(o) && selected(o) }
 
 	objects := new(dialects.Objects)
 	for _, o := range b.list(ingresses, b.serves) {
@@ -208,6 +214,32 @@ func (c *controller) readClasses(v *view) string {
 		v.cluster.Classes[strings.ToLower(name)] = dialect
 	}
 	return cmp.Or(c.DefaultClass, ingress.DefaultClass(classes))
+}
+
+// siblingClasses returns the classes that -drop-in adds, and tells v their dialect. ingress-nginx
+// serves all IngressClasses with its spec.controller. That value is taken from the classes that
+// are served, so that those of a second installation, which may be internal, are left alone.
+func (c *controller) siblingClasses(v *view) map[string]bool {
+	if !c.DropIn {
+		return nil
+	}
+	controllerOf := map[string]string{"nginx": "k8s.io/ingress-nginx"} // the default of ingress-nginx
+	for _, o := range v.lists[ingressClasses] {
+		controllerOf[o.name] = valueOf[ingressClass](o).Spec.Controller
+	}
+	replaced, siblings := make(map[string]bool), make(map[string]bool)
+	for name := range c.IngressClasses {
+		id := controllerOf[name]
+		if cmp.Or(v.cluster.Classes[strings.ToLower(name)], name) == "nginx" && cmp.Or(ingress.DialectOf(id), "nginx") == "nginx" {
+			replaced[id] = true
+		}
+	}
+	for _, o := range v.lists[ingressClasses] {
+		if _, named := c.IngressClasses[o.name]; !named && replaced[controllerOf[o.name]] {
+			siblings[o.name], v.cluster.Classes[o.name] = true, "nginx"
+		}
+	}
+	return siblings
 }
 
 // readConfigMaps returns the ConfigMap of each dialect. One that is deleted keeps its

@@ -179,7 +179,7 @@ func (c *controller) hintAtClasses() func(context.Context) error {
 		b, found := c.ingressBuild.Load(), make(map[string]bool)
 		for _, o := range c.store.list(ingresses) {
 			class := cmp.Or(o.class, b.defaultClass)
-			if _, served := c.IngressClasses[class]; served || found[class] {
+			if _, served := c.IngressClasses[class]; served || b.hasClass(o) || found[class] {
 				continue
 			}
 			switch found[class] = true; {
