@@ -12,7 +12,7 @@ ingressClass:
   name: nginx
   # The chart of ingress-nginx owns the IngressClass until you uninstall it.
   create: false
-  # Also serve the Ingresses that name no class.
+  # Also serve the Ingresses that name no class, and with create mark it as the default.
   default: false
 
 # Set either the keys of the ConfigMap, which are controller.config in the chart of
@@ -41,10 +41,15 @@ extraRules: []
 
 service:
   type: LoadBalancer
+  # Copy these three from the old Service, or the load balancer may be open to everybody.
+  # Leave out the annotations that claim a DNS name, an address or a load balancer, such as
+  # external-dns.alpha.kubernetes.io/hostname. docs/migrating.md lists them.
+  loadBalancerSourceRanges: []
+  loadBalancerClass: ""
   annotations: {}
   # Source ranges need the client's address, which the policy Cluster would replace.
   externalTrafficPolicy: Local
-  # Further fields, such as loadBalancerIP or loadBalancerSourceRanges.
+  # Further fields, such as loadBalancerIP or ipFamilyPolicy.
   spec: {}
 
 resources:

@@ -70,6 +70,9 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 2
+            # The failures must outlast -shutdown-delay. Once the pod is unready, kube-proxy
+            # drops what the load balancer still sends to its node.
+            failureThreshold: 10
           livenessProbe:
             httpGet: {path: /healthz, port: admin}
             timeoutSeconds: 5

@@ -6,11 +6,14 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // render renders the chart as a release that is named after its namespace. args are for helm.
@@ -41,9 +44,9 @@ func (ns *namespace) install(values string, args ...any) *replica {
 func (ns *namespace) launch(values string, args ...any) *replica {
 	t := ns.t
 	t.Helper()
-	manifests, err := ns.render(fmt.Sprintf(values, args...), "--dry-run=server", "--kubeconfig", cluster.Kubeconfig)
+	rendered, err := ns.render(fmt.Sprintf(values, args...), "--dry-run=server", "--kubeconfig", cluster.Kubeconfig)
 	require.NoError(t, err)
-	ns.apply("%s", manifests)
+	ns.apply("%s", rendered)
 	d, err := cluster.Client.AppsV1().Deployments(ns.name).Get(t.Context(), ns.name, metav1.GetOptions{})
 	require.NoError(t, err)
 
@@ -124,6 +127,33 @@ func TestChartWithDeletedNamespaces(t *testing.T) {
 	r.awaitLog(`cannot list resource \"ingresses\"`)
 	assert.NotContains(t, r.Log(), "counts as empty", "this namespace exists, and only the right is missing")
 	r.expect("503", admin+"/readyz")
+}
+
+func TestChartCarriesOverTheOldInstallation(t *testing.T) {
+	ns := newNamespace(t)
+	rendered, err := ns.render(`{ingressClass: {name: kept, create: true, default: true}, config: {whitelist-source-range: 10.0.0.0/8}, podAnnotations: {port: 8081},
+		service: {loadBalancerSourceRanges: [203.0.113.0/24], loadBalancerClass: example.com/lb, annotations: {internal: true, timeout: 3600000}}}`)
+	require.NoError(t, err)
+	ns.apply("%s", rendered)
+
+	service, err := cluster.Client.CoreV1().Services(ns.name).Get(t.Context(), ns.name, metav1.GetOptions{})
+	require.NoError(t, err)
+	assert.Equal(t, []string{"203.0.113.0/24"}, service.Spec.LoadBalancerSourceRanges)
+	assert.Equal(t, new("example.com/lb"), service.Spec.LoadBalancerClass)
+	assert.Equal(t, values{"internal": "true", "timeout": "3600000"}, service.Annotations)
+
+	d, err := cluster.Client.AppsV1().Deployments(ns.name).Get(t.Context(), ns.name, metav1.GetOptions{})
+	require.NoError(t, err)
+	assert.Equal(t, 240*time.Second, checkArgs(t, d).DrainTimeout, "the default of worker-shutdown-timeout")
+
+	ns.ingress("classless", spec{class: "null"})
+	assert.Equal(t, new("kept"), ns.get("classless").Spec.IngressClassName)
+
+	var set manifests.Set
+	require.NoError(t, set.Read("chart.yaml", strings.NewReader(rendered)))
+	found, _ := set.ConfigMaps(nil)
+	require.NotNil(t, found["nginx"], "the tool has to recognise the ConfigMap")
+	assert.Equal(t, "nginx", set.Cluster().Classes["kept"])
 }
 
 func TestChartRejectsMistakes(t *testing.T) {

@@ -36,8 +36,10 @@ func deployment(t *testing.T) *appsv1.Deployment {
 	return d
 }
 
-func TestDeploymentArgs(t *testing.T) {
-	d := deployment(t)
+func TestDeploymentArgs(t *testing.T) { checkArgs(t, deployment(t)) }
+
+// checkArgs checks that the pods of d fit their arguments, and returns those.
+func checkArgs(t *testing.T, d *appsv1.Deployment) controller.Config {
 	pod := d.Spec.Template.Spec
 	var cfg controller.Config
 	flags := flag.NewFlagSet("controller", flag.ContinueOnError)
@@ -46,12 +48,15 @@ func TestDeploymentArgs(t *testing.T) {
 	assert.Empty(t, flags.Args())
 	assert.Equal(t, d.Namespace, cfg.Namespace)
 	assert.Greater(t, time.Duration(*pod.TerminationGracePeriodSeconds)*time.Second, cfg.ShutdownDelay+cfg.DrainTimeout)
+	probe := pod.Containers[0].ReadinessProbe
+	assert.Greater(t, time.Duration((probe.FailureThreshold-1)*probe.PeriodSeconds)*time.Second, cfg.ShutdownDelay, "the pod must stay ready during the delay")
 
 	ports := values{}
 	for _, p := range pod.Containers[0].Ports {
 		ports[p.Name] = fmt.Sprint(":", p.ContainerPort)
 	}
 	assert.Equal(t, values{"http": cfg.HTTP, "https": cfg.HTTPS, "admin": cfg.Admin}, ports)
+	return cfg
 }
 
 func TestPod(t *testing.T) {

@@ -9,6 +9,15 @@ metadata:
   labels: {{ include "readdress.labels" . }}
 {{- end }}
 
+{{/* A map with its values as strings. Without toJson, a large number would get an exponent. */}}
+{{- define "readdress.strings" -}}
+{{- $strings := dict }}
+{{- range $key, $value := . }}
+{{- $strings = set $strings $key (kindIs "string" $value | ternary $value (toJson $value)) }}
+{{- end }}
+{{- toJson $strings }}
+{{- end }}
+
 {{/* Each release has its own, so that it leaves the Gateways of others alone. */}}
 {{- define "readdress.controllerName" -}}
 readdress.example/{{ .Release.Namespace }}/{{ .Release.Name }}

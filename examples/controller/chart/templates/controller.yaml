@@ -10,14 +10,14 @@ spec:
   template:
     metadata:
       labels: {{ include "readdress.labels" . }}
-      annotations: {{ toJson .Values.podAnnotations }}
+      annotations: {{ include "readdress.strings" .Values.podAnnotations }}
     spec:
       {{- include "readdress.pod" . | fromYaml | merge (deepCopy .Values.podSpec) | toYaml | nindent 6 }}
 ---
 apiVersion: v1
 kind: Service
 {{ include "readdress.metadata" . }}
-  annotations: {{ toJson .Values.service.annotations }}
+  annotations: {{ include "readdress.strings" .Values.service.annotations }}
 spec:
   {{- include "readdress.service" . | fromYaml | merge (deepCopy .Values.service.spec) | toYaml | nindent 2 }}
 ---
@@ -35,6 +35,12 @@ type: {{ .Values.service.type }}
 {{- if ne .Values.service.type "ClusterIP" }}
 externalTrafficPolicy: {{ .Values.service.externalTrafficPolicy }}
 {{- end }}
+{{- with .Values.service.loadBalancerSourceRanges }}
+loadBalancerSourceRanges: {{ toJson . }}
+{{- end }}
+{{- with .Values.service.loadBalancerClass }}
+loadBalancerClass: {{ quote . }}
+{{- end }}
 selector: {{ include "readdress.labels" . }}
 ports:
   - {name: http, port: 80, targetPort: http}
@@ -45,7 +51,7 @@ ports:
 serviceAccountName: {{ .Release.Name | quote }}
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
 # This must exceed -shutdown-delay plus -drain-timeout.
-terminationGracePeriodSeconds: 45
+terminationGracePeriodSeconds: 300
 topologySpreadConstraints:
   - topologyKey: kubernetes.io/hostname
     maxSkew: 1
@@ -74,6 +80,7 @@ containers:
       - -external-names={{ .Values.externalNames }}
       - -log-level={{ .Values.logLevel }}
       - -shutdown-delay=15s
+      - -drain-timeout=240s
       {{- if .Values.ingressClass.default }}
       - -default-class={{ .Values.ingressClass.name }}
       {{- end }}
@@ -102,6 +109,9 @@ containers:
     readinessProbe:
       httpGet: {path: /readyz, port: admin}
       periodSeconds: 2
+      # The failures must outlast -shutdown-delay. Once the pod is unready, kube-proxy
+      # drops what the load balancer still sends to its node.
+      failureThreshold: 10
     livenessProbe:
       httpGet: {path: /healthz, port: admin}
       timeoutSeconds: 5

@@ -2,11 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 {{ include "readdress.metadata" . }}
-data:
-  {{- range $key, $value := .Values.config }}
-  {{- /* Without toJson, a large number would get an exponent. */}}
-  {{ $key | quote }}: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
-  {{- end }}
+data: {{ include "readdress.strings" .Values.config }}
 {{- else if .Values.config }}
 {{- fail "config has no effect beside existingConfigMap: set only one" }}
 {{- end }}
@@ -16,6 +12,9 @@ apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata:
   name: {{ .Values.ingressClass.name | quote }}
+  {{- if .Values.ingressClass.default }}
+  annotations: {ingressclass.kubernetes.io/is-default-class: "true"}
+  {{- end }}
 spec:
   controller: {{ include "readdress.controllerName" . }}
 {{- end }}
