@@ -189,6 +189,10 @@ func (c *controller) writeGatewayStatus(ctx context.Context) (err error) {
 	for _, o := range b.classes {
 		err = cmp.Or(err, updateStatus(ctx, c, o, func(s *gatewayv1.GatewayClassStatus) {
 			setConditions(&s.Conditions, o, met("Accepted"))
+			s.SupportedFeatures = nil
+			for _, name := range Features {
+				s.SupportedFeatures = append(s.SupportedFeatures, gatewayv1.SupportedFeature{Name: gatewayv1.FeatureName(name)})
+			}
 		}))
 	}
 	for _, g := range b.gateways {

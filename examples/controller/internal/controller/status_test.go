@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -102,6 +103,7 @@ func TestWrites(t *testing.T) {
 	apply(gateways, "b", fmt.Sprintf(gateway, 80))
 	expect(services, targets, "https port-80 port-80 10000 10002")
 	expect(gateways, `{.items[*].status.conditions[*].status}`, "True True True True")
+	expect(gatewayClasses, `{.items[*].status.supportedFeatures[*].name}`, strings.Trim(fmt.Sprint(slices.Sorted(slices.Values(Features))), "[]"))
 
 	_, err = cluster.Client.CoreV1().Services("readdress").Patch(ctx, "readdress", types.MergePatchType,
 		[]byte(`{"metadata": {"annotations": {"load-balancer-scheme": "internal", "load-balancer-name": "main"}}}`), metav1.PatchOptions{})
