@@ -122,6 +122,7 @@ func TestChartWithDeletedNamespaces(t *testing.T) {
 	r.expect("200 web /", "http://shop.test/")
 	r.awaitLog("counts as empty: check -watch-namespace namespace=gone")
 	assert.Zero(t, r.metric("stale_watches"))
+	assert.Zero(t, r.metric("api_denials_total"))
 
 	r = launchAs(t, r.kubeconfig, deployment(t), "-watch-namespace=default")
 	r.awaitLog(`cannot list resource \"ingresses\"`)
@@ -154,6 +155,24 @@ func TestChartCarriesOverTheOldInstallation(t *testing.T) {
 	found, _ := set.ConfigMaps(nil)
 	require.NotNil(t, found["nginx"], "the tool has to recognise the ConfigMap")
 	assert.Equal(t, "nginx", set.Cluster().Classes["kept"])
+}
+
+func TestWithdrawnRightIsCounted(t *testing.T) {
+	ns := newNamespace(t, "web")
+	ns.certificate("shop", "old", "shop.test")
+	ns.ingress("shop", spec{class: "nginx", secret: "shop"})
+	r := ns.install(`watchNamespaces: [%s]`, ns.name)
+	expiry := r.expect("200 web /", "https://shop.test/").TLS.PeerCertificates[0].NotAfter
+	assert.EqualValues(t, expiry.Unix(), r.metric(`certificate_expiry_timestamp_seconds{host="shop.test",namespace="`+ns.name+`",secret="shop"}`))
+	assert.Zero(t, r.metric("api_denials_total"), "it never had a right to the CRDs")
+
+	// The watches stay open, so the replica learns of a new certificate that it cannot read.
+	require.NoError(t, cluster.Client.RbacV1().RoleBindings(ns.name).Delete(t.Context(), ns.name+":"+ns.name+":routes", metav1.DeleteOptions{}))
+	await(t, true, func() bool {
+		ns.certificate("shop", "new", "shop.test")
+		return r.metric("api_denials_total") > 0
+	})
+	r.awaitLog("cannot read Secret")
 }
 
 func TestChartRejectsMistakes(t *testing.T) {

@@ -48,9 +48,29 @@ func (c *controller) loadCertificates(b *ingressBuild, objects *dialects.Objects
 func (b *ingressBuild) chooseCertificates(objects *dialects.Objects, secured []nginx.Host) {
 	for _, h := range secured {
 		b.certificates.Add(h.Name, b.firstValid(h))
+		b.tlsHosts = append(b.tlsHosts, h.Name)
 	}
 	for _, in := range objects.Ingresses {
 		b.checkCertificates(in)
+	}
+}
+
+// noteExpiries records the certificate that each host with TLS really gets, which may be a
+// wildcard, the default, or the last good one of a damaged Secret.
+func (b *ingressBuild) noteExpiries(objects *dialects.Objects) {
+	secretOf := make(map[*tls.Certificate]key, len(b.inUse))
+	for k, certificate := range b.inUse {
+		secretOf[certificate] = k
+	}
+	for _, in := range objects.Ingresses {
+		for i := 0; i < len(in.Rules) && len(in.TLS) > 0; i++ {
+			b.tlsHosts = append(b.tlsHosts, in.Rules[i].Host)
+		}
+	}
+	for _, host := range append(b.tlsHosts, "") {
+		if certificate := b.certificateFor(host); secretOf[certificate] != (key{}) {
+			b.noteExpiry(host, secretOf[certificate], certificate)
+		}
 	}
 }
 
@@ -111,6 +131,7 @@ func (b *ingressBuild) addCertificate(namespace string, certificate *tls.Certifi
 	for _, host := range hosts {
 		if host != "" { // only the operator sets the default
 			store.Add(host, certificate)
+			b.tlsHosts = append(b.tlsHosts, host)
 		}
 	}
 }

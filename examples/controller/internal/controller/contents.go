@@ -97,6 +97,9 @@ func (c *controller) fetch(k key) (*object, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
 	defer cancel()
 	list, err := c.reader.Resource(k.kind.resource()).Namespace(k.namespace).List(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + k.name})
+	if k.kind != namespaces { // isGone does without that right
+		c.metrics.countDenial(err)
+	}
 	if err != nil || len(list.Items) == 0 {
 		return nil, err
 	}

@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/client-go/dynamic"
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -118,6 +119,7 @@ func newController(cfg Config) *controller {
 	if c.DropIn && c.InsecureBackends {
 		c.authTransport.TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
 	}
+	c.metrics.registry.MustRegister(prometheus.CollectorFunc(c.collectExpiries))
 	c.store = newStore(c.fetch, c.metrics.forget)
 	c.store.endpoints.ExternalNames, c.store.endpoints.Lenient = c.ExternalNames, c.DropIn
 	c.guard = guard.New(&guard.Options{ParseHash: password.Parse, Transport: c.authTransport, NoLimits: !c.EnforceLimits && !c.DropIn, ClientCertificates: true})

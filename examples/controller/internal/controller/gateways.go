@@ -175,10 +175,12 @@ func (b *gatewayBuild) listenerCertificates(o *object, l *gateway.AttachedListen
 		return invalid("it has no certificate: write tls.certificateRefs")
 	}
 	for _, ref := range l.TLS.CertificateRefs {
-		certificate, err := b.certificate(o.key, key{secrets, cmp.Or(ref.Namespace, o.namespace), ref.Name})
+		k := key{secrets, cmp.Or(ref.Namespace, o.namespace), ref.Name}
+		certificate, err := b.certificate(o.key, k)
 		if err != nil {
 			return invalid(err.Error())
 		}
+		b.noteExpiry(l.Hostname, k, certificate)
 		certificates = append(certificates, certificate)
 	}
 	return certificates

@@ -36,6 +36,7 @@ type ingressBuild struct {
 	offered      map[string]*sni.Store    // by namespace, for the hosts that it owns; nil without -host-owners
 	owner        func(host string) string // nil without that flag, and until the routes are compiled
 	inUse        map[key]*tls.Certificate // by Secret
+	tlsHosts     []string                 // those that ask for a certificate, some repeatedly
 	hosts        map[string]*host
 	passthrough  bool // one of the hosts has it
 }
@@ -77,6 +78,7 @@ func (c *controller) buildIngresses() {
 	b.chooseCertificates(objects, secured)
 	b.checkRedirects(config.Site, secured)
 	b.certificates.Add("", c.fallback)
+	b.noteExpiries(objects)
 	c.explainConfigMaps(b.view)
 	c.ingressBuild.Store(b)
 	c.handler.SetForwarded(b.listener.Forwarded)

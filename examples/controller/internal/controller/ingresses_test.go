@@ -223,8 +223,42 @@ func TestMetricLabelsAreBounded(t *testing.T) {
 	}
 	assert.Contains(t, metrics(), `readdress_requests_total{code="2xx",kind="Ingress",name="a",namespace="shop"} 3`)
 	assert.Contains(t, metrics(), `readdress_requests_total{code="4xx",kind="",name="",namespace=""} 3`)
+	assert.Contains(t, metrics(), `readdress_object_request_duration_seconds_count{kind="Ingress",name="a",namespace="shop"} 3`)
 	r.delete(ingresses, "a")
 	assert.NotContains(t, metrics(), `"shop"`)
+}
+
+func TestCertificateExpiry(t *testing.T) {
+	for _, cfg := range []Config{{}, {DropIn: true}, {HostOwners: true}} {
+		cfg.DefaultCertificate = "shop/default"
+		r := newRig(t, cfg)
+		series := func() (list []string) {
+			families, err := r.metrics.registry.Gather()
+			require.NoError(t, err)
+			for _, family := range families {
+				for _, m := range family.Metric {
+					if family.GetName() == "readdress_certificate_expiry_timestamp_seconds" {
+						list = append(list, m.Label[0].GetValue()+" "+m.Label[2].GetValue())
+					}
+				}
+			}
+			return list
+		}
+		for name, host := range map[string]string{"default": "*.test", "wild": "*.example"} {
+			_, secret := newCertificate(t, host)
+			r.put(secrets, name, secret)
+		}
+		r.put(ingresses, "a", ingressSpec("nginx", "a.example", `tls: [{hosts: [a.example], secretName: wild}]`))
+		r.put(ingresses, "b", ingressSpec("nginx", "b.test", `tls: [{hosts: [b.test]}]`))
+		r.put(ingresses, "c", ingressSpec("nginx", "c.example", ``))
+		r.put(gatewayClasses, "/ours", `spec: {controllerName: `+Name+`}`)
+		for _, name := range []string{"one", "two"} {
+			r.put(gateways, name, `spec: {gatewayClassName: ours, listeners: [{name: https, port: 443, protocol: HTTPS, hostname: d.example, tls: {certificateRefs: [{name: wild}]}}]}`)
+		}
+		assert.Equal(t, []string{"_ default", "a.example wild", "b.test default", "d.example wild"}, series())
+		r.delete(ingresses, "a")
+		assert.NotContains(t, series(), "a.example wild")
+	}
 }
 
 func TestInvalidFlags(t *testing.T) {

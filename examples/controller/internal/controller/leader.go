@@ -70,6 +70,7 @@ func (c *controller) follow(ctx context.Context, what string, version func() uin
 		if err := pass(ctx); err == nil {
 			done, logged = current, ""
 		} else if ctx.Err() == nil {
+			c.metrics.countDenial(err)
 			if err.Error() != logged {
 				c.Logger.Warn("cannot write "+what, "error", err)
 				logged = err.Error()

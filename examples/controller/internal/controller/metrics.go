@@ -1,12 +1,14 @@
 package controller
 
 import (
+	"maps"
 	"net/http"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
@@ -17,7 +19,8 @@ import (
 type metrics struct {
 	registry                         *prometheus.Registry
 	requests                         *prometheus.CounterVec
-	rebuilds                         prometheus.Counter
+	objectDuration                   *prometheus.HistogramVec
+	rebuilds, denials                prometheus.Counter
 	requestDuration, rebuildDuration prometheus.Histogram
 	routes, leader, staleWatches     prometheus.Gauge
 	problems, objectErrors           *prometheus.GaugeVec
@@ -34,6 +37,9 @@ func newMetrics() *metrics {
 		requests: f.NewCounterVec(prometheus.CounterOpts{Name: "requests_total", Help: "Requests, by the object that routed them."},
 			[]string{"kind", "namespace", "name", "code"}),
 		requestDuration: f.NewHistogram(prometheus.HistogramOpts{Name: "request_duration_seconds", Help: "Time to the end of a response."}),
+		objectDuration: f.NewHistogramVec(prometheus.HistogramOpts{Name: "object_request_duration_seconds", Help: "Time to the end of a response, by the object that routed it."},
+			[]string{"kind", "namespace", "name"}),
+		denials:         f.NewCounter(prometheus.CounterOpts{Name: "api_denials_total", Help: "Needed reads and writes that the API server has forbidden."}),
 		rebuilds:        f.NewCounter(prometheus.CounterOpts{Name: "rebuilds_total", Help: "Rebuilds of the routes."}),
 		rebuildDuration: f.NewHistogram(prometheus.HistogramOpts{Name: "rebuild_duration_seconds", Help: "Time to rebuild the routes."}),
 		routes:          f.NewGauge(prometheus.GaugeOpts{Name: "routes", Help: "Routes being served."}),
@@ -48,6 +54,33 @@ func (m *metrics) forget(k key) {
 	for _, class := range statusClasses {
 		m.requests.DeleteLabelValues(k.kind.name, k.namespace, k.name, class)
 	}
+	m.objectDuration.DeleteLabelValues(k.kind.name, k.namespace, k.name)
+}
+
+// countDenial counts err if it means that a right is missing.
+func (m *metrics) countDenial(err error) {
+	if apierrors.IsForbidden(err) {
+		m.denials.Inc()
+	}
+}
+
+var expiryMetric = prometheus.NewDesc("readdress_certificate_expiry_timestamp_seconds",
+	"When the certificate that is served for a host expires, with its Secret. The host _ stands for all others.", []string{"host", "namespace", "secret"}, nil)
+
+// collectExpiries reads the current builds, so that no scrape sees the series half replaced.
+func (c *controller) collectExpiries(out chan<- prometheus.Metric) {
+	if c.gatewayBuild.Load() == nil { // it is the last to be built
+		return
+	}
+	// An Ingress and a Gateway may serve one Secret for one host, and a series must not be repeated.
+	all := maps.Collect(maps.All(c.ingressBuild.Load().expiries))
+	maps.Copy(all, c.gatewayBuild.Load().expiries)
+	for at, expiry := range all {
+		// A certificate can name a host that is not UTF-8, and so cannot be a label.
+		if m, err := prometheus.NewConstMetric(expiryMetric, prometheus.GaugeValue, float64(expiry.Unix()), at.host, at.secret.namespace, at.secret.name); err == nil {
+			out <- m
+		}
+	}
 }
 
 func (c *controller) observeRequest(r *http.Request, rec sitehttp.Record) {
@@ -58,6 +91,7 @@ func (c *controller) observeRequest(r *http.Request, rec sitehttp.Record) {
 	}
 	c.metrics.requests.WithLabelValues(s.Kind, s.Namespace, s.Name, statusClasses[min(rec.Status/100, 5)]).Inc()
 	c.metrics.requestDuration.Observe(rec.Duration.Seconds())
+	c.metrics.objectDuration.WithLabelValues(s.Kind, s.Namespace, s.Name).Observe(rec.Duration.Seconds())
 	if rec.Err != nil && rec.Status >= 500 {
 		c.logFailure(rec.Start.Add(rec.Duration), "request failed", "status", rec.Status, "route", s, "endpoint", rec.Endpoint, "error", rec.Err)
 	}

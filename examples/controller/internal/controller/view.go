@@ -2,6 +2,7 @@ package controller
 
 import (
 	"cmp"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -34,6 +35,7 @@ type view struct {
 	problems []ingress.Problem
 	dropped  []ingress.Entry // the guarded paths of undecodable objects
 	routes   int
+	expiries map[servedSecret]time.Time
 
 	missesConfigMap bool
 	dropIn          bool
@@ -42,8 +44,19 @@ type view struct {
 	retry      time.Time // when to build again although nothing has changed, or zero
 }
 
+// A servedSecret is a Secret whose certificate is served for a host.
+type servedSecret struct {
+	host   string
+	secret key
+}
+
+// noteExpiry records a certificate for the metrics. As in ingress-nginx, the empty host is called _.
+func (v *view) noteExpiry(host string, secret key, certificate *tls.Certificate) {
+	v.expiries[servedSecret{cmp.Or(host, "_"), secret}] = certificate.Leaf.NotAfter
+}
+
 func newView(s *store) *view {
-	v := &view{store: s, read: make(map[key]*object), filters: make(map[*kind]func(*object) bool), lists: make(map[*kind][]*object)}
+	v := &view{store: s, expiries: make(map[servedSecret]time.Time), read: make(map[key]*object), filters: make(map[*kind]func(*object) bool), lists: make(map[*kind][]*object)}
 	var grants *gateway.Grants
 	v.cluster = &ingress.Cluster{Service: v.service, Object: v.objectJSON, Grant: func(from, to ingress.ObjectRef) bool {
 		if grants == nil {

@@ -151,6 +151,7 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 			f.settle()
 			pause = 6 * retryInterval // each denial is a line in the cluster's audit log
 		default:
+			c.metrics.countDenial(err)
 			if c.setStale(f, err) && !f.listed.Load() {
 				c.Logger.Warn("not ready", "error", err) // the cause may have changed
 			}
