@@ -85,7 +85,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	config.Ingresses, ingressProblems = l.compile(entries, nil, l.ingressCluster(ingresses))
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
 	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside, &l.cluster)
-	parts := []*site.Site{config.Ingresses, l.joinGateways(config.Gateways), config.HTTPProxies}
+	parts := []*site.Site{l.sparingProxies(config.Ingresses), l.joinGateways(config.Gateways), config.HTTPProxies}
 	if last != nil {
 		s, problems := l.compile(last, entries, &l.cluster) // they come from one controller
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)

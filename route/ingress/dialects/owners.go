@@ -17,6 +17,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // Owner returns the namespace that owns a host, or else its wildcard, or else the unknown
@@ -198,6 +199,31 @@ func (l *loader) translateProxies() ingress.Translation {
 		l.addRefused(slices.Concat(refused.Entries, refused.Outside)...)
 	}
 	return Contour(&l.opts).Translate(served, &l.cluster)
+}
+
+// sparingProxies keeps the Ingress rules without a host from the hosts that HTTPProxies own for
+// another namespace. The table of Ingresses does not know those hosts, and is asked first.
+func (l *loader) sparingProxies(ingresses *site.Site) *site.Site {
+	unknown, spared := l.owners.byHost[""].Namespace, make(map[string]bool)
+	for _, p := range l.HTTPProxies {
+		if unknown != "" && isRoot(p) && !l.owners.owns(unknown, p.VirtualHost.FQDN) && l.owners.owns(proxySource(p).Namespace, p.VirtualHost.FQDN) {
+			spared[hostKey(p.VirtualHost.FQDN)] = true
+		}
+	}
+	if len(spared) == 0 {
+		return ingresses
+	}
+	named := make(map[string]bool)
+	for r := range ingresses.Routes() {
+		named[hostKey(r.Entry.Pattern.Host)] = true
+	}
+	return site.Switch(func(r site.Request) int {
+		host := hostKey(r.URL.Host)
+		if wildcard := wildcardOf(host); (spared[host] || spared[wildcard]) && !named[host] && !named[wildcard] {
+			return -1
+		}
+		return 0
+	}, ingresses)
 }
 
 func isRoot(p *contour.HTTPProxy) bool {

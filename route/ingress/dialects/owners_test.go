@@ -57,6 +57,8 @@ func TestHostOwners(t *testing.T) {
 			map[string]string{"b.example/": "other", "b.example/admin": "500"}, refused},
 		"a newer HTTPProxy": {append(manifestsOf(shop, tenant{name: "other/rest", urls: "/"}), proxy(2020, "ipAllowPolicy: [{source: Peer, cidr: 10.0.0.0/8}]")),
 			map[string]string{"a.example/x": "shop", "c.example/x": "500"}, refused},
+		"an HTTPProxy beside the unknown hosts": {append(manifestsOf(tenant{name: "shop/web", urls: "/"}), proxy(2020, "")),
+			map[string]string{"a.example/x": "other", "A.example.:80/x": "other", "a.example/": "404", "c.example/x": "shop"}, nil},
 		"an older HTTPProxy": {append(manifestsOf(shop), proxy(2000, "")),
 			map[string]string{"a.example/x": "other", "a.example/": "404"}, []string{"error shop/web other/x", "warning other/x shop/web"}},
 	} {
