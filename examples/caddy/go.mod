@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261226120449-445c0f534c6a
+	github.com/readdress/readdress v0.0.0-20261226132018-1aa30514a97e
 	github.com/stretchr/testify v1.12.1
 )
 
