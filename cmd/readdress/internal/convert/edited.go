@@ -2,11 +2,15 @@ package convert
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
@@ -15,62 +19,91 @@ import (
 // Comparing a source with HTTPRoutes that were converted earlier, and perhaps edited since.
 
 // Against returns the comparisons of source, which was loaded with read, and the HTTPRoutes of
-// output. They make the allowances of [Options.Verify]. Run them, and then call [Result.Remark].
-func Against(source, output *engine.Config, read *engine.Options, target Target) (*Result, diff.Parts, error) {
-	opts, gateways := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}}, make(map[string]bool)
-	for _, r := range output.Objects.HTTPRoutes {
-		for _, at := range output.Addresses(engine.RouteSource(r)) {
-			gateways[at] = true
-		}
-	}
-	for _, g := range output.Objects.Gateways {
+// edited. They make the allowances of [Options.Verify]. Run them, and then call [Result.Remark].
+func Against(source, edited *engine.Config, read *engine.Options, target Target) (*Result, diff.Parts, error) {
+	_, classes := classesOf(source)
+	owners := classOfEach(edited, classes)
+	opts := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}, MergeClasses: owners == nil}
+	for _, g := range edited.Objects.Gateways {
 		opts.Class = cmp.Or(opts.Class, Name(g.ClassName))
 	}
-	_, classes := classesOf(source)
-	owners := classOfEach(gateways, classes)
-	opts.MergeClasses = owners == nil
 	r := newResult("httproute", source, read, &opts)
 	var parts diff.Parts
 	for _, c := range r.parts {
-		reference, err := c.reference()
-		if err != nil {
+		if err := c.against(edited.Only(func(at string) bool { return owners[at] == c.class })); err != nil {
 			return nil, nil, err
 		}
-		back := c.readBack()
-		back.Handled, back.Select = read.Handled, func(o *dialects.Objects) {
-			*o = *output.Only(func(at string) bool { return owners[at] == c.class }).Objects
-			o.Ingresses, o.HTTPProxies = nil, nil // they stay until the new routes have taken over
-		}
-		own, _, err := served(output.Set, back, opts.implementation())
-		if err != nil {
-			return nil, nil, err
-		}
-		c.diff = c.newDiff(reference, own)
-		c.checkTwins()
 		parts = append(parts, c.diff)
 	}
-	if opts.MergeClasses && len(classes) > 1 {
-		parts[0].Gaps = append(parts[0].Gaps, diff.Gap{Reason: "the source has several classes, but not a Gateway NAME-CLASS for each: check who can reach the routes of each class"})
+	doubt := func(format string, args ...any) {
+		parts[0].Gaps = append(parts[0].Gaps, diff.Gap{Reason: fmt.Sprintf(format, args...)})
+	}
+	// A comparison of routes cannot settle these. The others are left to the remarks.
+	r.Findings = lint.Sorted(slices.DeleteFunc(r.Findings, func(d lint.Diagnostic) bool { return !needsPerson(&d) || d.Code == string(CodeClass) }))
+	for _, d := range r.Findings {
+		doubt("%v needs a person: %s: %s", d.At, d.Code, d.Message())
+	}
+	if len(classes) > 1 && (owners == nil || r.parts[len(r.parts)-1].class != "" && slices.Contains(slices.Collect(maps.Values(owners)), "")) {
+		doubt("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them")
+	}
+	if len(edited.Objects.Ingresses)+len(edited.Objects.HTTPProxies) > 0 {
+		r.remark("of the second side, only the HTTPRoutes are compared")
 	}
 	return r, parts, nil
 }
 
-// classOfEach returns the class whose routes a conversion has put on each Gateway, or nil unless
-// several classes each have their own.
-func classOfEach(gateways map[string]bool, classes map[string]ingress.Source) map[string]string {
+// against sets c.diff for the HTTPRoutes of edited, and adds the findings about the source.
+func (c *conversion) against(edited *engine.Config) (err error) {
+	if c.source, err = c.reference(); err != nil {
+		return err
+	}
+	read := c.readBack()
+	read.Handled, read.Select = c.read.Handled, func(o *dialects.Objects) {
+		*o = *edited.Objects
+		o.Ingresses, o.HTTPProxies = nil, nil // they stay until the new routes have taken over
+	}
+	own, _, err := served(edited.Set, read, c.opts.implementation())
+	if err != nil {
+		return err
+	}
+	c.output, c.diff = new(output), c.newDiff(c.source, own)
+	c.checkTwins()
+	return c.addFindings()
+}
+
+// classOfEach returns the class whose routes a conversion has put on each Gateway of c, or "" for
+// any other Gateway. It returns nil unless several classes each have their own.
+func classOfEach(c *engine.Config, classes map[string]ingress.Source) map[string]string {
 	owners, used := make(map[string]string), make(map[string]bool)
-	for at := range gateways {
-		for class := range classes {
-			if named := regexp.MustCompile("-" + regexp.QuoteMeta(class) + `(-\d+)?$`); named.MatchString(at) && len(class) > len(owners[at]) {
-				owners[at] = class
-			}
+	for _, r := range c.Objects.HTTPRoutes {
+		addresses := c.Addresses(engine.RouteSource(r))
+		if addresses == nil {
+			owners[""] = ""
 		}
-		used[owners[at]] = true
+		for _, at := range addresses {
+			owners[at] = classIn(at, classes)
+			used[owners[at]] = true
+		}
 	}
 	if delete(used, ""); len(classes) < 2 || len(used) < len(classes) {
 		return nil
 	}
 	return owners
+}
+
+// serial is what a further Gateway has after the name of the first.
+var serial = regexp.MustCompile(`-\d+$`)
+
+// classIn returns the longest class that ends the name of a Gateway, or "".
+func classIn(gateway string, classes map[string]ingress.Source) string {
+	for _, name := range []string{gateway, serial.ReplaceAllString(gateway, "")} {
+		for rest, more := name, true; more; {
+			if _, rest, more = strings.Cut(rest, "-"); classes[rest].Kind != "" {
+				return rest
+			}
+		}
+	}
+	return ""
 }
 
 // checkTwins adds a gap for the guarded rules that the target drops while a Middleware is missing.

@@ -27,6 +27,7 @@ func TestAgainstNoticesEdits(t *testing.T) {
 		{`addVaryHeader: true`, "frameDeny: true", "spec.headers.frameDeny"},
 		{`(?s)(name: admin-headers-\w+)(\n    +- type.*?)(name: admin-basicauth-\w+)`, "$3$2$1", "the place of CORS after basicAuth"},
 		{`(?m)^    - matches:\n.*\n.*\n.*/admin\n(    - )`, "$1", "while a Middleware is missing"},
+		{`$`, "---\n{kind: HTTPRoute, metadata: {name: more}, spec: {parentRefs: [{name: public}], rules: [{backendRefs: [{name: web, port: 80}]}]}}", "several classes"},
 		{`- name: edge-office`, "- name: edge-nginx", "several classes"},
 	} {
 		edited := regexp.MustCompile(c.pattern).ReplaceAllString(output, c.replacement)
@@ -43,5 +44,20 @@ func TestAgainstNoticesEdits(t *testing.T) {
 			got = "different"
 		}
 		assert.Contains(t, got, c.want, c.pattern)
+	}
+}
+
+func TestAgainstAllowsNoMoreThanVerify(t *testing.T) {
+	for annotations, read := range map[string]engine.Options{
+		`@configuration-snippet: "sub_filter a b;"`:        {Compat: true},
+		login + `, @auth-signin: "https://login.example/"`: {Compat: true},
+		office: {Compat: true, Handled: []string{"whitelist-source-range"}},
+	} {
+		text := nginxIngress("web", "/", annotations)
+		r := mustRun(t, text, read, Options{Target: "traefik", Verify: true})
+		require.Equal(t, NeedsPerson, r.Worst(r.Verdicts()), annotations)
+		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, string(r.Output), &read), &read, "traefik")
+		require.NoError(t, err)
+		assert.Contains(t, fmt.Sprint(parts[0].Gaps), "needs a person", annotations)
 	}
 }
