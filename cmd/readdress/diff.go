@@ -34,8 +34,8 @@ type diffFlags struct {
 	listenPort int
 	asJSON     bool
 
-	requireProof, converted bool
-	target                  convert.Target
+	requireProof, converted, mergeClasses bool
+	target                                convert.Target
 }
 
 func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
@@ -56,6 +56,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	fs.BoolVar(&f.requireProof, "require-proof", false, "also exit with 1 if the verdict is undecided")
 	fs.BoolVar(&f.converted, "converted", false, "the second side has HTTPRoutes that were converted from the first: allow what convert -verify allows")
 	fs.Var(&f.target, "target", "like -converted, for routes that were converted for this `IMPLEMENTATION`: "+strings.Join(convert.Targets(), ", "))
+	fs.BoolVar(&f.mergeClasses, "merge-classes", false, "like -converted, for routes of several ingress classes that were put on one Gateway")
 	fs.BoolVar(&f.asJSON, "json", false, "write JSON")
 	rest, err := parse(fs, args)
 	if err != nil {
@@ -68,7 +69,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if f.converted = f.converted || f.target != ""; f.converted {
+	if f.converted = f.converted || f.target != "" || f.mergeClasses; f.converted {
 		in.mode, in.enforce = "compat", in.enforce || f.target != ""
 	}
 	var sides [2]*engine.Config
@@ -131,7 +132,7 @@ func (c *comparison) divide(in *inputs) error {
 	}
 	read, err := in.options()
 	if err == nil {
-		c.conversion, c.parts, err = convert.Against(a, b, read, c.target)
+		c.conversion, c.parts, err = convert.Against(a, b, read, c.target, c.mergeClasses)
 	}
 	return err
 }

@@ -17,6 +17,9 @@ type Controller struct {
 	ConfigMaps []string
 	// Namesake is the dialect of the controller that has the same default class, or "".
 	Namesake string
+	// Names are those that its installations give to their namespace, their objects or their
+	// label app.kubernetes.io/name.
+	Names []string
 	// Loose are patterns for the names of annotations that its dialect applies without a
 	// problem, although entries do not show all that their values mean.
 	Loose []string
@@ -42,31 +45,41 @@ const (
 // All must not be modified.
 var All = []Controller{
 	{
-		Dialect: "nginx", ID: "k8s.io/ingress-nginx", Prefixes: []string{"nginx.ingress.kubernetes.io/"}, Namesake: "nginxorg",
+		Dialect: "nginx", Names: []string{"ingress-nginx"},
+		ID: "k8s.io/ingress-nginx", Prefixes: []string{"nginx.ingress.kubernetes.io/"}, Namesake: "nginxorg",
 		ConfigMaps: []string{"*ingress-nginx*-controller", "*nginx-ingress-controller", "nginx-configuration", "nginx-load-balancer*-conf"},
 		Loose: []string{
 			"*-snippet", "preserve-trailing-slash", "auth-always-set-cookie", "auth-cache-*", "auth-keepalive*", "proxy-ssl-*", "proxy-http-version",
-			"ssl-ciphers", "enable-access-log", "enable-global-auth", "proxy-redirect-from",
+			"ssl-ciphers", "enable-access-log", "enable-global-auth", "proxy-redirect-from", "upstream-hash-by*", "load-balance",
 		},
 		Defaults: []string{"*list-source-range", "*ssl-redirect", "http-redirect-code", "proxy-body-size", "proxy-*-timeout", "hsts*"},
 	},
 	{
-		Dialect: "nginxorg", ID: "nginx.org/", Prefixes: []string{"nginx.org/"}, Namesake: "nginx",
+		Dialect: "nginxorg", Names: []string{"nginx-ingress"},
+		ID: "nginx.org/", Prefixes: []string{"nginx.org/"}, Namesake: "nginx",
 		ConfigMaps: []string{"*nginx-ingress", "nginx-config"},
 		Loose:      []string{"*-snippets", "add-header*", "proxy-*-headers", "server-tokens"},
 	},
 	{
-		Dialect: "haproxy", ID: "haproxy.org/", Prefixes: []string{"haproxy.org/", "haproxy.com/", SharedPrefix}, Namesake: "haproxy-ingress",
+		Dialect: "haproxy", Names: []string{"haproxy-controller", "kubernetes-ingress"},
+		ID: "haproxy.org/", Prefixes: []string{"haproxy.org/", "haproxy.com/", SharedPrefix}, Namesake: "haproxy-ingress",
 		ConfigMaps: []string{"*kubernetes-ingress"}, Loose: []string{"*-snippet", "config-*"},
 	},
 	{
-		Dialect: "haproxy-ingress", ID: "haproxy-ingress.github.io/", Prefixes: []string{"haproxy-ingress.github.io/", SharedPrefix}, Namesake: "haproxy",
+		Dialect: "haproxy-ingress", Names: []string{"haproxy-ingress"},
+		ID: "haproxy-ingress.github.io/", Prefixes: []string{"haproxy-ingress.github.io/", SharedPrefix}, Namesake: "haproxy",
 		ConfigMaps: []string{"*haproxy-ingress"}, Loose: []string{"config-*", "hsts*"},
 	},
-	{Dialect: "traefik", ID: "traefik.io/", Prefixes: []string{"traefik.ingress.kubernetes.io/", SharedPrefix}, Loose: []string{"router.entrypoints"}},
-	{Dialect: "contour", ID: "projectcontour.io/", Prefixes: []string{"projectcontour.io/"}, Loose: []string{"ingress.class"}},
-	{Dialect: "kong", ID: "ingress-controllers.konghq.com/", Prefixes: []string{"konghq.com/"}},
-	{Dialect: "bfe", ID: "bfe-networks.com/", Prefixes: []string{"bfe.ingress.kubernetes.io/"}},
+	{
+		Dialect: "traefik", Names: []string{"traefik"},
+		ID: "traefik.io/", Prefixes: []string{"traefik.ingress.kubernetes.io/", SharedPrefix}, Loose: []string{"router.entrypoints"},
+	},
+	{
+		Dialect: "contour", Names: []string{"contour", "projectcontour"},
+		ID: "projectcontour.io/", Prefixes: []string{"projectcontour.io/"}, Loose: []string{"ingress.class"},
+	},
+	{Dialect: "kong", Names: []string{"kong"}, ID: "ingress-controllers.konghq.com/", Prefixes: []string{"konghq.com/"}},
+	{Dialect: "bfe", Names: []string{"ingress-bfe"}, ID: "bfe-networks.com/", Prefixes: []string{"bfe.ingress.kubernetes.io/"}},
 }
 
 // Of returns the controller of a dialect, or the zero Controller.

@@ -25,11 +25,11 @@ func checksOf(e *ingress.Entry) (list []check) {
 			continue
 		}
 		if _, blocks := p.Spec.(*policy.HeaderBlock); !isAccess || a.Any {
-			list = append(list, check{text: p.String(), excludes: blocks})
+			list = append(list, check{text: p.String(), excludes: blocks || isAccess && hasEveryone(a.Allow)})
 			continue
 		}
 		if len(a.Allow) > 0 {
-			list = append(list, check{allow: a.Allow, excludes: slices.ContainsFunc(a.Allow, func(n netip.Prefix) bool { return n.Bits() == 0 })})
+			list = append(list, check{allow: a.Allow, excludes: hasEveryone(a.Allow)})
 		}
 		if len(a.Deny) > 0 {
 			list = append(list, check{text: "deny " + a.Deny.String(), excludes: true})
@@ -42,6 +42,13 @@ func checksOf(e *ingress.Entry) (list []check) {
 		}
 	}
 	return list
+}
+
+// hasEveryone reports whether an allow list has all addresses of IPv4 or of IPv6.
+func hasEveryone(allow policy.Networks) bool {
+	return slices.ContainsFunc([]netip.Addr{netip.IPv4Unspecified(), netip.IPv6Unspecified()}, func(a netip.Addr) bool {
+		return append(slices.Clip(allow), netip.PrefixFrom(a, 0)).String() == allow.String()
+	})
 }
 
 // beyond returns the checks of a that a client can fail although it passes those of b.

@@ -157,7 +157,7 @@ func policyOrder(policies policy.List, settings []ingress.Setting) string {
 	for i, step := range steps {
 		texts[i] = strings.Join(slices.Compact(slices.Sorted(slices.Values(step))), " and ")
 	}
-	if texts = slices.Compact(texts); len(texts) < 2 {
+	if len(texts) < 2 {
 		return ""
 	}
 	return strings.Join(texts, ", then ")

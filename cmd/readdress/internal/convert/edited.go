@@ -20,8 +20,11 @@ import (
 
 // Against returns the comparisons of source, which was loaded with read, and the HTTPRoutes of
 // edited. They make the allowances of [Options.Verify]. Run them, and then call [Result.Remark].
-func Against(source, edited *engine.Config, read *engine.Options, target Target) (*Result, diff.Parts, error) {
+func Against(source, edited *engine.Config, read *engine.Options, target Target, mergeClasses bool) (*Result, diff.Parts, error) {
 	_, classes := classesOf(source)
+	if mergeClasses {
+		classes = nil
+	}
 	owners := classOfEach(edited, classes)
 	opts := Options{Target: target, Verify: true, Gateway: Ref{Name: "any"}, MergeClasses: owners == nil}
 	for _, g := range edited.Objects.Gateways {
@@ -44,7 +47,7 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target)
 		doubt("%v needs a person: %s: %s", d.At, d.Code, d.Message())
 	}
 	if len(classes) > 1 && (owners == nil || r.parts[len(r.parts)-1].class != "" && slices.Contains(slices.Collect(maps.Values(owners)), "")) {
-		doubt("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them")
+		doubt("the source has several classes, and the routes are not on one Gateway NAME-CLASS for each: check who can reach them, and then add -merge-classes")
 	}
 	if len(edited.Objects.Ingresses)+len(edited.Objects.HTTPProxies) > 0 {
 		r.remark("of the second side, only the HTTPRoutes are compared")
@@ -68,6 +71,7 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 	}
 	c.output, c.diff = new(output), c.newDiff(c.source, own)
 	c.checkTwins()
+	c.checkGateways()
 	return c.addFindings()
 }
 
@@ -122,5 +126,37 @@ func (c *conversion) checkTwins() {
 	}
 	if open != nil {
 		c.diff.Gaps = append(c.diff.Gaps, diff.Gap{Sites: open, Reason: "a broader rule gets these guarded requests while a Middleware is missing: follow the rule with one that has only the same matches"})
+	}
+}
+
+// checkGateways adds a gap unless the routes have one Gateway, or one series of them with each host
+// on one, as a conversion writes them. The comparison takes all Gateways for a single address.
+func (c *conversion) checkGateways() {
+	output := c.diff.B
+	if len(output.Objects.Gateways) == 0 {
+		c.result.remark("the Gateway is not among the files, so its listeners and certificates are not compared")
+	}
+	var series []string
+	ofHost := make(map[string]string)
+	for _, r := range output.Objects.HTTPRoutes {
+		for _, p := range r.Parents {
+			name := (&Ref{p.Namespace, p.Name}).String()
+			for _, host := range r.Hostnames {
+				if ofHost[host] = cmp.Or(ofHost[host], name); ofHost[host] != name {
+					series = append(series, name)
+				}
+			}
+			if len(output.Objects.Gateways) > 1 {
+				name = serial.ReplaceAllString(name, "")
+			}
+			series = append(series, name)
+		}
+		if len(r.Parents) == 0 {
+			series = append(series, "none")
+		}
+	}
+	if series = distinct(series); len(series) > 1 {
+		reason := fmt.Sprintf("the routes have different parents, such as %.128s and %.128s: attach them to one Gateway, or check who can reach each", series[0], series[1])
+		c.diff.Gaps = append(c.diff.Gaps, diff.Gap{Reason: reason})
 	}
 }

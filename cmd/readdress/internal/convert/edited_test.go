@@ -25,13 +25,14 @@ func TestAgainstNoticesEdits(t *testing.T) {
 		{`$`, strings.Replace(service, "app: web", "app: next", 1), "Service default/web differs in spec.selector.app"},
 		{`secret: users`, "secret: others", "different"},
 		{`addVaryHeader: true`, "frameDeny: true", "spec.headers.frameDeny"},
-		{`(?s)(name: admin-headers-\w+)(\n    +- type.*?)(name: admin-basicauth-\w+)`, "$3$2$1", "the place of CORS after basicAuth"},
+		{`(?s)(name: admin-headers-\w+)(\n    +- type.*?)(name: admin-basicauth-\w+)`, "$3$2$1", "the place of CORS after a guard or limit"},
 		{`(?m)^    - matches:\n.*\n.*\n.*/admin\n(    - )`, "$1", "while a Middleware is missing"},
 		{`$`, "---\n{kind: HTTPRoute, metadata: {name: more}, spec: {parentRefs: [{name: public}], rules: [{backendRefs: [{name: web, port: 80}]}]}}", "several classes"},
+		{`- name: edge-office`, "- name: edge-office\n    - name: public-office", "different parents"},
 		{`- name: edge-office`, "- name: edge-nginx", "several classes"},
 	} {
 		edited := regexp.MustCompile(c.pattern).ReplaceAllString(output, c.replacement)
-		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, edited, &read), &read, "traefik")
+		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, edited, &read), &read, "traefik", false)
 		require.NoError(t, err)
 		for _, d := range parts {
 			require.NoError(t, d.Run(diff.Sample{N: 1}))
@@ -56,8 +57,21 @@ func TestAgainstAllowsNoMoreThanVerify(t *testing.T) {
 		text := nginxIngress("web", "/", annotations)
 		r := mustRun(t, text, read, Options{Target: "traefik", Verify: true})
 		require.Equal(t, NeedsPerson, r.Worst(r.Verdicts()), annotations)
-		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, string(r.Output), &read), &read, "traefik")
+		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, string(r.Output), &read), &read, "traefik", false)
 		require.NoError(t, err)
 		assert.Contains(t, fmt.Sprint(parts[0].Gaps), "needs a person", annotations)
+	}
+}
+
+func TestAgainstWithMergedClasses(t *testing.T) {
+	text := nginxIngress("web", "/", login) + strings.NewReplacer("ClassName: nginx", "ClassName: office").Replace(nginxIngress("private", "/private", ""))
+	read := engine.Options{Compat: true, Enforce: true, Classes: map[string]string{"office": "nginx"}}
+	output := string(mustRun(t, text, read, Options{Target: "traefik", MergeClasses: true}).Output)
+	for _, merge := range []bool{false, true} {
+		_, parts, err := Against(mustLoad(t, text, &read), mustLoad(t, output, &read), &read, "traefik", merge)
+		require.NoError(t, err)
+		require.NoError(t, parts[0].Run(diff.Sample{N: 1}))
+		parts[0].CompareInput(0)
+		assert.Equal(t, merge, parts.Total().Proved(), parts.Total().Gaps)
 	}
 }

@@ -78,8 +78,8 @@ func (r *Result) remarkNginx() {
 	}
 }
 
-// admissionKeys only decide which Ingresses ingress-nginx accepts, so no output needs them.
-var admissionKeys = []string{"data.allow-snippet-annotations", "data.annotations-risk-level", "data.strict-validate-path-type"}
+// admissionKeys only decide what the old controller reads, so no output needs them.
+var admissionKeys = []string{"data.allow-snippet-annotations", "data.annotations-risk-level", "data.strict-validate-path-type", "metadata.name"}
 
 // remarkUnread names the input that no route shows exactly, unless a finding does.
 func (r *Result) remarkUnread() {

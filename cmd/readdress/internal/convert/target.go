@@ -37,7 +37,7 @@ type target struct {
 	// priority, if set, is the place of an entry of r in one order for all hosts and listeners
 	// of a port, the highest first.
 	priority func(r *gateway.HTTPRoute, e *ingress.Entry) int
-	// loose are the fields that the writers set, and that are not read exactly.
+	// loose are the fields and the early steps that the writers set, and that are not read exactly.
 	loose []string
 }
 

@@ -51,7 +51,7 @@ var traefikTarget = target{
 		}
 		return 10*rankOf(r, e.Source, "traefik") + len(e.Pattern.Host) + len(r.Rules) - rule
 	},
-	loose: []string{"spec.headers.addVaryHeader", unread.Twin},
+	loose: []string{"spec.headers.addVaryHeader", unread.Twin, "request headers X-Original-Method X-Original-URI X-Original-URL"},
 }
 
 // middleware adds a Middleware of a kind, without the fields that are zero.

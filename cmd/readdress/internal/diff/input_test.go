@@ -66,6 +66,7 @@ func TestInput(t *testing.T) {
 			middleware("office", "ipAllowList: {sourceRange: [10.0.0.0/8]}") + middleware("vpn", "ipAllowList: {sourceRange: [10.1.0.0/16]}") +
 			middleware("login", "basicAuth: {secret: users}") + middleware("limit", "rateLimit: {average: 1}") + middleware("strip", "stripPrefix: {prefixes: [/a]}") +
 			middleware("https", "redirectScheme: {scheme: https}") + middleware("cors", "headers: {accessControlAllowOriginList: ['https://ui.example']}") +
+			middleware("token", "headers: {customRequestHeaders: {Authorization: a}}") + middleware("errors", "errors: {service: {name: pages, port: 80}}") +
 			middleware("csp", "headers: {contentSecurityPolicy: a}") + middleware("chain", "chain: {middlewares: [{name: csp}]}")
 	}
 	route := func(gateway string) string {
@@ -91,6 +92,14 @@ func TestInput(t *testing.T) {
 	}
 	guarded := ingressText("g", "nginx", "/admin/area", "web", "N@allowlist-source-range: 10.0.0.0/8")
 	const port, canary = "ports: [{port: 80}]", "N@canary: 'true', N@canary-weight: '10'"
+	const login = "N@auth-url: 'http://login.default.svc/check'"
+	services := func(name, app string) string {
+		return objectText("v1", "Service", "web", "spec: {"+port+"}") + objectText("v1", "Service", name, "spec: {selector: {app: "+app+"}}")
+	}
+	ciphers := func(name, list string) string {
+		return ingressText(name, "nginx", "/"+name, "web", "N@ssl-ciphers: "+list)
+	}
+	limited := func(name string) string { return ingressText(name, "nginx", "/"+name, "web", "N@limit-rps: '1'") }
 	replace := strings.ReplaceAll
 	for _, c := range []struct{ a, b, want string }{
 		{nginx("N@proxy-buffer-size: 8k"), ingressText("b", "nginx", "/", "web", "N@proxy-buffer-size: 8k"), "proved"},
@@ -108,6 +117,12 @@ func TestInput(t *testing.T) {
 		{nginx("") + config("web", "a: b"), nginx("") + config("web", "a: c"), "proved"},
 		{nginx("") + objectText("apps/v1", "Deployment", "ingress-nginx-controller", "spec: {x: 1}"), nginx(""), "undecided"},
 
+		{nginx("") + settings("ssl-redirect: 'true'"), nginx("") + config("ingress-nginx-next-controller", "ssl-redirect: 'true'"), "only on one side"},
+		{traefik("strip") + config("traefik", "traefik.yaml: a"), traefik("strip") + config("traefik", "traefik.yaml: b"), "ConfigMap default/traefik"},
+		{ciphers("a", "A") + ciphers("b", "B"), replace(ciphers("a", "A"), "name: a", "name: c") + ciphers("b", "B"), "its age, which decides"},
+		{limited("a") + limited("b"), replace(limited("a"), "}}]}}]", "}}, {path: /b, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]"), "share a limit"},
+
+		{nginx(login) + services("login", "a"), nginx(login) + services("login", "b"), "Service default/login"},
 		{service(port + ", selector: {a: b}"), service(port + ", selector: {a: c}"), "Service default/web differs in spec.selector.a"},
 		{service(port), service("ports: [{port: 9}, {port: 80, targetPort: 80, protocol: TCP}], type: ClusterIP, clusterIP: 10.0.0.1"), "proved"},
 		{service(port), service("ports: [{port: 80, targetPort: 81}]"), "targetPort"},
@@ -120,7 +135,11 @@ func TestInput(t *testing.T) {
 		{traefik("office"), replace(traefik("office"), "office", "staff"), "proved"},
 		{traefik("office", "vpn", "strip"), traefik("strip", "vpn", "office"), "proved"},
 		{traefik("limit", "login"), traefik("login", "limit"), "different policy"},
-		{traefik("cors", "login"), traefik("login", "cors"), "the place of CORS after basicAuth"},
+		{traefik("cors", "login"), traefik("login", "cors"), "the place of CORS after a guard or limit"},
+		{traefik("token", "login"), traefik("login", "token"), "after request headers Authorization"},
+		{traefik("limit", "limit"), traefik("limit"), "different policy"},
+		{traefik("office"), replace(traefik("office"), "traefik.io/", "traefik.containo.us/"), "apiVersion"},
+		{traefik("errors") + services("pages", "a"), traefik("errors") + services("pages", "b"), "Service default/pages"},
 		{traefik("https", "office"), traefik("office", "https"), "undecided"},
 		{traefik("login") + objectText("v1", "Secret", "users", "data: {a: YQ==}"), traefik("login") + objectText("v1", "Secret", "users", "data: {a: Yg==}"), "Secret default/users differs in data.a,"},
 

@@ -65,3 +65,14 @@ func (c *Config) Unprotected() *Config {
 	}
 	return own
 }
+
+// InCompat returns c in Compat mode. It returns c itself if that is its mode, or if it has no manifests.
+func (c *Config) InCompat() *Config {
+	if c.Objects == nil || c.opts.Compat {
+		return c
+	}
+	opts := c.opts
+	opts.Compat = true
+	compat, _ := Load(c.Set, &opts) // it has accepted the other options before
+	return compat
+}

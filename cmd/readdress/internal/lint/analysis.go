@@ -3,16 +3,13 @@ package lint
 // This file reports what only a look at all requests can find.
 
 import (
-	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
-	"github.com/readdress/readdress/route/ingress/manifests"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -34,7 +31,7 @@ const (
 // Analyze returns the unreachable routes and the open paths of c. It takes about as long
 // as loading c, so it is not part of [Run].
 func Analyze(c *engine.Config) (list []Diagnostic) {
-	opts := &analysis.Options{Port: -1, SamePods: samePods(c.Set)}
+	opts := &analysis.Options{Port: -1, SamePods: samePods(c)}
 	for _, p := range slices.Concat(unreachable(c, opts), openPaths(c.Reopened(), opts)) {
 		list = append(list, FromProblem(c, p))
 	}
@@ -85,12 +82,7 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 	if !slices.ContainsFunc(c.Sites, func(s *engine.Site) bool { return s.Entry.Protection() == ingress.Restricted }) {
 		return nil
 	}
-	var sites []*site.Site // in one Site, a class could hide the routes of another
-	for _, layer := range engine.Layers(c) {
-		sites = append(sites, layer[0].Unprotected().Served())
-	}
-	opts.Beside = sites[1:]
-	report, seen := analysis.Bypasses(sites[0], opts), make(map[ingress.Source]bool)
+	report, seen := bypasses(c, opts), make(map[ingress.Source]bool)
 	add := func(p ingress.Problem, open *site.Route) {
 		if p.Source = pathOf(open.Entry.Source); !seen[p.Source] {
 			seen[p.Source], problems = true, append(problems, p)
@@ -122,6 +114,28 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 	return problems
 }
 
+// bypasses looks at each class on its own, since in one Site it could hide the routes of another.
+// Which of two routes is tried first is up to their controller, so Compat mode has to confirm that.
+func bypasses(c *engine.Config, opts *analysis.Options) analysis.Report[analysis.Bypass] {
+	var sites []*site.Site
+	for _, layer := range engine.Layers(c) {
+		sites = append(sites, layer[0].Unprotected().Served())
+	}
+	opts.Beside = sites[1:]
+	report := analysis.Bypasses(sites[0], opts)
+	if !slices.ContainsFunc(report.Found, func(b analysis.Bypass) bool { return b.Outranked }) {
+		return report
+	}
+	if compat := c.InCompat(); compat != c {
+		confirmed := make(map[ingress.Source]bool)
+		for _, b := range bypasses(compat, opts).Found {
+			confirmed[pathOf(b.Open.Entry.Source)] = true
+		}
+		report.Found = slices.DeleteFunc(report.Found, func(b analysis.Bypass) bool { return b.Outranked && !confirmed[pathOf(b.Open.Entry.Source)] })
+	}
+	return report
+}
+
 func describeBypass(b *analysis.Bypass) string {
 	reaches := fmt.Sprintf("%v reaches %s of %s", b.OpenRequest, b.Path, b.Backend)
 	if b.SamePods {
@@ -138,46 +152,3 @@ func describeBypass(b *analysis.Bypass) string {
 
 // isPassthrough reports whether p only leaves TLS to the backend, which keeps nobody out.
 func isPassthrough(p policy.Policy) bool { return strings.HasSuffix(p.Origin, "passthrough") }
-
-// clusterName matches the name of a Service in the cluster's DNS.
-var clusterName = regexp.MustCompile(`^([^.]+)\.([^.]+)(\.svc(\..*)?)?$`)
-
-// samePods maps each Service to the first in its namespace that has its selector. An ExternalName
-// stands for the Service or the host that it names.
-func samePods(set *manifests.Set) map[ingress.Target]ingress.Target {
-	same, first := make(map[ingress.Target]ingress.Target), make(map[string]ingress.Target)
-	aliases := make(map[ingress.Target]ingress.Target)
-	for _, o := range set.OfKind("", "Service") {
-		var service struct {
-			Spec struct {
-				Selector     map[string]string
-				ExternalName string
-			}
-		}
-		if o.Decode(&service) != nil {
-			continue
-		}
-		if name := strings.ToLower(strings.TrimSuffix(service.Spec.ExternalName, ".")); name != "" {
-			to := ingress.Target{Name: name}
-			if m := clusterName.FindStringSubmatch(name); m != nil {
-				to = ingress.Target{Namespace: m[2], Name: m[1]}
-			}
-			aliases[ingress.Target{Namespace: o.Ref.Namespace, Name: o.Ref.Name}] = to
-		}
-		if len(service.Spec.Selector) == 0 {
-			continue
-		}
-		target, key := ingress.Target{Namespace: o.Ref.Namespace, Name: o.Ref.Name}, fmt.Sprintf("%q %q", o.Ref.Namespace, service.Spec.Selector)
-		first[key] = cmp.Or(first[key], target)
-		same[target] = first[key]
-	}
-	for alias, to := range aliases {
-		for range 4 { // a name may lead to another, or in a circle
-			to = cmp.Or(aliases[to], to)
-		}
-		if _, loops := aliases[to]; !loops {
-			same[alias] = cmp.Or(same[to], to)
-		}
-	}
-	return same
-}

@@ -59,6 +59,7 @@ var harmlessAnnotations = []string{
 // usualValues are those that an absent field has.
 var usualValues = map[string]string{
 	"Service spec.type": "ClusterIP", "Service spec.sessionAffinity": "None", "Service spec.internalTrafficPolicy": "Cluster",
+	"Service spec.externalTrafficPolicy": "Cluster", "Service spec.allocateLoadBalancerNodePorts": "true",
 	"Service spec.ports.protocol": "TCP", "Secret type": "Opaque",
 	"Gateway spec.listeners.allowedRoutes.namespaces.from": "Same", "Gateway spec.listeners.tls.mode": "Terminate",
 	"Gateway spec.listeners.tls.certificateRefs.kind": "Secret", "Gateway spec.listeners.tls.certificateRefs.group": "",

@@ -5,6 +5,7 @@ package unread
 import (
 	"bytes"
 	"cmp"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -54,7 +55,7 @@ func (s *splitter) split() {
 	s.leaves = make(map[string][]leaf)
 	for _, key := range slices.Sorted(maps.Keys(s.Annotations)) {
 		if value := s.Annotations[key]; !isHarmless(key) && (key != classAnnotation || s.Ref.Kind != "Ingress") {
-			s.keep(leaf{path: key, key: key, value: normal(value), exact: s.readsAnnotation(s.object, key), names: s.mentioned(s.Ref.Namespace, value, "")})
+			s.keep(leaf{path: key, key: key, value: normal(value), exact: s.readsAnnotation(s.object, key), names: append(s.mentioned(s.Ref.Namespace, value, ""), s.servicesIn(s.Ref.Namespace, value)...)})
 		}
 	}
 	var root map[string]any
@@ -69,6 +70,14 @@ func (s *splitter) split() {
 		s.addRoute()
 	case "Service":
 		s.prepareService(spec)
+	case "Secret":
+		prepareSecret(root)
+	}
+	if s.configures != "" { // a flag of the controller names it
+		s.keep(leaf{path: "metadata.name", key: "name"})
+	}
+	if s.Ref.Group == "traefik.containo.us" { // only Traefik 2 reads it
+		s.keep(leaf{path: "apiVersion", key: "group"})
 	}
 	s.value(leaf{}, root)
 }
@@ -144,6 +153,17 @@ func (s *splitter) prepareService(spec map[string]any) {
 	}
 }
 
+// prepareSecret moves stringData to data, as the API server does.
+func prepareSecret(root map[string]any) {
+	texts, _ := root["stringData"].(map[string]any)
+	data, _ := root["data"].(map[string]any)
+	data = maps.Collect(maps.All(data))
+	for key, text := range texts {
+		data[key] = base64.StdEncoding.EncodeToString(fmt.Append(nil, text))
+	}
+	root["data"], root["stringData"] = data, nil
+}
+
 // value adds the leaves of v, which is at the place that at describes.
 func (s *splitter) value(at leaf, v any) {
 	if within(harmlessFields[""], at.plain) || within(harmlessFields[s.Ref.Kind], at.plain) {
@@ -162,7 +182,7 @@ func (s *splitter) value(at leaf, v any) {
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			next := at.member(name)
 			if name == "name" {
-				next.names = s.referred(s.Ref.Namespace, at.plain, v)
+				next.names = s.referred(s.object, at.plain, v)
 			}
 			s.value(next, v[name])
 		}

@@ -1,7 +1,8 @@
 package unread
 
 // This file describes the order of Middlewares and filters. An entry applies them in one fixed
-// order, so only their departures from it are unread. Entries do keep the order of policies.
+// order, so only their departures from it are unread. Entries do keep the order of policies, and
+// that of rewrites.
 
 import (
 	"slices"
@@ -12,62 +13,72 @@ import (
 
 // A step is one thing that a Middleware or a filter does, and whose place can matter.
 type step struct {
-	of   ingress.Source
-	name string
-	rank int // its place in the fixed order
+	of         ingress.Source
+	kind, name string // the name also lists the headers that it changes
+	rank       int    // its place in the fixed order
 }
 
-// ranks has the fixed order, by the beginning of the path in a Middleware or the type of a
-// filter. What only changes the request has no rank, because entries show its order.
+// These ranks have a rule of their own.
+const (
+	responseRank = 1
+	requestRank  = 5
+)
+
+// ranks has the fixed order. Each row has the name of a step, and what the paths of its fields in a
+// Middleware, or the type of its filter, begin with. All other kinds come last, by name.
 var ranks = [][]string{
-	{"headers.accessControl", "headers.addVaryHeader", "CORS"},
-	{"headers."},
-	{"redirect", "RequestRedirect"},
-	{"basicAuth", "digestAuth", "forwardAuth", "ipAllowList", "ipWhiteList", "rateLimit", "inFlightReq"},
+	{"CORS", "headers.accessControl", "headers.addVaryHeader"},
+	{"response headers", "headers.", "ResponseHeaderModifier"},
+	{"a redirect", "redirect", "RequestRedirect"},
+	{"a guard or limit", "basicAuth", "digestAuth", "forwardAuth", "ipAllowList", "ipWhiteList", "rateLimit", "inFlightReq"},
 	{"buffering"},
+	{"request headers", "headers.customRequestHeaders", "RequestHeaderModifier"},
 }
 
-var unranked = []string{"headers.customRequestHeaders", "addPrefix", "stripPrefix", "replacePath", "chain"}
+var unranked = []string{"addPrefix", "stripPrefix", "replacePath", "chain", "URLRewrite", "RequestMirror", "ExtensionRef"}
 
 func (w *walker) addStep(o *object, l *leaf) {
-	name, _ := strings.CutPrefix(l.plain, "spec.")
-	if l.plain == "spec.rules.filters.type" && (l.value == "CORS" || l.value == "RequestRedirect") {
-		name = l.value
-	} else if o.Ref.Kind != "Middleware" || l.plain == "" {
+	field, ok := strings.CutPrefix(l.plain, "spec.")
+	if l.plain == "spec.rules.filters.type" {
+		field = l.value
+	} else if o.Ref.Kind != "Middleware" || !ok {
 		return
 	}
-	begins := func(prefixes []string) bool {
-		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
-	}
-	if begins(unranked) {
+	begins := func(prefix string) bool { return strings.HasPrefix(field, prefix) }
+	if slices.ContainsFunc(unranked, begins) {
 		return
 	}
-	s := step{o.source(), name, slices.IndexFunc(ranks, begins)}
-	if s.rank < 0 {
+	s := step{of: o.source(), rank: slices.IndexFunc(ranks, func(row []string) bool { return slices.ContainsFunc(row, begins) })}
+	if slices.ContainsFunc(ranks[requestRank], begins) {
+		s.rank = requestRank
+	}
+	if s.kind, _, _ = strings.Cut(field, "."); s.rank < 0 {
 		s.rank = len(ranks)
+	} else {
+		s.kind = ranks[s.rank][0]
 	}
-	if s.rank == 0 {
-		s.name = "CORS"
-	} else if s.rank > 1 { // each header has a place of its own
-		s.name, _, _ = strings.Cut(name, ".")
-	}
-	if n := len(w.steps); n == 0 || w.steps[n-1] != s {
+	i := slices.IndexFunc(w.steps, func(other step) bool { return other.of == s.of && other.kind == s.kind && o.Ref.Kind == "Middleware" })
+	if i < 0 {
+		i, s.name = len(w.steps), s.kind
 		w.steps = append(w.steps, s)
+	}
+	if last := strings.LastIndexByte(field, '.'); last >= 0 && (s.rank == responseRank || s.rank == requestRank) && len(w.steps[i].name) < maxStepName {
+		w.steps[i].name += " " + field[last+1:]
 	}
 }
 
-// order returns a field for each two steps that are not in the fixed order.
+// maxStepName bounds the list of headers in a name. The routes show all of them.
+const maxStepName = 1024
+
+// order returns a field for each two steps of different objects that are not in the fixed order.
 func (w *walker) order() (fields []Field) {
-	var earlier []step
-	for _, s := range w.steps {
-		for _, e := range earlier {
-			if e.rank > s.rank || e.rank == len(ranks) && s.rank == e.rank && e.name > s.name {
-				text := "the place of " + s.name + " after " + e.name
-				fields = append(fields, Field{Of: s.of, Name: text, key: text})
+	for i, s := range w.steps {
+		for _, earlier := range w.steps[:i] {
+			departs := earlier.rank > s.rank || earlier.rank == len(ranks) && s.rank == earlier.rank && earlier.kind > s.kind
+			if departs && earlier.of != s.of && (earlier.rank != requestRank || s.rank != responseRank) {
+				text := "the place of " + s.name + " after " + earlier.name
+				fields = append(fields, Field{Of: s.of, Name: text, Steps: [2]string{earlier.name, s.name}, key: text})
 			}
-		}
-		if s.rank > 1 || !slices.ContainsFunc(earlier, func(e step) bool { return e.rank == s.rank }) {
-			earlier = append(earlier, s)
 		}
 	}
 	return fields

@@ -4,6 +4,7 @@ package unread
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -91,18 +92,33 @@ func (x *Index) targetsOf(o *object, ofProxy bool) (targets []ingress.Source) {
 }
 
 // isControllers reports whether o seems to belong to the installation of a controller, as its
-// Deployment with the flags, its Service and its TCP services do.
+// Deployment with the flags, its Service and its further ConfigMaps do.
 func isControllers(o *object) bool {
 	if !slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, o.Ref.Kind) {
 		return false
 	}
-	name := strings.TrimSuffix(o.Ref.Name, "-internal")
-	if o.Ref.Kind == "ConfigMap" && matches([]string{"*tcp-services", "*udp-services", "*ingress*-tcp", "*ingress*-udp"}, name) {
+	name, label := strings.TrimSuffix(o.Ref.Name, "-internal"), o.Labels["app.kubernetes.io/name"]
+	if label == controllers.Chart || o.Ref.Kind == "ConfigMap" && matches([]string{"*tcp-services", "*udp-services", "*ingress*-tcp", "*ingress*-udp"}, name) {
 		return true
 	}
 	return slices.ContainsFunc(controllers.All, func(c controllers.Controller) bool {
-		return o.Ref.Kind != "ConfigMap" && (matches(c.ConfigMaps, name) || c.ConfigMaps == nil && name == c.Dialect)
+		isCalled := func(text string) bool { return slices.Contains(c.Names, text) }
+		return isCalled(name) || isCalled(label) || isCalled(o.Ref.Namespace) || o.Ref.Kind != "ConfigMap" && matches(c.ConfigMaps, name)
 	})
+}
+
+// serviceName matches the beginning of a host in a URL or on its own, and captures what would be the
+// name and the namespace of a Service.
+var serviceName = regexp.MustCompile(`(?://|^)([a-z0-9-]+)(?:\.([a-z0-9-]+))?`)
+
+// servicesIn returns the Services that the URLs in a text, or the text as a host, may lead to.
+func (x *Index) servicesIn(namespace, text string) (list []*object) {
+	for _, m := range serviceName.FindAllStringSubmatch(text, -1) {
+		if o := x.objects[sourceOf("Service", cmp.Or(m[2], namespace), m[1])]; o != nil && (m[2] != "" || m[0][0] == '/') {
+			list = append(list, o)
+		}
+	}
+	return list
 }
 
 // mentioned returns the objects whose names are among the words of a text, in their order. Unless
@@ -124,31 +140,36 @@ func (x *Index) mentioned(namespace, text, kind string) (list []*object) {
 func (x *Index) namedBy(o *object, field, text string) []*object {
 	switch lower := strings.ToLower(field); {
 	case o.configures != "":
-		return x.mentioned(o.Ref.Namespace, text, "")
+		return append(x.mentioned(o.Ref.Namespace, text, ""), x.servicesIn(o.Ref.Namespace, text)...)
 	case strings.Contains(lower, "secret") && o.Ref.Kind != "Secret":
 		return x.mentioned(o.Ref.Namespace, text, "Secret")
 	case strings.HasSuffix(lower, "serverstransport"):
 		return x.mentioned(o.Ref.Namespace, text, "ServersTransport")
 	case field == "spec.gatewayClassName":
 		return x.mentioned("", text, "GatewayClass")
+	case !slices.Contains(ownKinds, o.Ref.Kind) && o.Ref.Kind != "Secret":
+		return x.servicesIn(o.Ref.Namespace, text)
 	}
 	return nil
 }
 
 // referred returns the objects that a reference with a name and perhaps a kind points to.
-func (x *Index) referred(namespace, field string, ref map[string]any) []*object {
+func (x *Index) referred(o *object, field string, ref map[string]any) []*object {
 	text := func(key string) string {
 		s, _ := ref[key].(string)
 		return s
 	}
-	kind := text("kind")
+	kind, namespace, lower := text("kind"), cmp.Or(text("namespace"), o.Ref.Namespace), strings.ToLower(field)
 	switch {
 	case strings.HasSuffix(field, "middlewares"):
 		kind = "Middleware"
 	case strings.HasSuffix(field, "certificateRefs"):
 		kind = cmp.Or(kind, "Secret")
-	case kind == "", kind == "Service":
-		return nil
+	case kind != "" && kind != "Service":
+	case slices.Contains(ownKinds, o.Ref.Kind), !strings.Contains(lower, "service") && !strings.Contains(lower, "backend"):
+		return nil // routes have their own backends
+	default:
+		return x.servicesIn(namespace, "//"+text("name"))
 	}
-	return x.mentioned(cmp.Or(text("namespace"), namespace), text("name"), kind)
+	return x.mentioned(namespace, text("name"), kind)
 }

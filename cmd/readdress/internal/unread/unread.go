@@ -20,7 +20,9 @@ import (
 // A Field is one value of an object.
 type Field struct {
 	Of   ingress.Source
-	Name string // the path in the object, an annotation, or a description of an order
+	Name string // the path in the object, an annotation, or a description
+	// Steps are set if the field says that the first of them comes before the second.
+	Steps [2]string
 
 	// key identifies the field in another configuration. It names the object only if routes do.
 	key, value string
@@ -57,6 +59,7 @@ type Index struct {
 	attached  map[ingress.Source][]*object
 	global    []*object // those that concern every route
 	classless map[ingress.Source]bool
+	limited   map[string]string // a digest of the paths that count towards each limit
 }
 
 // New returns the Index of c.
@@ -75,6 +78,7 @@ func New(c *engine.Config) *Index {
 		x.add(&object{Object: o, configures: configures[sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)]})
 	}
 	x.markProblems()
+	x.indexLimits()
 	return x
 }
 
@@ -85,7 +89,7 @@ func (x *Index) Has(object ingress.Source) bool { return x.objects[object] != ni
 // names and that are not [Index.Shared].
 func (x *Index) Route(s *engine.Site) []Field {
 	w := x.walk(s.Entry.Source)
-	return append(w.fields, w.order()...)
+	return slices.Concat(w.fields, w.order(), x.sharedLimits(s))
 }
 
 // Shared returns the unread input that several routes can depend on: Services, Secrets, Gateways,
@@ -93,13 +97,13 @@ func (x *Index) Route(s *engine.Site) []Field {
 // have none of the given routes, because they can add a canary or set something for a host.
 func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	served, shared := make(map[ingress.Source]bool), slices.Clone(x.global)
-	ports := make(map[*object][]int)
+	ports, backends := make(map[*object][]int), []*object(nil)
 	for _, s := range routes {
 		source := s.Entry.Source
 		served[source.Object()], shared = true, append(shared, x.walk(source).shared...)
 		for _, service := range servicesOf(s.Entry) {
 			if o := x.objects[sourceOf("Service", cmp.Or(service.Namespace, source.Namespace), service.Name)]; o != nil && !slices.Contains(ports[o], service.Port) {
-				ports[o], shared = append(ports[o], service.Port), append(shared, o)
+				ports[o], backends = append(ports[o], service.Port), append(backends, o)
 			}
 		}
 	}
@@ -110,12 +114,16 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 			fields, shared = append(fields, prefixed(x.objects[source].hosts(), w.fields)...), append(shared, w.shared...)
 		}
 	}
+	for _, o := range shared { // such as an authentication service, whose port is not known
+		delete(ports, o)
+	}
 	seen := make(map[*object]bool)
+	shared, fields = append(shared, backends...), append(fields, x.winners()...)
 	for i := 0; i < len(shared); i++ {
 		if o := shared[i]; !seen[o] {
 			w := walker{Index: x, seen: seen, ports: ports[o]}
 			w.visit(o, "", false)
-			fields, shared = append(fields, prefixed(cmp.Or(o.configures, o.source().String()), w.fields)...), append(shared, w.shared...)
+			fields, shared = append(fields, prefixed(o.source().String(), w.fields)...), append(shared, w.shared...)
 		}
 	}
 	return fields
@@ -184,7 +192,7 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 			continue
 		}
 		if !l.exact || whole {
-			w.fields = append(w.fields, Field{o.source(), l.path, o.Ref.Kind + " " + l.key, l.value, l.exact})
+			w.fields = append(w.fields, Field{Of: o.source(), Name: l.path, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact})
 		}
 		w.addStep(o, &l)
 		for _, named := range l.names {
@@ -197,7 +205,7 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 }
 
 func (w *walker) follow(o *object, whole bool) {
-	if o.Ref.Kind == "Secret" || o.Ref.Kind == "GatewayClass" {
+	if o.Ref.Kind == "Secret" || o.Ref.Kind == "Service" || o.Ref.Kind == "GatewayClass" {
 		w.shared = append(w.shared, o)
 	} else {
 		w.visit(o, "", whole)

@@ -99,8 +99,8 @@ func (r *Report) Record(at rewrite.Origin, name, value string, handled bool) {
 func enforces(c *ingress.Cluster) bool { return c != nil && c.Enforce != nil }
 
 // credential matches the user information of a URL, and the values of JSON fields
-// that usually hold a credential rather than the name of a Secret.
-var credential = regexp.MustCompile(`(?i)(://)[^/\s"]+(@)|("\w*(?:users|password|tokens?|keys?|\wsecret)":)(?:"(?:[^"\\]|\\.)*"|\[[^\]]*\])`)
+// that can hold a credential.
+var credential = regexp.MustCompile(`(?i)(://)[^/\s"]+(@)|("\w*(?:users|password|tokens?|keys?|secret)":)(?:"(?:[^"\\]|\\.)*"|\[[^\]]*\])`)
 
 // redact replaces credentials with a digest that is long enough to show a change, and
 // too short to confirm a guess.
