@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/automata/regular"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -44,7 +45,7 @@ type Bypass struct {
 // compared. There is one Bypass for each pair of routes, and one for all hosts that repeat the
 // same paths.
 func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
-	b := &bypasses{prover: newProver(opts), flows: make(map[ingress.Target][]*flow), guarded: make(map[hostOf][]*site.Route)}
+	b := &bypasses{prover: newProver(opts), guardbook: newGuardbook(), flows: make(map[ingress.Target][]*flow), guarded: make(map[pathOf][]*site.Route)}
 	b.settled, b.doubted = make(map[[2]*site.Route]bool), make(map[[2]*site.Route]bool)
 	sites := append([]*site.Site{s}, b.opts.Beside...)
 	for _, s := range sites {
@@ -81,16 +82,23 @@ func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 
 type bypasses struct {
 	*prover
-	guarded          map[hostOf][]*site.Route
+	guardbook
+	guarded          map[pathOf][]*site.Route
 	flows            map[ingress.Target][]*flow // to each backend that has a guarded route
 	settled, doubted map[[2]*site.Route]bool    // the pairs that are in found, and in gaps
 	found            []Bypass
 }
 
-// A hostOf is the host of a pattern in one Site.
-type hostOf struct {
-	site *site.Site
-	name string
+// A pathOf is the host and path of a pattern in one Site.
+type pathOf struct {
+	site    *site.Site
+	pattern route.Pattern
+}
+
+func newPathOf(s *site.Site, r *site.Route) pathOf {
+	p := r.Entry.Pattern.Canonical()
+	p.Priority = 0
+	return pathOf{s, p}
 }
 
 func (b *bypasses) addGuarded(s *site.Site, r *site.Route) {
@@ -99,8 +107,8 @@ func (b *bypasses) addGuarded(s *site.Site, r *site.Route) {
 			b.flows[to.target] = nil
 		}
 	}
-	if host := (hostOf{s, r.Entry.Pattern.Canonical().Host}); !isConditional(r.Entry) && r.Entry.When.Scheme == "" && r.Entry.Response == nil {
-		b.guarded[host] = append(b.guarded[host], r)
+	if !isConditional(r.Entry) && r.Entry.When.Scheme == "" && r.Entry.Response == nil {
+		b.guarded[newPathOf(s, r)] = append(b.guarded[newPathOf(s, r)], r)
 	}
 }
 
@@ -170,7 +178,7 @@ func (b *bypasses) collect(s *site.Site, c *cell, seen map[flowKey]bool) {
 		return
 	}
 	for _, to := range b.destinations(r) {
-		key := flowKey{to, c.request().Method, chainTo(r, to.backend).String(), fmt.Sprint(r.Entry.Policies, r.Entry.Response, r.Entry.Redirect), c.paths}
+		key := flowKey{to, c.request().Method, chainTo(r, to.backend).String(), fmt.Sprint(b.checksOf(r.Entry), r.Entry.Response, r.Entry.Redirect), c.paths}
 		if _, ok := b.flows[to.target]; ok && !seen[key] {
 			seen[key], b.flows[to.target] = true, append(b.flows[to.target], &flow{flowKey: key, site: s, route: r, request: c.request()})
 		}
@@ -179,16 +187,23 @@ func (b *bypasses) collect(s *site.Site, c *cell, seen map[flowKey]bool) {
 
 // cross compares the guarded and the open flows to one backend.
 func (b *bypasses) cross(flows []*flow) {
+	weaker := make(map[string][]*flow) // by guards, which many paths share
 	for _, guarded := range flows {
 		if !isGuarded(guarded.route) || guarded.backend < 0 {
 			continue
 		}
-		for _, open := range flows {
+		if _, known := weaker[guarded.guards]; !known {
+			if !b.budget.Spend(len(flows)) {
+				return
+			}
+			weaker[guarded.guards] = slices.DeleteFunc(slices.Clone(flows), func(f *flow) bool { return !f.serves || !b.isWeaker(f.route.Entry, guarded.route.Entry) })
+		}
+		for _, open := range weaker[guarded.guards] {
 			if !b.budget.Spend(1) {
 				return
 			}
 			routes, sameMethod := [2]*site.Route{guarded.route, open.route}, guarded.method == open.method || guarded.method == "" || open.method == ""
-			if sameMethod && !b.settled[routes] && open.serves && isWeaker(open.route.Entry, guarded.route.Entry) {
+			if sameMethod && !b.settled[routes] {
 				b.settled[routes] = b.meet(guarded, open) || b.meetBelow(guarded, open)
 			}
 		}

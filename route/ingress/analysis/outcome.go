@@ -44,12 +44,12 @@ type profile struct {
 	reverse  bool // the derived reverse mapping counts
 }
 
-func (o *Options) profiles(routes [2]*site.Route) (both [2]profile) {
+func (o *Options) profiles(routes [2]*site.Route, known policySettings) (both [2]profile) {
 	var all [2][]ingress.Setting
 	var own [2][][]ingress.Setting // of the entry, and then of each backend
 	for side, r := range routes {
 		if r != nil {
-			own[side] = settingsOf(r.Entry)
+			own[side] = known.settingsOf(r.Entry)
 			all[side] = slices.Concat(own[side]...)
 		}
 	}
@@ -69,20 +69,40 @@ func (o *Options) profiles(routes [2]*site.Route) (both [2]profile) {
 	}
 	for side, r := range routes {
 		if r != nil {
-			both[side] = newProfile(r, routes[1-side], own[side])
+			both[side] = newProfile(r, routes[1-side], own[side], known)
 		}
 		both[side].reopened, both[side].reverse = reopened, reverse
 	}
 	return both
 }
 
-func settingsOf(e *ingress.Entry) [][]ingress.Setting {
-	lists := [][]ingress.Setting{e.Settings()}
-	for i, p := range e.Policies { // they come first
-		if !p.Applied() && !p.Required() {
-			lists[0][i].Text += " (not enforced)"
+// policySettings remembers the settings of policies. The paths of an object share theirs, and a
+// list of networks takes long to describe.
+type policySettings map[policyKey]ingress.Setting
+
+type policyKey struct {
+	policy.Spec
+	handled, isDefault bool
+}
+
+func (known policySettings) of(p policy.Policy, e *ingress.Entry) ingress.Setting {
+	key := policyKey{p.Spec, p.Handled, slices.Contains(e.Defaults, ingress.SettingPolicy)}
+	if _, ok := known[key]; !ok {
+		known[key] = (&ingress.Entry{Policies: policy.List{p}, Defaults: e.Defaults}).Settings()[0]
+	}
+	return known[key]
+}
+
+func (known policySettings) settingsOf(e *ingress.Entry) [][]ingress.Setting {
+	var own []ingress.Setting
+	for i, p := range e.Policies {
+		if own = append(own, known.of(p, e)); !p.Applied() && !p.Required() {
+			own[i].Text += " (not enforced)"
 		}
 	}
+	rest := *e
+	rest.Policies = nil
+	lists := [][]ingress.Setting{append(own, rest.Settings()...)}
 	for i := range e.Backends {
 		lists = append(lists, e.Backends[i].Settings())
 	}
@@ -95,7 +115,7 @@ func byEffect(s ingress.Setting) bool {
 		s.Name == ingress.SettingFixedResponse
 }
 
-func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
+func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policySettings) profile {
 	p, e := profile{Route: r, names: r.BackendNames()}, r.Entry
 	kept := func(from []ingress.Setting, name string, ops ...[]ingress.HeaderOp) []ingress.HeaderOp {
 		if !slices.ContainsFunc(from, func(s ingress.Setting) bool { return s.Name == name }) {
@@ -111,7 +131,7 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 			p.answers = append(p.answers, aspect{s.Name, s.Text})
 		}
 	}
-	order := policyOrder(e.Policies, settings[0])
+	order := known.order(e, settings[0])
 	for i := range e.Backends {
 		b := &e.Backends[i]
 		var list []aspect
@@ -134,14 +154,14 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting) profile {
 	return p
 }
 
-// policyOrder describes the order of the policies that are among settings and have an effect.
+// order describes the order of the policies of e that are among settings and have an effect.
 // It decides which refusal a client gets, and which requests a limit counts. Neighbours that only
 // look at the request, and refuse with the same status, can change places.
-func policyOrder(policies policy.List, settings []ingress.Setting) string {
+func (known policySettings) order(e *ingress.Entry, settings []ingress.Setting) string {
 	var steps [][]string
 	last := 0
-	for _, p := range policies {
-		text, status := p.String(), 0
+	for _, p := range e.Policies {
+		text, status := known.of(p, e).Text, 0
 		if !slices.ContainsFunc(settings, func(s ingress.Setting) bool { return s.Name == ingress.SettingPolicy && s.Text == text }) {
 			continue
 		}
@@ -153,12 +173,12 @@ func policyOrder(policies policy.List, settings []ingress.Setting) string {
 		}
 		steps[len(steps)-1], last = append(steps[len(steps)-1], text), status
 	}
+	if len(steps) < 2 {
+		return ""
+	}
 	texts := make([]string, len(steps))
 	for i, step := range steps {
 		texts[i] = strings.Join(slices.Compact(slices.Sorted(slices.Values(step))), " and ")
-	}
-	if len(texts) < 2 {
-		return ""
 	}
 	return strings.Join(texts, ", then ")
 }

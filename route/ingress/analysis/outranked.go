@@ -17,14 +17,15 @@ func (b *bypasses) findOutranked(s *site.Site, c *cell) {
 	if open == nil || open.Entry.Redirect != nil || isConditional(open.Entry) {
 		return
 	}
-	pattern := open.Entry.Pattern.Canonical()
-	for _, guarded := range b.guarded[hostOf{s, pattern.Host}] {
-		routes, own := [2]*site.Route{guarded, open}, guarded.Entry.Pattern.Canonical()
-		// A table does not list a route that repeats another.
-		if !b.budget.Spend(1) || b.settled[routes] || !slices.Contains(c.matching, guarded) && (own.Path != pattern.Path || own.Type != pattern.Type) {
-			continue
+	pattern, rivals := newPathOf(s, open).pattern, []*site.Route(nil)
+	for _, r := range c.matching { // by their paths, because a table does not list a route that repeats another
+		if path := newPathOf(s, r); path.pattern.Host == pattern.Host {
+			rivals = append(rivals, b.guarded[path]...)
 		}
-		if !isWeaker(open.Entry, guarded.Entry) || b.isException(pattern, own) {
+	}
+	for _, guarded := range rivals {
+		routes := [2]*site.Route{guarded, open}
+		if b.settled[routes] || !b.isWeaker(open.Entry, guarded.Entry) || b.isException(pattern, guarded.Entry.Pattern.Canonical()) {
 			continue
 		}
 		for _, to := range b.destinations(open) {

@@ -37,18 +37,19 @@ func Replayer(a, b *site.Site, opts *Options) func(Request) Difference {
 }
 
 type replayer struct {
-	sites   [2]*site.Site
-	options Options
-	known   map[[2]*site.Route]*[2]profile
+	sites    [2]*site.Site
+	options  Options
+	known    map[[2]*site.Route]*[2]profile
+	policies policySettings
 }
 
 func newReplayer(a, b *site.Site, opts *Options) *replayer {
-	return &replayer{[2]*site.Site{a, b}, *cmp.Or(opts, &Options{}), make(map[[2]*site.Route]*[2]profile)}
+	return &replayer{[2]*site.Site{a, b}, *cmp.Or(opts, &Options{}), make(map[[2]*site.Route]*[2]profile), make(policySettings)}
 }
 
 func (p *replayer) profiles(routes [2]*site.Route) *[2]profile {
 	if p.known[routes] == nil {
-		p.known[routes] = new(p.options.profiles(routes))
+		p.known[routes] = new(p.options.profiles(routes, p.policies))
 	}
 	return p.known[routes]
 }

@@ -92,7 +92,7 @@ func (r *Result) remarkUnread() {
 	for _, c := range r.parts {
 		for _, f := range c.diff.Converted.Lost {
 			ofRoute := strings.HasPrefix(f.Name, "spec.") && f.Of.Kind != "Middleware" // it has a finding, or is the address
-			if !found[[2]string{f.Of.String(), f.Name}] && !ofRoute && !slices.Contains(admissionKeys, f.Name) {
+			if !found[[2]string{f.Of.String(), f.Name}] && !f.Derived && !ofRoute && !slices.Contains(admissionKeys, f.Name) {
 				names = append(names, fmt.Sprintf("%.128s", f.Name))
 			}
 		}

@@ -25,18 +25,25 @@ func (d *Diff) CompareInput(port int) {
 	}
 	a, b := unread.New(d.A), unread.New(d.B)
 	changes := changes{byObject: make(map[ingress.Source]*change)}
-	compare := func(was, now []unread.Field, sites ...*engine.Site) {
+	compare := func(was, now []unread.Field, shared bool) []*change {
 		lost, gained := unread.Missing(was, now), unread.Missing(now, was)
 		if d.Converted != nil {
-			lost, gained = d.Converted.excuse(a, b, lost, gained, sites == nil)
+			lost, gained = d.Converted.excuse(a, b, lost, gained, shared)
 		}
-		changes.add(slices.Concat(lost, gained), sites)
+		return changes.add(slices.Concat(lost, gained))
 	}
+	known := make(map[[2]*unread.Route][]*change)
 	for _, pair := range d.pairs {
-		compare(a.Route(pair[0]), b.Route(pair[1]), pair[:]...)
+		routes := [2]*unread.Route{a.Route(pair[0]), b.Route(pair[1])}
+		if _, ok := known[routes]; !ok {
+			known[routes] = compare(routes[0].Fields, routes[1].Fields, false)
+		}
+		for _, c := range known[routes] {
+			c.sites = append(c.sites, pair[:]...)
+		}
 	}
 	unreached := func(s *engine.Site) bool { return !d.reached[s] }
-	compare(a.Shared(slices.DeleteFunc(slices.Clone(d.A.Sites), unreached)), b.Shared(slices.DeleteFunc(slices.Clone(d.B.Sites), unreached)))
+	compare(a.Shared(slices.DeleteFunc(slices.Clone(d.A.Sites), unreached)), b.Shared(slices.DeleteFunc(slices.Clone(d.B.Sites), unreached)), true)
 	d.addMoves()
 	d.compareUnprotected(port)
 	for _, c := range changes.list {
@@ -65,8 +72,8 @@ type changes struct {
 	byObject map[ingress.Source]*change
 }
 
-func (all *changes) add(fields []unread.Field, sites []*engine.Site) {
-	var last *change
+// add records fields, and returns the changes that they belong to.
+func (all *changes) add(fields []unread.Field) (list []*change) {
 	for _, f := range fields {
 		c := all.byObject[f.Of]
 		if c == nil {
@@ -76,10 +83,9 @@ func (all *changes) add(fields []unread.Field, sites []*engine.Site) {
 		if !c.named[f.Name] {
 			c.fields, c.named[f.Name] = append(c.fields, f.Name), true
 		}
-		if c != last {
-			c.sites, last = append(c.sites, sites...), c
-		}
+		list = append(list, c)
 	}
+	return slices.Compact(list)
 }
 
 // addMoves adds a gap for each two addresses between which routes move.

@@ -2,6 +2,7 @@ package diff
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -162,4 +164,25 @@ func TestInput(t *testing.T) {
 		assert.Contains(t, verdict(t, a, b), c.want, "%s\n%s", c.a, c.b)
 		assert.Equal(t, c.want == "proved", verdict(t, b, a) == "proved", "in reverse:\n%s\n%s", c.a, c.b)
 	}
+}
+
+// The paths of an Ingress share its list of networks, so their product must not count.
+func TestInputTakesLinearMemory(t *testing.T) {
+	testsize.SkipRace(t)
+	allocated := func(n int) uint64 {
+		var paths, networks []string
+		for i := range n {
+			paths = append(paths, fmt.Sprintf("{path: /p%d, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}", i))
+			networks = append(networks, fmt.Sprintf("2001:db8:%d::/48", 2*i))
+		}
+		text := strings.Replace(ingressText("a", "nginx", "/", "web", "N@allowlist-source-range: '"+strings.Join(networks, ",")+"'"), "paths: [", "paths: ["+strings.Join(paths, ",")+",", 1)
+		opts := engine.Options{Enforce: true}
+		a, b := loadText(t, text, opts), loadText(t, text, opts)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		require.Equal(t, "proved", verdict(t, a, b))
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	assert.Less(t, allocated(800), 6*allocated(200))
 }

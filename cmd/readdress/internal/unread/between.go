@@ -25,9 +25,9 @@ func (x *Index) winners() (fields []Field) {
 			continue
 		}
 		scopes := scopesOf(all[d.Ingress])
-		for _, l := range x.leavesOf(o, "none") {
+		for _, l := range x.leavesOf(o, noRule) {
 			for i := 0; i < len(scopes) && !l.exact && o.Annotations[l.path] != ""; i++ {
-				f := Field{Of: d.Ingress, Name: "its age, which decides " + l.path, key: scopes[i] + " " + l.key, value: l.value}
+				f := Field{Of: d.Ingress, Derived: true, Name: "its age, which decides " + l.path, key: scopes[i] + " " + l.key, value: l.value}
 				if oldest, ok := first[f.key]; !ok {
 					first[f.key] = f
 				} else if oldest.value != f.value && !contested[f.key] {

@@ -31,18 +31,23 @@ type leaf struct {
 // leavesOf returns the leaves of o that are not harmless, without those of other rules than the
 // given one, unless that is empty.
 func (x *Index) leavesOf(o *object, rule string) []leaf {
+	byRule := x.leavesByRule(o)
+	if rule != "" {
+		return slices.Concat(byRule[""], byRule[rule])
+	}
+	var all []leaf
+	for _, rule := range slices.Sorted(maps.Keys(byRule)) {
+		all = append(all, byRule[rule]...)
+	}
+	return all
+}
+
+func (x *Index) leavesByRule(o *object) map[string][]leaf {
 	if o.leaves == nil {
 		s := splitter{Index: x, object: o}
 		s.split()
 	}
-	if rule != "" {
-		return slices.Concat(o.leaves[""], o.leaves[rule])
-	}
-	var all []leaf
-	for _, rule := range slices.Sorted(maps.Keys(o.leaves)) {
-		all = append(all, o.leaves[rule]...)
-	}
-	return all
+	return o.leaves
 }
 
 // A splitter fills in the leaves of an object.
@@ -91,7 +96,11 @@ func normal(text string) string {
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }
 
+// keep adds a leaf, unless it is exact and says nothing about other objects or about an order.
 func (s *splitter) keep(l leaf) {
+	if l.exact && len(l.names) == 0 && s.Ref.Kind != "Middleware" && l.plain != filterType {
+		return
+	}
 	rule := ""
 	if strings.HasPrefix(l.path, ruleList) {
 		rule = l.path[:strings.IndexByte(l.path, ']')+1]

@@ -35,11 +35,13 @@ var ranks = [][]string{
 	{"request headers", "headers.customRequestHeaders", "RequestHeaderModifier"},
 }
 
+const filterType = "spec.rules.filters.type"
+
 var unranked = []string{"addPrefix", "stripPrefix", "replacePath", "chain", "URLRewrite", "RequestMirror", "ExtensionRef"}
 
 func (w *walker) addStep(o *object, l *leaf) {
 	field, ok := strings.CutPrefix(l.plain, "spec.")
-	if l.plain == "spec.rules.filters.type" {
+	if l.plain == filterType {
 		field = l.value
 	} else if o.Ref.Kind != "Middleware" || !ok {
 		return

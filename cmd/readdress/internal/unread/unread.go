@@ -21,6 +21,8 @@ import (
 type Field struct {
 	Of   ingress.Source
 	Name string // the path in the object, an annotation, or a description
+	// Derived is set if it only repeats another field, for what depends on several objects.
+	Derived bool
 	// Steps are set if the field says that the first of them comes before the second.
 	Steps [2]string
 
@@ -58,6 +60,7 @@ type Index struct {
 	// attached are the policies that name an object, and the endpoints of a Service.
 	attached  map[ingress.Source][]*object
 	global    []*object // those that concern every route
+	routes    map[routeKey]*Route
 	classless map[ingress.Source]bool
 	limited   map[string]string // a digest of the paths that count towards each limit
 }
@@ -77,6 +80,7 @@ func New(c *engine.Config) *Index {
 	for _, o := range c.Set.Objects() {
 		x.add(&object{Object: o, configures: configures[sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)]})
 	}
+	x.routes = make(map[routeKey]*Route)
 	x.markProblems()
 	x.indexLimits()
 	return x
@@ -85,11 +89,33 @@ func New(c *engine.Config) *Index {
 // Has reports whether the configuration has an object.
 func (x *Index) Has(object ingress.Source) bool { return x.objects[object] != nil }
 
-// Route returns the unread input of one route: that of its object, and of the objects that it
+// A Route is the unread input of some routes: that of their object, and of the objects that it
 // names and that are not [Index.Shared].
-func (x *Index) Route(s *engine.Site) []Field {
-	w := x.walk(s.Entry.Source)
-	return slices.Concat(w.fields, w.order(), x.sharedLimits(s))
+type Route struct {
+	Fields []Field
+	shared []*object
+}
+
+type routeKey struct {
+	*object
+	rule    string
+	limited bool
+}
+
+// Route returns the same value for the routes of an object that have the same input.
+func (x *Index) Route(s *engine.Site) *Route {
+	source, limits := s.Entry.Source, x.sharedLimits(s)
+	key := routeKey{x.objects[source.Object()], "", limits != nil}
+	if key.object != nil && source.Rule >= 0 && source.Kind != "HTTPProxy" {
+		if key.rule = ruleList + strconv.Itoa(source.Rule) + "]"; x.leavesByRule(key.object)[key.rule] == nil {
+			key.rule = noRule
+		}
+	}
+	if x.routes[key] == nil {
+		w := x.walk(key.object, key.rule)
+		x.routes[key] = &Route{slices.Concat(w.fields, w.order(), limits), w.shared}
+	}
+	return x.routes[key]
 }
 
 // Shared returns the unread input that several routes can depend on: Services, Secrets, Gateways,
@@ -97,10 +123,13 @@ func (x *Index) Route(s *engine.Site) []Field {
 // have none of the given routes, because they can add a canary or set something for a host.
 func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	served, shared := make(map[ingress.Source]bool), slices.Clone(x.global)
+	counted := make(map[*Route]bool)
 	ports, backends := make(map[*object][]int), []*object(nil)
 	for _, s := range routes {
 		source := s.Entry.Source
-		served[source.Object()], shared = true, append(shared, x.walk(source).shared...)
+		if r := x.Route(s); !counted[r] {
+			served[source.Object()], counted[r], shared = true, true, append(shared, r.shared...)
+		}
 		for _, service := range servicesOf(s.Entry) {
 			if o := x.objects[sourceOf("Service", cmp.Or(service.Namespace, source.Namespace), service.Name)]; o != nil && !slices.Contains(ports[o], service.Port) {
 				ports[o], backends = append(ports[o], service.Port), append(backends, o)
@@ -110,7 +139,7 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	for _, o := range x.config.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
 		if !served[source] && (x.config.DialectOf(source) != "" || o.Ref.Kind == "HTTPProxy") {
-			w := x.walk(source)
+			w := x.walk(x.objects[source], "")
 			fields, shared = append(fields, prefixed(x.objects[source].hosts(), w.fields)...), append(shared, w.shared...)
 		}
 	}
@@ -162,14 +191,10 @@ type walker struct {
 	steps  []step
 }
 
-func (x *Index) walk(route ingress.Source) *walker {
-	w, o := &walker{Index: x, seen: make(map[*object]bool)}, x.objects[route.Object()]
+func (x *Index) walk(o *object, rule string) *walker {
+	w := &walker{Index: x, seen: make(map[*object]bool)}
 	if o == nil { // the controller's own route
 		return w
-	}
-	rule := ""
-	if route.Rule >= 0 && route.Kind != "HTTPProxy" {
-		rule = ruleList + strconv.Itoa(route.Rule) + "]"
 	}
 	w.visit(o, rule, false)
 	for _, at := range x.config.Addresses(o.source()) {
@@ -178,7 +203,10 @@ func (x *Index) walk(route ingress.Source) *walker {
 	return w
 }
 
-const ruleList = "spec.rules["
+const (
+	ruleList = "spec.rules["
+	noRule   = ruleList + "]"
+)
 
 // visit adds the fields of o, without those of other rules than the given one. With whole set,
 // it also adds those that are usually read exactly.
