@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/controllers"
@@ -121,6 +122,7 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 	result := &Result{Decisions: slices.Grow([]Decision(nil), len(in))}
 	won := make([][]*Ingress, len(d.rewriters))
 	rank := make(map[Source]int, len(in))
+	withPaths := sync.OnceValue(func() map[string]bool { return hostsWithPaths(in) })
 	for _, ing := range inPrecedence(in) {
 		at := ing.Source()
 		if _, ok := rank[at]; ok {
@@ -134,7 +136,7 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		decision := Decision{Ingress: at, Class: class, Known: known}
 		i := slices.IndexFunc(d.rewriters, func(r Rewriter) bool { return r.Match(ing, c) })
 		if i >= 0 {
-			won[i] = append(won[i], ing)
+			won[i] = append(won[i], result.limitBareHosts(ing, withPaths))
 			decision.Rewriter = d.rewriters[i].Name()
 		} else {
 			result.Problems = append(result.Problems, unmatched(at, class, known))

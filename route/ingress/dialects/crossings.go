@@ -39,14 +39,15 @@ var hostWide = map[string][]string{
 // A tenant is an Ingress that a dialect has read.
 type tenant struct {
 	*ingress.Ingress
+	dialect string
 	hosts   []string // those of its rules, and the further ones that it takes
 	reaches []*reach
 }
 
 // A reach is one setting of an Ingress, on one host.
 type reach struct {
-	by        ingress.Source
-	key, host string
+	by                 ingress.Source
+	dialect, key, host string
 }
 
 // crossings returns a warning on both Ingresses for each setting that crosses namespaces. Their
@@ -93,10 +94,10 @@ func (l *loader) crossings(decisions []ingress.Decision) []ingress.Problem {
 }
 
 func newTenant(in *ingress.Ingress, dialect string) *tenant {
-	t, own := &tenant{Ingress: in}, ruleHosts(in)
+	t, own := &tenant{Ingress: in, dialect: dialect}, ruleHosts(in)
 	add := func(key string, hosts ...string) {
 		for _, host := range hosts {
-			t.reaches = append(t.reaches, &reach{in.Source(), key, hostKey(host)})
+			t.reaches = append(t.reaches, &reach{in.Source(), dialect, key, hostKey(host)})
 		}
 	}
 	t.hosts = slices.Clone(own)
@@ -166,7 +167,8 @@ type told struct {
 
 // add reports that r, which may be nil, affects another Ingress.
 func (c *crossingReport) add(r *reach, other *tenant) {
-	if r == nil || r.key == tlsField && len(other.TLS) > 0 { // both ask for https
+	// If both ask for https, one dialect takes the older's certificate. Two may not agree on that.
+	if r == nil || r.key == tlsField && len(other.TLS) > 0 && r.dialect == other.dialect {
 		return
 	}
 	warn := func(to, related ingress.Source, origin, format string, args ...any) {

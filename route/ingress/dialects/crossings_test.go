@@ -102,3 +102,12 @@ func TestCrossingsAreLinear(t *testing.T) {
 	_, problems := dialects.Load(read(t, manifestsOf(tenants...)...), nil, nil)
 	assert.Len(t, crossingsIn(problems), n+2*(n-1), "each is told of its own setting and of the oldest other, and the oldest of all others")
 }
+
+func TestCertificatesOfTwoDialectsCross(t *testing.T) {
+	const tls = "tls: [{hosts: [a.example], secretName: x}]"
+	for class, want := range map[string]int{"nginx": 0, "haproxy": 4} {
+		objects := manifestsOf(tenant{name: "shop/web", urls: "a.example/", spec: tls}, tenant{name: "other/x", class: class, urls: "a.example/x", spec: tls})
+		_, problems := dialects.Load(read(t, objects...), nil, nil)
+		assert.Len(t, crossingsIn(problems), want, class)
+	}
+}

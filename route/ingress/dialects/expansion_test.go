@@ -193,3 +193,17 @@ func TestLargeMiddlewareIsNotReadForEver(t *testing.T) {
 	assert.Equal(t, "500", decide(s, "http://r39.example/"))
 	assert.Equal(t, "500", decide(s, "http://shop.example/p14"), "its Ingress is the last by name")
 }
+
+func TestHostsWithoutPathsAreBounded(t *testing.T) {
+	testsize.SkipRace(t)
+	c := ingressNginx
+	c.ingress("h9999.example/ p web")
+	c.objects = append(c.objects, `{kind: Ingress, metadata: {name: z, annotations: {nginx.ingress.kubernetes.io/from-to-www-redirect: "true",
+  nginx.ingress.kubernetes.io/server-snippet: "location /admin { return 403; }"}},
+  spec: {ingressClassName: nginx, defaultBackend: {service: {name: app, port: {number: 80}}}, rules: [`+times(10_000, "{host: h#.example}", ",")+`]}}`)
+	s, problems := c.load(t)
+	assert.Equal(t, []string{"z"}, blamed(problems, ingress.CodeExpansion))
+	assert.Less(t, len(slices.Collect(s.Routes())), 10_000)
+	assert.Equal(t, "app", decide(s, "http://h0.example/"))
+	assert.Equal(t, "403", decide(s, "http://h9999.example/admin"), "it has paths, so it keeps its guard")
+}

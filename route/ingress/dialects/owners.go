@@ -117,7 +117,7 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 	}
 	for source, in := range all {
 		// A rule counts even without routes, or a mistake in an Ingress would give its host away.
-		claimants = append(claimants, claimant{source, in.Created, ruleHosts(in)})
+		claimants = append(claimants, claimant{source, in.Created, append(ruleHosts(in), securedHosts(in)...)})
 	}
 	for _, p := range l.HTTPProxies {
 		if isRoot(p) {
@@ -149,6 +149,22 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 		}
 	}
 	return problems
+}
+
+// securedHosts returns the names in spec.tls that in serves through its routes for all hosts. A
+// wildcard is left out, because many namespaces offer a copy of the same one.
+func securedHosts(in *ingress.Ingress) (hosts []string) {
+	if in.Default == nil && !slices.Contains(ruleHosts(in), "") {
+		return nil
+	}
+	for _, item := range in.TLS {
+		for _, host := range item.Hosts {
+			if host != "" && host[0] != '*' {
+				hosts = append(hosts, hostKey(host))
+			}
+		}
+	}
+	return hosts
 }
 
 // ownsMainHost reports whether e is no alias of a host that its Ingress, which may be nil, has

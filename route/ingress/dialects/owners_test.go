@@ -47,6 +47,8 @@ func TestHostOwners(t *testing.T) {
 			map[string]string{"a.example/": "shop", "b.example/": "404"}, refused},
 		"the unknown hosts": {manifestsOf(tenant{name: "shop/web", urls: "/"}, tenant{name: "other/x", urls: "/x b.example/"}),
 			map[string]string{"c.example/x": "shop", "b.example/": "other"}, refused},
+		"a host in spec.tls": {manifestsOf(tenant{name: "shop/web", urls: "/", spec: "tls: [{hosts: [a.example]}]", annotations: "N/ssl-redirect: 'false'"}, tenant{name: "other/x", urls: "a.example/"}),
+			map[string]string{"a.example/": "shop"}, refused},
 		"an owner without routes": {manifestsOf(tenant{name: "shop/web", urls: "a.example/", annotations: "N/canary: 'true'"}, tenant{name: "other/x", urls: "a.example/"}),
 			map[string]string{"a.example/": "404"}, refused},
 		"one namespace": {manifestsOf(shop, tenant{name: "shop/more", urls: "*.example/ a.example/x", annotations: "N/permanent-redirect: 'http://c.test/'"}),

@@ -103,13 +103,18 @@ type canary struct {
 
 type policyReader = dialect.PolicyReader
 
-// secretsFor returns the Secret that spec.tls names for a host, or else all of them.
+// maxUnlisted bounds the Secrets that a proxy tries for each host that spec.tls does not list.
+const maxUnlisted = 100
+
+// secretsFor returns the Secret that spec.tls names for a host, or else the first of all.
 func (o *object) secretsFor(host string) []string {
 	if o.secrets == nil {
 		o.secrets = make(map[string][]string)
 		for _, t := range o.tls {
 			own := strings.Fields(t.Secret) // empty for the default certificate
-			o.secrets[""] = append(o.secrets[""], own...)
+			if len(o.secrets[""]) < maxUnlisted {
+				o.secrets[""] = append(o.secrets[""], own...)
+			}
 			for _, name := range t.Hosts {
 				if name = strings.ToLower(name); o.secrets[name] == nil {
 					o.secrets[name] = own

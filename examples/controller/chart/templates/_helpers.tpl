@@ -13,7 +13,7 @@ metadata:
 {{- define "readdress.strings" -}}
 {{- $strings := dict }}
 {{- range $key, $value := . }}
-{{- $strings = set $strings $key (kindIs "string" $value | ternary $value (toJson $value)) }}
+{{- $strings = set $strings $key (kindIs "string" $value | ternary $value (kindIs "invalid" $value | ternary "" (toJson $value))) }}
 {{- end }}
 {{- toJson $strings }}
 {{- end }}

@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/readdress/readdress/rewrite"
@@ -154,14 +155,57 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 	}
 }
 
+// checkCrossings warns both Ingresses if a host gets a certificate of another namespace only because
+// of the names in it. The loader reports the hosts that spec.tls lists.
+func (b *ingressBuild) checkCrossings(objects *dialects.Objects) {
+	offeredBy, told := make(map[*tls.Certificate]ingress.Source), make(map[ingress.Source]bool)
+	for _, offer := range slices.Backward(objects.Certificates()) {
+		if certificate := b.inUse[parseKey(secrets, offer.Of.Namespace, offer.Secret)]; len(offer.Hosts) == 0 && certificate != b.certificates.Lookup("") {
+			offeredBy[certificate] = offer.Of
+		}
+	}
+	delete(offeredBy, nil)
+	warn := func(to ingress.Source, format string, args ...any) {
+		if !told[to] {
+			detail := fmt.Sprintf(format, args...) + ": list the hosts in spec.tls"
+			b.problems, told[to] = append(b.problems, ingress.Problem{Severity: ingress.Warning, Code: dialects.CodeCrossNamespace, Source: to, Detail: detail}), true
+		}
+	}
+	for _, in := range objects.Ingresses {
+		for i := 0; i < len(in.Rules) && len(offeredBy) > 0; i++ {
+			host := in.Rules[i].Host
+			if by, ok := offeredBy[b.certificateFor(host)]; ok && by.Namespace != in.Source().Namespace {
+				warn(by, "its certificate is also served for %.64q of %v in another namespace", host, in.Source())
+				warn(in.Source(), "%.64q gets the certificate of %v in another namespace", host, by)
+			}
+		}
+	}
+}
+
+// listedHosts returns the hosts of spec.tls, with "" for an item that has none.
+func listedHosts(in *ingress.Ingress) map[string]bool {
+	listed := make(map[string]bool)
+	for _, item := range in.TLS {
+		listed[""] = listed[""] || len(item.Hosts) == 0
+		for _, host := range item.Hosts {
+			listed[strings.ToLower(host)] = true
+		}
+	}
+	return listed
+}
+
 // checkRedirects reports the hosts that spec.tls redirects to https although it does not
 // list them, if their certificate is not valid for them.
 func (b *ingressBuild) checkRedirects(s *site.Site, secured []nginx.Host) {
-	lacking := make(map[string]ingress.Source)
+	lacking, listed := make(map[string]ingress.Source), make(map[ingress.Source]map[string]bool)
 	for _, h := range secured {
+		if listed[h.Source] == nil {
+			listed[h.Source] = listedHosts(valueOf[ingress.Ingress](b.read[keyOf(h.Source)]))
+		}
+		_, parent, _ := strings.Cut(h.Name, ".")
 		reported := func(secret string) bool { return b.inUse[parseKey(secrets, h.Source.Namespace, secret)] == nil }
-		if !sni.Covers(b.certificateFor(h.Name), h.Name) && !slices.ContainsFunc(h.Secrets, reported) &&
-			!valueOf[ingress.Ingress](b.read[keyOf(h.Source)]).HasTLS(h.Name) {
+		if own := listed[h.Source]; !own[""] && !own[h.Name] && !own["*."+parent] &&
+			!sni.Covers(b.certificateFor(h.Name), h.Name) && !slices.ContainsFunc(h.Secrets, reported) {
 			lacking[h.Name] = h.Source
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
 )
 
 // newDropIn returns a rig with -drop-in and a ConfigMap.
@@ -326,4 +327,20 @@ func TestBuffersOnlyOnRequest(t *testing.T) {
 		assert.Equal(t, c.want, w.Code, c)
 		assert.Equal(t, c.logged, strings.Contains(log.String(), "streamed instead of buffered"), c)
 	}
+}
+
+func TestCertificateWithoutHostsCrossesNamespaces(t *testing.T) {
+	r := newRig(t, Config{})
+	_, secret := newCertificate(t, "*.example")
+	r.put(secrets, "other/tls", secret)
+	r.put(ingresses, "shop/web", ingressSpec("nginx", "a.example", ``))
+	r.put(ingresses, "other/web", ingressSpec("nginx", "b.example", `tls: [{secretName: tls}]`))
+	var warned []string
+	require.NotNil(t, r.certificateOf("a.example"))
+	for _, p := range r.ingressBuild.Load().problems {
+		if p.Code == dialects.CodeCrossNamespace {
+			warned = append(warned, p.Source.Namespace)
+		}
+	}
+	assert.ElementsMatch(t, []string{"shop", "other"}, warned)
 }

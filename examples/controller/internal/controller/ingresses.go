@@ -77,6 +77,7 @@ func (c *controller) buildIngresses() {
 	c.reportMirrors(b.view, config)
 	b.chooseCertificates(objects, secured)
 	b.checkRedirects(config.Site, secured)
+	b.checkCrossings(objects)
 	b.certificates.Add("", c.fallback)
 	b.noteExpiries(objects)
 	c.explainConfigMaps(b.view)
