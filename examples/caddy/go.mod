@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261226132018-1aa30514a97e
+	github.com/readdress/readdress v0.0.0-20261226140352-916e3d744e59
 	github.com/stretchr/testify v1.12.1
 )
 
