@@ -41,7 +41,7 @@ var exactFields = map[string][]string{
 }
 
 // harmlessFields has, by kind or under "" for all, the fields that change no request. The
-// annotations have a list of their own, and labels act only through the routes that they select.
+// annotations have a list of their own, and only the labels of proxies count.
 var harmlessFields = map[string][]string{
 	"":             {"apiVersion", "kind", "metadata", "status", "immutable", "spec.replicas"},
 	"Service":      {"spec.clusterIP", "spec.clusterIPs", "spec.ipFamilies", "spec.ipFamilyPolicy", "spec.healthCheckNodePort", "spec.ports.nodePort"},

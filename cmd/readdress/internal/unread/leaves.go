@@ -63,6 +63,11 @@ func (s *splitter) split() {
 			s.keep(leaf{path: key, key: key, value: normal(value), exact: s.readsAnnotation(s.object, key), names: append(s.mentioned(s.Ref.Namespace, value, ""), s.servicesIn(s.Ref.Namespace, value)...)})
 		}
 	}
+	for _, key := range slices.Sorted(maps.Keys(s.Labels)) {
+		if domain, _, ok := strings.Cut(key, "/"); ok && matches(proxyGroups, domain) {
+			s.keep(leaf{path: "label " + key, key: "label " + key, value: s.Labels[key]})
+		}
+	}
 	var root map[string]any
 	decoder := json.NewDecoder(bytes.NewReader(s.JSON))
 	decoder.UseNumber()

@@ -5,6 +5,7 @@ package unread
 // that of rewrites.
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,7 @@ type step struct {
 const (
 	responseRank = 1
 	requestRank  = 5
+	rewriteRank  = 6
 )
 
 // ranks has the fixed order. Each row has the name of a step, and what the paths of its fields in a
@@ -33,11 +35,12 @@ var ranks = [][]string{
 	{"a guard or limit", "basicAuth", "digestAuth", "forwardAuth", "ipAllowList", "ipWhiteList", "rateLimit", "inFlightReq"},
 	{"buffering"},
 	{"request headers", "headers.customRequestHeaders", "RequestHeaderModifier"},
+	{"a rewrite", "stripPrefix", "replacePath"},
 }
 
 const filterType = "spec.rules.filters.type"
 
-var unranked = []string{"addPrefix", "stripPrefix", "replacePath", "chain", "URLRewrite", "RequestMirror", "ExtensionRef"}
+var unranked = []string{"addPrefix", "chain", "URLRewrite", "RequestMirror", "ExtensionRef"}
 
 func (w *walker) addStep(o *object, l *leaf) {
 	field, ok := strings.CutPrefix(l.plain, "spec.")
@@ -72,12 +75,11 @@ func (w *walker) addStep(o *object, l *leaf) {
 // maxStepName bounds the list of headers in a name. The routes show all of them.
 const maxStepName = 1024
 
-// order returns a field for each two steps of different objects that are not in the fixed order.
+// order returns a field for each two steps of different objects that depart from the fixed order.
 func (w *walker) order() (fields []Field) {
 	for i, s := range w.steps {
 		for _, earlier := range w.steps[:i] {
-			departs := earlier.rank > s.rank || earlier.rank == len(ranks) && s.rank == earlier.rank && earlier.kind > s.kind
-			if departs && earlier.of != s.of && (earlier.rank != requestRank || s.rank != responseRank) {
+			if earlier.of != s.of && departs(earlier, s) {
 				text := "the place of " + s.name + " after " + earlier.name
 				fields = append(fields, Field{Of: s.of, Name: text, Steps: [2]string{earlier.name, s.name}, key: text})
 			}
@@ -85,3 +87,16 @@ func (w *walker) order() (fields []Field) {
 	}
 	return fields
 }
+
+// departs reports whether two steps are not in the fixed order, and may affect each other.
+func departs(earlier, later step) bool {
+	switch {
+	case earlier.rank == rewriteRank: // it sets these headers
+		return later.rank == requestRank && ownHeaders.MatchString(later.name)
+	case earlier.rank == requestRank && later.rank == responseRank, later.rank == rewriteRank:
+		return false
+	}
+	return earlier.rank > later.rank || earlier.rank == len(ranks) && later.rank == earlier.rank && earlier.kind > later.kind
+}
+
+var ownHeaders = regexp.MustCompile(`(?i)X-Forwarded-Prefix|X-Replaced-Path`)

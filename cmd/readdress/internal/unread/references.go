@@ -15,7 +15,7 @@ import (
 
 // proxyGroups are patterns for the API groups of proxies and their controllers.
 var proxyGroups = []string{
-	"*gateway.*", "traefik.*", "projectcontour.io", "*.konghq.com", "*.nginx.org", "*.haproxy.org", "*.istio.io", "*.k8s.aws", "*.gke.io", "cloud.google.com",
+	"*gateway.*", "traefik.*", "projectcontour.io", "*.konghq.com", "*.nginx.org", "*.haproxy.org", "*istio.io", "*.k8s.aws", "*.gke.io", "cloud.google.com",
 }
 
 // namedKinds are the kinds of those groups that have no effect unless something names them,
@@ -94,7 +94,7 @@ func (x *Index) targetsOf(o *object, ofProxy bool) (targets []ingress.Source) {
 // isControllers reports whether o seems to belong to the installation of a controller, as its
 // Deployment with the flags, its Service and its further ConfigMaps do.
 func isControllers(o *object) bool {
-	if !slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, o.Ref.Kind) {
+	if !slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, o.Ref.Kind) || o.Ref.Name == "kube-root-ca.crt" {
 		return false
 	}
 	name, label := strings.TrimSuffix(o.Ref.Name, "-internal"), o.Labels["app.kubernetes.io/name"]
