@@ -10,6 +10,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"net/netip"
 	"os"
@@ -121,7 +122,7 @@ func setFileLimit(n uint64) error {
 
 func freeAddresses() (addr addresses, err error) {
 	for _, a := range []*netip.AddrPort{&addr.HTTP, &addr.HTTPS} {
-		l, err := net.Listen("tcp4", "127.0.0.1:0")
+		l, err := listenLow()
 		if err != nil {
 			return addr, err
 		}
@@ -129,6 +130,18 @@ func freeAddresses() (addr addresses, err error) {
 		*a = l.Addr().(*net.TCPAddr).AddrPort()
 	}
 	return addr, nil
+}
+
+// listenLow listens on a free port below 32768. Linux gives the higher ones to any socket that
+// asks, so one of those could be taken before the program that is to use it has started.
+func listenLow() (l net.Listener, err error) {
+	const first, end = 10000, 32768
+	for range 100 {
+		if l, err = net.Listen("tcp4", fmt.Sprint("127.0.0.1:", first+rand.IntN(end-first))); err == nil {
+			break
+		}
+	}
+	return l, err
 }
 
 // start configures a program for free ports and starts it.
