@@ -321,8 +321,9 @@ func IsWider(host, other string) bool {
 func Wider(host string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for h := host; yield(h) && h != ""; {
-			if _, h, _ = strings.Cut(strings.TrimPrefix(h, "*."), "."); h != "" {
-				h = "*." + h
+			_, parent, ok := strings.Cut(strings.TrimPrefix(h, "*."), ".")
+			if h = ""; ok {
+				h = "*." + parent
 			}
 		}
 	}

@@ -134,7 +134,8 @@ const (
 	CodeBadEntry Code = "bad-entry" // traits: Misdirects
 	// CodeExpansion: an Ingress expands to too many routes, because its aliases, snippets
 	// or middlewares are repeated for each path. It loses its aliases, or else the excess
-	// answers 500. Of its hosts without paths, only 2,000 are served. Fix: split the Ingress, or repeat less for each path.
+	// answers 500. Of its hosts without paths, only 2,000 are served.
+	// Fix: split the Ingress, or repeat less for each path.
 	CodeExpansion Code = "expansion-limit" // traits: Unsupported
 	// CodeNoWeight: all backends of an entry have weight 0, so it answers 500.
 	// Fix: give a backend a Weight of 1 or more.

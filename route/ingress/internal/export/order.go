@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -36,19 +37,13 @@ func InOrder(rules []rewrite.Rule) []rewrite.Rule {
 // WiderHosts returns the other host patterns that match all that a canonical
 // host pattern matches, the most specific first.
 func WiderHosts(host string, anyDepth bool) (wider []string) {
-	if host == "" {
-		return nil
-	}
-	name, isWildcard := strings.CutPrefix(host, "*.")
-	for anyDepth || !isWildcard {
-		_, parent, ok := strings.Cut(name, ".")
-		if !ok {
-			break
+	for pattern := range hostname.Wider(host) {
+		oneLabel := wider == nil && !strings.HasPrefix(host, "*.")
+		if pattern != host && (pattern == "" || anyDepth || oneLabel) {
+			wider = append(wider, pattern)
 		}
-		wider = append(wider, "*."+parent)
-		name, isWildcard = parent, true
 	}
-	return append(wider, "")
+	return wider
 }
 
 // Overlaps holds a score for each of a set of routes, and finds the highest among
