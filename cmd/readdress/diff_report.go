@@ -143,17 +143,15 @@ func (c *comparison) writeText() error {
 // writeEqual writes the verdict if no request differs.
 func (c *comparison) writeEqual(p *term.Printer) error {
 	requests := count(c.Requests, "request", "requests")
-	if c.n == 0 || c.Proved() {
-		if err := p.Line(0, 4, term.Span{Text: "equal for " + requests}); err != nil || c.n == 0 {
-			return err
-		}
-	}
-	if !c.Proved() {
+	if c.n > 0 && !c.Proved() {
 		text := ": equal for " + requests + ", but others may differ"
 		if !c.requireProof {
 			text += "; -require-proof makes this exit with 1"
 		}
 		return p.Line(0, 4, term.Span{Text: "undecided", Style: term.Bold}, term.Span{Text: text})
+	}
+	if err := p.Line(0, 4, term.Span{Text: "equal for " + requests}); err != nil || c.n == 0 {
+		return err
 	}
 	text := " for every request: proved, assuming that"
 	if len(c.notes()) > 0 {

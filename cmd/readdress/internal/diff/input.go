@@ -147,14 +147,14 @@ type Conversion struct {
 // excuse returns the fields that only one side has, without those that a conversion explains.
 func (c *Conversion) excuse(a, b *unread.Index, lost, gained []unread.Field, shared bool) (_, _ []unread.Field) {
 	inBoth := func(f unread.Field) bool { return shared && a.Has(f.Of) && b.Has(f.Of) }
+	stays := func(f unread.Field) bool { return f.Of.Kind == "Service" || f.Of.Kind == "Secret" }
 	lost = slices.DeleteFunc(lost, func(f unread.Field) bool {
 		if !inBoth(f) && (!shared || f.Of.Kind == "ConfigMap" || f.Of.Kind == "Ingress") {
 			c.Lost = append(c.Lost, f)
 		}
-		return !inBoth(f) || f.Of.Kind != "Service" && f.Of.Kind != "Secret"
+		return !inBoth(f) || !stays(f)
 	})
 	return lost, slices.DeleteFunc(gained, func(f unread.Field) bool {
-		stays := f.Of.Kind == "Service" || f.Of.Kind == "Secret"
-		return c.Writes(f) || stays && !inBoth(f) || f.Of.Kind == "Gateway" || f.Of.Kind == "GatewayClass"
+		return c.Writes(f) || stays(f) && !inBoth(f) || f.Of.Kind == "Gateway" || f.Of.Kind == "GatewayClass"
 	})
 }

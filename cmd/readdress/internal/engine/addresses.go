@@ -193,6 +193,5 @@ func (c *Config) Only(has func(address string) bool) *Config {
 			}
 		}
 	}
-	part, _ := Load(c.Set, &opts) // it has accepted the other options before
-	return part
+	return c.reload(&opts)
 }

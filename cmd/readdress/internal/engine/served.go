@@ -45,8 +45,14 @@ func (c *Config) Reopened() *Config {
 	}
 	opts := c.opts
 	opts.Enforce, opts.Handled = true, slices.Concat(opts.Handled, slices.Sorted(maps.Keys(names)))
-	reopened, _ := Load(c.Set, &opts) // it has accepted the other options before
-	return reopened
+	return c.reload(&opts)
+}
+
+// reload loads the manifests of c with a variation of its options. That cannot fail, because
+// no variation changes an option that Load checks.
+func (c *Config) reload(opts *Options) *Config {
+	again, _ := Load(c.Set, opts)
+	return again
 }
 
 // Unprotected returns c as its own controllers would serve it, which do not keep broader routes
@@ -59,7 +65,7 @@ func (c *Config) Unprotected() *Config {
 	}
 	opts := c.opts
 	opts.unprotected = true
-	own, _ := Load(c.Set, &opts) // it has accepted the other options before
+	own := c.reload(&opts)
 	if slices.EqualFunc(c.Sites, own.Sites, func(a, b *Site) bool { return a.Entry.Pattern == b.Entry.Pattern && a.Entry.Closed == b.Entry.Closed }) {
 		return c
 	}
@@ -73,6 +79,5 @@ func (c *Config) InCompat() *Config {
 	}
 	opts := c.opts
 	opts.Compat = true
-	compat, _ := Load(c.Set, &opts) // it has accepted the other options before
-	return compat
+	return c.reload(&opts)
 }
