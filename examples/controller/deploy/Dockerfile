@@ -6,7 +6,8 @@
 FROM golang:1.26 AS build
 WORKDIR /src
 COPY . .
-RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
+ENV GOCACHE=/go/cache
+RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/go/cache \
     CGO_ENABLED=0 go build -C examples/controller -trimpath -buildvcs=false -o /controller .
 
 FROM scratch
