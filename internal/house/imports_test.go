@@ -106,6 +106,12 @@ var importRules = []importRule{
 		fix:    "the table is pure and knows rewrite only: let the caller do it, or put it in route/ingress",
 	},
 	{
+		pkg:    "route/routehttp",
+		module: []string{"rewrite", "rewrite/rewritehttp", "route"},
+		deny:   []string{"log/...", "os/..."},
+		fix:    "routehttp only finds and rewrites a request: leave picking, proxying and logging to the caller",
+	},
+	{
 		pkg:    "route/ingress/analysis",
 		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/site"},
 		deny:   effects,

@@ -1,0 +1,41 @@
+package routehttp_test
+
+import (
+	"fmt"
+	"log"
+	"net/http/httptest"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/routehttp"
+)
+
+func ExampleRoute() {
+	type service struct {
+		upstream string
+		program  *rewrite.Program
+	}
+	trim := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.TrimPathPrefix("/api")}}, nil)
+	table, err := route.NewTable([]route.Route[service]{
+		{Pattern: route.Pattern{Path: "/api"}, Value: service{"api.internal", trim}},
+		{Pattern: route.Pattern{Path: "/assets"}, Value: service{"cdn.internal", nil}},
+	}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	rules := func(s service) *rewrite.Program { return s.program }
+
+	for _, target := range []string{"/api/cart", "/assets/logo.svg", "/api/../admin", "/other"} {
+		s, r, err := routehttp.Route(table, rules, nil, httptest.NewRequest("GET", target, nil))
+		if err != nil {
+			fmt.Println(routehttp.Status(err), err)
+			continue
+		}
+		fmt.Println(s.upstream, r.URL)
+	}
+	// Output:
+	// api.internal /cart
+	// cdn.internal /assets/logo.svg
+	// 400 rewrite: path has a dot-segment
+	// 404 route: no route matches
+}
