@@ -1,0 +1,207 @@
+//go:build unix
+
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// TestMain lets the test binary stand in for the proxy.
+func TestMain(m *testing.M) {
+	if os.Getenv("RUN_AS_PROXY") != "" {
+		main()
+	}
+	m.Run()
+}
+
+// A world is the running proxy with routes.yaml, and its two backends.
+type world struct {
+	*testing.T
+	url, file  string
+	routes     string // the text of routes.yaml, with the addresses of the backends
+	process    *os.Process
+	log        *bufio.Scanner
+	canaryDown atomic.Bool
+}
+
+func start(t *testing.T) *world {
+	t.Parallel()
+	w := &world{T: t, file: filepath.Join(t.TempDir(), "routes.yaml")}
+	text, err := os.ReadFile("routes.yaml")
+	require.NoError(t, err)
+	w.routes = strings.NewReplacer("127.0.0.1:9001", w.backend("stable"), "127.0.0.1:9002", w.backend("canary")).Replace(string(text))
+	require.NoError(t, os.WriteFile(w.file, []byte(w.routes), 0o600))
+
+	cmd := command(t, w.file)
+	stderr, err := cmd.StderrPipe()
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
+	t.Cleanup(func() { cmd.Wait() }) // the test's context has ended it
+	w.process, w.log = cmd.Process, bufio.NewScanner(stderr)
+	w.url = "http://" + w.logged("listening on ")
+	return w
+}
+
+func command(t *testing.T, file string) *exec.Cmd {
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-routes", file, "-listen", "127.0.0.1:0")
+	cmd.Env = append(os.Environ(), "RUN_AS_PROXY=1")
+	return cmd
+}
+
+func (w *world) backend(name string) (address string) {
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Path == "/healthz" && name == "canary" && w.canaryDown.Load():
+			out.WriteHeader(http.StatusServiceUnavailable)
+		case r.URL.Path == "/login":
+			out.Header().Set("Set-Cookie", "session=1; Path=/cart; Domain="+r.Host)
+			http.Redirect(out, r, "http://"+r.Host+"/home", http.StatusFound)
+		case r.URL.Path == "/crash":
+			panic(http.ErrAbortHandler)
+		default:
+			fmt.Fprintf(out, "%s %s%s for %s", name, r.Host, r.RequestURI, r.Header.Get("X-Forwarded-For"))
+		}
+	}))
+	w.Cleanup(server.Close)
+	return server.Listener.Addr().String()
+}
+
+// logged waits for a line of the log that has text, and returns the rest of that line.
+func (w *world) logged(text string) string {
+	w.Helper()
+	defer time.AfterFunc(time.Minute, func() { w.process.Kill() }).Stop()
+	for w.log.Scan() {
+		if _, rest, found := strings.Cut(w.log.Text(), text); found {
+			return rest
+		}
+	}
+	w.Fatalf("the proxy has not logged %q", text)
+	return ""
+}
+
+func (w *world) reload(routes string) {
+	require.NoError(w, os.WriteFile(w.file, []byte(routes), 0o600))
+	require.NoError(w, w.process.Signal(syscall.SIGHUP))
+}
+
+func (w *world) get(target string) (*http.Response, string) {
+	r, err := http.NewRequest("GET", w.url+target, nil)
+	require.NoError(w, err)
+	r.Host = "shop.example"
+	r.Header.Set("X-Forwarded-For", "203.0.113.1")
+	res, err := http.DefaultTransport.RoundTrip(r)
+	require.NoError(w, err)
+	defer res.Body.Close()
+	body, err := io.ReadAll(res.Body)
+	require.NoError(w, err)
+	return res, string(body)
+}
+
+// canaryShare returns how many of 100 requests the canary gets. All have to succeed.
+func (w *world) canaryShare() (n int) {
+	for range 100 {
+		res, body := w.get("/api/cart")
+		require.Equal(w, http.StatusOK, res.StatusCode, body)
+		if strings.HasPrefix(body, "canary") {
+			n++
+		}
+	}
+	return n
+}
+
+func (w *world) awaitShare(want int) {
+	w.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		got := w.canaryShare()
+		if got == want {
+			return
+		}
+		require.True(w, time.Now().Before(deadline), "the canary gets %d of 100 requests, want %d", got, want)
+	}
+}
+
+func TestAllThreeHooksRun(t *testing.T) {
+	w := start(t)
+	for _, prefix := range []string{"/api", "/v1"} {
+		_, body := w.get(prefix + "/a%2Fb?x=1;y=2")
+		assert.Equal(t, "stable api.internal/a%2Fb?x=1;y=2 for 127.0.0.1", body)
+	}
+}
+
+func TestLocationAndCookiesAreMappedBack(t *testing.T) {
+	w := start(t)
+	for _, prefix := range []string{"/api", "/v1"} {
+		res, _ := w.get(prefix + "/login")
+		assert.Equal(t, "http://shop.example"+prefix+"/home", res.Header.Get("Location"))
+		assert.Equal(t, "session=1; Path="+prefix+"/cart; Domain=shop.example", res.Header.Get("Set-Cookie"))
+	}
+}
+
+func TestFailures(t *testing.T) {
+	w := start(t)
+	w.reload(w.routes + `
+- path: /empty
+- path: /dots
+  rules: [{hook: Forward, action: {rewritePath: ['^/dots/x(.*)', '/$1']}}]
+  backends: [{name: 127.0.0.1:1, weight: 1}]
+- path: /{id}
+`)
+	w.logged("route 4")
+	w.reload("") // reloads run in turn, so the first has ended when this one fails
+	w.logged("keeping the old routes")
+	for target, want := range map[string]int{"/apix": 404, "/api/../admin": 400, "/dots/x../a": 400, "/empty": 500, "/api/crash": 502} {
+		res, _ := w.get(target)
+		assert.Equal(t, want, res.StatusCode, target)
+	}
+}
+
+func TestTheCanaryFollowsItsHealth(t *testing.T) {
+	w := start(t)
+	assert.Equal(t, 10, w.canaryShare())
+	w.canaryDown.Store(true)
+	w.awaitShare(0)
+	w.canaryDown.Store(false)
+	w.awaitShare(10)
+}
+
+func TestReload(t *testing.T) {
+	w := start(t)
+	for routes, want := range map[string]string{
+		"":                                 "EOF",
+		"- pth: /api":                      "field pth not found",
+		"- path: api":                      "route 0: Pattern.Path",
+		"- rules: [action: {setPort: x}]":  "SetPort",
+		"- backends: [{weight: 2000000}]":  "weight 2000000",
+		"- rules: [action: {stripAll: x}]": "stripAll",
+	} {
+		w.reload(routes)
+		w.logged(want)
+		assert.Equal(t, 10, w.canaryShare(), "after %q", routes)
+	}
+	w.reload(strings.Replace(w.routes, "weight: 90", "weight: 10", 1))
+	w.awaitShare(50)
+
+	w.reload(strings.Replace(w.routes, "trimPathPrefix: /api", "trimPathPrefix: /api/*", 1))
+	w.logged("can never match")
+}
+
+func TestAnInvalidFileStopsTheStart(t *testing.T) {
+	out, err := command(t, "missing.yaml").CombinedOutput()
+	assert.Error(t, err)
+	assert.Contains(t, string(out), "missing.yaml")
+}
