@@ -15,7 +15,8 @@
 // They use no global state, goroutines, logging, clocks or I/O. Compiled
 // configuration is safe for concurrent use, so a reload is one atomic store.
 //
-// [github.com/readdress/readdress/rewrite/rewritehttp] adapts rewrites to
+// [github.com/readdress/readdress/rewrite/rewritehttp] and
+// [github.com/readdress/readdress/route/routehttp] adapt rewrites and routes to
 // net/http, and [github.com/readdress/readdress/route/ingress] builds route
 // tables from Kubernetes objects. The readdress command runs the library on
 // manifest files.
@@ -40,8 +41,8 @@
 //  7. Reverse-map the response with rewritehttp.ModifyResponse or
 //     rewrite.NewInverse.
 //
-// If validation or a rewrite fails, the URL is unchanged and the proxy responds
-// with 400 Bad Request. See examples/compose for the five packages in one short
-// program, examples/gateway for a proxy on net/http, and examples/rawproxy for one
-// on raw connections.
+// With net/http, routehttp.Route takes the first five steps, apart from the redirect. If
+// validation or a rewrite fails, the URL is unchanged and the proxy responds with 400 Bad
+// Request. See examples/compose for the five packages in one short program, examples/proxy
+// for a proxy on httputil.ReverseProxy, and examples/rawproxy for one on raw connections.
 package readdress

@@ -15,6 +15,7 @@
 // [Table.Lookup] matches only host and path. [Table.Match] also evaluates
 // conditions, and [Table.Route] also runs rewrites that can change the route.
 // [Pattern.Params] returns the parameters of a [Template] such as /users/{id}.
+// Package routehttp does all of it for a request of net/http.
 //
 // The URL must have passed [rewrite.Input.Clean]. Paths are compared as in
 // package rewrite, so a [Prefix] matches exactly where [rewrite.TrimPathPrefix]

@@ -22,5 +22,128 @@
 // tests or differences) and 2 for unusable input or arguments.
 //
 // "readdress COMMAND -h" lists a command's flags. The manual is docs/tool.md in
-// the repository, and the schema folder describes the JSON formats.
+// the repository, and the schema folder describes the JSON formats. Set NO_COLOR to
+// disable colour. On a terminal, long work shows its progress on standard error.
+//
+// # Input
+//
+// Requests are routed by Ingresses first, then HTTPRoutes, then HTTPProxies. Package
+// dialects says which dialect an Ingress gets; explain states an assumption about that, and
+// lint and test do so in the note no-class.
+//
+// A request reaches the listener for its scheme, port and host. If a Gateway does not
+// listen on the URL's port, its lowest port for that scheme is assumed, since load
+// balancers map ports. Among several Gateways, the one whose route names the host most
+// closely answers. Without any Gateway, the note gateway-inferred states a guess.
+//
+// In a folder, files that are not manifests are skipped, and an unreadable one is reported
+// as manifest-unreadable. A file that is named on the command line must be readable. Beside
+// a HelmRelease or an Argo CD Application, a missing Service is only a note, and lint says
+// on standard error if it has checked no route. diff and convert need every route, so they
+// exit with 2 if a skipped file, template or patch may affect one.
+//
+// Files of rules and entries are recognised by their content, and may be UTF-8 or UTF-16 of
+// up to 4 MiB. Entries are numbered from 0.
+//
+// # Explain
+//
+// The URL is used exactly as typed, and its scheme defaults to http. A line marked
+// "dropped" names each file, object or path that could have taken the request but is left
+// out because of a problem. Policies are listed as enforced, handled or unenforced.
+//
+// The file of -visibility may be a mesh configuration, an IstioOperator, the istio
+// ConfigMap, or Helm values or a HelmRelease with meshConfig. The data plane ambient
+// ignores exportTo, while sidecar and gateway obey it. Among competing ServiceEntries the
+// oldest wins, and one without a creationTimestamp counts as the newest.
+//
+// # Play
+//
+// A file may hold manifests, rules or an Istio mesh configuration, up to 4 MiB in all.
+// Files are read once. A key in the printed URL keeps them from the machine's other users,
+// and the server refuses a foreign Host or Origin. Migrate is slower than Trace, because it
+// compares thousands of requests.
+//
+// # Lint
+//
+// Columns count bytes, and column+n means n bytes into the value that starts there. Text
+// output shows ten findings of each code and level, unless -all is set.
+//
+// The search for an open-path covers all classes and kinds, in the order of each route's
+// own controller. It therefore finds a broader route that is tried before the guard, and an
+// open /admin/ beside a guard for exactly /admin. All ports of a Service count as one
+// backend, and so do Services whose selectors have the same pods, and ExternalNames for
+// them. A route with a login or an allow-list of its own is not open, unless that list is
+// merely wider.
+//
+// With -keep-controller, lint cannot check the inside of what it leaves out, but it reports
+// an invalid source range or a guard for another controller. Helm, Flux and kubectl choose
+// the namespace of an object that has none, so a finding that depends on it is only a note.
+// So is one about GKE's annotations on an Ingress that GKE may serve. Omit the flag if a
+// proxy built on this library is to serve the manifests.
+//
+// # Test
+//
+// Each dropped file, object or path is named with its problem, and counts as not exercised
+// unless its kind is never read. An unreadable file that looks like a routing object fails
+// the table. A table names a file of entries under "manifests".
+//
+// # Diff
+//
+// Policies count even if they are -handled, so a login that was deleted, changed or moved
+// behind a limit is a difference. Headers are compared by their effect, and CORS by what a
+// browser would permit. A default that only one side's controller has is stated once. The
+// names of objects other than classes and Gateways do not matter, and a route that moves to
+// another one is undecided if it behaves alike. If no route was compared, the exit status
+// is 2. With -converted or -target, what needs a person stays undecided.
+//
+// For a proof, these have to be the same on both sides: ignored annotations, snippets, most
+// keys of a controller's ConfigMap, the targets of Services, Secrets, the other fields of
+// Middlewares, Gateways and policies, and the controller's own installation. Exempt are
+// status, most labels, annotations without a prefix or of tools such as Helm, the backends'
+// workloads and NetworkPolicies, and other objects that no route depends on.
+//
+// There is no proof if expressions overlap in too many ways, if both sides close a route,
+// if a host's certificate changes, or if the Gateways listen on different ports and
+// -listen-port does not choose one. Nor is there one if the two agree only because
+// readdress keeps a broader route from a guarded path, which another controller may not do.
+//
+// Requests are generated only for what the proof leaves open, for files of rules, or if -n
+// asks for them. Lists and logs may be UTF-8 or UTF-16, and their blank lines, comments and
+// fragments are ignored. A side may be BFE's rewrite.data, of which only the forwarded URL
+// is compared.
+//
+// # Convert
+//
+// A writer cannot foresee how every pair of routes interacts, so convert always compares
+// its output with the source. With -verify the source is read in Compat mode, whichever
+// mode wrote the output. With -json, standard output has one object with the output,
+// diagnostics, notes, the worst verdict, and that of each of the objects.
+//
+// Without -target, the output has only objects of the Gateway API, so a rewrite becomes a
+// case-sensitive ReplacePrefixMatch. On an existing Gateway, routes for one scheme attach
+// to port 80 or 443, unless -http-listener and -https-listener are set. A guard in -handled
+// is converted as open and reported, because the user has said that the new proxy enforces
+// it. An allow-list that admits everyone, such as that of cert-manager's solver, needs
+// nothing, and ACME challenges stay on http. Fixed responses and header templates cannot be
+// written, and are reported.
+//
+// The open prefix /api could take the requests of the guarded /.*/actuator. convert checks
+// the order of the implementation that -target or -gateway-class names, or else every order
+// that it knows. It first tries to write the open path as an expression that comes later.
+// If that could still lead to the guarded Service, or the paths are too complex to decide,
+// the open path gets no backends. On a host with a guard, expressions begin with (?s), so
+// that a decoded %0A does not make a request miss its rule.
+//
+// Traefik ranks paths before hosts, so /api of a wildcard or of all hosts takes requests
+// from / of a named host, and it breaks ties between HTTPRoutes at random. For Traefik,
+// convert therefore closes a path that would take the requests of a guard, and reports
+// other objects that lose requests as different. Rules with "satisfy: any" or client
+// certificates get no backends. Neither do those that need a Middleware in a namespace with
+// "--" in its name, where Traefik cannot find one.
+//
+// # Batch
+//
+// Options such as headers, response, enforce, drop_in, client and config_maps apply only to
+// manifests, and work like the flags of explain. Rules that can never match are listed in
+// the answer's diagnostics. Invalid Unicode and duplicate or miscased keys are rejected.
 package main

@@ -1,5 +1,3 @@
-// Controller is a Kubernetes controller for Ingresses, Contour's HTTPProxies and
-// the Gateway API. See README.md, or run it with -help.
 package main
 
 import (

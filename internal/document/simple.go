@@ -4,6 +4,7 @@ package document
 // collections, and flow collections on one line. Package yaml remains the
 // authority. It reads every scalar that has escapes or several lines, and the
 // whole file if that has anything else, such as an anchor, a tag or an error.
+// The library alone took half the time of lint. A fuzz target compares the two.
 
 import (
 	"slices"

@@ -3,6 +3,9 @@
 //
 // YAML would make numbers of the texts 1.10 and 010, and write them back as 1.1 and 8. Here
 // every scalar is text, except where the JSON form has a number or a boolean.
+//
+// Plain structs such as route.Pattern have no such method, because a struct that embeds
+// them would inherit it and lose its own fields.
 package yamlread
 
 import (

@@ -9,9 +9,9 @@
 //	handler := rewritehttp.Middleware(program, rewrite.AfterLocation, nil, proxy)
 //
 // [Middleware] runs a fixed program. A gateway that chooses the program by
-// route takes the steps itself: [URL], [rewrite.Input.Clean], its route lookup,
-// [rewrite.Program.Apply], and [WithInverse] or [With]. [Transport] runs
-// per-backend rules on each attempt.
+// route calls Route of package routehttp. With a router of its own, it takes the
+// steps itself: [URL], [rewrite.Input.Clean], its lookup, [rewrite.Program.Apply],
+// and [WithInverse] or [With]. [Transport] runs per-backend rules on each attempt.
 //
 // [ModifyResponse] reverse-maps Location and Set-Cookie. Alternatively,
 // [SetForwarded] sends X-Forwarded-Prefix so that the upstream can build public

@@ -46,7 +46,8 @@ type corsPolicy struct {
 // Respond appends to dst the operations to apply to the response to r. They take
 // the place of the entry's ResponseHeaders, and include those that are not its
 // [CORS.Fallback]. If status is not 0, r is a preflight: do not forward it, but
-// answer with that status, those headers and no body.
+// answer with that status, those headers and no body. Unlike some controllers, it always
+// adds Vary: Origin if the headers depend on the origin.
 //
 // The entry's redirect takes precedence over status, unless BeforeRedirect is set.
 // Respond does not allocate if dst has room. A nil or zero CORSResponder returns dst

@@ -20,6 +20,9 @@ import (
 // where a broader route leads to its Service: an alias of its host, a host that its
 // wildcard covers, and the unknown hosts of a default backend.
 //
+// Up to a million pairs of routes are compared for one host, and up to 256 paths are closed
+// under a named host. Past that, its routes to guarded Services answer 500.
+//
 // others are the entries of other tables, whose paths are protected after those of t and of
 // t.Outside. site.Join prefers another table's entry to its closed copy.
 //

@@ -6,7 +6,11 @@ import (
 )
 
 // This file is the model of protection that Protect, package site, package analysis and the
-// conversions share.
+// conversions share. It is a few methods of Entry, since Protect is in this package and an
+// internal one could not be imported from both sides.
+//
+// All ports of a Service count as one. Another Service with the same pods is only a finding
+// of lint, because a public twin is often meant.
 
 // A Protection says how firmly an entry keeps its requests from its Service. The levels are
 // ordered, and each gets all the safeguards of those below it. They differ because a broken

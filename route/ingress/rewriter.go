@@ -76,8 +76,8 @@ func (e each) Rewrite(list []*Ingress, c *Cluster) Translation {
 // DefaultsLast makes a table try default backends (Source.Path -1) last. It
 // moves them to the end of entries, keeping their order, and turns the pattern
 // "/" or "" into the regular expression "/", which ranks last and is free to
-// match. On a host with negative priorities they get the lowest. It modifies
-// and returns entries.
+// match. As a prefix it would hide every regular expression of its host. On a host
+// with negative priorities they get the lowest. It modifies and returns entries.
 func DefaultsLast(entries []Entry) []Entry {
 	first := slices.IndexFunc(entries, func(e Entry) bool { return e.Source.isDefault() })
 	if first < 0 {

@@ -134,7 +134,9 @@ const (
 	CodeBadEntry Code = "bad-entry" // traits: Misdirects
 	// CodeExpansion: an Ingress expands to too many routes, because its aliases, snippets
 	// or middlewares are repeated for each path. It loses its aliases, or else the excess
-	// answers 500. Of its hosts without paths, only 2,000 are served.
+	// answers 500. Of its hosts without paths, only 2,000 are served. A rule or expression
+	// that is compiled for each path counts as one more route, and so do 8 further backends
+	// or 2 KiB of headers.
 	// Fix: split the Ingress, or repeat less for each path.
 	CodeExpansion Code = "expansion-limit" // traits: Unsupported
 	// CodeNoWeight: all backends of an entry have weight 0, so it answers 500.

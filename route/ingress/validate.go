@@ -19,7 +19,8 @@ import (
 // route gets its requests. Equal Sources are made distinct.
 //
 // Dispatch does this for the entries of all rewriters; call it for entries from
-// elsewhere. c may be nil.
+// elsewhere. It compiles nothing, so errors keep their position in the source and a
+// reload compiles only once, in Build. c may be nil.
 func (t *Translation) Validate(c *Cluster) {
 	dry := compiler{opts: c.rewrite(), dry: true}
 	seen := make(map[Source]int, len(t.Entries))

@@ -42,8 +42,14 @@ extraRules: []
 service:
   type: LoadBalancer
   # Copy these three from the old Service, or the load balancer may be open to everybody.
-  # Leave out the annotations that claim a DNS name, an address or a load balancer, such as
-  # external-dns.alpha.kubernetes.io/hostname. docs/migrating.md lists them.
+  # Leave out the annotations that claim what two Services cannot share:
+  # - A DNS name: external-dns.alpha.kubernetes.io/hostname and internal-hostname, and
+  #   azure-dns-label-name. Move these when you switch.
+  # - An address: aws-load-balancer-eip-allocations, aws-load-balancer-private-ipv4-addresses,
+  #   azure-pip-name, azure-load-balancer-ipv4, networking.gke.io/load-balancer-ip-addresses,
+  #   and MetalLB's loadBalancerIPs.
+  # - The load balancer itself: any that gives its name or ID, such as aws-load-balancer-name
+  #   and kubernetes.digitalocean.com/load-balancer-id.
   loadBalancerSourceRanges: []
   loadBalancerClass: ""
   annotations: {}

@@ -1,9 +1,3 @@
-// Package dialects loads the objects of all dialects into a Site. The readdress
-// tool, the example gateway and the controller all use [Objects.Compile], and differ
-// only in their [Options]. [Load] is the shortcut for a set of manifests.
-//
-// It links every dialect. A program that needs only some can register them itself
-// with [ingress.NewDispatcher].
 package dialects
 
 import (

@@ -3,7 +3,8 @@ package dialects
 // This file gives each host to one namespace, for Options.HostOwners.
 //
 // Each namespace is translated alone, so that no annotation of any dialect can reach another.
-// The routes that it has made for the hosts of others are then taken away.
+// The routes that it has made for the hosts of others are then taken away. Refusing the whole
+// Ingress would drop the guards of its other hosts.
 
 import (
 	"cmp"

@@ -26,6 +26,9 @@ type Attachment struct {
 // entries of the routes that attach to it. A route attaches where its parentRef's
 // sectionName and port match, allowedRoutes admits it, and the hostnames intersect.
 // Build a table for each listener, and choose one with [AttachedGateway.Match].
+// In a shared table, a condition on the scheme would outrank method and header matches,
+// could not tell ports apart, and would let a wildcard listener answer for a more specific
+// one.
 //
 // A controller passes the Gateways of its own classes. Namespace selectors read
 // the labels of Namespace objects from c.Object. Nil Gateways and routes are

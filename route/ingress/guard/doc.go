@@ -18,8 +18,9 @@
 // further ones get 503.
 //
 // A line of an htpasswd file that cannot be used, such as one with an unsupported hash,
-// locks out only its user, and a warning names the line. A Secret is parsed and held
-// once, however many policies name it.
+// locks out only its user, and a warning names the line. The path closes if no line can be
+// used. A Secret is parsed and held once, however many policies name it. Entries only name
+// their Secrets, so a comparison of routes does not compare the users.
 //
 // # Limits
 //
@@ -27,6 +28,10 @@
 // rate counters, in less than 16 MB, and forgets first those that were not used
 // recently. Each replica of a proxy counts on its own. A request that one of a route's
 // rate limits refuses uses up none of the others, unless they are PerRoute.
+//
+// Every rate limit is a token bucket. HAProxy counts in a sliding window instead, and F5's
+// controller and Traefik can delay requests. Limits on bandwidth, such as limit-rate, are
+// neither enforced nor compared.
 //
 // # External authentication
 //
@@ -40,4 +45,24 @@
 // The listener only asks for a certificate; see Options.ClientCertificates. Each request
 // is checked against ca.crt and ca.crl of the policy's Secret. It gets 400 without a valid
 // certificate, even over plain HTTP, and 421 if its connection was made for another name.
+// Paths for ACME challenges need none, unless no-tls-redirect-locations leaves them out.
+//
+// # Dialects
+//
+// For ingress-nginx, "satisfy: any", no-auth-locations, block-cidrs, block-user-agents and
+// block-referers apply, and the authentication service gets the headers of
+// auth-proxy-set-headers and auth-snippet. A canary has the guards of its main Ingress, and
+// gets no requests if it asks for different ones. Source ranges also apply to the
+// connections of ssl-passthrough. If that host has any other guard, TLS ends at the proxy
+// instead, and an error says so.
+//
+// The client is the nearest address that is not a trusted proxy. That also holds for
+// Traefik's default strategy and Contour's Peer.
+//
+// In two cases, a controller would guard a path that is open here:
+//
+//   - Without RefuseLikeController, the https requests of an open host outside spec.tls,
+//     which haproxy-ingress and F5's controller give to another host's routes and guards.
+//   - In Strict mode, a path that is covered only by another Ingress's guard for the whole
+//     host, such as auth-tls-secret of ingress-nginx.
 package guard

@@ -16,6 +16,9 @@
 // Objects of other kinds are available as JSON through [Set.OfKind] and
 // [Set.Find]. [Parse] splits one file into objects without interpreting them.
 //
+// This is a package of its own so that a controller, which gets its objects from the
+// API server, need not link a YAML parser.
+//
 // # Formats
 //
 // A file is a stream of YAML documents or a series of JSON objects, in UTF-8, or in

@@ -79,7 +79,8 @@ type Decision struct {
 	Rewritten rewrite.URL
 	// ResponseHeaders are the route's header changes, with the CORS headers for this
 	// request. They apply to every response of the route, including redirects and
-	// errors. The caller must not modify them.
+	// errors, because browsers need CORS headers on those too and a host that only
+	// redirects still needs HSTS. The caller must not modify them.
 	ResponseHeaders []ingress.HeaderOp
 	// RequestHeaders are the route's changes to the request, and must not be modified
 	// either. Both lists end with the route's expanded templates.

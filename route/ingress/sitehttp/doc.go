@@ -31,6 +31,9 @@
 // broken large upload. Only a socket that cannot be opened counts for all routes, unless
 // the route's own short Connect timeout is the cause.
 //
+// An error status is no such failure. A connection to an HTTP/2 backend is replaced when a
+// call fails after all calls on it have gone unanswered for a second.
+//
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
 // OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two
 // exceptions. A PUT or DELETE is repeated once if a connection that had been idle is
@@ -55,6 +58,11 @@
 // An upgraded connection is closed for being idle only if its route sets a Read
 // timeout.
 //
+// A stream is a request whose response has begun, a gRPC call, or a body of unknown length
+// from an HTTP/2 client to an HTTP/2 backend. It is alive as long as either side sends, and
+// may be silent for its route's Read timeout. The system frees room in a socket in large
+// steps, so a client that reads very slowly can count as stalled, as it does in nginx.
+//
 // Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have
 // none and the request is gRPC. The Handler holds all connections itself, so nothing is
 // repeated without its knowledge. An HTTP/1.1 connection is reused only if its last response
@@ -64,4 +72,19 @@
 // On Linux, the kernel moves a response of more than 128 KiB from socket to socket if it has
 // a Content-Length, both sides use HTTP/1 without TLS, no middleware wraps the
 // ResponseWriter, the server has no WriteTimeout, and ClientTimeout is at least ten seconds.
+//
+// # Mirrors
+//
+// Mirrors never delay a request. A copy with a body is sent after the original has
+// finished, and each copy has one minute. It is skipped, and counted in the [Record], if
+// the body is incomplete or above 1 MiB, if that mirror has 256 copies in progress, or if
+// all copies together hold 64 MiB. WebSockets are not mirrored.
+//
+// # A server of your own
+//
+// Copy the HTTP2 settings of [NewServer], or one client that stops reading is held for
+// ever, and one stuck upload blocks the others on its connection. An HTTP/2 upload moves at
+// most one window per round trip, so raise both windows for large uploads from afar. Accept
+// connections through [Handler.Listener], or a client that sends its whole upload before it
+// reads can get a reset in place of a 413 or 401.
 package sitehttp

@@ -5,6 +5,9 @@
 // something that the last build read has changed. Endpoints bypass the builds. The
 // replica that holds the Lease compares the latest builds with the cluster, and
 // writes status, Events and the Services of Gateways; serving never waits for it.
+//
+// Tables are rebuilt whole, because Ingresses affect one another through hosts, aliases
+// and canaries.
 package controller
 
 import (

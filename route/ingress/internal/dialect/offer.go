@@ -19,7 +19,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// This file records policies and offers them to the caller's enforcer.
+// This file records policies and offers them to the caller's enforcer. That happens while
+// they are read, because a closed Ingress adds no redirects, aliases or canaries to its host.
+// The enforcer then stays in the entry, so that no reload can separate a route from its guard.
 
 // A Demand is a guard or a limit as a dialect has read it.
 type Demand struct {

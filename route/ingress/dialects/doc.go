@@ -1,0 +1,58 @@
+// Package dialects loads the objects of all dialects into a Site. The readdress
+// tool, the example gateway and the controller all use [Objects.Compile], and differ
+// only in their [Options]. [Load] is the shortcut for a set of manifests.
+//
+// It links every dialect. A program that needs only some can register them itself
+// with [ingress.NewDispatcher].
+//
+// # Choosing a dialect
+//
+// The spec.controller of an IngressClass says which controller the class nginx or haproxy
+// means, and so does Cluster.Classes; see [ingress.DialectOf]. Failing that, nginx goes to
+// the only one of its two controllers that has a ConfigMap, though not to F5 if any Ingress
+// has annotations of ingress-nginx. Otherwise the annotations of each Ingress decide, and
+// one with both prefixes or neither goes to ingress-nginx or HAProxy Technologies.
+//
+// An Ingress without a class gets the default IngressClass, or else the dialect of its
+// annotations. If it has neither, it goes to the only controller that the manifests point
+// to, and otherwise to haproxy. Classes and annotations count first, and without them
+// objects such as a Middleware or a controller's ConfigMap.
+//
+// GKE's controller has no dialect, but its backend-config and https settings get a warning
+// under other classes. For Traefik's ingress-nginx provider use the dialect nginx, which
+// also applies annotations that the provider skips.
+//
+// # ConfigMaps
+//
+// A ConfigMap with a controller's usual name counts if it is empty or holds settings, and
+// not if it holds only files, as a dashboard does. Its problems are reported once, at its
+// own lines. If a second one has a guard that the first lacks, the dialect's paths answer
+// 500.
+//
+// # What cannot be applied
+//
+// A name that the controller does not read gets a warning that says whether it is unknown,
+// was removed, or belongs in the ConfigMap. Annotations of other tools, such as
+// cert-manager, are ignored. A guard that admits everyone has no effect, and one for
+// another controller gets a warning that the path is open.
+//
+// A path answers 500 if its redirect target is invalid or its backend does not speak HTTP.
+// If the pattern of a guarded path is invalid, its literal prefix answers 500. Timeouts in
+// snippets, Traefik's ServersTransport and the sticky field of a TraefikService are not
+// read. For HTTPRoutes and BFE, Compat only leaves out the reverse mapping of rewrites.
+//
+// # Expansion
+//
+// An object may expand to a limited number of routes; see [ingress.CodeExpansion]. No
+// broader route takes a guarded path of the excess to its Service. The aliases and the
+// server-snippet that an Ingress gives to the other Ingresses of its host have one more
+// such limit, which those share. With Options.DropIn, the excess of an Ingress answers 503
+// in place of 500.
+//
+// # The options of this module's programs
+//
+//   - The tool sets GuessListener and RefuseLikeController.
+//   - The example gateway sets Cluster.AssumePort, for Services that its file lacks.
+//   - The controller uses Compat, and sets Enforce, RequireGrants, RequireGateways,
+//     AppProtocol, and CheckBackend for the Secrets of upstream TLS.
+package dialects
