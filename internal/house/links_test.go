@@ -19,23 +19,8 @@ import (
 func TestMarkdownLinks(t *testing.T) {
 	root := os.DirFS(".")
 	docs := make(map[string]document)
-	err := fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case d.IsDir() && name != "." && strings.HasPrefix(d.Name(), "."):
-			return fs.SkipDir
-		case !d.IsDir() && path.Ext(name) == ".md":
-			text, err := fs.ReadFile(root, name)
-			if err != nil {
-				return err
-			}
-			docs[name] = parseMarkdown(string(text))
-		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
+	for _, name := range markdownFiles(t) {
+		docs[name] = parseMarkdown(read(t, name))
 	}
 	for _, name := range slices.Sorted(maps.Keys(docs)) {
 		for _, l := range docs[name].links {
@@ -44,6 +29,25 @@ func TestMarkdownLinks(t *testing.T) {
 			}
 		}
 	}
+}
+
+// markdownFiles lists the pages of the repository.
+func markdownFiles(t *testing.T) (names []string) {
+	err := fs.WalkDir(os.DirFS("."), ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && name != "." && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules"):
+			return fs.SkipDir
+		case !d.IsDir() && path.Ext(name) == ".md":
+			names = append(names, name)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return names
 }
 
 // checkLink says what is wrong with a link in the document from, if anything.

@@ -21,7 +21,7 @@ func startApache(t *testing.T, addr, more string) *server {
 	dir := t.TempDir()
 	var config strings.Builder
 	fmt.Fprintf(&config, "ServerRoot %s\nDefaultRuntimeDir %s\nPidFile %s/pid\nErrorLog /dev/stderr\nServerName localhost\nListen %s\nLogLevel crit\n", dir, dir, dir, addr)
-	for _, module := range []string{"mpm_event", "authz_core", "proxy", "proxy_http", "rewrite"} {
+	for _, module := range []string{"mpm_event", "authz_core", "proxy", "proxy_http", "rewrite", "headers"} {
 		fmt.Fprintf(&config, "LoadModule %s_module /usr/lib/apache2/modules/mod_%s.so\n", module, module)
 	}
 	if os.Getuid() == 0 {

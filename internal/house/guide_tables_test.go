@@ -1,0 +1,114 @@
+package house_test
+
+// The reference tables of the guide are right, and complete.
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/readdress/readdress/annotation"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// guideRows returns the rows of the tables in a section of the guide. A row has the
+// code spans of each cell. Rows whose first cell has none, such as headings, are left out.
+func guideRows(t *testing.T, heading string) (rows [][][]string) {
+	_, section, found := strings.Cut(read(t, "docs/embedding.md"), "\n## "+heading+"\n")
+	require.True(t, found, heading)
+	section, _, _ = strings.Cut(section, "\n## ")
+	for line := range strings.Lines(section) {
+		if !strings.HasPrefix(line, "| `") {
+			continue
+		}
+		var row [][]string
+		for _, cell := range strings.Split(line, "|")[1:] {
+			var spans []string
+			for _, span := range codeSpan.FindAllString(cell, -1) {
+				spans = append(spans, strings.Trim(span, "`"))
+			}
+			row = append(row, spans)
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func TestGuideNamesEveryAction(t *testing.T) {
+	guide := read(t, "docs/embedding.md")
+	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
+		assert.True(t, regexp.MustCompile("`"+op.String()+"[`(]").MatchString(guide), "the guide lacks %v", op)
+	}
+}
+
+func TestGuideAnnotations(t *testing.T) {
+	rows := guideRows(t, "Read rules from annotations")
+	require.Len(t, rows, 10)
+	parse := func(rows ...[][]string) (*annotation.Plan, error) {
+		annotations := make(map[string]string)
+		for i, row := range rows {
+			annotations[annotation.DefaultPrefix+row[0][0]] = fmt.Sprintf(`[{"params": %s, "order": %d}]`, row[1][0], i)
+		}
+		return annotation.Parse(annotations, &annotation.Options{Rewrite: &rewrite.Options{AllowedHosts: []string{"a.example"}}})
+	}
+	for _, row := range rows {
+		plan, err := parse(row)
+		require.NoError(t, err)
+		program, err := plan.Compile()
+		require.NoError(t, err)
+		u := rewrite.URL{Path: "/a.example/b", RawQuery: "x=1&y=2"}
+		_, err = program.Apply(rewrite.AfterLocation, &u, nil)
+		require.NoError(t, err)
+		assert.Equal(t, row[2][0], u.Host+string(u.AppendTarget(nil)))
+
+		var conflicts []string
+		for _, other := range rows {
+			if _, err := parse(row, other); err != nil {
+				list, _ := errors.AsType[annotation.ErrorList](err)
+				assert.Equal(t, annotation.CodeConflict, list[0].Code)
+				conflicts = append(conflicts, other[0][0])
+			}
+		}
+		assert.Equal(t, row[3], conflicts, row[0][0])
+	}
+}
+
+func TestGuideEntryKeys(t *testing.T) {
+	keys := make(map[string]bool)
+	for _, row := range guideRows(t, "The keys of an entry file") {
+		for _, example := range row[0] {
+			key, _, _ := strings.Cut(example, ":")
+			keys[key] = true
+			text := example
+			switch {
+			case key == "upstream", key == "backends", key == "response":
+			case strings.HasPrefix(key, "server_"):
+				text += "\nupstream: web:443\nscheme: https"
+			default:
+				text += "\nupstream: web:80"
+			}
+			var e ingress.Entry
+			if assert.NoError(t, yaml.Unmarshal([]byte(text), &e), example) {
+				_, problems := site.New([]ingress.Entry{e}, nil)
+				assert.Empty(t, problems, example)
+			}
+		}
+	}
+
+	err := json.Unmarshal([]byte(`{"unknown": 1}`), new(ingress.Entry))
+	require.Error(t, err)
+	_, valid, found := strings.Cut(err.Error(), "write one of ")
+	require.True(t, found, err)
+	assert.ElementsMatch(t, strings.Split(valid, ", "), slices.Collect(maps.Keys(keys)))
+}
