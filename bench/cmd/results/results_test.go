@@ -42,8 +42,7 @@ func TestReport(t *testing.T) {
 		"| | floor | readdress | other |",
 		"| 2 | 15 ns (0.5×) | 30 ns | 75 ns (2.5×) |",
 		"| 16 |  | 45 ns |  |",
-		"| 2 | other | 75 | 33% | 8 | 1 | 5 | 2.5 |",
-		"| memory | other | 2050 | 27% | 9 | 2 |",
+		"| memory | 1.5 µs | 2.0 µs |",
 		"![Pick](plots/pick.svg)",
 	} {
 		if !strings.Contains(b.String(), want+"\n") {

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// RESULTS.md and the figures in the README come from the one run in raw.txt.
+func TestPublishedFigures(t *testing.T) {
+	file := func(name string) string {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	r, err := read([]byte(file("../../plots/raw.txt")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var report bytes.Buffer
+	r.report(&report)
+	if report.String() != file("../../RESULTS.md") {
+		t.Error("RESULTS.md is out of date: go -C bench run ./cmd/results -from plots/raw.txt")
+	}
+
+	factor := func(name, title, peer, ours string) float64 {
+		for _, f := range r.funcs {
+			for _, c := range f.cases {
+				if x, ok := ratio(c.series(peer), c.series(ours)); ok && f.name == name && c.title() == title {
+					return x
+				}
+			}
+		}
+		t.Fatalf("raw.txt does not compare %s with %s in %s, %s", peer, ours, name, title)
+		return 0
+	}
+	var lookups []float64
+	for _, shape := range []string{"many-hosts", "one-host", "exact"} {
+		lookups = append(lookups, factor("Lookup", shape+", 1000", "ServeMux", "readdress"))
+	}
+	readme := file("../../../README.md")
+	for _, claim := range []string{
+		fmt.Sprintf(" %.0f times as fast as in Caddy", factor("Rewriting", "S1-trim-prefix", "caddy", "readdress-request")),
+		fmt.Sprintf(" %.0f to %.0f times as fast as in `http.ServeMux`", slices.Min(lookups), slices.Max(lookups)),
+		fmt.Sprintf(" %.0f times as fast as in grpc-go", factor("Pick", "16", "grpc-wrr", "readdress")),
+	} {
+		if !strings.Contains(readme, claim) {
+			t.Errorf("the README should say %q", claim)
+		}
+	}
+}
