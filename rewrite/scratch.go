@@ -16,6 +16,9 @@ import "sync"
 // ReplaceHostSuffix or a template, however many components the template changes.
 // SetHostname followed by a SetPort other than 80 or 443 costs none.
 //
+// Even with a Scratch, a regular expression allocates if package regexp has to take over,
+// which it does above 1,000 instructions or when a search backtracks heavily.
+//
 // A Scratch must not be copied after first use, or used concurrently.
 type Scratch struct {
 	_     noCopy

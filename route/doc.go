@@ -35,6 +35,8 @@
 //     query conditions, in that order.
 //   - Declaration order.
 //
+// A Regex comes last so that common requests never run it.
+//
 // The length of a template is that of the text before its first parameter, so
 // /users/{id} comes after the Prefix /users/admin and before the Prefix /users.
 // Between two templates, the first segment in which they differ decides: a literal

@@ -47,7 +47,8 @@ type corsPolicy struct {
 // the place of the entry's ResponseHeaders, and include those that are not its
 // [CORS.Fallback]. If status is not 0, r is a preflight: do not forward it, but
 // answer with that status, those headers and no body. Unlike some controllers, it always
-// adds Vary: Origin if the headers depend on the origin.
+// adds Vary: Origin if the headers depend on the origin. It replaces the fallback in
+// place, so that a later header change overrides either.
 //
 // The entry's redirect takes precedence over status, unless BeforeRedirect is set.
 // Respond does not allocate if dst has room. A nil or zero CORSResponder returns dst

@@ -4,13 +4,15 @@
 //
 //	go -C bench run ./cmd/proxies
 //
-// It needs those programs and h2load on PATH, and takes about four minutes.
+// It needs those programs and h2load on PATH, and takes about five minutes.
 //
 // Each proxy rewrites shop.example/api/X to catalog.internal/v2/X, sets forwarding
 // headers, keeps its connections and writes no access log. The gateway has its
 // default options; the other configurations are in the config folder. The backend
 // checks every request, and one failure ends the run. The floor is not a proxy: it is
-// net/http's server with a handler that answers from memory.
+// net/http's server with a handler that answers from memory. On small cleartext requests
+// and over HTTP/2 it alone takes at least as much CPU time as nginx, and most of what the
+// gateway adds to a small request is the system calls to the backend.
 //
 // For each workload, the proxies are started and warmed up, and then take turns for
 // several rounds. Figures are medians, and a ratio is the median of the ratios in

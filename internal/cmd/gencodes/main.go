@@ -13,7 +13,8 @@
 // table of package traits, from the comments that this package describes.
 //
 // The catalogue is for users of the tool, so it names the flag where the comment names
-// a field of the library. Paragraphs after the first are for Go callers and are left out.
+// a field of the library, and fails if there is none. Paragraphs after the first are for Go
+// callers and are left out.
 package main
 
 import (

@@ -22,6 +22,8 @@
 // under other classes. For Traefik's ingress-nginx provider use the dialect nginx, which
 // also applies annotations that the provider skips.
 //
+// For HTTPRoutes and BFE too, Compat leaves out the reverse mapping of rewrites.
+//
 // # ConfigMaps
 //
 // A ConfigMap with a controller's usual name counts if it is empty or holds settings, and
@@ -37,9 +39,8 @@
 // another controller gets a warning that the path is open.
 //
 // A path answers 500 if its redirect target is invalid or its backend does not speak HTTP.
-// If the pattern of a guarded path is invalid, its literal prefix answers 500. Timeouts in
-// snippets, Traefik's ServersTransport and the sticky field of a TraefikService are not
-// read. For HTTPRoutes and BFE, Compat only leaves out the reverse mapping of rewrites.
+// Timeouts in snippets, Traefik's ServersTransport and the sticky field of a TraefikService
+// are not read.
 //
 // # Expansion
 //

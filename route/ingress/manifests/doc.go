@@ -24,7 +24,8 @@
 // A file is a stream of YAML documents or a series of JSON objects, in UTF-8, or in
 // UTF-16 with a byte-order mark. As in kubectl, an unquoted yes, no, on or off is
 // a boolean. A List, or a typed list such as IngressList, stands for its items.
-// An object without a namespace is in "default".
+// An object without a namespace is in "default". A tool therefore sees what the
+// cluster would.
 //
 // # Errors and problems
 //

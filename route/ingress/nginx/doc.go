@@ -94,6 +94,7 @@
 // the route.Request. Conditions are tested before the snippet's rewrites, and again after a
 // rewrite to another route. In Strict, those of a server-snippet spare other Ingresses.
 //
-// A block with anything else answers 500 to the requests that it can match. A fixed
-// response of 400 or more protects its paths as a guard does.
+// A block with anything else answers 500 to the requests that it can match, and an if
+// that tests anything else can match every request. A fixed response of 400 or more
+// protects its paths as a guard does.
 package nginx

@@ -31,8 +31,9 @@
 // broken large upload. Only a socket that cannot be opened counts for all routes, unless
 // the route's own short Connect timeout is the cause.
 //
-// An error status is no such failure. A connection to an HTTP/2 backend is replaced when a
-// call fails after all calls on it have gone unanswered for a second.
+// A response that breaks off counts as a failure, but an error status does not. A
+// connection to an HTTP/2 backend is replaced when a call fails after all calls on it have
+// gone unanswered for a second. Pings are not used, because gRPC servers punish them.
 //
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
 // OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two
