@@ -199,6 +199,9 @@ func isPlainPath(path string) bool {
 // checkPath validates path as an argument of TrimPathPrefix, so that routes and
 // rewrites accept the same paths.
 func checkPath(path string) error {
+	if i := strings.IndexByte(path, '?'); i >= 0 { // package rewrite would advise an action
+		return fmt.Errorf("%s has a question mark at offset %d: write %%3F for one in the path, and match a query with a condition", quote(path), i)
+	}
 	err := rewrite.Validate([]rewrite.Rule{{Action: rewrite.TrimPathPrefix(path)}}, nil)
 	if faults, ok := errors.AsType[rewrite.RuleErrors](err); ok {
 		return faults[0].Err
@@ -208,6 +211,9 @@ func checkPath(path string) error {
 
 // noSlash returns the error for a path that does not begin with a slash.
 func noSlash(path string) error {
+	if strings.HasPrefix(path, "http://") || strings.HasPrefix(path, "https://") {
+		return fmt.Errorf("%s is a whole URL: write its host as the route's host, and only its path here", quote(path))
+	}
 	if anchored, ok := strings.CutPrefix(path, "^"); ok {
 		return fmt.Errorf("%s does not begin with a slash: write %s, which is matched from the beginning anyway",
 			quote(path), quote("/"+strings.TrimPrefix(anchored, "/")))
