@@ -1,0 +1,71 @@
+package main
+
+import (
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestRedirects(t *testing.T) {
+	sample, err := os.ReadFile("redirects.csv")
+	require.NoError(t, err)
+	var file strings.Builder
+	file.WriteString("\uFEFF" + string(sample) + "/größe, /user guide.pdf?a=b c\r\n/old/about,/about\n")
+	file.WriteString("/w?a=1,/one\n/w?a=1&b=2,/two\n/dir/,/page\n/moved,https://new.example/moved\n/chain,/old/about\n")
+	for i := range 50_000 {
+		fmt.Fprintf(&file, "/p/%d,/posts/%d\n/show?id=%d,/items/%d\n", i, i, i, i)
+	}
+	table, err := load([]byte(file.String()))
+	require.NoError(t, err)
+
+	for target, want := range map[string]string{
+		"/old/about?a=1":                "301 /about",
+		"/index.php?lang=en&p=42":       "301 /posts/hello",
+		"http://blog.example/":          "301 https://shop.example/blog#top",
+		"http://blog.example/old/about": "301 /about",
+		"/gr%C3%B6%C3%9Fe":              "301 /user%20guide.pdf?a=b%20c",
+		"/w?a=1":                        "301 /one",
+		"/w?b=2&a=1":                    "301 /two",
+		"/moved":                        "301 https://new.example/moved",
+		"/p/49999":                      "301 /posts/49999",
+		"/show?id=49999":                "301 /items/49999",
+		"http://blog.example/unlisted":  "404 ",
+		"/dir/child":                    "404 ",
+		"/old/about/":                   "404 ",
+		"/Old/about":                    "404 ",
+		"/index.php?p=43":               "404 ",
+		"/old/../old/about":             "400 ",
+	} {
+		w := httptest.NewRecorder()
+		handler(table)(w, httptest.NewRequest("GET", target, nil))
+		assert.Equal(t, want, fmt.Sprint(w.Code, " ", w.Header().Get("Location")), target)
+	}
+}
+
+func TestFaultyRows(t *testing.T) {
+	for rows, want := range map[string]string{
+		"/a,":                "line 2: \"\" is not an address",
+		"/a,new.example/a":   "line 2: \"new.example/a\" is not an address",
+		"/a,//new.example/a": "line 2: \"//new.example/a\" is not an address",
+		"from,to":            "line 2: \"from\" is not an address",
+		"/a%zz,/b":           "line 2: parse",
+		"/a?b=%zz,/b":        "line 2: invalid URL escape",
+		"/a//b,/b":           `line 2: "/a//b" has an empty segment`,
+		"/a,/b,/c":           "line 2: wrong number of fields",
+		"/a,/b\n/%61,/c":     "line 3: line 2 redirects the same address elsewhere",
+		"/a,/a":              "line 2: the redirects from here do not end",
+		"/a,/a?page=1":       "line 2: the redirects from here do not end",
+		"/a,/b\n/b,/a#top":   "line 3: the redirects from here do not end",
+
+		"http://a.example/,https://a.example":                                      "line 2: the redirects from here do not end",
+		"http://a.example/,http://b.example/\nhttp://b.example/,http://a.example/": "line 2: the redirects from here do not end",
+	} {
+		_, err := load([]byte("/fine,/good\n" + rows))
+		assert.ErrorContains(t, err, want, rows)
+	}
+}
