@@ -29,6 +29,7 @@ import (
 // A service is one route of the file, and what is compiled from it.
 type service struct {
 	route.Pattern `yaml:",inline"`
+	When          route.Conditions
 	Rules         []rewrite.Rule
 	Backends      []split.Backend // each Name is a host:port
 
@@ -92,7 +93,7 @@ func load(name string) error {
 		}
 		s.program = program
 		s.check(picker)
-		routes = append(routes, route.Route[*service]{Pattern: s.Pattern, Value: s})
+		routes = append(routes, route.Route[*service]{Pattern: s.Pattern, When: s.When, Value: s})
 	}
 	t, err := route.NewTable(routes, nil)
 	if err != nil {

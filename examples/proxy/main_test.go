@@ -99,11 +99,11 @@ func (w *world) reload(routes string) {
 	require.NoError(w, w.process.Signal(syscall.SIGHUP))
 }
 
-func (w *world) get(target string) (*http.Response, string) {
+func (w *world) get(target string, canary ...string) (*http.Response, string) {
 	r, err := http.NewRequest("GET", w.url+target, nil)
 	require.NoError(w, err)
 	r.Host = "shop.example"
-	r.Header.Set("X-Forwarded-For", "203.0.113.1")
+	r.Header = http.Header{"X-Forwarded-For": {"203.0.113.1"}, "X-Canary": canary}
 	res, err := http.DefaultTransport.RoundTrip(r)
 	require.NoError(w, err)
 	defer res.Body.Close()
@@ -143,6 +143,11 @@ func TestAllThreeHooksRun(t *testing.T) {
 	}
 }
 
+func TestAHeaderChoosesTheCanary(t *testing.T) {
+	_, body := start(t).get("/v1/cart", "always")
+	assert.Equal(t, "canary shop.example/cart for 127.0.0.1", body)
+}
+
 func TestLocationAndCookiesAreMappedBack(t *testing.T) {
 	w := start(t)
 	for _, prefix := range []string{"/api", "/v1"} {
@@ -161,7 +166,7 @@ func TestFailures(t *testing.T) {
   backends: [{name: 127.0.0.1:1, weight: 1}]
 - path: /{id}
 `)
-	w.logged("route 4")
+	w.logged("route 5")
 	w.reload("") // reloads run in turn, so the first has ended when this one fails
 	w.logged("keeping the old routes")
 	for target, want := range map[string]int{"/apix": 404, "/api/../admin": 400, "/dots/x../a": 400, "/empty": 500, "/api/crash": 502} {

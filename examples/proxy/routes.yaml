@@ -8,3 +8,9 @@
   backends:
   - {name: 127.0.0.1:9001, weight: 90}
   - {name: 127.0.0.1:9002, weight: 10}
+- path: /api
+  when: {headers: [{name: X-Canary, value: always}]}
+  rules:
+  - action: {trimPathPrefix: /api}
+  backends:
+  - {name: 127.0.0.1:9002, weight: 1}

@@ -61,26 +61,6 @@ func Example_firstMatch() {
 	// /web/about <nil>
 }
 
-func Example_redirectList() {
-	w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/index.php?p=42&lang=en", nil)
-
-	var rules []rewrite.Rule
-	for id := range 100_000 {
-		from, to := fmt.Sprintf("/index.php?p=%d", id), fmt.Sprintf("/posts/title-%d", id)
-		rules = append(rules, rewrite.Rule{Action: rewrite.Last(rewrite.RewriteURL(from, to))})
-	}
-	program := rewrite.MustCompile(rules, nil)
-
-	change, err := rewritehttp.Rewrite(program, rewrite.AfterLocation, nil, r)
-	if err == nil && change.Result.Changed() != 0 {
-		http.Redirect(w, r, string(change.After.AppendTarget(nil)), http.StatusMovedPermanently)
-	}
-
-	fmt.Println(w.Code, w.Header().Get("Location"))
-	// Output:
-	// 301 /posts/title-42?lang=en
-}
-
 func Example_conditions() {
 	users := route.Pattern{Host: "*.shop.example", Path: "/users/{id}", Type: route.Template}
 	beta := route.Conditions{Query: []route.Condition{{Name: "beta", Value: "1"}}}
@@ -171,8 +151,10 @@ var shopRules = []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Actio
 
 func TestNoTokenPasses(t *testing.T) {
 	program, random := rewrite.MustCompile(shopRules, nil), rand.New(rand.NewPCG(1, 2)) // math/rand/v2
+	// URLs are generated from rules, and have to contain a token even if yours are wrong.
+	inputs := append([]rewrite.Rule{{Action: rewrite.DeleteQuery("token")}}, shopRules...)
 	for range 10_000 {
-		in := rewritetest.CleanURLFor(random, shopRules)
+		in := rewritetest.CleanURLFor(random, inputs)
 		out := in
 		result, err := program.Apply(rewrite.AfterLocation, &out, nil)
 		if err := rewritetest.Check(program, rewrite.AfterLocation, in, out, result, err); err != nil {
@@ -215,7 +197,7 @@ func Example_annotationOrder() {
 }
 
 func Example_visibility() {
-	resolver, _ := visibility.Compile(visibility.NamespaceOnly()) // or a Config from ParseConfig
+	resolver, _ := visibility.Compile(visibility.NamespaceOnly()) // or a Config of your own
 	index, _ := visibility.NewIndex(resolver, nil, []visibility.Entry{
 		{Ref: visibility.Ref{Namespace: "team-a", Name: "db"}, Hosts: []string{"db.example"}},
 	}, nil)

@@ -26,13 +26,13 @@ func read(t *testing.T, name string) string {
 var codeBlock = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```")
 
 // TestManualBlocks checks the go and text blocks. A whole program that is followed by a text
-// block has to print it. The other whole programs are servers, which internal/livetest runs.
+// block has to print it. internal/livetest runs the one that is a server.
 // A fragment has to be part of tested code, and a text block the output of an Example.
 func TestManualBlocks(t *testing.T) {
 	var sources strings.Builder
 	for _, name := range []string{
 		"internal/house/guide_test.go", "route/ingress/sitehttp/example_test.go",
-		"examples/proxy/main.go", "examples/compose/main_test.go",
+		"examples/proxy/main.go", "examples/redirects/main.go", "examples/compose/main_test.go",
 	} {
 		sources.WriteString(read(t, name))
 	}
@@ -57,7 +57,9 @@ func TestManualBlocks(t *testing.T) {
 			}
 		}
 	}
-	assert.Contains(t, read(t, "docs/embedding.md"), "```yaml\n"+read(t, "examples/proxy/routes.yaml")+"```")
+	for _, name := range []string{"examples/proxy/routes.yaml", "examples/redirects/redirects.csv"} {
+		assert.True(t, strings.Contains(read(t, "docs/embedding.md"), "\n"+read(t, name)+"```"), "the guide does not show %s as it is", name)
+	}
 }
 
 func runProgram(t *testing.T, source string) string {

@@ -1,10 +1,9 @@
 package livetest
 
-// The guide's servers, and its table of actions beside those of other servers.
+// The guide's proxy on entries, and its table of actions beside those of other servers.
 
 import (
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -36,51 +35,22 @@ func firstBlock(t *testing.T, section, language string) string {
 	return block
 }
 
-// startProgram builds the first program of a section, and runs it beside one file.
-func startProgram(t *testing.T, section, file, content string) *server {
-	dir := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(dir, file), []byte(content), 0o600))
-	source := strings.Replace(firstBlock(t, section, "go"), `"localhost:8080"`, "os.Args[1]", 1)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o600))
-	program := filepath.Join(dir, "program")
+func TestGuideProxyOnEntries(t *testing.T) {
+	section, dir, addr := guideSection(t, "The shorter way"), t.TempDir(), freeAddr(t)
+	// The canary is dead, which has to cost no request.
+	addresses := strings.NewReplacer("localhost:8080", addr, "127.0.0.1:9001", echo(t), "127.0.0.1:9002", freeAddr(t))
+	for name, language := range map[string]string{"entries.yaml": "yaml", "main.go": "go"} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(addresses.Replace(firstBlock(t, section, language))), 0o600))
+	}
+	program := filepath.Join(dir, "proxy")
 	out, err := exec.Command("go", "build", "-o", program, filepath.Join(dir, "main.go")).CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	addr := freeAddr(t)
-	return start(t, addr, dir, "", program, addr)
-}
 
-func TestGuideProxyOnEntries(t *testing.T) {
-	section := guideSection(t, "The shorter way")
-	// The canary is dead, which has to cost no request.
-	entries := strings.NewReplacer("127.0.0.1:9001", echo(t), "127.0.0.1:9002", freeAddr(t)).Replace(firstBlock(t, section, "yaml"))
-	proxy := startProgram(t, section, "entries.yaml", entries)
+	proxy := start(t, addr, dir, "", program)
 	for range 20 {
 		assert.Equal(t, "http://shop.example/a%2Fb?x=1", proxy.answer("shop.example", "/api/a%2Fb?x=1"))
 	}
 	assert.Equal(t, "404", proxy.answer("shop.example", "/apix"))
-}
-
-func TestGuideRedirects(t *testing.T) {
-	section := guideSection(t, "Serve 100,000 redirects")
-	var csv strings.Builder
-	csv.WriteString("\uFEFF" + firstBlock(t, section, "csv") + "invalid,/x\r\n/größe,/maße\r\n")
-	for i := range 100_000 {
-		fmt.Fprintf(&csv, "/p/%d,/posts/%d\n", i, i)
-	}
-	service := startProgram(t, section, "redirects.csv", csv.String())
-	for target, want := range map[string]string{
-		"/old/about?a=1":   "/about",
-		"/blog/2024/hello": "https://blog.example/hello#top",
-		"/gr%C3%B6%C3%9Fe": "/ma%c3%9fe",
-		"/p/99999":         "/posts/99999",
-	} {
-		res, _ := service.get("shop.example", target, nil)
-		assert.Equal(t, http.StatusMovedPermanently, res.StatusCode, target)
-		assert.Equal(t, want, res.Header.Get("Location"))
-	}
-	for target, want := range map[string]string{"/old/about/": "404", "/Old/about": "404", "/old/../old/about": "400"} {
-		assert.Equal(t, want, service.answer("shop.example", target), target)
-	}
 }
 
 // The columns of the table of actions.

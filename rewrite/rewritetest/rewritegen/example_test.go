@@ -17,12 +17,14 @@ import (
 func ExampleCleanURLFor() {
 	rules := []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/shop")}, {Action: rewrite.DeleteQuery("token")}}
 	program := rewrite.MustCompile(rules, nil)
+	// URLs are generated from rules, and have to contain a token even if yours are wrong.
+	inputs := append([]rewrite.Rule{{Action: rewrite.DeleteQuery("token")}}, rules...)
 	property := prop.ForAll(func(in rewrite.URL) (bool, error) {
 		out := in
 		result, err := program.Apply(rewrite.AfterLocation, &out, nil)
 		query, _ := url.ParseQuery(out.RawQuery) // as a Go upstream reads it
 		return err != nil || !query.Has("token"), rewritetest.Check(program, rewrite.AfterLocation, in, out, result, err)
-	}, rewritegen.CleanURLFor(rules))
+	}, rewritegen.CleanURLFor(inputs))
 
 	outcome := property.Check(gopter.DefaultTestParametersWithSeed(1))
 	fmt.Println(outcome.Status, outcome.Succeeded)

@@ -3,6 +3,7 @@ package guard_test
 import (
 	"fmt"
 	"log"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
@@ -61,4 +63,36 @@ spec:
 	// 403 Forbidden
 	// 403 Forbidden
 	// 503 Service Unavailable
+}
+
+// The policies of entries that no dialect has made need their enforcers from the caller.
+func ExampleGuard_Enforce() {
+	backend := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer backend.Close()
+	limit := &policy.RateLimit{Requests: 1, Seconds: 60, Burst: 1}
+	entries := []ingress.Entry{{
+		Backends: []ingress.Backend{{Upstream: backend.Listener.Addr().String(), Weight: 1}},
+		Policies: policy.List{{Spec: limit}},
+	}}
+
+	g := guard.New(nil)
+	for _, e := range entries {
+		for i, p := range e.Policies {
+			enforcer, err := g.Enforce(p.Spec, nil)
+			if err != nil {
+				log.Fatal(err)
+			}
+			e.Policies[i].Enforcer = enforcer
+		}
+	}
+	s, _ := site.New(entries, nil)
+	proxy := sitehttp.New(s, nil)
+	for range 2 {
+		w := httptest.NewRecorder()
+		proxy.ServeHTTP(w, httptest.NewRequest("GET", "/", nil))
+		fmt.Println(w.Code)
+	}
+	// Output:
+	// 200
+	// 429
 }
