@@ -88,6 +88,9 @@ func load(name string) error {
 		if err := errors.Join(ruleErr, weightErr); err != nil {
 			return fmt.Errorf("%s: %v: %w", name, s.Pattern, err)
 		}
+		if len(s.Backends) > 0 && picker.Cycle() == 0 {
+			return fmt.Errorf("%s: %v: give a backend a weight of 1 or more", name, s.Pattern)
+		}
 		for _, warning := range program.Lint() {
 			log.Printf("%s: %v: %v", name, s.Pattern, warning)
 		}

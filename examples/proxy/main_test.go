@@ -188,6 +188,7 @@ func TestReload(t *testing.T) {
 	w := start(t)
 	for routes, want := range map[string]string{
 		"":                                 "EOF",
+		"- backends: [{weight: 0.8}]":      "a weight of 1 or more",
 		"- pth: /api":                      "field pth not found",
 		"- path: api":                      "route 0: Pattern.Path",
 		"- rules: [action: {setPort: x}]":  "SetPort",

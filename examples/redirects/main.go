@@ -8,18 +8,11 @@
 package main
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/csv"
 	"errors"
 	"flag"
-	"fmt"
-	"io"
 	"log"
 	"net/http"
-	"net/url"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/readdress/readdress/rewrite"
@@ -27,15 +20,11 @@ import (
 	"github.com/readdress/readdress/route/routehttp"
 )
 
-// A redirect is the value of a route.
-type redirect struct {
-	line     int
-	from, to *url.URL
-}
+var input = &rewrite.Input{MergeSlashes: true}
 
 func handler(table *route.Table[redirect]) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		found, _, err := routehttp.Route(table, nil, nil, r)
+		found, _, err := routehttp.Route(table, nil, input, r)
 		if err != nil {
 			http.Error(w, err.Error(), routehttp.Status(err))
 			return
@@ -43,95 +32,6 @@ func handler(table *route.Table[redirect]) http.HandlerFunc {
 		w.Header().Set("Location", found.to.String())
 		w.WriteHeader(http.StatusMovedPermanently)
 	}
-}
-
-// load reports every faulty row at once, because browsers remember a wrong redirect.
-func load(data []byte) (*route.Table[redirect], error) {
-	reader := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(data, []byte("\uFEFF")))) // spreadsheets write that mark
-	reader.FieldsPerRecord = 2
-	var routes []route.Route[redirect]
-	var faults []error
-	for first := true; ; first = false {
-		row, err := reader.Read()
-		if err == io.EOF {
-			break
-		} else if err != nil {
-			return nil, errors.Join(append(faults, err)...)
-		}
-		if first && !strings.Contains(row[0]+row[1], "/") {
-			continue // the names of the columns
-		}
-		line, _ := reader.FieldPos(0)
-		if r, err := newRoute(line, row[0], row[1]); err != nil {
-			faults = append(faults, fmt.Errorf("line %d: %w", line, err))
-		} else {
-			routes = append(routes, r)
-		}
-	}
-
-	table, err := route.NewTable(routes, &route.Options{TryNextHost: true}) // a row without a host is for all hosts
-	invalid, _ := errors.AsType[route.RouteErrors](err)
-	for _, e := range invalid {
-		faults = append(faults, fmt.Errorf("line %d: %w", routes[e.Index].Value.line, e.Err))
-	}
-	for _, c := range table.Conflicts() {
-		if winner, loser := routes[c.Winner].Value, routes[c.Loser].Value; winner.to.String() != loser.to.String() {
-			faults = append(faults, fmt.Errorf("line %d: line %d redirects the same address elsewhere: remove one", loser.line, winner.line))
-		}
-	}
-	for _, r := range routes {
-		if loops(table, r.Value) {
-			faults = append(faults, fmt.Errorf("line %d: the redirects from here do not end within %d steps: name the final address", r.Value.line, maxSteps))
-		}
-	}
-	return table, errors.Join(faults...)
-}
-
-func newRoute(line int, from, to string) (r route.Route[redirect], err error) {
-	r.Value.line = line
-	if r.Value.from, err = parse(from); err != nil {
-		return r, err
-	}
-	if r.Value.to, err = parse(to); err != nil {
-		return r, err
-	}
-	r.Pattern = route.Pattern{Host: r.Value.from.Hostname(), Path: r.Value.from.EscapedPath(), Type: route.Exact}
-	query, err := url.ParseQuery(r.Value.from.RawQuery)
-	for name := range query {
-		r.When.Query = append(r.When.Query, route.Condition{Name: name, Value: query.Get(name)})
-	}
-	return r, err
-}
-
-func parse(address string) (*url.URL, error) {
-	u, err := url.Parse(strings.ReplaceAll(strings.TrimSpace(address), " ", "%20"))
-	if err != nil {
-		return nil, err
-	}
-	isPath := u.Scheme == "" && u.Host == "" && strings.HasPrefix(u.Path, "/")
-	isURL := (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
-	if !isPath && !isURL {
-		return nil, fmt.Errorf("%q is not an address: begin it with /, http:// or https://", address)
-	}
-	return u, nil
-}
-
-// maxSteps is the number of redirects that browsers follow.
-const maxSteps = 20
-
-// loops follows the redirects from r, as far as they are known to come back to this service.
-func loops(table *route.Table[redirect], r redirect) bool {
-	at := r.from
-	for range maxSteps {
-		left := r.to.Host != "" && !strings.EqualFold(r.to.Host, at.Host)
-		at = at.ResolveReference(r.to)
-		next, ok := table.Match(&rewrite.URL{Host: at.Host, Path: cmp.Or(at.EscapedPath(), "/"), RawQuery: at.RawQuery}, nil)
-		if !ok || left && next.from.Host == "" { // another host is ours only if a row names it
-			return false
-		}
-		r = next
-	}
-	return true
 }
 
 func main() {
@@ -142,8 +42,9 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	table, err := load(data)
-	if err != nil {
+	routes, faults := read(data)
+	table, more := build(routes)
+	if err := errors.Join(append(faults, more...)...); err != nil { // browsers would remember a wrong redirect
 		log.Fatalf("%s has errors:\n%v", *file, err)
 	}
 	log.Print("listening on ", *address)

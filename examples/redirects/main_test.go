@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"net/http/httptest"
 	"os"
@@ -9,7 +10,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route"
 )
+
+func load(data []byte) (*route.Table[redirect], error) {
+	routes, faults := read(data)
+	table, more := build(routes)
+	return table, errors.Join(append(faults, more...)...)
+}
 
 func TestRedirects(t *testing.T) {
 	sample, err := os.ReadFile("redirects.csv")
@@ -17,6 +26,7 @@ func TestRedirects(t *testing.T) {
 	var file strings.Builder
 	file.WriteString("\uFEFF" + string(sample) + "/größe, /user guide.pdf?a=b c\r\n/old/about,/about\n")
 	file.WriteString("/w?a=1,/one\n/w?a=1&b=2,/two\n/dir/,/page\n/moved,https://new.example/moved\n/chain,/old/about\n")
+	file.WriteString(",\n/wiki/Köln_(Stadt),/é%2Fb?q=é\n/l'été[1]|!,/summer\n/wiki/Talk:A,/talk\n/s?x=1;y=2,/semicolon\nhttp://köln.example/a,/city\n")
 	for i := range 50_000 {
 		fmt.Fprintf(&file, "/p/%d,/posts/%d\n/show?id=%d,/items/%d\n", i, i, i, i)
 	}
@@ -29,6 +39,12 @@ func TestRedirects(t *testing.T) {
 		"http://blog.example/":          "301 https://shop.example/blog#top",
 		"http://blog.example/old/about": "301 /about",
 		"/gr%C3%B6%C3%9Fe":              "301 /user%20guide.pdf?a=b%20c",
+		"/wiki/K%C3%B6ln_(Stadt)":       "301 /%C3%A9%2Fb?q=%C3%A9",
+		"/l'%C3%A9t%C3%A9[1]|!":         "301 /summer",
+		"/wiki/Talk:A":                  "301 /talk",
+		"/s?x=1;y=2":                    "301 /semicolon",
+		"http://xn--kln-sna.example/a":  "301 /city",
+		"/old//about":                   "301 /about",
 		"/w?a=1":                        "301 /one",
 		"/w?b=2&a=1":                    "301 /two",
 		"/moved":                        "301 https://new.example/moved",
@@ -58,14 +74,28 @@ func TestFaultyRows(t *testing.T) {
 		"/a//b,/b":           `line 2: "/a//b" has an empty segment`,
 		"/a,/b,/c":           "line 2: wrong number of fields",
 		"/a,/b\n/%61,/c":     "line 3: line 2 redirects the same address elsewhere",
-		"/a,/a":              "line 2: the redirects from here do not end",
-		"/a,/a?page=1":       "line 2: the redirects from here do not end",
-		"/a,/b\n/b,/a#top":   "line 3: the redirects from here do not end",
+		"/a;/b\n/c,":         "line 3: \"\" is not an address",
+		"/caf\xe9,/b":        "not UTF-8",
+		"/#!/about,/b":       "line 2: browsers do not send",
+		"/a?c=1&c=2,/b":      "line 2: only the first value",
+		"/blog/*,/b":         "line 2: the old address looks like a pattern",
+		"/p/(.*),/b":         "line 2: the old address looks like a pattern",
+		"/u/:id,/b":          "line 2: the old address looks like a pattern",
+		"/a,/a":              "line 2: the redirects from here never end",
+		"/a,/a?page=1":       "line 2: the redirects from here never end",
+		"/a,/b\n/b,/a#top":   "line 3: the redirects from here never end",
 
-		"http://a.example/,https://a.example":                                      "line 2: the redirects from here do not end",
-		"http://a.example/,http://b.example/\nhttp://b.example/,http://a.example/": "line 2: the redirects from here do not end",
+		"http://a.example,/home\n/?p=42,/post":                                     "line 3: line 2 has this path with a host",
+		"/a,https://a.example/a\nhttp://a.example/b,/c":                            "line 2: the redirects from here never end",
+		"http://a.example/,https://a.example":                                      "line 2: the redirects from here never end",
+		"http://a.example/,http://b.example/\nhttp://b.example/,http://a.example/": "line 2: the redirects from here never end",
 	} {
 		_, err := load([]byte("/fine,/good\n" + rows))
 		assert.ErrorContains(t, err, want, rows)
 	}
+}
+
+func TestAFaultyFirstRowIsNoHeading(t *testing.T) {
+	_, err := load([]byte("old.html,new.html"))
+	assert.ErrorContains(t, err, "line 1")
 }
