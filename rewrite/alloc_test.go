@@ -223,6 +223,9 @@ func TestAllocsOfClean(t *testing.T) {
 // wantAllocs fails unless each iteration of the loop makes exactly want allocations.
 func wantAllocs(t *testing.T, what string, want int, f cost.Setup) {
 	t.Helper()
+	if buildSetting(t, "-race") == "true" {
+		t.Skip("the race detector makes sync.Pool drop what it is given")
+	}
 	loop := f()
 	if got := testing.AllocsPerRun(100, func() { loop(1) }); got != float64(want) {
 		t.Errorf("%s: %v allocations, want %d", what, got, want)
