@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -223,11 +224,16 @@ func TestAllocsOfClean(t *testing.T) {
 // wantAllocs fails unless each iteration of the loop makes exactly want allocations.
 func wantAllocs(t *testing.T, what string, want int, f cost.Setup) {
 	t.Helper()
-	if buildSetting(t, "-race") == "true" {
-		t.Skip("the race detector makes sync.Pool drop what it is given")
-	}
 	loop := f()
-	if got := testing.AllocsPerRun(100, func() { loop(1) }); got != float64(want) {
+	got := testing.AllocsPerRun(100, func() { loop(1) })
+	if got > float64(want) && testsize.Race() {
+		// The race detector makes sync.Pool drop a quarter of what it is given, which
+		// raises the average at random. The cheapest run is one that lost nothing.
+		for range 100 {
+			got = min(got, testing.AllocsPerRun(1, func() { loop(1) }))
+		}
+	}
+	if got != float64(want) {
 		t.Errorf("%s: %v allocations, want %d", what, got, want)
 	}
 }
