@@ -12,7 +12,8 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-func build(routes []route.Route[redirect]) (table *route.Table[redirect], faults []error) {
+// build takes the results of read. Its error has those faults and its own.
+func build(routes []route.Route[redirect], faults []error) (*route.Table[redirect], error) {
 	report := func(index int, format string, args ...any) {
 		faults = append(faults, fmt.Errorf("line %d: %s", routes[index].Value.line, fmt.Sprintf(format, args...)))
 	}
@@ -25,7 +26,7 @@ func build(routes []route.Route[redirect]) (table *route.Table[redirect], faults
 		report(e.Index, "the old address looks like a pattern: list each address, and percent-encode what is meant literally")
 	}
 	for _, c := range table.Conflicts() {
-		if winner := routes[c.Winner].Value; winner.to.String() != routes[c.Loser].Value.to.String() {
+		if winner := routes[c.Winner].Value; winner.location != routes[c.Loser].Value.location {
 			report(c.Loser, "line %d redirects the same address elsewhere: remove one", winner.line)
 		}
 	}
@@ -46,7 +47,7 @@ func build(routes []route.Route[redirect]) (table *route.Table[redirect], faults
 			report(i, "the redirects from here never end, whatever their schemes: name the final address")
 		}
 	}
-	return table, faults
+	return table, errors.Join(faults...)
 }
 
 // loops follows the redirects from r as a browser would. It takes a host for one of this

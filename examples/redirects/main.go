@@ -8,7 +8,6 @@
 package main
 
 import (
-	"errors"
 	"flag"
 	"log"
 	"net/http"
@@ -29,7 +28,7 @@ func handler(table *route.Table[redirect]) http.HandlerFunc {
 			http.Error(w, err.Error(), routehttp.Status(err))
 			return
 		}
-		w.Header().Set("Location", found.to.String())
+		w.Header().Set("Location", found.location)
 		w.WriteHeader(http.StatusMovedPermanently)
 	}
 }
@@ -42,9 +41,8 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	routes, faults := read(data)
-	table, more := build(routes)
-	if err := errors.Join(append(faults, more...)...); err != nil { // browsers would remember a wrong redirect
+	table, err := build(read(data))
+	if err != nil { // browsers would remember a wrong redirect
 		log.Fatalf("%s has errors:\n%v", *file, err)
 	}
 	log.Print("listening on ", *address)

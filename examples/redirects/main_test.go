@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"net/http/httptest"
 	"os"
@@ -10,15 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/readdress/readdress/route"
 )
-
-func load(data []byte) (*route.Table[redirect], error) {
-	routes, faults := read(data)
-	table, more := build(routes)
-	return table, errors.Join(append(faults, more...)...)
-}
 
 func TestRedirects(t *testing.T) {
 	sample, err := os.ReadFile("redirects.csv")
@@ -26,11 +17,11 @@ func TestRedirects(t *testing.T) {
 	var file strings.Builder
 	file.WriteString("\uFEFF" + string(sample) + "/größe, /user guide.pdf?a=b c\r\n/old/about,/about\n")
 	file.WriteString("/w?a=1,/one\n/w?a=1&b=2,/two\n/dir/,/page\n/moved,https://new.example/moved\n/chain,/old/about\n")
-	file.WriteString(",\n/wiki/Köln_(Stadt),/é%2Fb?q=é\n/l'été[1]|!,/summer\n/wiki/Talk:A,/talk\n/s?x=1;y=2,/semicolon\nhttp://köln.example/a,/city\n")
+	file.WriteString(",\n/wiki/Köln_(Stadt),/é%2Fb?q=é\n/l'été[1]|!,/summer\n/wiki/Talk:A,/talk\n/s?x=1;y=2,/semicolon\nhttp://köln.example/a,/city\n/star/%2A,/literal\n")
 	for i := range 50_000 {
 		fmt.Fprintf(&file, "/p/%d,/posts/%d\n/show?id=%d,/items/%d\n", i, i, i, i)
 	}
-	table, err := load([]byte(file.String()))
+	table, err := build(read([]byte(file.String())))
 	require.NoError(t, err)
 
 	for target, want := range map[string]string{
@@ -44,6 +35,7 @@ func TestRedirects(t *testing.T) {
 		"/wiki/Talk:A":                  "301 /talk",
 		"/s?x=1;y=2":                    "301 /semicolon",
 		"http://xn--kln-sna.example/a":  "301 /city",
+		"/star/%2A":                     "301 /literal",
 		"/old//about":                   "301 /about",
 		"/w?a=1":                        "301 /one",
 		"/w?b=2&a=1":                    "301 /two",
@@ -90,12 +82,12 @@ func TestFaultyRows(t *testing.T) {
 		"http://a.example/,https://a.example":                                      "line 2: the redirects from here never end",
 		"http://a.example/,http://b.example/\nhttp://b.example/,http://a.example/": "line 2: the redirects from here never end",
 	} {
-		_, err := load([]byte("/fine,/good\n" + rows))
+		_, err := build(read([]byte("/fine,/good\n" + rows)))
 		assert.ErrorContains(t, err, want, rows)
 	}
 }
 
 func TestAFaultyFirstRowIsNoHeading(t *testing.T) {
-	_, err := load([]byte("old.html,new.html"))
+	_, err := build(read([]byte("old.html,new.html")))
 	assert.ErrorContains(t, err, "line 1")
 }

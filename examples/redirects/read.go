@@ -20,6 +20,7 @@ import (
 type redirect struct {
 	line     int
 	from, to *url.URL
+	location string // to, as it is sent
 }
 
 func read(data []byte) (routes []route.Route[redirect], faults []error) {
@@ -60,7 +61,7 @@ func newRoute(line int, oldAddress, newAddress string) (r route.Route[redirect],
 	if from.Fragment != "" {
 		return r, errors.New("browsers do not send what follows a #: remove that from the old address")
 	}
-	r.Value = redirect{line, from, to}
+	r.Value = redirect{line, from, to, to.String()}
 	r.Pattern = route.Pattern{Host: from.Hostname(), Path: from.EscapedPath(), Type: route.Exact}
 	query, err := url.ParseQuery(strings.ReplaceAll(from.RawQuery, ";", "%3B")) // to a table, ";" is data
 	for name, values := range query {
