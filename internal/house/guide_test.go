@@ -61,6 +61,27 @@ func Example_firstMatch() {
 	// /web/about <nil>
 }
 
+// What the guide says below that example.
+func Example_templates() {
+	for _, action := range []rewrite.Action{
+		rewrite.RewritePathTemplate("/users/{id}", "/show?user={id}"),
+		rewrite.RewritePath("^/users/(.*)", "/show?user=$1"),
+		rewrite.RewriteURL("{tenant}.shop.example/", "/t/{tenant}/"),
+		rewrite.RewriteURL("/users/", "/all/"),
+		rewrite.RewriteURL("/users/{$}", "/all/"),
+	} {
+		u := rewrite.URL{Scheme: "http", Host: "acme.shop.example", Path: "/users/7", RawQuery: "user=9"}
+		_, err := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil).Apply(rewrite.AfterLocation, &u, nil)
+		fmt.Println(string(u.AppendTarget(nil)), err)
+	}
+	// Output:
+	// /show?user=7&user=9 <nil>
+	// /show?user=7&user=9 <nil>
+	// /t/acme/users/7?user=9 <nil>
+	// /all/7?user=9 <nil>
+	// /users/7?user=9 <nil>
+}
+
 func Example_conditions() {
 	users := route.Pattern{Host: "*.shop.example", Path: "/users/{id}", Type: route.Template}
 	beta := route.Conditions{Query: []route.Condition{{Name: "beta", Value: "1"}}}

@@ -63,71 +63,73 @@ const (
 	caddyColumn
 )
 
-// checkColumn sends each row's request to a host of its own, for which configure has got the
-// row's cell in the column. serve then starts the server, and returns what its upstream sees.
-func checkColumn(t *testing.T, column int, configure func(host, cell string), serve func() func(host, target string) string) {
+// An actionCase is one cell of the table, with its row's request and result.
+type actionCase struct {
+	host              string // its own, so that one server can hold all cases
+	cell, target, url string
+}
+
+// actionCases returns the cells of a column that are not empty.
+func actionCases(t *testing.T, column int) (cases []actionCase) {
 	plain := strings.NewReplacer("`", "", "<br>", "\n")
-	rows := make(map[string][]string)
 	for i, line := range regexp.MustCompile("(?m)^\\| `.*").FindAllString(guideSection(t, "Which action do I want?"), -1) {
 		row := strings.Split(plain.Replace(line), "|")[1:]
-		for i := range row {
-			row[i] = strings.TrimSpace(row[i])
+		cell := func(column int) string { return strings.TrimSpace(row[column]) }
+		host, result := fmt.Sprintf("row%d.example", i), cell(resultColumn)
+		if result[0] == '/' {
+			result = host + result
 		}
-		if host := fmt.Sprintf("row%d.example", i); row[column] != "" {
-			rows[host] = row
-			configure(host, row[column])
+		if cell(column) != "" {
+			cases = append(cases, actionCase{host, cell(column), cell(requestColumn), "http://" + result})
 		}
 	}
-	require.GreaterOrEqual(t, len(rows), 10)
-	answer := serve()
-	for host, row := range rows {
-		want := row[resultColumn]
-		if want[0] == '/' {
-			want = host + want
-		}
-		assert.Equal(t, "http://"+want, answer(host, row[requestColumn]), row[column])
+	require.GreaterOrEqual(t, len(cases), 10)
+	return cases
+}
+
+func (s *server) checkActions(cases []actionCase) {
+	for _, c := range cases {
+		assert.Equal(s.t, c.url, s.answer(c.host, c.target), c.cell)
 	}
 }
 
 func TestGuideActions(t *testing.T) {
-	programs := make(map[string]*rewrite.Program)
-	checkColumn(t, actionColumn, func(host, cell string) {
+	for _, c := range actionCases(t, actionColumn) {
 		var action rewrite.Action
-		require.NoError(t, action.UnmarshalText([]byte(cell)))
-		programs[host] = rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil)
-	}, func() func(host, target string) string {
-		return func(host, target string) string { return ours(programs[host], nil, host, target) }
-	})
+		require.NoError(t, action.UnmarshalText([]byte(c.cell)))
+		program := rewrite.MustCompile([]rewrite.Rule{{Action: action}}, nil)
+		assert.Equal(t, c.url, ours(program, nil, c.host, c.target), c.cell)
+	}
 }
 
 func TestGuideActionsInNginx(t *testing.T) {
-	addr, upstream := freeAddr(t), echo(t)
-	var config strings.Builder
-	config.WriteString("proxy_set_header Host $http_host;\n")
-	checkColumn(t, nginxColumn, func(host, cell string) {
-		fmt.Fprintf(&config, "server {\nlisten %s;\nserver_name %s;\nlocation / {\n%s\nproxy_pass http://%s;\n}\n}\n", addr, host, cell, upstream)
-	}, func() func(host, target string) string { return startNginx(t, addr, config.String()).answer })
+	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, nginxColumn)
+	config := "proxy_set_header Host $http_host;\n"
+	for _, c := range cases {
+		config += fmt.Sprintf("server {\nlisten %s;\nserver_name %s;\nlocation / {\n%s\nproxy_pass http://%s;\n}\n}\n", addr, c.host, c.cell, upstream)
+	}
+	startNginx(t, addr, config).checkActions(cases)
 }
 
 func TestGuideActionsInApache(t *testing.T) {
-	addr, upstream := freeAddr(t), echo(t)
-	var config strings.Builder
-	checkColumn(t, apacheColumn, func(host, cell string) {
-		fmt.Fprintf(&config, "<VirtualHost *:*>\nServerName %s\nProxyPreserveHost On\nRewriteEngine On\n%s\nRewriteRule ^(.*) http://%s$1 [P]\n</VirtualHost>\n", host, cell, upstream)
-	}, func() func(host, target string) string { return startApache(t, addr, config.String()).answer })
+	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, apacheColumn)
+	config := ""
+	for _, c := range cases {
+		config += fmt.Sprintf("<VirtualHost *:*>\nServerName %s\nProxyPreserveHost On\nRewriteEngine On\n"+
+			"%s\nRewriteRule ^(.*) http://%s$1 [P]\n</VirtualHost>\n", c.host, c.cell, upstream)
+	}
+	startApache(t, addr, config).checkActions(cases)
 }
 
 func TestGuideActionsInCaddy(t *testing.T) {
 	caddy, dir := live.FindConda(t, "caddy", "caddy"), t.TempDir()
 	t.Setenv("XDG_DATA_HOME", dir)
 	t.Setenv("XDG_CONFIG_HOME", dir)
-	addr, upstream := freeAddr(t), echo(t)
+	addr, upstream, cases := freeAddr(t), echo(t), actionCases(t, caddyColumn)
 	ip, port, _ := strings.Cut(addr, ":")
-	var config strings.Builder
-	fmt.Fprintf(&config, "{\nadmin off\nauto_https off\ndefault_bind %s\n}\n", ip)
-	checkColumn(t, caddyColumn, func(host, cell string) {
-		fmt.Fprintf(&config, "http://%s:%s {\n%s\nreverse_proxy %s\n}\n", host, port, cell, upstream)
-	}, func() func(host, target string) string {
-		return start(t, addr, dir, config.String(), caddy, "run", "--adapter", "caddyfile", "--config", "%s").answer
-	})
+	config := fmt.Sprintf("{\nadmin off\nauto_https off\ndefault_bind %s\n}\n", ip)
+	for _, c := range cases {
+		config += fmt.Sprintf("http://%s:%s {\n%s\nreverse_proxy %s\n}\n", c.host, port, c.cell, upstream)
+	}
+	start(t, addr, dir, config, caddy, "run", "--adapter", "caddyfile", "--config", "%s").checkActions(cases)
 }
