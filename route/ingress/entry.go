@@ -20,73 +20,75 @@ import (
 // fixed Response, or is rewritten and forwarded to one of the Backends. If none has a
 // positive weight, respond with 500.
 type Entry struct {
-	Source  Source           `json:"-"`
-	Pattern route.Pattern    `json:"-"`
-	When    route.Conditions `json:"-"`
+	// The fields have no tags, because encoders that do not call MarshalJSON would obey
+	// them. Their keys are in entryJSON.
+
+	Source  Source
+	Pattern route.Pattern
+	When    route.Conditions
 	// Backends share the requests in proportion to their weights.
-	Backends []Backend `json:"-"`
-	Redirect *Redirect `json:"-"` // optional
+	Backends []Backend
+	Redirect *Redirect // optional
 	// Rules run at BeforeLocation and AfterLocation, on the client's URL.
-	Rules []rewrite.Rule `json:"-"`
+	Rules []rewrite.Rule
 	// RequestHeaders and ResponseHeaders are applied in order. To change Host, use
 	// a rule instead.
-	RequestHeaders, ResponseHeaders []HeaderOp `json:"-"`
+	RequestHeaders, ResponseHeaders []HeaderOp
 	// MaxBodySize limits the request body, in bytes; respond with 413 above it. It
 	// is 0 if unset and -1 if unlimited.
-	MaxBodySize int64 `json:"-"`
+	MaxBodySize int64
 	// Back holds explicit reverse mappings for Location and Set-Cookie.
-	Back []rewrite.Mapping `json:"-"`
+	Back []rewrite.Mapping
 	// ExtraDirectives are passed on without being interpreted.
 	//
 	// Deprecated: they are specific to one proxy, and no dialect in this module
 	// produces them.
-	ExtraDirectives []string `json:"extra_directives,omitempty"`
+	ExtraDirectives []string
 
 	// Timeouts, Retry and Affinity apply to all Backends. Where they are zero, the
 	// proxy's defaults apply.
-	Timeouts Timeouts  `json:"timeouts,omitzero"`
-	Retry    *Retry    `json:"retry,omitempty"`
-	Affinity *Affinity `json:"affinity,omitempty"`
+	Timeouts Timeouts
+	Retry    *Retry
+	Affinity *Affinity
 	// CORS is optional. ResponseHeaders may contain its [CORS.Fallback], for
 	// proxies that do not apply it.
-	CORS *CORS `json:"cors,omitempty"`
+	CORS *CORS
 
 	// Policies say who may use the route, and how often. They apply to the requests
 	// that would be forwarded. [Build] closes an entry with a guard that is neither
 	// handled nor has an enforcer.
-	Policies policy.List `json:"policies,omitempty"`
+	Policies policy.List
 	// Closed, unless it is empty, is the code of the problem for which the route
 	// answers 500. Its backends are then invalid. See [Entry.Close].
-	Closed Code `json:"closed,omitempty"`
+	Closed Code
 
 	// Response is optional, and takes the place of the 500 of a route without valid
 	// backends. Set it with [Entry.Respond].
-	Response *Response `json:"response,omitempty"`
+	Response *Response
 	// RequestTemplates and ResponseTemplates add headers after RequestHeaders and
 	// ResponseHeaders have been applied. Each may have up to 64 elements.
-	RequestTemplates  []HeaderTemplate `json:"request_templates,omitempty"`
-	ResponseTemplates []HeaderTemplate `json:"response_templates,omitempty"`
+	RequestTemplates, ResponseTemplates []HeaderTemplate
 
 	// Verbatim turns off the reverse mapping that is derived from the rules. The
 	// mappings in Back still apply.
-	Verbatim Verbatim `json:"verbatim,omitzero"`
+	Verbatim Verbatim
 	// SendPrefix tells the backend in X-Forwarded-Prefix which leading part of the path
 	// the Rules have removed. No reverse mapping is derived for a backend that gets this
 	// header, also from a header change, because it writes the prefix itself.
-	SendPrefix bool `json:"send_prefix,omitempty"`
+	SendPrefix bool
 	// BufferRequest asks for the whole body to be read before it is forwarded, so that
 	// the backend gets a Content-Length and the request can be retried.
-	BufferRequest bool `json:"buffer_request,omitempty"`
+	BufferRequest bool
 	// HSTS, unless it is empty, is the Strict-Transport-Security of responses over TLS.
-	HSTS string `json:"hsts,omitempty"`
+	HSTS string
 	// Of ErrorPages and Compression, the first that applies is used.
-	ErrorPages  []ErrorPage   `json:"-"`
-	Compression []Compression `json:"compression,omitempty"`
+	ErrorPages  []ErrorPage
+	Compression []Compression
 	// Mirrors may have up to 16 elements.
-	Mirrors []Mirror `json:"-"`
+	Mirrors []Mirror
 
 	// Defaults names the settings that no manifest asked for. See [Setting.Default].
-	Defaults []string `json:"defaults,omitempty"`
+	Defaults []string
 }
 
 // Verbatim selects the parts of a response for which no reverse mapping is derived.

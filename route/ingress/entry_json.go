@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/policy"
 )
 
 type entryJSON struct {
@@ -32,14 +33,27 @@ type entryJSON struct {
 	ResponseHeaders headerOps      `json:"response_headers,omitempty"`
 	MaxBodySize     size           `json:"max_body_size,omitzero"`
 	Back            []mappingJSON  `json:"back,omitempty"`
-	taggedFields
+
+	ExtraDirectives   []string         `json:"extra_directives,omitempty"`
+	Timeouts          Timeouts         `json:"timeouts,omitzero"`
+	Retry             *Retry           `json:"retry,omitempty"`
+	Affinity          *Affinity        `json:"affinity,omitempty"`
+	CORS              *CORS            `json:"cors,omitempty"`
+	Policies          policy.List      `json:"policies,omitempty"`
+	Closed            Code             `json:"closed,omitempty"`
+	Response          *Response        `json:"response,omitempty"`
+	RequestTemplates  []HeaderTemplate `json:"request_templates,omitempty"`
+	ResponseTemplates []HeaderTemplate `json:"response_templates,omitempty"`
+	Verbatim          Verbatim         `json:"verbatim,omitzero"`
+	SendPrefix        bool             `json:"send_prefix,omitempty"`
+	BufferRequest     bool             `json:"buffer_request,omitempty"`
+	HSTS              string           `json:"hsts,omitempty"`
+	Compression       []Compression    `json:"compression,omitempty"`
+	Defaults          []string         `json:"defaults,omitempty"`
+
 	ErrorPages []errorPageJSON `json:"error_pages,omitempty"`
 	Mirrors    []mirrorJSON    `json:"mirrors,omitempty"`
 }
-
-// taggedFields has the fields of an Entry that are stored as they are. The others are tagged
-// with "-", and have a form of their own in entryJSON.
-type taggedFields Entry
 
 type errorPageJSON struct {
 	To backendEntry `json:"backend"`
@@ -139,7 +153,24 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		Source: sourceJSON(e.Source),
 		Host:   e.Pattern.Host, Path: e.Pattern.Path, PathType: pathType(e.Pattern.Type), Priority: e.Pattern.Priority,
 		Redirect: (*redirectJSON)(e.Redirect), RequestHeaders: e.RequestHeaders, ResponseHeaders: e.ResponseHeaders,
-		MaxBodySize: size(e.MaxBodySize), taggedFields: taggedFields(e),
+		MaxBodySize: size(e.MaxBodySize),
+
+		ExtraDirectives:   e.ExtraDirectives,
+		Timeouts:          e.Timeouts,
+		Retry:             e.Retry,
+		Affinity:          e.Affinity,
+		CORS:              e.CORS,
+		Policies:          e.Policies,
+		Closed:            e.Closed,
+		Response:          e.Response,
+		RequestTemplates:  e.RequestTemplates,
+		ResponseTemplates: e.ResponseTemplates,
+		Verbatim:          e.Verbatim,
+		SendPrefix:        e.SendPrefix,
+		BufferRequest:     e.BufferRequest,
+		HSTS:              e.HSTS,
+		Compression:       e.Compression,
+		Defaults:          e.Defaults,
 	}
 	for _, p := range e.ErrorPages {
 		out.ErrorPages = append(out.ErrorPages, errorPageJSON{p.Backend.entry(), p})
@@ -241,10 +272,31 @@ func (e *Entry) readJSON(data []byte) error {
 	if err := jsonread.UnmarshalStrict(data, &in); err != nil {
 		return err
 	}
-	out := Entry(in.taggedFields)
-	out.Source, out.Redirect, out.Rules = Source(in.Source), (*Redirect)(in.Redirect), in.Rules
-	out.Pattern = route.Pattern{Host: in.Host, Path: in.Path, Type: route.PathType(in.PathType), Priority: in.Priority}
-	out.RequestHeaders, out.ResponseHeaders, out.MaxBodySize = in.RequestHeaders, in.ResponseHeaders, int64(in.MaxBodySize)
+	out := Entry{
+		Source:            Source(in.Source),
+		Pattern:           route.Pattern{Host: in.Host, Path: in.Path, Type: route.PathType(in.PathType), Priority: in.Priority},
+		Redirect:          (*Redirect)(in.Redirect),
+		Rules:             in.Rules,
+		RequestHeaders:    in.RequestHeaders,
+		ResponseHeaders:   in.ResponseHeaders,
+		MaxBodySize:       int64(in.MaxBodySize),
+		ExtraDirectives:   in.ExtraDirectives,
+		Timeouts:          in.Timeouts,
+		Retry:             in.Retry,
+		Affinity:          in.Affinity,
+		CORS:              in.CORS,
+		Policies:          in.Policies,
+		Closed:            in.Closed,
+		Response:          in.Response,
+		RequestTemplates:  in.RequestTemplates,
+		ResponseTemplates: in.ResponseTemplates,
+		Verbatim:          in.Verbatim,
+		SendPrefix:        in.SendPrefix,
+		BufferRequest:     in.BufferRequest,
+		HSTS:              in.HSTS,
+		Compression:       in.Compression,
+		Defaults:          in.Defaults,
+	}
 	for _, p := range in.ErrorPages {
 		p.Backend = p.To.backend()
 		out.ErrorPages = append(out.ErrorPages, p.ErrorPage)

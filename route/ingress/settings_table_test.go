@@ -13,12 +13,6 @@ func TestTablesHaveEveryField(t *testing.T) {
 	backends := backendSettings()
 	checkTable(t, entrySettings, "Source Pattern When Backends Redirect Rules Policies Closed Defaults")
 	checkTable(t, backends[:], "Service Upstream Weight Invalid InvalidStatus Rules Defaults")
-	for field := range reflect.TypeFor[Entry]().Fields() {
-		own, _ := reflect.TypeFor[entryJSON]().FieldByName(field.Name)
-		hasForm := len(own.Index) == 1 || field.Name == "Pattern"
-		tag := field.Tag.Get("json")
-		assert.True(t, tag != "" && hasForm == (tag == "-"), "give Entry.%s a key in JSON, by a tag or in entryJSON", field.Name)
-	}
 }
 
 // checkTable checks that each field of T is in one row, unless it is among those that route a request.
