@@ -131,7 +131,7 @@ func readRule(v jsonread.Value) (rule Rule, fault *jsonread.Error) {
 		case "last":
 			fault = m.Key.Errorf(`unknown field "last": write "action": %s`, lastExample)
 		default:
-			fault = m.Key.Errorf("unknown field %s: the fields are hook, order and action", quote(m.Name))
+			fault = m.Key.Errorf("%w %s: the fields are hook, order and action", jsonread.ErrUnknownField, quote(m.Name))
 		}
 		return fault
 	})

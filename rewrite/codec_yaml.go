@@ -35,6 +35,9 @@ type (
 //
 // The key origin, which these libraries write, is read too. An error names the line and
 // the key, and leaves r unchanged.
+//
+// A struct that embeds Rule inherits this method, which refuses the struct's own keys. Declare
+// "type Fields rewrite.Rule", which has no methods, and embed that with the tag yaml:",inline".
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {
@@ -74,7 +77,7 @@ func (a *Action) UnmarshalYAML(unmarshal func(any) error) error {
 }
 
 // UnmarshalYAML reads the form of [Mapping.UnmarshalJSON] as [Rule.UnmarshalYAML] describes.
-// An error leaves m unchanged.
+// Its advice for a struct that embeds the type applies too. An error leaves m unchanged.
 func (m *Mapping) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {
@@ -93,6 +96,9 @@ func readYAML[Form, T any](n *yamlread.Node, read func(jsonread.Value) (T, *json
 		*out = value
 		return nil
 	})
+	if yamlread.IsUnknownKey(err) {
+		err = n.AdviseEmbedder(err, reflect.TypeFor[T]().String())
+	}
 	if err != nil {
 		return fmt.Errorf("rewrite: %w", err)
 	}

@@ -133,7 +133,7 @@ func readMapping(v jsonread.Value) (out Mapping, fault *jsonread.Error) {
 		case "to":
 			out.To, fault = readString(m.Value)
 		default:
-			fault = m.Key.Errorf("unknown field %s: the fields are kind, from and to", quote(m.Name))
+			fault = m.Key.Errorf("%w %s: the fields are kind, from and to", jsonread.ErrUnknownField, quote(m.Name))
 		}
 		return fault
 	})

@@ -4,8 +4,10 @@ package visibility
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"reflect"
+	"slices"
 
 	"github.com/readdress/readdress/internal/yamlread"
 )
@@ -144,15 +146,23 @@ type configForm struct {
 // Labels keep their text, so 1.10 and true need no quotes. It also reads what such a library
 // writes, which has the names of the Go fields in lower case. Like UnmarshalJSON, it leaves c
 // unchanged on error, and for a mesh configuration without visibility settings.
+//
+// A struct that embeds Config inherits this method, which does not read the struct's own keys. Declare
+// "type Fields visibility.Config", which has no methods, and embed that with the tag yaml:",inline".
 func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {
 		return err
 	}
 	type fields Config // without this method
-	if plain := fields(*c); len(n.Members) > 0 && n.HasGoNames(reflect.TypeFor[fields]()) && unmarshal(&plain) == nil {
+	if plain := fields(*c); len(n.Members) > 0 && n.Fits(reflect.TypeFor[fields](), yamlread.GoNames) && unmarshal(&plain) == nil {
 		*c = Config(plain)
 		return nil
 	}
-	return n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
+	err = n.Decode(reflect.TypeFor[configForm](), nil, c.UnmarshalJSON)
+	faults, _ := errors.AsType[Errors](err)
+	if slices.ContainsFunc(faults, (*Error).isUnknownKey) {
+		return n.AdviseEmbedder(err, "visibility.Config")
+	}
+	return err
 }

@@ -87,7 +87,7 @@ func (d *decoder) reportUnknown(path, name string, names []string) {
 		d.warn(UnknownField, at, "the field is unknown and dropped: "+suggest(name, names))
 		return
 	}
-	d.errs.addf(at, "the field is unknown: %s", suggest(name, names))
+	d.errs.addf(at, "%w: %s", errUnknownField, suggest(name, names))
 }
 
 // reportDuplicate records an error for a repeated field or label, or a warning

@@ -3,6 +3,7 @@ package visibility
 // This file defines the errors for configurations and entries.
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -30,6 +31,13 @@ func (e *Error) Error() string {
 
 // Unwrap returns e.Err.
 func (e *Error) Unwrap() error { return e.Err }
+
+var errUnknownField = errors.New("the field is unknown")
+
+// isUnknownKey reports whether e is about an unknown field at the top level.
+func (e *Error) isUnknownKey() bool {
+	return errors.Is(e.Err, errUnknownField) && !strings.ContainsAny(e.Path, ".[")
+}
 
 // Errors lists all errors in input order, with map keys sorted.
 type Errors []*Error

@@ -19,7 +19,7 @@ import (
 // request.
 var ErrNull = errors.New("null stands for an item of a list: leave it out")
 
-// ErrUnknownField is the cause of the error of [UnmarshalStrict] for a member without a field.
+// ErrUnknownField is the cause of an error for a member without a field, as from [UnmarshalStrict].
 var ErrUnknownField = errors.New("unknown field")
 
 // Unmarshal decodes data into *out by the rules of json.Unmarshal, for structs,

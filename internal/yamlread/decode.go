@@ -33,6 +33,13 @@ func (e *Error) Error() string {
 
 func (e *Error) Unwrap() error { return e.Err }
 
+// IsUnknownKey reports whether err, from [Node.Decode], is about a key of the node itself that
+// names no field.
+func IsUnknownKey(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && errors.Is(err, jsonread.ErrUnknownField) && !strings.ContainsAny(e.Path, ".[")
+}
+
 // Forms says which struct has the JSON fields of a type with an UnmarshalJSON method.
 // The scalars of other such types are all text.
 type Forms map[reflect.Type]reflect.Type

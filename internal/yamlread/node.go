@@ -13,7 +13,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -28,8 +27,9 @@ type Node struct {
 	Items   []*Node
 	Members []Member
 
-	line   func() int // nil unless it comes from Read
-	serial uint64
+	line    func() int // nil unless it comes from Read
+	relayed bool       // it comes from [Node.Unmarshal], and not from a YAML library
+	serial  uint64
 }
 
 // A Member is a key and value of a mapping.
@@ -96,6 +96,7 @@ func (n *Node) Unmarshal(out any) error {
 	if !ok {
 		return errors.ErrUnsupported
 	}
+	to.relayed = true
 	if n != nil {
 		to.Kind, to.Text, to.Items, to.Members = n.Kind, n.Text, n.Items, n.Members
 	}
@@ -111,30 +112,4 @@ func (n *Node) Cut(name string) (rest, value *Node) {
 	rest = new(*n)
 	rest.Members = slices.Delete(slices.Clone(n.Members), i, i+1)
 	return rest, n.Members[i].Value
-}
-
-// HasGoNames reports whether every key in n is the name of a field of t in lower case. That is
-// the form in which YAML libraries write a struct, and read one without an UnmarshalYAML method.
-// Values with a form of their own are not examined, unless they are of type t.
-func (n *Node) HasGoNames(t reflect.Type) bool {
-	if n == nil {
-		return true
-	}
-	fits := func(n *Node, t reflect.Type) bool {
-		return reflect.PointerTo(t).Implements(unmarshalerType) || n.HasGoNames(t)
-	}
-	switch t.Kind() {
-	case reflect.Interface:
-		return t.NumMethod() == 0 // a library would panic
-	case reflect.Pointer:
-		return fits(n, t.Elem())
-	case reflect.Slice:
-		return !slices.ContainsFunc(n.Items, func(item *Node) bool { return item == nil || !fits(item, t.Elem()) })
-	case reflect.Struct:
-		return !slices.ContainsFunc(n.Members, func(m Member) bool {
-			f, ok := t.FieldByNameFunc(func(name string) bool { return strings.ToLower(name) == m.Name })
-			return !ok || !f.IsExported() || !fits(m.Value, f.Type)
-		})
-	}
-	return true
 }

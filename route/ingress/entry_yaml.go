@@ -38,6 +38,9 @@ var entryForms = yamlread.Forms{
 //
 // It also reads what such a library writes, which has the names of the Go fields in lower
 // case, unless the entry has policies. An error names the line and the key, and leaves e unchanged.
+//
+// A struct that embeds Entry inherits this method, which refuses the struct's own keys. Declare
+// "type Fields ingress.Entry", which has no methods, and embed that with the tag yaml:",inline".
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {
@@ -48,9 +51,16 @@ func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 		return nil
 	}
 	type fields Entry // without this method
-	if plain := fields(*e); errors.Is(err, jsonread.ErrUnknownField) && n.HasGoNames(reflect.TypeFor[fields]()) && unmarshal(&plain) == nil {
-		*e = Entry(plain)
-		return nil
+	if errors.Is(err, jsonread.ErrUnknownField) && n.Fits(reflect.TypeFor[fields](), n.NamingOf(unmarshal)) {
+		plain := fields(*e)
+		fault := unmarshal(&plain)
+		if fault == nil {
+			*e = Entry(plain)
+			return nil
+		}
+	}
+	if yamlread.IsUnknownKey(err) {
+		err = n.AdviseEmbedder(err, "ingress.Entry")
 	}
 	return fmt.Errorf("entry: %w", err)
 }

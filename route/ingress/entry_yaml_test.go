@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/readdress/readdress/internal/yamlread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -79,6 +80,21 @@ rules: [{action: 'TrimPathPrefix("/api")', origin: {key: k}}]`} {
 		assert.Equal(t, stored.Rules, got.Rules)
 		assert.Equal(t, uint32(3), got.Backends[0].Weight)
 	}
+}
+
+// goccy/go-yaml writes the names of the Go fields too, except where a json tag has another.
+func TestEntryAsALibraryThatObeysJSONTagsWritesIt(t *testing.T) {
+	text := []byte(`{"pattern": {"path": "/api"}, "verbatim": {"cookie_path": true}}`)
+	obeysTags := func(out any) error {
+		if _, ok := out.(*yamlread.Node); ok {
+			return yaml.Unmarshal(text, out)
+		}
+		return json.Unmarshal(text, out)
+	}
+	var got ingress.Entry
+	require.NoError(t, got.UnmarshalYAML(obeysTags))
+	assert.Equal(t, ingress.Entry{Pattern: route.Pattern{Path: "/api"}, Verbatim: ingress.Verbatim{CookiePath: true}}, got)
+	assert.ErrorContains(t, yaml.Unmarshal(text, &got), "unknown field", "this library would lose cookie_path")
 }
 
 func TestEntryYAMLFaults(t *testing.T) {
