@@ -34,7 +34,8 @@ type Bypass struct {
 
 // Bypasses decides whether the backend paths of guarded routes can be reached only through
 // their guards. It finds, for example, a route that rewrites /public/admin to a guarded
-// /admin, or a second host or a mirror for any port of the same Service. Such a finding may be intended.
+// /admin, or a second host or a mirror for the same Service, on any port that [Options].Apart
+// does not rule out. Such a finding may be intended.
 // A closed route has lost its rules, so load the Site with its guards enforced or handled.
 //
 // It also finds a broader or equal route that is tried before the guarded one, and an open
@@ -140,8 +141,9 @@ func isGuarded(r *site.Route) bool { return r.Entry.Protection() == ingress.Rest
 type destination struct {
 	name        string
 	target, own ingress.Target // with and without Options.SamePods
-	backend     int            // whose rules apply, or -1 for those of the entry alone
-	serves      bool           // it does get requests
+	service     ingress.Service
+	backend     int  // whose rules apply, or -1 for those of the entry alone
+	serves      bool // it does get requests
 }
 
 func (p *prover) destinations(r *site.Route) (list []destination) {
@@ -151,7 +153,14 @@ func (p *prover) destinations(r *site.Route) (list []destination) {
 			return
 		}
 		alone, target := site.Route{Entry: &ingress.Entry{Backends: []ingress.Backend{*b}}}, b.Target(e.Source)
-		list = append(list, destination{alone.BackendNames()[0], cmp.Or(p.opts.SamePods[target], target), target, rules, !b.Invalid && !e.IsClosed() && e.Response == nil})
+		list = append(list, destination{
+			name:    alone.BackendNames()[0],
+			target:  cmp.Or(p.opts.SamePods[target], target),
+			own:     target,
+			service: b.Service,
+			backend: rules,
+			serves:  !b.Invalid && !e.IsClosed() && e.Response == nil,
+		})
 	}
 	for i, b := range e.Backends {
 		if b.Weight > 0 {
@@ -170,6 +179,11 @@ func (p *prover) destinations(r *site.Route) (list []destination) {
 		}
 	}
 	return list
+}
+
+// sameServer reports whether one server may get the requests for both destinations.
+func (p *prover) sameServer(a, b destination) bool {
+	return a.target == b.target && (p.opts.Apart == nil || !p.opts.Apart(a.service, b.service))
 }
 
 func (b *bypasses) collect(s *site.Site, c *cell, seen map[flowKey]bool) {
@@ -203,7 +217,7 @@ func (b *bypasses) cross(flows []*flow) {
 				return
 			}
 			routes, sameMethod := [2]*site.Route{guarded.route, open.route}, guarded.method == open.method || guarded.method == "" || open.method == ""
-			if sameMethod && !b.settled[routes] {
+			if sameMethod && !b.settled[routes] && b.sameServer(guarded.destination, open.destination) {
 				b.settled[routes] = b.meet(guarded, open) || b.meetBelow(guarded, open)
 			}
 		}

@@ -29,7 +29,7 @@ func (b *bypasses) findOutranked(s *site.Site, c *cell) {
 			continue
 		}
 		for _, to := range b.destinations(open) {
-			i := slices.IndexFunc(b.destinations(guarded), func(d destination) bool { return d.target == to.target && d.backend >= 0 })
+			i := slices.IndexFunc(b.destinations(guarded), func(d destination) bool { return d.backend >= 0 && b.sameServer(d, to) })
 			if i < 0 || !to.serves || b.settled[routes] {
 				continue
 			}

@@ -32,6 +32,9 @@ type Options struct {
 	// SamePods maps a Service to another that selects the same pods. [Bypasses] takes the two
 	// for one backend.
 	SamePods map[ingress.Target]ingress.Target
+	// Apart, if set, reports whether two ports of one Service, or of two with the same pods, are
+	// known to lead to different ports of those pods. By default [Bypasses] takes them for one backend.
+	Apart func(a, b ingress.Service) bool
 	// Beside are the Sites of other addresses, such as another ingress class. [Bypasses] looks at
 	// their routes too, because they can lead to the same backends.
 	Beside []*site.Site

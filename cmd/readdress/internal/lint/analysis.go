@@ -20,7 +20,8 @@ const (
 	// narrow those that take its requests.
 	CodeUnreachable ingress.Code = "unreachable"
 	// CodeOpenPath: a path of a backend is guarded on one route, and open through another
-	// route, host, class or rewrite, or through another Service with the same pods. Fix: give
+	// route, host, class or rewrite, or through another Service with the same pods. Ports
+	// count as one backend unless their Services show different target ports. Fix: give
 	// both routes the guard or, if the open one is intended, ignore the finding.
 	CodeOpenPath ingress.Code = "open-path"
 	// CodeUndecided: it could not be decided whether a guarded path is open through another
@@ -31,7 +32,7 @@ const (
 // Analyze returns the unreachable routes and the open paths of c. It takes about as long
 // as loading c, so it is not part of [Run].
 func Analyze(c *engine.Config) (list []Diagnostic) {
-	opts := &analysis.Options{Port: -1, SamePods: samePods(c)}
+	opts := &analysis.Options{Port: -1, SamePods: samePods(c), Apart: targetPortsOf(c.Set).apart}
 	for _, p := range slices.Concat(unreachable(c, opts), openPaths(c.Reopened(), opts)) {
 		list = append(list, FromProblem(c, p))
 	}
