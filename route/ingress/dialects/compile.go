@@ -221,7 +221,7 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 
 // ingressCluster returns the cluster for the table of Ingresses. A wildcard of F5's controller
 // matches names of any depth. A table has one rule for all, so that applies only if it has no other
-// wildcards. Without RefuseLikeController, it does only for the sake of a guard.
+// wildcards. Without RefuseLikeController or DropIn, it does only for the sake of a guard.
 func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 	ofF5 := make(map[ingress.Source]bool)
 	for _, d := range r.Decisions {
@@ -237,7 +237,8 @@ func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 		}
 	}
 	c := l.cluster
-	if own && !others && (guarded || l.opts.Mode == ingress.Compat && l.opts.refuses()) {
+	followsF5 := l.opts.Mode == ingress.Compat && (l.opts.RefuseLikeController || l.opts.DropIn)
+	if own && !others && (guarded || followsF5) {
 		c.Table = new(*cmp.Or(c.Table, &route.Options{}))
 		c.Table.AnyDepthWildcard = true
 	}

@@ -70,7 +70,7 @@ type Options struct {
 
 	// RefuseLikeController makes Compat refuse what the real controller would refuse,
 	// even where that takes a working route offline. Set it to predict a controller, as
-	// the readdress tool does; DropIn implies it. By default such routes are served.
+	// the readdress tool does. DropIn implies it for ingress-nginx alone. By default such routes are served.
 	// [nginx.Options], [bfe.Options] and the packages [traefik], [nginxorg] and [haproxy] list the cases.
 	RefuseLikeController bool
 	// HasCertificate tells which hosts can be redirected to https; see [nginx.Options].
@@ -92,19 +92,17 @@ func All(opts *Options) []ingress.Registration {
 	o := cmp.Or(opts, &Options{})
 	return []ingress.Registration{
 		{Rewriter: o.nginx()},
-		{Rewriter: nginxorg.New(&nginxorg.Options{Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginxorg"], RefuseLikeController: o.refuses()})},
+		{Rewriter: nginxorg.New(&nginxorg.Options{Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginxorg"], RefuseLikeController: o.RefuseLikeController})},
 		{Rewriter: haproxy.New(&haproxy.Options{
-			Mode: o.Mode, Handled: o.Handled, RefuseLikeController: o.refuses(),
+			Mode: o.Mode, Handled: o.Handled, RefuseLikeController: o.RefuseLikeController,
 			TechConfigMap: o.ConfigMaps["haproxy"], CommunityConfigMap: o.ConfigMaps["haproxy-ingress"],
 		})},
 		{Rewriter: o.traefik()},
 		{Rewriter: contour.New(Contour(o))},
 		{Rewriter: o.kong()},
-		{Rewriter: bfe.New(&bfe.Options{Mode: o.Mode, RedirectHosts: o.RedirectHosts, RefuseLikeController: o.refuses()})},
+		{Rewriter: bfe.New(&bfe.Options{Mode: o.Mode, RedirectHosts: o.RedirectHosts, RefuseLikeController: o.RefuseLikeController})},
 	}
 }
-
-func (o *Options) refuses() bool { return o.RefuseLikeController || o.DropIn }
 
 // Contour returns new options for translating HTTPProxies.
 func Contour(opts *Options) *contour.Options {
@@ -124,5 +122,5 @@ func (o *Options) kong() ingress.Rewriter {
 }
 
 func (o *Options) traefik() ingress.Rewriter {
-	return traefik.New(&traefik.Options{Mode: o.Mode, Handled: o.Handled, RefuseLikeController: o.refuses()})
+	return traefik.New(&traefik.Options{Mode: o.Mode, Handled: o.Handled, RefuseLikeController: o.RefuseLikeController})
 }

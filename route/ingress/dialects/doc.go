@@ -52,7 +52,7 @@
 //
 // # The options of this module's programs
 //
-//   - The tool sets GuessListener and RefuseLikeController.
+//   - The tool sets GuessListener, and either DropIn or RefuseLikeController.
 //   - The example gateway sets Cluster.AssumePort, for Services that its file lacks.
 //   - The controller uses Compat, and sets Enforce, RequireGrants, RequireGateways,
 //     AppProtocol, and CheckBackend for the Secrets of upstream TLS.

@@ -50,3 +50,22 @@ func TestDefaultServerHasBlockLists(t *testing.T) {
 		}
 	}
 }
+
+func TestDropInRefusesOnlyForIngressNginx(t *testing.T) {
+	for _, c := range []cluster{f5, community} {
+		c.ingress("plain.example/ p web")
+		set := read(t, c.objects...)
+		served, _ := dialects.Load(set, nil, &dialects.Options{Mode: ingress.Compat, DropIn: true})
+		assert.Equal(t, "web", decide(served, "https://plain.example/"), c.class)
+		predicted, _ := dialects.Load(set, nil, &dialects.Options{Mode: ingress.Compat, DropIn: true, RefuseLikeController: true})
+		assert.Equal(t, "404", decide(predicted, "https://plain.example/"), c.class)
+	}
+
+	c := f5
+	c.ingress("*.shop.example/ p web")
+	c.class, c.prefix = ingressNginx.class, ingressNginx.prefix
+	c.ingress("snippet.example/ p web", "configuration-snippet=add_header A b;")
+	s, _ := dialects.Load(read(t, c.objects...), nil, &dialects.Options{Mode: ingress.Compat, DropIn: true})
+	assert.Equal(t, "web", decide(s, "https://a.b.shop.example/"), "a wildcard of F5's controller has any depth")
+	assert.Equal(t, "404", decide(s, "http://snippet.example/"), "ingress-nginx rejects snippets")
+}

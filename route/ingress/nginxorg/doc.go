@@ -23,7 +23,7 @@
 //
 // The controller's wildcards match names of any depth, so build the table with
 // route.Options.AnyDepthWildcard. Package dialects does that if no other dialect has a wildcard,
-// and either such a host is guarded or RefuseLikeController is set.
+// and either such a host is guarded, or RefuseLikeController or DropIn is set.
 //
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/nginxorg.md
 package nginxorg

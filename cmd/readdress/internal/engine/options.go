@@ -39,7 +39,9 @@ type Options struct {
 func (o *Options) dialects() *dialects.Options {
 	out := &dialects.Options{
 		Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, Edit: o.Edit, DropIn: o.DropIn,
-		GuessListener: true, RefuseLikeController: true,
+		GuessListener: true,
+		// With DropIn the prediction is about a server of this module, not about the other controllers.
+		RefuseLikeController: !o.DropIn,
 	}
 	if o.Enforce {
 		out.Enforce = o.assumeEnforced
