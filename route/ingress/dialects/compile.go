@@ -35,6 +35,7 @@ type Objects struct {
 	// ObjectsOf sets these.
 	configMaps    map[string]*ingress.ConfigMap // by dialect
 	allConfigMaps []*ingress.ConfigMap
+	releases      []*release
 	inManifests   []*ingress.Ingress // all of them, even if the caller removes some
 	implied       []string           // the dialects that objects other than Ingresses point to
 	problems      []ingress.Problem
@@ -116,8 +117,9 @@ type loader struct {
 	cluster   ingress.Cluster
 	unserved  []ingress.Entry // guarded paths that are in no table
 	protected map[tableKey][]*ingress.Entry
-	assumed   map[ingress.Source]bool // the Ingresses that were given a class
-	owners    owners                  // empty without Options.HostOwners
+	assumed   map[ingress.Source]bool     // the Ingresses that were given a class
+	releaseOf map[ingress.Source]*release // of the Ingresses whose class has one
+	owners    owners                      // empty without Options.HostOwners
 }
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
@@ -127,6 +129,7 @@ func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	l.Ingresses = dialect.ShareGroupGuards(o.Ingresses) // a copy, which the loader may change
 	l.cluster.DeferProtection = true                    // see finish
 	l.inferNginxClass()
+	l.assignReleases()
 	l.assumed = l.assumeClass(c)
 	if l.opts.Enforce != nil {
 		l.cluster.Enforce = shareAccess(l.opts.Enforce)
@@ -171,8 +174,7 @@ func (l *loader) dispatch() *ingress.Result {
 	if l.opts.HostOwners {
 		result = l.dispatchApart()
 	} else {
-		dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
-		result = dispatcher.Dispatch(l.Ingresses, &l.cluster)
+		result = l.newDispatcher().dispatch(l.Ingresses, &l.cluster)
 		l.addDefaultServer(result)
 		result.Problems = append(result.Problems, l.crossings(result.Decisions)...)
 	}

@@ -58,23 +58,58 @@ func (l *loader) keepF5Guards() {
 	}
 }
 
-// checkConfigMaps adds the problems of the ConfigMaps. If a dialect has a second one, which may be
-// the real one, with a guard that the first lacks, it closes the paths of that dialect.
+// checkConfigMaps adds the problems of the ConfigMaps.
 func (l *loader) checkConfigMaps(result *ingress.Result) {
 	others := slices.Clone(l.allConfigMaps)
 	for _, p := range l.problems {
-		if rival, ok := errors.AsType[*dialect.Rival](p.Err); ok {
-			isRival := func(m *ingress.ConfigMap) bool { return m.Namespace == p.Source.Namespace && m.Name == p.Source.Name }
-			if others = slices.DeleteFunc(others, isRival); l.losesGuard(rival) {
-				p.Detail += fmt.Sprintf("; the two restrict access differently, so the paths of %s answer 500", rival.Dialect)
-				p.Related, p.Status = l.closeDialect(result, rival.Dialect), 500
-			} else if isRival(l.configMaps[rival.Dialect]) {
-				continue // the Set reports it as a duplicate
-			}
+		if rivalOf(p) == nil {
+			result.Problems = append(result.Problems, p)
+			continue
 		}
-		result.Problems = append(result.Problems, p)
+		others = slices.DeleteFunc(others, func(m *ingress.ConfigMap) bool { return sourceOf(m) == p.Source })
+		l.checkRival(result, p)
+	}
+	for _, r := range l.releases {
+		if l.isFurther(r) {
+			result.Problems = append(result.Problems, r.warnings...)
+		}
 	}
 	result.Problems = append(result.Problems, l.opts.unappliedGuards(others, l.Ingresses, result)...)
+}
+
+// rivalOf returns the second ConfigMap of a dialect that p is about, or nil.
+func rivalOf(p ingress.Problem) *dialect.Rival {
+	rival, _ := errors.AsType[*dialect.Rival](p.Err)
+	return rival
+}
+
+func sourceOf(m *ingress.ConfigMap) ingress.Source {
+	return ingress.Source{Kind: "ConfigMap", Namespace: m.Namespace, Name: m.Name}.Object()
+}
+
+// checkRival reports a second ConfigMap, which may be the real one of each Ingress that belongs to
+// no release. If it has a guard that the first lacks, it closes the paths of those.
+func (l *loader) checkRival(result *ingress.Result, p ingress.Problem) {
+	rival := rivalOf(p)
+	unclear := l.withoutRelease(result.Decisions, rival.Dialect)
+	hasReleases := slices.ContainsFunc(l.releases, func(r *release) bool { return r.dialect == rival.Dialect })
+	switch {
+	case hasReleases && len(unclear) == 0:
+		return
+	case l.losesGuard(rival):
+		which := "the paths of " + rival.Dialect
+		if hasReleases {
+			which = "the Ingresses that have the class of neither"
+		}
+		p.Detail += fmt.Sprintf("; the two restrict access differently, so %s answer 500", which)
+		p.Related, p.Status = unclear, 500
+		closeIngresses(result.Entries, unclear, rival.Dialect == "nginx" && !hasReleases)
+	case sourceOf(l.configMaps[rival.Dialect]) == p.Source:
+		return // the Set reports it as a duplicate
+	case hasReleases:
+		p.Severity = ingress.Warning
+	}
+	result.Problems = append(result.Problems, p)
 }
 
 func (l *loader) losesGuard(rival *dialect.Rival) bool {
@@ -85,20 +120,28 @@ func (l *loader) losesGuard(rival *dialect.Rival) bool {
 	})
 }
 
-// closeDialect closes the entries of a dialect, and returns their Ingresses.
-func (l *loader) closeDialect(result *ingress.Result, name string) (ingresses []ingress.Source) {
-	dialects := dialectsOf(l.Ingresses, result.Decisions)
-	for _, d := range result.Decisions {
-		if dialects[d.Ingress] == name {
+// withoutRelease returns the Ingresses of a dialect that belong to no release.
+func (l *loader) withoutRelease(decisions []ingress.Decision, name string) (ingresses []ingress.Source) {
+	dialects := dialectsOf(l.Ingresses, decisions)
+	for _, d := range decisions {
+		if dialects[d.Ingress] == name && l.releaseOf[d.Ingress] == nil {
 			ingresses = append(ingresses, d.Ingress)
 		}
 	}
-	for i := range result.Entries {
-		if e := &result.Entries[i]; dialects[e.Source.Object()] == name || e.Source.Kind == ingress.KindController && name == "nginx" {
+	return ingresses
+}
+
+// closeIngresses closes the entries of some Ingresses, and perhaps the controller's own.
+func closeIngresses(entries []ingress.Entry, ingresses []ingress.Source, andController bool) {
+	closed := make(map[ingress.Source]bool)
+	for _, source := range ingresses {
+		closed[source] = true
+	}
+	for i := range entries {
+		if e := &entries[i]; closed[e.Source.Object()] || andController && e.Source.Kind == ingress.KindController {
 			e.Close(manifests.CodeKind)
 		}
 	}
-	return ingresses
 }
 
 // A setting is a key of a ConfigMap.
@@ -139,7 +182,7 @@ func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingres
 	}
 	for _, m := range list {
 		owner := o.ownerOf(m)
-		source := ingress.Source{Kind: "ConfigMap", Namespace: m.Namespace, Name: m.Name}.Object()
+		source := sourceOf(m)
 		for _, dialect := range configurable {
 			if _, selected := o.ConfigMapNames[dialect]; dialect != owner && (selected || !used[dialect] && !used[controllers.Of(dialect).Namesake]) {
 				continue

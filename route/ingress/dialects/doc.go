@@ -28,8 +28,13 @@
 //
 // A ConfigMap with a controller's usual name counts if it is empty or holds settings, and
 // not if it holds only files, as a dashboard does. Its problems are reported once, at its
-// own lines. If a second one has a guard that the first lacks, the dialect's paths answer
-// 500.
+// own lines.
+//
+// A controller may be installed several times. If each of its ConfigMaps has the labels
+// app.kubernetes.io/name and app.kubernetes.io/instance of an IngressClass, it applies to the
+// classes with that spec.controller. Every other Ingress gets the first ConfigMap, and answers 500
+// if another has a guard that the first lacks. So do all Ingresses if a ConfigMap has no class,
+// or if two have the same.
 //
 // # What cannot be applied
 //

@@ -21,7 +21,8 @@ func (o *Options) nginx() ingress.Rewriter {
 // addDefaultServer adds the routes that ingress-nginx has even without an Ingress, in
 // which case the dispatcher has not called its dialect.
 func (l *loader) addDefaultServer(result *ingress.Result) {
-	if !l.opts.DropIn && l.opts.DefaultBackend.Name == "" || slices.ContainsFunc(result.Decisions, func(d ingress.Decision) bool { return d.Rewriter == "nginx" }) {
+	hasAdded := func(d ingress.Decision) bool { return d.Rewriter == "nginx" && !l.isFurther(l.releaseOf[d.Ingress]) }
+	if !l.opts.DropIn && l.opts.DefaultBackend.Name == "" || slices.ContainsFunc(result.Decisions, hasAdded) {
 		return
 	}
 	t := l.opts.nginx().Rewrite(nil, &l.cluster)

@@ -23,6 +23,7 @@ func ObjectsOf(set *manifests.Set, opts *Options) *Objects {
 	}
 	o.inManifests = slices.Clone(o.Ingresses)
 	o.configMaps, o.problems = set.ConfigMaps(cmp.Or(opts, &Options{}).ConfigMapNames)
+	o.releases = o.findReleases(set)
 	o.implied = impliedBy(set, o.configMaps)
 	return o
 }

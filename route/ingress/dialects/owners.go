@@ -65,11 +65,11 @@ func (l *loader) dispatchApart() *ingress.Result {
 			byNamespace[in.Source().Namespace] = append(byNamespace[in.Source().Namespace], in)
 		}
 	}
-	dispatcher, _ := ingress.NewDispatcher(All(&l.opts)...) // the names are valid and distinct
+	dispatcher := l.newDispatcher()
 	parts := map[string]*part{"": {Result: new(ingress.Result)}}
 	for namespace, list := range byNamespace {
 		current = new(part)
-		current.Result, parts[namespace] = dispatcher.Dispatch(list, &l.cluster), current
+		current.Result, parts[namespace] = dispatcher.dispatch(list, &l.cluster), current
 	}
 
 	all := bySource(l.Ingresses)

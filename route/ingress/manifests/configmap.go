@@ -27,7 +27,7 @@ import (
 // as ingress-nginx-controller, or by the labels of this project's chart, if they are empty
 // or hold settings rather than files.
 // Of several that match, the first is returned and the rest get an error; package dialects
-// closes the paths that they would guard. A value that is not a string gets a warning.
+// applies each to its own classes, or else closes the paths that it would guard. A value that is not a string gets a warning.
 // A ConfigMap that the Set has rejected is read too, or its guards would be lost.
 func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap, []ingress.Problem) {
 	found := make(map[string]*ingress.ConfigMap)

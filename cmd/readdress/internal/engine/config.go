@@ -107,6 +107,17 @@ func (c *Config) ConfigMaps() map[string]*ingress.ConfigMap {
 	return found
 }
 
+// FurtherConfigMaps returns those that configure a controller beside the ones of [Config.ConfigMaps].
+func (c *Config) FurtherConfigMaps() (list []ingress.Source) {
+	_, problems := c.Set.ConfigMaps(c.opts.ConfigMaps)
+	for _, p := range problems {
+		if p.Code == manifests.CodeKind {
+			list = append(list, p.Source)
+		}
+	}
+	return list
+}
+
 // InOneTable returns c with other routes, which are in a single table whose wildcards match
 // names of any depth. They must have been compiled before.
 func (c *Config) InOneTable(name string, entries []ingress.Entry) *Config {

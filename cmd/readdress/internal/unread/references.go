@@ -46,7 +46,7 @@ func (x *Index) add(o *object) {
 		for _, target := range targets {
 			x.attached[target] = append(x.attached[target], o)
 		}
-	case o.configures != "", isControllers(o), ofProxy && (ref.Name == "default" || !slices.Contains(namedKinds, ref.Kind)):
+	case o.configures != "", o.further, isControllers(o), ofProxy && (ref.Name == "default" || !slices.Contains(namedKinds, ref.Kind)):
 		x.global = append(x.global, o)
 		fallthrough
 	case ofProxy, ref.Kind == "Secret", ref.Kind == "ConfigMap":

@@ -77,8 +77,13 @@ func New(c *engine.Config) *Index {
 	for dialect, m := range c.ConfigMaps() {
 		configures[sourceOf("ConfigMap", m.Namespace, m.Name)] = dialect
 	}
+	further := make(map[ingress.Source]bool)
+	for _, source := range c.FurtherConfigMaps() {
+		further[source] = true
+	}
 	for _, o := range c.Set.Objects() {
-		x.add(&object{Object: o, configures: configures[sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)]})
+		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
+		x.add(&object{Object: o, configures: configures[source], further: further[source]})
 	}
 	x.routes = make(map[routeKey]*Route)
 	x.markProblems()
@@ -247,6 +252,7 @@ type object struct {
 	// part, and idle has the annotations that a problem shows to have no effect.
 	inexact, idle map[string]bool
 	configures    string            // the dialect whose ConfigMap it is, or ""
+	further       bool              // it is the ConfigMap of another release, whose keys all count as unread
 	leaves        map[string][]leaf // by rule, and under "" all others; nil until they are needed
 }
 
