@@ -18,6 +18,7 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	var in inputs
 	var opts convert.Options
 	in.register(fs)
+	in.registerBudget(fs)
 	to := fs.String("to", "", "output `FORMAT`: "+strings.Join(convert.Forms(), ", "))
 	fs.BoolVar(&opts.Verify, "verify", false, "compare with -mode compat, end with a verdict on each object, and exit with 1 unless all are equal")
 	fs.Var(&opts.Gateway, "gateway", "attach the HTTPRoutes to the Gateway `[NAMESPACE/]NAME`")

@@ -42,6 +42,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var in inputs
 	var f diffFlags
 	in.registerMode(fs)
+	in.registerBudget(fs)
 	in.registerEnforce(fs)
 	fs.IntVar(&f.n, "n", diff.MinRequests, "also compare `N` generated requests; the default depends on what is undecided (0: compare only the given requests)")
 	fs.Uint64Var(&f.seed, "seed", 1, "random `SEED` for the generated requests")

@@ -21,6 +21,7 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	var in inputs
 	var headers, responses list
 	in.register(fs)
+	in.registerBudget(fs)
 	in.registerEnforce(fs)
 	address := fs.String("client", "", "let the policies decide on a client's IP `ADDRESS`; implies -enforce")
 	method := fs.String("X", "GET", "HTTP `METHOD` of the request")

@@ -31,6 +31,7 @@ type inputs struct {
 	configs list
 	enforce bool
 	dropIn  bool
+	budget  int
 	wording engine.Wording
 }
 
@@ -49,6 +50,11 @@ func (in *inputs) registerMode(fs *flag.FlagSet) {
 	fs.Var(&in.hosts, "allow-host", "allow rewrites and redirects to take `HOST` or *.suffix from the request (repeatable)")
 }
 
+// registerBudget is for all commands but play, whose options travel in links that anybody can make.
+func (in *inputs) registerBudget(fs *flag.FlagSet) {
+	fs.IntVar(&in.budget, "route-budget", 0, "let the objects of a namespace multiply their paths to this many `ROUTES` (default 25000; -1: no limit)")
+}
+
 // registerEnforce is for the commands that say what a proxy does with the manifests.
 func (in *inputs) registerEnforce(fs *flag.FlagSet) {
 	in.wording = engine.Flags
@@ -58,6 +64,7 @@ func (in *inputs) registerEnforce(fs *flag.FlagSet) {
 
 func (in *inputs) options() (*engine.Options, error) {
 	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, Enforce: in.enforce || in.dropIn, DropIn: in.dropIn, Wording: in.wording, ConfigMaps: make(map[string]string)}
+	opts.RouteBudget = in.budget
 	if err := opts.SetMode(in.mode); err != nil {
 		return nil, fmt.Errorf("-%w", err)
 	}

@@ -35,6 +35,7 @@ type lintFlags struct {
 func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	var f lintFlags
 	f.register(fs)
+	f.registerBudget(fs)
 	f.registerEnforce(fs)
 	fs.BoolVar(&f.asJSON, "json", false, "write JSON")
 	fs.StringVar(&f.format, "format", "text", "output `FORMAT`: text, json, github (GitHub Actions annotations) or sarif")

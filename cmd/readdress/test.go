@@ -23,6 +23,8 @@ import (
 func runTest(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	least := fs.Float64("min-coverage", 0, "fail if the cases exercise less than `PERCENT` of the routes and actions")
 	verbose := fs.Bool("v", false, "trace each failure, and list routes and actions that no case exercises")
+	var flags inputs
+	flags.registerBudget(fs)
 	tables, err := parse(fs, args)
 	if err != nil {
 		return 0, err
@@ -35,7 +37,7 @@ func runTest(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	}
 	exit := exitOK
 	for _, name := range tables {
-		ok, err := testTable(env, name, *least, *verbose)
+		ok, err := testTable(env, name, flags.budget, *least, *verbose)
 		if err != nil {
 			return 0, err
 		}
@@ -56,7 +58,7 @@ func percentage(of, total int) string {
 }
 
 // testTable runs one table and reports whether all is well.
-func testTable(env *environment, name string, least float64, verbose bool) (bool, error) {
+func testTable(env *environment, name string, budget int, least float64, verbose bool) (bool, error) {
 	data, err := readFile(env, name)
 	if err != nil {
 		return false, err
@@ -65,8 +67,12 @@ func testTable(env *environment, name string, least float64, verbose bool) (bool
 	if err != nil {
 		return false, err
 	}
-	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled, enforce: t.Enforces(), dropIn: t.IsDropIn()}
-	in.wording = engine.Wording{ingress.OptionAllowedHosts: "in the table's allowHosts", ingress.OptionClasses: "in the table's classes"}
+	in := inputs{mode: t.Mode, hosts: t.Hosts, handled: t.Handled, enforce: t.Enforces(), dropIn: t.IsDropIn(), budget: budget}
+	in.wording = engine.Wording{
+		ingress.OptionAllowedHosts: "in the table's allowHosts",
+		ingress.OptionClasses:      "in the table's classes",
+		ingress.OptionRouteBudget:  engine.Flags[ingress.OptionRouteBudget],
+	}
 	var missing []error
 	for i, file := range t.Files() {
 		if !filepath.IsAbs(file) && name != "-" {

@@ -32,9 +32,10 @@ type config struct {
 
 // A loader makes configurations from manifests.
 type loader struct {
-	upstreams map[string][]string // addresses by service or namespace/service
-	options   rewrite.Options
-	enforce   ingress.EnforceFunc // nil unless policies are enforced
+	upstreams   map[string][]string // addresses by service or namespace/service
+	options     rewrite.Options
+	enforce     ingress.EnforceFunc // nil unless policies are enforced
+	routeBudget int
 }
 
 // optionFlags words the library's remedies for the flags that this program has.
@@ -42,6 +43,7 @@ var optionFlags = map[ingress.Option]string{
 	ingress.OptionEnforce:       "with -enforce",
 	ingress.OptionAllowedHosts:  "with -allow-host",
 	ingress.OptionRedirectHosts: "with -allow-host",
+	ingress.OptionRouteBudget:   "with -route-budget",
 }
 
 // load compiles a manifest. Objects with faults are listed in the problems and
@@ -57,7 +59,7 @@ func (l *loader) load(file string, data []byte) (*config, error) {
 	if c.empty && !c.faulty {
 		return nil, fmt.Errorf("%s: there is no Ingress, HTTPRoute or HTTPProxy in this manifest", file)
 	}
-	cluster, opts := set.Cluster(), &dialects.Options{RedirectHosts: l.options.AllowedHosts}
+	cluster, opts := set.Cluster(), &dialects.Options{RedirectHosts: l.options.AllowedHosts, RouteBudget: l.routeBudget}
 	cluster.Rewrite, cluster.AssumePort, opts.Enforce = &l.options, l.assumePort, l.enforce
 	var problems []ingress.Problem
 	c.site, problems = dialects.Load(set, cluster, opts)

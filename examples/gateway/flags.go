@@ -53,6 +53,7 @@ func parseFlags() *settings {
 	flag.UintVar(&s.maxRequests, "max-requests", 0, "answer 503 beyond this `number` of requests in flight (default no limit)")
 	flag.StringVar(&s.buffers.Dir, "buffer-dir", "", "`directory` for large buffered request bodies (default the temporary directory)")
 	flag.Int64Var(&s.buffers.Disk, "buffer-disk", 1<<30, "limit the files in -buffer-dir to this many `bytes`; negative for no files")
+	flag.IntVar(&s.loader.routeBudget, "route-budget", 0, "let the objects of a namespace multiply their paths to this many `routes`\n(default 25000); negative for no limit")
 	enforce := flag.Bool("enforce", false, "enforce source ranges, logins and limits, with the Secrets in the manifest\n(without it, a guarded path answers 500)")
 	flag.Func("trusted-proxy", "trust the forwarding headers of peers in this `CIDR` range (repeatable)", func(v string) error {
 		prefix, err := netip.ParsePrefix(v)

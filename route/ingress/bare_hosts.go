@@ -7,31 +7,44 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-const maxBareHosts = 2000
+// freeBareHosts is how many of them an Ingress has without drawing on the budget.
+const freeBareHosts = 4
 
-// limitBareHosts returns in without the hosts beyond the limit, and reports those. A host stays if
-// any Ingress has paths for it, because in may have a guard for that whole host.
-func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool) *Ingress {
-	if len(in.Rules) <= maxBareHosts {
+// limitBareHosts returns in without the hosts that the budget does not cover, and reports those.
+// Each pays for the credit that it gets as a path. A host stays if any Ingress has paths for it,
+// because in may have a guard for that whole host.
+func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, ledger *budget.Ledger) *Ingress {
+	if len(in.Rules) <= freeBareHosts {
 		return in
 	}
-	limited, bare := *in, 0
-	limited.Rules = slices.Clone(in.Rules)
+	payer := budget.Payer{Ledger: ledger, Object: budget.Object{Kind: "Ingress", Namespace: in.namespace(), Name: in.Name, Created: in.Created}}
+	allowance := payer.Allowance("hosts without paths")
+	allowance.Pay(0, freeBareHosts*budget.PerPath)
+	var refused []int
 	for i, rule := range in.Rules {
-		if rule.Host != "" && !withPaths()[strings.ToLower(rule.Host)] {
-			if bare++; bare > maxBareHosts {
-				limited.Rules[i].Host = "" // the other rules keep their indexes
-			}
+		isBare := rule.Host != "" && len(rule.Paths) == 0 && !withPaths()[strings.ToLower(rule.Host)]
+		if isBare && !allowance.Pay(budget.PerPath, 0) {
+			refused = append(refused, i)
 		}
 	}
-	if bare > maxBareHosts {
-		r.Problems = append(r.Problems, Problem{
-			Code: CodeExpansion, Nature: Unsupported, Source: in.Source(),
-			Detail: fmt.Sprintf("it has %d hosts without paths, and those beyond %d are ignored: use a wildcard, or split the Ingress", bare, maxBareHosts),
-		})
+	if refused == nil {
+		return in
 	}
+
+	limited := *in
+	limited.Rules = slices.Clone(in.Rules)
+	for _, i := range refused {
+		limited.Rules[i].Host = "" // the other rules keep their indexes
+	}
+	remedy := Suggest(OptionRouteBudget)
+	r.Problems = append(r.Problems, Problem{
+		Code: CodeExpansion, Nature: Unsupported, Source: in.Source(), Remedy: remedy,
+		Detail: fmt.Sprintf("its hosts without paths exceed %v, so the last %d are ignored: use a wildcard, or %v", payer.Budget(), len(refused), remedy),
+	})
 	return &limited
 }
 

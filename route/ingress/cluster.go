@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -60,7 +61,15 @@ type Cluster struct {
 	// its translator does. The caller then has to call [Translation.Protect] once for each table,
 	// with its Outside entries, or broader routes may serve guarded paths.
 	DeferProtection bool
+
+	// RouteBudget is the number of routes that the objects of one namespace may multiply their
+	// paths to; see [CodeExpansion]. 0 stands for 25,000, and a negative number for no limit.
+	RouteBudget int
+
+	ledgerCarrier
 }
+
+type ledgerCarrier = budget.Carrier
 
 // An EnforceFunc takes responsibility for a valid policy by returning a value for its
 // Enforcer field. The proxy that serves the entries must then apply it. The function
@@ -198,6 +207,14 @@ func HasAnnotation(in *Ingress, prefixes ...string) bool {
 		}
 	}
 	return false
+}
+
+// ledger returns the accounts of the translation that c, which may be nil, belongs to.
+func (c *Cluster) ledger() *budget.Ledger {
+	if c == nil {
+		return budget.New(0)
+	}
+	return budget.LedgerOf(c, c.RouteBudget)
 }
 
 func (c *Cluster) domain() string {

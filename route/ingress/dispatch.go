@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
 // dialects are the classes that are known even if their rewriter is not registered.
@@ -119,6 +120,16 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		d = &Dispatcher{known: dialects}
 	}
 	c = c.withKnown(d.known)
+	if budget.Carried(c) != nil { // a loader shares it with other kinds of objects
+		return d.translate(in, c).finish(c)
+	}
+	ledger := budget.New(c.RouteBudget)
+	budget.Carry(c, ledger)
+	return budget.Run(ledger, func() *Result { return d.translate(in, c) }).finish(c)
+}
+
+// translate returns what the rewriters make of the Ingresses, in one list.
+func (d *Dispatcher) translate(in []*Ingress, c *Cluster) *Result {
 	result := &Result{Decisions: slices.Grow([]Decision(nil), len(in))}
 	won := make([][]*Ingress, len(d.rewriters))
 	rank := make(map[Source]int, len(in))
@@ -136,7 +147,7 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		decision := Decision{Ingress: at, Class: class, Known: known}
 		i := slices.IndexFunc(d.rewriters, func(r Rewriter) bool { return r.Match(ing, c) })
 		if i >= 0 {
-			won[i] = append(won[i], result.limitBareHosts(ing, withPaths))
+			won[i] = append(won[i], result.limitBareHosts(ing, withPaths, c.ledger()))
 			decision.Rewriter = d.rewriters[i].Name()
 		} else {
 			result.Problems = append(result.Problems, unmatched(at, class, known))
@@ -153,18 +164,24 @@ func (d *Dispatcher) Dispatch(in []*Ingress, c *Cluster) *Result {
 		lists = append(lists, t.Entries)
 		result.Problems, result.Outside = append(result.Problems, t.Problems...), append(result.Outside, t.Outside...)
 	}
-	all := Translation{merge(lists, rank), result.Problems, result.Outside}
+	result.Entries = merge(lists, rank)
 	if len(lists) > 1 {
-		keepExactFirst(all.Entries, func(e *Entry) string { return result.Decisions[rank[e.Source.Object()]].Rewriter })
+		keepExactFirst(result.Entries, func(e *Entry) string { return result.Decisions[rank[e.Source.Object()]].Rewriter })
 	}
+	return result
+}
+
+// finish validates and protects the entries of r, and returns it.
+func (r *Result) finish(c *Cluster) *Result {
+	all := Translation{r.Entries, r.Problems, r.Outside}
 	all.Validate(c)
 	all.dropCompanions() // after Validate, because an entry that is left out shadows nothing
 	all.excuseUnusedBackends()
 	if !c.DeferProtection {
 		all.Protect(nil, c)
 	}
-	result.Entries, result.Problems = all.Entries, all.Problems
-	return result
+	r.Entries, r.Problems = all.Entries, all.Problems
+	return r
 }
 
 // excuseUnusedBackends makes a note of the error for a backend that gets no request.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
@@ -21,7 +22,8 @@ import (
 // wildcard covers, and the unknown hosts of a default backend.
 //
 // Up to a million pairs of routes are compared for one host, and up to 256 paths are closed
-// under a named host. Past that, its routes to guarded Services answer 500.
+// under a named host. Under all hosts together, a namespace has as many as Cluster.RouteBudget,
+// and four more for each of its entries. Past that, a host's routes to guarded Services answer 500.
 //
 // others are the entries of other tables, whose paths are protected after those of t and of
 // t.Outside. site.Join prefers another table's entry to its closed copy.
@@ -30,21 +32,27 @@ import (
 // Cluster.DeferProtection is set. c may be nil.
 func (t *Translation) Protect(others []Entry, c *Cluster) {
 	// The order matters: an open path of another table must not undo what protects this one.
-	t.protect(t.Outside, c)
+	ledger := c.ledger()
+	t.protect(t.Outside, c.table(), ledger)
 	if len(others) > 0 {
-		t.protect(others, c)
+		t.protect(others, c.table(), ledger)
 	}
 	t.reportErrorPages(others)
 }
 
-func (t *Translation) protect(others []Entry, c *Cluster) {
+func (t *Translation) protect(others []Entry, options *route.Options, ledger *budget.Ledger) {
 	if !hasProtected(t.Entries) && !hasProtected(others) {
 		return
 	}
-	p := protector{options: c.table(), guards: make(map[guardKey][]*candidate), spent: make(map[string]int), detours: make(map[[2]string]int)}
+	if ledger.Protection == nil {
+		ledger.Protection = make(map[string]int64)
+	}
+	p := protector{options: options, guards: make(map[guardKey][]*candidate), detours: make(map[[2]string]int)}
+	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
 	own, byName := groupByHost(t.Entries)
 	foreign, _ := groupByHost(others)
 	p.inherited = findAliases(t.Entries, byName)
+	findRefusedAliases(others, own)
 	p.indexGuards(slices.Concat(own, foreign))
 	var added []Entry
 	for _, h := range own {
@@ -126,14 +134,15 @@ func newCandidate(e *Entry, home *hostRoutes) *candidate {
 
 // hostRoutes are the entries of one host.
 type hostRoutes struct {
-	name      string
-	list      []*candidate
-	indexed   *overlap.Index[*candidate]
-	byPath    map[Source][]*candidate
-	aliasOf   []string
-	work      int             // pairs of routes that were compared
-	copies    int             // routes that were added
-	unchecked map[Target]bool // those with guards whose namespace is past its limit
+	name       string
+	list       []*candidate
+	indexed    *overlap.Index[*candidate]
+	byPath     map[Source][]*candidate
+	aliasOf    []string
+	work       int             // pairs of routes that were compared
+	copies     int             // routes that were added
+	unchecked  map[Target]bool // those with guards whose namespace is past its limit
+	overBudget bool            // that limit was the one for all hosts
 }
 
 func (h *hostRoutes) index() *overlap.Index[*candidate] {
@@ -174,7 +183,8 @@ type protector struct {
 	options   *route.Options
 	guards    map[guardKey][]*candidate // the protected entries
 	inherited map[*Entry]bool           // see findAliases
-	spent     map[string]int            // by namespace, less what its entries allow
+	spent     map[string]int64          // by namespace, less what its entries allow
+	limit     int64                     // of spent
 	detours   map[[2]string]int         // those that were closed, by host and namespace
 	problems  []Problem
 }

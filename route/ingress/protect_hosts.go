@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
@@ -39,6 +40,46 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 	return inherited
 }
 
+// findRefusedAliases gives the hosts that may get the requests of a refused alias the one that has
+// all its protected paths. See [budget.RefusedAlias].
+func findRefusedAliases(others []Entry, hosts []*hostRoutes) {
+	first := make(map[Source]string)
+	byAlias, byWildcard := make(map[string][]string), make(map[string][]string)
+	for i := range others {
+		e := &others[i]
+		if e.Source.Part != budget.RefusedAlias {
+			continue
+		}
+		alias := e.host()
+		first[e.Source] = cmp.Or(first[e.Source], alias)
+		byAlias[alias] = append(byAlias[alias], first[e.Source])
+		for wildcard := range wildcardsOf(alias) {
+			byWildcard[wildcard] = append(byWildcard[wildcard], first[e.Source])
+		}
+	}
+	if len(first) == 0 {
+		return
+	}
+	for _, h := range hosts {
+		names := slices.Concat(byAlias[h.name], byWildcard[h.name])
+		for wildcard := range wildcardsOf(h.name) {
+			names = append(names, byAlias[wildcard]...)
+		}
+		slices.Sort(names)
+		h.aliasOf = append(h.aliasOf, slices.Compact(names)...)
+	}
+}
+
+// wildcardsOf iterates over the wildcards that can cover a host, from the closest one.
+func wildcardsOf(host string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		_, rest, ok := strings.Cut(host, ".")
+		for ok && yield("*."+rest) {
+			_, rest, ok = strings.Cut(rest, ".")
+		}
+	}
+}
+
 // guardsNear iterates over the protected entries that the table does not try for h,
 // although a route of h leads to their Service and may get their requests.
 func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
@@ -47,8 +88,8 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 		hosts = []string{""}
 		for _, name := range append([]string{h.name}, h.aliasOf...) {
 			hosts = append(hosts, name)
-			for _, rest, ok := strings.Cut(name, "."); ok; _, rest, ok = strings.Cut(rest, ".") {
-				hosts = append(hosts, "*."+rest)
+			for wildcard := range wildcardsOf(name) {
+				hosts = append(hosts, wildcard)
 				if p.options == nil || !p.options.AnyDepthWildcard {
 					break
 				}
@@ -65,11 +106,13 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 					}
 					if g.home != h && p.isPastLimit(h, g.Source.Namespace) {
 						h.skip(to)
+						h.overBudget = h.overBudget || p.spent[g.Source.Namespace] > p.limit
 						break
 					}
 					before := h.cost()
 					more := yield(g)
-					if p.spent[g.Source.Namespace] += h.cost() - before; !more {
+					p.spent[g.Source.Namespace] += int64(h.cost() - before)
+					if !more {
 						return
 					}
 				}
@@ -80,7 +123,7 @@ func (p *protector) guardsNear(h *hostRoutes) iter.Seq[*candidate] {
 
 // isPastLimit reports whether no more guards of a namespace are to be checked against h.
 func (p *protector) isPastLimit(h *hostRoutes, namespace string) bool {
-	return p.spent[namespace] > maxWork || h.name != "" && p.detours[[2]string{h.name, namespace}] > maxDetours
+	return p.spent[namespace] > p.limit || h.name != "" && p.detours[[2]string{h.name, namespace}] > maxDetours
 }
 
 func (h *hostRoutes) cost() int { return h.work + workPerCopy*h.copies }

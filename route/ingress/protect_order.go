@@ -19,8 +19,8 @@ const (
 	maxDetours = 256 // for each namespace
 )
 
-// Under all other hosts together, the guards of one namespace may cause maxWork, and
-// workPerEntry more for each of its entries. A route that is added counts as workPerCopy.
+// Under all other hosts together, the guards of one namespace may add as many routes as its budget
+// has, and cause workPerEntry more for each of its entries. A route counts as workPerCopy.
 const (
 	workPerCopy  = 100
 	workPerEntry = 4 * workPerCopy
@@ -177,11 +177,16 @@ func (p *protector) closeHost(h *hostRoutes) {
 	isGuarded := func(to Target) bool {
 		return h.unchecked[to] || h.work > maxWork && p.guards[guardKey{everyHost, to}] != nil
 	}
+	detail := "too many protected paths overlap the routes of this host to check them, so the path answers 500: use fewer paths, or more hosts"
+	var remedy *Remedy
+	if h.overBudget {
+		remedy = Suggest(OptionRouteBudget)
+		detail = "the guards of its Service are repeated under too many hosts, so the path answers 500: guard fewer paths under wildcards, or " + remedy.String()
+	}
 	for _, r := range h.list {
 		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.targets(), isGuarded) }) {
 			r.Close(CodeBypass)
-			p.problems = append(p.problems, Problem{Code: CodeBypass, Status: 500, Source: r.Source,
-				Detail: "too many protected paths overlap the routes of this host to check them, so the path answers 500: use fewer paths, or more hosts"})
+			p.problems = append(p.problems, Problem{Code: CodeBypass, Status: 500, Source: r.Source, Detail: detail, Remedy: remedy})
 		}
 	}
 }

@@ -21,6 +21,7 @@ const (
 	OptionRedirectHosts Option = "redirect-hosts" // bfe.Options.RedirectHosts
 	OptionSections      Option = "sections"       // gateway.WriteOptions.Sections
 	OptionDropIn        Option = "drop-in"        // dialects.Options.DropIn
+	OptionRouteBudget   Option = "route-budget"   // dialects.Options.RouteBudget
 )
 
 // A Remedy is the part of a problem's advice that takes a change of options rather
@@ -59,6 +60,8 @@ func (r *Remedy) advice(o Option) (action, inGo string) {
 		return "list the hosts that it may choose", "in Cluster.Rewrite.AllowedHosts"
 	case OptionRedirectHosts:
 		return "list other hosts", "in Options.RedirectHosts"
+	case OptionRouteBudget:
+		return "raise the budget", "with dialects.Options.RouteBudget"
 	case OptionSections:
 		return "name those for http and for https", "in WriteOptions.Sections"
 	}

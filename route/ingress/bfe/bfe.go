@@ -61,6 +61,7 @@ func (o *Options) translate(in *ingress.Ingress, c *ingress.Cluster) (out ingres
 	for i := range paths {
 		t.path(&paths[i])
 	}
+	t.Budget.Finish()
 	for _, g := range slices.SortedFunc(maps.Values(t.groups), func(a, b *group) int { return a.index - b.index }) {
 		t.reportGroup(g)
 	}

@@ -18,8 +18,8 @@ const (
 	// CodeOrphan: an HTTPProxy has no virtualhost and no root includes it, so it is not
 	// served. Fix: include it, or add a virtualhost.
 	CodeOrphan ingress.Code = "contour-orphan" // traits: Drops
-	// CodeLimit: the includes of a root expand to too many routes, and the excess
-	// answers 500. Fix: include each object once.
+	// CodeLimit: the includes of a root expand to more routes than its namespace has left in
+	// its budget, and the excess answers 500. Fix: include each object once, or raise the budget.
 	CodeLimit ingress.Code = "contour-limit"
 	// CodeCondition: a condition is invalid, so its route or include is omitted.
 	// Fix: use one path condition, and follow the message.

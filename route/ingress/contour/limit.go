@@ -2,18 +2,21 @@ package contour
 
 import (
 	"reflect"
+
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
 // An object can be included many times, by objects that are themselves included
-// many times. These limits keep the work linear. They count parts: the items of
-// all lists, and long strings by their length.
+// many times. The budget keeps the work linear. An object is measured in parts: the
+// items of all lists, and long strings by their length.
 const (
-	maxDepth     = 32
-	ownParts     = 1000    // that each root may include, whatever others do
-	sharedParts  = 100_000 // that all roots may include beyond that, or 4 times what exists if that is more
-	partBytes    = 256
-	freeTests    = 2 // of headers and parameters, that a route may inherit
-	partsPerTest = 8 // for each further one, which may be an expression to compile
+	maxDepth  = 32
+	partBytes = 256
+	partCost  = budget.Route / 4
+	// creditPerPart is what a namespace gets for each part that it has written or includes.
+	creditPerPart = 4 * partCost
+	freeTests     = 2                // of headers and parameters, that a route may inherit
+	testCost      = 2 * budget.Route // of each further one, which may be an expression to compile
 )
 
 // parts returns the number of parts in a value of an HTTPProxy.
@@ -39,15 +42,32 @@ func (p *HTTPProxy) parts() int {
 	return 1 + len(p.Unread) + parts(reflect.ValueOf(&p.Includes)) + parts(reflect.ValueOf(&p.Routes))
 }
 
-// A budget is the number of parts that the current root may still include.
-type budget struct{ own, shared int }
+// A freeInclude is the first of an object by the roots of one namespace.
+type freeInclude struct {
+	namespace string
+	of        *object
+}
 
-// pay takes n parts from the root's own budget and then from the shared one, and
-// reports whether there were enough.
-func (b *budget) pay(n int) bool {
-	if n > b.own+b.shared {
-		return false
+// payerFor returns the current root, as it pays for including o.
+func (w *walk) payerFor(o *object) budget.Payer { return w.payer.With(o.source.Namespace) }
+
+// pay charges the root for including o, which is free the first time that its namespace
+// does so. Each route of o repeats the conditions of m, of which only the usual few are free.
+func (w *walk) pay(o *object, m match) bool {
+	items, tests := len(o.Routes)+len(o.Includes), max(m.tests()-freeTests, 0)
+	cost, credit := budget.Cost(items)*budget.Cost(tests)*testCost, budget.Cost(0)
+	if first := (freeInclude{w.root.Namespace, o}); w.free[first] {
+		cost += max(budget.Routes(len(o.Routes)), budget.Cost(o.size)*partCost)
+	} else {
+		credit, w.free[first] = budget.Cost(o.size)*creditPerPart, true
 	}
-	b.own, b.shared = max(b.own-n, 0), b.shared-max(n-b.own, 0)
-	return true
+	allowance := w.allowances[o.source.Namespace]
+	if allowance == nil {
+		allowance = new(w.payerFor(o).Allowance(proxyKind))
+		credit += w.credit
+		w.credit = 0
+		w.allowances[o.source.Namespace] = allowance
+	}
+	allowance.Pay(0, credit)
+	return allowance.Pay(cost, 0)
 }

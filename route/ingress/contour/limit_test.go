@@ -83,10 +83,12 @@ func TestRootsDoNotStarveOthers(t *testing.T) {
 	}
 	assert.Equal(t, 1+2*150+5000, good)
 
-	// Many roots that multiply are each cut, and each said to be.
-	objects = nil
-	for i := range 20 {
-		objects = append(objects, include(fmt.Sprintf("evil-%02d", i), 400)...)
+	// The roots of one namespace share its budget. Each is cut, and said to be.
+	objects = include("evil", 400)
+	for i := range 19 {
+		root := *objects[0]
+		root.Name, root.VirtualHost = fmt.Sprint("root", i), &contour.VirtualHost{FQDN: fmt.Sprint("evil", i)}
+		objects = append(objects, &root)
 	}
 	got = contour.Translate(objects, nil)
 	assert.Len(t, got.Problems, 20)

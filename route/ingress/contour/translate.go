@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -26,11 +27,11 @@ func Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 // invalid conditions is left out, unless it restricts access.
 //
 // The time is linear in the objects, each counted as often as it is included, up to
-// a limit. A problem is reported once, however often its object is included.
+// Cluster.RouteBudget. A problem is reported once, however often its object is included.
 func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
 	spec := field{&dialect.Report{Out: &out}, cmp.Or(o, &Options{}), c, rewrite.Origin{Key: "spec"}}
-	w := walk{objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies)), free: make(map[freeInclude]bool)}
+	w := walk{objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies)), ledger: dialect.Ledger(c), free: make(map[freeInclude]bool)}
 	var dropped []ingress.Entry
 	objects, roots := w.index(spec, proxies), make(map[string]ingress.Source)
 	for _, p := range objects {
@@ -82,7 +83,7 @@ func (w *walk) index(spec field, proxies []*HTTPProxy) (list []*object) {
 	slices.SortStableFunc(list, func(a, b *object) int {
 		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.source.Namespace, b.source.Namespace), cmp.Compare(a.Name, b.Name))
 	})
-	kept, total := list[:0], 0
+	kept := list[:0]
 	for _, o := range list {
 		name := objectName{o.source.Namespace, o.Name}
 		if spec.Source = o.source; w.objects[name] != nil {
@@ -90,9 +91,7 @@ func (w *walk) index(spec field, proxies []*HTTPProxy) (list []*object) {
 			continue
 		}
 		w.objects[name], kept = o, append(kept, o)
-		total += o.size
 	}
-	w.budget.shared = max(sharedParts, 4*total)
 	return kept
 }
 
@@ -108,7 +107,9 @@ func parseFQDN(s string) (string, error) {
 
 // serve writes the entries of a root. What closes spec closes all its routes.
 func (w *walk) serve(spec field, root *object, host string) {
-	w.site, w.budget.own = site{root: root.source, host: host, refused: make(map[[2]string]bool)}, ownParts
+	w.site = site{root: root.source, host: host, allowances: make(map[string]*budget.Allowance), refused: make(map[[2]string]bool)}
+	w.payer = budget.Payer{Ledger: w.ledger, Object: budget.Object{Kind: proxyKind, Namespace: root.source.Namespace, Name: root.Name, Created: root.Created}}
+	w.credit = budget.Cost(root.size) * creditPerPart
 	vh, all := root.VirtualHost, match{path: "/"}
 	spec.child("virtualhost").unread(vh.Unread, vh.values)
 	w.cors = spec.child("virtualhost").cors(vh.values)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
@@ -29,15 +30,9 @@ type object struct {
 type walk struct {
 	objects map[objectName]*object
 	sources map[ingress.Source]int // how many entries each has given
-	budget  budget
+	ledger  *budget.Ledger
 	free    map[freeInclude]bool // those that have been used
 	site
-}
-
-// A freeInclude is the first of an object by the roots of one namespace.
-type freeInclude struct {
-	namespace string
-	of        *object
 }
 
 // A site is the state of a walk for its current root.
@@ -46,8 +41,12 @@ type site struct {
 	host    string
 	toHTTPS bool
 	cors    *ingress.CORS
-	scheme  string             // the only one that routes serve, or ""
-	refused map[[2]string]bool // the paths and conditions of the includes that cost too much
+	scheme  string // the only one that routes serve, or ""
+
+	payer      budget.Payer
+	credit     budget.Cost                  // for the root's own parts, until an allowance has it
+	allowances map[string]*budget.Allowance // by the namespace of what it includes
+	refused    map[[2]string]bool           // the paths and conditions of the includes that cost too much
 
 	prefixes spellings               // of all its routes
 	slashed  map[ingress.Source]bool // the entries that emitSlashed added
@@ -166,7 +165,7 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 			return nil, m
 		}
 		if !w.pay(child, m) {
-			w.refuse(f, m, closes)
+			w.refuse(f, child, m, closes)
 			return nil, m
 		}
 		return child, m
@@ -191,19 +190,8 @@ func (f field) mayInclude(name objectName) bool {
 	return !f.RequireGrants || from.Namespace == to.Namespace || f.cluster != nil && f.cluster.Grant != nil && f.cluster.Grant(from, to)
 }
 
-// pay charges the root for including o, which is free the first time that its namespace
-// does so. Each route of o repeats the conditions of m, of which only the usual few are free.
-func (w *walk) pay(o *object, m match) bool {
-	cost, first := (len(o.Routes)+len(o.Includes))*max(m.tests()-freeTests, 0)*partsPerTest, freeInclude{w.root.Namespace, o}
-	if w.free[first] {
-		cost += o.size
-	}
-	w.free[first] = true
-	return w.budget.pay(cost)
-}
-
 // refuse closes the requests of an include that costs too much, because its routes may have guards.
-func (w *walk) refuse(f field, m match, hasConditions bool) {
+func (w *walk) refuse(f field, child *object, m match, hasConditions bool) {
 	if !hasConditions {
 		w.objects[objectName{f.Source.Namespace, f.Source.Name}].exposed = true
 	}
@@ -213,7 +201,8 @@ func (w *walk) refuse(f field, m match, hasConditions bool) {
 		w.emit(f, e, true)
 		w.refused[key] = true
 		f.Source, f.at.Key = w.root, "spec.includes"
-		f.error(CodeLimit, "the includes of this root expand to too many routes, and the rest answer 500: include each object once, with few conditions")
+		f.error(CodeLimit, "the includes of this root exceed %s, and the rest answer 500: include each object once and with few conditions, or %v",
+			w.payerFor(child).Budget(), dialect.RaiseBudget())
 	}
 }
 

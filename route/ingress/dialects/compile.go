@@ -11,7 +11,9 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -65,11 +67,8 @@ type Config struct {
 // An HTTPRoute is served on the ports of its listeners, as [site.Select] describes.
 // Without any Gateway, those are 80 and 443.
 func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
-	l := o.newLoader(c, opts)
-	ingresses := l.dispatch()
-	attached := gateway.Attach(o.Gateways, o.HTTPRoutes, l.gatewayCluster(), l.gatewayOptions())
-	proxies := l.translateProxies()
-	l.unserved = append(l.unserved, proxies.Outside...)
+	l := o.load(c, opts, (*loader).translateAll)
+	ingresses, attached, proxies := l.ingresses, l.attached, l.proxies
 
 	l.addProtected(ingresses.Entries)
 	l.addProtected(proxies.Entries)
@@ -103,8 +102,8 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 // ConfigMap, that one gets the class. The problems include the guards in ConfigMaps that
 // have no effect.
 func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
-	l := o.newLoader(c, opts)
-	result := l.dispatch()
+	l := o.load(c, opts, (*loader).dispatch)
+	result := l.ingresses
 	t := l.finish(result.Entries, nil, &l.cluster)
 	result.Entries, result.Problems = t.Entries, append(result.Problems, t.Problems...)
 	return result
@@ -120,11 +119,37 @@ type loader struct {
 	assumed   map[ingress.Source]bool     // the Ingresses that were given a class
 	releaseOf map[ingress.Source]*release // of the Ingresses whose class has one
 	owners    owners                      // empty without Options.HostOwners
+
+	// What the objects translate to.
+	ingresses *ingress.Result
+	hosts     []nginx.Host // for Options.OnNginxHost
+	attached  gateway.Attachment
+	proxies   ingress.Translation
+}
+
+// load returns a loader on which translate has run, within one budget for each namespace.
+func (o *Objects) load(c *ingress.Cluster, opts *Options, translate func(*loader)) *loader {
+	cluster := *cmp.Or(c, &ingress.Cluster{})
+	opts = cmp.Or(opts, &Options{})
+	cluster.RouteBudget = cmp.Or(opts.RouteBudget, cluster.RouteBudget)
+	ledger := budget.New(cluster.RouteBudget)
+	budget.Carry(&cluster, ledger)
+	l := budget.Run(ledger, func() *loader {
+		l := o.newLoader(&cluster, opts)
+		translate(l)
+		return l
+	})
+	for _, h := range l.hosts {
+		opts.OnNginxHost(h)
+	}
+	return l
 }
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
-	c = cmp.Or(c, &ingress.Cluster{})
-	l := &loader{Objects: *o, opts: *cmp.Or(opts, &Options{}), cluster: *c, unserved: slices.Clip(o.Dropped), protected: make(map[tableKey][]*ingress.Entry)}
+	l := &loader{Objects: *o, opts: *opts, cluster: *c, unserved: slices.Clip(o.Dropped), protected: make(map[tableKey][]*ingress.Entry)}
+	if opts.OnNginxHost != nil { // the caller hears only of the last round
+		l.opts.OnNginxHost = func(h nginx.Host) { l.hosts = append(l.hosts, h) }
+	}
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
 	l.Ingresses = dialect.ShareGroupGuards(o.Ingresses) // a copy, which the loader may change
 	l.cluster.DeferProtection = true                    // see finish
@@ -169,7 +194,14 @@ func shareSecrets(object func(ingress.ObjectRef) ([]byte, bool)) func(ingress.Ob
 	}
 }
 
-func (l *loader) dispatch() *ingress.Result {
+func (l *loader) translateAll() {
+	l.dispatch()
+	l.attached = gateway.Attach(l.Gateways, l.HTTPRoutes, l.gatewayCluster(), l.gatewayOptions())
+	l.proxies = l.translateProxies()
+	l.unserved = append(l.unserved, l.proxies.Outside...)
+}
+
+func (l *loader) dispatch() {
 	var result *ingress.Result
 	if l.opts.HostOwners {
 		result = l.dispatchApart()
@@ -186,7 +218,7 @@ func (l *loader) dispatch() *ingress.Result {
 	}
 	l.addUnclaimed(result.Decisions)
 	l.unserved = append(l.unserved, result.Outside...)
-	return result
+	l.ingresses = result
 }
 
 // finish protects the entries of one table, which no dialect has done because none knows all

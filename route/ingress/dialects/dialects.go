@@ -40,6 +40,11 @@ type Options struct {
 	// answers 500. It replaces Cluster.Enforce, which callers of [All] set instead.
 	Enforce ingress.EnforceFunc
 
+	// RouteBudget raises the number of routes that the objects of one namespace may multiply their
+	// paths to, which is 25,000 by default. A negative number lifts the limit. Unless it is 0, it
+	// replaces Cluster.RouteBudget, which callers of [All] set instead.
+	RouteBudget int
+
 	// RequireGrants lets an HTTPProxy include one in another namespace only if a
 	// ReferenceGrant allows it.
 	RequireGrants bool

@@ -49,11 +49,16 @@
 //
 // # Expansion
 //
-// An object may expand to a limited number of routes; see [ingress.CodeExpansion]. No
-// broader route takes a guarded path of the excess to its Service. The aliases and the
-// server-snippet that an Ingress gives to the other Ingresses of its host have one more
-// such limit, which those share. With Options.DropIn, the excess of an Ingress answers 503
-// in place of 500.
+// Each namespace has a budget for the routes that its objects multiply; see
+// [ingress.CodeExpansion] and Options.RouteBudget. No broader route takes a guarded path of the
+// excess to its Service. With Options.DropIn, the excess of an Ingress answers 503 in place of 500.
+// An object that has the budget to itself may exceed it, if each kind of repetition stays
+// within half of it.
+//
+// Objects of two namespaces can multiply together, as when one has aliases or a server-snippet
+// for a host where the other has paths, or includes the other's HTTPProxy. That is paid from a
+// second budget of each, of which one pair may use half. No namespace can therefore use up what
+// another needs for its own hosts, or all that it needs for a third.
 //
 // # The options of this module's programs
 //

@@ -20,9 +20,12 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
+// smallBudget keeps the tests quick that exceed it.
+const smallBudget = 10_000
+
 // load loads c in Compat mode, where the Ingresses of a host affect each other most.
-func (c *cluster) load(t *testing.T) (*site.Site, []ingress.Problem) {
-	return dialects.Load(read(t, c.objects...), nil, &dialects.Options{Mode: ingress.Compat, Enforce: admitAll})
+func (c *cluster) load(t *testing.T, budget int) (*site.Site, []ingress.Problem) {
+	return dialects.Load(read(t, c.objects...), nil, &dialects.Options{Mode: ingress.Compat, Enforce: admitAll, RouteBudget: budget})
 }
 
 // blamed returns the names of the objects that have an error with the code.
@@ -51,7 +54,7 @@ func checkProducts(t *testing.T, products []product) {
   {host: other.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]}}`)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			s, problems := p.of.load(t)
+			s, problems := p.of.load(t, smallBudget)
 			runtime.ReadMemStats(&after)
 
 			assert.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(200<<20+1000*size), "bytes allocated")
@@ -78,7 +81,7 @@ func TestWorkIsLinearInAliasesAndPaths(t *testing.T) {
 			objects = c.objects
 		}
 		set := read(t, objects...)
-		return func() { dialects.Load(set, nil, nil) }
+		return func() { dialects.Load(set, nil, &dialects.Options{RouteBudget: smallBudget}) }
 	})
 }
 
@@ -89,7 +92,7 @@ func TestLargeObjectsOfRealUsersAreServed(t *testing.T) {
 	c.ingress(times(3000, "big.example/p# p web", ",")+",tls big.example", "enable-cors=true", "configuration-snippet="+times(15, "add_header X-# value;", "\n"))
 	c.gateway("g", 2)
 	c.custom("HTTPRoute", "r", fullRoute(`{"name":"g"}`, `"backendRefs":[{"name":"web","port":80},{"name":"web","port":81}]`))
-	s, problems := c.load(t)
+	s, problems := c.load(t, 0)
 	assert.Empty(t, slices.Concat(blamed(problems, ingress.CodeExpansion), blamed(problems, gateway.CodeLimit)))
 	assert.Equal(t, "web as web.internal", decide(s, "https://a99.example/p39"))
 	assert.Equal(t, "web +cors", decide(s, "https://big.example/p2999"))
@@ -118,9 +121,9 @@ func TestExcessOpensNothingAndSparesOthers(t *testing.T) {
 			c.ingress(times(400, "/p# p web", ","), "host-aliases="+aliases(32), "plugins=login")
 			c.ingress("a0.example/ p web")
 		}, ingress.CodeExpansion, "i0", map[string]string{"a0.example/p0": "500", "a0.example/p399": "500"}},
-		{"aliases that run out midway", ingressNginx, func(c *cluster) {
+		{"aliases that would cover only the first paths", ingressNginx, func(c *cluster) {
 			c.ingress("shop.example/ p other,"+paths(70), "server-alias="+aliases(100), "force-ssl-redirect=true")
-		}, ingress.CodeExpansion, "i0", map[string]string{"shop.example/p69": "web", "a0.example/p0": "500", "a0.example/p69": "500"}},
+		}, ingress.CodeExpansion, "i0", map[string]string{"shop.example/p69": "web", "a0.example/p0": "404", "a0.example/p69": "404"}},
 		{"another's aliases", ingressNginx, func(c *cluster) {
 			c.ingress("shop.example/ p other", "server-alias="+aliases(100))
 			c.ingress(paths(200))
@@ -163,7 +166,7 @@ func TestExcessOpensNothingAndSparesOthers(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.set(&c.of)
-			s, problems := c.of.load(t)
+			s, problems := c.of.load(t, smallBudget)
 			assert.Equal(t, []string{c.blamed}, blamed(problems, c.code))
 			scheme := "https://"
 			if c.code == gateway.CodeLimit {
@@ -186,7 +189,7 @@ func TestLargeMiddlewareIsNotReadForEver(t *testing.T) {
 		c.custom("HTTPRoute", fmt.Sprint("r", 10+i), fmt.Sprintf(`"hostnames":["r%d.example"],`, 10+i)+
 			`"rules":[{"filters":[{"type":"ExtensionRef","extensionRef":{"group":"traefik.io","kind":"Middleware","name":"m"}}],`+toWeb+`}]`)
 	}
-	s, problems := c.load(t)
+	s, problems := c.load(t, 20_000) // half of which is for reading
 	require.NotEmpty(t, blamed(problems, ingress.CodeExpansion))
 	assert.Equal(t, "web", decide(s, "http://shop.example/p10"))
 	assert.Equal(t, "web", decide(s, "http://r10.example/"))
@@ -201,9 +204,9 @@ func TestHostsWithoutPathsAreBounded(t *testing.T) {
 	c.objects = append(c.objects, `{kind: Ingress, metadata: {name: z, annotations: {nginx.ingress.kubernetes.io/from-to-www-redirect: "true",
   nginx.ingress.kubernetes.io/server-snippet: "location /admin { return 403; }"}},
   spec: {ingressClassName: nginx, defaultBackend: {service: {name: app, port: {number: 80}}}, rules: [`+times(10_000, "{host: h#.example}", ",")+`]}}`)
-	s, problems := c.load(t)
+	s, problems := c.load(t, smallBudget)
 	assert.Equal(t, []string{"z"}, blamed(problems, ingress.CodeExpansion))
-	assert.Less(t, len(slices.Collect(s.Routes())), 10_000)
+	assert.Less(t, len(slices.Collect(s.Routes())), smallBudget+20, "four hosts are free")
 	assert.Equal(t, "app", decide(s, "http://h0.example/"))
 	assert.Equal(t, "403", decide(s, "http://h9999.example/admin"), "it has paths, so it keeps its guard")
 }

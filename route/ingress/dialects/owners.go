@@ -17,6 +17,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/nginx"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -212,7 +213,7 @@ func (l *loader) translateProxies() ingress.Translation {
 	served := slices.DeleteFunc(slices.Clone(l.HTTPProxies), isRefused)
 	if len(served) < len(l.HTTPProxies) {
 		others := slices.DeleteFunc(slices.Clone(l.HTTPProxies), func(p *contour.HTTPProxy) bool { return isRoot(p) && !isRefused(p) })
-		refused := Contour(&l.opts).Translate(others, &l.cluster)
+		refused := Contour(&l.opts).Translate(others, dialect.WithoutLedger(&l.cluster))
 		l.addRefused(slices.Concat(refused.Entries, refused.Outside)...)
 	}
 	return Contour(&l.opts).Translate(served, &l.cluster)

@@ -9,6 +9,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
@@ -35,13 +36,14 @@ type Attachment struct {
 // skipped, and c and opts may be nil. The result shares memory with gateways.
 func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *Options) Attachment {
 	a := attacher{
-		c:        c,
-		opts:     cmp.Or(opts, new(Options)),
-		index:    make(map[ingress.Source]int),
-		classes:  make(map[ingress.Source]gatewayClass),
-		refused:  make(map[int][]ingress.Entry),
-		withheld: make(map[withheld]ingress.Source),
-		labels:   make(map[string]map[string]string),
+		c:         c,
+		opts:      cmp.Or(opts, new(Options)),
+		index:     make(map[ingress.Source]int),
+		classes:   make(map[ingress.Source]gatewayClass),
+		refused:   make(map[int][]ingress.Entry),
+		withheld:  make(map[withheld]ingress.Source),
+		labels:    make(map[string]map[string]string),
+		expansion: expansion{ledger: dialect.Ledger(c), refused: make(map[*HTTPRoute]bool)},
 	}
 	for _, g := range gateways {
 		if g != nil {
@@ -49,7 +51,7 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 		}
 	}
 	routes = ordered(routes, &a.log)
-	all := a.opts.translate(routes, a.classes, c)
+	all := a.opts.translate(routes, a.classes, &a.expansion, c)
 	a.log.Problems = append(a.log.Problems, all.Problems...)
 	problems := make(map[ingress.Source][]ingress.Problem)
 	for _, p := range all.Problems {
@@ -82,17 +84,18 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 }
 
 type attacher struct {
-	c        *ingress.Cluster
-	opts     *Options
-	gateways []AttachedGateway
-	index    map[ingress.Source]int          // into gateways
-	classes  map[ingress.Source]gatewayClass // by Gateway
-	inferred []AttachedListener
-	routes   []RouteStatus
-	refused  map[int][]ingress.Entry      // the guarded paths that each Gateway does not accept
-	withheld map[withheld]ingress.Source  // and for the sake of which route
-	labels   map[string]map[string]string // by namespace
-	log      ingress.Translation          // has no entries
+	c         *ingress.Cluster
+	opts      *Options
+	gateways  []AttachedGateway
+	index     map[ingress.Source]int          // into gateways
+	classes   map[ingress.Source]gatewayClass // by Gateway
+	inferred  []AttachedListener
+	routes    []RouteStatus
+	refused   map[int][]ingress.Entry      // the guarded paths that each Gateway does not accept
+	withheld  map[withheld]ingress.Source  // and for the sake of which route
+	labels    map[string]map[string]string // by namespace
+	expansion expansion
+	log       ingress.Translation // has no entries
 }
 
 // A gatewayClass has no controller if the cluster lacks the object.
@@ -121,6 +124,8 @@ func (a *attacher) addGateway(g *Gateway) {
 // address, so a path that is guarded on one of them is not open on the other.
 func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry) {
 	isUsual := func(l *AttachedListener) bool { return l.Port == 80 || l.Port == 443 }
+	c := &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}}
+	budget.Carry(c, a.expansion.ledger)
 	guarded := slices.Clip(refused)
 	for i := range listeners {
 		for _, e := range listeners[i].Entries {
@@ -138,7 +143,7 @@ func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry
 			continue
 		}
 		t := ingress.Translation{Entries: l.Entries, Problems: a.log.Problems}
-		t.Protect(l.Outside, &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: true, TryNextHost: true}})
+		t.Protect(l.Outside, c)
 		l.Entries, a.log.Problems = t.Entries, t.Problems
 	}
 }
@@ -190,15 +195,16 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 			at.Warn(CodeParent, at.origin(), "%.256v is not among the Gateways, so the route is not served there: correct the name and namespace, or provide the Gateway", parent).Missing = missing
 		}
 	}
-	if !fits(t.Entries, listeners) {
-		p := at.Error(CodeLimit, at.origin(), "the matches, repeated for each hostname and listener, cost more than %d routes, so the route is not served: name listeners with sectionName, or split it", dialect.MaxRoutes)
+	if !a.fits(r, t.Entries, listeners) {
+		p := at.Error(CodeLimit, at.origin(), "the matches, repeated for each hostname and listener, exceed %s, so the route is not served: name listeners with sectionName, or %v",
+			r.payer(a.expansion.ledger).Budget(), dialect.RaiseBudget())
 		for i := range status.Parents {
 			status.Parents[i].Conditions = []Condition{unmet(accepted, "UnsupportedValue", "%s", p.Reword(nil)), conditions[1]}
 		}
 		listeners, refusing, a.log.Outside = nil, named, append(a.log.Outside, dialect.Dropped(t.Entries...)...)
 	}
 	if len(refusing) > 0 {
-		a.refuse(refusing, dialect.Dropped(t.Entries...))
+		a.refuse(r, refusing, dialect.Dropped(t.Entries...))
 	}
 	for l := range listeners {
 		l.add(t.Entries, hosts)

@@ -8,8 +8,8 @@ const (
 	// served. Fix: pass each object once.
 	CodeDuplicate ingress.Code = "gateway-duplicate"
 	// CodeLimit: a list is longer than the Gateway API allows, and the excess is not
-	// served, or a route expands to too many entries and is not served at all.
-	// Fix: split the HTTPRoute.
+	// served, or a route expands to more entries than its namespace has left in its budget, and is
+	// not served at all. Fix: split a long list among HTTPRoutes, name fewer listeners, or raise the budget.
 	CodeLimit ingress.Code = "gateway-limit" // traits: Misdirects
 	// CodeListener: a listener is invalid, conflicts with another or may not use its
 	// certificate, and serves nothing. Fix: follow the message.

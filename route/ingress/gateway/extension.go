@@ -71,7 +71,7 @@ func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
 func (f *filters) middleware(at field, name string) {
 	if !f.t.reading.Add(at.Source.Namespace, 0) { // translateMiddleware counts the bytes
 		at.Record(at.origin(), "Middleware", name, false)
-		at.badFilter(dialect.TooMuchReading, name)
+		at.badFilter(dialect.TooMuchReading, name, dialect.RaiseBudget())
 		return
 	}
 	if ref := (ingress.ObjectRef{Group: traefikGroup, Kind: "Middleware", Namespace: at.Source.Namespace, Name: name}); dialect.Digest(f.t.c, ref) == "" {

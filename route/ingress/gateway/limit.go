@@ -8,24 +8,68 @@ import (
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// fits reports whether the entries of one route may be repeated for its listeners.
-func fits(entries []ingress.Entry, listeners map[*AttachedListener]bool) bool {
+func (r *HTTPRoute) payer(ledger *budget.Ledger) budget.Payer {
+	return budget.Payer{Ledger: ledger, Object: budget.Object{Kind: routeKind, Namespace: r.namespace(), Name: r.Name, Created: r.Created}}
+}
+
+// credit returns what the matches of r may cost without drawing on the budget.
+func (r *HTTPRoute) credit() budget.Cost {
+	matches := 0
+	for _, rule := range r.Rules {
+		matches += max(len(rule.Matches), 1)
+	}
+	return budget.Cost(min(max(matches, 1), maxTotal)) * budget.PerPath
+}
+
+// An expansion bounds the entries that are made before their listeners are known. A nil one does not.
+type expansion struct {
+	ledger  *budget.Ledger
+	current budget.Allowance
+	// refused are the routes whose further matches have only one entry, without a host. That is
+	// enough to protect their guarded paths.
+	refused map[*HTTPRoute]bool
+}
+
+func (x *expansion) begin(r *HTTPRoute) {
+	if x != nil {
+		x.current = r.payer(x.ledger).Scratch("hostnames")
+	}
+}
+
+// allows reports whether so many entries may be made of one match of the current route.
+func (x *expansion) allows(r *HTTPRoute, entries int) bool {
+	if x == nil {
+		return true
+	}
+	if !x.refused[r] && !x.current.Pay(budget.Routes(entries), budget.PerPath) {
+		x.refused[r] = true
+	}
+	return !x.refused[r]
+}
+
+// fits pays for repeating the entries of r for its listeners, and reports whether it could.
+func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*AttachedListener]bool) bool {
+	if a.expansion.refused[r] {
+		return false
+	}
 	var meter dialect.Meter
-	byHost, total := make(map[string]int), int64(0)
+	byHost, total := make(map[string]budget.Cost), budget.Cost(0)
 	for i := range entries {
 		byHost[entries[i].Pattern.Host] += meter.Cost(&entries[i])
 	}
 	for l := range listeners {
 		for host, cost := range byHost {
 			if l.intersects(host) {
-				total += int64(cost)
+				total += cost
 			}
 		}
 	}
-	return total <= dialect.MaxRoutes*dialect.RouteCost
+	allowance := r.payer(a.expansion.ledger).Allowance(routeKind)
+	return allowance.Pay(total, r.credit())
 }
 
 // A withheld is a Service to which the routes of one namespace may not lead on one Gateway.
@@ -37,14 +81,15 @@ type withheld struct {
 
 // refuse keeps other routes of some Gateways from serving the guarded paths of a route that they
 // do not accept. If there are too many to repeat for each listener, it withholds their Services.
-func (a *attacher) refuse(gateways map[int]bool, dropped []ingress.Entry) {
-	left := dialect.MaxRoutes
+func (a *attacher) refuse(r *HTTPRoute, gateways map[int]bool, dropped []ingress.Entry) {
+	allowance := r.payer(a.expansion.ledger).Scratch("refused routes")
+	allowance.Pay(0, r.credit())
 	for _, g := range slices.Sorted(maps.Keys(gateways)) {
 		listeners := a.inferred
 		if g < len(a.gateways) {
 			listeners = a.gateways[g].Listeners
 		}
-		if left -= len(dropped) * len(listeners); left >= 0 {
+		if !a.expansion.refused[r] && allowance.Pay(budget.Routes(len(dropped)*len(listeners)), 0) {
 			a.refused[g] = append(a.refused[g], dropped...)
 			continue
 		}

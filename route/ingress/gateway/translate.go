@@ -52,7 +52,7 @@ func Translate(routes []*HTTPRoute, c *ingress.Cluster) ingress.Translation {
 
 // Translate is like the function [Translate], with options.
 func (o *Options) Translate(routes []*HTTPRoute, c *ingress.Cluster) (out ingress.Translation) {
-	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), nil, c)
+	t := cmp.Or(o, new(Options)).translate(ordered(routes, &out), nil, nil, c)
 	dialect.Protect(&t, nil, c)
 	return ingress.Translation{Entries: t.Entries, Problems: append(t.Problems, out.Problems...)}
 }
@@ -75,10 +75,12 @@ func ordered(routes []*HTTPRoute, out *ingress.Translation) []*HTTPRoute {
 	})
 }
 
-func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, c *ingress.Cluster) (out ingress.Translation) {
-	tls, reading := indexTLS(o.BackendTLSPolicies, c), make(dialect.Reading)
+func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, x *expansion, c *ingress.Cluster) (out ingress.Translation) {
+	tls, reading := indexTLS(o.BackendTLSPolicies, c), dialect.NewReading(c)
+	c = dialect.WithoutLedger(c) // the route pays for what the rewriters of Kong and Traefik make of it
 	for _, r := range routes {
-		t := translator{Options: o, c: c, classes: classes, tls: tls, reading: reading}
+		x.begin(r)
+		t := translator{Options: o, c: c, classes: classes, tls: tls, reading: reading, expansion: x}
 		t.route(field{&dialect.Report{Out: &out, Source: r.source()}, "spec"}, r)
 	}
 	out.Entries = keepPrecedence(out.Entries, routes)
@@ -105,6 +107,7 @@ type translator struct {
 	classes     map[ingress.Source]gatewayClass // by Gateway
 	tls         tlsPolicies
 	reading     dialect.Reading // of Middlewares
+	expansion   *expansion
 	kong        *kongRoute
 	traefik     bool // a parent belongs to Traefik
 	middlewares bool // those of Traefik are read
@@ -173,7 +176,7 @@ func (t *translator) rule(at field, r Rule) {
 		e.Backends = nil // it protects all of them
 	}
 	guards.Finish(&e)
-	at.Out.Entries = slices.Grow(at.Out.Entries, len(matches)*len(t.hosts))
+	at.Out.Entries = slices.Grow(at.Out.Entries, len(matches))
 	for _, m := range matches {
 		e.Source, e.Pattern, e.When = at.Source, m.Pattern, m.When
 		e.Source.Path = m.Value
@@ -181,21 +184,39 @@ func (t *translator) rule(at field, r Rule) {
 		if upgrade != nil {
 			entries = t.withUpgrade(e, *upgrade, &r)
 		}
+		if !t.expansion.allows(t.object, t.copiesOf(entries)) {
+			e.Pattern.Host = ""
+			at.Out.Entries = append(at.Out.Entries, e)
+			continue
+		}
 		for _, e := range entries {
 			t.add(at.Out, e)
 		}
 	}
 }
 
-// add adds an entry of the first hostname for all of them, and that of an alias once.
-func (t *translator) add(out *ingress.Translation, e ingress.Entry) {
-	part, hosts := e.Source.Part, t.hosts
-	if i := slices.Index(hosts, e.Pattern.Host); i > 0 {
-		return
-	} else if i < 0 {
-		hosts = []string{e.Pattern.Host}
+// hostsOf returns all hostnames for an entry of the first, and the alias for an entry of an alias.
+func (t *translator) hostsOf(e *ingress.Entry) []string {
+	switch slices.Index(t.hosts, e.Pattern.Host) {
+	case 0:
+		return t.hosts
+	case -1:
+		return []string{e.Pattern.Host}
 	}
-	for _, host := range hosts {
+	return nil
+}
+
+func (t *translator) copiesOf(entries []ingress.Entry) (n int) {
+	for i := range entries {
+		n += len(t.hostsOf(&entries[i]))
+	}
+	return n
+}
+
+// add adds an entry for each of its hosts.
+func (t *translator) add(out *ingress.Translation, e ingress.Entry) {
+	part := e.Source.Part
+	for _, host := range t.hostsOf(&e) {
 		e.Pattern.Host, e.Source.Part = host, host
 		if part != "" {
 			e.Source = dialect.Part(e.Source, part)

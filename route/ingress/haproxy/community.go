@@ -152,6 +152,7 @@ func (r *reader) writeCommunity() {
 		}
 		r.write(l, e, https)
 	}
+	r.Budget.Charge() // before problems are withdrawn
 	// The controller skips a rule without paths, but not a host in spec.tls. The
 	// warning about such a rule is withdrawn if its host redirects.
 	own := slices.DeleteFunc(r.Out.Problems[r.first:], func(p ingress.Problem) bool {
@@ -266,33 +267,6 @@ func (r *reader) redirectEntry(report *dialect.Report, p *ingress.PathRule, patt
 	}
 	e.Redirect = &ingress.Redirect{Status: r.Get("redirect-to-code").Int, Location: r.redirect.Location}
 	return e
-}
-
-// write adds e under its host and each alias, after its redirect to https, if any.
-func (r *reader) write(l location, e ingress.Entry, https *dialect.HTTPS) {
-	add := func() {
-		if https != nil {
-			r.shared.add(l, https.Entry(&e, "ssl-redirect"), e)
-		} else {
-			r.shared.add(l, e)
-		}
-	}
-	first := len(r.Out.Entries)
-	add()
-	source, aliases, paths := e.Source, r.aliases, len(r.paths)
-	var lender *dialect.Allowance
-	switch host := r.shared.hosts[dialect.HostKey(e.Pattern.Host)]; {
-	case e.Pattern.Host == "", r.refuses && l.role == asAppRoot:
-		return
-	case r.refuses, aliases == nil && (r.compat || l.protected):
-		if aliases = host.aliases; !slices.Equal(aliases, r.aliases) {
-			lender, paths = host.lender, 1 // the other paths may have other hosts
-		}
-	}
-	r.Budget.Repeat(r.Out.Entries[first:], aliases, paths, lender, func(alias string) {
-		e.Source, e.Pattern.Host, l.isAlias = dialect.Part(source, "server-alias "+alias), alias, true
-		add()
-	})
 }
 
 // writeRedirectFrom redirects another host to the first host of the Ingress. Like a

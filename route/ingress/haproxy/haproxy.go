@@ -108,13 +108,14 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		if r.community {
 			config, write = communityConfig, r.writeCommunity
 		}
-		firstProblem := len(t.Problems)
+		firstProblem, firstLocation := len(t.Problems), len(all.list)
 		r.Use(config)
 		r.paths = r.Open(in, c)
 		r.Inherit()
 		r.read(firstProblem)
 		r.addHiddenDefault()
 		write()
+		all.finish(r.Budget, firstLocation)
 		config.Claim(firstProblem)
 	}
 	redirects, valid := boolean.Parse(configured(w.communityMap, "ssl-redirect"))
@@ -141,7 +142,7 @@ func (w *rewriter) newReader(in *ingress.Ingress, community bool, c *ingress.Clu
 // Ingress for later, when that is read in full.
 func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingress.Translation) *shared {
 	all := &shared{
-		locations: locations{profile: w.profile, out: out, list: make([]location, 0, cap(out.Entries))},
+		locations: locations{profile: w.profile, cluster: c, out: out, list: make([]location, 0, cap(out.Entries))},
 		hosts:     make(sharedHosts), backends: make(map[backendKey]*sharedBackend), techMap: w.techMap,
 	}
 	var tech []*ingress.Ingress

@@ -13,11 +13,11 @@ import (
 )
 
 type sharedHost struct {
-	tls     bool // spec.tls lists it literally
-	always  bool // an Ingress has ssl-always-add-https for it
-	aliases []string
-	lender  *dialect.Allowance // pays for the paths of other Ingresses under the aliases
-	guard   *hostGuard
+	tls       bool // spec.tls lists it literally
+	always    bool // an Ingress has ssl-always-add-https for it
+	aliases   []string
+	aliasedIn string // the namespace of the Ingress that has them
+	guard     *hostGuard
 }
 
 // A hostGuard is an unsupported annotation that covers a whole host.
@@ -37,13 +37,12 @@ func (all sharedHosts) add(r *reader) {
 			guard = &hostGuard{r.Source, f.Key}
 		}
 	}
-	lender := new(dialect.Allowance)
 	add := func(host string, tls bool) {
 		h := all[dialect.HostKey(host)]
 		if h.aliases == nil {
-			h.aliases, h.lender = r.aliases, lender
+			h.aliases, h.aliasedIn = r.aliases, r.Source.Namespace
 		}
-		all[dialect.HostKey(host)] = sharedHost{h.tls || tls, h.always || r.Get("ssl-always-add-https").Bool(), h.aliases, h.lender, cmp.Or(h.guard, guard)}
+		all[dialect.HostKey(host)] = sharedHost{h.tls || tls, h.always || r.Get("ssl-always-add-https").Bool(), h.aliases, h.aliasedIn, cmp.Or(h.guard, guard)}
 	}
 	for _, rule := range r.in.Rules {
 		if len(rule.Paths) > 0 {

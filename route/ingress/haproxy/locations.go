@@ -35,6 +35,7 @@ const (
 // any other redirects to https.
 type location struct {
 	first, end int // indexes of entries
+	copies     int // how many entries its aliases have
 	role       role
 	community  bool
 	host       string         // as dialect.HostKey
@@ -48,8 +49,9 @@ type location struct {
 // locations are those of one translation, in the order of their entries.
 type locations struct {
 	profile
-	out  *ingress.Translation
-	list []location
+	cluster *ingress.Cluster
+	out     *ingress.Translation
+	list    []location
 }
 
 func (all *locations) add(l location, entries ...ingress.Entry) {
@@ -113,7 +115,7 @@ func (all *locations) byHost(community bool) *dialect.Hosts {
 				}
 			}
 		}
-	}, CodeRefused)
+	}, all.cluster, CodeRefused)
 }
 
 // fallback returns the oldest default backend without a host, or nil.

@@ -96,6 +96,7 @@ func (r *reader) translate(in *ingress.Ingress) {
 			s.Apply(&s)
 			services[name] = &s
 		}
-		cmp.Or(services[name], r).path(p, len(paths))
+		cmp.Or(services[name], r).path(p)
 	}
+	r.Budget.Finish()
 }

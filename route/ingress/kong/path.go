@@ -21,7 +21,6 @@ type location struct {
 	settings
 	compat  bool
 	budget  *dialect.Budget
-	paths   int // of the Ingress
 	rule    *ingress.PathRule
 	pattern route.Pattern
 	expr    *regex.Expr // nil unless the path is written as an expression
@@ -32,9 +31,9 @@ var compatDefaults = []string{ingress.SettingRequestBuffering, ingress.SettingFo
 
 var pathField = rewrite.Origin{Key: "path"}
 
-// path writes the entries of one of so many paths.
-func (r *reader) path(p *ingress.PathRule, paths int) {
-	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat, budget: r.Budget, paths: paths, rule: p}
+// path writes the entries of one path.
+func (r *reader) path(p *ingress.PathRule) {
+	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat, budget: r.Budget, rule: p}
 	l.Include(&r.Report)
 	if !r.Budget.Admit(&l.Report) {
 		l.when = route.Conditions{} // they may be the excess
@@ -78,20 +77,29 @@ func (l *location) write(e ingress.Entry) {
 	}
 	l.Finish(&e)
 	e.When = l.when
-	add := func(host string, source ingress.Source) {
-		e.Pattern.Host, e.Source = host, source
-		if l.https.Status != 0 {
-			l.Out.Entries = append(l.Out.Entries, l.https.Entry(&e, "https"))
-		}
-		l.Out.Entries = append(l.Out.Entries, e)
-	}
-	source := e.Source
 	if l.rule.Host != "" || !l.aliased {
-		add(l.rule.Host, source)
+		l.add(e, l.rule.Host)
 	}
-	l.budget.Repeat([]ingress.Entry{e}, l.aliases, l.paths, nil, func(alias string) {
+	if len(l.aliases) > 0 {
+		new(*l).repeat(e) // only then does a location have to outlive its path
+	}
+}
+
+func (l *location) add(e ingress.Entry, host string) {
+	e.Pattern.Host = host
+	if l.https.Status != 0 {
+		l.Out.Entries = append(l.Out.Entries, l.https.Entry(&e, "https"))
+	}
+	l.Out.Entries = append(l.Out.Entries, e)
+}
+
+// repeat has e added for each alias.
+func (l *location) repeat(e ingress.Entry) {
+	l.budget.Repeat([]ingress.Entry{e}, dialect.Aliases{Names: l.aliases, Own: true}, func(alias string) {
 		if !strings.EqualFold(alias, l.rule.Host) {
-			add(alias, dialect.Part(source, alias))
+			repeated := e
+			repeated.Source = dialect.Part(e.Source, alias)
+			l.add(repeated, alias)
 		}
 	})
 }

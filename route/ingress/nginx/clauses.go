@@ -10,7 +10,6 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
-	"github.com/readdress/readdress/route/ingress/internal/dialect"
 	"github.com/readdress/readdress/route/ingress/internal/judge"
 )
 
@@ -43,15 +42,11 @@ func (l *location) narrow(wide bool, areas ...area) (paths area, exact bool) {
 	return paths, exact || paths == area{}
 }
 
-// repeatClauses pays for some clauses of s and adds them, or else closes l. It pays first because
+// repeatClauses pays for some clauses and adds them, or else closes l. It pays first because
 // combining their paths with l's is most of the cost.
-func (l *location) repeatClauses(s *script, clauses []clause) {
-	payer := &l.o.forClauses
-	if s != l.o.locationSnippet && s != l.o.serverSnippet {
-		payer = &l.s.forClauses
-	}
-	if len(clauses) > 0 && !payer.Pay(len(clauses)*dialect.RouteCost) {
-		l.o.Budget.Refuse(&l.Report)
+func (l *location) repeatClauses(clauses []clause) {
+	if len(clauses) > 0 && !l.budget().Prepare("clauses", len(clauses)) {
+		l.budget().Refuse(&l.Report)
 		return
 	}
 	l.addClauses(clauses)
@@ -101,8 +96,7 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 		return list // the host is closed, or a chart repeats the snippet on each Ingress
 	}
 	s.placed = cmp.Or(s.placed, own.text)
-	if !o.forBlocks.Pay(countClauses(blocks) * dialect.RouteCost) {
-		o.Budget.Refuse(new(o.For(first.Source)))
+	if !s.payForBlocks(o, first, countClauses(blocks)) {
 		// The blocks may guard any path of the host.
 		blocks = []*block{{area: everywhere, modifier: serverModifier, clauses: []clause{{at: own.origin, closed: true}}}}
 	}
@@ -121,6 +115,22 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 		list = append(list, l)
 	}
 	return list
+}
+
+// payForBlocks pays for so many routes of o under each name of the host, and reports whether it
+// could for the first. No path may be served under an alias without the blocks.
+func (s *server) payForBlocks(o *object, first *ingress.PathRule, routes int) bool {
+	budget := o.Budget.With(s.namespaceBeside(o))
+	if !budget.Pay("blocks", routes) {
+		budget.Refuse(new(o.For(first.Source)))
+		s.aliasesRefused = true
+		return false
+	}
+	if !s.aliasesRefused && !budget.Pay("blocks under aliases", routes*len(s.allAliases)) {
+		budget.RefuseAliases()
+		s.aliasesRefused = true
+	}
+	return true
 }
 
 // room returns how many priorities above its own the clauses of l need. Variants also

@@ -19,9 +19,9 @@ func (l *location) decide() {
 	for _, s := range l.s.snippetsOf(l.o) {
 		l.rules = append(l.rules, s.rules...)
 		if s == own || !l.s.hoists(l.o) {
-			l.repeatClauses(s, s.clauses)
+			l.repeatClauses(s.clauses)
 		} else {
-			l.repeatClauses(s, slices.DeleteFunc(slices.Clone(s.clauses), func(c clause) bool { return !c.forwards() }))
+			l.repeatClauses(slices.DeleteFunc(slices.Clone(s.clauses), func(c clause) bool { return !c.forwards() }))
 			l.answered = s.ends()
 		}
 		for _, line := range s.redirects {

@@ -28,37 +28,42 @@ func join(a, b string) string {
 	return a + "," + b
 }
 
-// withAliases calls write and repeats its entries for each alias of the host. paths is as in
-// [dialect.Budget.Repeat].
-func (l *location) withAliases(write func(), paths int) {
+// withAliases calls write, and has the budget repeat its entries for each alias of the host.
+func (l *location) withAliases(write func()) {
 	first := len(l.Out.Entries)
 	write()
 	aliases := l.s.aliases(l.o)
-	if l.block != nil {
-		aliases = l.s.allAliases
-	}
 	if len(aliases) == 0 && len(l.only) == 0 {
 		return
 	}
-	written := slices.Clone(l.Out.Entries[first:])
-	l.Out.Entries = l.Out.Entries[:first]
-	add := func(name string) {
+	written, add := l.take(first)
+	add(l.s.name)
+	owner := cmp.Or(l.s.aliasedBy, l.o)
+	budget := l.o.Budget.With(owner.Source.Namespace)
+	if budget == l.o.Budget {
+		budget = l.budget()
+	}
+	if l.s.aliasesRefused && len(aliases) > 0 {
+		budget.RefuseAliases()
+	}
+	budget.Repeat(written, dialect.Aliases{Names: aliases, Own: owner == l.o}, add)
+}
+
+// take removes the entries from index first on. It returns them, and a function that appends
+// those that apply under a name of the host.
+func (l *location) take(first int) (written []ingress.Entry, add func(name string)) {
+	written, only := slices.Clone(l.Out.Entries[first:]), l.only
+	l.Out.Entries, l.only = l.Out.Entries[:first], nil
+	return written, func(name string) {
 		for i, e := range written {
 			if name != l.s.name {
 				e.Pattern.Host, e.Source.Part = name, join(e.Source.Part, "alias="+name)
 			}
-			if applies := l.only[first+i]; applies == nil || applies(name) {
+			if applies := only[first+i]; applies == nil || applies(name) {
 				l.Out.Entries = append(l.Out.Entries, e)
 			}
 		}
 	}
-	var lender *dialect.Allowance
-	if l.block != nil || cmp.Or(l.s.aliasedBy, l.o) != l.o {
-		lender = &l.s.forAliases
-	}
-	add(l.s.name)
-	l.o.Budget.Repeat(written, aliases, paths, lender, add)
-	l.only = nil
 }
 
 // restrict limits the entries from index first on to some names of the host, unless

@@ -25,20 +25,42 @@ func (p *plan) write(out *ingress.Translation) {
 	}
 	out.Entries = slices.Grow(out.Entries, n)
 	for _, list := range p.locations {
-		onServer := make(map[*server]int)
 		for _, l := range list {
-			if p.hosts[l.s].writeWith(l); l.block == nil {
-				onServer[l.s]++
-			}
+			p.hosts[l.s].writeWith(l)
 		}
 		for _, l := range list {
-			if l.block != nil { // appendBlocks has paid for it
-				l.withAliases(l.write, 1)
-				continue
+			if l.block != nil {
+				l.writeBlock()
+			} else {
+				l.withAliases(l.writeWithinBudget)
 			}
-			l.o.Budget.Admit(&l.Report)
-			l.withAliases(l.write, onServer[l.s])
 		}
+		if len(list) > 0 {
+			list[0].o.Budget.Finish()
+		}
+	}
+}
+
+// writeWithinBudget writes l, or only a closed entry if it costs too much.
+func (l *location) writeWithinBudget() {
+	first, budget := len(l.Out.Entries), l.budget()
+	budget.Admit(&l.Report)
+	l.write()
+	if !budget.Charge() {
+		l.Out.Entries, l.only = l.Out.Entries[:first], nil
+		budget.Refuse(&l.Report)
+		l.write()
+	}
+}
+
+// writeBlock writes l under all names of the host, for which appendBlocks has paid.
+func (l *location) writeBlock() {
+	first := len(l.Out.Entries)
+	l.write()
+	_, add := l.take(first)
+	add(l.s.name)
+	for i := 0; i < len(l.s.allAliases) && !l.s.aliasesRefused; i++ {
+		add(l.s.allAliases[i])
 	}
 }
 
@@ -46,7 +68,7 @@ func (p *plan) write(out *ingress.Translation) {
 // app-root precedes all paths, whichever Ingress has it.
 func (h *host) writeWith(l *location) {
 	if root := h.appRoot; root != nil && (l.o.hostWideAppRoot && l == h.leads[0] || !l.o.hostWideAppRoot && l == root) {
-		root.withAliases(root.writeAppRoot, 1)
+		root.withAliases(root.writeAppRoot)
 	}
 	if l == h.www {
 		l.writeWWW()

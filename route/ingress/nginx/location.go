@@ -81,6 +81,17 @@ func newLocation(o *object, s *server, p *ingress.PathRule, text string) *locati
 // answers with them before it checks any guard.
 func (l *location) addsToHost() bool { return !l.guarded || l.o.redirectsBeforeGuards && !l.o.rejected }
 
+// budget returns what pays for l. If an Ingress of another namespace adds to its entries, that one
+// must not be able to use up the budget of l's.
+func (l *location) budget() *dialect.Budget {
+	for _, other := range []*object{l.s.snippetBy, l.canary} {
+		if other != nil && other.Source.Namespace != l.o.Source.Namespace {
+			return l.o.Budget.With(other.Source.Namespace)
+		}
+	}
+	return l.o.Budget
+}
+
 // protects reports whether l keeps any requests from its Service.
 func (l *location) protects() bool {
 	return l.Protected() || l.o.locationSnippet.withholds() || !l.o.hostWideSnippet && l.o.serverSnippet.withholds()

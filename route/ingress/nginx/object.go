@@ -82,8 +82,7 @@ type object struct {
 
 	canary                         *canary
 	locationSnippet, serverSnippet *script
-	assigned                       map[string]bool   // the variables that they set
-	forClauses, forBlocks          dialect.Allowance // pay for repeating them for each path, and for each host
+	assigned                       map[string]bool // the variables that they set
 }
 
 // A setting is an annotation whose value is a target.

@@ -34,8 +34,8 @@ type server struct {
 	services   []ingress.Backend // those of all paths, made invalid; set if there are blocks
 	top        int               // the priority of the exact paths that precede all locations
 
-	// These pay for what one Ingress has the paths of others repeat.
-	forAliases, forClauses dialect.Allowance
+	guest          *object // the first of another namespace than the oldest Ingress
+	aliasesRefused bool    // the budget does not cover the blocks under them
 
 	// In Compat, one Ingress decides each of these for the whole host.
 	owner        *object // of the default location
@@ -43,6 +43,7 @@ type server struct {
 	aliasedBy    *object
 	plainAliases []string // those without a certificate
 	snippet      *script
+	snippetBy    *object
 
 	clientCertificate *policy.Policy
 	upstreamTLS       *object // the first with proxy-ssl-secret
@@ -138,6 +139,9 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 	}
 	if n := len(s.objects); n == 0 || s.objects[n-1] != o {
 		s.objects = append(s.objects, o)
+		if o.Source.Namespace != s.objects[0].Source.Namespace {
+			s.guest = cmp.Or(s.guest, o)
+		}
 		if s.addCertificate(o); o.caSecret != "" && !o.rejected {
 			s.upstreamTLS = cmp.Or(s.upstreamTLS, o)
 		}
@@ -174,7 +178,20 @@ func (s *server) addSnippet(o *object) {
 			o.Error(CodeSnippet, o.serverSnippet.origin, "the controller forwards the requests that this snippet would keep from the Service, but here they answer %d", o.Status()).Status = o.Status()
 		}
 	}
-	s.snippet = cmp.Or(s.snippet, o.serverSnippet)
+	if s.snippet == nil && o.serverSnippet != nil {
+		s.snippet, s.snippetBy = o.serverSnippet, o
+	}
+}
+
+// namespaceBeside returns a namespace other than o's that has paths on the host, or "".
+func (s *server) namespaceBeside(o *object) string {
+	switch oldest := s.objects[0].Source.Namespace; {
+	case oldest != o.Source.Namespace:
+		return oldest
+	case s.guest != nil:
+		return s.guest.Source.Namespace
+	}
+	return ""
 }
 
 // hoists reports whether the clauses of o's server-snippet apply to the whole host. In

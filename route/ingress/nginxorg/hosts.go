@@ -103,6 +103,7 @@ func (h *hosts) writeAll(objects []*object) {
 				h.dropped = append(h.dropped, dialect.Dropped(e)...)
 			}
 		}
+		o.Budget.Finish()
 	}
 	for _, o := range objects {
 		for _, e := range o.slashes {
@@ -177,12 +178,12 @@ func (h *hosts) write(o *object, e ingress.Entry) {
 
 // lendHTTPS gives the https requests of each host without TLS to the server that nginx
 // finds for them: the closest wildcard with TLS, or else that of the rules without a host.
-func (h *hosts) lendHTTPS(t *ingress.Translation) {
+func (h *hosts) lendHTTPS(t *ingress.Translation, c *ingress.Cluster) {
 	indexes := func(yield func(int) bool) {
 		for i := 0; i < len(t.Entries) && yield(i); i++ {
 		}
 	}
-	all := dialect.HostsOf(t, indexes, CodeHost)
+	all := dialect.HostsOf(t, indexes, c, CodeHost)
 	for _, host := range all.Names() {
 		wider := export.WiderHosts(host, true)
 		if i := slices.IndexFunc(wider, func(name string) bool { return all.Has(name) && !h.plain[name] }); i >= 0 && h.plain[host] {

@@ -79,7 +79,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		}
 	}
 	if h.writeAll(objects); r.RefuseLikeController {
-		h.lendHTTPS(&out)
+		h.lendHTTPS(&out, c)
 	}
 	if r.Mode == ingress.Compat {
 		answerBadGateway(&out)

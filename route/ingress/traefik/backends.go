@@ -115,7 +115,7 @@ func (r *backendReader) weighted(report dialect.Report, name string) (list []ing
 	case !r.Budget.Spend(&report, 0):
 		return none
 	case !r.reading.Add(r.Source.Namespace, len(o.json)):
-		report.Error(ingress.CodeExpansion, atResource, dialect.TooMuchReading, name).Status = 500
+		report.Error(ingress.CodeExpansion, atResource, dialect.TooMuchReading, name, dialect.RaiseBudget()).Status = 500
 		return none
 	}
 	var c struct {

@@ -115,7 +115,7 @@ func (m *resolver) withinLimit() bool {
 func (m *resolver) apply(o object) {
 	if !m.reading.Add(m.Source.Namespace, len(o.json)) {
 		m.Record(m.at, "Middleware", o.name, false)
-		m.fail(ingress.CodeExpansion, dialect.TooMuchReading, o.name)
+		m.fail(ingress.CodeExpansion, dialect.TooMuchReading, o.name, dialect.RaiseBudget())
 		return
 	}
 	name, config, err := decodeMiddleware(o.json)

@@ -38,6 +38,7 @@ type Question struct {
 	Enforce      bool              `json:"enforce,omitempty"`       // assume that the proxy enforces policies
 	Client       string            `json:"client,omitempty"`        // the address that policies decide on; it implies enforce
 	DropIn       bool              `json:"drop_in,omitempty"`       // assume a replacement for ingress-nginx; it implies enforce, and compat if mode is empty
+	RouteBudget  int               `json:"route_budget,omitempty"`  // routes that the objects of a namespace may multiply to; 0: the default, -1: no limit
 }
 
 // An Answer is one line of the output.
@@ -246,6 +247,7 @@ func (q *Question) Rewrite(p *rewrite.Program, locate func(rewrite.Origin) *engi
 // Options checks all of a question but its URL and what that is asked about.
 func (q *Question) Options() (*engine.Options, error) {
 	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps, Enforce: q.Enforce || q.Client != "" || q.DropIn, DropIn: q.DropIn}
+	opts.RouteBudget = q.RouteBudget
 	_, err := engine.ParseClient(q.Client)
 	if err != nil {
 		return nil, err
@@ -306,7 +308,7 @@ func (q *Question) Explain(config *engine.Config) (*engine.Explanation, *Error) 
 }
 
 func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Error) {
-	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps, opts.Enforce, q.DropIn}) // what came from JSON has JSON
+	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps, opts.Enforce, q.DropIn, q.RouteBudget}) // what came from JSON has JSON
 	if c := b.configs[string(parts)]; c != nil {
 		return c, nil
 	}

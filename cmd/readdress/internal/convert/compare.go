@@ -128,9 +128,9 @@ func matchOf(r *gateway.Rule) *gateway.Match {
 	return &r.Matches[0]
 }
 
-// readBack returns the options with which the output is read as its proxy would.
+// readBack returns the options with which the output is read as its proxy would, which has no budget.
 func (c *conversion) readBack() *engine.Options {
-	return &engine.Options{Compat: true, Enforce: true, Hosts: c.read.Hosts, Wording: c.read.Wording}
+	return &engine.Options{Compat: true, Enforce: true, Hosts: c.read.Hosts, Wording: c.read.Wording, RouteBudget: -1}
 }
 
 // Load reads the whole output.

@@ -29,6 +29,7 @@ type Options struct {
 	Wording    Wording           // how the user sets these options; nil leaves such advice out
 
 	AlwaysHTTPS bool // as in ingress.Cluster
+	RouteBudget int  // as in dialects.Options
 
 	Select func(*dialects.Objects) // if set, removes the objects that are not to be loaded
 	Edit   func(*ingress.Entry)    // as in dialects.Options
@@ -39,7 +40,7 @@ type Options struct {
 func (o *Options) dialects() *dialects.Options {
 	out := &dialects.Options{
 		Handled: o.Handled, ConfigMapNames: o.ConfigMaps, RedirectHosts: o.Hosts, Edit: o.Edit, DropIn: o.DropIn,
-		GuessListener: true,
+		GuessListener: true, RouteBudget: o.RouteBudget,
 		// With DropIn the prediction is about a server of this module, not about the other controllers.
 		RefuseLikeController: !o.DropIn,
 	}

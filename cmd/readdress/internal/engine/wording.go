@@ -22,6 +22,7 @@ var Flags = Wording{
 	ingress.OptionConfigMap:     "with -configmap",
 	ingress.OptionAllowedHosts:  "with -allow-host",
 	ingress.OptionRedirectHosts: "with -allow-host",
+	ingress.OptionRouteBudget:   "with -route-budget",
 	ingress.OptionSections:      "with -http-listener and -https-listener, or attach by port with -gateway alone",
 }
 
@@ -36,6 +37,7 @@ var Fields = Wording{
 	ingress.OptionConfigMap:     "in the field config_maps",
 	ingress.OptionAllowedHosts:  "in the field allowed_hosts",
 	ingress.OptionRedirectHosts: "in the field allowed_hosts",
+	ingress.OptionRouteBudget:   "in the field route_budget",
 }
 
 // Without returns the wording for a command that lacks options.

@@ -96,7 +96,7 @@ func (c *compiled) load() (err error) {
 	if c.options, err = c.Options.parse(); err != nil {
 		return err
 	}
-	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionDropIn)
+	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionDropIn, ingress.OptionRouteBudget)
 	var files []File
 	for _, f := range c.Files {
 		f.Text = strings.TrimPrefix(f.Text, "\ufeff") // pasted text can have a byte order mark

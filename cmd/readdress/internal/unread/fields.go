@@ -86,7 +86,7 @@ func isHarmless(key string) bool {
 // readsAnnotation reports whether routes show the whole effect of an annotation of o.
 func (x *Index) readsAnnotation(o *object, key string) bool {
 	dialect := x.config.DialectOf(o.source())
-	if dialect == "" || o.inexact[key] {
+	if dialect == "" || o.inexact[key] || o.overBudget {
 		return false
 	}
 	readers := []controllers.Controller{controllers.Of(dialect)}
@@ -121,6 +121,25 @@ func (x *Index) readsField(o *object, field, plain string) bool {
 	return within(exactFields[o.Ref.Kind], plain) && !x.isHandled(strings.Split(plain, ".")...)
 }
 
+// markOverBudget records that no route shows what o makes in excess of the budget, although its own
+// controller serves that. The excess of a root may come from any other HTTPProxy.
+func (x *Index) markOverBudget(o *object) {
+	if o.overBudget {
+		return
+	}
+	list := []*object{o}
+	if o.Ref.Kind == "HTTPProxy" {
+		for _, proxy := range x.config.Set.OfKind(o.Ref.Group, o.Ref.Kind) {
+			list = append(list, x.objects[sourceOf(proxy.Ref.Kind, proxy.Ref.Namespace, proxy.Ref.Name)])
+		}
+	}
+	for _, o := range list {
+		o.overBudget = true
+		put(&o.inexact, "spec")
+	}
+	x.global = append(x.global, list...)
+}
+
 // markProblems records what the problems of the loader say about annotations and fields.
 func (x *Index) markProblems() {
 	for _, p := range x.config.Problems {
@@ -129,6 +148,8 @@ func (x *Index) markProblems() {
 			continue
 		}
 		switch _, isAnnotation := o.Annotations[key]; {
+		case p.Remedy != nil && slices.Contains(p.Remedy.Options, ingress.OptionRouteBudget):
+			x.markOverBudget(o)
 		case p.Nature == ingress.NoEffect && p.Status == 0 && !traits.Has(p.Code, traits.Naming|traits.Unapplied):
 			put(&o.idle, key)
 		case !leavesOut(&p):

@@ -253,6 +253,7 @@ type object struct {
 	inexact, idle map[string]bool
 	configures    string            // the dialect whose ConfigMap it is, or ""
 	further       bool              // it is the ConfigMap of another release, whose keys all count as unread
+	overBudget    bool              // a part of it is not served, so all of it counts as unread
 	leaves        map[string][]leaf // by rule, and under "" all others; nil until they are needed
 }
 

@@ -1,207 +1,196 @@
 package dialect
 
-// This file bounds what one object expands to. Aliases, snippets and middlewares are repeated for
-// each path, so without a bound the routes would grow with the square of the object's size.
+// This file makes an Ingress pay for what it multiplies, and refuses the excess.
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-// An Allowance covers MaxRoutes routes, and routesPerPath more for each path that draws on it.
-const (
-	MaxRoutes     = 10_000
-	routesPerPath = 4
-)
-
-// Costs are roughly in bytes. A rule or an expression to compile costs as much as a route.
-const (
-	RouteCost   = 2048
-	problemCost = 256
-	backendCost = 256
-	fieldCost   = 64 // of a header or a condition, without its text
-)
-
-// A Meter tells what it costs to compile and keep entries, in their order.
-type Meter struct{ last []rewrite.Rule }
-
-// Cost returns the cost of the next entry.
-func (m *Meter) Cost(e *ingress.Entry) int {
-	cost := RouteCost + m.rules(e.Rules) + headerCost(e.RequestHeaders) + headerCost(e.ResponseHeaders)
-	for i := range e.Backends {
-		b := &e.Backends[i]
-		cost += min(i, 1)*backendCost + m.rules(b.Rules) + headerCost(b.RequestHeaders) + headerCost(b.ResponseHeaders)
+// Ledger returns the accounts of the translation that c, which may be nil, belongs to. They are new
+// if neither a Dispatcher nor the loader has begun it.
+func Ledger(c *ingress.Cluster) *budget.Ledger {
+	if c == nil {
+		return budget.New(0)
 	}
-	for _, t := range slices.Concat(e.RequestTemplates, e.ResponseTemplates) {
-		cost += fieldCost + len(t.Name) + len(t.Value)
-	}
-	for _, c := range slices.Concat(e.When.Headers, e.When.Cookies, e.When.Query) {
-		if cost += fieldCost + len(c.Name) + len(c.Value); c.Test == route.Matches || c.Test == route.NotMatches {
-			cost += RouteCost
-		}
-	}
-	return cost
+	return budget.LedgerOf(c, c.RouteBudget)
 }
 
-// rules charges nothing for a repetition, because ingress.Build then shares the program.
-func (m *Meter) rules(rules []rewrite.Rule) (cost int) {
-	if len(rules) == 0 || slices.EqualFunc(rules, m.last, func(a, b rewrite.Rule) bool { return a.Action.Equal(b.Action) }) {
-		return 0
+// WithoutLedger returns c, which may be nil, for a translation that is not charged to the current one.
+func WithoutLedger(c *ingress.Cluster) *ingress.Cluster {
+	if c == nil {
+		return nil
 	}
-	m.last = rules
-	for _, r := range rules {
-		for _, arg := range r.Action.Args() {
-			cost += len(arg)
-		}
-	}
-	return cost + len(rules)*RouteCost
+	c = new(*c)
+	budget.Carry(c, nil)
+	return c
 }
 
-func headerCost(ops []ingress.HeaderOp) (cost int) {
-	for _, h := range ops {
-		cost += fieldCost + len(h.Name) + len(h.Value)
-	}
-	return cost
+// RaiseBudget returns the remedy for what the budget does not cover.
+func RaiseBudget() *ingress.Remedy { return ingress.Suggest(ingress.OptionRouteBudget) }
+
+// bytesPerRoute is the size of the shortest annotation text that makes a route.
+const bytesPerRoute = 16
+
+// A Budget pays for the entries of one Ingress. [Reader.Open] makes it. A dialect calls Admit
+// before it writes each path, and Finish after the last, with no other object's paths in between.
+type Budget struct {
+	object Report
+	payer  budget.Payer
+	stage  string
+	// written is the most that the annotations can cost once. The first path has it as credit,
+	// because only their repetition is a product.
+	written budget.Cost
+
+	paths     budget.Allowance
+	others    map[string]*budget.Allowance // by stage
+	shared    []*Budget                    // one for each other namespace
+	byPartner map[string]*Budget
+	exceeded  bool
+
+	meter             Meter
+	writing           bool // a path has been admitted, and not charged
+	entries, problems int  // how many the translation had then
+
+	repeats   []repeat
+	noAliases bool
 }
 
-// An Allowance is what may be spent on one kind of repetition. The zero Allowance is full.
-type Allowance struct{ spent int }
+func newBudget(object Report, payer budget.Payer, stage string, written budget.Cost) *Budget {
+	return &Budget{object: object, payer: payer, stage: stage, written: written, paths: payer.Allowance(stage)}
+}
 
-// Pay takes the cost of one path if there is enough left, and reports whether there was.
-func (a *Allowance) Pay(cost int) bool {
-	if !a.covers(1, cost) {
+func budgetOf(in *ingress.Ingress, object Report, c *ingress.Cluster, stage string) *Budget {
+	size := 0
+	for _, value := range in.Annotations {
+		size += len(value)
+	}
+	of := budget.Object{Kind: object.Source.Kind, Namespace: object.Source.Namespace, Name: in.Name, Created: in.Created}
+	return newBudget(object, budget.Payer{Ledger: Ledger(c), Object: of}, stage, budget.Routes(size/bytesPerRoute))
+}
+
+// With returns the Budget for what the Ingress multiplies together with one of another namespace. It
+// returns b for the own namespace, and for "".
+func (b *Budget) With(namespace string) *Budget {
+	payer := b.payer.With(namespace)
+	if payer.Partner == "" {
+		return b
+	}
+	if b.byPartner == nil {
+		b.byPartner = make(map[string]*Budget)
+	}
+	if b.byPartner[namespace] == nil {
+		b.byPartner[namespace] = newBudget(b.object, payer, b.stage, b.written)
+		b.shared = append(b.shared, b.byPartner[namespace])
+	}
+	return b.byPartner[namespace]
+}
+
+// Admit closes path and returns false if the budget is exceeded.
+func (b *Budget) Admit(path *Report) bool {
+	b.Charge()
+	if b.exceeded {
+		b.Refuse(path)
 		return false
 	}
-	a.spent += cost - routesPerPath*RouteCost
+	b.writing, b.entries, b.problems = true, len(b.object.Out.Entries), len(b.object.Out.Problems)
 	return true
 }
 
-func (a *Allowance) covers(paths, each int) bool {
-	return int64(a.spent)+int64(paths)*int64(each-routesPerPath*RouteCost) <= MaxRoutes*RouteCost
-}
-
-// A Reading counts, by namespace, the bytes of the objects that are decoded again for each reference.
-type Reading map[string]int64
-
-// Add counts one reference, and reports whether the namespace is still within an allowance.
-func (r Reading) Add(namespace string, size int) bool {
-	r[namespace] += int64(size - routesPerPath*RouteCost)
-	return r[namespace] <= MaxRoutes*RouteCost
-}
-
-// TooMuchReading is the message for a reference that [Reading.Add] refuses.
-const TooMuchReading = "the routes of this namespace refer to large objects too often, so %.64s is not read: make them smaller, or refer to them less often"
-
-// A Budget bounds the entries of one Ingress. [Reader.Open] makes it.
-type Budget struct {
-	object            Report
-	routes, aliases   Allowance
-	meter             Meter
-	entries, problems int // how many the translation had at the last call of Admit
-	started, exceeded bool
-	copies            map[*Allowance][]int // the indexes of the entries that each has paid for
-	refused           map[*Allowance]bool
-}
-
-// Admit is called before each path is written, with no other object's paths in between. It
-// charges what the previous path has made, and passes that to [Budget.Spend].
-func (b *Budget) Admit(path *Report) bool {
-	out, cost := b.object.Out, 0
-	if b.started {
-		cost = problemCost * (len(out.Problems) - b.problems)
-		for i := b.entries; i < len(out.Entries); i++ {
-			if e := &out.Entries[i]; e.Pattern.Host == out.Entries[b.entries].Pattern.Host { // Repeat has charged the others
-				cost += b.meter.Cost(e)
-			}
+// Charge pays for the path that was admitted last. If it cannot, it closes those of its entries
+// that forward, and returns false. Admit and Finish call it too.
+func (b *Budget) Charge() bool {
+	if !b.writing {
+		return true
+	}
+	b.writing = false
+	entries := b.object.Out.Entries[b.entries:]
+	problems := len(b.object.Out.Problems) - b.problems
+	cost := b.meter.costOfAll(entries) + problemCost*budget.Cost(problems)
+	credit := budget.PerPath + min(cost, b.written)
+	b.written = 0
+	if b.paths.Pay(cost, credit) {
+		return true
+	}
+	b.exceed()
+	for i := range entries {
+		if e := &entries[i]; len(e.Backends) > 0 && e.Closed == "" {
+			e.Close(ingress.CodeExpansion)
 		}
 	}
-	b.started, b.entries, b.problems = true, len(out.Entries), len(out.Problems)
-	return b.Spend(path, cost)
+	return false
 }
 
-// Spend charges a cost. If the budget is exceeded, it closes path and returns false.
-func (b *Budget) Spend(path *Report, cost int) bool {
-	if b.exceeded || !b.routes.Pay(cost) {
+// Spend pays for a text that is read again for a path. If it cannot, it closes path and returns false.
+func (b *Budget) Spend(path *Report, bytes int) bool {
+	if b.exceeded || !b.paths.Pay(budget.Cost(bytes), budget.PerPath) {
 		b.Refuse(path)
 	}
 	return !b.exceeded
 }
 
+// Pay pays for the routes of one path or host that are made in another stage than the paths.
+func (b *Budget) Pay(stage string, routes int) bool { return b.pay(stage, b.payer.Allowance, routes) }
+
+// Prepare is like Pay for routes that are being planned, and that will be charged when they are written.
+func (b *Budget) Prepare(stage string, routes int) bool {
+	return !b.exceeded && b.pay(stage, b.payer.Scratch, routes)
+}
+
+func (b *Budget) pay(stage string, open func(stage string) budget.Allowance, routes int) bool {
+	if b.others == nil {
+		b.others = make(map[string]*budget.Allowance)
+	}
+	if b.others[stage] == nil {
+		b.others[stage] = new(open(stage))
+	}
+	return b.others[stage].Pay(budget.Routes(routes), budget.PerPath)
+}
+
 // Refuse closes path and all that are admitted later, with one error for the object.
 func (b *Budget) Refuse(path *Report) {
-	if !b.exceeded {
-		b.object.Error(ingress.CodeExpansion, rewrite.Origin{}, "its paths, each with the settings that apply to it, cost more than %d routes, so the excess answers %d: "+
-			"split the Ingress, or repeat less for each path", MaxRoutes, b.object.Status()).Status = b.object.Status()
-	}
-	if b.exceeded = true; !path.Omitted() {
+	b.exceed()
+	if !path.Omitted() {
 		path.Close(ingress.CodeExpansion)
 	}
 }
 
-// Repeat calls add for each alias under which the entries of one path are to be repeated, unless
-// that costs too much. It refuses at once if so many paths could not have one route for each alias.
-//
-// lender is nil for the object's own aliases. It pays for those that another object gives the
-// host, so that neither can use up what the other needs.
-func (b *Budget) Repeat(entries []ingress.Entry, aliases []string, paths int, lender *Allowance, add func(alias string)) {
-	if len(aliases) == 0 {
-		return
+func (b *Budget) exceed() {
+	if !b.exceeded {
+		b.object.Error(ingress.CodeExpansion, rewrite.Origin{}, "its paths, each with the settings that apply to it, exceed %s, so the excess answers %d: "+
+			"repeat less for each path, or %v", b.payer.Budget(), b.object.Status(), RaiseBudget()).Status = b.object.Status()
 	}
-	if b.copies == nil {
-		b.copies, b.refused = make(map[*Allowance][]int), make(map[*Allowance]bool)
-	}
-	out, payer := b.object.Out, cmp.Or(lender, &b.aliases)
-	fits := b.copies[payer] != nil || payer.covers(paths, len(aliases)*RouteCost)
-	if !b.refused[payer] && !(fits && payer.Pay(len(aliases)*copyCost(entries))) {
-		b.refuseAliases(payer)
-	}
-	if !b.refused[payer] {
-		first := len(out.Entries)
-		for _, alias := range aliases {
-			add(alias)
-		}
-		for i := first; i < len(out.Entries); i++ {
-			b.copies[payer] = append(b.copies[payer], i)
-		}
-		return
-	}
-	// An object's own alias can be any host, where a broader route must not get a protected path.
-	for _, e := range entries {
-		if lender == nil && e.Protection() >= ingress.ClosedForCause {
-			e.Pattern.Host = ""
-			e.Close(ingress.CodeDropped)
-			out.Outside = append(out.Outside, e)
-		}
-	}
+	b.exceeded = true
 }
 
-// refuseAliases closes the copies so far, which would get the requests of the paths that have none.
-func (b *Budget) refuseAliases(payer *Allowance) {
-	b.refused[payer] = true
-	b.object.Error(ingress.CodeExpansion, rewrite.Origin{}, "repeating its paths for each alias of their host costs more than %d routes, so they are not served under the aliases: "+
-		"use fewer aliases or a wildcard host, or split the Ingress", MaxRoutes)
-	for _, i := range b.copies[payer] {
-		switch e := &b.object.Out.Entries[i]; {
-		case e.Protection() >= ingress.ClosedForCause:
-			e.Close(ingress.CodeExpansion)
-		case len(e.Backends) > 0:
-			e.Close(ingress.CodeBypass) // which closes nothing under other hosts
-		}
+// Finish charges the last path, and repeats the paths for their aliases.
+func (b *Budget) Finish() {
+	b.Charge()
+	repeats := b.grantedRepeats()
+	for _, shared := range b.shared {
+		shared.Charge()
+		repeats = append(repeats, shared.grantedRepeats()...)
 	}
+	insertCopies(b.object.Out, repeats)
 }
 
-// copyCost returns the cost of entries that follow a copy of themselves.
-func copyCost(entries []ingress.Entry) (cost int) {
-	var m Meter
-	for i := range entries {
-		m.Cost(&entries[i])
-	}
-	for i := range entries {
-		cost += m.Cost(&entries[i])
-	}
-	return cost
+// A Reading counts, by namespace, the bytes of the objects that are decoded again for each reference.
+type Reading struct {
+	limit budget.Cost
+	spent map[string]budget.Cost
 }
+
+// NewReading returns a Reading that allows each namespace half of its budget. c may be nil.
+func NewReading(c *ingress.Cluster) Reading {
+	return Reading{Ledger(c).Limit() / 2, make(map[string]budget.Cost)}
+}
+
+// Add counts one reference, and reports whether the namespace is still within its limit.
+func (r Reading) Add(namespace string, size int) bool {
+	r.spent[namespace] += budget.Cost(size) - budget.PerPath
+	return r.spent[namespace] <= r.limit
+}
+
+// TooMuchReading is the message for a reference that [Reading.Add] refuses. Its arguments are a name and [RaiseBudget].
+const TooMuchReading = "the routes of this namespace refer to large objects too often, so %.64s is not read: make them smaller, refer to them less often, or %v"

@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
 // Hosts may inherit minCopies routes in all, and copiesPerEntry more for each entry.
@@ -30,8 +31,8 @@ type Hosts struct {
 }
 
 // HostsOf returns the hosts of those entries of t whose indexes are given.
-func HostsOf(t *ingress.Translation, indexes iter.Seq[int], code ingress.Code) *Hosts {
-	h := &Hosts{out: t, code: code, indexes: make(map[string][]int), budget: minCopies + copiesPerEntry*len(t.Entries)}
+func HostsOf(t *ingress.Translation, indexes iter.Seq[int], c *ingress.Cluster, code ingress.Code) *Hosts {
+	h := &Hosts{out: t, code: code, indexes: make(map[string][]int), budget: minCopies + copiesPerEntry*countEntries(t.Entries, c)}
 	for i := range indexes {
 		host := HostKey(t.Entries[i].Pattern.Host)
 		if h.indexes[host] = append(h.indexes[host], i); len(h.indexes[host]) == 1 && host != "" {
@@ -39,6 +40,20 @@ func HostsOf(t *ingress.Translation, indexes iter.Seq[int], code ingress.Code) *
 		}
 	}
 	return h
+}
+
+// countEntries returns the number of entries. The copies for aliases count only up to half a budget,
+// or those of all namespaces would be multiplied once more.
+func countEntries(entries []ingress.Entry, c *ingress.Cluster) int {
+	const entriesPerPath = 8
+	paths := make(map[ingress.Source]bool)
+	for i := range entries {
+		path := entries[i].Source
+		path.Part = ""
+		paths[path] = true
+	}
+	most := budget.Routes(entriesPerPath*len(paths)) + Ledger(c).Limit()/2
+	return int(min(budget.Routes(len(entries)), most) / budget.Route)
 }
 
 // Names returns the hosts other than the empty one.

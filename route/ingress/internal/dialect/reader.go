@@ -53,7 +53,7 @@ type found struct {
 // about other controllers' guards on the Services of those paths.
 func (r *Reader[S]) Open(in *ingress.Ingress, c *ingress.Cluster) []ingress.PathRule {
 	r.Source, r.ofIngress, r.cluster = in.Source(), in.Annotations, c
-	r.Budget = &Budget{object: r.Report}
+	r.Budget = budgetOf(in, r.Report, c, r.Table.Name)
 	paths, problems := c.Paths(in)
 	r.Out.Problems = append(r.Out.Problems, problems...)
 	var annotated []*ingress.PathRule // the first path of each Service in r.ofServices

@@ -1,0 +1,338 @@
+package dialects_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/contour"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/gateway"
+	"github.com/readdress/readdress/route/ingress/nginx"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// A multiplier adds objects for one host, and its subdomains, that draw about 600 routes from the budget.
+type multiplier struct {
+	name string
+	of   cluster
+	add  func(c *cluster, host string)
+	last string // a request that only the whole object answers with the Service web; # stands for the host
+}
+
+const officeGuard = "allowlist-source-range=10.0.0.0/8"
+
+var multipliers = []multiplier{
+	{"aliases", ingressNginx, func(c *cluster, host string) {
+		c.ingress(times(10, host+"/p# p web", ","), "server-alias="+times(64, "a#."+host, ","), officeGuard)
+	}, "a63.#/p9"},
+	{"aliases of one path", ingressNginx, func(c *cluster, host string) {
+		c.ingress(host+"/ p web", "server-alias="+times(100, "a#."+host, ","), "canary=false", "configuration-snippet="+times(5, "rewrite ^/old#$ /new permanent;", "\n"))
+	}, "a99.#/"},
+	{"redirects", ingressNginx, func(c *cluster, host string) {
+		c.ingress(times(18, "h#."+host+"/ p web", ","), "configuration-snippet="+times(40, "rewrite ^/old#$ /new permanent;", "\n"))
+	}, "h17.#/"},
+	{"conditions", ingressNginx, func(c *cluster, host string) {
+		c.ingress(times(18, host+"/p# p web", ","), "configuration-snippet="+times(36, "if ($http_x = v#) { return 403; }", "\n"))
+	}, "#/p17"},
+	{"blocks", ingressNginx, func(c *cluster, host string) {
+		c.ingress(times(17, "h#."+host+"/ p web", ","), "server-snippet="+times(40, "location /b# { return 403; }", "\n"))
+	}, "h16.#/"},
+	{"hosts without paths", ingressNginx, func(c *cluster, host string) {
+		c.ingress("default web")
+		last := &c.objects[len(c.objects)-1]
+		*last = strings.Replace(*last, `"rules":[]`, `"rules":[`+times(154, `{"host":"h#.`+host+`"}`, ",")+`]`, 1)
+	}, "h153.#/"},
+	{"aliases of haproxy-ingress", community, func(c *cluster, host string) {
+		c.ingress(times(10, host+"/p# p web", ","), "server-alias="+times(64, "a#."+host, ","))
+	}, "a63.#/p9"},
+	{"aliases of Kong", kongProxy, func(c *cluster, host string) {
+		c.ingress(times(21, host+"/p# p web", ","), "host-aliases="+times(32, "a#."+host, ","))
+	}, "a31.#/p20"},
+	{"hostnames", cluster{}, func(c *cluster, host string) {
+		matches := times(21, `{"path":{"value":"/p#"}}`, ",")
+		c.custom("HTTPRoute", host, `"hostnames":[`+times(16, `"h#.`+host+`"`, ",")+`],"rules":[{"matches":[`+matches+`],`+toWeb+`}]`)
+	}, "h15.#/p20"},
+	{"includes", cluster{}, func(c *cluster, host string) {
+		includes := times(33, `{"name":"`+host+`-leaf","conditions":[{"prefix":"/i#"}]}`, ",")
+		c.custom("HTTPProxy", host, `"virtualhost":{"fqdn":"`+host+`"},"includes":[`+includes+`]`)
+		c.custom("HTTPProxy", host+"-leaf", `"routes":[`+times(24, `{"conditions":[{"prefix":"/p#"}],"services":[{"name":"web","port":80}]}`, ",")+`]`)
+	}, "#/i32/p23"},
+}
+
+// A history collects objects of any dialect, each newer than the one before.
+type history struct{ objects []string }
+
+func (h *history) add(namespace string, of cluster, add func(*cluster)) {
+	add(&of)
+	for _, text := range of.objects {
+		var o object
+		_ = json.Unmarshal([]byte(text), &o) // a cluster writes valid JSON
+		metadata := o["metadata"].(object)
+		if o["kind"] == "Ingress" {
+			metadata["name"] = fmt.Sprint("n", 9999-len(h.objects)) // names must not decide
+		}
+		metadata["namespace"], metadata["creationTimestamp"] = namespace, time.Unix(int64(len(h.objects)+1), 0).UTC().Format(time.RFC3339)
+		text, _ := json.Marshal(o)
+		h.objects = append(h.objects, string(text))
+	}
+}
+
+func (h *history) multiply(namespace string, m multiplier, host string) {
+	h.add(namespace, m.of, func(c *cluster) { m.add(c, host) })
+}
+
+func (h *history) load(t *testing.T, budget int) (*site.Site, []ingress.Problem) {
+	return (&cluster{objects: h.objects}).load(t, budget)
+}
+
+func (m multiplier) isServed(s *site.Site, host string) bool {
+	return decide(s, "http://"+strings.ReplaceAll(m.last, "#", host)) == "web"
+}
+
+// overBudget returns the objects that have an error which names the option.
+func overBudget(problems []ingress.Problem) (objects []ingress.Source) {
+	for _, p := range problems {
+		named := p.Remedy != nil && slices.Contains(p.Remedy.Options, ingress.OptionRouteBudget)
+		ofBudget := slices.Contains([]ingress.Code{ingress.CodeExpansion, gateway.CodeLimit, contour.CodeLimit}, p.Code)
+		if named && ofBudget && p.Severity == ingress.Error && !slices.Contains(objects, p.Source.Object()) {
+			objects = append(objects, p.Source.Object())
+		}
+	}
+	return objects
+}
+
+// The translation takes dialects and kinds in a fixed order, which must not decide.
+func TestOldestObjectOfANamespaceComesFirst(t *testing.T) {
+	testsize.SkipRace(t)
+	for _, older := range multipliers {
+		for _, newer := range multipliers {
+			var h history
+			h.multiply("shop", older, "older")
+			h.multiply("shop", newer, "newer")
+			h.add("shop", ingressNginx, func(c *cluster) { c.ingress("plain/ p web,tls plain", "server-alias=www.plain") })
+			s, problems := h.load(t, 800)
+			name := older.name + ", then " + newer.name
+			assert.True(t, older.isServed(s, "older"), name)
+			assert.False(t, newer.isServed(s, "newer"), name)
+			assert.Len(t, overBudget(problems), 1, name)
+			assert.Equal(t, "web", decide(s, "https://www.plain/"), "an ordinary Ingress needs no budget: %s", name)
+		}
+	}
+}
+
+func TestOptionRaisesOrLiftsTheBudget(t *testing.T) {
+	for _, m := range multipliers {
+		var h history
+		h.multiply("shop", m, "older")
+		h.multiply("shop", m, "newer")
+		for _, budget := range []int{1600, 0, -1} {
+			s, problems := h.load(t, budget)
+			assert.True(t, m.isServed(s, "newer"), "%s within %d", m.name, budget)
+			assert.Empty(t, overBudget(problems), m.name)
+		}
+	}
+}
+
+func TestDispatcherHasTheBudgetToo(t *testing.T) {
+	var h history
+	h.multiply("shop", multipliers[7], "older")
+	h.multiply("shop", multipliers[0], "newer")
+	dispatcher, err := ingress.NewDispatcher(dialects.All(nil)...)
+	require.NoError(t, err)
+	ingresses := read(t, h.objects...).Ingresses()
+	assert.Equal(t, []ingress.Source{ingresses[1].Source()}, overBudget(dispatcher.Dispatch(ingresses, &ingress.Cluster{RouteBudget: 800}).Problems))
+	assert.Empty(t, overBudget(dispatcher.Dispatch(ingresses, nil).Problems))
+}
+
+func TestSecondRoundReportsEachHostOnce(t *testing.T) {
+	var h history
+	h.multiply("shop", multipliers[7], "older")
+	h.multiply("shop", multipliers[0], "newer")
+	var names []string
+	dialects.Load(read(t, h.objects...), nil, &dialects.Options{RouteBudget: 800, OnNginxHost: func(h nginx.Host) { names = append(names, h.Name) }})
+	assert.Equal(t, 1, strings.Count(" "+strings.Join(names, "  ")+" ", " newer "))
+}
+
+func routesOf(s *site.Site, namespace string) (list []string) {
+	for r := range s.Routes() {
+		if r.Entry.Source.Namespace == namespace {
+			text, _ := json.Marshal(r.Entry)
+			list = append(list, string(text))
+		}
+	}
+	return list
+}
+
+func TestOtherNamespacesDoNotDependOnTheBudget(t *testing.T) {
+	testsize.SkipRace(t)
+	load := func(flood int, victim multiplier) []string {
+		var h history
+		for i := range flood {
+			for j, m := range multipliers {
+				h.multiply("tenant", m, fmt.Sprintf("t%d-%d", i, j))
+			}
+		}
+		h.objects = append(h.objects, make([]string, 100-len(h.objects))...) // so that the others keep their names
+		h.add("tenant", ingressNginx, func(c *cluster) {
+			c.ingress("shared/ p web", "server-alias="+aliases(20), "server-snippet="+times(10, "location /b# { return 403; }", "\n"))
+		})
+		h.add("shop", ingressNginx, func(c *cluster) { c.ingress(times(10, "shared/p# p web", ",")) })
+		h.multiply("shop", victim, "own")
+		s, _ := h.load(t, 1000)
+		assert.True(t, victim.isServed(s, "own"), victim.name)
+		assert.Equal(t, "web", decide(s, "http://a19.example/p9"), victim.name)
+		return routesOf(s, "shop")
+	}
+	for _, victim := range multipliers {
+		assert.Equal(t, load(0, victim), load(2, victim), victim.name)
+	}
+}
+
+// Either side of a shared host may be the one that multiplies too much.
+func TestSharedHostsUseUpNobodysBudget(t *testing.T) {
+	snippet := "server-snippet=" + times(50, "if ($http_x = v#) { rewrite ^ /x# break; }", "\n")
+	for _, annotation := range []string{"server-alias=" + aliases(50), snippet} {
+		var h history
+		h.add("platform", ingressNginx, func(c *cluster) { c.ingress("shared/ p other", annotation) })
+		for i := range 20 {
+			h.add("tenant", ingressNginx, func(c *cluster) { c.ingress(times(4, fmt.Sprintf("shared/t%d-# p app", i), ",")) })
+		}
+		h.add("shop", ingressNginx, func(c *cluster) { c.ingress(times(4, "shared/p# p web", ",")) })
+		for _, namespace := range []string{"platform", "tenant", "shop"} {
+			h.multiply(namespace, multipliers[0], namespace)
+		}
+		s, problems := h.load(t, 1000)
+		for _, namespace := range []string{"platform", "tenant", "shop"} {
+			assert.True(t, multipliers[0].isServed(s, namespace), namespace)
+		}
+		assert.Equal(t, "web", decide(s, "http://shared/p3"))
+		require.NotEmpty(t, overBudget(problems))
+		for _, source := range overBudget(problems) {
+			assert.Equal(t, "tenant", source.Namespace)
+		}
+	}
+}
+
+func TestOneNamespaceCannotMultiplyAllOthers(t *testing.T) {
+	var h history
+	for i := range 50 {
+		host := fmt.Sprint("shop", i)
+		h.add(host, ingressNginx, func(c *cluster) { c.ingress(times(4, host+"/p# p web", ",")) })
+		h.add("tenant", ingressNginx, func(c *cluster) { c.ingress(host+"/t p app", "server-alias="+times(100, "a#."+host, ",")) })
+	}
+	s, _ := h.load(t, 1000)
+	assert.Less(t, len(slices.Collect(s.Routes())), 2*1000+50*5*5)
+	assert.Equal(t, "web", decide(s, "http://shop49/p3"))
+}
+
+func TestRefusedAliasesCloseOnlyTheirOwnHosts(t *testing.T) {
+	var h history
+	h.add("shop", ingressNginx, func(c *cluster) {
+		c.ingress("public/ p web,a1.example/ p web,a2.example/p7 p web,*.wild/ p web,x.below/ p web")
+	})
+	h.add("shop", cluster{}, func(c *cluster) { c.custom("HTTPRoute", "r", `"hostnames":["a3.example"],"rules":[{`+toWeb+`}]`) })
+	h.add("shop", community, func(c *cluster) {
+		c.ingress(times(100, "admin/p# p web", ","), "server-alias="+aliases(30)+",a.wild,*.below", communityGuard)
+	})
+	s, problems := h.load(t, 1000)
+	assert.Len(t, overBudget(problems), 1)
+	for request, want := range map[string]string{
+		"admin/p7": "web", "public/p7": "web", "a1.example/": "web", "a1.example/p99": "500", "a2.example/p7": "500",
+		"a3.example/p99": "500", "a.wild/p99": "500", "x.below/p99": "500", "a0.example/p0": "404",
+	} {
+		assert.Equal(t, want, decide(s, "http://"+request), request)
+	}
+}
+
+func TestRefusedHTTPRoutesOpenNoGuard(t *testing.T) {
+	var h history
+	h.add("shop", cluster{}, func(c *cluster) {
+		c.custom("HTTPRoute", "open", `"hostnames":["h15.shop.example"],"rules":[{"matches":[{},{"path":{"value":"/q62"}}],`+toWeb+`}]`)
+		c.custom("HTTPRoute", "guarded", fullRoute("", someGuard+toWeb))
+	})
+	h.add("shop", ingressNginx, func(c *cluster) { c.ingress("h14.shop.example/ p web") })
+	s, problems := h.load(t, 100)
+	assert.Len(t, overBudget(problems), 1)
+	for _, request := range []string{"h15.shop.example/p0", "h15.shop.example/q62", "h15.shop.example/q63", "h14.shop.example/p0", "h14.shop.example/q63"} {
+		assert.Equal(t, "500", decide(s, "http://"+request), request)
+	}
+}
+
+func (m multiplier) flood(t *testing.T, objects int) func() *site.Site {
+	var h history
+	for i := range objects {
+		h.multiply("tenant", m, fmt.Sprint("t", i))
+	}
+	set := read(t, h.objects...)
+	return func() *site.Site {
+		s, _ := dialects.Load(set, nil, &dialects.Options{Mode: ingress.Compat, Enforce: admitAll, RouteBudget: 3000})
+		return s
+	}
+}
+
+// Five objects fill the budget. If all were served, fifty would keep ten times as much.
+func TestTenTimesTheObjectsKeepLittleMore(t *testing.T) {
+	testsize.SkipRace(t)
+	kept := func(load func() *site.Site) int64 {
+		var before, after runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&before)
+		s := load()
+		runtime.GC()
+		runtime.ReadMemStats(&after)
+		runtime.KeepAlive(s)
+		runtime.KeepAlive(load)
+		return int64(after.HeapAlloc) - int64(before.HeapAlloc)
+	}
+	for _, m := range multipliers {
+		few, many := kept(m.flood(t, 5)), kept(m.flood(t, 50))
+		assert.Less(t, many, 3*few, m.name)
+	}
+}
+
+func TestTenTimesTheObjectsTakeLittleMoreWork(t *testing.T) {
+	counter := cost.NewCounter(t)
+	for _, m := range multipliers {
+		counter.Growth(m.name, 5, 50, 4, func(n int) func() {
+			load := m.flood(t, n)
+			return func() { load() }
+		})
+	}
+}
+
+// These need the default budget, and nothing else of their namespace draws on it.
+func TestWhatReleasesServedStillFits(t *testing.T) {
+	testsize.SkipRace(t)
+	redirects := func(n int) string {
+		return "configuration-snippet=" + times(n, "rewrite ^/old#$ /new permanent;", "\n")
+	}
+	for request, set := range map[string]func(c *cluster){
+		"http://h299.shop.example/": func(c *cluster) { c.ingress(hosts(300), redirects(40)) },
+		"https://a99.example/p51":   func(c *cluster) { c.ingress(paths(52)+",tls shop.example *.example", "server-alias="+aliases(100)) },
+		"http://h699.shop.example/": func(c *cluster) {
+			c.ingress(times(20, "*.shop.example/p# p web", ","), officeGuard)
+			c.ingress(hosts(700))
+		},
+		// It has nearly 10,000 routes of each of four kinds.
+		"http://a99.example/": func(c *cluster) {
+			c.ingress(hosts(110), redirects(90), "server-alias="+aliases(100), "server-snippet="+times(90, "location /b# { return 403; }", "\n"))
+		},
+	} {
+		c := ingressNginx
+		set(&c)
+		s, problems := c.load(t, 0)
+		assert.Empty(t, slices.DeleteFunc(problems, func(p ingress.Problem) bool { return p.Severity != ingress.Error }), request)
+		assert.Equal(t, "web", decide(s, request))
+	}
+}

@@ -1,0 +1,64 @@
+package haproxy
+
+// This file writes a location of haproxy-ingress under its host and its aliases.
+
+import (
+	"slices"
+
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+)
+
+// write adds e under its host, after its redirect to https, if any. Its aliases follow in finish.
+func (r *reader) write(l location, e ingress.Entry, https *dialect.HTTPS) {
+	r.shared.addWithRedirect(l, e, https)
+	aliases, budget := dialect.Aliases{Names: r.aliases, Own: true}, r.Budget
+	switch host := r.shared.hosts[dialect.HostKey(e.Pattern.Host)]; {
+	case e.Pattern.Host == "", r.refuses && l.role == asAppRoot:
+		return
+	case r.refuses, r.aliases == nil && (r.compat || l.protected):
+		if !slices.Equal(host.aliases, r.aliases) {
+			aliases, budget = dialect.Aliases{Names: host.aliases}, budget.With(host.aliasedIn)
+		}
+	}
+	if len(aliases.Names) > 0 {
+		r.shared.repeatLast(budget, aliases, https)
+	}
+}
+
+func (all *locations) addWithRedirect(l location, e ingress.Entry, https *dialect.HTTPS) {
+	if https != nil {
+		all.add(l, https.Entry(&e, "ssl-redirect"), e)
+	} else {
+		all.add(l, e)
+	}
+}
+
+// repeatLast has the budget repeat the last location for each alias.
+func (all *locations) repeatLast(budget *dialect.Budget, aliases dialect.Aliases, https *dialect.HTTPS) {
+	last := len(all.list) - 1
+	l := all.list[last]
+	l.isAlias = true
+	entries := slices.Clone(all.entries(&l))
+	budget.Repeat(entries, aliases, func(alias string) {
+		e := entries[len(entries)-1]
+		e.Source, e.Pattern.Host = dialect.Part(e.Source, "server-alias "+alias), alias
+		all.addWithRedirect(l, e, https)
+		all.list[last].copies += len(entries)
+	})
+}
+
+// finish ends the Ingress whose locations begin at index from. The budget inserts the copies for
+// aliases among its entries, so the locations have to follow those.
+func (all *locations) finish(budget *dialect.Budget, from int) {
+	to := len(all.list)
+	budget.Finish()
+	moved := 0
+	for i := from; i < to; i++ {
+		l := &all.list[i]
+		l.first += moved
+		l.end += moved
+		moved += l.copies
+	}
+	slices.SortFunc(all.list[from:], func(a, b location) int { return a.first - b.first })
+}

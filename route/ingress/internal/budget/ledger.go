@@ -1,0 +1,152 @@
+package budget
+
+// This file keeps the accounts of the namespaces, and puts the oldest objects first.
+
+import (
+	"maps"
+	"slices"
+)
+
+// A Ledger has the accounts of one translation. It is not safe for concurrent use.
+type Ledger struct {
+	limit    Cost
+	accounts map[accountKey]*account
+	// Protection is the work that ingress.Translation.Protect has spent on the guards of each
+	// namespace, in all tables. It has a limit of its own, so that no new object can keep an older
+	// one from being protected by using up the account.
+	Protection map[string]int64
+}
+
+// unlimited is more routes than any machine holds, and few enough for their cost to fit.
+const unlimited = 1 << 40
+
+// New returns a Ledger in which each namespace may draw so many routes. 0 stands for the default,
+// and a negative number for no limit.
+func New(routes int) *Ledger {
+	limit := min(Cost(routes), unlimited)
+	switch {
+	case routes == 0:
+		limit = Default
+	case routes < 0:
+		limit = unlimited
+	}
+	return &Ledger{limit: limit * Route}
+}
+
+// Limit returns what a namespace may draw.
+func (l *Ledger) Limit() Cost { return l.limit }
+
+// Run returns the result of translate, which pays through l, and may call it twice.
+//
+// A translation takes one dialect and one kind of object after the other, so a newer object may
+// pay before the cost of an older one is known. In the first round each stage may therefore draw
+// the whole limit. If together they have overdrawn an account, it goes to the oldest objects that
+// fit, and the second round serves only those.
+func Run[T any](l *Ledger, translate func() T) T {
+	first := translate()
+	if !slices.ContainsFunc(slices.Collect(maps.Values(l.accounts)), (*account).isOverdrawn) {
+		return first
+	}
+	for _, a := range l.accounts {
+		a.grantToOldest()
+	}
+	return translate()
+}
+
+type accountKey struct {
+	purpose            string // empty for routes that are served
+	namespace, partner string
+	shared             bool
+}
+
+func (l *Ledger) account(key accountKey, limit Cost) *account {
+	if l.accounts == nil {
+		l.accounts = make(map[accountKey]*account)
+	}
+	if l.accounts[key] == nil {
+		l.accounts[key] = newAccount(limit, nil)
+	}
+	return l.accounts[key]
+}
+
+type account struct {
+	limit    Cost
+	total    Cost
+	largest  Cost // the most that one Allowance has drawn
+	byStage  map[string]Cost
+	byObject map[Object]Cost
+	granted  map[Object]Cost // nil in the first round
+}
+
+func newAccount(limit Cost, granted map[Object]Cost) *account {
+	return &account{limit: limit, byStage: make(map[string]Cost), byObject: make(map[Object]Cost), granted: granted}
+}
+
+// A draft is a request to draw on an account.
+type draft struct {
+	object Object
+	stage  string
+	amount Cost
+	ofKind Cost // what its Allowance will have drawn in all
+}
+
+func (a *account) covers(d draft) bool {
+	own := a.byObject[d.object] + d.amount
+	switch {
+	case a.granted != nil && own > a.granted[d.object]:
+		return false
+	case own <= a.limit && a.byStage[d.stage]+d.amount <= a.limit:
+		return true
+	}
+	// Releases have served an object with 10,000 routes of each kind of repetition. It stays
+	// served as long as it has the account to itself.
+	return own == a.total+d.amount && max(a.largest, d.ofKind) <= a.limit/2
+}
+
+func (a *account) draw(d draft) {
+	a.total += d.amount
+	a.largest = max(a.largest, d.ofKind)
+	a.byStage[d.stage] += d.amount
+	a.byObject[d.object] += d.amount
+}
+
+func (a *account) isOverdrawn() bool { return a.total > a.limit && len(a.byObject) > 1 }
+
+// grantToOldest empties a for the second round.
+func (a *account) grantToOldest() {
+	granted, total := make(map[Object]Cost), Cost(0)
+	for _, o := range slices.SortedFunc(maps.Keys(a.byObject), compare) {
+		if drawn := a.byObject[o]; total == 0 || total+drawn <= a.limit {
+			granted[o] = drawn
+			total += drawn
+		}
+	}
+	*a = *newAccount(a.limit, granted)
+}
+
+// A Carrier is embedded in ingress.Cluster, which takes a Ledger to the translators without
+// showing it in its API.
+type Carrier struct{ ledger *Ledger }
+
+func (c *Carrier) carrier() *Carrier { return c }
+
+type cluster interface{ carrier() *Carrier }
+
+// Carried returns the Ledger of an *ingress.Cluster, or nil.
+func Carried(c cluster) *Ledger { return c.carrier().ledger }
+
+// Carry sets the Ledger of an *ingress.Cluster, which must be the caller's own copy.
+func Carry(c cluster, l *Ledger) { c.carrier().ledger = l }
+
+// LedgerOf returns the Ledger that c carries, or else a new one for so many routes.
+func LedgerOf(c cluster, routes int) *Ledger {
+	if l := Carried(c); l != nil {
+		return l
+	}
+	return New(routes)
+}
+
+// RefusedAlias is the Source.Part of the entries in ingress.Translation.Outside that stand for the
+// protected paths of an Ingress under the aliases that it has lost. To keep their number linear, the
+// first alias has all of those paths, and the others have only the first.
+const RefusedAlias = "refused alias"
