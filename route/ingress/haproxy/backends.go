@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/route/ingress"
-	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
 type backendKey struct {
@@ -25,9 +25,11 @@ func (r *reader) backendKey(p *ingress.PathRule) backendKey {
 
 // A sharedBackend has the Ingresses that configure a backend.
 type sharedBackend struct {
-	early, late, headers *reader   // the oldest with each, for haproxy-ingress
-	snippets             []*reader // all, for haproxytech
-	guard                *reader   // one whose snippet can keep clients out
+	early, late, headers *reader            // the oldest with each, for haproxy-ingress
+	snippets             []*reader          // all, for haproxytech
+	guard                *reader            // one whose snippet can keep clients out
+	rejections           snippet.Rejections // of all snippets
+	last                 *reader            // the last that has led to it
 }
 
 // isStandalone reports whether the Ingress has backends of its own.
@@ -44,8 +46,8 @@ func (r *reader) shareBackends(all map[backendKey]*sharedBackend) {
 		return nil
 	}
 	early, late := ifSet(r.Get("config-backend-early").Set), ifSet(r.Get("config-backend").Set || r.Get("config-backend-late").Set)
-	headers, guard, snippet := ifSet(r.Get("headers").Set), ifSet(r.snippetGuards), r.Get("backend-config-snippet").Set
-	if cmp.Or(early, late, headers, guard) == nil && !snippet || r.isStandalone() {
+	headers, guard, hasSnippet := ifSet(r.Get("headers").Set), ifSet(r.rejections.Some()), r.Get("backend-config-snippet").Set
+	if cmp.Or(early, late, headers, guard) == nil && !hasSnippet || r.isStandalone() {
 		return
 	}
 	paths, _ := r.cluster.Paths(r.in)
@@ -58,25 +60,29 @@ func (r *reader) shareBackends(all map[backendKey]*sharedBackend) {
 		all[key] = b
 		b.early, b.late, b.headers = cmp.Or(b.early, early), cmp.Or(b.late, late), cmp.Or(b.headers, headers)
 		b.guard = cmp.Or(b.guard, guard)
-		if n := len(b.snippets); snippet && n <= maxItems && (n == 0 || b.snippets[n-1] != r) {
+		if b.last == r {
+			continue
+		}
+		b.last, b.rejections = r, b.rejections.With(r.rejections)
+		if hasSnippet && len(b.snippets) <= maxItems {
 			b.snippets = append(b.snippets, r)
 		}
 	}
 }
 
-// withBackend returns r, which is the reader of p's Service, with what other Ingresses set for
-// the backend. It closes the path if one of them guards it.
+// backendOf returns what other Ingresses set for the backend of p, or nil.
+func (r *reader) backendOf(p *ingress.PathRule) *sharedBackend {
+	if p.Backend.Service.Name == "" || r.isStandalone() {
+		return nil
+	}
+	return r.shared.backends[r.backendKey(p)]
+}
+
+// withBackend returns r, which is the reader of p's Service, with the headers that other Ingresses
+// set for the backend.
 func (r *reader) withBackend(report *dialect.Report, p *ingress.PathRule) *reader {
-	b := r.shared.backends[r.backendKey(p)]
-	if b == nil || p.Backend.Service.Name == "" || r.isStandalone() {
-		return r
-	}
-	if b.guard != nil && b.guard.in != r.in && !report.Closed() {
-		report.Decline(class.Guard, CodeSnippet, pathField, "another Ingress has a snippet that can reject requests, and the controller applies it to "+
-			"all paths of Service %s: use another Service, or %v", p.Backend.Service.Name, dialect.Handle(""))
-		report.Relate(b.guard.in.Source())
-	}
-	if !r.compat {
+	b := r.backendOf(p)
+	if b == nil || !r.compat {
 		return r
 	}
 	s := *r

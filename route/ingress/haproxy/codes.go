@@ -50,7 +50,8 @@ const (
 	// are not served. Compat mode evaluates one on a header or a cookie. Fix: route to it with an Ingress path.
 	CodeACL ingress.Code = "haproxy-acl" // traits: Unsupported
 	// CodeSnippet: a snippet directive is not applied. If it is unknown, or can reject,
-	// answer or rewrite requests, the path answers 500. Fix: use annotations, or
+	// answer or rewrite requests, the path answers 500, or only the requests that its condition
+	// can match. Fix: use annotations, or
 	// implement it in the proxy and list it in Options.Handled.
 	CodeSnippet ingress.Code = "haproxy-snippet" // traits: Directive
 	// CodeRefused: an annotation that changes routing, such as redirect-from-regex, is

@@ -136,6 +136,7 @@ func (r *reader) writeCommunity() {
 		if !r.shared.hosts.guardOf(p.Host).closes(report) && !p.Default {
 			r.writeAppRoot(p.Source, p.Host, secure, rooted)
 		}
+		s.findRejection(report, p)
 		s = s.withBackend(report, p)
 		pattern, ok := r.communityPattern(report, p)
 		if !ok || report.Omitted() {

@@ -23,7 +23,7 @@ func (r *reader) warnOfTechDefects() {
 	if value("rate-limit-requests") != "" && value("rate-limit-period") == "" {
 		r.Warn(CodeValue, limit, "without rate-limit-period, the controller writes a configuration that HAProxy rejects as a whole: set the period, such as 1s")
 	}
-	if r.in.Default != nil && r.guarded && !r.snippetGuards {
+	if r.in.Default != nil && r.guarded && !r.rejectsAnything() {
 		r.Warn(CodeDefect, rewrite.Origin{Key: "defaultBackend"}, `the controller serves the default backend without the guards of this Ingress, which apply here: use a path "/" instead`)
 	}
 }

@@ -15,9 +15,15 @@
 // unconditional set-header, add-header and del-header rules are applied, and a
 // directive that is unknown or can reject requests closes the path.
 //
-// Both controllers make one backend of a Service's port. A snippet that can reject requests
-// therefore closes the paths of all Ingresses that lead there. In Compat they also get the
-// header rules of its snippets, and haproxy-ingress's headers.
+// Both controllers make one backend of a Service's port, so a snippet affects the paths of all
+// Ingresses that lead there. In Compat they also get the header rules of its snippets, and
+// haproxy-ingress's headers.
+//
+// A rule such as "http-request deny if { path_beg /admin }" closes only the requests that its
+// condition can match, on every host that leads to the backend. The tests that narrow it are path
+// with the methods str, beg, end, sub and reg, hdr(host), method and the ACLs METH_*, also in a
+// named ACL. Any other test, and any negated one, is taken to hold. All of a path is closed if the
+// rule has "unless" or more than 64 alternatives, or if the path is rewritten before the rule sees it.
 //
 // In either mode, a guard also covers the further paths that the controller matches with it.
 // Where the controller drops a guard or has another defect, [CodeDefect] reports it.

@@ -122,6 +122,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	all.reportUnconditional()
 	all.deny(denied, techMap)
 	all.arrange(all.hosts, redirects != 0 || !valid)
+	all.closeRejected()
 	if w.compat {
 		dialect.LeaveResponses(t.Entries)
 	}
@@ -144,6 +145,7 @@ func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingre
 	all := &shared{
 		locations: locations{profile: w.profile, cluster: c, out: out, list: make([]location, 0, cap(out.Entries))},
 		hosts:     make(sharedHosts), backends: make(map[backendKey]*sharedBackend), techMap: w.techMap,
+		rejections: make(map[ingress.Source]*rejection),
 	}
 	var tech []*ingress.Ingress
 	for _, in := range list {

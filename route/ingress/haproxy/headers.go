@@ -89,7 +89,9 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 		r.Fail(c, CodeSnippet, dialect.Advance(v.Origin(), offset), "%s: %v", what, dialect.Handle(v.Name))
 		r.guarded = r.guarded || c.Outcome() == class.Closed
 	}
-	r.snippetGuards = r.snippetGuards || snippet.HAProxyGuards(v.Raw)
+	rejections := snippet.HAProxyRejections(v.Raw)
+	r.rejections = r.rejections.With(rejections)
+	_, bounded := rejections.Scopes()
 	list, bad := snippet.HAProxy(v.Raw)
 	if bad >= 0 {
 		fail(v.Class, bad, "this quote is not closed")
@@ -100,6 +102,9 @@ func (r *reader) snippet(h headerRules, v dialect.Value) headerRules {
 		switch {
 		case c == class.Harmless:
 			r.Note(CodeIgnored, at, "%q is ignored: it does not affect routing or rewriting", d)
+		case bounded && snippet.HAProxyRejects(d): // see rejections.go
+			p := r.Error(CodeSnippet, at, "%q is unsupported (%s), so the requests that it can match answer 500: %v", d, c.Effect(), dialect.Handle(v.Name))
+			p.Status = 500
 		case !plain, c == class.Rewrite && op.Op != ingress.SetHeader:
 			fail(c, d.Offset, fmt.Sprintf("%q is unsupported (%s)", d, c.Effect()))
 		case len(h.request)+len(h.response) == maxItems:

@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
 // A reader reads the annotations of an Ingress, or of one of its Services.
@@ -31,7 +32,7 @@ type reader struct {
 	guarded  bool  // what closes or guards the paths applies to the default backend too
 	failures []int // the indexes of the errors that list the paths they affect
 
-	snippetGuards bool // a snippet can keep clients out
+	rejections snippet.Rejections // of its snippets
 }
 
 // shared is what the Ingresses of one translation have in common.
@@ -39,6 +40,7 @@ type shared struct {
 	locations
 	hosts         sharedHosts
 	backends      map[backendKey]*sharedBackend
+	rejections    map[ingress.Source]*rejection // by path
 	techMap       *ingress.ConfigMap
 	unconditional *reader // of the rules in techMap that apply to every request, or nil
 }

@@ -163,6 +163,7 @@ func (r *reader) writeTech() {
 			report.Decline(class.Route, CodeACL, pathField, "its Service has a route-acl, which is supported only beside the same path to another Service: add one")
 		}
 		r.Budget.Admit(report)
+		s.findRejection(report, p)
 		s = s.withBackend(report, p)
 		pattern := r.techPattern(report, p)
 		if !report.Routable(&pattern, r.cluster, CodeRegexp) || report.Omitted() {

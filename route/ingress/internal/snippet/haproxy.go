@@ -116,12 +116,15 @@ func isConditional(d Directive) bool {
 	return slices.Contains(d.Args, "if") || slices.Contains(d.Args, "unless")
 }
 
-// HAProxyGuards reports whether an HAProxy snippet may keep clients out. A rule
-// that answers by itself counts, since it can answer 403.
+// HAProxyRejects reports whether a directive may keep clients out. A rule that answers by
+// itself counts, since it can answer 403.
+func HAProxyRejects(d Directive) bool {
+	c := HAProxyClass(d)
+	return c == class.Guard || c == class.Answer && (slices.Contains(d.Args, "return") || isConditional(d))
+}
+
+// HAProxyGuards reports whether an HAProxy snippet may keep clients out.
 func HAProxyGuards(text string) bool {
 	list, bad := HAProxy(text)
-	return bad >= 0 || slices.ContainsFunc(list, func(d Directive) bool {
-		c := HAProxyClass(d)
-		return c == class.Guard || c == class.Answer && (slices.Contains(d.Args, "return") || isConditional(d))
-	})
+	return bad >= 0 || slices.ContainsFunc(list, HAProxyRejects)
 }

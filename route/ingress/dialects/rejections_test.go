@@ -1,0 +1,169 @@
+package dialects_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/testsize"
+	"github.com/readdress/readdress/rewrite/rewritehttp"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+func TestSnippetClosesOnlyWhatItCanMatch(t *testing.T) {
+	const denyOld = "http-request deny if { path_beg /old }"
+	for key, of := range map[string]cluster{"backend-config-snippet=": tech, "config-backend=": community} {
+		rewrites := map[string]string{"haproxy": `path-rewrite=/shop(.*) \1`, "haproxy-ingress": "rewrite-target=/"}[of.class]
+		checkRules(t, []rule{
+			{"on every host of the Service", of, func(c *cluster) {
+				c.ingress("blog/ p web", key+"http-request redirect location /new if { path_beg /old }")
+				c.ingress("shop/ p web,shop/old/api p api,shop/old/web p web,docs/ p docs")
+			}, map[string]string{
+				"http://blog/old": "500", "http://blog/": "web", "http://shop/cart": "web", "http://shop/older": "500", "http://shop/%6fld": "500",
+				"http://shop/old/web": "500", "http://shop/old/api": "api", "http://docs/old": "docs",
+			}, "the requests that it can reject answer 500"},
+			{"not what another Service gets", of, func(c *cluster) {
+				c.ingress("blog/ p web", key+"http-request deny if { path_beg /old/admin }")
+				c.ingress("shop/ p web,shop/old p legacy")
+			}, map[string]string{"http://shop/old/admin": "legacy"}, ""},
+			{"under a default backend", of, func(c *cluster) {
+				c.ingress("blog/ p web", key+denyOld)
+				c.ingress("default web")
+			}, map[string]string{"http://any/old": "500", "http://any/new": "web"}, ""},
+			{"from the Service", of, func(c *cluster) {
+				c.service("web", key+denyOld)
+				c.ingress("shop/ p web")
+			}, map[string]string{"http://shop/old": "500", "http://shop/cart": "web"}, ""},
+			{"all of a path that is rewritten", of, func(c *cluster) {
+				c.ingress("blog/ p web", key+denyOld)
+				c.ingress("shop/shop p web", rewrites)
+			}, map[string]string{"http://shop/shop/old": "500"}, "applies it to all paths of Service web"},
+			{"all if another snippet extends the ACL", of, func(c *cluster) {
+				c.ingress("blog/ p web", key+"acl gone path_beg /old\nhttp-request deny if gone")
+				c.ingress("shop/ p web", key+"acl gone path_beg /cart")
+			}, map[string]string{"http://blog/cart": "500", "http://shop/cart": "500"}, ""},
+			{"all if the condition has no path", of, func(c *cluster) {
+				c.ingress("blog/ p web", key+denyOld+" || { src 192.0.2.1 }")
+				c.ingress("shop/ p web")
+			}, map[string]string{"http://blog/": "500", "http://shop/cart": "500"}, ""},
+		})
+	}
+	checkRules(t, []rule{{"from the ConfigMap", community, func(c *cluster) {
+		c.configMap("config-backend=" + denyOld)
+		c.ingress("shop/ p web")
+	}, map[string]string{"http://shop/old": "500", "http://shop/cart": "web"}, ""}})
+}
+
+func TestRejectionsAreWithinTheBudget(t *testing.T) {
+	c := tech
+	c.ingress("blog/ p web", "backend-config-snippet=http-request deny if { path "+times(60, "/old#", " ")+" }")
+	c.ingress(hosts(100))
+	s, problems := c.load(t, 1000)
+	assert.Equal(t, []string{"i1"}, blamed(problems, ingress.CodeExpansion))
+	assert.Less(t, len(slices.Collect(s.Routes())), 1000+5*101)
+	assert.Equal(t, "web", decide(s, "http://h0.shop.example/"))
+	assert.Equal(t, "500", decide(s, "http://h99.shop.example/old0"))
+}
+
+// A condition is one of HAProxy, with a function that evaluates it.
+type condition struct {
+	text  string
+	holds func(method, host, path string) bool
+}
+
+var conditions = []condition{
+	{"{ path_beg /a }", func(_, _, path string) bool { return strings.HasPrefix(path, "/a") }},
+	{"{ path_beg /a/ }", func(_, _, path string) bool { return strings.HasPrefix(path, "/a/") }},
+	{"{ path_beg /a/b }", func(_, _, path string) bool { return strings.HasPrefix(path, "/a/b") }},
+	{"{ path /a }", func(_, _, path string) bool { return path == "/a" }},
+	{"{ path /a/ / }", func(_, _, path string) bool { return path == "/a/" || path == "/" }},
+	{"{ path_beg -i /a/b }", func(_, _, path string) bool { return strings.HasPrefix(strings.ToLower(path), "/a/b") }},
+	{"{ path_end c }", func(_, _, path string) bool { return strings.HasSuffix(path, "c") }},
+	{"{ method POST }", func(method, _, _ string) bool { return method == "POST" }},
+	{"METH_POST { path_beg /a/b }", func(method, _, path string) bool { return method == "POST" && strings.HasPrefix(path, "/a/b") }},
+	{"{ hdr(host) x.shop alias }", func(_, host, _ string) bool { return host == "x.shop" || host == "alias" }},
+}
+
+// randomHAProxy returns a cluster with a snippet for the Service web, on a host of its own.
+func randomHAProxy(random *rand.Rand, rule string) cluster {
+	pick := func(list ...string) string { return list[random.IntN(len(list))] }
+	c, key := tech, "backend-config-snippet="
+	extras := []string{"allow-list=10.0.0.0/8", "ssl-redirect=true", "set-host=inner"}
+	if random.IntN(2) == 0 {
+		c, key = community, "config-backend="
+		extras = []string{communityGuard, "server-alias=alias", "path-type=regex", "app-root=/start"}
+	}
+	for range 1 + random.IntN(4) {
+		var parts, annotations []string
+		for range 1 + random.IntN(2) {
+			host, path := pick("x.shop", "x.shop", "y.shop", "*.shop", ""), pick("/", "/", "/a", "/a/", "/a/b", "/a/b/c", "/A", "/b")
+			parts = append(parts, host+path+" "+pick("p", "p", "i", "e")+" "+pick("web", "web", "api"))
+		}
+		if random.IntN(4) == 0 {
+			parts = append(parts, "default "+pick("web", "api"))
+		}
+		if random.IntN(3) == 0 {
+			annotations = append(annotations, pick(extras...))
+		}
+		c.ingress(strings.Join(parts, ","), annotations...)
+	}
+	c.ingress("own/ p web", key+rule)
+	return c
+}
+
+// reached returns the Service that a request reaches, or "".
+func reached(s *site.Site, method, url string) string {
+	r := httptest.NewRequest(method, url, nil)
+	u, _ := rewritehttp.URL(r)
+	var d site.Decision
+	s.Decide(&d, site.Request{URL: u, Header: rewritehttp.Of(r)}, nil)
+	if d.Status != 0 {
+		return ""
+	}
+	if f := d.Forward(0, nil); f.Status == 0 {
+		return f.Backend.Service.Name
+	}
+	return ""
+}
+
+// No request that the condition matches reaches the Service, whichever routes lead there, and few others are lost.
+func TestNoRejectedRequestReachesTheService(t *testing.T) {
+	var matched, spared, lost int
+	for seed := range testsize.Of[uint64](t, 600, 10_000) {
+		when, opts := conditions[seed%uint64(len(conditions))], profiles[seed%uint64(len(profiles))]
+		opts.Enforce = admitAll
+		c := randomHAProxy(rand.New(rand.NewPCG(seed, 50)), "http-request deny if "+when.text)
+		without := randomHAProxy(rand.New(rand.NewPCG(seed, 50)), "")
+		s, problems := dialects.Load(read(t, c.objects...), nil, &opts)
+		open, _ := dialects.Load(read(t, without.objects...), nil, &opts)
+		require.Empty(t, slices.Concat(blamed(problems, ingress.CodeRewriter), blamed(problems, ingress.CodeBadEntry)), "seed %d", seed)
+		for _, method := range []string{"GET", "POST"} {
+			for _, host := range []string{"x.shop", "y.shop", "z.shop", "alias", "unknown", "own"} {
+				for path := range strings.FieldsSeq("/ /a /a/ /ab /a/b /a/bc /a/b/c /A/B /A /b /b/c /c") {
+					url := "http://" + host + path
+					got, was := reached(s, method, url), reached(open, method, url)
+					rewritesHost := strings.Contains(when.text, "host") && strings.Contains(fmt.Sprint(c.objects), "set-host")
+					switch {
+					case when.holds(method, host, path) && !rewritesHost:
+						require.NotEqual(t, "web", got, "seed %d: %s %s with %s in\n%s", seed, method, url, when.text, strings.Join(c.objects, "\n"))
+						matched++
+					case got == was:
+						spared++
+					default:
+						lost++
+					}
+				}
+			}
+		}
+	}
+	t.Log(matched, "matched,", spared, "spared,", lost, "lost")
+	assert.Less(t, 25*lost, spared)
+}
