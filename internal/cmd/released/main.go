@@ -1,6 +1,6 @@
 // Released answers stored requests with the loader and the handler of the commit that it
-// is built in. Its tests compare the checkout with what each release answered, and with
-// what the Examples of each release printed.
+// is built in. Its tests compare the checkout with each release: what it answered, what its
+// Examples printed, how its lint exited, and how its types were encoded.
 //
 //	released FOLDER < recording > recording
 //

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,9 +11,23 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const changedAnswers = "testdata/changed-answers.yaml"
+const (
+	changedAnswers = "testdata/changed-answers.yaml"
+	manifestFolder = "testdata/manifests"
+)
 
-// recorded returns what a release answered.
+func recordedReleases(t *testing.T) (releases []string) {
+	t.Helper()
+	files, err := filepath.Glob("testdata/*.txt")
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		releases = append(releases, strings.TrimSuffix(filepath.Base(file), ".txt"))
+	}
+	return releases
+}
+
+// recorded returns the results in a recording, which is named after its release.
 func recorded(t *testing.T, release string) results {
 	t.Helper()
 	data, err := os.ReadFile("testdata/" + release + ".txt")
@@ -20,7 +35,7 @@ func recorded(t *testing.T, release string) results {
 	answers := make(results)
 	for line := range strings.Lines(string(data)) {
 		if request, answer, ok := cutRequest(line); ok {
-			require.NotEmpty(t, answer, "%s has no answer: run .ci/record %s", request, release)
+			require.NotEmpty(t, answer, "%s has no answer: run .ci/record %s", request, path.Base(release))
 			answers[request] = answer
 		}
 	}
@@ -30,17 +45,14 @@ func recorded(t *testing.T, release string) results {
 
 func TestReplay(t *testing.T) {
 	t.Setenv("TMPDIR", noTempDir)
-	files, err := filepath.Glob("testdata/*.txt")
-	require.NoError(t, err)
-	require.NotEmpty(t, files)
 	listed, now := readDifferences(t, changedAnswers), make(results)
-	for _, file := range files {
-		release := strings.TrimSuffix(filepath.Base(file), ".txt")
+	for _, release := range recordedReleases(t) {
 		was := recorded(t, release)
 		for request := range was {
 			if now[request] == "" {
-				now[request], err = replay("testdata/manifests", request)
+				answer, err := replay(manifestFolder, request)
 				require.NoError(t, err, request)
+				now[request] = answer
 			}
 		}
 		for _, fault := range compare(release, was, now, listed) {

@@ -41,3 +41,15 @@
   releases: [6ad1c0e]
   now:
     compat tls.yaml GET http://other.example/: 200 from other.default.svc.cluster.local:80 for GET other.example/
+
+- why: Labels tie the ConfigMap with the guard to another class. The Ingress got 500.
+  releases: [84c8ca6]
+  now:
+    compat two-releases.yaml GET http://shop.example/: 200 from shop.default.svc.cluster.local:80 for GET shop.example/
+    strict two-releases.yaml GET http://shop.example/: 200 from shop.default.svc.cluster.local:80 for GET shop.example/
+
+- why: A snippet closes only the requests that its condition can match. The path got 500.
+  releases: [84c8ca6]
+  now:
+    compat haproxy-snippet.yaml GET http://shop.example/cart: 200 from shop.default.svc.cluster.local:80 for GET shop.example/cart
+    strict haproxy-snippet.yaml GET http://shop.example/cart: 200 from shop.default.svc.cluster.local:80 for GET shop.example/cart
