@@ -17,6 +17,9 @@ type Controller struct {
 	ConfigMaps []string
 	// Namesake is the dialect of the controller that has the same default class, or "".
 	Namesake string
+	// OneClass is set if each installation serves the one class that it is given by name. Otherwise
+	// it serves all that have its spec.controller.
+	OneClass bool
 	// Names are those that its installations give to their namespace, their objects or their
 	// label app.kubernetes.io/name.
 	Names []string
@@ -34,12 +37,23 @@ const SharedPrefix = "ingress.kubernetes.io/"
 // names a port to the default port. Comparisons and conversions leave those requests out.
 const OtherPort = "redirect other ports"
 
+// Rejected is in the Source.Part of a closed entry for the requests of a path that a snippet of its
+// backend can reject. Each path to that backend has such entries of its own, which precede it.
+const Rejected = "rejected by a snippet:"
+
 // The Helm chart of this project's own controller is recognised by the label
 // app.kubernetes.io/name of its objects, and by a pattern for its spec.controller.
 const (
 	Chart        = "readdress"
 	ChartID      = "readdress.example/*/*"
 	ChartDialect = "nginx"
+)
+
+// A class and a ConfigMap belong to one release of a chart if these two labels and this annotation are equal.
+const (
+	NameLabel                  = "app.kubernetes.io/name"
+	InstanceLabel              = "app.kubernetes.io/instance"
+	ReleaseNamespaceAnnotation = "meta.helm.sh/release-namespace"
 )
 
 // All must not be modified.
@@ -56,7 +70,7 @@ var All = []Controller{
 	},
 	{
 		Dialect: "nginxorg", Names: []string{"nginx-ingress"},
-		ID: "nginx.org/", Prefixes: []string{"nginx.org/"}, Namesake: "nginx",
+		ID: "nginx.org/", Prefixes: []string{"nginx.org/"}, Namesake: "nginx", OneClass: true,
 		ConfigMaps: []string{"*nginx-ingress", "nginx-config"},
 		Loose:      []string{"*-snippets", "add-header*", "proxy-*-headers", "server-tokens"},
 	},

@@ -16,7 +16,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/haproxy"
 )
 
-// exactSnippets close just the requests that HAProxy denies. HOST stands for the host that is asked.
+// exactSnippets close just the requests that HAProxy rejects. HOST stands for the host that is asked.
 var exactSnippets = []string{
 	"http-request deny if { path_beg /old }",
 	"http-request deny if { path_beg /old/ /new }",
@@ -32,6 +32,7 @@ var exactSnippets = []string{
 	"http-request deny if { path /new } or { method POST }",
 	"http-request deny if METH_POST { path_beg /old }",
 	"http-request deny if METH_GET",
+	"redirect location /new if { path_beg /old }",
 	"http-request deny if { hdr(host) -i HOST } { path_beg /old }",
 	"http-request deny if { req.hdr(host) other.example }",
 	"acl gone path_beg /old\nacl gone path /new\nhttp-request deny if gone",
@@ -77,7 +78,7 @@ func TestHAProxySnippetConditions(t *testing.T) {
 				header := fields{methodField: method}
 				resp, _ := s.get(host, target, header)
 				ours, _, _ := dispatched(table, new(rewrite.Input), host, target, header)
-				denied, closed := resp.StatusCode == 403, ours.entry.IsClosed()
+				denied, closed := resp.StatusCode != 200, ours.entry.IsClosed()
 				if denied || i < len(exactSnippets) {
 					assert.Equal(t, denied, closed, "%s %s with %q", method, target, text)
 				}

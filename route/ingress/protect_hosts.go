@@ -278,6 +278,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 			continue
 		}
 		switch relation := g.Compare(&r.Path); {
+		case r.hasOwnPartsLike(g):
 		case relation > overlap.Same:
 			broader = cmp.Or(broader, r)
 		case relation < overlap.Same, r.isExceptionTo(g):

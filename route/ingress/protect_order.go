@@ -2,8 +2,10 @@ package ingress
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
@@ -48,6 +50,21 @@ func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 	return slices.ContainsFunc(siblings, fits)
 }
 
+func (c *candidate) isRejectedPart() bool {
+	return c.Closed != "" && strings.Contains(c.Source.Part, controllers.Rejected)
+}
+
+// hasOwnPartsLike reports whether g closes what a snippet can reject, and r has such entries itself. g
+// then need not take any requests from r, nor from the routes to other Services that precede r.
+func (r *candidate) hasOwnPartsLike(g *candidate) bool {
+	if !g.isRejectedPart() || r.home == nil {
+		return false
+	}
+	siblings := r.home.routesOf(r.Source)
+	r.home.work += len(siblings)
+	return slices.ContainsFunc(siblings, (*candidate).isRejectedPart)
+}
+
 // isExceptionTo reports whether r was written to be more specific than g.
 func (r *candidate) isExceptionTo(g *candidate) bool {
 	return (g.Compare(&r.Path) == overlap.Wider || r.within(g)) && !r.hasSibling(func(s *candidate) bool {
@@ -61,7 +78,9 @@ func (g *candidate) outranks(r *candidate) bool {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
-	case relation == overlap.Apart, r.isExceptionTo(g):
+	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g):
+		return false
+	case !r.Exposes(g.Entry) && g.isRejectedPart():
 		return false
 	case !r.Exposes(g.Entry):
 		// A positive priority can be meant to divert a whole host, as for maintenance.
@@ -156,7 +175,8 @@ func (r *candidate) movesWith(c *candidate) bool {
 	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() {
 		return r.rank < c.rank || r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 	}
-	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && r.within(c)
+	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
+	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart)
 }
 
 // setPriorities makes a table follow order. Neighbours that it already tries in that

@@ -1,7 +1,6 @@
 package dialects_test
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"net/http/httptest"
 	"slices"
@@ -11,10 +10,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
+	"github.com/readdress/readdress/route/ingress/haproxy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -34,6 +35,15 @@ func TestSnippetClosesOnlyWhatItCanMatch(t *testing.T) {
 				c.ingress("blog/ p web", key+"http-request deny if { path_beg /old/admin }")
 				c.ingress("shop/ p web,shop/old p legacy")
 			}, map[string]string{"http://shop/old/admin": "legacy"}, ""},
+			{"nor what an expression matches of another Service", of, func(c *cluster) {
+				c.ingress("shop/app p web", key+"http-request deny if { path_end .php }")
+				c.ingress("shop/ p pages,shop/blog p blog,shop/app/blog p blog,wiki/ p web,wiki/app p web,wiki/blog p blog")
+			}, map[string]string{
+				"http://shop/app/a.php": "500", "http://shop/app/a": "web", "http://shop/app.php": "pages", "http://shop/blog/a.php": "blog", "http://shop/app/blog/a.php": "blog",
+				"http://wiki/a.php": "500", "http://wiki/app/a.php": "500", "http://wiki/blog/a.php": "blog",
+			}, ""},
+			{"the older form of a redirect", of, func(c *cluster) { c.ingress("shop/ p web", key+"redirect location /new if { path /old }") },
+				map[string]string{"http://shop/old": "500", "http://shop/older": "web"}, ""},
 			{"under a default backend", of, func(c *cluster) {
 				c.ingress("blog/ p web", key+denyOld)
 				c.ingress("default web")
@@ -59,7 +69,10 @@ func TestSnippetClosesOnlyWhatItCanMatch(t *testing.T) {
 	checkRules(t, []rule{{"from the ConfigMap", community, func(c *cluster) {
 		c.configMap("config-backend=" + denyOld)
 		c.ingress("shop/ p web")
-	}, map[string]string{"http://shop/old": "500", "http://shop/cart": "web"}, ""}})
+	}, map[string]string{"http://shop/old": "500", "http://shop/cart": "web"}, ""}, {"all if the ConfigMap extends the ACL", tech, func(c *cluster) {
+		c.configMap("backend-config-snippet=acl gone path_beg /cart")
+		c.ingress("shop/ p web", "backend-config-snippet=acl gone path_beg /old\nhttp-request deny if gone")
+	}, map[string]string{"http://shop/cart": "500"}, ""}})
 }
 
 func TestRejectionsAreWithinTheBudget(t *testing.T) {
@@ -87,6 +100,12 @@ var conditions = []condition{
 	{"{ path /a/ / }", func(_, _, path string) bool { return path == "/a/" || path == "/" }},
 	{"{ path_beg -i /a/b }", func(_, _, path string) bool { return strings.HasPrefix(strings.ToLower(path), "/a/b") }},
 	{"{ path_end c }", func(_, _, path string) bool { return strings.HasSuffix(path, "c") }},
+	{"{ path_end -i /b }", func(_, _, path string) bool { return strings.HasSuffix(strings.ToLower(path), "/b") }},
+	{"{ path_sub b/ }", func(_, _, path string) bool { return strings.Contains(path, "b/") }},
+	{"{ path -i /a/b }", func(_, _, path string) bool { return strings.EqualFold(path, "/a/b") }},
+	{"{ path_reg ^/a/b.?c }", func(_, _, path string) bool { return path == "/a/bc" || path == "/a/b/c" }},
+	{"{ path_reg -i ^/b|c$ }", func(_, _, path string) bool { return strings.HasPrefix(path, "/b") || strings.HasSuffix(path, "c") }},
+	{"{ path_beg /a/b } || { path_end c }", func(_, _, path string) bool { return strings.HasPrefix(path, "/a/b") || strings.HasSuffix(path, "c") }},
 	{"{ method POST }", func(method, _, _ string) bool { return method == "POST" }},
 	{"METH_POST { path_beg /a/b }", func(method, _, path string) bool { return method == "POST" && strings.HasPrefix(path, "/a/b") }},
 	{"{ hdr(host) x.shop alias }", func(_, host, _ string) bool { return host == "x.shop" || host == "alias" }},
@@ -119,22 +138,27 @@ func randomHAProxy(random *rand.Rand, rule string) cluster {
 	return c
 }
 
-// reached returns the Service that a request reaches, or "".
+const closedInPart = "a closed part of a path"
+
+// reached returns the Service that a request reaches, closedInPart or "".
 func reached(s *site.Site, method, url string) string {
 	r := httptest.NewRequest(method, url, nil)
 	u, _ := rewritehttp.URL(r)
 	var d site.Decision
 	s.Decide(&d, site.Request{URL: u, Header: rewritehttp.Of(r)}, nil)
-	if d.Status != 0 {
+	switch {
+	case d.Route == nil:
+		return ""
+	case d.Route.Entry.Closed == haproxy.CodeSnippet && strings.Contains(d.Route.Entry.Source.Part, controllers.Rejected):
+		return closedInPart
+	case d.Status != 0, d.Route.Entry.IsClosed():
 		return ""
 	}
-	if f := d.Forward(0, nil); f.Status == 0 {
-		return f.Backend.Service.Name
-	}
-	return ""
+	return d.Forward(0, nil).Backend.Service.Name
 }
 
-// No request that the condition matches reaches the Service, whichever routes lead there, and few others are lost.
+// No request that the condition matches reaches the Service, whichever routes lead there. Other
+// Services keep their requests, and few of its own are lost.
 func TestNoRejectedRequestReachesTheService(t *testing.T) {
 	var matched, spared, lost int
 	for seed := range testsize.Of[uint64](t, 600, 10_000) {
@@ -145,20 +169,26 @@ func TestNoRejectedRequestReachesTheService(t *testing.T) {
 		s, problems := dialects.Load(read(t, c.objects...), nil, &opts)
 		open, _ := dialects.Load(read(t, without.objects...), nil, &opts)
 		require.Empty(t, slices.Concat(blamed(problems, ingress.CodeRewriter), blamed(problems, ingress.CodeBadEntry)), "seed %d", seed)
+		text := strings.Join(c.objects, "\n")
+		rewritesHost := strings.Contains(when.text, "host") && strings.Contains(text, "set-host")
+		// Protect may put guarded paths before others, and the expressions that are closed whole.
+		isReordered := strings.Contains(text, "10.0.0.0/8") || strings.Contains(text, "regex")
 		for _, method := range []string{"GET", "POST"} {
 			for _, host := range []string{"x.shop", "y.shop", "z.shop", "alias", "unknown", "own"} {
 				for path := range strings.FieldsSeq("/ /a /a/ /ab /a/b /a/bc /a/b/c /A/B /A /b /b/c /c") {
 					url := "http://" + host + path
 					got, was := reached(s, method, url), reached(open, method, url)
-					rewritesHost := strings.Contains(when.text, "host") && strings.Contains(fmt.Sprint(c.objects), "set-host")
 					switch {
 					case when.holds(method, host, path) && !rewritesHost:
-						require.NotEqual(t, "web", got, "seed %d: %s %s with %s in\n%s", seed, method, url, when.text, strings.Join(c.objects, "\n"))
+						require.NotEqual(t, "web", got, "seed %d: %s %s with %s in\n%s", seed, method, url, when.text, text)
 						matched++
 					case got == was:
 						spared++
 					default:
 						lost++
+					}
+					if was == "api" && !isReordered {
+						require.NotEqual(t, closedInPart, got, "seed %d: %s %s with %s in\n%s", seed, method, url, when.text, text)
 					}
 				}
 			}

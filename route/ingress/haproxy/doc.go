@@ -23,7 +23,8 @@
 // condition can match, on every host that leads to the backend. The tests that narrow it are path
 // with the methods str, beg, end, sub and reg, hdr(host), method and the ACLs METH_*, also in a
 // named ACL. Any other test, and any negated one, is taken to hold. All of a path is closed if the
-// rule has "unless" or more than 64 alternatives, or if the path is rewritten before the rule sees it.
+// rule has "unless" or more than 64 alternatives, if the path is rewritten before the rule sees it, or
+// if the path is an expression that may overlap. So is every path by a rule in haproxytech's ConfigMap.
 //
 // In either mode, a guard also covers the further paths that the controller matches with it.
 // Where the controller drops a guard or has another defect, [CodeDefect] reports it.

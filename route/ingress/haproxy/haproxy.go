@@ -8,6 +8,7 @@ import (
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
 // A Mode selects whose rules apply where HAProxy and Kubernetes disagree. The zero
@@ -145,7 +146,8 @@ func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingre
 	all := &shared{
 		locations: locations{profile: w.profile, cluster: c, out: out, list: make([]location, 0, cap(out.Entries))},
 		hosts:     make(sharedHosts), backends: make(map[backendKey]*sharedBackend), techMap: w.techMap,
-		rejections: make(map[ingress.Source]*rejection),
+		rejections:  make(map[ingress.Source]*rejection),
+		techEffects: snippet.HAProxyRejections(configured(w.techMap, "backend-config-snippet")).Effects(),
 	}
 	var tech []*ingress.Ingress
 	for _, in := range list {

@@ -5,10 +5,11 @@ package haproxy
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -47,6 +48,9 @@ func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 	if report.Closed() || !rejections.Some() {
 		return
 	}
+	if !r.community {
+		rejections = rejections.With(r.shared.techEffects)
+	}
 	scopes, bounded := rejections.Scopes()
 	j := &rejection{scopes: scopes, report: *report, by: by, budget: r.Budget}
 	if bounded {
@@ -78,7 +82,7 @@ func (all *shared) closeRejected() {
 		return
 	}
 	entries := all.out.Entries
-	c := closer{cluster: all.cluster, routes: make(map[route.Pattern]*ingress.Entry), added: make(map[closing]bool)}
+	c := closer{cluster: all.cluster, routes: make(map[route.Pattern]*ingress.Entry), seen: make(map[match]bool)}
 	for i := range entries {
 		if e := &entries[i]; len(e.Backends) > 0 && e.Source.Path >= 0 {
 			pattern := e.Pattern.Canonical()
@@ -86,14 +90,22 @@ func (all *shared) closeRejected() {
 			c.routes[pattern] = cmp.Or(c.routes[pattern], e)
 		}
 	}
-	out := make([]ingress.Entry, 0, len(entries))
+	out, pathOfPart := make([]ingress.Entry, 0, len(entries)), make(map[int]route.Pattern)
 	for i := range entries {
 		e := &entries[i]
-		if j := all.rejections[pathOf(e.Source)]; j != nil && len(e.Backends) > 0 && e.Closed == "" && e.Redirect == nil {
-			out = append(out, c.close(e, j)...) // first, because expressions are tried in their order
+		if c.isDuplicate(e) {
+			out = append(out, *e)
+			continue
+		}
+		for _, part := range c.close(e, all.rejections[pathOf(e.Source)]) {
+			if part.Pattern.Type == route.RegexFirst && part.Pattern != e.Pattern {
+				pathOfPart[len(out)] = e.Pattern.Canonical()
+			}
+			out = append(out, part) // before e, because expressions are tried in their order
 		}
 		out = append(out, *e)
 	}
+	keepBehindNarrower(out, pathOfPart)
 	all.out.Entries = out
 }
 
@@ -101,24 +113,31 @@ func (all *shared) closeRejected() {
 type closer struct {
 	cluster *ingress.Cluster
 	routes  map[route.Pattern]*ingress.Entry // the first with each pattern, without its priority
-	added   map[closing]bool
+	seen    map[match]bool
 }
 
-// A closing is the requests of a closed entry, and the Service that it protects.
-type closing struct {
+// A match is the requests of an entry.
+type match struct {
 	pattern   route.Pattern
 	when      string
-	service   ingress.Service
-	isDefault bool // ingress.DefaultsLast will move it behind the paths
+	isDefault bool
 }
 
-func closingOf(e *ingress.Entry) closing {
-	return closing{e.Pattern.Canonical(), e.When.Key(), e.Backends[0].Service, e.Source.Path < 0}
+// isDuplicate reports whether an earlier entry gets all requests of e, so that a part of e would take
+// them from that one. A guarded entry is none, because ingress.Translation.Protect may prefer it.
+func (c closer) isDuplicate(e *ingress.Entry) bool {
+	m := match{e.Pattern.Canonical(), e.When.Key(), e.Source.Path < 0}
+	seen := c.seen[m]
+	c.seen[m] = true
+	return seen && !e.Policies.Guarded()
 }
 
 // close returns closed entries for the requests of e that can be rejected. If that is all of them,
-// or if the budget does not cover those entries, it closes e itself.
+// or if the budget does not cover those entries, it closes e itself. j may be nil.
 func (c closer) close(e *ingress.Entry, j *rejection) []ingress.Entry {
+	if j == nil || len(e.Backends) == 0 || e.Closed != "" || e.Redirect != nil {
+		return nil
+	}
 	parts, whole := c.partsOf(e, j.scopes)
 	if !whole && len(parts) == 0 {
 		return nil
@@ -136,7 +155,6 @@ func (c closer) close(e *ingress.Entry, j *rejection) []ingress.Entry {
 	}
 	for i := range parts {
 		path.Finish(&parts[i])
-		c.added[closingOf(&parts[i])] = true
 	}
 	return parts
 }
@@ -162,22 +180,25 @@ func (c closer) partsOf(e *ingress.Entry, scopes []snippet.Scope) (parts []ingre
 	if !bounded {
 		return nil, true
 	}
-	seen := make(map[closing]bool)
+	seen := make(map[ingress.Source]bool)
 	for _, s := range scopes {
 		pattern, some := overlapOf(e.Pattern, s.Paths)
-		if !some || s.Host != "" && !mayServe(dialect.HostKey(pattern.Host), s.Host) || c.goesElsewhere(e, pattern) {
+		if !some || s.Host != "" && !mayServe(dialect.HostKey(pattern.Host), s.Host) {
 			continue
 		}
 		if pattern == e.Pattern && s.Method == "" || judge.Pattern(pattern, c.cluster) != nil {
 			return nil, true
 		}
-		part := ingress.Entry{Source: dialect.Part(e.Source, "snippet"), Pattern: pattern, When: e.When, Backends: e.Backends}
+		if e.Source.Path < 0 && pattern != e.Pattern {
+			pattern = behindPaths(pattern)
+		}
+		part := ingress.Entry{Source: dialect.Part(e.Source, controllers.Rejected), Pattern: pattern, When: e.When, Backends: e.Backends}
 		if s.Method != "" {
 			part.Source, part.When.Methods = dialect.Part(part.Source, s.Method), []string{s.Method}
 		}
 		part.Source = dialect.Part(part.Source, pattern.Path+" "+pattern.Type.String())
-		if key := closingOf(&part); !c.added[key] && !seen[key] {
-			parts, seen[key] = append(parts, part), true
+		if !seen[part.Source] && !c.goesElsewhere(e, pattern) {
+			parts, seen[part.Source] = append(parts, part), true
 		}
 	}
 	return parts, false
@@ -202,65 +223,31 @@ func mayServe(host, name string) bool {
 	return host == "" || host == name || isWildcard(host) && strings.HasSuffix(name, host[1:])
 }
 
-// overlapOf returns a pattern that has the paths which own and paths share, and that a table
-// does not try later than own. It returns own itself if it knows no narrower one.
-func overlapOf(own route.Pattern, paths snippet.Paths) (_ route.Pattern, some bool) {
-	narrow := route.Pattern{Host: own.Host, Path: paths.Path, Type: paths.Type, Priority: own.Priority}
-	mine := own.Canonical()
-	switch {
-	case paths == snippet.Paths{}:
-		return own, true
-	case !overlap.IsLiteral(&own):
-		return own, areNested(regex.Beginning(own.Path), paths.Beginning)
-	case paths.Type == route.RegexFirst && own.Type == route.Exact:
-		return own, matches(narrow, mine.Path)
-	case paths.Type == route.RegexFirst:
-		return narrow, areNested(mine.Path, paths.Beginning)
-	case contains(narrow, mine):
-		return own, true
-	}
-	return narrow, contains(mine, narrow)
-}
-
-func areNested(a, b string) bool {
-	a, b = strings.ToLower(a), strings.ToLower(b)
-	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
-}
-
-// matches reports whether an expression matches a path. One that is invalid counts as matching.
-func matches(p route.Pattern, path string) bool {
-	table, err := route.NewTable([]route.Route[bool]{{Pattern: route.Pattern{Path: p.Path, Type: p.Type}}}, nil)
-	_, found := table.Lookup("", path)
-	return found || err != nil
-}
-
-// contains reports whether outer has all paths of inner. Both are literal, and canonical.
-func contains(outer, inner route.Pattern) bool {
-	switch outer.Type {
+// behindPaths returns a part of a default backend as an expression, which ingress.DefaultsLast puts
+// behind all paths.
+func behindPaths(part route.Pattern) route.Pattern {
+	switch part.Type {
 	case route.Exact:
-		return inner.Type == route.Exact && inner.Path == outer.Path
+		part.Path = regexp.QuoteMeta(part.Path) + "$"
 	case route.TextPrefix:
-		return strings.HasPrefix(inner.Path, outer.Path)
+		part.Path = regexp.QuoteMeta(part.Path)
 	}
-	below := strings.TrimSuffix(outer.Path, "/") + "/"
-	return strings.HasPrefix(inner.Path, below) || inner.Path == outer.Path && inner.Type != route.TextPrefix
+	part.Type = route.Regex
+	return part
 }
 
 // goesElsewhere reports whether a more specific path of the host gets all requests of a part of own.
 func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
-	if part == own.Pattern || part.Type == route.RegexFirst {
+	if part == own.Pattern || !overlap.IsLiteral(&part) {
 		return false
 	}
-	isDefault, shortest := own.Source.Path < 0, len(own.Pattern.Canonical().Path)+1
-	if isDefault {
-		shortest = 1
-	}
-	host := part.Canonical().Host
-	for n := shortest; n <= len(part.Path); n++ {
+	mine := own.Pattern.Canonical()
+	for n := len(mine.Path); n <= len(part.Path); n++ {
 		for _, kind := range []route.PathType{route.Exact, route.Prefix, route.TextPrefix} {
-			pattern := route.Pattern{Host: host, Path: part.Path[:n], Type: kind}
+			pattern := route.Pattern{Host: mine.Host, Path: part.Path[:n], Type: kind}
 			other := c.routes[pattern]
-			if other == nil || !contains(pattern, part) || !isDefault && other.Pattern.Priority < own.Pattern.Priority {
+			precedes := n > len(mine.Path) || kind != mine.Type && kind != route.TextPrefix
+			if other == nil || !precedes || other.Pattern.Priority < mine.Priority || !contains(pattern, part) {
 				continue
 			}
 			if when := other.When.Key(); when == own.When.Key() || when == new(route.Conditions).Key() {
@@ -269,4 +256,37 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 		}
 	}
 	return false
+}
+
+// keepBehindNarrower gives the parts that are expressions the place of their paths. A table would try
+// them before all prefixes, so each such path and all that follow it get a lower priority.
+func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Pattern) {
+	steps := make(map[route.Pattern]int) // by how much the priority of each pattern falls
+	hasPart, byHost := make(map[route.Pattern]bool), make(map[string][]route.Route[route.Pattern])
+	for _, path := range pathOfPart {
+		hasPart[path], byHost[path.Host] = true, nil
+	}
+	for i := range entries {
+		pattern := entries[i].Pattern.Canonical()
+		_, isPart := pathOfPart[i]
+		_, listed := steps[pattern]
+		if routes, concerned := byHost[pattern.Host]; concerned && !isPart && !listed && entries[i].Source.Path >= 0 {
+			byHost[pattern.Host], steps[pattern] = append(routes, route.Route[route.Pattern]{Pattern: pattern, Value: pattern}), 0
+		}
+	}
+	for _, routes := range byHost {
+		table, _ := route.NewTable(routes, nil) // an invalid pattern is reported later
+		step, first := 0, true
+		for _, pattern := range table.All() {
+			if hasPart[pattern] && !first {
+				step++
+			}
+			steps[pattern], first = step, false
+		}
+	}
+	for i := range entries {
+		if e := &entries[i]; e.Source.Path >= 0 {
+			e.Pattern.Priority -= steps[cmp.Or(pathOfPart[i], e.Pattern.Canonical())]
+		}
+	}
 }

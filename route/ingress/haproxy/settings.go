@@ -42,7 +42,8 @@ type shared struct {
 	backends      map[backendKey]*sharedBackend
 	rejections    map[ingress.Source]*rejection // by path
 	techMap       *ingress.ConfigMap
-	unconditional *reader // of the rules in techMap that apply to every request, or nil
+	techEffects   snippet.Rejections // of its snippet for all backends, on the conditions of others
+	unconditional *reader            // of the rules in techMap that apply to every request, or nil
 }
 
 // settings are what annotations say about a path. Those of a Service begin as a

@@ -12,7 +12,6 @@ import (
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/class"
 )
 
@@ -22,13 +21,24 @@ type Scope struct {
 	Paths
 }
 
-// Paths are an exact path, a text prefix or a RegexFirst expression.
+// Paths are a test of the path, with one value.
 type Paths struct {
-	Path string
-	Type route.PathType
-	// Beginning is the text with which all of them begin, in any letter case.
-	Beginning string
+	Match   Match
+	Text    string // a plain path or a part of one, or a valid expression
+	AnyCase bool
 }
+
+// A Match is how HAProxy compares a value.
+type Match string
+
+// The methods of matching that are understood.
+const (
+	Equals     Match = "str"
+	BeginsWith Match = "beg"
+	EndsWith   Match = "end"
+	Contains   Match = "sub"
+	Expression Match = "reg"
+)
 
 // maxScopes bounds the scopes of a backend. With more, any request counts as rejected.
 const maxScopes = 64
@@ -57,6 +67,12 @@ func (r Rejections) Scopes() (_ []Scope, bounded bool) {
 		return AnyHost(r.scopes)
 	}
 	return r.scopes, true
+}
+
+// Effects returns only what the snippets do to the conditions of others.
+func (r Rejections) Effects() Rejections {
+	r.scopes, r.anything = nil, false
+	return r
 }
 
 // AnyHost returns scopes without their hosts, for requests whose Host has been changed.
@@ -138,7 +154,7 @@ func limited(scopes []Scope) []Scope {
 // ofRule returns the requests for which a rule can act.
 func (a acls) ofRule(d Directive) []Scope {
 	i := slices.Index(d.Args, "if")
-	if d.Name != "http-request" || i < 0 || slices.Contains(d.Args, "unless") || slices.Contains(d.Args[i+1:], "if") {
+	if d.Name != "http-request" && d.Name != "redirect" || i < 0 || slices.Contains(d.Args, "unless") || slices.Contains(d.Args[i+1:], "if") {
 		return everything
 	}
 	var alternatives []Scope
@@ -200,25 +216,26 @@ func intersect(a, b []Scope) (both []Scope) {
 
 // A test is a fetch with its flags and values, such as "path_beg -i /a /b".
 type test struct {
-	fetch, match string
-	anyCase      bool
-	values       []string
+	fetch   string
+	match   Match
+	anyCase bool
+	values  []string
 }
 
 func parseTest(words []string) (t test, ok bool) {
 	if len(words) == 0 {
 		return t, false
 	}
-	t.fetch, t.match = strings.TrimPrefix(words[0], "req."), "str"
+	t.fetch, t.match = strings.TrimPrefix(words[0], "req."), Equals
 	if match, ok := strings.CutPrefix(t.fetch, "path_"); ok {
-		t.fetch, t.match = "path", match
+		t.fetch, t.match = "path", Match(match)
 	}
 	for t.values = words[1:]; len(t.values) > 1 && strings.HasPrefix(t.values[0], "-"); t.values = t.values[1:] {
 		switch t.values[0] {
 		case "-i":
 			t.anyCase = true
 		case "-m":
-			t.match, t.values = t.values[1], t.values[1:]
+			t.match, t.values = Match(t.values[1]), t.values[1:]
 		default: // such as -f, which reads a file
 			return t, false
 		}
@@ -241,7 +258,7 @@ func (t test) scopeOf(value string) Scope {
 	switch {
 	case t.fetch == "path":
 		return Scope{Paths: t.pathsOf(value)}
-	case t.match != "str":
+	case t.match != Equals:
 	case t.fetch == "method" && !t.anyCase && strings.Trim(value, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == "":
 		return Scope{Method: value}
 	case strings.EqualFold(t.fetch, "hdr(host)"):
@@ -254,49 +271,26 @@ func (t test) scopeOf(value string) Scope {
 	return Scope{}
 }
 
-// pathsOf returns the paths that one value matches, or the zero Paths if that is not known.
-func (t test) pathsOf(value string) Paths {
-	if t.match == "reg" {
-		return t.expression(value)
-	}
-	// HAProxy expands environment variables, and compares escapes as the client has spelled them.
-	if !regex.IsPlainPath("/"+strings.TrimPrefix(value, "/")) || strings.Contains(value, "$") {
-		return Paths{}
-	}
-	literal, quoted := strings.HasPrefix(value, "/") && !t.anyCase, regexp.QuoteMeta(value)
-	switch {
-	case t.match == "beg" && value == "/":
-		return Paths{}
-	case t.match == "beg" && literal:
-		return Paths{value, route.TextPrefix, value}
-	case t.match == "str" && literal:
-		return Paths{value, route.Exact, value}
-	case t.match == "beg":
-		return t.expression("^" + quoted)
-	case t.match == "str":
-		return t.expression("^" + quoted + "$")
-	case t.match == "end":
-		return t.expression(quoted + "$")
-	case t.match == "sub":
-		return t.expression(quoted)
-	}
-	return Paths{}
-}
-
 // variable matches where HAProxy may have expanded an environment variable.
 var variable = regexp.MustCompile(`\$[\w{]`)
 
-// expression returns the paths in which HAProxy finds an expression.
-func (t test) expression(text string) Paths {
-	if _, err := regex.ParsePCRE(text); err != nil || strings.Contains(text, "%") || variable.MatchString(text) {
+// pathsOf returns the paths that one value matches, or the zero Paths if that is not known. HAProxy
+// compares escapes as the client has spelled them, so no value may have one.
+func (t test) pathsOf(value string) Paths {
+	known := false
+	switch t.match {
+	case Equals:
+		known = regex.IsPlainPath(value)
+	case BeginsWith:
+		known = regex.IsPlainPath(value) && value != "/"
+	case EndsWith, Contains:
+		known = value != "" && regex.IsPlainPath("/"+strings.TrimPrefix(value, "/"))
+	case Expression:
+		_, err := regex.ParsePCRE(value)
+		known = err == nil && !strings.Contains(value, "%")
+	}
+	if !known || variable.MatchString(value) {
 		return Paths{}
 	}
-	p := Paths{Path: regex.Begin(".*" + regex.Enclose(text)), Type: route.RegexFirst, Beginning: "/"}
-	if strings.HasPrefix(text, "^/") && !regex.HasAlternatives(text) {
-		p.Path, p.Beginning = regex.Begin(text), regex.Beginning(text)
-	}
-	if t.anyCase {
-		p.Path = regex.Fold(p.Path)
-	}
-	return p
+	return Paths{t.match, value, t.anyCase}
 }
