@@ -97,11 +97,12 @@ func (l *loader) checkRival(result *ingress.Result, p ingress.Problem) {
 	case hasReleases && len(unclear) == 0:
 		return
 	case l.losesGuard(rival):
-		which := "the paths of " + rival.Dialect
 		if hasReleases {
-			which = "the Ingresses that have the class of neither"
+			p.Detail += "; the two restrict access differently, so the Ingresses that have the class of neither answer 500"
+		} else {
+			p.Detail += fmt.Sprintf("; the two restrict access differently, and labels do not tie each to an IngressClass "+
+				"with a controller of its own, so the paths of %s answer 500", rival.Dialect)
 		}
-		p.Detail += fmt.Sprintf("; the two restrict access differently, so %s answer 500", which)
 		p.Related, p.Status = unclear, 500
 		closeIngresses(result.Entries, unclear, rival.Dialect == "nginx" && !hasReleases)
 	case sourceOf(l.configMaps[rival.Dialect]) == p.Source:

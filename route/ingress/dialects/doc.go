@@ -32,9 +32,9 @@
 //
 // A controller may be installed several times. If each of its ConfigMaps has the labels
 // app.kubernetes.io/name and app.kubernetes.io/instance of an IngressClass, it applies to the
-// classes with that spec.controller. Every other Ingress gets the first ConfigMap, and answers 500
-// if another has a guard that the first lacks. So do all Ingresses if a ConfigMap has no class,
-// or if two have the same.
+// classes with that spec.controller, or for F5's controller to that class alone. Every other Ingress
+// gets the first ConfigMap, and answers 500 if another has a guard that the first lacks. So do all
+// Ingresses if a ConfigMap has no class, or if two have the same.
 //
 // # What cannot be applied
 //

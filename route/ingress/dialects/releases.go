@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -47,7 +48,8 @@ func (o *Objects) findReleases(set *manifests.Set) (all []*release) {
 func releasesOf(set *manifests.Set, dialect string, configMaps []ingress.Source) (list []*release) {
 	classes, taken := classesOf(set), make(map[string]bool)
 	for _, source := range configMaps {
-		served := classesServedBy(set.Find(ingress.ObjectRef{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}), classes)
+		configMap := set.Find(ingress.ObjectRef{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name})
+		served := classesServedBy(configMap, controllers.Of(dialect), classes)
 		if served == nil || slices.ContainsFunc(served, func(name string) bool { return taken[name] }) {
 			return nil
 		}
@@ -72,16 +74,19 @@ func classesOf(set *manifests.Set) (list []class) {
 }
 
 // classesServedBy returns the classes of the release that a ConfigMap, which may be nil, belongs to.
-// A controller serves every class that has its spec.controller, also one without its labels.
-func classesServedBy(configMap *manifests.Object, classes []class) (names []string) {
-	controllers := make(map[string]bool)
+// Most controllers serve every class that has their spec.controller, also one without their labels.
+func classesServedBy(configMap *manifests.Object, of controllers.Controller, classes []class) (names []string) {
+	if configMap == nil {
+		return nil
+	}
+	served := make(map[string]bool)
 	for _, c := range classes {
-		if configMap != nil && c.belongsWith(configMap) {
-			controllers[c.controller] = true
+		if c.belongsWith(configMap) && !of.OneClass {
+			served[c.controller] = true
 		}
 	}
 	for _, c := range classes {
-		if controllers[c.controller] {
+		if c.belongsWith(configMap) || served[c.controller] {
 			names = append(names, strings.ToLower(c.Ref.Name))
 		}
 	}
@@ -91,7 +96,7 @@ func classesServedBy(configMap *manifests.Object, classes []class) (names []stri
 // belongsWith reports whether one release has made the class and the ConfigMap. Releases in two
 // namespaces can have the same name, and then only Helm's annotation tells them apart.
 func (c class) belongsWith(configMap *manifests.Object) bool {
-	const name, instance, namespace = "app.kubernetes.io/name", "app.kubernetes.io/instance", "meta.helm.sh/release-namespace"
+	const name, instance, namespace = controllers.NameLabel, controllers.InstanceLabel, controllers.ReleaseNamespaceAnnotation
 	return c.Labels[instance] != "" && c.Labels[instance] == configMap.Labels[instance] &&
 		c.Labels[name] == configMap.Labels[name] && c.Annotations[namespace] == configMap.Annotations[namespace]
 }

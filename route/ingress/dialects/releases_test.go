@@ -78,6 +78,17 @@ func TestReleasesHaveTheirOwnConfigMaps(t *testing.T) {
 	}
 }
 
+// All classes of F5's controller have one spec.controller.
+func TestReleasesOfF5(t *testing.T) {
+	objects := slices.Concat(installed("public", `client-max-body-size: 8m`), installed("internal", `server-snippets: "deny all;"`))
+	objects = replacing(objects, "k8s.io/ingress-nginx-public", "nginx.org/ingress-controller")
+	objects = replacing(objects, "k8s.io/ingress-nginx-internal", "nginx.org/ingress-controller")
+	objects = replacing(replacing(objects, "ingress-nginx-controller", "nginx-config"), "ingress-nginx", "nginx-ingress")
+	answers, reported := loadReleases(t, objects, &dialects.Options{Enforce: admitAll})
+	assert.Equal(t, "open closed 404", answers)
+	assert.Empty(t, reported)
+}
+
 func TestChosenConfigMapAppliesToAllReleases(t *testing.T) {
 	both := slices.Concat(installed("public", noGuard), installed("internal", officeOnly))
 	answers, _ := loadReleases(t, both, &dialects.Options{Enforce: admitAll, ConfigMapNames: map[string]string{"nginx": "internal/ingress-nginx-controller"}})

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
+
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
 
@@ -86,6 +88,10 @@ func (s *splitter) split() {
 	}
 	if s.configures != "" { // a flag of the controller names it
 		s.keep(leaf{path: "metadata.name", key: "name"})
+	}
+	if s.hasReleases && (s.Ref.Kind == "IngressClass" || s.configures != "" || s.further) { // it decides which ConfigMap a class has
+		release := []string{s.Labels[controllers.NameLabel], s.Labels[controllers.InstanceLabel], s.Annotations[controllers.ReleaseNamespaceAnnotation]}
+		s.keep(leaf{path: "the labels of its release", key: "release", value: strings.Join(release, " ")})
 	}
 	if s.Ref.Group == "traefik.containo.us" { // only Traefik 2 reads it
 		s.keep(leaf{path: "apiVersion", key: "group"})

@@ -58,11 +58,12 @@ type Index struct {
 	objects map[ingress.Source]*object
 	named   map[string][]*object // those that others can name, by each of their spellings
 	// attached are the policies that name an object, and the endpoints of a Service.
-	attached  map[ingress.Source][]*object
-	global    []*object // those that concern every route
-	routes    map[routeKey]*Route
-	classless map[ingress.Source]bool
-	limited   map[string]string // a digest of the paths that count towards each limit
+	attached    map[ingress.Source][]*object
+	global      []*object // those that concern every route
+	routes      map[routeKey]*Route
+	classless   map[ingress.Source]bool
+	hasReleases bool              // a controller has several ConfigMaps
+	limited     map[string]string // a digest of the paths that count towards each limit
 }
 
 // New returns the Index of c.
@@ -79,7 +80,7 @@ func New(c *engine.Config) *Index {
 	}
 	further := make(map[ingress.Source]bool)
 	for _, source := range c.FurtherConfigMaps() {
-		further[source] = true
+		further[source], x.hasReleases = true, true
 	}
 	for _, o := range c.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
