@@ -36,8 +36,10 @@ type (
 // The key origin, which these libraries write, is read too. An error names the line and
 // the key, and leaves r unchanged.
 //
-// A struct that embeds Rule inherits this method, which refuses the struct's own keys. Declare
-// "type Fields rewrite.Rule", which has no methods, and embed that with the tag yaml:",inline".
+// A struct that embeds Rule inherits this method, which refuses the struct's own keys.
+// Give the field a name and a key of its own. For files that have all keys side by side, embed
+// "type Fields rewrite.Rule" with the tag yaml:",inline". Its only keys are the names of the Go
+// fields in lower case, and a YAML library ignores others unless it is told to be strict.
 func (r *Rule) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

@@ -147,8 +147,10 @@ type configForm struct {
 // writes, which has the names of the Go fields in lower case. Like UnmarshalJSON, it leaves c
 // unchanged on error, and for a mesh configuration without visibility settings.
 //
-// A struct that embeds Config inherits this method, which does not read the struct's own keys. Declare
-// "type Fields visibility.Config", which has no methods, and embed that with the tag yaml:",inline".
+// A struct that embeds Config inherits this method, which does not read the struct's own keys.
+// Give the field a name and a key of its own. For files that have all keys side by side, embed
+// "type Fields visibility.Config" with the tag yaml:",inline". Its only keys are the names of the Go
+// fields in lower case, and a YAML library ignores others unless it is told to be strict.
 func (c *Config) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {

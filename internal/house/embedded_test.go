@@ -24,7 +24,7 @@ func TestUnknownKeyAdvisesEmbedders(t *testing.T) {
 		{"ingress.Entry", new(struct{ ingress.Entry }), `{id: a, pattern: {path: /a}}`, `{rules: [{id: a, action: DropQuery()}]}`},
 		{"visibility.Config", new(struct{ visibility.Config }), `{id: a, policies: []}`, `{policies: [{id: a}]}`},
 	} {
-		assert.ErrorContains(t, yaml.Unmarshal([]byte(c.own), c.into), `declare "type Fields `+c.name+`" and embed that`)
+		assert.ErrorContains(t, yaml.Unmarshal([]byte(c.own), c.into), `or embed "type Fields `+c.name+`"`)
 		err := yaml.Unmarshal([]byte(c.nested), c.into)
 		require.Error(t, err, c.name)
 		assert.NotContains(t, err.Error(), "embed")

@@ -80,5 +80,6 @@ func (n *Node) AdviseEmbedder(err error, typeName string) error {
 	if n.relayed {
 		return err
 	}
-	return fmt.Errorf(`%w; if the key belongs to a struct that embeds %s, declare "type Fields %[2]s" and embed that`, err, typeName)
+	return fmt.Errorf(`%w; if the key belongs to a struct that embeds %s, give that field a name and a key of its own, `+
+		`or embed "type Fields %[2]s", whose only keys are the names of the Go fields`, err, typeName)
 }

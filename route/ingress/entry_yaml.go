@@ -39,8 +39,10 @@ var entryForms = yamlread.Forms{
 // It also reads what such a library writes, which has the names of the Go fields in lower
 // case, unless the entry has policies. An error names the line and the key, and leaves e unchanged.
 //
-// A struct that embeds Entry inherits this method, which refuses the struct's own keys. Declare
-// "type Fields ingress.Entry", which has no methods, and embed that with the tag yaml:",inline".
+// A struct that embeds Entry inherits this method, which refuses the struct's own keys.
+// Give the field a name and a key of its own. For files that have all keys side by side, embed
+// "type Fields ingress.Entry" with the tag yaml:",inline". Its only keys are the names of the Go
+// fields in lower case, and a YAML library ignores others unless it is told to be strict.
 func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 	n, err := yamlread.Read(unmarshal)
 	if err != nil {
