@@ -31,7 +31,10 @@ func Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
 	spec := field{&dialect.Report{Out: &out}, cmp.Or(o, &Options{}), c, rewrite.Origin{Key: "spec"}}
-	w := walk{objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies)), ledger: dialect.Ledger(c), free: make(map[freeInclude]bool)}
+	w := walk{
+		objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies)),
+		ledger: dialect.Ledger(c), free: make(map[freeInclude]bool),
+	}
 	var dropped []ingress.Entry
 	objects, roots := w.index(spec, proxies), make(map[string]ingress.Source)
 	for _, p := range objects {
@@ -108,7 +111,8 @@ func parseFQDN(s string) (string, error) {
 // serve writes the entries of a root. What closes spec closes all its routes.
 func (w *walk) serve(spec field, root *object, host string) {
 	w.site = site{root: root.source, host: host, allowances: make(map[string]*budget.Allowance), refused: make(map[[2]string]bool)}
-	w.payer = budget.Payer{Ledger: w.ledger, Object: budget.Object{Kind: proxyKind, Namespace: root.source.Namespace, Name: root.Name, Created: root.Created}}
+	owner := budget.Object{Kind: proxyKind, Namespace: root.source.Namespace, Name: root.Name, Created: root.Created}
+	w.payer = budget.Payer{Ledger: w.ledger, Object: owner}
 	w.credit = budget.Cost(root.size) * creditPerPart
 	vh, all := root.VirtualHost, match{path: "/"}
 	spec.child("virtualhost").unread(vh.Unread, vh.values)

@@ -97,7 +97,9 @@ func All(opts *Options) []ingress.Registration {
 	o := cmp.Or(opts, &Options{})
 	return []ingress.Registration{
 		{Rewriter: o.nginx()},
-		{Rewriter: nginxorg.New(&nginxorg.Options{Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginxorg"], RefuseLikeController: o.RefuseLikeController})},
+		{Rewriter: nginxorg.New(&nginxorg.Options{
+			Mode: o.Mode, Handled: o.Handled, ConfigMap: o.ConfigMaps["nginxorg"], RefuseLikeController: o.RefuseLikeController,
+		})},
 		{Rewriter: haproxy.New(&haproxy.Options{
 			Mode: o.Mode, Handled: o.Handled, RefuseLikeController: o.RefuseLikeController,
 			TechConfigMap: o.ConfigMaps["haproxy"], CommunityConfigMap: o.ConfigMaps["haproxy-ingress"],

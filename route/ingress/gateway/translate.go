@@ -75,7 +75,9 @@ func ordered(routes []*HTTPRoute, out *ingress.Translation) []*HTTPRoute {
 	})
 }
 
-func (o *Options) translate(routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, x *expansion, c *ingress.Cluster) (out ingress.Translation) {
+func (o *Options) translate(
+	routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, x *expansion, c *ingress.Cluster,
+) (out ingress.Translation) {
 	tls, reading := indexTLS(o.BackendTLSPolicies, c), dialect.NewReading(c)
 	c = dialect.WithoutLedger(c) // the route pays for what the rewriters of Kong and Traefik make of it
 	for _, r := range routes {

@@ -63,7 +63,10 @@ func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	t := translation{exact: make(map[int]bool), ranks: make(map[int]rank), weighted: make(map[ingress.Source]bool)}
 	t.Entries = slices.Grow(t.Entries, len(list))
-	blank := router{cluster: cmp.Or(c, &ingress.Cluster{}), reading: dialect.NewReading(c), compat: rw.Mode == Compat, refuses: rw.Mode == Compat && rw.RefuseLikeController}
+	blank := router{
+		cluster: cmp.Or(c, &ingress.Cluster{}), reading: dialect.NewReading(c),
+		compat: rw.Mode == Compat, refuses: rw.Mode == Compat && rw.RefuseLikeController,
+	}
 	blank.Out, blank.Table, blank.Handled = &t.Translation, ingressTable, rw.Handled
 	r := backendReader{new(router), make(map[string]connection)}
 	for _, in := range list {

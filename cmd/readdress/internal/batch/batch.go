@@ -308,7 +308,8 @@ func (q *Question) Explain(config *engine.Config) (*engine.Explanation, *Error) 
 }
 
 func (b *batch) config(q *Question, opts *engine.Options) (*engine.Config, *Error) {
-	parts, _ := json.Marshal([]any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps, opts.Enforce, q.DropIn, q.RouteBudget}) // what came from JSON has JSON
+	inputs := []any{q.Manifests, q.Mode, q.Classes, q.AllowedHosts, q.Handled, q.ConfigMaps, opts.Enforce, q.DropIn, q.RouteBudget}
+	parts, _ := json.Marshal(inputs) // what came from JSON has JSON
 	if c := b.configs[string(parts)]; c != nil {
 		return c, nil
 	}

@@ -90,7 +90,9 @@ func (s *splitter) split() {
 		s.keep(leaf{path: "metadata.name", key: "name"})
 	}
 	if s.hasReleases && (s.Ref.Kind == "IngressClass" || s.configures != "" || s.further) { // it decides which ConfigMap a class has
-		release := []string{s.Labels[controllers.NameLabel], s.Labels[controllers.InstanceLabel], s.Annotations[controllers.ReleaseNamespaceAnnotation]}
+		release := []string{
+			s.Labels[controllers.NameLabel], s.Labels[controllers.InstanceLabel], s.Annotations[controllers.ReleaseNamespaceAnnotation],
+		}
 		s.keep(leaf{path: "the labels of its release", key: "release", value: strings.Join(release, " ")})
 	}
 	if s.Ref.Group == "traefik.containo.us" { // only Traefik 2 reads it

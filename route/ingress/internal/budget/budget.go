@@ -37,7 +37,10 @@ type Object struct {
 
 // compare orders the objects from the oldest to the newest.
 func compare(a, b Object) int {
-	return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
+	return cmp.Or(
+		a.Created.Compare(b.Created),
+		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind),
+	)
 }
 
 // A Payer is an object in one translation.

@@ -154,7 +154,9 @@ func limited(scopes []Scope) []Scope {
 // ofRule returns the requests for which a rule can act.
 func (a acls) ofRule(d Directive) []Scope {
 	i := slices.Index(d.Args, "if")
-	if d.Name != "http-request" && d.Name != "redirect" || i < 0 || slices.Contains(d.Args, "unless") || slices.Contains(d.Args[i+1:], "if") {
+	onRequest := d.Name == "http-request" || d.Name == "redirect"
+	hasOneIf := i >= 0 && !slices.Contains(d.Args[i+1:], "if")
+	if !onRequest || !hasOneIf || slices.Contains(d.Args, "unless") {
 		return everything
 	}
 	var alternatives []Scope
