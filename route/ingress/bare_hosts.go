@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
@@ -15,8 +16,8 @@ import (
 const freeBareHosts = 4
 
 // limitBareHosts returns in without the hosts that the budget does not cover, and reports those.
-// Each pays for the credit that it gets as a path. A host stays if any Ingress has paths for it,
-// because in may have a guard for that whole host.
+// It adds them to Outside, for [protectedOnly]. Each pays for the credit that it gets as a path. A
+// host stays if any Ingress has paths for it, because in may have a guard for that whole host.
 func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, ledger *budget.Ledger) *Ingress {
 	if len(in.Rules) <= freeBareHosts {
 		return in
@@ -39,6 +40,12 @@ func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, l
 	limited.Rules = slices.Clone(in.Rules)
 	for _, i := range refused {
 		limited.Rules[i].Host = "" // the other rules keep their indexes
+		if in.Default != nil {
+			r.Outside = append(r.Outside, Entry{
+				Source: in.At(i, -1, budget.Refused), Pattern: route.Pattern{Host: in.Rules[i].Host, Path: "/"}, Closed: CodeDropped,
+				Backends: []Backend{{Service: Service{Namespace: in.namespace(), Name: in.Default.Service}, Weight: 1, Invalid: true}},
+			})
+		}
 	}
 	remedy := Suggest(OptionRouteBudget)
 	r.Problems = append(r.Problems, Problem{
@@ -46,6 +53,22 @@ func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, l
 		Detail: fmt.Sprintf("its hosts without paths exceed %v, so the last %d are ignored: use a wildcard, or %v", payer.Budget(), len(refused), remedy),
 	})
 	return &limited
+}
+
+// protectedOnly returns the refused hosts of those Ingresses that have a protected entry.
+func protectedOnly(refused []Entry, translated [][]Entry) []Entry {
+	if len(refused) == 0 {
+		return nil
+	}
+	protected := make(map[Source]bool)
+	for _, entries := range translated {
+		for i := range entries {
+			if entries[i].isProtected() {
+				protected[entries[i].Source.Object()] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(refused, func(e Entry) bool { return !protected[e.Source.Object()] })
 }
 
 func hostsWithPaths(list []*Ingress) map[string]bool {

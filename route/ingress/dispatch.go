@@ -156,14 +156,16 @@ func (d *Dispatcher) translate(in []*Ingress, c *Cluster) *Result {
 	}
 
 	var lists [][]Entry
+	var outside []Entry
 	for i, r := range d.rewriters {
 		if len(won[i]) == 0 {
 			continue
 		}
 		t := r.Rewrite(won[i], c)
 		lists = append(lists, t.Entries)
-		result.Problems, result.Outside = append(result.Problems, t.Problems...), append(result.Outside, t.Outside...)
+		result.Problems, outside = append(result.Problems, t.Problems...), append(outside, t.Outside...)
 	}
+	result.Outside = append(protectedOnly(result.Outside, lists), outside...)
 	result.Entries = merge(lists, rank)
 	if len(lists) > 1 {
 		keepExactFirst(result.Entries, func(e *Entry) string { return result.Decisions[rank[e.Source.Object()]].Rewriter })

@@ -47,14 +47,18 @@ func (t *Translation) protect(others []Entry, options *route.Options, ledger *bu
 	if ledger.Protection == nil {
 		ledger.Protection = make(map[string]int64)
 	}
-	p := protector{options: options, guards: make(map[guardKey][]*candidate), detours: make(map[[2]string]int)}
+	p := protector{
+		options: options, guards: make(map[guardKey][]*candidate), guarded: make(map[string][]Target),
+		detours: make(map[[2]string]int),
+	}
 	p.spent, p.limit = ledger.Protection, int64(ledger.Limit()/budget.Route)*workPerCopy
 	own, byName := groupByHost(t.Entries)
 	foreign, _ := groupByHost(others)
 	p.inherited = findAliases(t.Entries, byName)
-	findRefusedAliases(others, own)
 	p.indexGuards(slices.Concat(own, foreign))
-	var added []Entry
+	refused := findRefusedHosts(others)
+	p.adoptRefused(refused, own, byName)
+	added := p.occupyRefused(refused, byName)
 	for _, h := range own {
 		detours := p.closeDetours(h)
 		if p.reorder(h, detours); h.work > maxWork || h.unchecked != nil {
@@ -106,7 +110,7 @@ const KindController = "Controller"
 
 // isDefaultBackend reports whether e gets only the requests that no path claims.
 func (e *Entry) isDefaultBackend() bool {
-	return (e.Source.Kind == "Ingress" || e.Source.Kind == KindController) && e.Source.isDefault()
+	return (e.Source.Kind == "Ingress" || e.Source.Kind == KindController) && e.Source.isDefault() && !e.isRefused()
 }
 
 func hasProtected(entries []Entry) bool {
@@ -137,6 +141,7 @@ type hostRoutes struct {
 	name       string
 	list       []*candidate
 	indexed    *overlap.Index[*candidate]
+	leadsTo    map[Target]bool // nil until it is needed
 	byPath     map[Source][]*candidate
 	aliasOf    []string
 	work       int             // pairs of routes that were compared
@@ -182,6 +187,7 @@ func groupByHost(entries []Entry) (hosts []*hostRoutes, byName map[string]*hostR
 type protector struct {
 	options   *route.Options
 	guards    map[guardKey][]*candidate // the protected entries
+	guarded   map[string][]Target       // their targets, by host
 	inherited map[*Entry]bool           // see findAliases
 	spent     map[string]int64          // by namespace, less what its entries allow
 	limit     int64                     // of spent
@@ -218,6 +224,9 @@ func (p *protector) addGuard(g *candidate) {
 	for i := range g.Backends {
 		for _, host := range []string{g.home.name, everyHost} {
 			key := guardKey{host, g.Backends[i].Target(g.Source)}
+			if p.guards[key] == nil {
+				p.guarded[host] = append(p.guarded[host], key.Target)
+			}
 			p.guards[key] = append(p.guards[key], list...)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
@@ -38,36 +37,6 @@ func findAliases(entries []Entry, hosts map[string]*hostRoutes) (inherited map[*
 		}
 	}
 	return inherited
-}
-
-// findRefusedAliases gives the hosts that may get the requests of a refused alias the one that has
-// all its protected paths. See [budget.RefusedAlias].
-func findRefusedAliases(others []Entry, hosts []*hostRoutes) {
-	first := make(map[Source]string)
-	byAlias, byWildcard := make(map[string][]string), make(map[string][]string)
-	for i := range others {
-		e := &others[i]
-		if e.Source.Part != budget.RefusedAlias {
-			continue
-		}
-		alias := e.host()
-		first[e.Source] = cmp.Or(first[e.Source], alias)
-		byAlias[alias] = append(byAlias[alias], first[e.Source])
-		for wildcard := range wildcardsOf(alias) {
-			byWildcard[wildcard] = append(byWildcard[wildcard], first[e.Source])
-		}
-	}
-	if len(first) == 0 {
-		return
-	}
-	for _, h := range hosts {
-		names := slices.Concat(byAlias[h.name], byWildcard[h.name])
-		for wildcard := range wildcardsOf(h.name) {
-			names = append(names, byAlias[wildcard]...)
-		}
-		slices.Sort(names)
-		h.aliasOf = append(h.aliasOf, slices.Compact(names)...)
-	}
 }
 
 // wildcardsOf iterates over the wildcards that can cover a host, from the closest one.
@@ -279,7 +248,7 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		}
 		switch relation := g.Compare(&r.Path); {
 		case r.hasOwnPartsLike(g):
-		case relation > overlap.Same:
+		case relation > overlap.Same, r.mayReplace(g):
 			broader = cmp.Or(broader, r)
 		case relation < overlap.Same, r.isExceptionTo(g):
 		case h.isAccident(r, g):
@@ -313,6 +282,9 @@ func (h *hostRoutes) isAccident(r, g *candidate) bool {
 // isCopyOf reports whether c protects the Services of g as well as g does, or is the
 // redirect that g has for its other scheme.
 func (c *candidate) isCopyOf(g *candidate) bool {
+	if g.isRefused() && c.Source.Kind == "Ingress" {
+		return false // c may be the duplicate of an open route, or be inherited and follow one
+	}
 	if len(c.Backends) == 0 {
 		return c.When.Scheme != "" && c.Source.Object() == g.Source.Object()
 	}

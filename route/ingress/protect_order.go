@@ -78,6 +78,8 @@ func (g *candidate) outranks(r *candidate) bool {
 		return false
 	}
 	switch relation := g.Compare(&r.Path); {
+	case r.mayReplace(g):
+		return true
 	case relation == overlap.Apart, r.isExceptionTo(g), r.hasOwnPartsLike(g):
 		return false
 	case !r.Exposes(g.Entry) && g.isRejectedPart():
@@ -172,7 +174,7 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 // movesWith reports whether c takes r along when it moves ahead: an earlier route that is
 // more specific, or one for the same path of its object, such as its redirect to https.
 func (r *candidate) movesWith(c *candidate) bool {
-	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() {
+	if r.Pattern == c.Pattern && r.Source.Object() == c.Source.Object() && !r.mayReplace(c) {
 		return r.rank < c.rank || r.When.Scheme != "" && c.When.Scheme != "" && r.When.Scheme != c.When.Scheme
 	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)

@@ -135,9 +135,9 @@ const (
 	// CodeExpansion: the objects of a namespace multiply their paths to more routes than its
 	// budget, through aliases, snippets, middlewares or hosts without paths. The oldest objects
 	// come first. An Ingress beyond the budget loses its aliases or those hosts, or else its
-	// further paths answer 500. The budget is 25,000 routes, besides four for each path. A rule or
-	// expression that is compiled for each path counts as one more route, and so do 8 further
-	// backends or 2 KiB of headers. A host without paths counts as four.
+	// further paths answer 500. The budget is 25,000 routes, besides four for each path and 16
+	// for each Ingress. A rule or expression that is compiled for each path counts as one more
+	// route, and so do 8 further backends or 2 KiB of headers. A host without paths counts as four.
 	// Fix: repeat less for each path, or raise the budget.
 	CodeExpansion Code = "expansion-limit" // traits: Unsupported
 	// CodeNoWeight: all backends of an entry have weight 0, so it answers 500.

@@ -200,6 +200,9 @@ func (w *walk) refuse(f field, child *object, m match, hasConditions bool) {
 		f.Close(CodeLimit)
 		w.emit(f, e, true)
 		w.refused[key] = true
+		// An Ingress of a wider host must not get the requests either.
+		e.Source, e.Backends = f.Source, []ingress.Backend{{Service: ingress.Service{Namespace: child.source.Namespace}}}
+		f.Out.Outside = append(f.Out.Outside, dialect.Refused(e, w.host))
 		f.Source, f.at.Key = w.root, "spec.includes"
 		f.error(CodeLimit, "the includes of this root exceed %s, and the rest answer 500: include each object once and with few conditions, or %v",
 			w.payerFor(child).Budget(), dialect.RaiseBudget())

@@ -236,36 +236,75 @@ func TestOneNamespaceCannotMultiplyAllOthers(t *testing.T) {
 	assert.Equal(t, "web", decide(s, "http://shop49/p3"))
 }
 
-func TestRefusedAliasesCloseOnlyTheirOwnHosts(t *testing.T) {
+// The hosts of haproxy-ingress get copies of the paths without a host, whichever namespace has those.
+func TestFallbackOfAHostDoesNotDependOnOtherNamespaces(t *testing.T) {
 	var h history
-	h.add("shop", ingressNginx, func(c *cluster) {
-		c.ingress("public/ p web,a1.example/ p web,a2.example/p7 p web,*.wild/ p web,x.below/ p web")
+	h.add("tenant", community, func(c *cluster) {
+		c.ingress(times(100, "/t# p app", ","))
+		c.ingress(times(100, "h#.tenant/x p app", ","))
 	})
-	h.add("shop", cluster{}, func(c *cluster) { c.custom("HTTPRoute", "r", `"hostnames":["a3.example"],"rules":[{`+toWeb+`}]`) })
-	h.add("shop", community, func(c *cluster) {
-		c.ingress(times(100, "admin/p# p web", ","), "server-alias="+aliases(30)+",a.wild,*.below", communityGuard)
-	})
-	s, problems := h.load(t, 1000)
-	assert.Len(t, overBudget(problems), 1)
-	for request, want := range map[string]string{
-		"admin/p7": "web", "public/p7": "web", "a1.example/": "web", "a1.example/p99": "500", "a2.example/p7": "500",
-		"a3.example/p99": "500", "a.wild/p99": "500", "x.below/p99": "500", "a0.example/p0": "404",
-	} {
-		assert.Equal(t, want, decide(s, "http://"+request), request)
+	h.add("shop", community, func(c *cluster) { c.ingress("*.shop/api p web,www.shop/home p other") })
+	s, problems := h.load(t, 100)
+	assert.Equal(t, "web", decide(s, "http://www.shop/api"))
+	assert.Less(t, len(routesOf(s, "tenant")), 200+16*100+2*100)
+	require.NotEmpty(t, overBudget(problems))
+	for _, source := range overBudget(problems) {
+		assert.Equal(t, "tenant", source.Namespace)
 	}
 }
 
-func TestRefusedHTTPRoutesOpenNoGuard(t *testing.T) {
+func TestGuestOnAHostDoesNotCostItsOwnerTheBlocks(t *testing.T) {
+	blocks := multipliers[4]
+	var h history
+	h.multiply("shop", blocks, "own")
+	h.add("tenant", ingressNginx, func(c *cluster) { c.ingress(times(17, "h#.own/guest p app", ",")) })
+	s, problems := h.load(t, 800)
+	assert.Empty(t, overBudget(problems))
+	assert.True(t, blocks.isServed(s, "own"))
+}
+
+func TestOldestObjectMayExceedTheBudgetBesideNewerOnes(t *testing.T) {
+	var h history
+	h.add("shop", ingressNginx, func(c *cluster) {
+		c.ingress(times(20, "h#.big/ p web", ","), "server-snippet="+times(20, "location /b# { return 403; }", "\n"),
+			"configuration-snippet="+times(24, "rewrite ^/old#$ /new permanent;", "\n"), "server-alias="+aliases(10))
+	})
+	h.add("shop", ingressNginx, func(c *cluster) {
+		c.ingress("small/ p web", "server-snippet="+times(20, "location /b# { return 403; }", "\n"))
+	})
+	s, problems := h.load(t, 1000)
+	assert.Len(t, overBudget(problems), 1)
+	assert.Equal(t, "web", decide(s, "http://h19.big/"))
+	assert.Equal(t, "web", decide(s, "http://a9.example/"))
+	assert.Equal(t, "500", decide(s, "http://small/"))
+}
+
+func TestRoutesWithoutAListenerUseUpNothing(t *testing.T) {
 	var h history
 	h.add("shop", cluster{}, func(c *cluster) {
-		c.custom("HTTPRoute", "open", `"hostnames":["h15.shop.example"],"rules":[{"matches":[{},{"path":{"value":"/q62"}}],`+toWeb+`}]`)
-		c.custom("HTTPRoute", "guarded", fullRoute("", someGuard+toWeb))
+		c.gateway("g", 1)
+		for i := range 3 {
+			c.custom("HTTPRoute", fmt.Sprint("stray", i), fullRoute(`{"name":"gone"}`, toWeb))
+		}
+		c.custom("HTTPRoute", "served", fullRoute(`{"name":"g"}`, toWeb))
 	})
-	h.add("shop", ingressNginx, func(c *cluster) { c.ingress("h14.shop.example/ p web") })
-	s, problems := h.load(t, 100)
-	assert.Len(t, overBudget(problems), 1)
-	for _, request := range []string{"h15.shop.example/p0", "h15.shop.example/q62", "h15.shop.example/q63", "h14.shop.example/p0", "h14.shop.example/q63"} {
-		assert.Equal(t, "500", decide(s, "http://"+request), request)
+	s, problems := h.load(t, 2000)
+	assert.Empty(t, overBudget(problems))
+	assert.Equal(t, "web", decide(s, "http://h15.shop.example/q63"))
+}
+
+// Without the budget each of these multiplies one path, or makes a second route for each alias.
+func TestFloodsStayNearTheBudget(t *testing.T) {
+	for name, m := range map[string]multiplier{
+		"redirects of one path": {of: ingressNginx, add: func(c *cluster, host string) {
+			c.ingress(host+"/ p web", "configuration-snippet="+times(90, "rewrite ^/old#$ /new permanent;", "\n"))
+		}},
+		"redirects to https of Kong": {of: kongProxy, add: func(c *cluster, host string) {
+			c.ingress(times(5, host+"/p# p web", ","), "host-aliases="+times(32, "a#."+host, ","), "protocols=https", "https-redirect-status-code=308")
+		}},
+	} {
+		const objects, allowance = 100, 20
+		assert.Less(t, len(slices.Collect(m.flood(t, objects)().Routes())), 3000+objects*allowance, name)
 	}
 }
 

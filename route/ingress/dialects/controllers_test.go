@@ -343,7 +343,9 @@ func TestCopiesAreBounded(t *testing.T) {
 		parts = append(parts, fmt.Sprintf("h%d/x p web", i))
 	}
 	c.ingress(strings.Join(parts, ","))
-	result := dialects.Dispatch(read(t, c.objects...), nil, &profiles[1])
-	assert.Less(t, len(result.Entries), 15000)
-	assert.Equal(t, 1, strings.Count(fmt.Sprint(result.Problems), "too many paths would be repeated"))
+	s, problems := c.load(t, 1000)
+	assert.Less(t, len(slices.Collect(s.Routes())), 600+16*600+1000)
+	assert.Equal(t, []string{"i0"}, blamed(problems, ingress.CodeExpansion))
+	assert.Equal(t, "web", decide(s, "http://h0/p299"))
+	assert.Equal(t, "web", decide(s, "http://h299/x"))
 }

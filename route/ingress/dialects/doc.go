@@ -50,15 +50,16 @@
 // # Expansion
 //
 // Each namespace has a budget for the routes that its objects multiply; see
-// [ingress.CodeExpansion] and Options.RouteBudget. No broader route takes a guarded path of the
-// excess to its Service. With Options.DropIn, the excess of an Ingress answers 503 in place of 500.
-// An object that has the budget to itself may exceed it, if each kind of repetition stays
+// [ingress.CodeExpansion] and Options.RouteBudget. Where the excess has or may have a guard, no
+// other route of its hosts takes those requests to its Service, not even a more specific one.
+// With Options.DropIn, the excess of an Ingress answers 503 in place of 500.
+// The oldest object that draws on the budget may exceed it, if each kind of repetition stays
 // within half of it.
 //
 // Objects of two namespaces can multiply together, as when one has aliases or a server-snippet
 // for a host where the other has paths, or includes the other's HTTPProxy. That is paid from a
 // second budget of each, of which one pair may use half. No namespace can therefore use up what
-// another needs for its own hosts, or all that it needs for a third.
+// another needs for the hosts that it has to itself, or all that it needs for a third.
 //
 // # The options of this module's programs
 //

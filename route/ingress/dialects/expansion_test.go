@@ -116,7 +116,7 @@ func TestExcessOpensNothingAndSparesOthers(t *testing.T) {
 		{"its own aliases, which a wildcard covers", ingressNginx, func(c *cluster) {
 			c.ingress(paths(200), "server-alias="+aliases(100), nginxGuard)
 			c.ingress("*.example/ p web")
-		}, ingress.CodeExpansion, "i0", map[string]string{"shop.example/p199": "web", "a0.example/p0": "500", "a99.example/p199": "500", "a0.example/x": "web"}},
+		}, ingress.CodeExpansion, "i0", map[string]string{"shop.example/p199": "web", "a0.example/p0": "500", "a99.example/p199": "500", "b.example/p0": "web"}},
 		{"aliases in place of a host", kongProxy, func(c *cluster) {
 			c.ingress(times(400, "/p# p web", ","), "host-aliases="+aliases(32), "plugins=login")
 			c.ingress("a0.example/ p web")

@@ -45,6 +45,7 @@ func Attach(gateways []*Gateway, routes []*HTTPRoute, c *ingress.Cluster, opts *
 		labels:    make(map[string]map[string]string),
 		expansion: expansion{ledger: dialect.Ledger(c), refused: make(map[*HTTPRoute]bool)},
 	}
+	a.expansion.attaches = a.attaches
 	for _, g := range gateways {
 		if g != nil {
 			a.addGateway(g)

@@ -27,16 +27,21 @@ func (r *HTTPRoute) credit() budget.Cost {
 
 // An expansion bounds the entries that are made before their listeners are known. A nil one does not.
 type expansion struct {
-	ledger  *budget.Ledger
-	current budget.Allowance
+	ledger   *budget.Ledger
+	attaches func(*HTTPRoute) bool
+	current  budget.Allowance
 	// refused are the routes whose further matches have only one entry, without a host. That is
 	// enough to protect their guarded paths.
 	refused map[*HTTPRoute]bool
 }
 
 func (x *expansion) begin(r *HTTPRoute) {
-	if x != nil {
+	switch {
+	case x == nil:
+	case x.attaches(r):
 		x.current = r.payer(x.ledger).Scratch("hostnames")
+	default: // it must not use up what the routes need that are served
+		x.current = r.payer(x.ledger).Scratch("hostnames without a listener")
 	}
 }
 
@@ -51,10 +56,23 @@ func (x *expansion) allows(r *HTTPRoute, entries int) bool {
 	return !x.refused[r]
 }
 
+// attaches reports whether r may get a listener.
+func (a *attacher) attaches(r *HTTPRoute) bool {
+	inferAll := a.opts.InferListeners && len(a.gateways) == 0
+	hosts, listeners := readHosts(r.unreported(), r.Hostnames), make(map[*AttachedListener]bool)
+	return inferAll || slices.ContainsFunc(r.Parents[:min(len(r.Parents), maxParents)], func(p ParentRef) bool {
+		parent := r.parent(p)
+		if g, known := a.index[parent]; known {
+			return a.bind(listeners, &a.gateways[g], p, r.namespace(), hosts).holds()
+		}
+		return a.opts.InferListeners && parent.Kind != gatewayKind
+	})
+}
+
 // fits pays for repeating the entries of r for its listeners, and reports whether it could.
 func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*AttachedListener]bool) bool {
 	if a.expansion.refused[r] {
-		return false
+		return len(listeners) == 0
 	}
 	var meter dialect.Meter
 	byHost, total := make(map[string]budget.Cost), budget.Cost(0)

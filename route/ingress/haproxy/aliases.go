@@ -12,17 +12,24 @@ import (
 // write adds e under its host, after its redirect to https, if any. Its aliases follow in finish.
 func (r *reader) write(l location, e ingress.Entry, https *dialect.HTTPS) {
 	r.shared.addWithRedirect(l, e, https)
-	aliases, budget := dialect.Aliases{Names: r.aliases, Own: true}, r.Budget
+	aliases, budget := r.aliases, r.Budget
 	switch host := r.shared.hosts[dialect.HostKey(e.Pattern.Host)]; {
 	case e.Pattern.Host == "", r.refuses && l.role == asAppRoot:
 		return
-	case r.refuses, r.aliases == nil && (r.compat || l.protected):
-		if !slices.Equal(host.aliases, r.aliases) {
-			aliases, budget = dialect.Aliases{Names: host.aliases}, budget.With(host.aliasedIn)
+	case r.refuses, aliases == nil && (r.compat || l.protected):
+		if aliases == nil || host.aliases == nil || !slices.Equal(host.aliases.Names, aliases.Names) {
+			aliases, budget = host.aliases, budget.With(host.aliasedIn)
 		}
 	}
-	if len(aliases.Names) > 0 {
+	if aliases != nil {
 		r.shared.repeatLast(budget, aliases, https)
+	}
+}
+
+func readAliases(r *reader, v dialect.Value) {
+	r.aliases = nil
+	if names := r.Hosts(v, maxItems, CodeValue); names != nil {
+		r.aliases = &dialect.Aliases{Names: names}
 	}
 }
 
@@ -35,13 +42,17 @@ func (all *locations) addWithRedirect(l location, e ingress.Entry, https *dialec
 }
 
 // repeatLast has the budget repeat the last location for each alias.
-func (all *locations) repeatLast(budget *dialect.Budget, aliases dialect.Aliases, https *dialect.HTTPS) {
+func (all *shared) repeatLast(budget *dialect.Budget, aliases *dialect.Aliases, https *dialect.HTTPS) {
 	last := len(all.list) - 1
 	l := all.list[last]
 	l.isAlias = true
 	entries := slices.Clone(all.entries(&l))
+	original := entries[len(entries)-1]
+	if all.rejections[pathOf(original.Source)] != nil {
+		entries[len(entries)-1].Closed = CodeSnippet // so that a refused alias protects it
+	}
 	budget.Repeat(entries, aliases, func(alias string) {
-		e := entries[len(entries)-1]
+		e := original
 		e.Source, e.Pattern.Host = dialect.Part(e.Source, "server-alias "+alias), alias
 		all.addWithRedirect(l, e, https)
 		all.list[last].copies += len(entries)

@@ -17,7 +17,6 @@ import (
 // The annotations and entries of haproxy-ingress, the community's controller.
 
 func readTarget(r *reader, v dialect.Value)       { r.target = fieldOf(v) }
-func readAliases(r *reader, v dialect.Value)      { r.aliases = r.Hosts(v, maxItems, CodeValue) }
 func readAppRoot(r *reader, v dialect.Value)      { r.appRoot = r.redirectTo(v) }
 func readEarlySnippet(r *reader, v dialect.Value) { r.early = r.snippet(headerRules{}, v) }
 func readLateSnippet(r *reader, v dialect.Value)  { r.late = r.snippet(headerRules{}, v) }
@@ -76,7 +75,7 @@ func readRedirectFrom(r *reader, v dialect.Value) {
 	isOwn := func(p ingress.PathRule) bool { return strings.EqualFold(p.Host, host) }
 	if _, err := hostname.ParseName(strings.TrimPrefix(host, "*.")); err != nil {
 		r.Fail(v.Class, CodeValue, v.At(0), "%.64q is not a valid host: %v", v.Text, err)
-	} else if slices.Contains(r.aliases, host) || slices.ContainsFunc(r.paths, isOwn) {
+	} else if r.aliases != nil && slices.Contains(r.aliases.Names, host) || slices.ContainsFunc(r.paths, isOwn) {
 		r.dead("the Ingress serves this host itself", v.Name)
 	} else {
 		r.redirectFrom = field{host, v.Origin()}

@@ -64,8 +64,8 @@
 //
 //   - spec.tls and server-alias cover the paths that other Ingresses have on the host.
 //   - A request that no path of its host matches goes on to the wildcard, and then to the rules
-//     without a host. Those routes are repeated for each host, up to 16 times the other entries
-//     and 4,096 more.
+//     without a host. Those routes are repeated for each host. An Ingress gets 16 such copies for each
+//     of its own routes, and pays for the others from the budget of its namespace.
 //   - A Prefix of a wildcard host matches as text.
 //   - Redirects come before guards and CORS.
 //

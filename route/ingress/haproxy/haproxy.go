@@ -112,6 +112,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		firstProblem, firstLocation := len(t.Problems), len(all.list)
 		r.Use(config)
 		r.paths = r.Open(in, c)
+		all.budgets[r.Source] = r.Budget
 		r.Inherit()
 		r.read(firstProblem)
 		r.addHiddenDefault()
@@ -149,6 +150,7 @@ func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingre
 		rejections:  make(map[ingress.Source]*rejection),
 		techEffects: snippet.HAProxyRejections(configured(w.techMap, "backend-config-snippet")).Effects(),
 	}
+	all.budgets = make(map[ingress.Source]*dialect.Budget, len(list))
 	var tech []*ingress.Ingress
 	for _, in := range list {
 		if in == nil {

@@ -15,7 +15,7 @@ import (
 type sharedHost struct {
 	tls       bool // spec.tls lists it literally
 	always    bool // an Ingress has ssl-always-add-https for it
-	aliases   []string
+	aliases   *dialect.Aliases
 	aliasedIn string // the namespace of the Ingress that has them
 	guard     *hostGuard
 }

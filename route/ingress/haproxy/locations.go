@@ -52,6 +52,7 @@ type locations struct {
 	cluster *ingress.Cluster
 	out     *ingress.Translation
 	list    []location
+	budgets map[ingress.Source]*dialect.Budget // by Ingress
 }
 
 func (all *locations) add(l location, entries ...ingress.Entry) {
@@ -115,7 +116,7 @@ func (all *locations) byHost(community bool) *dialect.Hosts {
 				}
 			}
 		}
-	}, all.cluster, CodeRefused)
+	}, all.budgets)
 }
 
 // fallback returns the oldest default backend without a host, or nil.

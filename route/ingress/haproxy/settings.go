@@ -52,10 +52,10 @@ type settings struct {
 	dialect.Forwarding
 	protocol ingress.Protocol
 
-	pathType route.PathType // of ImplementationSpecific paths
-	aliases  []string
-	lines    []*replacement // of path-rewrite
-	target   field          // of rewrite-target
+	pathType route.PathType   // of ImplementationSpecific paths
+	aliases  *dialect.Aliases // nil if there are none
+	lines    []*replacement   // of path-rewrite
+	target   field            // of rewrite-target
 	bodySize int64
 	routeACL *route.Conditions // nil unless it can be evaluated
 

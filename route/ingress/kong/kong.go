@@ -85,6 +85,9 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 func (r *reader) translate(in *ingress.Ingress) {
 	paths := r.Open(in, r.cluster)
 	r.Apply(r)
+	if len(r.aliases) > 0 {
+		r.shared = &dialect.Aliases{Names: r.aliases}
+	}
 	services := make(map[string]*reader)
 	for i := range paths {
 		p := &paths[i]

@@ -21,6 +21,7 @@ type location struct {
 	settings
 	compat  bool
 	budget  *dialect.Budget
+	shared  *dialect.Aliases // those of settings, for all paths of the Ingress
 	rule    *ingress.PathRule
 	pattern route.Pattern
 	expr    *regex.Expr // nil unless the path is written as an expression
@@ -33,7 +34,7 @@ var pathField = rewrite.Origin{Key: "path"}
 
 // path writes the entries of one path.
 func (r *reader) path(p *ingress.PathRule) {
-	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat, budget: r.Budget, rule: p}
+	l := location{Report: dialect.Report{Out: r.Out, Source: p.Source}, settings: r.settings, compat: r.compat, budget: r.Budget, shared: r.shared, rule: p}
 	l.Include(&r.Report)
 	if !r.Budget.Admit(&l.Report) {
 		l.when = route.Conditions{} // they may be the excess
@@ -95,7 +96,10 @@ func (l *location) add(e ingress.Entry, host string) {
 
 // repeat has e added for each alias.
 func (l *location) repeat(e ingress.Entry) {
-	l.budget.Repeat([]ingress.Entry{e}, dialect.Aliases{Names: l.aliases, Own: true}, func(alias string) {
+	if l.https.Status != 0 { // add makes the redirect too, which has to be paid for
+		l.budget.Repeat([]ingress.Entry{l.https.Entry(&e, "https")}, l.shared, func(string) {})
+	}
+	l.budget.Repeat([]ingress.Entry{e}, l.shared, func(alias string) {
 		if !strings.EqualFold(alias, l.rule.Host) {
 			repeated := e
 			repeated.Source = dialect.Part(e.Source, alias)

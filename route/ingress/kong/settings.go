@@ -15,6 +15,7 @@ type reader struct {
 	cluster   *ingress.Cluster
 	compat    bool
 	onService bool
+	shared    *dialect.Aliases // those of the Ingress, for all its paths
 	settings
 }
 

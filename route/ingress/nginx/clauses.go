@@ -96,12 +96,14 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 		return list // the host is closed, or a chart repeats the snippet on each Ingress
 	}
 	s.placed = cmp.Or(s.placed, own.text)
-	if !s.payForBlocks(o, first, countClauses(blocks)) {
+	refused := !s.payForBlocks(o, first, countClauses(blocks))
+	if refused {
 		// The blocks may guard any path of the host.
 		blocks = []*block{{area: everywhere, modifier: serverModifier, clauses: []clause{{at: own.origin, closed: true}}}}
 	}
 	for _, b := range blocks {
 		l := &location{Report: o.For(first.Source), o: o, s: s, p: first, text: b.expr, literal: b.text, block: new(*b), pattern: b.pattern(first.Host, 0)}
+		l.lostGuards = refused && own.withholds()
 		if l.Outcome, l.Policies = class.Served, nil; ignored {
 			l.block.clauses = closeClauses(b.clauses)
 		}
@@ -120,14 +122,18 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 // payForBlocks pays for so many routes of o under each name of the host, and reports whether it
 // could for the first. No path may be served under an alias without the blocks.
 func (s *server) payForBlocks(o *object, first *ingress.PathRule, routes int) bool {
-	budget := o.Budget.With(s.namespaceBeside(o))
-	if !budget.Pay("blocks", routes) {
-		budget.Refuse(new(o.For(first.Source)))
+	// Another namespace on the host must not depend on the budget of o, nor o on what the two share.
+	shared := o.Budget.With(s.namespaceBeside(o))
+	pay := func(stage string, routes int) bool {
+		return o.Budget.Pay(stage, routes) || shared != o.Budget && shared.Pay(stage, routes)
+	}
+	if !pay("blocks", routes) {
+		shared.Refuse(new(o.For(first.Source)))
 		s.aliasesRefused = true
 		return false
 	}
-	if !s.aliasesRefused && !budget.Pay("blocks under aliases", routes*len(s.allAliases)) {
-		budget.RefuseAliases()
+	if !s.aliasesRefused && !pay("blocks under aliases", routes*len(s.allAliases.Names)) {
+		shared.RefuseAliases()
 		s.aliasesRefused = true
 	}
 	return true

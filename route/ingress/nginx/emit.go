@@ -46,7 +46,10 @@ func (l *location) withAliases(write func()) {
 	if l.s.aliasesRefused && len(aliases) > 0 {
 		budget.RefuseAliases()
 	}
-	budget.Repeat(written, dialect.Aliases{Names: aliases, Own: owner == l.o}, add)
+	if len(aliases) > 0 {
+		owner.served.Names = aliases
+		budget.Repeat(written, &owner.served, add)
+	}
 }
 
 // take removes the entries from index first on. It returns them, and a function that appends

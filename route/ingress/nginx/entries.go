@@ -51,16 +51,36 @@ func (l *location) writeWithinBudget() {
 		budget.Refuse(&l.Report)
 		l.write()
 	}
+	if l.Reason == ingress.CodeExpansion {
+		l.lostGuards = slices.ContainsFunc(l.s.snippetsOf(l.o), (*script).withholds)
+		l.protectHostsBelow(l.Out.Entries[first:])
+	}
 }
 
 // writeBlock writes l under all names of the host, for which appendBlocks has paid.
 func (l *location) writeBlock() {
 	first := len(l.Out.Entries)
 	l.write()
-	_, add := l.take(first)
+	written, add := l.take(first)
 	add(l.s.name)
-	for i := 0; i < len(l.s.allAliases) && !l.s.aliasesRefused; i++ {
-		add(l.s.allAliases[i])
+	if l.s.aliasesRefused {
+		l.s.allAliases.Refuse(l.Out, written)
+		l.protectHostsBelow(written)
+		return
+	}
+	for _, alias := range l.s.allAliases.Names {
+		add(alias)
+	}
+}
+
+// protectHostsBelow is for a wildcard whose closed entries stand for clauses that the budget has
+// refused. Those would have protected their paths under the hosts below it, also from an equal route.
+func (l *location) protectHostsBelow(closed []ingress.Entry) {
+	if !l.lostGuards || l.s.name != "" && l.s.name[0] != '*' {
+		return
+	}
+	for _, e := range closed {
+		l.Out.Outside = append(l.Out.Outside, dialect.Refused(e, e.Pattern.Host))
 	}
 }
 

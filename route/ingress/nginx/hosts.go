@@ -394,7 +394,7 @@ func (h *host) describe(yield func(Host)) {
 			}
 		}
 	}
-	for _, out.Name = range s.allAliases {
+	for _, out.Name = range s.allAliases.Names {
 		yield(out)
 	}
 	if out.Name = s.name; h.passthrough != nil {

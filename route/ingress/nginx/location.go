@@ -52,6 +52,7 @@ type location struct {
 
 	block             *block   // set if it is a block of a server-snippet, and p only names its source
 	answers, variants []branch // the clauses that answer, and those that rewrite
+	lostGuards        bool     // the budget has refused clauses that keep requests from the Service
 	answered          bool     // the answers leave no request
 
 	only map[int]func(host string) bool // by index, the entries that are not for all names of the host

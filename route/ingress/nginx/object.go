@@ -60,7 +60,8 @@ type object struct {
 	keepSlash   bool
 	www         bool
 	aliases     []string
-	aliasesOf   string // the host that they stand for
+	aliasesOf   string          // the host that they stand for
+	served      dialect.Aliases // the same, as the budget repeats paths for them
 
 	scheme, caSecret, sni string
 	protocol              ingress.Protocol

@@ -30,7 +30,7 @@ type server struct {
 	certified bool                          // it is secured, and a handshake is taken to succeed
 
 	placed     string            // the first server-snippet whose blocks became locations
-	allAliases []string          // of any of the Ingresses
+	allAliases dialect.Aliases   // of any of the Ingresses
 	services   []ingress.Backend // those of all paths, made invalid; set if there are blocks
 	top        int               // the priority of the exact paths that precede all locations
 
@@ -273,7 +273,7 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 			refuse("%s is already an alias of %s, so it is ignored here", alias, taken[alias].name)
 		default:
 			if taken[alias] == nil {
-				taken[alias], s.allAliases = s, append(s.allAliases, alias)
+				taken[alias], s.allAliases.Names = s, append(s.allAliases.Names, alias)
 			}
 		}
 		return taken[alias] != s

@@ -178,12 +178,16 @@ func (h *hosts) write(o *object, e ingress.Entry) {
 
 // lendHTTPS gives the https requests of each host without TLS to the server that nginx
 // finds for them: the closest wildcard with TLS, or else that of the rules without a host.
-func (h *hosts) lendHTTPS(t *ingress.Translation, c *ingress.Cluster) {
+func (h *hosts) lendHTTPS(t *ingress.Translation, objects []*object) {
+	budgets := make(map[ingress.Source]*dialect.Budget)
+	for _, o := range objects {
+		budgets[o.Source] = o.Budget
+	}
 	indexes := func(yield func(int) bool) {
 		for i := 0; i < len(t.Entries) && yield(i); i++ {
 		}
 	}
-	all := dialect.HostsOf(t, indexes, c, CodeHost)
+	all := dialect.HostsOf(t, indexes, budgets)
 	for _, host := range all.Names() {
 		wider := export.WiderHosts(host, true)
 		if i := slices.IndexFunc(wider, func(name string) bool { return all.Has(name) && !h.plain[name] }); i >= 0 && h.plain[host] {

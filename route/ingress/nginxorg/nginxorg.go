@@ -79,7 +79,7 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		}
 	}
 	if h.writeAll(objects); r.RefuseLikeController {
-		h.lendHTTPS(&out, c)
+		h.lendHTTPS(&out, objects)
 	}
 	if r.Mode == ingress.Compat {
 		answerBadGateway(&out)

@@ -47,8 +47,8 @@ func Run[T any](l *Ledger, translate func() T) T {
 	if !slices.ContainsFunc(slices.Collect(maps.Values(l.accounts)), (*account).isOverdrawn) {
 		return first
 	}
-	for _, a := range l.accounts {
-		a.grantToOldest()
+	for key, a := range l.accounts {
+		l.accounts[key] = newAccount(a.limit, a.grants())
 	}
 	return translate()
 }
@@ -72,10 +72,12 @@ func (l *Ledger) account(key accountKey, limit Cost) *account {
 type account struct {
 	limit    Cost
 	total    Cost
-	largest  Cost // the most that one Allowance has drawn
 	byStage  map[string]Cost
 	byObject map[Object]Cost
-	granted  map[Object]Cost // nil in the first round
+	granted  map[Object]Cost // nil unless the first round has overdrawn it
+
+	oldest  Object // of those that have drawn
+	largest Cost   // the most that one Allowance of oldest has drawn
 }
 
 func newAccount(limit Cost, granted map[Object]Cost) *account {
@@ -98,22 +100,33 @@ func (a *account) covers(d draft) bool {
 	case own <= a.limit && a.byStage[d.stage]+d.amount <= a.limit:
 		return true
 	}
-	// Releases have served an object with 10,000 routes of each kind of repetition. It stays
-	// served as long as it has the account to itself.
-	return own == a.total+d.amount && max(a.largest, d.ofKind) <= a.limit/2
+	// Releases have served an object with 10,000 routes of each kind of repetition, so the oldest
+	// may exceed the limit by so much. The last test bounds a stage that is out of order.
+	return d.object == a.oldest && max(a.largest, d.ofKind) <= a.limit/2 && a.total <= 4*a.limit
 }
 
 func (a *account) draw(d draft) {
+	if a.total == 0 || compare(d.object, a.oldest) < 0 && !sameSecond(d.object, a.oldest) {
+		a.oldest, a.largest = d.object, 0
+	}
+	if d.object == a.oldest {
+		a.largest = max(a.largest, d.ofKind)
+	}
 	a.total += d.amount
-	a.largest = max(a.largest, d.ofKind)
 	a.byStage[d.stage] += d.amount
 	a.byObject[d.object] += d.amount
 }
 
+// sameSecond reports whether a dialect may order two objects in its own way.
+func sameSecond(a, b Object) bool { return !a.Created.IsZero() && a.Created.Equal(b.Created) }
+
 func (a *account) isOverdrawn() bool { return a.total > a.limit && len(a.byObject) > 1 }
 
-// grantToOldest empties a for the second round.
-func (a *account) grantToOldest() {
+// grants returns what the oldest objects have drawn, as far as that fits, or nil if all of it does.
+func (a *account) grants() map[Object]Cost {
+	if !a.isOverdrawn() {
+		return nil
+	}
 	granted, total := make(map[Object]Cost), Cost(0)
 	for _, o := range slices.SortedFunc(maps.Keys(a.byObject), compare) {
 		if drawn := a.byObject[o]; total == 0 || total+drawn <= a.limit {
@@ -121,7 +134,7 @@ func (a *account) grantToOldest() {
 			total += drawn
 		}
 	}
-	*a = *newAccount(a.limit, granted)
+	return granted
 }
 
 // A Carrier is embedded in ingress.Cluster, which takes a Ledger to the translators without
@@ -146,7 +159,7 @@ func LedgerOf(c cluster, routes int) *Ledger {
 	return New(routes)
 }
 
-// RefusedAlias is the Source.Part of the entries in ingress.Translation.Outside that stand for the
-// protected paths of an Ingress under the aliases that it has lost. To keep their number linear, the
-// first alias has all of those paths, and the others have only the first.
-const RefusedAlias = "refused alias"
+// Refused is the Source.Part of the entries in ingress.Translation.Outside that stand for protected
+// paths under a host which the budget does not cover, such as an alias. To keep their number linear,
+// only the first of several such hosts has all those paths. The others have the first path.
+const Refused = "over budget"

@@ -11,25 +11,53 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-// Aliases are the further names of a host.
+// Aliases are the further names of a host. The Ingresses that use them share one value.
 type Aliases struct {
-	Names []string
-	// Own is set if the Ingress has written them itself. Otherwise the paths of the one that has
-	// show ingress.Translation.Protect which host they stand for.
-	Own bool
+	Names  []string
+	marked bool // each has an entry in Outside
+}
+
+// Refuse keeps other routes from getting the protected ones among entries under the aliases, which
+// are not served. See [budget.Refused].
+func (a *Aliases) Refuse(out *ingress.Translation, entries []ingress.Entry) {
+	for _, e := range entries {
+		if len(a.Names) == 0 || e.Protection() < ingress.ClosedForCause {
+			continue
+		}
+		names := a.Names
+		if a.marked {
+			names = names[:1]
+		}
+		a.marked = true
+		for _, name := range names {
+			out.Outside = append(out.Outside, Refused(e, name))
+		}
+	}
+}
+
+// Refused returns the entry for Outside that stands for the protected e under a host which the
+// budget does not cover.
+func Refused(e ingress.Entry, host string) ingress.Entry {
+	backends := e.Backends
+	e.Close(ingress.CodeDropped)
+	for i := 1; i < len(backends); i++ {
+		e.Backends = append(e.Backends, ingress.Backend{Service: backends[i].Service, Weight: 1, Invalid: true})
+	}
+	e.Pattern.Host, e.Source.Part = host, budget.Refused
+	return e
 }
 
 // A repeat is the entries of one path, which are waiting for their aliases.
 type repeat struct {
 	entries []ingress.Entry
-	aliases Aliases
+	aliases *Aliases
 	add     func(alias string)
 	at      int // the index in the translation at which its copies belong
 }
 
 // Repeat has Finish call add for each alias, to append copies of the entries of one path. Those end
 // up behind what has been written so far, and later entries move. It keeps entries.
-func (b *Budget) Repeat(entries []ingress.Entry, aliases Aliases, add func(alias string)) {
+func (b *Budget) Repeat(entries []ingress.Entry, aliases *Aliases, add func(alias string)) {
 	if len(aliases.Names) > 0 && len(entries) > 0 {
 		b.repeats = append(b.repeats, repeat{entries, aliases, add, len(b.object.Out.Entries)})
 	}
@@ -50,7 +78,9 @@ func (b *Budget) grantedRepeats() []repeat {
 		return b.repeats
 	}
 	b.RefuseAliases()
-	b.protectAliases()
+	for _, r := range b.repeats {
+		r.aliases.Refuse(b.object.Out, r.entries)
+	}
 	return nil
 }
 
@@ -80,28 +110,4 @@ func (b *Budget) payForRepeats() bool {
 	}
 	allowance := b.payer.Allowance(b.stage)
 	return allowance.Pay(cost, budget.Cost(len(b.repeats))*budget.PerPath)
-}
-
-// protectAliases keeps broader routes from getting the protected paths under the refused aliases,
-// which can be any host. See [budget.RefusedAlias].
-func (b *Budget) protectAliases() {
-	out, first := b.object.Out, true
-	for _, r := range b.repeats {
-		for _, e := range r.entries {
-			if !r.aliases.Own || e.Protection() < ingress.ClosedForCause {
-				continue
-			}
-			names := r.aliases.Names
-			if !first {
-				names = names[:1]
-			}
-			first = false
-			e.Close(ingress.CodeDropped)
-			e.Source.Part = budget.RefusedAlias
-			for _, name := range names {
-				e.Pattern.Host = name
-				out.Outside = append(out.Outside, e)
-			}
-		}
-	}
 }

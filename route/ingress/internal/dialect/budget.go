@@ -30,8 +30,8 @@ func WithoutLedger(c *ingress.Cluster) *ingress.Cluster {
 // RaiseBudget returns the remedy for what the budget does not cover.
 func RaiseBudget() *ingress.Remedy { return ingress.Suggest(ingress.OptionRouteBudget) }
 
-// bytesPerRoute is the size of the shortest annotation text that makes a route.
-const bytesPerRoute = 16
+// firstPathCredit is for the routes that the annotations make once, which is no product yet.
+const firstPathCredit = 16 * budget.Route
 
 // A Budget pays for the entries of one Ingress. [Reader.Open] makes it. A dialect calls Admit
 // before it writes each path, and Finish after the last, with no other object's paths in between.
@@ -39,9 +39,6 @@ type Budget struct {
 	object Report
 	payer  budget.Payer
 	stage  string
-	// written is the most that the annotations can cost once. The first path has it as credit,
-	// because only their repetition is a product.
-	written budget.Cost
 
 	paths     budget.Allowance
 	others    map[string]*budget.Allowance // by stage
@@ -50,6 +47,7 @@ type Budget struct {
 	exceeded  bool
 
 	meter             Meter
+	charged           bool // the first path has been paid for
 	writing           bool // a path has been admitted, and not charged
 	entries, problems int  // how many the translation had then
 
@@ -57,17 +55,13 @@ type Budget struct {
 	noAliases bool
 }
 
-func newBudget(object Report, payer budget.Payer, stage string, written budget.Cost) *Budget {
-	return &Budget{object: object, payer: payer, stage: stage, written: written, paths: payer.Allowance(stage)}
+func newBudget(object Report, payer budget.Payer, stage string) *Budget {
+	return &Budget{object: object, payer: payer, stage: stage, paths: payer.Allowance(stage)}
 }
 
 func budgetOf(in *ingress.Ingress, object Report, c *ingress.Cluster, stage string) *Budget {
-	size := 0
-	for _, value := range in.Annotations {
-		size += len(value)
-	}
 	of := budget.Object{Kind: object.Source.Kind, Namespace: object.Source.Namespace, Name: in.Name, Created: in.Created}
-	return newBudget(object, budget.Payer{Ledger: Ledger(c), Object: of}, stage, budget.Routes(size/bytesPerRoute))
+	return newBudget(object, budget.Payer{Ledger: Ledger(c), Object: of}, stage)
 }
 
 // With returns the Budget for what the Ingress multiplies together with one of another namespace. It
@@ -81,7 +75,7 @@ func (b *Budget) With(namespace string) *Budget {
 		b.byPartner = make(map[string]*Budget)
 	}
 	if b.byPartner[namespace] == nil {
-		b.byPartner[namespace] = newBudget(b.object, payer, b.stage, b.written)
+		b.byPartner[namespace] = newBudget(b.object, payer, b.stage)
 		b.shared = append(b.shared, b.byPartner[namespace])
 	}
 	return b.byPartner[namespace]
@@ -108,8 +102,11 @@ func (b *Budget) Charge() bool {
 	entries := b.object.Out.Entries[b.entries:]
 	problems := len(b.object.Out.Problems) - b.problems
 	cost := b.meter.costOfAll(entries) + problemCost*budget.Cost(problems)
-	credit := budget.PerPath + min(cost, b.written)
-	b.written = 0
+	credit := budget.PerPath
+	if !b.charged {
+		credit += min(cost, firstPathCredit)
+	}
+	b.charged = true
 	if b.paths.Pay(cost, credit) {
 		return true
 	}

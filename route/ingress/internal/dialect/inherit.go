@@ -15,45 +15,49 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-// Hosts may inherit minCopies routes in all, and copiesPerEntry more for each entry.
-const (
-	minCopies      = 4096
-	copiesPerEntry = 16
-)
+// creditPerEntry is how many routes the hosts of an Ingress may inherit for each of its entries,
+// without drawing on the budget. The copies for aliases bring none.
+const creditPerEntry = 16 * budget.Route
 
 // Hosts are the hosts of a translation, by their HostKey.
 type Hosts struct {
 	out     *ingress.Translation
-	code    ingress.Code // of the warning about too many copies
 	names   []string
 	indexes map[string][]int
-	budget  int
+
+	budgets     map[ingress.Source]*Budget     // by Ingress
+	credits     map[ingress.Source]budget.Cost // likewise
+	allowances  map[heir]*budget.Allowance
+	byNamespace map[string][][]int // the indexes of a host that others inherit from
+	reported    map[ingress.Source]bool
 }
 
-// HostsOf returns the hosts of those entries of t whose indexes are given.
-func HostsOf(t *ingress.Translation, indexes iter.Seq[int], c *ingress.Cluster, code ingress.Code) *Hosts {
-	h := &Hosts{out: t, code: code, indexes: make(map[string][]int), budget: minCopies + copiesPerEntry*countEntries(t.Entries, c)}
+// An heir is an Ingress whose hosts inherit the routes of a namespace.
+type heir struct {
+	ingress.Source
+	namespace string
+}
+
+// HostsOf returns the hosts of those entries of t whose indexes are given. budgets has that of each Ingress.
+func HostsOf(t *ingress.Translation, indexes iter.Seq[int], budgets map[ingress.Source]*Budget) *Hosts {
+	h := &Hosts{
+		out: t, indexes: make(map[string][]int), budgets: budgets, credits: make(map[ingress.Source]budget.Cost),
+		allowances: make(map[heir]*budget.Allowance), byNamespace: make(map[string][][]int), reported: make(map[ingress.Source]bool),
+	}
+	mainHosts := make(map[ingress.Source]string)
 	for i := range indexes {
-		host := HostKey(t.Entries[i].Pattern.Host)
-		if h.indexes[host] = append(h.indexes[host], i); len(h.indexes[host]) == 1 && host != "" {
+		host, path := HostKey(t.Entries[i].Pattern.Host), t.Entries[i].Source
+		h.indexes[host] = append(h.indexes[host], i)
+		if len(h.indexes[host]) == 1 && host != "" {
 			h.names = append(h.names, host)
+		}
+		path.Part = ""
+		if main, known := mainHosts[path]; !known || main == host {
+			mainHosts[path] = host
+			h.credits[path.Object()] += creditPerEntry
 		}
 	}
 	return h
-}
-
-// countEntries returns the number of entries. The copies for aliases count only up to half a budget,
-// or those of all namespaces would be multiplied once more.
-func countEntries(entries []ingress.Entry, c *ingress.Cluster) int {
-	const entriesPerPath = 8
-	paths := make(map[ingress.Source]bool)
-	for i := range entries {
-		path := entries[i].Source
-		path.Part = ""
-		paths[path] = true
-	}
-	most := budget.Routes(entriesPerPath*len(paths)) + Ledger(c).Limit()/2
-	return int(min(budget.Routes(len(entries)), most) / budget.Route)
 }
 
 // Names returns the hosts other than the empty one.
@@ -65,7 +69,8 @@ func (h *Hosts) Has(host string) bool { return len(h.indexes[host]) > 0 }
 // Inherit repeats the entries of from under host, after its own. It leaves out those for which
 // takes returns false, and those whose requests one of the host's paths gets.
 func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
-	if !h.Has(from) || !h.spend(host, len(h.indexes[from])) {
+	inherited := h.payFor(host, from)
+	if len(inherited) == 0 {
 		return
 	}
 	own := h.pathsOf(host)
@@ -73,10 +78,10 @@ func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
 	for _, i := range h.indexes[host] {
 		lowest = min(lowest, h.out.Entries[i].Pattern.Priority)
 	}
-	for _, i := range h.indexes[from] {
+	for _, i := range inherited {
 		highest = max(highest, h.out.Entries[i].Pattern.Priority)
 	}
-	for _, i := range h.indexes[from] {
+	for _, i := range inherited {
 		e := h.out.Entries[i]
 		if e.Pattern.Host = host; !takes(&e) || !own.leave(&e) {
 			continue
@@ -87,15 +92,56 @@ func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
 		}
 		h.indexes[host], h.out.Entries = append(h.indexes[host], len(h.out.Entries)), append(h.out.Entries, e)
 	}
+	delete(h.byNamespace, host)
 }
 
-func (h *Hosts) spend(host string, copies int) bool {
-	if h.budget -= copies; h.budget < 0 && h.budget+copies >= 0 {
-		report := Report{Out: h.out, Source: h.out.Entries[h.indexes[host][0]].Source}
-		report.Warn(h.code, rewrite.Origin{}, "too many paths would be repeated for each host, so this host and later ones do not fall back on "+
-			"wildcards and rules without a host: use fewer such paths").Nature = ingress.Unsupported
+// payFor returns the indexes of those entries of from that the oldest Ingress of host can pay for. It
+// pays for each namespace apart, so that one with too many routes does not cost it those of another.
+func (h *Hosts) payFor(host, from string) (paid []int) {
+	owner := h.out.Entries[h.indexes[host][0]].Source.Object()
+	for _, group := range h.groupsOf(from) {
+		wider := h.out.Entries[group[0]].Source.Object()
+		payer, key := h.budgets[owner].payer.With(wider.Namespace), heir{owner, wider.Namespace}
+		if h.allowances[key] == nil {
+			h.allowances[key] = new(payer.Allowance(h.budgets[owner].stage + " fallback"))
+			h.allowances[key].Pay(0, h.credits[owner])
+		}
+		switch {
+		case h.allowances[key].Pay(budget.Routes(len(group)), 0):
+			paid = append(paid, group...)
+		case payer.Partner == "":
+			h.report(owner, payer, "its hosts would get copies of the paths of wildcards and of rules without a host")
+		default:
+			h.report(wider, payer, "the hosts of another namespace would get copies of its paths of wildcards or without a host")
+		}
 	}
-	return h.budget >= 0
+	slices.Sort(paid)
+	return paid
+}
+
+func (h *Hosts) groupsOf(host string) [][]int {
+	if groups, known := h.byNamespace[host]; known {
+		return groups
+	}
+	var groups [][]int
+	places := make(map[string]int)
+	for _, i := range h.indexes[host] {
+		namespace := h.out.Entries[i].Source.Namespace
+		if _, known := places[namespace]; !known {
+			places[namespace], groups = len(groups), append(groups, nil)
+		}
+		groups[places[namespace]] = append(groups[places[namespace]], i)
+	}
+	h.byNamespace[host] = groups
+	return groups
+}
+
+func (h *Hosts) report(object ingress.Source, payer budget.Payer, what string) {
+	if !h.reported[object] {
+		report := Report{Out: h.out, Source: object}
+		report.Error(ingress.CodeExpansion, rewrite.Origin{}, "%s, which exceed %s, so some hosts do not fall back on those: use fewer such paths, or %v", what, payer.Budget(), RaiseBudget())
+	}
+	h.reported[object] = true
 }
 
 // ownPaths are the routes of a host, without its default backends.
