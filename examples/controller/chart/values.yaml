@@ -33,6 +33,10 @@ externalNames: true
 watchNamespaces: []
 # Also serve a GatewayClass with the release's name. This needs the Gateway API's CRDs.
 gatewayAPI: false
+# The routes that the objects of one namespace may multiply their paths to, through
+# aliases, snippets and the like. 0 stands for 25000, and -1 for no limit. Raise the
+# memory limit with it.
+routeBudget: 0
 
 logLevel: info
 extraArgs: []

@@ -157,6 +157,21 @@ func TestChartCarriesOverTheOldInstallation(t *testing.T) {
 	assert.Equal(t, "nginx", set.Cluster().Classes["kept"])
 }
 
+func TestChartSetsTheRouteBudget(t *testing.T) {
+	ns := newNamespace(t, "web")
+	ns.ingress("shop", spec{class: "nginx", annotations: values{"server-alias": "a.test,b.test,c.test,d.test,e.test,f.test"}})
+	r := newNamespace(t).install(`routeBudget: 1`)
+	r.expect("200 web /", "http://shop.test/")
+	r.expect("404", "http://f.test/")
+	r.awaitLog("raise the budget with -route-budget, or the chart's routeBudget")
+
+	for value, want := range map[string]string{"2000000": "-route-budget=2000000", "-1": "-route-budget=-1"} {
+		rendered, err := ns.render("routeBudget: %s", value)
+		require.NoError(t, err)
+		assert.Contains(t, rendered, want)
+	}
+}
+
 func TestWithdrawnRightIsCounted(t *testing.T) {
 	ns := newNamespace(t, "web")
 	ns.certificate("shop", "old", "shop.test")

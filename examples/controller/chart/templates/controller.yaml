@@ -93,6 +93,9 @@ containers:
       {{- with .Values.watchNamespaces }}
       - -watch-namespace={{ join "," . }}
       {{- end }}
+      {{- with .Values.routeBudget }}
+      - -route-budget={{ int . }}
+      {{- end }}
       {{- range .Values.extraArgs }}
       - {{ quote . }}
       {{- end }}

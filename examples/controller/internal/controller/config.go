@@ -47,6 +47,7 @@ type Config struct {
 	DefaultBackend     string
 	DisableCatchAll    bool
 	HostOwners         bool
+	RouteBudget        int
 	DropIn             bool
 	Strict             bool
 	EnforceLimits      bool
@@ -92,6 +93,7 @@ func (c *Config) RegisterFlags(fs *flag.FlagSet) {
 	fs.StringVar(&c.DefaultBackend, "default-backend-service", "", "with -drop-in, the Service `[namespace/]name` for requests without a route, and for error pages")
 	fs.BoolVar(&c.DisableCatchAll, "disable-catch-all", false, "ignore the Ingresses that have spec.defaultBackend")
 	fs.BoolVar(&c.HostOwners, "host-owners", false, "give each host to the namespace of its oldest Ingress, and serve nothing of other namespaces there")
+	fs.IntVar(&c.RouteBudget, "route-budget", 0, "let the objects of a namespace multiply their paths to this many `routes` (default 25000); negative for no limit")
 	fs.BoolVar(&c.AccessLog, "access-log", false, "write a line of JSON for each request to standard output; -drop-in does unless the ConfigMap has disable-access-log")
 	fs.TextVar(&c.LogLevel, "log-level", c.LogLevel, "the lowest `level` to log: debug, info, warn or error")
 	fs.Func("ingress-class", "serve the class `name[=dialect]`; by default its IngressClass decides the dialect (repeatable)", pairFlag(&c.IngressClasses))

@@ -162,7 +162,7 @@ func (c *controller) selectNamespaces(v *view) func(*object) bool {
 func (c *controller) loadOptions(v *view) *dialects.Options {
 	return &dialects.Options{
 		Mode: c.mode(), Enforce: c.guard.Enforce, CheckBackend: v.checkBackend,
-		RequireGrants: true, RequireGateways: true, AppProtocol: true,
+		RequireGrants: true, RequireGateways: true, AppProtocol: true, RouteBudget: c.RouteBudget,
 		// -drop-in asks for the dialect's buffering. Without it, only an object can.
 		Edit: func(e *ingress.Entry) {
 			if slices.Contains(e.Defaults, ingress.SettingRequestBuffering) {

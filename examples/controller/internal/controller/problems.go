@@ -59,12 +59,13 @@ func (f finding) String() string {
 
 // optionFlags words the library's remedies for the flags that the controller has.
 var optionFlags = map[ingress.Option]string{
-	ingress.OptionEnforce:   "with -enforce-limits", // guards are always enforced
-	ingress.OptionStrict:    "-strict",
-	ingress.OptionCompat:    "Compat mode, without -strict",
-	ingress.OptionDropIn:    "with -drop-in",
-	ingress.OptionClasses:   "with -ingress-class",
-	ingress.OptionConfigMap: "with -configmap",
+	ingress.OptionEnforce:     "with -enforce-limits", // guards are always enforced
+	ingress.OptionStrict:      "-strict",
+	ingress.OptionCompat:      "Compat mode, without -strict",
+	ingress.OptionDropIn:      "with -drop-in",
+	ingress.OptionClasses:     "with -ingress-class",
+	ingress.OptionConfigMap:   "with -configmap",
+	ingress.OptionRouteBudget: "with -route-budget, or the chart's routeBudget",
 }
 
 // reportOnce returns a pass that reports the problems that are new, worst first.
