@@ -166,7 +166,7 @@ func TestChartSetsTheRouteBudget(t *testing.T) {
 	r.awaitLog("raise the budget with -route-budget, or the chart's routeBudget")
 
 	for value, want := range map[string]string{"2000000": "-route-budget=2000000", "-1": "-route-budget=-1"} {
-		rendered, err := ns.render("routeBudget: %s", value)
+		rendered, err := ns.render("routeBudget: " + value)
 		require.NoError(t, err)
 		assert.Contains(t, rendered, want)
 	}
