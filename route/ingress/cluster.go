@@ -66,9 +66,11 @@ type Cluster struct {
 	// paths to; see [CodeExpansion]. 0 stands for 25,000, and a negative number for no limit.
 	RouteBudget int
 
+	//lint:ignore U1000 package budget reaches it through a promoted method
 	ledgerCarrier
 }
 
+//lint:ignore U1000 the alias keeps the field of Cluster unexported
 type ledgerCarrier = budget.Carrier
 
 // An EnforceFunc takes responsibility for a valid policy by returning a value for its
