@@ -279,6 +279,14 @@ func TestOldestObjectMayExceedTheBudgetBesideNewerOnes(t *testing.T) {
 	assert.Equal(t, "500", decide(s, "http://small/"))
 }
 
+func TestHostsOfTheOldestIngressFallBackOnItsOwnPaths(t *testing.T) {
+	c := community
+	c.ingress(times(100, "h#/p p web", ",")+","+times(50, "/w# p web", ","), "server-alias="+aliases(4))
+	s, problems := c.load(t, 300)
+	assert.Empty(t, overBudget(problems))
+	assert.Equal(t, "web", decide(s, "http://h99/w49"))
+}
+
 func TestRoutesWithoutAListenerUseUpNothing(t *testing.T) {
 	var h history
 	h.add("shop", cluster{}, func(c *cluster) {

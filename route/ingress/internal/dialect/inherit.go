@@ -16,7 +16,7 @@ import (
 )
 
 // creditPerEntry is how many routes the hosts of an Ingress may inherit for each of its entries,
-// without drawing on the budget. The copies for aliases bring none.
+// without drawing on the budget. For the copies under its aliases, see [share.credit].
 const creditPerEntry = 16 * budget.Route
 
 // Hosts are the hosts of a translation, by their HostKey.
@@ -25,8 +25,8 @@ type Hosts struct {
 	names   []string
 	indexes map[string][]int
 
-	budgets     map[ingress.Source]*Budget     // by Ingress
-	credits     map[ingress.Source]budget.Cost // likewise
+	budgets     map[ingress.Source]*Budget // by Ingress
+	shares      map[ingress.Source]*share  // likewise
 	allowances  map[heir]*budget.Allowance
 	byNamespace map[string][][]int // the indexes of a host that others inherit from
 	reported    map[ingress.Source]bool
@@ -38,23 +38,54 @@ type heir struct {
 	namespace string
 }
 
+// A share counts the entries of one Ingress.
+type share struct {
+	own, copies int // under its hosts, and under its aliases
+	wide        int // those of a wildcard or without a host
+	hosts       map[string]bool
+	oldest      bool // of its namespace
+}
+
+// credit returns what the hosts of the Ingress may inherit without drawing on the budget. If all
+// copies brought credit, the budget would be multiplied once more. Those of the oldest Ingress do, as
+// far as its hosts inherit its own paths, because releases have served such an object.
+func (s *share) credit() budget.Cost {
+	credit := budget.Cost(s.own) * creditPerEntry
+	if s.oldest {
+		inherited := 2 * budget.Cost(len(s.hosts)) * budget.Routes(s.wide) // directly, and through a wildcard
+		credit += min(budget.Cost(s.copies)*creditPerEntry, inherited)
+	}
+	return credit
+}
+
 // HostsOf returns the hosts of those entries of t whose indexes are given. budgets has that of each Ingress.
 func HostsOf(t *ingress.Translation, indexes iter.Seq[int], budgets map[ingress.Source]*Budget) *Hosts {
 	h := &Hosts{
-		out: t, indexes: make(map[string][]int), budgets: budgets, credits: make(map[ingress.Source]budget.Cost),
+		out: t, indexes: make(map[string][]int), budgets: budgets, shares: make(map[ingress.Source]*share),
 		allowances: make(map[heir]*budget.Allowance), byNamespace: make(map[string][][]int), reported: make(map[ingress.Source]bool),
 	}
-	mainHosts := make(map[ingress.Source]string)
+	mainHosts, namespaces := make(map[ingress.Source]string), make(map[string]bool)
 	for i := range indexes {
 		host, path := HostKey(t.Entries[i].Pattern.Host), t.Entries[i].Source
 		h.indexes[host] = append(h.indexes[host], i)
 		if len(h.indexes[host]) == 1 && host != "" {
 			h.names = append(h.names, host)
 		}
+		s := h.shares[path.Object()]
+		if s == nil {
+			s = &share{oldest: !namespaces[path.Namespace], hosts: make(map[string]bool)}
+			h.shares[path.Object()], namespaces[path.Namespace] = s, true
+		}
+		s.hosts[host] = true
+		if host == "" || host[0] == '*' {
+			s.wide++
+		}
 		path.Part = ""
 		if main, known := mainHosts[path]; !known || main == host {
 			mainHosts[path] = host
-			h.credits[path.Object()] += creditPerEntry
+			s.own++
+		} else {
+			s.copies++
 		}
 	}
 	return h
@@ -104,7 +135,7 @@ func (h *Hosts) payFor(host, from string) (paid []int) {
 		payer, key := h.budgets[owner].payer.With(wider.Namespace), heir{owner, wider.Namespace}
 		if h.allowances[key] == nil {
 			h.allowances[key] = new(payer.Allowance(h.budgets[owner].stage + " fallback"))
-			h.allowances[key].Pay(0, h.credits[owner])
+			h.allowances[key].Pay(0, h.shares[owner].credit())
 		}
 		switch {
 		case h.allowances[key].Pay(budget.Routes(len(group)), 0):
