@@ -82,7 +82,7 @@ func (u *urlPattern) appendHostMatch(match []int, host string) ([]int, bool) {
 		if end := strings.IndexByte(label, '.'); end >= 0 {
 			label = label[:end]
 		}
-		if !(value{label, inHost}).isLabel() {
+		if label == "" || name[0] == '[' { // an IPv6 address has no labels
 			return match, false
 		}
 		match, at = append(match, at, at+len(label)), at+len(label)
@@ -130,13 +130,16 @@ func (v value) appendTo(dst []byte, to component) []byte {
 	if v.from == inPath && to == inPath {
 		return append(dst, v.text...)
 	}
+	if v.from == inHost && to != inHost {
+		return appendLabel(dst, v.text)
+	}
 	for i := 0; i < len(v.text); {
 		c, width := v.text[i], 1
 		if c == '%' {
 			c, width = octetAt(v.text, i)
 		}
 		switch {
-		case v.from == inHost || to == inHost:
+		case to == inHost:
 			dst = append(dst, lower(c))
 		case v.from == inPath && escape.IsUnreserved(c):
 			dst = append(dst, c)
@@ -152,6 +155,19 @@ func (v value) appendTo(dst []byte, to component) []byte {
 			dst = append(dst, c)
 		}
 		i += width
+	}
+	return dst
+}
+
+// appendLabel appends a label of the request's host to a path or query, in lower case. A host has
+// no escapes, so each byte stands for itself.
+func appendLabel(dst []byte, label string) []byte {
+	for i := range len(label) {
+		if c := lower(label[i]); escape.IsUnreserved(c) {
+			dst = append(dst, c)
+		} else {
+			dst = escape.Append(dst, c)
+		}
 	}
 	return dst
 }

@@ -97,7 +97,8 @@ func TestRewriteURL(t *testing.T) {
 		{"/users/{id}", "/u?user={id}?"}:       {"/users/7?x=1": "/u?user=7"},
 		{"{t}.shop.example/", "/t/{t}/?t={t}"}: {
 			"ACME.Shop.example.:81/a%2Fb": "ACME.Shop.example.:81/t/acme/a%2Fb?t=acme",
-			"a.b.shop.example/":           "", "shop.example/": "", "a_b.shop.example/": "", "a.shop.example.com/": "", "/": "",
+			"A_b.shop.example/x":          "A_b.shop.example/t/a_b/x?t=a_b",
+			"a.b.shop.example/":           "", "shop.example/": "", "a.shop.example.com/": "", "/": "",
 		},
 		{"bücher.example/", "up.example/"}: {"xn--bcher-kva.example:81/a?q": "up.example/a?q"},
 		{"[2001:db8::1]/", "up:81/"}:       {"[2001:DB8:0::1]:82/a": "up:81/a", "[::1]/a": ""},
@@ -204,11 +205,13 @@ func referenceURL(fromText, toText string, u rewrite.URL) (out meaning, matched 
 	}
 	notEmpty := func(s string) bool { return s != "" }
 
+	isLabelOfAName := func(s string) bool { return s != "" && !strings.HasPrefix(u.Host, "[") }
+
 	name, _, err := net.SplitHostPort(u.Host)
 	if err != nil {
 		name = u.Host
 	}
-	matched = from.host == "" || bind(strings.Split(from.host, "."), strings.Split(strings.ToLower(strings.TrimSuffix(name, ".")), "."), aLabel.MatchString)
+	matched = from.host == "" || bind(strings.Split(from.host, "."), strings.Split(strings.ToLower(strings.TrimSuffix(name, ".")), "."), isLabelOfAName)
 	var rest []string
 	if n := len(from.segments) - 1; from.segments[n] == "" && len(in.segments) > n {
 		from.segments, in.segments, rest = from.segments[:n], in.segments[:n], in.segments[n:]

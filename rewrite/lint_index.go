@@ -1,0 +1,224 @@
+package rewrite
+
+// The index of the earlier tests of a hook, which keeps Lint linear in the number of rules.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// failedTests has the tests that a URL must have failed to get to the current step. The zero
+// value is empty.
+//
+// It is a tree whose branches are the literal parts of a test: first the path, then the host, and
+// then the pairs of the query by name. A search follows only the branches that agree with a sample.
+// Few tests share a node, because Compile limits how many a request may be compared with.
+type failedTests struct {
+	nodes map[node][]pathTest // with an empty list for a node that only leads to others
+	folds bool                // a test ignores case
+
+	// The positions of the last steps that may have made a failed test match.
+	hostSetAt int
+	nameSetAt map[string]int
+}
+
+// A node is the hash of the branches that lead to it. What a search finds is verified, so a
+// collision costs only time.
+type node uint64
+
+// The roots of the tree.
+const (
+	caseSensitive node = iota + 0xcbf29ce484222325 // the offset basis of the hash FNV-1a
+	caseFolded
+	expressions
+)
+
+// These branches are not text. No canonical path has their bytes.
+const (
+	anySegment = "\x01"
+	anyRest    = "\x02"
+	endOfPath  = "\x03"
+	endOfField = "\x04"
+)
+
+// then returns the node that text leads to from n.
+func (n node) then(text string) node {
+	for i := range len(text) {
+		n = (n ^ node(text[i])) * 0x100000001b3
+	}
+	return n
+}
+
+func (f *failedTests) has(n node) bool {
+	_, ok := f.nodes[n]
+	return ok
+}
+
+// grow is like n.then, and makes sure that the node exists.
+func (f *failedTests) grow(n node, branch string) node {
+	n = n.then(branch)
+	if !f.has(n) {
+		f.nodes[n] = nil
+	}
+	return n
+}
+
+// add records that t has failed.
+func (f *failedTests) add(t pathTest) {
+	if f.nodes == nil {
+		f.nodes = map[node][]pathTest{}
+	}
+	switch s := t.step; {
+	case t.isRegex():
+		n := expressions.then(t.text())
+		f.nodes[n] = append(f.nodes[n], t)
+	case s.sub != nil:
+		f.addAt(f.growTemplate(s.sub.from), t)
+	case s.fold:
+		f.folds = true
+		f.addPrefix(caseFolded.then(strings.ToLower(s.match[t.arg])), t)
+	default:
+		f.addPrefix(caseSensitive.then(s.match[t.arg]), t)
+	}
+}
+
+// growTemplate adds the branches of a path template, and returns the last node.
+func (f *failedTests) growTemplate(p *pathPattern) node {
+	n := caseSensitive
+	for _, part := range p.parts {
+		switch part.group {
+		case 0:
+			n = n.then(part.text)
+		case int(p.rest):
+			return f.grow(n, anyRest)
+		default:
+			n = f.grow(n, anySegment)
+		}
+	}
+	return f.grow(n, endOfPath)
+}
+
+// addPrefix adds t, whose text leads to n.
+func (f *failedTests) addPrefix(n node, t pathTest) {
+	if !t.step.bySegment() {
+		f.addAt(f.grow(n, anyRest), t)
+		return
+	}
+	f.addAt(f.grow(n, "/"+anyRest), t)
+	if t.step.slash != needsSlash {
+		f.addAt(f.grow(n, endOfPath), t)
+	}
+}
+
+// addAt adds t, whose path leads to n.
+func (f *failedTests) addAt(n node, t pathTest) {
+	for _, field := range t.url().literalFields() {
+		n = f.grow(n, field)
+	}
+	f.nodes[n] = append(f.nodes[n], t)
+}
+
+// literalFields returns the branches for the literal host and pairs of the source, in an order
+// that is the same for all templates. u may be nil.
+func (u *urlPattern) literalFields() (fields []string) {
+	if u == nil {
+		return nil
+	}
+	if len(u.host) == 1 && u.host[0].group == 0 {
+		fields = append(fields, u.host[0].text+endOfField)
+	}
+	for _, pair := range u.pairs {
+		if pair.required && pair.group == 0 {
+			fields = append(fields, pair.name+"="+pair.value+endOfField)
+		}
+	}
+	slices.Sort(fields)
+	return fields
+}
+
+// forget drops the tests that may match after s has changed the URL. s is at the given position.
+func (f *failedTests) forget(s *step, position int) {
+	switch {
+	case s.touches()&PathChanged != 0:
+		*f = failedTests{}
+	case s.touches()&HostChanged != 0 && s.op != OpSetPort:
+		f.hostSetAt = position
+	case s.op == OpAddQuery || s.op == OpSetQuery || s.op == OpDefaultQuery || s.op == OpRenameQuery:
+		if f.nameSetAt == nil {
+			f.nameSetAt = map[string]int{}
+		}
+		written := s.match[len(s.match)-1] // deleting a name lets no further template match
+		f.nameSetAt[written] = position
+	}
+}
+
+// stillFails reports whether the host and the pairs that t asks for are those that it has seen.
+func (f *failedTests) stillFails(t pathTest) bool {
+	u := t.url()
+	if u == nil {
+		return true
+	}
+	if u.host != nil && f.hostSetAt > t.position {
+		return false
+	}
+	return !slices.ContainsFunc(u.pairs, func(pair pairPattern) bool { return pair.required && f.nameSetAt[pair.name] > t.position })
+}
+
+// covering returns the earliest test that matches every URL that t matches, if there is one.
+func (f *failedTests) covering(t pathTest) (first pathTest, ok bool) {
+	if len(f.nodes) == 0 {
+		return first, false
+	}
+	samples := t.samples()
+	path := canonical(samples[0].path)
+	search := testSearch{failed: f, fields: t.url().literalFields()}
+	search.followPath(caseSensitive, path)
+	if f.folds {
+		search.followPath(caseFolded, strings.ToLower(path))
+	}
+	if t.isRegex() {
+		search.found = append(search.found, f.nodes[expressions.then(t.text())]...)
+	}
+	slices.SortFunc(search.found, func(a, b pathTest) int { return cmp.Or(a.position-b.position, a.arg-b.arg) })
+	for _, earlier := range search.found {
+		sameRegex := earlier.isRegex() && t.isRegex() && earlier.text() == t.text()
+		if sameRegex || f.stillFails(earlier) && earlier.matchesAll(samples) {
+			return earlier, true
+		}
+	}
+	return first, false
+}
+
+// A testSearch collects the tests whose literal parts agree with one sample.
+type testSearch struct {
+	failed *failedTests
+	fields []string // of the sample
+	found  []pathTest
+}
+
+// followPath searches below n, where path is what remains of the sample's.
+func (q *testSearch) followPath(n node, path string) {
+	for at := range len(path) {
+		q.followFields(n.then(anyRest), q.fields)
+		startsSegment := at > 0 && path[at-1] == '/' && path[at] != '/'
+		if startsSegment && q.failed.has(n.then(anySegment)) {
+			q.followPath(n.then(anySegment), path[segmentEnd(path, at):])
+		}
+		n = n.then(path[at : at+1])
+	}
+	q.followFields(n.then(anyRest), q.fields)
+	q.followFields(n.then(endOfPath), q.fields)
+}
+
+// followFields searches n and the nodes that any selection of fields leads to.
+func (q *testSearch) followFields(n node, fields []string) {
+	tests, ok := q.failed.nodes[n]
+	if !ok {
+		return
+	}
+	q.found = append(q.found, tests...)
+	for i, field := range fields {
+		q.followFields(n.then(field), fields[i+1:])
+	}
+}
