@@ -149,6 +149,9 @@ func readFields(v jsonread.Value, required []string, read func(jsonread.Member) 
 		if seen[m.Name] {
 			return m.Key.Errorf("duplicate field %s", quote(m.Name))
 		}
+		if strings.Contains(m.Name, noBreakSpace) {
+			return errorAt(m.Key.Offset, errNoBreakSpace)
+		}
 		seen[m.Name] = true
 		if fault := read(m); fault != nil {
 			return fault
@@ -176,6 +179,9 @@ func readString(v jsonread.Value) (string, *jsonread.Error) {
 func readName[T any](v jsonread.Value, parse func(string) (T, error)) (T, *jsonread.Error) {
 	name, fault := readString(v)
 	value, err := parse(name)
+	if strings.Contains(name, noBreakSpace) {
+		err = errNoBreakSpace
+	}
 	return value, cmp.Or(fault, errorAt(v.Offset, err))
 }
 
@@ -327,6 +333,9 @@ func (op Op) wrongValue() error {
 }
 
 func unknownField(key string) error {
+	if strings.Contains(key, noBreakSpace) {
+		return errNoBreakSpace
+	}
 	for _, op := range opNamed {
 		if strings.EqualFold(op.jsonName(), key) {
 			return fmt.Errorf("unknown action %s: write %s", quote(key), op.jsonName())

@@ -149,10 +149,13 @@ func (a *Action) UnmarshalText(text []byte) error {
 func parseAction(text string) (Action, error) {
 	r := textReader{s: text}
 	action, err := r.action(false)
-	if err != nil {
-		return Action{}, fmt.Errorf("at offset %d: %w", r.at, err)
+	if err == nil {
+		return action, nil
 	}
-	return action, nil
+	if at := unquotedNoBreakSpace(text); at >= 0 {
+		r.at, err = at, errNoBreakSpace // whatever else is wrong, it is likely to follow from this
+	}
+	return Action{}, fmt.Errorf("at offset %d: %w", r.at, err)
 }
 
 // A textReader parses the text form of an action.

@@ -16,18 +16,23 @@ import (
 //
 //   - regular expressions that match no clean path, such as ^/café/ (paths are
 //     escaped), ^/old\?id= (the query is not part of the path) and ^api/;
-//   - prefixes written as patterns, such as /api/*, /users/{id} and utm_*, which match
-//     only that very text;
-//   - templates in the syntax of other routers, such as /users/:id and /files/*;
-//   - prefixes and templates whose paths are all taken by an earlier prefix of the
-//     same action or by an earlier [Last] rule, such as /api/v1 after /api;
+//   - prefixes and query names written as patterns, such as /api/*, /users/{id}, /users/[0-9]+
+//     and utm_*, which match only that very text;
+//   - templates and expressions in the syntax of other routers, such as /users/:id and /files/*;
+//   - prefixes and templates whose URLs are all taken by one earlier prefix of the same action
+//     or by one earlier [Last] rule, such as /api/v1 after /api, old.example/a after
+//     old.example/, and /a?page=news&id=5 after /a?page=news;
 //   - rules after a Last rule that always matches;
 //   - upper-case letters in a prefix or template that follows [LowerPath];
-//   - a host in RewriteURL that looks like the first segment of a path, as in users/{id}.
+//   - a host in RewriteURL that looks like the first segment of a path, as in users/{id};
+//   - a no-break space at either end of an argument.
 //
 // It also reports replacements that insert as literal text what looks like a capture: \1,
 // :slug, {id} in place of ${id}, and $1 in an action without captures. Finally it reports $10,
 // which means ${1}0, and a whole URL in place of a path.
+//
+// It does not find a rule that several earlier ones cover only together, or that an arbitrary
+// regular expression covers. It takes time about linear in the rules.
 //
 // The list is empty if there are no findings, or if p is nil.
 func (p *Program) Lint() RuleErrors { return p.LintFor(BeforeLocation, AfterLocation, Forward) }
@@ -45,11 +50,7 @@ func (p *Program) LintFor(hooks ...Hook) RuleErrors {
 			if !slices.Contains(hooks, h) {
 				l.found = append(l.found, steps[i].ruleError(unusedHook(h, hooks)))
 			}
-			// A pattern in the wrong syntax usually has a replacement in the same.
-			before := len(l.found)
-			if l.checkPatterns(&steps[i]); len(l.found) == before {
-				l.checkReplacement(&steps[i])
-			}
+			l.checkArguments(&steps[i])
 		}
 		l.checkOrder(steps)
 	}
@@ -84,32 +85,84 @@ func (l *linter) add(s *step, arg, offset int, err error) {
 	l.found = append(l.found, e)
 }
 
+// checkArguments runs the checks of one step until one of them has a finding, because the later
+// ones would repeat it. A pattern in the wrong syntax usually has a replacement in the same.
+func (l *linter) checkArguments(s *step) {
+	before := len(l.found)
+	for _, check := range []func(*linter, *step){(*linter).checkSpaces, (*linter).checkPatterns, (*linter).checkReplacement} {
+		if len(l.found) == before {
+			check(l, s)
+		}
+	}
+}
+
 // checkPatterns checks what s looks for.
 func (l *linter) checkPatterns(s *step) {
 	switch s.action.op {
 	case OpRewritePath, OpReplacePathRegex:
-		if reason, offset := s.expression().NeverMatches(); reason != "" {
-			l.report(s, 0, offset, "can never match, because "+reason)
-		}
+		l.checkRegex(s)
 	case OpRewritePathTemplate:
 		if offset, remedy := foreignSyntax(s.action.args[0]); offset >= 0 {
 			l.report(s, 0, offset, "can never match as a pattern, because text outside braces is literal: "+remedy)
 		}
 	case OpRewriteURL:
 		l.checkURLs(s)
-	case OpDeleteQueryPrefix:
-		for i, prefix := range s.match {
-			if strings.HasSuffix(prefix, "*") {
-				l.report(s, i, len(prefix)-1, "can never match as a pattern, because a prefix is literal text: remove the wildcard")
-			} else if strings.HasPrefix(prefix, "^") {
-				l.report(s, i, 0, "can never match as a pattern, because a prefix is literal text: remove the ^")
-			}
+	case OpDeleteQuery, OpDeleteQueryPrefix, OpKeepQuery:
+		for i := range s.match {
+			l.checkQueryName(s, i)
 		}
+	case OpRenameQuery:
+		l.checkQueryName(s, 0)
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for i, prefix := range s.action.args[:len(s.match)] {
 			if offset, remedy := patternSyntax(prefix); offset >= 0 {
 				l.advise(s, i, offset, "can never match as a pattern, because a prefix is literal text", remedy, "write only the fixed beginning of the path")
 			}
+		}
+	}
+}
+
+// checkRegex checks the expression of RewritePath or ReplacePathRegex.
+func (l *linter) checkRegex(s *step) {
+	if reason, offset := s.expression().NeverMatches(); reason != "" {
+		l.report(s, 0, offset, "can never match, because "+reason)
+	} else if offset := slip.ParameterInRegex(s.action.args[0]); offset >= 0 {
+		l.report(s, 0, offset, "can never match as a pattern, because a colon is literal text: "+slip.ForColon)
+	}
+}
+
+// checkQueryName checks an argument that is the name of a query parameter, or its beginning.
+func (l *linter) checkQueryName(s *step, arg int) {
+	name := s.match[arg]
+	sign, offset := slip.InName(name)
+	if sign == 0 {
+		return
+	}
+	const eachName = "list each name"
+	cause, remedy := "a name is literal text", eachName
+	switch op := s.action.op; {
+	case op == OpDeleteQueryPrefix && sign == slip.FinalWildcard:
+		cause, remedy = "a prefix is literal text", "remove the wildcard"
+	case op == OpDeleteQueryPrefix:
+		cause, remedy = "a prefix is literal text", "write only the fixed beginning of the names"
+	case op == OpDeleteQuery && name == "*":
+		remedy = "use DropQuery"
+	case op == OpDeleteQuery:
+		remedy = "use DeleteQueryPrefix with the fixed beginning of the names"
+	case op == OpKeepQuery:
+		remedy = eachName + ", or remove the others with DeleteQuery or DeleteQueryPrefix"
+	case op == OpRenameQuery:
+		remedy = "write a rule for each name"
+	}
+	l.advise(s, arg, offset, "can never match as a pattern, because "+cause, remedy, eachName)
+}
+
+// checkSpaces reports a no-break space at either end of an argument.
+func (l *linter) checkSpaces(s *step) {
+	for i, arg := range s.action.args {
+		isFreeText := opInfo[s.action.op].touches == QueryChanged && s.action.op.param(i) == "value"
+		if offset := outerNoBreakSpace(arg); offset >= 0 && !isFreeText {
+			l.report(s, i, offset, "has a no-break space (U+00A0) at one end: remove it, or write %C2%A0 if it is part of a path")
 		}
 	}
 }
@@ -145,25 +198,26 @@ func looksLikeSegment(host string) bool {
 // patternSyntax returns the offset of a sign that prefix was meant as a pattern,
 // or -1.
 func patternSyntax(prefix string) (offset int, remedy string) {
-	if i := slip.Regex(prefix); i >= 0 {
-		return i, useRegex
+	sign, offset := slip.InPath(prefix)
+	switch sign {
+	case slip.Expression:
+		return offset, useRegex
+	case slip.FinalWildcard:
+		return offset, "remove the wildcard"
+	case slip.Parameter:
+		return offset, "use RewritePathTemplate, and write {name} for a parameter"
 	}
-	if strings.HasSuffix(prefix, "*") {
-		return len(prefix) - 1, "remove the wildcard"
-	}
-	if i := slip.RouterParameter(prefix); i >= 0 {
-		return i, "use RewritePathTemplate, and write {name} for a parameter"
-	}
-	return strings.IndexByte(prefix, '{'), "use RewritePathTemplate for parameters, or write %7B for a brace"
+	return offset, "use RewritePathTemplate for parameters, or write %7B for a brace"
 }
 
 // foreignSyntax returns the offset of a sign that template was written as another
 // kind of pattern, or -1.
 func foreignSyntax(template string) (offset int, remedy string) {
-	if i := slip.Regex(template); i >= 0 {
-		return i, useRegex
+	sign, offset := slip.InTemplate(template)
+	if sign == slip.Expression {
+		return offset, useRegex
 	}
-	return slip.RouterParameter(template), "write {name} for one segment, or {name...} for the rest of the path"
+	return offset, "write {name} for one segment, or {name...} for the rest of the path"
 }
 
 const useRegex = "use RewritePath for a regular expression"

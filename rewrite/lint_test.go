@@ -79,6 +79,18 @@ func TestLintArguments(t *testing.T) {
 		{rewrite.RewriteURL("/users?id={id}", "/u/:id"), 3, "write {name}"},
 		{rewrite.RewriteURL("users/{id}", "/u/{id}"), 0, "write a slash before it"},
 		{rewrite.DeleteQueryPrefix("utm_*"), 4, "remove the wildcard"},
+		{rewrite.DeleteQuery("ref", "utm_*"), 4, "use DeleteQueryPrefix"},
+		{rewrite.DeleteQuery("^utm_.+"), 0, "use DeleteQueryPrefix"},
+		{rewrite.DeleteQuery("*"), 0, "use DropQuery"},
+		{rewrite.KeepQuery("a*"), 1, "list each name"},
+		{rewrite.RenameQuery("old_*", "new_*"), 4, "a rule for each name"},
+		{rewrite.TrimPathPrefix("/users/[0-9]+"), 7, "regular expression"},
+		{rewrite.ReplacePathPrefix(`/users/\d+`, "/u"), 7, "regular expression"},
+		{rewrite.TrimPathText(`/old\.html$`), 4, "regular expression"},
+		{expr("^/a/:id$"), 4, "write [^/]+"},
+		{rewrite.TrimPathPrefix("\u00a0/api"), 0, "no-break space"},
+		{rewrite.ReplacePathPrefix("/api", "/v2\u00a0"), 3, "no-break space"},
+		{rewrite.DeleteQuery("ref\u00a0"), 3, "no-break space"},
 	} {
 		found := program(rewrite.DropQuery(), c.action).Lint()
 		if len(found) != 1 || found[0].Index != 1 || found[0].Offset != c.offset || !strings.Contains(found.Error(), c.advice) {
@@ -91,6 +103,8 @@ func TestLintArguments(t *testing.T) {
 		rewrite.TrimPathPrefix("/café", "/%7Bid%7D"), rewrite.ReplacePathPrefix("/a", "/*"),
 		rewrite.RewritePathTemplate("/:x:/{id}/books:list", "/x/{id}:list"), rewrite.ReplacePathRegex("http:/", "http://"),
 		rewrite.SetQuery("price", "from $1"), rewrite.RewritePath("^/(.)", "/${1}0/%5C1"), rewrite.SetPath("/$metadata"),
+		rewrite.TrimPathPrefix("/c++", "/a[1]", "/wiki/Special:Export", "/a\u00a0b", "/a%C2%A0"), expr(`^/css/\:hover$`),
+		rewrite.DeleteQuery("ids[]", "a[1]", "$filter", "a*b"), rewrite.AddQuery("text", "\u00a0"), rewrite.SetQuery("fields", "*"),
 	)} {
 		if found := p.Lint(); found != nil {
 			t.Errorf("rules that can match are reported: %v", found)

@@ -30,7 +30,7 @@ func (p *preparer) prepareTemplates(s *step) {
 	})
 	targetOK := p.parseArg(1, func(text string) (err error) {
 		if t, err = parseBraceTemplate(text, groups); err == nil && !strings.HasPrefix(text, "/") {
-			return &textError{"no slash", 0, quote("/" + text)}
+			return missingSlash(text)
 		}
 		return err
 	})

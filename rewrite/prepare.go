@@ -326,7 +326,7 @@ func (p *preparer) pathArg(i int, flags int) string {
 	}
 	if s[0] != '/' {
 		if flags&supplySlash == 0 {
-			p.failf(p.action.op.param(i), "%s %w", quote(s), &textError{"no slash", 0, quote("/" + s)})
+			p.failf(p.action.op.param(i), "%s %w", quote(s), missingSlash(s))
 		}
 		s = "/" + s
 	}
@@ -345,6 +345,14 @@ type textError struct {
 
 func (e *textError) Error() string {
 	return fmt.Sprintf("has %s at offset %d: write %s", e.found, e.offset, e.remedy)
+}
+
+// missingSlash returns the error for a path that does not begin with a slash.
+func missingSlash(path string) error {
+	if strings.HasPrefix(path, noBreakSpace) {
+		return &textError{"a no-break space (U+00A0)", 0, "the path without it"}
+	}
+	return &textError{"no slash", 0, quote("/" + path)}
 }
 
 // checkPath validates a configured path, which need not be escaped yet.

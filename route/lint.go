@@ -17,8 +17,8 @@ import (
 //
 //   - regular expressions that match no clean path, such as /café/ (paths are escaped) and
 //     /search\?q= (the query is not part of the path);
-//   - literal paths written as patterns, such as the Prefix /assets/* or /users/{id}, which
-//     match only that very text;
+//   - literal paths written as patterns, such as the Prefixes /assets/*, /users/{id} and
+//     /users/[0-9]+, which match only that very text;
 //   - templates and expressions in the syntax of other routers, such as /users/:id.
 //
 // [Table.Shadows] finds the routes that others keep from matching.
@@ -57,24 +57,15 @@ type pathSlip struct {
 	finding slip.Finding
 }
 
-// patternSigns marks the bytes without which patternRemedy finds nothing.
-var patternSigns = [256]bool{'^': true, '|': true, '(': true, '*': true, '+': true, ':': true, '{': true}
-
 // noteSlip keeps the finding of Lint for a path in the wrong syntax, if there is one.
 func (b *builder) noteSlip(route uint32, p *Pattern) {
-	i := 0
-	for i < len(p.Path) && !patternSigns[p.Path[i]] {
-		i++
-	}
-	if i == len(p.Path) {
-		return
-	}
 	remedy := patternRemedy(p)
 	if remedy == "" {
 		return
 	}
+	fixed := p.Path[:max(strings.IndexAny(p.Path, `^$|([\*+:{`), 0)]
 	cause := "this type of path is literal text"
-	inManifest := fmt.Sprintf("write the prefix %s", quote(p.Path[:strings.LastIndexByte(p.Path[:i], '/')+1]))
+	inManifest := fmt.Sprintf("write the prefix %s", quote(fixed[:strings.LastIndexByte(fixed, '/')+1]))
 	if p.Type == Template {
 		cause = "text outside braces is literal"
 	} else if p.Type.isRegex() {
@@ -86,26 +77,26 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 
 // patternRemedy says how to write a path that is in the syntax of another type, or returns "".
 func patternRemedy(p *Pattern) string {
-	if p.Type.isRegex() {
-		if i := strings.Index(p.Path, "/:"); i >= 0 && slip.RouterParameter(p.Path[i:]) == 1 {
-			return "write [^/]+ for a parameter"
-		}
-		return ""
-	}
-	hasParameter := slip.RouterParameter(p.Path) >= 0
+	var sign slip.Sign
 	switch {
-	case slip.Regex(p.Path) >= 0 || strings.Contains(p.Path, "/*."):
-		return "give the route a path type for regular expressions" + slip.AsRegex(p.Path)
-	case p.Type == Template && hasParameter:
-		return "write {name} for one segment, or {name...} for the rest of the path"
 	case p.Type == Template:
-		return ""
-	case strings.HasSuffix(p.Path, "*") && p.Type == Exact:
-		return "remove the wildcard, and make the path a prefix"
-	case strings.HasSuffix(p.Path, "*"):
-		return "remove the wildcard, because a prefix already matches what is below it"
-	case hasParameter || strings.Contains(p.Path, "{"):
-		return "give the route the type Template, and write {name} for a parameter"
+		sign, _ = slip.InTemplate(p.Path)
+	case !p.Type.isRegex():
+		sign, _ = slip.InPath(p.Path)
+	case slip.ParameterInRegex(p.Path) >= 0:
+		return slip.ForColon
 	}
-	return ""
+	switch {
+	case sign == 0:
+		return ""
+	case sign == slip.Expression:
+		return "give the route a path type for regular expressions" + slip.AsRegex(p.Path)
+	case p.Type == Template:
+		return "write {name} for one segment, or {name...} for the rest of the path"
+	case sign == slip.FinalWildcard && p.Type == Exact:
+		return "remove the wildcard, and make the path a prefix"
+	case sign == slip.FinalWildcard:
+		return "remove the wildcard, because a prefix already matches what is below it"
+	}
+	return "give the route the type Template, and write {name} for a parameter"
 }

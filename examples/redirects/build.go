@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"log"
 	"strings"
 
 	"github.com/readdress/readdress/rewrite"
@@ -23,7 +24,11 @@ func build(routes []route.Route[redirect], faults []error) (*route.Table[redirec
 		report(e.Index, "%v", e.Err)
 	}
 	for _, e := range table.Lint() {
-		report(e.Index, "the old address looks like a pattern: list each address, and percent-encode what is meant literally")
+		if r := routes[e.Index]; dependsOnBrackets(r.Pattern) {
+			log.Printf("line %d: the old address looks like a pattern, but is matched as it is written", r.Value.line)
+		} else {
+			report(e.Index, "the old address looks like a pattern: list each address, and percent-encode what is meant literally")
+		}
 	}
 	for _, c := range table.Conflicts() {
 		if winner := routes[c.Winner].Value; winner.location != routes[c.Loser].Value.location {
@@ -48,6 +53,17 @@ func build(routes []route.Route[redirect], faults []error) (*route.Table[redirec
 		}
 	}
 	return table, errors.Join(faults...)
+}
+
+// hideBrackets escapes "$" and "[", except where that opens a group of a regular expression.
+var hideBrackets = strings.NewReplacer("([", "([", "[", "%5B", "$", "%24")
+
+// dependsOnBrackets reports whether only brackets or a dollar sign make a path look like a pattern.
+// Real addresses have those too, and they cannot be encoded without changing what they match.
+func dependsOnBrackets(p route.Pattern) bool {
+	p.Path = hideBrackets.Replace(p.Path)
+	table, _ := route.NewTable([]route.Route[redirect]{{Pattern: p}}, nil)
+	return table.Lint() == nil
 }
 
 // loops follows the redirects from r as a browser would. It takes a host for one of this

@@ -72,6 +72,7 @@ func TestFaultyRows(t *testing.T) {
 		"/a?c=1&c=2,/b":      "line 2: only the first value",
 		"/blog/*,/b":         "line 2: the old address looks like a pattern",
 		"/p/(.*),/b":         "line 2: the old address looks like a pattern",
+		"/p/([0-9]+),/b":     "line 2: the old address looks like a pattern",
 		"/u/:id,/b":          "line 2: the old address looks like a pattern",
 		"/a,/a":              "line 2: the redirects from here never end",
 		"/a,/a?page=1":       "line 2: the redirects from here never end",
@@ -84,6 +85,16 @@ func TestFaultyRows(t *testing.T) {
 	} {
 		_, err := build(read([]byte("/fine,/good\n" + rows)))
 		assert.ErrorContains(t, err, want, rows)
+	}
+}
+
+func TestAddressesWithBrackets(t *testing.T) {
+	for _, address := range []string{"/c++", "/a[1]", "/users/[0-9]+", "/api/v[12]", "/old.html$"} {
+		table, err := build(read([]byte(address + ",/new")))
+		require.NoError(t, err)
+		w := httptest.NewRecorder()
+		handler(table)(w, httptest.NewRequest("GET", address, nil))
+		assert.Equal(t, "/new", w.Header().Get("Location"), address)
 	}
 }
 

@@ -57,7 +57,11 @@ func Parse(text string) (Value, *Error) {
 	if strings.HasPrefix(err.Error(), "unexpected end") {
 		return Value{}, &Error{Offset: len(text), Err: err}
 	}
-	return Value{}, &Error{Offset: int(syntax.Offset) - 1, Err: err}
+	offset := int(syntax.Offset) - 1
+	if strings.HasPrefix(text[offset:], "\u00A0") { // encoding/json names only its first byte
+		err = fmt.Errorf("%w; there is a no-break space (U+00A0): replace it with an ordinary space", err)
+	}
+	return Value{}, &Error{Offset: offset, Err: err}
 }
 
 // A Kind is the type of a Value.

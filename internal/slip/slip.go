@@ -1,36 +1,12 @@
 // Package slip finds the syntax of patterns and captures in text that is taken literally.
-// Each function returns the offset of the first sign, or -1.
+// The Lint methods of packages rewrite and route share it.
 package slip
 
 import (
 	"fmt"
 	"regexp"
 	"strings"
-
-	"github.com/readdress/readdress/internal/pathtemplate"
 )
-
-// Regex finds text that is typical of a regular expression.
-func Regex(path string) int {
-	for _, sign := range []string{"^", "(.*)", "(.+)", "|", "([", "/.*", "/.+"} {
-		if i := strings.Index(path, sign); i >= 0 {
-			return i
-		}
-	}
-	return -1
-}
-
-// RouterParameter finds a segment such as :id, * or *rest, which many routers read as a parameter.
-func RouterParameter(path string) int {
-	offset := 0
-	for segment := range strings.SplitSeq(path, "/") {
-		if name, ok := strings.CutPrefix(segment, ":"); ok && pathtemplate.IsName(name) || strings.HasPrefix(segment, "*") {
-			return offset
-		}
-		offset += len(segment) + 1
-	}
-	return -1
-}
 
 // A Reference is a way to insert a capture or a parameter into a replacement.
 type Reference uint8
@@ -76,7 +52,7 @@ func (f *Finding) Error() string { return f.Problem + ": " + f.Remedy }
 // or "".
 func AsRegex(path string) string {
 	switch found, _ := (Colon | Braces).Find(path); {
-	case Regex(path) >= 0:
+	case regexIdiom(path) >= 0:
 		return ""
 	case found != "":
 		return fmt.Sprintf(", and write [^/]+ in place of %.64s", found)

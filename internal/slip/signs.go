@@ -1,0 +1,142 @@
+package slip
+
+// This file has the signs that literal text was meant as a pattern. Real addresses contain every
+// kind of punctuation, so a sign is a whole idiom: /c++, /a[1] and /wiki/Special:Export have none.
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/readdress/readdress/internal/pathtemplate"
+)
+
+// A Sign is a kind of pattern. The zero Sign means that there is none.
+type Sign uint8
+
+// The signs. InPath reports the first of them that a path has.
+const (
+	Expression    Sign = iota + 1 // /users/[0-9]+ and /img/*.png
+	FinalWildcard                 // /assets/*
+	Parameter                     // /users/:id and /users/*/files
+	Placeholder                   // /users/{id}
+)
+
+// InPath returns the sign that a literal path has, and its offset.
+func InPath(path string) (sign Sign, offset int) {
+	if !mayHaveSign(path) {
+		return 0, -1
+	}
+	if i := regexIdiom(path); i >= 0 {
+		return Expression, i
+	}
+	if i := strings.Index(path, "/*."); i >= 0 {
+		return Expression, i + 1
+	}
+	if strings.HasSuffix(path, "*") {
+		return FinalWildcard, len(path) - 1
+	}
+	if i := routerParameter(path); i >= 0 {
+		return Parameter, i
+	}
+	if i := strings.IndexByte(path, '{'); i >= 0 && strings.Contains(path[i:], "}") {
+		return Placeholder, i
+	}
+	return 0, -1
+}
+
+// InTemplate returns the sign that a path template has outside its braces, and its offset. The
+// sign is Expression or Parameter.
+func InTemplate(template string) (sign Sign, offset int) {
+	if !mayHaveSign(template) {
+		return 0, -1
+	}
+	if sign, i := InPath(template); sign == Expression {
+		return sign, i
+	}
+	if i := routerParameter(template); i >= 0 {
+		return Parameter, i
+	}
+	return 0, -1
+}
+
+// InName returns the sign that the name of a query parameter has, and its offset. The sign is
+// Expression or FinalWildcard.
+func InName(name string) (sign Sign, offset int) {
+	if i := regexIdiom(name); i >= 0 {
+		return Expression, i
+	}
+	if strings.HasSuffix(name, "*") {
+		return FinalWildcard, len(name) - 1
+	}
+	return 0, -1
+}
+
+// ParameterInRegex returns the offset of a segment such as :id in a regular expression, or -1.
+func ParameterInRegex(expr string) int {
+	if !strings.Contains(expr, "/:") {
+		return -1
+	}
+	if match := colonSegment.FindStringIndex(expr); match != nil {
+		return match[0] + len("/")
+	}
+	return -1
+}
+
+// ForColon is the remedy for what ParameterInRegex finds.
+const ForColon = `write [^/]+ for a parameter, or \: for a colon`
+
+var colonSegment = regexp.MustCompile(`/:[\pL_][\pL\pN_]*(?:[/$(]|$)`)
+
+// regexIdioms matches text that is typical of a regular expression.
+var regexIdioms = regexp.MustCompile(strings.Join([]string{
+	`^/?\^`,                 // ^/api
+	`\.[a-z]{2,5}\$$`,       // /old.html$
+	`\(\.[*+]\)`,            // /api/(.*)
+	`/\.[*+]`,               // /api/.*
+	`\([^()]*\|`,            // /(en|de)
+	`\|/`,                   // /en|/de
+	`\(\[`,                  // /([abc])
+	`\[\^`,                  // /[^/]+
+	`/v\[\d\d+\](?:/|$)`,    // /api/v[12]
+	`\\[dw](?:[+*{/$\\]|$)`, // /users/\d+
+	`\\\.[\w(]`,             // /old\.html
+	`\[(?:[_.~%-]*(?:[01]-9|a-[fz]|A-[FZ]|\\[dw]))+[_.~%-]*\]`, // /users/[0-9]+
+}, "|"))
+
+// regexIdiom returns the offset of the first of regexIdioms in text, or -1.
+func regexIdiom(text string) int {
+	if !mayHaveSign(text) {
+		return -1
+	}
+	if match := regexIdioms.FindStringIndex(text); match != nil {
+		return match[0]
+	}
+	return -1
+}
+
+// routerParameter returns the offset of a segment such as :id, * or *rest, which many routers read
+// as a parameter, or -1.
+func routerParameter(path string) int {
+	offset := 0
+	for segment := range strings.SplitSeq(path, "/") {
+		name, hasColon := strings.CutPrefix(segment, ":")
+		if hasColon && pathtemplate.IsName(name) || strings.HasPrefix(segment, "*") {
+			return offset
+		}
+		offset += len(segment) + 1
+	}
+	return -1
+}
+
+// signBytes marks the bytes of which every sign has one.
+var signBytes = [256]bool{'^': true, '$': true, '|': true, '[': true, '\\': true, '*': true, '+': true, ':': true, '{': true}
+
+// mayHaveSign is a quick test, because every path of a route table is checked while it is built.
+func mayHaveSign(text string) bool {
+	for i := range len(text) {
+		if signBytes[text[i]] {
+			return true
+		}
+	}
+	return false
+}

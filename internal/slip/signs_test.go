@@ -1,0 +1,37 @@
+package slip
+
+import "testing"
+
+func TestInPath(t *testing.T) {
+	for sign, paths := range map[Sign][]string{
+		Expression: {
+			"^/api", "/^api", "/old.html$", "/api/(.*)", "/api(.+)", "/api/.*", "/(en|de)/docs", "/en|/de", "/([abc])", "/users/[^/]+",
+			"/api/v[12]", "/api/v[12]/users", `/users/\d+`, `/users/\w*`, `/y/\d{4}`, `/old\.html$`, `/a\.(css)`, "/users/[0-9]+",
+			"/v[1-9]", "/[a-zA-Z0-9_-]+", `/[\w-]+`, "/img/*.png",
+		},
+		FinalWildcard: {"/assets/*", "/assets*"},
+		Parameter:     {"/users/:id", "/users/*/files", "/files/*rest"},
+		Placeholder:   {"/users/{id}", "/v{n}/a"},
+		0: {
+			"", "/", "/c++", "/a[1]", "/a[]", "/a[1-2]", "/wiki/Special:Export", "/wiki/Foo+[draft]+bar", "/x^2", "/a|b", "/price$",
+			"/odata/$metadata", `/docs\draft`, `/a\..\b`, "/a{", "/a*b", "/café(2)", "/rev[12]", "/[2010-9]", "/:-)",
+		},
+	} {
+		for _, path := range paths {
+			if got, offset := InPath(path); got != sign || (offset >= 0) != (sign != 0) {
+				t.Errorf("%s: sign %d at %d, want sign %d", path, got, offset, sign)
+			}
+		}
+	}
+}
+
+func TestParameterInRegex(t *testing.T) {
+	for expr, want := range map[string]int{
+		"^/a/:id$": 4, "/a/:id": 3, "/:a/b": 1, `/a/:id(\d+)`: 3, "/:-/:id": 4,
+		"/(?:a|b)": -1, "/a:list$": -1, "[/:a]": -1, `^/css/\:hover$`: -1, "/:1": -1,
+	} {
+		if got := ParameterInRegex(expr); got != want {
+			t.Errorf("%s: got %d, want %d", expr, got, want)
+		}
+	}
+}
