@@ -307,7 +307,7 @@ func (f *fuser) trail(p position) *trail {
 	if p.form.source != fromRequest {
 		return nil
 	}
-	return &trail{{hook: f.hook, pc: int32(len(f.hook.code))}}
+	return &trail{f.hook.program, []trailLeg{{hook: f.hook, pc: int32(len(f.hook.code))}}}
 }
 
 // lowerPath compiles LowerPath. The action always matches, but its instruction reports a miss

@@ -17,9 +17,10 @@ import (
 // nothing.
 //
 // Its response-header methods return the new value and whether it changed. Only
-// a changed value allocates, once, unless a path template is involved. For a
-// value with a control byte, which could split the response or disguise a "//",
-// they return "" and true, and the caller must remove the header.
+// a changed value allocates, once, unless a path template, a query of more than 32
+// pairs or the build tag purego is involved. For a value with a control byte, which
+// could split the response or disguise a "//", they return "" and true, and the
+// caller must remove the header.
 type Inverse struct {
 	client    endpoint
 	upstream  endpoint
@@ -30,6 +31,11 @@ type Inverse struct {
 	without   uint8 // a bit for each MappingKind that is not derived
 
 	path, query string // that the client asked for
+
+	// For checking that a mapped URL arrives.
+	sentPath string
+	program  *Program // that changed the path, or one of several
+	router   router
 }
 
 // An endpoint describes the request's URL on one side of the proxy.
@@ -65,6 +71,21 @@ type endpoint struct {
 // only if it needs no query, and query actions are not undone. Nothing is mapped if the rule matched a host or query that only a
 // different Program had produced.
 //
+// A client that follows a mapped Location should arrive where the upstream sent it. Undoing this
+// request's rewrite does not ensure that: an earlier rule may take the mapped URL, or the rule may
+// drop one of its pairs. The rules are therefore run on the mapped URL, and it is used if it
+// arrives. If it does not, but the upstream's own path and query do, they are kept, and only the
+// scheme and host are mapped. If neither arrives, the mapped URL is used. A URL arrives if the
+// rules choose the same host for it as for the request, give it the upstream's path, and leave
+// each name of the upstream's query with its values. Rules may add other names.
+//
+// The check runs all hooks of the Program that changed the path. It is left out if that Program
+// alone does not produce upstream's path, as when a base path or a second Program has changed it
+// too, and for explicit mappings, cookies and URLs with dot-segments. It knows nothing of routes,
+// so write an explicit [Mapping] if your router would send the upstream's own path elsewhere.
+// Package site runs the rules of both the route and the backend, and keeps the upstream's path only
+// if the same route takes it.
+//
 // NewInverse does not consult request headers. It takes time linear in the URLs, and
 // allocates only if a template matched or LowerPath changed the path.
 func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
@@ -74,11 +95,15 @@ func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 		aliases:  aliases,
 		path:     client.Path,
 		query:    client.RawQuery,
+		sentPath: upstream.Path,
 	}
-	switch r.via {
-	case nil:
+	if r.via != nil {
+		v.program = r.via.program
+	}
+	switch {
+	case r.via.isSplice():
 		v.client.prefix, v.upstream.prefix, v.derived = splicedPrefixes(client.Path, upstream.Path, int(r.splice.cut))
-	case irreversible:
+	case r.via == irreversible:
 	default:
 		v.templates = retrace(client, upstream.Path, r)
 		if v.derived = v.templates != nil; !v.derived {
@@ -171,8 +196,9 @@ func (v Inverse) Prefix() string {
 //     clients read as a host, an absolute URL is returned.
 //   - In both cases the path must be under the prefix that the rewrite
 //     inserted, and must not leave it through dot-segments. That prefix is
-//     replaced with the original one. The query and fragment are kept. See
-//     [NewInverse] for path templates.
+//     replaced with the original one. The fragment is kept, and so is the query
+//     unless [RewriteURL] has moved its values. See [NewInverse] for templates, and
+//     for a mapped URL that the rules would lead elsewhere.
 //   - Relative references, "?query", "#fragment", "" and URLs of other schemes
 //     are unchanged.
 //

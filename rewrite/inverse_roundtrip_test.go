@@ -50,6 +50,13 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 			path = back
 		}
 	}
+	slashMatters := slices.ContainsFunc(rules, func(r rewrite.Rule) bool {
+		op := r.Action.Inner().Op()
+		return op == rewrite.OpHostFromPathPrefix || op == rewrite.OpRewritePathTemplate
+	})
+	if slashMatters && path != k.client.Path {
+		return // see TestALocationArrivesIfItCan
+	}
 	query := string(rewrite.URL{RawQuery: k.upstream.RawQuery, ForceQuery: k.upstream.ForceQuery}.AppendTarget(nil))
 	if k.client.Host != "" {
 		want := path + query
@@ -82,13 +89,6 @@ func roundTrip(t *testing.T, p *rewrite.Program, rules []rewrite.Rule, k knownRe
 	}
 	again := k.client
 	again.Path = path
-	slashMatters := slices.ContainsFunc(rules, func(r rewrite.Rule) bool {
-		op := r.Action.Inner().Op()
-		return op == rewrite.OpHostFromPathPrefix || op == rewrite.OpRewritePathTemplate
-	})
-	if slashMatters && path != k.client.Path {
-		return
-	}
 	if k2, err := applyHooks(p, again); err != nil || k2.upstream.Path != k.upstream.Path || k2.upstream.Host != k.upstream.Host {
 		t.Errorf("%v became %v, but the way back leads to %v, which becomes %v, %v\n%v", k.client, k.upstream, again, k2.upstream, err, p)
 	}

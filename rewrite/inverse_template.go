@@ -56,7 +56,7 @@ type pathChange struct {
 // not lead to upstreamPath.
 func retrace(client URL, upstreamPath string, r Result) *templateInverse {
 	t := &tracer{client: client, path: client.Path}
-	for i, leg := range *r.via {
+	for i, leg := range r.via.legs {
 		if i == 0 {
 			leg.entry = r.entry
 		}

@@ -94,6 +94,9 @@ func (v *Inverse) mapURL(value string) (to urlPieces, ok bool) {
 			return to, false
 		}
 	}
+	if v.prefersOwnURL(ref, &to) {
+		to[piecePrefix], to[pieceRest], to[pieceTail] = "", ref.path, ref.tail
+	}
 	if equalLower(ref.scheme, "https") && equalLower(to[pieceScheme], "http") && v.wasAsked(&to) {
 		to[pieceScheme] = ref.scheme
 	}

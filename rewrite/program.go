@@ -15,7 +15,8 @@ import (
 // A nil *Program and the zero Program have no rules: Apply does nothing.
 type Program struct {
 	hooks     [numHooks]hookProgram
-	maxLength int // Options.MaxLength in effect
+	maxLength int   // Options.MaxLength in effect
+	spliced   trail // for the Results of prefix replacements
 }
 
 // MaxLength returns the maximum length in bytes of a rewritten path or query.
@@ -153,7 +154,7 @@ func (p *Program) Apply(h Hook, u *URL, s *Scratch) (Result, error) {
 	if hook.touches&(HostChanged|SchemeChanged) != 0 {
 		changed |= u.setAuthority(target)
 	}
-	return newResult(changed, in.end.source, m, cut, len(text)), nil
+	return p.result(changed, in.end.source, m, cut, len(text)), nil
 }
 
 func (p *Program) applyWithLentScratch(h Hook, u *URL) (Result, error) {
@@ -237,6 +238,7 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 	})
 
 	prog := &Program{maxLength: p.opts.MaxLength}
+	prog.spliced.program = prog
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
 		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()

@@ -3,6 +3,7 @@ package rewrite
 // Result: what Apply did to a URL.
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -36,9 +37,13 @@ func (c Changes) String() string {
 // A Result describes what Apply did to a URL. The zero Result means no change.
 type Result struct {
 	changed Changes
-	// If via is nil, the only change to the path was the prefix replacement in splice. Otherwise
-	// the prefix replacement in entry came first, then the path templates that via lists, and
-	// then splice. If via is irreversible, the change is not recorded.
+	// If via is nil, the path was not touched. If it has no legs, the only change to the path was
+	// the prefix replacement in splice. Otherwise the prefix replacement in entry came first, then
+	// the path templates that via lists, and then splice. If via is irreversible, the change is not
+	// recorded.
+	//
+	// With one more field, a Result would not stay in registers, and the cheapest actions would
+	// take half as long again.
 	entry  entryPoint
 	via    *trail
 	splice splice
@@ -61,10 +66,16 @@ func (s splice) then(next splice) splice {
 	return splice{s.cut + next.cut - overlap, s.put + next.put - overlap}
 }
 
-// A trail lists the hooks in which path templates matched, so that NewInverse can run them
-// again. Compile allocates a one-element trail for each template that can be the first to match
-// in its hook, so that Apply need not allocate one.
-type trail []trailLeg
+// A trail says which rules changed a path, so that an Inverse can run them again. Compile makes
+// one without legs for each program, and one with a single leg for each template that can be the
+// first to match in its hook, so that Apply need not allocate one.
+type trail struct {
+	program *Program   // one of those that changed the path
+	legs    []trailLeg // the hooks in which path templates matched
+}
+
+// isSplice reports whether nothing but a prefix of the path was replaced. t may be nil.
+func (t *trail) isSplice() bool { return t == nil || t != irreversible && t.legs == nil }
 
 // A trailLeg is one element of a trail. It identifies the part of a hook to run again, which
 // starts at the first path template that matched.
@@ -77,15 +88,17 @@ type trailLeg struct {
 // irreversible is the trail of a path that cannot be mapped back.
 var irreversible = new(trail)
 
-// newResult returns the Result of a hook whose last step replaced cut bytes of the
+// result returns the Result of a run whose last step replaced cut bytes of the
 // base with put others. m is needed only if source is fromTemplate.
-func newResult(changed Changes, source pathSource, m *machine, cut, put int) Result {
+func (p *Program) result(changed Changes, source pathSource, m *machine, cut, put int) Result {
 	r := Result{changed: changed, splice: splice{int32(cut), int32(put)}}
 	switch {
 	case source == fromIrreversible || cut > math.MaxInt32:
 		return Result{changed: changed, via: irreversible}
 	case source == fromTemplate:
 		r.via, r.entry = m.trail, m.entry
+	case cut|put != 0:
+		r.via = &p.spliced
 	}
 	return r
 }
@@ -103,7 +116,7 @@ func (r Result) Changed() Changes { return r.changed }
 // rewrite, gives 0, 0, false. A slash added to an empty result counts in put: trimming /app from /app
 // gives 4 and 1.
 func (r Result) Splice() (cut, put int, ok bool) {
-	if r.via != nil {
+	if !r.via.isSplice() {
 		return 0, 0, false
 	}
 	return int(r.splice.cut), int(r.splice.put), true
@@ -117,14 +130,14 @@ func (r Result) Then(next Result) Result {
 	switch between := (entryPoint{r.splice.then(next.entry.splice), next.entry.step}); {
 	case r.via == irreversible || next.via == irreversible:
 		return Result{changed: r.changed, via: irreversible}
-	case next.via == nil:
-		r.splice = r.splice.then(next.splice)
-	case r.via == nil:
+	case next.via.isSplice():
+		r.via, r.splice = cmp.Or(r.via, next.via), r.splice.then(next.splice)
+	case r.via.isSplice():
 		r.entry, r.via, r.splice = between, next.via, next.splice
 	default:
-		both := slices.Concat(*r.via, *next.via)
-		both[len(*r.via)].entry = between
-		r.via, r.splice = &both, next.splice
+		both := slices.Concat(r.via.legs, next.via.legs)
+		both[len(r.via.legs)].entry = between
+		r.via, r.splice = &trail{r.via.program, both}, next.splice
 	}
 	return r
 }

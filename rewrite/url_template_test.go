@@ -297,7 +297,7 @@ func TestInverseOfRewriteURL(t *testing.T) {
 		values  map[string]string // by header and value; an empty result means unchanged
 	}{
 		{actions(rewrite.RewriteURL("/index.php?p={id}", "/posts/{id}")), "x.com/index.php?p=1", map[string]string{
-			"Location /posts/a+b%20c?p=2&k#top":   "/index.php?p=a%2Bb%20c&k#top",
+			"Location /posts/a+b%20c?k#top":       "/index.php?p=a%2Bb%20c&k#top",
 			"Location http://up.internal/posts/2": "http://x.com/index.php?p=2",
 			"Refresh 0; url=/posts/2":             "0; url=/index.php?p=2",
 			"Destination /index.php?p=2":          "/posts/2",

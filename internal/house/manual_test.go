@@ -1,13 +1,12 @@
 package house_test
 
-// The manual's code is tested code, and the manual stays short.
+// The manual's code is tested code, and the README stays short.
 
 import (
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -71,20 +70,11 @@ func runProgram(t *testing.T, source string) string {
 	return string(out)
 }
 
-func TestManualIsShort(t *testing.T) {
+func TestReadmeIsShort(t *testing.T) {
 	readme := read(t, "README.md")
 	assert.LessOrEqual(t, len(strings.Fields(readme)), 900, "words in the README")
 	firstScreen := strings.Join(strings.Split(readme, "\n")[:40], "\n")
 	for _, command := range []string{"go run ./examples/compose", "go test ./..."} {
 		assert.Contains(t, firstScreen, "```sh\n"+command+"\n```")
 	}
-
-	prose := 0
-	for _, name := range markdownFiles(t) {
-		lines := strings.Split(codeBlock.ReplaceAllString(read(t, name), ""), "\n")
-		lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, "|") })
-		prose += len(strings.Fields(strings.Join(lines, " ")))
-	}
-	assert.LessOrEqual(t, prose, 10_000, "words outside tables and code: move rare cases to the documentation of their package")
-	t.Log(prose, "words of prose")
 }

@@ -1,5 +1,5 @@
-// Package inspect lets package analysis and the tool look into compiled programs and Sites, without
-// adding to their API. Their packages set the variables once, while they initialize.
+// Package inspect lets packages analysis and site and the tool look into compiled programs and Sites,
+// without adding to their API. Their packages set the variables once, while they initialize.
 package inspect
 
 var (
@@ -15,7 +15,21 @@ var (
 	// Unprotect makes *dialects.Options leave the routes in their controller's order, although
 	// a broader one may then take the requests of a guard. No such Site may be served.
 	Unprotect func(options any)
+	// WithRouter is a func(rewrite.Inverse, Router[rewrite.URL]) rewrite.Inverse, which makes the
+	// Inverse ask the Router. Passing these values as interfaces would allocate.
+	WithRouter any
 )
+
+// A Router tells a rewrite.Inverse whether a further URL would go the way of its request. It is
+// a function with its data, because a closure would allocate for every response.
+type Router[URL any] struct {
+	// Follow returns what the backend is sent for u, if Route is certain to forward u.
+	Follow func(r Router[URL], u URL) (sent URL, ok bool)
+
+	Site, Route any
+	Backend     int // its index in the Route
+	Port        int // of the listener, or 0 if it is unknown
+}
 
 // A Step is a rule in a form that is the same for all ways of writing it.
 type Step struct {

@@ -63,6 +63,19 @@ func Equal(value, text string) bool {
 	return order == 0 && rest == ""
 }
 
+// Compare compares two values as if both were decoded.
+func Compare(a, b string) int {
+	for a != "" && b != "" {
+		x, xWidth := Octet(a, 0)
+		y, yWidth := Octet(b, 0)
+		if x != y {
+			return int(x) - int(y)
+		}
+		a, b = a[xWidth:], b[yWidth:]
+	}
+	return len(a) - len(b)
+}
+
 // ComparePrefix compares the beginning of value, decoded, with prefix. The order is 0 if they
 // are equal, and rest is then what follows in value.
 func ComparePrefix(value, prefix string) (order int, rest string) {

@@ -86,6 +86,8 @@ type Decision struct {
 	// either. Both lists end with the route's expanded templates.
 	RequestHeaders []ingress.HeaderOp
 
+	site    *Site              // that has decided
+	port    int                // of the Request
 	located rewrite.URL        // after the BeforeLocation rules
 	result  rewrite.Result     // from Client to Rewritten
 	picker  *split.Picker      // nil unless the route has several backends
@@ -130,11 +132,8 @@ func (s *Site) DecideFor(client netip.Addr, d *Decision, r Request, scratch *rew
 func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewrite.Scratch) {
 	buffer := d.buffer
 	*d = Decision{} // a literal with the buffer would be built aside and copied
-	d.buffer = buffer
-	from, err := s.find(d, r, scratch)
-	if err == nil && s.protected.tables > 0 {
-		err = s.protect(d, r, from, scratch)
-	}
+	d.buffer, d.site, d.port = buffer, s, r.Port
+	err := s.locate(d, r, scratch)
 	if err == nil {
 		if err = d.apply(r, scratch); d.Route.templates != nil {
 			d.expand(r, client)
@@ -150,6 +149,15 @@ func (s *Site) decide(client netip.Addr, d *Decision, r *Request, scratch *rewri
 	default:
 		d.Status, d.Err = statusBadRequest, err
 	}
+}
+
+// locate finds the route, and sees to it that no protected one is bypassed.
+func (s *Site) locate(d *Decision, r *Request, scratch *rewrite.Scratch) error {
+	from, err := s.find(d, r, scratch)
+	if err == nil && s.protected.tables > 0 {
+		err = s.protect(d, r, from, scratch)
+	}
+	return err
 }
 
 // find looks for the route in s or its parts, and returns the Site whose table has it.

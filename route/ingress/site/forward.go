@@ -121,6 +121,9 @@ func yieldAll(ops []ingress.HeaderOp, yield func(ingress.HeaderOp) bool) bool {
 // headers, including the entry's explicit mappings. It knows the backend by the
 // Host header and by its Upstream. aliases are further host[:port] names, such as
 // the dialed address; passing any costs one allocation.
+//
+// Where [rewrite.NewInverse] would keep the backend's own path in a Location, that is done only if
+// the same route forwards it, and the choice does not depend on a header or the method.
 func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
 	if f.Backend == nil || f.index < 0 {
 		return rewrite.Inverse{}
@@ -128,6 +131,7 @@ func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
 	r := f.decision.Route
 	names := append(slices.Clip(r.upstreams[f.index:f.index+1]), aliases...)
 	v := rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
+	v = withRouter(v, router{Follow: follow, Site: f.decision.site, Route: r, Backend: f.index, Port: f.decision.port})
 	verbatim := f.Verbatim()
 	if verbatim.Location {
 		v = v.Without(rewrite.MapLocation)

@@ -1,0 +1,144 @@
+package rewrite
+
+// Checking that a client who follows a mapped URL arrives where the upstream sent it.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/query"
+)
+
+// A router is what package site knows about a request beyond its rules. It is zero for others.
+type router = inspect.Router[URL]
+
+func init() {
+	inspect.WithRouter = func(v Inverse, r router) Inverse {
+		v.router = r
+		return v
+	}
+}
+
+// trialScratches has the memory for the URLs of prefersOwnURL, none of which outlives it.
+var trialScratches = sync.Pool{New: func() any { return new(Scratch) }}
+
+// prefersOwnURL reports whether the path and query of own, which the upstream wrote, lead a client
+// to that same URL, while those of mapped do not.
+func (v *Inverse) prefersOwnURL(own reference, mapped *urlPieces) bool {
+	unchanged := splitText{mapped[piecePrefix], mapped[pieceRest]}.equal(own.path) && mapped[pieceTail] == own.tail
+	if unchanged || v.program == nil {
+		return false
+	}
+	s := trialScratches.Get().(*Scratch)
+	defer trialScratches.Put(s)
+	defer s.Reuse()
+
+	goal, goalIsClean := v.followUp(own.path, own.tail, s)
+	next, nextIsClean := v.followUp(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
+	if !goalIsClean || !nextIsClean {
+		return false
+	}
+	sent, ok := v.program.applyAll(URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}, s)
+	rulesAreKnown := ok && sent.Path == v.sentPath
+	goal.Host = sent.Host
+	rulesLead := func(u URL) bool {
+		u.Host = v.client.host
+		u, ok := v.program.applyAll(u, s)
+		return ok && arrives(u, goal)
+	}
+	switch {
+	case rulesAreKnown && rulesLead(next):
+		return false
+	case v.router.Follow != nil:
+		return !v.routerLeads(next, goal, mapped[pieceScheme]) && v.routerLeads(goal, goal, mapped[pieceScheme])
+	}
+	return rulesAreKnown && rulesLead(goal)
+}
+
+// followUp returns the clean path and query that a client asks for after a redirect to path and tail.
+func (v *Inverse) followUp(path, tail string, s *Scratch) (u URL, ok bool) {
+	tail, _, _ = strings.Cut(tail, "#")
+	u = URL{Scheme: v.client.scheme, Path: cmp.Or(path, "/"), RawQuery: strings.TrimPrefix(tail, "?")}
+	err := new(Input).Clean(&u, s)
+	return u, err == nil
+}
+
+// applyAll returns what all hooks make of u, unless one of them refuses it.
+func (p *Program) applyAll(u URL, s *Scratch) (sent URL, ok bool) {
+	for _, h := range Hooks() {
+		if _, err := p.Apply(h, &u, s); err != nil {
+			return u, false
+		}
+	}
+	return u, true
+}
+
+// routerLeads reports whether the request's route takes the path and query of u and turns them into
+// those of goal. scheme is that of the redirect, if it has one.
+func (v *Inverse) routerLeads(u, goal URL, scheme string) bool {
+	r := v.router
+	if scheme != "" && !equalFoldASCII(scheme, u.Scheme) {
+		u.Scheme, r.Port = strings.ToLower(scheme), 0
+	}
+	u.Host, goal.Host = v.client.host, v.upstream.host
+	sent, ok := r.Follow(r, u.Clone()) // the caller's functions see it, and may keep it
+	return ok && arrives(sent, goal)
+}
+
+// arrives reports whether an upstream that asked for goal gets that if it is sent u.
+func arrives(u, goal URL) bool {
+	return equalFoldASCII(u.Host, goal.Host) && samePath(u.Path, goal.Path) && keepsPairs(u.RawQuery, goal.RawQuery)
+}
+
+// samePath reports whether two paths have the same segments once these are decoded. A value that
+// went through a query can come back with more escapes.
+func samePath(a, b string) bool {
+	for a != "" && b != "" {
+		x, xWidth := octetAt(a, 0)
+		y, yWidth := octetAt(b, 0)
+		if x != y || x == '/' && xWidth != yWidth {
+			return false
+		}
+		a, b = a[xWidth:], b[yWidth:]
+	}
+	return a == b
+}
+
+// keepsPairs reports whether each name of the query goal has the same values in got, in the same
+// order. A pair that repeats the one before does not count, since rules add theirs again to a URL
+// that the upstream has made from the one that it got.
+func keepsPairs(got, goal string) bool {
+	if got == goal || goal == "" {
+		return true
+	}
+	var gotBuffer, goalBuffer [32]rawPair
+	have, want := sortedPairs(gotBuffer[:0], got), sortedPairs(goalBuffer[:0], goal)
+	have = slices.DeleteFunc(have, func(p rawPair) bool {
+		_, named := slices.BinarySearchFunc(want, p, compareNames)
+		return !named
+	})
+	return slices.EqualFunc(have, want, rawPair.equal)
+}
+
+// A rawPair is a pair of a query, as that spells it.
+type rawPair struct{ name, value string }
+
+func compareNames(a, b rawPair) int { return query.Compare(a.name, b.name) }
+
+func (a rawPair) equal(b rawPair) bool {
+	return compareNames(a, b) == 0 && query.Compare(a.value, b.value) == 0
+}
+
+// sortedPairs returns the pairs of a query by name, without repetitions. It uses the memory of buffer.
+func sortedPairs(buffer []rawPair, rawQuery string) []rawPair {
+	for pair := range strings.SplitSeq(rawQuery, "&") {
+		if name, value, _ := strings.Cut(pair, "="); pair != "" {
+			buffer = append(buffer, rawPair{name, value})
+		}
+	}
+	slices.SortStableFunc(buffer, compareNames)
+	return slices.CompactFunc(buffer, rawPair.equal)
+}
