@@ -78,6 +78,7 @@
 // [Picker.PickBounded] keeps a key on its backend unless that is overloaded, so
 // that one hot key cannot swamp it. The caller counts the load, usually by adding 1
 // to an atomic counter after a pick and subtracting 1 when the response ends.
+// Use [Picker.PickLeastExcept] for retries.
 //
 // # Invalid and unhealthy backends
 //

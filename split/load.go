@@ -31,10 +31,45 @@ func (p *Picker) PickLeast(load func(i int) int) (int, error) {
 		return first, nil
 	}
 	second := p.drawOther(first, mix((p.earlierPicks+t)*goldenRatio+p.opts.Salt))
-	if p.isValid(second) && loadOf(load, second)*p.weight(first) < busy*p.weight(second) {
-		return second, nil
+	return p.lessLoaded(first, busy, second, load), nil
+}
+
+// PickLeastExcept is [Picker.PickLeast] for a retry. It draws the two backends from those for
+// which skip returns false. skip may be nil. It may be called four times for an index and must
+// answer consistently.
+//
+// The first draw is that of [Picker.PickExcept] with a hash of 0, and so are the errors. It takes
+// time linear in the number of backends.
+func (p *Picker) PickLeastExcept(load func(i int) int, skip func(i int) bool) (int, error) {
+	if p == nil || p.kind == kindNone {
+		return -1, ErrNoBackend
 	}
-	return first, nil
+	point := p.nextRetry()
+	first := p.drawExcept(point, skip)
+	if first < 0 {
+		return -1, ErrExhausted
+	}
+	if !p.isValid(first) || load == nil {
+		return p.result(first)
+	}
+	busy := loadOf(load, first)
+	if busy == 0 {
+		return first, nil
+	}
+	second := p.drawExcept(mix(point+p.opts.Salt), func(i int) bool { return i == first || skip != nil && skip(i) })
+	if second < 0 {
+		return first, nil
+	}
+	return p.lessLoaded(first, busy, second, load), nil
+}
+
+// lessLoaded returns second if it is valid and has less load for its weight than first, whose
+// load is busy. Otherwise it returns first.
+func (p *Picker) lessLoaded(first int, busy uint64, second int, load func(int) int) int {
+	if p.isValid(second) && loadOf(load, second)*p.weight(first) < busy*p.weight(second) {
+		return second
+	}
+	return first
 }
 
 // drawOther returns a backend other than i, by weight, for a random number.

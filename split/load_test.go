@@ -298,3 +298,54 @@ func TestPicksByLoadConcurrently(t *testing.T) {
 	wg.Wait()
 	assert.InEpsilon(t, 4_000, loads[2].Load(), 0.05)
 }
+
+func ExamplePicker_PickLeastExcept() {
+	backends := []split.Backend{{Name: "failed", Weight: 1}, {Name: "busy", Weight: 1}, {Name: "idle", Weight: 1}}
+	picker, _ := split.New(backends, nil)
+	inFlight, tried := []int{0, 9, 1}, []bool{true, false, false}
+
+	i, err := picker.PickLeastExcept(func(i int) int { return inFlight[i] }, func(i int) bool { return tried[i] })
+	fmt.Println(backends[i].Name, err)
+	// Output: idle <nil>
+}
+
+func TestPickLeastExcept(t *testing.T) {
+	skipFirst := func(i int) bool { return i == 0 }
+	idle := func(int) int { return 0 }
+	plain, p := pickerOf(t, 5, 3, 0, 1), pickerOf(t, 5, 3, 0, 1)
+	for range 100 {
+		require.Equal(t, index(plain.PickExcept(0, skipFirst)), index(p.PickLeastExcept(idle, skipFirst)))
+	}
+
+	// The most loaded backend never wins a comparison, and the others are drawn evenly.
+	var picks [5]int
+	p = pickerOf(t, 1, 1, 1, 1, 1)
+	for range 6000 {
+		picks[index(p.PickLeastExcept(func(i int) int { return i }, skipFirst))]++
+	}
+	assert.InDeltaSlice(t, []int{0, 3000, 2000, 1000, 0}, picks[:], 100)
+	assert.Zero(t, picks[0]+picks[4])
+
+	busy := func(int) int { return 7 }
+	assert.Equal(t, 1, index(pickerOf(t, 1, 1).PickLeastExcept(busy, skipFirst)))
+	assert.Equal(t, 0, index(pickerOf(t, 1, 0).PickLeastExcept(nil, nil)))
+	assert.Zero(t, testing.AllocsPerRun(100, func() { p.PickLeastExcept(busy, skipFirst) }))
+
+	_, err := pickerOf(t, 1, 0).PickLeastExcept(busy, skipFirst)
+	assert.Equal(t, split.ErrExhausted, err)
+	_, err = (*split.Picker)(nil).PickLeastExcept(busy, nil)
+	assert.Equal(t, split.ErrNoBackend, err)
+}
+
+func TestPickLeastExceptGivesAnInvalidBackendItsShare(t *testing.T) {
+	p, err := split.New([]split.Backend{{Name: "a", Weight: 1}, {Name: "b", Weight: 3}, {Name: "gone", Weight: 1, Invalid: true}}, nil)
+	require.NoError(t, err)
+	invalid := 0
+	for range 1000 {
+		_, err := p.PickLeastExcept(func(i int) int { return 2 - i }, func(i int) bool { return i == 0 })
+		if err == split.ErrInvalidBackend {
+			invalid++
+		}
+	}
+	assert.InDelta(t, 250, invalid, 4)
+}

@@ -16,7 +16,7 @@ type NginxRule struct {
 	Backends         []Backend // each Name is an nginx upstream
 }
 
-// Names selects how nginx variables are named.
+// Names selects how [AppendNginx] names the variables of nginx's split_clients blocks.
 type Names int8
 
 const (
@@ -28,14 +28,14 @@ const (
 	NKG
 )
 
-// Rows selects how the rows of a block are written.
+// Rows selects how [AppendNginx] writes the rows of a split_clients block of nginx.
 type Rows int8
 
 const (
-	// Star makes the last row "*", with its share in a comment, so that every
-	// key has a row in nginx before 1.31.2 too.
+	// Star makes the last row of a split_clients block "*", with its share in a comment,
+	// so that every key has a row in nginx before 1.31.2 too.
 	Star Rows = iota
-	// Percent writes every row as a number.
+	// Percent writes every row of the block as a number.
 	Percent
 )
 

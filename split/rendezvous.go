@@ -77,7 +77,7 @@ func (p *Picker) PickExcept(h uint64, skip func(i int) bool) (int, error) {
 	}
 	var i int
 	if h == 0 {
-		i = p.nextRetry(skip)
+		i = p.drawExcept(p.nextRetry(), skip)
 	} else {
 		i = p.rendezvous(h, skip)
 	}
@@ -87,14 +87,14 @@ func (p *Picker) PickExcept(h uint64, skip func(i int) bool) (int, error) {
 	return p.result(i)
 }
 
-// nextRetry picks by weight among the backends that are not skipped, or returns
-// -1 if all are.
-//
-// It lays their weights end to end, and selects the point given by the
-// fractional part of the retry count times the golden ratio. Every k-th such
-// point is evenly distributed too, so callers that alternate between skip
+// nextRetry returns the fractional part of the retry count times the golden ratio, in units of
+// 2^-64. Every k-th such point is evenly distributed too, so callers that alternate between skip
 // functions each get the right proportions.
-func (p *Picker) nextRetry(skip func(i int) bool) int {
+func (p *Picker) nextRetry() uint64 { return p.retries.Add(1) * goldenRatio }
+
+// drawExcept picks by weight among the backends that are not skipped, or returns -1 if all are.
+// It lays their weights end to end, and selects a point, which is a fraction in units of 2^-64.
+func (p *Picker) drawExcept(point uint64, skip func(i int) bool) int {
 	var total uint64
 	for _, c := range p.targets {
 		if skip == nil || !skip(c.index) {
@@ -104,7 +104,7 @@ func (p *Picker) nextRetry(skip func(i int) bool) int {
 	if total == 0 {
 		return -1
 	}
-	at, _ := bits.Mul64(p.retries.Add(1)*goldenRatio, total)
+	at, _ := bits.Mul64(point, total)
 	last := -1
 	for _, c := range p.targets {
 		if skip != nil && skip(c.index) {

@@ -39,3 +39,27 @@ func ExampleRoute() {
 	// 400 rewrite: path has a dot-segment
 	// 404 route: no route matches
 }
+
+func ExampleRouteWithPattern() {
+	type service struct {
+		pattern route.Pattern
+		program *rewrite.Program
+	}
+	users := service{
+		pattern: route.Pattern{Path: "/users/{id}", Type: route.Template},
+		program: rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.AddPathPrefix("/v2")}}, nil),
+	}
+	table, err := route.NewTable([]route.Route[service]{{Pattern: users.pattern, Value: users}}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	rules := func(s service) *rewrite.Program { return s.program }
+	pattern := func(s service) route.Pattern { return s.pattern }
+
+	_, r, err := routehttp.RouteWithPattern(table, rules, pattern, nil, httptest.NewRequest("GET", "/users/ann%20lee", nil))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(r.URL, r.Pattern, r.PathValue("id"))
+	// Output: /v2/users/ann%20lee /users/{id} ann lee
+}

@@ -6,8 +6,10 @@
 package routehttp
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
+	"net/url"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
@@ -27,9 +29,30 @@ import (
 // The error is [route.ErrNoRoute] or matches [rewrite.ErrRefused], and the request
 // is then nil. Respond with the error's [Status].
 //
-// Route is safe for concurrent use. It allocates once for the copy, and otherwise
-// only as the rules do without a [rewrite.Scratch].
+// Route is safe for concurrent use. It allocates once for the copy, once more to
+// decode a new path that has escapes, and otherwise only as the rules do without a
+// [rewrite.Scratch].
 func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite.Input, r *http.Request) (T, *http.Request, error) {
+	return RouteWithPattern(t, rules, nil, in, r)
+}
+
+// RouteWithPattern is like [Route], but also records the route that matched, as [http.ServeMux]
+// does. pattern returns the Pattern under which a value was added to t. If it is nil, nothing
+// is recorded.
+//
+// [http.Request.Pattern] becomes the pattern's host and path, such as /users/{id}, and
+// [http.Request.PathValue] returns the parameters of a [route.Template], decoded. They come from
+// the path that matched, which is the one after the BeforeLocation rules and before all others.
+//
+// Like ServeMux, it sets both in r itself as well as in the copy, because middleware such as
+// OpenTelemetry's reads the pattern from the request that it has passed on. It does so as soon as
+// it has found the route, even if the route's rules then refuse the URL.
+//
+// A pattern with a host costs one more allocation. The parameters cost two for their map, and one
+// for each value with an escape.
+func RouteWithPattern[T any](
+	t *route.Table[T], rules func(T) *rewrite.Program, pattern func(T) route.Pattern, in *rewrite.Input, r *http.Request,
+) (T, *http.Request, error) {
 	var none T
 	client, err := rewritehttp.URL(r)
 	if err != nil {
@@ -43,6 +66,9 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 	if err != nil {
 		return none, nil, err
 	}
+	if pattern != nil {
+		setPattern(r, pattern(value), u.Path)
+	}
 	if rules != nil {
 		after, err := rules(value).Apply(rewrite.AfterLocation, &u, nil)
 		if err != nil {
@@ -53,10 +79,22 @@ func Route[T any](t *route.Table[T], rules func(T) *rewrite.Program, in *rewrite
 	return value, rewritehttp.WithInverse(r, client, u, result), nil
 }
 
+// setPattern records in r that p has matched a clean path.
+func setPattern(r *http.Request, p route.Pattern, path string) {
+	r.Pattern = p.Host + cmp.Or(p.Path, "/")
+	for name, escaped := range p.Params(path) {
+		value, _ := url.PathUnescape(escaped) // the escapes of a clean path are valid
+		r.SetPathValue(name, value)
+	}
+}
+
 // Status returns the status with which a proxy answers err: 404 if there is no
 // route, 400 if the URL or its rewrite was refused, and 502 for anything else.
 // Use it in the ErrorHandler of an httputil.ReverseProxy too, which gets the
 // refusals of Forward rules among the failures of the upstream.
+//
+// It does not know the errors of package split, which are the caller's to answer: with 500 if
+// there is no backend or an invalid one, and as the last attempt failed if a retry finds none.
 func Status(err error) int {
 	switch {
 	case errors.Is(err, route.ErrNoRoute):

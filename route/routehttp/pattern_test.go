@@ -1,0 +1,85 @@
+package routehttp_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/routehttp"
+)
+
+// patternTable returns a table whose values are their patterns.
+func patternTable(t *testing.T, patterns ...route.Pattern) *route.Table[route.Pattern] {
+	t.Helper()
+	var routes []route.Route[route.Pattern]
+	for _, p := range patterns {
+		routes = append(routes, route.Route[route.Pattern]{Pattern: p, Value: p})
+	}
+	table, err := route.NewTable(routes, nil)
+	require.NoError(t, err)
+	return table
+}
+
+func itself(p route.Pattern) route.Pattern { return p }
+
+func TestPatternAgreesWithServeMux(t *testing.T) {
+	for template, target := range map[route.Pattern]string{
+		{Path: "/users/{id}"}:                      "/users/7",
+		{Path: "/caf%C3%A9/{id}/files/{rest...}"}:  "/caf%c3%a9/a%2Fb%20c/files/x/y%25",
+		{Path: "/users/{id}/{rest...}"}:            "/%75sers/a+b/",
+		{Host: "example.com", Path: "/docs/{id}/"}: "/docs/1/2",
+		{Host: "example.com", Path: "/users/{$}"}:  "/users/",
+	} {
+		want, mux := httptest.NewRequest("GET", target, nil), http.NewServeMux()
+		mux.Handle(template.Host+template.Path, http.NotFoundHandler())
+		mux.ServeHTTP(httptest.NewRecorder(), want)
+
+		template.Type = route.Template
+		original := httptest.NewRequest("GET", target, nil)
+		_, rewritten, err := routehttp.RouteWithPattern(patternTable(t, template), nil, itself, nil, original)
+		require.NoError(t, err)
+		for _, got := range []*http.Request{original, rewritten} {
+			assert.Equal(t, want.Pattern, got.Pattern)
+			assert.Equal(t, want.PathValue("id"), got.PathValue("id"), target)
+			assert.Equal(t, want.PathValue("rest"), got.PathValue("rest"), target)
+		}
+	}
+}
+
+func TestPathValuesComeFromThePathThatMatched(t *testing.T) {
+	old, users := route.Pattern{Path: "/v1"}, route.Pattern{Path: "/users/{id}", Type: route.Template}
+	programs := map[route.Pattern]*rewrite.Program{
+		old:   rewrite.MustCompile([]rewrite.Rule{before(rewrite.TrimPathPrefix("/v1"))}, nil),
+		users: rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.SetPath("/users/internal")}}, nil),
+	}
+	rules := func(p route.Pattern) *rewrite.Program { return programs[p] }
+	table := patternTable(t, old, users, route.Pattern{})
+
+	_, r, err := routehttp.RouteWithPattern(table, rules, itself, nil, httptest.NewRequest("GET", "/v1/users/7", nil))
+	require.NoError(t, err)
+	assert.Equal(t, []string{"/users/internal", "/users/{id}", "7"}, []string{r.URL.Path, r.Pattern, r.PathValue("id")})
+
+	_, r, err = routehttp.RouteWithPattern(table, rules, itself, nil, httptest.NewRequest("GET", "/other", nil))
+	require.NoError(t, err)
+	assert.Equal(t, "/", r.Pattern)
+
+	_, r, err = routehttp.Route(table, rules, nil, httptest.NewRequest("GET", "/users/7", nil))
+	require.NoError(t, err)
+	assert.Empty(t, r.Pattern+r.PathValue("id"), "Route records nothing")
+}
+
+func TestAllocsOfPatterns(t *testing.T) {
+	table := patternTable(t, route.Pattern{Path: "/api"}, route.Pattern{Path: "/users/{id}", Type: route.Template}, route.Pattern{Host: "a.example"})
+	for target, want := range map[string]float64{"/api/a": 1, "http://a.example/": 2, "/users/7": 3} {
+		first, r := httptest.NewRequest("GET", target, nil), new(http.Request)
+		assert.Equal(t, want, testing.AllocsPerRun(100, func() {
+			*r = *first
+			routehttp.RouteWithPattern(table, nil, itself, nil, r)
+		}), target)
+	}
+}
