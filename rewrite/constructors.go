@@ -93,10 +93,18 @@ func LowerPath() Action { return newAction(OpLowerPath) }
 //
 // Responses can be reverse-mapped if the path of to keeps every parameter; see
 // [NewInverse].
+//
+// Prefer [RewriteURL], which does the same as long as to has no query. If it has one,
+// RewriteURL replaces the client's pairs of the same names, whereas this action keeps them:
+// with "/users/{id}" and "/show?user={id}", it turns /users/7?user=9 into /show?user=7&user=9,
+// so an upstream that reads the last value takes the client's word. It is the right one where
+// both values must arrive, as with a list of tags, to match what nginx's rewrite does, and for
+// a parameter in the name of a pair.
 func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePathTemplate, from, to) }
 
-// RewriteURL is like [RewritePathTemplate] for templates of the form [host]/path[?query],
-// and so moves values between these components:
+// RewriteURL is the recommended action for templates. It extends the path templates of
+// [RewritePathTemplate], which also describes how the two differ, to the form
+// [host]/path[?query], and so moves values between these components:
 //
 //	RewriteURL("/index.php?p={id}", "/posts/{id}")
 //	RewriteURL("{tenant}.shop.example/{rest...}", "/t/{tenant}/{rest}")
@@ -106,8 +114,10 @@ func RewritePathTemplate(from, to string) Action { return newAction(OpRewritePat
 //
 // The host of from is compared without case, port or trailing dot. If from has none, any host
 // matches. The host of to replaces the request's host and port, and if to has none, they stay.
-// A parameter in either host is one whole label of 1 to 63 letters, digits and inner hyphens,
-// and is converted to lower case. The action does not match if the value is anything else.
+// A parameter in either host is one whole label, and is converted to lower case. In from it
+// matches every label, as the wildcard of a route does, and is escaped where it goes. A value
+// that goes into the host of to must be 1 to 63 letters, digits and inner hyphens, or else the
+// action does not match.
 // A parameter in the host of to needs Options.AllowedHosts, and Apply returns [ErrHost] for
 // other hosts, as with [HostFromPathPrefix].
 //
@@ -141,6 +151,10 @@ func RewritePath(regex, template string) Action { return newAction(OpRewritePath
 
 // ReplacePathRegex replaces every match of regex in the path with template. The
 // syntax is that of [RewritePath], without a query part.
+//
+// To an expression, the hexadecimal digits of an escape are ordinary text, in the case that the
+// client chose. Replacing "a" with "b" therefore changes %c3%a9 but not %C3%A9. Set
+// Input.Normalize if all spellings of a path must give the same result.
 func ReplacePathRegex(regex, template string) Action {
 	return newAction(OpReplacePathRegex, regex, template)
 }

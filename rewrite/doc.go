@@ -43,9 +43,10 @@
 // [Program.Lint] finds rules that compile but can never match.
 //
 // A path can be matched by prefix, by a template such as /users/{id}
-// ([RewritePathTemplate]) or by a regular expression ([RewritePath]). Prefer them
-// in that order: the simpler ones are faster and can be reversed.
-// [RewriteURL] extends templates to the host and the query.
+// ([RewriteURL]) or by a regular expression ([RewritePath]). Prefer them
+// in that order: the simpler ones are faster and can be reversed. A template can
+// also match the host and the query. Use [RewritePathTemplate] instead only to add a
+// pair to the query beside the client's pairs of that name.
 //
 // # Arguments
 //
@@ -80,7 +81,8 @@
 //
 // Compile fuses the actions of a hook, so that a chain of prefix and query actions
 // copies the path once and scans the query once. It indexes long lists of [Last]
-// rules, so that 100,000 old addresses cost a request little more than ten. A regular
+// rules, so that a request does as little work among 100,000 old addresses as among ten.
+// It takes about four times as long once the list outgrows the processor's cache. A regular
 // expression that is equivalent to a prefix rewrite, such as ^/api(/|$)(.*) with /$2
 // or ^/old/(.*)$ with /new/$1, is compiled as one, and one for a single path as a
 // template. Other expressions are subject to [RegexpLimits].

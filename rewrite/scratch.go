@@ -14,7 +14,9 @@ import "sync"
 // A nil *Scratch is valid everywhere. Each concatenated path or query then
 // costs one allocation, as does each result of SetHostname, SetPort,
 // ReplaceHostSuffix or a template, however many components the template changes.
-// SetHostname followed by a SetPort other than 80 or 443 costs none.
+// SetHostname followed by a SetPort other than 80 or 443 costs none. An indexed list of
+// rules costs one more for a path with an escape such as %c3 or %61, whether or not a rule
+// matches, because it looks up the normal spelling.
 //
 // Even with a Scratch, a regular expression allocates if package regexp has to take over,
 // which it does above 1,000 instructions or when a search backtracks heavily.

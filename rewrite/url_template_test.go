@@ -255,6 +255,21 @@ func referenceURL(fromText, toText string, u rewrite.URL) (out meaning, matched 
 	return out, matched
 }
 
+// Clean refuses such hosts, but a route's wildcard accepts them from a caller who forgot it.
+func TestALabelCannotAddStructure(t *testing.T) {
+	p := program(rewrite.RewriteURL("{t}.shop.example/", "/t/{t}/?t={t}"))
+	for label, want := range map[string]string{"-A-": "-a-", "a/b": "a%2Fb", "%2e%2e": "%252e%252e", "a&b=c?d": "a%26b%3Dc%3Fd"} {
+		u := applied(t, p, rewrite.URL{Host: label + ".shop.example", Path: "/x"})
+		if u.Path != "/t/"+want+"/x" || u.RawQuery != "t="+want {
+			t.Errorf("%s: got %v", label, u)
+		}
+	}
+	toHost := rewrite.MustCompile(rulesOf(rewrite.RewriteURL("{t}.shop.example/", "{t}.internal/")), anyHost)
+	if u := applied(t, toHost, rewrite.URL{Host: "a_b.shop.example", Path: "/"}); u.Host != "a_b.shop.example" {
+		t.Errorf("a_b went into the host: %v", u)
+	}
+}
+
 func randomRewriteURL(r *rand.Rand) rewrite.Action {
 	for {
 		if a := rewritetest.Action(r).Inner(); a.Op() == rewrite.OpRewriteURL {

@@ -19,6 +19,7 @@ type Conditions struct {
 	// Scheme is "http", "https", or empty for both.
 	Scheme string
 	// Methods lists the allowed methods, case-sensitively. Empty allows all.
+	// Unlike in http.ServeMux, GET does not include HEAD.
 	Methods []string
 	// Headers tests request headers. Names are case-insensitive.
 	Headers []Condition

@@ -35,9 +35,10 @@ type Options struct {
 //
 // A lookup does not allocate, apart from pooled memory for decoding escapes and
 // for regular expressions on very long texts. Its cost depends on the length of
-// the path, and not on the number of routes or their priorities. Conditions are
-// tried one by one, and a cookie or query condition scans the whole header or
-// query. With Options.TryNextHost a lookup may visit one host per label.
+// the path, and not on the number of routes or their priorities. Routes with one
+// pattern are indexed by their Equals conditions, and otherwise tried one by one; see
+// [Conditions]. A cookie or query condition scans the whole header or query.
+// With Options.TryNextHost a lookup may visit one host per label.
 //
 // One pass over the path selects the regular expressions of a host that are worth
 // running. Only if that pass finds more than 64, or has to follow more than 64

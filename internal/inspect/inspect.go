@@ -8,6 +8,8 @@ var (
 	// Matched returns the rules of a hook that match a rewrite.URL, or refuse it, by their index.
 	// Unlike Explain, it does not take longer for a long list of Last rules.
 	Matched func(program any, hook int8, url any) []int
+	// Scopes returns the Scope of a *rewrite.Program.
+	Scopes func(program any) Scope
 	// Site returns the layout of a *site.Site, as an instance of Layout.
 	Site func(site any) any
 	// TriesNextHost returns Options.TryNextHost of a *route.Table.
@@ -19,6 +21,19 @@ var (
 	// Inverse ask the Router. Passing these values as interfaces would allocate.
 	WithRouter any
 )
+
+// A Scope has the rules of a program that may match more or less than was meant. Each error is a
+// *rewrite.RuleError that says so.
+type Scope struct {
+	AnyPath []error     // rules such as /?p={id}, which match every path
+	Hosts   []HostScope // for each host with parameters, the first rule that has it
+}
+
+// A HostScope is a source host with parameters.
+type HostScope struct {
+	Labels []string // with "*" for a parameter
+	Skips  error    // to report for a route that matches deeper names
+}
 
 // A Router tells a rewrite.Inverse whether a further URL would go the way of its request. It is
 // a function with its data, because a closure would allocate for every response.

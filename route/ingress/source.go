@@ -147,6 +147,11 @@ const (
 	// what looks like a capture. Rules see the escaped path without its query, and a prefix
 	// is literal text. Fix: change the rule as the message says, or remove it.
 	CodeRuleNeverMatches Code = "rule-never-matches"
+	// CodeRuleScope: a rule works, but may match more or less than was meant. In the source of
+	// RewriteURL, the path / matches every path, and a parameter in the host matches one label,
+	// even if the route's wildcard matches more. Fix: change the rules as the message says, unless
+	// that is intended.
+	CodeRuleScope Code = "rule-scope"
 	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, or a
 	// regular expression matches no escaped path. Fix: change the path or its type as the
 	// message says.

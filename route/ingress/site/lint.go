@@ -1,12 +1,16 @@
 package site
 
-// This file passes on what the Lint methods of packages rewrite and route find.
+// This file passes on what the Lint methods of packages rewrite and route find, and notes the rules
+// that may match more or less than was meant.
 
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"
 )
@@ -14,9 +18,16 @@ import (
 // A linter turns findings into notes.
 type linter struct {
 	opts     *rewrite.Options
-	findings map[*rewrite.Program]rewrite.RuleErrors // entries share programs
+	anyDepth bool                                 // a wildcard matches any number of labels
+	findings map[*rewrite.Program]programFindings // entries share programs
 	reported map[noteKey]bool
 	notes    []ingress.Problem
+}
+
+// programFindings is what there is to say about a program, whatever its route.
+type programFindings struct {
+	lint  rewrite.RuleErrors
+	scope inspect.Scope
 }
 
 // A noteKey is the same for the entries that a dialect makes of one path.
@@ -27,9 +38,9 @@ type noteKey struct {
 
 // lint returns the notes about s. indexes has the index of each route's entry.
 func (s *Site) lint(indexes []int, c *ingress.Cluster) []ingress.Problem {
-	l := linter{findings: make(map[*rewrite.Program]rewrite.RuleErrors), reported: make(map[noteKey]bool)}
+	l := linter{findings: make(map[*rewrite.Program]programFindings), reported: make(map[noteKey]bool)}
 	if c != nil {
-		l.opts = c.Rewrite
+		l.opts, l.anyDepth = c.Rewrite, c.Table != nil && c.Table.AnyDepthWildcard
 	}
 	ofRoutes := s.table.Lint()
 	for i, r := range s.routes {
@@ -46,36 +57,65 @@ func (s *Site) lint(indexes []int, c *ingress.Cluster) []ingress.Problem {
 }
 
 func (l *linter) checkRules(r *Route, index int) {
-	report := func(field string, findings rewrite.RuleErrors) {
-		for _, finding := range findings {
-			p := ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: finding.Origin, Detail: advice.For(r.Entry, finding.Err), Err: finding}
-			if finding.Origin == (rewrite.Origin{}) {
-				p.Detail = fmt.Sprintf("%s[%d]: %v: %s", field, finding.Index, finding.Op, p.Detail)
-			}
-			l.note(r.Entry, index, p)
-		}
-	}
-	report("Rules", l.findingsOf(r.Compiled.Program))
+	l.checkProgram(r.Entry, index, r.Compiled.Program, func() string { return "Rules" })
 	for i, program := range r.Compiled.Forward {
-		if findings := l.findingsOf(program); findings != nil {
-			report(fmt.Sprintf("Backends[%d].Rules", i), findings)
-		}
+		l.checkProgram(r.Entry, index, program, func() string { return fmt.Sprintf("Backends[%d].Rules", i) })
 	}
 	// A Redirector hides its program. Most only set the scheme and port, and need no second one.
 	if to := r.Entry.Redirect; to != nil && slices.ContainsFunc(to.Rules, mayHaveFinding) {
 		program, _ := rewrite.Compile(to.Rules, l.opts) // Build has accepted them
-		report("Redirect.Rules", program.Lint())
+		l.checkProgram(r.Entry, index, program, func() string { return "Redirect.Rules" })
+		delete(l.findings, program) // no other entry has it
 	}
+}
+
+// checkProgram adds the notes about one program of e. field returns where e has its rules.
+func (l *linter) checkProgram(e *ingress.Entry, index int, program *rewrite.Program, field func() string) {
+	report := func(code ingress.Code, finding *rewrite.RuleError) {
+		p := ingress.Problem{Code: code, Origin: finding.Origin, Detail: advice.For(e, finding.Err), Err: finding}
+		if finding.Origin == (rewrite.Origin{}) {
+			p.Detail = fmt.Sprintf("%s[%d]: %v: %s", field(), finding.Index, finding.Op, p.Detail)
+		}
+		l.note(e, index, p)
+	}
+	findings := l.findingsOf(program)
+	for _, finding := range findings.lint {
+		report(ingress.CodeRuleNeverMatches, finding)
+	}
+	for _, finding := range findings.scope.AnyPath {
+		report(ingress.CodeRuleScope, finding.(*rewrite.RuleError))
+	}
+	for _, host := range findings.scope.Hosts {
+		if l.matchesDeeperNames(e.Pattern, host.Labels) {
+			report(ingress.CodeRuleScope, host.Skips.(*rewrite.RuleError))
+		}
+	}
+}
+
+// matchesDeeperNames reports whether p has a wildcard that matches subdomains of a rule's host,
+// whose labels have "*" for a parameter.
+func (l *linter) matchesDeeperNames(p route.Pattern, rule []string) bool {
+	suffix, isWildcard := strings.CutPrefix(p.Canonical().Host, "*.")
+	if !isWildcard {
+		return false
+	}
+	fixed := strings.Split(suffix, ".")
+	for i := 1; i <= min(len(fixed), len(rule)); i++ {
+		if label := rule[len(rule)-i]; label != "*" && label != fixed[len(fixed)-i] {
+			return false
+		}
+	}
+	return l.anyDepth || len(fixed)+1 > len(rule)
 }
 
 func mayHaveFinding(r rewrite.Rule) bool {
 	return !slices.Contains([]rewrite.Op{rewrite.OpSetScheme, rewrite.OpSetPort, rewrite.OpSetHost, rewrite.OpSetHostname}, r.Action.Op())
 }
 
-func (l *linter) findingsOf(program *rewrite.Program) rewrite.RuleErrors {
+func (l *linter) findingsOf(program *rewrite.Program) programFindings {
 	findings, known := l.findings[program]
 	if !known && program != nil {
-		findings = program.Lint()
+		findings = programFindings{program.Lint(), inspect.Scopes(program)}
 		l.findings[program] = findings
 	}
 	return findings

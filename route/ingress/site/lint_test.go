@@ -84,3 +84,36 @@ func TestRemediesNameWhatExists(t *testing.T) {
 	_, location, _ := r.Answer(ingress.RedirectRequest{URL: rewrite.URL{Scheme: "https", Host: "docs.example", Path: "/man/ls"}, Method: "GET"})
 	assert.Contains(t, location, "/manual#ls")
 }
+
+func TestNotesOnTheScopeOfARule(t *testing.T) {
+	const deeper, anyPath = "skips the deeper names", "on every path"
+	for _, c := range []struct {
+		host     string
+		anyDepth bool
+		from, to string
+		note     string
+	}{
+		{"*.shop.example", true, "{t}.shop.example/", "/t/{t}/", deeper},
+		{"*.Shop.example", true, "{t}.eu.shop.example/", "/t/{t}/", deeper},
+		{"*.eu.shop.example", false, "{t}.shop.example/", "/t/{t}/", deeper},
+		{"*.shop.example", false, "{t}.shop.example/", "/t/{t}/", ""},
+		{"*.shop.example", true, "{t}.other.example/", "/t/{t}/", ""},
+		{"*.shop.example", true, "www.shop.example/", "/www/", ""},
+		{"a.shop.example", true, "{t}.shop.example/", "/t/{t}/", ""},
+		{"", false, "/?p={id}", "/posts/{id}", anyPath},
+		{"", false, "old.example/?page=news", "/news", anyPath},
+		{"", false, "/{$}?p={id}", "/posts/{id}", ""},
+		{"", false, "/?lang={lang}", "/{lang}/", ""},
+		{"", false, "/{any...}?p={id}", "/posts/{id}", ""},
+	} {
+		rules := []rewrite.Rule{{Action: rewrite.RewriteURL(c.from, c.to)}}
+		entry := ingress.Entry{Pattern: route.Pattern{Host: c.host}, Rules: rules, Backends: []ingress.Backend{{Upstream: "a:80", Weight: 1}}}
+		_, problems := site.New([]ingress.Entry{entry}, &site.Options{Cluster: &ingress.Cluster{Table: &route.Options{AnyDepthWildcard: c.anyDepth}}})
+		assert.Empty(t, rewrite.MustCompile(rules, nil).Lint(), c)
+		if c.note == "" {
+			assert.Empty(t, problems, c)
+		} else if assert.Len(t, problems, 1, c) {
+			assert.Regexp(t, `^note: rule-scope: entry 0 .*Rules\[0\]: RewriteURL: .*`+c.note, problems[0].Error())
+		}
+	}
+}

@@ -63,7 +63,7 @@ func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
 //
 // The problems are those of [ingress.Build]: an entry that does not compile answers
 // 500, and the others are served. They are followed by notes with the findings of
-// [rewrite.Program.Lint] and [route.Table.Lint].
+// [rewrite.Program.Lint] and [route.Table.Lint], and by those of [ingress.CodeRuleScope].
 func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	if opts == nil {
 		opts = &Options{}

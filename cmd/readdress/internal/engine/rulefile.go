@@ -11,6 +11,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -125,6 +126,14 @@ func (f *RuleFile) Describe() string { return f.Name + " is a rule file" }
 func (f *RuleFile) NeverMatching() (list []*manifests.Error) {
 	for _, e := range f.Program.Lint() {
 		list = append(list, f.locateError(*e))
+	}
+	return list
+}
+
+// MatchingAnyPath describes the rules such as /?p={id}, which match their query on every path.
+func (f *RuleFile) MatchingAnyPath() (list []*manifests.Error) {
+	for _, e := range inspect.Scopes(f.Program).AnyPath {
+		list = append(list, f.locateError(*e.(*rewrite.RuleError)))
 	}
 	return list
 }

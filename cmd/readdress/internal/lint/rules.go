@@ -31,7 +31,11 @@ func File(file engine.ListFile) []Diagnostic {
 
 // Rules returns the diagnostics of a rule file.
 func Rules(f *engine.RuleFile) []Diagnostic {
-	return append(located(f.Faults, ingress.Error, CodeRuleInvalid), located(f.NeverMatching(), ingress.Warning, ingress.CodeRuleNeverMatches)...)
+	return slices.Concat(
+		located(f.Faults, ingress.Error, CodeRuleInvalid),
+		located(f.NeverMatching(), ingress.Warning, ingress.CodeRuleNeverMatches),
+		located(f.MatchingAnyPath(), ingress.Note, ingress.CodeRuleScope),
+	)
 }
 
 func located(errs []*manifests.Error, level ingress.Severity, code ingress.Code) (list []Diagnostic) {

@@ -1,0 +1,2 @@
+# readdress lint rules.json
+[{"action": {"rewriteURL": ["/?p={id}", "/posts/{id}"]}}]
