@@ -204,6 +204,7 @@ func (b *builder) build(x *index) {
 	x.records = slices.Clip(x.records)
 	slices.SortFunc(x.duplicates, func(a, b duplicate) int { return cmp.Compare(a.loser, b.loser) })
 	x.hashHosts()
+	x.findFamilies()
 	x.indexPaths()
 	x.indexMembers()
 }

@@ -11,10 +11,10 @@ import "fmt"
 // the Request is nil, every method, header and cookie condition fails, even
 // Absent and the negated tests.
 //
-// Routes with the same pattern are indexed by their Equals conditions, so a lookup
-// among any number that differ in those values tests only the routes that have the
-// request's. Routes that differ in other ways, or by the names that they test, are tested
-// one after the other.
+// Routes with the same host and path are indexed by their Equals conditions, whatever
+// their priorities, so a lookup among any number that differ in those values tests only
+// the routes that have the request's. Routes that differ in other ways, or by the names
+// that they test, are tested one after the other.
 type Conditions struct {
 	// Scheme is "http", "https", or empty for both.
 	Scheme string

@@ -28,36 +28,44 @@ type fieldBudget struct {
 // indexMembers indexes the long lists of members.
 func (x *index) indexMembers() {
 	for list := range uint32(max(len(x.memberStarts)-1, 0)) {
-		members := x.membersOf(list)
-		if len(members) < manyMembers {
+		mi := x.newMemberIndex(x.membersOf(list))
+		if mi == nil {
 			continue
-		}
-		needs, tightest := make([][]sieve.Need, len(members)), map[sieve.Field]*expression{}
-		for i, m := range members {
-			when := &x.when[m.when]
-			for kind, tests := range [...][]condition{sieve.Header: when.headers, sieve.Cookie: when.cookies, sieve.Parameter: when.query} {
-				for j := range tests {
-					c, field := &tests[j], sieve.Field{Kind: sieve.Kind(kind), Name: tests[j].Name}
-					if c.Test == Equals {
-						needs[i] = append(needs[i], sieve.Need{Field: field, Value: c.Value})
-					} else if c.tooLong != nil && (tightest[field] == nil || c.expr.lengthLimit < tightest[field].lengthLimit) {
-						tightest[field] = &c.expr
-					}
-				}
-			}
-		}
-		if !slices.ContainsFunc(needs, func(n []sieve.Need) bool { return n != nil }) {
-			continue
-		}
-		mi := &memberIndex{sieve: sieve.New(needs)}
-		for field, expr := range tightest {
-			mi.budgets = append(mi.budgets, fieldBudget{field, expr})
 		}
 		if x.memberIndexes == nil {
 			x.memberIndexes = map[uint32]*memberIndex{}
 		}
 		x.memberIndexes[list|hasMembers] = mi
 	}
+}
+
+// newMemberIndex returns an index of members, or nil if they are few or have no Equals condition.
+func (x *index) newMemberIndex(members []member) *memberIndex {
+	if len(members) < manyMembers {
+		return nil
+	}
+	needs, tightest := make([][]sieve.Need, len(members)), map[sieve.Field]*expression{}
+	for i, m := range members {
+		when := &x.when[m.when]
+		for kind, tests := range [...][]condition{sieve.Header: when.headers, sieve.Cookie: when.cookies, sieve.Parameter: when.query} {
+			for j := range tests {
+				c, field := &tests[j], sieve.Field{Kind: sieve.Kind(kind), Name: tests[j].Name}
+				if c.Test == Equals {
+					needs[i] = append(needs[i], sieve.Need{Field: field, Value: c.Value})
+				} else if c.tooLong != nil && (tightest[field] == nil || c.expr.lengthLimit < tightest[field].lengthLimit) {
+					tightest[field] = &c.expr
+				}
+			}
+		}
+	}
+	if !slices.ContainsFunc(needs, func(n []sieve.Need) bool { return n != nil }) {
+		return nil
+	}
+	mi := &memberIndex{sieve: sieve.New(needs)}
+	for field, expr := range tightest {
+		mi.budgets = append(mi.budgets, fieldBudget{field, expr})
+	}
+	return mi
 }
 
 // canSkip reports whether no expression can find a value of req too long. Otherwise a route
@@ -71,8 +79,8 @@ func (mi *memberIndex) canSkip(req *request) bool {
 	return true
 }
 
-// choose is chooseRoute for a request that canSkip accepts.
-func (mi *memberIndex) choose(x *index, members []member, req *request) int32 {
+// choose is chooseMember for a request that canSkip accepts.
+func (mi *memberIndex) choose(x *index, members []member, req *request) int {
 	i := mi.sieve.First(req.value, func(i int) bool {
 		lost, _, _ := x.firstFailure(&x.when[members[i].when], req)
 		return lost == ""
@@ -80,7 +88,7 @@ func (mi *memberIndex) choose(x *index, members []member, req *request) int32 {
 	if i == sieve.None {
 		return -1
 	}
-	return int32(members[i].route)
+	return i
 }
 
 // value returns a field as the request spells it.

@@ -13,7 +13,7 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// Many routes share one pattern, and most have Equals conditions on a few names.
+// Many routes share a few paths, and most have Equals conditions on a few names.
 func TestIndexedConditionsAgainstReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 8))
 	equals := func(names ...string) (list []route.Condition) {
@@ -22,13 +22,23 @@ func TestIndexedConditionsAgainstReference(t *testing.T) {
 		}
 		return list
 	}
-	for range 40 {
-		routes := make([]route.Route[int], 8+r.IntN(120))
+	patterns := []route.Pattern{
+		{Path: "/"}, {Path: "/a"}, {Path: "/", Type: route.TextPrefix}, {Path: "/{x}/", Type: route.Template},
+		{Path: "/.*", Type: route.Regex}, {Path: "/[ab]", Type: route.RegexFirst}, {Path: "/a", Type: route.Exact},
+	}
+	for range 150 {
+		routes, priorities := make([]route.Route[int], 8+r.IntN(120)), pick(r, []int{1, 3, 1000})
+		r.Shuffle(len(patterns), func(i, j int) { patterns[i], patterns[j] = patterns[j], patterns[i] })
+		used := patterns[:1+r.IntN(3)]
 		for i := range routes {
-			routes[i] = route.Route[int]{Pattern: route.Pattern{Path: "/"}, Value: i}
+			routes[i] = route.Route[int]{Pattern: pick(r, used), Value: i}
+			routes[i].Pattern.Priority = r.IntN(priorities)
 			routes[i].When = route.Conditions{Headers: equals("x-a"), Cookies: equals("s"), Query: equals("a", "a", "b c", "%zz")}
 			if r.IntN(8) == 0 {
 				routes[i].When = randomWhen(r)
+			}
+			if w := &routes[i].When; priorities > 3 && r.IntN(20) > 0 { // or an early route would take every request
+				w.Query = append(w.Query, route.Condition{Name: "a", Value: pick(r, values)})
 			}
 		}
 		check := checkTable(t, routes, route.Options{})
@@ -94,6 +104,29 @@ func TestIndexedConditionsKeepTheBudget(t *testing.T) {
 		find := byValue("query", n, route.Condition{Name: "A", Test: route.Matches, Value: "x+"})
 		if _, err := find("P=none", "P=none&A="+strings.Repeat("x", 1<<18)); !errors.Is(err, rewrite.ErrBudget) {
 			t.Errorf("%d routes: %v", n, err)
+		}
+	}
+}
+
+// With priorities, only the routes before the one that matches may refuse a long value.
+func TestAFamilyKeepsTheBudgetInOrder(t *testing.T) {
+	routes := tenants(20, route.Pattern{Path: "/"})
+	routes[10].When.Query = one("q", route.Matches, "x+")
+	routes[10].When.Headers = nil
+	routes = append(routes, route.Route[uint32]{Pattern: route.Pattern{Path: "/open", Priority: routes[5].Pattern.Priority}, Value: 99})
+	table, err := route.NewTable(routes, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		path, tenant string
+		want         uint32
+		err          error
+	}{{"/", "3", 3, nil}, {"/", "15", 0, rewrite.ErrBudget}, {"/open", "3", 3, nil}, {"/open", "7", 99, nil}, {"/open", "15", 99, nil}} {
+		u := &rewrite.URL{Path: c.path, RawQuery: "q=" + strings.Repeat("x", 1<<18)}
+		got, _, err := table.Route(u, &fakeRequest{headers: map[string]string{"X-Tenant": c.tenant}}, nil, nil)
+		if got != c.want || !errors.Is(err, c.err) {
+			t.Errorf("%s for tenant %s: got %d, %v", c.path, c.tenant, got, err)
 		}
 	}
 }

@@ -38,27 +38,35 @@ func (x *index) chooseRoute(target uint32, req *request) (int32, error) {
 		return int32(target), nil
 	}
 	members := x.membersOf(target)
-	if req == nil {
-		members = members[len(members)-1:] // only the last can be without conditions
-	} else if len(members) >= manyMembers {
-		if mi := x.memberIndexes[target]; mi != nil && mi.canSkip(req) {
-			return mi.choose(x, members, req), nil
-		}
+	var mi *memberIndex
+	if len(members) >= manyMembers {
+		mi = x.memberIndexes[target]
 	}
-	for i := range members {
-		m := &members[i]
+	i, err := x.chooseMember(members, mi, req)
+	if i < 0 || err != nil {
+		return -1, err
+	}
+	return int32(members[i].route), nil
+}
+
+// chooseMember returns the position of the first member whose conditions hold or refuse the
+// request, or -1. mi is the index of the members, or nil.
+func (x *index) chooseMember(members []member, mi *memberIndex, req *request) (int, error) {
+	if req == nil {
+		if last := len(members) - 1; members[last].when == 0 { // only the last can be without conditions
+			return last, nil
+		}
+		return -1, nil
+	}
+	if mi != nil && mi.canSkip(req) {
+		return mi.choose(x, members, req), nil
+	}
+	for i, m := range members {
 		if m.when == 0 {
-			return int32(m.route), nil
+			return i, nil
 		}
-		if req == nil {
-			break
-		}
-		lost, _, err := x.firstFailure(&x.when[m.when], req)
-		if err != nil {
-			return -1, err
-		}
-		if lost == "" {
-			return int32(m.route), nil
+		if lost, _, err := x.firstFailure(&x.when[m.when], req); lost == "" || err != nil {
+			return i, err
 		}
 	}
 	return -1, nil

@@ -78,11 +78,45 @@ func TestLookupWork(t *testing.T) {
 			})
 		}
 	}
+	for name, patterns := range map[string][]route.Pattern{
+		"a prefix":             {{Path: "/api"}},
+		"a template":           {{Path: "/api/{id}", Type: route.Template}},
+		"an expression":        {{Path: "/api/[0-9]+", Type: route.Regex}},
+		"three paths in turns": {{Path: "/"}, {Path: "/api/7", Type: route.Exact}, {Path: "/api/.*", Type: route.Regex}},
+	} {
+		c.Growth("tenants with priorities on "+name, 30, 3_000, 1.5, func(n int) func() { return findingLastTenant(n, patterns) })
+	}
 	deep := &route.Options{AnyDepthWildcard: true, TryNextHost: true}
 	wildcards := []route.Route[uint32]{{Pattern: route.Pattern{Host: "*.example"}}, {}}
 	host := func(n int) func() { return matching(wildcards, deep, strings.Repeat("a.", n), "/") }
 	c.Linear("labels of a host", 12, host)
 	c.Growth("more labels than a host can have", 60, 10_000, 2.3, host)
+}
+
+// tenants is a first-match list of n routes that differ in a header, and take turns with the patterns.
+func tenants(n int, patterns ...route.Pattern) []route.Route[uint32] {
+	list := make([]route.Route[uint32], n)
+	for i := range list {
+		list[i] = route.Route[uint32]{Pattern: patterns[i%len(patterns)], Value: uint32(i)}
+		list[i].Pattern.Priority = n - i
+		list[i].When.Headers = one("X-Tenant", route.Equals, fmt.Sprint(i))
+	}
+	return list
+}
+
+// findingLastTenant returns a function that looks up the last of n tenants, and an unknown one.
+func findingLastTenant(n int, patterns []route.Pattern) func() {
+	table, _ := route.NewTable(tenants(n, patterns...), nil)
+	u := &rewrite.URL{Path: "/api/7"}
+	last, unknown := &fakeRequest{headers: map[string]string{"X-Tenant": fmt.Sprint(n - 1)}}, &fakeRequest{headers: map[string]string{"X-Tenant": "none"}}
+	return func() {
+		for range 1_000 {
+			got, _ := table.Match(u, last)
+			if _, found := table.Match(u, unknown); got != uint32(n-1) || found {
+				panic("wrong route")
+			}
+		}
+	}
 }
 
 // nestedRoutes are n routes of a host, each below the one before.

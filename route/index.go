@@ -23,6 +23,7 @@ type index struct {
 	exprs        []expression
 
 	memberIndexes map[uint32]*memberIndex // by target, for long lists of members
+	families      map[uint32]*family      // by each of their records
 
 	// Hosts that are not scanned share these arrays for their indexes.
 	pathTables []pathTable

@@ -1,9 +1,9 @@
 package route
 
-// Lookups on "mixed" hosts. A host is mixed if it has templates or many regular expressions, or
-// if it has many paths and its priorities or RegexFirst routes mean that the longest match need
-// not win. Literal paths, templates and expressions each have an index that yields records in
-// ascending order, which is their order of precedence, and the lookup merges the three.
+// Lookups on "mixed" hosts. A host is mixed if it has templates, a family or many regular
+// expressions, or if it has many paths and its priorities or RegexFirst routes mean that the longest
+// match need not win. Literal paths, templates and expressions each have an index that yields records
+// in ascending order, which is their order of precedence, and the lookup merges the three.
 
 import (
 	"cmp"
@@ -26,8 +26,11 @@ type mixedHost struct {
 // isMixed reports whether a host needs a mixedHost.
 func (x *index) isMixed(h int32) bool {
 	var count [len(pathTypeNames)]int
-	for _, r := range x.recordsOf(h) {
-		count[r.pathType()]++
+	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
+		if x.families[at] != nil {
+			return true
+		}
+		count[x.records[at].pathType()]++
 	}
 	if count[Template] > 0 || count[Regex]+count[RegexFirst] > fewExpressions {
 		return true
@@ -40,6 +43,9 @@ func (x *index) isMixed(h int32) bool {
 func (x *index) indexMixed(pt *pathTable, h int32, filters filterCache) {
 	var literals, templates, expressions []uint32
 	for at := x.hosts[h].first; at < x.hosts[h+1].first; at++ {
+		if x.followsInFamily(at) {
+			continue
+		}
 		switch x.records[at].pathType() {
 		case Regex, RegexFirst:
 			expressions = append(expressions, at)
@@ -91,7 +97,7 @@ func (x *index) nextInList(list, from uint32) uint32 {
 // findMixed is findInHost for a mixed host. Regular expressions cost the most, so they
 // are left alone until one of them outranks the next match of another kind.
 func (x *index) findMixed(pt *pathTable, longest uint32, path string, req *request) (int32, error) {
-	m := matchCursor{host: &x.mixed[pt.mixed-1], path: path}
+	m := matchCursor{host: &x.mixed[pt.mixed-1], path: path, held: heldRoute{record: noRecord}}
 	if m.host.hasLiterals {
 		m.chain = x.longestMatch(pt, longest, path)
 	}
@@ -113,6 +119,7 @@ type matchCursor struct {
 	path   string
 	chain  uint32 // the cell of the longest literal match that is left, plus 1
 	record uint32 // the current one, or noRecord after the last
+	held   heldRoute
 }
 
 // advance moves m to the first matching record that is at least from.
@@ -131,12 +138,15 @@ func (x *index) advance(m *matchCursor, from uint32) {
 	}
 }
 
-// chooseBefore tries the records of m that come before end.
+// chooseBefore tries the records of m that come before end, and the route that it holds.
 func (x *index) chooseBefore(m *matchCursor, end uint32, req *request) (int32, error) {
-	for ; m.record < end; x.advance(m, m.record+1) {
-		if route, err := x.chooseRoute(x.records[m.record].target, req); route >= 0 || err != nil {
+	for ; m.record < min(end, m.held.record); x.advance(m, m.record+1) {
+		if route, err := x.chooseAt(m, m.record, req); route >= 0 || err != nil {
 			return route, err
 		}
+	}
+	if m.held.record < end {
+		return m.held.route, m.held.err
 	}
 	return -1, nil
 }

@@ -65,7 +65,14 @@ func (x *index) mergeExpressions(m *matchCursor, req *request) (int32, error) {
 		if route, err := x.chooseBefore(m, at, req); route >= 0 || err != nil {
 			return route, err
 		}
-		if route, err := x.tryRecords(x.records[at:at+1], m.path, req); route >= 0 || err != nil {
+		matched, err := x.matches(&x.records[at], m.path)
+		if err != nil {
+			return -1, err
+		}
+		if !matched {
+			continue
+		}
+		if route, err := x.chooseAt(m, at, req); route >= 0 || err != nil {
 			return route, err
 		}
 	}

@@ -36,8 +36,8 @@ type Options struct {
 // A lookup does not allocate, apart from pooled memory for decoding escapes and
 // for regular expressions on very long texts. Its cost depends on the length of
 // the path, and not on the number of routes or their priorities. Routes with one
-// pattern are indexed by their Equals conditions, and otherwise tried one by one; see
-// [Conditions]. A cookie or query condition scans the whole header or query.
+// host and path are indexed by their Equals conditions, and otherwise tried one by
+// one; see [Conditions]. A cookie or query condition scans the whole header or query.
 // With Options.TryNextHost a lookup may visit one host per label.
 //
 // One pass over the path selects the regular expressions of a host that are worth
@@ -65,7 +65,7 @@ func (t *Table[T]) empty() bool { return t == nil || len(t.values) == 0 }
 // Apart from sorting each host's routes, it takes linear time. A table uses at
 // most 64 bytes per route, plus 16 with priorities, in addition to text,
 // values, each distinct regular expression and set of conditions, an index
-// for each host that has templates or many expressions, and one for each pattern
+// for each host that has templates or many expressions, and one for each path
 // that many routes share.
 func NewTable[T any](routes []Route[T], opts *Options) (*Table[T], error) {
 	t := &Table[T]{values: make([]T, len(routes))}
