@@ -97,6 +97,6 @@
 // Picking never locks or allocates. With a table, Pick is one atomic addition,
 // a multiplication and a load, for any number of backends; a [Cursor] avoids
 // the shared counter. A tree needs one division per level. PickLeast reads two
-// loads, however many backends there are. PickHash computes one hash per backend,
-// and PickBounded also reads every load.
+// loads, however many backends there are. PickHash computes one hash per backend
+// and a logarithm for a few, and PickBounded also reads every load.
 package split

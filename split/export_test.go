@@ -24,3 +24,22 @@ const (
 
 // Stages is the number of stages between the catch-up picks and the cycle.
 func Stages(p *Picker) int { return len(p.stages) }
+
+// PlainRendezvous is the reference for sticky picks, which computes the score of every backend.
+func PlainRendezvous(p *Picker, h uint64, skip func(i int) bool) int {
+	h = mix(h ^ mix(p.opts.Salt*goldenRatio))
+	best := -1
+	var bestWeight, bestScore uint64
+	for _, c := range p.targets {
+		if skip != nil && skip(c.index) {
+			continue
+		}
+		if score := negLog2(mix(h ^ c.id)); best < 0 || score*bestWeight < bestScore*c.weight {
+			best, bestWeight, bestScore = c.index, c.weight, score
+		}
+	}
+	return best
+}
+
+// LeastNegLog2 is the lower bound of NegLog2.
+func LeastNegLog2(u uint64) uint64 { return leastNegLog2(u) }

@@ -44,19 +44,34 @@ func (p *Picker) PickHash(h uint64) (int, error) {
 // Each backend derives an exponentially distributed score from h and its own
 // ID. The lowest score/weight wins, which happens with a probability
 // proportional to the weight. The quotients are compared by cross-multiplying.
+//
+// Most backends lose even with a lower bound of their score, which costs much less
+// than the score. Only about ln n of n need the logarithm, and a call of skip.
 func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
 	h = mix(h ^ mix(p.opts.Salt*goldenRatio)) // the product spreads similar salts apart
 	best := -1
-	var bestWeight, bestScore uint64
-	for _, c := range p.targets {
+	bestScore, bestWeight := uint64(1), uint64(0) // an infinite quotient
+	for rest := p.targets; len(rest) > 0; rest = skipLosers(rest[1:], h, bestScore, bestWeight) {
+		c := &rest[0]
 		if skip != nil && skip(c.index) {
 			continue
 		}
-		if score := negLog2(mix(h ^ c.id)); best < 0 || score*bestWeight < bestScore*c.weight {
-			best, bestWeight, bestScore = c.index, c.weight, score
+		if score := negLog2(mix(h ^ c.id)); score*bestWeight < bestScore*c.weight {
+			best, bestScore, bestWeight = c.index, score, c.weight
 		}
 	}
 	return best
+}
+
+// skipLosers drops the first targets as long as even the lower bound of their scores does not beat
+// bestScore/bestWeight. Without calls in its loop, it keeps every value in a register.
+func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
+	for i := range targets {
+		if c := &targets[i]; leastNegLog2(mix(h^c.id))*bestWeight < bestScore*c.weight {
+			return targets[i:]
+		}
+	}
+	return nil
 }
 
 // PickExcept picks a backend for a retry, excluding the indexes for which skip
@@ -158,5 +173,10 @@ func negLog2(u uint64) uint64 {
 	log := log2[i] + step*f>>32 + (bulge*f>>32)*(1<<32-f)>>32
 	return uint64(max(int64(zeros+1)<<logBits-log, 1))
 }
+
+// leastNegLog2 returns 1 - u/2^64 with logBits fractional bits, which is never more than
+// negLog2(u). The true logarithm is at least 1.44 times as large, which leaves room for the
+// error of the table.
+func leastNegLog2(u uint64) uint64 { return ^u >> (64 - logBits) }
 
 const ln2 = 47632711549 // the natural logarithm of 2, with logBits fractional bits
