@@ -132,6 +132,8 @@ func newShortcut(in *inst, pass *queryPass, maxLength int) *shortcut {
 		return nil
 	case sub.from != nil:
 		c.offsets = 2 * (int(sub.from.groups) + 1)
+	case sub.regex.literals != nil:
+		c.offsets = 2 + len(sub.regex.literals[0].Captures)
 	case sub.regex.re != nil:
 		c.offsets, c.maxPath = sub.regex.re.Offsets(), sub.regex.allowance-1
 	default:
@@ -184,10 +186,13 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 		return 0, declined
 	}
 	matches := s.offsets
-	if c.sub.from != nil {
+	switch {
+	case c.sub.from != nil:
 		matches = c.sub.from.appendMatch(matches, path)
-	} else {
+	case c.sub.regex.re != nil:
 		matches = c.sub.regex.re.AppendStringMatches(matches, path, c.searches)
+	default:
+		matches = c.sub.regex.appendLiteralMatch(matches, path)
 	}
 	s.keepOffsets(matches)
 	query := u.RawQuery

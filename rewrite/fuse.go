@@ -356,9 +356,9 @@ func (f *fuser) end(at pathForm) inst {
 
 var (
 	errTooManyRegexps = fmt.Errorf("more than %d regular expressions at this hook: "+
-		"use prefixes, combine expressions with |, or make each literal path a Last rule", maxRegexps)
+		"use prefixes, combine expressions with |, or make those for literal paths, such as ^/old/?$, consecutive Last rules", maxRegexps)
 	errTooManyTemplates = fmt.Errorf("more than %d path templates at this hook that one request may be compared with: "+
-		"make them consecutive Last rules that differ before their first parameter, or use routes to choose among them", maxTemplates)
+		"make them consecutive Last rules that differ in their literal segments, or use routes to choose among them", maxTemplates)
 	errTooManyPasses  = fmt.Errorf("query actions and Last rules alternate more than %d times at this hook: put the query actions together", maxPasses)
 	errTooManyOfAKind = fmt.Errorf("more than %d actions of this kind at this hook: write fewer, or use routes to choose among them", maxOfAKind)
 	errAddsTooMuch    = fmt.Errorf("the query parameters added at this hook exceed %d bytes: add fewer or shorter ones", maxText)

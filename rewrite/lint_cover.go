@@ -38,7 +38,10 @@ func (s *step) pathTests(position int) (tests []pathTest) {
 func (t pathTest) text() string { return t.step.action.args[t.arg] }
 
 // isRegex reports whether t is a regular expression that is not equivalent to anything simpler.
-func (t pathTest) isRegex() bool { return t.step.sub != nil && t.step.sub.from == nil }
+func (t pathTest) isRegex() bool {
+	sub := t.step.sub
+	return sub != nil && sub.regex != nil && sub.literals() == nil
+}
 
 // url returns what t asks of the host and query, or nil.
 func (t pathTest) url() *urlPattern {
@@ -70,8 +73,10 @@ func (t pathTest) needsUpperCase() bool {
 	if t.step.fold || t.isRegex() {
 		return false
 	}
-	_, changed := lowerPath(t.samples()[0].path, nil)
-	return changed
+	return !slices.ContainsFunc(t.samples(), func(d draft) bool {
+		_, changed := lowerPath(d.path, nil)
+		return !changed
+	})
 }
 
 // matchesAll reports whether t is a prefix or template that matches all samples.
@@ -111,6 +116,12 @@ func (t pathTest) samples() []draft {
 			return startingWith(draft{path: expr.Prefix()})
 		}
 		return everyURL
+	case s.sub != nil && s.sub.regex != nil:
+		var samples []draft
+		for _, l := range s.sub.literals() {
+			samples = append(samples, draft{path: l.Path})
+		}
+		return samples
 	case s.sub != nil && s.sub.url != nil:
 		// Any valid label or value could be a literal of the other rule, but not two of them.
 		return append(s.sub.samples("a"), s.sub.samples("b")...)

@@ -73,6 +73,10 @@ func (f *failedTests) add(t pathTest) {
 	case t.isRegex():
 		n := expressions.then(t.text())
 		f.nodes[n] = append(f.nodes[n], t)
+	case s.sub != nil && s.sub.regex != nil:
+		for _, l := range s.sub.literals() {
+			f.addAt(f.grow(caseSensitive.then(l.Path), endOfPath), t)
+		}
 	case s.sub != nil:
 		f.addAt(f.growTemplate(s.sub.from), t)
 	case s.fold:

@@ -45,7 +45,7 @@ func lintSource(r *rand.Rand) rewrite.Action {
 	case 1:
 		return rewrite.TrimPathText(prefix)
 	case 2:
-		return rewrite.RewritePath(pick("(?i)^/a/(.*)", "^/a/(.*)"), "/$1")
+		return rewrite.RewritePath(pick("(?i)^/a/(.*)", "^/a/(.*)", "^/(a)/?$", "^/(ab?)$", "^/(a|ab)/b$"), "/$1")
 	}
 	from := pick("/a", "/a", "/ab", "/{x}") + pick("", "", "/", "/{$}", "/b", "/{y}", "/{y...}")
 	if r.IntN(5) == 0 {

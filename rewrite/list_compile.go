@@ -1,6 +1,6 @@
 package rewrite
 
-// Indexing long lists of Last rules by the literal text that their paths begin with.
+// Indexing long lists of Last rules by the literal text of their URLs.
 
 import (
 	"cmp"
@@ -25,8 +25,9 @@ const (
 var errListsTooLong = fmt.Errorf("the lists of Last rules at this hook have more than %d prefixes and templates, or %d bytes: "+
 	"divide them among routes", maxListed, maxListText)
 
-// A ruleList is a run of consecutive Last rules with prefixes or templates. Each is filed under
-// the canonical text that a path must be equal to, or begin with.
+// A ruleList is a run of consecutive Last rules with prefixes, templates or expressions for a few
+// paths. Each is filed under the canonical text that a path must be equal to, or begin with. Where
+// many templates share that text, a sieve tells them apart by their other literal parts.
 type ruleList struct {
 	end       int  // the step after the list
 	size      int  // its prefixes and templates
@@ -76,7 +77,7 @@ func (f endFilter) bit(key string) (word *uint64, mask uint64) {
 // canBeListed reports whether s can be part of a ruleList.
 func (s *step) canBeListed() bool {
 	if s.sub != nil {
-		return s.last && s.sub.from != nil
+		return s.last && (s.sub.from != nil || s.sub.literals() != nil)
 	}
 	return s.last && !s.fold && s.touches() == PathChanged && s.match != nil
 }
@@ -94,12 +95,7 @@ func findLists(steps []step) (lists map[int]*ruleList, offender *step, err error
 		}
 		for i := start; i < end; i++ {
 			s := &steps[i]
-			for _, arg := range s.action.args {
-				text += len(arg)
-			}
-			if s.sub != nil {
-				text += partCost * (len(s.sub.from.parts) + len(s.sub.template.path) + len(s.sub.template.query))
-			}
+			text += s.listedBytes()
 			s.listed = true
 			listed += max(len(s.match), 1)
 			if listed > maxListed || text > maxListText {
@@ -114,6 +110,23 @@ func findLists(steps []step) (lists map[int]*ruleList, offender *step, err error
 	return lists, nil, nil
 }
 
+// listedBytes returns what s counts towards maxListText.
+func (s *step) listedBytes() (n int) {
+	for _, arg := range s.action.args {
+		n += len(arg)
+	}
+	if s.sub == nil {
+		return n
+	}
+	for _, l := range s.sub.literals() {
+		n += len(l.Path) + partCost*(1+len(l.Captures))
+	}
+	if s.sub.from != nil {
+		n += partCost * len(s.sub.from.parts)
+	}
+	return n + partCost*(len(s.sub.template.path)+len(s.sub.template.query))
+}
+
 func newRuleList(steps []step, start, end int) *ruleList {
 	l := &ruleList{end: end, sieves: map[int32]*sieve.Sieve{}}
 	exact, below := map[string][]listEntry{}, map[string][]listEntry{}
@@ -121,15 +134,22 @@ func newRuleList(steps []step, start, end int) *ruleList {
 		s := &steps[i]
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
 		if sub := s.sub; sub != nil {
-			key, filed := sub.from.parts[0].text, below
 			e.outcome = onMatch
 			if sub.to == nil {
 				e.outcome = onIrreversible
 			}
-			if sub.from.groups == 0 {
-				filed = exact
+			for _, literal := range sub.literals() {
+				exact[literal.Path] = append(exact[literal.Path], e)
 			}
-			filed[key], l.size, l.usesQuery = append(filed[key], e), l.size+1, l.usesQuery || sub.usesQuery()
+			if sub.from != nil {
+				key, filed := sub.from.parts[0].text, below
+				if sub.from.groups == 0 {
+					filed = exact
+				}
+				filed[key] = append(filed[key], e)
+			}
+			l.size++
+			l.usesQuery = l.usesQuery || sub.usesQuery()
 		}
 		for arg, prefix := range s.match {
 			e.rank, e.arg, e.surplus, l.size = int32(l.size), int32(arg), 0, l.size+1
@@ -157,11 +177,7 @@ func (l *ruleList) newBuckets(filed map[string][]listEntry, steps []step) map[st
 			b.certain, b.text, entries = entries[i], steps[entries[i].step].constant(), entries[:i]
 		}
 		if len(entries) > sieve.Few {
-			needs := make([][]sieve.Need, len(entries))
-			for i, e := range entries {
-				needs[i] = steps[e.step].sub.url.needs()
-			}
-			l.sieves[b.from] = sieve.New(needs)
+			l.sieves[b.from] = newSieve(entries, steps)
 		}
 		l.uncertain = append(l.uncertain, entries...)
 		b.to = int32(len(l.uncertain))
@@ -170,9 +186,31 @@ func (l *ruleList) newBuckets(filed map[string][]listEntry, steps []step) map[st
 	return buckets
 }
 
+// newSieve returns the sieve for the uncertain entries of a bucket, which are templates.
+func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
+	ofURL, all := make([][]sieve.Need, len(entries)), make([][]sieve.Need, len(entries))
+	for i, e := range entries {
+		sub := steps[e.step].sub
+		ofURL[i] = sub.url.needs()
+		all[i] = append(sub.from.needs(), ofURL[i]...)
+	}
+	best := sieve.New(all)
+	if best.MostTests() <= sieve.Few {
+		return best
+	}
+	// Paths of many shapes make many groups, where the hosts or queries alone may make one.
+	if other := sieve.New(ofURL); other.MostTests() <= best.MostTests() {
+		return other
+	}
+	return best
+}
+
 // isCertain reports whether s matches every URL whose path has its key.
 func (s *step) isCertain() bool {
-	return s.sub == nil || (s.sub.from.groups == 0 || s.sub.from.rest == 1) && !s.sub.url.hasConditions()
+	if s.sub == nil || s.sub.literals() != nil {
+		return true
+	}
+	return (s.sub.from.groups == 0 || s.sub.from.rest == 1) && !s.sub.url.hasConditions()
 }
 
 // constant returns the text of a bucket whose certain entry is from s.
@@ -239,6 +277,24 @@ func (l *ruleList) countTests() {
 // hasConditions reports whether u, which may be nil, can keep a matching path from matching.
 func (u *urlPattern) hasConditions() bool {
 	return u != nil && (u.host != nil || u.pairs != nil && u.pairs[0].required || u.choosesHost())
+}
+
+// needs returns the literal segments that follow the parameters of p. Those at the end of the path
+// are one need, so that templates of different depths share a group of the sieve.
+func (p *pathPattern) needs() (needs []sieve.Need) {
+	slashes := 0
+	for i, part := range p.parts {
+		field, text := sieve.Field{Kind: sieve.Segments, Skip: slashes}, part.text
+		slashes += strings.Count(text, "/")
+		if i < len(p.parts)-1 {
+			text = strings.TrimSuffix(text, "/") // it belongs to the next parameter
+			field.Count = strings.Count(text, "/")
+		}
+		if i > 0 && text != "" {
+			needs = append(needs, sieve.Need{Field: field, Value: text})
+		}
+	}
+	return needs
 }
 
 // needs returns the literal host and values of the source. u may be nil.

@@ -40,7 +40,11 @@ type listSearch struct {
 	steps     []step
 	s         *Scratch
 	url       draft
-	respelled bool // the keys are compared with another spelling of the path
+	canonical string // the path as keys spell it
+	respelled bool   // that is another spelling
+
+	// Where value has got to, so that a template of many parts costs one pass over the path.
+	segment, offset int
 
 	best   listEntry // its rank is sieve.None if nothing matches
 	text   string    // from the bucket, if best is its certain entry
@@ -55,7 +59,7 @@ func (q *listSearch) find() {
 			path, q.respelled = q.s.String(normal), true
 		}
 	}
-	q.best.rank = sieve.None
+	q.canonical, q.best.rank = path, sieve.None
 	if b, ok := l.exact[path]; ok {
 		q.try(&b, len(path))
 	}
@@ -112,9 +116,28 @@ func (q *listSearch) matches(e listEntry) bool {
 	return len(match) > 0 || err != nil
 }
 
+// value returns a field of the URL, for a sieve.
 func (q *listSearch) value(f sieve.Field) (string, bool) {
-	if f.Kind == sieve.Host {
+	switch f.Kind {
+	case sieve.Host:
 		return bareName(q.url.host), true
+	case sieve.Segments:
+		start, end := q.segmentStart(f.Skip), len(q.canonical)
+		if f.Count > 0 {
+			end = q.segmentStart(f.Skip + f.Count)
+		}
+		return q.canonical[start:end], start < end
 	}
 	return query.Find(q.url.query.text, f.Name)
+}
+
+// segmentStart returns the offset in q.canonical that follows its first n segments, or its length.
+func (q *listSearch) segmentStart(n int) int {
+	if n < q.segment {
+		q.segment, q.offset = 0, 0
+	}
+	for ; q.segment < n && q.offset < len(q.canonical); q.segment++ {
+		q.offset = segmentEnd(q.canonical, q.offset+1)
+	}
+	return q.offset
 }

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,14 +18,22 @@ import (
 
 // listKinds are the ways to write the old address with number i. All match oldAddress(i).
 var listKinds = map[string]func(i string) rewrite.Action{
-	"template":   func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/"+i+"/a.html", "/new/"+i) },
-	"parameter":  func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/"+i+"/{a}", "/new/"+i+"/{a}") },
-	"into query": func(i string) rewrite.Action { return rewrite.RewriteURL("/old/"+i+"/a.html", "/new?id="+i) },
-	"prefix":     func(i string) rewrite.Action { return rewrite.ReplacePathPrefix("/old/"+i, "/new/"+i) },
-	"text":       func(i string) rewrite.Action { return rewrite.ReplacePathText("/old/"+i+"/a", "/new/"+i) },
-	"expression": func(i string) rewrite.Action { return rewrite.RewritePath("^/old/"+i+`/a\.html$`, "/new/"+i) },
-	"query":      func(i string) rewrite.Action { return rewrite.RewriteURL("/?view=post&p="+i, "/new/"+i) },
-	"host":       func(i string) rewrite.Action { return rewrite.RewriteURL("h"+i+".example/", "/new/"+i) },
+	"template":       func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/"+i+"/a.html", "/new/"+i) },
+	"parameter":      func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/"+i+"/{a}", "/new/"+i+"/{a}") },
+	"into query":     func(i string) rewrite.Action { return rewrite.RewriteURL("/old/"+i+"/a.html", "/new?id="+i) },
+	"prefix":         func(i string) rewrite.Action { return rewrite.ReplacePathPrefix("/old/"+i, "/new/"+i) },
+	"text":           func(i string) rewrite.Action { return rewrite.ReplacePathText("/old/"+i+"/a", "/new/"+i) },
+	"expression":     func(i string) rewrite.Action { return rewrite.RewritePath("^/old/"+i+`/a\.html$`, "/new/"+i) },
+	"optional slash": func(i string) rewrite.Action { return rewrite.RewritePath("^/old/"+i+`/a\.html/?$`, "/new/"+i) },
+	"capture": func(i string) rewrite.Action {
+		return rewrite.ReplacePathRegex("^/(old|alt)/"+i+`/a\.html$`, "/new/$1/"+i)
+	},
+	"language": func(i string) rewrite.Action { return rewrite.RewriteURL("/{lang}/"+i+"/a.html", "/new/{lang}/"+i) },
+	"in between": func(i string) rewrite.Action {
+		return rewrite.RewriteURL("/{lang}/"+i+"/{rest...}", "/new/{lang}/"+i+"/{rest}")
+	},
+	"query": func(i string) rewrite.Action { return rewrite.RewriteURL("/?view=post&p="+i, "/new/"+i) },
+	"host":  func(i string) rewrite.Action { return rewrite.RewriteURL("h"+i+".example/", "/new/"+i) },
 }
 
 func oldAddress(i int) rewrite.URL {
@@ -130,7 +139,7 @@ func TestAllocsOfLists(t *testing.T) {
 			t.Errorf("%s: got %v", name, out)
 		}
 		joined := 1
-		if name == "template" || name == "expression" {
+		if name == "template" || name == "expression" || name == "optional slash" {
 			joined = 0 // the result is a constant
 		}
 		wantAllocs(t, name+", reused Scratch", reuseCost(t, joined), runReuse(list, in))
@@ -163,7 +172,12 @@ func TestMemoryOfLists(t *testing.T) {
 		before := heap()
 		p := program(lastList(n, action)...)
 		each := (heap() - before) / int64(n)
-		if t.Logf("%s: %d bytes a rule", name, each); each > 64*mebibyte/100_000 {
+		most := int64(64 * mebibyte / 100_000)
+		if name == "optional slash" || name == "capture" {
+			most = 820 // each has two paths
+		}
+		t.Logf("%s: %d bytes a rule", name, each)
+		if each > most {
 			t.Errorf("%s: %d bytes a rule", name, each)
 		}
 		runtime.KeepAlive(p)
@@ -174,7 +188,11 @@ func TestLimitsOfLists(t *testing.T) {
 	prefixes := func(n int) []rewrite.Action {
 		return actions(rewrite.Last(rewrite.TrimPathText(slices.Repeat([]string{"/a"}, n)...)))
 	}
-	vague := func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/{a}/"+i, "/x") }
+	vague := func(i string) rewrite.Action { return rewrite.RewritePathTemplate("/old/{a"+i+"}", "/x") }
+	manyShapes := func(i string) rewrite.Action {
+		n, _ := strconv.Atoi(i)
+		return rewrite.RewriteURL("/{a}"+strings.Repeat("/x", n%100+1)+"/?p="+i, "/x")
+	}
 	long := func(i string) rewrite.Action { return rewrite.TrimPathText("/" + i + strings.Repeat("a", 60_000)) }
 	literal := func(i string) rewrite.Action { return rewrite.RewritePath("^/old"+i+"$", "/x") }
 	manyParts := func(i string) rewrite.Action {
@@ -190,6 +208,7 @@ func TestLimitsOfLists(t *testing.T) {
 		{prefixes(250_001), "more than 250000 prefixes and templates"},
 		{lastList(600, long), "or 33554432 bytes"},
 		{lastList(64, vague), ""},
+		{lastList(1000, manyShapes), ""},
 		{lastList(65, vague), "rule 64: RewritePathTemplate: more than 64 path templates"},
 		{numbered(65, listKinds["template"]), "make them consecutive Last rules"},
 		{slices.Repeat(append(lastList(8, listKinds["prefix"]), rewrite.TrimPathPrefix("/x")), 200), ""},

@@ -204,18 +204,20 @@ type hookProgram struct {
 // retained, and a nil opts uses safe defaults.
 //
 // Consecutive [Last] rules with eight or more prefixes and templates form a list, which is
-// indexed by the literal text that each path begins with, and by the literal host and query
-// values of [RewriteURL]. A regular expression can be part of it if it is a case-sensitive prefix
-// rewrite or matches one literal path, as ^/old\.html$ does; any other rule ends the list. A hook
-// can have 128 lists, with 250,000 prefixes and templates and 32 MiB of arguments in all, where
-// each piece of a template counts 8 bytes more. A list keeps 330 to 750 bytes for an ordinary rule,
-// the most for a RewriteURL with a host and a query.
+// indexed by their literal segments, and by the literal host and query values of [RewriteURL].
+// A regular expression can be part of it if it is a case-sensitive prefix rewrite, or if it is
+// anchored at both ends and matches at most 16 literal paths, as ^/(en|de)/old/?$ does; any other
+// rule ends the list. A hook can have 128 lists, with 250,000 prefixes, templates and expressions
+// and 32 MiB of arguments in all, where each piece of a template counts 8 bytes more, and each path
+// of an expression counts too. A list keeps 330 to 750 bytes for an ordinary rule, and up to 170
+// more for each further path of an expression.
 //
 // An argument is limited to 64 KiB, and a template of RewriteURL to 32 query parameters. Each
 // hook is limited to 8,192 instructions, 8 MiB of constants, 64 regular expressions and 64
 // templates, not counting those that are prefix rewrites. Of the templates in a list, only as many
-// count as one request may be compared with in vain, such as those that begin with the same text
-// and a parameter. A hook can have 64 actions each of DefaultQuery, DeleteQueryPrefix and
+// count as one request may be compared with in vain. Among those that begin with the same text,
+// that is one for each way to place the parameters, and all that differ in nothing literal.
+// A hook can have 64 actions each of DefaultQuery, DeleteQueryPrefix and
 // LowerPath, and query actions can alternate with Last rules 64 times.
 //
 // The error is a [RuleErrors] that lists every problem.

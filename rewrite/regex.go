@@ -3,6 +3,7 @@ package rewrite
 // Compiling regular expressions, and finding their matches within the budget.
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/internal/automata"
@@ -12,11 +13,12 @@ import (
 
 // A pathRegex is a regular expression that is matched against escaped paths.
 type pathRegex struct {
-	re        *automata.Regexp
-	source    string // the expression, changed to match escapes in either case
-	all       bool   // find every match, for ReplacePathRegex
-	nested    bool   // a group contains another, so captures can overlap
-	allowance int    // the budget, in searches × (bytes of the path + 1)
+	re        *automata.Regexp // nil if literals takes its place
+	literals  []regex.Literal  // the few paths that it matches, which a list can index
+	source    string           // the expression, changed to match escapes in either case
+	all       bool             // find every match, for ReplacePathRegex
+	nested    bool             // a group contains another, so captures can overlap
+	allowance int              // the budget, in searches × (bytes of the path + 1)
 }
 
 // prepareRegex prepares RewritePath and ReplacePathRegex.
@@ -37,13 +39,46 @@ func (p *preparer) prepareRegex(s *step) {
 		template: t,
 	}
 	s.sub.back, s.sub.to = prefixPatterns(expr, t)
-	if p.validateOnly {
+	if s.sub.regex.reduceToLiterals(either) || p.validateOnly {
 		return
 	}
 	var err error
 	if s.sub.regex.re, err = automata.Compile(s.sub.regex.source); err != nil {
 		p.failf("regex", "%s: %w", quote(expr.String()), err)
 	}
+}
+
+// maxLiterals is the most paths that an expression may match and still be indexed.
+const maxLiterals = 16
+
+// reduceToLiterals makes r compare paths with the few that expr matches, and reports whether that is
+// possible. Such a match is the whole path, so ReplacePathRegex finds no second one.
+func (r *pathRegex) reduceToLiterals(expr *regex.Expr) bool {
+	literals := expr.Literals(maxLiterals)
+	if literals == nil || slices.ContainsFunc(literals, func(l regex.Literal) bool { return !isLiteralPrefix(l.Path) }) {
+		return false
+	}
+	r.literals, r.all = literals, false
+	return true
+}
+
+// appendLiteralMatch is appendMatches for an expression that has literals. It needs no budget.
+func (r *pathRegex) appendLiteralMatch(dst []int, path string) []int {
+	for i := range r.literals {
+		l := &r.literals[i]
+		if n, ok := escape.CutPrefix(path, l.Path, false); !ok || n < len(path) {
+			continue
+		}
+		dst = append(dst, 0, len(path))
+		for _, offset := range l.Captures {
+			if offset > 0 && len(path) > len(l.Path) { // the client has escaped more
+				offset = escape.Source(path, 0, 0, offset)
+			}
+			dst = append(dst, offset)
+		}
+		break
+	}
+	return dst
 }
 
 // regexArg parses argument 0 as a regular expression and returns it with its
@@ -68,6 +103,9 @@ func (p *preparer) regexArg(fold bool) (expr *regex.Expr, allowance int) {
 // appendMatches appends the offsets in path of the first match and its groups,
 // or of all matches one after the other.
 func (r *pathRegex) appendMatches(dst []int, path string, s *Scratch) ([]int, error) {
+	if r.literals != nil {
+		return r.appendLiteralMatch(dst, path), nil
+	}
 	if len(path) >= r.allowance {
 		return dst, ErrBudget
 	}

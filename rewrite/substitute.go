@@ -2,6 +2,8 @@ package rewrite
 
 // Replacing the matches of a pattern with a template.
 
+import "github.com/readdress/readdress/internal/regex"
+
 // A substitution is a pattern with the template that replaces its matches.
 //
 // A match is a list of offsets as in package regexp: capture n is
@@ -23,6 +25,14 @@ type draft struct {
 
 // replacesAll reports whether sub replaces each match, instead of the whole path.
 func (sub *substitution) replacesAll() bool { return sub.regex != nil && sub.regex.all }
+
+// literals returns the paths that sub matches, if it is an expression for only a few.
+func (sub *substitution) literals() []regex.Literal {
+	if sub.regex == nil {
+		return nil
+	}
+	return sub.regex.literals
+}
 
 // usesQuery reports whether sub reads or writes the query.
 func (sub *substitution) usesQuery() bool {

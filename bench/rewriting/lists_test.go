@@ -16,12 +16,16 @@ import (
 type listShape struct {
 	name   string
 	action func(old, to string) rewrite.Action
-	rest   string // what a request has after the old address
+
+	// What a request has before and after the old address, and its result before and after the new one.
+	before, after, keptAfter string
 }
 
 var listShapes = []listShape{
-	{"paths", rewrite.RewritePathTemplate, ""},
-	{"prefixes", rewrite.ReplacePathPrefix, "/page/2"},
+	{name: "paths", action: rewrite.RewritePathTemplate},
+	{name: "prefixes", action: rewrite.ReplacePathPrefix, after: "/page/2", keptAfter: "/page/2"},
+	{name: "expressions", after: "/", action: func(old, to string) rewrite.Action { return rewrite.RewritePath("^"+old+"/?$", to) }},
+	{name: "languages", before: "/en", action: func(old, to string) rewrite.Action { return rewrite.RewriteURL("/{lang}"+old, "/{lang}"+to) }},
 }
 
 // oldAddress returns an address in the style of a blog.
@@ -48,10 +52,18 @@ func (s listShape) byProgram(tb testing.TB, targets map[string]string, order []s
 }
 
 // byMap tries the path and then ever shorter prefixes. It knows nothing of escapes or order.
-func (listShape) byMap(_ testing.TB, targets map[string]string, _ []string) func(path string) string {
+func (s listShape) byMap(_ testing.TB, targets map[string]string, _ []string) func(path string) string {
 	return func(path string) string {
-		for end := len(path); end > 0; end = strings.LastIndexByte(path[:end], '/') {
-			if to, ok := targets[path[:end]]; ok {
+		start := 0
+		if s.before != "" {
+			start = 1 + strings.IndexByte(path[1:], '/')
+		}
+		for end := len(path); end > start; end = strings.LastIndexByte(path[:end], '/') {
+			to, ok := targets[path[start:end]]
+			switch {
+			case ok && s.keptAfter == "":
+				return path[:start] + to
+			case ok:
 				return to + path[end:]
 			}
 		}
@@ -73,7 +85,8 @@ func (s listShape) loop(tb testing.TB, by string, n, different int) measure.Loop
 	do, random, asked := build(tb, targets, order), rand.New(rand.NewPCG(1, 2)), make([]string, different)
 	for i := range asked {
 		old := order[random.IntN(n)]
-		if asked[i] = strings.Clone(old + s.rest); do(asked[i]) != targets[old]+s.rest {
+		asked[i] = strings.Clone(s.before + old + s.after)
+		if do(asked[i]) != s.before+targets[old]+s.keptAfter {
 			tb.Fatalf("%s makes %s of %s", by, do(asked[i]), asked[i])
 		}
 	}

@@ -7,6 +7,7 @@ package sieve
 
 import (
 	"fmt"
+	"hash/maphash"
 	"math"
 
 	"github.com/readdress/readdress/internal/query"
@@ -20,12 +21,16 @@ const (
 	Cookie                // byte for byte
 	Parameter             // of the query, after decoding
 	Host                  // ignoring ASCII case
+	Segments              // of the path, with their slashes, byte for byte
 )
 
 // A Field is a part of a request.
 type Field struct {
 	Kind Kind
 	Name string
+
+	// For Segments: how many come before them, and how many they are, or 0 for all the others.
+	Skip, Count int
 }
 
 // A Need says that a candidate cannot match unless a field has a value. The value is decoded,
@@ -62,7 +67,7 @@ func New(needs [][]Need) *Sieve {
 	keys, sizes := make([]string, len(needs)), map[string]int{}
 	for i, list := range needs {
 		for _, n := range list {
-			keys[i] += fmt.Sprintf("%d%q", n.Kind, n.Name)
+			keys[i] += fmt.Sprintf("%d%q%d+%d,", n.Kind, n.Name, n.Skip, n.Count)
 		}
 		sizes[keys[i]]++
 	}
@@ -88,7 +93,11 @@ func New(needs [][]Need) *Sieve {
 func (s *Sieve) add(g *group, i int32, needs []Need) {
 	h := seed
 	for _, n := range needs {
-		h = mix(h, Header, n.Value) // it is in the form that the other kinds convert to
+		kind := n.Kind
+		if kind == Parameter {
+			kind = Header // it is decoded already
+		}
+		h = mix(h, kind, n.Value)
 	}
 	c, ok := g.chains[h]
 	if ok {
@@ -152,8 +161,13 @@ func (s *Sieve) MostTests() (n int) {
 // The constants of the hash FNV-1a.
 const seed, prime uint64 = 0xcbf29ce484222325, 0x100000001b3
 
+var segmentSeed = maphash.MakeSeed()
+
 // mix adds a value to the hash h.
 func mix(h uint64, kind Kind, value string) uint64 {
+	if kind == Segments { // they are too long for a byte at a time
+		return (h ^ maphash.String(segmentSeed, value)) * prime
+	}
 	for i := 0; i < len(value); {
 		c, width := value[i], 1
 		if kind == Parameter {

@@ -1,0 +1,177 @@
+package regex
+
+// Expressions that match only a few literal paths.
+
+import (
+	"regexp/syntax"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/readdress/readdress/internal/escape"
+)
+
+// A Literal is one of the paths that an expression matches.
+type Literal struct {
+	// Path has the hexadecimal digits of its escapes in upper case. They match in either case.
+	Path string
+	// Captures has the start and end of each group in Path, or twice -1 for one that captured nothing.
+	Captures []int
+}
+
+// Literals returns the paths that e matches, as /old and /old/ for ^/old/?$, if it is anchored at
+// both ends and there are at most limit ways through it. Otherwise it returns nil. Texts that do
+// not begin with a slash are left out. e must be the result of EitherCase.
+func (e *Expr) Literals(limit int) []Literal {
+	if find(e.tree, func(re *syntax.Regexp) bool { return re.Op == syntax.OpEndText }) == nil {
+		return nil // this saves most expressions the search
+	}
+	x := expander{limit: limit}
+	ways := x.follow(e.tree.Simplify(), way{Literal: Literal{Captures: slices.Repeat([]int{-1}, 2*e.Groups())}})
+	if x.failed || slices.ContainsFunc(ways, func(w way) bool { return !w.began || !w.ended }) {
+		return nil
+	}
+	var paths []Literal
+	for _, w := range ways {
+		// Of two ways to one path, the expression prefers the earlier.
+		isNew := !slices.ContainsFunc(paths, func(l Literal) bool { return l.Path == w.Path })
+		if isNew && strings.HasPrefix(w.Path, "/") {
+			paths = append(paths, w.Literal)
+		}
+	}
+	e.shareText(paths)
+	return paths
+}
+
+// shareText makes paths parts of e's text or of one another where it can, because a list of rules
+// keeps them by the hundred thousand.
+func (e *Expr) shareText(paths []Literal) {
+	for i := range paths {
+		path := &paths[i].Path
+		if at := strings.Index(e.text, *path); at >= 0 {
+			*path = e.text[at:][:len(*path)]
+		} else if strings.HasPrefix(paths[0].Path, *path) {
+			*path = paths[0].Path[:len(*path)]
+		}
+	}
+}
+
+// A way is what one choice among the alternatives of an expression has matched so far.
+type way struct {
+	Literal
+	began, ended bool // it has passed ^, and $
+}
+
+// An expander lists the ways through an expression, in the order in which that tries them.
+type expander struct {
+	limit  int
+	failed bool // there are too many, or the expression has something that is not a literal or a choice
+}
+
+// follow returns the ways in which w can continue through re.
+func (x *expander) follow(re *syntax.Regexp, w way) []way {
+	if x.failed {
+		return nil
+	}
+	switch re.Op {
+	case syntax.OpEmptyMatch:
+		return []way{w}
+	case syntax.OpBeginText:
+		x.failed = w.Path != ""
+		w.began = true
+		return []way{w}
+	case syntax.OpEndText:
+		w.ended = true
+		return []way{w}
+	case syntax.OpLiteral:
+		return x.followLiteral(re, w)
+	case syntax.OpCharClass:
+		return x.followClass(re.Rune, w)
+	case syntax.OpCapture:
+		ways := x.follow(re.Sub[0], w)
+		for i := range ways {
+			ways[i].Captures = slices.Clone(ways[i].Captures)
+			ways[i].Captures[2*re.Cap-2], ways[i].Captures[2*re.Cap-1] = len(w.Path), len(ways[i].Path)
+		}
+		return ways
+	case syntax.OpQuest:
+		if isGreedy(re, syntax.OpQuest) {
+			return x.join(x.follow(re.Sub[0], w), []way{w})
+		}
+		return x.join([]way{w}, x.follow(re.Sub[0], w))
+	case syntax.OpAlternate:
+		var ways []way
+		for _, sub := range re.Sub {
+			ways = x.join(ways, x.follow(sub, w))
+		}
+		return ways
+	case syntax.OpConcat:
+		ways := []way{w}
+		for _, sub := range re.Sub {
+			ways = x.followEach(ways, func(w way) []way { return x.follow(sub, w) })
+		}
+		return ways
+	}
+	x.failed = true
+	return nil
+}
+
+// join returns the ways of a and then those of b, unless they are too many.
+func (x *expander) join(a, b []way) []way {
+	if len(a)+len(b) > x.limit {
+		x.failed = true
+		return nil
+	}
+	return append(a, b...)
+}
+
+// followEach returns the ways in which each of ways continues.
+func (x *expander) followEach(ways []way, next func(way) []way) (all []way) {
+	for _, w := range ways {
+		all = x.join(all, next(w))
+	}
+	return all
+}
+
+func (x *expander) followLiteral(re *syntax.Regexp, w way) []way {
+	if !folds(re) {
+		return []way{x.extend(w, string(re.Rune))}
+	}
+	ways := []way{w}
+	for _, r := range re.Rune {
+		lower, upper := string(unicode.ToLower(r)), string(unicode.ToUpper(r))
+		ways = x.followEach(ways, func(w way) []way {
+			if lower == upper || endsInsideEscape(w.Path) {
+				x.failed = x.failed || w.ended
+				w.Path += upper
+				return []way{w}
+			}
+			return []way{x.extend(w, lower), x.extend(w, upper)}
+		})
+	}
+	return ways
+}
+
+func (x *expander) followClass(ranges []rune, w way) (ways []way) {
+	for i := 0; i < len(ranges); i += 2 {
+		for r := ranges[i]; r <= ranges[i+1] && !x.failed; r++ {
+			ways = x.join(ways, []way{x.extend(w, string(r))})
+		}
+	}
+	return ways
+}
+
+// extend returns w with text that has to match in this very case. That is not possible after the
+// end, and a Literal cannot express it for a letter in an escape.
+func (x *expander) extend(w way, text string) way {
+	start := len(w.Path)
+	w.Path += text
+	for i := start; i < len(w.Path); i++ {
+		isLetter := escape.IsHex(w.Path[i]) && w.Path[i] > '9'
+		x.failed = x.failed || w.ended || isLetter && endsInsideEscape(w.Path[:i])
+	}
+	return w
+}
+
+// endsInsideEscape reports whether a digit of an escape would follow path.
+func endsInsideEscape(path string) bool { return strings.Contains(path[max(len(path)-2, 0):], "%") }
