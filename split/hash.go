@@ -31,7 +31,12 @@ const goldenRatio = 0x9e3779b97f4a7c15
 // mix is the finalizer of SplitMix64: a bijection in which every bit of x
 // affects every bit of the result.
 func mix(x uint64) uint64 {
-	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
-	x = (x ^ x>>27) * 0x94d049bb133111eb
+	x = mixHigh(x)
 	return x ^ x>>31
+}
+
+// mixHigh is mix without its last step, which leaves the first 31 bits as they are.
+func mixHigh(x uint64) uint64 {
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	return (x ^ x>>27) * 0x94d049bb133111eb
 }

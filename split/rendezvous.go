@@ -51,23 +51,29 @@ func (p *Picker) rendezvous(h uint64, skip func(i int) bool) int {
 	h = mix(h ^ mix(p.opts.Salt*goldenRatio)) // the product spreads similar salts apart
 	best := -1
 	bestScore, bestWeight := uint64(1), uint64(0) // an infinite quotient
-	for rest := p.targets; len(rest) > 0; rest = skipLosers(rest[1:], h, bestScore, bestWeight) {
+	for rest := p.targets; len(rest) > 0; {
 		c := &rest[0]
-		if skip != nil && skip(c.index) {
-			continue
+		rest = rest[1:]
+		if skip == nil || !skip(c.index) {
+			if score := negLog2(mix(h ^ c.id)); score*bestWeight < bestScore*c.weight {
+				best, bestScore, bestWeight = c.index, score, c.weight
+			}
 		}
-		if score := negLog2(mix(h ^ c.id)); score*bestWeight < bestScore*c.weight {
-			best, bestScore, bestWeight = c.index, score, c.weight
+		if len(rest) > fewTargets {
+			rest = skipLosers(rest, h, bestScore, bestWeight)
 		}
 	}
 	return best
 }
 
+// fewTargets is the number of backends among which the bound rules out too few to pay for itself.
+const fewTargets = 2
+
 // skipLosers drops the first targets as long as even the lower bound of their scores does not beat
 // bestScore/bestWeight. Without calls in its loop, it keeps every value in a register.
 func skipLosers(targets []target, h, bestScore, bestWeight uint64) []target {
 	for i := range targets {
-		if c := &targets[i]; leastNegLog2(mix(h^c.id))*bestWeight < bestScore*c.weight {
+		if c := &targets[i]; leastNegLog2(mixHigh(h^c.id))*bestWeight < bestScore*c.weight {
 			return targets[i:]
 		}
 	}
@@ -176,7 +182,7 @@ func negLog2(u uint64) uint64 {
 
 // leastNegLog2 returns 1 - u/2^64 with logBits fractional bits, which is never more than
 // negLog2(u). The true logarithm is at least 1.44 times as large, which leaves room for the
-// error of the table.
-func leastNegLog2(u uint64) uint64 { return ^u >> (64 - logBits) }
+// error of the table. It reads only the first 31 bits of u.
+func leastNegLog2(u uint64) uint64 { return ^u >> 33 << (logBits - 31) }
 
 const ln2 = 47632711549 // the natural logarithm of 2, with logBits fractional bits
