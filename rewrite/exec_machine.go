@@ -6,6 +6,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 )
 
@@ -118,12 +119,24 @@ func (m *machine) path(in *inst) string {
 // substitute matches sub against d, the URL that instruction in finds. If it matches, the
 // expanded template becomes the base. step is as for rebase.
 func (m *machine) substitute(in *inst, sub *substitution, step int32, d *draft) (outcome int, err error) {
-	if matched, err := sub.apply(d, in.pattern.lead, m.hook, m.s); !matched || err != nil {
+	matches, err := sub.find(d, m.s)
+	if err != nil || len(matches) == 0 {
 		return onMiss, err
+	}
+	if err := m.replace(in, sub, step, d, matches); err != nil {
+		return onMiss, err
+	}
+	return onMatch, nil
+}
+
+// replace is the second half of substitute, for the matches that sub has found in d.
+func (m *machine) replace(in *inst, sub *substitution, step int32, d *draft, matches []int) error {
+	if err := sub.replace(d, matches, in.pattern.lead, m.hook, m.s); err != nil {
+		return err
 	}
 	m.authority.host, m.query = d.host, d.query
 	m.rebase(in, d.path, step)
-	return onMatch, nil
+	return nil
 }
 
 // rebase makes path the base. Instruction in has built it, with the given step if that is a list.
@@ -136,34 +149,42 @@ func (m *machine) rebase(in *inst, path string, step int32) {
 
 // lowerPath returns path with its letters in lower case, if it has others.
 func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
-	const letters = "abcdefghijklmnopqrstuvwxyz"
-	var w writer
-	done := 0
-	for i := 0; i < len(path); {
-		c, width := path[i], 1
-		if c == '%' {
-			c, width = octetAt(path, i)
-		}
-		if 'A' <= c && c <= 'Z' {
-			if !changed {
-				w.begin(s, len(path))
-			}
-			at, with := i, letters[c-'A':][:1]
-			if width > 1 { // the first digit of %41 to %5A becomes 6 or 7
-				at, with = i+1, "67"[c>>4-4:][:1]
-			}
-			w.write(path[done:at])
-			w.write(with)
-			done, changed = at+1, true
-		}
-		i += width
+	first := 0
+	for first < len(path) && path[first]-'A' > 'Z'-'A' && path[first] != '%' {
+		first++
 	}
-	if !changed {
+	if first == len(path) {
 		return path, false
 	}
-	w.write(path[done:])
-	return w.end(), true
+	var small [128]byte
+	b := small[:0]
+	if len(path) > len(small) {
+		b = s.temp(len(path))
+	}
+	b = append(b, path...)
+	for i := first; i < len(b); i++ {
+		if c := b[i]; c != '%' {
+			b[i] = lowerCase[c]
+		} else if octet, ok := escape.Octet(path, i); ok {
+			if lowerCase[octet] != octet {
+				b[i+1] += '6' - '4' // the first digit of %41 to %5A becomes 6 or 7
+			}
+			i += 2
+		}
+	}
+	if string(b) == path {
+		return path, false
+	}
+	return s.String(b), true
 }
+
+// lowerCase has the result of lower for each byte. A lookup saves a branch that is hard to predict.
+var lowerCase = func() (table [256]byte) {
+	for c := range table {
+		table[c] = lower(byte(c))
+	}
+	return table
+}()
 
 // intermediateLimit returns the length limit for a path or query that later
 // rules may still shorten. It exists only to bound memory. Sums of a few such limits

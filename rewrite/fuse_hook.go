@@ -20,8 +20,9 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 	}
 	for i := range hook.steps {
 		s := &hook.steps[i]
-		if hook.touches |= s.touches(); s.sub != nil {
-			hook.hasPatterns = true
+		hook.touches |= s.touches()
+		hook.hasPatterns = hook.hasPatterns || s.sub != nil || s.op == OpLowerPath
+		if s.sub != nil {
 			hook.patternsUseQuery = hook.patternsUseQuery || s.sub.usesQuery()
 		}
 	}

@@ -28,6 +28,8 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 		}
 	case q.text != "":
 		m.rebase(in, q.text, e.step)
+	case q.match != nil:
+		err = m.replace(in, m.hook.steps[e.step].sub, e.step, &q.url, q.match)
 	default:
 		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url)
 	}
@@ -49,6 +51,7 @@ type listSearch struct {
 	best   listEntry // its rank is sieve.None if nothing matches
 	text   string    // from the bucket, if best is its certain entry
 	length int       // of the prefix in the path, if best is one
+	match  []int     // of best, if it was the last template to be compared
 }
 
 // find sets q.best.
@@ -105,7 +108,7 @@ func (q *listSearch) try(b *bucket, length int) {
 		ok = q.matches(e)
 	}
 	if ok {
-		q.best, q.text, q.length = e, b.text, length
+		q.best, q.text, q.length, q.match = e, b.text, length, nil
 	}
 }
 
@@ -113,6 +116,10 @@ func (q *listSearch) try(b *bucket, length int) {
 // rule reports it.
 func (q *listSearch) matches(e listEntry) bool {
 	match, err := q.steps[e.step].sub.find(&q.url, q.s)
+	q.match = nil // the Scratch has room for one match
+	if len(match) > 0 && err == nil {
+		q.match = match
+	}
 	return len(match) > 0 || err != nil
 }
 

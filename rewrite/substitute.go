@@ -42,9 +42,15 @@ func (sub *substitution) usesQuery() bool {
 // apply rewrites d if the pattern matches, and puts lead before the new path. s must not be nil.
 func (sub *substitution) apply(d *draft, lead string, hook *hookProgram, s *Scratch) (matched bool, err error) {
 	matches, err := sub.find(d, s)
-	switch limit := intermediateLimit(hook.maxLength); {
-	case err != nil || len(matches) == 0:
+	if err != nil || len(matches) == 0 {
 		return false, err
+	}
+	return true, sub.replace(d, matches, lead, hook, s)
+}
+
+// replace is the second half of apply, for the matches that find has returned.
+func (sub *substitution) replace(d *draft, matches []int, lead string, hook *hookProgram, s *Scratch) (err error) {
+	switch limit := intermediateLimit(hook.maxLength); {
 	case sub.replacesAll():
 		d.path, err = sub.replaceAll(d.path, matches, lead, limit, s)
 	case sub.url != nil || sub.template.hasQuery:
@@ -52,7 +58,7 @@ func (sub *substitution) apply(d *draft, lead string, hook *hookProgram, s *Scra
 	default:
 		d.path, err = sub.replaceWhole(d.path, matches, lead, limit, s)
 	}
-	return true, err
+	return err
 }
 
 // find returns the matches in d, which are valid until s is used for the next search.
@@ -196,14 +202,18 @@ func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *ho
 	size := toHost.size(match) + 3*(t.path.size(match)+t.query.size(match)) // if every byte is escaped
 	size += int64(len(lead) + len("/&") + len(others.text))
 	buf := s.temp(int(min(size, maxKept))) // a Scratch would not keep more, and append can grow it
-	buf = sub.appendExpansion(buf, toHost, inHost, d, match, limit)
+	if toHost != nil {
+		buf = sub.appendExpansion(buf, toHost, inHost, d, match, limit)
+	}
 	pathStart := len(buf)
 	if buf = append(buf, lead...); sub.url == nil && t.path.firstByte(d.path, match) != '/' {
 		buf = append(buf, '/')
 	}
 	buf = sub.appendExpansion(buf, t.path, inPath, d, match, pathStart+limit)
 	queryStart := len(buf)
-	buf = sub.appendExpansion(buf, t.query, inQuery, d, match, queryStart+limit)
+	if t.query != nil {
+		buf = sub.appendExpansion(buf, t.query, inQuery, d, match, queryStart+limit)
+	}
 	if queryStart-pathStart > limit || len(buf)-queryStart > limit {
 		return ErrTooLong
 	}

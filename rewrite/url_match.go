@@ -176,10 +176,16 @@ func appendLabel(dst []byte, label string) []byte {
 // than limit.
 func (sub *substitution) appendExpansion(dst []byte, parts templateParts, to component, d *draft, match []int, limit int) []byte {
 	for _, p := range parts {
-		if p.group == 0 {
+		switch {
+		case p.group == 0:
 			dst = append(dst, p.text...)
-		} else if len(dst) <= limit {
-			dst = sub.valueOf(p.group, d, match).appendTo(dst, to)
+		case len(dst) > limit:
+		default:
+			if v := sub.valueOf(p.group, d, match); v.from == inPath && to == inPath {
+				dst = append(dst, v.text...) // the commonest case saves a call
+			} else {
+				dst = v.appendTo(dst, to)
+			}
 		}
 	}
 	return dst
