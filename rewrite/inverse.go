@@ -35,7 +35,8 @@ type Inverse struct {
 	// For checking that a mapped URL arrives.
 	sentPath string
 	program  *Program // that changed the path, or one of several
-	router   router
+	router   Router
+	follower follower
 }
 
 // An endpoint describes the request's URL on one side of the proxy.
@@ -76,15 +77,17 @@ type endpoint struct {
 // drop one of its pairs. The rules are therefore run on the mapped URL, and it is used if it
 // arrives. If it does not, but the upstream's own path and query do, they are kept, and only the
 // scheme and host are mapped. If neither arrives, the mapped URL is used. A URL arrives if the
-// rules choose the same host for it as for the request, give it the upstream's path, and leave
-// each name of the upstream's query with its values. Rules may add other names.
+// rules send it to the request's upstream host, with the path of the Location, and with the same
+// values for each name in its query. The rules may add other names, and may repeat a pair.
 //
 // The check runs all hooks of the Program that changed the path. It is left out if that Program
 // alone does not produce upstream's path, as when a base path or a second Program has changed it
-// too, and for explicit mappings, cookies and URLs with dot-segments. It knows nothing of routes,
-// so write an explicit [Mapping] if your router would send the upstream's own path elsewhere.
-// Package site runs the rules of both the route and the backend, and keeps the upstream's path only
-// if the same route takes it.
+// too. It is also left out for explicit mappings, cookies, and paths that begin with "//" or have
+// dot-segments. Package site runs the rules of both the route and the backend.
+//
+// Rules know nothing of routes, and the upstream's own path may belong to another route or to
+// none. Packages routehttp and site keep it only if the same route takes it. With a router of your
+// own, call [Inverse.WithRouter].
 //
 // NewInverse does not consult request headers. It takes time linear in the URLs, and
 // allocates only if a template matched or LowerPath changed the path.

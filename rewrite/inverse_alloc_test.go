@@ -68,8 +68,7 @@ func TestAllocsOfInverse(t *testing.T) {
 				got := testing.AllocsPerRun(100, func() {
 					out, _ = method(rewrite.NewInverse(client, upstream, r, inverseAliases...).With(mappings), c.in)
 				})
-				checkAllocates := tagged(t, "purego") && want > 0 && c.header != "Set-Cookie"
-				if out != c.want || got != want && !checkAllocates {
+				if out != c.want || got != want {
 					t.Errorf("%s: %q with %v allocations, want %q with %v", name, out, got, c.want, want)
 				}
 			}
@@ -79,7 +78,7 @@ func TestAllocsOfInverse(t *testing.T) {
 
 // Checking that a mapped URL arrives needs no memory of its own, even if it compares two queries.
 func TestAllocsOfTheCheckForArrival(t *testing.T) {
-	v := requestTo(t, program(rewrite.ReplacePathPrefix("/a", "/b"), rewrite.SetQuery("via", "gateway")), "/a/page").inverse()
+	v := requestTo(t, program(rewrite.TrimPathPrefix("/en"), rewrite.ReplacePathPrefix("/a", "/b"), rewrite.SetQuery("via", "gateway")), "/a/page").inverse()
 	if got := testing.AllocsPerRun(100, func() { v.Location("/b/other?via=gateway&q=1") }); got != 1 && !tagged(t, "purego") {
 		t.Errorf("%v allocations, want 1", got)
 	}

@@ -12,14 +12,53 @@ import (
 	"github.com/readdress/readdress/internal/query"
 )
 
-// A router is what package site knows about a request beyond its rules. It is zero for others.
-type router = inspect.Router[URL]
+// A Router knows the routes of a proxy that chooses its rules or its upstream by the URL.
+type Router interface {
+	// SameRoute reports whether a request for u would take the route of the request that the
+	// Inverse belongs to. It should report false if it cannot tell.
+	SameRoute(u URL) bool
+}
+
+// WithRouter returns v with a Router, which is asked before the upstream's own path is kept in a
+// Location; see [NewInverse]. If it refuses, the mapped URL is used. Packages routehttp and site
+// ask their routes without this call.
+func (v Inverse) WithRouter(r Router) Inverse {
+	v.router = r
+	return v
+}
+
+// A follower is what package site knows about a request beyond one Program. It is zero for others.
+type follower = inspect.Follower[URL]
 
 func init() {
-	inspect.WithRouter = func(v Inverse, r router) Inverse {
-		v.router = r
+	inspect.WithFollower = func(v Inverse, f follower) Inverse {
+		v.follower = f
 		return v
 	}
+}
+
+// mayMisleadLocations reports whether a mapped URL could fail to arrive where the upstream's own
+// would. That cannot happen in the commonest programs, whose only rule for the path replaces one
+// prefix and leaves the slash after it alone.
+func (p *Program) mayMisleadLocations() bool {
+	pathRules := 0
+	for i := range p.hooks {
+		for j := range p.hooks[i].steps {
+			s := &p.hooks[i].steps[j]
+			if s.last {
+				return true
+			}
+			if s.touches()&PathChanged == 0 {
+				continue
+			}
+			pathRules++
+			onePrefix := s.bySegment() && len(s.match) == 1 && s.slash == mergeSlash && !strings.HasSuffix(s.with(), "/")
+			if pathRules > 1 || !onePrefix && s.op != OpAddPathPrefix {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // trialScratches has the memory for the URLs of prefersOwnURL, none of which outlives it.
@@ -38,7 +77,7 @@ func (v *Inverse) prefersOwnURL(own reference, mapped *urlPieces) bool {
 
 	goal, goalIsClean := v.followUp(own.path, own.tail, s)
 	next, nextIsClean := v.followUp(s.concat(mapped[piecePrefix], mapped[pieceRest]), mapped[pieceTail], s)
-	if !goalIsClean || !nextIsClean {
+	if !goalIsClean || !nextIsClean || doubleSlash(goal.Path) { // rules reduce "//" to one slash on purpose
 		return false
 	}
 	sent, ok := v.program.applyAll(URL{Scheme: v.client.scheme, Host: v.client.host, Path: v.path, RawQuery: v.query}, s)
@@ -49,13 +88,16 @@ func (v *Inverse) prefersOwnURL(own reference, mapped *urlPieces) bool {
 		u, ok := v.program.applyAll(u, s)
 		return ok && arrives(u, goal)
 	}
-	switch {
-	case rulesAreKnown && rulesLead(next):
+	if rulesAreKnown && rulesLead(next) {
 		return false
-	case v.router.Follow != nil:
-		return !v.routerLeads(next, goal, mapped[pieceScheme]) && v.routerLeads(goal, goal, mapped[pieceScheme])
 	}
-	return rulesAreKnown && rulesLead(goal)
+	scheme := mapped[pieceScheme]
+	if v.follower.Follow != nil {
+		ok = !v.siteLeads(next, goal, scheme) && v.siteLeads(goal, goal, scheme)
+	} else {
+		ok = rulesAreKnown && rulesLead(goal)
+	}
+	return ok && (v.router == nil || v.router.SameRoute(v.asRequest(goal, scheme)))
 }
 
 // followUp returns the clean path and query that a client asks for after a redirect to path and tail.
@@ -76,15 +118,22 @@ func (p *Program) applyAll(u URL, s *Scratch) (sent URL, ok bool) {
 	return u, true
 }
 
-// routerLeads reports whether the request's route takes the path and query of u and turns them into
-// those of goal. scheme is that of the redirect, if it has one.
-func (v *Inverse) routerLeads(u, goal URL, scheme string) bool {
-	r := v.router
-	if scheme != "" && !equalFoldASCII(scheme, u.Scheme) {
-		u.Scheme, r.Port = strings.ToLower(scheme), 0
+// asRequest returns the URL of a client's request for the path and query of u. scheme is that of
+// the redirect, if it has one. The result has memory of its own, because a caller may keep it.
+func (v *Inverse) asRequest(u URL, scheme string) URL {
+	u.Scheme, u.Host = cmp.Or(strings.ToLower(scheme), v.client.scheme), v.client.host
+	return u.Clone()
+}
+
+// siteLeads reports whether the request's route takes the path and query of u and turns them into
+// those of goal. scheme is as for asRequest.
+func (v *Inverse) siteLeads(u, goal URL, scheme string) bool {
+	f, request := v.follower, v.asRequest(u, scheme)
+	if request.Scheme != v.client.scheme {
+		f.Port = 0
 	}
-	u.Host, goal.Host = v.client.host, v.upstream.host
-	sent, ok := r.Follow(r, u.Clone()) // the caller's functions see it, and may keep it
+	sent, ok := f.Follow(f, request)
+	goal.Host = v.upstream.host
 	return ok && arrives(sent, goal)
 }
 

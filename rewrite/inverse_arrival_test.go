@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/readdress/readdress/internal/cost"
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
@@ -60,6 +59,9 @@ func TestLocationArrives(t *testing.T) {
 			[]rewrite.Rule{{Hook: rewrite.BeforeLocation, Action: special}, {Action: moved}}, "/a/page",
 			map[string]string{"/b/other": "/a/other", "/b/special": "/b/special"},
 		},
+		"the upstream doubles a slash": {rulesOf(rewrite.TrimPathPrefix("/app", "/b")), "/app/x", map[string]string{
+			"http://up.internal//login": "http://x.com/app//login",
+		}},
 		"neither would arrive": {rulesOf(special, moved, rewrite.SetPath("/gone")), "/a/page", map[string]string{
 			"/b/special": "/a/special",
 		}},
@@ -109,6 +111,13 @@ func TestWhatIsNotCheckedForArrival(t *testing.T) {
 	}
 }
 
+func TestResultsOfOnePrefixRuleAreEqual(t *testing.T) {
+	first, second := requestTo(t, program(rewrite.TrimPathPrefix("/api")), "/api/a"), requestTo(t, program(rewrite.TrimPathPrefix("/api")), "/api/a")
+	if first.result != second.result {
+		t.Errorf("got %+v and %+v", first.result, second.result)
+	}
+}
+
 // Callers compare Results with the zero Result to learn that nothing has happened.
 func TestResultOfAMissIsZero(t *testing.T) {
 	p := program(rewrite.TrimPathPrefix("/api"), rewrite.RewritePathTemplate("/users/{id}", "/u/{id}"), rewrite.DeleteQuery("a"))
@@ -117,11 +126,23 @@ func TestResultOfAMissIsZero(t *testing.T) {
 	}
 }
 
-// unchecked returns v without its check for arrival.
-func unchecked(v rewrite.Inverse) rewrite.Inverse {
-	type router = inspect.Router[rewrite.URL]
-	nowhere := router{Follow: func(router, rewrite.URL) (u rewrite.URL, ok bool) { return u, false }}
-	return inspect.WithRouter.(func(rewrite.Inverse, router) rewrite.Inverse)(v, nowhere)
+// onlyPath is a Router with one route.
+type onlyPath string
+
+func (p onlyPath) SameRoute(u rewrite.URL) bool { return u.Path == string(p) }
+
+func ExampleInverse_WithRouter() {
+	program := rewrite.MustCompile([]rewrite.Rule{{Action: rewrite.RewriteURL("/index.php?p={id}", "/posts/{id}")}}, nil)
+	client := rewrite.URL{Path: "/index.php", RawQuery: "p=7"}
+	upstream := client
+	result, _ := program.Apply(rewrite.AfterLocation, &upstream, nil)
+	inverse := rewrite.NewInverse(client, upstream, result)
+
+	fmt.Println(inverse.Location("/posts/8?p=3")) // mapping it would lose p=3
+	fmt.Println(inverse.WithRouter(onlyPath("/index.php")).Location("/posts/8?p=3"))
+	// Output:
+	// /posts/8?p=3 false
+	// /index.php?p=8 true
 }
 
 // followsTo is the slow reference for a URL that arrives.
@@ -163,11 +184,11 @@ func TestALocationArrivesIfItCan(t *testing.T) {
 		for _, k := range requests {
 			goal := requests[r.IntN(len(requests))].upstream
 			goal.RawQuery = []string{goal.RawQuery, k.client.RawQuery, goal.RawQuery + "&" + k.client.RawQuery}[r.IntN(3)]
-			if new(rewrite.Input).Clean(&goal, nil) != nil {
+			if new(rewrite.Input).Clean(&goal, nil) != nil || strings.HasPrefix(goal.Path, "//") {
 				continue
 			}
 			target := string(goal.AppendTarget(nil))
-			mapped, changed := unchecked(k.inverse()).Location("//up.internal" + target)
+			mapped, changed := k.inverse().WithRouter(onlyPath("none")).Location("//up.internal" + target)
 			own := "//" + k.client.Host + target
 			if !changed || mapped == own {
 				continue
@@ -190,7 +211,7 @@ func TestALocationArrivesIfItCan(t *testing.T) {
 }
 
 func TestArrivalWork(t *testing.T) {
-	v := requestTo(t, program(rewrite.TrimPathPrefix("/api"), rewrite.SetQuery("via", "gateway")), "/api/a").inverse()
+	v := requestTo(t, program(rewrite.TrimPathPrefix("/api", "/v1"), rewrite.SetQuery("via", "gateway")), "/api/a").inverse()
 	cost.NewCounter(t).Growth("pairs of a Location", 500, 5000, 20, func(n int) func() {
 		location := "/b?via=x"
 		for i := range n {

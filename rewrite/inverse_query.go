@@ -17,13 +17,13 @@ type urlChange struct {
 }
 
 // undo returns a path and query that c turns into those given, for the same hosts as in this
-// request. The path is "" if there are none.
-func (c *urlChange) undo(path, rawQuery string) (string, string) {
+// request. The path is "" if there are none. lenient is as in a pathChange.
+func (c *urlChange) undo(path, rawQuery string, lenient bool) (string, string) {
 	d := draft{c.before.host, path, newQueryState(rawQuery)}
 	if !c.forward {
 		values, ok := c.solve(path, rawQuery)
 		if !ok {
-			return c.pass(d)
+			return c.pass(d, lenient)
 		}
 		d.path, d.query = c.source(values, d.query)
 	}
@@ -31,7 +31,7 @@ func (c *urlChange) undo(path, rawQuery string) (string, string) {
 	matched, err := c.sub.apply(&result, "", c.hook, &Scratch{lent: true})
 	switch {
 	case !matched && c.forward:
-		return c.pass(d)
+		return c.pass(d, lenient)
 	case !matched || err != nil || result.query.tooLong || !equalFoldASCII(result.host, c.after.host):
 		return "", ""
 	case c.forward:
@@ -42,8 +42,8 @@ func (c *urlChange) undo(path, rawQuery string) (string, string) {
 
 // pass returns the path and query of d if the rule would leave them alone, so that the other
 // changes of the request are still undone. That is not so if the rule has chosen the upstream.
-func (c *urlChange) pass(d draft) (path, rawQuery string) {
-	if c.sub.url.toHost != nil || c.matches(&d) {
+func (c *urlChange) pass(d draft, lenient bool) (path, rawQuery string) {
+	if !lenient || c.sub.url.toHost != nil || c.matches(&d) {
 		return "", ""
 	}
 	return d.path, d.query.text

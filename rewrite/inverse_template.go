@@ -118,7 +118,7 @@ func (t *tracer) follow(leg trailLeg) bool {
 		case sub.to == nil:
 			return false
 		case sub.url != nil:
-			t.changes = append(t.changes, pathChange{url: &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}})
+			t.changes = append(t.changes, pathChange{url: &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}, lenient: true})
 		default:
 			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, lenient: sub.template.ofURL})
 		}
@@ -220,7 +220,7 @@ func (v *templateInverse) mapTarget(path, query string) (newPath, newQuery strin
 	}
 	for _, c := range slices.Backward(*v) {
 		if c.url != nil {
-			path, query = c.url.undo(path, query)
+			path, query = c.url.undo(path, query, c.lenient)
 		} else {
 			path = c.undo(path)
 		}
@@ -267,12 +267,36 @@ func hasPlainSegments(path string) bool {
 // mapCookiePath is like mapPath. A cookie's Path also covers the paths below it,
 // so it matches a template that continues with a slash and a remainder.
 func (v *templateInverse) mapCookiePath(path string) (string, bool) {
-	mapped, ok := v.mapPath(path)
+	strict := v.strict() // or the path would pass unchanged before it is tried with a slash
+	mapped, ok := strict.mapPath(path)
 	if !ok && !strings.HasSuffix(path, "/") {
-		mapped, ok = v.mapPath(path + "/")
-		mapped = cmp.Or(strings.TrimSuffix(mapped, "/"), "/")
+		mapped, ok = strict.mapPathBelow(path)
+	}
+	if !ok && strict != v {
+		mapped, ok = v.mapPath(path)
+	}
+	if !ok && strict != v && !strings.HasSuffix(path, "/") {
+		mapped, ok = v.mapPathBelow(path)
 	}
 	return mapped, ok && !strings.ContainsAny(mapped, ";,")
+}
+
+// mapPathBelow maps path as the beginning of longer ones.
+func (v *templateInverse) mapPathBelow(path string) (string, bool) {
+	mapped, ok := v.mapPath(path + "/")
+	return cmp.Or(strings.TrimSuffix(mapped, "/"), "/"), ok
+}
+
+// strict returns v without leniency, or v itself if it has none.
+func (v *templateInverse) strict() *templateInverse {
+	if !slices.ContainsFunc(*v, func(c pathChange) bool { return c.lenient }) {
+		return v
+	}
+	changes := slices.Clone(*v)
+	for i := range changes {
+		changes[i].lenient = false
+	}
+	return &changes
 }
 
 // solve returns a match whose parameters make p expand to path, or nil. Unlike

@@ -118,3 +118,13 @@ func TestInverseOfRandomTemplates(t *testing.T) {
 		t.Errorf("only %d paths went through a template", mapped)
 	}
 }
+
+func TestBothTemplateActionsMapACookieForAFolder(t *testing.T) {
+	for _, action := range actions(
+		rewrite.RewritePathTemplate("/users/{id}/", "/u/{id}/"), rewrite.RewriteURL("/users/{id}/", "/u/{id}/"), rewrite.RewriteURL("x.com/users/{id}/", "/u/{id}/"),
+	) {
+		if got, _ := requestTo(t, program(action), "/users/7/x").inverse().SetCookie("s=1; Path=/u/7"); got != "s=1; Path=/users/7" {
+			t.Errorf("%v: got %s", action, got)
+		}
+	}
+}

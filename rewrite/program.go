@@ -15,8 +15,8 @@ import (
 // A nil *Program and the zero Program have no rules: Apply does nothing.
 type Program struct {
 	hooks     [numHooks]hookProgram
-	maxLength int   // Options.MaxLength in effect
-	spliced   trail // for the Results of prefix replacements
+	maxLength int    // Options.MaxLength in effect
+	spliced   *trail // for the Results of prefix replacements; nil if their Locations need no check
 }
 
 // MaxLength returns the maximum length in bytes of a rewritten path or query.
@@ -185,7 +185,7 @@ type hookProgram struct {
 	program          *Program // the program that it belongs to
 	touches          Changes
 	needsMachine     bool      // the fast path in Apply cannot run it
-	hasPatterns      bool      // it has an expression or a template, which need a Scratch
+	hasPatterns      bool      // it has an expression, a template or LowerPath, which need working memory
 	patternsUseQuery bool      // one of them reads or writes the query
 	maxLength        int       // the limit for a changed path or query
 	start            *inst     // the entry point into code
@@ -240,7 +240,6 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 	})
 
 	prog := &Program{maxLength: p.opts.MaxLength}
-	prog.spliced.program = prog
 	for _, h := range Hooks() {
 		hook := &prog.hooks[h.index()]
 		hook.program, hook.allowedHosts, hook.maxLength = prog, p.allowedHosts, prog.MaxLength()
@@ -251,6 +250,9 @@ func (p *preparer) compile(rules []Rule) (*Program, error) {
 		hook.steps, steps = steps[:n:n], steps[n:]
 	}
 	prog.markWrittenNames()
+	if prog.mayMisleadLocations() {
+		prog.spliced = &trail{program: prog}
+	}
 	for i := range prog.hooks {
 		hook := &prog.hooks[i]
 		if offender, err := hook.compile(); err != nil {

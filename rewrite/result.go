@@ -37,7 +37,7 @@ func (c Changes) String() string {
 // A Result describes what Apply did to a URL. The zero Result means no change.
 type Result struct {
 	changed Changes
-	// If via is nil, the path was not touched. If it has no legs, the only change to the path was
+	// If via is nil or has no legs, the only change to the path was
 	// the prefix replacement in splice. Otherwise the prefix replacement in entry came first, then
 	// the path templates that via lists, and then splice. If via is irreversible, the change is not
 	// recorded.
@@ -67,7 +67,7 @@ func (s splice) then(next splice) splice {
 }
 
 // A trail says which rules changed a path, so that an Inverse can run them again. Compile makes
-// one without legs for each program, and one with a single leg for each template that can be the
+// one without legs for a program, and one with a single leg for each template that can be the
 // first to match in its hook, so that Apply need not allocate one.
 type trail struct {
 	program *Program   // one of those that changed the path
@@ -98,7 +98,7 @@ func (p *Program) result(changed Changes, source pathSource, m *machine, cut, pu
 	case source == fromTemplate:
 		r.via, r.entry = m.trail, m.entry
 	case cut|put != 0:
-		r.via = &p.spliced
+		r.via = p.spliced
 	}
 	return r
 }

@@ -78,7 +78,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "rewrite/rewritehttp",
-		module: []string{"rewrite"},
+		module: []string{"internal/inspect", "rewrite"},
 		fix:    "the net/http adapter knows rewrite and the standard library only",
 	},
 	{
@@ -107,7 +107,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:    "route/routehttp",
-		module: []string{"rewrite", "rewrite/rewritehttp", "route"},
+		module: []string{"internal/inspect", "rewrite", "rewrite/rewritehttp", "route"},
 		deny:   []string{"log/...", "os/..."},
 		fix:    "routehttp only finds and rewrites a request: leave picking, proxying and logging to the caller",
 	},

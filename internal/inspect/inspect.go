@@ -1,5 +1,5 @@
-// Package inspect lets packages analysis and site and the tool look into compiled programs and Sites,
-// without adding to their API. Their packages set the variables once, while they initialize.
+// Package inspect lets the packages of this module and the tool look into compiled programs, tables
+// and Sites, without adding to their API. Their packages set the variables once, while they initialize.
 package inspect
 
 var (
@@ -17,10 +17,34 @@ var (
 	// Unprotect makes *dialects.Options leave the routes in their controller's order, although
 	// a broader one may then take the requests of a guard. No such Site may be served.
 	Unprotect func(options any)
-	// WithRouter is a func(rewrite.Inverse, Router[rewrite.URL]) rewrite.Inverse, which makes the
-	// Inverse ask the Router. Passing these values as interfaces would allocate.
-	WithRouter any
+	// WithFollower is a func(rewrite.Inverse, Follower[rewrite.URL]) rewrite.Inverse, which makes
+	// the Inverse ask the Follower. Passing these values as interfaces would allocate.
+	WithFollower any
+	// WithRoutes is like rewritehttp.WithInverse, with two more arguments for SameRoute, the table
+	// and the rules, so that the request's Inverse gets a Router without another allocation.
+	WithRoutes any
+	// SameRoute reports whether Route of a *route.Table, with its function for the rules, is
+	// certain to choose one route for two values of rewrite.URL.
+	SameRoute func(table, rules, a, b any) bool
 )
+
+// An UnknownHeader is the route.Request of a request that has not been made yet. The headers of
+// the last one cannot serve, because a proxy may have reused their memory.
+type UnknownHeader struct {
+	Asked bool // so the outcome of a lookup may differ for the real request
+}
+
+// Method returns GET, with which clients follow most redirects.
+func (h *UnknownHeader) Method() string {
+	h.Asked = true
+	return "GET"
+}
+
+// Header finds no header.
+func (h *UnknownHeader) Header(string) (string, bool) {
+	h.Asked = true
+	return "", false
+}
 
 // A Scope has the rules of a program that may match more or less than was meant. Each error is a
 // *rewrite.RuleError that says so.
@@ -35,11 +59,11 @@ type HostScope struct {
 	Skips  error    // to report for a route that matches deeper names
 }
 
-// A Router tells a rewrite.Inverse whether a further URL would go the way of its request. It is
+// A Follower tells a rewrite.Inverse what a Site would send for a further URL. It is
 // a function with its data, because a closure would allocate for every response.
-type Router[URL any] struct {
+type Follower[URL any] struct {
 	// Follow returns what the backend is sent for u, if Route is certain to forward u.
-	Follow func(r Router[URL], u URL) (sent URL, ok bool)
+	Follow func(f Follower[URL], u URL) (sent URL, ok bool)
 
 	Site, Route any
 	Backend     int // its index in the Route

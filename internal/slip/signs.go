@@ -71,12 +71,18 @@ func InName(name string) (sign Sign, offset int) {
 	return 0, -1
 }
 
-// ParameterInRegex returns the offset of a segment such as :id in a regular expression, or -1.
+// ParameterInRegex returns the offset of a segment such as :id in a regular expression, or -1. An
+// expression that ends in "$" is often one real address, such as ^/css/:hover$, so there only the
+// usual names of parameters count.
 func ParameterInRegex(expr string) int {
 	if !strings.Contains(expr, "/:") {
 		return -1
 	}
-	if match := colonSegment.FindStringIndex(expr); match != nil {
+	segment := colonSegment
+	if strings.HasSuffix(expr, "$") {
+		segment = usualParameter
+	}
+	if match := segment.FindStringIndex(expr); match != nil {
 		return match[0] + len("/")
 	}
 	return -1
@@ -85,7 +91,10 @@ func ParameterInRegex(expr string) int {
 // ForColon is the remedy for what ParameterInRegex finds.
 const ForColon = `write [^/]+ for a parameter, or \: for a colon`
 
-var colonSegment = regexp.MustCompile(`/:[\pL_][\pL\pN_]*(?:[/$(]|$)`)
+var (
+	colonSegment   = regexp.MustCompile(`/:[\pL_][\pL\pN_]*(?:[/(]|$)`)
+	usualParameter = regexp.MustCompile(`/:(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)[/$(]`)
+)
 
 // regexIdioms matches text that is typical of a regular expression.
 var regexIdioms = regexp.MustCompile(strings.Join([]string{
@@ -94,6 +103,7 @@ var regexIdioms = regexp.MustCompile(strings.Join([]string{
 	`\(\.[*+]\)`,            // /api/(.*)
 	`/\.[*+]`,               // /api/.*
 	`\([^()]*\|`,            // /(en|de)
+	`\w\w\|\w\w`,            // /api/v1|v2
 	`\|/`,                   // /en|/de
 	`\(\[`,                  // /([abc])
 	`\[\^`,                  // /[^/]+

@@ -5,7 +5,7 @@ import "testing"
 func TestInPath(t *testing.T) {
 	for sign, paths := range map[Sign][]string{
 		Expression: {
-			"^/api", "/^api", "/old.html$", "/api/(.*)", "/api(.+)", "/api/.*", "/(en|de)/docs", "/en|/de", "/([abc])", "/users/[^/]+",
+			"^/api", "/^api", "/old.html$", "/api/(.*)", "/api(.+)", "/api/.*", "/(en|de)/docs", "/en|/de", "/api/v1|v2", "/([abc])", "/users/[^/]+",
 			"/api/v[12]", "/api/v[12]/users", `/users/\d+`, `/users/\w*`, `/y/\d{4}`, `/old\.html$`, `/a\.(css)`, "/users/[0-9]+",
 			"/v[1-9]", "/[a-zA-Z0-9_-]+", `/[\w-]+`, "/img/*.png",
 		},
@@ -28,7 +28,7 @@ func TestInPath(t *testing.T) {
 func TestParameterInRegex(t *testing.T) {
 	for expr, want := range map[string]int{
 		"^/a/:id$": 4, "/a/:id": 3, "/:a/b": 1, `/a/:id(\d+)`: 3, "/:-/:id": 4,
-		"/(?:a|b)": -1, "/a:list$": -1, "[/:a]": -1, `^/css/\:hover$`: -1, "/:1": -1,
+		"/(?:a|b)": -1, "/a:list$": -1, "[/:a]": -1, `^/css/\:hover$`: -1, "/:1": -1, "^/css/:hover$": -1, "^/a/:userId/b$": 4,
 	} {
 		if got := ParameterInRegex(expr); got != want {
 			t.Errorf("%s: got %d, want %d", expr, got, want)

@@ -3,6 +3,7 @@ package rewritehttp
 // Reverse-mapping the headers of a response.
 
 import (
+	"context"
 	"net/http"
 	"slices"
 
@@ -24,6 +25,11 @@ func WithInverse(r *http.Request, client, u rewrite.URL, result rewrite.Result) 
 
 // copyOf is WithInverse. It may modify c. oldPath is as for setURL.
 func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
+	return c.copyInto(new(inverseContext), r.Context(), r, oldPath)
+}
+
+// copyInto is copyOf with the memory for the copy, and the context that the new one derives from.
+func (c *Change) copyInto(w *inverseContext, parent context.Context, r *http.Request, oldPath string) *http.Request {
 	if before := inverseContextOf(r); before != nil {
 		if _, _, ok := c.Result.Splice(); !ok || c.Before.Path == escapedPath(&before.url, "") {
 			c.Result = before.result.Then(c.Result)
@@ -32,8 +38,7 @@ func (c *Change) copyOf(r *http.Request, oldPath string) *http.Request {
 		}
 		c.Before = before.client()
 	}
-	w := new(inverseContext)
-	w.Context = r.Context()
+	w.Context = parent
 	w.url = *r.URL
 	w.scheme, w.host, w.path, w.query = c.Before.Scheme, c.Before.Host, c.Before.Path, c.Before.RawQuery
 	w.result = c.Result
@@ -97,7 +102,8 @@ func Inverse(r *http.Request, aliases ...string) rewrite.Inverse {
 	if r.URL.Host != "" && r.URL.Host != upstream.Host {
 		aliases = append(slices.Clip(aliases), r.URL.Host)
 	}
-	return rewrite.NewInverse(w.client(), upstream, w.result, aliases...)
+	router, _ := r.Context().Value(routerKey{}).(rewrite.Router)
+	return rewrite.NewInverse(w.client(), upstream, w.result, aliases...).WithRouter(router)
 }
 
 // ModifyResponse returns a function for httputil.ReverseProxy.ModifyResponse

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route"
@@ -25,6 +26,8 @@ import (
 // Route returns the value and a rewritten copy of r. The copy is made by
 // [rewritehttp.WithInverse], so [rewritehttp.ModifyResponse] can map the response
 // back. Forward rules are left to [rewritehttp.Transport]. r is not modified.
+// A Location keeps the upstream's own path only if the same route of t takes that, and
+// no condition on a header or the method is involved; see [rewrite.NewInverse].
 //
 // The error is [route.ErrNoRoute] or matches [rewrite.ErrRefused], and the request
 // is then nil. Respond with the error's [Status].
@@ -76,8 +79,10 @@ func RouteWithPattern[T any](
 		}
 		result = result.Then(after)
 	}
-	return value, rewritehttp.WithInverse(r, client, u, result), nil
+	return value, withRoutes(r, client, u, result, t, rules), nil
 }
+
+var withRoutes = inspect.WithRoutes.(func(r *http.Request, client, u rewrite.URL, result rewrite.Result, table, rules any) *http.Request)
 
 // setPattern records in r that p has matched a clean path.
 func setPattern(r *http.Request, p route.Pattern, path string) {

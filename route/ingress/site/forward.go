@@ -131,7 +131,7 @@ func (f *Forward) Inverse(aliases ...string) rewrite.Inverse {
 	r := f.decision.Route
 	names := append(slices.Clip(r.upstreams[f.index:f.index+1]), aliases...)
 	v := rewrite.NewInverse(f.decision.Client, f.URL, f.Result, names...).With(r.Compiled.Back)
-	v = withRouter(v, router{Follow: follow, Site: f.decision.site, Route: r, Backend: f.index, Port: f.decision.port})
+	v = withFollower(v, follower{Follow: follow, Site: f.decision.site, Route: r, Backend: f.index, Port: f.decision.port})
 	verbatim := f.Verbatim()
 	if verbatim.Location {
 		v = v.Without(rewrite.MapLocation)

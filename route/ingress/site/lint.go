@@ -83,7 +83,9 @@ func (l *linter) checkProgram(e *ingress.Entry, index int, program *rewrite.Prog
 		report(ingress.CodeRuleNeverMatches, finding)
 	}
 	for _, finding := range findings.scope.AnyPath {
-		report(ingress.CodeRuleScope, finding.(*rewrite.RuleError))
+		if e.Pattern.Type != route.Exact { // or the route has only one path
+			report(ingress.CodeRuleScope, finding.(*rewrite.RuleError))
+		}
 	}
 	for _, host := range findings.scope.Hosts {
 		if l.matchesDeeperNames(e.Pattern, host.Labels) {

@@ -5,7 +5,6 @@ package engine
 import (
 	"net/textproto"
 
-	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -87,7 +86,7 @@ func (a *Answer) back(i int, f Header) Back {
 		names = "names " + target.Scheme + "://" + target.Host + " and " + target.Address
 	}
 	b.Steps = append(b.Steps, describeReversal(client, forward), "mapping the upstream's "+names+" to the client's "+client.Scheme+"://"+client.Host)
-	if mapped, _ := apply(withoutArrivalCheck(inverse), f); mapped != becomes {
+	if mapped, _ := apply(inverse.WithRouter(noRoutes{}), f); mapped != becomes {
 		b.Steps = append(b.Steps, "keeping the upstream's own path and query, because a client that follows "+mapped+" would not arrive there")
 	} else if !b.Changed {
 		b.Steps = append(b.Steps, "the value does not refer to a rewritten URL and is unchanged")
@@ -95,13 +94,10 @@ func (a *Answer) back(i int, f Header) Back {
 	return b
 }
 
-// withoutArrivalCheck returns v with routes that take no URL, so that it never prefers the
-// upstream's own path to the mapped one.
-func withoutArrivalCheck(v rewrite.Inverse) rewrite.Inverse {
-	type router = inspect.Router[rewrite.URL]
-	nowhere := router{Follow: func(router, rewrite.URL) (sent rewrite.URL, ok bool) { return sent, false }}
-	return inspect.WithRouter.(func(rewrite.Inverse, router) rewrite.Inverse)(v, nowhere)
-}
+// noRoutes keeps an Inverse from preferring the upstream's own path to the mapped one.
+type noRoutes struct{}
+
+func (noRoutes) SameRoute(rewrite.URL) bool { return false }
 
 // describeReversal says how the paths of a response are mapped back.
 func describeReversal(client rewrite.URL, f *site.Forward) string {
