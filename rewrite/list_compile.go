@@ -38,7 +38,7 @@ type ruleList struct {
 	exact, below map[string]bucket
 	lengths      []keyLength // of the keys of below, in ascending order
 	ends         endFilter   // of the keys of below
-	uncertain    []listEntry
+	uncertain    []templateEntry
 	sieves       map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain entries, by from
 }
 
@@ -57,6 +57,12 @@ type listEntry struct {
 	outcome   uint8     // of the instruction, if the entry matches
 	slash     slashMode // of a prefix
 	surplus   uint8     // 1 if the key is the prefix and a slash
+}
+
+// A templateEntry is an entry that has to be compared with the URL. It saves reading its step.
+type templateEntry struct {
+	listEntry
+	sub *substitution
 }
 
 type keyLength struct {
@@ -179,7 +185,9 @@ func (l *ruleList) newBuckets(filed map[string][]listEntry, steps []step) map[st
 		if len(entries) > sieve.Few {
 			l.sieves[b.from] = newSieve(entries, steps)
 		}
-		l.uncertain = append(l.uncertain, entries...)
+		for _, e := range entries {
+			l.uncertain = append(l.uncertain, templateEntry{e, steps[e.step].sub})
+		}
 		b.to = int32(len(l.uncertain))
 		buckets[key] = b
 	}

@@ -15,7 +15,9 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 	if in.list.usesQuery {
 		m.runStages(in.pattern.stages)
 	}
-	q := listSearch{list: in.list, steps: m.hook.steps, s: m.s, url: draft{m.authority.host, m.path(in), m.query}}
+	var q listSearch // a literal would be built aside and copied
+	q.list, q.steps, q.s = in.list, m.hook.steps, m.s
+	q.url.host, q.url.path, q.url.query = m.authority.host, m.path(in), m.query
 	q.find()
 	switch e := q.best; {
 	case e.rank == sieve.None:
@@ -29,7 +31,7 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 	case q.text != "":
 		m.rebase(in, q.text, e.step)
 	case q.match != nil:
-		err = m.replace(in, m.hook.steps[e.step].sub, e.step, &q.url, q.match)
+		err = m.replace(in, q.sub, e.step, &q.url, q.match)
 	default:
 		_, err = m.substitute(in, m.hook.steps[e.step].sub, e.step, &q.url)
 	}
@@ -51,7 +53,10 @@ type listSearch struct {
 	best   listEntry // its rank is sieve.None if nothing matches
 	text   string    // from the bucket, if best is its certain entry
 	length int       // of the prefix in the path, if best is one
-	match  []int     // of best, if it was the last template to be compared
+
+	// The template of best and its match, if that was the last template to be compared.
+	sub   *substitution
+	match []int
 }
 
 // find sets q.best.
@@ -63,8 +68,10 @@ func (q *listSearch) find() {
 		}
 	}
 	q.canonical, q.best.rank = path, sieve.None
-	if b, ok := l.exact[path]; ok {
-		q.try(&b, len(path))
+	if len(l.exact) > 0 { // even a miss would copy a bucket
+		if b, ok := l.exact[path]; ok {
+			q.try(&b, len(path))
+		}
 	}
 	for _, length := range l.lengths {
 		n := int(length.n)
@@ -86,10 +93,10 @@ func (q *listSearch) find() {
 func (q *listSearch) try(b *bucket, length int) {
 	entries := q.list.uncertain[b.from:b.to]
 	improves := func(i int) bool {
-		if entries[i].rank >= q.best.rank || !q.matches(entries[i]) {
+		if entries[i].rank >= q.best.rank || !q.matches(entries[i].sub) {
 			return false
 		}
-		q.best, q.text = entries[i], ""
+		q.best, q.text = entries[i].listEntry, ""
 		return true
 	}
 	if len(entries) > sieve.Few {
@@ -105,7 +112,7 @@ func (q *listSearch) try(b *bucket, length int) {
 	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path
 		length, ok = escape.CutPrefix(q.url.path, q.steps[e.step].match[e.arg], false)
 	default:
-		ok = q.matches(e)
+		ok = q.matches(q.steps[e.step].sub)
 	}
 	if ok {
 		q.best, q.text, q.length, q.match = e, b.text, length, nil
@@ -114,9 +121,9 @@ func (q *listSearch) try(b *bucket, length int) {
 
 // matches compares the URL with a template. An error counts as a match, so that running the
 // rule reports it.
-func (q *listSearch) matches(e listEntry) bool {
-	match, err := q.steps[e.step].sub.find(&q.url, q.s)
-	q.match = nil // the Scratch has room for one match
+func (q *listSearch) matches(sub *substitution) bool {
+	match, err := sub.find(&q.url, q.s)
+	q.sub, q.match = sub, nil // the Scratch has room for one match
 	if len(match) > 0 && err == nil {
 		q.match = match
 	}

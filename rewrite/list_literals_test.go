@@ -133,3 +133,27 @@ func TestWorkOfTemplatesWithManyParts(t *testing.T) {
 		return applying(withPath(strings.Repeat("/x/a", n)+"/9"), list...)
 	})
 }
+
+// BenchmarkListRatio compares lists of 100,000 rules with one of as many literal paths.
+func BenchmarkListRatio(b *testing.B) {
+	asking := func(kind string, different int) cost.Setup {
+		return func() func(int) {
+			const n = 100_000
+			p, s, paths := program(lastList(n, listKinds[kind])...), new(rewrite.Scratch), make([]string, different)
+			for i := range paths {
+				paths[i] = oldAddress((i + 1) * 7919 % n).Path
+			}
+			return func(times int) {
+				for i := range times {
+					s.Reuse()
+					p.Apply(rewrite.AfterLocation, &rewrite.URL{Path: paths[i&(different-1)]}, s)
+				}
+			}
+		}
+	}
+	for _, kind := range []string{"optional slash", "capture", "language"} {
+		for _, different := range []int{16, 4096} {
+			cost.Ratio(b, fmt.Sprintf("%s/%d addresses", kind, different), asking("template", different), asking(kind, different))
+		}
+	}
+}

@@ -217,7 +217,10 @@ func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *ho
 	if queryStart-pathStart > limit || len(buf)-queryStart > limit {
 		return ErrTooLong
 	}
-	buf, noPairs := sub.appendOtherPairs(buf, queryStart, others)
+	noPairs := len(buf) == queryStart
+	if !others.noPairs {
+		buf, noPairs = sub.appendOtherPairs(buf, queryStart, others)
+	}
 	all := s.String(buf)
 	if toHost != nil {
 		if d.host = all[:pathStart]; sub.url.choosesHost() && !hostAllowed(d.host, hook.allowedHosts) {

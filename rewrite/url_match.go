@@ -72,7 +72,8 @@ func (u *urlPattern) appendHostMatch(match []int, host string) ([]int, bool) {
 	at := 0
 	for _, part := range u.host {
 		if part.group == 0 {
-			if !equalLower(name[at:min(at+len(part.text), len(name))], part.text) {
+			text := name[at:min(at+len(part.text), len(name))]
+			if text != part.text && !equalLower(text, part.text) { // most clients write lower case
 				return match, false
 			}
 			at += len(part.text)

@@ -120,6 +120,7 @@ func (s *Sieve) First(value func(Field) (string, bool), matches func(i int) bool
 		for i := g.first(value); i < best; i = s.next[i] {
 			if matches(int(i)) {
 				best = i
+				break // the others of the chain are higher
 			}
 		}
 	}
