@@ -25,7 +25,7 @@ type settings struct {
 var packages = []string{
 	"rewriting", "rewriting/caddy",
 	"routing", "routing/chi", "routing/httprouter", "routing/gorilla", "routing/caddy",
-	"picking", "picking/kratos", "picking/grpc",
+	"picking", "picking/kratos", "picking/grpc", "picking/sticky",
 	"visible",
 	"parsing",
 	"proxying", "proxying/caddy",
@@ -33,7 +33,8 @@ var packages = []string{
 
 // peers are the modules whose versions are reported.
 var peers = []string{
-	"github.com/caddyserver/caddy/v2", "github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v2",
+	"github.com/caddyserver/caddy/v2", "github.com/cilium/cilium", "github.com/dgryski/go-rendezvous",
+	"github.com/go-chi/chi/v5", "github.com/go-kratos/kratos/v2",
 	"github.com/gorilla/mux", "github.com/julienschmidt/httprouter", "google.golang.org/grpc", "k8s.io/apimachinery",
 }
 

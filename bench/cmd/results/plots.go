@@ -27,7 +27,7 @@ type chart struct {
 
 func (f *function) charts() (list []*chart) {
 	for _, c := range f.cases {
-		if len(c.keys) == 0 {
+		if len(c.keys) == 0 || c.by[0].values[perOp] == nil {
 			continue
 		}
 		last := len(c.keys) - 1

@@ -36,7 +36,11 @@ type series struct {
 	values map[string][]float64 // by unit
 }
 
-const perOp = "ns/op"
+// The units of the figures that the report shows.
+const (
+	perOp        = "ns/op"
+	movedPercent = "moved-%"
+)
 
 func read(raw []byte) (*results, error) {
 	r := &results{about: make(map[string]string)}

@@ -20,7 +20,7 @@ type section struct{ name, title, text string }
 var sections = []section{
 	{"Rewriting", "Rewriting a URL", "Every row includes `restore-only`, the cost of resetting the input. H1 and H2 are hostile queries of 8 KiB. net/url and Caddy also sort and re-escape the query."},
 	{"Actions", "Moving values and editing by name", "`std` is hand-written code with net/url and strings, which sorts the query and does not check the values that it moves."},
-	{"Lists", "Finding a rule in a long list", "Each rule is a `Last` for one old address of a blog. Requests repeat `asked` addresses; 4,096 do not fit into the processor's cache. `map` is a Go map, without escapes, order or checks."},
+	{"Lists", "Finding a rule in a long list", "Each rule is a `Last` for one old address of a blog. Requests repeat `asked` addresses; 4,096 do not fit into the processor's cache. `expressions` have the form `^/old/?$`, and `languages` turn `/{lang}/old` into `/{lang}/new`. `map` is a Go map, without escapes, order or checks."},
 	{"Lookup", "Finding a route", "Requests are random, and one in fifty matches nothing. `many-hosts` has ten routes per host, five of them nested prefixes; `one-host` has all routes on one host; `exact` has ten exact paths per host. A cell is empty if the router cannot hold the table or is too slow."},
 	{"Templates", "Matching a path template", "Each router finds a random route of a REST API, such as `/v1/NAME/{id}/comments/{comment}`, and reads all of its parameters. Routes have up to three."},
 	{"Expressions", "Finding a route among regular expressions", "All expressions are on one host. `late` is `/api/v[0-9]+/NAME/(.*)`, `anywhere` is `/.*/NAME/.*`, and `nginx` is `/(?i)NAME(/|$)(.*)` with a priority for each. `regexp` runs one after the other."},
@@ -28,6 +28,8 @@ var sections = []section{
 	{"Build", "Building a route table", "In raw.txt, `heap-B/route` is the memory retained, without the caller's strings, and `gc-ns` the time that 100,000 routes add to a garbage collection."},
 	{"Pick", "Picking a backend", "One goroutine picks by weight. `random` is stateless and not smooth; `grpc-wrr` allocates a closure for load reports."},
 	{"PickByLoad", "Picking a backend by load", "Each operation ends one of four requests per backend, picks, and counts the new request. `readdress` is PickLeast, `readdress-bounded` PickBounded and `readdress-hash` PickHash."},
+	{"Sticky", "Picking a backend by key", "All backends have the same weight, and the time includes hashing the key. `readdress` is PickHash. `go-rendezvous`, which go-redis uses, has no weights. `cilium-maglev` reads a table of 16,381 slots that Cilium has built, and has to build again after each change."},
+	{"Moved", "Keys that move to another backend", "One backend of equal ones changes, and 65,536 keys are picked before and after. `floor` is the share that has to move."},
 	{"LookupHost", "Looking up a visible service", "The meshes have 1,000, 20,000 and 100,000 entries."},
 	{"NewIndex", "Indexing a mesh", ""},
 	{"Resolve", "Resolving the visibility of a namespace", "No policy matches, so the search cannot stop early."},
@@ -96,6 +98,9 @@ func (c *scenario) cell(by, base string) string {
 	s := c.series(by)
 	if s == nil {
 		return ""
+	}
+	if moved := s.values[movedPercent]; moved != nil {
+		return strconv.FormatFloat(median(moved), 'f', 2, 64) + " %"
 	}
 	text := duration(median(s.values[perOp]))
 	if x, ok := ratio(s, c.series(base)); ok && by != base {
