@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/caddyserver/caddy/v2 v2.11.9
-	github.com/readdress/readdress v0.0.0-20261226151944-d11e28500f93
+	github.com/readdress/readdress v0.0.0-20261226230832-fdf1df48103f
 	github.com/stretchr/testify v1.12.1
 )
 

@@ -147,8 +147,14 @@ func (e exchange) inverse() rewrite.Inverse {
 	// Caddy does not expose the upstream's scheme. Assuming http never turns a
 	// redirect to https into one to http.
 	e.After.Scheme = "http"
-	return rewrite.NewInverse(e.Before, e.After, e.Result, address)
+	return rewrite.NewInverse(e.Before, e.After, e.Result, address).WithRouter(unknownRoutes{})
 }
+
+// unknownRoutes stands for Caddy's matchers, which a handler cannot ask. A Location is therefore
+// always mapped, since the upstream's own path might not reach this handler.
+type unknownRoutes struct{}
+
+func (unknownRoutes) SameRoute(rewrite.URL) bool { return false }
 
 var (
 	_ caddy.Provisioner           = (*Handler)(nil)
