@@ -118,7 +118,8 @@ func (t *tracer) follow(leg trailLeg) bool {
 		case sub.to == nil:
 			return false
 		case sub.url != nil:
-			t.changes = append(t.changes, pathChange{url: &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}, lenient: true})
+			change := &urlChange{sub: sub, hook: leg.hook, before: before, after: draft{m.authority.host, m.base, m.query}}
+			t.changes = append(t.changes, pathChange{url: change, lenient: true})
 		default:
 			t.changes = append(t.changes, pathChange{from: sub.back, to: sub.to, before: t.path, after: m.base, lenient: sub.template.ofURL})
 		}

@@ -36,8 +36,9 @@ type ruleList struct {
 	crowded   int  // a step among those
 
 	exact, below map[string]bucket
-	lengths      []keyLength // of the keys of below, in ascending order
-	ends         endFilter   // of the keys of below
+	afterFirst   map[string]bucket // by what must follow the first segment, for templates such as /{lang}/old
+	lengths      []keyLength       // of the keys of below, in ascending order
+	ends         endFilter         // of the keys of below
 	uncertain    []templateEntry
 	sieves       map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain entries, by from
 }
@@ -135,7 +136,7 @@ func (s *step) listedBytes() (n int) {
 
 func newRuleList(steps []step, start, end int) *ruleList {
 	l := &ruleList{end: end, sieves: map[int32]*sieve.Sieve{}}
-	exact, below := map[string][]listEntry{}, map[string][]listEntry{}
+	exact, below, afterFirst := map[string][]listEntry{}, map[string][]listEntry{}, map[string][]listEntry{}
 	for i := start; i < end; i++ {
 		s := &steps[i]
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
@@ -151,6 +152,8 @@ func newRuleList(steps []step, start, end int) *ruleList {
 				key, filed := sub.from.parts[0].text, below
 				if sub.from.groups == 0 {
 					filed = exact
+				} else if sub.variesOnlyInFirstSegment() {
+					key, filed = sub.from.parts[2].text, afterFirst
 				}
 				filed[key] = append(filed[key], e)
 			}
@@ -169,6 +172,7 @@ func newRuleList(steps []step, start, end int) *ruleList {
 		}
 	}
 	l.exact, l.below = l.newBuckets(exact, steps), l.newBuckets(below, steps)
+	l.afterFirst = l.newBuckets(afterFirst, steps)
 	l.uncertain = slices.Clone(l.uncertain) // without spare capacity
 	l.describeKeys()
 	l.countTests()
@@ -215,10 +219,18 @@ func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
 
 // isCertain reports whether s matches every URL whose path has its key.
 func (s *step) isCertain() bool {
-	if s.sub == nil || s.sub.literals() != nil {
+	if s.sub == nil || s.sub.literals() != nil || s.sub.variesOnlyInFirstSegment() {
 		return true
 	}
 	return (s.sub.from.groups == 0 || s.sub.from.rest == 1) && !s.sub.url.hasConditions()
+}
+
+// variesOnlyInFirstSegment reports whether sub, a template, has a parameter and then a literal path,
+// and asks for nothing else. A site in several languages writes all its addresses so. A sieve would
+// find them too, but take a third longer.
+func (sub *substitution) variesOnlyInFirstSegment() bool {
+	parts := sub.from.parts
+	return len(parts) == 3 && parts[0].text == "/" && !sub.url.hasConditions()
 }
 
 // constant returns the text of a bucket whose certain entry is from s.

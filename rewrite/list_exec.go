@@ -87,6 +87,27 @@ func (q *listSearch) find() {
 			}
 		}
 	}
+	if len(l.afterFirst) > 0 {
+		q.tryAfterFirstSegment()
+	}
+}
+
+// tryAfterFirstSegment updates q.best with the templates that begin with their only parameter.
+func (q *listSearch) tryAfterFirstSegment() {
+	path := q.canonical
+	end := segmentEnd(path, 1)
+	if end <= 1 { // a parameter is never empty
+		return
+	}
+	b, ok := q.list.afterFirst[path[end:]]
+	if !ok {
+		return
+	}
+	q.try(&b, len(path))
+	if q.best == b.certain && q.text == "" && !q.respelled { // the match is known without a comparison
+		q.sub, q.match = q.steps[q.best.step].sub, append(q.s.offsets, 0, len(path), 1, end)
+		q.s.keepOffsets(q.match)
+	}
 }
 
 // try updates q.best with the entries of a bucket, whose key has the given length.

@@ -151,7 +151,7 @@ func BenchmarkListRatio(b *testing.B) {
 			}
 		}
 	}
-	for _, kind := range []string{"optional slash", "capture", "language"} {
+	for _, kind := range []string{"optional slash", "capture", "language", "in between"} {
 		for _, different := range []int{16, 4096} {
 			cost.Ratio(b, fmt.Sprintf("%s/%d addresses", kind, different), asking("template", different), asking(kind, different))
 		}

@@ -74,6 +74,7 @@ func parsePattern(text string) (*pathPattern, map[string]int, error) {
 	if len(literal) > 0 {
 		pattern.parts = append(pattern.parts, templatePart{text: sharing(text, literal)})
 	}
+	pattern.parts = pattern.parts.fitted()
 	return pattern, groups, nil
 }
 

@@ -103,7 +103,15 @@ func parseParts(s string, base int, syntax placeholderSyntax, appendEscaped func
 		}
 	}
 	flush()
-	return parts, string(mask), nil
+	return parts.fitted(), string(mask), nil
+}
+
+// fitted returns parts without spare capacity, which adds up in a long list of rules.
+func (parts templateParts) fitted() templateParts {
+	if cap(parts) == len(parts) {
+		return parts
+	}
+	return slices.Clone(parts)
 }
 
 // sharing returns text as a string, which is the beginning of s if possible. That halves the
