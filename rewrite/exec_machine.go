@@ -6,7 +6,6 @@ import (
 	"math"
 	"strings"
 
-	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 )
 
@@ -149,33 +148,48 @@ func (m *machine) rebase(in *inst, path string, step int32) {
 
 // lowerPath returns path with its letters in lower case, if it has others.
 func lowerPath(path string, s *Scratch) (lowered string, changed bool) {
-	first := 0
-	for first < len(path) && path[first]-'A' > 'Z'-'A' && path[first] != '%' {
-		first++
-	}
-	if first == len(path) {
+	if !hasUpperCase(path) {
 		return path, false
 	}
-	var small [128]byte
-	b := small[:0]
-	if len(path) > len(small) {
-		b = s.temp(len(path))
-	}
-	b = append(b, path...)
-	for i := first; i < len(b); i++ {
-		if c := b[i]; c != '%' {
-			b[i] = lowerCase[c]
-		} else if octet, ok := escape.Octet(path, i); ok {
-			if lowerCase[octet] != octet {
-				b[i+1] += '6' - '4' // the first digit of %41 to %5A becomes 6 or 7
+	var w writer
+	w.begin(s, len(path))
+	var buffer [64]byte
+	for path != "" {
+		n := copy(buffer[:], path)
+		for i := 0; i < n; i++ {
+			if path[i] != '%' {
+				buffer[i] = lowerCase[path[i]]
+				continue
 			}
-			i += 2
+			octet, width := octetAt(path, i)
+			if i+width > n {
+				n = i // the next piece begins with this escape
+				break
+			}
+			if lowerCase[octet] != octet {
+				buffer[i+1] += '6' - '4' // the first digit of %41 to %5A becomes 6 or 7
+			}
+			i += width - 1
 		}
+		w.writeBytes(buffer[:n])
+		path = path[n:]
 	}
-	if string(b) == path {
-		return path, false
+	return w.end(), true
+}
+
+// hasUpperCase reports whether path has an upper-case letter, escaped or not.
+func hasUpperCase(path string) bool {
+	for i := 0; i < len(path); {
+		c, width := path[i], 1
+		if c == '%' {
+			c, width = octetAt(path, i)
+		}
+		if lowerCase[c] != c {
+			return true
+		}
+		i += width
 	}
-	return s.String(b), true
+	return false
 }
 
 // lowerCase has the result of lower for each byte. A lookup saves a branch that is hard to predict.

@@ -12,17 +12,18 @@ import (
 // compile compiles hook.steps. If they exceed a limit, it returns the step at
 // which that happened.
 func (hook *hookProgram) compile() (offender *step, err error) {
-	if hook.lists, offender, err = findLists(hook.steps); err == nil {
-		offender, err = checkLimits(hook.steps, hook.lists)
-	}
+	offender, err = hook.index((*step).canBeListed)
 	if err != nil {
-		return offender, err
+		// A hook at the limits of its lists can still run a few expressions one by one.
+		if _, second := hook.index((*step).isListedPrefixOrTemplate); second != nil {
+			return offender, err
+		}
 	}
 	for i := range hook.steps {
 		s := &hook.steps[i]
 		hook.touches |= s.touches()
-		hook.hasPatterns = hook.hasPatterns || s.sub != nil || s.op == OpLowerPath
 		if s.sub != nil {
+			hook.hasPatterns = true
 			hook.patternsUseQuery = hook.patternsUseQuery || s.sub.usesQuery()
 		}
 	}
@@ -49,6 +50,18 @@ func (hook *hookProgram) compile() (offender *step, err error) {
 	hook.start, hook.asterisk = &hook.code[first], &hook.code[asterisk]
 	hook.shortcut = findShortcut(hook)
 	return nil, nil
+}
+
+// index makes lists of the steps that listable accepts, and checks the limits.
+func (hook *hookProgram) index(listable func(*step) bool) (offender *step, err error) {
+	for i := range hook.steps {
+		hook.steps[i].listed = false
+	}
+	hook.lists, offender, err = findLists(hook.steps, listable)
+	if err != nil {
+		return offender, err
+	}
+	return checkLimits(hook.steps, hook.lists)
 }
 
 // checkLimits checks the limits that do not depend on fusion.

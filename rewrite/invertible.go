@@ -54,10 +54,7 @@ func (p *Program) Invertible() error {
 
 // insertsUpperCase reports whether s puts an upper-case letter of its own into the path.
 func (s *step) insertsUpperCase() bool {
-	hasUpper := func(part templatePart) bool {
-		_, changed := lowerPath(part.text, nil)
-		return changed
-	}
+	hasUpper := func(part templatePart) bool { return hasUpperCase(part.text) }
 	if s.sub != nil {
 		return slices.ContainsFunc(s.sub.template.path, hasUpper)
 	}

@@ -73,10 +73,7 @@ func (t pathTest) needsUpperCase() bool {
 	if t.step.fold || t.isRegex() {
 		return false
 	}
-	return !slices.ContainsFunc(t.samples(), func(d draft) bool {
-		_, changed := lowerPath(d.path, nil)
-		return !changed
-	})
+	return !slices.ContainsFunc(t.samples(), func(d draft) bool { return !hasUpperCase(d.path) })
 }
 
 // matchesAll reports whether t is a prefix or template that matches all samples.

@@ -83,18 +83,23 @@ func (f endFilter) bit(key string) (word *uint64, mask uint64) {
 
 // canBeListed reports whether s can be part of a ruleList.
 func (s *step) canBeListed() bool {
+	return s.isListedPrefixOrTemplate() || s.last && s.sub != nil && s.sub.literals() != nil
+}
+
+// isListedPrefixOrTemplate is like canBeListed, but false for an expression for a few paths.
+func (s *step) isListedPrefixOrTemplate() bool {
 	if s.sub != nil {
-		return s.last && (s.sub.from != nil || s.sub.literals() != nil)
+		return s.last && s.sub.from != nil
 	}
 	return s.last && !s.fold && s.touches() == PathChanged && s.match != nil
 }
 
 // findLists returns the lists of a hook by their first step, and marks their steps.
-func findLists(steps []step) (lists map[int]*ruleList, offender *step, err error) {
+func findLists(steps []step, listable func(*step) bool) (lists map[int]*ruleList, offender *step, err error) {
 	listed, text := 0, 0
 	for start, end := 0, 0; start < len(steps) && len(lists) < maxLists; start = max(end, start+1) {
 		size := 0
-		for end = start; end < len(steps) && steps[end].canBeListed(); end++ {
+		for end = start; end < len(steps) && listable(&steps[end]); end++ {
 			size += max(len(steps[end].match), 1)
 		}
 		if size < minList {

@@ -205,6 +205,7 @@ func TestLimitsOfLists(t *testing.T) {
 		fault string
 	}{
 		{prefixes(250_000), ""},
+		{append(prefixes(250_000), rewrite.Last(rewrite.RewritePath("^/old/?$", "/new"))), ""},
 		{prefixes(250_001), "more than 250000 prefixes and templates"},
 		{lastList(600, long), "or 33554432 bytes"},
 		{lastList(64, vague), ""},

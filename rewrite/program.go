@@ -185,7 +185,7 @@ type hookProgram struct {
 	program          *Program // the program that it belongs to
 	touches          Changes
 	needsMachine     bool      // the fast path in Apply cannot run it
-	hasPatterns      bool      // it has an expression, a template or LowerPath, which need working memory
+	hasPatterns      bool      // it has an expression or a template, which need a Scratch
 	patternsUseQuery bool      // one of them reads or writes the query
 	maxLength        int       // the limit for a changed path or query
 	start            *inst     // the entry point into code
