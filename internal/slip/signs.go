@@ -6,6 +6,7 @@ package slip
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/readdress/readdress/internal/pathtemplate"
 )
@@ -82,7 +83,7 @@ func ParameterInRegex(expr string) int {
 	if strings.HasSuffix(expr, "$") {
 		segment = usualParameter
 	}
-	if match := segment.FindStringIndex(expr); match != nil {
+	if match := segment().FindStringIndex(expr); match != nil {
 		return match[0] + len("/")
 	}
 	return -1
@@ -92,12 +93,17 @@ func ParameterInRegex(expr string) int {
 const ForColon = `write [^/]+ for a parameter, or \: for a colon`
 
 var (
-	colonSegment   = regexp.MustCompile(`/:[\pL_][\pL\pN_]*(?:[/(]|$)`)
-	usualParameter = regexp.MustCompile(`/:(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)[/$(]`)
+	colonSegment   = lazily(`/:[\pL_][\pL\pN_]*(?:[/(]|$)`)
+	usualParameter = lazily(`/:(?:\w+(?:_id|Id|ID|_name|Name)|id|uuid|slug|splat|name|path|rest|user|username|locale|version|page|key|token|year|file)[/$(]`)
 )
 
+// lazily compiles an expression when it is first needed, which it never is in most programs.
+func lazily(expr string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
+}
+
 // regexIdioms matches text that is typical of a regular expression.
-var regexIdioms = regexp.MustCompile(strings.Join([]string{
+var regexIdioms = lazily(strings.Join([]string{
 	`^/?\^`,                 // ^/api
 	`\.[a-z]{2,5}\$$`,       // /old.html$
 	`\(\.[*+]\)`,            // /api/(.*)
@@ -118,7 +124,7 @@ func regexIdiom(text string) int {
 	if !mayHaveSign(text) {
 		return -1
 	}
-	if match := regexIdioms.FindStringIndex(text); match != nil {
+	if match := regexIdioms().FindStringIndex(text); match != nil {
 		return match[0]
 	}
 	return -1
