@@ -5,6 +5,7 @@ package rewrite_test
 import (
 	"testing"
 
+	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite"
 )
 
@@ -78,6 +79,9 @@ func TestAllocsOfInverse(t *testing.T) {
 
 // Checking that a mapped URL arrives needs no memory of its own, even if it compares two queries.
 func TestAllocsOfTheCheckForArrival(t *testing.T) {
+	if testsize.Race() {
+		t.Skip("-race: a sync.Pool drops items at random")
+	}
 	v := requestTo(t, program(rewrite.TrimPathPrefix("/en"), rewrite.ReplacePathPrefix("/a", "/b"), rewrite.SetQuery("via", "gateway")), "/a/page").inverse()
 	if got := testing.AllocsPerRun(100, func() { v.Location("/b/other?via=gateway&q=1") }); got != 1 && !tagged(t, "purego") {
 		t.Errorf("%v allocations, want 1", got)
