@@ -5,8 +5,6 @@ package rewrite
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"math/bits"
 	"slices"
 	"strings"
 
@@ -35,20 +33,10 @@ type ruleList struct {
 	mostTests int  // how many templates one request may be compared with in vain
 	crowded   int  // a step among those
 
-	exact, below map[string]bucket
-	afterFirst   map[string]bucket // by what must follow the first segment, for templates such as /{lang}/old
-	lengths      []keyLength       // of the keys of below, in ascending order
-	ends         endFilter         // of the keys of below
-	uncertain    []templateEntry
-	sieves       map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain entries, by from
-}
-
-// A bucket has the entries with one key, up to the first that is certain to match. In a long list
-// each pointer leads out of the processor's cache, so it also has what that entry does.
-type bucket struct {
-	from, to int32     // the others, in ruleList.uncertain
-	certain  listEntry // its rank is sieve.None if there is none
-	text     string    // the replacement of its prefix, or the result of its template if that is a constant path
+	whole      pathIndex
+	afterFirst pathIndex // of what follows the first segment, for templates such as /{lang}/old
+	uncertain  []templateEntry
+	sieves     map[int32]*sieve.Sieve // for the buckets with more than sieve.Few uncertain entries, by from
 }
 
 // A listEntry is a prefix or template of a rule.
@@ -64,21 +52,6 @@ type listEntry struct {
 type templateEntry struct {
 	listEntry
 	sub *substitution
-}
-
-type keyLength struct {
-	n         int32
-	anyEnding bool // not all keys of that length end in a slash
-}
-
-// An endFilter is a Bloom filter on the length and the last bytes of keys. It saves most of the
-// lookups for prefixes that end inside a segment, of which a path has as many as it has bytes.
-type endFilter []uint64
-
-func (f endFilter) bit(key string) (word *uint64, mask uint64) {
-	h := (lastBytes(key, max(len(key)-8, 0)) + uint64(len(key))) * 0x9e3779b97f4a7c15
-	i, rest := bits.Mul64(h, uint64(len(f)))
-	return &f[i], 1 << (rest >> 58)
 }
 
 // canBeListed reports whether s can be part of a ruleList.
@@ -141,7 +114,7 @@ func (s *step) listedBytes() (n int) {
 
 func newRuleList(steps []step, start, end int) *ruleList {
 	l := &ruleList{end: end, sieves: map[int32]*sieve.Sieve{}}
-	exact, below, afterFirst := map[string][]listEntry{}, map[string][]listEntry{}, map[string][]listEntry{}
+	whole, afterFirst := filing{}, filing{}
 	for i := start; i < end; i++ {
 		s := &steps[i]
 		e := listEntry{rank: int32(l.size), step: int32(i), outcome: onListedPrefix, slash: s.slash}
@@ -150,17 +123,15 @@ func newRuleList(steps []step, start, end int) *ruleList {
 			if sub.to == nil {
 				e.outcome = onIrreversible
 			}
-			for _, literal := range sub.literals() {
-				exact[literal.Path] = append(exact[literal.Path], e)
-			}
-			if sub.from != nil {
-				key, filed := sub.from.parts[0].text, below
-				if sub.from.groups == 0 {
-					filed = exact
-				} else if sub.variesOnlyInFirstSegment() {
-					key, filed = sub.from.parts[2].text, afterFirst
+			switch {
+			case sub.from == nil:
+				for _, literal := range sub.literals() {
+					whole.add(pathKey{text: literal.Path}, e)
 				}
-				filed[key] = append(filed[key], e)
+			case sub.isLiteralAfterFirstSegment():
+				afterFirst.add(pathKey{text: sub.from.parts[2].text, below: sub.from.rest > 0}, e)
+			default:
+				whole.add(pathKey{text: sub.from.parts[0].text, below: sub.from.groups > 0}, e)
 			}
 			l.size++
 			l.usesQuery = l.usesQuery || sub.usesQuery()
@@ -169,38 +140,17 @@ func newRuleList(steps []step, start, end int) *ruleList {
 			e.rank, e.arg, e.surplus, l.size = int32(l.size), int32(arg), 0, l.size+1
 			if s.bySegment() {
 				if s.slash != needsSlash {
-					exact[prefix] = append(exact[prefix], e)
+					whole.add(pathKey{text: prefix}, e)
 				}
 				prefix, e.surplus = prefix+"/", 1
 			}
-			below[prefix] = append(below[prefix], e)
+			whole.add(pathKey{text: prefix, below: true}, e)
 		}
 	}
-	l.exact, l.below = l.newBuckets(exact, steps), l.newBuckets(below, steps)
-	l.afterFirst = l.newBuckets(afterFirst, steps)
+	l.whole, l.afterFirst = l.newIndex(whole, steps), l.newIndex(afterFirst, steps)
 	l.uncertain = slices.Clone(l.uncertain) // without spare capacity
-	l.describeKeys()
 	l.countTests()
 	return l
-}
-
-func (l *ruleList) newBuckets(filed map[string][]listEntry, steps []step) map[string]bucket {
-	buckets := make(map[string]bucket, len(filed))
-	for key, entries := range filed {
-		b := bucket{from: int32(len(l.uncertain)), certain: listEntry{rank: sieve.None}}
-		if i := slices.IndexFunc(entries, func(e listEntry) bool { return steps[e.step].isCertain() }); i >= 0 {
-			b.certain, b.text, entries = entries[i], steps[entries[i].step].constant(), entries[:i]
-		}
-		if len(entries) > sieve.Few {
-			l.sieves[b.from] = newSieve(entries, steps)
-		}
-		for _, e := range entries {
-			l.uncertain = append(l.uncertain, templateEntry{e, steps[e.step].sub})
-		}
-		b.to = int32(len(l.uncertain))
-		buckets[key] = b
-	}
-	return buckets
 }
 
 // newSieve returns the sieve for the uncertain entries of a bucket, which are templates.
@@ -222,49 +172,8 @@ func newSieve(entries []listEntry, steps []step) *sieve.Sieve {
 	return best
 }
 
-// isCertain reports whether s matches every URL whose path has its key.
-func (s *step) isCertain() bool {
-	if s.sub == nil || s.sub.literals() != nil || s.sub.variesOnlyInFirstSegment() {
-		return true
-	}
-	return (s.sub.from.groups == 0 || s.sub.from.rest == 1) && !s.sub.url.hasConditions()
-}
-
-// variesOnlyInFirstSegment reports whether sub, a template, has a parameter and then a literal path,
-// and asks for nothing else. A site in several languages writes all its addresses so. A sieve would
-// find them too, but take a third longer.
-func (sub *substitution) variesOnlyInFirstSegment() bool {
-	parts := sub.from.parts
-	return len(parts) == 3 && parts[0].text == "/" && !sub.url.hasConditions()
-}
-
-// constant returns the text of a bucket whose certain entry is from s.
-func (s *step) constant() string {
-	switch sub := s.sub; {
-	case sub == nil:
-		return s.with()
-	case sub.url == nil && !sub.usesQuery() && len(sub.template.path) == 1 && strings.HasPrefix(sub.template.path[0].text, "/"):
-		return sub.template.path[0].text
-	}
-	return ""
-}
-
-// describeKeys sets l.lengths and l.ends.
-func (l *ruleList) describeKeys() {
-	l.ends = make(endFilter, len(l.below)/4+1)
-	anyEnding := map[int]bool{}
-	for key := range l.below {
-		word, mask := l.ends.bit(key)
-		*word |= mask
-		anyEnding[len(key)] = anyEnding[len(key)] || !strings.HasSuffix(key, "/")
-	}
-	for _, n := range slices.Sorted(maps.Keys(anyEnding)) {
-		l.lengths = append(l.lengths, keyLength{int32(n), anyEnding[n]})
-	}
-}
-
 // countTests sets l.mostTests and l.crowded. In sorted order, the keys that a key begins with
-// form a stack.
+// form a stack. The entries of l.afterFirst need no tests.
 func (l *ruleList) countTests() {
 	type tested struct {
 		key   string
@@ -273,7 +182,7 @@ func (l *ruleList) countTests() {
 		step  int32
 	}
 	var all, stack []tested
-	for exact, buckets := range []map[string]bucket{l.below, l.exact} {
+	for exact, buckets := range []map[string]bucket{l.whole.below, l.whole.exact} {
 		for key, b := range buckets {
 			if s := l.sieves[b.from]; b.to-b.from > sieve.Few {
 				all = append(all, tested{key, exact, s.MostTests(), l.uncertain[b.to-1].step})

@@ -23,13 +23,13 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 	case e.rank == sieve.None:
 		return onMiss, nil
 	case e.outcome == onListedPrefix:
-		n := q.length
+		n := q.end
 		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
 		if m.off += max(n-len(in.text), 0); in.rest == noRest {
 			m.off = len(m.base)
 		}
-	case q.text != "":
-		m.rebase(in, q.text, e.step)
+	case q.canUseStoredResult():
+		m.rebase(in, q.storedResult(), e.step)
 	case q.match != nil:
 		err = m.replace(in, q.sub, e.step, &q.url, q.match)
 	default:
@@ -50,9 +50,11 @@ type listSearch struct {
 	// Where value has got to, so that a template of many parts costs one pass over the path.
 	segment, offset int
 
-	best   listEntry // its rank is sieve.None if nothing matches
-	text   string    // from the bucket, if best is its certain entry
-	length int       // of the prefix in the path, if best is one
+	best listEntry // its rank is sieve.None if nothing matches
+
+	// If best is the certain entry of a bucket: the bucket's text, and where its prefix or key lies in the path.
+	text       string
+	start, end int
 
 	// The template of best and its match, if that was the last template to be compared.
 	sub   *substitution
@@ -68,12 +70,24 @@ func (q *listSearch) find() {
 		}
 	}
 	q.canonical, q.best.rank = path, sieve.None
-	if len(l.exact) > 0 { // even a miss would copy a bucket
-		if b, ok := l.exact[path]; ok {
-			q.try(&b, len(path))
+	q.lookUp(&l.whole, 0)
+	if l.afterFirst.isEmpty() {
+		return
+	}
+	if end := segmentEnd(path, 1); end > 1 { // a parameter is never empty
+		q.lookUp(&l.afterFirst, end)
+	}
+}
+
+// lookUp updates q.best with the entries that x has for the path from the given offset on.
+func (q *listSearch) lookUp(x *pathIndex, start int) {
+	path := q.canonical[start:]
+	if len(x.exact) > 0 { // even a miss would copy a bucket
+		if b, ok := x.exact[path]; ok {
+			q.try(&b, start, start+len(path))
 		}
 	}
-	for _, length := range l.lengths {
+	for _, length := range x.lengths {
 		n := int(length.n)
 		if n > len(path) {
 			break
@@ -81,37 +95,16 @@ func (q *listSearch) find() {
 		if !length.anyEnding && path[n-1] != '/' {
 			continue
 		}
-		if word, mask := l.ends.bit(path[:n]); *word&mask != 0 {
-			if b, ok := l.below[path[:n]]; ok {
-				q.try(&b, n)
+		if word, mask := x.ends.bit(path[:n]); *word&mask != 0 {
+			if b, ok := x.below[path[:n]]; ok {
+				q.try(&b, start, start+n)
 			}
 		}
 	}
-	if len(l.afterFirst) > 0 {
-		q.tryAfterFirstSegment()
-	}
 }
 
-// tryAfterFirstSegment updates q.best with the templates that begin with their only parameter.
-func (q *listSearch) tryAfterFirstSegment() {
-	path := q.canonical
-	end := segmentEnd(path, 1)
-	if end <= 1 { // a parameter is never empty
-		return
-	}
-	b, ok := q.list.afterFirst[path[end:]]
-	if !ok {
-		return
-	}
-	q.try(&b, len(path))
-	if q.best == b.certain && q.text == "" && !q.respelled { // the match is known without a comparison
-		q.sub, q.match = q.steps[q.best.step].sub, append(q.s.offsets, 0, len(path), 1, end)
-		q.s.keepOffsets(q.match)
-	}
-}
-
-// try updates q.best with the entries of a bucket, whose key has the given length.
-func (q *listSearch) try(b *bucket, length int) {
+// try updates q.best with the entries of a bucket, whose key is q.canonical[start:end].
+func (q *listSearch) try(b *bucket, start, end int) {
 	entries := q.list.uncertain[b.from:b.to]
 	improves := func(i int) bool {
 		if entries[i].rank >= q.best.rank || !q.matches(entries[i].sub) {
@@ -128,16 +121,48 @@ func (q *listSearch) try(b *bucket, length int) {
 		}
 	}
 	e, ok := b.certain, b.certain.rank < q.best.rank
-	switch length -= int(e.surplus); {
+	end -= int(e.surplus)
+	switch {
 	case !ok || !q.respelled:
 	case e.outcome == onListedPrefix: // this fails only if an expression has left a broken escape in the path
-		length, ok = escape.CutPrefix(q.url.path, q.steps[e.step].match[e.arg], false)
+		end, ok = escape.CutPrefix(q.url.path, q.steps[e.step].match[e.arg], false)
 	default:
 		ok = q.matches(q.steps[e.step].sub)
 	}
 	if ok {
-		q.best, q.text, q.length, q.match = e, b.text, length, nil
+		q.best, q.text, q.match = e, b.text, nil
+		q.start, q.end = start, end
 	}
+}
+
+// canUseStoredResult reports whether the bucket of q.best, which is no prefix, knows its result.
+// Captures keep the client's spelling, and the rule itself refuses a result that is too long.
+func (q *listSearch) canUseStoredResult() bool {
+	return q.text != "" && !q.respelled && len(q.text)+len(q.canonical) <= defaultMaxLength
+}
+
+// storedResult returns the result that the bucket of q.best has, with its marks replaced.
+func (q *listSearch) storedResult() string {
+	if q.start == 0 { // only the results in ruleList.afterFirst have marks
+		return q.text
+	}
+	var rest string
+	text, hasRest := strings.CutSuffix(q.text, restMark)
+	if hasRest {
+		rest = q.canonical[q.end:]
+	}
+	before, after, hasFirst := strings.Cut(text, firstSegmentMark)
+	if !hasFirst {
+		return q.s.concat(text, rest)
+	}
+	first := q.canonical[1:q.start]
+	var w writer
+	w.begin(q.s, len(before)+len(first)+len(after)+len(rest))
+	w.write(before)
+	w.write(first)
+	w.write(after)
+	w.write(rest)
+	return w.end()
 }
 
 // matches compares the URL with a template. An error counts as a match, so that running the

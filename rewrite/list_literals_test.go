@@ -102,9 +102,14 @@ func TestTemplatesThatBeginWithAParameter(t *testing.T) {
 	for range 150 {
 		var list []rewrite.Action
 		for i := range 20 + r.IntN(44) {
-			from := pick("", "", "", "h.example") + pick("/{lang}", "/{lang}", "/{lang}", "/a/{lang}") + pick("/a", "/b", "/%2f", "/a/b", "/{x}/a", "/a/{x}/b") +
-				pick("", "", "", "/", "/{$}", "/{y}") + pick("", "", "", "?p=1")
-			list = append(list, rewrite.Last(rewrite.RewriteURL(from, fmt.Sprintf("/new/%d/{lang}", i))))
+			start := pick("", "", "", "h.example") + pick("/{lang}", "/{lang}", "/{lang}", "/a/{lang}")
+			middle, end := pick("/a", "/b", "/%2f", "/a/b", "/{x}/a", "/a/{x}/b"), pick("", "", "", "/", "/{$}", "/{y}", "/{y...}", "/{y...}")
+			to := pick("/new/N/{lang}", "/{lang}/N", "/N", "/{lang}/N/{lang}", "/N/{lang}/")
+			if strings.Contains(end, "y") {
+				to = pick(to, to+"{y}", to+"x/{y}/end", "/{y}"+to+"{y}")
+			}
+			to = strings.Replace(to, "N", fmt.Sprint(i), 1)
+			list = append(list, rewrite.Last(rewrite.RewriteURL(start+middle+end+pick("", "", "", "?p=1"), to)))
 		}
 		p := program(list...)
 		for range 60 {
@@ -120,6 +125,18 @@ func TestTemplatesThatBeginWithAParameter(t *testing.T) {
 	}
 	if matched < 1000 {
 		t.Errorf("only %d requests matched", matched)
+	}
+}
+
+// A stored result does not get past the limit on length that holds for the rule itself.
+func TestStoredResultsThatAreTooLong(t *testing.T) {
+	p := program(lastList(10, listKinds["in between"])...)
+	const limit, added = 2 << 20, len("/new")
+	for length, want := range map[int]error{limit - added: nil, limit - added + 1: rewrite.ErrTooLong, limit + 100: rewrite.ErrTooLong} {
+		u := withPath("/en/3/" + strings.Repeat("a", length-len("/en/3/")))
+		if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != want {
+			t.Errorf("a path of %d bytes: %v, want %v", length, err, want)
+		}
 	}
 }
 

@@ -139,8 +139,8 @@ func TestAllocsOfLists(t *testing.T) {
 			t.Errorf("%s: got %v", name, out)
 		}
 		joined := 1
-		if name == "template" || name == "expression" || name == "optional slash" {
-			joined = 0 // the result is a constant
+		if slices.Contains([]string{"template", "expression", "optional slash", "capture"}, name) {
+			joined = 0 // the result is stored
 		}
 		wantAllocs(t, name+", reused Scratch", reuseCost(t, joined), runReuse(list, in))
 		wantAllocs(t, name+", nil Scratch", joined, runNil(list, in))
@@ -173,8 +173,11 @@ func TestMemoryOfLists(t *testing.T) {
 		p := program(lastList(n, action)...)
 		each := (heap() - before) / int64(n)
 		most := int64(64 * mebibyte / 100_000)
-		if name == "optional slash" || name == "capture" {
-			most = 820 // each has two paths
+		switch name {
+		case "optional slash", "language", "in between":
+			most = 730 // each has a second path, or a stored result
+		case "capture":
+			most = 840 // each has two of both
 		}
 		t.Logf("%s: %d bytes a rule", name, each)
 		if each > most {
