@@ -23,7 +23,7 @@ var ErrNull = errors.New("null stands for an item of a list: leave it out")
 var ErrUnknownField = errors.New("unknown field")
 
 // Unmarshal decodes data into *out by the rules of json.Unmarshal, for structs,
-// pointers, slices, maps with string keys, strings, booleans, integers and
+// pointers, slices, maps with strings or integers as keys, strings, booleans, integers and
 // unmarshalers. It replaces all of *out, or nothing on error. The error is an
 // [*Error]; for a value of the wrong type it wraps a *json.UnmarshalTypeError.
 //
@@ -43,6 +43,9 @@ func UnmarshalStrict[T any](data []byte, out *T) error { return unmarshal(data, 
 
 // Decode is like Unmarshal for a Value. The zero Value is decoded as null.
 func Decode[T any](v Value, out *T) error { return decode(v, out, false) }
+
+// DecodeStrict is like UnmarshalStrict for a Value.
+func DecodeStrict[T any](v Value, out *T) error { return decode(v, out, true) }
 
 func unmarshal[T any](data []byte, out *T, strict bool) error {
 	v, err := Parse(string(data))
@@ -194,7 +197,12 @@ func (d *decoder) entries(out reflect.Value) bool {
 		if !d.child(step{m.Name, mapKey}, value) {
 			return false
 		}
-		key.SetString(strings.Clone(m.Name))
+		if key.Kind() == reflect.String {
+			key.SetString(strings.Clone(m.Name))
+		} else if !setScalar(key, Value{Raw: m.Name}) {
+			m.Key.Offset += d.base
+			return d.check(m.Key, fmt.Errorf("write %s as the key, not %.64q", Wanted(key.Type()), m.Name))
+		}
 		out.SetMapIndex(key, value)
 	}
 	d.s.Pos = object.End()
@@ -209,7 +217,8 @@ func (d *decoder) fields(out reflect.Value) bool {
 		if f == nil {
 			if d.strict {
 				key.Offset += d.base
-				return d.check(key, fmt.Errorf("%w %.64q: write one of %s", ErrUnknownField, name.name, l.names()))
+				known := strings.Join(FieldNames(out.Type()), ", ")
+				return d.check(key, fmt.Errorf("%w %.64q: write one of %s", ErrUnknownField, name.name, known))
 			}
 			if d.next().Kind() != Null {
 				d.noteUnread(name)
@@ -302,6 +311,8 @@ func Wanted(t reflect.Type) string {
 		return "true or false"
 	case reflect.Float32, reflect.Float64:
 		return "a number"
+	case reflect.Uint32:
+		return "a whole number from 0 up"
 	}
 	return "a whole number"
 }

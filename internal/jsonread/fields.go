@@ -50,8 +50,18 @@ func (l *layout) add(t reflect.Type, parent []int) {
 			if known, ok := f.Tag.Lookup("known"); ok {
 				added.known = strings.Split(known, ",")
 			}
-			l.fields = append(l.fields, added)
+			l.addField(added)
 		}
+	}
+}
+
+// addField adds f. Of two fields with one name, that of an embedded struct is hidden.
+func (l *layout) addField(f field) {
+	switch i := slices.IndexFunc(l.fields, func(other field) bool { return other.name == f.name }); {
+	case i < 0:
+		l.fields = append(l.fields, f)
+	case len(f.index) < len(l.fields[i].index):
+		l.fields[i] = f
 	}
 }
 
@@ -77,12 +87,14 @@ func FieldType(t reflect.Type, member string) (reflect.Type, bool) {
 	return t.FieldByIndex(f.index).Type, true
 }
 
-func (l *layout) names() string {
-	names := make([]string, len(l.fields))
-	for i, f := range l.fields {
+// FieldNames returns the names of the members that Unmarshal reads into t, which is a struct.
+func FieldNames(t reflect.Type) []string {
+	fields := layoutOf(t).fields
+	names := make([]string, len(fields))
+	for i, f := range fields {
 		names[i] = f.name
 	}
-	return strings.Join(names, ", ")
+	return names
 }
 
 // A path leads from one value to another inside it.

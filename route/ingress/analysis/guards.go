@@ -57,7 +57,7 @@ func split(p policy.Policy) (list []check) {
 		list = append(list, check{text: "deny " + a.Deny.String(), excludes: true})
 	}
 	if a.Basic != nil {
-		list = append(list, check{text: "password " + a.Basic.Secret.String()})
+		list = append(list, check{text: "password " + cmp.Or(a.Basic.Users, a.Basic.Secret.String())})
 	}
 	if a.External != nil {
 		list = append(list, check{text: "login " + a.External.URL})

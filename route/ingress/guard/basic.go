@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"net/http"
 	"slices"
@@ -28,17 +29,18 @@ type basic struct {
 	*users
 }
 
-// users are the accounts in a Secret.
+// users are the accounts in a Secret or an htpasswd file.
 type users struct {
 	byName   map[string]*account // nil for one who is locked out
 	decoy    *account            // makes an unknown name take as long as a known one
 	unusable error               // about the first line that was left out, or nil
 }
 
-// A userFormat says how to read a Secret; see policy.BasicAuth.
+// A userFormat says how to read them; see policy.BasicAuth.
 type userFormat struct {
-	key     string
-	lenient bool
+	key       string
+	lenient   bool
+	wholeFile bool // the users are not in a Secret
 }
 
 // An account is the password hash of a user.
@@ -64,9 +66,41 @@ func (b *basic) check(r *http.Request) verdict {
 }
 
 func (g *Guard) newBasic(spec *policy.BasicAuth, c *ingress.Cluster) (*basic, error) {
-	format := userFormat{spec.Key, spec.Lenient}
+	if spec.Users != "" {
+		u, err := g.namedUsers(spec)
+		return &basic{spec, g.passwords, u}, err
+	}
+	format := userFormat{key: spec.Key, lenient: spec.Lenient}
 	u, err := readSecret(g, spec.Secret, c, format, func(data map[string][]byte) (users, error) { return format.read(data, g.opts.ParseHash) })
 	return &basic{spec, g.passwords, u}, err
+}
+
+// namedUsers returns the users that Options.Users has for a login.
+func (g *Guard) namedUsers(spec *policy.BasicAuth) (*users, error) {
+	var file []byte
+	if g.opts.Users != nil {
+		file = g.opts.Users(spec.Users)
+	}
+	if file == nil {
+		return nil, fmt.Errorf("there are no users under the name %.64q: give the proxy an htpasswd file under that name", spec.Users)
+	}
+	format := userFormat{lenient: spec.Lenient, wholeFile: true}
+	p := parseOnce(g.secrets, secretKey{maphash.Bytes(g.secrets.seed, file), format}, func() (p parsed[users]) {
+		p.value, p.err = format.readLines(splitLines(file), "line", g.opts.ParseHash)
+		return p
+	})
+	if p.err != nil {
+		return nil, fmt.Errorf("%s: %w", sourceOf(spec), p.err)
+	}
+	return &p.value, nil
+}
+
+// sourceOf says where the users of a login come from.
+func sourceOf(spec *policy.BasicAuth) string {
+	if spec.Users != "" {
+		return fmt.Sprintf("the htpasswd file of %.64q", spec.Users)
+	}
+	return fmt.Sprintf("the Secret %.128q", spec.Secret)
 }
 
 // warning returns an error if some users cannot log in. b may be nil.
@@ -74,7 +108,7 @@ func (b *basic) warning() error {
 	if b == nil || b.unusable == nil {
 		return nil
 	}
-	return &cause.Partial{Err: fmt.Errorf("the Secret %.128q: %w; the users of the other lines can log in", b.Secret, b.unusable)}
+	return &cause.Partial{Err: fmt.Errorf("%s: %w; the users of the other lines can log in", sourceOf(b.BasicAuth), b.unusable)}
 }
 
 type hashParser = func(hash string) (matches func(password string) bool, err error)
@@ -84,7 +118,7 @@ func (f userFormat) read(data map[string][]byte, parse hashParser) (u users, err
 	if key == "*" && len(keys) == 1 {
 		key = keys[0]
 	}
-	lines, unit := strings.Split(strings.TrimPrefix(string(data[key]), "\uFEFF"), "\n"), "line"
+	lines, unit := splitLines(data[key]), "line"
 	switch {
 	case len(keys) == 0:
 		return u, errors.New("it does not exist or is empty: create it")
@@ -100,6 +134,15 @@ func (f userFormat) read(data map[string][]byte, parse hashParser) (u users, err
 	case !slices.Contains(keys, key):
 		return u, fmt.Errorf("it has no key %q: put the output of htpasswd there", key)
 	}
+	return f.readLines(lines, unit, parse)
+}
+
+func splitLines(file []byte) []string {
+	return strings.Split(strings.TrimPrefix(string(file), "\uFEFF"), "\n")
+}
+
+// readLines reads the lines of an htpasswd file. unit is what an error calls one of them.
+func (f userFormat) readLines(lines []string, unit string, parse hashParser) (u users, err error) {
 	u.byName = make(map[string]*account)
 	for i, line := range lines {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {

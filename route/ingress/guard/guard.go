@@ -22,6 +22,11 @@ type Options struct {
 	// If it is nil, a Guard gets Secrets from Cluster.Object, and so from the manifests.
 	Secret func(namespace, name string) map[string][]byte
 
+	// Users returns the lines of the htpasswd file that a login names in its field Users, or nil if
+	// there is none. Like Secret, it is called only while routes are loaded. The name comes
+	// from a policy, so look it up among those that you have set up, and do not open it as a path.
+	Users func(name string) []byte
+
 	// ParseHash parses a password hash of an htpasswd file. The function that it
 	// returns must be safe for concurrent use. Its errors appear in problems and must
 	// not quote the hash. If it is nil, a Guard accepts bcrypt up to a cost of 14,
@@ -61,14 +66,18 @@ func New(opts *Options) *Guard {
 	return g
 }
 
-// Enforce is an [ingress.EnforceFunc], for dialects.Options.Enforce. It returns a
-// *sitehttp.Enforcer, or nil for a policy that g does not support. c may be nil.
+// Enforce is an [ingress.EnforceFunc], for dialects.Options.Enforce, and makes g a [site.Guard].
+// It returns a *sitehttp.Enforcer, or nil for a policy that g does not support. A nil g
+// supports none. c may be nil.
 //
 // If a Secret has lines that cannot be used besides ones that can, Enforce returns both an
 // enforcer that admits the remaining users, and an error that the loader makes a warning.
 func (g *Guard) Enforce(spec policy.Spec, c *ingress.Cluster) (enforcer any, err error) {
-	if err := (policy.Policy{Spec: spec}).Validate(); err != nil || g.opts.NoLimits && spec.Kind() != "access" && !spec.Required() {
+	if err := (policy.Policy{Spec: spec}).Validate(); err != nil {
 		return nil, err
+	}
+	if g == nil || g.opts.NoLimits && spec.Kind() != "access" && !spec.Required() {
+		return nil, nil
 	}
 	var wrap middleware
 	switch spec := spec.(type) {

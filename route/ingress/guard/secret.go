@@ -39,22 +39,14 @@ type parsed[T any] struct {
 // No error may quote the data, because more people can read a problem than a Secret.
 func readSecret[T any](g *Guard, s policy.Secret, c *ingress.Cluster, format any, parse func(data map[string][]byte) (T, error)) (*T, error) {
 	content, read := g.findSecret(s, c)
-	key := secretKey{content, format}
-	var p *parsed[T]
-	if known, ok := g.secrets.parsed.Load(key); ok {
-		p = known.(weak.Pointer[parsed[T]]).Value()
-	}
-	if p == nil {
-		p = new(parsed[T])
+	p := parseOnce(g.secrets, secretKey{content, format}, func() (p parsed[T]) {
 		data, err := read()
 		if p.err = err; err == nil {
 			p.value, p.err = parse(data)
 			p.missing = len(data) == 0
 		}
-		all, pointer := &g.secrets.parsed, weak.Make(p)
-		all.Store(key, pointer)
-		runtime.AddCleanup(p, func(key secretKey) { all.CompareAndDelete(key, pointer) }, key)
-	}
+		return p
+	})
 	err := p.err
 	if err == nil {
 		return &p.value, nil
@@ -63,6 +55,20 @@ func readSecret[T any](g *Guard, s policy.Secret, c *ingress.Cluster, format any
 		err = &cause.Missing{Ref: cause.Ref{Kind: "Secret", Namespace: s.Namespace, Name: s.Name}, Err: err}
 	}
 	return nil, fmt.Errorf("the Secret %.128q: %w", s, err)
+}
+
+// parseOnce returns what s remembers under key, or else the result of parse.
+func parseOnce[T any](s *secrets, key secretKey, parse func() parsed[T]) *parsed[T] {
+	if known, ok := s.parsed.Load(key); ok {
+		if p := known.(weak.Pointer[parsed[T]]).Value(); p != nil {
+			return p
+		}
+	}
+	p := new(parse())
+	all, pointer := &s.parsed, weak.Make(p)
+	all.Store(key, pointer)
+	runtime.AddCleanup(p, func(key secretKey) { all.CompareAndDelete(key, pointer) }, key)
+	return p
 }
 
 // findSecret returns a hash of a Secret, and a function that decodes it.

@@ -79,13 +79,22 @@ func (a *Access) Required() bool {
 	return len(a.Allow)+len(a.Deny) > 0 || a.Basic != nil || a.External != nil
 }
 
+func (a *Access) isEmpty() bool { return !a.Required() && len(a.Withhold) == 0 }
+
 // Validate implements [Spec].
 func (a *Access) Validate() error {
-	if !a.Required() && len(a.Withhold) == 0 {
+	if a.isEmpty() {
 		return errors.New("the list is empty: write addresses, or networks such as 192.0.2.0/24")
 	}
-	return cmp.Or(a.Allow.validate(), a.Deny.validate(), checkStatus(a.Status), a.Basic.validate(), a.External.validate(),
-		checkHeaders(a.AddressHeader), checkHeaders(a.Withhold...))
+	return cmp.Or(
+		at("allow", a.Allow.validate()),
+		at("deny", a.Deny.validate()),
+		checkStatus(a.Status),
+		at("basic", a.Basic.validate()),
+		at("external", a.External.validate()),
+		at("address_header", checkHeaders(a.AddressHeader)),
+		at("withhold", checkHeaders(a.Withhold...)),
+	)
 }
 
 // String implements [Spec].
@@ -114,13 +123,18 @@ type Secret struct {
 func (s Secret) String() string { return s.Namespace + "/" + s.Name }
 
 func (s Secret) validate() error {
-	if !token.Is(s.Namespace) || !token.Is(s.Name) {
+	switch {
+	case s.Name == "":
+		return errors.New("the name of the Secret is missing: write one")
+	case s.Namespace == "":
+		return fmt.Errorf("the namespace of the Secret %.64q is missing: write one", s.Name)
+	case !token.Is(s.Namespace) || !token.Is(s.Name):
 		return fmt.Errorf("%.128q is not a valid namespace and name of a Secret: write lower-case letters, digits and hyphens", s)
 	}
 	return nil
 }
 
-// BasicAuth is HTTP basic authentication.
+// BasicAuth is HTTP basic authentication. It has either a Secret or Users.
 type BasicAuth struct {
 	Secret Secret `json:"secret"`
 	// Key is the key of the Secret that holds an htpasswd file, or "*" for its only
@@ -132,6 +146,9 @@ type BasicAuth struct {
 	// Lenient accepts two kinds of lines as nginx does: a password after {PLAIN}, and a
 	// user without a hash, who cannot log in.
 	Lenient bool `json:"lenient,omitempty"`
+	// Users names the lines of an htpasswd file, which the proxy has to supply; see
+	// guard.Options.Users. It is a name such as "staff", and not a path.
+	Users string `json:"users,omitempty"`
 }
 
 func (b *BasicAuth) validate() error {
@@ -139,16 +156,32 @@ func (b *BasicAuth) validate() error {
 	case b == nil:
 		return nil
 	case strings.ContainsFunc(b.Realm, unicode.IsControl):
-		return errors.New("the realm has a control character: write one line of text")
+		return at("realm", errors.New("the realm has a control character: write one line of text"))
 	}
-	return cmp.Or(b.Secret.validate(), checkHeaders(b.UserHeader))
+	return cmp.Or(b.validateSource(), at("user_header", checkHeaders(b.UserHeader)))
+}
+
+// validateSource reports why b does not say where its users come from.
+func (b *BasicAuth) validateSource() error {
+	switch hasSecret := b.Secret != (Secret{}); {
+	case b.Users == "" && !hasSecret:
+		return errors.New("users is missing: write the name under which the proxy has an htpasswd file, or write a secret")
+	case b.Users == "":
+		return at("secret", b.Secret.validate())
+	case hasSecret || b.Key != "":
+		return errors.New("users takes the place of secret and key: write one or the other")
+	case !token.Is(b.Users):
+		return at("users", fmt.Errorf("%.64q is not a name: write one such as staff, and give the proxy the htpasswd file under that name", b.Users))
+	}
+	return nil
 }
 
 func (b *BasicAuth) describe() string {
 	if b == nil {
 		return ""
 	}
-	return "basic authentication with Secret " + b.Secret.String() + when(b.Key != "", ", key %q", b.Key) +
+	source := when(b.Users != "", " of the users %q", b.Users) + when(b.Secret != Secret{}, " with Secret %v", b.Secret)
+	return "basic authentication" + source + when(b.Key != "", ", key %q", b.Key) +
 		when(b.Realm != "", ", realm %q", b.Realm) + when(b.UserHeader != "", ", user in %s", b.UserHeader) + when(b.Lenient, ", plain passwords allowed")
 }
 

@@ -26,15 +26,18 @@ func (*HeaderBlock) Required() bool { return true }
 
 // Validate implements [Spec].
 func (b *HeaderBlock) Validate() error {
-	if b.Header == "" || len(b.Values)+len(b.Patterns) == 0 {
-		return errors.New("the header or the list is empty: write the values to refuse")
+	switch {
+	case b.Header == "":
+		return errors.New("header is missing: write a name such as User-Agent")
+	case len(b.Values)+len(b.Patterns) == 0:
+		return errors.New("the list is empty: write the values or patterns to refuse")
 	}
 	for _, expr := range b.Patterns {
 		if err := checkPattern(expr); err != nil {
-			return err
+			return at("patterns", err)
 		}
 	}
-	return checkHeaders(b.Header)
+	return at("header", checkHeaders(b.Header))
 }
 
 // String implements [Spec].

@@ -3,6 +3,7 @@ package policy
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -52,16 +53,18 @@ func (*ClientCertificate) Required() bool { return true }
 
 // Validate implements [Spec].
 func (c *ClientCertificate) Validate() (err error) {
-	if len(c.CA) == 0 || c.Depth < 0 {
-		return errors.New("the authority is missing or the depth is negative: name a Secret, and write a depth of 0 or more")
+	switch {
+	case len(c.CA) == 0:
+		return errors.New("ca is missing: name the Secret of an authority")
+	case c.Depth < 0:
+		return at("depth", fmt.Errorf("a depth of %d is not valid: write 0 or more", c.Depth))
+	case c.ErrorPage != "" && !fixedURL.MatchString(c.ErrorPage):
+		return at("error_page", cause.Unsupportedf("%.64q is unsupported as an error page: write an http or https URL without variables", c.ErrorPage))
 	}
 	for _, s := range c.CA {
-		err = cmp.Or(err, s.validate())
+		err = cmp.Or(err, at("ca", s.validate()))
 	}
-	if c.ErrorPage != "" && !fixedURL.MatchString(c.ErrorPage) {
-		return cause.Unsupportedf("%.64q is unsupported as an error page: write an http or https URL without variables", c.ErrorPage)
-	}
-	return cmp.Or(err, checkPattern(c.Subject))
+	return cmp.Or(err, at("subject", checkPattern(c.Subject)))
 }
 
 // String implements [Spec].

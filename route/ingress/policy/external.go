@@ -62,24 +62,33 @@ func (x *ExternalAuth) validate() error {
 	switch {
 	case x == nil:
 		return nil
+	case x.URL == "":
+		return errors.New("url is missing: write the address of the service, beginning with http:// or https://")
 	case x.Method != "" && !slices.Contains(methods, x.Method):
-		return fmt.Errorf("%.64q is not a supported method: write one of %s", x.Method, strings.Join(methods, ", "))
+		return at("method", fmt.Errorf("%.64q is not a supported method: write one of %s", x.Method, strings.Join(methods, ", ")))
 	case x.SignIn != "" && !signInURL.MatchString(x.SignIn):
-		return errors.New("the sign-in URL is not valid: begin it with http://, https:// or a fixed path")
+		return at("sign_in", errors.New("the sign-in URL is not valid: begin it with http://, https:// or a fixed path"))
 	case len(x.SetHeaders) > maxHeaders:
-		return fmt.Errorf("the service would get %d headers: set at most %d", len(x.SetHeaders), maxHeaders)
+		return at("set_headers", fmt.Errorf("the service would get %d headers: set at most %d", len(x.SetHeaders), maxHeaders))
 	case len(x.CacheSeconds) > 0 && x.CacheKey == "":
-		return errors.New("the cache needs a key: write one such as $http_authorization")
+		return at("cache_key", errors.New("cache_key is missing: write one such as $http_authorization"))
 	}
 	for _, name := range slices.Sorted(maps.Keys(x.SetHeaders)) {
 		if err := cmp.Or(token.CheckField(name, x.SetHeaders[name]), checkHeaders(name), checkText(x.SetHeaders[name])); err != nil {
-			return err
+			return at("set_headers", err)
 		}
 	}
 	_, urlErr := authurl.Parse(x.URL)
 	_, signInErr := authurl.ParseTemplate(x.SignIn)
 	_, returnErr := authurl.ParseTemplate(x.ReturnTo)
-	return cmp.Or(urlErr, signInErr, returnErr, checkText(x.CacheKey), checkHeaders(x.RequestHeaders...), checkHeaders(x.ResponseHeaders...))
+	return cmp.Or(
+		at("url", urlErr),
+		at("sign_in", signInErr),
+		at("return_to", returnErr),
+		at("cache_key", checkText(x.CacheKey)),
+		at("request_headers", checkHeaders(x.RequestHeaders...)),
+		at("response_headers", checkHeaders(x.ResponseHeaders...)),
+	)
 }
 
 // These limits bound the work that one request can cause.

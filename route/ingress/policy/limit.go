@@ -2,6 +2,7 @@ package policy
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 )
 
@@ -27,13 +28,19 @@ func (*Limit) Required() bool { return false }
 // maxCount keeps the arithmetic of enforcers from overflowing.
 const maxCount = 1 << 30
 
-func (l *Limit) validate(counts ...int) error {
-	for _, n := range counts {
-		if n < 1 || n > maxCount {
-			return fmt.Errorf("%d is not a valid number of requests: write 1 to %d", n, maxCount)
-		}
+func (l *Limit) validate() error {
+	return cmp.Or(at("exempt", l.Exempt.validate()), checkStatus(l.Status))
+}
+
+// checkCount validates the number in a key. meaning says what it is.
+func checkCount(key string, n int, meaning string) error {
+	switch {
+	case n == 0:
+		return at(key, fmt.Errorf("%s is missing or 0: write %s", key, meaning))
+	case n < 1 || n > maxCount:
+		return at(key, fmt.Errorf("%d is not a valid number of requests: write 1 to %d", n, maxCount))
 	}
-	return cmp.Or(l.Exempt.validate(), checkStatus(l.Status))
+	return nil
 }
 
 func (l *Limit) describe() string {
@@ -55,10 +62,22 @@ func (*RateLimit) Kind() string { return "rate_limit" }
 
 // Validate implements [Spec].
 func (l *RateLimit) Validate() error {
-	if !(l.Seconds >= 0.001 && l.Seconds <= maxCount) {
-		return fmt.Errorf("a period of %g seconds is not valid: write at least a millisecond", l.Seconds)
+	return cmp.Or(
+		checkCount("requests", l.Requests, "how many requests are allowed in each period"),
+		at("seconds", checkPeriod(l.Seconds)),
+		checkCount("burst", l.Burst, "how many requests may come at once"),
+		l.validate(),
+	)
+}
+
+func checkPeriod(seconds float64) error {
+	switch {
+	case seconds == 0:
+		return errors.New("seconds is missing or 0: write the length of the period, such as 1 or 60")
+	case seconds >= 0.001 && seconds <= maxCount:
+		return nil
 	}
-	return l.validate(l.Requests, l.Burst)
+	return fmt.Errorf("a period of %g seconds is not valid: write at least a millisecond", seconds)
 }
 
 // String implements [Spec].
@@ -77,7 +96,9 @@ type ConnectionLimit struct {
 func (*ConnectionLimit) Kind() string { return "connection_limit" }
 
 // Validate implements [Spec].
-func (l *ConnectionLimit) Validate() error { return l.validate(l.Max) }
+func (l *ConnectionLimit) Validate() error {
+	return cmp.Or(checkCount("max", l.Max, "how many requests may be in progress at once"), l.validate())
+}
 
 // String implements [Spec].
 func (l *ConnectionLimit) String() string {

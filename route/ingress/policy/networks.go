@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -12,18 +13,27 @@ type Networks []netip.Prefix
 
 // Add adds an address or a network in CIDR notation.
 func (n *Networks) Add(text string) error {
-	p, err := netip.ParsePrefix(text)
-	if addr, addrErr := netip.ParseAddr(text); addrErr == nil && addr.Zone() == "" {
-		p, err = addr.Prefix(addr.BitLen())
-	}
+	p, err := parseNetwork(text)
 	if err != nil {
-		return fmt.Errorf("%.64q is not a valid network: write an address, or a network such as 192.0.2.0/24", text)
+		return err
 	}
 	if p = p.Masked(); p.Addr().Is4In6() {
 		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
 	}
 	*n = append(*n, p)
 	return nil
+}
+
+// parseNetwork parses an address, or a network in CIDR notation.
+func parseNetwork(text string) (netip.Prefix, error) {
+	p, err := netip.ParsePrefix(text)
+	if addr, addrErr := netip.ParseAddr(text); addrErr == nil && addr.Zone() == "" {
+		p, err = addr.Prefix(addr.BitLen())
+	}
+	if err != nil {
+		return p, fmt.Errorf("%.64q is not a valid network: write an address, or a network such as 192.0.2.0/24", text)
+	}
+	return p, nil
 }
 
 // Contains reports whether addr is in one of the networks. It ignores a zone, and
@@ -58,7 +68,10 @@ func (n Networks) String() string {
 
 func (n Networks) validate() error {
 	for _, p := range n {
-		if !p.IsValid() || p.Addr().Is4In6() {
+		switch {
+		case !p.IsValid():
+			return errors.New("a network is empty, and matches no client: write one such as 192.0.2.0/24")
+		case p.Addr().Is4In6():
 			return fmt.Errorf("the network %v matches no client: write one such as 192.0.2.0/24", p)
 		}
 	}

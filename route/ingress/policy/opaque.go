@@ -29,7 +29,7 @@ func (o *Opaque) Required() bool { return !o.Limit }
 // Validate implements [Spec].
 func (o *Opaque) Validate() error {
 	if o.Name == "" {
-		return errors.New("the name is empty: write that of the annotation or field")
+		return errors.New("name is missing: write that of the annotation or field")
 	}
 	return nil
 }

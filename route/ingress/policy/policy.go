@@ -2,8 +2,8 @@
 //
 // A policy is plain data in an ingress.Entry. The dialects make policies from
 // annotations and objects, package guard enforces them, and the readdress tool
-// prints and compares them. A policy names the Secrets that it needs and never
-// holds their contents.
+// prints and compares them. A policy names the Secrets or the users that it needs, and
+// never holds their contents.
 //
 // A required policy, or guard, keeps clients out. Its route answers 500 unless the
 // policy has an enforcer or the caller handles it. A route is served without any
@@ -11,14 +11,10 @@
 package policy
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
-
-	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // A Spec says what a policy demands. It is a pointer to one of [Access],
@@ -34,11 +30,6 @@ type Spec interface {
 	// String describes the policy in one line. Two Specs with the same text treat
 	// clients alike.
 	String() string
-}
-
-// kinds returns an empty Spec of each kind.
-func kinds() []Spec {
-	return []Spec{new(Access), new(ClientCertificate), new(HeaderBlock), new(RateLimit), new(ConnectionLimit), new(Opaque)}
 }
 
 // A Policy is a Spec together with who applies it.
@@ -70,58 +61,6 @@ func (p Policy) Validate() error {
 // String describes the Spec.
 func (p Policy) String() string { return fmt.Sprint(p.Spec) }
 
-// MarshalJSON writes an object whose key for the Spec is its kind, such as
-// {"access": {"allow": ["192.0.2.0/24"]}, "handled": true}.
-func (p Policy) MarshalJSON() ([]byte, error) {
-	if p.Spec == nil {
-		return nil, p.Validate()
-	}
-	out := map[string]any{p.Spec.Kind(): p.Spec}
-	if p.Origin != "" {
-		out["origin"] = p.Origin
-	}
-	if p.Handled {
-		out["handled"] = true
-	}
-	return json.Marshal(out)
-}
-
-// UnmarshalJSON reads the output of MarshalJSON. An unknown kind or field is an
-// error, because ignoring it could open a route. On an error p is unchanged.
-func (p *Policy) UnmarshalJSON(data []byte) error {
-	var object jsonread.Value
-	if err := jsonread.Unmarshal(data, &object); err != nil {
-		return err
-	}
-	var out Policy
-	for _, m := range object.Members() {
-		var into any
-		switch i := slices.IndexFunc(kinds(), func(s Spec) bool { return s.Kind() == m.Name }); {
-		case m.Name == "origin":
-			into = &out.Origin
-		case m.Name == "handled":
-			into = &out.Handled
-		case i < 0:
-			return fmt.Errorf("%.64q is not a kind of policy: write one such as access or rate_limit", m.Name)
-		case out.Spec != nil:
-			return fmt.Errorf("the policy has both %s and %s: write one policy for each", out.Spec.Kind(), m.Name)
-		default:
-			out.Spec = kinds()[i]
-			into = out.Spec
-		}
-		decoder := json.NewDecoder(strings.NewReader(m.Value.Raw))
-		decoder.DisallowUnknownFields()
-		if err := decoder.Decode(into); err != nil {
-			return fmt.Errorf("%s: %w", m.Name, err)
-		}
-	}
-	if err := out.Validate(); err != nil {
-		return err
-	}
-	*p = out
-	return nil
-}
-
 // A List holds the policies of a route. A request has to pass them all, in order.
 type List []Policy
 
@@ -139,10 +78,28 @@ func (l List) Covers(other List) bool {
 	return true
 }
 
+// A keyError is a fault in one key of a policy's JSON. Its text lacks the key, which means nothing
+// to the author of an annotation.
+type keyError struct {
+	key string
+	err error
+}
+
+func (e *keyError) Error() string { return e.err.Error() }
+func (e *keyError) Unwrap() error { return e.err }
+
+// at returns err as a fault in a key, or nil for nil.
+func at(key string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &keyError{key, err}
+}
+
 // checkStatus validates the status with which a policy refuses requests.
 func checkStatus(status int) error {
 	if status != 0 && (status < 400 || status > 599) {
-		return fmt.Errorf("%d is not a valid status for a refusal: write 400 to 599", status)
+		return at("status", fmt.Errorf("%d is not a valid status for a refusal: write 400 to 599", status))
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func samples() []Spec {
 	networks := func() Networks { return Networks{netip.MustParsePrefix("192.0.2.0/24")} }
 	limit := Limit{"web", true, true, networks(), 503}
 	return []Spec{
-		&Access{networks(), networks(), "X-Forwarded-For", 404, &BasicAuth{Secret{"shop", "users"}, "auth", "Shop", "X-User", true},
+		&Access{networks(), networks(), "X-Forwarded-For", 404, &BasicAuth{Secret{"shop", "users"}, "auth", "Shop", "X-User", true, "staff"},
 			&ExternalAuth{"http://sso/", "HEAD", true, []string{"Cookie"}, []string{"X-Groups"}, "/login", "/home",
 				map[string]string{"Team": "blue"}, true, map[int]int{200: 60}, "$http_cookie"}, true, []string{"Authorization"}},
 		&ClientCertificate{[]Secret{{"shop", "ca"}}, true, 2, true, "CN=ann", "https://help/", true, true},
@@ -31,8 +31,11 @@ func samples() []Spec {
 }
 
 func TestJSON(t *testing.T) {
-	require.Len(t, samples(), len(kinds()))
+	require.Len(t, samples(), len(specReaders))
 	for _, spec := range samples() {
+		if a, ok := spec.(*Access); ok {
+			a.Basic.Users = "" // it excludes the Secret
+		}
 		data, err := json.Marshal(Policy{spec, "key", true, "enforcer"})
 		require.NoError(t, err)
 		var read Policy
@@ -40,13 +43,13 @@ func TestJSON(t *testing.T) {
 		assert.Equal(t, Policy{spec, "key", true, nil}, read)
 	}
 	for text, want := range map[string]string{
-		`{}`:                             "the policy is empty",
-		`{"jwt": {}}`:                    "not a kind of policy",
-		`{"access": {"alow": []}}`:       `unknown field "alow"`,
-		`{"access": {"allow": []}}`:      "the list is empty",
-		`{"access": {"deny": [""]}}`:     "matches no client",
-		`{"opaque": {}, "access": {}}`:   "write one policy for each",
-		`{"rate_limit": {"seconds": 1}}`: "not a valid number of requests",
+		`{}`:                         "the policy is empty",
+		`{"jwt": {}}`:                "not a kind of policy",
+		`{"access": {"alow": []}}`:   `unknown field "alow"`,
+		`{"access": {"allow": []}}`:  "nobody is kept out",
+		`{"access": {"deny": [""]}}`: "not a valid network",
+		`{"opaque": {"name": "a"}, "access": {}}`:         "write one policy for each",
+		`{"rate_limit": {"seconds": 1}}`:                  "requests is missing",
 		`{"connection_limit": {"max": 1, "status": 200}}`: "write 400 to 599",
 	} {
 		assert.ErrorContains(t, json.Unmarshal([]byte(text), new(Policy)), want)
