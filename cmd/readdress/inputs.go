@@ -42,7 +42,7 @@ func (in *inputs) register(fs *flag.FlagSet) {
 
 // registerMode registers what can be said about manifests beside their names.
 func (in *inputs) registerMode(fs *flag.FlagSet) {
-	in.wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionDropIn)
+	in.wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionGuard, ingress.OptionDropIn)
 	fs.StringVar(&in.mode, "mode", "", "`MODE`: strict (the default) follows the Kubernetes rules, compat reproduces each controller's quirks")
 	fs.Var(&in.classes, "class", "map an ingress class to a dialect, as `NAME=DIALECT` (repeatable)")
 	fs.Var(&in.configs, "configmap", "select a controller's ConfigMap, as `DIALECT=NAME` (repeatable; default: by its usual name)")

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"github.com/readdress/readdress/annotation"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/guard"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -84,25 +86,36 @@ func TestGuideAnnotations(t *testing.T) {
 	}
 }
 
-func TestGuideEntryKeys(t *testing.T) {
-	keys := make(map[string]bool)
+// guideEntries returns an entry for each example in the guide's tables of keys, with that key first.
+func guideEntries(t *testing.T) (entries []string) {
 	for _, row := range guideRows(t, "The keys of an entry file") {
 		for _, example := range row[0] {
-			key, _, _ := strings.Cut(example, ":")
-			keys[key] = true
-			text := example
-			switch {
-			case key == "upstream", key == "backends", key == "response":
+			switch key, _, _ := strings.Cut(example, ":"); {
+			case key == "upstream", key == "addresses", key == "backends", key == "response":
 			case strings.HasPrefix(key, "server_"):
-				text += "\nupstream: web:443\nscheme: https"
+				example += "\nupstream: web:443\nscheme: https"
 			default:
-				text += "\nupstream: web:80"
+				example += "\naddresses: [a:80, b:80]"
 			}
-			var e ingress.Entry
-			if assert.NoError(t, yaml.Unmarshal([]byte(text), &e), example) {
-				_, problems := site.New([]ingress.Entry{e}, nil)
-				assert.Empty(t, problems, example)
-			}
+			entries = append(entries, example)
+		}
+	}
+	return entries
+}
+
+func TestGuideEntryKeys(t *testing.T) {
+	keys := make(map[string]bool)
+	g := guard.New(&guard.Options{
+		Users:     func(string) []byte { return []byte("ann:{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw=") },
+		Transport: new(http.Transport),
+	})
+	for _, example := range guideEntries(t) {
+		key, _, _ := strings.Cut(example, ":")
+		keys[key] = true
+		var e ingress.Entry
+		if assert.NoError(t, yaml.Unmarshal([]byte(example), &e), example) {
+			_, problems := site.New([]ingress.Entry{e}, &site.Options{Guard: g})
+			assert.Empty(t, problems, example)
 		}
 	}
 

@@ -56,7 +56,7 @@ func TestManualBlocks(t *testing.T) {
 			}
 		}
 	}
-	for _, name := range []string{"examples/proxy/routes.yaml", "examples/redirects/redirects.csv"} {
+	for _, name := range []string{"examples/proxy/routes.yaml", "examples/gateway/entries.yaml", "examples/redirects/redirects.csv"} {
 		assert.True(t, strings.Contains(read(t, "docs/embedding.md"), "\n"+read(t, name)+"```"), "the guide does not show %s as it is", name)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/readdress/readdress/internal/jsonread"
+	"github.com/readdress/readdress/internal/names"
 )
 
 // An Error is a fault in a YAML value.
@@ -38,6 +39,12 @@ func (e *Error) Unwrap() error { return e.Err }
 func IsUnknownKey(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && errors.Is(err, jsonread.ErrUnknownField) && !strings.ContainsAny(e.Path, ".[")
+}
+
+// IsMisspelling reports whether the unknown key that err is about is close to a field of form.
+func IsMisspelling(err error, form reflect.Type) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && names.Nearest(e.Path, jsonread.FieldNames(form)) != ""
 }
 
 // Forms says which struct has the JSON fields of a type with an UnmarshalJSON method.

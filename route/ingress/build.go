@@ -35,6 +35,9 @@ const MaxWeight = 1_000_000
 // pattern or conditions are invalid, or for which mk returns an error, is left
 // out. The problems list these, and the entries that can never get a request. They
 // name an entry that has no Source by its index and pattern.
+//
+// mk also gets a copy of an entry that was closed when it was read, and is open now that its
+// guards have enforcers; see [Entry.UnmarshalJSON].
 func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compiled) (T, error)) (*route.Table[T], []Problem) {
 	var problems []Problem
 	compiler := compiler{opts: c.rewrite()}
@@ -43,7 +46,7 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 	indexes := make([]int, 0, len(entries))  // and its place in entries
 	report := func(i int, p Problem) { problems = append(problems, p.naming(&entries[i], i)) }
 	for i := range entries {
-		e := &entries[i]
+		e := entries[i].completed()
 		compiled, err := compiler.entry(e)
 		if err != nil {
 			report(i, badEntry(e, err))
@@ -57,7 +60,7 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 			})
 		}
 		if e.lacksWeight() {
-			report(i, Problem{Severity: Note, Code: CodeNoWeight, Status: 500, Source: e.Source, Detail: "every backend has weight 0, so the path answers 500: set Weight to 1 or more"})
+			report(i, Problem{Severity: Note, Code: CodeNoWeight, Status: 500, Source: e.Source, Detail: "every backend has weight 0, so the path answers 500: give one a weight of 1 or more"})
 		}
 		value, err := mk(e, &compiled)
 		if err != nil {
@@ -76,6 +79,9 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 	}
 	return table, append(problems, shadowed(table.Shadows(), built, indexes)...)
 }
+
+// completed returns e, or a copy of it with what its author may leave to this package.
+func (e *Entry) completed() *Entry { return e.reopened().withUpstreams() }
 
 // naming returns p with the index and pattern of its entry, if no Source identifies it.
 func (p Problem) naming(e *Entry, index int) Problem {

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/token"
 	"github.com/readdress/readdress/rewrite"
 )
@@ -17,9 +19,11 @@ import (
 // its conditions, which package route judges.
 func (c *compiler) entry(e *Entry) (Compiled, error) {
 	c.backend, c.faults = -1, nil
-	c.out = Compiled{Program: c.program(e.Rules, rewrite.BeforeLocation, rewrite.AfterLocation)}
+	c.out = Compiled{Program: c.program("rules", e.Rules, rewrite.BeforeLocation, rewrite.AfterLocation)}
 	for i := range e.Backends {
-		c.backend = i
+		if !e.hasLoneBackend() {
+			c.backend = i
+		}
 		if program := c.judge(&e.Backends[i]); !c.dry {
 			c.out.Forward = append(c.out.Forward, program)
 		}
@@ -28,7 +32,7 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 	if e.Redirect != nil {
 		var err error
 		c.out.Redirect, err = c.redirect(e.Redirect)
-		c.check("Redirect", err)
+		c.check("redirect", err)
 	}
 	c.checkPolicies(e)
 	checkSettings(c, entrySettings, e)
@@ -39,7 +43,7 @@ func (c *compiler) entry(e *Entry) (Compiled, error) {
 type compiler struct {
 	opts    *rewrite.Options
 	dry     bool // only validate: what is returned beside the error is of no use
-	backend int  // the one whose fields are judged; -1: those of the entry
+	backend int  // the item of backends whose keys are judged, or -1 for those of the entry
 	faults  []error
 	out     Compiled
 
@@ -47,30 +51,33 @@ type compiler struct {
 	policies                  map[*CORS]*corsPolicy // those that are valid
 }
 
-// fault adds a fault, whose text begins with the name of the field.
-func (c *compiler) fault(format string, args ...any) {
-	err := fmt.Errorf(format, args...)
+// fault adds a fault in a key. Messages name the keys of a file and not the fields of Entry,
+// because a programmer can tell the field from the key, and the author of a file knows no fields.
+func (c *compiler) fault(key, format string, args ...any) {
 	if c.backend >= 0 {
-		err = fmt.Errorf("Backends[%d].%w", c.backend, err)
+		key = jsonread.Join(item("backends", c.backend), key)
 	}
-	c.faults = append(c.faults, err)
+	c.faults = append(c.faults, &jsonread.Error{Path: key, Err: fmt.Errorf(format, args...)})
 }
 
-// check adds a fault of a field, unless err is nil.
-func (c *compiler) check(field string, err error) {
+// check adds a fault in a key, unless err is nil.
+func (c *compiler) check(key string, err error) {
 	if err != nil {
-		c.fault("%s: %w", field, err)
+		c.fault(key, "%w", err)
 	}
 }
 
-// program compiles Rules, which may be those of hooks; nil if there are none.
-func (c *compiler) program(rules []rewrite.Rule, hooks ...rewrite.Hook) *rewrite.Program {
+// item returns the key of an item of a list.
+func item(list string, i int) string { return list + "[" + strconv.Itoa(i) + "]" }
+
+// program compiles the rules in a key, which may be those of hooks. It returns nil if there are none.
+func (c *compiler) program(key string, rules []rewrite.Rule, hooks ...rewrite.Hook) *rewrite.Program {
 	if len(rules) == 0 {
 		return nil
 	}
 	for i, r := range rules {
 		if !slices.Contains(hooks, r.Hook) {
-			c.fault("Rules[%d] has hook %v: it must be %s", i, r.Hook, oneOf(hooks))
+			c.fault(item(key, i), "the hook is %v: write hook: %s", r.Hook, oneOf(hooks))
 		}
 	}
 	p, err := c.rules(rules, &c.lastRewrite)
@@ -81,7 +88,7 @@ func (c *compiler) program(rules []rewrite.Rule, hooks ...rewrite.Hook) *rewrite
 				f.Err = noAllowedHosts{}
 			}
 		}
-		c.fault("Rules: %w", err)
+		c.check(key, err)
 	}
 	return p
 }
@@ -131,80 +138,84 @@ func (c *compiler) mappings(e *Entry) {
 	default:
 		c.out.Back, err = rewrite.CompileMappings(e.Back, c.opts)
 	}
-	c.check("Back", err)
+	c.check("back", err)
 }
 
 func (c *compiler) checkBodyLimit(e *Entry) {
 	if e.MaxBodySize < -1 {
-		c.fault("MaxBodySize is %d: write a number of bytes, 0 for no limit of its own or -1 for unlimited", e.MaxBodySize)
+		c.fault("max_body_size", "%d is not a size: write a number of bytes, 0 for no limit of its own or -1 for unlimited", e.MaxBodySize)
 	}
 }
 
 func (c *compiler) checkHSTS(e *Entry) {
 	if e.HSTS != "" {
-		c.check("HSTS", token.CheckField("Strict-Transport-Security", e.HSTS))
+		c.check("hsts", token.CheckField("Strict-Transport-Security", e.HSTS))
 	}
 }
 
 // judge judges a backend and returns the program of its rules.
 func (c *compiler) judge(b *Backend) *rewrite.Program {
-	program := c.program(b.Rules, rewrite.Forward)
-	switch _, port := hostname.Split(b.Upstream); {
-	case b.Upstream == "" && !b.Invalid:
-		c.fault("Upstream is empty: write host:port, or set Invalid")
-	case b.Upstream != "" && (port == "" || !hostname.Check(b.Upstream)):
-		c.fault("Upstream is %.64q: write host:port", b.Upstream)
+	program := c.program("forward_rules", b.Rules, rewrite.Forward)
+	switch {
+	case b.Upstream == "" && len(b.Addresses) == 0 && !b.Invalid:
+		c.fault("upstream", "it is missing: write host:port, or list addresses")
+	case b.Upstream != "" && !slices.Contains(b.Addresses, b.Upstream): // or it is judged with them
+		c.check("upstream", checkAddress(b.Upstream))
 	}
 	if s := b.InvalidStatus; s != 0 && (s < 400 || s > 599) {
-		c.fault("InvalidStatus is %d: write 400 to 599", s)
+		c.fault("invalid_status", "%d is not the status of an error: write 400 to 599", s)
 	}
 	table := backendSettings()
 	checkSettings(c, table[:], b)
 	if b.Weight > MaxWeight {
-		c.fault("Weight is %d: the maximum is %d", b.Weight, MaxWeight)
+		c.fault("weight", "%d is too large: write at most %d", b.Weight, MaxWeight)
 	}
 	return program
 }
 
 func (c *compiler) checkTLS(b *Backend) {
 	if name, port := hostname.Split(b.SNI); b.SNI != "" && (port != "" || !hostname.Check(name)) {
-		c.fault("SNI is %.64q: write the name of a host", b.SNI)
+		c.fault("server_sni", "%.64q is not valid: write the name of a host", b.SNI)
 	}
 	if strings.ContainsFunc(b.CASecret, func(r rune) bool { return !isNameRune(r) }) {
-		c.fault("CASecret is %.64q: write the name of a Secret", b.CASecret)
+		c.fault("server_ca_secret", "%.64q is not valid: write the name of a Secret", b.CASecret)
 	}
 	if b.Scheme != "" && b.Scheme != "http" && b.Scheme != "https" {
-		c.fault("Scheme is %.64q: write http or https", b.Scheme)
+		c.fault("scheme", "%.64q is unknown: write http or https", b.Scheme)
 	}
 	if b.Verify != nil && b.Scheme != "https" {
-		c.fault("Verify is set, but the connection has no TLS: set Scheme to https")
+		c.fault("server_verify", "the connection has no TLS: write scheme: https")
 	}
 	if b.Verify != nil && b.SkipVerify {
-		c.fault("Verify and SkipVerify exclude each other: set one")
+		c.fault("server_verify", "server_skip_verify excludes it: write one of them")
 	}
 }
 
 func (c *compiler) checkProtocol(b *Backend) {
 	if !slices.Contains([]Protocol{"", HTTP1, HTTP2, GRPC}, b.Protocol) {
-		c.fault("Protocol is %.64q: write http1, http2 or grpc", b.Protocol)
+		c.fault("protocol", "%.64q is unknown: write http1, http2 or grpc", b.Protocol)
 	}
 }
 
 func (c *compiler) checkFallback(b *Backend) {
 	if b.Fallback != nil {
-		c.checkSecondary("Fallback", b.Fallback)
+		c.checkSecondary("fallback", b.Fallback)
 	}
 }
 
-const requestHeaders = "RequestHeaders"
+// The keys of header operations.
+const (
+	requestHeaders  = "request_headers"
+	responseHeaders = "response_headers"
+)
 
-// headers judges the operations in a field.
-func (c *compiler) headers(field string, ops []HeaderOp) {
+// headers judges the operations in a key.
+func (c *compiler) headers(key string, ops []HeaderOp) {
 	for i, h := range ops {
 		if err := h.check(); err != nil {
-			c.fault("%s[%d]: %w", field, i, err)
-		} else if field == requestHeaders && strings.EqualFold(h.Name, "Host") {
-			c.fault("%s[%d]: a request has one Host: set it by a rule", field, i)
+			c.check(item(key, i), err)
+		} else if key == requestHeaders && strings.EqualFold(h.Name, "Host") {
+			c.fault(item(key, i), "a request has one Host: set it by a rule")
 		}
 	}
 }

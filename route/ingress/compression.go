@@ -33,17 +33,18 @@ func (c Compression) describe() string {
 
 func (c *compiler) checkCompression(list []Compression) {
 	for i, z := range list {
+		key := item("compression", i)
 		if z.Encoding == "" || token.Bad(z.Encoding) >= 0 {
-			c.fault("Compression[%d].Encoding is %.64q: write one such as gzip", i, z.Encoding)
+			c.fault(key+".encoding", "%.64q is not an encoding: write one such as gzip", z.Encoding)
 		}
 		if z.Level < 0 || z.MinLength < 0 {
-			c.fault("Compression[%d] has Level %d and MinLength %d: neither may be negative", i, z.Level, z.MinLength)
+			c.fault(key, "level is %d and min_length %d: neither may be negative", z.Level, z.MinLength)
 		}
 		if z.SkipAgents == "" {
 			continue
 		}
 		if _, err := regexp.Compile(z.SkipAgents); err != nil {
-			c.fault("Compression[%d].SkipAgents: %w", i, err)
+			c.check(key+".skip_agents", err)
 		}
 	}
 }

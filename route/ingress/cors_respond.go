@@ -162,10 +162,10 @@ func (c *CORS) Validate() error {
 		}
 	}
 	if c.MaxAge < -1 {
-		errs = append(errs, fmt.Errorf("MaxAge is %d: write a number of seconds, or -1 to prevent caching", c.MaxAge))
+		errs = append(errs, fmt.Errorf("max_age is %d: write a number of seconds, or -1 to prevent caching", c.MaxAge))
 	}
 	if s := c.PreflightStatus; s != 0 && s != 200 && s != 204 {
-		errs = append(errs, fmt.Errorf("PreflightStatus is %d: write 200 or 204, or 0 to forward preflights", s))
+		errs = append(errs, fmt.Errorf("preflight_status is %d: write 200 or 204, or 0 to forward preflights", s))
 	}
 	return errors.Join(errs...)
 }
@@ -219,7 +219,7 @@ func (c *compiler) cors(e *Entry) *CORSResponder {
 			p, err = e.CORS.compile()
 		}
 		if err != nil {
-			c.fault("CORS: %w", err)
+			c.check("cors", err)
 			return nil
 		}
 		if c.policies == nil {

@@ -131,6 +131,13 @@ type Backend struct {
 	InvalidStatus int `json:",omitzero"`
 	// Defaults is like [Entry.Defaults].
 	Defaults []string `json:",omitzero"`
+	// Addresses, if there are any, are the backend's endpoints as host:port, among which Balance,
+	// Retry and Affinity choose. Upstream then only names the backend, also to check the certificate
+	// of an IP address. If it is empty, [Build] sets it to the address that sorts first.
+	Addresses []string `json:",omitzero"`
+	// AwaitsEnforcers marks a backend that is Invalid only because a guard of its entry had no enforcer
+	// when it was read; see [Entry.UnmarshalJSON]. It is not part of the entry's JSON.
+	AwaitsEnforcers bool `json:",omitzero"`
 }
 
 // A Service identifies a port of a Kubernetes Service. The zero value means

@@ -66,14 +66,15 @@ type mirrorJSON struct {
 }
 
 type backendJSONFields struct {
-	Service  *serviceJSON   `json:"service,omitempty"`
-	Upstream string         `json:"upstream,omitempty"`
-	Scheme   string         `json:"scheme,omitempty"`
-	Protocol Protocol       `json:"protocol,omitempty"`
-	CASecret string         `json:"server_ca_secret,omitempty"`
-	SNI      string         `json:"server_sni,omitempty"`
-	Verify   *Verification  `json:"server_verify,omitempty"`
-	Rules    []rewrite.Rule `json:"forward_rules,omitempty"`
+	Service   *serviceJSON   `json:"service,omitempty"`
+	Upstream  string         `json:"upstream,omitempty"`
+	Addresses []string       `json:"addresses,omitempty"`
+	Scheme    string         `json:"scheme,omitempty"`
+	Protocol  Protocol       `json:"protocol,omitempty"`
+	CASecret  string         `json:"server_ca_secret,omitempty"`
+	SNI       string         `json:"server_sni,omitempty"`
+	Verify    *Verification  `json:"server_verify,omitempty"`
+	Rules     []rewrite.Rule `json:"forward_rules,omitempty"`
 
 	SkipVerify      bool          `json:"server_skip_verify,omitempty"`
 	Balance         *Balance      `json:"balance,omitempty"`
@@ -146,7 +147,7 @@ type conditionJSON struct {
 // as http, and rule Origins are omitted.
 //
 // An enforcer cannot be stored, so an entry with a guard that is not handled is
-// written, and read, as a closed entry.
+// written as a closed entry, which no enforcer opens again.
 func (e Entry) MarshalJSON() ([]byte, error) {
 	e.closeForStorage()
 	out := entryJSON{
@@ -186,7 +187,7 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 	}); w.Scheme != "" || len(w.Methods)+len(w.Headers)+len(w.Cookies)+len(w.Query) > 0 {
 		out.When = &w
 	}
-	if len(e.Backends) == 1 && e.Backends[0].isPlain() {
+	if e.hasLoneBackend() {
 		out.backendJSONFields = e.Backends[0].fields()
 	} else {
 		for i := range e.Backends {
@@ -201,10 +202,14 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 	return json.Marshal(out)
 }
 
-// isPlain reports whether dekube's keys can say what b is.
-func (b *Backend) isPlain() bool {
-	return b.Weight == 1 && !b.Invalid && (b.Upstream != "" || b.Service != (Service{})) &&
-		len(b.RequestHeaders)+len(b.ResponseHeaders) == 0
+// hasLoneBackend reports whether the keys of e's backend can stand among those of e.
+func (e *Entry) hasLoneBackend() bool {
+	if len(e.Backends) != 1 {
+		return false
+	}
+	b := &e.Backends[0]
+	isNamed := b.Upstream != "" || len(b.Addresses) > 0 || b.Service != (Service{})
+	return isNamed && b.Weight == 1 && !b.Invalid && len(b.RequestHeaders)+len(b.ResponseHeaders) == 0
 }
 
 func (b *Backend) entry() backendEntry {
@@ -223,7 +228,7 @@ func (in *backendEntry) backend() Backend {
 
 func (b *Backend) fields() backendJSONFields {
 	f := backendJSONFields{Upstream: b.Upstream, Scheme: b.Scheme, Protocol: b.Protocol, CASecret: b.CASecret, SNI: b.SNI, Verify: b.Verify, Rules: b.Rules}
-	f.SkipVerify, f.Balance, f.BackendDefaults = b.SkipVerify, b.Balance, b.Defaults
+	f.SkipVerify, f.Balance, f.BackendDefaults, f.Addresses = b.SkipVerify, b.Balance, b.Defaults, b.Addresses
 	if b.Fallback != nil {
 		fallback := *b.Fallback
 		fallback.Fallback = nil // it would be invalid, and could be a cycle
@@ -241,7 +246,8 @@ func (b *Backend) fields() backendJSONFields {
 
 func (f *backendJSONFields) backend() Backend {
 	b := Backend{Upstream: f.Upstream, Scheme: f.Scheme, Protocol: f.Protocol, CASecret: f.CASecret, SNI: f.SNI, Verify: f.Verify, Rules: f.Rules}
-	b.SkipVerify, b.Balance, b.Defaults = f.SkipVerify, f.Balance, f.BackendDefaults
+	b.SkipVerify, b.Balance, b.Defaults, b.Addresses = f.SkipVerify, f.Balance, f.BackendDefaults, f.Addresses
+	b.nameAfterAddresses()
 	if f.Fallback != nil {
 		b.Fallback = new(f.Fallback.backend())
 	}
@@ -251,9 +257,13 @@ func (f *backendJSONFields) backend() Backend {
 	return b
 }
 
-// UnmarshalJSON reads the output of MarshalJSON, or a dekube entry.
+// UnmarshalJSON reads an item of a file of entries, such as MarshalJSON writes.
 // strip_prefix becomes a leading TrimPathPrefix rule, weights default to 1, and
 // unknown keys are errors. It replaces all of e, or nothing on error.
+//
+// An entry with a guard that is not handled is read as a closed entry, with [CodeUnenforced].
+// [Build] opens it if each of its guards has an enforcer or is handled by then. A backend
+// that the file marks as invalid stays so, and so does an entry that the file says is closed.
 func (e *Entry) UnmarshalJSON(data []byte) error {
 	err := e.readJSON(data)
 	if err == nil {
@@ -314,16 +324,20 @@ func (e *Entry) readJSON(data []byte) error {
 			Headers: conditionsFrom(w.Headers), Cookies: conditionsFrom(w.Cookies), Query: conditionsFrom(w.Query),
 		}
 	}
-	lone := in.Upstream != "" || in.Service != nil
+	lone := in.Upstream != "" || len(in.Addresses) > 0 || in.Service != nil
 	switch {
+	case in.Addresses != nil && len(in.Addresses) == 0:
+		return errors.New("addresses is empty: list at least one as host:port")
+	case len(in.Addresses) > 0 && len(in.Backends) > 0:
+		return errors.New("addresses and backends exclude each other: write the addresses in an item of backends")
 	case lone && len(in.Backends) > 0:
 		return errors.New("upstream and backends exclude each other: write one")
 	case !lone && (in.Scheme != "" || in.Protocol != "" || in.CASecret != "" || in.SNI != "" || len(in.backendJSONFields.Rules) > 0):
-		return errors.New("protocol, scheme, server_ca_secret, server_sni and forward_rules require an upstream")
+		return errors.New("protocol, scheme, server_ca_secret, server_sni and forward_rules require an upstream or addresses: write them side by side")
 	case !lone && in.Verify != nil:
-		return errors.New("server_verify requires an upstream")
+		return errors.New("server_verify requires an upstream or addresses: write them side by side")
 	case !lone && (in.SkipVerify || in.Balance != nil || in.Fallback != nil || len(in.BackendDefaults) > 0):
-		return errors.New("server_skip_verify, balance, fallback and backend_defaults require an upstream")
+		return errors.New("server_skip_verify, balance, fallback and backend_defaults require an upstream or addresses: write them side by side")
 	case lone:
 		b := in.backend()
 		b.Weight = 1

@@ -61,7 +61,7 @@ func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 			return nil
 		}
 	}
-	if yamlread.IsUnknownKey(err) {
+	if yamlread.IsUnknownKey(err) && !yamlread.IsMisspelling(err, reflect.TypeFor[entryJSON]()) {
 		err = n.AdviseEmbedder(err, "ingress.Entry")
 	}
 	return fmt.Errorf("entry: %w", err)

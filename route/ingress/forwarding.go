@@ -52,7 +52,8 @@ type Retry struct {
 type Affinity struct {
 	Cookie string // the name; empty for the proxy's default
 
-	// The remaining fields are the cookie's attributes, omitted if they are zero.
+	// The remaining fields are the cookie's attributes, omitted if they are zero. In place of an
+	// empty Path, package sitehttp sends the route's literal prefix.
 	Path, Domain     string
 	MaxAge           time.Duration
 	Secure, HTTPOnly bool
@@ -76,7 +77,7 @@ func (a *Affinity) Validate() error {
 	case a.MaxAge < 0 || a.Expires < 0:
 		return fmt.Errorf("the cookie's lifetime is %v: write a positive one, or 0 for a session cookie", min(a.MaxAge, a.Expires))
 	case !slices.Contains([]string{"", "Strict", "Lax", "None"}, a.SameSite):
-		return fmt.Errorf("%.64q is not a valid SameSite: write Strict, Lax or None", a.SameSite)
+		return fmt.Errorf("%.64q is not a valid SameSite attribute: write Strict, Lax or None", a.SameSite)
 	}
 	return nil
 }
@@ -119,17 +120,19 @@ const (
 func (c *compiler) checkTimeouts(e *Entry) {
 	t := &e.Timeouts
 	if least := min(t.Request, t.Attempt, t.Connect, t.Read, t.Write); least < NoTimeout {
-		c.fault("Timeouts has %v: write a positive duration, 0 for the default, or NoTimeout", least)
+		c.fault("timeouts", "%v is negative: write a positive duration, 0s for the default, or none", least)
 	}
 }
 
 func (c *compiler) checkRetry(e *Entry) {
-	if r := e.Retry; r != nil {
-		if r.Attempts < 0 || r.Backoff < 0 || r.Within < 0 {
-			c.fault("Retry has Attempts %d, Backoff %v and Within %v: none may be negative", r.Attempts, r.Backoff, r.Within)
-		}
-		if i := slices.IndexFunc(r.OnStatus, func(status int) bool { return status < 400 || status > 599 }); i >= 0 {
-			c.fault("Retry.OnStatus[%d] is %d: write 400 to 599", i, r.OnStatus[i])
-		}
+	r := e.Retry
+	if r == nil {
+		return
+	}
+	if r.Attempts < 0 || r.Backoff < 0 || r.Within < 0 {
+		c.fault("retry", "attempts is %d, backoff %v and within %v: none may be negative", r.Attempts, r.Backoff, r.Within)
+	}
+	if i := slices.IndexFunc(r.OnStatus, func(status int) bool { return status < 400 || status > 599 }); i >= 0 {
+		c.fault(item("retry.on_status", i), "%d is not the status of an error: write 400 to 599", r.OnStatus[i])
 	}
 }

@@ -47,10 +47,10 @@ func TestForwardingJSON(t *testing.T) {
 
 func TestInvalidForwarding(t *testing.T) {
 	for field, want := range map[string]string{
-		`"protocol": "h3"`:                          "Backends[0].Protocol",
-		`"timeouts": {"read": "-1s"}`:               "Timeouts has -1s",
+		`"protocol": "h3"`:                          "protocol: ",
+		`"timeouts": {"read": "-1s"}`:               "timeouts: -1s",
 		`"retry": {"backoff": "none"}`:              "negative",
-		`"retry": {"on_status": [503, 200]}`:        "OnStatus[1]",
+		`"retry": {"on_status": [503, 200]}`:        "retry.on_status[1]",
 		`"affinity": {"cookie": "a b"}`:             "cookie name",
 		`"affinity": {"path": "/; Secure"}`:         "cookie path",
 		`"affinity": {"domain": "a;b"}`:             "cookie domain",
@@ -61,8 +61,8 @@ func TestInvalidForwarding(t *testing.T) {
 		`"cors": {"allow_origins": ["https://*a"]}`: "valid origin",
 		`"cors": {"allow_origin_patterns": ["("]}`:  "origin pattern",
 		`"cors": {"allow_headers": "A\nB"}`:         "valid list",
-		`"cors": {"max_age": -2}`:                   "MaxAge",
-		`"cors": {"preflight_status": 302}`:         "PreflightStatus",
+		`"cors": {"max_age": -2}`:                   "max_age",
+		`"cors": {"preflight_status": 302}`:         "preflight_status",
 	} {
 		var out ingress.Translation
 		require.NoError(t, json.Unmarshal([]byte(`[{"path": "/", "upstream": "a:80", `+field+`}]`), &out.Entries))

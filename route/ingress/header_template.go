@@ -57,14 +57,14 @@ func checkVariables(text string) error {
 	return err
 }
 
-func (c *compiler) checkTemplates(field string, list []HeaderTemplate) {
+func (c *compiler) checkTemplates(key string, list []HeaderTemplate) {
 	if len(list) > maxTemplates {
-		c.fault("%s has %d headers: the maximum is %d", field, len(list), maxTemplates)
+		c.fault(key, "there are %d headers: write at most %d", len(list), maxTemplates)
 		return
 	}
 	for i, t := range list {
 		if err := t.Validate(); err != nil {
-			c.fault("%s[%d]: %w", field, i, err)
+			c.check(item(key, i), err)
 		}
 	}
 }

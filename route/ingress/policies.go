@@ -29,29 +29,48 @@ func (e *Entry) Close(why Code) {
 // closeForStorage closes e if one of its guards depends on an enforcer, which cannot
 // be stored. A reader that knows nothing of policies then sees an invalid backend.
 func (e *Entry) closeForStorage() {
-	if !e.IsClosed() && slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return p.Required() && !p.Handled }) {
-		e.Closed, e.Backends = CodeUnenforced, slices.Clone(e.Backends)
-		for i := range e.Backends {
-			e.Backends[i].Invalid = true
-		}
+	if e.IsClosed() || !slices.ContainsFunc(e.Policies, func(p policy.Policy) bool { return p.Required() && !p.Handled }) {
+		return
+	}
+	e.Closed, e.Backends = CodeUnenforced, slices.Clone(e.Backends)
+	for i := range e.Backends {
+		b := &e.Backends[i]
+		b.AwaitsEnforcers, b.Invalid = !b.Invalid, true
 	}
 }
+
+// reopened returns a copy of e with closeForStorage undone, if nothing else has closed it and
+// all of its guards are now applied. Otherwise it returns e.
+func (e *Entry) reopened() *Entry {
+	awaits := e.Closed == CodeUnenforced && slices.ContainsFunc(e.Backends, func(b Backend) bool { return b.AwaitsEnforcers })
+	if !awaits || !e.Policies.Guarded() || slices.ContainsFunc(e.Policies, isUnappliedGuard) {
+		return e
+	}
+	open := *e
+	open.Closed, open.Backends = "", slices.Clone(e.Backends)
+	for i := range open.Backends {
+		if b := &open.Backends[i]; b.AwaitsEnforcers {
+			b.Invalid, b.AwaitsEnforcers = false, false
+		}
+	}
+	return &open
+}
+
+func isUnappliedGuard(p policy.Policy) bool { return p.Required() && !p.Applied() }
 
 // checkPolicies reports the policies of e with which it cannot be served.
 func (c *compiler) checkPolicies(e *Entry) {
 	if e.Closed != "" && slices.ContainsFunc(e.Backends, func(b Backend) bool { return !b.Invalid }) {
-		c.fault("Closed is %.64q, but a backend is valid: call Close, or clear the field", e.Closed)
+		c.fault("closed", "it is %.64q, but a backend is valid: remove one of them", e.Closed)
 	}
 	for i, p := range e.Policies {
 		switch access, _ := p.Spec.(*policy.Access); {
 		case e.IsClosed(), p.Handled:
-		case p.Enforcer == nil && p.Required():
-			c.fault("Policies[%d]: nothing enforces %.128q: set its Enforcer", i, p)
+		case isUnappliedGuard(p):
+			c.fault(item("policies", i), "nothing enforces %.128q: give it an enforcer", p)
 		case access != nil && access.External != nil:
 			u, err := authurl.Parse(access.External.URL)
-			if err = cmp.Or(err, u.CheckHost(e.Pattern.Host)); err != nil {
-				c.fault("external authentication: %w", err)
-			}
+			c.check(item("policies", i)+".access.external.url", cmp.Or(err, u.CheckHost(e.Pattern.Host)))
 		}
 	}
 }

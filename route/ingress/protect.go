@@ -81,8 +81,11 @@ func (t *Translation) reportErrorPages(others []Entry) {
 	for _, list := range [][]Entry{others, t.Outside, t.Entries} {
 		for i := range list {
 			e := &list[i]
-			for j := 0; j < len(e.Backends) && e.Policies.Guarded() && e.Closed != CodeBypass && len(newCandidate(e, nil).Beginning()) <= 1; j++ {
-				atRoot[e.Backends[j].Target(e.Source)] = e
+			if !e.Policies.Guarded() || e.Closed == CodeBypass || len(newCandidate(e, nil).Beginning()) > 1 {
+				continue
+			}
+			for to := range e.targets {
+				atRoot[to] = e
 			}
 		}
 	}
@@ -90,17 +93,25 @@ func (t *Translation) reportErrorPages(others []Entry) {
 	for i := range t.Entries {
 		e := &t.Entries[i]
 		for _, page := range e.ErrorPages {
-			to := page.Backend.Target(e.Source)
-			guarded := atRoot[to]
-			if e.Policies.Guarded() && slices.ContainsFunc(e.Backends, func(b Backend) bool { return b.Target(e.Source) == to }) {
-				guarded = e
-			}
-			if guarded != nil && len(page.Status) > 0 && !reported[e.Source.Object()] {
-				reported[e.Source.Object()] = true
-				t.Problems = append(t.Problems, Problem{Severity: Warning, Code: CodeBypass, Source: e.Source.Object(), Related: []Source{guarded.Source},
-					Detail: fmt.Sprintf("its error pages come from %s, which is guarded, so a client that is not admitted can get its path /: serve them from another Service", to.Name)})
+			for _, to := range page.Backend.Targets(e.Source) {
+				guarded := atRoot[to]
+				if e.Policies.Guarded() && e.leadsTo(to) {
+					guarded = e
+				}
+				if guarded != nil && len(page.Status) > 0 && !reported[e.Source.Object()] {
+					reported[e.Source.Object()] = true
+					t.Problems = append(t.Problems, guardedErrorPages(e, guarded, to))
+				}
 			}
 		}
+	}
+}
+
+func guardedErrorPages(e, guarded *Entry, to Target) Problem {
+	return Problem{
+		Severity: Warning, Code: CodeBypass, Source: e.Source.Object(), Related: []Source{guarded.Source},
+		Detail: fmt.Sprintf("its error pages come from %s, which is guarded, so a client that is not admitted can get its path /: "+
+			"serve them from another Service", to.Name),
 	}
 }
 
@@ -129,7 +140,8 @@ type candidate struct {
 	home     *hostRoutes // nil if Protect has added the entry
 	rank     int         // its place in the table's order
 	yieldsTo []*candidate
-	placed   bool
+	placed   bool // sorted has come to it
+	ordered  bool // and has given it its place
 }
 
 func newCandidate(e *Entry, home *hostRoutes) *candidate {
@@ -221,9 +233,9 @@ func (p *protector) addGuard(g *candidate) {
 		decoded.Close(CodeDropped) // no table has this pattern
 		list = append(list, newCandidate(&decoded, g.home))
 	}
-	for i := range g.Backends {
+	for to := range g.targets {
 		for _, host := range []string{g.home.name, everyHost} {
-			key := guardKey{host, g.Backends[i].Target(g.Source)}
+			key := guardKey{host, to}
 			if p.guards[key] == nil {
 				p.guarded[host] = append(p.guarded[host], key.Target)
 			}

@@ -115,7 +115,7 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 	seen := make(map[Target]bool)
 	for _, r := range h.list {
 		for i := range r.Backends {
-			for _, to := range r.Backends[i].targets() {
+			for _, to := range r.Backends[i].partOf() {
 				if !r.Backends[i].Invalid && !seen[to] {
 					if seen[to] = true; !yield(to) {
 						return
@@ -164,7 +164,7 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 func (c *candidate) standIn(g, detour *candidate) {
 	for _, b := range g.Backends {
 		b.Service.Namespace = b.Target(g.Source).Namespace
-		c.Backends = append(c.Backends, Backend{Service: b.Service, Upstream: b.Upstream, Weight: 1, Invalid: true})
+		c.Backends = append(c.Backends, Backend{Service: b.Service, Upstream: b.Upstream, Addresses: b.Addresses, Weight: 1, Invalid: true})
 	}
 	if !detour.WeakerThan(c.Entry) {
 		c.Policies = nil // they are not what the detour lacks
@@ -288,7 +288,13 @@ func (c *candidate) isCopyOf(g *candidate) bool {
 	if len(c.Backends) == 0 {
 		return c.When.Scheme != "" && c.Source.Object() == g.Source.Object()
 	}
-	return c.isProtected() && !c.WeakerThan(g.Entry) && !slices.ContainsFunc(g.Backends, func(b Backend) bool {
-		return !slices.ContainsFunc(c.Backends, func(own Backend) bool { return own.Target(c.Source) == b.Target(g.Source) })
-	})
+	if !c.isProtected() || c.WeakerThan(g.Entry) {
+		return false
+	}
+	for to := range g.targets {
+		if !c.leadsTo(to) {
+			return false
+		}
+	}
+	return true
 }

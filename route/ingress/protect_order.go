@@ -158,13 +158,14 @@ func (h *hostRoutes) sorted(all []*candidate, index overlap.Index[*candidate]) (
 			c.placed = true
 			if moved && h.work <= maxWork {
 				for r := range index.Near(c.Beginning()) {
-					if h.work++; !r.placed && r.movesWith(c) {
+					h.work++
+					if !r.placed && r.movesWith(c) && !h.wouldOvertakeGuard(r, c, index) {
 						c.yieldsTo = append(c.yieldsTo, r)
 					}
 				}
 			}
 			place(c.yieldsTo, true)
-			order = append(order, c)
+			order, c.ordered = append(order, c), true
 		}
 	}
 	place(all, false)
@@ -179,6 +180,22 @@ func (r *candidate) movesWith(c *candidate) bool {
 	}
 	isPart := r.isRejectedPart() && c.home != nil && slices.Contains(c.home.routesOf(c.Source), r)
 	return r.rank < c.rank && !slices.Contains(r.yieldsTo, c) && (r.within(c) || isPart)
+}
+
+// wouldOvertakeGuard reports whether r, by moving ahead with c, would take requests from a protected
+// route that is tried before it and stays behind.
+func (h *hostRoutes) wouldOvertakeGuard(r, c *candidate, index overlap.Index[*candidate]) bool {
+	for g := range index.Near(r.Beginning()) {
+		h.work++
+		if g.ordered || g.rank >= r.rank || !g.isProtected() || !r.WeakerThan(g.Entry) {
+			continue
+		}
+		movesToo := !g.placed && (g.within(r) || g.movesWith(c))
+		if !movesToo && g.Compare(&r.Path) != overlap.Apart {
+			return true
+		}
+	}
+	return false
 }
 
 // setPriorities makes a table follow order. Neighbours that it already tries in that
@@ -206,7 +223,7 @@ func (p *protector) closeHost(h *hostRoutes) {
 		detail = "the guards of its Service are repeated under too many hosts, so the path answers 500: guard fewer paths under wildcards, or " + remedy.String()
 	}
 	for _, r := range h.list {
-		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.targets(), isGuarded) }) {
+		if !r.IsClosed() && slices.ContainsFunc(r.Backends, func(b Backend) bool { return slices.ContainsFunc(b.partOf(), isGuarded) }) {
 			r.Close(CodeBypass)
 			p.problems = append(p.problems, Problem{Code: CodeBypass, Status: 500, Source: r.Source, Detail: detail, Remedy: remedy})
 		}

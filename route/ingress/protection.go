@@ -74,7 +74,7 @@ func (e *Entry) WeakerThan(protected *Entry) bool {
 func (e *Entry) Exposes(protected *Entry) bool {
 	return e.WeakerThan(protected) && slices.ContainsFunc(e.Backends, func(b Backend) bool {
 		return !b.Invalid && slices.ContainsFunc(protected.Backends, func(other Backend) bool {
-			return slices.Contains(b.targets(), other.Target(protected.Source))
+			return slices.ContainsFunc(other.Targets(protected.Source), b.isPartOf)
 		})
 	})
 }
@@ -83,15 +83,55 @@ func (e *Entry) Exposes(protected *Entry) bool {
 // of a namespace. All ports of a Service are one Target, because two often lead to one application.
 type Target struct{ Namespace, Name string }
 
-// Target returns the target of b, which is a backend of an entry from source.
+// Target returns the target of b, which is a backend of an entry from source. A backend
+// with Addresses has further ones; see [Backend.Targets].
 func (b *Backend) Target(source Source) Target {
 	if b.Service.Name == "" && b.Upstream == "" {
 		return Target{Namespace: cmp.Or(b.Service.Namespace, source.Namespace)}
 	}
-	return b.targets()[0]
+	return Target{b.Service.Namespace, cmp.Or(b.Service.Name, b.Upstream)}
 }
 
-// targets returns the targets that b is part of.
-func (b *Backend) targets() []Target {
-	return []Target{{b.Service.Namespace, cmp.Or(b.Service.Name, b.Upstream)}, {Namespace: b.Service.Namespace}}
+// Targets returns the [Backend.Target] of b, followed by one for each of its other Addresses.
+// Two backends can lead to the same server if they have a target in common.
+func (b *Backend) Targets(source Source) []Target {
+	targets := []Target{b.Target(source)}
+	for _, address := range b.Addresses {
+		if address != targets[0].Name {
+			targets = append(targets, Target{Name: address})
+		}
+	}
+	return targets
+}
+
+// partOf returns the targets that b is part of.
+func (b *Backend) partOf() []Target {
+	return append(b.Targets(Source{}), Target{Namespace: b.Service.Namespace})
+}
+
+// isPartOf reports whether to is among those of partOf.
+func (b *Backend) isPartOf(to Target) bool {
+	return to == b.Target(Source{}) || to == Target{Namespace: b.Service.Namespace} ||
+		to.Namespace == "" && slices.Contains(b.Addresses, to.Name)
+}
+
+// targets iterates over the targets of all of e's Backends.
+func (e *Entry) targets(yield func(Target) bool) {
+	for i := range e.Backends {
+		for _, to := range e.Backends[i].Targets(e.Source) {
+			if !yield(to) {
+				return
+			}
+		}
+	}
+}
+
+// leadsTo reports whether one of e's Backends has a target.
+func (e *Entry) leadsTo(to Target) bool {
+	for own := range e.targets {
+		if own == to {
+			return true
+		}
+	}
+	return false
 }

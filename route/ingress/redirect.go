@@ -108,7 +108,7 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
 	status := cmp.Or(r.Status, 302)
 	out := &Redirector{status: status, other: cmp.Or(r.StatusOther, status), listenerPort: r.ListenerPort, onlyGET: r.OnlyGET}
-	for _, status := range []int{out.status, out.other} {
+	for _, status := range slices.Compact([]int{out.status, out.other}) {
 		if (status < 300 || status > 308) && status != 426 {
 			fault("status %d is not a redirect: write 301, 302, 303, 307 or 308", status)
 		}
@@ -120,47 +120,47 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 		}
 	}
 	if ways > 1 || ways == 1 && len(r.Rules) > 0 {
-		fault("Rules, Location, FromQuery and Pattern exclude each other: write one")
+		fault("rules, location, from_query and pattern exclude each other: write one")
 	}
 	if r.Template != "" && r.Pattern == "" {
-		fault("Template is set, but there is no Pattern")
+		fault("template needs a pattern: write one")
 	}
 	if len(r.Hosts) > 0 && r.FromQuery == "" {
-		fault("Hosts is set, but there is no FromQuery")
+		fault("hosts needs from_query: write the name of a parameter")
 	}
 	if r.ListenerPort && ways > 0 {
-		fault("ListenerPort cannot be combined with Location, FromQuery or Pattern")
+		fault("listener_port cannot be combined with location, from_query or pattern")
 	}
 	switch {
 	case r.Location != "":
 		out.location = r.Location
 		if err := checkLocation(r.Location); err != nil {
-			fault("Location: %w", err)
+			fault("location: %w", err)
 		}
 	case r.FromQuery != "":
 		hosts, bad := hostname.NewAllowList(r.Hosts)
 		for _, err := range bad {
-			fault("Hosts[%d]: %w", err.Index, err.Err)
+			fault("hosts[%d]: %w", err.Index, err.Err)
 		}
 		out.query, out.hosts = r.FromQuery, hosts
 	case r.Pattern != "":
 		if err := out.compilePattern(r, c); err != nil {
-			fault("Pattern: %w", err)
+			fault("pattern: %w", err)
 		}
 	default:
 		if len(r.Rules) == 0 && !r.ListenerPort && len(faults) == 0 {
-			fault("the redirect has no target: write Rules, Location, FromQuery or Pattern")
+			fault("the redirect has no target: write rules, location, from_query or pattern")
 		}
 		for i, rule := range r.Rules {
 			if rule.Hook != rewrite.AfterLocation {
-				fault("Rules[%d] has hook %v: only AfterLocation is allowed", i, rule.Hook)
+				fault("rules[%d] has hook %v: only AfterLocation is allowed", i, rule.Hook)
 			}
 		}
 		program, err := c.rules(r.Rules, &c.lastRedirect)
 		if err != nil && slices.ContainsFunc(r.Rules, hasFragment) {
-			fault("Rules: %w; rules cannot write a fragment: for one, set Pattern and Template in their place", err)
+			fault("rules: %w; rules cannot write a fragment: for one, write pattern and template in their place", err)
 		} else if err != nil {
-			fault("Rules: %w", err)
+			fault("rules: %w", err)
 		}
 		out.program = program
 	}
@@ -182,7 +182,7 @@ func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {
 		limits = regex.Limits(c.opts.Regexp)
 	}
 	if len(from.Template) > maxTemplate {
-		return fmt.Errorf("its Template has %d bytes: at most %d are allowed; write a shorter one", len(from.Template), maxTemplate)
+		return fmt.Errorf("its template has %d bytes: at most %d are allowed; write a shorter one", len(from.Template), maxTemplate)
 	}
 	parsed, err := limits.Parse(from.Pattern, false)
 	if err != nil {

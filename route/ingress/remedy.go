@@ -22,6 +22,7 @@ const (
 	OptionSections      Option = "sections"       // gateway.WriteOptions.Sections
 	OptionDropIn        Option = "drop-in"        // dialects.Options.DropIn
 	OptionRouteBudget   Option = "route-budget"   // dialects.Options.RouteBudget
+	OptionGuard         Option = "guard"          // site.Options.Guard
 )
 
 // A Remedy is the part of a problem's advice that takes a change of options rather
@@ -46,6 +47,8 @@ func (r *Remedy) advice(o Option) (action, inGo string) {
 		return "implement it in the proxy and list " + cmp.Or(r.Name, "it"), "in Options.Handled"
 	case OptionEnforce:
 		return "enforce it", "with dialects.Options.Enforce"
+	case OptionGuard:
+		return "enforce it", "with site.Options.Guard"
 	case OptionDropIn:
 		return "apply it", "with Options.DropIn"
 	case OptionStrict:

@@ -51,15 +51,17 @@ func (e *Entry) Respond(status int, text string) {
 func (c *compiler) checkResponse(e *Entry) {
 	switch r := e.Response; {
 	case r == nil:
+	case r.Status == 0:
+		c.fault("response", "status is missing: write one from 200 to 599")
 	case r.Status < 200 || r.Status > 599:
-		c.fault("Response.Status is %d: write a status from 200 to 599", r.Status)
+		c.fault("response.status", "%d is not valid: write a status from 200 to 599", r.Status)
 	case r.Text != "" && slices.Contains([]int{204, 205, 304}, r.Status):
-		c.fault("Response.Text is set, but status %d has no body: leave the text out", r.Status)
+		c.fault("response.text", "status %d has no body: leave the text out", r.Status)
 	case !utf8.ValidString(r.Text):
-		c.fault("Response.Text is not UTF-8: serve binary data from a backend")
+		c.fault("response.text", "it is not UTF-8: serve binary data from a backend")
 	case len(e.Backends) > 0 && !e.IsClosed():
-		c.fault("Response is set, but a backend is valid: remove one of them, as Entry.Respond does")
+		c.fault("response", "the entry also has a valid backend: remove one of them")
 	case e.Policies.Guarded():
-		c.fault("Response is set, so no guard in Policies would apply: remove one of them")
+		c.fault("response", "it is sent to every client, so no guard in policies would apply: remove one of them")
 	}
 }

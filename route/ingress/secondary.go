@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/jsonread"
 )
 
 // An ErrorPage has another backend answer in place of an error.
@@ -100,10 +101,11 @@ const maxMirrors = 16
 
 func (c *compiler) checkErrorPages(pages []ErrorPage) {
 	for i := range pages {
-		c.checkSecondary(fmt.Sprintf("ErrorPages[%d].Backend", i), &pages[i].Backend)
+		key := item("error_pages", i)
+		c.checkSecondary(key+".backend", &pages[i].Backend)
 		for _, status := range pages[i].Status {
 			if status < 300 || status > 599 {
-				c.fault("ErrorPages[%d].Status has %d: write 300 to 599", i, status)
+				c.fault(key+".status", "%d cannot be replaced: write 300 to 599", status)
 				break
 			}
 		}
@@ -112,34 +114,35 @@ func (c *compiler) checkErrorPages(pages []ErrorPage) {
 
 func (c *compiler) checkMirrors(mirrors []Mirror) {
 	if len(mirrors) > maxMirrors {
-		c.fault("Mirrors has %d elements: the maximum is %d", len(mirrors), maxMirrors)
+		c.fault("mirrors", "there are %d: write at most %d", len(mirrors), maxMirrors)
 		return
 	}
 	for i := range mirrors {
-		m := &mirrors[i]
-		c.checkSecondary(fmt.Sprintf("Mirrors[%d].Backend", i), &m.Backend)
+		m, key := &mirrors[i], item("mirrors", i)
+		c.checkSecondary(key+".backend", &m.Backend)
 		if !(m.Percent >= 0 && m.Percent <= 100) {
-			c.fault("Mirrors[%d].Percent is %v: write 0 to 100", i, m.Percent)
+			c.fault(key+".percent", "%v is not a percentage: write 0 to 100", m.Percent)
 		}
 		if m.Host != "" && !hostname.Check(m.Host) {
-			c.fault("Mirrors[%d].Host is %.64q: write the name of a host", i, m.Host)
+			c.fault(key+".host", "%.64q is not valid: write the name of a host", m.Host)
 		}
 		if err := checkVariables(m.Target); err != nil {
-			c.fault("Mirrors[%d].Target: %w", i, err)
+			c.check(key+".target", err)
 		} else if m.Target != "" && m.Target[0] != '/' && m.Target[0] != '$' {
-			c.fault("Mirrors[%d].Target is %.64q: begin it with a slash or $request_uri", i, m.Target)
+			c.fault(key+".target", "%.64q is not valid: begin it with a slash or $request_uri", m.Target)
 		}
 	}
 }
 
-func (c *compiler) checkSecondary(field string, b *Backend) {
+func (c *compiler) checkSecondary(key string, b *Backend) {
 	if len(b.Rules) > 0 || b.Fallback != nil {
-		c.fault("%s has Rules or a Fallback, which only the entry's Backends can have: remove them", field)
+		c.fault(key, "only the entry's own backends can have forward_rules or a fallback: remove them")
 		return
 	}
 	inner := compiler{backend: -1}
 	inner.judge(b)
 	for _, err := range inner.faults {
-		c.fault("%s.%w", field, err)
+		fault := err.(*jsonread.Error)
+		c.check(jsonread.Join(key, fault.Path), fault.Err)
 	}
 }

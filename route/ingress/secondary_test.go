@@ -53,18 +53,18 @@ func TestSecondaryBackends(t *testing.T) {
 func TestSecondaryFaults(t *testing.T) {
 	type entry = ingress.Entry
 	for want, edit := range map[string]func(*entry){
-		"Backends[0].Fallback has":       func(e *entry) { e.Backends[0].Fallback = &e.Backends[0] },
-		"Backends[0].Balance":            func(e *entry) { e.Backends[0].Balance.Key = "$unknown" },
-		"Backends[0].Verify and":         func(e *entry) { e.Backends[0].Verify = new(ingress.Verification) },
-		"Backends[0].InvalidStatus":      func(e *entry) { e.Backends[0].InvalidStatus = 200 },
-		"ErrorPages[0].Backend.Upstream": func(e *entry) { e.ErrorPages[0].Backend.Upstream = "" },
-		"ErrorPages[0].Status":           func(e *entry) { e.ErrorPages[0].Status[0] = 200 },
-		"Mirrors has 17":                 func(e *entry) { e.Mirrors = make([]ingress.Mirror, 17) },
-		"Mirrors[0].Percent":             func(e *entry) { e.Mirrors[0].Percent = math.NaN() },
-		"Mirrors[0].Host":                func(e *entry) { e.Mirrors[0].Host = "a b" },
-		"Mirrors[0].Target":              func(e *entry) { e.Mirrors[0].Target = "copy" },
-		"Compression[0].SkipAgents":      func(e *entry) { e.Compression[0].SkipAgents = "(" },
-		"HSTS":                           func(e *entry) { e.HSTS = "a\nb" },
+		"fallback: only":                  func(e *entry) { e.Backends[0].Fallback = &e.Backends[0] },
+		"balance: ":                       func(e *entry) { e.Backends[0].Balance.Key = "$unknown" },
+		"server_verify: ":                 func(e *entry) { e.Backends[0].Verify = new(ingress.Verification) },
+		"invalid_status: ":                func(e *entry) { e.Backends[0].InvalidStatus = 200 },
+		"error_pages[0].backend.upstream": func(e *entry) { e.ErrorPages[0].Backend.Upstream = "" },
+		"error_pages[0].status":           func(e *entry) { e.ErrorPages[0].Status[0] = 200 },
+		"mirrors: there are 17":           func(e *entry) { e.Mirrors = make([]ingress.Mirror, 17) },
+		"mirrors[0].percent":              func(e *entry) { e.Mirrors[0].Percent = math.NaN() },
+		"mirrors[0].host":                 func(e *entry) { e.Mirrors[0].Host = "a b" },
+		"mirrors[0].target":               func(e *entry) { e.Mirrors[0].Target = "copy" },
+		"compression[0].skip_agents":      func(e *entry) { e.Compression[0].SkipAgents = "(" },
+		"hsts: ":                          func(e *entry) { e.HSTS = "a\nb" },
 	} {
 		got := ingress.Translation{Entries: []entry{entryWithSecondaries()}}
 		got.Validate(nil)

@@ -48,6 +48,7 @@ const (
 	SettingMirrors           = "mirrors"
 	SettingUpstreamTLS       = "upstream TLS"
 	SettingProtocol          = "protocol"
+	SettingAddresses         = "addresses"
 	SettingBalancing         = "balancing"
 	SettingFallback          = "fallback"
 )
@@ -76,14 +77,14 @@ var entrySettings = []setting[Entry]{
 		check:    func(c *compiler, e *Entry) { c.headers(requestHeaders, e.RequestHeaders) }},
 	{name: SettingResponseHeaders, fields: "ResponseHeaders", scope: answered,
 		describe: func(e *Entry) string { return describeHeaders(e.ResponseHeaders) },
-		check:    func(c *compiler, e *Entry) { c.headers("ResponseHeaders", e.ResponseHeaders) }},
+		check:    func(c *compiler, e *Entry) { c.headers(responseHeaders, e.ResponseHeaders) }},
 	{name: SettingTimeouts, fields: "Timeouts", check: (*compiler).checkTimeouts,
 		describe: func(e *Entry) string { return describeTimeouts(e.Timeouts) }},
 	{name: SettingRetries, fields: "Retry", check: (*compiler).checkRetry,
 		describe: func(e *Entry) string { return describeRetry(e.Retry) }},
 	{name: SettingAffinity, fields: "Affinity",
 		describe: func(e *Entry) string { return describeAffinity(e.Affinity) },
-		check:    func(c *compiler, e *Entry) { c.check("Affinity", e.Affinity.Validate()) }},
+		check:    func(c *compiler, e *Entry) { c.check("affinity", e.Affinity.Validate()) }},
 	{name: SettingBodyLimit, fields: "MaxBodySize", check: (*compiler).checkBodyLimit,
 		describe: func(e *Entry) string { return describeBodyLimit(e.MaxBodySize) }},
 	{name: SettingCORS, fields: "CORS", scope: answered,
@@ -95,10 +96,10 @@ var entrySettings = []setting[Entry]{
 		describe: func(e *Entry) string { return describeEach(e.ExtraDirectives, strconv.Quote) }},
 	{name: SettingRequestTemplates, fields: "RequestTemplates",
 		describe: func(e *Entry) string { return describeEach(e.RequestTemplates, HeaderTemplate.String) },
-		check:    func(c *compiler, e *Entry) { c.checkTemplates("RequestTemplates", e.RequestTemplates) }},
+		check:    func(c *compiler, e *Entry) { c.checkTemplates("request_templates", e.RequestTemplates) }},
 	{name: SettingResponseTemplates, fields: "ResponseTemplates", scope: answered,
 		describe: func(e *Entry) string { return describeEach(e.ResponseTemplates, HeaderTemplate.String) },
-		check:    func(c *compiler, e *Entry) { c.checkTemplates("ResponseTemplates", e.ResponseTemplates) }},
+		check:    func(c *compiler, e *Entry) { c.checkTemplates("response_templates", e.ResponseTemplates) }},
 	{name: SettingFixedResponse, fields: "Response", scope: answered, check: (*compiler).checkResponse,
 		describe: func(e *Entry) string { return e.Response.String() }},
 	{name: SettingVerbatim, fields: "Verbatim",
@@ -121,20 +122,21 @@ var entrySettings = []setting[Entry]{
 }
 
 // backendSettings is a function because a fallback is a backend too, so the table refers to itself.
-func backendSettings() [6]setting[Backend] {
+func backendSettings() [7]setting[Backend] {
 	return [...]setting[Backend]{
 		{name: SettingRequestHeaders, fields: "RequestHeaders",
 			describe: func(b *Backend) string { return describeHeaders(b.RequestHeaders) },
 			check:    func(c *compiler, b *Backend) { c.headers(requestHeaders, b.RequestHeaders) }},
 		{name: SettingResponseHeaders, fields: "ResponseHeaders",
 			describe: func(b *Backend) string { return describeHeaders(b.ResponseHeaders) },
-			check:    func(c *compiler, b *Backend) { c.headers("ResponseHeaders", b.ResponseHeaders) }},
+			check:    func(c *compiler, b *Backend) { c.headers(responseHeaders, b.ResponseHeaders) }},
 		{name: SettingUpstreamTLS, fields: "Scheme CASecret SNI Verify SkipVerify", describe: describeTLS, check: (*compiler).checkTLS},
 		{name: SettingProtocol, fields: "Protocol", check: (*compiler).checkProtocol,
 			describe: func(b *Backend) string { return textIf(b.Protocol == HTTP2 || b.Protocol == GRPC, "HTTP/2") }},
+		{name: SettingAddresses, fields: "Addresses", describe: describeAddresses, check: (*compiler).checkAddresses},
 		{name: SettingBalancing, fields: "Balance",
 			describe: func(b *Backend) string { return describeBalance(b.Balance) },
-			check:    func(c *compiler, b *Backend) { c.check("Balance", b.Balance.Validate()) }},
+			check:    func(c *compiler, b *Backend) { c.check("balance", b.Balance.Validate()) }},
 		{name: SettingFallback, fields: "Fallback", describe: describeFallback, check: (*compiler).checkFallback},
 	}
 }

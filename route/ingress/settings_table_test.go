@@ -12,7 +12,7 @@ import (
 func TestTablesHaveEveryField(t *testing.T) {
 	backends := backendSettings()
 	checkTable(t, entrySettings, "Source Pattern When Backends Redirect Rules Policies Closed Defaults")
-	checkTable(t, backends[:], "Service Upstream Weight Invalid InvalidStatus Rules Defaults")
+	checkTable(t, backends[:], "Service Upstream Weight Invalid AwaitsEnforcers InvalidStatus Rules Defaults")
 }
 
 // checkTable checks that each field of T is in one row, unless it is among those that route a request.

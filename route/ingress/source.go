@@ -97,7 +97,7 @@ const (
 	// ImplementationSpecific.
 	CodePathType Code = "path-type"
 	// CodeNoBackend: a path has no backend and answers 500; a null path is skipped.
-	// Fix: set backend.service with a name and a port.
+	// Fix: set backend.service with a name and a port, or give an entry an upstream.
 	CodeNoBackend Code = "no-backend" // traits: Drops
 	// CodeDefaultBackend: a default backend gets the requests that no other route
 	// matches. Fix: none is needed if that is intended.
@@ -168,10 +168,29 @@ const (
 	// be read, so it answers 500 where a broader route would get its requests.
 	// Fix: correct the other problems of the object.
 	CodeDropped Code = "guard-dropped" // traits: Unsupported
-	// CodeUnenforced: a guarded entry was stored or converted without what enforces
-	// it, so it answers 500. Fix: load the manifests again, or configure the guard in
-	// the new proxy and restore the backends.
+	// CodeUnenforced: nothing enforces the guard of an entry, or it was stored or converted without
+	// what does, so it answers 500. Fix: for a file of entries, turn enforcement on and supply its
+	// users. Otherwise load the manifests again, or configure the guard in the new proxy and restore
+	// the backends.
 	CodeUnenforced Code = "guard-unenforced"
+	// CodeUsers: some lines of an htpasswd file cannot be used, so their users cannot log in.
+	// Fix: write those lines again with htpasswd.
+	CodeUsers Code = "unusable-users"
+	// CodeLimitUnenforced: nothing enforces a limit of an entry, or another policy that keeps nobody
+	// out, so the path is served without it. Fix: turn enforcement on.
+	CodeLimitUnenforced Code = "limit-unenforced"
+	// CodeSharedLimit: two entries have equal limits, so the requests for one use up those for the
+	// other. Fix: give each per_route: true, or give both the same scope if that is intended.
+	CodeSharedLimit Code = "shared-limit"
+	// CodeOneAddress: retry and balance choose among the addresses of a backend, and this one has
+	// only one, unless the proxy supplies its endpoints. Fix: list interchangeable servers in the addresses of one backend.
+	CodeOneAddress Code = "one-address"
+	// CodeClosed: an entry is marked as closed, or all of its backends are invalid, so it answers 500.
+	// Fix: none is needed if that is intended.
+	CodeClosed Code = "closed-entry"
+	// CodeNoEffect: a setting of an entry applies to no request. Fix: complete it as the message
+	// says, or remove it.
+	CodeNoEffect Code = "no-effect"
 	// CodeRawDirectives: an entry has ExtraDirectives, which are passed on but not
 	// interpreted. Fix: use the entry's header, body size or rule fields.
 	CodeRawDirectives Code = "raw-directives"

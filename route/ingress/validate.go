@@ -16,7 +16,8 @@ import (
 // Validate changes t so that Build accepts all of its entries, and adds a problem
 // for each change. An entry with an invalid pattern or condition is left out. One
 // with any other fault is replaced by one that answers 500, so that no broader
-// route gets its requests. Equal Sources are made distinct.
+// route gets its requests. Equal Sources are made distinct. An entry from a file is opened
+// if its guards have got their enforcers.
 //
 // Dispatch does this for the entries of all rewriters; call it for entries from
 // elsewhere. It compiles nothing, so errors keep their position in the source and a
@@ -27,6 +28,7 @@ func (t *Translation) Validate(c *Cluster) {
 	kept := make([]*Entry, 0, len(t.Entries))
 	for i := range t.Entries {
 		e := &t.Entries[i]
+		*e = *e.completed()
 		if faults, ok := errors.AsType[route.RouteErrors](route.Validate(e.Pattern, e.When, c.table())); ok {
 			for _, fault := range faults {
 				t.Problems = append(t.Problems, badRoute(e, fault).naming(e, i))
@@ -56,7 +58,8 @@ func (t *Translation) Validate(c *Cluster) {
 }
 
 func badEntry(e *Entry, err error) Problem {
-	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: err.Error() + "; the path answers 500", Err: err, Status: 500, Nature: natureOf(err)}
+	faults := strings.ReplaceAll(err.Error(), "\n", "; ") // errors.Join gives each a line
+	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: faults + "; the path answers 500", Err: err, Status: 500, Nature: natureOf(err)}
 	if rule, ok := errors.AsType[*rewrite.RuleError](err); ok {
 		p.Origin = rule.Origin
 	}
@@ -67,13 +70,17 @@ func badEntry(e *Entry, err error) Problem {
 }
 
 func badRoute(e *Entry, fault *route.RouteError) Problem {
-	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: fault.Field + ": " + fault.Err.Error(), Err: &LeftOutError{e.Pattern, fault}}
+	p := Problem{Code: CodeBadEntry, Source: e.Source, Detail: fault.Err.Error(), Err: &LeftOutError{e.Pattern, fault}}
 	p.Nature = natureOf(fault.Err)
 	switch fault.Field {
 	case "Pattern.Host": // no request has such a host
 		p.Origin.Key, p.Err = "host", fault
 	case "Pattern.Path":
 		p.Origin.Key = "path"
+	case "Pattern.Type":
+		p.Detail = "path_type: " + p.Detail
+	default: // the keys of conditions are named like their fields
+		p.Detail = strings.ToLower(fault.Field) + ": " + p.Detail
 	}
 	return p
 }

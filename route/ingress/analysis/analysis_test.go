@@ -289,7 +289,7 @@ func TestEveryFieldIsCompared(t *testing.T) {
 		.Redirect.Status .Redirect.StatusOther .Redirect.Rules .Redirect.ListenerPort .Redirect.Location .Redirect.FromQuery
 		.Redirect.Hosts .Redirect.Pattern .Redirect.Template .Redirect.OnlyGET
 		.Backends.Service .Backends.Upstream .Backends.Scheme .Backends.Weight .Backends.Invalid .Backends.InvalidStatus
-		.Backends.Rules .Backends.Defaults .Backends.Protocol`)
+		.Backends.AwaitsEnforcers .Backends.Rules .Backends.Defaults .Backends.Protocol`)
 	var e entry
 	settings := func() string {
 		text := fmt.Sprint(e.Settings())

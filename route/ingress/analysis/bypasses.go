@@ -152,15 +152,18 @@ func (p *prover) destinations(r *site.Route) (list []destination) {
 		if b == nil || b.Service.Name+b.Upstream == "" || b.Invalid && !isGuarded(r) {
 			return
 		}
-		alone, target := site.Route{Entry: &ingress.Entry{Backends: []ingress.Backend{*b}}}, b.Target(e.Source)
-		list = append(list, destination{
-			name:    alone.BackendNames()[0],
-			target:  cmp.Or(p.opts.SamePods[target], target),
-			own:     target,
-			service: b.Service,
-			backend: rules,
-			serves:  !b.Invalid && !e.IsClosed() && e.Response == nil,
-		})
+		alone := site.Route{Entry: &ingress.Entry{Backends: []ingress.Backend{*b}}}
+		name := alone.BackendNames()[0]
+		for _, target := range b.Targets(e.Source) {
+			list = append(list, destination{
+				name:    name,
+				target:  cmp.Or(p.opts.SamePods[target], target),
+				own:     target,
+				service: b.Service,
+				backend: rules,
+				serves:  !b.Invalid && !e.IsClosed() && e.Response == nil,
+			})
+		}
 	}
 	for i, b := range e.Backends {
 		if b.Weight > 0 {

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -13,8 +12,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/gateway"
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/internal/enforcers"
 	"github.com/readdress/readdress/route/ingress/nginx"
-	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -157,27 +156,12 @@ func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	l.assignReleases()
 	l.assumed = l.assumeClass(c)
 	if l.opts.Enforce != nil {
-		l.cluster.Enforce = shareAccess(l.opts.Enforce)
+		l.cluster.Enforce = enforcers.Share(l.opts.Enforce)
 	}
 	if c.Object != nil {
 		l.cluster.Object = shareSecrets(c.Object)
 	}
 	return l
-}
-
-// shareAccess asks enforce once for equal guards.
-func shareAccess(enforce ingress.EnforceFunc) ingress.EnforceFunc {
-	answers := make(map[string]func() (any, error))
-	return func(spec policy.Spec, c *ingress.Cluster) (any, error) {
-		if _, ok := spec.(*policy.Access); !ok && !spec.Required() {
-			return enforce(spec, c)
-		}
-		key := spec.String()
-		if answers[key] == nil {
-			answers[key] = sync.OnceValues(func() (any, error) { return enforce(spec, c) })
-		}
-		return answers[key]()
-	}
 }
 
 // shareSecrets looks each Secret up once, because that may mean encoding it.

@@ -6,11 +6,17 @@
 //	s, problems := dialects.Load(set, nil, &dialects.Options{Enforce: g.Enforce})
 //	handler := sitehttp.New(s, nil) // or handler.Swap(s)
 //
+// For entries that no dialect has made, such as those of a file:
+//
+//	s, problems := site.New(entries, &site.Options{Guard: g})
+//
 // The dialects find the policies, and this package reads no annotation. A guard that
 // it cannot enforce, such as a firewall or a login whose Secret is missing,
 // leaves its path closed, and a problem says why.
 //
 // # Passwords
+//
+// A login takes its users from a Secret, or by name from Options.Users. This package reads no file.
 //
 // A password that was verified is remembered as a keyed digest, so that it is hashed
 // once and not for each request. Changing its hash in the Secret ends that. At most

@@ -1,6 +1,7 @@
 package guard_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"log"
 	"net/http"
@@ -65,7 +66,36 @@ spec:
 	// 503 Service Unavailable
 }
 
-// The policies of entries that no dialect has made need their enforcers from the caller.
+// A Guard enforces the policies of entries, such as those of a file.
+func Example_entries() {
+	backend := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer backend.Close()
+	file := fmt.Sprintf(`[{"upstream": %q, "policies": [{"access": {"basic": {"users": "staff"}}}]}]`, backend.Listener.Addr())
+	var entries []ingress.Entry
+	if err := json.Unmarshal([]byte(file), &entries); err != nil {
+		log.Fatal(err)
+	}
+
+	users := map[string][]byte{"staff": []byte("ann:{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw=")}
+	g := guard.New(&guard.Options{Users: func(name string) []byte { return users[name] }})
+	s, problems := site.New(entries, &site.Options{Guard: g})
+	fmt.Println(problems)
+
+	proxy := sitehttp.New(s, nil)
+	for _, password := range []string{"guess", "sesame"} {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil)
+		r.SetBasicAuth("ann", password)
+		proxy.ServeHTTP(w, r)
+		fmt.Println(w.Code)
+	}
+	// Output:
+	// []
+	// 401
+	// 200
+}
+
+// A caller can also give each policy its enforcer. Unlike site.Options.Guard, that does not keep
+// the routes of other hosts or priorities from serving a guarded path.
 func ExampleGuard_Enforce() {
 	backend := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer backend.Close()

@@ -114,7 +114,7 @@ func TestBadRewriters(t *testing.T) {
 			for i := range t.Entries {
 				t.Entries[i].MaxBodySize = -5
 			}
-		}), []string{"does not compile", "MaxBodySize"}},
+		}), []string{"does not compile", "max_body_size"}},
 		{"directives", changed(func(_ *ingress.Ingress, t *ingress.Translation) {
 			for i := range t.Entries {
 				//lint:ignore SA1019 what is deprecated is what is looked for

@@ -103,12 +103,12 @@ func TestInvalidResponsesAndTemplates(t *testing.T) {
 		"from 200 to 599":     {Response: &ingress.Response{Status: 101}},
 		"has no body":         {Response: &ingress.Response{Status: 204, Text: "x"}},
 		"not UTF-8":           {Response: &ingress.Response{Status: 200, Text: "\xff"}},
-		"a backend is valid":  {Response: &ingress.Response{Status: 403}, Backends: to("web")},
+		"has a valid backend": {Response: &ingress.Response{Status: 403}, Backends: to("web")},
 		"$pid is unsupported": {RequestTemplates: []ingress.HeaderTemplate{{Name: "X", Value: "$pid"}}},
 		"sets Content-Length": {RequestTemplates: []ingress.HeaderTemplate{{Name: "Content-Length", Value: "$arg_n"}}},
 		"sets Upgrade":        {RequestTemplates: []ingress.HeaderTemplate{{Name: "Upgrade", Value: "$arg_n"}}},
 		"more than 16":        {ResponseTemplates: []ingress.HeaderTemplate{{Name: "X", Value: strings.Repeat("$uri", 17)}}},
-		"the maximum is 64":   {ResponseTemplates: make([]ingress.HeaderTemplate, 65)},
+		"write at most 64":    {ResponseTemplates: make([]ingress.HeaderTemplate, 65)},
 	} {
 		s, problems := site.New([]ingress.Entry{e}, nil)
 		require.Len(t, problems, 1, want)

@@ -1,6 +1,7 @@
 package site_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -19,7 +20,7 @@ func TestNoSpellingLeadsAroundAClosedPath(t *testing.T) {
 		{Pattern: route.Pattern{Path: "/admin"}, Backends: []ingress.Backend{{Invalid: true, Weight: 1}}},
 		{Pattern: route.Pattern{Path: "/admin/logo"}, Backends: open},
 	}, nil)
-	require.Empty(t, problems)
+	require.Empty(t, slices.DeleteFunc(problems, isNoteOf500))
 	s = s.Continue(s)
 
 	for path, want := range map[string]int{

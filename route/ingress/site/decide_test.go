@@ -71,10 +71,12 @@ func shop() []ingress.Entry {
 	}
 }
 
+func isNoteOf500(p ingress.Problem) bool { return p.Severity == ingress.Note && p.Status == 500 }
+
 func build(t testing.TB, entries ...ingress.Entry) *site.Site {
 	t.Helper()
 	s, problems := site.New(entries, &site.Options{Cluster: cluster})
-	require.Empty(t, slices.DeleteFunc(problems, func(p ingress.Problem) bool { return p.Code == ingress.CodeNoWeight }))
+	require.Empty(t, slices.DeleteFunc(problems, isNoteOf500))
 	return s
 }
 

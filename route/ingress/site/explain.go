@@ -3,6 +3,7 @@ package site
 // This file gives the reasons for a decision.
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -225,7 +226,7 @@ func (d *Decision) describeForward(i int) string {
 	if f.Status != 0 {
 		return fmt.Sprintf("answered with %d: %v", f.Status, f.Err)
 	}
-	return fmt.Sprintf("forwarded as %v to %s", f.URL, f.Backend.Upstream)
+	return fmt.Sprintf("forwarded as %v to %s", f.URL, cmp.Or(strings.Join(f.Backend.Addresses, " or "), f.Backend.Upstream))
 }
 
 func describeStep(s rewrite.Step) string {

@@ -17,11 +17,10 @@ import (
 
 // A linter turns findings into notes.
 type linter struct {
+	*review
 	opts     *rewrite.Options
 	anyDepth bool                                 // a wildcard matches any number of labels
 	findings map[*rewrite.Program]programFindings // entries share programs
-	reported map[noteKey]bool
-	notes    []ingress.Problem
 }
 
 // programFindings is what there is to say about a program, whatever its route.
@@ -30,53 +29,49 @@ type programFindings struct {
 	scope inspect.Scope
 }
 
-// A noteKey is the same for the entries that a dialect makes of one path.
-type noteKey struct {
-	path   ingress.Source
-	detail string
-}
-
-// lint returns the notes about s. indexes has the index of each route's entry.
-func (s *Site) lint(indexes []int, c *ingress.Cluster) []ingress.Problem {
-	l := linter{findings: make(map[*rewrite.Program]programFindings), reported: make(map[noteKey]bool)}
-	if c != nil {
+func newLinter(v *review) *linter {
+	l := &linter{review: v, findings: make(map[*rewrite.Program]programFindings)}
+	if c := v.cluster; c != nil {
 		l.opts, l.anyDepth = c.Rewrite, c.Table != nil && c.Table.AnyDepthWildcard
 	}
-	ofRoutes := s.table.Lint()
-	for i, r := range s.routes {
-		for ; len(ofRoutes) > 0 && ofRoutes[0].Index == i; ofRoutes = ofRoutes[1:] {
-			finding := ofRoutes[0]
-			l.note(r.Entry, indexes[i], ingress.Problem{Code: ingress.CodeRouteNeverMatches, Origin: rewrite.Origin{Key: "path"}, Detail: advice.For(r.Entry, finding.Err), Err: finding})
-		}
-		l.checkRules(r, indexes[i])
-		if detail := advice.OnRedirect(r.Entry); detail != "" {
-			l.note(r.Entry, indexes[i], ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: rewrite.Origin{Key: "redirect"}, Detail: detail})
-		}
+	return l
+}
+
+func (l *linter) notePath(e *ingress.Entry, index int, finding *route.RouteError) {
+	l.note(index, ingress.Problem{
+		Code: ingress.CodeRouteNeverMatches, Origin: rewrite.Origin{Key: "path"}, Detail: advice.For(e, finding.Err), Err: finding,
+	})
+}
+
+// check adds the notes about the rules and the redirect of r, whose entry has the given index.
+func (l *linter) check(r *Route, index int) {
+	l.checkRules(r, index)
+	if detail := advice.OnRedirect(r.Entry); detail != "" {
+		l.note(index, ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: rewrite.Origin{Key: "redirect"}, Detail: detail})
 	}
-	return l.notes
 }
 
 func (l *linter) checkRules(r *Route, index int) {
-	l.checkProgram(r.Entry, index, r.Compiled.Program, func() string { return "Rules" })
+	l.checkProgram(r.Entry, index, r.Compiled.Program, func() string { return "rules" })
 	for i, program := range r.Compiled.Forward {
-		l.checkProgram(r.Entry, index, program, func() string { return fmt.Sprintf("Backends[%d].Rules", i) })
+		l.checkProgram(r.Entry, index, program, func() string { return fmt.Sprintf("backends[%d].forward_rules", i) })
 	}
 	// A Redirector hides its program. Most only set the scheme and port, and need no second one.
 	if to := r.Entry.Redirect; to != nil && slices.ContainsFunc(to.Rules, mayHaveFinding) {
 		program, _ := rewrite.Compile(to.Rules, l.opts) // Build has accepted them
-		l.checkProgram(r.Entry, index, program, func() string { return "Redirect.Rules" })
+		l.checkProgram(r.Entry, index, program, func() string { return "redirect.rules" })
 		delete(l.findings, program) // no other entry has it
 	}
 }
 
-// checkProgram adds the notes about one program of e. field returns where e has its rules.
-func (l *linter) checkProgram(e *ingress.Entry, index int, program *rewrite.Program, field func() string) {
+// checkProgram adds the notes about one program of e. key returns where e has its rules.
+func (l *linter) checkProgram(e *ingress.Entry, index int, program *rewrite.Program, key func() string) {
 	report := func(code ingress.Code, finding *rewrite.RuleError) {
 		p := ingress.Problem{Code: code, Origin: finding.Origin, Detail: advice.For(e, finding.Err), Err: finding}
 		if finding.Origin == (rewrite.Origin{}) {
-			p.Detail = fmt.Sprintf("%s[%d]: %v: %s", field(), finding.Index, finding.Op, p.Detail)
+			p.Detail = fmt.Sprintf("%s[%d]: %v: %s", key(), finding.Index, finding.Op, p.Detail)
 		}
-		l.note(e, index, p)
+		l.note(index, p)
 	}
 	findings := l.findingsOf(program)
 	for _, finding := range findings.lint {
@@ -121,16 +116,4 @@ func (l *linter) findingsOf(program *rewrite.Program) programFindings {
 		l.findings[program] = findings
 	}
 	return findings
-}
-
-// note adds p as a note about an entry, which it names as ingress.Build does.
-func (l *linter) note(e *ingress.Entry, index int, p ingress.Problem) {
-	p.Severity, p.Source = ingress.Note, e.Source
-	if e.Source == (ingress.Source{}) {
-		p.Detail = fmt.Sprintf("entry %d (%.128q): %s", index, e.Pattern, p.Detail)
-	}
-	key := noteKey{p.Source, p.Detail}
-	if key.path.Part = ""; !l.reported[key] {
-		l.reported[key], l.notes = true, append(l.notes, p)
-	}
 }

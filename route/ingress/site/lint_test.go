@@ -27,9 +27,9 @@ func TestNewPassesOnLint(t *testing.T) {
 	)
 	require.Len(t, problems, 4)
 	for i, want := range []string{
-		`^note: rule-never-matches: entry 0 .*: Rules\[0\]: TrimPathPrefix: .*remove the wildcard`,
-		`^note: rule-never-matches: entry 0 .*: Backends\[1\].Rules\[0\]: SetPath: .*inserts \$1`,
-		`^note: rule-never-matches: entry 1 .*: Redirect.Rules\[0\]: .*write \$1`,
+		`^note: rule-never-matches: entry 0 .*: rules\[0\]: TrimPathPrefix: .*remove the wildcard`,
+		`^note: rule-never-matches: entry 0 .*: backends\[1\].forward_rules\[0\]: SetPath: .*inserts \$1`,
+		`^note: rule-never-matches: entry 1 .*: redirect.rules\[0\]: .*write \$1`,
 		`^note: path: route-never-matches: entry 2 .*Template`,
 	} {
 		assert.Regexp(t, want, problems[i].Error())
@@ -77,7 +77,7 @@ func TestRemediesNameWhatExists(t *testing.T) {
 	assert.ErrorIs(t, problems[0], rewrite.ErrNoAllowedHosts)
 	assert.Contains(t, problems[0].Detail, "Cluster.Rewrite.AllowedHosts")
 	assert.Contains(t, problems[0].Reword(map[ingress.Option]string{ingress.OptionAllowedHosts: "with -allow"}), "choose with -allow;")
-	assert.Contains(t, problems[1].Detail, "set Pattern and Template")
+	assert.Contains(t, problems[1].Detail, "write pattern and template")
 
 	r, err := ingress.CompileRedirect(&ingress.Redirect{Pattern: "^https://[^/]+/man/(.*)", Template: "/manual#${1}"}, nil)
 	require.NoError(t, err)
@@ -113,7 +113,7 @@ func TestNotesOnTheScopeOfARule(t *testing.T) {
 		if c.note == "" {
 			assert.Empty(t, problems, c)
 		} else if assert.Len(t, problems, 1, c) {
-			assert.Regexp(t, `^note: rule-scope: entry 0 .*Rules\[0\]: RewriteURL: .*`+c.note, problems[0].Error())
+			assert.Regexp(t, `^note: rule-scope: entry 0 .*rules\[0\]: RewriteURL: .*`+c.note, problems[0].Error())
 		}
 	}
 }

@@ -128,13 +128,21 @@ func (s *Site) restrictsAny(paths []string, u rewrite.URL, r *Request, chosen *R
 
 // reaches reports whether g forwards to every Service of r.
 func (g *Route) reaches(r *Route) bool {
-	return g.forwards && !slices.ContainsFunc(r.Entry.Backends, func(a ingress.Backend) bool {
-		return !slices.ContainsFunc(g.Entry.Backends, func(b ingress.Backend) bool { return a.Target(r.Entry.Source) == b.Target(g.Entry.Source) })
-	})
+	own := g.targets()
+	return g.forwards && !slices.ContainsFunc(r.targets(), func(to ingress.Target) bool { return !slices.Contains(own, to) })
+}
+
+// targets returns those of all of the route's backends.
+func (r *Route) targets() (all []ingress.Target) {
+	for i := range r.Entry.Backends {
+		all = append(all, r.Entry.Backends[i].Targets(r.Entry.Source)...)
+	}
+	return all
 }
 
 // addProtected records a protected route of the table of s.
-func (s *Site) addProtected(e *ingress.Entry) {
+func (s *Site) addProtected(r *Route) {
+	e := r.Entry
 	if s.protected.tables == 0 {
 		s.protected.tables, s.protected.services = 1, make(map[ingress.Target]bool)
 	}
@@ -142,17 +150,19 @@ func (s *Site) addProtected(e *ingress.Entry) {
 	for _, c := range e.When.Query {
 		s.protected.addParam(c.Name)
 	}
-	for i := range e.Backends {
-		s.protected.services[e.Backends[i].Target(e.Source)] = true
+	for _, to := range r.targets() {
+		s.protected.services[to] = true
 	}
 }
 
 // protectsServiceOf reports whether a Service of chosen has a protected route.
 func (s *Site) protectsServiceOf(chosen *Route, r *Request) bool {
+	targets := chosen.targets()
+	for i := range chosen.Entry.Backends {
+		targets = append(targets, ingress.Target{Namespace: chosen.Entry.Backends[i].Service.Namespace})
+	}
 	return !s.eachTable(r, func(part *Site) bool {
-		return !slices.ContainsFunc(chosen.Entry.Backends, func(b ingress.Backend) bool {
-			return part.protected.services[b.Target(chosen.Entry.Source)] || part.protected.services[ingress.Target{Namespace: b.Service.Namespace}]
-		})
+		return !slices.ContainsFunc(targets, func(to ingress.Target) bool { return part.protected.services[to] })
 	})
 }
 

@@ -21,6 +21,10 @@ type Options struct {
 	// Input is the policy for URLs. If it is nil, dot-segments are refused and
 	// escapes reach the backend as the client wrote them.
 	Input *rewrite.Input
+	// Guard, if set, gives the policies of the entries their enforcers. The entries are then also
+	// protected against ways around a guard, as [ingress.Translation.Protect] describes. Entries from
+	// package dialects have both already.
+	Guard Guard
 }
 
 // A Site is a compiled set of routes. It is safe for concurrent use, and immutable
@@ -61,12 +65,22 @@ func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
 // New compiles entries into a Site, which is never nil. It retains the entries, so
 // the caller must not modify them afterwards.
 //
-// The problems are those of [ingress.Build]: an entry that does not compile answers
-// 500, and the others are served. They are followed by notes with the findings of
+// The problems begin with those of Options.Guard, and of [ingress.Build]: an entry that does not
+// compile answers 500, and the others are served. They are followed by notes with the findings of
 // [rewrite.Program.Lint] and [route.Table.Lint], and by those of [ingress.CodeRuleScope].
+//
+// Entries that no dialect has made also get a note if they always answer 500, with that
+// Status, or if a policy, a retry or a balance does not have the effect that it seems to have. A
+// program that reloads a file should refuse one with an error, or with a note of
+// [ingress.CodeUnenforced], [ingress.CodeNoBackend] or [ingress.CodeNoWeight].
 func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	if opts == nil {
 		opts = &Options{}
+	}
+	v := newReview(entries, opts.Cluster)
+	if opts.Guard != nil {
+		entries = v.enforce(entries, opts.Guard)
+		entries = append(entries, v.protect(entries)...)
 	}
 	s := &Site{routes: make([]*Route, 0, len(entries))}
 	if opts.Input != nil {
@@ -86,7 +100,9 @@ func New(entries []ingress.Entry, opts *Options) (*Site, []ingress.Problem) {
 	for i, r := range s.routes {
 		r.path, paths[i].Of = &paths[i], &r.Entry.Pattern
 	}
-	return s, append(problems, s.lint(indexes, opts.Cluster)...)
+	v.problems = append(v.problems, problems...)
+	v.checkRoutes(s, indexes)
+	return s, v.problems
 }
 
 // OfProgram returns a Site with one route, which runs all hooks of p on every request. Its one
@@ -122,7 +138,7 @@ func (s *Site) add(e *ingress.Entry, compiled *ingress.Compiled) (*Route, error)
 	if r.protected {
 		r.counts = !overlap.IsLiteral(&e.Pattern) && spelling.Counts(e.Pattern.Path)
 		s.protected.counts = s.protected.counts || r.counts
-		s.addProtected(e)
+		s.addProtected(r)
 	}
 	s.routes = append(s.routes, r)
 	return r, nil

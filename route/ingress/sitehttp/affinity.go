@@ -4,9 +4,13 @@ import (
 	"cmp"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	routetable "github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/split"
 )
 
@@ -20,40 +24,48 @@ var sameSite = map[string]http.SameSite{
 	"None":   http.SameSiteNoneMode,
 }
 
-// pin returns the hash in the request's affinity cookie, or 0.
-func (x *exchange) pin() uint64 {
+// pins returns the hashes in the request's affinity cookies. A browser has several if routes with
+// different paths use the same name, and sends that of the longest path first.
+func (x *exchange) pins() (hashes []uint64) {
 	if x.route.Affinity == nil {
-		return 0
+		return nil
 	}
-	cookie, err := x.r.Cookie(cmp.Or(x.route.Affinity.Cookie, defaultCookie))
-	if err != nil {
-		return 0
+	for _, cookie := range x.r.CookiesNamed(cmp.Or(x.route.Affinity.Cookie, defaultCookie)) {
+		if hash, err := strconv.ParseUint(cookie.Value, 16, 64); err == nil {
+			hashes = append(hashes, hash)
+		}
 	}
-	hash, _ := strconv.ParseUint(cookie.Value, 16, 64) // an invalid value matches no endpoint
-	return hash
+	return hashes
 }
 
-// pinned returns the endpoint that the cookie names, if it is still in service.
-func (x *exchange) pinned() (choice, bool) {
-	pin := x.pin()
-	if pin == 0 {
+// pinned returns the first endpoint in service that a cookie names. It sets x.pin.
+func (x *exchange) pinned() (found choice, ok bool) {
+	pins := x.pins()
+	if len(pins) == 0 {
 		return choice{}, false
 	}
+	x.pin = pins[0]
 	for i := range x.route.backends {
 		to, endpoints := x.endpoints(i)
 		for _, endpoint := range endpoints {
-			if split.Hash(endpoint) == pin {
-				return choice{i, to, endpoint}, x.rank(to, endpoint) == up
+			at := slices.Index(pins, split.Hash(endpoint))
+			if at < 0 || x.rank(to, endpoint) != up {
+				continue
 			}
+			found, ok, x.pin = choice{i, to, endpoint}, true, pins[at]
+			if at == 0 {
+				return found, true
+			}
+			pins = pins[:at] // only an earlier cookie can still win
 		}
 	}
-	return choice{}, false
+	return found, ok
 }
 
 // setAffinity pins the client to the endpoint that answered, unless it already is.
 func (x *exchange) setAffinity(h http.Header) {
 	a := x.route.Affinity
-	if a == nil || x.backend == x.route.lastResort || x.pin() == split.Hash(x.rec.Endpoint) {
+	if a == nil || x.backend == x.route.lastResort || x.pin == split.Hash(x.rec.Endpoint) {
 		return
 	}
 	cookie := http.Cookie{
@@ -66,8 +78,48 @@ func (x *exchange) setAffinity(h http.Header) {
 		HttpOnly: a.HTTPOnly,
 		SameSite: sameSite[a.SameSite],
 	}
+	if cookie.Path == "" { // a browser would keep it only for the folder of this request
+		cookie.Path = x.routePrefix()
+	}
 	if a.Expires > 0 {
 		cookie.Expires = time.Now().Add(a.Expires)
 	}
 	h.Add("Set-Cookie", cookie.String())
+}
+
+// routePrefix returns the longest cookie path that covers the route, in the client's spelling.
+func (x *exchange) routePrefix() string {
+	rest := afterSegments(x.decision.Located().Path, x.route.cookieDepth)
+	// A BeforeLocation rule may have put the route's prefix in place of the client's.
+	prefix, ok := strings.CutSuffix(x.decision.Client.Path, rest)
+	if end := strings.IndexByte(prefix, ';'); end >= 0 { // it would end the attribute
+		prefix = prefix[:strings.LastIndexByte(prefix[:end], '/')]
+	}
+	if !ok || prefix == "" {
+		return "/"
+	}
+	return prefix
+}
+
+// afterSegments returns what follows the first n segments of path.
+func afterSegments(path string, n int) string {
+	for range n {
+		end := strings.IndexByte(strings.TrimPrefix(path, "/"), '/')
+		if end < 0 {
+			return ""
+		}
+		path = path[1+end:]
+	}
+	return path
+}
+
+// literalSegments returns how many whole segments all paths of p have in common.
+func literalSegments(p *routetable.Pattern) int {
+	path := overlap.Path{Of: p}
+	beginning := path.Beginning()
+	isWhole := p.Type == routetable.Prefix || p.Type == routetable.Exact || p.Type == routetable.Template && !strings.Contains(p.Path, "{")
+	if isWhole {
+		return strings.Count(strings.TrimSuffix(beginning, "/"), "/")
+	}
+	return max(strings.Count(beginning, "/")-1, 0)
 }

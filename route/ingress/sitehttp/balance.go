@@ -4,14 +4,24 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 
 	"github.com/readdress/readdress/internal/variable"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/split"
 )
 
-// A balancer is shared by the backends with one Upstream, and outlives a Swap.
+// balancerKey is the same for the backends that have the same endpoints.
+func balancerKey(b *ingress.Backend) string {
+	if len(b.Addresses) == 0 {
+		return b.Upstream
+	}
+	return b.Upstream + " " + strings.Join(b.Addresses, " ")
+}
+
+// A balancer is shared by the backends with one balancerKey, and outlives a Swap.
 type balancer struct {
 	turn   atomic.Uint64 // rotates through the endpoints
 	hasher atomic.Pointer[hasher]

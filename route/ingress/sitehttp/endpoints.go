@@ -99,7 +99,7 @@ func (x *exchange) endpoints(i int) (*backend, []string) {
 			continue
 		}
 		if x.h.opts.Endpoints == nil {
-			return b, b.upstream[:]
+			return b, b.addresses
 		}
 		if endpoints := x.h.opts.Endpoints(b.Backend); len(endpoints) > 0 {
 			return b, endpoints

@@ -39,6 +39,7 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestMirrors, ingress.Entry{}, "Mirrors"},
 		{TestFallback, ingress.Backend{}, "Fallback InvalidStatus"},
 		{TestBalance, ingress.Backend{}, "Balance"},
+		{TestAddresses, ingress.Backend{}, "Addresses"},
 		{TestBalance, sitehttp.Options{}, "Balance"},
 		{TestVerbatim, sitehttp.Options{}, "Verbatim"},
 		{TestSkipVerify, ingress.Backend{}, "SkipVerify"},
@@ -82,6 +83,8 @@ func TestEveryFieldIsTested(t *testing.T) {
 		// Exempt: middleware compresses, and Defaults has no effect on a request.
 		{nil, ingress.Entry{}, "Compression Defaults"},
 		{nil, ingress.Backend{}, "Defaults"},
+		// Exempt: ingress.Build uses this field, and package guard tests it.
+		{nil, ingress.Backend{}, "AwaitsEnforcers"},
 	}
 	listed := map[reflect.Type][]string{}
 	for _, row := range tested {

@@ -32,6 +32,7 @@ type exchange struct {
 	body      []byte      // the request body, if it is short
 	upload    *upload     // any other request body
 
+	pin      uint64       // the hash in the affinity cookie that counts, or 0
 	backend  *backend     // of the latest attempt
 	target   site.Forward // of the latest attempt
 	failed   []failure

@@ -48,7 +48,7 @@ type Handler struct {
 type config struct {
 	site      *site.Site
 	routes    map[*site.Route]*route
-	balancers map[string]*balancer // by Backend.Upstream
+	balancers map[string]*balancer // by balancerKey
 
 	verifiers   map[verifierKey]*tls.Config
 	authorities map[string]*x509.CertPool // by their PEM
@@ -62,6 +62,7 @@ type route struct {
 	maxBodySize int64
 	backends    []backend
 	middleware  http.Handler // nil if there is none
+	cookieDepth int          // the literalSegments of a route with Affinity
 
 	mirrors    []mirror
 	pages      []errorPage
@@ -71,13 +72,13 @@ type route struct {
 
 type backend struct {
 	*ingress.Backend
-	upstream [1]string // the endpoints if Options.Endpoints is nil
-	balancer *balancer
-	balance  *ingress.Balance // its own or the default, or nil
-	key      []variable.Piece // of balance, or nil
-	fallback *backend
-	tls      *tls.Config
-	err      error // why the backend cannot be used
+	addresses []string // the endpoints if Options.Endpoints is nil
+	balancer  *balancer
+	balance   *ingress.Balance // its own or the default, or nil
+	key       []variable.Piece // of balance, or nil
+	fallback  *backend
+	tls       *tls.Config
+	err       error // why the backend cannot be used
 }
 
 // New returns a Handler that serves s. A nil s answers 404, and a nil opts
@@ -129,6 +130,9 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		backends:    make([]backend, len(e.Backends)),
 		middleware:  h.middleware(from),
 	}
+	if e.Affinity != nil {
+		r.cookieDepth = literalSegments(&e.Pattern)
+	}
 	for i := range e.Backends {
 		r.backends[i] = h.newBackend(&e.Backends[i], c, old)
 	}
@@ -156,11 +160,15 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 var noSettings ingress.Entry
 
 func (h *Handler) newBackend(from *ingress.Backend, c, old *config) backend {
-	b := backend{Backend: from, upstream: [1]string{from.Upstream}}
-	if b.balancer = cmp.Or(c.balancers[b.Upstream], old.balancers[b.Upstream]); b.balancer == nil {
+	b, key := backend{Backend: from, addresses: from.Addresses}, balancerKey(from)
+	if len(b.addresses) == 0 {
+		b.addresses = []string{from.Upstream}
+	}
+	b.balancer = cmp.Or(c.balancers[key], old.balancers[key])
+	if b.balancer == nil {
 		b.balancer = new(balancer)
 	}
-	c.balancers[b.Upstream] = b.balancer
+	c.balancers[key] = b.balancer
 	if b.balance = cmp.Or(b.Balance, h.opts.Balance); b.balance != nil {
 		if err := b.balance.Validate(); err != nil {
 			b.err = fmt.Errorf("sitehttp: Options.Balance: %w", err)

@@ -21,7 +21,8 @@ type Options struct {
 	// Endpoints returns the ready addresses of a backend, as host:port. They take
 	// turns, unless b has a Balance. It is called for each request, so endpoints can
 	// change without a Swap, but a slice must not change once it is returned. b is one of
-	// [ingress.Entry.AllBackends]. If Endpoints is nil, the only endpoint is b.Upstream.
+	// [ingress.Entry.AllBackends]. If Endpoints is nil, the endpoints are b.Addresses, or else
+	// b.Upstream alone. Otherwise only its result counts.
 	Endpoints func(b *ingress.Backend) []string
 	// TrustedProxies lists the peers whose forwarding headers are kept, and
 	// believed about the client's address and scheme.

@@ -47,7 +47,7 @@ func (b *backend) serverName(endpoint string) string {
 		return b.SNI
 	case b.tls != nil && b.tls.ServerName != "":
 		return b.tls.ServerName
-	case parseAddr(endpoint).IsValid():
+	case parseAddr(endpoint).IsValid() && !slices.Contains(b.Addresses, b.Upstream): // or Upstream is only one of its peers
 		endpoint = b.Upstream // certificates name Services, not the addresses of pods
 	}
 	host, _, _ := net.SplitHostPort(endpoint)

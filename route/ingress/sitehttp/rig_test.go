@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -297,7 +298,9 @@ func api(upstreams ...string) ingress.Entry {
 
 func (t *rig) site(entries ...ingress.Entry) *site.Site {
 	s, problems := site.New(entries, nil)
-	require.Empty(t, problems)
+	require.Empty(t, slices.DeleteFunc(problems, func(p ingress.Problem) bool {
+		return p.Code == ingress.CodeOneAddress // Options.Endpoints supplies the others
+	}))
 	return s
 }
 

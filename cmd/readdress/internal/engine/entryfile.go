@@ -4,11 +4,13 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
+	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -75,23 +77,50 @@ func (f *EntryFile) Config() (*Config, error) {
 	if err := joinFaults(f.Faults); err != nil {
 		return nil, err
 	}
+	return f.compile(f.entries), nil
+}
+
+// compile returns the configuration for the entries of f, or for a variation of them.
+func (f *EntryFile) compile(entries []ingress.Entry) *Config {
 	c := &Config{Entries: f, Set: new(manifests.Set), Wording: f.opts.Wording, opts: f.opts, rewrite: &rewrite.Options{AllowedHosts: f.opts.Hosts}}
-	c.site, c.Problems = site.New(f.entries, &site.Options{Cluster: &ingress.Cluster{Rewrite: c.rewrite}})
-	for i := range f.entries {
-		if e := &f.entries[i]; e.Closed == ingress.CodeUnenforced {
-			c.Problems = append(c.Problems, ingress.Problem{
-				Code: e.Closed, Source: e.Source, Origin: rewrite.Origin{Key: "policies"},
-				Detail: "a file cannot hold what enforces a guard, so the path answers 500: apply the policy in the proxy, and give it handled: true",
-			})
-		} else if len(e.Backends) == 0 && e.Redirect == nil && e.Response == nil && e.Closed == "" {
-			c.Problems = append(c.Problems, ingress.Problem{
-				Severity: ingress.Warning, Code: ingress.CodeNoBackend, Source: e.Source,
-				Detail: "the path answers 500: give the entry an upstream, backends, a redirect or a response",
-			})
+	opts := &site.Options{Cluster: &ingress.Cluster{Rewrite: c.rewrite}}
+	if f.opts.Enforce {
+		opts.Guard = assumedGuard{&f.opts}
+	}
+	c.site, c.Problems = site.New(entries, opts)
+	for i := range c.Problems {
+		p := &c.Problems[i]
+		if severity, ok := entrySeverities[p.Code]; ok {
+			p.Severity = min(p.Severity, severity)
 		}
 	}
 	c.addTable(EntryKind, c.site, c.addSite)
-	return c, nil
+	return c
+}
+
+// entrySeverities has the notes of site.New that are more than that to whoever checks a file.
+var entrySeverities = map[ingress.Code]ingress.Severity{ingress.CodeUnenforced: ingress.Error, ingress.CodeNoBackend: ingress.Warning}
+
+// An assumedGuard stands for the site.Guard of the proxy.
+type assumedGuard struct{ opts *Options }
+
+func (g assumedGuard) Enforce(spec policy.Spec, c *ingress.Cluster) (any, error) {
+	return g.opts.assumeEnforced(spec, c)
+}
+
+// reopened is [Config.Reopened] for a file of entries.
+func (f *EntryFile) reopened() *Config {
+	entries := slices.Clone(f.entries)
+	for i := range entries {
+		list := slices.Clone(entries[i].Policies)
+		for j := range list {
+			if list[j].Required() {
+				list[j].Enforcer = true
+			}
+		}
+		entries[i].Policies = list
+	}
+	return f.compile(entries)
 }
 
 // locate returns the position of an entry, or of the key or rule that origin names.

@@ -241,6 +241,9 @@ func (c *Config) explainBackends(x *Explanation, a Answer, trace *site.Explanati
 		if to.Status == 0 {
 			to.Upstream, to.Forwarded = from.Scheme+"://"+from.Address, from.URL()
 			to.Protocol = string(b.Protocol)
+			for _, address := range b.Addresses {
+				to.Addresses = append(to.Addresses, from.Scheme+"://"+address)
+			}
 		}
 		if from.Err != nil {
 			to.Error = from.Err.Error()

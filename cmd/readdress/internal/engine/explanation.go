@@ -3,6 +3,7 @@ package engine
 // Explanation: what becomes of a request and why, as data.
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -165,7 +166,8 @@ type Backend struct {
 	Percent         float64    `json:"percent"` // rounded so that the shares sum to 100
 	Weight          uint32     `json:"weight"`
 	Upstream        string     `json:"upstream,omitempty"`
-	Protocol        string     `json:"protocol,omitempty"` // http1, http2 or grpc
+	Addresses       []string   `json:"addresses,omitempty"` // if it lists any, as URLs like Upstream
+	Protocol        string     `json:"protocol,omitempty"`  // http1, http2 or grpc
 	Forwarded       string     `json:"forwarded,omitempty"`
 	Steps           []Step     `json:"steps,omitempty"`
 	Status          int        `json:"status,omitempty"` // the proxy's own response status for this backend's share
@@ -174,12 +176,24 @@ type Backend struct {
 	ResponseHeaders []HeaderOp `json:"response_headers,omitempty"`
 }
 
-// Address returns the upstream with its protocol, if it has one.
+// Address returns where requests go, with the protocol if there is one.
 func (b *Backend) Address() string {
 	if b.Protocol == "" {
-		return b.Upstream
+		return b.destination()
 	}
-	return b.Upstream + " (" + b.Protocol + ")"
+	return b.destination() + " (" + b.Protocol + ")"
+}
+
+func (b *Backend) destination() string { return cmp.Or(strings.Join(b.Addresses, " or "), b.Upstream) }
+
+// Destination returns the upstream of the backend that was picked, or all of its addresses.
+func (x *Explanation) Destination() string {
+	for _, b := range x.Backends {
+		if b.Name == x.Picked && len(b.Addresses) > 0 {
+			return b.destination()
+		}
+	}
+	return x.Upstream
 }
 
 // A HeaderOp changes a request or response header.

@@ -67,6 +67,7 @@ var labels = map[string]string{
 	ingress.SettingResponseTemplates: "template",
 	ingress.SettingRequestHeaders:    "",
 	ingress.SettingResponseHeaders:   "",
+	ingress.SettingAddresses:         "",
 	ingress.SettingProtocol:          "",
 	ingress.SettingPolicy:            "",
 	ingress.SettingCORS:              "",

@@ -50,7 +50,7 @@ var (
 	withoutList = regexp.MustCompile(`^(rules|action|hook|entries|routes|host|path|upstream):`)
 	entryKey    = anyKey("upstream|backends|redirect|response|strip_prefix|path_type")
 	// A JSON patch, as for kustomize, has these keys too.
-	weakEntryKey = anyKey("host|path|service")
+	weakEntryKey = anyKey("host|path|service|addresses")
 	patchKey     = anyKey("op")
 )
 

@@ -40,8 +40,11 @@ func (c *Config) Reopened() *Config {
 			closed = closed || unenforced
 		}
 	}
-	if !closed || c.Entries != nil {
+	if !closed {
 		return c
+	}
+	if c.Entries != nil {
+		return c.Entries.reopened()
 	}
 	opts := c.opts
 	opts.Enforce, opts.Handled = true, slices.Concat(opts.Handled, slices.Sorted(maps.Keys(names)))

@@ -15,6 +15,7 @@ type Wording map[ingress.Option]string
 var Flags = Wording{
 	ingress.OptionHandled:       "with -handled",
 	ingress.OptionEnforce:       "with -enforce",
+	ingress.OptionGuard:         "with -enforce",
 	ingress.OptionDropIn:        "with -drop-in",
 	ingress.OptionStrict:        "-mode strict",
 	ingress.OptionCompat:        "-mode compat",
@@ -30,6 +31,7 @@ var Flags = Wording{
 var Fields = Wording{
 	ingress.OptionHandled:       "in the field handled",
 	ingress.OptionEnforce:       "with the field enforce",
+	ingress.OptionGuard:         "with the field enforce",
 	ingress.OptionDropIn:        "with the field drop_in",
 	ingress.OptionStrict:        "strict in the field mode",
 	ingress.OptionCompat:        "compat in the field mode",

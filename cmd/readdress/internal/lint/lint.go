@@ -14,6 +14,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
 	"github.com/readdress/readdress/internal/document"
+	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -90,6 +91,9 @@ func FromProblem(c *engine.Config, p ingress.Problem) Diagnostic {
 		At: locate(p.Source, p.Origin), Level: p.Severity, Code: string(p.Code),
 		Object: p.Source.String(), Owner: p.Source.Object().String(), Key: p.Origin.Key,
 		Nature: p.Nature, from: p,
+	}
+	if fault, ok := errors.AsType[*jsonread.Error](p.Err); ok && c.Entries != nil && p.Origin.Key == "" {
+		d.At = locate(p.Source, rewrite.Origin{Key: fault.Path})
 	}
 	if fault, ok := errors.AsType[*annotation.Error](p.Err); ok {
 		d.Cause = annotationPrefix + string(fault.Code)

@@ -63,7 +63,7 @@ func (c *compiled) migrate(g Gateway) (*Migration, error) {
 	if c.migration != nil && c.migration.gateway == g {
 		return c.migration, nil
 	}
-	if c.config == nil || len(c.config.Sites) == 0 {
+	if c.config == nil || c.config.Entries != nil || len(c.config.Sites) == 0 {
 		return nil, errors.New("there is nothing to convert: no Ingress, HTTPRoute or HTTPProxy has a route")
 	}
 	opts, err := g.parse()

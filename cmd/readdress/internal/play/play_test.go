@@ -68,6 +68,24 @@ func TestErrorsHavePositions(t *testing.T) {
 	}
 }
 
+func TestEntries(t *testing.T) {
+	file := File{"entries.yaml", "- {path: /a, upstream: a:80}\n- {path: /b, upstream: b:80, policies: [{access: {allow: [10.0.0.1]}}]}"}
+	reply := ask(t, new(Session), query("h/a", file))
+	assert.Equal(t, "http://a:80", reply.Trace.Upstream)
+	require.Len(t, reply.Diagnostics, 1)
+	assert.Equal(t, 2, reply.Diagnostics[0].At.Line)
+	assert.NotEmpty(t, ask(t, new(Session), query("h/c", file)).Suggestions)
+
+	migrate := query("h/a", file)
+	migrate.View = "migrate"
+	assert.ErrorContains(t, new(Session).answer(marshal(t, migrate), new(Reply)), "nothing to convert")
+	assert.ErrorContains(t, new(Session).answer(marshal(t, query("h/a", file, example(t, "canary.yaml"))), new(Reply)), "runs alone")
+
+	reply = Reply{}
+	assert.Error(t, new(Session).answer(marshal(t, query("h/a", File{"typo.yaml", "- path: /a\n  upstrem: a:80"})), &reply))
+	assert.Equal(t, 2, reply.Diagnostics[0].At.Line)
+}
+
 func TestPastedRules(t *testing.T) {
 	const rule = `{"action": {"trimPathPrefix": "/api"}}`
 	reply := ask(t, new(Session), query("h/api/a", File{"f", "\ufeff[" + rule + "]"}))

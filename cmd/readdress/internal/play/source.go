@@ -26,7 +26,7 @@ type Source struct {
 	Options
 }
 
-// A File holds manifests, a list of rules or a mesh configuration. Its text tells which.
+// A File holds manifests, a list of rules or of entries, or a mesh configuration. Its text tells which.
 type File struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
@@ -96,7 +96,7 @@ func (c *compiled) load() (err error) {
 	if c.options, err = c.Options.parse(); err != nil {
 		return err
 	}
-	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionDropIn, ingress.OptionRouteBudget)
+	c.options.Wording = engine.Flags.Without(ingress.OptionEnforce, ingress.OptionGuard, ingress.OptionDropIn, ingress.OptionRouteBudget)
 	var files []File
 	for _, f := range c.Files {
 		f.Text = strings.TrimPrefix(f.Text, "\ufeff") // pasted text can have a byte order mark
@@ -104,26 +104,53 @@ func (c *compiled) load() (err error) {
 			files = append(files, f)
 		}
 	}
-	if i := slices.IndexFunc(files, File.isRules); i >= 0 {
-		if len(files) > 1 {
-			return fmt.Errorf("%s is a list of rules, which runs alone: close the other files", files[i].Name)
-		}
-		if c.rules, err = engine.ReadRules(files[i].Name, []byte(files[i].Text), c.options); err != nil {
-			return err
-		}
-		if err = c.rules.Err(); err == nil {
-			c.diagnostics = lint.Rules(c.rules)
-		}
+	i := slices.IndexFunc(files, func(f File) bool { return f.format() != engine.Manifests })
+	switch {
+	case i < 0:
+		return c.loadManifests(files)
+	case len(files) > 1 && files[i].format() == engine.Rules:
+		return fmt.Errorf("%s is a list of rules, which runs alone: close the other files", files[i].Name)
+	case len(files) > 1:
+		return fmt.Errorf("%s is a list of entries, which runs alone: close the other files", files[i].Name)
+	case files[i].format() == engine.Rules:
+		return c.loadRules(files[i])
+	}
+	return c.loadEntries(files[i])
+}
+
+func (c *compiled) loadRules(f File) (err error) {
+	c.rules, err = engine.ReadRules(f.Name, []byte(f.Text), c.options)
+	if err != nil {
 		return err
 	}
+	if err := c.rules.Err(); err != nil {
+		return err
+	}
+	c.diagnostics = lint.Rules(c.rules)
+	return nil
+}
+
+func (c *compiled) loadEntries(f File) error {
+	file, err := engine.ReadEntries(f.Name, []byte(f.Text), c.options)
+	if err != nil {
+		return err
+	}
+	c.config, err = file.Config()
+	if err != nil {
+		return err
+	}
+	c.found = lint.Run(c.config)
+	c.diagnostics = slices.Concat(c.found, lint.Analyze(c.config))
+	return nil
+}
+
+func (c *compiled) loadManifests(files []File) (err error) {
 	set := &manifests.Set{Survey: true}
 	var meshes []File
 	var errs []error
 	for _, f := range files {
 		if f.isMesh() {
 			meshes = append(meshes, f)
-		} else if engine.FormatOf([]byte(f.Text), false) == engine.Entries {
-			errs = append(errs, fmt.Errorf("%s is a file of entries, which the playground does not read: use readdress explain", f.Name))
 		} else {
 			errs = append(errs, set.Read(f.Name, strings.NewReader(f.Text)))
 		}
@@ -192,7 +219,7 @@ func (f File) isBlank() bool {
 	return true
 }
 
-func (f File) isRules() bool { return engine.FormatOf([]byte(f.Text), true) == engine.Rules }
+func (f File) format() engine.Format { return engine.FormatOf([]byte(f.Text), true) }
 
 // isMesh reports whether a file is a mesh configuration with visibility settings.
 func (f File) isMesh() bool {

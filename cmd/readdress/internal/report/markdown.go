@@ -180,7 +180,7 @@ func outcome(x *engine.Explanation) string {
 	case x.Status != 0:
 		return fmt.Sprintf("is answered with %d.", x.Status)
 	case x.Picked != "":
-		return fmt.Sprintf("is forwarded as %s to %s.", code(x.Forwarded), code(x.Upstream))
+		return fmt.Sprintf("is forwarded as %s to %s.", code(x.Forwarded), code(x.Destination()))
 	case x.Forwarded != "":
 		return fmt.Sprintf("is forwarded as %s.", code(x.Forwarded))
 	}

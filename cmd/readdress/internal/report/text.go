@@ -306,7 +306,7 @@ func (t *text) answer(x *engine.Explanation) {
 	case x.Status != 0:
 		t.line("answer", term.Span{Text: strconv.Itoa(x.Status), Style: term.Red}, term.Span{Text: reason})
 	case x.Picked != "":
-		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold}, term.Span{Text: " to " + x.Upstream})
+		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold}, term.Span{Text: " to " + x.Destination()})
 	case x.Forwarded != "":
 		t.line("answer", term.Span{Text: "forwarded as "}, term.Span{Text: x.Forwarded, Style: term.Bold})
 	case commonURL(x) != "":

@@ -20,7 +20,7 @@ var expanded = regexp.MustCompile(`\$(?:\$|(\w+)|\{(\w+)\})`)
 // returns "". Dialects check the syntax of their own.
 func OnRedirect(e *ingress.Entry) string {
 	to := e.Redirect
-	if to == nil || fromManifest(e) {
+	if to == nil || FromManifest(e) {
 		return ""
 	}
 	if found, _ := (slip.Backslash | slip.Colon | slip.Dollar).Find(to.Location); found != "" {
@@ -43,13 +43,15 @@ func OnRedirect(e *ingress.Entry) string {
 	return ""
 }
 
-func fromManifest(e *ingress.Entry) bool {
-	return e.Source.Kind == "Ingress" || e.Source.Kind == "HTTPRoute" || e.Source.Kind == "HTTPProxy"
+// FromManifest reports whether a dialect has made e, and so has reported its problems in the terms
+// of a Kubernetes object.
+func FromManifest(e *ingress.Entry) bool {
+	return slices.Contains([]string{"Ingress", "HTTPRoute", "HTTPProxy", ingress.KindController}, e.Source.Kind)
 }
 
 // For returns a finding with the remedy that the author of e can follow.
 func For(e *ingress.Entry, finding error) string {
-	if f, ok := errors.AsType[*slip.Finding](finding); ok && fromManifest(e) {
+	if f, ok := errors.AsType[*slip.Finding](finding); ok && FromManifest(e) {
 		return f.Problem + ": " + f.InManifest
 	}
 	return finding.Error()

@@ -61,6 +61,7 @@ func TestExamples(t *testing.T) {
 		"canary.yaml":          `"percent":30`,
 		"redirect.yaml":        `"location":"https://shop.example/cart"`,
 		"moved.json":           `"https://blog.example/posts/42?lang=en"`,
+		"entries.yaml":         `"addresses":["http://10.0.1.1:8080","http://10.0.1.2:8080"]`,
 		"rules.json":           `"url":"https://cart.internal/v2/cart?item=42"`,
 		"services.yaml":        `"reason":"hidden-namespace"`,
 		"nginx.yaml":           `"forwarded":"http://users.internal/profiles/42/orders"`,

@@ -139,9 +139,9 @@ function shareBar(backends) {
 
 /** @param {Backend} backend @param {number} index */
 function backendRow(backend, index) {
-  const { name, percent, status, error, upstream, protocol } = backend;
+  const { name, percent, status, error, upstream, addresses, protocol } = backend;
   return row(undefined, [el(`span.swatch.${colourOf(backend, index)}`), el('code.backend', name), el('span.percent', `${percent}%`)],
-    status ? muted(`Answered with ${status}`, error) : muted(upstream, protocol),
+    status ? muted(`Answered with ${status}`, error) : muted(addresses?.join(' or ') ?? upstream, protocol),
     ...policies(backend));
 }
 

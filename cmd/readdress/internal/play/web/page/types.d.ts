@@ -82,6 +82,7 @@ interface Backend {
   percent: number;
   weight: number;
   upstream?: string;
+  addresses?: string[];
   protocol?: string;
   forwarded?: string;
   steps?: Step[];

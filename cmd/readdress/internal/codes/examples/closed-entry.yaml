@@ -1,0 +1,2 @@
+# readdress lint entries.yaml
+- backends: [{upstream: "a:80", invalid: true}]
