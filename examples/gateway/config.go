@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"time"
 
@@ -27,40 +28,70 @@ type config struct {
 	site     *site.Site
 	problems []string // one or more lines each, to print
 	faulty   bool     // something that was asked for is not served
-	empty    bool     // no Ingress, HTTPRoute or HTTPProxy could be read
+	unfit    bool     // it must not replace a configuration that is being served
 }
 
 // A loader makes configurations from manifests.
 type loader struct {
 	upstreams   map[string][]string // addresses by service or namespace/service
 	options     rewrite.Options
-	enforce     ingress.EnforceFunc // nil unless policies are enforced
+	guard       *guard.Guard // nil unless policies are enforced
 	routeBudget int
+
+	userFiles map[string]string // htpasswd files, by the name that logins give
+	users     map[string][]byte // their contents at the last load
 }
 
 // optionFlags words the library's remedies for the flags that this program has.
 var optionFlags = map[ingress.Option]string{
 	ingress.OptionEnforce:       "with -enforce",
+	ingress.OptionGuard:         "with -enforce",
 	ingress.OptionAllowedHosts:  "with -allow-host",
 	ingress.OptionRedirectHosts: "with -allow-host",
 	ingress.OptionRouteBudget:   "with -route-budget",
 }
 
-// load compiles a manifest. Objects with faults are listed in the problems and
-// do not keep others from being served; the error says why nothing can be read.
+// load compiles a manifest or a file of entries. Objects with faults are listed in the problems
+// and do not keep others from being served; the error says why nothing can be read.
 func (l *loader) load(file string, data []byte) (*config, error) {
-	set := new(manifests.Set)
-	if err := set.Read(file, bytes.NewReader(data)); err != nil {
+	if err := l.readUsers(); err != nil {
 		return nil, err
 	}
+	set := new(manifests.Set)
+	err := set.Read(file, bytes.NewReader(data))
+	switch {
+	case err == nil:
+		return l.loadObjects(file, set)
+	case isEntryList(data):
+		return l.loadEntries(file, data)
+	}
+	return nil, err
+}
+
+func (l *loader) readUsers() error {
+	l.users = make(map[string][]byte)
+	for name, file := range l.userFiles {
+		lines, err := os.ReadFile(file)
+		if err != nil {
+			return fmt.Errorf("-htpasswd %s: %w", name, err)
+		}
+		l.users[name] = lines
+	}
+	return nil
+}
+
+func (l *loader) loadObjects(file string, set *manifests.Set) (*config, error) {
 	c := new(config)
 	c.reportUnserved(set)
-	c.empty = len(set.Ingresses())+len(set.HTTPRoutes())+len(set.HTTPProxies()) == 0
-	if c.empty && !c.faulty {
+	c.unfit = len(set.Ingresses())+len(set.HTTPRoutes())+len(set.HTTPProxies()) == 0
+	if c.unfit && !c.faulty {
 		return nil, fmt.Errorf("%s: there is no Ingress, HTTPRoute or HTTPProxy in this manifest", file)
 	}
 	cluster, opts := set.Cluster(), &dialects.Options{RedirectHosts: l.options.AllowedHosts, RouteBudget: l.routeBudget}
-	cluster.Rewrite, cluster.AssumePort, opts.Enforce = &l.options, l.assumePort, l.enforce
+	cluster.Rewrite, cluster.AssumePort = &l.options, l.assumePort
+	if l.guard != nil {
+		opts.Enforce = l.guard.Enforce
+	}
 	var problems []ingress.Problem
 	c.site, problems = dialects.Load(set, cluster, opts)
 	for _, p := range problems {
@@ -82,7 +113,7 @@ func (l *loader) assumePort(s ingress.Service) int {
 // enforcePolicies makes l enforce guards and limits. The one Guard serves all reloads.
 func (l *loader) enforcePolicies() {
 	transport := &http.Transport{DialContext: l.dialAuth, MaxIdleConnsPerHost: 256, IdleConnTimeout: time.Minute}
-	l.enforce = guard.New(&guard.Options{Transport: transport}).Enforce
+	l.guard = guard.New(&guard.Options{Transport: transport, Users: func(name string) []byte { return l.users[name] }})
 }
 
 // dialAuth connects to an authentication service. -upstream applies to one whose host
@@ -146,6 +177,9 @@ func (l *loader) upstream(s ingress.Service) []string {
 func (l *loader) endpoints(b *ingress.Backend) []string {
 	if list := l.upstream(b.Service); list != nil {
 		return list
+	}
+	if len(b.Addresses) > 0 {
+		return b.Addresses
 	}
 	return []string{b.Upstream}
 }

@@ -40,9 +40,9 @@ type settings struct {
 
 // parseFlags reads the command line, or says what is wrong with it and exits.
 func parseFlags() *settings {
-	s := &settings{loader: loader{upstreams: make(map[string][]string)}}
+	s := &settings{loader: loader{upstreams: make(map[string][]string), userFiles: make(map[string]string)}}
 	flag.StringVar(&s.listen, "listen", "", "listen on `address`; port 0 picks a free port\n(default 127.0.0.1:8080, or a free port if that is in use)")
-	flag.StringVar(&s.manifest, "manifest", "", "serve the routes in this YAML `file` (default: a demo with echo backends)")
+	flag.StringVar(&s.manifest, "manifest", "", "serve the manifests or the entries in this YAML `file`\n(default: a demo with echo backends)")
 	flag.StringVar(&s.cert, "cert", "", "PEM `file` with a certificate for all hosts; with -key, it turns https on")
 	flag.StringVar(&s.key, "key", "", "PEM `file` with the certificate's private key")
 	flag.StringVar(&s.listenTLS, "listen-tls", "", "`address` to serve https on (default 127.0.0.1:8443)")
@@ -55,6 +55,14 @@ func parseFlags() *settings {
 	flag.Int64Var(&s.buffers.Disk, "buffer-disk", 1<<30, "limit the files in -buffer-dir to this many `bytes`; negative for no files")
 	flag.IntVar(&s.loader.routeBudget, "route-budget", 0, "let the objects of a namespace multiply their paths to this many `routes`\n(default 25000); negative for no limit")
 	enforce := flag.Bool("enforce", false, "enforce source ranges, logins and limits, with the Secrets in the manifest\n(without it, a guarded path answers 500)")
+	flag.Func("htpasswd", "supply the users that the logins of entries name, as `name=file`\n(repeatable; needs -enforce)", func(v string) error {
+		name, file, _ := strings.Cut(v, "=")
+		if name == "" || file == "" {
+			return errors.New("write name=file, with the name that a login has in its key users")
+		}
+		s.loader.userFiles[name] = file
+		return nil
+	})
 	flag.Func("trusted-proxy", "trust the forwarding headers of peers in this `CIDR` range (repeatable)", func(v string) error {
 		prefix, err := netip.ParsePrefix(v)
 		if err != nil {
@@ -94,13 +102,17 @@ func parseFlags() *settings {
 		return err
 	})
 	flag.Usage = func() {
-		fmt.Fprintln(flag.CommandLine.Output(), "usage: gateway [flags]\n\nServes the Ingresses, HTTPRoutes and HTTPProxies in a file; SIGHUP reads it again.")
+		fmt.Fprintln(flag.CommandLine.Output(), "usage: gateway [flags]\n\nServes the entries, or the Ingresses, HTTPRoutes and HTTPProxies in a file; SIGHUP reads it again.")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
 	if flag.NArg() > 0 || s.manifest == "" && len(s.loader.upstreams)+len(s.loader.options.AllowedHosts) > 0 {
 		fmt.Fprintln(flag.CommandLine.Output(), "gateway takes no arguments; -upstream and -allow-host require -manifest")
 		flag.Usage()
+		os.Exit(2)
+	}
+	if len(s.loader.userFiles) > 0 && !*enforce {
+		fmt.Fprintln(flag.CommandLine.Output(), "-htpasswd has no effect without -enforce")
 		os.Exit(2)
 	}
 	if *enforce {

@@ -1,22 +1,24 @@
-// Command gateway is a reverse proxy configured by Kubernetes manifests:
+// Command gateway is a reverse proxy configured by Kubernetes manifests, or by a file of entries:
 //
 //	go run ./examples/gateway                       # run a demo, then keep serving it
 //	go run ./examples/gateway -manifest shop.yaml   # serve your own
 //
-// It serves Ingresses of every dialect, HTTPRoutes and HTTPProxies. Package
-// dialects compiles them and package sitehttp does the proxying; this program adds
-// flags, listeners, logs and signals.
+// It serves Ingresses of every dialect, HTTPRoutes and HTTPProxies, which package dialects
+// compiles, or entries such as those in entries.yaml, which package site compiles. Package
+// sitehttp does the proxying; this program adds flags, listeners, logs and signals.
 //
-// An invalid object is reported and the others are served. SIGHUP reloads the
-// manifest. If no Ingress, HTTPRoute or HTTPProxy can be read from it, the old
-// configuration stays. SIGTERM gives requests and WebSockets ten seconds to finish.
+// An invalid object or entry is reported and the others are served. SIGHUP reloads the file,
+// the certificate and the htpasswd files. The old routes stay if no Ingress, HTTPRoute or
+// HTTPProxy can be read from a manifest, or if a file of entries has an error. SIGTERM gives
+// requests and WebSockets ten seconds to finish.
 //
 // An Ingress with TLS usually redirects to https, which needs -cert and -key, or
 // -trusted-proxy behind a load balancer that terminates TLS. For a Gateway, http
 // counts as port 80 and https as 443.
 //
 // A path with an allow list or a login answers 500 unless you pass -enforce, which
-// also applies rate limits. The Secrets of basic authentication go in the manifest.
+// also applies rate limits. The Secrets of basic authentication go in the manifest,
+// and -htpasswd supplies the users of entries.
 package main
 
 import (
@@ -70,7 +72,7 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 	if err != nil {
 		return err
 	}
-	tlsConfig, err := s.tlsConfig()
+	cert, err := s.certificate()
 	if err != nil {
 		return err
 	}
@@ -101,25 +103,18 @@ func run(ctx context.Context, s *settings, reload <-chan os.Signal, stdout, stde
 		return server.Shutdown(ctx)
 	}
 	fmt.Fprintf(stdout, "listening on http://%s\n", listener.Addr())
-	if tlsConfig != nil {
+	if cert != nil {
 		secure, err := net.Listen("tcp", cmp.Or(s.listenTLS, "127.0.0.1:8443"))
 		if err != nil {
 			return err
 		}
-		go func() { served <- server.Serve(tls.NewListener(handler.Listener(secure), tlsConfig)) }()
+		go func() { served <- server.Serve(tls.NewListener(handler.Listener(secure), cert.tlsConfig())) }()
 		fmt.Fprintf(stdout, "listening on https://%s\n", secure.Addr())
 	}
 	for {
 		select {
 		case <-reload:
-			if c, err := s.load(logger); err != nil {
-				logger.Printf("%v\nnot reloaded: the old configuration stays", err)
-			} else if c.empty {
-				logger.Print("not reloaded: the old configuration stays")
-			} else {
-				handler.Swap(c.site)
-				logger.Print("reloaded")
-			}
+			s.reload(handler, cert, logger)
 		case err := <-served:
 			return err
 		case <-ctx.Done():
@@ -165,19 +160,21 @@ func (s *settings) open(log *log.Logger) (net.Listener, error) {
 	return listener, err
 }
 
-// tlsConfig loads the certificate. It returns nil if no flag asks for https.
-func (s *settings) tlsConfig() (*tls.Config, error) {
+// reload reads the files again. What cannot be used leaves its predecessor in place.
+func (s *settings) reload(handler *sitehttp.Handler, cert *keyPair, logger *log.Logger) {
+	if err := cert.read(); err != nil {
+		logger.Printf("%v\nthe old certificate stays", err)
+	}
+	c, err := s.load(logger)
 	switch {
-	case s.cert == "" && s.key == "" && s.listenTLS == "":
-		return nil, nil
-	case s.cert == "" || s.key == "":
-		return nil, errors.New("https needs both -cert and -key")
+	case err != nil:
+		logger.Printf("%v\nnot reloaded: the old configuration stays", err)
+	case c.unfit:
+		logger.Print("not reloaded: the old configuration stays")
+	default:
+		handler.Swap(c.site)
+		logger.Print("reloaded")
 	}
-	cert, err := tls.LoadX509KeyPair(s.cert, s.key)
-	if err != nil {
-		return nil, fmt.Errorf("https needs the PEM files -cert and -key: %w", err)
-	}
-	return &tls.Config{Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2", "http/1.1"}}, nil
 }
 
 // load compiles the manifest and prints its problems.

@@ -54,8 +54,9 @@ const patience = time.Minute
 
 // A server is a running program that listens on addr.
 type server struct {
-	t    *testing.T
-	addr string
+	t       *testing.T
+	addr    string
+	process *os.Process // nil unless it comes from start
 }
 
 // start writes config to a file of dir, runs the program on it until the test
@@ -95,7 +96,7 @@ func start(t *testing.T, addr, dir, config, path string, args ...string) *server
 		conn, err := net.Dial("tcp", addr)
 		if err == nil {
 			conn.Close()
-			return &server{t, addr}
+			return &server{t, addr, cmd.Process}
 		}
 		select {
 		case <-ended:

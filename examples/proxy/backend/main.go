@@ -1,5 +1,6 @@
 // Backend is an upstream for trying a proxy. It answers with its address and the
-// URL that it got, and /login sets a cookie and redirects.
+// URL that it got, and /login sets a cookie and redirects. It listens on each
+// address that it is given.
 //
 //	go run ./examples/proxy/backend 127.0.0.1:9001
 package main
@@ -21,8 +22,12 @@ func serve(w http.ResponseWriter, r *http.Request) {
 }
 
 func main() {
-	if len(os.Args) != 2 {
-		log.Fatal("usage: backend HOST:PORT")
+	if len(os.Args) < 2 {
+		log.Fatal("usage: backend HOST:PORT...")
 	}
-	log.Fatal(http.ListenAndServe(os.Args[1], http.HandlerFunc(serve)))
+	failed := make(chan error)
+	for _, address := range os.Args[1:] {
+		go func() { failed <- http.ListenAndServe(address, http.HandlerFunc(serve)) }()
+	}
+	log.Fatal(<-failed)
 }

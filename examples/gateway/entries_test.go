@@ -1,0 +1,68 @@
+package main
+
+// Files of entries. The guide's gateway has its test in internal/livetest.
+
+import (
+	"bytes"
+	"log"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress/sitehttp"
+)
+
+func TestCheckOfEntries(t *testing.T) {
+	dir := t.TempDir()
+	file, users := filepath.Join(dir, "entries.yaml"), filepath.Join(dir, "users")
+	write(t, users, "ann:{SHA}CEo1Ae3vaEXy8eQZjsOiuBz1xrw=")
+	const login = `[{upstream: "a:80", policies: [{access: {basic: {users: staff}}}]}]`
+	for _, tt := range []struct {
+		text, flags string
+		status      int
+		stderr      string // an expression
+	}{
+		{login, "-enforce -htpasswd staff=" + users, 0, `^$`},
+		{login, "", 1, `error: policies\[0\]: guard-unenforced: entry 0 .*enforce it with -enforce`},
+		{login, "-enforce", 1, `no users under the name "staff"`},
+		{login, "-enforce -htpasswd staff=" + users + "x", 1, `^-htpasswd staff: open `},
+		{login, "-enforce -htpasswd staff", 2, `write name=file`},
+		{login, "-htpasswd staff=" + users, 2, `no effect without -enforce`},
+		{`[{"upstream": "a:80", "retry": {}}]`, "", 0, `note: retry: one-address`},
+		{"- path: /a\n- upstrem: a:80", "", 1, `^\S+: entry: line 2: upstrem: unknown field "upstrem": write one of [^;]*$`},
+		{"- upstream: a:80\n- basic", "", 1, `line 2: write an object`},
+		{"- upstream: a:80\n---\n- upstream: b:80", "", 1, `second document`},
+		{"- path: /a", "", 1, `error: no-backend`},
+		{"[]", "", 1, `there is no object`},
+	} {
+		write(t, file, tt.text)
+		cmd := program(append([]string{"-once", "-manifest", file}, strings.Fields(tt.flags)...)...)
+		stderr, _ := cmd.CombinedOutput()
+		assert.Equal(t, tt.status, cmd.ProcessState.ExitCode(), "%s with %q", tt.text, tt.flags)
+		assert.Regexp(t, tt.stderr, string(stderr))
+	}
+}
+
+func TestReloadOfTheCertificate(t *testing.T) {
+	s := &settings{manifest: filepath.Join(t.TempDir(), "entries.yaml"), loader: newLoader()}
+	write(t, s.manifest, "- upstream: a:80")
+	s.cert, s.key, _ = certificate(t)
+	pair, err := s.certificate()
+	require.NoError(t, err)
+	var stderr bytes.Buffer
+	reload := func() { s.reload(sitehttp.New(nil, nil), pair, log.New(&stderr, "", 0)) }
+
+	first := pair.current.Load()
+	reload()
+	second := pair.current.Load()
+	assert.NotSame(t, first, second)
+
+	require.NoError(t, os.Remove(s.key))
+	reload()
+	assert.Same(t, second, pair.current.Load())
+	assert.Contains(t, stderr.String(), "the old certificate stays\nreloaded\n")
+}
