@@ -158,7 +158,8 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 		}
 		program, err := c.rules(r.Rules, &c.lastRedirect)
 		if err != nil && slices.ContainsFunc(r.Rules, hasFragment) {
-			fault("rules: %w; rules cannot write a fragment: for one, write pattern and template in their place", err)
+			fault("rules: %w; rules cannot write a fragment: for one, write pattern and template in their place "+
+				"(in Go, the fields Pattern and Template)", err)
 		} else if err != nil {
 			fault("rules: %w", err)
 		}
