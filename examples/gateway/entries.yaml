@@ -1,4 +1,4 @@
-# Plain http only redirects.
+# Plain http only redirects. If you give entries a host, repeat this one for each.
 - when: {scheme: http}
   priority: 1
   redirect:
@@ -11,7 +11,7 @@
   - {addresses: [127.0.0.1:9001, 127.0.0.1:9002], weight: 90}
   - {addresses: [127.0.0.1:9003, 127.0.0.1:9004], weight: 10}
   affinity: {cookie: route, secure: true, http_only: true}
-  retry: {attempts: 2, on_status: [503]}
+  retry: {attempts: 3, on_status: [503]}
 
 # Policies apply in order, so the limit also counts wrong passwords.
 - path: /admin

@@ -36,6 +36,8 @@ func TestCheckOfEntries(t *testing.T) {
 		{"- path: /a\n- upstrem: a:80", "", 1, `^\S+: entry: line 2: upstrem: unknown field "upstrem": write one of [^;]*$`},
 		{"- upstream: a:80\n- basic", "", 1, `line 2: write an object`},
 		{"- upstream: a:80\n---\n- upstream: b:80", "", 1, `second document`},
+		{`[{upstream: "a:80", policies: [{access: {allow: [10.0.0.1]}, handled: true}]}]`, "", 1, `(?s)remove handled.*answers 500`},
+		{`[{upstream: "a:443", scheme: https, server_ca_secret: ca}]`, "", 1, `put the CA in server_verify`},
 		{"- path: /a", "", 1, `error: no-backend`},
 		{"[]", "", 1, `there is no object`},
 	} {

@@ -112,10 +112,13 @@ var importRules = []importRule{
 		fix:    "routehttp only finds and rewrites a request: leave picking, proxying and logging to the caller",
 	},
 	{
-		pkg:    "route/ingress/analysis",
-		module: []string{"internal/...", "rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/site"},
-		deny:   effects,
-		fix:    "the analysis is pure and knows no dialect: let the caller pass it in through Options",
+		pkg: "route/ingress/analysis",
+		module: []string{
+			"internal/...", "rewrite", "route", "route/ingress", "route/ingress/policy", "route/ingress/site",
+			"route/ingress/internal/advice", "route/ingress/internal/overlap",
+		},
+		deny: effects,
+		fix:  "the analysis is pure and knows no dialect: let the caller pass it in through Options",
 	},
 	{
 		pkg:    "route/ingress",
@@ -167,7 +170,7 @@ var importRules = []importRule{
 	},
 	{
 		pkg:      "route/ingress/sitehttp",
-		module:   []string{"internal/...", "rewrite", "rewrite/rewritehttp", "route", "route/ingress", "route/ingress/internal/overlap", "route/ingress/site", "split"},
+		module:   []string{"internal/...", "rewrite", "rewrite/rewritehttp", "route/ingress", "route/ingress/internal/overlap", "route/ingress/site", "split"},
 		external: []string{"golang.org/x/net/http/httpguts", "golang.org/x/net/http2"},
 		deny:     []string{"log/..."},
 		fix:      "sitehttp serves any Site and logs nothing: let the caller choose the dialects, and report through Options.Done",

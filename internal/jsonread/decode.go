@@ -36,27 +36,39 @@ var ErrUnknownField = errors.New("unknown field")
 //
 //	read:"nonzero"  the member is "" or 0, which would look as if it were absent
 //	known:"a,b"     the field unmarshals itself, and has members besides a and b
-func Unmarshal[T any](data []byte, out *T) error { return unmarshal(data, out, false) }
+//
+// Of several members for one field the last wins, unless the field has the tag read:"once".
+func Unmarshal[T any](data []byte, out *T) error { return unmarshal(data, out, mode{}) }
 
 // UnmarshalStrict is like Unmarshal, but a member without a field is an error.
-func UnmarshalStrict[T any](data []byte, out *T) error { return unmarshal(data, out, true) }
+func UnmarshalStrict[T any](data []byte, out *T) error {
+	return unmarshal(data, out, mode{strict: true})
+}
 
 // Decode is like Unmarshal for a Value. The zero Value is decoded as null.
-func Decode[T any](v Value, out *T) error { return decode(v, out, false) }
+func Decode[T any](v Value, out *T) error { return decode(v, out, mode{}) }
 
-// DecodeStrict is like UnmarshalStrict for a Value.
-func DecodeStrict[T any](v Value, out *T) error { return decode(v, out, true) }
+// DecodeStrict is like UnmarshalStrict for a Value. It treats every field as if it had the tag read:"once".
+func DecodeStrict[T any](v Value, out *T) error {
+	return decode(v, out, mode{strict: true, once: true})
+}
 
-func unmarshal[T any](data []byte, out *T, strict bool) error {
+// A mode says what is an error beyond a value of the wrong type.
+type mode struct {
+	strict bool // a member without a field
+	once   bool // a second member for any field
+}
+
+func unmarshal[T any](data []byte, out *T, m mode) error {
 	v, err := Parse(string(data))
 	if err != nil {
 		return err
 	}
-	return decode(v, out, strict)
+	return decode(v, out, m)
 }
 
-func decode[T any](v Value, out *T, strict bool) error {
-	d := decoder{s: Scanner{Text: cmp.Or(v.Raw, "null")}, base: v.Offset, strict: strict, path: make(path, 0, 12), owner: -1}
+func decode[T any](v Value, out *T, m mode) error {
+	d := decoder{s: Scanner{Text: cmp.Or(v.Raw, "null")}, base: v.Offset, mode: m, path: make(path, 0, 12), owner: -1}
 	var fresh T
 	if !d.value(reflect.ValueOf(&fresh).Elem()) {
 		return d.err
@@ -68,9 +80,9 @@ func decode[T any](v Value, out *T, strict bool) error {
 // A decoder decodes valid JSON in one pass. Its methods return false after
 // setting err.
 type decoder struct {
-	s      Scanner
-	base   int // offset of the scanner's text
-	strict bool
+	s    Scanner
+	base int // offset of the scanner's text
+	mode
 	path   path   // of the current value
 	owner  int    // length of the path of the innermost struct with Unread, or -1
 	unread []path // relative to that struct
@@ -211,6 +223,7 @@ func (d *decoder) entries(out reflect.Value) bool {
 
 func (d *decoder) fields(out reflect.Value) bool {
 	l := layoutOf(out.Type())
+	var seen []*field // those that must not occur again
 	return d.s.Object(func(key Value) bool {
 		name, start := step{key.Text(), fieldName}, d.s.Pos
 		f := l.find(name.name)
@@ -224,6 +237,13 @@ func (d *decoder) fields(out reflect.Value) bool {
 				d.noteUnread(name)
 			}
 			return true
+		}
+		if slices.Contains(seen, f) {
+			key.Offset += d.base
+			return d.check(key, fmt.Errorf("%s is written twice: keep one", f.name))
+		}
+		if d.once || f.once {
+			seen = append(seen, f)
 		}
 		if !d.child(name, out.FieldByIndex(f.index)) {
 			return false

@@ -21,6 +21,7 @@ type field struct {
 	name    string
 	index   []int
 	nonzero bool
+	once    bool
 	known   []string
 }
 
@@ -46,7 +47,8 @@ func (l *layout) add(t reflect.Type, parent []int) {
 		case f.Anonymous && name == "" && f.Type.Kind() == reflect.Struct:
 			l.add(f.Type, index)
 		case f.IsExported() && name != "-":
-			added := field{name: cmp.Or(name, f.Name), index: index, nonzero: f.Tag.Get("read") == "nonzero"}
+			read := f.Tag.Get("read")
+			added := field{name: cmp.Or(name, f.Name), index: index, nonzero: read == "nonzero", once: read == "once"}
 			if known, ok := f.Tag.Lookup("known"); ok {
 				added.known = strings.Split(known, ",")
 			}

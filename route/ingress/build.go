@@ -80,8 +80,8 @@ func Build[T any](entries []Entry, c *Cluster, mk func(e *Entry, compiled *Compi
 	return table, append(problems, shadowed(table.Shadows(), built, indexes)...)
 }
 
-// completed returns e, or a copy of it with what its author may leave to this package.
-func (e *Entry) completed() *Entry { return e.reopened().withUpstreams() }
+// completed returns e as it is to be served, which is a copy if anything changes.
+func (e *Entry) completed() *Entry { return e.reopened().withoutExit().withUpstreams() }
 
 // naming returns p with the index and pattern of its entry, if no Source identifies it.
 func (p Problem) naming(e *Entry, index int) Problem {

@@ -39,7 +39,7 @@ type entryJSON struct {
 	Retry             *Retry           `json:"retry,omitempty"`
 	Affinity          *Affinity        `json:"affinity,omitempty"`
 	CORS              *CORS            `json:"cors,omitempty"`
-	Policies          policy.List      `json:"policies,omitempty"`
+	Policies          policy.List      `json:"policies,omitempty" read:"once"`
 	Closed            Code             `json:"closed,omitempty"`
 	Response          *Response        `json:"response,omitempty"`
 	RequestTemplates  []HeaderTemplate `json:"request_templates,omitempty"`
@@ -262,8 +262,9 @@ func (f *backendJSONFields) backend() Backend {
 // unknown keys are errors. It replaces all of e, or nothing on error.
 //
 // An entry with a guard that is not handled is read as a closed entry, with [CodeUnenforced].
-// [Build] opens it if each of its guards has an enforcer or is handled by then. A backend
-// that the file marks as invalid stays so, and so does an entry that the file says is closed.
+// [Build] opens it if each of its guards has an enforcer or is handled by then, unless it has a
+// BeforeLocation rule, which could lead past them. A backend that the file marks as invalid stays
+// so, and so does an entry that the file says is closed.
 func (e *Entry) UnmarshalJSON(data []byte) error {
 	err := e.readJSON(data)
 	if err == nil {

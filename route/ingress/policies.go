@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/authurl"
+	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
@@ -40,10 +41,13 @@ func (e *Entry) closeForStorage() {
 }
 
 // reopened returns a copy of e with closeForStorage undone, if nothing else has closed it and
-// all of its guards are now applied. Otherwise it returns e.
+// all of its guards now apply. Otherwise it returns e.
 func (e *Entry) reopened() *Entry {
 	awaits := e.Closed == CodeUnenforced && slices.ContainsFunc(e.Backends, func(b Backend) bool { return b.AwaitsEnforcers })
 	if !awaits || !e.Policies.Guarded() || slices.ContainsFunc(e.Policies, isUnappliedGuard) {
+		return e
+	}
+	if slices.ContainsFunc(e.Rules, mayChangeRoute) { // a request that leaves the route would skip its guards
 		return e
 	}
 	open := *e
@@ -55,6 +59,19 @@ func (e *Entry) reopened() *Entry {
 	}
 	return &open
 }
+
+// withoutExit returns e, or a copy of a closed entry without the rules that would give its requests
+// to another route.
+func (e *Entry) withoutExit() *Entry {
+	if e.Closed == "" || !slices.ContainsFunc(e.Rules, mayChangeRoute) {
+		return e
+	}
+	closed := *e
+	closed.Rules = slices.DeleteFunc(slices.Clone(e.Rules), mayChangeRoute)
+	return &closed
+}
+
+func mayChangeRoute(r rewrite.Rule) bool { return r.Hook == rewrite.BeforeLocation }
 
 func isUnappliedGuard(p policy.Policy) bool { return p.Required() && !p.Applied() }
 

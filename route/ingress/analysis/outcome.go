@@ -8,7 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/advice"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
 )
@@ -83,30 +86,51 @@ type policySettings map[policyKey]ingress.Setting
 type policyKey struct {
 	policy.Spec
 	handled, isDefault bool
+	// A file leaves single policies to middleware, whereas an option does so for both sides.
+	handledByFile bool
 }
 
 func (known policySettings) of(p policy.Policy, e *ingress.Entry) ingress.Setting {
-	key := policyKey{p.Spec, p.Handled, slices.Contains(e.Defaults, ingress.SettingPolicy)}
-	if _, ok := known[key]; !ok {
-		known[key] = (&ingress.Entry{Policies: policy.List{p}, Defaults: e.Defaults}).Settings()[0]
+	key := policyKey{p.Spec, p.Handled, slices.Contains(e.Defaults, ingress.SettingPolicy), p.Handled && !advice.FromManifest(e)}
+	s, ok := known[key]
+	if !ok {
+		s = (&ingress.Entry{Policies: policy.List{p}, Defaults: e.Defaults}).Settings()[0]
+		if key.handledByFile {
+			s.Text += " (left to middleware)"
+		}
+		known[key] = s
 	}
-	return known[key]
+	return s
 }
 
 func (known policySettings) settingsOf(e *ingress.Entry) [][]ingress.Setting {
 	var own []ingress.Setting
 	for i, p := range e.Policies {
-		if own = append(own, known.of(p, e)); !p.Applied() && !p.Required() {
+		own = append(own, known.of(p, e))
+		if !p.Applied() && !p.Required() {
 			own[i].Text += " (not enforced)"
 		}
 	}
 	rest := *e
 	rest.Policies = nil
+	if e.Affinity != nil && e.Affinity.Path == "" && !advice.FromManifest(e) { // a controller has its own default
+		rest.Affinity = new(*e.Affinity)
+		rest.Affinity.Path = defaultCookiePath(&e.Pattern)
+	}
 	lists := [][]ingress.Setting{append(own, rest.Settings()...)}
 	for i := range e.Backends {
 		lists = append(lists, e.Backends[i].Settings())
 	}
 	return lists
+}
+
+// defaultCookiePath describes the path that package sitehttp gives to an affinity cookie without one.
+func defaultCookiePath(p *route.Pattern) string {
+	n := overlap.LiteralSegments(p)
+	if n > 0 && (p.Type == route.Regex || p.Type == route.RegexFirst) { // it may match several spellings
+		return fmt.Sprintf("(the first %d segments)", n)
+	}
+	return "/" + strings.Join(strings.Split(p.Canonical().Path, "/")[1:][:n], "/")
 }
 
 // byEffect reports whether a setting is compared by its effect, and not by its text.

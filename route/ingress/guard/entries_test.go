@@ -93,6 +93,7 @@ func TestWhichEntriesOpen(t *testing.T) {
 		`backends: [{upstream: "a:80", invalid: true, weight: 0}, {upstream: "b:80"}], ` + enforced: 200,
 		`backends: [{upstream: "a:80", invalid: true}], closed: guard-unenforced, ` + enforced:      500,
 		`upstream: "app:80", closed: guard-unenforced, ` + enforced:                                 500,
+		`upstream: "app:80", rules: [{hook: BeforeLocation, action: {setPath: /x}}], ` + enforced:   500,
 		`upstream: "app:80", closed: maintenance, ` + enforced:                                      500,
 	} {
 		entries := readEntries(t, "[{"+entry+"}]")
@@ -132,6 +133,9 @@ func TestNoWayAroundTheGuardOfAnEntry(t *testing.T) {
 		"an invalid method":   {`[{path: /a, when: {methods: ["G T"]}, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a", 500},
 		"a lookahead":         {`[{path: "/a/(?!x)", path_type: Regex, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/y", 500},
 		"an invalid template": {`[{path: "/a/{id", path_type: Template, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
+		"a wildcard":          {`[{path: /a/*, upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
+		"a missing type":      {`[{path: "/a/{id}", upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "/a/7", 500},
+		"a named Service":     {`[{host: h, path: /a, upstream: "x:1", ` + guarded + `}, {upstream: "x:1", service: {name: s}}]`, "http://other/a", 500},
 		"an invalid rule":     {`[{host: h, path: /a, hsts: "\n", upstream: "x:1", ` + guarded + `}, {upstream: "x:1"}]`, "http://other/a", 500},
 	} {
 		assert.Equal(t, c.want, serveFile(t, c.file).get(outsider, c.url).Code, name)
@@ -140,6 +144,24 @@ func TestNoWayAroundTheGuardOfAnEntry(t *testing.T) {
 	r := serveFile(t, `[{upstream: "x:1"}, {host: h, path: /a, upstream: "x:1", `+guarded+`}]`)
 	require.Len(t, r.Problems, 1)
 	assert.Regexp(t, `^warning: guard-bypass: entry 1 \("h/a Prefix"\): .* answers 500 under unknown hosts: [^;]*$`, r.Problems[0].Error())
+}
+
+func TestNoRuleLeadsOutOfAClosedEntry(t *testing.T) {
+	for _, fields := range []string{"closed: maintenance", `upstream: "x:1", policies: [` + loginOfStaff + `]`} {
+		file := `[{upstream: "x:1"}, {path: /a, rules: [{hook: BeforeLocation, action: {setPath: /b}}], ` + fields + `}]`
+		for _, r := range []*rig{serveFile(t, file), new(rig).serveEntries(readEntries(t, file), nil)} {
+			assert.Equal(t, 500, r.get(outsider, "/a").Code, fields)
+			if assert.Len(t, r.Problems, 1, fields) {
+				assert.Equal(t, 500, r.Problems[0].Status)
+			}
+		}
+	}
+}
+
+func TestNoKeyReplacesAGuard(t *testing.T) {
+	for _, fields := range []string{`policies: [` + onlyOffice + `], Policies: []`, `policies: [{access: {allow: [10.0.0.1], Allow: [0.0.0.0/0]}}]`} {
+		assert.ErrorContains(t, yaml.Unmarshal([]byte("{"+fields+"}"), new(ingress.Entry)), "is written twice")
+	}
 }
 
 // The closed /a has to be tried earlier, and takes more specific routes along. It must not take

@@ -5,6 +5,7 @@ package site
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
@@ -28,16 +29,48 @@ func (f *effects) check(r *Route, index int) {
 	case e.Closed == ingress.CodeUnenforced && f.noteGuards(e, index):
 	case advice.FromManifest(e):
 	case answersItself(e):
-		if len(e.Policies) > 0 {
-			f.noteNoEffect(index, "policies", "they apply only to requests that are forwarded, and this entry answers all of its own: remove them")
-		}
-	case r.SharedStatus(func(int) bool { return false }) == statusInternalError:
+		f.checkAnswer(e, index)
+	case e.Closed == "" && mayChangeRoute(e):
+		f.checkExit(r, index)
+	case r.always500():
 		f.noteNoBackend(e, index)
 	default:
-		f.checkLimits(e, index)
-		f.checkAddresses(e, index)
-		f.checkSecondaries(e, index)
+		f.checkForwarding(e, index)
 	}
+}
+
+// always500 reports whether each request that r would forward gets 500.
+func (r *Route) always500() bool {
+	return r.SharedStatus(func(int) bool { return false }) == statusInternalError
+}
+
+func mayChangeRoute(e *ingress.Entry) bool {
+	return slices.ContainsFunc(e.Rules, func(r rewrite.Rule) bool { return r.Hook == rewrite.BeforeLocation })
+}
+
+// checkAnswer notes the settings of an entry that forwards nothing, if they concern only forwarding.
+func (f *effects) checkAnswer(e *ingress.Entry, index int) {
+	for _, s := range e.Settings() {
+		if !s.Affects("https", false) && s.Name != ingress.SettingErrorPages { // those replace a fixed response too
+			f.noteNoEffect(index, "", fmt.Sprintf("the entry answers every request itself, so it has no use for its %s: remove that", s.Name))
+		}
+	}
+}
+
+// checkExit checks an open entry whose rules can give a request to another route. It needs no backend.
+func (f *effects) checkExit(r *Route, index int) {
+	if len(r.Entry.Policies) > 0 {
+		f.noteNoEffect(index, "policies", "they do not apply to a request that a BeforeLocation rule leads to another route: give them to that route")
+	}
+	if !r.always500() {
+		f.checkForwarding(r.Entry, index)
+	}
+}
+
+func (f *effects) checkForwarding(e *ingress.Entry, index int) {
+	f.checkLimits(e, index)
+	f.checkAddresses(e, index)
+	f.checkSecondaries(e, index)
 }
 
 func (f *effects) noteNoEffect(index int, key, detail string) {
@@ -79,16 +112,22 @@ func (f *effects) noteUnenforced(p policy.Policy, at policyAt, note ingress.Prob
 // noteNoBackend notes why all requests that e would forward get 500.
 func (f *effects) noteNoBackend(e *ingress.Entry, index int) {
 	note := ingress.Problem{Code: ingress.CodeClosed, Status: statusInternalError}
+	isGuardedStill := e.Closed == ingress.CodeUnenforced && e.Policies.Guarded() // although its guards have enforcers
 	switch {
 	case e.Redirect != nil && e.Closed == "": // it answers the requests that its pattern matches
 		return
+	case isGuardedStill && mayChangeRoute(&f.given[index]):
+		note.Code, note.Origin.Key = ingress.CodeUnenforced, "rules"
+		note.Detail = "a BeforeLocation rule could lead requests past the guard, so the path answers 500: " +
+			"use the hook AfterLocation, or guard the route that the rule leads to"
+	case len(e.Backends) == 0 && (e.Closed == "" || isGuardedStill):
+		note.Code, note.Detail = ingress.CodeNoBackend, "the path answers 500: give the entry an upstream, backends, a redirect or a response"
 	case e.Closed != "":
 		if e.Closed == ingress.CodeUnenforced {
 			note.Code = e.Closed
 		}
-		note.Origin.Key, note.Detail = "closed", "the entry is marked as closed, so the path answers 500: to open it, remove closed, and invalid from its backends"
-	case len(e.Backends) == 0:
-		note.Code, note.Detail = ingress.CodeNoBackend, "the path answers 500: give the entry an upstream, backends, a redirect or a response"
+		note.Origin.Key = "closed"
+		note.Detail = "the entry is marked as closed, so the path answers 500: to open it, remove closed, and invalid from its backends"
 	case slices.ContainsFunc(e.Backends, namesService):
 		return
 	case !slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return b.Invalid }): // Build has noted the weights
@@ -141,6 +180,7 @@ func (f *effects) checkAddresses(e *ingress.Entry, index int) {
 	const remedy = "list interchangeable servers in the addresses of one backend"
 	retries := e.Retry != nil && e.Retry.Attempts != 1
 	for _, b := range e.Backends {
+		f.checkBalance(b.Balance, index)
 		if len(b.Addresses) > 1 || namesService(b) || b.Invalid || b.Weight == 0 {
 			continue
 		}
@@ -155,6 +195,17 @@ func (f *effects) checkAddresses(e *ingress.Entry, index int) {
 			note.Detail = fmt.Sprintf("the backend %.64q has only one address, so there is nothing to balance: %s", b.Upstream, remedy)
 			f.note(index, note)
 		}
+	}
+}
+
+// checkBalance notes a key that cannot tell requests apart. b may be nil.
+func (f *effects) checkBalance(b *ingress.Balance, index int) {
+	switch {
+	case b == nil:
+	case b.Key != "" && !strings.Contains(b.Key, "$"):
+		f.noteNoEffect(index, "balance", fmt.Sprintf("the key %.64q is the same for all requests: write a variable such as $cookie_user", b.Key))
+	case b.Key == "" && b.Subset > 1:
+		f.noteNoEffect(index, "balance", "subset applies only to a key: write one such as $cookie_user")
 	}
 }
 

@@ -39,6 +39,7 @@ func problemsOf(t *testing.T, file string, opts *site.Options) (list []string) {
 const (
 	limit   = `{rate_limit: {requests: 1, seconds: 1, burst: 1}}`
 	allowed = `{access: {allow: [192.0.2.1]}}`
+	early   = `rules: [{hook: BeforeLocation, action: {setPath: /x}}]`
 	pool    = `addresses: ["a:80", "b:80"]`
 )
 
@@ -51,19 +52,24 @@ func TestNotesOnEntriesWithoutEffect(t *testing.T) {
 		`backends: [{invalid: true}, {upstream: "a:80", weight: 0}]`: {"note closed-entry backends"},
 		`backends: [{upstream: "a:80", weight: 0}]`:                  {"note no-weight "},
 		`upstream: a`: {"error bad-entry "},
-		`backends: [{invalid: true}, {upstream: "a:80"}]`:                  nil,
-		`backends: [{invalid: true, invalid_status: 503}]`:                 nil,
-		`backends: [{invalid: true, service: {name: web}}]`:                nil,
-		`response: {status: 500}`:                                          nil,
-		`redirect: {pattern: "^http:", template: "https:"}`:                nil,
-		`redirect: {location: /x}, policies: [` + limit + `]`:              {"note no-effect policies"},
-		pool + `, policies: [` + limit + `]`:                               {"note limit-unenforced policies[0]"},
+		`backends: [{invalid: true}, {upstream: "a:80"}]`:     nil,
+		`backends: [{invalid: true, invalid_status: 503}]`:    nil,
+		`backends: [{invalid: true, service: {name: web}}]`:   nil,
+		`response: {status: 500}`:                             nil,
+		`redirect: {pattern: "^http:", template: "https:"}`:   nil,
+		`redirect: {location: /x}, policies: [` + limit + `]`: {"note no-effect "},
+		`response: {status: 404}, retry: {}, hsts: max-age=1`: {"note no-effect "},
+		early:                                 nil,
+		early + `, policies: [` + limit + `]`: {"note no-effect policies"},
+		pool + `, policies: [` + limit + `]`:  {"note limit-unenforced policies[0]"},
 		pool + `, policies: [{access: {withhold: [Cookie]}}]`:              {"note limit-unenforced policies[0]"},
 		pool + `, policies: [{connection_limit: {max: 1}, handled: true}]`: nil,
 
 		`upstream: "a:80", retry: {attempts: 2}`:                      {"note one-address retry"},
 		`addresses: ["a:80"], balance: {least_request: true}`:         {"note one-address balance"},
 		`backends: [{` + pool + `}, {upstream: "c:80"}], retry: {}`:   {"note one-address retry"},
+		pool + `, balance: {key: user}`:                               {"note no-effect balance"},
+		pool + `, balance: {subset: 2}`:                               {"note no-effect balance"},
 		`upstream: "a:80", retry: {attempts: 1}`:                      nil,
 		pool + `, retry: {attempts: 2}, balance: {key: $remote_addr}`: nil,
 		`upstream: "a:80", service: {name: web}, retry: {}`:           nil,
@@ -94,6 +100,13 @@ func TestNotesOnSharedLimits(t *testing.T) {
 		}
 		assert.Equal(t, want, problemsOf(t, fmt.Sprintf(entry+entry, "a", fields[0], "b", fields[1]), enforcesAll), fields)
 	}
+}
+
+func TestNotesOnEntriesThatEnforcersDoNotOpen(t *testing.T) {
+	const guarded = "policies: [" + allowed + "]"
+	assert.Equal(t, []string{"note no-backend "}, problemsOf(t, "[{"+guarded+"}]", enforcesAll))
+	assert.Equal(t, []string{"note guard-unenforced rules"}, problemsOf(t, "[{"+pool+", "+early+", "+guarded+"}]", enforcesAll))
+	assert.Equal(t, []string{"error guard-dropped path", "note route-never-matches path"}, problemsOf(t, "[{path: /a/*, "+pool+", "+guarded+"}]", enforcesAll))
 }
 
 func TestErrorsOfTheGuard(t *testing.T) {

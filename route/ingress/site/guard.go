@@ -147,39 +147,77 @@ func (v *review) ownSource(s ingress.Source) ingress.Source {
 	return own
 }
 
-// routable returns the entries that a table accepts, with the index of each. Any other one that is
-// guarded has a stand-in, whose index is -1.
+// routable returns the entries that a table accepts, with the index of each. A protected one
+// that does not get the requests that it is meant for has a stand-in, whose index is -1.
 func (v *review) routable(entries []ingress.Entry) (t ingress.Translation, indexes []int) {
+	add := func(e ingress.Entry, index int) { t.Entries, indexes = append(t.Entries, e), append(indexes, index) }
+	addStandIn := func(e ingress.Entry, p route.Pattern) {
+		e.Pattern, e.When = p, route.Conditions{}
+		e.Close(ingress.CodeBadEntry)
+		add(e, -1)
+	}
 	for i, e := range entries {
-		if !advice.FromManifest(&e) {
-			e.Source = ingress.Source{Kind: kindListed, Name: strconv.Itoa(i)}
+		isListed := !advice.FromManifest(&e)
+		if isListed {
+			e.Source, e.Backends = ingress.Source{Kind: kindListed, Name: strconv.Itoa(i)}, byAddress(e.Backends)
 		}
-		index := i
-		if judge.Route(e.Pattern, e.When, v.cluster) != nil {
-			if e.Protection() < ingress.ClosedForCause {
-				continue
-			}
-			index, e.Pattern, e.When = -1, v.widened(e.Pattern), route.Conditions{}
-			e.Close(ingress.CodeBadEntry)
+		isValid := judge.Route(e.Pattern, e.When, v.cluster) == nil
+		if isValid {
+			add(e, i)
 		}
-		t.Entries, indexes = append(t.Entries, e), append(indexes, index)
+		switch {
+		case !isValid && e.Protection() >= ingress.ClosedForCause:
+			addStandIn(e, v.repaired(e.Pattern))
+		case isValid && isListed && e.Policies.Guarded() && looksLikeAnotherType(e.Pattern):
+			wider := v.widened(e.Pattern)
+			addStandIn(e, wider)
+			v.report(i, ingress.Problem{
+				Code: ingress.CodeDropped, Status: statusInternalError, Origin: rewrite.Origin{Key: "path"},
+				Detail: fmt.Sprintf("the guard would miss the paths that this seems to mean, so those that begin with %.64q answer 500: "+
+					"correct path or path_type", wider.Path),
+			})
+		}
 	}
 	return t, indexes
 }
 
-// widened returns a valid pattern that has all the requests that p may be meant for.
-func (v *review) widened(p route.Pattern) route.Pattern {
+// byAddress returns backends, each of which also counts as its Upstream if it names a Service.
+func byAddress(backends []ingress.Backend) []ingress.Backend {
+	backends = slices.Clone(backends)
+	for i, b := range backends {
+		if namesService(b) && b.Upstream != "" && len(b.Addresses) == 0 {
+			backends[i].Addresses = []string{b.Upstream}
+		}
+	}
+	return backends
+}
+
+// looksLikeAnotherType reports whether Lint has a finding for a valid pattern, such as /admin/*.
+func looksLikeAnotherType(p route.Pattern) bool {
+	table, _ := route.NewTable([]route.Route[bool]{{Pattern: p}}, nil)
+	return len(table.Lint()) > 0
+}
+
+// repaired returns a valid pattern that has all the requests that p may be meant for.
+func (v *review) repaired(p route.Pattern) route.Pattern {
 	if judge.Pattern(route.Pattern{Host: p.Host}, v.cluster) != nil {
 		p.Host = ""
 	}
 	if judge.Pattern(p, v.cluster) == nil {
 		return p
 	}
+	return v.widened(p)
+}
+
+// widened returns a pattern for all paths that begin with the plain text of p, whose host is valid.
+func (v *review) widened(p route.Pattern) route.Pattern {
 	if p.Type == route.Regex || p.Type == route.RegexFirst {
 		p.Path = regex.Beginning(p.Path)
 	}
-	literal, _, _ := strings.Cut(p.Path, "{")
-	p.Path, p.Type = "/"+strings.Trim(literal, "/"), route.TextPrefix
+	if end := strings.IndexAny(p.Path, `{*:[(|^$\.?#`); end >= 0 {
+		p.Path = p.Path[:end]
+	}
+	p.Path, p.Type = "/"+strings.Trim(p.Path, "/"), route.TextPrefix
 	for p.Path != "/" && judge.Pattern(p, v.cluster) != nil {
 		p.Path = p.Path[:len(p.Path)/2]
 	}

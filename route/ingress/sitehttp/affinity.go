@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	routetable "github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/split"
 )
 
@@ -111,15 +109,4 @@ func afterSegments(path string, n int) string {
 		path = path[1+end:]
 	}
 	return path
-}
-
-// literalSegments returns how many whole segments all paths of p have in common.
-func literalSegments(p *routetable.Pattern) int {
-	path := overlap.Path{Of: p}
-	beginning := path.Beginning()
-	isWhole := p.Type == routetable.Prefix || p.Type == routetable.Exact || p.Type == routetable.Template && !strings.Contains(p.Path, "{")
-	if isWhole {
-		return strings.Count(strings.TrimSuffix(beginning, "/"), "/")
-	}
-	return max(strings.Count(beginning, "/")-1, 0)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/readdress/readdress/internal/variable"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/overlap"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -62,7 +63,7 @@ type route struct {
 	maxBodySize int64
 	backends    []backend
 	middleware  http.Handler // nil if there is none
-	cookieDepth int          // the literalSegments of a route with Affinity
+	cookieDepth int          // how many segments the path of the affinity cookie has by default
 
 	mirrors    []mirror
 	pages      []errorPage
@@ -131,7 +132,7 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 		middleware:  h.middleware(from),
 	}
 	if e.Affinity != nil {
-		r.cookieDepth = literalSegments(&e.Pattern)
+		r.cookieDepth = overlap.LiteralSegments(&e.Pattern)
 	}
 	for i := range e.Backends {
 		r.backends[i] = h.newBackend(&e.Backends[i], c, old)

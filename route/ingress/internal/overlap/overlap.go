@@ -61,6 +61,17 @@ func (p *Path) Beginning() string {
 	return p.beginning
 }
 
+// LiteralSegments returns how many whole segments all paths of p begin with.
+func LiteralSegments(p *route.Pattern) int {
+	path := Path{Of: p}
+	beginning := path.Beginning()
+	isWhole := p.Type == route.Prefix || p.Type == route.Exact || p.Type == route.Template && !strings.Contains(p.Path, "{")
+	if isWhole {
+		return strings.Count(strings.TrimSuffix(beginning, "/"), "/")
+	}
+	return max(strings.Count(beginning, "/")-1, 0)
+}
+
 func (p *Path) prepare() {
 	p.compile.Do(func() {
 		p.Beginning()
