@@ -48,8 +48,11 @@ func UnmarshalStrict[T any](data []byte, out *T) error {
 // Decode is like Unmarshal for a Value. The zero Value is decoded as null.
 func Decode[T any](v Value, out *T) error { return decode(v, out, mode{}) }
 
-// DecodeStrict is like UnmarshalStrict for a Value. It treats every field as if it had the tag read:"once".
-func DecodeStrict[T any](v Value, out *T) error {
+// DecodeStrict is like UnmarshalStrict for a Value.
+func DecodeStrict[T any](v Value, out *T) error { return decode(v, out, mode{strict: true}) }
+
+// DecodeOnce is like DecodeStrict, but treats every field as if it had the tag read:"once".
+func DecodeOnce[T any](v Value, out *T) error {
 	return decode(v, out, mode{strict: true, once: true})
 }
 

@@ -162,6 +162,8 @@ func TestNoKeyReplacesAGuard(t *testing.T) {
 	for _, fields := range []string{`policies: [` + onlyOffice + `], Policies: []`, `policies: [{access: {allow: [10.0.0.1], Allow: [0.0.0.0/0]}}]`} {
 		assert.ErrorContains(t, yaml.Unmarshal([]byte("{"+fields+"}"), new(ingress.Entry)), "is written twice")
 	}
+	const limit = `{"policies": [{"connection_limit": {"max": 1, "max": 2}}]}`
+	assert.NoError(t, json.Unmarshal([]byte(limit), new(ingress.Entry)), "a limit keeps nobody out")
 }
 
 // The closed /a has to be tried earlier, and takes more specific routes along. It must not take

@@ -93,7 +93,8 @@ func locate(m jsonread.Member, err error) error {
 	return &jsonread.Error{Offset: value.Offset, Path: path, Err: err}
 }
 
-// specReaders decode the value of each kind.
+// specReaders decode the value of each kind. Those of guards refuse a repeated key, whose second
+// value would silently replace the first.
 var specReaders = map[string]func(jsonread.Value) (Spec, error){
 	"access":             readAccess,
 	"client_certificate": readPlain[ClientCertificate],
@@ -108,7 +109,7 @@ func readPlain[T any, P interface {
 	Spec
 }](v jsonread.Value) (Spec, error) {
 	spec := new(T)
-	return P(spec), jsonread.DecodeStrict(v, spec)
+	return P(spec), jsonread.DecodeOnce(v, spec)
 }
 
 func readAccess(v jsonread.Value) (Spec, error) {
@@ -117,7 +118,7 @@ func readAccess(v jsonread.Value) (Spec, error) {
 		Deny  networksJSON `json:"deny"`
 		Access
 	}
-	err := jsonread.DecodeStrict(v, &in)
+	err := jsonread.DecodeOnce(v, &in)
 	in.Access.Allow, in.Access.Deny = in.Allow.networks(), in.Deny.networks()
 	if err == nil && in.Access.isEmpty() { // Validate would blame the list of an annotation
 		err = v.Errorf("nobody is kept out: write allow, deny, basic or external")

@@ -26,7 +26,8 @@ func (f *effects) check(r *Route, index int) {
 	e := r.Entry
 	switch closedHere := e.Closed != "" && e.Closed != f.given[index].Closed; {
 	case closedHere: // an error says why
-	case e.Closed == ingress.CodeUnenforced && f.noteGuards(e, index):
+	case e.Closed == ingress.CodeUnenforced && slices.ContainsFunc(e.Policies, isUnappliedGuard):
+		f.noteGuards(e, index)
 	case advice.FromManifest(e):
 	case answersItself(e):
 		f.checkAnswer(e, index)
@@ -82,15 +83,15 @@ func answersItself(e *ingress.Entry) bool {
 	return e.Response != nil || e.Redirect != nil && e.Redirect.Pattern == ""
 }
 
-// noteGuards reports whether e, which is closed for lack of enforcers, lacks any, and notes those.
-func (f *effects) noteGuards(e *ingress.Entry, index int) (lacksAny bool) {
+func isUnappliedGuard(p policy.Policy) bool { return p.Required() && !p.Applied() }
+
+// noteGuards notes the guards of e that lack an enforcer.
+func (f *effects) noteGuards(e *ingress.Entry, index int) {
 	for i, p := range e.Policies {
-		if p.Required() && !p.Applied() {
+		if isUnappliedGuard(p) {
 			f.noteUnenforced(p, policyAt{index, i}, ingress.Problem{Code: ingress.CodeUnenforced, Status: statusInternalError}, "answers 500")
-			lacksAny = true
 		}
 	}
-	return lacksAny
 }
 
 // noteUnenforced completes the note for a policy without an enforcer. outcome is what the path does.

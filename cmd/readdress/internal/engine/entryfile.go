@@ -93,9 +93,24 @@ func (f *EntryFile) compile(entries []ingress.Entry) *Config {
 		if severity, ok := entrySeverities[p.Code]; ok {
 			p.Severity = min(p.Severity, severity)
 		}
+		closesPath := p.Code == ingress.CodeBypass && p.Severity == ingress.Warning && p.Status != 0
+		if closesPath && !f.isGuarded(p.Source) {
+			p.Severity = ingress.Note // the file only closes the path, and has no guard to get around
+		}
 	}
 	c.addTable(EntryKind, c.site, c.addSite)
 	return c
+}
+
+// index returns the index of the entry that has a Source, if there is one.
+func (f *EntryFile) index(source ingress.Source) (i int, ok bool) {
+	i, err := strconv.Atoi(source.Name)
+	return i, err == nil && i >= 0 && i < len(f.entries)
+}
+
+func (f *EntryFile) isGuarded(source ingress.Source) bool {
+	i, ok := f.index(source)
+	return ok && f.entries[i].Policies.Guarded()
 }
 
 // entrySeverities has the notes of site.New that are more than that to whoever checks a file.
@@ -125,8 +140,8 @@ func (f *EntryFile) reopened() *Config {
 
 // locate returns the position of an entry, or of the key or rule that origin names.
 func (f *EntryFile) locate(source ingress.Source, origin rewrite.Origin) manifests.Position {
-	i, err := strconv.Atoi(source.Name)
-	if err != nil || i < 0 || i >= len(f.entries) {
+	i, ok := f.index(source)
+	if !ok {
 		return manifests.Position{}
 	}
 	path := fmt.Sprintf("%s[%d]", origin.Key, origin.Index)
