@@ -42,8 +42,8 @@
 // on standard error if it has checked no route. diff and convert need every route, so they
 // exit with 2 if a skipped file, template or patch may affect one.
 //
-// Files of rules and entries are recognised by their content, and may be UTF-8 or UTF-16 of
-// up to 4 MiB. Entries are numbered from 0.
+// Files of rules and entries are recognised by their content, and may be UTF-8 or UTF-16.
+// Like manifests, they are limited to 256 MiB. Entries are numbered from 0.
 //
 // # Explain
 //
@@ -85,7 +85,8 @@
 //
 // Each dropped file, object or path is named with its problem, and counts as not exercised
 // unless its kind is never read. An unreadable file that looks like a routing object fails
-// the table. A table names a file of entries under "manifests".
+// the table. A table names a file of entries under "manifests". Every failure is listed, but
+// only the first 100 get their causes and, with -v, their traces.
 //
 // # Diff
 //

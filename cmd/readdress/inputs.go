@@ -184,7 +184,7 @@ func readInput(env *environment, name string, set *manifests.Set, opts *engine.O
 		in = io.MultiReader(in, file)
 	}
 	if format := engine.FormatOf(head, strings.EqualFold(filepath.Ext(name), ".json") || isEmptyList(head)); format != engine.Manifests {
-		data, err := io.ReadAll(io.LimitReader(in, engine.MaxListFile+1))
+		data, err := io.ReadAll(io.LimitReader(in, document.MaxSize+1))
 		if err != nil {
 			return nil, err
 		}

@@ -64,11 +64,19 @@ type File struct {
 	aligned   atomic.Pointer[alignment]
 }
 
+// CheckSize returns an error if a file is larger than MaxSize.
+func CheckSize(name string, data []byte) *Error {
+	if len(data) > MaxSize {
+		return &Error{Position{File: name}, fmt.Sprintf("the file is larger than %d MiB: split the file", MaxSize>>20)}
+	}
+	return nil
+}
+
 // Parse parses a stream of YAML documents or of JSON values. An error that is
 // confined to one value, such as a duplicate key, becomes an Invalid node.
 func Parse(name string, data []byte) (*File, *Error) {
-	if len(data) > MaxSize {
-		return nil, &Error{Position{File: name}, fmt.Sprintf("the file is larger than %d MiB: split the file", MaxSize>>20)}
+	if err := CheckSize(name, data); err != nil {
+		return nil, err
 	}
 	f := &File{Name: name, text: decodeText(data)}
 	if countValues(f.text) > maxValues {

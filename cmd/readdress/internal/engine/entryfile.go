@@ -30,9 +30,6 @@ type EntryFile struct {
 // ReadEntries decodes a file of entries. The error says that it is not a list; mistakes in
 // single entries are its Faults.
 func ReadEntries(name string, data []byte, opts *Options) (*EntryFile, error) {
-	if len(data) > MaxListFile {
-		return nil, fmt.Errorf("%s: a file of entries is limited to %d MiB: shorten it", name, MaxListFile>>20)
-	}
 	l, err := parseList(name, data, "entries")
 	if err != nil {
 		return nil, err

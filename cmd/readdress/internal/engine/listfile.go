@@ -13,9 +13,6 @@ import (
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
-// MaxListFile is the largest size of a file of rules or entries in bytes.
-const MaxListFile = 4 << 20
-
 // A ListFile is a [*RuleFile] or an [*EntryFile]. It is a whole configuration.
 type ListFile interface {
 	// Config returns the configuration, or the items that cannot be used.

@@ -6,11 +6,11 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"path"
 	"sort"
 	"strings"
 
+	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/jsonread"
 	"github.com/readdress/readdress/rewrite"
@@ -31,8 +31,8 @@ type RuleFile struct {
 // ReadRules compiles a rule file. The error says that it is not a list; mistakes
 // in single rules are its Faults.
 func ReadRules(name string, data []byte, opts *Options) (*RuleFile, error) {
-	if len(data) > MaxListFile {
-		return nil, fmt.Errorf("%s: a rule file is limited to %d MiB: shorten it", name, MaxListFile>>20)
+	if err := document.CheckSize(name, data); err != nil {
+		return nil, positioned(err)
 	}
 	f := &RuleFile{Name: name, options: &rewrite.Options{AllowedHosts: opts.Hosts}}
 	text, offset := plainText(data), 0

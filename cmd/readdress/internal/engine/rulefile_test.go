@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/document"
 )
 
 func TestRuleFileEncodings(t *testing.T) {
@@ -46,7 +48,10 @@ func TestFormatOf(t *testing.T) {
 	}
 }
 
-func TestRuleFileLimit(t *testing.T) {
-	_, err := ReadRules("f", make([]byte, MaxListFile+1), &Options{})
-	assert.ErrorContains(t, err, "limited to 4 MiB")
+func TestListFileLimit(t *testing.T) {
+	data := make([]byte, document.MaxSize+1)
+	_, err := ReadRules("f", data, &Options{})
+	assert.ErrorContains(t, err, "f: the file is larger than 256 MiB")
+	_, err = ReadEntries("f", data, &Options{})
+	assert.ErrorContains(t, err, "f: the file is larger than 256 MiB")
 }
