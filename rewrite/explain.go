@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/sieve"
 )
@@ -43,6 +44,17 @@ type Step struct {
 // Explain is meant for debugging and tools. It allocates and is much slower
 // than Apply.
 func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
+	return p.explain(h, u, false)
+}
+
+func init() {
+	inspect.Matched = func(program any, hook int8, url any) any {
+		steps, _, _ := program.(*Program).explain(Hook(hook), url.(URL), true)
+		return slices.DeleteFunc(steps, func(s Step) bool { return s.Code == StepNoMatch || s.Code == StepSkipped })
+	}
+}
+
+func (p *Program) explain(h Hook, u URL, brief bool) ([]Step, Result, error) {
 	after := u
 	result, err := p.Apply(h, &after, nil)
 	if p == nil || !h.Valid() {
@@ -53,6 +65,7 @@ func (p *Program) Explain(h Hook, u URL) ([]Step, Result, error) {
 		return nil, result, err
 	}
 	e := newExplainer(hook, u)
+	e.brief = brief
 	e.run()
 	if err != nil {
 		e.refuse(err)
@@ -72,34 +85,27 @@ type explainer struct {
 	trace []Step
 
 	expanded bool // a template has replaced the path
+	brief    bool // lists are searched by their index, and the trace ends with the hook
 }
 
 func newExplainer(hook *hookProgram, u URL) *explainer {
 	return &explainer{hook: hook, limit: hook.maxLength, input: u, url: u, pairs: splitQuery(u.RawQuery)}
 }
 
-// matchedRules implements inspect.Matched for a clean URL.
-func (hook *hookProgram) matchedRules(u URL) (rules []int) {
-	e := newExplainer(hook, u)
-	for i := 0; i < len(hook.steps); i++ {
-		if l := hook.lists[i]; l != nil {
-			q := listSearch{list: l, steps: hook.steps, s: new(Scratch), url: e.draft()}
-			if q.find(); q.best.rank == sieve.None {
-				i = l.end - 1
-				continue
-			}
-			i = int(q.best.step)
-		}
-		s := &hook.steps[i]
-		matched, err := e.step(s)
-		if matched || err != nil {
-			rules = append(rules, s.rule)
-		}
-		if matched && s.last || err != nil {
-			break
-		}
+// next returns the first step from i on that has to be traced.
+func (e *explainer) next(i int, ended bool) int {
+	if e.brief && ended {
+		return len(e.hook.steps)
 	}
-	return rules
+	for e.brief && e.hook.lists[i] != nil {
+		q := listSearch{list: e.hook.lists[i], steps: e.hook.steps, s: new(Scratch), url: e.draft()}
+		q.find()
+		if q.best.rank != sieve.None {
+			return int(q.best.step)
+		}
+		i = q.list.end
+	}
+	return i
 }
 
 func (e *explainer) draft() draft {
@@ -129,7 +135,7 @@ func (e *explainer) run() {
 		return
 	}
 	ended := false
-	for i := range e.hook.steps {
+	for i := e.next(0, ended); i < len(e.hook.steps); i = e.next(i+1, ended) {
 		s := &e.hook.steps[i]
 		before := e.url
 		t := Step{Rule: s.rule, Action: s.action, Origin: s.origin, Before: before, After: before, Code: StepNotReached}

@@ -90,15 +90,13 @@ func TestListsOfRandomRules(t *testing.T) {
 
 func checkMatched(t *testing.T, p *rewrite.Program, u rewrite.URL) {
 	t.Helper()
-	var want []int
 	steps, _, _ := p.Explain(rewrite.AfterLocation, u)
-	for _, s := range steps {
-		if s.Rule >= 0 && slices.Contains([]rewrite.StepCode{rewrite.StepChanged, rewrite.StepUnchanged, rewrite.StepRefused}, s.Code) {
-			want = append(want, s.Rule)
-		}
-	}
-	if got := inspect.Matched(p, int8(rewrite.AfterLocation), u); !slices.Equal(got, want) {
-		t.Fatalf("%v: rules %v matched, but Explain has %v\n%v", u, got, want, p)
+	want := slices.DeleteFunc(steps, func(s rewrite.Step) bool {
+		return s.Code == rewrite.StepNoMatch || s.Code == rewrite.StepSkipped || s.Code == rewrite.StepNotReached
+	})
+	got := inspect.Matched(p, int8(rewrite.AfterLocation), u).([]rewrite.Step)
+	if fmt.Sprint(got) != fmt.Sprint(want) {
+		t.Fatalf("%v: the steps %v matched, but Explain has %v\n%v", u, got, want, p)
 	}
 }
 

@@ -19,9 +19,6 @@ func init() {
 		}
 		return nil
 	}
-	inspect.Matched = func(program any, hook int8, url any) []int {
-		return program.(*Program).hooks[Hook(hook).index()].matchedRules(url.(URL))
-	}
 }
 
 func (h *hookProgram) lower() (steps []inspect.Step) {

@@ -22,7 +22,7 @@ import (
 
 func runTest(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	least := fs.Float64("min-coverage", 0, "fail if the cases exercise less than `PERCENT` of the routes and actions")
-	verbose := fs.Bool("v", false, "trace each failure, and list routes and actions that no case exercises")
+	verbose := fs.Bool("v", false, "trace the first 100 failures, and list routes and actions that no case exercises")
 	var flags inputs
 	flags.registerBudget(fs)
 	tables, err := parse(fs, args)
@@ -102,7 +102,7 @@ func testTable(env *environment, name string, budget int, least float64, verbose
 	r := testResult{name: name, cases: len(t.Cases), failures: t.Run(coverage), coverage: coverage, least: least}
 	r.broken = slices.ContainsFunc(dropped, func(d lint.Diagnostic) bool { return d.Code == string(manifests.CodeUnreadable) })
 	found := sync.OnceValue(func() []lint.Diagnostic { return lint.Run(config) })
-	for _, f := range r.failures {
+	for _, f := range first(r.failures, maxExplained) {
 		if f.Explanation != nil {
 			r.causes = append(r.causes, lint.Explain(config, f.Explanation, found())...)
 		}
@@ -111,6 +111,9 @@ func testTable(env *environment, name string, budget int, least float64, verbose
 	stop()
 	return r.ok(), r.write(env, verbose)
 }
+
+// maxExplained is how many failures get their causes and their trace, each of which takes a look at all routes.
+const maxExplained = 100
 
 // A testResult is the outcome of one table.
 type testResult struct {
@@ -131,7 +134,7 @@ func (r *testResult) write(env *environment, verbose bool) error {
 	p := term.NewPrinter(env.stdout)
 	var faults []error
 	line := func(indent, hang int, spans ...term.Span) { faults = append(faults, p.Line(indent, hang, spans...)) }
-	for _, f := range r.failures {
+	for i, f := range r.failures {
 		title := f.Request
 		if f.Name != "" {
 			title = f.Name + ": " + f.Request
@@ -141,8 +144,8 @@ func (r *testResult) write(env *environment, verbose bool) error {
 			line(4, 8, term.Span{Text: fmt.Sprintf("%-9s", d.What)}, term.Span{Text: "want " + d.Want})
 			line(13, 17, term.Span{Text: "got  "}, term.Span{Text: d.Got, Style: term.Red})
 		}
-		if verbose && f.Explanation != nil {
-			faults = append(faults, report.Text(env.stdout, f.Explanation))
+		if verbose && f.Explanation != nil && i < maxExplained {
+			faults = append(faults, report.Text(env.stdout, f.Trace(r.coverage.Config())))
 		} else if f.Explanation != nil {
 			for _, d := range f.Explanation.Dropped {
 				line(4, 13, term.Span{Text: "dropped  " + d.What + " could have taken this request"})

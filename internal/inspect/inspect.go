@@ -5,9 +5,12 @@ package inspect
 var (
 	// Hook returns the steps of a rewrite.Hook of a *rewrite.Program.
 	Hook func(program any, hook int8) []Step
-	// Matched returns the rules of a hook that match a rewrite.URL, or refuse it, by their index.
-	// Unlike Explain, it does not take longer for a long list of Last rules.
-	Matched func(program any, hook int8, url any) []int
+	// Matched returns the []rewrite.Step of Explain for a hook and a rewrite.URL, without the rules
+	// that do not match or are not reached. It does not take longer for a long list of Last rules.
+	Matched func(program any, hook int8, url any) any
+	// ExplainBriefly is ExplainFor of a *site.Site without candidates, and with the steps of Matched.
+	// It takes about as long as a decision.
+	ExplainBriefly func(site, client, request any) any
 	// Scopes returns the Scope of a *rewrite.Program.
 	Scopes func(program any) Scope
 	// Site returns the layout of a *site.Site, as an instance of Layout.

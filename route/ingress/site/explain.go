@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -55,7 +56,21 @@ func (s *Site) Explain(r Request) *Explanation { return s.ExplainFor(netip.Addr{
 
 // ExplainFor is like [Site.Explain], with the client's address of [Site.DecideFor].
 func (s *Site) ExplainFor(client netip.Addr, r Request) *Explanation {
-	x := new(Explanation)
+	return s.explain(client, r, false)
+}
+
+func init() {
+	inspect.ExplainBriefly = func(s, client, r any) any { return s.(*Site).explain(client.(netip.Addr), r.(Request), true) }
+}
+
+// An explainer fills in an Explanation.
+type explainer struct {
+	*Explanation
+	brief bool // see inspect.ExplainBriefly
+}
+
+func (s *Site) explain(client netip.Addr, r Request, brief bool) *Explanation {
+	x := explainer{new(Explanation), brief}
 	d := &x.Decision
 	s.DecideFor(client, d, r, nil)
 	for part := range s.Parts(r) {
@@ -64,18 +79,26 @@ func (s *Site) ExplainFor(client netip.Addr, r Request) *Explanation {
 		}
 	}
 	if d.Rewritten == (rewrite.URL{}) {
-		return x
+		return x.Explanation
 	}
-	x.Steps, _, _ = d.Route.program().Explain(rewrite.AfterLocation, d.located) // an error is in the last step
+	x.Steps = x.trace(d.Route.program(), rewrite.AfterLocation, d.located)
 	for i := range d.backends() {
-		steps, _, _ := d.Route.Compiled.Forward[i].Explain(rewrite.Forward, d.Rewritten)
-		x.ForwardSteps = append(x.ForwardSteps, steps)
+		x.ForwardSteps = append(x.ForwardSteps, x.trace(d.Route.Compiled.Forward[i], rewrite.Forward, d.Rewritten))
 	}
-	return x
+	return x.Explanation
+}
+
+// trace returns the steps of a hook. If the rules refuse u, the last step has the error.
+func (x explainer) trace(p *rewrite.Program, hook rewrite.Hook, u rewrite.URL) []rewrite.Step {
+	if x.brief {
+		return inspect.Matched(p, int8(hook), u).([]rewrite.Step)
+	}
+	steps, _, _ := p.Explain(hook, u)
+	return steps
 }
 
 // search repeats the lookups in one table, and reports whether that table decides.
-func (x *Explanation) search(s *Site, r *Request) bool {
+func (x explainer) search(s *Site, r *Request) bool {
 	var own Decision
 	err := s.lookup(&own, r, nil)
 	if own.Client == (rewrite.URL{}) {
@@ -83,9 +106,8 @@ func (x *Explanation) search(s *Site, r *Request) bool {
 	}
 	l := x.addLookup(s, own.Client, r)
 	if l.Chosen != nil {
-		var refusal error
-		l.Steps, _, refusal = l.Chosen.program().Explain(rewrite.BeforeLocation, l.URL)
-		if n := len(l.Steps); refusal == nil && n > 0 && l.Steps[n-1].After != l.URL {
+		l.Steps = x.trace(l.Chosen.program(), rewrite.BeforeLocation, l.URL)
+		if n := len(l.Steps); n > 0 && l.Steps[n-1].Err == nil && l.Steps[n-1].After != l.URL {
 			l = x.addLookup(s, l.Steps[n-1].After, r)
 		}
 	}
@@ -96,8 +118,13 @@ func (x *Explanation) search(s *Site, r *Request) bool {
 	return err != route.ErrNoRoute
 }
 
-func (x *Explanation) addLookup(s *Site, u rewrite.URL, r *Request) *Lookup {
-	l := Lookup{Site: s, URL: u}
+func (x explainer) addLookup(s *Site, u rewrite.URL, r *Request) *Lookup {
+	x.Lookups = append(x.Lookups, Lookup{Site: s, URL: u})
+	l := &x.Lookups[len(x.Lookups)-1]
+	if x.brief {
+		l.Chosen, _ = s.table.Match(&u, r.Header)
+		return l
+	}
 	var chosen route.Pattern
 	for c := range s.table.Explain(&u, r.Header) {
 		if c.Code == route.Chosen {
@@ -105,8 +132,7 @@ func (x *Explanation) addLookup(s *Site, u rewrite.URL, r *Request) *Lookup {
 		}
 		l.Candidates = append(l.Candidates, Candidate{s.routes[c.Route], c, whyLost(c, chosen)})
 	}
-	x.Lookups = append(x.Lookups, l)
-	return &x.Lookups[len(x.Lookups)-1]
+	return l
 }
 
 func (l *Lookup) yieldTo(winner *Route) {

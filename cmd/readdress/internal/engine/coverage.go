@@ -20,6 +20,8 @@ type Coverage struct {
 	units []Unit
 	index map[unitKey]int
 	hits  int // the units that were met
+
+	redirects map[*ingress.Redirect]*rewrite.Program
 }
 
 // A Unit is a route or an action.
@@ -38,7 +40,7 @@ type unitKey struct {
 
 // NewCoverage returns a Coverage of c that has met nothing.
 func NewCoverage(c *Config) *Coverage {
-	v := &Coverage{c: c, index: make(map[unitKey]int)}
+	v := &Coverage{c: c, index: make(map[unitKey]int), redirects: make(map[*ingress.Redirect]*rewrite.Program)}
 	hosts := make(map[ingress.Source]string) // the first of each path
 	for _, s := range c.Sites {
 		e := s.Entry
@@ -84,44 +86,51 @@ func (v *Coverage) AddMissing(units []Unit) { v.units = append(v.units, units...
 // Config returns what v is about.
 func (v *Coverage) Config() *Config { return v.c }
 
-// Explain is Config.Explain, counted. It leaves out the steps of a rule file, which has one for
-// each rule of a long list.
-func (v *Coverage) Explain(r *Request) (*Explanation, error) {
-	if u, err := r.Parse(); err == nil && v.c.Rules != nil {
-		a, _ := v.c.Run(r)
-		x := new(Explanation)
-		x.show(&a, u)
-		v.Count(r)
-		return x, nil
+// Explain is Config.Explain, counted. It leaves out the routes and rules that do not get the
+// request, and so takes no longer if there are many.
+func (v *Coverage) Explain(r *Request) (*Explanation, error) { return v.c.explain(r, v) }
+
+// Count counts a request for a rule file. It is faster than Explain.
+func (v *Coverage) Count(r *Request) {
+	u, err := r.Parse()
+	if err != nil || new(rewrite.Input).Clean(&u, nil) != nil {
+		return
 	}
-	x, err := v.c.explain(r, func(s *Site, part string, steps []rewrite.Step) {
-		if part == "" {
-			return
-		}
-		v.hit(unitKey{s, "", 0})
+	for _, hook := range rewrite.Hooks() {
+		steps := matched(v.c.Rules.Program, hook, u)
+		v.meet(v.c.Sites[0], partRules, steps)
 		for _, step := range steps {
-			if step.Rule >= 0 && (step.Code == rewrite.StepChanged || step.Code == rewrite.StepUnchanged || step.Code == rewrite.StepRefused) {
-				v.hit(unitKey{s, part, step.Rule})
+			if step.Err != nil {
+				return
 			}
+			u = step.After
 		}
-	})
-	return x, err
+	}
 }
 
-// Count counts a request for a rule file. It is much faster than Explain for a long list.
-func (v *Coverage) Count(r *Request) {
-	p := v.c.Rules.Program
-	u, err := r.Parse()
-	err = cmp.Or(err, new(rewrite.Input).Clean(&u, nil))
-	for _, hook := range rewrite.Hooks() {
-		if err != nil {
-			return
-		}
-		for _, rule := range inspect.Matched(p, int8(hook), u) {
-			v.hit(unitKey{v.c.Sites[0], partRules, rule})
-		}
-		_, err = p.Apply(hook, &u, nil)
+// HasMet reports whether a request has matched a rule of a rule file.
+func (v *Coverage) HasMet(rule int) bool {
+	return v.units[v.index[unitKey{v.c.Sites[0], partRules, rule}]].Hit
+}
+
+func matched(p *rewrite.Program, hook rewrite.Hook, u rewrite.URL) []rewrite.Step {
+	return inspect.Matched(p, int8(hook), u).([]rewrite.Step)
+}
+
+// meet counts a route, and the steps that have matched in one part of its entry.
+func (v *Coverage) meet(s *Site, part string, steps []rewrite.Step) {
+	v.hit(unitKey{s, "", 0})
+	for _, step := range steps {
+		v.hit(unitKey{s, part, step.Rule})
 	}
+}
+
+// redirectProgram is Config.redirectProgram, which it calls once for each redirect.
+func (v *Coverage) redirectProgram(r *ingress.Redirect) *rewrite.Program {
+	if v.redirects[r] == nil {
+		v.redirects[r] = v.c.redirectProgram(r)
+	}
+	return v.redirects[r]
 }
 
 func (v *Coverage) hit(key unitKey) {

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -21,18 +22,21 @@ import (
 // its URL is none.
 func (c *Config) Explain(r *Request) (*Explanation, error) { return c.explain(r, nil) }
 
-// A visitor is told of every route that is met and every step in it. part says
-// which of the lists of rules of the entry it is.
-type visitor func(s *Site, part string, steps []rewrite.Step)
-
-func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
+// explain is Explain if v is nil. Otherwise it counts what the request meets, and leaves out the
+// routes, rules and objects that it does not meet, so that their number does not matter.
+func (c *Config) explain(r *Request, v *Coverage) (*Explanation, error) {
 	u, err := r.Parse()
 	if err != nil {
 		return nil, err
 	}
-	x := &Explanation{Method: r.method(), URL: u.String(), NetHTTP: r.netHTTP(u), visit: visit}
+	x := &Explanation{Method: r.method(), URL: u.String(), NetHTTP: r.netHTTP(u), coverage: v}
 	request := r.forSite(u)
-	trace := c.site.ExplainFor(r.Client, request)
+	var trace *site.Explanation
+	if v == nil {
+		trace = c.site.ExplainFor(r.Client, request)
+	} else {
+		trace = inspect.ExplainBriefly(c.site, r.Client, request).(*site.Explanation)
+	}
 	a := c.answer(&trace.Decision, request, r.Key)
 	client := x.show(&a, u)
 	if c.Rules != nil {
@@ -41,7 +45,7 @@ func (c *Config) explain(r *Request, visit visitor) (*Explanation, error) {
 	}
 	if client != (rewrite.URL{}) {
 		c.explainRoute(x, r, trace)
-		if c.Entries == nil { // no dialect reads those
+		if c.Entries == nil && v == nil { // no dialect reads entries
 			c.explainClaims(x, a.Site)
 		}
 	}
@@ -136,9 +140,11 @@ func (t *table) named(detail string) string {
 	})
 }
 
+// steps describes the steps of one part of an entry. The part is empty for a backend that the
+// request does not go to.
 func (c *Config) steps(x *Explanation, s *Site, part string, hook rewrite.Hook, list []rewrite.Step) []Step {
-	if x.visit != nil {
-		x.visit(s, part, list)
+	if x.coverage != nil && part != "" {
+		x.coverage.meet(s, part, list)
 	}
 	out := Steps(hook, list)
 	for i, from := range list {
@@ -221,13 +227,19 @@ func (c *Config) explainRedirect(x *Explanation, a Answer, client rewrite.URL) {
 		if r.ListenerPort {
 			x.Redirect.How += ", with the port of the listener"
 		}
-		p, err := rewrite.Compile(r.Rules, c.rewrite)
-		if err != nil { // Build has compiled them
-			return
+		var steps []rewrite.Step
+		if x.coverage != nil {
+			steps = matched(x.coverage.redirectProgram(r), rewrite.AfterLocation, client)
+		} else {
+			steps, _, _ = c.redirectProgram(r).Explain(rewrite.AfterLocation, client)
 		}
-		steps, _, _ := p.Explain(rewrite.AfterLocation, client)
 		x.Redirect.Steps = c.steps(x, a.Site, partRedirect, rewrite.AfterLocation, steps)
 	}
+}
+
+func (c *Config) redirectProgram(r *ingress.Redirect) *rewrite.Program {
+	p, _ := rewrite.Compile(r.Rules, c.rewrite) // Build has compiled them
+	return p
 }
 
 func (c *Config) explainBackends(x *Explanation, a Answer, trace *site.Explanation) {

@@ -62,7 +62,7 @@ type Explanation struct {
 	Visibility []Visibility `json:"visibility,omitempty"`
 
 	settings []ingress.Setting // of the entry and of the backend that is picked
-	visit    visitor
+	coverage *Coverage         // that counts the request, or nil
 	routed   rewrite.URL
 	entry    *ingress.Entry
 }

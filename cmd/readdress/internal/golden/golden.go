@@ -151,7 +151,16 @@ type Failure struct {
 	Name        string // of the case; may be empty
 	Request     string
 	Differences []Difference
-	Explanation *engine.Explanation // nil if the request could not be made
+	Explanation *engine.Explanation // from Coverage.Explain; nil if the request could not be made
+
+	sent *engine.Request
+}
+
+// Trace returns the Explanation of f, which must have one, with all routes and rules.
+func (f *Failure) Trace(c *engine.Config) *engine.Explanation {
+	x, _ := c.Explain(f.sent) // it has succeeded before
+	x.Dropped = f.Explanation.Dropped
+	return x
 }
 
 // A Difference is one expectation that does not hold.
@@ -168,16 +177,14 @@ func (t *Table) Run(v *engine.Coverage) []Failure {
 		if err == nil {
 			x, err = v.Explain(r)
 		}
-		f := Failure{At: t.doc.Locate(fmt.Sprintf("cases[%d]", i)), Name: c.Name, Request: c.Request, Explanation: x}
+		f := Failure{Name: c.Name, Request: c.Request, Explanation: x, sent: r}
 		if err != nil {
 			f.Differences = []Difference{{"request", "one that can be sent", err.Error()}}
 		} else {
 			f.Differences = c.compare(x)
 		}
 		if len(f.Differences) > 0 {
-			if x != nil {
-				f.Explanation, _ = v.Config().Explain(r) // with all steps; it has just succeeded
-			}
+			f.At = t.doc.Locate(fmt.Sprintf("cases[%d]", i))
 			failures = append(failures, f)
 		}
 	}
