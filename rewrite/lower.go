@@ -5,10 +5,13 @@ package rewrite
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/internal/query"
 	"github.com/readdress/readdress/internal/regex"
 )
 
@@ -22,6 +25,7 @@ func init() {
 }
 
 func (h *hookProgram) lower() (steps []inspect.Step) {
+	steps = slices.Grow(steps, len(h.steps))
 	stages := h.query
 	for i := range h.steps {
 		// Query actions are described by the passes into which they were fused.
@@ -37,43 +41,126 @@ func (h *hookProgram) lower() (steps []inspect.Step) {
 
 func (s *step) lower(h *hookProgram) inspect.Step {
 	out := inspect.Step{Last: s.last}
-	replace := func(expr, with string) {
-		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: []inspect.Part{{Text: with}, {Group: 1}}})
+	replace := func(expr, with string, outlines ...string) {
+		template := []inspect.Part{{Text: with}, {Group: 1}}
+		out.Paths = append(out.Paths, inspect.Substitution{Expr: expr, Template: template, Outlines: outlines, BySlashes: !s.fold})
 	}
 	switch s.op {
 	case OpSetPath:
-		replace("^()", s.args[0])
+		replace("^()", s.args[0], inspect.AnyRest)
 		out.Reverse = inspect.Irreversible
 	case OpAddPathPrefix:
-		replace("^(.*)", s.args[0])
+		replace("^(.*)", s.args[0], inspect.AnyRest)
 	case OpStripPathSegments:
-		replace(fmt.Sprintf("^(?:/[^/]*){%d}(/.*)", s.segments()), "")
-		replace(fmt.Sprintf("^(?:/[^/]*){%d}/[^/]+()$", s.segments()-1), "")
+		replace(fmt.Sprintf("^(?:/[^/]*){%d}(/.*)", s.segments()), "", inspect.AnyRest)
+		replace(fmt.Sprintf("^(?:/[^/]*){%d}/[^/]+()$", s.segments()-1), "", inspect.AnyRest)
 	case OpTrimPathPrefix, OpReplacePathPrefix, OpTrimPathText, OpReplacePathText:
 		for _, prefix := range s.match {
-			replace(s.lowerPrefix(prefix))
+			expr, with := s.lowerPrefix(prefix)
+			replace(expr, with, s.prefixOutlines(prefix)...)
 		}
-	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate:
-		t := &s.sub.template
-		out.Paths = []inspect.Substitution{{Expr: s.sub.expression(), Template: t.path.lower(), All: s.sub.replacesAll()}}
-		out.DropsQuery, out.Prepend, out.Reverse = t.dropsQuery, t.query.lower(), inspect.Irreversible
-		if s.sub.to != nil {
-			out.Reverse = inspect.ByTemplate
-		}
-	case OpRewriteURL:
-		out.Op, out.Args, out.Sample, out.Reverse = uint8(s.op), s.action.args, s.sub.sample(), inspect.ByTemplate
-		if s.sub.url.choosesHost() {
-			out.Args = slices.Concat(out.Args, h.allowedHosts.Entries())
-		}
-		for _, pair := range s.sub.url.pairs {
-			out.Keys = append(out.Keys, pair.name)
-		}
+	case OpRewritePath, OpReplacePathRegex, OpRewritePathTemplate, OpRewriteURL:
+		s.lowerSubstitution(&out, h)
 	case OpHostFromPathPrefix:
 		out.Op, out.Args = uint8(s.op), h.allowedHosts.Entries()
 	default:
 		out.Op, out.Args = uint8(s.op), s.args
 	}
 	return out
+}
+
+func (s *step) lowerSubstitution(out *inspect.Step, h *hookProgram) {
+	sub, t := s.sub, &s.sub.template
+	out.Paths = []inspect.Substitution{{
+		Expr: sub.expression(), Template: t.path.lower(), All: sub.replacesAll(),
+		Outlines: s.outlines(), BySlashes: sub.from != nil && (sub.url == nil || !sub.url.choosesHost()),
+	}}
+	out.Pass.DropsOthers, out.Prepend, out.Reverse = t.dropsQuery, t.query.lower(), inspect.Irreversible
+	if sub.to != nil {
+		out.Reverse, out.Lenient = inspect.ByTemplate, t.ofURL
+	}
+	u := sub.url
+	if u == nil {
+		return
+	}
+	out.URL.Host, _ = u.host.lowerHost()
+	out.URL.ToHost, out.URL.ToPort = u.toHost.lowerHost()
+	if u.choosesHost() {
+		out.URL.Allowed = h.allowedHosts.Entries()
+	}
+	for _, pair := range u.pairs {
+		if pair.required {
+			out.URL.Pairs = append(out.URL.Pairs, inspect.Pair{Name: pair.name, Value: pair.value, Group: int(pair.group)})
+		}
+		out.Pass.Fates = append(out.Pass.Fates, inspect.Fate{Name: pair.name, Dropped: true})
+	}
+	slices.SortFunc(out.Pass.Fates, byName)
+}
+
+func byName(a, b inspect.Fate) int { return strings.Compare(a.Name, b.Name) }
+
+// lowerHost returns the labels and the port of a host template.
+func (parts templateParts) lowerHost() (labels []inspect.Part, port string) {
+	for i, part := range parts {
+		text := part.text
+		if i == len(parts)-1 {
+			text, port = hostname.Split(text)
+		}
+		switch {
+		case part.group > 0:
+			labels = append(labels, inspect.Part{Group: part.group})
+		case strings.HasPrefix(text, "["): // an IPv6 address can have dots
+			labels = append(labels, inspect.Part{Text: text})
+		default:
+			for label := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '.' }) {
+				labels = append(labels, inspect.Part{Text: label})
+			}
+		}
+	}
+	return labels, port
+}
+
+// prefixOutlines returns the outlines of the paths that begin with one prefix of s.
+func (s *step) prefixOutlines(prefix string) []string {
+	switch {
+	case s.fold:
+		return []string{inspect.AnyRest}
+	case s.slash == needsSlash:
+		return []string{prefix + "/" + inspect.AnyRest}
+	case s.bySegment():
+		return []string{prefix, prefix + "/" + inspect.AnyRest}
+	}
+	return []string{prefix + inspect.AnyRest}
+}
+
+// outlines returns those of the paths that s.sub matches.
+func (s *step) outlines() (outlines []string) {
+	sub := s.sub
+	if sub.from != nil {
+		var outline strings.Builder
+		for _, part := range sub.from.parts {
+			switch part.group {
+			case 0:
+				outline.WriteString(part.text)
+			case int(sub.from.rest):
+				outline.WriteString(inspect.AnyRest)
+			default:
+				outline.WriteString(inspect.AnySegment)
+			}
+		}
+		return []string{outline.String()}
+	}
+	for _, literal := range sub.literals() {
+		outlines = append(outlines, canonical(literal.Path))
+	}
+	if outlines != nil {
+		return outlines
+	}
+	beginning := ""
+	if expr := s.expression(); expr.Anchored() {
+		beginning, _, _ = strings.Cut(expr.Prefix(), "%") // an expression may end within an escape
+	}
+	return []string{beginning + inspect.AnyRest}
 }
 
 // lowerPrefix returns an expression that captures what follows prefix, and the text that
@@ -98,42 +185,27 @@ func (s *step) lowerPrefix(prefix string) (expr, with string) {
 	return expr + "(.*)", with
 }
 
+// labelGroup captures what [escape.IsLabel] accepts.
+const labelGroup = "([0-9A-Za-z](?:[-0-9A-Za-z]{0,61}[0-9A-Za-z])?)"
+
 func (sub *substitution) expression() string {
 	if sub.from == nil {
 		return sub.regex.source
 	}
 	expr := "^"
 	for _, part := range sub.from.parts {
-		switch part.group {
-		case 0:
+		switch {
+		case part.group == 0:
 			expr += regex.QuotePath(part.text)
-		case int(sub.from.rest):
+		case sub.url != nil && sub.url.toHost.has(part.group):
+			expr += labelGroup
+		case part.group == int(sub.from.rest):
 			expr += "(.*)"
 		default:
 			expr += "([^/]+)"
 		}
 	}
 	return expr + "$"
-}
-
-// sample returns a URL that RewriteURL matches. Each parameter has a value of its own.
-func (sub *substitution) sample() inspect.Sample {
-	fill := func(parts ...templatePart) string {
-		var b strings.Builder
-		for _, p := range parts {
-			if b.WriteString(p.text); p.group > 0 {
-				fmt.Fprint(&b, "x", p.group)
-			}
-		}
-		return b.String()
-	}
-	var pairs []string
-	for _, pair := range sub.url.pairs {
-		if pair.required {
-			pairs = append(pairs, escapeQuery(pair.name)+"="+fill(templatePart{escapeQuery(pair.value), int(pair.group)}))
-		}
-	}
-	return inspect.Sample{Host: fill(sub.url.host...), Path: fill(sub.from.parts...), Query: strings.Join(pairs, "&")}
 }
 
 func (parts templateParts) lower() (out []inspect.Part) {
@@ -144,37 +216,32 @@ func (parts templateParts) lower() (out []inspect.Part) {
 }
 
 func (q *queryStage) appendLowered(steps []inspect.Step) []inspect.Step {
-	steps = q.pass.appendLowered(steps)
+	if p := &q.pass; !p.appendOnly || p.added != "" {
+		steps = append(steps, inspect.Step{Pass: p.lower()})
+	}
 	for _, d := range q.defaults {
-		steps = append(steps, inspect.Step{Query: fmt.Sprintf(" default %q", d.pair), Keys: []string{d.name}})
+		steps = append(steps, inspect.Step{Op: uint8(OpDefaultQuery), Args: []string{d.name, d.pair[len("&"):]}})
 	}
 	return steps
 }
 
-func (p *queryPass) appendLowered(steps []inspect.Step) []inspect.Step {
-	var fates []string
+func (p *queryPass) lower() inspect.QueryPass {
+	out := inspect.QueryPass{DropsOthers: p.others == drop}
 	for i, name := range p.names {
-		if f := p.fates[i]; f > 0 {
-			fates = append(fates, fmt.Sprintf("%q to %s", name, p.newNames[f-1]))
-		} else if dropped := p.others == drop || p.keys.hasPrefix(escapeQuery(name)); dropped != (f == drop) {
-			fates = append(fates, fmt.Sprintf("except %q", name))
+		f, droppedUnnamed := p.fates[i], out.DropsOthers || p.keys.hasPrefix(escapeQuery(name))
+		switch {
+		case f > keep:
+			out.Fates = append(out.Fates, inspect.Fate{Name: name, NewName: query.Decode(p.newNames[f-1][len("&"):])})
+		case droppedUnnamed != (f == drop):
+			out.Fates = append(out.Fates, inspect.Fate{Name: name, Dropped: f == drop})
 		}
 	}
-	keys := slices.Clip(p.names)
-	for _, prefix := range p.keys.prefixes {
-		if keys = append(keys, prefix, prefix+"x"); p.others == keep {
-			fates = append(fates, fmt.Sprintf("all %q", prefix))
-		}
+	slices.SortFunc(out.Fates, byName)
+	if !out.DropsOthers {
+		out.Prefixes, out.RawDrops = p.keys.prefixes, slices.Sorted(maps.Keys(p.rawDrops))
 	}
-	slices.Sort(fates)
-	s := inspect.Step{Keys: keys, DropsQuery: fates == nil && p.others == drop}
-	switch {
-	case p.appendOnly && p.added == "":
-		return steps
-	case !s.DropsQuery:
-		s.Query = fmt.Sprint(fates, p.others, p.rawDrops, p.added)
-	case p.added != "":
-		s.Prepend = []inspect.Part{{Text: p.added[1:]}}
+	if p.added != "" {
+		out.Append = strings.Split(p.added[len("&"):], "&")
 	}
-	return append(steps, s)
+	return out
 }

@@ -3,6 +3,7 @@ package rewrite_test
 import (
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,10 +14,11 @@ import (
 	"github.com/readdress/readdress/rewrite/rewritetest"
 )
 
-// runLowered applies steps with package regexp. It gives up where an analysis does.
+// runLowered applies steps with package regexp. It gives up at those that need more than the path.
 func runLowered(steps []inspect.Step, path string) (string, bool) {
 	for _, s := range steps {
-		if op := rewrite.Op(s.Op); op == rewrite.OpHostFromPathPrefix || op == rewrite.OpRewriteURL || op == rewrite.OpLowerPath || op == rewrite.OpReplaceHostSuffix && s.Last || string(escape.AppendNormal(nil, path, false)) != path {
+		isConditional := s.URL.Host != nil || s.URL.Pairs != nil
+		if op := rewrite.Op(s.Op); op == rewrite.OpHostFromPathPrefix || isConditional || op == rewrite.OpLowerPath || op == rewrite.OpReplaceHostSuffix && s.Last || string(escape.AppendNormal(nil, path, false)) != path {
 			return "", false
 		}
 		matched := s.Paths == nil
@@ -30,6 +32,9 @@ func runLowered(steps []inspect.Step, path string) (string, bool) {
 			if matched = re.MatchString(path); !matched {
 				continue
 			}
+			if !slices.ContainsFunc(sub.Outlines, func(outline string) bool { return fitsOutline(path, outline) }) {
+				return "outside " + strings.Join(sub.Outlines, " and "), true
+			}
 			if sub.All {
 				path = supplied(re.ReplaceAllString(path, template))
 			} else {
@@ -42,6 +47,11 @@ func runLowered(steps []inspect.Step, path string) (string, bool) {
 		}
 	}
 	return path, true
+}
+
+func fitsOutline(path, outline string) bool {
+	expr := strings.NewReplacer(inspect.AnySegment, "[^/]+", inspect.AnyRest, ".*").Replace(regexp.QuoteMeta(outline))
+	return regexp.MustCompile("^" + expr + "$").Match(escape.AppendNormal(nil, path, true))
 }
 
 func TestLoweredStepsAgreeWithApply(t *testing.T) {

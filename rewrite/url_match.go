@@ -51,11 +51,11 @@ func (sub *substitution) appendURLMatch(match []int, d *draft) []int {
 		if text := d.query.text[start:end]; pair.group == 0 {
 			ok = found && query.Equal(text, pair.value)
 		} else {
-			match, ok = append(match, start, end), text != "" && (!pair.intoPath || fitsSegment(text))
+			match, ok = append(match, start, end), text != "" && (!pair.intoPath || escape.FitsSegment(text))
 		}
 	}
 	for _, part := range u.toHost {
-		ok = ok && (part.group == 0 || sub.valueOf(part.group, d, match).isLabel())
+		ok = ok && (part.group == 0 || escape.IsLabel(sub.valueOf(part.group, d, match).text))
 	}
 	if !ok {
 		return match[:0]
@@ -95,35 +95,6 @@ func (u *urlPattern) appendHostMatch(match []int, host string) ([]int, bool) {
 func bareName(host string) string {
 	name, _ := hostname.Split(host)
 	return strings.TrimSuffix(name, ".")
-}
-
-// fitsSegment reports whether a value of the query can become part of a path without changing
-// its structure, even for an upstream that decodes the path before it splits it.
-func fitsSegment(text string) bool {
-	for i := 0; i < len(text); {
-		c, width := octetAt(text, i)
-		if c == '/' || c == '\\' || c < ' ' || c == 0x7F || c == '%' && width == 1 {
-			return false
-		}
-		i += width
-	}
-	return escape.DotSegment(text) == escape.NoDot
-}
-
-// isLabel reports whether v, decoded and in lower case, is a label of a host name.
-func (v value) isLabel() bool {
-	n, last := 0, byte('-')
-	for i := 0; i < len(v.text) && n <= 63; n++ {
-		c, width := v.text[i], 1
-		if c == '%' {
-			c, width = octetAt(v.text, i)
-		}
-		if !isLetter(c) && (c < '0' || c > '9') && (c != '-' || n == 0) {
-			return false
-		}
-		i, last = i+width, c
-	}
-	return n <= 63 && last != '-'
 }
 
 // appendTo appends v as the component to spells it. A "%" that starts no escape is data.

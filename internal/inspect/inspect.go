@@ -73,48 +73,6 @@ type Follower[URL any] struct {
 	Port        int // of the listener, or 0 if it is unknown
 }
 
-// A Step is a rule in a form that is the same for all ways of writing it.
-type Step struct {
-	Op     uint8    // the rewrite.Op of an action that the other fields do not describe, or 0
-	Args   []string // its arguments, followed by the hosts that it may choose
-	Sample Sample   // for RewriteURL
-	Last   bool     // a match ends the hook
-
-	Paths   []Substitution // the first that matches is applied
-	Reverse Reverse
-
-	// If the step matches, these apply in order.
-	DropsQuery bool
-	Prepend    []Part   // to the query, with the captures of Paths
-	Query      string   // describes a pass over the query
-	Keys       []string // the parameters that the step names
-}
-
-// A Sample is a URL that a step matches. An empty Host stands for any.
-type Sample struct{ Host, Path, Query string }
-
-// A Substitution replaces the path, or all matches in it. A missing first slash is added.
-type Substitution struct {
-	Expr     string
-	Template []Part
-	All      bool
-}
-
-// A Part of a template is a capture or, if Group is 0, literal text.
-type Part = struct {
-	Text  string
-	Group int
-}
-
-// Reverse says how the paths of responses are mapped after a step.
-type Reverse int8
-
-const (
-	ByPrefix Reverse = iota
-	ByTemplate
-	Irreversible
-)
-
 // A Layout is what a Site's choice of a route depends on.
 type Layout[Site, Route, Request, Listener, Input any] struct {
 	Tables    []*Site

@@ -25,6 +25,7 @@ type charSet [3]uint64
 var (
 	anyChar   = charsWhere(func(rune) bool { return true })
 	wordChars = charsWhere(syntax.IsWordChar)
+	upperCase = between('A', 'Z')
 
 	// favorites orders the characters of examples.
 	favorites = [...]charSet{between('x', 'z'), between('a', 'w'), between('1', '9'), only('/'), only('-'), wordChars, only('.'), between('!', '~'), anyChar}
@@ -53,6 +54,9 @@ func (s charSet) or(t charSet) charSet  { return charSet{s[0] | t[0], s[1] | t[1
 func (s charSet) without(t charSet) charSet {
 	return charSet{s[0] &^ t[0], s[1] &^ t[1], s[2] &^ t[2]}
 }
+
+// upperOfLower returns the upper-case forms of the lower-case letters of s.
+func (s charSet) upperOfLower() charSet { return charSet{1: s[1] >> ('a' - 'A')}.and(upperCase) }
 
 // pick returns the most readable character of s, which must not be empty.
 func (s charSet) pick() byte {

@@ -1,6 +1,9 @@
 package regular
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Respelled is added to a character of a suspect to stand for another spelling of it, as
 // %61 is of "a". Expressions cannot tell the two apart, but a capture keeps the spelling.
@@ -42,7 +45,7 @@ func Compare(m, n Machine, b *Budget) (common string, suspects []string, ok bool
 type lead [2]string
 
 func (l lead) after(out string, read rune) lead {
-	a, b, _ := strings.Cut(strings.ReplaceAll(out, echo, string(read)), apart)
+	a, b, _ := strings.Cut(written(out, read), apart)
 	a, b = l[0]+a, l[1]+b
 	for a != "" && b != "" && a[0] == b[0] {
 		a, b = a[1:], b[1:]
@@ -106,7 +109,7 @@ func Meet(m, n Machine, b *Budget) (texts [2]string, ok bool) {
 		at   [2]edge
 		ways [2]*trail
 	}
-	machines, seen := [2]Machine{m, n}, make(map[[2]edge]bool)
+	machines, seen := [2]Machine{m.withoutLowerEcho(), n.withoutLowerEcho()}, make(map[[2]edge]bool)
 	for queue := []step{{}}; len(queue) > 0 && b.Spend(4); queue = queue[1:] {
 		s := queue[0]
 		if seen[s.at] {
@@ -144,6 +147,26 @@ func Meet(m, n Machine, b *Budget) (texts [2]string, ok bool) {
 		}
 	}
 	return texts, false
+}
+
+// withoutLowerEcho returns m with an edge for each letter that it puts in lower case.
+func (m Machine) withoutLowerEcho() Machine {
+	lowers := func(e edge) bool { return strings.Contains(e.out, lowerEcho) }
+	if !slices.ContainsFunc(m, func(s state) bool { return slices.ContainsFunc(s.edges, lowers) }) {
+		return m
+	}
+	plain := slices.Clone(m)
+	for i, s := range m {
+		plain[i].edges = slices.DeleteFunc(slices.Clone(s.edges), lowers)
+		for _, e := range s.edges {
+			for c := byte('A'); c <= 'Z' && lowers(e); c++ {
+				if e.on.has(c) {
+					plain[i].edges = append(plain[i].edges, edge{only(c), written(e.out, rune(c)), e.to})
+				}
+			}
+		}
+	}
+	return plain
 }
 
 // writes returns the characters with which the output of e can begin.

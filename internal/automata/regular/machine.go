@@ -41,12 +41,15 @@ type state struct {
 
 type edge struct {
 	on  charSet
-	out string // ASCII, with at most one echo
+	out string // ASCII, with at most one echo or lowerEcho
 	to  int
 }
 
-// echo stands in an edge's output for the character that was read.
-const echo = "\xff"
+// These stand in an edge's output for the character that was read.
+const (
+	echo      = "\xff"
+	lowerEcho = "\xfd" // in lower case; the edge reads only upper-case letters
+)
 
 // All returns the set of all texts.
 func All() Machine { return Machine{{edges: []edge{{anyChar, echo, 0}}, final: true}} }
@@ -164,12 +167,39 @@ func (m Machine) feed(run edge, text string, b *Budget, yield func(edge)) {
 		return
 	}
 	for _, e := range m[run.to].edges {
-		switch both := run.on.and(e.on); {
-		case text[:1] == echo && !both.isEmpty():
-			m.feed(edge{both, run.out + e.out, e.to}, text[1:], b, yield)
-		case text[:1] != echo && e.on.has(text[0]):
-			m.feed(edge{run.on, run.out + strings.Replace(e.out, echo, text[:1], 1), e.to}, text[1:], b, yield)
+		next := edge{run.on, run.out, e.to}
+		switch first := text[:1]; {
+		case first == echo:
+			next.on, next.out = run.on.and(e.on), run.out+e.out
+			if next.on.isEmpty() {
+				continue
+			}
+		case first == lowerEcho:
+			next.on, next.out = run.on.and(e.on.upperOfLower()), run.out+strings.Replace(e.out, echo, lowerEcho, 1)
+			if next.on.isEmpty() {
+				continue
+			}
+		case e.on.has(text[0]):
+			next.out += written(e.out, rune(text[0]))
+		default:
+			continue
 		}
+		m.feed(next, text[1:], b, yield)
+	}
+}
+
+// written returns the output of an edge that has read c.
+func written(out string, c rune) string {
+	return strings.ReplaceAll(strings.ReplaceAll(out, echo, string(c)), lowerEcho, string(c+'a'-'A'))
+}
+
+// LowerPath returns the Machine that puts the letters of a path in lower case, except for
+// those of escapes.
+func LowerPath() Machine {
+	return Machine{
+		{edges: []edge{{upperCase, lowerEcho, 0}, {only('%'), echo, 1}, {anyChar.without(upperCase).without(only('%')), echo, 0}}, final: true},
+		{edges: []edge{{anyChar, echo, 2}}, final: true},
+		{edges: []edge{{anyChar, echo, 0}}, final: true},
 	}
 }
 

@@ -192,3 +192,28 @@ func TestBudgetStopsAnExplosion(t *testing.T) {
 	require.True(t, b.Exhausted())
 	require.Less(t, len(cells[0].whole), 2000)
 }
+
+func TestLowerPath(t *testing.T) {
+	b := plenty()
+	require.Equal(t, []string{"/ab%2Fc"}, run(LowerPath(), "/Ab%2FC"))
+
+	replace := func(expr, with string) Machine {
+		return mustCompile(t, expr).Replace([]Part{{Text: with}, {Group: 1}}, false, b)[0]
+	}
+	lowerThenTrim := LowerPath().Then(replace("^/a(.*)", ""), b)
+	require.Equal(t, []string{"/b"}, run(lowerThenTrim, "/A/B"))
+	_, suspects, _ := Compare(lowerThenTrim, replace("^/[aA](.*)", "").Then(LowerPath(), b), b)
+	require.Empty(t, suspects)
+	_, suspects, _ = Compare(lowerThenTrim, replace("^/[aA](.*)", ""), b)
+	require.NotEmpty(t, suspects)
+
+	// A letter that is written in its place has lost the client's spelling.
+	_, suspects, _ = Compare(LowerPath(), replace("^A()$", "a"), b)
+	require.Contains(t, suspects, string(rune(Respelled+'A')))
+
+	upper, _ := mustCompile(t, "^Q$").Split(All(), b)
+	lower, _ := mustCompile(t, "^[a-z]$").Split(All(), b)
+	texts, ok := Meet(upper.Then(LowerPath(), b), lower, b)
+	require.True(t, ok)
+	require.Equal(t, [2]string{"Q", "q"}, texts)
+}

@@ -43,8 +43,10 @@ func rulesOf(actions ...rewrite.Action) (rules []rewrite.Rule) {
 }
 
 func summary(r analysis.Report[analysis.Difference]) string {
-	if r.Verdict == analysis.Refuted {
-		return r.Found[0].What
+	for _, d := range r.Found {
+		if d.What != ingress.SettingReverseMapping || len(r.Found) == 1 {
+			return d.What
+		}
 	}
 	return r.Verdict.String()
 }
@@ -90,7 +92,7 @@ func TestCompare(t *testing.T) {
 
 		"the same URL templates":    {does(post), does(rewrite.TrimPathPrefix("/other"), post), "proved"},
 		"a URL template for a path": {does(rewrite.RewriteURL("/api/{x}", "/{x}")), does(rewrite.RewritePathTemplate("/api/{y}", "/{y}")), "proved"},
-		"a renamed parameter":       {does(post), does(rewrite.RewriteURL("/api/post?p={n}&v=a+b", "/posts/{n}")), "undecided"},
+		"a renamed parameter":       {does(post), does(rewrite.RewriteURL("/api/post?p={n}&v=a+b", "/posts/{n}")), "proved"},
 		"a URL template is lost":    {does(post), does(), "path"},
 		"a pair that is replaced":   {does(rewrite.RewriteURL("/api/{x}", "/?u={x}")), does(rewrite.RewritePathTemplate("/api/{x}", "/?u={x}")), "query"},
 		"lower case":                {does(rewrite.LowerPath()), does(), "path"},

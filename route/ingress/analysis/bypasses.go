@@ -131,7 +131,7 @@ type flow struct {
 type flowKey struct {
 	destination
 	method, rules, guards string
-	cell                  *regular.Cell
+	cell                  *pathSet
 }
 
 func isGuarded(r *site.Route) bool { return r.Entry.Protection() == ingress.Restricted }
@@ -268,12 +268,13 @@ func (b *bypasses) sentBy(f *flow) []regular.Machine {
 			}
 		}
 	}
-	for _, branch := range b.run(rules, f.cell.Texts(), effects{}) {
+	r := &runner{prover: b.prover}
+	for _, branch := range r.run(rules, branch{path: []regular.Machine{f.cell.texts()}}) {
 		m := branch.path[0]
 		switch {
-		case branch.unknown && len(m) > 0:
+		case (branch.unknown || branch.withValues || branch.lowered) && len(m) > 0:
 			m = regular.All()
-		case branch.rest != "":
+		case branch.rest != "" || len(branch.path) > 1:
 			// The pieces are taken as independent, and the hook may still change the first slashes.
 			for _, piece := range branch.path[1:] {
 				m = m.Concat(piece)

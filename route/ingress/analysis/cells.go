@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -22,7 +23,7 @@ import (
 type cell struct {
 	*probe
 	host     host
-	paths    *regular.Cell
+	paths    *pathSet
 	matching []*site.Route  // whose host and path match
 	winners  [2]*site.Route // of each Site, or nil
 }
@@ -49,7 +50,11 @@ type explorer struct {
 type candidate struct {
 	*site.Route
 	table *route.Table[*site.Route]
-	expr  string
+	pathGroup
+}
+
+func newCandidate(r *site.Route, table *route.Table[*site.Route], canonical route.Pattern) candidate {
+	return candidate{r, table, pathGroup{canonical, expression(canonical)}}
 }
 
 func (p *prover) explorer(sites ...*site.Site) *explorer {
@@ -82,7 +87,7 @@ func (p *prover) explorer(sites ...*site.Site) *explorer {
 func (x *explorer) index(l layout) {
 	for _, part := range l.Tables {
 		for pattern, r := range part.Table().All() {
-			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], candidate{r, part.Table(), expression(pattern)})
+			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, part.Table(), pattern))
 		}
 	}
 	for _, listener := range l.Listeners {
@@ -186,9 +191,32 @@ func (x *explorer) pathDomain() domain {
 	return domain{normalPath, strings.Join(changed, "|")}
 }
 
-// dividePaths returns the cells of a host's paths. Ordinary ones take a hundredth of its
+// dividePaths yields the cells of a host's paths, with the indexes of the groups that match them.
+func (x *explorer) dividePaths(groups []pathGroup) iter.Seq2[*pathSet, []int] {
+	if isLongList(groups) {
+		return x.divideByRegions(groups)
+	}
+	return func(yield func(*pathSet, []int) bool) {
+		for _, c := range x.divideAtOnce(groups) {
+			if !yield(x.setOf(c), c.Matches) {
+				return
+			}
+		}
+	}
+}
+
+// setOf returns the same set whenever it gets the same cell, so that hosts share their answers.
+func (p *prover) setOf(c *regular.Cell) *pathSet {
+	return remember(p, c, func() *pathSet { return &pathSet{c.Example, c.Texts} })
+}
+
+// divideAtOnce returns the cells of a host's paths. Ordinary ones take a hundredth of its
 // budget, so once other hosts have used up the reserve, it gives up after a tenth.
-func (x *explorer) dividePaths(exprs []string) []*regular.Cell {
+func (x *explorer) divideAtOnce(groups []pathGroup) []*regular.Cell {
+	exprs := make([]string, len(groups))
+	for i := range groups {
+		exprs[i] = groups[i].expr
+	}
 	var withheld regular.Budget
 	if x.reserve == 0 {
 		withheld = x.budget / 10 * 9
@@ -207,19 +235,24 @@ const maxGlances = 500
 // explore visits the cells of h, and records a gap if it may have missed one.
 func (x *explorer) explore(h host, visit func(*cell)) {
 	var routes []*site.Route
+	var groups []pathGroup
 	byExpr, reason := make(map[string][]*site.Route), ""
 	for _, c := range x.candidates(h) {
+		if byExpr[c.expr] == nil {
+			groups = append(groups, c.pathGroup)
+		}
 		routes, byExpr[c.expr] = append(routes, c.Route), append(byExpr[c.expr], c.Route)
 		if c.Compiled.Program.Touches(rewrite.BeforeLocation) != 0 {
 			reason = "BeforeLocation rules lead to a second lookup"
 		}
 	}
-	exprs, glances := slices.Sorted(maps.Keys(byExpr)), maxGlances
+	slices.SortFunc(groups, func(a, b pathGroup) int { return strings.Compare(a.expr, b.expr) })
+	glances := maxGlances
 	if !x.within(1+len(x.byHost[h.pattern]), func() {
-		for _, paths := range x.dividePaths(exprs) {
+		for paths, matches := range x.dividePaths(groups) {
 			c := cell{host: h, paths: paths}
-			for _, i := range paths.Matches {
-				c.matching = append(c.matching, byExpr[exprs[i]]...)
+			for _, i := range matches {
+				c.matching = append(c.matching, byExpr[groups[i].expr]...)
 			}
 			reason = cmp.Or(reason, x.exploreCell(&c, visit))
 			if x.budget.Exhausted() {
@@ -238,8 +271,8 @@ func (x *explorer) explore(h host, visit func(*cell)) {
 
 // exploreCell divides a cell of paths by listeners and conditions.
 func (x *explorer) exploreCell(c *cell, visit func(*cell)) (reason string) {
-	u := rewrite.URL{Host: c.host.example, Path: c.paths.Example}
-	if x.input.Clean(&u, nil) != nil || u.Path != c.paths.Example {
+	u := rewrite.URL{Host: c.host.example, Path: c.paths.example}
+	if x.input.Clean(&u, nil) != nil || u.Path != c.paths.example {
 		return "the Site refuses the simplest request for a route"
 	}
 	for i, l := range x.listeners {

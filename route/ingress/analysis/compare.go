@@ -25,7 +25,6 @@ func Compare(a, b *site.Site, opts *Options) Report[Difference] {
 	}
 	for _, h := range c.hosts() {
 		c.explore(h, c.visit)
-		clear(c.known)
 	}
 	report := newReport(c.prover, c.found)
 	report.Examples = c.examples
@@ -157,7 +156,7 @@ func (t *trial) require(o [2]outcome, redirected bool) {
 
 // sent stands for the URLs that a backend gets.
 func (t *trial) sent(p *profile, backend int) []aspect {
-	e, start := p.Entry, effects{scheme: t.base.URL.Scheme, name: asSent, port: asSent}
+	e, start := p.Entry, endpoint{t.base.URL.Scheme, asSent}
 	list := []aspect{{"path", t.classify(rewriting{chain: chainTo(p.Route, backend), start: start}, p.reverse)}}
 	hasVariables := slices.ContainsFunc(p.backends[backend], func(a aspect) bool { return strings.Contains(a.text, "$") })
 	if hasVariables || e.SendPrefix || len(e.Mirrors)+len(e.ErrorPages) > 0 {
@@ -172,12 +171,12 @@ func (t *trial) classify(r rewriting, reverse bool) string {
 		if known.redirect != r.redirect {
 			continue
 		}
-		d := t.compareRewritings(t.paths, known, r, reverse)
+		d := t.compareRewritings(question{[2]rewriting{known, r}, scope{paths: t.paths, host: t.host.pattern, reverse: reverse}})
 		if d.reason == "" {
 			return "class " + strconv.Itoa(i)
 		}
 		t.rewrites = d.reason
-		t.suspects = append(t.suspects, d.requests(t.request(), slices.Concat(known.chain, r.chain))...)
+		t.suspects = append(t.suspects, d.requests(t.request())...)
 	}
 	t.classes = append(t.classes, r)
 	return "class " + strconv.Itoa(len(t.classes)-1)

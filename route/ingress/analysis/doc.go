@@ -13,7 +13,12 @@
 // Hosts, paths and conditions divide all requests into cells, within which the same routes
 // match. One request of each cell shows which route wins, so precedence is not modelled a
 // second time. The winners' settings are compared as text, and their rewrites as finite
-// transducers on all paths of the cell.
+// transducers on all paths of the cell. Where a rule asks about the host or the query, both
+// answers are followed.
+//
+// Long lists are divided by the literal parts of their routes and rules. Only those that can
+// match the same URL are compared with each other, and Last rules only if they have changed or
+// have changed places.
 //
 // # Limits
 //
@@ -25,8 +30,9 @@
 //
 // The verdict is Undecided for routes with BeforeLocation rules, for conditions on text
 // that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. Unless
-// both sides are written alike, that can also hold for captures in loops, HostFromPathPrefix,
-// LowerPath, DefaultQuery, a RewriteURL with a host or query, and rules that follow a template which reorders its captures.
+// both sides are written alike from there on, that can also hold for captures in loops, for
+// HostFromPathPrefix, and for a rule that may match what an earlier one has reordered or has
+// moved between the path, the host and the query.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.

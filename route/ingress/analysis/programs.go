@@ -13,44 +13,63 @@ import (
 // every URL that the default [rewrite.Input] accepts. It compares the final URL, its reverse
 // mapping, and "the URL for routing", which BeforeLocation leaves. Either program may be nil.
 //
-// It finds one Difference for each What.
+// It finds one Difference for each What. For long lists of Last rules that differ in their order,
+// or in a few rules, the time is about proportional to their length.
 func ComparePrograms(a, b *rewrite.Program, opts *Options) Report[Difference] {
-	p, hooks, reason := newProver(opts), rewrite.Hooks(), ""
-	var found []Difference
-	compare := func(scheme string, hooks []rewrite.Hook, reverse bool) {
-		start := effects{scheme: scheme, name: asSent, port: asSent}
-		x, y := chain(nil).then(a, hooks...), chain(nil).then(b, hooks...)
-		for _, paths := range p.divide(cleanPaths, nil) {
-			doubt := p.compareRewritings(paths, rewriting{chain: x, start: start}, rewriting{chain: y, start: start}, reverse)
-			reason = cmp.Or(reason, doubt.reason)
-			for _, r := range doubt.requests(Request{URL: rewrite.URL{Scheme: scheme, Host: "other.example", Path: "/"}}, slices.Concat(x, y)) {
-				d := replayPrograms(a, b, r, !p.opts.URLsOnly)
-				if d.What != "" && !slices.ContainsFunc(found, func(known Difference) bool { return known.What == d.What }) {
-					found = append(found, d)
-				}
-			}
+	c := &programComparison{prover: newProver(opts), programs: [2]*rewrite.Program{a, b}}
+	var routing, whole [2]chain
+	for side, program := range c.programs {
+		routing[side] = chain(nil).then(program, rewrite.BeforeLocation)
+		whole[side] = routing[side].then(program, rewrite.AfterLocation, rewrite.Forward)
+	}
+	if !c.within(min(whole[0].size(), maxStepByStep), func() {
+		c.compare(whole, !c.opts.URLsOnly)
+		if len(whole[0])+len(whole[1]) > len(routing[0])+len(routing[1]) {
+			c.compare(routing, false)
 		}
+	}) {
+		c.reason = tooComplex
 	}
-	for _, scheme := range []string{"http", "https"} {
-		if !p.within(len(slices.Concat(chain(nil).then(a, hooks[:]...)...)), func() {
-			compare(scheme, hooks[:], !p.opts.URLsOnly)
-			compare(scheme, hooks[:1], false)
-		}) {
-			reason = tooComplex
-			break
-		}
+	if c.reason == tooComplex || c.reason != "" && c.found == nil {
+		c.gaps = []Gap{{Reason: c.reason}}
 	}
-	if reason == tooComplex || reason != "" && found == nil {
-		p.gaps = []Gap{{Reason: reason}}
-	}
-	return newReport(p, found)
+	return newReport(c.prover, c.found)
 }
 
-func replayPrograms(a, b *rewrite.Program, r Request, reverse bool) Difference {
-	x, y := observeProgram(a, r.URL, reverse), observeProgram(b, r.URL, reverse)
+type programComparison struct {
+	*prover
+	programs [2]*rewrite.Program
+	reason   string // why there is no proof
+	found    []Difference
+}
+
+// compare compares the same hooks of both programs.
+func (c *programComparison) compare(chains [2]chain, reverse bool) {
+	q := question{scope: scope{paths: c.allPaths(cleanPaths), reverse: reverse}}.with(chains[0], chains[1])
+	schemes := []string{"http"}
+	if q.has(usesScheme) {
+		schemes = append(schemes, "https")
+	}
+	for _, scheme := range schemes {
+		start := endpoint{scheme, asSent}
+		q.sides[0].start, q.sides[1].start = start, start
+		doubt := c.compareRewritings(q)
+		c.reason = cmp.Or(c.reason, doubt.reason)
+		for _, r := range doubt.requests(Request{URL: rewrite.URL{Scheme: scheme, Host: "other.example", Path: "/"}}) {
+			c.try(r)
+		}
+	}
+}
+
+// try replays a request, and records how the programs differ for it unless that is known.
+func (c *programComparison) try(r Request) {
+	reverse := !c.opts.URLsOnly
+	x, y := observeProgram(c.programs[0], r.URL, reverse), observeProgram(c.programs[1], r.URL, reverse)
 	d := Difference{Request: r, Status: [2]int{x.status, y.status}}
 	d.What, d.Values = new(Options).difference(x, y)
-	return d
+	if d.What != "" && !slices.ContainsFunc(c.found, func(known Difference) bool { return known.What == d.What }) {
+		c.found = append(c.found, d)
+	}
 }
 
 func observeProgram(p *rewrite.Program, client rewrite.URL, reverse bool) outcome {

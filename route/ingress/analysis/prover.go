@@ -39,6 +39,7 @@ func newProver(opts *Options) *prover {
 const (
 	maxBudget     = 1 << 30 // fits an int
 	maxRemembered = 500_000 // steps
+	maxMemos      = 5_000
 	tooComplex    = "the expressions and conditions overlap in too many ways"
 )
 
@@ -47,7 +48,7 @@ func (p *prover) within(routes int, task func()) bool {
 	if p.spent > maxRemembered {
 		p.memo, p.spent = make(map[any]any), 0
 	}
-	own := int(min(int64(routes)*int64(p.opts.MaxSteps/100), maxBudget))
+	own := p.allowance(routes)
 	all := own + min(p.reserve, p.opts.MaxSteps)
 	p.budget = regular.Budget(all)
 	task()
@@ -56,11 +57,29 @@ func (p *prover) within(routes int, task func()) bool {
 	return !p.budget.Exhausted()
 }
 
+// allowance returns the steps that some routes or rules add to a budget.
+func (p *prover) allowance(n int) int {
+	return int(min(int64(n)*int64(p.opts.MaxSteps/100), maxBudget))
+}
+
+// apart runs a part of a task on a budget of its own, and reports whether that was enough.
+func (p *prover) apart(steps int, part func()) bool {
+	outer := p.budget
+	p.budget = regular.Budget(steps)
+	part()
+	enough := !p.budget.Exhausted()
+	p.budget = outer
+	return enough
+}
+
 // remember returns what compute has returned for a key before, unless that was incomplete.
 // Each caller has its own type of key.
 func remember[V any](p *prover, key any, compute func() V) V {
 	v, ok := p.memo[key].(V)
 	if !ok {
+		if len(p.memo) >= maxMemos { // one task can go through a long list
+			clear(p.memo)
+		}
 		if v = compute(); !p.budget.Exhausted() {
 			p.memo[key] = v
 		}
@@ -126,6 +145,18 @@ func (p *prover) divide(d domain, exprs []string) []*regular.Cell {
 		}
 		return regular.Divide(p.texts(d), compiled, &p.budget)
 	})
+}
+
+// A pathSet is a set of paths that is built only if it is needed.
+type pathSet struct {
+	example string
+	texts   func() regular.Machine
+}
+
+// allPaths returns the set of all paths in a domain.
+func (p *prover) allPaths(d domain) *pathSet {
+	type key domain
+	return remember(p, key(d), func() *pathSet { return &pathSet{"/", func() regular.Machine { return p.texts(d) }} })
 }
 
 const (

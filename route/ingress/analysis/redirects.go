@@ -15,6 +15,7 @@ import (
 	"github.com/readdress/readdress/internal/urlparts"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
 )
 
 // This file compares redirects on all requests of a cell.
@@ -86,7 +87,7 @@ func (t *trial) mayKeep(template string) bool {
 	if to.Scheme != r.URL.Scheme || !inCell || to.Path == "" {
 		return false
 	}
-	if len(t.paths.Texts().Then(t.texts(domain{with: "^" + regex.QuotePath(normal(to.Path)) + "$"}), &t.budget)) == 0 {
+	if len(t.paths.texts().Then(t.texts(domain{with: "^" + regex.QuotePath(normal(to.Path)) + "$"}), &t.budget)) == 0 {
 		return false
 	}
 	r.URL = to
@@ -99,6 +100,8 @@ func (t *trial) location(r *ingress.Redirect) string {
 	switch {
 	case r.Pattern != "":
 		return "pattern" // see comparePatterns
+	case r.Location != "" && t.bothRedirectTo(r.Location):
+		return r.Location
 	case r.FromQuery != "":
 		for _, host := range r.Hosts {
 			t.suspects = append(t.suspects, t.request().withParam(r.FromQuery, "https://"+strings.Replace(host, "*", "a", 1)+"/x"))
@@ -110,11 +113,18 @@ func (t *trial) location(r *ingress.Redirect) string {
 	if program == nil {
 		return cmp.Or(r.Location, fmt.Sprintf("%p", r))
 	}
-	start := effects{scheme: t.base.URL.Scheme, name: asSent, port: asSent}
+	start := endpoint{t.base.URL.Scheme, asSent}
 	if r.ListenerPort && t.base.Port > 0 {
 		start.port = strconv.Itoa(t.base.Port)
 	}
 	return t.classify(rewriting{chain(nil).then(program, rewrite.AfterLocation), start, true}, false)
+}
+
+// bothRedirectTo reports whether the winners have the same fixed Location, as most in a list have.
+func (t *trial) bothRedirectTo(location string) bool {
+	return !slices.ContainsFunc(t.winners[:], func(r *site.Route) bool {
+		return r == nil || r.Entry.Redirect == nil || r.Entry.Redirect.Location != location
+	})
 }
 
 // programOf returns a program that makes the Location of r, or nil.
@@ -145,27 +155,32 @@ func (t *trial) comparePatterns(a, b *ingress.Redirect) bool {
 		hosts = spellingsOf(t.base)
 	}
 	urls := t.texts(domain{with: "^" + t.base.URL.Scheme + "://$"}).Concat(t.texts(hosts)).
-		Concat(t.paths.Texts()).Concat(t.texts(domain{with: `^(?:\?[!"$-~]*)?$`}))
+		Concat(t.paths.texts()).Concat(t.texts(domain{with: `^(?:\?[!"$-~]*)?$`}))
 	var results [2][]branch
-	var d doubt
-	redirects := false
+	var examples []string
 	for side, r := range []*ingress.Redirect{a, b} {
 		unmatched := urls
 		if r.Pattern != "" {
 			if matched := urls.Then(t.texts(domain{with: r.Pattern}), &t.budget); len(matched) > 0 {
-				redirects, d.paths = true, append(d.paths, matched.Example())
+				examples = append(examples, matched.Example())
 				results[side] = append(results[side], t.expand(matched, r))
 			}
 			unmatched = urls.Then(t.texts(domain{without: r.Pattern}), &t.budget)
 		}
 		results[side] = append(results[side], branch{path: []regular.Machine{unmatched}})
 	}
+	redirects := examples != nil
+	var d doubt
+	run, q := &runner{prover: t.prover}, &question{scope: scope{paths: t.paths}}
 	for _, x := range results[0] {
 		for _, y := range results[1] {
-			t.compareBranches(&d, &x, &y, false)
+			run.compareBranches(&d, &x, &y, q)
 		}
 	}
-	for _, text := range d.paths {
+	for _, s := range d.suspects {
+		examples = append(examples, s.paths...)
+	}
+	for _, text := range examples {
 		if u, err := rewrite.Parse(text); err == nil {
 			r := t.request()
 			u.RawQuery = cmp.Or(u.RawQuery, r.URL.RawQuery)
@@ -205,5 +220,5 @@ func (t *trial) expand(urls regular.Machine, r *ingress.Redirect) branch {
 	if pieces := t.substitute(urls, inspect.Substitution{Expr: r.Pattern, Template: template, All: true}); supported && pieces != nil {
 		return branch{path: pieces}
 	}
-	return branch{path: []regular.Machine{urls}, effects: effects{rest: strconv.Quote(r.Pattern) + r.Template}}
+	return branch{path: []regular.Machine{urls}, rest: strconv.Quote(r.Pattern) + r.Template}
 }

@@ -47,8 +47,15 @@ func newReplayer(a, b *site.Site, opts *Options) *replayer {
 	return &replayer{[2]*site.Site{a, b}, *cmp.Or(opts, &Options{}), make(map[[2]*site.Route]*[2]profile), make(policySettings)}
 }
 
+// maxKnownProfiles is how many pairs of routes keep their profiles. Most pairs meet in a few
+// cells that follow each other.
+const maxKnownProfiles = 10_000
+
 func (p *replayer) profiles(routes [2]*site.Route) *[2]profile {
 	if p.known[routes] == nil {
+		if len(p.known) == maxKnownProfiles {
+			clear(p.known)
+		}
 		p.known[routes] = new(p.options.profiles(routes, p.policies))
 	}
 	return p.known[routes]
@@ -100,11 +107,15 @@ func (o outcome) isError() bool { return o.aspects == nil && o.shares == nil }
 // describeSent describes a forwarded URL and, if reverse is set, what becomes of references to it.
 func describeSent(client, sent rewrite.URL, inverse rewrite.Inverse, reverse bool) []aspect {
 	list := append(make([]aspect, 0, 4), aspect{"host", sent.Host}, aspect{"path", sent.Path}, aspect{"query", sent.RawQuery})
-	if !reverse || client.Path == sent.Path && client.Host == sent.Host {
+	if !reverse || client.Path == sent.Path && client.Host == sent.Host && client.RawQuery == sent.RawQuery {
 		return list
 	}
+	locations := []string{"/login", sent.Path, "//" + sent.Host + sent.Path, "//" + sent.Host + "/login"}
+	if sent.RawQuery != "" {
+		locations = append(locations, sent.Path+"?"+sent.RawQuery)
+	}
 	var mapped []string
-	for _, location := range []string{"/login", sent.Path, "//" + sent.Host + sent.Path} {
+	for _, location := range locations {
 		if to, changed := inverse.Location(location); changed {
 			mapped = append(mapped, "Location "+location+" to "+to)
 		}
@@ -121,10 +132,11 @@ func canonicalURL(location string) string {
 	if err != nil || u.Host == "" {
 		return location
 	}
-	e := effects{scheme: u.Scheme}
-	e.name, e.port = hostname.Split(u.Host)
-	if e.omitDefaultPort(); e.port == "" {
-		u.Host = e.name
+	name, port := hostname.Split(u.Host)
+	e := endpoint{u.Scheme, port}
+	e.omitDefaultPort()
+	if e.port == "" {
+		u.Host = name
 	}
 	u.ForceQuery = false
 	return u.String()

@@ -15,8 +15,8 @@ import (
 // Options configure an analysis. A nil *Options is the same as the zero value.
 type Options struct {
 	// MaxSteps bounds the work. A host may take this many steps, and all hosts together
-	// five times as many, in addition to a hundredth of it for each route. If it is not
-	// positive it is 2,000,000, which takes a fraction of a second.
+	// five times as many, in addition to a hundredth of it for each route and for each rule
+	// of a list. If it is not positive it is 2,000,000, which takes a fraction of a second.
 	MaxSteps int
 	// Port is the listener that gets the requests. With 0, they arrive on ports 80 and 443
 	// and on those of the Sites' listeners. With -1 too, but only their URL says so, as

@@ -4,62 +4,84 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/internal/automata/regular"
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/inspect"
-	"github.com/readdress/readdress/rewrite"
 )
 
-// This file compares two chains of rules on a set of paths.
+// This file compares two chains of rules on a set of URLs.
 
-// A rewriting is a chain with the URLs that it starts from.
+// A rewriting is a chain with the scheme and port of the URLs that it starts from.
 type rewriting struct {
 	chain
-	start    effects
+	start    endpoint
 	redirect bool
 }
 
-// A doubt says why two things were not proved equal, and where they may differ.
-type doubt struct {
-	reason string
-	paths  []string
-	shared []string // a path of each pair of branches whose other effects differ
+// A question asks whether two rewritings do the same to a set of URLs.
+type question struct {
+	sides [2]rewriting
+	scope
 }
 
-const maxSuspects = 32
+// A scope says which URLs a question is about, and what has to be equal.
+type scope struct {
+	paths   *pathSet
+	host    string // the pattern of a route, or empty for all hosts
+	reverse bool   // the reverse mapping counts
+	partial bool   // other hooks run too
+}
 
-// compareRewritings returns the zero doubt if a and b do the same to all paths of a cell.
-func (p *prover) compareRewritings(paths *regular.Cell, a, b rewriting, reverse bool) doubt {
+func (q *question) has(ok func(*inspect.Step) bool) bool {
+	return q.sides[0].has(ok) || q.sides[1].has(ok)
+}
+
+// with returns q for other chains.
+func (q question) with(a, b chain) question {
+	q.sides[0].chain, q.sides[1].chain = a, b
+	return q
+}
+
+// compareRewritings returns the zero doubt if the answer to q is yes.
+func (p *prover) compareRewritings(q question) doubt {
+	switch {
+	case reflect.DeepEqual(q.sides[0], q.sides[1]):
+		return doubt{}
+	case firstLongList(q.sides[0].chain) >= 0 || firstLongList(q.sides[1].chain) >= 0:
+		return p.compareWithLists(q)
+	}
+	return p.compareStepByStep(q)
+}
+
+// compareStepByStep is compareRewritings for short chains. Its time is at least quadratic in their steps.
+func (p *prover) compareStepByStep(q question) doubt {
+	a, b := &q.sides[0], &q.sides[1]
 	if reflect.DeepEqual(a, b) {
 		return doubt{}
 	}
-	if !a.readsPath() && !b.readsPath() {
-		paths = nil // the answer is the same for all cells
+	// Many cells have the same answer if the rules do not look at what tells them apart.
+	if !q.has(readsPath) {
+		q.paths = nil
 	}
-	if !a.redirect && !slices.ContainsFunc(slices.Concat(slices.Concat(a.chain, b.chain)...), func(s inspect.Step) bool { return s.Op != 0 }) {
-		a.start.scheme, b.start.scheme = "", "" // and for both schemes
+	if !q.has(readsHost) {
+		q.host = ""
+	}
+	if !a.redirect && !q.has(usesScheme) {
+		a.start.scheme, b.start.scheme = "", ""
 	}
 	type key struct {
-		paths   *regular.Cell
-		chains  [2]string
-		starts  [2]effects
-		options [2]bool
+		scope
+		chains   [2]string
+		starts   [2]endpoint
+		redirect bool
 	}
-	return remember(p, key{paths, [2]string{a.String(), b.String()}, [2]effects{a.start, b.start}, [2]bool{a.redirect, reverse}}, func() (d doubt) {
-		texts := regular.All()
-		if paths != nil {
-			texts = paths.Texts()
-		}
-		others := p.run(b.chain, texts, b.start)
-		for _, x := range p.run(a.chain, texts, a.start) {
-			for _, y := range others {
-				if a.redirect {
-					x.omitDefaultPort()
-					y.omitDefaultPort()
-				}
-				if p.compareBranches(&d, &x, &y, reverse); len(d.paths) > maxSuspects || p.budget.Exhausted() {
+	return remember(p, key{q.scope, [2]string{a.String(), b.String()}, [2]endpoint{a.start, b.start}, a.redirect}, func() (d doubt) {
+		r := &runner{prover: p}
+		ours, theirs := r.branchesOf(a, q.scope), r.branchesOf(b, q.scope)
+		for i := range ours {
+			for j := range theirs {
+				r.compareBranches(&d, &ours[i], &theirs[j], &q)
+				if d.isFull() || p.budget.Exhausted() {
 					return d
 				}
 			}
@@ -68,82 +90,78 @@ func (p *prover) compareRewritings(paths *regular.Cell, a, b rewriting, reverse 
 	})
 }
 
-func (p *prover) compareBranches(d *doubt, x, y *branch, reverse bool) {
-	common, suspects, ok := regular.Compare(x.path[0], y.path[0], &p.budget)
+func (r *runner) branchesOf(side *rewriting, s scope) []branch {
+	start := branch{path: []regular.Machine{regular.All()}, facts: factsOfHost(s.host), endpoint: side.start}
+	if s.paths != nil {
+		start.path[0] = s.paths.texts()
+	}
+	branches := r.run(side.chain, start)
+	for i := range branches {
+		if side.redirect {
+			branches[i].omitDefaultPort()
+		}
+	}
+	return branches
+}
+
+// compareBranches adds to d unless x and y do the same to the URLs that they have in common.
+func (r *runner) compareBranches(d *doubt, x, y *branch, q *question) {
+	r.budget.Spend(1 + len(x.facts))
+	known, ok := x.facts.and(y.facts)
 	if !ok {
 		return
 	}
-	m, n := slices.Concat(x.path[1:], x.captures), slices.Concat(y.path[1:], y.captures)
+	common, paths, ok := regular.Compare(x.path[0], y.path[0], &r.budget)
+	if !ok {
+		return
+	}
+	ours, ourCaptures := r.describe(x, known)
+	theirs, theirCaptures := r.describe(y, known)
+	m, n := slices.Concat(x.path[1:], ourCaptures), slices.Concat(y.path[1:], theirCaptures)
 	for i := range min(len(m), len(n)) {
-		_, more, _ := regular.Compare(m[i], n[i], &p.budget)
-		suspects = append(suspects, more...)
+		_, more, _ := regular.Compare(m[i], n[i], &r.budget)
+		paths = append(paths, more...)
 	}
 	switch {
-	case suspects != nil, x.effects != y.effects, len(x.path) != len(y.path), len(m) != len(n):
+	case paths != nil, ours != theirs, len(x.path) != len(y.path), len(m) != len(n):
 		d.reason = "the rewrites are written too differently"
-	case reverse && (x.reverse != y.reverse || x.reverse == inspect.ByTemplate && x.applied != y.applied):
+	case q.reverse && !reversedAlike(x, y, q):
 		d.reason = cmp.Or(d.reason, "the rewrites are equal, but are reversed in different ways")
 	default:
 		return
 	}
-	if d.paths = append(d.paths, common); x.effects != y.effects {
-		d.shared = append(d.shared, common)
+	s := suspect{facts: known}
+	if ours != theirs {
+		s.steps = slices.Concat(slices.Concat(q.sides[0].chain, q.sides[1].chain)...)
 	}
-	for _, s := range suspects {
-		d.paths = append(d.paths, spell(s))
-	}
-	d.paths = append(d.paths, common+"y", common+"y/z") // the shortest path tends to capture nothing
-}
-
-// requests returns those that may settle d.
-func (d doubt) requests(base Request, steps chain) (list []Request) {
-	if d.reason == "" {
-		return nil
-	}
-	if !steps.readsPath() {
-		return variations(base, steps)
-	}
-	for _, path := range d.paths {
-		list = append(list, base.withPath(path))
-	}
-	for _, path := range d.shared {
-		list = append(list, variations(base.withPath(path), steps)...)
-	}
-	return list
-}
-
-// variations returns requests like r, with hosts and queries that the steps may treat
-// differently.
-func variations(r Request, steps chain) []Request {
-	list := []Request{r, r.withParam("x", "1")}
-	withHost := func(host string) {
-		list = append(list, r)
-		list[len(list)-1].URL.Host = host
-	}
-	name, port := hostname.Split(r.URL.Host)
-	withHost(name + ":" + cmp.Or(port, "8443"))
-	withHost(strings.ToUpper(r.URL.Host))
-	for _, s := range slices.Concat(steps...) {
-		for _, key := range s.Keys {
-			list = append(list, r.withParam(key, "1"), r.withParam(key, "2")) // one can equal what a rule sets
+	if q.paths != nil {
+		s.paths = append(r.allowedPaths(x, y), common)
+		for _, path := range paths {
+			s.paths = append(s.paths, spell(path))
 		}
-		switch rewrite.Op(s.Op) {
-		case rewrite.OpReplaceHostSuffix:
-			withHost("a." + s.Args[0])
-		case rewrite.OpLowerPath:
-			list = append(list, r.withPath(r.URL.Path+"X"), r.withPath(strings.TrimSuffix(r.URL.Path, "/")+"/X"))
-		case rewrite.OpRewriteURL:
-			matching := r
-			matching.URL.Host, matching.URL.Path, matching.URL.RawQuery = cmp.Or(s.Sample.Host, r.URL.Host), s.Sample.Path, s.Sample.Query
-			list = append(list, matching)
-			for _, key := range s.Keys {
-				list = append(list, matching.withParam(key, "1"))
-			}
-		case rewrite.OpHostFromPathPrefix:
-			for _, allowed := range append(slices.Clip(s.Args), "other.example") {
-				list = append(list, r.withPath(strings.Replace("/"+allowed, "/.", "/a.", 1)+"/"))
+		s.paths = append(s.paths, common+"y", common+"y/z") // the shortest path tends to capture nothing
+	}
+	d.suspects = append(d.suspects, s)
+}
+
+// reversedAlike reports whether two branches that make the same URLs also map them back alike.
+func reversedAlike(x, y *branch, q *question) bool {
+	if x.reverse != y.reverse || x.reverse != inspect.ByTemplate {
+		return x.reverse == y.reverse
+	}
+	// A lenient template lets the other changes be undone where it does not match.
+	nothingElse := len(x.applied) == 1 && x.name == hostName{} && x.endpoint == q.sides[0].start && x.rest == "" && !q.partial
+	return slices.Equal(x.applied, y.applied) && (x.lenient == y.lenient || nothingElse)
+}
+
+// allowedPaths returns paths of both branches from which one of them takes a host that is allowed.
+func (r *runner) allowedPaths(x, y *branch) (paths []string) {
+	for _, both := range [][2]*branch{{x, y}, {y, x}} {
+		for _, allowed := range both[0].allowed {
+			if path, _, ok := regular.Compare(allowed, both[1].path[0], &r.budget); ok {
+				paths = append(paths, path)
 			}
 		}
 	}
-	return list
+	return paths
 }

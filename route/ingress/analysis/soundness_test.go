@@ -217,6 +217,20 @@ type check struct {
 
 func (c check) tried(t *testing.T) uint64 { return testsize.Of(t, c.seeds/5, c.seeds) }
 
+// verdicts runs the check, and counts its verdicts.
+func (c check) verdicts(t *testing.T) map[analysis.Verdict]int {
+	verdicts := make(map[analysis.Verdict]int)
+	for seed := range c.tried(t) {
+		verdict, err := c.run(seed)
+		if err != nil {
+			t.Error(err)
+		}
+		verdicts[verdict]++
+	}
+	t.Log(verdicts)
+	return verdicts
+}
+
 var (
 	programs = check{"programs", checkPrograms, 1500}
 	sites    = check{"sites", checkSites, 600}
@@ -226,14 +240,7 @@ var (
 func TestProofsHold(t *testing.T) {
 	for _, c := range checks {
 		t.Run(c.name, func(t *testing.T) {
-			verdicts := make(map[analysis.Verdict]int)
-			for seed := range c.tried(t) {
-				verdict, err := c.run(seed)
-				if verdicts[verdict]++; err != nil {
-					t.Error(err)
-				}
-			}
-			t.Log(verdicts)
+			verdicts := c.verdicts(t)
 			require.Positive(t, verdicts[analysis.Refuted])
 			require.Greater(t, verdicts[analysis.Proved], 2*verdicts[analysis.Undecided])
 		})
@@ -243,7 +250,7 @@ func TestProofsHold(t *testing.T) {
 func FuzzProofs(f *testing.F) {
 	f.Add(uint64(0))
 	f.Fuzz(func(t *testing.T, seed uint64) {
-		for _, c := range checks {
+		for _, c := range append(checks, mixedPrograms, shortLists, longLists) {
 			_, err := c.run(seed)
 			require.NoError(t, err)
 		}
@@ -266,7 +273,7 @@ func TestPlantedFaults(t *testing.T) {
 		"Last is ignored":        func(s *inspect.Step) { s.Last = false },
 		"only the first prefix":  func(s *inspect.Step) { s.Paths = s.Paths[:min(len(s.Paths), 1)] },
 		"everything is reversed": func(s *inspect.Step) { s.Reverse = inspect.ByPrefix },
-		"the query is kept":      func(s *inspect.Step) { s.DropsQuery = false },
+		"the query is kept":      func(s *inspect.Step) { s.Pass.DropsOthers = false },
 		"lazy is greedy": func(s *inspect.Step) {
 			for i := range s.Paths {
 				s.Paths[i].Expr = strings.ReplaceAll(s.Paths[i].Expr, "+?", "+")

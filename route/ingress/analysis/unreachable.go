@@ -50,7 +50,7 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 		if reached[r] = true; err == nil {
 			found, alone[r], hosts[pattern.Host] = append(found, DeadRoute{Route: r}), table, true
 			// A table does not list a route that repeats another.
-			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], candidate{r, new(route.Table[*site.Route]), expression(pattern)})
+			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, new(route.Table[*site.Route]), pattern))
 		}
 	}
 	report := newReport(x.prover, found)

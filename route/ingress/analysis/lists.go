@@ -1,0 +1,277 @@
+package analysis
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+
+	"github.com/readdress/readdress/internal/inspect"
+)
+
+// This file compares chains with long lists of Last rules, by asking many small questions.
+//
+// Both sides must bring every URL to each list in the same state, and must do the same if no
+// list has a rule for it. A list then gives the same result wherever both sides choose the same
+// rule. What remains are the URLs of the rules that only one side has, and of those that have changed
+// places with a rule that can match the same URL. Each of these is compared with its rivals alone.
+
+const (
+	minLongList   = 12  // consecutive Last rules
+	maxStepByStep = 300 // steps of a chain that is still compared as a whole if its parts leave a doubt
+)
+
+// firstLongList returns the index of the first hook with a long list, or -1.
+func firstLongList(c chain) int {
+	return slices.IndexFunc(c, func(steps []inspect.Step) bool {
+		from, to := longestRun(steps)
+		return to-from >= minLongList
+	})
+}
+
+// longestRun returns the bounds of the longest run of Last steps.
+func longestRun(steps []inspect.Step) (from, to int) {
+	start := 0
+	for i := range steps {
+		if !steps[i].Last {
+			start = i + 1
+		} else if i+1-start > to-from {
+			from, to = start, i+1
+		}
+	}
+	return from, to
+}
+
+// compareWithLists is compareRewritings for chains of which one has a long list.
+func (p *prover) compareWithLists(q question) (d doubt) {
+	a, b := q.sides[0].chain, q.sides[1].chain
+	if !p.apart(p.allowance(a.size()+b.size())+p.opts.MaxSteps, func() { d = p.compareHooks(q) }) {
+		d.reason = tooComplex
+	}
+	if d.reason == "" || max(a.size(), b.size()) > maxStepByStep {
+		return d
+	}
+	var whole doubt
+	if p.apart(p.allowance(a.size())+p.opts.MaxSteps, func() { whole = p.compareStepByStep(q) }) {
+		return whole
+	}
+	d.add(whole)
+	return d
+}
+
+// compareHooks compares the hooks up to the first with a long list, and then the later ones.
+func (p *prover) compareHooks(q question) doubt {
+	hooks := [2]int{firstLongList(q.sides[0].chain), firstLongList(q.sides[1].chain)}
+	var c listComparison
+	var steps versions
+	var later [2]chain
+	for side, hook := range hooks {
+		whole := q.sides[side].chain
+		if hook < 0 {
+			hook = min(hooks[1-side], len(whole))
+		}
+		if c.earlier[side] = whole[:hook]; hook < len(whole) {
+			steps[side], later[side] = whole[hook], whole[hook+1:]
+		}
+	}
+	q.partial = q.partial || len(later[0])+len(later[1]) > 0
+	c.prover, c.question = p, q
+	c.compare(align(steps[0], steps[1]))
+
+	q = q.with(later[0], later[1])
+	q.paths, q.host = p.allPaths(domain{with: normalPath}), ""
+	for _, scheme := range []string{"http", "https"} {
+		start := endpoint{scheme, asSent}
+		q.sides[0].start, q.sides[1].start = start, start
+		if scheme == "http" || q.has(usesScheme) {
+			c.doubt.add(p.compareRewritings(q))
+		}
+	}
+	return c.doubt
+}
+
+// versions has some steps of each side.
+type versions [2][]inspect.Step
+
+// A section is the steps of both sides that correspond to each other.
+type section struct {
+	steps  versions
+	isList bool
+}
+
+// align divides the steps of two hooks into long lists and what stands between them.
+func align(a, b []inspect.Step) []section {
+	runsOfA, runsOfB := runs(a), runs(b)
+	if len(runsOfA) == len(runsOfB) {
+		sections := make([]section, len(runsOfA))
+		for i := range sections {
+			sections[i] = section{versions{runsOfA[i], runsOfB[i]}, max(len(runsOfA[i]), len(runsOfB[i])) >= minLongList}
+		}
+		return sections
+	}
+	// A rule that does not end the hook has come or gone, perhaps in the middle of a list.
+	head, tail := 0, 0
+	for head < min(len(a), len(b)) && reflect.DeepEqual(&a[head], &b[head]) {
+		head++
+	}
+	for head+tail < min(len(a), len(b)) && reflect.DeepEqual(&a[len(a)-1-tail], &b[len(b)-1-tail]) {
+		tail++
+	}
+	cutsOfA, cutsOfB := [2]int{head, len(a) - tail}, [2]int{head, len(b) - tail}
+	if head+tail == 0 {
+		cutsOfA[0], cutsOfA[1] = longestRun(a)
+		cutsOfB[0], cutsOfB[1] = longestRun(b)
+		if max(cutsOfA[1]-cutsOfA[0], cutsOfB[1]-cutsOfB[0]) < minLongList {
+			return []section{{steps: versions{a, b}}}
+		}
+	}
+	return slices.Concat(
+		align(a[:cutsOfA[0]], b[:cutsOfB[0]]),
+		align(a[cutsOfA[0]:cutsOfA[1]], b[cutsOfB[0]:cutsOfB[1]]),
+		align(a[cutsOfA[1]:], b[cutsOfB[1]:]))
+}
+
+// runs returns the runs of Last steps, which may be empty, in turn with the single steps between them.
+func runs(steps []inspect.Step) (list [][]inspect.Step) {
+	start := 0
+	for i := range steps {
+		if !steps[i].Last {
+			list, start = append(list, steps[start:i], steps[i:i+1]), i+1
+		}
+	}
+	return append(list, steps[start:])
+}
+
+// A listComparison compares one hook of each side, after the earlier hooks, which are short.
+type listComparison struct {
+	*prover
+	question
+	earlier   [2]chain
+	doubt     doubt
+	exhausted bool // a question has taken too long, so no further ones are asked about rules
+}
+
+func (c *listComparison) compare(sections []section) {
+	// between[i] has the steps that precede list i, and the last has those after all lists.
+	var lists []versions
+	between := make([]versions, 1)
+	for _, s := range sections {
+		if s.isList {
+			lists, between = append(lists, s.steps), append(between, versions{})
+		} else {
+			between[len(lists)] = joined(between[len(lists)], s.steps)
+		}
+	}
+	upToList := func(i int) versions {
+		if i == len(lists) {
+			return between[i]
+		}
+		return joined(between[i], onBothSides(inspect.Step{Op: opList, Args: []string{strconv.Itoa(i)}}))
+	}
+	var before versions // without the lists
+	for i := range between {
+		d := c.ask(joined(before, upToList(i)))
+		if d.reason != "" && i < len(lists) {
+			d = c.followIntoList(d, joined(before, between[i]), lists[i], upToList(i+1))
+		}
+		c.doubt.add(d)
+		if i > 0 {
+			c.compareList(before, lists[i-1], upToList(i))
+		}
+		before = joined(before, between[i])
+	}
+}
+
+// followIntoList looks again at a doubt about the steps before a list, with the rules of the list
+// that can match the paths which those steps make. That settles whether a rule needs its Last.
+func (c *listComparison) followIntoList(d doubt, before, list, after versions) doubt {
+	var taking versions
+	isComplete := true
+	for side := range list {
+		var results footprint
+		for _, s := range slices.Concat(slices.Concat(c.earlier[side]...), before[side]) {
+			for _, sub := range s.Paths {
+				results.outlines = append(results.outlines, outlineOfResult(sub))
+			}
+		}
+		if !c.budget.Spend(len(list[side]) * len(results.outlines)) {
+			return d
+		}
+		var rules []*listRule
+		for i := range list[side] {
+			if s := &list[side][i]; results.overlaps(&footprint{outlines: outlinesOf(s)}) {
+				rules = append(rules, &listRule{step: s, footprint: footprint{outlines: outlinesOf(s)}, places: [2]int{i, i}})
+			}
+		}
+		taking[side], isComplete = stepsOf(mostGeneral(rules), side), isComplete && len(rules) <= maxRivals
+	}
+	closer := c.ask(joined(before, onBothSides(inspect.Step{Op: opReplaced}), taking, after))
+	if closer.reason == "" && isComplete {
+		return closer
+	}
+	d.add(closer)
+	return d
+}
+
+// compareList compares two versions of a list between other steps.
+func (c *listComparison) compareList(before, list, after versions) {
+	rules := newListRules(list)
+	findRivals(rules, &c.budget)
+	for _, r := range rules {
+		if r.isInBoth() && r.rivals == nil {
+			continue
+		}
+		if c.doubt.isFull() {
+			return
+		}
+		among := func(rules []*listRule) doubt {
+			return c.ask(joined(before, focusOn(r.step), versions{stepsOf(rules, 0), stepsOf(rules, 1)}, after))
+		}
+		d := doubt{reason: tooComplex}
+		if !r.crowded && !c.exhausted {
+			d = among(append([]*listRule{r}, r.rivals...))
+		}
+		if d.reason != "" && d.reason != tooComplex && c.budget.Spend(len(rules)) {
+			// Another rule may take the URLs that are in doubt.
+			closer := among(r.neighbors(rules))
+			if closer.reason != tooComplex {
+				d = closer
+			}
+		}
+		if d.reason == tooComplex {
+			d.suspects = append(d.suspects, suspect{steps: []inspect.Step{*r.step}})
+		}
+		c.doubt.add(d)
+	}
+}
+
+// focusOn returns steps that let only the URLs pass which s matches.
+func focusOn(s *inspect.Step) versions {
+	if s.Paths == nil {
+		return versions{}
+	}
+	return onBothSides(inspect.Step{Op: opFocus, Paths: s.Paths, URL: s.URL})
+}
+
+// ask compares the earlier hooks, followed by a hook with some steps.
+func (c *listComparison) ask(steps versions) (d doubt) {
+	q := c.with(append(slices.Clip(c.earlier[0]), steps[0]), append(slices.Clip(c.earlier[1]), steps[1]))
+	spent := c.opts.MaxSteps
+	answered := c.apart(c.opts.MaxSteps, func() {
+		d = c.compareStepByStep(q)
+		spent -= max(int(c.budget), 0)
+	})
+	withinBudget := c.budget.Spend(spent + len(steps[0]) + len(steps[1]))
+	if !answered || !withinBudget {
+		d.reason, c.exhausted = tooComplex, true
+	}
+	return d
+}
+
+func onBothSides(s inspect.Step) versions { return versions{{s}, {s}} }
+
+func joined(parts ...versions) (all versions) {
+	for _, part := range parts {
+		all[0], all[1] = append(all[0], part[0]...), append(all[1], part[1]...)
+	}
+	return all
+}

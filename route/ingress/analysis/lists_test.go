@@ -1,0 +1,196 @@
+package analysis_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/cost"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/analysis"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// listKinds are the ways in which people write old addresses.
+var listKinds = map[string]func(i int, to string) rewrite.Action{
+	"paths":       func(i int, to string) rewrite.Action { return rewrite.RewriteURL(fmt.Sprintf("/old/%d", i), to) },
+	"one host":    func(i int, to string) rewrite.Action { return rewrite.RewriteURL(fmt.Sprintf("h.test/old/%d", i), to) },
+	"whole hosts": func(i int, to string) rewrite.Action { return rewrite.RewriteURL(fmt.Sprintf("h%d.test/", i), to) },
+	"queries": func(i int, to string) rewrite.Action {
+		return rewrite.RewriteURL(fmt.Sprintf("/index.php?v=a&p=%d", i), to)
+	},
+	"prefixes":    func(i int, to string) rewrite.Action { return rewrite.ReplacePathPrefix(fmt.Sprintf("/old/%d", i), to) },
+	"expressions": func(i int, to string) rewrite.Action { return rewrite.RewritePath(fmt.Sprintf("^/old/%d/?$", i), to) },
+	"languages beside pages": func(i int, to string) rewrite.Action {
+		return rewrite.RewriteURL(fmt.Sprintf([]string{"/{lang}/old/%d", "/page-%d"}[i%2], i), to)
+	},
+}
+
+func listOf(n int, kind func(int, string) rewrite.Action) (rules []rewrite.Rule) {
+	for i := range n {
+		rules = append(rules, rewrite.Rule{Action: rewrite.Last(kind(i, fmt.Sprintf("/new/%d", i)))})
+	}
+	return rules
+}
+
+func reversed[T any](list []T) []T {
+	list = slices.Clone(list)
+	slices.Reverse(list)
+	return list
+}
+
+func compareRules(a, b []rewrite.Rule) analysis.Report[analysis.Difference] {
+	return analysis.ComparePrograms(rewrite.MustCompile(a, nil), rewrite.MustCompile(b, nil), nil)
+}
+
+func TestOneChangeInAList(t *testing.T) {
+	const n, middle = 1000, 500
+	for name, kind := range listKinds {
+		list, changed := listOf(n, kind), rewrite.Rule{Action: rewrite.Last(kind(middle, "/changed"))}
+		insert := func(at int, r rewrite.Rule) []rewrite.Rule { return slices.Insert(slices.Clone(list), at, r) }
+		replace := func(r ...rewrite.Rule) []rewrite.Rule {
+			return slices.Replace(slices.Clone(list), middle, middle+1, r...)
+		}
+		for what, c := range map[string]struct {
+			rules []rewrite.Rule
+			shown string // in the new path of the witness, or empty for a proof
+		}{
+			"reversed":            {reversed(list), ""},
+			"changed":             {replace(changed), "/changed"},
+			"added in front":      {insert(0, changed), "/changed"},
+			"added behind":        {insert(n, changed), ""},
+			"repeated":            {insert(7, list[middle]), ""},
+			"without Last":        {replace(rewrite.Rule{Action: list[middle].Action.Inner()}), ""},
+			"a rule for the rest": {insert(n, lastURL("/", "/changed")), "/changed"},
+			"a rule for all":      {insert(0, lastURL("/", "/changed")), "/changed"},
+			"a rule in between":   {insert(middle, rewrite.Rule{Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
+			"a later hook":        {insert(n, rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
+		} {
+			if what == "without Last" && name == "whole hosts" { // each of the later rules could match the new path
+				continue
+			}
+			report := compareRules(list, c.rules)
+			if c.shown == "" {
+				assert.Equal(t, analysis.Proved, report.Verdict, "%s, %s: %v", name, what, report)
+			} else if assert.Equal(t, analysis.Refuted, report.Verdict, "%s, %s", name, what) {
+				assert.Contains(t, report.Found[0].Values[1], c.shown, "%s, %s", name, what)
+				assert.Empty(t, report.Gaps, "%s, %s", name, what)
+			}
+		}
+	}
+}
+
+func TestOneTemplateForManyRules(t *testing.T) {
+	general := []rewrite.Rule{lastURL("/old/{n}", "/new?n={n}")}
+	var both []rewrite.Rule
+	for i := range 400 {
+		both = append(both, lastURL(fmt.Sprintf("h.test/old/{n}?p=%d", i), fmt.Sprintf("/p/%d", i)))
+	}
+	require.Equal(t, "path", summary(compareRules(append(both, general...), append(general, both...))))
+	require.Equal(t, "proved", summary(compareRules(append(general, both...), general)))
+}
+
+func TestListInARoute(t *testing.T) {
+	list := listOf(1000, listKinds["one host"])
+	of := func(host string, rules []rewrite.Rule) *site.Site {
+		return siteOf(t, entry{Pattern: route.Pattern{Host: host, Path: "/old"}, Rules: rules})
+	}
+	require.Equal(t, "proved", summary(analysis.Compare(of("h.test", list), of("h.test", reversed(list)), nil)))
+	require.Equal(t, "path", summary(analysis.Compare(of("*.test", list), of("*.test", list[1:]), nil)))
+	require.Equal(t, "proved", summary(analysis.Compare(of("other.test", list), of("other.test", list[1:]), nil)))
+}
+
+func redirects(n int, format string, pathType route.PathType) []entry {
+	entries := make([]entry, n)
+	for i := range entries {
+		pattern := route.Pattern{Host: "h.test", Path: fmt.Sprintf(format, i), Type: pathType}
+		entries[i] = entry{Pattern: pattern, Redirect: &ingress.Redirect{Location: fmt.Sprintf("https://n.test/%d", i)}}
+	}
+	return append(entries, entry{Pattern: route.Pattern{Host: "h.test", Path: "/"}})
+}
+
+func nested(n int) []entry {
+	entries := make([]entry, n)
+	for i := range entries {
+		entries[i] = entry{Pattern: route.Pattern{Path: strings.Repeat("/a", i+1)}}
+	}
+	return entries
+}
+
+func TestListsTakeLinearWork(t *testing.T) {
+	c := cost.NewCounter(t)
+	for _, name := range []string{"whole hosts", "queries", "languages beside pages"} {
+		c.Linear(name, 310, func(n int) func() {
+			list := listOf(n, listKinds[name])
+			a, b := rewrite.MustCompile(list, nil), rewrite.MustCompile(reversed(list), nil)
+			return func() { require.Equal(t, analysis.Proved, analysis.ComparePrograms(a, b, nil).Verdict) }
+		})
+	}
+	compare := func(entries []entry) func() {
+		a, b := siteOf(t, entries...), siteOf(t, reversed(entries)...)
+		return func() { require.Equal(t, analysis.Proved, analysis.Compare(a, b, nil).Verdict) }
+	}
+	c.Linear("routes", 150, func(n int) func() {
+		return compare(redirects(n, "/{lang}/"+strings.Repeat("library/", 14)+"page-%d", route.Template))
+	})
+
+	// The text of nested prefixes is quadratic itself, here 250 KB. Each route is looked up a few times.
+	c.AtMost("nested prefixes", cost.Work{Statements: 60_000_000, Bytes: 40 << 20}, compare(nested(500)))
+}
+
+func BenchmarkCompareLists(b *testing.B) {
+	list := listOf(100_000, listKinds["one host"])
+	original := rewrite.MustCompile(list, nil)
+	for name, rules := range map[string][]rewrite.Rule{"reversed": reversed(list), "one removed": list[1:]} {
+		changed := rewrite.MustCompile(rules, nil)
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				analysis.ComparePrograms(original, changed, nil)
+			}
+		})
+	}
+}
+
+// Short lists of routes are divided by one automaton, which is the reference for regions.
+func TestRegionsAgreeWithOneAutomaton(t *testing.T) {
+	for _, c := range []check{sites, {"lint", checkLint, 300}} {
+		var want []analysis.Verdict
+		for seed := range c.tried(t) {
+			verdict, _ := c.run(seed)
+			want = append(want, verdict)
+		}
+		t.Run(c.name, func(t *testing.T) {
+			analysis.TakeAllForLists(t)
+			for seed, verdict := range want {
+				got, err := c.run(uint64(seed))
+				require.NoError(t, err)
+				if verdict != analysis.Undecided {
+					require.Equal(t, verdict, got, "seed %d", seed)
+				}
+			}
+		})
+	}
+}
+
+func TestRegionsFindUnreachableRoutes(t *testing.T) {
+	entries := redirects(1000, "/library/reference/older/page-%d", route.Exact)
+	add := func(path string, pathType route.PathType, priority int) {
+		entries = append(entries, entry{Pattern: route.Pattern{Host: "h.test", Path: path, Type: pathType, Priority: priority}})
+	}
+	add(`/library/reference/older/page-99\d$`, route.Regex, -1) // exact paths take all ten
+	add(`/library/reference/older/page-7$`, route.Regex, 1)
+	add(`/library/{x}/older/{page}`, route.Template, 0)
+	var dead []string
+	report := analysis.Unreachable(siteOf(t, entries...), nil)
+	for _, d := range report.Found {
+		dead = append(dead, d.Route.Entry.Pattern.Path)
+	}
+	require.Empty(t, report.Gaps)
+	require.ElementsMatch(t, []string{`/library/reference/older/page-99\d$`, "/library/reference/older/page-7"}, dead)
+}

@@ -1,0 +1,277 @@
+package analysis_test
+
+// Generated pairs of programs with hosts, queries and lists, held against all short URLs.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress/analysis"
+)
+
+// A drawing makes rules over so few names that they often meet.
+type drawing struct{ *rand.Rand }
+
+func draw[T any](d drawing, options ...T) T { return options[d.IntN(len(options))] }
+
+func (d drawing) rewriteURL() rewrite.Action {
+	from := draw(d, "", "", "", "h.test", "x.w.test", "{h}.test", "{h}.w.test") +
+		draw(d, "/a", "/b", "/a/b", "/{$}", "/", "/a/", "/a/{x}", "/{x}/b", "/{x}/{y}", "/a/{x...}") +
+		draw(d, "", "", "", "?q=1", "?q=2", "?q={v}", "?r={v}", "?q=1&r={v}", "?r=")
+	values := []string{"a", "b"}
+	for _, name := range []string{"h", "x", "y", "v"} {
+		if strings.Contains(from, "{"+name) {
+			values = append(values, "{"+name+"}", "{"+name+"}")
+		}
+	}
+	to := draw(d, "", "", "", "", "h.test", "n.test:81", "@.w.test") +
+		draw(d, "/a", "/@", "/b/@", "/b/", "/@/@", "/a/@.c", "/%41/@") +
+		draw(d, "", "", "", "?", "?q=@", "?r=@", "?s=@&q=1")
+	for strings.Contains(to, "@") {
+		to = strings.Replace(to, "@", draw(d, values...), 1)
+	}
+	return rewrite.RewriteURL(from, to)
+}
+
+var queryActions = []rewrite.Action{
+	rewrite.DefaultQuery("q", "1"), rewrite.DefaultQuery("q", "2"), rewrite.DefaultQuery("r", "1"), rewrite.DeleteQueryPrefix("q"), rewrite.DeleteQueryPrefix("qq", "r"),
+	rewrite.DeleteQuery("q"), rewrite.SetQuery("q", "1"), rewrite.AddQuery("r", "a"), rewrite.RenameQuery("r", "q"), rewrite.KeepQuery("q", "s"),
+}
+
+func (d drawing) rule() rewrite.Rule {
+	var action rewrite.Action
+	switch d.IntN(8) {
+	case 0, 1, 2:
+		action = d.rewriteURL()
+	case 3, 4:
+		action = draw(d, queryActions...)
+	case 5:
+		action = rewrite.LowerPath()
+	default:
+		action = draw(d, actions...)
+		if action.String() == `ReplacePathRegex("a*", ".")` { // Apply refuses nearly all that it makes
+			action = rewrite.LowerPath()
+		}
+	}
+	if d.IntN(4) == 0 && !strings.Contains(action.Op().String(), "Query") {
+		action = rewrite.Last(action)
+	}
+	return rewrite.Rule{Hook: draw(d, rewrite.BeforeLocation, rewrite.Forward, 0, 0, 0, 0, 0, 0), Action: action}
+}
+
+func (d drawing) listed() rewrite.Rule {
+	action := d.rewriteURL()
+	if d.IntN(5) == 0 {
+		action = draw(d,
+			rewrite.TrimPathPrefix("/a"), rewrite.ReplacePathPrefix("/a/b", "/b"), rewrite.TrimPathText("/b"), rewrite.RewritePath("^/a/?$", "/b"),
+			rewrite.RewritePath("^/a/([^/]+)$", "/b/$1"), rewrite.RewritePath("(?i)^/b/(.*)", "/$1"), rewrite.RewritePathTemplate("/{x}/a", "/b?q={x}"))
+	}
+	return rewrite.Rule{Action: rewrite.Last(action)}
+}
+
+// edit returns the rules after one of the changes that people make.
+func (d drawing) edit(rules []rewrite.Rule, another func() rewrite.Rule) []rewrite.Rule {
+	rules = slices.Clone(rules)
+	i, j := d.IntN(len(rules)), d.IntN(len(rules))
+	switch d.IntN(7) {
+	case 0, 1:
+		rules[i], rules[j] = rules[j], rules[i]
+	case 2:
+		rules[i] = another()
+	case 3:
+		rules = slices.Insert(rules, i, another())
+	case 4:
+		rules = slices.Delete(rules, i, i+1)
+	case 5:
+		rules = slices.Insert(rules, j, rules[i])
+	default:
+		d.Shuffle(len(rules), func(i, j int) { rules[i], rules[j] = rules[j], rules[i] })
+	}
+	return rules
+}
+
+func (d drawing) several(n int, one func() rewrite.Rule) (rules []rewrite.Rule) {
+	for range n {
+		rules = append(rules, one())
+	}
+	return rules
+}
+
+func mixedPair(d drawing) [2][]rewrite.Rule {
+	rules := d.several(1+d.IntN(4), d.rule)
+	return [2][]rewrite.Rule{rules, d.edit(rules, d.rule)}
+}
+
+func shortListPair(d drawing) [2][]rewrite.Rule {
+	rules := d.several(2+d.IntN(5), d.listed)
+	return [2][]rewrite.Rule{rules, d.edit(rules, d.listed)}
+}
+
+// longListPair returns lists that are too long to be compared as a whole. Most of their rules
+// match none of the URLs that are tried. Some pairs have other rules too, and some differ in those.
+func longListPair(d drawing) [2][]rewrite.Rule {
+	rules := d.several(2+d.IntN(5), d.listed)
+	for i := range 310 {
+		rules = slices.Insert(rules, d.IntN(len(rules)+1), lastURL(fmt.Sprintf("/old/page/%d", i), "/new"))
+	}
+	before, after := d.several(d.IntN(4)/3, d.rule), d.several(d.IntN(4)/3, d.rule)
+	pair := [2][]rewrite.Rule{slices.Concat(before, rules, after), nil}
+	if d.IntN(8) == 0 {
+		pair[1] = slices.Insert(slices.Clone(pair[0]), draw(d, 0, d.IntN(len(rules)), len(pair[0])), d.rule())
+		return pair
+	}
+	var places []int
+	var special []rewrite.Rule
+	for i, r := range rules {
+		if !isFiller(r) {
+			places, special = append(places, i), append(special, r)
+		}
+	}
+	edited := d.edit(special, d.listed)
+	if i := d.IntN(6 * len(special)); i < len(special) {
+		edited = slices.Replace(slices.Clone(special), i, i+1, rewrite.Rule{Action: special[i].Action.Inner()})
+	}
+	for i, place := range slices.Backward(places) {
+		rules = slices.Replace(rules, place, place+1, edited[min(i, len(edited)):]...)
+		edited = edited[:min(i, len(edited))]
+	}
+	pair[1] = slices.Concat(before, rules, after)
+	return pair
+}
+
+func isFiller(r rewrite.Rule) bool { return strings.Contains(r.Action.String(), "/old/") }
+
+func lastURL(from, to string) rewrite.Rule {
+	return rewrite.Rule{Action: rewrite.Last(rewrite.RewriteURL(from, to))}
+}
+
+// shortURLs combines the hosts, paths and queries that the drawn rules tell apart.
+var shortURLs = func() (list []rewrite.URL) {
+	paths := []string{"/", "/a", "/b", "/a/", "/b/", "/a/b", "/a/a", "/b/b", "/b/a", "/A/B", "/%61/%42", "/a/b/a", "/a//", "//b", "/a/_", "/ba"}
+	queries := []string{"", "q=1", "q=2&r=a", "r=b&q=%31&q=3", "r=", "q=A+%&r=/", "s=1&qq&q=a", "q&", "r=1&", "r=%&q=_"}
+	for _, host := range []string{"z", "h.test", "X.w.test.:81", "a.test", "_a.w.test", "[::1]"} {
+		for _, path := range paths {
+			for _, query := range queries {
+				list = append(list, rewrite.URL{Scheme: "http", Host: host, Path: path, RawQuery: query})
+			}
+		}
+	}
+	return list
+}()
+
+// observed is rewritten, with the way back for more URLs if reverse is set, and otherwise for none.
+func observed(p *rewrite.Program, client rewrite.URL, reverse bool) (seen []string) {
+	u, all := client, rewrite.Result{}
+	for _, hook := range rewrite.Hooks() {
+		result, err := p.Apply(hook, &u, nil)
+		if err != nil {
+			return nil
+		}
+		all = all.Then(result)
+		if hook != rewrite.AfterLocation {
+			seen = append(seen, u.String())
+		}
+	}
+	if !reverse {
+		return seen
+	}
+	inverse := rewrite.NewInverse(client, u, all)
+	for _, location := range []string{"/login", "/b/z?q=z", u.Path, u.Path + "?" + u.RawQuery, "//" + u.Host + u.Path, "//" + u.Host + "/login"} {
+		mapped, _ := inverse.Location(location)
+		seen = append(seen, mapped)
+	}
+	cookie, _ := inverse.SetCookie("a=b; Path=" + u.Path)
+	return append(seen, cookie)
+}
+
+// checkPair returns the verdict on a drawn pair, and an error if a proof or a witness is wrong.
+func checkPair(newPair func(drawing) [2][]rewrite.Rule) func(seed uint64) (analysis.Verdict, error) {
+	return func(seed uint64) (analysis.Verdict, error) {
+		pair, reverse := newPair(drawing{rand.New(rand.NewPCG(seed, 2))}), seed%2 == 0
+		opts := &rewrite.Options{AllowedHosts: []string{"a", draw(drawing{rand.New(rand.NewPCG(seed, 3))}, "*.w.test", "b.w.test")}}
+		a, b := rewrite.MustCompile(pair[0], opts), rewrite.MustCompile(pair[1], opts)
+		if fmt.Sprint(pair[0]) == fmt.Sprint(pair[1]) {
+			return unchanged, nil
+		}
+		fail := func(what string, u rewrite.URL) error {
+			for side := range pair {
+				pair[side] = slices.DeleteFunc(pair[side], isFiller)
+			}
+			return fmt.Errorf("seed %d: %s: %v becomes %q by %v, and %q by %v", seed, what, u, observed(a, u, reverse), pair[0], observed(b, u, reverse), pair[1])
+		}
+		report := analysis.ComparePrograms(a, b, &analysis.Options{URLsOnly: !reverse})
+		for _, d := range report.Found {
+			if u := d.Request.URL; slices.Equal(observed(a, u, reverse), observed(b, u, reverse)) {
+				return report.Verdict, fail("a false witness", u)
+			}
+		}
+		for _, u := range shortURLs {
+			if report.Verdict == analysis.Proved && !slices.Equal(observed(a, u, reverse), observed(b, u, reverse)) {
+				return report.Verdict, fail("a false proof", u)
+			}
+		}
+		return report.Verdict, nil
+	}
+}
+
+var (
+	mixedPrograms = check{"mixed programs", checkPair(mixedPair), 1250}
+	shortLists    = check{"short lists", checkPair(shortListPair), 500}
+	longLists     = check{"long lists", checkPair(longListPair), 350}
+)
+
+func TestMostProgramsAreDecided(t *testing.T) {
+	for _, c := range []check{mixedPrograms, shortLists, longLists} {
+		t.Run(c.name, func(t *testing.T) {
+			verdicts := c.verdicts(t)
+			pairs := verdicts[analysis.Proved] + verdicts[analysis.Refuted] + verdicts[analysis.Undecided]
+			require.Greater(t, verdicts[analysis.Proved], pairs/5)
+			require.Less(t, 100*verdicts[analysis.Undecided], 5*pairs)
+		})
+	}
+}
+
+// TestPlantedFaultsInURLs is like TestPlantedFaults for hosts, queries and lists.
+func TestPlantedFaultsInURLs(t *testing.T) {
+	hook := inspect.Hook
+	defer func() { inspect.Hook = hook }()
+	for name, c := range map[string]struct {
+		check
+		spoil func(*inspect.Step)
+	}{
+		"no host matches": {shortLists, func(s *inspect.Step) {
+			if s.URL.Host != nil {
+				s.URL.Host[0] = inspect.Part{Text: "NEVER"}
+			}
+		}},
+		"the query stays":     {shortLists, func(s *inspect.Step) { s.Pass, s.Prepend, s.URL.Pairs = inspect.QueryPass{}, nil, nil }},
+		"no prefix is erased": {mixedPrograms, func(s *inspect.Step) { s.Pass.Prefixes = nil }},
+		"no rules overlap": {longLists, func(s *inspect.Step) {
+			for i := range s.Paths {
+				s.Paths[i].Outlines = []string{fmt.Sprintf("/%x", fmt.Sprint(s.Paths[i].Expr, s.URL))}
+			}
+		}},
+	} {
+		inspect.Hook = func(program any, h int8) []inspect.Step {
+			steps := hook(program, h)
+			for i := range steps {
+				c.spoil(&steps[i])
+			}
+			return steps
+		}
+		t.Run(name, func(t *testing.T) {
+			var err error
+			for seed := uint64(0); seed < c.seeds && err == nil; seed++ {
+				_, err = c.run(seed)
+			}
+			require.ErrorContains(t, err, "a false proof")
+		})
+	}
+}

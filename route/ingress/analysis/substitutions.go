@@ -1,0 +1,242 @@
+package analysis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/automata/regular"
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/inspect"
+)
+
+// This file follows the steps that replace the path.
+
+// trySubstitutions divides b by which substitution of a step is the first to match.
+func (r *runner) trySubstitutions(b branch, at position) {
+	s := &at.steps[0]
+	for _, sub := range s.Paths {
+		if matching, ok := r.only(b, domain{with: sub.Expr}); ok {
+			sorted := r.sortByURL(matching, s)
+			for _, m := range sorted.passed {
+				r.applySubstitution(m, sub, at)
+			}
+			r.miss(at, sorted.failed...)
+		}
+		others, ok := r.only(b, domain{without: cmp.Or(sub.Expr, "^")})
+		if !ok {
+			return
+		}
+		b = others
+	}
+	r.miss(at, b)
+}
+
+// canRun reports whether the expressions of a step do to the Machine of b what they do to its paths.
+// If it has placeholders, they must not look at them, nor move them out of the path.
+func (b *branch) canRun(s *inspect.Step) bool {
+	if b.outline == "" {
+		return true
+	}
+	if b.frozen || slices.ContainsFunc(s.Prepend, func(p inspect.Part) bool { return p.Group > 0 }) {
+		return false
+	}
+	known := b.outline[:strings.IndexAny(b.outline+inspect.AnyRest, inspect.AnySegment+inspect.AnyRest)]
+	return !slices.ContainsFunc(s.Paths, func(sub inspect.Substitution) bool {
+		return !sub.BySlashes || slices.ContainsFunc(sub.Outlines, func(outline string) bool {
+			text := strings.TrimRight(outline, "/"+inspect.AnySegment+inspect.AnyRest)
+			return !strings.HasPrefix(known, text) && outlinesOverlap(outline, b.outline)
+		})
+	})
+}
+
+// skipSubstitutions passes over a step where it cannot match b, whose path is known only by its outline.
+func (r *runner) skipSubstitutions(b branch, at position) {
+	s := &at.steps[0]
+	if !slices.ContainsFunc(outlinesOf(s), func(outline string) bool { return outlinesOverlap(outline, b.outline) }) {
+		r.miss(at, b)
+		return
+	}
+	sorted := r.sortByURL(b, s)
+	for _, m := range sorted.passed {
+		r.stop(m.branch, at.steps, at.later)
+	}
+	r.miss(at, sorted.failed...)
+}
+
+func (r *runner) applySubstitution(m candidateMatch, sub inspect.Substitution, at position) {
+	s := &at.steps[0]
+	if s.Op == opFocus {
+		r.step(m.branch, at.steps[1:], at.later)
+		return
+	}
+	b, ok := r.replace(m, s, sub)
+	if ok {
+		r.proceed(b, sub, at.afterMatch(), at.later)
+	} else {
+		r.stop(m.branch, at.steps, at.later)
+	}
+}
+
+// proceed continues after a substitution. That can cut an escape in two, or write one such
+// as %61, and the next expression would see another text than the one that was written.
+func (r *runner) proceed(b branch, sub inspect.Substitution, steps []inspect.Step, later chain) {
+	if b.outline != "" || !append(chain{steps}, later...).has(readsPath) {
+		r.step(b, steps, later)
+		return
+	}
+	if odd, ok := r.only(b, domain{without: normalPath}); ok {
+		odd.outline, odd.frozen, odd.mixedCase = outlineOfResult(sub), true, true
+		r.step(odd, steps, later)
+	}
+	if ordinary, ok := r.only(b, domain{with: normalPath}); ok {
+		r.step(ordinary, steps, later)
+	}
+}
+
+// replace returns m after a substitution that matches all its paths. It reports false if it cannot tell.
+func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitution) (b branch, ok bool) {
+	if m.unsure {
+		return b, false
+	}
+	b, x := m.branch, expansion{runner: r, candidateMatch: m, expr: sub.Expr}
+	if s.URL.ToHost != nil {
+		x.setHost(&b, &s.URL)
+	}
+	followed := b.query.apply(s.Pass)
+	if s.Prepend != nil {
+		b.query.prepend(strings.Join(x.texts(s.Prepend, intoQuery), ""))
+	}
+	b.reverse, b.applied = max(b.reverse, s.Reverse), append(slices.Clip(b.applied), describeApplied(s, sub))
+	b.lenient += fmt.Sprint(s.Lenient)
+
+	filled := sub
+	filled.Template = x.pathTemplate(sub.Template)
+	b.path = r.substitute(b.path[0], filled)
+	if len(b.path) == 1 {
+		b.path = r.substitute(b.path[0], supplySlash)
+	}
+	b.withValues = b.withValues || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return hasPlaceholder(p.Text) })
+	if len(b.path) > 1 || b.withValues {
+		b.outline = outlineOfResult(filled)
+		b.frozen = len(b.path) > 1 || slices.ContainsFunc(filled.Template, func(p inspect.Part) bool { return normal(p.Text) != p.Text })
+		b.mixedCase = b.mixedCase || b.frozen || slices.ContainsFunc(filled.Template, r.isFromQuery)
+	}
+	return b, followed && !x.failed && b.path != nil
+}
+
+func (r *runner) isFromQuery(part inspect.Part) bool {
+	v, isValue := r.valueOf(part.Text)
+	return isValue && !v.isLabel()
+}
+
+// describeApplied returns the same text for substitutions that are reversed in the same way.
+func describeApplied(s *inspect.Step, sub inspect.Substitution) string {
+	u := &s.URL
+	if u.Host == nil && u.ToHost == nil && s.Pass.Fates == nil { // only the path is mapped back
+		return fmt.Sprintf("%#v", sub)
+	}
+	return fmt.Sprintf("%#v", []any{sub, *u, s.Pass, s.Prepend})
+}
+
+// An expansion fills in the templates of a step that has matched.
+type expansion struct {
+	*runner
+	candidateMatch
+	expr   string
+	failed bool // a group could not be followed
+}
+
+// texts returns the parts of a template for the host or the query, with placeholders.
+func (x *expansion) texts(parts []inspect.Part, to component) (texts []string) {
+	for _, part := range parts {
+		text, ok := part.Text, true
+		if param, isParam := x.params[part.Group]; isParam {
+			text, ok = x.move(param, to)
+		} else if part.Group > 0 {
+			capture := x.capture(part.Group)
+			text, ok = x.placeholder(value{capture: capture, in: to}), capture != nil
+		}
+		texts, x.failed = append(texts, text), x.failed || !ok
+	}
+	return texts
+}
+
+// capture returns the Machine from the client's path to the text of a group, or nil.
+func (x *expansion) capture(group int) regular.Machine {
+	pieces := x.substitute(x.path[0], inspect.Substitution{Expr: x.expr, Template: []inspect.Part{{Group: group}}})
+	if pieces == nil {
+		return nil
+	}
+	return pieces[0]
+}
+
+// pathTemplate returns a template in which only the groups of the path remain.
+func (x *expansion) pathTemplate(template []inspect.Part) []inspect.Part {
+	filled := slices.Clone(template)
+	for i, part := range filled {
+		if param, isParam := x.params[part.Group]; isParam {
+			text, ok := x.move(param, intoPath)
+			filled[i], x.failed = inspect.Part{Text: text}, x.failed || !ok
+		}
+	}
+	return filled
+}
+
+func (x *expansion) setHost(b *branch, u *inspect.URLTemplates) {
+	b.name, b.port = hostName{wholeName, strings.Join(x.texts(u.ToHost, intoHost), ".")}, u.ToPort
+	if slices.ContainsFunc(u.ToHost, func(p inspect.Part) bool { return p.Group > 0 }) {
+		b.chosenHosts += fmt.Sprintf("%s:%s of %q ", b.name.tail, b.port, u.Allowed)
+	}
+	hints := allowedLabels(u)
+	for _, part := range u.ToHost {
+		if _, isParam := x.params[part.Group]; !isParam && hints[part.Group] != "" {
+			hinted := x.runner.texts(domain{with: "^" + regexp.QuoteMeta(hints[part.Group]) + "$"})
+			b.allowed = append(slices.Clip(b.allowed), x.capture(part.Group).Then(hinted, &x.budget))
+		}
+	}
+}
+
+// outlineOfResult returns an outline of the paths that a substitution makes.
+func outlineOfResult(sub inspect.Substitution) string {
+	segments, text := strings.Count(sub.Outlines[0], inspect.AnySegment), ""
+	for _, part := range sub.Template {
+		switch {
+		case part.Group > segments:
+			text += inspect.AnyRest
+		case part.Group > 0:
+			text += inspect.AnySegment
+		default:
+			literal := placeholders.ReplaceAllLiteralString(part.Text, inspect.AnySegment)
+			text += string(escape.AppendNormal(nil, literal, true))
+		}
+	}
+	if sub.All || !strings.HasPrefix(text, "/") {
+		return inspect.AnyRest
+	}
+	outline := ""
+	for segment := range strings.SplitSeq(text[1:], "/") {
+		if before, _, isOpen := strings.Cut(segment, inspect.AnyRest); isOpen {
+			before, _, _ = strings.Cut(before, inspect.AnySegment)
+			return outline + "/" + before + inspect.AnyRest
+		}
+		if strings.Contains(segment, inspect.AnySegment) {
+			segment = inspect.AnySegment
+		}
+		outline += "/" + segment
+	}
+	return outline
+}
+
+// substitute applies sub to the output of m. It returns nil if sub is unsupported.
+func (p *prover) substitute(m regular.Machine, sub inspect.Substitution) (pieces []regular.Machine) {
+	type key string
+	for _, piece := range remember(p, key(fmt.Sprintf("%#v", sub)), func() []regular.Machine {
+		return p.compile(sub.Expr).Replace(sub.Template, sub.All, &p.budget)
+	}) {
+		pieces = append(pieces, m.Then(piece, &p.budget))
+	}
+	return pieces
+}

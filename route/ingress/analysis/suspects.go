@@ -1,0 +1,123 @@
+package analysis
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// This file turns what could not be proved into requests that may show a difference.
+
+// A doubt says why two things were not proved equal, and where they may differ.
+type doubt struct {
+	reason   string
+	suspects []suspect
+}
+
+// A suspect is a set of URLs that two rewritings may treat differently.
+type suspect struct {
+	facts facts
+	paths []string       // examples, or nil if any will do
+	steps []inspect.Step // of both sides, if they may differ in more than the path
+}
+
+const maxSuspects = 24
+
+func (d *doubt) isFull() bool { return len(d.suspects) >= maxSuspects }
+
+// add makes d include another doubt.
+func (d *doubt) add(other doubt) {
+	d.reason, d.suspects = cmp.Or(d.reason, other.reason), append(d.suspects, other.suspects...)
+}
+
+// requests returns those that may settle d, with the plainest first.
+func (d doubt) requests(base Request) []Request {
+	var plain, varied []Request
+	for _, s := range d.suspects {
+		r, first := s.facts.example(base), len(plain)
+		if s.paths == nil {
+			plain = append(plain, r)
+		}
+		for _, path := range s.paths {
+			plain = append(plain, r.withPath(path))
+		}
+		if s.steps != nil {
+			varied = append(varied, variations(plain[first], s.steps)...)
+		}
+	}
+	return append(plain, varied...)
+}
+
+// variations returns requests like r, with hosts and queries that the steps may treat
+// differently.
+func variations(r Request, steps []inspect.Step) []Request {
+	list := []Request{r.withParam("x", "1")}
+	vary := func(change func(u *rewrite.URL)) {
+		list = append(list, r)
+		change(&list[len(list)-1].URL)
+	}
+	name, port := hostname.Split(r.URL.Host)
+	vary(func(u *rewrite.URL) { u.Host = name + ":" + cmp.Or(port, "8443") })
+	vary(func(u *rewrite.URL) { u.Host = strings.ToUpper(u.Host) })
+	vary(func(u *rewrite.URL) { u.Host = "a." + u.Host })
+	vary(func(u *rewrite.URL) { u.RawQuery = strings.TrimSuffix("x=1&"+u.RawQuery, "&") })
+	vary(func(u *rewrite.URL) { u.RawQuery += "&" })
+	seen := make(map[string]bool)
+	for i := range steps {
+		for _, name := range namesIn(&steps[i]) {
+			if !seen[name] {
+				seen[name] = true
+				list = append(list, r.withParam(name, "1"), r.withParam(name, "2")) // one can equal what a rule sets
+				vary(func(u *rewrite.URL) { u.RawQuery = r.withParam(name, "1").URL.RawQuery + "&" })
+			}
+		}
+		list = append(list, samples(r, &steps[i])...)
+	}
+	return list
+}
+
+// namesIn returns names of parameters that a step treats in its own way.
+func namesIn(s *inspect.Step) (names []string) {
+	for _, f := range s.Pass.Fates {
+		names = append(names, f.Name)
+	}
+	for _, prefix := range s.Pass.Prefixes {
+		names = append(names, prefix, prefix+"x")
+	}
+	if hasOp(s, rewrite.OpDefaultQuery) {
+		names = append(names, s.Args[0])
+	}
+	return names
+}
+
+// samples returns requests like r that a step changes. They matter where it could not be followed.
+func samples(r Request, s *inspect.Step) (list []Request) {
+	switch {
+	case hasOp(s, rewrite.OpLowerPath):
+		return []Request{r.withPath(r.URL.Path + "X"), r.withPath(strings.TrimSuffix(r.URL.Path, "/") + "/X")}
+	case hasOp(s, rewrite.OpReplaceHostSuffix):
+		r.URL.Host = "a." + s.Args[0]
+		return []Request{r}
+	case hasOp(s, rewrite.OpHostFromPathPrefix):
+		for _, allowed := range append([]string{"other.example"}, s.Args...) {
+			list = append(list, r.withPath(strings.Replace("/"+allowed, "/.", "/a.", 1)+"/"))
+		}
+	case s.Paths != nil:
+		var labels []string
+		for _, label := range s.URL.Host {
+			labels = append(labels, cmp.Or(label.Text, "x"))
+		}
+		r.URL.Host = cmp.Or(strings.Join(labels, "."), r.URL.Host)
+		for _, pair := range s.URL.Pairs {
+			if pair.Group > 0 {
+				pair.Value = "x"
+			}
+			r = r.withParam(pair.Name, pair.Value)
+		}
+		return []Request{r.withPath(fillOutline(s.Paths[0].Outlines[0], "y", "z"))}
+	}
+	return list
+}
