@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/report"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/rewrite"
 )
 
 // The result of diff, as text and as JSON.
@@ -115,6 +116,8 @@ func (c *comparison) writeText() error {
 			p.Line(0, 4, term.Span{Text: "DIFFERENT " + w.What, Style: term.Red}, term.Span{Text: " for " + count(w.Count, "request", "requests") + ", such as "},
 				term.Span{Text: w.request.String(), Style: term.Bold}),
 			report.SideBySide(c.env.stdout, c.names[0], w.A, c.names[1], w.B))
+		nameRules(c.env.stdout, w.A, w.B)
+		nameRules(c.env.stdout, w.B, w.A)
 		if w.Values != [2]string{} && !slices.Contains(traced, w.What) {
 			say(c.env.stdout, "%s: was %s, now %s", w.What, cmp.Or(w.Values[0], "none"), cmp.Or(w.Values[1], "none"))
 		}
@@ -138,6 +141,25 @@ func (c *comparison) writeText() error {
 		text += fmt.Sprintf(", %d of which are not shown: use -max 0 to see all", more)
 	}
 	return p.Line(0, 4, term.Span{Text: "different", Style: term.Red}, term.Span{Text: text})
+}
+
+// longTrace is the number of rules among which one is hard to find in a narrow column.
+const longTrace = 20
+
+// nameRules writes a line for each rule of a long list that takes a request on one side only.
+func nameRules(w io.Writer, ours, theirs *engine.Explanation) {
+	if len(ours.Steps) < longTrace {
+		return
+	}
+	changes := func(s engine.Step) bool {
+		return s.Code == string(rewrite.StepChanged) || s.Code == string(rewrite.StepRefused)
+	}
+	for _, s := range ours.Steps {
+		same := func(other engine.Step) bool { return changes(other) && other.Action == s.Action }
+		if changes(s) && s.At != nil && !slices.ContainsFunc(theirs.Steps, same) {
+			say(w, "%v: only here does %s take the request", s.At, s.Action)
+		}
+	}
 }
 
 // writeEqual writes the verdict if no request differs.

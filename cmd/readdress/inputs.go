@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -165,6 +166,15 @@ func showLoading(env *environment, files []string) (stop func()) {
 		env.stdin = in
 	}
 	return term.Busy(env.stderr, "loading manifests")
+}
+
+// saveMemory trades a little time for a lower peak, because CI containers are short of memory.
+func saveMemory() (restore func()) {
+	if os.Getenv("GOGC") != "" {
+		return func() {}
+	}
+	before := debug.SetGCPercent(75)
+	return func() { debug.SetGCPercent(before) }
 }
 
 // headSize is how much of a file tells rules and entries from manifests.

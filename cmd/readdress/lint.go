@@ -7,8 +7,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
-	"runtime/debug"
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
@@ -60,10 +58,7 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if os.Getenv("GOGC") == "" {
-		// CI containers are short of memory: trade a little time for a lower peak.
-		defer debug.SetGCPercent(debug.SetGCPercent(75))
-	}
+	defer saveMemory()()
 	found, err := f.find(env, all)
 	if err != nil {
 		return 0, err

@@ -95,28 +95,34 @@ func ruleSeeds(routes []seed) (list []seed) {
 			continue
 		}
 		for _, r := range rules(s.site.Entry) {
-			if a := r.Action.Inner(); a.Op() == rewrite.OpReplaceHostSuffix && s.config.Rules != nil {
-				suffix := strings.TrimPrefix(a.Args()[0], ".")
-				for _, name := range []string{suffix, "a." + suffix, "a" + suffix} {
-					list = append(list, seed{config: s.config, site: s.site, host: name})
-				}
-			}
-			if op := r.Action.Op(); s.config.Rules == nil && op != rewrite.OpLast && op != rewrite.OpRewritePathTemplate && op != rewrite.OpRewriteURL {
-				continue
-			}
-			s := s
-			if a := r.Action.Inner(); a.Op() == rewrite.OpRewriteURL {
-				name, _, pairs := splitTemplate(a.Args()[0])
-				s.host, s.when.Query = s.withPort(cmp.Or(name, s.host)), slices.Concat(s.when.Query, pairs)
-			}
-			for _, path := range paths(r.Action, nil) {
-				s.pattern.Path, s.pattern.Type = path, route.Prefix
-				if kind, ok := map[string]route.PathType{regexMark: route.Regex, templateMark: route.Template}[path[:1]]; ok {
-					s.pattern.Path, s.pattern.Type = path[1:], kind
-				}
-				list = append(list, s)
-			}
+			list = append(list, seedsOfRule(s, r)...)
 		}
+	}
+	return list
+}
+
+// seedsOfRule returns the seeds for one rule of the route s.
+func seedsOfRule(s seed, r rewrite.Rule) (list []seed) {
+	a := r.Action.Inner()
+	if a.Op() == rewrite.OpReplaceHostSuffix && s.config.Rules != nil {
+		suffix := strings.TrimPrefix(a.Args()[0], ".")
+		for _, name := range []string{suffix, "a." + suffix, "a" + suffix} {
+			list = append(list, seed{config: s.config, site: s.site, host: name})
+		}
+	}
+	if op := r.Action.Op(); s.config.Rules == nil && op != rewrite.OpLast && op != rewrite.OpRewritePathTemplate && op != rewrite.OpRewriteURL {
+		return list
+	}
+	if a.Op() == rewrite.OpRewriteURL {
+		name, _, pairs := splitTemplate(a.Args()[0])
+		s.host, s.when.Query = s.withPort(cmp.Or(name, s.host)), slices.Concat(s.when.Query, pairs)
+	}
+	for _, path := range paths(r.Action, nil) {
+		s.pattern.Path, s.pattern.Type = path, route.Prefix
+		if kind, ok := map[string]route.PathType{regexMark: route.Regex, templateMark: route.Template}[path[:1]]; ok {
+			s.pattern.Path, s.pattern.Type = path[1:], kind
+		}
+		list = append(list, s)
 	}
 	return list
 }

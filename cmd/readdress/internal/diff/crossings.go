@@ -9,8 +9,10 @@ import (
 	"github.com/readdress/readdress/route"
 )
 
-// maxCrossed is how many of the following rules each one is tried with.
-const maxCrossed = 128
+const (
+	maxCrossed = 128 // of the following rules, with which each one is tried
+	maxBlended = 16  // segments, each of which takes a lookup of the whole path
+)
 
 // crossings returns seeds for paths that two rules of a route both match, as /u/me/k
 // matches /u/{a}/k and /u/me/{b}. Only such a path shows a change in their order.
@@ -82,7 +84,7 @@ func join(a, b specimen) []string {
 // blend gives a path each segment of another with which it still matches.
 func blend(a, b specimen) []string {
 	path := a.segments
-	for i, segment := range b.segments {
+	for i, segment := range b.segments[:min(len(b.segments), maxBlended)] {
 		if next := slices.Concat(path[:min(i, len(path))], []string{segment}, path[min(i+1, len(path)):]); a.matches(next) {
 			path = next
 		}

@@ -35,22 +35,24 @@ type Sample struct {
 func (d *Diff) Run(s Sample) error {
 	known := len(d.Gaps) // requests cannot settle those
 	report := d.prove(s.Port)
-	a, b, examples := d.A, d.B, d.reach
-	if s.N == 0 && a.Rules == nil && b.Rules == nil {
+	a, b, examples, n := d.A, d.B, d.reach, s.N
+	switch {
+	case isLongList(a) || isLongList(b):
+		rules := maxSampledRules
+		if s.N == 0 && report.Verdict != analysis.Undecided {
+			rules, n = rulesBesideVerdict, requestsBesideVerdict
+		}
+		a, b = excerpt(a, b, rules), excerpt(b, a, rules)
+	case s.N == 0 && a.Rules == nil && b.Rules == nil:
 		a, b, examples = undecided(a, d.Gaps[known:]), undecided(b, d.Gaps[known:]), d.Compare
 	}
 	if a == d.A || len(a.Sites)+len(b.Sites) > 0 {
-		g, done := NewGenerator(a, b, s.Seed), 0
-		n := cmp.Or(s.N, g.Enough())
-		for r := range g.Requests(n) {
-			r.ListenerPort = s.Port
-			if err := d.Compare(&r); err != nil {
-				return err
-			}
-			if done++; s.Progress != nil {
-				s.Progress(done, n)
-			}
+		if err := d.sample(NewGenerator(a, b, s.Seed), n, s); err != nil {
+			return err
 		}
+	}
+	if err := d.tryEachRule(s); err != nil {
+		return err
 	}
 	for _, example := range report.Examples {
 		if err := examples(new(engine.RequestOf(example))); err != nil {
@@ -72,6 +74,22 @@ func (d *Diff) Run(s Sample) error {
 	}
 	d.proved = true // unless the report had gaps or differences
 	d.addUncompared(s.Port)
+	return nil
+}
+
+// sample compares n requests of a generator or, if n is 0, enough.
+func (d *Diff) sample(g *Generator, n int, s Sample) error {
+	n, done := cmp.Or(n, g.Enough()), 0
+	for r := range g.Requests(n) {
+		r.ListenerPort = s.Port
+		if err := d.Compare(&r); err != nil {
+			return err
+		}
+		done++
+		if s.Progress != nil {
+			s.Progress(done, n)
+		}
+	}
 	return nil
 }
 

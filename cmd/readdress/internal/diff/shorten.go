@@ -3,6 +3,7 @@ package diff
 // Shorten: the simplest request that shows the same difference.
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -22,7 +23,7 @@ func (d *Diff) Shorten(g *Group) engine.Request {
 	}
 	for again := true; again; {
 		again = false
-		for _, candidate := range simpler(&r) {
+		for candidate := range simpler(r) {
 			if tries >= maxTries {
 				return r
 			}
@@ -35,15 +36,24 @@ func (d *Diff) Shorten(g *Group) engine.Request {
 	return r
 }
 
-// simpler returns requests that are a little simpler than r.
-func simpler(r *engine.Request) []engine.Request {
-	var list []engine.Request
-	with := func(change func(c *engine.Request)) {
-		c := *r
-		c.Headers = slices.Clone(r.Headers)
-		change(&c)
-		list = append(list, c)
+// simpler yields requests that are a little simpler than r.
+func simpler(r engine.Request) iter.Seq[engine.Request] {
+	return func(yield func(engine.Request) bool) {
+		for _, change := range simplifications(&r) {
+			c := r
+			c.Headers = slices.Clone(r.Headers)
+			change(&c)
+			if !yield(c) {
+				return
+			}
+		}
 	}
+}
+
+// simplifications returns changes to r. They build their URLs only when they are called,
+// because a long path has many.
+func simplifications(r *engine.Request) (changes []func(*engine.Request)) {
+	with := func(change func(c *engine.Request)) { changes = append(changes, change) }
 	if r.Method != "" && r.Method != "GET" {
 		with(func(c *engine.Request) { c.Method = "" })
 	}
@@ -79,17 +89,20 @@ func simpler(r *engine.Request) []engine.Request {
 		query = "?" + query
 	}
 	segments := strings.Split(strings.TrimPrefix(path, "/"), "/")
-	for i := range segments {
+	replace := func(i int, by ...string) {
+		with(func(c *engine.Request) {
+			c.URL = scheme + "://" + host + "/" + strings.Join(slices.Concat(segments[:i], by, segments[i+1:]), "/") + query
+		})
+	}
+	for i, segment := range segments {
 		if len(segments) > 1 {
-			build(scheme, host, "/"+strings.Join(slices.Delete(slices.Clone(segments), i, i+1), "/")+query)
+			replace(i)
 		}
-		if n := len(segments[i]); n > 1 {
-			for _, shorter := range []string{segments[i][:n/2], segments[i][:n-1], segments[i][1:]} {
-				s := slices.Clone(segments)
-				s[i] = shorter
-				build(scheme, host, "/"+strings.Join(s, "/")+query)
+		if n := len(segment); n > 1 {
+			for _, shorter := range []string{segment[:n/2], segment[:n-1], segment[1:]} {
+				replace(i, shorter)
 			}
 		}
 	}
-	return list
+	return changes
 }

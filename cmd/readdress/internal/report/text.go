@@ -65,8 +65,10 @@ func write(p *term.Printer, x *engine.Explanation) error {
 	return t.err
 }
 
-// maxElsewhere is how many routes, objects and consecutive rules are shown that do not match.
-const maxElsewhere = 8
+const (
+	maxElsewhere = 8  // routes, objects and consecutive rules that are shown although they have no part in the answer
+	maxNear      = 40 // routes that are shown although their conditions fail
+)
 
 const indent = 10 // columns of the labels
 
@@ -177,7 +179,7 @@ func (t *text) lookup(l *engine.Lookup, several bool) {
 	} else {
 		t.line("route", term.Span{Text: "none", Style: term.Yellow})
 	}
-	var near, elsewhere []engine.Candidate
+	var near, outranked, elsewhere []engine.Candidate
 	for _, c := range l.Candidates {
 		switch {
 		case c.Code == "chosen":
@@ -185,16 +187,34 @@ func (t *text) lookup(l *engine.Lookup, several bool) {
 		case c.Code == "rank" && strings.HasPrefix(chosen, c.Source+" ("): // the path of which the route is a part
 		case c.Code == "path":
 			elsewhere = append(elsewhere, c)
+		case c.Code == "rank":
+			outranked = append(outranked, c)
 		default:
 			near = append(near, c)
 		}
 	}
-	for _, c := range append(near, elsewhere[:min(len(elsewhere), maxElsewhere)]...) {
-		t.line("  lost", term.Span{Text: c.Label() + ": " + c.Reason}, term.Span{Text: "  " + c.Source, Style: term.Dim}, at(c.At))
+	t.lost(near, maxNear, "have this path, and lose for other reasons")
+	t.lost(outranked, maxElsewhere, "match too")
+	t.lost(elsewhere, maxElsewhere, "do not match the path")
+}
+
+// lost writes the first routes that have lost for one kind of reason, and counts the others.
+func (t *text) lost(list []engine.Candidate, most int, reason string) {
+	for _, c := range list[:min(len(list), most)] {
+		t.line("  lost", term.Span{Text: abridged(c.Label()) + ": " + c.Reason}, term.Span{Text: "  " + c.Source, Style: term.Dim}, at(c.At))
 	}
-	if more := len(elsewhere) - maxElsewhere; more > 0 {
-		t.line("  lost", term.Span{Text: fmt.Sprintf("%d more routes of this host do not match the path", more)})
+	if more := len(list) - most; more > 0 {
+		t.line("  lost", term.Span{Text: fmt.Sprintf("%d more routes of this host %s", more, reason)})
 	}
+}
+
+// abridged returns a label without its middle if it would fill several lines.
+func abridged(label string) string {
+	const kept = 80 // characters at each end
+	if runes := []rune(label); len(runes) > 3*kept {
+		return string(runes[:kept]) + "..." + string(runes[len(runes)-kept:])
+	}
+	return label
 }
 
 // effects has the values of rewrite.StepCode in words. A change speaks for itself.
