@@ -94,6 +94,8 @@ func guideEntries(t *testing.T) (entries []string) {
 			case key == "upstream", key == "addresses", key == "backends", key == "response":
 			case strings.HasPrefix(key, "server_"):
 				example += "\nupstream: web:443\nscheme: https"
+			case key == "redirect": // for all paths, it would match its own target
+				example += "\npath: /old\naddresses: [a:80, b:80]"
 			default:
 				example += "\naddresses: [a:80, b:80]"
 			}

@@ -162,7 +162,7 @@ var importRules = []importRule{
 		module: []string{
 			"internal/cause", "internal/inspect", "internal/regex", "internal/token", "internal/variable",
 			"rewrite", "route", "route/ingress", "route/ingress/policy", "split",
-			"route/ingress/internal/advice", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
+			"route/ingress/internal/advice", "route/ingress/internal/browser", "route/ingress/internal/enforcers", "route/ingress/internal/judge",
 			"route/ingress/internal/overlap", "route/ingress/internal/spelling",
 		},
 		deny: effects,

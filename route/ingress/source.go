@@ -156,6 +156,22 @@ const (
 	// regular expression matches no escaped path. Fix: change the path or its type as the
 	// message says.
 	CodeRouteNeverMatches Code = "route-never-matches"
+	// CodeRedirectLoop: the redirects of a request never end, and browsers remember those that are
+	// permanent. A path is a prefix by default, so /manual also matches /manual/start. Redirects are
+	// followed on the request's host and on those that the routes name, but not to another port.
+	// Fix: redirect to an address that is served, or narrow the route that redirects.
+	//
+	// The Source is the first route of the loop that has no such problem yet, and Related has up to
+	// eight of the others.
+	CodeRedirectLoop Code = "redirect-loop"
+	// CodeRedirectNoScheme: the location of a redirect begins with a host, as www.shop.example/start
+	// does, which browsers read as a relative path. Fix: put https:// before it, or ./ if it is a path.
+	CodeRedirectNoScheme Code = "redirect-no-scheme"
+	// CodeRedirectMisses: the pattern of a redirect does not match or change a request of its entry,
+	// which has nothing else to answer with, so the request gets 500. A pattern sees
+	// scheme://host/path?query. Fix: widen the pattern, narrow the entry, or give it an upstream or a
+	// response for the other requests.
+	CodeRedirectMisses Code = "redirect-misses"
 	// CodeShadowed: a route is unreachable because another gets all its requests.
 	// Fix: remove one, or change its host, path or conditions.
 	CodeShadowed Code = "shadowed" // traits: NoEffect, Rivalry

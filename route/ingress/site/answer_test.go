@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/policy"
 	"github.com/readdress/readdress/route/ingress/site"
@@ -60,6 +61,7 @@ func TestFixedResponse(t *testing.T) {
 
 func TestPreflightBeforeRedirect(t *testing.T) {
 	s := stored(t, ingress.Entry{
+		Pattern:  route.Pattern{Path: "/", Type: route.Exact},
 		CORS:     &ingress.CORS{AllowOrigins: []string{"*"}, PreflightStatus: 204, BeforeRedirect: true},
 		Redirect: &ingress.Redirect{Status: 301, Location: "/new"},
 	})

@@ -115,7 +115,7 @@ func (f *effects) noteNoBackend(e *ingress.Entry, index int) {
 	note := ingress.Problem{Code: ingress.CodeClosed, Status: statusInternalError}
 	isGuardedStill := e.Closed == ingress.CodeUnenforced && e.Policies.Guarded() // although its guards have enforcers
 	switch {
-	case e.Redirect != nil && e.Closed == "": // it answers the requests that its pattern matches
+	case e.Redirect != nil && e.Closed == "": // checkRedirects looks for a request that its pattern misses
 		return
 	case isGuardedStill && mayChangeRoute(&f.given[index]):
 		note.Code, note.Origin.Key = ingress.CodeUnenforced, "rules"

@@ -19,7 +19,6 @@ import (
 type linter struct {
 	*review
 	opts     *rewrite.Options
-	anyDepth bool                                 // a wildcard matches any number of labels
 	findings map[*rewrite.Program]programFindings // entries share programs
 }
 
@@ -31,8 +30,8 @@ type programFindings struct {
 
 func newLinter(v *review) *linter {
 	l := &linter{review: v, findings: make(map[*rewrite.Program]programFindings)}
-	if c := v.cluster; c != nil {
-		l.opts, l.anyDepth = c.Rewrite, c.Table != nil && c.Table.AnyDepthWildcard
+	if v.cluster != nil {
+		l.opts = v.cluster.Rewrite
 	}
 	return l
 }
@@ -102,7 +101,7 @@ func (l *linter) matchesDeeperNames(p route.Pattern, rule []string) bool {
 			return false
 		}
 	}
-	return l.anyDepth || len(fixed)+1 > len(rule)
+	return l.anyDepth() || len(fixed)+1 > len(rule)
 }
 
 func mayHaveFinding(r rewrite.Rule) bool {

@@ -22,7 +22,7 @@ func TestNewPassesOnLint(t *testing.T) {
 	forward.Rules = []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetPath("/x/$1")}}
 	s, problems := siteOfEntries(
 		ingress.Entry{Pattern: route.Pattern{Path: "/a"}, Rules: []rewrite.Rule{{Action: rewrite.TrimPathPrefix("/a/*")}}, Backends: []ingress.Backend{backend, forward}},
-		ingress.Entry{Pattern: route.Pattern{Path: "/b"}, Redirect: &ingress.Redirect{Rules: []rewrite.Rule{{Action: rewrite.RewritePath("^/b/(.+)", `/c/\1`)}}}},
+		ingress.Entry{Pattern: route.Pattern{Path: "/b"}, Redirect: &ingress.Redirect{Rules: []rewrite.Rule{{Action: rewrite.RewritePath("^/b(.*)", `/c/\1`)}}}},
 		ingress.Entry{Pattern: route.Pattern{Path: "/users/{id}"}, Backends: []ingress.Backend{backend}},
 	)
 	require.Len(t, problems, 4)
@@ -48,7 +48,7 @@ func TestSlipsInRedirects(t *testing.T) {
 		`$1x, which names no group`: {Pattern: pattern, Template: "https://x/$1x"},
 		``:                          {Pattern: pattern, Template: "https://x:8443/${1}0/$page/$$2/$0"},
 	} {
-		_, problems := siteOfEntries(ingress.Entry{Redirect: &to})
+		_, problems := siteOfEntries(ingress.Entry{Redirect: &to, Response: &ingress.Response{Status: 404}})
 		if want == "" {
 			assert.Empty(t, problems)
 		} else if assert.Len(t, problems, 1, want) {

@@ -4,6 +4,7 @@ package site
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/readdress/readdress/route/ingress"
 )
@@ -34,16 +35,15 @@ func newReview(entries []ingress.Entry, c *ingress.Cluster) *review {
 // checkRoutes adds the notes about s. indexes has the index of each route's entry.
 func (v *review) checkRoutes(s *Site, indexes []int) {
 	l, effects, ofRoutes := newLinter(v), newEffects(v), s.table.Lint()
-	for i, r := range s.routes {
-		if indexes[i] >= len(v.given) { // the rest repeat those before them
-			break
-		}
+	given, _ := slices.BinarySearch(indexes, len(v.given)) // the rest repeat those before them
+	for i, r := range s.routes[:given] {
 		for ; len(ofRoutes) > 0 && ofRoutes[0].Index == i; ofRoutes = ofRoutes[1:] {
 			l.notePath(r.Entry, indexes[i], ofRoutes[0])
 		}
 		l.check(r, indexes[i])
 		effects.check(r, indexes[i])
 	}
+	v.checkRedirects(s, indexes[:given])
 }
 
 // about returns p as a problem of an entry, which it names as ingress.Build does.
@@ -58,6 +58,11 @@ func (v *review) about(index int, p ingress.Problem) ingress.Problem {
 // name returns the index and the pattern of an entry.
 func (v *review) name(index int) string {
 	return fmt.Sprintf("entry %d (%.128q)", index, v.given[index].Pattern)
+}
+
+// anyDepth reports whether a wildcard matches any number of labels.
+func (v *review) anyDepth() bool {
+	return v.cluster != nil && v.cluster.Table != nil && v.cluster.Table.AnyDepthWildcard
 }
 
 func (v *review) report(index int, p ingress.Problem) {

@@ -69,6 +69,11 @@ func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
 // compile answers 500, and the others are served. They are followed by notes with the findings of
 // [rewrite.Program.Lint] and [route.Table.Lint], and by those of [ingress.CodeRuleScope].
 //
+// Last come the notes about redirects: [ingress.CodeRedirectNoScheme], and [ingress.CodeRedirectLoop]
+// and [ingress.CodeRedirectMisses], each with a request that the Site has answered that way. New
+// tries a few requests for each redirect, so it can miss a loop, such as one that needs the headers
+// of several entries at once.
+//
 // Entries that no dialect has made also get a note if they always answer 500, with that
 // Status, or if a policy, a retry or a balance does not have the effect that it seems to have. A
 // program that reloads a file should refuse one with an error, or with a note of

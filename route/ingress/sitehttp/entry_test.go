@@ -123,6 +123,7 @@ func TestEntries(t *testing.T) {
 		{
 			name: "redirect",
 			edit: func(e *entry) {
+				e.When.Scheme = "http"
 				e.Redirect = &ingress.Redirect{Status: 308, Rules: []rewrite.Rule{{Action: rewrite.SetScheme("https")}}}
 			},
 			client: message{"status": "308", "Location": "https://site.test/api/x"},

@@ -111,7 +111,13 @@ func (f *EntryFile) isGuarded(source ingress.Source) bool {
 }
 
 // entrySeverities has the notes of site.New that are more than that to whoever checks a file.
-var entrySeverities = map[ingress.Code]ingress.Severity{ingress.CodeUnenforced: ingress.Error, ingress.CodeNoBackend: ingress.Warning}
+var entrySeverities = map[ingress.Code]ingress.Severity{
+	ingress.CodeUnenforced:       ingress.Error,
+	ingress.CodeNoBackend:        ingress.Warning,
+	ingress.CodeRedirectLoop:     ingress.Warning,
+	ingress.CodeRedirectNoScheme: ingress.Warning,
+	ingress.CodeRedirectMisses:   ingress.Warning,
+}
 
 // An assumedGuard stands for the site.Guard of the proxy.
 type assumedGuard struct{ opts *Options }

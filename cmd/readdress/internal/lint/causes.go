@@ -98,11 +98,13 @@ func Explain(c *engine.Config, x *engine.Explanation, all []Diagnostic) (list []
 	var others []Diagnostic
 	for _, d := range all {
 		code, dropped := ingress.Code(d.Code), routes.drops(&d)
+		isRelated := slices.ContainsFunc(d.from.Related, func(s ingress.Source) bool { return s.Object() == object })
 		switch {
-		case d.from.Source.Kind == "ConfigMap" && slices.ContainsFunc(d.from.Related, func(s ingress.Source) bool { return s.Object() == object }):
+		case d.from.Source.Kind == "ConfigMap" && isRelated:
 		case code == gateway.CodeInferred && chosen == nil:
 		case d.Level == ingress.Note:
 			continue
+		case code == ingress.CodeRedirectLoop && isRelated: // one entry has the diagnostic for all of them
 		case (dropped || !routes[pathOf(d.from.Source)] || traits.Has(d.Code, traits.Misdirects)) && affects(&d):
 			if what := d.subject(); dropped && !named[what] {
 				why := c.Set.Attribute(d.problem())

@@ -1,0 +1,229 @@
+package browser
+
+// This file guesses the requests of an entry.
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/escape"
+	"github.com/readdress/readdress/internal/pathtemplate"
+	"github.com/readdress/readdress/internal/regex"
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+const (
+	anyLabel = "any"
+	anyHost  = anyLabel + ".invalid" // RFC 2606 keeps it from being that of a real site
+	anyText  = "x"
+	anyFile  = "x/Page-1.html"
+	tracking = "utm_source=x" // a parameter that others add to a link
+)
+
+// maxConditions limits the methods that are tried, and the headers and the cookies of a request.
+const maxConditions = 32
+
+// Tested says which parts of a request matter to any entry of a configuration. Requests that differ
+// only in the others get the same answers.
+type Tested struct{ Scheme, Method, Cookies bool }
+
+// Add adds what matters to e.
+func (t *Tested) Add(e *ingress.Entry) {
+	hasPattern := e.Redirect != nil && e.Redirect.Pattern != ""
+	t.Scheme = t.Scheme || e.When.Scheme != "" || hasPattern
+	t.Method = t.Method || len(e.When.Methods) > 0
+	t.Cookies = t.Cookies || len(e.When.Cookies) > 0
+	for _, c := range e.When.Headers {
+		t.Scheme = t.Scheme || isSchemeHeader(c.Name)
+		t.Cookies = t.Cookies || strings.EqualFold(c.Name, "Cookie")
+	}
+}
+
+// Samples iterates over a bounded number of requests that probably match e, the plainest first.
+// The entry must have a redirect that compiles.
+func (t Tested) Samples(e *ingress.Entry) iter.Seq[Request] {
+	return func(yield func(Request) bool) {
+		urls, headers := sampleURLs(e), sampleHeaders(&e.When)
+		for _, method := range t.methods(&e.When) {
+			for _, u := range urls {
+				for _, u.Scheme = range t.schemes(&e.When) {
+					if !yield(Request{u, method, headers}) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+func (t Tested) schemes(when *route.Conditions) []string {
+	switch {
+	case when.Scheme != "":
+		return []string{when.Scheme}
+	case t.Scheme:
+		return []string{"https", "http"}
+	}
+	return []string{"https"}
+}
+
+func (t Tested) methods(when *route.Conditions) []string {
+	switch {
+	case len(when.Methods) > 0:
+		return when.Methods[:min(len(when.Methods), maxConditions)]
+	case t.Method:
+		return []string{"GET", "POST"}
+	}
+	return []string{"GET"}
+}
+
+// sampleURLs returns clean URLs without a scheme.
+func sampleURLs(e *ingress.Entry) []rewrite.URL {
+	p := e.Pattern.Canonical()
+	base := rewrite.URL{Host: cmp.Or(strings.Replace(p.Host, "*", anyLabel, 1), anyHost), RawQuery: sampleQuery(e.When.Query)}
+	paths := samplePaths(p)
+	if strings.HasPrefix(e.Redirect.Location, "/") || strings.Contains(e.Redirect.Location, "://") {
+		paths = paths[:min(len(paths), 1)] // all of them lead to the same place
+	}
+	urls := make([]rewrite.URL, 0, len(paths))
+	for _, base.Path = range paths {
+		urls = append(urls, base)
+	}
+	if e.Redirect.Pattern != "" {
+		urls = append(urls, forPattern(e.Redirect.Pattern, base, p.Host == base.Host)...)
+		for _, u := range urls {
+			u.RawQuery = joinQuery(u.RawQuery, tracking)
+			urls = append(urls, u)
+		}
+	}
+	clean := urls[:0]
+	for _, u := range urls {
+		err := resolving.Clean(&u, nil)
+		if err == nil {
+			clean = append(clean, u)
+		}
+	}
+	return clean
+}
+
+// samplePaths returns paths for a canonical pattern, the shortest first.
+func samplePaths(p route.Pattern) []string {
+	path := cmp.Or(p.Path, "/")
+	switch p.Type {
+	case route.Exact:
+		return []string{path}
+	case route.Template:
+		return slices.Compact([]string{fillTemplate(path, ""), fillTemplate(path, anyText), fillTemplate(path, anyFile)})
+	case route.Regex, route.RegexFirst:
+		paths := regexSamples(p.Path)
+		for i, text := range paths {
+			paths[i] = "/" + strings.TrimPrefix(text, "/")
+		}
+		return paths
+	}
+	folder := strings.TrimSuffix(path, "/") + "/"
+	return slices.Compact([]string{path, folder, folder + anyText, folder + anyFile})
+}
+
+// fillTemplate returns a path for a template, with rest in place of a final {name...}.
+func fillTemplate(template, rest string) (path string) {
+	segments, _ := pathtemplate.Parse(template) // no request reaches an invalid one
+	var b strings.Builder
+	for _, s := range segments {
+		b.WriteByte('/')
+		switch s.Kind {
+		case pathtemplate.Literal:
+			b.WriteString(s.Text)
+		case pathtemplate.Param:
+			b.WriteString(anyText)
+		case pathtemplate.Rest:
+			b.WriteString(rest)
+		}
+	}
+	return b.String()
+}
+
+func regexSamples(expr string) []string {
+	parsed, err := regex.Parse(expr)
+	if err != nil {
+		return nil
+	}
+	return slices.Compact(parsed.Samples())
+}
+
+// forPattern returns variations of base that the pattern of a redirect probably matches. That may
+// describe a whole URL, a path, or only the end of one.
+func forPattern(pattern string, base rewrite.URL, hasFixedHost bool) (urls []rewrite.URL) {
+	for _, text := range regexSamples(pattern) {
+		u, err := rewrite.Parse(text)
+		if err != nil {
+			if !strings.HasPrefix(text, "/") {
+				text = base.Path + text
+			}
+			u, _ = rewrite.ParseTarget("", base.Host, text) // Clean refuses what this does
+		}
+		u.Scheme, u.RawQuery = "", joinQuery(base.RawQuery, u.RawQuery)
+		if !hasFixedHost && u.Host != base.Host && strings.Contains(u.Host, ".") {
+			urls = append(urls, u)
+		}
+		u.Host = base.Host
+		urls = append(urls, u)
+	}
+	return urls
+}
+
+func joinQuery(a, b string) string {
+	if a == "" || b == "" {
+		return a + b
+	}
+	return a + "&" + b
+}
+
+func sampleQuery(conditions []route.Condition) string {
+	var pairs []string
+	for name, value := range sampleValues(conditions) {
+		pairs = append(pairs, string(escape.AppendQuery(nil, name))+"="+string(escape.AppendQuery(nil, value)))
+	}
+	return strings.Join(pairs, "&")
+}
+
+// sampleHeaders returns the headers of a Request.
+func sampleHeaders(when *route.Conditions) string {
+	var lines, cookies []string
+	for name, value := range sampleValues(when.Headers[:min(len(when.Headers), maxConditions)]) {
+		if !followsURL(name) {
+			lines = append(lines, name+": "+value+"\n")
+		}
+	}
+	for name, value := range sampleValues(when.Cookies[:min(len(when.Cookies), maxConditions)]) {
+		cookies = append(cookies, name+"="+value)
+	}
+	if len(cookies) > 0 {
+		lines = append(lines, "Cookie: "+strings.Join(cookies, "; ")+"\n")
+	}
+	return strings.Join(lines, "")
+}
+
+// sampleValues iterates over a name and a value for each condition that needs one.
+func sampleValues(conditions []route.Condition) iter.Seq2[string, string] {
+	return func(yield func(name, value string) bool) {
+		for _, c := range conditions {
+			value := c.Value
+			switch c.Test {
+			case route.Equals, route.BeginsWith:
+			case route.Present:
+				value = anyText
+			case route.Matches:
+				value = cmp.Or(regexSamples(c.Value)...)
+			default: // it holds if there is no value
+				continue
+			}
+			if !yield(c.Name, value) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,146 @@
+package site
+
+// This file notes the redirects that do not lead where they are meant to.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/advice"
+)
+
+const (
+	maxShownHops = 4 // addresses in the message about a loop
+	maxRelated   = 8 // other entries in its problem
+)
+
+// A redirectCheck adds those notes to a review.
+type redirectCheck struct {
+	*review
+	*walker
+	indexes  map[*Route]int // of the entry of each route that redirects
+	reported map[*Route]bool
+}
+
+// checkRedirects adds the notes about the redirects of s. indexes has the index of the entry for
+// each of the first routes, which are those that the caller has written.
+func (v *review) checkRedirects(s *Site, indexes []int) {
+	c := &redirectCheck{review: v, indexes: make(map[*Route]int), reported: make(map[*Route]bool)}
+	var routes []*Route
+	for i, r := range s.routes[:len(indexes)] {
+		if r.Compiled.Redirect != nil {
+			routes = append(routes, r)
+			c.indexes[r] = indexes[i]
+		}
+	}
+	if len(routes) == 0 {
+		return
+	}
+	c.walker = newWalker(s, len(routes), v.anyDepth())
+	for _, r := range routes {
+		c.checkLocation(r)
+	}
+	for _, r := range routes {
+		c.checkPattern(r)
+		c.checkLoops(r)
+	}
+}
+
+func (c *redirectCheck) noteRedirect(r *Route, p ingress.Problem) {
+	p.Origin = rewrite.Origin{Key: "redirect"}
+	c.note(c.indexes[r], p)
+}
+
+// checkLocation notes a location that begins with a host.
+func (c *redirectCheck) checkLocation(r *Route) {
+	location := r.Entry.Redirect.Location
+	host := c.hosts.LeadingHost(location)
+	if host == "" {
+		return
+	}
+	c.reported[r] = true // as a relative path it may loop too, which the same remedy ends
+	c.noteRedirect(r, ingress.Problem{
+		Code:   ingress.CodeRedirectNoScheme,
+		Detail: fmt.Sprintf("the location has no scheme, so browsers do not take %.128q for a host: put https:// before it, or ./ if it is a relative path", host),
+	})
+}
+
+// checkPattern notes a request that gets 500 because the pattern of the redirect misses it.
+func (c *redirectCheck) checkPattern(r *Route) {
+	e := r.Entry
+	hasOtherAnswer := e.Response != nil || !r.always500() || slices.ContainsFunc(e.Backends, namesService)
+	if e.Redirect.Pattern == "" || e.Closed != "" || hasOtherAnswer {
+		return
+	}
+	for request := range c.tested.Samples(e) {
+		if d := c.decide(request); d.Route == r && d.Status == 0 {
+			c.noteRedirect(r, ingress.Problem{
+				Code: ingress.CodeRedirectMisses, Status: statusInternalError,
+				Detail: fmt.Sprintf("%v gets 500, because the pattern does not redirect it and nothing else answers: "+
+					"a pattern sees scheme://host/path?query, so widen it, or give the entry an upstream or a response", request),
+			})
+			return
+		}
+	}
+}
+
+// checkLoops notes the loops that the redirect of r leads into.
+func (c *redirectCheck) checkLoops(r *Route) {
+	for request := range c.tested.Samples(r.Entry) {
+		if c.reported[r] {
+			return
+		}
+		if l := c.walk(r, request); l != nil {
+			c.noteLoop(l)
+		}
+	}
+}
+
+// noteLoop notes a loop for the first of its entries that has no such note yet.
+func (c *redirectCheck) noteLoop(l *loop) {
+	var first *Route
+	for _, h := range l.lap() {
+		index, isGiven := c.indexes[h.route]
+		if isGiven && !c.reported[h.route] && (first == nil || index < c.indexes[first]) {
+			first = h.route
+		}
+	}
+	if first == nil {
+		return
+	}
+	p := ingress.Problem{Code: ingress.CodeRedirectLoop, Detail: describeLoop(l, first)}
+	for _, h := range l.lap() {
+		c.reported[h.route] = true
+		index, isGiven := c.indexes[h.route]
+		if isGiven && h.route != first && len(p.Related) < maxRelated {
+			p.Related = append(p.Related, c.given[index].Source)
+		}
+	}
+	c.noteRedirect(first, p)
+}
+
+// describeLoop returns the message for a loop, beginning with a request that r gets.
+func describeLoop(l *loop, r *Route) string {
+	requests := l.from(r, maxShownHops+1)
+	var addresses []string
+	for _, request := range requests[1:] {
+		addresses = append(addresses, request.Address())
+	}
+	way := "leads to " + strings.Join(addresses, ", then ")
+	switch {
+	case requests[len(requests)-1] != requests[0]:
+		way += ", and so on"
+	case len(addresses) == 1:
+		way = "is redirected to itself"
+	default:
+		way += " again"
+	}
+	remedy := "narrow the entry, as with path_type: Exact or when: {scheme: http}"
+	if advice.FromManifest(r.Entry) {
+		remedy = "give the target a path of its own without the redirect"
+	}
+	return fmt.Sprintf("the redirects never end: %v %s; redirect to an address that is served, or %s", requests[0], way, remedy)
+}
