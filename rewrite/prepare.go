@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/internal/pathtemplate"
 )
 
 // A step is a validated rule with normalized arguments.
@@ -367,10 +368,10 @@ func checkPath(s string) error {
 		return err
 	}
 	if hasScheme(s) {
-		return &textError{"a scheme", 0, "the path alone"}
+		return &textError{"a scheme", 0, "the path alone, and give the scheme and the host separately"}
 	}
 	if i := strings.Index(s, "//"); i >= 0 {
-		return &textError{"an empty segment", i + 1, "one slash"}
+		return &textError{"an empty segment", i + 1, pathtemplate.ForEmptySegment(s[:i])}
 	}
 	at := 0
 	for seg := range strings.SplitSeq(s, "/") {
@@ -398,7 +399,7 @@ func checkBytes(s string, base int) error {
 				return &textError{"a % without two hexadecimal digits", base + i, "%25 for a percent sign"}
 			}
 		case c == '#':
-			return &textError{"a #", base + i, "%23"}
+			return &textError{"a #", base + i, "%23 if it is not meant to begin a fragment"}
 		case c < ' ' || c == 0x7F:
 			return &textError{"a control byte", base + i, fmt.Sprintf("%%%02X, or remove it", c)}
 		}

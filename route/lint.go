@@ -21,6 +21,9 @@ import (
 //     /users/[0-9]+, which match only that very text;
 //   - templates and expressions in the syntax of other routers, such as /users/:id.
 //
+// An Exact path with a colon or a star, such as /CSS/:hover, is reported although it may be a real
+// address.
+//
 // [Table.Shadows] finds the routes that others keep from matching.
 func (t *Table[T]) Lint() RouteErrors {
 	if t.empty() {
@@ -71,8 +74,14 @@ func (b *builder) noteSlip(route uint32, p *Pattern) {
 	} else if p.Type.isRegex() {
 		cause, inManifest = "a colon is literal text", remedy
 	}
-	problem := quote(p.Path) + " can never match as a pattern, because " + cause
-	b.slips = append(b.slips, pathSlip{route, slip.Finding{Problem: problem, Remedy: remedy, InManifest: inManifest}})
+	finding := slip.Finding{Problem: quote(p.Path) + " can never match as a pattern, because " + cause, Remedy: remedy, InManifest: inManifest}
+	if p.Type == Exact && slip.MayBeLiteral(p.Path) {
+		const ifMeant = "if a pattern is meant, "
+		finding = slip.Finding{
+			Problem: quote(p.Path) + " matches only this very text", Remedy: ifMeant + remedy, InManifest: ifMeant + inManifest, MayBeLiteral: true,
+		}
+	}
+	b.slips = append(b.slips, pathSlip{route, finding})
 }
 
 // patternRemedy says how to write a path that is in the syntax of another type, or returns "".

@@ -60,7 +60,11 @@ func Parse(template string) ([]Segment, error) {
 	seen := map[string]bool{}
 	offset := 1
 	for text := range strings.SplitSeq(template[1:], "/") {
-		segment, err := parseSegment(text, offset+len(text) == len(template))
+		last := offset+len(text) == len(template)
+		if text == "" && !last {
+			return nil, &Error{"an empty segment", offset, ForEmptySegment(template[:offset-1])}
+		}
+		segment, err := parseSegment(text, last)
 		if err != nil {
 			err.Offset += offset
 			return nil, err
@@ -78,13 +82,20 @@ func Parse(template string) ([]Segment, error) {
 	return segments, nil
 }
 
+// ForEmptySegment returns what to write in place of a path that has "//" after the given text. In a
+// URL that is part of a path, one slash would make another address.
+func ForEmptySegment(before string) string {
+	if strings.HasSuffix(before, ":") {
+		return "the Pattern or Location of a redirect to lead to a URL inside a path, or a regular expression to match one"
+	}
+	return "one slash, unless the address has two"
+}
+
 // parseSegment reports errors at offsets in text.
 func parseSegment(text string, last bool) (Segment, *Error) {
 	switch {
-	case text == "" && last:
+	case text == "": // after a final slash
 		return Segment{Kind: Rest}, nil
-	case text == "":
-		return Segment{}, &Error{"an empty segment", 0, "one slash"}
 	case text[0] == '{':
 		return parseParam(text, last)
 	}

@@ -39,10 +39,22 @@ func InPath(path string) (sign Sign, offset int) {
 	if i := routerParameter(path); i >= 0 {
 		return Parameter, i
 	}
-	if i := strings.IndexByte(path, '{'); i >= 0 && strings.Contains(path[i:], "}") {
+	if i := placeholder(path); i >= 0 {
 		return Placeholder, i
 	}
 	return 0, -1
+}
+
+// MayBeLiteral reports whether a path has no other signs than colons and stars, as the real
+// addresses /CSS/:hover and /JavaScript/function* do.
+func MayBeLiteral(path string) bool { return regexIdiom(path) < 0 && placeholder(path) < 0 }
+
+// placeholder returns the offset of a "{" that a "}" follows, or -1.
+func placeholder(path string) int {
+	if i := strings.IndexByte(path, '{'); i >= 0 && strings.Contains(path[i:], "}") {
+		return i
+	}
+	return -1
 }
 
 // InTemplate returns the sign that a path template has outside its braces, and its offset. The

@@ -43,6 +43,8 @@ type Finding struct {
 	Problem    string
 	Remedy     string
 	InManifest string // takes the place of Remedy
+
+	MayBeLiteral bool // the text can be a real address, such as /CSS/:hover, so that all is well
 }
 
 // Error returns the problem and the remedy.

@@ -157,11 +157,8 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 			}
 		}
 		program, err := c.rules(r.Rules, &c.lastRedirect)
-		if err != nil && slices.ContainsFunc(r.Rules, hasFragment) {
-			fault("rules: %w; rules cannot write a fragment: for one, write pattern and template in their place "+
-				"(in Go, the fields Pattern and Template)", err)
-		} else if err != nil {
-			fault("rules: %w", err)
+		if err != nil {
+			fault("rules: %w%s", err, otherTarget(r.Rules, err))
 		}
 		out.program = program
 	}
@@ -171,10 +168,29 @@ func (c *compiler) redirect(r *Redirect) (*Redirector, error) {
 	return out, nil
 }
 
-// hasFragment reports whether the text that a rule writes has a "#".
-func hasFragment(r rewrite.Rule) bool {
-	args := r.Action.Args()
-	return len(args) > 0 && strings.Contains(args[len(args)-1], "#")
+// otherTarget returns a clause that names the kinds of target that can write what rules are refused
+// for, or "". Changing such an address until the rules compile would lead somewhere else.
+func otherTarget(rules []rewrite.Rule, err error) string {
+	const remedy = "write pattern and template in their place, or a fixed location (in Go, the fields Pattern, Template and Location)"
+	faults, _ := errors.AsType[rewrite.RuleErrors](err)
+	for _, f := range faults {
+		if f.Index < 0 {
+			continue
+		}
+		args := rules[f.Index].Action.Args()
+		if len(args) == 0 {
+			continue
+		}
+		written := args[len(args)-1]
+		path, _, _ := strings.Cut(written, "?")
+		switch {
+		case strings.Contains(written, "#"):
+			return "; rules cannot write a fragment: for one, " + remedy
+		case strings.Contains(path, "//"):
+			return "; rules cannot write two slashes in a row: to keep them, " + remedy
+		}
+	}
+	return ""
 }
 
 func (r *Redirector) compilePattern(from *Redirect, c *compiler) error {

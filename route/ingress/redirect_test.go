@@ -282,3 +282,25 @@ func TestRedirectPatternEscapes(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceKeepsTheTarget(t *testing.T) {
+	const other = "write pattern and template in their place, or a fixed location"
+	for _, c := range []struct {
+		action    rewrite.Action
+		want, not string
+	}{
+		{rewrite.RewritePath("^/a/(.*)", "/web/https://old.example/$1"), other, "one slash"},
+		{rewrite.Last(rewrite.RewriteURL("/a/{x}", "/web/https://old.example/{x}")), other, "one slash"},
+		{rewrite.AddPathPrefix("/web/https://old.example"), other, "one slash"},
+		{rewrite.RewriteURL("/web/https://old.example/{x}", "/{x}"), "a regular expression to match one", "one slash"},
+		{rewrite.SetPath("/a//b"), other, "fragment"},
+		{rewrite.SetPath("https://new.example/a"), other, "fragment"},
+		{rewrite.SetPath("/a#b"), other, "two slashes"},
+		{rewrite.RewritePath("^/a", "/../b?next=https://c"), "dot-segment", other},
+	} {
+		rules := []rewrite.Rule{{Action: rewrite.SetQuery("from", "https://a.example/#top")}, {Action: c.action}}
+		err := (&ingress.Redirect{Rules: rules}).Validate(nil)
+		require.ErrorContains(t, err, c.want, c.action)
+		assert.NotContains(t, err.Error(), c.not, c.action)
+	}
+}

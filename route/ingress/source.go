@@ -145,7 +145,8 @@ const (
 	CodeNoWeight Code = "no-weight"
 	// CodeRuleNeverMatches: a rule compiles but can never match, or inserts as literal text
 	// what looks like a capture. Rules see the escaped path without its query, and a prefix
-	// is literal text. Fix: change the rule as the message says, or remove it.
+	// is literal text. Fix: change the rule as the message says, or remove it. A location such
+	// as /CSS/:hover needs no change if it is a real address.
 	CodeRuleNeverMatches Code = "rule-never-matches"
 	// CodeRuleScope: a rule works, but may match more or less than was meant. In the source of
 	// RewriteURL, the path / matches every path, and a parameter in the host matches one label,
@@ -154,7 +155,7 @@ const (
 	CodeRuleScope Code = "rule-scope"
 	// CodeRouteNeverMatches: a literal path is written as a pattern, such as /assets/*, or a
 	// regular expression matches no escaped path. Fix: change the path or its type as the
-	// message says.
+	// message says, unless it is a real address such as the Exact path /CSS/:hover.
 	CodeRouteNeverMatches Code = "route-never-matches"
 	// CodeRedirectLoop: the redirects of a request never end, and browsers remember those that are
 	// permanent. A path is a prefix by default, so /manual also matches /manual/start. Redirects are

@@ -45,8 +45,8 @@ func (l *linter) notePath(e *ingress.Entry, index int, finding *route.RouteError
 // check adds the notes about the rules and the redirect of r, whose entry has the given index.
 func (l *linter) check(r *Route, index int) {
 	l.checkRules(r, index)
-	if detail := advice.OnRedirect(r.Entry); detail != "" {
-		l.note(index, ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: rewrite.Origin{Key: "redirect"}, Detail: detail})
+	if finding := advice.OnRedirect(r.Entry); finding != nil {
+		l.note(index, ingress.Problem{Code: ingress.CodeRuleNeverMatches, Origin: rewrite.Origin{Key: "redirect"}, Detail: finding.Error(), Err: finding})
 	}
 }
 

@@ -4,10 +4,12 @@ package lint
 // packages rewrite and route find elsewhere.
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/slip"
 	"github.com/readdress/readdress/internal/traits"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -45,6 +47,12 @@ func located(errs []*manifests.Error, level ingress.Severity, code ingress.Code)
 	return list
 }
 
+// mayBeLiteral reports whether d is about text that can be a real address.
+func mayBeLiteral(d *Diagnostic) bool {
+	finding, ok := errors.AsType[*slip.Finding](d.from.Err)
+	return ok && finding.MayBeLiteral
+}
+
 // weighSlips raises the library's notes about rules to warnings, and in a file of entries also
 // those about paths and weights. It removes those for which a dialect has a better diagnostic.
 func weighSlips(c *engine.Config, list []Diagnostic) []Diagnostic {
@@ -61,6 +69,7 @@ func weighSlips(c *engine.Config, list []Diagnostic) []Diagnostic {
 	covered := make(map[place]bool)
 	for i := range list {
 		switch d := &list[i]; {
+		case mayBeLiteral(d):
 		case isSlip(*d) && (c.Entries != nil || d.Code == string(ingress.CodeRuleNeverMatches)):
 			d.Level = ingress.Warning
 		case isSlip(*d), d.Level == ingress.Note, c.Entries != nil:

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/internal/slip"
@@ -16,31 +17,50 @@ import (
 // expanded matches what Regexp.Expand replaces.
 var expanded = regexp.MustCompile(`\$(?:\$|(\w+)|\{(\w+)\})`)
 
-// OnRedirect describes a reference to a capture that the valid redirect of e would not replace, or
-// returns "". Dialects check the syntax of their own.
-func OnRedirect(e *ingress.Entry) string {
+// OnRedirect returns the finding for a reference to a capture that the valid redirect of e would not
+// replace, or nil. Dialects check the syntax of their own.
+func OnRedirect(e *ingress.Entry) *slip.Finding {
 	to := e.Redirect
-	if to == nil || FromManifest(e) {
-		return ""
+	switch {
+	case to == nil || FromManifest(e):
+		return nil
+	case to.Location != "":
+		return onLocation(to.Location)
+	case to.Template != "":
+		return onTemplate(to)
 	}
-	if found, _ := (slip.Backslash | slip.Colon | slip.Dollar).Find(to.Location); found != "" {
-		return fmt.Sprintf("the location has %.64s as literal text: nothing is captured here, so use a pattern and a template", found)
+	return nil
+}
+
+func onLocation(location string) *slip.Finding {
+	const problem, remedy = "the location has %.64s as literal text", "use a pattern and a template"
+	if found, _ := (slip.Backslash | slip.Dollar).Find(location); found != "" {
+		return &slip.Finding{Problem: fmt.Sprintf(problem, found), Remedy: "nothing is captured here, so " + remedy}
 	}
+	found, _ := slip.Colon.Find(location)
+	if found == "" && strings.HasSuffix(location, "*") {
+		found = "*"
+	}
+	if found == "" {
+		return nil
+	}
+	return &slip.Finding{Problem: fmt.Sprintf(problem, found), Remedy: "if it is meant to insert a part of the request, " + remedy, MayBeLiteral: true}
+}
+
+func onTemplate(to *ingress.Redirect) *slip.Finding {
+	const remedy = "write ${1} for the first capture"
 	if found, _ := (slip.Backslash | slip.Colon).Find(to.Template); found != "" {
-		return fmt.Sprintf("the template has %.64s as literal text: write ${1} for the first capture", found)
-	}
-	if to.Template == "" {
-		return ""
+		return &slip.Finding{Problem: fmt.Sprintf("the template has %.64s as literal text", found), Remedy: remedy}
 	}
 	pattern, _ := regex.Parse(to.Pattern) // Build has accepted it
 	names := pattern.Names()
 	for _, match := range expanded.FindAllStringSubmatch(to.Template, -1) {
 		name := match[1] + match[2]
 		if n, err := strconv.Atoi(name); name != "" && (err != nil || n >= len(names)) && !slices.Contains(names, name) {
-			return fmt.Sprintf("the template has %.64s, which names no group and inserts nothing: write ${1} for the first capture", match[0])
+			return &slip.Finding{Problem: fmt.Sprintf("the template has %.64s, which names no group and inserts nothing", match[0]), Remedy: remedy}
 		}
 	}
-	return ""
+	return nil
 }
 
 // FromManifest reports whether a dialect has made e, and so has reported its problems in the terms
