@@ -24,7 +24,9 @@ var references = regexp.MustCompile(`(\\[0-9])|(?:^|[/=])(:[A-Za-z_]\w*)|(\$[0-9
 
 // Find returns the first of the references in kinds, and its offset.
 func (kinds Reference) Find(text string) (found string, offset int) {
-	if !strings.ContainsAny(text, `\:${`) {
+	// The colon of a scheme is no reason to search, since a list can have 100,000 URLs.
+	hasColon := strings.HasPrefix(text, ":") || strings.Contains(text, "/:") || strings.Contains(text, "=:")
+	if !hasColon && !strings.ContainsAny(text, `\${`) {
 		return "", -1
 	}
 	for _, match := range references.FindAllStringSubmatchIndex(text, -1) {

@@ -10,6 +10,7 @@ import (
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/advice"
+	"github.com/readdress/readdress/route/ingress/internal/browser"
 )
 
 const (
@@ -44,8 +45,7 @@ func (v *review) checkRedirects(s *Site, indexes []int) {
 		c.checkLocation(r)
 	}
 	for _, r := range routes {
-		c.checkPattern(r)
-		c.checkLoops(r)
+		c.checkRequests(r)
 	}
 }
 
@@ -68,35 +68,45 @@ func (c *redirectCheck) checkLocation(r *Route) {
 	})
 }
 
-// checkPattern notes a request that gets 500 because the pattern of the redirect misses it.
-func (c *redirectCheck) checkPattern(r *Route) {
-	e := r.Entry
-	hasOtherAnswer := e.Response != nil || !r.always500() || slices.ContainsFunc(e.Backends, namesService)
-	if e.Redirect.Pattern == "" || e.Closed != "" || hasOtherAnswer {
-		return
-	}
-	for request := range c.tested.Samples(e) {
-		if d := c.decide(request); d.Route == r && d.Status == 0 {
-			c.noteRedirect(r, ingress.Problem{
-				Code: ingress.CodeRedirectMisses, Status: statusInternalError,
-				Detail: fmt.Sprintf("%v gets 500, because the pattern does not redirect it and nothing else answers: "+
-					"a pattern sees scheme://host/path?query, so widen it, or give the entry an upstream or a response", request),
-			})
+// checkRequests tries requests for r, until there is nothing more to note about it.
+func (c *redirectCheck) checkRequests(r *Route) {
+	mayMiss := reliesOnPattern(r)
+	for request := range c.tested.Samples(r.Entry) {
+		if c.reported[r] && !mayMiss {
 			return
+		}
+		status, location, _ := r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
+		switch {
+		case status == 0 && mayMiss && c.fallsThrough(r, request):
+			c.noteMiss(r, request)
+			mayMiss = false
+		case status != 0 && !c.reported[r]:
+			if l := c.walk(hop{r, request}, status, location); l != nil {
+				c.noteLoop(l)
+			}
 		}
 	}
 }
 
-// checkLoops notes the loops that the redirect of r leads into.
-func (c *redirectCheck) checkLoops(r *Route) {
-	for request := range c.tested.Samples(r.Entry) {
-		if c.reported[r] {
-			return
-		}
-		if l := c.walk(r, request); l != nil {
-			c.noteLoop(l)
-		}
-	}
+// reliesOnPattern reports whether r has no answer for a request that the pattern of its redirect
+// misses. If it is closed or its Service is at fault, another problem says so.
+func reliesOnPattern(r *Route) bool {
+	e := r.Entry
+	return e.Redirect.Pattern != "" && e.Response == nil && r.always500() && e.Closed == "" && !slices.ContainsFunc(e.Backends, namesService)
+}
+
+// fallsThrough reports whether the Site gives a request to r, and would forward it.
+func (c *redirectCheck) fallsThrough(r *Route, request browser.Request) bool {
+	d := c.decide(request)
+	return d != nil && d.Route == r && d.Status == 0
+}
+
+func (c *redirectCheck) noteMiss(r *Route, request browser.Request) {
+	c.noteRedirect(r, ingress.Problem{
+		Code: ingress.CodeRedirectMisses, Status: statusInternalError,
+		Detail: fmt.Sprintf("%v gets 500, because the pattern does not redirect it and nothing else answers: "+
+			"a pattern sees scheme://host/path?query, so widen it, or give the entry an upstream or a response", request),
+	})
 }
 
 // noteLoop notes a loop for the first of its entries that has no such note yet.

@@ -94,6 +94,7 @@ func TestRedirectsThatNeverEnd(t *testing.T) {
 		{exactA + "when: {methods: [GET]}, " + served + " | " + exactA + "redirect: {status: 308, location: /a}", "POST "},
 		{exactA + "when: {headers: [{name: x-beta, test: Matches, value: 'v[1-9]'}]}, " + fixed("/a"), "/a with x-beta: v1 is"},
 		{exactA + "when: {cookies: [{name: old, test: Present}]}, " + fixed("/b") + " | " + exactB + fixed("/a"), "with Cookie: old=x leads"},
+		{exactA + "when: {headers: [{name: V, value: '1'}]}, " + fixed("/b") + " | " + exactB + "when: {cookies: [{name: u, value: ann}]}, " + fixed("/a"), "with V: 1 and Cookie: u=ann"},
 		{"when: {cookies: [{name: user, test: Absent}]}, " + fixed("/login"), "/login is redirected to itself"},
 		{exactA + "when: {query: [{name: p, value: a b}]}, " + by("setPath: /a"), `/a\?p=a(\+|%20)b is`},
 		{"when: {headers: [{name: X-Forwarded-Proto, value: https}]}, " + toHTTPS, "itself"},
@@ -286,7 +287,12 @@ var longLists = map[string]func(i, n int) ingress.Entry{
 	"ring":      func(i, n int) ingress.Entry { return listed(i, page((i+1)%n)) },
 	"own loops": func(i, _ int) ingress.Entry { return listed(i, page(i)+"/start") },
 	"growing":   func(i, _ int) ingress.Entry { return moved(i, page(i)+"/x") },
-	"new URLs":  func(i, _ int) ingress.Entry { return moved(i, page(i+1)+"/x") },
+	"one path": func(i, _ int) ingress.Entry {
+		e := listed(0, page(0)+"?new="+strconv.Itoa(i))
+		e.When.Query = []route.Condition{{Name: "old" + strconv.Itoa(i), Test: route.Present}}
+		return e
+	},
+	"new URLs": func(i, _ int) ingress.Entry { return moved(i, page(i+1)+"/x") },
 }
 
 func page(i int) string { return "/p" + strconv.Itoa(i) }
@@ -325,9 +331,11 @@ func TestLoopsOfLongLists(t *testing.T) {
 	assert.Len(t, problems[0].Related, 8)
 	assert.Less(t, len(problems[0].Detail), 400)
 
-	// The list uses up the budget, and a short loop is found all the same.
-	_, problems = site.New(append(longList("new URLs", 1000), listed(-1, page(-2)), listed(-2, page(-1))), nil)
-	assert.Len(t, problems, 1)
+	// These lists use up a budget, and a short loop is found all the same.
+	for _, kind := range []string{"new URLs", "one path"} {
+		_, problems = site.New(append(longList(kind, 1000), listed(-1, page(-2)), listed(-2, page(-1))), nil)
+		assert.Len(t, problems, 1, kind)
+	}
 }
 
 func TestWorkOfFollowingRedirects(t *testing.T) {

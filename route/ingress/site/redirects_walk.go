@@ -33,6 +33,7 @@ type walker struct {
 	tested browser.Tested
 
 	budget   int // hops
+	crowds   crowds
 	seed     maphash.Seed
 	followed map[uint64]struct{} // hashes of requests; a collision can only hide a loop
 	trail    []hop               // of the current walk
@@ -72,8 +73,8 @@ func (a *asking) Header(name string) (string, bool) {
 func newWalker(s *Site, redirects int, anyDepth bool) *walker {
 	w := &walker{
 		site: s, hosts: browser.Hosts{Names: make(map[string]bool), AnyDepth: anyDepth},
-		budget: spareHops + hopsPerRedirect*redirects,
-		seed:   maphash.MakeSeed(), followed: make(map[uint64]struct{}), passed: make(map[*Route]int),
+		budget: spareHops + hopsPerRedirect*redirects, crowds: newCrowds(s.routes, anyDepth),
+		seed: maphash.MakeSeed(), followed: make(map[uint64]struct{}), passed: make(map[*Route]int),
 	}
 	for _, r := range s.routes {
 		w.hosts.Names[route.Pattern{Host: r.Entry.Pattern.Host}.Canonical().Host] = true
@@ -82,27 +83,33 @@ func newWalker(s *Site, redirects int, anyDepth bool) *walker {
 	return w
 }
 
-// decide returns the decision for a request, which is valid until the next call.
+// decide returns the decision for a request, which is valid until the next call, or nil if that
+// would take too long.
 func (w *walker) decide(request browser.Request) *Decision {
+	if !w.crowds.admit(request.URL) {
+		return nil
+	}
 	w.asking = asking{Request: request}
 	w.site.Decide(&w.decision, Request{URL: request.URL, Header: &w.asking}, nil)
 	return &w.decision
 }
 
-// walk returns the loop that the redirect of r sends a request into, or nil if there is none or an
-// earlier walk has found it. The request need not reach r, because the loop begins at the target.
-// That spares the lookup for a redirect to another site.
-func (w *walker) walk(r *Route, request browser.Request) *loop {
+// walk returns the loop that the answer of a route leads into, or nil if there is none or an earlier
+// walk has found it. The Site need not choose that route for the request, because the loop begins
+// at the target. That spares the lookup for a redirect to another site.
+func (w *walker) walk(start hop, status int, location string) *loop {
 	for _, h := range w.trail {
 		delete(w.passed, h.route) // clear would take as long as the longest walk did
 	}
 	w.trail = w.trail[:0]
-	status, location, _ := r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
-	request, ok := w.next(hop{r, request}, status, location)
+	request, ok := w.next(start, status, location)
 
 	var growing *loop // set once a route is passed again, with another request
 	for returns := 0; ok && w.spend(request); {
 		d := w.decide(request)
+		if d == nil {
+			return nil
+		}
 		if size(request) > maxTarget || errors.Is(d.Err, rewrite.ErrTooLong) || errors.Is(d.Err, rewrite.ErrBudget) {
 			return growing
 		}

@@ -71,8 +71,8 @@ func (r *Route) program() *rewrite.Program { return r.Compiled.Program }
 //
 // Last come the notes about redirects: [ingress.CodeRedirectNoScheme], and [ingress.CodeRedirectLoop]
 // and [ingress.CodeRedirectMisses], each with a request that the Site has answered that way. New
-// tries a few requests for each redirect, so it can miss a loop, such as one that needs the headers
-// of several entries at once.
+// tries a few requests for each redirect, so its work is linear in the number of entries, and it
+// can miss a loop that only an unusual request enters.
 //
 // Entries that no dialect has made also get a note if they always answer 500, with that
 // Status, or if a policy, a retry or a balance does not have the effect that it seems to have. A

@@ -24,12 +24,19 @@ const (
 	tracking = "utm_source=x" // a parameter that others add to a link
 )
 
-// maxConditions limits the methods that are tried, and the headers and the cookies of a request.
-const maxConditions = 32
+const (
+	maxConditions = 32 // methods that are tried, and headers and cookies of a request
+	maxShared     = 8  // headers and cookies of a request that has those of other entries too
+)
 
 // Tested says which parts of a request matter to any entry of a configuration. Requests that differ
 // only in the others get the same answers.
-type Tested struct{ Scheme, Method, Cookies bool }
+type Tested struct {
+	Scheme, Method, Cookies bool
+
+	// A loop can need the headers or cookies of several redirects at once. These are the first few.
+	headers, cookies []route.Condition
+}
 
 // Add adds what matters to e.
 func (t *Tested) Add(e *ingress.Entry) {
@@ -41,23 +48,51 @@ func (t *Tested) Add(e *ingress.Entry) {
 		t.Scheme = t.Scheme || isSchemeHeader(c.Name)
 		t.Cookies = t.Cookies || strings.EqualFold(c.Name, "Cookie")
 	}
+	if e.Redirect != nil {
+		t.headers = withOthers(t.headers, e.When.Headers)
+		t.cookies = withOthers(t.cookies, e.When.Cookies)
+	}
+}
+
+// withOthers returns own with the other conditions that test further names, up to maxShared in all.
+// It does not modify own.
+func withOthers(own, others []route.Condition) []route.Condition {
+	for _, other := range others {
+		hasName := func(c route.Condition) bool { return strings.EqualFold(c.Name, other.Name) }
+		if len(own) < maxShared && !slices.ContainsFunc(own, hasName) {
+			own = append(slices.Clip(own), other)
+		}
+	}
+	return own
 }
 
 // Samples iterates over a bounded number of requests that probably match e, the plainest first.
 // The entry must have a redirect that compiles.
 func (t Tested) Samples(e *ingress.Entry) iter.Seq[Request] {
 	return func(yield func(Request) bool) {
-		urls, headers := sampleURLs(e), sampleHeaders(&e.When)
-		for _, method := range t.methods(&e.When) {
-			for _, u := range urls {
-				for _, u.Scheme = range t.schemes(&e.When) {
-					if !yield(Request{u, method, headers}) {
+		urls := sampleURLs(e)
+		for _, r := range t.clients(&e.When) {
+			for _, r.URL = range urls {
+				for _, r.URL.Scheme = range t.schemes(&e.When) {
+					if !yield(r) {
 						return
 					}
 				}
 			}
 		}
 	}
+}
+
+// clients returns requests without a URL.
+func (t Tested) clients(when *route.Conditions) (requests []Request) {
+	own := sampleHeaders(when.Headers, when.Cookies)
+	shared := sampleHeaders(withOthers(when.Headers, t.headers), withOthers(when.Cookies, t.cookies))
+	for _, headers := range slices.Compact([]string{own, shared}) {
+		for _, method := range t.methods(when) {
+			requests = append(requests, Request{method: method, headers: headers})
+		}
+	}
+	return requests
 }
 
 func (t Tested) schemes(when *route.Conditions) []string {
@@ -191,14 +226,14 @@ func sampleQuery(conditions []route.Condition) string {
 }
 
 // sampleHeaders returns the headers of a Request.
-func sampleHeaders(when *route.Conditions) string {
+func sampleHeaders(onHeaders, onCookies []route.Condition) string {
 	var lines, cookies []string
-	for name, value := range sampleValues(when.Headers[:min(len(when.Headers), maxConditions)]) {
+	for name, value := range sampleValues(onHeaders[:min(len(onHeaders), maxConditions)]) {
 		if !followsURL(name) {
 			lines = append(lines, name+": "+value+"\n")
 		}
 	}
-	for name, value := range sampleValues(when.Cookies[:min(len(when.Cookies), maxConditions)]) {
+	for name, value := range sampleValues(onCookies[:min(len(onCookies), maxConditions)]) {
 		cookies = append(cookies, name+"="+value)
 	}
 	if len(cookies) > 0 {
