@@ -1,10 +1,15 @@
-// Redirects serves a list of permanent redirects from a CSV file:
+// Redirects serves a list of redirects from a CSV file:
 //
 //	go run ./examples/redirects -file examples/redirects/redirects.csv
 //
 // Each row has an old and a new address, and each of those is a path or an http or https URL.
 // An old address matches its exact path, and its host and query parameters if it has any. Its
-// scheme and port are ignored.
+// scheme and port are ignored, and a ":" or "*" in it is literal text.
+//
+// Commas, semicolons or tabs separate the cells. A header such as "from,to" or "New URL;Old URL" says
+// which column is which. Without one that is recognised, the old address comes first. A column
+// "status" may say 301, which is the default, 302, 307, 308, or 410 for a page that is gone and has no
+// new address. Titles above the header, empty rows and further columns are skipped.
 package main
 
 import (
@@ -28,8 +33,12 @@ func handler(table *route.Table[redirect]) http.HandlerFunc {
 			http.Error(w, err.Error(), routehttp.Status(err))
 			return
 		}
+		if found.status == http.StatusGone {
+			http.Error(w, "this page has been removed", found.status)
+			return
+		}
 		w.Header().Set("Location", found.location)
-		w.WriteHeader(http.StatusMovedPermanently)
+		w.WriteHeader(found.status)
 	}
 }
 

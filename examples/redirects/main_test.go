@@ -70,10 +70,9 @@ func TestFaultyRows(t *testing.T) {
 		"/caf\xe9,/b":        "not UTF-8",
 		"/#!/about,/b":       "line 2: browsers do not send",
 		"/a?c=1&c=2,/b":      "line 2: only the first value",
-		"/blog/*,/b":         "line 2: the old address looks like a pattern",
+		"/blog/.*,/b":        "line 2: the old address looks like a pattern",
 		"/p/(.*),/b":         "line 2: the old address looks like a pattern",
 		"/p/([0-9]+),/b":     "line 2: the old address looks like a pattern",
-		"/u/:id,/b":          "line 2: the old address looks like a pattern",
 		"/a,/a":              "line 2: the redirects from here never end",
 		"/a,/a?page=1":       "line 2: the redirects from here never end",
 		"/a,/b\n/b,/a#top":   "line 3: the redirects from here never end",
@@ -88,8 +87,8 @@ func TestFaultyRows(t *testing.T) {
 	}
 }
 
-func TestAddressesWithBrackets(t *testing.T) {
-	for _, address := range []string{"/c++", "/a[1]", "/users/[0-9]+", "/api/v[12]", "/old.html$"} {
+func TestAddressesWithPunctuation(t *testing.T) {
+	for _, address := range []string{"/c++", "/a[1]", "/users/[0-9]+", "/api/v[12]", "/old.html$", "/css/:hover", "/css/*", "/js/function*", "/*/a", "/a/*.*", "/get([scope])"} {
 		table, err := build(read([]byte(address + ",/new")))
 		require.NoError(t, err)
 		w := httptest.NewRecorder()

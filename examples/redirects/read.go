@@ -3,15 +3,15 @@ package main
 // This file makes a route of each row.
 
 import (
-	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
-	"io"
+	"log"
+	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/readdress/readdress/route"
 )
@@ -19,49 +19,91 @@ import (
 // A redirect is the value of a route.
 type redirect struct {
 	line     int
-	from, to *url.URL
-	location string // to, as it is sent
+	status   int
+	from, to *url.URL // to is nil for a page that is gone
+	location string   // to, as it is sent
 }
 
 func read(data []byte) (routes []route.Route[redirect], faults []error) {
-	if !utf8.Valid(data) {
-		return nil, []error{errors.New("the text is not UTF-8: save it as CSV UTF-8")}
+	rows, faults := readRows(data)
+	header, list := cutHeader(rows)
+	c, err := sheet{header, list}.columns()
+	if err != nil {
+		return nil, append(faults, err)
 	}
-	reader := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(data, []byte("\uFEFF")))) // spreadsheets write that mark
-	reader.FieldsPerRecord = 2
-	for {
-		row, err := reader.Read()
-		if err == io.EOF {
-			return routes, faults
-		} else if err != nil {
-			faults = append(faults, fmt.Errorf("%w: write two addresses with a comma between them", err))
-			continue
-		}
-		line, _ := reader.FieldPos(0)
-		if text := row[0] + row[1]; text == "" || line == 1 && !strings.ContainsAny(text, "/.") {
-			continue // an empty row, or the names of the columns
-		}
-		if r, err := newRoute(line, row[0], row[1]); err != nil {
-			faults = append(faults, fmt.Errorf("line %d: %w", line, err))
+	for _, r := range list {
+		if next, err := newRoute(r, c); err != nil {
+			faults = append(faults, fmt.Errorf("line %d: %w", r.line, err))
 		} else {
-			routes = append(routes, r)
+			routes = append(routes, next)
 		}
 	}
+	if len(routes) == 0 && len(faults) == 0 {
+		log.Print("warning: the file has no rows with addresses, so every request gets 404")
+	}
+	return routes, faults
 }
 
-func newRoute(line int, oldAddress, newAddress string) (r route.Route[redirect], err error) {
-	from, err := parse(oldAddress)
+func newRedirect(r row, c columns) (redirect, error) {
+	from, err := parse(r.cell(c.from))
+	if err != nil {
+		return redirect{}, err
+	}
+	if isCut(r, c) {
+		return redirect{}, errors.New("wrong number of fields: put an address that contains the separator in quotes, or name each column in a header")
+	}
+	code, err := parseStatus(r.cell(c.status))
+	if err != nil {
+		return redirect{}, err
+	}
+	if code == http.StatusGone {
+		if isAddress(r.cell(c.to)) {
+			log.Printf("line %d: the status is 410, so the new address is not used", r.line)
+		}
+		return redirect{line: r.line, status: code, from: from}, nil
+	}
+	if r.cell(c.to) == "" {
+		return redirect{}, errors.New(`"" is not an address: write the new one, or the status 410 if the page is gone`)
+	}
+	to, err := parse(r.cell(c.to))
+	if err != nil {
+		return redirect{}, err
+	}
+	return redirect{r.line, code, from, to, to.String()}, nil
+}
+
+// isCut reports whether r has more cells than the other rows, and one may be the end of an address.
+func isCut(r row, c columns) bool {
+	if c.width == 0 || len(r.cells) <= c.width || !slices.ContainsFunc(r.cells[c.width:], isFilled) {
+		return false
+	}
+	next := max(c.from, c.to) + 1
+	return next != c.status && r.cell(next) != "" && !strings.Contains(r.cell(next), " ")
+}
+
+func parseStatus(cell string) (int, error) {
+	if cell == "" {
+		return http.StatusMovedPermanently, nil
+	}
+	match := statusText.FindStringSubmatch(cell)
+	if match == nil || !slices.Contains([]string{"301", "302", "307", "308", "410"}, match[1]) {
+		return 0, fmt.Errorf("%q is not a status: write 301, 302, 307, 308 or 410, or give the column another name", cell)
+	}
+	return strconv.Atoi(match[1])
+}
+
+func newRoute(source row, c columns) (r route.Route[redirect], err error) {
+	r.Value, err = newRedirect(source, c)
 	if err != nil {
 		return r, err
 	}
-	to, err := parse(newAddress)
-	if err != nil {
-		return r, err
-	}
+	from := r.Value.from
 	if from.Fragment != "" {
 		return r, errors.New("browsers do not send what follows a #: remove that from the old address")
 	}
-	r.Value = redirect{line, from, to, to.String()}
+	if path := from.EscapedPath(); strings.Contains(path, "//") {
+		return r, fmt.Errorf("%q has an empty segment: write one slash, which matches any number of them", path)
+	}
 	r.Pattern = route.Pattern{Host: from.Hostname(), Path: from.EscapedPath(), Type: route.Exact}
 	query, err := url.ParseQuery(strings.ReplaceAll(from.RawQuery, ";", "%3B")) // to a table, ";" is data
 	for name, values := range query {
@@ -78,7 +120,7 @@ func newRoute(line int, oldAddress, newAddress string) (r route.Route[redirect],
 var unescaped = regexp.MustCompile(`[^\w.~:/?#[\]@!$&'()*+,;=%-]`)
 
 func parse(address string) (*url.URL, error) {
-	u, err := url.Parse(unescaped.ReplaceAllStringFunc(strings.TrimSpace(address), url.PathEscape))
+	u, err := url.Parse(unescaped.ReplaceAllStringFunc(address, url.PathEscape))
 	if err != nil {
 		return nil, err
 	}

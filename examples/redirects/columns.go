@@ -1,0 +1,162 @@
+package main
+
+// This file decides which columns have the addresses and the status.
+
+import (
+	"fmt"
+	"log"
+	"regexp"
+	"slices"
+)
+
+const none = -1
+
+// columns has the index of each column that is read, or none.
+type columns struct {
+	from, to, status int
+	width            int // the number of cells that a row should have
+}
+
+// statusText matches a status as 301, 301.0 or "301 Moved Permanently".
+var statusText = regexp.MustCompile(`^([34]\d\d)(?:[.,]0+| [\pL ()-]+)?$`)
+
+func isStatus(cell string) bool { return statusText.MatchString(cell) }
+
+// A sheet is the list with its header, which may be zero.
+type sheet struct {
+	header row
+	list   []row
+}
+
+// columns follows the header as far as it is understood. Otherwise the old address comes first.
+func (s sheet) columns() (c columns, err error) {
+	c.from, err = s.named(oldAddress, isAddress)
+	if err != nil {
+		return c, err
+	}
+	c.to, err = s.named(newAddress, isAddress)
+	if err != nil {
+		return c, err
+	}
+	isRecognised := c.from != none || c.to != none
+	switch {
+	case !isRecognised:
+		c.from, c.to = s.inOrder()
+		if s.header.line != 0 {
+			log.Printf("line %d: the header is not recognised, so the old address is taken to come first: write from and to", s.header.line)
+		}
+	case c.from == none:
+		c.from = s.addressesBeside(c.to)
+	case c.to == none:
+		c.to = s.addressesBeside(c.from)
+	}
+	c.width = s.width()
+	c.status, err = s.named(status, isStatus)
+	if err != nil {
+		return c, err
+	}
+	if c.status == none || c.status == c.from || c.status == c.to {
+		c.status = s.guessStatus(isRecognised)
+	}
+	return c, nil
+}
+
+// named returns the column whose name has a meaning. Of several, only those count that have a
+// fitting cell, because a column "source" may also say who has reported a row.
+func (s sheet) named(m meaning, fits func(cell string) bool) (int, error) {
+	var all []int
+	for column, name := range s.header.cells {
+		if meaningOf(name) == m {
+			all = append(all, column)
+		}
+	}
+	switch len(all) {
+	case 0:
+		return none, nil
+	case 1:
+		return all[0], nil
+	}
+	fitting := s.count(fits)
+	used := slices.DeleteFunc(slices.Clone(all), func(column int) bool { return fitting[column] == 0 })
+	switch len(used) {
+	case 0:
+		used = all
+	case 1:
+		return used[0], nil
+	}
+	return none, fmt.Errorf("line %d: the columns %q and %q both name the %s: rename one",
+		s.header.line, s.header.cell(used[0]), s.header.cell(used[1]), m)
+}
+
+// count returns, by column, for how many cells test is true. It has a key for each column.
+func (s sheet) count(test func(cell string) bool) map[int]int {
+	counts := make(map[int]int)
+	for _, r := range s.list {
+		for column, cell := range r.cells {
+			n := counts[column]
+			if test(cell) {
+				n++
+			}
+			counts[column] = n
+		}
+	}
+	return counts
+}
+
+// inOrder returns the first column with addresses and the next one, which a status may precede.
+func (s sheet) inOrder() (from, to int) {
+	i := slices.IndexFunc(s.list, row.isComplete)
+	if i < 0 {
+		return 0, 1
+	}
+	from = slices.IndexFunc(s.list[i].cells, isAddress)
+	if s.count(isStatus)[from+1] > s.count(isAddress)[from+1] {
+		return from, from + 2
+	}
+	return from, from + 1
+}
+
+// addressesBeside returns the first other column with addresses.
+func (s sheet) addressesBeside(taken int) int {
+	addresses := s.count(isAddress)
+	for column := range len(addresses) {
+		if addresses[column] > 0 && column != taken {
+			return column
+		}
+	}
+	return none
+}
+
+// guessStatus returns a column that is not called status but plainly has one. Beside a header that
+// is understood, a name such as "hits" says that it does not.
+func (s sheet) guessStatus(isRecognised bool) int {
+	statuses := s.count(isStatus)
+	others := s.count(func(cell string) bool { return cell != "" && !isStatus(cell) })
+	for column := range len(statuses) {
+		switch name := s.header.cell(column); {
+		case statuses[column] == 0:
+		case meaningOf(name) == maybeStatus:
+			return column
+		case others[column] > statuses[column]: // fewer are typing mistakes, which their rows report
+		case name == "" || !isRecognised:
+			return column
+		default:
+			log.Printf("line %d: the column %q is not read: if it has the status, call it status", s.header.line, name)
+		}
+	}
+	return none
+}
+
+// width returns the length of the header, or else that of the shortest complete row.
+func (s sheet) width() int {
+	width := len(s.header.cells)
+	if width > 0 {
+		return width
+	}
+	for _, r := range s.list {
+		if r.isComplete() && (width == 0 || len(r.cells) < width) {
+			width = len(r.cells)
+		}
+	}
+	return width
+}

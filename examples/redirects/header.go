@@ -1,0 +1,127 @@
+package main
+
+// This file finds the header, and reads the names of the columns.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A meaning is what the name of a column says that it has.
+type meaning string
+
+const (
+	unknown     meaning = ""
+	oldAddress  meaning = "old address"
+	newAddress  meaning = "new address"
+	status      meaning = "status"
+	maybeStatus meaning = "type"
+)
+
+// meanings has the words that give a name its meaning.
+var meanings = map[meaning][]string{
+	oldAddress:  strings.Fields("from old source src origin original legacy previous former before request requested broken"),
+	newAddress:  strings.Fields("to new target destination dest dst after final replacement"),
+	status:      strings.Fields("status"),
+	maybeStatus: strings.Fields("code type http response"),
+}
+
+// fillers are the words that may stand beside those. Any other makes a name unknown, as "old title" is.
+var fillers = strings.Fields(`url uri path address link perma page location slug route href site website web
+	redirect moved full relative absolute required optional the`)
+
+var (
+	hump  = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
+	gap   = regexp.MustCompile(`\PL+`)
+	nouns = regexp.MustCompile(`(url|uri|path|address|link|page|status|redirect)(?:(?:s|es|ed|ion)\b)?`)
+)
+
+// splitWords returns the words of names such as "Old URLs", "old_url", "movedFrom" and "oldurl", in
+// lower case and without endings.
+func splitWords(name string) []string {
+	name = hump.ReplaceAllString(name, "$1 $2")
+	name = gap.ReplaceAllString(strings.ToLower(name), " ")
+	return strings.Fields(nouns.ReplaceAllString(name, " $1 "))
+}
+
+// meaningOf returns the meaning of the name of a column.
+func meaningOf(name string) meaning {
+	if mayBeAddress(name) {
+		return unknown
+	}
+	list := splitWords(name)
+	if i := slices.Index(list, "to"); i >= 0 && slices.Contains(list[i:], "redirect") {
+		return unknown // the URL to redirect is the old one
+	}
+	found := make(map[meaning]bool)
+	for _, word := range list {
+		if m := meaningOfWord(word); m != unknown {
+			found[m] = true
+		} else if !slices.Contains(fillers, word) {
+			return unknown
+		}
+	}
+	if found[status] {
+		delete(found, maybeStatus) // as in "status code"
+	}
+	if len(found) == 1 {
+		for m := range found {
+			return m
+		}
+	}
+	return unknown
+}
+
+func meaningOfWord(word string) meaning {
+	for m, list := range meanings {
+		if slices.Contains(list, word) {
+			return m
+		}
+	}
+	return unknown
+}
+
+// mayBeAddress reports whether a cell may be an address, even one that lacks its beginning.
+func mayBeAddress(cell string) bool {
+	return isAddress(cell) || strings.ContainsAny(cell, "/.") && !strings.Contains(cell, " ")
+}
+
+// preamble returns the rows before the first complete one.
+func preamble(rows []row) []row {
+	if i := slices.IndexFunc(rows, row.isComplete); i >= 0 {
+		return rows[:i]
+	}
+	return rows
+}
+
+// namedHeader returns the index of the row that names the old or the new address, or -1. If a title
+// does too, the later row counts.
+func namedHeader(rows []row) int {
+	namesAddress := func(cell string) bool { return meaningOf(cell) == oldAddress || meaningOf(cell) == newAddress }
+	for i, r := range slices.Backward(preamble(rows)) {
+		if r.count(isFilled) >= 2 && r.count(isAddress) == 0 && r.count(namesAddress) > 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// cutHeader returns the header, which may be zero, and the rows below it and the titles. Unless a
+// header shows where the list begins, a row that may be a faulty part of it is no title.
+func cutHeader(rows []row) (header row, list []row) {
+	if i := namedHeader(rows); i >= 0 {
+		return rows[i], rows[i+1:]
+	}
+	for i, r := range rows {
+		isLone := r.count(isFilled) == 1
+		switch {
+		case isLone && r.count(mayBeAddress) == 0:
+		case header.line == 0 && !strings.ContainsAny(strings.Join(r.cells, ""), "/."):
+			header = r
+		default:
+			return header, rows[i:]
+		}
+	}
+	return header, nil
+}

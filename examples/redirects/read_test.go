@@ -1,0 +1,170 @@
+package main
+
+// Files as people and spreadsheets save them.
+
+import (
+	"fmt"
+	"log"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// load returns a function that gives the answer to a request, and what was logged.
+func load(t *testing.T, file string) (ask func(target string) string, logged string) {
+	t.Helper()
+	var output strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&output)
+	table, err := build(read([]byte(file)))
+	require.NoError(t, err, file)
+	return func(target string) string {
+		w := httptest.NewRecorder()
+		handler(table)(w, httptest.NewRequest("GET", target, nil))
+		return strings.TrimSpace(fmt.Sprint(w.Code, " ", w.Header().Get("Location")))
+	}, output.String()
+}
+
+func TestHeaders(t *testing.T) {
+	for _, names := range [][2]string{
+		{"from", "to"}, {"FROM", " To "}, {"old", "new"}, {"Old URL", "New URL"}, {"old_url", "new_url"}, {"oldUrl", "newUrl"},
+		{"OLDPATH", "NEWPATH"}, {"source", "target"}, {"Source URLs", "Destination"}, {"Redirect from", "Redirect to"},
+		{"movedFrom", "redirectsTo"}, {"Old site permalink", "New site permalink"}, {"Old address", "Redirects to"}, {"Old URL (from)", "New URL / path"},
+		{"Old location", "New location"}, {"URL", "New URL"}, {"Old URL", "Redirect URL"}, {"URL to redirect", "Destination"},
+	} {
+		for _, file := range []string{names[0] + "," + names[1] + "\n/old,/new", names[1] + "," + names[0] + "\n/new,/old"} {
+			ask, logged := load(t, file)
+			assert.Equal(t, "301 /new", ask("/old"), file)
+			assert.Equal(t, "404", ask("/new"), file)
+			assert.Empty(t, logged, file)
+		}
+	}
+}
+
+func TestUnknownHeadersKeepTheOrder(t *testing.T) {
+	for _, header := range []string{"a,b", "von,nach", "url,redirect", "location,redirect", "URL to redirect,where", "status,url", "new owner,old title", "old target,new source"} {
+		ask, logged := load(t, header+"\n/old,/new")
+		assert.Equal(t, "301 /new", ask("/old"), header)
+		assert.Contains(t, logged, "line 1: the header is not recognised", header)
+	}
+}
+
+func TestFormsOfAFile(t *testing.T) {
+	for _, file := range []string{
+		"/old,/new", "/old;/new", "/old\t/new", "\uFEFFto;from\r\n/new;/old\r\n", "from,to\r/x,/y\r/old,/new\r",
+		`"from";"to"` + "\n" + `"/old"; "/new"`, "sep=;\nfrom;to\n/old;/new",
+		"\n\nto,from\n\n,\n , ,\n/new,/old\n,,\n",
+		"Redirects\nto,from\n/new,/old", "Old to new;;\n;;\nto;from;\n/new;/old;", "Redirects of shop.example\n/old,/new",
+		"Site:,https://shop.example\nExported 1.2.2026, by Ann\nto,from\n/new,/old", "Source:,Search report\nto,from\n/new,/old",
+		"from,to,\n/old,/new,", "/old,/new,moved", "/x,/y\n/old,/new,moved in May", ",/old,/new", "7,/old,/new",
+		"No.\tNew URL\tNote\tOld URL\n1\t/new\t\t/old", "from,to,source\n/old,/new,Ann", "from,to,archive\n/old,/new,/other",
+		"from;to;note\n/old;/new;see /x,/y", "from,to,type\n/old,/new,page", "from,to,status\n/old,/new",
+	} {
+		ask, logged := load(t, file)
+		assert.Equal(t, "301 /new", ask("/old"), file)
+		assert.Empty(t, logged, file)
+	}
+}
+
+func TestSeparatorsInAddresses(t *testing.T) {
+	for file, want := range map[string][2]string{
+		"/a;b,/c;d":             {"/a;b", "301 /c;d"},
+		"to;x,y\n/a,/b;410":     {"/a", "301 /b;410"},
+		"/a;/b,/c":              {"/a;/b", "301 /c"},
+		"/a,/b;/c;302":          {"/a", "301 /b;/c;302"},
+		"/a\t/b,/c\td":          {"/a%09/b", "301 /c%09d"},
+		"/a,\t/b\t":             {"/a", "301 /b"},
+		"/a,b;/c,d":             {"/a,b", "301 /c,d"},
+		"/a;b,c\t/d;e":          {"/a;b,c", "301 /d;e"},
+		`"/a,b","/c?d=1,2",302`: {"/a,b", "302 /c?d=1,2"},
+	} {
+		ask, _ := load(t, file)
+		assert.Equal(t, want[1], ask(want[0]), file)
+	}
+}
+
+func TestStatuses(t *testing.T) {
+	const rows = "/a,/1,301\n/b,/2,302\n/c,/3,307 Temporary Redirect\n/d,/4,308.0\n/e,,410\n/f,/6,\n"
+	for _, file := range []string{
+		rows, "from,to\n" + rows, "from,to,status\n" + rows, "Old Url,New Url,HTTP Status Code\n" + rows, "from,to,Redirect type\n" + rows,
+		"alt,neu,Antwort\n" + rows,
+		"/e\t410\t\n/a\t301\t/1\n/b\t302\t/2\n/c\t307\t/3\n/d\t308\t/4\n/f\t\t/6",
+		"statusCode;to;from\n410;-;/e\n301;/1;/a\n302;/2;/b\n307;/3;/c\n308;/4;/d\n;/6;/f",
+	} {
+		ask, _ := load(t, file)
+		for target, want := range map[string]string{"/a": "301 /1", "/b": "302 /2", "/c": "307 /3", "/d": "308 /4", "/e": "410", "/f": "301 /6"} {
+			assert.Equal(t, want, ask(target), file)
+		}
+	}
+	for _, file := range []string{"/a;;410", "/a,410", "from,status\n/a,410"} {
+		ask, _ := load(t, file)
+		assert.Equal(t, "410", ask("/a"), file)
+	}
+}
+
+func TestWarnings(t *testing.T) {
+	for file, want := range map[string]struct{ answer, logged string }{
+		"":                          {"404", "no rows"},
+		"\uFEFF\n,\n":               {"404", "no rows"},
+		"Redirects\nfrom;to\n":      {"404", "no rows"},
+		"from,to,hits\n/a,/b,410":   {"301 /b", `line 1: the column "hits" is not read`},
+		"from,to,status\n/a,/b,410": {"410", "line 2: the status is 410, so the new address is not used"},
+		"/blog/*,/b\n/u/:id,/b":     {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
+	} {
+		ask, logged := load(t, file)
+		assert.Equal(t, want.answer, ask("/a"), file)
+		assert.Contains(t, logged, want.logged, file)
+	}
+}
+
+func TestFaultyFiles(t *testing.T) {
+	for file, want := range map[string]string{
+		"from,from\n/a,/b":                      `line 1: the columns "from" and "from" both name the old address`,
+		"Title\nnew;Target\n/a;/b":              `line 2: the columns "new" and "Target" both name the new address`,
+		"old,new,source\n/a,/b,/c":              "both name the old address",
+		"to,to":                                 "both name the new address",
+		"from,to,status,Status\n/a,/b,301,302":  "both name the status",
+		"from,to,status\n/a,/b,404":             `line 2: "404" is not a status`,
+		"from,to,status\n/a,/b,done":            `line 2: "done" is not a status`,
+		"/a,/b,303":                             `line 1: "303" is not a status`,
+		"/a,/b,302\n/c,/d,3O2":                  `line 2: "3O2" is not a status`,
+		"from,to,status\n/a,,301":               `line 2: "" is not an address`,
+		"/a,/b,301\n/a,/b,302":                  "line 2: line 1 gives the same address the status 301",
+		"from,to\n/a,/map?at=1,2":               "line 2: wrong number of fields",
+		"from,to,note\n/a,/map?at=1,2,in May":   "line 2: wrong number of fields",
+		"/a,b,/c":                               `line 1: "b" is not an address`,
+		"from,to\nold.html,new.html\n/a,/b":     `line 2: "old.html" is not an address`,
+		"old/page,new/page\n/a,/b":              `line 1: "old/page" is not an address`,
+		"/lone\n/a,/b":                          `line 1: "" is not an address`,
+		"about,contact\nhelp,faq\n/a,/b":        `line 2: "help" is not an address`,
+		"/a,/b\"c":                              "line 1, column 6",
+		"/web/https://old.example/a,/b":         "write one slash, which matches any number of them",
+		"to;from;status\n/b;/a;307\n/a;/b;302":  "line 3: the redirects from here never end",
+		"http://h:8080/a,http://h:8080/a?again": "line 1: the redirects from here never end",
+	} {
+		_, err := build(read([]byte(file)))
+		assert.ErrorContains(t, err, want, file)
+	}
+}
+
+func TestRedirectsThatEnd(t *testing.T) {
+	for _, file := range []string{
+		"http://a.example:8080/a,http://a.example/a", "http://a.example/a,http://a.example:8443/a",
+		"/a?p=1,/a", "/a,/b,301\n/b,,410", "/a,/b\n/b,https://new.example/a",
+	} {
+		load(t, file)
+	}
+}
+
+func TestALongLoop(t *testing.T) {
+	var file strings.Builder
+	for i := range 20_000 {
+		fmt.Fprintf(&file, "/%d,/%d\n", i, (i+1)%20_000)
+	}
+	_, err := build(read([]byte(file.String())))
+	require.ErrorContains(t, err, "line 1: the redirects from here never end")
+	assert.Less(t, strings.Count(err.Error(), "\n"), 10)
+}
