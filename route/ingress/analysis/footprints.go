@@ -141,7 +141,8 @@ func (s *footprintSearch) follow(x footprintIndex, offset int, rest string, more
 func (s *footprintSearch) browse(x footprintIndex) {
 	for _, shelf := range x {
 		for _, rules := range shelf.candidates(s.literals, s.budget) {
-			if !s.budget.Spend(1 + len(rules)) {
+			s.budget.Spend(1 + len(rules))
+			if s.budget.Exhausted() {
 				return
 			}
 			for _, r := range rules {
@@ -158,7 +159,11 @@ func (s *shelf) candidates(literals []literal, budget *regular.Budget) [2][]*foo
 		return best
 	}
 	for _, l := range literals {
-		if _, filed := s.without[l.name]; !filed && budget.Spend(len(s.rules)) {
+		if _, filed := s.without[l.name]; !filed {
+			if budget.Exhausted() {
+				break
+			}
+			budget.Spend(len(s.rules))
 			s.file(l.name)
 		}
 		if same, free := s.byLiteral[l], s.without[l.name]; len(same)+len(free) < len(best[0])+len(best[1]) {

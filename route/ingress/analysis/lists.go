@@ -44,14 +44,16 @@ func longestRun(steps []inspect.Step) (from, to int) {
 // compareWithLists is compareRewritings for chains of which one has a long list.
 func (p *prover) compareWithLists(q question) (d doubt) {
 	a, b := q.sides[0].chain, q.sides[1].chain
-	if !p.apart(p.allowance(a.size()+b.size())+p.opts.MaxSteps, func() { d = p.compareHooks(q) }) {
+	finished := p.apart(p.allowance(a.size()+b.size())+p.opts.MaxSteps, func() { d = p.compareHooks(q) })
+	if !finished {
 		d.reason = tooComplex
 	}
 	if d.reason == "" || max(a.size(), b.size()) > maxStepByStep {
 		return d
 	}
 	var whole doubt
-	if p.apart(p.allowance(a.size())+p.opts.MaxSteps, func() { whole = p.compareStepByStep(q) }) {
+	finished = p.apart(p.allowance(a.size())+p.opts.MaxSteps, func() { whole = p.compareStepByStep(q) })
+	if finished {
 		return whole
 	}
 	d.add(whole)
@@ -69,7 +71,8 @@ func (p *prover) compareHooks(q question) doubt {
 		if hook < 0 {
 			hook = min(hooks[1-side], len(whole))
 		}
-		if c.earlier[side] = whole[:hook]; hook < len(whole) {
+		c.earlier[side] = whole[:hook]
+		if hook < len(whole) {
 			steps[side], later[side] = whole[hook], whole[hook+1:]
 		}
 	}
@@ -193,7 +196,8 @@ func (c *listComparison) followIntoList(d doubt, before, list, after versions) d
 				results.outlines = append(results.outlines, outlineOfResult(sub))
 			}
 		}
-		if !c.budget.Spend(len(list[side]) * len(results.outlines)) {
+		c.budget.Spend(len(list[side]) * len(results.outlines))
+		if c.budget.Exhausted() {
 			return d
 		}
 		var rules []*listRule
@@ -230,8 +234,8 @@ func (c *listComparison) compareList(before, list, after versions) {
 		if !r.crowded && !c.exhausted {
 			d = among(append([]*listRule{r}, r.rivals...))
 		}
-		if d.reason != "" && d.reason != tooComplex && c.budget.Spend(len(rules)) {
-			// Another rule may take the URLs that are in doubt.
+		if d.reason != "" && d.reason != tooComplex { // another rule may take the URLs that are in doubt
+			c.budget.Spend(len(rules))
 			closer := among(r.neighbors(rules))
 			if closer.reason != tooComplex {
 				d = closer

@@ -22,12 +22,13 @@ func ComparePrograms(a, b *rewrite.Program, opts *Options) Report[Difference] {
 		routing[side] = chain(nil).then(program, rewrite.BeforeLocation)
 		whole[side] = routing[side].then(program, rewrite.AfterLocation, rewrite.Forward)
 	}
-	if !c.within(min(whole[0].size(), maxStepByStep), func() {
+	finished := c.within(min(whole[0].size(), maxStepByStep), func() {
 		c.compare(whole, !c.opts.URLsOnly)
 		if len(whole[0])+len(whole[1]) > len(routing[0])+len(routing[1]) {
 			c.compare(routing, false)
 		}
-	}) {
+	})
+	if !finished {
 		c.reason = tooComplex
 	}
 	if c.reason == tooComplex || c.reason != "" && c.found == nil {
@@ -83,7 +84,8 @@ func observeProgram(p *rewrite.Program, client rewrite.URL, reverse bool) outcom
 		if err != nil {
 			return outcome{status: 400}
 		}
-		if all = all.Then(result); hook == rewrite.BeforeLocation {
+		all = all.Then(result)
+		if hook == rewrite.BeforeLocation {
 			located = u
 		}
 	}

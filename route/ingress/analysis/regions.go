@@ -263,7 +263,8 @@ func (m *regionMap) split(r *region, groups []int) []*regular.Cell {
 		if len(exprs) == known {
 			return cells
 		}
-		if !m.budget.Spend(len(r.narrower)) {
+		m.budget.Spend(len(r.narrower))
+		if m.budget.Exhausted() {
 			return nil
 		}
 	}

@@ -215,9 +215,10 @@ func (s *sorting) findParameter(m candidateMatch, name string) (list []finding) 
 			divided = append(with.given(divided, f, present), without.given(nil, f, gradeAbsent)...)
 			s.budget.Spend(len(divided))
 		}
-		if list = divided; s.budget.Exhausted() {
+		if s.budget.Exhausted() {
 			return nil
 		}
+		list = divided
 	}
 	for i, found := range list {
 		if found.text == absent {
