@@ -30,6 +30,9 @@ type Controller struct {
 	Defaults []string
 }
 
+// ACMEPath begins the paths of ACME challenges, which have to be open over http.
+const ACMEPath = "/.well-known/acme-challenge"
+
 // SharedPrefix is read by several controllers.
 const SharedPrefix = "ingress.kubernetes.io/"
 

@@ -229,6 +229,9 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		if h.work++; r.Pattern.Path == g.Pattern.Path && r.redirectsAll() && h.matchOf(r) == h.matchOf(g) {
 			redirect = r
 		}
+		if r.isPlainTwinOf(g) {
+			covered["http"] = true
+		}
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
 			if covered[r.When.Scheme] = true; covered[""] || len(covered) > 1 {
 				return nil, ""
@@ -261,6 +264,14 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 		return accident, scheme
 	}
 	return cmp.Or(accident, broader), scheme
+}
+
+// isPlainTwinOf reports whether r serves the path of g over http, and g only over https. The dialect
+// has then divided that path on purpose, because the guard belongs to the listener for TLS.
+func (r *candidate) isPlainTwinOf(g *candidate) bool {
+	path := g.Source
+	path.Part = ""
+	return r.Source == path && r.Pattern.Host == g.Pattern.Host && r.When.Scheme == "http" && g.When.Scheme == "https"
 }
 
 func (e *Entry) redirectsAll() bool {

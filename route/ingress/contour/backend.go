@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/class"
@@ -45,8 +46,15 @@ func protocolOf(c *ingress.Cluster, service ingress.Service) string {
 	return s.protocol
 }
 
+// The statuses with which Envoy answers for a missing include, and for a route without Services.
+const (
+	badGateway  = 502
+	unavailable = 503
+)
+
 // backends adds the services of a route to e.
 func (f field) backends(e *ingress.Entry, services []Service) {
+	firstProblem := len(f.Out.Problems)
 	weighted := slices.ContainsFunc(services, func(s Service) bool { return !s.Mirror && s.Weight > 0 })
 	for i := range services {
 		f, s := f.item("services", i), &services[i]
@@ -66,6 +74,30 @@ func (f field) backends(e *ingress.Entry, services []Service) {
 	}
 	if len(e.Backends) == 0 {
 		f.child("services").fail(class.Answer, CodeRoute, "all services are mirrors: add one that is not")
+	}
+	if f.Mode == Compat {
+		answerUnavailable(e, f.Out.Problems[firstProblem:])
+	}
+}
+
+// answerUnavailable gives e Contour's status if problems say that all of its Services are missing.
+func answerUnavailable(e *ingress.Entry, problems []ingress.Problem) {
+	var missing []*ingress.Problem
+	for i := range problems {
+		if problems[i].Code == ingress.CodeUnknownService {
+			missing = append(missing, &problems[i])
+		}
+	}
+	if len(missing) < len(e.Backends) {
+		return
+	}
+	for i := range e.Backends {
+		e.Backends[i].InvalidStatus = unavailable
+	}
+	for _, p := range missing {
+		if why, ok := p.Err.(*cause.Backend); ok {
+			p.Status, p.Detail = unavailable, why.Answered(unavailable)
+		}
 	}
 }
 

@@ -4,8 +4,11 @@ import "github.com/readdress/readdress/route/ingress"
 
 // The codes of HTTPProxies.
 const (
-	// CodeDuplicate: an HTTPProxy repeats the name or fqdn of another and is not
-	// served. Fix: keep one root and let it include the other.
+	// CodeClass: an HTTPProxy is not served, because it has another class than the objects
+	// beside it. Fix: map its class to the dialect contour, or load it without them.
+	CodeClass ingress.Code = "contour-class" // traits: Drops
+	// CodeDuplicate: an HTTPProxy repeats the name of another, or the fqdn of another of its class,
+	// and is not served. Contour serves neither root of an fqdn. Fix: keep one root and let it include the other.
 	CodeDuplicate ingress.Code = "contour-duplicate"
 	// CodeHost: virtualhost.fqdn is invalid and is not served, or a Host rewrite is
 	// invalid and its route answers 500. Fix: use a DNS name; an fqdn may start with
@@ -74,6 +77,9 @@ const (
 	// CodePath: a path that Contour treats as a regular expression is invalid and is
 	// omitted. Fix: use RE2 syntax, or remove the special characters.
 	CodePath ingress.Code = "contour-path"
+	// CodeNoTLS: Contour does not serve a root whose tls has no Secret, or an Ingress path that allows only
+	// https on a host that no Ingress lists under tls. Fix: name the Secret, and list the host.
+	CodeNoTLS ingress.Code = "contour-no-tls" // traits: Drops
 	// CodeValue: an annotation or policy has an invalid value and is ignored. Fix: use a value
 	// listed in the message.
 	CodeValue ingress.Code = "contour-value"

@@ -128,20 +128,37 @@ func (m *match) widen(f field) (first *fault) {
 	return first
 }
 
+// beginning returns the text with which all paths of m begin.
+func (m *match) beginning() string {
+	if m.kind == kindRegex {
+		return "/" + strings.TrimPrefix(regex.Beginning(m.path), "/")
+	}
+	return m.path
+}
+
 func (m *match) tests() int { return len(m.when.Headers) + len(m.when.Query) }
 
-// contradiction returns a name that must have two values, or be both present and
-// absent.
+// contradiction returns a name whose conditions no request can meet.
 func contradiction(list []route.Condition, same func(a, b string) bool) string {
 	for i, a := range list {
 		for _, b := range list[:i] {
-			twice := a.Test == route.Equals && b.Test == route.Equals && a.Value != b.Value
-			if same(a.Name, b.Name) && (twice || (a.Test == route.Absent) != (b.Test == route.Absent)) {
+			if same(a.Name, b.Name) && excludes(a, b) {
 				return a.Name
 			}
 		}
 	}
 	return ""
+}
+
+// excludes reports whether two conditions on one name obviously cannot both hold.
+func excludes(a, b route.Condition) bool {
+	switch {
+	case isNegated(a) || isNegated(b):
+		return a.Test == b.Test.Not() && a.Value == b.Value
+	case a.Test == route.Equals && b.Test == route.Equals:
+		return a.Value != b.Value
+	}
+	return (a.Test == route.Absent) != (b.Test == route.Absent)
 }
 
 func (m *match) joinPath(f field, k kind, value string) *fault {
@@ -189,8 +206,8 @@ func (v *ValueCondition) addTo(list *[]route.Condition, f field, name string) *f
 		return f.child(v.Unread[0]).fault(unknownCondition)
 	case v.Name == "":
 		return f.fault("the name is missing")
-	case v.NotExact != "" || v.NotContains != "":
-		return &fault{f.at, cause.Unsupportedf("notexact and notcontains are unsupported: remove the condition, and add a route for the excluded value")}
+	case name != "header" && v.isNegated():
+		return f.fault("a queryParameter condition has no notexact or notcontains: add a route for the excluded value")
 	case len(tests) != 1:
 		return f.fault("there are %d tests: write exactly one", len(tests))
 	case v.TreatMissingAsEmpty && v.Regex != "":
@@ -203,8 +220,17 @@ func (v *ValueCondition) addTo(list *[]route.Condition, f field, name string) *f
 			return f.child("regex").fault("%v", err)
 		}
 	}
+	if v.isNegated() && !v.TreatMissingAsEmpty { // a negated test alone also holds without the header
+		*list = append(*list, route.Condition{Name: v.Name, Test: route.Present})
+	}
 	*list = append(*list, tests[0])
 	return nil
+}
+
+func (v *ValueCondition) isNegated() bool { return v.NotExact != "" || v.NotContains != "" }
+
+func isNegated(c route.Condition) bool {
+	return c.Test == route.NotEquals || c.Test == route.NotMatches
 }
 
 // tests returns a condition for each test that v sets.
@@ -228,6 +254,9 @@ func (v *ValueCondition) tests(isHeader bool) (list []route.Condition) {
 	add(v.Exact != "" && !v.IgnoreCase, route.Equals, v.Exact)
 	add(v.Exact != "" && v.IgnoreCase, route.Matches, "(?i)"+regexp.QuoteMeta(v.Exact))
 	add(v.Contains != "", route.Matches, flags+".*"+regexp.QuoteMeta(v.Contains)+".*")
+	add(v.NotExact != "" && !v.IgnoreCase, route.NotEquals, v.NotExact)
+	add(v.NotExact != "" && v.IgnoreCase, route.NotMatches, "(?i)"+regexp.QuoteMeta(v.NotExact))
+	add(v.NotContains != "", route.NotMatches, flags+".*"+regexp.QuoteMeta(v.NotContains)+".*")
 	add(v.Prefix != "", route.Matches, flags+regexp.QuoteMeta(v.Prefix)+".*")
 	add(v.Suffix != "", route.Matches, flags+".*"+regexp.QuoteMeta(v.Suffix))
 	add(v.Regex != "", route.Matches, v.Regex)

@@ -17,12 +17,16 @@ import (
 // known class. It is safe for concurrent use and does not retain opts. Rewrite
 // takes time linear in the Ingresses, and n log n in their regular expressions.
 func New(opts *Options) ingress.Rewriter {
-	return &rewriter{cmp.Or(opts, &Options{}).Mode}
+	o := cmp.Or(opts, &Options{})
+	return &rewriter{o.Mode, o.refuses()}
 }
 
-type rewriter struct{ mode Mode }
+type rewriter struct {
+	mode    Mode
+	refuses bool // Compat with Options.RefuseLikeController
+}
 
-func (*rewriter) Name() string { return "contour" }
+func (*rewriter) Name() string { return defaultClass }
 
 func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 	return c.Claims(in, []string{rw.Name()}, table.Prefixes)
@@ -30,7 +34,7 @@ func (rw *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 
 func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingress.Translation) {
 	t.Entries = slices.Grow(t.Entries, len(list))
-	s := new(settings)
+	s, hasTLS := new(settings), rw.tlsHosts(list, c)
 	for _, in := range list {
 		if in == nil {
 			continue
@@ -39,7 +43,11 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingr
 		paths := s.Open(in, c)
 		s.Apply(s)
 		for i := range paths {
-			s.write(&paths[i], c)
+			p := &paths[i]
+			if rw.refuses && p.Default && p.Host != "" {
+				continue // Contour gives a default backend only the hosts that have no paths
+			}
+			s.write(p, c, hasTLS(p.Host))
 		}
 	}
 	if rw.mode == Compat {
@@ -50,7 +58,24 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingr
 	return t
 }
 
-func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster) {
+// tlsHosts returns a function that reports whether the paths of a host are served over https.
+// Contour requires that some Ingress lists exactly that host under tls.
+func (rw *rewriter) tlsHosts(list []*ingress.Ingress, c *ingress.Cluster) func(host string) bool {
+	if !rw.refuses || dialect.KeepsHTTPS(c) {
+		return func(string) bool { return true }
+	}
+	listed := make(map[string]bool)
+	for _, in := range list {
+		for i := 0; in != nil && i < len(in.TLS); i++ {
+			for _, host := range in.TLS[i].Hosts {
+				listed[dialect.HostKey(host)] = true
+			}
+		}
+	}
+	return func(host string) bool { return host != "" && listed[dialect.HostKey(host)] }
+}
+
+func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster, hasTLS bool) {
 	connect(&p.Backend, c, "")
 	e := ingress.Entry{Source: p.Source, Pattern: route.Pattern{Host: p.Host, Path: p.Path}, Backends: []ingress.Backend{p.Backend}}
 	s.CopyTo(&e)
@@ -76,6 +101,17 @@ func (s *settings) write(p *ingress.PathRule, c *ingress.Cluster) {
 		s.Out.Entries = append(s.Out.Entries, dialect.HTTPS{Status: 301, Origin: s.forceHTTPS.Origin()}.Entry(&e, "force-ssl-redirect"))
 	} else if !s.allowHTTP.Bool() {
 		e.When.Scheme = "https"
+	}
+	switch {
+	case hasTLS:
+	case s.forceHTTPS.Bool():
+		return // only the redirect is left
+	case e.When.Scheme == "https":
+		report := s.For(p.Source)
+		report.Note(CodeNoTLS, rewrite.Origin{}, "the path allows only https, and no Ingress lists its host under tls, so Contour does not serve it: list the host")
+		return
+	default:
+		e.When.Scheme = "http"
 	}
 	s.Out.Entries = append(s.Out.Entries, e)
 }

@@ -18,13 +18,15 @@
 //   - services: name, port, weight, protocol and validation
 //   - routes and services: requestHeadersPolicy and responseHeadersPolicy
 //
-// Mirrors, TLS passthrough, the conditions notexact and notcontains, and Envoy's
-// variables in headers are unsupported. A cookie policy applies to every cookie.
+// Mirrors, TLS passthrough and Envoy's variables in headers are
+// unsupported. A cookie policy applies to every cookie.
 // Other fields are reported and skipped.
 //
 // A route answers 500, so that no broader route serves it, if it is invalid or if
 // it or its host restricts access. [Options].Handled lists what the proxy
-// implements itself.
+// implements itself. A route can replace the address list of its host, and disable its
+// authorization or JWT. The guarded routes of a root or an include that is left out stay
+// closed wherever a broader route leads to their Service.
 //
 // Includes can multiply routes, so they are limited. What a namespace includes once
 // from its own objects is always served, and each root has a reserved share beyond that.
@@ -38,14 +40,33 @@
 // The [reference] lists the annotations. An ImplementationSpecific path is a regular
 // expression for the whole path if it has one of ^ + * [ ] %, and otherwise a string prefix.
 //
+// The guards of a root also cover the Ingress paths of its host. If there are both kinds of
+// objects, use package dialects, which calls [Options.TranslateWith] and [Options.Merge].
+//
 // # Order
 //
-// Contour and Compat mode try a host's regular expressions before its prefixes, the
-// longest first. Strict mode tries them after the prefixes, in the order written.
+// Contour and Compat mode choose one host, and sort its Ingress paths and HTTPProxy routes
+// together: exact paths, regular expressions, then prefixes, each from the longest, and then
+// by their conditions. An HTTPProxy replaces an Ingress path with the same conditions. The
+// header changes of a route follow those of its service, and each removes before it sets.
+//
+// Strict mode tries expressions after the prefixes, in the order written. If Contour would
+// give a request to a guarded expression, and a prefix leads to the same Service without
+// that guard, the request answers 500.
+//
+// # What Contour does not serve
+//
+// Compat follows these rules only with [Options].RefuseLikeController, because each of them
+// takes requests away from a server:
+//
+//   - A named host has only its own routes. It does not fall back on a wildcard, a rule
+//     without a host or a default backend, unless it has no route for the scheme.
+//   - A name more than one label below a wildcard gets 404.
+//   - https needs tls on the root, or for an Ingress path an Ingress that lists its host under tls.
+//   - Two roots of one fqdn and class are both invalid, and so is tls without a Secret.
+//   - Beside objects of the class contour or of none, HTTPProxies of other classes are not
+//     read. Map such a class to "contour" in Cluster.Classes to select it.
+//   - The address list of a host comes before its redirect to https.
 //
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/contour.md
 package contour
-
-// Each file needs only those before it: code, guards, httpproxy, json, fields,
-// annotations, condition, headers, backend, route, limit, walk, order, translate,
-// contour.

@@ -33,7 +33,14 @@ type Options struct {
 	// Cluster.Grant allows it. Otherwise, as in Contour, any root can publish the
 	// routes of another namespace under its own host.
 	RequireGrants bool
+	// RefuseLikeController makes Compat follow Contour also where that stops serving a
+	// request. The package documentation lists those rules. It is for tools that predict
+	// what Contour does, and not for servers.
+	RefuseLikeController bool
 }
+
+// refuses reports whether the rules of RefuseLikeController apply.
+func (o *Options) refuses() bool { return o.Mode == Compat && o.RefuseLikeController }
 
 // unsupported lists the fields of an HTTPProxy that are not translated, by class. It
 // includes the forwarding policies, for when their values are unknown or misplaced.

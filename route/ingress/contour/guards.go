@@ -83,7 +83,7 @@ func (g *unreadValues) admitsEveryone(field string) bool {
 	case "jwtProviders": // the others apply only to routes that require them
 		return !slices.Contains(g.JWTProviders, jwtProvider{Default: true})
 	case "jwtVerificationPolicy":
-		return g.JWTVerificationPolicy.Disabled && g.JWTVerificationPolicy.Require == ""
+		return g.JWTVerificationPolicy.Require == "" // the host's default provider is a guard of its own
 	}
 	return false
 }

@@ -49,7 +49,7 @@ func TestGuardedRouteWithInvalidCondition(t *testing.T) {
 		`{"regex": "/admin/(?!public).*"}`,
 		`{"regex": "/admin/(a|bc){1000}"}`,
 		`{"header": {"name": ":authority", "exact": "h"}}, {"prefix": "/admin"}`,
-		`{"header": {"name": "A", "notexact": "1"}}, {"prefix": "/admin"}`,
+		`{"header": {"name": "A", "suffix": "1"}}, {"prefix": "/admin"}`,
 	} {
 		got := contour.Translate([]*contour.HTTPProxy{root(t, `{"conditions": [`+conditions+`], "authPolicy": {}, `+service+`}, {`+service+`}`)}, nil)
 		assert.Equal(t, "500", ask(t, got.Entries, "http://h/admin/x", nil), conditions)

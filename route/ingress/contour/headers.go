@@ -1,6 +1,7 @@
 package contour
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -63,7 +64,34 @@ func (f field) headers(policy string, p *HeadersPolicy, s *Service) (ops []ingre
 			ops = append(ops, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: name})
 		}
 	}
+	if f.Mode == Compat { // Envoy removes headers before it sets them
+		slices.SortStableFunc(ops, func(a, b ingress.HeaderOp) int { return cmp.Compare(b.Op, a.Op) })
+	}
 	return ops, host
+}
+
+// routeLast gives a route the last word on the headers that its services change too, as Envoy
+// does. An entry applies those of a backend after its own, so the overruled ones are left out.
+func routeLast(e *ingress.Entry, setsHost bool) {
+	for i := range e.Backends {
+		b := &e.Backends[i]
+		b.RequestHeaders = withoutNamesOf(b.RequestHeaders, e.RequestHeaders)
+		b.ResponseHeaders = withoutNamesOf(b.ResponseHeaders, e.ResponseHeaders)
+		if setsHost {
+			b.Rules = nil
+		}
+	}
+}
+
+func withoutNamesOf(ops, later []ingress.HeaderOp) []ingress.HeaderOp {
+	if len(ops) == 0 {
+		return ops
+	}
+	names := make(map[string]bool, len(later))
+	for _, op := range later {
+		names[strings.ToLower(op.Name)] = true
+	}
+	return slices.DeleteFunc(ops, func(op ingress.HeaderOp) bool { return names[strings.ToLower(op.Name)] })
 }
 
 // variable matches Contour's own variables and those that it passes on to Envoy.

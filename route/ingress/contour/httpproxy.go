@@ -1,8 +1,15 @@
 package contour
 
-import "time"
+import (
+	"cmp"
+	"strings"
+	"time"
+)
 
-const proxyKind = "HTTPProxy"
+const (
+	proxyKind    = "HTTPProxy"
+	defaultClass = "contour" // also the name of the dialect
+)
 
 // An HTTPProxy is a projectcontour.io/v1 HTTPProxy, as far as routing reads it.
 // Decode it with encoding/json. Null and absent fields are zero. Each Unread lists
@@ -15,6 +22,15 @@ type HTTPProxy struct {
 	Routes          []Route
 	Unread          []string          // of spec
 	Annotations     map[string]string // checked for other controllers' guards
+	// IngressClassName is spec.ingressClassName. See [HTTPProxy.Class].
+	IngressClassName string `json:",omitzero"`
+}
+
+// Class returns the class of the Contour that reads p, in lower case. As in Contour, an
+// annotation takes precedence over the field, and an object with neither has the class "contour".
+func (p *HTTPProxy) Class() string {
+	annotated := cmp.Or(p.Annotations["projectcontour.io/ingress.class"], p.Annotations["kubernetes.io/ingress.class"])
+	return strings.ToLower(cmp.Or(annotated, p.IngressClassName, defaultClass))
 }
 
 // A VirtualHost is the host that a root serves.

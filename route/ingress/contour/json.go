@@ -18,10 +18,11 @@ func (p *HTTPProxy) UnmarshalJSON(data []byte) error {
 			Annotations       jsonread.Value
 		}
 		Spec *struct {
-			VirtualHost *VirtualHost
-			Includes    []Include
-			Routes      []Route
-			Unread      []string
+			VirtualHost      *VirtualHost
+			Includes         []Include
+			Routes           []Route
+			IngressClassName string
+			Unread           []string
 		}
 	}
 	if err := jsonread.Unmarshal(data, &m); err != nil {
@@ -33,6 +34,7 @@ func (p *HTTPProxy) UnmarshalJSON(data []byte) error {
 	*p = HTTPProxy{Namespace: m.Metadata.Namespace, Name: m.Metadata.Name, Created: m.Metadata.CreationTimestamp}
 	if s := m.Spec; s != nil {
 		p.VirtualHost, p.Includes, p.Routes, p.Unread = s.VirtualHost, s.Includes, s.Routes, s.Unread
+		p.IngressClassName = s.IngressClassName
 	}
 	for _, a := range m.Metadata.Annotations.Members() {
 		if p.Annotations == nil {

@@ -43,19 +43,6 @@ func isIPPolicy(key string) bool {
 	return strings.HasSuffix(key, "ipAllowPolicy") || strings.HasSuffix(key, "ipDenyPolicy")
 }
 
-// override removes the policies of the virtual host that a route replaces or disables.
-func (f field) override(values *unreadValues) {
-	if values == nil || f.Closed() {
-		return
-	}
-	ip, rate := len(values.IPAllowPolicy)+len(values.IPDenyPolicy) > 0, values.field("rateLimitPolicy").Get("local").Exists()
-	f.Policies = slices.DeleteFunc(slices.Clone(f.Policies), func(p policy.Policy) bool {
-		return ip && isIPPolicy(p.Origin) || rate && !p.Required() ||
-			values.AuthPolicy.Disabled && strings.HasSuffix(p.Origin, ".authorization") ||
-			values.JWTVerificationPolicy.Disabled && strings.HasSuffix(p.Origin, ".jwtProviders")
-	})
-}
-
 func ipPolicy(name string, value jsonread.Value) (_ policy.Spec, err error) {
 	a := new(policy.Access)
 	list := &a.Allow

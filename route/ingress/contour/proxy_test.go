@@ -200,7 +200,8 @@ func TestConditions(t *testing.T) {
 	for _, condition := range []string{
 		`{"prefix": "a"}`, `{"prefix": "/a"}, {"exact": "/b"}`, `{"regex": "/a(?!b)"}`, `{"other": 1}`,
 		`{"regex": "a.*"}`, `{"regex": "^a"}`,
-		`{"header": {"name": "A", "notexact": "b"}}`, `{"header": {"name": "A", "notcontains": "b"}}`, `{"header": {"name": "A"}}`,
+		`{"queryParameter": {"name": "A", "notexact": "b"}}`, `{"header": {"name": "A"}}`,
+		`{"header": {"name": "A", "notexact": "b"}}, {"header": {"name": "a", "exact": "b"}}`,
 		`{"header": {"present": true}}`, `{"header": {"name": "A", "present": true, "exact": "b"}}`, `{"header": {"name": "A", "regex": "("}}`,
 		`{"header": {"name": "A", "prefix": "b"}}`, `{"header": {"name": "A", "regex": "b", "treatMissingAsEmpty": true}}`,
 		strings.TrimSuffix(strings.Repeat(`{"header": {"name": "A", "present": true}},`, 65), ","),

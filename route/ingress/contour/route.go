@@ -3,6 +3,7 @@ package contour
 import (
 	"cmp"
 	"errors"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,6 +66,9 @@ func (f field) route(r *Route, m match, spelled spellings) (e ingress.Entry, dou
 		e.Rules = append(e.Rules, host...)
 	}
 	e.ResponseHeaders, _ = f.headers(responseHeaders, r.ResponseHeadersPolicy, nil)
+	if f.Mode == Compat {
+		routeLast(&e, host != nil)
+	}
 	f.cookies(&e, r.CookieRewritePolicies)
 	return e, doubled
 }
@@ -161,7 +165,16 @@ func (f field) redirect(p *RequestRedirectPolicy, m match) *ingress.Redirect {
 	add(p.Scheme != "", "scheme", rewrite.SetScheme(p.Scheme))
 	add(p.Hostname != "", "hostname", rewrite.SetHost(p.Hostname))
 	add(p.Port != 0, "port", rewrite.SetPort(strconv.Itoa(p.Port)))
-	add(p.Path != "", "path", rewrite.SetPath(p.Path))
+	path, query, hasQuery := p.Path, "", false
+	if f.Mode == Compat {
+		path, query, hasQuery = strings.Cut(p.Path, "?")
+	}
+	add(p.Path != "", "path", rewrite.SetPath(path))
+	add(hasQuery, "path", rewrite.DropQuery()) // Envoy keeps the request's only if the path has none
+	for pair := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		add(pair != "", "path", rewrite.AddQuery(unescapeQuery(name), unescapeQuery(value)))
+	}
 	switch {
 	case !f.complete(class.Answer, p.Unread):
 	case !slices.Contains([]int{301, 302, 303, 307, 308}, to.Status):
@@ -184,4 +197,12 @@ func (f field) redirect(p *RequestRedirectPolicy, m match) *ingress.Redirect {
 		}
 	}
 	return to
+}
+
+// unescapeQuery returns text as it is if it has an invalid escape.
+func unescapeQuery(text string) string {
+	if decoded, err := url.QueryUnescape(text); err == nil {
+		return decoded
+	}
+	return text
 }

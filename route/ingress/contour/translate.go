@@ -28,49 +28,62 @@ func Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 //
 // The time is linear in the objects, each counted as often as it is included, up to
 // Cluster.RouteBudget. A problem is reported once, however often its object is included.
+//
+// If Contour also has Ingresses, use [Options.TranslateWith].
 func (o *Options) Translate(proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
+	return o.TranslateWith(new(ingress.Result), proxies, c)
+}
+
+// TranslateWith is [Options.Translate] for a Contour that also has Ingresses, which have been
+// dispatched to the rewriter of [New]. It changes their entries: the address list of a root covers
+// the Ingress paths of its host, and over https so do its authorization and its client certificate.
+// Protect those entries afterwards, as package dialects does.
+func (o *Options) TranslateWith(ingresses *ingress.Result, proxies []*HTTPProxy, c *ingress.Cluster) ingress.Translation {
 	var out ingress.Translation
 	spec := field{&dialect.Report{Out: &out}, cmp.Or(o, &Options{}), c, rewrite.Origin{Key: "spec"}}
 	w := walk{
 		objects: make(map[objectName]*object, len(proxies)), sources: make(map[ingress.Source]int, len(proxies)),
 		ledger: dialect.Ledger(c), free: make(map[freeInclude]bool),
 	}
-	var dropped []ingress.Entry
-	objects, roots := w.index(spec, proxies), make(map[string]ingress.Source)
+	objects := w.index(spec, proxies)
+	roots := findRoots(spec, objects, ingresses)
+	guarded := make(map[string]guardedHost)
 	for _, p := range objects {
 		spec.Source = p.source
 		spec.Leftovers(dialect.Contour, dialect.Ingress, p.Annotations, spec.Handled)
 		if p.VirtualHost == nil {
 			continue
 		}
-		f := spec.child("virtualhost.fqdn")
 		host, err := parseFQDN(p.VirtualHost.FQDN)
-		switch other, taken := roots[host]; {
+		switch {
 		case err != nil:
-			f.error(CodeHost, "%.64q: %v", p.VirtualHost.FQDN, err)
-		case taken:
-			f.error(CodeDuplicate, "%s already has a root, so this one is not served: let one include the other", host)
-			f.Relate(other)
-			unserved := spec.apart()
-			unserved.Out = new(ingress.Translation)
-			w.serve(unserved, &object{HTTPProxy: &HTTPProxy{VirtualHost: p.VirtualHost, Routes: p.Routes}, source: p.source}, host)
-			dropped = append(dropped, dialect.Dropped(unserved.Out.Entries...)...)
-		default:
-			roots[host] = p.source
+			spec.child("virtualhost.fqdn").error(CodeHost, "%.64q: %v", p.VirtualHost.FQDN, err)
+		case roots.admit(spec, p, host):
 			w.serve(spec.apart(), p, host)
+			if len(w.fields) > 0 {
+				guarded[host] = guardedHost{mappedClass(p, c), w.fields}
+			}
+		default:
+			w.dropRoot(spec, p, host)
 		}
 	}
 	for _, p := range objects {
-		if spec.Source = p.source; p.VirtualHost == nil && !p.included {
+		if p.VirtualHost == nil && !p.included {
+			spec.Source = p.source
 			spec.child("virtualhost").warn(CodeOrphan, "no root includes this object, so it is not served: include it, or add a virtualhost")
 		}
 	}
+	guardIngresses(ingresses, guarded)
 	if spec.Mode == Compat {
 		regexFirst(&out)
+		orderHosts(out.Entries, func(*ingress.Entry) bool { return true }, spec.Options)
 		dialect.LeaveResponses(out.Entries)
+	} else {
+		closeOvertaken(ingresses, &out)
 	}
 	out.Validate(c)
-	dialect.Protect(&out, dropped, c)
+	out.Outside = append(out.Outside, w.unpaid...)
+	dialect.Protect(&out, w.dropped, c)
 	out.Problems = distinct(out.Problems)
 	return out
 }
@@ -108,36 +121,51 @@ func parseFQDN(s string) (string, error) {
 	return strings.TrimSuffix(s, name) + host, err
 }
 
-// serve writes the entries of a root. What closes spec closes all its routes.
-func (w *walk) serve(spec field, root *object, host string) {
-	w.site = site{root: root.source, host: host, allowances: make(map[string]*budget.Allowance), refused: make(map[[2]string]bool)}
+// begin makes root the current one, and reads the fields of its virtual host.
+func (w *walk) begin(spec field, root *object, host string) {
+	w.site = site{
+		root: root.source, host: host, allowances: make(map[string]*budget.Allowance), refused: make(map[[2]string]bool),
+		prefixes: make(spellings), slashed: make(map[ingress.Source]bool),
+	}
 	owner := budget.Object{Kind: proxyKind, Namespace: root.source.Namespace, Name: root.Name, Created: root.Created}
 	w.payer = budget.Payer{Ledger: w.ledger, Object: owner}
 	w.credit = budget.Cost(root.size) * creditPerPart
-	vh, all := root.VirtualHost, match{path: "/"}
-	spec.child("virtualhost").unread(vh.Unread, vh.values)
+	vh := root.VirtualHost
+	w.fields = spec.child("virtualhost").hostFields(vh.Unread, vh.values)
 	w.cors = spec.child("virtualhost").cors(vh.values)
-	if vh.TLS != nil {
+	if vh.TLS == nil || vh.TLS.Passthrough {
+		return
+	}
+	f := spec.child("virtualhost.tls")
+	w.toHTTPS = vh.TLS.SecretName != ""
+	if !w.toHTTPS {
+		f.warn(CodeUnsupported, "there is no secretName, so http is not redirected to https: add one")
+	}
+	w.fields = append(w.fields, f.hostFields(vh.TLS.Unread, vh.values)...)
+}
+
+// serve writes the entries of a root. What closes spec closes all its routes.
+func (w *walk) serve(spec field, root *object, host string) {
+	w.begin(spec, root, host)
+	vh, all := root.VirtualHost, match{path: "/"}
+	if vh.TLS == nil && spec.refuses() && !dialect.KeepsHTTPS(spec.cluster) {
+		w.scheme = "http"
+	}
+	if vh.TLS != nil && vh.TLS.Passthrough {
 		f := spec.child("virtualhost.tls")
-		if vh.TLS.Passthrough {
-			if f.unread([]string{"passthrough"}, nil); f.Closed() {
-				w.emit(f, all.entry(), true)
-			}
-			return
+		f.unread([]string{"passthrough"}, nil)
+		if f.Closed() {
+			w.emitClosed(f, all.entry())
 		}
-		if w.toHTTPS = vh.TLS.SecretName != ""; !w.toHTTPS {
-			f.warn(CodeUnsupported, "there is no secretName, so http is not redirected to https: add one")
-		}
-		f.unread(vh.TLS.Unread, vh.values)
+		return
 	}
 	if hasField(root.Unread, "tcpproxy") && !slices.Contains(spec.Handled, "tcpproxy") {
 		f := spec.child("tcpproxy").apart()
 		f.fail(class.Answer, CodeUnsupported, "a TCP proxy takes all https requests of the host: %v", dialect.Handle(""))
-		w.emit(f, ingress.Entry{Pattern: all.pattern(), When: route.Conditions{Scheme: "https"}}, true)
+		w.emitClosed(f, ingress.Entry{Pattern: all.pattern(), When: route.Conditions{Scheme: "https"}})
 		w.scheme = "http"
 	}
 	first := len(spec.Out.Entries)
-	w.prefixes, w.slashed = make(spellings), make(map[ingress.Source]bool)
 	w.visit(spec, root, all, 0)
 	kept := slices.DeleteFunc(spec.Out.Entries[first:], w.isRedundant)
 	spec.Out.Entries = spec.Out.Entries[:first+len(kept)]

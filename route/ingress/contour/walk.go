@@ -22,6 +22,7 @@ type object struct {
 	source   ingress.Source
 	size     int  // in parts
 	included bool // by any root
+	foreign  bool // Contour does not read its class
 	visiting bool
 	exposed  bool // it has an include without conditions that the budget did not cover
 }
@@ -32,6 +33,8 @@ type walk struct {
 	sources map[ingress.Source]int // how many entries each has given
 	ledger  *budget.Ledger
 	free    map[freeInclude]bool // those that have been used
+	dropped []ingress.Entry      // the guarded routes that are not served
+	unpaid  []ingress.Entry      // stand-ins for such routes, if the budget did not cover finding them
 	site
 }
 
@@ -39,6 +42,7 @@ type walk struct {
 type site struct {
 	root    ingress.Source
 	host    string
+	fields  []hostField
 	toHTTPS bool
 	cors    *ingress.CORS
 	scheme  string // the only one that routes serve, or ""
@@ -90,7 +94,7 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 	for i, m := range matches {
 		f, r := spec.item("routes", i).apart(), &routes[i]
 		f.Source.Rule, f.Source.Path = i, 0
-		f.override(r.values)
+		f.inherit(w.fields, r.values)
 		f.unread(r.Unread, r.values)
 		if f.Protected() {
 			faults[i] = cmp.Or(faults[i], m.widen(f))
@@ -151,6 +155,8 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		cause = "no ReferenceGrant in its namespace allows that"
 	case child == nil:
 		cause = "it does not exist"
+	case child.foreign:
+		cause, child.included = fmt.Sprintf("it has the class %.64q", child.Class()), true
 	case child.VirtualHost != nil:
 		cause = "it is a root"
 	case child.visiting:
@@ -161,7 +167,9 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		cause, child.included = "an include cannot have the condition "+m.kind.String(), true
 	default:
 		child.included = true
-		if f.unread(in.Unread, nil); fault != nil {
+		f.unread(in.Unread, nil)
+		if fault != nil {
+			w.dropInclude(f, child, m)
 			return nil, m
 		}
 		if !w.pay(child, m) {
@@ -176,10 +184,16 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		missing = ingress.ObjectRef{}
 	}
 	if closes {
+		if f.Mode == Compat && !slices.ContainsFunc(w.fields, hostField.isAddressList) { // which Envoy checks first
+			f.ClosedStatus = badGateway
+		}
 		f.Fail(class.Answer, CodeInclude, f.at, format, name.namespace, name.name, cause).Missing = missing
-		w.emit(f, m.entry(), true)
-	} else {
-		f.Error(CodeInclude, f.at, format, name.namespace, name.name, cause).Missing = missing
+		w.emitClosed(f, m.entry())
+		return nil, m
+	}
+	f.Error(CodeInclude, f.at, format, name.namespace, name.name, cause).Missing = missing
+	if child != nil && !child.visiting && f.mayInclude(name) {
+		w.dropInclude(f, child, m)
 	}
 	return nil, m
 }
@@ -198,7 +212,7 @@ func (w *walk) refuse(f field, child *object, m match, hasConditions bool) {
 	e := m.entry()
 	if key := [2]string{e.Pattern.Path, e.When.Key()}; !w.refused[key] {
 		f.Close(CodeLimit)
-		w.emit(f, e, true)
+		w.emitClosed(f, e)
 		w.refused[key] = true
 		// An Ingress of a wider host must not get the requests either.
 		e.Source, e.Backends = f.Source, []ingress.Backend{{Service: ingress.Service{Namespace: child.source.Namespace}}}
@@ -209,6 +223,13 @@ func (w *walk) refuse(f field, child *object, m match, hasConditions bool) {
 	}
 }
 
+// emitClosed appends an entry that stands for no route, and that f has closed for both schemes.
+func (w *walk) emitClosed(f field, e ingress.Entry) {
+	f = f.apart()
+	f.inherit(w.fields, nil)
+	w.emit(f, e, true)
+}
+
 // emit appends e, closed if f is, after its redirect to https.
 func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 	if f.Closed() {
@@ -217,6 +238,9 @@ func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 		e.CORS = w.cors
 	}
 	f.Finish(&e)
+	if f.Closed() {
+		e.Backends[0].InvalidStatus = f.ClosedStatus
+	}
 	e.Source, e.Pattern.Host = f.Source, w.host
 	e.When.Scheme = cmp.Or(e.When.Scheme, w.scheme)
 	e.Source.Part = strings.TrimSuffix(w.host+e.Pattern.Path, "/")
@@ -225,10 +249,22 @@ func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 		e.Source.Part += "#" + strconv.Itoa(n)
 	}
 	if w.toHTTPS && !permitInsecure {
-		f.Out.Entries = append(f.Out.Entries, dialect.HTTPS{Status: 301, Origin: rewrite.Origin{Key: "spec.virtualhost.tls"}}.Entry(&e, "https"))
+		f.Out.Entries = append(f.Out.Entries, w.redirectToHTTPS(f, &e))
 		if e.When.Scheme == "http" {
 			return
 		}
 	}
 	f.Out.Entries = append(f.Out.Entries, e)
+}
+
+// redirectToHTTPS returns the entry for the http requests of e. Envoy checks the address list of
+// the host first, so in a prediction the redirect is closed if that list is not enforced.
+func (w *walk) redirectToHTTPS(f field, e *ingress.Entry) ingress.Entry {
+	to := dialect.HTTPS{Status: 301, Origin: rewrite.Origin{Key: "spec.virtualhost.tls"}}.Entry(e, "https")
+	for _, h := range w.fields {
+		if f.refuses() && h.isAddressList() && h.report.Closed() {
+			h.report.Finish(&to)
+		}
+	}
+	return to
 }

@@ -46,10 +46,12 @@ type Objects struct {
 type Config struct {
 	// Site serves everything on one address. It tries Ingresses, HTTPRoutes and
 	// HTTPProxies in that order, as [site.Join] describes. An Ingress without a host
-	// therefore also takes requests for the hosts of the other two.
+	// therefore also takes requests for the hosts of the other two, except that in Compat
+	// mode Contour's Ingresses and HTTPProxies share one table.
 	Site *site.Site
 
-	// These are the parts of Site.
+	// These are the parts of Site. In Compat mode, Ingresses also has the routes of HTTPProxies
+	// that compete with Contour's Ingresses, as [contour.Options.Merge] describes.
 	Ingresses, HTTPProxies *site.Site
 	Gateways               []CompiledGateway // in the order given, then an inferred one
 
@@ -84,7 +86,12 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 	config.Ingresses, ingressProblems = l.compile(entries, nil, l.ingressCluster(ingresses))
 	config.Gateways, routeProblems = l.compileGateways(attached.Gateways)
 	config.HTTPProxies, proxyProblems = l.compile(proxies.Entries, proxies.Outside, &l.cluster)
-	parts := []*site.Site{l.sparingProxies(config.Ingresses), l.joinGateways(config.Gateways), config.HTTPProxies}
+	parts := []*site.Site{l.sparingDeeperNames(l.sparingProxies(config.Ingresses)), l.joinGateways(config.Gateways)}
+	if l.merged {
+		proxyProblems = nil
+	} else {
+		parts, ingressProblems = append(parts, config.HTTPProxies), withoutRepeated(ingressProblems, proxyProblems)
+	}
 	if last != nil {
 		s, problems := l.compile(last, entries, &l.cluster) // they come from one controller
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
@@ -101,7 +108,7 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 // ConfigMap, that one gets the class. The problems include the guards in ConfigMaps that
 // have no effect.
 func (o *Objects) Dispatch(c *ingress.Cluster, opts *Options) *ingress.Result {
-	l := o.load(c, opts, (*loader).dispatch)
+	l := o.load(c, opts, (*loader).translateIngresses)
 	result := l.ingresses
 	t := l.finish(result.Entries, nil, &l.cluster)
 	result.Entries, result.Problems = t.Entries, append(result.Problems, t.Problems...)
@@ -124,6 +131,7 @@ type loader struct {
 	hosts     []nginx.Host // for Options.OnNginxHost
 	attached  gateway.Attachment
 	proxies   ingress.Translation
+	merged    bool // ingresses has all entries of proxies
 }
 
 // load returns a loader on which translate has run, within one budget for each namespace.
@@ -183,6 +191,15 @@ func (l *loader) translateAll() {
 	l.attached = gateway.Attach(l.Gateways, l.HTTPRoutes, l.gatewayCluster(), l.gatewayOptions())
 	l.proxies = l.translateProxies()
 	l.unserved = append(l.unserved, l.proxies.Outside...)
+	l.mergeContour()
+}
+
+// translateIngresses also reads the HTTPProxies, for the guards that they give to Ingresses.
+func (l *loader) translateIngresses() {
+	l.dispatch()
+	if len(l.HTTPProxies) > 0 {
+		l.translateProxies()
+	}
 }
 
 func (l *loader) dispatch() {

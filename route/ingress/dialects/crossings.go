@@ -12,6 +12,7 @@ import (
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
 // CodeCrossNamespace: a canary, an alias or a setting for a whole host reaches an Ingress of
@@ -93,25 +94,25 @@ func (l *loader) crossings(decisions []ingress.Decision) []ingress.Problem {
 	return report.problems
 }
 
-func newTenant(in *ingress.Ingress, dialect string) *tenant {
-	t, own := &tenant{Ingress: in, dialect: dialect}, ruleHosts(in)
+func newTenant(in *ingress.Ingress, rewriter string) *tenant {
+	t, own := &tenant{Ingress: in, dialect: rewriter}, ruleHosts(in)
 	add := func(key string, hosts ...string) {
 		for _, host := range hosts {
-			t.reaches = append(t.reaches, &reach{in.Source(), dialect, key, hostKey(host)})
+			t.reaches = append(t.reaches, &reach{in.Source(), rewriter, key, hostKey(host)})
 		}
 	}
 	t.hosts = slices.Clone(own)
 	for _, host := range own {
 		// In haproxy-ingress the settings of a wildcard reach the hosts below it. The two meet
 		// under the name of their domain, with a leading dot.
-		if domain, ok := strings.CutPrefix(wildcardOf(host), "*"); ok && dialect == "haproxy-ingress" {
+		if domain, ok := strings.CutPrefix(dialect.WildcardOf(host), "*"); ok && rewriter == "haproxy-ingress" {
 			if t.hosts = append(t.hosts, domain); host[0] == '*' {
 				own = append(own, domain)
 			}
 		}
 	}
-	for _, name := range hostWide[dialect] {
-		for _, prefix := range controllers.Of(dialect).Prefixes {
+	for _, name := range hostWide[rewriter] {
+		for _, prefix := range controllers.Of(rewriter).Prefixes {
 			value := strings.TrimSpace(in.Annotations[prefix+name])
 			if on, err := strconv.ParseBool(value); value == "" || err == nil && !on {
 				continue
@@ -121,14 +122,14 @@ func newTenant(in *ingress.Ingress, dialect string) *tenant {
 			}
 			for _, host := range furtherHosts(name, value, own) {
 				t.hosts = append(t.hosts, host)
-				add(prefix+name, host, wildcardOf(host)) // the wildcard loses the requests for it
+				add(prefix+name, host, dialect.WildcardOf(host)) // the wildcard loses the requests for it
 			}
 		}
 	}
 	for _, item := range in.TLS {
 		add(tlsField, item.Hosts...)
 	}
-	if len(in.TLS) > 0 && dialect == "nginx" { // it also redirects the hosts that it does not list
+	if len(in.TLS) > 0 && rewriter == "nginx" { // it also redirects the hosts that it does not list
 		add(tlsField, slices.DeleteFunc(slices.Clone(own), func(host string) bool { return host == "" })...)
 	}
 	return t
@@ -231,14 +232,6 @@ func ruleHosts(in *ingress.Ingress) (hosts []string) {
 		}
 	}
 	return hosts
-}
-
-// wildcardOf returns the wildcard that covers host, or else host itself.
-func wildcardOf(host string) string {
-	if _, parent, ok := strings.Cut(host, "."); ok {
-		return "*." + parent
-	}
-	return host
 }
 
 // bySource returns the Ingresses that are not nil. Of two with one name, it keeps the older,

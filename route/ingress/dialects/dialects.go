@@ -76,7 +76,7 @@ type Options struct {
 	// RefuseLikeController makes Compat refuse what the real controller would refuse,
 	// even where that takes a working route offline. Set it to predict a controller, as
 	// the readdress tool does. DropIn implies it for ingress-nginx alone. By default such routes are served.
-	// [nginx.Options], [bfe.Options] and the packages [traefik], [nginxorg] and [haproxy] list the cases.
+	// [nginx.Options], [bfe.Options] and the packages [traefik], [nginxorg], [haproxy] and [contour] list the cases.
 	RefuseLikeController bool
 	// HasCertificate tells which hosts can be redirected to https; see [nginx.Options].
 	HasCertificate func(nginx.Host) bool
@@ -114,7 +114,7 @@ func All(opts *Options) []ingress.Registration {
 // Contour returns new options for translating HTTPProxies.
 func Contour(opts *Options) *contour.Options {
 	o := cmp.Or(opts, &Options{})
-	return &contour.Options{Mode: o.Mode, Handled: o.Handled, RequireGrants: o.RequireGrants}
+	return &contour.Options{Mode: o.Mode, Handled: o.Handled, RequireGrants: o.RequireGrants, RefuseLikeController: o.RefuseLikeController}
 }
 
 // Gateway returns new options for [gateway.Attach], which apply Kong's annotations and

@@ -26,7 +26,7 @@ import (
 // hosts. It returns "" if there is none, as it always does without [Options].HostOwners.
 func (c *Config) Owner(host string) (namespace string) {
 	host = hostKey(host)
-	return cmp.Or(c.owners.byHost[host], c.owners.byHost[wildcardOf(host)], c.owners.byHost[""]).Namespace
+	return cmp.Or(c.owners.byHost[host], c.owners.byHost[dialect.WildcardOf(host)], c.owners.byHost[""]).Namespace
 }
 
 // owners holds the oldest object of each host. A wildcard and the hosts that it covers have one
@@ -42,7 +42,7 @@ func (o owners) owns(namespace, host string) bool {
 
 // claim gives a host to an object, or returns the one of another namespace that has it.
 func (o owners) claim(by ingress.Source, host string) (rival ingress.Source, refused bool) {
-	wildcard := wildcardOf(host)
+	wildcard := dialect.WildcardOf(host)
 	rival = cmp.Or(o.byHost[host], o.byHost[wildcard], o.below[host].outside(by.Namespace), by)
 	if refused = rival.Namespace != by.Namespace; !refused {
 		o.byHost[host], o.below[wildcard] = cmp.Or(o.byHost[host], by), o.below[wildcard].with(by.Namespace, by)
@@ -216,7 +216,7 @@ func (l *loader) translateProxies() ingress.Translation {
 		refused := Contour(&l.opts).Translate(others, dialect.WithoutLedger(&l.cluster))
 		l.addRefused(slices.Concat(refused.Entries, refused.Outside)...)
 	}
-	return Contour(&l.opts).Translate(served, &l.cluster)
+	return Contour(&l.opts).TranslateWith(l.ingresses, served, &l.cluster)
 }
 
 // sparingProxies keeps the Ingress rules without a host from the hosts that HTTPProxies own for
@@ -237,7 +237,7 @@ func (l *loader) sparingProxies(ingresses *site.Site) *site.Site {
 	}
 	return site.Switch(func(r site.Request) int {
 		host := hostKey(r.URL.Host)
-		if wildcard := wildcardOf(host); (spared[host] || spared[wildcard]) && !named[host] && !named[wildcard] {
+		if wildcard := dialect.WildcardOf(host); (spared[host] || spared[wildcard]) && !named[host] && !named[wildcard] {
 			return -1
 		}
 		return 0

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/rewrite"
@@ -114,7 +115,7 @@ func readBodySize(r *reader, v dialect.Value) {
 }
 
 // acmePath begins the Ingress paths that the controller does not redirect by default.
-const acmePath = "/.well-known/acme-challenge"
+const acmePath = controllers.ACMEPath
 
 // writeCommunity writes the entries of an Ingress that r has read.
 func (r *reader) writeCommunity() {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
@@ -155,7 +156,7 @@ func (a area) not(source string) (area, bool) {
 
 // acmePath is the default of the controller's no-tls-redirect-locations and
 // no-auth-locations, which apply to the paths of an Ingress that begin with it.
-const acmePath = "/.well-known/acme-challenge"
+const acmePath = controllers.ACMEPath
 
 // normalize returns a path in the form in which paths are compared.
 func normalize(path string) string {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/contour"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
@@ -19,12 +20,13 @@ import (
 // An address is an ingress class, or a Gateway with one or all of its listeners.
 type address struct{ name, listener string }
 
-// ofHTTPProxies is the address of all HTTPProxies, which include each other.
-const ofHTTPProxies = "class contour"
-
 // RouteSource returns the source of an HTTPRoute.
 func RouteSource(r *gateway.HTTPRoute) ingress.Source {
 	return ingress.Source{Kind: "HTTPRoute", Namespace: cmp.Or(r.Namespace, "default"), Name: r.Name}.Object()
+}
+
+func proxySource(p *contour.HTTPProxy) ingress.Source {
+	return ingress.Source{Kind: "HTTPProxy", Namespace: cmp.Or(p.Namespace, "default"), Name: p.Name}.Object()
 }
 
 func parentAddress(r *gateway.HTTPRoute, p gateway.ParentRef) address {
@@ -46,10 +48,8 @@ func (c *Config) addressesOf() map[ingress.Source][]address {
 			addresses[RouteSource(r)] = append(addresses[RouteSource(r)], parentAddress(r, p))
 		}
 	}
-	for _, s := range c.Sites {
-		if s.Entry.Source.Kind == "HTTPProxy" {
-			addresses[s.Entry.Source.Object()] = []address{{name: ofHTTPProxies}}
-		}
+	for _, p := range c.Objects.HTTPProxies {
+		addresses[proxySource(p)] = []address{{name: "class " + p.Class()}}
 	}
 	return addresses
 }
@@ -139,6 +139,12 @@ func (c *Config) hosts() iter.Seq2[ingress.Source, string] {
 				}
 			}
 		}
+		// A root that is left out for its class needs a layer of its own, as if it had every host.
+		for _, p := range c.Problems {
+			if p.Code == contour.CodeClass && !yield(p.Source.Object(), "") {
+				return
+			}
+		}
 	}
 }
 
@@ -182,9 +188,7 @@ func (c *Config) Only(has func(address string) bool) *Config {
 		o.Gateways = slices.DeleteFunc(slices.Clone(o.Gateways), func(g *gateway.Gateway) bool {
 			return !has("Gateway " + cmp.Or(g.Namespace, "default") + "/" + g.Name)
 		})
-		if o.HTTPRoutes = nil; !has(ofHTTPProxies) {
-			o.HTTPProxies = nil
-		}
+		o.HTTPProxies, o.HTTPRoutes = c.proxiesOf(has), nil
 		for _, r := range c.Objects.HTTPRoutes {
 			part := *r
 			part.Parents = slices.DeleteFunc(slices.Clone(r.Parents), func(p gateway.ParentRef) bool { return !has(parentAddress(r, p).name) })
@@ -194,4 +198,37 @@ func (c *Config) Only(has func(address string) bool) *Config {
 		}
 	}
 	return c.reload(&opts)
+}
+
+// proxiesOf returns the roots of some addresses, and the objects that those include, whatever their class.
+func (c *Config) proxiesOf(has func(address string) bool) (list []*contour.HTTPProxy) {
+	parts := make(map[ingress.Source]*contour.HTTPProxy)
+	for _, p := range c.Objects.HTTPProxies {
+		if has("class " + p.Class()) {
+			list = append(list, p)
+		} else if p.VirtualHost == nil {
+			parts[proxySource(p)] = p
+		}
+	}
+	for i := 0; i < len(list); i++ {
+		for _, in := range list[i].Includes {
+			name := proxySource(&contour.HTTPProxy{Namespace: cmp.Or(in.Namespace, list[i].Namespace), Name: in.Name})
+			if part := parts[name]; part != nil {
+				list = append(list, inClassOf(list[i], part))
+				delete(parts, name)
+			}
+		}
+	}
+	return list
+}
+
+// inClassOf returns part with the class of the object that includes it, if its own is the default.
+// Beside an object of that class, the loader would leave out the roots of all others.
+func inClassOf(including, part *contour.HTTPProxy) *contour.HTTPProxy {
+	if part.Class() != new(contour.HTTPProxy).Class() {
+		return part
+	}
+	adopted := *part
+	adopted.IngressClassName, adopted.Annotations = including.Class(), nil
+	return &adopted
 }

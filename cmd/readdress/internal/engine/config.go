@@ -84,9 +84,11 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 	}
 	c.addTable("Ingress", loaded.Ingresses, c.addSite)
 	c.addGateways(loaded.Gateways)
-	c.addTable("HTTPProxy", loaded.HTTPProxies, c.addSite)
 	for part := range c.site.Parts(site.Request{}) {
-		if c.tables[part] == nil { // the default server of ingress-nginx, behind the other kinds
+		switch {
+		case part == loaded.HTTPProxies: // it is not asked if the table of Ingresses has all its routes
+			c.addTable("HTTPProxy", part, c.addSite)
+		case c.tables[part] == nil: // the default server of ingress-nginx, behind the other kinds
 			c.addTable("Ingress", part, c.addSite)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
 	"github.com/readdress/readdress/route/ingress/policy"
@@ -101,6 +102,9 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 		}
 		if pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source) && b.OpenRequest.URL.Path == b.GuardedRequest.URL.Path && b.Guarded.Entry.Response.Refuses() {
 			continue // the path refuses by a condition, such as a User-Agent, and is meant to serve the rest
+		}
+		if pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source) && strings.HasPrefix(b.Open.Entry.Pattern.Path, controllers.ACMEPath+"/") {
+			continue // the guard of the host covers https, and challenges arrive over http
 		}
 		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(slices.DeleteFunc(slices.Clone(b.Guarded.Entry.Policies), isPassthrough)) {
 			continue

@@ -64,6 +64,19 @@ func budgetOf(in *ingress.Ingress, object Report, c *ingress.Cluster, stage stri
 	return newBudget(object, budget.Payer{Ledger: Ledger(c), Object: of}, stage)
 }
 
+// BudgetsOf returns a Budget for each object that has entries in t, for a stage that follows their translation.
+func BudgetsOf(t *ingress.Translation, c *ingress.Cluster, stage string) map[ingress.Source]*Budget {
+	ledger, budgets := Ledger(c), make(map[ingress.Source]*Budget)
+	for i := range t.Entries {
+		source := t.Entries[i].Source.Object()
+		if budgets[source] == nil {
+			of := budget.Object{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}
+			budgets[source] = newBudget(Report{Out: t, Source: source}, budget.Payer{Ledger: ledger, Object: of}, stage)
+		}
+	}
+	return budgets
+}
+
 // With returns the Budget for what the Ingress multiplies together with one of another namespace. It
 // returns b for the own namespace, and for "".
 func (b *Budget) With(namespace string) *Budget {

@@ -57,6 +57,14 @@ func HostKey(host string) string {
 	return strings.ToLower(host)
 }
 
+// WildcardOf returns the wildcard that covers host, or else host itself.
+func WildcardOf(host string) string {
+	if _, parent, ok := strings.Cut(host, "."); ok {
+		return "*." + parent
+	}
+	return host
+}
+
 // TLSHosts returns a function that answers as in.HasTLS does, in time that does not
 // grow with the number of hosts.
 func TLSHosts(in *ingress.Ingress) func(host string) bool {

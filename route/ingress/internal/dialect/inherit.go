@@ -21,6 +21,10 @@ const creditPerEntry = 16 * budget.Route
 
 // Hosts are the hosts of a translation, by their HostKey.
 type Hosts struct {
+	// ConditionsFirst is for a controller that can try a conditional route of a wider host before a
+	// host's own paths. Inherit then copies such routes even if those paths cover them.
+	ConditionsFirst bool
+
 	out     *ingress.Translation
 	names   []string
 	indexes map[string][]int
@@ -97,6 +101,9 @@ func (h *Hosts) Names() []string { return h.names }
 // Has reports whether host has entries.
 func (h *Hosts) Has(host string) bool { return len(h.indexes[host]) > 0 }
 
+// Indexes returns those of the entries of host, including what it has inherited.
+func (h *Hosts) Indexes(host string) []int { return h.indexes[host] }
+
 // Inherit repeats the entries of from under host, after its own. It leaves out those for which
 // takes returns false, and those whose requests one of the host's paths gets.
 func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
@@ -114,11 +121,17 @@ func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
 	}
 	for _, i := range inherited {
 		e := h.out.Entries[i]
-		if e.Pattern.Host = host; !takes(&e) || !own.leave(&e) {
+		e.Pattern.Host = host
+		if !takes(&e) {
+			continue
+		}
+		mayComeFirst := h.ConditionsFirst && IsConditional(&e)
+		if !mayComeFirst && !own.leave(&e) {
 			continue
 		}
 		e.Source = Part(e.Source, "under "+host)
-		if e.Pattern.Priority += lowest - highest - 1; e.Source.Path < 0 {
+		e.Pattern.Priority += lowest - highest - 1
+		if IsDefault(&e) && e.Pattern.Type != route.Regex {
 			e.Pattern.Priority = 0 // ingress.DefaultsLast places it
 		}
 		h.indexes[host], h.out.Entries = append(h.indexes[host], len(h.out.Entries)), append(h.out.Entries, e)
@@ -187,8 +200,8 @@ func (h *Hosts) pathsOf(host string) ownPaths {
 	var routes []route.Route[bool]
 	for _, i := range h.indexes[host] {
 		switch e := &h.out.Entries[i]; {
-		case len(e.When.Headers) > 0:
-		case e.Source.Path < 0:
+		case IsConditional(e):
+		case IsDefault(e):
 			own.defaults[e.When.Scheme] = true
 		case isExpression(e.Pattern.Type):
 			own.expressions[[2]string{e.When.Scheme, e.Pattern.Path}] = true
@@ -219,7 +232,7 @@ func (own ownPaths) cover(e *ingress.Entry, scheme string) bool {
 		return ok
 	}
 	switch path := e.Pattern.Path; {
-	case e.Source.Path < 0 && (own.defaults[""] || own.defaults[scheme]):
+	case IsDefault(e) && (own.defaults[""] || own.defaults[scheme]):
 		return true
 	case isExpression(e.Pattern.Type):
 		return own.expressions[[2]string{"", path}] || own.expressions[[2]string{scheme, path}] || matches(regex.Beginning(path)+"~")

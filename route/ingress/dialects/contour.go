@@ -1,0 +1,79 @@
+package dialects
+
+// This file serves Contour's Ingresses and HTTPProxies as one table, in Compat mode.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/hostname"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/internal/dialect"
+	"github.com/readdress/readdress/route/ingress/site"
+)
+
+// mergeContour copies the routes of HTTPProxies into the table of the Ingresses that they compete with.
+func (l *loader) mergeContour() {
+	l.merged = Contour(&l.opts).Merge(l.ingresses, &l.proxies, &l.cluster)
+	if !l.opts.HostOwners {
+		return
+	}
+	// A host has not inherited the routes of another namespace before, and must not now.
+	l.ingresses.Entries = slices.DeleteFunc(l.ingresses.Entries, func(e ingress.Entry) bool {
+		return e.Source.Kind == "Ingress" && !l.owners.owns(e.Source.Namespace, e.Pattern.Host)
+	})
+}
+
+// withoutRepeated removes the problems of copied routes that their own table has too.
+func withoutRepeated(problems, ofProxies []ingress.Problem) []ingress.Problem {
+	type finding struct {
+		source ingress.Source
+		code   ingress.Code
+		detail string
+	}
+	known := make(map[finding]bool, len(ofProxies))
+	for _, p := range ofProxies {
+		known[finding{p.Source, p.Code, p.Detail}] = true
+	}
+	return slices.DeleteFunc(problems, func(p ingress.Problem) bool { return known[finding{p.Source, p.Code, p.Detail}] })
+}
+
+// sparingDeeperNames keeps Contour's routes for unknown hosts from the names that lie more than one
+// label below one of its wildcards. Envoy gives those to the wildcard, whose routes do not match them.
+func (l *loader) sparingDeeperNames(ingresses *site.Site) *site.Site {
+	if !l.merged {
+		return ingresses
+	}
+	isContours := make(map[ingress.Source]bool)
+	for _, d := range l.ingresses.Decisions {
+		isContours[d.Ingress] = d.Rewriter == "contour"
+	}
+	named, own := make(map[string]bool), make(map[string]bool)
+	var wildcards []site.Listener
+	for r := range ingresses.Routes() {
+		host, source := hostKey(r.Entry.Pattern.Host), r.Entry.Source
+		named[host] = true
+		if own[host] || source.Kind != "HTTPProxy" && !isContours[source.Object()] {
+			continue
+		}
+		own[host] = true
+		if strings.HasPrefix(host, "*.") {
+			wildcards = append(wildcards, site.Listener{Scheme: "http", Host: host, Port: 80})
+		}
+	}
+	if !own[""] || len(wildcards) == 0 {
+		return ingresses
+	}
+	return site.Switch(func(r site.Request) int {
+		host := hostKey(r.URL.Host)
+		if named[host] || named[dialect.WildcardOf(host)] {
+			return 0
+		}
+		for wider := range hostname.Wider(host) {
+			if wider != "" && own[wider] {
+				return -1
+			}
+		}
+		return 0
+	}, ingresses).Declare(wildcards...)
+}
