@@ -324,7 +324,10 @@ func (s *suite) isolation() {
 		kept := t.Entries[:0:0]
 		listed := false
 		for _, e := range t.Entries {
-			if e.Source.Name != bad.Name {
+			// A controller may repeat the paths of wider hosts under that of the faulty Ingress.
+			underIt := slices.ContainsFunc(bad.Rules, func(r ingress.Rule) bool { return r.Host == e.Pattern.Host })
+			inherited := underIt && !slices.ContainsFunc(want, func(w ingress.Entry) bool { return w.Pattern.Host == e.Pattern.Host })
+			if e.Source.Name != bad.Name && !inherited {
 				kept = append(kept, e)
 			}
 		}

@@ -16,10 +16,18 @@
 // Ingress path /share and the Service path /base, /share becomes /base, /share/
 // becomes /base/ and /share/x becomes /base/x. rewrite replaces the whole path.
 //
-// [Compat] follows Kong's router flavors traditional_compatible (the default) and
-// traditional. They try the regular expressions of a host before its prefixes, and
-// count Exact paths and the path of a Prefix itself among the expressions.
-// [Strict] tries expressions last.
+// # Order
+//
+// [Compat] follows Kong's router flavor traditional_compatible, which is the default. It has
+// one list for all hosts, so wildcards, rules without a host and default backends serve what
+// a host's own paths do not. A route comes first if it has, in this order: more kinds of
+// conditions among hosts, methods and headers; hosts without a wildcard; more headers; a
+// regular expression; a higher regex-priority; a longer prefix. Exact paths and the path of a
+// Prefix itself count as expressions.
+//
+// [Strict] chooses one host, lets the longer path win, and tries expressions last. If Kong
+// would give a request to a guarded route, and the longer path leads to the same Service
+// without that guard, the request answers 500.
 //
 // [reference]: https://github.com/readdress/readdress/blob/main/docs/annotations/kong.md
 package kong

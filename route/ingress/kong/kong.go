@@ -34,7 +34,8 @@ type Options struct {
 // Services from Cluster.Service.
 //
 // The rewriter keeps a copy of opts and is safe for concurrent use. It takes time
-// linear in the Ingresses, and n log n in the paths of a host with expressions.
+// n log n in the paths. In Compat mode, each host also gets copies of the paths of
+// wider hosts, as far as Cluster.RouteBudget allows.
 func New(opts *Options) ingress.Rewriter {
 	if opts == nil {
 		return &rewriter{}
@@ -60,7 +61,7 @@ func (w *rewriter) Match(in *ingress.Ingress, c *ingress.Cluster) bool {
 
 func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.Translation {
 	t := dialect.NewTranslation(list)
-	priorities := make(map[ingress.Source]int)
+	ranks, budgets := make(ranking), make(map[ingress.Source]*dialect.Budget, len(list))
 	var r reader
 	for _, in := range list {
 		if in == nil {
@@ -69,14 +70,16 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		r = reader{cluster: c, compat: w.compat}
 		r.Reader = dialect.Reader[*reader]{Report: dialect.Report{Out: &t}, Table: annotations, Handled: w.handled, Verbatim: true}
 		r.translate(in)
-		if r.priority != 0 {
-			priorities[r.Source] = r.priority
-		}
+		ranks.add(&r)
+		budgets[r.Source] = r.Budget
 	}
 	if w.compat {
 		dialect.LeaveResponses(t.Entries)
+		ranks.orderAsKong(&t, budgets)
+	} else {
+		ranks.orderExpressions(&t)
+		dialect.CloseOvertaken(&t, t.Entries, ranks.precedes)
 	}
-	order(&t, priorities, w.compat)
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	return t
 }

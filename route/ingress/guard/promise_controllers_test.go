@@ -1,0 +1,233 @@
+package guard_test
+
+// These tests hold the promise of TestPromise against what a controller does with a request:
+// if it would apply a guard, no outsider reaches that guard's Service.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// A kongRoute is an Ingress of Kong with one path.
+type kongRoute struct {
+	object
+	method, header string // conditions, or ""
+	guarded        bool
+}
+
+func randomKongRoute(rnd *rand.Rand, name string, guards bool) kongRoute {
+	r := kongRoute{method: pick(rnd, "", "", "POST", "GET"), header: pick(rnd, "", "", "x-a", "x-b"), guarded: guards && rnd.IntN(3) == 0}
+	r.object = object{
+		name: name, class: "kong", host: pick(rnd, "a.h", "a.h", "*.h", "-"), path: pick(rnd, "/", "/api", "/api/v2"),
+		service: pick(rnd, "web", "web", "api"), regex: rnd.IntN(5) == 0,
+	}
+	if r.method != "" {
+		r.annotations = append(r.annotations, "konghq.com/methods: "+r.method)
+	}
+	if r.header != "" {
+		r.annotations = append(r.annotations, "konghq.com/headers."+r.header+": one")
+	}
+	if r.guarded {
+		r.annotations = append(r.annotations, "konghq.com/plugins: login")
+	}
+	return r
+}
+
+func (r kongRoute) String() string {
+	if r.regex {
+		r.path = "/~" + r.path
+	}
+	return r.object.String()
+}
+
+// priority has the parts of Kong's get_priority, from the most significant.
+func (r kongRoute) priority() []int {
+	count := func(facts ...bool) (n int) {
+		for _, fact := range facts {
+			if fact {
+				n++
+			}
+		}
+		return n
+	}
+	length := len(r.path)
+	if r.regex {
+		length = 0
+	}
+	return []int{count(r.host != "-", r.method != "", r.header != ""), count(r.host == "a.h"), count(r.header != ""), count(r.regex), length}
+}
+
+// kongChoice returns the route that Kong gives a request for a.h, unless there is none or a tie.
+func kongChoice(routes []kongRoute, method, header, path string) (best kongRoute, ok bool) {
+	routes = slices.DeleteFunc(slices.Clone(routes), func(r kongRoute) bool {
+		meetsConditions := (r.method == "" || r.method == method) && (r.header == "" || r.header == header)
+		return !meetsConditions || !strings.HasPrefix(path, r.path)
+	})
+	slices.SortFunc(routes, func(a, b kongRoute) int { return slices.Compare(b.priority(), a.priority()) })
+	if len(routes) == 0 || len(routes) > 1 && slices.Equal(routes[0].priority(), routes[1].priority()) {
+		return best, false
+	}
+	return routes[0], true
+}
+
+func TestPromiseInKongsOrder(t *testing.T) {
+	refused, predicted := 0, 0
+	for seed := range uint64(600) {
+		rnd := rand.New(rand.NewPCG(seed, 2))
+		p, guards := newProxy(), seed%3 > 0
+		p.opts.Mode = pick(rnd, ingress.Strict, ingress.Compat)
+		var routes []kongRoute
+		var objects []string
+		for i := range 2 + rnd.IntN(4) {
+			routes = append(routes, randomKongRoute(rnd, fmt.Sprint("r", i), guards))
+			objects = append(objects, routes[i].String())
+		}
+		p.apply(t, objects...)
+		for range 12 {
+			method, header, path := pick(rnd, "GET", "POST"), pick(rnd, "x-a", "x-b", "x-c"), pick(rnd, "/x", "/api/x", "/api/v2/x")
+			want, ok := kongChoice(routes, method, header, path)
+			req := httptest.NewRequest(method, "http://a.h"+path, nil)
+			req.Header.Set(header, "one")
+			p.do(req)
+			world := fmt.Sprintf("seed %d, %v: %s %s with %s\n%s", seed, p.opts.Mode, method, path, header, strings.Join(objects, "\n---\n"))
+			switch {
+			case ok && want.guarded:
+				require.NotEqual(t, want.service, p.backend(), world)
+				refused++
+			case ok && !guards && p.opts.Mode == ingress.Compat:
+				require.Equal(t, want.service, p.backend(), world)
+				predicted++
+			}
+		}
+	}
+	assert.Greater(t, min(refused, predicted), 500, "too few requests were checked for the test to mean much")
+}
+
+func TestStrictClosesOnlyWhatKongGuards(t *testing.T) {
+	writes := object{name: "writes", class: "kong", annotations: []string{"konghq.com/methods: POST", "konghq.com/plugins: login"}}
+	p := newProxy().apply(t, writes.String(),
+		object{name: "same", class: "kong", path: "/api"}.String(),
+		object{name: "other", class: "kong", path: "/api/docs", service: "docs"}.String())
+	for request, want := range map[string]int{"POST /api/x": 500, "GET /api/x": 200, "POST /api/docs": 200} {
+		method, path, _ := strings.Cut(request, " ")
+		assert.Equal(t, want, p.do(httptest.NewRequest(method, "http://h"+path, nil)).Code, request)
+	}
+}
+
+// randomSetting returns a proxy in any mode, which may enforce guards and may predict its controller.
+func randomSetting(rnd *rand.Rand) *proxy {
+	p := newProxy()
+	p.opts.Mode, p.opts.Enforce = pick(rnd, ingress.Strict, ingress.Compat), pick(rnd, p.opts.Enforce, nil)
+	p.opts.RefuseLikeController = rnd.IntN(2) == 0
+	return p
+}
+
+func (p *proxy) describe(seed uint64, objects []string) string {
+	return fmt.Sprintf("seed %d, %v, enforced: %t, predicting: %t\n%s",
+		seed, p.opts.Mode, p.opts.Enforce != nil, p.opts.RefuseLikeController, strings.Join(objects, "\n---\n"))
+}
+
+func httpProxy(name, spec string) string {
+	return fmt.Sprintf("kind: HTTPProxy\nmetadata: {name: %s}\nspec: {%s}", name, spec)
+}
+
+func proxyRoute(condition, service, more string) string {
+	return fmt.Sprintf("{conditions: [{%s}], services: [{name: %s, port: 80}], %s}", condition, service, more)
+}
+
+const proxyAllowList = "ipAllowPolicy: [{source: Peer, cidr: " + office + "}]"
+
+func TestPromiseOnSharedHosts(t *testing.T) {
+	const tls = "tls: {secretName: cert}"
+	open := 0
+	for seed := range uint64(400) {
+		rnd := rand.New(rand.NewPCG(seed, 3))
+		p := randomSetting(rnd)
+		guard := pick(rnd, proxyAllowList, tls+", "+proxyAllowList, tls+", authorization: {extensionRef: {name: sso}}",
+			"tls: {secretName: cert, clientValidation: {caSecret: ca}}")
+		own := proxyRoute("prefix: "+pick(rnd, "/", "/app"), pick(rnd, "web", "api"), "")
+		path := object{name: "path", class: "contour", host: "a.h", path: pick(rnd, "/", "/app", "/app/v2", "/extra"), service: pick(rnd, "web", "extra")}
+		path.more = pick(rnd, "", "tls: [{hosts: [a.h], secretName: cert}]")
+		solver := object{name: "solver", class: "contour", host: "a.h", path: "/.well-known/acme-challenge/t", service: "solver"}
+		objects := []string{httpProxy("root", "virtualhost: {fqdn: a.h, "+guard+"}, routes: ["+own+"]"), path.String(), solver.String()}
+		if rnd.IntN(2) == 0 {
+			objects = append(objects, object{name: "wider", class: "contour", host: pick(rnd, "*.h", "-"), service: "sorry"}.String())
+		}
+		p.apply(t, objects...)
+		schemes := []string{"https"}
+		if strings.Contains(guard, proxyAllowList) {
+			schemes = append(schemes, "http")
+		} else {
+			p.get(outsider, "http://a.h"+solver.path)
+			require.Equal(t, "solver", p.backend(), p.describe(seed, objects))
+			open++
+		}
+		for _, scheme := range schemes {
+			for _, target := range []string{"/x", "/app/x", "/app/v2/x", "/extra", solver.path} {
+				url := scheme + "://" + pick(rnd, "a.h", "A.H.:8") + respell(rnd, target)
+				p.get(outsider, url)
+				require.Contains(t, []string{"", "sorry"}, p.backend(), "%s: %s", url, p.describe(seed, objects))
+			}
+		}
+	}
+	assert.Greater(t, open, 100)
+}
+
+func TestPromiseForProxiesThatAreLeftOut(t *testing.T) {
+	guarded := proxyRoute("prefix: /admin", "web", proxyAllowList)
+	child := httpProxy("child", "routes: ["+guarded+"]")
+	including := func(name, condition string) string {
+		return fmt.Sprintf("includes: [{name: %s, conditions: [%s]}]", name, condition)
+	}
+	const invalid = "{header: {name: x-a}}"
+	// Each way has what the open root says beside its route, and further objects.
+	ways := [][]string{
+		{including("child", invalid), child},
+		{including("child", "{regex: /.*}"), child},
+		{including("child", "{header: {name: x-tier, notexact: staff}}"), child},
+		{including("child", ""), httpProxy("child", "ingressClassName: internal, routes: ["+guarded+"]")},
+		{including("child", ""), httpProxy("child", "virtualhost: {fqdn: other}, routes: ["+guarded+"]")},
+		{including("middle", invalid), httpProxy("middle", including("child", "")), child},
+		{"", httpProxy("second", "virtualhost: {fqdn: h}, "+including("child", "")), child},
+		{"", httpProxy("second", "ingressClassName: internal, virtualhost: {fqdn: h}, routes: ["+guarded+"]")},
+		{"", httpProxy("second", "virtualhost: {fqdn: h, tls: {}}, routes: ["+guarded+"]")},
+	}
+	for seed := range uint64(300) {
+		rnd := rand.New(rand.NewPCG(seed, 4))
+		p, way := randomSetting(rnd), pick(rnd, ways...)
+		objects := append([]string{httpProxy("open", "virtualhost: {fqdn: h}, routes: ["+proxyRoute("prefix: /", "web", "")+"], "+way[0])}, way[1:]...)
+		if rnd.IntN(2) == 0 {
+			objects = append(objects, object{name: "wider", class: pick(rnd, "contour", "nginx"), host: pick(rnd, "h", "-")}.String())
+		}
+		p.apply(t, objects...)
+		for range 4 {
+			url := "http://h" + respell(rnd, "/admin/x")
+			p.get(outsider, url, "X-Tier", "free")
+			require.Empty(t, p.backend(), "%s: %s", url, p.describe(seed, objects))
+		}
+	}
+}
+
+func TestPromiseInContoursOrder(t *testing.T) {
+	expression := proxyRoute("regex: /.*", "web", proxyAllowList)
+	for _, mode := range []ingress.Mode{ingress.Strict, ingress.Compat} {
+		p := newProxy()
+		p.opts.Mode = mode
+		p.apply(t,
+			httpProxy("root", "virtualhost: {fqdn: h}, routes: ["+expression+", "+proxyRoute("prefix: /api", "web", "")+", "+proxyRoute("exact: /health", "web", "")+"]"),
+			object{class: "contour", path: "/extra"}.String())
+		for target, want := range map[string]string{"/api/x": "", "/extra/x": "", "/health": "web"} {
+			p.get(outsider, target)
+			assert.Equal(t, want, p.backend(), "%v: %s", mode, target)
+		}
+	}
+}
