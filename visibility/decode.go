@@ -18,8 +18,10 @@ import (
 // top-level keys determine the format:
 //
 //   - With spec, it is an IstioOperator, and spec.meshConfig is read.
-//   - With meshConfig and no kind, it is the values of Istio's Helm chart, and
-//     meshConfig is read.
+//   - With meshConfig or pilot.meshConfig and no kind, it is the values of
+//     Istio's Helm chart. As there, pilot.meshConfig is merged over meshConfig.
+//     An umbrella chart has the same fields below istiod. Settings both there
+//     and at the top are an error if they differ.
 //   - With a field of serviceEntryVisibility, a near miss of one, or no keys,
 //     it is serviceEntryVisibility itself.
 //   - Otherwise it is a mesh configuration, and serviceEntryVisibility and
@@ -32,8 +34,8 @@ import (
 // matchExpressions. Within serviceEntryVisibility, unknown or duplicate fields
 // and unknown or numeric levels are errors, because dropping them could expose
 // hidden services. Elsewhere unknown fields are ignored, unless they are
-// misspelled or misplaced visibility settings, including any in
-// spec.values.meshConfig. Other Kubernetes objects are errors.
+// misspelled or misplaced visibility settings, including any in spec.values.
+// Other Kubernetes objects are errors.
 //
 // The error is an [Errors]. Selectors are validated by [Compile]. Parsing takes
 // linear time.
@@ -70,7 +72,7 @@ func ParseDefaultExportTo(data []byte) ([]string, error) {
 //
 // Wrong types, unknown level names and fractional numbers are still errors, as
 // in istiod, which also validates fields that are not read here. Visibility
-// settings in spec.values.meshConfig are an error, although Istio accepts them.
+// settings in spec.values are an error, although Istio accepts them.
 func ParseConfigLenient(data []byte) (*Config, []Warning, error) {
 	d := decoder{lenient: true}
 	c := d.document(data)
@@ -142,17 +144,21 @@ func (d *decoder) document(data []byte) *Config {
 	if spec, ok := d.find("", top, "spec"); ok {
 		return d.istioOperator(top, d.members("spec", spec))
 	}
-	if mesh, ok := d.find("", top, fieldMesh); ok && !hasKind {
-		d.checkMisplaced("", top, fieldMesh, fieldVisibility, fieldExportTo)
-		d.checkMisplaced("", top, joinPath(fieldMesh, fieldVisibility), "defaultVisibility", "applyToSidecars", "policies")
-		return d.mesh(fieldMesh, d.members(fieldMesh, mesh))
-	}
-	if isMessage(top) {
+	var c *Config
+	switch {
+	case !hasKind && isValues(top):
+		c = d.values(top)
+	case isMessage(top):
 		return d.message("", v)
+	default:
+		d.checkMisspelled("", top, withProtoNames(fieldMesh))
+		d.checkMisplaced("", top, "spec", fieldMesh)
+		c = d.mesh("", top)
 	}
-	d.checkMisspelled("", top, withProtoNames(fieldMesh))
-	d.checkMisplaced("", top, "spec", fieldMesh)
-	return d.mesh("", top)
+	if c == nil && d.exportTo == nil {
+		d.rejectOtherSections("", top, maxSections)
+	}
+	return c
 }
 
 // looksLikeYAML reports whether text, which is not valid JSON, has a key but does
@@ -172,20 +178,6 @@ func (d *decoder) istioOperator(top, spec []member) *Config {
 	d.rejectHelmValues(spec)
 	mesh, _ := d.find("spec", spec, fieldMesh)
 	return d.mesh(path, d.members(path, mesh))
-}
-
-// rejectHelmValues records an error for visibility settings in
-// spec.values.meshConfig. Istio reads them there too, so ignoring them would
-// give wrong answers.
-func (d *decoder) rejectHelmValues(spec []member) {
-	const path = "spec.values"
-	mesh := d.nestedMembers(path, d.nestedMembers("spec", spec, "values"), fieldMesh)
-	d.checkMisspelled(joinPath(path, fieldMesh), mesh, meshNames)
-	for _, m := range mesh {
-		if slices.Contains(meshNames, m.Name) && !isNull(m.Value) {
-			d.errs.addf(joinPath(path, fieldMesh+"."+m.Name), "the field is not read here: write it in spec.%s", fieldMesh)
-		}
-	}
 }
 
 // isMessage reports whether an object with these fields is the message rather

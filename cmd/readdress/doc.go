@@ -52,9 +52,10 @@
 // out because of a problem. Policies are listed as enforced, handled or unenforced.
 //
 // The file of -visibility may be a mesh configuration, an IstioOperator, the istio
-// ConfigMap, or Helm values or a HelmRelease with meshConfig. The data plane ambient
-// ignores exportTo, while sidecar and gateway obey it. Among competing ServiceEntries the
-// oldest wins, and one without a creationTimestamp counts as the newest.
+// ConfigMap, or Helm values or a HelmRelease with meshConfig, which may be below istiod or
+// pilot. The data plane ambient ignores exportTo, while sidecar and gateway obey it. Among
+// competing ServiceEntries the oldest wins, and one without a creationTimestamp counts as
+// the newest.
 //
 // # Play
 //

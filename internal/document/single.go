@@ -64,6 +64,9 @@ func FindSingle(name string, data []byte, path ...string) *Single {
 	return &Single{JSON: text, file: f, root: found[0]}
 }
 
+// Get returns the value at a path, or nil.
+func (d *Single) Get(path ...string) *Node { return d.root.Get(path...) }
+
 // Text returns the scalar at a path, or "".
 func (d *Single) Text(path ...string) string { return d.root.Get(path...).Text() }
 

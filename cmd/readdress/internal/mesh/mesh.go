@@ -11,7 +11,19 @@ import (
 )
 
 // Fields are the places in a document where the paths of package visibility can start.
-var Fields = []string{"serviceEntryVisibility", "spec.meshConfig.serviceEntryVisibility", "spec.meshConfig", "meshConfig.serviceEntryVisibility", "meshConfig"}
+// Those that Helm merges over others come before them.
+var Fields = []string{
+	"serviceEntryVisibility", "spec.meshConfig.serviceEntryVisibility", "spec.meshConfig",
+	"istiod.pilot.meshConfig.serviceEntryVisibility", "istiod.pilot.meshConfig",
+	"istiod.meshConfig.serviceEntryVisibility", "istiod.meshConfig",
+	"pilot.meshConfig.serviceEntryVisibility", "pilot.meshConfig",
+	"meshConfig.serviceEntryVisibility", "meshConfig",
+}
+
+// HasSections reports whether Helm values have a meshConfig below their top.
+func HasSections(values *document.Node) bool {
+	return cmp.Or(values.Get("pilot", "meshConfig"), values.Get("istiod", "meshConfig"), values.Get("istiod", "pilot", "meshConfig")) != nil
+}
 
 // Parse returns the mesh configuration in a file. Istio's ConfigMap and a HelmRelease give way to
 // the document that they hold; package visibility reads the other forms.
@@ -31,6 +43,9 @@ func Parse(name string, data []byte) (*document.Single, error) {
 		inner, err = d.Inner("data", "mesh")
 	case "HelmRelease":
 		inner, err = d.Inner("spec", "values", "meshConfig")
+		if HasSections(d.Get("spec", "values")) {
+			inner, err = d.Inner("spec", "values")
+		}
 	}
 	return cmp.Or(inner, d), err
 }

@@ -232,7 +232,8 @@ func (f File) isMesh() bool {
 		return false
 	}
 	root := file.Documents[0]
-	return root.Get("kind") == nil || root.Get("spec", "meshConfig") != nil || root.Get("data", "mesh") != nil || root.Get("spec", "values", "meshConfig") != nil
+	values := root.Get("spec", "values")
+	return root.Get("kind") == nil || root.Get("spec", "meshConfig") != nil || root.Get("data", "mesh") != nil || values.Get("meshConfig") != nil || mesh.HasSections(values)
 }
 
 const maxSuggestions = 5
