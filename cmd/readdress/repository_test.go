@@ -358,3 +358,12 @@ func TestDropIn(t *testing.T) {
 	exit, out := runInProcess("test -min-coverage 100 table")
 	assert.Equal(t, exitOK, exit, out)
 }
+
+func TestClassesOfGKEReadNoAllowList(t *testing.T) {
+	for _, class := range []string{"gce", "gce-internal", "gce-multi-cluster", "gce-regional-external"} {
+		inFolder(t, tree{"a.yaml": edited(apiIngress, "Name: nginx", "Name: "+class, "team: shop", nginxKey+"whitelist-source-range: 10.0.0.0/8")})
+		exit, out := runInProcess("lint -keep-controller a.yaml")
+		assert.Equal(t, exitFound, exit, out)
+		assert.Contains(t, out, "keeps nobody out", class)
+	}
+}

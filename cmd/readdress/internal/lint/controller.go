@@ -117,7 +117,10 @@ func (s placement) explains(d *Diagnostic) bool {
 }
 
 // platformClasses belong to controllers that read the annotations of no dialect.
-var platformClasses = []string{"alb", "azure-application-gateway", "gce", "gce-internal", "openshift-default", "tailscale"}
+var platformClasses = []string{
+	"alb", "azure-application-gateway", "openshift-default", "tailscale",
+	"gce", "gce-internal", "gce-multi-cluster", "gce-regional-external",
+}
 
 // strayGuards reports the guards that a dialect has read here, because it recognized
 // their annotations, but that the controller of the class ignores.
