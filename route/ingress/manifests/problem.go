@@ -64,9 +64,9 @@ const (
 	// one of the ConfigMaps. Otherwise none is needed, unless the object routes traffic
 	// or its kind is misspelled.
 	CodeKind ingress.Code = "manifest-kind" // traits: Comparison, Unread
-	// CodeGuard: a policy, a global plugin or a ConfigMap's setting may restrict
-	// access but is not applied, so the paths are open. Fix: enforce it in the proxy,
-	// or follow the message.
+	// CodeGuard: a policy, a global plugin, an extension of Istio or a ConfigMap's setting
+	// may restrict access but is not applied, so the paths are open. Fix: enforce it in
+	// the proxy, or follow the message.
 	CodeGuard ingress.Code = "manifest-guard" // traits: Unread
 	// CodeField: Kubernetes would reject the object or drop a field of it, because
 	// the field is unknown, missing or invalid. The object is still used here.

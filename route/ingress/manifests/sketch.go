@@ -65,7 +65,7 @@ func sketchOne(text string) (k sketch) {
 	for _, m := range topLevelKind.FindAllStringSubmatch(text, -1) {
 		outer = append(outer, m[1])
 	}
-	var hasRoutes, routing, annotated, attached bool
+	var hasRoutes, routing, annotated, attached, authenticating bool
 	for _, m := range keyAndValue.FindAllStringSubmatch(text, -1) {
 		switch key, value := m[1], strings.TrimRight(m[2], "}]"); key {
 		case "kind":
@@ -87,6 +87,7 @@ func sketchOne(text string) (k sketch) {
 			hasRoutes = hasRoutes || slices.Contains(routeKeys, key)
 			annotated = annotated || isControllerAnnotation(key)
 			attached = attached || slices.Contains(targetFields, key)
+			authenticating = authenticating || seemsToAuthenticate(key, value)
 		}
 	}
 	for _, m := range hostnameList.FindAllStringSubmatch(text, -1) {
@@ -99,7 +100,8 @@ func sketchOne(text string) (k sketch) {
 		outer, k.matters = all, hasRoutes || routing && cmp.Or(all...) == ""
 	}
 	for _, kind := range outer {
-		if shapesRoutes(kind) || kind == "Service" && annotated || kind == "ConfigMap" && dialectOfName(k.name) != "" || attached && strings.HasSuffix(kind, "Policy") {
+		mayGuard := attached && strings.HasSuffix(kind, "Policy") || authenticating && slices.Contains(extensionKinds, kind)
+		if shapesRoutes(kind) || kind == "Service" && annotated || kind == "ConfigMap" && dialectOfName(k.name) != "" || mayGuard {
 			k.kind, k.matters = kind, true
 			return k
 		}

@@ -48,6 +48,9 @@ func (o *Object) mayGuard() bool {
 		return true
 	}
 	spec := o.root().Get("spec")
+	if slices.Contains(extensionKinds, o.Ref.Kind) {
+		return authenticates(spec)
+	}
 	attached := slices.ContainsFunc(targetFields, func(name string) bool { return spec.Get(name) != nil })
 	return attached && strings.HasSuffix(o.Ref.Kind, "Policy") && !slices.Contains(upstreamPolicies, o.Ref.Kind) && !onlyTunes(spec)
 }
