@@ -116,6 +116,9 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	}
 	c.Result = c.parts.Total()
 	c.Gaps = append(c.Gaps, unread...)
+	if !f.converted { // a conversion has no place for the sources of the first side
+		c.Gaps = append(c.Gaps, diff.CompareSources(sides[0], sides[1])...)
+	}
 	if err := c.write(); err != nil || c.Different == 0 && (c.Proved() || !f.requireProof) {
 		return exitOK, err
 	}

@@ -367,3 +367,46 @@ func TestClassesOfGKEReadNoAllowList(t *testing.T) {
 		assert.Contains(t, out, "keeps nobody out", class)
 	}
 }
+
+func TestUnknownFieldsOfKustomizationsAreCompared(t *testing.T) {
+	const (
+		plugin = "apiVersion: example.com/v1\nkind: Plugin\nmetadata: {name: a}\nvalues: values.txt\n"
+		labels = "{apiVersion: builtin, kind: LabelTransformer, metadata: {name: a}, labels: {a: b}, fieldSpecs: [{path: metadata/labels}]}"
+	)
+	for _, tt := range []struct {
+		before, after string
+		proved        bool
+	}{
+		{"future: {a: 1, b: x}", "future:\n  b: 'x' # the same\n  a: 1", true},
+		{"future: {a: 1}", "future: {a: 2}", false},
+		{"future: {a: 1}", "", false},
+		{"", "generators: [plugins/same.yaml]", false},
+		{"transformers: [plugins/same.yaml]", "transformers: [plugins/same.yaml]", true},
+		{"transformers: [plugins/other.yaml]", "transformers: [plugins/other.yaml]", false},
+		{"generators: [plugins/other.yaml]", "generators: [plugins/other.yaml]", false},
+		{"components: ['https://git.example/c?ref=1']", "components: ['https://git.example/c?ref=2']", false},
+		{"secretGenerator: [{name: shop, files: [a=values.txt]}]", "secretGenerator: [{name: shop, files: [a=values.txt]}]", false},
+		{"secretGenerator: [{name: app, files: [a=values.txt]}]", "secretGenerator: [{name: app, files: [a=values.txt]}]", true},
+		{"transformers: ['" + labels + "']", "images: [{name: app, newTag: '2'}]", true},
+	} {
+		files := tree{}
+		for side, fields := range map[string]string{"before": tt.before, "after": tt.after} {
+			files[side+"/kustomization.yaml"] = "resources: [api.yaml]\n" + fields
+			files[side+"/api.yaml"] = apiIngress
+			files[side+"/plugins/same.yaml"] = edited(plugin, "values.txt", "none")
+			files[side+"/plugins/other.yaml"] = plugin
+			files[side+"/values.txt"] = side
+		}
+		inFolder(t, files)
+		exit, out := runInProcess("diff -require-proof before after")
+		assert.Equal(t, tt.proved, exit == exitOK, "%+v: %s", tt, out)
+		assert.Equal(t, !tt.proved, strings.Contains(out, "the sides differ in"), "%+v: %s", tt, out)
+		for _, line := range []string{"diff before after", "lint before"} {
+			exit, out = runInProcess(line)
+			assert.Equal(t, exitOK, exit, "%+v: %s", tt, out)
+		}
+		if strings.HasPrefix(tt.before, "future") {
+			assert.Contains(t, assertFaults(t, "", "before"), "its effect on routes is not known")
+		}
+	}
+}

@@ -74,6 +74,15 @@ func IsPartial(err error) bool {
 	return ok
 }
 
+// Unknown is the cause of a note about a part of a source whose effect is not known. Two
+// sources can only be equal if they have the same such parts, in the same order.
+type Unknown struct {
+	Dir, Field string // of a kustomization, from the folder that was read
+	Digest     string // of the part, and of the files that it names
+}
+
+func (e *Unknown) Error() string { return "the effect of " + e.Field + " is not known" }
+
 // Backend says why a backend does not resolve, apart from what then happens to its requests.
 type Backend struct {
 	Fault  string

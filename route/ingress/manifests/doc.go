@@ -44,6 +44,12 @@
 // one sets the field Survey, and passes each problem through [Set.Attribute]. Nothing is
 // ever rendered.
 //
+// The patches, transformers and replacements of a kustomization are judged by what they
+// touch. One that may change a route is a warning. A transformer or replacement that only
+// sets labels, images or the fields of workloads is not reported. Whatever else may have an
+// effect is a note: a plugin, a remote component, a generated Secret that a route names, or
+// a field that this package does not know.
+//
 // # Limits
 //
 // These limits apply to each file. They admit a kubectl dump of 50,000 ordinary

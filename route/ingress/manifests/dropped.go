@@ -90,12 +90,20 @@ func (o *Object) misplacesGuard() bool {
 // addMisplacedGuards adds to the data of a ConfigMap the guards that are not indented below it.
 func (o *Object) addMisplacedGuards(data map[string]string) {
 	for key, value := range o.root().Members() {
-		for _, c := range []*dialect.Controller{dialect.IngressNginx, dialect.HAProxyTech, dialect.HAProxyIngress, dialect.NginxOrg} {
-			if c.HasGuard(map[string]string{c.Prefixes[0] + strings.TrimPrefix(key.Text(), "global-"): value.Text()}) {
-				data[key.Text()] = cmp.Or(data[key.Text()], value.Text())
-			}
+		if isGuardOfConfigMap(key.Text(), value.Text()) {
+			data[key.Text()] = cmp.Or(data[key.Text()], value.Text())
 		}
 	}
+}
+
+// isGuardOfConfigMap reports whether a setting keeps clients out in the ConfigMap of some controller.
+func isGuardOfConfigMap(key, value string) bool {
+	for _, c := range []*dialect.Controller{dialect.IngressNginx, dialect.HAProxyTech, dialect.HAProxyIngress, dialect.NginxOrg} {
+		if c.HasGuard(map[string]string{c.Prefixes[0] + strings.TrimPrefix(key, "global-"): value}) {
+			return true
+		}
+	}
+	return false
 }
 
 // maxSalvaged limits the nodes and entries of one object, whose aliases may expand without end.

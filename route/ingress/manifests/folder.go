@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/document"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -22,6 +21,8 @@ type folder struct {
 	fsys fs.FS
 	show func(file string) string // returns the name for positions
 	read func(file string) error
+	// around is like fsys, but may reach the files outside the directory that a kustomization names.
+	around fs.FS
 
 	charts         map[string]*gap           // by directory
 	kustomizations map[string]*kustomization // by directory
@@ -30,29 +31,13 @@ type folder struct {
 	gaps           []*gap // of the charts and kustomizations, in order
 }
 
-// A kustomization is what matters here of a kustomization.yaml.
-type kustomization struct {
-	gap
-	resources []string
-	namespace string
-	guards    bool            // its annotations or patches mention a guard
-	mover     *kustomization  // itself or one that includes it, if that sets names or namespaces
-	patcher   *kustomization  // likewise, if that has targets
-	targets   map[string]bool // the names of the objects that it patches; "" stands for all
-
-	prefix, suffix string               // that it adds to names
-	newNames       map[[2]string]string // by kind and name, those that its patches set
-	overlays       []*kustomization     // that include it directly
-}
-
-func (k *kustomization) renames() bool { return k.prefix+k.suffix != "" }
-
 // readAll reads the files under root.
 func (f *folder) readAll(root string) error {
 	s := f.set
 	files, errs := listFiles(f.fsys, root, f.show(root))
+	var kustomizations []*kustomization
 	if s.Survey {
-		f.findSources(files)
+		kustomizations = f.findSources(files)
 	} else {
 		errs = append(errs, f.unappliedGuards(files)...)
 	}
@@ -82,6 +67,7 @@ func (f *folder) readAll(root string) error {
 			found = found || anyMatters(g.sketches)
 		}
 	}
+	f.reportUnknown(kustomizations)
 	s.Problems = s.Problems[:first+len(f.withoutSourceNotes(s.Problems[first:]))]
 	if !found && unread == nil {
 		errs = append(errs, why)
@@ -94,7 +80,7 @@ func (f *folder) readAll(root string) error {
 // unappliedGuards returns an error for each kustomization that may add a guard, without
 // which its resources would be served.
 func (f *folder) unappliedGuards(files []string) (errs []error) {
-	sources := folder{set: new(Set), fsys: f.fsys, show: f.show}
+	sources := folder{set: new(Set), fsys: f.fsys, around: f.around, show: f.show}
 	for _, k := range sources.findSources(files) {
 		if k.guards {
 			errs = append(errs, &Error{k.Position, "the kustomization restricts access but is not applied: use the output of kubectl kustomize " + shellWord(path.Dir(k.Position.File))})
@@ -123,16 +109,17 @@ func (f *folder) findSources(files []string) (all []*kustomization) {
 	f.charts, f.patches = make(map[string]*gap), make(map[string]bool)
 	f.kustomizations, f.resources = make(map[string]*kustomization), make(map[string]*kustomization)
 	for _, file := range files {
-		switch dir := path.Dir(file); path.Base(file) {
-		case "Chart.yaml":
+		switch dir, name := path.Dir(file), path.Base(file); {
+		case name == "Chart.yaml":
 			f.charts[dir] = newGap(Position{}, "the templates of this Helm chart are not read: check the output of helm template "+shellWord(f.show(dir)))
 			f.gaps = append(f.gaps, f.charts[dir])
-		case "kustomization.yaml", "kustomization.yml":
+		case slices.Contains(kustomizationNames, name):
 			if k := f.addKustomization(file); k != nil {
 				all = append(all, k)
 			}
 		}
 	}
+	all = f.addOutsideComponents(all)
 	for _, k := range all {
 		f.handDown(k)
 		for _, dir := range k.resources {
@@ -142,125 +129,6 @@ func (f *folder) findSources(files []string) (all []*kustomization) {
 		}
 	}
 	return all
-}
-
-// handDown gives the mover and the patcher of k to the kustomizations that it includes.
-func (f *folder) handDown(k *kustomization) {
-	for _, dir := range k.resources {
-		if base := f.kustomizations[dir]; base != nil && (base.mover == nil && k.mover != nil || base.patcher == nil && k.patcher != nil) {
-			base.mover, base.patcher = cmp.Or(base.mover, k.mover), cmp.Or(base.patcher, k.patcher)
-			f.handDown(base)
-		}
-	}
-}
-
-// addPatch records changes to the object with a name, or else to those that they name.
-func (k *kustomization) addPatch(name string, changes ...sketch) {
-	k.skip(changes)
-	for _, change := range changes {
-		k.patcher = k
-		put(&k.targets, cmp.Or(name, change.name), true)
-	}
-}
-
-// addNewName records the name that a JSON patch gives to its target.
-func (k *kustomization) addNewName(target *document.Node, patch string) {
-	parsed, err := document.Parse("", []byte(patch))
-	if err != nil {
-		return
-	}
-	for op := range cmp.Or(parsed.Documents...).Items() {
-		if op.Get("path").Text() == "/metadata/name" {
-			put(&k.newNames, [2]string{target.Get("kind").Text(), target.Get("name").Text()}, op.Get("value").Text())
-		}
-	}
-}
-
-// addKustomization returns nil for a broken file, which is reported when it is read.
-func (f *folder) addKustomization(file string) *kustomization {
-	text, _ := readText(f.fsys, file)
-	parsed, err := document.Parse(file, []byte(text))
-	if err != nil || len(parsed.Documents) == 0 {
-		return nil
-	}
-	dir, root := path.Dir(file), parsed.Documents[0]
-	k := &kustomization{
-		gap: *newGap(Position{File: f.show(file), Line: 1, Column: 1},
-			"the namespaces, names and patches of a kustomization are not applied: check the output of kubectl kustomize "+shellWord(f.show(dir))+
-				", or of the overlay or Flux Kustomization that includes it"),
-		namespace: root.Get("namespace").Text(),
-		prefix:    root.Get("namePrefix").Text(),
-		suffix:    root.Get("nameSuffix").Text(),
-	}
-	if k.namespace != "" || k.renames() {
-		k.mover = k
-	}
-	for key, value := range root.Get("commonAnnotations").Members() {
-		if isControllerAnnotation(key.Text()) {
-			k.skip([]sketch{{matters: true}})
-			k.guards = k.guards || mentionsGuard(key.Text()+": "+value.Text())
-		}
-	}
-	for key, list := range root.Members() {
-		for item := range list.Items() {
-			switch name := path.Join(dir, item.Text()); key.Text() {
-			case "resources", "bases", "components":
-				k.resources, f.resources[name] = append(k.resources, name), k
-			case "patches", "patchesStrategicMerge", "patchesJson6902":
-				text := f.patchText(dir, item)
-				changes := sketchPatch(text, item)
-				k.addPatch(item.Get("target", "name").Text(), changes...)
-				k.addNewName(item.Get("target"), text)
-				k.guards = k.guards || len(changes) > 0 && mentionsGuard(text)
-			case "replacements":
-				for target := range item.Get("targets").Items() {
-					if shapesRoutes(target.Get("select", "kind").Text()) {
-						k.addPatch(target.Get("select", "name").Text(), sketch{matters: true})
-					}
-				}
-			case "vars":
-				k.addPatch("", sketch{})
-			case "helmCharts":
-				f.set.installsCharts = true
-			}
-		}
-	}
-	f.kustomizations[dir], f.gaps = k, append(f.gaps, &k.gap)
-	return k
-}
-
-// patchText returns the text of an item of a list of patches, and keeps its file from being read.
-func (f *folder) patchText(dir string, item *document.Node) string {
-	text := cmp.Or(item.Get("patch"), item.Get("path"), item).Text()
-	if file := path.Join(dir, text); !strings.Contains(text, ":") {
-		f.patches[file] = true
-		text, _ = readText(f.fsys, file) // it may lie outside the directory
-	}
-	return text
-}
-
-// pointerEnd matches the last key in the path of a JSON patch.
-var pointerEnd = regexp.MustCompile(`/(?:annotations|spec(?:/\w+)*)/([\w.~/-]+)`)
-
-// mentionsGuard reports whether a patch has a guard as a key, or in a path.
-func mentionsGuard(patch string) bool {
-	return sketchOne(strings.ReplaceAll(pointerEnd.ReplaceAllString(patch, "- , $1: , "), "~1", "/")).guards != nil
-}
-
-// sketchPatch describes an item of a list of patches, as far as it matters.
-func sketchPatch(text string, item *document.Node) []sketch {
-	list := sketchAll(text)
-	switch kind := item.Get("target", "kind").Text(); {
-	case kind == "Service": // the annotation may be in the path of a JSON patch
-		list = []sketch{{matters: slices.ContainsFunc(annotationDomains, func(domain string) bool { return strings.Contains(text, domain) })}}
-	case kind == "ConfigMap":
-		list = []sketch{{matters: dialectOfName(item.Get("target", "name").Text()) != ""}}
-	case kind != "": // it is a regular expression
-		list = []sketch{{matters: slices.ContainsFunc(strings.Split(strings.Trim(kind, "^()$"), "|"), shapesRoutes) || strings.Contains(kind, "*")}}
-	case list == nil:
-		list = []sketch{{matters: true}}
-	}
-	return slices.DeleteFunc(list, func(k sketch) bool { return !k.matters })
 }
 
 // addToChart reports whether a file is a template of a chart, and if so adds it.

@@ -72,12 +72,15 @@ func (e *notManifestError) Unwrap() error { return e.err }
 // ReadPath adds the objects in a file, or in a directory and its subdirectories.
 //
 // In a directory it reads the files that end in .yaml, .yml or .json, in any
-// letter case, in lexical order. It skips those that are not manifests, such as
-// the values of a Helm chart, with a note in Problems. It goes on after a file
-// that cannot be read, and joins the errors. A kustomization that adds a guard is an
-// error too. Do not serve the Set then: the paths that an unreadable file seems to
-// guard are in [Set.Dropped], but that is only a guess.
+// letter case, and those named Kustomization, in lexical order. It skips those that are
+// not manifests, such as the values of a Helm chart, with a note in Problems. It goes on
+// after a file that cannot be read, and joins the errors. A kustomization that adds a
+// guard is an error too. Do not serve the Set then: the paths that an unreadable file
+// seems to guard are in [Set.Dropped], but that is only a guess.
 // A directory without any manifest is an error.
+//
+// The patches, transformers, replacements and components of a kustomization are searched
+// for guards even if they lie outside the directory. No object is added from there.
 //
 // A file that was added before, under any name, is not added again.
 func (s *Set) ReadPath(name string) error {
@@ -85,8 +88,17 @@ func (s *Set) ReadPath(name string) error {
 		return s.readOnce(name)
 	}
 	show := func(file string) string { return filepath.ToSlash(filepath.Join(name, file)) }
-	f := folder{set: s, fsys: os.DirFS(name), show: show, read: func(file string) error { return s.readOnce(filepath.Join(name, file)) }}
+	f := folder{set: s, fsys: os.DirFS(name), around: openDir(realPath(name)), show: show, read: func(file string) error { return s.readOnce(filepath.Join(name, file)) }}
 	return f.readAll(".")
+}
+
+// An openDir is like [os.DirFS], but its names may begin with "..".
+type openDir string
+
+func (d openDir) Open(name string) (fs.File, error) { return os.Open(filepath.Join(string(d), name)) }
+
+func (d openDir) Stat(name string) (fs.FileInfo, error) {
+	return os.Stat(filepath.Join(string(d), name))
 }
 
 func (s *Set) readOnce(name string) error {
@@ -132,7 +144,7 @@ func (s *Set) ReadFS(fsys fs.FS, name string) error {
 	if info, err := fs.Stat(fsys, name); err != nil || !info.IsDir() {
 		return read(name)
 	}
-	f := folder{set: s, fsys: fsys, show: path.Clean, read: read}
+	f := folder{set: s, fsys: fsys, around: fsys, show: path.Clean, read: read}
 	return f.readAll(name)
 }
 
@@ -140,12 +152,17 @@ func listFiles(fsys fs.FS, root, label string) (files []string, errs []error) {
 	err := fs.WalkDir(fsys, root, func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			errs = append(errs, fmt.Errorf("reading %s: %w", label, err))
-		} else if ext := strings.ToLower(path.Ext(name)); !d.IsDir() && (ext == ".yaml" || ext == ".yml" || ext == ".json") {
+		} else if !d.IsDir() && isManifestName(d.Name()) {
 			files = append(files, name)
 		}
 		return nil
 	})
 	return files, append(errs, err)
+}
+
+func isManifestName(name string) bool {
+	ext := strings.ToLower(path.Ext(name))
+	return ext == ".yaml" || ext == ".yml" || ext == ".json" || slices.Contains(kustomizationNames, name)
 }
 
 // isBareJSON reports whether o is in a JSON file and has nothing of an object but a kind.

@@ -23,6 +23,9 @@ type sketch struct {
 	matters               bool   // it may route or guard requests
 }
 
+// unknownValue stands for a value that is not at hand. With it, every guard is in force.
+const unknownValue = "unknown"
+
 // maxSketched is the size of the largest file that is searched.
 const maxSketched = 16 << 20
 
@@ -83,7 +86,7 @@ func sketchOne(text string) (k sketch) {
 				k.paths = append(k.paths, dialect.DroppedPattern("", value, false))
 			}
 		default:
-			k.addGuard(key, cmp.Or(value, "unknown"))
+			k.addGuard(key, cmp.Or(value, unknownValue))
 			hasRoutes = hasRoutes || slices.Contains(routeKeys, key)
 			annotated = annotated || isControllerAnnotation(key)
 			attached = attached || slices.Contains(targetFields, key)

@@ -142,6 +142,7 @@ func FuzzSurvey(f *testing.F) {
 	text := fmt.Sprintf(surveyedIngress, "${A}", "konghq.com/plugins: '{{ .a }}'", "/")
 	f.Add(text+"---\n"+text, "namespace: a\nresources: [a.yaml, .]\npatches: [b, {patch: 'kind: Ingress'}]")
 	f.Add(text+"]", "sops: {mac: 'ENC['}\nkind: Kustomization")
+	f.Add(builtin("Replacement", "replacements: [{path: a.yaml}]"), "transformers: [a.yaml, ., 'kind: A']\ncomponents: [..]\nb: [a.yaml]")
 	f.Fuzz(func(t *testing.T, text, kustomization string) {
 		set := manifests.Set{Survey: true}
 		require.NoError(t, set.ReadFS(fstest.MapFS{

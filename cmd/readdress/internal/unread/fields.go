@@ -49,13 +49,6 @@ var harmlessFields = map[string][]string{
 	"HTTPRoute":    {"spec.rules.name"},
 }
 
-// harmlessAnnotations are those of the tools that apply or watch objects, and notes for people.
-var harmlessAnnotations = []string{
-	"kubectl.kubernetes.io/*", "deployment.kubernetes.io/*", "*helm.sh/*", "argocd.argoproj.io/*", "*.fluxcd.io/*", "*.cattle.io/*",
-	"prometheus.io/*", "checksum/*", "ingressclass.kubernetes.io/is-default-class",
-	"*/description", "*/owner", "*/team", "*/contact", "*/change-cause",
-}
-
 // usualValues are those that an absent field has.
 var usualValues = map[string]string{
 	"Service spec.type": "ClusterIP", "Service spec.sessionAffinity": "None", "Service spec.internalTrafficPolicy": "Cluster",
@@ -75,12 +68,6 @@ func matches(patterns []string, name string) bool {
 		ok, _ := path.Match(pattern, name) // the patterns are valid
 		return ok
 	})
-}
-
-// isHarmless reports whether an annotation changes no request. By the convention of Kubernetes,
-// one without a prefix is private to the user. The labels of Traefik 1 have dots instead.
-func isHarmless(key string) bool {
-	return !strings.ContainsAny(key, "./") || matches(harmlessAnnotations, key)
 }
 
 // readsAnnotation reports whether routes show the whole effect of an annotation of o.

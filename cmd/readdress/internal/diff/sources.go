@@ -1,0 +1,48 @@
+package diff
+
+// This file compares the parts of kustomizations whose effect is not known.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// An unknownField is a field of a kustomization, with the digests of its parts on each side.
+type unknownField struct {
+	name    string
+	at      manifests.Position
+	digests [2][]string
+}
+
+// CompareSources returns a gap for each such field that is not the same on both sides.
+func CompareSources(a, b *engine.Config) (gaps []Gap) {
+	var fields []*unknownField
+	byName := make(map[[2]string]*unknownField)
+	for side, c := range []*engine.Config{a, b} {
+		for _, p := range cmp.Or(c.Set, new(manifests.Set)).Problems {
+			part, ok := errors.AsType[*cause.Unknown](p.Err)
+			if !ok {
+				continue
+			}
+			key := [2]string{part.Dir, strings.ToLower(part.Field)}
+			if byName[key] == nil {
+				byName[key] = &unknownField{name: part.Field, at: p.Position}
+				fields = append(fields, byName[key])
+			}
+			byName[key].digests[side] = append(byName[key].digests[side], part.Digest)
+		}
+	}
+	for _, f := range fields {
+		if !slices.Equal(f.digests[0], f.digests[1]) {
+			gaps = append(gaps, Gap{Reason: fmt.Sprintf("the sides differ in %.64q at %v, which readdress does not apply: compare the output of kubectl kustomize", f.name, f.at)})
+		}
+	}
+	return gaps
+}

@@ -1,0 +1,194 @@
+package manifests
+
+// This file reads what the fields of a kustomization do to routes. Nothing is applied.
+
+import (
+	"cmp"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/document"
+)
+
+// kustomizationNames are the names of the file that kustomize looks for in a directory.
+var kustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
+
+// A kustomization is what matters here of a kustomization.yaml.
+type kustomization struct {
+	gap
+	dir        string
+	resources  []string
+	components []*document.Node // the items of that list
+	namespace  string
+	guards     bool            // what it does to its resources mentions a guard
+	mover      *kustomization  // itself or one that includes it, if that sets names or namespaces
+	patcher    *kustomization  // likewise, if that has targets
+	targets    map[string]bool // the names of the objects that it patches; "" stands for all
+
+	prefix, suffix string               // that it adds to names
+	newNames       map[[2]string]string // by kind and name, those that its patches set
+	overlays       []*kustomization     // that include it directly
+
+	file     *document.File
+	followed map[string]bool // the files and directories of its transformers and replacements
+	unknown  []unknownField
+}
+
+func (k *kustomization) renames() bool { return k.prefix+k.suffix != "" }
+
+// addKustomization returns nil for a broken file, which is reported when it is read.
+func (f *folder) addKustomization(file string) *kustomization {
+	text, _ := f.readSource(file)
+	parsed, err := document.Parse(f.show(file), []byte(text))
+	if err != nil || len(parsed.Documents) == 0 {
+		return nil
+	}
+	dir := path.Dir(file)
+	k := &kustomization{
+		gap: *newGap(Position{File: f.show(file), Line: 1, Column: 1},
+			"the namespaces, names and patches of a kustomization are not applied: check the output of kubectl kustomize "+shellWord(f.show(dir))+
+				", or of the overlay or Flux Kustomization that includes it"),
+		dir:  dir,
+		file: parsed,
+	}
+	for key, value := range parsed.Documents[0].Members() {
+		f.readField(k, key, value)
+	}
+	if k.namespace != "" || k.renames() {
+		k.mover = k
+	}
+	f.kustomizations[dir], f.gaps = k, append(f.gaps, &k.gap)
+	return k
+}
+
+// readField records what one field of k does. Like kustomize, it ignores the case of names.
+func (f *folder) readField(k *kustomization, key, value *document.Node) {
+	at := place{cmp.Or(key.Text(), "a repeated field"), key}
+	switch strings.ToLower(key.Text()) {
+	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "generatoroptions", "validators":
+	case "commonlabels", "images", "imagetags", "replicas":
+	case "namespace":
+		k.namespace = value.Text()
+	case "nameprefix":
+		k.prefix = value.Text()
+	case "namesuffix":
+		k.suffix = value.Text()
+	case "components":
+		k.components = slices.AppendSeq(k.components, value.Items())
+		fallthrough
+	case "resources", "bases":
+		for item := range value.Items() {
+			name := path.Join(k.dir, item.Text())
+			k.resources, f.resources[name] = append(k.resources, name), k
+		}
+	case "commonannotations":
+		k.addAnnotations(value)
+	case "labels":
+		for item := range value.Items() {
+			k.addEdits(at, item, editsOfPairs(field(item, "fields"), field(item, "pairs")))
+		}
+	case "patches", "patchesstrategicmerge", "patchesjson6902":
+		for item := range value.Items() {
+			k.readPatch(field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item)))
+		}
+	case "replacements":
+		f.readReplacements(k, at, value)
+	case "transformers":
+		for item := range value.Items() {
+			f.readTransformers(k, place{key.Text(), item}, item.Text())
+		}
+	case "vars":
+		for range value.Items() {
+			k.addPatch("", sketch{})
+		}
+	case "configmapgenerator":
+		k.addGenerated(key.Text(), "ConfigMap", value)
+	case "secretgenerator":
+		k.addGenerated(key.Text(), "Secret", value)
+	case "helmcharts":
+		f.set.installsCharts = f.set.installsCharts || value.Item(0) != nil
+		fallthrough
+	default:
+		if !isEmpty(value) {
+			k.addUnknown(at, value)
+		}
+	}
+}
+
+// field is like [document.Node.Get] for one name in any letter case.
+func field(n *document.Node, name string) *document.Node {
+	for key, value := range n.Members() {
+		if strings.EqualFold(key.Text(), name) {
+			return value
+		}
+	}
+	return nil
+}
+
+func isEmpty(n *document.Node) bool {
+	for range n.Members() {
+		return false
+	}
+	return n.Item(0) == nil && n.Text() == ""
+}
+
+// readSource is like readText for a file that a kustomization names. It opens no device
+// or pipe, which could block for ever.
+func (f *folder) readSource(file string) (text string, ok bool) {
+	info, err := fs.Stat(f.around, file)
+	if err != nil || !info.Mode().IsRegular() {
+		return "", false
+	}
+	return readText(f.around, file)
+}
+
+// kustomizationIn returns the file that makes a directory a kustomization, or "".
+func (f *folder) kustomizationIn(dir string) string {
+	for _, name := range kustomizationNames {
+		if _, err := fs.Stat(f.around, path.Join(dir, name)); err == nil {
+			return path.Join(dir, name)
+		}
+	}
+	return ""
+}
+
+// maxFollowed limits the files that are reached only through the names in others. Symbolic
+// links can give one file any number of names.
+const maxFollowed = 256
+
+// addOutsideComponents appends to all the components that lie outside the directory. Unlike a
+// base there, a component changes the resources of the kustomization that names it.
+func (f *folder) addOutsideComponents(all []*kustomization) []*kustomization {
+	limit := len(all) + maxFollowed
+	for i := 0; i < len(all); i++ {
+		k := all[i]
+		for _, item := range k.components {
+			dir := path.Join(k.dir, item.Text())
+			if f.kustomizations[dir] != nil {
+				continue
+			}
+			var component *kustomization
+			if file := f.kustomizationIn(dir); file != "" && len(all) < limit {
+				component = f.addKustomization(file)
+			}
+			if component == nil {
+				k.addUnknown(place{"components", item}, item)
+			} else {
+				all = append(all, component)
+			}
+		}
+	}
+	return all
+}
+
+// handDown gives the mover and the patcher of k to the kustomizations that it includes.
+func (f *folder) handDown(k *kustomization) {
+	for _, dir := range k.resources {
+		if base := f.kustomizations[dir]; base != nil && (base.mover == nil && k.mover != nil || base.patcher == nil && k.patcher != nil) {
+			base.mover, base.patcher = cmp.Or(base.mover, k.mover), cmp.Or(base.patcher, k.patcher)
+			f.handDown(base)
+		}
+	}
+}
