@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -53,8 +54,13 @@ func (f *folder) addKustomization(file string) *kustomization {
 		dir:  dir,
 		file: parsed,
 	}
+	lines := strings.Split(text, "\n")
 	for key, value := range parsed.Documents[0].Members() {
-		f.readField(k, key, value)
+		name := key.Text()
+		if key.Kind() == document.Invalid { // kustomize accepts a repeated field
+			name = wordAt(lines, parsed.Position(key))
+		}
+		f.readField(k, place{name, key}, value)
 	}
 	if k.namespace != "" || k.renames() {
 		k.mover = k
@@ -63,10 +69,19 @@ func (f *folder) addKustomization(file string) *kustomization {
 	return k
 }
 
+var leadingWord = regexp.MustCompile(`^["']?(\w*)`)
+
+// wordAt returns the word that begins at a position, without its quotes.
+func wordAt(lines []string, at document.Position) string {
+	if at.Line < 1 || at.Line > len(lines) || at.Column < 1 || at.Column > len(lines[at.Line-1]) {
+		return ""
+	}
+	return leadingWord.FindStringSubmatch(lines[at.Line-1][at.Column-1:])[1]
+}
+
 // readField records what one field of k does. Like kustomize, it ignores the case of names.
-func (f *folder) readField(k *kustomization, key, value *document.Node) {
-	at := place{cmp.Or(key.Text(), "a repeated field"), key}
-	switch strings.ToLower(key.Text()) {
+func (f *folder) readField(k *kustomization, at place, value *document.Node) {
+	switch strings.ToLower(at.field) {
 	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "generatoroptions", "validators":
 	case "commonlabels", "images", "imagetags", "replicas":
 	case "namespace":
@@ -97,16 +112,16 @@ func (f *folder) readField(k *kustomization, key, value *document.Node) {
 		f.readReplacements(k, at, value)
 	case "transformers":
 		for item := range value.Items() {
-			f.readTransformers(k, place{key.Text(), item}, item.Text())
+			f.readTransformers(k, place{at.field, item}, item.Text())
 		}
 	case "vars":
 		for range value.Items() {
 			k.addPatch("", sketch{})
 		}
 	case "configmapgenerator":
-		k.addGenerated(key.Text(), "ConfigMap", value)
+		k.addGenerated(at.field, "ConfigMap", value)
 	case "secretgenerator":
-		k.addGenerated(key.Text(), "Secret", value)
+		k.addGenerated(at.field, "Secret", value)
 	case "helmcharts":
 		f.set.installsCharts = f.set.installsCharts || value.Item(0) != nil
 		fallthrough
