@@ -7,6 +7,7 @@ import (
 	"log"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 const none = -1
@@ -46,9 +47,14 @@ func (s sheet) columns() (c columns, err error) {
 			log.Printf("line %d: the header is not recognised, so the old address is taken to come first: write from and to", s.header.line)
 		}
 	case c.from == none:
-		c.from = s.addressesBeside(c.to)
+		c.from = s.likeliest(oldAddress, s.addressesBeside(c.to))
 	case c.to == none:
-		c.to = s.addressesBeside(c.from)
+		c.to = s.likeliest(newAddress, s.addressesBeside(c.from))
+	}
+	further := s.addressesBeside(c.from, c.to)
+	if s.isInDoubt(c.from, oldAddress, further) || s.isInDoubt(c.to, newAddress, further) {
+		log.Printf("%s has addresses too, but the old one is taken from %s and the new one from %s: call the right columns from and to",
+			s.describe(further[0]), s.describe(c.from), s.describe(c.to))
 	}
 	c.width = s.width()
 	c.status, err = s.named(status, isStatus)
@@ -116,15 +122,54 @@ func (s sheet) inOrder() (from, to int) {
 	return from, from + 1
 }
 
-// addressesBeside returns the first other column with addresses.
-func (s sheet) addressesBeside(taken int) int {
+// addressesBeside returns the other columns with addresses.
+func (s sheet) addressesBeside(taken ...int) (others []int) {
 	addresses := s.count(isAddress)
 	for column := range len(addresses) {
-		if addresses[column] > 0 && column != taken {
+		if addresses[column] > 0 && !slices.Contains(taken, column) {
+			others = append(others, column)
+		}
+	}
+	return others
+}
+
+// likeliest returns the first of the candidates whose name suggests m, or else the first of all.
+func (s sheet) likeliest(m meaning, candidates []int) int {
+	for _, column := range candidates {
+		if suggestedBy(s.header.cell(column)) == m {
 			return column
 		}
 	}
-	return none
+	if len(candidates) == 0 {
+		return none
+	}
+	return candidates[0]
+}
+
+// isInDoubt reports whether, for all that the header says, a further column may have m instead.
+func (s sheet) isInDoubt(column int, m meaning, further []int) bool {
+	name := s.header.cell(column)
+	return slices.ContainsFunc(further, func(other int) bool {
+		rival := s.header.cell(other)
+		switch m {
+		case suggestedBy(rival): // "Source" beside "URL" may be the page with the link
+			return true
+		case meaningOf(name):
+			return false
+		case suggestedBy(name): // "Page" is no plainer than "Current URL"
+			return nouns.MatchString(strings.ToLower(rival)) && !referrer.MatchString(rival)
+		}
+		return true
+	})
+}
+
+// describe returns the number of a column, and its name if it has one.
+func (s sheet) describe(column int) string {
+	name := s.header.cell(column)
+	if name == "" {
+		return fmt.Sprintf("column %d", column+1)
+	}
+	return fmt.Sprintf("column %d (%q)", column+1, name)
 }
 
 // guessStatus returns a column that is not called status but plainly has one. Beside a header that

@@ -37,6 +37,9 @@ var (
 	nouns = regexp.MustCompile(`(url|uri|path|address|link|page|status|redirect)(?:(?:s|es|ed|ion)\b)?`)
 )
 
+// referrer matches the name for the page that has a link to the old address.
+var referrer = regexp.MustCompile(`(?i)linked.?from`)
+
 // splitWords returns the words of names such as "Old URLs", "old_url", "movedFrom" and "oldurl", in
 // lower case and without endings.
 func splitWords(name string) []string {
@@ -47,7 +50,7 @@ func splitWords(name string) []string {
 
 // meaningOf returns the meaning of the name of a column.
 func meaningOf(name string) meaning {
-	if mayBeAddress(name) {
+	if mayBeAddress(name) || referrer.MatchString(name) {
 		return unknown
 	}
 	list := splitWords(name)
@@ -69,6 +72,18 @@ func meaningOf(name string) meaning {
 		for m := range found {
 			return m
 		}
+	}
+	return unknown
+}
+
+// suggestedBy returns what a name such as "URL" or "Redirect URL" usually means. That is too weak to
+// overrule the order of two columns, but chooses among more.
+func suggestedBy(name string) meaning {
+	switch strings.Join(splitWords(name), " ") {
+	case "url", "uri", "path", "address", "page", "link":
+		return oldAddress
+	case "redirect", "redirect url", "redirect uri", "redirect path":
+		return newAddress
 	}
 	return unknown
 }

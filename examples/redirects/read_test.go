@@ -69,6 +69,27 @@ func TestFormsOfAFile(t *testing.T) {
 	}
 }
 
+func TestFurtherColumnsWithAddresses(t *testing.T) {
+	for file, want := range map[string]string{
+		"Referrer,URL,Redirect to\n/x,/old,/new":           "",
+		"Section,Page,New URL\n/x,/old,/new":               "",
+		"Linked from,URL,New URL\n/x,/old,/new":            "",
+		"Old URL,Referrer,Redirect\n/old,/x,/new":          "",
+		"Old URL,Old canonical,Redirect URL\n/old,/x,/new": "",
+		"Old URL,Staging URL,New URL\n/old,/x,/new":        "",
+
+		"/old,/new,/x":                          "column 3 has addresses too, but the old one is taken from column 1 and the new one from column 2",
+		"Old URL,Live,Staging\n/old,/new,/x":    `the new one from column 2 ("Live")`,
+		"Source,URL,Target\n/old,/x,/new":       `column 2 ("URL") has addresses too`,
+		"Current URL,Page,Target\n/x,/old,/new": `the old one is taken from column 2 ("Page")`,
+	} {
+		ask, logged := load(t, file)
+		assert.Equal(t, "301 /new", ask("/old"), file)
+		assert.Contains(t, logged, want, file)
+		assert.Equal(t, want == "", logged == "", file)
+	}
+}
+
 func TestSeparatorsInAddresses(t *testing.T) {
 	for file, want := range map[string][2]string{
 		"/a;b,/c;d":             {"/a;b", "301 /c;d"},
