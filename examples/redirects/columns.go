@@ -64,6 +64,7 @@ func (s sheet) columns() (c columns, err error) {
 	if c.status == none || c.status == c.from || c.status == c.to {
 		c.status = s.guessStatus(isRecognised)
 	}
+	s.logPermanence(c)
 	return c, nil
 }
 
@@ -190,6 +191,19 @@ func (s sheet) guessStatus(isRecognised bool) int {
 		}
 	}
 	return none
+}
+
+// permanence matches the name of a column that says yes or no in place of a status.
+var permanence = regexp.MustCompile(`(?i)^(?:is.?)?(?:permanent|temporary)(?:.?redirect)?\??$`)
+
+// logPermanence warns of such a column. It is not followed, because its "false" may mean 302 or 307.
+func (s sheet) logPermanence(c columns) {
+	for column, name := range s.header.cells {
+		isRead := slices.Contains([]int{c.from, c.to, c.status}, column)
+		if !isRead && permanence.MatchString(name) {
+			log.Printf("line %d: the column %q is not read: for a temporary redirect, write 302 or 307 in a column status", s.header.line, name)
+		}
+	}
 }
 
 // width returns the length of the header, or else that of the shortest complete row.

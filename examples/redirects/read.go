@@ -26,12 +26,18 @@ type redirect struct {
 
 func read(data []byte) (routes []route.Route[redirect], faults []error) {
 	rows, faults := readRows(data)
+	for _, r := range rows {
+		if r.hidesRow {
+			log.Printf("line %d: a quoted cell goes on in the lines below, which are not read as rows: if they are rows, remove the quotes", r.line)
+		}
+	}
 	header, list := cutHeader(rows)
 	c, err := sheet{header, list}.columns()
 	if err != nil {
 		return nil, append(faults, err)
 	}
 	for _, r := range list {
+		logInvisible(r, c)
 		if next, err := newRoute(r, c); err != nil {
 			faults = append(faults, fmt.Errorf("line %d: %w", r.line, err))
 		} else {
@@ -42,6 +48,18 @@ func read(data []byte) (routes []route.Route[redirect], faults []error) {
 		log.Print("warning: the file has no rows with addresses, so every request gets 404")
 	}
 	return routes, faults
+}
+
+// invisible matches a character without width, except for the joiners that some scripts need.
+var invisible = regexp.MustCompile(`[^\P{Cf}\x{200C}\x{200D}]`)
+
+// logInvisible warns of such a character in an address. It is not removed, because broken links
+// have them too, and a row may be there to mend one.
+func logInvisible(r row, c columns) {
+	found := invisible.FindString(r.cell(c.from) + r.cell(c.to))
+	if found != "" {
+		log.Printf("line %d: an address has the invisible character %+q: remove it, or write %s if it is meant", r.line, found, url.PathEscape(found))
+	}
 }
 
 func newRedirect(r row, c columns) (redirect, error) {

@@ -62,6 +62,7 @@ func TestFormsOfAFile(t *testing.T) {
 		"from,to,\n/old,/new,", "/old,/new,moved", "/x,/y\n/old,/new,moved in May", ",/old,/new", "7,/old,/new",
 		"No.\tNew URL\tNote\tOld URL\n1\t/new\t\t/old", "from,to,source\n/old,/new,Ann", "from,to,archive\n/old,/new,/other",
 		"from;to;note\n/old;/new;see /x,/y", "from,to,type\n/old,/new,page", "from,to,status\n/old,/new",
+		"from,to,note\n/old,/new,\"moved,\nand/or renamed\"", "/old,/new\n/a\u200Cb,/c",
 	} {
 		ask, logged := load(t, file)
 		assert.Equal(t, "301 /new", ask("/old"), file)
@@ -134,6 +135,11 @@ func TestWarnings(t *testing.T) {
 		"from,to,hits\n/a,/b,410":   {"301 /b", `line 1: the column "hits" is not read`},
 		"from,to,status\n/a,/b,410": {"410", "line 2: the status is 410, so the new address is not used"},
 		"/blog/*,/b\n/u/:id,/b":     {"404", "line 2: the old address looks like a pattern, but is matched as it is written"},
+
+		"from,to,note\n/x,/y,\"5 inch\n/a,/b,6\"": {"404", "line 2: a quoted cell goes on"},
+		"1;/x;/y;\"\n2;/a;/b;\"":                  {"404", "line 1: a quoted cell goes on"},
+		"from,to,permanent\n/a,/b,false":          {"301 /b", `line 1: the column "permanent" is not read`},
+		"/a\u200B,/a":                             {"404", `line 1: an address has the invisible character "\u200b": remove it, or write %E2%80%8B`},
 	} {
 		ask, logged := load(t, file)
 		assert.Equal(t, want.answer, ask("/a"), file)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -17,6 +18,8 @@ import (
 type row struct {
 	line  int
 	cells []string
+
+	hidesRow bool // a quoted cell goes on in a line with an address
 }
 
 // cell returns "" for a column that the row does not have.
@@ -98,6 +101,9 @@ func usable(rows []row) (n int) {
 	return n
 }
 
+// addressBelow matches a later line of a cell that looks like a row of the list.
+var addressBelow = regexp.MustCompile(`(?i)\n(?:.*[,;\t])? *(?:/|https?://)`)
+
 func split(data []byte, separator rune) (rows []row, faults []error) {
 	reader := csv.NewReader(bytes.NewReader(data))
 	reader.Comma, reader.FieldsPerRecord = separator, -1
@@ -110,12 +116,13 @@ func split(data []byte, separator rune) (rows []row, faults []error) {
 			faults = append(faults, fmt.Errorf("%w: put the whole cell in quotes, and double each quote within it", err))
 			continue
 		}
+		hidesRow := slices.ContainsFunc(cells, addressBelow.MatchString)
 		for i, cell := range cells {
 			cells[i] = strings.TrimSpace(cell)
 		}
 		if slices.ContainsFunc(cells, isFilled) {
 			line, _ := reader.FieldPos(0)
-			rows = append(rows, row{line, cells})
+			rows = append(rows, row{line, cells, hidesRow})
 		}
 	}
 }
