@@ -16,6 +16,7 @@ import (
 const (
 	maxShownHops = 4 // addresses in the message about a loop
 	maxRelated   = 8 // other entries in its problem
+	maxQueries   = 8 // of other entries, which are tried on each
 )
 
 // A redirectCheck adds those notes to a review.
@@ -46,6 +47,12 @@ func (v *review) checkRedirects(s *Site, indexes []int) {
 	}
 	for _, r := range routes {
 		c.checkRequests(r)
+	}
+	queries := c.testedQueries(routes)
+	for _, r := range routes { // last, so that the likelier requests have had the budget
+		for _, query := range queries {
+			c.checkWithQuery(r, query)
+		}
 	}
 }
 
@@ -84,6 +91,48 @@ func (c *redirectCheck) checkRequests(r *Route) {
 			if l := c.walk(hop{r, request}, status, location); l != nil {
 				c.noteLoop(l)
 			}
+		}
+	}
+}
+
+// mayKeepQuery reports whether the target of r can depend on the query. A loop through any other
+// route needs no guess, because its target shows the query.
+func mayKeepQuery(r *Route) bool { return r.Entry.Redirect.Location == "" }
+
+// testedQueries returns the first few queries that routes ask for and may pass on.
+func (c *redirectCheck) testedQueries(routes []*Route) (queries []string) {
+	for _, r := range routes {
+		if len(queries) == maxQueries {
+			break
+		}
+		if len(r.Entry.When.Query) == 0 || !mayKeepQuery(r) {
+			continue
+		}
+		for request := range c.tested.Samples(r.Entry) {
+			query := request.URL.RawQuery
+			if query != "" && !slices.Contains(queries, query) {
+				queries = append(queries, query)
+			}
+			break // the others differ in their paths
+		}
+	}
+	return queries
+}
+
+// checkWithQuery looks for a loop that needs the path of r and the query of another route.
+func (c *redirectCheck) checkWithQuery(r *Route, query string) {
+	if !mayKeepQuery(r) {
+		return
+	}
+	for request := range c.tested.Samples(r.Entry) {
+		if c.reported[r] {
+			return
+		}
+		request.URL.RawQuery = strings.TrimPrefix(request.URL.RawQuery+"&"+query, "&")
+		status, location, _ := r.Compiled.Redirect.Answer(ingress.RedirectRequest{URL: request.URL, Method: request.Method()})
+		l := c.walk(hop{r, request}, status, location)
+		if l != nil {
+			c.noteLoop(l)
 		}
 	}
 }

@@ -46,6 +46,8 @@ func fixed(location string) string {
 
 func by(action string) string { return "redirect: {rules: [{action: {" + action + "}}]}" }
 
+func ifP(value string) string { return fmt.Sprintf("when: {query: [{name: p, value: %q}]}, ", value) }
+
 func matching(pattern, template string) string {
 	return fmt.Sprintf("redirect: {pattern: %q, template: %q}", pattern, template)
 }
@@ -97,6 +99,8 @@ func TestRedirectsThatNeverEnd(t *testing.T) {
 		{exactA + "when: {headers: [{name: V, value: '1'}]}, " + fixed("/b") + " | " + exactB + "when: {cookies: [{name: u, value: ann}]}, " + fixed("/a"), "with V: 1 and Cookie: u=ann"},
 		{"when: {cookies: [{name: user, test: Absent}]}, " + fixed("/login"), "/login is redirected to itself"},
 		{exactA + "when: {query: [{name: p, value: a b}]}, " + by("setPath: /a"), `/a\?p=a(\+|%20)b is`},
+		{"path: /b/x, path_type: Exact, " + by("replacePathPrefix: [/b, /a]") + " | path: /a, " + ifP("1") + by("replacePathPrefix: [/a, /b]"), `/b/x\?p=1 leads to https://any.invalid/a/x\?p=1, then`},
+		{"path: /c, " + ifP("2") + by("setPath: /d") + " | host: b.example, " + exactB + by("setHost: a.example") + " | host: a.example, " + ifP("1") + by("setHost: b.example"), `entry 1 .*b.example/b\?p=1 leads`},
 		{"when: {headers: [{name: X-Forwarded-Proto, value: https}]}, " + toHTTPS, "itself"},
 		{"source: {kind: HTTPRoute, name: web}, path: /a, redirect: {listener_port: true, rules: [{action: {setPath: /a/b}}]}", "path of its own"},
 	} {
@@ -141,6 +145,8 @@ func TestRedirectsThatEnd(t *testing.T) {
 		exactA + "when: {methods: [POST]}, " + fixed("/a"),
 		exactA + "when: {methods: [PUT]}, redirect: {status: 303, location: /a}",
 		exactA + "when: {query: [{name: p, value: '1'}]}, " + fixed("/a"),
+		exactA + ifP("1") + by("setPath: /b") + " | " + exactB + ifP("2") + by("setPath: /a"),
+		exactA + by("setPath: /b") + " | " + exactB + ifP("1") + by("setPath: /a") + " | " + exactA + ifP("1") + served,
 		exactA + "when: {query: [{name: lang, test: Absent}]}, " + by("addQuery: [lang, en]"),
 		exactA + "when: {headers: [{name: V, value: '1'}]}, " + fixed("/b") + " | " + exactB + "when: {headers: [{name: V, value: '2'}]}, " + fixed("/a"),
 		exactA + "when: {cookies: [{name: u, test: Absent}]}, " + fixed("/b") + " | " + exactB + "when: {cookies: [{name: u, test: Present}]}, " + fixed("/a"),
@@ -293,6 +299,11 @@ var longLists = map[string]func(i, n int) ingress.Entry{
 		return e
 	},
 	"new URLs": func(i, _ int) ingress.Entry { return moved(i, page(i+1)+"/x") },
+	"own queries": func(i, _ int) ingress.Entry {
+		e := moved(i, page(i+1))
+		e.When.Query = []route.Condition{{Name: "q" + strconv.Itoa(i), Test: route.Present}}
+		return e
+	},
 }
 
 func page(i int) string { return "/p" + strconv.Itoa(i) }
