@@ -50,6 +50,7 @@
 // The URL is used exactly as typed, and its scheme defaults to http. A line marked
 // "dropped" names each file, object or path that could have taken the request but is left
 // out because of a problem. Policies are listed as enforced, handled or unenforced.
+// For a rule file, text output shows ten warnings of each code, and -json shows all.
 //
 // The file of -visibility may be a mesh configuration, an IstioOperator, the istio
 // ConfigMap, or Helm values or a HelmRelease with meshConfig, which may be below istiod or

@@ -101,6 +101,9 @@ func runExplain(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 	if err := report.Text(env.stdout, x); err != nil {
 		return 0, err
 	}
+	if config.Rules != nil { // these are about the whole file, not about the request
+		return exitOK, lint.WriteFolded(env.stdout, found, "-json")
+	}
 	return exitOK, lint.WriteText(env.stdout, found)
 }
 

@@ -132,5 +132,5 @@ func (f *lintFlags) write(env *environment, found []lint.Diagnostic, all []codes
 	case f.unfolded:
 		return lint.WriteText(env.stdout, found)
 	}
-	return lint.WriteFolded(env.stdout, found)
+	return lint.WriteFolded(env.stdout, found, "-all")
 }

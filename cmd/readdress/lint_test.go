@@ -107,6 +107,17 @@ func TestLintFolds(t *testing.T) {
 	}
 }
 
+func TestExplainFoldsTheWarningsOfRules(t *testing.T) {
+	const twice = "- action: {last: {rewriteURL: [/p%[1]d, /a]}}\n- action: {last: {rewriteURL: [/p%[1]d, /b]}}"
+	file := writeLines(t, t.TempDir(), "rules.yaml", numbered(25, twice)...)
+	_, out, _ := inProcess("explain", file, "http://a.example/x")
+	assert.Equal(t, 10, strings.Count(out, ": warning: "))
+	assert.Contains(t, out, "10 of 25 findings are shown; -json shows the rest.")
+
+	_, out, _ = inProcess("explain", "-json", file, "http://a.example/x")
+	assert.Equal(t, 25, strings.Count(out, `"warning"`))
+}
+
 func TestLintSARIF(t *testing.T) {
 	t.Chdir(t.TempDir())
 	manifest := "\uFEFF#\r\n" + `{kind: Service, metadata: {labels: {a: é😀}, name: "{0}[a](1)\e"}}`

@@ -17,8 +17,9 @@ import (
 const foldAfter = 10
 
 // WriteFolded is like [WriteText], but shows only the first few diagnostics of
-// each code. If it leaves any out, it ends with a count by code.
-func WriteFolded(w io.Writer, list []Diagnostic) error {
+// each code. If it leaves any out, it ends with a count by code, and names
+// the flag that shows them.
+func WriteFolded(w io.Writer, list []Diagnostic, flag string) error {
 	type group struct {
 		level ingress.Severity // so that notes never hide an error
 		code  string
@@ -38,7 +39,7 @@ func WriteFolded(w io.Writer, list []Diagnostic) error {
 		return cmp.Or(cmp.Compare(a.level, b.level), cmp.Compare(counts[b], counts[a]), cmp.Compare(a.code, b.code))
 	})
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n%d of %d findings are shown; -all shows the rest.\n", len(shown), len(list))
+	fmt.Fprintf(&b, "\n%d of %d findings are shown; %s shows the rest.\n", len(shown), len(list), flag)
 	for _, g := range groups {
 		fmt.Fprintf(&b, "%7d  %-7s  %s\n", counts[g], g.level, g.code)
 	}
