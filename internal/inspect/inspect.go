@@ -8,6 +8,9 @@ var (
 	// Matched returns the []rewrite.Step of Explain for a hook and a rewrite.URL, without the rules
 	// that do not match or are not reached. It does not take longer for a long list of Last rules.
 	Matched func(program any, hook int8, url any) any
+	// Departures returns, as a []manifests.Problem with a *cause.Unknown each, how the kustomizations
+	// of a *manifests.Set depart from their folders.
+	Departures func(set any) any
 	// ExplainBriefly is ExplainFor of a *site.Site without candidates, and with the steps of Matched.
 	// It takes about as long as a decision.
 	ExplainBriefly func(site, client, request any) any

@@ -48,8 +48,9 @@ func (f *folder) readAll(root string) error {
 		if f.patches[file] && f.resources[file] == nil || f.addToChart(file) {
 			continue
 		}
-		before := len(s.Problems)
+		before, objects := len(s.Problems), len(s.objects)
 		err := f.read(file)
+		f.addUnlisted(file, s.objects[objects:])
 		if other, ok := errors.AsType[*notManifestError](err); ok {
 			if why = other.err; !other.empty {
 				s.reportError(ingress.Note, CodeKind, ingress.Source{}, &Error{other.err.Position, "the file is skipped: it is not a Kubernetes manifest"})
@@ -68,6 +69,7 @@ func (f *folder) readAll(root string) error {
 		}
 	}
 	f.reportUnknown(kustomizations)
+	f.recordDepartures(kustomizations, files)
 	s.Problems = s.Problems[:first+len(f.withoutSourceNotes(s.Problems[first:]))]
 	if !found && unread == nil {
 		errs = append(errs, why)

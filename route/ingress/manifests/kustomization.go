@@ -21,6 +21,8 @@ type kustomization struct {
 	gap
 	dir        string
 	resources  []string
+	lists      map[string]bool  // the same, as a set
+	unlisted   []string         // the objects and kustomizations below dir that are not among them
 	components []*document.Node // the items of that list
 	namespace  string
 	guards     bool            // what it does to its resources mentions a guard
@@ -97,6 +99,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		for item := range value.Items() {
 			name := path.Join(k.dir, item.Text())
 			k.resources, f.resources[name] = append(k.resources, name), k
+			put(&k.lists, name, true)
 		}
 	case "commonannotations":
 		k.addAnnotations(value)

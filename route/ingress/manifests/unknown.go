@@ -4,10 +4,12 @@ package manifests
 // that can be compared.
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
@@ -64,20 +66,66 @@ func generatesGuard(generator *document.Node) bool {
 // reportUnknown adds a note for each unknown field. It needs the objects to have been read.
 func (f *folder) reportUnknown(all []*kustomization) {
 	var used map[string]bool
+	sources := sync.OnceValue(f.set.byName)
+	copied := copiedFrom(all)
 	for _, k := range all {
 		d := &digester{folder: f, root: k.dir, files: make(map[string]string)}
 		for _, u := range k.unknown {
 			if u.generates != "" && used == nil {
 				used = f.set.usedNames()
 			}
-			if u.generates != "" && !used[u.generates] {
+			if u.generates != "" && !used[u.generates] && !copied[u.generates] {
 				continue
 			}
 			detail := fmt.Sprintf("%.64q is not applied, and its effect on routes is not known: check the output of kubectl kustomize %s", u.field, shellWord(f.show(k.dir)))
 			note := f.set.reportError(ingress.Note, CodeUnrendered, ingress.Source{}, &Error{Position(k.file.Position(u.node)), detail})
-			note.Err = &cause.Unknown{Dir: k.dir, Field: u.field, Digest: hashOf(d.value(u.dir, u.value) + u.text)}
+			digest := d.value(u.dir, u.value) + u.text
+			if source := field(u.value, "source"); source != nil {
+				digest += copiedValues(d, source, sources())
+			}
+			note.Err = &cause.Unknown{Dir: k.dir, Field: u.field, Digest: hashOf(digest)}
 		}
 	}
+}
+
+// copiedFrom returns the names of the objects from which replacements of unknown effect take their values.
+func copiedFrom(all []*kustomization) map[string]bool {
+	names := make(map[string]bool)
+	for _, k := range all {
+		for _, u := range k.unknown {
+			names[targetOf(field(u.value, "source")).name] = true
+		}
+	}
+	return names
+}
+
+// byName returns the objects by their kind and name, and also by each of the two alone.
+func (s *Set) byName() map[target][]*Object {
+	index := make(map[target][]*Object)
+	for _, o := range s.objects {
+		for _, key := range []target{{o.Ref.Kind, o.Ref.Name}, {kind: o.Ref.Kind}, {name: o.Ref.Name}} {
+			index[key] = append(index[key], o)
+		}
+	}
+	return index
+}
+
+// maxSources limits the objects that are searched for the source of a replacement. kustomize accepts only one.
+const maxSources = 16
+
+// copiedValues identifies what the source of a replacement holds. Where its path goes on
+// into a list, the whole list counts.
+func copiedValues(d *digester, source *document.Node, objects map[target][]*Object) (digest string) {
+	steps := splitPath(cmp.Or(field(source, "fieldPath").Text(), "metadata.name"), '.')
+	selected := objects[targetOf(source)]
+	for _, o := range selected[:min(len(selected), maxSources)] {
+		value := o.root()
+		for i := 0; i < len(steps) && value.Kind() == document.Object; i++ {
+			value = value.Get(steps[i])
+		}
+		digest += d.value(d.root, value)
+	}
+	return digest
 }
 
 // referenceKey matches the fields and annotations that can name a Secret or a ConfigMap.

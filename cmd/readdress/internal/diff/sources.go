@@ -1,6 +1,6 @@
 package diff
 
-// This file compares the parts of kustomizations whose effect is not known.
+// This file compares the parts of kustomizations that readdress does not apply.
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/inspect"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
@@ -26,7 +27,8 @@ func CompareSources(a, b *engine.Config) (gaps []Gap) {
 	var fields []*unknownField
 	byName := make(map[[2]string]*unknownField)
 	for side, c := range []*engine.Config{a, b} {
-		for _, p := range cmp.Or(c.Set, new(manifests.Set)).Problems {
+		set := cmp.Or(c.Set, new(manifests.Set))
+		for _, p := range slices.Concat(set.Problems, inspect.Departures(set).([]manifests.Problem)) {
 			part, ok := errors.AsType[*cause.Unknown](p.Err)
 			if !ok {
 				continue
