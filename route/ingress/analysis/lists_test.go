@@ -144,6 +144,27 @@ func TestListsTakeLinearWork(t *testing.T) {
 	c.AtMost("nested prefixes", cost.Work{Statements: 60_000_000, Bytes: 40 << 20}, compare(nested(500)))
 }
 
+// movedPrefixes returns redirects of /old/N to below another prefix.
+func movedPrefixes(t *testing.T, n int, to string) *site.Site {
+	entries := redirects(n, "/old/%d", route.Prefix)[:n]
+	for i, e := range entries {
+		action := rewrite.ReplacePathPrefix(e.Pattern.Path, fmt.Sprintf("%s/%d", to, i))
+		e.Redirect.Location, e.Redirect.Rules = "", []rewrite.Rule{{Action: action}}
+	}
+	return siteOf(t, entries...)
+}
+
+func TestRedirectsByRulesTakeLittleMemory(t *testing.T) {
+	const n = 2000
+	a := movedPrefixes(t, n, "/new")
+	check := func(to string, differences int, allocations float64) {
+		b := movedPrefixes(t, n, to)
+		compare := func() { require.Len(t, analysis.Compare(a, b, nil).Found, differences) }
+		require.Less(t, testing.AllocsPerRun(1, compare)/n, allocations)
+	}
+	check("/new", 0, 180)
+}
+
 func BenchmarkCompareLists(b *testing.B) {
 	list := listOf(100_000, listKinds["one host"])
 	original := rewrite.MustCompile(list, nil)

@@ -3,6 +3,7 @@ package analysis
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -108,6 +109,8 @@ func (t *trial) location(r *ingress.Redirect) string {
 		}
 		t.suspects = append(t.suspects, t.request().withParam(r.FromQuery, "/x"))
 		return fmt.Sprintf("query %q %q", r.FromQuery, slices.Compact(slices.Sorted(slices.Values(r.Hosts))))
+	case t.shareRedirect():
+		return "the same"
 	}
 	program := remember(t.prover, r, func() *rewrite.Program { return programOf(r) })
 	if program == nil {
@@ -122,9 +125,27 @@ func (t *trial) location(r *ingress.Redirect) string {
 
 // bothRedirectTo reports whether the winners have the same fixed Location, as most in a list have.
 func (t *trial) bothRedirectTo(location string) bool {
-	return !slices.ContainsFunc(t.winners[:], func(r *site.Route) bool {
-		return r == nil || r.Entry.Redirect == nil || r.Entry.Redirect.Location != location
-	})
+	a, b := t.redirects()
+	return a != nil && a.Location == location && b.Location == location
+}
+
+// shareRedirect reports whether the winners have the same redirect. Rules that do not compile
+// without options do not count, because the Sites may allow different hosts.
+func (t *trial) shareRedirect() bool {
+	a, b := t.redirects()
+	if a == nil || !reflect.DeepEqual(a, b) {
+		return false
+	}
+	type key struct{ *ingress.Redirect }
+	return remember(t.prover, key{a}, func() bool { return programOf(a) != nil })
+}
+
+// redirects returns those of the winners, or nil for both unless each has one.
+func (c *cell) redirects() (a, b *ingress.Redirect) {
+	if slices.ContainsFunc(c.winners[:], func(r *site.Route) bool { return r == nil || r.Entry.Redirect == nil }) {
+		return nil, nil
+	}
+	return c.winners[0].Entry.Redirect, c.winners[1].Entry.Redirect
 }
 
 // programOf returns a program that makes the Location of r, or nil.
