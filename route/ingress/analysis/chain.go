@@ -23,12 +23,18 @@ const (
 
 func (c chain) then(p *rewrite.Program, hooks ...rewrite.Hook) chain {
 	for _, h := range hooks {
-		if steps := inspect.Hook(p, int8(h)); len(steps) > 0 {
-			steps[len(steps)-1].Last = true // the hook ends there anyway
-			c = append(slices.Clip(c), steps)
-		}
+		c = c.thenSteps(inspect.Hook(p, int8(h)))
 	}
 	return c
+}
+
+// thenSteps returns c with one more hook, and takes ownership of its steps.
+func (c chain) thenSteps(steps []inspect.Step) chain {
+	if len(steps) == 0 {
+		return c
+	}
+	steps[len(steps)-1].Last = true // the hook ends there anyway
+	return append(slices.Clip(c), steps)
 }
 
 // chainTo returns the rules of r and, unless it is -1, those of a backend.

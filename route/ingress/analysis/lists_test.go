@@ -67,12 +67,16 @@ func TestOneChangeInAList(t *testing.T) {
 			"added behind":        {insert(n, changed), ""},
 			"repeated":            {insert(7, list[middle]), ""},
 			"without Last":        {replace(rewrite.Rule{Action: list[middle].Action.Inner()}), ""},
+			"in a later hook":     {replace(rewrite.Rule{Hook: rewrite.Forward, Action: list[middle].Action}), ""},
 			"a rule for the rest": {insert(n, lastURL("/", "/changed")), "/changed"},
 			"a rule for all":      {insert(0, lastURL("/", "/changed")), "/changed"},
 			"a rule in between":   {insert(middle, rewrite.Rule{Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
 			"a later hook":        {insert(n, rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
 		} {
 			if what == "without Last" && name == "whole hosts" { // each of the later rules could match the new path
+				continue
+			}
+			if what == "in a later hook" && (name == "whole hosts" || name == "queries") { // all rules have its path
 				continue
 			}
 			report := compareRules(list, c.rules)
@@ -84,6 +88,15 @@ func TestOneChangeInAList(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestGapNamesTheChangedRule(t *testing.T) {
+	list := listOf(400, listKinds["queries"])
+	moved := slices.Clone(list)
+	moved[7].Hook = rewrite.Forward
+	report := compareRules(list, moved)
+	require.Len(t, report.Gaps, 1)
+	require.Contains(t, report.Gaps[0].Reason, "a rule for /index.php")
 }
 
 func TestOneTemplateForManyRules(t *testing.T) {

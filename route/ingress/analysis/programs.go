@@ -22,17 +22,15 @@ func ComparePrograms(a, b *rewrite.Program, opts *Options) Report[Difference] {
 		routing[side] = chain(nil).then(program, rewrite.BeforeLocation)
 		whole[side] = routing[side].then(program, rewrite.AfterLocation, rewrite.Forward)
 	}
-	finished := c.within(min(whole[0].size(), maxStepByStep), func() {
-		c.compare(whole, !c.opts.URLsOnly)
-		if len(whole[0])+len(whole[1]) > len(routing[0])+len(routing[1]) {
-			c.compare(routing, false)
-		}
-	})
-	if !finished {
-		c.reason = tooComplex
+	c.compareAll(routing, whole)
+	change := ""
+	if c.reason != "" && c.found == nil && max(firstLongList(whole[0]), firstLongList(whole[1])) >= 0 {
+		m := mergePrograms(c.programs)
+		c.compareChanges(m)
+		change = m.firstChange()
 	}
 	if c.reason == tooComplex || c.reason != "" && c.found == nil {
-		c.gaps = []Gap{{Reason: c.reason}}
+		c.gaps = []Gap{{Reason: c.reason + change}}
 	}
 	return newReport(c.prover, c.found)
 }
@@ -42,6 +40,35 @@ type programComparison struct {
 	programs [2]*rewrite.Program
 	reason   string // why there is no proof
 	found    []Difference
+}
+
+// compareAll compares the URLs for routing, and the final ones.
+func (c *programComparison) compareAll(routing, whole [2]chain) {
+	c.reason = ""
+	finished := c.within(min(whole[0].size(), maxStepByStep), func() {
+		c.compare(whole, !c.opts.URLsOnly)
+		if len(whole[0])+len(whole[1]) > len(routing[0])+len(routing[1]) {
+			c.compare(routing, false)
+		}
+	})
+	if !finished {
+		c.reason = tooComplex
+	}
+}
+
+// compareChanges starts again with only the steps that have to do with the changes, if it finds them.
+func (c *programComparison) compareChanges(m merger) {
+	found := m.markNeeded()
+	if !found {
+		return
+	}
+	var routing, whole [2]chain
+	for side := range whole {
+		hooks := m.needed(side)
+		routing[side] = chain(nil).thenSteps(hooks[0])
+		whole[side] = routing[side].thenSteps(hooks[1]).thenSteps(hooks[2])
+	}
+	c.compareAll(routing, whole)
 }
 
 // compare compares the same hooks of both programs.

@@ -146,6 +146,25 @@ func longListPair(d drawing) [2][]rewrite.Rule {
 	return pair
 }
 
+// movedRulePair returns rules that lead to each other. One changes its hook, its place or its Last.
+func movedRulePair(d drawing) [2][]rewrite.Rule {
+	paths := []string{"/a", "/b", "/a/b", "/b/a", "/A/B", "/ba"}
+	placed := func(action rewrite.Action) rewrite.Rule {
+		return rewrite.Rule{Hook: draw(d, rewrite.BeforeLocation, rewrite.Forward, 0, 0), Action: draw(d, action, rewrite.Last(action))}
+	}
+	drawn := make([]rewrite.Action, 3+d.IntN(4))
+	var rules []rewrite.Rule
+	for i := range drawn {
+		from, to := draw(d, paths...), draw(d, paths...)
+		exact := rewrite.RewriteURL(from, to)
+		drawn[i] = draw(d, exact, exact, exact, exact, rewrite.ReplacePathPrefix(from, to), rewrite.LowerPath(), d.rewriteURL())
+		rules = append(rules, placed(drawn[i]))
+	}
+	i := d.IntN(len(rules))
+	others := slices.Delete(slices.Clone(rules), i, i+1)
+	return [2][]rewrite.Rule{rules, slices.Insert(others, draw(d, i, d.IntN(len(rules))), placed(drawn[i]))}
+}
+
 func isFiller(r rewrite.Rule) bool { return strings.Contains(r.Action.String(), "/old/") }
 
 func lastURL(from, to string) rewrite.Rule {
@@ -193,6 +212,12 @@ func observed(p *rewrite.Program, client rewrite.URL, reverse bool) (seen []stri
 
 // checkPair returns the verdict on a drawn pair, and an error if a proof or a witness is wrong.
 func checkPair(newPair func(drawing) [2][]rewrite.Rule) func(seed uint64) (analysis.Verdict, error) {
+	return checkPairBy(analysis.ComparePrograms, newPair)
+}
+
+type comparer func(a, b *rewrite.Program, opts *analysis.Options) analysis.Report[analysis.Difference]
+
+func checkPairBy(compare comparer, newPair func(drawing) [2][]rewrite.Rule) func(seed uint64) (analysis.Verdict, error) {
 	return func(seed uint64) (analysis.Verdict, error) {
 		pair, reverse := newPair(drawing{rand.New(rand.NewPCG(seed, 2))}), seed%2 == 0
 		opts := &rewrite.Options{AllowedHosts: []string{"a", draw(drawing{rand.New(rand.NewPCG(seed, 3))}, "*.w.test", "b.w.test")}}
@@ -206,7 +231,7 @@ func checkPair(newPair func(drawing) [2][]rewrite.Rule) func(seed uint64) (analy
 			}
 			return fmt.Errorf("seed %d: %s: %v becomes %q by %v, and %q by %v", seed, what, u, observed(a, u, reverse), pair[0], observed(b, u, reverse), pair[1])
 		}
-		report := analysis.ComparePrograms(a, b, &analysis.Options{URLsOnly: !reverse})
+		report := compare(a, b, &analysis.Options{URLsOnly: !reverse})
 		for _, d := range report.Found {
 			if u := d.Request.URL; slices.Equal(observed(a, u, reverse), observed(b, u, reverse)) {
 				return report.Verdict, fail("a false witness", u)
@@ -225,10 +250,11 @@ var (
 	mixedPrograms = check{"mixed programs", checkPair(mixedPair), 1250}
 	shortLists    = check{"short lists", checkPair(shortListPair), 500}
 	longLists     = check{"long lists", checkPair(longListPair), 350}
+	movedRules    = check{"moved rules", checkPairBy(analysis.CompareChanges, movedRulePair), 1500}
 )
 
 func TestMostProgramsAreDecided(t *testing.T) {
-	for _, c := range []check{mixedPrograms, shortLists, longLists} {
+	for _, c := range []check{mixedPrograms, shortLists, longLists, movedRules} {
 		t.Run(c.name, func(t *testing.T) {
 			verdicts := c.verdicts(t)
 			pairs := verdicts[analysis.Proved] + verdicts[analysis.Refuted] + verdicts[analysis.Undecided]

@@ -250,7 +250,7 @@ func TestProofsHold(t *testing.T) {
 func FuzzProofs(f *testing.F) {
 	f.Add(uint64(0))
 	f.Fuzz(func(t *testing.T, seed uint64) {
-		for _, c := range append(checks, mixedPrograms, shortLists, longLists) {
+		for _, c := range append(checks, mixedPrograms, shortLists, longLists, movedRules) {
 			_, err := c.run(seed)
 			require.NoError(t, err)
 		}

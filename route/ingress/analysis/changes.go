@@ -1,0 +1,191 @@
+package analysis
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/inspect"
+	"github.com/readdress/readdress/rewrite"
+)
+
+// This file cuts two long programs down to the steps that have to do with their changes.
+//
+// Both treat a URL alike unless a changed step matches it. If one does, each step that matched
+// earlier has made a path that leads there, and each that matches later gets a path that comes from
+// there. All other steps miss such a URL, so the programs are equal if they are equal without them.
+
+// A mergedStep is a step that both versions of a hook have in the same place, or that only one has.
+type mergedStep struct {
+	*inspect.Step
+	in     [2]bool
+	needed bool
+}
+
+func (s *mergedStep) isChanged() bool { return s.in[0] != s.in[1] }
+
+// A merger has the steps of two programs for each hook, in the order of both.
+type merger [][]mergedStep
+
+func mergePrograms(programs [2]*rewrite.Program) (m merger) {
+	for _, h := range rewrite.Hooks() {
+		m = append(m, mergeSteps(inspect.Hook(programs[0], int8(h)), inspect.Hook(programs[1], int8(h))))
+	}
+	return m
+}
+
+// mergeSteps pairs equal steps in order. A pair that it overlooks only counts as a change.
+func mergeSteps(a, b []inspect.Step) (merged []mergedStep) {
+	surplus := make(map[string]int) // of what is left of a, over what is left of b
+	for i := range a {
+		surplus[fmt.Sprint(a[i])]++
+	}
+	for i := range b {
+		surplus[fmt.Sprint(b[i])]--
+	}
+	for len(a)+len(b) > 0 {
+		switch {
+		case len(a) > 0 && len(b) > 0 && reflect.DeepEqual(&a[0], &b[0]):
+			merged = append(merged, mergedStep{Step: &a[0], in: [2]bool{true, true}})
+			a, b = a[1:], b[1:]
+		case len(a) == 0, len(b) > 0 && surplus[fmt.Sprint(b[0])] < 0:
+			surplus[fmt.Sprint(b[0])]++
+			merged = append(merged, mergedStep{Step: &b[0], in: [2]bool{false, true}})
+			b = b[1:]
+		default:
+			surplus[fmt.Sprint(a[0])]--
+			merged = append(merged, mergedStep{Step: &a[0], in: [2]bool{true, false}})
+			a = a[1:]
+		}
+	}
+	return merged
+}
+
+// markNeeded marks the steps that have to do with the changes. It reports false if it cannot tell,
+// or if they are too many.
+func (m merger) markNeeded() bool {
+	count := 0
+	for _, hook := range m {
+		for i := range hook {
+			s := &hook[i]
+			if hasOp(s.Step, rewrite.OpHostFromPathPrefix) { // no outline says what it makes
+				return false
+			}
+			s.needed = s.isChanged() || s.Paths == nil
+			if s.isChanged() {
+				count++
+			}
+		}
+	}
+	return count <= maxStepByStep && m.markLater() && m.markEarlier()
+}
+
+// markLater marks the steps that may match after a changed one has, or would have on the other side.
+func (m merger) markLater() bool {
+	var paths outlineSet
+	for _, hook := range m {
+		var atEnd outlineSet // what Last steps make, which the rest of their hook does not see
+		for i := range hook {
+			s := &hook[i]
+			if s.isChanged() {
+				paths.add(outlinesOf(s.Step))
+			}
+			if !paths.overlaps(outlinesOf(s.Step)) {
+				continue
+			}
+			s.needed = true
+			if s.Last {
+				atEnd.add(resultsOf(s.Step))
+			} else {
+				paths.add(resultsOf(s.Step))
+			}
+			if len(paths)+len(atEnd) > maxStepByStep {
+				return false
+			}
+		}
+		paths.add(atEnd)
+	}
+	return true
+}
+
+// markEarlier marks the steps that may match before a changed one does.
+func (m merger) markEarlier() bool {
+	var paths outlineSet
+	for _, hook := range slices.Backward(m) {
+		atEnd := slices.Clone(paths)
+		for i := range slices.Backward(hook) {
+			s, ahead := &hook[i], paths
+			if s.Last {
+				ahead = atEnd
+			}
+			if s.isChanged() || ahead.overlaps(resultsOf(s.Step)) {
+				s.needed = true
+				paths.add(outlinesOf(s.Step))
+			}
+			if len(paths) > maxStepByStep {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// needed returns the marked steps of one side, for each hook.
+func (m merger) needed(side int) [][]inspect.Step {
+	hooks := make([][]inspect.Step, len(m))
+	for i, hook := range m {
+		for _, s := range hook {
+			if s.needed && s.in[side] {
+				hooks[i] = append(hooks[i], *s.Step)
+			}
+		}
+	}
+	return hooks
+}
+
+// firstChange returns a clause that names the first changed step, if that is a rule for some paths.
+func (m merger) firstChange() string {
+	for _, hook := range m {
+		i := slices.IndexFunc(hook, func(s mergedStep) bool { return s.isChanged() })
+		if i < 0 {
+			continue
+		}
+		if hook[i].Paths == nil {
+			break
+		}
+		return "; the first change is to a rule for " + fillOutline(hook[i].Paths[0].Outlines[0], "*", "*")
+	}
+	return ""
+}
+
+// resultsOf returns outlines of the paths that the substitutions of a step make.
+func resultsOf(s *inspect.Step) (outlines []string) {
+	for _, sub := range s.Paths {
+		outline := outlineOfResult(sub)
+		if strings.HasPrefix(outline, "//") { // the end of the hook may drop slashes
+			outline = inspect.AnyRest
+		}
+		outlines = append(outlines, outline)
+	}
+	return outlines
+}
+
+// An outlineSet ignores letter case, so LowerPath takes no path into it or out of it.
+type outlineSet []string
+
+func (set *outlineSet) add(outlines []string) {
+	for _, outline := range outlines {
+		outline = strings.ToLower(outline)
+		if !slices.Contains(*set, outline) {
+			*set = append(*set, outline)
+		}
+	}
+}
+
+func (set outlineSet) overlaps(outlines []string) bool {
+	return slices.ContainsFunc(outlines, func(outline string) bool {
+		outline = strings.ToLower(outline)
+		return slices.ContainsFunc(set, func(own string) bool { return outlinesOverlap(own, outline) })
+	})
+}
