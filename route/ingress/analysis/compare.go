@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -66,7 +67,7 @@ func (c *comparison) visit(at *cell) {
 	if at.winners == [2]*site.Route{} {
 		return
 	}
-	t := trial{explorer: c.explorer, cell: at}
+	t := trial{explorer: c.explorer, cell: at, leadApart: c.leadApart(at)}
 	if t.run(c.profiles(at.winners)); t.unproved != "" && t.hasPatterns {
 		t = trial{explorer: c.explorer, cell: at, thorough: true}
 		t.run(c.profiles(at.winners))
@@ -94,6 +95,16 @@ func (c *comparison) visit(at *cell) {
 	}
 }
 
+// leadApart reports whether the winners redirect the request of a cell to different places by their rules.
+func (c *comparison) leadApart(at *cell) bool {
+	a, b := at.redirects()
+	if a == nil || len(a.Rules) == 0 || reflect.DeepEqual(a.Rules, b.Rules) {
+		return false
+	}
+	d := c.replay(at.request())
+	return d.What == "location" && d.Routes == at.winners
+}
+
 // trySpellings replays a few of the unusual spellings that no proof covers.
 func (c *comparison) trySpellings(r Request, routes [2]*site.Route) {
 	if c.inputsDiffer || slices.ContainsFunc(routes[:], func(r *site.Route) bool { return r != nil && r.Entry.Protection() >= ingress.AllInvalid }) {
@@ -111,6 +122,7 @@ type trial struct {
 	*cell
 	hasPatterns bool
 	thorough    bool        // look into the patterns of redirects even if they are the same
+	leadApart   bool        // the redirects are known to differ, so no automata are built for them
 	classes     []rewriting // one of each class of equal ones
 
 	unproved string // why, or empty if there is a proof

@@ -176,6 +176,7 @@ func TestRedirectsByRulesTakeLittleMemory(t *testing.T) {
 		require.Less(t, testing.AllocsPerRun(1, compare)/n, allocations)
 	}
 	check("/new", 0, 180)
+	check("/changed", n, 500)
 }
 
 func BenchmarkCompareLists(b *testing.B) {

@@ -111,6 +111,8 @@ func (t *trial) location(r *ingress.Redirect) string {
 		return fmt.Sprintf("query %q %q", r.FromQuery, slices.Compact(slices.Sorted(slices.Values(r.Hosts))))
 	case t.shareRedirect():
 		return "the same"
+	case t.leadApart:
+		return fmt.Sprintf("%p", r)
 	}
 	program := remember(t.prover, r, func() *rewrite.Program { return programOf(r) })
 	if program == nil {
