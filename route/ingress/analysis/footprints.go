@@ -62,6 +62,14 @@ type shelf struct {
 	// These are filled for each name that is asked for.
 	byLiteral map[literal][]*footprint
 	without   map[string][]*footprint // a literal with that name
+
+	byEnding map[ending]footprintIndex // see endingLike
+}
+
+// An ending is the rest of a searched outline, with the offset that corresponds to it on some shelves.
+type ending struct {
+	offset int
+	rest   string
 }
 
 func newFootprintIndex(rules []*footprint) footprintIndex {
@@ -110,13 +118,41 @@ func (x footprintIndex) withByte(offset int, c byte) footprintIndex {
 	return x[above(int(c)-1):above(int(c))]
 }
 
+// endingLike returns the shelves that overlap an ending, given all that agree before its offset. The
+// first keeps the answer, so that /a/{x}/c and /b/{x}/c do not both go through all of /{lang}/….
+func (x footprintIndex) endingLike(e ending, budget *regular.Budget) footprintIndex {
+	if e.rest == inspect.AnyRest {
+		return x
+	}
+	first := x[0]
+	like, known := first.byEnding[e]
+	if known || budget.Exhausted() {
+		return like
+	}
+	budget.Spend(len(x))
+	for _, shelf := range x {
+		if outlinesOverlap(shelf.outline[e.offset:], e.rest) {
+			like = append(like, shelf)
+		}
+	}
+	if first.byEnding == nil {
+		first.byEnding = make(map[ending]footprintIndex)
+	}
+	first.byEnding[e] = like
+	return like
+}
+
 // follow searches shelves whose outlines agree up to an offset. What has been passed corresponds
 // to the searched outline without its rest. Once they have been more general, all kinds count.
 func (s *footprintSearch) follow(x footprintIndex, offset int, rest string, moreGeneral bool) {
 	for ; len(x) > 0; offset, rest = offset+1, rest[1:] {
 		hasMark := rest != "" && rest[:1] <= inspect.AnyRest
-		if len(x) == 1 || moreGeneral && hasMark {
+		if len(x) == 1 {
 			s.browse(x)
+			return
+		}
+		if moreGeneral && hasMark {
+			s.browse(x.endingLike(ending{offset, rest}, s.budget))
 			return
 		}
 		s.browse(x.withByte(offset, inspect.AnyRest[0]))

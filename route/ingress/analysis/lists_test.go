@@ -145,6 +145,13 @@ func TestListsTakeLinearWork(t *testing.T) {
 			return func() { require.Equal(t, analysis.Proved, analysis.ComparePrograms(a, b, nil).Verdict) }
 		})
 	}
+	c.Linear("templates that cross", 310, func(n int) func() {
+		list := listOf(n, func(i int, to string) rewrite.Action {
+			return rewrite.RewriteURL(fmt.Sprintf([]string{"/{lang}/old-%d", "/c%d/{x}/a"}[i%2], i), to)
+		})
+		a, b := rewrite.MustCompile(list, nil), rewrite.MustCompile(reversed(list), nil)
+		return func() { require.Equal(t, analysis.Proved, analysis.ComparePrograms(a, b, nil).Verdict) }
+	})
 	compare := func(entries []entry) func() {
 		a, b := siteOf(t, entries...), siteOf(t, reversed(entries)...)
 		return func() { require.Equal(t, analysis.Proved, analysis.Compare(a, b, nil).Verdict) }
