@@ -264,6 +264,12 @@ func TestMostProgramsAreDecided(t *testing.T) {
 	}
 }
 
+func TestLowerPathAfterAMoveFromTheQuery(t *testing.T) {
+	last, lower := lastURL("/docs?a=b&p={v}", "/docs/{v}"), rewrite.Rule{Action: rewrite.LowerPath()}
+	report := compareRules([]rewrite.Rule{last, lower}, []rewrite.Rule{{Action: last.Action.Inner()}, lower})
+	require.Equal(t, "path", summary(report))
+}
+
 // TestPlantedFaultsInURLs is like TestPlantedFaults for hosts, queries and lists.
 func TestPlantedFaultsInURLs(t *testing.T) {
 	hook := inspect.Hook

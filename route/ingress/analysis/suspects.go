@@ -97,7 +97,8 @@ func namesIn(s *inspect.Step) (names []string) {
 func samples(r Request, s *inspect.Step) (list []Request) {
 	switch {
 	case hasOp(s, rewrite.OpLowerPath):
-		return []Request{r.withPath(r.URL.Path + "X"), r.withPath(strings.TrimSuffix(r.URL.Path, "/") + "/X")}
+		list = []Request{r.withPath(r.URL.Path + "X"), r.withPath(strings.TrimSuffix(r.URL.Path, "/") + "/X")}
+		return append(list, withUpperCaseValues(r)...)
 	case hasOp(s, rewrite.OpReplaceHostSuffix):
 		r.URL.Host = "a." + s.Args[0]
 		return []Request{r}
@@ -118,6 +119,23 @@ func samples(r Request, s *inspect.Step) (list []Request) {
 			r = r.withParam(pair.Name, pair.Value)
 		}
 		return []Request{r.withPath(fillOutline(s.Paths[0].Outlines[0], "y", "z"))}
+	}
+	return list
+}
+
+// withUpperCaseValues returns r once for each value of its query, with that one in upper case.
+// A rule may move it into the path, and may need the others as they are.
+func withUpperCaseValues(r Request) (list []Request) {
+	pairs := strings.Split(r.URL.RawQuery, "&")
+	for i, pair := range pairs {
+		name, value, _ := strings.Cut(pair, "=")
+		if value == "" {
+			continue
+		}
+		pairs[i] = name + "=" + strings.ToUpper(value)
+		r.URL.RawQuery = strings.Join(pairs, "&")
+		list = append(list, r)
+		pairs[i] = pair
 	}
 	return list
 }
