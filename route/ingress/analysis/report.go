@@ -24,7 +24,8 @@ type Options struct {
 	Port int
 
 	// URLsOnly compares only the URLs that are forwarded, and not backends, settings or
-	// reverse mapping. It skips requests that either side answers by itself.
+	// reverse mapping. It skips requests that either side answers by itself, unless one
+	// forwards what the other refuses with 400. That is a difference in "status".
 	URLsOnly bool
 	// Ignore, if set, is asked about each setting of a route that the route on the other
 	// side lacks. It can excuse, for example, a controller's [ingress.Setting.Default].
