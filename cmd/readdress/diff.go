@@ -73,7 +73,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if f.converted = f.converted || f.target != "" || f.mergeClasses; f.converted {
 		in.mode, in.enforce = "compat", in.enforce || f.target != ""
 	}
-	defer saveMemory()()
+	defer saveMemory(30)() // it holds two configurations
 	var sides [2]*engine.Config
 	var unread []diff.Gap
 	for i := range sides {

@@ -169,11 +169,12 @@ func showLoading(env *environment, files []string) (stop func()) {
 }
 
 // saveMemory trades a little time for a lower peak, because CI containers are short of memory.
-func saveMemory() (restore func()) {
+// The heap may grow by percent over what is live.
+func saveMemory(percent int) (restore func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
-	before := debug.SetGCPercent(75)
+	before := debug.SetGCPercent(percent)
 	return func() { debug.SetGCPercent(before) }
 }
 

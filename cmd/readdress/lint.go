@@ -58,7 +58,7 @@ func runLint(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	defer saveMemory()()
+	defer saveMemory(75)()
 	found, err := f.find(env, all)
 	if err != nil {
 		return 0, err
