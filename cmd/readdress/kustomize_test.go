@@ -22,11 +22,12 @@ func TestDiffComparesWhatKustomizationsSelect(t *testing.T) {
 	}
 	const all = "resources: [web.yaml, api.yaml, vars.yaml, job.yaml]\n"
 	for changed, want := range map[string]int{
-		"resources: [vars.yaml, api.yaml, web.yaml]":                    0,
-		"resources: [web.yaml, vars.yaml, job.yaml]":                    1,
-		"resources: [web.yaml, api.yaml, vars.yaml, job.yaml, ../base]": 1,
-		all + "namespace: other":                                        1,
-		all + "namePrefix: next-":                                       1,
+		"resources: [vars.yaml, api.yaml, web.yaml]":                                                       0,
+		"resources: [web.yaml, vars.yaml, job.yaml]":                                                       1,
+		"resources: [web.yaml, api.yaml, vars.yaml, job.yaml, ../base]":                                    1,
+		all + `patches: [{target: {kind: Service}, patch: '[{"op": "remove", "path": "/spec/ports/0"}]'}]`: 1,
+		all + "namespace: other":                                                                           1,
+		all + "namePrefix: next-":                                                                          1,
 	} {
 		exit, output := runInProcess("diff -require-proof " + folder(all, "one") + " " + folder(changed, "one"))
 		assert.Equal(t, want, exit, "%s\n%s", changed, output)

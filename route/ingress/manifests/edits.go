@@ -43,6 +43,8 @@ var middlewareGuards = strings.Fields("basicAuth digestAuth forwardAuth ipAllowL
 
 func (e edit) effect() effect {
 	switch {
+	case e.changesService():
+		return unknownEffect
 	case e.kind != "" && len(sketchPatch(strings.Join(e.path, "/"), e.target)) == 0, e.isBelow("metadata", "labels"):
 		return noEffect
 	case e.setsGuard():
@@ -53,6 +55,12 @@ func (e edit) effect() effect {
 		return changesRoutes
 	}
 	return e.effectOnAnyKind()
+}
+
+// changesService reports whether e may change where a route to a Service leads.
+func (e edit) changesService() bool {
+	isLabel := e.isBelow("metadata", "labels") || e.isBelow("spec", "selector") && len(e.path) == 2
+	return e.kind == "Service" && !isLabel && !e.isBelow("metadata", "annotations")
 }
 
 func effectOfAnnotation(key string) effect {

@@ -109,7 +109,11 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		}
 	case "patches", "patchesstrategicmerge", "patchesjson6902":
 		for item := range value.Items() {
-			k.readPatch(field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item)))
+			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
+			k.readPatch(selector, text)
+			if slices.ContainsFunc(editsOfPatch(text, targetOf(selector)), edit.changesService) {
+				k.addUnknown(at, item)
+			}
 		}
 	case "replacements":
 		f.readReplacements(k, at, value)
