@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 )
@@ -100,7 +101,7 @@ func (e *Entry) lacksWeight() bool {
 
 // shadowed returns the problems for the shadows among entries. One path can have
 // several entries, and is reported as covered once, if all of them are. A default
-// backend is meant to be covered.
+// backend is meant to be covered, and so is a path that a host has inherited from a wider one.
 func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems []Problem) {
 	if len(shadows) == 0 {
 		return nil
@@ -110,9 +111,16 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 		path.Part = e.Pattern.Host
 		return path
 	}
-	reachable := make(map[Source]int)
+	reachable, firstHost, inherited := make(map[Source]int), make(map[Source]string), make(map[*Entry]bool)
 	for _, e := range entries {
 		reachable[pathOf(e)]++
+		path := e.Source
+		path.Part = ""
+		if first, known := firstHost[path]; !known {
+			firstHost[path] = e.host()
+		} else if e.Source.Kind == "Ingress" && e.Source.Part != "" {
+			inherited[e] = hostname.IsWider(first, e.host())
+		}
 	}
 	for _, s := range shadows {
 		winner, loser := entries[s.By], entries[s.Route]
@@ -123,6 +131,8 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 		}
 		switch reachable[pathOf(loser)]--; {
 		case loser.Closed == CodeBypass && winner.Closed == CodeBypass: // the user has written neither
+			continue
+		case inherited[loser]:
 			continue
 		case s.Equal && winner.Pattern.Priority == loser.Pattern.Priority:
 			p.Detail = "an earlier entry" + which + " has the same host, path and conditions and gets all requests"

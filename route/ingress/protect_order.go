@@ -116,7 +116,10 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 			continue
 		}
 		for r := range index().Near(g.Beginning()) {
-			if h.work++; r == g || g.surelyPrecedes(r) || !g.outranks(r) {
+			h.work++
+			// What a host has only inherited takes nothing from its own routes to other Services.
+			staysBehind := p.inherited[g.Entry] && !p.inherited[r.Entry] && !r.Exposes(g.Entry)
+			if r == g || staysBehind || g.surelyPrecedes(r) || !g.outranks(r) {
 				continue
 			}
 			if rank(); r.rank < g.rank {

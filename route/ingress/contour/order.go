@@ -159,6 +159,12 @@ func compareCondition(a, b route.Condition) int {
 // closeOvertaken closes, for Strict mode, the requests that Contour gives to a guarded expression
 // of an HTTPProxy, and that a narrower path would take to the same Service.
 func closeOvertaken(ingresses *ingress.Result, proxies *ingress.Translation) {
+	var guards []ingress.Entry
+	for _, e := range proxies.Entries {
+		if e.Pattern.Type == route.Regex && e.Policies.Guarded() {
+			guards = append(guards, e)
+		}
+	}
 	own := ownIngresses(ingresses)
 	first := func(g, r *ingress.Entry) bool {
 		isOwn := r.Source.Kind == proxyKind || own[r.Source.Object()] != ""
@@ -166,8 +172,8 @@ func closeOvertaken(ingresses *ingress.Result, proxies *ingress.Translation) {
 	}
 	if len(own) > 0 {
 		t := ingress.Translation{Entries: ingresses.Entries, Problems: ingresses.Problems}
-		dialect.CloseOvertaken(&t, proxies.Entries, first)
+		dialect.CloseOvertaken(&t, guards, first)
 		ingresses.Entries, ingresses.Problems = t.Entries, t.Problems
 	}
-	dialect.CloseOvertaken(proxies, proxies.Entries, first)
+	dialect.CloseOvertaken(proxies, guards, first)
 }

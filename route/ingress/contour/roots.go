@@ -62,7 +62,8 @@ func preference(o *object, c *ingress.Cluster) (rank int) {
 func (r roots) admit(spec field, p *object, host string) bool {
 	class, fqdn := spec.child("ingressClassName"), spec.child("virtualhost.fqdn")
 	if p.foreign {
-		class.Note(CodeClass, class.at, "Contour reads only the class contour unless it is told otherwise, so this root of class %.64q is not served: to select its class, %v",
+		class.Note(CodeClass, class.at, "Contour reads only the class contour unless it is told otherwise, so this root of class %.64q is not served: "+
+			"to select it, %v, where the dialect is contour",
 			p.Class(), ingress.Suggest(ingress.OptionClasses))
 		return false
 	}

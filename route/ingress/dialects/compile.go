@@ -255,25 +255,25 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 }
 
 // ingressCluster returns the cluster for the table of Ingresses. A wildcard of F5's controller
-// matches names of any depth. A table has one rule for all, so that applies only if it has no other
+// or of Kong matches names of any depth. A table has one rule for all, so that applies only if it has no other
 // wildcards. Without RefuseLikeController or DropIn, it does only for the sake of a guard.
 func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
-	ofF5 := make(map[ingress.Source]bool)
+	anyDepth := make(map[ingress.Source]bool)
 	for _, d := range r.Decisions {
-		if d.Rewriter == "nginxorg" {
-			ofF5[d.Ingress] = true
+		if d.Rewriter == "nginxorg" || d.Rewriter == "kong" {
+			anyDepth[d.Ingress] = true
 		}
 	}
 	var own, others, guarded bool
-	for i := 0; i < len(r.Entries) && len(ofF5) > 0; i++ {
+	for i := 0; i < len(r.Entries) && len(anyDepth) > 0; i++ {
 		if e := &r.Entries[i]; strings.HasPrefix(e.Pattern.Host, "*") {
-			isOwn := ofF5[e.Source.Object()]
+			isOwn := anyDepth[e.Source.Object()]
 			own, others, guarded = own || isOwn, others || !isOwn, guarded || isOwn && e.Protection() >= ingress.ClosedForCause
 		}
 	}
 	c := l.cluster
-	followsF5 := l.opts.Mode == ingress.Compat && (l.opts.RefuseLikeController || l.opts.DropIn)
-	if own && !others && (guarded || followsF5) {
+	follows := l.opts.Mode == ingress.Compat && (l.opts.RefuseLikeController || l.opts.DropIn)
+	if own && !others && (guarded || follows) {
 		c.Table = new(*cmp.Or(c.Table, &route.Options{}))
 		c.Table.AnyDepthWildcard = true
 	}

@@ -14,6 +14,7 @@ import (
 
 // mergeContour copies the routes of HTTPProxies into the table of the Ingresses that they compete with.
 func (l *loader) mergeContour() {
+	l.closeBelowSecureWildcards()
 	l.merged = Contour(&l.opts).Merge(l.ingresses, &l.proxies, &l.cluster)
 	if !l.opts.HostOwners {
 		return
@@ -22,6 +23,45 @@ func (l *loader) mergeContour() {
 	l.ingresses.Entries = slices.DeleteFunc(l.ingresses.Entries, func(e ingress.Entry) bool {
 		return e.Source.Kind == "Ingress" && !l.owners.owns(e.Source.Namespace, e.Pattern.Host)
 	})
+}
+
+// closeBelowSecureWildcards is for the hosts without a certificate, which a server answers over https
+// too. Contour gives those requests to the root of their wildcard, and so to its guards.
+func (l *loader) closeBelowSecureWildcards() {
+	var guards []ingress.Entry
+	for _, e := range l.proxies.Entries {
+		if strings.HasPrefix(e.Pattern.Host, "*.") && e.Policies.Guarded() && e.When.Scheme != "http" {
+			e.When.Scheme = "https"
+			guards = append(guards, e)
+		}
+	}
+	if guards == nil {
+		return
+	}
+	secure, isContours := make(map[string]bool), l.contoursIngresses()
+	for _, certificate := range l.Certificates() {
+		for _, host := range certificate.Hosts {
+			secure[hostKey(host)] = true
+		}
+	}
+	takesOver := func(g, r *ingress.Entry) bool {
+		host := hostKey(r.Pattern.Host)
+		isOwn := r.Source.Kind == "HTTPProxy" || isContours[r.Source.Object()]
+		return isOwn && !secure[host] && secure[g.Pattern.Host] && dialect.WildcardOf(host) == g.Pattern.Host
+	}
+	t := ingress.Translation{Entries: l.ingresses.Entries, Problems: l.ingresses.Problems}
+	dialect.CloseOvertaken(&t, guards, takesOver)
+	l.ingresses.Entries, l.ingresses.Problems = t.Entries, t.Problems
+	dialect.CloseOvertaken(&l.proxies, guards, takesOver)
+}
+
+// contoursIngresses returns the Ingresses that the dialect contour has read.
+func (l *loader) contoursIngresses() map[ingress.Source]bool {
+	own := make(map[ingress.Source]bool)
+	for _, d := range l.ingresses.Decisions {
+		own[d.Ingress] = d.Rewriter == "contour"
+	}
+	return own
 }
 
 // withoutRepeated removes the problems of copied routes that their own table has too.
@@ -44,10 +84,7 @@ func (l *loader) sparingDeeperNames(ingresses *site.Site) *site.Site {
 	if !l.merged {
 		return ingresses
 	}
-	isContours := make(map[ingress.Source]bool)
-	for _, d := range l.ingresses.Decisions {
-		isContours[d.Ingress] = d.Rewriter == "contour"
-	}
+	isContours := l.contoursIngresses()
 	named, own := make(map[string]bool), make(map[string]bool)
 	var wildcards []site.Listener
 	for r := range ingresses.Routes() {

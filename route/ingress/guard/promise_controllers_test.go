@@ -161,6 +161,8 @@ func TestPromiseOnSharedHosts(t *testing.T) {
 		objects := []string{httpProxy("root", "virtualhost: {fqdn: a.h, "+guard+"}, routes: ["+own+"]"), path.String(), solver.String()}
 		if rnd.IntN(2) == 0 {
 			objects = append(objects, object{name: "wider", class: "contour", host: pick(rnd, "*.h", "-"), service: "sorry"}.String())
+		} else if strings.Contains(own, "{prefix: /}") && strings.Contains(own, "web") && !strings.Contains(guard, tls+", "+proxyAllowList) {
+			objects = append(objects, object{name: "wider", class: "contour", host: "*.h", path: "/app/v2"}.String())
 		}
 		p.apply(t, objects...)
 		schemes := []string{"https"}
@@ -228,6 +230,52 @@ func TestPromiseInContoursOrder(t *testing.T) {
 		for target, want := range map[string]string{"/api/x": "", "/extra/x": "", "/health": "web"} {
 			p.get(outsider, target)
 			assert.Equal(t, want, p.backend(), "%v: %s", mode, target)
+		}
+	}
+}
+
+func TestKongsRarerRanks(t *testing.T) {
+	const plugins = "konghq.com/plugins: login"
+	kong := func(name, host, path, service string, annotations ...string) string {
+		return object{name: name, class: "kong", host: host, path: path, service: service, annotations: annotations}.String()
+	}
+	api := kong("api", "a.h", "/api", "web")
+	for name, c := range map[string]struct {
+		objects   []string
+		url, want string
+	}{
+		"server names": {[]string{api, kong("g", "a.h", "/", "web", plugins, "konghq.com/snis: a.h")}, "https://a.h/api/x", ""},
+		"letter case":  {[]string{api, kong("g", "a.h", "/", "web", plugins, "konghq.com/headers.x-a: one")}, "http://a.h/api/x", ""},
+		"the priority of a Prefix itself": {
+			[]string{strings.Replace(api, "Prefix", "Exact", 1), kong("g", "a.h", "/api", "web", plugins, "konghq.com/regex-priority: '5'")}, "http://a.h/api", "",
+		},
+		"a deeper name": {[]string{kong("any", "-", "/api", "web"), kong("g", "*.h", "/", "web", plugins)}, "http://b.a.h/api", ""},
+		"a wider guard of another Service": {
+			[]string{kong("own", "a.h", "/", "api", "konghq.com/methods: GET"), kong("g", "-", "/api", "web", plugins)}, "http://a.h/api/x", "api",
+		},
+	} {
+		for _, mode := range []ingress.Mode{ingress.Strict, ingress.Compat} {
+			p := newProxy()
+			p.opts.Mode = mode
+			p.apply(t, c.objects...).get(outsider, c.url, "X-A", "ONE")
+			assert.Equal(t, c.want, p.backend(), "%s in %v", name, mode)
+		}
+	}
+}
+
+// Contour gives the https requests for a host without a certificate to the root of its wildcard.
+func TestPromiseBelowASecureWildcard(t *testing.T) {
+	root := httpProxy("root", "virtualhost: {fqdn: '*.h', tls: {secretName: cert}, "+proxyAllowList+"}, routes: ["+proxyRoute("prefix: /", "web", "")+"]")
+	for seed := range uint64(20) {
+		p := randomSetting(rand.New(rand.NewPCG(seed, 5)))
+		objects := []string{
+			root, object{name: "plain", class: "contour", host: "a.h", path: "/api"}.String(),
+			object{name: "secure", class: "contour", host: "b.h", path: "/api", more: "tls: [{hosts: [b.h], secretName: cert}]"}.String(),
+		}
+		p.apply(t, objects...)
+		for url, want := range map[string]string{"https://a.h/api": "", "http://a.h/api": "web", "https://b.h/api": "web"} {
+			p.get(outsider, url)
+			assert.Equal(t, want, p.backend(), "%s: %s", url, p.describe(seed, objects))
 		}
 	}
 }

@@ -21,7 +21,7 @@
 // [Compat] follows Kong's router flavor traditional_compatible, which is the default. It has
 // one list for all hosts, so wildcards, rules without a host and default backends serve what
 // a host's own paths do not. A route comes first if it has, in this order: more kinds of
-// conditions among hosts, methods and headers; hosts without a wildcard; more headers; a
+// conditions among hosts, methods, headers and snis; hosts without a wildcard; more headers; a
 // regular expression; a higher regex-priority; a longer prefix. Exact paths and the path of a
 // Prefix itself count as expressions.
 //

@@ -70,7 +70,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		r = reader{cluster: c, compat: w.compat}
 		r.Reader = dialect.Reader[*reader]{Report: dialect.Report{Out: &t}, Table: annotations, Handled: w.handled, Verbatim: true}
 		r.translate(in)
-		ranks.add(&r)
+		ranks.add(in, &r)
 		budgets[r.Source] = r.Budget
 	}
 	if w.compat {
@@ -78,7 +78,7 @@ func (w *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		ranks.orderAsKong(&t, budgets)
 	} else {
 		ranks.orderExpressions(&t)
-		dialect.CloseOvertaken(&t, t.Entries, ranks.precedes)
+		ranks.closeOvertaken(&t)
 	}
 	t.Entries = ingress.DefaultsLast(t.Entries)
 	return t

@@ -4,9 +4,12 @@ package kong
 
 import (
 	"cmp"
+	"math"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
@@ -18,10 +21,11 @@ type ranking map[ingress.Source]standing
 type standing struct {
 	regexPriority int
 	wildcardAlias bool
+	serverNames   bool // it has snis
 }
 
-func (all ranking) add(r *reader) {
-	s := standing{r.priority, slices.ContainsFunc(r.aliases, isWildcard)}
+func (all ranking) add(in *ingress.Ingress, r *reader) {
+	s := standing{r.priority, slices.ContainsFunc(r.aliases, isWildcard), in.Annotations[prefix+"snis"] != ""}
 	if s != (standing{}) {
 		all[r.Source] = s
 	}
@@ -31,7 +35,7 @@ func isWildcard(host string) bool { return strings.HasPrefix(host, "*") }
 
 // A rank is what Kong compares, in the order of the fields. It tries the higher one first.
 type rank struct {
-	kinds     int // of conditions: hosts, methods and headers
+	kinds     int // of conditions: hosts, methods, headers and server names
 	plainHost int // 1 if the route has hosts, and none is a wildcard
 	headers   int
 	tier      int // 2 for expressions and Exact paths, 1 for prefixes, 0 for a default backend
@@ -42,6 +46,9 @@ type rank struct {
 func (all ranking) of(e *ingress.Entry) rank {
 	p, s := e.Pattern, all[e.Source.Object()]
 	r := rank{kinds: min(len(e.When.Methods), 1) + min(len(e.When.Headers), 1), headers: len(e.When.Headers)}
+	if s.serverNames {
+		r.kinds++
+	}
 	if dialect.IsDefault(e) { // in Kong it has no host
 		return r
 	}
@@ -67,7 +74,49 @@ func (a rank) compare(b rank) int {
 	return cmp.Or(b.kinds-a.kinds, b.plainHost-a.plainHost, b.headers-a.headers, b.tier-a.tier, cmp.Compare(b.weight, a.weight))
 }
 
-func (all ranking) precedes(a, b *ingress.Entry) bool { return all.of(a).compare(all.of(b)) < 0 }
+// hasConditions reports whether e has a kind of condition other than its host.
+func (all ranking) hasConditions(e *ingress.Entry) bool {
+	return dialect.IsConditional(e) || all[e.Source.Object()].serverNames
+}
+
+// isPrioritized reports whether Kong ranks e, or the path of the Prefix itself, by a regex-priority.
+func (all ranking) isPrioritized(e *ingress.Entry) bool {
+	isLiteral := e.Pattern.Type == route.Exact || e.Pattern.Type == route.Prefix
+	return isLiteral && all[e.Source.Object()].regexPriority != 0
+}
+
+// closeOvertaken is for Strict mode. It closes the requests that Kong gives to a guarded route,
+// where a longer path leads to the same Service.
+func (all ranking) closeOvertaken(t *ingress.Translation) {
+	var guards []ingress.Entry
+	for _, e := range t.Entries {
+		mayOvertake := all.hasConditions(&e) || all.isPrioritized(&e) || e.Pattern.Type == route.Regex
+		if mayOvertake && e.Policies.Guarded() && !dialect.IsDefault(&e) {
+			e.When.Headers = inAnyCase(e.When.Headers)
+			guards = append(guards, e)
+		}
+	}
+	dialect.CloseOvertaken(t, guards, func(g, r *ingress.Entry) bool {
+		itself := *g
+		if r.Pattern.Type == route.Exact && g.Pattern.Type == route.Prefix && strings.TrimRight(g.Pattern.Path, "/") == r.Pattern.Path {
+			itself.Pattern.Type = route.Exact
+		}
+		return all.of(&itself).compare(all.of(r)) < 0
+	})
+}
+
+// inAnyCase returns conditions that ignore the letter case of values, as Kong's do.
+func inAnyCase(headers []route.Condition) []route.Condition {
+	headers = slices.Clone(headers)
+	for i := range headers {
+		c := &headers[i]
+		if c.Test == route.Equals {
+			c.Value = regexp.QuoteMeta(c.Value)
+		}
+		c.Test, c.Value = route.Matches, "(?i)"+c.Value
+	}
+	return headers
+}
 
 // orderExpressions is for Strict mode. It orders the expressions of each host by their regex-priority.
 func (all ranking) orderExpressions(t *ingress.Translation) {
@@ -81,9 +130,7 @@ func (all ranking) orderExpressions(t *ingress.Translation) {
 // orderAsKong is for Compat mode. Kong has one list of routes for all hosts, so each host gets
 // copies of the routes of its wildcard and of those without a host, and all are ranked together.
 func (all ranking) orderAsKong(t *ingress.Translation, budgets map[ingress.Source]*dialect.Budget) {
-	if hosts := dialect.Expressions(t.Entries); len(hosts) > 0 {
-		withOtherPaths(t, hosts)
-	}
+	all.addPrefixesThemselves(t)
 	ranks := make([]rank, len(t.Entries))
 	for i := range t.Entries {
 		ranks[i] = all.of(&t.Entries[i])
@@ -95,7 +142,8 @@ func (all ranking) orderAsKong(t *ingress.Translation, budgets map[ingress.Sourc
 			}
 		}
 	}, budgets)
-	hosts.ConditionsFirst = true
+	// A host without the copies still serves its own paths, as in Strict mode, so that is no error.
+	hosts.MayComeFirst, hosts.Excess = all.hasConditions, ingress.Note
 	inherit := func(host, from string) {
 		first := len(t.Entries)
 		hosts.Inherit(host, from, func(*ingress.Entry) bool { return true })
@@ -104,36 +152,41 @@ func (all ranking) orderAsKong(t *ingress.Translation, budgets map[ingress.Sourc
 			ranks = append(ranks, all.of(&e))
 		}
 	}
-	// Wildcards inherit last, so that no route reaches a host twice.
-	for _, host := range hosts.Names() {
-		if wildcard := dialect.WildcardOf(host); !isWildcard(host) {
-			if wildcard != host {
-				inherit(host, wildcard)
+	// The narrowest hosts inherit first, so that no route reaches a host twice.
+	for _, host := range slices.SortedStableFunc(slices.Values(hosts.Names()), narrowerFirst) {
+		for wider := range hostname.Wider(host) {
+			if wider != host && hosts.Has(wider) {
+				inherit(host, wider)
 			}
-			inherit(host, "")
-		}
-	}
-	for _, host := range hosts.Names() {
-		if isWildcard(host) {
-			inherit(host, "")
 		}
 	}
 	for _, host := range append([]string{""}, hosts.Names()...) {
 		order := slices.Clone(hosts.Indexes(host))
-		if needsOrder(t.Entries, order, ranks) {
+		if all.needsOrder(t.Entries, order, ranks) {
 			slices.SortStableFunc(order, func(i, j int) int { return ranks[i].compare(ranks[j]) })
 			dialect.Impose(t.Entries, order)
 		}
 	}
 }
 
+// narrowerFirst puts names before wildcards, and the longer wildcards first.
+func narrowerFirst(a, b string) int {
+	width := func(host string) int {
+		if isWildcard(host) {
+			return -len(host)
+		}
+		return math.MinInt32
+	}
+	return width(a) - width(b)
+}
+
 // needsOrder reports whether a table could try the entries of a host in another order than Kong.
 // It does not if only the lengths of literal paths tell them apart.
-func needsOrder(entries []ingress.Entry, indexes []int, ranks []rank) bool {
+func (all ranking) needsOrder(entries []ingress.Entry, indexes []int, ranks []rank) bool {
 	var first *rank
 	for _, i := range indexes {
 		e := &entries[i]
-		if e.Pattern.Type == route.Regex || dialect.IsConditional(e) {
+		if e.Pattern.Type == route.Regex || all.hasConditions(e) || all.isPrioritized(e) {
 			return true
 		}
 		if dialect.IsDefault(e) {
@@ -147,22 +200,31 @@ func needsOrder(entries []ingress.Entry, indexes []int, ranks []rank) bool {
 	return false
 }
 
-// withOtherPaths gives each Prefix on the given hosts an Exact entry for its own path, which
-// Kong ranks with the expressions.
-func withOtherPaths(t *ingress.Translation, hosts map[string][]int) {
+// addPrefixesThemselves gives each Prefix an Exact entry for its own path, which Kong ranks with the
+// expressions. That matters only on a host that has an expression or a regex-priority.
+func (all ranking) addPrefixesThemselves(t *ingress.Translation) {
+	expressions, prioritized := dialect.Expressions(t.Entries), make(map[string]bool)
+	for i := range t.Entries {
+		if e := &t.Entries[i]; all.isPrioritized(e) {
+			prioritized[e.Pattern.Canonical().Host] = true
+		}
+	}
+	if len(expressions)+len(prioritized) == 0 {
+		return
+	}
 	entries := make([]ingress.Entry, 0, len(t.Entries))
 	for _, e := range t.Entries {
-		if p := e.Pattern.Canonical(); hosts[p.Host] != nil {
-			if p.Type != route.Regex {
-				report := dialect.Report{Out: t, Source: e.Source}
-				report.Note(CodeRegexFirst, pathField, "Kong tries the regular expressions of this host before %.64q; Strict mode tries them after it", e.Pattern.Path)
-			}
-			if path := strings.Trim(e.Pattern.Path, "/"); p.Type == route.Prefix && path != "" {
-				itself := e
-				itself.Source = dialect.Part(e.Source, "itself")
-				itself.Pattern.Path, itself.Pattern.Type = "/"+path, route.Exact
-				entries = append(entries, itself)
-			}
+		p, path := e.Pattern.Canonical(), strings.Trim(e.Pattern.Path, "/")
+		if expressions[p.Host] != nil && p.Type != route.Regex {
+			report := dialect.Report{Out: t, Source: e.Source}
+			report.Note(CodeRegexFirst, pathField, "Kong tries the regular expressions of this host before %.64q; Strict mode tries them after it", e.Pattern.Path)
+		}
+		matters := expressions[p.Host] != nil || prioritized[p.Host]
+		if matters && p.Type == route.Prefix && path != "" {
+			itself := e
+			itself.Source = dialect.Part(e.Source, "itself")
+			itself.Pattern.Path, itself.Pattern.Type = "/"+path, route.Exact
+			entries = append(entries, itself)
 		}
 		entries = append(entries, e)
 	}

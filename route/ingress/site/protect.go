@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -83,9 +84,18 @@ func (g *Route) overrules(r *Route) bool {
 	}
 	relation, guards := g.path.Compare(r.path), g.Entry.Policies
 	if r.Entry.Exposes(g.Entry) {
+		if guards.Guarded() && g.hides(r) {
+			return true
+		}
 		return relation > overlap.Same || relation == overlap.Same && guards.Guarded() && guards.Covers(r.Entry.Policies)
 	}
 	return relation == overlap.Narrower && (guards.Guarded() || g.Entry.Closed != "") && strings.EqualFold(g.Entry.Pattern.Host, r.Entry.Pattern.Host)
+}
+
+// hides reports whether g belongs to an HTTPProxy, and r to a wider host. Contour chooses the host
+// first, so a longer path of r is no exception to a guard of g.
+func (g *Route) hides(r *Route) bool {
+	return g.Entry.Source.Kind == "HTTPProxy" && hostname.IsWider(strings.ToLower(r.Entry.Pattern.Host), g.Entry.Pattern.Host)
 }
 
 // disguises reports whether a backend may take u for the URL of a route that is more

@@ -21,9 +21,11 @@ const creditPerEntry = 16 * budget.Route
 
 // Hosts are the hosts of a translation, by their HostKey.
 type Hosts struct {
-	// ConditionsFirst is for a controller that can try a conditional route of a wider host before a
-	// host's own paths. Inherit then copies such routes even if those paths cover them.
-	ConditionsFirst bool
+	// MayComeFirst, if set, reports whether the controller can try a route of a wider host before a
+	// host's own paths. Inherit then copies it even if those paths cover it.
+	MayComeFirst func(*ingress.Entry) bool
+	// Excess is the severity of the problem that the budget does not cover the copies.
+	Excess ingress.Severity
 
 	out     *ingress.Translation
 	names   []string
@@ -125,7 +127,7 @@ func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
 		if !takes(&e) {
 			continue
 		}
-		mayComeFirst := h.ConditionsFirst && IsConditional(&e)
+		mayComeFirst := h.MayComeFirst != nil && h.MayComeFirst(&e)
 		if !mayComeFirst && !own.leave(&e) {
 			continue
 		}
@@ -183,7 +185,7 @@ func (h *Hosts) groupsOf(host string) [][]int {
 func (h *Hosts) report(object ingress.Source, payer budget.Payer, what string) {
 	if !h.reported[object] {
 		report := Report{Out: h.out, Source: object}
-		report.Error(ingress.CodeExpansion, rewrite.Origin{}, "%s, which exceed %s, so some hosts do not fall back on those: use fewer such paths, or %v", what, payer.Budget(), RaiseBudget())
+		report.Add(h.Excess, ingress.CodeExpansion, rewrite.Origin{}, "%s, which exceed %s, so some hosts do not fall back on those: use fewer such paths, or %v", what, payer.Budget(), RaiseBudget())
 	}
 	h.reported[object] = true
 }

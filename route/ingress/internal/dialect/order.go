@@ -81,8 +81,8 @@ type guardedRoute struct {
 // guarded, its author has seen the guard apply to those requests. CloseOvertaken closes them where
 // an entry of t would take them to the guarded Service, and leaves all others alone.
 //
-// guards are the entries among which to look for such routes, and may be those of t. first
-// reports whether the controller tries g before r, whose host may be narrower than that of g.
+// guards are the guarded entries that may be such routes. first reports whether the controller
+// tries g before r, whose host may be narrower than that of g.
 func CloseOvertaken(t *ingress.Translation, guards []ingress.Entry, first func(g, r *ingress.Entry) bool) {
 	byHost := indexGuarded(guards)
 	if len(byHost) == 0 {
@@ -117,10 +117,8 @@ func indexGuarded(entries []ingress.Entry) map[string]overlap.Index[*guardedRout
 	lists := make(map[string][]*guardedRoute)
 	for i := range entries {
 		g := &entries[i]
-		if g.Policies.Guarded() && !IsDefault(g) && (IsConditional(g) || isExpression(g.Pattern.Type)) {
-			host := HostKey(g.Pattern.Host)
-			lists[host] = append(lists[host], &guardedRoute{g, overlap.Path{Of: &g.Pattern}})
-		}
+		host := HostKey(g.Pattern.Host)
+		lists[host] = append(lists[host], &guardedRoute{g, overlap.Path{Of: &g.Pattern}})
 	}
 	byHost := make(map[string]overlap.Index[*guardedRoute], len(lists))
 	for host, list := range lists {
