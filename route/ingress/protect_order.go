@@ -117,9 +117,7 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 		}
 		for r := range index().Near(g.Beginning()) {
 			h.work++
-			// What a host has only inherited takes nothing from its own routes to other Services.
-			staysBehind := p.inherited[g.Entry] && !p.inherited[r.Entry] && !r.Exposes(g.Entry)
-			if r == g || staysBehind || g.surelyPrecedes(r) || !g.outranks(r) {
+			if r == g || g.surelyPrecedes(r) || !g.outranks(r) || p.staysBehind(g, r) {
 				continue
 			}
 			if rank(); r.rank < g.rank {
@@ -131,6 +129,16 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 		rank()
 		setPriorities(h.sorted(all, index()))
 	}
+}
+
+// staysBehind reports whether g, which its host has only inherited from a wider one, leaves r its
+// requests. It does wherever the original of g would: if r leads to another Service, or if r is the
+// host's own route for the same path.
+func (p *protector) staysBehind(g, r *candidate) bool {
+	if !p.inherited[g.Entry] {
+		return false
+	}
+	return !r.Exposes(g.Entry) || !p.inherited[r.Entry] && g.Compare(&r.Path) == overlap.Same
 }
 
 // rank numbers the entries of a host in the table's order, and then those added.

@@ -14,8 +14,8 @@ import (
 
 // mergeContour copies the routes of HTTPProxies into the table of the Ingresses that they compete with.
 func (l *loader) mergeContour() {
-	l.closeBelowSecureWildcards()
 	l.merged = Contour(&l.opts).Merge(l.ingresses, &l.proxies, &l.cluster)
+	l.closeBelowSecureWildcards()
 	if !l.opts.HostOwners {
 		return
 	}
@@ -28,17 +28,26 @@ func (l *loader) mergeContour() {
 // closeBelowSecureWildcards is for the hosts without a certificate, which a server answers over https
 // too. Contour gives those requests to the root of their wildcard, and so to its guards.
 func (l *loader) closeBelowSecureWildcards() {
+	if len(l.HTTPProxies) == 0 {
+		return
+	}
 	var guards []ingress.Entry
-	for _, e := range l.proxies.Entries {
+	isContours := l.contoursIngresses()
+	add := func(e ingress.Entry) {
 		if strings.HasPrefix(e.Pattern.Host, "*.") && e.Policies.Guarded() && e.When.Scheme != "http" {
 			e.When.Scheme = "https"
 			guards = append(guards, e)
 		}
 	}
-	if guards == nil {
-		return
+	for _, e := range l.proxies.Entries {
+		add(e)
 	}
-	secure, isContours := make(map[string]bool), l.contoursIngresses()
+	for _, e := range l.ingresses.Entries {
+		if isContours[e.Source.Object()] {
+			add(e)
+		}
+	}
+	secure := make(map[string]bool)
 	for _, certificate := range l.Certificates() {
 		for _, host := range certificate.Hosts {
 			secure[hostKey(host)] = true

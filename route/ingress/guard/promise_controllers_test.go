@@ -161,7 +161,7 @@ func TestPromiseOnSharedHosts(t *testing.T) {
 		objects := []string{httpProxy("root", "virtualhost: {fqdn: a.h, "+guard+"}, routes: ["+own+"]"), path.String(), solver.String()}
 		if rnd.IntN(2) == 0 {
 			objects = append(objects, object{name: "wider", class: "contour", host: pick(rnd, "*.h", "-"), service: "sorry"}.String())
-		} else if strings.Contains(own, "{prefix: /}") && strings.Contains(own, "web") && !strings.Contains(guard, tls+", "+proxyAllowList) {
+		} else if own == proxyRoute("prefix: /", "web", "") {
 			objects = append(objects, object{name: "wider", class: "contour", host: "*.h", path: "/app/v2"}.String())
 		}
 		p.apply(t, objects...)
@@ -250,6 +250,9 @@ func TestKongsRarerRanks(t *testing.T) {
 			[]string{strings.Replace(api, "Prefix", "Exact", 1), kong("g", "a.h", "/api", "web", plugins, "konghq.com/regex-priority: '5'")}, "http://a.h/api", "",
 		},
 		"a deeper name": {[]string{kong("any", "-", "/api", "web"), kong("g", "*.h", "/", "web", plugins)}, "http://b.a.h/api", ""},
+		"a wider guard of the same path": {
+			[]string{api, kong("g", "-", "/api", "web", plugins, "konghq.com/methods: GET")}, "http://a.h/api/x", "web",
+		},
 		"a wider guard of another Service": {
 			[]string{kong("own", "a.h", "/", "api", "konghq.com/methods: GET"), kong("g", "-", "/api", "web", plugins)}, "http://a.h/api/x", "api",
 		},

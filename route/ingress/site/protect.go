@@ -63,7 +63,12 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 			}
 			// An error other than a miss is a path too long for an expression.
 			u := d.Client
-			if g, _, miss := part.table.Route(&u, r.Header, nil, nil); miss != route.ErrNoRoute && (miss != nil || g.overrules(d.Route)) {
+			g, _, miss := part.table.Route(&u, r.Header, nil, nil)
+			if miss == nil && g.Entry.Redirect != nil && g.Entry.When.Scheme == "http" && g.hides(d.Route) {
+				u.Scheme = "https" // the guard is on the route to which g redirects
+				g, _, miss = part.table.Route(&u, r.Header, nil, nil)
+			}
+			if miss != route.ErrNoRoute && (miss != nil || g.overrules(d.Route)) {
 				err = part.lookup(d, r, scratch)
 			}
 			return err == nil
