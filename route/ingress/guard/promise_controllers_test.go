@@ -282,3 +282,11 @@ func TestPromiseBelowASecureWildcard(t *testing.T) {
 		}
 	}
 }
+
+func TestWiderIngressStaysOffAGuardedHost(t *testing.T) {
+	routes := proxyRoute("regex: /api/v.*", "web", "") + ", " + proxyRoute("prefix: /api", "api", "")
+	p := newProxy().apply(t, httpProxy("root", "virtualhost: {fqdn: a.h, "+proxyAllowList+"}, routes: ["+routes+"]"),
+		object{class: "contour", host: "*.h", path: "/api/v"}.String())
+	assert.Equal(t, 403, p.get(outsider, "http://a.h/api/v/1").Code)
+	assert.Equal(t, 200, p.get(outsider, "http://b.h/api/v/1").Code)
+}

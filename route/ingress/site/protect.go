@@ -68,7 +68,7 @@ func (s *Site) overrule(d *Decision, r *Request, from *Site, scratch *rewrite.Sc
 				u.Scheme = "https" // the guard is on the route to which g redirects
 				g, _, miss = part.table.Route(&u, r.Header, nil, nil)
 			}
-			if miss != route.ErrNoRoute && (miss != nil || g.overrules(d.Route)) {
+			if miss != route.ErrNoRoute && (miss != nil || g.overrules(d.Route) || part.guardsHostFrom(g, d.Route)) {
 				err = part.lookup(d, r, scratch)
 			}
 			return err == nil
@@ -101,6 +101,15 @@ func (g *Route) overrules(r *Route) bool {
 // first, so a longer path of r is no exception to a guard of g.
 func (g *Route) hides(r *Route) bool {
 	return g.Entry.Source.Kind == "HTTPProxy" && hostname.IsWider(strings.ToLower(r.Entry.Pattern.Host), g.Entry.Pattern.Host)
+}
+
+// guardsHostFrom reports whether g, a guarded route of s, hides r, which leads to a Service that s
+// protects. g itself may lead to another one, because Strict mode does not follow Contour's order.
+func (s *Site) guardsHostFrom(g, r *Route) bool {
+	if !g.hides(r) || !g.Entry.Policies.Guarded() || !r.Entry.WeakerThan(g.Entry) {
+		return false
+	}
+	return slices.ContainsFunc(r.Entry.Backends, func(b ingress.Backend) bool { return s.protected.services[b.Target(r.Entry.Source)] })
 }
 
 // disguises reports whether a backend may take u for the URL of a route that is more
