@@ -80,7 +80,8 @@ func (r *runner) only(b branch, d domain) (branch, bool) {
 func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
 	ahead := append(chain{steps}, later...)
 	b.rest, b.unknown = fmt.Sprint(b.doubled, b.sealed, ahead), ahead.has(readsPath)
-	if b.reverse != inspect.Irreversible && ahead.has(func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate || hasOp(s, opList, opReplaced) }) {
+	mayUseTemplate := func(s *inspect.Step) bool { return s.Reverse == inspect.ByTemplate || hasOp(s, opList, opReplaced) }
+	if b.reverse != inspect.Irreversible && ahead.has(mayUseTemplate) {
 		b.reverse = inspect.ByTemplate
 	}
 	r.branches = append(r.branches, b)

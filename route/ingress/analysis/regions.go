@@ -51,7 +51,14 @@ func (g *pathGroup) outlines() []string {
 		segments, _ := pathtemplate.Parse(path)
 		outline := ""
 		for _, s := range segments {
-			outline += "/" + map[pathtemplate.Kind]string{pathtemplate.Literal: s.Text, pathtemplate.Param: inspect.AnySegment, pathtemplate.Rest: inspect.AnyRest}[s.Kind]
+			switch s.Kind {
+			case pathtemplate.Literal:
+				outline += "/" + s.Text
+			case pathtemplate.Param:
+				outline += "/" + inspect.AnySegment
+			case pathtemplate.Rest:
+				outline += "/" + inspect.AnyRest
+			}
 		}
 		return []string{outline}
 	}

@@ -80,7 +80,11 @@ func findRivals(rules []*listRule, budget *regular.Budget) {
 }
 
 func (r *listRule) addIfRival(other *listRule) {
-	if r.crowded || !r.contends(other) || slices.Contains(r.rivals, other) || slices.Contains(other.rivals, r) || !r.overlaps(&other.footprint) {
+	if r.crowded || !r.contends(other) {
+		return
+	}
+	known := slices.Contains(r.rivals, other) || slices.Contains(other.rivals, r)
+	if known || !r.overlaps(&other.footprint) {
 		return
 	}
 	switch {

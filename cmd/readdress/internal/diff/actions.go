@@ -110,7 +110,8 @@ func seedsOfRule(s seed, r rewrite.Rule) (list []seed) {
 			list = append(list, seed{config: s.config, site: s.site, host: name})
 		}
 	}
-	if op := r.Action.Op(); s.config.Rules == nil && op != rewrite.OpLast && op != rewrite.OpRewritePathTemplate && op != rewrite.OpRewriteURL {
+	mayBeInList := slices.Contains([]rewrite.Op{rewrite.OpLast, rewrite.OpRewritePathTemplate, rewrite.OpRewriteURL}, r.Action.Op())
+	if s.config.Rules == nil && !mayBeInList {
 		return list
 	}
 	if a.Op() == rewrite.OpRewriteURL {
