@@ -254,9 +254,9 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 	return slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port && p.AppProtocol == "kubernetes.io/h2c" })
 }
 
-// ingressCluster returns the cluster for the table of Ingresses. A wildcard of F5's controller
-// or of Kong matches names of any depth. A table has one rule for all, so that applies only if it has no other
-// wildcards. Without RefuseLikeController or DropIn, it does only for the sake of a guard.
+// ingressCluster returns the cluster for the table of Ingresses. A wildcard of F5's controller or
+// of Kong matches names of any depth. A table has one rule for all, so that applies only if it has
+// no other wildcards. Without RefuseLikeController or DropIn, it does only for the sake of a guard.
 func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 	anyDepth := make(map[ingress.Source]bool)
 	for _, d := range r.Decisions {
