@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -97,10 +96,12 @@ func (g *Route) overrules(r *Route) bool {
 	return relation == overlap.Narrower && (guards.Guarded() || g.Entry.Closed != "") && strings.EqualFold(g.Entry.Pattern.Host, r.Entry.Pattern.Host)
 }
 
-// hides reports whether g belongs to an HTTPProxy, and r to a wider host. Contour chooses the host
-// first, so a longer path of r is no exception to a guard of g.
+// hides reports whether g belongs to an HTTPProxy, and r, which matches the same request, to a wider
+// host. Contour chooses the host first, so a longer path of r is no exception to a guard of g.
 func (g *Route) hides(r *Route) bool {
-	return g.Entry.Source.Kind == "HTTPProxy" && hostname.IsWider(strings.ToLower(r.Entry.Pattern.Host), g.Entry.Pattern.Host)
+	suffix, isWildcard := strings.CutPrefix(r.Entry.Pattern.Host, "*")
+	isWider := (isWildcard || suffix == "") && len(suffix) < len(strings.TrimPrefix(g.Entry.Pattern.Host, "*"))
+	return isWider && g.Entry.Source.Kind == "HTTPProxy"
 }
 
 // guardsHostFrom reports whether g, a guarded route of s, hides r, which leads to a Service that s
