@@ -184,7 +184,9 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		missing = ingress.ObjectRef{}
 	}
 	if closes {
-		if f.Mode == Compat && !slices.ContainsFunc(w.fields, hostField.isAddressList) { // which Envoy checks first
+		// The other causes are not Contour's, and Envoy checks an address list first.
+		asInContour := f.mayInclude(name) && (child == nil || child.foreign || child.VirtualHost != nil)
+		if f.Mode == Compat && asInContour && !slices.ContainsFunc(w.fields, hostField.isAddressList) {
 			f.ClosedStatus = badGateway
 		}
 		f.Fail(class.Answer, CodeInclude, f.at, format, name.namespace, name.name, cause).Missing = missing
