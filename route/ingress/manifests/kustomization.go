@@ -208,7 +208,13 @@ func (f *folder) addOutsideComponents(all []*kustomization) []*kustomization {
 // handDown gives the mover and the patcher of k to the kustomizations that it includes.
 func (f *folder) handDown(k *kustomization) {
 	for _, dir := range k.resources {
-		if base := f.kustomizations[dir]; base != nil && (base.mover == nil && k.mover != nil || base.patcher == nil && k.patcher != nil) {
+		base := f.kustomizations[dir]
+		if base == nil {
+			continue
+		}
+		gainsMover := base.mover == nil && k.mover != nil
+		gainsPatcher := base.patcher == nil && k.patcher != nil
+		if gainsMover || gainsPatcher {
 			base.mover, base.patcher = cmp.Or(base.mover, k.mover), cmp.Or(base.patcher, k.patcher)
 			f.handDown(base)
 		}

@@ -88,7 +88,8 @@ func (s *Set) ReadPath(name string) error {
 		return s.readOnce(name)
 	}
 	show := func(file string) string { return filepath.ToSlash(filepath.Join(name, file)) }
-	f := folder{set: s, fsys: os.DirFS(name), around: openDir(realPath(name)), show: show, read: func(file string) error { return s.readOnce(filepath.Join(name, file)) }}
+	read := func(file string) error { return s.readOnce(filepath.Join(name, file)) }
+	f := folder{set: s, fsys: os.DirFS(name), around: openDir(realPath(name)), show: show, read: read}
 	return f.readAll(".")
 }
 

@@ -104,7 +104,8 @@ func sketchOne(text string) (k sketch) {
 	}
 	for _, kind := range outer {
 		mayGuard := attached && strings.HasSuffix(kind, "Policy") || authenticating && slices.Contains(extensionKinds, kind)
-		if shapesRoutes(kind) || kind == "Service" && annotated || kind == "ConfigMap" && dialectOfName(k.name) != "" || mayGuard {
+		hasSettings := kind == "Service" && annotated || kind == "ConfigMap" && dialectOfName(k.name) != ""
+		if shapesRoutes(kind) || hasSettings || mayGuard {
 			k.kind, k.matters = kind, true
 			return k
 		}

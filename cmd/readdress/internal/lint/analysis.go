@@ -100,10 +100,11 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 		if reported[[2]ingress.Source{pathOf(b.Guarded.Entry.Source), pathOf(b.Open.Entry.Source)}] {
 			continue
 		}
-		if pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source) && b.OpenRequest.URL.Path == b.GuardedRequest.URL.Path && b.Guarded.Entry.Response.Refuses() {
+		samePath := pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source)
+		if samePath && b.OpenRequest.URL.Path == b.GuardedRequest.URL.Path && b.Guarded.Entry.Response.Refuses() {
 			continue // the path refuses by a condition, such as a User-Agent, and is meant to serve the rest
 		}
-		if pathOf(b.Open.Entry.Source) == pathOf(b.Guarded.Entry.Source) && strings.HasPrefix(b.Open.Entry.Pattern.Path, controllers.ACMEPath+"/") {
+		if samePath && strings.HasPrefix(b.Open.Entry.Pattern.Path, controllers.ACMEPath+"/") {
 			continue // the guard of the host covers https, and challenges arrive over http
 		}
 		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(slices.DeleteFunc(slices.Clone(b.Guarded.Entry.Policies), isPassthrough)) {

@@ -113,14 +113,16 @@ func CloseOvertaken(t *ingress.Translation, guards []ingress.Entry, first func(g
 	t.Entries = entries
 }
 
-func indexGuarded(entries []ingress.Entry) map[string]overlap.Index[*guardedRoute] {
+type guardsByHost map[string]overlap.Index[*guardedRoute]
+
+func indexGuarded(entries []ingress.Entry) guardsByHost {
 	lists := make(map[string][]*guardedRoute)
 	for i := range entries {
 		g := &entries[i]
 		host := HostKey(g.Pattern.Host)
 		lists[host] = append(lists[host], &guardedRoute{g, overlap.Path{Of: &g.Pattern}})
 	}
-	byHost := make(map[string]overlap.Index[*guardedRoute], len(lists))
+	byHost := make(guardsByHost, len(lists))
 	for host, list := range lists {
 		byHost[host] = overlap.NewIndex(list)
 	}
@@ -128,7 +130,7 @@ func indexGuarded(entries []ingress.Entry) map[string]overlap.Index[*guardedRout
 }
 
 // overtakers returns the guarded routes that the controller tries before r, and a table after it.
-func overtakers(r *ingress.Entry, byHost map[string]overlap.Index[*guardedRoute], first func(g, r *ingress.Entry) bool) (list []*ingress.Entry, complete bool) {
+func overtakers(r *ingress.Entry, byHost guardsByHost, first func(g, r *ingress.Entry) bool) (list []*ingress.Entry, complete bool) {
 	if len(r.Backends) == 0 || r.IsClosed() {
 		return nil, true
 	}
