@@ -35,7 +35,8 @@ func (x *exchange) isGRPC(b *backend) bool {
 // request is the first of a new connection.
 func (x *exchange) sendHTTP2(ctx context.Context, first bool) outcome {
 	t := x.newTrip(ctx)
-	l, err := x.h.lanes.reserve(t, laneKey{x.destination(), t.timeouts.Connect}, x.weight(), first)
+	key := laneKey{destination: x.destination(), connect: t.timeouts.Connect, guessed: x.backend.Protocol == ""}
+	l, err := x.h.lanes.reserve(t, key, x.weight(), first)
 	if err != nil {
 		if _, err = t.result(nil, err); err == errNoHTTP2 {
 			return x.sendHTTP1(ctx)

@@ -45,6 +45,16 @@ type lanes struct {
 type laneKey struct {
 	destination
 	connect time.Duration // requests wait for one attempt to connect together
+	guessed bool          // the backend has no Protocol, so it may know only HTTP/1.1
+}
+
+// protocols returns what TLS offers. A server that knows none of them refuses the handshake
+// (RFC 7301, section 3.2).
+func (k laneKey) protocols() []string {
+	if k.guessed {
+		return []string{"h2", "http/1.1"}
+	}
+	return []string{"h2"}
 }
 
 // A lane is an HTTP/2 connection, from the moment that it is dialed.
@@ -150,11 +160,12 @@ func (l *lane) connect(ctx context.Context) (*http.ClientConn, error) {
 	defer cancel()
 	socket, err := opts.DialContext(ctx, "tcp", key.endpoint)
 	if err == nil && key.tls != nil {
-		secure := tls.Client(socket, key.tlsConfig("h2"))
-		if err = secure.HandshakeContext(ctx); err == nil && secure.ConnectionState().NegotiatedProtocol == "" {
+		secure := tls.Client(socket, key.tlsConfig(key.protocols()...))
+		socket, err = secure, secure.HandshakeContext(ctx)
+		if err == nil && secure.ConnectionState().NegotiatedProtocol != "h2" {
 			err = errNoHTTP2
 		}
-		if socket = secure; err != nil {
+		if err != nil {
 			socket.Close()
 		}
 	}
