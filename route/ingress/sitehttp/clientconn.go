@@ -1,30 +1,51 @@
 package sitehttp
 
+// This file keeps the state of a client's connection, as the server and the Handler report it.
+// Drain and Close act on that state.
+
 import (
+	"bytes"
 	"context"
+	"crypto/tls"
 	"io"
 	"net"
 	"net/http"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/net/http2"
+)
+
+const (
+	// handoverTime is enough for a server to pass a request whose head it has read to its handler. It
+	// drops the request if it is shut down in between.
+	handoverTime = 100 * time.Millisecond
+	// prefaceLine is what a server reads first, to recognize HTTP/2 without TLS.
+	prefaceLine = "PRI * HTTP/2.0"
 )
 
 // A clientConn is a connection that a listener has accepted.
-//
-// Once it carries HTTP/2, it collects writes and sends them in batches from another
-// goroutine. net/http would make a system call for each head, and two for each full
-// frame over TLS. To the server, the batches are like more room in the socket.
 type clientConn struct {
 	net.Conn
-	h        *Handler
-	batching atomic.Bool
-	unread   atomic.Bool  // the latest HTTP/1 request has left part of its body
-	heard    atomic.Int64 // when the client last sent, as Handler.age; 0 if it was answered since
-	closed   atomic.Bool
-	reading  sync.Mutex
+	h *Handler
 
+	local     net.TCPAddr // see LocalAddr
+	copyLocal sync.Once
+
+	http2  atomic.Bool
+	active atomic.Bool  // the server is in the middle of an HTTP/1 request, or has given the connection away
+	phase  atomic.Int32 // what the Handler has reported
+	unread atomic.Bool  // the latest HTTP/1 request has left part of its body
+	// awaitedUntil is the Handler.age at which Drain gives up a request that has begun to arrive, or 0.
+	awaitedUntil atomic.Int64
+	wrote        atomic.Bool
+	closed       atomic.Bool
+
+	reading  sync.Mutex
+	hasBegun bool // the client has sent something
+
+	// These serve the batches of HTTP/2.
 	mu       sync.Mutex
 	changed  sync.Cond
 	batch    copyBuffer // nil if it is empty
@@ -33,20 +54,56 @@ type clientConn struct {
 	err      error
 }
 
-type clientConnKey struct{}
+// A phase is how far the Handler has got with the latest request of an HTTP/1 connection.
+type phase int32
 
-// withClientConn is a server's ConnContext, which lets a request find the connection.
-func withClientConn(ctx context.Context, c net.Conn) context.Context {
-	if c, ok := belowTLS(c).(*clientConn); ok {
-		return context.WithValue(ctx, clientConnKey{}, c)
-	}
-	return ctx
+const (
+	answered  phase = iota // in full, or there has been no request
+	answering              // the Handler is running
+	brokenOff              // the response is incomplete
+	hijacked               // the connection carries another protocol
+)
+
+func (p phase) isIncomplete() bool { return p == answering || p == brokenOff }
+
+func (c *clientConn) enter(p phase) {
+	c.phase.Store(int32(p))
+	c.awaitedUntil.Store(0)
 }
 
-// clientConnOf returns nil unless r has come through Handler.Listener and NewServer.
-func clientConnOf(r *http.Request) *clientConn {
-	c, _ := r.Context().Value(clientConnKey{}).(*clientConn)
-	return c
+func (c *clientConn) currentPhase() phase { return phase(c.phase.Load()) }
+
+// noteConnState is a server's ConnState. It covers the requests that other handlers serve.
+func noteConnState(conn net.Conn, state http.ConnState) {
+	c, ok := unwrap[*clientConn](conn)
+	if !ok || c.http2.Load() {
+		return
+	}
+	switch state {
+	case http.StateActive:
+		c.active.Store(true)
+		c.awaitFor(handoverTime)
+		if secure, ok := conn.(*tls.Conn); ok && secure.ConnectionState().NegotiatedProtocol == http2.NextProtoTLS {
+			c.http2.Store(true)
+		}
+	case http.StateIdle:
+		c.enter(answered)
+		c.active.Store(false)
+	case http.StateHijacked:
+		c.enter(hijacked)
+	}
+}
+
+func (c *clientConn) awaitFor(d time.Duration) { c.awaitedUntil.Store(int64(c.h.age() + d)) }
+
+// isAsking reports whether an HTTP/1 request has begun to arrive, and has not reached a handler.
+func (c *clientConn) isAsking() bool {
+	return c.h.age() < time.Duration(c.awaitedUntil.Load()) && !c.http2.Load() && !c.closed.Load()
+}
+
+// isBetweenRequests reports whether the next bytes of the client belong to the head of an HTTP/1 request.
+func (c *clientConn) isBetweenRequests() bool {
+	return !c.http2.Load() && !c.active.Load() && c.currentPhase() == answered
 }
 
 func (c *clientConn) Read(p []byte) (int, error) {
@@ -56,77 +113,29 @@ func (c *clientConn) Read(p []byte) (int, error) {
 		return 0, net.ErrClosed
 	}
 	n, err := c.Conn.Read(p)
-	if n > 0 && !c.batching.Load() {
-		c.heard.Store(int64(c.h.age()) + 1)
+	if n == 0 {
+		return n, err
+	}
+	if !c.hasBegun && bytes.HasPrefix(p[:n], []byte(prefaceLine)) {
+		c.http2.Store(true)
+	}
+	c.hasBegun = true
+	if c.isBetweenRequests() { // a server reports a request only when it has all of its head
+		c.awaitFor(lingerTimeout)
 	}
 	return n, err
 }
 
-// isAsking reports whether an HTTP/1 client may be in the middle of a request.
-func (c *clientConn) isAsking() bool {
-	heard := time.Duration(c.heard.Load())
-	return heard > 0 && c.h.age()-heard < lingerTimeout && !c.batching.Load() && !c.closed.Load()
-}
-
-func (c *clientConn) Write(p []byte) (n int, err error) {
-	if !c.batching.Load() {
-		c.heard.Store(0)
-		return c.Conn.Write(p)
+func (c *clientConn) Write(p []byte) (int, error) {
+	c.wrote.Store(true)
+	if c.http2.Load() {
+		return c.addToBatch(p)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for n < len(p) {
-		if err := c.awaitRoom(); err != nil {
-			return n, err
-		}
-		n += c.batch.add(p[n:])
-		if !c.sending {
-			c.sending = true
-			c.Conn.SetWriteDeadline(time.Time{}) // one may be left from before the batches
-			go c.send()
-		}
+	if c.closed.Load() {
+		return 0, net.ErrClosed
 	}
-	return n, nil
-}
-
-func (c *clientConn) awaitRoom() error {
-	for c.err == nil && c.batch.full() {
-		c.Conn.SetWriteDeadline(c.deadline)
-		if c.changed.Wait(); c.err == nil {
-			c.Conn.SetWriteDeadline(time.Time{})
-		}
-	}
-	return c.err
-}
-
-func (c *clientConn) send() {
-	runtime.Gosched() // lets the other streams add their frames
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for c.batch != nil {
-		batch := c.batch
-		c.batch = nil
-		c.changed.Broadcast()
-		c.mu.Unlock()
-		_, err := c.Conn.Write(batch)
-		c.mu.Lock()
-		batch.free()
-		if err != nil {
-			c.batch, c.err = nil, err
-			c.Conn.Close() // the server may never write again, but it is reading
-		}
-	}
-	c.sending = false
-	c.changed.Broadcast()
-}
-
-func (c *clientConn) SetWriteDeadline(t time.Time) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.deadline = t; c.batching.Load() {
-		return nil
-	}
-	return c.Conn.SetWriteDeadline(t)
+	c.awaitedUntil.Store(0) // whatever had arrived is being answered
+	return c.Conn.Write(p)
 }
 
 // ReadFrom is used only with HTTP/1, and so without batches. So is CloseWrite.
@@ -136,7 +145,39 @@ func (c *clientConn) ReadFrom(r io.Reader) (int64, error) {
 	return io.CopyBuffer(c.Conn, r, buf)
 }
 
+func (c *clientConn) CloseWrite() error { return closeWrite(c.Conn) }
+
 // NetConn returns the connection that was accepted.
 func (c *clientConn) NetConn() net.Conn { return c.Conn }
 
-func (c *clientConn) CloseWrite() error { return closeWrite(c.Conn) }
+// LocalAddr returns a pointer that no other connection has. Every server puts it in the context of
+// its requests, so they can find the connection even if the server lacks our ConnContext.
+func (c *clientConn) LocalAddr() net.Addr {
+	addr := c.Conn.LocalAddr()
+	tcp, _ := addr.(*net.TCPAddr)
+	if tcp == nil {
+		return addr
+	}
+	c.copyLocal.Do(func() { c.local = *tcp })
+	return &c.local
+}
+
+type socketKey struct{}
+
+// withSocket is a server's ConnContext.
+func withSocket(ctx context.Context, c net.Conn) context.Context {
+	return context.WithValue(ctx, socketKey{}, belowTLS(c))
+}
+
+// socketOf returns the connection of a request, below any TLS. It returns nil if the request has
+// come through neither NewServer nor Handler.Listener.
+func (h *Handler) socketOf(r *http.Request) net.Conn {
+	if c, ok := r.Context().Value(socketKey{}).(net.Conn); ok {
+		return c
+	}
+	local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	if c, ok := h.clients.Load(local); ok {
+		return c.(*clientConn)
+	}
+	return nil
+}

@@ -20,7 +20,7 @@ func TestBatches(t *testing.T) {
 				near, far := net.Pipe()
 				c := &clientConn{Conn: near, h: New(nil, nil)}
 				c.changed.L = &c.mu
-				c.batching.Store(true)
+				c.http2.Store(true)
 				c.h.conns.take(1)
 				test(t, c, far)
 				c.Close()
@@ -85,7 +85,8 @@ func TestLingeringIsBounded(t *testing.T) {
 				c, start := &clientConn{Conn: halfClosable{near}, h: New(nil, nil)}, time.Now()
 				c.changed.L = &c.mu
 				c.unread.Store(true)
-				c.batching.Store(tt.sent > 0)
+				c.wrote.Store(true)
+				c.http2.Store(tt.sent > 0)
 				go func() {
 					if tt.sent > 0 {
 						c.Write(make([]byte, tt.sent))

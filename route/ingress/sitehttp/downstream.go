@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"net"
 	"net/http"
 	"os"
 	"sync"
@@ -36,7 +37,8 @@ type downstream struct {
 	http.ResponseWriter
 	r        *http.Request // as the server made it
 	server   *http.Server  // nil if there is none
-	conn     *clientConn   // nil if it is not known
+	socket   net.Conn      // below TLS; nil if it is not known
+	conn     *clientConn   // nil unless it has come through Handler.Listener
 	start    time.Time     // points in time are measured from here
 	deadline time.Duration // of the whole exchange
 
@@ -58,15 +60,20 @@ type wait struct {
 }
 
 // newDownstream also returns a request whose body is read through d.
-func newDownstream(w http.ResponseWriter, r *http.Request, timeout time.Duration) (d *downstream, limited *http.Request) {
+func (h *Handler) newDownstream(w http.ResponseWriter, r *http.Request) (d *downstream, limited *http.Request) {
 	d = &downstream{ResponseWriter: w, r: r, start: time.Now(), deadline: never, due: never, remaining: r.ContentLength}
-	if d.conn = clientConnOf(r); d.conn != nil && r.ProtoMajor == 2 {
-		d.conn.batching.Store(true)
+	d.socket = h.socketOf(r)
+	d.conn, _ = unwrap[*clientConn](d.socket)
+	if d.conn != nil && r.ProtoMajor == 2 {
+		d.conn.http2.Store(true)
 	}
+	d.report(answering)
 	var readTotal, writeTotal time.Duration
-	if d.server, _ = r.Context().Value(http.ServerContextKey).(*http.Server); d.server != nil {
+	d.server, _ = r.Context().Value(http.ServerContextKey).(*http.Server)
+	if d.server != nil {
 		readTotal, writeTotal = d.server.ReadTimeout, d.server.WriteTimeout
 	}
+	timeout := h.opts.ClientTimeout
 	d.read.limit, d.write.limit = clientLimit(timeout, readTotal), clientLimit(timeout, writeTotal)
 	if r.ContentLength != 0 {
 		r = r.WithContext(r.Context())
@@ -261,39 +268,4 @@ func (d *downstream) unread() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.remaining != 0
-}
-
-// finish stops the timer, and sets deadlines for what the server does after the
-// handler: it discards the rest of the body, and writes the end of the response.
-func (d *downstream) finish(hijacked bool) {
-	unread := d.unread()
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.finished = true; d.timer != nil {
-		d.timer.Stop()
-	}
-	if d.server == nil || hijacked || d.err == errStalledResponse {
-		return
-	}
-	now, client := time.Since(d.start), http.NewResponseController(d.ResponseWriter)
-	if d.cut && !d.r.ProtoAtLeast(1, 1) { // it has no chunks, and takes a close for the end
-		if conn, _, err := client.Hijack(); err == nil {
-			reset(conn)
-			return
-		}
-	}
-	if d.conn != nil {
-		d.conn.unread.Store(unread)
-	}
-	if unread && d.err == nil {
-		now += lingerTimeout
-		client.SetReadDeadline(d.start.Add(min(now, orNever(d.server.ReadTimeout))))
-	}
-	if d.r.ProtoMajor > 1 && (d.timer == nil || d.r.Context().Err() != nil) {
-		return // no data can be waiting, and the deadline could outlive the stream
-	}
-	d.write.pending, d.write.since = true, now
-	if _, write := d.expiry(); write < orNever(d.server.WriteTimeout) {
-		client.SetWriteDeadline(d.start.Add(write))
-	}
 }

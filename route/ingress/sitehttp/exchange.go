@@ -75,11 +75,15 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if admitted {
 		defer h.requests.give(1)
 	}
-	client, r := newDownstream(w, r, h.opts.ClientTimeout)
+	client, r := h.newDownstream(w, r)
 	out := &recorder{ResponseWriter: client, client: client, draining: &h.draining, http10: !r.ProtoAtLeast(1, 1)}
 	x := h.newExchange(out, r)
 	defer x.finish(out)
 	x.client, x.rec.Start = client, client.start
+	if out.http10 && client.socket != nil {
+		h.unframed.Store(client, nil)
+		defer h.unframed.Delete(client)
+	}
 
 	x.decide(c)
 	if x.route != nil {
@@ -111,6 +115,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		x.prepareHeader()
 		x.forward()
 	}
+	out.end()
 }
 
 func (x *exchange) decide(c *config) {
@@ -140,6 +145,9 @@ func (x *exchange) decide(c *config) {
 }
 
 func (x *exchange) finish(out *recorder) {
+	if out.status != 0 && !out.ended { // something has panicked in the middle of the response
+		x.client.breakOff()
+	}
 	defer x.client.finish(out.status == http.StatusSwitchingProtocols)
 	if done := x.h.opts.Done; done != nil {
 		x.rec.Err = cmp.Or(x.client.failure(), x.rec.Err)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -23,6 +22,7 @@ const (
 // An outcome is the result of sending a request once.
 type outcome struct {
 	res         *http.Response // nil if err is set
+	framing     framing        // of res
 	err         error
 	sent        bool // the backend may have seen the request
 	unreachable bool // no connection could be opened
@@ -126,21 +126,19 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 		x.fail(o.err)
 	case o.res.StatusCode == http.StatusSwitchingProtocols:
 		x.tunnel(o.res)
-	case o.res.StatusCode < http.StatusOK:
-		x.fail(fmt.Errorf("sitehttp: the upstream answered with the invalid status %03d", o.res.StatusCode))
 	case len(x.route.pages) > 0 && c.to != x.route.lastResort && x.intercept(o.res):
 	default:
-		x.deliver(ctx, seen, o.res)
+		x.deliver(ctx, seen, o)
 	}
 	return choice{}, false
 }
 
 // deliver relays the final response within the time of its attempt.
-func (x *exchange) deliver(ctx context.Context, seen view, res *http.Response) {
+func (x *exchange) deliver(ctx context.Context, seen view, o outcome) {
 	if end, ok := ctx.Deadline(); ok {
 		x.client.endBy(end)
 	}
-	err := x.relay(res)
+	err := x.relay(o.res, o.framing)
 	if err != nil {
 		err = x.cause(ctx, err)
 	}
@@ -170,7 +168,7 @@ func (x *exchange) send(ctx context.Context) outcome {
 	for refusals, sent := 0, false; ; {
 		o := x.sendOnce(ctx, refusals >= sharedRefusals)
 		if o.err == nil {
-			return o
+			return x.accept(o.res)
 		}
 		live := ctx.Err() == nil && !isTimeout(o.err)
 		refused := live && (o.refused || o.unwritten) && x.upload.withdraw()
@@ -188,6 +186,16 @@ func (x *exchange) send(ctx context.Context) outcome {
 			return o
 		}
 	}
+}
+
+// accept returns the outcome of an attempt that has got a response, by whichever way.
+func (x *exchange) accept(res *http.Response) outcome {
+	f, err := normalize(x.r.Method, res)
+	if err != nil {
+		res.Body.Close()
+		return outcome{err: err, sent: true}
+	}
+	return outcome{res: res, framing: f, sent: true}
 }
 
 func (x *exchange) sendOnce(ctx context.Context, first bool) outcome {

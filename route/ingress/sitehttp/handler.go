@@ -36,7 +36,8 @@ type Handler struct {
 	requests  quota // in flight, including upgraded connections
 	conns     quota
 	lingering atomic.Int64 // connections that were closed, but wait for their clients
-	clients   sync.Map     // the keys are the open *clientConns
+	clients   sync.Map     // the open *clientConns, by their LocalAddr
+	unframed  sync.Map     // the keys are the *downstreams of running HTTP/1.0 requests whose socket is known
 	created   time.Time
 	listeners sync.Map // the keys are the open *listeners
 

@@ -162,6 +162,11 @@ func (x *exchange) receive(c *conn, t *trip) (*http.Response, error) {
 	c.budget, c.used = math.MaxInt64, time.Now()
 	c.expires = c.used.Add(min(c.to.idleTime(res.Header), c.retires.Sub(c.used)))
 	if res.StatusCode == http.StatusSwitchingProtocols {
+		if sent := x.replyBody.sent; sent != nil { // the new protocol begins behind the body
+			if err := awaitRequest(t, sent); err != nil {
+				return nil, err
+			}
+		}
 		res.Body = c.upgrade()
 		return res, nil
 	}

@@ -274,8 +274,15 @@ func TestSilentHTTP2Connection(t *testing.T) {
 }
 
 // scripted starts an HTTP/2 backend that calls answer for the head of each request.
-func (t *rig) scripted(answer func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame)) (addr string, requests *atomic.Int32) {
-	l, requests := t.listen(), new(atomic.Int32)
+func (t *rig) scripted(answer script) (addr string, requests *atomic.Int32) {
+	return t.scriptedOn(t.listen(), answer)
+}
+
+// A script writes what an HTTP/2 backend answers to the head of a request.
+type script = func(f *http2.Framer, stream uint32, head *http2.MetaHeadersFrame)
+
+func (t *rig) scriptedOn(l net.Listener, answer script) (addr string, requests *atomic.Int32) {
+	requests = new(atomic.Int32)
 	go func() {
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
 			go func() {

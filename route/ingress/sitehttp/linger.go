@@ -1,7 +1,12 @@
 package sitehttp
 
-// This file ends the connections of clients. A socket that is closed while its peer is still
+// This file ends the connections of clients, in one of two ways.
+//
+// After a complete response, a connection lingers. A socket that is closed while its peer is still
 // sending answers with a reset, which destroys what the peer has not read (RFC 9112, section 9.6).
+//
+// After an incomplete response, it is reset. An orderly end would tell an HTTP/1.0 client that it has
+// everything, and would leave the system sending the rest of something that is of no use.
 
 import (
 	"context"
@@ -15,7 +20,16 @@ const (
 	lingerTimeout = 5 * time.Second
 	// An HTTP/2 client acknowledges what it reads, so it is sending for as long as it downloads.
 	http2LingerTime = 5 * time.Minute
+	// deliveryInterval is how often the system is asked whether a client has got everything.
+	deliveryInterval = 20 * time.Millisecond
 )
+
+// A delivery is what the system knows about the output of a socket.
+type delivery struct {
+	inFlight   bool // some of it was sent, and is not yet acknowledged
+	endPending bool // the socket is half closed, and the peer has yet to receive all that came before
+	unanswered bool // the same bytes were sent several times in vain, so the peer may be gone
+}
 
 // Close does not wait for the client. The last batches are still sent.
 func (c *clientConn) Close() error {
@@ -25,63 +39,123 @@ func (c *clientConn) Close() error {
 		return net.ErrClosed
 	}
 	broken := c.err != nil
-	if c.err = net.ErrClosed; broken || !c.batching.Load() && !c.unread.Load() {
+	c.err = net.ErrClosed
+	if broken || !c.wrote.Load() { // there is no response to protect
 		return c.release()
 	}
+
+	// As with any connection, closing it ends the reads and writes that are under way.
 	c.changed.Broadcast()
 	c.Conn.SetReadDeadline(longAgo)
-	c.Conn.SetWriteDeadline(deadline(c.h.clientTimeout()))
+	if c.http2.Load() {
+		c.Conn.SetWriteDeadline(deadline(c.h.clientTimeout()))
+	} else {
+		c.Conn.SetWriteDeadline(longAgo)
+	}
+
+	end := c.linger
+	if c.currentPhase().isIncomplete() {
+		if armReset(c.Conn) == nil {
+			return c.release()
+		}
+		end = c.awaitArrival
+	}
 	c.h.lingering.Add(1)
-	go c.linger()
+	go func() {
+		defer c.h.lingering.Add(-1)
+		defer c.release()
+		defer context.AfterFunc(c.h.drained, c.hangUp)()
+		end()
+	}()
 	return nil
 }
 
+func (c *clientConn) hangUp() { c.Conn.Close() }
+
 func (c *clientConn) release() error {
-	c.h.clients.Delete(c)
+	c.h.clients.Delete(&c.local)
 	c.h.conns.give(1)
 	return c.Conn.Close()
 }
 
+// linger tells the client that the connection has ended, and discards what it sends until it has the
+// response. Only a client that is known to be sending is waited for beyond that.
 func (c *clientConn) linger() {
-	defer c.h.lingering.Add(-1)
-	defer c.release()
-	hangUp := func() { c.Conn.Close() }
-	defer context.AfterFunc(c.h.drained, hangUp)()
-	c.mu.Lock()
-	for c.sending {
-		c.changed.Wait()
-	}
-	c.mu.Unlock()
-	if closeWrite(c.Conn) != nil {
-		return
-	}
-
+	c.awaitBatches()
 	limit := lingerTime
-	if c.batching.Load() {
+	if c.http2.Load() {
 		limit = http2LingerTime
 	}
-	defer time.AfterFunc(limit, hangUp).Stop()
-	c.reading.Lock() // the server's last read has returned
-	c.Conn.SetReadDeadline(deadline(lingerTimeout))
-	c.reading.Unlock()
-	buf := newCopyBuffer(false)
-	defer buf.free()
-	for {
-		if _, err := c.Conn.Read(buf); err != nil && !(isTimeout(err) && hasUnsent(c.Conn)) {
+	if closeWrite(c.Conn) != nil {
+		if _, isTCP := c.Conn.LocalAddr().(*net.TCPAddr); !isTCP {
 			return
 		}
-		c.Conn.SetReadDeadline(deadline(lingerTimeout))
+		limit = time.Millisecond // the client may be waiting for the end, so only what has arrived is discarded
+	}
+	buf := newCopyBuffer(false)
+	defer buf.free()
+	defer time.AfterFunc(limit, c.hangUp).Stop()
+	c.reading.Lock() // the server's last read has returned
+	defer c.reading.Unlock()
+
+	isSending := c.http2.Load() || c.unread.Load()
+	for {
+		pause := deliveryInterval
+		if isSending {
+			pause = lingerTimeout
+		}
+		c.Conn.SetReadDeadline(deadline(pause))
+		_, err := c.Conn.Read(buf)
+		if err == nil {
+			isSending = true
+			continue
+		}
+		if !isTimeout(err) {
+			return
+		}
+		// Many idle clients have vanished without a word, and each would hold up Drain.
+		if d := deliveryOf(c.Conn); !d.endPending || d.unanswered && !isSending {
+			return
+		}
 	}
 }
 
-// reset closes a client's connection so that its last response cannot pass for complete.
-func reset(client net.Conn) {
-	type lingerer interface {
-		net.Conn
-		SetLinger(seconds int) error
+// awaitArrival keeps a reset from overtaking the beginning of the response. A client that has
+// received nothing at all might send the request again.
+func (c *clientConn) awaitArrival() {
+	ctx, cancel := context.WithTimeout(context.Background(), lingerTimeout)
+	defer cancel()
+	_ = waitWhile(ctx, func() bool { return deliveryOf(c.Conn).inFlight }) // the reset follows either way
+}
+
+// A resettable is a socket whose Close can be made to send a reset.
+type resettable interface {
+	net.Conn
+	SetLinger(seconds int) error
+}
+
+// armReset makes closing the socket below c reset it. It returns that socket, or nil if it is hidden.
+func armReset(c net.Conn) net.Conn {
+	socket, ok := unwrap[resettable](c)
+	if !ok || socket.SetLinger(0) != nil {
+		return nil
 	}
-	if socket, ok := unwrap[lingerer](client); ok && socket.SetLinger(0) == nil {
+	return socket
+}
+
+func disarmReset(c net.Conn) {
+	if socket, ok := unwrap[resettable](c); ok {
+		socket.SetLinger(-1)
+	}
+}
+
+// reset ends a connection whose response is incomplete. It does not leave that to the server,
+// whose orderly end of TLS would vouch for the response, and which may have no clientConn.
+func reset(client net.Conn) {
+	if c, ok := unwrap[*clientConn](client); ok {
+		c.enter(brokenOff)
+	} else if socket := armReset(client); socket != nil {
 		socket.Close()
 	}
-	belowTLS(client).Close() // an orderly end of TLS would vouch for the response too
+	belowTLS(client).Close()
 }

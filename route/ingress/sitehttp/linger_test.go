@@ -3,22 +3,21 @@ package sitehttp_test
 // This file tests how the connections of clients end.
 
 import (
-	"bytes"
 	"context"
+	"crypto/tls"
 	"io"
 	"net"
 	"net/http"
-	"strings"
-	"sync"
+	"runtime"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"golang.org/x/net/http2"
-	"golang.org/x/net/http2/hpack"
 
 	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/site"
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
@@ -57,98 +56,154 @@ func TestRefusalsReachClientsThatSendFirst(t *testing.T) {
 	}
 }
 
-// A slowLink takes a millisecond for each read of 4 KiB, and can be held.
-type slowLink struct {
-	net.Conn
-	held *sync.RWMutex
+// dialNarrowly returns a connection whose system takes little at a time, so that the end of a
+// response is still in the proxy's socket when the server closes that.
+func (t *rig) dialNarrowly(addr string) *wire {
+	w := t.dial(addr)
+	w.Conn.(*net.TCPConn).SetReadBuffer(64 << 10)
+	return w
 }
 
-func (c slowLink) Read(p []byte) (int, error) {
-	time.Sleep(time.Millisecond)
-	n, err := c.Conn.Read(p[:min(len(p), 4<<10)])
-	c.held.RLock()
-	defer c.held.RUnlock()
-	return n, err
+// An opaqueListener hides all that its connections can do beyond net.Conn.
+type opaqueListener struct{ net.Listener }
+
+func (l opaqueListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	return struct{ net.Conn }{c}, err
 }
 
-func (t *rig) dialSlowly(held *sync.RWMutex) func(context.Context, string, string) (net.Conn, error) {
-	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		c, err := t.dialContext(ctx, network, addr)
-		return slowLink{c, held}, err
+func TestInputBehindARequestCutsNoResponse(t *testing.T) {
+	t.Parallel()
+	body := kilobytes(1 << 10)
+	start := func(t *rig) *proxy { return t.proxyTo(t.backend(replies(ok(body))).addr) }
+	for name, more := range map[string]string{"a blank line": "\r\n", "a request": get(), "an upload": upload("POST", kilobytes(40))} {
+		newRig(t).run(name+" during the response", func(t *rig) {
+			w := t.dialNarrowly(start(t).addr)
+			w.send(get("Connection: close"))
+			got := w.readHead()
+			w.send(more)
+			time.Sleep(50 * time.Millisecond)
+			t.expect(w.readBody(got), message{"body": body})
+			assert.Empty(t, w.rest())
+		})
+		newRig(t).run(name+" after the server has closed", func(t *rig) {
+			if runtime.GOOS != "linux" {
+				t.Skip("only Linux says what a client has yet to receive")
+			}
+			p := start(t)
+			w := t.dialNarrowly(p.addr)
+			w.send(get("Connection: close"))
+			got := w.readHead()
+			first := take(w.in, len(body)/2)
+			time.Sleep(200 * time.Millisecond)
+			w.send(more)
+			assert.Len(t, first+w.rest(), len(body))
+			t.expect(got, message{"status": "200"})
+		})
+	}
+	newRig(t).run("a request during Drain", func(t *rig) {
+		p := start(t)
+		w := t.dialNarrowly(p.addr)
+		w.send(get())
+		got := w.readHead()
+		drained := p.drain(t.patience)
+		time.Sleep(1200 * time.Millisecond)
+		w.send(get())
+		t.expect(w.readBody(got), message{"body": body})
+		w.Close()
+		assert.NoError(t, receive(t, drained))
+	})
+	newRig(t).run("a connection that cannot be half closed ends without delay", func(t *rig) {
+		p, l := t.proxyTo(t.named("abc")), t.listen()
+		go p.server.Serve(p.Listener(opaqueListener{l}))
+		w := t.dial(l.Addr().String())
+		t.expect(w.do(get("Connection: close")), message{"body": "abc"})
+		w.SetDeadline(time.Now().Add(4 * time.Second)) // less than a connection may linger
+		assert.Empty(t, w.rest())
+	})
+}
+
+func TestSilentClientDoesNotLinger(t *testing.T) {
+	t.Parallel()
+	rig := newRig(t)
+	p := rig.proxyTo(rig.named("abc"))
+	rig.expect(p.dial().do(get()), message{"body": "abc"})
+	assert.NoError(t, receive(rig, p.drain(4*time.Second)), "the client has everything, and only ignores the end")
+}
+
+func TestIncompleteResponsesEndInAReset(t *testing.T) {
+	t.Parallel()
+	begun := response(200, chunked) + chunk("abc")
+	panics := func(*site.Route, http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			io.WriteString(w, "abc")
+			http.NewResponseController(w).Flush()
+			panic(http.ErrAbortHandler)
+		})
+	}
+	causes := []struct {
+		name    string
+		backend behavior
+		opts    sitehttp.Options
+		drains  bool
+		stalls  bool
+	}{
+		{name: "the backend fails", backend: closesAfter(begun)},
+		{name: "the backend stalls", backend: replies(begun), opts: sitehttp.Options{Timeouts: ingress.Timeouts{Read: 50 * time.Millisecond}}},
+		{name: "the client stalls", backend: floods(response(200)), opts: sitehttp.Options{ClientTimeout: 50 * time.Millisecond}, stalls: true},
+		{name: "middleware panics", backend: staysSilent, opts: sitehttp.Options{Middleware: panics}},
+		{name: "Drain gives up", backend: replies(begun), drains: true},
+	}
+	certificate, trust := newRig(t).certificate()
+	trust.ServerName = "example.com"
+	for _, cause := range causes {
+		for _, way := range []struct {
+			name, proto      string
+			secure, listener bool
+		}{
+			{"HTTP 1.0", "HTTP/1.0", false, true},
+			{"HTTP 1.0 over TLS", "HTTP/1.0", true, true},
+			{"HTTP 1.0 without the Listener", "HTTP/1.0", false, false},
+			{"HTTP 1.0 over TLS without the Listener", "HTTP/1.0", true, false},
+			{"HTTP 1.1", "HTTP/1.1", false, true},
+		} {
+			if cause.stalls && way.secure {
+				continue // crypto/tls takes five seconds to close; see TestStalledHTTP10ClientOverTLS
+			}
+			newRig(t).run(cause.name+"/"+way.name, func(t *rig) {
+				p, l := t.proxy(cause.opts, api(t.backend(cause.backend).addr)), t.listen()
+				w := t.dial(l.Addr().String())
+				if way.listener {
+					l = p.Listener(l)
+				}
+				if way.secure {
+					l, w = tls.NewListener(l, &tls.Config{Certificates: certificate}), newWire(tls.Client(w.Conn, trust))
+				}
+				go p.server.Serve(l)
+				w.send(head("GET /api "+way.proto, "Host: site.test"))
+				t.expect(w.readHead(), message{"status": "200"})
+				if cause.drains {
+					assert.ErrorIs(t, receive(t, p.drain(time.Millisecond)), context.DeadlineExceeded)
+				}
+				receive(t, p.records)
+				_, err := io.Copy(io.Discard, w.in)
+				assert.ErrorIs(t, err, syscall.ECONNRESET)
+				t.eventually("the connection is given back", func() bool { return p.InUse()[1] == 0 })
+			})
+		}
 	}
 }
 
-// closeAfterDrain covers Drain's second of notice, and the second after a server's GOAWAY.
-const closeAfterDrain = 2300 * time.Millisecond
-
-func TestDrainWaitsForSlowHTTP2Client(t *testing.T) {
+func TestStalledHTTP10ClientOverTLS(t *testing.T) {
 	t.Parallel()
-	rig, body := newRig(t), kilobytes(300)
-	p, client := rig.proxyTo(rig.backend(replies(ok(body))).addr), rig.http2Client()
-	var held sync.RWMutex
-	client.DialContext = rig.dialSlowly(&held)
-	res := rig.roundTrip(client, p.newRequest("GET", nil))
-	held.Lock()
-	drained := p.drain(rig.patience)
-	time.Sleep(closeAfterDrain)
-	assert.Empty(t, drained)
-	held.Unlock()
-	assert.Len(t, rig.readAll(res.Body), len(body))
-	assert.NoError(t, receive(rig, drained))
-}
-
-func TestDrainWithIdleHTTP2Client(t *testing.T) {
-	newRig(t).simulate("that ignores GOAWAY", func(t *rig) {
-		p := t.proxyTo(t.backend(replies(ok(kilobytes(3000)))).addr)
-		w := p.dial()
-		w.send(http2.ClientPreface)
-		frames, ended := http2.NewFramer(w, w.in), make(chan struct{})
-		go func() {
-			for f, err := frames.ReadFrame(); err == nil; f, err = frames.ReadFrame() {
-				if data, ok := f.(*http2.DataFrame); ok && data.StreamEnded() {
-					close(ended)
-				}
-			}
-		}()
-		var head bytes.Buffer
-		for encoder, fields := hpack.NewEncoder(&head), strings.Fields(":method GET :scheme http :authority h :path /api/x"); len(fields) > 0; fields = fields[2:] {
-			encoder.WriteField(hpack.HeaderField{Name: fields[0], Value: fields[1]})
-		}
-		frames.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: 1 << 30})
-		frames.WriteWindowUpdate(0, 1<<30)
-		frames.WriteHeaders(http2.HeadersFrameParam{StreamID: 1, BlockFragment: head.Bytes(), EndHeaders: true, EndStream: true})
-		receive(t, ended)
-		assert.NoError(t, receive(t, p.drain(8*time.Second)))
-	})
-}
-
-func TestDrainWaitsForBegunRequests(t *testing.T) {
-	newRig(t).simulate("that go on", func(t *rig) {
-		p := t.proxyTo(t.named("abc"))
-		fresh, kept, request := p.dial(), p.dial(), get()
-		kept.do(request)
-		drained := p.drain(time.Minute)
-		for i := range 3 {
-			fresh.send(request[i : i+1])
-			kept.send(request[i : i+1])
-			time.Sleep(4 * time.Second)
-		}
-		for _, w := range []*wire{fresh, kept} {
-			t.expect(w.do(request[3:]), message{"body": "abc", "Connection": "close"})
-		}
-		assert.NoError(t, receive(t, drained))
-	})
-	newRig(t).simulate("but not for one that has stopped", func(t *rig) {
-		p, start := t.proxyTo(t.named("abc")), time.Now()
-		p.dial().send("GET /")
-		assert.NoError(t, receive(t, p.drain(time.Minute)))
-		assert.Less(t, time.Since(start), 8*time.Second)
-	})
-	newRig(t).simulate("and says if it could not", func(t *rig) {
-		p := t.proxyTo(t.named("abc"))
-		w := p.dial()
-		w.do(get())
-		w.send("GET /")
-		assert.ErrorIs(t, receive(t, p.drain(3*time.Second)), context.DeadlineExceeded)
-	})
+	rig, body := newRig(t), kilobytes(32<<10)
+	certificate, trust := rig.certificate()
+	trust.ServerName = "example.com"
+	p := rig.proxy(sitehttp.Options{ClientTimeout: 50 * time.Millisecond}, api(rig.backend(closesAfter(response(200)+body)).addr))
+	w := newWire(tls.Client(rig.dial(p.serveTLS(certificate)).Conn, trust))
+	w.send(head("GET /api HTTP/1.0", "Host: site.test"))
+	got := w.readHead()
+	time.Sleep(500 * time.Millisecond)
+	w.readBody(got)
+	assert.True(t, got["end"] == "broken" || got["body"] == body, "%d bytes pass for the whole", len(got["body"]))
 }

@@ -12,10 +12,12 @@ import (
 // A server that is shut down would otherwise drop the connections that it has just
 // accepted. The system still resets any that are waiting to be accepted.
 //
-// With [NewServer], it also makes HTTP/2 cheaper by writing in batches, and lingers: a
-// connection whose client may still be sending is closed only after the client has had time
-// to read. Without that, a reset can destroy the refusal of a large upload, or the end of an
-// HTTP/2 response during Drain.
+// It also makes HTTP/2 cheaper by writing in batches, and decides how a connection ends. After a
+// complete response it lingers: it is closed only when the client has had time to read. Without
+// that, a reset can destroy the refusal of a large upload, or the end of a response during Drain.
+// After an incomplete HTTP/1 response, it is reset.
+//
+// If l wraps its connections, give them CloseWrite and NetConn methods, or they can do neither.
 func (h *Handler) Listener(l net.Listener) net.Listener {
 	out := &listener{Listener: l, h: h, stop: sync.OnceValue(l.Close), closed: make(chan struct{})}
 	h.listeners.Store(out, nil)
@@ -41,7 +43,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		if l.h.conns.take(1) {
 			c := &clientConn{Conn: socket, h: l.h}
 			c.changed.L = &c.mu
-			l.h.clients.Store(c, nil)
+			l.h.clients.Store(&c.local, c)
 			return c, nil
 		}
 		socket.Close()

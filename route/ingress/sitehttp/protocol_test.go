@@ -196,3 +196,38 @@ func TestTLSBackends(t *testing.T) {
 	transport.TLSClientConfig = trust
 	rig.expect(rig.proxy(sitehttp.Options{Transport: transport}, secure(ingress.Backend{Upstream: addr})).do(get()), message{"status": "200"})
 }
+
+// gRPC is only a guess that a backend speaks HTTP/2.
+func TestGuessedProtocolOverTLS(t *testing.T) {
+	for name, tt := range map[string]struct {
+		known    []string // to the backend
+		declared ingress.Protocol
+		want     message
+	}{
+		"both":                  {[]string{"h2", "http/1.1"}, "", message{"body": "HTTP/2.0"}},
+		"only HTTP 1.1":         {[]string{"http/1.1"}, "", message{"body": "HTTP/1.1"}},
+		"no ALPN":               {nil, "", message{"body": "HTTP/1.1"}},
+		"declared, but missing": {[]string{"http/1.1"}, ingress.GRPC, message{"status": "502"}},
+		"declared, and second":  {[]string{"http/1.1", "h2"}, ingress.GRPC, message{"body": "HTTP/2.0"}},
+	} {
+		newRig(t).run(name, func(t *rig) {
+			certificate, trust := t.certificate()
+			l := t.listen()
+			pod := &http.Server{
+				Handler:  http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Proto) }),
+				ErrorLog: log.New(io.Discard, "", 0),
+			}
+			go pod.Serve(tls.NewListener(l, &tls.Config{Certificates: certificate, NextProtos: tt.known}))
+			t.Cleanup(func() { pod.Close() })
+
+			e := api(l.Addr().String())
+			e.Backends[0].Scheme, e.Backends[0].Protocol = "https", tt.declared
+			p := t.proxy(sitehttp.Options{TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil }}, e)
+			for range 2 {
+				r := p.newRequest("POST", strings.NewReader("message"))
+				r.Header.Set("Content-Type", "application/grpc")
+				t.expect(messageOf(t.http2Client().RoundTrip(r)), tt.want)
+			}
+		})
+	}
+}

@@ -62,6 +62,22 @@ type recorder struct {
 
 	status  int
 	written int64
+	ended   bool
+}
+
+// minSocketBuffer is less than any new connection takes without waiting for the client.
+const minSocketBuffer = 4 << 10
+
+// end notes that nothing more will be written.
+//
+// If the server failed to send the end of a response after the Handler has returned, it would close
+// the connection in good order, which an HTTP/1.0 client takes for success. A short response
+// cannot stall, and is left to the server so that it gets a Content-Length.
+func (w *recorder) end() {
+	w.ended = true
+	if w.http10 && w.written > minSocketBuffer && w.status != http.StatusSwitchingProtocols {
+		w.client.sendRest()
+	}
 }
 
 func (w *recorder) WriteHeader(status int) {
@@ -113,6 +129,7 @@ func (w *recorder) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffered, err := http.NewResponseController(w.ResponseWriter).Hijack()
 	if err == nil {
 		w.status = http.StatusSwitchingProtocols
+		w.client.report(hijacked)
 	}
 	return conn, buffered, err
 }

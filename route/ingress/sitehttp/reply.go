@@ -136,16 +136,13 @@ const (
 // frame finds out where the body of res ends (RFC 9112, section 6.3).
 func (b *replyBody) frame(res *http.Response, method string) error {
 	h := res.Header
-	codings, lengths, modern := h["Transfer-Encoding"], h["Content-Length"], res.ProtoAtLeast(1, 1)
-	b.res, res.ContentLength = res, -1
+	codings, modern := h["Transfer-Encoding"], res.ProtoAtLeast(1, 1)
+	b.res = res
 	b.keep = res.StatusCode >= http.StatusOK && !httpguts.HeaderValuesContainsToken(h["Connection"], "close") &&
 		(modern || httpguts.HeaderValuesContainsToken(h["Connection"], "keep-alive"))
-	if lengths != nil {
-		n, err := strconv.ParseUint(lengths[0], 10, 63)
-		if err != nil || len(slices.Compact(lengths)) > 1 {
-			return malformed("Content-Length", strings.Join(lengths, ", "))
-		}
-		res.ContentLength, h["Content-Length"] = int64(n), lengths[:1]
+	length, err := declaredLength(h)
+	if err != nil {
+		return err
 	}
 	if codings != nil {
 		if len(codings) > 1 || !strings.EqualFold(codings[0], "chunked") {
@@ -157,15 +154,13 @@ func (b *replyBody) frame(res *http.Response, method string) error {
 		h["Cache-Control"] = pragma[:1:1] // as an http.Transport does
 	}
 	switch {
-	case method == http.MethodHead:
-	case res.StatusCode == http.StatusNoContent, res.StatusCode == http.StatusNotModified:
-		res.ContentLength = 0
+	case method == http.MethodHead, !statusHasBody(res.StatusCode):
 	case codings != nil:
-		b.next, b.keep = chunkSize, b.keep && modern && lengths == nil // the backend may have meant either
+		b.next, res.ContentLength = chunkSize, -1
+		b.keep = b.keep && modern && length < 0 // the backend may have meant either
 		delete(h, "Content-Length")
-		res.ContentLength = -1
 	default:
-		b.remaining = res.ContentLength
+		b.remaining, res.ContentLength = length, length
 	}
 	return nil
 }

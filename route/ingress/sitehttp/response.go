@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
@@ -35,7 +34,9 @@ func (x *exchange) respond(r *ingress.Response) {
 
 // inform passes on a 1xx response.
 func (x *exchange) inform(status int, header http.Header) {
-	switch x.interim++; {
+	x.interim++
+	switch {
+	case status == http.StatusSwitchingProtocols: // HTTP/2 has none, and an HTTP/1 client would take it for final
 	case status == http.StatusContinue:
 		if x.upload != nil {
 			notify(x.upload.continued)
@@ -65,70 +66,66 @@ func (x *exchange) responseHeader(h http.Header, res *http.Response) {
 }
 
 // relay passes on the final response.
-func (x *exchange) relay(res *http.Response) error {
-	h := x.w.Header()
+func (x *exchange) relay(res *http.Response, received framing) error {
+	h, sent := x.w.Header(), received.forClient(x.r)
 	x.responseHeader(h, res)
 	if _, ok := h["Content-Type"]; !ok {
 		h["Content-Type"] = nil // keeps net/http from guessing one
 	}
-	if res.StatusCode == http.StatusNoContent {
-		h.Del("Content-Length") // an HTTP/2 client would miss the bytes
-	}
-	var announced []string
-	if len(res.Trailer) > 0 {
-		announced = slices.Sorted(maps.Keys(res.Trailer))
-		h.Set("Trailer", strings.Join(announced, ", "))
-		h.Del("Content-Length") // HTTP/1.1 needs chunks for trailers
-	}
+	sent.announce(h)
 	if x.upload != nil {
 		x.upload.commit()
 		x.client.allowPauses(x.route.timeouts.Read) // the client may now be waiting for the backend
 	}
 	x.closeIfUnread()
 	x.w.WriteHeader(res.StatusCode)
-	if res.ContentLength < 0 || announced != nil {
-		flush(x.w) // the first piece of a stream may be far off
+	if !received.hasBody {
+		return nil
 	}
-	if err := x.copyBody(res); err != nil {
+	if sent.streams || len(sent.trailers) > 0 {
+		flush(x.w)
+	}
+	if err := x.copyBody(res, received.length); err != nil {
 		return err
 	}
-	for name, values := range res.Trailer {
-		if _, ok := slices.BinarySearch(announced, name); !ok {
-			name = http.TrailerPrefix + name
-		}
-		h[name] = values
-	}
+	sent.addTrailers(h, res.Trailer)
 	return nil
 }
 
-// copyBody sends each piece of the body as soon as it arrives.
-func (x *exchange) copyBody(res *http.Response) error {
+// copyBody sends each piece of the body as soon as it arrives. The length is -1 if it is not known.
+func (x *exchange) copyBody(res *http.Response, length int64) error {
 	buf, direct := newCopyBuffer(false), x.spliceable(res)
 	defer func() { buf.free() }()
+	var copied int64
 	for {
 		n, err := res.Body.Read(buf)
+		copied += int64(n)
 		if n > 0 {
 			if _, err := x.w.Write(buf[:n]); err != nil {
 				return err
 			}
 		}
-		switch err {
-		case nil:
-			flush(x.w)
-			if direct != nil {
-				if err := direct.splice(x.w.(*recorder)); err != nil {
-					return err
-				}
-			} else if n == len(buffer{}) && n == len(buf) && x.r.ProtoMajor == 1 {
-				// In HTTP/2, a large piece could take too long beside many other streams.
-				buf.free()
-				buf = newCopyBuffer(true)
-			}
-		case io.EOF:
+		if err == io.EOF && copied < length {
+			err = io.ErrUnexpectedEOF
+		}
+		if err == io.EOF {
 			return nil
-		default:
+		}
+		if err != nil {
 			x.brokeOff = true
 			return err
+		}
+		flush(x.w)
+		if direct != nil {
+			spliced, err := direct.splice(x.w.(*recorder))
+			if err != nil {
+				return err
+			}
+			copied += spliced
+		} else if n == len(buffer{}) && n == len(buf) && x.r.ProtoMajor == 1 {
+			// In HTTP/2, a large piece could take too long beside many other streams.
+			buf.free()
+			buf = newCopyBuffer(true)
 		}
 	}
 }

@@ -33,7 +33,8 @@ func NewServer(h http.Handler) *http.Server {
 		MaxHeaderBytes:    64 << 10,
 		ReadHeaderTimeout: time.Minute,
 		IdleTimeout:       2 * time.Minute,
-		ConnContext:       withClientConn,
+		ConnContext:       withSocket,
+		ConnState:         noteConnState,
 		// net/http's own answer to OPTIONS * waits for a body without a limit.
 		DisableGeneralOptionsHandler: own != nil,
 		HTTP2: &http.HTTP2Config{
@@ -52,10 +53,10 @@ func NewServer(h http.Handler) *http.Server {
 // Drain stops the servers of h gracefully. For one second, responses ask clients
 // to close their connections, because Server.Shutdown alone would close those on
 // which a request is just arriving. On a [Handler.Listener], Drain also waits for
-// requests that have begun to arrive, unless they pause for five seconds. It then shuts
+// requests whose head has begun to arrive, unless it pauses for five seconds. It then shuts
 // the servers down and waits for all requests, including WebSockets, and for the
 // connections that linger. One whose HTTP/2 client ignores GOAWAY does so for five seconds.
-// A client has to send again what it had pipelined.
+// A client gets the whole response that is under way, but has to send again what it had pipelined.
 //
 // If ctx ends first, Drain closes the remaining connections and returns the
 // context's error. The Handler should not be used afterwards.
@@ -69,22 +70,36 @@ func (h *Handler) Drain(ctx context.Context, servers ...*http.Server) error {
 	}
 	_ = sleep(ctx, time.Second) // it is an error only if work is left, as found below
 
-	errs := append(make([]error, len(servers)), waitWhile(ctx, h.isBeingAsked))
-	var shutdowns sync.WaitGroup
-	for i, s := range servers {
-		shutdowns.Go(func() {
-			if errs[i] = s.Shutdown(ctx); errs[i] != nil {
-				s.Close()
-			}
-		})
+	unheard := waitWhile(ctx, h.isBeingAsked)
+	failures := shutDown(ctx, servers)
+	if ctx.Err() != nil {
+		for d := range h.unframed.Range {
+			reset(d.(*downstream).socket)
+		}
 	}
-	shutdowns.Wait()
+	for i, s := range servers {
+		if failures[i] != nil {
+			s.Close()
+		}
+	}
 	// A server forgets upgraded and closed connections.
-	return cmp.Or(waitWhile(ctx, func() bool { return h.requests.used.Load()+h.lingering.Load() > 0 }), cmp.Or(errs...))
+	unfinished := waitWhile(ctx, func() bool { return h.requests.used.Load()+h.lingering.Load() > 0 })
+	return cmp.Or(unfinished, cmp.Or(failures...), unheard)
+}
+
+// shutDown shuts all servers down at the same time, and returns the result of each.
+func shutDown(ctx context.Context, servers []*http.Server) []error {
+	results := make([]error, len(servers))
+	var running sync.WaitGroup
+	for i, s := range servers {
+		running.Go(func() { results[i] = s.Shutdown(ctx) })
+	}
+	running.Wait()
+	return results
 }
 
 func (h *Handler) isBeingAsked() bool {
-	for c := range h.clients.Range {
+	for _, c := range h.clients.Range {
 		if c.(*clientConn).isAsking() {
 			return true
 		}

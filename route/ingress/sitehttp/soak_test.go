@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -50,6 +51,9 @@ func TestSoak(t *testing.T) {
 				repeat(func(random *rand.Rand) { s.ask(client, random) }, uint64(2+8*i+j))
 			}
 		}
+		repeat(s.sendBehindRequest, 20)
+		repeat(s.askInHTTP10, 21)
+		repeat(s.upgradeWithBody, 22)
 		actors.Wait()
 	})
 	s.seen.Clear()
@@ -80,10 +84,17 @@ func (s *soak) drain() {
 			responses = append(responses, s.roundTrip(client, s.proxy.newRequest("PUT", bytes.NewReader(body))))
 		}
 	}
+	pipelining := s.dial(s.proxy.addr)
+	pipelining.send(upload("PUT", string(body)))
+	begun := pipelining.readHead()
+
 	held.Lock()
 	drained := s.proxy.drain(s.patience)
+	pipelining.send(request("GET /other"))
 	time.Sleep(closeAfterDrain)
 	held.Unlock()
+	s.expect(pipelining.readBody(begun), message{"body": string(body)})
+	pipelining.Close()
 	for _, res := range responses {
 		assert.True(s, s.readAll(res.Body) == string(body), "a wrong response in %s", res.Proto)
 	}
@@ -178,6 +189,27 @@ func (s *soak) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("X-Id", id)
 	switch r.URL.RawQuery {
+	case "unsent-trailer":
+		w.Header().Set("Trailer", "X-Error")
+	case "not-modified":
+		w.Header().Set("Content-Length", "1234")
+		w.WriteHeader(http.StatusNotModified)
+	case "length", "short":
+		w.Header().Set("Content-Length", fmt.Sprint(len(body)))
+		if r.URL.RawQuery == "short" {
+			body = body[:len(body)*3/4]
+		}
+	case "unframed-reset":
+		w.Write(body[:len(body)/2])
+		http.NewResponseController(w).Flush()
+		panic(http.ErrAbortHandler)
+	case "upgrade":
+		if c, buffered, err := http.NewResponseController(w).Hijack(); err == nil {
+			defer c.Close()
+			io.WriteString(c, response(101, webSocket)+string(body))
+			io.Copy(c, buffered)
+		}
+		return
 	case "reset":
 		panic(http.ErrAbortHandler)
 	case "hints", "endless":
@@ -238,6 +270,8 @@ func (s *soak) ask(client *http.Transport, random *rand.Rand) {
 		time.AfterFunc(time.Duration(random.IntN(5000))*time.Microsecond, cancel)
 	case 4, 5, 6, 7:
 		r.URL.RawQuery = oneOf(random, "reset", "hints", "hints")
+	case 8, 9, 10, 11, 12, 13, 14, 15:
+		r.URL.RawQuery = oneOf(random, "unsent-trailer", "not-modified", "length", "short")
 	}
 	res, err := client.RoundTrip(r)
 	if err == nil {
@@ -251,7 +285,57 @@ func (s *soak) ask(client *http.Transport, random *rand.Rand) {
 		} else if got, err := io.ReadAll(res.Body); err == nil && res.StatusCode == 200 {
 			assert.True(s, res.Header.Get("X-Id") == id && bytes.Equal(got, body), "a wrong response")
 			s.echoed.Add(1)
+		} else if res.StatusCode == http.StatusNotModified && ctx.Err() == nil {
+			assert.NoError(s, err, "a response without a body broke off")
 		}
 	}
 	assert.NotErrorIs(s, ctx.Err(), context.DeadlineExceeded, "a request hung")
+}
+
+// dialBare returns a connection that nothing holds on to once it is closed, and a body to echo.
+func (s *soak) dialBare(random *rand.Rand) (w *wire, body string) {
+	time.Sleep(20 * time.Millisecond) // each connection takes a port for a while
+	c, err := s.dialContext(s.Context(), "tcp", s.proxy.addr)
+	if !assert.NoError(s, err) {
+		runtime.Goexit()
+	}
+	c.SetDeadline(time.Now().Add(s.patience))
+	s.requests.Add(1)
+	return newWire(c), string(s.data[random.IntN(1000):][:oneOf(random, 10, 40<<10, 300<<10)])
+}
+
+// checkEcho allows a response to fail, but not to be wrong or to have a gap.
+func (s *soak) checkEcho(got message, body string) {
+	if got["status"] == "200" {
+		isCut := got["end"] == "broken" && strings.HasPrefix(body, got["body"])
+		assert.True(s, got["body"] == body || isCut, "a wrong response of %d bytes in %s", len(got["body"]), got["proto"])
+	}
+}
+
+// sendBehindRequest sends more after a request that is the last of its connection.
+func (s *soak) sendBehindRequest(random *rand.Rand) {
+	w, body := s.dialBare(random)
+	defer w.Close()
+	go w.send(request("PUT /api?length", length(len(body)), "Connection: close") + body)
+	got := w.readFinalHead()
+	w.send(oneOf(random, "\r\n", get()))
+	s.checkEcho(w.readBody(got), body)
+}
+
+// askInHTTP10 can tell a cut response only by a reset.
+func (s *soak) askInHTTP10(random *rand.Rand) {
+	w, body := s.dialBare(random)
+	defer w.Close()
+	line := "PUT /api?" + oneOf(random, "", "unsent-trailer", "unframed-reset") + " HTTP/1.0"
+	w.send(head(line, "Host: site.test", length(len(body))) + body)
+	s.checkEcho(w.read(), body)
+}
+
+func (s *soak) upgradeWithBody(random *rand.Rand) {
+	w, body := s.dialBare(random)
+	defer w.Close()
+	if w.do(request("PUT /api?upgrade", webSocket, length(len(body))) + body)["status"] == "101" {
+		w.send("ping")
+		assert.True(s, strings.HasPrefix(body+"ping", take(w.in, len(body+"ping"))), "wrong bytes in a tunnel")
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"io"
 	"net"
 	"runtime"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -31,6 +32,8 @@ type splicingConn struct {
 	*net.TCPConn
 	l *splicingListener
 }
+
+func (c splicingConn) NetConn() net.Conn { return c.TCPConn }
 
 func (c splicingConn) ReadFrom(r io.Reader) (int64, error) {
 	n, err := c.TCPConn.ReadFrom(r)
@@ -86,5 +89,106 @@ func TestSplice(t *testing.T) {
 		w.Close()
 		assert.Error(t, receive(t, p.records).Err)
 		t.eventually("the backend's connection is closed", func() bool { return b.open.Load() == 0 })
+	})
+}
+
+// A strictListener gives each write of its connections a moment.
+type strictListener struct {
+	net.Listener
+	written atomic.Int64
+}
+
+func (l *strictListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return strictConn{c.(*net.TCPConn), l}, nil
+}
+
+// A strictConn inherits a ReadFrom that would go past its Write.
+type strictConn struct {
+	*net.TCPConn
+	l *strictListener
+}
+
+func (c strictConn) Write(p []byte) (int, error) {
+	c.SetWriteDeadline(time.Now().Add(300 * time.Millisecond))
+	n, err := c.TCPConn.Write(p)
+	c.l.written.Add(int64(n))
+	return n, err
+}
+
+func TestFailedWriteLeavesNoGap(t *testing.T) {
+	t.Parallel()
+	body := newRig(t).readAll(noise(16 << 20))
+	download := func(t *rig, p *proxy, l net.Listener) (received string) {
+		go p.server.Serve(p.Listener(l))
+		w := t.dial(l.Addr().String())
+		w.send(get())
+		assert.Error(t, receive(t, p.records).Err)
+		got := w.read()
+		assert.Equal(t, "broken", got["end"])
+		assert.True(t, strings.HasPrefix(body, got["body"]), "the body has a gap")
+		return got["body"]
+	}
+	newRig(t).run("under a listener's limit", func(t *rig) {
+		l := &strictListener{Listener: t.listen()}
+		received := download(t, t.proxyTo(t.backend(replies(ok(body))).addr), l)
+		assert.Greater(t, int(l.written.Load()), len(received), "some bytes have gone past Write")
+	})
+	newRig(t).run("under the server's WriteTimeout", func(t *rig) {
+		p := t.proxyTo(t.backend(replies(ok(body))).addr)
+		p.server.Close()
+		p.server = sitehttp.NewServer(p)
+		p.server.WriteTimeout = 300 * time.Millisecond
+		download(t, p, t.listen())
+	})
+}
+
+func TestFailuresOfLargeDownloadsAreAttributed(t *testing.T) {
+	t.Parallel()
+	const size = 1 << 20
+	start := func(t *rig, first behavior) *proxy {
+		pods := endpoints(t.backend(first).addr, t.named("other"))
+		return t.proxy(sitehttp.Options{Endpoints: pods, DownTime: time.Hour}, api("pods:80"))
+	}
+	newRig(t).run("to a backend that resets", func(t *rig) {
+		received := make(chan bool)
+		p := start(t, func(w *wire, _ message) {
+			w.send(response(200, length(2*size)) + kilobytes(size>>10))
+			<-received
+			time.Sleep(100 * time.Millisecond) // this wait is not the client's doing
+			w.Conn.(*net.TCPConn).SetLinger(0)
+			w.Close()
+		})
+		broken := 0
+		for range 12 {
+			w := p.dial()
+			w.send(get())
+			if w.readHead()["Content-Length"] != "5" {
+				take(w.in, size)
+				received <- true
+				broken++
+			}
+			receive(t, p.records)
+			w.Close()
+		}
+		assert.Equal(t, 3, broken, "downloads until the pod is left out")
+	})
+	newRig(t).run("and not to one whose clients do", func(t *rig) {
+		p, begun := start(t, floods(response(200, length(1<<30)))), 0
+		for range 12 {
+			w := p.dial()
+			w.send(get())
+			if w.readHead()["Content-Length"] != "5" {
+				take(w.in, size)
+				begun++
+			}
+			w.Conn.(*net.TCPConn).SetLinger(0)
+			w.Close()
+			receive(t, p.records)
+		}
+		assert.Equal(t, 6, begun)
 	})
 }

@@ -4,9 +4,11 @@ package sitehttp_test
 // both client and backend, so a proxy that holds bytes back makes it time out.
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -175,6 +177,57 @@ func TestWebSocket(t *testing.T) {
 			upstream.send("pong")
 			upstream.Close()
 			assert.Equal(t, "pong", client.rest())
+		})
+	})
+}
+
+func TestUpgradeWithBody(t *testing.T) {
+	const offer = "Connection: Upgrade\r\nUpgrade: tcp"
+	long := kilobytes(300)
+	bothPaths(t, func(t *rig) {
+		for name, tt := range map[string]struct{ head, rest, body string }{
+			"short":  {post(offer, length(2)) + "{}", "", "{}"},
+			"long":   {post(offer, length(len(long))) + long[:40<<10], long[40<<10:], long},
+			"chunks": {post(offer, chunked) + chunk("a"), chunk("bc") + lastChunk, "abc"},
+		} {
+			for _, early := range []bool{false, true} {
+				t.run(fmt.Sprintf("%s, answered early: %v", name, early), func(t *rig) {
+					p := t.proxyTo(t.backend(func(w *wire, r message) {
+						if early {
+							w.send(response(101, offer))
+						}
+						t.expect(w.readBody(r), message{"Upgrade": "tcp", "body": tt.body})
+						if !early {
+							w.send(response(101, offer))
+						}
+						io.Copy(w, w.in)
+						w.Close()
+					}).addr)
+					client := p.dial()
+					client.send(tt.head)
+					time.Sleep(20 * time.Millisecond) // lets an early answer overtake the rest
+					client.send(tt.rest)
+					t.expect(client.readHead(), message{"status": "101", "Upgrade": "tcp"})
+					client.send("ping")
+					t.arrives(client.in, "ping")
+					client.Close()
+					assert.EqualValues(t, len(tt.body+"ping"), receive(t, p.records).BytesIn)
+				})
+			}
+		}
+		t.run("that is declined", func(t *rig) {
+			w := t.proxyTo(t.named("no")).dial()
+			for _, body := range []string{"{}", long, "{}"} {
+				t.expect(w.do(upload("POST", body, offer)), message{"status": "200", "body": "no"})
+			}
+		})
+		t.simulate("that the backend accepts and never reads", func(t *rig) {
+			b := t.backend(func(w *wire, _ message) { w.send(response(101, offer)); <-t.Context().Done() })
+			t.expect(t.proxyTo(b.addr).do(upload("POST", long, offer)), message{"status": "504"})
+		})
+		t.simulate("that the client never finishes", func(t *rig) {
+			b := t.backend(func(w *wire, _ message) { go w.send(response(101, offer)); w.rest() })
+			t.expect(t.proxyTo(b.addr).do(post(offer, chunked)+chunk("a")), message{"status": "408"})
 		})
 	})
 }

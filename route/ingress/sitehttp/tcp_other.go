@@ -2,6 +2,12 @@
 
 package sitehttp
 
-import "net"
+import (
+	"errors"
+	"net"
+	"syscall"
+)
 
-func hasUnsent(net.Conn) bool { return false }
+func deliveryOf(net.Conn) delivery { return delivery{} }
+
+func countArrived(syscall.RawConn) (int, error) { return 0, errors.ErrUnsupported }

@@ -18,6 +18,7 @@ var errHungUp = errors.New("sitehttp: the upstream closed the connection or stre
 func (x *exchange) sendThroughTransport(ctx context.Context) (o outcome) {
 	t := x.newTrip(ctx)
 	tr := &tracer{trip: t, via: x.h.opts.Transport, uploads: x.upload != nil, mayRepeat: x.isSafe() && !x.repeated}
+	tr.written = make(chan error, 1)
 	// A Transport has no private connections. NTLM's opening message proves nothing
 	// yet, and needs its connection for the next one.
 	const ntlmOpening = " TlRMTVNTUAAB"
@@ -43,9 +44,10 @@ type tracer struct {
 	trip      *trip
 	via       http.RoundTripper
 	uploads   bool
-	mayRepeat bool // once, if a connection that had been idle is closed
-	closes    bool // the connection must serve no other request
-	addsBody  bool // an empty one, with which a Transport reports a reset instead of retrying
+	mayRepeat bool       // once, if a connection that had been idle is closed
+	closes    bool       // the connection must serve no other request
+	addsBody  bool       // an empty one, with which a Transport reports a reset instead of retrying
+	written   chan error // receives the result of writing the request
 
 	mu                    sync.Mutex
 	connecting, connected bool
@@ -61,12 +63,24 @@ func (tr *tracer) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.Body, r.TransferEncoding = io.NopCloser(http.NoBody), nil
 	}
 	res, err := tr.via.RoundTrip(r)
-	if err == nil {
-		if err = trimNames(res.Header); err != nil {
-			res.Body.Close()
-		}
+	if err != nil {
+		return res, err
+	}
+	err = trimNames(res.Header)
+	if err == nil && res.StatusCode == http.StatusSwitchingProtocols && tr.isWriting(r) {
+		err = awaitRequest(tr.trip, tr.written)
+	}
+	if err != nil {
+		res.Body.Close()
 	}
 	return res, err
+}
+
+// isWriting reports whether r has a body, and the RoundTripper is one that will report its end.
+func (tr *tracer) isWriting(r *http.Request) bool {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return r.ContentLength != 0 && tr.version > 0
 }
 
 // trimNames removes space before a colon, unless it has made a Transport miss the framing.
@@ -107,6 +121,12 @@ func (tr *tracer) hooks() *httptrace.ClientTrace {
 				update(func() { tr.version = 1 })
 			case ":authority":
 				update(func() { tr.version = 2 })
+			}
+		},
+		WroteRequest: func(info httptrace.WroteRequestInfo) {
+			select {
+			case tr.written <- info.Err:
+			default: // only a request without a body is written twice
 			}
 		},
 		GotFirstResponseByte: func() { update(func() { tr.answered = true }) },

@@ -15,7 +15,7 @@ import (
 // upgradeOf returns the protocols that a client offers to switch to. An offer of
 // HTTP itself is withdrawn: later requests would bypass routes and guards.
 func upgradeOf(r *http.Request) string {
-	if !httpguts.HeaderValuesContainsToken(r.Header["Connection"], "upgrade") || r.ProtoMinor != 1 || r.ContentLength != 0 {
+	if !httpguts.HeaderValuesContainsToken(r.Header["Connection"], "upgrade") || r.ProtoMinor != 1 {
 		return ""
 	}
 	offer := r.Header.Get("Upgrade")
@@ -25,6 +25,17 @@ func upgradeOf(r *http.Request) string {
 		}
 	}
 	return offer
+}
+
+// awaitRequest waits until all of a request is written, which a 101 response can overtake. The
+// trip goes on enforcing the timeouts.
+func awaitRequest(t *trip, written <-chan error) error {
+	select {
+	case err := <-written:
+		return err
+	case <-t.ctx.Done():
+		return context.Cause(t.ctx)
+	}
 }
 
 // tunnel passes on a 101 response, and then copies bytes in both directions.
@@ -40,6 +51,8 @@ func (x *exchange) tunnel(res *http.Response) {
 	h.Set("Connection", "Upgrade")
 	h.Set("Upgrade", protocol)
 
+	x.endUpload() // it is complete, and what the client sends from now on belongs to the tunnel
+	x.upload = nil
 	client, buffered, err := http.NewResponseController(x.w).Hijack()
 	if err != nil {
 		x.fail(fmt.Errorf("sitehttp: cannot switch protocols: give the ResponseWriter's wrappers an Unwrap method: %w", err))
@@ -65,7 +78,7 @@ func (x *exchange) tunnel(res *http.Response) {
 	defer b.idle.Stop()
 	b.touch()
 	var inbound sync.WaitGroup
-	inbound.Go(func() { x.rec.BytesIn = b.copy(impatientWriter{backend, x.route.timeouts.Write, hangUp}, buffered) })
+	inbound.Go(func() { x.rec.BytesIn += b.copy(impatientWriter{backend, x.route.timeouts.Write, hangUp}, buffered) })
 	x.rec.BytesOut = b.copy(impatientWriter{client, timeout, hangUp}, backend)
 	inbound.Wait()
 }
