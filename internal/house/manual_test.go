@@ -78,3 +78,9 @@ func TestReadmeIsShort(t *testing.T) {
 		assert.Contains(t, firstScreen, "```sh\n"+command+"\n```")
 	}
 }
+
+func TestProgramOfSitehttpIsItsExample(t *testing.T) {
+	program := regexp.MustCompile("(?m)(^//\t.*\n)+").FindString(read(t, "route/ingress/sitehttp/doc.go"))
+	program = regexp.MustCompile("(?m)^//").ReplaceAllString(program, "")
+	assert.Contains(t, read(t, "route/ingress/sitehttp/example_test.go"), "func Example() {\n"+program+"}\n")
+}

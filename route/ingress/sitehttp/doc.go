@@ -1,4 +1,23 @@
-// Package sitehttp serves a [site.Site] as a reverse proxy.
+// Package sitehttp serves a [site.Site] as a reverse proxy. This serves the routes in a
+// folder of manifests:
+//
+//	var set manifests.Set
+//	if err := set.ReadPath("manifests"); err != nil { // a file or a folder
+//		log.Fatal(err)
+//	}
+//	for _, p := range set.Problems {
+//		log.Print(p)
+//	}
+//	s, problems := dialects.Load(&set, nil, nil)
+//	for _, p := range problems {
+//		log.Printf("%v: %v", set.Locate(p.Source, p.Origin), p)
+//	}
+//	server := sitehttp.NewServer(sitehttp.New(s, nil))
+//	server.Addr = "localhost:8080"
+//	log.Fatal(server.ListenAndServe())
+//
+// In production, also accept connections through [Handler.Listener], and stop with
+// [Handler.Drain]. [Handler.Swap] replaces the routes while the proxy runs.
 //
 // A [Handler] does what an [ingress.Entry] describes: redirects, CORS,
 // rewrites and their reverse mapping, header changes, weights, body limits,
@@ -45,8 +64,17 @@
 // keeps up to 1 MiB for an HTTP/2 backend, and nothing for others; see [Buffers].
 //
 // If a backend fails in the middle of a response, the Handler aborts it with
-// [http.ErrAbortHandler], so that the client cannot take it for complete. An HTTP/1.0
-// client, which has no other way to tell, gets a reset.
+// [http.ErrAbortHandler], so that the client cannot take it for complete. On a
+// [Handler.Listener], an HTTP/1 connection whose response is incomplete for any reason ends in a
+// reset. An HTTP/1.0 client has no other way to tell, so [NewServer] alone does that for it too.
+//
+// # Responses
+//
+// The same rules apply whatever the protocols of the client and the backend. A 204, a 304 and the
+// answer to HEAD have neither a body nor trailers, and only the last keeps its Content-Length.
+// A trailer may be announced and not sent. One that is sent unannounced is passed on unless an
+// HTTP/1.1 client has been given a Content-Length. Fields that may not be trailers, such as
+// Content-Type, are left out, and HTTP/1.0 clients get no trailers.
 //
 // # Bodies and connections
 //
@@ -56,6 +84,7 @@
 // All other bodies are streamed.
 // A client that stalls is dropped after Options.ClientTimeout, with 408 if possible.
 // If a client leaves, its request to the backend is canceled within 200 ms.
+// A request that offers an upgrade may have a body, and the new protocol begins behind it.
 // An upgraded connection is closed for being idle only if its route sets a Read
 // timeout.
 //
@@ -65,14 +94,15 @@
 // steps, so a client that reads very slowly can count as stalled, as it does in nginx.
 //
 // Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have
-// none and the request is gRPC. The Handler holds all connections itself, so nothing is
-// repeated without its knowledge. An HTTP/1.1 connection is reused only if its last response
+// none and the request is gRPC. In that case a TLS backend is offered both protocols, and chooses.
+// The Handler holds all connections itself, so nothing is repeated without its knowledge. An HTTP/1.1 connection is reused only if its last response
 // was read to the end, nothing has arrived since, and the backend's Keep-Alive timeout
 // is not near. One that has carried NTLM or Negotiate credentials serves no other client.
 //
 // On Linux, the kernel moves a response of more than 128 KiB from socket to socket if it has
-// a Content-Length, both sides use HTTP/1 without TLS, no middleware wraps the
-// ResponseWriter, the server has no WriteTimeout, and ClientTimeout is at least ten seconds.
+// a Content-Length, both sides use HTTP/1 without TLS, and nothing wraps the ResponseWriter or
+// either socket. A listener's wrapper can allow it by having both NetConn and ReadFrom methods. It
+// takes [NewServer] or [Handler.Listener], and a pipe, so such a download holds four descriptors.
 //
 // # Mirrors
 //
@@ -87,5 +117,6 @@
 // ever, and one stuck upload blocks the others on its connection. An HTTP/2 upload moves at
 // most one window per round trip, so raise both windows for large uploads from afar. Accept
 // connections through [Handler.Listener], or a client that sends its whole upload before it
-// reads can get a reset in place of a 413 or 401.
+// reads can get a reset in place of a 413 or 401, and an HTTP/1.0 client can take a response that
+// has timed out for complete.
 package sitehttp
