@@ -11,6 +11,9 @@ var (
 	// Departures returns, as a []manifests.Problem with a *cause.Unknown each, how the kustomizations
 	// of a *manifests.Set depart from their folders.
 	Departures func(set any) any
+	// ExactAnnotation reports whether entries show all that an annotation of an Ingress among
+	// *dialects.Objects means. hasSay is false if its dialect neither applies it nor calls it exact.
+	ExactAnnotation func(objects any, a Annotation) (exact, hasSay bool)
 	// ExplainBriefly is ExplainFor of a *site.Site without candidates, and with the steps of Matched.
 	// It takes about as long as a decision.
 	ExplainBriefly func(site, client, request any) any
@@ -33,6 +36,15 @@ var (
 	// certain to choose one route for two values of rewrite.URL.
 	SameRoute func(table, rules, a, b any) bool
 )
+
+// An Annotation is one of an Ingress.
+type Annotation struct {
+	Rewriter string // that has read the Ingress
+	Key      string
+	All      map[string]string // the annotations of the Ingress
+	// Skipped reports whether the caller handles an annotation, or a problem says that it is not applied.
+	Skipped func(key string) bool
+}
 
 // An UnknownHeader is the route.Request of a request that has not been made yet. The headers of
 // the last one cannot serve, because a proxy may have reused their memory.

@@ -36,16 +36,26 @@ var table = dialect.New(dialect.Table[*settings]{
 		return key
 	},
 	Rows: []dialect.Row[*settings]{
-		{Name: "rewrite-url.*", Class: class.Rewrite, Read: (*settings).readRewrites, Doc: "Rewrites the host, path or query. Package annotation documents the ten names."},
-		{Name: "router.header", Class: class.Route, Read: (*settings).readHeader, Doc: "`name: value`. Matches only requests with this header."},
-		{Name: "router.cookie", Class: class.Route, Read: (*settings).readCookie, Doc: "`name: value`. Matches only requests with this cookie."},
-		{Name: "redirect.url-set", Class: class.Redirect, Read: redirectBy(setURL), Doc: "Redirects to this URL or path."},
-		{Name: "redirect.url-from-query", Class: class.Redirect, Read: redirectBy(fromQuery), Doc: "Redirects to the value of this query parameter, if Options.RedirectHosts allows it."},
-		{Name: "redirect.url-prefix-add", Class: class.Redirect, Read: redirectBy(addPrefix), Doc: "Redirects to this URL or path, followed by the request's path."},
-		{Name: "redirect.scheme-set", Class: class.Scheme, Read: redirectBy(setScheme), Doc: "http or https. Redirects requests of the other scheme."},
-		{Name: "redirect.response-status", Class: class.Redirect, Read: (*settings).readStatus, Doc: "The status of the redirect: 301, 302 (default), 303, 307 or 308."},
-		{Name: "balance.weight", Class: class.Split, Read: (*settings).readWeights, Doc: `{"web": {"a": 80, "b": 20}} shares the requests for Service web between a and b.`},
-		{Name: "bfe-ingress-status", Class: class.Harmless, Read: func(*settings, dialect.Value) {}, Doc: "Written by the controller. It has no effect."},
+		{Name: "rewrite-url.*", Class: class.Rewrite, Read: (*settings).readRewrites, Exact: dialect.Always,
+			Doc: "Rewrites the host, path or query. Package annotation documents the ten names."},
+		{Name: "router.header", Class: class.Route, Read: (*settings).readHeader, Exact: dialect.Always,
+			Doc: "`name: value`. Matches only requests with this header."},
+		{Name: "router.cookie", Class: class.Route, Read: (*settings).readCookie, Exact: dialect.Always,
+			Doc: "`name: value`. Matches only requests with this cookie."},
+		{Name: "redirect.url-set", Class: class.Redirect, Read: redirectBy(setURL), Exact: dialect.Always,
+			Doc: "Redirects to this URL or path."},
+		{Name: "redirect.url-from-query", Class: class.Redirect, Read: redirectBy(fromQuery), Exact: dialect.Always,
+			Doc: "Redirects to the value of this query parameter, if Options.RedirectHosts allows it."},
+		{Name: "redirect.url-prefix-add", Class: class.Redirect, Read: redirectBy(addPrefix), Exact: dialect.Always,
+			Doc: "Redirects to this URL or path, followed by the request's path."},
+		{Name: "redirect.scheme-set", Class: class.Scheme, Read: redirectBy(setScheme), Exact: dialect.Always,
+			Doc: "http or https. Redirects requests of the other scheme."},
+		{Name: "redirect.response-status", Class: class.Redirect, Read: (*settings).readStatus, Exact: dialect.Always,
+			Doc: "The status of the redirect: 301, 302 (default), 303, 307 or 308."},
+		{Name: "balance.weight", Class: class.Split, Read: (*settings).readWeights, Exact: dialect.Always,
+			Doc: `{"web": {"a": 80, "b": 20}} shares the requests for Service web between a and b.`},
+		{Name: "bfe-ingress-status", Class: class.Harmless, Read: func(*settings, dialect.Value) {}, Exact: dialect.Always,
+			Doc: "Written by the controller. It has no effect."},
 	},
 })
 
@@ -197,4 +207,9 @@ func (s *settings) readWeights(v dialect.Value) {
 	if s.groups, f = parseGroups(v.Raw); f != nil {
 		s.reject(CodeWeight, v.Key, f)
 	}
+}
+
+// Facts implements dialect.Annotated.
+func (r rewriter) Facts() map[string]dialect.Facts {
+	return map[string]dialect.Facts{r.Name(): table}
 }

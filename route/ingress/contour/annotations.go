@@ -32,13 +32,18 @@ var table = dialect.New(dialect.Table[*settings]{
 	Names:      "[removed 1.11.0 projectcontour.io/]\ncontour.heptio.com/",
 	KeepBlank:  true,
 	Rows: []dialect.Row[*settings]{
-		{Name: "ingress.kubernetes.io/force-ssl-redirect", Class: class.Scheme, Type: boolean, Read: (*settings).readForceHTTPS, Doc: "Redirects http to https with 301, including ACME challenges."},
-		{Name: "kubernetes.io/ingress.allow-http", Class: class.Scheme, Type: boolean, Default: "true", Read: (*settings).readAllowHTTP, Doc: "If false, the paths are not served over http."},
+		{Name: "ingress.kubernetes.io/force-ssl-redirect", Class: class.Scheme, Type: boolean, Read: (*settings).readForceHTTPS,
+			Exact: dialect.Always, Doc: "Redirects http to https with 301, including ACME challenges."},
+		{Name: "kubernetes.io/ingress.allow-http", Class: class.Scheme, Type: boolean, Default: "true", Read: (*settings).readAllowHTTP,
+			Exact: dialect.Always, Doc: "If false, the paths are not served over http."},
 		{Name: "ingress.class", Class: class.Route, Read: func(*settings, dialect.Value) {}, Doc: "Claims an Ingress that has no other known class."},
-		{Name: "response-timeout", Aliases: []string{"request-timeout"}, Class: class.Harmless, Type: timeout, Read: (*settings).readResponseTimeout, Doc: "The time allowed for a response."},
-		{Name: "retry-on", Class: class.Harmless, Read: (*settings).readRetry, Doc: "The failures after which a request is retried."},
-		{Name: "num-retries", With: "retry-on", Type: dialect.Int, Doc: "The number of retries; 0 means 1, and -1 none."},
-		{Name: "per-try-timeout", With: "retry-on", Type: timeout, Doc: "The time allowed for each attempt."},
+		{Name: "response-timeout", Aliases: []string{"request-timeout"}, Class: class.Harmless, Type: timeout,
+			Read: (*settings).readResponseTimeout, Exact: dialect.Always, Doc: "The time allowed for a response."},
+		{Name: "retry-on", Class: class.Harmless, Read: (*settings).readRetry,
+			Exact: dialect.Only("5xx", "gateway-error", "reset", "retriable-4xx"), Doc: "The failures after which a request is retried."},
+		{Name: "num-retries", With: "retry-on", Type: dialect.Int, Exact: dialect.Always,
+			Doc: "The number of retries; 0 means 1, and -1 none."},
+		{Name: "per-try-timeout", With: "retry-on", Type: timeout, Exact: dialect.Always, Doc: "The time allowed for each attempt."},
 		{Name: "tls-cert-namespace", Class: class.Harmless, Doc: "Where the TLS Secrets are."},
 		{Name: "tls-minimum-protocol-version", Class: class.Harmless, Doc: "The lowest TLS version accepted."},
 		{Name: "tls-maximum-protocol-version", Class: class.Harmless, Doc: "The highest TLS version accepted."},
@@ -66,4 +71,9 @@ func (s *settings) readProtocol(v dialect.Value) {
 			s.protocol = strings.TrimPrefix(v.Name, "upstream-protocol.")
 		}
 	}
+}
+
+// Facts implements dialect.Annotated.
+func (rw *rewriter) Facts() map[string]dialect.Facts {
+	return map[string]dialect.Facts{rw.Name(): table}
 }

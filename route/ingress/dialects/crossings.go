@@ -25,18 +25,6 @@ const (
 	tlsField    = "spec.tls"
 )
 
-// hostWide names the annotations with which each dialect's controller lets one Ingress decide
-// for the others of its host, or take a further host. They are reported in either mode.
-var hostWide = map[string][]string{
-	"nginx": {"canary", "server-alias", wwwRedirect, "use-regex", "rewrite-target", "server-snippet", "app-root",
-		"auth-tls-secret", "ssl-passthrough", "ssl-ciphers", "proxy-ssl-secret"},
-	"haproxy-ingress": {"server-alias", "redirect-from", "app-root", "auth-tls-secret", "ssl-passthrough", "ssl-always-add-https"},
-	"haproxy":         {"ssl-passthrough"},
-	"nginxorg":        {"server-snippets"},
-	"traefik":         {"app-root"},
-	"kong":            {"host-aliases"},
-}
-
 // A tenant is an Ingress that a dialect has read.
 type tenant struct {
 	*ingress.Ingress
@@ -111,7 +99,7 @@ func newTenant(in *ingress.Ingress, rewriter string) *tenant {
 			}
 		}
 	}
-	for _, name := range hostWide[rewriter] {
+	for _, name := range tables[rewriter].HostWide() { // they are reported in either mode
 		for _, prefix := range controllers.Of(rewriter).Prefixes {
 			value := strings.TrimSpace(in.Annotations[prefix+name])
 			if on, err := strconv.ParseBool(value); value == "" || err == nil && !on {

@@ -49,6 +49,11 @@ func readPersistence(r *reader, v dialect.Value) {
 	r.Affinity = r.Sticky(v.Origin(), ingress.Affinity{Cookie: name, Path: "/"})
 }
 
+// exactPersistence requires a name without options, and that the other kind of cookie does not replace it.
+func exactPersistence(v dialect.Value, other func(string) string) bool {
+	return !strings.Contains(v.Text, " ") && other("cookie-persistence-no-dynamic") == ""
+}
+
 func readTechCORS(r *reader, enable dialect.Value) {
 	if !enable.Bool() {
 		return
@@ -96,6 +101,18 @@ func readAffinity(r *reader, v dialect.Value) {
 		r.Affinity = nil
 		r.Warn(CodeNotTranslated, strategy.Origin(), "changing the application's own cookie is unsupported, so affinity is not applied: write insert")
 	}
+}
+
+// exactCookie is for the options of affinity, which is applied only with the strategy insert.
+func exactCookie(_ dialect.Value, other func(string) string) bool {
+	return other("session-cookie-strategy") == "insert"
+}
+
+// exactKeywords requires the keywords that no entry shows to be those of the default.
+func exactKeywords(v dialect.Value, other func(string) string) bool {
+	hidden := slices.DeleteFunc(strings.Fields(v.Text), func(word string) bool { return word == "secure" || word == "httponly" })
+	slices.Sort(hidden)
+	return slices.Equal(hidden, []string{"indirect", "nocache"}) && exactCookie(v, other)
 }
 
 // inherited is like Get, but a Service that lacks the annotation has its Ingress's.

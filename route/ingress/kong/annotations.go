@@ -28,22 +28,33 @@ var annotations = dialect.New(dialect.Table[*reader]{
 		Omitted: CodeCondition, Closed: CodeGuard, Duplicate: CodeOverridden, Misplaced: CodeKind,
 	},
 	Rows: []dialect.Row[*reader]{
-		{Name: "strip-path", Class: class.Rewrite, Type: boolean, On: both, Read: readStripPath, Doc: "Removes the part of the path that matched."},
-		{Name: "preserve-host", Class: class.Rewrite, Type: boolean, Read: readPreserveHost, Doc: "If false, the Service gets its own name as Host."},
-		{Name: "rewrite", Class: class.Rewrite, Read: readRewrite, Doc: "Replaces the whole path; $1 is the first capture."},
-		{Name: "path-handling", Class: class.Rewrite, Read: readPathHandling, Doc: "How paths are joined; v1 is treated as v0, with a warning."},
+		{Name: "strip-path", Class: class.Rewrite, Type: boolean, On: both, Read: readStripPath, Exact: dialect.Always,
+			Doc: "Removes the part of the path that matched."},
+		{Name: "preserve-host", Class: class.Rewrite, Type: boolean, Read: readPreserveHost, Exact: dialect.Always,
+			Doc: "If false, the Service gets its own name as Host."},
+		{Name: "rewrite", Class: class.Rewrite, Read: readRewrite, Exact: dialect.Always,
+			Doc: "Replaces the whole path; $1 is the first capture."},
+		{Name: "path-handling", Class: class.Rewrite, Read: readPathHandling, Exact: dialect.Only("v0"),
+			Doc: "How paths are joined; v1 is treated as v0, with a warning."},
 
-		{Name: "regex-prefix", Class: class.Route, Read: readRegexPrefix, Doc: "Marks a path as a regular expression, in place of /~."},
-		{Name: "regex-priority", Class: class.Route, Type: dialect.Int, Read: readPriority, Doc: "Expressions with a higher number are tried first."},
-		{Name: "host-aliases", Class: class.Route, Read: readAliases, Doc: "Up to 32 more hosts; a rule without a host serves only these."},
-		{Name: "methods", Class: class.Route, Read: readMethods, Doc: "Matches only these methods."},
-		{Name: "headers.*", Class: class.Route, Read: readHeader, Doc: "Matches one of these header values; ~* begins an expression."},
-		{Name: "headers-separator", With: "headers.*", Doc: "Separates header values, in place of a comma."},
+		{Name: "regex-prefix", Class: class.Route, Read: readRegexPrefix, Exact: dialect.Always,
+			Doc: "Marks a path as a regular expression, in place of /~."},
+		{Name: "regex-priority", Class: class.Route, Type: dialect.Int, Read: readPriority, Exact: dialect.Always,
+			Doc: "Expressions with a higher number are tried first."},
+		{Name: "host-aliases", Class: class.Route, Read: readAliases, Exact: dialect.Always, HostWide: true,
+			Doc: "Up to 32 more hosts; a rule without a host serves only these."},
+		{Name: "methods", Class: class.Route, Read: readMethods, Exact: dialect.Always, Doc: "Matches only these methods."},
+		{Name: "headers.*", Class: class.Route, Read: readHeader, Exact: dialect.Always,
+			Doc: "Matches one of these header values; ~* begins an expression."},
+		{Name: "headers-separator", With: "headers.*", Exact: dialect.Always, Doc: "Separates header values, in place of a comma."},
 		{Name: "snis", Class: class.Route, Type: dialect.List, Doc: "Matches only these TLS server names."},
 
-		{Name: "protocols", Class: class.Scheme, Default: "http,https", Read: readProtocols, Doc: "The schemes served; with https alone, http is redirected."},
-		{Name: "https-redirect-status-code", With: "protocols", Type: dialect.OneOf("status", "301", "302", "307", "308", "426"), Doc: "The status for http requests, in place of 426."},
-		{Name: forceHTTPS, With: "protocols", Type: dialect.OneOf("boolean", "true", "false"), Doc: "Redirects http with 302, unless protocols lists it."},
+		{Name: "protocols", Class: class.Scheme, Default: "http,https", Read: readProtocols, Exact: dialect.Only("http", "https"),
+			Doc: "The schemes served; with https alone, http is redirected."},
+		{Name: "https-redirect-status-code", With: "protocols", Type: dialect.OneOf("status", "301", "302", "307", "308", "426"),
+			Exact: dialect.Always, Doc: "The status for http requests, in place of 426."},
+		{Name: forceHTTPS, With: "protocols", Type: dialect.OneOf("boolean", "true", "false"), Exact: dialect.Always,
+			Doc: "Redirects http with 302, unless protocols lists it."},
 
 		{Name: "path", Class: class.Rewrite, On: both, Read: ofService(readBase), Doc: "Is put before every path that the Service gets."},
 		{Name: "host-header", Class: class.Rewrite, On: both, Read: ofService(readHostHeader), Doc: "The Host that the Service gets."},
@@ -61,8 +72,14 @@ var annotations = dialect.New(dialect.Table[*reader]{
 		{Name: "write-timeout", Class: class.Harmless, On: service, Type: dialect.Milliseconds, Read: (*reader).SetWriteTimeout, Doc: "Timeout between writes to the upstream."},
 		{Name: "retries", Class: class.Harmless, On: service, Type: dialect.Count, Read: readRetries, Doc: "How often a failed request is retried; in Compat, the default is 5."},
 		{Name: "ingress.kubernetes.io/service-upstream", Class: class.Harmless, On: service, Doc: "Connects to the Service's address instead of its pods."},
-		{Name: "request-buffering", Class: class.Harmless, Type: boolean, Read: readBuffering, Doc: "Reads a request's body before forwarding it; in Compat, the default is true."},
+		{Name: "request-buffering", Class: class.Harmless, Type: boolean, Read: readBuffering, Exact: dialect.Always,
+			Doc: "Reads a request's body before forwarding it; in Compat, the default is true."},
 		{Name: "response-buffering", Class: class.Harmless, Doc: "Buffers response bodies."},
 		{Name: "tags", Class: class.Harmless, On: both, Doc: "Labels for Kong's admin API."},
 	},
 })
+
+// Facts implements dialect.Annotated.
+func (w *rewriter) Facts() map[string]dialect.Facts {
+	return map[string]dialect.Facts{w.Name(): annotations}
+}

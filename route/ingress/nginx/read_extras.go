@@ -93,6 +93,12 @@ func readMirror(o *object, v value) {
 	o.mirrors = []ingress.Mirror{m}
 }
 
+// exactMirror leaves out a URL without a path, which an entry cannot tell from one with $request_uri.
+func exactMirror(v value, _ func(string) string) bool {
+	parts := mirrorURL.FindStringSubmatch(v.Text)
+	return parts != nil && parts[3] != ""
+}
+
 func checkASCIIHost(address string) error {
 	_, err := hostname.Parse(address)
 	if err == nil && !hostname.Check(address) {

@@ -40,6 +40,12 @@ func readVhost(o *object, v value) {
 	}
 }
 
+// exactHost leaves out the variables that differ from the client's Host header in port or letter
+// case, because an entry takes them all for that header.
+func exactHost(v value, _ func(string) string) bool {
+	return !isClientHost(v.Text) || v.Text == "$http_host" || v.Text == "$best_http_host"
+}
+
 func readForwardedPrefix(o *object, v value) {
 	switch f := onlyCaptures(v.Text, 0); {
 	case o.dropsIngress(v, v.Raw, pathWithCapture+" "), !o.accepts(v, pathWithCapture+" "):

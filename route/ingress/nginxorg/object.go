@@ -218,3 +218,25 @@ func readSticky(o *object, v value) {
 		})
 	}
 }
+
+// shownSticky matches an option of sticky-cookie-services that an entry shows in full.
+var shownSticky = regexp.MustCompile(`^(secure|httponly|(path|domain|samesite)=.+|expires=[1-9].*)$`)
+
+func exactSticky(v value, _ func(string) string) bool {
+	for _, item := range v.Items(";") {
+		for i, word := range strings.Fields(item) {
+			if i >= 2 && !shownSticky.MatchString(word) { // the Service and the cookie come first
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// unlessMerged is for the annotations that are read as a group. A minion takes such a group
+// from one Ingress here, so its entries do not show what its master adds to it.
+func unlessMerged(exact dialect.Exactness) dialect.Exactness {
+	return func(v value, other func(string) string) bool {
+		return other("mergeable-ingress-type") != "master" && exact(v, other)
+	}
+}

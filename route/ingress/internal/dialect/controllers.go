@@ -40,9 +40,10 @@ var (
 		{Name: "auth-url", Doc: "Asks an external service to authorize each request."},
 		{Name: "enable-global-auth", Type: Bool, Off: []string{"off"}, Doc: "Applies the ConfigMap's external authentication."},
 		{Name: "auth-tls-secret", Doc: "Requires a client certificate for the whole host."},
-		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Doc: "How the certificate is verified."},
+		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Exact: Only("on", "optional"),
+			Doc: "How the certificate is verified."},
 		{Name: "auth-tls-match-cn", Doc: "Requires this name in the client certificate."},
-		{Name: "enable-modsecurity", Type: Bool, Off: []string{"off"}, Doc: "Runs the ModSecurity firewall."},
+		{Name: "enable-modsecurity", Type: Bool, Off: []string{"off"}, Exact: WhenOff, Doc: "Runs the ModSecurity firewall."},
 		{Name: "configuration-snippet", Class: class.Snippet, Type: nginxSnippet},
 		{Name: "server-snippet", Class: class.Snippet, Type: nginxSnippet},
 	}}
@@ -63,7 +64,8 @@ var (
 		{Name: "auth-url", On: both, Doc: "Asks an external service to authorize each request."},
 		{Name: "oauth", On: both, Doc: "Asks oauth2-proxy to authorize each request."},
 		{Name: "auth-tls-secret", On: both, Doc: "Requires a client certificate for the whole host."},
-		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Doc: "How the certificate is verified."},
+		{Name: "auth-tls-verify-client", With: "auth-tls-secret", Off: []string{"off", "optional_no_ca"}, Exact: Only("on", "optional"),
+			Doc: "How the certificate is verified."},
 		{Name: "waf", On: both, Doc: "Runs a web application firewall."},
 		{Name: "waf-mode", With: "waf", On: both, Off: []string{"detect"}, Doc: "Whether the firewall rejects or only logs."},
 		{Name: "config-backend-early", Class: class.Snippet, Type: haproxySnippet, On: both},
@@ -92,7 +94,7 @@ var (
 		{Name: "nginx.com/policies", Type: List, Doc: "Applies Policy objects that need NGINX Plus."},
 		{Name: "location-snippets", Class: class.Snippet, Type: nginxSnippet},
 		{Name: "server-snippets", Class: class.Snippet, Type: nginxSnippet},
-		{Name: "appprotect.f5.com/app-protect-enable", Type: Bool, Doc: "Runs the App Protect firewall."},
+		{Name: "appprotect.f5.com/app-protect-enable", Type: Bool, Exact: WhenOff, Doc: "Runs the App Protect firewall."},
 		{Name: "appprotectdos.f5.com/app-protect-dos-resource", Doc: "Runs App Protect's denial-of-service protection."},
 	}}
 	oldNginx = &Controller{"ingress-nginx before version 0.27.0", IngressNginx.Prefixes, []Row[any]{
@@ -199,5 +201,8 @@ func (c *Controller) switchedOff(name string, annotations map[string]string) boo
 
 // guardRow returns a row of Guards as a row of a table.
 func guardRow[S any](g Row[any]) Row[S] {
-	return Row[S]{Name: g.Name, Aliases: g.Aliases, Class: class.Guard, Type: g.Type, On: g.On, With: g.With, Off: g.Off, Doc: g.Doc}
+	return Row[S]{
+		Name: g.Name, Aliases: g.Aliases, Class: class.Guard, Type: g.Type, On: g.On, With: g.With, Off: g.Off,
+		Exact: g.Exact, HostWide: g.HostWide, Doc: g.Doc,
+	}
 }

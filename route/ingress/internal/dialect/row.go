@@ -36,13 +36,19 @@ type Row[S any] struct {
 	Off []string
 	// Code replaces the table's code for an invalid or unsupported value.
 	Code ingress.Code
-	Doc  string
+	// Exact says for which values the entries show all that the annotation means on an
+	// Ingress. If it is nil they never do, and no change of the annotation is proved harmless.
+	Exact Exactness
+	// HostWide is set if the controller lets the annotation decide for the other Ingresses
+	// of its host, or take a further host.
+	HostWide bool
+	Doc      string
 	// Read applies the annotation, if it is set or has a default. A row without
 	// Read or With is unsupported and gets the outcome of its class.
 	Read func(S, Value)
 	// Policy takes the place of Read for a guard or a limit. If nothing enforces the
-	// policy, the row counts as unsupported. A row with only Name and Policy completes
-	// one of the controller's Guards.
+	// policy, the row counts as unsupported. A row with only Name, Policy, Exact and
+	// HostWide completes one of the controller's Guards.
 	Policy PolicyFunc
 	// Support replaces what the reference page derives from the other fields.
 	Support string

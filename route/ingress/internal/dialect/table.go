@@ -81,6 +81,7 @@ func New[S any](t Table[S]) *Table[S] {
 			if row.Policy, row.Support = t.Rows[i].Policy, t.Rows[i].Support; row.Policy == nil && row.Support == "" {
 				continue
 			}
+			row.Exact, row.HostWide = t.Rows[i].Exact, t.Rows[i].HostWide
 			t.Rows = slices.Delete(t.Rows, i, i+1)
 		}
 		t.Rows = append(t.Rows, row)
