@@ -23,9 +23,6 @@ type Controller struct {
 	// Names are those that its installations give to their namespace, their objects or their
 	// label app.kubernetes.io/name.
 	Names []string
-	// Loose are patterns for the names of annotations that its dialect applies without a
-	// problem, although entries do not show all that their values mean.
-	Loose []string
 	// Defaults are patterns for the keys of its ConfigMap whose whole effect entries show.
 	Defaults []string
 }
@@ -65,35 +62,30 @@ var All = []Controller{
 		Dialect: "nginx", Names: []string{"ingress-nginx"},
 		ID: "k8s.io/ingress-nginx", Prefixes: []string{"nginx.ingress.kubernetes.io/"}, Namesake: "nginxorg",
 		ConfigMaps: []string{"*ingress-nginx*-controller", "*nginx-ingress-controller", "nginx-configuration", "nginx-load-balancer*-conf"},
-		Loose: []string{
-			"*-snippet", "preserve-trailing-slash", "auth-always-set-cookie", "auth-cache-*", "auth-keepalive*", "proxy-ssl-*", "proxy-http-version",
-			"ssl-ciphers", "enable-access-log", "enable-global-auth", "proxy-redirect-from", "upstream-hash-by*", "load-balance",
-		},
-		Defaults: []string{"*list-source-range", "*ssl-redirect", "http-redirect-code", "proxy-body-size", "proxy-*-timeout", "hsts*"},
+		Defaults:   []string{"*list-source-range", "*ssl-redirect", "http-redirect-code", "proxy-body-size", "proxy-*-timeout", "hsts*"},
 	},
 	{
 		Dialect: "nginxorg", Names: []string{"nginx-ingress"},
 		ID: "nginx.org/", Prefixes: []string{"nginx.org/"}, Namesake: "nginx", OneClass: true,
 		ConfigMaps: []string{"*nginx-ingress", "nginx-config"},
-		Loose:      []string{"*-snippets", "add-header*", "proxy-*-headers", "server-tokens"},
 	},
 	{
 		Dialect: "haproxy", Names: []string{"haproxy-controller", "kubernetes-ingress"},
 		ID: "haproxy.org/", Prefixes: []string{"haproxy.org/", "haproxy.com/", SharedPrefix}, Namesake: "haproxy-ingress",
-		ConfigMaps: []string{"*kubernetes-ingress"}, Loose: []string{"*-snippet", "config-*"},
+		ConfigMaps: []string{"*kubernetes-ingress"},
 	},
 	{
 		Dialect: "haproxy-ingress", Names: []string{"haproxy-ingress"},
 		ID: "haproxy-ingress.github.io/", Prefixes: []string{"haproxy-ingress.github.io/", SharedPrefix}, Namesake: "haproxy",
-		ConfigMaps: []string{"*haproxy-ingress"}, Loose: []string{"config-*", "hsts*"},
+		ConfigMaps: []string{"*haproxy-ingress"},
 	},
 	{
 		Dialect: "traefik", Names: []string{"traefik"},
-		ID: "traefik.io/", Prefixes: []string{"traefik.ingress.kubernetes.io/", SharedPrefix}, Loose: []string{"router.entrypoints"},
+		ID: "traefik.io/", Prefixes: []string{"traefik.ingress.kubernetes.io/", SharedPrefix},
 	},
 	{
 		Dialect: "contour", Names: []string{"contour", "projectcontour"},
-		ID: "projectcontour.io/", Prefixes: []string{"projectcontour.io/"}, Loose: []string{"ingress.class"},
+		ID: "projectcontour.io/", Prefixes: []string{"projectcontour.io/"},
 	},
 	{Dialect: "kong", Names: []string{"kong"}, ID: "ingress-controllers.konghq.com/", Prefixes: []string{"konghq.com/"}},
 	{Dialect: "bfe", Names: []string{"ingress-bfe"}, ID: "bfe-networks.com/", Prefixes: []string{"bfe.ingress.kubernetes.io/"}},

@@ -3,27 +3,22 @@ package unread
 // This file says which annotations are read exactly.
 
 import (
-	"strings"
+	"path"
 
-	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/inspect"
 )
 
-// readsAnnotation reports whether routes show the whole effect of an annotation of o.
+// readsAnnotation reports whether routes show the whole effect of an annotation of o. That takes
+// a row that says so, or a problem that shows it to have no effect.
 func (x *Index) readsAnnotation(o *object, key string) bool {
-	dialect := x.config.DialectOf(o.source())
-	if dialect == "" || o.inexact[key] || o.overBudget {
+	rewriter := x.config.DialectOf(o.source())
+	skipped := func(key string) bool { return o.inexact[key] || x.isHandled(key, path.Base(key)) }
+	if rewriter == "" || o.overBudget || o.inexact[key] {
 		return false
 	}
-	readers := []controllers.Controller{controllers.Of(dialect)}
-	if dialect == "haproxy" { // one rewriter reads both dialects
-		readers = append(readers, controllers.Of("haproxy-ingress"))
-	}
-	for _, c := range readers {
-		for _, prefix := range c.Prefixes {
-			if name, ok := strings.CutPrefix(key, prefix); ok {
-				return !matches(c.Loose, name) && !x.isHandled(key, name)
-			}
-		}
+	a := inspect.Annotation{Rewriter: rewriter, Key: key, All: o.Annotations, Skipped: skipped}
+	if exact, hasSay := inspect.ExactAnnotation(x.config.Objects, a); hasSay {
+		return exact
 	}
 	return o.idle[key]
 }
