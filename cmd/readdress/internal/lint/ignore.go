@@ -10,12 +10,13 @@ import (
 	"unicode"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/codes"
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
 
 // IgnoreAnnotation lists the codes that lint does not report for an object.
-const IgnoreAnnotation = "readdress/ignore"
+const IgnoreAnnotation = controllers.IgnoreAnnotation
 
 // CodeIgnore: the annotation readdress/ignore names a code that does not exist.
 // Fix: correct the code or remove it.
