@@ -79,7 +79,13 @@ func IsPartial(err error) bool {
 type Unknown struct {
 	Dir, Field string // of a kustomization, from the folder that was read
 	Digest     string // of the part, and of the files that it names
+	// Target is set if the part only changes these objects, from which no route is read. Its
+	// kind and name are those of a selector, so each can be an expression or empty.
+	Target Ref
 }
+
+// Image is the kind of a Target whose name is that of a container image.
+const Image = "image"
 
 func (e *Unknown) Error() string { return "the effect of " + e.Field + " is not known" }
 

@@ -14,6 +14,13 @@ var (
 	// ExactAnnotation reports whether entries show all that an annotation of an Ingress among
 	// *dialects.Objects means. hasSay is false if its dialect neither applies it nor calls it exact.
 	ExactAnnotation func(objects any, a Annotation) (exact, hasSay bool)
+	// Unused returns, as a []*manifests.Object, the rejected, repeated and encrypted objects of a
+	// *manifests.Set with Survey. One that has no JSON gets a digest of its values as such.
+	Unused func(set any) any
+	// ConfiguresKustomize reports whether a *manifests.Object is for kustomize, and not for a cluster.
+	ConfiguresKustomize func(object any) bool
+	// KnownKinds has the kinds that package manifests reads, each with its API groups beside "".
+	KnownKinds map[string][]string
 	// ExplainBriefly is ExplainFor of a *site.Site without candidates, and with the steps of Matched.
 	// It takes about as long as a decision.
 	ExplainBriefly func(site, client, request any) any

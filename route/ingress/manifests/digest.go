@@ -16,7 +16,7 @@ import (
 
 // A digester makes the digests for one kustomization.
 type digester struct {
-	folder *folder
+	folder *folder           // nil if values name no files
 	root   string            // the directory of the kustomization, where its plugins look for their files
 	files  map[string]string // by name
 	parsed int               // the number of files whose own references were followed
@@ -37,7 +37,7 @@ func (d *digester) value(dir string, n *document.Node) string {
 	if n.Kind() == document.Object {
 		slices.Sort(parts)
 	}
-	if file := fileNamedBy(dir, n); file != "" {
+	if file := fileNamedBy(dir, n); file != "" && d.folder != nil {
 		parts = append(parts, d.file(file), d.file(fileNamedBy(d.root, n)))
 	}
 	return hashOf(fmt.Sprintf("%v %q %q", n.Kind(), n.Text(), parts))

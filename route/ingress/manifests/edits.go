@@ -141,6 +141,8 @@ func (k *kustomization) addEdits(at place, source *document.Node, edits []edit) 
 	}
 	if !known {
 		k.addUnknown(at, source)
+	} else {
+		k.addTargeted(at, source, targetsOf(edits)...)
 	}
 }
 

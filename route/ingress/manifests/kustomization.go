@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/readdress/readdress/internal/cause"
 	"github.com/readdress/readdress/internal/document"
 )
 
@@ -37,6 +38,7 @@ type kustomization struct {
 	file     *document.File
 	followed map[string]bool // the files and directories of its transformers and replacements
 	unknown  []unknownField
+	targeted []targetedField
 }
 
 func (k *kustomization) renames() bool { return k.prefix+k.suffix != "" }
@@ -85,7 +87,17 @@ func wordAt(lines []string, at document.Position) string {
 func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	switch strings.ToLower(at.field) {
 	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "generatoroptions", "validators":
-	case "commonlabels", "images", "imagetags", "replicas":
+	case "commonlabels":
+	case "images", "imagetags":
+		for item := range value.Items() {
+			k.addTargeted(at, item, target{cause.Image, field(item, "name").Text()})
+		}
+	case "replicas":
+		for item := range value.Items() {
+			if field(item, "count").Text() == "0" {
+				k.addTargeted(at, item, target{name: field(item, "name").Text()})
+			}
+		}
 	case "namespace":
 		k.namespace = value.Text()
 	case "nameprefix":
@@ -111,8 +123,11 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 		for item := range value.Items() {
 			selector, text := field(item, "target"), f.patchText(k, cmp.Or(field(item, "patch"), field(item, "path"), item))
 			k.readPatch(selector, text)
-			if slices.ContainsFunc(editsOfPatch(text, targetOf(selector)), edit.changesService) {
+			edits := editsOfPatch(text, targetOf(selector))
+			if slices.ContainsFunc(edits, edit.changesService) {
 				k.addUnknown(at, item)
+			} else {
+				k.addTargeted(at, item, targetsOf(edits)...)
 			}
 		}
 	case "replacements":

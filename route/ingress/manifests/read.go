@@ -47,8 +47,12 @@ func (s *Set) Read(name string, r io.Reader) error {
 	s.reportBareLists(objects[0].file)
 	objects[0].file.Documents = nil
 	for _, o := range objects {
+		usable := len(s.objects)
 		if !s.Survey || s.examine(o) {
 			s.add(o)
+		}
+		if s.Survey && len(s.objects) == usable {
+			s.unused = append(s.unused, o)
 		}
 		o.release()
 	}

@@ -35,6 +35,9 @@ func (f *folder) addUnlisted(file string, objects []*Object) {
 	for _, o := range objects {
 		if isKnown(o.Ref) {
 			k.unlisted = append(k.unlisted, fmt.Sprint(identity(o.Ref)))
+		} else if o.Ref.Name != "" && !o.configuresKustomize() {
+			u := unknownField{place: place{field: "resources"}, text: fmt.Sprint(o.Ref)}
+			k.targeted = append(k.targeted, targetedField{u, []target{{o.Ref.Kind, o.Ref.Name}}})
 		}
 	}
 }

@@ -24,6 +24,7 @@ import (
 // A survey is what a Set remembers if its field Survey is set.
 type survey struct {
 	departures     []Problem              // see selection.go
+	unused         []*Object              // see unused.go
 	byFile         map[string][]*surveyed // including rejected objects, in order
 	gaps           map[Position]*gap      // those in Set.Problems
 	names          map[[2]string]*gap     // by kind and name, what hides or moves an object; often nil

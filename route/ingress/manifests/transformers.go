@@ -213,6 +213,7 @@ func (f *folder) readPatchTransformer(k *kustomization, at place, config *docume
 			k.readPatch(selector, text)
 		}
 		known = known && result != unknownEffect
+		k.addTargeted(at, config, targetsOf(edits)...)
 	}
 	if !known {
 		k.addUnknown(at, config)

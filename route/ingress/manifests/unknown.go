@@ -49,6 +49,7 @@ func (k *kustomization) addGenerated(fieldName, kind string, list *document.Node
 			}
 		}
 		k.unknown = append(k.unknown, u)
+		k.addTargeted(u.place, item, target{kind, u.generates})
 	}
 }
 
@@ -63,7 +64,8 @@ func generatesGuard(generator *document.Node) bool {
 	return false
 }
 
-// reportUnknown adds a note for each unknown field. It needs the objects to have been read.
+// reportUnknown adds a note for each unknown field, and records the targeted ones. It needs the
+// objects to have been read.
 func (f *folder) reportUnknown(all []*kustomization) {
 	var used map[string]bool
 	sources := sync.OnceValue(f.set.byName)
@@ -79,13 +81,21 @@ func (f *folder) reportUnknown(all []*kustomization) {
 			}
 			detail := fmt.Sprintf("%.64q is not applied, and its effect on routes is not known: check the output of kubectl kustomize %s", u.field, shellWord(f.show(k.dir)))
 			note := f.set.reportError(ingress.Note, CodeUnrendered, ingress.Source{}, &Error{Position(k.file.Position(u.node)), detail})
-			digest := d.value(u.dir, u.value) + u.text
-			if source := field(u.value, "source"); source != nil {
-				digest += copiedValues(d, source, sources())
-			}
-			note.Err = &cause.Unknown{Dir: k.dir, Field: u.field, Digest: hashOf(digest)}
+			note.Err = &cause.Unknown{Dir: k.dir, Field: u.field, Digest: u.digest(d, sources)}
+		}
+		for _, t := range k.targeted {
+			f.set.addTargeted(k, t, t.digest(d, sources))
 		}
 	}
+}
+
+// digest identifies u, and the values that it copies from one of the sources.
+func (u *unknownField) digest(d *digester, sources func() map[target][]*Object) string {
+	text := d.value(u.dir, u.value) + u.text
+	if source := field(u.value, "source"); source != nil {
+		text += copiedValues(d, source, sources())
+	}
+	return hashOf(text)
 }
 
 // copiedFrom returns the names of the objects from which replacements of unknown effect take their values.

@@ -23,14 +23,19 @@ type unknownField struct {
 }
 
 // CompareSources returns a gap for each such field that is not the same on both sides.
-func CompareSources(a, b *engine.Config) (gaps []Gap) {
+// It leaves the fields that only change some objects to [Parts.CompareObjects].
+func CompareSources(a, b *engine.Config) []Gap {
+	return compareSources(a, b, func(target cause.Ref) bool { return target == cause.Ref{} })
+}
+
+func compareSources(a, b *engine.Config, counts func(target cause.Ref) bool) (gaps []Gap) {
 	var fields []*unknownField
 	byName := make(map[[2]string]*unknownField)
 	for side, c := range []*engine.Config{a, b} {
 		set := cmp.Or(c.Set, new(manifests.Set))
 		for _, p := range slices.Concat(set.Problems, inspect.Departures(set).([]manifests.Problem)) {
 			part, ok := errors.AsType[*cause.Unknown](p.Err)
-			if !ok {
+			if !ok || !counts(part.Target) {
 				continue
 			}
 			key := [2]string{part.Dir, strings.ToLower(part.Field)}
