@@ -7,6 +7,8 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
 )
 
@@ -19,8 +21,11 @@ type Diff struct {
 
 	// Converted, if set, makes the allowances for a conversion.
 	Converted *Conversion
+	// Harmless has the kinds and annotations that the user has exempted.
+	Harmless unread.Harmless
 	Result
 
+	changed map[ingress.Source]*change // by [Diff.CompareInput]
 	byWay   map[Way]*Group
 	reached map[*engine.Site]bool
 	closed  map[*engine.Site]bool // the sites of A that are closed on both sides

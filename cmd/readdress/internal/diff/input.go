@@ -5,6 +5,7 @@ package diff
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -23,7 +24,7 @@ func (d *Diff) CompareInput(port int) {
 	if d.A.RewritesOnly || d.B.RewritesOnly {
 		return
 	}
-	a, b := unread.New(d.A), unread.New(d.B)
+	a, b := unread.New(d.A, d.Harmless), unread.New(d.B, d.Harmless)
 	changes := changes{byObject: make(map[ingress.Source]*change)}
 	compare := func(was, now []unread.Field, shared bool) []*change {
 		lost, gained := unread.Missing(was, now), unread.Missing(now, was)
@@ -47,24 +48,36 @@ func (d *Diff) CompareInput(port int) {
 	d.addMoves()
 	d.compareUnprotected(port)
 	for _, c := range changes.list {
-		reason := fmt.Sprintf("%v is only on one side", c.object)
-		if c.sites != nil || a.Has(c.object) && b.Has(c.object) {
-			names := strings.Join(c.fields[:min(len(c.fields), maxFields)], ", ")
-			if len(c.fields) > maxFields {
-				names += fmt.Sprintf(" and %d more", len(c.fields)-maxFields)
-			}
-			reason = fmt.Sprintf("%v differs in %.512s", c.object, names)
-		}
-		d.Gaps = append(d.Gaps, Gap{Sites: c.sites, Reason: reason + ", which readdress does not read exactly: check the effect on your controller"})
+		d.Gaps = append(d.Gaps, c.gap(c.sites != nil || a.Has(c.object) && b.Has(c.object)))
 	}
+	d.changed = changes.byObject
 }
 
 // A change is the fields of an object that only one side has.
 type change struct {
-	object ingress.Source
-	fields []string
-	sites  []*engine.Site // that depend on them; none if that is not known
-	named  map[string]bool
+	object     ingress.Source
+	fields     []string
+	sites      []*engine.Site // that depend on them; none if that is not known
+	named      map[string]bool
+	exemptions map[string]bool // of the fields; "" stands for those that have none
+}
+
+// gap describes c, and names the flags that would exempt all of it.
+func (c *change) gap(onBothSides bool) Gap {
+	reason := fmt.Sprintf("%v is only on one side", c.object)
+	if onBothSides {
+		names := strings.Join(c.fields[:min(len(c.fields), maxFields)], ", ")
+		if len(c.fields) > maxFields {
+			names += fmt.Sprintf(" and %d more", len(c.fields)-maxFields)
+		}
+		reason = fmt.Sprintf("%v differs in %.512s", c.object, names)
+	}
+	reason += ", which readdress does not read exactly: check the effect on your controller"
+	if !c.exemptions[""] {
+		flags := strings.Join(slices.Sorted(maps.Keys(c.exemptions)), " -harmless ")
+		reason += fmt.Sprintf(", and add -harmless %.512s if there can be none", flags)
+	}
+	return Gap{Sites: c.sites, Reason: reason}
 }
 
 type changes struct {
@@ -77,12 +90,13 @@ func (all *changes) add(fields []unread.Field) (list []*change) {
 	for _, f := range fields {
 		c := all.byObject[f.Of]
 		if c == nil {
-			c = &change{object: f.Of, named: make(map[string]bool)}
+			c = &change{object: f.Of, named: make(map[string]bool), exemptions: make(map[string]bool)}
 			all.list, all.byObject[f.Of] = append(all.list, c), c
 		}
 		if !c.named[f.Name] {
 			c.fields, c.named[f.Name] = append(c.fields, f.Name), true
 		}
+		c.exemptions[f.Exemption] = true
 		list = append(list, c)
 	}
 	return slices.Compact(list)

@@ -23,13 +23,15 @@ func loadText(t *testing.T, text string, opts engine.Options) *engine.Config {
 }
 
 // verdict compares as the command does. It returns "proved", what differs, or the reasons of the gaps.
-func verdict(t *testing.T, a, b *engine.Config) string {
+func verdict(t *testing.T, a, b *engine.Config, harmless ...string) string {
 	parts := ByAddress(a, b, 0)
 	for _, d := range parts {
 		require.NoError(t, d.Run(Sample{N: 1}))
 		d.CompareListeners(0)
+		d.Harmless = harmless
 		d.CompareInput(0)
 	}
+	parts.CompareObjects(a, b)
 	total := parts.Total()
 	if total.Different > 0 {
 		return "different " + total.Groups()[0].What

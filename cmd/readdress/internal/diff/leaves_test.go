@@ -115,6 +115,12 @@ const everyCluster = `---
 {kind: Service, metadata: {name: spare}, spec: {selector: {app: spare}, ports: [{port: 80}]}}
 ---
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: spare}, spec: {paused: true}}
+---
+{apiVersion: «example.com/v1, kind: Widget¦serving.example/v1, kind: Service¦example.com/v1, kind: Deployment»,
+  metadata: {name: unknown}, spec: {replicas: 2, rules: [{host: a.example}, {path: /}],
+    «valuesFrom: [{name: values}]¦flags: '--values=default/values'»}}
+---
+{kind: ConfigMap, metadata: {name: values}, data: {allow: 10.0.0.0/8}}
 `
 
 var alternatives = regexp.MustCompile(`«[^»]*»`)
@@ -199,6 +205,11 @@ func isUnused(text, path string) bool {
 	return false
 }
 
+// isNoLongerKnown reports whether a change has taken the name of an object, or made its kind an unknown one.
+func isNoLongerKnown(o *manifests.Object) bool {
+	return o.Ref.Name == "" || strings.HasSuffix(o.Ref.Kind, "x")
+}
+
 // harmlessEdits write the same configuration in another way.
 var harmlessEdits = [][2]string{
 	{"front", "store"}, {"name: back", "name: aaa"}, {"first", "outer"}, {"name: plain", "name: http"},
@@ -210,48 +221,63 @@ var harmlessEdits = [][2]string{
 }
 
 func TestEveryLeafCounts(t *testing.T) {
-	var harmless, proved int
 	for _, name := range slices.Sorted(maps.Keys(clusters)) {
-		for seed := range uint64(2) {
-			text := generateCluster(rand.New(rand.NewPCG(seed, 0)), clusters[name])
-			opts := engine.Options{Compat: true, Enforce: true, DropIn: name == "ingress-nginx" && seed == 0}
-			base := loadText(t, text, opts)
-			require.Equal(t, "proved", verdict(t, base, loadText(t, text, opts)), text)
-			countHarmless := func(what, got string) {
-				if harmless++; got == "proved" {
-					proved++
-				} else {
-					t.Logf("%s, seed %d: %s: %s", name, seed, what, got)
-				}
-			}
-			for _, edit := range harmlessEdits {
-				if edited := strings.ReplaceAll(text, edit[0], edit[1]); edited != text {
-					countHarmless(edit[1], verdict(t, base, loadText(t, edited, opts)))
-				}
-			}
+		t.Run(name, func(t *testing.T) { checkEveryLeaf(t, name) })
+	}
+}
 
-			objects, err := manifests.Parse("f", []byte(text))
+func checkEveryLeaf(t *testing.T, name string) {
+	var harmless, proved int
+	for seed := range uint64(2) {
+		text := generateCluster(rand.New(rand.NewPCG(seed, 0)), clusters[name])
+		opts := engine.Options{Compat: true, Enforce: true, DropIn: name == "ingress-nginx" && seed == 0}
+		base := loadText(t, text, opts)
+		require.Equal(t, "proved", verdict(t, base, loadText(t, text, opts)), text)
+		countHarmless := func(what, got string) {
+			if harmless++; got == "proved" {
+				proved++
+			} else {
+				t.Logf("%s, seed %d: %s: %s", name, seed, what, got)
+			}
+		}
+		for _, edit := range harmlessEdits {
+			if edited := strings.ReplaceAll(text, edit[0], edit[1]); edited != text {
+				countHarmless(edit[1], verdict(t, base, loadText(t, edited, opts)))
+			}
+		}
+
+		objects, err := manifests.Parse("f", []byte(text))
+		require.NoError(t, err)
+		items := make([]any, len(objects))
+		for i, o := range objects {
+			require.NoError(t, o.Decode(&items[i]))
+		}
+		load := func(items []any) *engine.Config {
+			data, err := json.Marshal(map[string]any{"kind": "List", "items": items})
 			require.NoError(t, err)
-			items := make([]any, len(objects))
-			for i, o := range objects {
-				require.NoError(t, o.Decode(&items[i]))
+			return loadText(t, string(data), opts)
+		}
+		for i, o := range objects {
+			isUnknown := o.Ref.Name == "unknown"
+			if isUnknown {
+				without := load(slices.Delete(slices.Clone(items), i, i+1))
+				assert.NotEqual(t, "proved", verdict(t, base, without), "%s, seed %d: %v is removed", name, seed, o.Ref)
+				assert.NotEqual(t, "proved", verdict(t, without, base), "%s, seed %d: %v is added", name, seed, o.Ref)
 			}
-			for i, o := range objects {
-				eachChange(o.Ref.Kind+" "+o.Ref.Name, items[i], nil, func(path string) {
-					data, err := json.Marshal(map[string]any{"kind": "List", "items": items})
-					require.NoError(t, err)
-					changed := loadText(t, string(data), opts)
-					switch got := verdict(t, base, changed); {
-					case exempt.MatchString(path) && !strings.HasSuffix(path, "/apiVersion") && len(changed.Set.Objects()) == len(objects):
-						countHarmless(path, got)
-					case got != "proved", exempt.MatchString(path), isUnused(text, path):
-					case routing.MatchString(path):
-						assert.Equal(t, answers(t, base), answers(t, changed), "%s, seed %d: %s", name, seed, path)
-					default:
-						t.Errorf("%s, seed %d: a change of %s is proved equal", name, seed, path)
-					}
-				})
-			}
+			eachChange(o.Ref.Kind+" "+o.Ref.Name, items[i], nil, func(path string) {
+				changed := load(items)
+				switch got := verdict(t, base, changed); {
+				case isUnknown, slices.ContainsFunc(changed.Set.Objects(), isNoLongerKnown):
+					assert.NotEqual(t, "proved", got, "%s, seed %d: %s", name, seed, path)
+				case exempt.MatchString(path) && !strings.HasSuffix(path, "/apiVersion") && len(changed.Set.Objects()) == len(objects):
+					countHarmless(path, got)
+				case got != "proved", exempt.MatchString(path), isUnused(text, path):
+				case routing.MatchString(path):
+					assert.Equal(t, answers(t, base), answers(t, changed), "%s, seed %d: %s", name, seed, path)
+				default:
+					t.Errorf("%s, seed %d: a change of %s is proved equal", name, seed, path)
+				}
+			})
 		}
 	}
 	t.Logf("%d of %d harmless changes are proved", proved, harmless)

@@ -61,7 +61,7 @@ type splitter struct {
 func (s *splitter) split() {
 	s.leaves = make(map[string][]leaf)
 	for _, key := range slices.Sorted(maps.Keys(s.Annotations)) {
-		if value := s.Annotations[key]; !controllers.IsHarmless(key) && (key != classAnnotation || s.Ref.Kind != "Ingress") {
+		if value := s.Annotations[key]; !s.isHarmless(s.object, key) && (key != classAnnotation || s.Ref.Kind != "Ingress") {
 			names := append(s.mentioned(s.Ref.Namespace, value, ""), s.servicesIn(s.Ref.Namespace, value)...)
 			s.keep(leaf{path: key, key: key, value: normal(value), exact: s.readsAnnotation(s.object, key), names: names})
 		}

@@ -28,9 +28,11 @@ var ownKinds = []string{"Ingress", "HTTPRoute", "HTTPProxy", "ReferenceGrant"}
 // add indexes an object by the ways in which a route can depend on it.
 func (x *Index) add(o *object) {
 	ref, ofProxy := o.Ref, matches(proxyGroups, o.Ref.Group) || o.Ref.Group == "" && slices.Contains(namedKinds, o.Ref.Kind)
-	if x.objects[o.source()] == nil || ref.Group == "" { // a namesake, such as the Service of Knative, comes second
+	if x.objects[o.source()] == nil || o.isRead() { // a namesake, such as the Service of Knative, comes second
 		x.objects[o.source()] = o
 	}
+	x.all = append(x.all, o)
+	x.classify(o)
 	name := func(spellings ...string) {
 		for _, s := range spellings {
 			x.named[s] = append(x.named[s], o)
@@ -42,7 +44,10 @@ func (x *Index) add(o *object) {
 		name(o.source().String())
 	case ref.Kind == "IngressClass":
 		name("class " + strings.ToLower(ref.Name))
+	case ofProxy && x.isExempt(o): // it still counts if a route names it
+		name(ref.Namespace + "/" + ref.Name)
 	case targets != nil:
+		o.attaches = true
 		for _, target := range targets {
 			x.attached[target] = append(x.attached[target], o)
 		}
@@ -89,22 +94,6 @@ func (x *Index) targetsOf(o *object, ofProxy bool) (targets []ingress.Source) {
 		}
 	}
 	return targets
-}
-
-// isControllers reports whether o seems to belong to the installation of a controller, as its
-// Deployment with the flags, its Service and its further ConfigMaps do.
-func isControllers(o *object) bool {
-	if !slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, o.Ref.Kind) || o.Ref.Name == "kube-root-ca.crt" {
-		return false
-	}
-	name, label := strings.TrimSuffix(o.Ref.Name, "-internal"), o.Labels["app.kubernetes.io/name"]
-	if label == controllers.Chart || o.Ref.Kind == "ConfigMap" && matches([]string{"*tcp-services", "*udp-services", "*ingress*-tcp", "*ingress*-udp"}, name) {
-		return true
-	}
-	return slices.ContainsFunc(controllers.All, func(c controllers.Controller) bool {
-		isCalled := func(text string) bool { return slices.Contains(c.Names, text) }
-		return isCalled(name) || isCalled(label) || isCalled(o.Ref.Namespace) || o.Ref.Kind != "ConfigMap" && matches(c.ConfigMaps, name)
-	})
 }
 
 // serviceName matches the beginning of a host in a URL or on its own, and captures what would be the

@@ -2,8 +2,8 @@
 // exactly. Two configurations with equal routes are equal only if that input is equal too.
 //
 // A field is unread unless it is known to be read exactly or to be harmless, so a field that
-// nobody has thought of stands in the way of a proof. Objects count only if a route depends
-// on them.
+// nobody has thought of stands in the way of a proof. So does an object of a kind that nobody
+// has thought of. An [Index] has what routes depend on, and [Others] compares the rest.
 package unread
 
 import (
@@ -25,6 +25,8 @@ type Field struct {
 	Derived bool
 	// Steps are set if the field says that the first of them comes before the second.
 	Steps [2]string
+	// Exemption is the item of [Harmless] that would exempt the field, or "" if none can.
+	Exemption string
 
 	// key identifies the field in another configuration. It names the object only if routes do.
 	key, value string
@@ -54,9 +56,12 @@ func Missing(a, b []Field) []Field {
 
 // An Index finds the unread input of a configuration.
 type Index struct {
-	config  *engine.Config
-	objects map[ingress.Source]*object
-	named   map[string][]*object // those that others can name, by each of their spellings
+	config   *engine.Config
+	harmless Harmless
+	guards   map[ingress.Source]bool // the objects that are not read, but may keep clients out or route them
+	all      []*object               // including the namesakes that objects lacks
+	objects  map[ingress.Source]*object
+	named    map[string][]*object // those that others can name, by each of their spellings
 	// attached are the policies that name an object, and the endpoints of a Service.
 	attached    map[ingress.Source][]*object
 	global      []*object // those that concern every route
@@ -67,8 +72,14 @@ type Index struct {
 }
 
 // New returns the Index of c.
-func New(c *engine.Config) *Index {
+func New(c *engine.Config, harmless Harmless) *Index {
 	x := &Index{config: c, objects: make(map[ingress.Source]*object), named: make(map[string][]*object), attached: make(map[ingress.Source][]*object)}
+	x.harmless = harmless
+	for _, p := range c.Set.Problems {
+		if p.Code == manifests.CodeGuard || p.Code == manifests.CodeKind && p.Severity != ingress.Note {
+			put(&x.guards, p.Source.Object())
+		}
+	}
 	for _, in := range c.Set.Ingresses() {
 		if class, _ := new(ingress.Cluster).Class(in); class == "" {
 			put(&x.classless, in.Source())
@@ -84,7 +95,11 @@ func New(c *engine.Config) *Index {
 	}
 	for _, o := range c.Set.Objects() {
 		source := sourceOf(o.Ref.Kind, o.Ref.Namespace, o.Ref.Name)
-		x.add(&object{Object: o, configures: configures[source], further: further[source]})
+		next := &object{Object: o}
+		if next.isRead() {
+			next.configures, next.further = configures[source], further[source]
+		}
+		x.add(next)
 	}
 	x.routes = make(map[routeKey]*Route)
 	x.markProblems()
@@ -217,7 +232,8 @@ const (
 // visit adds the fields of o, without those of other rules than the given one. With whole set,
 // it also adds those that are usually read exactly.
 func (w *walker) visit(o *object, rule string, whole bool) {
-	if w.seen[o] {
+	// A route can find a namesake in place of its Service. What it names of a proxy may be a guard.
+	if w.seen[o] || w.isExempt(o) && !matches(proxyGroups, o.Ref.Group) {
 		return
 	}
 	w.seen[o] = true
@@ -226,7 +242,9 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 			continue
 		}
 		if !l.exact || whole {
-			w.fields = append(w.fields, Field{Of: o.source(), Name: l.path, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact})
+			f := Field{Of: o.source(), Name: l.path, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact}
+			f.Exemption = o.exemptionOf(l.path)
+			w.fields = append(w.fields, f)
 		}
 		w.addStep(o, &l)
 		for _, named := range l.names {
@@ -254,6 +272,10 @@ type object struct {
 	inexact, idle map[string]bool
 	configures    string            // the dialect whose ConfigMap it is, or ""
 	further       bool              // it is the ConfigMap of another release, whose keys all count as unread
+	unused        bool              // the loader has left it out, because it is rejected, repeated or encrypted
+	installs      bool              // it belongs to the installation of a controller
+	attaches      bool              // it is compared together with the objects that it names as its targets
+	exemptible    bool              // [Harmless] can exempt its kind
 	overBudget    bool              // a part of it is not served, so all of it counts as unread
 	leaves        map[string][]leaf // by rule, and under "" all others; nil until they are needed
 }

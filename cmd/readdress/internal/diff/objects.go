@@ -1,0 +1,38 @@
+package diff
+
+// This file compares the objects that belong to no class or Gateway.
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// CompareObjects adds a gap for each changed object that may affect a request although no route names
+// it, or that Kubernetes would reject. It takes the two whole configurations, and leaves out the
+// objects for which [Diff.CompareInput] has added a gap.
+func (p Parts) CompareObjects(a, b *engine.Config) {
+	if a.Objects == nil || b.Objects == nil {
+		return
+	}
+	d := p[0]
+	d.Assumptions = append(d.Assumptions, d.Harmless.Assumptions()...)
+	others := unread.NewOthers(a, b, d.Harmless)
+	for _, c := range others.Changes(d.Converted != nil) {
+		if c.Rejected {
+			const reason = "%v changes, and Kubernetes would reject it or drop a field of it: check its name, and run readdress lint"
+			d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf(reason, c.Of)})
+		} else if !slices.ContainsFunc(p, func(part *Diff) bool { return part.changed[c.Of] != nil }) {
+			one := changes{byObject: make(map[ingress.Source]*change)}
+			d.Gaps = append(d.Gaps, one.add(c.Fields)[0].gap(c.OnBothSides))
+		}
+	}
+	if d.Converted == nil {
+		counts := func(target cause.Ref) bool { return target != cause.Ref{} && others.Counts(target) }
+		d.Gaps = append(d.Gaps, compareSources(a, b, counts)...)
+	}
+}

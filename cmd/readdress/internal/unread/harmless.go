@@ -1,0 +1,140 @@
+package unread
+
+// This file applies what the user says is harmless.
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/internal/controllers"
+	"github.com/readdress/readdress/internal/inspect"
+)
+
+// Harmless lists kinds, as Kind or Kind.group, and annotations whose changes affect no request.
+// An item may end in "*". Each has to pass [CheckHarmless].
+type Harmless []string
+
+var (
+	kindPattern       = regexp.MustCompile(`^[A-Z][[:alnum:]]*(\.[-.a-z0-9]*)?\*?$`)
+	annotationPattern = regexp.MustCompile(`^([-.[:alnum:]]+/[-\w.]+|[-.a-z0-9]+\.[-\w.]+|[-.a-z0-9]+/?[-\w.]*\*)$`)
+)
+
+// CheckHarmless returns an error if an item is malformed, or covers what nobody may call harmless.
+func CheckHarmless(item string) error {
+	covered := ""
+	switch {
+	case kindPattern.MatchString(item):
+		covered = reservedKindIn(item)
+	case annotationPattern.MatchString(item):
+		covered = reservedAnnotationIn(item)
+	default:
+		return errors.New("write a kind such as HelmRelease or Certificate.cert-manager.io, " +
+			"or an annotation such as example.com/build; a * may only stand at the end of one")
+	}
+	if covered != "" {
+		return fmt.Errorf("it covers %s, which readdress reads or which can keep clients out: name something else, or less", covered)
+	}
+	return nil
+}
+
+func reservedKindIn(item string) string {
+	name, group, hasGroup := strings.Cut(item, ".")
+	if hasGroup && !strings.HasSuffix(group, "*") && !isReservedKind(group, name) {
+		return "" // a namesake
+	}
+	for _, kind := range slices.Concat(slices.Sorted(maps.Keys(inspect.KnownKinds)), reservedKinds) {
+		if covers(name, kind) {
+			return "the kind " + kind
+		}
+	}
+	return ""
+}
+
+func reservedAnnotationIn(item string) string {
+	for _, prefix := range controllers.Reserved {
+		if strings.HasPrefix(item, prefix) || covers(item, prefix) {
+			return "an annotation that begins with " + prefix
+		}
+	}
+	return ""
+}
+
+func covers(item, name string) bool {
+	prefix, isOpen := strings.CutSuffix(item, "*")
+	return item == name || isOpen && strings.HasPrefix(name, prefix)
+}
+
+func (h Harmless) hasKind(group, kind string) bool {
+	return slices.ContainsFunc(h, func(item string) bool { return covers(item, kind) || covers(item, kind+"."+group) })
+}
+
+// hasKindInAnyGroup is for the targets of a kustomization, which seldom name their group.
+func (h Harmless) hasKindInAnyGroup(kind string) bool {
+	return slices.ContainsFunc(h, func(item string) bool { return covers(item, kind) || strings.HasPrefix(item, kind+".") })
+}
+
+func (h Harmless) hasAnnotation(key string) bool {
+	return slices.ContainsFunc(h, func(item string) bool { return covers(item, key) && !kindPattern.MatchString(item) })
+}
+
+// Assumptions returns what a proof assumes because of h.
+func (h Harmless) Assumptions() (list []string) {
+	for _, item := range slices.Compact(slices.Sorted(slices.Values(h))) {
+		what := "the annotation "
+		if kindPattern.MatchString(item) {
+			what = "an object of the kind "
+		}
+		list = append(list, what+item+" affects no request, as -harmless says")
+	}
+	return list
+}
+
+// classify records whether o belongs to a controller by its names, and whether its kind can be exempt.
+func (x *Index) classify(o *object) {
+	o.installs = hasControllersName(o)
+	o.exemptible = o.isForeign() && !x.guards[o.source()]
+}
+
+// isExempt reports whether the user has exempted the kind of o, and could do so.
+func (x *Index) isExempt(o *object) bool {
+	return o.exemptible && !o.installs && x.harmless.hasKind(o.Ref.Group, o.Ref.Kind)
+}
+
+// isHarmless reports whether an annotation of o changes no request.
+func (x *Index) isHarmless(o *object, key string) bool {
+	return controllers.IsHarmless(key) || !o.installs && x.harmless.hasAnnotation(key)
+}
+
+// exemptionOf returns the narrowest item of [Harmless] that exempts an annotation or a field of o, or "".
+func (o *object) exemptionOf(name string) string {
+	_, isAnnotation := o.Annotations[name]
+	switch {
+	case o.installs:
+		return ""
+	case isAnnotation:
+		return firstValid(name)
+	case o.exemptible:
+		return firstValid(o.Ref.Kind, o.Ref.Kind+"."+o.Ref.Group)
+	}
+	return ""
+}
+
+func firstValid(items ...string) string {
+	for _, item := range items {
+		if CheckHarmless(item) == nil {
+			return item
+		}
+	}
+	return ""
+}
+
+// mentionsReserved reports whether a text has an annotation that nobody may call harmless, as the
+// values of a chart or a patch may.
+func mentionsReserved(text string) bool {
+	text = strings.ReplaceAll(text, "~1", "/") // in the path of a JSON patch
+	return slices.ContainsFunc(controllers.Reserved, func(prefix string) bool { return strings.Contains(text, prefix) })
+}

@@ -1,0 +1,132 @@
+package unread
+
+// This file compares the objects that no route has to name.
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/internal/cause"
+	"github.com/readdress/readdress/route/ingress"
+)
+
+// Others are all objects of two configurations of manifests.
+type Others struct{ a, b *census }
+
+// NewOthers returns the Others of a and b.
+func NewOthers(a, b *engine.Config, harmless Harmless) Others {
+	return Others{newCensus(a, harmless), newCensus(b, harmless)}
+}
+
+// A Change is an object that is not the same on both sides.
+type Change struct {
+	Of ingress.Source
+	// Rejected is set if Kubernetes would reject the object on a side, and there are no Fields then.
+	Rejected    bool
+	Fields      []Field
+	OnBothSides bool
+}
+
+// Changes returns the objects that were changed, added or removed, and that may affect a request. If
+// converted is set, the second side has no place for the objects of the first, and routes and Gateways of its own.
+func (s Others) Changes(converted bool) (changes []Change) {
+	seen := make(map[ingress.ObjectRef]bool)
+	for _, o := range slices.Concat(s.b.list, s.a.list) {
+		id := o.identity()
+		if seen[id] || converted && s.b.copies[id] == nil {
+			continue
+		}
+		seen[id] = true
+		was, now := s.a.copies[id], s.b.copies[id]
+		change := Change{Of: o.source(), OnBothSides: was != nil && now != nil}
+		switch {
+		case slices.EqualFunc(was, now, isSame) && s.a.rejected[o.source()] == s.b.rejected[o.source()]:
+		case s.isRejected(o, converted):
+			change.Rejected = true
+		case converted && !o.isForeign():
+		default:
+			change.Fields = s.compare(o, was, now)
+		}
+		if change.Rejected || change.Fields != nil {
+			changes = append(changes, change)
+		}
+	}
+	return changes
+}
+
+func isSame(a, b *object) bool { return bytes.Equal(a.JSON, b.JSON) }
+
+// isRejected leaves out what is only a note on the first side, such as an old version, since
+// its cluster may have accepted that.
+func (s Others) isRejected(o *object, converted bool) bool {
+	_, isNow := s.b.rejected[o.source()]
+	severity, was := s.a.rejected[o.source()]
+	return isNow || was && severity != ingress.Note && !converted
+}
+
+// compare returns the fields in which the copies of o differ.
+func (s Others) compare(o *object, was, now []*object) (fields []Field) {
+	whole := s.a.counted[o.identity()] || s.b.counted[o.identity()]
+	for i := range max(len(was), len(now)) {
+		var before, after []Field
+		if i < len(was) {
+			before = s.a.fieldsOf(was[i], whole)
+		}
+		if i < len(now) {
+			after = s.b.fieldsOf(now[i], whole)
+		}
+		fields = append(append(fields, Missing(before, after)...), Missing(after, before)...)
+	}
+	comesOrGoes := whole && len(was) != len(now)
+	if o.is("Namespace") { // it has no effect by itself, but takes its objects with it when it goes
+		comesOrGoes = now == nil && s.b.namespaces[o.Ref.Name]
+	}
+	if comesOrGoes && fields == nil {
+		fields = []Field{{Of: o.source(), Name: "the number of its definitions"}}
+	}
+	for i, f := range fields {
+		fields[i].Exemption = exemptionOf(f, slices.Concat(was, now))
+	}
+	return fields
+}
+
+// exemptionOf returns what exempts a field in all copies of its object, or "".
+func exemptionOf(f Field, copies []*object) string {
+	if mentionsReserved(f.Name+" "+f.value) || slices.ContainsFunc(copies, func(o *object) bool { return o.installs }) {
+		return ""
+	}
+	return copies[max(slices.IndexFunc(copies, func(o *object) bool { return o.Annotations[f.Name] != "" }), 0)].exemptionOf(f.Name)
+}
+
+// Counts reports whether a part of a kustomization may affect a request through its target.
+func (s Others) Counts(target cause.Ref) bool {
+	if target.Kind == cause.Image {
+		return isControllersImage(target.Name)
+	}
+	if isReleaseName(target.Name) && target.Kind != "ConfigMap" { // the installation may be remote
+		return true
+	}
+	if strings.ContainsAny(target.Name, `*+?|([\`) { // an expression may match any name
+		target.Name = ""
+	}
+	for kind := range strings.SplitSeq(strings.Trim(target.Kind, "^()$"), "|") {
+		target.Kind = kind
+		if s.a.counts(target) || s.b.counts(target) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *census) counts(target cause.Ref) bool {
+	switch {
+	case c.targets[target]:
+		return true
+	case isPassiveKind("", target.Kind): // the kustomization may generate it
+		return c.words[target.Name] && target.Name != ""
+	}
+	isKnown := target.Kind == "" || isHarmlessKind("", target.Kind) || isReadKind("", target.Kind)
+	return !isKnown && !c.harmless.hasKindInAnyGroup(target.Kind)
+}

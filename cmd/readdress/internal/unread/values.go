@@ -1,0 +1,117 @@
+package unread
+
+// This file takes apart an object that is compared as a whole.
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/readdress/readdress/internal/controllers"
+)
+
+// A value is a field that has no parts.
+type value struct {
+	path, text string
+	key        string // the path and the type, in a form that no other value has
+}
+
+// values returns all fields of o but its metadata and status. Unlike leaves, they assume nothing about the kind.
+func (o *object) values() (list []value) {
+	var root map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(o.JSON))
+	decoder.UseNumber()
+	_ = decoder.Decode(&root) // objects have valid JSON
+	if o.is("Secret") {
+		prepareSecret(root)
+	}
+	for _, name := range slices.Sorted(maps.Keys(root)) {
+		// The items of a typed list have no version of their own.
+		if name != "kind" && name != "metadata" && name != "status" && root[name] != "v1" {
+			list = appendValues(list, name, strconv.Quote(name), root[name])
+		}
+	}
+	return list
+}
+
+func appendValues(list []value, path, key string, v any) []value {
+	before := len(list)
+	switch v := v.(type) {
+	case []any:
+		for i, item := range v {
+			index := "[" + strconv.Itoa(i) + "]"
+			list = appendValues(list, path+index, key+index, item)
+		}
+	case map[string]any:
+		for _, name := range slices.Sorted(maps.Keys(v)) {
+			list = appendValues(list, path+"."+name, key+strconv.Quote(name), v[name])
+		}
+	}
+	if len(list) > before {
+		return list
+	}
+	return append(list, value{path, fmt.Sprint(v), fmt.Sprintf("%s %T", key, v)})
+}
+
+var indexes = regexp.MustCompile(`\[\d+\]`)
+
+// isUsual reports whether a value of o is the same as none. Of the number of a controller's pods,
+// only 0 is not.
+func (o *object) isUsual(v value) bool {
+	switch {
+	case o.isForeign(): // even null means something in the values of a chart
+		return false
+	case v.path == "spec.replicas":
+		return v.text != "0"
+	case v.path == "spec.clusterIP":
+		return v.text != "None"
+	}
+	plain := indexes.ReplaceAllString(v.path, "")
+	usual, ok := usualValues[o.Ref.Kind+" "+plain]
+	isIdle := within(harmlessFields[o.Ref.Kind], plain) && !strings.HasSuffix(plain, "Port") // clients may use a node's port
+	return ok && usual == v.text || isIdle || strings.HasSuffix(v.key, " <nil>")
+}
+
+// fieldsOf returns the fields of o that have to be the same on both sides. Unless whole is set, those
+// are only the labels that a selector may ask for, and the guards in an object that is exempt.
+func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
+	add := func(name, key, text string) {
+		fields = append(fields, Field{Of: o.source(), Name: name, key: key, value: text})
+	}
+	for _, key := range slices.Sorted(maps.Keys(o.Labels)) {
+		if c.isSelected(o, key) || whole && labelCounts(o, key) {
+			add("label "+key, "label "+key, o.Labels[key])
+		}
+	}
+	if !whole && !c.isExempt(o) {
+		return fields
+	}
+	for _, key := range slices.Sorted(maps.Keys(o.Annotations)) {
+		if !c.isHarmless(o, key) && (whole || mentionsReserved(key)) {
+			add(key, "annotation "+key, normal(o.Annotations[key]))
+		}
+	}
+	if o.is("Namespace") { // its other fields belong to the cluster
+		return fields
+	}
+	for _, v := range o.values() {
+		if whole && !o.isUsual(v) || !whole && mentionsReserved(v.path+" "+v.text) {
+			add(v.path, v.key, v.text)
+		}
+	}
+	return fields
+}
+
+// labelCounts reports whether a label may mean something even if no selector in the files asks for it.
+func labelCounts(o *object, key string) bool {
+	domain, _, _ := strings.Cut(key, "/")
+	if matches(proxyGroups, domain) || domain == "konghq.com" || key == "istio-injection" {
+		return true
+	}
+	return o.isForeign() && domain != "app.kubernetes.io" && !controllers.IsHarmless(key)
+}
