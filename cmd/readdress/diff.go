@@ -44,6 +44,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	in.registerMode(fs)
 	in.registerBudget(fs)
 	in.registerEnforce(fs)
+	harmless := registerHarmless(fs)
 	fs.IntVar(&f.n, "n", diff.MinRequests, "also compare `N` generated requests; the default depends on what is undecided (0: compare only the given requests)")
 	fs.Uint64Var(&f.seed, "seed", 1, "random `SEED` for the generated requests")
 	fs.IntVar(&f.most, "max", 10, "show at most `N` kinds of difference, unreached routes and skipped lines (0: all)")
@@ -109,8 +110,10 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	}
 	for _, d := range c.parts {
 		d.CompareListeners(f.listenPort)
+		d.Harmless = *harmless
 		d.CompareInput(f.listenPort)
 	}
+	c.parts.CompareObjects(sides[0], sides[1])
 	if c.conversion != nil {
 		c.conversion.Remark()
 	}
