@@ -102,8 +102,18 @@
 // For a proof, these have to be the same on both sides: ignored annotations, snippets, most
 // keys of a controller's ConfigMap, the targets of Services, Secrets, the other fields of
 // Middlewares, Gateways and policies, and the controller's own installation. Exempt are
-// status, most labels, annotations without a prefix or of tools such as Helm, the backends'
-// workloads and NetworkPolicies, and other objects that no route depends on.
+// status, most labels, and annotations without a prefix or of tools such as Helm.
+//
+// Every other object has to be the same too, unless it is a backend's workload, a Job, an
+// autoscaler, a disruption budget, RBAC, a volume or for monitoring. A ConfigMap, a Secret, a
+// Middleware or a Service without an outside address counts if a route or an object that counts
+// names it. Nothing of a controller's installation is exempt, but for a number of pods other than 0.
+// A changed object that Kubernetes would reject is never proved.
+//
+// -harmless exempts a kind, as Kind or Kind.group, or an annotation, and the proof lists it among
+// its assumptions. It refuses the kinds and annotations that readdress reads, and guards. It has no
+// effect on a controller's installation, on what writes the Secret of a guard, or on a
+// controller's annotations inside an object, such as in the values of a chart.
 //
 // There is no proof if expressions overlap in too many ways, if both sides close a route,
 // if a host's certificate changes, or if the Gateways listen on different ports and

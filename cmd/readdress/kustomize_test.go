@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -40,4 +41,43 @@ func TestDiffComparesWhatKustomizationsSelect(t *testing.T) {
 		exit, output := runInProcess("diff -require-proof " + folder(copying, "one") + " " + folder(copying, value))
 		assert.Equal(t, want, exit, "%s\n%s", value, output)
 	}
+}
+
+func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
+	const all = "resources: [all.yaml, release.yaml]\n"
+	folder := func(kustomization, value string) string {
+		dir := t.TempDir()
+		writeLines(t, dir, "all.yaml", "kind: Ingress\nmetadata: {name: web}\n"+
+			"spec: {ingressClassName: nginx, defaultBackend: {service: {name: web, port: {number: 80}}}}\n---\n"+
+			"kind: Deployment\nmetadata: {name: edge}\nspec: {template: {spec: {containers: [{image: traefik}]}}}")
+		const release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: shop}\n"
+		writeLines(t, dir, "release.yaml", release+"spec: {valuesFrom: [{name: values}]}")
+		if strings.Contains(kustomization, "patch.yaml") {
+			writeLines(t, dir, "patch.yaml", release+"spec: {values: "+value+"}")
+		}
+		writeLines(t, dir, "kustomization.yaml", "kind: Kustomization\n"+strings.ReplaceAll(kustomization, "$", value))
+		return dir
+	}
+	const patch = `patches: [{target: {kind: Deployment, name: %s}, patch: '[{"op": "add", "path": "/spec/paused", "value": $}]'}]`
+	for _, c := range []struct {
+		kustomization, flags string
+		want                 int
+	}{
+		{"patches: [{path: patch.yaml}]", "", 1},
+		{"patches: [{path: patch.yaml}]", "-harmless HelmRelease ", 0},
+		{fmt.Sprintf(patch, "edge"), "", 1},
+		{fmt.Sprintf(patch, "web"), "", 0},
+		{"configMapGenerator: [{name: values, literals: [a=$]}]", "", 1},
+		{"configMapGenerator: [{name: app, literals: [a=$]}]", "", 0},
+		{"replicas: [{name: edge, count: $}]", "", 1},
+		{"replicas: [{name: web, count: $}]", "", 0},
+		{"images: [{name: traefik, newTag: v$}]", "", 1},
+		{"images: [{name: web, newTag: v$}]", "", 0},
+	} {
+		was, now := folder(all+c.kustomization, "1"), folder(all+c.kustomization, "0")
+		exit, output := runInProcess("diff -require-proof " + c.flags + was + " " + now)
+		assert.Equal(t, c.want, exit, "%s\n%s", c.kustomization, output)
+	}
+	exit, output := runInProcess("diff -require-proof " + folder(all, "") + " " + folder("resources: [all.yaml]", ""))
+	assert.Equal(t, 1, exit, output)
 }
