@@ -75,3 +75,33 @@ func TestAgainstWithMergedClasses(t *testing.T) {
 		assert.Equal(t, merge, parts.Total().Proved(), parts.Total().Gaps)
 	}
 }
+
+func TestAgainstKeepsListeners(t *testing.T) {
+	secure := func(name string) string {
+		text := strings.Replace(nginxIngress(name, "/", ""), "rules:", "tls: [{hosts: [a.example], secretName: tls}], rules:", 1)
+		return strings.ReplaceAll(text, "a.example", name+".example")
+	}
+	text, read := secure("api")+secure("shop"), engine.Options{Compat: true, Enforce: true}
+	const api = "hostname: api.example\n      port: 443"
+	for _, c := range []struct {
+		old, new string
+		proved   bool
+	}{
+		{api, api, true},
+		{"port: 443", "port: 8443", true}, // a load balancer forwards to the only port for https
+		{api, "hostname: api.example\n      port: 8443", false},
+		{api, "hostname: api.example\n      port: 442", false},
+		{api, "hostname: other.example\n      port: 443", false},
+	} {
+		for _, target := range []Target{"traefik", ""} {
+			output := string(mustRun(t, text, read, Options{Target: target, Class: "traefik"}).Output)
+			require.Contains(t, output, c.old)
+			edited := mustLoad(t, strings.ReplaceAll(output, c.old, c.new), &read)
+			_, parts, err := Against(mustLoad(t, text, &read), edited, &read, target, false)
+			require.NoError(t, err)
+			require.NoError(t, parts[0].Run(diff.Sample{N: 1}))
+			assert.Equal(t, c.proved, parts.Total().Different == 0, "%s with target %q", c.new, target)
+			assert.Equal(t, c.proved, parts.Total().Proved(), "%s with target %q", c.new, target)
+		}
+	}
+}

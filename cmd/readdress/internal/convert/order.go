@@ -58,23 +58,30 @@ func hostsFirst(set *manifests.Set, implementation string) func(*ingress.Entry) 
 	}
 }
 
-// inOneOrder returns c as it is served by a target that puts the rules of all hosts in one order,
-// or c itself for any other. Each host also gets the rules of the wider ones. The target breaks
-// ties at random, so here they go to the wider host, and then to the open rule.
+// inOneOrder returns c as it is served by a target that puts the rules of all hosts and listeners
+// of a port in one order, or c itself for any other.
 func (t *target) inOneOrder(c *engine.Config) *engine.Config {
 	if t.priority == nil {
 		return c
 	}
-	routes, byHost := routesOf(c.Set), make(map[string][]ingress.Entry)
-	for _, s := range c.Sites {
-		e, r := *s.Entry, routes[s.Entry.Source.Object()]
+	routes := routesOf(c.Set)
+	return c.ByPort(func(entries []ingress.Entry) []ingress.Entry { return t.order(entries, routes) })
+}
+
+// order ranks the entries of one port. Each host also gets the rules of the wider ones. The target
+// breaks ties at random, so here they go to the wider host, and then to the open rule.
+func (t *target) order(ofPort []ingress.Entry, routes map[ingress.Source]*gateway.HTTPRoute) []ingress.Entry {
+	byHost := make(map[string][]ingress.Entry)
+	for _, e := range ofPort {
+		r, host := routes[e.Source.Object()], e.Pattern.Canonical().Host
 		if r == nil || e.Closed == ingress.CodeBypass { // only readdress adds such a copy
 			continue
 		}
-		if e.Pattern.Priority = 4 * t.priority(r, &e); !isProtected(&e) {
+		e.Pattern.Priority = 4 * t.priority(r, &e)
+		if !isProtected(&e) {
 			e.Pattern.Priority++
 		}
-		byHost[hostOf(s)] = append(byHost[hostOf(s)], e)
+		byHost[host] = append(byHost[host], e)
 	}
 	var entries []ingress.Entry
 	for _, host := range slices.Sorted(maps.Keys(byHost)) {
@@ -88,7 +95,7 @@ func (t *target) inOneOrder(c *engine.Config) *engine.Config {
 		}
 	}
 	slices.SortStableFunc(entries, func(a, b ingress.Entry) int { return b.Pattern.Priority - a.Pattern.Priority })
-	return c.InOneTable("HTTPRoute", entries)
+	return entries
 }
 
 // isOvertaken reports whether only the target's own order gives a request to a written route.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
-	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
 	"github.com/readdress/readdress/route/ingress/manifests"
@@ -26,20 +25,20 @@ type Config struct {
 	// Entries is set if it is a file of entries.
 	Entries *EntryFile
 
-	Set         *manifests.Set
-	Objects     *dialects.Objects // those of Set that were loaded; nil without manifests
-	Decisions   []ingress.Decision
-	Problems    []ingress.Problem
-	Wording     Wording // for the remedies of Problems
-	Sites       []*Site
-	siteOf      map[*site.Route]*Site
-	site        *site.Site
-	tables      map[*site.Site]*table               // for the parts of site
-	addresses   func() map[ingress.Source][]address // nil without manifests
-	dialects    map[ingress.Source]string           // of the Ingresses
-	hasGateways bool
-	opts        Options // those of Load
-	rewrite     *rewrite.Options
+	Set       *manifests.Set
+	Objects   *dialects.Objects // those of Set that were loaded; nil without manifests
+	Decisions []ingress.Decision
+	Problems  []ingress.Problem
+	Wording   Wording // for the remedies of Problems
+	Sites     []*Site
+	siteOf    map[*site.Route]*Site
+	site      *site.Site
+	tables    map[*site.Site]*table               // for the parts of site
+	addresses func() map[ingress.Source][]address // nil without manifests
+	dialects  map[ingress.Source]string           // of the Ingresses
+	gateways  []dialects.CompiledGateway
+	opts      Options // those of Load
+	rewrite   *rewrite.Options
 }
 
 // A table has the routes of one API: the APIs rank hosts in different ways.
@@ -118,16 +117,6 @@ func (c *Config) FurtherConfigMaps() (list []ingress.Source) {
 		}
 	}
 	return list
-}
-
-// InOneTable returns c with other routes, which are in a single table whose wildcards match
-// names of any depth. They must have been compiled before.
-func (c *Config) InOneTable(name string, entries []ingress.Entry) *Config {
-	one := *c
-	one.Sites, one.tables, one.hasGateways = nil, nil, false
-	one.site, _ = site.New(entries, &site.Options{Cluster: &ingress.Cluster{Rewrite: c.rewrite, Table: &route.Options{AnyDepthWildcard: true}}})
-	one.addTable(name, one.site, one.addSite)
-	return &one
 }
 
 // Dialects are the names of the dialects of Ingress annotations.

@@ -54,7 +54,7 @@ func (c *Config) addGateways(gateways []dialects.CompiledGateway) {
 		e.When.Scheme = cmp.Or(e.When.Scheme, scheme)
 		s.Route = &site.Route{Entry: &e, Compiled: s.Compiled}
 	}
-	c.hasGateways = len(gateways) > 0
+	c.gateways = gateways
 }
 
 // addressOf returns the scheme and the port that a URL has to name to reach a listener.
@@ -75,7 +75,7 @@ func (c *Config) tablesFor(u rewrite.URL, r *Request) (tables []*table) {
 	hasListener := false
 	for part := range c.site.Parts(r.forSite(u)) {
 		t := c.tables[part]
-		if hasListener = hasListener || t.name == "HTTPRoute"; t.name == "HTTPProxy" && c.hasGateways && !hasListener {
+		if hasListener = hasListener || t.name == "HTTPRoute"; t.name == "HTTPProxy" && len(c.gateways) > 0 && !hasListener {
 			tables = append(tables, &table{name: "HTTPRoute", listener: "none for this scheme, port and host"})
 		}
 		if len(t.sites) > 0 || t.name == "HTTPRoute" {
