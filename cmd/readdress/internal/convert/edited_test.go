@@ -105,3 +105,34 @@ func TestAgainstKeepsListeners(t *testing.T) {
 		}
 	}
 }
+
+func TestRestrictedBalancersAreNamed(t *testing.T) {
+	const (
+		ranges   = "the source ranges of Service edge/ingress-nginx-controller"
+		internal = "the internal address of Service edge/ingress-nginx-controller"
+		beta     = "service.beta.kubernetes.io/"
+	)
+	for _, c := range []struct{ name, annotations, spec, want string }{
+		{"ingress-nginx-controller", "", "loadBalancerSourceRanges: [10.0.0.0/8]", ranges},
+		{"ingress-nginx-controller", beta + "load-balancer-source-ranges: 10.0.0.0/8", "", ranges},
+		{"ingress-nginx-controller", beta + "azure-load-balancer-internal: 'true'", "", internal},
+		{"ingress-nginx-controller", beta + "aws-load-balancer-scheme: internal", "", internal},
+		{"ingress-nginx-controller", "networking.gke.io/load-balancer-type: Internal", "", internal},
+		{"ingress-nginx-controller", "", "loadBalancerIP: 10.0.0.7", internal},
+		{"ingress-nginx-controller", beta + "aws-load-balancer-internal: 'false'", "loadBalancerSourceRanges: [0.0.0.0/0]", ""},
+		{"ingress-nginx-controller", beta + "aws-load-balancer-scheme: internet-facing", "loadBalancerIP: 192.0.2.1", ""},
+		{"database", "", "loadBalancerSourceRanges: [10.0.0.0/8]", ""},
+	} {
+		const services = "---\n{kind: Service, metadata: {name: web}, spec: {ports: [{port: 80}]}}\n" +
+			"---\n{kind: Service, metadata: {name: %s, namespace: edge, annotations: {%s}}, spec: {type: LoadBalancer, %s}}\n"
+		text, read := nginxIngress("web", "/", "")+fmt.Sprintf(services, c.name, c.annotations, c.spec), engine.Options{Compat: true}
+		converted := mustRun(t, text, read, Options{})
+		compared, _, err := Against(mustLoad(t, text, &read), mustLoad(t, string(converted.Output), &read), &read, "", false)
+		require.NoError(t, err)
+		compared.Remark()
+		for _, r := range []*Result{converted, compared} {
+			assert.Contains(t, fmt.Sprint(r.Remarks), c.want, c)
+			assert.Equal(t, c.want != "", strings.Contains(fmt.Sprint(r.Remarks), "carried over"), c)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/readdress/readdress/cmd/readdress/internal/diff"
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
@@ -39,6 +40,7 @@ func (r *Result) Remark() {
 		c.remarkTarget()
 	}
 	r.remarkNginx()
+	r.remarkBalancers()
 	r.remarkUnread()
 	r.Remarks = distinct(r.Remarks)
 }
@@ -74,6 +76,20 @@ func (r *Result) remarkNginx() {
 			if settings["hsts"] != "false" {
 				r.remark("ingress-nginx sends Strict-Transport-Security (HSTS) over https by default, and the output does not: have the new proxy send it")
 			}
+		}
+	}
+}
+
+// remarkBalancers names what keeps clients from the old controller, since the new proxy has a Service of its own.
+func (r *Result) remarkBalancers() {
+	for _, b := range unread.RestrictedBalancers(r.source) {
+		if b.Ranges != nil {
+			const text = "the source ranges of %v (%.256s) are not carried over: set them on the new load balancer, or it is open to all"
+			r.remark(fmt.Sprintf(text, b.Service, strings.Join(b.Ranges, ", ")))
+		}
+		if b.Internal != nil {
+			const text = "the internal address of %v (%.256s) is not carried over: make the new load balancer internal, or it may be public"
+			r.remark(fmt.Sprintf(text, b.Service, strings.Join(b.Internal, ", ")))
 		}
 	}
 }
