@@ -18,6 +18,7 @@ import (
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/lint"
 	"github.com/readdress/readdress/cmd/readdress/internal/term"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/gateway"
 )
@@ -33,6 +34,7 @@ type diffFlags struct {
 	headers    list
 	listenPort int
 	asJSON     bool
+	harmless   *unread.Harmless
 
 	requireProof, converted, mergeClasses bool
 	target                                convert.Target
@@ -44,7 +46,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	in.registerMode(fs)
 	in.registerBudget(fs)
 	in.registerEnforce(fs)
-	harmless := registerHarmless(fs)
+	f.harmless = registerHarmless(fs)
 	fs.IntVar(&f.n, "n", diff.MinRequests, "also compare `N` generated requests; the default depends on what is undecided (0: compare only the given requests)")
 	fs.Uint64Var(&f.seed, "seed", 1, "random `SEED` for the generated requests")
 	fs.IntVar(&f.most, "max", 10, "show at most `N` kinds of difference, unreached routes and skipped lines (0: all)")
@@ -76,13 +78,13 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	}
 	defer saveMemory(30)() // it holds two configurations
 	var sides [2]*engine.Config
-	var unread []diff.Gap
+	var missing [2][]string
 	for i := range sides {
 		if sides[i], err = loadSide(env, in, rest[i]); err != nil {
 			return 0, err
 		}
-		if (i == 0 || rest[1] != rest[0]) && !f.mention(env, rest[i], sides[i]) {
-			unread = append(unread, diff.Gap{Reason: "some routes of " + rest[i] + " could not be read, so they are not compared"})
+		if i == 0 || rest[1] != rest[0] {
+			missing[i] = f.mention(env, rest[i], sides[i])
 		}
 	}
 	for i, side := range sides {
@@ -110,15 +112,17 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	}
 	for _, d := range c.parts {
 		d.CompareListeners(f.listenPort)
-		d.Harmless = *harmless
+		d.Harmless = *f.harmless
 		d.CompareInput(f.listenPort)
 	}
 	c.parts.CompareObjects(sides[0], sides[1])
 	if c.conversion != nil {
 		c.conversion.Remark()
 	}
+	for i, objects := range missing {
+		c.parts.AddUnread(rest[i], objects)
+	}
 	c.Result = c.parts.Total()
-	c.Gaps = append(c.Gaps, unread...)
 	if !f.converted { // a conversion has no place for the sources of the first side
 		c.Gaps = append(c.Gaps, diff.CompareSources(sides[0], sides[1])...)
 	}
@@ -132,7 +136,7 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 func (c *comparison) divide(in *inputs) error {
 	a, b := c.sides[0], c.sides[1]
 	if !c.converted {
-		c.parts = diff.ByAddress(a, b, c.listenPort)
+		c.parts = diff.ByAddress(a, b, c.listenPort, *c.harmless)
 		return nil
 	}
 	if a.Objects == nil || b.Objects == nil || len(b.Objects.HTTPRoutes) == 0 {
@@ -181,13 +185,17 @@ func isRewriteData(name string) bool {
 }
 
 // mention reports the objects of a side that are not compared and the listeners and
-// ports that were guessed, and counts its other faults. It returns whether all routes were read.
-func (f *diffFlags) mention(env *environment, name string, c *engine.Config) bool {
+// ports that were guessed, and counts its other faults. It returns the objects whose routes
+// were not all read, with "" for a file.
+func (f *diffFlags) mention(env *environment, name string, c *engine.Config) (missing []string) {
 	if c.RewritesOnly && c.Rules == nil {
 		for _, p := range first(c.Problems, f.most) {
 			say(env.stderr, "%s: %v", name, p)
 		}
-		return !slices.ContainsFunc(c.Problems, func(p ingress.Problem) bool { return p.Severity != ingress.Note })
+		if slices.ContainsFunc(c.Problems, func(p ingress.Problem) bool { return p.Severity != ingress.Note }) {
+			return []string{""}
+		}
+		return nil
 	}
 	found := lint.Run(c)
 	n := lint.Faults(found)
@@ -197,17 +205,19 @@ func (f *diffFlags) mention(env *environment, name string, c *engine.Config) boo
 	if i := slices.IndexFunc(found, func(d lint.Diagnostic) bool { return d.Code == string(ingress.CodeUnresolvedPort) }); i >= 0 {
 		say(env.stderr, "%v: the number of a named port is not known, so backends may only seem to differ or agree: provide the Service", found[i].At)
 	}
-	whole := len(lint.Dropped(c)) == 0
+	for _, d := range lint.Dropped(c) {
+		missing = append(missing, d.Owner)
+	}
 	for _, d := range found {
 		if d.Unread() {
-			whole = false
+			missing = append(missing, d.Owner)
 			say(env.stderr, "%v: not compared: %s", d.At, d.Message())
 		}
 	}
 	if n > 0 && !f.asJSON {
 		say(env.stderr, "%s has %s: run readdress lint for details", name, count(n, "error or warning", "errors and warnings"))
 	}
-	return whole
+	return missing
 }
 
 // say writes a line for people. It is used where an error cannot be reported, or

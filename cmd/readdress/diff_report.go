@@ -22,10 +22,10 @@ func (c *comparison) write() error {
 	for _, remark := range c.remarks {
 		say(c.env.stderr, "%s", remark)
 	}
-	switch {
-	case c.Requests > c.Unrouted && c.asJSON:
+	switch hasVerdict := c.Requests > c.Unrouted || c.Unchanged && c.Proved(); {
+	case hasVerdict && c.asJSON:
 		return c.writeJSON()
-	case c.Requests > c.Unrouted:
+	case hasVerdict:
 		return c.writeText()
 	case c.Closed > 0:
 		return fmt.Errorf("nothing was compared: both sides answer %d on every route that was reached: run readdress lint, and name the guards that the proxy enforces with -handled", c.ClosedWith)

@@ -160,7 +160,7 @@ func (c *comparison) behindGuards(n int) error {
 		return nil
 	}
 	enforced := *c
-	enforced.parts = diff.ByAddress(a, b, c.listenPort)
+	enforced.parts = diff.ByAddress(a, b, c.listenPort, *c.harmless)
 	err := enforced.all(n)
 	if enforced.parts.Total().Different > 0 {
 		say(c.env.stderr, "the two differ only in a proxy that enforces their guards, so that is assumed")

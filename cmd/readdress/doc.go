@@ -96,8 +96,8 @@
 // behind a limit is a difference. Headers are compared by their effect, and CORS by what a
 // browser would permit. A default that only one side's controller has is stated once. The
 // names of objects other than classes and Gateways do not matter, and a route that moves to
-// another one is undecided if it behaves alike. If no route was compared, the exit status
-// is 2. With -converted or -target, what needs a person stays undecided.
+// another one is undecided if it behaves alike. If no route was compared and there is no
+// proof, the exit status is 2. With -converted or -target, what needs a person stays undecided.
 //
 // For a proof, these have to be the same on both sides: ignored annotations, snippets, most
 // keys of a controller's ConfigMap, the targets of Services, Secrets, the other fields of
@@ -115,9 +115,13 @@
 // effect on a controller's installation, on what writes the Secret of a guard, or on a
 // controller's annotations inside an object, such as in the values of a chart.
 //
-// There is no proof if expressions overlap in too many ways, if both sides close a route,
-// if a host's certificate changes, or if the Gateways listen on different ports and
-// -listen-port does not choose one. Nor is there one if the two agree only because
+// A route that both sides close, that is unread or hidden, or whose expressions overlap in too
+// many ways prevents a proof if it changes, or if a change can meet its requests: one to an
+// object for an overlapping host, to what such an object names, or to a setting for all hosts.
+// With -converted or -target, and in files of entries, it always does.
+//
+// There is no proof if a host's certificate changes, or if the Gateways listen on different
+// ports and -listen-port does not choose one. Nor is there one if the two agree only because
 // readdress keeps a broader route from a guarded path, which another controller may not do.
 //
 // Requests are generated only for what the proof leaves open, for files of rules, or if -n

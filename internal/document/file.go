@@ -219,6 +219,17 @@ func (f *File) Position(n *Node) Position {
 	return f.at(int(n.offset))
 }
 
+// Between returns the text from one position up to a later one. The zero Position is the end of the file.
+func (f *File) Between(start, end Position) string {
+	offset := func(at Position) int {
+		if at.Line == 0 {
+			return len(f.text)
+		}
+		return f.lines[at.Line-1] + at.Column - 1
+	}
+	return f.text[offset(start):max(offset(start), offset(end))]
+}
+
 // Errorf returns an error at n.
 func (f *File) Errorf(n *Node, format string, args ...any) *Error {
 	return &Error{f.Position(n), fmt.Sprintf(format, args...)}

@@ -14,6 +14,9 @@ var (
 	// ExactAnnotation reports whether entries show all that an annotation of an Ingress among
 	// *dialects.Objects means. hasSay is false if its dialect neither applies it nor calls it exact.
 	ExactAnnotation func(objects any, a Annotation) (exact, hasSay bool)
+	// Documents returns a Document[manifests.Object] for each object that a *manifests.Set with
+	// Survey has met, whether or not it is usable.
+	Documents func(set any) any
 	// Unused returns, as a []*manifests.Object, the rejected, repeated and encrypted objects of a
 	// *manifests.Set with Survey. One that has no JSON gets a digest of its values as such.
 	Unused func(set any) any
@@ -51,6 +54,18 @@ type Annotation struct {
 	All      map[string]string // the annotations of the Ingress
 	// Skipped reports whether the caller handles an annotation, or a problem says that it is not applied.
 	Skipped func(key string) bool
+}
+
+// A Document is an object as its file has it.
+type Document[Object any] struct {
+	Object *Object
+	// Text stands in for the JSON of an object that has none. It is empty if the object may
+	// depend on other text.
+	Text   string
+	Listed bool // by a kustomization
+	// Moved is set if the object may get another namespace before it reaches a cluster, and
+	// Renamed if it may get another name.
+	Moved, Renamed bool
 }
 
 // An UnknownHeader is the route.Request of a request that has not been made yet. The headers of

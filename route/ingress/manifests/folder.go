@@ -237,6 +237,7 @@ func (f *folder) addNewNames(k *kustomization, kind, name string, seen map[renam
 	}
 	seen[renaming{k, name}] = true
 	if renamed := k.prefix + cmp.Or(k.newNames[[2]string{kind, name}], name) + k.suffix; renamed != name {
+		put(&f.set.renamed, [2]string{kind, name}, true)
 		name = renamed
 		f.set.addName(kind, name, &k.gap)
 	}

@@ -24,10 +24,12 @@ import (
 // A survey is what a Set remembers if its field Survey is set.
 type survey struct {
 	departures     []Problem              // see selection.go
+	documents      []*surveyed            // including encrypted objects; see documents.go
 	unused         []*Object              // see unused.go
 	byFile         map[string][]*surveyed // including rejected objects, in order
 	gaps           map[Position]*gap      // those in Set.Problems
 	names          map[[2]string]*gap     // by kind and name, what hides or moves an object; often nil
+	renamed        map[[2]string]bool     // by kind and name, the objects to which a kustomization gives another name
 	installsCharts bool                   // the cluster gets objects that are in no file
 }
 
@@ -98,6 +100,7 @@ func (o *surveyed) isData() bool {
 func (s *Set) examine(object *Object) bool {
 	root := object.root()
 	o := &surveyed{Object: object, start: object.Position(), hasNamespace: root.Get("metadata", "namespace") != nil}
+	s.documents = append(s.documents, o)
 	if k, encrypted := o.sketchEncrypted(); encrypted {
 		g := newGap(o.start, "the object is encrypted and is not read: check the output of sops --decrypt "+shellWord(o.start.File))
 		k.findings = findings{} // any host may be behind the ciphertext

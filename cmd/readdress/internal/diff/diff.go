@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/impact"
 	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
@@ -25,6 +26,7 @@ type Diff struct {
 	Harmless unread.Harmless
 	Result
 
+	change  *impact.Change             // nil if every route counts as changed
 	changed map[ingress.Source]*change // by [Diff.CompareInput]
 	byWay   map[Way]*Group
 	reached map[*engine.Site]bool
@@ -45,7 +47,9 @@ type Result struct {
 
 	Gaps        []Gap
 	Assumptions []string // of the proof
-	proved      bool
+	// Unchanged is set if something that cannot be compared is beyond the reach of every change.
+	Unchanged bool
+	proved    bool
 
 	groups   []*Group
 	defaults map[string]bool // see Defaults

@@ -139,6 +139,8 @@ func (d *Diff) compareUnprotected(port int) {
 	}
 	const reason = "readdress keeps broader routes from a guarded path, but your controller may not"
 	report := analysis.Compare(own.A.Served(), own.B.Served(), own.options(port))
+	own.change = d.change
+	report.Gaps = slices.DeleteFunc(report.Gaps, func(g analysis.Gap) bool { return own.isUnchanged(own.gapOf(g)) })
 	if len(report.Found) > 0 {
 		d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf("%s, and then %.512v", reason, report.Found[0])})
 	} else if len(report.Gaps) > 0 {

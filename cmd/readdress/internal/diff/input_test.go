@@ -24,7 +24,7 @@ func loadText(t *testing.T, text string, opts engine.Options) *engine.Config {
 
 // verdict compares as the command does. It returns "proved", what differs, or the reasons of the gaps.
 func verdict(t *testing.T, a, b *engine.Config, harmless ...string) string {
-	parts := ByAddress(a, b, 0)
+	parts := ByAddress(a, b, 0, harmless)
 	for _, d := range parts {
 		require.NoError(t, d.Run(Sample{N: 1}))
 		d.CompareListeners(0)

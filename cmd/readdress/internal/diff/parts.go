@@ -8,6 +8,8 @@ import (
 	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/cmd/readdress/internal/impact"
+	"github.com/readdress/readdress/cmd/readdress/internal/unread"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/analysis"
 )
@@ -17,9 +19,11 @@ type Parts []*Diff
 
 // ByAddress returns the Diffs of the classes and Gateways of a and b, so that none hides the
 // routes of another. If routes move between those, a single Diff compares each with its counterpart.
-func ByAddress(a, b *engine.Config, port int) (parts Parts) {
+func ByAddress(a, b *engine.Config, port int, harmless unread.Harmless) (parts Parts) {
+	change := impact.New(a, b, harmless)
 	for _, layer := range engine.Layers(a, b) {
-		parts = append(parts, New(layer[0], layer[1]))
+		d := New(layer[0], layer[1])
+		d.change, parts = change, append(parts, d)
 	}
 	if len(parts) == 1 {
 		return parts
@@ -36,6 +40,7 @@ func ByAddress(a, b *engine.Config, port int) (parts Parts) {
 		return parts
 	}
 	whole := New(a, b)
+	whole.change = change
 	whole.Gaps = []Gap{{
 		Sites:  slices.DeleteFunc(moved, func(s *engine.Site) bool { return s == nil }),
 		Reason: "the route changes beside one of another class or Gateway, and the two are compared as one: check who can reach each",
@@ -74,6 +79,7 @@ func (p Parts) Total() *Result {
 		total.Refused += d.Refused
 		total.Closed += d.Closed
 		total.ClosedWith, total.proved = max(total.ClosedWith, d.ClosedWith), total.proved && d.proved
+		total.Unchanged = total.Unchanged || d.Unchanged
 		total.Gaps, total.groups = append(total.Gaps, d.Gaps...), append(total.groups, d.groups...)
 		maps.Copy(total.defaults, d.defaults)
 		for _, text := range d.Assumptions {
@@ -81,6 +87,9 @@ func (p Parts) Total() *Result {
 				total.Assumptions = append(total.Assumptions, text)
 			}
 		}
+	}
+	if total.Unchanged {
+		total.Assumptions = append(total.Assumptions, assumeUnchanged)
 	}
 	return total
 }

@@ -115,13 +115,17 @@ func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
 		d.Assumptions = append(d.Assumptions, "each class and Gateway serves its routes as readdress reads them, and the objects that are not in the files stay as they are")
 	}
 	for _, g := range report.Gaps {
-		gap := Gap{Host: g.Host, Reason: g.Reason, Unexplored: g.Unexplored}
-		for _, r := range g.Routes {
-			gap.Sites = append(gap.Sites, cmp.Or(d.A.SiteOf(r), d.B.SiteOf(r)))
-		}
-		d.Gaps = append(d.Gaps, gap)
+		d.doubt(d.gapOf(g))
 	}
 	return report
+}
+
+func (d *Diff) gapOf(g analysis.Gap) Gap {
+	gap := Gap{Host: g.Host, Reason: g.Reason, Unexplored: g.Unexplored}
+	for _, r := range g.Routes {
+		gap.Sites = append(gap.Sites, cmp.Or(d.A.SiteOf(r), d.B.SiteOf(r)))
+	}
+	return gap
 }
 
 // undecided returns a copy of c that lists only the sites of the gaps.
@@ -153,7 +157,8 @@ func (d *Diff) reach(r *engine.Request) error {
 func (d *Diff) addUncompared(port int) {
 	for _, s := range d.A.Sites {
 		if d.closed[s] {
-			d.Gaps = append(d.Gaps, Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: "both sides close the route: run readdress lint, and add -enforce or -handled if a guard is the cause"})
+			const reason = "both sides close the route: run readdress lint, and add -enforce or -handled if a guard is the cause"
+			d.doubt(Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
 		}
 	}
 	unexplored := make(map[*engine.Site]bool)
@@ -178,7 +183,7 @@ func (d *Diff) addUncompared(port int) {
 			if i >= 0 && named[s] {
 				named[s] = false
 				reason := "the route is hidden by " + dead.By[i].Entry.Source.Object().String() + ", so it is not compared: leave that out to compare it"
-				d.Gaps = append(d.Gaps, Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
+				d.doubt(Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
 			}
 		}
 	}

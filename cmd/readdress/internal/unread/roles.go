@@ -1,0 +1,84 @@
+package unread
+
+// This file says how an object comes to have a say in requests, whether or not it was read.
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	"github.com/readdress/readdress/cmd/readdress/internal/engine"
+	"github.com/readdress/readdress/route/ingress"
+	"github.com/readdress/readdress/route/ingress/manifests"
+)
+
+// A Role says which requests an object can affect.
+type Role int8
+
+// The roles.
+const (
+	Global Role = iota // any, as far as is known
+	Named              // those of the objects that name it
+	Inert              // none
+)
+
+// Roles knows what matters about the objects of a configuration.
+type Roles struct {
+	census   *census
+	objects  map[*manifests.Object]*object
+	settings map[ingress.Source]bool // the ConfigMaps of the controllers, including rejected ones
+}
+
+// NewRoles returns the Roles of c.
+func NewRoles(c *engine.Config, harmless Harmless) *Roles {
+	r := &Roles{census: newCensus(c, harmless), objects: make(map[*manifests.Object]*object)}
+	for _, o := range r.census.list {
+		r.objects[o.Object] = o
+	}
+	for _, m := range c.ConfigMaps() {
+		put(&r.settings, sourceOf("ConfigMap", m.Namespace, m.Name))
+	}
+	for _, source := range c.FurtherConfigMaps() {
+		put(&r.settings, source)
+	}
+	return r
+}
+
+func (r *Roles) objectOf(o *manifests.Object) *object {
+	return cmp.Or(r.objects[o], &object{Object: o})
+}
+
+// Of returns the role of an object that is no route.
+func (r *Roles) Of(of *manifests.Object) Role {
+	switch o := r.objectOf(of); {
+	case o.Ref.Kind == "", r.settings[o.source()], o.installs && r.census.counted[o.identity()], isOtherControllers(o.Ref):
+		return Global
+	case r.census.isExempt(o) && matches(proxyGroups, o.Ref.Group):
+		return Named
+	case r.census.isExempt(o), o.isOfHarmlessKind(), isForTool(o):
+		return Inert
+	case o.is("IngressClass"), o.is("GatewayClass"), o.Ref.Name == "default", o.Labels["global"] != "": // the label is Kong's
+		return Global
+	case o.isPassive(), o.is("Endpoints"):
+		return Named
+	}
+	return Global
+}
+
+// otherControllers matches the names of controllers that have no dialect, whose routes are all unread.
+var otherControllers = regexp.MustCompile(`ingress-?(controller|gateway)|load-balancer-controller|istio|ambassador|emissary|apisix`)
+
+func isOtherControllers(ref ingress.ObjectRef) bool {
+	isInstalled := slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, ref.Kind)
+	return isInstalled && otherControllers.MatchString(ref.Namespace+" "+ref.Name)
+}
+
+// IsHarmlessAnnotation reports whether an annotation of o changes no request.
+func (r *Roles) IsHarmlessAnnotation(o *manifests.Object, key string) bool {
+	return r.census.isHarmless(r.objectOf(o), key) && o.Ref.Kind != "IngressClass" // routes show the default class only if they are read
+}
+
+// IsHarmlessLabel is the same for a label.
+func (r *Roles) IsHarmlessLabel(o *manifests.Object, key string) bool {
+	return !r.census.isSelected(r.objectOf(o), key) && !labelCounts(r.objectOf(o), key)
+}
