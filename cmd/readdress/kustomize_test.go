@@ -81,3 +81,18 @@ func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
 	exit, output := runInProcess("diff -require-proof " + folder(all, "") + " " + folder("resources: [all.yaml]", ""))
 	assert.Equal(t, 1, exit, output)
 }
+
+func TestDiffComparesPatchesOfCertificates(t *testing.T) {
+	folder := func(secret, value string) string {
+		dir := t.TempDir()
+		writeLines(t, dir, "web.yaml", "kind: Ingress\nmetadata: {name: web}\nspec: {ingressClassName: nginx, "+
+			"tls: [{hosts: [a.example], secretName: cert}], defaultBackend: {service: {name: web, port: {number: 80}}}}")
+		writeLines(t, dir, "kustomization.yaml", "kind: Kustomization\nresources: [web.yaml]\n"+
+			"patches: [{patch: '{kind: Secret, metadata: {name: "+secret+"}, stringData: {tls.crt: "+value+"}}'}]")
+		return dir
+	}
+	for secret, want := range map[string]int{"cert": 1, "web": 0} {
+		exit, output := runInProcess("diff -require-proof " + folder(secret, "a") + " " + folder(secret, "b"))
+		assert.Equal(t, want, exit, output)
+	}
+}

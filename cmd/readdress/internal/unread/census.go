@@ -29,7 +29,7 @@ type census struct {
 	namespaces map[string]bool         // that have objects
 	words      map[string]bool         // in the objects that count
 	selected   map[selection]bool
-	routeWords func() map[string]bool
+	routeWords func() map[string]mention
 }
 
 func newCensus(config *engine.Config, harmless Harmless) *census {
@@ -111,7 +111,7 @@ func (c *census) countOthers() {
 	nameable := byName(c.list, (*object).isPassive)
 	for _, o := range c.list {
 		secret := secretOf(o)
-		if secret != "" && c.routeWords()[secret] { // it is a part of a guard
+		if secret != "" && c.routeWords()[secret] == guardsSecret {
 			o.exemptible = false
 		}
 		switch {

@@ -147,18 +147,37 @@ func (c *census) isSelected(o *object, key string) bool {
 	return c.selected[selection{key, false}] && !o.isOfHarmlessKind()
 }
 
-// wordsOfRoutes returns the words in routes, Gateways and Middlewares. It maps those that may name
-// the Secret of a guard to true.
-func (c *census) wordsOfRoutes() map[string]bool {
-	words := make(map[string]bool)
+// A mention is what a word in a route may name. Each is also all that come before it.
+type mention int8
+
+const (
+	unmentioned mention = iota
+	anyObject
+	anySecret
+	guardsSecret
+)
+
+// mentionIn returns what the words in a field or an annotation of a route may name.
+func mentionIn(path string) mention {
+	switch {
+	case strings.HasSuffix(path, ".secretName"), strings.Contains(path, ".certificateRefs"):
+		return anySecret
+	case strings.Contains(strings.ToLower(path), "secret"):
+		return guardsSecret
+	}
+	return anyObject
+}
+
+// wordsOfRoutes returns the words in routes, Gateways and Middlewares.
+func (c *census) wordsOfRoutes() map[string]mention {
+	words := make(map[string]mention)
 	for _, o := range c.all {
 		if !o.isRead() || slices.Contains(passiveKinds, o.Ref.Kind) {
 			continue
 		}
 		for _, v := range c.textsOf(o) {
-			isGuard := strings.Contains(strings.ToLower(v.path), "secret") && !strings.HasSuffix(v.path, ".secretName")
 			for _, w := range wordsIn(v.text) {
-				words[w] = words[w] || isGuard
+				words[w] = max(words[w], mentionIn(v.path))
 			}
 		}
 	}
@@ -167,9 +186,7 @@ func (c *census) wordsOfRoutes() map[string]bool {
 
 // isNamedByRoute reports whether a route, a Gateway or a Middleware may name o.
 func (c *census) isNamedByRoute(o *object) bool {
-	_, byName := c.routeWords()[o.Ref.Name]
-	_, byID := c.routeWords()[traefikWord(o)]
-	return byName || byID
+	return max(c.routeWords()[o.Ref.Name], c.routeWords()[traefikWord(o)]) != unmentioned
 }
 
 // secretOf returns the name of the Secret that an object such as a Certificate or a SealedSecret writes, or "".

@@ -122,7 +122,7 @@ func (s Others) Counts(target cause.Ref) bool {
 
 func (c *census) counts(target cause.Ref) bool {
 	switch {
-	case c.targets[target], target.Kind == "Secret" && c.routeWords()[target.Name]:
+	case c.targets[target], target.Kind == "Secret" && c.routeWords()[target.Name] >= anySecret:
 		return true
 	case isPassiveKind("", target.Kind): // the kustomization may generate it
 		return c.words[target.Name] && target.Name != ""
