@@ -73,28 +73,26 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if f.converted = f.converted || f.target != "" || f.mergeClasses; f.converted {
+	f.converted = f.converted || f.target != "" || f.mergeClasses
+	if f.converted {
 		in.mode, in.enforce = "compat", in.enforce || f.target != ""
 	}
 	defer saveMemory(30)() // it holds two configurations
 	var sides [2]*engine.Config
-	var missing [2][]string
 	for i := range sides {
-		if sides[i], err = loadSide(env, in, rest[i]); err != nil {
+		sides[i], err = loadSide(env, in, rest[i])
+		if err != nil {
 			return 0, err
 		}
-		if i == 0 || rest[1] != rest[0] {
-			missing[i] = f.mention(env, rest[i], sides[i])
-		}
 	}
-	for i, side := range sides {
-		if side.RewritesOnly && (side.Rules == nil || sides[1-i].Rules == nil) {
-			say(env.stderr, "%s has only rewrites, so backends, redirects and headers are not compared", rest[i])
-		}
-	}
-	c := comparison{diffFlags: &f, env: env, sides: sides, names: [2]string(rest), request: request}
-	if err := c.divide(&in); err != nil {
+	c := &comparison{diffFlags: &f, env: env, sides: sides, names: [2]string(rest), request: request}
+	if err := c.prepare(&in); err != nil {
 		return 0, err
+	}
+	if in.mode == "" {
+		if err := c.prepareCompat(&in); err != nil {
+			return 0, err
+		}
 	}
 	if err := c.given(rest[2:]); err != nil {
 		return 0, err
@@ -105,31 +103,57 @@ func runDiff(env *environment, fs *flag.FlagSet, args []string) (int, error) {
 			n = f.n
 		}
 	})
-	if f.n > 0 {
-		if err := cmp.Or(c.all(n), c.behindGuards(n)); err != nil {
-			return 0, err
-		}
+	if err := c.finishCompat(n); err != nil {
+		return 0, err
 	}
-	for _, d := range c.parts {
-		d.CompareListeners(f.listenPort)
-		d.Harmless = *f.harmless
-		d.CompareInput(f.listenPort)
-	}
-	c.parts.CompareObjects(sides[0], sides[1])
-	if c.conversion != nil {
-		c.conversion.Remark()
-	}
-	for i, objects := range missing {
-		c.parts.AddUnread(rest[i], objects)
-	}
-	c.Result = c.parts.Total()
-	if !f.converted { // a conversion has no place for the sources of the first side
-		c.Gaps = append(c.Gaps, diff.CompareSources(sides[0], sides[1])...)
+	if err := c.finish(n); err != nil {
+		return 0, err
 	}
 	if err := c.write(); err != nil || c.Different == 0 && (c.Proved() || !f.requireProof) {
 		return exitOK, err
 	}
 	return exitFound, nil
+}
+
+// prepare says what cannot be compared, and gets c ready for requests.
+func (c *comparison) prepare(in *inputs) error {
+	for i, side := range c.sides {
+		if i == 0 || c.names[1] != c.names[0] {
+			c.missing[i] = c.mention(c.env, c.names[i], side)
+		}
+	}
+	for i, side := range c.sides {
+		if side.RewritesOnly && (side.Rules == nil || c.sides[1-i].Rules == nil) {
+			say(c.env.stderr, "%s has only rewrites, so backends, redirects and headers are not compared", c.names[i])
+		}
+	}
+	return c.divide(in)
+}
+
+// finish compares all but the given requests, and sets the Result. It generates n requests, or enough if n is 0.
+func (c *comparison) finish(n int) error {
+	if c.n > 0 {
+		if err := cmp.Or(c.all(n), c.behindGuards(n)); err != nil {
+			return err
+		}
+	}
+	for _, d := range c.parts {
+		d.CompareListeners(c.listenPort)
+		d.Harmless = *c.harmless
+		d.CompareInput(c.listenPort)
+	}
+	c.parts.CompareObjects(c.sides[0], c.sides[1])
+	if c.conversion != nil {
+		c.conversion.Remark()
+	}
+	for i, objects := range c.missing {
+		c.parts.AddUnread(c.names[i], objects)
+	}
+	c.Result = c.parts.Total()
+	if !c.converted { // a conversion has no place for the sources of the first side
+		c.Gaps = append(c.Gaps, diff.CompareSources(c.sides[0], c.sides[1])...)
+	}
+	return nil
 }
 
 // divide sets the parts of c.

@@ -17,18 +17,37 @@ import (
 
 // The result of diff, as text and as JSON.
 
-// write reports the result. It fails if nothing speaks for or against equality.
+// verdict returns "different", "proved" or "undecided", or "" if nothing speaks for or against equality.
+func (c *comparison) verdict() string {
+	switch {
+	case c.Different > 0:
+		return "different"
+	case c.Requests <= c.Unrouted && !(c.Unchanged && c.Proved()):
+		return ""
+	case c.Proved():
+		return "proved"
+	}
+	return "undecided"
+}
+
+// write reports the result. It fails if there is no verdict.
 func (c *comparison) write() error {
 	for _, remark := range c.remarks {
 		say(c.env.stderr, "%s", remark)
 	}
-	switch hasVerdict := c.Requests > c.Unrouted || c.Unchanged && c.Proved(); {
-	case hasVerdict && c.asJSON:
+	if c.verdict() != "" && c.asJSON {
 		return c.writeJSON()
-	case hasVerdict:
+	}
+	if c.verdict() != "" {
 		return c.writeText()
+	}
+	if other := c.otherVerdict(); other != "" {
+		say(c.env.stderr, "with -mode compat, which reproduces each controller's quirks, the verdict is %q", other)
+	}
+	switch {
 	case c.Closed > 0:
-		return fmt.Errorf("nothing was compared: both sides answer %d on every route that was reached: run readdress lint, and name the guards that the proxy enforces with -handled", c.ClosedWith)
+		return errors.New("nothing was compared: readdress closes every route that was reached, on both sides: " +
+			"run readdress lint, and add -enforce or -handled for the guards that your proxy enforces")
 	case c.Unrouted > 0:
 		return errors.New("nothing was compared: no request reached a route on either side: check the hosts and paths, and run readdress lint")
 	case c.Refused > 0:
@@ -121,7 +140,11 @@ func (c *comparison) writeText() error {
 		if w.Values != [2]string{} && !slices.Contains(traced, w.What) {
 			say(c.env.stdout, "%s: was %s, now %s", w.What, cmp.Or(w.Values[0], "none"), cmp.Or(w.Values[1], "none"))
 		}
-		if more -= 1 + len(w.repeats); len(w.repeats) > 0 {
+		if w.A.Closed != "" || w.B.Closed != "" {
+			say(c.env.stdout, "it is readdress that closes the route: your controller may serve it")
+		}
+		more -= 1 + len(w.repeats)
+		if len(w.repeats) > 0 {
 			say(c.env.stdout, "the same change on %s, such as %v", count(len(w.repeats), "more route", "more routes"), new(w.repeats[0].Of.Shorten(w.repeats[0])))
 		}
 		if err := cmp.Or(err, p.Line(0, 0)); err != nil {
@@ -133,6 +156,7 @@ func (c *comparison) writeText() error {
 	}
 	c.writeSample(c.env.stdout)
 	c.writeGaps(c.env.stdout)
+	c.writeOtherVerdict(c.env.stdout)
 	if c.Different == 0 {
 		return c.writeEqual(p)
 	}
@@ -208,7 +232,8 @@ func (c *comparison) writeSample(w io.Writer) {
 		say(w, "not compared: %s refused by both sides with 400", count(c.Refused, "request", "requests"))
 	}
 	if c.Closed > 0 {
-		say(w, "not compared: %s refused by both sides with %d", count(c.Closed, "request", "requests"), c.ClosedWith)
+		say(w, "not compared: %s for routes that readdress closes on both sides, although your controller may serve them",
+			count(c.Closed, "request", "requests"))
 	}
 	total := count(routes, "route", "routes")
 	if c.sides[0].Rules != nil && c.sides[1].Rules != nil {
@@ -273,12 +298,6 @@ func (c *comparison) writeJSON() error {
 		w.B.EscapeBytes()
 	}
 	routes, missed := c.reach()
-	verdict := "undecided"
-	if c.Different > 0 {
-		verdict = "different"
-	} else if c.Proved() {
-		verdict = "proved"
-	}
 	return writeJSON(c.env, struct {
 		Requests  int         `json:"requests"`
 		Different int         `json:"different"`
@@ -292,9 +311,13 @@ func (c *comparison) writeJSON() error {
 		Ways      []way       `json:"ways"`
 
 		Verdict     string   `json:"verdict"`
+		Compat      string   `json:"compatVerdict,omitempty"`
 		Undecided   []gap    `json:"undecided,omitempty"`
 		Assumptions []string `json:"assumptions,omitempty"`
 		Defaults    []string `json:"defaults,omitempty"`
 		Notes       []string `json:"notes,omitempty"`
-	}{c.Requests, c.Different, c.Unrouted, c.Refused, c.Closed, c.skipped, routes, routes - len(missed), missed, ways, verdict, c.gaps(), c.Assumptions, c.Defaults(), c.notes()})
+	}{
+		c.Requests, c.Different, c.Unrouted, c.Refused, c.Closed, c.skipped, routes, routes - len(missed), missed, ways,
+		c.verdict(), c.otherVerdict(), c.gaps(), c.Assumptions, c.Defaults(), c.notes(),
+	})
 }

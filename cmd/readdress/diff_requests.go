@@ -27,6 +27,10 @@ type comparison struct {
 	request      engine.Request // what the given requests have in common
 	skipped      int            // lines of the access log without a request
 	remarks      []string       // about the first requests and lines that were not compared
+	missing      [2][]string    // the objects of each side whose routes were not all read
+
+	compat        *comparison // the same in Compat mode, until it is finished; see diff_compat.go
+	compatVerdict string
 }
 
 // remark records why something was not compared, up to the limit of -max.
@@ -70,6 +74,11 @@ func (c *comparison) compareTarget(place string, n int, method, target string) e
 	for _, url := range urls {
 		r := c.request
 		r.Method, r.URL = method, url
+		if c.compat != nil {
+			if err := c.compat.parts.For(&r).Compare(&r); err != nil {
+				return err
+			}
+		}
 		d := c.parts.For(&r)
 		refused := d.Refused
 		if err := d.Compare(&r); err != nil {

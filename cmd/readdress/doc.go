@@ -99,6 +99,10 @@
 // another one is undecided if it behaves alike. If no route was compared and there is no
 // proof, the exit status is 2. With -converted or -target, what needs a person stays undecided.
 //
+// If -mode is not given, manifests are compared in both modes, which takes twice as long. The
+// verdict and the exit status are those of Strict mode. If Compat mode has another verdict, a
+// note says so, or the field compatVerdict with -json.
+//
 // For a proof, these have to be the same on both sides: ignored annotations, snippets, most
 // keys of a controller's ConfigMap, the targets of Services, Secrets, the other fields of
 // Middlewares, Gateways and policies, and the controller's own installation. Exempt are

@@ -38,12 +38,11 @@ type Diff struct {
 
 // A Result is what a comparison has found so far.
 type Result struct {
-	Requests   int // that were compared
-	Different  int // of Requests
-	Unrouted   int // of Requests: neither side has a route
-	Refused    int // not compared: both sides answer 400
-	Closed     int // not compared: both sides have no valid backend
-	ClosedWith int // the status of the last of those
+	Requests  int // that were compared
+	Different int // of Requests
+	Unrouted  int // of Requests: neither side has a route
+	Refused   int // not compared: both sides answer 400
+	Closed    int // not compared: both sides have no valid backend
 
 	Gaps        []Gap
 	Assumptions []string // of the proof
@@ -107,7 +106,7 @@ func (d *Diff) Compare(r *engine.Request) error {
 		d.Refused++
 		return nil
 	case status == http.StatusInternalServerError || result.isClosed():
-		d.Closed, d.ClosedWith = d.Closed+1, status
+		d.Closed++
 		return nil
 	case status == http.StatusNotFound:
 		d.Unrouted++

@@ -78,7 +78,7 @@ func (p Parts) Total() *Result {
 		total.Unrouted += d.Unrouted
 		total.Refused += d.Refused
 		total.Closed += d.Closed
-		total.ClosedWith, total.proved = max(total.ClosedWith, d.ClosedWith), total.proved && d.proved
+		total.proved = total.proved && d.proved
 		total.Unchanged = total.Unchanged || d.Unchanged
 		total.Gaps, total.groups = append(total.Gaps, d.Gaps...), append(total.groups, d.groups...)
 		maps.Copy(total.defaults, d.defaults)

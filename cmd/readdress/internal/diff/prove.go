@@ -157,7 +157,7 @@ func (d *Diff) reach(r *engine.Request) error {
 func (d *Diff) addUncompared(port int) {
 	for _, s := range d.A.Sites {
 		if d.closed[s] {
-			const reason = "both sides close the route: run readdress lint, and add -enforce or -handled if a guard is the cause"
+			const reason = "readdress closes the route on both sides: run readdress lint, and add -enforce or -handled if a guard is the cause"
 			d.doubt(Gap{Host: s.Entry.Pattern.Host, Sites: []*engine.Site{s}, Reason: reason})
 		}
 	}

@@ -44,7 +44,7 @@ func TestVerdicts(t *testing.T) {
 		{with(""), with("@proxy-read-timeout: '61'"), "timeouts"},
 		{with(""), with("@proxy-request-buffering: 'off'"), "request buffering"},
 		{with(""), with("") + route, "hidden by Ingress default/h"},
-		{with("@auth-url: 'http://a/'"), with("@auth-url: 'http://a/'"), "both sides close"},
+		{with("@auth-url: 'http://a/'"), with("@auth-url: 'http://a/'"), "closes the route on both sides"},
 	} {
 		got := "proved"
 		if d := compareAll(t, c.a, c.b, Sample{N: 1}); d.Different > 0 {
