@@ -33,10 +33,11 @@ type clientConn struct {
 	local     net.TCPAddr // see LocalAddr
 	copyLocal sync.Once
 
-	http2  atomic.Bool
-	active atomic.Bool  // the server is in the middle of an HTTP/1 request, or has given the connection away
-	phase  atomic.Int32 // what the Handler has reported
-	unread atomic.Bool  // the latest HTTP/1 request has left part of its body
+	http2     atomic.Bool
+	active    atomic.Bool // the server is in the middle of an HTTP/1 request, or has given the connection away
+	handled   atomic.Bool // the same, as the Handler sees it; a server need not report
+	unread    atomic.Bool // the latest HTTP/1 request has left part of its body
+	mustReset atomic.Bool // an orderly end would mislead the client, or the client has been given up
 	// awaitedUntil is the Handler.age at which Drain gives up a request that has begun to arrive, or 0.
 	awaitedUntil atomic.Int64
 	wrote        atomic.Bool
@@ -54,24 +55,11 @@ type clientConn struct {
 	err      error
 }
 
-// A phase is how far the Handler has got with the latest request of an HTTP/1 connection.
-type phase int32
-
-const (
-	answered  phase = iota // in full, or there has been no request
-	answering              // the Handler is running
-	brokenOff              // the response is incomplete
-	hijacked               // the connection carries another protocol
-)
-
-func (p phase) isIncomplete() bool { return p == answering || p == brokenOff }
-
-func (c *clientConn) enter(p phase) {
-	c.phase.Store(int32(p))
+// setHandled notes that the Handler has begun an HTTP/1 request, or has finished it.
+func (c *clientConn) setHandled(handled bool) {
+	c.handled.Store(handled)
 	c.awaitedUntil.Store(0)
 }
-
-func (c *clientConn) currentPhase() phase { return phase(c.phase.Load()) }
 
 // noteConnState is a server's ConnState. It covers the requests that other handlers serve.
 func noteConnState(conn net.Conn, state http.ConnState) {
@@ -87,10 +75,10 @@ func noteConnState(conn net.Conn, state http.ConnState) {
 			c.http2.Store(true)
 		}
 	case http.StateIdle:
-		c.enter(answered)
+		c.awaitedUntil.Store(0)
 		c.active.Store(false)
 	case http.StateHijacked:
-		c.enter(hijacked)
+		c.awaitedUntil.Store(0)
 	}
 }
 
@@ -103,7 +91,7 @@ func (c *clientConn) isAsking() bool {
 
 // isBetweenRequests reports whether the next bytes of the client belong to the head of an HTTP/1 request.
 func (c *clientConn) isBetweenRequests() bool {
-	return !c.http2.Load() && !c.active.Load() && c.currentPhase() == answered
+	return !c.http2.Load() && !c.active.Load() && !c.handled.Load()
 }
 
 func (c *clientConn) Read(p []byte) (int, error) {
@@ -120,11 +108,15 @@ func (c *clientConn) Read(p []byte) (int, error) {
 		c.http2.Store(true)
 	}
 	c.hasBegun = true
-	if c.isBetweenRequests() { // a server reports a request only when it has all of its head
+	// A server reports a request only when it has all of its head.
+	if c.isBetweenRequests() && (c.isAsking() || !isBlank(p[:n])) {
 		c.awaitFor(lingerTimeout)
 	}
 	return n, err
 }
+
+// isBlank reports whether input has only the line ends that some clients send behind a request.
+func isBlank(input []byte) bool { return len(bytes.TrimLeft(input, "\r\n")) == 0 }
 
 func (c *clientConn) Write(p []byte) (int, error) {
 	c.wrote.Store(true)
@@ -151,7 +143,7 @@ func (c *clientConn) CloseWrite() error { return closeWrite(c.Conn) }
 func (c *clientConn) NetConn() net.Conn { return c.Conn }
 
 // LocalAddr returns a pointer that no other connection has. Every server puts it in the context of
-// its requests, so they can find the connection even if the server lacks our ConnContext.
+// its requests, so they can find the connection even if it is wrapped, or the server lacks our ConnContext.
 func (c *clientConn) LocalAddr() net.Addr {
 	addr := c.Conn.LocalAddr()
 	tcp, _ := addr.(*net.TCPAddr)
@@ -169,15 +161,21 @@ func withSocket(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, socketKey{}, belowTLS(c))
 }
 
-// socketOf returns the connection of a request, below any TLS. It returns nil if the request has
-// come through neither NewServer nor Handler.Listener.
-func (h *Handler) socketOf(r *http.Request) net.Conn {
-	if c, ok := r.Context().Value(socketKey{}).(net.Conn); ok {
-		return c
+// connectionOf returns the connection that the server of r has, below any TLS, and the clientConn that it
+// is or wraps. Without NewServer the first is only the second, and without Handler.Listener that is nil.
+func (h *Handler) connectionOf(r *http.Request) (socket net.Conn, accepted *clientConn) {
+	socket, _ = r.Context().Value(socketKey{}).(net.Conn)
+	if c, ok := unwrap[*clientConn](socket); ok {
+		return socket, c
 	}
 	local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
-	if c, ok := h.clients.Load(local); ok {
-		return c.(*clientConn)
+	found, ok := h.clients.Load(local)
+	if !ok {
+		return socket, nil
 	}
-	return nil
+	accepted = found.(*clientConn)
+	if socket == nil {
+		socket = accepted
+	}
+	return socket, accepted
 }

@@ -50,8 +50,8 @@
 // broken large upload. Only a socket that cannot be opened counts for all routes, unless
 // the route's own short Connect timeout is the cause.
 //
-// A response that breaks off counts as a failure, but an error status does not. A
-// connection to an HTTP/2 backend is replaced when a call fails after all calls on it have
+// A response that breaks off counts as a failure. An error status does not, and nor does a timeout
+// after the response has begun, because that is how idle streams end. A connection to an HTTP/2 backend is replaced when a call fails after all calls on it have
 // gone unanswered for a second. Pings are not used, because gRPC servers punish them.
 //
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
@@ -64,9 +64,9 @@
 // keeps up to 1 MiB for an HTTP/2 backend, and nothing for others; see [Buffers].
 //
 // If a backend fails in the middle of a response, the Handler aborts it with
-// [http.ErrAbortHandler], so that the client cannot take it for complete. On a
-// [Handler.Listener], an HTTP/1 connection whose response is incomplete for any reason ends in a
-// reset. An HTTP/1.0 client has no other way to tell, so [NewServer] alone does that for it too.
+// [http.ErrAbortHandler], so that the client cannot take it for complete. An HTTP/1.0
+// client can tell that only by a reset, and gets one whatever has cut the response short. The
+// exception is [http.Server.Close] over TLS, which says goodbye first, so use [Handler.Drain].
 //
 // # Responses
 //
@@ -84,7 +84,7 @@
 // All other bodies are streamed.
 // A client that stalls is dropped after Options.ClientTimeout, with 408 if possible.
 // If a client leaves, its request to the backend is canceled within 200 ms.
-// A request that offers an upgrade may have a body, and the new protocol begins behind it.
+// A request that offers an upgrade may have a body. The client gets the 101 once the backend has all of it.
 // An upgraded connection is closed for being idle only if its route sets a Read
 // timeout.
 //
@@ -94,7 +94,7 @@
 // steps, so a client that reads very slowly can count as stalled, as it does in nginx.
 //
 // Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have
-// none and the request is gRPC. In that case a TLS backend is offered both protocols, and chooses.
+// none and the request is gRPC. In that case a TLS backend that has no HTTP/2 is asked in HTTP/1.1.
 // The Handler holds all connections itself, so nothing is repeated without its knowledge. An HTTP/1.1 connection is reused only if its last response
 // was read to the end, nothing has arrived since, and the backend's Keep-Alive timeout
 // is not near. One that has carried NTLM or Negotiate credentials serves no other client.
@@ -118,5 +118,6 @@
 // most one window per round trip, so raise both windows for large uploads from afar. Accept
 // connections through [Handler.Listener], or a client that sends its whole upload before it
 // reads can get a reset in place of a 413 or 401, and an HTTP/1.0 client can take a response that
-// has timed out for complete.
+// has timed out for complete. If other handlers serve uploads or WebSockets there, also copy the
+// ConnState of NewServer, or [Handler.Drain] takes their bytes for requests that are just arriving.
 package sitehttp

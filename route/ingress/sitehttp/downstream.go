@@ -62,12 +62,8 @@ type wait struct {
 // newDownstream also returns a request whose body is read through d.
 func (h *Handler) newDownstream(w http.ResponseWriter, r *http.Request) (d *downstream, limited *http.Request) {
 	d = &downstream{ResponseWriter: w, r: r, start: time.Now(), deadline: never, due: never, remaining: r.ContentLength}
-	d.socket = h.socketOf(r)
-	d.conn, _ = unwrap[*clientConn](d.socket)
-	if d.conn != nil && r.ProtoMajor == 2 {
-		d.conn.http2.Store(true)
-	}
-	d.report(answering)
+	d.socket, d.conn = h.connectionOf(r)
+	d.reportStart()
 	var readTotal, writeTotal time.Duration
 	d.server, _ = r.Context().Value(http.ServerContextKey).(*http.Server)
 	if d.server != nil {
@@ -220,6 +216,7 @@ func (d *downstream) check() {
 	case d.finished:
 	case write <= now:
 		d.err, d.write.pending = errStalledResponse, false
+		d.requireReset(true) // before the write fails, because the server then closes the connection
 		client.SetWriteDeadline(longAgo)
 		client.SetReadDeadline(longAgo) // the server may be discarding the body first
 	case read <= now:

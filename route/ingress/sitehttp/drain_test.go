@@ -176,6 +176,14 @@ func TestTalkingClientsDoNotPutOffShutdown(t *testing.T) {
 				t.shutsDownAtOnce(p, w, tt.heartbeat)
 			})
 		}
+		run(client+" through a wrapper", func(t *rig) {
+			p, l := t.proxyTo(t.backend(silent).addr), t.listen()
+			go p.server.Serve(opaqueListener{p.Listener(l)})
+			w := t.dial(l.Addr().String())
+			t.eventually("the client is accepted", func() bool { return p.InUse()[1] == 1 })
+			w.send(tt.request)
+			t.shutsDownAtOnce(p, w, tt.heartbeat)
+		})
 		run(client+" to another handler", func(t *rig) {
 			p, w := start(t, func(s *http.Server) {
 				s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -189,6 +197,14 @@ func TestTalkingClientsDoNotPutOffShutdown(t *testing.T) {
 			t.shutsDownAtOnce(p, w, tt.heartbeat)
 		})
 	}
+
+	run("blank lines behind a request", func(t *rig) {
+		p := t.proxyTo(t.named("abc"))
+		w := p.dial()
+		w.do(get())
+		w.send("\r\n")
+		t.shutsDownAtOnce(p, w, "")
+	})
 
 	const settings, windowUpdate = "\x00\x00\x00\x04\x00\x00\x00\x00\x00", "\x00\x00\x04\x08\x00\x00\x00\x00\x00\x00\x00\x00\x01"
 	run("HTTP 2 before its first request", func(t *rig) {

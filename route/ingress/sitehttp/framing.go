@@ -89,8 +89,8 @@ func (f framing) forClient(r *http.Request) framing {
 	switch {
 	case !r.ProtoAtLeast(1, 1):
 		f.trailers = nil
-	case r.ProtoMajor == 1 && len(f.trailers) > 0:
-		f.length = -1 // HTTP/1.1 needs chunks for trailers
+	case len(f.trailers) > 0:
+		f.length = -1 // HTTP/1.1 needs chunks for trailers, and curl stops at the length in HTTP/2
 	}
 	return f
 }

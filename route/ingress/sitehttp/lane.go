@@ -48,15 +48,6 @@ type laneKey struct {
 	guessed bool          // the backend has no Protocol, so it may know only HTTP/1.1
 }
 
-// protocols returns what TLS offers. A server that knows none of them refuses the handshake
-// (RFC 7301, section 3.2).
-func (k laneKey) protocols() []string {
-	if k.guessed {
-		return []string{"h2", "http/1.1"}
-	}
-	return []string{"h2"}
-}
-
 // A lane is an HTTP/2 connection, from the moment that it is dialed.
 type lane struct {
 	pool  *lanes
@@ -158,17 +149,7 @@ func (l *lane) connect(ctx context.Context) (*http.ClientConn, error) {
 	opts, key := l.pool.opts, l.key
 	ctx, cancel := withTimeout(ctx, key.connect)
 	defer cancel()
-	socket, err := opts.DialContext(ctx, "tcp", key.endpoint)
-	if err == nil && key.tls != nil {
-		secure := tls.Client(socket, key.tlsConfig(key.protocols()...))
-		socket, err = secure, secure.HandshakeContext(ctx)
-		if err == nil && secure.ConnectionState().NegotiatedProtocol != "h2" {
-			err = errNoHTTP2
-		}
-		if err != nil {
-			socket.Close()
-		}
-	}
+	socket, err := l.dialHTTP2(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -184,6 +165,45 @@ func (l *lane) connect(ctx context.Context) (*http.ClientConn, error) {
 	settings.Protocols.SetUnencryptedHTTP2(true) // any TLS is in the socket
 	defer context.AfterFunc(ctx, func() { socket.Close() })()
 	return settings.NewClientConn(ctx, "http", "backend:80")
+}
+
+// dialHTTP2 returns errNoHTTP2 if the backend is to be asked in HTTP/1.1.
+func (l *lane) dialHTTP2(ctx context.Context) (net.Conn, error) {
+	if !l.key.guessed {
+		socket, _, err := l.dial(ctx, "h2")
+		return socket, err
+	}
+	// A server that knows none of the offered protocols refuses the handshake (RFC 7301, section 3.2).
+	socket, chosen, err := l.dial(ctx, "h2", "http/1.1")
+	if chosen != "http/1.1" {
+		return socket, err
+	}
+	// Some servers know both and prefer HTTP/1.1, but take gRPC only in HTTP/2.
+	socket, _, err = l.dial(ctx, "h2")
+	if err != nil {
+		return nil, errNoHTTP2
+	}
+	return socket, nil
+}
+
+// dial connects to the backend. With TLS it offers some protocols, and returns the backend's choice.
+func (l *lane) dial(ctx context.Context, protocols ...string) (socket net.Conn, chosen string, err error) {
+	socket, err = l.pool.opts.DialContext(ctx, "tcp", l.key.endpoint)
+	if err != nil || l.key.tls == nil {
+		return socket, "", err
+	}
+	secure := tls.Client(socket, l.key.tlsConfig(protocols...))
+	err = secure.HandshakeContext(ctx)
+	if err != nil {
+		secure.Close()
+		return nil, "", err
+	}
+	chosen = secure.ConnectionState().NegotiatedProtocol
+	if chosen != "h2" {
+		secure.Close()
+		return nil, chosen, errNoHTTP2
+	}
+	return secure, chosen, nil
 }
 
 // A settler tells when net/http has dealt with the first bytes of a backend, which are its SETTINGS.

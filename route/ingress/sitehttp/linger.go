@@ -5,8 +5,10 @@ package sitehttp
 // After a complete response, a connection lingers. A socket that is closed while its peer is still
 // sending answers with a reset, which destroys what the peer has not read (RFC 9112, section 9.6).
 //
-// After an incomplete response, it is reset. An orderly end would tell an HTTP/1.0 client that it has
-// everything, and would leave the system sending the rest of something that is of no use.
+// After an incomplete response, it is reset if the client speaks HTTP/1.0, which would take an orderly
+// end for that of the response, or if the client has stopped reading. Any other sees from the framing
+// that the response is cut. A reset would only take from it what it has yet to receive, which may
+// include whole responses to pipelined requests.
 
 import (
 	"context"
@@ -54,8 +56,8 @@ func (c *clientConn) Close() error {
 	}
 
 	end := c.linger
-	if c.currentPhase().isIncomplete() {
-		if armReset(c.Conn) == nil {
+	if c.mustReset.Load() {
+		if setReset(c.Conn, true) == nil {
 			return c.release()
 		}
 		end = c.awaitArrival
@@ -128,34 +130,30 @@ func (c *clientConn) awaitArrival() {
 	_ = waitWhile(ctx, func() bool { return deliveryOf(c.Conn).inFlight }) // the reset follows either way
 }
 
-// A resettable is a socket whose Close can be made to send a reset.
-type resettable interface {
-	net.Conn
-	SetLinger(seconds int) error
-}
-
-// armReset makes closing the socket below c reset it. It returns that socket, or nil if it is hidden.
-func armReset(c net.Conn) net.Conn {
+// setReset says whether closing the socket below c resets it. It returns that socket, or nil if it is hidden.
+func setReset(c net.Conn, reset bool) net.Conn {
+	type resettable interface {
+		net.Conn
+		SetLinger(seconds int) error
+	}
+	seconds := -1
+	if reset {
+		seconds = 0
+	}
 	socket, ok := unwrap[resettable](c)
-	if !ok || socket.SetLinger(0) != nil {
+	if !ok || socket.SetLinger(seconds) != nil {
 		return nil
 	}
 	return socket
 }
 
-func disarmReset(c net.Conn) {
-	if socket, ok := unwrap[resettable](c); ok {
-		socket.SetLinger(-1)
-	}
-}
-
-// reset ends a connection whose response is incomplete. It does not leave that to the server,
-// whose orderly end of TLS would vouch for the response, and which may have no clientConn.
+// reset ends the connection of an HTTP/1.0 client whose response is incomplete. It does not leave that
+// to the server, whose orderly end of TLS would vouch for the response.
 func reset(client net.Conn) {
-	if c, ok := unwrap[*clientConn](client); ok {
-		c.enter(brokenOff)
-	} else if socket := armReset(client); socket != nil {
-		socket.Close()
+	if _, resetsItself := unwrap[*clientConn](client); !resetsItself {
+		if socket := setReset(client, true); socket != nil {
+			socket.Close()
+		}
 	}
 	belowTLS(client).Close()
 }

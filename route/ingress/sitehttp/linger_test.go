@@ -123,6 +123,27 @@ func TestInputBehindARequestCutsNoResponse(t *testing.T) {
 	})
 }
 
+func TestFailureTakesNothingThatWasSent(t *testing.T) {
+	t.Parallel()
+	body := kilobytes(1 << 10)
+	begun := response(200, length(2*len(body))) + body
+	newRig(t).run("of its own response", func(t *rig) {
+		p := t.proxyTo(t.backend(closesAfter(begun)).addr)
+		w := t.dialNarrowly(p.addr)
+		w.send(get())
+		time.Sleep(100 * time.Millisecond)
+		t.expect(w.read(), message{"body": body, "end": "broken"})
+	})
+	newRig(t).run("of the response before it", func(t *rig) {
+		p := t.proxyTo(t.backend(inTurn(replies(ok(body)), closesAfter(response(200, chunked)))).addr)
+		w := t.dialNarrowly(p.addr)
+		w.send(get() + get())
+		time.Sleep(100 * time.Millisecond)
+		t.expect(w.read(), message{"body": body})
+		t.expect(w.read(), message{"end": "broken"})
+	})
+}
+
 func TestSilentClientDoesNotLinger(t *testing.T) {
 	t.Parallel()
 	rig := newRig(t)
@@ -131,7 +152,7 @@ func TestSilentClientDoesNotLinger(t *testing.T) {
 	assert.NoError(t, receive(rig, p.drain(4*time.Second)), "the client has everything, and only ignores the end")
 }
 
-func TestIncompleteResponsesEndInAReset(t *testing.T) {
+func TestIncompleteResponsesAreVisiblyCut(t *testing.T) {
 	t.Parallel()
 	begun := response(200, chunked) + chunk("abc")
 	panics := func(*site.Route, http.Handler) http.Handler {
@@ -158,14 +179,16 @@ func TestIncompleteResponsesEndInAReset(t *testing.T) {
 	trust.ServerName = "example.com"
 	for _, cause := range causes {
 		for _, way := range []struct {
-			name, proto      string
-			secure, listener bool
+			name, proto               string
+			secure, listener, wrapped bool
 		}{
-			{"HTTP 1.0", "HTTP/1.0", false, true},
-			{"HTTP 1.0 over TLS", "HTTP/1.0", true, true},
-			{"HTTP 1.0 without the Listener", "HTTP/1.0", false, false},
-			{"HTTP 1.0 over TLS without the Listener", "HTTP/1.0", true, false},
-			{"HTTP 1.1", "HTTP/1.1", false, true},
+			{name: "HTTP 1.0", proto: "HTTP/1.0", listener: true},
+			{name: "HTTP 1.0 over TLS", proto: "HTTP/1.0", secure: true, listener: true},
+			{name: "HTTP 1.0 without the Listener", proto: "HTTP/1.0"},
+			{name: "HTTP 1.0 over TLS without the Listener", proto: "HTTP/1.0", secure: true},
+			{name: "HTTP 1.0 through a wrapper", proto: "HTTP/1.0", listener: true, wrapped: true},
+			{name: "HTTP 1.0 over TLS through a wrapper", proto: "HTTP/1.0", secure: true, listener: true, wrapped: true},
+			{name: "HTTP 1.1", proto: "HTTP/1.1", listener: true},
 		} {
 			if cause.stalls && way.secure {
 				continue // crypto/tls takes five seconds to close; see TestStalledHTTP10ClientOverTLS
@@ -176,18 +199,26 @@ func TestIncompleteResponsesEndInAReset(t *testing.T) {
 				if way.listener {
 					l = p.Listener(l)
 				}
+				if way.wrapped {
+					l = opaqueListener{l}
+				}
 				if way.secure {
 					l, w = tls.NewListener(l, &tls.Config{Certificates: certificate}), newWire(tls.Client(w.Conn, trust))
 				}
 				go p.server.Serve(l)
 				w.send(head("GET /api "+way.proto, "Host: site.test"))
-				t.expect(w.readHead(), message{"status": "200"})
+				got := w.readHead()
+				t.expect(got, message{"status": "200"})
 				if cause.drains {
 					assert.ErrorIs(t, receive(t, p.drain(time.Millisecond)), context.DeadlineExceeded)
 				}
 				receive(t, p.records)
-				_, err := io.Copy(io.Discard, w.in)
-				assert.ErrorIs(t, err, syscall.ECONNRESET)
+				if way.proto == "HTTP/1.0" || cause.stalls {
+					_, err := io.Copy(io.Discard, w.in)
+					assert.ErrorIs(t, err, syscall.ECONNRESET)
+				} else {
+					t.expect(w.readBody(got), message{"body": "abc", "end": "broken"})
+				}
 				t.eventually("the connection is given back", func() bool { return p.InUse()[1] == 0 })
 			})
 		}

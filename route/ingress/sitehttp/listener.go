@@ -12,12 +12,14 @@ import (
 // A server that is shut down would otherwise drop the connections that it has just
 // accepted. The system still resets any that are waiting to be accepted.
 //
-// It also makes HTTP/2 cheaper by writing in batches, and decides how a connection ends. After a
-// complete response it lingers: it is closed only when the client has had time to read. Without
-// that, a reset can destroy the refusal of a large upload, or the end of a response during Drain.
-// After an incomplete HTTP/1 response, it is reset.
+// It also makes HTTP/2 cheaper by writing in batches, and decides how a connection ends. As a rule
+// it lingers: it is closed only when the client has had time to read. Without that, a reset can
+// destroy the refusal of a large upload, or the end of a response during Drain. A client that does
+// not take the end of its response counts towards MaxConns, and holds up Drain, for up to 30 seconds.
+// A connection is reset if its client has stalled, or if an HTTP/1.0 response is incomplete.
 //
-// If l wraps its connections, give them CloseWrite and NetConn methods, or they can do neither.
+// If l wraps its connections, give them CloseWrite and NetConn methods, or they can neither linger
+// nor be reset. A wrapper on top of the result should have NetConn too.
 func (h *Handler) Listener(l net.Listener) net.Listener {
 	out := &listener{Listener: l, h: h, stop: sync.OnceValue(l.Close), closed: make(chan struct{})}
 	h.listeners.Store(out, nil)

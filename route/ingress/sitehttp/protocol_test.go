@@ -204,11 +204,12 @@ func TestGuessedProtocolOverTLS(t *testing.T) {
 		declared ingress.Protocol
 		want     message
 	}{
-		"both":                  {[]string{"h2", "http/1.1"}, "", message{"body": "HTTP/2.0"}},
-		"only HTTP 1.1":         {[]string{"http/1.1"}, "", message{"body": "HTTP/1.1"}},
-		"no ALPN":               {nil, "", message{"body": "HTTP/1.1"}},
-		"declared, but missing": {[]string{"http/1.1"}, ingress.GRPC, message{"status": "502"}},
-		"declared, and second":  {[]string{"http/1.1", "h2"}, ingress.GRPC, message{"body": "HTTP/2.0"}},
+		"both":                    {[]string{"h2", "http/1.1"}, "", message{"body": "HTTP/2.0"}},
+		"only HTTP 1.1":           {[]string{"http/1.1"}, "", message{"body": "HTTP/1.1"}},
+		"both, and HTTP 2 second": {[]string{"http/1.1", "h2"}, "", message{"body": "HTTP/2.0"}},
+		"no ALPN":                 {nil, "", message{"body": "HTTP/1.1"}},
+		"declared, but missing":   {[]string{"http/1.1"}, ingress.GRPC, message{"status": "502"}},
+		"declared, and second":    {[]string{"http/1.1", "h2"}, ingress.GRPC, message{"body": "HTTP/2.0"}},
 	} {
 		newRig(t).run(name, func(t *rig) {
 			certificate, trust := t.certificate()

@@ -129,7 +129,7 @@ func (w *recorder) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffered, err := http.NewResponseController(w.ResponseWriter).Hijack()
 	if err == nil {
 		w.status = http.StatusSwitchingProtocols
-		w.client.report(hijacked)
+		w.client.reportComplete()
 	}
 	return conn, buffered, err
 }

@@ -56,7 +56,8 @@ func NewServer(h http.Handler) *http.Server {
 // requests whose head has begun to arrive, unless it pauses for five seconds. It then shuts
 // the servers down and waits for all requests, including WebSockets, and for the
 // connections that linger. One whose HTTP/2 client ignores GOAWAY does so for five seconds.
-// A client gets the whole response that is under way, but has to send again what it had pipelined.
+// A client gets the whole response that is under way, but has to send again any request that it
+// began before the end of that response.
 //
 // If ctx ends first, Drain closes the remaining connections and returns the
 // context's error. The Handler should not be used afterwards.

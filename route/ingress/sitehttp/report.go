@@ -1,6 +1,6 @@
 package sitehttp
 
-// This file ends the client's side of a request, and tells the connection whether the response is complete.
+// This file tells a client's connection when a request begins and ends, and how the connection has to end.
 
 import (
 	"errors"
@@ -20,22 +20,39 @@ func (d *downstream) sendRest() {
 // takesCloseForEnd reports whether the client speaks HTTP/1.0, which has no chunks.
 func (d *downstream) takesCloseForEnd() bool { return !d.r.ProtoAtLeast(1, 1) }
 
-// report tells an HTTP/1 connection how far its response has got. Without a clientConn, the server
-// can close the socket at any time, as it does after a failed write, so that is prepared for a reset.
-func (d *downstream) report(p phase) {
+func (d *downstream) reportStart() {
 	switch {
-	case d.conn != nil && d.r.ProtoMajor == 1:
-		d.conn.enter(p)
-	case !d.takesCloseForEnd():
-	case p.isIncomplete():
-		armReset(d.socket)
+	case d.conn == nil:
+	case d.r.ProtoMajor == 2:
+		d.conn.http2.Store(true)
 	default:
-		disarmReset(d.socket)
+		d.conn.setHandled(true)
+	}
+	if d.takesCloseForEnd() { // the server can close the connection at any time
+		d.requireReset(true)
+	}
+}
+
+// reportComplete notes that the client has been sent all that it needs to tell where the response ends.
+func (d *downstream) reportComplete() {
+	if d.takesCloseForEnd() {
+		d.requireReset(false)
+	}
+}
+
+// requireReset says whether closing an HTTP/1 connection has to reset it.
+func (d *downstream) requireReset(required bool) {
+	switch {
+	case d.r.ProtoMajor != 1:
+	case d.conn != nil:
+		d.conn.mustReset.Store(required)
+	default:
+		setReset(d.socket, required)
 	}
 }
 
 // finish stops the timer, and tells the connection how the response has ended.
-func (d *downstream) finish(isHijacked bool) {
+func (d *downstream) finish(hijacked bool) {
 	unread := d.unread()
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -43,27 +60,23 @@ func (d *downstream) finish(isHijacked bool) {
 	if d.timer != nil {
 		d.timer.Stop()
 	}
-	stalled, result := d.err == errStalledResponse, answered
-	if isHijacked {
-		result = hijacked
-	} else if d.cut || stalled {
-		result = brokenOff
-	}
-	if d.conn != nil {
-		d.conn.unread.Store(unread)
-	}
-	d.report(result)
-	if d.server == nil || isHijacked {
+	if hijacked {
 		return
 	}
-	client := http.NewResponseController(d.ResponseWriter)
-	if result == brokenOff && d.takesCloseForEnd() {
+	if d.conn != nil && d.r.ProtoMajor == 1 {
+		d.conn.unread.Store(unread)
+		d.conn.setHandled(false)
+	}
+	stalled, client := d.err == errStalledResponse, http.NewResponseController(d.ResponseWriter)
+	if !d.cut && !stalled {
+		d.reportComplete()
+	} else if d.takesCloseForEnd() {
 		if conn, _, err := client.Hijack(); err == nil {
 			reset(conn)
 			return
 		}
 	}
-	if !stalled {
+	if d.server != nil && !stalled {
 		d.limitServer(client, unread)
 	}
 }
