@@ -161,8 +161,9 @@ func withSocket(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, socketKey{}, belowTLS(c))
 }
 
-// connectionOf returns the connection that the server of r has, below any TLS, and the clientConn that it
-// is or wraps. Without NewServer the first is only the second, and without Handler.Listener that is nil.
+// connectionOf returns the connection of r below any TLS, and the clientConn that it is or wraps.
+// The second is nil unless r has come through Handler.Listener. So is the first, unless the server
+// is one of NewServer.
 func (h *Handler) connectionOf(r *http.Request) (socket net.Conn, accepted *clientConn) {
 	socket, _ = r.Context().Value(socketKey{}).(net.Conn)
 	if c, ok := unwrap[*clientConn](socket); ok {

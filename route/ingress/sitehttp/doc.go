@@ -50,9 +50,10 @@
 // broken large upload. Only a socket that cannot be opened counts for all routes, unless
 // the route's own short Connect timeout is the cause.
 //
-// A response that breaks off counts as a failure. An error status does not, and nor does a timeout
-// after the response has begun, because that is how idle streams end. A connection to an HTTP/2 backend is replaced when a call fails after all calls on it have
-// gone unanswered for a second. Pings are not used, because gRPC servers punish them.
+// A response that breaks off counts as a failure. An error status does not, and nor does a
+// timeout after the response has begun, because that is how idle streams end. A connection to an
+// HTTP/2 backend is replaced when a call fails after all calls on it have gone unanswered for a
+// second. Pings are not used, because gRPC servers punish them.
 //
 // Once a request has been sent, it is repeated only if it is a GET, HEAD or
 // OPTIONS without a body, or if an [ingress.Retry] asks for more. There are two
@@ -78,31 +79,31 @@
 //
 // # Bodies and connections
 //
-// A request body with a declared length of up to 32 KiB is read before it is
-// forwarded. So is any body on a route with BufferRequest, unless it is gRPC or
-// [Buffers] has no room. It is then sent with a Content-Length and without trailers.
-// All other bodies are streamed.
-// A client that stalls is dropped after Options.ClientTimeout, with 408 if possible.
-// If a client leaves, its request to the backend is canceled within 200 ms.
-// A request that offers an upgrade may have a body. The client gets the 101 once the backend has all of it.
-// An upgraded connection is closed for being idle only if its route sets a Read
-// timeout.
+// A request body with a declared length of up to 32 KiB is read before it is forwarded. So is any
+// body on a route with BufferRequest, unless it is gRPC or [Buffers] has no room. It is then sent
+// with a Content-Length and without trailers. All other bodies are streamed. A client that stalls
+// is dropped after Options.ClientTimeout, with 408 if possible. If a client leaves, its request
+// to the backend is canceled within 200 ms. A request that offers an upgrade may have a body. The
+// client gets the 101 once the backend has all of it. An upgraded connection is closed for being
+// idle only if its route sets a Read timeout.
 //
 // A stream is a request whose response has begun, a gRPC call, or a body of unknown length
 // from an HTTP/2 client to an HTTP/2 backend. It is alive as long as either side sends, and
 // may be silent for its route's Read timeout. The system frees room in a socket in large
 // steps, so a client that reads very slowly can count as stalled, as it does in nginx.
 //
-// Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have
-// none and the request is gRPC. In that case a TLS backend that has no HTTP/2 is asked in HTTP/1.1.
-// The Handler holds all connections itself, so nothing is repeated without its knowledge. An HTTP/1.1 connection is reused only if its last response
-// was read to the end, nothing has arrived since, and the backend's Keep-Alive timeout
-// is not near. One that has carried NTLM or Negotiate credentials serves no other client.
+// Backends are spoken to in HTTP/1.1, unless their Protocol says otherwise or they have none and
+// the request is gRPC. In that case a TLS backend that has no HTTP/2 is asked in HTTP/1.1. The
+// Handler holds all connections itself, so nothing is repeated without its knowledge. An HTTP/1.1
+// connection is reused only if its last response was read to the end, nothing has arrived since,
+// and the backend's Keep-Alive timeout is not near. One that has carried NTLM or Negotiate
+// credentials serves no other client.
 //
 // On Linux, the kernel moves a response of more than 128 KiB from socket to socket if it has
 // a Content-Length, both sides use HTTP/1 without TLS, and nothing wraps the ResponseWriter or
-// either socket. A listener's wrapper can allow it by having both NetConn and ReadFrom methods. It
-// takes [NewServer] or [Handler.Listener], and a pipe, so such a download holds four descriptors.
+// either socket. A listener's wrapper can allow it by having both NetConn and ReadFrom methods. The
+// request must have come through [NewServer] or [Handler.Listener]. The bytes pass through a pipe, so
+// such a download holds four descriptors.
 //
 // # Mirrors
 //
