@@ -65,13 +65,14 @@ func (c *conversion) against(edited *engine.Config) (err error) {
 		*o = *edited.Objects
 		o.Ingresses, o.HTTPProxies = nil, nil // they stay until the new routes have taken over
 	}
-	own, _, err := served(edited.Set, read, c.opts.implementation())
+	own, usual, err := served(edited.Set, read, c.opts.implementation())
 	if err != nil {
 		return err
 	}
 	c.output, c.diff = new(output), c.newDiff(c.source, own)
 	c.checkTwins()
 	c.checkGateways()
+	c.checkListeners(usual)
 	return c.addFindings()
 }
 

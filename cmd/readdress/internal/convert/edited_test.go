@@ -106,6 +106,23 @@ func TestAgainstKeepsListeners(t *testing.T) {
 	}
 }
 
+func TestAgainstDoubtsListenersThatKeepRequestsAway(t *testing.T) {
+	text, read := nginxIngress("web", "/", ""), engine.Options{Compat: true, Enforce: true}
+	output := string(mustRun(t, text, read, Options{Target: "traefik", Class: "traefik"}).Output)
+	const emptyListener = "    - {name: x, port: 80, protocol: HTTP, hostname: a.example, allowedRoutes: {namespaces: {from: Selector, " +
+		"selector: {matchLabels: {a: b}}}}}\n"
+	for want, edit := range map[string][2]string{
+		"has no route for it":      {"  listeners:\n", "  listeners:\n" + emptyListener},
+		"expects HTTP on port 443": {"port: 80\n      protocol", "port: 443\n      protocol"},
+	} {
+		require.Contains(t, output, edit[0])
+		edited := mustLoad(t, strings.Replace(output, edit[0], edit[1], 1), &read)
+		_, parts, err := Against(mustLoad(t, text, &read), edited, &read, "traefik", false)
+		require.NoError(t, err)
+		assert.Contains(t, fmt.Sprint(parts.Total().Gaps), want)
+	}
+}
+
 func TestRestrictedBalancersAreNamed(t *testing.T) {
 	const (
 		ranges   = "the source ranges of Service edge/ingress-nginx-controller"
