@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -41,6 +42,7 @@ func (c *comparison) write() error {
 	if c.verdict() != "" {
 		return c.writeText()
 	}
+	c.writeGaps(c.env.stderr) // they name what has changed
 	if other := c.otherVerdict(); other != "" {
 		say(c.env.stderr, "with -mode compat, which reproduces each controller's quirks, the verdict is %q", other)
 	}
@@ -140,8 +142,8 @@ func (c *comparison) writeText() error {
 		if w.Values != [2]string{} && !slices.Contains(traced, w.What) {
 			say(c.env.stdout, "%s: was %s, now %s", w.What, cmp.Or(w.Values[0], "none"), cmp.Or(w.Values[1], "none"))
 		}
-		if w.A.Closed != "" || w.B.Closed != "" {
-			say(c.env.stdout, "it is readdress that closes the route: your controller may serve it")
+		if w.A.Status == http.StatusInternalServerError || w.B.Status == http.StatusInternalServerError {
+			say(c.env.stdout, "the 500 is readdress's own answer: your controller may serve the request, or refuse it in another way")
 		}
 		more -= 1 + len(w.repeats)
 		if len(w.repeats) > 0 {

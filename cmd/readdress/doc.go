@@ -116,8 +116,8 @@
 //
 // -harmless exempts a kind, as Kind or Kind.group, or an annotation, and the proof lists it among
 // its assumptions. It refuses the kinds and annotations that readdress reads, and guards. It has no
-// effect on a controller's installation, on what writes the Secret of a guard, or on a
-// controller's annotations inside an object, such as in the values of a chart.
+// effect on a controller's installation, on what writes the Secret of a guard, or on the
+// annotations, source ranges and routes inside an object, such as in the values of a chart.
 //
 // A route that both sides close, that is unread or hidden, or whose expressions overlap in too
 // many ways prevents a proof if it changes, or if a change can meet its requests: one to an

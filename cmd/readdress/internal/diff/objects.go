@@ -22,9 +22,12 @@ func (p Parts) CompareObjects(a, b *engine.Config) {
 	d := p[0]
 	d.Assumptions = append(d.Assumptions, d.Harmless.Assumptions()...)
 	others := unread.NewOthers(a, b, d.Harmless)
+	if others.HasBackends() {
+		d.Assumptions = append(d.Assumptions, "the backends answer as before, because their workloads are not compared")
+	}
 	for _, c := range others.Changes(d.Converted != nil) {
 		if c.Rejected {
-			const reason = "%v changes, and Kubernetes would reject it or drop a field of it: check its name, and run readdress lint"
+			const reason = "%v changes, and Kubernetes would reject it or drop a field of it: check it with readdress lint and kubectl apply --dry-run=server"
 			d.Gaps = append(d.Gaps, Gap{Reason: fmt.Sprintf(reason, c.Of)})
 		} else if !slices.ContainsFunc(p, func(part *Diff) bool { return part.changed[c.Of] != nil }) {
 			one := changes{byObject: make(map[ingress.Source]*change)}

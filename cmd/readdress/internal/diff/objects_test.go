@@ -50,6 +50,14 @@ func networkPolicy(pods string) string {
 		"spec: {podSelector: {matchLabels: {run: "+pods+"}}, ingress: [«{}¦»]}")
 }
 
+func securityPolicy(spec string) string {
+	return objectText("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", "p", "spec: {"+spec+"}")
+}
+
+func flux(spec string) string {
+	return objectText("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "apps", "spec: {"+spec+"}")
+}
+
 // edge is a controller that only its image gives away.
 var edge = workload("edge", "image: 'registry.example/traefik:v3'")
 
@@ -64,6 +72,8 @@ func TestObjectsThatCount(t *testing.T) {
 		return objectText("rbac.authorization.k8s.io/v1", kind, name, rest)
 	}
 	login := ingressText("a", "nginx", "/", "web", "N@auth-type: basic, N@auth-secret: users")
+	labeled := ingressText("a, labels: {auth: «sso¦none»}", "nginx", "/", "web", "")
+	relabeled := strings.Replace(workload("web", "image: a"), "run: web", "run: «web¦www»", 1)
 	const rejected = "Kubernetes would reject it"
 	for _, c := range [][2]string{
 		{release("shop", "values: {a: «1¦'1'»}"), "HelmRelease default/shop differs in spec.values.a,"},
@@ -103,6 +113,16 @@ func TestObjectsThatCount(t *testing.T) {
 		{flags("--providers.kubernetesingress.labelselector, env=a") +
 			ingressText("a, labels: {env: «a¦b»}", "nginx", "/", "web", ""), "label env"},
 
+		{labeled + securityPolicy("targetSelectors: [{matchLabels: {auth: sso}}]"), "label auth"},
+		{labeled + securityPolicy("targetSelectors: [{matchExpressions: [{key: auth, operator: Exists}]}]"), "label auth"},
+		{labeled + objectText("kyverno.io/v1", "ClusterPolicy", "p", "spec: {match: {selector: {matchLabels: {auth: a}}}}"), "label auth"},
+		{relabeled + objectText("security.istio.io/v1", "AuthorizationPolicy", "p", "spec: {selector: {matchLabels: {run: web}}}"),
+			"Deployment default/web differs in spec.template.metadata.labels.run"},
+		{ingressText("«a¦b»", "nginx", "/", "web", "") + flux("patches: [{target: {name: a}, patch: x}]"), "Ingress default/a is only on one side"},
+		{ingressText("a", "nginx", "/", "web", "«¦helm.sh/hook: test»"), "helm.sh/hook"},
+		{ingressText("a", "traefik", "/", "web", "traefik.ingress.kubernetes.io/router.middlewares: sso@file") +
+			objectText("v1", "ConfigMap", "files", "data: {a.yml: 'http: {middlewares: {sso: «a¦b»}}'}"), "ConfigMap default/files"},
+
 		{gateway + objectText("v1", "Namespace", "shop, labels: {tier: «public¦private»}", ""), "Namespace shop differs in label tier"},
 		{"«" + objectText("v1", "Namespace", "default", "") + "¦»", "Namespace default is only on one side"},
 
@@ -116,6 +136,10 @@ func TestObjectsThatCount(t *testing.T) {
 			rbac("Role", "'a:b'", "x: «1¦2»"), "Role"},
 		{service("traefik", "selector: {run: pro}") + workload("proxy", "image: «a¦b»"), "Deployment default/proxy"},
 		{objectText("batch/v1", "Job", "j, namespace: ingress-nginx", "x: «1¦2»"), "Job ingress-nginx/j"},
+		{objectText("apps/v1", "Deployment", "istio-ingressgateway", "spec: {replicas: «2¦0»}"), "spec.replicas"},
+		{changedData("ConfigMap", "cilium-config"), "ConfigMap default/cilium-config"},
+		{edge + objectText("v1", "ResourceQuota", "q", "spec: {hard: {pods: «'9'¦'0'»}}"), "ResourceQuota"},
+		{objectText("v1", "Namespace", "traefik, labels: {pod-security.kubernetes.io/enforce: «baseline¦restricted»}", ""), "Namespace traefik"},
 
 		{ingressText("«a¦A_»", "nginx", "/", "web", ""), rejected},
 		{ingressText("«A_¦a»", "nginx", "/", "web", ""), rejected},
@@ -123,6 +147,10 @@ func TestObjectsThatCount(t *testing.T) {
 		{ingressText("a«¦, lables: {a: b}»", "nginx", "/", "web", ""), rejected},
 		{objectText("apps/v1", "Deployment", "d, labels: {a: «'1'¦1»}", ""), rejected},
 		{objectText("batch/v1", "Job", "«a¦A_»", ""), rejected},
+		{objectText("batch/v1", "Job", "j, labels: {chart: «a-1¦a-1+b»}", ""), rejected},
+		{objectText("apps/v1", "Deployment", "d", "spec: {replicas: «2¦two»}"), rejected},
+		{objectText("«v1¦v2»", "Service", "db", ""), rejected},
+		{service("db", "ports: [{name: a, port: 80}«¦, {port: 81}»]"), rejected},
 		{objectText("v1", "ConfigMap", "c", "«data¦date»: {}"), rejected},
 		{objectText("v1", "ConfigMap", "ingress-nginx-controller", "data: {hsts: «'true'¦true»}"), rejected},
 		{objectText("gateway.networking.k8s.io/v1", "HTTPRoute", "r", "spec: {parentRefs: [{name: g}], hostnames: [i.example], "+
@@ -153,6 +181,11 @@ func TestObjectsThatAreHarmless(t *testing.T) {
 		objectText("a.example/v1", "Widget", "w, annotations: {link.argocd.argoproj.io/docs: «a¦b»}", "status: «1¦2»"),
 		objectText("kustomize.config.k8s.io/v1beta1", "Kustomization", "k", "x: «1¦2»"),
 		objectText("apps/v1", "Deployment", "d, labels: {a: 1}", ""),
+		objectText("apps/v1", "Deployment", "d, labels: {a: '${A}'}", "spec: {replicas: '${N}', x: «1¦2»}"),
+		"«¦" + workload("website", "image: a") + "»",
+		strings.Replace(workload("web", "image: a"), "run: web", "run: web, version: «a¦b»", 1),
+		ingressText("a, labels: {run: «a¦b»}", "nginx", "/", "web", ""),
+		ingressText("other", "alb", "/", "web", "") + "«¦" + objectText("v1", "Namespace", "new", "") + "»",
 		ingressText("a", "nginx", "/", "web", "«¦readdress/ignore: shadowed»"),
 		"---\napiVersion: «extensions/v1beta1¦networking.k8s.io/v1»\n" +
 			"kind: Ingress\nmetadata: {name: old}\nspec: {ingressClassName: nginx}",
@@ -174,6 +207,9 @@ func TestExemptions(t *testing.T) {
 			"Service.serving.knative.dev", "Service.serving.knative.dev"},
 		{objectText("telemetry.istio.io/v1", "Telemetry", "t", "x: «1¦2»"), "Telemetry", "Tele*"},
 		{annotated, "example.com/build", "example.com/*"},
+		{release("shop", "valuesFrom: [{kind: ConfigMap, name: values}]") + changedData("ConfigMap", "values"), "HelmRelease", "Helm*"},
+		{flux("postBuild: {substitute: {A: «1¦2»}}"), "Kustomization", "Kustomization"},
+		{"«¦" + objectText("projectcontour.io/v1", "TLSCertificateDelegation", "d", "") + "»", "TLSCertificateDelegation", "TLSCert*"},
 	} {
 		assert.Contains(t, verdictOf(t, c.text), "add -harmless "+c.advice+" if", c.text)
 		assert.Equal(t, "proved", verdictOf(t, c.text, c.advice), c.text)
@@ -194,8 +230,24 @@ func TestExemptions(t *testing.T) {
 		objectText("gateway.envoyproxy.io/v1alpha1", "ClientTrafficPolicy", "p",
 			"spec: {targetRefs: [], tls: {clientValidation: «1¦2»}}"),
 		objectText("traefik.io/v1alpha1", "IngressRoute", "r", "x: «1¦2»"),
+
+		release("eg", "chart: {spec: {chart: gateway-helm}}, values: «1¦2»"),
+		release("edge", "chartRef: {name: chart}, values: «1¦2»") +
+			objectText("source.toolkit.fluxcd.io/v1", "OCIRepository", "chart", "spec: {url: 'oci://a.example/ingress-nginx'}"),
+		release("shop", "values: {service: {loadBalancerSourceRanges: [«a¦b»]}}"),
+		release("shop", "values: {extra: [{kind: Middleware, spec: {basicAuth: «a¦b»}}]}"),
+		release("shop", `values: "kind: Ingress\nspec: «a¦b»"`),
+		release("shop", `parameters: [{name: 'annotations.nginx\.ingress\.kubernetes\.io/auth-url', value: «a¦b»}]`),
+		release("shop", "values: {nginx.ingress.kubernetes.io/auth-secret: users}") + changedData("Secret", "users"),
+		release("shop", "values: {nginx.ingress.kubernetes.io/auth-secret: users}") + sealed,
+		securityPolicy("basicAuth: {users: {name: users}}") + sealed,
+		objectText("configuration.konghq.com/v1", "KongConsumer", "c", "credentials: [users]") + sealed,
+		ingressText("a", "nginx", "/", "web", "N@auth-type: basic, N@auth-secret: users") +
+			objectText("secrets.hashicorp.com/v1beta1", "VaultStaticSecret", "v", "spec: {destination: {name: users}, path: «a¦b»}"),
+		ingressText("a", "nginx", "/", "web", "N@auth-realm: '${A}'") + flux("postBuild: {substitute: {A: «1¦2»}}"),
 	} {
-		all := strings.Fields("HelmRelease NetworkPolicy SealedSecret Certificate ClientTrafficPolicy IngressRoute example.com/*")
+		all := strings.Fields(`HelmRelease NetworkPolicy SealedSecret Certificate ClientTrafficPolicy IngressRoute VaultStaticSecret
+			Kustomization example.com/*`)
 		assert.Contains(t, verdictOf(t, text, all...), "differs in", text)
 		assert.NotContains(t, verdictOf(t, text), "-harmless", text)
 	}

@@ -54,6 +54,9 @@ func (p Parts) AddUnread(side string, objects []string) {
 			continue
 		}
 		reason := "some routes of " + side + " could not be read, so they are not compared"
+		if object != "" {
+			reason += ", such as those of " + object
+		}
 		d.Gaps = append(d.Gaps, Gap{Reason: reason + blame(cause)})
 		return
 	}

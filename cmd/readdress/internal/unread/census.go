@@ -24,16 +24,19 @@ type census struct {
 	counted    map[ingress.ObjectRef]bool      // those that have to be the same as a whole
 	targets    map[cause.Ref]bool              // the same, by kind and name and by each alone
 	rejected   map[ingress.Source]ingress.Severity
-	served     map[ingress.Source]bool // the objects that have routes, and their Services
-	addresses  map[string]bool         // of those
-	namespaces map[string]bool         // that have objects
-	words      map[string]bool         // in the objects that count
+	served     map[ingress.Source]bool       // the objects that have routes, and their Services
+	addresses  map[string]bool               // of those
+	namespaces map[string]bool               // that have objects
+	words      map[string]bool               // in the objects that count
+	patched    map[string]bool               // the words in the patches among those
+	namers     map[ingress.ObjectRef]*object // of the objects that count only because they are named
 	selected   map[selection]bool
 	routeWords func() map[string]mention
 }
 
 func newCensus(config *engine.Config, harmless Harmless) *census {
 	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
+	c.namers = make(map[ingress.ObjectRef]*object)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
 	for _, unused := range inspect.Unused(config.Set).([]*manifests.Object) {
 		o := &object{Object: unused, unused: true}
@@ -87,7 +90,6 @@ func (c *census) markServed() {
 func (c *census) countInstallation() {
 	var roots []*object
 	for _, o := range c.list {
-		o.installs = o.installs || o.isForeign() && installsChart(o)
 		// The comparison of routes knows better what matters in their Middlewares and classes.
 		isOfRoutes := o.isPassive() && !slices.Contains([]string{"ConfigMap", "Secret", "Service"}, o.Ref.Kind)
 		if o.installs && (!isOfRoutes || !c.isNamedByRoute(o)) {
@@ -110,18 +112,22 @@ func (c *census) countOthers() {
 	var roots []*object
 	nameable := byName(c.list, (*object).isPassive)
 	for _, o := range c.list {
-		secret := secretOf(o)
-		if secret != "" && c.routeWords()[secret] == guardsSecret {
+		if c.writesSecretOfGuard(o) {
 			o.exemptible = false
 		}
 		switch {
-		case o.is("Endpoints"), o.is("EndpointSlice") && o.attaches, c.isExempt(o):
+		case o.is("Endpoints"), o.is("EndpointSlice") && o.attaches:
+		case c.isExempt(o):
+			values := o.values()
+			ofGuards := c.valuesOfGuards(values)
+			values = slices.DeleteFunc(values, func(v value) bool { return !ofGuards[v.key] })
+			roots = append(roots, c.namedIn(o, values, nameable)...)
 		case o.attaches: // the comparison of routes has it, whatever its name is
 			roots = append(roots, c.namedIn(o, c.textsOf(o), nameable)...)
 		case c.standsAlone(o):
 			roots = append(roots, o)
 		case o.is("Gateway"):
-			c.addSelectors(o.values())
+			c.addSelectors(o, o.values())
 		}
 	}
 	c.count(roots, nameable)
@@ -130,7 +136,10 @@ func (c *census) countOthers() {
 // count counts some objects, those that are attached to them, and those of nameable that they name.
 // It returns all of them.
 func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*object {
-	seen := make(map[*object]bool)
+	seen, isRoot := make(map[*object]bool), make(map[*object]bool)
+	for _, o := range objects {
+		isRoot[o] = true
+	}
 	for i := 0; i < len(objects); i++ {
 		o := objects[i]
 		if seen[o] {
@@ -145,10 +154,28 @@ func (c *census) count(objects []*object, nameable map[[2]string][]*object) []*o
 		}
 		put(&c.counted, o.identity())
 		texts := c.textsOf(o)
-		c.addSelectors(texts)
-		objects = append(append(objects, c.attached[o.source()]...), c.namedIn(o, texts, nameable)...)
+		c.addSelectors(o, texts)
+		c.addPatches(texts)
+		named := c.namedIn(o, texts, nameable)
+		for _, other := range named {
+			if !isRoot[other] && !c.counted[other.identity()] {
+				c.namers[other.identity()] = o
+			}
+		}
+		objects = append(append(objects, c.attached[o.source()]...), named...)
 	}
 	return objects
+}
+
+// addPatches records the names that patches such as Flux's may be for. A route that is renamed loses its patch.
+func (c *census) addPatches(texts []value) {
+	for _, v := range texts {
+		if strings.HasPrefix(v.path, "spec.") && strings.Contains(strings.ToLower(v.path), "patch") {
+			for _, w := range wordsIn(v.text) {
+				put(&c.patched, w)
+			}
+		}
+	}
 }
 
 // standsAlone reports whether o may affect a request in a way that the comparison of routes does not show.
@@ -161,7 +188,8 @@ func (c *census) standsAlone(o *object) bool {
 	case o.is("Service") && !c.served[o.source()] && isExposed(o):
 		return true
 	case o.isPassive():
-		return o.unused && c.isNamedByRoute(o) || actsUnasked(o)
+		hasFiles := o.is("ConfigMap") || o.is("Secret")
+		return o.unused && c.isNamedByRoute(o) || actsUnasked(o) || hasFiles && c.definesMiddleware(o)
 	case o.unused:
 		return true
 	case o.is("Ingress"):

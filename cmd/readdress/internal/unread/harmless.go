@@ -106,18 +106,26 @@ func (x *Index) isExempt(o *object) bool {
 
 // isHarmless reports whether an annotation of o changes no request.
 func (x *Index) isHarmless(o *object, key string) bool {
-	return controllers.IsHarmless(key) || !o.installs && x.harmless.hasAnnotation(key)
+	isBuiltIn := controllers.IsHarmless(key) && !slices.Contains(deployingAnnotations, key)
+	return isBuiltIn || !o.installs && x.harmless.hasAnnotation(key)
 }
 
-// exemptionOf returns the narrowest item of [Harmless] that exempts an annotation or a field of o, or "".
-func (o *object) exemptionOf(name string) string {
+// deployingAnnotations belong to harmless tools, but decide whether or how an object reaches the cluster.
+var deployingAnnotations = []string{
+	"helm.sh/hook", "argocd.argoproj.io/hook",
+	"kustomize.toolkit.fluxcd.io/ssa", "kustomize.toolkit.fluxcd.io/reconcile", "kustomize.toolkit.fluxcd.io/substitute",
+}
+
+// exemptionOf returns the narrowest item of [Harmless] that exempts an annotation or a field of o. It
+// returns "" if there is none, or if the user has given it and o counts all the same.
+func (x *Index) exemptionOf(o *object, name string) string {
 	_, isAnnotation := o.Annotations[name]
 	switch {
 	case o.installs:
 		return ""
 	case isAnnotation:
 		return firstValid(name)
-	case o.exemptible:
+	case o.exemptible && !x.isExempt(o):
 		return firstValid(o.Ref.Kind, o.Ref.Kind+"."+o.Ref.Group)
 	}
 	return ""
@@ -130,11 +138,4 @@ func firstValid(items ...string) string {
 		}
 	}
 	return ""
-}
-
-// mentionsReserved reports whether a text has an annotation that nobody may call harmless, as the
-// values of a chart or a patch may.
-func mentionsReserved(text string) bool {
-	text = strings.ReplaceAll(text, "~1", "/") // in the path of a JSON patch
-	return slices.ContainsFunc(controllers.Reserved, func(prefix string) bool { return strings.Contains(text, prefix) })
 }

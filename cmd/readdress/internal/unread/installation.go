@@ -50,10 +50,20 @@ func hasControllersName(o *object) bool {
 	return isReleaseName(name)
 }
 
+// otherProxy matches the names of the controllers, meshes and load balancers that have no dialect.
+var otherProxy = regexp.MustCompile(`\b(ingress-?(controller|gateway)|load-balancer-controller|envoy-gateway|gateway-helm|nginx-gateway|` +
+	`istiod?|cilium|ambassador|emissary|apisix|kgateway|gloo|metallb|cloudflared)\b`)
+
+// installsOtherProxy reports whether the name or the namespace of o is that of such a program.
+func installsOtherProxy(o *object) bool {
+	isRoute := o.isRead() && !o.isPassive()
+	return !isRoute && o.Ref.Name != "kube-root-ca.crt" && otherProxy.MatchString(o.Ref.Namespace+" "+o.Ref.Name)
+}
+
 // proxyImage matches the images of controllers that are not simply named after them, and of the
 // implementations of the Gateway API.
 var proxyImage = regexp.MustCompile(`ingress-nginx/|nginx-gateway-fabric|` +
-	`(ingress-controller|nginx-plus-ingress|load-balancer-controller|library-traefik|kong-gateway|envoyproxy/gateway|istio/pilot)$`)
+	`(ingress-controller|nginx-plus-ingress|load-balancer-controller|library-traefik|kong-gateway|envoyproxy/gateway|istio/(pilot|proxyv2)|cloudflared)$`)
 
 func isControllersImage(image string) bool {
 	image, _, _ = strings.Cut(image, "@")
@@ -64,7 +74,8 @@ func isControllersImage(image string) bool {
 
 // controllersFlag matches the flags and variables by which a controller is known whatever its image is called.
 var controllersFlag = regexp.MustCompile(`(?i)(^|\s)(--?|TRAEFIK_)(entrypoints[._]|providers[._]kubernetes|controller-class|` +
-	`publish-service|default-ssl-certificate|default-backend-service|default-server-tls-secret|nginx-configmaps)`)
+	`publish-service|default-ssl-certificate|default-backend-service|default-server-tls-secret|nginx-configmaps)|` +
+	`^/nginx-ingress-controller$`)
 
 // A part has the fields by which objects of several kinds run pods, or refer to those that do.
 type part struct {
@@ -138,7 +149,9 @@ type installation struct {
 // markInstallation marks the workloads that run a controller, and the objects that select, scale or authorize those.
 func markInstallation(objects []*object) {
 	in := installation{selectors: make(map[podLabel][]map[string]string)}
+	markCharts(objects)
 	for _, o := range objects {
+		o.installs = o.installs || installsOtherProxy(o)
 		if o.installs && o.is("Service") {
 			in.addService(o)
 		}
@@ -200,7 +213,7 @@ func (in *installation) hasServiceFor(namespace string, labels map[string]string
 	return false
 }
 
-// isServedBy reports whether o selects, scales or authorizes the pods of a controller.
+// isServedBy reports whether o selects, scales, limits or authorizes the pods of a controller.
 func (in *installation) isServedBy(o *object) bool {
 	p, namespace := partOf(o), o.Ref.Namespace
 	target := cmp.Or(p.Spec.ScaleTargetRef.Name, p.Spec.TargetRef.Name)
@@ -211,6 +224,9 @@ func (in *installation) isServedBy(o *object) bool {
 		if in.accounts[[2]string{cmp.Or(s.Namespace, namespace), s.Name}] {
 			return true
 		}
+	}
+	if o.Ref.Kind == "ResourceQuota" || o.Ref.Kind == "LimitRange" {
+		return in.labels[podLabel{namespace: namespace}]
 	}
 	selector, selects := p.selectorOf(o)
 	isOfController := func(key, value string) bool { return in.labels[podLabel{namespace, key, value}] }
@@ -227,12 +243,32 @@ func all(labels map[string]string, holds func(key, value string) bool) bool {
 }
 
 // chartField matches the fields in which Flux, Argo CD and k3s say what they install, and where.
-var chartField = regexp.MustCompile(`^spec\.(.*\.)?(chart|chartRef\.name|path|releaseName|targetNamespace|destination\.namespace)$`)
+var chartField = regexp.MustCompile(`^spec\.(url|(.*\.)?(chart|chartRef\.name|path|releaseName|targetNamespace|destination\.namespace))$`)
 
-// installsChart reports whether o makes a tool install a controller.
+// markCharts marks the objects that make a tool install a controller. A release may only name the
+// object that has the address of its chart.
+func markCharts(objects []*object) {
+	var sources map[string]bool
+	for _, o := range objects {
+		if o.isForeign() && installsChart(o) {
+			o.installs = true
+			put(&sources, o.Ref.Name)
+		}
+	}
+	refersToSource := func(v value) bool { return v.path == "spec.chartRef.name" && sources[v.text] }
+	for _, o := range objects {
+		if o.isForeign() && sources != nil && slices.ContainsFunc(o.values(), refersToSource) {
+			o.installs = true
+		}
+	}
+}
+
 func installsChart(o *object) bool {
 	return isCalled(strings.TrimPrefix(o.Ref.Name, "rke2-")) || slices.ContainsFunc(o.values(), func(v value) bool {
+		if !chartField.MatchString(v.path) {
+			return false
+		}
 		name := path.Base(v.text)
-		return chartField.MatchString(v.path) && (isReleaseName(name) || name == controllers.Chart)
+		return isReleaseName(name) || name == controllers.Chart || otherProxy.MatchString(name)
 	})
 }

@@ -4,7 +4,6 @@ package unread
 // one, so that it does not matter how a flag or a chart spells a reference.
 
 import (
-	"cmp"
 	"encoding/base64"
 	"maps"
 	"regexp"
@@ -94,116 +93,40 @@ func byName(objects []*object, has func(*object) bool) map[[2]string][]*object {
 		if !has(o) {
 			continue
 		}
-		namespace, name, id := o.Ref.Namespace, cmp.Or(secretOf(o), o.Ref.Name), traefikWord(o)
+		namespace, names, id := o.Ref.Namespace, secretsOf(o), traefikWord(o)
+		if names == nil {
+			names = []string{o.Ref.Name}
+		}
 		if strings.HasPrefix(o.Ref.Kind, "Cluster") { // package manifests cannot know all such kinds
 			namespace = ""
 		}
-		for _, key := range [][2]string{{namespace, name}, {anywhere, name}, {"", id}, {anywhere, id}} {
+		keys := [][2]string{{"", id}, {anywhere, id}}
+		for _, name := range names {
+			keys = append(keys, [2]string{namespace, name}, [2]string{anywhere, name})
+		}
+		for _, key := range keys {
 			index[key] = append(index[key], o)
 		}
 	}
 	return index
 }
 
-var (
-	// selectorField matches a field or a flag that selects namespaces, which it captures, or other objects.
-	selectorField = regexp.MustCompile(`(?i)(?:(namespaces?)|label)[-_.]?selector`)
-	// scheduling matches the fields whose selectors only place pods.
-	scheduling = regexp.MustCompile(`(?i)affinity|topologySpread`)
-)
+// secretName matches the fields in which a kind such as ExternalSecret or VaultStaticSecret may say what it writes.
+var secretName = regexp.MustCompile(`(?i)(secretName|(target|destination|metadata|templates\[\d+\])\.name)$`)
 
-// addSelectors records the labels that the selectors among some texts may ask for. The value of a flag or
-// a variable may be the text after its name.
-func (c *census) addSelectors(texts []value) {
-	for i, v := range texts {
-		text := v.path + " " + v.text
-		m := selectorField.FindStringSubmatch(text)
-		if m == nil || scheduling.MatchString(v.path) {
-			continue
-		}
-		if selectorField.MatchString(v.text) && i+1 < len(texts) {
-			text += " " + texts[i+1].text
-		}
-		_, key, _ := strings.Cut(v.path, ".matchLabels.")
-		for _, key := range append(labelKey.FindAllString(text, -1), key) {
-			put(&c.selected, selection{key, m[1] != ""})
-		}
-	}
-}
-
-var labelKey = regexp.MustCompile(`[-\w./]+`)
-
-// A selection is a label that a selector may ask for.
-type selection struct {
-	key         string
-	ofNamespace bool
-}
-
-// isSelected reports whether a selector may ask for a label of o.
-func (c *census) isSelected(o *object, key string) bool {
-	if o.is("Namespace") {
-		return c.selected[selection{key, true}] && key != "kubernetes.io/metadata.name" // the API server sets that one
-	}
-	return c.selected[selection{key, false}] && !o.isOfHarmlessKind()
-}
-
-// A mention is what a word in a route may name. Each is also all that come before it.
-type mention int8
-
-const (
-	unmentioned mention = iota
-	anyObject
-	anySecret
-	guardsSecret
-)
-
-// mentionIn returns what the words in a field or an annotation of a route may name.
-func mentionIn(path string) mention {
-	switch {
-	case strings.HasSuffix(path, ".secretName"), strings.Contains(path, ".certificateRefs"):
-		return anySecret
-	case strings.Contains(strings.ToLower(path), "secret"):
-		return guardsSecret
-	}
-	return anyObject
-}
-
-// wordsOfRoutes returns the words in routes, Gateways and Middlewares.
-func (c *census) wordsOfRoutes() map[string]mention {
-	words := make(map[string]mention)
-	for _, o := range c.all {
-		if !o.isRead() || slices.Contains(passiveKinds, o.Ref.Kind) {
-			continue
-		}
-		for _, v := range c.textsOf(o) {
-			for _, w := range wordsIn(v.text) {
-				words[w] = max(words[w], mentionIn(v.path))
-			}
-		}
-	}
-	return words
-}
-
-// isNamedByRoute reports whether a route, a Gateway or a Middleware may name o.
-func (c *census) isNamedByRoute(o *object) bool {
-	return max(c.routeWords()[o.Ref.Name], c.routeWords()[traefikWord(o)]) != unmentioned
-}
-
-// secretOf returns the name of the Secret that an object such as a Certificate or a SealedSecret writes, or "".
-func secretOf(o *object) string {
+// secretsOf returns the names of the Secrets that an object such as a Certificate or a SealedSecret may write.
+func secretsOf(o *object) (names []string) {
 	if !o.isForeign() {
-		return ""
+		return nil
 	}
-	var v struct {
-		Spec struct {
-			SecretName string
-			Target     struct{ Name string }
+	isForSecrets := strings.Contains(o.Ref.Kind, "Secret")
+	for _, v := range o.values() {
+		if v.path == "spec.secretName" || isForSecrets && secretName.MatchString(v.path) {
+			names = append(names, v.text)
 		}
 	}
-	_ = o.Decode(&v) // a field of another type stays empty
-	name := cmp.Or(v.Spec.SecretName, v.Spec.Target.Name)
-	if name == "" && strings.Contains(o.Ref.Kind, "Secret") {
-		return o.Ref.Name
+	if isForSecrets {
+		names = append(names, o.Ref.Name)
 	}
-	return name
+	return names
 }

@@ -4,6 +4,7 @@ package unread
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -79,7 +80,12 @@ func (s Others) compare(o *object, was, now []*object) (fields []Field) {
 		}
 		fields = append(append(fields, Missing(before, after)...), Missing(after, before)...)
 	}
-	comesOrGoes := whole && len(was) != len(now)
+	if len(was) == 1 && len(now) == 1 && slices.Contains(workloadKinds, o.Ref.Kind) {
+		before, after := s.a.selectedPodLabels(was[0]), s.b.selectedPodLabels(now[0])
+		fields = append(append(fields, Missing(before, after)...), Missing(after, before)...)
+	}
+	isPatched := slices.Contains(ownKinds, o.Ref.Kind) && (s.a.patched[o.Ref.Name] || s.b.patched[o.Ref.Name])
+	comesOrGoes := (whole || isPatched) && len(was) != len(now)
 	if o.is("Namespace") { // it has no effect by itself, but takes its objects with it when it goes
 		comesOrGoes = now == nil && s.b.namespaces[o.Ref.Name]
 	}
@@ -87,17 +93,31 @@ func (s Others) compare(o *object, was, now []*object) (fields []Field) {
 		fields = []Field{{Of: o.source(), Name: "the number of its definitions"}}
 	}
 	for i, f := range fields {
-		fields[i].Exemption = exemptionOf(f, slices.Concat(was, now))
+		fields[i].Exemption = s.exemptionOf(f, slices.Concat(was, now))
 	}
 	return fields
 }
 
-// exemptionOf returns what exempts a field in all copies of its object, or "".
-func exemptionOf(f Field, copies []*object) string {
-	if mentionsReserved(f.Name+" "+f.value) || slices.ContainsFunc(copies, func(o *object) bool { return o.installs }) {
+// exemptionOf returns what exempts a field in all copies of its object, or "". If that counts
+// only because another object names it, it is what exempts the other.
+func (s Others) exemptionOf(f Field, copies []*object) string {
+	if f.ofGuard || slices.ContainsFunc(copies, func(o *object) bool { return o.installs }) {
 		return ""
 	}
-	return copies[max(slices.IndexFunc(copies, func(o *object) bool { return o.Annotations[f.Name] != "" }), 0)].exemptionOf(f.Name)
+	o := copies[max(slices.IndexFunc(copies, func(o *object) bool { return o.Annotations[f.Name] != "" }), 0)]
+	if own := s.b.exemptionOf(o, f.Name); own != "" {
+		return own
+	}
+	if namer := cmp.Or(s.b.namers[o.identity()], s.a.namers[o.identity()]); namer != nil && s.b.routeWords()[o.Ref.Name] < anySecret {
+		return s.b.exemptionOf(namer, "")
+	}
+	return ""
+}
+
+// HasBackends reports whether there are workloads that are not compared.
+func (s Others) HasBackends() bool {
+	isBackend := func(o *object) bool { return slices.Contains(workloadKinds, o.Ref.Kind) && !o.installs }
+	return slices.ContainsFunc(s.a.list, isBackend) || slices.ContainsFunc(s.b.list, isBackend)
 }
 
 // Counts reports whether a part of a kustomization may affect a request through its target.

@@ -3,6 +3,7 @@ package unread
 // This file finds the objects that Kubernetes would reject, or of which it would drop a field.
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,17 +34,52 @@ func (c *census) markRejected() {
 		add(p.Source.Object(), &p)
 	}
 	for _, o := range c.list {
-		if hasInvalidName(o) || len(bareLists) > 0 && bareLists[o.Position().File] {
+		if isInvalid(o) || len(bareLists) > 0 && bareLists[o.Position().File] {
 			c.rejected[o.source()] = ingress.Warning
 		}
 	}
 }
 
-var validName = regexp.MustCompile(`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`)
+var (
+	validName  = regexp.MustCompile(`^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$`)
+	validLabel = regexp.MustCompile(`^([[:alnum:]]([-.\w]{0,61}[[:alnum:]])?)?$`)
+	validCount = regexp.MustCompile(`^\d+$`)
+)
 
-// hasInvalidName is for the kinds whose names package manifests does not check. Roles and their
-// bindings may have any name, and one with a variable is not final.
-func hasInvalidName(o *object) bool {
-	isFree := strings.Contains(o.Ref.Kind, "Role") || strings.Contains(o.Ref.Name, "{")
-	return !isFree && !validName.MatchString(o.Ref.Name)
+// isInvalid finds the usual mistakes that package manifests does not look for, because they change no route.
+func isInvalid(o *object) bool {
+	var v struct {
+		APIVersion string
+		Spec       struct {
+			Replicas any
+			Ports    []struct{ Name string }
+			Template struct {
+				Metadata struct{ Labels map[string]string }
+			}
+		}
+	}
+	_ = o.Decode(&v) // a field of another type stays empty
+	isFreelyNamed := strings.Contains(o.Ref.Kind, "Role")
+	if !isFreelyNamed && breaks(validName, o.Ref.Name) || hasInvalidLabel(o.Labels) {
+		return true
+	}
+	if o.isForeign() {
+		return false
+	}
+	if o.Ref.Group == "" && v.APIVersion != "" && v.APIVersion != "v1" {
+		return true
+	}
+	if o.is("Service") && len(v.Spec.Ports) > 1 {
+		return slices.ContainsFunc(v.Spec.Ports, func(port struct{ Name string }) bool { return port.Name == "" })
+	}
+	return v.Spec.Replicas != nil && breaks(validCount, fmt.Sprint(v.Spec.Replicas)) || hasInvalidLabel(v.Spec.Template.Metadata.Labels)
+}
+
+func hasInvalidLabel(labels map[string]string) bool {
+	return !all(labels, func(_, value string) bool { return !breaks(validLabel, value) })
+}
+
+// breaks reports whether a text is against a rule. One with a variable is not final.
+func breaks(rule *regexp.Regexp, text string) bool {
+	return !strings.Contains(text, "{") && !rule.MatchString(text)
 }

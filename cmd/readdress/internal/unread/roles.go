@@ -4,8 +4,6 @@ package unread
 
 import (
 	"cmp"
-	"regexp"
-	"slices"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
@@ -51,11 +49,13 @@ func (r *Roles) objectOf(o *manifests.Object) *object {
 // Of returns the role of an object that is no route.
 func (r *Roles) Of(of *manifests.Object) Role {
 	switch o := r.objectOf(of); {
-	case o.Ref.Kind == "", r.settings[o.source()], o.installs && r.census.counted[o.identity()], isOtherControllers(o.Ref):
+	case o.Ref.Kind == "", r.settings[o.source()], o.installs && r.census.counted[o.identity()]:
 		return Global
 	case r.census.isExempt(o) && matches(proxyGroups, o.Ref.Group):
 		return Named
 	case r.census.isExempt(o), o.isOfHarmlessKind(), isForTool(o):
+		return Inert
+	case o.is("Namespace"): // [Others] finds each change of one that matters
 		return Inert
 	case o.is("IngressClass"), o.is("GatewayClass"), o.Ref.Name == "default", o.Labels["global"] != "": // the label is Kong's
 		return Global
@@ -63,14 +63,6 @@ func (r *Roles) Of(of *manifests.Object) Role {
 		return Named
 	}
 	return Global
-}
-
-// otherControllers matches the names of controllers that have no dialect, whose routes are all unread.
-var otherControllers = regexp.MustCompile(`ingress-?(controller|gateway)|load-balancer-controller|istio|ambassador|emissary|apisix`)
-
-func isOtherControllers(ref ingress.ObjectRef) bool {
-	isInstalled := slices.Contains([]string{"ConfigMap", "Service", "Deployment", "DaemonSet"}, ref.Kind)
-	return isInstalled && otherControllers.MatchString(ref.Namespace+" "+ref.Name)
 }
 
 // IsHarmlessAnnotation reports whether an annotation of o changes no request.

@@ -30,6 +30,8 @@ type Field struct {
 
 	// key identifies the field in another configuration. It names the object only if routes do.
 	key, value string
+	// ofGuard is set if no item of [Harmless] exempts it, whatever its object is.
+	ofGuard bool
 	// exact is set if the field is unread only because of a problem with what names its object.
 	exact bool
 }
@@ -243,7 +245,7 @@ func (w *walker) visit(o *object, rule string, whole bool) {
 		}
 		if !l.exact || whole {
 			f := Field{Of: o.source(), Name: l.path, key: o.Ref.Kind + " " + l.key, value: l.value, exact: l.exact}
-			f.Exemption = o.exemptionOf(l.path)
+			f.Exemption = w.exemptionOf(o, l.path)
 			w.fields = append(w.fields, f)
 		}
 		w.addStep(o, &l)

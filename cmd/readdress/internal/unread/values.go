@@ -80,28 +80,32 @@ func (o *object) isUsual(v value) bool {
 // fieldsOf returns the fields of o that have to be the same on both sides. Unless whole is set, those
 // are only the labels that a selector may ask for, and the guards in an object that is exempt.
 func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
-	add := func(name, key, text string) {
-		fields = append(fields, Field{Of: o.source(), Name: name, key: key, value: text})
-	}
 	for _, key := range slices.Sorted(maps.Keys(o.Labels)) {
 		if c.isSelected(o, key) || whole && labelCounts(o, key) {
-			add("label "+key, "label "+key, o.Labels[key])
+			fields = append(fields, Field{Of: o.source(), Name: "label " + key, key: "label " + key, value: o.Labels[key]})
 		}
 	}
 	if !whole && !c.isExempt(o) {
 		return fields
 	}
+	add := func(name, key, text string, ofGuard bool) {
+		if whole || ofGuard {
+			fields = append(fields, Field{Of: o.source(), Name: name, key: key, value: text, ofGuard: ofGuard})
+		}
+	}
 	for _, key := range slices.Sorted(maps.Keys(o.Annotations)) {
-		if !c.isHarmless(o, key) && (whole || mentionsReserved(key)) {
-			add(key, "annotation "+key, normal(o.Annotations[key]))
+		if !c.isHarmless(o, key) {
+			add(key, "annotation "+key, normal(o.Annotations[key]), mentionsReserved(key))
 		}
 	}
 	if o.is("Namespace") { // its other fields belong to the cluster
 		return fields
 	}
-	for _, v := range o.values() {
-		if whole && !o.isUsual(v) || !whole && mentionsReserved(v.path+" "+v.text) {
-			add(v.path, v.key, v.text)
+	values := o.values()
+	ofGuards := c.valuesOfGuards(values)
+	for _, v := range values {
+		if !o.isUsual(v) {
+			add(v.path, v.key, v.text, ofGuards[v.key])
 		}
 	}
 	return fields
@@ -113,5 +117,6 @@ func labelCounts(o *object, key string) bool {
 	if matches(proxyGroups, domain) || domain == "konghq.com" || key == "istio-injection" {
 		return true
 	}
-	return o.isForeign() && domain != "app.kubernetes.io" && !controllers.IsHarmless(key)
+	isOpaque := o.isForeign() || o.is("Namespace") && isCalled(o.Ref.Name) // a label there can keep a controller from running
+	return isOpaque && domain != "app.kubernetes.io" && domain != "kubernetes.io" && !controllers.IsHarmless(key)
 }
