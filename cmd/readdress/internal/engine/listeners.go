@@ -75,7 +75,8 @@ func (c *Config) tablesFor(u rewrite.URL, r *Request) (tables []*table) {
 	hasListener := false
 	for part := range c.site.Parts(r.forSite(u)) {
 		t := c.tables[part]
-		if hasListener = hasListener || t.name == "HTTPRoute"; t.name == "HTTPProxy" && len(c.gateways) > 0 && !hasListener {
+		hasListener = hasListener || t.name == "HTTPRoute"
+		if t.name == "HTTPProxy" && len(c.gateways) > 0 && !hasListener {
 			tables = append(tables, &table{name: "HTTPRoute", listener: "none for this scheme, port and host"})
 		}
 		if len(t.sites) > 0 || t.name == "HTTPRoute" {
