@@ -287,7 +287,9 @@ func (t *rig) scriptedOn(l net.Listener, answer script) (addr string, requests *
 		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
 			go func() {
 				defer c.Close()
-				w := t.adopt(c)
+				defer context.AfterFunc(t.Context(), func() { c.Close() })()
+				c.SetDeadline(time.Now().Add(t.patience))
+				w := newWire(c)
 				take(w.in, len(http2.ClientPreface))
 				frames := http2.NewFramer(w, w.in)
 				frames.ReadMetaHeaders = hpack.NewDecoder(4096, nil)

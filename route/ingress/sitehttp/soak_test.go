@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"os"
 	"runtime"
@@ -17,6 +18,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/net/http2"
 
 	"github.com/readdress/readdress/route/ingress"
@@ -162,7 +164,9 @@ func newSoak(t *rig) *soak {
 
 // startPod returns the server that the new one replaces.
 func (s *soak) startPod(i int) *http.Server {
-	l, pod := s.listen(), sitehttp.NewServer(s)
+	l, err := net.Listen("tcp", "127.0.0.1:0") // the rig would keep it in the heap after the pod has closed it
+	require.NoError(s, err)
+	pod := sitehttp.NewServer(s)
 	pod.Addr, pod.TLSConfig = l.Addr().String(), &tls.Config{Certificates: s.certificate}
 	pod.IdleTimeout = 0 // its timer would keep closed HTTP/2 connections in the heap
 	if i < 2 {
