@@ -49,7 +49,7 @@ func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
 		dir := t.TempDir()
 		writeLines(t, dir, "all.yaml", "kind: Ingress\nmetadata: {name: web}\n"+
 			"spec: {ingressClassName: nginx, defaultBackend: {service: {name: web, port: {number: 80}}}}\n---\n"+
-			"kind: Deployment\nmetadata: {name: edge}\nspec: {template: {spec: {containers: [{image: traefik}]}}}")
+			"kind: Deployment\nmetadata: {name: edge}\nspec: {template: {spec: {containers: [{image: traefik, args: [--labelselector=shard]}]}}}")
 		const release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: shop}\n"
 		writeLines(t, dir, "release.yaml", release+"spec: {valuesFrom: [{name: values}]}")
 		if strings.Contains(kustomization, "patch.yaml") {
@@ -73,6 +73,9 @@ func TestDiffComparesWhatKustomizationsDoToOtherObjects(t *testing.T) {
 		{"replicas: [{name: web, count: $}]", "", 0},
 		{"images: [{name: traefik, newTag: v$}]", "", 1},
 		{"images: [{name: web, newTag: v$}]", "", 0},
+		{"commonLabels: {shard: v$}", "", 1},
+		{"labels: [{pairs: {shard: v$}}]", "", 1},
+		{"labels: [{pairs: {shard: a, version: v$}}]", "", 0},
 	} {
 		was, now := folder(all+c.kustomization, "1"), folder(all+c.kustomization, "0")
 		exit, output := runInProcess("diff -require-proof " + c.flags + was + " " + now)
@@ -93,6 +96,24 @@ func TestDiffComparesPatchesOfCertificates(t *testing.T) {
 	}
 	for secret, want := range map[string]int{"cert": 1, "web": 0} {
 		exit, output := runInProcess("diff -require-proof " + folder(secret, "a") + " " + folder(secret, "b"))
+		assert.Equal(t, want, exit, output)
+	}
+}
+
+func TestRoutesFromElsewhereMayNameAnyMiddleware(t *testing.T) {
+	folder := func(fields, network string) string {
+		dir := t.TempDir()
+		writeLines(t, dir, "all.yaml", hostedIngress("shop", "traefik", "shop.example", "/", ""),
+			manifest("traefik.io/v1alpha1", "Middleware", "office", "spec: {ipAllowList: {sourceRange: ["+network+"]}}"))
+		writeLines(t, dir, "kustomization.yaml", "kind: Kustomization\n"+fields)
+		return dir
+	}
+	for fields, want := range map[string]int{
+		"resources: [all.yaml]":                             0,
+		"resources: [all.yaml, ../base]":                    1,
+		"resources: [all.yaml]\nhelmCharts: [{name: wiki}]": 1,
+	} {
+		exit, output := runInProcess("diff -require-proof " + folder(fields, "10.0.0.0/8") + " " + folder(fields, "0.0.0.0/0"))
 		assert.Equal(t, want, exit, output)
 	}
 }

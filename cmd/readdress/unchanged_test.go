@@ -91,7 +91,9 @@ func TestWhatMeetsAnUnchangedRoute(t *testing.T) {
 	}
 	alb := func(annotations string) string { return hostedIngress("wiki", "alb", "wiki.example", "/", annotations) }
 	toShop := func(text string) string { return edited(text, "service: {name: wiki", "service: {name: shop") }
-	service := func(name string) string { return manifest("v1", "Service", name, "spec: {ports: [{port: 80}]}") }
+	service := func(name string) string {
+		return manifest("v1", "Service", name, "spec: {ports: [{name: a, port: 80}]}")
+	}
 	data := func(kind, name string) string { return manifest("v1", kind, name, "data: {a: «YQ==¦Yg==»}") }
 	middleware := func(name, spec string) string {
 		return manifest("traefik.io/v1alpha1", "Middleware", name, "spec: {"+spec+"}")
@@ -117,7 +119,7 @@ func TestWhatMeetsAnUnchangedRoute(t *testing.T) {
 		shop, closed = nginx("shop", ""), nginx("wiki", allow)
 		rename       = edited(shop, "metadata: {name: shop", "metadata: {name: «shop¦store»")
 		bump         = workload("wiki", "«a:1¦a:2»")
-		addPort      = edited(service("wiki"), "{port: 80}", "{port: 80}«¦, {port: 9}»")
+		addPort      = edited(service("wiki"), "port: 80}", "port: 80}«¦, {name: b, port: 9}»")
 		chain        = middleware("chain", "chain: {middlewares: [{name: login}]}")
 		anchored     = manifest("batch/v1", "Job", "a", "spec: &a «1¦2»")
 		changedOther = middleware("a.b, namespace: other", "«¦compress: {}»")
@@ -167,6 +169,11 @@ func TestWhatMeetsAnUnchangedRoute(t *testing.T) {
 		rename + ingressRoute("!Host(`wiki.example`)", ""),
 		rename + ingressRoute("HostRegexp(`^wiki`)", ""),
 		rename + ingressRoute("Host(`wiki.example`", ""),
+		rename + ingressRoute("Host(`wiki.example`)", "services: [{name: default-shop-80@kubernetes}]"),
+		rename + nginx("wiki", allow+", N@configuration-snippet: 'set $proxy_upstream_name default-shop-80;'"),
+		shop + alb("") + manifest("discovery.k8s.io/v1", "EndpointSlice", "a, labels: {kubernetes.io/service-name: «wiki¦x»}", "ports: []"),
+		rename + edited(httpRoute("wiki", "wiki.example"), "name: a,", "kind: HTTPRoute, name: a,"),
+		shop + service("shop") + addPort + nginx("blog", allow+", N@configuration-snippet: 'set $proxy_upstream_name default-wiki-80;'"),
 		rename + twoKeys,
 		rename + manifest("security.istio.io/v1", "AuthorizationPolicy", "a", "spec: {}"),
 		shop + edited(twoKeys, "x: 1", "x: «1¦2»"),
@@ -290,13 +297,13 @@ func TestOnlyChangesElsewhereAreProved(t *testing.T) {
 			if i < 2 {
 				text = edited(obstacles[kinds[rng.IntN(len(kinds))]], "HOST", host, "wiki", name, "/w", "/"+name)
 			}
-			text += manifest("v1", "Service", name, "spec: {ports: [{port: 80}]}") + workload(name, "a:1")
+			text += manifest("v1", "Service", name, "spec: {ports: [{name: a, port: 80}]}") + workload(name, "a:1")
 			objects, hostOf = append(objects, text), append(hostOf, host)
 		}
 		before, i := strings.Join(objects, ""), rng.IntN(len(objects))
 		edit := [][]string{
 			{"a:1", "a:2"},
-			{"[{port: 80}]", "[{port: 80}, {port: 9}]"},
+			{"[{name: a, port: 80}]", "[{name: a, port: 80}, {name: b, port: 9}]"},
 			{"metadata: {name: app", "metadata: {creationTimestamp: '2020-01-01T00:00:00Z', name: app"},
 			{"Ingress, metadata: {name: ", "Ingress, metadata: {name: a"},
 			{"annotations: {", "annotations: {nginx.ingress.kubernetes.io/proxy-read-timeout: '60', "},

@@ -84,8 +84,11 @@ type Unknown struct {
 	Target Ref
 }
 
-// Image is the kind of a Target whose name is that of a container image.
-const Image = "image"
+// These are the kinds of a Target that is no object.
+const (
+	Image = "image" // its name is that of a container image
+	Label = "label" // its name is the key of a label that all objects get
+)
 
 func (e *Unknown) Error() string { return "the effect of " + e.Field + " is not known" }
 

@@ -88,6 +88,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	switch strings.ToLower(at.field) {
 	case "apiversion", "kind", "metadata", "buildmetadata", "sortoptions", "generatoroptions", "validators":
 	case "commonlabels":
+		k.addLabels(at, value)
 	case "images", "imagetags":
 		for item := range value.Items() {
 			k.addTargeted(at, item, target{cause.Image, field(item, "name").Text()})
@@ -118,6 +119,7 @@ func (f *folder) readField(k *kustomization, at place, value *document.Node) {
 	case "labels":
 		for item := range value.Items() {
 			k.addEdits(at, item, editsOfPairs(field(item, "fields"), field(item, "pairs")))
+			k.addLabels(at, field(item, "pairs"))
 		}
 	case "patches", "patchesstrategicmerge", "patchesjson6902":
 		for item := range value.Items() {

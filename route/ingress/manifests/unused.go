@@ -51,6 +51,14 @@ func (k *kustomization) addTargeted(at place, value *document.Node, targets ...t
 	}
 }
 
+// addLabels records each label on its own, because only those matter that a selector asks for.
+func (k *kustomization) addLabels(at place, pairs *document.Node) {
+	for key, value := range pairs.Members() {
+		part := unknownField{place: at, value: value, text: key.Text(), dir: k.dir}
+		k.targeted = append(k.targeted, targetedField{part, []target{{cause.Label, key.Text()}}})
+	}
+}
+
 // targetsOf returns the targets of the edits, without those that only get labels. The labels of a
 // Namespace count, because Gateways select by them.
 func targetsOf(edits []edit) (targets []target) {

@@ -128,7 +128,7 @@ func TestInput(t *testing.T) {
 
 		{nginx(login) + services("login", "a"), nginx(login) + services("login", "b"), "Service default/login"},
 		{service(port + ", selector: {a: b}"), service(port + ", selector: {a: c}"), "Service default/web differs in spec.selector.a"},
-		{service(port), service("ports: [{port: 9}, {port: 80, targetPort: 80, protocol: TCP}], type: ClusterIP, clusterIP: 10.0.0.1"), "proved"},
+		{service("ports: [{name: b, port: 80}]"), service("ports: [{name: a, port: 9}, {name: b, port: 80, targetPort: 80, protocol: TCP}], type: ClusterIP, clusterIP: 10.0.0.1"), "proved"},
 		{service(port), service("ports: [{port: 80, targetPort: 81}]"), "targetPort"},
 		{service(port) + endpoints("10.0.0.1"), service(port) + endpoints("10.0.0.2"), "Endpoints default/web"},
 		{service(port+", selector: {a: b}") + endpoints("10.0.0.1"), service(port + ", selector: {a: b}"), "proved"},

@@ -72,6 +72,9 @@ func TestObjectsThatCount(t *testing.T) {
 		return objectText("rbac.authorization.k8s.io/v1", kind, name, rest)
 	}
 	login := ingressText("a", "nginx", "/", "web", "N@auth-type: basic, N@auth-secret: users")
+	asks := func(host string) string {
+		return ingressText("a", "nginx", "/", "web", "N@auth-url: 'http://"+host+"/check'") + service("web", "ports: [{port: 80}]")
+	}
 	labeled := ingressText("a, labels: {auth: «sso¦none»}", "nginx", "/", "web", "")
 	relabeled := strings.Replace(workload("web", "image: a"), "run: web", "run: «web¦www»", 1)
 	const rejected = "Kubernetes would reject it"
@@ -122,6 +125,14 @@ func TestObjectsThatCount(t *testing.T) {
 		{ingressText("a", "nginx", "/", "web", "«¦helm.sh/hook: test»"), "helm.sh/hook"},
 		{ingressText("a", "traefik", "/", "web", "traefik.ingress.kubernetes.io/router.middlewares: sso@file") +
 			objectText("v1", "ConfigMap", "files", "data: {a.yml: 'http: {middlewares: {sso: «a¦b»}}'}"), "ConfigMap default/files"},
+
+		{objectText("configuration.konghq.com/v1", "KongClusterPlugin", "k, labels: {«global: 'true'¦»}", "plugin: key-auth"), "label global"},
+		{asks("sso-0.sso.auth.svc") + "«" + service("sso, namespace: auth", "clusterIP: None") + "¦»", "Service auth/sso is only"},
+		{asks("sso") + "«" + service("sso, namespace: infra", "") + "¦»", "Service infra/sso is only"},
+		{asks("10.0.0.9") + service("sso", "clusterIP: «10.0.0.9¦10.0.0.8»"), "Service default/sso differs in spec.clusterIP"},
+		{service("sso, annotations: {getambassador.io/config: «a¦b»}", ""), "getambassador.io/config"},
+		{strings.Replace(ingressText("a", "contour", "/", "web", "projectcontour.io/tls-cert-namespace: certs"),
+			"rules:", "tls: [{secretName: wild}], rules:", 1) + changedData("Secret", "wild, namespace: certs"), "Secret certs/wild"},
 
 		{gateway + objectText("v1", "Namespace", "shop, labels: {tier: «public¦private»}", ""), "Namespace shop differs in label tier"},
 		{"«" + objectText("v1", "Namespace", "default", "") + "¦»", "Namespace default is only on one side"},

@@ -50,6 +50,9 @@ func hostsOf(o *manifests.Object, root map[string]any) (hosts []string) {
 	if spec["defaultBackend"] != nil || spec["backend"] != nil || spec["wildcardPolicy"] == "Subdomain" {
 		hosts = append(hosts, "")
 	}
+	if slices.Contains(textsAt(root, "spec.rules.backendRefs.kind"), "HTTPRoute") { // it delegates to a route for any host
+		hosts = append(hosts, "")
+	}
 	for i, host := range hosts {
 		hosts[i] = hostPattern(host)
 	}

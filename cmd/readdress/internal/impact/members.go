@@ -123,11 +123,19 @@ func (s *side) describe(m *member, doc inspect.Document[manifests.Object], root 
 	case root == nil: // with a duplicate key, even its kind may be another
 		m.hosts, m.names = append(m.hosts, ""), append(m.names, anything)
 	case needsName && !doc.Renamed:
+		mentioned := mentionsIn(root, true)
+		if mentioned.namesUpstream && o.Ref.Kind == "TraefikService" {
+			m.hosts = append(m.hosts, "")
+		}
 		m.called = append(m.called, spellingsOf(o, doc.Moved)...)
-		m.names = append(m.names, mentionsIn(root, true).from(o, doc.Moved, s.namespaces)...)
+		m.names = append(m.names, mentioned.from(o, doc.Moved, s.namespaces)...)
 	case hostFields[o.Ref.Kind] != "":
+		mentioned := mentionsIn(root, false)
 		m.hosts = append(m.hosts, hostsOf(o, root)...)
-		m.names = append(m.names, mentionsIn(root, false).from(o, doc.Moved, s.namespaces)...)
+		if mentioned.namesUpstream {
+			m.hosts = append(m.hosts, "")
+		}
+		m.names = append(m.names, mentioned.from(o, doc.Moved, s.namespaces)...)
 		m.names = append(m.names, reference{o.Ref.Namespace, o.Ref.Name, toPolicy})
 		m.shareBackends(o, root)
 	case targets != nil:

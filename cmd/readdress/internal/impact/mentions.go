@@ -52,6 +52,8 @@ func spellingsOf(o *manifests.Object, moved bool) []reference {
 
 var (
 	word = regexp.MustCompile(`[\pL\pN][\pL\pN_.-]*@?`)
+	// upstreamName matches how Traefik's objects and nginx's snippets refer to such a name.
+	upstreamName = regexp.MustCompile(`@kubernetes(ingress|gateway)?\b|proxy_upstream_name|_pass\s+\w+://[-.\w]+-\d+\b`)
 	// dataField matches the fields below which a route can name a Secret or a ConfigMap.
 	dataField = regexp.MustCompile(`(?i)^annotations$|secret|credential|certificate|tls|configmap|ref$`)
 )
@@ -61,6 +63,8 @@ type mentions struct {
 	references     []reference     // each once, and without a namespace
 	labels         map[string]bool // the parts of its words between dots, of which any may be a namespace
 	hasPlaceholder bool
+	// namesUpstream is set if it may use a name that a controller makes up for the backend of any other route.
+	namesUpstream bool
 }
 
 // mentionsIn returns those of an object. With mayBeData, any of its fields may name a Secret or a ConfigMap.
@@ -73,6 +77,7 @@ func mentionsIn(root map[string]any, mayBeData bool) *mentions {
 	}
 	eachText(root, mayBeData, func(text string, mayBeData bool) {
 		m.hasPlaceholder = m.hasPlaceholder || strings.Contains(text, "${") || strings.Contains(text, "{{")
+		m.namesUpstream = m.namesUpstream || upstreamName.MatchString(text)
 		for _, w := range word.FindAllString(strings.ToLower(text), -1) {
 			name, isID := strings.CutSuffix(w, "@")
 			if isID {
@@ -107,7 +112,7 @@ func endsOf(id string) []string {
 
 // from returns the references as o makes them, which is in its own namespace unless it mentions another.
 func (m *mentions) from(o *manifests.Object, moved bool, namespaces map[string]bool) (list []reference) {
-	if m.hasPlaceholder { // it can become any name
+	if m.hasPlaceholder || m.namesUpstream { // it can become any name, or hides one
 		return []reference{anything}
 	}
 	leaves := moved

@@ -19,24 +19,27 @@ import (
 // A census has all objects of one side, including those that the loader does not use.
 type census struct {
 	*Index
-	list       []*object
-	copies     map[ingress.ObjectRef][]*object // by identity; a repository has one for each cluster
-	counted    map[ingress.ObjectRef]bool      // those that have to be the same as a whole
-	targets    map[cause.Ref]bool              // the same, by kind and name and by each alone
-	rejected   map[ingress.Source]ingress.Severity
-	served     map[ingress.Source]bool       // the objects that have routes, and their Services
-	addresses  map[string]bool               // of those
-	namespaces map[string]bool               // that have objects
-	words      map[string]bool               // in the objects that count
-	patched    map[string]bool               // the words in the patches among those
-	namers     map[ingress.ObjectRef]*object // of the objects that count only because they are named
-	selected   map[selection]bool
-	routeWords func() map[string]mention
+	list            []*object
+	copies          map[ingress.ObjectRef][]*object // by identity; a repository has one for each cluster
+	counted         map[ingress.ObjectRef]bool      // those that have to be the same as a whole
+	targets         map[cause.Ref]bool              // the same, by kind and name and by each alone
+	rejected        map[ingress.Source]ingress.Severity
+	served          map[ingress.Source]bool       // the objects that have routes, and their Services
+	addresses       map[string]bool               // of those
+	namespaces      map[string]bool               // that have objects
+	words           map[string]bool               // in the objects that count
+	patched         map[string]bool               // the words in the patches among those
+	namers          map[ingress.ObjectRef]*object // of the objects that count only because they are named
+	selected        map[selection]bool
+	hosts           func() map[string]bool // see hostsOfRoutes
+	hasUnseenRoutes bool                   // which may name any Middleware or plugin
+	routeWords      func() map[string]mention
 }
 
 func newCensus(config *engine.Config, harmless Harmless) *census {
 	c := &census{Index: New(config, harmless), copies: make(map[ingress.ObjectRef][]*object), words: make(map[string]bool)}
 	c.namers = make(map[ingress.ObjectRef]*object)
+	c.hosts, c.hasUnseenRoutes = sync.OnceValue(c.hostsOfRoutes), takesFromElsewhere(config.Set)
 	c.routeWords, c.list = sync.OnceValue(c.wordsOfRoutes), slices.Clone(c.all)
 	for _, unused := range inspect.Unused(config.Set).([]*manifests.Object) {
 		o := &object{Object: unused, unused: true}
@@ -188,8 +191,7 @@ func (c *census) standsAlone(o *object) bool {
 	case o.is("Service") && !c.served[o.source()] && isExposed(o):
 		return true
 	case o.isPassive():
-		hasFiles := o.is("ConfigMap") || o.is("Secret")
-		return o.unused && c.isNamedByRoute(o) || actsUnasked(o) || hasFiles && c.definesMiddleware(o)
+		return o.unused && c.isNamedByRoute(o) || actsUnasked(o) || c.isReachedIndirectly(o)
 	case o.unused:
 		return true
 	case o.is("Ingress"):
@@ -211,19 +213,20 @@ func isExposed(service *object) bool {
 	})
 }
 
-// copiers are patterns for the annotations of the tools that copy an object into other namespaces.
-var copiers = []string{"reflector.*/*", "replicator.*/*", "kubed.*/*"}
+// activeAnnotations are patterns for those of the tools that copy an object into other namespaces, and
+// for those in which Emissary finds its configuration.
+var activeAnnotations = []string{"reflector.*/*", "replicator.*/*", "kubed.*/*", "getambassador.io/*"}
 
 // actsUnasked reports whether an object that usually has to be named is found in another way: by a
-// proxy's label such as that of Kong's credentials, or as a copy.
+// proxy's label such as that of Kong's credentials, or by an annotation.
 func actsUnasked(o *object) bool {
 	for key := range o.Labels {
-		if o.is("Secret") && labelCounts(o, key) {
+		if (o.is("Secret") || o.is("KongPlugin")) && labelCounts(o, key) {
 			return true
 		}
 	}
 	for key := range o.Annotations {
-		if matches(copiers, key) {
+		if matches(activeAnnotations, key) {
 			return true
 		}
 	}

@@ -78,16 +78,6 @@ func (c *census) writesSecretOfGuard(o *object) bool {
 	return slices.ContainsFunc(secretsOf(o), func(name string) bool { return c.routeWords()[name] == guardsSecret })
 }
 
-// definesMiddleware reports whether a ConfigMap or a Secret may be the file in which Traefik finds
-// the sso of a route's sso@file.
-func (c *census) definesMiddleware(o *object) bool {
-	isNamed := func(w string) bool { return c.routeWords()[controllers.TraefikID(w)+"@"] != unmentioned }
-	return slices.ContainsFunc(c.textsOf(o), func(v value) bool {
-		words := strings.FieldsFunc(v.text, func(r rune) bool { return strings.ContainsRune(" \t\r\n.,:\"'[]{}", r) })
-		return slices.Contains(words, "middlewares") && slices.ContainsFunc(words, isNamed)
-	})
-}
-
 var (
 	// unescape restores the key of an annotation in a JSON patch, or in a parameter of Helm.
 	unescape = strings.NewReplacer("~1", "/", `\.`, ".")

@@ -22,6 +22,7 @@ var harmlessKinds = map[string][]string{
 	"autoscaling.k8s.io":        {"VerticalPodAutoscaler"},
 	"policy":                    {"PodDisruptionBudget"},
 	"scheduling.k8s.io":         {"PriorityClass"},
+	"node.k8s.io":               {"RuntimeClass"},
 	"coordination.k8s.io":       {"Lease"},
 	"events.k8s.io":             {"Event"},
 	"rbac.authorization.k8s.io": strings.Fields("Role RoleBinding ClusterRole ClusterRoleBinding"),

@@ -125,6 +125,9 @@ func (s Others) Counts(target cause.Ref) bool {
 	if target.Kind == cause.Image {
 		return isControllersImage(target.Name)
 	}
+	if target.Kind == cause.Label {
+		return s.a.selects(target.Name) || s.b.selects(target.Name)
+	}
 	if isReleaseName(target.Name) && target.Kind != "ConfigMap" { // the installation may be remote
 		return true
 	}

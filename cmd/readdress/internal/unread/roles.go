@@ -57,7 +57,7 @@ func (r *Roles) Of(of *manifests.Object) Role {
 		return Inert
 	case o.is("Namespace"): // [Others] finds each change of one that matters
 		return Inert
-	case o.is("IngressClass"), o.is("GatewayClass"), o.Ref.Name == "default", o.Labels["global"] != "": // the label is Kong's
+	case o.is("IngressClass"), o.is("GatewayClass"), o.Ref.Name == "default", o.Labels[globalLabel] != "":
 		return Global
 	case o.isPassive(), o.is("Endpoints"):
 		return Named

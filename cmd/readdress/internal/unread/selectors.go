@@ -83,6 +83,11 @@ func (c *census) isSelected(o *object, key string) bool {
 	return c.selected[selection{key, amongObjects}] && !o.isOfHarmlessKind()
 }
 
+// selects reports whether a selector may ask for a label of anything.
+func (c *census) selects(key string) bool {
+	return c.selected[selection{key, amongObjects}] || c.selected[selection{key, amongNamespaces}] || c.selected[selection{key, amongPods}]
+}
+
 // selectedPodLabels returns the labels of the pods of a workload by which a policy may apply to them.
 func (c *census) selectedPodLabels(o *object) (fields []Field) {
 	for _, v := range o.values() {

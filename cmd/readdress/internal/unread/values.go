@@ -104,19 +104,29 @@ func (c *census) fieldsOf(o *object, whole bool) (fields []Field) {
 	values := o.values()
 	ofGuards := c.valuesOfGuards(values)
 	for _, v := range values {
-		if !o.isUsual(v) {
+		if !o.isUsual(v) || v.path == "spec.clusterIP" && c.hosts()[v.text] {
 			add(v.path, v.key, v.text, ofGuards[v.key])
 		}
 	}
 	return fields
 }
 
+// activeLabels mean something to Kubernetes or Istio by themselves.
+var activeLabels = []string{"kubernetes.io/service-name", "service.kubernetes.io/service-proxy-name", "istio-injection"}
+
 // labelCounts reports whether a label may mean something even if no selector in the files asks for it.
 func labelCounts(o *object, key string) bool {
 	domain, _, _ := strings.Cut(key, "/")
-	if matches(proxyGroups, domain) || domain == "konghq.com" || key == "istio-injection" {
+	if matches(proxyGroups, domain) || domain == "konghq.com" || slices.Contains(activeLabels, key) {
 		return true
 	}
-	isOpaque := o.isForeign() || o.is("Namespace") && isCalled(o.Ref.Name) // a label there can keep a controller from running
-	return isOpaque && domain != "app.kubernetes.io" && domain != "kubernetes.io" && !controllers.IsHarmless(key)
+	if domain == "app.kubernetes.io" || domain == "kubernetes.io" || controllers.IsHarmless(key) && key != globalLabel {
+		return false
+	}
+	isPolicy := matches(proxyGroups, o.Ref.Group) && !o.isRead()
+	holdsController := o.is("Namespace") && isCalled(o.Ref.Name) // a label there can keep it from running
+	return o.isForeign() || isPolicy || holdsController
 }
+
+// globalLabel makes a plugin of Kong apply to all routes.
+const globalLabel = "global"
