@@ -33,6 +33,7 @@ type clientConn struct {
 	local     net.TCPAddr // see LocalAddr
 	copyLocal sync.Once
 
+	askTLS    sync.Once // whether it has negotiated HTTP/2
 	http2     atomic.Bool
 	active    atomic.Bool // the server is in the middle of an HTTP/1 request, or has given the connection away
 	handled   atomic.Bool // the same, as the Handler sees it; a server need not report
@@ -71,9 +72,11 @@ func noteConnState(conn net.Conn, state http.ConnState) {
 	case http.StateActive:
 		c.active.Store(true)
 		c.awaitFor(handoverTime)
-		if secure, ok := conn.(*tls.Conn); ok && secure.ConnectionState().NegotiatedProtocol == http2.NextProtoTLS {
-			c.http2.Store(true)
-		}
+		c.askTLS.Do(func() {
+			if secure, ok := conn.(*tls.Conn); ok && secure.ConnectionState().NegotiatedProtocol == http2.NextProtoTLS {
+				c.http2.Store(true)
+			}
+		})
 	case http.StateIdle:
 		c.awaitedUntil.Store(0)
 		c.active.Store(false)
