@@ -27,6 +27,7 @@ type Diff struct {
 	Result
 
 	change  *impact.Change             // nil if every route counts as changed
+	others  func() unread.Others       // shared with change; nil for a conversion
 	changed map[ingress.Source]*change // by [Diff.CompareInput]
 	byWay   map[Way]*Group
 	reached map[*engine.Site]bool

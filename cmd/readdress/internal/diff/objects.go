@@ -21,7 +21,12 @@ func (p Parts) CompareObjects(a, b *engine.Config) {
 	}
 	d := p[0]
 	d.Assumptions = append(d.Assumptions, d.Harmless.Assumptions()...)
-	others := unread.NewOthers(a, b, d.Harmless)
+	var others unread.Others
+	if d.others != nil {
+		others = d.others()
+	} else {
+		others = unread.NewOthers(a, b, d.Harmless)
+	}
 	if others.HasBackends() {
 		d.Assumptions = append(d.Assumptions, "the backends answer as before, because their workloads are not compared")
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/cmd/readdress/internal/impact"
@@ -20,10 +21,12 @@ type Parts []*Diff
 // ByAddress returns the Diffs of the classes and Gateways of a and b, so that none hides the
 // routes of another. If routes move between those, a single Diff compares each with its counterpart.
 func ByAddress(a, b *engine.Config, port int, harmless unread.Harmless) (parts Parts) {
-	change := impact.New(a, b, harmless)
+	others := sync.OnceValue(func() unread.Others { return unread.NewOthers(a, b, harmless) })
+	change := impact.New(a, b, others)
 	for _, layer := range engine.Layers(a, b) {
 		d := New(layer[0], layer[1])
-		d.change, parts = change, append(parts, d)
+		d.change, d.others = change, others
+		parts = append(parts, d)
 	}
 	if len(parts) == 1 {
 		return parts
@@ -40,7 +43,7 @@ func ByAddress(a, b *engine.Config, port int, harmless unread.Harmless) (parts P
 		return parts
 	}
 	whole := New(a, b)
-	whole.change = change
+	whole.change, whole.others = change, others
 	whole.Gaps = []Gap{{
 		Sites:  slices.DeleteFunc(moved, func(s *engine.Site) bool { return s == nil }),
 		Reason: "the route changes beside one of another class or Gateway, and the two are compared as one: check who can reach each",

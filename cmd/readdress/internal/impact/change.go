@@ -26,15 +26,18 @@ type Change struct {
 	touched, covering map[string]string
 }
 
-// New returns nil unless both sides are surveys of manifests.
-func New(a, b *engine.Config, harmless unread.Harmless) *Change {
+// New returns nil unless both sides are surveys of manifests. It calls objects only if it needs them.
+func New(a, b *engine.Config, objects func() unread.Others) *Change {
 	for _, c := range []*engine.Config{a, b} {
 		if c.Objects == nil || !c.Set.Survey {
 			return nil
 		}
 	}
 	c := new(Change)
-	c.trace = sync.OnceFunc(func() { c.follow(membersOf(newSide(a, harmless), newSide(b, harmless))) })
+	c.trace = sync.OnceFunc(func() {
+		rolesA, rolesB := objects().Roles()
+		c.follow(membersOf(newSide(a, rolesA), newSide(b, rolesB)))
+	})
 	return c
 }
 

@@ -48,8 +48,8 @@ type side struct {
 	namespaces map[string]bool
 }
 
-func newSide(c *engine.Config, harmless unread.Harmless) *side {
-	s := &side{set: c.Set, roles: unread.NewRoles(c, harmless), namespaces: make(map[string]bool)}
+func newSide(c *engine.Config, roles *unread.Roles) *side {
+	s := &side{set: c.Set, roles: roles, namespaces: make(map[string]bool)}
 	s.documents = inspect.Documents(c.Set).([]inspect.Document[manifests.Object])
 	for _, doc := range s.documents {
 		s.namespaces[doc.Object.Ref.Namespace] = true

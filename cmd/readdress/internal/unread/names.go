@@ -4,6 +4,7 @@ package unread
 // one, so that it does not matter how a flag or a chart spells a reference.
 
 import (
+	"bytes"
 	"encoding/base64"
 	"maps"
 	"regexp"
@@ -116,10 +117,10 @@ var secretName = regexp.MustCompile(`(?i)(secretName|(target|destination|metadat
 
 // secretsOf returns the names of the Secrets that an object such as a Certificate or a SealedSecret may write.
 func secretsOf(o *object) (names []string) {
-	if !o.isForeign() {
+	isForSecrets := strings.Contains(o.Ref.Kind, "Secret")
+	if !o.isForeign() || !isForSecrets && !bytes.Contains(o.JSON, []byte("secretName")) {
 		return nil
 	}
-	isForSecrets := strings.Contains(o.Ref.Kind, "Secret")
 	for _, v := range o.values() {
 		if v.path == "spec.secretName" || isForSecrets && secretName.MatchString(v.path) {
 			names = append(names, v.text)

@@ -5,7 +5,6 @@ package unread
 import (
 	"cmp"
 
-	"github.com/readdress/readdress/cmd/readdress/internal/engine"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/manifests"
 )
@@ -27,9 +26,11 @@ type Roles struct {
 	settings map[ingress.Source]bool // the ConfigMaps of the controllers, including rejected ones
 }
 
-// NewRoles returns the Roles of c.
-func NewRoles(c *engine.Config, harmless Harmless) *Roles {
-	r := &Roles{census: newCensus(c, harmless), objects: make(map[*manifests.Object]*object)}
+// Roles returns those of the two configurations.
+func (s Others) Roles() (a, b *Roles) { return newRoles(s.a), newRoles(s.b) }
+
+func newRoles(all *census) *Roles {
+	r, c := &Roles{census: all, objects: make(map[*manifests.Object]*object)}, all.config
 	for _, o := range r.census.list {
 		r.objects[o.Object] = o
 	}

@@ -36,7 +36,10 @@ var (
 
 // selectsAmong returns what a value of o may select. Workloads and Services select only their own pods.
 func selectsAmong(o *object, v value) []scope {
-	switch text := v.path + " " + v.text; {
+	text := strings.ToLower(v.path + " " + v.text)
+	switch {
+	case !strings.Contains(text, "selector") && !strings.Contains(text, "match") && !strings.Contains(text, "filter"):
+		return nil // as for most values, and much sooner than the expressions would find that
 	case scheduling.MatchString(v.path):
 		return nil
 	case namespaceSelector.MatchString(text):
