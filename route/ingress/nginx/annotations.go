@@ -288,8 +288,3 @@ var annotations = dialect.New(dialect.Table[*object]{
 		{Name: "opentelemetry-trust-incoming-span", Class: class.Harmless, Doc: "Continues the client's trace."},
 	},
 })
-
-// Facts implements dialect.Annotated.
-func (r *rewriter) Facts() map[string]dialect.Facts {
-	return map[string]dialect.Facts{r.Name(): annotations}
-}

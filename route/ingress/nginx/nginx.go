@@ -106,3 +106,8 @@ func (r *rewriter) GuardKeys(name string, m *ingress.ConfigMap) []string {
 	}
 	return annotations.GuardKeys(m, r.Handled)
 }
+
+// Facts implements dialect.Annotated.
+func (r *rewriter) Facts() map[string]dialect.Facts {
+	return map[string]dialect.Facts{r.Name(): annotations}
+}
