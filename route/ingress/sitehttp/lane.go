@@ -180,10 +180,10 @@ func (l *lane) dialHTTP2(ctx context.Context) (net.Conn, error) {
 	}
 	// Some servers know both and prefer HTTP/1.1, but take gRPC only in HTTP/2.
 	socket, _, err = l.dial(ctx, "h2")
-	if err != nil {
-		return nil, errNoHTTP2
+	if err == nil || isDialError(err) || ctx.Err() != nil {
+		return socket, err // such a failure may pass, whereas errNoHTTP2 is remembered
 	}
-	return socket, nil
+	return nil, errNoHTTP2
 }
 
 // dial connects to the backend. With TLS it offers some protocols, and returns the backend's choice.

@@ -4,15 +4,18 @@ package sitehttp_test
 // internal/grpctest has the tests with a real gRPC client and server.
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -230,5 +233,34 @@ func TestGuessedProtocolOverTLS(t *testing.T) {
 				t.expect(messageOf(t.http2Client().RoundTrip(r)), tt.want)
 			}
 		})
+	}
+}
+
+func TestFailedDialDoesNotSettleTheProtocol(t *testing.T) {
+	rig := newRig(t)
+	certificate, trust := rig.certificate()
+	l := rig.listen()
+	pod := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Proto) })}
+	go pod.Serve(tls.NewListener(l, &tls.Config{Certificates: certificate, NextProtos: []string{"http/1.1", "h2"}}))
+	t.Cleanup(func() { pod.Close() })
+
+	var dials atomic.Int32
+	e := api(l.Addr().String())
+	e.Backends[0].Scheme = "https"
+	p := rig.proxy(sitehttp.Options{
+		DownTime:  -1,
+		Retry:     ingress.Retry{Attempts: 1},
+		TLSConfig: func(*ingress.Backend) (*tls.Config, error) { return trust, nil },
+		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			if dials.Add(1) == 2 { // the one that offers only h2
+				return nil, errRefused
+			}
+			return rig.dialContext(ctx, network, addr)
+		},
+	}, e)
+	for _, want := range []message{{"status": "502"}, {"body": "HTTP/2.0"}} {
+		r := p.newRequest("POST", strings.NewReader("message"))
+		r.Header.Set("Content-Type", "application/grpc")
+		rig.expect(messageOf(rig.http2Client().RoundTrip(r)), want)
 	}
 }
