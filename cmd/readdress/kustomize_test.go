@@ -100,20 +100,26 @@ func TestDiffComparesPatchesOfCertificates(t *testing.T) {
 	}
 }
 
-func TestRoutesFromElsewhereMayNameAnyMiddleware(t *testing.T) {
-	folder := func(fields, network string) string {
+func TestRoutesFromElsewhereMayNameAnyMiddlewareOrService(t *testing.T) {
+	folder := func(fields, object string) string {
 		dir := t.TempDir()
-		writeLines(t, dir, "all.yaml", hostedIngress("shop", "traefik", "shop.example", "/", ""),
-			manifest("traefik.io/v1alpha1", "Middleware", "office", "spec: {ipAllowList: {sourceRange: ["+network+"]}}"))
+		shop := hostedIngress("shop", "traefik", "shop.example", "/", "") + manifest("v1", "Service", "shop", "spec: {ports: [{port: 80}]}")
+		writeLines(t, dir, "all.yaml", shop, object)
 		writeLines(t, dir, "kustomization.yaml", "kind: Kustomization\n"+fields)
 		return dir
 	}
-	for fields, want := range map[string]int{
-		"resources: [all.yaml]":                             0,
-		"resources: [all.yaml, ../base]":                    1,
-		"resources: [all.yaml]\nhelmCharts: [{name: wiki}]": 1,
+	for _, object := range []string{
+		manifest("traefik.io/v1alpha1", "Middleware", "office", "spec: {ipAllowList: {sourceRange: [«10.0.0.0/8¦0.0.0.0/0»]}}"),
+		manifest("v1", "Service", "wiki", "spec: {ports: [{port: 80, targetPort: «8080¦9090»}]}"),
 	} {
-		exit, output := runInProcess("diff -require-proof " + folder(fields, "10.0.0.0/8") + " " + folder(fields, "0.0.0.0/0"))
-		assert.Equal(t, want, exit, output)
+		for fields, want := range map[string]int{
+			"resources: [all.yaml]":                             0,
+			"resources: [all.yaml, ../base]":                    1,
+			"resources: [all.yaml]\nhelmCharts: [{name: wiki}]": 1,
+		} {
+			was, now := folder(fields, alternative(object, 0)), folder(fields, alternative(object, 1))
+			exit, output := runInProcess("diff -require-proof " + was + " " + now)
+			assert.Equal(t, want, exit, output)
+		}
 	}
 }

@@ -32,7 +32,7 @@ type census struct {
 	namers          map[ingress.ObjectRef]*object // of the objects that count only because they are named
 	selected        map[selection]bool
 	hosts           func() map[string]bool // see hostsOfRoutes
-	hasUnseenRoutes bool                   // which may name any Middleware or plugin
+	hasUnseenRoutes bool                   // which may name any Service, Middleware or plugin
 	routeWords      func() map[string]mention
 }
 

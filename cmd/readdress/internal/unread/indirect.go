@@ -18,7 +18,7 @@ import (
 func (c *census) isReachedIndirectly(o *object) bool {
 	switch {
 	case o.is("Service"):
-		return c.isAddressed(o)
+		return c.isAddressed(o) || c.hasUnseenRoutes && !c.served[o.source()]
 	case o.is("ConfigMap"):
 		return c.definesMiddleware(o)
 	case o.is("Secret"):
