@@ -129,7 +129,8 @@ func shadowed(shadows []route.Shadow, entries []*Entry, indexes []int) (problems
 		if winner.Source == (Source{}) {
 			which = fmt.Sprintf(" (entry %d)", indexes[s.By])
 		}
-		switch reachable[pathOf(loser)]--; {
+		reachable[pathOf(loser)]--
+		switch {
 		case loser.Closed == CodeBypass && winner.Closed == CodeBypass: // the user has written neither
 			continue
 		case inherited[loser]:

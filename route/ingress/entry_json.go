@@ -396,7 +396,8 @@ func unmarshalName[D ~int8, S interface {
 }](dst *D, text []byte, all ...S) error {
 	names := make([]string, len(all))
 	for i, v := range all {
-		if names[i] = v.String(); names[i] == string(text) {
+		names[i] = v.String()
+		if names[i] == string(text) {
 			*dst = D(v)
 			return nil
 		}

@@ -176,7 +176,8 @@ func (c *Cluster) Resolve(namespace string, ref BackendRef) (Backend, []Problem)
 	var info ServiceInfo
 	known := false
 	if c != nil && c.Service != nil {
-		if info, known = c.Service(namespace, ref.Service); !known && c.AssumePort == nil {
+		info, known = c.Service(namespace, ref.Service)
+		if !known && c.AssumePort == nil {
 			return invalid(CodeUnknownService, fault("there is no Service %s in namespace %s", ref.Service, namespace))
 		}
 	}

@@ -61,7 +61,8 @@ func (t *Translation) protect(others []Entry, options *route.Options, ledger *bu
 	added := p.occupyRefused(refused, byName)
 	for _, h := range own {
 		detours := p.closeDetours(h)
-		if p.reorder(h, detours); h.work > maxWork || h.unchecked != nil {
+		p.reorder(h, detours)
+		if h.work > maxWork || h.unchecked != nil {
 			p.closeHost(h)
 		}
 		for _, d := range detours {

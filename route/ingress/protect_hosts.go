@@ -117,7 +117,8 @@ func (h *hostRoutes) targets(yield func(Target) bool) {
 		for i := range r.Backends {
 			for _, to := range r.Backends[i].partOf() {
 				if !r.Backends[i].Invalid && !seen[to] {
-					if seen[to] = true; !yield(to) {
+					seen[to] = true
+					if !yield(to) {
 						return
 					}
 				}
@@ -132,7 +133,8 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 	var open, closed []*candidate
 	opened, standIns := make(map[match]bool), make(map[match]*candidate)
 	for g := range p.guardsNear(h) {
-		if h.work++; h.work > maxWork {
+		h.work++
+		if h.work > maxWork {
 			return nil
 		}
 		key := h.matchOf(g)
@@ -148,11 +150,13 @@ func (p *protector) closeDetours(h *hostRoutes) []*candidate {
 				p.report(g, detour)
 			}
 		}
-		if standIns[key].standIn(g, detour); standIns[key].When.Scheme != scheme {
+		standIns[key].standIn(g, detour)
+		if standIns[key].When.Scheme != scheme {
 			standIns[key].When.Scheme = ""
 		}
 		for inner := range g.home.index().Near(g.Beginning()) {
-			if h.work++; g.home != h && inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry) && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
+			h.work++
+			if g.home != h && inner.Exposes(g.Entry) && !detour.WeakerThan(inner.Entry) && inner.isExceptionTo(g) && !opened[h.matchOf(inner)] {
 				open, opened[h.matchOf(inner)] = append(open, h.repeat(inner, *detour.Entry)), true
 			}
 		}
@@ -226,14 +230,16 @@ func (p *protector) detour(h *hostRoutes, g, standIn *candidate) (_ *candidate, 
 	covered := make(map[string]bool) // the schemes for which h protects the path itself
 	var redirect *candidate          // of all requests for the path, as a listener for http has
 	for r := range h.index().Near(g.Beginning()) {
-		if h.work++; r.Pattern.Path == g.Pattern.Path && r.redirectsAll() && h.matchOf(r) == h.matchOf(g) {
+		h.work++
+		if r.Pattern.Path == g.Pattern.Path && r.redirectsAll() && h.matchOf(r) == h.matchOf(g) {
 			redirect = r
 		}
 		if r.isPlainTwinOf(g) {
 			covered["http"] = true
 		}
 		if r.Pattern.Path == g.Pattern.Path && r.isCopyOf(g) && h.matchOf(r) == h.matchOf(g) {
-			if covered[r.When.Scheme] = true; covered[""] || len(covered) > 1 {
+			covered[r.When.Scheme] = true
+			if covered[""] || len(covered) > 1 {
 				return nil, ""
 			}
 			if p.inherited[r.Entry] {

@@ -120,7 +120,8 @@ func (p *protector) reorder(h *hostRoutes, added []*candidate) {
 			if r == g || g.surelyPrecedes(r) || !g.outranks(r) || p.staysBehind(g, r) {
 				continue
 			}
-			if rank(); r.rank < g.rank {
+			rank()
+			if r.rank < g.rank {
 				r.yieldsTo, misordered = append(r.yieldsTo, g), true
 			}
 		}

@@ -302,7 +302,8 @@ func (r *Redirector) fromPattern(u rewrite.URL) (string, error) {
 	for _, m := range matches {
 		out = append(out, text[at:m[0]]...)
 		out = r.pattern.ExpandString(out, r.template, text, m)
-		if at = m[1]; len(out) > maxLocation {
+		at = m[1]
+		if len(out) > maxLocation {
 			return "", rewrite.ErrTooLong
 		}
 	}

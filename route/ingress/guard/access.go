@@ -126,7 +126,8 @@ func (a *access) decide(r *http.Request, e *ingress.Entry) (v verdict) {
 		return verdict{status: cmp.Or(a.Status, http.StatusForbidden)}
 	}
 	if a.basic != nil {
-		if v = a.basic.check(r); a.external == nil || a.Any == (v.status == 0) {
+		v = a.basic.check(r)
+		if a.external == nil || a.Any == (v.status == 0) {
 			return v
 		}
 	}

@@ -145,7 +145,8 @@ func splitLines(file []byte) []string {
 func (f userFormat) readLines(lines []string, unit string, parse hashParser) (u users, err error) {
 	u.byName = make(map[string]*account)
 	for i, line := range lines {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		name, a, err := f.readLine(line, parse)
@@ -155,7 +156,8 @@ func (f userFormat) readLines(lines []string, unit string, parse hashParser) (u 
 		if _, repeated := u.byName[name]; repeated { // the first line counts, even if it locks the user out
 			continue
 		}
-		if u.byName[name] = a; a != nil {
+		u.byName[name] = a
+		if a != nil {
 			u.decoy = &account{matches: func(password string) bool { a.matches(password); return false }}
 		}
 	}

@@ -123,7 +123,8 @@ func (c *certificate) check(r *http.Request, routeHost string) (status int, err 
 		return http.StatusForbidden, errSubject
 	}
 	withhold(r, c.HeaderNames())
-	if r.Header.Set("Ssl-Client-Verify", result); len(chain) == 0 {
+	r.Header.Set("Ssl-Client-Verify", result)
+	if len(chain) == 0 {
 		return 0, nil
 	}
 	r.Header.Set("Ssl-Client-Subject-Dn", subject)

@@ -119,7 +119,8 @@ func (l *rateLimiter) admit(client netip.Addr) (status int) {
 	if !l.add(client, 1) {
 		return l.status()
 	}
-	if status = l.with.admit(client); status != 0 {
+	status = l.with.admit(client)
+	if status != 0 {
 		l.add(client, -1)
 	}
 	return status
@@ -147,7 +148,8 @@ func (c *counters) limitConnections(l *policy.ConnectionLimit) middleware {
 		return true
 	}
 	leave := func(s *shard, key uint64) bool {
-		if s.active[key]--; s.active[key] == 0 {
+		s.active[key]--
+		if s.active[key] == 0 {
 			delete(s.active, key)
 		}
 		return true

@@ -133,7 +133,8 @@ func TestConnectionLimit(t *testing.T) {
 		// Each request starts the next one, after a reload, while it is still in progress.
 		depth := 0
 		p.service = func(http.ResponseWriter, *http.Request) {
-			if depth++; depth < 5 {
+			depth++
+			if depth < 5 {
 				p.apply(t, route).get(c.from, "/")
 			}
 		}

@@ -67,7 +67,8 @@ func randomClaim(rnd *rand.Rand, name string, v vocabulary) claim {
 	} else if c.guarded {
 		c.more = pick(rnd, v.guards...)
 	}
-	if c.regex = sometimes(3, v.regex); c.regex && v.class == "traefik" {
+	c.regex = sometimes(3, v.regex)
+	if c.regex && v.class == "traefik" {
 		c.path = "^" + c.path
 	} else if c.regex && v.class == "nginx" {
 		c.path += pick(rnd, "", ".*", "[^!]*")
@@ -132,7 +133,8 @@ func TestPromise(t *testing.T) {
 				for _, c := range owners {
 					for i := 0; i < 8 && c.guarded; i++ {
 						url := pick(rnd, "http://", "https://") + pick(rnd, "h", "H.:8", "alias", "unknown") + respell(rnd, target)
-						if p.get(outsider, url); p.backend() == c.service {
+						p.get(outsider, url)
+						if p.backend() == c.service {
 							t.Fatalf("%s reaches the Service of %s: %s", url, c.name, world)
 						}
 						refused++

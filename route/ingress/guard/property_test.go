@@ -115,7 +115,8 @@ func TestOpensNothingToOutsiders(t *testing.T) {
 			for _, path := range []string{"/", "/a", "/a/%C3%BC", acme} {
 				url := "http://" + host + path
 				closed := reference.get(outsider, url).Code == 500
-				if r.get(outsider, url); r.backend() != "" && r.backend() != reference.backend() {
+				r.get(outsider, url)
+				if r.backend() != "" && r.backend() != reference.backend() {
 					// The dialect drops a guarded canary even from a path that needs no
 					// login. It may share such a path if it would be open on its own.
 					require.NotEmpty(t, reference.backend(), "%s in %s", url, world)

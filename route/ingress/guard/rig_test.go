@@ -106,7 +106,8 @@ func (r *rig) options() *guard.Options {
 }
 
 func (r *rig) authenticate(w http.ResponseWriter, req *http.Request) {
-	switch r.asked = req; {
+	r.asked = req
+	switch {
 	case r.service != nil:
 		r.service(w, req)
 	case req.Header.Get("Cookie") == "session=ann":

@@ -41,7 +41,8 @@ func readSecret[T any](g *Guard, s policy.Secret, c *ingress.Cluster, format any
 	content, read := g.findSecret(s, c)
 	p := parseOnce(g.secrets, secretKey{content, format}, func() (p parsed[T]) {
 		data, err := read()
-		if p.err = err; err == nil {
+		p.err = err
+		if err == nil {
 			p.value, p.err = parse(data)
 			p.missing = len(data) == 0
 		}

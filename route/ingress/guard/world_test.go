@@ -65,7 +65,8 @@ func (o object) String() string {
 	case "HTTPProxy":
 		return fmt.Sprintf("kind: HTTPProxy\n%sspec: {virtualhost: {fqdn: %q}, routes: [{conditions: [{prefix: %q}], services: [{name: %s, port: 80}], %s}]}", metadata, host, path, service, o.more)
 	case "HTTPRoute":
-		if kind = "PathPrefix"; o.regex {
+		kind = "PathPrefix"
+		if o.regex {
 			kind, path = "RegularExpression", path+".*"
 		}
 		return fmt.Sprintf("kind: HTTPRoute\n%sspec: {hostnames: [%q], rules: [{matches: [{path: {type: %s, value: %q}}], backendRefs: [{name: %s, port: 80}], %s}]}", metadata, host, kind, path, service, o.more)

@@ -148,7 +148,8 @@ func (a area) not(source string) (area, bool) {
 	}
 	rest, anchored := strings.CutPrefix(source, "^/")
 	expr, ok := snippet.Complement(rest, a.fold)
-	if expr = "/" + expr; a.fold {
+	expr = "/" + expr
+	if a.fold {
 		expr = regex.Fold(expr)
 	}
 	return area{route.Regex, "/", a.fold, expr}, ok && anchored && !regex.HasAlternatives(source)

@@ -70,7 +70,8 @@ func (l *location) addClauses(clauses []clause) {
 			report.Fail(class.Guard, CodeSnippet, c.at, "this directive's expression cannot be combined with that of %.64s: make one of the two a plain prefix", l.text)
 			c = clause{at: c.at, condition: c.condition, closed: true}
 		}
-		switch c.original = false; {
+		c.original = false
+		switch {
 		case paths == area{}:
 		case c.forwards():
 			l.variants = append(l.variants, branch{c, paths})
@@ -104,7 +105,8 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 	for _, b := range blocks {
 		l := &location{Report: o.For(first.Source), o: o, s: s, p: first, text: b.expr, literal: b.text, block: new(*b), pattern: b.pattern(first.Host, 0)}
 		l.lostGuards = refused && own.withholds()
-		if l.Outcome, l.Policies = class.Served, nil; ignored {
+		l.Outcome, l.Policies = class.Served, nil
+		if ignored {
 			l.block.clauses = closeClauses(b.clauses)
 		}
 		if b.modifier == "" && l.allRegex() {

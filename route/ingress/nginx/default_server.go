@@ -35,7 +35,8 @@ func (r *rewriter) writeDefaultServer(p *plan, e env, out *ingress.Translation) 
 // outside Ingresses. Their problems have been reported with the other keys.
 func (r *rewriter) applyBlockLists(entry *ingress.Entry, e env) {
 	lists := maps.Clone(e.settings)
-	if maps.DeleteFunc(lists, func(key, _ string) bool { return !strings.HasPrefix(key, "block-") }); len(lists) == 0 {
+	maps.DeleteFunc(lists, func(key, _ string) bool { return !strings.HasPrefix(key, "block-") })
+	if len(lists) == 0 {
 		return
 	}
 	discarded := new(ingress.Translation)

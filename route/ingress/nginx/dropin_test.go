@@ -192,7 +192,8 @@ func FuzzDropIn(f *testing.F) {
 	f.Fuzz(func(t *testing.T, i uint, text string) {
 		v := values{"use-gzip": "true", "mirror-target": "http://copy/"}
 		key := keys[i%uint(len(keys))]
-		if v[key] = text; strings.HasPrefix(key, "auth-") {
+		v[key] = text
+		if strings.HasPrefix(key, "auth-") {
 			v["auth-url"], v["auth-cache-key"] = "http://auth/", cmp.Or(v["auth-cache-key"], "k")
 		}
 		nginx.ListenerOf(dropIn(v).ConfigMap)

@@ -130,13 +130,17 @@ func (l *location) expand(list []ingress.HeaderOp, templates *[]ingress.HeaderTe
 		}
 		variable := -1
 		if strings.Contains(h.Value, "$") {
-			if h.Value, variable = expandVariables(h.Value, l.p); strings.ContainsFunc(h.Value, dialect.IsControl) {
+			h.Value, variable = expandVariables(h.Value, l.p)
+			if strings.ContainsFunc(h.Value, dialect.IsControl) {
 				h.Value = ""
 			}
 		}
 		if variable < 0 {
 			list = append(list, h)
-		} else if *templates = append(*templates, ingress.HeaderTemplate{Name: h.Name, Value: h.Value}); h.Op == ingress.SetHeader {
+			continue
+		}
+		*templates = append(*templates, ingress.HeaderTemplate{Name: h.Name, Value: h.Value})
+		if h.Op == ingress.SetHeader {
 			list = append(list, ingress.HeaderOp{Op: ingress.RemoveHeader, Name: h.Name})
 		}
 	}
@@ -146,7 +150,8 @@ func (l *location) expand(list []ingress.HeaderOp, templates *[]ingress.HeaderTe
 // backend returns b with the settings of l, for requests with the given condition on their scheme.
 func (l *location) backend(b ingress.Backend, scheme string) ingress.Backend {
 	o, tls := l.o, l.o
-	if b.Scheme, b.Protocol, b.Balance = o.scheme, o.protocol, o.balance; o.autoScheme && scheme == "https" {
+	b.Scheme, b.Protocol, b.Balance = o.scheme, o.protocol, o.balance
+	if o.autoScheme && scheme == "https" {
 		b.Scheme = scheme
 	}
 	if o.unverifiedUpstreams && b.Scheme == "https" {
@@ -168,7 +173,8 @@ func (l *location) writeBackends(e ingress.Entry, part string) {
 	}
 	switch {
 	case !l.fallback:
-		if e.Backends = []ingress.Backend{l.backend(l.p.Backend, e.When.Scheme)}; l.canary != nil {
+		e.Backends = []ingress.Backend{l.backend(l.p.Backend, e.When.Scheme)}
+		if l.canary != nil {
 			e.Backends = l.writeCanary(e, part)
 		}
 	case l.o.globals.defaultBackend != nil:
@@ -185,13 +191,15 @@ func (l *location) writeBackends(e ingress.Entry, part string) {
 // weighted backends for all other requests. A table tries headers before cookies.
 func (l *location) writeCanary(e ingress.Entry, of string) []ingress.Backend {
 	c, stable, next := l.canary.canary, e.Backends[0], l.backend(*l.canaryBackend, e.When.Scheme)
-	if next.Balance = l.canary.balance; !stable.Invalid && !next.Invalid {
+	next.Balance = l.canary.balance
+	if !stable.Invalid && !next.Invalid {
 		next.Fallback, next.Defaults = new(stable), []string{ingress.SettingFallback}
 	}
 	headers, affinity := e.When.Headers, e.Affinity
 	write := func(part string, when route.Conditions, to ingress.Backend) {
 		e.When.Headers, e.When.Cookies, e.Backends = slices.Concat(when.Headers, headers), when.Cookies, []ingress.Backend{to}
-		if e.Affinity = affinity; c.legacy && to.Service == next.Service {
+		e.Affinity = affinity
+		if c.legacy && to.Service == next.Service {
 			e.Affinity = nil
 		}
 		l.emit(e, of, part)

@@ -60,7 +60,8 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 		e.Backends[0].Service = l.p.Backend.Service
 	}
 	located := !inServer || l.block != nil && l.block.modifier != serverModifier
-	if e.Rules = c.rules; server != nil && located && !c.closed && !c.original {
+	e.Rules = c.rules
+	if server != nil && located && !c.closed && !c.original {
 		e.Rules = slices.Concat(server.rules, c.rules)
 	}
 	return e

@@ -19,7 +19,8 @@ func (p *plan) write(out *ingress.Translation) {
 	// Entries are large, so room for the usual ones is made at once.
 	n := 2 // for the default server
 	for _, l := range slices.Concat(p.locations...) {
-		if n++; l.toHTTPS() {
+		n++
+		if l.toHTTPS() {
 			n++
 		}
 	}
@@ -145,16 +146,19 @@ func (l *location) write() {
 	if l.Closed() || l.Omitted() {
 		return
 	}
-	if l.writeAnswers(); l.block != nil {
+	l.writeAnswers()
+	if l.block != nil {
 		return
 	}
 	l.writeSnippetRedirects()
-	if l.writeSlashRedirect(); l.answered {
+	l.writeSlashRedirect()
+	if l.answered {
 		return
 	}
 	e := ingress.Entry{Pattern: l.pattern, Redirect: l.redirect, Rules: l.rules, MaxBodySize: l.o.maxBodySize, Back: l.o.back}
 	server := cmp.Or(l.s.snippet, l.o.serverSnippet)
-	if l.setHeaders(&e, server == nil || !server.redirectsAll(), nil); l.always {
+	l.setHeaders(&e, server == nil || !server.redirectsAll(), nil)
+	if l.always {
 		l.emit(e, l.part)
 		return
 	}
@@ -168,7 +172,8 @@ func (l *location) write() {
 	l.Finish(&e)
 	if e.Affinity != nil && e.Affinity.Path == "" {
 		e.Affinity = new(*e.Affinity)
-		if e.Affinity.Path = l.p.Path; l.p.Path == "" || regexp.QuoteMeta(l.p.Path) != l.p.Path && l.allRegex() || e.Affinity.Validate() != nil {
+		e.Affinity.Path = l.p.Path
+		if l.p.Path == "" || regexp.QuoteMeta(l.p.Path) != l.p.Path && l.allRegex() || e.Affinity.Validate() != nil {
 			e.Affinity.Path = "/"
 		}
 	}
@@ -188,7 +193,8 @@ func (l *location) writeHTTPS() {
 	}
 	e := l.httpsEntry(pattern, l.rules)
 	e.CORS, e.ResponseHeaders = l.o.CORS, l.o.cors
-	if l.emit(e, l.part, "https"); len(l.s.plainAliases) > 0 && !l.o.forceSSL {
+	l.emit(e, l.part, "https")
+	if len(l.s.plainAliases) > 0 && !l.o.forceSSL {
 		l.restrict(len(l.Out.Entries)-1, func(host string) bool { return !slices.Contains(l.s.plainAliases, host) })
 	}
 }

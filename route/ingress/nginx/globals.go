@@ -160,7 +160,8 @@ func readHSTS(g *globals, v value) {
 		return
 	}
 	age, subdomains, preload := g.Get("hsts-max-age"), g.Get("hsts-include-subdomains"), g.Get("hsts-preload")
-	if g.hsts = "max-age=" + age.Text; subdomains.Bool() {
+	g.hsts = "max-age=" + age.Text
+	if subdomains.Bool() {
 		g.hsts += "; includeSubDomains"
 	}
 	if preload.Bool() {
@@ -215,7 +216,8 @@ func readCompression(module, encoding string, maxLevel int) func(*globals, value
 			return
 		}
 		c := ingress.Compression{Encoding: encoding, Level: min(g.Get(module+"-level").Int, maxLevel), MinLength: int64(g.Get(module + "-min-length").Int)}
-		if c.Types = strings.Fields("text/html " + strings.ToLower(cmp.Or(g.Get(module+"-types").Text, compressedTypes))); slices.Contains(c.Types, "*") {
+		c.Types = strings.Fields("text/html " + strings.ToLower(cmp.Or(g.Get(module+"-types").Text, compressedTypes)))
+		if slices.Contains(c.Types, "*") {
 			c.Types = nil
 		}
 		if skip := g.Get(module + "-disable").Text; skip == "msie6" {

@@ -106,7 +106,8 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 			l.Warn(ingress.CodeShadowed, atPath, "only the oldest Ingress of a host gives it a default backend: move this one there, or add the path /")
 			break
 		}
-		if l.setPattern(); l.Omitted() {
+		l.setPattern()
+		if l.Omitted() {
 			break
 		}
 		if !l.Closed() {
@@ -278,7 +279,8 @@ func (h *host) placeBlocks() {
 	}
 	var blocks []*block
 	for _, l := range h.blocks {
-		if blocks = append(blocks, l.block); l.block.modifier == "=" || l.block.modifier == "" && !l.allRegex() {
+		blocks = append(blocks, l.block)
+		if l.block.modifier == "=" || l.block.modifier == "" && !l.allRegex() {
 			l.s.paths[pathKey{path: l.literal, exact: true}] = l.p // nginx adds no slash to it
 		}
 	}
@@ -308,7 +310,8 @@ func (h *host) lintNeighbours() {
 			l.Relate(s.regexBy.Source)
 		}
 		if s.guardedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin && (l.guarded || s.guardedBy != o && !l.staysBelow(acmePath)) {
-			if toldClosed = o; l.guarded {
+			toldClosed = o
+			if l.guarded {
 				l.Decline(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
 			} else {
 				l.Warn(CodeAccess, atPath, "the controller applies another Ingress's guard to this whole host, but in Strict mode the path is open: repeat the guard here, or %v", ingress.Suggest(ingress.OptionCompat))
@@ -397,7 +400,8 @@ func (h *host) describe(yield func(Host)) {
 	for _, out.Name = range s.allAliases.Names {
 		yield(out)
 	}
-	if out.Name = s.name; h.passthrough != nil {
+	out.Name = s.name
+	if h.passthrough != nil {
 		out.Passthrough = new(h.passthrough.p.Backend)
 		for _, p := range h.passthrough.Policies {
 			if a, ok := p.Spec.(*policy.Access); ok {

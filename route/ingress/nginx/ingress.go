@@ -23,7 +23,8 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 	o.ClosedStatus = e.closedStatus
 	first := len(out.Problems)
 	o.Use(config)
-	if o.paths = o.Open(in, e.cluster); o.unverifiedClients {
+	o.paths = o.Open(in, e.cluster)
+	if o.unverifiedClients {
 		o.readUnverified(in.Annotations)
 	}
 	canary := o.Get("canary")
@@ -40,7 +41,8 @@ func (r *rewriter) read(in *ingress.Ingress, e env, config *dialect.Config, out 
 		o.addBareHosts(in, first)
 		o.scopeDefaultBackend(in, out.Problems[first:])
 	}
-	if o.repairBackends(first); o.appliesGlobals {
+	o.repairBackends(first)
+	if o.appliesGlobals {
 		o.addDefaults()
 		o.checkWords(in.Annotations)
 	}

@@ -29,7 +29,8 @@ func TestFilesReadInOneOrder(t *testing.T) {
 	for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") || name == "doc.go" }) {
 		file, err := parser.ParseFile(fset, name, nil, parser.ParseComments)
 		require.NoError(t, err)
-		if files = append(files, file); name == "nginx.go" {
+		files = append(files, file)
+		if name == "nginx.go" {
 			order = strings.Fields(strings.ReplaceAll(file.Comments[0].Text(), ",", " "))
 		}
 	}

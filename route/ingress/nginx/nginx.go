@@ -72,7 +72,8 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 	}
 	p := newPlan(objects, canaries)
 	p.write(&out)
-	if r.writeDefaultServer(p, e, &out); e.appliesGlobals {
+	r.writeDefaultServer(p, e, &out)
+	if e.appliesGlobals {
 		g.finish(&out)
 	}
 	for i := 0; i < len(p.ordered) && r.OnHost != nil; i++ {

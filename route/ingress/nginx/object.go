@@ -116,7 +116,8 @@ func (o *object) secretsFor(host string) []string {
 				o.secrets[""] = append(o.secrets[""], own...)
 			}
 			for _, name := range t.Hosts {
-				if name = strings.ToLower(name); o.secrets[name] == nil {
+				name = strings.ToLower(name)
+				if o.secrets[name] == nil {
 					o.secrets[name] = own
 				}
 			}

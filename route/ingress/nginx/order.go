@@ -50,7 +50,8 @@ func enumerate(sorted []*location) {
 	next := 0
 	for _, l := range slices.Backward(sorted) {
 		l.pattern.Priority = next
-		if next += l.room() + 2; l.block == nil || l.block.modifier != serverModifier {
+		next += l.room() + 2
+		if l.block == nil || l.block.modifier != serverModifier {
 			l.s.top = next
 		}
 	}

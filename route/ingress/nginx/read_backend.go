@@ -21,7 +21,8 @@ func readProtocol(o *object, v value) {
 	case "GRPC", "GRPCS":
 		o.protocol = ingress.GRPC
 	case "AUTO_HTTP":
-		if o.autoScheme = o.autoHTTP; !o.autoHTTP {
+		o.autoScheme = o.autoHTTP
+		if !o.autoHTTP {
 			o.Warn(CodeProtocol, v.Origin(), "AUTO_HTTP is not applied, so HTTP is used: write HTTP or HTTPS, or %v", ingress.Suggest(ingress.OptionDropIn))
 		}
 	case "FCGI", "AJP":
@@ -93,7 +94,10 @@ func readHTTPVersion(o *object, v value) {
 func readCiphers(o *object, v value) {
 	if !o.setsCiphers {
 		o.Note(CodeIgnored, v.Origin(), "this setting is left to the proxy: %v", ingress.Suggest(ingress.OptionDropIn))
-	} else if o.ciphers = parseCiphers(v.Text); o.ciphers == nil {
+		return
+	}
+	o.ciphers = parseCiphers(v.Text)
+	if o.ciphers == nil {
 		o.Warn(CodeValue, v.Origin(), "all ciphers of this list are unsupported, so it is ignored: write %s", cipherList.Want).Nature = ingress.Unsupported
 	}
 }

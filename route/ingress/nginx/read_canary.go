@@ -25,9 +25,11 @@ func readCanary(o *object, enable value) {
 		pattern: o.canaryText("canary-by-header-pattern", regexText),
 		cookie:  o.canaryName("canary-by-cookie"),
 	}
-	if o.canary = c; o.canaryHeaderSpellings && strings.ContainsAny(c.header, "_-") {
+	o.canary = c
+	if o.canaryHeaderSpellings && strings.ContainsAny(c.header, "_-") {
 		// nginx has one variable for both spellings, and by default drops the second.
-		if c.header = strings.ReplaceAll(c.header, "_", "-"); o.Get("enable-underscores-in-headers").Bool() {
+		c.header = strings.ReplaceAll(c.header, "_", "-")
+		if o.Get("enable-underscores-in-headers").Bool() {
 			c.underscored = strings.ReplaceAll(c.header, "-", "_")
 		}
 	}
@@ -46,7 +48,8 @@ func readCanary(o *object, enable value) {
 	}
 	c.weight, c.total = o.canaryWeight()
 	behavior := o.Get("affinity-canary-behavior")
-	if c.legacy = behavior.Text == "legacy"; c.legacy && c.weight > 0 {
+	c.legacy = behavior.Text == "legacy"
+	if c.legacy && c.weight > 0 {
 		o.Warn(CodeRefused, behavior.Origin(), "clients that the weight gives to the canary keep their affinity here: remove this annotation, or select them by a header or cookie")
 	}
 	readLoadBalance(o, o.Get("load-balance"))
@@ -93,7 +96,8 @@ func (o *object) canaryName(name string) string {
 
 func (o *object) canaryWeight() (weight, total int) {
 	w, t := o.Get("canary-weight"), o.Get("canary-weight-total")
-	switch total = 100; {
+	total = 100
+	switch {
 	case t.Int <= 0:
 		o.Warn(CodeCanaryTotal, t.Origin(), "%d is not positive, so the total is 100", t.Int)
 	case t.Int < o.minCanaryTotal:
@@ -101,7 +105,8 @@ func (o *object) canaryWeight() (weight, total int) {
 	default:
 		total = t.Int
 	}
-	if weight = min(max(w.Int, 0), total); weight != w.Int {
+	weight = min(max(w.Int, 0), total)
+	if weight != w.Int {
 		o.Warn(CodeCanaryWeight, w.Origin(), "%d is not between 0 and %d, so %d is used", w.Int, total, weight)
 	}
 	if total <= ingress.MaxWeight {

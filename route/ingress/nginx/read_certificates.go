@@ -28,8 +28,9 @@ func readClientCertificate(p *policyReader) policy.Spec {
 	c.PassOn, _ = strconv.ParseBool(p.Option("auth-tls-pass-certificate-to-upstream").Text)
 	p.Check(p.Value, c)
 	o, page, valid := ownerOf(p), p.Option("auth-tls-error-page"), c.Validate() == nil
+	c.ErrorPage = page.Text
 	// The page only words a refusal, so one that cannot be used must not keep valid clients out.
-	if c.ErrorPage = page.Text; valid && c.Validate() != nil {
+	if valid && c.Validate() != nil {
 		o.Warn(CodeValue, page.Origin(), "%v; clients without a valid certificate get 400", c.Validate())
 		c.ErrorPage = ""
 	}

@@ -38,7 +38,8 @@ func resolveService(r *dialect.Report, c *ingress.Cluster, s ingress.Service, at
 }
 
 func readDefaultBackend(o *object, v value) {
-	if o.fallback = resolveService(&o.Report, o.cluster, ingress.Service{Namespace: o.Source.Namespace, Name: v.Text}, v.Origin()); o.fallback != nil {
+	o.fallback = resolveService(&o.Report, o.cluster, ingress.Service{Namespace: o.Source.Namespace, Name: v.Text}, v.Origin())
+	if o.fallback != nil {
 		o.errorPages = []ingress.ErrorPage{{Backend: *o.fallback, NoEndpoints: true}}
 	}
 }

@@ -15,14 +15,16 @@ import (
 func (o *object) byDefault(setting string) { o.defaults = o.globals.extend(o.defaults, setting) }
 
 func readRetry(o *object, _ value) {
-	if o.Retry = o.NextUpstream(); o.Retry == nil && o.forwardingDefaults {
+	o.Retry = o.NextUpstream()
+	if o.Retry == nil && o.forwardingDefaults {
 		o.Retry = o.globals.retry
 		o.byDefault(ingress.SettingRetries)
 	}
 }
 
 func readBuffering(o *object, v value) {
-	if o.buffer = v.Bool() && (v.Set || o.forwardingDefaults) && o.protocol != ingress.GRPC; o.buffer && !v.Set {
+	o.buffer = v.Bool() && (v.Set || o.forwardingDefaults) && o.protocol != ingress.GRPC
+	if o.buffer && !v.Set {
 		o.byDefault(ingress.SettingRequestBuffering)
 	}
 }

@@ -190,8 +190,9 @@ func (o *object) arrangePolicies(annotations map[string]string) {
 		// Such a list is no guard on its own, but here it stands in for the login.
 		joined.Allow = policy.Networks{netip.PrefixFrom(netip.IPv4Unspecified(), 0), netip.PrefixFrom(netip.IPv6Unspecified(), 0)}
 	}
+	joined.Any = o.satisfyAny
 	// With two logins, the service has to see the password before it is withheld.
-	if joined.Any = o.satisfyAny; joined.Any || joined.Basic != nil && joined.External != nil {
+	if joined.Any || joined.Basic != nil && joined.External != nil {
 		o.Policies = o.withPolicy(rest, joined, like)
 	}
 }
@@ -213,7 +214,8 @@ func joinAccess(list policy.List, like policy.Policy) (all *policy.Access, rest 
 
 // withPolicy returns list and a policy for spec, which is applied in the same way as like.
 func (o *object) withPolicy(list policy.List, spec policy.Spec, like policy.Policy) policy.List {
-	if like.Spec = spec; like.Enforcer != nil {
+	like.Spec = spec
+	if like.Enforcer != nil {
 		var err error
 		if like.Enforcer, err = o.cluster.Enforce(spec, o.cluster); err != nil && !cause.IsPartial(err) || like.Enforcer == nil {
 			o.Fail(class.Guard, CodeAccess, rewrite.Origin{Key: like.Origin}, "the proxy cannot enforce these guards together: remove one")

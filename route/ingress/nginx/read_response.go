@@ -115,7 +115,8 @@ func readCORS(o *object, enable value) {
 	c := o.NewCORS(o.Get)
 	c.SingleLabel, c.ForwardDenied, c.BeforeRedirect = true, true, o.preflightFirst
 	origins, first := o.Get("cors-allow-origin"), len(o.Out.Problems)
-	if o.Allow(c, dialect.AllowOrigin, origins, ","); len(c.AllowOrigins) > 0 {
+	o.Allow(c, dialect.AllowOrigin, origins, ",")
+	if len(c.AllowOrigins) > 0 {
 		o.CORS, o.cors = c, c.Fallback()
 	}
 	if skipped := o.Out.Problems[first:]; len(skipped) > 0 && !isOriginList(strings.ReplaceAll(origins.Text, " ", "")) {

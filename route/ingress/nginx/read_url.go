@@ -116,7 +116,8 @@ func readStatus(o *object, v value) {
 	if temporal {
 		usual, last = 302, o.lastTemporalStatus
 	}
-	if o.status = v.Int; o.isWellTyped(v) && (v.Int < 300 || v.Int > last) {
+	o.status = v.Int
+	if o.isWellTyped(v) && (v.Int < 300 || v.Int > last) {
 		o.Warn(CodeStatus, v.Origin(), "%d is not between 300 and %d, so %d is used", v.Int, last, usual)
 		o.status = usual
 	}
@@ -166,7 +167,8 @@ const maxAliases = 100
 func readAliases(o *object, v value) {
 	count := 0
 	for at, alias := range v.Items(",") {
-		if count++; count > maxAliases {
+		count++
+		if count > maxAliases {
 			o.Error(CodeValue, at, "an Ingress may have %d aliases, so this one and the rest are ignored", maxAliases)
 			break
 		}

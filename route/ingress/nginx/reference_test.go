@@ -52,7 +52,8 @@ func controllerPlaces(list []*ingress.Ingress) (places []place, regex bool) {
 		if l.path != "/" && !l.exact && !l.rewrites() && !l.useRegex {
 			second := l
 			l.path = strings.TrimSuffix(l.path, "/") + "/"
-			if second.exact = true; !exact[second.path] {
+			second.exact = true
+			if !exact[second.path] {
 				places = append(places, l, second)
 				continue
 			}

@@ -84,7 +84,8 @@ func (l *location) inline(template string) (text string, variable int) {
 	for rest := template; rest != "" && b.Len() <= maxText; {
 		before, n, after := cutCapture(rest)
 		b.WriteString(before)
-		if rest = after; n == 0 || n > l.groups {
+		rest = after
+		if n == 0 || n > l.groups {
 			continue
 		}
 		literal := l.expr.Group(n).Literal

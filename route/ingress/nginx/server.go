@@ -142,7 +142,8 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 		if o.Source.Namespace != s.objects[0].Source.Namespace {
 			s.guest = cmp.Or(s.guest, o)
 		}
-		if s.addCertificate(o); o.caSecret != "" && !o.rejected {
+		s.addCertificate(o)
+		if o.caSecret != "" && !o.rejected {
 			s.upstreamTLS = cmp.Or(s.upstreamTLS, o)
 		}
 		if len(o.tls) > 0 && !o.rejected {
@@ -254,7 +255,8 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 				s = other
 			}
 		}
-		if s.aliasedBy = cmp.Or(s.aliasedBy, o); s.aliasedBy != o {
+		s.aliasedBy = cmp.Or(s.aliasedBy, o)
+		if s.aliasedBy != o {
 			refuse("only the oldest aliases of %s apply: move these there", s.name)
 			return
 		}
@@ -286,7 +288,8 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 
 // aliases returns the other names under which o's paths of this host are served.
 func (s *server) aliases(o *object) []string {
-	if o = cmp.Or(s.aliasedBy, o); s.name == "" || o.aliasesOf != s.name {
+	o = cmp.Or(s.aliasedBy, o)
+	if s.name == "" || o.aliasesOf != s.name {
 		return nil
 	}
 	return o.aliases

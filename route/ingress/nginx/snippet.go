@@ -28,7 +28,8 @@ func readSnippet(o *object, v value) *script {
 	o.findAssigned()
 	r.read(v.Raw, 0)
 	r.offerAccess()
-	switch r.at = r.origin; {
+	r.at = r.origin
+	switch {
 	case len(r.clauses)+countClauses(r.blocks) > maxClauses:
 		r.fail(v.Class, CodeSnippet, "the blocks of a snippet may make %d routes: shorten it", maxClauses)
 		r.clauses, r.blocks = nil, nil
@@ -136,7 +137,8 @@ func (r *snippetReader) rewrite(d snippet.Directive) {
 // offerAccess makes a policy of the directives outside all blocks.
 func (r *snippetReader) offerAccess() {
 	a, o := &r.access, r.o
-	switch r.at = a.at; {
+	r.at = a.at
+	switch {
 	case a.text == "":
 		return
 	case a.allowsRest && a.Deny == nil:
@@ -179,7 +181,8 @@ func (r *snippetReader) readBody(d snippet.Directive) {
 	if !r.closes {
 		r.read(d.Block[1:len(d.Block)-1], d.BlockOffset+1)
 	}
-	if r.at, r.outer.expanded = at, r.expanded; r.closes {
+	r.at, r.outer.expanded = at, r.expanded
+	if r.closes {
 		r.clauses, r.rules = []clause{{at: at, closed: true}}, nil
 	}
 	for i := range r.clauses {
@@ -208,7 +211,8 @@ func (r *snippetReader) ifBlock(d snippet.Directive) bool {
 	case !ok:
 		inner.decline(class.Guard, CodeSnippet, "the condition is unsupported, so it is taken to hold for all paths like it: test only the path, in RE2 syntax")
 	}
-	if inner.readBody(d); inner.rules != nil {
+	inner.readBody(d)
+	if inner.rules != nil {
 		inner.clauses = append(inner.clauses, clause{at: r.at, rules: inner.rules, body: inner.script})
 	}
 	if len(r.lines) > 0 || r.varies || inner.breaks && r.o.target != nil {
@@ -267,7 +271,8 @@ func (r *snippetReader) locationBlock(d snippet.Directive) bool {
 		return false
 	}
 	if !r.isValid(b.area) {
-		if b.kind = route.Regex; !r.isValid(b.area) { // a prefix such as "/." is no valid path
+		b.kind = route.Regex
+		if !r.isValid(b.area) { // a prefix such as "/." is no valid path
 			return false
 		}
 	}

@@ -35,7 +35,8 @@ func (a *accessList) add(d snippet.Directive, at rewrite.Origin) bool {
 	case allows:
 		a.Allow = append(a.Allow, network...)
 	default:
-		if a.Deny = append(a.Deny, network...); slices.ContainsFunc(a.Allow, network[0].Overlaps) {
+		a.Deny = append(a.Deny, network...)
+		if slices.ContainsFunc(a.Allow, network[0].Overlaps) {
 			a.err = cause.Unsupportedf("a deny that overlaps an earlier allow is unsupported: write each deny first, and end with deny all")
 		}
 	}

@@ -57,7 +57,8 @@ func (r *snippetReader) conditions(c comparison) (list []condition, ok bool) {
 	holds := func(value string) bool { return matches(value) != c.negated }
 	switch family, name, _ := strings.Cut(c.variable, "_"); {
 	case c.variable == "$host", c.variable == "$http_host", c.variable == "$best_http_host":
-		if list = c.onHost(holds); c.variable != "$host" && (c.negated || c.regex || strings.Contains(c.operand, ":")) {
+		list = c.onHost(holds)
+		if c.variable != "$host" && (c.negated || c.regex || strings.Contains(c.operand, ":")) {
 			// These two include the port.
 			tests := append(c.onValue("Host", false)[0], route.Condition{Name: "Host", Test: route.Present})
 			list = append(list, condition{host: func(string) bool { return true }, when: route.Conditions{Headers: tests}, unsure: true})
@@ -183,7 +184,8 @@ func (r *snippetReader) paths(c comparison) (a area, ok bool) {
 	}
 	a, ok = r.parseArea(text, c.fold)
 	if c.variable == "$request_uri" && a != everywhere {
-		if r.withQuery = true; testsQuery(text) {
+		r.withQuery = true
+		if testsQuery(text) {
 			a, ok = beginningOf(text, c.fold), false
 		} else if a.kind != route.TextPrefix && (r.captures == nil || !r.captures.Anchored() || !r.captures.OpenEnded()) {
 			r.report.Warn(CodeVariable, r.at, "$request_uri includes the query, but only the path is tested here: write $uri")
@@ -222,7 +224,8 @@ func (r *snippetReader) parseArea(text string, fold bool) (area, bool) {
 	if _, never := e.Unescaped(); never || !r.isValid(a) {
 		return beginningOf(text, fold), false
 	}
-	if r.captures = e; fold {
+	r.captures = e
+	if fold {
 		r.captures, _ = regex.ParsePCRE("(?i)" + wider)
 	}
 	return a, wider == text

@@ -123,7 +123,8 @@ func urlPattern(e *regex.Expr, to target) (expr, template string, ok bool) {
 	}
 	for text, rest := "", to.path; rest != ""; {
 		text, group, rest = cutCapture(rest)
-		if b.WriteString(text); group > 0 {
+		b.WriteString(text)
+		if group > 0 {
 			fmt.Fprintf(&b, "${%d}", group+2)
 		}
 	}
@@ -150,7 +151,8 @@ func leadingSlash(e *regex.Expr, path string) (slash string, group int, ok bool)
 	}
 	g := e.Group(n)
 	if g.Other && !(g.Leading && e.Anchored()) {
-		if slash = "/"; g.Slash && !g.Any {
+		slash = "/"
+		if g.Slash && !g.Any {
 			return "", 0, false
 		} else if g.Slash {
 			group = n

@@ -58,7 +58,8 @@ func parseTarget(text string) (target, *fault) {
 	t.path, _, _ = strings.Cut(rest, "?")
 	t.query = rest[len(t.path):]
 	for _, uri := range requestURIs {
-		if t.path, t.whole = strings.CutSuffix(t.path, uri); !t.whole {
+		t.path, t.whole = strings.CutSuffix(t.path, uri)
+		if !t.whole {
 			continue
 		}
 		if t.query != "" || t.captures() {
@@ -90,7 +91,8 @@ func (t *target) cutAuthority() (rest string, f *fault) {
 	at := len(t.text) - len(rest)
 	switch name := variable.FindString(rest); name {
 	case "":
-		if t.host = rest[:strings.IndexAny(rest+"/", "/?#$")]; t.host == "" {
+		t.host = rest[:strings.IndexAny(rest+"/", "/?#$")]
+		if t.host == "" {
 			return "", &fault{CodeValue, at, "the URL has no host: write https://host/path"}
 		}
 		return rest[len(t.host):], nil
@@ -257,7 +259,8 @@ func expandVariables(text string, p *ingress.PathRule) (expanded string, unknown
 		case "service_port":
 			fmt.Fprint(&b, p.Backend.Service.Port)
 		default:
-			if b.WriteString("${" + strings.Trim(name, "${}") + "}"); unknown < 0 {
+			b.WriteString("${" + strings.Trim(name, "${}") + "}")
+			if unknown < 0 {
 				unknown = i
 			}
 		}

@@ -233,7 +233,8 @@ func (d *Decision) apply(r *Request, scratch *rewrite.Scratch) error {
 	if c.Redirect != nil && (d.Status == 0 || !e.CORS.BeforeRedirect) {
 		status, location, err := c.Redirect.Answer(ingress.RedirectRequest{URL: d.Client, Method: r.method(), ListenerPort: r.Port})
 		if status != 0 || err != nil {
-			if d.Status, d.Location = status, location; c.CORS != nil && e.CORS.SkipRedirect {
+			d.Status, d.Location = status, location
+			if c.CORS != nil && e.CORS.SkipRedirect {
 				d.ResponseHeaders = e.ResponseHeaders
 			}
 			return err

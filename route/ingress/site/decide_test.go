@@ -229,7 +229,8 @@ type worker struct {
 func (w *worker) handle(s *site.Site, r site.Request) {
 	d := &w.decision
 	w.scratch.Reuse()
-	if s.Decide(d, r, &w.scratch); d.Status != 0 {
+	s.Decide(d, r, &w.scratch)
+	if d.Status != 0 {
 		return
 	}
 	picked := d.Pick(0)

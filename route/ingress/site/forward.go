@@ -47,7 +47,8 @@ func (d *Decision) Forward(i int, scratch *rewrite.Scratch) Forward {
 		u.Scheme = cmp.Or(backends[i].Scheme, "http")
 	}
 	f := Forward{Backend: &backends[i], URL: u, Result: d.result.Then(result), decision: d, index: i}
-	if f.Status, f.Err = d.Route.BackendStatus(i, err != nil), err; f.Backend.Invalid {
+	f.Status, f.Err = d.Route.BackendStatus(i, err != nil), err
+	if f.Backend.Invalid {
 		f.Err = split.ErrInvalidBackend
 	}
 	return f
@@ -57,7 +58,8 @@ func (d *Decision) Forward(i int, scratch *rewrite.Scratch) Forward {
 // is sent d.Rewritten, and its response is not mapped.
 func (d *Decision) ForwardTo(b *ingress.Backend) Forward {
 	f := Forward{Backend: b, URL: d.Rewritten, decision: d, index: -1}
-	if f.URL.Scheme = cmp.Or(b.Scheme, "http"); b.Invalid {
+	f.URL.Scheme = cmp.Or(b.Scheme, "http")
+	if b.Invalid {
 		f.Status, f.Err = statusInternalError, split.ErrInvalidBackend
 	}
 	return f

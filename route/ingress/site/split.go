@@ -44,7 +44,8 @@ func (r *Route) BackendNames() []string {
 	names, seen := make([]string, len(r.Entry.Backends)), make(map[string]int)
 	for i := range names {
 		name := backendName(&r.Entry.Backends[i])
-		if seen[name]++; seen[name] > 1 {
+		seen[name]++
+		if seen[name] > 1 {
 			name += "#" + strconv.Itoa(seen[name])
 		}
 		names[i] = name

@@ -58,7 +58,8 @@ func (b *balancer) count(endpoint string, n int) {
 	if b.active == nil {
 		b.active = make(map[string]int)
 	}
-	if b.active[endpoint] += n; b.active[endpoint] == 0 {
+	b.active[endpoint] += n
+	if b.active[endpoint] == 0 {
 		delete(b.active, endpoint)
 	}
 }

@@ -53,7 +53,8 @@ func (x *exchange) readBody() error {
 	// The error is ignored because HTTP/2 is always full duplex.
 	_ = http.NewResponseController(x.w).EnableFullDuplex()
 	u.trailers = slices.Collect(maps.Keys(x.r.Trailer))
-	if x.upload, u.keep = u, x.needsHTTP2(x.backend); u.keep && n < 0 && (x.r.ProtoMajor > 1 || x.isGRPC(x.backend)) {
+	x.upload, u.keep = u, x.needsHTTP2(x.backend)
+	if u.keep && n < 0 && (x.r.ProtoMajor > 1 || x.isGRPC(x.backend)) {
 		x.client.allowPauses(x.route.timeouts.Read) // it may be a stream of messages
 	}
 	return nil
@@ -73,7 +74,8 @@ func (x *exchange) buffer(u *upload) error {
 		return nil
 	}
 	err, u.length = cmp.Or(err, u.kept.full), u.size.Load()
-	if x.rec.BytesIn = u.length; err == nil && u.length > maxShortBody {
+	x.rec.BytesIn = u.length
+	if err == nil && u.length > maxShortBody {
 		x.upload = u
 		return nil
 	}
@@ -101,8 +103,10 @@ type source struct {
 func (s *source) Read(p []byte) (int, error) {
 	n, err := s.body.Read(p)
 	if s.remaining > 0 {
-		if s.remaining -= int64(n); s.remaining == 0 && err == nil {
-			if err = io.EOF; s.verify {
+		s.remaining -= int64(n)
+		if s.remaining == 0 && err == nil {
+			err = io.EOF
+			if s.verify {
 				var surplus int64
 				surplus, err = io.CopyN(io.Discard, s.body, 1)
 				s.remaining -= surplus

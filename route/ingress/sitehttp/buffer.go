@@ -36,7 +36,8 @@ func (b *copyBuffer) add(p []byte) int {
 func (b copyBuffer) full() bool { return len(b) == len(largeBuffer{}) }
 
 func (b copyBuffer) free() {
-	if b = b[:cap(b)]; len(b) == len(largeBuffer{}) {
+	b = b[:cap(b)]
+	if len(b) == len(largeBuffer{}) {
 		largeBuffers.Put((*largeBuffer)(b))
 	} else {
 		buffers.Put((*buffer)(b))

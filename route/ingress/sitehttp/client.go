@@ -58,12 +58,14 @@ func (h *Handler) peerOf(r *http.Request) peer {
 			p.scheme = "https"
 		}
 	}
-	if p.trusted = p.trusts(addr); !p.trusted {
+	p.trusted = p.trusts(addr)
+	if !p.trusted {
 		return p
 	}
 	// Each proxy appends to these lists, so only their ends can be believed.
 	for hop := range lastToFirst(r.Header[p.rules.AddressHeader]) {
-		if p.client = parseAddr(hop); !p.trusts(p.client) {
+		p.client = parseAddr(hop)
+		if !p.trusts(p.client) {
 			break
 		}
 	}

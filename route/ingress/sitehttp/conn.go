@@ -103,7 +103,8 @@ func (c *conn) seal(buf *[]byte) ([]byte, error) {
 // return errStale.
 func (c *conn) begin(ctx context.Context) error {
 	c.ctx, c.timeouts, c.budget = ctx, &noTimeouts, maxResponseHeader
-	if c.watch(); c.reused && !c.isIdle() {
+	c.watch()
+	if c.reused && !c.isIdle() {
 		return errStale
 	}
 	return nil
@@ -128,7 +129,8 @@ func (c *conn) checkAndWrite(fd uintptr) (done bool) {
 
 func (c *conn) write() error {
 	n, err := c.Conn.Write(c.unsent)
-	if c.unsent = c.unsent[n:]; c.rang(err) {
+	c.unsent = c.unsent[n:]
+	if c.rang(err) {
 		return c.write()
 	}
 	return err

@@ -201,7 +201,8 @@ func (d *downstream) schedule(now time.Duration) {
 	if due >= d.due || d.finished {
 		return
 	}
-	if d.due = due; d.timer == nil {
+	d.due = due
+	if d.timer == nil {
 		d.timer = time.AfterFunc(due-now, d.check)
 	} else {
 		d.timer.Reset(due - now)
@@ -220,7 +221,8 @@ func (d *downstream) check() {
 		client.SetWriteDeadline(longAgo)
 		client.SetReadDeadline(longAgo) // the server may be discarding the body first
 	case read <= now:
-		if d.err = errStalledBody; d.deadline <= now {
+		d.err = errStalledBody
+		if d.deadline <= now {
 			d.err = errLateBody
 		}
 		client.SetReadDeadline(longAgo)

@@ -60,7 +60,8 @@ func (x *exchange) choose(i int) choice {
 	seen := make([]bool, len(x.route.backends))
 	for bestRank >= down {
 		seen[i] = true
-		if i = x.decision.PickExcept(func(i int) bool { return seen[i] }); i < 0 {
+		i = x.decision.PickExcept(func(i int) bool { return seen[i] })
+		if i < 0 {
 			break
 		}
 		if c, r := x.nextEndpoint(i); r < bestRank && c.to != x.route.lastResort {

@@ -83,7 +83,8 @@ func (x *exchange) clientLeft() bool { return x.r.Context().Err() == context.Can
 
 func (x *exchange) refuse(status int, err error) {
 	x.rec.Err = err
-	if x.unanswered = x.route != nil && x.route.secondary; x.unanswered {
+	x.unanswered = x.route != nil && x.route.secondary
+	if x.unanswered {
 		return
 	}
 	if err != errBusy && x.sendErrorPage(status, false) { // a page would be one more request in flight

@@ -51,7 +51,8 @@ func (x *exchange) forward() {
 	defer x.endUpload()
 	for {
 		var again bool
-		if c, again = x.attempt(ctx, c); !again || !x.prepare(c) {
+		c, again = x.attempt(ctx, c)
+		if !again || !x.prepare(c) {
 			return
 		}
 		if err := sleep(ctx, cmp.Or(x.route.Retry, &x.h.opts.Retry).Backoff); err != nil {
@@ -117,7 +118,8 @@ func (x *exchange) attempt(request context.Context, c choice) (next choice, agai
 
 	if x.wantsRetry(o) && request.Err() == nil {
 		x.failed = append(x.failed, failure{c.endpoint, o.unreachable})
-		if next = x.choose(c.backend); next.endpoint != "" && x.upload.withdraw() {
+		next = x.choose(c.backend)
+		if next.endpoint != "" && x.upload.withdraw() {
 			return next, true
 		}
 	}

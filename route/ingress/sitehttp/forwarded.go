@@ -37,7 +37,8 @@ func (x *exchange) identify() {
 	if !x.peer.rules.RequestID {
 		return
 	}
-	if x.rec.RequestID = x.r.Header.Get("X-Request-Id"); x.rec.RequestID == "" {
+	x.rec.RequestID = x.r.Header.Get("X-Request-Id")
+	if x.rec.RequestID == "" {
 		x.rec.RequestID = x.received.RequestID()
 	}
 }
@@ -49,7 +50,8 @@ func (x *exchange) useForwardedHost() {
 		return
 	}
 	host, _, _ := strings.Cut(x.r.Header.Get("X-Forwarded-Host"), ",")
-	if host = strings.TrimSpace(host); host == "" || !hostname.Check(host) {
+	host = strings.TrimSpace(host)
+	if host == "" || !hostname.Check(host) {
 		return
 	}
 	d := &x.decision

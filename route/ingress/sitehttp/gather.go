@@ -39,7 +39,8 @@ func (g *gatherer) Write(p []byte) (n int, err error) {
 			g.timer.Reset(gatherDelay)
 		}
 		added := g.pending.add(p[n:])
-		if n, g.remaining = n+added, g.remaining-int64(added); g.pending.full() || g.remaining == 0 {
+		n, g.remaining = n+added, g.remaining-int64(added)
+		if g.pending.full() || g.remaining == 0 {
 			g.flush()
 		}
 	}
@@ -49,7 +50,8 @@ func (g *gatherer) Write(p []byte) (n int, err error) {
 func (g *gatherer) Close() error { return nil }
 
 func (g *gatherer) flush() {
-	if g.timer.Stop(); g.pending != nil {
+	g.timer.Stop()
+	if g.pending != nil {
 		_, g.err = g.dst.Write(g.pending)
 		g.pending.free()
 		g.pending = nil

@@ -146,7 +146,8 @@ func (h *Handler) newRoute(from *site.Route, c, old *config) *route {
 	}
 	for i := range e.ErrorPages {
 		p := errorPage{&e.ErrorPages[i], secondary(&e.ErrorPages[i].Backend)}
-		if r.pages = append(r.pages, p); p.NoEndpoints && r.lastResort == nil {
+		r.pages = append(r.pages, p)
+		if p.NoEndpoints && r.lastResort == nil {
 			r.lastResort = &p.route.backends[0]
 		}
 	}
@@ -171,7 +172,8 @@ func (h *Handler) newBackend(from *ingress.Backend, c, old *config) backend {
 		b.balancer = new(balancer)
 	}
 	c.balancers[key] = b.balancer
-	if b.balance = cmp.Or(b.Balance, h.opts.Balance); b.balance != nil {
+	b.balance = cmp.Or(b.Balance, h.opts.Balance)
+	if b.balance != nil {
 		if err := b.balance.Validate(); err != nil {
 			b.err = fmt.Errorf("sitehttp: Options.Balance: %w", err)
 			return b
@@ -181,7 +183,8 @@ func (h *Handler) newBackend(from *ingress.Backend, c, old *config) backend {
 	if b.Fallback != nil {
 		b.fallback = new(h.newBackend(b.Fallback, c, old))
 	}
-	switch b.tls, b.err = h.tlsConfig(from); {
+	b.tls, b.err = h.tlsConfig(from)
+	switch {
 	case b.err != nil:
 	case b.Verify != nil:
 		b.tls, b.err = c.verifier(b.tls, b.Verify, old)

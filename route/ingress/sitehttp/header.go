@@ -27,7 +27,8 @@ func (x *exchange) prepareHeader() {
 	if httpguts.HeaderValuesContainsToken(in["Te"], "trailers") {
 		x.header.Set("Te", "trailers") // gRPC servers insist on it
 	}
-	if x.upgrade = upgradeOf(x.r); x.upgrade != "" {
+	x.upgrade = upgradeOf(x.r)
+	if x.upgrade != "" {
 		x.header.Set("Connection", "Upgrade")
 		x.header.Set("Upgrade", x.upgrade)
 	}

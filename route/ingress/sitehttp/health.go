@@ -141,7 +141,8 @@ func (h *health) answered(v view, now time.Time, complete bool) {
 func (h *health) forget(v view) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if delete(h.suspects, v); len(h.suspects) == 0 {
+	delete(h.suspects, v)
+	if len(h.suspects) == 0 {
 		h.expires.Store(nil)
 	}
 }

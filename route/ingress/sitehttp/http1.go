@@ -20,7 +20,8 @@ import (
 )
 
 func (x *exchange) sendHTTP1(ctx context.Context) (o outcome) {
-	if o.err = x.encode(); o.err != nil {
+	o.err = x.encode()
+	if o.err != nil {
 		return o
 	}
 	for to := x.destination(); ; {
@@ -29,14 +30,17 @@ func (x *exchange) sendHTTP1(ctx context.Context) (o outcome) {
 			c = x.h.pool.get(to)
 		}
 		if c == nil {
-			if c, o.err = x.h.pool.dial(ctx, to, x.route.timeouts.Connect); o.err != nil {
+			c, o.err = x.h.pool.dial(ctx, to, x.route.timeouts.Connect)
+			if o.err != nil {
 				return outcome{err: o.err, unreachable: true}
 			}
 		}
-		if o.res, o.err = x.exchangeOn(ctx, c); o.err == nil {
+		o.res, o.err = x.exchangeOn(ctx, c)
+		if o.err == nil {
 			return outcome{res: o.res, sent: true}
 		}
-		if c.release(false); o.err != errStale {
+		c.release(false)
+		if o.err != errStale {
 			return outcome{err: o.err, sent: true, hungUp: c.reused && !c.answered, idle: c.idle}
 		}
 	}
@@ -130,7 +134,8 @@ func (x *exchange) exchangeWithin(t *trip, c *conn) (*http.Response, error) {
 	if _, err := head.Write(x.wire); err != nil {
 		return nil, err
 	}
-	if t.await(t.timeouts.Read); body != nil {
+	t.await(t.timeouts.Read)
+	if body != nil {
 		// A failed write is left for the read to report, as a response may come first.
 		pump, sent := x.newPump(t), make(chan error, 1)
 		go func() { sent <- pump.run(body) }()

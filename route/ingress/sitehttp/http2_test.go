@@ -101,7 +101,8 @@ func TestStuckUploadsToHTTP2Backend(t *testing.T) {
 			}}, e), time.Now()
 			for range stuck.requests {
 				r := p.newRequest("PUT", new(counter))
-				if r.ContentLength = stuck.length; stuck.length > 0 {
+				r.ContentLength = stuck.length
+				if stuck.length > 0 {
 					r.Body = io.NopCloser(noise(int(stuck.length)))
 				}
 				go t.http2Client().RoundTrip(r)
@@ -120,7 +121,8 @@ func TestStalledReadersOfHTTP2Backend(t *testing.T) {
 	newRig(t).simulate("hold little and stop nobody", func(t *rig) {
 		var sent counter
 		backend := sitehttp.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if io.WriteString(w, "abc"); r.Method == "GET" {
+			io.WriteString(w, "abc")
+			if r.Method == "GET" {
 				io.Copy(w, &sent)
 			}
 		}))
@@ -157,8 +159,11 @@ func (t *rig) refuser(n int32, size int, refuse func(*http2.Framer, uint32)) (ad
 			case *http2.DataFrame:
 				if left, refusing := missing[f.StreamID]; !refusing {
 					frames.WriteData(f.StreamID, f.StreamEnded(), f.Data())
-				} else if missing[f.StreamID] -= len(f.Data()); 0 < left && left <= len(f.Data()) {
-					refuse(frames, f.StreamID)
+				} else {
+					missing[f.StreamID] -= len(f.Data())
+					if 0 < left && left <= len(f.Data()) {
+						refuse(frames, f.StreamID)
+					}
 				}
 			}
 		}
@@ -326,7 +331,8 @@ func TestResetsOfRequestsWithoutBody(t *testing.T) {
 				}
 				addr, requests := t.scripted(func(f *http2.Framer, id uint32, _ *http2.MetaHeadersFrame) { f.WriteRSTStream(id, tt.code) })
 				e, opts := api(addr), sitehttp.Options{Retry: ingress.Retry{Attempts: 1}}
-				if e.Backends[0].Protocol = protocol; t.transport {
+				e.Backends[0].Protocol = protocol
+				if t.transport {
 					opts.Transport = t.http2Client()
 				}
 				t.expect(t.proxy(opts, e).do(tt.request), message{"status": "502"})

@@ -74,21 +74,24 @@ type lane struct {
 func (p *lanes) reserve(t *trip, key laneKey, weight int64, first bool) (*lane, error) {
 	for {
 		l, reserved, isNew := p.enter(t.ctx, key, weight, first)
-		if t.lane, t.weight = l, max(weight, 0); reserved {
+		t.lane, t.weight = l, max(weight, 0)
+		if reserved {
 			return l, nil
 		}
 		t.await(0) // connecting has its own timeout
 		if !t.waitFor(l.dialed) {
 			return nil, t.ctx.Err()
 		}
-		if t.await(t.timeouts.Read); l.err == nil && !isNew && !t.waitFor(l.settled) {
+		t.await(t.timeouts.Read)
+		if l.err == nil && !isNew && !t.waitFor(l.settled) {
 			l.observe(false, context.Cause(t.ctx))
 			return nil, t.ctx.Err()
 		}
 		if l.err != nil || l.conn.Reserve() == nil {
 			return l, l.err
 		}
-		if t.leaveLane(); isNew && l.conn.InFlight() == 0 { // otherwise others were quicker
+		t.leaveLane()
+		if isNew && l.conn.InFlight() == 0 { // otherwise others were quicker
 			return nil, errUnusable
 		}
 	}
@@ -108,7 +111,8 @@ func (p *lanes) enter(ctx context.Context, key laneKey, weight int64, first bool
 		reserved = l.conn.Reserve() == nil
 		return reserved
 	})
-	if isNew = i < 0; isNew {
+	isNew = i < 0
+	if isNew {
 		l = p.open(ctx, key)
 	} else {
 		l = p.byKey[key][i]
@@ -136,7 +140,8 @@ func (p *lanes) open(ctx context.Context, key laneKey) *lane {
 	p.byKey[key] = append(p.byKey[key], l)
 	go func() {
 		defer close(l.dialed)
-		if l.conn, l.err = l.connect(ctx); l.err == nil {
+		l.conn, l.err = l.connect(ctx)
+		if l.err == nil {
 			context.AfterFunc(ctx, func() { l.conn.Close() })
 		} else if l.err != errNoHTTP2 { // that answer is kept for later requests
 			l.retire()
@@ -244,7 +249,8 @@ func (l *lane) leave(weight int64) {
 	l.pool.mu.Lock()
 	defer l.pool.mu.Unlock()
 	l.load.Add(-weight)
-	if l.trips--; l.trips == 0 && l.retired {
+	l.trips--
+	if l.trips == 0 && l.retired {
 		l.close()
 	}
 }
@@ -258,11 +264,13 @@ func (l *lane) retire() {
 
 func (l *lane) retireLocked() {
 	byKey := l.pool.byKey
-	if byKey[l.key] = slices.DeleteFunc(byKey[l.key], func(other *lane) bool { return other == l }); len(byKey[l.key]) == 0 {
+	byKey[l.key] = slices.DeleteFunc(byKey[l.key], func(other *lane) bool { return other == l })
+	if len(byKey[l.key]) == 0 {
 		delete(byKey, l.key)
 	}
 	l.age.Stop()
-	if l.retired = true; l.trips == 0 {
+	l.retired = true
+	if l.trips == 0 {
 		l.close()
 	}
 }

@@ -74,7 +74,8 @@ func Error(w http.ResponseWriter, r *http.Request, status int, err error) {
 	defer x.release()
 	left := errors.Is(err, context.Canceled) && x.clientLeft()
 	rec := *c.after.Load()
-	if rec.Err = err; left {
+	rec.Err = err
+	if left {
 		rec.Err = errClientLeft
 	}
 	c.after.Store(&rec)
@@ -93,7 +94,8 @@ func (h *Handler) middleware(r *site.Route) http.Handler {
 	if h.opts.Middleware != nil {
 		next = orFail(h.opts.Middleware(r, next), "Options.Middleware")
 	}
-	if next = enforce(r, next, false); next == (forwarder{h}) {
+	next = enforce(r, next, false)
+	if next == (forwarder{h}) {
 		return nil
 	}
 	return next

@@ -66,7 +66,8 @@ func (x *exchange) mirror() (finish func()) {
 // sendCopy starts a request to a mirror, and reports whether it could.
 func (x *exchange) sendCopy(m *mirror, body []byte) bool {
 	u := x.decision.Rewritten
-	if u.Host = cmp.Or(m.Host, u.Host); m.target != nil {
+	u.Host = cmp.Or(m.Host, u.Host)
+	if m.target != nil {
 		u = rewrite.URL{Scheme: u.Scheme, Host: u.Host}
 		u.Path, u.RawQuery, _ = strings.Cut(x.expand(m.target), "?")
 		if !strings.HasPrefix(u.Path, "/") || new(rewrite.Input).Clean(&u, nil) != nil {
@@ -110,7 +111,8 @@ func (t *tee) Read(p []byte) (int, error) {
 	n, err := t.ReadCloser.Read(p)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.ended = t.ended || len(t.kept)+n > maxCopiedBody || !t.memory.take(int64(n)); !t.ended {
+	t.ended = t.ended || len(t.kept)+n > maxCopiedBody || !t.memory.take(int64(n))
+	if !t.ended {
 		t.kept = append(t.kept, p[:n]...)
 		t.complete = err == io.EOF || int64(len(t.kept)) == t.length
 	}

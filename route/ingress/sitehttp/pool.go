@@ -58,7 +58,8 @@ func (p *pool) dial(ctx context.Context, to destination, timeout time.Duration) 
 // get returns the most recently used connection to a destination, or nil.
 func (p *pool) get(to destination) *conn {
 	for c := p.pop(to); c != nil; c = p.pop(to) {
-		if c.idle = time.Since(c.used); c.idle < c.expires.Sub(c.used) {
+		c.idle = time.Since(c.used)
+		if c.idle < c.expires.Sub(c.used) {
 			return c
 		}
 		c.retire()
@@ -118,7 +119,8 @@ func (p *pool) closeIf(unwanted func(*conn) bool) {
 				p.sweepAfter(c.expires)
 			}
 		}
-		if p.idle[to] = slices.DeleteFunc(idle, unwanted); len(p.idle[to]) == 0 {
+		p.idle[to] = slices.DeleteFunc(idle, unwanted)
+		if len(p.idle[to]) == 0 {
 			delete(p.idle, to)
 		}
 	}

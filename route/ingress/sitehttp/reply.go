@@ -26,7 +26,8 @@ func readHead(r *bufio.Reader, res *http.Response, scratch *[]byte) error {
 	*res = http.Response{Header: res.Header}
 	clear(res.Header)
 	line, err := r.ReadSlice('\n')
-	if *scratch = append((*scratch)[:0], line...); !bytes.HasPrefix(line, []byte("HTTP/")) && err == nil {
+	*scratch = append((*scratch)[:0], line...)
+	if !bytes.HasPrefix(line, []byte("HTTP/")) && err == nil {
 		return malformed("status line", string(line)) // a blank line may never come
 	}
 	text, err := readLines(r, scratch)
@@ -71,7 +72,8 @@ func parseFields(text string, h http.Header) error {
 	values := make([]string, 0, strings.Count(text, "\n"))
 	for text != "" {
 		var line string
-		if line, text = cutLine(text); isFolded(text) {
+		line, text = cutLine(text)
+		if isFolded(text) {
 			line, text = unfold(line, text)
 		}
 		name, value, found := strings.Cut(line, ":")
@@ -80,7 +82,8 @@ func parseFields(text string, h http.Header) error {
 		case !found || isFolded(line) || !httpguts.ValidHeaderFieldValue(value):
 			return malformed("field", line)
 		case httpguts.ValidHeaderFieldName(name):
-			if name = textproto.CanonicalMIMEHeaderKey(name); h[name] != nil {
+			name = textproto.CanonicalMIMEHeaderKey(name)
+			if h[name] != nil {
 				h[name] = append(h[name], value)
 			} else {
 				values = append(values, value)
@@ -208,7 +211,8 @@ func (b *replyBody) readContent(p []byte) (int, error) {
 		return b.conn.reader.Read(p)
 	}
 	n, err := b.conn.reader.Read(p[:min(int64(len(p)), b.remaining)])
-	if b.remaining -= int64(n); b.remaining == 0 {
+	b.remaining -= int64(n)
+	if b.remaining == 0 {
 		return n, nil // TLS reports a close that follows at once
 	}
 	return n, noEOF(err)
@@ -221,7 +225,8 @@ func (b *replyBody) readChunkLine() error {
 	}
 	line, ok := bytes.CutSuffix(raw, []byte("\r\n"))
 	if b.next == chunkEnd {
-		if b.next = chunkSize; !ok || len(line) > 0 {
+		b.next = chunkSize
+		if !ok || len(line) > 0 {
 			return malformed("end of a chunk", string(raw))
 		}
 		return nil

@@ -109,7 +109,8 @@ func (t *rig) play(steps [][]byte) (responses []message) {
 		if q.cut {
 			text = text[:int(steps[i][2])%len(text)]
 		}
-		if w.send(text); q.closes && q.idle == "" {
+		w.send(text)
+		if q.closes && q.idle == "" {
 			w.Close()
 		}
 	})
@@ -127,7 +128,8 @@ func (t *rig) play(steps [][]byte) (responses []message) {
 		}
 		require.NotContains(t, got["body"], "stray")
 		busy.Lock()
-		if last.send(quirkOf(i).idle); quirkOf(i).closes {
+		last.send(quirkOf(i).idle)
+		if quirkOf(i).closes {
 			last.Close()
 		}
 		busy.Unlock()

@@ -34,7 +34,8 @@ func (x *exchange) roundTrip(t *trip, via http.RoundTripper, trace *httptrace.Cl
 		select {
 		case <-box.changed:
 		case panicked := <-done:
-			if waiting = false; panicked != nil {
+			waiting = false
+			if panicked != nil {
 				panic(panicked) // the server recovers on this goroutine only
 			}
 		}
@@ -61,7 +62,8 @@ func (b *inbox) add(status int, header textproto.MIMEHeader) error {
 	for name, values := range header {
 		b.size += len(values)*len(name) + len(strings.Join(values, ""))
 	}
-	if b.count++; b.count > maxInterim || b.size > maxResponseHeader {
+	b.count++
+	if b.count > maxInterim || b.size > maxResponseHeader {
 		return errInterim
 	}
 	b.waiting = append(b.waiting, &http.Response{StatusCode: status, Header: http.Header(header)})
@@ -104,7 +106,8 @@ func (x *exchange) outgoing(t *trip, trace *httptrace.ClientTrace) *http.Request
 // attachUpload makes the client's body and trailers those of out. A pipe separates
 // the two, because net/http does not give up while it waits for a read of the body.
 func (x *exchange) attachUpload(out *http.Request, t *trip) {
-	if out.ContentLength = x.upload.length; x.needsChunks() {
+	out.ContentLength = x.upload.length
+	if x.needsChunks() {
 		out.ContentLength, out.TransferEncoding, out.Trailer = -1, []string{"chunked"}, x.trailer()
 	}
 	pump := x.newPump(t)

@@ -220,7 +220,8 @@ func (s *soak) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusEarlyHints)
 		w.WriteHeader(http.StatusProcessing)
 	}
-	if w.Write(body); r.URL.RawQuery == "endless" {
+	w.Write(body)
+	if r.URL.RawQuery == "endless" {
 		io.Copy(w, new(counter))
 	}
 }
@@ -263,7 +264,8 @@ func (s *soak) ask(client *http.Transport, random *rand.Rand) {
 	case 0, 1:
 		done = make(chan struct{})
 		s.stalling.Store(id, done)
-		if r.URL.RawQuery = "endless"; fault == 0 {
+		r.URL.RawQuery = "endless"
+		if fault == 0 {
 			reader, writer := io.Pipe()
 			go writer.Write(body)
 			context.AfterFunc(ctx, func() { writer.Close() })

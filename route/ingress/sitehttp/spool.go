@@ -91,7 +91,8 @@ func (s *spool) hold(p []byte) []byte {
 // write appends all of p, even if there is no room: it cannot be read from the client
 // again. Once s.full is set, the caller must stop reading ahead.
 func (s *spool) write(p []byte) {
-	if p = s.hold(p); len(p) > 0 && s.full == nil {
+	p = s.hold(p)
+	if len(p) > 0 && s.full == nil {
 		s.full = s.store(p)
 	}
 	if s.full != nil {
@@ -158,12 +159,14 @@ func (s *spool) readAt(p []byte, offset int64) (int, error) {
 // reset empties the spool and gives its space back.
 func (s *spool) reset() {
 	for i, block := range s.blocks {
-		if buffers.Put(block); i > 0 {
+		buffers.Put(block)
+		if i > 0 {
 			s.memory.give(blockSize)
 		}
 	}
 	if s.file != nil {
-		if s.file.Close(); !s.unlinked {
+		s.file.Close()
+		if !s.unlinked {
 			os.Remove(s.file.Name())
 		}
 	}

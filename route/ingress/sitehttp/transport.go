@@ -59,7 +59,8 @@ type tracer struct {
 }
 
 func (tr *tracer) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.Close = tr.closes; tr.addsBody && (r.Body == nil || r.Body == http.NoBody) {
+	r.Close = tr.closes
+	if tr.addsBody && (r.Body == nil || r.Body == http.NoBody) {
 		r.Body, r.TransferEncoding = io.NopCloser(http.NoBody), nil
 	}
 	res, err := tr.via.RoundTrip(r)
@@ -135,11 +136,13 @@ func (tr *tracer) hooks() *httptrace.ClientTrace {
 
 // gotConn ends the trip if the Transport is about to try again by itself, and must not.
 func (tr *tracer) gotConn(info httptrace.GotConnInfo) {
-	switch tr.connecting = false; {
+	tr.connecting = false
+	switch {
 	case tr.version > 0 && tr.mayRepeat && !tr.repeated:
 		tr.repeated = true
 	case tr.version > 0:
-		if tr.trip.cancel(errHungUp); tr.version == 1 {
+		tr.trip.cancel(errHungUp)
+		if tr.version == 1 {
 			info.Conn.Close() // in HTTP/1, a canceled request is still written
 		}
 		return

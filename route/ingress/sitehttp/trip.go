@@ -60,7 +60,8 @@ func (x *exchange) newTrip(ctx context.Context) *trip {
 func (t *trip) await(d time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.patience = d; !t.detached {
+	t.patience = d
+	if !t.detached {
 		resetTimer(t.watchdog, d)
 	} else if t.reading {
 		resetTimer(t.watchdog, t.timeouts.Read)
@@ -99,7 +100,8 @@ func (t *trip) detach() {
 
 // result makes t the body of a response, or ends t and returns the cause of err.
 func (t *trip) result(res *http.Response, err error) (*http.Response, error) {
-	if t.detach(); err != nil {
+	t.detach()
+	if err != nil {
 		t.cancel(err)
 		t.leaveLane()
 		return nil, context.Cause(t.ctx)
@@ -119,7 +121,8 @@ func bareBody(res *http.Response) io.ReadCloser {
 func (t *trip) setReading(reading bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.reading = reading; reading {
+	t.reading = reading
+	if reading {
 		resetTimer(t.watchdog, t.timeouts.Read)
 	} else {
 		t.watchdog.Stop()

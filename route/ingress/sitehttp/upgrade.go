@@ -70,7 +70,8 @@ func (x *exchange) tunnel(res *http.Response) {
 	buffered.WriteString("HTTP/1.1 101 Switching Protocols\r\n")
 	h.Write(buffered)
 	buffered.WriteString("\r\n")
-	if x.rec.Err = buffered.Flush(); x.rec.Err != nil {
+	x.rec.Err = buffered.Flush()
+	if x.rec.Err != nil {
 		return
 	}
 	client.SetWriteDeadline(time.Time{})

@@ -87,7 +87,8 @@ func (u *upload) withdraw() bool {
 func (u *upload) commit() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.keep = false; u.current != nil && u.current.offset == u.size.Load() {
+	u.keep = false
+	if u.current != nil && u.current.offset == u.size.Load() {
 		u.kept.reset()
 	}
 }
@@ -160,7 +161,8 @@ func (p *pump) run(dst io.WriteCloser) error {
 			return err
 		}
 		p.ending.Store(err == io.EOF)
-		if t.await(t.timeouts.Write); n > 0 {
+		t.await(t.timeouts.Write)
+		if n > 0 {
 			t.weigh(p.u.size.Load())
 			if _, err := dst.Write(buf[:n]); err != nil {
 				return err
@@ -195,7 +197,8 @@ func (p *pump) read(buf []byte) (int, error) {
 	n, err := u.src.Read(buf)
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.record(buf[:n], err, u.current == p); u.current != p {
+	u.record(buf[:n], err, u.current == p)
+	if u.current != p {
 		return 0, errWithdrawn
 	}
 	p.offset += int64(n)
@@ -214,7 +217,8 @@ func (p *pump) replay(buf []byte) (n int, err error) {
 	if u.err == nil {
 		n, u.err = u.kept.readAt(buf, p.offset-(size-u.kept.size()))
 	}
-	if p.offset += int64(n); p.offset == size && u.complete.Load() && u.err == nil {
+	p.offset += int64(n)
+	if p.offset == size && u.complete.Load() && u.err == nil {
 		return n, io.EOF
 	}
 	return n, u.err

@@ -50,7 +50,8 @@ func (c *config) verifier(base *tls.Config, v *ingress.Verification, old *config
 func (c *config) authority(ca string, old *config) (*x509.CertPool, error) {
 	roots := cmp.Or(c.authorities[ca], old.authorities[ca])
 	if roots == nil && ca != "" {
-		if roots = x509.NewCertPool(); !roots.AppendCertsFromPEM([]byte(ca)) {
+		roots = x509.NewCertPool()
+		if !roots.AppendCertsFromPEM([]byte(ca)) {
 			return nil, errors.New("sitehttp: the backend's CA has no valid certificate: provide one as PEM")
 		}
 	}
