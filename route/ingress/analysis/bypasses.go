@@ -281,7 +281,8 @@ func (b *bypasses) sentBy(f *flow) []regular.Machine {
 			}
 			f.sent = append(f.sent, b.substitute(m, dropSlashes)[0])
 		}
-		if f.sent = append(f.sent, m.Then(b.texts(domain{without: dotSegment}), &b.budget)); len(branch.path) == 2 {
+		f.sent = append(f.sent, m.Then(b.texts(domain{without: dotSegment}), &b.budget))
+		if len(branch.path) == 2 {
 			f.swaps = append(f.swaps, branch.path)
 		}
 	}

@@ -69,7 +69,8 @@ func (p *prover) explorer(sites ...*site.Site) *explorer {
 	if slices.ContainsFunc(x.layouts, func(l layout) bool { return l.Opaque }) {
 		x.giveUp("", "a function chooses among the parts of a Site: call Site.Declare", nil)
 	}
-	if inputs = slices.Compact(inputs); len(inputs) > 1 {
+	inputs = slices.Compact(inputs)
+	if len(inputs) > 1 {
 		x.inputsDiffer = true
 		x.giveUp("", "the Sites clean URLs in different ways", nil)
 	} else if len(inputs) == 1 {
@@ -93,7 +94,8 @@ func (x *explorer) index(l layout) {
 	for _, listener := range l.Listeners {
 		name := route.Pattern{Host: listener.Host}.Canonical().Host
 		x.byHost[name] = slices.Clip(x.byHost[name])
-		if listener.Host = ""; !slices.Contains(x.listeners, listener) {
+		listener.Host = ""
+		if !slices.Contains(x.listeners, listener) {
 			x.listeners = append(x.listeners, listener)
 		}
 	}
@@ -161,7 +163,8 @@ func (x *explorer) candidates(h host) []candidate {
 	}
 	for rest, more := h.example, true; more; {
 		pattern := ""
-		if _, rest, more = strings.Cut(rest, "."); more {
+		_, rest, more = strings.Cut(rest, ".")
+		if more {
 			pattern = "*." + rest
 		}
 		for _, c := range x.byHost[pattern] {
@@ -256,7 +259,8 @@ func (x *explorer) explore(h host, visit func(*cell)) {
 			}
 			reason = cmp.Or(reason, x.exploreCell(&c, visit))
 			if x.budget.Exhausted() {
-				if glances--; glances == 0 {
+				glances--
+				if glances == 0 {
 					return
 				}
 			}

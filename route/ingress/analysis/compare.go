@@ -68,7 +68,8 @@ func (c *comparison) visit(at *cell) {
 		return
 	}
 	t := trial{explorer: c.explorer, cell: at, leadApart: c.leadApart(at)}
-	if t.run(c.profiles(at.winners)); t.unproved != "" && t.hasPatterns {
+	t.run(c.profiles(at.winners))
+	if t.unproved != "" && t.hasPatterns {
 		t = trial{explorer: c.explorer, cell: at, thorough: true}
 		t.run(c.profiles(at.winners))
 	}
@@ -136,7 +137,8 @@ func (t *trial) run(profiles *[2]profile) {
 	scheme := t.base.URL.Scheme
 	for side := range profiles {
 		p := &profiles[side]
-		if redirects[side] = new(ingress.Redirect); p.Route != nil && p.Entry.Redirect != nil {
+		redirects[side] = new(ingress.Redirect)
+		if p.Route != nil && p.Entry.Redirect != nil {
 			r := t.withoutPattern(p.Entry.Redirect)
 			redirects[side], redirected[side] = r, p.answer(redirectStatus(r, t.cell), scheme, aspect{"location", t.location(r)})
 			if r.Pattern == "" {

@@ -223,7 +223,8 @@ func (x *explorer) addVariable(p *probe, in place, values domain, tests []route.
 	v, exprs := &variable{in, tests[0].Name, []string{absent}}, make(map[string]bool)
 	for _, t := range tests {
 		expr := "^" + valueExpression(t, "(?s:.*)") + "$"
-		if exprs[expr] = true; x.compile(expr).Unicode {
+		exprs[expr] = true
+		if x.compile(expr).Unicode {
 			p.gap, v.values = "a condition tests text that is not ASCII", append(v.values, t.Value)
 		}
 	}

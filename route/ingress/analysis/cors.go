@@ -24,7 +24,8 @@ func crossOrigin(r *site.Route, request ingress.CORSRequest, redirected bool) (p
 	policy := r.Entry.CORS
 	ops, status := r.Compiled.CORS.Respond(nil, request)
 	if redirected && (status == 0 || !policy.BeforeRedirect) {
-		if status = 0; policy.SkipRedirect {
+		status = 0
+		if policy.SkipRedirect {
 			ops = r.Entry.ResponseHeaders
 		}
 	}
@@ -75,7 +76,8 @@ func (p *prover) compareCORS(routes [2]*site.Route, base Request, redirected boo
 	for _, r := range routes {
 		if r != nil && r.Entry.CORS != nil {
 			p.assume(assumeBrowser)
-			if exprs = append(exprs, originExpressions(r.Entry)...); r.Entry.CORS.AnyOptions {
+			exprs = append(exprs, originExpressions(r.Entry)...)
+			if r.Entry.CORS.AnyOptions {
 				anyOptions++
 			}
 		}
@@ -99,7 +101,8 @@ func (p *prover) compareCORS(routes [2]*site.Route, base Request, redirected boo
 	slices.SortStableFunc(cells, func(a, b *regular.Cell) int { return len(b.Matches) - len(a.Matches) })
 	for _, c := range cells {
 		origin := [2]string{"Origin", c.Example}
-		if try("", origin); anyOptions == 2 {
+		try("", origin)
+		if anyOptions == 2 {
 			try("OPTIONS", origin)
 		}
 		// Two requests tell a list from a "*" that reflects them.

@@ -171,7 +171,8 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policy
 			{ingress.SettingRequestHeaders, headerEffect(slices.Concat(request, kept(settings[i+1], ingress.SettingRequestHeaders, b.RequestHeaders)))},
 			{"upstream address", b.Upstream},
 		}, slices.Compact(list)...))
-		if p.names[i], _, _ = strings.Cut(p.names[i], "#"); other != nil && renamesPort(b.Service, other.Entry) {
+		p.names[i], _, _ = strings.Cut(p.names[i], "#")
+		if other != nil && renamesPort(b.Service, other.Entry) {
 			p.names[i] += " (" + b.Service.PortName + ")"
 		}
 	}
@@ -266,14 +267,16 @@ func (p *profile) serve(scheme string, sent func(backend int) []aspect) outcome 
 		s := share{weight: uint64(b.Weight)}
 		if !b.Invalid || p.reopened {
 			url := sent(i)
-			if refused[i] = url == nil; url != nil {
+			refused[i] = url == nil
+			if url != nil {
 				s.backend, s.aspects = p.names[i], over(scheme, slices.Concat([]aspect{{"scheme", cmp.Or(b.Scheme, "http")}}, url, p.backends[i]))
 			}
 		}
 		s.backend = cmp.Or(s.backend, "status "+strconv.Itoa(p.BackendStatus(i, refused[i])))
 		o.shares = append(o.shares, s)
 	}
-	if o.status = p.SharedStatus(func(i int) bool { return refused[i] }); o.status != 0 && !p.reopened {
+	o.status = p.SharedStatus(func(i int) bool { return refused[i] })
+	if o.status != 0 && !p.reopened {
 		o.shares = nil
 	}
 	o.mergeShares()
@@ -327,7 +330,8 @@ func (o *Options) difference(a, b outcome) (what string, values [2]string) {
 		return "shares", list(func(s share) any { return s.weight })
 	}
 	for i := range a.shares {
-		if what, values = firstDifferent(a.shares[i].aspects, b.shares[i].aspects); what != "" {
+		what, values = firstDifferent(a.shares[i].aspects, b.shares[i].aspects)
+		if what != "" {
 			return what, values
 		}
 	}

@@ -34,7 +34,8 @@ func (b *bypasses) findOutranked(s *site.Site, c *cell) {
 				continue
 			}
 			found := Bypass{Backend: to.name, Guarded: guarded, Open: open, GuardedRequest: c.request(), OpenRequest: c.request(), Outranked: true}
-			if found.Path = b.pathSent(&flow{flowKey: flowKey{destination: to}, site: s, route: open}, found.OpenRequest); found.Path != "" {
+			found.Path = b.pathSent(&flow{flowKey: flowKey{destination: to}, site: s, route: open}, found.OpenRequest)
+			if found.Path != "" {
 				found.SamePods = b.destinations(guarded)[i].own != to.own
 				b.settled[routes], b.found = true, append(b.found, found)
 			}
@@ -60,7 +61,8 @@ func (b *bypasses) meetBelow(guarded, open *flow) bool {
 	}
 	found := Bypass{Backend: open.name, Guarded: guarded.route, Open: open.route, GuardedRequest: guarded.request, SamePods: guarded.own != open.own, Below: true}
 	found.OpenRequest = open.request.withPath(guarded.request.URL.Path + "/")
-	if found.Path = b.pathSent(open, found.OpenRequest); found.Path == "/" || found.Path != b.pathSent(guarded, guarded.request)+"/" {
+	found.Path = b.pathSent(open, found.OpenRequest)
+	if found.Path == "/" || found.Path != b.pathSent(guarded, guarded.request)+"/" {
 		return false
 	}
 	b.found = append(b.found, found)

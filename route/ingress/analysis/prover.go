@@ -80,7 +80,8 @@ func remember[V any](p *prover, key any, compute func() V) V {
 		if len(p.memo) >= maxMemos { // one task can go through a long list
 			clear(p.memo)
 		}
-		if v = compute(); !p.budget.Exhausted() {
+		v = compute()
+		if !p.budget.Exhausted() {
 			p.memo[key] = v
 		}
 	}

@@ -45,7 +45,8 @@ func rewritten(p *rewrite.Program, client rewrite.URL) (seen [4]string) {
 		if err != nil {
 			return [4]string{}
 		}
-		if all = all.Then(result); hook == rewrite.BeforeLocation {
+		all = all.Then(result)
+		if hook == rewrite.BeforeLocation {
 			seen[0] = u.String()
 		}
 	}
@@ -75,7 +76,8 @@ func checkPrograms(seed uint64) (analysis.Verdict, error) {
 	}
 	for i, path := range allPaths {
 		for _, u := range []rewrite.URL{{Scheme: "http", Host: "x.w.test:81", RawQuery: "q=2&r=3&s"}, {Scheme: "https", Host: "H.test", RawQuery: "r&"}, {Scheme: "http", Host: "h.test"}} {
-			if u.Path = path; rewritten(a, u) != rewritten(b, u) {
+			u.Path = path
+			if rewritten(a, u) != rewritten(b, u) {
 				return verdict, fmt.Errorf("seed %d: %v becomes %q by %v, and %q by %v", seed, u, rewritten(a, u), rules[0], rewritten(b, u), rules[1])
 			}
 			if i > 250 {
@@ -200,7 +202,8 @@ func checkLint(seed uint64) (analysis.Verdict, error) {
 		for i := range 2 {
 			if f := d.Forward(i, nil); f.Status == 0 && f.Backend.Weight > 0 {
 				key, guarded := r.Method+f.Backend.Upstream+f.URL.Path, d.Route.Entry.Policies.Guarded()
-				if sent[guarded][key] = true; sent[!guarded][key] && bypasses.Verdict == analysis.Proved {
+				sent[guarded][key] = true
+				if sent[!guarded][key] && bypasses.Verdict == analysis.Proved {
 					return 0, fmt.Errorf("seed %d: %s is both guarded and open in %s", seed, key, text)
 				}
 			}

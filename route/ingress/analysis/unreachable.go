@@ -33,7 +33,8 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 	}
 	for _, g := range x.gaps {
 		for _, r := range g.Routes {
-			if reached[r] = true; r.Compiled.Program.Touches(rewrite.BeforeLocation)&rewrite.HostChanged != 0 {
+			reached[r] = true
+			if r.Compiled.Program.Touches(rewrite.BeforeLocation)&rewrite.HostChanged != 0 {
 				return newReport[DeadRoute](x.prover, nil) // its second lookup can reach any route
 			}
 		}
@@ -47,7 +48,8 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 		}
 		pattern := r.Entry.Pattern.Canonical()
 		table, err := route.NewTable([]route.Route[int]{{Pattern: pattern, When: r.Entry.When, Value: len(found)}}, lenient)
-		if reached[r] = true; err == nil {
+		reached[r] = true
+		if err == nil {
 			found, alone[r], hosts[pattern.Host] = append(found, DeadRoute{Route: r}), table, true
 			// A table does not list a route that repeats another.
 			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, new(route.Table[*site.Route]), pattern))
@@ -68,7 +70,8 @@ func blame(c *cell, alone map[*site.Route]*route.Table[int], found []DeadRoute) 
 	r, winner := c.begin(), c.winners[0]
 	for _, dead := range c.matching {
 		if i, ok := alone[dead].Match(&r.URL, r.Header); ok && winner != nil && !slices.Contains(found[i].By, winner) {
-			if found[i].By = append(found[i].By, winner); len(found[i].By) == 1 {
+			found[i].By = append(found[i].By, winner)
+			if len(found[i].By) == 1 {
 				found[i].Request = c.request()
 			}
 		}

@@ -37,7 +37,8 @@ func (b *brancher) fail(at int, format string, args ...any) {
 
 // spend takes a cost from the budget, and reports whether to go on.
 func (b *brancher) spend(cost, at int) bool {
-	if b.budget -= cost; b.budget < 0 {
+	b.budget -= cost
+	if b.budget < 0 {
 		b.fail(at, "the condition has too many combinations: write a rule for each")
 	}
 	return b.fault == nil
@@ -57,7 +58,8 @@ func (b *brancher) and(list, others []alternative, at int) (out []alternative) {
 			}
 			host, hostsMeet := narrower(x, y, coversHost)
 			path, pathsMeet := narrower(x.pattern, y.pattern, coversPath)
-			if path.Host = host.pattern.Host; hostsMeet && pathsMeet {
+			path.Host = host.pattern.Host
+			if hostsMeet && pathsMeet {
 				out = append(out, alternative{path, host.deep, when})
 			} else if hostsMeet && (x.pattern.Type == route.Regex || y.pattern.Type == route.Regex) {
 				b.fail(at, "two conditions on the path are unsupported if one ignores letter case or is not a prefix or a whole path: write one req_path_regmatch")

@@ -204,7 +204,8 @@ func (s *settings) readStatus(v dialect.Value) {
 
 func (s *settings) readWeights(v dialect.Value) {
 	var f *fault
-	if s.groups, f = parseGroups(v.Raw); f != nil {
+	s.groups, f = parseGroups(v.Raw)
+	if f != nil {
 		s.reject(CodeWeight, v.Key, f)
 	}
 }

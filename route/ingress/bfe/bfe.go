@@ -73,7 +73,8 @@ func (o *Options) translate(in *ingress.Ingress, c *ingress.Cluster) (out ingres
 
 // group returns the backend of a path, and the group that it names or nil.
 func (t *translator) group(path ingress.Source) (ref *ingress.BackendRef, g *group) {
-	if ref = t.in.Default; path.Path >= 0 {
+	ref = t.in.Default
+	if path.Path >= 0 {
 		ref = t.in.Rules[path.Rule].Paths[path.Path].Backend
 	}
 	if ref != nil && !ref.IsResource {
@@ -189,7 +190,8 @@ func (t *translator) resolve(p *ingress.PathRule, ref ingress.BackendRef, g *gro
 		ref.Service = s.service
 		b, problems := t.c.Resolve(t.in.Namespace, ref)
 		b.Weight = s.weight
-		if list = append(list, b); repeated {
+		list = append(list, b)
+		if repeated {
 			continue
 		}
 		for _, problem := range problems {

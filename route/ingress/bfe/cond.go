@@ -36,7 +36,8 @@ const maxParens = 64
 func parseCond(text string) (*expr, *fault) {
 	p := condParser{text: text}
 	x := p.or(0)
-	if p.space(); p.fault == nil && p.at < len(text) {
+	p.space()
+	if p.fault == nil && p.at < len(text) {
 		p.fail(p.at, quote(text[p.at:])+" follows the condition: write && or || before it, or remove it")
 	}
 	return x, p.fault
@@ -97,7 +98,8 @@ func (p *condParser) unary(depth int) *expr {
 		if depth == maxParens {
 			p.fail(p.at-1, "there are too many nested parentheses: remove some")
 		}
-		if x = p.or(depth + 1); !p.eat(")") {
+		x = p.or(depth + 1)
+		if !p.eat(")") {
 			p.fail(p.at, "a closing parenthesis is missing: write )")
 		}
 	} else {
@@ -112,7 +114,8 @@ func (p *condParser) unary(depth int) *expr {
 // call reads a primitive and its arguments.
 func (p *condParser) call() *expr {
 	x := &expr{op: 'p'}
-	if x.name, x.at = p.word(); x.name == "" {
+	x.name, x.at = p.word()
+	if x.name == "" {
 		p.fail(p.at, "there is no primitive: write one, such as req_host_in(\"a.com\")")
 	}
 	if !p.eat("(") {

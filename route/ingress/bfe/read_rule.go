@@ -39,7 +39,8 @@ func (r *reader) at(offset int) rewrite.Origin {
 
 // fail reports a mistake for which the rule at hand is left out.
 func (r *reader) fail(code ingress.Code, offset int, format string, args ...any) {
-	if r.Outcome = class.Omitted; r.Source.Kind != "" && r.Source.Rule >= 0 {
+	r.Outcome = class.Omitted
+	if r.Source.Kind != "" && r.Source.Rule >= 0 {
 		format += "; the rule is left out"
 	}
 	r.Error(code, r.at(offset), format, args...)
@@ -117,7 +118,8 @@ func (r *reader) rule(v jsonread.Value, hook rewrite.Hook, isFinal bool) {
 			r.Out.Entries = append(r.Out.Entries, ingress.Entry{Source: r.Source, Pattern: a.pattern, When: a.when, Rules: trimBySegment(rules, a.pattern)})
 		}
 	}
-	if rule.end = len(r.Out.Entries); rule.end > rule.first {
+	rule.end = len(r.Out.Entries)
+	if rule.end > rule.first {
 		r.rules = append(r.rules, rule)
 	}
 }

@@ -48,7 +48,8 @@ func fromQuery(r *redirect, name string) *fault {
 }
 
 func setScheme(r *redirect, scheme string) *fault {
-	if r.scheme = map[string]string{"http": "https", "https": "http"}[scheme]; r.scheme == "" {
+	r.scheme = map[string]string{"http": "https", "https": "http"}[scheme]
+	if r.scheme == "" {
 		return faultAt(0, "the scheme is %s: write http or https", quote(scheme))
 	}
 	r.add(0, rewrite.SetScheme(scheme))

@@ -174,7 +174,8 @@ func (w *writer) warnDifferences(e *ingress.Entry, rules []rewrite.Rule) {
 		case rewrite.OpAddQuery:
 			named = append(named, args[0])
 		case rewrite.OpRenameQuery:
-			if named = append(named, args[1]); needsEscapes(args[0]) {
+			named = append(named, args[1])
+			if needsEscapes(args[0]) {
 				w.Warn(CodeParam, r.Origin, "%v: BFE never renames a parameter whose name needs escapes", r.Action)
 			}
 		case rewrite.OpKeepQuery, rewrite.OpDropQuery:
@@ -224,7 +225,8 @@ func writeAction(a rewrite.Action, paths export.Path) (action, ingress.Code, err
 	case op == rewrite.OpTrimPathPrefix && export.Prefix(args[0]).Text == "":
 		op = rewrite.OpAddPathPrefix // does nothing, whereas BFE's trim would take a slash from "//x"
 	case op == rewrite.OpTrimPathPrefix:
-		if args[0], op = export.Prefix(args[0]).Text, rewrite.OpTrimPathText; !paths.EndsSegment(args[0]) {
+		args[0], op = export.Prefix(args[0]).Text, rewrite.OpTrimPathText
+		if !paths.EndsSegment(args[0]) {
 			return action{}, CodeTrim, errors.New("BFE also trims in the middle of a segment, and the entry's path does not rule that out: give the entry this path")
 		}
 	}

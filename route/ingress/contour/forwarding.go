@@ -41,7 +41,8 @@ func (f field) retry(conditions []string, count int, codes []int) *ingress.Retry
 	r := &ingress.Retry{Attempts: 1 + min(max(count, 1), math.MaxInt32-1), NonIdempotent: true}
 	on := make(map[string]bool)
 	for _, condition := range conditions {
-		switch condition = strings.TrimSpace(condition); condition {
+		condition = strings.TrimSpace(condition)
+		switch condition {
 		case "5xx", "gateway-error", "reset":
 			r.OnReset, r.OnTimeout = true, true
 		case "retriable-4xx", "retriable-status-codes":

@@ -83,7 +83,8 @@ func FuzzReplacePrefix(f *testing.F) {
 		for strings.HasPrefix(want, "//") { // which no rewrite here makes
 			want = want[1:]
 		}
-		if want = "http://h" + want; !ok {
+		want = "http://h" + want
+		if !ok {
 			want = "404"
 		}
 		if answer := ask(t, got.Entries, "http://h"+path, nil); answer != want {

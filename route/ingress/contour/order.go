@@ -37,7 +37,8 @@ func regexFirst(t *ingress.Translation) {
 	reported := make(map[ingress.Source]bool)
 	for _, e := range expressions {
 		r, at := dialect.Report{Out: t, Source: e.Source}, rewrite.Origin{Key: "path"}
-		if r.Source.Part = ""; r.Source.Kind == proxyKind {
+		r.Source.Part = ""
+		if r.Source.Kind == proxyKind {
 			at.Key = fmt.Sprintf("spec.routes[%d].conditions", r.Source.Rule)
 		}
 		if contested[strings.ToLower(e.Pattern.Host)] && !reported[r.Source] {

@@ -62,7 +62,8 @@ func (f field) route(r *Route, m match, spelled spellings) (e ingress.Entry, dou
 		}
 	}
 	var host []rewrite.Rule
-	if e.RequestHeaders, host = f.headers(requestHeaders, r.RequestHeadersPolicy, nil); e.Redirect == nil {
+	e.RequestHeaders, host = f.headers(requestHeaders, r.RequestHeadersPolicy, nil)
+	if e.Redirect == nil {
 		e.Rules = append(e.Rules, host...)
 	}
 	e.ResponseHeaders, _ = f.headers(responseHeaders, r.ResponseHeadersPolicy, nil)
@@ -127,7 +128,8 @@ func (f field) replacePrefix(e *ingress.Entry, with string, spelled spellings) (
 		action = f.replaceText(full, with)
 	case trimmed != full && f.Mode != Compat:
 		e.Pattern = route.Pattern{Path: trimmed}
-		if action = rewrite.ReplacePathPrefix(trimmed, replacement); replacement == "" {
+		action = rewrite.ReplacePathPrefix(trimmed, replacement)
+		if replacement == "" {
 			action = rewrite.TrimPathPrefix(trimmed)
 		}
 	default:
@@ -137,7 +139,8 @@ func (f field) replacePrefix(e *ingress.Entry, with string, spelled spellings) (
 			f.Note(CodeTrailingSlash, f.at, "Contour also routes %.64s and %.64sx; Strict mode matches whole segments", trimmed, trimmed)
 		}
 		e.Pattern.Path, doubled = trimmed, f.Mode == Compat
-		if action = rewrite.ReplacePathText(trimmed, replacement); replacement == "" {
+		action = rewrite.ReplacePathText(trimmed, replacement)
+		if replacement == "" {
 			action = rewrite.TrimPathText(trimmed)
 		}
 	}

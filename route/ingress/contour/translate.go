@@ -102,7 +102,8 @@ func (w *walk) index(spec field, proxies []*HTTPProxy) (list []*object) {
 	kept := list[:0]
 	for _, o := range list {
 		name := objectName{o.source.Namespace, o.Name}
-		if spec.Source = o.source; w.objects[name] != nil {
+		spec.Source = o.source
+		if w.objects[name] != nil {
 			spec.Error(CodeDuplicate, rewrite.Origin{}, "another HTTPProxy has this namespace and name, so this one is not served")
 			continue
 		}

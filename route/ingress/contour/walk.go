@@ -69,7 +69,8 @@ func (w *walk) visit(spec field, o *object, inherited match, depth int) {
 			w.visit(below, child, m, depth+1)
 		}
 	}
-	if o.visiting = false; o.exposed { // its own routes would get the requests of the included guards
+	o.visiting = false
+	if o.exposed { // its own routes would get the requests of the included guards
 		spec = spec.apart()
 		spec.Close(CodeLimit)
 	}

@@ -79,7 +79,8 @@ func httpRoute(name, host string) string {
 // outcome returns the status of one request, or its Service with the settings.
 func outcome(s *site.Site) string {
 	var d site.Decision
-	if s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "a.example", Path: "/APIx"}}, nil); d.Status != 0 {
+	s.Decide(&d, site.Request{URL: rewrite.URL{Scheme: "http", Host: "a.example", Path: "/APIx"}}, nil)
+	if d.Status != 0 {
 		return fmt.Sprint(d.Status)
 	}
 	f := d.Forward(d.Pick(0), nil)

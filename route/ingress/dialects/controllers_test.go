@@ -99,8 +99,11 @@ func decide(s *site.Site, request string) string {
 	if d.Status == 0 {
 		if f := d.Forward(0, nil); f.Status != 0 {
 			text = fmt.Sprint(f.Status)
-		} else if text = f.Backend.Service.Name; f.URL.Host != u.Host {
-			text += " as " + f.URL.Host
+		} else {
+			text = f.Backend.Service.Name
+			if f.URL.Host != u.Host {
+				text += " as " + f.URL.Host
+			}
 		}
 	}
 	if slices.ContainsFunc(d.ResponseHeaders, func(op ingress.HeaderOp) bool { return op.Name == "Access-Control-Allow-Origin" && op.Value != "" }) {

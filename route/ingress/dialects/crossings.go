@@ -66,7 +66,8 @@ func (l *loader) crossings(decisions []ingress.Decision) []ingress.Problem {
 			if other == nil {
 				continue
 			}
-			if report.add(r, other); reaches[r.host] == nil {
+			report.add(r, other)
+			if reaches[r.host] == nil {
 				reaches[r.host] = make(map[string]oldestTwo[*reach])
 			}
 			reaches[r.host][r.key] = reaches[r.host][r.key].with(r.by.Namespace, r)
@@ -94,7 +95,8 @@ func newTenant(in *ingress.Ingress, rewriter string) *tenant {
 		// In haproxy-ingress the settings of a wildcard reach the hosts below it. The two meet
 		// under the name of their domain, with a leading dot.
 		if domain, ok := strings.CutPrefix(dialect.WildcardOf(host), "*"); ok && rewriter == "haproxy-ingress" {
-			if t.hosts = append(t.hosts, domain); host[0] == '*' {
+			t.hosts = append(t.hosts, domain)
+			if host[0] == '*' {
 				own = append(own, domain)
 			}
 		}

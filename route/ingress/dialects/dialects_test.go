@@ -33,7 +33,8 @@ func answer(t *testing.T, s *site.Site, url string) string {
 	u, err := rewrite.Parse(url)
 	require.NoError(t, err)
 	var d site.Decision
-	if s.Decide(&d, site.Request{URL: u}, nil); d.Status != 0 {
+	s.Decide(&d, site.Request{URL: u}, nil)
+	if d.Status != 0 {
 		return fmt.Sprint(d.Status)
 	}
 	f := d.Forward(d.Pick(0), nil)

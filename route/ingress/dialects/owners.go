@@ -44,7 +44,8 @@ func (o owners) owns(namespace, host string) bool {
 func (o owners) claim(by ingress.Source, host string) (rival ingress.Source, refused bool) {
 	wildcard := dialect.WildcardOf(host)
 	rival = cmp.Or(o.byHost[host], o.byHost[wildcard], o.below[host].outside(by.Namespace), by)
-	if refused = rival.Namespace != by.Namespace; !refused {
+	refused = rival.Namespace != by.Namespace
+	if !refused {
 		o.byHost[host], o.below[wildcard] = cmp.Or(o.byHost[host], by), o.below[wildcard].with(by.Namespace, by)
 	}
 	return rival, refused

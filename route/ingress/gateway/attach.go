@@ -137,7 +137,8 @@ func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry
 	}
 	for i := range listeners {
 		l := &listeners[i]
-		if l.Outside = refused; isUsual(l) {
+		l.Outside = refused
+		if isUsual(l) {
 			l.Outside = guarded
 		}
 		if dialect.Defers(a.c) {

@@ -200,7 +200,8 @@ func TestAttachAgainstReference(t *testing.T) {
 			for _, n := range hosts {
 				r.Hostnames = append(r.Hostnames, names[n])
 			}
-			if routes = append(routes, r); len(hosts) == 0 {
+			routes = append(routes, r)
+			if len(hosts) == 0 {
 				hosts = []int{4}
 			}
 			for host := range matching {

@@ -19,7 +19,8 @@ func readBackend(at field, ref *BackendRef, c *ingress.Cluster) ingress.Backend 
 		weight = 0
 	case !ref.isService():
 		p := at.Error(CodeBackend, at.in(".kind").origin(), "%.64q of group %.64q is not a Service: its share is answered with 500", ref.Kind, ref.Group)
-		if p.Status = 500; ref.Group != "" { // the core group has no other kind of backend
+		p.Status = 500
+		if ref.Group != "" { // the core group has no other kind of backend
 			p.Nature = ingress.Unsupported
 		}
 		b.Service = ingress.Service{}

@@ -89,7 +89,8 @@ func indexTLS(list []*BackendTLSPolicy, c *ingress.Cluster) tlsPolicies {
 		source := from.source()
 		p := &tlsPolicy{source, sync.OnceValues(func() (tlsSettings, error) { return readTLS(from.spec, source.Namespace, c, known) })}
 		for _, s := range from.targets() {
-			if index[s] = cmp.Or(index[s], p); s.PortName != "" {
+			index[s] = cmp.Or(index[s], p)
+			if s.PortName != "" {
 				if lacksPort(s, c) {
 					s.PortName = missingPort
 					index[s] = cmp.Or(index[s], p)
@@ -134,7 +135,8 @@ func (index tlsPolicies) apply(at field, b *ingress.Backend, c *ingress.Cluster)
 		return
 	}
 	settings, err := p.read()
-	if b.Scheme, b.SNI, b.Verify, b.Invalid = "https", settings.serverName, settings.verify, err != nil; err != nil {
+	b.Scheme, b.SNI, b.Verify, b.Invalid = "https", settings.serverName, settings.verify, err != nil
+	if err != nil {
 		at.Error(CodeBackend, at.origin(), "%.256v: %v; the backend's share is answered with 500", p.source, err).Status = 500
 		at.Relate(p.source)
 	}

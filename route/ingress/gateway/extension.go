@@ -165,7 +165,8 @@ const partUpgrade = "redirect-scheme"
 func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.Entry {
 	scheme := upgrade.When.Scheme
 	upgrade.Source, upgrade.Pattern, upgrade.When = dialect.Part(e.Source, partUpgrade), e.Pattern, e.When
-	if upgrade.When.Scheme = scheme; len(r.BackendRefs) == 0 && t.object.servesOnly(scheme) {
+	upgrade.When.Scheme = scheme
+	if len(r.BackendRefs) == 0 && t.object.servesOnly(scheme) {
 		if t.object.HasTwin(e.Source.Rule) { // it leaves no request to a broader rule
 			upgrade.When.Scheme = ""
 		}

@@ -72,7 +72,8 @@ func (r *Retry) read(at field) *ingress.Retry {
 	}
 	out := &ingress.Retry{OnReset: true, OnTimeout: true, Backoff: max(readDuration(at.in(".backoff"), r.Backoff), 0)}
 	if r.Attempts != nil {
-		if out.Attempts = max(*r.Attempts+1, 0); out.Attempts == 0 {
+		out.Attempts = max(*r.Attempts+1, 0)
+		if out.Attempts == 0 {
 			at.in(".attempts").badValue("%d is out of range: write 1 or more", *r.Attempts)
 		}
 	}

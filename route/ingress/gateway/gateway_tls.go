@@ -69,7 +69,8 @@ func (g *Gateway) ClientCertificate(c *ingress.Cluster) (secret ingress.ObjectRe
 func (g *Gateway) reference(v jsonread.Value, c *ingress.Cluster) (ingress.ObjectRef, Condition) {
 	namespace := cmp.Or(g.Namespace, "default")
 	ref := objectRef(v, cmp.Or(v.Get("namespace").Text(), namespace))
-	if ref.Kind = cmp.Or(ref.Kind, "Secret"); !granted(gatewayKind, namespace, ref, c) {
+	ref.Kind = cmp.Or(ref.Kind, "Secret")
+	if !granted(gatewayKind, namespace, ref, c) {
 		return ref, unmet(resolvedRefs, "RefNotPermitted", "no ReferenceGrant allows Gateways of namespace %.64s to name %.256v: create one beside it", namespace, ref)
 	}
 	return ref, met(resolvedRefs)

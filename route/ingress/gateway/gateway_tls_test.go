@@ -76,7 +76,8 @@ func TestPolicyStatuses(t *testing.T) {
 		p := new(gateway.BackendTLSPolicy)
 		require.NoError(t, json.Unmarshal(fmt.Appendf(nil, `{"metadata": {"name": "p%d"}, "spec": {"targetRefs": [{"name": %q, "sectionName": %q}],
 			"validation": {"hostname": "web.test", "caCertificateRefs": [{%s}]}}}`, i, c.service, c.section, c.ca), p))
-		if policies = append(policies, p); c.want != "" {
+		policies = append(policies, p)
+		if c.want != "" {
 			want = append(want, c.want)
 			route.Backends = append(route.Backends, ingress.Backend{Service: ingress.Service{Namespace: "default", Name: c.service, Port: 443}})
 		}

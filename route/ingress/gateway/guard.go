@@ -31,7 +31,8 @@ func (t *translator) readGuards(r *dialect.Report, on dialect.Scope, annotations
 		return
 	}
 	at, isHandled := rewrite.Origin{Key: kongPlugins}, slices.Contains(handled, kongPlugins) || slices.Contains(handled, "plugins")
-	if r.Record(at, "plugins", dialect.WithReferents(t.c, r.Source.Namespace, "plugins", plugins), isHandled); !isHandled {
+	r.Record(at, "plugins", dialect.WithReferents(t.c, r.Source.Namespace, "plugins", plugins), isHandled)
+	if !isHandled {
 		r.Fail(class.Guard, CodeGuard, at, "a Kong plugin can reject requests and is unsupported: %v", dialect.Handle(kongPlugins))
 	}
 }

@@ -108,7 +108,8 @@ func (k *kongRoute) translate(at field, p route.Pattern, b *ingress.Backend) []i
 		path.Path = "/~" + p.Path
 	}
 	c := *k.c
-	if c.Service = nil; k.c.Service != nil && !b.Invalid {
+	c.Service = nil
+	if k.c.Service != nil && !b.Invalid {
 		c.Service = func(namespace, name string) (ingress.ServiceInfo, bool) {
 			info, ok := k.c.Service(namespace, name)
 			info.Annotations = kongAnnotations(info.Annotations)

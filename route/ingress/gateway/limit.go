@@ -143,7 +143,8 @@ func (a *attacher) withholder(g int, e *ingress.Entry) (by ingress.Source, found
 	for i := range e.Backends {
 		b := &e.Backends[i]
 		for _, to := range []ingress.Target{b.Target(e.Source), {Namespace: b.Service.Namespace}} {
-			if by, found = a.withheld[withheld{g, e.Source.Namespace, to}]; found && !b.Invalid {
+			by, found = a.withheld[withheld{g, e.Source.Namespace, to}]
+			if found && !b.Invalid {
 				return by, true
 			}
 		}

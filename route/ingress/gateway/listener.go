@@ -80,7 +80,8 @@ func readGateway(spec field, g *Gateway, handled []string, c *ingress.Cluster) A
 		case "addresses", "infrastructure", "allowedListeners": // they do not affect these listeners' routes
 		case clientTLS:
 			isHandled := slices.Contains(handled, at.key)
-			if guards.Record(at.origin(), clientTLS, g.clientTLS, isHandled); !isHandled {
+			guards.Record(at.origin(), clientTLS, g.clientTLS, isHandled)
+			if !isHandled {
 				at.Error(CodeGuard, at.origin(), "validation of client certificates is unsupported, so HTTPS listeners answer 500: %v", dialect.Handle(at.key)).Status = 500
 			}
 		default:
@@ -203,7 +204,8 @@ func (l *AttachedListener) add(entries []ingress.Entry, hosts []string) {
 		if l.down || e.Pattern.Host != covering && !covers(l.Hostname, e.Pattern.Host) {
 			continue
 		}
-		if e.Policies = slices.Concat(l.guards, e.Policies); l.guards != nil && !l.guards[0].Handled {
+		e.Policies = slices.Concat(l.guards, e.Policies)
+		if l.guards != nil && !l.guards[0].Handled {
 			e.Backends = nil
 			e.Close(CodeGuard)
 		}

@@ -83,7 +83,8 @@ func readConditions(at field, list []ValueMatch, kind valueKind, c *ingress.Clus
 			at.sameName()
 			continue
 		}
-		if out = append(out, cond); cond.Test == route.Matches && !at.Omitted() {
+		out = append(out, cond)
+		if cond.Test == route.Matches && !at.Omitted() {
 			// The limits on expressions are the same for headers and parameters.
 			validate(at.in(".value"), route.Pattern{}, route.Conditions{Query: []route.Condition{cond}}, c)
 		}

@@ -63,7 +63,8 @@ func (m *RequestMirror) percent() (percent float64, ok bool) {
 func (t *translator) mirrorBackend(at field, ref *BackendRef) (ingress.Backend, bool) {
 	apart := field{&dialect.Report{Out: new(ingress.Translation), Source: at.Source}, at.origin().Key}
 	b := readBackend(apart, ref, t.c)
-	if t.tls.apply(apart, &b, t.c); !b.Invalid && !apart.Closed() {
+	t.tls.apply(apart, &b, t.c)
+	if !b.Invalid && !apart.Closed() {
 		at.Out.Problems = append(at.Out.Problems, apart.Out.Problems...)
 		return b, true
 	}

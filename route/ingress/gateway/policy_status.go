@@ -32,7 +32,8 @@ func PolicyStatuses(policies []*BackendTLSPolicy, gateways []AttachedGateway, c 
 		for _, s := range p.targets() {
 			found = append(found, users[ingress.Service{Namespace: s.Namespace, Name: s.Name}]...)
 		}
-		if slices.Sort(found); found != nil {
+		slices.Sort(found)
+		if found != nil {
 			status := PolicyStatus{Source: p.source(), Conditions: index.conditions(p, c, known)}
 			for _, i := range slices.Compact(found) {
 				status.Ancestors = append(status.Ancestors, gateways[i].Source)

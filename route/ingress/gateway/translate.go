@@ -125,7 +125,8 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 	t.traefik = slices.ContainsFunc(r.Parents, func(p ParentRef) bool { return t.classes[r.parent(p)].is(traefik) })
 	t.object, t.middlewares = r, t.Traefik != nil && t.mayBeTraefiks(r)
 	spec.unread(r.Unread, "useDefaultGateways")
-	if t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames); len(t.hosts) == 0 {
+	t.hosts = readHosts(spec.in(".hostnames"), r.Hostnames)
+	if len(t.hosts) == 0 {
 		return
 	}
 	rules, total := spec.in(".rules"), 0
@@ -134,7 +135,8 @@ func (t *translator) route(spec field, r *HTTPRoute) {
 	}
 	for i, rule := range bounded(rules, r.Rules, maxItems) {
 		at, n := rules.item(i).part(), total+max(len(rule.Matches), 1)
-		if at.Source.Rule = i; n > maxTotal {
+		at.Source.Rule = i
+		if n > maxTotal {
 			at.Error(CodeLimit, at.in(".matches").origin(), "the rules up to here have %d matches: at most %d are allowed, and this rule is not served; write a second HTTPRoute", n, maxTotal)
 			continue
 		}
@@ -174,7 +176,8 @@ func (t *translator) rule(at field, r Rule) {
 		return
 	}
 	e, upgrade := t.action(at, &r)
-	if guards.Include(at.Report); guards.Closed() {
+	guards.Include(at.Report)
+	if guards.Closed() {
 		e.Backends = nil // it protects all of them
 	}
 	guards.Finish(&e)

@@ -131,7 +131,8 @@ func (w *writer) add(d *draft) {
 		w.byKey[key], w.byHost[key.host] = g, append(w.byHost[key.host], g)
 		w.groups = append(w.groups, g)
 	}
-	if d.writeRules(w.opts.Sections); d.failure != nil && placed && len(d.Filters) > 0 {
+	d.writeRules(w.opts.Sections)
+	if d.failure != nil && placed && len(d.Filters) > 0 {
 		w.Out.Problems, d.Entry = append(w.Out.Problems, *d.failure), new(*d.Entry)
 		d.Close(CodeUnsayable)
 	}
@@ -252,7 +253,8 @@ func (g *group) name() string {
 // unique returns name, with a number appended if it is taken.
 func (w *writer) unique(namespace, name string) string {
 	key := namespace + "/" + name
-	if w.names[key]++; w.names[key] == 1 {
+	w.names[key]++
+	if w.names[key] == 1 {
 		return name
 	}
 	return w.unique(namespace, name+"-"+strconv.Itoa(w.names[key]))

@@ -58,7 +58,8 @@ func directory(p route.Pattern) string {
 		text, _, _ = strings.Cut(text, "{")
 	}
 	if re, err := regex.Parse(text); err == nil && (p.Type == route.Regex || p.Type == route.RegexFirst) {
-		if text = re.FoldedPrefix(); text != re.Prefix() {
+		text = re.FoldedPrefix()
+		if text != re.Prefix() {
 			text = strings.ToLower(text)
 		}
 	}

@@ -149,11 +149,13 @@ func (d *draft) reportSettings() {
 				continue
 			}
 		case ingress.SettingTimeouts:
-			if what = "set a connect timeout"; d.Timeouts.Connect == 0 {
+			what = "set a connect timeout"
+			if d.Timeouts.Connect == 0 {
 				continue
 			}
 		case ingress.SettingBodyLimit:
-			if what = "limit the body size"; d.MaxBodySize < 0 {
+			what = "limit the body size"
+			if d.MaxBodySize < 0 {
 				what = "lift the limit on the body size"
 			}
 		case ingress.SettingReverseMapping:

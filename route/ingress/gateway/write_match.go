@@ -159,7 +159,8 @@ func (d *draft) prefixMatch(prefix, note string) PathMatch {
 	}
 	d.check(checkPath(prefix))
 	d.matched.Path, d.matched.root = export.Prefix(prefix), prefix == "/"
-	if d.matched.differs(true, note); len(d.matched.notes) > 0 {
+	d.matched.differs(true, note)
+	if len(d.matched.notes) > 0 {
 		d.warn(CodeApproximate, "path %.64q becomes a PathPrefix: %s", d.Pattern.Path, strings.Join(d.matched.notes, "; "))
 	}
 	return PathMatch{matchPrefix, prefix}

@@ -30,7 +30,8 @@ func forScheme(drafts []*draft, scheme string) []*draft {
 // patternKey is equal for patterns that a table takes to be the same. Unlike the
 // canonical form, it ignores the names of parameters.
 func patternKey(p route.Pattern) route.Pattern {
-	if p = p.Canonical(); p.Type == route.Template {
+	p = p.Canonical()
+	if p.Type == route.Template {
 		p.Path = export.WithoutTemplate(p).String()
 	}
 	return p

@@ -83,7 +83,8 @@ func (d *draft) backendRef(b *ingress.Backend, rewritten bool) BackendRef {
 		ref.Name = fmt.Sprintf("%.48s-is-closed", ref.Name)
 		d.warn(CodeApproximate, "Service %.64s is invalid or has an unsupported guard: its share goes to the missing Service %s, and so answers 500", b.Service.Name, ref.Name)
 	}
-	if ref.Filters = d.rewriteFilter(b.Rules, rewrite.Forward); rewritten && len(ref.Filters) > 0 {
+	ref.Filters = d.rewriteFilter(b.Rules, rewrite.Forward)
+	if rewritten && len(ref.Filters) > 0 {
 		d.fail("the URL is rewritten for all backends and again for Service %.64s", ref.Name)
 	}
 	ref.Filters = append(ref.Filters, d.headerFilters(b.RequestHeaders, b.ResponseHeaders)...)

@@ -30,7 +30,8 @@ func cutRouteACL(annotations map[string]string) (rest map[string]string, when *r
 	if c.Value == "" {
 		c.Test = route.Present
 	}
-	if when = (&route.Conditions{Cookies: []route.Condition{c}}); parts[1] == "hdr" {
+	when = (&route.Conditions{Cookies: []route.Condition{c}})
+	if parts[1] == "hdr" {
 		when = &route.Conditions{Headers: []route.Condition{c}}
 	}
 	rest = maps.Clone(annotations)

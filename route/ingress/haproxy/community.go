@@ -66,7 +66,8 @@ func (r *reader) redirectTo(v dialect.Value) *ingress.Redirect {
 }
 
 func readRedirectTo(r *reader, v dialect.Value) {
-	if r.redirect = r.redirectTo(v); r.redirect != nil && r.in.Default == nil {
+	r.redirect = r.redirectTo(v)
+	if r.redirect != nil && r.in.Default == nil {
 		r.dead("redirect-to redirects every request", "rewrite-target", "headers", "ssl-redirect")
 	}
 }
@@ -147,8 +148,9 @@ func (r *reader) writeCommunity() {
 			e.When.Scheme = "http" // the controller's map for https lacks the host
 		}
 		l, https := r.location(p, report), s.communityHTTPS(secure && !dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text))
+		l.redirects = https != nil
 		// redirect-to comes before the redirect to https, and app-root has taken "/".
-		if l.redirects = https != nil; report.Closed() || e.Redirect != nil || e.Response != nil || r.appRoot != nil && pattern == root {
+		if report.Closed() || e.Redirect != nil || e.Response != nil || r.appRoot != nil && pattern == root {
 			https = nil
 		}
 		r.write(l, e, https)
@@ -206,7 +208,8 @@ func (r *reader) communityHTTPS(eligible bool) *dialect.HTTPS {
 
 // communityPattern returns the pattern of p, if it has one.
 func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (pattern route.Pattern, ok bool) {
-	if pattern = r.pattern(p); pattern.Type == route.Regex {
+	pattern = r.pattern(p)
+	if pattern.Type == route.Regex {
 		if _, err := regex.Parse(p.Path); err != nil {
 			ok = report.Unroutable(&pattern, CodeRegexp, dialect.Advance(pathField, err.Offset), err)
 			return pattern, ok

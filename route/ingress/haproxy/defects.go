@@ -59,7 +59,8 @@ func (all *locations) warnOfLookups() {
 		case e.Redirect != nil && l.host != "" && l.kind != route.Exact:
 			redirects.add(l)
 		case !l.protected && len(e.Backends) > 0:
-			if open[e.Backends[0].Service] = true; l.kind != route.Regex && l.kind != route.Exact && !isWildcard(l.host) {
+			open[e.Backends[0].Service] = true
+			if l.kind != route.Regex && l.kind != route.Exact && !isWildcard(l.host) {
 				prefixes.add(l)
 			}
 		}

@@ -71,7 +71,8 @@ func readTechCORS(r *reader, enable dialect.Value) {
 }
 
 func readCommunityCORS(r *reader, enable dialect.Value) {
-	if r.CORS = nil; !enable.Bool() {
+	r.CORS = nil
+	if !enable.Bool() {
 		return
 	}
 	c, origins, patterns := r.NewCORS(r.inherited), r.inherited("cors-allow-origin"), r.inherited("cors-allow-origin-regex")

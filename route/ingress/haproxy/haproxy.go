@@ -158,7 +158,8 @@ func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingre
 		}
 		community := w.isCommunity(in, c)
 		if !community {
-			if tech = append(tech, in); !hasSnippet(in) {
+			tech = append(tech, in)
+			if !hasSnippet(in) {
 				continue
 			}
 		}
@@ -166,7 +167,8 @@ func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingre
 		r.Source = in.Source()
 		r.Find(dialect.Ingress, in.Annotations)
 		r.Apply(r)
-		if r.shareBackends(all.backends); community {
+		r.shareBackends(all.backends)
+		if community {
 			all.hosts.add(r)
 		}
 	}

@@ -59,7 +59,8 @@ func (r *reader) headerLines(v dialect.Value) (ops []ingress.HeaderOp) {
 	}
 	lines := 0
 	for at, line := range v.Items("\n") {
-		if lines++; lines > maxItems {
+		lines++
+		if lines > maxItems {
 			r.Error(CodeValue, at, "only the first %d lines are read", maxItems)
 			break
 		}

@@ -180,7 +180,8 @@ func (all *locations) chooseAmongEquals() {
 			report := all.report(l)
 			report.Warn(ingress.CodeShadowed, pathField, "the controller gives this path to Service %s, which has it too and is first by name: remove one of the two",
 				all.main(winner).Backends[0].Service.Name)
-			if report.Relate(all.main(winner).Source); all.yields(l, winner) {
+			report.Relate(all.main(winner).Source)
+			if all.yields(l, winner) {
 				l.drop()
 			}
 		}

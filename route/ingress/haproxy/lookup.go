@@ -31,14 +31,16 @@ func (all *locations) dropBehindFallback() (hadDefault map[string]bool) {
 		isOwn := all.main(l).Source.Object() == source.Object()
 		switch {
 		case l.role == asDefault && l.host != "":
-			if hadDefault[l.host] = true; isOwn && all.refuses || !isOwn && all.yields(l, fallback) {
+			hadDefault[l.host] = true
+			if isOwn && all.refuses || !isOwn && all.yields(l, fallback) {
 				l.drop()
 			}
 		case l.role != asPath || l.host != "":
 		case l.kind == route.Regex, l.kind == route.TextPrefix && l.path == "/" && (isOwn || l.first > fallback.first):
 			report := all.report(l)
 			report.Warn(ingress.CodeShadowed, pathField, "the controller tries a default backend before this path, which gets no requests there: give the rule a host")
-			if report.Relate(source); all.yields(l, fallback) {
+			report.Relate(source)
+			if all.yields(l, fallback) {
 				l.drop()
 			}
 		}
@@ -85,7 +87,8 @@ func (all *locations) widenGuards() {
 	open, capitals := make(beginnings), make(beginnings)
 	for l := range all.of(true) {
 		if !l.protected && all.main(l).Redirect == nil {
-			if open.add(l); l.path != strings.ToLower(l.path) {
+			open.add(l)
+			if l.path != strings.ToLower(l.path) {
 				capitals.add(l)
 			}
 		}

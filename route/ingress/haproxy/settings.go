@@ -123,7 +123,8 @@ func (r *reader) service(p *ingress.PathRule) *reader {
 			found, s.routeACL = cutRouteACL(found)
 		}
 		s.OpenService(p, found)
-		if s.read(first); !r.community {
+		s.read(first)
+		if !r.community {
 			s.warnOfServiceGuards(found)
 		}
 		s.reread("cors-enable", "cors-", readCommunityCORS)

@@ -28,7 +28,8 @@ func targetActions(r *dialect.Report, c *ingress.Cluster, to field, path string,
 		return []rewrite.Action{p.action()}, nil
 	}
 	target, bad := to.literal()
-	if bad = cmp.Or(bad, validate(rewrite.SetPath(target), to.at, c)); bad != nil {
+	bad = cmp.Or(bad, validate(rewrite.SetPath(target), to.at, c))
+	if bad != nil {
 		return nil, bad
 	}
 	prefix, slash := strings.CutSuffix(path, "/")

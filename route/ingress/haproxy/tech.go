@@ -37,7 +37,8 @@ func readServerCertificate(r *reader, v dialect.Value) {
 }
 
 func readServerSNI(r *reader, v dialect.Value) {
-	if readServerName(r, v); r.serverName == "" {
+	readServerName(r, v)
+	if r.serverName == "" {
 		return
 	}
 	r.Warn(CodeUnknown, v.Origin(), "the controller has no such annotation and sends no server name; it is applied only here")
@@ -185,7 +186,8 @@ func (r *reader) writeTech() {
 			e.Rules = append(e.Rules, rewriteRules(report, r.lines, pattern, r.compat)...)
 		}
 		r.applyUnconditional(&e)
-		if report.Finish(&e); !toHTTPS || p.Default || report.Closed() {
+		report.Finish(&e)
+		if !toHTTPS || p.Default || report.Closed() {
 			r.shared.add(l, e)
 			continue
 		}

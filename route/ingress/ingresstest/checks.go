@@ -252,7 +252,8 @@ func (s *suite) defaultBackend() {
 		s.fail("the default backend has %d entries with Source.Path -1: there must be one for a.example.com, which has no \"/\"\n%s", n, show(t))
 	}
 	in.Rules = nil
-	if t = s.rewrite(in); !slices.ContainsFunc(t.Entries, func(e ingress.Entry) bool { return e.Pattern.Host == "" }) {
+	t = s.rewrite(in)
+	if !slices.ContainsFunc(t.Entries, func(e ingress.Entry) bool { return e.Pattern.Host == "" }) {
 		s.fail("the default backend of an Ingress without rules has no entry for every host\n%s", show(t))
 	}
 }

@@ -202,7 +202,8 @@ func (l *location) join() []rewrite.Rule {
 // fullMatch returns a pattern and an action for requests of whose path nothing is
 // left, where join would add a final slash that Kong does not.
 func (l *location) fullMatch() (p route.Pattern, action rewrite.Action, ok bool) {
-	switch p = l.pattern; {
+	p = l.pattern
+	switch {
 	case l.base == "":
 		return p, action, false
 	case l.expr != nil && l.strip.Bool():

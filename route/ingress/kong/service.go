@@ -33,7 +33,8 @@ func readBase(r *reader, v dialect.Value) {
 }
 
 func readProtocol(r *reader, v dialect.Value) {
-	if r.protocol = v.Text; v.Text == "tcp" || strings.HasPrefix(v.Text, "tls") {
+	r.protocol = v.Text
+	if v.Text == "tcp" || strings.HasPrefix(v.Text, "tls") {
 		r.Fail(class.Rewrite, CodeUnsupported, v.Origin(), "the Service expects %s, not HTTP: write http or https, or route to it with a TCPRoute", v.Text)
 	}
 }

@@ -29,7 +29,8 @@ func parseTemplate(s string) (t dialect.Template, offset int, err error) {
 		case '?', '#':
 			return nil, i, fmt.Errorf("a path cannot contain %q: write %%%02X; the request keeps its own query", s[i], s[i])
 		case '\\':
-			if i++; !strings.HasPrefix(rest, "$") {
+			i++
+			if !strings.HasPrefix(rest, "$") {
 				return nil, i, unexpected(s, i)
 			}
 			text = append(text, '$')

@@ -45,7 +45,8 @@ func (s *Set) Affects(p Problem, u rewrite.URL, chosen *ingress.Entry) bool {
 		}
 		var rule findings
 		if path := cmp.Or(n.Get("http", "paths"), n.Get("matches")).Item(p.Source.Path); path != nil && p.Source.Kind != "" {
-			if rule = t.collect(path); n.Get("host") != nil {
+			rule = t.collect(path)
+			if n.Get("host") != nil {
 				rule.hosts = []string{n.Get("host").Text()}
 			}
 		} else {

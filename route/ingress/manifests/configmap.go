@@ -58,7 +58,8 @@ func (s *Set) ConfigMaps(names map[string]string) (map[string]*ingress.ConfigMap
 func (o *Object) settings() (data map[string]string, warnings []ingress.Problem) {
 	data = make(map[string]string)
 	for key, value := range o.root().Get("data").Members() {
-		if data[key.Text()] = value.Text(); value.Kind() != document.String && !value.IsNull() {
+		data[key.Text()] = value.Text()
+		if value.Kind() != document.String && !value.IsNull() {
 			warnings = append(warnings, ingress.Problem{
 				Severity: ingress.Warning, Code: CodeField, Source: o.Source(), Origin: rewrite.Origin{Key: "data." + key.Text()},
 				Detail: "Kubernetes rejects a value that is not a string: put it in quotes",

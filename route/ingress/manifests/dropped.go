@@ -46,7 +46,8 @@ func (s *Set) salvageRules(o *Object, all bool) {
 		if !s.Survey && slices.ContainsFunc(f.hosts, isPlaceholder) {
 			f.hosts = nil // it may be any
 		}
-		if source.Rule = i; all || f.unrendered {
+		source.Rule = i
+		if all || f.unrendered {
 			s.dropped = t.appendClosed(s.dropped, source, f)
 		}
 		if t.budget <= 0 {
@@ -142,7 +143,8 @@ func (f *findings) addGuard(key, value string) {
 func (t *salvager) collect(root *document.Node) (f findings) {
 	var visit func(key string, n, parent *document.Node)
 	visit = func(key string, n, parent *document.Node) {
-		if t.budget--; t.budget <= 0 {
+		t.budget--
+		if t.budget <= 0 {
 			return
 		}
 		switch text := cmp.Or(n.Text(), n.Get("value").Text()); {

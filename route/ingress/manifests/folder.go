@@ -52,14 +52,18 @@ func (f *folder) readAll(root string) error {
 		err := f.read(file)
 		f.addUnlisted(file, s.objects[objects:])
 		if other, ok := errors.AsType[*notManifestError](err); ok {
-			if why = other.err; !other.empty {
+			why = other.err
+			if !other.empty {
 				s.reportError(ingress.Note, CodeKind, ingress.Source{}, &Error{other.err.Position, "the file is skipped: it is not a Kubernetes manifest"})
 			}
 		} else if err != nil {
 			found = f.skip(file, err) || found
 			unread = append(unread, err)
-		} else if found = true; s.Survey {
-			f.review(file, s.Problems[before:])
+		} else {
+			found = true
+			if s.Survey {
+				f.review(file, s.Problems[before:])
+			}
 		}
 	}
 	for _, g := range f.gaps {
@@ -170,7 +174,8 @@ func (f *folder) skip(file string, err error) (isSource bool) {
 	if cause, ok := errors.AsType[*Error](err); ok {
 		g.Position, g.Detail = cause.Position, cause.Detail
 	}
-	switch g.skip(list); {
+	g.skip(list)
+	switch {
 	case !f.set.Survey:
 		f.set.salvageSketches(name, list)
 		return false
@@ -210,7 +215,8 @@ func (f *folder) review(file string, problems []Problem) {
 			o.patchedBy = &p.gap
 		}
 		if m := k.mover; m != nil && (m.renames() || m.namespace != o.Ref.Namespace) {
-			if o.movedBy = &m.gap; slices.Contains(routeKinds, o.Ref.Kind) {
+			o.movedBy = &m.gap
+			if slices.Contains(routeKinds, o.Ref.Kind) {
 				m.skip([]sketch{{}}) // to report it
 			}
 		} else if !o.hasNamespace { // Flux and Argo CD set one from outside

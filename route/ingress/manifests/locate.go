@@ -37,7 +37,8 @@ func (s *Set) LocateKey(source ingress.Source, origin rewrite.Origin) Position {
 // resolve finds the annotation or field with a name, or the nearest node around it.
 func (s *Set) resolve(source ingress.Source, name string) (o *Object, key, value *document.Node, exact bool) {
 	o = s.byRef[ingress.ObjectRef{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}]
-	if o = cmp.Or(o, s.salvaged[source.Object()]); o == nil {
+	o = cmp.Or(o, s.salvaged[source.Object()])
+	if o == nil {
 		return nil, nil, nil, false
 	}
 	spec := o.root().Get("spec")
@@ -47,7 +48,8 @@ func (s *Set) resolve(source ingress.Source, name string) (o *Object, key, value
 	// Some controllers read annotations from the Service of a path too.
 	backend := ingress.ObjectRef{Kind: "Service", Namespace: source.Namespace, Name: path.Get("backend", "service", "name").Text()}
 	for _, owner := range []*Object{o, cmp.Or(s.byRef[backend], o)} {
-		if key, value = owner.root().Get("metadata", "annotations").Member(name); key != nil {
+		key, value = owner.root().Get("metadata", "annotations").Member(name)
+		if key != nil {
 			return owner, key, value, true
 		}
 	}

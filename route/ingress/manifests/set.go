@@ -87,7 +87,8 @@ func (s *Set) add(o *Object) {
 		put(&s.traefikIDs, id, cmp.Or(s.traefikIDs[id], o.Ref))
 	}
 	before := len(s.Problems)
-	if o.rejected = !s.checkStrings(o) || !s.decode(o); o.rejected {
+	o.rejected = !s.checkStrings(o) || !s.decode(o)
+	if o.rejected {
 		if o.Ref.Kind == "Service" {
 			o.keepPorts()
 		}
@@ -100,7 +101,8 @@ func (s *Set) add(o *Object) {
 	s.objects = append(s.objects, o)
 	if isKnown(o.Ref) {
 		before = len(s.Problems)
-		if (validator{s, o}).validate(); len(s.Problems) > before && o.misplacesGuard() {
+		(validator{s, o}).validate()
+		if len(s.Problems) > before && o.misplacesGuard() {
 			s.salvage(o)
 		} else if !s.Survey && o.mayHavePlaceholders() {
 			s.salvageRules(o, false)

@@ -46,7 +46,8 @@ func newGap(at Position, detail string) *gap {
 
 // skip adds documents that are not read.
 func (g *gap) skip(list []sketch) {
-	if g.sketches = append(g.sketches, list...); anyMatters(list) {
+	g.sketches = append(g.sketches, list...)
+	if anyMatters(list) {
 		g.Severity = ingress.Warning
 	}
 }
@@ -161,7 +162,8 @@ func (s *Set) findPlaceholders(o *surveyed, key string, n *document.Node) {
 }
 
 func (s *Set) addPlaceholder(o *surveyed, at Position, text string) {
-	if put(&o.lines, at.Line, true); o.variables != nil {
+	put(&o.lines, at.Line, true)
+	if o.variables != nil {
 		return
 	}
 	o.variables = newGap(at, "the file is a Helm template, so its values are not final: check the output of helm template")

@@ -130,7 +130,8 @@ const hstsHeader = "Strict-Transport-Security"
 func (o *object) responseHeaders(host string) (ops []ingress.HeaderOp, hsts bool) {
 	m := o.master
 	hidden, added := m.server.hidden, m.server.added
-	if hsts = m.hsts != "" && (m.behindProxy || m.hasTLS(host)); hsts {
+	hsts = m.hsts != "" && (m.behindProxy || m.hasTLS(host))
+	if hsts {
 		hidden = append(slices.Clip(hidden), ingress.HeaderOp{Op: ingress.RemoveHeader, Name: hstsHeader})
 	} else if added == nil {
 		added = m.global.added
@@ -145,7 +146,8 @@ func (o *object) responseHeaders(host string) (ops []ingress.HeaderOp, hsts bool
 }
 
 func readForwarded(o *object, v value) {
-	if o.forwardedRedirect = v; v.Bool() {
+	o.forwardedRedirect = v
+	if v.Bool() {
 		o.server.request = []ingress.HeaderOp{{Name: "X-Forwarded-Proto", Value: "https"}}
 	}
 }

@@ -113,7 +113,8 @@ func (h *hosts) writeAll(objects []*object) {
 			at, before := o.in.At(i, -1, ""), len(o.Out.Entries)
 			if root := (route.Pattern{Host: rule.Host, Path: "/"}); o.master == o && !o.Omitted() && h.serves(o, rule.Host) {
 				h.fill(o, ingress.Entry{Source: at, Pattern: root}, route.Prefix, route.Regex)
-				if root.Type = route.Exact; o.appRoot != nil {
+				root.Type = route.Exact
+				if o.appRoot != nil {
 					h.fill(o, ingress.Entry{Source: dialect.Part(at, "app-root"), Pattern: root, Redirect: o.appRoot}, route.Exact)
 				}
 			}
@@ -146,7 +147,8 @@ func (h *hosts) write(o *object, e ingress.Entry) {
 		} else if plain {
 			scheme = "http"
 		}
-		if e.When.Scheme = scheme; forwarded != "" {
+		e.When.Scheme = scheme
+		if forwarded != "" {
 			e.When.Headers = []route.Condition{{Name: "X-Forwarded-Proto", Value: forwarded}}
 		}
 		*out, h.written[e.Pattern.Canonical()] = append(*out, e), true

@@ -65,7 +65,8 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 		}
 		o := &object{opts: (*Options)(r), cluster: c, services: make(map[string]*service)}
 		o.Table, o.Out, o.Handled, o.master = annotations, &out, r.Handled, o
-		if o.open(*in); o.role != "minion" {
+		o.open(*in)
+		if o.role != "minion" {
 			o.Use(config)
 			o.Inherit()
 			o.read()
@@ -78,7 +79,8 @@ func (r *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) ingress.
 			h.adopt(o)
 		}
 	}
-	if h.writeAll(objects); r.RefuseLikeController {
+	h.writeAll(objects)
+	if r.RefuseLikeController {
 		h.lendHTTPS(&out, objects)
 	}
 	if r.Mode == ingress.Compat {

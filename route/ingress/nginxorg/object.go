@@ -190,7 +190,8 @@ var (
 func parseTime(text string) (sum time.Duration, ok bool) {
 	for _, part := range timePart.FindAllString(text, -1) {
 		d, ok := units.Parse(part)
-		if sum += d; !ok || sum < 0 {
+		sum += d
+		if !ok || sum < 0 {
 			return 0, false
 		}
 	}

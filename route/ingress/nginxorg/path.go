@@ -42,7 +42,8 @@ func (o *object) entry(p *ingress.PathRule, owner *object) (e ingress.Entry, ok 
 	if l.Closed() {
 		return l.ClosedEntry(p, l.pattern), true
 	}
-	if b.Protocol = s.protocol; s.tls {
+	b.Protocol = s.protocol
+	if s.tls {
 		b.Scheme = "https"
 	}
 	made := ingress.Entry{

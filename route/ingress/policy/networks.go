@@ -17,7 +17,8 @@ func (n *Networks) Add(text string) error {
 	if err != nil {
 		return err
 	}
-	if p = p.Masked(); p.Addr().Is4In6() {
+	p = p.Masked()
+	if p.Addr().Is4In6() {
 		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
 	}
 	*n = append(*n, p)

@@ -93,7 +93,8 @@ func TestNetworksHaveOneText(t *testing.T) {
 		var members uint16
 		for i := range 17 {
 			addr := netip.AddrFrom4([4]byte{192, 0, 2, byte(i)})
-			if require.Equal(t, n.Contains(addr), again.Contains(addr), n); n.Contains(addr) {
+			require.Equal(t, n.Contains(addr), again.Contains(addr), n)
+			if n.Contains(addr) {
 				members |= 1 << i
 			}
 		}

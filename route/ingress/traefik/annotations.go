@@ -179,7 +179,8 @@ func (r *router) readMatcher(v dialect.Value) { r.matcher = v }
 
 func (r *router) readTLS(v dialect.Value) {
 	if v.Bool() {
-		if r.noHTTP = r.compat; r.noHTTPS {
+		r.noHTTP = r.compat
+		if r.noHTTPS {
 			r.Warn(CodeDead, v.Origin(), "a router with TLS gets no requests from an entry point for http: add websecure to router.entrypoints")
 		}
 		r.Note(CodeIgnored, v.Origin(), "Traefik and Compat mode serve these paths only over https; Strict mode leaves that to the proxy's listeners")

@@ -91,7 +91,8 @@ func (r *backendReader) readService(s ingress.Service, annotations map[string]st
 		service.Report = dialect.Report{Out: r.Out, Source: r.Source, Where: "Service " + id + ": "}
 		service.Find(onService, annotations)
 		service.Apply(service)
-		if service.upstream.guards = service.Policies; service.Closed() {
+		service.upstream.guards = service.Policies
+		if service.Closed() {
 			service.upstream.closed = service.Reason
 		}
 		r.services[id] = service.upstream
@@ -180,7 +181,8 @@ func (r *backendReader) weightedBackend(report *dialect.Report, item jsonread.Va
 	}
 	reportUnread(report, s.Unread)
 	if s.Weight != nil {
-		if weight = uint32(min(max(0, *s.Weight), ingress.MaxWeight)); int64(weight) != *s.Weight {
+		weight = uint32(min(max(0, *s.Weight), ingress.MaxWeight))
+		if int64(weight) != *s.Weight {
 			report.Error(CodeService, atResource, "weight %d is out of range, so %d is used: write 0 to %d", *s.Weight, weight, ingress.MaxWeight)
 		}
 	}

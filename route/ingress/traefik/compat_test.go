@@ -63,7 +63,8 @@ func compatAnswer(t *testing.T, routers, request string) string {
 	u, err := rewrite.Parse(url)
 	require.NoError(t, err)
 	var d site.Decision
-	if s.Decide(&d, site.Request{URL: u, Header: rewritehttp.Of(r)}, nil); d.Status == 0 {
+	s.Decide(&d, site.Request{URL: u, Header: rewritehttp.Of(r)}, nil)
+	if d.Status == 0 {
 		return d.Route.Entry.Source.Name + " " + d.Rewritten.Host + d.Rewritten.Path
 	}
 	text := strings.TrimSpace(fmt.Sprint(d.Status, " ", d.Location))

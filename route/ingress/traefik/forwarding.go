@@ -51,7 +51,8 @@ func retry(s step) {
 		// These are valid, and have no counterpart in an entry.
 		MaxRequestBodyBytes, DisableRetryOnNetworkError jsonread.Value
 	}
-	if s.failure = class.Extra; !decode(s, &c, &c.Unread) {
+	s.failure = class.Extra
+	if !decode(s, &c, &c.Unread) {
 		return
 	}
 	if c.Attempts < 1 {

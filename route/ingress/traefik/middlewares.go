@@ -53,7 +53,8 @@ func buffering(s step) {
 		// These are valid, and have no counterpart in an entry.
 		MemRequestBodyBytes, MaxResponseBodyBytes, MemResponseBodyBytes, RetryExpression jsonread.Value
 	}
-	if s.buffers = true; decode(s, &c, &c.Unread) && c.MaxRequestBodyBytes > 0 && (s.maxBody == 0 || c.MaxRequestBodyBytes < s.maxBody) {
+	s.buffers = true
+	if decode(s, &c, &c.Unread) && c.MaxRequestBodyBytes > 0 && (s.maxBody == 0 || c.MaxRequestBodyBytes < s.maxBody) {
 		s.maxBody = c.MaxRequestBodyBytes
 	}
 }
@@ -83,7 +84,8 @@ type resolver struct {
 func (r *router) readMiddlewares(v dialect.Value) {
 	m := resolver{step: step{router: r, failure: v.Class}}
 	for at, name := range v.Items(",") {
-		if m.at = at; !m.withinLimit() {
+		m.at = at
+		if !m.withinLimit() {
 			break
 		}
 		const misspelled = "Traefik finds no Middleware for %.64q, because it makes one hyphen of each run of dots and hyphens in a name: write %.128s"
@@ -106,7 +108,8 @@ func (r *router) readMiddlewares(v dialect.Value) {
 
 // withinLimit counts a middleware, and reports the first one over the limit.
 func (m *resolver) withinLimit() bool {
-	if m.count++; m.count == maxMiddlewares+1 {
+	m.count++
+	if m.count == maxMiddlewares+1 {
 		m.fail(CodeChain, "there are more than %d middlewares, including those in chains: use fewer", maxMiddlewares)
 	}
 	return m.count <= maxMiddlewares

@@ -105,7 +105,8 @@ func respell(reference string) string {
 func (r *router) readTLSOptions(v dialect.Value) {
 	o, found := r.resolve("TLSOption", v.Text)
 	if v.Text == "default" { // the option that applies without the annotation; it need not exist
-		if o, found = r.defaultTLSOption(); !found {
+		o, found = r.defaultTLSOption()
+		if !found {
 			return
 		}
 	}

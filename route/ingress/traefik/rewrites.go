@@ -33,7 +33,8 @@ func (s step) strip(prefixes []string) {
 	if len(prefixes) == 0 {
 		return
 	}
-	if s.strips++; !slices.ContainsFunc(s.rules, changesPath) {
+	s.strips++
+	if !slices.ContainsFunc(s.rules, changesPath) {
 		s.prefixes = prefixes
 	}
 	s.add(rewrite.TrimPathText(prefixes...), func(p route.Pattern) (rewrite.Action, bool) {
@@ -67,7 +68,8 @@ func stripPrefix(s step) {
 	}
 	prefixes := c.Prefixes[:0]
 	for i, p := range c.Prefixes {
-		if p = strings.TrimSpace(p); p == "" {
+		p = strings.TrimSpace(p)
+		if p == "" {
 			s.warn(CodeDead, "prefixes[%d] is empty, so it strips nothing and hides the prefixes after it: write a prefix, or end the list before it", i)
 			break
 		}
@@ -80,7 +82,8 @@ func stripPrefix(s step) {
 		}
 		prefixes = append(prefixes, strings.ReplaceAll(p, "%", "%25"))
 	}
-	if s.strip(prefixes); !c.ForceSlash && s.compat {
+	s.strip(prefixes)
+	if !c.ForceSlash && s.compat {
 		s.mayEmpty(wholePaths(prefixes))
 	}
 }

@@ -110,7 +110,8 @@ func (r *Reader[S]) closeForCloud(class cloudClass, on Scope, annotations map[st
 
 func (r *Reader[S]) closeFor(cloud *Controller, key, value string) {
 	at, handled := rewrite.Origin{Key: key}, slices.Contains(r.Handled, key)
-	if r.Record(at, key, value, handled); !handled {
+	r.Record(at, key, value, handled)
+	if !handled {
 		r.Fail(class.Guard, codeForeign, at, "%s can restrict access in %s, for which this Ingress was written, and is unsupported: "+
 			"replace it with the access control of %s, or %v", key, cloud.Name, r.Table.Name, Handle(""))
 	}

@@ -99,7 +99,8 @@ func (r *Reader[S]) readKey(c *Config, key, text string) {
 		v.Class = snippetClasses[global](text)
 		r.unsupportedKey(c, v)
 	case global == "" && t.Main(row).Read != nil:
-		if v = r.convert(&found{Value: v, spelling: s}); v.Set {
+		v = r.convert(&found{Value: v, spelling: s})
+		if v.Set {
 			c.values[s.row] = v
 		}
 		if v.Class == class.Snippet && t.restricts(row, v.Text) {
@@ -122,7 +123,8 @@ func (r *Reader[S]) adviseKey(key string, isAnnotation bool) (string, ingress.Na
 	if isAnnotation {
 		return "make it an annotation of each Ingress", ingress.NoEffect
 	}
-	if r.unknown++; r.unknown <= maxSuggestions {
+	r.unknown++
+	if r.unknown <= maxSuggestions {
 		known := slices.Sorted(maps.Keys(r.Table.globals))
 		for _, row := range r.Table.Rows {
 			if row.On&ConfigMap != 0 {

@@ -29,7 +29,8 @@ func Dropped(entries ...ingress.Entry) (list []ingress.Entry) {
 // Protect adds a result of [Dropped] to t, with a note for each path, and protects t unless
 // the caller will.
 func Protect(t *ingress.Translation, dropped []ingress.Entry, c *ingress.Cluster) {
-	if t.Outside = append(t.Outside, dropped...); !Defers(c) {
+	t.Outside = append(t.Outside, dropped...)
+	if !Defers(c) {
 		t.Protect(nil, c)
 	}
 	for _, e := range dropped {

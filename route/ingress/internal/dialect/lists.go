@@ -57,7 +57,8 @@ func (r *Report) Hosts(v Value, limit int, code ingress.Code) []string {
 // HasListedPrefix reports whether path begins with an item of a comma-separated list.
 func HasListedPrefix(path, list string) bool {
 	for item := range strings.SplitSeq(list, ",") {
-		if item = strings.TrimSpace(item); item != "" && strings.HasPrefix(path, item) {
+		item = strings.TrimSpace(item)
+		if item != "" && strings.HasPrefix(path, item) {
 			return true
 		}
 	}

@@ -49,7 +49,8 @@ func (r *Report) Offer(c *ingress.Cluster, code ingress.Code, d Demand) (settled
 		d.Written.Value = redact(d.Written.Value)
 		p.Spec = &d.Written
 	} else if offered {
-		if p.Enforcer, d.Err = c.Enforce(d.Spec, c); p.Enforcer != nil && cause.IsPartial(d.Err) {
+		p.Enforcer, d.Err = c.Enforce(d.Spec, c)
+		if p.Enforcer != nil && cause.IsPartial(d.Err) {
 			r.Warn(code, d.At, "%v", d.Err).Nature = ingress.Mistake
 			d.Err = nil
 		}
@@ -152,7 +153,8 @@ func WithReferents(c *ingress.Cluster, namespace, name, value string) string {
 	for _, ref := range referents[name] {
 		for _, item := range strings.SplitN(value, ",", most) {
 			dir, base := path.Split(strings.TrimSpace(item))
-			if ref.Namespace, ref.Name = cmp.Or(strings.TrimSuffix(dir, "/"), namespace), base; ref.Kind == "KongClusterPlugin" {
+			ref.Namespace, ref.Name = cmp.Or(strings.TrimSuffix(dir, "/"), namespace), base
+			if ref.Kind == "KongClusterPlugin" {
 				ref.Namespace = "default" // as package manifests has it
 			}
 			text += Digest(c, ref)
@@ -170,7 +172,8 @@ func Digest(c *ingress.Cluster, ref ingress.ObjectRef) string {
 			parts = append(parts, m.Name+CanonicalJSON(m.Value))
 		}
 	}
-	if slices.Sort(parts); parts == nil || ref.Kind == "Secret" {
+	slices.Sort(parts)
+	if parts == nil || ref.Kind == "Secret" {
 		return ""
 	}
 	return fmt.Sprintf(" (%s %.4x)", ref.Kind, sha256.Sum256([]byte(strings.Join(parts, ""))))

@@ -189,7 +189,8 @@ func (r *Reader[S]) offerAll(on Scope, keys []string, annotations map[string]str
 			r.suspect(f.Value)
 		default:
 			used, ok := r.offer(row, f.Value, handled, annotations)
-			if seen = append(seen, used...); ok && !handled {
+			seen = append(seen, used...)
+			if ok && !handled {
 				settled = append(settled, used...)
 			}
 		}

@@ -191,7 +191,8 @@ func (r *Reader[S]) unknownName(at rewrite.Origin, name string) {
 		r.Warn(t.Codes.Unknown, at, "%s", why)
 		return
 	}
-	if r.unknown++; r.unknown <= maxSuggestions {
+	r.unknown++
+	if r.unknown <= maxSuggestions {
 		if near := cmp.Or(t.Misnomers[name], names.Nearest(name, t.names)); near != "" {
 			advice, nature = "did you mean "+t.keys(near, nil)[0]+"?", ingress.Mistake
 		}
@@ -312,9 +313,11 @@ func (r *Reader[S]) convert(f *found) Value {
 		text = f.Raw
 	}
 	f.converted = true
-	if f.Int, f.Set = row.Type.Parse(text); !f.Set {
+	f.Int, f.Set = row.Type.Parse(text)
+	if !f.Set {
 		usual, then := r.fallback(f.row), "it is ignored"
-		if f.Text, f.Int, f.Set = usual.Text, usual.Int, usual.Set; f.Text != "" {
+		f.Text, f.Int, f.Set = usual.Text, usual.Int, usual.Set
+		if f.Text != "" {
 			then = "the default " + f.Text + " applies"
 		}
 		severity := r.Table.Invalid

@@ -107,7 +107,8 @@ func Advise(p *ingress.Problem, remedy *ingress.Remedy) {
 	applies := func(o ingress.Option) bool {
 		return o == ingress.OptionHandled || o == ingress.OptionEnforce || o == ingress.OptionDropIn || o == ingress.OptionAllowedHosts
 	}
-	if p.Remedy = remedy; remedy != nil && slices.ContainsFunc(remedy.Options, applies) {
+	p.Remedy = remedy
+	if remedy != nil && slices.ContainsFunc(remedy.Options, applies) {
 		p.Nature = ingress.Unsupported
 	}
 }
@@ -200,7 +201,8 @@ func (r *Report) Protected() bool { return r.Closed() || r.Policies.Guarded() }
 
 // Finish gives e the policies of r, and closes e if r is closed.
 func (r *Report) Finish(e *ingress.Entry) {
-	if e.Policies = r.Policies; r.Closed() {
+	e.Policies = r.Policies
+	if r.Closed() {
 		e.Policies = slices.Concat(r.Policies, r.snippets)
 		e.Close(cmp.Or(r.Reason, ingress.CodeBadEntry))
 	}

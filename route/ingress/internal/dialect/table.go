@@ -78,7 +78,8 @@ func New[S any](t Table[S]) *Table[S] {
 	for _, g := range t.Guards {
 		row := guardRow[S](g)
 		if i := slices.IndexFunc(t.Rows, func(own Row[S]) bool { return own.Name == g.Name }); i >= 0 {
-			if row.Policy, row.Support = t.Rows[i].Policy, t.Rows[i].Support; row.Policy == nil && row.Support == "" {
+			row.Policy, row.Support = t.Rows[i].Policy, t.Rows[i].Support
+			if row.Policy == nil && row.Support == "" {
 				continue
 			}
 			row.Exact, row.HostWide = t.Rows[i].Exact, t.Rows[i].HostWide

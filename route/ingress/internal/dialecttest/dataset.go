@@ -117,7 +117,8 @@ func compare[S any](table *dialect.Table[S], s *survey, a surveyed, name string)
 			return differs
 		}
 	}
-	if differs["unknown"] = alone.unknown || alone.details == "" && !alone.supported; differs["unknown"] {
+	differs["unknown"] = alone.unknown || alone.details == "" && !alone.supported
+	if differs["unknown"] {
 		return differs
 	}
 	for _, on := range []dialect.Scope{dialect.Ingress, dialect.Service} {

@@ -111,7 +111,8 @@ func (p Path) replace(with string, prefixes ...string) (next Path, precise bool)
 	for _, text := range prefixes {
 		switch prefix := Prefix(text); {
 		case prefix.Contains(p):
-			if p.Text = Prefix(with).Text + p.Text[len(prefix.Text):]; p.Exact && p.Text == "" {
+			p.Text = Prefix(with).Text + p.Text[len(prefix.Text):]
+			if p.Exact && p.Text == "" {
 				p.Text = "/"
 			}
 			return p, true

@@ -32,7 +32,8 @@ func WithoutTemplate(p route.Pattern) route.Pattern {
 		}
 		texts = append(texts, s.Text)
 	}
-	if p.Path = strings.Join(texts, "/"); strings.Contains(p.Path, param) {
+	p.Path = strings.Join(texts, "/")
+	if strings.Contains(p.Path, param) {
 		p.Path, p.Type = strings.ReplaceAll(regexp.QuoteMeta(p.Path), param, "[^/]+")+end, route.Regex
 	}
 	return p

@@ -62,7 +62,8 @@ func words(re *syntax.Regexp, last bool) (list []string) {
 		}
 		for _, sub := range re.Sub {
 			more := words(sub, last)
-			if list = append(list, more...); more == nil || len(list) > maxWords {
+			list = append(list, more...)
+			if more == nil || len(list) > maxWords {
 				return nil
 			}
 		}

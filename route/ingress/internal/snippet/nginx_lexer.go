@@ -54,11 +54,13 @@ func Nginx(text string) (list []Directive, bad int) {
 		case c == ';':
 			list, d = append(list, *d), nil
 		case c == '{':
-			if depth++; depth == 1 {
+			depth++
+			if depth == 1 {
 				block = i
 			}
 		case c == '}':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				d.Block, d.BlockOffset = text[block:i+1], block
 				list, d = append(list, *d), nil
 			}

@@ -36,7 +36,8 @@ func Remainders(expr, text string, fold bool) (list []string, ok bool) {
 	}
 	for _, s := range w.next {
 		list = append(list, string(s.write(nil)))
-		if w.work += len(list[len(list)-1]); w.work > maxWork {
+		w.work += len(list[len(list)-1])
+		if w.work > maxWork {
 			return nil, false
 		}
 	}
@@ -61,7 +62,8 @@ func (s sequence) write(b []byte) []byte {
 			}
 			b = append(b, ")"+repetitions[re.Op]...)
 		case syntax.OpCharClass:
-			if b = append(b, '['); len(re.Rune) == 0 {
+			b = append(b, '[')
+			if len(re.Rune) == 0 {
 				b = append(b, `^\s\S`...)
 			}
 			for pair := range slices.Chunk(re.Rune, 2) {
@@ -93,7 +95,8 @@ func (w *walk) step(s sequence) {
 		return
 	}
 	re, rest := s[0], s[1:]
-	switch w.work += len(s); re.Op {
+	w.work += len(s)
+	switch re.Op {
 	case syntax.OpEmptyMatch, syntax.OpCapture, syntax.OpConcat:
 		w.step(slices.Concat(re.Sub, rest))
 	case syntax.OpBeginText, syntax.OpBeginLine:
@@ -126,10 +129,12 @@ func (w *walk) step(s sequence) {
 // branch follows each way through the choice with which s begins, once.
 func (w *walk) branch(s sequence) {
 	key, after := string(s.write(nil)), s[1:]
-	if w.work += len(key); w.seen[key] {
+	w.work += len(key)
+	if w.seen[key] {
 		return
 	}
-	if w.seen[key] = true; s[0].Op != syntax.OpAlternate {
+	w.seen[key] = true
+	if s[0].Op != syntax.OpAlternate {
 		w.step(after)
 	}
 	if s[0].Op == syntax.OpStar {
