@@ -97,7 +97,8 @@ func (p *parser) checkActionLimit() {
 			continue
 		}
 		n := &counts[hookIndex(d.rule.Hook)]
-		if *n++; *n == maxActions+1 {
+		*n++
+		if *n == maxActions+1 {
 			o := d.rule.Origin
 			p.addError(&Error{
 				Key: o.Key, Index: o.Index, Offset: o.Offset, Code: CodeLimit,

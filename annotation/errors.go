@@ -183,7 +183,8 @@ func limitQuotes(message string) string {
 	}
 	i := -1
 	return quotedText.ReplaceAllStringFunc(message, func(q string) string {
-		if i++; len(texts[i]) <= share {
+		i++
+		if len(texts[i]) <= share {
 			return q
 		}
 		return quoted.Text(texts[i], share)

@@ -85,7 +85,8 @@ func (p *parser) readCount(r *reader) bool {
 			}
 			bad = 0
 		}
-		if valid = bad < 0; !valid {
+		valid = bad < 0
+		if !valid {
 			p.fail(r.locate(s, bad), CodeNumber, detail)
 		}
 	case c == '-' || isDigit(c):

@@ -204,7 +204,8 @@ func readValue(dec *json.Decoder, depth int, replaced *int) (any, error) {
 		}
 		return token, nil
 	case json.Delim:
-		if depth++; depth > 8 {
+		depth++
+		if depth > 8 {
 			return nil, errReference
 		}
 		list, object := []any{}, pairs{}

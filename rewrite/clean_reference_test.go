@@ -132,12 +132,14 @@ func removeDotSegments(input string) string {
 		segment, rest := input[:end], input[end:]
 		switch strings.ReplaceAll(strings.ToLower(segment), "%2e", ".") {
 		case "/.": // B: replace by "/"
-			if input = rest; rest == "" {
+			input = rest
+			if rest == "" {
 				input = "/"
 			}
 		case "/..": // C: and remove the last segment of the output
 			output = output[:max(0, len(output)-1)]
-			if input = rest; rest == "" {
+			input = rest
+			if rest == "" {
 				input = "/"
 			}
 		default: // E: move the segment

@@ -87,7 +87,8 @@ func ParseRules(data []byte, key string) ([]Rule, error) {
 func readJSON[T any](data []byte, read func(jsonread.Value) (T, *jsonread.Error)) (out T, err error) {
 	text, encoding := jsonread.FileText(data)
 	v, fault := jsonread.Parse(text)
-	if fault = cmp.Or(encoding, jsonread.CheckText(text), fault); fault == nil {
+	fault = cmp.Or(encoding, jsonread.CheckText(text), fault)
+	if fault == nil {
 		out, fault = read(v)
 	}
 	if fault != nil {

@@ -219,7 +219,8 @@ func (r *textReader) action(insideLast bool) (Action, error) {
 	if insideLast && !r.accept(')') {
 		return Action{}, errors.New("write the closing parenthesis of Last")
 	}
-	if r.skipSpace(); r.at < len(r.s) {
+	r.skipSpace()
+	if r.at < len(r.s) {
 		return Action{}, errors.New("unexpected text after the action")
 	}
 	action, err := makeAction(op, args)

@@ -22,7 +22,8 @@ func (in *inst) consume(rest string) (n, outcome int) {
 	if in.op == codeStrip {
 		return skipSegments(rest, in.segments, in.rest == midSegmentRest)
 	}
-	if n = len(in.text); len(rest) < n || rest[:n] != in.text {
+	n = len(in.text)
+	if len(rest) < n || rest[:n] != in.text {
 		var ok bool
 		if n, ok = escape.CutPrefix(rest, in.text, in.prefix.fold); !ok {
 			return 0, onMiss

@@ -46,7 +46,8 @@ func joinedDoubleSlash(text, path string) bool {
 func (in *inst) verify(text, path, before string) (string, string, error) {
 	check := in.end.check
 	if !doubleSlash(before) && joinedDoubleSlash(text, path) {
-		if text, path = dropSlashes(text, path); text == "/" {
+		text, path = dropSlashes(text, path)
+		if text == "/" {
 			check = checkAll // the text after a dropped backslash is now a segment of its own
 		}
 	}

@@ -266,7 +266,8 @@ func (in *inst) editHost(a *authority, s *Scratch) (outcome int, err error) {
 		w.write(":")
 		w.write(port)
 	}
-	if a.host = w.end(); in.op == codeHostSuffix && !hostname.Check(a.host) {
+	a.host = w.end()
+	if in.op == codeHostSuffix && !hostname.Check(a.host) {
 		return onMiss, ErrHost
 	}
 	return onMatch, nil

@@ -196,8 +196,10 @@ func (c *shortcut) apply(u *URL, s *Scratch) (changed Changes, status shortcutSt
 	}
 	s.keepOffsets(matches)
 	query := u.RawQuery
-	if status = missed; len(matches) > 0 {
-		if path, query = c.expand(path, query, matches, s); path == "" {
+	status = missed
+	if len(matches) > 0 {
+		path, query = c.expand(path, query, matches, s)
+		if path == "" {
 			return 0, declined
 		}
 		status = replaced
@@ -228,7 +230,8 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 	t, size := &c.sub.template, c.literalLen+c.growth*len(path)
 	if len(matches) > c.offsets {
 		n := len(matches) / c.offsets
-		if size += (n - 1) * c.literalLen; n == c.searches || size > c.maxOutput {
+		size += (n - 1) * c.literalLen
+		if n == c.searches || size > c.maxOutput {
 			return "", ""
 		}
 	} else if t.hasQuery {
@@ -266,7 +269,8 @@ func (c *shortcut) expand(path, query string, matches []int, s *Scratch) (newPat
 		return "", ""
 	}
 	if t.hasQuery {
-		if buf = c.sub.appendExpansion(buf, t.query, inQuery, &draft{path: path}, matches, size); len(buf) > pathEnd && query != "" {
+		buf = c.sub.appendExpansion(buf, t.query, inQuery, &draft{path: path}, matches, size)
+		if len(buf) > pathEnd && query != "" {
 			buf = append(buf, '&')
 		}
 		buf = append(buf, query...)

@@ -325,7 +325,8 @@ func (e *explainer) substitute(s *step) (matched bool, err error) {
 		return false, err
 	}
 	u.Host, u.Path, u.RawQuery, e.expanded = d.host, d.path, d.query.text, true
-	if e.pairs = strings.Split(u.RawQuery, "&"); d.query.noPairs {
+	e.pairs = strings.Split(u.RawQuery, "&")
+	if d.query.noPairs {
 		e.pairs = nil
 	}
 	return true, nil

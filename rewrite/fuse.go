@@ -115,7 +115,8 @@ func (f *fuser) compileFrom(p position) int32 {
 				return 0
 			}
 			passed = append(passed, p)
-			if pc, p = f.compileStep(p); pc == noCode {
+			pc, p = f.compileStep(p)
+			if pc == noCode {
 				continue
 			}
 		}
@@ -234,7 +235,8 @@ func (f *fuser) strip(s *step, p position) (pc int32, next position) {
 		}
 		return f.stripRest(n, p), p
 	}
-	if text = text[at:]; text == "" && rest == noRest {
+	text = text[at:]
+	if text == "" && rest == noRest {
 		text = "/"
 	}
 	return noCode, f.matched(p, pathForm{text, rest, p.form.source})
@@ -325,7 +327,8 @@ func (f *fuser) lowerPath(p position) int32 {
 func (f *fuser) takeAddedPrefixes(p position) (prefix string, next position) {
 	for f.overflow < 0 && p.step < len(f.steps) && f.steps[p.step].op == OpAddPathPrefix {
 		prefix = f.steps[p.step].args[0] + prefix
-		if f.textBytes += len(prefix); f.textBytes > maxText {
+		f.textBytes += len(prefix)
+		if f.textBytes > maxText {
 			f.overflowAt(p.step)
 		}
 		p = f.matched(p, p.form)

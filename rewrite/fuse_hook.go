@@ -70,8 +70,10 @@ func checkLimits(steps []step, lists map[int]*ruleList) (offender *step, err err
 	afterLast, ofKind := false, [numOps]int{}
 	for i := range steps {
 		s := &steps[i]
-		if afterLast = afterLast || s.last; afterLast && s.touches() == QueryChanged {
-			if passes, afterLast = passes+1, false; passes > maxPasses {
+		afterLast = afterLast || s.last
+		if afterLast && s.touches() == QueryChanged {
+			passes, afterLast = passes+1, false
+			if passes > maxPasses {
 				return s, errTooManyPasses
 			}
 		}
@@ -114,7 +116,8 @@ func (hook *hookProgram) hoistAuthority(steps []step) bool {
 	scheme, host, mayEnd := "", "", false
 	for i := range steps {
 		s := &steps[i]
-		if mayEnd = mayEnd || s.last; mayEnd && s.touches()&^PathChanged != 0 || s.listed {
+		mayEnd = mayEnd || s.last
+		if mayEnd && s.touches()&^PathChanged != 0 || s.listed {
 			return false // whether it runs can depend on the request, or it is in a list
 		}
 		switch s.op {

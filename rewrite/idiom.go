@@ -132,7 +132,8 @@ func prefixPatterns(expr *regex.Expr, t template) (from, to *pathPattern) {
 		}
 		return &pathPattern{parts: templateParts{{text: canonical(prefix)}, {group: 1}}, groups: 1, rest: 1}
 	}
-	if from, to = below(before+within), below(with+within); from == nil || to == nil {
+	from, to = below(before+within), below(with+within)
+	if from == nil || to == nil {
 		return nil, nil
 	}
 	return from, to

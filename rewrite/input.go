@@ -128,7 +128,8 @@ func (in *Input) cleanPath(path string, bits uint8, limit int, s *Scratch) (stri
 	dots := false
 	if hasDot && in.DotSegments != KeepDotSegments && mayHaveDots(path) {
 		one, two := escape.CountDots(path)
-		if dots = one+two > 0; dots && in.DotSegments != ResolveDotSegments {
+		dots = one+two > 0
+		if dots && in.DotSegments != ResolveDotSegments {
 			return "", ErrDotSegment
 		}
 	}

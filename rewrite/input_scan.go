@@ -126,7 +126,8 @@ func checkStrict(path string) error {
 		}
 		n := 0
 		for n < len(octets) && i < len(path) {
-			if c, width = octetAt(path, i); c < utf8.RuneSelf || n > 0 && utf8.RuneStart(c) {
+			c, width = octetAt(path, i)
+			if c < utf8.RuneSelf || n > 0 && utf8.RuneStart(c) {
 				break
 			}
 			octets[n] = c

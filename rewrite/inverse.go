@@ -109,7 +109,8 @@ func NewInverse(client, upstream URL, r Result, aliases ...string) Inverse {
 	case r.via == irreversible:
 	default:
 		v.templates = retrace(client, upstream.Path, r)
-		if v.derived = v.templates != nil; !v.derived {
+		v.derived = v.templates != nil
+		if !v.derived {
 			break
 		}
 		if s, ok := v.templates.asSplice(); ok && int(s.cut) <= len(client.Path) && int(s.put) <= len(upstream.Path) { // after LowerPath

@@ -97,7 +97,8 @@ func cookieAttributes(value string) (path, domain extent) {
 	for at >= 0 {
 		from := at + 1
 		end := len(value)
-		if at = strings.IndexByte(value[from:], ';'); at >= 0 {
+		at = strings.IndexByte(value[from:], ';')
+		if at >= 0 {
 			at += from
 			end = at
 		}

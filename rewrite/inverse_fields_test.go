@@ -106,7 +106,8 @@ func TestInverseKeepsFields(t *testing.T) {
 	}
 	changes := 0
 	for _, text := range texts {
-		if changes += checkText(t, text); t.Failed() {
+		changes += checkText(t, text)
+		if t.Failed() {
 			t.Fatalf("with the text %q", text)
 		}
 	}

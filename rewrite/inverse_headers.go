@@ -40,7 +40,8 @@ func (v Inverse) Refresh(value string) (string, bool) {
 func refreshURL(value string) (at extent, ok bool) {
 	i := skip(value, 0, " ")
 	time := i
-	if i = skip(value, i, "0123456789."); i == time || i == len(value) {
+	i = skip(value, i, "0123456789.")
+	if i == time || i == len(value) {
 		return at, false
 	}
 	if c := value[i]; c != ';' && c != ',' && c != ' ' {

@@ -69,7 +69,8 @@ func (k knownRewrite) location(value string) string {
 		if !below || leadsOut(rest) {
 			return value
 		}
-		if path = was + rest; path == "" {
+		path = was + rest
+		if path == "" {
 			path = "/"
 		}
 	}

@@ -246,7 +246,8 @@ func FuzzInverse(f *testing.F) {
 		k.aliases = []string{arg1}
 		if !slices.ContainsFunc(rules, hasOwnInverseTest) {
 			likeReference(t, k, value)
-			if k.aliases = nil; p.Invertible() == nil {
+			k.aliases = nil
+			if p.Invertible() == nil {
 				roundTrip(t, p, rules, k)
 			}
 		}

@@ -105,7 +105,8 @@ func (t *tracer) follow(leg trailLeg) bool {
 			cut = m.off
 		}
 		var before draft
-		if m.rebased = false; in.op == codeSubstitute || in.op == codeList || in.op == codeLower {
+		m.rebased = false
+		if in.op == codeSubstitute || in.op == codeList || in.op == codeLower {
 			m.runStages(in.pattern.stages)
 			before = draft{m.authority.host, m.path(in), m.query}
 		}
@@ -216,7 +217,8 @@ func (v *templateInverse) asSplice() (all splice, ok bool) {
 
 // mapTarget undoes the changes, and reports false if they cannot have produced path and query.
 func (v *templateInverse) mapTarget(path, query string) (newPath, newQuery string, ok bool) {
-	if path = cmp.Or(path, "/"); !hasPlainSegments(path) {
+	path = cmp.Or(path, "/")
+	if !hasPlainSegments(path) {
 		return "", "", false
 	}
 	for _, c := range slices.Backward(*v) {

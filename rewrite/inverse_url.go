@@ -25,7 +25,8 @@ type reference struct {
 func splitReference(value string) (ref reference, ok bool) {
 	rest := value
 	if i := strings.IndexByte(value, ':'); i > 0 && value[0] != '/' {
-		if ref.scheme, rest = value[:i], value[i+1:]; !isHTTP(ref.scheme) || !strings.HasPrefix(rest, "//") {
+		ref.scheme, rest = value[:i], value[i+1:]
+		if !isHTTP(ref.scheme) || !strings.HasPrefix(rest, "//") {
 			return ref, false
 		}
 	}
@@ -248,7 +249,8 @@ func movePath(path, from, to string) (prefix, rest string, ok bool) {
 	if !ok || escapesRoot(path[n:]) {
 		return "", "", false
 	}
-	if rest = path[n:]; to == "" && rest == "" {
+	rest = path[n:]
+	if to == "" && rest == "" {
 		rest = "/"
 	}
 	return to, rest, true
@@ -290,7 +292,8 @@ func escapesRoot(path string) bool {
 		}
 		switch escape.DotSegment(path[:end]) {
 		case escape.TwoDot:
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return true
 			}
 		case escape.NoDot:

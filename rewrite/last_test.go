@@ -68,7 +68,8 @@ func TestLastOnRandomRules(t *testing.T) {
 		}
 		var plain []rewrite.Action
 		for i, rule := range rules {
-			if plain = append(plain, rule.Action.Inner()); rule.Action.Op() == rewrite.OpLast && matched(i) {
+			plain = append(plain, rule.Action.Inner())
+			if rule.Action.Op() == rewrite.OpLast && matched(i) {
 				ended++
 				break
 			}

@@ -103,7 +103,8 @@ func longCapture(template string) (offset int, digits string) {
 			continue
 		}
 		rest := template[i+1:]
-		if digits = rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))]; len(digits) > 1 {
+		digits = rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))]
+		if len(digits) > 1 {
 			return i, digits[:min(len(digits), 8)]
 		}
 		i++ // past the second half of $$

@@ -25,7 +25,8 @@ func (m *machine) runList(in *inst) (outcome int, err error) {
 	case e.outcome == onListedPrefix:
 		n := q.end
 		m.put = m.s.concat(e.slash.join(q.text, pathForm{text: q.url.path[n:]}), in.text[min(n, len(in.text)):])
-		if m.off += max(n-len(in.text), 0); in.rest == noRest {
+		m.off += max(n-len(in.text), 0)
+		if in.rest == noRest {
 			m.off = len(m.base)
 		}
 	case q.canUseStoredResult():

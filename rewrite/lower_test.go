@@ -25,11 +25,13 @@ func runLowered(steps []inspect.Step, path string) (string, bool) {
 		for _, sub := range s.Paths {
 			re, template := regexp.MustCompile(sub.Expr), ""
 			for _, p := range sub.Template {
-				if template += strings.ReplaceAll(p.Text, "$", "$$"); p.Group > 0 {
+				template += strings.ReplaceAll(p.Text, "$", "$$")
+				if p.Group > 0 {
 					template += "${" + strconv.Itoa(p.Group) + "}"
 				}
 			}
-			if matched = re.MatchString(path); !matched {
+			matched = re.MatchString(path)
+			if !matched {
 				continue
 			}
 			if !slices.ContainsFunc(sub.Outlines, func(outline string) bool { return fitsOutline(path, outline) }) {
@@ -69,7 +71,8 @@ func TestLoweredStepsAgreeWithApply(t *testing.T) {
 			if _, err := p.Apply(rewrite.AfterLocation, &u, nil); err != nil || !ok || in == "*" {
 				continue
 			}
-			if got, _ = finished(in, got); got != u.Path {
+			got, _ = finished(in, got)
+			if got != u.Path {
 				t.Fatalf("%v makes %q of %q, but its steps make %q", rules, u.Path, in, got)
 			}
 			if got != in {

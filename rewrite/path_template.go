@@ -103,7 +103,8 @@ func braceSyntax(groups map[string]int, allowEnd bool) placeholderSyntax {
 		case s == "{$}" && allowEnd:
 			return part, len(s), nil
 		}
-		if width = strings.IndexByte(s, '}') + 1; width == 0 {
+		width = strings.IndexByte(s, '}') + 1
+		if width == 0 {
 			return part, 0, &textError{found: "a { without }", remedy: "{name}, or %7B for a brace"}
 		}
 		name := strings.TrimSuffix(s[1:width-1], "...")
@@ -133,7 +134,8 @@ func (p *pathPattern) appendMatch(dst []int, path string) []int {
 		case int(p.rest):
 			at = len(path)
 		default:
-			if at = segmentEnd(path, at); at == start {
+			at = segmentEnd(path, at)
+			if at == start {
 				return dst
 			}
 		}

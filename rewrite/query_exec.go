@@ -72,7 +72,8 @@ func (stage *queryStage) addDefaults(q *queryState, limit int, s *Scratch) bool 
 			w.write(d.pair)
 		}
 	}
-	if q.text = w.end(); q.noPairs {
+	q.text = w.end()
+	if q.noPairs {
 		q.text, q.noPairs = q.text[len("&"):], false
 	}
 	return true
@@ -303,7 +304,8 @@ func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int
 		f, key, end := drop, 0, 0
 		if start <= len(query) {
 			end = pairEnd(query, start)
-			if f, key = p.fateOf(query[start:end]); f > keep && p.newNames[f-1][1:] == query[start:start+key] {
+			f, key = p.fateOf(query[start:end])
+			if f > keep && p.newNames[f-1][1:] == query[start:start+key] {
 				f = keep
 			}
 		}
@@ -327,7 +329,8 @@ func (p *queryPass) scan(query string, at, start int, spans []span) (n, next int
 			}
 			sp.to = end
 		}
-		if at = end + 1; at <= len(query) {
+		at = end + 1
+		if at <= len(query) {
 			start = p.keys.nextCandidate(query, at)
 		} else {
 			start = at

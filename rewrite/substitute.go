@@ -206,7 +206,8 @@ func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *ho
 		buf = sub.appendExpansion(buf, toHost, inHost, d, match, limit)
 	}
 	pathStart := len(buf)
-	if buf = append(buf, lead...); sub.url == nil && t.path.firstByte(d.path, match) != '/' {
+	buf = append(buf, lead...)
+	if sub.url == nil && t.path.firstByte(d.path, match) != '/' {
 		buf = append(buf, '/')
 	}
 	buf = sub.appendExpansion(buf, t.path, inPath, d, match, pathStart+limit)
@@ -223,11 +224,13 @@ func (sub *substitution) replaceURL(d *draft, match []int, lead string, hook *ho
 	}
 	all := s.String(buf)
 	if toHost != nil {
-		if d.host = all[:pathStart]; sub.url.choosesHost() && !hostAllowed(d.host, hook.allowedHosts) {
+		d.host = all[:pathStart]
+		if sub.url.choosesHost() && !hostAllowed(d.host, hook.allowedHosts) {
 			return ErrHost
 		}
 	}
-	if d.path = all[pathStart:queryStart]; sub.usesQuery() {
+	d.path = all[pathStart:queryStart]
+	if sub.usesQuery() {
 		d.query = queryState{all[queryStart:], noPairs, others.tooLong || len(all)-queryStart > max(limit, len(others.text))}
 	}
 	return nil

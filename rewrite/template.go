@@ -135,7 +135,8 @@ func dollarSyntax(expr *regex.Expr) placeholderSyntax {
 			part.group, err = findGroup(expr, s[1:2])
 			width = 2
 		case strings.HasPrefix(s, "${"):
-			if width = strings.IndexByte(s, '}') + 1; width == 0 {
+			width = strings.IndexByte(s, '}') + 1
+			if width == 0 {
 				return part, 0, &textError{found: "${ without }", remedy: "${1}"}
 			}
 			part.group, err = findGroup(expr, s[2:width-1])

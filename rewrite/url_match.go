@@ -172,7 +172,8 @@ func (sub *substitution) appendOtherPairs(dst []byte, start int, q queryState) (
 		if sub.url != nil {
 			key, pair = query.First(q.text[at:])
 		}
-		if at += len(pair) + 1; sub.url != nil && sub.url.hasName(key) {
+		at += len(pair) + 1
+		if sub.url != nil && sub.url.hasName(key) {
 			continue
 		}
 		if !noPairs {

@@ -62,7 +62,8 @@ func (u *urlPattern) parseSource(text string) (*pathPattern, map[string]int, err
 	if u.host, err = parseHost(host, declare); err != nil {
 		return nil, nil, err
 	}
-	if u.lastOfHost = int32(len(groups)); hasQuery {
+	u.lastOfHost = int32(len(groups))
+	if hasQuery {
 		err = shifted(u.parsePairs(pairs, declare), len(text)-len(pairs))
 	}
 	u.groups = int32(len(groups))

@@ -235,7 +235,8 @@ func referenceURL(fromText, toText string, u rewrite.URL) (out meaning, matched 
 			return values[param]
 		})
 	}
-	if out.host = strings.ToLower(fill(to.host, func(p string) bool { return aLabel.MatchString(values[p]) })); to.host == "" {
+	out.host = strings.ToLower(fill(to.host, func(p string) bool { return aLabel.MatchString(values[p]) }))
+	if to.host == "" {
 		out.host = u.Host
 	}
 	for _, segment := range to.segments {

@@ -143,7 +143,8 @@ func (v *vector) run(t *testing.T) (u rewrite.URL, end string) {
 	case err != nil:
 		return u, "JSON"
 	}
-	if u, end = v.clean(); end != "" {
+	u, end = v.clean()
+	if end != "" {
 		return u, end
 	}
 	out, _, err := judge(t, p, rewrite.AfterLocation, u)

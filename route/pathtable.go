@@ -196,7 +196,8 @@ func (pt *pathTable) groupFor(hash uint64) uint32 {
 
 // nextGroup returns the group at which a search continues after a full one.
 func (pt *pathTable) nextGroup(group uint32) uint32 {
-	if group++; group == pt.rootGroup {
+	group++
+	if group == pt.rootGroup {
 		return pt.firstGroup
 	}
 	return group

@@ -54,7 +54,8 @@ func (c *checker) pathExpression(text string) (e expression, ok bool) {
 	if err == nil && c.compile {
 		e.text, e.span, e.openEnded = text, spanOf(parsed), parsed.OpenEnded()
 		// "/.*$" fails on a newline, which a path that was not cleaned can have.
-		if e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored(); !e.matchesAll {
+		e.matchesAll = parsed.MatchesAll() && !parsed.EndAnchored()
+		if !e.matchesAll {
 			e.source = parsed.String()
 			e.re, err = automata.Compile("^" + regex.Enclose(e.source))
 		}

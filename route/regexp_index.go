@@ -40,7 +40,8 @@ func (x *index) indexExpressions(records []uint32, filters filterCache) expressi
 			ei.tightest, limit = append(ei.tightest, at), e.lengthLimit
 		}
 	}
-	if ei.filter = filters[string(key)]; ei.filter == nil {
+	ei.filter = filters[string(key)]
+	if ei.filter == nil {
 		ei.filter = automata.NewFilter(sources)
 		filters[string(key)] = ei.filter
 	}

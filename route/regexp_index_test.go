@@ -20,7 +20,8 @@ func TestIndexesAgreeWithExplain(t *testing.T) {
 		routes := randomRoutes(r)
 		for i := range routes {
 			p := &routes[i].Pattern
-			if p.Host = ""; r.IntN(3) == 0 || len(p.Path) < 2 {
+			p.Host = ""
+			if r.IntN(3) == 0 || len(p.Path) < 2 {
 				p.Path, p.Type = "", pick(r, []route.PathType{route.Regex, route.RegexFirst})
 				for range 1 + r.IntN(4) {
 					p.Path += pick(r, []string{"/a", "/(?i)a", "/(b|ab)", "/[^/]+/b", "/.*b", "/%2f", "/a(/|$)", "/a.b$", "/long-segment"})

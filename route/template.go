@@ -39,7 +39,8 @@ func (p Pattern) Params(path string) iter.Seq2[string, string] {
 		}
 		for template, rest := p.Path, path; template != ""; {
 			var name, value string
-			if name, value, template, rest = cutParam(template, rest); name == "" || !yield(name, value) {
+			name, value, template, rest = cutParam(template, rest)
+			if name == "" || !yield(name, value) {
 				return
 			}
 		}
@@ -82,7 +83,8 @@ func cutParam(template, path string) (name, value, templateAfter, pathAfter stri
 	if end == len(template) || template[open+1] == '$' {
 		return "", "", "", ""
 	}
-	if name = template[open+1 : end]; end == len(template)-1 {
+	name = template[open+1 : end]
+	if end == len(template)-1 {
 		return strings.TrimSuffix(name, "..."), path, "", ""
 	}
 	n := indexOrLen(path, '/')
@@ -133,7 +135,8 @@ func outlineMatches(outline, path string) bool {
 	for {
 		literal := literalStart(outline)
 		n, ok := escape.CutPrefix(path, literal, false)
-		if outline = outline[len(literal):]; !ok || outline == restMark {
+		outline = outline[len(literal):]
+		if !ok || outline == restMark {
 			return ok
 		}
 		if outline == "" {

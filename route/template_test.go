@@ -88,7 +88,8 @@ func TestTemplatesAgainstServeMux(t *testing.T) {
 			}
 			path += pick(r, []string{"", "", "/"})
 			req, w := httptest.NewRequest(pick(r, []string{"GET", "POST"}), path, nil), httptest.NewRecorder()
-			if mux.ServeHTTP(w, req); w.Code/100 == 3 {
+			mux.ServeHTTP(w, req)
+			if w.Code/100 == 3 {
 				continue // a table does not redirect to the path with a final slash
 			}
 			got, ok := table.Match(&rewrite.URL{Path: path}, &fakeRequest{method: req.Method})

@@ -113,7 +113,8 @@ func (x *index) searchTree(id uint32, path []byte, pos int, from, before uint32)
 		if n.rest != 0 {
 			before = min(before, x.nextInList(n.rest, from))
 		}
-		if pos += int(n.size); pos == len(path) {
+		pos += int(n.size)
+		if pos == len(path) {
 			if n.exact != 0 {
 				before = min(before, x.nextInList(n.exact, from))
 			}
@@ -145,7 +146,8 @@ func (x *index) searchTree(id uint32, path []byte, pos int, from, before uint32)
 func (x *index) child(n *node, c byte) uint32 {
 	for at := n.firstChild; at < n.endChild; at += 8 {
 		if found := matchBytes(binary.LittleEndian.Uint64(x.labels[at:at+8]), c); found != 0 {
-			if at += uint32(bits.TrailingZeros64(found) / 8); at < n.endChild {
+			at += uint32(bits.TrailingZeros64(found) / 8)
+			if at < n.endChild {
 				return at
 			}
 		}

@@ -130,7 +130,8 @@ func newAlias(weights []uint32) *alias {
 		s, l := small[len(small)-1], large[len(large)-1]
 		small = small[:len(small)-1]
 		a.keep[s], a.other[s] = uint32(share[s]*(1<<32-1)), int32(l)
-		if share[l] -= 1 - share[s]; share[l] < 1 {
+		share[l] -= 1 - share[s]
+		if share[l] < 1 {
 			large = large[:len(large)-1]
 			small = append(small, l)
 		}

@@ -128,7 +128,8 @@ func TestWithDoesNotDrift(t *testing.T) {
 			bound += 1 / float64(k)
 		}
 		// Updates that do not look at the picks stay far below the bound for long lists.
-		if bound = min(bound, 3); f.worst > bound {
+		bound = min(bound, 3)
+		if f.worst > bound {
 			t.Errorf("%+v: deviation %.2f, want at most %.2f", s, f.worst, bound)
 		}
 	}

@@ -123,7 +123,8 @@ func TestSimulationWithAHotKey(t *testing.T) {
 			}
 			h := split.Hash(strconv.Itoa(r.IntN(10_000)))
 			i := pick(p, turn, h)
-			if others++; i == index(picker.PickHash(h)) {
+			others++
+			if i == index(picker.PickHash(h)) {
 				atHome++
 			}
 			return i
@@ -217,7 +218,8 @@ func TestPickBoundedAgainstReference(t *testing.T) {
 			loads, percent, h := make([]int, len(weights)), 100+r.IntN(100), r.Uint64()
 			var totalLoad, totalWeight int64
 			for i, w := range weights {
-				if loads[i] = r.IntN(20); w > 0 {
+				loads[i] = r.IntN(20)
+				if w > 0 {
 					totalLoad, totalWeight = totalLoad+int64(loads[i]), totalWeight+int64(w)
 				}
 			}

@@ -64,7 +64,8 @@ func tijdeman(weights []int64, total int64, lag []int64) []int32 {
 		if rest := int64((1+uint64(x.done)*d)*lagUnit) - lag[i]*int64(d); rest > 0 {
 			hi, lo := bits.Mul64(uint64(total), uint64(rest))
 			q, r := bits.Div64(hi, lo, w*d*lagUnit)
-			if slot = int64(q); r != 0 {
+			slot = int64(q)
+			if r != 0 {
 				slot++
 			}
 			slot = min(slot, total)
@@ -94,7 +95,8 @@ func tijdeman(weights []int64, total int64, lag []int64) []int32 {
 		var i int32
 		i, ready = popTurn(turns, ready)
 		slots[t] = i
-		if turns[i].done++; turns[i].done < weights[i] {
+		turns[i].done++
+		if turns[i].done < weights[i] {
 			enqueue(i, min(clock, total))
 		}
 	}
@@ -187,7 +189,8 @@ func smoothWRR(weights []int64, total int64, lag []int64) []int32 {
 		slots[t], best.heap = popTurn(turns, best.heap)
 		x := &turns[slots[t]]
 		x.due += uint64(total)
-		if x.done++; x.done < best.weight {
+		x.done++
+		if x.done < best.weight {
 			best.heap = pushTurn(turns, best.heap, slots[t])
 		}
 	}

@@ -93,7 +93,8 @@ func TestRenormalize(t *testing.T) {
 			if !slices.Equal(list, before) {
 				t.Error("the argument has changed")
 			}
-			if got[0].Name = "x"; list[0].Name == "x" {
+			got[0].Name = "x"
+			if list[0].Name == "x" {
 				t.Error("the result is not a copy")
 			}
 		})

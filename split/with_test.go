@@ -206,7 +206,8 @@ func TestWithHeavyLeaves(t *testing.T) {
 					r.pick()
 				}
 				left := slices.Clone(r.list)
-				if left[0].Weight = 0; gone {
+				left[0].Weight = 0
+				if gone {
 					left = left[1:]
 				}
 				r.update(left)

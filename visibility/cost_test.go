@@ -21,7 +21,8 @@ func asking(queries []query, f lookup) cost.Setup {
 			for range n {
 				q := &queries[i]
 				f(q.host, q.client)
-				if i++; i == len(queries) {
+				i++
+				if i == len(queries) {
 					i = 0
 				}
 			}

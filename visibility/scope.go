@@ -96,7 +96,8 @@ func (r *Resolver) Scope(l Level, owner string, exportTo []string) Scope {
 func declaredScope(owner string, exportTo []string) Scope {
 	var names []string
 	for _, name := range exportTo {
-		switch name = strings.TrimSpace(name); name {
+		name = strings.TrimSpace(name)
+		switch name {
 		case exportPublic:
 			return Scope{everyone: true}
 		case exportNobody:

@@ -214,7 +214,8 @@ func (t *translator) literal(in *inst, pc uint32) uint32 {
 			if hasLetter && in.fold != folds(char) {
 				break
 			}
-			if hasLetter, in.fold = true, folds(char); in.fold {
+			hasLetter, in.fold = true, folds(char)
+			if in.fold {
 				c = lower(c)
 			}
 		}

@@ -124,7 +124,8 @@ func followLiteral[T input](f *Filter, id uint32, text T, pos int) (uint32, int)
 			break
 		}
 		to := f.edges[s.edgeFor(c)].to
-		if s = &f.states[to]; s.free != s.end {
+		s = &f.states[to]
+		if s.free != s.end {
 			break
 		}
 		id = to

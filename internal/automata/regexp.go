@@ -168,7 +168,8 @@ func appendMatches[T input](re *Regexp, dst []int, text T, n int) ([]int, bool) 
 		if n == 0 || re.anchored {
 			break
 		}
-		if lastEnd = end; end > from {
+		lastEnd = end
+		if end > from {
 			from = end
 		} else {
 			_, width := decode(text, from)

@@ -47,7 +47,8 @@ func (s *search[T]) attempt(re *Regexp, from int) (r result) {
 	if !re.anchored {
 		from, r = s.scan(re.start, from)
 	} else if from == 0 {
-		if r = s.match(re.start, 0); r == failed && s.record != nil {
+		r = s.match(re.start, 0)
+		if r == failed && s.record != nil {
 			r = s.backtrack()
 		}
 	}
@@ -91,7 +92,8 @@ func (s *search[T]) try(in *inst, pos int) result {
 	if pos < len(s.text) && !utf8.RuneStart(s.text[pos]) && insideRune(s.text, pos) {
 		return failed
 	}
-	if s.fuel--; s.fuel < 0 {
+	s.fuel--
+	if s.fuel < 0 {
 		return gaveUp
 	}
 	return s.match(in, pos)
@@ -140,8 +142,11 @@ func (s *search[T]) match(in *inst, pos int) result {
 				pos = end
 			} else if !in.fold {
 				return failed
-			} else if pos = s.skipFolded(in.literal, pos); pos < 0 {
-				return failed
+			} else {
+				pos = s.skipFolded(in.literal, pos)
+				if pos < 0 {
+					return failed
+				}
 			}
 		case opChar:
 			width := memberWidth(&in.class, text, pos)
@@ -177,7 +182,8 @@ func (s *search[T]) match(in *inst, pos int) result {
 		case opSplit:
 			// Every split counts against the limit on choices, so that a loop that consumes no
 			// input cannot run forever.
-			if s.fuel--; s.fuel < 0 {
+			s.fuel--
+			if s.fuel < 0 {
 				return gaveUp
 			}
 			if s.record != nil && !s.visit(in, pos) {

@@ -107,7 +107,8 @@ func (c Controller) OwnPrefixes() []string {
 // Dialects returns the names of all dialects in alphabetical order, and of those with a ConfigMap.
 func Dialects() (all, configurable []string) {
 	for _, c := range All {
-		if all = append(all, c.Dialect); c.ConfigMaps != nil {
+		all = append(all, c.Dialect)
+		if c.ConfigMaps != nil {
 			configurable = append(configurable, c.Dialect)
 		}
 	}

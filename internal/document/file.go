@@ -145,7 +145,8 @@ func decodeUTF16(data []byte, order binary.ByteOrder) string {
 				break
 			}
 			data = data[2:]
-			if r = utf16.DecodeRune(r, rune(order.Uint16(data))); r == utf8.RuneError {
+			r = utf16.DecodeRune(r, rune(order.Uint16(data)))
+			if r == utf8.RuneError {
 				break
 			}
 		}

@@ -22,7 +22,8 @@ import (
 func parseJSON(text string) (documents []*Node, stop int) {
 	for s := (jsonread.Scanner{Text: text}); ; {
 		c := s.Peek()
-		if stop = s.Pos; s.Word() == "---" {
+		stop = s.Pos
+		if s.Word() == "---" {
 			s.Pos += len("---")
 			continue
 		}

@@ -187,7 +187,8 @@ func Follow(path string, bases ...*Node) (key, value *Node, whole bool) {
 	for _, n := range bases {
 		for rest := path; n != nil && rest != ""; {
 			var k *Node
-			if k, n, rest = n.descend(rest); n != nil && len(rest) < shortest {
+			k, n, rest = n.descend(rest)
+			if n != nil && len(rest) < shortest {
 				key, value, shortest = k, n, len(rest)
 			}
 		}

@@ -144,7 +144,8 @@ func (p *simpleParser) block(parent, depth int) Node {
 // key pushes the key at pos, if there is one, and stops at its colon.
 func (p *simpleParser) key(inFlow bool) bool {
 	n, ok := p.scalar(inFlow)
-	if ok = ok && p.at(':') && p.pos-int(n.offset) < maxKey; ok {
+	ok = ok && p.at(':') && p.pos-int(n.offset) < maxKey
+	if ok {
 		p.push(n)
 	}
 	return ok

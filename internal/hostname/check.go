@@ -148,7 +148,8 @@ func isIPv4(s string) bool {
 		if n == 0 || n > 3 || v > 255 || n > 1 && s[0] == '0' {
 			return false
 		}
-		if s = s[n:]; s == "" {
+		s = s[n:]
+		if s == "" {
 			return part == 4
 		}
 		if part == 4 || s[0] != '.' {
@@ -177,13 +178,15 @@ func isIPv6(s string) bool {
 			return false
 		}
 		groups++
-		if s = s[n:]; s == "" {
+		s = s[n:]
+		if s == "" {
 			break
 		}
 		if s[0] != ':' || len(s) == 1 {
 			return false
 		}
-		if s = s[1:]; s[0] == ':' {
+		s = s[1:]
+		if s[0] == ':' {
 			if elided {
 				return false
 			}

@@ -322,7 +322,8 @@ func Wider(host string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for h := host; yield(h) && h != ""; {
 			_, parent, ok := strings.Cut(strings.TrimPrefix(h, "*."), ".")
-			if h = ""; ok {
+			h = ""
+			if ok {
 				h = "*." + parent
 			}
 		}

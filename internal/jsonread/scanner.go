@@ -84,7 +84,8 @@ func (s *Scanner) Object(member func(name Value) bool) bool {
 
 // sequence reads comma-separated elements between brackets.
 func (s *Scanner) sequence(closing byte, unclosed Fault, element func(i int) bool) bool {
-	if s.Depth++; s.Depth > defaultMaxDepth || s.MaxDepth > 0 && s.Depth > s.MaxDepth {
+	s.Depth++
+	if s.Depth > defaultMaxDepth || s.MaxDepth > 0 && s.Depth > s.MaxDepth {
 		return s.fail(TooDeep)
 	}
 	s.Pos++
@@ -193,12 +194,16 @@ func NumberLen(s string) int {
 	whole := i
 	if i < len(s) && s[i] == '0' {
 		i++
-	} else if i = digits(i); i == whole {
-		return i
+	} else {
+		i = digits(i)
+		if i == whole {
+			return i
+		}
 	}
 	if i < len(s) && s[i] == '.' {
 		point := i + 1
-		if i = digits(point); i == point {
+		i = digits(point)
+		if i == point {
 			return i
 		}
 	}

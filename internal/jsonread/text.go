@@ -113,7 +113,8 @@ func firstRune(s string) (r rune, size int) {
 	if s[0] == '\\' {
 		return escape(s)
 	}
-	if r, size = utf8.DecodeRuneInString(s); r == utf8.RuneError && size == 1 {
+	r, size = utf8.DecodeRuneInString(s)
+	if r == utf8.RuneError && size == 1 {
 		r = Invalid
 	}
 	return r, size
@@ -128,7 +129,8 @@ func escape(s string) (r rune, size int) {
 	if i := strings.IndexByte(`"\/bfnrt`, s[1]); i >= 0 {
 		return rune("\"\\/\b\f\n\r\t"[i]), 2
 	}
-	if r, size = codeUnit(s); utf16.IsSurrogate(r) {
+	r, size = codeUnit(s)
+	if utf16.IsSurrogate(r) {
 		low, more := codeUnit(s[size:])
 		if pair := utf16.DecodeRune(r, low); pair != utf8.RuneError {
 			return pair, size + more

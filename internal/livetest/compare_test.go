@@ -130,7 +130,8 @@ func (d *differ) add(r *rule, target, theirs, ours string) {
 	}
 	for _, k := range d.kinds {
 		if k.about(r, target, theirs, ours) {
-			if d.counts[k.name]++; d.counts[k.name] == 1 {
+			d.counts[k.name]++
+			if d.counts[k.name] == 1 {
 				d.t.Logf("%s: %s: %q: %q, not %q", k.name, r.name, target, theirs, ours)
 			}
 			return

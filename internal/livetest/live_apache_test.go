@@ -93,7 +93,8 @@ func apacheModel(i int, target string) string {
 		if query != "" && more != "" {
 			more += "&"
 		}
-		if query = more + query; more != "" {
+		query = more + query
+		if more != "" {
 			query = strings.TrimSuffix(query, "&")
 		}
 	}

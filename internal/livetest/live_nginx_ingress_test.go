@@ -185,7 +185,8 @@ func TestNginxIngress(t *testing.T) {
 			t.Errorf("%s %q %v\ntheirs %q\nours   %q\n%s", host, target, header, theirs, ours, w)
 			continue
 		}
-		if counts[compatKinds[k].name]++; counts[compatKinds[k].name] == 1 {
+		counts[compatKinds[k].name]++
+		if counts[compatKinds[k].name] == 1 {
 			t.Logf("%s: %s %q: %q, not %q", compatKinds[k].name, host, target, theirs, ours)
 		}
 	}

@@ -58,7 +58,8 @@ func TestNginxLocations(t *testing.T) {
 	rules := []rule{{name: "table", config: "locations of all kinds"}}
 	ask := func(_ int, target string) (theirs, mine string) {
 		resp, body := nginx.get("table", target, nil)
-		if theirs = body; resp.StatusCode != 200 {
+		theirs = body
+		if resp.StatusCode != 200 {
 			theirs = strconv.Itoa(resp.StatusCode)
 		}
 		u, err := rewrite.ParseTarget("http", "table", target)

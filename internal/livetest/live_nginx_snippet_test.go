@@ -99,7 +99,8 @@ func TestNginxSnippetBlocks(t *testing.T) {
 			t.Errorf("%s %q %v\ntheirs %q\nours   %q\n%s", host, target, header, theirs, ours, w)
 		}
 	}
-	if t.Log(counts); counts["same"] < n*95/100 {
+	t.Log(counts)
+	if counts["same"] < n*95/100 {
 		t.Errorf("only %d of %d answers are the same", counts["same"], n)
 	}
 }

@@ -21,7 +21,8 @@ func Find(query, name string) (value string, ok bool) {
 func Locate(query, name string) (start, end int, ok bool) {
 	for at := 0; at < len(query); at = end + 1 {
 		key, pair := First(query[at:])
-		if end = at + len(pair); pair != "" && KeyIs(key, name) {
+		end = at + len(pair)
+		if pair != "" && KeyIs(key, name) {
 			return min(at+len(key)+1, end), end, true
 		}
 	}
@@ -104,7 +105,8 @@ func IsPlain(value string) bool {
 // Octet returns the octet that value[i:] begins with, and the number of bytes that spell it.
 // A "+" is a space, and a "%" without two hexadecimal digits is data.
 func Octet(value string, i int) (c byte, width int) {
-	switch c = value[i]; c {
+	c = value[i]
+	switch c {
 	case '+':
 		return ' ', 1
 	case '%':

@@ -54,7 +54,8 @@ func Start(re string) string {
 // Begin returns the expression by which a route.Pattern matches the paths that
 // begin with what re, which compiles, matches.
 func Begin(re string) string {
-	if re = strings.TrimPrefix(re, "^"); strings.HasPrefix(re, "/") {
+	re = strings.TrimPrefix(re, "^")
+	if strings.HasPrefix(re, "/") {
 		return re
 	}
 	return noSlash + Enclose(re)

@@ -95,7 +95,8 @@ func requiredEscape(re *syntax.Regexp) (r rune, found bool) {
 			return re.Rune[i], true
 		}
 	case re.Op == syntax.OpCharClass && len(re.Rune) > 0:
-		if r = pathRune(re.Rune); r < ' ' && inClass(re.Rune, ' ') {
+		r = pathRune(re.Rune)
+		if r < ' ' && inClass(re.Rune, ' ') {
 			r = ' ' // what people mean by \s
 		}
 		return r, isEscaped(r)
@@ -103,7 +104,8 @@ func requiredEscape(re *syntax.Regexp) (r rune, found bool) {
 		// One child decides a concatenation if it needs one, and an alternation if
 		// it does not.
 		for _, sub := range re.Sub {
-			if r, found = requiredEscape(sub); found != (re.Op == syntax.OpAlternate) {
+			r, found = requiredEscape(sub)
+			if found != (re.Op == syntax.OpAlternate) {
 				break
 			}
 		}

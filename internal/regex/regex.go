@@ -111,7 +111,8 @@ func literalPrefix(parts []*syntax.Regexp, fold bool) (text string, all bool) {
 			text += string(re.Rune)
 		case re.Op == syntax.OpCapture || re.Op == syntax.OpConcat:
 			inner, all := literalPrefix(re.Sub, fold)
-			if text += inner; !all {
+			text += inner
+			if !all {
 				return text, false
 			}
 		default:

@@ -101,7 +101,8 @@ var withoutOperators = strings.NewReplacer("(?i)", "", "(?i:", "", "(?:", "", "(
 func (e *Expr) spelling(prefix string) string {
 	if strings.ContainsFunc(e.text, unicode.IsUpper) {
 		text := withoutOperators.Replace(e.text)
-		if text = text[:min(len(text), len(prefix))]; strings.EqualFold(text, prefix) {
+		text = text[:min(len(text), len(prefix))]
+		if strings.EqualFold(text, prefix) {
 			return text
 		}
 	}
@@ -123,7 +124,8 @@ func (e *Expr) Rest() (group int, toEnd bool) {
 
 // reachesEnd reports whether every match of re plainly goes on to the end of the path.
 func reachesEnd(re *syntax.Regexp) bool {
-	switch re = inside(re); {
+	re = inside(re)
+	switch {
 	case re.Op == syntax.OpConcat:
 		return reachesEnd(re.Sub[len(re.Sub)-1])
 	case re.Op == syntax.OpAlternate:

@@ -120,7 +120,8 @@ func mayRepeat(rest string) bool {
 	for {
 		rest = strings.TrimPrefix(rest, `\E`)
 		flags, isGroup := strings.CutPrefix(rest, "(?")
-		switch flags = strings.TrimLeft(flags, "imsxU-"); {
+		flags = strings.TrimLeft(flags, "imsxU-")
+		switch {
 		case strings.HasPrefix(rest, `\Q\E`):
 			rest = rest[len(`\Q\E`):]
 		case isGroup && strings.IndexAny(flags, ")#") == 0:

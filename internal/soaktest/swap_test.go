@@ -144,7 +144,8 @@ func TestHotSwap(t *testing.T) {
 					return
 				}
 				served.Add(1)
-				if requests[w]++; snap.version != last {
+				requests[w]++
+				if snap.version != last {
 					last = snap.version
 					seen[w]++
 				}

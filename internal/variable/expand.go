@@ -8,7 +8,8 @@ const maxExpanded = 32 << 10
 func Expand(pieces []Piece, r *Request) string {
 	var b strings.Builder
 	for _, p := range pieces {
-		if b.WriteString(p.Text); p.Value != nil {
+		b.WriteString(p.Text)
+		if p.Value != nil {
 			b.WriteString(p.Value(r))
 		}
 		if b.Len() > maxExpanded {

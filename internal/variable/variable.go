@@ -126,7 +126,8 @@ func Parse(text string, lookup func(name string) Func) (pieces []Piece, err erro
 	from := 0
 	for _, match := range reference.FindAllStringIndex(text, -1) {
 		p := Piece{Text: text[from:match[0]], Name: strings.Trim(text[match[0]:match[1]], "${}")}
-		if p.Value = lookup(p.Name); p.Value == nil {
+		p.Value = lookup(p.Name)
+		if p.Value == nil {
 			return nil, cause.Unsupportedf("the variable $%.64s is unsupported: use one such as $scheme, $host or $request_uri", p.Name)
 		}
 		pieces, from = append(pieces, p), match[1]

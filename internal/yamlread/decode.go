@@ -187,7 +187,8 @@ func (w *writer) object(n *Node, t reflect.Type) *Error {
 			w.out = append(w.out, ',')
 		}
 		fault := w.scalar(m.Name, stringType)
-		if w.out = append(w.out, ':'); fault == nil {
+		w.out = append(w.out, ':')
+		if fault == nil {
 			fault = w.value(m.Value, memberType(t, m.Name))
 		}
 		if fault != nil {

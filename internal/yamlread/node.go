@@ -64,7 +64,8 @@ func lineOf(unmarshal func(any) error) (line int) {
 // UnmarshalYAML is called by the YAML library for each value.
 func (n *Node) UnmarshalYAML(unmarshal func(any) error) error {
 	n.serial = serials.Add(1)
-	if n.Kind = jsonread.String; unmarshal(&n.Text) == nil {
+	n.Kind = jsonread.String
+	if unmarshal(&n.Text) == nil {
 		return nil
 	}
 	n.Kind = jsonread.List

@@ -204,7 +204,8 @@ func (h mappedHeader) apply(header http.Header, keep []string, v rewrite.Inverse
 	if !refused {
 		return
 	}
-	if values = slices.DeleteFunc(values, func(s string) bool { return s == "" }); len(values) > 0 {
+	values = slices.DeleteFunc(values, func(s string) bool { return s == "" })
+	if len(values) > 0 {
 		header[h.name] = values
 	} else {
 		delete(header, h.name)

@@ -49,7 +49,8 @@ func cutPath(u *url.URL, old, path string) bool {
 	if !ok || old == "" || u.Path == "" || commonClasses(prefix)&unescapedByte == 0 || u.RawPath != "" && u.RawPath != old {
 		return false
 	}
-	if u.Path = u.Path[len(prefix):]; u.RawPath != "" {
+	u.Path = u.Path[len(prefix):]
+	if u.RawPath != "" {
 		u.RawPath = path
 	}
 	return true

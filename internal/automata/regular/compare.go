@@ -35,7 +35,8 @@ func Compare(m, n Machine, b *Budget) (common string, suspects []string, ok bool
 	if len(both) == 0 {
 		return "", nil, false
 	}
-	if suspects = both.diverge(false, b); suspects == nil {
+	suspects = both.diverge(false, b)
+	if suspects == nil {
 		suspects = both.diverge(true, b)
 	}
 	return both.Example(), suspects, true
@@ -88,7 +89,8 @@ func (m Machine) diverge(respell bool, b *Budget) []string {
 					first[e.to] = &now
 				case known.lead != now.lead && (odd == nil || !from.way.isOdd(c)):
 					end := m.ending(e.to)
-					if odd = append([]string{known.way.String() + end, now.way.String() + end}, odd...); !from.way.isOdd(c) {
+					odd = append([]string{known.way.String() + end, now.way.String() + end}, odd...)
+					if !from.way.isOdd(c) {
 						return odd
 					}
 				}
@@ -128,7 +130,8 @@ func Meet(m, n Machine, b *Budget) (texts [2]string, ok bool) {
 				queue = append(queue, s)
 			}
 			for _, e := range from.edges {
-				if s.at[side], s.ways[side] = e, way; !strings.Contains(e.out, echo) {
+				s.at[side], s.ways[side] = e, way
+				if !strings.Contains(e.out, echo) {
 					s.at[side].on, s.ways[side] = charSet{}, &trail{way, rune(e.on.pick())}
 				}
 				queue = append(queue, s)
@@ -138,7 +141,8 @@ func Meet(m, n Machine, b *Budget) (texts [2]string, ok bool) {
 		default:
 			if both := s.at[0].writes().and(s.at[1].writes()); !both.isEmpty() {
 				for i, e := range s.at {
-					if s.at[i].out = e.out[1:]; e.out[:1] == echo {
+					s.at[i].out = e.out[1:]
+					if e.out[:1] == echo {
 						s.at[i].on, s.ways[i] = charSet{}, &trail{s.ways[i], rune(both.pick())}
 					}
 				}

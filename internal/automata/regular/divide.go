@@ -48,11 +48,13 @@ func Divide(texts Machine, exprs []*Regexp, b *Budget) []*Cell {
 			}
 		}
 		var cell *Cell
-		if s.final = texts[p.at].final; s.final {
+		s.final = texts[p.at].final
+		if s.final {
 			threads = g.settle(threads[:0], p.threads, syntax.EmptyOpContext(p.before, edgeOfText))
 			threads = slices.DeleteFunc(threads, func(t thread) bool { return !g.matches(t) })
 			key := newThreadSet(threads)
-			if cell = byMatches[key]; cell == nil {
+			cell = byMatches[key]
+			if cell == nil {
 				cell = new(Cell)
 				for _, t := range threads {
 					cell.Matches = append(cell.Matches, t.expr())

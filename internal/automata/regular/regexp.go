@@ -173,7 +173,8 @@ func (g group) advance(threads []thread, chars charSet, b *Budget) iter.Seq2[cha
 					alike = alike.without(re.chars[t.pc()])
 				}
 			}
-			if chars = chars.without(alike); !yield(alike, newThreadSet(next)) {
+			chars = chars.without(alike)
+			if !yield(alike, newThreadSet(next)) {
 				return
 			}
 		}

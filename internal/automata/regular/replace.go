@@ -146,7 +146,8 @@ func (r *replacer) appendMoves(moves []move, m move, here syntax.EmptyOp, adjace
 		candidates = append(candidates, c)
 	})
 	for _, c := range candidates {
-		if c.settled = m.settled; r.re.inst[c.pc].Op != syntax.InstMatch {
+		c.settled = m.settled
+		if r.re.inst[c.pc].Op != syntax.InstMatch {
 			moves, m.settled = append(moves, c), append(slices.Clip(m.settled), newThread(0, c.pc))
 			continue
 		}
@@ -154,7 +155,8 @@ func (r *replacer) appendMoves(moves []move, m move, here syntax.EmptyOp, adjace
 			break
 		}
 		r.write(&c, len(r.template))
-		if c.pc, c.written, c.matched = 0, 0, true; r.all && !searching {
+		c.pc, c.written, c.matched = 0, 0, true
+		if r.all && !searching {
 			return r.appendMoves(moves, c, here, true)
 		}
 		return append(moves, c)

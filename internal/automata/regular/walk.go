@@ -41,7 +41,8 @@ func (m Machine) walk(start int) iter.Seq2[int, *trail] {
 				if seen[s.to] {
 					continue
 				}
-				if seen[s.to] = true; !yield(s.to, s.way) {
+				seen[s.to] = true
+				if !yield(s.to, s.way) {
 					return
 				}
 				for _, e := range m[s.to].edges {

@@ -148,7 +148,8 @@ func (f testFile) only(needed map[ast.Decl]bool) []byte {
 	head := "package examples\n"
 	for _, spec := range f.Imports {
 		name, _ := strconv.Unquote(spec.Path.Value) // the parser has checked it
-		if name = path.Base(strings.TrimSuffix(strings.TrimSuffix(name, "/v2"), "/v3")); spec.Name != nil {
+		name = path.Base(strings.TrimSuffix(strings.TrimSuffix(name, "/v2"), "/v3"))
+		if spec.Name != nil {
 			name = spec.Name.Name
 		}
 		if slices.Contains(used, name) {
