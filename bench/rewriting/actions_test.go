@@ -63,7 +63,8 @@ func TestActions(t *testing.T) {
 		ours, _ := rewrite.Parse(c.in)
 		theirs := ours
 		_, err := program(t, &Scenario{Actions: []rewrite.Action{c.action}}).Apply(rewrite.AfterLocation, &ours, nil)
-		if c.std(&theirs); err != nil || ours.String() != c.want || theirs != ours {
+		c.std(&theirs)
+		if err != nil || ours.String() != c.want || theirs != ours {
 			t.Errorf("%s: got %v, %v and %v, want %s", c.name, ours, err, theirs, c.want)
 		}
 	}

@@ -30,7 +30,8 @@ func conditionsLoop(tb testing.TB, by string, n int) measure.Loop {
 	random, asked := rand.New(rand.NewPCG(1, 2)), make([]rewrite.URL, 1<<12)
 	for i := range asked {
 		want := random.IntN(n)
-		if asked[i] = (rewrite.URL{Path: "/index.php", RawQuery: "p=" + strconv.Itoa(want)}); find(&asked[i]) != want {
+		asked[i] = (rewrite.URL{Path: "/index.php", RawQuery: "p=" + strconv.Itoa(want)})
+		if find(&asked[i]) != want {
 			tb.Fatalf("%s finds route %d for %v", by, find(&asked[i]), asked[i])
 		}
 	}

@@ -47,7 +47,8 @@ func newMux(_ testing.TB, patterns []route.Pattern, asked []Lookup) Find {
 		for i, p := range patterns {
 			path := p.Path
 			if p.Type == route.Prefix {
-				if path = strings.TrimSuffix(path, "/"); path != "" {
+				path = strings.TrimSuffix(path, "/")
+				if path != "" {
 					mux.Handle(p.Host+path, handle(i))
 				}
 				path += "/"

@@ -69,7 +69,8 @@ func runConvert(env *environment, fs *flag.FlagSet, args []string) (int, error) 
 		err = writeConversion(env, result, verdicts)
 	} else if _, err = env.stdout.Write(result.Output); err == nil {
 		err = lint.WriteText(env.stderr, result.Findings)
-		if writeRemarks(env.stderr, result, *to, opts.Verify, read.Compat); opts.Verify {
+		writeRemarks(env.stderr, result, *to, opts.Verify, read.Compat)
+		if opts.Verify {
 			writeVerdicts(env.stderr, result, verdicts, *requireProof)
 		}
 	}
@@ -126,7 +127,8 @@ func writeRemarks(w io.Writer, result *convert.Result, form string, verify, comp
 func writeVerdicts(w io.Writer, result *convert.Result, verdicts []*convert.Verdict, requireProof bool) {
 	n := make(map[convert.Grade]int)
 	for _, v := range verdicts {
-		if n[v.Grade()]++; v.Grade() != convert.Proved {
+		n[v.Grade()]++
+		if v.Grade() != convert.Proved {
 			say(w, "%v: %s: %s", v.Grade(), v.Object, v.Reason())
 		}
 	}

@@ -58,7 +58,8 @@ func TestExplainAgreesWithHandler(t *testing.T) {
 				req.Header.Add(f.Name, f.Value)
 			}
 			got = proxied{}
-			if h.ServeHTTP(w, req); got.upstream == "" {
+			h.ServeHTTP(w, req)
+			if got.upstream == "" {
 				got.status, got.location = w.Code, w.Header().Get("Location")
 			}
 			require.Contains(t, possible(x), got, "%s: %v", file, &r)

@@ -143,7 +143,8 @@ func (in *inputs) loadAll(env *environment) (config *engine.Config, lists []engi
 	var errs []error
 	for _, name := range in.files {
 		file, err := readInput(env, name, set, opts)
-		if errs = append(errs, err); err == nil && file != nil {
+		errs = append(errs, err)
+		if err == nil && file != nil {
 			lists = append(lists, file)
 		}
 	}
@@ -199,7 +200,8 @@ func readInput(env *environment, name string, set *manifests.Set, opts *engine.O
 		if err != nil {
 			return nil, err
 		}
-		if name = filepath.ToSlash(filepath.Clean(name)); format == engine.Entries {
+		name = filepath.ToSlash(filepath.Clean(name))
+		if format == engine.Entries {
 			return engine.ReadEntries(name, data, opts)
 		}
 		return engine.ReadRules(name, data, opts)

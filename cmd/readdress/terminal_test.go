@@ -119,7 +119,8 @@ func TestTerminalProgress(t *testing.T) {
 	progress := regexp.MustCompile(`\r\d+ lines, \d+ %`)
 	out, lines := "", 10_000
 	for !progress.MatchString(out) {
-		if lines *= 4; lines > 3_000_000 {
+		lines *= 4
+		if lines > 3_000_000 {
 			t.Fatalf("no progress in %q", out)
 		}
 		writeLog(t, log, lines)

@@ -50,7 +50,8 @@ func decide(c *config, url string) (decision, error) {
 		return decision{}, err
 	}
 	var d site.Decision
-	if c.site.Decide(&d, site.Request{URL: u}, nil); d.Status != 0 {
+	c.site.Decide(&d, site.Request{URL: u}, nil)
+	if d.Status != 0 {
 		return decision{location: d.Location}, d.Err
 	}
 	f := d.Forward(d.Pick(0), nil)

@@ -88,7 +88,8 @@ func (h *head) parse(text string, request bool) error {
 			}
 			h.chunked = true
 		case strings.EqualFold(name, "Connection"):
-			if h.connection = appendTokens(h.connection, value); len(h.connection) > maxConnection {
+			h.connection = appendTokens(h.connection, value)
+			if len(h.connection) > maxConnection {
 				return errHead
 			}
 		}
@@ -187,7 +188,8 @@ func isStatus(s string) bool {
 // appendTokens appends the items of a list.
 func appendTokens(dst []string, list string) []string {
 	for item := range strings.SplitSeq(list, ",") {
-		if item = strings.Trim(item, " \t"); item != "" {
+		item = strings.Trim(item, " \t")
+		if item != "" {
 			dst = append(dst, item)
 		}
 	}

@@ -109,7 +109,8 @@ func BenchmarkPickByLoad(b *testing.B) {
 				step, slot := p.new(tb, n), 0
 				return func(times int) {
 					for range times {
-						if measure.Sink, slot = step(slot), slot+1; slot == requestsEach*n {
+						measure.Sink, slot = step(slot), slot+1
+						if slot == requestsEach*n {
 							slot = 0
 						}
 					}

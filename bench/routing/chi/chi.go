@@ -33,7 +33,8 @@ func newFind(_ testing.TB, patterns []route.Pattern, asked []routing.Lookup) rou
 			}
 			path := p.Path
 			if p.Type == route.Prefix {
-				if path = strings.TrimSuffix(path, "/"); path != "" {
+				path = strings.TrimSuffix(path, "/")
+				if path != "" {
 					mux.Handle(path, handle(i))
 				}
 				path += "/*"

@@ -50,7 +50,8 @@ func TestTraefik(t *testing.T) {
 		require.NoError(t, err)
 		got, err := ours.ask(t.Context(), method, url, password)
 		require.NoError(t, err)
-		if statuses[want[:3]]++; got != want {
+		statuses[want[:3]]++
+		if got != want {
 			t.Errorf("%s %s %s\nTraefik:   %s\nreaddress: %s", method, url, password, want, got)
 			failures++
 			require.Less(t, failures, 25, "too many differences")

@@ -111,7 +111,8 @@ func (r *replica) send(method, url string, header ...string) (a answer) {
 		name, value, _ := strings.Cut(line, ": ")
 		req.Header.Add(name, value)
 	}
-	if a.Response, a.err = r.transport.RoundTrip(req); a.err != nil {
+	a.Response, a.err = r.transport.RoundTrip(req)
+	if a.err != nil {
 		return a
 	}
 	defer a.Body.Close()

@@ -117,7 +117,8 @@ func Run(r io.Reader, w io.Writer) (usable bool, err error) {
 func readLine(r *bufio.Reader) (line []byte, tooLong bool, err error) {
 	for {
 		piece, err := r.ReadSlice('\n')
-		if tooLong = tooLong || len(line)+len(piece) > maxLine; !tooLong {
+		tooLong = tooLong || len(line)+len(piece) > maxLine
+		if !tooLong {
 			line = append(line, piece...)
 		}
 		if !errors.Is(err, bufio.ErrBufferFull) {
@@ -173,7 +174,8 @@ func (b *batch) rewrite(q *Question, a *Answer) {
 	key := string(q.Rules) + "\x00" + strings.Join(q.AllowedHosts, "\x00")
 	p, ok := b.programs[key]
 	if !ok {
-		if p, a.Error = q.compile(); a.Error != nil {
+		p, a.Error = q.compile()
+		if a.Error != nil {
 			return
 		}
 		if len(b.programs) == maxKept {
@@ -286,7 +288,8 @@ func (b *batch) explain(q *Question, opts *engine.Options, a *Answer) {
 		a.Error = fault
 		return
 	}
-	if a.Explanation, a.Error = q.Explain(config); a.Error != nil {
+	a.Explanation, a.Error = q.Explain(config)
+	if a.Error != nil {
 		return
 	}
 	found := lint.Run(config)

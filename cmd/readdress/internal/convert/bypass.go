@@ -40,7 +40,8 @@ func (c *conversion) writeSafely() (err error) {
 			if err != nil {
 				return fmt.Errorf("checking the output: %w", err)
 			}
-			if again = c.repairBypasses(meetings(c.source, output)); again {
+			again = c.repairBypasses(meetings(c.source, output))
+			if again {
 				break
 			}
 		}

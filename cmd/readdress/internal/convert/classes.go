@@ -83,7 +83,8 @@ func (c *conversion) checkParents() {
 		for _, p := range r.Parents {
 			parents = append(parents, cmp.Or(p.Namespace, at.Namespace)+"/"+p.Name)
 		}
-		if parents = distinct(parents); usual == nil {
+		parents = distinct(parents)
+		if usual == nil {
 			usual = parents
 		} else if parents != nil && !slices.Equal(parents, usual) {
 			c.warn(CodeClass, at, "the output does not tell the routes of %.256s from those of %.256s: convert each Gateway on its own, or pass -merge-classes",

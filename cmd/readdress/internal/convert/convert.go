@@ -67,7 +67,8 @@ type output struct {
 // placeOf returns the rule of an HTTPRoute, or the path or default backend of an Ingress,
 // that an entry was read from.
 func placeOf(s ingress.Source) ingress.Source {
-	if s.Part = ""; s.Path < 0 {
+	s.Part = ""
+	if s.Path < 0 {
 		return s.Object()
 	}
 	return s

@@ -47,12 +47,14 @@ func (c *conversion) nameDifferences() {
 			site = slices.Concat(byHost[u.Host], c.diff.A.Sites, c.source.Sites)[0]
 		}
 		k := key{site.Entry.Source, g.What}
-		if k.path.Part = ""; seen[k] {
+		k.path.Part = ""
+		if seen[k] {
 			continue
 		}
 		seen[k] = true
 		d := example(c.diff, g)
-		if d.Site = site; g.A != nil && c.isOvertaken(&g.Request, g.B) {
+		d.Site = site
+		if g.A != nil && c.isOvertaken(&g.Request, g.B) {
 			c.reportOvertaking(g.A, g.B)
 		}
 		c.result.Differences = append(c.result.Differences, d)

@@ -90,7 +90,8 @@ func classOfEach(c *engine.Config, classes map[string]ingress.Source) map[string
 			used[owners[at]] = true
 		}
 	}
-	if delete(used, ""); len(classes) < 2 || len(used) < len(classes) {
+	delete(used, "")
+	if len(classes) < 2 || len(used) < len(classes) {
 		return nil
 	}
 	return owners
@@ -103,7 +104,8 @@ var serial = regexp.MustCompile(`-\d+$`)
 func classIn(gateway string, classes map[string]ingress.Source) string {
 	for _, name := range []string{gateway, serial.ReplaceAllString(gateway, "")} {
 		for rest, more := name, true; more; {
-			if _, rest, more = strings.Cut(rest, "-"); classes[rest].Kind != "" {
+			_, rest, more = strings.Cut(rest, "-")
+			if classes[rest].Kind != "" {
 				return rest
 			}
 		}
@@ -143,7 +145,8 @@ func (c *conversion) checkGateways() {
 		for _, p := range r.Parents {
 			name := (&Ref{p.Namespace, p.Name}).String()
 			for _, host := range r.Hostnames {
-				if ofHost[host] = cmp.Or(ofHost[host], name); ofHost[host] != name {
+				ofHost[host] = cmp.Or(ofHost[host], name)
+				if ofHost[host] != name {
 					series = append(series, name)
 				}
 			}
@@ -156,7 +159,8 @@ func (c *conversion) checkGateways() {
 			series = append(series, "none")
 		}
 	}
-	if series = distinct(series); len(series) > 1 {
+	series = distinct(series)
+	if len(series) > 1 {
 		reason := fmt.Sprintf("the routes have different parents, such as %.128s and %.128s: attach them to one Gateway, or check who can reach each", series[0], series[1])
 		c.diff.Gaps = append(c.diff.Gaps, diff.Gap{Reason: reason})
 	}

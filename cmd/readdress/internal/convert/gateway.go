@@ -184,7 +184,8 @@ func (b *builder) attach(r *gateway.HTTPRoute) {
 			}
 		}
 	}
-	switch p.Name = g.Name; {
+	p.Name = g.Name
+	switch {
 	case avoids && len(sections) > 0:
 		r.Parents = sections[:min(len(sections), maxParents)]
 		return
@@ -223,7 +224,8 @@ func (b *builder) checkEntries(entries []ingress.Entry) {
 
 // selecting admits the routes of exactly the given namespaces.
 func (b *builder) selecting(namespaces []string) gateway.RouteNamespaces {
-	if namespaces = distinct(namespaces); slices.Equal(namespaces, []string{b.Gateway.Namespace}) {
+	namespaces = distinct(namespaces)
+	if slices.Equal(namespaces, []string{b.Gateway.Namespace}) {
 		return gateway.RouteNamespaces{}
 	}
 	return gateway.RouteNamespaces{From: "Selector", Selector: &gateway.LabelSelector{

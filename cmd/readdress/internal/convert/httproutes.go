@@ -92,7 +92,8 @@ func (taken names) unique(namespace, name string) string {
 		name = cmp.Or(strings.Trim(name[:min(len(name), stem)], "-"), "unnamed")
 	}
 	key := Ref{namespace, name}
-	if taken[key]++; taken[key] == 1 {
+	taken[key]++
+	if taken[key] == 1 {
 		return name
 	}
 	return taken.unique(namespace, fmt.Sprintf("%.*s-%d", stem, name, taken[key]))
@@ -132,7 +133,8 @@ func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, s
 	case opts.Class == "":
 		for _, r := range routes {
 			p, scheme := r.Parents[0], r.Parents[0].SectionName
-			if p.SectionName = string(map[string]Name{"http": opts.HTTP, "https": opts.HTTPS}[scheme]); p.SectionName == "" {
+			p.SectionName = string(map[string]Name{"http": opts.HTTP, "https": opts.HTTPS}[scheme])
+			if p.SectionName == "" {
 				p.Port = ports[scheme]
 			}
 			r.Parents = []gateway.ParentRef{p}

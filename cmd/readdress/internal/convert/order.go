@@ -87,7 +87,8 @@ func (t *target) order(ofPort []ingress.Entry, routes map[ingress.Source]*gatewa
 	for _, host := range slices.Sorted(maps.Keys(byHost)) {
 		for wider := range hostname.Wider(host) {
 			for _, e := range byHost[wider] {
-				if e.Pattern.Host = host; wider != host {
+				e.Pattern.Host = host
+				if wider != host {
 					e.Pattern.Priority += 2
 				}
 				entries = append(entries, e)

@@ -113,7 +113,8 @@ func (r *Result) remarkUnread() {
 			}
 		}
 	}
-	if names = distinct(names); len(names) > most {
+	names = distinct(names)
+	if len(names) > most {
 		names = append(names[:most], fmt.Sprintf("%d more", len(names)-most))
 	}
 	if len(names) > 0 {

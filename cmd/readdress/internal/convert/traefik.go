@@ -76,7 +76,8 @@ func corsLikeTraefik(e *ingress.Entry) bool {
 			labels = `[a-z0-9-]+`
 		}
 		// Browsers send lower case, and Traefik compares exactly.
-		if origin = strings.ToLower(origin); origin == "*" || !strings.Contains(origin, "*") {
+		origin = strings.ToLower(origin)
+		if origin == "*" || !strings.Contains(origin, "*") {
 			c.AllowOrigins = append(c.AllowOrigins, origin)
 		} else {
 			c.AllowOriginPatterns = append(c.AllowOriginPatterns, "^"+strings.Replace(regexp.QuoteMeta(origin), `\*`, labels, 1)+"$")
@@ -92,7 +93,8 @@ func corsLikeTraefik(e *ingress.Entry) bool {
 
 func writeCORS(x *extender, e *ingress.Entry) {
 	c := e.CORS
-	if e.CORS = nil; c == nil || e.Redirect != nil && e.Redirect.Pattern == "" && c.SkipRedirect {
+	e.CORS = nil
+	if c == nil || e.Redirect != nil && e.Redirect.Pattern == "" && c.SkipRedirect {
 		return
 	}
 	list := func(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
@@ -223,7 +225,8 @@ func asReplacement(a rewrite.Action) (expression, template string) {
 		if err != nil || !x.Anchored() || regex.HasAlternatives(args[0]) || strings.Contains(args[1], "?") {
 			return "", ""
 		}
-		if expression, template = args[0], args[1]; !x.EndAnchored() && !strings.HasSuffix(expression, "(.*)") {
+		expression, template = args[0], args[1]
+		if !x.EndAnchored() && !strings.HasSuffix(expression, "(.*)") {
 			expression += ".*"
 		}
 	}

@@ -19,7 +19,8 @@ func eachPolicy[S policy.Spec](replace func(S, *ingress.Entry) policy.Spec) func
 	return func(e *ingress.Entry) (changed bool) {
 		for i, p := range e.Policies {
 			if spec, ok := p.Spec.(S); ok && p.Enforcer != nil && !e.IsClosed() {
-				if p.Spec = replace(spec, e); p.Spec != nil {
+				p.Spec = replace(spec, e)
+				if p.Spec != nil {
 					e.Policies, changed = slices.Replace(slices.Clone(e.Policies), i, i+1, p), true
 				}
 			}

@@ -278,7 +278,8 @@ func TestTwins(t *testing.T) {
 	for _, route := range output.Set.HTTPRoutes() {
 		assert.LessOrEqual(t, len(route.Rules), 16)
 		for i, rule := range route.Rules {
-			if assert.Equal(t, len(rule.Filters) > 0, route.HasTwin(i)); route.HasTwin(i) {
+			assert.Equal(t, len(rule.Filters) > 0, route.HasTwin(i))
+			if route.HasTwin(i) {
 				twins++
 			}
 		}

@@ -38,7 +38,8 @@ const maxSegments = 64
 // something. hosts are those that it may take from a path.
 func paths(a rewrite.Action, hosts []string) []string {
 	var list []string
-	switch a = a.Inner(); a.Op() {
+	a = a.Inner()
+	switch a.Op() {
 	case rewrite.OpTrimPathPrefix, rewrite.OpReplacePathPrefix, rewrite.OpTrimPathText, rewrite.OpReplacePathText, rewrite.OpSetPath, rewrite.OpAddPathPrefix:
 		for _, arg := range a.Args() {
 			if strings.HasPrefix(arg, "/") {
@@ -129,7 +130,8 @@ func seedsOfRule(s seed, r rewrite.Rule) (list []seed) {
 }
 
 func queryKeys(a rewrite.Action) (keys []string) {
-	switch a = a.Inner(); a.Op() {
+	a = a.Inner()
+	switch a.Op() {
 	case rewrite.OpAddQuery, rewrite.OpSetQuery, rewrite.OpDefaultQuery:
 		return a.Args()[:1]
 	case rewrite.OpRenameQuery, rewrite.OpDeleteQuery, rewrite.OpKeepQuery:

@@ -49,7 +49,8 @@ func (g *Generator) overlaps(routes []*seed) (list []seed) {
 	for distance, left := 1, maxPairs; len(open) > 0; distance++ {
 		open = slices.DeleteFunc(open, func(m member) bool { return distance == len(hosts[m.host]) })
 		for _, a := range open {
-			if left--; left < 0 {
+			left--
+			if left < 0 {
 				return list
 			}
 			peers := hosts[a.host]

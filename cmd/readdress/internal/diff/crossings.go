@@ -56,7 +56,8 @@ func (g *Generator) specimen(p route.Pattern) specimen {
 	s := specimen{matches: matcher(p)}
 	for range 16 {
 		sample := g.path(&p)
-		if s.segments = strings.Split(sample, "/"); slash(path.Clean(sample)) == slash(sample) && s.matches(s.segments) {
+		s.segments = strings.Split(sample, "/")
+		if slash(path.Clean(sample)) == slash(sample) && s.matches(s.segments) {
 			break
 		}
 	}

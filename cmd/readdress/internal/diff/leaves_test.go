@@ -141,7 +141,8 @@ func eachChange(path string, v any, set func(any), f func(path string)) {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(v)) {
 			eachChange(path+"/"+key, v[key], func(to any) {
-				if v[key] = to; to == nil {
+				v[key] = to
+				if to == nil {
 					delete(v, key)
 				}
 			}, f)
@@ -234,7 +235,8 @@ func checkEveryLeaf(t *testing.T, name string) {
 		base := loadText(t, text, opts)
 		require.Equal(t, "proved", verdict(t, base, loadText(t, text, opts)), text)
 		countHarmless := func(what, got string) {
-			if harmless++; got == "proved" {
+			harmless++
+			if got == "proved" {
 				proved++
 			} else {
 				t.Logf("%s, seed %d: %s: %s", name, seed, what, got)

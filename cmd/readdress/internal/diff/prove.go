@@ -109,7 +109,8 @@ func (d *Diff) prove(port int) (report analysis.Report[analysis.Difference]) {
 	default:
 		report = analysis.Compare(d.A.Served(), d.B.Served(), d.options(port))
 	}
-	if d.Assumptions = report.Assumptions; d.A.RewritesOnly || d.B.RewritesOnly {
+	d.Assumptions = report.Assumptions
+	if d.A.RewritesOnly || d.B.RewritesOnly {
 		d.Assumptions = append(d.Assumptions, "only the forwarded URL matters")
 	} else {
 		d.Assumptions = append(d.Assumptions, "each class and Gateway serves its routes as readdress reads them, and the objects that are not in the files stay as they are")

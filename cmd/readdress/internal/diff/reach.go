@@ -38,7 +38,8 @@ func (g *Generator) Requests(n int) iter.Seq[engine.Request] {
 			if validate(&r) != nil { // no configuration would see it
 				continue
 			}
-			if left--; !yield(r) {
+			left--
+			if !yield(r) {
 				return
 			}
 		}

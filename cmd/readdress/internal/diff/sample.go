@@ -98,7 +98,8 @@ func (g *Generator) repeat(b *strings.Builder, re *syntax.Regexp, least, most in
 		if i >= least && before > maxSample {
 			return
 		}
-		if g.write(b, re); b.Len() == before { // nested empty loops would take exponential time
+		g.write(b, re)
+		if b.Len() == before { // nested empty loops would take exponential time
 			return
 		}
 	}

@@ -65,7 +65,8 @@ func (c *Config) explain(r *Request, v *Coverage) (*Explanation, error) {
 
 // show adds the answer to a request for u, and returns the URL after cleaning.
 func (x *Explanation) show(a *Answer, u rewrite.URL) rewrite.URL {
-	if x.routed = a.decision.Client; x.routed == (rewrite.URL{}) {
+	x.routed = a.decision.Client
+	if x.routed == (rewrite.URL{}) {
 		x.Hint = hint(u)
 	} else if x.routed != u {
 		x.Cleaned = x.routed.String()
@@ -92,7 +93,8 @@ func (c *Config) explainRoute(x *Explanation, r *Request, trace *site.Explanatio
 		}
 		last := false
 		for _, l := range trace.Lookups {
-			if last = l.Site == t.routes; last {
+			last = l.Site == t.routes
+			if last {
 				c.addLookup(x, t, l)
 			}
 		}

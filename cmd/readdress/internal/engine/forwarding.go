@@ -44,7 +44,8 @@ func (x *Explanation) explainForwarding(a *Answer) {
 			x.CORS.AllowOrigins = append(x.CORS.AllowOrigins, "~"+pattern)
 		}
 	}
-	if x.Response = a.Response; !a.Preflight && a.Location == "" {
+	x.Response = a.Response
+	if !a.Preflight && a.Location == "" {
 		x.RequestHeaders, x.Timeouts, x.Retry, x.Affinity = headerOps(a.decision.RequestHeaders), e.Timeouts, e.Retry, e.Affinity
 		x.MaxBodySize, x.settings = e.MaxBodySize, e.Settings()
 		if a.Picked >= 0 {

@@ -60,7 +60,8 @@ func FormatOf(data []byte, anyList bool) Format {
 	if text == "" || !strings.Contains("[{/-", text[:1]) && !withoutList.MatchString(text) {
 		return Manifests
 	}
-	switch text = " " + comment.ReplaceAllString(text, ""); { // the space lets a first key be found
+	text = " " + comment.ReplaceAllString(text, "") // the space lets a first key be found
+	switch {
 	case objectKey.MatchString(text):
 		return Manifests
 	case firstRule.MatchString(text) && !kindKey.MatchString(text): // whatever its arguments look like
@@ -125,7 +126,8 @@ func (l *list) decode(i int, noun string, unmarshalYAML func(func(any) error) er
 func (l *list) locate(i int, path string) manifests.Position {
 	at := l.items[i]
 	if key, value, _ := document.Follow(path, at); value != nil {
-		if at = value; key != nil {
+		at = value
+		if key != nil {
 			at = key
 		}
 	}

@@ -57,7 +57,8 @@ func (c *Config) explainPolicies(x *Explanation, e *ingress.Entry, client netip.
 		}
 		if a, ok := p.Spec.(*policy.Access); ok && client.IsValid() && a.Required() {
 			verdict := a.Decide(client)
-			if out.Verdict = string(verdict); verdict == policy.Refused && x.Status == 0 {
+			out.Verdict = string(verdict)
+			if verdict == policy.Refused && x.Status == 0 {
 				x.Status, x.Error = cmp.Or(a.Status, http.StatusForbidden), "a policy refuses the client "+client.String()
 				x.Backends, x.Picked, x.Upstream, x.Forwarded = nil, "", "", ""
 			}

@@ -45,7 +45,8 @@ type Header struct {
 // ParseHeader reads "Name: value".
 func ParseHeader(s string) (Header, error) {
 	name, value, ok := strings.Cut(s, ":")
-	if name = strings.TrimSpace(name); !ok || name == "" {
+	name = strings.TrimSpace(name)
+	if !ok || name == "" {
 		return Header{}, fmt.Errorf("%q is not a valid header: write 'Name: value'", s)
 	}
 	h := Header{name, strings.TrimSpace(value)}

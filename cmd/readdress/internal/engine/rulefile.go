@@ -77,7 +77,8 @@ func (f *RuleFile) readJSON(text string) (err error) {
 	}
 	// ParseRules has the offset of a syntax error only in its message.
 	_, syntax := jsonread.Parse(text)
-	if syntax = cmp.Or(syntax, jsonread.CheckText(text)); syntax != nil {
+	syntax = cmp.Or(syntax, jsonread.CheckText(text))
+	if syntax != nil {
 		return f.errorAt(syntax.Offset, syntax.Err.Error()+commaAdvice(text, syntax.Offset))
 	}
 	f.rules, err = rewrite.ParseRules([]byte(text), "")

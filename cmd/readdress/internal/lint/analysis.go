@@ -65,7 +65,8 @@ func unreachable(c *engine.Config, opts *analysis.Options) (problems []ingress.P
 		if pathOf(e.Source) == e.Source.Object() || slices.ContainsFunc(dead.By, elsewhere) {
 			continue
 		}
-		if live[pathOf(e.Source)]--; live[pathOf(e.Source)] != 0 {
+		live[pathOf(e.Source)]--
+		if live[pathOf(e.Source)] != 0 {
 			continue
 		}
 		p := ingress.Problem{Severity: ingress.Warning, Code: CodeUnreachable, Source: pathOf(e.Source), Detail: "no request matches the route: check its path, conditions and listeners"}
@@ -86,7 +87,8 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 	}
 	report, seen := bypasses(c, opts), make(map[ingress.Source]bool)
 	add := func(p ingress.Problem, open *site.Route) {
-		if p.Source = pathOf(open.Entry.Source); !seen[p.Source] {
+		p.Source = pathOf(open.Entry.Source)
+		if !seen[p.Source] {
 			seen[p.Source], problems = true, append(problems, p)
 		}
 	}

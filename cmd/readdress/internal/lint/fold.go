@@ -28,7 +28,8 @@ func WriteFolded(w io.Writer, list []Diagnostic, flag string) error {
 	var shown []Diagnostic
 	for _, d := range list {
 		g := group{d.Level, d.Code}
-		if counts[g]++; counts[g] <= foldAfter {
+		counts[g]++
+		if counts[g] <= foldAfter {
 			shown = append(shown, d)
 		}
 	}

@@ -27,7 +27,8 @@ func samePods(c *engine.Config) map[ingress.Target]ingress.Target {
 			}
 		}
 		if target := (ingress.Target{Namespace: o.Ref.Namespace, Name: o.Ref.Name}); o.Decode(&service) == nil {
-			if selectors[target] = service.Spec.Selector; service.Spec.ExternalName != "" {
+			selectors[target] = service.Spec.Selector
+			if service.Spec.ExternalName != "" {
 				aliases[target] = targetOf(service.Spec.ExternalName)
 			}
 		}
@@ -40,7 +41,8 @@ func samePods(c *engine.Config) map[ingress.Target]ingress.Target {
 			for range 4 { // a name may lead to another, or in a circle
 				to = cmp.Or(aliases[to], to)
 			}
-			if same[own] = to; len(selectors[to]) > 0 {
+			same[own] = to
+			if len(selectors[to]) > 0 {
 				key := keyOf(to.Namespace, selectors[to], ^uint(0))
 				first[key] = cmp.Or(first[key], to)
 			}

@@ -122,7 +122,8 @@ func (c *compiled) run(q *Query, reply *Reply) error {
 		return nil
 	case c.rules != nil:
 		var fault *batch.Error
-		if reply.Rewrite, fault = question.Rewrite(c.rules.Program, c.rules.Locate); fault != nil {
+		reply.Rewrite, fault = question.Rewrite(c.rules.Program, c.rules.Locate)
+		if fault != nil {
 			return errors.New(fault.Message)
 		}
 		return nil

@@ -212,7 +212,8 @@ func (c *compiled) fail(err error) {
 // like a new one, or one whose Secrets were left out of a link.
 func (f File) isBlank() bool {
 	for line := range strings.Lines(f.Text) {
-		if line = strings.TrimSpace(line); line != "" && line != "---" && line[0] != '#' {
+		line = strings.TrimSpace(line)
+		if line != "" && line != "---" && line[0] != '#' {
 			return false
 		}
 	}

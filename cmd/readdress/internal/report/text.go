@@ -343,7 +343,8 @@ func (t *text) answer(x *engine.Explanation) {
 func commonURL(x *engine.Explanation) (url string) {
 	for i := range x.Backends {
 		if b := &x.Backends[i]; b.Weight > 0 {
-			if url = cmp.Or(url, b.Forwarded); url == "" || url != b.Forwarded {
+			url = cmp.Or(url, b.Forwarded)
+			if url == "" || url != b.Forwarded {
 				return ""
 			}
 		}

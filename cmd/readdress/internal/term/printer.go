@@ -144,7 +144,8 @@ func runeWidth(r rune) int {
 func Cut(s string, columns int) (head, tail string) {
 	n := 0
 	for i, r := range s {
-		if n += runeWidth(r); n > columns && i > 0 {
+		n += runeWidth(r)
+		if n > columns && i > 0 {
 			return s[:i], s[i:]
 		}
 	}

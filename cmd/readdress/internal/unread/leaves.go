@@ -169,7 +169,8 @@ func (s *splitter) prepareService(spec map[string]any) {
 	ports, _ := spec["ports"].([]any)
 	for _, item := range ports {
 		if port, ok := item.(map[string]any); ok {
-			if port["targetPort"] = cmp.Or(port["targetPort"], port["port"]); spec["selector"] != nil {
+			port["targetPort"] = cmp.Or(port["targetPort"], port["port"])
+			if spec["selector"] != nil {
 				delete(port, "name")
 			}
 		}

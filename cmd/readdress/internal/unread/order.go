@@ -57,7 +57,8 @@ func (w *walker) addStep(o *object, l *leaf) {
 	if slices.ContainsFunc(ranks[requestRank], begins) {
 		s.rank = requestRank
 	}
-	if s.kind, _, _ = strings.Cut(field, "."); s.rank < 0 {
+	s.kind, _, _ = strings.Cut(field, ".")
+	if s.rank < 0 {
 		s.rank = len(ranks)
 	} else {
 		s.kind = ranks[s.rank][0]

@@ -130,7 +130,8 @@ func (x *Index) Route(s *engine.Site) *Route {
 	source, limits := s.Entry.Source, x.sharedLimits(s)
 	key := routeKey{x.objects[source.Object()], "", limits != nil}
 	if key.object != nil && source.Rule >= 0 && source.Kind != "HTTPProxy" {
-		if key.rule = ruleList + strconv.Itoa(source.Rule) + "]"; x.leavesByRule(key.object)[key.rule] == nil {
+		key.rule = ruleList + strconv.Itoa(source.Rule) + "]"
+		if x.leavesByRule(key.object)[key.rule] == nil {
 			key.rule = noRule
 		}
 	}
@@ -197,7 +198,8 @@ func servicesOf(e *ingress.Entry) (list []ingress.Service) {
 		backends = append(backends, page.Backend)
 	}
 	for _, b := range backends {
-		if list = append(list, b.Service); b.Fallback != nil {
+		list = append(list, b.Service)
+		if b.Fallback != nil {
 			list = append(list, b.Fallback.Service)
 		}
 	}

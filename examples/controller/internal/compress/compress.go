@@ -162,7 +162,8 @@ func (w *writer) start(h http.Header, r rule) {
 	}
 	level := min(cmp.Or(r.Level, r.codec.defaultLevel), len(r.codec.idle)-1)
 	w.idle = &r.codec.idle[level]
-	if w.encoder, _ = w.idle.Get().(encoder); w.encoder == nil {
+	w.encoder, _ = w.idle.Get().(encoder)
+	if w.encoder == nil {
 		w.encoder = r.codec.create(level)
 	}
 	w.encoder.Reset(w.ResponseWriter)

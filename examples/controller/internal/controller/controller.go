@@ -235,7 +235,8 @@ func (c *controller) watchAndServe(ctx context.Context, plain, secure net.Listen
 // firstBuild builds until nothing is missing, and reports whether ctx is still live.
 func (c *controller) firstBuild(ctx context.Context) bool {
 	for pause := time.Duration(0); sleep(ctx, pause); pause = time.Second {
-		if c.rebuild(); !slices.ContainsFunc(c.views(), func(v *view) bool { return v.incomplete != nil }) {
+		c.rebuild()
+		if !slices.ContainsFunc(c.views(), func(v *view) bool { return v.incomplete != nil }) {
 			return true
 		}
 	}

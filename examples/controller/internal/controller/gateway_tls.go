@@ -35,7 +35,8 @@ func (b *gatewayBuild) readClientValidation(g *servedGateway, l *gateway.Attache
 			v.roots[string(root.Raw)] = true
 		}
 	}
-	if g.clients[l.Port] = v; !holds(v.ResolvedRefs) {
+	g.clients[l.Port] = v
+	if !holds(v.ResolvedRefs) {
 		*condition(l, "ResolvedRefs") = v.ResolvedRefs
 		b.errorf(g.object.source(), codeCertificate, "spec.tls.frontend of listener %s: %s", l.Name, v.ResolvedRefs.Message)
 	}
@@ -75,7 +76,8 @@ func (p *port) handshake(*tls.ClientHelloInfo) (*tls.Config, error) {
 // readIdentity applies spec.tls.backend to g.
 func (b *gatewayBuild) readIdentity(g *servedGateway) {
 	var ref ingress.ObjectRef
-	if ref, g.resolved = valueOf[gatewaySpec](g.object).ClientCertificate(b.cluster); ref.Name != "" {
+	ref, g.resolved = valueOf[gatewaySpec](g.object).ClientCertificate(b.cluster)
+	if ref.Name != "" {
 		k := key{secrets, ref.Namespace, ref.Name}
 		if _, err := b.certificate(g.object.key, k); err != nil {
 			g.resolved = unmet("ResolvedRefs", "InvalidClientCertificateRef", err.Error())

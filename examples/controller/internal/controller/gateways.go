@@ -68,7 +68,8 @@ func (c *controller) buildGateways() {
 	b := &gatewayBuild{view: newView(c.store), parents: make(map[key][]gateway.ParentStatus), policies: make(map[key]gateway.PolicyStatus)}
 	denied, selected := c.denied(gatewayClasses, gateways, httpRoutes, referenceGrants, namespaces), c.selectNamespaces(b.view)
 	b.classes = b.list(gatewayClasses, func(o *object) bool { return o.class == c.ControllerName })
-	if b.blind = denied != nil; len(b.classes) > 0 {
+	b.blind = denied != nil
+	if len(b.classes) > 0 {
 		b.lacks(denied)
 	}
 	objects := b.list(gateways, func(o *object) bool {

@@ -54,24 +54,28 @@ func (c *controller) buildIngresses() {
 		if len(c.TrustedProxies) > 0 && strings.TrimSpace(settings.Data["proxy-real-ip-cidr"]) == "" {
 			b.listener.TrustedProxies, b.listener.ProxyProtocolFrom = nil, nil // the key's default would trust everyone
 		}
-		if opts.DropIn = true; c.DefaultBackend != "" {
+		opts.DropIn = true
+		if c.DefaultBackend != "" {
 			k := parseKey(services, c.Namespace, c.DefaultBackend)
 			opts.DefaultBackend = ingress.Service{Namespace: k.namespace, Name: k.name}
 		}
 	}
-	if opts.HostOwners = c.HostOwners; c.HostOwners {
+	opts.HostOwners = c.HostOwners
+	if c.HostOwners {
 		b.offered = make(map[string]*sni.Store)
 	}
 	var secured []nginx.Host
 	opts.OnNginxHost = func(h nginx.Host) {
-		if b.addHost(h); len(h.Secrets) > 0 {
+		b.addHost(h)
+		if len(h.Secrets) > 0 {
 			secured = append(secured, h)
 		}
 	}
 	c.loadCertificates(b, objects)
 	opts.HasCertificate = b.hasCertificate
 	config := b.compile(objects, opts)
-	if b.decisions = config.Decisions; c.HostOwners {
+	b.decisions = config.Decisions
+	if c.HostOwners {
 		b.owner = config.Owner
 	}
 	c.reportMirrors(b.view, config)

@@ -112,7 +112,8 @@ func (c *controller) observeBuilds() {
 		}
 		routes += v.routes
 		for _, p := range v.problems {
-			if problems[p.Severity]++; p.Severity == ingress.Error {
+			problems[p.Severity]++
+			if p.Severity == ingress.Error {
 				c.metrics.objectErrors.WithLabelValues(p.Source.Kind, p.Source.Namespace, p.Source.Name).Inc()
 			}
 		}

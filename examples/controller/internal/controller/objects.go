@@ -184,7 +184,8 @@ func newObject(k *kind, u *unstructured.Unstructured) *object {
 	unstructured.RemoveNestedField(u.Object, "metadata", "annotations", corev1.LastAppliedConfigAnnotation)
 	data, _ := json.Marshal(u.Object)
 	o.digest = sha256.Sum256(data)
-	if o.value, o.err = k.decode(data); o.err != nil {
+	o.value, o.err = k.decode(data)
+	if o.err != nil {
 		var set manifests.Set
 		_ = set.Read(o.name, bytes.NewReader(data)) // it is valid JSON
 		o.value, o.dropped = nil, set.Dropped()

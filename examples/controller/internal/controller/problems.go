@@ -183,7 +183,8 @@ func (c *controller) hintAtClasses() func(context.Context) error {
 			if _, served := c.IngressClasses[class]; served || b.hasClass(o) || found[class] {
 				continue
 			}
-			switch found[class] = true; {
+			found[class] = true
+			switch {
 			case logged[class]:
 			case class == "":
 				c.Logger.Info("Ingresses without a class are not served: to serve them, add -default-class", "example", o.key)

@@ -27,7 +27,8 @@ type secret struct {
 func (s *secret) parse() {
 	var certificates []tls.Certificate
 	certificate, err := tls.X509KeyPair(s.Data["tls.crt"], s.Data["tls.key"])
-	if s.err = err; err == nil {
+	s.err = err
+	if err == nil {
 		s.certificate, certificates = &certificate, []tls.Certificate{certificate}
 		s.identity = &tls.Config{Certificates: certificates}
 	}
@@ -93,7 +94,8 @@ func (c *controller) backendTLS(b *ingress.Backend) (*tls.Config, error) {
 	}
 	o, _ := c.store.contents.of(c.store.get(caKey(b))) // if the Secret has changed, another build follows
 	if s := valueOf[secret](o); s != nil {
-		if s.once.Do(s.parse); s.configFor(b) != nil {
+		s.once.Do(s.parse)
+		if s.configFor(b) != nil {
 			return s.configFor(b), nil
 		}
 	}

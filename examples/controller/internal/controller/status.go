@@ -37,7 +37,8 @@ func updateStatus[T any](ctx context.Context, c *controller, o *object, change f
 	if err := cmp.Or(json.Unmarshal(current.status, &old), json.Unmarshal(current.status, &status)); err != nil {
 		return err
 	}
-	if change(&status); equality.Semantic.DeepEqual(old, status) {
+	change(&status)
+	if equality.Semantic.DeepEqual(old, status) {
 		return nil
 	}
 	if len(current.statusWriters) > 0 && !c.wroteStatus(current) && !c.takeovers.allow(current) {

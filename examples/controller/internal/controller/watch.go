@@ -135,7 +135,8 @@ func (c *controller) watch(ctx context.Context, f *feed) {
 		// that is starting may not know it yet, so a single 404 deletes nothing.
 		trusted := absent || reflector.LastSyncResourceVersion() == ""
 		wasGone := f.gone.Swap(apierrors.IsForbidden(err) && c.isGone(f.scope))
-		switch absent = apierrors.IsNotFound(err); {
+		absent = apierrors.IsNotFound(err)
+		switch {
 		case err == nil || ctx.Err() != nil:
 			pause = time.Second
 		case absent && trusted:
@@ -173,7 +174,8 @@ func (c *controller) isGone(scope key) bool {
 // setStale records why f is stale, or that it is not, and returns whether it was before.
 func (c *controller) setStale(f *feed, err error) (was bool) {
 	resource := f.scope.kind.resource().GroupResource()
-	if was = f.stale.Swap(err != nil); !was && err != nil {
+	was = f.stale.Swap(err != nil)
+	if !was && err != nil {
 		c.metrics.staleWatches.Inc()
 		c.Logger.Warn("cannot watch, so the objects are stale", "resource", resource, "error", err)
 	} else if was && err == nil {
@@ -250,7 +252,8 @@ func newListWatch[L pagedList](f *feed, client lister[L], firstPage metav1.ListO
 					all.Items = append(all.Items, runtime.RawExtension{Object: f.object(item)})
 					return nil
 				})
-				if opts.Continue = page.GetContinue(); opts.Continue == "" || err != nil {
+				opts.Continue = page.GetContinue()
+				if opts.Continue == "" || err != nil {
 					return all, err
 				}
 			}

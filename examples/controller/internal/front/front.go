@@ -160,7 +160,8 @@ func (c *conn) tunnel(backend net.Conn) {
 	}
 	go relay(backend, io.MultiReader(bytes.NewReader(c.unread), c.Conn))
 	go relay(c.raw, backend)
-	if c.unread = nil; <-done == nil {
+	c.unread = nil
+	if <-done == nil {
 		select {
 		case <-done:
 		case <-time.After(halfOpenTimeout):

@@ -157,7 +157,8 @@ func FreeAddrs(n int) []string {
 	for failures := 0; len(addrs) < n; {
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 15000+rand.IntN(15000)))
 		if err != nil {
-			if failures++; failures == 100 {
+			failures++
+			if failures == 100 {
 				panic("testcluster: " + err.Error())
 			}
 			continue
