@@ -33,13 +33,13 @@ const ACMEPath = "/.well-known/acme-challenge"
 // SharedPrefix is read by several controllers.
 const SharedPrefix = "ingress.kubernetes.io/"
 
-// OtherPort ends the Source.Part of an entry that only redirects the requests whose Host header
-// names a port to the default port. Comparisons and conversions leave those requests out.
-const OtherPort = "redirect other ports"
-
-// Rejected is in the Source.Part of a closed entry for the requests of a path that a snippet of its
-// backend can reject. Each path to that backend has such entries of its own, which precede it.
-const Rejected = "rejected by a snippet:"
+// The texts in Source.Part that name some of the redirects which dialects add. They must not
+// change, because a stored entry gets its ingress.Role from them.
+const (
+	PartAppRoot   = "app-root"
+	PartUpgrade   = "redirect-scheme"
+	PartOtherPort = "redirect other ports"
+)
 
 // The Helm chart of this project's own controller is recognised by the label
 // app.kubernetes.io/name of its objects, and by a pattern for its spec.controller.

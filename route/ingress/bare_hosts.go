@@ -42,7 +42,8 @@ func (r *Result) limitBareHosts(in *Ingress, withPaths func() map[string]bool, l
 		limited.Rules[i].Host = "" // the other rules keep their indexes
 		if in.Default != nil {
 			r.Outside = append(r.Outside, Entry{
-				Source: in.At(i, -1, budget.Refused), Pattern: route.Pattern{Host: in.Rules[i].Host, Path: "/"}, Closed: CodeDropped,
+				Source: in.At(i, -1, budget.Refused), Role: RoleOverBudget,
+				Pattern: route.Pattern{Host: in.Rules[i].Host, Path: "/"}, Closed: CodeDropped,
 				Backends: []Backend{{Service: Service{Namespace: in.namespace(), Name: in.Default.Service}, Weight: 1, Invalid: true}},
 			})
 		}

@@ -20,8 +20,8 @@ import (
 // fixed Response, or is rewritten and forwarded to one of the Backends. If none has a
 // positive weight, respond with 500.
 type Entry struct {
-	// The fields have no tags, because encoders that do not call MarshalJSON would obey
-	// them. Their keys are in entryJSON.
+	// No tag names a key, because encoders that do not call MarshalJSON would obey it.
+	// The keys are in entryJSON.
 
 	Source  Source
 	Pattern route.Pattern
@@ -89,6 +89,9 @@ type Entry struct {
 
 	// Defaults names the settings that no manifest asked for. See [Setting.Default].
 	Defaults []string
+
+	// Role says why a dialect has added the entry. It is zero for most.
+	Role Role `json:",omitzero"`
 }
 
 // Verbatim selects the parts of a response for which no reverse mapping is derived.

@@ -17,6 +17,7 @@ import (
 
 type entryJSON struct {
 	Source   sourceJSON      `json:"source,omitzero"`
+	Role     *roleName       `json:"role,omitempty"` // absent: see Entry.storedRole
 	Host     string          `json:"host"`
 	Path     string          `json:"path"`
 	PathType pathType        `json:"path_type,omitzero"`
@@ -173,6 +174,10 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 		Compression:       e.Compression,
 		Defaults:          e.Defaults,
 	}
+	// Earlier versions refuse the key role, so it is written only where the Source does not tell the role.
+	if e.Role != e.storedRole() {
+		out.Role = new(roleName(e.Role))
+	}
 	for _, p := range e.ErrorPages {
 		out.ErrorPages = append(out.ErrorPages, errorPageJSON{p.Backend.entry(), p})
 	}
@@ -308,6 +313,10 @@ func (e *Entry) readJSON(data []byte) error {
 		Compression:       in.Compression,
 		Defaults:          in.Defaults,
 	}
+	out.Role = out.storedRole()
+	if in.Role != nil {
+		out.Role = Role(*in.Role)
+	}
 	for _, p := range in.ErrorPages {
 		p.Backend = p.To.backend()
 		out.ErrorPages = append(out.ErrorPages, p.ErrorPage)
@@ -375,6 +384,7 @@ func conditionsFrom(list []conditionJSON) []route.Condition {
 type (
 	pathType route.PathType
 	testName route.Test
+	roleName Role
 )
 
 func (t pathType) MarshalText() ([]byte, error) { return []byte(route.PathType(t).String()), nil }
@@ -388,6 +398,12 @@ func (t testName) MarshalText() ([]byte, error) { return []byte(route.Test(t).St
 func (t *testName) UnmarshalText(text []byte) error {
 	return unmarshalName(t, text, route.Equals, route.BeginsWith, route.Matches, route.Present, route.Absent,
 		route.NotEquals, route.NotBeginsWith, route.NotMatches)
+}
+
+func (r roleName) MarshalText() ([]byte, error) { return []byte(Role(r).String()), nil }
+
+func (r *roleName) UnmarshalText(text []byte) error {
+	return unmarshalName(r, text, NoRole, RoleAppRoot, RoleUpgrade, RoleOtherPort, RoleRejected, RoleOverBudget)
 }
 
 func unmarshalName[D ~int8, S interface {

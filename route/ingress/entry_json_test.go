@@ -65,6 +65,7 @@ func TestJSONKeepsEveryField(t *testing.T) {
 		Compression:       []ingress.Compression{{}},
 		Mirrors:           []ingress.Mirror{{Backend: backend}},
 		Defaults:          []string{ingress.SettingHSTS},
+		Role:              ingress.RoleRejected,
 	}
 	for field, value := range reflect.ValueOf(full).Fields() {
 		assert.False(t, value.IsZero(), "give %s a value in this test", field.Name)

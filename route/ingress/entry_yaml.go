@@ -3,6 +3,7 @@ package ingress
 // The YAML of an Entry, which is its JSON form.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -58,6 +59,7 @@ func (e *Entry) UnmarshalYAML(unmarshal func(any) error) error {
 		fault := unmarshal(&plain)
 		if fault == nil {
 			*e = Entry(plain)
+			e.Role = cmp.Or(e.Role, e.storedRole())
 			return nil
 		}
 	}

@@ -18,13 +18,16 @@ func (e *Entry) IsClosed() bool {
 }
 
 // Close makes e answer its requests with 500 for the given reason. It keeps what e
-// matches, its policies and the name of its first Service, and drops the rest.
+// matches, its role, its policies and the name of its first Service, and drops the rest.
 func (e *Entry) Close(why Code) {
 	invalid := Backend{Weight: 1, Invalid: true}
 	if len(e.Backends) > 0 {
 		invalid.Service = e.Backends[0].Service
 	}
-	*e = Entry{Source: e.Source, Pattern: e.Pattern, When: e.When, Backends: []Backend{invalid}, Policies: e.Policies, Closed: why}
+	*e = Entry{
+		Source: e.Source, Role: e.Role, Pattern: e.Pattern, When: e.When,
+		Backends: []Backend{invalid}, Policies: e.Policies, Closed: why,
+	}
 }
 
 // closeForStorage closes e if one of its guards depends on an enforcer, which cannot

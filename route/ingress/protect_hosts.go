@@ -218,6 +218,10 @@ func (h *hostRoutes) repeat(c *candidate, e Entry) *candidate {
 	m, scheme := h.matchOf(c), e.When.Scheme
 	e.Source, e.Pattern, e.When = c.Source, m.pattern, c.When
 	e.When.Scheme, e.Source.Part = scheme, strings.TrimSpace(e.Source.Part+" under "+cmp.Or(h.name, "*")+m.pattern.Path)
+	e.Role = NoRole
+	if c.Role == RoleRejected || c.Role == RoleOverBudget { // these say which requests c is for, not what it does
+		e.Role = c.Role
+	}
 	return newCandidate(&e, nil)
 }
 

@@ -2,10 +2,8 @@ package ingress
 
 import (
 	"slices"
-	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
@@ -51,7 +49,7 @@ func (r *candidate) hasSibling(fits func(*candidate) bool) bool {
 }
 
 func (c *candidate) isRejectedPart() bool {
-	return c.Closed != "" && strings.Contains(c.Source.Part, controllers.Rejected)
+	return c.Closed != "" && c.Role == RoleRejected
 }
 
 // hasOwnPartsLike reports whether g closes what a snippet can reject, and r has such entries itself. g

@@ -6,10 +6,8 @@ package ingress
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/readdress/readdress/route"
-	"github.com/readdress/readdress/route/ingress/internal/budget"
 	"github.com/readdress/readdress/route/ingress/internal/overlap"
 )
 
@@ -21,7 +19,9 @@ type refusedHost struct {
 }
 
 // isRefused reports whether e stands for a path of such a host.
-func (e *Entry) isRefused() bool { return strings.HasPrefix(e.Source.Part, budget.Refused) }
+func (e *Entry) isRefused() bool {
+	return e.Role == RoleOverBudget
+}
 
 // mayReplace reports whether r could get requests for the Service of g because g is refused. Even a
 // more specific route is then no exception, because g may stand for guards within its path.

@@ -11,7 +11,7 @@ import (
 // A field that the tables lack would escape validation, explain, diff and the writers.
 func TestTablesHaveEveryField(t *testing.T) {
 	backends := backendSettings()
-	checkTable(t, entrySettings, "Source Pattern When Backends Redirect Rules Policies Closed Defaults")
+	checkTable(t, entrySettings, "Source Pattern When Backends Redirect Rules Policies Closed Defaults Role")
 	checkTable(t, backends[:], "Service Upstream Weight Invalid AwaitsEnforcers InvalidStatus Rules Defaults")
 }
 

@@ -16,7 +16,7 @@ import (
 // A field that neither routes a request nor shows in the settings would escape diff and
 // the writers.
 func TestEveryFieldIsASetting(t *testing.T) {
-	routing := strings.Fields("Source Pattern When Backends Redirect Rules Closed Service Upstream Weight Invalid AwaitsEnforcers InvalidStatus Defaults")
+	routing := strings.Fields("Source Pattern When Backends Redirect Rules Closed Service Upstream Weight Invalid AwaitsEnforcers InvalidStatus Defaults Role")
 	special := map[string]any{"Scheme": "https", "Protocol": ingress.HTTP2, "Policies": policy.List{{Spec: &policy.Opaque{Name: "waf"}}}}
 	other := ingress.Backend{Upstream: "other:80"}
 	special["Fallback"], special["MirrorsBackend"], special["ErrorPagesBackend"] = &other, other, other

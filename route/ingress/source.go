@@ -17,7 +17,8 @@ type Source struct {
 	// Rule and Path index the object's rules and that rule's paths or matches, or
 	// are -1. An entry with Path -1 belongs to a default backend.
 	Rule, Path int
-	// Part distinguishes entries from the same path, such as "canary-always".
+	// Part distinguishes entries from the same path, such as "canary-always". It may
+	// contain the hosts and paths of the object, so use [Entry.Role] to recognise an entry.
 	Part string
 }
 

@@ -286,7 +286,7 @@ func TestEveryActionIsGenerated(t *testing.T) {
 
 // Each field of an entry must either change its settings or be listed here.
 func TestEveryFieldIsCompared(t *testing.T) {
-	known := strings.Fields(`.Source .Defaults .Closed .Policies .Rules .Pattern.Host .Pattern.Path .Pattern.Type .Pattern.Priority
+	known := strings.Fields(`.Source .Role .Defaults .Closed .Policies .Rules .Pattern.Host .Pattern.Path .Pattern.Type .Pattern.Priority
 		.When.Scheme .When.Methods .When.Headers .When.Cookies .When.Query
 		.Redirect.Status .Redirect.StatusOther .Redirect.Rules .Redirect.ListenerPort .Redirect.Location .Redirect.FromQuery
 		.Redirect.Hosts .Redirect.Pattern .Redirect.Template .Redirect.OnlyGET

@@ -36,7 +36,7 @@ type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener,
 // An explorer visits the cells of one or two Sites.
 type explorer struct {
 	*prover
-	otherPorts bool // also try the requests of routes that are marked with controllers.OtherPort
+	otherPorts bool // also try the requests of routes that have ingress.RoleOtherPort
 
 	layouts      []layout
 	input        rewrite.Input

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/escape"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/internal/regex"
 	"github.com/readdress/readdress/route"
+	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
@@ -148,7 +148,7 @@ func (x *explorer) newProbe(c *cell, base Request) *probe {
 	p := &probe{base: base, variables: []*variable{&x.method}}
 	var headers, cookies, params []route.Condition
 	for _, r := range c.matching {
-		if !x.otherPorts && strings.HasSuffix(r.Entry.Source.Part, controllers.OtherPort) {
+		if !x.otherPorts && r.Entry.Role == ingress.RoleOtherPort {
 			x.assume(assumeHostPort)
 			continue
 		}

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/testsize"
 	"github.com/readdress/readdress/rewrite/rewritehttp"
 	"github.com/readdress/readdress/route/ingress"
@@ -149,7 +148,7 @@ func reached(s *site.Site, method, url string) string {
 	switch {
 	case d.Route == nil:
 		return ""
-	case d.Route.Entry.Closed == haproxy.CodeSnippet && strings.Contains(d.Route.Entry.Source.Part, controllers.Rejected):
+	case d.Route.Entry.Closed == haproxy.CodeSnippet && d.Route.Entry.Role == ingress.RoleRejected:
 		return closedInPart
 	case d.Status != 0, d.Route.Entry.IsClosed():
 		return ""

@@ -159,12 +159,11 @@ func (f *filters) translateMiddleware(at field, name string) []ingress.Entry {
 	return out.Entries
 }
 
-const partUpgrade = "redirect-scheme"
-
 // withUpgrade returns the entries of a match whose rule redirects one scheme.
 func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.Entry {
 	scheme := upgrade.When.Scheme
-	upgrade.Source, upgrade.Pattern, upgrade.When = dialect.Part(e.Source, partUpgrade), e.Pattern, e.When
+	upgrade.Source, upgrade.Role = dialect.Part(e.Source, controllers.PartUpgrade), ingress.RoleUpgrade
+	upgrade.Pattern, upgrade.When = e.Pattern, e.When
 	upgrade.When.Scheme = scheme
 	if len(r.BackendRefs) == 0 && t.object.servesOnly(scheme) {
 		if t.object.HasTwin(e.Source.Rule) { // it leaves no request to a broader rule
@@ -180,7 +179,7 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress.Entry) {
 	redirected, own := make(map[route.Pattern]string), make(map[ingress.Source]bool)
 	for i := range entries {
-		if e := &entries[i]; strings.HasSuffix(e.Source.Part, partUpgrade) && e.When.Scheme != "" {
+		if e := &entries[i]; e.Role == ingress.RoleUpgrade && e.When.Scheme != "" {
 			redirected[e.Pattern.Canonical()], own[e.Source] = e.When.Scheme, true
 		}
 	}
@@ -194,7 +193,7 @@ func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress
 	for _, e := range entries {
 		out = append(out, e)
 		scheme := redirected[e.Pattern.Canonical()]
-		if (scheme == "https" || scheme == "http" && !secure[e.Source.Object()]) && e.When.Scheme == "" && !own[dialect.Part(e.Source, partUpgrade)] {
+		if (scheme == "https" || scheme == "http" && !secure[e.Source.Object()]) && e.When.Scheme == "" && !own[dialect.Part(e.Source, controllers.PartUpgrade)] {
 			e.Source, e.When.Scheme = dialect.Part(e.Source, scheme), scheme
 			out = append(out, e)
 		}

@@ -194,7 +194,7 @@ func (r *reader) writeAppRoot(at ingress.Source, host string, secure bool, done 
 		https = &dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Origin: r.Get("app-root").Origin()}
 	}
 	root := route.Pattern{Host: host, Path: "/", Type: route.Exact}
-	r.write(location{role: asAppRoot, community: true}, ingress.Entry{Source: dialect.Part(at, "app-root"), Pattern: root, Redirect: r.appRoot}, https)
+	r.write(location{role: asAppRoot, community: true}, dialect.AppRoot(at, root, r.appRoot), https)
 	return true
 }
 

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -192,7 +191,10 @@ func (c closer) partsOf(e *ingress.Entry, scopes []snippet.Scope) (parts []ingre
 		if e.Source.Path < 0 && pattern != e.Pattern {
 			pattern = behindPaths(pattern)
 		}
-		part := ingress.Entry{Source: dialect.Part(e.Source, controllers.Rejected), Pattern: pattern, When: e.When, Backends: e.Backends}
+		part := ingress.Entry{
+			Source: dialect.Part(e.Source, "rejected by a snippet:"), Role: ingress.RoleRejected,
+			Pattern: pattern, When: e.When, Backends: e.Backends,
+		}
 		if s.Method != "" {
 			part.Source, part.When.Methods = dialect.Part(part.Source, s.Method), []string{s.Method}
 		}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
@@ -116,10 +117,13 @@ func (l *location) writeAppRoot() {
 	if l.o.wantsHTTPS(l.s) {
 		l.o.quirk(&l.Report, ingress.Note, CodeRedirectOrder, atAppRoot, "the redirect to app-root comes before the redirect to https", "https comes first")
 		if !l.o.httpsRedirectLast {
-			l.emit(l.httpsEntry(l.exactly("/"), nil), "app-root", "https")
+			https := l.httpsEntry(l.exactly("/"), nil)
+			https.Role = ingress.RoleAppRoot
+			l.emit(https, controllers.PartAppRoot, "https")
 		}
 	}
-	l.emit(ingress.Entry{Pattern: l.exactly("/"), Rules: l.s.rules(), Redirect: l.o.appRoot}, "app-root")
+	root := ingress.Entry{Role: ingress.RoleAppRoot, Pattern: l.exactly("/"), Rules: l.s.rules(), Redirect: l.o.appRoot}
+	l.emit(root, controllers.PartAppRoot)
 }
 
 func (l *location) writeWWW() {

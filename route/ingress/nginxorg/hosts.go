@@ -115,7 +115,7 @@ func (h *hosts) writeAll(objects []*object) {
 				h.fill(o, ingress.Entry{Source: at, Pattern: root}, route.Prefix, route.Regex)
 				root.Type = route.Exact
 				if o.appRoot != nil {
-					h.fill(o, ingress.Entry{Source: dialect.Part(at, "app-root"), Pattern: root, Redirect: o.appRoot}, route.Exact)
+					h.fill(o, dialect.AppRoot(at, root, o.appRoot), route.Exact)
 				}
 			}
 			if len(rule.Paths) == 0 {

@@ -80,8 +80,8 @@ func TestEveryFieldIsTested(t *testing.T) {
 		{TestHeaderTemplates, ingress.Entry{}, "RequestTemplates ResponseTemplates"},
 		// Exempt: this deprecated field holds configuration text for another proxy.
 		{nil, ingress.Entry{}, "ExtraDirectives"},
-		// Exempt: middleware compresses, and Defaults has no effect on a request.
-		{nil, ingress.Entry{}, "Compression Defaults"},
+		// Exempt: middleware compresses, and Defaults and Role have no effect on a request.
+		{nil, ingress.Entry{}, "Compression Defaults Role"},
 		{nil, ingress.Backend{}, "Defaults"},
 		// Exempt: ingress.Build uses this field, and package guard tests it.
 		{nil, ingress.Backend{}, "AwaitsEnforcers"},

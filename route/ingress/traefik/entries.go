@@ -118,9 +118,8 @@ func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []in
 		}
 	}
 	if withRoot {
-		root := ingress.Entry{Source: p.Source, Pattern: route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}, Redirect: r.appRoot}
-		root.Source.Part = "app-root"
-		r.emit(root, to)
+		root := route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}
+		r.emit(dialect.AppRoot(p.Source, root, r.appRoot), to)
 	}
 	r.emit(e, to)
 }
@@ -128,17 +127,21 @@ func (r *router) write(p *ingress.PathRule, pattern route.Pattern, backends []in
 // emit appends e, after the entries that redirect its requests of the wrong scheme or port.
 func (r *router) emit(e ingress.Entry, to redirects) {
 	if to.byScheme != nil {
-		redirect, source := *to.byScheme, dialect.Part(e.Source, "redirect-scheme")
+		redirect := *to.byScheme
 		redirect.Rules = r.rulesFor(e.Pattern, redirect.Rules)
 		r.Out.Entries = append(r.Out.Entries, ingress.Entry{
-			Source: source, Pattern: e.Pattern, When: route.Conditions{Scheme: to.from}, Redirect: &redirect, CORS: to.cors, ResponseHeaders: to.headers,
+			Source: dialect.Part(e.Source, controllers.PartUpgrade), Role: cmp.Or(e.Role, ingress.RoleUpgrade),
+			Pattern: e.Pattern, When: route.Conditions{Scheme: to.from},
+			Redirect: &redirect, CORS: to.cors, ResponseHeaders: to.headers,
 		})
 		if to.port != "" {
 			port := e // with its guards, so that other spellings of the path stay protected
-			port.Source, port.Redirect, port.CORS, port.ResponseHeaders = dialect.Part(e.Source, "redirect-port"), &redirect, to.cors, to.headers
+			port.Source = dialect.Part(e.Source, "redirect-port")
+			port.Redirect, port.CORS, port.ResponseHeaders = &redirect, to.cors, to.headers
 			port.When = route.Conditions{Scheme: otherScheme[to.from], Headers: []route.Condition{otherPort(to.port)}}
 			if to.port == defaultPort[port.When.Scheme] {
-				port.Source, port.When.Headers = dialect.Part(e.Source, controllers.OtherPort), append(port.When.Headers, somePort)
+				port.Source, port.Role = dialect.Part(e.Source, controllers.PartOtherPort), ingress.RoleOtherPort
+				port.When.Headers = append(port.When.Headers, somePort)
 			}
 			r.Out.Entries = append(r.Out.Entries, port)
 		}

@@ -145,11 +145,17 @@ func (t *translation) finish(r *backendReader, p *ingress.PathRule, first int) {
 	} else if r.noHTTP && last.Closed == "" {
 		t.secure = append(t.secure, len(t.Entries)-1)
 	}
+	lastOfRoot := -1 // the entries for app-root, if there are any, precede those of the path
+	for i := first; i < len(t.Entries); i++ {
+		if t.Entries[i].Role == ingress.RoleAppRoot {
+			lastOfRoot = i
+		}
+	}
 	for i := first; i < len(t.Entries); i++ {
 		switch e := &t.Entries[i]; {
 		case r.priority.Int != 0, e.Pattern.Type == route.RegexFirst:
 			t.ranks[i] = r.rank(p)
-		case r.compat && open && e.Pattern.Type == route.Exact && !strings.HasPrefix(e.Source.Part, "app-root"):
+		case r.compat && open && e.Pattern.Type == route.Exact && i > lastOfRoot:
 			t.exact[i] = true
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/rewrite"
 	"github.com/readdress/readdress/route/ingress"
 	"github.com/readdress/readdress/route/ingress/dialects"
@@ -92,7 +91,7 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 		}
 	}
 	c.hideCopies()
-	c.Sites = slices.DeleteFunc(c.Sites, func(s *Site) bool { return strings.HasSuffix(s.Entry.Source.Part, controllers.OtherPort) })
+	c.Sites = slices.DeleteFunc(c.Sites, func(s *Site) bool { return s.Entry.Role == ingress.RoleOtherPort })
 	return c, nil
 }
 

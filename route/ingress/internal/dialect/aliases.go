@@ -43,7 +43,8 @@ func Refused(e ingress.Entry, host string) ingress.Entry {
 	for i := 1; i < len(backends); i++ {
 		e.Backends = append(e.Backends, ingress.Backend{Service: backends[i].Service, Weight: 1, Invalid: true})
 	}
-	e.Pattern.Host, e.Source.Part = host, budget.Refused
+	e.Pattern.Host = host
+	e.Source.Part, e.Role = budget.Refused, ingress.RoleOverBudget
 	return e
 }
 

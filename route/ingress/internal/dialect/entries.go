@@ -5,8 +5,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/readdress/readdress/internal/controllers"
 	"github.com/readdress/readdress/internal/hostname"
 	"github.com/readdress/readdress/rewrite"
+	"github.com/readdress/readdress/route"
 	"github.com/readdress/readdress/route/ingress"
 )
 
@@ -28,6 +30,11 @@ func Part(source ingress.Source, name string) ingress.Source {
 	return source
 }
 
+// AppRoot returns the entry for the annotation app-root, which redirects the path / of a host.
+func AppRoot(source ingress.Source, root route.Pattern, to *ingress.Redirect) ingress.Entry {
+	return ingress.Entry{Source: Part(source, controllers.PartAppRoot), Role: ingress.RoleAppRoot, Pattern: root, Redirect: to}
+}
+
 // An HTTPS is a redirect from http to https.
 type HTTPS struct {
 	Status int
@@ -37,7 +44,7 @@ type HTTPS struct {
 
 // Entry returns the entry that redirects the http requests of e.
 func (h HTTPS) Entry(e *ingress.Entry, part string) ingress.Entry {
-	to := ingress.Entry{Source: Part(e.Source, part), Pattern: e.Pattern, When: e.When}
+	to := ingress.Entry{Source: Part(e.Source, part), Role: e.Role, Pattern: e.Pattern, When: e.When}
 	to.When.Scheme = "http"
 	to.Redirect = &ingress.Redirect{Status: h.Status, Rules: []rewrite.Rule{
 		{Action: rewrite.SetScheme("https"), Origin: h.Origin},
