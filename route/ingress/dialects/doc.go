@@ -1,47 +1,59 @@
-// Package dialects loads the objects of all dialects into a Site. The readdress
-// tool, the example gateway and the controller all use [Objects.Compile], and differ
-// only in their [Options]. [Load] is the shortcut for a set of manifests.
+// Package dialects turns Kubernetes objects into a Site, whichever ingress controller they
+// were written for. A dialect is the annotations and objects of one controller.
 //
-// It links every dialect. A program that needs only some can register them itself
-// with [ingress.NewDispatcher].
+// [Load] does that for a set of manifests. It is a shortcut for [Objects.Compile], which the
+// readdress tool, the example gateway and the controller all use, with different [Options].
+//
+// Importing this package links every dialect. A program that needs only some can register
+// them itself with [ingress.NewDispatcher].
 //
 // # Choosing a dialect
 //
-// The spec.controller of an IngressClass says which controller the class nginx or haproxy
-// means, and so does Cluster.Classes; see [ingress.DialectOf]. Failing that, nginx goes to
-// the only one of its two controllers that has a ConfigMap, though not to F5 if any Ingress
-// has annotations of ingress-nginx. Otherwise the annotations of each Ingress decide, and
-// one with both prefixes or neither goes to ingress-nginx or HAProxy Technologies.
+// The class of an Ingress selects its dialect. Two class names are ambiguous: nginx is used by
+// ingress-nginx and by F5's controller, and haproxy by HAProxy Technologies' controller and by
+// haproxy-ingress. The first of these rules that applies settles which is meant:
+//
+//  1. The spec.controller of the IngressClass, or Cluster.Classes, names the controller; see
+//     [ingress.DialectOf].
+//  2. If only one of the two controllers for nginx has a ConfigMap, the class means that one.
+//     F5's is not chosen in this way if any Ingress has annotations of ingress-nginx.
+//  3. The annotations of each Ingress decide. One that has those of both controllers, or of
+//     neither, goes to ingress-nginx or to HAProxy Technologies' controller.
 //
 // An Ingress without a class gets the default IngressClass, or else the dialect of its
-// annotations. If it has neither, it goes to the only controller that the manifests point
-// to, and otherwise to haproxy. Classes and annotations count first, and without them
-// objects such as a Middleware or a controller's ConfigMap.
+// annotations. If it has neither, and the rest of the manifests are written for just one
+// controller, it gets that dialect, and otherwise the dialect haproxy. That controller is
+// recognized by the classes and annotations in the manifests or, if there are none, by objects
+// such as a Traefik Middleware or a controller's ConfigMap.
 //
-// GKE's controller has no dialect, but its backend-config and https settings get a warning
-// under other classes. For Traefik's ingress-nginx provider use the dialect nginx, which
-// also applies annotations that the provider skips.
+// GKE's controller has no dialect. Its annotations for a BackendConfig and for https get a
+// warning if another dialect reads the Ingress. For Traefik's ingress-nginx provider, use the
+// dialect nginx, but note that it also applies annotations that the provider skips.
 //
-// For HTTPRoutes and BFE too, Compat leaves out the reverse mapping of rewrites.
+// Strict mode derives a reverse mapping from each rewrite, to correct the redirects and cookies
+// of responses. Compat mode does not, and that also holds for HTTPRoutes and BFE.
 //
 // # ConfigMaps
 //
-// A ConfigMap with a controller's usual name counts if it is empty or holds settings, and
-// not if it holds only files, as a dashboard does. Its problems are reported once, at its
-// own lines.
+// A controller's ConfigMap is found by its usual name. One with such a name is used if it is
+// empty or holds settings, and ignored if it holds only files, such as a dashboard for the
+// controller. Its problems are reported once, at its own lines, and not for each Ingress.
 //
-// A controller may be installed several times. If each of its ConfigMaps has the labels
-// app.kubernetes.io/name and app.kubernetes.io/instance of an IngressClass, it applies to the
-// classes with that spec.controller, or for F5's controller to that class alone. Every other Ingress
-// gets the first ConfigMap, and answers 500 if another has a guard that the first lacks. So do all
-// Ingresses if a ConfigMap has no class, or if two have the same.
+// A controller may be installed several times, each time with its own ConfigMap. A ConfigMap
+// belongs to the IngressClass that has the same labels app.kubernetes.io/name and
+// app.kubernetes.io/instance. It then applies to all classes with the same spec.controller or,
+// for F5's controller, to that class alone.
+//
+// For an Ingress of any other class, it is unclear which ConfigMap applies. It gets the first one,
+// and answers 500 if another has a guard that the first lacks. All Ingresses of the controller are
+// treated in that way if one of its ConfigMaps belongs to no class, or two belong to the same.
 //
 // # What cannot be applied
 //
-// A name that the controller does not read gets a warning that says whether it is unknown,
-// was removed, or belongs in the ConfigMap. Annotations of other tools, such as
-// cert-manager, are ignored. A guard that admits everyone has no effect, and one for
-// another controller gets a warning that the path is open.
+// An annotation that the controller does not read gets a warning that says whether it is unknown,
+// was removed, or belongs in the ConfigMap. Annotations of other tools, such as cert-manager, are
+// ignored. A guard that admits everyone has no effect, and one that is meant for another controller
+// gets a warning that the path is open.
 //
 // A path answers 500 if its redirect target is invalid or its backend does not speak HTTP.
 // Timeouts in snippets, Traefik's ServersTransport and the sticky field of a TraefikService
@@ -49,22 +61,34 @@
 //
 // # Expansion
 //
-// Each namespace has a budget for the routes that its objects multiply; see
-// [ingress.CodeExpansion] and Options.RouteBudget. Where the excess has or may have a guard, no
-// other route of its hosts takes those requests to its Service, not even a more specific one.
-// With Options.DropIn, the excess of an Ingress answers 503 in place of 500.
-// The oldest object that draws on the budget may exceed it, if each kind of repetition stays
-// within half of it.
+// Aliases, snippets and the like repeat the paths of an object, and each namespace has a budget for
+// the routes that result. The manual [explains the budget] and what an object loses when it does
+// not fit. [ingress.CodeExpansion] says what is counted, and Options.RouteBudget sets the size.
+// The following cases are rarer.
 //
-// Objects of two namespaces can multiply together, as when one has aliases or a server-snippet
-// for a host where the other has paths, or includes the other's HTTPProxy. That is paid from a
-// second budget of each, of which one pair may use half. No namespace can therefore use up what
-// another needs for the hosts that it has to itself, or all that it needs for a third.
+// Exceeding the budget never opens a guarded path. If a path that does not fit has a guard, or
+// may have one, no other route of its hosts forwards its requests to the same Service. That
+// includes more specific routes, which are otherwise exceptions to a guard.
+//
+// With Options.DropIn, the paths of an Ingress that do not fit answer 503 instead of 500.
+//
+// The oldest object that is charged to a budget may exceed it, as long as each kind of repetition,
+// such as its aliases or its snippets, takes at most half of the budget.
+//
+// Objects of two namespaces can multiply each other, as when one has aliases or a server-snippet
+// for a host where the other has paths, or includes the other's HTTPProxy. Those routes are charged
+// to both namespaces, each of which has a second budget for this purpose. One pair of namespaces
+// may use half of it. A namespace can therefore use up neither what another needs for its own
+// hosts, nor all that the other has for sharing hosts with a third.
 //
 // # The options of this module's programs
 //
-//   - The tool sets GuessListener, and either DropIn or RefuseLikeController.
+// To get the same routes as one of this module's programs, set the same [Options]:
+//
+//   - The readdress tool sets GuessListener, and either DropIn or RefuseLikeController.
 //   - The example gateway sets Cluster.AssumePort, for Services that its file lacks.
-//   - The controller uses Compat, and sets Enforce, RequireGrants, RequireGateways,
-//     AppProtocol, and CheckBackend for the Secrets of upstream TLS.
+//   - The controller uses Compat mode, and sets Enforce, RequireGrants, RequireGateways and
+//     AppProtocol. It uses CheckBackend to check the Secrets for TLS to backends.
+//
+// [explains the budget]: https://github.com/readdress/readdress/blob/main/docs/reliability.md#expansion
 package dialects

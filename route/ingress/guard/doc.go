@@ -1,74 +1,109 @@
-// Package guard enforces the policies of routes for package sitehttp: source ranges,
-// basic and external authentication, client certificates, blocked headers, and limits
-// on rates and connections.
+// Package guard enforces the policies of routes in a proxy built with package sitehttp:
+// source ranges, basic and external authentication, client certificates, blocked headers,
+// and limits on rates and connections. A policy that keeps clients out is called a guard.
+// Without this package, a path with a guard answers 500, and limits are not applied.
 //
-//	g := guard.New(nil) // one for the life of the proxy
-//	s, problems := dialects.Load(set, nil, &dialects.Options{Enforce: g.Enforce})
-//	handler := sitehttp.New(s, nil) // or handler.Swap(s)
+// Create one [Guard] for the life of the proxy, and pass it in whenever you load routes.
+// For entries, such as those of a file:
 //
-// For entries that no dialect has made, such as those of a file:
-//
+//	g := guard.New(nil)
 //	s, problems := site.New(entries, &site.Options{Guard: g})
+//	…
+//	handler := sitehttp.New(s, nil)
 //
-// The dialects find the policies, and this package reads no annotation. A guard that
-// it cannot enforce, such as a firewall or a login whose Secret is missing,
-// leaves its path closed, and a problem says why.
+// For Kubernetes manifests, whose annotations package dialects turns into policies:
+//
+//	s, problems := dialects.Load(set, nil, &dialects.Options{Enforce: g.Enforce})
+//
+// To reload, load the routes again with the same Guard, which keeps the counters of
+// limits, and call handler.Swap(s).
+//
+// Check the problems. If a guard cannot be enforced, such as a web application firewall
+// or a login whose Secret is missing, its path answers 500, and a problem says why.
+//
+// The manual's page on [guards and limits] lists the annotations that are enforced, and
+// explains how other routes are kept from offering a way around a guard.
+//
+// # The client's address
+//
+// Source ranges and limits apply to the nearest address that is not a trusted proxy.
+// Behind a load balancer, list it in [sitehttp.Options].TrustedProxies.
 //
 // # Passwords
 //
-// A login takes its users from a Secret, or by name from Options.Users. This package reads no file.
+// A login takes its users, in the format of an htpasswd file, from a Kubernetes Secret or
+// from [Options].Users. This package reads no file, so supply the contents yourself:
 //
-// A password that was verified is remembered as a keyed digest, so that it is hashed
-// once and not for each request. Changing its hash in the Secret ends that. At most
-// half of the processors hash at a time. If 1,024 requests are waiting for their turn,
-// further ones get 503.
+//	g := guard.New(&guard.Options{Users: func(name string) []byte { return users[name] }})
 //
-// A line of an htpasswd file that cannot be used, such as one with an unsupported hash,
-// locks out only its user, and a warning names the line. The path closes if no line can be
-// used. A Secret is parsed and held once, however many policies name it. Entries only name
-// their Secrets, so a comparison of routes does not compare the users.
+// A line that cannot be used, such as one with an unsupported hash, locks out only its
+// user, and a warning names the line. If no line can be used, the path answers 500.
+//
+// Password hashes are slow on purpose, so a Guard remembers a keyed digest of each password
+// that it has verified, and does not hash it for every request. That memory no longer
+// applies once the user's hash changes. At most half of the processors hash at a time. If
+// 1,024 requests are waiting for their turn, further ones get 503.
+//
+// A Secret is parsed and held once, however many policies name it. An entry holds only the
+// name of its Secret, so comparing two configurations does not compare their users.
 //
 // # Limits
 //
-// A Guard keeps the counters of limits across reloads. It remembers up to 131,072
-// rate counters, in less than 16 MB, and forgets first those that were not used
-// recently. Each replica of a proxy counts on its own. A request that one of a route's
-// rate limits refuses uses up none of the others, unless they are PerRoute.
+// Every rate limit is a token bucket, which refuses the requests that exceed it. That
+// differs from HAProxy, which counts in a sliding window, and from F5's controller and
+// Traefik, which can delay requests. Limits on bandwidth, such as ingress-nginx's
+// limit-rate, are not enforced, and a comparison of routes does not cover them.
 //
-// Every rate limit is a token bucket. HAProxy counts in a sliding window instead, and F5's
-// controller and Traefik can delay requests. Limits on bandwidth, such as limit-rate, are
-// neither enforced nor compared.
+// Each replica of a proxy counts on its own. A Guard remembers up to 131,072 rate
+// counters, in less than 16 MB, and forgets first those that were not used recently.
+//
+// If a route has several rate limits and one of them refuses a request, the request is
+// not counted against the others. Limits with PerRoute set are the exception, and each
+// counts on its own.
 //
 // # External authentication
 //
-// [policy.ExternalAuth] describes the exchange. The service has a minute to answer.
+// With external authentication, another service decides on each request, as
+// [policy.ExternalAuth] describes. It needs [Options].Transport. The service has a minute
+// to answer.
+//
 // If the policy asks for a cache, a Guard keeps up to 4,096 answers with at most 8 KiB of
-// headers each. It keeps none that sets a cookie or has Expires or Vary, and obeys a
-// stricter Cache-Control.
+// headers each. It does not keep an answer that sets a cookie or has Expires or Vary, and
+// it obeys a Cache-Control header that is stricter than the policy.
 //
 // # Client certificates
 //
-// The listener only asks for a certificate; see Options.ClientCertificates. Each request
-// is checked against ca.crt and ca.crl of the policy's Secret. It gets 400 without a valid
-// certificate, even over plain HTTP, and 421 if its connection was made for another name.
-// Paths for ACME challenges need none, unless no-tls-redirect-locations leaves them out.
+// Have the TLS listener ask for a certificate without verifying it, and set
+// [Options].ClientCertificates. The Guard then checks each request against ca.crt and
+// ca.crl in the policy's Secret. A request gets 400 without a valid certificate, even over
+// plain HTTP, and 421 if its TLS connection was made for another server name.
 //
-// # Dialects
+// The paths of ACME challenges need no certificate, as long as they are listed in
+// no-tls-redirect-locations in ingress-nginx's ConfigMap, which they are by default.
+//
+// # Details of particular controllers
 //
 // For ingress-nginx, "satisfy: any", no-auth-locations, block-cidrs, block-user-agents and
 // block-referers apply, and the authentication service gets the headers of
-// auth-proxy-set-headers and auth-snippet. A canary has the guards of its main Ingress, and
-// gets no requests if it asks for different ones. Source ranges also apply to the
-// connections of ssl-passthrough. If that host has any other guard, TLS ends at the proxy
-// instead, and an error says so.
+// auth-proxy-set-headers and auth-snippet. A canary Ingress has the guards of its main
+// Ingress, and gets no requests if it asks for different ones.
 //
-// The client is the nearest address that is not a trusted proxy. That also holds for
-// Traefik's default strategy and Contour's Peer.
+// With ssl-passthrough, the proxy does not see the requests of a host, so it can enforce
+// only source ranges, which it applies to each connection. If such a host has any other
+// guard, TLS ends at the proxy instead, and an error says so.
 //
-// In two cases, a controller would guard a path that is open here:
+// Traefik's default ipStrategy and Contour's source Peer mean the address of the
+// connection. Here they too mean the nearest address that is not a trusted proxy.
 //
-//   - Without RefuseLikeController, the https requests of an open host outside spec.tls,
-//     which haproxy-ingress and F5's controller give to another host's routes and guards.
-//   - In Strict mode, a path that is covered only by another Ingress's guard for the whole
-//     host, such as auth-tls-secret of ingress-nginx.
+// In two cases, a controller applies the guard of one Ingress to the requests of another,
+// which stay open here:
+//
+//   - A host is not listed in spec.tls, and is asked for over https. haproxy-ingress and
+//     F5's controller give that request to the routes of another host, and so to its guards.
+//     Here the host's own routes serve it, unless [dialects.Options].RefuseLikeController is set.
+//   - One Ingress has a guard that its controller applies to the whole host, such as
+//     auth-tls-secret of ingress-nginx. In Strict mode, that does not cover the paths which
+//     other Ingresses have on the host.
+//
+// [guards and limits]: https://github.com/readdress/readdress/blob/main/docs/policies.md
 package guard
