@@ -3,10 +3,51 @@ package split_test
 import (
 	"errors"
 	"fmt"
+	"log"
 	"os"
 
 	"github.com/readdress/readdress/split"
 )
+
+// A canary gets a fifth of the requests, either in turn or by user.
+func Example() {
+	backends := []split.Backend{
+		{Name: "stable", Weight: 80},
+		{Name: "canary", Weight: 20},
+	}
+	picker, err := split.New(backends, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	// Pick spreads the requests evenly.
+	for range 5 {
+		i, err := picker.Pick()
+		if err != nil {
+			log.Fatal(err) // a proxy would answer 500
+		}
+		fmt.Println(backends[i].Name)
+	}
+
+	// PickHash keeps each user on one backend.
+	for _, user := range []string{"ann", "cy", "ann", "cy"} {
+		i, err := picker.PickHash(split.Hash(user))
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(user, "gets", backends[i].Name)
+	}
+	// Output:
+	// stable
+	// stable
+	// canary
+	// stable
+	// stable
+	// ann gets stable
+	// cy gets canary
+	// ann gets stable
+	// cy gets canary
+}
 
 // Two versions of coffee, 80 to 20.
 func ExamplePicker() {

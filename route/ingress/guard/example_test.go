@@ -17,6 +17,44 @@ import (
 	"github.com/readdress/readdress/route/ingress/sitehttp"
 )
 
+// The shop is public, and /admin is only for the office network.
+func Example() {
+	backend := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer backend.Close()
+	file := fmt.Sprintf(`[
+		{"path": "/", "upstream": %[1]q},
+		{"path": "/admin", "upstream": %[1]q, "policies": [{"access": {"allow": ["192.0.2.0/24"]}}]}
+	]`, backend.Listener.Addr())
+	var entries []ingress.Entry
+	err := json.Unmarshal([]byte(file), &entries)
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	g := guard.New(nil) // keep it across reloads
+	s, problems := site.New(entries, &site.Options{Guard: g})
+	for _, p := range problems {
+		fmt.Println(p)
+	}
+	proxy := sitehttp.New(s, nil)
+
+	get := func(client, path string) {
+		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", path, nil)
+		r.RemoteAddr = client + ":50000"
+		proxy.ServeHTTP(w, r)
+		fmt.Println(client, path, w.Code)
+	}
+	get("192.0.2.1", "/admin")
+	get("203.0.113.7", "/cart")
+	get("203.0.113.7", "/admin")
+	get("203.0.113.7", "//admin") // the backend might take this for /admin
+	// Output:
+	// 192.0.2.1 /admin 200
+	// 203.0.113.7 /cart 200
+	// 203.0.113.7 /admin 403
+	// 203.0.113.7 //admin 400
+}
+
 func ExampleDispatch() {
 	admin := &ingress.Ingress{
 		Name: "admin", ClassName: "nginx",
