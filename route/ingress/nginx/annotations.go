@@ -29,9 +29,15 @@ var otherNames string
 // exempt reports whether annotations replace a guard of the ConfigMap.
 func exempt(key string, annotations map[string]string) bool {
 	has := func(name string) bool { return strings.TrimSpace(annotations[prefix+name]) != "" }
-	enabled, valid := dialect.Bool.Parse(annotations[prefix+"enable-global-auth"])
-	return key == "global-auth-url" && (valid && enabled == 0 || has("auth-url")) ||
-		key == "whitelist-source-range" && has("allowlist-source-range")
+	switch key {
+	case "global-auth-url":
+		enabled, valid := dialect.Bool.Parse(annotations[prefix+"enable-global-auth"])
+		switchedOff := valid && enabled == 0
+		return switchedOff || has("auth-url")
+	case "whitelist-source-range":
+		return has("allowlist-source-range")
+	}
+	return false
 }
 
 var annotations = dialect.New(dialect.Table[*object]{

@@ -79,12 +79,23 @@ func (a area) pattern(host string, priority int) route.Pattern {
 
 // contains reports whether b plainly lies within a.
 func (a area) contains(b area) bool {
+	if a == everywhere || a.expr == b.expr {
+		return true
+	}
+	if b.fold && !a.fold {
+		return false
+	}
 	outer, inner := a.text, b.text
 	if a.fold {
 		outer, inner = strings.ToLower(outer), strings.ToLower(inner)
 	}
-	return a == everywhere || a.expr == b.expr || (a.fold || !b.fold) &&
-		(a.kind == route.TextPrefix && strings.HasPrefix(inner, outer) || a.kind == route.Prefix && strings.HasPrefix(inner, outer+"/"))
+	switch a.kind {
+	case route.TextPrefix:
+		return strings.HasPrefix(inner, outer)
+	case route.Prefix:
+		return strings.HasPrefix(inner, outer+"/")
+	}
+	return false
 }
 
 // and returns the paths that are in both areas, or a and false if no route can match

@@ -59,7 +59,10 @@ func (l *location) addClauses(clauses []clause) {
 			return
 		}
 		paths, exact := l.narrow(c.refuses(), c.areas...)
-		if c.original && c.refuses() && len(c.areas) == 1 && c.areas[0] != (area{}) && l.s.moves && l.block == nil {
+		hasOnePathTest := len(c.areas) == 1 && c.areas[0] != area{}
+		refusesByClientPath := c.original && c.refuses() && hasOnePathTest
+		reachedByRewrites := l.s.moves && l.block == nil
+		if refusesByClientPath && reachedByRewrites {
 			// A request can come to l from any path, and is then no longer matched by that.
 			l.Warn(CodeSnippetChain, c.at, "a snippet of this host rewrites requests between paths, so this test of $request_uri applies to the whole host: test $uri")
 			l.answers = append(l.answers, branch{c, c.areas[0]})
@@ -76,7 +79,8 @@ func (l *location) addClauses(clauses []clause) {
 		case c.forwards():
 			l.variants = append(l.variants, branch{c, paths})
 		default:
-			l.answers, l.answered = append(l.answers, branch{c, paths}), paths == l.area() && c.always()
+			l.answers = append(l.answers, branch{c, paths})
+			l.answered = paths == l.area() && c.always()
 		}
 	}
 }
@@ -85,7 +89,8 @@ func (l *location) addClauses(clauses []clause) {
 // clauses that nginx runs before it chooses among them.
 func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	own := o.serverSnippet
-	blocks, answers := own.blocks, slices.DeleteFunc(slices.Clone(own.clauses), clause.forwards)
+	blocks := own.blocks
+	answers := slices.DeleteFunc(slices.Clone(own.clauses), clause.forwards)
 	ignored := o.rejected || o.hostWideSnippet && s.snippet != own
 	if ignored {
 		answers = closeClauses(own.clauses)
@@ -103,7 +108,16 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 		blocks = []*block{{area: everywhere, modifier: serverModifier, clauses: []clause{{at: own.origin, closed: true}}}}
 	}
 	for _, b := range blocks {
-		l := &location{Report: o.For(first.Source), o: o, s: s, p: first, text: b.expr, literal: b.text, block: new(*b), pattern: b.pattern(first.Host, 0)}
+		l := &location{
+			Report:  o.For(first.Source),
+			o:       o,
+			s:       s,
+			p:       first,
+			text:    b.expr,
+			literal: b.text,
+			block:   new(*b),
+			pattern: b.pattern(first.Host, 0),
+		}
 		l.lostGuards = refused && own.withholds()
 		l.Outcome, l.Policies = class.Served, nil
 		if ignored {

@@ -130,12 +130,15 @@ func (l *location) lintChain(own *script, rewrites []rewrite.Rule) {
 
 // lintRedirects warns where redirects run in another order than in nginx.
 func (l *location) lintRedirects() {
-	partial := len(l.branches) > 0 || l.redirect != nil && !l.always
-	usesPath := l.redirect != nil && slices.ContainsFunc(l.redirect.Rules, func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpRewritePath })
+	testsURL := l.redirect != nil && !l.always
+	partial := len(l.branches) > 0 || testsURL
+	rewritesPath := func(r rewrite.Rule) bool { return r.Action.Op() == rewrite.OpRewritePath }
+	usesPath := l.redirect != nil && slices.ContainsFunc(l.redirect.Rules, rewritesPath)
 	if l.s.moves && (partial || usesPath) {
 		l.Warn(CodeSnippetChain, atPath, "a snippet of this host rewrites requests between paths, but this redirect sees the client's path: make the expressions exclude each other")
 	}
-	if partial && l.toHTTPS() && (!l.o.httpsRedirectLast || l.redirect != nil && !l.always) {
+	httpsComesFirst := !l.o.httpsRedirectLast || testsURL
+	if partial && l.toHTTPS() && httpsComesFirst {
 		l.Warn(CodeRedirectOrder, atPath, "requests over http are redirected to https before the snippet's redirect applies")
 	}
 }

@@ -40,8 +40,10 @@ func (r *rewriter) applyBlockLists(entry *ingress.Entry, e env) {
 		return
 	}
 	discarded := new(ingress.Translation)
-	config := annotations.ReadConfig(&ingress.ConfigMap{Namespace: r.ConfigMap.Namespace, Name: r.ConfigMap.Name, Data: lists}, r.Handled, discarded)
-	r.read(&ingress.Ingress{Namespace: controllerSource.Namespace, Name: controllerSource.Name}, e, config, discarded).Finish(entry)
+	onlyLists := &ingress.ConfigMap{Namespace: r.ConfigMap.Namespace, Name: r.ConfigMap.Name, Data: lists}
+	config := annotations.ReadConfig(onlyLists, r.Handled, discarded)
+	empty := &ingress.Ingress{Namespace: controllerSource.Namespace, Name: controllerSource.Name}
+	r.read(empty, e, config, discarded).Finish(entry)
 }
 
 // finish gives all entries the global settings, and the controller's status for a path

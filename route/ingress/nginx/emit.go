@@ -90,7 +90,9 @@ func (l *location) setHeaders(e *ingress.Entry, located bool, block *script) {
 	g := l.o.globals
 	levels := [...][2]*script{{g.http}, {cmp.Or(l.s.snippet, l.o.serverSnippet), g.server}, {}, {block}}
 	if located {
-		levels[2], e.CORS, cors, custom = [2]*script{l.o.locationSnippet, g.location}, l.o.CORS, l.o.cors, l.o.customHeaders
+		levels[2] = [2]*script{l.o.locationSnippet, g.location}
+		e.CORS, cors = l.o.CORS, l.o.cors
+		custom = l.o.customHeaders
 	}
 	if l.forwardedPrefix != nil {
 		request = []ingress.HeaderOp{{Name: "X-Forwarded-Prefix", Value: *l.forwardedPrefix}}
@@ -113,11 +115,15 @@ func (l *location) setHeaders(e *ingress.Entry, located bool, block *script) {
 			if s.contentType != "" && e.Response != nil && e.Response.Text != "" {
 				response = append(response, ingress.HeaderOp{Name: "Content-Type", Value: s.contentType})
 			}
-			request, response, hidden = l.expand(request, &e.RequestTemplates, s.request), append(response, s.response...), append(hidden, s.hidden...)
+			request = l.expand(request, &e.RequestTemplates, s.request)
+			response = append(response, s.response...)
+			hidden = append(hidden, s.hidden...)
 		}
 	}
+	e.RequestHeaders = request
 	// Only the upstream's headers are hidden, not those that nginx adds.
-	e.RequestHeaders, e.ResponseHeaders = request, append(l.expand(slices.Concat(hidden, cors), &e.ResponseTemplates, response), custom...)
+	response = l.expand(slices.Concat(hidden, cors), &e.ResponseTemplates, response)
+	e.ResponseHeaders = append(response, custom...)
 }
 
 // expand appends ops to list, except the values that depend on the request, which become

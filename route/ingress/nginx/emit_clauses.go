@@ -51,8 +51,10 @@ func (l *location) answer(c clause, pattern route.Pattern) ingress.Entry {
 		c.response = &ingress.Response{Status: 403}
 		e.Respond(403, "") // the redirect comes first; this protects other spellings of the path
 	}
+	dependsOnHostOrScheme := c.host != nil || c.when.Scheme != ""
+	protectsService := c.refuses() && !l.fallback && !dependsOnHostOrScheme
 	switch {
-	case !c.closed && (l.fallback || c.host != nil || c.when.Scheme != "" || !c.refuses()):
+	case !c.closed && !protectsService:
 		e.Closed, e.Backends = "", nil // it protects no path of a Service under other hosts
 	case l.block != nil && l.s.services != nil:
 		e.Backends = l.s.services

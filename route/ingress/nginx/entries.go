@@ -89,8 +89,14 @@ func (l *location) protectHostsBelow(closed []ingress.Entry) {
 // writeWith writes the entries of the host that are as old as l. In Compat,
 // app-root precedes all paths, whichever Ingress has it.
 func (h *host) writeWith(l *location) {
-	if root := h.appRoot; root != nil && (l.o.hostWideAppRoot && l == h.leads[0] || !l.o.hostWideAppRoot && l == root) {
-		root.withAliases(root.writeAppRoot)
+	if root := h.appRoot; root != nil {
+		writtenWith := root
+		if l.o.hostWideAppRoot {
+			writtenWith = h.leads[0]
+		}
+		if l == writtenWith {
+			root.withAliases(root.writeAppRoot)
+		}
 	}
 	if l == h.www {
 		l.writeWWW()
@@ -231,8 +237,13 @@ func (l *location) writeSnippetRedirects() {
 // writeSlashRedirect writes nginx's own redirect from /p to a location /p/.
 func (l *location) writeSlashRedirect() {
 	path, ok := strings.CutSuffix(l.text, "/")
-	s, exact := l.s, pathKey{path: path, exact: true}
-	if !ok || path == "" || l.allRegex() || s.paths[pathKey{path: path}] != nil || s.paths[exact] != nil || s.snippet.redirectOf(normalize(path)) != nil {
+	if !ok || path == "" || l.allRegex() {
+		return
+	}
+	s := l.s
+	exact := pathKey{path: path, exact: true}
+	hasOwnLocation := s.paths[pathKey{path: path}] != nil || s.paths[exact] != nil
+	if hasOwnLocation || s.snippet.redirectOf(normalize(path)) != nil {
 		return
 	}
 	l.o.quirk(&l.Report, ingress.Note, CodeSlashRedirect, atPath, path+" is redirected to "+l.text, "a Prefix matches both, and an Exact path only itself")

@@ -95,14 +95,17 @@ func (p *plan) locate(o *object) (list []*location) {
 }
 
 func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule) []*location {
+	oldest, hostDefault := s.paths[keyOf(p)], s.defaultBackend()
+	isDuplicate := !p.Default && p != oldest
+	isSurplusDefault := p.Default && p != hostDefault
 	for _, l := range split(o, s, p) {
 		// The controller discards a duplicate, with all that it would add to the host.
-		if first := s.paths[keyOf(p)]; o.dropsDuplicates && first != p && !p.Default && !l.Protected() && !l.guardsAgainst(first) {
+		if o.dropsDuplicates && isDuplicate && !l.Protected() && !l.guardsAgainst(oldest) {
 			l.Warn(ingress.CodeShadowed, atPath, "an older Ingress has the same host, path and pathType and gets all requests: remove one of the two")
-			l.Relate(first.Source)
+			l.Relate(oldest.Source)
 			break
 		}
-		if first := s.defaultBackend(); o.oldestDefaultBackend && p.Default && first != p && (first == nil || !l.guardsAgainst(first)) {
+		if o.oldestDefaultBackend && isSurplusDefault && !l.guardsAgainst(hostDefault) {
 			l.Warn(ingress.CodeShadowed, atPath, "only the oldest Ingress of a host gives it a default backend: move this one there, or add the path /")
 			break
 		}
@@ -119,10 +122,14 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 }
 
 // guardsAgainst reports whether l has guards for the Service of an older duplicate. It
-// is then kept, so that they are not lost.
+// is then kept, so that they are not lost. older may be nil.
 func (l *location) guardsAgainst(older *ingress.PathRule) bool {
+	if older == nil {
+		return false
+	}
 	a, b := l.p.Backend.Service, older.Backend.Service
-	return (l.Policies.Guarded() || l.o.locationSnippet.withholds()) && a.Namespace == b.Namespace && a.Name == b.Name
+	sameService := a.Namespace == b.Namespace && a.Name == b.Name
+	return sameService && (l.Policies.Guarded() || l.o.locationSnippet.withholds())
 }
 
 // appendDefaultLocation adds the location "/" that the controller gives a host
@@ -130,7 +137,9 @@ func (l *location) guardsAgainst(older *ingress.PathRule) bool {
 func appendDefaultLocation(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	cause, redirects := o.redirectCause(s)
 	bare := first.Path == ""
-	if !redirects && !bare && !o.answersUnrouted(s) || o.oldestDefaultBackend && s.defaultBackend() != nil {
+	hasEffect := redirects || bare || o.answersUnrouted(s)
+	replacedByDefaultBackend := o.oldestDefaultBackend && s.defaultBackend() != nil
+	if !hasEffect || replacedByDefaultBackend {
 		return list
 	}
 	l := newLocation(o, s, &ingress.PathRule{Source: first.Source, Host: first.Host, Path: "/", Default: true}, "/")
@@ -153,7 +162,15 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 // answersUnrouted reports whether the default location needs a route because it has
 // a backend, guards, CORS headers, clauses, or rewrites that lead to a path.
 func (o *object) answersUnrouted(s *server) bool {
-	return o.globals.defaultBackend != nil || o.addsDefaultLocation && (o.guardsUnrouted && o.Policies.Guarded() || o.CORS != nil || o.locationSnippet.withholds() || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves }))
+	if o.globals.defaultBackend != nil {
+		return true
+	}
+	if !o.addsDefaultLocation {
+		return false
+	}
+	guarded := o.guardsUnrouted && o.Policies.Guarded()
+	reroutes := slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves })
+	return guarded || o.CORS != nil || o.locationSnippet.withholds() || reroutes
 }
 
 // redirectCause returns the first annotation that redirects o's requests on a host.
@@ -237,13 +254,16 @@ func (p *plan) attach(canaries []*object) {
 // spread gives the canary of a path to all paths of its Service, as the controller does,
 // unless that could lead around a guard.
 func (p *plan) spread(byService map[ingress.Service]*location) {
-	all, protected := slices.Concat(p.locations...), make(map[ingress.Service]bool)
+	all := slices.Concat(p.locations...)
+	protected := make(map[ingress.Service]bool)
 	for _, l := range all {
 		protected[l.p.Backend.Service] = protected[l.p.Backend.Service] || l.protects() || l.s.snippet.withholds()
 	}
 	for _, l := range all {
-		switch main := byService[l.p.Backend.Service]; {
-		case main == nil || l.canary != nil || l.fallback || l.block != nil || l.Closed():
+		main := byService[l.p.Backend.Service]
+		forwardsToService := !l.fallback && l.block == nil && !l.Closed()
+		switch {
+		case main == nil || l.canary != nil || !forwardsToService:
 			continue
 		case !main.canary.isGuardedBy(l.o) || l.s != main.s && protected[l.p.Backend.Service]:
 			l.Warn(CodeAccess, atPath, "the controller gives this path the canary of its Service, but here it has none, because that could lead around a guard: add the path to the canary")
@@ -251,7 +271,7 @@ func (p *plan) spread(byService map[ingress.Service]*location) {
 			l.canary, l.canaryBackend = main.canary, main.canaryBackend
 			l.Note(CodeCanaryService, atPath, "the canary of another path with the same Service also gets requests of this one; in Strict mode it does not")
 		}
-		l.Relate(byService[l.p.Backend.Service].canary.Source)
+		l.Relate(main.canary.Source)
 	}
 }
 
@@ -304,12 +324,19 @@ func (h *host) lintNeighbours() {
 	var toldRegex, toldClosed *object
 	for _, l := range h.locations {
 		o, s := l.o, l.s
-		if s.regexBy != nil && toldRegex != o && !l.p.Default && !o.forcesRegex(l.p) && keyOf(l.p) != (pathKey{path: "/"}) {
+		regexImposed := s.regexBy != nil && !o.forcesRegex(l.p)
+		matchesAllAnyway := l.p.Default || keyOf(l.p) == pathKey{path: "/"}
+		if regexImposed && !matchesAllAnyway && toldRegex != o {
 			toldRegex = o
 			l.Warn(CodeHostWide, atPath, "another path of this host has use-regex or rewrite-target, so the controller and Compat mode match this one as a regular expression too; Strict mode follows its pathType")
 			l.Relate(s.regexBy.Source)
 		}
-		if s.guardedBy != nil && toldClosed != o && !o.Closed() && !o.needsLogin && (l.guarded || s.guardedBy != o && !l.staysBelow(acmePath)) {
+		hasOwnGuard := o.Closed() || o.needsLogin
+		if s.guardedBy == nil || hasOwnGuard || toldClosed == o {
+			continue
+		}
+		guardedInController := s.guardedBy != o && !l.staysBelow(acmePath)
+		if l.guarded || guardedInController {
 			toldClosed = o
 			if l.guarded {
 				l.Decline(class.Guard, CodeAccess, atPath, "another Ingress has an unsupported guard for this whole host")
@@ -366,8 +393,10 @@ func (h *host) chooseWWW(all servers) {
 // hides omits an Exact "/" that, in Compat, follows something that the controller
 // adds to the host, and reports whether it did.
 func (h *host) hides(l *location) bool {
+	isExactRoot := keyOf(l.p) == pathKey{path: "/", exact: true}
+	mayKeepClientsOut := l.guarded || l.Policies.Guarded() || l.answers != nil
 	switch {
-	case !l.o.hostWideAppRoot || l.guarded || l.Policies.Guarded() || l.answers != nil || keyOf(l.p) != pathKey{path: "/", exact: true}:
+	case !l.o.hostWideAppRoot || !isExactRoot || mayKeepClientsOut:
 		return false
 	case l.allRegex():
 		l.Warn(ingress.CodeShadowed, atPath, "on a host with regular expressions, the controller's own location / comes first and gets all requests: use pathType Prefix")
@@ -429,7 +458,9 @@ func (h *host) choosePassthrough() {
 	root := h.locations[i]
 	needsRequest := func(p policy.Policy) bool {
 		a, ok := p.Spec.(*policy.Access)
-		return p.Required() && !isPassthrough(p) && !(ok && a.Basic == nil && a.External == nil && root.Policies.Covers(policy.List{p}))
+		onlySourceRanges := ok && a.Basic == nil && a.External == nil
+		appliesToConnection := onlySourceRanges && root.Policies.Covers(policy.List{p})
+		return p.Required() && !isPassthrough(p) && !appliesToConnection
 	}
 	for _, l := range h.locations {
 		if l.Closed() || slices.ContainsFunc(l.Policies, needsRequest) || slices.ContainsFunc(l.s.snippetsOf(l.o), (*script).withholds) {

@@ -115,7 +115,9 @@ var usualTimeouts = ingress.Timeouts{Connect: 5 * time.Second, Read: time.Minute
 // addDefaults fills in what neither an annotation nor the ConfigMap has set.
 func (o *object) addDefaults() {
 	t := &o.Timeouts
-	t.Connect, t.Read, t.Write = cmp.Or(t.Connect, usualTimeouts.Connect), cmp.Or(t.Read, usualTimeouts.Read), cmp.Or(t.Write, usualTimeouts.Write)
+	t.Connect = cmp.Or(t.Connect, usualTimeouts.Connect)
+	t.Read = cmp.Or(t.Read, usualTimeouts.Read)
+	t.Write = cmp.Or(t.Write, usualTimeouts.Write)
 	if *t == usualTimeouts {
 		o.byDefault(ingress.SettingTimeouts)
 	}
@@ -150,7 +152,8 @@ type repair struct {
 // repairBackends changes what happens to the backends that did not resolve, and their
 // problems from index first on.
 func (o *object) repairBackends(first int) {
-	c, outcomes := cmp.Or(o.cluster, new(ingress.Cluster)), make(map[ingress.Source]repair)
+	c := cmp.Or(o.cluster, new(ingress.Cluster))
+	outcomes := make(map[ingress.Source]repair)
 	for i := range o.paths {
 		b, at := &o.paths[i].Backend, o.paths[i].Source
 		if !b.Invalid {
@@ -163,17 +166,23 @@ func (o *object) repairBackends(first int) {
 		if c.Service != nil {
 			info, exists = c.Service(b.Service.Namespace, b.Service.Name)
 		}
-		unchecked, _ := (&ingress.Cluster{Domain: c.Domain}).Resolve(b.Service.Namespace, ingress.BackendRef{Service: b.Service.Name, Port: b.Service.Port})
+		withoutLookups := &ingress.Cluster{Domain: c.Domain}
+		ref := ingress.BackendRef{Service: b.Service.Name, Port: b.Service.Port}
+		unchecked, _ := withoutLookups.Resolve(b.Service.Namespace, ref)
 		switch {
 		case b.Service.Name == "" && o.lenientBackends:
-			b.InvalidStatus, outcomes[at] = 404, repair{status: 404}
+			b.InvalidStatus = 404
+			outcomes[at] = repair{status: 404}
 		case unchecked.Invalid:
 		case info.External && b.Service.Port != 0 && o.lenientBackends:
-			*b, outcomes[at] = unchecked, repair{}
+			*b = unchecked
+			outcomes[at] = repair{}
 		case !exists && o.canary != nil && o.skipsMissingCanary:
-			*b, outcomes[at] = unchecked, repair{to: "the main Ingress"}
+			*b = unchecked
+			outcomes[at] = repair{to: "the main Ingress"}
 		case !exists && o.fallback != nil:
-			*b, outcomes[at] = unchecked, repair{to: "the default-backend"}
+			*b = unchecked
+			outcomes[at] = repair{to: "the default-backend"}
 		}
 	}
 	kept := o.Out.Problems[:first]

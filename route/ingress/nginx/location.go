@@ -67,15 +67,26 @@ func newLocation(o *object, s *server, p *ingress.PathRule, text string) *locati
 		l.Policies = slices.Concat(s.snippet.policies, l.Policies)
 	}
 	l.placeCertificates()
-	// Challenges arrive over http, where the host's client certificates do not apply.
-	byHost := s.guardedBy != nil && (o.hostWideGuards || o.hostWideCertificate && s.guardedBy.guardsHost) && (!l.staysBelow(acmePath) || s.snippet != nil && s.snippet.closes)
-	if byHost || o.needsLogin && !l.staysBelow(o.publicPaths) {
+	if l.closedByHost() || o.needsLogin && !l.staysBelow(o.publicPaths) {
 		l.Close(CodeAccess)
 	} else if s.guards(o) && !l.Closed() {
 		l.Note(CodeAccess, atPath, "this path is an exception: the controller serves it without authentication, so it is open here too")
 	}
 	l.guarded = l.Closed()
 	return l
+}
+
+// closedByHost reports whether an unsupported guard of the whole host closes l.
+func (l *location) closedByHost() bool {
+	o, s := l.o, l.s
+	if s.guardedBy == nil {
+		return false
+	}
+	coversOtherIngresses := o.hostWideGuards || o.hostWideCertificate && s.guardedBy.guardsHost
+	snippetCloses := s.snippet != nil && s.snippet.closes
+	// Challenges arrive over http, where the host's client certificates do not apply.
+	exempt := l.staysBelow(acmePath) && !snippetCloses
+	return coversOtherIngresses && !exempt
 }
 
 // addsToHost reports whether l's app-root and from-to-www-redirect apply. The controller
@@ -240,7 +251,8 @@ func (l *location) noPattern(code ingress.Code, offset int, format string, args 
 		l.Error(code, at, format+"; every path that begins with %s answers %d", append(args, l.literal, l.Status())...).Status = l.Status()
 		return
 	}
-	l.Fail(class.Route, code, at, format, args...).Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
+	problem := l.Fail(class.Route, code, at, format, args...)
+	problem.Err = &ingress.LeftOutError{Pattern: route.Pattern{Host: l.p.Host, Path: l.text, Type: route.Regex}}
 }
 
 // closeBelow closes l and makes it match the paths that begin with text. The pattern is an
@@ -263,8 +275,15 @@ func (l *location) isRoot() bool {
 
 // covers reports whether l matches every path that begins with text.
 func (l *location) covers(text string) bool {
-	return l.isRoot() || l.pattern.Type == route.TextPrefix && strings.HasPrefix(text, l.literal) ||
-		l.pattern.Type == route.Prefix && strings.HasPrefix(text, l.literal+"/")
+	switch {
+	case l.isRoot():
+		return true
+	case l.pattern.Type == route.TextPrefix:
+		return strings.HasPrefix(text, l.literal)
+	case l.pattern.Type == route.Prefix:
+		return strings.HasPrefix(text, l.literal+"/")
+	}
+	return false
 }
 
 // toHTTPS reports whether requests over http are redirected to https.

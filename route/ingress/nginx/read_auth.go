@@ -56,7 +56,16 @@ func (o *object) readAuthHeaders(p *policyReader, access *policy.Access) {
 	p.Check(v, access)
 }
 
-var timeUnits = dialect.Units{"ms": time.Millisecond, "s": time.Second, "m": time.Minute, "h": time.Hour, "d": day, "w": 7 * day, "M": 30 * day, "y": 365 * day}
+var timeUnits = dialect.Units{
+	"ms": time.Millisecond,
+	"s":  time.Second,
+	"m":  time.Minute,
+	"h":  time.Hour,
+	"d":  day,
+	"w":  7 * day,
+	"M":  30 * day,
+	"y":  365 * day,
+}
 
 const day = 24 * time.Hour
 

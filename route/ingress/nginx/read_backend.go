@@ -81,7 +81,9 @@ func readBodySize(o *object, v value) {
 
 // readUpstreamLimit reports the limits on TLS to the upstream, which an entry cannot express.
 func readUpstreamLimit(o *object, v value) {
-	matters := o.scheme == "https" && o.caSecret != "" && !strings.Contains(v.Text, "TLSv1.2") && (o.verify || v.Name != "proxy-ssl-verify-depth")
+	configuresTLS := o.scheme == "https" && o.caSecret != ""
+	unusedDepth := v.Name == "proxy-ssl-verify-depth" && !o.verify
+	matters := configuresTLS && !unusedDepth && !strings.Contains(v.Text, "TLSv1.2")
 	o.Add(warnIf(matters), CodeIgnored, v.Origin(), "this annotation is unsupported: the upstream may choose TLS 1.2 or 1.3, any secure cipher and a chain of any length, so set the limit there")
 }
 

@@ -46,7 +46,9 @@ func readClientCertificate(p *policyReader) policy.Spec {
 // upstream still relies on the headers about the certificate.
 func (o *object) readUnverified(annotations settings) {
 	secret, mode := annotations.text(certificateKey), annotations[prefix+"auth-tls-verify-client"]
-	if secret == "" || mode != "off" && mode != "optional_no_ca" || o.Handles("auth-tls-secret") || o.cluster == nil || o.cluster.Enforce == nil {
+	admitsEveryone := mode == "off" || mode == "optional_no_ca"
+	canEnforce := o.cluster != nil && o.cluster.Enforce != nil
+	if secret == "" || !admitsEveryone || o.Handles("auth-tls-secret") || !canEnforce {
 		return
 	}
 	c := &policy.ClientCertificate{Optional: true, AnyCA: true, Headers: true, PassOn: annotations.on(prefix+"auth-tls-pass-certificate-to-upstream", false)}

@@ -206,8 +206,12 @@ func joinAccess(list policy.List, like policy.Policy) (all *policy.Access, rest 
 			rest = append(rest, p)
 			continue
 		}
-		all.Allow, all.Deny, all.Withhold = append(all.Allow, a.Allow...), append(all.Deny, a.Deny...), append(all.Withhold, a.Withhold...)
-		all.Basic, all.External, all.AddressHeader = cmp.Or(all.Basic, a.Basic), cmp.Or(all.External, a.External), cmp.Or(all.AddressHeader, a.AddressHeader)
+		all.Allow = append(all.Allow, a.Allow...)
+		all.Deny = append(all.Deny, a.Deny...)
+		all.Withhold = append(all.Withhold, a.Withhold...)
+		all.Basic = cmp.Or(all.Basic, a.Basic)
+		all.External = cmp.Or(all.External, a.External)
+		all.AddressHeader = cmp.Or(all.AddressHeader, a.AddressHeader)
 	}
 	return all, rest
 }
@@ -227,5 +231,10 @@ func (o *object) withPolicy(list policy.List, spec policy.Spec, like policy.Poli
 // isGuardedBy reports whether main has every guard that the canary o asks for, and
 // does not weaken them. The canary's requests pass only the guards of main.
 func (o *object) isGuardedBy(main *object) bool {
-	return !o.written.Guarded() || main.written.Covers(o.written) && (!main.satisfyAny || o.satisfyAny && o.written.Covers(main.written))
+	if !o.written.Guarded() {
+		return true
+	}
+	// With satisfy: any, each further guard of main is one more way in.
+	weakens := main.satisfyAny && !(o.satisfyAny && o.written.Covers(main.written))
+	return main.written.Covers(o.written) && !weakens
 }

@@ -60,7 +60,8 @@ func keyOf(p *ingress.PathRule) pathKey { return pathKey{p.Path, p.Type == "Exac
 // wantsHTTPS reports whether o asks for the redirect to https on a host.
 func (o *object) wantsHTTPS(s *server) bool {
 	if o.hostWideTLS {
-		return o.forceSSL || o.sslRedirect && (s.listed || s.certified || s.wildcard.isCertified())
+		hostHasTLS := s.listed || s.certified || s.wildcard.isCertified()
+		return o.forceSSL || o.sslRedirect && hostHasTLS
 	}
 	return o.forceSSL || o.sslRedirect && o.hasTLS(s.name)
 }
@@ -94,7 +95,20 @@ func (s *server) certificate() func(name string) bool {
 // forcesRegex reports whether p makes the controller match all paths of its host
 // as expressions. A target that equals the path rewrites only what is below it.
 func (o *object) forcesRegex(p *ingress.PathRule) bool {
-	return o.useRegex || o.target != nil && (o.target.Text != p.Path || p.Type != "Exact" && p.Path != "/")
+	rewritesBelow := p.Type != "Exact" && p.Path != "/"
+	rewrites := o.target != nil && (o.target.Text != p.Path || rewritesBelow)
+	return o.useRegex || rewrites
+}
+
+// defaultLocationForcesRegex is forcesRegex for the default location of s, which counts as a
+// path "/" of the oldest Ingress.
+func (s *server) defaultLocationForcesRegex() bool {
+	o := s.owner
+	if o == nil || o.Omitted() || !s.hasDefaultLocation() {
+		return false
+	}
+	rewritesRoot := o.target != nil && o.target.Text != "/"
+	return o.hostWideRegex && (o.useRegex || rewritesRoot)
 }
 
 // servers holds the servers by dialect.HostKey.
@@ -114,9 +128,8 @@ func newServers(objects []*object) servers {
 	for _, s := range all {
 		s.wildcard = all.wildcardOf(s.name)
 		s.certify()
-		// The default location counts as a path of the oldest Ingress.
-		if o := s.owner; o != nil && o.hostWideRegex && s.hasDefaultLocation() && !o.Omitted() && (o.useRegex || o.target != nil && o.target.Text != "/") {
-			s.regexBy = cmp.Or(s.regexBy, o)
+		if s.defaultLocationForcesRegex() {
+			s.regexBy = cmp.Or(s.regexBy, s.owner)
 		}
 	}
 	taken := make(map[string]*server)
@@ -147,27 +160,50 @@ func (s *server) add(o *object, p *ingress.PathRule) {
 			s.upstreamTLS = cmp.Or(s.upstreamTLS, o)
 		}
 		if len(o.tls) > 0 && !o.rejected {
-			s.securedBy, s.listed = cmp.Or(s.securedBy, o), s.listed || s.name != "" && o.hasTLS(s.name)
+			s.securedBy = cmp.Or(s.securedBy, o)
+			s.listed = s.listed || s.name != "" && o.hasTLS(s.name)
 		}
 		if o.hostWideSnippet && (!o.rejected || o.serverSnippet != nil && o.serverSnippet.closes) {
 			s.addSnippet(o)
 		}
-		snippet := cmp.Or(s.snippet, o.serverSnippet)
-		if o.guardsHost || snippet != nil && (snippet.closes || !o.hostWideSnippet && (snippet.policies != nil || closeClauses(snippet.clauses) != nil)) {
+		if o.guardsHost || s.snippetGuardsHost(o) {
 			s.guardedBy = cmp.Or(s.guardedBy, o)
 		}
 	}
 	if o.Omitted() {
 		return
 	}
-	s.www = s.www || o.www && !o.rejected && (o.redirectsBeforeGuards || !o.Closed() && !s.guards(o))
-	s.hasRoot = s.hasRoot || p.Path == "/" && p.Type != "Exact" && !(o.oldestDefaultBackend && p.Default)
+	guardComesFirst := !o.redirectsBeforeGuards && (o.Closed() || s.guards(o))
+	if o.www && !o.rejected && !guardComesFirst {
+		s.www = true
+	}
+	coversRoot := p.Path == "/" && p.Type != "Exact"
+	countsAsPath := !p.Default || !o.oldestDefaultBackend
+	if coversRoot && countsAsPath {
+		s.hasRoot = true
+	}
 	s.moves = s.moves || slices.ContainsFunc(s.snippetsOf(o), func(s *script) bool { return s.moves })
 	if s.paths[keyOf(p)] == nil {
 		s.paths[keyOf(p)] = p
 		if !p.Default && (!o.rejected || looksRegex(p.Path)) && o.forcesRegex(p) {
 			s.regexBy = cmp.Or(s.regexBy, o)
 		}
+	}
+}
+
+// snippetGuardsHost reports whether the server-snippet that applies to o makes o the guardedBy of
+// s. A snippet that cannot be applied always does. One that refuses requests does only in Strict,
+// because in Compat its refusals reach the paths of the other Ingresses anyway.
+func (s *server) snippetGuardsHost(o *object) bool {
+	switch snippet := cmp.Or(s.snippet, o.serverSnippet); {
+	case snippet == nil:
+		return false
+	case snippet.closes:
+		return true
+	case o.hostWideSnippet:
+		return false
+	default:
+		return snippet.policies != nil || closeClauses(snippet.clauses) != nil
 	}
 }
 
@@ -275,14 +311,16 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 			refuse("%s is already an alias of %s, so it is ignored here", alias, taken[alias].name)
 		default:
 			if taken[alias] == nil {
-				taken[alias], s.allAliases.Names = s, append(s.allAliases.Names, alias)
+				taken[alias] = s
+				s.allAliases.Names = append(s.allAliases.Names, alias)
 			}
 		}
 		return taken[alias] != s
 	})
 	if o.hostWideTLS {
 		covers := s.certificate()
-		s.plainAliases = slices.DeleteFunc(slices.Clone(o.aliases), func(alias string) bool { return covers(alias) || all.wildcardOf(alias).isCertified() })
+		hasCertificate := func(alias string) bool { return covers(alias) || all.wildcardOf(alias).isCertified() }
+		s.plainAliases = slices.DeleteFunc(slices.Clone(o.aliases), hasCertificate)
 	}
 }
 

@@ -112,7 +112,8 @@ func (r *snippetReader) addRedirect(d snippet.Directive, line *redirectLine) {
 func urlPattern(e *regex.Expr, to target) (expr, template string, ok bool) {
 	slash, group, ok := leadingSlash(e, to.path)
 	path, fits := e.InURL(group)
-	if !ok || !fits || to.query != "" || to.absolute && (to.scheme == "" || to.host == "") {
+	lacksSchemeOrHost := to.absolute && (to.scheme == "" || to.host == "")
+	if !ok || !fits || to.query != "" || lacksSchemeOrHost {
 		return "", "", false
 	}
 	var b strings.Builder
