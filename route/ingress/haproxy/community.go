@@ -132,9 +132,12 @@ func (r *reader) writeCommunity() {
 		r.Budget.Admit(report)
 		host := r.shared.hosts[dialect.HostKey(p.Host)]
 		always := r.Get("ssl-always-add-https").Bool() || r.compat && host.always
-		secure := always && r.Get("ssl-always-follow-redirect").Bool() || !r.refuses && hasTLS(p.Host) || r.compat && host.tls
+		redirectsWithoutTLS := always && r.Get("ssl-always-follow-redirect").Bool()
+		listedInTLS := !r.refuses && hasTLS(p.Host) || r.compat && host.tls
+		secure := redirectsWithoutTLS || listedInTLS
 		root := route.Pattern{Host: p.Host, Path: "/", Type: route.Exact}
-		if !r.shared.hosts.guardOf(p.Host).closes(report) && !p.Default {
+		closedByHost := r.shared.hosts.guardOf(p.Host).closes(report)
+		if !closedByHost && !p.Default {
 			r.writeAppRoot(p.Source, p.Host, secure, rooted)
 		}
 		s.findRejection(report, p)
@@ -144,13 +147,17 @@ func (r *reader) writeCommunity() {
 			continue
 		}
 		e := s.communityEntry(report, p, pattern)
-		if r.refuses && p.Host != "" && !host.tls && !always && e.Redirect == nil && !dialect.KeepsHTTPS(r.cluster) {
+		hasHTTPS := p.Host == "" || host.tls || always || dialect.KeepsHTTPS(r.cluster)
+		if r.refuses && !hasHTTPS && e.Redirect == nil {
 			e.When.Scheme = "http" // the controller's map for https lacks the host
 		}
-		l, https := r.location(p, report), s.communityHTTPS(secure && !dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text))
+		l := r.location(p, report)
+		https := s.communityHTTPS(secure && !dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text))
 		l.redirects = https != nil
 		// redirect-to comes before the redirect to https, and app-root has taken "/".
-		if report.Closed() || e.Redirect != nil || e.Response != nil || r.appRoot != nil && pattern == root {
+		answersItself := report.Closed() || e.Redirect != nil || e.Response != nil
+		takenByAppRoot := r.appRoot != nil && pattern == root
+		if answersItself || takenByAppRoot {
 			https = nil
 		}
 		r.write(l, e, https)
@@ -163,7 +170,10 @@ func (r *reader) writeCommunity() {
 			return false
 		}
 		host := r.in.Rules[p.Source.Rule].Host
-		return hasTLS(host) && r.shared.hosts[dialect.HostKey(host)].tls && r.writeAppRoot(r.in.At(p.Source.Rule, 0, ""), host, true, rooted)
+		if !hasTLS(host) || !r.shared.hosts[dialect.HostKey(host)].tls {
+			return false
+		}
+		return r.writeAppRoot(r.in.At(p.Source.Rule, 0, ""), host, true, rooted)
 	})
 	r.Out.Problems = r.Out.Problems[:r.first+len(own)]
 	if len(r.paths) == 0 {
@@ -229,7 +239,7 @@ func (r *reader) communityPattern(report *dialect.Report, p *ingress.PathRule) (
 // communityEntry returns the entry that redirects, forwards or closes p.
 func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pattern route.Pattern) ingress.Entry {
 	headers := r.headersFor(report, p.Backend.Service)
-	if r.redirect != nil && !(p.Default && r.refuses) && (r.compat || !report.Closed()) && !dialect.HasListedPrefix(p.Path, r.Get("no-redirect-locations").Text) {
+	if r.redirectsPath(report, p) {
 		return r.redirectEntry(report, p, pattern)
 	}
 	if report.Closed() {
@@ -252,6 +262,16 @@ func (r *reader) communityEntry(report *dialect.Report, p *ingress.PathRule, pat
 		e.Rules = append(e.Rules, rewrite.Rule{Action: action, Origin: r.target.at})
 	}
 	return e
+}
+
+// redirectsPath reports whether redirect-to applies to p.
+func (r *reader) redirectsPath(report *dialect.Report, p *ingress.PathRule) bool {
+	exemptAsDefault := p.Default && r.refuses
+	guardComesFirst := !r.compat && report.Closed()
+	if r.redirect == nil || exemptAsDefault || guardComesFirst {
+		return false
+	}
+	return !dialect.HasListedPrefix(p.Path, r.Get("no-redirect-locations").Text)
 }
 
 // redirectEntry returns the entry of a path with redirect-to. The controller answers

@@ -94,7 +94,8 @@ func (all *shared) reportUnconditional() {
 		return
 	}
 	for _, p := range all.unconditional.Out.Problems {
-		if !slices.ContainsFunc(all.out.Problems, func(known ingress.Problem) bool { return known.Source == p.Source && known.Origin == p.Origin }) {
+		samePlace := func(known ingress.Problem) bool { return known.Source == p.Source && known.Origin == p.Origin }
+		if !slices.ContainsFunc(all.out.Problems, samePlace) {
 			p.Related = nil
 			all.out.Problems = append(all.out.Problems, p)
 		}

@@ -12,7 +12,15 @@ import (
 )
 
 var (
-	units = dialect.Units{"": time.Millisecond, "us": time.Microsecond, "ms": time.Millisecond, "s": time.Second, "m": time.Minute, "h": time.Hour, "d": 24 * time.Hour}
+	units = dialect.Units{
+		"":   time.Millisecond,
+		"us": time.Microsecond,
+		"ms": time.Millisecond,
+		"s":  time.Second,
+		"m":  time.Minute,
+		"h":  time.Hour,
+		"d":  24 * time.Hour,
+	}
 
 	techTimeout      = dialect.Duration("time", wantTime, parseTimeout)
 	communityTimeout = dialect.Duration("time", wantTime, func(s string) (time.Duration, bool) {

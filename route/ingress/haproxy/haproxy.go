@@ -193,7 +193,8 @@ func (w *rewriter) isCommunity(in *ingress.Ingress, c *ingress.Cluster) bool {
 	if class == techClass && (isTech || dialect.IsMapped(in, c)) {
 		return false
 	}
-	return class == communityClass || ingress.HasAnnotation(in, communityPrefix) || !isTech && w.communityMap != nil && w.techMap == nil
+	onlyCommunityConfigured := w.communityMap != nil && w.techMap == nil
+	return class == communityClass || ingress.HasAnnotation(in, communityPrefix) || !isTech && onlyCommunityConfigured
 }
 
 // GuardKeys implements dialect.ConfigChecker.

@@ -42,7 +42,10 @@ func (all sharedHosts) add(r *reader) {
 		if h.aliases == nil {
 			h.aliases, h.aliasedIn = r.aliases, r.Source.Namespace
 		}
-		all[dialect.HostKey(host)] = sharedHost{h.tls || tls, h.always || r.Get("ssl-always-add-https").Bool(), h.aliases, h.aliasedIn, cmp.Or(h.guard, guard)}
+		h.tls = h.tls || tls
+		h.always = h.always || r.Get("ssl-always-add-https").Bool()
+		h.guard = cmp.Or(h.guard, guard)
+		all[dialect.HostKey(host)] = h
 	}
 	for _, rule := range r.in.Rules {
 		if len(rule.Paths) > 0 {

@@ -166,12 +166,14 @@ func (all *locations) chooseAmongEquals() {
 	for l := range all.of(false) {
 		p := pattern(l)
 		winner := winners[p]
-		prefix, exact := winners[route.Pattern{Host: p.Host, Path: p.Path}], route.Pattern{Host: p.Host, Path: p.Path, Type: route.Exact}
+		prefix := winners[route.Pattern{Host: p.Host, Path: p.Path}]
+		exact := winners[route.Pattern{Host: p.Host, Path: p.Path, Type: route.Exact}]
+		tiesWithPrefix := p.Type == route.TextPrefix && prefix != nil && exact == nil
 		switch {
 		case l.role == asVariant && winner != nil && winner.protected && !l.protected:
 			l.drop() // a route-acl does not escape the guard of the path
 		case l.role != asPath:
-		case winner == l && p.Type == route.TextPrefix && prefix != nil && winners[exact] == nil && precedes(l, prefix):
+		case winner == l && tiesWithPrefix && precedes(l, prefix):
 			// The two tie only for the path itself.
 			if all.yields(prefix, l) {
 				bare = append(bare, *l)

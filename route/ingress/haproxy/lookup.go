@@ -223,7 +223,14 @@ func (all *locations) fallThrough(shared sharedHosts, hadDefault map[string]bool
 	for _, host := range hosts.Names() {
 		takes := func(e *ingress.Entry) bool {
 			isProtected, isOwn := protected[e.Source]
-			return isOwn && (isProtected || shared.guardOf(host) == nil && (all.refuses || all.compat && !hadDefault[host]))
+			if !isOwn {
+				return false
+			}
+			if isProtected {
+				return true
+			}
+			fallsThrough := all.refuses || all.compat && !hadDefault[host]
+			return fallsThrough && shared.guardOf(host) == nil
 		}
 		for _, from := range export.WiderHosts(host, false) {
 			if (all.compat || hadDefault[host]) && (from != "" || !redirectsAll[host]) {

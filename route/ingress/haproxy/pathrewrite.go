@@ -93,7 +93,9 @@ func (p *replacement) simplest(r *dialect.Report, shape regex.Shape, s span, com
 		return replacePrefix(prefix, newPrefix, bySegment)
 	}
 	// An anchor saves the search where a match is at the start or nowhere.
-	if !shape.Anchored && !matchesAll && (bySegment || byText && (tail == regex.AnyTail || tail == regex.OptionalSlashTail)) {
+	acceptsAnyRest := tail == regex.AnyTail || tail == regex.OptionalSlashTail
+	matchesAtStart := bySegment || byText && acceptsAnyRest
+	if !shape.Anchored && !matchesAll && matchesAtStart {
 		return rewrite.RewritePath("^"+p.regex, p.template)
 	}
 	return p.action()

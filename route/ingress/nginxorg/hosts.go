@@ -24,7 +24,13 @@ type hosts struct {
 }
 
 func newHosts() *hosts {
-	return &hosts{map[[2]string]*object{}, map[string]*object{}, map[route.Pattern]bool{}, nil, map[ingress.Source]bool{}, map[string]bool{}}
+	return &hosts{
+		owners:  make(map[[2]string]*object),
+		masters: make(map[string]*object),
+		written: make(map[route.Pattern]bool),
+		inUse:   make(map[ingress.Source]bool),
+		plain:   make(map[string]bool),
+	}
 }
 
 // owner returns the first object that asked for a host and path.

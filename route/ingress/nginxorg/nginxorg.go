@@ -36,7 +36,12 @@ type Options struct {
 // for concurrent use, and takes O(n log n) time for n paths.
 func New(opts *Options) ingress.Rewriter {
 	opts = cmp.Or(opts, &Options{})
-	return &rewriter{opts.Mode, slices.Clone(opts.Handled), dialect.CloneConfig(opts.ConfigMap), opts.RefuseLikeController && opts.Mode == ingress.Compat}
+	return &rewriter{
+		Mode:                 opts.Mode,
+		Handled:              slices.Clone(opts.Handled),
+		ConfigMap:            dialect.CloneConfig(opts.ConfigMap),
+		RefuseLikeController: opts.RefuseLikeController && opts.Mode == ingress.Compat,
+	}
 }
 
 type rewriter Options
@@ -161,8 +166,11 @@ func answerBadGateway(t *ingress.Translation) {
 		}
 	}
 	for i := range t.Entries {
-		for j := range t.Entries[i].Backends {
-			if b := &t.Entries[i].Backends[j]; t.Entries[i].Closed == "" && missing[ingress.Service{Namespace: b.Service.Namespace, Name: b.Service.Name}] {
+		e := &t.Entries[i]
+		for j := range e.Backends {
+			b := &e.Backends[j]
+			service := ingress.Service{Namespace: b.Service.Namespace, Name: b.Service.Name}
+			if e.Closed == "" && missing[service] {
 				b.InvalidStatus = badGateway
 			}
 		}

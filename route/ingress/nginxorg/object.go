@@ -182,7 +182,17 @@ func readBodySize(o *object, v value) {
 const day = 24 * time.Hour
 
 var (
-	units    = dialect.Units{"ms": time.Millisecond, "": time.Second, "s": time.Second, "m": time.Minute, "h": time.Hour, "d": day, "w": 7 * day, "M": 30 * day, "y": 365 * day}
+	units = dialect.Units{
+		"ms": time.Millisecond,
+		"":   time.Second,
+		"s":  time.Second,
+		"m":  time.Minute,
+		"h":  time.Hour,
+		"d":  day,
+		"w":  7 * day,
+		"M":  30 * day,
+		"y":  365 * day,
+	}
 	timePart = regexp.MustCompile(`\d+[a-zM]*|\S`)
 	duration = dialect.Duration("duration", "a time such as 30s or 1m30s", parseTime)
 )

@@ -30,7 +30,10 @@ func (o *object) entry(p *ingress.PathRule, owner *object) (e ingress.Entry, ok 
 	l := location{Report: o.For(p.Source), o: o, pattern: route.Pattern{Host: p.Host, Path: p.Path}, expr: "^/"}
 	l.Include(&dialect.Report{Outcome: o.blockOutcome(), Reason: CodeUnsupported})
 	o.Budget.Admit(&l.Report)
-	if owner != o.master && o.opts.Mode != ingress.Compat && !l.Omitted() && !l.Protected() && (owner.Policies.Guarded() || owner.server.outcome == class.Closed) {
+	servedOnForeignHost := owner != o.master && o.opts.Mode != ingress.Compat
+	hostIsGuarded := owner.Policies.Guarded() || owner.server.outcome == class.Closed
+	isOpen := !l.Omitted() && !l.Protected()
+	if servedOnForeignHost && hostIsGuarded && isOpen {
 		l.Fail(class.Guard, CodeHost, atPath, "the controller applies another Ingress's guard or server-snippets to this whole host: use a master and minions")
 		l.Relate(owner.Source)
 	}
@@ -66,6 +69,8 @@ var compatDefaults = []string{ingress.SettingRequestBuffering, ingress.SettingRe
 // match sets the pattern and reports whether the path gets an entry.
 func (l *location) match(p *ingress.PathRule) bool {
 	o := l.o
+	protectsAsText := l.Protected() && !strings.HasSuffix(p.Path, "/")
+	matchesAsText := p.Type != "Prefix" || o.opts.Mode == ingress.Compat || protectsAsText
 	switch {
 	case p.Default:
 		l.pattern.Type = route.Regex // which keeps it apart from another Ingress's "/"
@@ -76,7 +81,7 @@ func (l *location) match(p *ingress.PathRule) bool {
 		l.pattern.Type = route.Exact
 	case o.hasRegex():
 		return l.matchRegex()
-	case p.Path != "/" && (p.Type != "Prefix" || o.opts.Mode == ingress.Compat || l.Protected() && !strings.HasSuffix(p.Path, "/")):
+	case p.Path != "/" && matchesAsText:
 		l.pattern.Type = route.TextPrefix
 	}
 	if strings.ContainsAny(p.Path, `(*$`) {
