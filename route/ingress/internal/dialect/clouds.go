@@ -50,7 +50,8 @@ type ingressClass struct {
 // mayBeCloud reports whether the name of a class says nothing of a dialect, and so may have
 // been mapped from a cloud.
 func mayBeCloud(name string) bool {
-	return name != "" && !slices.ContainsFunc(controllers.All, func(c controllers.Controller) bool { return strings.Contains(name, c.Dialect) })
+	isNamed := func(c controllers.Controller) bool { return strings.Contains(name, c.Dialect) }
+	return name != "" && !slices.ContainsFunc(controllers.All, isNamed)
 }
 
 // A cloudClass is the class of an Ingress that may have been written for a cloud. The

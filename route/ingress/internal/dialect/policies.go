@@ -169,8 +169,18 @@ func (r *Reader[S]) offerAll(on Scope, keys []string, annotations map[string]str
 	var list []found
 	for _, key := range keys {
 		s, name, ok := t.lookup(key)
-		if row, text := &t.Rows[s.row], strings.TrimSpace(annotations[key]); ok && row.With == "" && row.On&on != 0 && t.restricts(row, text) && !t.isDisabled(row, annotations) {
-			list = append(list, found{Value: Value{Key: key, Name: name, Class: row.Class, Set: true, Raw: annotations[key], Text: text}, spelling: s})
+		if !ok {
+			continue
+		}
+		row := &t.Rows[s.row]
+		isOption, inScope := row.With != "", row.On&on != 0
+		if isOption || !inScope {
+			continue
+		}
+		text := strings.TrimSpace(annotations[key])
+		if t.restricts(row, text) && !t.isDisabled(row, annotations) {
+			v := Value{Key: key, Name: name, Class: row.Class, Set: true, Raw: annotations[key], Text: text}
+			list = append(list, found{Value: v, spelling: s})
 		}
 	}
 	// Rows with a model come first, because their options can be guards on their own.
@@ -208,7 +218,14 @@ func (r *Report) suspect(v Value) {
 // offer offers the policy of one value, as [Report.Offer] does. It also returns the
 // keys that went into the policy.
 func (r *Reader[S]) offer(row *Row[S], v Value, handled bool, annotations map[string]string) (used []string, settled bool) {
-	p := &PolicyReader{Value: v, Source: r.Source, Owner: r.Owner, anyNamespace: r.AnyNamespace, config: r.config, used: r.Table.keys(row.Name, row.Aliases)}
+	p := &PolicyReader{
+		Value:        v,
+		Source:       r.Source,
+		Owner:        r.Owner,
+		anyNamespace: r.AnyNamespace,
+		config:       r.config,
+		used:         r.Table.keys(row.Name, row.Aliases),
+	}
 	written := func(v Value) string { return WithReferents(r.cluster, r.Source.Namespace, v.Name, v.Text) }
 	p.demand = Demand{Written: policy.Opaque{Name: v.Name, Value: written(v), Limit: v.Class == class.Limit}, At: v.Origin(), Handled: handled}
 	p.options = func(name string) []Value { return r.options(p, name, annotations) }

@@ -96,8 +96,12 @@ func (r *Reader[S]) Handles(name string) bool { return r.isHandled(name, name) }
 // rearms reports whether row is a Service's option that switches on a guard which
 // the Ingress has switched off.
 func (r *Reader[S]) rearms(row *Row[S]) bool {
-	return r.overriding && row.Off != nil && !r.Handles(row.With) && r.Table.switchedOff(row.With, r.ofIngress) &&
-		slices.ContainsFunc(r.Table.keys(row.With, nil), func(key string) bool { return r.ofIngress[key] != "" })
+	isSwitchOfService := r.overriding && row.Off != nil
+	if !isSwitchOfService || r.Handles(row.With) {
+		return false
+	}
+	setOnIngress := func(key string) bool { return r.ofIngress[key] != "" }
+	return r.Table.switchedOff(row.With, r.ofIngress) && slices.ContainsFunc(r.Table.keys(row.With, nil), setOnIngress)
 }
 
 // Find keeps the supported annotations of an object for Get and Apply, and

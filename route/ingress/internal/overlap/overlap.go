@@ -96,7 +96,13 @@ func (p *Path) covers(q *Path) (some, all bool) {
 // isContentOf reports whether p has all paths of q but the bare prefix, as /admin/ has
 // those of /admin. Controllers split a prefix into these two.
 func (p *Path) isContentOf(q *Path) bool {
-	return len(q.samples) > 1 && p.beginning[len(q.beginning):] == "/" && strings.EqualFold(p.samples[0], p.beginning) && p.matches(q.samples[1])
+	hasPathsBelow := len(q.samples) > 1
+	if !hasPathsBelow {
+		return false
+	}
+	addsOnlySlash := p.beginning[len(q.beginning):] == "/"
+	matchesItsBeginning := strings.EqualFold(p.samples[0], p.beginning)
+	return addsOnlySlash && matchesItsBeginning && p.matches(q.samples[1])
 }
 
 // A Relation says how one path relates to another.
@@ -155,8 +161,13 @@ func (x Index[T]) Near(text string) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		rest := x.sorted
 		for n := 1; n <= len(text); n++ {
-			i, _ := slices.BinarySearchFunc(rest, text[:n], func(item T, s string) int { return strings.Compare(item.Beginning(), s) })
-			for rest = rest[i:]; len(rest) > 0 && (rest[0].Beginning() == text[:n] || strings.HasPrefix(rest[0].Beginning(), text)); rest = rest[1:] {
+			prefix := text[:n]
+			i, _ := slices.BinarySearchFunc(rest, prefix, func(item T, s string) int { return strings.Compare(item.Beginning(), s) })
+			for rest = rest[i:]; len(rest) > 0; rest = rest[1:] {
+				beginning := rest[0].Beginning()
+				if beginning != prefix && !strings.HasPrefix(beginning, text) {
+					break
+				}
 				if !yield(rest[0]) {
 					return
 				}

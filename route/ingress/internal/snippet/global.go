@@ -34,7 +34,12 @@ func HAProxyGlobalClass(text string) class.Class {
 	return worstClass(text, HAProxy, haproxyGlobals, HAProxyClass)
 }
 
-func worstClass(text string, parse func(string) ([]Directive, int), globals map[string]class.Class, classOf func(Directive) class.Class) class.Class {
+func worstClass(
+	text string,
+	parse func(string) ([]Directive, int),
+	globals map[string]class.Class,
+	classOf func(Directive) class.Class,
+) class.Class {
 	list, bad := parse(text)
 	if bad >= 0 {
 		return class.Snippet

@@ -58,8 +58,12 @@ func NginxClass(d Directive) class.Class {
 		first = d.Args[0]
 	}
 	switch d.Name {
-	case "allow", "auth_basic", "auth_request", "ssl_verify_client":
-		if len(d.Args) == 1 && (d.Name == "allow" && first == "all" || d.Name != "allow" && first == "off") {
+	case "allow":
+		if len(d.Args) == 1 && first == "all" {
+			return class.Harmless
+		}
+	case "auth_basic", "auth_request", "ssl_verify_client":
+		if len(d.Args) == 1 && first == "off" {
 			return class.Harmless
 		}
 	case "proxy_set_header", "grpc_set_header", "more_set_input_headers", "more_clear_input_headers":

@@ -46,7 +46,12 @@ func Decode(p string) string {
 // of a slash, a backslash, a newline or one of the reserved characters.
 func isAmbiguous(p, reserved string) bool {
 	for i := strings.IndexByte(p, '%'); 0 <= i && i < len(p); i++ {
-		if c := escapeAt(p, i); c != 0 && (c == '/' || c == '\\' || c == '\n' || strings.IndexByte(reserved, c) >= 0) {
+		c := escapeAt(p, i)
+		if c == 0 {
+			continue
+		}
+		alwaysAmbiguous := c == '/' || c == '\\' || c == '\n'
+		if alwaysAmbiguous || strings.IndexByte(reserved, c) >= 0 {
 			return true
 		}
 	}
