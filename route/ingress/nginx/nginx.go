@@ -1,15 +1,21 @@
 package nginx
 
-// A translation runs one way, and each file uses only those before it:
+// This file has the rewriter. Its method Rewrite translates Ingresses in three steps, which are
+// a guide to the other files:
 //
-//	define: codes, ciphers, listener, options, profile, target, area, script, env, object
-//	read:   validate, read_extras, read_auth, read_backend, read_forwarding, read_canary,
-//	        read_policies, read_certificates, read_response, read_url,
-//	        snippet_access, snippet_reader, snippet_condition, snippet_rewrite, snippet_headers,
-//	        snippet_redirect, snippet, annotations, globals
-//	decide: server, location, rewrite, clauses, decide, order, hosts
-//	write:  emit, emit_clauses, entries
-//	run:    ingress, default_server, nginx
+//  1. Read the annotations of each Ingress into an object (ingress.go, object.go). annotations.go
+//     lists them, read_*.go and validate.go read and check their values, and target.go parses the
+//     targets of rewrites and redirects. snippet*.go translate snippets into the types of script.go
+//     and area.go. globals.go reads the keys of the ConfigMap that concern all Ingresses.
+//  2. Make a plan (hosts.go). server.go collects what the Ingresses of a host share. location.go
+//     decides which requests a path matches, decide.go, rewrite.go and clauses.go what happens to
+//     them, and order.go in which order the paths are tried.
+//  3. Write the plan as entries (entries.go, emit.go, emit_clauses.go). default_server.go adds the
+//     routes for unknown hosts, and the global settings.
+//
+// options.go has the options, profile.go turns them into one switch for each behaviour, and env.go
+// holds what all Ingresses of a translation share. codes.go lists the problem codes. listener.go
+// and ciphers.go describe what the controller does before a request has a route.
 
 import (
 	"maps"
