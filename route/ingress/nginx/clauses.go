@@ -42,8 +42,8 @@ func (l *location) narrow(wide bool, areas ...area) (paths area, exact bool) {
 	return paths, exact || paths == area{}
 }
 
-// repeatClauses pays for some clauses and adds them, or else closes l. It pays first because
-// combining their paths with l's is most of the cost.
+// repeatClauses adds clauses to l, or closes l if they exceed the route budget. It checks the
+// budget first, because combining their paths with that of l is most of the work.
 func (l *location) repeatClauses(clauses []clause) {
 	if len(clauses) > 0 && !l.budget().Prepare("clauses", len(clauses)) {
 		l.budget().Refuse(&l.Report)
@@ -63,7 +63,8 @@ func (l *location) addClauses(clauses []clause) {
 		refusesByClientPath := c.original && c.refuses() && hasOnePathTest
 		reachedByRewrites := l.s.moves && l.block == nil
 		if refusesByClientPath && reachedByRewrites {
-			// A request can come to l from any path, and is then no longer matched by that.
+			// The clause tests the path that the client sent, and a rewrite can bring a request
+			// to l from any path. The test therefore cannot be narrowed to the paths of l.
 			l.Warn(CodeSnippetChain, c.at, "a snippet of this host rewrites requests between paths, so this test of $request_uri applies to the whole host: test $uri")
 			l.answers = append(l.answers, branch{c, c.areas[0]})
 			continue
@@ -85,8 +86,9 @@ func (l *location) addClauses(clauses []clause) {
 	}
 }
 
-// appendBlocks adds a location for each block of o's server-snippet, and one for the
-// clauses that nginx runs before it chooses among them.
+// appendBlocks adds a location for each location block of o's server-snippet, and one for the
+// clauses outside those blocks, which nginx runs before it chooses a location. Of a snippet that the
+// controller ignores, only what [closeClauses] keeps is added. first is o's first path on the host.
 func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	own := o.serverSnippet
 	blocks := own.blocks
@@ -99,12 +101,12 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 		blocks = append([]*block{{area: everywhere, modifier: serverModifier, clauses: answers}}, blocks...)
 	}
 	if own.closes && s.snippet == own || s.placed == own.text {
-		return list // the host is closed, or a chart repeats the snippet on each Ingress
+		return list // the whole host is closed, or another Ingress has added the same snippet
 	}
 	s.placed = cmp.Or(s.placed, own.text)
 	refused := !s.payForBlocks(o, first, countClauses(blocks))
 	if refused {
-		// The blocks may guard any path of the host.
+		// The blocks that exceed the budget might guard any path, so the whole host is closed.
 		blocks = []*block{{area: everywhere, modifier: serverModifier, clauses: []clause{{at: own.origin, closed: true}}}}
 	}
 	for _, b := range blocks {
@@ -135,10 +137,13 @@ func appendBlocks(list []*location, o *object, s *server, first *ingress.PathRul
 	return list
 }
 
-// payForBlocks pays for so many routes of o under each name of the host, and reports whether it
-// could for the first. No path may be served under an alias without the blocks.
+// payForBlocks counts the routes of o's blocks against the route budget, once for the host and once
+// for each alias. It reports whether those for the host fit. If any do not fit, it sets
+// s.aliasesRefused, because an alias must not serve paths without the blocks that guard them.
 func (s *server) payForBlocks(o *object, first *ingress.PathRule, routes int) bool {
-	// Another namespace on the host must not depend on the budget of o, nor o on what the two share.
+	// Either of two budgets will do. With only that of o's namespace, o could close the paths of
+	// another namespace on the host by using it up. With only the one that the two namespaces
+	// share, the other namespace could do the same to o.
 	shared := o.Budget.With(s.namespaceBeside(o))
 	pay := func(stage string, routes int) bool {
 		return o.Budget.Pay(stage, routes) || shared != o.Budget && shared.Pay(stage, routes)

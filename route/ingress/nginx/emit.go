@@ -28,7 +28,8 @@ func join(a, b string) string {
 	return a + "," + b
 }
 
-// withAliases calls write, and has the budget repeat its entries for each alias of the host.
+// withAliases calls write, and arranges for the entries that it writes to be copied to each alias of
+// the host. [dialect.Budget.Finish] makes the copies if they fit the route budget.
 func (l *location) withAliases(write func()) {
 	first := len(l.Out.Entries)
 	write()
@@ -52,8 +53,8 @@ func (l *location) withAliases(write func()) {
 	}
 }
 
-// take removes the entries from index first on. It returns them, and a function that appends
-// those that apply under a name of the host.
+// take removes the entries from index first on, and returns them. add appends them again under one
+// name, which is the host or an alias, except the entries that l.only rules out for that name.
 func (l *location) take(first int) (written []ingress.Entry, add func(name string)) {
 	written, only := slices.Clone(l.Out.Entries[first:]), l.only
 	l.Out.Entries, l.only = l.Out.Entries[:first], nil

@@ -43,7 +43,7 @@ func (p *plan) write(out *ingress.Translation) {
 	}
 }
 
-// writeWithinBudget writes l, or only a closed entry if it costs too much.
+// writeWithinBudget writes the entries of l, or only a closed entry if they exceed the route budget.
 func (l *location) writeWithinBudget() {
 	first, budget := len(l.Out.Entries), l.budget()
 	budget.Admit(&l.Report)
@@ -59,7 +59,8 @@ func (l *location) writeWithinBudget() {
 	}
 }
 
-// writeBlock writes l under all names of the host, for which appendBlocks has paid.
+// writeBlock writes the block l under the host and all its aliases. appendBlocks has already
+// counted these entries against the route budget.
 func (l *location) writeBlock() {
 	first := len(l.Out.Entries)
 	l.write()
@@ -75,8 +76,10 @@ func (l *location) writeBlock() {
 	}
 }
 
-// protectHostsBelow is for a wildcard whose closed entries stand for clauses that the budget has
-// refused. Those would have protected their paths under the hosts below it, also from an equal route.
+// protectHostsBelow applies if l is on a wildcard host or has no host, and was closed because its
+// refusals exceed the route budget. The refusals of *.example.com would also have protected their
+// paths under a.example.com, even against a route for the same path. Adding the closed entries to
+// Translation.Outside keeps that protection.
 func (l *location) protectHostsBelow(closed []ingress.Entry) {
 	if !l.lostGuards || l.s.name != "" && l.s.name[0] != '*' {
 		return
@@ -86,8 +89,9 @@ func (l *location) protectHostsBelow(closed []ingress.Entry) {
 	}
 }
 
-// writeWith writes the entries of the host that are as old as l. In Compat,
-// app-root precedes all paths, whichever Ingress has it.
+// writeWith writes the host's app-root and from-to-www-redirect if l is the location that they come
+// from, so that they rank among other entries by the age of its Ingress. In Compat, app-root
+// precedes all paths whichever Ingress has it, so it is written with the first Ingress of the host.
 func (h *host) writeWith(l *location) {
 	if root := h.appRoot; root != nil {
 		writtenWith := root

@@ -1,7 +1,8 @@
 package nginx
 
-// This file makes the locations of all Ingresses, and decides what depends on
-// the other locations of a host.
+// This file turns the paths of all Ingresses into locations. It also makes the decisions that
+// depend on the other locations of the same host, such as which duplicate, canary or app-root
+// applies.
 
 import (
 	"cmp"
@@ -16,23 +17,24 @@ import (
 	"github.com/readdress/readdress/route/ingress/policy"
 )
 
-// A plan is everything that was decided, ready to be written as entries.
+// A plan holds the locations of all Ingresses with every decision made. [plan.write] turns it
+// into entries.
 type plan struct {
 	servers   servers
 	locations [][]*location // of each Ingress, in the order of its paths
 	hosts     map[*server]*host
-	ordered   []*host // the same in a fixed order
+	ordered   []*host // the values of hosts, in the order in which they first appear
 }
 
-// A host is the locations of one server.
+// A host holds the locations of one server, whichever Ingresses they come from.
 type host struct {
 	s           *server
 	locations   []*location
-	blocks      []*location // those of server-snippets, until they are placed
-	leads       []*location // the first location of each Ingress that adds to the host
-	appRoot     *location   // the one whose app-root applies
-	www         *location   // the one whose from-to-www-redirect applies
-	passthrough *location
+	blocks      []*location // the blocks of server-snippets, which placeBlocks adds to locations
+	leads       []*location // for each Ingress, its first location for which addsToHost holds
+	appRoot     *location   // the location whose app-root applies, or nil
+	www         *location   // the location whose from-to-www-redirect applies, or nil
+	passthrough *location   // the location that gets the TLS connections with ssl-passthrough, or nil
 }
 
 func newPlan(objects, canaries []*object) *plan {
@@ -63,7 +65,8 @@ func newPlan(objects, canaries []*object) *plan {
 	return p
 }
 
-// locate returns the locations of an Ingress.
+// locate returns the locations of an Ingress: first those of its paths, and then the default
+// locations and the server-snippet blocks that it adds to its hosts.
 func (p *plan) locate(o *object) (list []*location) {
 	if o.Omitted() {
 		return nil
@@ -94,12 +97,15 @@ func (p *plan) locate(o *object) (list []*location) {
 	return append(list, fallbacks...)
 }
 
+// appendLocations adds the locations of the path p, unless it is invalid or the controller
+// discards it in favour of an older one.
 func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule) []*location {
 	oldest, hostDefault := s.paths[keyOf(p)], s.defaultBackend()
 	isDuplicate := !p.Default && p != oldest
 	isSurplusDefault := p.Default && p != hostDefault
 	for _, l := range split(o, s, p) {
-		// The controller discards a duplicate, with all that it would add to the host.
+		// The controller discards a duplicate, along with settings such as app-root that it
+		// would bring to the host.
 		if o.dropsDuplicates && isDuplicate && !l.Protected() && !l.guardsAgainst(oldest) {
 			l.Warn(ingress.CodeShadowed, atPath, "an older Ingress has the same host, path and pathType and gets all requests: remove one of the two")
 			l.Relate(oldest.Source)
@@ -121,8 +127,9 @@ func appendLocations(list []*location, o *object, s *server, p *ingress.PathRule
 	return list
 }
 
-// guardsAgainst reports whether l has guards for the Service of an older duplicate. It
-// is then kept, so that they are not lost. older may be nil.
+// guardsAgainst reports whether l has guards and leads to the same Service as older, the path that
+// shadows it. Such a location is kept, because older would otherwise serve that Service without
+// the guards. older may be nil.
 func (l *location) guardsAgainst(older *ingress.PathRule) bool {
 	if older == nil {
 		return false
@@ -132,8 +139,9 @@ func (l *location) guardsAgainst(older *ingress.PathRule) bool {
 	return sameService && (l.Policies.Guarded() || l.o.locationSnippet.withholds())
 }
 
-// appendDefaultLocation adds the location "/" that the controller gives a host
-// without one. It has no Service, so it matters only if it answers or rewrites.
+// appendDefaultLocation adds the default location of s (see [server.hasDefaultLocation]). No
+// Service of the Ingress is behind that location, so it is left out where it would only answer 404.
+// first is a path of o on the host. Its Path is empty if it comes from [object.addBareHosts].
 func appendDefaultLocation(list []*location, o *object, s *server, first *ingress.PathRule) []*location {
 	cause, redirects := o.redirectCause(s)
 	bare := first.Path == ""
@@ -159,8 +167,9 @@ func appendDefaultLocation(list []*location, o *object, s *server, first *ingres
 	return append(list, l)
 }
 
-// answersUnrouted reports whether the default location needs a route because it has
-// a backend, guards, CORS headers, clauses, or rewrites that lead to a path.
+// answersUnrouted reports whether the default location needs a route for the requests that it does
+// not redirect. That is so if the controller has a default backend, or if guards, CORS headers or
+// snippets apply to those requests. Otherwise they get the same 404 without a route.
 func (o *object) answersUnrouted(s *server) bool {
 	if o.globals.defaultBackend != nil {
 		return true
@@ -198,8 +207,8 @@ var (
 	atCanary      = rewrite.Origin{Key: prefix + "canary"}
 )
 
-// attach gives each path of a canary to the oldest path with the same host, text
-// and pathType.
+// attach pairs each path of a canary Ingress with its main path, which is the oldest path of an
+// ordinary Ingress with the same host and [pathKey].
 func (p *plan) attach(canaries []*object) {
 	if len(canaries) == 0 {
 		return
@@ -218,7 +227,7 @@ func (p *plan) attach(canaries []*object) {
 	for _, o := range canaries {
 		for _, path := range o.paths {
 			main := oldest[place{dialect.HostKey(path.Host), keyOf(&path)}]
-			var rival *location // has an older canary for the same Service
+			var rival *location // a path to the same Service that already has another canary
 			if main != nil && o.canaryPerService {
 				if l := byService[main[0].p.Backend.Service]; l != nil && l.canary != o {
 					rival = l
@@ -251,8 +260,9 @@ func (p *plan) attach(canaries []*object) {
 	}
 }
 
-// spread gives the canary of a path to all paths of its Service, as the controller does,
-// unless that could lead around a guard.
+// spread gives the canary of a path to all other paths that lead to the same Service, as the
+// controller does. It skips a path if the canary could then be reached without passing a guard.
+// byService has, for each Service, the first location that was paired with a canary.
 func (p *plan) spread(byService map[ingress.Service]*location) {
 	all := slices.Concat(p.locations...)
 	protected := make(map[ingress.Service]bool)
@@ -275,11 +285,13 @@ func (p *plan) spread(byService map[ingress.Service]*location) {
 	}
 }
 
-// maxServices limits the Services that each refusal of a server-snippet names. Above it, a
-// nameless one stands for the whole namespace.
+// maxServices limits server.services, which is repeated in the entry of every refusal of a
+// server-snippet. A host with more Services lists a single one without a name instead, which
+// stands for the whole namespace.
 const maxServices = 16
 
-// placeBlocks adds the blocks to the locations, and tells them which Services they protect.
+// placeBlocks adds the blocks of server-snippets to the locations of h, and fills in
+// server.services for them.
 func (h *host) placeBlocks() {
 	if h.blocks == nil {
 		return
@@ -301,7 +313,8 @@ func (h *host) placeBlocks() {
 	for _, l := range h.blocks {
 		blocks = append(blocks, l.block)
 		if l.block.modifier == "=" || l.block.modifier == "" && !l.allRegex() {
-			l.s.paths[pathKey{path: l.literal, exact: true}] = l.p // nginx adds no slash to it
+			// A block for /p keeps nginx from redirecting /p to a path /p/.
+			l.s.paths[pathKey{path: l.literal, exact: true}] = l.p
 		}
 	}
 	demote(blocks, prefixes)
@@ -319,7 +332,9 @@ func (h *host) add(l *location) {
 	}
 }
 
-// lintNeighbours tells each Ingress, once, what another one does to its paths.
+// lintNeighbours reports, once for each Ingress, that its paths are affected by a regular
+// expression or a guard elsewhere on the host. It also notes where the controller's redirect to
+// https drops a trailing slash.
 func (h *host) lintNeighbours() {
 	var toldRegex, toldClosed *object
 	for _, l := range h.locations {
@@ -353,7 +368,9 @@ func (h *host) lintNeighbours() {
 	}
 }
 
-// chooseAppRoot picks the oldest app-root, or in Compat that of the longest path.
+// chooseAppRoot picks the app-root that applies to the host, and warns about the others. That is
+// the app-root of the oldest Ingress, or in Compat that of the Ingress with the longest path. None
+// applies if the host's server-snippet redirects "/".
 func (h *host) chooseAppRoot() {
 	for _, l := range h.locations {
 		if l.o.appRoot == nil || !l.addsToHost() || l.s.snippet.redirectOf("/") != nil {
@@ -374,7 +391,8 @@ func (h *host) chooseAppRoot() {
 	}
 }
 
-// chooseWWW picks the oldest from-to-www-redirect.
+// chooseWWW picks the from-to-www-redirect of the oldest Ingress that has one. It does not apply
+// if the name that it would redirect is itself the host of an Ingress.
 func (h *host) chooseWWW(all servers) {
 	i := slices.IndexFunc(h.leads, func(l *location) bool { return l.o.www })
 	if i < 0 {
@@ -390,8 +408,9 @@ func (h *host) chooseWWW(all servers) {
 	}
 }
 
-// hides omits an Exact "/" that, in Compat, follows something that the controller
-// adds to the host, and reports whether it did.
+// hides reports whether l is an Exact "/" that gets no requests in Compat, and if so omits it with
+// a warning. Two things can come before such a path: the host's app-root, and on a host with
+// regular expressions the controller's own location "/".
 func (h *host) hides(l *location) bool {
 	isExactRoot := keyOf(l.p) == pathKey{path: "/", exact: true}
 	mayKeepClientsOut := l.guarded || l.Policies.Guarded() || l.answers != nil
@@ -410,7 +429,8 @@ func (h *host) hides(l *location) bool {
 	return true
 }
 
-// describe calls yield for each name of h.
+// describe calls yield with the TLS settings for each name of h: the name that
+// from-to-www-redirect redirects, the aliases, and the host itself.
 func (h *host) describe(yield func(Host)) {
 	s, out := h.s, h.s.handshake()
 	if h.www != nil {
@@ -441,9 +461,9 @@ func (h *host) describe(yield func(Host)) {
 	yield(out)
 }
 
-// choosePassthrough finds the location that gets the host's TLS connections. The
-// controller skips all guards for them, but here a guard that cannot be applied to a
-// connection keeps it from being passed on.
+// choosePassthrough finds the location that gets the host's TLS connections with ssl-passthrough.
+// The controller skips all guards for those connections. Here they are passed through only if
+// every guard of the host can be checked without seeing a request, as a source range can.
 func (h *host) choosePassthrough() {
 	i := slices.IndexFunc(h.leads, func(l *location) bool { return !l.o.rejected && slices.ContainsFunc(l.o.Policies, isPassthrough) })
 	if i < 0 || !h.leads[i].o.passesTLSThrough {

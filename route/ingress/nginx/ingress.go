@@ -76,9 +76,9 @@ func (o *object) scopeDefaultBackend(in *ingress.Ingress, problems []ingress.Pro
 	}
 }
 
-// addBareHosts adds an empty path for each rule that has only a host, since the
-// default location of that host can redirect. If it does, the warning about the
-// rule, among the problems from first on, is withdrawn.
+// addBareHosts adds a path with an empty Path for each rule that has a host but no paths, because
+// the controller still gives that host a default location. If that location redirects, the rule has
+// an effect, so the warning about it is removed. first is the index of o's first problem.
 func (o *object) addBareHosts(in *ingress.Ingress, first int) {
 	_, redirects := o.redirectCause(new(server))
 	redirects = redirects || o.appRoot != nil || o.www

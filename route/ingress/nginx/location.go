@@ -30,7 +30,7 @@ type location struct {
 	text     string // the path in nginx's configuration
 	part     string // tells the two locations of one path apart
 	guarded  bool   // its Ingress or host is closed
-	fallback bool   // it is the default location, which has no Service
+	fallback bool   // it is the default location; see server.hasDefaultLocation
 
 	// Which requests it matches.
 	pattern route.Pattern
@@ -51,11 +51,13 @@ type location struct {
 	canaryBackend   *ingress.Backend
 
 	block             *block   // set if it is a block of a server-snippet, and p only names its source
-	answers, variants []branch // the clauses that answer, and those that rewrite
-	lostGuards        bool     // the budget has refused clauses that keep requests from the Service
-	answered          bool     // the answers leave no request
+	answers, variants []branch // the clauses that answer requests, and those that rewrite them
+	lostGuards        bool     // clauses that keep requests from the Service exceed the route budget
+	answered          bool     // the clauses answer every request, so none is forwarded
 
-	only map[int]func(host string) bool // by index, the entries that are not for all names of the host
+	// only has the entries that apply under just some names of the host. It maps an index in
+	// Out.Entries to a function that selects those names.
+	only map[int]func(host string) bool
 }
 
 func newLocation(o *object, s *server, p *ingress.PathRule, text string) *location {
@@ -84,17 +86,19 @@ func (l *location) closedByHost() bool {
 	}
 	coversOtherIngresses := o.hostWideGuards || o.hostWideCertificate && s.guardedBy.guardsHost
 	snippetCloses := s.snippet != nil && s.snippet.closes
-	// Challenges arrive over http, where the host's client certificates do not apply.
+	// ACME challenges arrive over http, where the host's client certificates do not apply.
 	exempt := l.staysBelow(acmePath) && !snippetCloses
 	return coversOtherIngresses && !exempt
 }
 
-// addsToHost reports whether l's app-root and from-to-www-redirect apply. The controller
-// answers with them before it checks any guard.
+// addsToHost reports whether the app-root and from-to-www-redirect of l's Ingress may apply to the
+// host. In Compat they do even if l is closed, because the controller redirects before it checks
+// any guard.
 func (l *location) addsToHost() bool { return !l.guarded || l.o.redirectsBeforeGuards && !l.o.rejected }
 
-// budget returns what pays for l. If an Ingress of another namespace adds to its entries, that one
-// must not be able to use up the budget of l's.
+// budget returns the route budget that the entries of l count against. If the server-snippet or
+// canary of another namespace adds to those entries, it is the budget that the two namespaces
+// share, so that the other one cannot use up the budget of l's own namespace.
 func (l *location) budget() *dialect.Budget {
 	for _, other := range []*object{l.s.snippetBy, l.canary} {
 		if other != nil && other.Source.Namespace != l.o.Source.Namespace {
@@ -109,7 +113,8 @@ func (l *location) protects() bool {
 	return l.Protected() || l.o.locationSnippet.withholds() || !l.o.hostWideSnippet && l.o.serverSnippet.withholds()
 }
 
-// staysBelow reports whether l is a plain path, not rewritten, with a listed prefix.
+// staysBelow reports whether l is a plain path, not rewritten, that begins with one of the listed
+// prefixes.
 func (l *location) staysBelow(prefixes string) bool {
 	return dialect.HasListedPrefix(l.p.Path, prefixes) && isPlainPath(l.p.Path) && l.o.target == nil
 }
@@ -117,8 +122,9 @@ func (l *location) staysBelow(prefixes string) bool {
 // allRegex reports whether all paths of the host are expressions.
 func (l *location) allRegex() bool { return l.o.hostWideRegex && l.s.regexBy != nil }
 
-// split returns the locations of a path. Among expressions, the controller makes
-// two of a Prefix that is not rewritten: one with a trailing slash and one without.
+// split returns the locations of a path. On a host with regular expressions, the controller makes
+// two of a Prefix /a that is not rewritten: /a/ and /a. The second is left out if the host also has
+// an Exact /a.
 func split(o *object, s *server, p *ingress.PathRule) []*location {
 	l := newLocation(o, s, p, p.Path)
 	rewritten := o.useRegex || o.target != nil && o.target.Text != p.Path

@@ -33,7 +33,7 @@ type object struct {
 	hasTLS  func(host string) bool
 	secrets map[string][]string // of tls, by host; see secretsFor
 
-	rejected bool // the controller drops it, so only its guards count
+	rejected bool // the controller drops the whole Ingress, so only its guards count
 
 	written        policy.List // the policies before they are joined
 	publicPolicies policy.List // those of publicPaths
@@ -60,8 +60,8 @@ type object struct {
 	keepSlash   bool
 	www         bool
 	aliases     []string
-	aliasesOf   string          // the host that they stand for
-	served      dialect.Aliases // the same, as the budget repeats paths for them
+	aliasesOf   string          // the host that has got the aliases; see claimAliases
+	served      dialect.Aliases // the aliases in the form that Budget.Repeat takes
 
 	scheme, caSecret, sni string
 	protocol              ingress.Protocol
@@ -106,7 +106,8 @@ type policyReader = dialect.PolicyReader
 // maxUnlisted bounds the Secrets that a proxy tries for each host that spec.tls does not list.
 const maxUnlisted = 100
 
-// secretsFor returns the Secret that spec.tls names for a host, or else the first of all.
+// secretsFor returns the Secret that spec.tls names for a host. For a host that it does not list,
+// it returns the first maxUnlisted Secrets of spec.tls.
 func (o *object) secretsFor(host string) []string {
 	if o.secrets == nil {
 		o.secrets = make(map[string][]string)

@@ -14,8 +14,8 @@ import (
 // longerFirst is the order in which the controller writes the paths of a host.
 func longerFirst(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(b, a)) }
 
-// compare orders exact paths first, default backends last, and the others by
-// length. A prefix in disguise counts as the prefix that it is.
+// compare orders exact paths first, default backends last, and the others from the longest to the
+// shortest. An expression that is routed as a prefix, such as /p(/|$)(.*), has the length of /p.
 func compare(a, b *location) int {
 	key := func(l *location) (group int, text string) {
 		switch {
@@ -44,8 +44,8 @@ func (l *location) tieRank() int {
 	return int(l.pattern.Type)
 }
 
-// enumerate gives each of the sorted locations priorities of its own, since the table's
-// order says nothing about clauses.
+// enumerate gives each of the sorted locations a range of priorities of its own. The clauses of a
+// location become separate routes, which a table would not otherwise keep in their order.
 func enumerate(sorted []*location) {
 	next := 0
 	for _, l := range slices.Backward(sorted) {
@@ -57,9 +57,9 @@ func enumerate(sorted []*location) {
 	}
 }
 
-// prioritize gives falling priorities to those of the sorted locations that
-// compete with an expression, which a table would otherwise try after all
-// prefixes. The others keep priority 0, like other controllers' paths on the host.
+// prioritize makes a table try the locations in their sorted order. A table tries expressions after
+// all prefixes, so the locations that may overlap an expression get falling priorities. The others
+// keep priority 0, like the paths that other controllers have on the host.
 func prioritize(sorted []*location) {
 	if slices.ContainsFunc(sorted, func(l *location) bool { return l.room() > 0 }) {
 		enumerate(sorted)
@@ -80,9 +80,9 @@ func prioritize(sorted []*location) {
 	next := 0
 	for i, l := range sorted {
 		if len(l.branches) > 0 {
-			next-- // its branches get the number above its own
+			next-- // leave the priority above that of l to its branches
 		} else if i > 0 && !l.o.dropsDuplicates && compare(sorted[i-1], l) == 0 {
-			l.pattern.Priority = sorted[i-1].pattern.Priority // the table ranks duplicates
+			l.pattern.Priority = sorted[i-1].pattern.Priority // the table chooses among duplicates
 			continue
 		}
 		if l.pattern.Type != route.Exact && (next < 0 && l.isRoot() || anyNested(contested, l.literal)) {
@@ -92,7 +92,7 @@ func prioritize(sorted []*location) {
 	}
 }
 
-// anyNested reports whether text and one of the sorted texts are nested.
+// anyNested reports whether text begins with one of the sorted texts, or one of them with text.
 func anyNested(sorted []string, text string) bool {
 	for n := range len(text) {
 		if _, found := slices.BinarySearch(sorted, text[:n]); found {
@@ -103,8 +103,9 @@ func anyNested(sorted []string, text string) bool {
 	return i < len(sorted) && strings.HasPrefix(sorted[i], text)
 }
 
-// keepReachable leaves each redirect of a single path only with the location
-// that gets the path, and only if no earlier directive redirects it.
+// keepReachable removes the redirects of a single path, such as "rewrite ^/old$ /new permanent",
+// that no request reaches. Every location of an Ingress has a copy of such a redirect. Only the
+// location that matches /old keeps it, and only if no earlier directive redirects /old.
 func keepReachable(sorted []*location) {
 	if !slices.ContainsFunc(sorted, func(l *location) bool { return l.exact != nil }) {
 		return
@@ -130,8 +131,8 @@ func (l *location) firstRedirect(path string) *redirectLine {
 	return nil
 }
 
-// owners returns a function that finds the first of the sorted locations that
-// matches a plain path. It tries only those whose beginning fits.
+// owners returns a function that finds the first of the sorted locations that matches a plain
+// path. To save time, it tries only the locations whose literal beginning is a prefix of the path.
 func owners(sorted []*location) func(path string) *location {
 	byBeginning := make(map[string][]int)
 	matches := make([]func(string) bool, len(sorted))

@@ -18,8 +18,8 @@ type profile struct {
 	hostWideAliases      bool // the oldest aliases
 	hostWideAppRoot      bool // the app-root of the longest path, which precedes all paths
 	addsDefaultLocation  bool // a host without "/" gets one with the annotations of its oldest Ingress
-	oldestDefaultBackend bool // only that Ingress gives it a default backend
-	lastNameIsOldest     bool // among Ingresses of the same second
+	oldestDefaultBackend bool // only the oldest Ingress gives a host its default backend
+	lastNameIsOldest     bool // of Ingresses created in the same second, the last by name is the oldest
 	// Redirects.
 	httpsRedirectLast     bool // app-root and snippets redirect before it
 	redirectsBeforeGuards bool // app-root and from-to-www-redirect apply on a closed host

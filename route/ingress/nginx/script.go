@@ -65,8 +65,8 @@ func (c clause) within(a area) clause {
 	return c
 }
 
-// closeClauses returns what remains of clauses that the controller does not run. Their
-// author meant to keep the requests from the Service, so these answer 500.
+// closeClauses returns what remains of clauses that the controller does not run. It keeps the
+// clauses that were meant to keep requests from the Service, and makes them answer 500.
 func closeClauses(list []clause) (closed []clause) {
 	for _, c := range list {
 		if c.screens() || !c.forwards() && (c.body != nil || c.redirect == nil) {
@@ -106,7 +106,7 @@ const (
 
 func (b *block) refuses() bool { return slices.ContainsFunc(b.clauses, clause.refuses) }
 
-// rank returns the place of b's kind in the order in which nginx tries locations.
+// rank returns the group in which nginx tries b, and the text whose length orders b within it.
 func (b *block) rank() (group int, text string) {
 	if b.modifier == "~" {
 		return searchedGroup, ""
@@ -114,9 +114,10 @@ func (b *block) rank() (group int, text string) {
 	return map[string]int{serverModifier: serverGroup, "=": exactGroup, "^~": preferredGroup, "": prefixGroup}[b.modifier], b.text
 }
 
-// demote makes a plain prefix of each ^~ block that has a longer prefix below it. nginx
-// tries the expressions for the paths of that prefix, and it has to precede the block.
-// A refusal keeps its place if an expression could then pass its requests on.
+// demote turns a ^~ block into a plain prefix block if a longer prefix lies below it, as /a/b lies
+// below ^~ /a. For the requests of /a/b, nginx tries the expression blocks first, then /a/b, and
+// never ^~ /a, so the block has to be ranked behind both. A block that refuses requests keeps its
+// rank if an expression block could then rewrite those requests and so let them through.
 func demote(blocks []*block, prefixes []string) {
 	passesOn := false
 	for _, b := range blocks {

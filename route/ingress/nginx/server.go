@@ -16,40 +16,45 @@ import (
 // A server is a host as the controller sees it, with all Ingresses that name it
 // except canaries.
 type server struct {
-	name      string
-	objects   []*object // oldest first, including those that are left out
-	firstPath *ingress.PathRule
-	paths     map[pathKey]*ingress.PathRule // the oldest of each
-	regexBy   *object                       // the first that makes the controller match all paths as expressions
-	guardedBy *object                       // the first with a guard that the controller applies to all paths
-	wildcard  *server                       // the one whose name covers this one's, or nil
+	name      string                        // as dialect.HostKey returns it; empty for the rules without a host
+	objects   []*object                     // the Ingresses, oldest first, including those that are left out
+	firstPath *ingress.PathRule             // the first path of owner on this host
+	paths     map[pathKey]*ingress.PathRule // the oldest path for each key
+	regexBy   *object                       // the first Ingress that makes all paths regular expressions
+	guardedBy *object                       // the first Ingress with a guard for the whole host
+	wildcard  *server                       // the server *.example.com for a.example.com, or nil
 	hasRoot   bool                          // a path covers "/"
-	moves     bool                          // a snippet sends requests from one path to another
+	moves     bool                          // a snippet rewrites requests from one path to another
 	www       bool                          // an Ingress asks for from-to-www-redirect
-	listed    bool                          // the spec.tls of an Ingress has the host
-	certified bool                          // it is secured, and a handshake is taken to succeed
+	listed    bool                          // the spec.tls of an Ingress covers the host
+	certified bool                          // the proxy is known or assumed to have its certificate
 
-	placed     string            // the first server-snippet whose blocks became locations
-	allAliases dialect.Aliases   // of any of the Ingresses
-	services   []ingress.Backend // those of all paths, made invalid; set if there are blocks
-	top        int               // the priority of the exact paths that precede all locations
+	placed     string          // the text of the first server-snippet whose blocks became locations
+	allAliases dialect.Aliases // the aliases that any of the Ingresses gives the host
+	top        int             // the priority of exact routes, such as app-root, that precede all paths
 
-	guest          *object // the first of another namespace than the oldest Ingress
-	aliasesRefused bool    // the budget does not cover the blocks under them
+	// services are the Services of all paths, as invalid backends. The entry for a refusal of a
+	// server-snippet lists them, so that no other route to these Services bypasses the refusal.
+	// It is set only if the host has blocks.
+	services []ingress.Backend
+
+	guest          *object // the first Ingress from another namespace than the oldest one
+	aliasesRefused bool    // the blocks exceed the route budget, so no alias is served
 
 	// In Compat, one Ingress decides each of these for the whole host.
-	owner        *object // of the default location
-	securedBy    *object // the first with spec.tls, whichever hosts that lists
-	aliasedBy    *object
-	plainAliases []string // those without a certificate
-	snippet      *script
-	snippetBy    *object
+	owner        *object  // the oldest Ingress that is not rejected; it configures the default location
+	securedBy    *object  // the first Ingress with spec.tls, even if that lists only other hosts
+	aliasedBy    *object  // the Ingress whose server-alias applies
+	plainAliases []string // the aliases without a certificate
+	snippet      *script  // the server-snippet that applies
+	snippetBy    *object  // the Ingress that snippet comes from
 
-	clientCertificate *policy.Policy
-	upstreamTLS       *object // the first with proxy-ssl-secret
+	clientCertificate *policy.Policy // see addCertificate
+	upstreamTLS       *object        // the first Ingress with proxy-ssl-secret
 }
 
-// A pathKey identifies a path within its host.
+// A pathKey identifies a path within its host. It does not tell the pathTypes Prefix and
+// ImplementationSpecific apart.
 type pathKey struct {
 	path             string
 	exact, isDefault bool
@@ -66,22 +71,22 @@ func (o *object) wantsHTTPS(s *server) bool {
 	return o.forceSSL || o.sslRedirect && o.hasTLS(s.name)
 }
 
-// isSecured reports whether the controller has a certificate under the name of s, if
-// only its default one. s may be nil.
+// isSecured reports whether the controller has a certificate for the name of s, even if that is
+// only its default certificate. s may be nil.
 func (s *server) isSecured() bool { return s != nil && s.name != "" && s.securedBy != nil }
 
 func (s *server) isCertified() bool { return s != nil && s.certified }
 
-// certify decides whether a redirect to https would lead anywhere. The controller always
-// has a default certificate, which another proxy may lack.
+// certify sets s.certified, so that clients are not redirected to https where the handshake would
+// fail. The controller always has a default certificate, but another proxy may lack one.
 func (s *server) certify() {
 	if o := s.securedBy; s.isSecured() && o.hostWideTLS {
 		s.certified = o.assumesCertificate || o.hasCertificate != nil && o.hasCertificate(s.handshake())
 	}
 }
 
-// certificate returns a function that reports whether the certificate of s has a name.
-// It is assumed to have the hosts that are listed with its Secret.
+// certificate returns a function that reports whether the certificate of s is valid for a name.
+// The certificate is not read: it is assumed to cover the hosts that spec.tls lists with its Secret.
 func (s *server) certificate() func(name string) bool {
 	var same ingress.Ingress
 	if s.isSecured() {
@@ -92,8 +97,9 @@ func (s *server) certificate() func(name string) bool {
 	return dialect.TLSHosts(&same)
 }
 
-// forcesRegex reports whether p makes the controller match all paths of its host
-// as expressions. A target that equals the path rewrites only what is below it.
+// forcesRegex reports whether p makes the controller match all paths of its host as regular
+// expressions, which use-regex and rewrite-target do. A target that equals the path counts only for
+// a prefix other than "/": with /a as both, the controller still rewrites /a/x.
 func (o *object) forcesRegex(p *ingress.PathRule) bool {
 	rewritesBelow := p.Type != "Exact" && p.Path != "/"
 	rewrites := o.target != nil && (o.target.Text != p.Path || rewritesBelow)
@@ -207,7 +213,8 @@ func (s *server) snippetGuardsHost(o *object) bool {
 	}
 }
 
-// addSnippet makes the oldest server-snippet the host's.
+// addSnippet makes the server-snippet of o that of the whole host, or reports that an older
+// Ingress already has one.
 func (s *server) addSnippet(o *object) {
 	if s.snippet != nil && o.serverSnippet != nil {
 		o.Warn(CodeNoEffect, o.serverSnippet.origin, "only the oldest server-snippet of %.64s applies: move these directives there", s.name)
@@ -231,11 +238,13 @@ func (s *server) namespaceBeside(o *object) string {
 	return ""
 }
 
-// hoists reports whether the clauses of o's server-snippet apply to the whole host. In
-// Strict they leave the paths of other Ingresses alone.
+// hoists reports whether the clauses of o's server-snippet that answer requests become routes of
+// the whole host, instead of being repeated for each path of o. In Strict they must not affect
+// other Ingresses, so there o has to be the only Ingress of the host.
 func (s *server) hoists(o *object) bool { return o.hostWideSnippet || len(s.objects) == 1 }
 
-// guards reports whether a login, or in Compat a guard of the host, covers o's paths.
+// guards reports whether an unsupported guard covers o's paths: an authentication annotation of o
+// itself, or in Compat a guard of the whole host.
 func (s *server) guards(o *object) bool {
 	return o.needsLogin || o.hostWideGuards && s.guardedBy != nil
 }
@@ -250,7 +259,8 @@ func (s *server) snippetsOf(o *object) (list []*script) {
 	return list
 }
 
-// rules returns the rules that, in Compat, run before any location's redirect.
+// rules returns the rewrite rules of the host's server-snippet, which run before the redirect of
+// any location. There are none in Strict, or if the snippet redirects every request.
 func (s *server) rules() []rewrite.Rule {
 	if s.snippet == nil || s.snippet.redirectsAll() {
 		return nil
@@ -258,8 +268,9 @@ func (s *server) rules() []rewrite.Rule {
 	return s.snippet.rules
 }
 
-// hasDefaultLocation reports whether the controller adds a location "/" with the
-// annotations of the oldest Ingress.
+// hasDefaultLocation reports whether the host has a default location. That is the location "/"
+// which the controller adds to a named host if no path covers "/". It gets the requests that match
+// no path, and has the annotations of the oldest Ingress.
 func (s *server) hasDefaultLocation() bool { return s.name != "" && !s.hasRoot }
 
 // otherWWW returns host with "www." added or removed, or "" for a wildcard.
@@ -273,7 +284,9 @@ func otherWWW(host string) string {
 	return "www." + host
 }
 
-// claimAliases gives o's aliases to its first host, except those already in use.
+// claimAliases gives the aliases of o to one of its hosts: the first, or in Compat the first in
+// alphabetical order that has no aliases yet. It removes from o.aliases the names that are already
+// in use elsewhere. taken maps each alias that has been claimed so far to its server.
 func (all servers) claimAliases(o *object, taken map[string]*server) {
 	refuse := func(format string, args ...any) {
 		o.Warn(CodeHostTaken, o.Get("server-alias").Origin(), format, args...)
@@ -285,7 +298,8 @@ func (all servers) claimAliases(o *object, taken map[string]*server) {
 	}
 	s := all[dialect.HostKey(o.paths[first].Host)]
 	if o.hostWideAliases {
-		// Every host gets the aliases, and nginx finds them first in alphabetical order.
+		// The controller gives the aliases to every host of the Ingress, and nginx uses the one
+		// that comes first in alphabetical order.
 		for _, p := range o.paths {
 			if other := all[dialect.HostKey(p.Host)]; p.Host != "" && other.aliasedBy == nil && (other.name < s.name || s.aliasedBy != nil) {
 				s = other
@@ -333,7 +347,8 @@ func (s *server) aliases(o *object) []string {
 	return o.aliases
 }
 
-// defaultBackend returns the default backend that the controller gives the host, or nil.
+// defaultBackend returns the spec.defaultBackend that the controller uses for the host, or nil. On
+// a named host, only that of s.owner counts.
 func (s *server) defaultBackend() *ingress.PathRule {
 	if p := s.paths[pathKey{path: "/", isDefault: true}]; p != nil && (s.name == "" || s.owner != nil && p.Source.Object() == s.owner.Source) {
 		return p
@@ -349,7 +364,8 @@ func (s *server) handshake() Host {
 	return Host{Name: s.name, Source: s.securedBy.Source, Secrets: s.securedBy.secretsFor(s.name)}
 }
 
-// addCertificate makes the oldest client certificate that is enforced the host's.
+// addCertificate applies the auth-tls settings of o to the whole host, if the profile asks for
+// that and no older Ingress has any. Only settings that the proxy enforces count.
 func (s *server) addCertificate(o *object) {
 	switch i := slices.IndexFunc(o.Policies, isCertificate); {
 	case i < 0 || !o.hostWideCertificate:
