@@ -9,7 +9,12 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// write adds e under its host, after its redirect to https, if any. Its aliases follow in finish.
+// write adds e under its host, after its redirect to https if there is one, and arranges for
+// [locations.finish] to copy both to the aliases.
+//
+// The aliases are normally those of r's Ingress. An Ingress without any gets those of the host in
+// Compat, and in Strict for its protected paths. With RefuseLikeController, only the aliases of the
+// host count.
 func (r *reader) write(l location, e ingress.Entry, https *dialect.HTTPS) {
 	r.shared.addWithRedirect(l, e, https)
 	aliases, budget := r.aliases, r.Budget
@@ -41,7 +46,8 @@ func (all *locations) addWithRedirect(l location, e ingress.Entry, https *dialec
 	}
 }
 
-// repeatLast has the budget repeat the last location for each alias.
+// repeatLast arranges for the location that was added last to be copied to each alias, if the
+// copies fit the budget.
 func (all *shared) repeatLast(budget *dialect.Budget, aliases *dialect.Aliases, https *dialect.HTTPS) {
 	last := len(all.list) - 1
 	l := all.list[last]
@@ -49,7 +55,9 @@ func (all *shared) repeatLast(budget *dialect.Budget, aliases *dialect.Aliases, 
 	entries := slices.Clone(all.entries(&l))
 	original := entries[len(entries)-1]
 	if all.rejections[pathOf(original.Source)] != nil {
-		entries[len(entries)-1].Closed = CodeSnippet // so that a refused alias protects it
+		// A snippet can reject requests of this path. If the aliases exceed the budget, this mark
+		// makes dialect.Aliases.Refuse keep other routes from serving the path under them.
+		entries[len(entries)-1].Closed = CodeSnippet
 	}
 	budget.Repeat(entries, aliases, func(alias string) {
 		e := original
@@ -59,8 +67,9 @@ func (all *shared) repeatLast(budget *dialect.Budget, aliases *dialect.Aliases, 
 	})
 }
 
-// finish ends the Ingress whose locations begin at index from. The budget inserts the copies for
-// aliases among its entries, so the locations have to follow those.
+// finish completes the Ingress whose locations begin at index from of all.list. budget.Finish
+// inserts the copies for aliases between the entries of the Ingress, so the indexes in its
+// locations have to be shifted to match.
 func (all *locations) finish(budget *dialect.Budget, from int) {
 	to := len(all.list)
 	budget.Finish()

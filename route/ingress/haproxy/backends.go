@@ -23,13 +23,13 @@ func (r *reader) backendKey(p *ingress.PathRule) backendKey {
 	return backendKey{r.community, s.Namespace, s.Name, s.Port}
 }
 
-// A sharedBackend has the Ingresses that configure a backend.
+// A sharedBackend has the readers of the Ingresses that configure one backend.
 type sharedBackend struct {
-	early, late, headers *reader            // the oldest with each, for haproxy-ingress
-	snippets             []*reader          // all, for haproxytech
-	guard                *reader            // one whose snippet can keep clients out
-	rejections           snippet.Rejections // of all snippets
-	last                 *reader            // the last that has led to it
+	early, late, headers *reader            // for haproxy-ingress, the oldest Ingress with each of these settings
+	snippets             []*reader          // for haproxytech, the Ingresses with a backend-config-snippet
+	guard                *reader            // the oldest Ingress whose snippet can reject requests
+	rejections           snippet.Rejections // what the snippets of all Ingresses can reject
+	last                 *reader            // the Ingress that was added last, so that none is added twice
 }
 
 // isStandalone reports whether the Ingress has backends of its own.
@@ -37,7 +37,7 @@ func (r *reader) isStandalone() bool {
 	return !r.community && cmp.Or(r.written("standalone-backend"), r.configured("standalone-backend")) == "true"
 }
 
-// shareBackends records what r, which has read its Ingress in silence, sets for its backends.
+// shareBackends records what the Ingress of r sets for its backends. r comes from [rewriter.share].
 func (r *reader) shareBackends(all map[backendKey]*sharedBackend) {
 	ifSet := func(set bool) *reader {
 		if set {

@@ -149,12 +149,12 @@ func (r *reader) writeCommunity() {
 		e := s.communityEntry(report, p, pattern)
 		hasHTTPS := p.Host == "" || host.tls || always || dialect.KeepsHTTPS(r.cluster)
 		if r.refuses && !hasHTTPS && e.Redirect == nil {
-			e.When.Scheme = "http" // the controller's map for https lacks the host
+			e.When.Scheme = "http" // the controller does not serve this host over https
 		}
 		l := r.location(p, report)
 		https := s.communityHTTPS(secure && !dialect.HasListedPrefix(p.Path, r.Get("no-tls-redirect-locations").Text))
 		l.redirects = https != nil
-		// redirect-to comes before the redirect to https, and app-root has taken "/".
+		// redirect-to comes before the redirect to https, and app-root brings its own for "/".
 		answersItself := report.Closed() || e.Redirect != nil || e.Response != nil
 		takenByAppRoot := r.appRoot != nil && pattern == root
 		if answersItself || takenByAppRoot {
@@ -162,7 +162,7 @@ func (r *reader) writeCommunity() {
 		}
 		r.write(l, e, https)
 	}
-	r.Budget.Charge() // before problems are withdrawn
+	r.Budget.Charge() // it counts the problems of the last path, so it must run before any is removed
 	// The controller skips a rule without paths, but not a host in spec.tls. The
 	// warning about such a rule is withdrawn if its host redirects.
 	own := slices.DeleteFunc(r.Out.Problems[r.first:], func(p ingress.Problem) bool {
@@ -184,7 +184,8 @@ func (r *reader) writeCommunity() {
 	}
 }
 
-// redirects reports whether the redirects of whole hosts apply. In the controller, they come before guards.
+// redirects reports whether the app-root and redirect-from of the Ingress apply. In Compat they do
+// even if its paths are closed, because the controller redirects before it checks guards.
 func (r *reader) redirects() bool { return !r.Omitted() && (r.compat || !r.Closed()) }
 
 // writeAppRoot redirects / of a host that is not yet in done, and reports whether it did.
@@ -200,7 +201,7 @@ func (r *reader) writeAppRoot(at ingress.Source, host string, secure bool, done 
 		}
 	}
 	https := r.communityHTTPS(secure)
-	if r.refuses { // see spreadAppRoots
+	if r.refuses { // spreadAppRoots removes this redirect again where it does not apply
 		https = &dialect.HTTPS{Status: r.Get("ssl-redirect-code").Int, Origin: r.Get("app-root").Origin()}
 	}
 	root := route.Pattern{Host: host, Path: "/", Type: route.Exact}

@@ -141,8 +141,9 @@ func (w *rewriter) newReader(in *ingress.Ingress, community bool, c *ingress.Clu
 	return r
 }
 
-// share finds what the Ingresses set for each other. It leaves the problems of an
-// Ingress for later, when that is read in full.
+// share makes a first pass over the Ingresses, to find the settings of hosts and backends that also
+// affect other Ingresses. It discards their problems, which are reported when Rewrite reads each
+// Ingress again.
 func (w *rewriter) share(list []*ingress.Ingress, c *ingress.Cluster, out *ingress.Translation) *shared {
 	all := &shared{
 		locations: locations{profile: w.profile, cluster: c, out: out, list: make([]location, 0, cap(out.Entries))},

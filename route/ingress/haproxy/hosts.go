@@ -12,12 +12,17 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
+// A sharedHost holds the settings that the Ingresses of one host have for all its paths.
 type sharedHost struct {
-	tls       bool // spec.tls lists it literally
-	always    bool // an Ingress has ssl-always-add-https for it
+	tls    bool // the spec.tls of an Ingress lists exactly this name
+	always bool // an Ingress of the host has ssl-always-add-https
+	guard  *hostGuard
+
+	// aliases are those of the oldest Ingress of the host that has server-alias, and aliasedIn is
+	// the namespace of that Ingress. When the paths of another namespace are copied to the aliases,
+	// the copies count against the route budget that the two namespaces share.
 	aliases   *dialect.Aliases
-	aliasedIn string // the namespace of the Ingress that has them
-	guard     *hostGuard
+	aliasedIn string
 }
 
 // A hostGuard is an unsupported annotation that covers a whole host.
@@ -26,10 +31,10 @@ type hostGuard struct {
 	Key    string
 }
 
-// sharedHosts holds them by dialect.HostKey.
+// sharedHosts holds the settings of each host, by dialect.HostKey.
 type sharedHosts map[string]sharedHost
 
-// add records the Ingress that r has read in silence.
+// add records what the Ingress of r sets for its hosts. r comes from [rewriter.share].
 func (all sharedHosts) add(r *reader) {
 	var guard *hostGuard
 	for _, f := range r.Failures {
@@ -66,8 +71,8 @@ func (all sharedHosts) guardOf(host string) *hostGuard {
 	return cmp.Or(all[host].guard, all["*."+parent].guard)
 }
 
-// closes applies the guard of another Ingress to a path, and reports whether that
-// closes it. g may be nil.
+// closes reports whether g comes from another Ingress than the path of report, and if so closes
+// that path. g may be nil.
 func (g *hostGuard) closes(report *dialect.Report) bool {
 	if g == nil || g.Source == report.Source.Object() {
 		return false

@@ -28,21 +28,21 @@ const (
 	asDefault
 	asAppRoot
 	asRedirectFrom
-	asVariant // further requests that the controller gives to a path
+	asVariant // a second route for a path, for requests that only the controller matches with it
 )
 
-// A location is the entries of one path under one host. The last one answers, and
-// any other redirects to https.
+// A location is the entries of one path under one host. The last entry handles the requests, and
+// an entry before it redirects http to https.
 type location struct {
-	first, end int // indexes of entries
-	copies     int // how many entries its aliases have
+	first, end int // its entries are out.Entries[first:end]
+	copies     int // the number of entries that were copied from it for aliases
 	role       role
-	community  bool
+	community  bool           // it belongs to haproxy-ingress, and not to haproxytech
 	host       string         // as dialect.HostKey
 	path       string         // as it is written
 	kind       route.PathType // as it is written
 	isAlias    bool
-	protected  bool
+	protected  bool // it is guarded or closed; other locations are called open
 	redirects  bool // the controller redirects it to https
 }
 
@@ -78,7 +78,8 @@ func (all *locations) report(l *location) *dialect.Report {
 	return &dialect.Report{Out: all.out, Source: all.main(l).Source}
 }
 
-// yields reports whether l has to make way for winner, as it does in the controller.
+// yields reports whether l has to make way for winner, which the controller prefers. A protected
+// location never does. An open one does only for a protected winner, or with RefuseLikeController.
 func (all *locations) yields(l, winner *location) bool {
 	return !l.protected && (all.refuses || winner.protected)
 }
@@ -96,7 +97,7 @@ func (all *locations) of(community bool) iter.Seq[*location] {
 	}
 }
 
-// compact removes the entries that no location has any more.
+// compact removes the entries that no longer belong to a location, such as those of a dropped one.
 func (all *locations) compact() {
 	kept := all.out.Entries[:0]
 	for i := range all.list {
@@ -145,8 +146,8 @@ func (all *locations) arrange(hosts sharedHosts, rootRedirects bool) {
 	all.spreadTechDefault()
 }
 
-// chooseAmongEquals gives a path that haproxytech has twice to the backend that is first by
-// name, because the controller sorts the rows of its maps.
+// chooseAmongEquals handles the paths that occur more than once under a host of haproxytech. The
+// controller sorts the rows of its maps, so the backend that is first by name gets the requests.
 func (all *locations) chooseAmongEquals() {
 	pattern := func(l *location) route.Pattern {
 		p := all.main(l).Pattern.Canonical()
@@ -174,7 +175,8 @@ func (all *locations) chooseAmongEquals() {
 			l.drop() // a route-acl does not escape the guard of the path
 		case l.role != asPath:
 		case winner == l && tiesWithPrefix && precedes(l, prefix):
-			// The two tie only for the path itself.
+			// A text prefix /a and a Prefix /a tie only for the request /a, so l gets an
+			// additional Exact route for that.
 			if all.yields(prefix, l) {
 				bare = append(bare, *l)
 			}
@@ -200,7 +202,8 @@ func backendName(e *ingress.Entry) string {
 	return s.Namespace + "_svc_" + s.Name + "_" + s.PortName
 }
 
-// spreadTechDefault gives haproxytech's default backend, which is its frontend's, to all hosts.
+// spreadTechDefault copies haproxytech's oldest default backend to all hosts, in Compat. The
+// controller sets it on the HAProxy frontend, where it gets every request that matches no path.
 func (all *locations) spreadTechDefault() {
 	fallback := all.fallback(false)
 	if fallback == nil || !all.compat {

@@ -18,8 +18,10 @@ import (
 
 func isWildcard(host string) bool { return strings.HasPrefix(host, "*.") }
 
-// dropBehindFallback removes what the oldest default backend replaces. To the controller that
-// is the path "/" without a host, of type begin. It returns the hosts that had a default backend.
+// dropBehindFallback handles the locations that the oldest default backend hides in the controller,
+// which treats it as a path "/" of type begin without a host. It hides the default backends of named
+// hosts, and some paths without a host. As a rule they are dropped only if [locations.yields] says
+// so. The result has the named hosts that had a default backend before that.
 func (all *locations) dropBehindFallback() (hadDefault map[string]bool) {
 	fallback := all.fallback(true)
 	if fallback == nil {
@@ -48,8 +50,9 @@ func (all *locations) dropBehindFallback() (hadDefault map[string]bool) {
 	return hadDefault
 }
 
-// spreadAppRoots puts app-root before all paths of its host, and of the hosts that its wildcard
-// covers. It first redirects to https as the path "/" does, or else as byDefault says.
+// spreadAppRoots puts app-root before all paths of its host, and copies the app-root of a wildcard
+// to the hosts below it that have none. An http request is redirected to https before app-root
+// applies if the host's path "/" has that redirect. On a host without that path, byDefault decides.
 func (all *locations) spreadAppRoots(byDefault bool) {
 	roots, redirects := make(map[string]location), make(map[string]bool)
 	for l := range all.of(true) {
@@ -81,8 +84,9 @@ func (all *locations) spreadAppRoots(byDefault bool) {
 	}
 }
 
-// widenGuards gives a protected path the further requests that the controller matches with
-// it, if an open route would get them.
+// widenGuards adds a route for the requests that the controller matches with a protected path but
+// its pattern does not, if an open route might get them otherwise. Under a wildcard host, the Prefix
+// /admin also matches /adminx. Under other hosts, /admin of type begin also matches /ADMIN.
 func (all *locations) widenGuards() {
 	open, capitals := make(beginnings), make(beginnings)
 	for l := range all.of(true) {
@@ -102,7 +106,9 @@ func (all *locations) widenGuards() {
 			all.repeat(*l, asVariant, p, "text")
 		case !isWildcard(l.host) && p.Type == route.TextPrefix && strings.ToLower(l.path) != strings.ToUpper(l.path):
 			p.Path, p.Type = regex.Fold(regexp.QuoteMeta(dialect.Beginning(l.path))), route.Regex
-			if capitals.around(l, false) != nil { // it would not count as a broader route
+			// An open path with capitals, such as /Admin, would not count as broader than this
+			// expression, so the expression has to be tried before the prefixes.
+			if capitals.around(l, false) != nil {
 				p.Type = route.RegexFirst
 			}
 			all.repeat(*l, asVariant, p, "any-case")
@@ -110,12 +116,14 @@ func (all *locations) widenGuards() {
 	}
 }
 
-// beginnings holds locations by host and beginning.
+// beginnings holds locations by their host and [location.beginning].
 type beginnings map[[2]string]*location
 
 func (all beginnings) add(l *location) { all[[2]string{l.host, l.beginning()}] = l }
 
-// around returns a location that may match requests of l, under its host or also under wider ones.
+// around returns a location whose beginning is a prefix of that of l, and which may therefore match
+// requests of l, or nil. It looks under the host of l, and if wider is set also under its wildcard
+// and among the rules without a host.
 func (all beginnings) around(l *location, wider bool) *location {
 	if len(all) == 0 {
 		return nil
@@ -143,7 +151,8 @@ func (l *location) beginning() string {
 	return strings.ToLower(strings.TrimSuffix(dialect.Beginning(text), "/"))
 }
 
-// prefixEnd follows a Prefix in its expression, where nothing anchors it.
+// prefixEnd is what the controller appends to a Prefix to make an expression of it. The end is not
+// anchored, so /a also matches /ab.
 const prefixEnd = "(/.*)?"
 
 // expression returns what the controller makes of the path of a wildcard host.
@@ -160,8 +169,8 @@ func (l *location) expression() string {
 	}
 }
 
-// orderWildcards tries the paths of a wildcard host from the longest expression to the shortest,
-// where a table would not.
+// orderWildcards makes a table try the paths of a wildcard host as the controller does, from the
+// longest expression to the shortest. It sets priorities only where the table's order is not enough.
 func (all *locations) orderWildcards() {
 	byHost := make(map[string][]*location)
 	for l := range all.of(true) {
@@ -186,7 +195,8 @@ func (all *locations) orderWildcards() {
 	}
 }
 
-// isOvertaken reports whether a table may try a location of list before one to which it yields.
+// isOvertaken reports whether a table might try a location before an earlier one of list to which
+// it [locations.yields]. list is in the order of the controller.
 func (all *locations) isOvertaken(list []*location) bool {
 	var expression *location
 	prefixes := make(map[string]*location)
@@ -208,9 +218,12 @@ func (all *locations) isOvertaken(list []*location) bool {
 	return false
 }
 
-// fallThrough gives each host the paths of its wildcard and of the rules without a host. Protected
-// ones come before a host's own default backend in any mode. A host that is guarded as a whole
-// gets no open ones.
+// fallThrough copies to each host the routes of its wildcard and of the rules without a host, which
+// the controller tries if no path of the host matches.
+//
+// Strict copies only protected routes, and only to a host with a default backend, which would
+// otherwise get their requests. Compat also copies open routes, except to a host with a [hostGuard]
+// and, without RefuseLikeController, to a host with a default backend.
 func (all *locations) fallThrough(shared sharedHosts, hadDefault map[string]bool) {
 	protected, redirectsAll := make(map[ingress.Source]bool), make(map[string]bool)
 	for l := range all.of(true) {

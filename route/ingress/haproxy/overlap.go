@@ -12,8 +12,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/snippet"
 )
 
-// overlapOf returns a pattern for the paths of own that are among paths, unless there are none. It
-// has no path that own lacks, and is own itself if no narrower one is known.
+// overlapOf returns a pattern for the request paths that both own and paths match, and reports
+// whether there can be any. The pattern never matches more than own does. It is own itself if no
+// narrower pattern is known.
 func overlapOf(own route.Pattern, paths snippet.Paths) (_ route.Pattern, some bool) {
 	mine := own.Canonical()
 	part := func(path string, kind route.PathType) route.Pattern {
@@ -52,8 +53,8 @@ func beginningOf(paths snippet.Paths) string {
 	return "/"
 }
 
-// textOf returns an expression for what paths have after the first n bytes of their beginning, or
-// else anywhere.
+// textOf returns an expression for paths.Text without its first n bytes. The caller adds what has
+// to come before it.
 func textOf(paths snippet.Paths, n int) string {
 	text := regexp.QuoteMeta(paths.Text[n:])
 	switch paths.Match {
@@ -81,8 +82,8 @@ func expressionOf(paths snippet.Paths) string {
 	return regex.Begin(".*" + textOf(paths, 0))
 }
 
-// expressionBelow returns an expression for those of paths that a prefix other than "/" has. It
-// returns "" if it knows none, and then reports whether there can be any.
+// expressionBelow returns an expression for the request paths that match both paths and prefix,
+// which is not "/". If it cannot make one, it returns "" and reports whether there can be such paths.
 func expressionBelow(prefix route.Pattern, paths snippet.Paths) (_ string, some bool) {
 	start := prefix.Path
 	if prefix.Type == route.Prefix {
@@ -108,7 +109,8 @@ func expressionBelow(prefix route.Pattern, paths snippet.Paths) (_ string, some 
 	return "", false
 }
 
-// mayBeginIn reports whether text can begin within the start of a path.
+// mayBeginIn reports whether, in a path that begins with start, an occurrence of text could begin
+// within start.
 func mayBeginIn(start, text string) bool {
 	for i := range len(start) {
 		if areNested(start[i:], text) {

@@ -1,7 +1,10 @@
 package haproxy
 
-// A snippet belongs to a backend, so its rules see the requests of every path that leads there. This
-// file closes those that a rule can reject: all of a path, or only a part if the condition tells.
+// A snippet belongs to a backend, so its rules see the requests of every path that leads there. The
+// rules that reject requests are not translated, so this file closes the requests that they could
+// match. For "http-request deny if { path_beg /admin }" and the path "/", it adds a closed entry for
+// /admin. Such an entry is called a part of the path. If the condition does not narrow the requests
+// down, the whole path is closed.
 
 import (
 	"cmp"
@@ -25,17 +28,18 @@ func (r *reader) rejectsAnything() bool {
 	return !bounded
 }
 
-// A rejection is the requests of a path that a snippet can reject.
+// A rejection describes which requests of one path a snippet can reject.
 type rejection struct {
 	scopes []snippet.Scope
 	report dialect.Report // of the path
-	by     *reader        // the other Ingress with the snippet, or nil
+	by     *reader        // the Ingress with the snippet, or nil if that is the path's own
 	budget *dialect.Budget
-	told   bool // the path has its error
+	told   bool // tell has been called
 }
 
-// findRejection closes p if a snippet of its backend can reject any request. Otherwise it records
-// those that one can. r is the reader of p's Service.
+// findRejection closes p if the snippets of its backend could reject any of its requests. If their
+// conditions narrow the requests down, it records those for closeRejected instead. r is the reader
+// of p's Service.
 func (r *reader) findRejection(report *dialect.Report, p *ingress.PathRule) {
 	rejections, by := r.rejections, (*reader)(nil)
 	if b := r.backendOf(p); b != nil {
@@ -74,8 +78,8 @@ func (j *rejection) explain(path *dialect.Report, service string) {
 	}
 }
 
-// closeRejected closes what snippets can reject. It comes last, so that it sees each route that
-// forwards, also under aliases and the hosts that inherit it, with its final priority.
+// closeRejected closes the requests that findRejection has recorded. It runs last, so that it sees
+// every route with its final priority, including the copies under aliases and other hosts.
 func (all *shared) closeRejected() {
 	if len(all.rejections) == 0 {
 		return
@@ -111,19 +115,20 @@ func (all *shared) closeRejected() {
 // A closer is the state of closeRejected.
 type closer struct {
 	cluster *ingress.Cluster
-	routes  map[route.Pattern]*ingress.Entry // the first with each pattern, without its priority
+	routes  map[route.Pattern]*ingress.Entry // the first entry for each pattern, ignoring priorities
 	seen    map[match]bool
 }
 
-// A match is the requests of an entry.
+// A match identifies the requests that an entry matches.
 type match struct {
 	pattern   route.Pattern
 	when      string
 	isDefault bool
 }
 
-// isDuplicate reports whether an earlier entry gets all requests of e, so that a part of e would take
-// them from that one. A guarded entry is none, because ingress.Translation.Protect may prefer it.
+// isDuplicate reports whether an earlier entry matches the same requests as e. Then e must not get
+// closed parts, which would take requests from that earlier entry. A guarded entry never counts as a
+// duplicate, because ingress.Translation.Protect may prefer it to the earlier one.
 func (c closer) isDuplicate(e *ingress.Entry) bool {
 	m := match{e.Pattern.Canonical(), e.When.Key(), e.Source.Path < 0}
 	seen := c.seen[m]
@@ -158,7 +163,8 @@ func (c closer) close(e *ingress.Entry, j *rejection) []ingress.Entry {
 	return parts
 }
 
-// tell gives a path one error, unless that of its own snippet says it all.
+// tell reports the rejection as an error of the path, at most once. A snippet of the path's own
+// Ingress already has an error, so there it reports only that a rewritten path is closed as a whole.
 func (j *rejection) tell(e *ingress.Entry, whole bool) {
 	path, service := j.report.For(j.report.Source), e.Backends[0].Service.Name
 	switch {
@@ -173,7 +179,8 @@ func (j *rejection) tell(e *ingress.Entry, whole bool) {
 	j.told = true
 }
 
-// partsOf returns an entry for each part of the requests of e that is in a scope, unless all are.
+// partsOf returns an entry for the requests of e within each scope. It returns whole instead if a
+// scope covers all requests of e, or cannot be expressed as a route.
 func (c closer) partsOf(e *ingress.Entry, scopes []snippet.Scope) (parts []ingress.Entry, whole bool) {
 	scopes, bounded := seenAfter(e.Rules, scopes)
 	if !bounded {
@@ -206,7 +213,9 @@ func (c closer) partsOf(e *ingress.Entry, scopes []snippet.Scope) (parts []ingre
 	return parts, false
 }
 
-// seenAfter returns the scopes as far as they hold for requests that rules change before a snippet sees them.
+// seenAfter widens scopes for a path whose rules rewrite requests before the snippet sees them. The
+// snippet's tests of the host then say nothing about what the client sent, and neither do its tests
+// of the path, unless the rules only set the host. bounded is false if a scope has no test left.
 func seenAfter(rules []rewrite.Rule, scopes []snippet.Scope) (_ []snippet.Scope, bounded bool) {
 	if len(rules) == 0 {
 		return scopes, true
@@ -238,7 +247,8 @@ func behindPaths(part route.Pattern) route.Pattern {
 	return part
 }
 
-// goesElsewhere reports whether a more specific path of the host gets all requests of a part of own.
+// goesElsewhere reports whether all requests of part, which is a part of the entry own, go to a more
+// specific path of the host. They never reach the backend of own, so they need not be closed.
 func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 	if part == own.Pattern || !overlap.IsLiteral(&part) {
 		return false
@@ -260,8 +270,10 @@ func (c closer) goesElsewhere(own *ingress.Entry, part route.Pattern) bool {
 	return false
 }
 
-// keepBehindNarrower gives the parts that are expressions the place of their paths. A table would try
-// them before all prefixes, so each such path and all that follow it get a lower priority.
+// keepBehindNarrower keeps the parts that are expressions from taking the requests of more specific
+// paths. A table would try a part of "/" for the suffix .php before all prefixes, including /static.
+// So a path with such a part, the part itself and all paths that are tried later get a lower priority.
+// pathOfPart maps the index of each such part in entries to the pattern of its path.
 func keepBehindNarrower(entries []ingress.Entry, pathOfPart map[int]route.Pattern) {
 	steps := make(map[route.Pattern]int) // by how much the priority of each pattern falls
 	hasPart, byHost := make(map[route.Pattern]bool), make(map[string][]route.Route[route.Pattern])

@@ -91,8 +91,8 @@ func (r *reader) read(first int) {
 	}
 }
 
-// addHiddenDefault adds the default backend for all hosts where a path "/" without a host has
-// taken its place. In the controllers it does not.
+// addHiddenDefault restores, in Compat, the default backend without a host. Cluster.Paths leaves it
+// out if the Ingress also has a path "/" without a host, but the controllers keep both.
 func (r *reader) addHiddenDefault() {
 	isHostless := func(p ingress.PathRule) bool { return p.Default && p.Host == "" }
 	if r.compat && r.in.Default != nil && !slices.ContainsFunc(r.paths, isHostless) {

@@ -15,10 +15,10 @@ import (
 
 // hosts is what the Ingresses of one translation share.
 type hosts struct {
-	owners  map[[2]string]*object // the oldest for a host, or for a host and a minion's path
-	masters map[string]*object
-	written map[route.Pattern]bool
-	dropped []ingress.Entry         // the guarded paths of hosts that another Ingress has
+	owners  map[[2]string]*object   // by host and path; see owner
+	masters map[string]*object      // the oldest master of each host
+	written map[route.Pattern]bool  // the canonical patterns that have an entry
+	dropped []ingress.Entry         // guarded paths that are not served, as another Ingress owns the host
 	inUse   map[ingress.Source]bool // the rules that have an effect even without paths
 	plain   map[string]bool         // the hosts that do not listen for https
 }
@@ -33,14 +33,16 @@ func newHosts() *hosts {
 	}
 }
 
-// owner returns the first object that asked for a host and path.
+// owner returns the first object that asked for a host and path, which is o if none has before. An
+// empty path stands for the host itself. Only minions ask for single paths.
 func (h *hosts) owner(o *object, host, path string) *object {
 	key := [2]string{dialect.HostKey(host), path}
 	h.owners[key] = cmp.Or(h.owners[key], o)
 	return h.owners[key]
 }
 
-// serves reports whether o may have entries for a host.
+// serves reports whether o may have entries for a host. In Compat, only the owner of the host and
+// its minions may.
 func (h *hosts) serves(o *object, host string) bool {
 	return o.opts.Mode != ingress.Compat || h.owner(o.master, host, "") == o.master
 }
@@ -60,7 +62,8 @@ func (h *hosts) claim(o *object) {
 	}
 }
 
-// adopt reads a minion, which gets the values of the ConfigMap through its master.
+// adopt links the minion o to the master of its host, reads its annotations, and removes the paths
+// that an older minion has. A minion gets the values of the ConfigMap through its master.
 func (h *hosts) adopt(o *object) {
 	if len(o.in.Rules) == 1 {
 		o.master = cmp.Or(h.masters[dialect.HostKey(o.in.Rules[0].Host)], o)
@@ -87,7 +90,8 @@ func (h *hosts) adopt(o *object) {
 	})
 }
 
-// sortKey orders the minions whose paths are tried one by one.
+// sortKey orders the minions with regular expressions by namespace and name, which is the order in
+// which the controller tries their paths. It is empty for all other objects.
 func (o *object) sortKey() string {
 	if o.role == "minion" && o.hasRegex() {
 		return o.Source.Namespace + "/" + o.Source.Name
@@ -95,7 +99,8 @@ func (o *object) sortKey() string {
 	return ""
 }
 
-// writeAll writes the paths, and then the redirects of patterns that no path has.
+// writeAll writes the paths of all objects. It then adds the redirects that need a route of their
+// own (from /tea to /tea/, to https, and app-root), unless a path already has that pattern.
 func (h *hosts) writeAll(objects []*object) {
 	slices.SortStableFunc(objects, func(a, b *object) int { return strings.Compare(a.sortKey(), b.sortKey()) })
 	for _, o := range objects {
@@ -131,7 +136,7 @@ func (h *hosts) writeAll(objects []*object) {
 	}
 }
 
-// fill writes e unless its path has been written with one of the types.
+// fill writes e unless an entry with the same host and path, and one of the types, has been written.
 func (h *hosts) fill(o *object, e ingress.Entry, types ...route.PathType) {
 	for _, t := range types {
 		if h.written[route.Pattern{Host: e.Pattern.Host, Path: e.Pattern.Path, Type: t}.Canonical()] {
@@ -141,8 +146,9 @@ func (h *hosts) fill(o *object, e ingress.Entry, types ...route.PathType) {
 	h.write(o, e)
 }
 
-// write adds e, if it answers anything, and its variants for http and https. A
-// duplicate gets no variants, since their conditions would make them win.
+// write adds e, unless it has neither a backend nor a redirect, and the entries that go with it: the
+// redirects to https, and a copy with the HSTS header. A duplicate of an earlier pattern gets none
+// of those, because their conditions would make a table prefer them to the earlier entry.
 func (h *hosts) write(o *object, e ingress.Entry) {
 	m, out, first := o.master, &o.Out.Entries, !h.written[e.Pattern.Canonical()]
 	plain := o.opts.RefuseLikeController && !m.hasTLS(e.Pattern.Host) && !dialect.KeepsHTTPS(o.cluster)
@@ -165,7 +171,7 @@ func (h *hosts) write(o *object, e ingress.Entry) {
 	headers, hsts := o.responseHeaders(e.Pattern.Host)
 	if to := (dialect.HTTPS{Status: m.status, Origin: m.forwardedRedirect.Origin()}); first && m.forwardedRedirect.Bool() {
 		add(to.Entry(&e, "redirect-to-https"), "", "http")
-		if hsts { // or the variant for https would outrank it
+		if hsts { // the copy with HSTS would otherwise outrank this redirect for https
 			add(to.Entry(&e, "redirect-to-https hsts"), "https", "http")
 		}
 	}
@@ -184,8 +190,8 @@ func (h *hosts) write(o *object, e ingress.Entry) {
 	}
 }
 
-// lendHTTPS gives the https requests of each host without TLS to the server that nginx
-// finds for them: the closest wildcard with TLS, or else that of the rules without a host.
+// lendHTTPS copies to each host without TLS the routes that nginx uses for its https requests. They
+// are those of the closest wildcard with TLS, or else those of the rules without a host.
 func (h *hosts) lendHTTPS(t *ingress.Translation, objects []*object) {
 	budgets := make(map[ingress.Source]*dialect.Budget)
 	for _, o := range objects {
