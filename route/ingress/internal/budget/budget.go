@@ -1,10 +1,18 @@
-// Package budget bounds what the objects of a namespace multiply. Aliases, snippets, middlewares,
-// hostnames and includes are repeated for each path, so without a bound a few small objects could
-// make more routes than a proxy has memory for.
+// Package budget limits the number of routes that the objects of a namespace expand into. Aliases,
+// snippets, middlewares, hostnames and includes are repeated for each path: 1,000 paths with 50
+// aliases make 50,000 more routes. Without a limit, a few small objects could make more routes than
+// a proxy has memory for.
 //
-// An object pays for each kind of repetition through an [Allowance]. Every path brings some credit,
-// and only what exceeds that is drawn from the namespace's account in the [Ledger]. Ordinary
-// objects draw nothing, and so are served even if the account is empty.
+// The package and its callers use these words:
+//
+//   - Each namespace has an account in the [Ledger]. The limit of that account is its budget.
+//   - To pay for routes is to check with [Allowance.Pay] that they fit the budget, and to count them
+//     if they do. Routes that do not fit are refused.
+//   - Credit is cost that is not counted, such as [PerPath] for each path. Only the cost beyond the
+//     credit is drawn from the account. Ordinary objects stay within their credit, and so are
+//     served even if the budget is used up.
+//   - A stage is one loop over the objects of a translation, such as the one in which a dialect
+//     writes its paths.
 package budget
 
 import (
@@ -43,7 +51,7 @@ func compare(a, b Object) int {
 	)
 }
 
-// A Payer is an object in one translation.
+// A Payer is an object whose routes are counted, with the Ledger of the current translation.
 type Payer struct {
 	Ledger *Ledger
 	Object
@@ -52,7 +60,7 @@ type Payer struct {
 	Partner string
 }
 
-// With returns p for the repetitions in which the objects of a namespace take part.
+// With returns p with namespace as its Partner, or without a Partner if that is its own namespace.
 func (p Payer) With(namespace string) Payer {
 	p.Partner = namespace
 	if namespace == p.Namespace {
@@ -61,7 +69,7 @@ func (p Payer) With(namespace string) Payer {
 	return p
 }
 
-// Budget describes what p draws on, for a message.
+// Budget describes the budget that applies to p, for use in a message.
 func (p Payer) Budget() string {
 	routes := p.Ledger.limit / Route
 	if p.Partner != "" {
@@ -74,8 +82,9 @@ func (p Payer) Budget() string {
 // which has to visit the objects from the oldest to the newest.
 func (p Payer) Allowance(stage string) Allowance { return Allowance{payer: p, stage: stage} }
 
-// Scratch returns a new Allowance for work that has to be done before its routes can be paid for.
-// Each such stage has an account of its own, so that nothing is counted twice.
+// Scratch returns a new Allowance for work that has to be done before it is known how many routes
+// result. Those routes are paid for later through another Allowance, so each stage of such work has
+// a separate account, and nothing counts twice against the same one.
 func (p Payer) Scratch(stage string) Allowance {
 	return Allowance{payer: p, stage: stage, purpose: stage}
 }
@@ -83,12 +92,13 @@ func (p Payer) Scratch(stage string) Allowance {
 // An Allowance is what one object has spent on one kind of repetition.
 type Allowance struct {
 	payer          Payer
-	stage, purpose string
-	spent          Cost // less the credit
-	drawn          Cost // the most that spent has been
+	stage, purpose string // for purpose, see accountKey
+	spent          Cost   // all costs minus all credits so far
+	drawn          Cost   // what was drawn from the accounts, which is the most that spent has been
 }
 
-// Pay takes a cost and a credit if the accounts cover the difference, and reports whether they do.
+// Pay adds cost minus credit to what a has spent, and reports whether that fits the budget. If it
+// does not, nothing is recorded. Credit that is left over counts towards later calls.
 func (a *Allowance) Pay(cost, credit Cost) bool {
 	spent := a.spent + cost - credit
 	if spent > a.drawn {
@@ -108,9 +118,11 @@ func (a *Allowance) Pay(cost, credit Cost) bool {
 	return true
 }
 
-// accounts returns those that a draws on. What two namespaces multiply together comes from a
-// second account of each, so that neither can use up what the other needs for itself. The two may
-// take only half of those, which leaves the rest to their other partners.
+// accounts returns the accounts that a draws on, each for the full amount.
+//
+// Routes that two namespaces cause together count against a second account of each namespace, so
+// that neither can use up what the other needs for its own objects. They also count against an
+// account of the pair with half the limit, which leaves the other half to other partners.
 func (a *Allowance) accounts() []*account {
 	l, own, partner := a.payer.Ledger, a.payer.Namespace, a.payer.Partner
 	if partner == "" {

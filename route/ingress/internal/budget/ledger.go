@@ -1,6 +1,7 @@
 package budget
 
-// This file keeps the accounts of the namespaces, and puts the oldest objects first.
+// This file keeps the accounts of the namespaces. If a budget is too small for all objects, the
+// oldest ones get it.
 
 import (
 	"maps"
@@ -20,8 +21,8 @@ type Ledger struct {
 // unlimited is more routes than any machine holds, and few enough for their cost to fit.
 const unlimited = 1 << 40
 
-// New returns a Ledger in which each namespace may draw so many routes. 0 stands for the default,
-// and a negative number for no limit.
+// New returns a Ledger in which each namespace may draw the given number of routes. 0 stands for
+// the default, and a negative number for no limit.
 func New(routes int) *Ledger {
 	limit := min(Cost(routes), unlimited)
 	switch {
@@ -36,12 +37,13 @@ func New(routes int) *Ledger {
 // Limit returns what a namespace may draw.
 func (l *Ledger) Limit() Cost { return l.limit }
 
-// Run returns the result of translate, which pays through l, and may call it twice.
+// Run returns the result of translate, which pays for its routes through l. It may call translate
+// twice.
 //
 // A translation takes one dialect and one kind of object after the other, so a newer object may
 // pay before the cost of an older one is known. In the first round each stage may therefore draw
-// the whole limit. If together they have overdrawn an account, it goes to the oldest objects that
-// fit, and the second round serves only those.
+// the whole limit. If the stages together have overdrawn an account, Run divides its limit among the
+// objects, oldest first, and a second round lets each object draw only what it was granted.
 func Run[T any](l *Ledger, translate func() T) T {
 	first := translate()
 	if !slices.ContainsFunc(slices.Collect(maps.Values(l.accounts)), (*account).isOverdrawn) {
@@ -54,9 +56,9 @@ func Run[T any](l *Ledger, translate func() T) T {
 }
 
 type accountKey struct {
-	purpose            string // empty for routes that are served
-	namespace, partner string
-	shared             bool
+	purpose            string // the stage for [Payer.Scratch], and empty for routes that are served
+	namespace, partner string // partner is set only for the account of a pair of namespaces
+	shared             bool   // it is the second account of namespace; see [Allowance.accounts]
 }
 
 func (l *Ledger) account(key accountKey, limit Cost) *account {
@@ -74,9 +76,9 @@ type account struct {
 	total    Cost
 	byStage  map[string]Cost
 	byObject map[Object]Cost
-	granted  map[Object]Cost // nil unless the first round has overdrawn it
+	granted  map[Object]Cost // what each object may draw in the second round of Run; nil if not overdrawn
 
-	oldest  Object // of those that have drawn
+	oldest  Object // the oldest object that has drawn on the account
 	largest Cost   // the most that one Allowance of oldest has drawn
 }
 
@@ -89,7 +91,7 @@ type draft struct {
 	object Object
 	stage  string
 	amount Cost
-	ofKind Cost // what its Allowance will have drawn in all
+	ofKind Cost // the total that the requesting Allowance will have drawn, including amount
 }
 
 func (a *account) covers(d draft) bool {
@@ -100,8 +102,10 @@ func (a *account) covers(d draft) bool {
 	case own <= a.limit && a.byStage[d.stage]+d.amount <= a.limit:
 		return true
 	}
-	// Releases have served an object with 10,000 routes of each kind of repetition, so the oldest
-	// may exceed the limit by so much. The last test bounds a stage that is out of order.
+	// The oldest object may exceed the limit, as long as none of its Allowances draws more than half
+	// of it. That keeps an object working which earlier releases served, with 10,000 routes for each
+	// kind of repetition. The test of total bounds the excess if a stage does not visit the objects
+	// by age, so that several of them count as the oldest in turn.
 	return d.object == a.oldest && max(a.largest, d.ofKind) <= a.limit/2 && a.total <= 4*a.limit
 }
 
@@ -117,12 +121,15 @@ func (a *account) draw(d draft) {
 	a.byObject[d.object] += d.amount
 }
 
-// sameSecond reports whether a dialect may order two objects in its own way.
+// sameSecond reports whether two objects were created at the same time. Dialects break such a tie
+// in their own ways, so compare cannot tell which of the two is the older.
 func sameSecond(a, b Object) bool { return !a.Created.IsZero() && a.Created.Equal(b.Created) }
 
 func (a *account) isOverdrawn() bool { return a.total > a.limit && len(a.byObject) > 1 }
 
-// grants returns what the oldest objects have drawn, as far as that fits, or nil if all of it does.
+// grants divides an overdrawn account among its objects. From the oldest to the newest, each is
+// granted what it has drawn if that still fits the limit, and the oldest in any case. It returns nil
+// if the account is not overdrawn.
 func (a *account) grants() map[Object]Cost {
 	if !a.isOverdrawn() {
 		return nil
@@ -151,7 +158,7 @@ func Carried(c cluster) *Ledger { return c.carrier().ledger }
 // Carry sets the Ledger of an *ingress.Cluster, which must be the caller's own copy.
 func Carry(c cluster, l *Ledger) { c.carrier().ledger = l }
 
-// LedgerOf returns the Ledger that c carries, or else a new one for so many routes.
+// LedgerOf returns the Ledger that c carries, or else New(routes).
 func LedgerOf(c cluster, routes int) *Ledger {
 	if l := Carried(c); l != nil {
 		return l

@@ -1,7 +1,7 @@
 package dialect
 
-// This file repeats the paths of an Ingress for the aliases of their host. That waits until the cost
-// of all of them is known, so that nothing is made of aliases that are refused.
+// This file copies the paths of an Ingress to the aliases of their host. The copies are made only
+// once the cost of all of them is known, so that none are made if they exceed the route budget.
 
 import (
 	"slices"
@@ -11,14 +11,15 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-// Aliases are the further names of a host. The Ingresses that use them share one value.
+// Aliases are the additional names of a host. All Ingresses that use them share one Aliases value.
 type Aliases struct {
 	Names  []string
-	marked bool // each has an entry in Outside
+	marked bool // Refuse has added an entry to Translation.Outside for each name
 }
 
-// Refuse keeps other routes from getting the protected ones among entries under the aliases, which
-// are not served. See [budget.Refused].
+// Refuse is for entries that are not copied to the aliases, because that would exceed the budget.
+// If such an entry is guarded or closed, Refuse keeps other routes from serving its path under the
+// aliases. See [budget.Refused].
 func (a *Aliases) Refuse(out *ingress.Translation, entries []ingress.Entry) {
 	for _, e := range entries {
 		if len(a.Names) == 0 || e.Protection() < ingress.ClosedForCause {
@@ -48,7 +49,7 @@ func Refused(e ingress.Entry, host string) ingress.Entry {
 	return e
 }
 
-// A repeat is the entries of one path, which are waiting for their aliases.
+// A repeat holds the entries of one path until Finish copies them to the aliases.
 type repeat struct {
 	entries []ingress.Entry
 	aliases *Aliases
@@ -56,15 +57,17 @@ type repeat struct {
 	at      int // the index in the translation at which its copies belong
 }
 
-// Repeat has Finish call add for each alias, to append copies of the entries of one path. Those end
-// up behind what has been written so far, and later entries move. It keeps entries.
+// Repeat arranges for the entries of one path to be copied to the aliases. If the copies fit the
+// budget, Finish calls add for each alias, and add appends the copies for that alias. They end up
+// directly after the entries that have been written so far, so the indexes of later entries change.
+// Repeat retains entries.
 func (b *Budget) Repeat(entries []ingress.Entry, aliases *Aliases, add func(alias string)) {
 	if len(aliases.Names) > 0 && len(entries) > 0 {
 		b.repeats = append(b.repeats, repeat{entries, aliases, add, len(b.object.Out.Entries)})
 	}
 }
 
-// RefuseAliases keeps Finish from repeating any path, with one error for the object.
+// RefuseAliases keeps Finish from copying any path to an alias, with one error for the object.
 func (b *Budget) RefuseAliases() {
 	if !b.noAliases {
 		b.object.Error(ingress.CodeExpansion, rewrite.Origin{}, "the copies of its paths for each alias of their host exceed %s, so they are not served under the aliases: "+
@@ -73,7 +76,7 @@ func (b *Budget) RefuseAliases() {
 	b.noAliases = true
 }
 
-// grantedRepeats returns the repeats of b if it can pay for all of them.
+// grantedRepeats returns the repeats of b if all of them fit the budget, and otherwise refuses all.
 func (b *Budget) grantedRepeats() []repeat {
 	if len(b.repeats) == 0 || !b.noAliases && b.payForRepeats() {
 		return b.repeats

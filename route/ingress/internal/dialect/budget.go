@@ -1,6 +1,7 @@
 package dialect
 
-// This file makes an Ingress pay for what it multiplies, and refuses the excess.
+// This file counts the entries of an Ingress against the route budget of its namespace, and closes
+// the paths that exceed it. Package budget defines the words pay, credit, draw and stage.
 
 import (
 	"github.com/readdress/readdress/rewrite"
@@ -8,8 +9,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-// Ledger returns the accounts of the translation that c, which may be nil, belongs to. They are new
-// if neither a Dispatcher nor the loader has begun it.
+// Ledger returns the Ledger of the translation that c belongs to. It returns a new one if c is nil,
+// or if neither a Dispatcher nor the loader has given c one.
 func Ledger(c *ingress.Cluster) *budget.Ledger {
 	if c == nil {
 		return budget.New(0)
@@ -30,11 +31,13 @@ func WithoutLedger(c *ingress.Cluster) *ingress.Cluster {
 // RaiseBudget returns the remedy for what the budget does not cover.
 func RaiseBudget() *ingress.Remedy { return ingress.Suggest(ingress.OptionRouteBudget) }
 
-// firstPathCredit is for the routes that the annotations make once, which is no product yet.
+// firstPathCredit is extra credit for the first path of an Ingress. The routes that annotations add
+// to a single path have not been multiplied yet, so they need no limit.
 const firstPathCredit = 16 * budget.Route
 
-// A Budget pays for the entries of one Ingress. [Reader.Open] makes it. A dialect calls Admit
-// before it writes each path, and Finish after the last, with no other object's paths in between.
+// A Budget counts the entries of one Ingress against the budget of its namespace. [Reader.Open]
+// makes it. A dialect calls Admit before it writes each path, and Finish after the last, with no
+// other object's paths in between.
 type Budget struct {
 	object Report
 	payer  budget.Payer
@@ -42,14 +45,14 @@ type Budget struct {
 
 	paths     budget.Allowance
 	others    map[string]*budget.Allowance // by stage
-	shared    []*Budget                    // one for each other namespace
+	shared    []*Budget                    // the results of With, one for each other namespace
 	byPartner map[string]*Budget
 	exceeded  bool
 
 	meter             Meter
 	charged           bool // the first path has been paid for
 	writing           bool // a path has been admitted, and not charged
-	entries, problems int  // how many the translation had then
+	entries, problems int  // how many of each the translation had when the path was admitted
 
 	repeats   []repeat
 	noAliases bool
@@ -77,8 +80,9 @@ func BudgetsOf(t *ingress.Translation, c *ingress.Cluster, stage string) map[ing
 	return budgets
 }
 
-// With returns the Budget for what the Ingress multiplies together with one of another namespace. It
-// returns b for the own namespace, and for "".
+// With returns the Budget for routes that the Ingress causes together with an object of another
+// namespace, as when its paths are copied to that object's aliases. It returns b for the Ingress's
+// own namespace, and for "".
 func (b *Budget) With(namespace string) *Budget {
 	payer := b.payer.With(namespace)
 	if payer.Partner == "" {
@@ -94,7 +98,8 @@ func (b *Budget) With(namespace string) *Budget {
 	return b.byPartner[namespace]
 }
 
-// Admit closes path and returns false if the budget is exceeded.
+// Admit begins a path, whose entries the caller writes next. If the budget is already exceeded, it
+// closes path and returns false.
 func (b *Budget) Admit(path *Report) bool {
 	b.Charge()
 	if b.exceeded {
@@ -132,7 +137,8 @@ func (b *Budget) Charge() bool {
 	return false
 }
 
-// Spend pays for a text that is read again for a path. If it cannot, it closes path and returns false.
+// Spend counts the bytes of an annotation that has to be parsed again for a path. If they exceed
+// the budget, it closes path and returns false.
 func (b *Budget) Spend(path *Report, bytes int) bool {
 	if b.exceeded || !b.paths.Pay(budget.Cost(bytes), budget.PerPath) {
 		b.Refuse(path)
@@ -140,7 +146,8 @@ func (b *Budget) Spend(path *Report, bytes int) bool {
 	return !b.exceeded
 }
 
-// Pay pays for the routes of one path or host that are made in another stage than the paths.
+// Pay counts routes that are made for one path or host outside Admit and Charge, and reports whether
+// they fit the budget. stage names their kind, such as "blocks".
 func (b *Budget) Pay(stage string, routes int) bool { return b.pay(stage, b.payer.Allowance, routes) }
 
 // Prepare is like Pay for routes that are being planned, and that will be charged when they are written.

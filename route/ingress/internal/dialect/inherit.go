@@ -1,7 +1,9 @@
 package dialect
 
-// This file is for controllers whose lookup goes on to another host. A table stays with one,
-// and its options would apply to the hosts of all dialects, so the routes are copied.
+// Some controllers go on to a wider host if no path of a request's host matches: from a.example.com
+// to *.example.com, and then to the rules without a host. A route.Table stays with one host, and its
+// option to go on would apply to the hosts of all dialects. This file therefore copies the routes of
+// the wider host to the narrower one, which is said to inherit them.
 
 import (
 	"iter"
@@ -24,7 +26,7 @@ type Hosts struct {
 	// MayComeFirst, if set, reports whether the controller can try a route of a wider host before a
 	// host's own paths. Inherit then copies it even if those paths cover it.
 	MayComeFirst func(*ingress.Entry) bool
-	// Excess is the severity of the problem that the budget does not cover the copies.
+	// Excess is the severity of the problem that is reported if the copies exceed the budget.
 	Excess ingress.Severity
 
 	out     *ingress.Translation
@@ -34,11 +36,11 @@ type Hosts struct {
 	budgets     map[ingress.Source]*Budget // by Ingress
 	shares      map[ingress.Source]*share  // likewise
 	allowances  map[heir]*budget.Allowance
-	byNamespace map[string][][]int // the indexes of a host that others inherit from
+	byNamespace map[string][][]int // caches the results of groupsOf, by host
 	reported    map[ingress.Source]bool
 }
 
-// An heir is an Ingress whose hosts inherit the routes of a namespace.
+// An heir is an Ingress whose hosts inherit routes, and the namespace that those routes come from.
 type heir struct {
 	ingress.Source
 	namespace string
@@ -46,15 +48,16 @@ type heir struct {
 
 // A share counts the entries of one Ingress.
 type share struct {
-	own, copies int // under its hosts, and under its aliases
-	wide        int // those of a wildcard or without a host
+	own, copies int // the entries under its hosts, and their copies under its aliases
+	wide        int // the entries under a wildcard or without a host
 	hosts       map[string]bool
-	oldest      bool // of its namespace
+	oldest      bool // it is the first Ingress of its namespace
 }
 
-// credit returns what the hosts of the Ingress may inherit without drawing on the budget. If all
-// copies brought credit, the budget would be multiplied once more. Those of the oldest Ingress do, as
-// far as its hosts inherit its own paths, because releases have served such an object.
+// credit returns the cost of the routes that the hosts of the Ingress may inherit without drawing on
+// the budget. Copies under aliases normally earn no credit, because each copy that the budget allows
+// would then allow many more routes. Those of the oldest Ingress of a namespace do, up to what its
+// hosts need to inherit its own paths, because earlier releases served such an Ingress.
 func (s *share) credit() budget.Cost {
 	credit := budget.Cost(s.own) * creditPerEntry
 	if s.oldest {
@@ -64,7 +67,8 @@ func (s *share) credit() budget.Cost {
 	return credit
 }
 
-// HostsOf returns the hosts of those entries of t whose indexes are given. budgets has that of each Ingress.
+// HostsOf groups the entries of t at the given indexes by host. budgets has the Budget of each
+// Ingress.
 func HostsOf(t *ingress.Translation, indexes iter.Seq[int], budgets map[ingress.Source]*Budget) *Hosts {
 	h := &Hosts{
 		out: t, indexes: make(map[string][]int), budgets: budgets, shares: make(map[ingress.Source]*share),
@@ -103,11 +107,11 @@ func (h *Hosts) Names() []string { return h.names }
 // Has reports whether host has entries.
 func (h *Hosts) Has(host string) bool { return len(h.indexes[host]) > 0 }
 
-// Indexes returns those of the entries of host, including what it has inherited.
+// Indexes returns the indexes of the entries of host, including those that it has inherited.
 func (h *Hosts) Indexes(host string) []int { return h.indexes[host] }
 
-// Inherit repeats the entries of from under host, after its own. It leaves out those for which
-// takes returns false, and those whose requests one of the host's paths gets.
+// Inherit copies the entries of the host from to host, where they rank behind its own. It leaves out
+// an entry if takes returns false for it, or if the paths of host already get all its requests.
 func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
 	inherited := h.payFor(host, from)
 	if len(inherited) == 0 {
@@ -141,8 +145,9 @@ func (h *Hosts) Inherit(host, from string, takes func(*ingress.Entry) bool) {
 	delete(h.byNamespace, host)
 }
 
-// payFor returns the indexes of those entries of from that the oldest Ingress of host can pay for. It
-// pays for each namespace apart, so that one with too many routes does not cost it those of another.
+// payFor returns the indexes of the entries of from whose copies under host fit the budget. The
+// copies are charged to the oldest Ingress of host, separately for each namespace that the entries
+// come from. A namespace with too many routes thus does not keep host from inheriting the others.
 func (h *Hosts) payFor(host, from string) (paid []int) {
 	owner := h.out.Entries[h.indexes[host][0]].Source.Object()
 	for _, group := range h.groupsOf(from) {
@@ -165,6 +170,7 @@ func (h *Hosts) payFor(host, from string) (paid []int) {
 	return paid
 }
 
+// groupsOf returns the indexes of the entries of host, grouped by their namespace.
 func (h *Hosts) groupsOf(host string) [][]int {
 	if groups, known := h.byNamespace[host]; known {
 		return groups
@@ -190,7 +196,7 @@ func (h *Hosts) report(object ingress.Source, payer budget.Payer, what string) {
 	h.reported[object] = true
 }
 
-// ownPaths are the routes of a host, without its default backends.
+// ownPaths are the routes that a host already has, which can make an inherited route pointless.
 type ownPaths struct {
 	literals    *route.Table[bool]
 	expressions map[[2]string]bool // by scheme and path
@@ -217,7 +223,8 @@ func (h *Hosts) pathsOf(host string) ownPaths {
 
 func isExpression(t route.PathType) bool { return t == route.Regex || t == route.RegexFirst }
 
-// leave narrows e to the schemes for which it can still get requests, and reports whether there is one.
+// leave narrows e to the schemes for which own leaves it any requests, and reports whether there is
+// such a scheme.
 func (own ownPaths) leave(e *ingress.Entry) bool {
 	schemes := slices.DeleteFunc([]string{"http", "https"}, func(scheme string) bool {
 		return e.When.Scheme != "" && e.When.Scheme != scheme || own.cover(e, scheme)
@@ -228,6 +235,8 @@ func (own ownPaths) leave(e *ingress.Entry) bool {
 	return len(schemes) > 0
 }
 
+// cover reports whether own gets all requests of e with the given scheme. It tries sample paths, in
+// which "~" stands for any further text.
 func (own ownPaths) cover(e *ingress.Entry, scheme string) bool {
 	matches := func(path string) bool {
 		_, ok := own.literals.Match(&rewrite.URL{Scheme: scheme, Path: path}, nil)

@@ -76,7 +76,8 @@ func costOfField(name, value string) budget.Cost {
 	return fieldCost + budget.Cost(len(name)+len(value))
 }
 
-// copyCost returns the cost of entries that follow a copy of themselves.
+// copyCost returns the cost of one more copy of entries. That can be less than the cost of the
+// original, because a [Meter] does not charge again for the rules that it has seen last.
 func copyCost(entries []ingress.Entry) budget.Cost {
 	var m Meter
 	m.costOfAll(entries)

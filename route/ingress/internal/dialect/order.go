@@ -76,10 +76,11 @@ type guardedRoute struct {
 	overlap.Path
 }
 
-// CloseOvertaken is for Strict mode, in which the more specific path wins. A controller may
-// try a broader route first, because that has conditions or is an expression. If that route is
-// guarded, its author has seen the guard apply to those requests. CloseOvertaken closes them where
-// an entry of t would take them to the guarded Service, and leaves all others alone.
+// CloseOvertaken is for Strict mode, in which the more specific path wins. A controller may try a
+// broader route first, because that route has conditions or is an expression: a guarded /.* may come
+// before an open /api. The requests for /api then pass the guard in the controller, but would skip
+// it here. CloseOvertaken closes such requests if an entry of t would take them to the guarded
+// Service, and leaves all others alone.
 //
 // guards are the guarded entries that may be such routes. first reports whether the controller
 // tries g before r, whose host may be narrower than that of g.

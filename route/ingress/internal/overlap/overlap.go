@@ -1,9 +1,10 @@
 // Package overlap decides which of two path patterns is more specific, whatever
 // their types and priorities are.
 //
-// The pattern with the longer literal beginning is more specific, as /admin is
-// beside "/". The exception is an expression that names the other's prefix and picks out
-// some of its paths, as /(api|admin)/health does. Of /.*\.php and /admin, neither is.
+// As a rule, the pattern with the longer literal beginning is more specific: /admin is more
+// specific than "/". The exception is an expression that names the other pattern's prefix and picks
+// out some of its paths: /(api|admin)/health is more specific than /admin. Of /.*\.php and /admin,
+// neither is more specific.
 package overlap
 
 import (
@@ -28,7 +29,7 @@ type Path struct {
 
 	parse, compile sync.Once
 	beginning      string
-	samples        []string // its shortest path, and one below that if it has any
+	samples        []string // request paths that stand for the pattern: /admin and /admin/~ for a Prefix /admin
 	table          *route.Table[bool]
 }
 
@@ -87,14 +88,15 @@ func (p *Path) matches(path string) bool {
 	return ok
 }
 
-// covers reports whether p matches any of the samples of q, and whether all.
+// covers reports whether p matches some of the samples of q, and whether it matches all of them.
 func (p *Path) covers(q *Path) (some, all bool) {
 	first, last := p.matches(q.samples[0]), p.matches(q.samples[len(q.samples)-1])
 	return first || last, first && last
 }
 
-// isContentOf reports whether p has all paths of q but the bare prefix, as /admin/ has
-// those of /admin. Controllers split a prefix into these two.
+// isContentOf reports whether p matches everything below the prefix q, but not the prefix itself,
+// as /admin/ does for /admin. Controllers split a prefix into these two forms, so Compare treats
+// them as the same.
 func (p *Path) isContentOf(q *Path) bool {
 	hasPathsBelow := len(q.samples) > 1
 	if !hasPathsBelow {
@@ -113,7 +115,7 @@ const (
 	Apart    Relation = iota // no request matches both
 	Wider                    // the other is more specific
 	Same                     // each matches the other's typical requests
-	Crossing                 // neither does, but some request may match both
+	Crossing                 // neither is more specific, but some request may match both
 	Narrower                 // it is more specific than the other
 )
 
@@ -176,8 +178,8 @@ func (x Index[T]) Near(text string) iter.Seq[T] {
 	}
 }
 
-// Decoded returns a pattern for the requests that p matches only in a controller that
-// decodes paths before it routes, if there are any.
+// Decoded returns a pattern for the requests that p matches only in a controller that decodes paths
+// before it routes, and reports whether there are any. For /a%2Fb, that is /a/b.
 func Decoded(p route.Pattern) (_ route.Pattern, ok bool) {
 	if IsLiteral(&p) || p.Type == route.Template {
 		written := p.Path
