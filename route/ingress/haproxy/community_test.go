@@ -30,8 +30,8 @@ func communityOf(annotations map[string]string, hosts ...string) *ingress.Ingres
 	return in
 }
 
-// what returns code, severity, offset and place of each problem but notes about
-// rules and backends.
+// what returns the code, annotation, offset and source of each problem with a code of this package,
+// such as "haproxy-dead app-root 0 Ingress default/web".
 func what(list []ingress.Problem) []string {
 	var out []string
 	for _, p := range list {
@@ -98,8 +98,9 @@ func TestCommunityServices(t *testing.T) {
 	}
 }
 
-// A default backend is to haproxy-ingress a path "/" like any other.
-func TestCommunityDefault(t *testing.T) {
+// haproxy-ingress treats a default backend like any other path "/". The annotations that need a
+// host have no effect on it, and are reported.
+func TestCommunityDefaultBackendIsAnOrdinaryPath(t *testing.T) {
 	annotations := map[string]string{"rewrite-target": "/v2", "headers": "X-A: b", "proxy-body-size": "1k"}
 	in := communityOf(annotations)
 	in.Default = backend("default")
@@ -145,8 +146,7 @@ func TestCommunityHostHeader(t *testing.T) {
 	assert.Equal(t, []string{"haproxy-value headers 0 Ingress default/web"}, what(got.Problems))
 }
 
-// An alias has the default backend that its host has.
-func TestAliasOfDefault(t *testing.T) {
+func TestAliasGetsTheDefaultBackendOfItsHost(t *testing.T) {
 	in := communityOf(map[string]string{"server-alias": "alias"}, "h")
 	in.Rules[0].Paths[0].Path = "/app"
 	in.Default = backend("default")
@@ -159,7 +159,7 @@ func TestAliasOfDefault(t *testing.T) {
 	}
 }
 
-// redirect-from is for requests that no other path gets, whoever has it.
+// redirect-from gets only the requests that no path of any Ingress matches.
 func TestRedirectFromComesLast(t *testing.T) {
 	older := communityOf(map[string]string{"redirect-from": "served"}, "h", "k")
 	served := communityOf(map[string]string{"path-type": "regex"}, "served")
@@ -219,7 +219,7 @@ func TestBadPathIsReportedOnce(t *testing.T) {
 	}
 }
 
-// Which hosts have a certificate is what Ingress.HasTLS says.
+// Exactly the hosts for which Ingress.HasTLS is true are redirected to https.
 func TestHostsWithTLS(t *testing.T) {
 	hosts := []string{"h", "a.h", "a.b.h", "*.h", "x.org", "A.H", "org"}
 	for _, tls := range [][]string{{}, {"h"}, {"*.h"}, {"A.h", "x.org"}, {"*.h", "h"}, {"*.b.H"}, nil} {
@@ -255,8 +255,9 @@ func TestHTTPSWithoutExpressions(t *testing.T) {
 	assert.Equal(t, "https://h"+path, location)
 }
 
-// What is about paths does nothing for an Ingress that has none.
-func TestDefaultAlone(t *testing.T) {
+// haproxytech does not apply these annotations to a default backend, so they are reported as having
+// no effect.
+func TestPathAnnotationsAreDeadWithoutPaths(t *testing.T) {
 	in := &ingress.Ingress{
 		Name: "web", ClassName: "haproxy", Default: backend("web"),
 		Annotations: map[string]string{"haproxy.org/path-rewrite": "/", "haproxy.org/request-set-header": "X-A b"},

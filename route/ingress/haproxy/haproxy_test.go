@@ -225,8 +225,8 @@ func TestBodySize(t *testing.T) {
 	}
 }
 
-// An alias stands beside a host: a rule for every host needs none.
-func TestAliasOfNoHost(t *testing.T) {
+// A rule without a host already serves every name, so server-alias adds no entry for it.
+func TestRuleWithoutHostGetsNoAlias(t *testing.T) {
 	in := &ingress.Ingress{
 		Name: "web", ClassName: "haproxy", Annotations: map[string]string{"haproxy-ingress.github.io/server-alias": "alias"},
 		Rules: []ingress.Rule{{Paths: []ingress.Path{{Path: "/", Type: "Prefix", Backend: backend("web")}}}},

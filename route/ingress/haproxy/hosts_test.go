@@ -10,7 +10,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/haproxy"
 )
 
-func TestGuardOfAHost(t *testing.T) {
+func TestHostWideGuardClosesOtherIngresses(t *testing.T) {
 	compat := haproxy.Options{Mode: haproxy.Compat}
 	for _, c := range []struct {
 		guard      annotations
@@ -39,7 +39,7 @@ func TestGuardOfAHost(t *testing.T) {
 	}
 }
 
-func TestCertificateOfAnotherIngress(t *testing.T) {
+func TestTLSOfAnotherIngressRedirectsOnlyInCompat(t *testing.T) {
 	secured := &ingress.Ingress{Name: "tls", ClassName: "haproxy-ingress", TLS: []ingress.TLS{{Hosts: []string{"h"}}}}
 	for _, mode := range []haproxy.Mode{haproxy.Strict, haproxy.Compat} {
 		got := haproxy.New(&haproxy.Options{Mode: mode}).Rewrite([]*ingress.Ingress{communityOf(nil, "h"), secured}, nil)
@@ -48,7 +48,7 @@ func TestCertificateOfAnotherIngress(t *testing.T) {
 }
 
 // The controller skips a rule without paths, but configures every host in spec.tls.
-func TestAppRootOfABareHost(t *testing.T) {
+func TestAppRootOfHostWithoutPathsNeedsTLS(t *testing.T) {
 	in := communityOf(annotations{"app-root": "/app"})
 	in.Rules = []ingress.Rule{{Host: "h"}}
 	assert.Empty(t, haproxy.New(nil).Rewrite([]*ingress.Ingress{in}, nil).Entries)

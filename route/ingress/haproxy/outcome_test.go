@@ -32,7 +32,8 @@ func translate(class string, onIngress, onService annotations, handled ...string
 	return haproxy.New(&haproxy.Options{Handled: handled}).Rewrite([]*ingress.Ingress{in}, c)
 }
 
-// outcome says whether the only path is closed, and lists the problems.
+// outcome says whether the only path is served or closed, and lists the severity and code of each
+// problem, as in "closed, error haproxy-access".
 func outcome(t *testing.T, got ingress.Translation) string {
 	t.Helper()
 	require.Len(t, got.Entries, 1)

@@ -15,7 +15,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
-// named returns an Ingress of one path, "Prefix /a", whose Service has its name.
+// named returns an Ingress for one host whose Service has the same name as the Ingress. Each path
+// is a pathType, a space and the path, such as "Prefix /a". Annotations are named without their
+// prefix.
 func named(name, host string, annotations map[string]string, paths ...string) *ingress.Ingress {
 	in := made(annotations)
 	in.Name = name
@@ -29,9 +31,9 @@ func named(name, host string, annotations map[string]string, paths ...string) *i
 	return in
 }
 
-// ask dispatches Ingresses, oldest first, and returns what becomes of a request:
-// the Service and the URL that it gets, or a status, with a Location if there is
-// one.
+// ask translates the Ingresses, which are listed oldest first, and returns what becomes of a
+// request. That is the Service and the URL that it receives, such as "web http://h/a", or a status
+// with its Location if there is one, such as "404" or "308 https://h/a".
 func ask(t *testing.T, opts *nginx.Options, list []*ingress.Ingress, url string) string {
 	t.Helper()
 	table := tableOf(t, opts, list)
@@ -58,8 +60,9 @@ func ask(t *testing.T, opts *nginx.Options, list []*ingress.Ingress, url string)
 	return b.e.Backends[0].Service.Name + " " + u.String()
 }
 
-// TestClosed: paths whose guard cannot be obeyed are served by nobody else.
-func TestClosed(t *testing.T) {
+// A path with an unsupported guard is closed, which means that it answers 500, and no other route
+// serves its requests. want maps a URL to its answer, in the form that ask returns.
+func TestNoOtherRouteServesAClosedPath(t *testing.T) {
 	guard := values{"auth-url": "http://auth"}
 	both := []nginx.Mode{nginx.Strict, nginx.Compat}
 	for _, c := range []struct {
@@ -68,75 +71,75 @@ func TestClosed(t *testing.T) {
 		list  []*ingress.Ingress
 		want  map[string]string
 	}{
-		{"a shorter path", both, []*ingress.Ingress{named("open", "h", nil, "Prefix /"), named("guarded", "h", guard, "Prefix /admin")},
+		{"a shorter open path does not serve a closed one", both, []*ingress.Ingress{named("open", "h", nil, "Prefix /"), named("guarded", "h", guard, "Prefix /admin")},
 			map[string]string{"http://h/admin/x": "500", "http://h/x": "open http://h/x"}},
-		{"a snippet", both, []*ingress.Ingress{named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"configuration-snippet": "deny all;"}, "Prefix /admin")},
+		{"deny all in a snippet closes its path", both, []*ingress.Ingress{named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"configuration-snippet": "deny all;"}, "Prefix /admin")},
 			map[string]string{"http://h/admin/x": "500", "http://h/x": "open http://h/x"}},
-		{"an alias of another Ingress", both, []*ingress.Ingress{named("open", "a", values{"server-alias": "h"}, "Prefix /"), named("guarded", "h", guard, "Prefix /admin")},
+		{"another Ingress's alias does not take over a host with a closed path", both, []*ingress.Ingress{named("open", "a", values{"server-alias": "h"}, "Prefix /"), named("guarded", "h", guard, "Prefix /admin")},
 			map[string]string{"http://h/admin": "500", "http://h/x": "404"}},
-		{"its own alias", both, []*ingress.Ingress{named("open", "", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "server-alias": "a"}, "Prefix /")},
+		{"a closed path is closed under its alias too", both, []*ingress.Ingress{named("open", "", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "server-alias": "a"}, "Prefix /")},
 			map[string]string{"http://a/x": "500", "http://b/x": "open http://b/x"}},
-		{"a wildcard", both, []*ingress.Ingress{named("open", "*.com", nil, "Prefix /"), named("guarded", "secure.com", guard, "Prefix /")},
+		{"an open wildcard does not serve a closed host", both, []*ingress.Ingress{named("open", "*.com", nil, "Prefix /"), named("guarded", "secure.com", guard, "Prefix /")},
 			map[string]string{"http://secure.com/x": "500", "http://a.com/x": "open http://a.com/x"}},
-		{"a redirect to www", both, []*ingress.Ingress{named("open", "foo.com", values{"from-to-www-redirect": "true"}, "Prefix /"), named("guarded", "www.foo.com", guard, "Prefix /")},
+		{"from-to-www-redirect does not redirect a closed host", both, []*ingress.Ingress{named("open", "foo.com", values{"from-to-www-redirect": "true"}, "Prefix /"), named("guarded", "www.foo.com", guard, "Prefix /")},
 			map[string]string{"http://www.foo.com/x": "500"}},
-		{"no redirects of its own", both[:1], []*ingress.Ingress{named("guarded", "h", values{
+		{"a closed Ingress has none of its redirects", both[:1], []*ingress.Ingress{named("guarded", "h", values{
 			"auth-url": "x", "permanent-redirect": "http://x", "app-root": "/x", "force-ssl-redirect": "true", "from-to-www-redirect": "true",
 		}, "Prefix /")}, map[string]string{"http://h/x": "500", "http://h/": "500", "http://www.h/": "404"}},
-		{"nor an app-root that another Ingress makes", both[:1], []*ingress.Ingress{
+		{"a closed Ingress's app-root does not redirect another Ingress's /", both[:1], []*ingress.Ingress{
 			named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "app-root": "/x"}, "Prefix /b"),
 		}, map[string]string{"http://h/": "open http://h/", "http://h/b": "500"}},
-		{"before a redirect of some paths", both, []*ingress.Ingress{
+		{"a closed path beats the snippet redirect of a shorter path", both, []*ingress.Ingress{
 			named("open", "h", values{"configuration-snippet": "rewrite ^/a /b permanent;"}, "Prefix /"), named("guarded", "h", guard, "Prefix /admin"),
 		}, map[string]string{"http://h/admin/x": "500", "http://h/a": "301 http://h/b"}},
-		{"an expression that cannot be said", both, []*ingress.Ingress{
+		{"a guarded expression that RE2 lacks closes its literal beginning", both, []*ingress.Ingress{
 			named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "use-regex": "true"}, "ImplementationSpecific /api/(?!health).*"),
 		}, map[string]string{"http://h/api/x": "500", "http://h/x": "open http://h/x"}},
-		{"an expression without letter case", both[1:], []*ingress.Ingress{
+		{"a guarded expression that RE2 lacks closes its beginning in any letter case", both[1:], []*ingress.Ingress{
 			named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "use-regex": "true"}, "ImplementationSpecific /api?/(?!health)"),
 		}, map[string]string{"http://h/AP/x": "500"}},
-		{"an expression that is too long", both, []*ingress.Ingress{
+		{"a guarded expression that is too large closes its literal beginning", both, []*ingress.Ingress{
 			named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "use-regex": "true"}, "ImplementationSpecific /api/[a-z]{500}"),
 		}, map[string]string{"http://h/api/x": "500"}},
-		{"a pathType that an expression cannot have", both, []*ingress.Ingress{
+		{"a guarded expression with pathType Prefix is closed", both, []*ingress.Ingress{
 			named("open", "h", nil, "Prefix /"), named("guarded", "h", values{"auth-url": "x", "use-regex": "true"}, "Prefix /api/[a-z]+"),
 		}, map[string]string{"http://h/api/x": "500"}},
-		{"values that are no switches", both, []*ingress.Ingress{
+		{"values such as F, 0 and off disable only the guards that are switches", both, []*ingress.Ingress{
 			named("a", "h", values{"auth-tls-secret": "F"}, "Prefix /a"), named("b", "b", values{"whitelist-source-range": "0"}, "Prefix /b"), named("c", "c", values{"auth-url": "off"}, "Prefix /c"),
 			named("d", "d", values{"enable-modsecurity": "F", "ssl-passthrough": "off", "auth-tls-verify-client": "off"}, "Prefix /d"),
 		}, map[string]string{"http://h/a": "500", "http://b/b": "500", "http://c/c": "500", "http://d/d": "d http://d/d"}},
-		{"a server-snippet is the host's", both[1:], []*ingress.Ingress{
+		{"an unsupported server-snippet closes the whole host", both[1:], []*ingress.Ingress{
 			named("a", "h", values{"server-snippet": "if ($x) { return 403; }"}, "Prefix /a"), named("b", "h", nil, "Prefix /b"), named("c", "c", nil, "Prefix /"),
 		}, map[string]string{"http://h/a": "500", "http://h/b": "500", "http://c/b": "c http://c/b"}},
-		{"and the Ingress's own in Strict", both[:1], []*ingress.Ingress{
+		{"an unsupported server-snippet closes only its own Ingress", both[:1], []*ingress.Ingress{
 			named("a", "h", values{"server-snippet": "if ($x) { return 403; }"}, "Prefix /a"), named("b", "h", nil, "Prefix /b"),
 		}, map[string]string{"http://h/a": "500", "http://h/b": "b http://h/b"}},
-		{"client certificates are the host's", both[1:], []*ingress.Ingress{
+		{"auth-tls-secret closes the whole host", both[1:], []*ingress.Ingress{
 			named("a", "h", values{"auth-tls-secret": "ca"}, "Prefix /a"), named("b", "h", nil, "Prefix /b"),
 		}, map[string]string{"http://h/b": "500"}},
-		{"a server-snippet of an Ingress that is not served", both[1:], []*ingress.Ingress{
+		{"a closed Ingress's server-snippet still redirects the other paths of the host", both[1:], []*ingress.Ingress{
 			named("a", "h", values{"server-snippet": "return 302 https://login.example/;", "backend-protocol": "FCGI"}, "Prefix /a"), named("b", "h", nil, "Prefix /b"),
 		}, map[string]string{"http://h/b": "302 https://login.example/", "http://h/a": "500"}},
-		{"a certificate of an Ingress that is not served", both[1:], []*ingress.Ingress{func() *ingress.Ingress {
+		{"a closed Ingress's spec.tls still redirects the other paths of the host", both[1:], []*ingress.Ingress{func() *ingress.Ingress {
 			in := named("a", "h", values{"backend-protocol": "FCGI"}, "Prefix /a")
 			in.TLS = []ingress.TLS{{Hosts: []string{"h"}}}
 			return in
 		}(), named("b", "h", nil, "Prefix /b")}, map[string]string{"http://h/b": "308 https://h/b"}},
-		{"an alias of a host that is not served", both, []*ingress.Ingress{
+		{"an alias does not take over the host of a closed Ingress", both, []*ingress.Ingress{
 			named("a", "h", values{"backend-protocol": "FCGI"}, "Prefix /a"), named("b", "b", values{"server-alias": "h"}, "Prefix /"),
 		}, map[string]string{"http://h/a": "500"}},
-		{"a default backend", both[:1], []*ingress.Ingress{func() *ingress.Ingress {
+		{"a guard closes the default backend, for unknown hosts too", both[:1], []*ingress.Ingress{func() *ingress.Ingress {
 			in := named("a", "h", guard, "Prefix /a")
 			in.Default = &ingress.BackendRef{Service: "default", Port: 80}
 			return in
 		}()}, map[string]string{"http://h/b": "500", "http://x/a": "500"}},
-		{"a canary", both, []*ingress.Ingress{
+		{"a canary with an unsupported guard gets no requests", both, []*ingress.Ingress{
 			named("a", "h", nil, "Prefix /a"), named("b", "h", values{"canary": "true", "canary-weight": "100", "auth-url": "x"}, "Prefix /a"),
 		}, map[string]string{"http://h/a": "a http://h/a"}},
-		{"a redirect of one path from a shorter one", both, []*ingress.Ingress{
+		{"a snippet on / does not redirect a path of another Ingress", both, []*ingress.Ingress{
 			named("a", "h", values{"configuration-snippet": "rewrite ^/foo$ /bar permanent; rewrite ^/x$ /y permanent;"}, "Prefix /"), named("b", "h", nil, "Prefix /foo"),
 		}, map[string]string{"http://h/foo": "b http://h/foo", "http://h/x": "301 http://h/y"}},
-		{"a redirect of one path that is exact", both, []*ingress.Ingress{
+		{"a snippet redirects its own Exact path beside a closed Prefix", both, []*ingress.Ingress{
 			named("a", "h", values{"configuration-snippet": "rewrite ^/foo$ /bar permanent;"}, "Prefix /", "Exact /foo"), named("b", "h", guard, "Prefix /foo"),
 		}, map[string]string{"http://h/foo": "301 http://h/bar", "http://h/foo/x": "500"}},
 	} {
@@ -150,9 +153,9 @@ func TestClosed(t *testing.T) {
 	}
 }
 
-// TestClosedIsWhatWasGuarded: of random Ingresses, some with a guard, a request
-// that reaches a guarded one where the caller obeys the guard is answered with
-// 500 where it does not, and all others get what they got.
+// Random Ingresses, some with a guard, are translated twice: with the guard listed as handled by the
+// caller, and without. The requests that reach a guarded Ingress in the first translation must get
+// 500 in the second, and all other requests must keep their route.
 func TestClosedIsWhatWasGuarded(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	paths := []string{"Prefix /", "Prefix /a", "Exact /a", "Prefix /a/", "Prefix /a/b", "ImplementationSpecific /a(/|$)(.*)", "ImplementationSpecific /[ab]+", "ImplementationSpecific /a(.*)"}

@@ -42,7 +42,8 @@ func serve(t *testing.T, opts *nginx.Options, list ...*ingress.Ingress) served {
 	return served{result, t, s}
 }
 
-// decide takes a request of the form "[METHOD] URL [Name=value...]". A path is one of http://h.
+// decide takes a request of the form "[METHOD] URL [Name=value...]", such as
+// "OPTIONS /x Origin=https://ui". The method defaults to GET, and a bare path is taken under http://h.
 func (s served) decide(request string) (d site.Decision) {
 	words := strings.Fields(request)
 	if strings.Contains(words[0], "/") {
@@ -62,7 +63,9 @@ func (s served) decide(request string) (d site.Decision) {
 	return d
 }
 
-// answers checks the answer to each request.
+// answers checks the answer to each request, which is written as for decide. An answer is the
+// Service and the path that it receives ("web /x"), or a status with its Location or text, if any
+// ("404", "308 https://h/x"). For a request with an Origin, " +cors" follows if that is allowed.
 func (s served) answers(want values) served {
 	s.t.Helper()
 	for request, answer := range want {
@@ -97,7 +100,7 @@ func configured(data values) *nginx.Options {
 	return &nginx.Options{Mode: nginx.Compat, RefuseLikeController: true, ConfigMap: &ingress.ConfigMap{Data: data}}
 }
 
-func TestScopeOfDefaultBackend(t *testing.T) {
+func TestCompatUsesOnlyTheOldestIngressDefaultBackend(t *testing.T) {
 	older, newer := named("a", "h", nil, "Prefix /a"), withDefault(named("b", "h", values{"rewrite-target": "/start"}, "Prefix /b"), "rest")
 	serve(t, compatMode, older, newer).answers(values{"/x": "404"})
 	serve(t, compatMode, newer).answers(values{"/x": "rest /start", "http://other/x": "404"})
@@ -107,7 +110,7 @@ func TestScopeOfDefaultBackend(t *testing.T) {
 	serve(t, compatMode, withDefault(older, "rest"), withDefault(named("b", "h", values{"auth-url": "http://auth"}, "Prefix /b"), "rest")).answers(values{"/x": "500"})
 }
 
-func TestSameSecond(t *testing.T) {
+func TestCompatTakesLastNameOfSameSecondAsOldest(t *testing.T) {
 	a, b := named("a", "h", nil, "Prefix /"), named("b", "h", nil, "Prefix /")
 	serve(t, compatMode, a, b).answers(values{"/": "a /"})
 	a.Created, b.Created = time.Unix(9, 0), time.Unix(9, 0)
@@ -115,7 +118,7 @@ func TestSameSecond(t *testing.T) {
 	serve(t, nil, a, b).answers(values{"/": "a /"})
 }
 
-func TestHostsThatTLSRedirects(t *testing.T) {
+func TestCompatRedirectsUnlistedHostsButNotUnlistedAliases(t *testing.T) {
 	serve(t, compatMode, withTLS(made(nil), "other")).answers(values{"/x": "308 https://h/x"})
 	serve(t, nil, withTLS(made(nil), "other")).answers(values{"/x": "web /x"})
 	serve(t, compatMode, withTLS(made(values{"server-alias": "in,out"}), "h", "in")).answers(values{"http://in/x": "308 https://in/x", "http://out/x": "web /x"})
@@ -180,7 +183,7 @@ func TestProxyRunsSnippetsUnlessForbidden(t *testing.T) {
 	}
 }
 
-func TestRejectedIngress(t *testing.T) {
+func TestRejectedIngressKeepsOnlyItsGuards(t *testing.T) {
 	for guard, want := range map[[2]string]string{
 		{"app-root", "/x"}: "b /a/x", {"auth-url", "http://auth"}: "500", {"configuration-snippet", "if ($arg_x) { return 403; }"}: "500",
 	} {
@@ -189,7 +192,7 @@ func TestRejectedIngress(t *testing.T) {
 	}
 }
 
-func TestSnippetsThatTheControllerDoesNotRun(t *testing.T) {
+func TestIgnoredSnippetsStillCloseWhatTheyRefuse(t *testing.T) {
 	plain := made(values{"configuration-snippet": "rewrite ^ /y break;"})
 	guarded, open := made(values{"server-snippet": "location /m { deny all; }"}, "/w"), named("a", "h", nil, "Prefix /")
 	serve(t, configured(nil), plain).answers(values{"/x": "404"})
@@ -215,7 +218,7 @@ func TestRejectedServerSnippetGuardsItsHost(t *testing.T) {
 	}
 }
 
-func TestScopeAndHeaderOfCanary(t *testing.T) {
+func TestCompatCanaryCoversItsServiceAndRespellsItsHeader(t *testing.T) {
 	stable, canary := made(nil, "/a", "/b"), named("next", "h", values{"canary": "true", "canary-by-header": "x_ring"}, "Prefix /a")
 	serve(t, compatMode, stable, canary).answers(values{"/b X-Ring=always": "next /b", "/a x_ring=always": "web /a"})
 	serve(t, nil, stable, canary).answers(values{"/b x_ring=always": "web /b", "/a x_ring=always": "next /a"})

@@ -225,9 +225,8 @@ func TestCanaryWeights(t *testing.T) {
 	}
 }
 
-// TestCanaryOfTheFirst: of two ordinary Ingresses of one path the first has it,
-// and its canary.
-func TestCanaryOfTheFirst(t *testing.T) {
+// If two ordinary Ingresses have the same path, the canary is paired with the older one.
+func TestCanaryPairsWithTheOldestIngress(t *testing.T) {
 	second, canary := made(nil), made(map[string]string{"canary": "true", "canary-by-header": "X-C", "canary-by-header-value": "beta"})
 	second.Name, canary.Name = "second", "canary"
 	canary.Rules[0].Paths[0].Backend = &ingress.BackendRef{Service: "canary", Port: 80}

@@ -12,8 +12,10 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
-// TestHosts: what Ingresses of several hosts take from each other.
-func TestHosts(t *testing.T) {
+// Certificates, aliases and redirects decide under which hosts the paths of each Ingress get
+// entries. An entry is written as its host and path, a space, and what it is for: "x/b alias=x" is
+// the path /b under the alias x. A case without compat expects the same in both modes.
+func TestHostWideSettingsDecideTheEntries(t *testing.T) {
 	with := func(name, host string, annotations map[string]string, paths ...string) *ingress.Ingress {
 		in := made(annotations, paths...)
 		in.Name, in.Rules[0].Host = name, host
@@ -33,55 +35,55 @@ func TestHosts(t *testing.T) {
 		strict, compat []string // the entries' hosts, paths and parts
 		code           ingress.Code
 	}{
-		{"a certificate is the host's in Compat", []*ingress.Ingress{tls, with("web", "h", nil, "/web")},
+		{"spec.tls redirects the paths of another Ingress to https only in Compat", []*ingress.Ingress{tls, with("web", "h", nil, "/web")},
 			[]string{"h/tls https", "h/tls ", "h/web "}, []string{"h/tls https", "h/tls ", "h/web https", "h/web ", "h/ default-location,https"}, ""},
-		{"a certificate without hosts", []*ingress.Ingress{anyTLS}, []string{"h/tls https", "h/tls "}, []string{"h/tls https", "h/tls ", "h/ default-location,https"}, ""},
-		{"a wildcard certificate", []*ingress.Ingress{wildTLS}, []string{"a.h/tls https", "a.h/tls "}, []string{"a.h/tls https", "a.h/tls ", "a.h/ default-location,https"}, ""},
-		{"ssl-redirect off", []*ingress.Ingress{func() *ingress.Ingress {
+		{"spec.tls without hosts redirects to https", []*ingress.Ingress{anyTLS}, []string{"h/tls https", "h/tls "}, []string{"h/tls https", "h/tls ", "h/ default-location,https"}, ""},
+		{"a wildcard in spec.tls redirects a host below it to https", []*ingress.Ingress{wildTLS}, []string{"a.h/tls https", "a.h/tls "}, []string{"a.h/tls https", "a.h/tls ", "a.h/ default-location,https"}, ""},
+		{"ssl-redirect false turns the redirect to https off", []*ingress.Ingress{func() *ingress.Ingress {
 			in := with("web", "h", map[string]string{"ssl-redirect": "false"}, "/")
 			in.TLS = tls.TLS
 			return in
 		}()}, []string{"h/ "}, nil, ""},
-		{"an alias of one host", []*ingress.Ingress{with("a", "a", map[string]string{"server-alias": "~^z,x,x,,a..b, y"}, "/")},
+		{"valid aliases get the paths once, and invalid ones are skipped", []*ingress.Ingress{with("a", "a", map[string]string{"server-alias": "~^z,x,x,,a..b, y"}, "/")},
 			[]string{"a/ ", "x/ alias=x", "y/ alias=y"}, nil, ""},
-		{"an alias of two hosts is that of the first", []*ingress.Ingress{two},
+		{"an Ingress with two hosts gives its alias to the first", []*ingress.Ingress{two},
 			[]string{"a/ ", "x/ alias=x", "b/ "}, nil, nginx.CodeHostTaken},
-		{"an alias that is taken", []*ingress.Ingress{
+		{"an alias that two hosts ask for goes to the older Ingress", []*ingress.Ingress{
 			with("a", "a", map[string]string{"server-alias": "x"}, "/"), with("b", "b", map[string]string{"server-alias": "x"}, "/"),
 		}, []string{"a/ ", "x/ alias=x", "b/ "}, nil, nginx.CodeHostTaken},
-		{"an alias of the host in Compat", []*ingress.Ingress{
+		{"an alias serves the paths of another Ingress only in Compat", []*ingress.Ingress{
 			with("a", "a", map[string]string{"server-alias": "x"}, "/"), with("b", "a", nil, "/b"),
 		}, []string{"a/ ", "x/ alias=x", "a/b "}, []string{"a/ ", "x/ alias=x", "a/b ", "x/b alias=x"}, ""},
-		{"aliases of one host alone in Compat", []*ingress.Ingress{
+		{"each Ingress keeps its aliases in Strict, and only the oldest apply in Compat", []*ingress.Ingress{
 			with("a", "a", map[string]string{"server-alias": "x"}, "/"), with("b", "a", map[string]string{"server-alias": "y"}, "/b"),
 		}, []string{"a/ ", "x/ alias=x", "a/b ", "y/b alias=y"}, []string{"a/ ", "x/ alias=x", "a/b ", "x/b alias=x"}, ""},
-		{"an alias of no host", []*ingress.Ingress{
+		{"the alias of an Ingress without a host is ignored", []*ingress.Ingress{
 			with("a", "", map[string]string{"server-alias": "x"}, "/"), with("b", "b", map[string]string{"server-alias": "y"}, "/"),
 		}, []string{"/ ", "b/ ", "y/ alias=y"}, nil, nginx.CodeHostTaken},
-		{"a redirect of / is no default location", []*ingress.Ingress{with("a", "a", map[string]string{"permanent-redirect": "http://x"}, "/")},
+		{"a host whose path / redirects gets no default location", []*ingress.Ingress{with("a", "a", map[string]string{"permanent-redirect": "http://x"}, "/")},
 			[]string{"a/ "}, nil, ""},
-		{"an Ingress whose redirect is invalid keeps its patterns", []*ingress.Ingress{
+		{"an Ingress with an invalid redirect keeps its expressions and aliases", []*ingress.Ingress{
 			with("a", "a", map[string]string{"permanent-redirect": "https://", "use-regex": "true", "server-alias": "x"}, "/a"), with("b", "a", nil, "/"),
 		}, []string{"a/a ", "x/a alias=x", "a/ "}, []string{"a/(?i)a ", "x/(?i)a alias=x", "a/(?i) ", "x/(?i) alias=x"}, ""},
-		{"a www host that is there", []*ingress.Ingress{
+		{"from-to-www-redirect leaves alone a name that is the host of an Ingress", []*ingress.Ingress{
 			with("a", "a", map[string]string{"from-to-www-redirect": "true"}, "/"), with("b", "www.a", nil, "/"),
 		}, []string{"a/ ", "www.a/ "}, nil, nginx.CodeHostTaken},
-		{"a www host of a wildcard", []*ingress.Ingress{with("a", "*.a", map[string]string{"from-to-www-redirect": "true"}, "/")},
+		{"from-to-www-redirect has no effect on a wildcard", []*ingress.Ingress{with("a", "*.a", map[string]string{"from-to-www-redirect": "true"}, "/")},
 			[]string{"*.a/ "}, nil, nginx.CodeNoEffect},
-		{"a second app-root", []*ingress.Ingress{
+		{"the second app-root of a host has no effect", []*ingress.Ingress{
 			with("a", "a", map[string]string{"app-root": "/x"}, "/"), with("b", "a", map[string]string{"app-root": "/y"}, "/b"),
 		}, []string{"a/ app-root", "a/ ", "a/b "}, nil, nginx.CodeNoEffect},
-		{"a path twice", []*ingress.Ingress{with("a", "a", nil, "/x"), with("b", "a", nil, "/x")},
+		{"a duplicate path is dropped only in Compat", []*ingress.Ingress{with("a", "a", nil, "/x"), with("b", "a", nil, "/x")},
 			[]string{"a/x ", "a/x "}, []string{"a/x "}, ""},
-		{"a redirect of one path is where the path is", []*ingress.Ingress{
+		{"a snippet's redirect of one path is written only for the location that matches it", []*ingress.Ingress{
 			with("a", "a", map[string]string{"configuration-snippet": "rewrite ^/x/old$ /new permanent; rewrite ^/y$ /new permanent; rewrite ^/x/[0-9]$ /new;"}, "/w", "/xy", "/x"),
 		}, []string{"a/w ", "a/xy ", "a/x/old configuration-snippet=/x/old", "a/x "},
 			[]string{"a/w ", "a/xy ", "a/x/old configuration-snippet=/x/old", "a/x ", "a/y default-location,configuration-snippet=/y", "a/ default-location"}, ""},
-		{"a redirect of one path beside expressions", []*ingress.Ingress{
+		{"a snippet's redirect of one path is written for the expression that matches it", []*ingress.Ingress{
 			with("a", "a", map[string]string{"configuration-snippet": "rewrite ^/x/old$ /new permanent;", "use-regex": "true"}, "/x/[a-n]+", "/x/[a-z]+"),
 		}, []string{"a/x/[a-n]+ ", "a/x/old configuration-snippet=/x/old", "a/x/[a-z]+ "},
 			[]string{"a/(?i)x/[a-n]+ ", "a/x/old configuration-snippet=/x/old", "a/(?i)x/[a-z]+ "}, ""},
-		{"a server-snippet is the host's in Compat", []*ingress.Ingress{
+		{"a server-snippet redirects within another Ingress's path only in Compat", []*ingress.Ingress{
 			with("a", "a", map[string]string{"server-snippet": "rewrite ^/old$ /new permanent;"}, "/x"), with("b", "a", nil, "/"),
 		}, []string{"a/x ", "a/ "}, []string{"a/x ", "a/old server-snippet=/old", "a/ "}, ""},
 	} {
@@ -109,9 +111,8 @@ func TestHosts(t *testing.T) {
 	}
 }
 
-// TestCanaryOfDefaultBackend: a canary's default backend has its share of the
-// requests that a default backend gets.
-func TestCanaryOfDefaultBackend(t *testing.T) {
+// The default backend of a canary gets its weight's share of the main default backend's requests.
+func TestCanarySharesTheDefaultBackend(t *testing.T) {
 	stable, canary := named("stable", "h", nil, "Prefix /a"), named("canary", "", map[string]string{"canary": "true", "canary-weight": "20"})
 	stable.Default, canary.Default = &ingress.BackendRef{Service: "stable", Port: 80}, &ingress.BackendRef{Service: "canary", Port: 80}
 	stable.Rules, canary.Rules = nil, nil
@@ -133,8 +134,8 @@ func TestCanaryOfDefaultBackend(t *testing.T) {
 	}
 }
 
-// TestDefaultBackends come last, whatever redirects and expressions there are.
-func TestDefaultBackends(t *testing.T) {
+// Default backends come last, whatever redirects and expressions there are.
+func TestDefaultBackendsComeLast(t *testing.T) {
 	in := made(map[string]string{"rewrite-target": "/$1", "permanent-redirect": ""}, "/p/(.*)", "/[a-z]+$")
 	in.Default = &ingress.BackendRef{Service: "fallback", Port: 80}
 	for _, mode := range []nginx.Mode{nginx.Strict, nginx.Compat} {

@@ -14,11 +14,11 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
-// A routeOf is how a path routes, said slowly.
+// A routeOf is a path in a simple model of routing, against which the translation is checked.
 type routeOf struct {
 	path, pathType string
-	weight         string // the longest that matches wins, and of these
-	rank           int    // the lowest: Exact is before all
+	weight         string // among the paths that match, that with the longest weight wins
+	rank           int    // the lowest breaks a tie; -1 is for an Exact path, which beats all others
 	matches        func(path string) bool
 }
 
@@ -35,8 +35,8 @@ func expr(p string) routeOf {
 	return routeOf{p, "ImplementationSpecific", p, 2, regexp.MustCompile("^(?:" + p + ")").MatchString}
 }
 
-// strictRoutes are what Strict makes of paths: the exact one, else of the
-// prefixes and expressions the longest.
+// strictRoutes returns paths of every kind with their meaning in Strict: an Exact path wins, and
+// otherwise the longest prefix or expression.
 func strictRoutes() []routeOf {
 	list := []routeOf{
 		{"/", "Prefix", "/", 0, text("/")},
@@ -55,15 +55,15 @@ func strictRoutes() []routeOf {
 	return list
 }
 
-// TestOrder: whatever paths a host has, a request goes where the slow rule says,
-// although a table tries prefixes before all regular expressions.
-func TestOrder(t *testing.T) {
+// Whatever paths a host has, a request goes where the model of routeOf says, although a table tries
+// prefixes before all regular expressions.
+func TestExactThenLongestPathWins(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	pool, inputs := strictRoutes(), texts("/ab", 6)
 	rw := nginx.New(nil)
 	for range 400 {
 		var routes []routeOf
-		seen := make(map[string]bool) // one of a kind, or the first would win
+		seen := make(map[string]bool) // paths that tie are left out, because their order would decide
 		in := made(map[string]string{"use-regex": "true"})
 		in.Rules[0].Paths = nil
 		for range 1 + r.IntN(6) {

@@ -16,7 +16,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/nginx"
 )
 
-// made returns an Ingress of one Prefix path, "/" unless another is given.
+// made returns the Ingress shop/web for host h, with the given paths or else "/". A path that looks
+// like an expression is ImplementationSpecific, and any other a Prefix. Annotations are named
+// without their prefix.
 func made(annotations map[string]string, paths ...string) *ingress.Ingress {
 	in := &ingress.Ingress{Namespace: "shop", Name: "web", ClassName: "nginx", Annotations: make(map[string]string)}
 	for name, value := range annotations {

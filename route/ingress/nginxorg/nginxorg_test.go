@@ -69,7 +69,8 @@ func serve(t *testing.T, opts *nginxorg.Options, in ...*ingress.Ingress) proxy {
 	return proxy{t, table, append(result.Problems, problems...)}
 }
 
-// reports checks the codes of all warnings and errors.
+// reports checks the codes of all warnings and errors. want lists them in order and without the
+// prefix "nginxorg-", as in "value unsupported".
 func (p proxy) reports(want string) {
 	p.t.Helper()
 	var codes []string
@@ -88,7 +89,9 @@ func (f forwarded) Header(name string) (string, bool) {
 	return string(f), strings.EqualFold(name, "X-Forwarded-Proto")
 }
 
-// ask answers a URL, which may be followed by a space and an X-Forwarded-Proto.
+// ask answers a URL, which may be followed by a space and an X-Forwarded-Proto, as in
+// "https://h/a http". The answer is the Service and the target that it receives ("web /a?q"), or a
+// status with its Location, if any ("404", "301 https://h/a").
 func (p proxy) ask(request string) (string, *ingress.Entry) {
 	url, proto, _ := strings.Cut(request, " ")
 	u, err := rewrite.Parse(url)
@@ -209,7 +212,7 @@ func TestTLS(t *testing.T) {
 	serve(t, &nginxorg.Options{Mode: ingress.Compat}, wild).expect("http://a.h/", "web /")
 }
 
-func TestHostWithoutPaths(t *testing.T) {
+func TestHostWithoutPathsStillRedirects(t *testing.T) {
 	for want, in := range map[string]*ingress.Ingress{
 		"301 https://h/": withTLS(made("web", nil)),
 		"307 https://h/": made("web", values{"redirect-to-https": "true", "http-redirect-code": "307"}),
@@ -222,7 +225,7 @@ func TestHostWithoutPaths(t *testing.T) {
 	serve(t, nil, made("web", nil)).reports("no-rule")
 }
 
-func TestDefaultBackend(t *testing.T) {
+func TestDefaultBackendGetsUnmatchedPathsExceptOnAMinion(t *testing.T) {
 	in := made("a", values{"rewrites": "serviceName=rest rewrite=/r/"}, "/a")
 	in.Default = &ingress.BackendRef{Service: "rest", Port: 80}
 	serve(t, nil, in).expect("http://h/x", "rest /r/x")
@@ -233,24 +236,24 @@ func TestDefaultBackend(t *testing.T) {
 	p.reports("ignored")
 }
 
-func TestSharedHost(t *testing.T) {
+func TestMinionsFollowTheirMaster(t *testing.T) {
 	master, minion := made("z", values{role: "master"}), made("b", values{role: "minion"}, "/b")
 	guarded := made("z", values{role: "master", "location-snippets": "deny all;"})
 	for name, c := range map[string]struct {
 		list
 		want, codes string
 	}{
-		"younger master":    {list{master, minion}, "b /b", ""},
-		"no master":         {list{minion}, "404", "host"},
-		"master with paths": {list{made("z", values{role: "master"}, "/"), minion}, "404", "host host"},
-		"minion with TLS":   {list{master, withTLS(made("b", values{role: "minion"}, "/b"))}, "404", "host"},
-		"misspelled role":   {list{master, made("b", values{role: "Minion"}, "/b")}, "404", "value"},
-		"same path":         {list{master, minion, made("c", values{role: "minion"}, "/b Exact")}, "b /b", "host"},
-		"master's TLS":      {list{withTLS(made("z", values{role: "master"})), made("b", values{role: "minion", "ssl-redirect": "false"}, "/b")}, "301 https://h/b", "ignored"},
-		"master's guard":    {list{made("z", values{role: "master", "policies": "p"}), minion}, "500", "unsupported unsupported"},
-		"sibling's guard":   {list{master, minion, made("a", values{role: "minion", "policies": "p"}, "/")}, "b /b", "unsupported"},
-		"inherited snippet": {list{guarded, minion}, "500", "unsupported unsupported"},
-		"replaced snippet":  {list{guarded, made("b", values{role: "minion", "location-snippets": "gzip on;"}, "/b")}, "b /b", "unsupported"},
+		"a minion with a master is served":                {list{master, minion}, "b /b", ""},
+		"a minion without a master is not served":         {list{minion}, "404", "host"},
+		"a master with paths is rejected with its minion": {list{made("z", values{role: "master"}, "/"), minion}, "404", "host host"},
+		"a minion with TLS is rejected":                   {list{master, withTLS(made("b", values{role: "minion"}, "/b"))}, "404", "host"},
+		"a misspelled role is not served":                 {list{master, made("b", values{role: "Minion"}, "/b")}, "404", "value"},
+		"the older of two minions gets a path":            {list{master, minion, made("c", values{role: "minion"}, "/b Exact")}, "b /b", "host"},
+		"a minion cannot turn off its master's https":     {list{withTLS(made("z", values{role: "master"})), made("b", values{role: "minion", "ssl-redirect": "false"}, "/b")}, "301 https://h/b", "ignored"},
+		"a master's guard closes its minions":             {list{made("z", values{role: "master", "policies": "p"}), minion}, "500", "unsupported unsupported"},
+		"a minion's guard leaves other minions open":      {list{master, minion, made("a", values{role: "minion", "policies": "p"}, "/")}, "b /b", "unsupported"},
+		"a master's deny all closes its minions":          {list{guarded, minion}, "500", "unsupported unsupported"},
+		"a minion's snippet replaces its master's":        {list{guarded, made("b", values{role: "minion", "location-snippets": "gzip on;"}, "/b")}, "b /b", "unsupported"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, mode := range modes {
@@ -262,7 +265,7 @@ func TestSharedHost(t *testing.T) {
 	}
 }
 
-func TestHostWithoutMaster(t *testing.T) {
+func TestOrdinaryIngressesShareAHostOnlyInStrict(t *testing.T) {
 	both := list{made("a", nil, "/"), made("b", values{"hsts": "true", "hsts-behind-proxy": "true"}, "/b", "/")}
 	p := serve(t, nil, both...)
 	p.expect("http://h/b", "b /b")
