@@ -28,7 +28,11 @@ var (
 	upperCase = between('A', 'Z')
 
 	// favorites orders the characters of examples.
-	favorites = [...]charSet{between('x', 'z'), between('a', 'w'), between('1', '9'), only('/'), only('-'), wordChars, only('.'), between('!', '~'), anyChar}
+	favorites = [...]charSet{
+		between('x', 'z'), between('a', 'w'), between('1', '9'),
+		only('/'), only('-'), wordChars, only('.'),
+		between('!', '~'), anyChar,
+	}
 )
 
 func only(c byte) (s charSet) {

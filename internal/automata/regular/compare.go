@@ -112,7 +112,10 @@ func Meet(m, n Machine, b *Budget) (texts [2]string, ok bool) {
 		ways [2]*trail
 	}
 	machines, seen := [2]Machine{m.withoutLowerEcho(), n.withoutLowerEcho()}, make(map[[2]edge]bool)
-	for queue := []step{{}}; len(queue) > 0 && b.Spend(4); queue = queue[1:] {
+	for queue := []step{{}}; len(queue) > 0; queue = queue[1:] {
+		if !b.Spend(4) {
+			break
+		}
 		s := queue[0]
 		if seen[s.at] {
 			continue

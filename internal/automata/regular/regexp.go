@@ -39,7 +39,9 @@ func Compile(expr string) (*Regexp, error) {
 	re := &Regexp{tree: tree, inst: prog.Inst, start: uint32(prog.Start), search: uint32(prog.Start)}
 	if prog.StartCond()&syntax.EmptyBeginText == 0 {
 		re.search = uint32(len(re.inst))
-		re.inst = append(re.inst, syntax.Inst{Op: syntax.InstAlt, Out: re.start, Arg: re.search + 1}, syntax.Inst{Op: syntax.InstRuneAny, Out: re.search})
+		startOrSkip := syntax.Inst{Op: syntax.InstAlt, Out: re.start, Arg: re.search + 1}
+		skipOne := syntax.Inst{Op: syntax.InstRuneAny, Out: re.search}
+		re.inst = append(re.inst, startOrSkip, skipOne)
 	}
 	re.chars, re.seen = make([]charSet, len(re.inst)), make([]int, len(re.inst))
 	for pc := range re.inst {
@@ -163,7 +165,10 @@ func (g group) settle(dst []thread, set threadSet, here syntax.EmptyOp) []thread
 func (g group) advance(threads []thread, chars charSet, b *Budget) iter.Seq2[charSet, threadSet] {
 	return func(yield func(charSet, threadSet) bool) {
 		next := make([]thread, 0, 32)
-		for !chars.isEmpty() && b.Spend(len(threads)/4) {
+		for !chars.isEmpty() {
+			if !b.Spend(len(threads) / 4) {
+				break
+			}
 			c, alike := chars.pick(), chars
 			next = next[:0]
 			for _, t := range threads {

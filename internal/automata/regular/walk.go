@@ -23,7 +23,9 @@ func (t *trail) String() string {
 
 // isOdd reports whether appending c gives a path that people rarely write.
 func (t *trail) isOdd(c byte) bool {
-	return c == '/' && t != nil && t.last == '/' || !wordChars.has(c) && strings.IndexByte("/-.", c) < 0
+	doublesSlash := c == '/' && t != nil && t.last == '/'
+	isUsual := wordChars.has(c) || strings.IndexByte("/-.", c) >= 0
+	return doublesSlash || !isUsual
 }
 
 // walk yields each state that can be reached from start, with a text that leads there.
