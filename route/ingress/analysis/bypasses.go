@@ -46,8 +46,14 @@ type Bypass struct {
 // compared. There is one Bypass for each pair of routes, and one for all hosts that repeat the
 // same paths.
 func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
-	b := &bypasses{prover: newProver(opts), guardbook: newGuardbook(), flows: make(map[ingress.Target][]*flow), guarded: make(map[pathOf][]*site.Route)}
-	b.settled, b.doubted = make(map[[2]*site.Route]bool), make(map[[2]*site.Route]bool)
+	b := &bypasses{
+		prover:    newProver(opts),
+		guardbook: newGuardbook(),
+		guarded:   make(map[pathOf][]*site.Route),
+		flows:     make(map[ingress.Target][]*flow),
+		settled:   make(map[[2]*site.Route]bool),
+		doubted:   make(map[[2]*site.Route]bool),
+	}
 	sites := append([]*site.Site{s}, b.opts.Beside...)
 	for _, s := range sites {
 		for r := range s.Routes() {
@@ -195,9 +201,17 @@ func (b *bypasses) collect(s *site.Site, c *cell, seen map[flowKey]bool) {
 		return
 	}
 	for _, to := range b.destinations(r) {
-		key := flowKey{to, c.request().Method, chainTo(r, to.backend).String(), fmt.Sprint(b.checksOf(r.Entry), r.Entry.Response, r.Entry.Redirect), c.paths}
+		key := flowKey{
+			destination: to,
+			method:      c.request().Method,
+			rules:       chainTo(r, to.backend).String(),
+			guards:      fmt.Sprint(b.checksOf(r.Entry), r.Entry.Response, r.Entry.Redirect),
+			cell:        c.paths,
+		}
 		if _, ok := b.flows[to.target]; ok && !seen[key] {
-			seen[key], b.flows[to.target] = true, append(b.flows[to.target], &flow{flowKey: key, site: s, route: r, request: c.request()})
+			seen[key] = true
+			f := &flow{flowKey: key, site: s, route: r, request: c.request()}
+			b.flows[to.target] = append(b.flows[to.target], f)
 		}
 	}
 }
@@ -213,15 +227,21 @@ func (b *bypasses) cross(flows []*flow) {
 			if !b.budget.Spend(len(flows)) {
 				return
 			}
-			weaker[guarded.guards] = slices.DeleteFunc(slices.Clone(flows), func(f *flow) bool { return !f.serves || !b.isWeaker(f.route.Entry, guarded.route.Entry) })
+			cannotBypass := func(f *flow) bool { return !f.serves || !b.isWeaker(f.route.Entry, guarded.route.Entry) }
+			weaker[guarded.guards] = slices.DeleteFunc(slices.Clone(flows), cannotBypass)
 		}
 		for _, open := range weaker[guarded.guards] {
 			if !b.budget.Spend(1) {
 				return
 			}
-			routes, sameMethod := [2]*site.Route{guarded.route, open.route}, guarded.method == open.method || guarded.method == "" || open.method == ""
+			routes := [2]*site.Route{guarded.route, open.route}
+			sameMethod := guarded.method == open.method || guarded.method == "" || open.method == ""
 			if sameMethod && !b.settled[routes] && b.sameServer(guarded.destination, open.destination) {
-				b.settled[routes] = b.meet(guarded, open) || b.meetBelow(guarded, open)
+				found := b.meet(guarded, open)
+				if !found {
+					found = b.meetBelow(guarded, open)
+				}
+				b.settled[routes] = found
 			}
 		}
 	}
@@ -238,10 +258,17 @@ func (b *bypasses) meet(guarded, open *flow) bool {
 					n = b.texts(spellings).Then(n, &b.budget)
 				}
 				paths, ok := regular.Meet(m, n, &b.budget)
-				if ok && (b.confirm(guarded, open, paths) || b.confirmSwap(guarded, open, paths[0])) {
+				if !ok {
+					continue
+				}
+				suspected = true
+				confirmed := b.confirm(guarded, open, paths)
+				if !confirmed {
+					confirmed = b.confirmSwap(guarded, open, paths[0])
+				}
+				if confirmed {
 					return true
 				}
-				suspected = suspected || ok
 			}
 		}
 		if !suspected {
@@ -250,7 +277,8 @@ func (b *bypasses) meet(guarded, open *flow) bool {
 	}
 	if routes := [2]*site.Route{guarded.route, open.route}; !b.doubted[routes] {
 		reason := "both routes may lead to one path of " + open.name + ", but no request was found that shows it"
-		b.doubted[routes], b.gaps = true, append(b.gaps, Gap{Host: open.route.Entry.Pattern.Host, Reason: reason, Routes: routes[:]})
+		b.doubted[routes] = true
+		b.gaps = append(b.gaps, Gap{Host: open.route.Entry.Pattern.Host, Reason: reason, Routes: routes[:]})
 	}
 	return false
 }
@@ -294,8 +322,14 @@ func normal(path string) string { return string(escape.AppendNormal(nil, path, f
 
 // confirm replays a path of each flow, and records a bypass if the backend gets the same.
 func (b *bypasses) confirm(guarded, open *flow, paths [2]string) bool {
-	found := Bypass{Backend: open.name, Guarded: guarded.route, Open: open.route, GuardedRequest: guarded.request.withPath(paths[0]), OpenRequest: open.request.withPath(paths[1])}
-	found.SamePods = guarded.own != open.own
+	found := Bypass{
+		Backend:        open.name,
+		Guarded:        guarded.route,
+		Open:           open.route,
+		GuardedRequest: guarded.request.withPath(paths[0]),
+		OpenRequest:    open.request.withPath(paths[1]),
+		SamePods:       guarded.own != open.own,
+	}
 	found.GuardedRequest.Method = cmp.Or(guarded.method, open.method)
 	found.OpenRequest.Method = found.GuardedRequest.Method
 	found.Path = b.pathSent(guarded, found.GuardedRequest)
@@ -315,7 +349,11 @@ func (b *bypasses) confirmSwap(guarded, open *flow, path string) bool {
 		target := b.pathSent(guarded, guarded.request.withPath(path))
 		for cut := range len(target) + 1 {
 			source, _, ok := regular.Compare(writing(pieces[0], target[:cut]), writing(pieces[1], target[cut:]), &b.budget)
-			if ok && b.confirm(guarded, open, [2]string{path, source}) {
+			if !ok {
+				continue
+			}
+			confirmed := b.confirm(guarded, open, [2]string{path, source})
+			if confirmed {
 				return true
 			}
 		}

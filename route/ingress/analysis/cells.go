@@ -286,12 +286,20 @@ func (x *explorer) exploreCell(c *cell, visit func(*cell)) (reason string) {
 		}
 		c.probe = x.newProbe(c, Request{URL: u, Port: max(cmp.Or(x.opts.Port, l.Port), 0)})
 		reason = cmp.Or(reason, c.gap)
-		for more := true; more; more = x.budget.Spend(50+len(c.matching)) && c.next() {
+		for {
 			r := c.begin()
 			for side := range x.layouts {
 				c.winners[side] = x.layouts[side].Locate(r)
 			}
 			visit(c)
+			withinBudget := x.budget.Spend(50 + len(c.matching))
+			if !withinBudget {
+				break
+			}
+			more := c.next()
+			if !more {
+				break
+			}
 		}
 	}
 	return reason

@@ -78,7 +78,14 @@ func (m merger) markNeeded() bool {
 			}
 		}
 	}
-	return count <= maxStepByStep && m.markLater() && m.markEarlier()
+	if count > maxStepByStep {
+		return false
+	}
+	fewEnough := m.markLater()
+	if !fewEnough {
+		return false
+	}
+	return m.markEarlier()
 }
 
 // markLater marks the steps that may match after a changed one has, or would have on the other side.

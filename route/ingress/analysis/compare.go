@@ -74,25 +74,34 @@ func (c *comparison) visit(at *cell) {
 		t.run(c.profiles(at.winners))
 	}
 	p, r := c.pair(at.winners), at.request()
-	shown := (t.unproved != "" || !p.visited || c.budget.Exhausted()) && c.try(r, at.winners)
+	shown := false
+	if t.unproved != "" || !p.visited || c.budget.Exhausted() {
+		shown = c.try(r, at.winners)
+	}
 	if !p.visited {
-		p.visited, c.examples = true, append(c.examples, r)
+		p.visited = true
+		c.examples = append(c.examples, r)
 		c.trySpellings(r, at.winners)
 	}
 	if t.unproved == "" || c.budget.Exhausted() {
 		return
 	}
 	for _, suspect := range t.suspects {
-		shown = c.try(suspect, at.winners) || shown
+		differs := c.try(suspect, at.winners)
+		shown = shown || differs
 	}
 	if !shown { // both sides may have refused the simplest path
 		for _, end := range []string{"x", "/x"} {
-			shown = shown || c.try(r.withPath(r.URL.Path+end), at.winners)
+			shown = c.try(r.withPath(r.URL.Path+end), at.winners)
+			if shown {
+				break
+			}
 		}
 	}
 	if !shown && !p.undecided {
 		routes := slices.DeleteFunc(slices.Clone(at.winners[:]), func(r *site.Route) bool { return r == nil })
-		p.undecided, c.gaps = true, append(c.gaps, Gap{Host: at.host.pattern, Reason: t.unproved, Routes: routes})
+		p.undecided = true
+		c.gaps = append(c.gaps, Gap{Host: at.host.pattern, Reason: t.unproved, Routes: routes})
 	}
 }
 
@@ -108,7 +117,8 @@ func (c *comparison) leadApart(at *cell) bool {
 
 // trySpellings replays a few of the unusual spellings that no proof covers.
 func (c *comparison) trySpellings(r Request, routes [2]*site.Route) {
-	if c.inputsDiffer || slices.ContainsFunc(routes[:], func(r *site.Route) bool { return r != nil && r.Entry.Protection() >= ingress.AllInvalid }) {
+	isProtected := func(r *site.Route) bool { return r != nil && r.Entry.Protection() >= ingress.AllInvalid }
+	if c.inputsDiffer || slices.ContainsFunc(routes[:], isProtected) {
 		path := r.URL.Path
 		for _, spelling := range []string{"/" + path, path + "%2fx", path + ";x", path + "/./%61"} {
 			c.try(r.withPath(spelling), routes)
@@ -140,7 +150,8 @@ func (t *trial) run(profiles *[2]profile) {
 		redirects[side] = new(ingress.Redirect)
 		if p.Route != nil && p.Entry.Redirect != nil {
 			r := t.withoutPattern(p.Entry.Redirect)
-			redirects[side], redirected[side] = r, p.answer(redirectStatus(r, t.cell), scheme, aspect{"location", t.location(r)})
+			redirects[side] = r
+			redirected[side] = p.answer(redirectStatus(r, t.cell), scheme, aspect{"location", t.location(r)})
 			if r.Pattern == "" {
 				served[side] = redirected[side]
 				continue
@@ -150,7 +161,11 @@ func (t *trial) run(profiles *[2]profile) {
 		served[side] = p.serve(scheme, func(backend int) []aspect { return t.sent(p, backend) })
 	}
 	t.require(served, redirected[0].status != 0 && redirects[0].Pattern == "")
-	if t.hasPatterns && t.comparePatterns(redirects[0], redirects[1]) {
+	if !t.hasPatterns {
+		return
+	}
+	mayRedirect := t.comparePatterns(redirects[0], redirects[1])
+	if mayRedirect {
 		t.require(redirected, true)
 	}
 }

@@ -64,7 +64,12 @@ func (o *Options) profiles(routes [2]*site.Route, known policySettings) (both [2
 				shared := slices.ContainsFunc(all[1-side], func(t ingress.Setting) bool { return s.Name == t.Name && s.Text == t.Text })
 				ignored := !shared && other != nil && o.Ignore != nil && o.Ignore(s, r, other)
 				guarded = guarded || s.Name == ingress.SettingPolicy && !ignored
-				reverse = reverse && !(s.Name == ingress.SettingVerbatim && (ignored || r.Entry.Verbatim.Location && r.Entry.Verbatim.CookiePath))
+				if s.Name == ingress.SettingVerbatim {
+					mapsNothingBack := r.Entry.Verbatim.Location && r.Entry.Verbatim.CookiePath
+					if ignored || mapsNothingBack {
+						reverse = false
+					}
+				}
 				return ignored
 			})
 		}
@@ -148,7 +153,8 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policy
 		return slices.Concat(ops...)
 	}
 	before, after := e.CORS.Cut(e.ResponseHeaders)
-	request, response := kept(settings[0], ingress.SettingRequestHeaders, e.RequestHeaders), kept(settings[0], ingress.SettingResponseHeaders, before, after)
+	request := kept(settings[0], ingress.SettingRequestHeaders, e.RequestHeaders)
+	response := kept(settings[0], ingress.SettingResponseHeaders, before, after)
 	p.answers = []aspect{{ingress.SettingResponseHeaders, headerEffect(response)}}
 	for _, s := range settings[0] {
 		if !byEffect(s) && s.Affects("https", false) {
@@ -166,9 +172,11 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policy
 		}
 		slices.SortFunc(list, compareAspects)
 		list = append(list, aspect{ingress.SettingPolicy, order})
+		backendResponse := kept(settings[i+1], ingress.SettingResponseHeaders, b.ResponseHeaders)
+		backendRequest := kept(settings[i+1], ingress.SettingRequestHeaders, b.RequestHeaders)
 		p.backends = append(p.backends, append([]aspect{
-			{ingress.SettingResponseHeaders, headerEffect(slices.Concat(response, kept(settings[i+1], ingress.SettingResponseHeaders, b.ResponseHeaders)))},
-			{ingress.SettingRequestHeaders, headerEffect(slices.Concat(request, kept(settings[i+1], ingress.SettingRequestHeaders, b.RequestHeaders)))},
+			{ingress.SettingResponseHeaders, headerEffect(slices.Concat(response, backendResponse))},
+			{ingress.SettingRequestHeaders, headerEffect(slices.Concat(request, backendRequest))},
 			{"upstream address", b.Upstream},
 		}, slices.Compact(list)...))
 		p.names[i], _, _ = strings.Cut(p.names[i], "#")

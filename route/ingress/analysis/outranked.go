@@ -59,8 +59,15 @@ func (b *bypasses) meetBelow(guarded, open *flow) bool {
 	if e.Pattern.Type != route.Exact || strings.HasSuffix(e.Pattern.Path, "/") || !e.Policies.Guarded() {
 		return false
 	}
-	found := Bypass{Backend: open.name, Guarded: guarded.route, Open: open.route, GuardedRequest: guarded.request, SamePods: guarded.own != open.own, Below: true}
-	found.OpenRequest = open.request.withPath(guarded.request.URL.Path + "/")
+	found := Bypass{
+		Backend:        open.name,
+		Guarded:        guarded.route,
+		Open:           open.route,
+		GuardedRequest: guarded.request,
+		OpenRequest:    open.request.withPath(guarded.request.URL.Path + "/"),
+		SamePods:       guarded.own != open.own,
+		Below:          true,
+	}
 	found.Path = b.pathSent(open, found.OpenRequest)
 	if found.Path == "/" || found.Path != b.pathSent(guarded, guarded.request)+"/" {
 		return false

@@ -49,7 +49,11 @@ func (t *trial) withoutPattern(r *ingress.Redirect) *ingress.Redirect {
 		}
 		return plain
 	})
-	if plain == nil || t.mayKeep(r.Template) {
+	if plain == nil {
+		return r
+	}
+	keepsSomeURL := t.mayKeep(r.Template)
+	if keepsSomeURL {
 		return r
 	}
 	return plain
@@ -77,14 +81,23 @@ func replacing(p urlparts.Parts) (rules []rewrite.Rule) {
 func (t *trial) mayKeep(template string) bool {
 	r := t.request()
 	own := urlparts.Own
-	to, err := rewrite.Parse(strings.NewReplacer(own.Scheme, r.URL.Scheme, own.Host, t.host.example, own.Port, "", own.Path, r.URL.Path, own.Query, "").Replace(template))
+	withOwnParts := strings.NewReplacer(
+		own.Scheme, r.URL.Scheme,
+		own.Host, t.host.example,
+		own.Port, "",
+		own.Path, r.URL.Path,
+		own.Query, "",
+	)
+	to, err := rewrite.Parse(withOwnParts.Replace(template))
 	if err != nil {
 		return !strings.Contains(template, "#")
 	}
 	name, _ := hostname.Split(strings.ToLower(to.Host))
 	name = strings.TrimSuffix(name, ".")
 	_, isNamed := t.byHost[name]
-	inCell := name == t.host.example || t.host.pattern != t.host.example && !isNamed && strings.HasSuffix(name, strings.TrimPrefix(t.host.pattern, "*"))
+	cellHasManyHosts := t.host.pattern != t.host.example
+	fallsToPattern := !isNamed && strings.HasSuffix(name, strings.TrimPrefix(t.host.pattern, "*"))
+	inCell := name == t.host.example || cellHasManyHosts && fallsToPattern
 	if to.Scheme != r.URL.Scheme || !inCell || to.Path == "" {
 		return false
 	}
@@ -158,7 +171,10 @@ func programOf(r *ingress.Redirect) *rewrite.Program {
 	}
 	to, _ := rewrite.Parse(r.Location)
 	program, _ := rewrite.Compile([]rewrite.Rule{
-		{Action: rewrite.SetScheme(to.Scheme)}, {Action: rewrite.SetHost(to.Host)}, {Action: rewrite.SetPath(to.Path)}, {Action: rewrite.DropQuery()},
+		{Action: rewrite.SetScheme(to.Scheme)},
+		{Action: rewrite.SetHost(to.Host)},
+		{Action: rewrite.SetPath(to.Path)},
+		{Action: rewrite.DropQuery()},
 	}, nil)
 	made := rewrite.URL{Path: "/"}
 	if _, err := program.Apply(rewrite.AfterLocation, &made, nil); err != nil || canonicalURL(made.String()) != canonicalURL(r.Location) {

@@ -150,7 +150,9 @@ func reversedAlike(x, y *branch, q *question) bool {
 		return x.reverse == y.reverse
 	}
 	// A lenient template lets the other changes be undone where it does not match.
-	nothingElse := len(x.applied) == 1 && x.name == hostName{} && x.endpoint == q.sides[0].start && x.rest == "" && !q.partial
+	keepsAuthority := x.name == hostName{} && x.endpoint == q.sides[0].start
+	allStepsKnown := x.rest == "" && !q.partial
+	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
 	return slices.Equal(x.applied, y.applied) && (x.lenient == y.lenient || nothingElse)
 }
 

@@ -40,7 +40,10 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 		}
 	}
 	var found []DeadRoute
-	lenient := &route.Options{AnyDepthWildcard: true, Regexp: rewrite.RegexpLimits{PatternBytes: 1 << 20, Instructions: 1 << 20, Budget: 1 << 30}}
+	lenient := &route.Options{
+		AnyDepthWildcard: true,
+		Regexp:           rewrite.RegexpLimits{PatternBytes: 1 << 20, Instructions: 1 << 20, Budget: 1 << 30},
+	}
 	alone, hosts := make(map[*site.Route]*route.Table[int]), make(map[string]bool)
 	for r := range s.Routes() {
 		if reached[r] {
@@ -50,7 +53,9 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 		table, err := route.NewTable([]route.Route[int]{{Pattern: pattern, When: r.Entry.When, Value: len(found)}}, lenient)
 		reached[r] = true
 		if err == nil {
-			found, alone[r], hosts[pattern.Host] = append(found, DeadRoute{Route: r}), table, true
+			found = append(found, DeadRoute{Route: r})
+			alone[r] = table
+			hosts[pattern.Host] = true
 			// A table does not list a route that repeats another.
 			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, new(route.Table[*site.Route]), pattern))
 		}
