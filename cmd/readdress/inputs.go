@@ -64,8 +64,15 @@ func (in *inputs) registerEnforce(fs *flag.FlagSet) {
 }
 
 func (in *inputs) options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: in.hosts, Handled: in.handled, Enforce: in.enforce || in.dropIn, DropIn: in.dropIn, Wording: in.wording, ConfigMaps: make(map[string]string)}
-	opts.RouteBudget = in.budget
+	opts := &engine.Options{
+		Hosts:       in.hosts,
+		Handled:     in.handled,
+		Enforce:     in.enforce || in.dropIn,
+		DropIn:      in.dropIn,
+		Wording:     in.wording,
+		ConfigMaps:  make(map[string]string),
+		RouteBudget: in.budget,
+	}
 	if err := opts.SetMode(in.mode); err != nil {
 		return nil, fmt.Errorf("-%w", err)
 	}

@@ -248,8 +248,14 @@ func (q *Question) Rewrite(p *rewrite.Program, locate func(rewrite.Origin) *engi
 
 // Options checks all of a question but its URL and what that is asked about.
 func (q *Question) Options() (*engine.Options, error) {
-	opts := &engine.Options{Hosts: q.AllowedHosts, Handled: q.Handled, ConfigMaps: q.ConfigMaps, Enforce: q.Enforce || q.Client != "" || q.DropIn, DropIn: q.DropIn}
-	opts.RouteBudget = q.RouteBudget
+	opts := &engine.Options{
+		Hosts:       q.AllowedHosts,
+		Handled:     q.Handled,
+		ConfigMaps:  q.ConfigMaps,
+		Enforce:     q.Enforce || q.Client != "" || q.DropIn,
+		DropIn:      q.DropIn,
+		RouteBudget: q.RouteBudget,
+	}
 	_, err := engine.ParseClient(q.Client)
 	if err != nil {
 		return nil, err

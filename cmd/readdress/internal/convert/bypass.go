@@ -96,7 +96,12 @@ func (c *conversion) entries() ([]ingress.Entry, []gateway.Extra) {
 		*e = *s.Entry
 		e.Policies = policiesToWrite(e)
 		r, repaired := c.repairs[s]
-		extras[i] = gateway.Extra{Ranked: repaired || c.guards[s] != nil || c.opts.Target != "", AsExpression: repaired && !r.closed, Twin: r.closed || c.guards[s] != nil}
+		guarded := c.guards[s] != nil
+		extras[i] = gateway.Extra{
+			Ranked:       repaired || guarded || c.opts.Target != "",
+			AsExpression: repaired && !r.closed,
+			Twin:         r.closed || guarded,
+		}
 		if r.closed {
 			e.Close(CodeBypass)
 		}
@@ -119,7 +124,11 @@ func (c *conversion) repairBypasses(pairs [][2]*engine.Site, unknown []*engine.S
 	found, byHost := make(map[*engine.Site]repair), sitesByHost(c.sites)
 	for _, pair := range pairs {
 		guarded, written, rival := c.guards[pair[0]], pair[1], c.originOf(pair[1])
-		if guarded == nil || rival == nil || standsFor(guarded, rival) || written.Entry.IsClosed() || len(written.Entry.Backends) == 0 {
+		if guarded == nil || rival == nil || standsFor(guarded, rival) {
+			continue
+		}
+		forwardsNothing := written.Entry.IsClosed() || len(written.Entry.Backends) == 0
+		if forwardsNothing {
 			continue
 		}
 		switch before, tried := c.repairs[rival]; {
@@ -157,7 +166,11 @@ func overtakesGuard(rival, guarded *engine.Site) bool {
 
 // standsFor reports whether s is origin, or the closed copy that keeps its path from a wider host.
 func standsFor(s, origin *engine.Site) bool {
-	return s == origin || s.Entry.Closed == ingress.CodeBypass && origin.Entry.Policies.Guarded() && placeOf(s.Entry.Source) == placeOf(origin.Entry.Source)
+	if s == origin {
+		return true
+	}
+	closesGuardedPath := s.Entry.Closed == ingress.CodeBypass && origin.Entry.Policies.Guarded()
+	return closesGuardedPath && placeOf(s.Entry.Source) == placeOf(origin.Entry.Source)
 }
 
 func isPlain(e *ingress.Entry) bool {
@@ -173,7 +186,11 @@ func covers(broad, narrow *ingress.Entry) bool {
 		return strings.ToLower(strings.TrimSuffix(p.Path, "/")) + "/"
 	}
 	a, b := broad.When.Scheme, narrow.When.Scheme
-	return broad.Pattern.Type != route.Exact && (a == "" || b == "" || a == b) && strings.HasPrefix(beginning(narrow.Pattern), beginning(broad.Pattern))
+	shareScheme := a == "" || b == "" || a == b
+	if broad.Pattern.Type == route.Exact || !shareScheme {
+		return false
+	}
+	return strings.HasPrefix(beginning(narrow.Pattern), beginning(broad.Pattern))
 }
 
 // exposes is like Entry.Exposes, and also covers a guard on one of several backends.

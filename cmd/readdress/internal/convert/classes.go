@@ -66,7 +66,8 @@ func (c conversion) only(classes map[ingress.Source]string, class string) *conve
 	c.class = class
 	c.opts.excludes = func(object ingress.Source) bool { return classes[object] != class }
 	c.read.Select = func(o *dialects.Objects) {
-		o.Ingresses = slices.DeleteFunc(slices.Clone(o.Ingresses), func(in *ingress.Ingress) bool { return cmp.Or(classes[in.Source()], class) != class })
+		ofOtherClass := func(in *ingress.Ingress) bool { return cmp.Or(classes[in.Source()], class) != class }
+		o.Ingresses = slices.DeleteFunc(slices.Clone(o.Ingresses), ofOtherClass)
 		if class != "" {
 			o.Gateways, o.HTTPRoutes, o.HTTPProxies = nil, nil, nil
 		}

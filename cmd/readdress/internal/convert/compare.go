@@ -59,8 +59,9 @@ func (c *conversion) newDiff(reference, output *engine.Config) *diff.Diff {
 	d.Converted = &diff.Conversion{
 		Writes: func(f unread.Field) bool {
 			isLoose := func(name string) bool { return slices.Contains(targets[c.opts.Target].loose, name) }
-			return isLoose(f.Name) || isLoose(f.Steps[0]) || f.Of.Kind == "HTTPRoute" && f.Steps[1] == "response headers" ||
-				strings.HasPrefix(f.Name, unread.Parents)
+			looseInTarget := isLoose(f.Name) || isLoose(f.Steps[0])
+			ordersResponseHeaders := f.Of.Kind == "HTTPRoute" && f.Steps[1] == "response headers"
+			return looseInTarget || ordersResponseHeaders || strings.HasPrefix(f.Name, unread.Parents)
 		},
 		Excuses: func(was, now *engine.Site) bool {
 			if !isNotFound(was) || now != nil {

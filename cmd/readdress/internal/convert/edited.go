@@ -42,7 +42,8 @@ func Against(source, edited *engine.Config, read *engine.Options, target Target,
 		parts[0].Gaps = append(parts[0].Gaps, diff.Gap{Reason: fmt.Sprintf(format, args...)})
 	}
 	// A comparison of routes cannot settle these. The others are left to the remarks.
-	r.Findings = lint.Sorted(slices.DeleteFunc(r.Findings, func(d lint.Diagnostic) bool { return !needsPerson(&d) || d.Code == string(CodeClass) }))
+	leftToRemarks := func(d lint.Diagnostic) bool { return !needsPerson(&d) || d.Code == string(CodeClass) }
+	r.Findings = lint.Sorted(slices.DeleteFunc(r.Findings, leftToRemarks))
 	for _, d := range r.Findings {
 		doubt("%v needs a person: %s: %s", d.At, d.Code, d.Message())
 	}
@@ -120,10 +121,14 @@ func (c *conversion) checkTwins() {
 	var open []*engine.Site
 	for _, s := range output.Sites {
 		at, r := s.Entry.Source, routes[s.Entry.Source.Object()]
+		if guards[s] == nil || r == nil || at.Rule < 0 {
+			continue
+		}
 		isExtension := func(f gateway.Filter) bool {
 			return f.ExtensionRef != nil && f.ExtensionRef.Kind == c.opts.target().kind
 		}
-		if guards[s] != nil && r != nil && at.Rule >= 0 && slices.ContainsFunc(r.Rules[at.Rule].Filters, isExtension) && !r.HasTwin(at.Rule) {
+		needsMiddleware := slices.ContainsFunc(r.Rules[at.Rule].Filters, isExtension)
+		if needsMiddleware && !r.HasTwin(at.Rule) {
 			open = append(open, s)
 		}
 	}

@@ -52,7 +52,10 @@ func (b *builder) build(routes []*gateway.HTTPRoute, entries []ingress.Entry, se
 			return nil, errors.New("the routes are in several namespaces: choose that of the Gateway with -gateway NAMESPACE/NAME")
 		}
 	}
-	b.https, b.users, b.grants, b.names = make(map[string]listener), make(map[listener][]string), make(map[grant][]string), make(names)
+	b.https = make(map[string]listener)
+	b.users = make(map[listener][]string)
+	b.grants = make(map[grant][]string)
+	b.names = make(names)
 	b.routed = make(map[string]bool)
 	for _, r := range routes {
 		b.routed[routeHost(r)] = true
@@ -61,7 +64,8 @@ func (b *builder) build(routes []*gateway.HTTPRoute, entries []ingress.Entry, se
 	hasSecrets := slices.ContainsFunc(set.OfKind("", "Secret"), isCertificate)
 	for _, c := range b.choose(diff.Certificates(dialects.ObjectsOf(set, nil)), routes) {
 		b.addListener(c)
-		if secret := (ingress.ObjectRef{Kind: "Secret", Namespace: c.Namespace, Name: c.Name}); hasSecrets && c.Of.Kind != "" && set.Find(secret) == nil {
+		secret := ingress.ObjectRef{Kind: "Secret", Namespace: c.Namespace, Name: c.Name}
+		if hasSecrets && c.Of.Kind != "" && set.Find(secret) == nil {
 			b.warn(c.Of, "Secret %v is not among the certificates of the source, and a listener without one serves nothing: have it issued before you switch", c)
 		}
 	}
@@ -84,7 +88,12 @@ func isCertificate(o *manifests.Object) bool {
 }
 
 func (b *builder) warn(at ingress.Source, format string, args ...any) {
-	b.problems = append(b.problems, ingress.Problem{Severity: ingress.Warning, Code: CodeListener, Source: at, Detail: fmt.Sprintf(format, args...)})
+	b.problems = append(b.problems, ingress.Problem{
+		Severity: ingress.Warning,
+		Code:     CodeListener,
+		Source:   at,
+		Detail:   fmt.Sprintf(format, args...),
+	})
 }
 
 func routeHost(r *gateway.HTTPRoute) string { return cmp.Or(r.Hostnames...) }

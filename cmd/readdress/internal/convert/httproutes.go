@@ -101,7 +101,9 @@ func (taken names) unique(namespace, name string) string {
 
 var ports = map[string]int{"http": 80, "https": 443}
 
-func (out *output) httproutes(entries []ingress.Entry, extras []gateway.Extra, set *manifests.Set, opts *Options) (objects []any, err error) {
+func (out *output) httproutes(
+	entries []ingress.Entry, extras []gateway.Extra, set *manifests.Set, opts *Options,
+) (objects []any, err error) {
 	var extensions []any
 	protected := make(map[string]bool) // by host
 	for i := range entries {

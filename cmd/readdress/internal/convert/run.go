@@ -121,13 +121,24 @@ func (c *conversion) reference() (*engine.Config, error) {
 func sitesToWrite(c *engine.Config) []*engine.Site {
 	byHost := sitesByHost(c.Sites)
 	return slices.DeleteFunc(slices.Clone(c.Sites), func(s *engine.Site) bool {
-		return isNotFound(s) && !slices.ContainsFunc(slices.Collect(hostname.Wider(hostOf(s)))[1:], func(host string) bool { return byHost[host] != nil })
+		if !isNotFound(s) {
+			return false
+		}
+		widerHosts := slices.Collect(hostname.Wider(hostOf(s)))[1:]
+		hasRoutes := func(host string) bool { return byHost[host] != nil }
+		return !slices.ContainsFunc(widerHosts, hasRoutes)
 	})
 }
 
 // isNotFound reports whether s is a controller's 404 for the paths that a host lacks.
 func isNotFound(s *engine.Site) bool {
-	return s != nil && s.Entry.Source.Path < 0 && s.Entry.Pattern.Path == "/" && s.Entry.Redirect == nil && s.Entry.Response != nil && s.Entry.Response.Status == 404
+	if s == nil {
+		return false
+	}
+	e := s.Entry
+	isDefaultBackend := e.Source.Path < 0 && e.Pattern.Path == "/"
+	answers404 := e.Redirect == nil && e.Response != nil && e.Response.Status == 404
+	return isDefaultBackend && answers404
 }
 
 func (c *conversion) warn(code ingress.Code, at ingress.Source, format string, args ...any) {

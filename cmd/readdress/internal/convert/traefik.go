@@ -133,7 +133,8 @@ func writeBodyLimit(x *extender, e *ingress.Entry) {
 // moveBackendFilters gives the filters of a single backend to its rule. Traefik shares
 // those of a backendRef among all routes to the same Service.
 func moveBackendFilters(x *extender, e *ingress.Entry) {
-	if !slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool { return len(b.Rules)+len(b.RequestHeaders)+len(b.ResponseHeaders) > 0 }) {
+	hasFilters := func(b ingress.Backend) bool { return len(b.Rules)+len(b.RequestHeaders)+len(b.ResponseHeaders) > 0 }
+	if !slices.ContainsFunc(e.Backends, hasFilters) {
 		return
 	}
 	if len(e.Backends) > 1 {
@@ -145,7 +146,8 @@ func moveBackendFilters(x *extender, e *ingress.Entry) {
 		r.Hook = rewrite.AfterLocation
 		e.Rules = append(slices.Clip(e.Rules), r)
 	}
-	e.RequestHeaders, e.ResponseHeaders = slices.Concat(e.RequestHeaders, b.RequestHeaders), slices.Concat(e.ResponseHeaders, b.ResponseHeaders)
+	e.RequestHeaders = slices.Concat(e.RequestHeaders, b.RequestHeaders)
+	e.ResponseHeaders = slices.Concat(e.ResponseHeaders, b.ResponseHeaders)
 	b.Rules, b.RequestHeaders, b.ResponseHeaders = nil, nil, nil
 	e.Backends = []ingress.Backend{b}
 }

@@ -42,7 +42,10 @@ func splitAccess(e *ingress.Entry) (changed bool) {
 		checks := slices.DeleteFunc([]*policy.Access{
 			{Allow: a.Allow, Deny: a.Deny, AddressHeader: a.AddressHeader, Status: a.Status}, {Basic: a.Basic}, {External: a.External},
 		}, func(a *policy.Access) bool { return !a.Required() })
-		if a.Any && len(checks) > 1 || len(checks) == 1 && !a.Any && a.Basic != nil && slices.Equal(a.Withhold, []string{"Authorization"}) {
+		areAlternatives := a.Any && len(checks) > 1
+		onlyBasicAuth := len(checks) == 1 && !a.Any && a.Basic != nil
+		withholdsOnlyPassword := slices.Equal(a.Withhold, []string{"Authorization"})
+		if areAlternatives || onlyBasicAuth && withholdsOnlyPassword {
 			list = append(list, p)
 			continue
 		}

@@ -40,7 +40,8 @@ func paths(a rewrite.Action, hosts []string) []string {
 	var list []string
 	a = a.Inner()
 	switch a.Op() {
-	case rewrite.OpTrimPathPrefix, rewrite.OpReplacePathPrefix, rewrite.OpTrimPathText, rewrite.OpReplacePathText, rewrite.OpSetPath, rewrite.OpAddPathPrefix:
+	case rewrite.OpTrimPathPrefix, rewrite.OpReplacePathPrefix, rewrite.OpTrimPathText,
+		rewrite.OpReplacePathText, rewrite.OpSetPath, rewrite.OpAddPathPrefix:
 		for _, arg := range a.Args() {
 			if strings.HasPrefix(arg, "/") {
 				list = append(list, arg)

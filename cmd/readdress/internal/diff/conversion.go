@@ -32,6 +32,7 @@ func (c *Conversion) excuse(a, b *unread.Index, lost, gained []unread.Field, sha
 		return !inBoth(f) || !stays(f)
 	})
 	return lost, slices.DeleteFunc(gained, func(f unread.Field) bool {
-		return c.Writes(f) || stays(f) && !inBoth(f) || f.Of.Kind == "Gateway" || f.Of.Kind == "GatewayClass"
+		isGateway := f.Of.Kind == "Gateway" || f.Of.Kind == "GatewayClass"
+		return c.Writes(f) || stays(f) && !inBoth(f) || isGateway
 	})
 }

@@ -125,7 +125,11 @@ type result struct {
 
 // isClosed reports whether both sides answer for a route that cannot forward, with any status.
 func (r *result) isClosed() bool {
-	return r.What == "" && r.status >= http.StatusInternalServerError && r.A != nil && r.A.Entry.IsClosed() && r.A.Entry.Response == nil
+	bothFail := r.What == "" && r.status >= http.StatusInternalServerError
+	if !bothFail || r.A == nil {
+		return false
+	}
+	return r.A.Entry.IsClosed() && r.A.Entry.Response == nil
 }
 
 func (d *Diff) mark(r result) {

@@ -163,7 +163,9 @@ func (g *Generator) request(s *seed, scheme, host, path, query string, random bo
 	headers, cookies, params := s.when.Headers, s.when.Cookies, s.when.Query
 	if random && g.rng.IntN(4) == 0 { // another route may come before this one by what it asks for
 		other := &g.routes[g.rng.IntN(len(g.routes))].when
-		headers, cookies, params = slices.Concat(headers, other.Headers), slices.Concat(cookies, other.Cookies), slices.Concat(params, other.Query)
+		headers = slices.Concat(headers, other.Headers)
+		cookies = slices.Concat(cookies, other.Cookies)
+		params = slices.Concat(params, other.Query)
 	}
 	for _, c := range g.onePerName(headers) {
 		if value, ok := g.value(c, maybe()); ok {
@@ -315,7 +317,9 @@ func (g *Generator) query() string {
 	var pairs []string
 	for range g.rng.IntN(4) {
 		k := g.pick(g.keys)
-		pairs = append(pairs, []string{k + "=1", k, k + "=", k + "=a+b", k + "=a%26b", "b=2", "", strings.TrimPrefix(encodeFirst("/"+k), "/") + "=3", k + "=%zz"}[g.rng.IntN(9)])
+		encodedKey := strings.TrimPrefix(encodeFirst("/"+k), "/")
+		forms := []string{k + "=1", k, k + "=", k + "=a+b", k + "=a%26b", "b=2", "", encodedKey + "=3", k + "=%zz"}
+		pairs = append(pairs, forms[g.rng.IntN(len(forms))])
 	}
 	separator := "&"
 	if g.rng.IntN(12) == 0 {

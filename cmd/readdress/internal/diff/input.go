@@ -44,7 +44,9 @@ func (d *Diff) CompareInput(port int) {
 		}
 	}
 	unreached := func(s *engine.Site) bool { return !d.reached[s] }
-	compare(a.Shared(slices.DeleteFunc(slices.Clone(d.A.Sites), unreached)), b.Shared(slices.DeleteFunc(slices.Clone(d.B.Sites), unreached)), true)
+	reachedA := slices.DeleteFunc(slices.Clone(d.A.Sites), unreached)
+	reachedB := slices.DeleteFunc(slices.Clone(d.B.Sites), unreached)
+	compare(a.Shared(reachedA), b.Shared(reachedB), true)
 	d.addMoves()
 	d.compareUnprotected(port)
 	for _, c := range changes.list {

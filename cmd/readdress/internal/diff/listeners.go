@@ -81,10 +81,16 @@ func (d *Diff) CompareListeners(port int) {
 		return // its certificates are elsewhere
 	}
 	const none = "the proxy's default"
-	before, after, seen := certificateFinder(d.A), certificateFinder(d.B), make(map[string]bool)
+	before, after := certificateFinder(d.A), certificateFinder(d.B)
+	seen := make(map[string]bool)
 	for _, s := range d.A.Sites {
 		host := s.Entry.Pattern.Canonical().Host
-		if was, now := before(host), after(host); was != now && (was != "" || d.Converted == nil) && !seen[host] && s.Entry.Source.Kind != ingress.KindController {
+		was, now := before(host), after(host)
+		addedByConversion := was == "" && d.Converted != nil
+		if was == now || addedByConversion {
+			continue
+		}
+		if !seen[host] && s.Entry.Source.Kind != ingress.KindController {
 			seen[host] = true
 			d.Gaps = append(d.Gaps, Gap{Host: host, Reason: "the certificate was " + cmp.Or(was, none) + " and is now " + cmp.Or(now, none) + ": check that it covers the host"})
 		}

@@ -55,7 +55,8 @@ func ByAddress(a, b *engine.Config, port int, harmless unread.Harmless) (parts P
 // side where another part has none.
 func (d *Diff) hasCounterpart(other analysis.Difference) bool {
 	own := d.replay(other.Request)
-	return own.What != "" || other.Routes[0] == nil && own.Routes[0] != nil || other.Routes[1] == nil && own.Routes[1] != nil
+	hasMissingRoute := func(side int) bool { return other.Routes[side] == nil && own.Routes[side] != nil }
+	return own.What != "" || hasMissingRoute(0) || hasMissingRoute(1)
 }
 
 // For returns the part that should compare a request: one that differs, or else has a route.

@@ -74,9 +74,18 @@ func Load(set *manifests.Set, opts *Options) (*Config, error) {
 		opts.Select(objects)
 	}
 	loaded := objects.Compile(cluster, opts.dialects())
-	c := &Config{Set: set, Wording: opts.Wording, Decisions: loaded.Decisions, Problems: loaded.Problems, site: loaded.Site, rewrite: cluster.Rewrite}
-	c.opts, c.Objects, c.addresses = *opts, objects, sync.OnceValue(c.addressesOf)
-	c.dialects = make(map[ingress.Source]string)
+	c := &Config{
+		Set:       set,
+		Objects:   objects,
+		Wording:   opts.Wording,
+		Decisions: loaded.Decisions,
+		Problems:  loaded.Problems,
+		site:      loaded.Site,
+		rewrite:   cluster.Rewrite,
+		opts:      *opts,
+		dialects:  make(map[ingress.Source]string),
+	}
+	c.addresses = sync.OnceValue(c.addressesOf)
 	for _, d := range c.Decisions {
 		c.dialects[d.Ingress.Object()] = d.Rewriter
 	}

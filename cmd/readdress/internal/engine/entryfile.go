@@ -79,7 +79,13 @@ func (f *EntryFile) Config() (*Config, error) {
 
 // compile returns the configuration for the entries of f, or for a variation of them.
 func (f *EntryFile) compile(entries []ingress.Entry) *Config {
-	c := &Config{Entries: f, Set: new(manifests.Set), Wording: f.opts.Wording, opts: f.opts, rewrite: &rewrite.Options{AllowedHosts: f.opts.Hosts}}
+	c := &Config{
+		Entries: f,
+		Set:     new(manifests.Set),
+		Wording: f.opts.Wording,
+		opts:    f.opts,
+		rewrite: &rewrite.Options{AllowedHosts: f.opts.Hosts},
+	}
 	opts := &site.Options{Cluster: &ingress.Cluster{Rewrite: c.rewrite}}
 	if f.opts.Enforce {
 		opts.Guard = assumedGuard{&f.opts}

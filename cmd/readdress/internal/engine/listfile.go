@@ -61,12 +61,15 @@ func FormatOf(data []byte, anyList bool) Format {
 		return Manifests
 	}
 	text = " " + comment.ReplaceAllString(text, "") // the space lets a first key be found
+	suggestsEntries := func() bool {
+		return text[1] != '{' && weakEntryKey.MatchString(text) && !patchKey.MatchString(text)
+	}
 	switch {
 	case objectKey.MatchString(text):
 		return Manifests
 	case firstRule.MatchString(text) && !kindKey.MatchString(text): // whatever its arguments look like
 		return Rules
-	case text[1] != '/' && (entryKey.MatchString(text) || text[1] != '{' && weakEntryKey.MatchString(text) && !patchKey.MatchString(text)):
+	case text[1] != '/' && (entryKey.MatchString(text) || suggestsEntries()):
 		return Entries
 	case !kindKey.MatchString(text) && (anyList && text[1] == '[' || actionKey.MatchString(text)):
 		return Rules

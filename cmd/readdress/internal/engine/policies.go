@@ -49,7 +49,13 @@ func (c *Config) explainPolicies(x *Explanation, e *ingress.Entry, client netip.
 		x.Closed = string(e.Closed)
 	}
 	for _, p := range e.Policies {
-		out := Policy{Kind: p.Spec.Kind(), Text: p.String(), State: "unenforced", Required: p.Required(), At: c.locate(e.Source, rewrite.Origin{Key: p.Origin})}
+		out := Policy{
+			Kind:     p.Spec.Kind(),
+			Text:     p.String(),
+			State:    "unenforced",
+			Required: p.Required(),
+			At:       c.locate(e.Source, rewrite.Origin{Key: p.Origin}),
+		}
 		if p.Handled {
 			out.State = "handled"
 		} else if p.Applied() {

@@ -69,7 +69,8 @@ func (c *Config) Unprotected() *Config {
 	opts := c.opts
 	opts.unprotected = true
 	own := c.reload(&opts)
-	if slices.EqualFunc(c.Sites, own.Sites, func(a, b *Site) bool { return a.Entry.Pattern == b.Entry.Pattern && a.Entry.Closed == b.Entry.Closed }) {
+	unaffected := func(a, b *Site) bool { return a.Entry.Pattern == b.Entry.Pattern && a.Entry.Closed == b.Entry.Closed }
+	if slices.EqualFunc(c.Sites, own.Sites, unaffected) {
 		return c
 	}
 	return own

@@ -99,10 +99,12 @@ func Parse(name string, data []byte) (*Table, error) {
 		if c.Request == "" {
 			fault(path, "there is no request: write a URL")
 		}
-		if c.URL == "" && c.Backend == "" && len(c.Backends) == 0 && c.Redirect == "" && c.Status == 0 && c.Error == "" {
+		needsRoutes := c.Backend != "" || len(c.Backends) > 0 || c.Redirect != ""
+		worksWithRules := c.URL != "" || c.Status != 0 || c.Error != ""
+		if !needsRoutes && !worksWithRules {
 			fault(path, "nothing is expected: write url, backend, backends, redirect, status or error")
 		}
-		if t.Rules != "" && (c.Backend != "" || len(c.Backends) > 0 || c.Redirect != "") {
+		if t.Rules != "" && needsRoutes {
 			fault(path, "rules have no backends or redirects: write url, status or error")
 		}
 		if status, location, _ := strings.Cut(c.Redirect, " "); c.Redirect != "" && (!isNumber(status) || location == "") {

@@ -109,10 +109,16 @@ func openPaths(c *engine.Config, opts *analysis.Options) (problems []ingress.Pro
 		if samePath && strings.HasPrefix(b.Open.Entry.Pattern.Path, controllers.ACMEPath+"/") {
 			continue // the guard of the host covers https, and challenges arrive over http
 		}
-		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(slices.DeleteFunc(slices.Clone(b.Guarded.Entry.Policies), isPassthrough)) {
+		toCover := slices.DeleteFunc(slices.Clone(b.Guarded.Entry.Policies), isPassthrough)
+		if !b.Guarded.Entry.Response.Refuses() && b.Open.Entry.Policies.Covers(toCover) {
 			continue
 		}
-		add(ingress.Problem{Severity: ingress.Warning, Code: CodeOpenPath, Related: []ingress.Source{pathOf(b.Guarded.Entry.Source)}, Detail: describeBypass(&b)}, b.Open)
+		add(ingress.Problem{
+			Severity: ingress.Warning,
+			Code:     CodeOpenPath,
+			Related:  []ingress.Source{pathOf(b.Guarded.Entry.Source)},
+			Detail:   describeBypass(&b),
+		}, b.Open)
 	}
 	for _, g := range report.Gaps {
 		if n := len(g.Routes); n > 0 {
@@ -139,7 +145,8 @@ func bypasses(c *engine.Config, opts *analysis.Options) analysis.Report[analysis
 		for _, b := range bypasses(compat, opts).Found {
 			confirmed[pathOf(b.Open.Entry.Source)] = true
 		}
-		report.Found = slices.DeleteFunc(report.Found, func(b analysis.Bypass) bool { return b.Outranked && !confirmed[pathOf(b.Open.Entry.Source)] })
+		unconfirmed := func(b analysis.Bypass) bool { return b.Outranked && !confirmed[pathOf(b.Open.Entry.Source)] }
+		report.Found = slices.DeleteFunc(report.Found, unconfirmed)
 	}
 	return report
 }

@@ -34,7 +34,9 @@ func ForController(c *engine.Config, list []Diagnostic) []Diagnostic {
 		d := &list[i]
 		provider := providerOf(d.from.Missing)
 		aboutClass := d.Code == string(ingress.CodeUnmatched) || d.Code == string(nginx.CodeForeign)
-		if aboutClass && foreign[d.from.Source] || provider != "" && (provider != "kubernetescrd" || !hasMiddlewares) {
+		ofForeignController := aboutClass && foreign[d.from.Source]
+		mayBeDefinedElsewhere := provider != "" && (provider != "kubernetescrd" || !hasMiddlewares)
+		if ofForeignController || mayBeDefinedElsewhere {
 			d.Level = ingress.Note // it is still worth knowing that nothing was checked
 		} else if d.Level != ingress.Note && onGKE.explains(d) {
 			d.Level, d.Detail = ingress.Note, "this holds only if GKE's own controller does not serve the Ingress: "+d.Detail
@@ -67,7 +69,8 @@ func servedByGKE(c *engine.Config) gkeIngresses {
 	found := make(gkeIngresses)
 	for _, d := range c.Decisions {
 		found[d.Ingress] = !d.Known && strings.HasPrefix(d.Class, "gce")
-		if o := c.Set.Find(ingress.ObjectRef{Kind: d.Ingress.Kind, Namespace: d.Ingress.Namespace, Name: d.Ingress.Name}); o != nil && d.Class == "" {
+		ref := ingress.ObjectRef{Kind: d.Ingress.Kind, Namespace: d.Ingress.Namespace, Name: d.Ingress.Name}
+		if o := c.Set.Find(ref); o != nil && d.Class == "" {
 			found[d.Ingress] = slices.ContainsFunc(slices.Collect(maps.Keys(o.Annotations)), isGKEAnnotation)
 		}
 	}

@@ -61,7 +61,8 @@ func Ignore(list []Diagnostic, set *manifests.Set, all []codes.Code, everywhere 
 	}
 	return slices.DeleteFunc(list, func(d Diagnostic) bool {
 		matches := func(code string) bool { return code == d.Code || code == d.Cause }
-		return slices.ContainsFunc(everywhere, matches) || slices.ContainsFunc(byObject[d.Owner], matches) || slices.ContainsFunc(byObject[holder(d.At)], matches)
+		ignoredBy := func(codes []string) bool { return slices.ContainsFunc(codes, matches) }
+		return ignoredBy(everywhere) || ignoredBy(byObject[d.Owner]) || ignoredBy(byObject[holder(d.At)])
 	})
 }
 

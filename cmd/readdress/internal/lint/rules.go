@@ -57,7 +57,11 @@ func mayBeLiteral(d *Diagnostic) bool {
 // those about paths and weights. It removes those for which a dialect has a better diagnostic.
 func weighSlips(c *engine.Config, list []Diagnostic) []Diagnostic {
 	isSlip := func(d Diagnostic) bool {
-		return d.Code == string(ingress.CodeRuleNeverMatches) || d.Code == string(ingress.CodeRouteNeverMatches) || d.Code == string(ingress.CodeNoWeight)
+		switch ingress.Code(d.Code) {
+		case ingress.CodeRuleNeverMatches, ingress.CodeRouteNeverMatches, ingress.CodeNoWeight:
+			return true
+		}
+		return false
 	}
 	if !slices.ContainsFunc(list, isSlip) {
 		return list

@@ -234,7 +234,11 @@ func (f File) isMesh() bool {
 	}
 	root := file.Documents[0]
 	values := root.Get("spec", "values")
-	return root.Get("kind") == nil || root.Get("spec", "meshConfig") != nil || root.Get("data", "mesh") != nil || values.Get("meshConfig") != nil || mesh.HasSections(values)
+	if root.Get("kind") == nil {
+		return true
+	}
+	holdsMeshConfig := root.Get("spec", "meshConfig") != nil || root.Get("data", "mesh") != nil
+	return holdsMeshConfig || values.Get("meshConfig") != nil || mesh.HasSections(values)
 }
 
 const maxSuggestions = 5

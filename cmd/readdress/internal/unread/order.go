@@ -68,8 +68,10 @@ func (w *walker) addStep(o *object, l *leaf) {
 		i, s.name = len(w.steps), s.kind
 		w.steps = append(w.steps, s)
 	}
-	if last := strings.LastIndexByte(field, '.'); last >= 0 && (s.rank == responseRank || s.rank == requestRank) && len(w.steps[i].name) < maxStepName {
-		w.steps[i].name += " " + field[last+1:]
+	lastDot := strings.LastIndexByte(field, '.')
+	changesHeaders := s.rank == responseRank || s.rank == requestRank
+	if lastDot >= 0 && changesHeaders && len(w.steps[i].name) < maxStepName {
+		w.steps[i].name += " " + field[lastDot+1:]
 	}
 }
 

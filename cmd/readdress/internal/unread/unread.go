@@ -75,8 +75,13 @@ type Index struct {
 
 // New returns the Index of c.
 func New(c *engine.Config, harmless Harmless) *Index {
-	x := &Index{config: c, objects: make(map[ingress.Source]*object), named: make(map[string][]*object), attached: make(map[ingress.Source][]*object)}
-	x.harmless = harmless
+	x := &Index{
+		config:   c,
+		harmless: harmless,
+		objects:  make(map[ingress.Source]*object),
+		named:    make(map[string][]*object),
+		attached: make(map[ingress.Source][]*object),
+	}
 	for _, p := range c.Set.Problems {
 		if p.Code == manifests.CodeGuard || p.Code == manifests.CodeKind && p.Severity != ingress.Note {
 			put(&x.guards, p.Source.Object())
@@ -152,11 +157,16 @@ func (x *Index) Shared(routes []*engine.Site) (fields []Field) {
 	for _, s := range routes {
 		source := s.Entry.Source
 		if r := x.Route(s); !counted[r] {
-			served[source.Object()], counted[r], shared = true, true, append(shared, r.shared...)
+			served[source.Object()] = true
+			counted[r] = true
+			shared = append(shared, r.shared...)
 		}
 		for _, service := range servicesOf(s.Entry) {
-			if o := x.objects[sourceOf("Service", cmp.Or(service.Namespace, source.Namespace), service.Name)]; o != nil && !slices.Contains(ports[o], service.Port) {
-				ports[o], backends = append(ports[o], service.Port), append(backends, o)
+			namespace := cmp.Or(service.Namespace, source.Namespace)
+			o := x.objects[sourceOf("Service", namespace, service.Name)]
+			if o != nil && !slices.Contains(ports[o], service.Port) {
+				ports[o] = append(ports[o], service.Port)
+				backends = append(backends, o)
 			}
 		}
 	}
