@@ -20,8 +20,8 @@ import (
 
 type entry = ingress.Entry
 
-// siteOf gives the entries a backend if they have none.
-func siteOf(t testing.TB, entries ...entry) *site.Site {
+// siteOf builds a Site from the entries. An entry without backends gets the backend "s".
+func siteOf(tb testing.TB, entries ...entry) *site.Site {
 	entries = slices.Clone(entries)
 	for i := range entries {
 		if entries[i].Backends == nil {
@@ -30,7 +30,7 @@ func siteOf(t testing.TB, entries ...entry) *site.Site {
 	}
 	s, problems := site.New(entries, nil)
 	for _, p := range problems {
-		require.NotEqual(t, ingress.Error, p.Severity, p)
+		require.NotEqual(tb, ingress.Error, p.Severity, p)
 	}
 	return s
 }
@@ -42,6 +42,8 @@ func rulesOf(actions ...rewrite.Action) (rules []rewrite.Rule) {
 	return rules
 }
 
+// summary returns the What of the first difference, or the verdict if there is none. It returns
+// "reverse mapping" only if nothing else differs, since most changes to a rewrite change that too.
 func summary(r analysis.Report[analysis.Difference]) string {
 	for _, d := range r.Found {
 		if d.What != ingress.SettingReverseMapping || len(r.Found) == 1 {
@@ -79,57 +81,121 @@ func TestCompare(t *testing.T) {
 		a, b entry
 		want string
 	}{
-		"equal only on the route's paths": {does(rewrite.TrimPathPrefix("/api")), does(rewrite.StripPathSegments(1)), "proved"},
-		"a capture keeps its spelling":    {does(rewrite.RewritePath("^/(api)", "/$1")), does(rewrite.SetPath("/api")), "path"},
-		"no longer reversible":            {does(rewrite.TrimPathPrefix("/api")), does(rewrite.RewritePath("^/api(/.*|)$", "$1")), "reverse mapping"},
-		"reordered captures":              {does(rewrite.RewritePath(`/(\d+)/(\w+)$`, "/$2/$1")), does(rewrite.RewritePath(`/([0-9]+)/(\w\w*)$`, "/$2/$1")), "proved"},
-		"swapped captures":                {does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$2/$1")), does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$1/$2")), "path"},
-		"a capture in a loop":             {does(rewrite.RewritePath(`(\d)+`, "/$1")), does(rewrite.RewritePath(`\d*(\d)`, "/$1")), "undecided"},
-		"query rules that commute":        {does(rewrite.DeleteQuery("a"), rewrite.SetQuery("b", "1")), does(rewrite.DeleteQuery("b", "a"), rewrite.AddQuery("b", "1")), "proved"},
-		"a rare parameter":                {does(rewrite.DeleteQuery("a", "b")), does(rewrite.DeleteQuery("a")), "query"},
-		"the port of the host":            {does(rewrite.SetHost("x")), does(rewrite.SetHostname("x")), "host"},
-		"a second lookup":                 {early, early, "undecided"},
+		"rules that agree on the route's paths are equal": {
+			does(rewrite.TrimPathPrefix("/api")), does(rewrite.StripPathSegments(1)), "proved",
+		},
+		"a capture, which keeps its escapes, differs from literal text": {
+			does(rewrite.RewritePath("^/(api)", "/$1")), does(rewrite.SetPath("/api")), "path",
+		},
+		"a prefix rule and an equal regex differ in reverse mapping": {
+			does(rewrite.TrimPathPrefix("/api")), does(rewrite.RewritePath("^/api(/.*|)$", "$1")), "reverse mapping",
+		},
+		"equal regexes that reorder their captures are equal": {
+			does(rewrite.RewritePath(`/(\d+)/(\w+)$`, "/$2/$1")), does(rewrite.RewritePath(`/([0-9]+)/(\w\w*)$`, "/$2/$1")), "proved",
+		},
+		"swapping two captures changes the path": {
+			does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$2/$1")), does(rewrite.RewritePath(`/(\d)/(\d)$`, "/$1/$2")), "path",
+		},
+		"a capture in a loop is undecided": {
+			does(rewrite.RewritePath(`(\d)+`, "/$1")), does(rewrite.RewritePath(`\d*(\d)`, "/$1")), "undecided",
+		},
+		"different query rules with the same effect are equal": {
+			does(rewrite.DeleteQuery("a"), rewrite.SetQuery("b", "1")), does(rewrite.DeleteQuery("b", "a"), rewrite.AddQuery("b", "1")), "proved",
+		},
+		"deleting one more parameter changes the query": {
+			does(rewrite.DeleteQuery("a", "b")), does(rewrite.DeleteQuery("a")), "query",
+		},
+		"SetHost and SetHostname differ for a host with a port": {
+			does(rewrite.SetHost("x")), does(rewrite.SetHostname("x")), "host",
+		},
+		"BeforeLocation rules are undecided even if they are the same": {
+			early, early, "undecided",
+		},
 
-		"the same URL templates":    {does(post), does(rewrite.TrimPathPrefix("/other"), post), "proved"},
-		"a URL template for a path": {does(rewrite.RewriteURL("/api/{x}", "/{x}")), does(rewrite.RewritePathTemplate("/api/{y}", "/{y}")), "proved"},
-		"a renamed parameter":       {does(post), does(rewrite.RewriteURL("/api/post?p={n}&v=a+b", "/posts/{n}")), "proved"},
-		"a URL template is lost":    {does(post), does(), "path"},
-		"a pair that is replaced":   {does(rewrite.RewriteURL("/api/{x}", "/?u={x}")), does(rewrite.RewritePathTemplate("/api/{x}", "/?u={x}")), "query"},
-		"lower case":                {does(rewrite.LowerPath()), does(), "path"},
-		"a default or not":          {does(rewrite.DefaultQuery("a", "1")), does(rewrite.SetQuery("a", "1")), "query"},
-		"a prefix or a name":        {does(rewrite.DeleteQueryPrefix("utm")), does(rewrite.DeleteQuery("utm")), "query"},
-		"prefixes that overlap":     {does(rewrite.DeleteQueryPrefix("utm", "utm_"), rewrite.DeleteQuery("utm_id")), does(rewrite.DeleteQueryPrefix("utm")), "proved"},
-		"a name saved by renaming":  {does(rewrite.RenameQuery("utm_id", "id"), rewrite.DeleteQueryPrefix("utm")), does(rewrite.DeleteQueryPrefix("utm"), rewrite.RenameQuery("utm_id", "id")), "query"},
+		"a rule that never matches before a URL template changes nothing": {
+			does(post), does(rewrite.TrimPathPrefix("/other"), post), "proved",
+		},
+		"a URL template without host and query equals a path template": {
+			does(rewrite.RewriteURL("/api/{x}", "/{x}")), does(rewrite.RewritePathTemplate("/api/{y}", "/{y}")), "proved",
+		},
+		"renaming a variable of a URL template changes nothing": {
+			does(post), does(rewrite.RewriteURL("/api/post?p={n}&v=a+b", "/posts/{n}")), "proved",
+		},
+		"removing a URL template changes the path": {
+			does(post), does(), "path",
+		},
+		"a URL template and a path template that set a parameter differ": {
+			does(rewrite.RewriteURL("/api/{x}", "/?u={x}")), does(rewrite.RewritePathTemplate("/api/{x}", "/?u={x}")), "query",
+		},
+		"removing LowerPath changes the path": {
+			does(rewrite.LowerPath()), does(), "path",
+		},
+		"DefaultQuery differs from SetQuery": {
+			does(rewrite.DefaultQuery("a", "1")), does(rewrite.SetQuery("a", "1")), "query",
+		},
+		"deleting parameters by prefix differs from deleting one name": {
+			does(rewrite.DeleteQueryPrefix("utm")), does(rewrite.DeleteQuery("utm")), "query",
+		},
+		"deletions that a shorter prefix covers change nothing": {
+			does(rewrite.DeleteQueryPrefix("utm", "utm_"), rewrite.DeleteQuery("utm_id")), does(rewrite.DeleteQueryPrefix("utm")), "proved",
+		},
+		"renaming a parameter before or after its deletion differs": {
+			does(rewrite.RenameQuery("utm_id", "id"), rewrite.DeleteQueryPrefix("utm")), does(rewrite.DeleteQueryPrefix("utm"), rewrite.RenameQuery("utm_id", "id")), "query",
+		},
 
-		"a fixed target as rules": {
+		"a fixed Location equals rules that build the same URL": {
 			redirects(ingress.Redirect{Location: "https://n/a"}),
 			redirects(ingress.Redirect{Rules: rulesOf(rewrite.SetScheme("https"), rewrite.SetHost("n"), rewrite.RewritePath(".", "/a?"))}), "proved",
 		},
-		"a respelled pattern": {
+		"two ways to write one redirect pattern are equal": {
 			redirects(ingress.Redirect{Pattern: `^https?://h/(.*)`, Template: "https://n/$1"}),
 			redirects(ingress.Redirect{Pattern: `^(http|https)://h/(?P<rest>.*)$`, Template: "https://n/${rest}"}), "proved",
 		},
-		"a narrower pattern": {
+		"a narrower redirect pattern changes the status": {
 			redirects(ingress.Redirect{Pattern: `.*/(\d+)$`, Template: "/$1"}), redirects(ingress.Redirect{Pattern: `.*/(\d{1,9})$`, Template: "/$1"}), "status",
 		},
-		"the status for POST":   {redirects(ingress.Redirect{Location: "/", StatusOther: 307}), redirects(ingress.Redirect{Location: "/"}), "status"},
-		"a host to redirect to": {redirects(ingress.Redirect{FromQuery: "to", Hosts: []string{"*.n"}}), redirects(ingress.Redirect{FromQuery: "to"}), "status"},
+		"another redirect status for POST is found": {
+			redirects(ingress.Redirect{Location: "/", StatusOther: 307}), redirects(ingress.Redirect{Location: "/"}), "status",
+		},
+		"allowing more hosts for a redirect from the query changes the status": {
+			redirects(ingress.Redirect{FromQuery: "to", Hosts: []string{"*.n"}}), redirects(ingress.Redirect{FromQuery: "to"}), "status",
+		},
 
-		"respelled CORS": {
+		"two ways to write one CORS policy are equal": {
 			cors(ingress.CORS{AllowMethods: "PUT, GET"}, "https://a", "https://b:443"),
 			cors(ingress.CORS{AllowMethods: "GET,PUT", AllowOriginPatterns: []string{"^https://[ab]$"}}), "proved",
 		},
-		"deeper origins":    {cors(ingress.CORS{}, "https://*.a"), cors(ingress.CORS{SingleLabel: true}, "https://*.a"), "CORS"},
-		"reflected methods": {cors(ingress.CORS{AllowMethods: "*"}, "*"), cors(ingress.CORS{AllowMethods: "PUT"}, "*"), "CORS"},
+		"limiting a wildcard origin to one label changes CORS": {
+			cors(ingress.CORS{}, "https://*.a"), cors(ingress.CORS{SingleLabel: true}, "https://*.a"), "CORS",
+		},
+		"allowing all methods differs from allowing PUT": {
+			cors(ingress.CORS{AllowMethods: "*"}, "*"), cors(ingress.CORS{AllowMethods: "PUT"}, "*"), "CORS",
+		},
 
-		"a cookie as a header":  {cookie, header("Cookie", route.Matches, `(.*; ?)?beta=1(;.*)?`), "proved"},
-		"a sloppy cookie":       {cookie, header("Cookie", route.Matches, `.*beta=1(;.*)?`), "status"},
-		"the Kelvin sign":       {header("X", route.Matches, "(?i)k"), header("X", route.Matches, "[kK]"), "status"},
-		"other letters":         {header("X", route.Equals, "ü"), header("X", route.Equals, "ö"), "status"},
-		"respelled letters":     {header("X", route.Equals, "ü"), header("X", route.Matches, "ü"), "undecided"},
-		"a closed guard":        {closed("a", "s"), closed("b", "s"), "policy"},
-		"behind a closed guard": {closed("a", "s"), closed("a", "t"), "backends"},
-		"a guessed port":        {port("http"), port("metrics"), "backends"},
+		"a cookie condition equals an exact regex on the Cookie header": {
+			cookie, header("Cookie", route.Matches, `(.*; ?)?beta=1(;.*)?`), "proved",
+		},
+		"a regex that also matches longer cookie names differs": {
+			cookie, header("Cookie", route.Matches, `.*beta=1(;.*)?`), "status",
+		},
+		"(?i)k differs from [kK], because it matches the Kelvin sign": {
+			header("X", route.Matches, "(?i)k"), header("X", route.Matches, "[kK]"), "status",
+		},
+		"conditions on different non-ASCII letters differ": {
+			header("X", route.Equals, "ü"), header("X", route.Equals, "ö"), "status",
+		},
+		"two ways to test for a non-ASCII letter are undecided": {
+			header("X", route.Equals, "ü"), header("X", route.Matches, "ü"), "undecided",
+		},
+		"the guards of closed routes are compared": {
+			closed("a", "s"), closed("b", "s"), "policy",
+		},
+		"the backends of closed routes with guards are compared": {
+			closed("a", "s"), closed("a", "t"), "backends",
+		},
+		"ports with the same number and different names differ": {
+			port("http"), port("metrics"), "backends",
+		},
 	} {
 		a, b := siteOf(t, c.a), siteOf(t, c.b)
 		assert.Equal(t, c.want, summary(analysis.Compare(a, b, nil)), name)
@@ -146,17 +212,39 @@ func TestBypasses(t *testing.T) {
 		open entry
 		want string
 	}{
-		"the rest of the host": {entry{Pattern: same}, "proved"},
-		"another Service":      {entry{Backends: elsewhere}, "proved"},
-		"another guard":        {entry{Policies: guard("b")}, "proved"},
-		"a safe rewrite":       {entry{Pattern: public, Rules: rulesOf(rewrite.ReplacePathPrefix("/pub", "/static"))}, "proved"},
-		"another host":         {entry{}, "POST http://other.example/admin"},
-		"a dropped infix":      {entry{Pattern: same, Rules: rulesOf(rewrite.ReplacePathRegex("^/v1|-old$", ""))}, "POST http://h/v1admin"},
-		"a fallback":           {entry{Backends: []ingress.Backend{canary}}, "POST http://other.example/admin"},
-		"a mirror":             {entry{Backends: elsewhere, Mirrors: []ingress.Mirror{{Backend: backend("s", 1), Percent: 1}}}, "POST http://other.example/admin"},
-		"reordered captures":   {entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub/([^/]+)/(.+)", "/$2/$1"))}, "POST http://h/pub/x/admin"},
-		"safely reordered":     {entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub/([^/]+)/(.+)", "/u/$2/$1"))}, "proved"},
-		"a capture in a loop":  {entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub(/[a-z]+)+", "$1"))}, "undecided"},
+		"an open route for the other paths of the host is no bypass": {
+			entry{Pattern: same}, "proved",
+		},
+		"an open route to another Service is no bypass": {
+			entry{Backends: elsewhere}, "proved",
+		},
+		"a route with a different guard is no bypass": {
+			entry{Policies: guard("b")}, "proved",
+		},
+		"a rewrite to a prefix outside /admin is no bypass": {
+			entry{Pattern: public, Rules: rulesOf(rewrite.ReplacePathPrefix("/pub", "/static"))}, "proved",
+		},
+		"an open route for other hosts is a bypass": {
+			entry{}, "POST http://other.example/admin",
+		},
+		"a rewrite that deletes text from the path is a bypass": {
+			entry{Pattern: same, Rules: rulesOf(rewrite.ReplacePathRegex("^/v1|-old$", ""))}, "POST http://h/v1admin",
+		},
+		"a fallback to the guarded Service is a bypass": {
+			entry{Backends: []ingress.Backend{canary}}, "POST http://other.example/admin",
+		},
+		"a mirror to the guarded Service is a bypass": {
+			entry{Backends: elsewhere, Mirrors: []ingress.Mirror{{Backend: backend("s", 1), Percent: 1}}}, "POST http://other.example/admin",
+		},
+		"reordered captures that can form /admin are a bypass": {
+			entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub/([^/]+)/(.+)", "/$2/$1"))}, "POST http://h/pub/x/admin",
+		},
+		"reordered captures under another prefix are no bypass": {
+			entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub/([^/]+)/(.+)", "/u/$2/$1"))}, "proved",
+		},
+		"a capture in a loop is undecided": {
+			entry{Pattern: public, Rules: rulesOf(rewrite.RewritePath("^/pub(/[a-z]+)+", "$1"))}, "undecided",
+		},
 	} {
 		report := analysis.Bypasses(siteOf(t, admin, c.open), nil)
 		got := report.Verdict.String()
@@ -167,7 +255,7 @@ func TestBypasses(t *testing.T) {
 	}
 }
 
-func TestUnusualSites(t *testing.T) {
+func TestNilSwitchedAndSlashMergingSitesGetTheRightVerdict(t *testing.T) {
 	s := siteOf(t, entry{})
 	require.Equal(t, "proved", summary(analysis.Compare(nil, new(site.Site), nil)))
 	require.Equal(t, "status", summary(analysis.Compare(nil, s, nil)))
@@ -188,7 +276,7 @@ func TestUnusualSites(t *testing.T) {
 	require.Equal(t, "proved", summary(analysis.Compare(merging("/+a"), merging("/a"), nil)))
 }
 
-func TestOptions(t *testing.T) {
+func TestURLsOnlyAndIgnoreExcuseASetting(t *testing.T) {
 	a, b := siteOf(t, entry{}), siteOf(t, entry{MaxBodySize: 1, Defaults: []string{"body limit"}})
 	require.Equal(t, "body limit", summary(analysis.Compare(a, b, nil)))
 	require.Equal(t, "proved", summary(analysis.Compare(a, b, &analysis.Options{URLsOnly: true})))
@@ -196,7 +284,7 @@ func TestOptions(t *testing.T) {
 }
 
 // No budget, however small, may turn a difference into a proof.
-func TestSmallBudgets(t *testing.T) {
+func TestSmallBudgetsGiveNoFalseProof(t *testing.T) {
 	rules := func(expr string) []rewrite.Rule { return rulesOf(rewrite.RewritePath(expr, "/$1")) }
 	a, b := rules(`^/a/(\d+)`), rules(`^/a/(\d{1,5})`)
 	open := siteOf(t, entry{Pattern: route.Pattern{Path: "/12"}, Policies: guard("")}, entry{Pattern: route.Pattern{Path: "/a"}, Rules: a})
@@ -209,15 +297,17 @@ func TestSmallBudgets(t *testing.T) {
 	}
 }
 
-func explosive(t testing.TB) *site.Site {
+// explosive returns a Site with the simple host "plain", and the host "hard", whose 30 regular
+// expressions can match in exponentially many combinations.
+func explosive(tb testing.TB) *site.Site {
 	entries := []entry{{Pattern: route.Pattern{Host: "plain"}}}
 	for i := range 30 {
 		entries = append(entries, entry{Pattern: route.Pattern{Host: "hard", Path: fmt.Sprintf("/.*/w%d/", i), Type: route.Regex}})
 	}
-	return siteOf(t, entries...)
+	return siteOf(tb, entries...)
 }
 
-func TestExplosionStaysOnItsHost(t *testing.T) {
+func TestTooComplexHostLeavesOnlyItselfUndecided(t *testing.T) {
 	report := analysis.Compare(explosive(t), explosive(t), &analysis.Options{MaxSteps: 100_000})
 	require.Equal(t, analysis.Undecided, report.Verdict)
 	require.Len(t, report.Gaps, 1)
@@ -225,7 +315,7 @@ func TestExplosionStaysOnItsHost(t *testing.T) {
 	require.Len(t, report.Gaps[0].Routes, 60)
 }
 
-func TestManyExplosionsEndEarly(t *testing.T) {
+func TestManyTooComplexHostsCostLittleMoreThanAFew(t *testing.T) {
 	allocations := func(hosts int) float64 {
 		entries := []entry{{Pattern: route.Pattern{Host: "plain"}, Rules: rulesOf(rewrite.TrimPathPrefix("/a"))}}
 		for i := range 16 * hosts {
@@ -239,7 +329,7 @@ func TestManyExplosionsEndEarly(t *testing.T) {
 	require.Less(t, allocations(30), 1.5*allocations(6))
 }
 
-func TestManyHeaders(t *testing.T) {
+func TestHundredHeaderConditionsAreDecided(t *testing.T) {
 	var entries []entry
 	for i := range 100 {
 		entries = append(entries, entry{When: route.Conditions{Headers: []route.Condition{{Name: "X-" + strconv.Itoa(i), Value: "1"}}}})
@@ -248,16 +338,16 @@ func TestManyHeaders(t *testing.T) {
 }
 
 // cluster returns n routes with different paths, spread over some hosts.
-func cluster(t testing.TB, n, hosts int) *site.Site {
+func cluster(tb testing.TB, n, hosts int) *site.Site {
 	entries := make([]entry, n)
 	for i := range entries {
 		path := "/app" + strconv.Itoa(i)
 		entries[i] = entry{Pattern: route.Pattern{Host: "h" + strconv.Itoa(i%hosts), Path: path}, Rules: rulesOf(rewrite.TrimPathPrefix(path))}
 	}
-	return siteOf(t, entries...)
+	return siteOf(tb, entries...)
 }
 
-func TestGrowth(t *testing.T) {
+func TestCompareAllocatesLinearlyInTheRoutes(t *testing.T) {
 	for _, hosts := range []int{1, 1000} {
 		allocations := func(n int) float64 {
 			a, b := cluster(t, n, hosts), cluster(t, n, hosts)
@@ -277,6 +367,7 @@ func BenchmarkCompare(b *testing.B) {
 	}
 }
 
+// The generated tests protect the proofs only for the actions that they use.
 func TestEveryActionIsGenerated(t *testing.T) {
 	for op := rewrite.Op(1); !strings.HasPrefix(op.String(), "Op("); op++ {
 		generated := slices.ContainsFunc(actions, func(a rewrite.Action) bool { return a.Op() == op })
@@ -284,7 +375,8 @@ func TestEveryActionIsGenerated(t *testing.T) {
 	}
 }
 
-// Each field of an entry must either change its settings or be listed here.
+// Changing any field of an Entry must change its Settings, which Compare compares as text. The
+// exceptions are listed in known. A new field fails this test until it is in one or the other.
 func TestEveryFieldIsCompared(t *testing.T) {
 	known := strings.Fields(`.Source .Role .Defaults .Closed .Policies .Rules .Pattern.Host .Pattern.Path .Pattern.Type .Pattern.Priority
 		.When.Scheme .When.Methods .When.Headers .When.Cookies .When.Query

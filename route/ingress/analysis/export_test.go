@@ -6,14 +6,16 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// TakeAllForLists makes the paths of every host be divided by regions, until the test ends.
+// TakeAllForLists makes the analysis treat the routes of every host as a long list, and so divide
+// their paths by regions, until the test ends.
 func TakeAllForLists(t *testing.T) {
 	before := minListText
 	minListText = 0
 	t.Cleanup(func() { minListText = before })
 }
 
-// CompareChanges is the second attempt of ComparePrograms alone, for programs of any length.
+// CompareChanges runs only the second attempt of ComparePrograms, which keeps just the steps that
+// are relevant to the changes. Unlike ComparePrograms, it does so for short programs too.
 func CompareChanges(a, b *rewrite.Program, opts *Options) Report[Difference] {
 	c := &programComparison{prover: newProver(opts), programs: [2]*rewrite.Program{a, b}, reason: tooComplex}
 	c.compareChanges(mergePrograms(c.programs))

@@ -1,6 +1,7 @@
 package analysis_test
 
-// Random configurations over a few names, so that their routes overlap.
+// This file generates random configurations. They use only a few hosts and paths, so that their
+// routes overlap.
 
 import (
 	"encoding/json"
@@ -16,12 +17,15 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// A genome is a list of choices. Changing one of them changes little.
+// A genome is a list of random numbers, the genes, from which a configuration is built. Each call
+// of oneOf uses the next gene to pick an option: with the gene 4, oneOf(g, "a", "b", "c") is "b".
+// Two genomes that differ in one gene therefore give configurations that differ in one choice.
 type genome struct {
 	genes []int
 	at    int
 }
 
+// newGenomes returns a random genome, and a copy with one or two small changes.
 func newGenomes(seed uint64, size int) (a, b *genome) {
 	r := rand.New(rand.NewPCG(seed, 1))
 	genes := make([]int, size)
@@ -30,7 +34,7 @@ func newGenomes(seed uint64, size int) (a, b *genome) {
 	}
 	mutated := slices.Clone(genes)
 	for range 1 + r.IntN(2) {
-		mutated[r.IntN(size)]++ // neighbors in the lists below are alike
+		mutated[r.IntN(size)]++ // picks the next option, and the lists put similar ones side by side
 	}
 	return &genome{genes: genes}, &genome{genes: mutated}
 }
@@ -40,7 +44,8 @@ func oneOf[T any](g *genome, options ...T) T {
 	return options[g.genes[g.at-1]%len(options)]
 }
 
-// sometimes returns the zero value more often than any of the options.
+// sometimes is like oneOf, but returns the zero value rarity times as often as all options
+// together.
 func sometimes[T any](g *genome, rarity int, options ...T) T {
 	return oneOf(g, append(make([]T, rarity*len(options)), options...)...)
 }
@@ -64,7 +69,8 @@ var actions = []rewrite.Action{
 
 var ruleOptions = &rewrite.Options{AllowedHosts: []string{"a"}}
 
-// rules uses 3n genes.
+// rules returns up to n rules in the given hooks, and uses 3n genes. The higher rarity is, the more
+// of them are left out.
 func (g *genome) rules(n, rarity int, hooks ...rewrite.Hook) (rules []rewrite.Rule) {
 	for range n {
 		action, last, hook := sometimes(g, rarity, actions...), sometimes(g, 4, true), oneOf(g, hooks...)
@@ -130,9 +136,12 @@ func (g *genome) entry() ingress.Entry {
 	return e
 }
 
+// worldGenes is the number of genes that world uses: 15 for each of four entries, and one for the
+// listener.
 const worldGenes = 4*15 + 1
 
-// world returns a table that all requests can reach, and behind it one for a listener.
+// world returns a Site with four routes in two tables: one that all requests reach, and behind it
+// one that only the requests of a listener reach. text describes the Site as JSON.
 func (g *genome) world() (s *site.Site, text string) {
 	var entries [2][]ingress.Entry
 	for range 4 {

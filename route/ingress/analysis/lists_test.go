@@ -17,7 +17,8 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// listKinds are the ways in which people write old addresses.
+// listKinds has the kinds of long lists. Each function returns the action that rewrites old address
+// number i to the given target.
 var listKinds = map[string]func(i int, to string) rewrite.Action{
 	"paths":       func(i int, to string) rewrite.Action { return rewrite.RewriteURL(fmt.Sprintf("/old/%d", i), to) },
 	"one host":    func(i int, to string) rewrite.Action { return rewrite.RewriteURL(fmt.Sprintf("h.test/old/%d", i), to) },
@@ -49,7 +50,7 @@ func compareRules(a, b []rewrite.Rule) analysis.Report[analysis.Difference] {
 	return analysis.ComparePrograms(rewrite.MustCompile(a, nil), rewrite.MustCompile(b, nil), nil)
 }
 
-func TestOneChangeInAList(t *testing.T) {
+func TestOneChangeInALongListIsDecided(t *testing.T) {
 	const n, middle = 1000, 500
 	for name, kind := range listKinds {
 		list, changed := listOf(n, kind), rewrite.Rule{Action: rewrite.Last(kind(middle, "/changed"))}
@@ -59,24 +60,24 @@ func TestOneChangeInAList(t *testing.T) {
 		}
 		for what, c := range map[string]struct {
 			rules []rewrite.Rule
-			shown string // in the new path of the witness, or empty for a proof
+			shown string // text in the new path of the reported request, or empty if the lists are equal
 		}{
-			"reversed":            {reversed(list), ""},
-			"changed":             {replace(changed), "/changed"},
-			"added in front":      {insert(0, changed), "/changed"},
-			"added behind":        {insert(n, changed), ""},
-			"repeated":            {insert(7, list[middle]), ""},
-			"without Last":        {replace(rewrite.Rule{Action: list[middle].Action.Inner()}), ""},
-			"in a later hook":     {replace(rewrite.Rule{Hook: rewrite.Forward, Action: list[middle].Action}), ""},
-			"a rule for the rest": {insert(n, lastURL("/", "/changed")), "/changed"},
-			"a rule for all":      {insert(0, lastURL("/", "/changed")), "/changed"},
-			"a rule in between":   {insert(middle, rewrite.Rule{Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
-			"a later hook":        {insert(n, rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
+			"reversing the list changes nothing":             {reversed(list), ""},
+			"a changed target is found":                      {replace(changed), "/changed"},
+			"a new rule in front of its rival is found":      {insert(0, changed), "/changed"},
+			"a new rule behind its rival changes nothing":    {insert(n, changed), ""},
+			"repeating a rule changes nothing":               {insert(7, list[middle]), ""},
+			"removing Last changes nothing":                  {replace(rewrite.Rule{Action: list[middle].Action.Inner()}), ""},
+			"moving a rule to a later hook changes nothing":  {replace(rewrite.Rule{Hook: rewrite.Forward, Action: list[middle].Action}), ""},
+			"a catch-all rule at the end is found":           {insert(n, lastURL("/", "/changed")), "/changed"},
+			"a catch-all rule in front is found":             {insert(0, lastURL("/", "/changed")), "/changed"},
+			"a new rule without Last in the middle is found": {insert(middle, rewrite.Rule{Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
+			"a new rule in a later hook is found":            {insert(n, rewrite.Rule{Hook: rewrite.Forward, Action: rewrite.AddPathPrefix("/changed")}), "/changed"},
 		} {
-			if what == "without Last" && name == "whole hosts" { // each of the later rules could match the new path
+			if what == "removing Last changes nothing" && name == "whole hosts" { // each of the later rules could match the new path
 				continue
 			}
-			if what == "in a later hook" && (name == "whole hosts" || name == "queries") { // all rules have its path
+			if what == "moving a rule to a later hook changes nothing" && (name == "whole hosts" || name == "queries") { // all rules match the same path
 				continue
 			}
 			report := compareRules(list, c.rules)
@@ -99,7 +100,7 @@ func TestGapNamesTheChangedRule(t *testing.T) {
 	require.Contains(t, report.Gaps[0].Reason, "a rule for /index.php")
 }
 
-func TestOneTemplateForManyRules(t *testing.T) {
+func TestGeneralRuleInFrontHidesManySpecificOnes(t *testing.T) {
 	general := []rewrite.Rule{lastURL("/old/{n}", "/new?n={n}")}
 	var both []rewrite.Rule
 	for i := range 400 {
@@ -109,7 +110,7 @@ func TestOneTemplateForManyRules(t *testing.T) {
 	require.Equal(t, "proved", summary(compareRules(append(general, both...), general)))
 }
 
-func TestListInARoute(t *testing.T) {
+func TestListInARouteIsComparedOnlyForTheRoutesHosts(t *testing.T) {
 	list := listOf(1000, listKinds["one host"])
 	of := func(host string, rules []rewrite.Rule) *site.Site {
 		return siteOf(t, entry{Pattern: route.Pattern{Host: host, Path: "/old"}, Rules: rules})
@@ -119,6 +120,8 @@ func TestListInARoute(t *testing.T) {
 	require.Equal(t, "proved", summary(analysis.Compare(of("other.test", list), of("other.test", list[1:]), nil)))
 }
 
+// redirects returns n routes that redirect, with paths made from format and their index, followed
+// by a route for all other paths.
 func redirects(n int, format string, pathType route.PathType) []entry {
 	entries := make([]entry, n)
 	for i := range entries {
@@ -128,6 +131,7 @@ func redirects(n int, format string, pathType route.PathType) []entry {
 	return append(entries, entry{Pattern: route.Pattern{Host: "h.test", Path: "/"}})
 }
 
+// nested returns routes for the n prefixes /a, /a/a, /a/a/a and so on.
 func nested(n int) []entry {
 	entries := make([]entry, n)
 	for i := range entries {
@@ -164,7 +168,8 @@ func TestListsTakeLinearWork(t *testing.T) {
 	c.AtMost("nested prefixes", cost.Work{Statements: 60_000_000, Bytes: 40 << 20}, compare(nested(500)))
 }
 
-// movedPrefixes returns redirects of /old/N to below another prefix.
+// movedPrefixes returns a Site with n routes that redirect by a rule: with to = "/new", /old/7/x
+// goes to /new/7/x.
 func movedPrefixes(t *testing.T, n int, to string) *site.Site {
 	entries := redirects(n, "/old/%d", route.Prefix)[:n]
 	for i, e := range entries {
@@ -199,7 +204,8 @@ func BenchmarkCompareLists(b *testing.B) {
 	}
 }
 
-// Short lists of routes are divided by one automaton, which is the reference for regions.
+// Dividing the paths by regions, as for long lists of routes, must give the same verdicts as
+// dividing them with one automaton, as for short lists.
 func TestRegionsAgreeWithOneAutomaton(t *testing.T) {
 	for _, c := range []check{sites, {"lint", checkLint, 300}} {
 		var want []analysis.Verdict
@@ -225,7 +231,7 @@ func TestRegionsFindUnreachableRoutes(t *testing.T) {
 	add := func(path string, pathType route.PathType, priority int) {
 		entries = append(entries, entry{Pattern: route.Pattern{Host: "h.test", Path: path, Type: pathType, Priority: priority}})
 	}
-	add(`/library/reference/older/page-99\d$`, route.Regex, -1) // exact paths take all ten
+	add(`/library/reference/older/page-99\d$`, route.Regex, -1) // exact routes win all ten paths that it matches
 	add(`/library/reference/older/page-7$`, route.Regex, 1)
 	add(`/library/{x}/older/{page}`, route.Template, 0)
 	var dead []string

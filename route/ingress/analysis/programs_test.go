@@ -1,6 +1,7 @@
 package analysis_test
 
-// Generated pairs of programs with hosts, queries and lists, held against all short URLs.
+// These tests generate pairs of programs with hosts, queries and long lists, and check each verdict
+// by running many short URLs through both programs.
 
 import (
 	"fmt"
@@ -16,11 +17,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/analysis"
 )
 
-// A drawing makes rules over so few names that they often meet.
+// A drawing is a source of random rules. They use so few hosts, paths and parameters that they
+// often match the same URLs.
 type drawing struct{ *rand.Rand }
 
 func draw[T any](d drawing, options ...T) T { return options[d.IntN(len(options))] }
 
+// rewriteURL returns a random RewriteURL action. Each "@" in the target is replaced by a literal or
+// by a variable of the source, so that "/b/@" becomes "/b/a" or "/b/{x}".
 func (d drawing) rewriteURL() rewrite.Action {
 	from := draw(d, "", "", "", "h.test", "x.w.test", "{h}.test", "{h}.w.test") +
 		draw(d, "/a", "/b", "/a/b", "/{$}", "/", "/a/", "/a/{x}", "/{x}/b", "/{x}/{y}", "/a/{x...}") +
@@ -66,6 +70,7 @@ func (d drawing) rule() rewrite.Rule {
 	return rewrite.Rule{Hook: draw(d, rewrite.BeforeLocation, rewrite.Forward, 0, 0, 0, 0, 0, 0), Action: action}
 }
 
+// listed returns a random Last rule, as a list of old addresses would have it.
 func (d drawing) listed() rewrite.Rule {
 	action := d.rewriteURL()
 	if d.IntN(5) == 0 {
@@ -146,7 +151,8 @@ func longListPair(d drawing) [2][]rewrite.Rule {
 	return pair
 }
 
-// movedRulePair returns rules that lead to each other. One changes its hook, its place or its Last.
+// movedRulePair returns rules whose results often match other rules. In the second version, one
+// rule may have another hook or place, or may have gained or lost Last.
 func movedRulePair(d drawing) [2][]rewrite.Rule {
 	paths := []string{"/a", "/b", "/a/b", "/b/a", "/A/B", "/ba"}
 	placed := func(action rewrite.Action) rewrite.Rule {
@@ -165,6 +171,7 @@ func movedRulePair(d drawing) [2][]rewrite.Rule {
 	return [2][]rewrite.Rule{rules, slices.Insert(others, draw(d, i, d.IntN(len(rules))), placed(drawn[i]))}
 }
 
+// isFiller reports whether r is one of the rules with which longListPair pads its lists.
 func isFiller(r rewrite.Rule) bool { return strings.Contains(r.Action.String(), "/old/") }
 
 func lastURL(from, to string) rewrite.Rule {
@@ -185,7 +192,9 @@ var shortURLs = func() (list []rewrite.URL) {
 	return list
 }()
 
-// observed is rewritten, with the way back for more URLs if reverse is set, and otherwise for none.
+// observed runs a program on one URL, without the analysis. It returns the URL after BeforeLocation
+// and the final URL, or nil if the URL is refused. If reverse is set, it adds how some sample
+// Locations and a cookie are mapped back.
 func observed(p *rewrite.Program, client rewrite.URL, reverse bool) (seen []string) {
 	u, all := client, rewrite.Result{}
 	for _, hook := range rewrite.Hooks() {
@@ -210,7 +219,9 @@ func observed(p *rewrite.Program, client rewrite.URL, reverse bool) (seen []stri
 	return append(seen, cookie)
 }
 
-// checkPair returns the verdict on a drawn pair, and an error if a proof or a witness is wrong.
+// checkPair returns the run function of a check for the pairs of programs that newPair draws. It
+// fails if a URL refutes a proof, or if both programs treat a witness alike, which is the request
+// of a reported Difference.
 func checkPair(newPair func(drawing) [2][]rewrite.Rule) func(seed uint64) (analysis.Verdict, error) {
 	return checkPairBy(analysis.ComparePrograms, newPair)
 }
@@ -264,28 +275,29 @@ func TestMostProgramsAreDecided(t *testing.T) {
 	}
 }
 
-func TestLowerPathAfterAMoveFromTheQuery(t *testing.T) {
+func TestLowerPathChangesAValueMovedFromTheQuery(t *testing.T) {
 	last, lower := lastURL("/docs?a=b&p={v}", "/docs/{v}"), rewrite.Rule{Action: rewrite.LowerPath()}
 	report := compareRules([]rewrite.Rule{last, lower}, []rewrite.Rule{{Action: last.Action.Inner()}, lower})
 	require.Equal(t, "path", summary(report))
 }
 
-// TestPlantedFaultsInURLs is like TestPlantedFaults for hosts, queries and lists.
-func TestPlantedFaultsInURLs(t *testing.T) {
+// TestPlantedFaultsInURLsAreNoticed is like TestPlantedFaultsAreNoticed for hosts, queries and
+// lists.
+func TestPlantedFaultsInURLsAreNoticed(t *testing.T) {
 	hook := inspect.Hook
 	defer func() { inspect.Hook = hook }()
 	for name, c := range map[string]struct {
 		check
 		spoil func(*inspect.Step)
 	}{
-		"no host matches": {shortLists, func(s *inspect.Step) {
+		"the analysis believes that no host matches": {shortLists, func(s *inspect.Step) {
 			if s.URL.Host != nil {
 				s.URL.Host[0] = inspect.Part{Text: "NEVER"}
 			}
 		}},
-		"the query stays":     {shortLists, func(s *inspect.Step) { s.Pass, s.Prepend, s.URL.Pairs = inspect.QueryPass{}, nil, nil }},
-		"no prefix is erased": {mixedPrograms, func(s *inspect.Step) { s.Pass.Prefixes = nil }},
-		"no rules overlap": {longLists, func(s *inspect.Step) {
+		"the analysis overlooks queries":           {shortLists, func(s *inspect.Step) { s.Pass, s.Prepend, s.URL.Pairs = inspect.QueryPass{}, nil, nil }},
+		"the analysis overlooks DeleteQueryPrefix": {mixedPrograms, func(s *inspect.Step) { s.Pass.Prefixes = nil }},
+		"the analysis believes that no rules overlap": {longLists, func(s *inspect.Step) {
 			for i := range s.Paths {
 				s.Paths[i].Outlines = []string{fmt.Sprintf("/%x", fmt.Sprint(s.Paths[i].Expr, s.URL))}
 			}

@@ -14,8 +14,9 @@ import (
 	"github.com/readdress/readdress/route/ingress/analysis"
 )
 
-// A template that replaces parts of the URL is proved equal to the same rules and to no others,
-// unless it leaves a URL as it is. Requests check each proof.
+// A redirect whose template replaces whole parts of the URL is proved equal to the redirect by the
+// corresponding rules, and to no other. There is no proof if the template can leave a URL
+// unchanged, because such a URL is not redirected. A few replayed requests check each proof.
 func TestTemplatesEqualRules(t *testing.T) {
 	type form struct {
 		parts urlparts.Parts

@@ -1,7 +1,8 @@
 package analysis_test
 
-// A replay confirms each finding, so only these tests protect the proofs. They send all
-// short requests to generated configurations.
+// The analysis confirms each difference and bypass by running a request through the real Site, but
+// nothing confirms a proof. These tests do: they generate configurations, and check each proof by
+// sending many short requests.
 
 import (
 	"fmt"
@@ -18,7 +19,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// shortPaths returns all paths of up to n of the symbols.
+// shortPaths returns all paths that consist of "/" and up to n of the symbols.
 func shortPaths(n int, symbols ...string) []string {
 	paths := []string{"/"}
 	for from := 0; n > 0; n-- {
@@ -34,7 +35,9 @@ func shortPaths(n int, symbols ...string) []string {
 
 var allPaths = slices.Concat(shortPaths(4, "a", "b", "/", ".", "%61", "%2f"), shortPaths(6, "a", "/"), []string{"/A/b"})
 
-// rewritten is the reference for programs.
+// rewritten runs a program on one URL, without the analysis. It returns the URL after
+// BeforeLocation, the final URL, and how two sample Locations are mapped back. All are empty if the
+// URL is refused.
 func rewritten(p *rewrite.Program, client rewrite.URL) (seen [4]string) {
 	if new(rewrite.Input).Clean(&client, nil) != nil {
 		return seen
@@ -88,10 +91,12 @@ func checkPrograms(seed uint64) (analysis.Verdict, error) {
 	return verdict, nil
 }
 
-// unchanged is the verdict on a mutation without effect.
+// unchanged stands in for the verdict if the two generated configurations are the same.
 const unchanged analysis.Verdict = -1
 
-// requestsFor combines every place, short path and value that the configurations mention.
+// requestsFor returns the requests to send to the Sites that worlds describes in JSON. It combines
+// listeners, hosts and short paths, and varies the method, a header, a cookie or the query only if
+// the JSON mentions it.
 func requestsFor(worlds string) (list []analysis.Request) {
 	kinds := []analysis.Request{{}}
 	vary := func(mention string, change func(*analysis.Request, string), values ...string) {
@@ -138,7 +143,9 @@ func decide(s *site.Site, r analysis.Request) *site.Decision {
 	return d
 }
 
-// answered is the reference for Sites. It returns false for a disguised path.
+// answered describes what a Site does with one request, without the analysis. It returns false if
+// the Site refuses the request before choosing a route, as it does for a disguised path, which
+// proofs do not cover.
 func answered(s *site.Site, r analysis.Request) (string, bool) {
 	d := decide(s, r)
 	switch {
@@ -168,6 +175,7 @@ func answered(s *site.Site, r analysis.Request) (string, bool) {
 	return fmt.Sprint(shares), true
 }
 
+// checkSites returns the verdict on two generated Sites, and an error if a request refutes a proof.
 func checkSites(seed uint64) (analysis.Verdict, error) {
 	g, h := newGenomes(seed, worldGenes)
 	a, textA := g.world()
@@ -188,7 +196,8 @@ func checkSites(seed uint64) (analysis.Verdict, error) {
 	return report.Verdict, nil
 }
 
-// checkLint holds Unreachable and Bypasses against all short requests.
+// checkLint returns the verdict of Bypasses on a generated Site. It returns an error if a request
+// reaches a route that Unreachable reports, or if requests show a bypass that was ruled out.
 func checkLint(seed uint64) (analysis.Verdict, error) {
 	g, _ := newGenomes(seed, worldGenes)
 	s, text := g.world()
@@ -212,12 +221,15 @@ func checkLint(seed uint64) (analysis.Verdict, error) {
 	return bypasses.Verdict, nil
 }
 
+// A check is a generated test. run builds the configurations for a seed, and returns the verdict of
+// the analysis, with an error if real requests contradict it. seeds is how many a full run tries.
 type check struct {
 	name  string
 	run   func(seed uint64) (analysis.Verdict, error)
 	seeds uint64
 }
 
+// tried returns the number of seeds to try in this run.
 func (c check) tried(t *testing.T) uint64 { return testsize.Of(t, c.seeds/5, c.seeds) }
 
 // verdicts runs the check, and counts its verdicts.
@@ -260,8 +272,8 @@ func FuzzProofs(f *testing.F) {
 	})
 }
 
-// TestPlantedFaults misleads the analysis, and expects the checks to notice a false proof.
-func TestPlantedFaults(t *testing.T) {
+// TestPlantedFaultsAreNoticed misleads the analysis, and expects the checks to notice a false proof.
+func TestPlantedFaultsAreNoticed(t *testing.T) {
 	hook, layoutOf := inspect.Hook, inspect.Site
 	expectFailure := func(name string, c check) {
 		defer func() { inspect.Hook, inspect.Site = hook, layoutOf }()
@@ -273,11 +285,11 @@ func TestPlantedFaults(t *testing.T) {
 		t.Errorf("the fault %q went unnoticed", name)
 	}
 	for name, spoil := range map[string]func(*inspect.Step){
-		"Last is ignored":        func(s *inspect.Step) { s.Last = false },
-		"only the first prefix":  func(s *inspect.Step) { s.Paths = s.Paths[:min(len(s.Paths), 1)] },
-		"everything is reversed": func(s *inspect.Step) { s.Reverse = inspect.ByPrefix },
-		"the query is kept":      func(s *inspect.Step) { s.Pass.DropsOthers = false },
-		"lazy is greedy": func(s *inspect.Step) {
+		"Last is ignored":                           func(s *inspect.Step) { s.Last = false },
+		"only the first prefix of a rule is seen":   func(s *inspect.Step) { s.Paths = s.Paths[:min(len(s.Paths), 1)] },
+		"every rule seems reversible by its prefix": func(s *inspect.Step) { s.Reverse = inspect.ByPrefix },
+		"dropping the query is overlooked":          func(s *inspect.Step) { s.Pass.DropsOthers = false },
+		"lazy repetition is taken for greedy": func(s *inspect.Step) {
 			for i := range s.Paths {
 				s.Paths[i].Expr = strings.ReplaceAll(s.Paths[i].Expr, "+?", "+")
 			}
@@ -294,9 +306,9 @@ func TestPlantedFaults(t *testing.T) {
 	}
 	type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener, rewrite.Input]
 	for name, spoil := range map[string]func(*layout){
-		"no listeners":    func(l *layout) { l.Listeners = nil },
-		"a table is lost": func(l *layout) { l.Tables = l.Tables[:1] },
-		"no conditions": func(l *layout) {
+		"the listeners are overlooked":            func(l *layout) { l.Listeners = nil },
+		"all tables but the first are overlooked": func(l *layout) { l.Tables = l.Tables[:1] },
+		"the lookup gets no method and no headers": func(l *layout) {
 			locate := l.Locate
 			l.Locate = func(r site.Request) *site.Route { r.Header = nil; return locate(r) }
 		},
