@@ -16,33 +16,43 @@ import (
 
 // This file runs rules on whole sets of URLs.
 
-// A branch is what rules do to the URLs for which the same of them match.
+// A branch is a set of URLs that the same rules of a chain match, together with what those rules
+// have made of the URLs. A chain starts with one branch for all URLs in question, and each rule
+// that matches only some of them splits it. TrimPathPrefix("/a"), for example, leaves one branch
+// in which /a/b has become /b, and one for the paths outside /a, which are unchanged.
 type branch struct {
-	path  []regular.Machine // from the client's path to the pieces of the new one
-	facts facts             // about the client's host and query
+	// path has transducers that accept the client's paths of this branch and write the new path.
+	// Usually there is one. A template that reorders captures, such as /$2/$1, needs several,
+	// whose outputs are the consecutive pieces of the new path.
+	path  []regular.Machine
+	facts facts // what the tests of rules have established about the client's host and query
 	endpoint
 	name  hostName
 	query queryState
 
-	// outline is set once the path has several pieces, placeholders or odd escapes. Few expressions
-	// can run on such a path, but its outline shows which of them cannot match.
+	// outline (see outlines.go) is set once the Machines no longer write the path just as the next
+	// rule would see it: the path has several pieces, placeholders (see value) or escapes that are
+	// not in normal form. Few expressions can run on such a path, but its outline still shows
+	// which of them cannot match.
 	outline    string
-	withValues bool // it has placeholders
-	mixedCase  bool // it may have upper-case letters that the Machines cannot find
-	lowered    bool // LowerPath has run on those
-	sealed     bool // a hook has ended since it got an outline
-	frozen     bool // no expression can run on it
+	withValues bool // the path has placeholders
+	mixedCase  bool // the path may have upper-case letters that the Machines cannot find
+	lowered    bool // LowerPath has run while mixedCase was set, which the Machines do not reflect
+	sealed     bool // a hook has ended since outline was set
+	frozen     bool // no expression at all can run on the path
 
-	doubled bool // the path began with "//" when the hook did
+	// doubled is set if the path began with "//" at the start of the hook, or if the hook leaves
+	// the path alone. Otherwise the end of the hook reduces leading slashes to one.
+	doubled bool
 
-	chosenHosts string            // which the allow list may have refused
-	allowed     []regular.Machine // sets of paths for which it has not
-	rest        string            // the steps that could not be followed
-	unknown     bool              // they may change the path
+	chosenHosts string            // describes the hosts built from parts of the request, with their allow lists
+	allowed     []regular.Machine // accept client paths from which such a host is on its allow list
+	rest        string            // describes the steps that could not be followed; see runner.stop
+	unknown     bool              // the steps in rest may change the path
 
-	reverse inspect.Reverse
-	applied []string // the steps that have changed the path
-	lenient string   // whether each of them is
+	reverse inspect.Reverse // how the paths in responses are mapped back
+	applied []string        // describes each step that has changed the path
+	lenient string          // "true" or "false" for the Step.Lenient of each applied substitution
 }
 
 // An endpoint is the scheme and the port of a URL.
@@ -57,7 +67,8 @@ func (e *endpoint) omitDefaultPort() {
 	}
 }
 
-// A runner finds the branches of chains. Their placeholders have the same meaning.
+// A runner runs chains on sets of URLs and collects the resulting branches. Branches that are to be
+// compared must come from one runner, because their placeholders are indexes into its values.
 type runner struct {
 	*prover
 	values   []value
@@ -70,13 +81,14 @@ func (r *runner) run(c chain, start branch) []branch {
 	return r.branches
 }
 
-// only returns b for the requests whose path is now in d. It reports whether there are any.
+// only narrows b to the requests whose rewritten path is in d. It reports whether there are any.
 func (r *runner) only(b branch, d domain) (branch, bool) {
 	b.path = []regular.Machine{b.path[0].Then(r.texts(d), &r.budget)}
 	return b, len(b.path[0]) > 0
 }
 
-// stop ends a branch early. It can then only equal one with the same steps ahead of it.
+// stop ends a branch at a step that cannot be followed, and records the remaining steps as text.
+// The branch can then be proved equal only to one that has stopped before the same steps.
 func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
 	ahead := append(chain{steps}, later...)
 	b.rest, b.unknown = fmt.Sprint(b.doubled, b.sealed, ahead), ahead.has(readsPath)
@@ -87,6 +99,8 @@ func (r *runner) stop(b branch, steps []inspect.Step, later chain) {
 	r.branches = append(r.branches, b)
 }
 
+// beginHook runs the first hook of c on b, and then the others. Paths that begin with "//" get a
+// branch of their own, because Program.Apply reduces leading slashes only where they are new.
 func (r *runner) beginHook(b branch, c chain) {
 	switch {
 	case len(c) == 0:
@@ -111,8 +125,10 @@ var (
 	dropSlashes = inspect.Substitution{Expr: "^/*(.*)", Template: supplySlash.Template}
 )
 
-// endHook does what Apply does after the last rule. Whether Apply refuses the path follows
-// from the path itself, so that matters only if a later hook changes it again.
+// endHook does what Program.Apply does after the last rule of a hook, and goes on to the next hook.
+//
+// Apply refuses a path with new dot segments. Two sides that make the same path refuse alike, so
+// such paths need a branch of their own only if a later hook could change them again.
 func (r *runner) endHook(b branch, later chain) {
 	b.query.endHook(len(later) == 0)
 	if !b.doubled && !b.sealed && len(b.path) == 1 {
@@ -131,10 +147,10 @@ func (r *runner) endHook(b branch, later chain) {
 	}
 }
 
-// A position is a step with all that follows it.
+// A position is a place in a chain: the current step and all that follows it.
 type position struct {
-	steps []inspect.Step // of its hook
-	later chain
+	steps []inspect.Step // the current step and the rest of its hook
+	later chain          // the hooks after that
 }
 
 // afterMatch returns the steps of the hook that run if the first has matched.
@@ -145,6 +161,7 @@ func (at position) afterMatch() []inspect.Step {
 	return at.steps[1:]
 }
 
+// step runs steps, and then the later hooks, on b. The finished branches are added to r.branches.
 func (r *runner) step(b branch, steps []inspect.Step, later chain) {
 	if !r.budget.Spend(1 + len(steps)) {
 		return
@@ -201,6 +218,7 @@ func (b *branch) setAuthority(s *inspect.Step) {
 	}
 }
 
+// replaceHostSuffix splits b by whether its host has the suffix, and replaces it where it does.
 func (r *runner) replaceHostSuffix(b branch, at position) {
 	var labels []inspect.Part
 	for _, label := range slices.Backward(splitLabels(at.steps[0].Args[0])) {
@@ -228,6 +246,8 @@ func (r *runner) passOverQuery(b branch, at position) {
 	}
 }
 
+// addDefault follows DefaultQuery: it splits b by whether the query has the parameter, and adds the
+// default where it does not.
 func (r *runner) addDefault(b branch, at position) {
 	name, pair := at.steps[0].Args[0], at.steps[0].Args[1]
 	s := r.sort(b)
@@ -248,9 +268,11 @@ func (r *runner) addDefault(b branch, at position) {
 // upperCase matches a path with an upper-case letter outside its escapes.
 const upperCase = `^(?:[^%]|%..)*[A-Z]`
 
+// loweredPath stands for LowerPath in branch.applied.
 const loweredPath = "lower case"
 
-// lowerPath keeps apart the paths that LowerPath changes, because it is part of their way back.
+// lowerPath follows LowerPath. The paths that it changes get a branch of their own, because only
+// for those does it affect how responses are mapped back.
 func (r *runner) lowerPath(b branch, at position) {
 	if b.outline != "" {
 		b.outline = string(escape.AppendNormal(nil, strings.ToLower(b.outline), true))
@@ -272,14 +294,17 @@ func (r *runner) lowerPath(b branch, at position) {
 	}
 }
 
-// effects describe a branch apart from its path and its captures, so that equal values do the same.
+// effects describe what a branch does, apart from its path and the text of its captures. They can
+// be compared with ==.
 type effects struct {
 	endpoint
 	name, query, chosenHosts, rest string
 	lowered                        bool
 }
 
-// describe returns the effects of b on the requests with some facts, and the captures in them.
+// describe returns the effects of b on the requests of which the known facts hold. It also returns
+// the captures of the path that b has put into the host or the query, which the caller has to
+// compare as Machines.
 func (r *runner) describe(b *branch, known facts) (e effects, captures []regular.Machine) {
 	e = effects{b.endpoint, b.name.tail, b.query.describe(known, b.rest == ""), b.chosenHosts, b.rest, b.lowered}
 	if b.name.cut != wholeName && !known.isAbsent(field{label: b.name.cut}) {

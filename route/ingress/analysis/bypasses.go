@@ -27,8 +27,10 @@ type Bypass struct {
 	Guarded, Open               *site.Route
 	GuardedRequest, OpenRequest Request
 	SamePods                    bool // the routes have different Services; see [Options]
-	// Outranked is set if the guarded route matches the open request too, and Below if its path is
-	// exact and the open request only adds a slash. GuardedRequest then does not lead to Path.
+	// Outranked is set if the guarded route matches the open request too, but the open route is
+	// tried first. Below is set if the guarded route has an exact path, such as /admin, and the
+	// open request only adds a slash. In both cases GuardedRequest does not lead to Path through
+	// Guarded.
 	Outranked, Below bool
 }
 
@@ -41,10 +43,10 @@ type Bypass struct {
 // It also finds a broader or equal route that is tried before the guarded one, and an open
 // /admin/ beside a guard for exactly /admin.
 //
-// A route is open if it lacks one of the guards and has none of its own in return. A wider allow
-// list is none, and a deny list makes up for no login. Routes for different methods are not
-// compared. There is one Bypass for each pair of routes, and one for all hosts that repeat the
-// same paths.
+// A route counts as open if it lacks one of the guards, and has no other guard that makes up for
+// it. A wider allow list does not make up for a narrower one, nor does a deny list for a login.
+// Routes for different methods are not compared. There is one Bypass for each pair of routes, and
+// one for all hosts that repeat the same paths.
 func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 	b := &bypasses{
 		prover:    newProver(opts),
@@ -87,12 +89,13 @@ func Bypasses(s *site.Site, opts *Options) Report[Bypass] {
 	return newReport(b.prover, b.found)
 }
 
+// bypasses is the state of one call of Bypasses.
 type bypasses struct {
 	*prover
 	guardbook
-	guarded          map[pathOf][]*site.Route
-	flows            map[ingress.Target][]*flow // to each backend that has a guarded route
-	settled, doubted map[[2]*site.Route]bool    // the pairs that are in found, and in gaps
+	guarded          map[pathOf][]*site.Route   // the guarded routes without conditions
+	flows            map[ingress.Target][]*flow // the keys are the backends that have a guarded route
+	settled, doubted map[[2]*site.Route]bool    // the pairs of routes that have a Bypass, and a Gap
 	found            []Bypass
 }
 
@@ -123,17 +126,22 @@ func isConditional(e *ingress.Entry) bool {
 	return len(e.When.Methods)+len(e.When.Headers)+len(e.When.Cookies)+len(e.When.Query) > 0
 }
 
-// A flow is the requests of a cell on their way to one backend.
+// A flow is the requests of one cell on their way through the winning route to one backend. A
+// bypass is a guarded and an open flow that can deliver the same path to the same backend: for
+// example, the flow of a guarded /admin, and that of an open /public whose prefix is trimmed.
 type flow struct {
 	flowKey
 	site    *site.Site
 	route   *site.Route
-	request Request
-	sent    []regular.Machine   // from the paths of the cell to those that the backend gets, once needed
-	swaps   [][]regular.Machine // the branches that write two pieces
+	request Request // an example from the cell
+
+	// sentBy fills these when they are first needed.
+	sent  []regular.Machine   // from the paths of the cell to those that the backend gets
+	swaps [][]regular.Machine // the paths of the branches that have two pieces, as for /$2/$1
 }
 
-// Flows with the same key have the same bypasses.
+// A flowKey has all that the bypasses of a flow depend on. Only one flow is kept for each key, so
+// hosts that repeat the same routes are examined once.
 type flowKey struct {
 	destination
 	method, rules, guards string
@@ -142,14 +150,15 @@ type flowKey struct {
 
 func isGuarded(r *site.Route) bool { return r.Entry.Protection() == ingress.Restricted }
 
-// A destination is a backend that a route sends the client's path to, or would without
-// its guard.
+// A destination is a backend to which a route sends the client's path, or would if the route were
+// not closed or refusing. Besides the route's own backends, that can be a fallback, a mirror or an
+// error page.
 type destination struct {
 	name        string
 	target, own ingress.Target // with and without Options.SamePods
 	service     ingress.Service
-	backend     int  // whose rules apply, or -1 for those of the entry alone
-	serves      bool // it does get requests
+	backend     int  // the index of the backend whose rules apply, or -1 for none
+	serves      bool // the route really sends it requests
 }
 
 func (p *prover) destinations(r *site.Route) (list []destination) {
@@ -195,6 +204,7 @@ func (p *prover) sameServer(a, b destination) bool {
 	return a.target == b.target && (p.opts.Apart == nil || !p.opts.Apart(a.service, b.service))
 }
 
+// collect records the flows of a cell to those backends that have a guarded route.
 func (b *bypasses) collect(s *site.Site, c *cell, seen map[flowKey]bool) {
 	r := c.winners[0]
 	if r == nil || r.Entry.Redirect != nil && r.Entry.Redirect.Pattern == "" {
@@ -216,9 +226,9 @@ func (b *bypasses) collect(s *site.Site, c *cell, seen map[flowKey]bool) {
 	}
 }
 
-// cross compares the guarded and the open flows to one backend.
+// cross compares each guarded flow to one backend with each flow to it that has weaker guards.
 func (b *bypasses) cross(flows []*flow) {
-	weaker := make(map[string][]*flow) // by guards, which many paths share
+	weaker := make(map[string][]*flow) // cached by the guards, which many flows share
 	for _, guarded := range flows {
 		if !isGuarded(guarded.route) || guarded.backend < 0 {
 			continue
@@ -247,7 +257,8 @@ func (b *bypasses) cross(flows []*flow) {
 	}
 }
 
-// meet looks for a path that two flows have in common, and reports whether it has found one.
+// meet looks for a path that both flows deliver to the backend, and reports whether it has recorded
+// a Bypass for one. If the automata find such a path but no replay confirms it, meet records a Gap.
 func (b *bypasses) meet(guarded, open *flow) bool {
 	suspected := false
 	// The Site refuses many unusual spellings, so a second round tries ordinary ones.
@@ -283,7 +294,9 @@ func (b *bypasses) meet(guarded, open *flow) bool {
 	return false
 }
 
-// sentBy returns Machines that write at least the paths that a flow sends.
+// sentBy returns Machines from the client's paths of a flow to the paths that its backend gets.
+// Where the rules cannot be followed exactly, the Machines write more paths than the real rules do,
+// so that no bypass is missed.
 func (b *bypasses) sentBy(f *flow) []regular.Machine {
 	if f.sent != nil {
 		return f.sent
@@ -320,7 +333,8 @@ func (b *bypasses) sentBy(f *flow) []regular.Machine {
 // normal decodes the escapes that no backend tells from their characters, such as %61.
 func normal(path string) string { return string(escape.AppendNormal(nil, path, false)) }
 
-// confirm replays a path of each flow, and records a bypass if the backend gets the same.
+// confirm replays a request of each flow, with the given paths. If the backend gets the same path
+// from both, it records a Bypass and reports true.
 func (b *bypasses) confirm(guarded, open *flow, paths [2]string) bool {
 	found := Bypass{
 		Backend:        open.name,
@@ -340,7 +354,9 @@ func (b *bypasses) confirm(guarded, open *flow, paths [2]string) bool {
 	return true
 }
 
-// confirmSwap looks for an open request whose two pieces make up what a guarded path becomes.
+// confirmSwap is confirm for an open flow that reorders captures, for which sentBy is not exact. It
+// takes what the guarded flow makes of path, cuts that in two at each position, and looks for an
+// open request whose two pieces are those halves.
 func (b *bypasses) confirmSwap(guarded, open *flow, path string) bool {
 	writing := func(m regular.Machine, text string) regular.Machine {
 		return m.Then(b.texts(domain{with: "^" + regexp.QuoteMeta(text) + "$"}), &b.budget)

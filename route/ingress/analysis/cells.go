@@ -19,16 +19,28 @@ import (
 
 // This file divides requests by listener, host and path.
 
-// A cell is a set of requests for which each Site chooses one route.
+// A cell is a set of requests that routing cannot tell apart: they arrive on the same listener, the
+// same host and path patterns match them, and they agree in the conditions that the lookup tests.
+// Each Site therefore sends all of them to one route, the cell's winner, and looking up one example
+// request shows which route that is.
+//
+// For example, the prefixes /api and /api/v1 divide the paths of a host into three sets: those
+// under /api/v1, the other paths under /api, and all the rest. Each set is one cell on each
+// listener, or two if its route also asks for a header.
+//
+// The embedded probe holds the listener and the current method, headers and query. The explorer
+// reuses one cell value for all their combinations, so a visitor must not keep it.
 type cell struct {
 	*probe
 	host     host
 	paths    *pathSet
-	matching []*site.Route  // whose host and path match
-	winners  [2]*site.Route // of each Site, or nil
+	matching []*site.Route  // the routes of all Sites whose host and path match
+	winners  [2]*site.Route // the route that each Site chooses, or nil
 }
 
-// A host stands for all names that the same patterns match.
+// A host stands for all host names that the same host patterns match. pattern is the most specific
+// of those patterns, such as "*.example.com", or empty if none matches. example is one of the
+// names, such as "a.example.com".
 type host struct{ pattern, example string }
 
 type layout = inspect.Layout[site.Site, site.Route, site.Request, site.Listener, rewrite.Input]
@@ -42,11 +54,12 @@ type explorer struct {
 	input        rewrite.Input
 	inputsDiffer bool
 	method       variable
-	listeners    []site.Listener        // without hosts
-	byHost       map[string][]candidate // has the hosts of listeners too
+	listeners    []site.Listener        // with an empty Host; the first two are the defaults
+	byHost       map[string][]candidate // by host pattern; listeners' hosts are keys too
 }
 
-// A candidate is a route with an expression for its paths.
+// A candidate is a route that may get requests for a host, with its table and a regular expression
+// for its paths.
 type candidate struct {
 	*site.Route
 	table *route.Table[*site.Route]
@@ -85,6 +98,7 @@ func (p *prover) explorer(sites ...*site.Site) *explorer {
 	return x
 }
 
+// index adds the routes and the listeners of a Site to x.
 func (x *explorer) index(l layout) {
 	for _, part := range l.Tables {
 		for pattern, r := range part.Table().All() {
@@ -93,6 +107,7 @@ func (x *explorer) index(l layout) {
 	}
 	for _, listener := range l.Listeners {
 		name := route.Pattern{Host: listener.Host}.Canonical().Host
+		// Make the listener's host a key even if it has no routes, so that it is explored.
 		x.byHost[name] = slices.Clip(x.byHost[name])
 		listener.Host = ""
 		if !slices.Contains(x.listeners, listener) {
@@ -101,7 +116,8 @@ func (x *explorer) index(l layout) {
 	}
 }
 
-// expression returns one for the paths of a valid and canonical pattern.
+// expression returns a regular expression for the paths that p matches. p must be valid and
+// canonical.
 func expression(p route.Pattern) string {
 	switch p.Type {
 	case route.Exact:
@@ -133,8 +149,9 @@ func expression(p route.Pattern) string {
 	return "^" + regex.Enclose(p.Path)
 }
 
-// hosts returns each name, a new name one and two labels below each wildcard, and an
-// unrelated one.
+// hosts returns the hosts to explore: each exact name, two unused names for each wildcard, and one
+// name that no pattern matches. The names for *.example.com are like a.example.com and
+// a.a.example.com, because in some tables a wildcard matches only one label.
 func (x *explorer) hosts() (list []host) {
 	unused := func(label, suffix string) string {
 		for n, name := 2, label+suffix; ; n, name = n+1, label+strconv.Itoa(n)+suffix {
@@ -194,7 +211,8 @@ func (x *explorer) pathDomain() domain {
 	return domain{normalPath, strings.Join(changed, "|")}
 }
 
-// dividePaths yields the cells of a host's paths, with the indexes of the groups that match them.
+// dividePaths divides the paths of a host into sets that the same groups match. It yields each set
+// with the indexes of those groups.
 func (x *explorer) dividePaths(groups []pathGroup) iter.Seq2[*pathSet, []int] {
 	if isLongList(groups) {
 		return x.divideByRegions(groups)
@@ -208,13 +226,17 @@ func (x *explorer) dividePaths(groups []pathGroup) iter.Seq2[*pathSet, []int] {
 	}
 }
 
-// setOf returns the same set whenever it gets the same cell, so that hosts share their answers.
+// setOf returns the paths of c, with the same pointer each time. The pointer is part of cache keys,
+// so hosts with the same path patterns can share the results of comparisons.
 func (p *prover) setOf(c *regular.Cell) *pathSet {
 	return remember(p, c, func() *pathSet { return &pathSet{c.Example, c.Texts} })
 }
 
-// divideAtOnce returns the cells of a host's paths. Ordinary ones take a hundredth of its
-// budget, so once other hosts have used up the reserve, it gives up after a tenth.
+// divideAtOnce divides the paths of a host with one automaton for all its groups.
+//
+// For an ordinary host, that takes about a hundredth of the budget. Once other hosts have used up
+// the reserve, it may take only a tenth, so that many hosts that are too complex do not each spend
+// their whole budget.
 func (x *explorer) divideAtOnce(groups []pathGroup) []*regular.Cell {
 	exprs := make([]string, len(groups))
 	for i := range groups {
@@ -232,7 +254,8 @@ func (x *explorer) divideAtOnce(groups []pathGroup) []*regular.Cell {
 	return cells
 }
 
-// maxGlances is how many cells of a host are still visited once its budget is spent.
+// maxGlances is how many sets of paths explore still visits after a host's budget has run out.
+// Nothing can be proved then, but their example requests may still show a finding.
 const maxGlances = 500
 
 // explore visits the cells of h, and records a gap if it may have missed one.
@@ -273,7 +296,9 @@ func (x *explorer) explore(h host, visit func(*cell)) {
 	}
 }
 
-// exploreCell divides a cell of paths by listeners and conditions.
+// exploreCell takes a cell of which only the host and the paths are set, and visits it once for
+// each listener and each combination of conditions. It returns the reason why it may have missed
+// some requests, or "".
 func (x *explorer) exploreCell(c *cell, visit func(*cell)) (reason string) {
 	u := rewrite.URL{Host: c.host.example, Path: c.paths.example}
 	if x.input.Clean(&u, nil) != nil || u.Path != c.paths.example {

@@ -11,14 +11,20 @@ import (
 
 // This file collects the rules that a request runs through.
 
-// A chain has the steps of each hook that has any, in order.
+// A chain is the rewrite rules that a request runs through: one list of steps for each hook that
+// has rules, in the order of the hooks. A step is a rule in the normal form of package inspect.
 type chain [][]inspect.Step
 
-// These steps come from no rule. See listComparison.
+// These operations belong to no rule. A listComparison inserts them to ask about a part of a list.
 const (
-	opFocus    = 1<<8 - 1 - iota // lets only the URLs pass that its Paths and URL match
-	opList                       // stands for a list of rules that is left out, and all that follows
-	opReplaced                   // is like opList, but lets the URLs pass whose path a substitution has just made
+	// opFocus drops the URLs that its Paths and URL do not match, and changes nothing in the others.
+	opFocus = 1<<8 - 1 - iota
+	// opList stands for a list of rules that is left out. A branch stops there, so the comparison
+	// shows whether both sides reach the list with the same URL.
+	opList
+	// opReplaced is like opList, except that a branch goes on if the latest change to its path was
+	// a substitution.
+	opReplaced
 )
 
 func (c chain) then(p *rewrite.Program, hooks ...rewrite.Hook) chain {
@@ -37,7 +43,8 @@ func (c chain) thenSteps(steps []inspect.Step) chain {
 	return append(slices.Clip(c), steps)
 }
 
-// chainTo returns the rules of r and, unless it is -1, those of a backend.
+// chainTo returns the AfterLocation rules of r, followed by the Forward rules of the backend with
+// the given index. With the index -1 it returns only the former.
 func chainTo(r *site.Route, backend int) chain {
 	c := chain(nil).then(r.Compiled.Program, rewrite.AfterLocation)
 	if backend < 0 {

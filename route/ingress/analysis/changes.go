@@ -10,22 +10,24 @@ import (
 	"github.com/readdress/readdress/rewrite"
 )
 
-// This file cuts two long programs down to the steps that have to do with their changes.
+// This file reduces two long programs to the steps that are relevant to the changes between them.
 //
-// Both treat a URL alike unless a changed step matches it. If one does, each step that matched
-// earlier has made a path that leads there, and each that matches later gets a path that comes from
-// there. All other steps miss such a URL, so the programs are equal if they are equal without them.
+// Both programs treat a URL alike unless a changed step matches it. If one does, then any step that
+// matched before it has made a path that leads to the changed step, and any step that matches after
+// it gets a path that comes from the changed step. All other steps miss such a URL, so the programs
+// are equal if they are equal without those steps.
 
 // A mergedStep is a step that both versions of a hook have in the same place, or that only one has.
 type mergedStep struct {
 	*inspect.Step
-	in     [2]bool
-	needed bool
+	in     [2]bool // which sides have it
+	needed bool    // it is relevant to a change; see markNeeded
 }
 
 func (s *mergedStep) isChanged() bool { return s.in[0] != s.in[1] }
 
-// A merger has the steps of two programs for each hook, in the order of both.
+// A merger has, for each hook, the steps of two programs merged into one list, like the lines of a
+// diff.
 type merger [][]mergedStep
 
 func mergePrograms(programs [2]*rewrite.Program) (m merger) {
@@ -35,9 +37,11 @@ func mergePrograms(programs [2]*rewrite.Program) (m merger) {
 	return m
 }
 
-// mergeSteps pairs equal steps in order. A pair that it overlooks only counts as a change.
+// mergeSteps merges two lists of steps, and keeps the order of both. It need not find the shortest
+// result: an equal pair that it overlooks counts as a change, which costs time but is safe.
 func mergeSteps(a, b []inspect.Step) (merged []mergedStep) {
-	surplus := make(map[string]int) // of what is left of a, over what is left of b
+	// surplus is how many more times each step occurs in the rest of a than in the rest of b.
+	surplus := make(map[string]int)
 	for i := range a {
 		surplus[fmt.Sprint(a[i])]++
 	}
@@ -62,14 +66,14 @@ func mergeSteps(a, b []inspect.Step) (merged []mergedStep) {
 	return merged
 }
 
-// markNeeded marks the steps that have to do with the changes. It reports false if it cannot tell,
-// or if they are too many.
+// markNeeded marks the steps that are relevant to the changes. It reports false if it cannot tell
+// which those are, or if there are too many.
 func (m merger) markNeeded() bool {
 	count := 0
 	for _, hook := range m {
 		for i := range hook {
 			s := &hook[i]
-			if hasOp(s.Step, rewrite.OpHostFromPathPrefix) { // no outline says what it makes
+			if hasOp(s.Step, rewrite.OpHostFromPathPrefix) { // its resulting paths have no outline
 				return false
 			}
 			s.needed = s.isChanged() || s.Paths == nil
@@ -88,7 +92,9 @@ func (m merger) markNeeded() bool {
 	return m.markEarlier()
 }
 
-// markLater marks the steps that may match after a changed one has, or would have on the other side.
+// markLater marks the steps that may match a URL after a changed step has matched it. That includes
+// the unchanged URL, which the side without that step passes on. It reports false if there are too
+// many paths to track.
 func (m merger) markLater() bool {
 	var paths outlineSet
 	for _, hook := range m {
@@ -116,7 +122,8 @@ func (m merger) markLater() bool {
 	return true
 }
 
-// markEarlier marks the steps that may match before a changed one does.
+// markEarlier marks the steps whose result may lead to a changed step, directly or through further
+// steps. It reports false if there are too many paths to track.
 func (m merger) markEarlier() bool {
 	var paths outlineSet
 	for _, hook := range slices.Backward(m) {
@@ -151,7 +158,8 @@ func (m merger) needed(side int) [][]inspect.Step {
 	return hooks
 }
 
-// firstChange returns a clause that names the first changed step, if that is a rule for some paths.
+// firstChange returns a clause for the reason of a Gap that names the first changed step by its
+// path. It returns "" if that step does not match by path.
 func (m merger) firstChange() string {
 	for _, hook := range m {
 		i := slices.IndexFunc(hook, func(s mergedStep) bool { return s.isChanged() })
@@ -178,7 +186,8 @@ func resultsOf(s *inspect.Step) (outlines []string) {
 	return outlines
 }
 
-// An outlineSet ignores letter case, so LowerPath takes no path into it or out of it.
+// An outlineSet is a set of outlines (see outlines.go). It ignores letter case, so that LowerPath
+// rules need not be followed: they cannot move a path into the set or out of it.
 type outlineSet []string
 
 func (set *outlineSet) add(outlines []string) {

@@ -32,6 +32,7 @@ func Compare(a, b *site.Site, opts *Options) Report[Difference] {
 	return report
 }
 
+// A comparison is the state of one call of Compare.
 type comparison struct {
 	*explorer
 	*replayer
@@ -63,6 +64,8 @@ func (c *comparison) try(r Request, routes [2]*site.Route) bool {
 	return d.What != "" && d.Routes == routes
 }
 
+// visit tries to prove that the winners of a cell treat its requests alike. If that fails, it
+// replays the requests that may show a difference, and records a Gap if none does.
 func (c *comparison) visit(at *cell) {
 	if at.winners == [2]*site.Route{} {
 		return
@@ -105,7 +108,8 @@ func (c *comparison) visit(at *cell) {
 	}
 }
 
-// leadApart reports whether the winners redirect the request of a cell to different places by their rules.
+// leadApart reports whether both winners redirect by rewrite rules, and a replay of the cell's
+// example request already shows different locations. An attempt at a proof would then be wasted.
 func (c *comparison) leadApart(at *cell) bool {
 	a, b := at.redirects()
 	if a == nil || len(a.Rules) == 0 || reflect.DeepEqual(a.Rules, b.Rules) {
@@ -115,7 +119,9 @@ func (c *comparison) leadApart(at *cell) bool {
 	return d.What == "location" && d.Routes == at.winners
 }
 
-// trySpellings replays a few of the unusual spellings that no proof covers.
+// trySpellings replays r with a few disguised paths, such as //admin and /admin%2fx, which proofs
+// do not cover. They matter if a route is guarded or closed, or if the Sites clean URLs
+// differently.
 func (c *comparison) trySpellings(r Request, routes [2]*site.Route) {
 	isProtected := func(r *site.Route) bool { return r != nil && r.Entry.Protection() >= ingress.AllInvalid }
 	if c.inputsDiffer || slices.ContainsFunc(routes[:], isProtected) {
@@ -126,19 +132,20 @@ func (c *comparison) trySpellings(r Request, routes [2]*site.Route) {
 	}
 }
 
-// A trial tries to prove that the winners of a cell treat all its requests alike. It makes
-// their outcomes as a replay does, but with the class of each rewrite in place of a URL.
+// A trial tries to prove that the winners of a cell treat all its requests alike. It builds and
+// compares their outcomes as a replay does. But where a replay has the rewritten URL of one
+// request, a trial has a label that stands for the rewrite of all requests; see classify.
 type trial struct {
 	*explorer
 	*cell
-	hasPatterns bool
-	thorough    bool        // look into the patterns of redirects even if they are the same
+	hasPatterns bool        // a winner redirects by a regular expression on the whole URL
+	thorough    bool        // analyze such expressions even if both sides have the same
 	leadApart   bool        // the redirects are known to differ, so no automata are built for them
-	classes     []rewriting // one of each class of equal ones
+	classes     []rewriting // one rewriting for each label that classify has given out
 
-	unproved string // why, or empty if there is a proof
-	rewrites string // why two rewrites are in different classes
-	suspects []Request
+	unproved string    // why there is no proof, or empty if there is one
+	rewrites string    // why classify could not prove two rewritings equal
+	suspects []Request // requests to replay, because they may show a difference
 }
 
 func (t *trial) run(profiles *[2]profile) {
@@ -170,7 +177,8 @@ func (t *trial) run(profiles *[2]profile) {
 	}
 }
 
-// require notes if two outcomes are not the same.
+// require records in t.unproved that there is no proof if the two outcomes differ, or if the CORS
+// policies of the winners permit different things.
 func (t *trial) require(o [2]outcome, redirected bool) {
 	if what, _ := t.opts.difference(o[0], o[1]); what != "" {
 		t.unproved = cmp.Or(t.unproved, t.rewrites, "the routes may differ in "+what+", but no request was found that shows it")
@@ -183,7 +191,9 @@ func (t *trial) require(o [2]outcome, redirected bool) {
 	}
 }
 
-// sent stands for the URLs that a backend gets.
+// sent returns the aspects that stand for the URLs which a backend gets, as labels from classify.
+// The URL before the backend's own rules counts too if something else can see it: a variable in a
+// setting, SendPrefix, a mirror or an error page.
 func (t *trial) sent(p *profile, backend int) []aspect {
 	e, start := p.Entry, endpoint{t.base.URL.Scheme, asSent}
 	list := []aspect{{"path", t.classify(rewriting{chain: chainTo(p.Route, backend), start: start}, p.reverse)}}
@@ -194,7 +204,14 @@ func (t *trial) sent(p *profile, backend int) []aspect {
 	return list
 }
 
-// classify returns the same text for rewritings that are proved equal on the cell.
+// classify returns a label for r, such as "class 0", so that rewrites can be compared as text like
+// any other setting. r gets the label of an earlier rewriting if the two are proved to make the
+// same URL of every request in the cell and, if reverse is set, to map responses back alike.
+// Otherwise it gets a new label, and the requests that may tell it from the earlier ones are added
+// to t.suspects.
+//
+// For example, TrimPathPrefix("/api") and StripPathSegments(1) get the same label in a cell whose
+// paths are all under /api.
 func (t *trial) classify(r rewriting, reverse bool) string {
 	for i, known := range t.classes {
 		if known.redirect != r.redirect {

@@ -18,13 +18,15 @@ import (
 
 // This file divides requests by method, headers, cookies and query.
 
-// A variable is a part of a request that conditions test.
+// A variable is a part of a request that the conditions of routes test: the method, the Host
+// header, or one header, cookie or query parameter.
 type variable struct {
 	in     place
 	name   string
-	values []string // one for each way in which the tests can turn out
+	values []string // an example value for each way in which the tests can turn out
 }
 
+// A place is the part of a request in which a variable is found.
 type place int8
 
 const (
@@ -38,21 +40,25 @@ const (
 // absent is the value of a variable that the request lacks.
 const absent = "\xff"
 
-// A probe goes through the combinations of values like an odometer. It is a route.Request
-// and varies only what it is asked for, so routes with n different headers take n+1
-// requests rather than 2ⁿ.
+// A probe enumerates the combinations of values that the variables of a cell can have. It is the
+// route.Request that the lookup reads, and it varies only the variables that the lookup has asked
+// for. With n routes that each test another header, the lookup stops at the first header that
+// matches, so n+1 requests are enough rather than 2ⁿ.
 type probe struct {
 	base      Request
 	variables []*variable
 	chosen    []choice // in the order in which they were asked for
-	gap       string   // why the values may be incomplete
+	gap       string   // why the values may not cover all requests, or empty
 }
 
+// A choice is the current value of a variable, as an index into its values.
 type choice struct {
 	*variable
 	index int
 }
 
+// value returns the current value of v. From the first call on, v is among the variables that next
+// varies.
 func (p *probe) value(v *variable) string {
 	for _, c := range p.chosen {
 		if c.variable == v {
@@ -74,7 +80,8 @@ func (p *probe) next() bool {
 	return false
 }
 
-// begin returns the request to look up. A table reads the URL without asking.
+// begin returns the request to look up for the current combination. A table reads the host and the
+// query from the URL without calling the probe, so begin chooses their values in advance.
 func (p *probe) begin() site.Request {
 	for _, v := range p.variables {
 		if v.in == inHost || v.in == inQuery {
@@ -126,7 +133,8 @@ func (r Request) withParam(name, value string) Request {
 	return r
 }
 
-// methods returns those that routes or redirects tell apart, and one for all others.
+// methods returns the variable for the request method. Its values are the methods that routes or
+// redirects tell apart, and one more that stands for all other methods.
 func methods(sites []*site.Site) variable {
 	list := []string{"GET", "POST", "HEAD"}
 	for r := range site.Join(sites...).Routes() {
@@ -182,10 +190,12 @@ func (x *explorer) newProbe(c *cell, base Request) *probe {
 	return p
 }
 
+// notInField matches text that cannot be a header's value: it has a control character other than a
+// tab, or ends in white space.
 const notInField = `[\x00-\x08\n-\x1f\x7f]|[ \t]$`
 
-// spellingsOf returns the Host headers that name a host, with any port unless that
-// selects the listener.
+// spellingsOf returns the Host headers that name the host of r: in any letter case, with or without
+// a final dot, and with any port unless the port in the URL selects the listener.
 func spellingsOf(r Request) domain {
 	name, port := hostname.Split(r.URL.Host)
 	ports := `(?::\d*)?`
@@ -206,7 +216,9 @@ func byName(tests []route.Condition) (groups [][]route.Condition) {
 	return groups
 }
 
-// valueExpression returns one for the values that pass a test, or fail its negation.
+// valueExpression returns a regular expression for the values that pass the test c. For a negated
+// test it matches the values that fail, which divides the values in the same way. anything is the
+// expression for arbitrary text.
 func valueExpression(c route.Condition, anything string) string {
 	switch c.Test {
 	case route.Equals, route.NotEquals:
@@ -219,6 +231,8 @@ func valueExpression(c route.Condition, anything string) string {
 	return anything
 }
 
+// addVariable adds the variable that some tests with the same name are about. It picks one example
+// from values for each way in which the tests can turn out.
 func (x *explorer) addVariable(p *probe, in place, values domain, tests []route.Condition) {
 	v, exprs := &variable{in, tests[0].Name, []string{absent}}, make(map[string]bool)
 	for _, t := range tests {

@@ -15,8 +15,9 @@ import (
 // This file compares CORS by what a browser permits, because controllers spell the same
 // permissions in different ways.
 
-// crossOrigin reports whether a route settles a preflight, and what it lets a script of the
-// request's origin do. A denied preflight counts as settled even if it is forwarded.
+// crossOrigin reports whether the request is a preflight whose result the route decides, and
+// describes what the route lets a script from the request's origin do. A preflight that gets no
+// permissions counts as decided even if it is forwarded to the backend.
 func crossOrigin(r *site.Route, request ingress.CORSRequest, redirected bool) (preflight bool, permitted string) {
 	if r == nil || r.Entry.CORS == nil {
 		return false, ""
@@ -33,6 +34,8 @@ func crossOrigin(r *site.Route, request ingress.CORSRequest, redirected bool) (p
 	return status != 0 || !redirected && request.IsPreflight() && permitted == "", permitted
 }
 
+// permissions describes what a browser allows after a response with the given header operations. It
+// returns "" if the request's origin is not allowed.
 func permissions(ops []ingress.HeaderOp, r ingress.CORSRequest) string {
 	get := func(name string) (value string) {
 		for _, op := range ops {
@@ -105,15 +108,16 @@ func (p *prover) compareCORS(routes [2]*site.Route, base Request, redirected boo
 		if anyOptions == 2 {
 			try("OPTIONS", origin)
 		}
-		// Two requests tell a list from a "*" that reflects them.
+		// A policy that allows whatever is asked for looks like a fixed list for one preflight, so
+		// try two that ask for different things.
 		try("OPTIONS", origin, [2]string{"Access-Control-Request-Method", "PUT"}, [2]string{"Access-Control-Request-Headers", "content-type"})
 		try("OPTIONS", origin, [2]string{"Access-Control-Request-Method", "DELETE"})
 	}
 	return suspects
 }
 
-// originExpressions returns at least one expression, and enough to tell apart the origins
-// that e treats differently.
+// originExpressions returns regular expressions that tell apart the origins which e treats
+// differently. It returns at least one.
 func originExpressions(e *ingress.Entry) []string {
 	labels, allowed := `[^/:+\[\]]+`, slices.Clone(e.CORS.AllowOrigins)
 	if e.CORS.SingleLabel {

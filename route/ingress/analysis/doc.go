@@ -16,9 +16,9 @@
 // transducers on all paths of the cell. Where a rule asks about the host or the query, both
 // answers are followed.
 //
-// Long lists are divided by the literal parts of their routes and rules. Only those that can
-// match the same URL are compared with each other, and Last rules only if they have changed or
-// have changed places.
+// Long lists of routes or rules are indexed by their literal text, so that only those that can
+// match the same URL are compared with each other. In a list of Last rules, only the rules that
+// have changed or have moved need a closer look.
 //
 // # Limits
 //
@@ -29,11 +29,48 @@
 // no Site shows.
 //
 // The verdict is Undecided for routes with BeforeLocation rules, for conditions on text
-// that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. Unless
-// both sides are written alike from there on, that can also hold for captures in loops, for
-// HostFromPathPrefix, and for a rule that may match what an earlier one has reordered or has
+// that is not ASCII or on the Host header of a wildcard, and past [Options.MaxSteps]. It can also
+// be Undecided for a capture in a loop, for HostFromPathPrefix, and for a rule that may match text
+// which an earlier rule has reordered or has moved between the path, the host and the query,
+// unless both sides have the same rules from that one on.
 // moved between the path, the host and the query.
 //
 // The functions are deterministic, do no I/O, and take no turn of a traffic split, so they
 // can run while the Sites serve requests.
 package analysis
+
+// Orientation for maintainers
+//
+// An analysis first tries to prove its claim for whole sets of requests, with the automata of
+// package regular. Where that fails, it proposes single requests and replays them: it runs them
+// through the real Site or Program. A request whose replay shows a difference or a bypass is a
+// witness, and neither is reported without one. A failed proof without a witness becomes a Gap. A
+// mistake in the symbolic part can therefore cause a false proof but not a false Difference, which
+// is why the generated tests concentrate on proofs. In a comparison, "side" 0 is the configuration
+// a and side 1 is b.
+//
+// Compare (compare.go) proceeds as follows. The words in parentheses are types, and each is
+// defined at its declaration.
+//
+//  1. cells.go divides all requests by host, path and listener into sets that go to the same
+//     routes (cell). conditions.go divides them further by method, headers, cookies and query
+//     (probe). For a host with very many routes, regions.go divides the paths first (region).
+//  2. For each cell, compare.go tries to prove that the two winning routes act alike (trial).
+//     outcome.go says what has to be equal (profile, outcome). Most settings are compared as text;
+//     redirects.go and cors.go deal with redirects and CORS.
+//  3. The rewrite rules of the two routes (chain) are compared in rewrites.go (question).
+//     branches.go runs each chain on all URLs of the cell at once, and splits that set wherever a
+//     rule matches only a part of it (branch). substitutions.go follows the path, query.go the
+//     query, and sorting.go the tests that rules make on the host and the query (sorting, fact,
+//     value). The branches of the two sides are then compared pairwise.
+//  4. That is too slow for long lists of Last rules. lists.go and rivals.go reduce those to small
+//     questions about the rules that changed or moved, and find the rules that can match the same
+//     URL with footprints.go and outlines.go (footprint).
+//  5. Whatever is not proved (doubt) is turned into requests by suspects.go, and replay.go
+//     replays them.
+//
+// ComparePrograms (programs.go) has no routes and starts at step 3. If long programs stay
+// undecided, it tries again with only the rules that changes.go finds relevant. Unreachable
+// (unreachable.go) needs only step 1. Bypasses (bypasses.go, guards.go, outranked.go) uses step 1,
+// and then the branches of step 3 to learn which paths each backend can receive (flow).
+// prover.go has the budget and the cache that all of them share.

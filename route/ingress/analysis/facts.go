@@ -14,8 +14,9 @@ import (
 
 // This file keeps track of what the tests of rules have revealed about a request's host and query.
 
-// A field is the first value of a parameter in the client's query or, if name is empty, a label
-// of its host in lower case. Labels are counted from the right.
+// A field is a part of the client's URL that a rule can test: the first value of the query
+// parameter name or, if name is empty, a label of the host in lower case. Labels are counted from
+// the right, so label 0 of www.example.com is "com".
 type field struct {
 	name  string
 	label int
@@ -23,15 +24,17 @@ type field struct {
 
 func (f field) isLabel() bool { return f.name == "" }
 
-// A grade says where a value may go. Each value has exactly one, and a set of them is a union.
+// A grade classifies the value of a field by the parts of a URL into which a rule may copy it. Each
+// value, as it is spelled, has exactly one grade. Grades are bits, so the type also serves as a set
+// of them.
 type grade uint8
 
 const (
-	gradeAbsent  grade = 1 << iota
-	gradeEmpty         // for a label: an IPv6 address, which no parameter matches either
-	gradeText          // it fits only into a query
-	gradeSegment       // and into a path
-	gradeLabel         // and into a host
+	gradeAbsent  grade = 1 << iota // the URL has no such field
+	gradeEmpty                     // empty or, for a label, an IPv6 address: {x} in a template matches neither
+	gradeText                      // fits only into a query, like "a/b"
+	gradeSegment                   // also fits into a path segment, like "a_b"
+	gradeLabel                     // also fits into a host label, like "ab"
 
 	fitsPath = gradeSegment | gradeLabel
 	notEmpty = gradeText | fitsPath
@@ -63,15 +66,17 @@ func gradeOfLabel(label string) grade {
 	return gradesOfValue(label)
 }
 
-// A fact is what is known about one field.
+// A fact is what is known about one field, such as "q is present and is not 1". The same type
+// describes a test that a rule makes.
 type fact struct {
-	grades grade
+	grades grade    // the grades that the value may have
 	equals string   // the decoded value, or empty if it is not known
-	others []string // that it does not equal
-	hint   string   // a value with which an example gets further
+	others []string // values that the field is known not to have
+	hint   string   // a value to prefer in examples, because an allow list accepts it
 }
 
-// negated returns the opposite of a test, which has either grades alone or a value that it equals.
+// negated returns the fact that holds where the test f fails. f must test either for grades alone,
+// or for one value.
 func (f fact) negated() fact {
 	if f.equals != "" {
 		return fact{grades: anyGrade, others: []string{f.equals}}
@@ -90,8 +95,9 @@ func (f fact) admits(value string, grades grade) bool {
 	return f.grades&grades != 0 && (f.equals == "" || f.equals == value) && !slices.Contains(f.others, value)
 }
 
-// facts are never changed, so that branches can share them. Only a label whose right neighbor
-// is known to be present has a fact, so the fields are independent of each other.
+// facts has what is known about the fields of a set of requests. A map is never modified, so that
+// branches can share it. A label has a fact only if the label to its right is known to be present,
+// so facts about different fields cannot contradict each other.
 type facts map[field]fact
 
 func (known facts) of(f field) fact {
@@ -152,8 +158,8 @@ func joinLabels(labels []string) string {
 	return strings.Join(labels, ".")
 }
 
-// example returns a request with the facts that is as much like r as they allow. The values that it
-// has to invent differ from each other, so that it shows if two change places.
+// example returns r, changed as little as possible so that the facts hold of it. The values that it
+// has to invent differ from each other, so that a replay notices if a rule swaps two of them.
 func (known facts) example(r Request) Request {
 	name, port := hostname.Split(r.URL.Host)
 	if labels := known.exampleLabels(splitLabels(name)); labels != nil {
@@ -167,7 +173,8 @@ func (known facts) example(r Request) Request {
 	return r
 }
 
-// exampleLabels returns the labels of a host with the facts, or nil if there are none about it.
+// exampleLabels returns the labels, from right to left, of a host of which the facts hold. It keeps
+// the preferred labels where it can, and returns nil if there are no facts about the host.
 func (known facts) exampleLabels(preferred []string) (labels []string) {
 	if _, tested := known[field{}]; !tested {
 		return nil
@@ -184,7 +191,8 @@ func (known facts) exampleLabels(preferred []string) (labels []string) {
 	}
 }
 
-// invent returns a decoded value of which f holds. It is made from a word if there is a choice.
+// invent returns a decoded value of which f holds. If f leaves a choice, the value is derived from
+// word.
 func (f fact) invent(word string) string {
 	switch {
 	case f.equals != "":

@@ -10,10 +10,12 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 )
 
-// This file finds the rules or routes of a long list that can match the same URL. It goes by the
-// literal parts under which package rewrite indexes a list: those of the path, the host and the query.
+// This file finds the rules or routes of a long list that can match the same URL, without comparing
+// each with all others. It uses the literal text in their path, host and query, as package rewrite
+// does to index a list.
 
-// A literal is a value that a rule requires of the parameter with a name or, without one, of the host.
+// A literal is a fixed value that a rule requires of the query parameter name or, if name is empty,
+// of the host.
 type literal struct{ name, value string }
 
 func literalsOf(s *inspect.Step) (list []literal) {
@@ -32,9 +34,13 @@ func literalsOf(s *inspect.Step) (list []literal) {
 	return list
 }
 
-// A footprint describes at least the URLs that a rule or route matches.
+// A footprint is a cheap description of the URLs that a rule or route can match: the path fits one
+// of the outlines (see outlines.go), and the host and the query have all the literals. It may
+// include URLs that the rule does not match, but never leaves one out. A rule for /post/{id}?v=1
+// has the outline /post/{x} and the literal v=1, so it cannot overlap a rule for /page/{id}, or one
+// that requires v=2.
 type footprint struct {
-	id       int // for the owner of the index
+	id       int // the index of the rule or region in the caller's own list
 	outlines []string
 	literals []literal
 }
@@ -51,22 +57,25 @@ func (f *footprint) overlaps(g *footprint) bool {
 	})
 }
 
-// A footprintIndex has rules by their outlines, in sorted order. The marks sort before all text.
+// A footprintIndex has one shelf for each outline, sorted by outline. The marks of an outline sort
+// before all text.
 type footprintIndex []*shelf
 
-// A shelf has the rules with one outline.
+// A shelf has the footprints of the rules that share one outline.
 type shelf struct {
 	outline string
 	rules   []*footprint
 
-	// These are filled for each name that is asked for.
+	// byLiteral and without index the rules by their literals. file fills them for a name when a
+	// search first needs it.
 	byLiteral map[literal][]*footprint
-	without   map[string][]*footprint // a literal with that name
+	without   map[string][]*footprint // by name, the rules that have no literal with that name
 
 	byEnding map[ending]footprintIndex // see endingLike
 }
 
-// An ending is the rest of a searched outline, with the offset that corresponds to it on some shelves.
+// An ending is the part of a searched outline that has not been compared yet, with the offset in
+// the shelves' outlines at which the comparison goes on.
 type ending struct {
 	offset int
 	rest   string
@@ -85,15 +94,18 @@ func newFootprintIndex(rules []*footprint) footprintIndex {
 	return slices.SortedFunc(maps.Values(shelves), func(a, b *shelf) int { return strings.Compare(a.outline, b.outline) })
 }
 
-// A footprintSearch looks for the rules that may overlap one, and are at least as general where
-// their outlines first differ. Of two rules that overlap, one therefore finds the other, and
-// /{lang}/old does not have to go through all first segments.
+// A footprintSearch looks for the rules that may overlap a given footprint. It only has to find
+// those whose outline is at least as general as the searched one at the first place where they
+// differ. Of two overlapping rules, one then always finds the other: /en/old finds /{lang}/old, and
+// the search for /{lang}/old need not go through every first segment in the list.
 type footprintSearch struct {
 	*footprint
 	budget *regular.Budget
 	found  func(*footprint)
 }
 
+// search calls found for the rules that a footprintSearch for f finds. It may report a rule more
+// than once, and may report rules that do not overlap f.
 func (x footprintIndex) search(f *footprint, budget *regular.Budget, found func(*footprint)) {
 	s := footprintSearch{f, budget, found}
 	for _, outline := range f.outlines {
@@ -118,8 +130,9 @@ func (x footprintIndex) withByte(offset int, c byte) footprintIndex {
 	return x[above(int(c)-1):above(int(c))]
 }
 
-// endingLike returns the shelves that overlap an ending, given all that agree before its offset. The
-// first keeps the answer, so that /a/{x}/c and /b/{x}/c do not both go through all of /{lang}/….
+// endingLike returns the shelves of x whose outline from e.offset on overlaps e.rest. All of x must
+// agree before that offset. The answer is cached in the first shelf, so that the searches for
+// /a/{x}/c and /b/{x}/c do not both go through all outlines that begin with /{lang}/.
 func (x footprintIndex) endingLike(e ending, budget *regular.Budget) footprintIndex {
 	if e.rest == inspect.AnyRest {
 		return x
@@ -142,8 +155,10 @@ func (x footprintIndex) endingLike(e ending, budget *regular.Budget) footprintIn
 	return like
 }
 
-// follow searches shelves whose outlines agree up to an offset. What has been passed corresponds
-// to the searched outline without its rest. Once they have been more general, all kinds count.
+// follow continues a search in shelves whose outlines agree up to offset. That common beginning has
+// matched the searched outline, of which rest remains. moreGeneral is set once the shelves have had
+// a variable segment in place of literal text. From then on, shelves that are more specific than
+// rest have to be found too.
 func (s *footprintSearch) follow(x footprintIndex, offset int, rest string, moreGeneral bool) {
 	for ; len(x) > 0; offset, rest = offset+1, rest[1:] {
 		hasMark := rest != "" && rest[:1] <= inspect.AnyRest
@@ -188,7 +203,8 @@ func (s *footprintSearch) browse(x footprintIndex) {
 	}
 }
 
-// candidates returns the rules that do not contradict the most telling of some literals.
+// candidates returns, in two lists, the rules of s that may overlap a rule with the given literals.
+// It filters by only one literal, the one that leaves the fewest rules.
 func (s *shelf) candidates(literals []literal, budget *regular.Budget) [2][]*footprint {
 	best := [2][]*footprint{s.rules}
 	if len(s.rules) == 1 {
@@ -209,6 +225,7 @@ func (s *shelf) candidates(literals []literal, budget *regular.Budget) [2][]*foo
 	return best
 }
 
+// file indexes the rules of s by their literal with the given name.
 func (s *shelf) file(name string) {
 	if s.without == nil {
 		s.byLiteral, s.without = make(map[literal][]*footprint), make(map[string][]*footprint)

@@ -11,16 +11,18 @@ import (
 
 // This file decides whether one route is easier to pass than another.
 
-// A check is one thing that a guard demands of a client.
+// A check is one thing that a guard demands of a client, such as an address on an allow list or a
+// password.
 type check struct {
 	text  string          // equal for equal checks
 	allow policy.Networks // if it is an allow list
-	// excludes is set if it names who is kept out, so that a stranger passes it.
+	// excludes is set if the check only names who is kept out, as a deny list does, so that an
+	// arbitrary stranger passes it.
 	excludes bool
 }
 
-// A guardbook remembers what is known about guards. The paths of an object share theirs, and a
-// list of networks can be long.
+// A guardbook caches the checks of policies and the results of comparing them. The routes made from
+// one object share their policies, and comparing long lists of networks is slow.
 type guardbook struct {
 	checks map[policy.Spec][]*check
 	byText map[string]*check
@@ -31,7 +33,8 @@ func newGuardbook() guardbook {
 	return guardbook{make(map[policy.Spec][]*check), make(map[string]*check), make(map[[2]*check]bool)}
 }
 
-// checksOf returns the same pointer for equal checks.
+// checksOf returns the checks of all guards of e. Equal checks have the same pointer, even across
+// entries.
 func (g guardbook) checksOf(e *ingress.Entry) (list []*check) {
 	for _, p := range e.Policies {
 		if _, known := g.checks[p.Spec]; !known && p.Required() {
@@ -45,6 +48,8 @@ func (g guardbook) checksOf(e *ingress.Entry) (list []*check) {
 	return list
 }
 
+// split returns the checks of a guard. An access policy that requires all its parts has one check
+// for each; any other guard is a single check.
 func split(p policy.Policy) (list []check) {
 	a, isAccess := p.Spec.(*policy.Access)
 	if _, blocks := p.Spec.(*policy.HeaderBlock); !isAccess || a.Any {
@@ -72,7 +77,8 @@ func hasEveryone(allow policy.Networks) bool {
 	})
 }
 
-// admitsAll reports whether each client that has passed one check passes c.
+// admitsAll reports whether every client that passes the check passed also passes c, as with an
+// allow list c that includes the other.
 func (g guardbook) admitsAll(c, passed *check) bool {
 	if c == passed || c.allow == nil || passed.allow == nil {
 		return c == passed
@@ -92,8 +98,9 @@ func (g guardbook) beyond(a, b []*check) []*check {
 	})
 }
 
-// isWeaker reports whether open lacks a check of guarded, and has none in return. One that a
-// stranger passes makes up only for another of that kind.
+// isWeaker reports whether open lacks a check of guarded, and has no check of its own that makes up
+// for it. A check that only excludes, such as a deny list, can make up for another such check, but
+// not for a login, an allow list or a fixed refusal.
 func (g guardbook) isWeaker(open, guarded *ingress.Entry) bool {
 	ours, theirs := g.checksOf(open), g.checksOf(guarded)
 	lacking, extra := g.beyond(theirs, ours), g.beyond(ours, theirs)

@@ -8,16 +8,21 @@ import (
 	"github.com/readdress/readdress/internal/inspect"
 )
 
-// This file compares chains with long lists of Last rules, by asking many small questions.
+// This file compares chains with long lists of Last rules. Running such a list step by step is too
+// slow, so the proof is divided into many small questions.
 //
-// Both sides must bring every URL to each list in the same state, and must do the same if no
-// list has a rule for it. A list then gives the same result wherever both sides choose the same
-// rule. What remains are the URLs of the rules that only one side has, and of those that have changed
-// places with a rule that can match the same URL. Each of these is compared with its rivals alone.
+// First, both sides must have made the same of every URL when it reaches a list, and must do the
+// same with it if no rule of the list matches. A list then gives the same result wherever both
+// sides choose the same rule. They can choose differently only for the URLs of a rule that one side
+// lacks, or that has changed places with a rule that can match the same URL. Each such rule is
+// compared together with just its rivals (see listRule), on just the URLs that it matches.
 
 const (
-	minLongList   = 12  // consecutive Last rules
-	maxStepByStep = 300 // steps of a chain that is still compared as a whole if its parts leave a doubt
+	// minLongList is how many consecutive Last rules make a long list.
+	minLongList = 12
+	// maxStepByStep is the most steps that a chain may have to be compared as a whole, after the
+	// small questions have failed to prove it.
+	maxStepByStep = 300
 )
 
 // firstLongList returns the index of the first hook with a long list, or -1.
@@ -92,7 +97,8 @@ func (p *prover) compareHooks(q question) doubt {
 	return c.doubt
 }
 
-// versions has some steps of each side.
+// versions holds corresponding steps of the two sides, such as the old and the new version of a
+// list.
 type versions [2][]inspect.Step
 
 // A section is the steps of both sides that correspond to each other.
@@ -133,7 +139,8 @@ func align(a, b []inspect.Step) []section {
 		align(a[cutsOfA[1]:], b[cutsOfB[1]:]))
 }
 
-// runs returns the runs of Last steps, which may be empty, in turn with the single steps between them.
+// runs splits steps at each step without Last. The result alternates between a run of Last steps,
+// which may be empty, and a single step without Last. It begins and ends with a run.
 func runs(steps []inspect.Step) (list [][]inspect.Step) {
 	start := 0
 	for i := range steps {
@@ -184,8 +191,10 @@ func (c *listComparison) compare(sections []section) {
 	}
 }
 
-// followIntoList looks again at a doubt about the steps before a list, with the rules of the list
-// that can match the paths which those steps make. That settles whether a rule needs its Last.
+// followIntoList makes a second attempt at a proof, after the steps before a list have left the
+// doubt d. This time it includes the rules of the list that can match the paths which those steps
+// make. That proves, for example, that removing Last from a rule changes nothing if no later rule
+// matches its result.
 func (c *listComparison) followIntoList(d doubt, before, list, after versions) doubt {
 	var taking versions
 	isComplete := true
@@ -256,7 +265,8 @@ func focusOn(s *inspect.Step) versions {
 	return onBothSides(inspect.Step{Op: opFocus, Paths: s.Paths, URL: s.URL})
 }
 
-// ask compares the earlier hooks, followed by a hook with some steps.
+// ask compares the two sides step by step, with the earlier hooks in full and the given steps in
+// place of the hook that has the list.
 func (c *listComparison) ask(steps versions) (d doubt) {
 	q := c.with(append(slices.Clip(c.earlier[0]), steps[0]), append(slices.Clip(c.earlier[1]), steps[1]))
 	spent := c.opts.MaxSteps

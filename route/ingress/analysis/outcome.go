@@ -18,35 +18,42 @@ import (
 
 // This file defines what has to be the same for two routes to be equal.
 
-// An aspect is one thing that can differ.
+// An aspect is one thing that can differ between two routes, such as {"path", "/users"} or a
+// setting with its text. Its name becomes Difference.What.
 type aspect struct{ name, text string }
 
-// An outcome is what a route does with a request, or with all requests of a cell.
+// An outcome is what a route does with a request, or with all requests of a cell. A redirect or a
+// fixed response is described by aspects, and forwarding by shares.
 type outcome struct {
 	status  int // of the proxy's own answer, or 0
 	aspects []aspect
 	shares  []share
 }
 
-// A share is the part of the requests that is treated in one way.
+// A share is the part of a route's traffic that one backend gets, with the aspects of what it is
+// sent. If the proxy answers that part with an error, backend is a text such as "status 500".
 type share struct {
 	backend string
 	weight  uint64
 	aspects []aspect
 }
 
-// A profile has the settings of a route, as they are compared with those of one other route.
+// A profile has the settings of a route, such as timeouts, policies and header operations, as
+// aspects that are ready to compare. Profiles are made for a pair of routes, because what counts
+// depends on the other route: Options.Ignore can excuse a setting that only one of them has. Route
+// is nil for a side that has no route.
 type profile struct {
 	*site.Route
-	answers  []aspect   // that apply to redirects and fixed responses
-	backends [][]aspect // that apply to the requests for each backend
+	answers  []aspect   // the settings that apply to redirects and fixed responses
+	backends [][]aspect // for each backend, the settings that apply to its requests
 	names    []string   // of the backends
-	// reopened is set if both routes are closed for their guards. A proxy that enforces those
-	// serves the routes, so what is known of them is compared too.
+	// reopened is set if both routes are closed and have guards. A proxy that enforces the guards
+	// would serve the routes, so their backends and settings are compared as if they were open.
 	reopened bool
-	reverse  bool // the derived reverse mapping counts
+	reverse  bool // how Location headers and cookie paths are mapped back is compared too
 }
 
+// profiles returns the profiles of two routes, either of which may be nil.
 func (o *Options) profiles(routes [2]*site.Route, known policySettings) (both [2]profile) {
 	var all [2][]ingress.Setting
 	var own [2][][]ingress.Setting // of the entry, and then of each backend
@@ -84,14 +91,16 @@ func (o *Options) profiles(routes [2]*site.Route, known policySettings) (both [2
 	return both
 }
 
-// policySettings remembers the settings of policies. The paths of an object share theirs, and a
-// list of networks takes long to describe.
+// policySettings caches the Setting that describes each policy. The routes made from one object
+// share their policies, and describing a long list of networks is slow.
 type policySettings map[policyKey]ingress.Setting
 
 type policyKey struct {
 	policy.Spec
 	handled, isDefault bool
-	// A file leaves single policies to middleware, whereas an option does so for both sides.
+	// handledByFile is set if an entry that comes from no manifest marks the policy as handled by
+	// middleware. That is part of the configuration, and so is compared. For manifests the mark
+	// comes from an option, which applies to both sides.
 	handledByFile bool
 }
 
@@ -108,6 +117,7 @@ func (known policySettings) of(p policy.Policy, e *ingress.Entry) ingress.Settin
 	return s
 }
 
+// settingsOf returns the settings of e itself, followed by a list for each of its backends.
 func (known policySettings) settingsOf(e *ingress.Entry) [][]ingress.Setting {
 	var own []ingress.Setting
 	for i, p := range e.Policies {
@@ -187,9 +197,10 @@ func newProfile(r, other *site.Route, settings [][]ingress.Setting, known policy
 	return p
 }
 
-// order describes the order of the policies of e that are among settings and have an effect.
-// It decides which refusal a client gets, and which requests a limit counts. Neighbours that only
-// look at the request, and refuse with the same status, can change places.
+// order describes the order of those policies of e that are among settings. The order decides which
+// refusal a client gets, and which requests a limit counts. Adjacent access policies without a
+// password or an external login, which refuse with the same status, can change places without any
+// effect, so they are sorted.
 func (known policySettings) order(e *ingress.Entry, settings []ingress.Setting) string {
 	var steps [][]string
 	last := 0
@@ -216,8 +227,9 @@ func (known policySettings) order(e *ingress.Entry, settings []ingress.Setting) 
 	return strings.Join(texts, ", then ")
 }
 
-// renamesPort reports whether e has another name for the port of s. The numbers were then
-// guessed, because the Service is not known.
+// renamesPort reports whether a backend of e has the Service and the port number of s, but another
+// port name. The number must then be a guess for a Service that is not known, so the names have to
+// be compared.
 func renamesPort(s ingress.Service, e *ingress.Entry) bool {
 	return s.PortName != "" && slices.ContainsFunc(e.Backends, func(b ingress.Backend) bool {
 		return b.Service.Name == s.Name && b.Service.Port == s.Port && b.Service.PortName != "" && b.Service.PortName != s.PortName
@@ -228,8 +240,9 @@ func compareAspects(a, b aspect) int {
 	return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.text, b.text))
 }
 
-// headerEffect returns the same text for lists of operations that leave every message with
-// the same headers.
+// headerEffect describes the net effect of header operations, header by header. Two lists with the
+// same description leave every message with the same headers. For example, removing X and then
+// adding "X: 1" is described like setting "X: 1".
 func headerEffect(ops []ingress.HeaderOp) string {
 	if len(ops) == 0 {
 		return ""
@@ -252,7 +265,7 @@ func (p *profile) answer(status int, scheme string, with aspect) outcome {
 	return outcome{status: status, aspects: over(scheme, append([]aspect{with}, p.answers...))}
 }
 
-// over drops what has no effect on requests with a scheme.
+// over removes the aspects that have no effect on requests with the given scheme. It modifies list.
 func over(scheme string, list []aspect) []aspect {
 	return slices.DeleteFunc(list, func(a aspect) bool { return !ingress.Setting{Name: a.name}.Affects(scheme, true) })
 }
@@ -316,7 +329,8 @@ func (o *outcome) mergeShares() {
 	o.shares = merged
 }
 
-// difference returns the first thing that is not the same, with its two values.
+// difference returns the name of the first thing in which two outcomes differ, and its value in
+// each. The name is empty if they agree.
 func (o *Options) difference(a, b outcome) (what string, values [2]string) {
 	both := func(describe func(outcome) string) [2]string { return [2]string{describe(a), describe(b)} }
 	list := func(of func(share) any) [2]string {
@@ -346,6 +360,8 @@ func (o *Options) difference(a, b outcome) (what string, values [2]string) {
 	return firstDifferent(a.aspects, b.aspects)
 }
 
+// urlDifference is difference for Options.URLsOnly. It compares the URL of each forwarded share of
+// a with that of each forwarded share of b.
 func urlDifference(a, b outcome) (what string, values [2]string) {
 	url := func(s share) []aspect {
 		return slices.DeleteFunc(slices.Clone(s.aspects), func(a aspect) bool { return a.name != "host" && a.name != "path" && a.name != "query" })

@@ -8,6 +8,12 @@ import (
 )
 
 // This file tells by their outlines which rules or routes can match the same path.
+//
+// An outline is a simple pattern for a set of paths: literal text with the marks
+// inspect.AnySegment, for one whole segment, and inspect.AnyRest, for any text at the end. The
+// marks are control bytes, which comments here write as {x} and *. Outlines are compared without
+// automata, and may stand for more paths than their rule matches: a rule for ^/old/\d+ can have the
+// outline /old/*.
 
 // outlinesOf returns outlines of all the paths that a step can match.
 func outlinesOf(s *inspect.Step) (outlines []string) {
@@ -57,7 +63,8 @@ func cutSegment(outline string) (segment, rest string) {
 	return outline, ""
 }
 
-// outlineCovers reports whether all paths of an outline, which may be a path, are paths of a wider one.
+// outlineCovers reports whether every path that fits outline also fits wider. outline may be a
+// plain path.
 func outlineCovers(wider, outline string) bool {
 	for {
 		text, _, hasSegment := strings.Cut(wider, inspect.AnySegment)
@@ -74,7 +81,8 @@ func outlineCovers(wider, outline string) bool {
 	}
 }
 
-// isWider reports whether an outline is more general than an overlapping one, where they first differ.
+// isWider reports whether outline is more general than other, which overlaps it, at the first place
+// where they differ. So /{x}/b is wider than /a/{x}, although neither covers the other.
 func isWider(outline, other string) bool {
 	at := 0
 	for at < min(len(outline), len(other)) && outline[at] == other[at] {

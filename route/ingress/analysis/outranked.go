@@ -11,14 +11,17 @@ import (
 
 // This file finds the guards that miss requests which they were probably meant for.
 
-// findOutranked records the guarded routes that lose a cell to an open route for the same backend.
+// findOutranked records a Bypass for each guarded route that matches the requests of a cell, if an
+// open route for the same backend wins them instead.
 func (b *bypasses) findOutranked(s *site.Site, c *cell) {
 	open := c.winners[0]
 	if open == nil || open.Entry.Redirect != nil || isConditional(open.Entry) {
 		return
 	}
 	pattern, rivals := newPathOf(s, open).pattern, []*site.Route(nil)
-	for _, r := range c.matching { // by their paths, because a table does not list a route that repeats another
+	// Look the guarded routes up by their paths, because c.matching lacks a route that repeats the
+	// pattern of another: a table does not list those.
+	for _, r := range c.matching {
 		if path := newPathOf(s, r); path.pattern.Host == pattern.Host {
 			rivals = append(rivals, b.guarded[path]...)
 		}
@@ -43,7 +46,8 @@ func (b *bypasses) findOutranked(s *site.Site, c *cell) {
 	}
 }
 
-// isException reports whether open has only a part of the paths of guarded, as /admin/health has.
+// isException reports whether open matches only a part of the paths of guarded, and no others. An
+// open /admin/health beside a guarded /admin is taken to be intended.
 func (b *bypasses) isException(open, guarded route.Pattern) bool {
 	cells := b.divide(cleanPaths, []string{expression(open), expression(guarded)})
 	only := func(i int) bool {
@@ -52,8 +56,9 @@ func (b *bypasses) isException(open, guarded route.Pattern) bool {
 	return !only(0) && only(1)
 }
 
-// meetBelow records a bypass if an open flow gets the exact path of a guarded one with a slash,
-// which many backends take for the same. It reports whether it has.
+// meetBelow looks for a bypass of a guard on an exact path, such as /admin, by an open flow that
+// delivers /admin/. Many backends treat the two paths alike. It reports whether it has recorded a
+// Bypass.
 func (b *bypasses) meetBelow(guarded, open *flow) bool {
 	e := guarded.route.Entry
 	if e.Pattern.Type != route.Exact || strings.HasSuffix(e.Pattern.Path, "/") || !e.Policies.Guarded() {

@@ -9,9 +9,9 @@ import (
 
 // This file compares two programs without routes.
 
-// ComparePrograms decides whether a and b, with their hooks run in order, make the same of
-// every URL that the default [rewrite.Input] accepts. It compares the final URL, its reverse
-// mapping, and "the URL for routing", which BeforeLocation leaves. Either program may be nil.
+// ComparePrograms decides whether a and b, with their hooks run in order, rewrite alike every URL
+// that the default [rewrite.Input] accepts. It compares the final URL, its reverse mapping, and
+// "the URL for routing", which is the URL after the BeforeLocation hook. Either program may be nil.
 //
 // It finds one Difference for each What. For long lists of Last rules that differ in their order,
 // or in a few rules, the time is about proportional to their length.
@@ -56,7 +56,8 @@ func (c *programComparison) compareAll(routing, whole [2]chain) {
 	}
 }
 
-// compareChanges starts again with only the steps that have to do with the changes, if it finds them.
+// compareChanges repeats the comparison with only the steps that are relevant to the changes. It
+// does nothing if those cannot be determined.
 func (c *programComparison) compareChanges(m merger) {
 	found := m.markNeeded()
 	if !found {
@@ -89,7 +90,8 @@ func (c *programComparison) compare(chains [2]chain, reverse bool) {
 	}
 }
 
-// try replays a request, and records how the programs differ for it unless that is known.
+// try runs a request through both programs, and records a Difference unless one with the same What
+// has been found already.
 func (c *programComparison) try(r Request) {
 	reverse := !c.opts.URLsOnly
 	x, y := observeProgram(c.programs[0], r.URL, reverse), observeProgram(c.programs[1], r.URL, reverse)

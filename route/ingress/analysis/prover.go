@@ -13,16 +13,18 @@ import (
 
 // This file holds what all analyses share: the budget, the gaps and the sets of texts.
 
-// A prover is the state of one analysis.
+// A prover is the state of one analysis. It does its work in tasks, such as exploring one host.
+// Each task has its own budget of steps, so that one host that is too complex does not leave the
+// others undecided.
 type prover struct {
 	opts    Options
 	budget  regular.Budget // of the current task
-	reserve int            // steps that any task may take
+	reserve int            // steps left for the tasks that need more than their allowance
 
 	gaps        []Gap
 	assumptions []string
 
-	memo  map[any]any // see remember
+	memo  map[any]any // the cache of remember
 	spent int         // steps since memo was cleared
 }
 
@@ -38,12 +40,14 @@ func newProver(opts *Options) *prover {
 
 const (
 	maxBudget     = 1 << 30 // fits an int
-	maxRemembered = 500_000 // steps
+	maxRemembered = 500_000 // steps after which the cache is cleared before the next task
 	maxMemos      = 5_000
 	tooComplex    = "the expressions and conditions overlap in too many ways"
 )
 
-// within runs a task about some routes on a new budget, and reports whether that was enough.
+// within runs a task that concerns the given number of routes, and reports whether it finished
+// within its budget. The budget is the allowance for those routes, plus up to MaxSteps from the
+// reserve that all tasks share.
 func (p *prover) within(routes int, task func()) bool {
 	if p.spent > maxRemembered {
 		p.memo, p.spent = make(map[any]any), 0
@@ -57,12 +61,13 @@ func (p *prover) within(routes int, task func()) bool {
 	return !p.budget.Exhausted()
 }
 
-// allowance returns the steps that some routes or rules add to a budget.
+// allowance returns the steps that a task gets for n routes or rules without using the reserve.
 func (p *prover) allowance(n int) int {
 	return int(min(int64(n)*int64(p.opts.MaxSteps/100), maxBudget))
 }
 
-// apart runs a part of a task on a budget of its own, and reports whether that was enough.
+// apart runs a part of a task on a separate budget of steps, and reports whether that was enough.
+// The budget of the task itself is not charged.
 func (p *prover) apart(steps int, part func()) bool {
 	outer := p.budget
 	p.budget = regular.Budget(steps)
@@ -72,8 +77,9 @@ func (p *prover) apart(steps int, part func()) bool {
 	return enough
 }
 
-// remember returns what compute has returned for a key before, unless that was incomplete.
-// Each caller has its own type of key.
+// remember returns the cached result for key, or else calls compute. A result is not cached if the
+// budget has run out, because it may be incomplete. All callers share one map, so each must use its
+// own type of key.
 func remember[V any](p *prover, key any, compute func() V) V {
 	v, ok := p.memo[key].(V)
 	if !ok {
@@ -88,12 +94,14 @@ func remember[V any](p *prover, key any, compute func() V) V {
 	return v
 }
 
+// assume adds a clause to Report.Assumptions, unless it is there already.
 func (p *prover) assume(clause string) {
 	if !slices.Contains(p.assumptions, clause) {
 		p.assumptions = append(p.assumptions, clause)
 	}
 }
 
+// giveUp records a Gap for routes whose requests could not all be explored.
 func (p *prover) giveUp(host, reason string, routes []*site.Route) {
 	p.gaps = append(p.gaps, Gap{Host: host, Reason: reason, Routes: routes, Unexplored: true})
 }
@@ -108,7 +116,8 @@ func newReport[T any](p *prover, found []T) Report[T] {
 	return r
 }
 
-// compile gives up on the task if an expression is too large for package regexp.
+// compile returns the compiled expression. If the expression is too large for package regexp, it
+// exhausts the budget, so that the current task ends without a proof.
 func (p *prover) compile(expr string) *regular.Regexp {
 	type key string
 	return remember(p, key(expr), func() *regular.Regexp {
@@ -121,9 +130,12 @@ func (p *prover) compile(expr string) *regular.Regexp {
 	})
 }
 
-// A domain is the set of texts that match one expression and not another, which is optional.
+// A domain describes a set of texts by two regular expressions: the texts that match with, and do
+// not match without. An empty expression imposes nothing, so the zero value is the set of all
+// texts.
 type domain struct{ with, without string }
 
+// texts returns the Machine that accepts the texts of d.
 func (p *prover) texts(d domain) regular.Machine {
 	return remember(p, d, func() regular.Machine {
 		set, _ := p.compile(d.with).Split(regular.All(), &p.budget)
@@ -134,6 +146,7 @@ func (p *prover) texts(d domain) regular.Machine {
 	})
 }
 
+// divide splits the texts of d into the sets that the same expressions match.
 func (p *prover) divide(d domain, exprs []string) []*regular.Cell {
 	type key struct {
 		domain
@@ -148,7 +161,8 @@ func (p *prover) divide(d domain, exprs []string) []*regular.Cell {
 	})
 }
 
-// A pathSet is a set of paths that is built only if it is needed.
+// A pathSet is a set of paths. Its automaton is built only when texts is called, because one
+// example is enough for routes without rewrites.
 type pathSet struct {
 	example string
 	texts   func() regular.Machine
@@ -168,7 +182,9 @@ const (
 
 var cleanPaths = domain{normalPath, dotSegment}
 
-// spell writes the characters that a suspect marks as escapes, where that means the same.
+// spell turns a text that [regular.Compare] suspects of showing a difference into a path. An
+// unreserved character that is marked with [regular.Respelled] is written as an escape, such as %61
+// for "a", unless it is itself a digit of an escape.
 func spell(suspect string) string {
 	var path []byte
 	for _, r := range suspect {

@@ -14,22 +14,26 @@ import (
 
 // This file follows what rules do to every query at once.
 
-// A queryState is the client's pairs after a filter, between those that rules have added. Its
-// methods leave the maps and slices that it shares with other branches as they are.
+// A queryState describes the rewritten query for every client query at once: first the pairs that
+// rules have put in front, then the client's pairs that the filter leaves, and then the pairs that
+// rules have appended. Its methods do not modify maps and slices, which other branches share.
 type queryState struct {
 	front, back []addedPair
 	filter      filter
 
-	// atHookEnd is the filter when a hook last ended without added pairs. If it had left a single
-	// empty pair, the next hook saw no pair at all, which shows once a rule adds one.
+	// atHookEnd is the filter as it was when a hook last ended without added pairs. It matters for
+	// a query such as "a=1&": dropping a leaves one empty pair, which the next hook takes for no
+	// pair at all. The result of adding a pair therefore depends on whether a hook has ended in
+	// between.
 	atHookEnd filter
 }
 
-// An addedPair is a pair from a rule. If name is empty, it is any number of pairs whose names
-// depend on the request, and text also lists the passes that they have gone through.
+// An addedPair is a name=value pair that a rule has added. If name is empty, it stands for any
+// number of pairs whose names depend on the request. The effect of a later filter on those is not
+// known, so the filter's description is appended to text.
 type addedPair struct {
 	name string // decoded
-	text string // with placeholders
+	text string // the whole pair, escaped; may have placeholders (see value)
 }
 
 func newAddedPair(text string) addedPair {
@@ -47,10 +51,11 @@ func (p addedPair) value() string {
 // A filter drops and renames pairs. The zero value keeps them all.
 type filter struct {
 	fates       map[string]fate // by the original name
-	prefixes    []string        // of the other names that are dropped
-	dropsOthers bool
+	prefixes    []string        // a name without a fate is dropped if it begins with one of these
+	dropsOthers bool            // all names without a fate are dropped
 }
 
+// A fate is what a filter does to the pairs with one name. The zero value keeps them.
 type fate struct {
 	dropped bool
 	newName string // empty if the key keeps its spelling
@@ -97,7 +102,7 @@ func (f filter) then(next filter) filter {
 	return both
 }
 
-// origins returns the names in the client's query that become the given one, in order.
+// origins returns, sorted, the names in the client's query that have the given name after f.
 func (f filter) origins(name string) (names []string) {
 	if f.fateOf(name) == (fate{}) {
 		names = append(names, name)
@@ -111,8 +116,8 @@ func (f filter) origins(name string) (names []string) {
 	return names
 }
 
-// describe returns the same text for filters that do the same to the queries with some facts.
-// It is empty if no pair remains.
+// describe returns a text for comparing filters: two with the same text do the same to every query
+// of which the known facts hold. It is empty if f drops all pairs of those queries.
 func (f filter) describe(known facts) string {
 	var exceptions []string
 	for _, name := range slices.Sorted(maps.Keys(f.fates)) {
@@ -126,8 +131,9 @@ func (f filter) describe(known facts) string {
 	return fmt.Sprintf("%s%s %t %q%s", openMark, exceptions, f.dropsOthers, f.prefixes, closeMark)
 }
 
-// apply runs a pass over the query. It reports false for a name with a percent sign, which stands
-// for keys of two kinds that not all rules treat alike.
+// apply adds the effect of a pass to q. It reports false if it cannot, because the pass names a
+// parameter with a percent sign. A client can write that sign as %25 or leave it unescaped, and not
+// all rules treat the two alike.
 func (q *queryState) apply(pass inspect.QueryPass) bool {
 	if pass.RawDrops != nil || slices.ContainsFunc(pass.Fates, func(f inspect.Fate) bool { return strings.Contains(f.Name+f.NewName, "%") }) {
 		return false
@@ -182,8 +188,8 @@ func (q *queryState) endHook(isLast bool) {
 	}
 }
 
-// describe returns the same text for states that make the same of the queries with some facts.
-// Unless the state is final, further rules may add pairs.
+// describe returns a text for comparing states: two with the same text make the same of every query
+// of which the known facts hold. final says that no further rule can add pairs.
 func (q *queryState) describe(known facts, final bool) string {
 	var texts []string
 	for _, p := range q.front {
@@ -201,7 +207,8 @@ func (q *queryState) describe(known facts, final bool) string {
 	return strings.Join(texts, "&")
 }
 
-// mayHaveLostEmptyPair reports whether atHookEnd can have left nothing but an empty pair.
+// mayHaveLostEmptyPair reports whether the filter atHookEnd can have left nothing but an empty pair
+// of a query of which the known facts hold. See queryState.atHookEnd.
 func (q *queryState) mayHaveLostEmptyPair(known facts) bool {
 	for f, about := range known {
 		if !f.isLabel() && about.grades&gradeAbsent == 0 && !q.atHookEnd.fateOf(f.name).dropped {

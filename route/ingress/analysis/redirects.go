@@ -21,7 +21,8 @@ import (
 
 // This file compares redirects on all requests of a cell.
 
-// redirectStatus asks for the cell's method if that matters, which divides the cell.
+// redirectStatus returns the status of r for the cell's method. It reads the method only if the
+// status depends on it, because reading it makes the probe visit the cell once for each method.
 func redirectStatus(r *ingress.Redirect, c *cell) int {
 	status := cmp.Or(r.Status, 302)
 	if other := cmp.Or(r.StatusOther, status); other != status && c.Method() != "GET" && (c.Method() != "HEAD" || r.OnlyGET) {
@@ -30,9 +31,10 @@ func redirectStatus(r *ingress.Redirect, c *cell) int {
 	return status
 }
 
-// withoutPattern returns a redirect by Rules or to a Location that does what r does in the cell.
-// That exists if r only replaces whole parts of the URL, as the output of a conversion does, and
-// changes every URL. Otherwise it returns r.
+// withoutPattern returns a redirect by Rules or to a fixed Location that does what r does in the
+// cell, so that the two forms can be compared. There is one if r uses [urlparts.Pattern] to replace
+// whole parts of the URL, as the output of a conversion does, and if r changes every URL of the
+// cell; a Pattern does not redirect a URL that it leaves unchanged. Otherwise it returns r.
 func (t *trial) withoutPattern(r *ingress.Redirect) *ingress.Redirect {
 	if r.Pattern != urlparts.Pattern {
 		return r
@@ -109,7 +111,9 @@ func (t *trial) mayKeep(template string) bool {
 	return true
 }
 
-// location returns the same text for redirects that lead to the same places.
+// location returns a label for the places to which r redirects the requests of the cell. Redirects
+// with the same label lead to the same places, except that those with a Pattern are left to
+// comparePatterns. An address printed with %p is a label that equals no other redirect's.
 func (t *trial) location(r *ingress.Redirect) string {
 	switch {
 	case r.Pattern != "":
@@ -138,7 +142,8 @@ func (t *trial) location(r *ingress.Redirect) string {
 	return t.classify(rewriting{chain(nil).then(program, rewrite.AfterLocation), start, true}, false)
 }
 
-// bothRedirectTo reports whether the winners have the same fixed Location, as most in a list have.
+// bothRedirectTo reports whether both winners redirect to the given fixed Location. That is the
+// usual case in a long list of redirects, and needs no automaton.
 func (t *trial) bothRedirectTo(location string) bool {
 	a, b := t.redirects()
 	return a != nil && a.Location == location && b.Location == location
@@ -155,7 +160,8 @@ func (t *trial) shareRedirect() bool {
 	return remember(t.prover, key{a}, func() bool { return programOf(a) != nil })
 }
 
-// redirects returns those of the winners, or nil for both unless each has one.
+// redirects returns the redirects of the two winners. Both results are nil unless each winner has
+// one.
 func (c *cell) redirects() (a, b *ingress.Redirect) {
 	if slices.ContainsFunc(c.winners[:], func(r *site.Route) bool { return r == nil || r.Entry.Redirect == nil }) {
 		return nil, nil
@@ -183,8 +189,10 @@ func programOf(r *ingress.Redirect) *rewrite.Program {
 	return program
 }
 
-// comparePatterns compares redirects on the whole URLs of the cell, if either has a pattern.
-// It reports whether one may redirect. A URL that does not change is not redirected.
+// comparePatterns compares two redirects of which at least one has a Pattern, on the whole URLs of
+// the cell, and records a failed proof in t. It reports whether either may redirect a URL. A URL
+// that a Pattern does not match is treated as mapped to itself, because a URL that does not change
+// is not redirected.
 func (t *trial) comparePatterns(a, b *ingress.Redirect) bool {
 	if a.Pattern == b.Pattern && a.Template == b.Template && !t.thorough {
 		return true
@@ -235,9 +243,12 @@ func (t *trial) comparePatterns(a, b *ingress.Redirect) bool {
 	return redirects
 }
 
-// expand returns what a redirect makes of URLs that its pattern matches.
+// expand returns a branch whose "path" is the whole Location that r makes of urls, which its
+// Pattern must match. If the template cannot be followed, the branch equals only one with the same
+// Pattern and Template.
 func (t *trial) expand(urls regular.Machine, r *ingress.Redirect) branch {
-	// Package regexp parses the template: each group expands to its own number.
+	// Let package regexp parse the template: expand it with a made-up match in which the text of
+	// each group is its own number between NUL bytes, and split the result at those.
 	re := regexp.MustCompile(r.Pattern) // Build has compiled it
 	var numbers string
 	var match []int

@@ -19,12 +19,13 @@ import (
 // This file divides the paths of a host with a long list of routes. One automaton for all of them
 // would have a state for each byte of the list, so the paths are first divided by their outlines.
 
-// minListText is how many bytes the expressions of a host have if it is a long list. Tests lower it.
+// minListText is the total length in bytes of a host's path expressions from which the host is
+// divided by regions. Tests lower it.
 var minListText = 16 << 10
 
 const (
-	maxListRegex = 64 // routes of a list that are regular expressions
-	maxLeftOut   = 64 // narrower regions that are taken out of the set of a cell
+	maxListRegex = 64 // a host with more regular expressions is not divided by regions
+	maxLeftOut   = 64 // narrower regions that split subtracts from a region at the start
 )
 
 // A pathGroup is the routes of a host that match the same paths.
@@ -37,7 +38,8 @@ func (g *pathGroup) isRegex() bool {
 	return g.pattern.Type == route.Regex || g.pattern.Type == route.RegexFirst
 }
 
-// outlines returns those of g. Unless it is a regular expression, they have exactly its paths.
+// outlines returns the outlines (see outlines.go) of the paths that g matches. They are exact,
+// except for a regular expression, whose outline is its literal beginning followed by any text.
 func (g *pathGroup) outlines() []string {
 	switch path := g.pattern.Path; g.pattern.Type {
 	case route.Exact:
@@ -84,16 +86,18 @@ func isLongList(groups []pathGroup) bool {
 	return text >= minListText && regexes <= maxListRegex
 }
 
-// A region is the paths of an outline that belong to no narrower one. Each path that a route
-// matches is in exactly one region, and only the groups of that and of wider regions can match it.
+// A region is the set of paths that fit one outline (see outlines.go) and no narrower one. With
+// routes for /a/* and /a/b/*, the path /a/b/c is in the region of /a/b/*, and /a/c is in that of
+// /a/*. Each path that a route matches is in exactly one region, and only the groups of that region
+// and of wider ones can match it.
 type region struct {
 	outline string
-	groups  []int // that have the outline
+	groups  []int // the indexes of the pathGroups with this outline
 
 	// The wider regions are the parent, its ancestors and the templates.
-	parent    *region   // the one whose outline is the longest text that this one begins with
-	templates []*region // whose outlines have segments of any text
-	narrower  []*region // whose parent, or one of whose templates, this one is
+	parent    *region   // the longest wider outline that is literal text followed by *
+	templates []*region // the wider outlines that have a variable segment, as in /{x}/b
+	narrower  []*region // the regions that have this one as their parent or as a template
 }
 
 // A regionMap divides the paths of one host.
@@ -103,7 +107,8 @@ type regionMap struct {
 	compiled map[int]*regexp.Regexp
 }
 
-// divideByRegions yields the cells of paths that any group matches, with the indexes of those that do.
+// divideByRegions is dividePaths for a long list of routes. It leaves out the paths that no group
+// matches.
 func (x *explorer) divideByRegions(groups []pathGroup) iter.Seq2[*pathSet, []int] {
 	return func(yield func(*pathSet, []int) bool) {
 		m := regionMap{x, groups, make(map[int]*regexp.Regexp)}
@@ -134,7 +139,9 @@ func (m *regionMap) regions() (regions []*region) {
 	return regions
 }
 
-// setParents sorts the regions. In that order, the texts that an outline begins with form a stack.
+// setParents sorts the regions by their outlines and links each to its parent. In that order a
+// prefix comes directly before the outlines that begin with it, so the possible parents of the next
+// region form a stack, which top and its ancestors hold.
 func setParents(regions []*region) {
 	slices.SortFunc(regions, func(a, b *region) int {
 		ours, theirs := strings.TrimSuffix(a.outline, inspect.AnyRest), strings.TrimSuffix(b.outline, inspect.AnyRest)
@@ -154,6 +161,7 @@ func setParents(regions []*region) {
 	}
 }
 
+// setTemplates links each region to the wider ones that have a variable segment and overlap it.
 func (m *regionMap) setTemplates(regions []*region) {
 	var templates []*footprint
 	for i, r := range regions {
@@ -171,9 +179,11 @@ func (m *regionMap) setTemplates(regions []*region) {
 	}
 }
 
-// divide yields the cells of a region. Most regions are one cell, and need no automaton.
+// divide splits a region into the sets of paths that the same groups match, and yields each with
+// the indexes of those groups. Most regions are a single set, and need no automaton.
 func (m *regionMap) divide(r *region) iter.Seq2[*pathSet, []int] {
-	var certain, uncertain []int // the groups that match all of its paths, and perhaps some
+	// The certain groups match all paths of the region. The uncertain ones may match some.
+	var certain, uncertain []int
 	add := func(groups []int, cover bool) {
 		for _, i := range groups {
 			switch {
@@ -216,7 +226,8 @@ func (m *regionMap) regexp(group int) *regexp.Regexp {
 	return m.compiled[group]
 }
 
-// example returns a path of a region, or "" if the usual ones are not.
+// example returns a path of r that cleaning leaves as it is. It tries only a few simple paths, and
+// returns "" if none of them will do.
 func (m *regionMap) example(r *region) string {
 	for _, rest := range []string{"", "x", "x-y-z"} {
 		u := rewrite.URL{Path: fillOutline(r.outline, "x"+rest, rest)}
@@ -227,7 +238,7 @@ func (m *regionMap) example(r *region) string {
 	return ""
 }
 
-// narrowerWith returns a narrower region whose outline has a path, or nil.
+// narrowerWith returns a narrower region whose outline the path fits, or nil.
 func (r *region) narrowerWith(path string) *region {
 	path = string(escape.AppendNormal(nil, path, true))
 	i := slices.IndexFunc(r.narrower, func(other *region) bool { return outlineCovers(other.outline, path) })
@@ -245,8 +256,9 @@ func (m *regionMap) textsOf(r *region) regular.Machine {
 	return nil
 }
 
-// split returns the cells into which some groups divide a region. Their examples are in the region,
-// but their sets can have paths of narrower regions too.
+// split divides a region by which of the given groups match. The example of each resulting set is
+// in the region, but the set may include paths of narrower regions too. Subtracting all of those
+// would be slow, so split subtracts the widest ones, and then any that an example falls into.
 func (m *regionMap) split(r *region, groups []int) []*regular.Cell {
 	var exprs []*regular.Regexp
 	for _, i := range groups {

@@ -36,6 +36,7 @@ func Replayer(a, b *site.Site, opts *Options) func(Request) Difference {
 	return newReplayer(a, b, opts).replay
 }
 
+// A replayer runs single requests through both real Sites and compares the outcomes.
 type replayer struct {
 	sites    [2]*site.Site
 	options  Options
@@ -47,8 +48,8 @@ func newReplayer(a, b *site.Site, opts *Options) *replayer {
 	return &replayer{[2]*site.Site{a, b}, *cmp.Or(opts, &Options{}), make(map[[2]*site.Route]*[2]profile), make(policySettings)}
 }
 
-// maxKnownProfiles is how many pairs of routes keep their profiles. Most pairs meet in a few
-// cells that follow each other.
+// maxKnownProfiles is the number of pairs of routes whose profiles are cached. Clearing a full
+// cache loses little, because most pairs win only a few cells, which are visited in a row.
 const maxKnownProfiles = 10_000
 
 func (p *replayer) profiles(routes [2]*site.Route) *[2]profile {
@@ -104,7 +105,8 @@ func (p *profile) observe(d *site.Decision, r site.Request) (o outcome) {
 
 func (o outcome) isError() bool { return o.aspects == nil && o.shares == nil }
 
-// describeSent describes a forwarded URL and, if reverse is set, what becomes of references to it.
+// describeSent returns the aspects of a forwarded URL. If reverse is set and the URL was rewritten,
+// it adds how some sample Location headers and a cookie path of the response would be mapped back.
 func describeSent(client, sent rewrite.URL, inverse rewrite.Inverse, reverse bool) []aspect {
 	list := append(make([]aspect, 0, 4), aspect{"host", sent.Host}, aspect{"path", sent.Path}, aspect{"query", sent.RawQuery})
 	if !reverse || client.Path == sent.Path && client.Host == sent.Host && client.RawQuery == sent.RawQuery {

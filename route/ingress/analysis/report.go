@@ -14,13 +14,13 @@ import (
 
 // Options configure an analysis. A nil *Options is the same as the zero value.
 type Options struct {
-	// MaxSteps bounds the work. A host may take this many steps, and all hosts together
-	// five times as many, in addition to a hundredth of it for each route and for each rule
-	// of a list. If it is not positive it is 2,000,000, which takes a fraction of a second.
+	// MaxSteps bounds the work. Each route, and each rule of a long list, is allowed a hundredth of
+	// MaxSteps. Beyond that, one host may take MaxSteps, and all hosts together five times as many.
+	// If it is not positive it is 2,000,000, which takes a fraction of a second.
 	MaxSteps int
-	// Port is the listener that gets the requests. With 0, they arrive on ports 80 and 443
-	// and on those of the Sites' listeners. With -1 too, but only their URL says so, as
-	// dialects.Options.GuessListener expects.
+	// Port is the port of the listener that gets the requests. With 0, they arrive on ports 80 and
+	// 443 and on those of the Sites' listeners. With -1 they do too, but [Request.Port] is 0 and
+	// only the URL shows the port, as dialects.Options.GuessListener expects.
 	Port int
 
 	// URLsOnly compares only the URLs that are forwarded, and not backends, settings or
@@ -66,15 +66,16 @@ type Report[T any] struct {
 	Gaps []Gap
 	// Assumptions say which requests the verdict is about. Each is a clause in English.
 	Assumptions []string
-	// Examples of a comparison have a request for each pair of routes that share one.
+	// Examples is set by [Compare]. It has one request for each pair of routes, one of each Site,
+	// that get the same request.
 	Examples []Request
 }
 
 // A Gap is a part of the configuration that could not be decided.
 type Gap struct {
-	Host   string // a name, a wildcard, or empty for all or all other hosts
+	Host   string // a name or a wildcard; empty for all hosts, or for those that no route names
 	Reason string
-	Routes []*site.Route // of both sides; none if the gap concerns all
+	Routes []*site.Route // of both sides; none if the gap concerns all routes
 	// Unexplored is set if it is not even known which requests the routes get.
 	Unexplored bool
 }

@@ -11,11 +11,12 @@ import (
 
 // This file compares two chains of rules on a set of URLs.
 
-// A rewriting is a chain with the scheme and port of the URLs that it starts from.
+// A rewriting is one side of a question: a chain of rules, with the scheme and port of the URLs
+// that it starts from.
 type rewriting struct {
 	chain
 	start    endpoint
-	redirect bool
+	redirect bool // the result is a Location, in which a default port makes no difference
 }
 
 // A question asks whether two rewritings do the same to a set of URLs.
@@ -27,9 +28,9 @@ type question struct {
 // A scope says which URLs a question is about, and what has to be equal.
 type scope struct {
 	paths   *pathSet
-	host    string // the pattern of a route, or empty for all hosts
-	reverse bool   // the reverse mapping counts
-	partial bool   // other hooks run too
+	host    string // the host pattern of a route, or empty for all hosts
+	reverse bool   // responses must also be mapped back alike
+	partial bool   // the chains are only some of the hooks that run
 }
 
 func (q *question) has(ok func(*inspect.Step) bool) bool {
@@ -42,7 +43,8 @@ func (q question) with(a, b chain) question {
 	return q
 }
 
-// compareRewritings returns the zero doubt if the answer to q is yes.
+// compareRewritings returns the zero doubt if it proves that both sides of q do the same, and
+// otherwise says why it could not.
 func (p *prover) compareRewritings(q question) doubt {
 	switch {
 	case reflect.DeepEqual(q.sides[0], q.sides[1]):
@@ -59,7 +61,7 @@ func (p *prover) compareStepByStep(q question) doubt {
 	if reflect.DeepEqual(a, b) {
 		return doubt{}
 	}
-	// Many cells have the same answer if the rules do not look at what tells them apart.
+	// Leave out of the cache key what the rules do not read, so that many cells share one answer.
 	if !q.has(readsPath) {
 		q.paths = nil
 	}
@@ -90,6 +92,7 @@ func (p *prover) compareStepByStep(q question) doubt {
 	})
 }
 
+// branchesOf runs one side of a question on all URLs of its scope.
 func (r *runner) branchesOf(side *rewriting, s scope) []branch {
 	start := branch{path: []regular.Machine{regular.All()}, facts: factsOfHost(s.host), endpoint: side.start}
 	if s.paths != nil {
@@ -144,19 +147,23 @@ func (r *runner) compareBranches(d *doubt, x, y *branch, q *question) {
 	d.suspects = append(d.suspects, s)
 }
 
-// reversedAlike reports whether two branches that make the same URLs also map them back alike.
+// reversedAlike reports whether two branches that make the same URLs also map the URLs in responses
+// back alike.
 func reversedAlike(x, y *branch, q *question) bool {
 	if x.reverse != y.reverse || x.reverse != inspect.ByTemplate {
 		return x.reverse == y.reverse
 	}
-	// A lenient template lets the other changes be undone where it does not match.
+	// Where a lenient template does not match a response's URL, the other changes are still undone.
+	// So leniency makes no difference if the template is the only change.
 	keepsAuthority := x.name == hostName{} && x.endpoint == q.sides[0].start
 	allStepsKnown := x.rest == "" && !q.partial
 	nothingElse := len(x.applied) == 1 && keepsAuthority && allStepsKnown
 	return slices.Equal(x.applied, y.applied) && (x.lenient == y.lenient || nothingElse)
 }
 
-// allowedPaths returns paths of both branches from which one of them takes a host that is allowed.
+// allowedPaths returns example paths that are in both branches, and from which one of the branches
+// builds a host that is on its allow list. Other paths tend to be refused by both sides, which
+// hides a difference.
 func (r *runner) allowedPaths(x, y *branch) (paths []string) {
 	for _, both := range [][2]*branch{{x, y}, {y, x}} {
 		for _, allowed := range both[0].allowed {

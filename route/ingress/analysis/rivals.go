@@ -16,12 +16,13 @@ import (
 type listRule struct {
 	step *inspect.Step
 	footprint
-	places [2]int // in each version, or missing
+	places [2]int // its index in each version, or missing
 
-	// rivals are rules that may win a URL in one version that this rule wins in the other. Only
+	// rivals are rules that may be the first match for a URL in one version, while this rule is the
+	// first match in the other. If the rules for /a and /a/b change places, they are rivals. Only
 	// one rule of such a pair has to list the other.
 	rivals  []*listRule
-	crowded bool // a rival is listed nowhere
+	crowded bool // a rival could not be recorded, because both rules have maxRivals already
 }
 
 const (
@@ -31,13 +32,16 @@ const (
 
 func (r *listRule) isInBoth() bool { return r.places[0] != missing && r.places[1] != missing }
 
-// contends reports whether each of two rules comes before the other in one of the versions.
+// contends reports whether r comes before other in one version, and other before r in the other
+// version. A rule that a version lacks counts as coming last there.
 func (r *listRule) contends(other *listRule) bool {
 	a, b := r.places, other.places
 	return a[0] < b[0] && b[1] < a[1] || b[0] < a[0] && a[1] < b[1]
 }
 
-// newListRules returns the rules of two versions, each once. A repeated rule never matches.
+// newListRules returns the rules of two versions, each once: those of the first version in its
+// order, and then the new ones. A repeated rule keeps its first place, because the repetition is
+// never reached.
 func newListRules(list versions) (rules []*listRule) {
 	byText := make(map[string]*listRule, len(list[0]))
 	for side, steps := range list {
@@ -55,8 +59,9 @@ func newListRules(list versions) (rules []*listRule) {
 	return rules
 }
 
-// findRivals sets the rivals of all rules, which are in the order of newListRules. Two rules that
-// have both stayed in order cannot be rivals, so a small change takes few searches that find anything.
+// findRivals sets the rivals of all rules, which must be in the order of newListRules. Two rules
+// that have both kept their order cannot be rivals, so a rule that has kept it is looked up only
+// among those that have moved, come or gone.
 func findRivals(rules []*listRule, budget *regular.Budget) {
 	stayed := inOrder(rules)
 	var all, moved []*footprint
@@ -97,7 +102,8 @@ func (r *listRule) addIfRival(other *listRule) {
 	}
 }
 
-// inOrder returns as many rules as possible that have the same order in both versions.
+// inOrder returns a largest set of rules that have the same order in both versions. It is a longest
+// increasing subsequence of their places in the second version.
 func inOrder(rules []*listRule) map[*listRule]bool {
 	type sequence struct {
 		last   *listRule
@@ -140,7 +146,8 @@ func mostGeneral(rules []*listRule) []*listRule {
 	return rules[:min(len(rules), maxRivals)]
 }
 
-// stepsOf returns the steps of those rules that one version has, in its order.
+// stepsOf returns the steps of the given rules in the order of one side's version, without the
+// rules that this version lacks.
 func stepsOf(rules []*listRule, side int) (steps []inspect.Step) {
 	for _, r := range slices.SortedFunc(slices.Values(rules), func(a, b *listRule) int { return a.places[side] - b.places[side] }) {
 		if r.places[side] != missing {

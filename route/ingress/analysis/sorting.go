@@ -11,17 +11,18 @@ import (
 
 // This file divides a branch by what a rule asks of the host and the query.
 
-// A hostName is the client's name without some of its last labels, followed by other labels.
-// The zero value is the name exactly as the client sent it.
+// A hostName is the host of a branch, in terms of the client's: that name without its last cut
+// labels, followed by tail. Replacing the suffix example.com by test gives {2, "test"}. The zero
+// value is the name exactly as the client sent it.
 type hostName struct {
 	cut  int    // the number of labels that are gone, or wholeName
-	tail string // with placeholders
+	tail string // may have placeholders; see value
 }
 
 const wholeName = -1
 
-// labelOf returns a label of the name, counted from the right. It is absent if the name is known to
-// be shorter.
+// labelOf returns label i of name, counted from the right: literal text, a placeholder for a label
+// of the client's host, or absent if the name is known to be shorter.
 func (r *runner) labelOf(name hostName, i int) string {
 	var tail []string
 	if name.tail != "" {
@@ -51,11 +52,16 @@ func (name hostName) withSuffix(n int, suffix string) hostName {
 // A candidateMatch is a branch that has passed the tests of a rule so far.
 type candidateMatch struct {
 	branch
-	params map[int]string // the labels and values that the groups of the rule stand for
-	unsure bool           // it may have failed a test that could not be followed
+	params map[int]string // by group number, the label or query value that the rule has captured
+	unsure bool           // a test could not be decided, so some of its URLs may not match
 }
 
-// A sorting divides a branch by the tests of one rule.
+// A sorting splits one branch by the tests that one rule makes on the host and the query. It sorts
+// in the sense of sorting mail, and orders nothing. Each test moves the URLs that fail it from
+// passed to failed, and records what it has learned in the facts of both parts.
+//
+// For RewriteURL("/a?q=1", "/b"), passed ends up with the URLs whose q is 1, and failed with those
+// that have no q or another value.
 type sorting struct {
 	*runner
 	passed []candidateMatch
@@ -66,7 +72,8 @@ func (r *runner) sort(b branch) *sorting {
 	return &sorting{runner: r, passed: []candidateMatch{{branch: b}}}
 }
 
-// each takes the matches that have passed so far, and lets test put their parts back.
+// each empties s.passed and calls test for each match that was in it. test has to add the match, or
+// the parts into which it splits it, to s.passed or s.failed.
 func (s *sorting) each(test func(candidateMatch)) {
 	passed := s.passed
 	s.passed = nil
@@ -76,7 +83,9 @@ func (s *sorting) each(test func(candidateMatch)) {
 	}
 }
 
-// require keeps the part of m in which a label or a value of the query passes a test.
+// require applies a test to text, which is a host label or a query value of m, and may have
+// placeholders or be absent. It adds the URLs that pass to s.passed, and the others to s.failed. If
+// it cannot separate them, all of m passes and is marked as unsure.
 func (s *sorting) require(m candidateMatch, text string, test fact) {
 	var yes, no bool
 	switch f, isField := s.fieldOf(text); {
@@ -115,6 +124,7 @@ func (s *sorting) gradesOfText(text string) grade {
 	return present
 }
 
+// requireOfField is require for a text that stands for the field f of the client's URL.
 func (s *sorting) requireOfField(m candidateMatch, f field, text string, test fact) {
 	if test.equals != "" && f.isLabel() && test.equals != strings.ToLower(test.equals) {
 		s.failed = append(s.failed, m.branch)
@@ -127,7 +137,8 @@ func (s *sorting) requireOfField(m candidateMatch, f field, text string, test fa
 	if passes {
 		s.passed = append(s.passed, passing)
 	}
-	// Moving a value within the query escapes a stray percent sign, after which it fits into a path.
+	// An earlier rule that moved the value within the query has escaped any stray percent sign. The
+	// moved value may therefore fit into a path although the client's spelling did not.
 	v, _ := s.valueOf(text)
 	switch {
 	case fails && test.grades == fitsPath && v.in == intoQuery:
@@ -138,7 +149,7 @@ func (s *sorting) requireOfField(m candidateMatch, f field, text string, test fa
 	}
 }
 
-// with returns m with the text for one more group, unless that is 0.
+// with returns m with text recorded as the capture of a group. Group 0 captures nothing.
 func (m candidateMatch) with(group int, text string) candidateMatch {
 	if group > 0 {
 		params := map[int]string{group: text}
@@ -148,7 +159,8 @@ func (m candidateMatch) with(group int, text string) candidateMatch {
 	return m
 }
 
-// requireLabels keeps the hosts that end in the given labels, which are in their usual order.
+// requireLabels keeps the URLs whose host ends in the given labels, which are in order from left to
+// right.
 func (s *sorting) requireLabels(labels []inspect.Part) {
 	for i := range labels {
 		part, test := labels[len(labels)-1-i], fact{grades: notEmpty}
@@ -179,14 +191,16 @@ func (s *sorting) requireParameter(name string, group int, test fact) {
 	})
 }
 
-// A finding is the first value of a name, for some of the requests of a branch. It is absent if
-// there is no such pair, and empty if the match is unsure.
+// A finding is the result of looking up a query parameter, for a part of a branch. text is the
+// parameter's first value, or absent if the query has none. If the value cannot be determined, text
+// is empty and the match is unsure.
 type finding struct {
 	candidateMatch
 	text string
 }
 
-// findParameter divides m by which pair is the first with a name.
+// findParameter looks up the first value of a parameter in the rewritten query. It splits m by
+// where that value comes from: a pair that a rule has added, a pair of the client's, or nowhere.
 func (s *sorting) findParameter(m candidateMatch, name string) (list []finding) {
 	first := func(m candidateMatch, pairs []addedPair) (found finding, ok bool) {
 		i := slices.IndexFunc(pairs, func(p addedPair) bool { return p.name == name || p.isUnknown() })
@@ -228,7 +242,8 @@ func (s *sorting) findParameter(m candidateMatch, name string) (list []finding) 
 	return list
 }
 
-// given appends found for the requests in which a field has one of some grades, if there are any.
+// given narrows found to the requests in which the field f has one of the grades, and appends it to
+// list if there are such requests.
 func (found finding) given(list []finding, f field, grades grade) []finding {
 	known, ok := found.facts.and(facts{f: {grades: grades}})
 	if !ok {
@@ -238,8 +253,9 @@ func (found finding) given(list []finding, f field, grades grade) []finding {
 	return append(list, found)
 }
 
-// sortByURL divides b by what RewriteURL asks of the host and the query, and of the values that
-// go into its target.
+// sortByURL splits b by the tests that a RewriteURL step makes beyond the path: its host and query
+// must match, and each captured value must fit the place in the target where it goes. For any other
+// step, all of b passes.
 func (r *runner) sortByURL(b branch, step *inspect.Step) *sorting {
 	s, u := r.sort(b), &step.URL
 	if u.Host != nil {
@@ -270,7 +286,8 @@ func (r *runner) sortByURL(b branch, step *inspect.Step) *sorting {
 	return s
 }
 
-// allowedLabels returns values for the groups of a new host with which the allow list has it.
+// allowedLabels returns values for the groups in the target host of u that give a host on the allow
+// list, or nil. For the target {x}.test and the allowed host a.test, the value of x is "a".
 func allowedLabels(u *inspect.URLTemplates) map[int]string {
 entries:
 	for _, entry := range u.Allowed {

@@ -34,8 +34,10 @@ func (r *runner) trySubstitutions(b branch, at position) {
 	r.miss(at, b)
 }
 
-// canRun reports whether the expressions of a step do to the Machine of b what they do to its paths.
-// If it has placeholders, they must not look at them, nor move them out of the path.
+// canRun reports whether the expressions of s can be run on the Machine of b with the same result
+// as on the real paths. That is so while b has no outline. If its path has placeholders, the
+// expressions must not depend on the text that those stand for, and s must not copy captures into
+// the query.
 func (b *branch) canRun(s *inspect.Step) bool {
 	if b.outline == "" {
 		return true
@@ -52,7 +54,9 @@ func (b *branch) canRun(s *inspect.Step) bool {
 	})
 }
 
-// skipSubstitutions passes over a step where it cannot match b, whose path is known only by its outline.
+// skipSubstitutions handles a step that cannot be run on b; see canRun. The URLs that the step
+// cannot match, to judge by b's outline, host and query, go on to the next step. The branch stops
+// for the others.
 func (r *runner) skipSubstitutions(b branch, at position) {
 	s := &at.steps[0]
 	if !slices.ContainsFunc(outlinesOf(s), func(outline string) bool { return outlinesOverlap(outline, b.outline) }) {
@@ -80,8 +84,9 @@ func (r *runner) applySubstitution(m candidateMatch, sub inspect.Substitution, a
 	}
 }
 
-// proceed continues after a substitution. That can cut an escape in two, or write one such
-// as %61, and the next expression would see another text than the one that was written.
+// proceed continues with the steps after a substitution. A substitution can cut an escape in two,
+// or write one such as %61. The next expression would then see the normal form of the path, and not
+// the text that the Machine writes, so such paths get a branch on which no expression is run.
 func (r *runner) proceed(b branch, sub inspect.Substitution, steps []inspect.Step, later chain) {
 	if b.outline != "" || !append(chain{steps}, later...).has(readsPath) {
 		r.step(b, steps, later)
@@ -96,7 +101,8 @@ func (r *runner) proceed(b branch, sub inspect.Substitution, steps []inspect.Ste
 	}
 }
 
-// replace returns m after a substitution that matches all its paths. It reports false if it cannot tell.
+// replace returns the branch of m after a substitution that matches all its paths. It reports false
+// if the result cannot be worked out.
 func (r *runner) replace(m candidateMatch, s *inspect.Step, sub inspect.Substitution) (b branch, ok bool) {
 	if m.unsure {
 		return b, false
@@ -132,7 +138,8 @@ func (r *runner) isFromQuery(part inspect.Part) bool {
 	return isValue && !v.isLabel()
 }
 
-// describeApplied returns the same text for substitutions that are reversed in the same way.
+// describeApplied describes a substitution for branch.applied. Two substitutions with the same
+// description map responses back in the same way.
 func describeApplied(s *inspect.Step, sub inspect.Substitution) string {
 	u := &s.URL
 	if u.Host == nil && u.ToHost == nil && s.Pass.Fates == nil { // only the path is mapped back
@@ -146,7 +153,7 @@ type expansion struct {
 	*runner
 	candidateMatch
 	expr   string
-	failed bool // a group could not be followed
+	failed bool // the text of some group could not be worked out
 }
 
 // texts returns the parts of a template for the host or the query, with placeholders.
@@ -173,7 +180,8 @@ func (x *expansion) capture(group int) regular.Machine {
 	return pieces[0]
 }
 
-// pathTemplate returns a template in which only the groups of the path remain.
+// pathTemplate fills in the groups of a template that were captured from the host or the query, so
+// that only the groups of the path remain.
 func (x *expansion) pathTemplate(template []inspect.Part) []inspect.Part {
 	filled := slices.Clone(template)
 	for i, part := range filled {
@@ -230,7 +238,8 @@ func outlineOfResult(sub inspect.Substitution) string {
 	return outline
 }
 
-// substitute applies sub to the output of m. It returns nil if sub is unsupported.
+// substitute applies sub to the output of m, and returns a Machine for each piece of the result;
+// see branch.path. It returns nil if [regular.Regexp.Replace] does not support sub.
 func (p *prover) substitute(m regular.Machine, sub inspect.Substitution) (pieces []regular.Machine) {
 	type key string
 	for _, piece := range remember(p, key(fmt.Sprintf("%#v", sub)), func() []regular.Machine {

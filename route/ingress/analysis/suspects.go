@@ -11,17 +11,19 @@ import (
 
 // This file turns what could not be proved into requests that may show a difference.
 
-// A doubt says why two things were not proved equal, and where they may differ.
+// A doubt is the result of an attempt to prove two rewritings equal. It says why the proof failed,
+// and for which URLs the two may differ. The zero value means that they are proved equal.
 type doubt struct {
 	reason   string
 	suspects []suspect
 }
 
-// A suspect is a set of URLs that two rewritings may treat differently.
+// A suspect is a set of URLs that two rewritings may treat differently. Only a replay can confirm
+// that they do.
 type suspect struct {
-	facts facts
-	paths []string       // examples, or nil if any will do
-	steps []inspect.Step // of both sides, if they may differ in more than the path
+	facts facts          // about the host and the query
+	paths []string       // example paths, or nil if any path will do
+	steps []inspect.Step // rules from which to derive more requests; see variations
 }
 
 const maxSuspects = 24
@@ -33,7 +35,8 @@ func (d *doubt) add(other doubt) {
 	d.reason, d.suspects = cmp.Or(d.reason, other.reason), append(d.suspects, other.suspects...)
 }
 
-// requests returns those that may settle d, with the plainest first.
+// requests returns the requests to replay for the suspects of d. They are derived from base, and
+// the simplest come first, so that a finding gets a simple example.
 func (d doubt) requests(base Request) []Request {
 	var plain, varied []Request
 	for _, s := range d.suspects {
@@ -79,7 +82,7 @@ func variations(r Request, steps []inspect.Step) []Request {
 	return list
 }
 
-// namesIn returns names of parameters that a step treats in its own way.
+// namesIn returns names of query parameters that a step drops, renames or gives a default.
 func namesIn(s *inspect.Step) (names []string) {
 	for _, f := range s.Pass.Fates {
 		names = append(names, f.Name)
@@ -93,7 +96,8 @@ func namesIn(s *inspect.Step) (names []string) {
 	return names
 }
 
-// samples returns requests like r that a step changes. They matter where it could not be followed.
+// samples returns requests like r that the step s is likely to change. They are needed where the
+// analysis could not follow s, and so has no example of its own.
 func samples(r Request, s *inspect.Step) (list []Request) {
 	switch {
 	case hasOp(s, rewrite.OpLowerPath):

@@ -56,7 +56,8 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 			found = append(found, DeadRoute{Route: r})
 			alone[r] = table
 			hosts[pattern.Host] = true
-			// A table does not list a route that repeats another.
+			// A table does not list a route that repeats another, so add each dead route to the
+			// candidates. Otherwise blame might not find it among a cell's matching routes.
 			x.byHost[pattern.Host] = append(x.byHost[pattern.Host], newCandidate(r, new(route.Table[*site.Route]), pattern))
 		}
 	}
@@ -69,8 +70,9 @@ func Unreachable(s *site.Site, opts *Options) Report[DeadRoute] {
 	return report
 }
 
-// blame adds the winner of a cell to the dead routes that match it. Each has a table of its
-// own, whose value is its index in found.
+// blame adds the winner of a cell to DeadRoute.By of each dead route that matches the cell's
+// request. alone has a table for each dead route with only that route in it, whose value is the
+// route's index in found.
 func blame(c *cell, alone map[*site.Route]*route.Table[int], found []DeadRoute) {
 	r, winner := c.begin(), c.winners[0]
 	for _, dead := range c.matching {

@@ -17,14 +17,17 @@ import (
 type component int8
 
 const (
-	asReceived component = iota // a value of the client's query that no rule has moved
+	asReceived component = iota // a value of the client's query, in the client's own spelling
 	intoQuery
 	intoPath
 	intoHost
 )
 
-// A value is a field of the client's URL, or a capture of its path, as a component spells it.
-// Texts have a placeholder for it, which is its index in runner.values between two marks.
+// A value is a part of the client's URL that a rule copies elsewhere: a field, or a capture of the
+// path, escaped for the component in. Its text differs from request to request, so the texts of a
+// branch have a placeholder for it, which is its index in runner.values between openMark and
+// closeMark. After RewriteURL("/post?p={id}", "/posts/{id}"), for example, the path is "/posts/"
+// followed by the placeholder for the parameter p.
 type value struct {
 	field
 	capture regular.Machine // nil for a field
@@ -64,7 +67,8 @@ func (r *runner) fieldOf(text string) (f field, ok bool) {
 	return v.field, ok && v.capture == nil && (v.isLabel() || v.in != intoHost)
 }
 
-// move returns a label or a value of the query as another component spells it, if that is known.
+// move returns text, which is a host label or a query value, escaped for another component. It
+// reports false if it cannot tell what the result is.
 func (r *runner) move(text string, to component) (moved string, ok bool) {
 	if f, isField := r.fieldOf(text); isField {
 		return r.placeholder(value{field: f, in: to}), true
@@ -80,8 +84,9 @@ func (r *runner) move(text string, to component) (moved string, ok bool) {
 	return text, text == string(escape.AppendQuery(nil, text))
 }
 
-// withoutCaptures returns a text that does not depend on where its captures are in r.values,
-// and appends these to a list.
+// withoutCaptures replaces the placeholders for captures in text by a mark without an index, and
+// appends their Machines to captures. Equal captures of two branches have different indexes, so the
+// texts could not be compared otherwise.
 func (r *runner) withoutCaptures(text string, captures *[]regular.Machine) string {
 	if !hasPlaceholder(text) {
 		return text
