@@ -167,7 +167,8 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 	status := RouteStatus{Source: r.source()}
 	listeners := make(map[*AttachedListener]bool)
 	named, refusing := make(map[int]bool), make(map[int]bool) // by index of the Gateway
-	parents, inferAll := bounded(at, r.Parents, maxParents), a.opts.InferListeners && len(a.gateways) == 0
+	parents := bounded(at, r.Parents, maxParents)
+	inferAll := a.opts.InferListeners && len(a.gateways) == 0
 	if len(parents) == 0 && inferAll {
 		parents = []ParentRef{{}}
 	} else if len(parents) == 0 {
@@ -193,7 +194,12 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 			named[len(a.gateways)] = true
 			a.infer(listeners, at, r, p)
 		default:
-			missing := ingress.ObjectRef{Group: cmp.Or(p.Group, apiGroup), Kind: cmp.Or(p.Kind, gatewayKind), Namespace: parent.Namespace, Name: parent.Name}
+			missing := ingress.ObjectRef{
+				Group:     cmp.Or(p.Group, apiGroup),
+				Kind:      cmp.Or(p.Kind, gatewayKind),
+				Namespace: parent.Namespace,
+				Name:      parent.Name,
+			}
 			at.Warn(CodeParent, at.origin(), "%.256v is not among the Gateways, so the route is not served there: correct the name and namespace, or provide the Gateway", parent).Missing = missing
 		}
 	}
@@ -203,7 +209,9 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 		for i := range status.Parents {
 			status.Parents[i].Conditions = []Condition{unmet(accepted, "UnsupportedValue", "%s", p.Reword(nil)), conditions[1]}
 		}
-		listeners, refusing, a.log.Outside = nil, named, append(a.log.Outside, dialect.Dropped(t.Entries...)...)
+		listeners = nil
+		refusing = named
+		a.log.Outside = append(a.log.Outside, dialect.Dropped(t.Entries...)...)
 	}
 	if len(refusing) > 0 {
 		a.refuse(r, refusing, dialect.Dropped(t.Entries...))
@@ -219,9 +227,11 @@ func (a *attacher) addRoute(r *HTTPRoute, t ingress.Translation) {
 
 // overlaps reports whether p and q can name the same listener.
 func (p ParentRef) overlaps(q ParentRef) bool {
-	return p.Name == q.Name && p.Namespace == q.Namespace && cmp.Or(p.Kind, gatewayKind) == cmp.Or(q.Kind, gatewayKind) &&
-		(p.SectionName == q.SectionName || p.SectionName == "" || q.SectionName == "") &&
-		(p.Port == q.Port || p.Port == 0 || q.Port == 0)
+	sameKind := cmp.Or(p.Kind, gatewayKind) == cmp.Or(q.Kind, gatewayKind)
+	sameParent := sameKind && p.Name == q.Name && p.Namespace == q.Namespace
+	sectionsOverlap := p.SectionName == q.SectionName || p.SectionName == "" || q.SectionName == ""
+	portsOverlap := p.Port == q.Port || p.Port == 0 || q.Port == 0
+	return sameParent && sectionsOverlap && portsOverlap
 }
 
 // bind adds the listeners of g that take a route to a set, and returns Accepted.

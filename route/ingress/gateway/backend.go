@@ -89,7 +89,11 @@ func mayRefer(namespace string, s ingress.Service, c *ingress.Cluster) bool {
 
 // granted reports whether objects of a kind in a namespace may refer to another.
 func granted(kind, namespace string, to ingress.ObjectRef, c *ingress.Cluster) bool {
-	return to.Namespace == namespace || c != nil && c.Grant != nil && c.Grant(ingress.ObjectRef{Group: apiGroup, Kind: kind, Namespace: namespace}, to)
+	if to.Namespace == namespace {
+		return true
+	}
+	from := ingress.ObjectRef{Group: apiGroup, Kind: kind, Namespace: namespace}
+	return c != nil && c.Grant != nil && c.Grant(from, to)
 }
 
 // grantIn stands for any ReferenceGrant in a namespace.

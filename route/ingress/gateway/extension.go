@@ -55,8 +55,11 @@ func (f *Filter) kind() string {
 
 // readsMiddleware reports whether f, a filter of a rule, is left to Traefik's rewriter.
 func (t *translator) readsMiddleware(f *Filter) bool {
-	return t.middlewares && !t.handles(f) && f.Type == filterExtension && len(f.Unread) == 0 &&
-		f.kind() == "Middleware" && f.ExtensionRef.Group == traefikGroup && isSectionName(f.ExtensionRef.Name)
+	if !t.middlewares || t.handles(f) {
+		return false
+	}
+	isMiddleware := f.Type == filterExtension && f.kind() == "Middleware" && f.ExtensionRef.Group == traefikGroup
+	return isMiddleware && len(f.Unread) == 0 && isSectionName(f.ExtensionRef.Name)
 }
 
 // mayBeTraefiks reports whether no parent of r is known to have another controller.
@@ -69,12 +72,14 @@ func (t *translator) mayBeTraefiks(r *HTTPRoute) bool {
 
 // middleware adds the effect of a Middleware to that of the filters before it.
 func (f *filters) middleware(at field, name string) {
-	if !f.t.reading.Add(at.Source.Namespace, 0) { // translateMiddleware counts the bytes
+	withinBudget := f.t.reading.Add(at.Source.Namespace, 0) // translateMiddleware counts the bytes
+	if !withinBudget {
 		at.Record(at.origin(), "Middleware", name, false)
 		at.badFilter(dialect.TooMuchReading, name, dialect.RaiseBudget())
 		return
 	}
-	if ref := (ingress.ObjectRef{Group: traefikGroup, Kind: "Middleware", Namespace: at.Source.Namespace, Name: name}); dialect.Digest(f.t.c, ref) == "" {
+	ref := ingress.ObjectRef{Group: traefikGroup, Kind: "Middleware", Namespace: at.Source.Namespace, Name: name}
+	if dialect.Digest(f.t.c, ref) == "" {
 		at.Record(at.origin(), "Middleware", name, false)
 		at.badFilter("Middleware %s was not found in the route's namespace: provide it, or %v", name, dialect.Handle("Middleware")).Missing = ref
 		return
@@ -91,27 +96,40 @@ func (f *filters) middleware(at field, name string) {
 	for _, p := range e.Policies {
 		p.Origin = at.key
 		at.Policies = append(slices.Clip(at.Policies), p)
-		if a, ok := p.Spec.(*policy.Access); ok && a.External != nil && p.Enforcer != nil && (f.rules != nil || slices.ContainsFunc(f.request, concernsAuth)) {
+		access, ok := p.Spec.(*policy.Access)
+		asksAuthService := ok && access.External != nil && p.Enforcer != nil
+		if asksAuthService && (f.rules != nil || slices.ContainsFunc(f.request, concernsAuth)) {
 			at.badFilter("the authentication service would not see what earlier filters change in the request: list this one before them")
 		}
 	}
 	redirects := f.redirect != nil || f.byURL != nil
+	addsRedirect := upgrades || e.Redirect != nil
+	followsURLChange := f.rules != nil || redirects
 	switch {
 	case e.IsClosed():
 		at.Close(cmp.Or(e.Closed, CodeFilter))
-	case (upgrades || e.Redirect != nil) && (f.rules != nil || redirects), upgrades && f.upgrade != nil:
+	case addsRedirect && followsURLChange, upgrades && f.upgrade != nil:
 		at.badFilter("a redirecting Middleware cannot follow a rewrite or another redirect: put it first")
 	case upgrades:
-		f.upgrade = &ingress.Entry{When: entries[0].When, Redirect: entries[0].Redirect, ResponseHeaders: f.response, CORS: f.corsFor(entries[0].Redirect)}
+		f.upgrade = &ingress.Entry{
+			When:            entries[0].When,
+			Redirect:        entries[0].Redirect,
+			ResponseHeaders: f.response,
+			CORS:            f.corsFor(entries[0].Redirect),
+		}
 	}
 	for _, rule := range e.Rules {
 		f.rule(at, rule.Action)
 	}
-	f.request, f.response = append(f.request, e.RequestHeaders...), slices.Concat(e.ResponseHeaders, f.response)
-	f.byURL, f.cors, f.retry = cmp.Or(f.byURL, e.Redirect), cmp.Or(f.cors, e.CORS), cmp.Or(f.retry, e.Retry)
+	f.request = append(f.request, e.RequestHeaders...)
+	f.response = slices.Concat(e.ResponseHeaders, f.response)
+	f.byURL = cmp.Or(f.byURL, e.Redirect)
+	f.cors = cmp.Or(f.cors, e.CORS)
+	f.retry = cmp.Or(f.retry, e.Retry)
 	f.maxBody = min(cmp.Or(f.maxBody, e.MaxBodySize), cmp.Or(e.MaxBodySize, f.maxBody))
 	f.buffers = f.buffers || e.BufferRequest
-	f.sendPrefix, f.corsFirst = f.sendPrefix || e.SendPrefix, f.corsFirst || e.CORS != nil && !redirects
+	f.sendPrefix = f.sendPrefix || e.SendPrefix
+	f.corsFirst = f.corsFirst || e.CORS != nil && !redirects
 }
 
 // corsFor returns the CORS policy of an entry with a redirect, which may be nil. An earlier

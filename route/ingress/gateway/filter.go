@@ -84,6 +84,7 @@ func (f *filters) read(at field, list []Filter, c *ingress.Cluster) {
 func (f *filters) add(at field, from *Filter, earlier []Filter) {
 	own := slices.IndexFunc(filterTypes, func(t filterType) bool { return t.name == from.Type })
 	other := slices.IndexFunc(filterTypes, func(t filterType) bool { return t.name != from.Type && t.isSet(from) })
+	changesMoreThanHost := func(r rewrite.Rule) bool { return r.Action.Op() != rewrite.OpSetHost }
 	switch {
 	case own >= 0 && from.Type != filterMirror && hasFilter(earlier, from.Type):
 		at.badFilter("%s appears twice: remove one", from.Type)
@@ -102,7 +103,7 @@ func (f *filters) add(at field, from *Filter, earlier []Filter) {
 		f.middleware(at.in(".extensionRef"), from.ExtensionRef.Name)
 	case from.mayGuard():
 		at.in(".type").badFilter("%.64q is not supported and can restrict access: %v", from.kind(), dialect.Handle(from.kind()))
-	case from.Type == filterRedirect && (f.byURL != nil || slices.ContainsFunc(f.rules, func(r rewrite.Rule) bool { return r.Action.Op() != rewrite.OpSetHost })):
+	case from.Type == filterRedirect && (f.byURL != nil || slices.ContainsFunc(f.rules, changesMoreThanHost)):
 		at.badFilter("a RequestRedirect cannot follow a Middleware that rewrites or redirects: remove one")
 	case own < 0:
 		at.in(".type").badFilter("type %.64q is not supported: write URLRewrite, RequestRedirect, RequestMirror, RequestHeaderModifier, ResponseHeaderModifier or CORS", from.Type)
@@ -223,7 +224,11 @@ func readModifier(at field, m *HeaderModifier) []ingress.HeaderOp {
 	for i, name := range m.Remove {
 		removed[i].Name = name
 	}
-	ops := slices.Concat(readHeaders(at, ingress.SetHeader, m.Set), readHeaders(at, ingress.AddHeader, m.Add), readHeaders(at, ingress.RemoveHeader, removed))
+	ops := slices.Concat(
+		readHeaders(at, ingress.SetHeader, m.Set),
+		readHeaders(at, ingress.AddHeader, m.Add),
+		readHeaders(at, ingress.RemoveHeader, removed),
+	)
 	for i, op := range ops {
 		if first := slices.IndexFunc(ops, func(o ingress.HeaderOp) bool { return strings.EqualFold(o.Name, op.Name) }); first < i {
 			at.in("."+op.Op.String()).badFilter("header %.64s is also in %v, and only one action is allowed for a header: remove one", op.Name, ops[first].Op)

@@ -50,10 +50,14 @@ func (x *expansion) allows(r *HTTPRoute, entries int) bool {
 	if x == nil {
 		return true
 	}
-	if !x.refused[r] && !x.current.Pay(budget.Routes(entries), budget.PerPath) {
+	if x.refused[r] {
+		return false
+	}
+	withinBudget := x.current.Pay(budget.Routes(entries), budget.PerPath)
+	if !withinBudget {
 		x.refused[r] = true
 	}
-	return !x.refused[r]
+	return withinBudget
 }
 
 // attaches reports whether r may get a listener.
@@ -107,9 +111,12 @@ func (a *attacher) refuse(r *HTTPRoute, gateways map[int]bool, dropped []ingress
 		if g < len(a.gateways) {
 			listeners = a.gateways[g].Listeners
 		}
-		if !a.expansion.refused[r] && allowance.Pay(budget.Routes(len(dropped)*len(listeners)), 0) {
-			a.refused[g] = append(a.refused[g], dropped...)
-			continue
+		if !a.expansion.refused[r] {
+			withinBudget := allowance.Pay(budget.Routes(len(dropped)*len(listeners)), 0)
+			if withinBudget {
+				a.refused[g] = append(a.refused[g], dropped...)
+				continue
+			}
 		}
 		for i := range dropped {
 			e := &dropped[i]

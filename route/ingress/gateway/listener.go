@@ -51,7 +51,10 @@ func (g *AttachedGateway) Match(port int, host string) int {
 	best := -1
 	for i := range g.Listeners {
 		l := &g.Listeners[i]
-		if l.Port == port && l.Protocol != "UDP" && covers(l.Hostname, host) && (best < 0 || covers(g.Listeners[best].Hostname, l.Hostname)) {
+		if l.Port != port || l.Protocol == "UDP" || !covers(l.Hostname, host) {
+			continue
+		}
+		if best < 0 || covers(g.Listeners[best].Hostname, l.Hostname) {
 			best = i
 		}
 	}
@@ -61,7 +64,10 @@ func (g *AttachedGateway) Match(port int, host string) int {
 // covers reports whether hostname a matches all that b does. Either may be a
 // wildcard or empty.
 func covers(a, b string) bool {
-	return a == "" || a == b || a[0] == '*' && len(b) >= len(a) && strings.HasSuffix(b, a[1:])
+	if a == "" || a == b {
+		return true
+	}
+	return a[0] == '*' && len(b) >= len(a) && strings.HasSuffix(b, a[1:])
 }
 
 func (l *Listener) intersects(host string) bool {

@@ -25,7 +25,10 @@ type target struct {
 }
 
 // lenient accepts whatever the options of some cluster accept.
-var lenient = &rewrite.Options{AllowAnyHost: true, Regexp: rewrite.RegexpLimits{PatternBytes: math.MaxInt, Instructions: math.MaxInt, Budget: math.MaxInt}}
+var lenient = &rewrite.Options{
+	AllowAnyHost: true,
+	Regexp:       rewrite.RegexpLimits{PatternBytes: math.MaxInt, Instructions: math.MaxInt, Budget: math.MaxInt},
+}
 
 // compiles fails unless the rules are valid.
 func (d *draft) compiles(rules ...rewrite.Rule) bool {
@@ -90,7 +93,13 @@ func (d *draft) follow(rules []rewrite.Rule, hook rewrite.Hook) (t target) {
 // applyToOwnPaths sets p to what a trim makes of before, without the prefixes whose
 // requests other entries take. One middleware often strips those of several paths.
 func (d *draft) applyToOwnPaths(p *path, before path, a rewrite.Action) bool {
-	trim := map[rewrite.Op]func(...string) rewrite.Action{rewrite.OpTrimPathPrefix: rewrite.TrimPathPrefix, rewrite.OpTrimPathText: rewrite.TrimPathText}[a.Op()]
+	var trim func(...string) rewrite.Action
+	switch a.Op() {
+	case rewrite.OpTrimPathPrefix:
+		trim = rewrite.TrimPathPrefix
+	case rewrite.OpTrimPathText:
+		trim = rewrite.TrimPathText
+	}
 	if trim == nil || before.opaque || before.Exact || before.Path != d.matched.Path {
 		return false
 	}

@@ -119,7 +119,9 @@ func corsList(text string) (items []string) {
 func (d *draft) mirrorFilters() (list []Filter) {
 	for _, m := range d.Mirrors {
 		ref, err := reference(&m.Backend)
-		if err != nil || m.Backend.Invalid || m.Backend.Service.Namespace != d.namespace() || m.Host+m.Target != "" || m.NoBody {
+		isLocalService := err == nil && !m.Backend.Invalid && m.Backend.Service.Namespace == d.namespace()
+		changesRequest := m.Host != "" || m.Target != "" || m.NoBody
+		if !isLocalService || changesRequest {
 			d.warn(CodeElsewhere, "a mirror is left out, because it changes the request or is not a Service of this namespace: write its RequestMirror by hand")
 			continue
 		}

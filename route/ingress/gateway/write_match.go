@@ -39,7 +39,14 @@ func (d *draft) namespace() string { return cmp.Or(d.Source.Namespace, "default"
 // failAt records why the entry is left out.
 func (d *draft) failAt(at rewrite.Origin, format string, args ...any) {
 	detail := "the entry cannot be expressed as an HTTPRoute and is left out: " + fmt.Sprintf(format, args...)
-	d.failure = cmp.Or(d.failure, &ingress.Problem{Code: CodeUnsayable, Nature: ingress.Unsupported, Source: d.Source, Origin: at, Detail: detail, Remedy: dialect.RemedyIn(args)})
+	d.failure = cmp.Or(d.failure, &ingress.Problem{
+		Code:   CodeUnsayable,
+		Nature: ingress.Unsupported,
+		Source: d.Source,
+		Origin: at,
+		Detail: detail,
+		Remedy: dialect.RemedyIn(args),
+	})
 }
 
 func (d *draft) fail(format string, args ...any) { d.failAt(rewrite.Origin{}, format, args...) }
@@ -53,7 +60,13 @@ func (d *draft) check(err error) bool {
 }
 
 func (d *draft) warn(code ingress.Code, format string, args ...any) {
-	d.warnings = append(d.warnings, ingress.Problem{Severity: ingress.Warning, Code: code, Nature: code.Nature(), Source: d.Source, Detail: fmt.Sprintf(format, args...)})
+	d.warnings = append(d.warnings, ingress.Problem{
+		Severity: ingress.Warning,
+		Code:     code,
+		Nature:   code.Nature(),
+		Source:   d.Source,
+		Detail:   fmt.Sprintf(format, args...),
+	})
 }
 
 // match returns the entry's match, without a method.
@@ -185,7 +198,10 @@ func (d *draft) needsPrefix() bool {
 	for i := range d.Backends {
 		rules = append(rules, d.Backends[i].Rules...)
 	}
-	independent := []rewrite.Op{rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort, rewrite.OpSetScheme, rewrite.OpReplaceHostSuffix, rewrite.OpSetPath}
+	independent := []rewrite.Op{
+		rewrite.OpSetHost, rewrite.OpSetHostname, rewrite.OpSetPort, rewrite.OpSetScheme,
+		rewrite.OpReplaceHostSuffix, rewrite.OpSetPath,
+	}
 	return slices.ContainsFunc(rules, func(r rewrite.Rule) bool { return !slices.Contains(independent, r.Action.Op()) })
 }
 

@@ -128,7 +128,12 @@ type findings struct {
 }
 
 func (f findings) with(g findings) findings {
-	return findings{slices.Concat(f.hosts, g.hosts), slices.Concat(f.paths, g.paths), slices.Concat(f.guards, g.guards), f.unrendered || g.unrendered}
+	return findings{
+		hosts:      slices.Concat(f.hosts, g.hosts),
+		paths:      slices.Concat(f.paths, g.paths),
+		guards:     slices.Concat(f.guards, g.guards),
+		unrendered: f.unrendered || g.unrendered,
+	}
 }
 
 // addGuard adds a field or an annotation if it is a guard.

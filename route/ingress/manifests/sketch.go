@@ -128,7 +128,12 @@ func (o *Object) sketchEncrypted() (k sketch, encrypted bool) {
 // that a broader route would get its requests.
 func (o *Object) hidesGuard() bool {
 	k, _ := o.sketchEncrypted()
-	return k.guards != nil && (k.kind == "" || slices.Contains(routeKinds, k.kind) && (k.hosts == nil || slices.ContainsFunc(k.hosts, isPlaceholder)))
+	if k.guards == nil {
+		return false
+	}
+	hidesKind := k.kind == ""
+	hidesHosts := k.hosts == nil || slices.ContainsFunc(k.hosts, isPlaceholder)
+	return hidesKind || slices.Contains(routeKinds, k.kind) && hidesHosts
 }
 
 // ciphertext begins each value that SOPS has encrypted.
