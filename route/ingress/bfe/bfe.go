@@ -106,7 +106,8 @@ func (t *translator) reportGroup(g *group) {
 	}
 	for _, s := range g.shares {
 		r := dialect.Report{Out: t.Out, Source: t.Source, Where: "on Service " + s.service + ": "}
-		r.Leftovers(dialect.BFE, dialect.Service, dialect.ServiceAnnotations(t.c, ingress.Service{Namespace: t.Source.Namespace, Name: s.service}), nil)
+		service := ingress.Service{Namespace: t.Source.Namespace, Name: s.service}
+		r.Leftovers(dialect.BFE, dialect.Service, dialect.ServiceAnnotations(t.c, service), nil)
 	}
 }
 
@@ -116,7 +117,8 @@ func (t *translator) path(p *ingress.PathRule) {
 	if p.Type == "Exact" {
 		pattern.Type = route.Exact
 	}
-	if !t.Budget.Admit(&r) {
+	admitted := t.Budget.Admit(&r)
+	if !admitted {
 		t.when = route.Conditions{} // they may be the excess
 	}
 	switch backends := t.backends(&r, p); {
@@ -135,7 +137,14 @@ func (t *translator) path(p *ingress.PathRule) {
 		if n, strip := strings.Count(strings.TrimSuffix(p.Path, "/"), "/"), export.Stripped(t.strip.Action); n < strip && !p.Default {
 			r.Warn(CodeStripShort, t.strip.Origin, "path %.64q has %d of the %d segments to strip: a request with fewer than %[3]d is not stripped", p.Path, n, strip)
 		}
-		t.serve(ingress.Entry{Source: p.Source, Pattern: pattern, When: t.when, Backends: backends, Rules: slices.Clip(t.rules), Policies: r.Policies})
+		t.serve(ingress.Entry{
+			Source:   p.Source,
+			Pattern:  pattern,
+			When:     t.when,
+			Backends: backends,
+			Rules:    slices.Clip(t.rules),
+			Policies: r.Policies,
+		})
 	}
 }
 

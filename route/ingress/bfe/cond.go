@@ -135,7 +135,10 @@ func (p *condParser) word() (word string, at int) {
 	p.space()
 	at = p.at
 	for p.fault == nil && p.at < len(p.text) {
-		if c := p.text[p.at]; c != '_' && (c|0x20 < 'a' || c|0x20 > 'z') && (c < '0' || c > '9') {
+		c := p.text[p.at]
+		isLetter := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
+		isDigit := '0' <= c && c <= '9'
+		if !isLetter && !isDigit && c != '_' {
 			break
 		}
 		p.at++

@@ -109,13 +109,19 @@ func (r *reader) rule(v jsonread.Value, hook rewrite.Hook, isFinal bool) {
 	}
 	rule := dataRule{hook: hook, cond: r.at(cond.Offset), first: len(r.Out.Entries)}
 	for i, a := range alternatives {
-		r.Source.Path, a.pattern.Path = i, cmp.Or(a.pattern.Path, "/")
+		r.Source.Path = i
+		a.pattern.Path = cmp.Or(a.pattern.Path, "/")
 		faults := judge.Route(a.pattern, a.when, r.c)
 		for _, f := range faults {
 			r.Error(CodeCond, rule.cond, "%s: %v; this alternative of the rule is left out", f.Field, f.Err)
 		}
 		if faults == nil {
-			r.Out.Entries = append(r.Out.Entries, ingress.Entry{Source: r.Source, Pattern: a.pattern, When: a.when, Rules: trimBySegment(rules, a.pattern)})
+			r.Out.Entries = append(r.Out.Entries, ingress.Entry{
+				Source:  r.Source,
+				Pattern: a.pattern,
+				When:    a.when,
+				Rules:   trimBySegment(rules, a.pattern),
+			})
 		}
 	}
 	rule.end = len(r.Out.Entries)

@@ -30,7 +30,8 @@ func (w *walk) dropInclude(f field, child *object, m match) {
 	if m.kind != kindPrefix {
 		m.path, m.kind = m.beginning(), kindPrefix
 	}
-	if w.pay(child, m) {
+	withinBudget := w.pay(child, m)
+	if withinBudget {
 		served := w.prefixes
 		w.prefixes = make(spellings)
 		w.drop(f, child, m)

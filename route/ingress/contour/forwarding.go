@@ -53,10 +53,15 @@ func (f field) retry(conditions []string, count int, codes []int) *ingress.Retry
 		on[condition] = true
 	}
 	for status := 400; status <= 599; status++ {
-		if on["5xx"] && status >= 500 || on["gateway-error"] && 502 <= status && status <= 504 ||
-			on["retriable-4xx"] && status == 409 || on["retriable-status-codes"] && slices.Contains(codes, status) {
-			r.OnStatus = append(r.OnStatus, status)
+		switch {
+		case on["5xx"] && status >= 500:
+		case on["gateway-error"] && 502 <= status && status <= 504:
+		case on["retriable-4xx"] && status == 409:
+		case on["retriable-status-codes"] && slices.Contains(codes, status):
+		default:
+			continue // no condition asks to retry this status
 		}
+		r.OnStatus = append(r.OnStatus, status)
 	}
 	return r
 }
@@ -131,8 +136,13 @@ func (f field) cors(values *unreadValues) *ingress.CORS {
 		return nil
 	}
 	c := &ingress.CORS{
-		AllowMethods: strings.Join(in.AllowMethods, ","), AllowHeaders: strings.Join(in.AllowHeaders, ","), ExposeHeaders: strings.Join(in.ExposeHeaders, ","),
-		AllowCredentials: in.AllowCredentials, Reflect: true, PreflightStatus: 200, ForwardDenied: true,
+		AllowMethods:     strings.Join(in.AllowMethods, ","),
+		AllowHeaders:     strings.Join(in.AllowHeaders, ","),
+		ExposeHeaders:    strings.Join(in.ExposeHeaders, ","),
+		AllowCredentials: in.AllowCredentials,
+		Reflect:          true,
+		PreflightStatus:  200,
+		ForwardDenied:    true,
 	}
 	if age, err := time.ParseDuration(in.MaxAge); err == nil && age >= 0 {
 		c.MaxAge = cmp.Or(int(min(age/time.Second, math.MaxInt32)), -1)

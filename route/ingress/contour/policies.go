@@ -81,5 +81,10 @@ func rateLimit(value jsonread.Value, limit policy.Limit) (policy.Spec, error) {
 		return nil, fmt.Errorf("%.64q is not a valid unit: write second, minute or hour", c.Local.Unit)
 	}
 	limit.Status = c.Local.ResponseStatusCode
-	return &policy.RateLimit{Requests: c.Local.Requests, Seconds: rateUnits[c.Local.Unit], Burst: c.Local.Requests + c.Local.Burst, Limit: limit}, nil
+	return &policy.RateLimit{
+		Requests: c.Local.Requests,
+		Seconds:  rateUnits[c.Local.Unit],
+		Burst:    c.Local.Requests + c.Local.Burst,
+		Limit:    limit,
+	}, nil
 }

@@ -149,7 +149,8 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 	}
 	// A broader route is not meant for the requests of a broken include, unless
 	// the include has no conditions of its own.
-	closes := fault == nil && m.kind == kindPrefix && (m.path != inherited.path || m.tests() > inherited.tests())
+	hasOwnConditions := m.path != inherited.path || m.tests() > inherited.tests()
+	closes := fault == nil && m.kind == kindPrefix && hasOwnConditions
 	var cause string
 	switch {
 	case !f.mayInclude(name):
@@ -173,7 +174,8 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 			w.dropInclude(f, child, m)
 			return nil, m
 		}
-		if !w.pay(child, m) {
+		withinBudget := w.pay(child, m)
+		if !withinBudget {
 			w.refuse(f, child, m, closes)
 			return nil, m
 		}
@@ -204,7 +206,10 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 func (f field) mayInclude(name objectName) bool {
 	from := ingress.ObjectRef{Group: "projectcontour.io", Kind: proxyKind, Namespace: f.Source.Namespace}
 	to := ingress.ObjectRef{Group: from.Group, Kind: proxyKind, Namespace: name.namespace, Name: name.name}
-	return !f.RequireGrants || from.Namespace == to.Namespace || f.cluster != nil && f.cluster.Grant != nil && f.cluster.Grant(from, to)
+	if !f.RequireGrants || from.Namespace == to.Namespace {
+		return true
+	}
+	return f.cluster != nil && f.cluster.Grant != nil && f.cluster.Grant(from, to)
 }
 
 // refuse closes the requests of an include that costs too much, because its routes may have guards.

@@ -92,7 +92,9 @@ func (l *loader) writtenFor(in *ingress.Ingress, all []ingress.Registration) (na
 // controller, or a guard that another dialect would ignore.
 func (l *loader) needsHAProxy(in *ingress.Ingress) bool {
 	has := func(annotations map[string]string) bool {
-		return ingress.HasAnnotation(&ingress.Ingress{Annotations: annotations}, controllers.Of("haproxy").OwnPrefixes()...) || dialect.HAProxyTech.HasGuard(annotations)
+		prefixes := controllers.Of("haproxy").OwnPrefixes()
+		hasOwn := ingress.HasAnnotation(&ingress.Ingress{Annotations: annotations}, prefixes...)
+		return hasOwn || dialect.HAProxyTech.HasGuard(annotations)
 	}
 	paths, _ := l.cluster.Paths(in) // the dialect reports the problems
 	return has(in.Annotations) || slices.ContainsFunc(paths, func(p ingress.PathRule) bool {

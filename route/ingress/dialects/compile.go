@@ -268,7 +268,9 @@ func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 	for i := 0; i < len(r.Entries) && len(anyDepth) > 0; i++ {
 		if e := &r.Entries[i]; strings.HasPrefix(e.Pattern.Host, "*") {
 			isOwn := anyDepth[e.Source.Object()]
-			own, others, guarded = own || isOwn, others || !isOwn, guarded || isOwn && e.Protection() >= ingress.ClosedForCause
+			own = own || isOwn
+			others = others || !isOwn
+			guarded = guarded || isOwn && e.Protection() >= ingress.ClosedForCause
 		}
 	}
 	c := l.cluster

@@ -161,7 +161,9 @@ func UnappliedGuards(ingresses []*ingress.Ingress, result *ingress.Result, opts 
 }
 
 // unappliedGuards checks the ConfigMaps in list and those in o.
-func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingress.Ingress, result *ingress.Result) (problems []ingress.Problem) {
+func (o *Options) unappliedGuards(
+	list []*ingress.ConfigMap, ingresses []*ingress.Ingress, result *ingress.Result,
+) (problems []ingress.Problem) {
 	for _, dialect := range configurable {
 		if m := o.ConfigMaps[dialect]; m != nil {
 			list = append(list, m)
@@ -185,7 +187,9 @@ func (o *Options) unappliedGuards(list []*ingress.ConfigMap, ingresses []*ingres
 		owner := o.ownerOf(m)
 		source := sourceOf(m)
 		for _, dialect := range configurable {
-			if _, selected := o.ConfigMapNames[dialect]; dialect != owner && (selected || !used[dialect] && !used[controllers.Of(dialect).Namesake]) {
+			_, selected := o.ConfigMapNames[dialect]
+			inUse := used[dialect] || used[controllers.Of(dialect).Namesake]
+			if dialect != owner && (selected || !inUse) {
 				continue
 			}
 			for _, key := range o.guardKeys(m, dialect) {

@@ -128,14 +128,20 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 		}
 	}
 	slices.SortFunc(claimants, func(a, b claimant) int {
-		return cmp.Or(a.created.Compare(b.created), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
+		return cmp.Or(
+			a.created.Compare(b.created),
+			cmp.Compare(a.Namespace, b.Namespace),
+			cmp.Compare(a.Name, b.Name),
+			cmp.Compare(a.Kind, b.Kind),
+		)
 	})
 
 	l.owners = owners{make(map[string]ingress.Source), make(map[string]oldestTwo[ingress.Source])}
 	for _, c := range claimants {
 		asked := make(map[string]bool)
 		claim := func(host string) {
-			if rival, refused := l.owners.claim(c.Source, host); refused && !asked[host] {
+			rival, refused := l.owners.claim(c.Source, host)
+			if refused && !asked[host] {
 				problems = append(problems,
 					crossing(ingress.Error, c.Source, rival, "", "nothing of it is served for %s, because the older %v is in another namespace", nameOfHost(host), rival),
 					crossing(ingress.Warning, rival, c.Source, "", "%v of another namespace is refused %s", c.Source, nameOfHost(host)))
@@ -225,8 +231,12 @@ func (l *loader) translateProxies() ingress.Translation {
 func (l *loader) sparingProxies(ingresses *site.Site) *site.Site {
 	unknown, spared := l.owners.byHost[""].Namespace, make(map[string]bool)
 	for _, p := range l.HTTPProxies {
-		if unknown != "" && isRoot(p) && !l.owners.owns(unknown, p.VirtualHost.FQDN) && l.owners.owns(proxySource(p).Namespace, p.VirtualHost.FQDN) {
-			spared[hostKey(p.VirtualHost.FQDN)] = true
+		if unknown == "" || !isRoot(p) {
+			continue
+		}
+		host := p.VirtualHost.FQDN
+		if !l.owners.owns(unknown, host) && l.owners.owns(proxySource(p).Namespace, host) {
+			spared[hostKey(host)] = true
 		}
 	}
 	if len(spared) == 0 {
@@ -238,7 +248,10 @@ func (l *loader) sparingProxies(ingresses *site.Site) *site.Site {
 	}
 	return site.Switch(func(r site.Request) int {
 		host := hostKey(r.URL.Host)
-		if wildcard := dialect.WildcardOf(host); (spared[host] || spared[wildcard]) && !named[host] && !named[wildcard] {
+		wildcard := dialect.WildcardOf(host)
+		belongsToProxy := spared[host] || spared[wildcard]
+		hasIngressRoutes := named[host] || named[wildcard]
+		if belongsToProxy && !hasIngressRoutes {
 			return -1
 		}
 		return 0

@@ -58,7 +58,9 @@ var annotations = dialect.New(dialect.Table[*reader]{
 
 		{Name: "path", Class: class.Rewrite, On: both, Read: ofService(readBase), Doc: "Is put before every path that the Service gets."},
 		{Name: "host-header", Class: class.Rewrite, On: both, Read: ofService(readHostHeader), Doc: "The Host that the Service gets."},
-		{Name: "protocol", Class: class.Backend, Type: dialect.OneOf("protocol", "http", "https", "grpc", "grpcs", "ws", "wss", "tcp", "tls", "tls_passthrough"), On: both, Read: ofService(readProtocol), Doc: "The Service's protocol; https, grpcs and wss use TLS, and those that are not HTTP answer 500."},
+		{Name: "protocol", Class: class.Backend, On: both, Read: ofService(readProtocol),
+			Type: dialect.OneOf("protocol", "http", "https", "grpc", "grpcs", "ws", "wss", "tcp", "tls", "tls_passthrough"),
+			Doc:  "The Service's protocol; https, grpcs and wss use TLS, and those that are not HTTP answer 500."},
 		{Name: "ca-certificates-secrets", Aliases: []string{"ca-certificates-secret"}, Class: class.Backend, On: both, Read: ofService(readCA), Doc: "Secrets with the Service's CA; the first is used."},
 		{Name: "tls-verify", Class: class.Backend, Type: dialect.Bool, On: service, Read: readVerify, Doc: "If false, the CA is not used."},
 		{Name: "ca-certificates-configmaps", Class: class.Backend, On: service, Doc: "ConfigMaps with the Service's CA."},

@@ -39,11 +39,22 @@ func (r *reader) path(p *ingress.PathRule) {
 		budget: r.Budget, shared: r.shared, rule: p,
 	}
 	l.Include(&r.Report)
-	if !r.Budget.Admit(&l.Report) {
+	admitted := r.Budget.Admit(&l.Report)
+	if !admitted {
 		l.when = route.Conditions{} // they may be the excess
 	}
-	if l.Omitted() || !l.match(r.compat) || l.Protected() && !l.Routable(&l.pattern, r.cluster, CodeRegex) {
+	if l.Omitted() {
 		return
+	}
+	hasPattern := l.match(r.compat)
+	if !hasPattern {
+		return
+	}
+	if l.Protected() {
+		routable := l.Routable(&l.pattern, r.cluster, CodeRegex)
+		if !routable {
+			return
+		}
 	}
 	if l.base != "" && (l.target != nil || strings.HasPrefix(l.protocol, "grpc")) {
 		l.Warn(CodeOverridden, origin("path"), "the Service's path is not used on a route with %srewrite or with gRPC: if this one needs it, put it in the rewrite", prefix)

@@ -25,11 +25,15 @@ func readBase(r *reader, v dialect.Value) {
 	r.base = ""
 	if !strings.HasPrefix(v.Raw, "/") {
 		r.Warn(CodeValue, v.Origin(), "%.64q is ignored: begin it with a slash", v.Raw)
-	} else if err := judge.Rules([]rewrite.Rule{{Action: rewrite.AddPathPrefix(v.Raw)}, {Action: rewrite.SetPath(v.Raw)}}, r.cluster); err != nil {
-		r.Fail(v.Class, CodeValue, v.Origin(), "%v", judge.Reason(err))
-	} else {
-		r.base, r.baseSlash = strings.TrimRight(v.Raw, "/"), strings.HasSuffix(v.Raw, "/")
+		return
 	}
+	uses := []rewrite.Rule{{Action: rewrite.AddPathPrefix(v.Raw)}, {Action: rewrite.SetPath(v.Raw)}}
+	if err := judge.Rules(uses, r.cluster); err != nil {
+		r.Fail(v.Class, CodeValue, v.Origin(), "%v", judge.Reason(err))
+		return
+	}
+	r.base = strings.TrimRight(v.Raw, "/")
+	r.baseSlash = strings.HasSuffix(v.Raw, "/")
 }
 
 func readProtocol(r *reader, v dialect.Value) {

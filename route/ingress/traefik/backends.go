@@ -60,7 +60,8 @@ func (r *backendReader) connect(b ingress.Backend, own connection) ingress.Backe
 		b.Protocol = ingress.HTTP2
 	}
 	if pass := cmp.Or(own.passHost, service.passHost); pass != nil && !*pass {
-		b.Rules = []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetHost(b.Upstream), Origin: cmp.Or(own.passAt, rewrite.Origin{Key: prefix + "service.passhostheader"})}}
+		origin := cmp.Or(own.passAt, rewrite.Origin{Key: prefix + "service.passhostheader"})
+		b.Rules = []rewrite.Rule{{Hook: rewrite.Forward, Action: rewrite.SetHost(b.Upstream), Origin: origin}}
 	}
 	return b
 }

@@ -130,9 +130,13 @@ func (r *router) emit(e ingress.Entry, to redirects) {
 		redirect := *to.byScheme
 		redirect.Rules = r.rulesFor(e.Pattern, redirect.Rules)
 		r.Out.Entries = append(r.Out.Entries, ingress.Entry{
-			Source: dialect.Part(e.Source, controllers.PartUpgrade), Role: cmp.Or(e.Role, ingress.RoleUpgrade),
-			Pattern: e.Pattern, When: route.Conditions{Scheme: to.from},
-			Redirect: &redirect, CORS: to.cors, ResponseHeaders: to.headers,
+			Source:          dialect.Part(e.Source, controllers.PartUpgrade),
+			Role:            cmp.Or(e.Role, ingress.RoleUpgrade),
+			Pattern:         e.Pattern,
+			When:            route.Conditions{Scheme: to.from},
+			Redirect:        &redirect,
+			CORS:            to.cors,
+			ResponseHeaders: to.headers,
 		})
 		if to.port != "" {
 			port := e // with its guards, so that other spellings of the path stay protected

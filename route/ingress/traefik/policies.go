@@ -165,7 +165,13 @@ func rateLimit(s step, o object) (policy.Spec, error) {
 		periodErr = fmt.Errorf("%.64q is not a valid period: write one such as 1m", text)
 	}
 	limit, sourceErr := c.SourceCriterion.limit(o)
-	return &policy.RateLimit{Requests: c.Average, Seconds: cmp.Or(period.Seconds(), 1), Burst: max(c.Burst, 1), Limit: limit}, cmp.Or(err, periodErr, sourceErr)
+	spec := &policy.RateLimit{
+		Requests: c.Average,
+		Seconds:  cmp.Or(period.Seconds(), 1),
+		Burst:    max(c.Burst, 1),
+		Limit:    limit,
+	}
+	return spec, cmp.Or(err, periodErr, sourceErr)
 }
 
 func inFlightReq(s step, o object) (policy.Spec, error) {

@@ -173,8 +173,12 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 		}
 		report, pattern := r.For(p.Source), route.Pattern{Host: p.Host, Path: p.Path}
 		r.Budget.Admit(&report)
+		hasPattern := true
+		if !p.Default {
+			hasPattern = r.match(&pattern, &report, p)
+		}
 		switch {
-		case !p.Default && !r.match(&pattern, &report, p):
+		case !hasPattern:
 		case report.Closed():
 			t.Entries = append(t.Entries, report.ClosedEntry(p, pattern))
 		default:
@@ -186,7 +190,9 @@ func (t *translation) write(r *backendReader, in *ingress.Ingress, paths []ingre
 		if len(t.Entries) > first {
 			t.finish(r, p, first)
 		}
-		if r.priority.Int != 0 && !p.Default && r.rank(p).n > 0 && (p.Host == "" || p.Host[0] == '*') {
+		raisesPriority := r.priority.Int != 0 && !p.Default && r.rank(p).n > 0
+		coversOtherHosts := p.Host == "" || p.Host[0] == '*'
+		if raisesPriority && coversOtherHosts {
 			report.Warn(CodePriority, r.priority.Origin(), "a priority only orders the paths of one host, so more specific hosts still come first: name the host")
 		}
 	}
