@@ -93,7 +93,8 @@ func Check(t *testing.T, p Peer) {
 			}
 			a, errA := url.ParseQuery(got.RawQuery)
 			b, errB := url.ParseQuery(s.Want.RawQuery)
-			if errA != nil || errB != nil || got.Host != s.Want.Host || got.Path != s.Want.Path || !reflect.DeepEqual(a, b) {
+			sameQuery := errA == nil && errB == nil && reflect.DeepEqual(a, b)
+			if got.Host != s.Want.Host || got.Path != s.Want.Path || !sameQuery {
 				t.Errorf("got %v, want %v", got, s.Want)
 			}
 		})

@@ -47,9 +47,16 @@ func decide(s *site.Site, d *site.Decision, h *head, scratch *rewrite.Scratch) s
 // supported reports whether this proxy can do all that a route asks for. BFE's
 // annotations ask for nothing more, but those of other dialects can.
 func supported(e *ingress.Entry, b *ingress.Backend) bool {
-	return !slices.ContainsFunc(append(e.Settings(), b.Settings()...), func(s ingress.Setting) bool {
-		return !slices.Contains([]string{ingress.SettingRequestHeaders, ingress.SettingResponseHeaders, ingress.SettingCORS, ingress.SettingReverseMapping}, s.Name) && s.Text != "unlimited"
-	})
+	for _, s := range append(e.Settings(), b.Settings()...) {
+		switch s.Name {
+		case ingress.SettingRequestHeaders, ingress.SettingResponseHeaders, ingress.SettingCORS, ingress.SettingReverseMapping:
+			continue
+		}
+		if s.Text != "unlimited" {
+			return false
+		}
+	}
+	return true
 }
 
 var reasons = map[int]string{400: "Bad Request", 404: "Not Found", 500: "Internal Server Error", 501: "Not Implemented", 502: "Bad Gateway"}

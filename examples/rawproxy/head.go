@@ -58,7 +58,9 @@ func (h *head) parse(text string, request bool) error {
 	if version != "HTTP/1.1" && (request || version != "HTTP/1.0") {
 		return errHead
 	}
-	if request && !isToken(h.line[0]) || !request && (!isStatus(h.line[1]) || !isFieldValue(h.line[2])) {
+	badMethod := request && !isToken(h.line[0])
+	badStatus := !request && (!isStatus(h.line[1]) || !isFieldValue(h.line[2]))
+	if badMethod || badStatus {
 		return errHead
 	}
 	hosts := 0

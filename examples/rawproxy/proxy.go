@@ -85,7 +85,10 @@ func (p *proxy) connection(client net.Conn) {
 
 // exchange sends a request and returns its response. It reports whether the
 // client's connection can serve another.
-func exchange(client net.Conn, in *bufio.Reader, upstream net.Conn, request *head, out []byte, d *site.Decision, f *site.Forward) (again bool) {
+func exchange(
+	client net.Conn, in *bufio.Reader, upstream net.Conn,
+	request *head, out []byte, d *site.Decision, f *site.Forward,
+) (again bool) {
 	sent := make(chan error, 1)
 	go func() {
 		_, err := upstream.Write(out)

@@ -97,14 +97,20 @@ func newSample(log string, requests int, cpu time.Duration, kib int) (sample, er
 		if _, err := fmt.Sscan(line, &start, &status, &duration); err != nil || status != http.StatusOK {
 			return sample{}, fmt.Errorf("a request failed: h2load logged %q", line)
 		}
-		first, last, durations = min(first, start), max(last, start+duration), append(durations, duration)
+		first, last = min(first, start), max(last, start+duration)
+		durations = append(durations, duration)
 	}
 	if len(durations) != requests {
 		return sample{}, fmt.Errorf("%d of %d requests were answered", len(durations), requests)
 	}
 	slices.Sort(durations)
 	n := float64(requests)
-	return sample{cpu: float64(cpu.Microseconds()) / n, rate: n * 1e6 / (last - first), p99: durations[requests*99/100] / 1000, memory: float64(kib) / 1024}, nil
+	return sample{
+		cpu:    float64(cpu.Microseconds()) / n,
+		rate:   n * 1e6 / (last - first),
+		p99:    durations[requests*99/100] / 1000,
+		memory: float64(kib) / 1024,
+	}, nil
 }
 
 // writeTable writes a Markdown table. Each proxy has one sample for each round.

@@ -160,7 +160,8 @@ func (b *ingressBuild) checkCertificates(in *ingress.Ingress) {
 func (b *ingressBuild) checkCrossings(objects *dialects.Objects) {
 	offeredBy, told := make(map[*tls.Certificate]ingress.Source), make(map[ingress.Source]bool)
 	for _, offer := range slices.Backward(objects.Certificates()) {
-		if certificate := b.inUse[parseKey(secrets, offer.Of.Namespace, offer.Secret)]; len(offer.Hosts) == 0 && certificate != b.certificates.Lookup("") {
+		certificate := b.inUse[parseKey(secrets, offer.Of.Namespace, offer.Secret)]
+		if len(offer.Hosts) == 0 && certificate != b.certificates.Lookup("") {
 			offeredBy[certificate] = offer.Of
 		}
 	}
@@ -168,7 +169,13 @@ func (b *ingressBuild) checkCrossings(objects *dialects.Objects) {
 	warn := func(to ingress.Source, format string, args ...any) {
 		if !told[to] {
 			detail := fmt.Sprintf(format, args...) + ": list the hosts in spec.tls"
-			b.problems, told[to] = append(b.problems, ingress.Problem{Severity: ingress.Warning, Code: dialects.CodeCrossNamespace, Source: to, Detail: detail}), true
+			b.problems = append(b.problems, ingress.Problem{
+				Severity: ingress.Warning,
+				Code:     dialects.CodeCrossNamespace,
+				Source:   to,
+				Detail:   detail,
+			})
+			told[to] = true
 		}
 	}
 	for _, in := range objects.Ingresses {
@@ -204,8 +211,12 @@ func (b *ingressBuild) checkRedirects(s *site.Site, secured []nginx.Host) {
 		}
 		_, parent, _ := strings.Cut(h.Name, ".")
 		reported := func(secret string) bool { return b.inUse[parseKey(secrets, h.Source.Namespace, secret)] == nil }
-		if own := listed[h.Source]; !own[""] && !own[h.Name] && !own["*."+parent] &&
-			!sni.Covers(b.certificateFor(h.Name), h.Name) && !slices.ContainsFunc(h.Secrets, reported) {
+		own := listed[h.Source]
+		isListed := own[""] || own[h.Name] || own["*."+parent]
+		if isListed || sni.Covers(b.certificateFor(h.Name), h.Name) {
+			continue
+		}
+		if !slices.ContainsFunc(h.Secrets, reported) {
 			lacking[h.Name] = h.Source
 		}
 	}

@@ -22,7 +22,13 @@ const (
 )
 
 func newStub(k *kind, m *metav1.PartialObjectMetadata) *object {
-	return &object{key: key{k, m.Namespace, m.Name}, uid: string(m.UID), resourceVersion: m.ResourceVersion, digest: sha256.Sum256([]byte(m.ResourceVersion)), stub: true}
+	return &object{
+		key:             key{k, m.Namespace, m.Name},
+		uid:             string(m.UID),
+		resourceVersion: m.ResourceVersion,
+		digest:          sha256.Sum256([]byte(m.ResourceVersion)),
+		stub:            true,
+	}
 }
 
 // contents has the objects behind the stubs that are in use. It is safe for concurrent use.

@@ -125,7 +125,12 @@ func newController(cfg Config) *controller {
 	c.metrics.registry.MustRegister(prometheus.CollectorFunc(c.collectExpiries))
 	c.store = newStore(c.fetch, c.metrics.forget)
 	c.store.endpoints.ExternalNames, c.store.endpoints.Lenient = c.ExternalNames, c.DropIn
-	c.guard = guard.New(&guard.Options{ParseHash: password.Parse, Transport: c.authTransport, NoLimits: !c.EnforceLimits && !c.DropIn, ClientCertificates: true})
+	c.guard = guard.New(&guard.Options{
+		ParseHash:          password.Parse,
+		Transport:          c.authTransport,
+		NoLimits:           !c.EnforceLimits && !c.DropIn,
+		ClientCertificates: true,
+	})
 	c.handler = sitehttp.New(nil, c.proxyOptions())
 	return c
 }

@@ -101,7 +101,8 @@ func (c *controller) front(l net.Listener, secure bool) *front.Listener {
 	return front.NewListener(l, func() (s front.Settings) {
 		b := c.ingressBuild.Load()
 		if b.listener.ProxyProtocol {
-			s.ProxyTimeout, s.Proxies = b.listener.ProxyProtocolTimeout, slices.Concat([]netip.Prefix(b.listener.ProxyProtocolFrom), c.TrustedProxies)
+			s.ProxyTimeout = b.listener.ProxyProtocolTimeout
+			s.Proxies = slices.Concat([]netip.Prefix(b.listener.ProxyProtocolFrom), c.TrustedProxies)
 		}
 		if secure && b.passthrough {
 			s.Passthrough = c.passThrough

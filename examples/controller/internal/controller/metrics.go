@@ -76,8 +76,10 @@ func (c *controller) collectExpiries(out chan<- prometheus.Metric) {
 	all := maps.Collect(maps.All(c.ingressBuild.Load().expiries))
 	maps.Copy(all, c.gatewayBuild.Load().expiries)
 	for at, expiry := range all {
+		labels := []string{at.host, at.secret.namespace, at.secret.name}
+		m, err := prometheus.NewConstMetric(expiryMetric, prometheus.GaugeValue, float64(expiry.Unix()), labels...)
 		// A certificate can name a host that is not UTF-8, and so cannot be a label.
-		if m, err := prometheus.NewConstMetric(expiryMetric, prometheus.GaugeValue, float64(expiry.Unix()), at.host, at.secret.namespace, at.secret.name); err == nil {
+		if err == nil {
 			out <- m
 		}
 	}

@@ -247,10 +247,12 @@ func (g *servedGateway) setStatus(s *gatewayv1.GatewayStatus) {
 
 // setTLSConditions sets the conditions that only a Gateway with spec.tls has.
 func (g *servedGateway) setTLSConditions(list *[]metav1.Condition) {
-	switch resolved := g.resolved; {
+	resolved := g.resolved
+	isUnresolved := func(l gateway.AttachedListener) bool { return !holds(*condition(&l, resolved.Type)) }
+	switch {
 	case holds(resolved) && g.identity == nil:
 		meta.RemoveStatusCondition(list, resolved.Type)
-	case holds(resolved) && slices.ContainsFunc(g.Listeners, func(l gateway.AttachedListener) bool { return !holds(*condition(&l, resolved.Type)) }):
+	case holds(resolved) && slices.ContainsFunc(g.Listeners, isUnresolved):
 		setConditions(list, g.object, unmet(resolved.Type, "ListenersNotResolved", "see the conditions of the listeners"))
 	default:
 		setConditions(list, g.object, resolved)
@@ -328,7 +330,11 @@ func (c *controller) setAncestors(s *gatewayv1.PolicyStatus, o *object, status g
 	const maxAncestors = 16 // set by the API
 	var items gatewayv1.RouteStatus
 	for _, a := range s.Ancestors {
-		items.Parents = append(items.Parents, gatewayv1.RouteParentStatus{ParentRef: a.AncestorRef, ControllerName: a.ControllerName, Conditions: a.Conditions})
+		items.Parents = append(items.Parents, gatewayv1.RouteParentStatus{
+			ParentRef:      a.AncestorRef,
+			ControllerName: a.ControllerName,
+			Conditions:     a.Conditions,
+		})
 	}
 	var parents []gateway.ParentStatus
 	for _, g := range status.Ancestors {
@@ -338,7 +344,11 @@ func (c *controller) setAncestors(s *gatewayv1.PolicyStatus, o *object, status g
 	c.setParents(&items, o, parents)
 	s.Ancestors = s.Ancestors[:0]
 	for _, p := range items.Parents[:min(len(items.Parents), maxAncestors)] {
-		s.Ancestors = append(s.Ancestors, gatewayv1.PolicyAncestorStatus{AncestorRef: p.ParentRef, ControllerName: p.ControllerName, Conditions: p.Conditions})
+		s.Ancestors = append(s.Ancestors, gatewayv1.PolicyAncestorStatus{
+			AncestorRef:    p.ParentRef,
+			ControllerName: p.ControllerName,
+			Conditions:     p.Conditions,
+		})
 	}
 }
 

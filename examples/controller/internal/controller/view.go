@@ -56,7 +56,13 @@ func (v *view) noteExpiry(host string, secret key, certificate *tls.Certificate)
 }
 
 func newView(s *store) *view {
-	v := &view{store: s, expiries: make(map[servedSecret]time.Time), read: make(map[key]*object), filters: make(map[*kind]func(*object) bool), lists: make(map[*kind][]*object)}
+	v := &view{
+		store:    s,
+		expiries: make(map[servedSecret]time.Time),
+		read:     make(map[key]*object),
+		filters:  make(map[*kind]func(*object) bool),
+		lists:    make(map[*kind][]*object),
+	}
 	var grants *gateway.Grants
 	v.cluster = &ingress.Cluster{Service: v.service, Object: v.objectJSON, Grant: func(from, to ingress.ObjectRef) bool {
 		if grants == nil {
@@ -138,7 +144,11 @@ func (v *view) affectedBy(changes map[key]*object) bool {
 	for k, o := range changes {
 		old, read := v.read[k]
 		filter := v.filters[k.kind]
-		if (read || o != nil && filter != nil && filter(o)) && !same(old, o) {
+		matters := read
+		if !read && o != nil && filter != nil {
+			matters = filter(o) // the build would list it now
+		}
+		if matters && !same(old, o) {
 			return true
 		}
 	}
