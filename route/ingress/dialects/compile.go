@@ -93,7 +93,9 @@ func (o *Objects) Compile(c *ingress.Cluster, opts *Options) *Config {
 		parts, ingressProblems = append(parts, config.HTTPProxies), withoutRepeated(ingressProblems, proxyProblems)
 	}
 	if last != nil {
-		s, problems := l.compile(last, entries, &l.cluster) // they come from one controller
+		// The default server belongs to the same controller as the Ingresses, so their entries are
+		// passed as its Outside, which is protected before the paths of other tables.
+		s, problems := l.compile(last, entries, &l.cluster)
 		parts, ingressProblems = append(parts, s), append(ingressProblems, problems...)
 	}
 	config.Site = site.Join(parts...)
@@ -131,7 +133,7 @@ type loader struct {
 	hosts     []nginx.Host // for Options.OnNginxHost
 	attached  gateway.Attachment
 	proxies   ingress.Translation
-	merged    bool // ingresses has all entries of proxies
+	merged    bool // all entries of proxies have been copied into ingresses
 }
 
 // load returns a loader on which translate has run, within one budget for each namespace.
@@ -154,7 +156,7 @@ func (o *Objects) load(c *ingress.Cluster, opts *Options, translate func(*loader
 
 func (o *Objects) newLoader(c *ingress.Cluster, opts *Options) *loader {
 	l := &loader{Objects: *o, opts: *opts, cluster: *c, unserved: slices.Clip(o.Dropped), protected: make(map[tableKey][]*ingress.Entry)}
-	if opts.OnNginxHost != nil { // the caller hears only of the last round
+	if opts.OnNginxHost != nil { // budget.Run may translate twice, so load calls it at the end
 		l.opts.OnNginxHost = func(h nginx.Host) { l.hosts = append(l.hosts, h) }
 	}
 	l.opts.ConfigMaps, l.cluster.Classes = merged(o.configMaps, l.opts.ConfigMaps), merged(l.cluster.Classes, nil)
@@ -222,8 +224,9 @@ func (l *loader) dispatch() {
 	l.ingresses = result
 }
 
-// finish protects the entries of one table, which no dialect has done because none knows all
-// the paths around it. It also applies the options about backends.
+// finish keeps the entries of one table from bypassing guarded paths. The dialects leave this step
+// to the loader, because none of them sees the paths of the other tables. finish also applies the
+// options Edit, AppProtocol and CheckBackend.
 func (l *loader) finish(entries, outside []ingress.Entry, c *ingress.Cluster) ingress.Translation {
 	t := ingress.Translation{Entries: entries, Outside: outside}
 	if !l.opts.unprotected {
@@ -254,9 +257,13 @@ func (l *loader) expectsH2C(s ingress.Service) bool {
 	return slices.ContainsFunc(info.Ports, func(p ingress.ServicePort) bool { return p.Number == s.Port && p.AppProtocol == "kubernetes.io/h2c" })
 }
 
-// ingressCluster returns the cluster for the table of Ingresses. A wildcard of F5's controller or
-// of Kong matches names of any depth. A table has one rule for all, so that applies only if it has
-// no other wildcards. Without RefuseLikeController or DropIn, it does only for the sake of a guard.
+// ingressCluster returns the cluster for the table of Ingresses, which says how wildcards match.
+// In Kubernetes, *.example matches a.example but not a.b.example. In F5's controller and in Kong
+// it matches both.
+//
+// A table treats all its wildcards alike, so they match any depth only if all come from these two
+// controllers. In addition, either one of them must have a guarded or closed path, or the options
+// must ask for the controller's behaviour: Compat with RefuseLikeController or DropIn.
 func (l *loader) ingressCluster(r *ingress.Result) *ingress.Cluster {
 	anyDepth := make(map[ingress.Source]bool)
 	for _, d := range r.Decisions {

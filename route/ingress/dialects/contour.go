@@ -19,14 +19,17 @@ func (l *loader) mergeContour() {
 	if !l.opts.HostOwners {
 		return
 	}
-	// A host has not inherited the routes of another namespace before, and must not now.
+	// Merge copies the Ingress routes of wider hosts under the hosts of HTTPProxies. Remove the
+	// copies that have landed on a host which another namespace owns.
 	l.ingresses.Entries = slices.DeleteFunc(l.ingresses.Entries, func(e ingress.Entry) bool {
 		return e.Source.Kind == "Ingress" && !l.owners.owns(e.Source.Namespace, e.Pattern.Host)
 	})
 }
 
-// closeBelowSecureWildcards is for the hosts without a certificate, which a server answers over https
-// too. Contour gives those requests to the root of their wildcard, and so to its guards.
+// closeBelowSecureWildcards handles a host without a certificate, such as a.example, below a
+// guarded wildcard that has one, such as *.example. Contour gives the https requests for a.example
+// to the wildcard, so its guards apply. A Site would serve them with the routes of a.example, so
+// these routes are closed for https where they lead to a guarded Service.
 func (l *loader) closeBelowSecureWildcards() {
 	if len(l.HTTPProxies) == 0 {
 		return
@@ -73,7 +76,8 @@ func (l *loader) contoursIngresses() map[ingress.Source]bool {
 	return own
 }
 
-// withoutRepeated removes the problems of copied routes that their own table has too.
+// withoutRepeated removes from problems those that are also in ofProxies. A route of an HTTPProxy
+// that was copied into the table of Ingresses would otherwise be reported by both tables.
 func withoutRepeated(problems, ofProxies []ingress.Problem) []ingress.Problem {
 	type finding struct {
 		source ingress.Source
@@ -87,8 +91,9 @@ func withoutRepeated(problems, ofProxies []ingress.Problem) []ingress.Problem {
 	return slices.DeleteFunc(problems, func(p ingress.Problem) bool { return known[finding{p.Source, p.Code, p.Detail}] })
 }
 
-// sparingDeeperNames keeps Contour's routes for unknown hosts from the names that lie more than one
-// label below one of its wildcards. Envoy gives those to the wildcard, whose routes do not match them.
+// sparingDeeperNames returns a Site like ingresses that has no route for a name more than one label
+// below a wildcard of Contour, such as a.b.example below *.example. Envoy gives such a request to
+// the wildcard, whose routes do not match it, so Contour's rules without a host never get it.
 func (l *loader) sparingDeeperNames(ingresses *site.Site) *site.Site {
 	if !l.merged {
 		return ingresses

@@ -1,6 +1,7 @@
 package dialects
 
-// This file reports the settings of an Ingress that reach Ingresses of other namespaces.
+// This file reports crossings. A crossing is a setting of an Ingress that applies to a whole host,
+// such as app-root or an alias, where an Ingress of another namespace uses that host too.
 
 import (
 	"fmt"
@@ -29,18 +30,21 @@ const (
 type tenant struct {
 	*ingress.Ingress
 	dialect string
-	hosts   []string // those of its rules, and the further ones that it takes
+	hosts   []string // the hosts of its rules, and those that its annotations add, such as aliases
 	reaches []*reach
 }
 
-// A reach is one setting of an Ingress, on one host.
+// A reach says that one setting of an Ingress affects everything on one host. key is the name of
+// the annotation, or tlsField.
 type reach struct {
 	by                 ingress.Source
 	dialect, key, host string
 }
 
-// crossings returns a warning on both Ingresses for each setting that crosses namespaces. Their
-// number is linear, because each side is matched only with the oldest Ingress of the other.
+// crossings returns a warning on both Ingresses for each setting that crosses namespaces. To keep
+// the number of warnings linear, not every pair is reported. A setting is paired with the oldest
+// Ingress of another namespace on its host, and an Ingress with the oldest Ingress of another
+// namespace that has the setting.
 func (l *loader) crossings(decisions []ingress.Decision) []ingress.Problem {
 	if !slices.ContainsFunc(decisions, func(d ingress.Decision) bool { return d.Ingress.Namespace != decisions[0].Ingress.Namespace }) {
 		return nil
@@ -92,8 +96,8 @@ func newTenant(in *ingress.Ingress, rewriter string) *tenant {
 	}
 	t.hosts = slices.Clone(own)
 	for _, host := range own {
-		// In haproxy-ingress the settings of a wildcard reach the hosts below it. The two meet
-		// under the name of their domain, with a leading dot.
+		// In haproxy-ingress the settings of a wildcard also affect the hosts that it covers. To
+		// find such pairs, both *.example and a.example are also listed as ".example".
 		if domain, ok := strings.CutPrefix(dialect.WildcardOf(host), "*"); ok && rewriter == "haproxy-ingress" {
 			t.hosts = append(t.hosts, domain)
 			if host[0] == '*' {
@@ -101,7 +105,7 @@ func newTenant(in *ingress.Ingress, rewriter string) *tenant {
 			}
 		}
 	}
-	for _, name := range tables[rewriter].HostWide() { // they are reported in either mode
+	for _, name := range tables[rewriter].HostWide() { // reported in both Strict and Compat mode
 		for _, prefix := range controllers.Of(rewriter).Prefixes {
 			value := strings.TrimSpace(in.Annotations[prefix+name])
 			if on, err := strconv.ParseBool(value); value == "" || err == nil && !on {
@@ -112,20 +116,21 @@ func newTenant(in *ingress.Ingress, rewriter string) *tenant {
 			}
 			for _, host := range furtherHosts(name, value, own) {
 				t.hosts = append(t.hosts, host)
-				add(prefix+name, host, dialect.WildcardOf(host)) // the wildcard loses the requests for it
+				add(prefix+name, host, dialect.WildcardOf(host)) // its wildcard loses the requests for host
 			}
 		}
 	}
 	for _, item := range in.TLS {
 		add(tlsField, item.Hosts...)
 	}
-	if len(in.TLS) > 0 && rewriter == "nginx" { // it also redirects the hosts that it does not list
+	if len(in.TLS) > 0 && rewriter == "nginx" { // ingress-nginx also redirects the hosts that spec.tls omits
 		add(tlsField, slices.DeleteFunc(slices.Clone(own), func(host string) bool { return host == "" })...)
 	}
 	return t
 }
 
-// furtherHosts returns the hosts that an annotation takes for an Ingress with rules for own.
+// furtherHosts returns the hosts that an annotation adds to an Ingress: its aliases, or the names
+// that are redirected to it. own are the hosts of the Ingress's rules.
 func furtherHosts(name, value string, own []string) (hosts []string) {
 	switch name {
 	case "server-alias", "host-aliases", "redirect-from":
@@ -158,7 +163,8 @@ type told struct {
 
 // add reports that r, which may be nil, affects another Ingress.
 func (c *crossingReport) add(r *reach, other *tenant) {
-	// If both ask for https, one dialect takes the older's certificate. Two may not agree on that.
+	// If both Ingresses have spec.tls and the same dialect, the older one's certificate is used,
+	// which needs no warning. Two dialects may disagree about the certificate.
 	if r == nil || r.key == tlsField && len(other.TLS) > 0 && r.dialect == other.dialect {
 		return
 	}
@@ -189,8 +195,8 @@ func nameOfHost(host string) string {
 	return fmt.Sprintf("the host %.64q", host)
 }
 
-// oldestTwo holds the first values of two different namespaces, which is enough to find one
-// outside any namespace.
+// oldestTwo remembers the first value that was added, and the first one from a different namespace.
+// These two are enough to answer, for any namespace, which is the first value from another one.
 type oldestTwo[T comparable] struct {
 	namespace     string // of first
 	first, second T

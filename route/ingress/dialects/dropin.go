@@ -18,8 +18,9 @@ func (o *Options) nginx() ingress.Rewriter {
 	})
 }
 
-// addDefaultServer adds the routes that ingress-nginx has even without an Ingress, in
-// which case the dispatcher has not called its dialect.
+// addDefaultServer adds the default server of ingress-nginx: the routes that the controller has by
+// itself, such as its default backend. The dialect normally adds them, but the dispatcher does not
+// call it if there is no Ingress for it.
 func (l *loader) addDefaultServer(result *ingress.Result) {
 	hasAdded := func(d ingress.Decision) bool { return d.Rewriter == "nginx" && !l.isFurther(l.releaseOf[d.Ingress]) }
 	if !l.opts.DropIn && l.opts.DefaultBackend.Name == "" || slices.ContainsFunc(result.Decisions, hasAdded) {
@@ -29,8 +30,9 @@ func (l *loader) addDefaultServer(result *ingress.Result) {
 	result.Entries, result.Problems = append(result.Entries, t.Entries...), append(result.Problems, t.Problems...)
 }
 
-// cutDefaultServer separates the controller's own routes if there are HTTPRoutes or
-// HTTPProxies. Their hosts are unknown to the table of Ingresses, so those have to come first.
+// cutDefaultServer separates the routes of the default server from the others, if there are
+// HTTPRoutes or HTTPProxies. The table of Ingresses is asked first and does not know their hosts,
+// so the default server would take their requests unless it gets a table of its own, asked last.
 func (l *loader) cutDefaultServer(entries []ingress.Entry) (others, own []ingress.Entry) {
 	isOwn := func(e ingress.Entry) bool { return e.Source.Kind == ingress.KindController }
 	if len(l.HTTPRoutes)+len(l.HTTPProxies) == 0 || !slices.ContainsFunc(entries, isOwn) {

@@ -107,7 +107,7 @@ type guesser struct {
 	gateways []CompiledGateway
 	sites    []*site.Site     // of all listeners
 	first    []int            // the index in sites of each Gateway's first listener
-	byHost   map[string][]int // the Gateways with a route for a host; "" stands for wildcards
+	byHost   map[string][]int // indexes of the Gateways with a route for a host; "" for a wildcard or no host
 }
 
 func newGuesser(gateways []CompiledGateway) *guesser {

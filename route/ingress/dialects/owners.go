@@ -2,9 +2,13 @@ package dialects
 
 // This file gives each host to one namespace, for Options.HostOwners.
 //
-// Each namespace is translated alone, so that no annotation of any dialect can reach another.
-// The routes that it has made for the hosts of others are then taken away. Refusing the whole
-// Ingress would drop the guards of its other hosts.
+// The Ingresses of each namespace are translated separately, so that no annotation can affect an
+// Ingress of another namespace. Afterwards, the routes that a namespace has made for a host that
+// it does not own are removed. An Ingress that loses one host keeps its other hosts, because
+// refusing it as a whole would also drop the guards that it has on them.
+//
+// The "unknown hosts" are all hosts that no rule names. Rules without a host and default backends
+// serve them, and they are owned together, under the empty host name.
 
 import (
 	"cmp"
@@ -22,25 +26,32 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-// Owner returns the namespace that owns a host, or else its wildcard, or else the unknown
-// hosts. It returns "" if there is none, as it always does without [Options].HostOwners.
+// Owner returns the namespace that owns a host. If no object has claimed the host, it returns the
+// owner of its wildcard, or else the owner of the rules without a host. It returns "" if there is
+// none, as it always does without [Options].HostOwners.
 func (c *Config) Owner(host string) (namespace string) {
 	host = hostKey(host)
 	return cmp.Or(c.owners.byHost[host], c.owners.byHost[dialect.WildcardOf(host)], c.owners.byHost[""]).Namespace
 }
 
-// owners holds the oldest object of each host. A wildcard and the hosts that it covers have one
-// owner, because either would otherwise get requests, settings or a certificate of the other.
+// owners records which object owns each host. A wildcard such as *.example and the hosts that it
+// covers, such as a.example, must belong to one namespace. Otherwise one namespace would get the
+// requests, the settings or the certificate of the other.
 type owners struct {
+	// byHost has the oldest object that was given each host, by hostKey.
 	byHost map[string]ingress.Source
-	below  map[string]oldestTwo[ingress.Source] // by the wildcard that would cover them
+	// below has, under a wildcard, the oldest owners of the hosts that it covers. The wildcard
+	// itself need not have been claimed.
+	below map[string]oldestTwo[ingress.Source]
 }
 
 func (o owners) owns(namespace, host string) bool {
 	return o.byHost[hostKey(host)].Namespace == namespace
 }
 
-// claim gives a host to an object, or returns the one of another namespace that has it.
+// claim gives host to the namespace of the object by. It refuses if another namespace already has
+// the host, its wildcard or, where host is a wildcard, a host that it covers. rival is then the
+// object of that namespace.
 func (o owners) claim(by ingress.Source, host string) (rival ingress.Source, refused bool) {
 	wildcard := dialect.WildcardOf(host)
 	rival = cmp.Or(o.byHost[host], o.byHost[wildcard], o.below[host].outside(by.Namespace), by)
@@ -57,7 +68,8 @@ type part struct {
 	hosts []nginx.Host
 }
 
-// dispatchApart translates the Ingresses, settles the owners, and returns what they may serve.
+// dispatchApart translates the Ingresses of each namespace separately, decides who owns each host,
+// and returns the routes that the namespaces have made for their own hosts.
 func (l *loader) dispatchApart() *ingress.Result {
 	var current *part
 	onHost, byNamespace := l.opts.OnNginxHost, make(map[string][]*ingress.Ingress)
@@ -76,7 +88,8 @@ func (l *loader) dispatchApart() *ingress.Result {
 
 	all := bySource(l.Ingresses)
 	result := &ingress.Result{Problems: l.settleOwners(all, parts)}
-	// The controller's own routes yield to those for unknown hosts, so they come from that part.
+	// The routes of ingress-nginx's default server yield to the Ingress rules without a host, so
+	// they are taken from the namespace that owns the unknown hosts.
 	current = cmp.Or(parts[l.owners.byHost[""].Namespace], parts[""])
 	l.addDefaultServer(current.Result)
 	reported := make(map[sharedProblem]bool)
@@ -119,7 +132,8 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 		}
 	}
 	for source, in := range all {
-		// A rule counts even without routes, or a mistake in an Ingress would give its host away.
+		// The host of a rule is claimed even if the rule has produced no route. Otherwise a mistake
+		// in an Ingress would hand its host to another namespace.
 		claimants = append(claimants, claimant{source, in.Created, append(ruleHosts(in), securedHosts(in)...)})
 	}
 	for _, p := range l.HTTPProxies {
@@ -160,8 +174,9 @@ func (l *loader) settleOwners(all map[ingress.Source]*ingress.Ingress, parts map
 	return problems
 }
 
-// securedHosts returns the names in spec.tls that in serves through its routes for all hosts. A
-// wildcard is left out, because many namespaces offer a copy of the same one.
+// securedHosts returns the hosts in spec.tls of an Ingress that has a default backend or a rule
+// without a host, since it serves them without naming them in a rule. Wildcards are left out,
+// because many namespaces offer a copy of the same wildcard certificate.
 func securedHosts(in *ingress.Ingress) (hosts []string) {
 	if in.Default == nil && !slices.Contains(ruleHosts(in), "") {
 		return nil
@@ -176,8 +191,12 @@ func securedHosts(in *ingress.Ingress) (hosts []string) {
 	return hosts
 }
 
-// ownsMainHost reports whether e is no alias of a host that its Ingress, which may be nil, has
-// lost. Such an alias would outlive the guards that other Ingresses have under that host.
+// ownsMainHost reports whether the namespace of e owns the host of the rule that e was made from.
+// If a rule for a.example has the alias b.example and loses a.example, the alias has to go too:
+// it would be served without the guards that other Ingresses have under a.example.
+//
+// The result is also true for an entry that comes from no rule, and for one whose host is covered
+// by the rule's wildcard or empty host. in is the Ingress of e, or nil.
 func (l *loader) ownsMainHost(in *ingress.Ingress, e *ingress.Entry) bool {
 	if in == nil || e.Source.Rule < 0 {
 		return true
@@ -186,7 +205,9 @@ func (l *loader) ownsMainHost(in *ingress.Ingress, e *ingress.Entry) bool {
 	return l.owners.owns(e.Source.Namespace, main) || hostname.IsWider(main, hostKey(e.Pattern.Host))
 }
 
-// addRefused keeps other routes from leading to the guarded and closed paths among entries.
+// addRefused takes entries that are not served because another namespace owns their host. It adds
+// the guarded and closed ones to l.unserved, so that no broader route takes their requests to the
+// same Service.
 func (l *loader) addRefused(entries ...ingress.Entry) {
 	for _, e := range entries {
 		if e.Protection() >= ingress.ClosedForCause && e.Source.Kind != ingress.KindController {
@@ -226,8 +247,9 @@ func (l *loader) translateProxies() ingress.Translation {
 	return Contour(&l.opts).TranslateWith(l.ingresses, served, &l.cluster)
 }
 
-// sparingProxies keeps the Ingress rules without a host from the hosts that HTTPProxies own for
-// another namespace. The table of Ingresses does not know those hosts, and is asked first.
+// sparingProxies returns a Site like ingresses that has no route for the host of an HTTPProxy,
+// if the Ingress rules without a host belong to another namespace. The Site of the Ingresses is
+// asked first and knows nothing of HTTPProxies, so these rules would take the host's requests.
 func (l *loader) sparingProxies(ingresses *site.Site) *site.Site {
 	unknown, spared := l.owners.byHost[""].Namespace, make(map[string]bool)
 	for _, p := range l.HTTPProxies {
@@ -266,7 +288,8 @@ func proxySource(p *contour.HTTPProxy) ingress.Source {
 	return ingress.Source{Kind: "HTTPProxy", Namespace: cmp.Or(p.Namespace, "default"), Name: p.Name}.Object()
 }
 
-// hostKey returns the same text for all that a table takes for one host, whatever its port.
+// hostKey returns the canonical form of a host or a wildcard, without a port. For example,
+// "A.example.:80" becomes "a.example".
 func hostKey(host string) string {
 	name := strings.TrimPrefix(host, "*.")
 	parsed, err := hostname.Parse(name)

@@ -8,7 +8,10 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// This file collects the guarded and closed paths that lie outside a table.
+// Ingresses, HTTPProxies and each listener of a Gateway have separate routing tables. A broad route
+// in one table could take the requests for a guarded path of another to the same Service, without
+// the guard. This file collects the guarded and closed paths that lie outside a table, so that
+// ingress.Translation.Protect can prevent that.
 
 // addUnclaimed records the guarded paths of the Ingresses that no dialect has read.
 func (l *loader) addUnclaimed(decisions []ingress.Decision) {
@@ -38,7 +41,8 @@ func (l *loader) addUnserved(in *ingress.Ingress, why ingress.Code) {
 // A tableKey selects the entries of one kind of object that lead into one namespace.
 type tableKey struct{ kind, namespace string }
 
-// addProtected records the entries of the hosts that have a guarded or closed path.
+// addProtected adds to l.protected the entries of every host that has a guarded or closed path,
+// including the open entries of such a host.
 func (l *loader) addProtected(entries []ingress.Entry) {
 	hosts := make(map[string]bool)
 	for i := range entries {
@@ -57,7 +61,9 @@ func (l *loader) addProtected(entries []ingress.Entry) {
 	}
 }
 
-// around returns the paths outside a table to whose Services its entries may lead.
+// around returns the paths outside a table that its entries must not expose: all of l.unserved,
+// and the entries in l.protected that come from another kind of object and lead into a namespace
+// to which the table leads too.
 func (l *loader) around(entries []ingress.Entry) []ingress.Entry {
 	if len(entries) == 0 {
 		return nil
