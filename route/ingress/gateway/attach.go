@@ -92,14 +92,15 @@ type attacher struct {
 	classes   map[ingress.Source]gatewayClass // by Gateway
 	inferred  []AttachedListener
 	routes    []RouteStatus
-	refused   map[int][]ingress.Entry      // the guarded paths that each Gateway does not accept
-	withheld  map[withheld]ingress.Source  // and for the sake of which route
+	refused   map[int][]ingress.Entry      // by index of a Gateway, the guarded paths of routes that it rejects
+	withheld  map[withheld]ingress.Source  // the rejected route because of which each Service is withheld
 	labels    map[string]map[string]string // by namespace
 	expansion expansion
-	log       ingress.Translation // has no entries
+	log       ingress.Translation // collects Problems and Outside, but no entries
 }
 
-// A gatewayClass has no controller if the cluster lacks the object.
+// A gatewayClass is the name and the controllerName of a GatewayClass. controller is empty if the
+// cluster does not have the object.
 type gatewayClass struct{ name, controller string }
 
 func (a *attacher) spec(of ingress.Source) field {
@@ -150,7 +151,8 @@ func (a *attacher) protect(listeners []AttachedListener, refused []ingress.Entry
 	}
 }
 
-// parent returns the object that p names. A kind of another group is qualified.
+// parent returns the object that p names. If p has another API group than that of Gateways, the
+// group is appended to the kind, as in "Mesh.example.com".
 func (r *HTTPRoute) parent(p ParentRef) ingress.Source {
 	s := ingress.Source{Kind: cmp.Or(p.Kind, gatewayKind), Namespace: cmp.Or(p.Namespace, r.namespace()), Name: p.Name}
 	if cmp.Or(p.Group, apiGroup) != apiGroup {
@@ -234,7 +236,8 @@ func (p ParentRef) overlaps(q ParentRef) bool {
 	return sameParent && sectionsOverlap && portsOverlap
 }
 
-// bind adds the listeners of g that take a route to a set, and returns Accepted.
+// bind adds to set the listeners of g that p names and that accept a route with this namespace and
+// these hostnames. It returns the route's condition Accepted for that parent.
 func (a *attacher) bind(set map[*AttachedListener]bool, g *AttachedGateway, p ParentRef, namespace string, hosts []string) Condition {
 	var named, allowed, bound bool
 	for i := range g.Listeners {

@@ -192,8 +192,10 @@ func (t *translator) withUpgrade(e, upgrade ingress.Entry, r *Rule) []ingress.En
 	return []ingress.Entry{upgrade, e}
 }
 
-// keepPrecedence gives the other rules for the path of such a redirect a copy for its
-// scheme. A table tries a condition on the scheme first, and the API does not.
+// keepPrecedence restores the API's order on a path where a Middleware redirects one scheme. That
+// redirect has a condition on the scheme, so a table would try it before the other rules for the
+// path, which the API does not. The rules that can get requests with that scheme therefore get a copy
+// with the same condition.
 func keepPrecedence(entries []ingress.Entry, routes []*HTTPRoute) (out []ingress.Entry) {
 	redirected, own := make(map[route.Pattern]string), make(map[ingress.Source]bool)
 	for i := range entries {

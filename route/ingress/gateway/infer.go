@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// infer adds the listeners that p probably names to a set.
+// infer handles a parent whose Gateway is unknown. It assumes one HTTP and one HTTPS listener, and
+// adds to set those that p probably names.
 func (a *attacher) infer(set map[*AttachedListener]bool, at field, r *HTTPRoute, p ParentRef) {
 	if a.inferred == nil {
 		a.inferred = []AttachedListener{

@@ -1,6 +1,8 @@
 package gateway
 
-// The API limits each list, but not the product of hostnames, matches and listeners.
+// The API limits the length of each list, but a route makes an entry for every combination of a
+// hostname, a match and a listener. This file charges those entries to the budget of the route's
+// namespace (see package budget), and keeps the guarded paths of rejected routes protected.
 
 import (
 	"maps"
@@ -25,13 +27,14 @@ func (r *HTTPRoute) credit() budget.Cost {
 	return budget.Cost(min(max(matches, 1), maxTotal)) * budget.PerPath
 }
 
-// An expansion bounds the entries that are made before their listeners are known. A nil one does not.
+// An expansion limits how many entries are made by repeating matches for hostnames, which happens
+// before the listeners are known. A nil *expansion sets no limit.
 type expansion struct {
 	ledger   *budget.Ledger
 	attaches func(*HTTPRoute) bool
 	current  budget.Allowance
-	// refused are the routes whose further matches have only one entry, without a host. That is
-	// enough to protect their guarded paths.
+	// refused are the routes that have exceeded the budget. Each of their remaining matches gets
+	// only one entry, without a host, which is enough to protect it if it is guarded.
 	refused map[*HTTPRoute]bool
 }
 
@@ -40,7 +43,7 @@ func (x *expansion) begin(r *HTTPRoute) {
 	case x == nil:
 	case x.attaches(r):
 		x.current = r.payer(x.ledger).Scratch("hostnames")
-	default: // it must not use up what the routes need that are served
+	default: // a separate account, so that a route without a listener takes nothing from the others
 		x.current = r.payer(x.ledger).Scratch("hostnames without a listener")
 	}
 }
@@ -73,7 +76,8 @@ func (a *attacher) attaches(r *HTTPRoute) bool {
 	})
 }
 
-// fits pays for repeating the entries of r for its listeners, and reports whether it could.
+// fits charges the budget for a copy of the entries of r on each of its listeners, and reports
+// whether the budget covers them.
 func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*AttachedListener]bool) bool {
 	if a.expansion.refused[r] {
 		return len(listeners) == 0
@@ -94,15 +98,17 @@ func (a *attacher) fits(r *HTTPRoute, entries []ingress.Entry, listeners map[*At
 	return allowance.Pay(total, r.credit())
 }
 
-// A withheld is a Service to which the routes of one namespace may not lead on one Gateway.
+// A withheld is a Service that the routes of one namespace must not reach on one Gateway, because
+// a rejected route guards it and has too many paths to protect one by one.
 type withheld struct {
 	gateway   int
 	namespace string
 	to        ingress.Target
 }
 
-// refuse keeps other routes of some Gateways from serving the guarded paths of a route that they
-// do not accept. If there are too many to repeat for each listener, it withholds their Services.
+// refuse records the guarded paths of r, given as dropped, for the Gateways that reject r, so that
+// no other route there serves them. If the budget does not cover a copy of these paths for each
+// listener, it records their Services as withheld instead.
 func (a *attacher) refuse(r *HTTPRoute, gateways map[int]bool, dropped []ingress.Entry) {
 	allowance := r.payer(a.expansion.ledger).Scratch("refused routes")
 	allowance.Pay(0, r.credit())
@@ -145,7 +151,8 @@ func (a *attacher) closeWithheld(g int, listeners []AttachedListener) {
 	}
 }
 
-// withholder returns the route for whose sake e has to be closed.
+// withholder reports whether e leads to a Service that is withheld on Gateway g, and returns the
+// rejected route that guards the Service.
 func (a *attacher) withholder(g int, e *ingress.Entry) (by ingress.Source, found bool) {
 	for i := range e.Backends {
 		b := &e.Backends[i]

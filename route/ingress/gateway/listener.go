@@ -35,8 +35,8 @@ type AttachedListener struct {
 	// that the certificates exist and are valid, and adds Programmed.
 	Conditions []Condition
 
-	down   bool        // it serves nothing
-	guards policy.List // of the Gateway; unless they are handled, it answers 500
+	down   bool        // the listener is not accepted or cannot use its certificates
+	guards policy.List // the Gateway's check of client certificates; unless handled, all routes answer 500
 }
 
 // Match returns the index of the listener for a request that arrived on a port:
@@ -197,8 +197,10 @@ func (l *AttachedListener) conflict(all []AttachedListener) Condition {
 	return unmet("Conflicted", "NoConflicts", "")
 }
 
-// add appends the entries of one route. Of its hostnames that cover the whole
-// listener only the most specific is used, since the others would repeat it.
+// add appends those entries of one route whose host intersects the listener's. hosts are the
+// route's hostnames. If several of them cover the listener's hostname, as *.example and
+// *.shop.example cover a.shop.example, only the most specific is used, because narrow would give
+// them all the same host.
 func (l *AttachedListener) add(entries []ingress.Entry, hosts []string) {
 	covering := ""
 	for _, host := range hosts {
@@ -219,8 +221,9 @@ func (l *AttachedListener) add(entries []ingress.Entry, hosts []string) {
 	}
 }
 
-// narrow gives the listener's hostname to the entries that have a wider one. The
-// API ranks routes by their own hostnames, so wider ones get lower priorities.
+// narrow gives the listener's hostname to the entries that have a wider one: on a listener for
+// a.example, an entry for *.example becomes one for a.example. The API ranks routes by the
+// hostnames that they were written with, so the wider that was, the lower the entry's priority.
 func (l *AttachedListener) narrow() {
 	var hosts []string
 	for i := range l.Entries {

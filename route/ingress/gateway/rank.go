@@ -15,8 +15,8 @@ import (
 // A ranking scores a match. A higher score is tried first, and the API's rules break ties.
 type ranking func(*Match) int
 
-// implementations are known by the beginning of their controllerName or, if the
-// GatewayClass is not at hand, by its usual name.
+// implementations lists the Gateway implementations whose ranking is known. Each is recognized by
+// the beginning of its controllerName or, without the GatewayClass object, by the class's usual name.
 var implementations = []struct {
 	gatewayClass
 	ranking
@@ -95,8 +95,10 @@ func amongPrefixes(m *Match) int {
 	return score + 1000 + 10*len(m.Path.Value)
 }
 
-// apply refines the priorities on the hosts that have a regular expression. They stay
-// at or below zero, because a positive one would take the requests of guarded paths.
+// apply sets the priorities of the entries on each host that has a regular expression, so that a
+// table tries them by their previous priority and then by their score. The priorities stay at or
+// below zero, because an entry with a positive one would take the requests of guarded paths.
+// A nil ranking changes nothing.
 func (score ranking) apply(entries []ingress.Entry, routes map[ingress.Source]*HTTPRoute) {
 	type rank struct{ priority, score int }
 	hosts := make(map[string]map[rank][]*ingress.Entry)

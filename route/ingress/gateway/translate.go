@@ -79,7 +79,7 @@ func (o *Options) translate(
 	routes []*HTTPRoute, classes map[ingress.Source]gatewayClass, x *expansion, c *ingress.Cluster,
 ) (out ingress.Translation) {
 	tls, reading := indexTLS(o.BackendTLSPolicies, c), dialect.NewReading(c)
-	c = dialect.WithoutLedger(c) // the route pays for what the rewriters of Kong and Traefik make of it
+	c = dialect.WithoutLedger(c) // the entries from Kong's and Traefik's rewriters count only once, for the route
 	for _, r := range routes {
 		x.begin(r)
 		t := translator{Options: o, c: c, classes: classes, tls: tls, reading: reading, expansion: x}
@@ -200,7 +200,9 @@ func (t *translator) rule(at field, r Rule) {
 	}
 }
 
-// hostsOf returns all hostnames for an entry of the first, and the alias for an entry of an alias.
+// hostsOf returns the hosts under which e is added. A match is translated only for the route's first
+// hostname, so an entry with that host stands for all hostnames. Kong's host-aliases add entries
+// with other hosts. Each of them stands for itself, or for nothing if the route has that hostname.
 func (t *translator) hostsOf(e *ingress.Entry) []string {
 	switch slices.Index(t.hosts, e.Pattern.Host) {
 	case 0:

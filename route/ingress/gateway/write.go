@@ -166,7 +166,8 @@ func (w *writer) checkHost(g *group) {
 	}
 }
 
-// checkOrder warns about the entries of one host that overtake another.
+// checkOrder warns about each entry of one host that a Gateway tries before another entry, although
+// a table tries it after that one.
 func (w *writer) checkOrder(groups []*group) {
 	overtaken := make(map[*draft]*draft)
 	for _, scheme := range schemes {
@@ -187,7 +188,7 @@ func (w *writer) checkOrder(groups []*group) {
 // writeGroup writes routes for all listeners, or for each scheme if an entry has
 // a condition on it.
 func (w *writer) writeGroup(g *group) {
-	// The first rule wins a tie, which is as much of a priority as the API has.
+	// The API has no priorities. The closest to them is that the first of two equal matches wins.
 	slices.SortStableFunc(g.drafts, func(a, b *draft) int { return cmp.Compare(b.Pattern.Priority, a.Pattern.Priority) })
 	sortExpressions(g.drafts)
 	if !slices.ContainsFunc(g.drafts, func(d *draft) bool { return d.When.Scheme != "" }) {

@@ -66,9 +66,9 @@ func directory(p route.Pattern) string {
 	return text[:max(0, strings.LastIndexByte(text[:min(len(text), maxPath)], '/'))]
 }
 
-// addPrefixes backs up the regular expressions of one host that have to win over
-// a prefix such as "/". An implementation may try expressions last, so those that
-// are nearly a prefix, or are closed, also get a PathPrefix rule.
+// addPrefixes adds a PathPrefix rule beside some regular expressions of one host. A Gateway may try
+// expressions after all prefixes, and a prefix such as "/" would then take their requests. The rule
+// is added if a table tries the expression before such a prefix, and nearestPrefix finds a stand-in.
 func (w *writer) addPrefixes(groups []*group) {
 	prefixes := make(export.Overlaps)
 	for _, g := range groups {

@@ -1,6 +1,7 @@
 package gateway
 
-// Where a Gateway tries the written rules in another order than a table.
+// This file compares two orders: the one in which a route.Table tries the entries given to Write,
+// and the one in which a Gateway tries the rules that are written for them.
 
 import (
 	"cmp"
@@ -79,9 +80,9 @@ func (d *draft) specificity() []int {
 	return []int{length, min(len(d.When.Methods), 1), len(d.When.Headers) + len(d.When.Cookies), len(d.When.Query)}
 }
 
-// findOvertaken maps each draft of one host and listener to one that a table
-// tries earlier for some path, and a Gateway later. Regular expressions are
-// skipped, because the API leaves their precedence open.
+// findOvertaken sets overtaken[d] = other if both drafts match some path, and a Gateway tries d
+// first while a table tries other first. The drafts belong to one host and listener. Regular
+// expressions are skipped, because the API leaves their precedence open.
 func findOvertaken(drafts []*draft, overtaken map[*draft]*draft) {
 	drafts = slices.DeleteFunc(drafts, func(d *draft) bool { return d.matched.opaque })
 	slices.SortStableFunc(drafts, func(a, b *draft) int {
