@@ -45,7 +45,7 @@ func (rw *rewriter) Rewrite(list []*ingress.Ingress, c *ingress.Cluster) (t ingr
 		for i := range paths {
 			p := &paths[i]
 			if rw.refuses && p.Default && p.Host != "" {
-				continue // Contour gives a default backend only the hosts that have no paths
+				continue // in Contour, a default backend does not serve the hosts that have paths
 			}
 			s.write(p, c, hasTLS(p.Host))
 		}

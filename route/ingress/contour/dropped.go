@@ -38,7 +38,8 @@ func (w *walk) dropInclude(f field, child *object, m match) {
 		w.prefixes = served
 		return
 	}
-	// Its routes are unknown, so it stands for all Services of its namespace.
+	// The routes of child are not read, so any of them may be guarded. A backend without a name
+	// stands for all Services of child's namespace.
 	e := m.entry()
 	e.Source, e.Backends = f.Source, []ingress.Backend{{Service: ingress.Service{Namespace: child.source.Namespace}}}
 	w.unpaid = append(w.unpaid, dialect.Refused(e, w.host))

@@ -1,6 +1,7 @@
 package contour
 
-// This file applies the guards and limits of a virtual host to the routes that it has.
+// This file applies the guards and limits of a virtual host to its routes, and its guards to the
+// Ingress paths with the same host.
 
 import (
 	"fmt"
@@ -65,14 +66,15 @@ func (f field) inherit(host []hostField, route *unreadValues) {
 	}
 }
 
-// A guardedHost is a root, as far as the Ingresses of its host are concerned.
+// A guardedHost is what guardIngresses needs to know about a root.
 type guardedHost struct {
 	class  string // after Cluster.Classes
 	fields []hostField
 }
 
-// guardIngresses gives the paths of Contour's Ingresses the guards of the root of their host. An
-// address list covers both schemes. The others cover only https, and ACME solvers rely on that.
+// guardIngresses gives the paths of Contour's Ingresses the guards of the root that has the same
+// host and class. An address list covers both schemes. Authorization and client certificates cover
+// only https, which lets the Ingress of an ACME solver answer its challenge over http.
 func guardIngresses(r *ingress.Result, hosts map[string]guardedHost) {
 	classes := ownIngresses(r)
 	if len(classes) == 0 || len(hosts) == 0 {
@@ -130,7 +132,8 @@ type reportedField struct {
 	field   *dialect.Report
 }
 
-// apply gives e the selected fields. The problems of one that closes e are repeated for its Ingress.
+// apply gives e the selected fields. If a field closes e, the problems of that field are reported
+// again, once, for the Ingress of e. scheme is only a part of that message.
 func (g *ingressGuard) apply(e *ingress.Entry, fields []hostField, selected func(hostField) bool, scheme string) {
 	path := dialect.Report{Out: &g.Translation, Source: e.Source.Object(), Policies: e.Policies}
 	for _, h := range fields {

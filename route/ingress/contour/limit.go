@@ -6,17 +6,17 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/budget"
 )
 
-// An object can be included many times, by objects that are themselves included
-// many times. The budget keeps the work linear. An object is measured in parts: the
-// items of all lists, and long strings by their length.
+// An object can be included many times, by objects that are themselves included many times.
+// Charging each include to a budget (see package budget) keeps the work linear. The size of an
+// object is measured in parts: one for each item of a list, and one for each partBytes of a string.
 const (
 	maxDepth  = 32
 	partBytes = 256
 	partCost  = budget.Route / 4
-	// creditPerPart is what a namespace gets for each part that it has written or includes.
+	// creditPerPart is the credit for each part of a root, and of an object when it is first included.
 	creditPerPart = 4 * partCost
-	freeTests     = 2                // of headers and parameters, that a route may inherit
-	testCost      = 2 * budget.Route // of each further one, which may be an expression to compile
+	freeTests     = 2                // how many header and query conditions a route may inherit at no cost
+	testCost      = 2 * budget.Route // the cost of each further condition, which may be an expression to compile
 )
 
 // parts returns the number of parts in a value of an HTTPProxy.
@@ -42,17 +42,19 @@ func (p *HTTPProxy) parts() int {
 	return 1 + len(p.Unread) + parts(reflect.ValueOf(&p.Includes)) + parts(reflect.ValueOf(&p.Routes))
 }
 
-// A freeInclude is the first of an object by the roots of one namespace.
+// A freeInclude identifies an object together with a namespace whose roots include it. The first
+// such include is not charged for the size of the object.
 type freeInclude struct {
 	namespace string
 	of        *object
 }
 
-// payerFor returns the current root, as it pays for including o.
+// payerFor returns the budget.Payer that is charged when the current root includes o.
 func (w *walk) payerFor(o *object) budget.Payer { return w.payer.With(o.source.Namespace) }
 
-// pay charges the root for including o, which is free the first time that its namespace
-// does so. Each route of o repeats the conditions of m, of which only the usual few are free.
+// pay charges the current root for including o, and reports whether the budget covers that. The size
+// of o is charged unless this is the first time that a root of this namespace includes it. Each route
+// and include of o also inherits the conditions of m, and those beyond freeTests are always charged.
 func (w *walk) pay(o *object, m match) bool {
 	items, tests := len(o.Routes)+len(o.Includes), max(m.tests()-freeTests, 0)
 	cost, credit := budget.Cost(items)*budget.Cost(tests)*testCost, budget.Cost(0)

@@ -10,14 +10,14 @@ import (
 	"github.com/readdress/readdress/route/ingress/internal/dialect"
 )
 
-// Merge follows [Options.TranslateWith] in Compat mode, and otherwise does nothing. Contour
-// chooses one host for a request, and sorts the routes of both kinds of objects together.
-// Merge therefore copies entries of proxies into ingresses, whose table is to be asked first:
-// those of each host for which an Ingress of Contour would take requests.
+// Merge is called after [Options.TranslateWith], and does nothing unless the mode is Compat. Contour
+// chooses one host for a request, and sorts its Ingress paths and HTTPProxy routes together.
+// Merge therefore copies entries of proxies into ingresses, whose table the caller has to ask first.
+// It copies the entries of each host whose requests an Ingress of Contour would otherwise take.
 //
 // With RefuseLikeController it copies all entries if Contour has an Ingress at all. It then
-// returns true, and the table of proxies is not to be asked. It also gives a host that has no route
-// for a scheme those of the next wider host. o and c may be nil.
+// returns true, and the caller must not ask the table of proxies. With that option, a host that
+// has no route for a scheme also gets the routes of the next wider host. o and c may be nil.
 func (o *Options) Merge(ingresses *ingress.Result, proxies *ingress.Translation, c *ingress.Cluster) (all bool) {
 	o = cmp.Or(o, &Options{})
 	if o.Mode != Compat {
@@ -33,7 +33,8 @@ func (o *Options) Merge(ingresses *ingress.Result, proxies *ingress.Translation,
 		return false
 	}
 
-	// chosen is the host of the Ingresses that has taken the requests for a root so far.
+	// chosen returns the host whose routes the table of Ingresses uses for a request to host, before
+	// anything is copied: host itself, its wildcard, or "" for the rules without a host.
 	chosen := func(host string) string { return closest(host, func(h string) bool { return named[h] }) }
 	t := ingress.Translation{Entries: ingresses.Entries, Problems: ingresses.Problems}
 	for _, e := range proxies.Entries {
@@ -52,7 +53,8 @@ func (o *Options) Merge(ingresses *ingress.Result, proxies *ingress.Translation,
 	return o.refuses()
 }
 
-// hostsOf returns the hosts that the entries of objects have, and those that Contour's have.
+// hostsOf returns the hosts of all entries, and the hosts of those for which isOwn is true. It
+// skips the routes that a controller has by itself.
 func hostsOf(entries []ingress.Entry, isOwn func(*ingress.Entry) bool) (all, own map[string]bool) {
 	all, own = make(map[string]bool), make(map[string]bool)
 	for i := range entries {
@@ -71,7 +73,7 @@ func hostsOf(entries []ingress.Entry, isOwn func(*ingress.Entry) bool) (all, own
 
 func isOfObject(e *ingress.Entry) bool { return e.Source.Kind != ingress.KindController }
 
-// closest returns the first that fits of host and its wildcard, and otherwise "".
+// closest returns host if it fits, or else its wildcard if that fits, or else "".
 func closest(host string, fits func(host string) bool) string {
 	for _, name := range []string{host, dialect.WildcardOf(host)} {
 		if fits(name) {
@@ -93,7 +95,9 @@ func hostsAmong(t *ingress.Translation, selected func(*ingress.Entry) bool, c *i
 	return dialect.HostsOf(t, indexes, dialect.BudgetsOf(t, c, defaultClass))
 }
 
-// keepWiderRoutes lets a server go on serving what the routes of a root do not match.
+// keepWiderRoutes copies the Ingress routes of a wider host under each host that Merge has added.
+// Once the table has the host of a root, it no longer falls back on a wildcard or on the rules
+// without a host, so the requests that match no route of the root would get 404.
 func keepWiderRoutes(t *ingress.Translation, chosen func(host string) string, c *ingress.Cluster) {
 	hosts := hostsAmong(t, isOfObject, c)
 	for _, host := range hosts.Names() {
@@ -103,12 +107,13 @@ func keepWiderRoutes(t *ingress.Translation, chosen func(host string) string, c 
 	}
 }
 
-// fallBackByScheme gives a host that has no route for a scheme those of the next wider host that
-// has some. Envoy has separate virtual hosts for http and https, and a table does not.
+// fallBackByScheme handles a host that has no route for a scheme, by giving it the routes that the
+// next wider host has for that scheme. Envoy chooses among separate virtual hosts for http and
+// https, whereas a table chooses the host without regard to the scheme.
 func fallBackByScheme(t *ingress.Translation, isOwn func(*ingress.Entry) bool, c *ingress.Cluster) {
 	hosts := hostsAmong(t, isOwn, c)
 	type inheritance struct{ host, from, scheme string }
-	var planned []inheritance // first, since copies would count as routes of their hosts
+	var planned []inheritance // collected before copying, or a copy would count as a route of its new host
 	for _, scheme := range []string{"http", "https"} {
 		serving := make(map[string]bool)
 		for _, host := range append([]string{""}, hosts.Names()...) {

@@ -82,8 +82,10 @@ func (o *Options) compare(a, b *ingress.Entry) int {
 	return cmp.Or(comparePaths(a, b), compareConditions(a.When, b.When), o.rankAmongEqual(a)-o.rankAmongEqual(b))
 }
 
-// rankAmongEqual lets an HTTPProxy replace the Ingress path with the same conditions. On a server,
-// one that is broken does not. If it is guarded, Translation.Protect has the last word.
+// rankAmongEqual orders routes that have the same path and conditions, the lowest first. As in
+// Contour, the route of an HTTPProxy replaces an Ingress path. Without RefuseLikeController, a route
+// that is closed and has no guard comes last instead, so that the Ingress path is still served.
+// Translation.Protect runs later, and may still raise the priority of a guarded entry.
 func (o *Options) rankAmongEqual(e *ingress.Entry) int {
 	switch {
 	case e.Source.Kind != proxyKind:
@@ -134,7 +136,8 @@ func compareConditions(a, b route.Conditions) int {
 	)
 }
 
-// writtenHeaders returns the header conditions in order, without the tests for presence that a negated one brings.
+// writtenHeaders returns the header conditions as the HTTPProxy has them, sorted. It leaves out the
+// test for presence that the translation puts before a negated condition such as notexact.
 func writtenHeaders(when route.Conditions) []route.Condition {
 	var list []route.Condition
 	for i, c := range when.Headers {
@@ -157,8 +160,9 @@ func compareCondition(a, b route.Condition) int {
 	return cmp.Or(cmp.Compare(a.Name, b.Name), slices.Index(testOrder, a.Test)-slices.Index(testOrder, b.Test), cmp.Compare(a.Value, b.Value))
 }
 
-// closeOvertaken closes, for Strict mode, the requests that Contour gives to a guarded expression
-// of an HTTPProxy, and that a narrower path would take to the same Service.
+// closeOvertaken is for Strict mode, which tries prefixes before regular expressions. Contour does
+// the opposite, so it gives /admin/x.php to a guarded expression /.*\.php and not to the prefix
+// /admin. If such a prefix leads to the same Service without the guard, these requests are closed.
 func closeOvertaken(ingresses *ingress.Result, proxies *ingress.Translation) {
 	var guards []ingress.Entry
 	for _, e := range proxies.Entries {

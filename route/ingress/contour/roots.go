@@ -1,6 +1,6 @@
 package contour
 
-// This file decides which root serves a host.
+// This file decides which root serves a host. A root is an HTTPProxy with a virtualhost.
 
 import (
 	"cmp"
@@ -11,11 +11,12 @@ import (
 	"github.com/readdress/readdress/route/ingress"
 )
 
-// roots are those that Contour reads, by host and in order of precedence.
+// roots holds the roots that Contour reads, by host and in order of precedence.
 type roots map[string][]*object
 
 // findRoots returns the roots among objects. With RefuseLikeController it first marks the objects
-// of other classes as foreign, unless there is nothing for a Contour of the default class to read.
+// of other classes than the default as foreign, and leaves them out. If no HTTPProxy or Ingress has
+// the default class, it marks none.
 func findRoots(spec field, objects []*object, ingresses *ingress.Result) roots {
 	isRead := func(o *object) bool { return mappedClass(o, spec.cluster) == defaultClass }
 	hasIngress := slices.Contains(slices.Collect(maps.Values(ownIngresses(ingresses))), defaultClass)
@@ -46,8 +47,9 @@ func mappedClass(o *object, c *ingress.Cluster) string {
 	return strings.ToLower(cmp.Or(c.Classes[o.Class()], o.Class()))
 }
 
-// preference ranks the classes that share a host. One that the caller has mapped is the one that
-// it asks about, and otherwise the default class is.
+// preference ranks the roots of different classes that share a host, the highest first. A class
+// that the caller has mapped in Cluster.Classes is the one that the caller is interested in, so it
+// wins. The default class comes next.
 func preference(o *object, c *ingress.Cluster) (rank int) {
 	if c != nil && c.Classes[o.Class()] != "" {
 		rank += 2

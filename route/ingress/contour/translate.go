@@ -145,7 +145,7 @@ func (w *walk) begin(spec field, root *object, host string) {
 	w.fields = append(w.fields, f.hostFields(vh.TLS.Unread, vh.values)...)
 }
 
-// serve writes the entries of a root. What closes spec closes all its routes.
+// serve writes the entries of a root. If a problem closes spec, all routes of the root are closed.
 func (w *walk) serve(spec field, root *object, host string) {
 	w.begin(spec, root, host)
 	vh, all := root.VirtualHost, match{path: "/"}

@@ -20,10 +20,10 @@ type objectName struct{ namespace, name string }
 type object struct {
 	*HTTPProxy
 	source   ingress.Source
-	size     int  // in parts
-	included bool // by any root
+	size     int  // the result of HTTPProxy.parts, which measures it for the budget
+	included bool // some root includes it, directly or not
 	foreign  bool // Contour does not read its class
-	visiting bool
+	visiting bool // the walk is inside it, so including it again would be a cycle
 	exposed  bool // it has an include without conditions that the budget did not cover
 }
 
@@ -32,9 +32,9 @@ type walk struct {
 	objects map[objectName]*object
 	sources map[ingress.Source]int // how many entries each has given
 	ledger  *budget.Ledger
-	free    map[freeInclude]bool // those that have been used
+	free    map[freeInclude]bool // the objects that the roots of each namespace have already included
 	dropped []ingress.Entry      // the guarded routes that are not served
-	unpaid  []ingress.Entry      // stand-ins for such routes, if the budget did not cover finding them
+	unpaid  []ingress.Entry      // one for each dropped include that the budget did not allow to search for guards
 	site
 }
 
@@ -48,16 +48,17 @@ type site struct {
 	scheme  string // the only one that routes serve, or ""
 
 	payer      budget.Payer
-	credit     budget.Cost                  // for the root's own parts, until an allowance has it
-	allowances map[string]*budget.Allowance // by the namespace of what it includes
+	credit     budget.Cost                  // what the root's own size earns; pay moves it to the first allowance
+	allowances map[string]*budget.Allowance // by the namespace of the included object
 	refused    map[[2]string]bool           // the paths and conditions of the includes that cost too much
 
 	prefixes spellings               // of all its routes
 	slashed  map[ingress.Source]bool // the entries that emitSlashed added
 }
 
-// visit writes the entries of o and of what it includes. Its own come first but are
-// made last, because a rewritten prefix depends on the included routes.
+// visit writes the entries of o and of the objects that it includes. The entries of o come first in
+// the result, but are made last, because the way a prefix is replaced depends on whether an
+// included route has the same prefix.
 func (w *walk) visit(spec field, o *object, inherited match, depth int) {
 	spec.Source = o.source
 	spec.unread(o.Unread, nil)
@@ -70,7 +71,9 @@ func (w *walk) visit(spec field, o *object, inherited match, depth int) {
 		}
 	}
 	o.visiting = false
-	if o.exposed { // its own routes would get the requests of the included guards
+	if o.exposed {
+		// The include that was left out may have guarded routes, whose requests would now reach the
+		// routes of o.
 		spec = spec.apart()
 		spec.Close(CodeLimit)
 	}
@@ -116,7 +119,8 @@ func (w *walk) routes(spec field, routes []Route, inherited match, included []in
 	}
 }
 
-// emitSlashed appends the second route that Contour makes of a replaced prefix.
+// emitSlashed appends a copy of e whose prefix ends with a slash. Contour makes two routes of a
+// prefix that is replaced, such as /foo and /foo/.
 func (w *walk) emitSlashed(f field, e ingress.Entry, permitInsecure bool) {
 	first := len(f.Out.Entries)
 	e.Pattern.Path += "/"
@@ -126,8 +130,8 @@ func (w *walk) emitSlashed(f field, e ingress.Entry, permitInsecure bool) {
 	}
 }
 
-// isRedundant reports whether e is such a second route and no other object has
-// its prefix, so that the first route gets the same requests.
+// isRedundant reports whether emitSlashed has added e and no other route of the root has its prefix.
+// The route without the slash then gets the same requests.
 func (w *walk) isRedundant(e ingress.Entry) bool {
 	return w.slashed[e.Source] && w.prefixes[strings.TrimRight(e.Pattern.Path, "/")].routes == 1
 }
@@ -187,7 +191,9 @@ func (w *walk) include(f field, in *Include, inherited match, depth int) (*objec
 		missing = ingress.ObjectRef{}
 	}
 	if closes {
-		// The other causes are not Contour's, and Envoy checks an address list first.
+		// Contour answers 502 if the included object is missing, has another class or is a root. The
+		// other causes are restrictions of this package. If the host has an address list, Envoy checks
+		// that first, so not every client would get the 502.
 		asInContour := f.mayInclude(name) && (child == nil || child.foreign || child.VirtualHost != nil)
 		if f.Mode == Compat && asInContour && !slices.ContainsFunc(w.fields, hostField.isAddressList) {
 			f.ClosedStatus = badGateway
@@ -212,7 +218,8 @@ func (f field) mayInclude(name objectName) bool {
 	return f.cluster != nil && f.cluster.Grant != nil && f.cluster.Grant(from, to)
 }
 
-// refuse closes the requests of an include that costs too much, because its routes may have guards.
+// refuse closes the requests of an include that exceeds the budget. Its routes have not been read and
+// may have guards, so no broader route may get these requests.
 func (w *walk) refuse(f field, child *object, m match, hasConditions bool) {
 	if !hasConditions {
 		w.objects[objectName{f.Source.Namespace, f.Source.Name}].exposed = true
@@ -266,7 +273,8 @@ func (w *walk) emit(f field, e ingress.Entry, permitInsecure bool) {
 }
 
 // redirectToHTTPS returns the entry for the http requests of e. Envoy checks the address list of
-// the host first, so in a prediction the redirect is closed if that list is not enforced.
+// the host before it redirects, so with RefuseLikeController the redirect is closed if that list is
+// not enforced.
 func (w *walk) redirectToHTTPS(f field, e *ingress.Entry) ingress.Entry {
 	to := dialect.HTTPS{Status: 301, Origin: rewrite.Origin{Key: "spec.virtualhost.tls"}}.Entry(e, "https")
 	for _, h := range w.fields {
