@@ -119,7 +119,7 @@ func (t *translator) path(p *ingress.PathRule) {
 	}
 	admitted := t.Budget.Admit(&r)
 	if !admitted {
-		t.when = route.Conditions{} // they may be the excess
+		t.when = route.Conditions{} // the conditions may be what exceeds the budget
 	}
 	switch backends := t.backends(&r, p); {
 	case strings.Contains(strings.TrimPrefix(p.Host, "*."), "*"):

@@ -56,9 +56,10 @@ func (o *ordering) checkWithinSections() {
 // requestsOf returns a key that is equal for entries with the same route.
 func requestsOf(e *ingress.Entry) string { return fmt.Sprintf("%q %q", e.Pattern, e.When) }
 
-// checkAcrossSections warns about rules of a hook that hide a rule of the other
-// hook in a table. A rule with a twin there hides nothing: the two are merged, and
-// BFE runs no further rule of that section.
+// checkAcrossSections warns about rules of a hook that hide a rule of the other hook in a table,
+// whereas BFE runs one rule of each. A rule hides nothing if the other hook has a twin of it, which is
+// a rule with the same pattern and conditions: mergeSections joins the two, and BFE runs no further
+// rule of the twin's section either.
 func (o *ordering) checkAcrossSections(hook rewrite.Hook) {
 	others, twins := make(export.Overlaps), make(map[string]bool)
 	for _, rule := range o.rules {
@@ -85,8 +86,9 @@ func (o *ordering) checkAcrossSections(hook rewrite.Hook) {
 	}
 }
 
-// leaving returns the entries that the lookup after BeforeLocation never finds:
-// they rewrite their own requests away, and no rule rewrites others to match them.
+// leaving returns the entries that the second lookup, after the rules at BeforeLocation have run,
+// never finds. Such an entry changes the host or the path at BeforeLocation, and no entry, itself
+// included, rewrites a request there to something that it matches.
 func (o *ordering) leaving() map[*ingress.Entry]bool {
 	leaves := make(map[*ingress.Entry]bool)
 	onHost, belowHost := make(export.Overlaps), make(export.Overlaps)

@@ -35,14 +35,15 @@ func isWildcard(host string) bool { return strings.HasPrefix(host, "*") }
 
 // A rank is what Kong compares, in the order of the fields. It tries the higher one first.
 type rank struct {
-	kinds     int // of conditions: hosts, methods, headers and server names
+	kinds     int // how many kinds of conditions it has, among hosts, methods, headers and server names
 	plainHost int // 1 if the route has hosts, and none is a wildcard
 	headers   int
 	tier      int // 2 for expressions and Exact paths, 1 for prefixes, 0 for a default backend
 	weight    int // the regex-priority, or the length of the prefix
 }
 
-// of returns the rank of an entry that is still under the host for which it was written.
+// of returns the rank of e. The rank depends on the host, so for a copy under a narrower host the
+// caller first has to restore the host that the route was written with.
 func (all ranking) of(e *ingress.Entry) rank {
 	p, s := e.Pattern, all[e.Source.Object()]
 	r := rank{kinds: min(len(e.When.Methods), 1) + min(len(e.When.Headers), 1), headers: len(e.When.Headers)}
@@ -79,14 +80,17 @@ func (all ranking) hasConditions(e *ingress.Entry) bool {
 	return dialect.IsConditional(e) || all[e.Source.Object()].serverNames
 }
 
-// isPrioritized reports whether Kong ranks e, or the path of the Prefix itself, by a regex-priority.
+// isPrioritized reports whether e is an Exact or Prefix path of an Ingress with a regex-priority.
+// Kong makes an expression of an Exact path, and for the Prefix /a one that matches just /a, so the
+// priority applies to these too.
 func (all ranking) isPrioritized(e *ingress.Entry) bool {
 	isLiteral := e.Pattern.Type == route.Exact || e.Pattern.Type == route.Prefix
 	return isLiteral && all[e.Source.Object()].regexPriority != 0
 }
 
-// closeOvertaken is for Strict mode. It closes the requests that Kong gives to a guarded route,
-// where a longer path leads to the same Service.
+// closeOvertaken is for Strict mode, in which the longer path wins. Kong may try a shorter guarded
+// route first, because it has conditions or a priority, or is an expression. If the longer path leads
+// to the same Service without the guard, the requests that match both are closed.
 func (all ranking) closeOvertaken(t *ingress.Translation) {
 	var guards []ingress.Entry
 	for _, e := range t.Entries {
@@ -142,7 +146,8 @@ func (all ranking) orderAsKong(t *ingress.Translation, budgets map[ingress.Sourc
 			}
 		}
 	}, budgets)
-	// A host without the copies still serves its own paths, as in Strict mode, so that is no error.
+	// If the budget does not cover the copies, a host still serves its own paths, as in Strict mode,
+	// so that is only a note.
 	hosts.MayComeFirst, hosts.Excess = all.hasConditions, ingress.Note
 	inherit := func(host, from string) {
 		first := len(t.Entries)
@@ -181,7 +186,8 @@ func narrowerFirst(a, b string) int {
 }
 
 // needsOrder reports whether a table could try the entries of a host in another order than Kong.
-// It does not if only the lengths of literal paths tell them apart.
+// The two orders agree if all paths are literal and their ranks differ only in the path's type and
+// length.
 func (all ranking) needsOrder(entries []ingress.Entry, indexes []int, ranks []rank) bool {
 	var first *rank
 	for _, i := range indexes {
@@ -200,8 +206,9 @@ func (all ranking) needsOrder(entries []ingress.Entry, indexes []int, ranks []ra
 	return false
 }
 
-// addPrefixesThemselves gives each Prefix an Exact entry for its own path, which Kong ranks with the
-// expressions. That matters only on a host that has an expression or a regex-priority.
+// addPrefixesThemselves adds an Exact entry for /a before each Prefix entry for /a, because Kong ranks
+// a request for just /a with the expressions, and only the paths below it with the prefixes. That
+// matters only on a host that has an expression or a regex-priority.
 func (all ranking) addPrefixesThemselves(t *ingress.Translation) {
 	expressions, prioritized := dialect.Expressions(t.Entries), make(map[string]bool)
 	for i := range t.Entries {

@@ -21,7 +21,7 @@ type location struct {
 	settings
 	compat  bool
 	budget  *dialect.Budget
-	shared  *dialect.Aliases // those of settings, for all paths of the Ingress
+	shared  *dialect.Aliases // settings.aliases, shared by all paths of the Ingress
 	rule    *ingress.PathRule
 	pattern route.Pattern
 	expr    *regex.Expr // nil unless the path is written as an expression
@@ -41,7 +41,7 @@ func (r *reader) path(p *ingress.PathRule) {
 	l.Include(&r.Report)
 	admitted := r.Budget.Admit(&l.Report)
 	if !admitted {
-		l.when = route.Conditions{} // they may be the excess
+		l.when = route.Conditions{} // the conditions may be what exceeds the budget
 	}
 	if l.Omitted() {
 		return
@@ -96,7 +96,7 @@ func (l *location) write(e ingress.Entry) {
 		l.add(e, l.rule.Host)
 	}
 	if len(l.aliases) > 0 {
-		new(*l).repeat(e) // only then does a location have to outlive its path
+		new(*l).repeat(e) // repeat retains its receiver; copying l here keeps it off the heap otherwise
 	}
 }
 
@@ -108,9 +108,11 @@ func (l *location) add(e ingress.Entry, host string) {
 	l.Out.Entries = append(l.Out.Entries, e)
 }
 
-// repeat has e added for each alias.
+// repeat asks the budget to add a copy of e under each alias. The copies are made when the Ingress is
+// finished, if the budget covers them all.
 func (l *location) repeat(e ingress.Entry) {
-	if l.https.Status != 0 { // add makes the redirect too, which has to be paid for
+	if l.https.Status != 0 {
+		// add also makes a redirect for each alias. This call only charges the budget for them.
 		l.budget.Repeat([]ingress.Entry{l.https.Entry(&e, "https")}, l.shared, func(string) {})
 	}
 	l.budget.Repeat([]ingress.Entry{e}, l.shared, func(alias string) {

@@ -56,8 +56,9 @@ func (r *router) restrict(entries []ingress.Entry) []ingress.Entry {
 	return entries
 }
 
-// redirectGuarded redirects http to https for the entries in t.secure, unless an earlier
-// entry does. That of a later Ingress would be dropped by the Dispatcher.
+// redirectGuarded adds a redirect from http to https for each entry in t.secure, unless an earlier
+// entry with the same pattern already redirects http. A redirect of a later Ingress does not count,
+// because the Dispatcher would drop it.
 func (t *translation) redirectGuarded() {
 	redirected, next := make(map[route.Pattern]bool), 0
 	for _, i := range t.secure {
@@ -72,8 +73,10 @@ func (t *translation) redirectGuarded() {
 	}
 }
 
-// unmaskGuards removes the redirects of a port that open routers have for a protected path.
-// They would hide from package site that other spellings of the path have to be refused.
+// unmaskGuards handles a host and path for which one router is guarded or closed, and another is open
+// and has a redirectScheme with a port. It removes the open router's redirect of requests for other
+// ports. That entry would hide the protected one from package site, which then would not refuse other
+// spellings of the path, such as //admin for /admin.
 func (t *translation) unmaskGuards() {
 	key := func(e *ingress.Entry) [2]string { return [2]string{dialect.HostKey(e.Pattern.Host), e.Pattern.Path} }
 	protected := make(map[[2]string]bool)

@@ -35,12 +35,15 @@ func (r *router) rank(p *ingress.PathRule) rank {
 // maxBeginning bounds the work of finding the paths that an expression overlaps.
 const maxBeginning = 64
 
-// A hostOrder summarizes the ranked entries of one host.
+// A hostOrder summarizes the ranked entries of one host: the expressions, and the paths of routers
+// with a priority.
 type hostOrder struct {
-	lowest  map[string]int // rank, by the text that the entry's paths begin with
-	longest int            // the highest rank of an expression without a priority
-	last    int            // the rank of the latest entry
-	differs bool           // from the order that a table has by itself
+	// lowest has the lowest rank that is not negative, by the literal text with which an expression
+	// begins. Entries with a priority are listed under "".
+	lowest  map[string]int
+	longest int  // the highest rank of an expression without a priority
+	last    int  // the rank of the entry that was added last
+	differs bool // Traefik's order is not the one that a table has without priorities
 }
 
 func (h *hostOrder) add(p route.Pattern, r rank) {
@@ -60,7 +63,7 @@ func (h *hostOrder) add(p route.Pattern, r rank) {
 // own. A prefix keeps zero unless it must overtake a ranked entry, so that it
 // still competes by length with other controllers' paths on the host.
 func (h *hostOrder) priority(p route.Pattern) int {
-	if p.Type == route.Exact { // precedes all that matches it and has no priority
+	if p.Type == route.Exact { // it precedes every prefix and expression without a priority
 		return max(h.longest, len(p.Path))
 	}
 	n, path := len(p.Path)-len("/"), p.Canonical().Path+"/"
@@ -73,7 +76,8 @@ func (h *hostOrder) priority(p route.Pattern) int {
 	return 0
 }
 
-// exactHandicap is how much shorter the rule of an exact path is than that of a prefix.
+// exactHandicap is how much shorter the rule Path("/a") is than PathPrefix("/a"). Traefik tries longer
+// rules first, so an exact path can lose to a shorter prefix.
 const exactHandicap = len(matchPrefix) - len(matchPath)
 
 // lengthRank returns the rank of an exact path or a prefix without a priority.
@@ -84,8 +88,9 @@ func lengthRank(p route.Pattern) int {
 	return len(p.Path) - len("/")
 }
 
-// exactYields reports whether, among the entries of a host, another one may take the
-// requests of one that is in exact.
+// exactYields reports whether Traefik may try another route before an exact path of one host, as it
+// tries the prefix / before the exact path /login. indexes are the entries of the host, and only the
+// exact paths that are in exact count.
 func exactYields(entries []ingress.Entry, indexes []int, ranks map[int]rank, exact map[int]bool) bool {
 	prefixes, highest := make(map[string]bool), math.MinInt
 	for _, i := range indexes {

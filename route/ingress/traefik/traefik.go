@@ -126,8 +126,8 @@ func (r *router) read(in *ingress.Ingress) []ingress.PathRule {
 type translation struct {
 	ingress.Translation
 	ranks    map[int]rank            // by index in Entries
-	exact    map[int]bool            // the exact paths that a longer rule may overtake
-	secure   []int                   // the guarded entries that Traefik serves only over https
+	exact    map[int]bool            // by index, the open exact paths, which in Compat mode can lose to a longer rule
+	secure   []int                   // the indexes of the guarded entries that Traefik serves only over https
 	weighted map[ingress.Source]bool // the backends that are usable TraefikServices
 }
 
