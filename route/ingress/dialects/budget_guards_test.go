@@ -47,54 +47,54 @@ func TestRefusedHostsDoNotFallToAnOpenRoute(t *testing.T) {
 	const denyAdmin = "server-snippet=location /admin { deny all; }\n"
 	tenAliases := "server-alias=" + times(10, "a#.wild", ",")
 	for name, set := range map[string]func(c *cluster){
-		"a block under refused aliases": func(c *cluster) {
+		"a denied location stays closed under aliases that exceed the budget": func(c *cluster) {
 			c.ingress("*.wild/ p web")
 			c.ingress("shop/ p web", tenAliases, denyAdmin)
 		},
-		"a guard under the refused aliases of another Ingress": func(c *cluster) {
+		"a guarded path stays closed under the refused aliases of another Ingress": func(c *cluster) {
 			c.ingress("*.wild/ p web")
 			c.ingress("shop/ p web", tenAliases)
 			c.ingress("shop/admin p web", officeGuard)
 		},
-		"a longer path of the wildcard": func(c *cluster) {
+		"a longer path of the wildcard does not open a refused alias": func(c *cluster) {
 			c.ingress("*.wild/admin p web")
 			c.ingress("shop/ p web", tenAliases, officeGuard)
 		},
-		"refused blocks of a wildcard": func(c *cluster) {
+		"the refused locations of a wildcard stay closed on a host below it": func(c *cluster) {
 			c.ingress("a3.wild/ p web")
 			c.ingress("*.wild/ p web", denyAdmin+times(20, "location /b# { return 403; }", "\n"))
 		},
-		"refused hosts without paths": func(c *cluster) {
+		"a guarded default backend stays closed on refused hosts without paths": func(c *cluster) {
 			c.ingress("*.wild/ p web")
 			c.ingress("default web", officeGuard)
 			last := &c.objects[len(c.objects)-1]
 			*last = strings.Replace(*last, `"rules":[]`, `"rules":[`+times(20, `{"host":"b#.wild"}`, ",")+`,{"host":"a3.wild"}]`, 1)
 		},
-		"a refused alias of a default backend, which another dialect serves": func(c *cluster) {
+		"another dialect does not open the refused alias of a guarded default backend": func(c *cluster) {
 			c.ingress("shop/api p web,default web", tenAliases, `configuration-snippet=if ($request_uri ~ "^/admin") { return 403; }`)
 			c.class = kongProxy.class
 			c.ingress("a3.wild/ p web")
 		},
-		"an equal path of another kind of object": func(c *cluster) {
+		"an HTTPRoute with the same path does not open a refused alias": func(c *cluster) {
 			c.ingress("shop/ p web", tenAliases, denyAdmin)
 			c.custom("HTTPRoute", "r", `"hostnames":["a3.wild"],"rules":[{"matches":[{"path":{"value":"/admin"}}],`+toWeb+`}]`)
 		},
-		"a longer path that the alias of another Ingress falls back on": func(c *cluster) {
+		"a wildcard's path that another Ingress's alias inherits does not open a refused alias": func(c *cluster) {
 			*c = community
 			c.ingress("other/other p other", "server-alias=a3.wild")
 			c.ingress("*.wild/admin p web")
 			c.ingress(times(10, "shop/p# p web", ",")+",shop/ p web", tenAliases, communityGuard)
 		},
-		"what a snippet of HAProxy rejects": func(c *cluster) {
+		"a path that a HAProxy snippet denies stays closed under a refused alias": func(c *cluster) {
 			c.ingress("*.wild/ p web")
 			c.class, c.prefix = community.class, community.prefix
 			c.ingress("shop/ p web", tenAliases, "config-backend=http-request deny if { path_beg /admin }")
 		},
-		"a longer path within a refused include": func(c *cluster) {
+		"an Ingress path does not open the refused include of a wildcard root": func(c *cluster) {
 			c.ingress("a3.wild/admin p web")
 			refusedInclude(c, "*.wild")
 		},
-		"a refused include": func(c *cluster) {
+		"a rule without a host does not open a refused include": func(c *cluster) {
 			c.ingress("/ p web")
 			refusedInclude(c, "a3.wild")
 		},
@@ -107,7 +107,8 @@ func TestRefusedHostsDoNotFallToAnOpenRoute(t *testing.T) {
 	}
 }
 
-// The guard of the host closes one "/" of the newer Ingress, whose other "/" precedes that under the aliases.
+// The client certificates of the host shop close the newer Ingress's "/" on that host. Under the
+// aliases its open "/" of the host other comes first, and must not serve the requests either.
 func TestRefusedGuardPrecedesAnOpenDuplicate(t *testing.T) {
 	c := community
 	c.ingress(times(20, "shop/p# p web", ",")+",shop/ p web", "auth-tls-secret=ca")

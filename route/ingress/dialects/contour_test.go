@@ -69,58 +69,60 @@ func (r *recordingTransport) RoundTrip(req *http.Request) (*http.Response, error
 	return httptest.NewRecorder().Result(), nil
 }
 
-// The predictions are those of Contour's route builder. A server gives the same answer, or else serves more.
-func TestContourIsOneTable(t *testing.T) {
+// Each request has two answers. predicted is the one with RefuseLikeController, which is that of
+// Contour's route builder and which the name of the case describes. served is the one without that
+// option, which also serves some requests that Contour does not.
+func TestContourServesIngressesAndHTTPProxiesFromOneTable(t *testing.T) {
 	const secured, listed = "fqdn: a.h, tls: {secretName: cert}", "tls: [{hosts: [a.h], secretName: cert}]"
 	type answers struct{ predicted, served string }
 	for name, c := range map[string]struct {
 		objects []string
 		want    map[string]answers
 	}{
-		"a default backend": {
+		"Contour gives a default backend no requests for a named host": {
 			[]string{contourRoot("r", "fqdn: a.h", "", "prefix: /cart cart"), contourIngress("app", "b.h", "/app", contourDefault)},
 			map[string]answers{"http://a.h/cart": {"cart", "cart"}, "http://a.h/x": {"404", "sorry"}, "http://b.h/x": {"404", "sorry"}, "http://c/": {"sorry", "sorry"}},
 		},
-		"both kinds on one host": {
+		"the Ingress paths and HTTPProxy routes of a host are sorted together": {
 			[]string{contourRoot("r", "fqdn: a.h", "", "prefix: / root", "prefix: /api/v2 v2", "regex: /api/x.* x"), contourIngress("api", "a.h", "/api", ""), contourIngress("all", "a.h", "/", "")},
 			map[string]answers{"http://a.h/api/v1": {"api", "api"}, "http://a.h/api/v2": {"v2", "v2"}, "http://a.h/api/xy": {"x", "x"}, "http://a.h/": {"root", "root"}},
 		},
-		"a wildcard": {
+		"Contour does not fall back from a host to its wildcard or to a rule without a host": {
 			[]string{contourRoot("r", "fqdn: '*.h'", "", "prefix: /w wild"), contourIngress("app", "a.h", "/app", ""), contourIngress("any", "", "/", "")},
 			map[string]answers{"http://b.h/w": {"wild", "wild"}, "http://a.h/w": {"404", "wild"}, "http://b.h/x": {"404", "any"}, "http://a.b.h/w": {"404", "any"}, "http://c/": {"any", "any"}},
 		},
-		"an Ingress without TLS": {
+		"Contour does not serve an Ingress without tls over https": {
 			[]string{contourRoot("r", secured, "", "prefix: / root"), contourIngress("app", "a.h", "/app", "")},
 			map[string]answers{"https://a.h/app": {"root", "app"}, "http://a.h/app": {"app", "app"}, "http://a.h/": {"301", "301"}},
 		},
-		"a root without TLS": {
+		"Contour does not serve a root without tls over https": {
 			[]string{contourRoot("r", "fqdn: a.h", "", "prefix: / root"), contourIngress("app", "a.h", "/app", listed)},
 			map[string]answers{"https://a.h/app": {"app", "app"}, "https://a.h/": {"404", "root"}},
 		},
-		"TLS only on the wildcard": {
+		"Contour gives https requests to the wildcard if only that has tls": {
 			[]string{contourRoot("r", "fqdn: a.h", "", "prefix: / root"), contourRoot("w", "fqdn: '*.h', tls: {secretName: cert}", "", "prefix: / wild")},
 			map[string]answers{"https://a.h/": {"wild", "root"}, "http://a.h/": {"root", "root"}},
 		},
-		"two roots": {
+		"Contour serves neither of two roots for one host": {
 			[]string{contourRoot("a", "fqdn: a.h", "", "prefix: / first"), contourRoot("b", "fqdn: a.h", "", "prefix: / second")},
 			map[string]answers{"http://a.h/": {"404", "first"}},
 		},
-		"two classes": {
+		"Contour ignores roots of another class beside those of the default class": {
 			[]string{
 				contourRoot("a", "fqdn: a.h", "ingressClassName: internal", "prefix: / staff"), contourRoot("b", "fqdn: a.h", "", "prefix: / public"),
 				contourRoot("c", "fqdn: c.h", "ingressClassName: internal", "prefix: / wiki"),
 			},
 			map[string]answers{"http://a.h/": {"public", "staff"}, "http://c.h/": {"404", "wiki"}},
 		},
-		"only another class": {
+		"a root of another class is served if no object has the default class": {
 			[]string{contourRoot("a", "fqdn: a.h", "ingressClassName: internal", "prefix: / staff")},
 			map[string]answers{"http://a.h/": {"staff", "staff"}},
 		},
-		"tls without a Secret": {
+		"Contour does not serve a root whose tls has no Secret": {
 			[]string{contourRoot("r", "fqdn: a.h, tls: {}", "", "prefix: / root")},
 			map[string]answers{"http://a.h/": {"404", "root"}},
 		},
-		"a missing include": {
+		"the prefix of a missing include answers 502": {
 			[]string{contourRoot("r", "fqdn: a.h", "includes: [{name: gone, conditions: [{prefix: /x}]}]", "prefix: / root")},
 			map[string]answers{"http://a.h/x": {"502", "502"}},
 		},
@@ -171,8 +173,9 @@ func TestContourRouteLiftsGuardOfHost(t *testing.T) {
 	}
 }
 
-// The parts of a Config stay whole, and Dispatch applies the guards of roots as Compile does.
-func TestContourParts(t *testing.T) {
+// Config.HTTPProxies keeps the routes that were copied into the table of Ingresses, and Dispatch
+// applies the guards of roots as Compile does.
+func TestMergedRootStaysInItsOwnSiteAndGuardsDispatchedIngresses(t *testing.T) {
 	objects := []string{contourRoot("r", "fqdn: a.h, ipDenyPolicy: [{source: Peer, cidr: 10.0.0.0/8}]", "", "prefix: / root"), contourIngress("app", "a.h", "/app", "")}
 	opts := &dialects.Options{Mode: ingress.Compat, RefuseLikeController: true}
 	assert.Len(t, slices.Collect(compileContour(t, opts, nil, objects...).HTTPProxies.Routes()), 1)
@@ -184,7 +187,7 @@ func TestContourParts(t *testing.T) {
 	assert.Equal(t, contour.CodeGuard, result.Entries[0].Closed)
 }
 
-func TestContourKeepsHostsOfOtherOwners(t *testing.T) {
+func TestOwnedRootInheritsNoRoutesOfAnotherNamespace(t *testing.T) {
 	foreign := strings.Replace(contourIngress("any", "", "/", ""), "name: any}", "name: any, namespace: other}", 1)
 	config := compileContour(t, &dialects.Options{Mode: ingress.Compat, HostOwners: true}, nil, contourRoot("r", "fqdn: a.h", "", "prefix: /cart cart"), foreign)
 	assert.Equal(t, "cart", serviceFor(config, "http://a.h/cart"))

@@ -41,8 +41,12 @@ func (c *cluster) pairs(prefix string, list []string) object {
 	return all
 }
 
-// ingress adds an Ingress. Its parts are separated by commas, and each is "tls HOST...", "default SERVICE"
-// or "HOST/PATH TYPE SERVICE", where the type is e, p or i. The annotations are NAME=VALUE.
+// ingress adds an Ingress. parts is a list separated by commas, in which each item is "tls HOST...",
+// "default SERVICE" or "HOST/PATH TYPE SERVICE". The type is e for Exact, p for Prefix or i for
+// ImplementationSpecific. The annotations are NAME=VALUE, without the controller's prefix.
+//
+// For example, c.ingress("h/a p web, default last", "app-root=/a") sends the Prefix /a of the host h
+// to the Service web, and has the Service last as its default backend.
 func (c *cluster) ingress(parts string, annotations ...string) {
 	backend := func(name string) object { return object{"service": object{"name": name, "port": object{"number": 80}}} }
 	types := map[string]string{"e": "Exact", "p": "Prefix", "i": "ImplementationSpecific"}
@@ -76,16 +80,19 @@ func (c *cluster) configMap(data ...string) {
 }
 
 var (
-	tech      = cluster{class: "haproxy", prefix: "haproxy.org/"}
+	tech      = cluster{class: "haproxy", prefix: "haproxy.org/"} // the controller of HAProxy Technologies
 	community = cluster{class: "haproxy-ingress", prefix: "haproxy-ingress.github.io/"}
 	f5        = cluster{class: "nginxorg", prefix: "nginx.org/"}
 )
 
-// profiles are Strict, Compat as a proxy has it, and Compat as the tool has it.
+// profiles are Strict, Compat, and Compat with RefuseLikeController. The last predicts what the
+// controller itself does.
 var profiles = []dialects.Options{{}, {Mode: ingress.Compat}, {Mode: ingress.Compat, RefuseLikeController: true}}
 
-// decide returns the status and Location, or the Service and any Host that differs, for a URL that may be
-// followed by a header as NAME=VALUE.
+// decide describes the answer to a request, which is a URL that may be followed by a header, as in
+// "http://h/ Cookie=beta=1". The answer is a status with any Location, such as "302 /a", or the name
+// of a Service. "web as in" means that the Service web gets the Host "in", and a final " +cors"
+// that the response allows an origin.
 func decide(s *site.Site, request string) string {
 	url, header, _ := strings.Cut(request, " ")
 	r := httptest.NewRequest("GET", url, nil)
@@ -112,13 +119,14 @@ func decide(s *site.Site, request string) string {
 	return text
 }
 
-// A rule has answers by request: one for all profiles, or three that are separated by bars.
+// A rule is a test case for one behaviour of a controller. answers maps each request to the result
+// of decide: either one for all profiles, or one for each, as in "404 | web | web".
 type rule struct {
 	name    string
 	of      cluster
 	set     func(*cluster)
 	answers map[string]string
-	warning string // part of a problem that the tool shows
+	warning string // text that a problem must contain with RefuseLikeController
 }
 
 func checkRules(t *testing.T, rules []rule) {
@@ -154,107 +162,145 @@ func TestWhatAControllerGuardsIsNeverOpen(t *testing.T) {
 		return func(c *cluster) { c.ingress(open); c.ingress(guarded, guard...) }
 	}
 	checkRules(t, []rule{
-		{"the first Service by name", tech, beside("h/admin p web", "h/admin p admin", techGuard), answers{"http://h/admin/x": "500"}, "is first by name"},
-		{"a canary of the loser", tech, func(c *cluster) {
-			beside("h/ p web, h/ p next", "h/ p admin", techGuard)(c)
-			c.service("admin")
-			c.service("web")
-			c.service("next", "route-acl=cookie(beta) -m found")
-		}, answers{"http://h/ Cookie=beta=1": "500"}, ""},
-		{"a tie of two types", tech, beside("h/admin p web", "h/admin i admin", techGuard), answers{"http://h/admin": "500", "http://h/admin/x": "web"}, ""},
-		{"a final slash", tech, beside("h/ p web", "h/admin/ i admin", techGuard), answers{"http://h/adminx": "500"}, "are protected too"},
-		{"a snippet of the Service", tech, beside("a/ p web, b/ p api", "h/admin p web", "backend-config-snippet=http-request deny"),
+		{"of two equal paths, the guarded one counts if its Service is first by name",
+			tech, beside("h/admin p web", "h/admin p admin", techGuard), answers{"http://h/admin/x": "500"}, "is first by name"},
+		{"the canary of an open path does not bypass an equal guarded path",
+			tech, func(c *cluster) {
+				beside("h/ p web, h/ p next", "h/ p admin", techGuard)(c)
+				c.service("admin")
+				c.service("web")
+				c.service("next", "route-acl=cookie(beta) -m found")
+			}, answers{"http://h/ Cookie=beta=1": "500"}, ""},
+		{"a guarded ImplementationSpecific path protects only its own text from an equal Prefix",
+			tech, beside("h/admin p web", "h/admin i admin", techGuard), answers{"http://h/admin": "500", "http://h/admin/x": "web"}, ""},
+		{"a guard on /admin/ also covers /adminx",
+			tech, beside("h/ p web", "h/admin/ i admin", techGuard), answers{"http://h/adminx": "500"}, "are protected too"},
+		{"a denying backend snippet covers all paths of its Service",
+			tech, beside("a/ p web, b/ p api", "h/admin p web", "backend-config-snippet=http-request deny"),
 			answers{"http://a/": "500", "http://b/": "api"}, "applies it to all paths of Service web"},
-		{"a backend of its own", tech, beside("a/ p web", "h/admin p web", "backend-config-snippet=http-request deny", "standalone-backend=true"),
+		{"with standalone-backend, a denying snippet leaves other paths of the Service open",
+			tech, beside("a/ p web", "h/admin p web", "backend-config-snippet=http-request deny", "standalone-backend=true"),
 			answers{"http://a/": "web"}, ""},
-		{"a guard that no Ingress inherits", tech, func(c *cluster) { c.ingress("h/ p web", "allow-list="); c.configMap(techGuard) }, answers{"http://h/": "500"}, ""},
-		{"a snippet of the Service", community, beside("h/a p web", "h/b p web", "config-backend=http-request deny"), answers{"http://h/a": "500"}, ""},
-		{"any letter case", community, beside("h/ p web", "h/admin i admin", communityGuard), answers{"http://h/ADMIN/x": "500", "http://h/other": "web"}, ""},
-		{"a prefix of a wildcard", community, beside("*.h/ p web", "*.h/admin p admin", communityGuard), answers{"http://a.h/adminx": "500", "http://a.h/x": "web"}, ""},
-		{"the order of a wildcard", community, beside("*.h/a/b e web, *.h/a/longer e web", "*.h/a p admin", communityGuard),
+		{"a guard in the ConfigMap applies if every Ingress overrides it",
+			tech, func(c *cluster) { c.ingress("h/ p web", "allow-list="); c.configMap(techGuard) }, answers{"http://h/": "500"}, ""},
+		{"a denying backend snippet covers all paths of its Service",
+			community, beside("h/a p web", "h/b p web", "config-backend=http-request deny"), answers{"http://h/a": "500"}, ""},
+		{"a guarded ImplementationSpecific path is guarded in any letter case",
+			community, beside("h/ p web", "h/admin i admin", communityGuard), answers{"http://h/ADMIN/x": "500", "http://h/other": "web"}, ""},
+		{"a guarded Prefix of a wildcard also covers /adminx",
+			community, beside("*.h/ p web", "*.h/admin p admin", communityGuard), answers{"http://a.h/adminx": "500", "http://a.h/x": "web"}, ""},
+		{"on a wildcard, a guarded Prefix covers a short Exact path below it but not a long one",
+			community, beside("*.h/a/b e web, *.h/a/longer e web", "*.h/a p admin", communityGuard),
 			answers{"http://a.h/a/b": "500", "http://a.h/a/longer": "web"}, ""},
-		{"a wildcard behind a host", community, beside("a.h/x p web, default web", "*.h/admin p admin", communityGuard), answers{"http://a.h/admin": "500", "http://a.h/y": "web"}, ""},
-		{"the oldest default backend", community, func(c *cluster) {
-			c.ingress("default admin", communityGuard)
-			c.ingress("h/x p web, default web, /y.* i web", "path-type=regex")
-		},
+		{"the guarded path of a wildcard comes before a host's default backend",
+			community, beside("a.h/x p web, default web", "*.h/admin p admin", communityGuard), answers{"http://a.h/admin": "500", "http://a.h/y": "web"}, ""},
+		{"the oldest default backend keeps its guard beside a newer open one",
+			community, func(c *cluster) {
+				c.ingress("default admin", communityGuard)
+				c.ingress("h/x p web, default web, /y.* i web", "path-type=regex")
+			},
 			answers{"http://h/": "500", "http://other/y": "500", "http://h/x": "web"}, ""},
-		{"a path in capitals", community, beside("h/Admin p web", "h/admin/s i admin", communityGuard), answers{"http://h/Admin/s": "500", "http://h/Admin/x": "web"}, ""},
-		{"an alias of another Ingress", community, func(c *cluster) {
-			c.ingress("h/ p web", "server-alias=alias")
-			c.ingress("h/admin p admin", communityGuard)
-		},
+		{"an open path in capitals does not bypass a longer guarded path",
+			community, beside("h/Admin p web", "h/admin/s i admin", communityGuard), answers{"http://h/Admin/s": "500", "http://h/Admin/x": "web"}, ""},
+		{"a guarded path is also guarded under the alias of another Ingress",
+			community, func(c *cluster) {
+				c.ingress("h/ p web", "server-alias=alias")
+				c.ingress("h/admin p admin", communityGuard)
+			},
 			answers{"http://alias/admin": "500"}, ""},
-		{"a whole host", community, beside("default web, *.h/y p web", "a.h/x p web, tls a.h", "auth-tls-secret=ca"), answers{"https://a.h/": "404", "https://a.h/y": "404"}, ""},
-		{"the hosts of a wildcard", community, beside("a.h/ p web, tls a.h", "*.h/x p web, tls *.h", "auth-tls-secret=ca"), answers{"https://a.h/": "500"}, ""},
-		{"beside another dialect's wildcard", f5, func(c *cluster) {
-			c.ingress("*.h/ p web", f5Guard)
-			c.class, c.prefix = tech.class, tech.prefix
-			beside("*.o/ p web", "/ p admin", techGuard)(c)
-		}, answers{"http://b.a.o/": "500"}, ""},
-		{"but not its own path under another host", f5, beside("h/ p web", "/ p web", f5Guard), answers{"http://h/": "web", "https://h/": "web | web | 500"}, ""},
-		{"a wildcard of any depth", f5, beside("/ p web", "*.h/ p web", f5Guard), answers{"http://b.a.h/": "500"}, ""},
-		{"a prefix as text", f5, func(c *cluster) { c.ingress("h/admin p admin", f5Guard); c.ingress("h/ p web") }, answers{"http://h/adminx": "500", "http://h/": "500 | 404 | 404"}, ""},
+		{"a host with client certificates falls back on no wildcard or default backend",
+			community, beside("default web, *.h/y p web", "a.h/x p web, tls a.h", "auth-tls-secret=ca"), answers{"https://a.h/": "404", "https://a.h/y": "404"}, ""},
+		{"the client certificates of a wildcard cover the hosts below it",
+			community, beside("a.h/ p web, tls a.h", "*.h/x p web, tls *.h", "auth-tls-secret=ca"), answers{"https://a.h/": "500"}, ""},
+		{"a guarded wildcard does not make another dialect's wildcard match deeper names",
+			f5, func(c *cluster) {
+				c.ingress("*.h/ p web", f5Guard)
+				c.class, c.prefix = tech.class, tech.prefix
+				beside("*.o/ p web", "/ p admin", techGuard)(c)
+			}, answers{"http://b.a.o/": "500"}, ""},
+		{"a guarded rule without a host leaves the same path of a named host open over http",
+			f5, beside("h/ p web", "/ p web", f5Guard), answers{"http://h/": "web", "https://h/": "web | web | 500"}, ""},
+		{"a guarded wildcard covers names of any depth",
+			f5, beside("/ p web", "*.h/ p web", f5Guard), answers{"http://b.a.h/": "500"}, ""},
+		{"a guard on /admin also covers /adminx",
+			f5, func(c *cluster) { c.ingress("h/admin p admin", f5Guard); c.ingress("h/ p web") }, answers{"http://h/adminx": "500", "http://h/": "500 | 404 | 404"}, ""},
 	})
 }
 
 func TestRulesOfHAProxyTechnologies(t *testing.T) {
 	type answers = map[string]string
 	checkRules(t, []rule{
-		{"redirect to https", tech, func(c *cluster) {
-			c.ingress("h/ p web, tls h", "ssl-redirect-code=307", "ssl-redirect-port=444", "cors-enable=true")
-		},
+		{"Compat redirects to https with the annotated status and with CORS headers",
+			tech, func(c *cluster) {
+				c.ingress("h/ p web, tls h", "ssl-redirect-code=307", "ssl-redirect-port=444", "cors-enable=true")
+			},
 			answers{"http://h/ Origin=https://o": "302 https://h:444/ | 307 https://h:444/ +cors | 307 https://h:444/ +cors"}, ""},
-		{"tls without hosts", tech, func(c *cluster) { c.ingress("h/ p web, tls", "ssl-redirect-port=444") },
+		{"the controller does not redirect for a tls item without hosts",
+			tech, func(c *cluster) { c.ingress("h/ p web, tls", "ssl-redirect-port=444") },
 			answers{"http://h/": "302 https://h:444/ | 302 https://h:444/ | web"}, "ignores an item without hosts"},
-		{"default backend", tech, func(c *cluster) { c.ingress("a/x p web"); c.ingress("/ p api, default last") },
+		{"in Compat, a default backend serves the unmatched paths of other Ingresses' hosts",
+			tech, func(c *cluster) { c.ingress("a/x p web"); c.ingress("/ p api, default last") },
 			answers{"http://a/": "404 | last | last", "http://other/": "api"}, ""},
-		{"equal paths", tech, func(c *cluster) { c.ingress("h/a p web, h/b p web"); c.ingress("h/a p api, h/b i api") },
+		{"of two equal paths, the controller takes the Service that is first by name",
+			tech, func(c *cluster) { c.ingress("h/a p web, h/b p web"); c.ingress("h/a p api, h/b i api") },
 			answers{"http://h/a": "web | web | api", "http://h/b": "web | web | api", "http://h/b/x": "web"}, "is first by name"},
-		{"snippets", tech, func(c *cluster) {
-			c.ingress("h/a p web", "backend-config-snippet=http-request set-header Host in")
-			c.ingress("h/b p web, h/c p api")
-		},
+		{"in Compat, a backend snippet applies to all paths of its Service",
+			tech, func(c *cluster) {
+				c.ingress("h/a p web", "backend-config-snippet=http-request set-header Host in")
+				c.ingress("h/b p web, h/c p api")
+			},
 			answers{"http://h/b": "web | web as in | web as in", "http://h/c": "api"}, ""},
-		{"a rule that no Ingress inherits", tech, func(c *cluster) { c.ingress("h/a p web, default last", "set-host=own"); c.configMap("set-host=all") },
+		{"in Compat, a set-host of the ConfigMap that no Ingress inherits reaches the default backend",
+			tech, func(c *cluster) { c.ingress("h/a p web, default last", "set-host=own"); c.configMap("set-host=all") },
 			answers{"http://h/a": "web as own", "http://h/": "last | last as all | last as all"}, ""},
-		{"a rule that one inherits", tech, func(c *cluster) { c.ingress("h/a p web, default last"); c.configMap("set-host=all") },
+		{"a set-host of the ConfigMap that an Ingress inherits does not reach the default backend",
+			tech, func(c *cluster) { c.ingress("h/a p web, default last"); c.configMap("set-host=all") },
 			answers{"http://h/a": "web as all", "http://h/": "last"}, ""},
-		{"denied paths", tech, func(c *cluster) {
-			c.ingress("h/ p web, h/admin/logo e web")
-			c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin /x }\nhttp-request deny if { path /y }")
-		}, answers{"http://h/y/z": "500 | web | web", "http://h/admin/logo": "500 | 403 | 403", "http://h/y": "500 | 403 | 403", "http://h//admin": "500 | 400 | 400"}, ""},
-		{"denied paths behind a rewrite", tech, func(c *cluster) {
-			c.ingress("h/ p web", "path-rewrite=/admin")
-			c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin }")
-		}, answers{"http://h/": "500"}, ""},
-		{"denied paths behind a rewrite with the older prefix", tech, func(c *cluster) {
-			c.prefix = "haproxy."
-			c.ingress("h/ p web", "org/path-rewrite=", "com/path-rewrite=/admin")
-			c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin }")
-		}, answers{"http://h/": "500"}, ""},
-		{"origins that no Ingress inherits", tech, func(c *cluster) {
-			c.ingress("h/ p web", "cors-allow-origin=own")
-			c.configMap("cors-enable=true")
-		}, answers{"http://h/ Origin=https://o": "web | web +cors | web +cors"}, ""},
-		{"denied paths with a further condition", tech, func(c *cluster) {
-			c.ingress("h/ p web")
-			c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin } || { src 10.0.0.1 }")
-		}, answers{"http://h/": "500"}, ""},
-		{"route-acl", tech, func(c *cluster) {
-			c.ingress("h/ p web, h/ p next, h/ p beta, other/ p next")
-			c.service("web")
-			c.service("next", "route-acl=req.hdr(X-Canary) -m str yes")
-			c.service("beta", "route-acl=cookie(beta) -m found")
-		}, answers{"http://h/": "web", "http://h/ X-Canary=yes": "web | next | next", "http://h/ Cookie=beta=1": "web | beta | beta", "http://other/ X-Canary=yes": "404"}, "only beside the same path"},
-		{"the annotation for the class", tech, func(c *cluster) {
-			c.class, c.prefix = "", "kubernetes.io/"
-			c.ingress("h/ p web", "ingress.class=haproxy")
-			c.add("networking.k8s.io/v1", "IngressClass", "haproxy", object{}, object{"spec": object{"controller": "haproxy.org/ingress-controller/haproxy"}})
-		}, answers{"http://h/": "web | web | 404"}, "set spec.ingressClassName"},
-		{"a limit without a period", tech, func(c *cluster) { c.ingress("h/ p web", "rate-limit-requests=5") }, answers{"http://h/": "web"}, "rejects as a whole"},
-		{"a guarded default backend", tech, func(c *cluster) { c.ingress("default web", techGuard) }, answers{"http://h/": "500"}, "without the guards"},
-		{"a guard on a Service", tech, func(c *cluster) { c.ingress("h/ p web"); c.service("web", techGuard) }, answers{"http://h/": "500"}, "serves the path to everybody"},
+		{"Compat denies just the paths of a frontend snippet, and Strict closes all",
+			tech, func(c *cluster) {
+				c.ingress("h/ p web, h/admin/logo e web")
+				c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin /x }\nhttp-request deny if { path /y }")
+			}, answers{"http://h/y/z": "500 | web | web", "http://h/admin/logo": "500 | 403 | 403", "http://h/y": "500 | 403 | 403", "http://h//admin": "500 | 400 | 400"}, ""},
+		{"a denying frontend snippet closes a path that is rewritten",
+			tech, func(c *cluster) {
+				c.ingress("h/ p web", "path-rewrite=/admin")
+				c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin }")
+			}, answers{"http://h/": "500"}, ""},
+		{"a denying frontend snippet closes a path that haproxy.com/path-rewrite rewrites",
+			tech, func(c *cluster) {
+				c.prefix = "haproxy."
+				c.ingress("h/ p web", "org/path-rewrite=", "com/path-rewrite=/admin")
+				c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin }")
+			}, answers{"http://h/": "500"}, ""},
+		{"in Compat, the ConfigMap's CORS applies if every Ingress overrides the origins",
+			tech, func(c *cluster) {
+				c.ingress("h/ p web", "cors-allow-origin=own")
+				c.configMap("cors-enable=true")
+			}, answers{"http://h/ Origin=https://o": "web | web +cors | web +cors"}, ""},
+		{"a denying frontend snippet with a further condition closes all paths",
+			tech, func(c *cluster) {
+				c.ingress("h/ p web")
+				c.configMap("frontend-config-snippet=http-request deny if { path_beg /admin } || { src 10.0.0.1 }")
+			}, answers{"http://h/": "500"}, ""},
+		{"in Compat, route-acl selects a Service only beside an equal path",
+			tech, func(c *cluster) {
+				c.ingress("h/ p web, h/ p next, h/ p beta, other/ p next")
+				c.service("web")
+				c.service("next", "route-acl=req.hdr(X-Canary) -m str yes")
+				c.service("beta", "route-acl=cookie(beta) -m found")
+			}, answers{"http://h/": "web", "http://h/ X-Canary=yes": "web | next | next", "http://h/ Cookie=beta=1": "web | beta | beta", "http://other/ X-Canary=yes": "404"}, "only beside the same path"},
+		{"the controller does not serve an Ingress whose class is only in the annotation",
+			tech, func(c *cluster) {
+				c.class, c.prefix = "", "kubernetes.io/"
+				c.ingress("h/ p web", "ingress.class=haproxy")
+				c.add("networking.k8s.io/v1", "IngressClass", "haproxy", object{}, object{"spec": object{"controller": "haproxy.org/ingress-controller/haproxy"}})
+			}, answers{"http://h/": "web | web | 404"}, "set spec.ingressClassName"},
+		{"a rate limit without a period is reported, and the path is served",
+			tech, func(c *cluster) { c.ingress("h/ p web", "rate-limit-requests=5") }, answers{"http://h/": "web"}, "rejects as a whole"},
+		{"a guarded default backend stays guarded, with a warning that the controller drops the guard",
+			tech, func(c *cluster) { c.ingress("default web", techGuard) }, answers{"http://h/": "500"}, "without the guards"},
+		{"a guard on a Service applies, with a warning that the controller ignores it",
+			tech, func(c *cluster) { c.ingress("h/ p web"); c.service("web", techGuard) }, answers{"http://h/": "500"}, "serves the path to everybody"},
 	})
 }
 
@@ -262,45 +308,59 @@ func TestRulesOfHAProxyIngress(t *testing.T) {
 	type answers = map[string]string
 	const away = "302 https://new/"
 	checkRules(t, []rule{
-		{"https", community, func(c *cluster) { c.ingress("a.h/ p web, b/ p web, *.h/ p api, tls *.h", "ssl-redirect=false") },
+		{"the controller serves https only for the hosts that tls lists",
+			community, func(c *cluster) { c.ingress("a.h/ p web, b/ p web, *.h/ p api, tls *.h", "ssl-redirect=false") },
 			answers{"https://a.h/": "web | web | api", "https://b/": "web | web | 404", "http://b/": "web"}, ""},
-		{"https for all hosts", community, func(c *cluster) { c.ingress("h/ p web"); c.configMap("ssl-always-add-https=true") }, answers{"https://h/": "web"}, ""},
-		{"app-root and aliases", community, func(c *cluster) { c.ingress("h/ p web", "app-root=/a", "server-alias=alias") },
+		{"ssl-always-add-https serves https without tls",
+			community, func(c *cluster) { c.ingress("h/ p web"); c.configMap("ssl-always-add-https=true") }, answers{"https://h/": "web"}, ""},
+		{"the controller does not apply app-root under an alias",
+			community, func(c *cluster) { c.ingress("h/ p web", "app-root=/a", "server-alias=alias") },
 			answers{"http://h/": "302 /a", "http://alias/": "302 /a | 302 /a | web"}, ""},
-		{"falling through", community, func(c *cluster) { c.ingress("a.h/a p a, *.h/b p b, /c p c") },
+		{"in Compat, a host falls back on its wildcard and on the rules without a host",
+			community, func(c *cluster) { c.ingress("a.h/a p a, *.h/b p b, /c p c") },
 			answers{"http://a.h/b": "404 | b | b", "http://a.h/c": "404 | c | c", "http://x.h/c": "404 | c | c"}, ""},
-		{"default backends", community, func(c *cluster) {
-			c.ingress("default old")
-			c.ingress("h/a p web, default new, /x.* i web", "path-type=regex")
-		},
+		{"the controller prefers the oldest default backend, even to an expression without a host",
+			community, func(c *cluster) {
+				c.ingress("default old")
+				c.ingress("h/a p web, default new, /x.* i web", "path-type=regex")
+			},
 			answers{"http://h/": "new | new | old", "http://other/x": "web | web | old"}, "tries a default backend before this path"},
-		{"redirect-to", community, func(c *cluster) {
-			c.ingress("h/a p web, /b p web, default last", "redirect-to=https://new/", "cors-enable=true")
-		},
+		{"the controller applies redirect-to only to the paths of a named host",
+			community, func(c *cluster) {
+				c.ingress("h/a p web, /b p web, default last", "redirect-to=https://new/", "cors-enable=true")
+			},
 			answers{"http://h/a Origin=https://o": away + " +cors | " + away + " | " + away, "http://other/b": away + " | " + away + " | 404", "http://h/": away + " | " + away + " | last"}, "answers 404"},
-		{"redirects of a closed Ingress", community, func(c *cluster) { c.ingress("h/a p web", communityGuard, "app-root=/a", "redirect-from=old") },
+		{"in Compat, a closed Ingress keeps its app-root and redirect-from",
+			community, func(c *cluster) { c.ingress("h/a p web", communityGuard, "app-root=/a", "redirect-from=old") },
 			answers{"https://h/": "404 | 302 /a | 302 /a", "http://h/": "404 | 302 /a | 302 https://h/", "http://old/": "404 | 302 http://h/ | 302 http://h/"}, ""},
-		{"headers", community, func(c *cluster) {
-			c.ingress("h/a p web", "headers=Host: in")
-			c.ingress("h/b p web", "headers=Host: own")
-		},
+		{"in Compat, the first Ingress sets the headers for all paths of a Service",
+			community, func(c *cluster) {
+				c.ingress("h/a p web", "headers=Host: in")
+				c.ingress("h/b p web", "headers=Host: own")
+			},
 			answers{"http://h/b": "web as own | web as in | web as in"}, ""},
-		{"aliases", community, func(c *cluster) { c.ingress("h/a p web", "server-alias=alias"); c.ingress("h/b p api") }, answers{"http://alias/b": "404 | api | api"}, ""},
-		{"prefixes of a wildcard", community, func(c *cluster) { c.ingress("*.h/a p web, *.h/b/ p web") },
+		{"in Compat, an alias also serves the paths that other Ingresses have on its host",
+			community, func(c *cluster) { c.ingress("h/a p web", "server-alias=alias"); c.ingress("h/b p api") }, answers{"http://alias/b": "404 | api | api"}, ""},
+		{"in Compat, the Prefix of a wildcard matches as text",
+			community, func(c *cluster) { c.ingress("*.h/a p web, *.h/b/ p web") },
 			answers{"http://x.h/ax": "404 | web | web", "http://x.h/b": "web | web | 404"}, ""},
-		{"a redirect before a longer path", community, func(c *cluster) { c.ingress("*.h/ p web", "redirect-to=https://new/"); c.ingress("a.h/a p api") },
+		{"a longer path is served despite the redirect of its wildcard, with a warning",
+			community, func(c *cluster) { c.ingress("*.h/ p web", "redirect-to=https://new/"); c.ingress("a.h/a p api") },
 			answers{"http://a.h/a": "api"}, "narrow the redirect"},
-		{"a guard under an alias", community, func(c *cluster) {
-			c.ingress("h/ p web", "server-alias=alias")
-			c.ingress("h/admin p web", communityGuard)
-		},
+		{"a guard applies under an alias, with a warning that the controller skips it",
+			community, func(c *cluster) {
+				c.ingress("h/ p web", "server-alias=alias")
+				c.ingress("h/admin p web", communityGuard)
+			},
 			answers{"http://alias/admin": "500"}, "skips the guard"},
-		{"a guarded expression", community, func(c *cluster) {
-			c.ingress("h/ p web")
-			c.ingress("h/admin/.*php i web", communityGuard, "path-type=regex")
-		},
+		{"a guarded expression applies beside the prefix /, with a warning that the controller never reaches it",
+			community, func(c *cluster) {
+				c.ingress("h/ p web")
+				c.ingress("h/admin/.*php i web", communityGuard, "path-type=regex")
+			},
 			answers{"http://h/admin/x.php": "500"}, "never applies its guard"},
-		{"origins", community, func(c *cluster) { c.ingress("h/ p web", "cors-enable=true", "cors-allow-origin-regex=^https://a$") },
+		{"an origin that cors-allow-origin-regex does not match gets no CORS headers, with a warning",
+			community, func(c *cluster) { c.ingress("h/ p web", "cors-enable=true", "cors-allow-origin-regex=^https://a$") },
 			answers{"http://h/ Origin=https://b": "web"}, "admits every origin"},
 	})
 }
@@ -308,18 +368,28 @@ func TestRulesOfHAProxyIngress(t *testing.T) {
 func TestRulesOfF5(t *testing.T) {
 	type answers = map[string]string
 	checkRules(t, []rule{
-		{"https", f5, func(c *cluster) { c.ingress("a.h/ p web, b/ p web"); c.ingress("*.h/x p api, tls *.h") },
+		{"the controller gives https to the wildcard with tls, and to no host without tls",
+			f5, func(c *cluster) { c.ingress("a.h/ p web, b/ p web"); c.ingress("*.h/x p api, tls *.h") },
 			answers{"https://a.h/x": "web | web | api", "https://a.h/": "web | web | 404", "https://b/": "web | web | 404", "https://c.b.h/x": "404 | 404 | api"}, ""},
-		{"a rule without a host", f5, func(c *cluster) { c.ingress("h/ p web"); c.ingress("/ p api") },
+		{"for the controller, a rule without a host redirects http and takes https for hosts without tls",
+			f5, func(c *cluster) { c.ingress("h/ p web"); c.ingress("/ p api") },
 			answers{"http://other/": "api | api | 301 https://other/", "https://h/": "web | web | api"}, ""},
-		{"default backend", f5, func(c *cluster) { c.ingress("h/a p web, default last") }, answers{"http://h/": "last", "http://other/": "last | last | 404"}, ""},
-		{"no rules", f5, func(c *cluster) { c.ingress("default last") }, answers{"http://h/": "last | last | 404"}, "without rules"},
-		{"a host twice", f5, func(c *cluster) { c.ingress("h/a p web, g/ p web, h/b p web") }, answers{"http://g/": "web | web | 404"}, "twice"},
-		{"an invalid value", f5, func(c *cluster) { c.ingress("h/ p web", "proxy-read-timeout=soon"); c.ingress("h/ p api") }, answers{"http://h/": "web | web | api"}, "rejects the whole Ingress"},
-		{"invalid tuning", f5, func(c *cluster) { c.ingress("h/ p web", "proxy-buffers=many") }, answers{"http://h/": "web | web | 404"}, "a number and a size"},
-		{"an invalid rewrite", f5, func(c *cluster) { c.ingress("h/ p web", "rewrite-target=x") }, answers{"http://h/": "500 | 500 | 404"}, ""},
-		{"a rejected guard", f5, func(c *cluster) { c.ingress("h/ p web", f5Guard, "proxy-buffers=many"); c.ingress("h/ p web") }, answers{"http://h/": "500"}, ""},
-		{"a missing Service", f5, func(c *cluster) { c.ingress("h/ p web"); c.service("api") }, answers{"http://h/": "500 | 502 | 502"}, "answered with 502"},
+		{"the controller gives a default backend only the hosts of its Ingress",
+			f5, func(c *cluster) { c.ingress("h/a p web, default last") }, answers{"http://h/": "last", "http://other/": "last | last | 404"}, ""},
+		{"the controller does not serve an Ingress without rules",
+			f5, func(c *cluster) { c.ingress("default last") }, answers{"http://h/": "last | last | 404"}, "without rules"},
+		{"the controller rejects an Ingress that has two rules for one host",
+			f5, func(c *cluster) { c.ingress("h/a p web, g/ p web, h/b p web") }, answers{"http://g/": "web | web | 404"}, "twice"},
+		{"the controller rejects an Ingress with an invalid value, and the next one gets the host",
+			f5, func(c *cluster) { c.ingress("h/ p web", "proxy-read-timeout=soon"); c.ingress("h/ p api") }, answers{"http://h/": "web | web | api"}, "rejects the whole Ingress"},
+		{"the controller rejects an Ingress with invalid proxy-buffers",
+			f5, func(c *cluster) { c.ingress("h/ p web", "proxy-buffers=many") }, answers{"http://h/": "web | web | 404"}, "a number and a size"},
+		{"an invalid rewrite closes the path, and the controller rejects the Ingress",
+			f5, func(c *cluster) { c.ingress("h/ p web", "rewrite-target=x") }, answers{"http://h/": "500 | 500 | 404"}, ""},
+		{"the guarded path of a rejected Ingress is not open through the next Ingress",
+			f5, func(c *cluster) { c.ingress("h/ p web", f5Guard, "proxy-buffers=many"); c.ingress("h/ p web") }, answers{"http://h/": "500"}, ""},
+		{"in Compat, a missing Service answers 502",
+			f5, func(c *cluster) { c.ingress("h/ p web"); c.service("api") }, answers{"http://h/": "500 | 502 | 502"}, "answered with 502"},
 	})
 }
 
@@ -335,8 +405,8 @@ func TestInheritedGuardIsReportedOnce(t *testing.T) {
 	assert.NotContains(t, fmt.Sprint(problems), "under a.h")
 }
 
-// Hosts fall back on the rules without a host, so their product is bounded.
-func TestCopiesAreBounded(t *testing.T) {
+// Each host gets a copy of every rule without a host, so 300 of each would make 90,000 routes.
+func TestCopiesOfRulesWithoutAHostStayWithinTheBudget(t *testing.T) {
 	c := community
 	var parts []string
 	for i := range 300 {

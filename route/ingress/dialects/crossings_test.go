@@ -15,31 +15,32 @@ import (
 type tenant struct {
 	name        string // namespace/name
 	class       string // by default nginx
-	urls        string // each as host/path
+	urls        string // Prefix paths as host/path, separated by spaces, such as "a.example/x /y"
 	annotations string // N/ and H/ stand for the prefixes of ingress-nginx and haproxy-ingress
-	spec        string
+	spec        string // further fields of the spec, as YAML
 }
 
 // manifestsOf returns Ingresses that were created in the given order.
 func manifestsOf(tenants ...tenant) (list []string) {
 	prefixes := strings.NewReplacer("N/", "nginx.ingress.kubernetes.io/", "H/", "haproxy-ingress.github.io/")
-	for i, t := range tenants {
-		namespace, name, _ := strings.Cut(t.name, "/")
+	for i, in := range tenants {
+		namespace, name, _ := strings.Cut(in.name, "/")
 		var rules []string
-		for url := range strings.FieldsSeq(t.urls) {
+		for url := range strings.FieldsSeq(in.urls) {
 			host, path, _ := strings.Cut(url, "/")
 			rules = append(rules, fmt.Sprintf("{host: %q, http: {paths: [{path: /%s, pathType: Prefix, backend: {service: {name: %s, port: {number: 80}}}}]}}", host, path, namespace))
 		}
-		if t.class == "" {
-			t.class = "nginx"
+		if in.class == "" {
+			in.class = "nginx"
 		}
 		list = append(list, fmt.Sprintf("kind: Ingress\nmetadata: {namespace: %s, name: %s, creationTimestamp: '%d-01-01T00:00:00Z', annotations: {%s}}\nspec: {ingressClassName: %s, rules: [%s], %s}",
-			namespace, name, 2001+i, prefixes.Replace(t.annotations), t.class, strings.Join(rules, ", "), t.spec))
+			namespace, name, 2001+i, prefixes.Replace(in.annotations), in.class, strings.Join(rules, ", "), in.spec))
 	}
 	return list
 }
 
-// crossingsIn returns the severity and the two objects of each problem about namespaces.
+// crossingsIn returns a line for each cross-namespace problem, with its severity, the object that it
+// is reported on and the related object, such as "error other/x shop/web".
 func crossingsIn(problems []ingress.Problem) (list []string) {
 	for _, p := range problems {
 		if p.Code == dialects.CodeCrossNamespace {
@@ -49,7 +50,7 @@ func crossingsIn(problems []ingress.Problem) (list []string) {
 	return list
 }
 
-func TestCrossings(t *testing.T) {
+func TestSettingThatReachesAnotherNamespaceWarnsBothIngresses(t *testing.T) {
 	const haproxy = "haproxy-ingress"
 	for _, c := range []struct {
 		class, shop, other, annotations, spec string
@@ -93,17 +94,19 @@ func TestCrossings(t *testing.T) {
 	}
 }
 
-func TestCrossingsAreLinear(t *testing.T) {
+func TestNumberOfCrossNamespaceWarningsIsLinear(t *testing.T) {
 	const n = 50
 	var tenants []tenant
 	for i := range n {
 		tenants = append(tenants, tenant{name: fmt.Sprintf("team%d/web", i), urls: fmt.Sprint("a.example/", i), annotations: "N/use-regex: 'true'"})
 	}
 	_, problems := dialects.Load(read(t, manifestsOf(tenants...)...), nil, nil)
+	// Every Ingress gets a warning about its own setting, and one about the setting of the oldest
+	// other Ingress. The oldest gets one about the setting of each of the others.
 	assert.Len(t, crossingsIn(problems), n+2*(n-1), "each is told of its own setting and of the oldest other, and the oldest of all others")
 }
 
-func TestCertificatesOfTwoDialectsCross(t *testing.T) {
+func TestTwoCertificatesForAHostWarnOnlyIfTheDialectsDiffer(t *testing.T) {
 	const tls = "tls: [{hosts: [a.example], secretName: x}]"
 	for class, want := range map[string]int{"nginx": 0, "haproxy": 4} {
 		objects := manifestsOf(tenant{name: "shop/web", urls: "a.example/", spec: tls}, tenant{name: "other/x", class: class, urls: "a.example/x", spec: tls})

@@ -15,7 +15,7 @@ import (
 	"github.com/readdress/readdress/route/ingress/site"
 )
 
-func TestDefaultServerComesLast(t *testing.T) {
+func TestDefaultServerGetsNoRequestsForTheHostOfAnHTTPProxy(t *testing.T) {
 	var set manifests.Set
 	require.NoError(t, set.Read("shop.yaml", strings.NewReader(`
 apiVersion: projectcontour.io/v1

@@ -33,7 +33,7 @@ func entryAt(t *testing.T, objects, path string) (*ingress.Entry, string) {
 	return d.Route.Entry, fmt.Sprint(problems)
 }
 
-func TestRankOfExpressions(t *testing.T) {
+func TestGatewayClassDecidesTheOrderOfRegularExpressions(t *testing.T) {
 	rules := ""
 	for _, m := range []string{"PathPrefix /", "RegularExpression /a.*", "RegularExpression /a/b.*", "PathPrefix /a/longer", "Exact /a/b"} {
 		kind, value, _ := strings.Cut(m, " ")
@@ -43,6 +43,7 @@ func TestRankOfExpressions(t *testing.T) {
 	objects := gatewayObject("Gateway", "edge", "gatewayClassName: traefik, listeners: [{name: http, port: 80, protocol: HTTP}]") +
 		gatewayObject("HTTPRoute", "web", "parentRefs: [{name: edge}], rules: ["+rules+"]") +
 		gatewayObject("HTTPRoute", "without-rules", "parentRefs: [{name: edge}]")
+	// For each controllerName, want has the index of the rule that gets each of the paths below.
 	for controller, want := range map[string][]int{
 		"": {1, 2, 3, 4, 5},
 		"gateway.envoyproxy.io/gatewayclass-controller": {1, 2, 1, 4, 5},

@@ -72,7 +72,7 @@ func (f *frontend) answer(scheme, host, path string) string {
 	return "404"
 }
 
-func TestLookupOfHAProxyIngress(t *testing.T) {
+func TestHAProxyIngressFindsTheSameServiceAsAModelOfItsMaps(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	pick := func(list string) string { words := strings.Split(list, " "); return words[random.IntN(len(words))] }
 	for range 400 {

@@ -43,17 +43,20 @@ func TestAnotherTableUndoesNoProtection(t *testing.T) {
 		dropIn           bool
 		objects          []string
 	}{
-		{"an open path within its own guard", "b.example", "/admin/pub", false, []string{
-			everything, routeToApp("secret", "https", `"*.example"`, "/admin/pub", useFilter),
-			ingressToApp(`server-snippet: "location /admin { deny all; }"`, "/admin/pub", "Exact"),
-		}},
-		{"a broader guard", "a.example", "/admin/secret", false, []string{
-			everything, routeToApp("secret", "typo", "a.example", "/admin/secret", useFilter), adminProxy,
-		}},
-		{"an open path behind the default backend", "unknown.test", "/admin/pub", true, []string{
-			routeToApp("admin", "http", "a.example", "/admin", useFilter), routeToApp("pub", "http", "a.example", "/admin/pub", ""),
-			ingressToApp(`allowlist-source-range: 10.0.0.0/8`, "/", "Prefix"),
-		}},
+		{"an open Ingress path inside a denied location does not reopen the guarded path of an HTTPRoute",
+			"b.example", "/admin/pub", false, []string{
+				everything, routeToApp("secret", "https", `"*.example"`, "/admin/pub", useFilter),
+				ingressToApp(`server-snippet: "location /admin { deny all; }"`, "/admin/pub", "Exact"),
+			}},
+		{"the broader guard of an HTTPProxy does not reopen the guarded path of a rejected HTTPRoute",
+			"a.example", "/admin/secret", false, []string{
+				everything, routeToApp("secret", "typo", "a.example", "/admin/secret", useFilter), adminProxy,
+			}},
+		{"an open HTTPRoute path does not reopen a guarded Ingress path through the default backend",
+			"unknown.test", "/admin/pub", true, []string{
+				routeToApp("admin", "http", "a.example", "/admin", useFilter), routeToApp("pub", "http", "a.example", "/admin/pub", ""),
+				ingressToApp(`allowlist-source-range: 10.0.0.0/8`, "/", "Prefix"),
+			}},
 	} {
 		opts := &dialects.Options{Enforce: admitAll}
 		if c.dropIn {
@@ -66,7 +69,7 @@ func TestAnotherTableUndoesNoProtection(t *testing.T) {
 	}
 }
 
-func TestDetourIsReportedOnceForAllListeners(t *testing.T) {
+func TestBypassOfAGuardIsReportedOnceForAllListeners(t *testing.T) {
 	set := read(t, threeListeners, routeToApp("all", "", "", "/", ""), adminProxy)
 	_, problems := dialects.Load(set, nil, &dialects.Options{Enforce: admitAll})
 	reported := 0
